@@ -17,7 +17,7 @@ pub fn functions(crates: &Path, folders: &[&str]) -> String {
         collect(&crates.join(folder), &mut files);
     }
     files.sort();
-    let mut all = String::new();
+    let mut output = String::new();
     for file in files {
         let Ok(code) = fs::read_to_string(&file) else { continue };
         let name = file.strip_prefix(crates).unwrap_or(&file).display().to_string().replace('\\', "/");
@@ -27,12 +27,12 @@ pub fn functions(crates: &Path, folders: &[&str]) -> String {
             next = range.end;
             let text = &lines[range.clone()];
             if text.iter().any(|line| line.contains("note(") && !is_head(line)) {
-                writeln!(all, "{HEAD}{name}:{}\n{}", range.start + 1, text.join("\n"))
+                writeln!(output, "{HEAD}{name}:{}\n{}", range.start + 1, text.join("\n"))
                     .expect("writing to a string succeeds");
             }
         }
     }
-    all
+    output
 }
 
 /// Collects the Rust files under `folder`, skipping `tests` directories.

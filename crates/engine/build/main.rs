@@ -9,7 +9,7 @@ use std::{env, fs};
 /// The directories that contain process implementations.
 const PROCESSES: [&str; 2] = ["consensus/src", "systems/src/ha"];
 /// The highest compression level.
-const BEST: u8 = 10;
+const COMPRESSION_LEVEL: u8 = 10;
 
 fn main() {
     println!("cargo::rerun-if-changed=build");
@@ -21,15 +21,15 @@ fn main() {
     write("lessons.rs", format!("&[{}]", lessons.collect::<String>()));
     // When this crate is packaged alone, the other crates' sources are missing, so there is no code to show.
     let functions = code::functions(&crates, &PROCESSES);
-    write("code", miniz_oxide::deflate::compress_to_vec(functions.as_bytes(), BEST));
+    write("code", miniz_oxide::deflate::compress_to_vec(functions.as_bytes(), COMPRESSION_LEVEL));
 }
 
-/// Returns the files in `folder` that end in `ending`, with their stems, sorted by name.
-fn names(folder: &Path, ending: &str) -> Vec<(String, PathBuf)> {
+/// Returns the files in `folder` that end in `suffix`, with their stems, sorted by name.
+fn names(folder: &Path, suffix: &str) -> Vec<(String, PathBuf)> {
     println!("cargo::rerun-if-changed={}", folder.display());
     let files = fs::read_dir(folder).into_iter().flatten().filter_map(Result::ok);
     let mut names: Vec<_> = files
-        .filter_map(|file| Some((file.file_name().to_str()?.strip_suffix(ending)?.to_owned(), file.path())))
+        .filter_map(|file| Some((file.file_name().to_str()?.strip_suffix(suffix)?.to_owned(), file.path())))
         .collect();
     names.sort();
     names

@@ -111,15 +111,16 @@ impl Side {
     }
 
     /// Returns each failover of a shard: its time, the new master and the number of lost writes.
-    fn masters(&self, shard: u8) -> Vec<(SimTime, (Part, u64))> {
-        let of = self.metrics_recorder().failovers().iter().filter(|failover| failover.shard == shard);
-        of.map(|failover| (failover.at, (self.run.layout().part(failover.to), failover.lost))).collect()
+    fn promotions(&self, shard: u8) -> Vec<(SimTime, (Part, u64))> {
+        let failovers = self.metrics_recorder().failovers().iter().filter(|failover| failover.shard == shard);
+        failovers.map(|failover| (failover.at, (self.run.layout().part(failover.to), failover.lost))).collect()
     }
 
     /// Returns the starts and ends of a shard's outages.
     fn outages(&self, shard: u8) -> Vec<(SimTime, KeyEvent)> {
-        let of = self.metrics_recorder().incidents().iter().filter(|incident| incident.shard == shard);
-        let events = of.flat_map(|one| [(Some(one.started), KeyEvent::Down), (one.ended, KeyEvent::Back)]);
+        let incidents = self.metrics_recorder().incidents().iter().filter(|incident| incident.shard == shard);
+        let events =
+            incidents.flat_map(|incident| [(Some(incident.started), KeyEvent::Down), (incident.ended, KeyEvent::Back)]);
         events.filter_map(|(at, event)| Some((at?, event))).collect()
     }
 }
@@ -155,15 +156,15 @@ impl DivergenceSearch {
         self.first.is_some_and(|first| self.now > first.at.after(self.request_deadline_us))
     }
 
-    /// Continues up to `until`, or until `enough` returns true. `enough` is called after each simulated second.
-    pub fn look(&mut self, until: SimTime, mut enough: impl FnMut() -> bool) {
+    /// Continues up to `until`, or until `should_stop` returns true. `should_stop` is called after each simulated second.
+    pub fn look(&mut self, until: SimTime, mut should_stop: impl FnMut() -> bool) {
         while self.now < until && !self.is_settled() {
             self.now = until.min(self.now.after(STEP_US));
             for side in &mut self.sides {
                 side.run_until(self.now);
             }
             self.compare();
-            if enough() {
+            if should_stop() {
                 return;
             }
         }
@@ -172,9 +173,9 @@ impl DivergenceSearch {
     fn compare(&mut self) {
         self.match_requests();
         let shards = self.sides.each_ref().map(|side| side.metrics_recorder().shards());
-        let all = (0..shards[0].min(shards[1]))
+        let divergences = (0..shards[0].min(shards[1]))
             .flat_map(|shard| [self.master_divergence(shard), self.outage_divergence(shard)]);
-        self.first = all.flatten().chain(self.request).min_by_key(|difference| difference.at);
+        self.first = divergences.flatten().chain(self.request).min_by_key(|difference| difference.at);
     }
 
     /// Removes requests that have finished on both sides, and records the earliest whose outcomes differ.
@@ -182,31 +183,31 @@ impl DivergenceSearch {
         let [a, b] = &mut self.sides;
         let (a, b) = (&mut a.sinks.1.ended, &mut b.sinks.1.ended);
         a.retain(|id, (at, outcome)| {
-            let Some((then, other)) = b.remove(id) else { return true };
-            let at = then.min(*at);
+            let Some((other_at, other)) = b.remove(id) else { return true };
+            let at = other_at.min(*at);
             if other != *outcome && self.request.is_none_or(|first| at < first.at) {
-                let of = [*outcome, other].map(|outcome| Some(KeyEvent::Request(outcome)));
-                self.request = Some(Divergence { at, shard: 0, of });
+                let outcomes = [*outcome, other].map(|outcome| Some(KeyEvent::Request(outcome)));
+                self.request = Some(Divergence { at, shard: 0, of: outcomes });
             }
             false
         });
     }
 
     fn master_divergence(&self, shard: u8) -> Option<Divergence> {
-        let [a, b] = self.sides.each_ref().map(|side| side.masters(shard));
-        let (at, of) = self.first_difference(&a, &b)?;
-        let of = match of {
-            [Some((one, lost)), Some((other, gone))] if one == other => {
-                [lost, gone].map(|lost| Some(KeyEvent::Lost(lost)))
+        let [a, b] = self.sides.each_ref().map(|side| side.promotions(shard));
+        let (at, events) = self.first_difference(&a, &b)?;
+        let events = match events {
+            [Some((first, lost)), Some((second, other_lost))] if first == second => {
+                [lost, other_lost].map(|lost| Some(KeyEvent::Lost(lost)))
             }
-            of => of.map(|one| one.map(|(part, _)| KeyEvent::Master(part))),
+            events => events.map(|promotion| promotion.map(|(part, _)| KeyEvent::Master(part))),
         };
-        Some(Divergence { at, shard, of })
+        Some(Divergence { at, shard, of: events })
     }
 
     fn outage_divergence(&self, shard: u8) -> Option<Divergence> {
         let [a, b] = self.sides.each_ref().map(|side| side.outages(shard));
-        self.first_difference(&a, &b).map(|(at, of)| Divergence { at, shard, of })
+        self.first_difference(&a, &b).map(|(at, events)| Divergence { at, shard, of: events })
     }
 
     /// Returns the first event on which the two sides differ.
@@ -217,15 +218,16 @@ impl DivergenceSearch {
     ) -> Option<(SimTime, [Option<T>; 2])> {
         let after = |at: SimTime| at.after(self.tolerance_us);
         for index in 0..a.len().max(b.len()) {
-            let (one, other) = (a.get(index).copied(), b.get(index).copied());
-            let at = one.into_iter().chain(other).map(|(at, _)| at).min()?;
+            let (first, second) = (a.get(index).copied(), b.get(index).copied());
+            let at = first.into_iter().chain(second).map(|(at, _)| at).min()?;
             // The other side may be about to do the same.
             if self.now <= after(at) {
                 return None;
             }
-            let then = [one, other].map(|event| event.filter(|(when, _)| *when <= after(at)).map(|(_, what)| what));
-            if then[0] != then[1] {
-                return Some((at, then));
+            let events = [first, second]
+                .map(|event| event.filter(|(event_at, _)| *event_at <= after(at)).map(|(_, event)| event));
+            if events[0] != events[1] {
+                return Some((at, events));
             }
         }
         None

@@ -81,16 +81,16 @@ impl MetricValue {
 impl Row {
     /// Returns how the second run compares with the first, and by how much. Returns `None` if either value is missing.
     pub fn difference(&self) -> Option<(Ordering, MetricValue)> {
-        let [one, other] = self.of;
-        let (one, other) = (one?, other?);
-        let by = (other.number() - one.number()).unsigned_abs();
-        let by = u64::try_from(by).unwrap_or(u64::MAX);
-        let amount = match other {
-            MetricValue::Count(_) => MetricValue::Count(by),
-            MetricValue::Time(_) => MetricValue::Time(by),
-            MetricValue::Share(_) | MetricValue::Ppm(_) => MetricValue::Ppm((by + 500) / 1_000),
+        let [first, second] = self.of;
+        let (first, second) = (first?, second?);
+        let delta = (second.number() - first.number()).unsigned_abs();
+        let delta = u64::try_from(delta).unwrap_or(u64::MAX);
+        let amount = match second {
+            MetricValue::Count(_) => MetricValue::Count(delta),
+            MetricValue::Time(_) => MetricValue::Time(delta),
+            MetricValue::Share(_) | MetricValue::Ppm(_) => MetricValue::Ppm((delta + 500) / 1_000),
         };
-        Some((other.number().cmp(&one.number()), amount))
+        Some((second.number().cmp(&first.number()), amount))
     }
 
     /// Returns the index of the better run, 0 or 1.
@@ -109,29 +109,31 @@ type RowSpec = (Metric, bool, fn(&Metrics) -> Option<MetricValue>);
 
 /// Pairs up the metrics of two runs, omitting secondary failure metrics that are 0 in both.
 pub fn side_by_side(metrics: [&Metrics; 2]) -> Vec<Row> {
-    let time = |response: Option<Response>, of: fn(Response) -> Micros| response.map(|one| MetricValue::Time(of(one)));
-    let all: [RowSpec; 8] = [
-        (Metric::Availability, true, |one| one.availability.time.map(MetricValue::Share)),
-        (Metric::Downtime, true, |one| one.availability.time.map(|_| MetricValue::Time(one.downtime_us))),
-        (Metric::LongestOutage, false, |one| Some(MetricValue::Time(one.achieved_recovery_us.unwrap_or(0)))),
-        (Metric::Failovers, false, |one| Some(MetricValue::Count(one.failovers.into()))),
-        (Metric::SplitBrain, false, |one| Some(MetricValue::Time(one.split_brain_us))),
-        (Metric::LostWrites, true, |one| Some(MetricValue::Count(one.writes.lost))),
-        (Metric::StaleReads, false, |one| Some(MetricValue::Count(one.reads.stale))),
-        (Metric::Unserved, true, |one| {
-            Some(MetricValue::Count(one.writes.failed + one.writes.unknown + one.reads.failed))
+    let time =
+        |response: Option<Response>, pick: fn(Response) -> Micros| response.map(|times| MetricValue::Time(pick(times)));
+    let specs: [RowSpec; 8] = [
+        (Metric::Availability, true, |run| run.availability.time.map(MetricValue::Share)),
+        (Metric::Downtime, true, |run| run.availability.time.map(|_| MetricValue::Time(run.downtime_us))),
+        (Metric::LongestOutage, false, |run| Some(MetricValue::Time(run.achieved_recovery_us.unwrap_or(0)))),
+        (Metric::Failovers, false, |run| Some(MetricValue::Count(run.failovers.into()))),
+        (Metric::SplitBrain, false, |run| Some(MetricValue::Time(run.split_brain_us))),
+        (Metric::LostWrites, true, |run| Some(MetricValue::Count(run.writes.lost))),
+        (Metric::StaleReads, false, |run| Some(MetricValue::Count(run.reads.stale))),
+        (Metric::Unserved, true, |run| {
+            Some(MetricValue::Count(run.writes.failed + run.writes.unknown + run.reads.failed))
         }),
     ];
-    let has_any = |of: [Option<MetricValue>; 2]| of.into_iter().flatten().any(|amount| amount.number() != 0);
-    let counted = all.into_iter().map(|(metric, always, of)| (always, Row { measure: metric, of: metrics.map(of) }));
+    let has_any = |values: [Option<MetricValue>; 2]| values.into_iter().flatten().any(|amount| amount.number() != 0);
+    let counted =
+        specs.into_iter().map(|(metric, always, values)| (always, Row { measure: metric, of: metrics.map(values) }));
     let counted = counted.filter(|(always, row)| *always || has_any(row.of)).map(|(_, row)| row);
-    let [median, slowest]: [fn(Response) -> Micros; 2] = [|one| one.median_us, |one| one.p99_us];
+    let [median, slowest]: [fn(Response) -> Micros; 2] = [|times| times.median_us, |times| times.p99_us];
     let latencies = [
-        (Metric::WriteMedian, metrics.map(|one| time(one.write_response, median))),
-        (Metric::WriteSlowest, metrics.map(|one| time(one.write_response, slowest))),
-        (Metric::ReadMedian, metrics.map(|one| time(one.read_response, median))),
-        (Metric::ReadSlowest, metrics.map(|one| time(one.read_response, slowest))),
+        (Metric::WriteMedian, metrics.map(|run| time(run.write_response, median))),
+        (Metric::WriteSlowest, metrics.map(|run| time(run.write_response, slowest))),
+        (Metric::ReadMedian, metrics.map(|run| time(run.read_response, median))),
+        (Metric::ReadSlowest, metrics.map(|run| time(run.read_response, slowest))),
     ];
-    let latencies = latencies.into_iter().map(|(metric, of)| Row { measure: metric, of });
+    let latencies = latencies.into_iter().map(|(metric, values)| Row { measure: metric, of: values });
     counted.chain(latencies.filter(|row| row.of != [None; 2])).collect()
 }

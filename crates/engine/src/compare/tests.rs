@@ -50,14 +50,14 @@ fn arrivals(scenario: &Scenario) -> Vec<(SimTime, RequestId)> {
 
 #[test]
 fn both_sides_have_the_same_clients() {
-    let one = built_in("async-loss");
+    let base = built_in("async-loss");
     for (pointer, value) in
         [(MODE, json!("sync")), ("/system/master_standby/standbys", json!(4)), ("/router", json!("vip"))]
     {
-        let other = with_field(&one, pointer, value);
-        let (one, other) = (arrivals(&one), arrivals(&other));
-        assert!(one.len() > 100);
-        assert_eq!(one, other, "{pointer}");
+        let changed = with_field(&base, pointer, value);
+        let (base, changed) = (arrivals(&base), arrivals(&changed));
+        assert!(base.len() > 100);
+        assert_eq!(base, changed, "{pointer}");
     }
 }
 
@@ -72,11 +72,11 @@ fn identical_scenarios_never_diverge() {
 /// Synchronous replication keeps the writes that asynchronous replication loses, at the cost of an earlier outage.
 #[test]
 fn synchronous_replication_trades_lost_writes_for_downtime() {
-    let one = built_in("async-loss");
-    let other = with_field(&one, MODE, json!("sync"));
-    let first = first([one.clone(), other.clone()], 60).expect("they differ");
+    let base = built_in("async-loss");
+    let changed = with_field(&base, MODE, json!("sync"));
+    let first = first([base.clone(), changed.clone()], 60).expect("the runs diverge");
     assert_eq!((first.at.us() / 1_000_000, first.of), (11, [None, Some(KeyEvent::Down)]), "{first:?}");
-    let metrics = [one, other].map(|scenario| {
+    let metrics = [base, changed].map(|scenario| {
         let mut player = Player::new(scenario);
         player.seek(at(60));
         player.metrics_recorder().metrics(at(60))
@@ -84,16 +84,16 @@ fn synchronous_replication_trades_lost_writes_for_downtime() {
     let rows = side_by_side(metrics.each_ref());
     let row = |metric| rows.iter().find(|row| row.measure == metric).expect("present");
     let lost = row(Metric::LostWrites);
-    assert_eq!((lost.better(), lost.difference().map(|(way, _)| way)), (Some(1), Some(Ordering::Less)));
+    assert_eq!((lost.better(), lost.difference().map(|(ordering, _)| ordering)), (Some(1), Some(Ordering::Less)));
     assert_eq!((row(Metric::Downtime).better(), row(Metric::WriteMedian).better()), (Some(0), Some(0)), "{rows:?}");
 }
 
 /// The same standby takes over in both runs, but in one it decides alone.
 #[test]
 fn slower_detection_diverges_at_the_promotion() {
-    let one = built_in("crash");
-    let slow = with_field(&one, "/system/master_standby/detection/heartbeat_us", json!(3_000_000));
-    let first = first([one, slow], 60).expect("they differ");
+    let base = built_in("crash");
+    let slow = with_field(&base, "/system/master_standby/detection/heartbeat_us", json!(3_000_000));
+    let first = first([base, slow], 60).expect("the runs diverge");
     let Divergence { at, of, .. } = first;
     assert!((10..20).contains(&(at.us() / 1_000_000)), "{first:?}");
     assert!(matches!(of, [Some(KeyEvent::Master(_)), None]), "{first:?}");
@@ -104,7 +104,7 @@ fn slower_detection_diverges_at_the_promotion() {
 fn five_nodes_fail_over_where_three_cannot() {
     let three = built_in("no-failover-without-majority");
     let five = with_field(&three, "/system/master_standby/standbys", json!(4));
-    let first = first([three, five], 60).expect("they differ");
+    let first = first([three, five], 60).expect("the runs diverge");
     assert!((13..20).contains(&(first.at.us() / 1_000_000)), "{first:?}");
     assert!(matches!(first.of, [None, Some(KeyEvent::Master(_))]), "{first:?}");
 }
@@ -113,16 +113,16 @@ fn five_nodes_fail_over_where_three_cannot() {
 /// waits.
 #[test]
 fn fencing_delays_the_promotion() {
-    let first = first(["split-brain", "split-brain-prevented"].map(built_in), 60).expect("they differ");
+    let first = first(["split-brain", "split-brain-prevented"].map(built_in), 60).expect("the runs diverge");
     assert!((11..16).contains(&(first.at.us() / 1_000_000)), "{first:?}");
     assert!(matches!(first.of, [Some(KeyEvent::Master(_)), None]), "{first:?}");
 }
 
 #[test]
 fn a_different_request_outcome_is_a_divergence() {
-    let one = built_in("pool-crash");
-    let other = with_field(&one, "/clients/attempts", json!(3));
-    let first = first([one, other], 60).expect("they differ");
+    let base = built_in("pool-crash");
+    let changed = with_field(&base, "/clients/attempts", json!(3));
+    let first = first([base, changed], 60).expect("the runs diverge");
     assert!(matches!(first.of, [Some(KeyEvent::Request(_)), Some(KeyEvent::Request(Outcome::Done))]), "{first:?}");
 }
 
@@ -142,24 +142,24 @@ fn an_incremental_search_finds_the_same_divergence() {
 /// A run that follows another matches a run with the same actions.
 #[test]
 fn a_following_run_mirrors_the_actions_of_another() {
-    let other = with_field(&built_in("crash"), MODE, json!("async"));
+    let changed = with_field(&built_in("crash"), MODE, json!("async"));
     let mut leader = Player::new(built_in("crash"));
-    let mut player = Player::new(other.clone());
+    let mut player = Player::new(changed.clone());
     let kill = |node| Action::MachineCrash { on: Target::Node(node) };
     let steps: [&dyn Fn(&mut Player); 8] = [
         &|leader| leader.seek(at(5)),
-        &|leader| _ = leader.act(kill(1)).expect("it is up"),
+        &|leader| _ = leader.act(kill(1)).expect("the node is running"),
         &|leader| leader.seek(at(20)),
-        &|leader| _ = leader.act(kill(2)).expect("it is up"),
+        &|leader| _ = leader.act(kill(2)).expect("the node is running"),
         &|leader| leader.seek(at(3)),
-        &|leader| _ = leader.act(kill(0)).expect("it is up"),
+        &|leader| _ = leader.act(kill(0)).expect("the node is running"),
         &|leader| _ = leader.undo(),
         &|leader| _ = leader.restart(Some(9)),
     ];
     for (number, step) in steps.into_iter().enumerate() {
         step(&mut leader);
         player.follow(leader.seed(), leader.actions(), leader.now());
-        let mut fresh = Player::with_seed(other.clone(), leader.seed());
+        let mut fresh = Player::with_seed(changed.clone(), leader.seed());
         fresh.follow(leader.seed(), leader.actions(), leader.now());
         assert_eq!((player.now(), player.hash()), (leader.now(), fresh.hash()), "after step {number}");
         assert_eq!(player.actions(), leader.actions());

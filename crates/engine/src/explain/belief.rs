@@ -128,26 +128,33 @@ impl Belief {
 
 /// Returns all false beliefs, most important first.
 pub fn beliefs(world: &World<Ha>) -> Vec<Belief> {
-    let mut all = stale_followers(world);
-    all.extend(stale_masters(world));
-    all.extend(stale_sessions(world));
-    all.extend(false_suspicions(world));
-    all.extend(misrouted_requests(world));
-    all.extend(gray_failures(world));
-    sort::by_key(&mut all, Belief::rank);
-    all
+    let mut found = stale_followers(world);
+    found.extend(stale_masters(world));
+    found.extend(stale_sessions(world));
+    found.extend(false_suspicions(world));
+    found.extend(misrouted_requests(world));
+    found.extend(gray_failures(world));
+    sort::by_key(&mut found, Belief::rank);
+    found
 }
 
-/// Returns the actual state of `whom` if it differs from what `who` assumes. `leads` means that `who` takes it for the
-/// master.
-fn actual_state(world: &World<Ha>, who: MachineId, whom: MachineId, leads: bool) -> Option<ActualState> {
-    let machine = world.machine(whom);
+/// Returns the actual state of `subject` if it differs from what `observer` assumes. `expects_master` means that
+/// `observer` takes it for the master.
+fn actual_state(
+    world: &World<Ha>,
+    observer: MachineId,
+    subject: MachineId,
+    expects_master: bool,
+) -> Option<ActualState> {
+    let machine = world.machine(subject);
     match machine.status() {
         Status::Down | Status::Crashed => Some(ActualState::Gone(StopReason::Down)),
         Status::Frozen => Some(ActualState::Gone(StopReason::Frozen)),
         Status::Starting | Status::Booting => Some(ActualState::Gone(StopReason::Starting)),
-        Status::Up if !can_communicate(world, who, whom) => Some(ActualState::CutOff),
-        Status::Up if leads && !machine.process().is_some_and(believes_it_is_master) => Some(ActualState::NotMaster),
+        Status::Up if !can_communicate(world, observer, subject) => Some(ActualState::CutOff),
+        Status::Up if expects_master && !machine.process().is_some_and(believes_it_is_master) => {
+            Some(ActualState::NotMaster)
+        }
         Status::Up => None,
     }
 }
@@ -160,12 +167,12 @@ fn believes_it_is_master(process: &Node) -> bool {
 }
 
 /// Groups machines that hold the same belief.
-fn grouped<K: PartialEq + Copy, T: Copy>(all: Vec<(MachineId, K, T)>) -> Vec<(Vec<(MachineId, T)>, K)> {
+fn grouped<K: PartialEq + Copy, T: Copy>(entries: Vec<(MachineId, K, T)>) -> Vec<(Vec<(MachineId, T)>, K)> {
     let mut groups: Vec<(Vec<(MachineId, T)>, K)> = Vec::new();
-    for (who, key, with) in all {
+    for (machine, key, value) in entries {
         match groups.iter_mut().find(|(_, known)| *known == key) {
-            Some((group, _)) => group.push((who, with)),
-            None => groups.push((vec![(who, with)], key)),
+            Some((group, _)) => group.push((machine, value)),
+            None => groups.push((vec![(machine, value)], key)),
         }
     }
     groups
@@ -188,7 +195,7 @@ fn stale_followers(world: &World<Ha>) -> Vec<Belief> {
     let config = world.config();
     let layout = &config.layout;
     let decider = config.shape().decider;
-    let whom = |id: MachineId| -> Option<MachineId> {
+    let followed_by = |id: MachineId| -> Option<MachineId> {
         let process = world.machine(id).process()?;
         match &process.kind {
             NodeKind::Data(node) if matches!(decider, Decider::Standby | Decider::Majority | Decider::Operator) => {
@@ -203,14 +210,14 @@ fn stale_followers(world: &World<Ha>) -> Vec<Belief> {
     };
     let time_left = |id: MachineId| left_us(world, id, world.machine(id).process()?.countdown()?);
     let mistaken = layout.data.iter().chain(&layout.members).chain(&layout.sentinels).filter_map(|id| {
-        let whom = whom(*id).filter(|whom| whom != id && world.machine(*id).status() == Status::Up)?;
-        Some((*id, (whom, actual_state(world, *id, whom, true)?), time_left(*id)))
+        let master = followed_by(*id).filter(|master| master != id && world.machine(*id).status() == Status::Up)?;
+        Some((*id, (master, actual_state(world, *id, master, true)?), time_left(*id)))
     });
-    let belief = |(who, (whom, state)): (Vec<(MachineId, Option<Micros>)>, _)| Belief::Follow {
-        whom,
+    let belief = |(followers, (master, state)): (Vec<(MachineId, Option<Micros>)>, _)| Belief::Follow {
+        whom: master,
         reality: state,
-        patience_us: who.iter().filter_map(|(_, left)| *left).min(),
-        who: who.into_iter().map(|(id, _)| id).collect(),
+        patience_us: followers.iter().filter_map(|(_, left)| *left).min(),
+        who: followers.into_iter().map(|(id, _)| id).collect(),
     };
     grouped(mistaken.collect()).into_iter().map(belief).collect()
 }
@@ -239,23 +246,23 @@ fn stale_masters(world: &World<Ha>) -> Vec<Belief> {
     }
     let leader = |id: &MachineId| Some((*id, world.machine(*id).process()?.leads()?, None));
     tiers.push(config.members().iter().filter_map(leader).collect());
-    let members = tiers.len() - 1;
+    let manager_tier = tiers.len() - 1;
     for (tier, masters) in tiers.into_iter().enumerate() {
         let newest = masters.iter().max_by_key(|(_, epoch, _)| *epoch).map(|(id, epoch, _)| (*id, *epoch));
-        let needs_majority = tier == members || config.votes() || config.nodes.fencing.lease.is_some();
-        for (who, epoch, lease_us) in masters {
-            let frozen = world.machine(who).status() == Status::Frozen;
-            let over = newest.filter(|(_, newest)| *newest > epoch);
-            let asked = if tier == members || decider == Decider::Majority {
+        let needs_majority = tier == manager_tier || config.votes() || config.nodes.fencing.lease.is_some();
+        for (master_id, epoch, lease_us) in masters {
+            let frozen = world.machine(master_id).status() == Status::Frozen;
+            let replaced_by = newest.filter(|(_, newest)| *newest > epoch);
+            let electorate = if tier == manager_tier || decider == Decider::Majority {
                 voters(world)
             } else {
                 Some(config.layout.voters().collect())
             };
-            let hears = asked.filter(|_| needs_majority && !frozen).map(|voters| {
-                (voters.iter().filter(|id| can_communicate(world, who, **id)).count(), voters.len() / 2 + 1)
+            let quorum = electorate.filter(|_| needs_majority && !frozen).map(|voters| {
+                (voters.iter().filter(|id| can_communicate(world, master_id, **id)).count(), voters.len() / 2 + 1)
             });
-            if over.is_some() || hears.is_some_and(|(heard, needed)| heard < needed) {
-                found.push(Belief::Rule { who, epoch, over, hears, lease_us, frozen });
+            if replaced_by.is_some() || quorum.is_some_and(|(reachable, needed)| reachable < needed) {
+                found.push(Belief::Rule { who: master_id, epoch, over: replaced_by, hears: quorum, lease_us, frozen });
             }
         }
     }
@@ -290,17 +297,17 @@ fn stale_sessions(world: &World<Ha>) -> Vec<Belief> {
 fn false_suspicions(world: &World<Ha>) -> Vec<Belief> {
     let config = world.config();
     let layout = &config.layout;
-    let whom = |id: MachineId| -> Option<MachineId> {
+    let suspected_by = |id: MachineId| -> Option<MachineId> {
         let process = world.machine(id).process()?;
         match &process.kind {
             NodeKind::Data(node) => {
-                let alarmed =
+                let is_suspecting =
                     matches!(node.role(), Role::Suspecting | Role::Candidate | Role::Fencing | Role::Promoting);
-                node.voter().master.filter(|_| alarmed)
+                node.voter().master.filter(|_| is_suspecting)
             }
             NodeKind::Member(member) => {
-                let alarmed = matches!(member.role(), Role::PreCandidate | Role::Candidate | Role::Looking);
-                manager(world).filter(|_| alarmed && !member.is_outside())
+                let is_suspecting = matches!(member.role(), Role::PreCandidate | Role::Candidate | Role::Looking);
+                manager(world).filter(|_| is_suspecting && !member.is_outside())
             }
             // During a failover a Sentinel gives clients the new master, but it is the old one that it suspects.
             NodeKind::Sentinel(sentinel) => Some(sentinel.memory().master).filter(|_| sentinel.finds_down().0),
@@ -308,14 +315,14 @@ fn false_suspicions(world: &World<Ha>) -> Vec<Belief> {
         }
     };
     let mistaken = layout.data.iter().chain(&layout.members).chain(&layout.sentinels).filter_map(|id| {
-        let whom = whom(*id).filter(|whom| whom != id && world.machine(*id).status() == Status::Up)?;
-        let master = world.machine(whom);
+        let suspect = suspected_by(*id).filter(|suspect| suspect != id && world.machine(*id).status() == Status::Up)?;
+        let master = world.machine(suspect);
         let is_alive = master.status() == Status::Up && master.process().is_some_and(believes_it_is_master);
-        is_alive.then(|| (*id, (whom, !can_communicate(world, *id, whom)), ()))
+        is_alive.then(|| (*id, (suspect, !can_communicate(world, *id, suspect)), ()))
     });
-    let belief = |(who, (whom, is_cut)): (Vec<(MachineId, ())>, _)| Belief::Miss {
-        who: who.into_iter().map(|(id, ())| id).collect(),
-        whom,
+    let belief = |(observers, (suspect, is_cut)): (Vec<(MachineId, ())>, _)| Belief::Miss {
+        who: observers.into_iter().map(|(id, ())| id).collect(),
+        whom: suspect,
         is_cut,
     };
     grouped(mistaken.collect()).into_iter().map(belief).collect()
@@ -329,11 +336,11 @@ fn misrouted_requests(world: &World<Ha>) -> Vec<Belief> {
     // An ensemble member forwards requests to the leader.
     let must_lead = shape.masters == Masters::One && shape.decider != Decider::Members;
     let mut mistaken = Vec::new();
-    let mut check = |who: MachineId, whom: MachineId, leads: bool| {
-        if let Some(state) = actual_state(world, who, whom, leads)
-            && !mistaken.contains(&(who, (whom, state), ()))
+    let mut check = |sender: MachineId, target: MachineId, leads: bool| {
+        if let Some(state) = actual_state(world, sender, target, leads)
+            && !mistaken.contains(&(sender, (target, state), ()))
         {
-            mistaken.push((who, (whom, state), ()));
+            mistaken.push((sender, (target, state), ()));
         }
     };
     for (id, machine) in world.machines().filter(|(_, machine)| machine.status() == Status::Up) {
@@ -348,15 +355,15 @@ fn misrouted_requests(world: &World<Ha>) -> Vec<Belief> {
                 (0..config.shards()).filter_map(|shard| gateway.route(shard)).for_each(|to| check(id, to, false));
             }
             Some(NodeKind::Balancer(balancer)) => {
-                let all = layout.data.iter().zip(balancer.backends());
-                all.filter(|(_, backend)| balancer.sends_to(backend)).for_each(|(to, _)| check(id, *to, false));
+                let backends = layout.data.iter().zip(balancer.backends());
+                backends.filter(|(_, backend)| balancer.sends_to(backend)).for_each(|(to, _)| check(id, *to, false));
             }
             _ => {}
         }
     }
-    let belief = |(who, (whom, state)): (Vec<(MachineId, ())>, _)| Belief::Ask {
-        who: who.into_iter().map(|(id, ())| id).collect(),
-        whom,
+    let belief = |(senders, (target, state)): (Vec<(MachineId, ())>, _)| Belief::Ask {
+        who: senders.into_iter().map(|(id, ())| id).collect(),
+        whom: target,
         reality: state,
     };
     grouped(mistaken).into_iter().map(belief).collect()

@@ -28,21 +28,21 @@ pub struct Code {
 
 /// Returns the function that contains `location`, or `None` if the crate was built without those sources.
 pub fn code_at(location: SourceLocation) -> Option<Code> {
-    let all = String::from_utf8(decompress_to_vec_with_limit(COMPRESSED, MAX_BYTES).ok()?).ok()?;
+    let source = String::from_utf8(decompress_to_vec_with_limit(COMPRESSED, MAX_BYTES).ok()?).ok()?;
     let path = location.file().replace('\\', "/");
-    all.split(HEADER_PREFIX).find_map(|text| function(text, &path, location.line()))
+    source.split(HEADER_PREFIX).find_map(|text| function(text, &path, location.line()))
 }
 
 fn function(text: &str, path: &str, line: u32) -> Option<Code> {
     let (head, text) = text.split_once('\n')?;
     let (file, first_line) = head.split_once(':')?;
     let first_line: u32 = first_line.parse().ok()?;
-    let told_at = line.checked_sub(first_line)? as usize;
+    let note_line = line.checked_sub(first_line)? as usize;
     let lines: Vec<&str> = text.lines().collect();
-    if !path.ends_with(file) || told_at >= lines.len() {
+    if !path.ends_with(file) || note_line >= lines.len() {
         return None;
     }
     let indent = lines[0].len() - lines[0].trim_start().len();
     let lines = lines.into_iter().map(|line| line.get(indent..).unwrap_or_default().to_owned()).collect();
-    Some(Code { file: file.to_owned(), first_line, lines, told_at })
+    Some(Code { file: file.to_owned(), first_line, lines, told_at: note_line })
 }

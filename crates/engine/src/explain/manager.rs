@@ -11,8 +11,8 @@ use ha_lab_systems::ha::{Ha, Node};
 /// Returns the manager's leader in the newest term, whether running or frozen.
 pub fn manager(world: &World<Ha>) -> Option<MachineId> {
     let members = world.config().members();
-    let leads = members.iter().filter_map(|id| Some((world.machine(*id).process()?.leads()?, *id)));
-    leads.max().map(|(_, id)| id)
+    let leaders = members.iter().filter_map(|id| Some((world.machine(*id).process()?.leads()?, *id)));
+    leaders.max().map(|(_, id)| id)
 }
 
 /// Returns the leader's registry, or else the newest one known to any process.
@@ -23,9 +23,12 @@ pub fn registry(world: &World<Ha>) -> Option<Rc<Registry>> {
     }
     let known = world.machines().filter_map(|(_, machine)| {
         let process = machine.process()?;
-        let of_member = process.member().map(Member::registry);
-        let of_worker = process.holder().map(|worker| worker.registrar().map());
-        of_member.or(of_worker).or(process.gateway().map(|gateway| gateway.registrar().map())).map(Rc::clone)
+        let member_registry = process.member().map(Member::registry);
+        let worker_registry = process.holder().map(|worker| worker.registrar().map());
+        member_registry
+            .or(worker_registry)
+            .or(process.gateway().map(|gateway| gateway.registrar().map()))
+            .map(Rc::clone)
     });
     known.max_by_key(|registry| registry.revision())
 }
@@ -39,7 +42,7 @@ pub fn member(machine: &Machine<Ha>) -> Option<&Member> {
 pub fn session_time_left(world: &World<Ha>, worker: u8) -> Option<Micros> {
     let machine = world.machine(manager(world)?);
     let leader = member(machine)?;
-    leader.claims().find(|(claimed, _)| *claimed == worker)?;
+    leader.claims().find(|(holder, _)| *holder == worker)?;
     let now = machine.local(world.now());
     let left = |wanted: RegistryTimer| {
         let armed = machine.timers().iter().find(|armed| armed.timer == Timer::Registry(wanted));
@@ -48,8 +51,8 @@ pub fn session_time_left(world: &World<Ha>, worker: u8) -> Option<Micros> {
     match world.config().ensemble()?.protocol {
         Protocol::Raft(_) => left(RegistryTimer::Lease(worker)),
         Protocol::Zab(zab) => {
-            let more = leader.ticks_left(worker)?.saturating_sub(1);
-            Some(left(RegistryTimer::Tick)? + u64::from(more) * zab.tick_us)
+            let extra_ticks = leader.ticks_left(worker)?.saturating_sub(1);
+            Some(left(RegistryTimer::Tick)? + u64::from(extra_ticks) * zab.tick_us)
         }
     }
 }

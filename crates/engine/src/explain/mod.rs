@@ -18,10 +18,10 @@
 //! player.act(Action::MachineCrash { on: Target::Master }).unwrap();
 //! player.seek(SimTime::from_us(9_000_000));
 //!
-//! let now = Explanation::of(&player);
-//! let Belief::Follow { who, .. } = &now.beliefs[0] else { panic!("{:?}", now.beliefs) };
+//! let explanation = Explanation::of(&player);
+//! let Belief::Follow { who, .. } = &explanation.beliefs[0] else { panic!("{explanation:?}") };
 //! assert_eq!(who.len(), 2, "both standbys still follow the dead master");
-//! let (at, _) = now.forecast.master.expect("one of them takes over");
+//! let (at, _) = explanation.forecast.master.expect("one of them takes over");
 //! player.seek(at);
 //! assert!(Explanation::of(&player).leader.is_some());
 //! ```
@@ -142,10 +142,10 @@ impl Explanation {
         let (now, world) = (player.now(), player.world());
         let status = service_status(player);
         let has_roles = world.config().shape().masters == Masters::One;
-        let runs = |id: &MachineId| world.machine(*id).status() == Status::Up;
-        let leader = current_master(world).filter(|id| has_roles && runs(id));
-        let nearest = || {
-            let standby = best_standby(world).filter(runs)?;
+        let is_up = |id: &MachineId| world.machine(*id).status() == Status::Up;
+        let leader = current_master(world).filter(|id| has_roles && is_up(id));
+        let best_candidate = || {
+            let standby = best_standby(world).filter(is_up)?;
             Some((standby, why_not_master(world, standby)?))
         };
         Self {
@@ -154,7 +154,7 @@ impl Explanation {
             notice_us: leader.and_then(|leader| notice_us(world, leader)),
             beliefs: beliefs(world),
             troubles: trouble::troubles(world),
-            obstacle: if has_roles && leader.is_none() { nearest() } else { None },
+            obstacle: if has_roles && leader.is_none() { best_candidate() } else { None },
             write: oldest_write(world).filter(|_| !matches!(status, ServiceStatus::Served | ServiceStatus::Unknown)),
             lost: player.metrics_recorder().lost(),
             forecast: forecast(world, now, outlook),
@@ -201,8 +201,8 @@ fn notice_us(world: &World<Ha>, leader: MachineId) -> Option<Micros> {
     }
     let time_left = |id: &MachineId| {
         let machine = world.machine(*id);
-        let wanted = machine.process()?.countdown()?;
-        let armed = machine.timers().iter().find(|armed| armed.timer == wanted)?;
+        let countdown = machine.process()?.countdown()?;
+        let armed = machine.timers().iter().find(|armed| armed.timer == countdown)?;
         Some(armed.deadline.since(armed.set_at))
     };
     config.layout.data.iter().filter(|id| **id != leader).filter_map(time_left).min()
@@ -212,11 +212,11 @@ fn forecast(world: &World<Ha>, now: SimTime, outlook: &Outlook) -> Forecast {
     let key_events = outlook.turns(now);
     // Ignore the manager's own elections, which don't choose a master for the data.
     let members = &world.config().layout.members;
-    let becomes = |record: &&RecordedEvent| match record.event {
+    let is_promotion = |record: &&RecordedEvent| match record.event {
         Event::Note { machine, note: Note::BecameMaster { .. }, .. } => !members.contains(&machine),
         _ => false,
     };
-    let master = key_events.iter().find(becomes).and_then(|record| Some((record.at, record.event.machine()?)));
+    let master = key_events.iter().find(is_promotion).and_then(|record| Some((record.at, record.event.machine()?)));
     Forecast {
         next: key_events.first().copied(),
         master,

@@ -95,18 +95,18 @@ pub enum Obstacle {
         /// Whether the manager has no leader, and so can't decide.
         leaderless: bool,
     },
-    /// Its database is down, while its agent runs.
+    /// The node's database is down, while its agent is running.
     DatabaseDown,
-    /// It is further behind than the lag limit allows.
+    /// The node is further behind than the lag limit allows.
     Lagging {
-        /// By how many writes.
+        /// The lag, in writes.
         behind: u32,
     },
     /// The monitor's rules hold the failover back.
     Deferred {
-        /// Why.
+        /// The reason for the delay.
         why: Deferral,
-        /// For how much longer at most.
+        /// The maximum time remaining.
         left_us: Micros,
     },
 }
@@ -155,12 +155,12 @@ pub fn why_not_master(world: &World<Ha>, id: MachineId) -> Option<Obstacle> {
     }
     let process = process?;
     match &process.kind {
-        NodeKind::Member(member) => Some(of_member(world, id, member)),
-        _ => of_node(world, id, process, sole_data_node(process)?),
+        NodeKind::Member(member) => Some(member_obstacle(world, id, member)),
+        _ => node_obstacle(world, id, process, sole_data_node(process)?),
     }
 }
 
-fn of_node(world: &World<Ha>, id: MachineId, process: &Node, node: &DataNode) -> Option<Obstacle> {
+fn node_obstacle(world: &World<Ha>, id: MachineId, process: &Node, node: &DataNode) -> Option<Obstacle> {
     let config = world.config();
     let left = |timer| left_us(world, id, timer_of(process, timer));
     match node.state() {
@@ -188,7 +188,7 @@ fn of_node(world: &World<Ha>, id: MachineId, process: &Node, node: &DataNode) ->
         return Some(Obstacle::Deferred { why, left_us });
     }
     match config.shape().decider {
-        Decider::Manager => return Some(by_manager(world)),
+        Decider::Manager => return Some(manager_obstacle(world)),
         Decider::Sentinels => {
             let sentinels = config.layout.sentinels.iter().filter_map(|id| world.machine(*id).process()?.sentinel());
             return sentinels.map(|sentinel| Obstacle::Sentinels { master: sentinel.master() }).next();
@@ -242,13 +242,13 @@ fn votes_for(world: &World<Ha>, id: MachineId, node: &DataNode) -> Votes {
     // A candidate that learns of a newer epoch retries with an even newer one.
     let newest = known.max().unwrap_or(0).max(node.voter().epoch);
     let epoch = layout.epoch_after(newest, layout.data_index(id).unwrap_or(0));
-    let ask = VoteRequest { epoch, last: node.log_end(), handover: 0, pre: true };
+    let request = VoteRequest { epoch, last: node.log_end(), handover: 0, pre: true };
     let mut votes = Votes { needed: layout.majority(), agree: vec![id], ..Votes::default() };
     for voter in layout.voters().filter(|voter| *voter != id) {
         let answer = match world.machine(voter).process().map(|process| &process.kind) {
             _ if !can_communicate(world, id, voter) => None,
-            Some(NodeKind::Data(other)) => Some(other.would_say(id, ask)),
-            Some(NodeKind::Witness(witness)) => Some(witness.would_say(id, ask)),
+            Some(NodeKind::Data(other)) => Some(other.would_say(id, request)),
+            Some(NodeKind::Witness(witness)) => Some(witness.would_say(id, request)),
             _ => None,
         };
         match answer {
@@ -260,17 +260,17 @@ fn votes_for(world: &World<Ha>, id: MachineId, node: &DataNode) -> Votes {
     votes
 }
 
-fn by_manager(world: &World<Ha>) -> Obstacle {
+fn manager_obstacle(world: &World<Ha>) -> Obstacle {
     let registry = registry(world).unwrap_or_default();
     let owner = registry.shard(0).and_then(|shard| shard.owner);
     let machine = owner.map(|index| world.config().layout.data[usize::from(index)]);
-    let gone = machine.is_some_and(|id| world.machine(id).status() != Status::Up);
-    let left_us = owner.filter(|_| gone).and_then(|index| session_time_left(world, index));
+    let is_owner_down = machine.is_some_and(|id| world.machine(id).status() != Status::Up);
+    let left_us = owner.filter(|_| is_owner_down).and_then(|index| session_time_left(world, index));
     Obstacle::Manager { owner: machine, left_us, leaderless: manager(world).is_none() }
 }
 
 /// Returns what keeps an ensemble member from leading.
-fn of_member(world: &World<Ha>, id: MachineId, member: &Member) -> Obstacle {
+fn member_obstacle(world: &World<Ha>, id: MachineId, member: &Member) -> Obstacle {
     let members = voters(world).unwrap_or_default();
     if member.is_outside() {
         return Obstacle::Amnesia;

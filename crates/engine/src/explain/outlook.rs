@@ -34,7 +34,7 @@ pub struct Outlook {
     until: SimTime,
     pub(super) key_events: Vec<RecordedEvent>,
     /// The number of the copy's key events processed so far.
-    read: usize,
+    processed: usize,
     /// The times at which writes start or stop being served.
     service: Vec<(SimTime, bool)>,
     /// When a write last failed, and when the current partial outage began.
@@ -50,18 +50,18 @@ impl Outlook {
     /// Starts a lookahead from the playhead.
     pub fn begin(player: &Player) -> Self {
         let (now, world) = (player.now(), player.world());
-        let far = world.machines().flat_map(|(_, machine)| {
+        let longest_wait_us = world.machines().flat_map(|(_, machine)| {
             let local = machine.local(now);
             machine
                 .timers()
                 .iter()
-                .filter(|armed| takes_long(armed.timer))
+                .filter(|armed| is_long_timer(armed.timer))
                 .map(move |armed| armed.deadline.since(local))
         });
         let deferred =
             world.machines().filter_map(|(_, machine)| machine.process()?.data()?.deferral(machine.local(now)));
-        let far = far.chain(deferred.map(|(_, left_us)| left_us));
-        let far = far.max().unwrap_or(0).min(limits::LONGEST_TIMER_US) + limits::AFTER_TIMER_US;
+        let longest_wait_us = longest_wait_us.chain(deferred.map(|(_, left_us)| left_us));
+        let longest_wait_us = longest_wait_us.max().unwrap_or(0).min(limits::LONGEST_TIMER_US) + limits::AFTER_TIMER_US;
         let serves = player.metrics_recorder().service(now).writes == Health::Up;
         Self {
             run: Rc::clone(world.config()),
@@ -69,10 +69,10 @@ impl Outlook {
             from: now,
             order: world.events(),
             ahead: Some(Box::new(player.ahead())),
-            horizon: now.after(far.max(limits::HORIZON_US)),
+            horizon: now.after(longest_wait_us.max(limits::HORIZON_US)),
             until: now,
             key_events: Vec::new(),
-            read: 0,
+            processed: 0,
             service: vec![(now, serves)],
             failed_at: None,
             partly_since: None,
@@ -88,19 +88,19 @@ impl Outlook {
         outlook
     }
 
-    /// Continues until `enough`, which is called after each step, returns true. Returns whether the lookahead is
+    /// Continues until `should_stop`, which is called after each step, returns true. Returns whether the lookahead is
     /// complete.
-    pub fn look(&mut self, mut enough: impl FnMut() -> bool) -> bool {
+    pub fn look(&mut self, mut should_stop: impl FnMut() -> bool) -> bool {
         while let Some(ahead) = &mut self.ahead {
             ahead.play(ahead.now().after(limits::STEP_US));
             self.until = ahead.now();
-            for record in &ahead.story()[self.read..] {
+            for record in &ahead.story()[self.processed..] {
                 if self.key_events.len() < limits::KEY_EVENTS && is_key_event(&record.event) {
                     self.key_events.push(*record);
                 }
                 self.horizon = self.horizon.max(horizon_after(record, self.from));
             }
-            self.read = ahead.story().len();
+            self.processed = ahead.story().len();
             let writes = ahead.metrics_recorder().service(self.until).writes;
             let serves = writes == Health::Up;
             self.failed_at = (writes >= Health::Failing).then_some(self.until).or(self.failed_at);
@@ -120,7 +120,7 @@ impl Outlook {
             let has_settled = self.until.since(self.waited_at) >= limits::SETTLED_US;
             if has_settled || self.until >= self.horizon || ahead.world().events() - self.order > limits::EVENTS {
                 self.ahead = None;
-            } else if enough() {
+            } else if should_stop() {
                 return false;
             }
         }
@@ -135,12 +135,13 @@ impl Outlook {
     /// Whether the forecast is still valid for the player.
     pub fn holds_for(&self, player: &Player) -> bool {
         let after = player.story().iter().rev().take_while(|record| record.order >= self.order);
-        let is_done = |event: &Event<Ha>| matches!(event, Event::Fault { origin, .. } if *origin != Origin::Process);
+        let is_injected =
+            |event: &Event<Ha>| matches!(event, Event::Fault { origin, .. } if *origin != Origin::Process);
         // A different run can have the same branch ID and time.
         Rc::ptr_eq(player.world().config(), &self.run)
             && player.branch() == self.branch
             && (self.from..=self.until).contains(&player.now())
-            && !after.map(|record| &record.event).any(is_done)
+            && !after.map(|record| &record.event).any(is_injected)
     }
 
     /// Returns the time up to which the forecast was simulated.
@@ -184,16 +185,16 @@ impl Outlook {
 
 /// Returns how far a lookahead that began at `from` must run to see what an event leads to.
 fn horizon_after(record: &RecordedEvent, from: SimTime) -> SimTime {
-    let (wait_us, most_us) = match record.event {
+    let (wait_us, max_us) = match record.event {
         Event::Note { note: Note::BecameMaster { .. }, .. } => (0, limits::HORIZON_US),
         Event::Note { note: Note::FailoverDeferred { left_us, .. }, .. } => (left_us, limits::LONGEST_TIMER_US),
         _ => return from,
     };
-    record.at.after(wait_us).min(from.after(most_us)).after(limits::AFTER_TIMER_US)
+    record.at.after(wait_us).min(from.after(max_us)).after(limits::AFTER_TIMER_US)
 }
 
 /// Whether the timer can run long enough to extend the horizon.
-fn takes_long(timer: Timer) -> bool {
+fn is_long_timer(timer: Timer) -> bool {
     matches!(
         timer,
         Timer::Operator | Timer::Recovery | Timer::Restore | Timer::LeaseWait | Timer::Fence | Timer::FenceDone(_)
@@ -210,7 +211,7 @@ fn has_timer_older_than(world: &World<Ha>, us: Micros) -> bool {
 
 /// Whether any machine is starting or changing roles.
 pub(super) fn is_in_transition(world: &World<Ha>) -> bool {
-    let moves = |role: Role| {
+    let is_transitional = |role: Role| {
         matches!(
             role,
             Role::Suspecting
@@ -229,10 +230,10 @@ pub(super) fn is_in_transition(world: &World<Ha>) -> bool {
     world.machines().any(|(_, machine)| match machine.status() {
         Status::Starting | Status::Booting => true,
         Status::Up => machine.process().is_some_and(|process| {
-            let managed = |node: &DataNode| moves(node.role()) && node.role() != Role::Rejoining;
+            let managed = |node: &DataNode| is_transitional(node.role()) && node.role() != Role::Rejoining;
             match process.holder() {
                 Some(worker) => worker.database() != Database::Running || process.data_nodes().any(managed),
-                None => moves(process.role()),
+                None => is_transitional(process.role()),
             }
         }),
         Status::Frozen | Status::Crashed | Status::Down => false,

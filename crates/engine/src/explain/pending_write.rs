@@ -98,22 +98,22 @@ pub fn oldest_write_of(world: &World<Ha>, client_groups: &[MachineId]) -> Option
             if oldest.as_ref().is_some_and(|(known, _)| *known >= key) {
                 continue;
             }
-            let why = match pending.target {
+            let blocked_by = match pending.target {
                 None => WriteBlocker::Pause,
                 Some(target) => blocker(world, *clients, target, pending.id, pending.op.key),
             };
-            let waiting = PendingWrite {
+            let write = PendingWrite {
                 id: pending.id,
                 site: *clients,
                 attempt: pending.attempt + 1,
                 since_us,
                 patience_us: armed.deadline.since(now),
-                why,
+                why: blocked_by,
             };
-            oldest = Some((key, waiting));
+            oldest = Some((key, write));
         }
     }
-    oldest.map(|(_, waiting)| waiting)
+    oldest.map(|(_, write)| write)
 }
 
 /// Returns what blocks a write that was sent to `target`.
@@ -156,10 +156,10 @@ fn log_blocker(world: &World<Ha>, id: RequestId) -> Option<WriteBlocker> {
     for machine in &layout.data {
         let Some(process) = world.machine(*machine).process() else { continue };
         for node in process.data_nodes() {
-            let waits = node
+            let pending = node
                 .as_master()
                 .and_then(|master| Some((master, master.waiting.iter().find(|waiting| waiting.id == id)?.index)));
-            if let Some((master, index)) = waits {
+            if let Some((master, index)) = pending {
                 return Some(master_blocker(world, *machine, node, master, index));
             }
         }
@@ -193,13 +193,13 @@ fn master_blocker(world: &World<Ha>, machine: MachineId, node: &DataNode, master
         waited_for = (0..data.len()).filter(|other| data[*other] != machine).collect();
         needed = waited_for.len();
     }
-    let has = |other: &usize| master.peers[*other].has >= index;
-    let have = waited_for.iter().filter(|other| has(other)).count();
+    let has_write = |other: &usize| master.peers[*other].has >= index;
+    let have = waited_for.iter().filter(|other| has_write(other)).count();
     if have >= needed || waited_for.is_empty() {
         let is_slow = replication.durability == Durability::Synced && node.synced_index() < index;
         return if is_slow { WriteBlocker::Disk { master: machine } } else { WriteBlocker::OnItsWay { to: machine } };
     }
-    let missing = waited_for.into_iter().filter(|other| !has(other));
+    let missing = waited_for.into_iter().filter(|other| !has_write(other));
     let missing = missing.map(|other| (data[other], lag_reason(world, machine, data[other]))).collect();
     WriteBlocker::Copies { master: machine, have, needed, missing }
 }
@@ -212,21 +212,23 @@ fn ensemble_blocker(world: &World<Ha>, id: RequestId) -> Option<WriteBlocker> {
     let master = manager(world)?;
     let leader = world.machine(master).process()?.member()?;
     let found = leader.log().newest_first().take(64).find(|(_, entry)| entry.request == Some(id))?;
-    let at = found.0;
-    if at.index <= leader.committed() {
+    let position = found.0;
+    if position.index <= leader.committed() {
         return Some(WriteBlocker::OnItsWay { to: master });
     }
     let members = voters(world)?;
-    let has = |other: &MachineId| {
+    let has_write = |other: &MachineId| {
         let member = world.machine(*other).process().and_then(Node::member);
-        member.is_some_and(|member| member.synced_index() >= at.index && member.log().pos(at.index) == Some(at))
+        member.is_some_and(|member| {
+            member.synced_index() >= position.index && member.log().pos(position.index) == Some(position)
+        })
     };
     let others = || members.iter().filter(|other| **other != master);
     let missing =
-        others().filter(|other| !has(other)).map(|other| (*other, lag_reason(world, master, *other))).collect();
+        others().filter(|other| !has_write(other)).map(|other| (*other, lag_reason(world, master, *other))).collect();
     Some(WriteBlocker::Copies {
         master,
-        have: others().filter(|other| has(other)).count(),
+        have: others().filter(|other| has_write(other)).count(),
         needed: members.len() / 2,
         missing,
     })

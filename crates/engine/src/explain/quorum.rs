@@ -57,9 +57,9 @@ pub(super) fn is_running(world: &World<Ha>, id: MachineId) -> bool {
 }
 
 /// Whether both machines are running and can reach each other.
-pub fn can_communicate(world: &World<Ha>, one: MachineId, other: MachineId) -> bool {
+pub fn can_communicate(world: &World<Ha>, first: MachineId, second: MachineId) -> bool {
     let passes = |from: MachineId, to: MachineId| from == to || world.network().passes(from, to);
-    is_running(world, one) && is_running(world, other) && passes(one, other) && passes(other, one)
+    is_running(world, first) && is_running(world, second) && passes(first, second) && passes(second, first)
 }
 
 /// Returns the ensemble's membership according to its leader, or else the newest committed one.
@@ -71,8 +71,8 @@ pub fn configuration(world: &World<Ha>) -> Option<Vec<MachineId>> {
     let committed = members.map(|member| match member.inside() {
         CoreRef::Raft(server) => (server.commit().into(), server.committed_members().voters().collect()),
         CoreRef::Zab(server) => {
-            let now = server.voters().now;
-            (now.version.word(), now.members.iter().collect())
+            let current = server.voters().now;
+            (current.version.word(), current.members.iter().collect())
         }
     });
     committed.max_by_key(|(newest, _)| *newest).map(|(_, members)| members)

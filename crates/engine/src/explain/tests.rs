@@ -28,11 +28,11 @@ fn for_each_sample(mut visit: impl FnMut(&str, &Player)) {
         let mut times: Vec<Micros> = (0..SAMPLES).map(|_| rng.below(SPAN_US)).collect();
         times.sort_unstable();
         let mut player = Player::new(scenario);
-        for label in times {
-            player.seek(SimTime::from_us(label));
+        for at_us in times {
+            player.seek(SimTime::from_us(at_us));
             let name = preset.name;
             visit(
-                &format!("?scenario={name}&at={label}us (reproduce with LAB_SEED={seed} cargo test explain)"),
+                &format!("?scenario={name}&at={at_us}us (reproduce with LAB_SEED={seed} cargo test explain)"),
                 &player,
             );
         }
@@ -41,8 +41,8 @@ fn for_each_sample(mut visit: impl FnMut(&str, &Player)) {
 
 /// Returns the time of the next user action, scheduled fault or random fault. A forecast holds only until then.
 fn disturbed_at(later: &Player, order: u64) -> SimTime {
-    let outside = |event: &Event<Ha>| matches!(event, Event::Fault { origin, .. } if *origin != Origin::Process);
-    let found = later.story().iter().find(|record| record.order >= order && outside(&record.event));
+    let is_injected = |event: &Event<Ha>| matches!(event, Event::Fault { origin, .. } if *origin != Origin::Process);
+    let found = later.story().iter().find(|record| record.order >= order && is_injected(&record.event));
     found.map_or(SimTime::NEVER, |record| record.at)
 }
 
@@ -52,81 +52,87 @@ fn check_forecast(label: &str, player: &Player, outlook: &Outlook, forecast: For
     let mut later = player.clone();
     later.seek(outlook.until());
     let disturbed = disturbed_at(&later, order);
-    let what = |record: &RecordedEvent| (record.at, record.event);
-    let happened = later.story().iter().filter(|record| record.order >= order && is_key_event(&record.event)).map(what);
+    let time_and_event = |record: &RecordedEvent| (record.at, record.event);
+    let happened =
+        later.story().iter().filter(|record| record.order >= order && is_key_event(&record.event)).map(time_and_event);
     let happened: Vec<_> = happened.take(limits::KEY_EVENTS).take_while(|(at, _)| *at < disturbed).collect();
-    let predicted: Vec<_> = outlook.key_events.iter().map(what).take_while(|(at, _)| *at < disturbed).collect();
+    let predicted: Vec<_> =
+        outlook.key_events.iter().map(time_and_event).take_while(|(at, _)| *at < disturbed).collect();
     assert_eq!(predicted, happened, "{label}");
-    let there = |then: SimTime| {
-        let mut there = player.clone();
-        there.seek(then);
-        there
+    let player_at = |time: SimTime| {
+        let mut copy = player.clone();
+        copy.seek(time);
+        copy
     };
-    let mut judged = 0;
-    for (wanted, served) in [(forecast.served, true), (forecast.unserved, false)] {
-        let Some(then) = wanted.filter(|then| *then < disturbed) else { continue };
-        let serves = there(then).metrics_recorder().service(then).writes == Health::Up;
-        assert_eq!(serves, served, "{label}: writes at {} µs", then.us());
-        judged += 1;
+    let mut checked = 0;
+    for (predicted_at, served) in [(forecast.served, true), (forecast.unserved, false)] {
+        let Some(time) = predicted_at.filter(|time| *time < disturbed) else { continue };
+        let serves = player_at(time).metrics_recorder().service(time).writes == Health::Up;
+        assert_eq!(serves, served, "{label}: writes at {} µs", time.us());
+        checked += 1;
     }
-    if let Some(then) = forecast.partly.filter(|then| *then < disturbed) {
+    if let Some(time) = forecast.partly.filter(|time| *time < disturbed) {
         assert_eq!(
-            there(then).metrics_recorder().service(then).writes,
+            player_at(time).metrics_recorder().service(time).writes,
             Health::PartlyDown,
             "{label}: at {} µs",
-            then.us()
+            time.us()
         );
-        judged += 1;
+        checked += 1;
     }
     // If the forecast says that writes are only delayed, none may fail.
-    if let Some(then) = forecast.served.filter(|then| *then < disturbed && !forecast.fails) {
-        let outages = |player: &Player| player.metrics_recorder().incidents().iter().filter(|one| !one.open()).count();
+    if let Some(time) = forecast.served.filter(|time| *time < disturbed && !forecast.fails) {
+        let outages =
+            |player: &Player| player.metrics_recorder().incidents().iter().filter(|incident| !incident.open()).count();
         let begun = player.metrics_recorder().incidents().len();
-        assert!(outages(&there(then)) <= begun, "{label}: an outage before {} µs", then.us());
+        assert!(outages(&player_at(time)) <= begun, "{label}: an outage before {} µs", time.us());
     }
-    if let Some((then, who)) = forecast.master.filter(|(then, _)| *then < disturbed) {
-        let there = there(then);
-        let leads = there.world().machine(who).process().is_some_and(oracle::leads);
-        assert!(leads, "{label}: {who:?} is not master at {} µs", then.us());
-        judged += 1;
+    if let Some((time, master)) = forecast.master.filter(|(time, _)| *time < disturbed) {
+        let promoted = player_at(time);
+        let leads = promoted.world().machine(master).process().is_some_and(oracle::leads);
+        assert!(leads, "{label}: {master:?} is not master at {} µs", time.us());
+        checked += 1;
     }
-    judged
+    checked
 }
 
 #[test]
 fn reported_beliefs_are_false_and_forecasts_come_true() {
-    let (mut wrong, mut came_true) = (0, 0);
+    let (mut false_beliefs, mut predictions) = (0, 0);
     for_each_sample(|label, player| {
         let outlook = Outlook::of(player);
-        let now = Explanation::with(player, &outlook);
-        for belief in &now.beliefs {
+        let explanation = Explanation::with(player, &outlook);
+        for belief in &explanation.beliefs {
             oracle::check(player.world(), belief).unwrap_or_else(|why| panic!("{label}: {belief:?}: {why}"));
-            wrong += 1;
+            false_beliefs += 1;
         }
-        for trouble in &now.troubles {
-            let Trouble::Apart([one, other]) = *trouble else { continue };
+        for trouble in &explanation.troubles {
+            let Trouble::Apart([first, second]) = *trouble else { continue };
             let network = player.world().network();
-            assert!(!network.passes(one, other) || !network.passes(other, one), "{label}: {trouble:?}");
+            assert!(!network.passes(first, second) || !network.passes(second, first), "{label}: {trouble:?}");
         }
-        let all_run = player.world().machines().all(|(_, machine)| machine.status() == Status::Up);
-        assert!(all_run || !now.is_calm(), "{label}: reported as calm while a machine is down");
-        came_true += check_forecast(label, player, &outlook, now.forecast);
+        let all_up = player.world().machines().all(|(_, machine)| machine.status() == Status::Up);
+        assert!(all_up || !explanation.is_calm(), "{label}: reported as calm while a machine is down");
+        predictions += check_forecast(label, player, &outlook, explanation.forecast);
     });
-    assert!(wrong > 100 && came_true > 100, "too few cases were sampled: {wrong} false beliefs, {came_true} forecasts");
+    assert!(
+        false_beliefs > 100 && predictions > 100,
+        "too few cases were sampled: {false_beliefs} false beliefs, {predictions} forecasts"
+    );
 }
 
 /// A forecast must not be reused for another run that is at the same time.
 #[test]
 fn a_forecast_is_not_reused_for_another_run() {
-    let [one, other] = ["crash", "async-loss"].map(|name| {
+    let [first, second] = ["crash", "async-loss"].map(|name| {
         let mut player = Player::new(
             parse(presets().iter().find(|preset| preset.name == name).expect("a built-in scenario").json).unwrap(),
         );
         player.seek(SimTime::from_us(12_000_000));
         player
     });
-    let outlook = Outlook::of(&one);
-    assert!(outlook.holds_for(&one) && !outlook.holds_for(&other));
+    let outlook = Outlook::of(&first);
+    assert!(outlook.holds_for(&first) && !outlook.holds_for(&second));
 }
 
 #[test]

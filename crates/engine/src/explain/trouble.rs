@@ -38,8 +38,8 @@ pub enum Trouble {
 /// Returns all current problems, most severe first.
 pub(super) fn troubles(world: &World<Ha>) -> Vec<Trouble> {
     let clients = &world.config().layout.clients;
-    let which = |is: &dyn Fn(MachineId) -> bool| -> Vec<MachineId> {
-        world.machines().map(|(id, _)| id).filter(|id| !clients.contains(id) && is(*id)).collect()
+    let matching = |predicate: &dyn Fn(MachineId) -> bool| -> Vec<MachineId> {
+        world.machines().map(|(id, _)| id).filter(|id| !clients.contains(id) && predicate(*id)).collect()
     };
     let status = |id: MachineId| world.machine(id).status();
     let poisoned = |process: &Node| match &process.kind {
@@ -48,25 +48,25 @@ pub(super) fn troubles(world: &World<Ha>) -> Vec<Trouble> {
     };
     let database_is_down =
         |process: &Node| process.holder().is_some_and(|worker| worker.database() != Database::Running);
-    let mut all = vec![
-        Trouble::Poisoned(which(&|id| world.machine(id).process().is_some_and(poisoned))),
-        Trouble::DiskFull(which(&|id| world.machine(id).disk().is_full())),
-        Trouble::Down(which(&|id| matches!(status(id), Status::Down | Status::Crashed))),
-        Trouble::DatabaseDown(which(&|id| world.machine(id).process().is_some_and(database_is_down))),
-        Trouble::Frozen(which(&|id| status(id) == Status::Frozen)),
-        Trouble::Slow(which(&|id| status(id) == Status::Up && world.machine(id).slow_permille() > USUAL)),
-        Trouble::SlowDisk(which(&|id| status(id) == Status::Up && world.machine(id).disk().slow_permille() > USUAL)),
+    let mut found = vec![
+        Trouble::Poisoned(matching(&|id| world.machine(id).process().is_some_and(poisoned))),
+        Trouble::DiskFull(matching(&|id| world.machine(id).disk().is_full())),
+        Trouble::Down(matching(&|id| matches!(status(id), Status::Down | Status::Crashed))),
+        Trouble::DatabaseDown(matching(&|id| world.machine(id).process().is_some_and(database_is_down))),
+        Trouble::Frozen(matching(&|id| status(id) == Status::Frozen)),
+        Trouble::Slow(matching(&|id| status(id) == Status::Up && world.machine(id).slow_permille() > USUAL)),
+        Trouble::SlowDisk(matching(&|id| status(id) == Status::Up && world.machine(id).disk().slow_permille() > USUAL)),
     ];
-    all.retain(|trouble| !trouble.who().is_empty());
+    found.retain(|trouble| !trouble.who().is_empty());
     let layout = &world.config().layout;
     // Workers in a pool don't talk to each other.
-    let running = which(&|id| layout.data.contains(&id) && status(id) == Status::Up && !layout.is_pool());
-    let mut pairs = running.iter().flat_map(|one| running.iter().map(|other| [*one, *other]));
-    all.extend(pairs.find(|[one, other]| !can_communicate(world, *one, *other)).map(Trouble::Apart));
-    all.extend(load(world).filter(|load| load.pressure() == Pressure::Over).map(Trouble::Load));
-    all.extend(lossy_link(world).map(Trouble::Lossy));
-    all.extend(first_link(world, |link| link.extra_us > 0).map(Trouble::Delayed));
-    all
+    let running = matching(&|id| layout.data.contains(&id) && status(id) == Status::Up && !layout.is_pool());
+    let mut pairs = running.iter().flat_map(|first| running.iter().map(|second| [*first, *second]));
+    found.extend(pairs.find(|[first, second]| !can_communicate(world, *first, *second)).map(Trouble::Apart));
+    found.extend(load(world).filter(|load| load.pressure() == Pressure::Over).map(Trouble::Load));
+    found.extend(lossy_link(world).map(Trouble::Lossy));
+    found.extend(first_link(world, |link| link.extra_us > 0).map(Trouble::Delayed));
+    found
 }
 
 /// Returns two running machines whose link has injected packet loss.
@@ -77,22 +77,22 @@ pub(super) fn lossy_link(world: &World<Ha>) -> Option<[MachineId; 2]> {
 /// Returns the first two running machines whose link matches the predicate.
 fn first_link(world: &World<Ha>, matches: fn(&Link) -> bool) -> Option<[MachineId; 2]> {
     let running = || world.machines().filter(|(_, machine)| machine.status() == Status::Up).map(|(id, _)| id);
-    let mut pairs = running().flat_map(|one| running().map(move |other| [one, other]));
-    pairs.find(|[one, other]| one != other && matches(world.network().link(*one, *other)))
+    let mut pairs = running().flat_map(|first| running().map(move |second| [first, second]));
+    pairs.find(|[first, second]| first != second && matches(world.network().link(*first, *second)))
 }
 
 impl Trouble {
     /// Returns the affected machines.
     pub fn who(&self) -> &[MachineId] {
         match self {
-            Self::Down(who)
-            | Self::DatabaseDown(who)
-            | Self::Frozen(who)
-            | Self::Poisoned(who)
-            | Self::DiskFull(who)
-            | Self::Slow(who)
-            | Self::SlowDisk(who) => who,
-            Self::Apart(both) | Self::Lossy(both) | Self::Delayed(both) => both,
+            Self::Down(machines)
+            | Self::DatabaseDown(machines)
+            | Self::Frozen(machines)
+            | Self::Poisoned(machines)
+            | Self::DiskFull(machines)
+            | Self::Slow(machines)
+            | Self::SlowDisk(machines) => machines,
+            Self::Apart(pair) | Self::Lossy(pair) | Self::Delayed(pair) => pair,
             Self::Load(_) => &[],
         }
     }

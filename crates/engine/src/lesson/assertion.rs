@@ -164,7 +164,7 @@ impl Metric {
         }
     }
 
-    fn of(self, metrics: &Metrics) -> ObservedValue {
+    fn observe(self, metrics: &Metrics) -> ObservedValue {
         ObservedValue::Amount(match self {
             Self::Outages => metrics.outages,
             Self::LongestOutage => metrics.achieved_recovery_us.unwrap_or(0),
@@ -187,7 +187,7 @@ impl Bounds {
         Self { least: Some(amount), most: Some(amount) }
     }
 
-    fn hold(self, found: ObservedValue) -> bool {
+    fn contains(self, found: ObservedValue) -> bool {
         // Compare fractions exactly, without rounding.
         let (part, whole, unit) = match found {
             ObservedValue::Amount(amount) => (amount, 1, 1),
@@ -239,12 +239,12 @@ impl Assertion {
                     (ObservedValue::Nothing, false)
                 }
                 Condition::Within(metric, bounds) => {
-                    let found = metric.of(&metrics);
-                    (found, bounds.hold(found))
+                    let found = metric.observe(&metrics);
+                    (found, bounds.contains(found))
                 }
-                Condition::Master(claimed) => {
+                Condition::Master(expected) => {
                     let master = master(world);
-                    (ObservedValue::Master(master), master == claimed)
+                    (ObservedValue::Master(master), master == expected)
                 }
             };
             Verdict { fact: *condition, found, holds }
@@ -260,34 +260,34 @@ impl Step {
     }
 
     /// Simulates to the snapshot, then on until the assertion and the prediction can be checked. Returns `None` if
-    /// `enough`, which is called every few hundred events, stops it early.
-    pub fn play(&self, mut enough: impl FnMut() -> bool) -> Option<StepResult> {
+    /// `should_stop`, which is called every few hundred events, stops it early.
+    pub fn play(&self, mut should_stop: impl FnMut() -> bool) -> Option<StepResult> {
         let (mut player, now) = self.moment.session.clone().resume();
-        let mut go = |player: &mut Player, to: SimTime| {
+        let mut run_to = |player: &mut Player, to: SimTime| {
             loop {
-                player.play(to, &mut enough);
+                player.play(to, &mut should_stop);
                 // Only an invariant violation ends a run early.
-                if player.now() >= to || player.violation().is_some_and(|breach| breach.because.is_none()) {
+                if player.now() >= to || player.violation().is_some_and(|violation| violation.because.is_none()) {
                     return Some(());
                 }
-                if enough() {
+                if should_stop() {
                     return None;
                 }
             }
         };
-        go(&mut player, now)?;
+        run_to(&mut player, now)?;
         let is_same = self.moment.hash.map(|hash| hash == player.hash());
         let mut outcome = None;
-        let (forecast, judged) = (self.forecast(), self.until());
-        if let Some(forecast) = forecast.filter(|forecast| forecast.until <= judged) {
-            go(&mut player, forecast.until)?;
+        let (forecast, check_at) = (self.forecast(), self.until());
+        if let Some(forecast) = forecast.filter(|forecast| forecast.until <= check_at) {
+            run_to(&mut player, forecast.until)?;
             outcome = Some(forecast.came(now, &player));
         }
-        go(&mut player, judged)?;
+        run_to(&mut player, check_at)?;
         let (at, verdicts) =
             (player.now(), self.claim.as_ref().map(|assertion| assertion.judge(&player)).unwrap_or_default());
-        if let Some(forecast) = forecast.filter(|forecast| forecast.until > judged) {
-            go(&mut player, forecast.until)?;
+        if let Some(forecast) = forecast.filter(|forecast| forecast.until > check_at) {
+            run_to(&mut player, forecast.until)?;
             outcome = Some(forecast.came(now, &player));
         }
         Some(StepResult { is_same, at, verdicts, came: outcome })

@@ -111,34 +111,34 @@ impl Curve {
         let (from, until, least) = low.next()?;
         let after_us = from.saturating_sub(self.from_us);
         let first = OutageSummary { after_us, us: until - from, least, is_open: until == self.until_us };
-        Some(low.fold(first, |dip, (from, until, height)| OutageSummary {
-            us: dip.us + (until - from),
-            least: dip.least.min(height),
+        Some(low.fold(first, |summary, (from, until, height)| OutageSummary {
+            us: summary.us + (until - from),
+            least: summary.least.min(height),
             is_open: until == self.until_us,
-            ..dip
+            ..summary
         }))
     }
 
-    /// Returns up to two differences from a curve drawn at resolution `fine_us`, most important first.
-    pub fn differs_from(&self, drawn: &Self, fine_us: Micros) -> Vec<Difference> {
-        let (drawn, real) = match (drawn.dip(), self.dip()) {
+    /// Returns up to two differences from a curve drawn at resolution `resolution_us`, most important first.
+    pub fn differs_from(&self, drawn: &Self, resolution_us: Micros) -> Vec<Difference> {
+        let (drawn, actual) = match (drawn.dip(), self.dip()) {
             (None, None) => return vec![Difference::AllWell],
-            (None, Some(real)) => return vec![Difference::Unexpected(real)],
+            (None, Some(actual)) => return vec![Difference::Unexpected(actual)],
             (Some(drawn), None) => return vec![Difference::Spared(drawn.us)],
-            (Some(drawn), Some(real)) => (drawn, real),
+            (Some(drawn), Some(actual)) => (drawn, actual),
         };
-        let is_close = drawn.us.abs_diff(real.us) <= fine_us && drawn.is_open == real.is_open;
-        let length = if is_close { Difference::AsLong(real) } else { Difference::Length(drawn.us, real) };
+        let is_close = drawn.us.abs_diff(actual.us) <= resolution_us && drawn.is_open == actual.is_open;
+        let length = if is_close { Difference::AsLong(actual) } else { Difference::Length(drawn.us, actual) };
         // Round to the drawing's resolution.
-        let by_us = (drawn.after_us.abs_diff(real.after_us) + fine_us / 2) / fine_us * fine_us;
-        let other = if drawn.least.abs_diff(real.least) > TOLERANCE_PERMILLE {
-            Some(Difference::Depth(drawn.least, real.least))
-        } else if by_us <= fine_us {
+        let shift_us = (drawn.after_us.abs_diff(actual.after_us) + resolution_us / 2) / resolution_us * resolution_us;
+        let other = if drawn.least.abs_diff(actual.least) > TOLERANCE_PERMILLE {
+            Some(Difference::Depth(drawn.least, actual.least))
+        } else if shift_us <= resolution_us {
             None
-        } else if real.after_us > drawn.after_us {
-            Some(Difference::Later(by_us))
+        } else if actual.after_us > drawn.after_us {
+            Some(Difference::Later(shift_us))
         } else {
-            Some(Difference::Earlier(by_us))
+            Some(Difference::Earlier(shift_us))
         };
         std::iter::once(length).chain(other).collect()
     }
@@ -161,7 +161,7 @@ mod tests {
         Curve::new(9 * SECOND, 39 * SECOND, heights.iter().map(|(at, height)| (at * SECOND, *height)))
     }
 
-    fn played(scenario: &str, from: u64, until: u64) -> Curve {
+    fn simulated_curve(scenario: &str, from: u64, until: u64) -> Curve {
         let mut player =
             Player::new(parse(preset(scenario).expect("a built-in scenario").json).expect("a valid scenario"));
         player.seek(at(until));
@@ -172,58 +172,58 @@ mod tests {
     fn the_area_above_the_curve_is_the_downtime() {
         let mut player = Player::new(parse(preset("crash").unwrap().json).unwrap());
         player.seek(at(40));
-        let dip = Curve::of(player.metrics_recorder(), SimTime::ZERO, at(40)).dip().expect("the master has died");
-        assert_eq!((dip.us, dip.least), (player.metrics_recorder().metrics(at(40)).downtime_us, 0));
-        assert!(!dip.is_open && dip.after_us >= 10 * SECOND, "{dip:?}");
+        let summary = Curve::of(player.metrics_recorder(), SimTime::ZERO, at(40)).dip().expect("the master has died");
+        assert_eq!((summary.us, summary.least), (player.metrics_recorder().metrics(at(40)).downtime_us, 0));
+        assert!(!summary.is_open && summary.after_us >= 10 * SECOND, "{summary:?}");
     }
 
     #[test]
     fn a_shard_outage_lowers_the_curve_by_its_share() {
-        let curve = played("worker-crash", 9, 34);
+        let curve = simulated_curve("worker-crash", 9, 34);
         let heights: Vec<u16> = curve.steps.iter().map(|(_, height)| *height).collect();
         assert_eq!(
             heights,
             [1_000, 333, 667, 1_000],
             "the dead worker's shard is down, and briefly one that it replicated"
         );
-        let dip = curve.dip().expect("a worker has died");
-        assert!((11 * SECOND..13 * SECOND).contains(&dip.us), "{dip:?}");
+        let summary = curve.dip().expect("a worker has died");
+        assert!((11 * SECOND..13 * SECOND).contains(&summary.us), "{summary:?}");
     }
 
     #[test]
     fn an_outage_can_span_the_whole_curve() {
-        let dip = played("dns-long-ttl", 14, 20).dip().expect("clients still use the dead master");
-        assert_eq!(dip, OutageSummary { after_us: 0, us: 6 * SECOND, least: 0, is_open: true });
+        let summary = simulated_curve("dns-long-ttl", 14, 20).dip().expect("clients still use the dead master");
+        assert_eq!(summary, OutageSummary { after_us: 0, us: 6 * SECOND, least: 0, is_open: true });
     }
 
     #[test]
     fn only_the_main_differences_are_reported() {
-        let real = curve(&[(9, 1_000), (10, 0), (21, 1_000)]);
-        let dip = real.dip().unwrap();
-        let differs = |heights: &[(u64, u16)]| real.differs_from(&curve(heights), SECOND);
-        assert_eq!(differs(&[(9, 1_000)]), [Difference::Unexpected(dip)]);
+        let actual = curve(&[(9, 1_000), (10, 0), (21, 1_000)]);
+        let summary = actual.dip().unwrap();
+        let differs = |heights: &[(u64, u16)]| actual.differs_from(&curve(heights), SECOND);
+        assert_eq!(differs(&[(9, 1_000)]), [Difference::Unexpected(summary)]);
         assert_eq!(
             differs(&[(9, 980), (12, 1_000)]),
-            [Difference::Unexpected(dip)],
+            [Difference::Unexpected(summary)],
             "imprecise drawing is not an outage"
         );
-        assert_eq!(differs(&[(9, 1_000), (10, 0), (15, 1_000)]), [Difference::Length(5 * SECOND, dip)]);
-        assert_eq!(differs(&[(9, 1_000), (11, 0), (21, 1_000)]), [Difference::AsLong(dip)]);
-        let early = [Difference::Length(5 * SECOND, dip), Difference::Earlier(10 * SECOND)];
+        assert_eq!(differs(&[(9, 1_000), (10, 0), (15, 1_000)]), [Difference::Length(5 * SECOND, summary)]);
+        assert_eq!(differs(&[(9, 1_000), (11, 0), (21, 1_000)]), [Difference::AsLong(summary)]);
+        let early = [Difference::Length(5 * SECOND, summary), Difference::Earlier(10 * SECOND)];
         assert_eq!(differs(&[(9, 1_000), (20, 0), (25, 1_000)]), early);
         assert_eq!(
             differs(&[(9, 1_000), (20, 500), (31, 1_000)]),
-            [Difference::AsLong(dip), Difference::Depth(500, 0)],
+            [Difference::AsLong(summary), Difference::Depth(500, 0)],
             "depth ranks above start time"
         );
-        let calm = curve(&[(9, 1_000)]);
-        assert_eq!(calm.differs_from(&calm, SECOND), [Difference::AllWell]);
-        assert_eq!(calm.differs_from(&real, SECOND), [Difference::Spared(11 * SECOND)]);
-        let endless = curve(&[(9, 1_000), (28, 0)]);
+        let no_outage = curve(&[(9, 1_000)]);
+        assert_eq!(no_outage.differs_from(&no_outage, SECOND), [Difference::AllWell]);
+        assert_eq!(no_outage.differs_from(&actual, SECOND), [Difference::Spared(11 * SECOND)]);
+        let ongoing = curve(&[(9, 1_000), (28, 0)]);
         assert!(
             matches!(differs(&[(9, 1_000), (28, 0)])[0], Difference::Length(..)),
             "the real outage ended, but the drawn one is ongoing"
         );
-        assert!(endless.dip().unwrap().is_open);
+        assert!(ongoing.dip().unwrap().is_open);
     }
 }

@@ -33,7 +33,7 @@ struct Section {
     text: Vec<String>,
     notes: Vec<String>,
     /// The paragraph before the answers.
-    ask: String,
+    prompt: String,
     choices: Vec<Answer>,
     /// The explanation of the outcome, for a prediction question.
     why: Option<Vec<String>>,
@@ -54,9 +54,9 @@ pub(super) fn document(en: &str, zh: &str) -> Result<Value, Problems> {
         return Err(language_mismatch("steps", &en.steps.len(), &zh.steps.len()));
     }
     let (blank_en, blank_zh) = (Section::default(), Section::default());
-    let steps = (0..en.steps.len().max(zh.steps.len())).map(|at| {
-        let (en, zh) = (en.steps.get(at).unwrap_or(&blank_en), zh.steps.get(at).unwrap_or(&blank_zh));
-        step(&format!("steps[{at}]"), en, zh)
+    let steps = (0..en.steps.len().max(zh.steps.len())).map(|index| {
+        let (en, zh) = (en.steps.get(index).unwrap_or(&blank_en), zh.steps.get(index).unwrap_or(&blank_zh));
+        step(&format!("steps[{index}]"), en, zh)
     });
     let steps = steps.collect::<Result<Vec<Value>, Problems>>()?;
     Ok(json!({
@@ -75,12 +75,12 @@ fn step(path: &str, en: &Section, zh: &Section) -> Result<Value, Problems> {
     };
     if !en.choices.is_empty() || !zh.choices.is_empty() {
         let marks = |section: &Section| section.choices.iter().map(|choice| choice.right).collect::<Vec<bool>>();
-        let is_alike = en.choices.is_empty() || zh.choices.is_empty() || marks(en) == marks(zh);
-        if !is_alike {
+        let marks_match = en.choices.is_empty() || zh.choices.is_empty() || marks(en) == marks(zh);
+        if !marks_match {
             return Err(language_mismatch(&format!("{path}.question.choices"), &en.choices.len(), &zh.choices.len()));
         }
-        let choices = (0..en.choices.len().max(zh.choices.len())).map(|at| {
-            let (en, zh) = (en.choices.get(at), zh.choices.get(at));
+        let choices = (0..en.choices.len().max(zh.choices.len())).map(|index| {
+            let (en, zh) = (en.choices.get(index), zh.choices.get(index));
             let text = |choice: Option<&Answer>| choice.map(|choice| choice.text.clone()).unwrap_or_default();
             let why = |choice: Option<&Answer>| choice.map(|choice| choice.why.join("\n")).unwrap_or_default();
             json!({
@@ -91,17 +91,17 @@ fn step(path: &str, en: &Section, zh: &Section) -> Result<Value, Problems> {
         });
         step.insert(
             "question".into(),
-            json!({ "ask": bilingual(&en.ask, &zh.ask), "choices": choices.collect::<Vec<Value>>() }),
+            json!({ "ask": bilingual(&en.prompt, &zh.prompt), "choices": choices.collect::<Vec<Value>>() }),
         );
     }
     if en.why.is_some() || zh.why.is_some() {
         if en.why.is_some() != zh.why.is_some() && !en.text.is_empty() && !zh.text.is_empty() {
-            return Err(language_mismatch(&format!("{path}.question"), &en.ask, &zh.ask));
+            return Err(language_mismatch(&format!("{path}.question"), &en.prompt, &zh.prompt));
         }
         let why = |section: &Section| section.why.as_ref().map(|why| why.join("\n")).unwrap_or_default();
         let question = step.entry("question").or_insert_with(|| json!({}));
         if let Some(question) = question.as_object_mut() {
-            question.insert("ask".into(), bilingual(&en.ask, &zh.ask));
+            question.insert("ask".into(), bilingual(&en.prompt, &zh.prompt));
             question.insert("why".into(), bilingual(&why(en), &why(zh)));
         }
     }
@@ -133,14 +133,14 @@ impl MarkdownLesson {
         let mut lesson = Self::default();
         let mut lines = text.trim_start_matches('\u{feff}').lines();
         // A paragraph continues until a blank line.
-        let mut is_new = true;
+        let mut starts_paragraph = true;
         while let Some(line) = lines.next() {
-            let (bare, is_indented) = (line.trim(), line.starts_with([' ', '\t']));
+            let (trimmed, is_indented) = (line.trim(), line.starts_with([' ', '\t']));
             if let Some(title) = line.strip_prefix("# ") {
                 title.trim().clone_into(&mut lesson.title);
             } else if line.starts_with("## ") {
                 lesson.steps.push(Section { text: vec![line.trim().to_owned()], ..Section::default() });
-                is_new = true;
+                starts_paragraph = true;
                 continue;
             } else if let Some(kind) = line.strip_prefix("```") {
                 let block: Vec<&str> = lines.by_ref().take_while(|line| !line.starts_with("```")).collect();
@@ -152,56 +152,60 @@ impl MarkdownLesson {
                     "theory" | "claims" | "log" => {}
                     _ => section.text.extend(block.iter().map(|line| format!("    {line}"))),
                 }
-                is_new = true;
+                starts_paragraph = true;
                 continue;
-            } else if !bare.is_empty() {
+            } else if !trimmed.is_empty() {
                 let Some(section) = lesson.steps.last_mut() else {
-                    append_line(&mut lesson.notes, bare.trim_start_matches('>').trim());
+                    append_line(&mut lesson.notes, trimmed.trim_start_matches('>').trim());
                     continue;
                 };
-                section.line(line, bare, is_indented, is_new);
+                section.line(line, trimmed, is_indented, starts_paragraph);
             }
-            is_new = bare.is_empty() || bare == ">";
+            starts_paragraph = trimmed.is_empty() || trimmed == ">";
         }
         lesson
     }
 }
 
 impl Section {
-    fn line(&mut self, line: &str, bare: &str, is_indented: bool, is_new: bool) {
+    fn line(&mut self, line: &str, trimmed: &str, is_indented: bool, starts_paragraph: bool) {
         let choice = CHOICES.iter().find_map(|(mark, right)| Some((line.strip_prefix(mark)?, *right)));
         if let Some((text, right)) = choice {
             if self.choices.is_empty() {
-                self.ask = self.text.pop().unwrap_or_default();
+                self.prompt = self.text.pop().unwrap_or_default();
             }
             self.choices.push(Answer { text: text.trim().to_owned(), right, why: Vec::new() });
         } else if let Some(why) = line.strip_prefix(FORECAST) {
-            self.ask = self.text.pop().unwrap_or_default();
+            self.prompt = self.text.pop().unwrap_or_default();
             self.why = Some(Some(why.trim().to_owned()).filter(|why| !why.is_empty()).into_iter().collect());
-        } else if let Some(note) = bare.strip_prefix('>') {
+        } else if let Some(note) = trimmed.strip_prefix('>') {
             self.notes.push(note.trim().to_owned());
         } else if let Some(why) =
             self.choices.last_mut().map(|choice| &mut choice.why).or(self.why.as_mut()).filter(|_| is_indented)
         {
-            why.push(bare.to_owned());
+            why.push(trimmed.to_owned());
         } else {
             // Each table row stays on its own line.
-            match self.text.last_mut().filter(|before| !is_new && !bare.starts_with('|') && !before.starts_with('|')) {
-                Some(before) => append_line(before, bare),
-                None => self.text.push(bare.to_owned()),
+            match self
+                .text
+                .last_mut()
+                .filter(|paragraph| !starts_paragraph && !trimmed.starts_with('|') && !paragraph.starts_with('|'))
+            {
+                Some(paragraph) => append_line(paragraph, trimmed),
+                None => self.text.push(trimmed.to_owned()),
             }
         }
     }
 }
 
 /// Appends a line to a paragraph, without adding a space next to Chinese characters.
-fn append_line(before: &mut String, line: &str) {
+fn append_line(paragraph: &mut String, line: &str) {
     let is_chinese = |ch: char| !ch.is_ascii();
-    let is_close = before.chars().last().is_none_or(is_chinese) || line.chars().next().is_none_or(is_chinese);
-    if !is_close {
-        before.push(' ');
+    let omit_space = paragraph.chars().last().is_none_or(is_chinese) || line.chars().next().is_none_or(is_chinese);
+    if !omit_space {
+        paragraph.push(' ');
     }
-    before.push_str(line);
+    paragraph.push_str(line);
 }
 
 #[cfg(test)]

@@ -138,13 +138,13 @@ impl Step {
     /// Whether playing on from `before` reaches this step, making it a pause point in the same run. User actions in
     /// between are replayed on the way.
     pub fn is_ahead_of(&self, before: &Self) -> bool {
-        let (here, there) = (&self.moment.session, &before.moment.session);
-        let (done, more) = here.actions.split_at(there.actions.len().min(here.actions.len()));
-        here.now > there.now
-            && here.seed == there.seed
-            && done == there.actions
-            && more.iter().all(|(at, _)| *at >= there.now)
-            && here.scenario == there.scenario
+        let (later, earlier) = (&self.moment.session, &before.moment.session);
+        let (shared, added) = later.actions.split_at(earlier.actions.len().min(later.actions.len()));
+        later.now > earlier.now
+            && later.seed == earlier.seed
+            && shared == earlier.actions
+            && added.iter().all(|(at, _)| *at >= earlier.now)
+            && later.scenario == earlier.scenario
             && self.beside == before.beside
     }
 }

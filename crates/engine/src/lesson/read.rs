@@ -30,16 +30,16 @@ pub(super) fn document(document: &Value) -> Result<Lesson, Problems> {
         return Err(Mismatch::at(Path::of("lesson"), Actual::field(document.get("lesson")), expected).into());
     }
     let mut reader = Reader::default();
-    let all = Node { path: Path::default(), value: document };
-    reader.object(&all, &["lesson", "title", "notes", "steps"]);
-    let title = reader.text(&all, "title", limits::TITLE);
-    let notes = reader.text(&all, "notes", limits::TEXT);
+    let root = Node { path: Path::default(), value: document };
+    reader.object(&root, &["lesson", "title", "notes", "steps"]);
+    let title = reader.text(&root, "title", limits::TITLE);
+    let notes = reader.text(&root, "notes", limits::TEXT);
     let mut steps = Vec::new();
-    let mut before = Previous::Nothing;
-    for field in reader.items(&all, "steps", limits::STEPS) {
-        let (step, snapshot) = reader.step(&field, &before);
+    let mut previous = Previous::Nothing;
+    for field in reader.items(&root, "steps", limits::STEPS) {
+        let (step, snapshot) = reader.step(&field, &previous);
         steps.extend(step);
-        before = snapshot.map_or(Previous::Invalid, |snapshot| Previous::Snapshot(Box::new(snapshot)));
+        previous = snapshot.map_or(Previous::Invalid, |snapshot| Previous::Snapshot(Box::new(snapshot)));
     }
     if reader.problems.is_empty() {
         reader.default_forecast_times(&mut steps);
@@ -83,22 +83,22 @@ impl Reader {
         }
     }
 
-    fn reject(&mut self, at: &Node, expected: Expected) {
-        self.report(Mismatch::at(at.path.clone(), Actual::json(at.value), expected));
+    fn reject(&mut self, node: &Node, expected: Expected) {
+        self.report(Mismatch::at(node.path.clone(), Actual::json(node.value), expected));
     }
 
-    fn advise(&mut self, at: &Node, advice: Advice) {
-        self.reject(at, Expected::Advice(advice));
+    fn advise(&mut self, node: &Node, advice: Advice) {
+        self.reject(node, Expected::Advice(advice));
     }
 
-    fn missing(&mut self, at: &Node, field: &str) {
-        self.report(Mismatch::at(at.path.key(field), Actual::Missing, Expected::Present));
+    fn missing(&mut self, node: &Node, field: &str) {
+        self.report(Mismatch::at(node.path.key(field), Actual::Missing, Expected::Present));
     }
 
     /// Reports the errors of a nested document.
-    fn report_nested(&mut self, at: &Node, problems: Problems) {
+    fn report_nested(&mut self, node: &Node, problems: Problems) {
         for problem in problems.0 {
-            let path = if problem.path.is_empty() { at.path.clone() } else { at.path.key(&problem.path) };
+            let path = if problem.path.is_empty() { node.path.clone() } else { node.path.key(&problem.path) };
             self.report(Mismatch::at(path, problem.actual, problem.expected));
         }
     }
@@ -106,67 +106,68 @@ impl Reader {
     // ---- objects, lists, texts and times -------------------------------------------------------------
 
     /// Whether the value is an object. Also reports unknown fields.
-    fn object(&mut self, at: &Node, known: &[&str]) -> bool {
-        let Some(fields) = at.value.as_object() else {
-            self.reject(at, Expected::Object);
+    fn object(&mut self, node: &Node, known: &[&str]) -> bool {
+        let Some(fields) = node.value.as_object() else {
+            self.reject(node, Expected::Object);
             return false;
         };
         for (name, value) in fields.iter().filter(|(name, _)| !known.contains(&name.as_str())) {
             let known = known.iter().map(|name| (*name).to_owned()).collect();
-            self.reject(&Node { path: at.path.key(name), value }, Expected::Fields(known));
+            self.reject(&Node { path: node.path.key(name), value }, Expected::Fields(known));
         }
         true
     }
 
-    fn items<'a>(&mut self, at: &Node<'a>, field: &str, most: usize) -> Vec<Node<'a>> {
-        let Some(list) = at.field(field) else {
-            self.missing(at, field);
+    fn items<'a>(&mut self, node: &Node<'a>, field: &str, max: usize) -> Vec<Node<'a>> {
+        let Some(list) = node.field(field) else {
+            self.missing(node, field);
             return Vec::new();
         };
         let Some(items) = list.value.as_array() else {
             self.reject(&list, Expected::List(None));
             return Vec::new();
         };
-        if items.len() > most {
-            self.reject(&list, Expected::List(Some(most)));
+        if items.len() > max {
+            self.reject(&list, Expected::List(Some(max)));
         }
         let item = |(index, value)| Node { path: list.path.index(index), value };
-        items.iter().take(most).enumerate().map(item).collect()
+        items.iter().take(max).enumerate().map(item).collect()
     }
 
     /// Reads a bilingual text, in which either language may be missing.
-    fn text(&mut self, at: &Node, field: &str, most: usize) -> Text {
-        let Some(both) = at.field(field).filter(|both| self.object(both, &["en", "zh"])) else {
+    fn text(&mut self, node: &Node, field: &str, max: usize) -> Text {
+        let Some(translations) = node.field(field).filter(|translations| self.object(translations, &["en", "zh"]))
+        else {
             return Text::default();
         };
-        let mut one = |lang: &str| {
-            let Some(text) = both.field(lang) else { return String::new() };
+        let mut read_language = |lang: &str| {
+            let Some(text) = translations.field(lang) else { return String::new() };
             let Some(string) = text.value.as_str() else {
                 self.reject(&text, Expected::Text);
                 return String::new();
             };
-            if string.chars().count() > most {
-                self.reject(&text, Expected::Characters(most));
+            if string.chars().count() > max {
+                self.reject(&text, Expected::Characters(max));
             }
             string.to_owned()
         };
-        Text { en: one("en"), zh: one("zh") }
+        Text { en: read_language("en"), zh: read_language("zh") }
     }
 
     /// Reads a required bilingual text.
-    fn required_text(&mut self, at: &Node, field: &str, most: usize) -> Text {
-        if at.field(field).is_none() {
-            self.missing(at, field);
+    fn required_text(&mut self, node: &Node, field: &str, max: usize) -> Text {
+        if node.field(field).is_none() {
+            self.missing(node, field);
         }
-        self.text(at, field, most)
+        self.text(node, field, max)
     }
 
-    fn time(&mut self, at: &Node) -> Option<u64> {
-        let time = at.value.as_str().and_then(|text| read(text, Quantity::Duration).ok()?.whole());
+    fn time(&mut self, node: &Node) -> Option<u64> {
+        let time = node.value.as_str().and_then(|text| read(text, Quantity::Duration).ok()?.whole());
         let longest = i128::from(limits::HOURS) * 3_600_000_000;
         let time = time.filter(|us| (0..=longest).contains(us));
         if time.is_none() {
-            self.advise(at, Advice::Time { hours: limits::HOURS });
+            self.advise(node, Advice::Time { hours: limits::HOURS });
         }
         time.map(|us| us as u64)
     }
@@ -174,17 +175,17 @@ impl Reader {
     // ---- steps ---------------------------------------------------------------------------------------
 
     /// Returns the step if it could be read, and its snapshot for the next step.
-    fn step(&mut self, at: &Node, before: &Previous) -> (Option<Step>, Option<Snapshot>) {
-        if !self.object(at, &["moment", "text", "notes", "question", "claim", "challenge", "beside"]) {
+    fn step(&mut self, node: &Node, previous: &Previous) -> (Option<Step>, Option<Snapshot>) {
+        if !self.object(node, &["moment", "text", "notes", "question", "claim", "challenge", "beside"]) {
             return (None, None);
         }
-        let snapshot = self.snapshot(at, before);
-        let text = self.text(at, "text", limits::TEXT);
-        let notes = self.text(at, "notes", limits::TEXT);
-        let question = at.field("question").and_then(|question| self.question(&question, snapshot.as_ref()));
-        let assertion = at.field("claim").and_then(|assertion| self.assertion(&assertion, snapshot.as_ref()));
-        let challenge = at.field("challenge").and_then(|challenge| self.challenge(&challenge, snapshot.as_ref()));
-        let compared = at.field("beside").and_then(|compared| self.scenario(&compared)).map(Box::new);
+        let snapshot = self.snapshot(node, previous);
+        let text = self.text(node, "text", limits::TEXT);
+        let notes = self.text(node, "notes", limits::TEXT);
+        let question = node.field("question").and_then(|question| self.question(&question, snapshot.as_ref()));
+        let assertion = node.field("claim").and_then(|assertion| self.assertion(&assertion, snapshot.as_ref()));
+        let challenge = node.field("challenge").and_then(|challenge| self.challenge(&challenge, snapshot.as_ref()));
+        let compared = node.field("beside").and_then(|compared| self.scenario(&compared)).map(Box::new);
         let step = snapshot.clone().map(|snapshot| Step {
             moment: snapshot,
             beside: compared,
@@ -197,9 +198,9 @@ impl Reader {
         (step, snapshot)
     }
 
-    fn snapshot(&mut self, step: &Node, before: &Previous) -> Option<Snapshot> {
-        let Some(at) = step.field("moment") else {
-            return match before {
+    fn snapshot(&mut self, step: &Node, previous: &Previous) -> Option<Snapshot> {
+        let Some(node) = step.field("moment") else {
+            return match previous {
                 Previous::Snapshot(snapshot) => Some((**snapshot).clone()),
                 Previous::Invalid => None,
                 Previous::Nothing => {
@@ -208,35 +209,35 @@ impl Reader {
                 }
             };
         };
-        let read = match at.value {
+        let read = match node.value {
             Value::String(link) => Snapshot::from_link(link),
-            Value::Object(fields) if fields.contains_key("moment") => Snapshot::from_value(at.value),
-            Value::Object(_) => return self.snapshot_object(&at, before),
+            Value::Object(fields) if fields.contains_key("moment") => Snapshot::from_value(node.value),
+            Value::Object(_) => return self.snapshot_object(&node, previous),
             _ => {
-                self.advise(&at, Advice::Moment);
+                self.advise(&node, Advice::Moment);
                 return None;
             }
         };
-        read.map_err(|why| self.report_nested(&at, why.problems(quote(at.value)))).ok()
+        read.map_err(|why| self.report_nested(&node, why.problems(quote(node.value)))).ok()
     }
 
     /// Reads a snapshot given as a scenario and a time. Without a scenario, it continues the previous step's run.
-    fn snapshot_object(&mut self, at: &Node, before: &Previous) -> Option<Snapshot> {
-        self.object(at, &["scenario", "seed", "at"]);
-        let now = at.field("at").map_or(Some(0), |at| self.time(&at));
-        let seed = at.field("seed").map(|seed| {
+    fn snapshot_object(&mut self, node: &Node, previous: &Previous) -> Option<Snapshot> {
+        self.object(node, &["scenario", "seed", "at"]);
+        let now = node.field("at").map_or(Some(0), |time| self.time(&time));
+        let seed = node.field("seed").map(|seed| {
             let number = seed.value.as_u64().filter(|number| *number <= MAX_SAFE_INTEGER.unsigned_abs());
             if number.is_none() {
                 self.reject(&seed, Expected::Number { min: 0, max: MAX_SAFE_INTEGER });
             }
             number
         });
-        let (mut session, view_state) = match (at.field("scenario"), before) {
+        let (mut session, view_state) = match (node.field("scenario"), previous) {
             (Some(scenario), _) => (start(self.scenario(&scenario)?), ViewState::default()),
             (None, Previous::Snapshot(snapshot)) => (snapshot.session.clone(), snapshot.shown.clone()),
             (None, Previous::Invalid) => return None,
             (None, Previous::Nothing) => {
-                self.missing(at, "scenario");
+                self.missing(node, "scenario");
                 return None;
             }
         };
@@ -248,32 +249,32 @@ impl Reader {
     }
 
     /// Reads a built-in scenario's name or an inline scenario.
-    fn scenario(&mut self, at: &Node) -> Option<Scenario> {
-        let text = match at.value {
+    fn scenario(&mut self, node: &Node) -> Option<Scenario> {
+        let text = match node.value {
             Value::String(name) => {
                 let Some(built_in) = preset(name) else {
                     let names = presets().iter().map(|preset| preset.name.to_owned()).collect();
-                    self.reject(at, Expected::OneOf(names));
+                    self.reject(node, Expected::OneOf(names));
                     return None;
                 };
                 built_in.json.to_owned()
             }
             document => document.to_string(),
         };
-        parse(&text).map_err(|problems| self.report_nested(at, problems)).ok()
+        parse(&text).map_err(|problems| self.report_nested(node, problems)).ok()
     }
 
-    fn question(&mut self, at: &Node, snapshot: Option<&Snapshot>) -> Option<Question> {
-        let is_forecast = ["forecast", "until", "why"].iter().any(|name| at.value.get(name).is_some());
-        if !self.object(at, if is_forecast { &["ask", "forecast", "until", "why"] } else { &["ask", "choices"] }) {
+    fn question(&mut self, node: &Node, snapshot: Option<&Snapshot>) -> Option<Question> {
+        let is_forecast = ["forecast", "until", "why"].iter().any(|name| node.value.get(name).is_some());
+        if !self.object(node, if is_forecast { &["ask", "forecast", "until", "why"] } else { &["ask", "choices"] }) {
             return None;
         }
-        let ask = self.required_text(at, "ask", limits::QUESTION);
+        let ask = self.required_text(node, "ask", limits::QUESTION);
         if is_forecast {
-            return Some(Question { ask, choices: Vec::new(), forecast: Some(self.forecast(at, snapshot)?) });
+            return Some(Question { ask, choices: Vec::new(), forecast: Some(self.forecast(node, snapshot)?) });
         }
-        let (least, most) = limits::CHOICES;
-        let items = self.items(at, "choices", most);
+        let (min, max) = limits::CHOICES;
+        let items = self.items(node, "choices", max);
         let mut choices = Vec::new();
         for field in &items {
             if !self.object(field, &["text", "right", "why"]) {
@@ -291,9 +292,9 @@ impl Reader {
                 why: self.text(field, "why", limits::QUESTION),
             });
         }
-        if let Some(list) = at.field("choices").filter(|list| list.value.is_array()) {
-            if items.len() < least {
-                self.advise(&list, Advice::Choices { least, most });
+        if let Some(list) = node.field("choices").filter(|list| list.value.is_array()) {
+            if items.len() < min {
+                self.advise(&list, Advice::Choices { least: min, most: max });
             } else if choices.iter().all(|choice| !choice.right) {
                 self.advise(&list, Advice::OneRight);
             }
@@ -302,59 +303,59 @@ impl Reader {
     }
 
     /// Reads a prediction. If `until` is omitted, it is filled in after all steps are read.
-    fn forecast(&mut self, at: &Node, snapshot: Option<&Snapshot>) -> Option<Forecast> {
-        let why = self.text(at, "why", limits::QUESTION);
+    fn forecast(&mut self, node: &Node, snapshot: Option<&Snapshot>) -> Option<Forecast> {
+        let why = self.text(node, "why", limits::QUESTION);
         let now = snapshot.map(|snapshot| snapshot.session.now);
-        let until = at.field("until").and_then(|field| {
+        let until = node.field("until").and_then(|field| {
             let until = SimTime::from_us(self.time(&field)?);
             if now.is_some_and(|now| until <= now) {
                 self.advise(&field, Advice::Later { at_us: now.map_or(0, SimTime::us) });
             }
             Some(until)
         });
-        let Some(field) = at.field("forecast") else {
-            self.missing(at, "forecast");
+        let Some(field) = node.field("forecast") else {
+            self.missing(node, "forecast");
             return None;
         };
-        let Some(of) = ForecastKind::ALL.into_iter().find(|of| field.value.as_str() == Some(of.name())) else {
-            self.reject(&field, Expected::OneOf(ForecastKind::ALL.map(|of| of.name().to_owned()).into()));
+        let Some(kind) = ForecastKind::ALL.into_iter().find(|kind| field.value.as_str() == Some(kind.name())) else {
+            self.reject(&field, Expected::OneOf(ForecastKind::ALL.map(|kind| kind.name().to_owned()).into()));
             return None;
         };
         let snapshot = snapshot?;
-        if of != ForecastKind::Availability
+        if kind != ForecastKind::Availability
             && snapshot.session.scenario.config(snapshot.session.seed).shape().masters != Masters::One
         {
             self.advise(&field, Advice::OneMaster);
         }
-        Some(Forecast { of, until: until.unwrap_or(snapshot.session.now), why })
+        Some(Forecast { of: kind, until: until.unwrap_or(snapshot.session.now), why })
     }
 
     /// Defaults each prediction's `until` to the time of the next step.
     fn default_forecast_times(&mut self, steps: &mut [Step]) {
-        for at in 0..steps.len() {
+        for index in 0..steps.len() {
             let next =
-                steps.get(at + 1).filter(|next| next.is_ahead_of(&steps[at])).map(|next| next.moment.session.now);
-            let now = steps[at].moment.session.now;
-            let forecast = steps[at].question.as_mut().and_then(|question| question.forecast.as_mut());
+                steps.get(index + 1).filter(|next| next.is_ahead_of(&steps[index])).map(|next| next.moment.session.now);
+            let now = steps[index].moment.session.now;
+            let forecast = steps[index].question.as_mut().and_then(|question| question.forecast.as_mut());
             let Some(forecast) = forecast.filter(|forecast| forecast.until == now) else { continue };
             if let Some(next) = next.filter(|next| next.us() <= limits::HOURS * 3_600_000_000) {
                 forecast.until = next;
             } else {
-                let path = Path::of("steps").index(at).key("question").key("until");
+                let path = Path::of("steps").index(index).key("question").key("until");
                 self.report(Mismatch::at(path, Actual::Missing, Expected::Advice(Advice::Later { at_us: now.us() })));
             }
         }
     }
 
-    fn challenge(&mut self, at: &Node, snapshot: Option<&Snapshot>) -> Option<Challenge> {
-        if !self.object(at, &["goal", "machines", "free"]) {
+    fn challenge(&mut self, node: &Node, snapshot: Option<&Snapshot>) -> Option<Challenge> {
+        if !self.object(node, &["goal", "machines", "free"]) {
             return None;
         }
-        let goal = at.field("goal").and_then(|goal| self.assertion(&goal, snapshot));
+        let goal = node.field("goal").and_then(|goal| self.assertion(&goal, snapshot));
         if goal.as_ref().is_none_or(|goal| goal.facts.is_empty()) {
-            self.advise(at, Advice::Goal);
+            self.advise(node, Advice::Goal);
         }
-        let machines = at.field("machines").map(|machines| {
+        let machines = node.field("machines").map(|machines| {
             let number = machines.value.as_u64().filter(|number| (1..=limits::MACHINES).contains(number));
             if number.is_none() {
                 self.reject(&machines, Expected::Number { min: 1, max: limits::MACHINES.cast_signed() });
@@ -362,7 +363,7 @@ impl Reader {
             number.unwrap_or(1) as usize
         });
         let mut free = Vec::new();
-        for field in self.items(at, "free", limits::CHOICES.1) {
+        for field in self.items(node, "free", limits::CHOICES.1) {
             match field.value.as_str() {
                 Some(path) => free.push(path.to_owned()),
                 None => self.reject(&field, Expected::Text),
@@ -373,14 +374,14 @@ impl Reader {
 
     // ---- assertions ----------------------------------------------------------------------------------
 
-    fn assertion(&mut self, at: &Node, snapshot: Option<&Snapshot>) -> Option<Assertion> {
+    fn assertion(&mut self, node: &Node, snapshot: Option<&Snapshot>) -> Option<Assertion> {
         let names = Metric::ALL.map(Metric::name);
         let known: Vec<&str> = ["until", "master"].into_iter().chain(names).collect();
-        if !self.object(at, &known) {
+        if !self.object(node, &known) {
             return None;
         }
         let mut assertion = Assertion::default();
-        if let Some(field) = at.field("until")
+        if let Some(field) = node.field("until")
             && let Some(until_us) = self.time(&field)
         {
             let at_us = snapshot.map_or(0, |snapshot| snapshot.session.now.us());
@@ -389,11 +390,11 @@ impl Reader {
             }
             assertion.until = Some(SimTime::from_us(until_us));
         }
-        if let Some(field) = at.field("master") {
+        if let Some(field) = node.field("master") {
             assertion.facts.extend(self.master(&field, snapshot).map(Condition::Master));
         }
         for metric in Metric::ALL {
-            if let Some(field) = at.field(metric.name()) {
+            if let Some(field) = node.field(metric.name()) {
                 assertion
                     .facts
                     .extend(self.bounds(&field, metric.measure()).map(|bounds| Condition::Within(metric, bounds)));
@@ -402,69 +403,69 @@ impl Reader {
         Some(assertion)
     }
 
-    fn master(&mut self, at: &Node, snapshot: Option<&Snapshot>) -> Option<Master> {
+    fn master(&mut self, node: &Node, snapshot: Option<&Snapshot>) -> Option<Master> {
         let config = snapshot.map(|snapshot| snapshot.session.scenario.config(snapshot.session.seed))?;
         if config.shape().masters != Masters::One {
-            self.advise(at, Advice::OneMaster);
+            self.advise(node, Advice::OneMaster);
             return None;
         }
         let nodes = config.layout.data.len();
-        let master = match at.value.as_str().map(str::as_bytes) {
+        let master = match node.value.as_str().map(str::as_bytes) {
             Some(b"nobody") => Some(Master::Nobody),
             Some([ch @ b'A'..=b'Z']) if usize::from(ch - b'A') < nodes => Some(Master::Node(ch - b'A')),
             _ => None,
         };
         if master.is_none() {
-            self.advise(at, Advice::Master { nodes });
+            self.advise(node, Advice::Master { nodes });
         }
         master
     }
 
     /// An amount, or `{"at_least": …, "at_most": …}`.
-    fn bounds(&mut self, at: &Node, unit: MetricUnit) -> Option<Bounds> {
+    fn bounds(&mut self, node: &Node, unit: MetricUnit) -> Option<Bounds> {
         let example = match unit {
             MetricUnit::Count => r#"{"at_least": 1, "at_most": 3}"#,
             MetricUnit::Time => r#"{"at_least": "2s", "at_most": "8s"}"#,
             MetricUnit::Share => r#"{"at_least": "99%", "at_most": "99.9%"}"#,
         };
         let bounds = Advice::Bounds { such: example, or_number: unit == MetricUnit::Count };
-        if unit == MetricUnit::Count && at.value.is_u64() {
-            return self.amount(at, unit).map(Bounds::exactly);
+        if unit == MetricUnit::Count && node.value.is_u64() {
+            return self.amount(node, unit).map(Bounds::exactly);
         }
-        if !at.value.is_object() {
-            self.advise(at, bounds);
+        if !node.value.is_object() {
+            self.advise(node, bounds);
             return None;
         }
-        self.object(at, &["at_least", "at_most"]);
-        let mut bound = |name: &str| at.field(name).map(|bound| self.amount(&bound, unit));
-        let (least, most) = (bound("at_least"), bound("at_most"));
-        if least.is_none() && most.is_none() {
-            self.advise(at, bounds);
+        self.object(node, &["at_least", "at_most"]);
+        let mut bound = |name: &str| node.field(name).map(|bound| self.amount(&bound, unit));
+        let (min, max) = (bound("at_least"), bound("at_most"));
+        if min.is_none() && max.is_none() {
+            self.advise(node, bounds);
         }
-        let read = Bounds { least: least.flatten(), most: most.flatten() };
-        if let (Some(least), Some(most)) = (read.least, read.most)
-            && least > most
+        let read = Bounds { least: min.flatten(), most: max.flatten() };
+        if let (Some(min), Some(max)) = (read.least, read.most)
+            && min > max
         {
-            self.reject(at, Expected::Rule(Rule::Ordered));
+            self.reject(node, Expected::Rule(Rule::Ordered));
         }
         Some(read)
     }
 
-    fn amount(&mut self, at: &Node, unit: MetricUnit) -> Option<u64> {
+    fn amount(&mut self, node: &Node, unit: MetricUnit) -> Option<u64> {
         match unit {
-            MetricUnit::Time => self.time(at),
+            MetricUnit::Time => self.time(node),
             MetricUnit::Count => {
-                let count = at.value.as_u64().filter(|count| *count <= limits::COUNT);
+                let count = node.value.as_u64().filter(|count| *count <= limits::COUNT);
                 if count.is_none() {
-                    self.reject(at, Expected::Number { min: 0, max: limits::COUNT.cast_signed() });
+                    self.reject(node, Expected::Number { min: 0, max: limits::COUNT.cast_signed() });
                 }
                 count
             }
             MetricUnit::Share => {
-                let share = at.value.as_str().and_then(|text| read(text, Quantity::Availability).ok());
+                let share = node.value.as_str().and_then(|text| read(text, Quantity::Availability).ok());
                 let ppm = share.and_then(|share| share.shifted(6).whole()).filter(|ppm| (0..=1_000_000).contains(ppm));
                 if ppm.is_none() {
-                    self.advise(at, Advice::Share);
+                    self.advise(node, Advice::Share);
                 }
                 ppm.map(|ppm| ppm as u64)
             }

@@ -25,9 +25,12 @@ fn errors(steps: &str) -> Vec<String> {
 }
 
 #[track_caller]
-fn assert_error(steps: &str, wanted: &str) {
+fn assert_error(steps: &str, message_part: &str) {
     let messages = errors(steps);
-    assert!(messages.iter().any(|messages| messages.contains(wanted)), "missing error: {wanted}\ngot: {messages:#?}");
+    assert!(
+        messages.iter().any(|message| message.contains(message_part)),
+        "missing error: {message_part}\ngot: {messages:#?}"
+    );
 }
 
 /// Returns a snapshot with one user action.
@@ -50,7 +53,7 @@ fn a_snapshot_is_a_link_or_json_or_a_scenario_with_a_time() {
            {{"moment": {{"scenario": {{"version": 1, "seed": 5}}}}}}"#
     ));
     let snapshots: Vec<_> = lesson.steps.iter().map(|step| &step.moment).collect();
-    assert!(snapshots[..3].iter().all(|one| **one == snapshot));
+    assert!(snapshots[..3].iter().all(|parsed| **parsed == snapshot));
     assert_eq!((snapshots[3].session.now, &snapshots[3].session.actions), (at(65_000), &snapshot.session.actions));
     assert_eq!(snapshots[4], snapshots[3], "a step without a snapshot keeps the previous one");
     assert_eq!((snapshots[5].session.seed, snapshots[5].session.now), (3, at(14_500)));
@@ -89,7 +92,7 @@ fn assertions_are_checked_by_simulation() {
     assert!(result[0].verdicts.iter().all(|verdict| verdict.holds), "{:?}", result[0]);
     let failed: Vec<_> = result[1].verdicts.iter().filter(|verdict| !verdict.holds).collect();
     let [master, longest] = failed[..] else { panic!("{failed:?}") };
-    assert!(matches!(master.found, ObservedValue::Master(Master::Node(1 | 2))), "the old one is dead: {master:?}");
+    assert!(matches!(master.found, ObservedValue::Master(Master::Node(1 | 2))), "the old master is down: {master:?}");
     assert!(matches!(longest.found, ObservedValue::Amount(3_000_000..=9_000_000)), "{longest:?}");
     assert_eq!((result[1].at, result[1].is_same), (at(30_000), None));
     assert_eq!(lesson.steps[1].play(|| true), None, "cancelled");
@@ -127,29 +130,29 @@ fn predictions_are_answered_by_the_run() {
 
 #[test]
 fn invalid_prediction_questions_are_rejected() {
-    let asks = |snapshot: &str, question: &str| {
+    let step_with = |snapshot: &str, question: &str| {
         format!(r#"{{"moment": {{{snapshot}}}, "question": {{"ask": {{"en": "Who?"}}, {question}}}}}"#)
     };
     let crash = r#""scenario": "crash", "at": "9s""#;
     assert_error(
-        &asks(crash, r#""forecast": "weather", "until": "12s""#),
+        &step_with(crash, r#""forecast": "weather", "until": "12s""#),
         "forecast: found \"weather\"; expected one of master, ",
     );
-    assert_error(&asks(crash, r#""until": "12s""#), "steps[0].question.forecast: missing");
+    assert_error(&step_with(crash, r#""until": "12s""#), "steps[0].question.forecast: missing");
     assert_error(
-        &asks(crash, r#""forecast": "master""#),
+        &step_with(crash, r#""forecast": "master""#),
         "steps[0].question.until: missing; expected a time after that of its moment",
     );
     assert_error(
-        &asks(crash, r#""forecast": "master", "until": "9s""#),
+        &step_with(crash, r#""forecast": "master", "until": "9s""#),
         "steps[0].question.until: found \"9s\"; expected a time after",
     );
     assert_error(
-        &asks(r#""scenario": "pool-crash""#, r#""forecast": "master", "until": "9s""#),
+        &step_with(r#""scenario": "pool-crash""#, r#""forecast": "master", "until": "9s""#),
         "in this system nobody is master",
     );
     assert_error(
-        &asks(crash, r#""forecast": "master", "choices": []"#),
+        &step_with(crash, r#""forecast": "master", "choices": []"#),
         "question.choices: found []; expected no such field",
     );
 }
@@ -197,10 +200,10 @@ fn all_errors_are_reported_in_one_pass() {
         "steps[7].moment: found 7; expected a link, or an object such as ",
         "steps[8]: found 8; expected an object {…}",
     ];
-    for wanted in expected {
+    for message_part in expected {
         assert!(
-            messages.iter().any(|messages| messages.starts_with(wanted)),
-            "missing error: {wanted}\ngot: {messages:#?}"
+            messages.iter().any(|message| message.starts_with(message_part)),
+            "missing error: {message_part}\ngot: {messages:#?}"
         );
     }
     assert_eq!(messages.len(), expected.len(), "{messages:#?}");
@@ -271,8 +274,8 @@ fn size_limits_are_enforced() {
         &format!(r#"{{"moment": {{"scenario": "crash"}}, "text": {{"zh": "{long}"}}}}"#),
         "expected at most 4000 characters",
     );
-    let wrong = vec![r#"{"x": 1}"#; limits::STEPS].join(",");
-    assert_eq!(errors(&wrong).len(), 50);
+    let invalid_steps = vec![r#"{"x": 1}"#; limits::STEPS].join(",");
+    assert_eq!(errors(&invalid_steps).len(), 50);
     let large = " ".repeat(limits::DOCUMENT_BYTES + 1);
     assert!(Lesson::parse(&large).unwrap_err().to_string().contains("at most 4194304 bytes"));
 }
@@ -282,8 +285,8 @@ fn size_limits_are_enforced() {
 fn decompression_bombs_are_rejected() {
     use base64::Engine as _;
     let bomb = miniz_oxide::deflate::compress_to_vec(&vec![b'['; 64 << 20], 9);
-    let word = format!("1.{}", base64::engine::general_purpose::URL_SAFE_NO_PAD.encode(bomb));
-    let steps = vec![format!(r#"{{"moment": "{word}"}}"#); 10].join(",");
+    let link = format!("1.{}", base64::engine::general_purpose::URL_SAFE_NO_PAD.encode(bomb));
+    let steps = vec![format!(r#"{{"moment": "{link}"}}"#); 10].join(",");
     assert_eq!(errors(&steps).len(), 10);
 }
 
@@ -301,7 +304,7 @@ fn a_later_snapshot_of_the_same_run_is_a_pause_point() {
         r#"{ "moment": { "scenario": "crash", "at": "5s" } }, { "moment": { "at": "9s" } }, {},
            { "moment": { "at": "2s" } }, { "moment": { "scenario": "crash", "seed": 8, "at": "20s" } }"#,
     );
-    let ahead: Vec<_> = lesson.steps.windows(2).map(|two| two[1].is_ahead_of(&two[0])).collect();
+    let ahead: Vec<_> = lesson.steps.windows(2).map(|pair| pair[1].is_ahead_of(&pair[0])).collect();
     assert_eq!(ahead, [true, false, false, false]);
 }
 

@@ -60,22 +60,22 @@ struct ChoiceEntry<'a> {
     why: &'a Text,
 }
 
-#[expect(clippy::trivially_copy_pass_by_ref, reason = "serde hands over a reference")]
+#[expect(clippy::trivially_copy_pass_by_ref, reason = "serde passes a reference")]
 fn is_empty(text: &&Text) -> bool {
     text.en.is_empty() && text.zh.is_empty()
 }
 
 pub(super) fn lesson(lesson: &Lesson) -> String {
-    let before = std::iter::once(None).chain(lesson.steps.iter().map(|step| Some(&step.moment)));
-    let steps = lesson.steps.iter().zip(before).map(|(step, before)| entry(step, before)).collect();
+    let previous = std::iter::once(None).chain(lesson.steps.iter().map(|step| Some(&step.moment)));
+    let steps = lesson.steps.iter().zip(previous).map(|(step, previous)| entry(step, previous)).collect();
     let mut text = to_text(&Document { lesson: VERSION, title: &lesson.title, notes: &lesson.notes, steps });
     text.push('\n');
     text
 }
 
-fn entry<'a>(step: &'a Step, before: Option<&Snapshot>) -> StepEntry<'a> {
+fn entry<'a>(step: &'a Step, previous: Option<&Snapshot>) -> StepEntry<'a> {
     StepEntry {
-        moment: snapshot(&step.moment, before),
+        moment: snapshot(&step.moment, previous),
         beside: step.beside.as_deref().map_or(Value::Null, to_value),
         text: &step.text,
         notes: &step.notes,
@@ -110,8 +110,8 @@ fn question(question: &Question) -> QuestionEntry<'_> {
 }
 
 /// Omits a snapshot that equals the previous one, and writes a later snapshot of the same run as just a time.
-fn snapshot(snapshot: &Snapshot, before: Option<&Snapshot>) -> Value {
-    if before == Some(snapshot) {
+fn snapshot(snapshot: &Snapshot, previous: Option<&Snapshot>) -> Value {
+    if previous == Some(snapshot) {
         return Value::Null;
     }
     let Snapshot { session, hash, shown: view_state } = snapshot;
@@ -121,9 +121,9 @@ fn snapshot(snapshot: &Snapshot, before: Option<&Snapshot>) -> Value {
     fields.insert("at".to_owned(), time_text(session.now.us()).into());
     if hash.is_none()
         && !is_late
-        && let Some(before) = before
+        && let Some(previous) = previous
     {
-        let mut later = before.clone();
+        let mut later = previous.clone();
         (later.session.now, later.hash) = (session.now, None);
         if later == *snapshot {
             return Value::Object(fields);

@@ -15,9 +15,9 @@ impl Player {
             *self = Self::with_seed(self.scenario.clone(), seed);
             self.branch = branch;
         }
-        let common = self.actions.iter().zip(actions).take_while(|(mine, theirs)| mine == theirs).count();
-        let others = [self.actions.get(common), actions.get(common)];
-        if let Some(at) = others.into_iter().flatten().map(|(at, _)| *at).min() {
+        let common = self.actions.iter().zip(actions).take_while(|(own, given)| own == given).count();
+        let first_changed = [self.actions.get(common), actions.get(common)];
+        if let Some(at) = first_changed.into_iter().flatten().map(|(at, _)| *at).min() {
             self.rewrite(at, common, |player| {
                 player.actions.truncate(common);
                 player.actions.extend_from_slice(&actions[common..]);

@@ -91,7 +91,7 @@ impl Player {
 
     /// Starts a scenario with another seed.
     pub fn with_seed(scenario: Scenario, seed: u64) -> Self {
-        let begin = || {
+        let start_run = || {
             let mut run = Run::new(&scenario, seed);
             let mut recorder = TraceRecorder::new(run.world().config(), seed);
             run.start(&mut recorder);
@@ -99,9 +99,9 @@ impl Player {
         };
         // Start twice instead of cloning, so that the first page load doesn't wait for the browser to compile the clone
         // code.
-        let (run, TraceRecorder { instant, .. }) = begin();
+        let (run, TraceRecorder { instant, .. }) = start_run();
         let start = Checkpoint { run, instant, lists: None, bytes: 0, done: 0 };
-        let (run, recorder) = begin();
+        let (run, recorder) = start_run();
         Self {
             scenario,
             seed,
@@ -122,11 +122,11 @@ impl Player {
     /// Moves the user's actions to the redo stack and returns its length.
     pub fn restart(&mut self, seed: Option<u64>) -> usize {
         let seed = seed.unwrap_or(self.seed);
-        let mut fresh = Self::with_seed(self.scenario.clone(), seed);
-        std::mem::swap(self, &mut fresh);
-        self.undone = fresh.undone;
-        self.undone.extend(fresh.actions.into_iter().rev());
-        self.branch = fresh.branch.wrapping_add(1);
+        let mut other = Self::with_seed(self.scenario.clone(), seed);
+        std::mem::swap(self, &mut other);
+        self.undone = other.undone;
+        self.undone.extend(other.actions.into_iter().rev());
+        self.branch = other.branch.wrapping_add(1);
         self.undone.len()
     }
 

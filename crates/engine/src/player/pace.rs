@@ -89,15 +89,16 @@ impl Pace {
     }
 
     /// Records a frame's real duration, and the simulated time that it requested and achieved.
-    pub fn played(&mut self, real_elapsed_us: Micros, wanted_us: Micros, got_us: Micros) {
-        for (sum, us) in self.window.iter_mut().zip([real_elapsed_us.min(LONGEST_FRAME_US), wanted_us, got_us]) {
+    pub fn played(&mut self, real_elapsed_us: Micros, requested_us: Micros, achieved_us: Micros) {
+        for (sum, us) in self.window.iter_mut().zip([real_elapsed_us.min(LONGEST_FRAME_US), requested_us, achieved_us])
+        {
             *sum += us;
         }
-        let [real, wanted, got] = self.window;
+        let [real, requested, achieved] = self.window;
         if real >= WINDOW_US {
             // Tolerate a few slow frames: only a shortfall of over 10% means that the computer can't keep up.
-            let behind = u128::from(got) * 10 < u128::from(wanted) * 9;
-            self.reached_permille = behind.then(|| (got * 1_000 / real).try_into().unwrap_or(u32::MAX));
+            let behind = u128::from(achieved) * 10 < u128::from(requested) * 9;
+            self.reached_permille = behind.then(|| (achieved * 1_000 / real).try_into().unwrap_or(u32::MAX));
             self.window = [0; 3];
         }
     }
@@ -192,14 +193,14 @@ mod tests {
 
     #[test]
     fn slow_motion_applies_at_every_speed() {
-        for (wanted, slow) in [(1_000_000, 1_000), (5_000, 1_000), (1_000, 200), (20, 4), (1, 1)] {
+        for (requested, slow) in [(1_000_000, 1_000), (5_000, 1_000), (1_000, 200), (20, 4), (1, 1)] {
             let mut pace = Pace::new(1_000);
             pace.slow_at_faults = true;
-            pace.set_speed(wanted);
+            pace.set_speed(requested);
             pace.ease(NOW);
-            assert_eq!(pace.speed_now(NOW), slow, "at {wanted} thousandths");
-            let lasts = NOW.after(SLOW_MOTION_REAL_US * u64::from(slow) / 1_000);
-            assert_eq!(pace.speed_now(lasts), wanted, "slow motion lasts eight seconds of real time");
+            assert_eq!(pace.speed_now(NOW), slow, "at {requested} thousandths");
+            let ends_at = NOW.after(SLOW_MOTION_REAL_US * u64::from(slow) / 1_000);
+            assert_eq!(pace.speed_now(ends_at), requested, "slow motion lasts eight seconds of real time");
         }
     }
 }

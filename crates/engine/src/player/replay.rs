@@ -13,24 +13,24 @@ impl Player {
         self.tell_until(from, (last, until), sink, |_| false);
     }
 
-    /// Like [`Self::tell_again`], but stops once `has_enough` returns true.
+    /// Like [`Self::tell_again`], but stops once `should_stop` returns true.
     pub fn tell_until<L: Sink<Ha>>(
         &self,
         from: SimTime,
         (last, until): (SimTime, u64),
         sink: &mut L,
-        has_enough: impl Fn(&L) -> bool,
+        should_stop: impl Fn(&L) -> bool,
     ) {
-        let near = self.checkpoints.before(from, until);
-        let (mut run, mut done) = if near.order() == self.checkpoints.start().order() {
+        let checkpoint = self.checkpoints.before(from, until);
+        let (mut run, mut done) = if checkpoint.order() == self.checkpoints.start().order() {
             let mut run = Run::new(&self.scenario, self.seed);
             run.start(&mut (sink as &mut dyn Sink<Ha>));
             (run, 0)
         } else {
-            (near.run.clone(), near.done)
+            (checkpoint.run.clone(), checkpoint.done)
         };
         let last = last.min(self.explored());
-        while run.world().events() <= until && !has_enough(sink) {
+        while run.world().events() <= until && !should_stop(sink) {
             let action = self.actions.get(done).filter(|(at, _)| *at <= last);
             let next = run.next_at().filter(|at| *at <= last);
             match (action, next) {

@@ -17,10 +17,10 @@ pub enum StepBy {
 }
 
 impl StepBy {
-    fn is_in(self, heard: SeenEvents) -> bool {
+    fn is_reached(self, seen: SeenEvents) -> bool {
         match self {
-            Self::Event => heard.event,
-            Self::Story => heard.story,
+            Self::Event => seen.event,
+            Self::Story => seen.story,
         }
     }
 }
@@ -35,23 +35,23 @@ pub(super) struct StopConditions {
 }
 
 impl StopConditions {
-    pub(super) const NOWHERE: Self = Self { action: usize::MAX, trouble: false };
+    pub(super) const NONE: Self = Self { action: usize::MAX, trouble: false };
 }
 
 impl Player {
-    /// Plays to `until`, or until `enough` returns true. `enough` is called every few hundred events.
+    /// Plays to `until`, or until `should_stop` returns true. `should_stop` is called every few hundred events.
     ///
     /// Returns the time reached. If that is before `until`, call again to continue.
-    pub fn play(&mut self, until: SimTime, enough: impl FnMut() -> bool) -> SimTime {
-        self.run_to(until, enough, StopConditions::NOWHERE);
+    pub fn play(&mut self, until: SimTime, should_stop: impl FnMut() -> bool) -> SimTime {
+        self.run_to(until, should_stop, StopConditions::NONE);
         self.now()
     }
 
     /// Like [`Self::play`], but stops and returns true soon after a planned fault, a suspected failure or a change of
     /// master.
-    pub fn play_to_trouble(&mut self, until: SimTime, enough: impl FnMut() -> bool) -> bool {
+    pub fn play_to_trouble(&mut self, until: SimTime, should_stop: impl FnMut() -> bool) -> bool {
         self.recorder.heard = SeenEvents::default();
-        self.run_to(until, enough, StopConditions { trouble: true, ..StopConditions::NOWHERE });
+        self.run_to(until, should_stop, StopConditions { trouble: true, ..StopConditions::NONE });
         self.recorder.heard.trouble
     }
 
@@ -67,19 +67,19 @@ impl Player {
             self.recorder.heard = SeenEvents::default();
             self.tick();
             self.drop_reached_furthest();
-            if by.is_in(self.recorder.heard) {
+            if by.is_reached(self.recorder.heard) {
                 return true;
             }
         }
-        self.run_to(last, || false, StopConditions::NOWHERE);
+        self.run_to(last, || false, StopConditions::NONE);
         false
     }
 
     /// Reverses [`Player::step_forward`]. Returns false at the start of the run.
     pub fn step_back(&mut self, by: StepBy) -> bool {
-        let here = (self.now(), self.world().events());
+        let playhead = (self.now(), self.world().events());
         self.save_furthest();
-        let mut from = here;
+        let mut from = playhead;
         loop {
             if by == StepBy::Story {
                 // The recorded key events show which checkpoint interval to search.
@@ -90,7 +90,7 @@ impl Player {
             }
             let start = self.checkpoints.before(from.0, from.1).clone();
             let begin = (start.at(), start.order());
-            if let Some(stop) = self.last_step_boundary(start.clone(), here, by) {
+            if let Some(stop) = self.last_step_boundary(start.clone(), playhead, by) {
                 self.restore(start);
                 while self.world().events() < stop {
                     self.tick();
@@ -99,24 +99,24 @@ impl Player {
             }
             if begin.1 == self.checkpoints.start().order() {
                 self.restore(start);
-                return begin < here;
+                return begin < playhead;
             }
             from = (begin.0, begin.1 - 1);
         }
     }
 
-    /// Returns the event count at the last step boundary between a checkpoint and `here`.
-    fn last_step_boundary(&mut self, start: Checkpoint, here: (SimTime, u64), by: StepBy) -> Option<u64> {
+    /// Returns the event count at the last step boundary between a checkpoint and `playhead`.
+    fn last_step_boundary(&mut self, start: Checkpoint, playhead: (SimTime, u64), by: StepBy) -> Option<u64> {
         let mut stop = None;
         self.restore(start);
-        while self.next_at().is_some_and(|at| at <= here.0) {
+        while self.next_at().is_some_and(|at| at <= playhead.0) {
             self.recorder.heard = SeenEvents::default();
             self.tick();
             let reached = (self.now(), self.world().events());
-            if reached >= here {
+            if reached >= playhead {
                 break;
             }
-            if by.is_in(self.recorder.heard) {
+            if by.is_reached(self.recorder.heard) {
                 stop = Some(reached.1);
             }
         }
@@ -134,9 +134,9 @@ impl Player {
     /// Runs a single event or action.
     fn tick(&mut self) {
         let Some(next) = self.next_at() else { return };
-        let grid = self.checkpoints.next_at(self.now());
-        if grid < next {
-            self.run.run_until(grid, &mut self.recorder);
+        let checkpoint_at = self.checkpoints.next_at(self.now());
+        if checkpoint_at < next {
+            self.run.run_until(checkpoint_at, &mut self.recorder);
             self.save_checkpoint();
         }
         if self.run.next_at().is_some_and(|at| at <= next) {
@@ -148,11 +148,11 @@ impl Player {
     }
 
     /// Runs everything up to and including `until`, unless it is stopped before.
-    pub(super) fn run_to(&mut self, until: SimTime, mut enough: impl FnMut() -> bool, stops: StopConditions) {
+    pub(super) fn run_to(&mut self, until: SimTime, mut should_stop: impl FnMut() -> bool, stops: StopConditions) {
         loop {
-            if let Some(breach) = self.unexplained_violation() {
-                if self.now() > breach.at {
-                    self.seek_before_action(breach.at, stops.action);
+            if let Some(violation) = self.unexplained_violation() {
+                if self.now() > violation.at {
+                    self.seek_before_action(violation.at, stops.action);
                 }
                 return self.drop_reached_furthest();
             }
@@ -172,7 +172,7 @@ impl Player {
                 if self.unexplained_violation().is_some() {
                     break;
                 }
-                if self.now() < goal && (enough() || stops.trouble && self.recorder.heard.trouble) {
+                if self.now() < goal && (should_stop() || stops.trouble && self.recorder.heard.trouble) {
                     return self.drop_reached_furthest();
                 }
             }
@@ -183,7 +183,7 @@ impl Player {
             self.save_checkpoint();
             if action.is_some_and(|at| at <= self.now()) {
                 self.apply_next_action();
-            } else if self.now() >= until || stops.trouble && self.recorder.heard.trouble || enough() {
+            } else if self.now() >= until || stops.trouble && self.recorder.heard.trouble || should_stop() {
                 return self.drop_reached_furthest();
             }
         }
@@ -191,7 +191,7 @@ impl Player {
 
     /// Returns an invariant violation that no action explains. That is a bug in the simulator, so the run stops.
     fn unexplained_violation(&self) -> Option<Violation> {
-        self.violation().filter(|breach| breach.because.is_none())
+        self.violation().filter(|violation| violation.because.is_none())
     }
 
     /// Applies the next user action after all events in its microsecond, or skips it if it doesn't apply on this
@@ -257,7 +257,7 @@ impl Player {
             self.save_furthest();
             self.restore(start);
         }
-        self.run_to(to, || false, StopConditions { action: actions, ..StopConditions::NOWHERE });
+        self.run_to(to, || false, StopConditions { action: actions, ..StopConditions::NONE });
     }
 
     /// Returns the checkpoint to restore to reach `to`, or `None` to continue from the playhead.

@@ -53,17 +53,17 @@ fn read(document: &Value, list: &'static str) -> Result<Vec<(SimTime, Action)>, 
         scenario["faults"] = json!({ "scheduled": chunk });
         let read = scenario::parse(&scenario.to_string()).map_err(|problems| in_list(problems, list, number))?;
         let read = read.faults.scheduled;
-        actions.extend(read.into_iter().map(|it| (SimTime::from_us(it.span_us().0), it.action)));
+        actions.extend(read.into_iter().map(|scheduled| (SimTime::from_us(scheduled.span_us().0), scheduled.action)));
     }
     Ok(actions)
 }
 
 /// Rewrites error paths to point into the session's `list` instead of the temporary schedule.
-fn in_list(mut problems: Problems, list: &str, number: usize) -> Problems {
+fn in_list(mut problems: Problems, list: &str, chunk_index: usize) -> Problems {
     for problem in &mut problems.0 {
         let item = problem.path.strip_prefix("faults.scheduled[").and_then(|rest| rest.split_once(']'));
         if let Some((index, rest)) = item {
-            let index = number * max_scheduled() + index.parse::<usize>().unwrap_or_default();
+            let index = chunk_index * max_scheduled() + index.parse::<usize>().unwrap_or_default();
             problem.path = format!("{list}[{index}]{rest}");
         }
     }
@@ -141,7 +141,7 @@ impl Player {
         let seed = if scenario.seed == self.scenario.seed { self.seed } else { scenario.seed };
         let scheduled = std::mem::take(&mut scenario.faults.scheduled);
         let mut dropped = Vec::new();
-        let mut still_possible = |actions: &[(SimTime, Action)]| -> Vec<(SimTime, Action)> {
+        let mut keep_valid = |actions: &[(SimTime, Action)]| -> Vec<(SimTime, Action)> {
             let mut kept = Vec::with_capacity(actions.len());
             for (at, action) in actions {
                 // An action applies if it would be valid in the scenario's schedule.
@@ -153,7 +153,7 @@ impl Player {
             }
             kept
         };
-        let (actions, undone) = (still_possible(&self.actions), still_possible(&self.undone));
+        let (actions, undone) = (keep_valid(&self.actions), keep_valid(&self.undone));
         scenario.faults.scheduled = scheduled;
         let mut player = Self::with_seed(scenario, seed);
         (player.actions, player.undone) = (actions, undone);

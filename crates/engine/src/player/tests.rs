@@ -62,9 +62,9 @@ fn replayed(player: &Player) -> Player {
     fresh
 }
 
-fn assert_matches_replay(player: &Player, how: &str) {
-    let straight = replayed(player);
-    assert!(state(player) == state(&straight), "{how}: the state at {} µs differs from a replay", player.now().us());
+fn assert_matches_replay(player: &Player, label: &str) {
+    let replay = replayed(player);
+    assert!(state(player) == state(&replay), "{label}: the state at {} µs differs from a replay", player.now().us());
 }
 
 #[test]
@@ -103,9 +103,9 @@ fn undo_keeps_the_playhead_and_redo_restores_the_state() {
     let crashed = state(&player);
     assert!(player.undo());
     assert_eq!(player.now(), at(20_000));
-    let mut peaceful = Player::new(Scenario::default());
-    peaceful.seek(at(20_000));
-    assert!(state(&player) == state(&peaceful), "the same as a run without the action");
+    let mut without_action = Player::new(Scenario::default());
+    without_action.seek(at(20_000));
+    assert!(state(&player) == state(&without_action), "the same as a run without the action");
     assert!(player.can_redo() && !player.can_undo() && !player.undo());
     assert!(player.redo());
     assert!(state(&player) == crashed);
@@ -263,12 +263,22 @@ fn recorded_messages_in_flight_match_the_world() {
     let mut held = 0;
     for sample in 1..200 {
         player.seek(at(sample * 501));
-        let mut expected: Vec<_> = player.world().in_flight().map(|it| (it.id, it.from, it.to, it.arrives)).collect();
+        let mut expected: Vec<_> =
+            player.world().in_flight().map(|message| (message.id, message.from, message.to, message.arrives)).collect();
         expected.sort_unstable();
         let flying = |flight: &&Flight| !flight.held;
-        let flights: Vec<_> = player.flights().filter(flying).map(|it| (it.id, it.from, it.to, it.arrives)).collect();
+        let flights: Vec<_> = player
+            .flights()
+            .filter(flying)
+            .map(|message| (message.id, message.from, message.to, message.arrives))
+            .collect();
         assert_eq!(flights, expected, "at {} µs", player.now().us());
-        assert!(player.flights().filter(flying).all(|it| it.sent <= player.now() && player.now() <= it.arrives));
+        assert!(
+            player
+                .flights()
+                .filter(flying)
+                .all(|message| message.sent <= player.now() && player.now() <= message.arrives)
+        );
         held += player.flights().filter(|flight| flight.held).count();
     }
     assert!(held > 0, "crashes make messages wait");
@@ -307,22 +317,23 @@ fn memory_is_bounded_in_a_long_session() {
 #[test]
 fn checkpoints_stay_within_their_size_limit() {
     let mut scenario =
-        crate::scenario::parse(presets().iter().find(|it| it.name == "worker-crash").unwrap().json).unwrap();
+        crate::scenario::parse(presets().iter().find(|preset| preset.name == "worker-crash").unwrap().json).unwrap();
     scenario.clients.canary_us = Some(1_000_000);
     scenario.faults.random = with_faults().faults.random;
     let mut player = Player::new(scenario);
-    let mut most = 0;
+    let mut max_bytes = 0;
     for hour in 1..=4 {
         player.seek(at(hour * 3_600_000));
-        most = most.max(player.checkpoints.bytes());
+        max_bytes = max_bytes.max(player.checkpoints.bytes());
     }
-    assert!(most <= limits::CHECKPOINT_BYTES, "{most} bytes");
+    assert!(max_bytes <= limits::CHECKPOINT_BYTES, "{max_bytes} bytes");
     assert!(player.checkpoints.bytes() > limits::CHECKPOINT_BYTES / 4, "the limit was approached");
     let list = player.metrics_recorder().incidents().to_vec();
     player.seek(at(3_600_000));
-    let then = player.metrics_recorder().incidents().len();
+    let count = player.metrics_recorder().incidents().len();
     assert!(
-        then > 0 && list[..then].iter().zip(player.metrics_recorder().incidents()).all(|(a, b)| a.started == b.started)
+        count > 0
+            && list[..count].iter().zip(player.metrics_recorder().incidents()).all(|(a, b)| a.started == b.started)
     );
 }
 
@@ -346,9 +357,14 @@ fn the_downtime_counter_never_decreases() {
             player.seek(at(ms));
             let (recorder, now) = (player.metrics_recorder(), player.now());
             let mut counted = vec![recorder.counted_downtime_us(now)];
-            counted.extend(recorder.incidents().iter().map(|one| one.outage_us(recorder.counted_until(one, now))));
+            counted.extend(
+                recorder.incidents().iter().map(|incident| incident.outage_us(recorder.counted_until(incident, now))),
+            );
             let label = format!("halab link {} --at {ms}ms", preset.name);
-            assert!(before.iter().zip(&counted).all(|(was, is)| was <= is), "{before:?}, then {counted:?}: {label}");
+            assert!(
+                before.iter().zip(&counted).all(|(previous, current)| previous <= current),
+                "{before:?}, then {counted:?}: {label}"
+            );
             let behind_us = recorder.metrics(now).downtime_us - counted[0];
             assert!(behind_us <= 2 * player.scenario().clients.timeout_us, "the counter lags too far: {label}");
             overshoots += u32::from(behind_us > 0);
@@ -376,10 +392,10 @@ fn seeking_anywhere_in_an_hour_runs_no_more_than_one_interval() {
 #[test]
 fn playing_stops_when_the_frame_budget_is_spent() {
     let mut player = Player::new(Scenario::default());
-    let mut asked = 0;
+    let mut calls = 0;
     let reached = player.play(at(3_600_000), || {
-        asked += 1;
-        asked == 20
+        calls += 1;
+        calls == 20
     });
     let events = player.world().events();
     assert!(reached < at(3_600_000));
@@ -471,10 +487,10 @@ fn any_sequence_of_operations_equals_a_replay() {
                     format!("seek {}", to.us())
                 }
                 2 => {
-                    let mut asked = 0;
+                    let mut calls = 0;
                     let _ = player.play(player.now().after(to.us() / 4), || {
-                        asked += 1;
-                        asked > 50
+                        calls += 1;
+                        calls > 50
                     });
                     "play".to_owned()
                 }
@@ -496,16 +512,16 @@ fn any_sequence_of_operations_equals_a_replay() {
             history.push(format!("  {step} → {} µs, event {}", player.now().us(), player.world().events()));
         }
         player.seek(player.now());
-        let straight = replayed(&player);
+        let replay = replayed(&player);
         assert!(
-            state(&player) == state(&straight),
+            state(&player) == state(&replay),
             "seed {seed}: the state differs from a replay; reproduce with LAB_SEED={seed} cargo test --lib player:\n{}",
             history.join("\n")
         );
         let record: Vec<_> = player.wire().collect();
-        let direct: Vec<_> = straight.wire().collect();
-        let both = record.len().min(direct.len());
-        assert_eq!(record[record.len() - both..], direct[direct.len() - both..], "seed {seed}: the newest events");
+        let direct: Vec<_> = replay.wire().collect();
+        let common = record.len().min(direct.len());
+        assert_eq!(record[record.len() - common..], direct[direct.len() - common..], "seed {seed}: the newest events");
     }
 }
 
@@ -525,11 +541,11 @@ fn the_ring_holds_all_events_and_the_story_only_key_events() {
 #[test]
 fn user_actions_are_limited_and_undo_frees_one() {
     let mut player = Player::new(Scenario::default());
-    let nudge = Action::ClockJump { on: Target::Site(0), by_us: 1 };
+    let clock_jump = Action::ClockJump { on: Target::Site(0), by_us: 1 };
     for _ in 0..limits::ACTIONS {
-        player.act(nudge.clone()).expect("below the limit");
+        player.act(clock_jump.clone()).expect("below the limit");
     }
-    assert_eq!(player.act(nudge.clone()), Err(ActionError::TooMany(limits::ACTIONS)));
+    assert_eq!(player.act(clock_jump.clone()), Err(ActionError::TooMany(limits::ACTIONS)));
     assert!(player.undo());
-    assert!(player.act(nudge).is_ok());
+    assert!(player.act(clock_jump).is_ok());
 }

@@ -65,8 +65,8 @@ fn compare(from: &Value, to: &Value, at: &Path, differs: &mut dyn FnMut(&Path, &
 }
 
 /// Whether two objects select different alternatives of the choice at this path.
-pub(super) fn is_other_choice(one: &Map<String, Value>, other: &Map<String, Value>, at: &Path) -> bool {
-    one.len() == 1 && other.len() == 1 && one.keys().next() != other.keys().next() && is_choice(at)
+pub(super) fn is_other_choice(first: &Map<String, Value>, second: &Map<String, Value>, at: &Path) -> bool {
+    first.len() == 1 && second.len() == 1 && first.keys().next() != second.keys().next() && is_choice(at)
 }
 
 /// Whether the field is an enum. In JSON, a struct with one field looks the same, so this asks the reader: it answers an
@@ -95,8 +95,8 @@ mod tests {
     fn written_values_are_distinguished_from_defaults() {
         let before = json!({"version": 1, "system": {"pool": {"nodes": 3}}});
         let after = json!({"version": 1, "seed": 7, "system": {"single_node": {}}});
-        let all = changes(&before, &after);
-        let [seed, system] = &all[..] else { panic!("{all:#?}") };
+        let found = changes(&before, &after);
+        let [seed, system] = &found[..] else { panic!("{found:#?}") };
         assert_eq!((&*seed.path, &seed.from, &seed.to), ("seed", &json!(1), &json!(7)));
         assert!(!seed.was_written && !seed.is_choice);
         assert_eq!((&*system.path, &system.from), ("system", &before["system"]));

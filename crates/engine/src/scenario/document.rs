@@ -430,9 +430,9 @@ mod tests {
         assert_eq!(with(slower()).story, Text::default(), "the built-in description no longer applies");
         let own =
             Scenario { story: Text { en: "My cluster".into(), zh: "我的集群".into() }, ..Scenario::default() };
-        let mut tried = Scenario { system: slower(), ..own.clone() };
-        tried.forget_story_of(&own);
-        assert_eq!(tried.story, own.story, "the user's own description is kept");
+        let mut edited = Scenario { system: slower(), ..own.clone() };
+        edited.forget_story_of(&own);
+        assert_eq!(edited.story, own.story, "the user's own description is kept");
         let single = with(Setup::SingleNode(SingleNode::default()));
         assert_eq!((single.title, single.story), (Text::default(), Text::default()), "the architecture changed");
         let mut renamed = Scenario { title: Text { en: "Mine".into(), zh: "我的".into() }, ..single_node() };

@@ -200,26 +200,29 @@ mod tests {
     #[test]
     fn machines_can_have_custom_names() {
         let named = |names: &str| format!(r#"{{"version": 1, "machines": {{"names": [{names}]}}}}"#);
-        let one = |index: u8, name: &str| format!(r#"{{"on": {{"node": {index}}}, "name": "{name}"}}"#);
-        let scenario = parse(&named(&one(0, "db-1"))).unwrap();
+        let entry = |index: u8, name: &str| format!(r#"{{"on": {{"node": {index}}}, "name": "{name}"}}"#);
+        let scenario = parse(&named(&entry(0, "db-1"))).unwrap();
         assert_eq!(parse(&scenario.to_json()), Ok(scenario.clone()));
         assert!(!Scenario::default().to_json().contains("names"), "an empty list of names is omitted");
         let mut plain = scenario.clone();
         plain.machines.names.clear();
         assert_eq!(plain.config(1), scenario.config(1), "names don't affect the configuration");
-        for (names, wanted) in [
-            (one(0, "db-1") + "," + &one(1, "DB-1"), "names[1].name: found \"DB-1\"; expected a name that no other"),
-            (one(0, "b"), "names[0].name: found \"b\"; expected a name that no other machine has"),
-            (one(0, "db-1") + "," + &one(0, "db-2"), "names[1].on: found "),
-            (one(0, " db"), "names[0].name: found \" db\"; expected a name such as db-1"),
-            (one(0, "a\\u202eb"), "names[0].name: found "),
-            (one(0, ""), "names[0].name: found \"\"; expected a name such as db-1"),
-            (one(0, "twenty-five-letters-it-is"), "expected at most 24 characters"),
-            (one(9, "db-1"), "names[0].on: found "),
+        for (names, expected) in [
+            (
+                entry(0, "db-1") + "," + &entry(1, "DB-1"),
+                "names[1].name: found \"DB-1\"; expected a name that no other",
+            ),
+            (entry(0, "b"), "names[0].name: found \"b\"; expected a name that no other machine has"),
+            (entry(0, "db-1") + "," + &entry(0, "db-2"), "names[1].on: found "),
+            (entry(0, " db"), "names[0].name: found \" db\"; expected a name such as db-1"),
+            (entry(0, "a\\u202eb"), "names[0].name: found "),
+            (entry(0, ""), "names[0].name: found \"\"; expected a name such as db-1"),
+            (entry(0, "twenty-five-letters-it-is"), "expected at most 24 characters"),
+            (entry(9, "db-1"), "names[0].on: found "),
             (r#"{"on": "master", "name": "db-1"}"#.to_owned(), "names[0].on: found "),
         ] {
             let message = parse(&named(&names)).unwrap_err().to_string();
-            assert!(message.lines().count() == 1 && message.contains(wanted), "{names}: {message}");
+            assert!(message.lines().count() == 1 && message.contains(expected), "{names}: {message}");
         }
     }
 }

@@ -214,7 +214,7 @@ impl Reader {
             }
         }
         for violation in rules::check(scenario) {
-            // A rule about a field that could not be read, or is out of range, would only confuse.
+            // A rule about a field that could not be read, or is out of range, would be misleading.
             let fields: Vec<Path> = violation.fields.iter().map(|path| self.original(path)).collect();
             let is_reported = |path: &Path| self.problems.iter().any(|known| known.path.overlaps(path));
             if !fields.iter().any(is_reported) {
@@ -343,7 +343,7 @@ mod tests {
         let reported = messages(text);
         for wanted in expected {
             assert!(
-                reported.iter().any(|reported| reported.starts_with(wanted)),
+                reported.iter().any(|message| message.starts_with(wanted)),
                 "not reported: {wanted}\nbut: {reported:#?}"
             );
         }
@@ -452,7 +452,7 @@ mod tests {
         let cluster = include_str!("../../../../tests/data/cluster.json").to_owned();
         let pool = include_str!("../../../../tests/data/pool.json").to_owned();
         let seeds = [everything.to_owned(), Scenario { faults, ..Scenario::default() }.to_json(), cluster, pool];
-        let odd_values = [
+        let edge_values = [
             "null",
             "true",
             "-1",
@@ -482,7 +482,7 @@ mod tests {
             let text = &seeds[rng.below(4) as usize];
             let mut document: Value = serde_json::from_str(text).unwrap();
             for _ in 0..=rng.below(4) {
-                mutate(&mut document, &mut rng, &odd_values);
+                mutate(&mut document, &mut rng, &edge_values);
             }
             let mutated = document.to_string();
             if let Ok(scenario) = parse(&mutated) {
@@ -496,7 +496,7 @@ mod tests {
         }
     }
 
-    fn mutate(value: &mut Value, rng: &mut Rng, odd_values: &[&str]) {
+    fn mutate(value: &mut Value, rng: &mut Rng, edge_values: &[&str]) {
         let deeper = rng.below(8) > 0;
         match value {
             Value::Object(fields) if deeper && !fields.is_empty() => {
@@ -507,7 +507,7 @@ mod tests {
                         let field = fields.remove(&key).unwrap();
                         fields.insert(format!("{key}s"), field);
                     }
-                    _ => mutate(&mut fields[&key], rng, odd_values),
+                    _ => mutate(&mut fields[&key], rng, edge_values),
                 }
             }
             Value::Array(items) if deeper && !items.is_empty() => {
@@ -515,10 +515,10 @@ mod tests {
                 match rng.below(12) {
                     0 => _ = items.remove(index),
                     1 => items.push(items[index].clone()),
-                    _ => mutate(&mut items[index], rng, odd_values),
+                    _ => mutate(&mut items[index], rng, edge_values),
                 }
             }
-            other => *other = serde_json::from_str(odd_values[rng.below(odd_values.len() as u64) as usize]).unwrap(),
+            other => *other = serde_json::from_str(edge_values[rng.below(edge_values.len() as u64) as usize]).unwrap(),
         }
     }
 }

@@ -107,7 +107,7 @@ impl Plan {
     /// Pops the next planned action. On a tie, scheduled actions come first, then streams in order.
     pub(super) fn pop(&mut self) -> Option<Planned> {
         let at = self.next_at()?;
-        if let Some((_, action)) = self.schedule.get(self.done).filter(|(when, _)| *when == at) {
+        if let Some((_, action)) = self.schedule.get(self.done).filter(|(due, _)| *due == at) {
             self.done += 1;
             return Some(Planned::Scheduled(action.clone()));
         }
@@ -119,10 +119,11 @@ impl Plan {
     }
 
     /// Records how to undo the recurring action that just ran.
-    pub(super) fn done(&mut self, index: usize, how: Option<Action>) {
-        let of = |stream: &&mut Stream| matches!(stream.subject, Subject::Action(entry, ..) if entry == index);
-        if let Some(Stream { subject: Subject::Action(_, _, undo), .. }) = self.streams.iter_mut().find(of) {
-            *undo = how;
+    pub(super) fn done(&mut self, index: usize, undo_action: Option<Action>) {
+        let is_its_stream =
+            |stream: &&mut Stream| matches!(stream.subject, Subject::Action(entry, ..) if entry == index);
+        if let Some(Stream { subject: Subject::Action(_, _, undo), .. }) = self.streams.iter_mut().find(is_its_stream) {
+            *undo = undo_action;
         }
     }
 }
@@ -184,17 +185,17 @@ mod tests {
 
     #[test]
     fn a_machines_failures_do_not_depend_on_the_rest_of_the_system() {
-        let mut lone = Scenario::default();
-        lone.faults.random = vec![RandomFaults { on: Class::Data, ..RandomFaults::default() }];
-        let mut other = lone.clone();
+        let mut base = Scenario::default();
+        base.faults.random = vec![RandomFaults { on: Class::Data, ..RandomFaults::default() }];
+        let mut other = base.clone();
         other.router = super::super::Router::Vip;
         other.clients.sites = 4;
         other.faults.random[0].on = Class::All;
         other.faults.scheduled = vec![Scheduled::at(5, Action::Heal)];
         for machine in 0..3 {
-            let times = failures(&mut Plan::new(&lone, 9), machine);
+            let times = failures(&mut Plan::new(&base, 9), machine);
             assert_eq!(times, failures(&mut Plan::new(&other, 9), machine));
-            assert_ne!(times, failures(&mut Plan::new(&lone, 10), machine));
+            assert_ne!(times, failures(&mut Plan::new(&base, 10), machine));
         }
     }
 

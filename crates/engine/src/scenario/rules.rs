@@ -27,7 +27,7 @@ pub(super) fn check(scenario: &Scenario) -> Vec<Violation> {
     let mut checker = Checker { scenario, layout: scenario.layout(), violations: Vec::new() };
     scenario.system.options().check(&mut checker);
     checker.traffic();
-    checker.places();
+    checker.machine_lists();
     checker.names();
     checker.faults();
     checker.violations
@@ -60,7 +60,7 @@ impl Checker<'_> {
     }
 
     /// Checks that `target` is a specific, existing machine that isn't already in `seen`.
-    fn place(&mut self, target: Target, at: &str, seen: &mut Vec<Target>) {
+    fn specific_machine(&mut self, target: Target, at: &str, seen: &mut Vec<Target>) {
         if !target.is_place() {
             self.refuse(Rule::Place, name(target), &[at]);
         } else if self.exists(target, at) && seen.contains(&target) {
@@ -69,20 +69,20 @@ impl Checker<'_> {
         seen.push(target);
     }
 
-    fn places(&mut self) {
+    fn machine_lists(&mut self) {
         let mut seen = Vec::new();
         for (index, zone) in self.scenario.network.zones.iter().enumerate() {
             for (position, target) in zone.iter().enumerate() {
-                self.place(*target, &format!("network.zones[{index}][{position}]"), &mut seen);
+                self.specific_machine(*target, &format!("network.zones[{index}][{position}]"), &mut seen);
             }
         }
         seen.clear();
         for (index, clock) in self.scenario.machines.clocks.iter().enumerate() {
-            self.place(clock.on, &format!("machines.clocks[{index}].on"), &mut seen);
+            self.specific_machine(clock.on, &format!("machines.clocks[{index}].on"), &mut seen);
         }
         seen.clear();
         for (index, target) in self.scenario.machines.down.iter().enumerate() {
-            self.place(*target, &format!("machines.down[{index}]"), &mut seen);
+            self.specific_machine(*target, &format!("machines.down[{index}]"), &mut seen);
         }
         if (0..self.layout.data.len()).all(|index| seen.contains(&Target::Node(index as u8))) {
             self.refuse(Rule::SomebodyUp, Actual::EveryDataNode, &["machines.down"]);
@@ -93,19 +93,19 @@ impl Checker<'_> {
     fn names(&mut self) {
         let named = &self.scenario.machines.names;
         let mut seen: Vec<Target> = Vec::new();
-        let is_named = |target: &Target| named.iter().any(|one| one.on == *target);
+        let is_named = |target: &Target| named.iter().any(|entry| entry.on == *target);
         let parts = self.layout.parts().into_iter();
         let others = parts.filter(|(machine, _)| !is_named(&Target::of(&self.layout, *machine)));
         let mut taken: Vec<String> = others.map(|(_, part)| short_name(part)).collect();
-        for (index, one) in named.iter().enumerate() {
-            self.place(one.on, &format!("machines.names[{index}].on"), &mut seen);
+        for (index, entry) in named.iter().enumerate() {
+            self.specific_machine(entry.on, &format!("machines.names[{index}].on"), &mut seen);
             let at = format!("machines.names[{index}].name");
-            if !one.is_readable() {
-                self.refuse(Rule::Readable, Actual::json(&to_value(&one.name)), &[&at]);
-            } else if taken.iter().any(|other| other.eq_ignore_ascii_case(&one.name)) {
-                self.refuse(Rule::NameOfItsOwn, Actual::json(&to_value(&one.name)), &[&at]);
+            if !entry.is_readable() {
+                self.refuse(Rule::Readable, Actual::json(&to_value(&entry.name)), &[&at]);
+            } else if taken.iter().any(|other| other.eq_ignore_ascii_case(&entry.name)) {
+                self.refuse(Rule::NameOfItsOwn, Actual::json(&to_value(&entry.name)), &[&at]);
             }
-            taken.push(one.name.clone());
+            taken.push(entry.name.clone());
         }
     }
 
@@ -129,11 +129,11 @@ impl Checker<'_> {
                 return false;
             }
             Target::Leader => {
-                let has_manager = self.scenario.shape().has_ensemble();
-                if !has_manager {
+                let has_ensemble = self.scenario.shape().has_ensemble();
+                if !has_ensemble {
                     self.refuse(Rule::NeedsManager, name(target), &[at, "system"]);
                 }
-                return has_manager;
+                return has_ensemble;
             }
             Target::Master => return true,
             Target::Standby | Target::OldMaster => {
@@ -188,7 +188,7 @@ impl Checker<'_> {
         let name = written.as_str().or_else(|| written.as_object()?.keys().next().map(String::as_str));
         let name = name.expect("an action serializes to a string or an object with one key");
         let shape = self.scenario.shape();
-        let needs = match action {
+        let violated = match action {
             Action::PoisonWrite | Action::RestoreBackup { .. } | Action::Promote { .. } | Action::Switchover { .. }
                 if !shape.stores_data =>
             {
@@ -201,7 +201,7 @@ impl Checker<'_> {
             Action::Switchover { to: None } if self.layout.data.len() < 2 => Some(Rule::NeedsStandby),
             _ => None,
         };
-        if let Some(rule) = needs {
+        if let Some(rule) = violated {
             return self.refuse(rule, Actual::literal(name), &[at, "system"]);
         }
         let field = |field: &str| format!("{at}.{name}.{field}");
@@ -210,7 +210,7 @@ impl Checker<'_> {
             TargetsMut::Node(on) => self.data_node(*on, &field("on")),
             TargetsMut::Server(on) => self.server(*on, name, at),
             TargetsMut::Way(from, to, _) => self.pair(*from, *to, &field("from"), &field("to")),
-            TargetsMut::Link((one, other)) => self.pair(*one, *other, &field("between[0]"), &field("between[1]")),
+            TargetsMut::Link((first, second)) => self.pair(*first, *second, &field("between[0]"), &field("between[1]")),
             TargetsMut::Groups(groups) => self.groups(groups, &field("groups")),
             TargetsMut::Zone(zone) => self.zone(zone, &field("zone")),
             TargetsMut::Shard(shard) => self.shard(shard, at),

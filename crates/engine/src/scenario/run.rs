@@ -246,7 +246,7 @@ impl Run {
         }
         let pairs = match action.row(ANY, ANY).whom {
             TargetsMut::Groups(groups) => return Ok(vec![self.partition(groups)?]),
-            whom => self.machine_pairs(whom)?,
+            targets => self.machine_pairs(targets)?,
         };
         let mut faults: Vec<_> = pairs.into_iter().filter_map(|(m, n)| action.row(m, n).fault).collect();
         match action.row(ANY, ANY).whom {
@@ -255,8 +255,8 @@ impl Run {
             }
             // Restoring power doesn't reboot a frozen machine.
             TargetsMut::Zone(_) => faults.retain(|fault| {
-                let hangs = |on: MachineId| self.world.machine(on).status() == Status::Frozen;
-                !matches!(fault, Fault::Restart(on) if hangs(*on))
+                let is_frozen = |on: MachineId| self.world.machine(on).status() == Status::Frozen;
+                !matches!(fault, Fault::Restart(on) if is_frozen(*on))
             }),
             _ => {}
         }
@@ -275,21 +275,21 @@ impl Run {
     }
 
     /// Returns the machine pairs an action applies to: the ends of a link, or the same machine twice.
-    fn machine_pairs(&self, whom: TargetsMut<'_>) -> Result<Vec<(MachineId, MachineId)>, ActionError> {
+    fn machine_pairs(&self, targets: TargetsMut<'_>) -> Result<Vec<(MachineId, MachineId)>, ActionError> {
         let pair = |a: Target, b: Target| {
             let (a, b) = (self.resolve(a)?, self.resolve(b)?);
             if a == b { Err(ActionError::SameMachine) } else { Ok((a, b)) }
         };
         let layout = self.layout();
         let each = |machines: &[MachineId]| machines.iter().map(|machine| (*machine, *machine)).collect();
-        Ok(match whom {
+        Ok(match targets {
             TargetsMut::Machine(on) | TargetsMut::Server(on) => each(&[self.resolve(*on)?]),
             TargetsMut::Node(on) => each(&[self.node(*on)?]),
             TargetsMut::Way(from, to, both_ways) => {
                 let (from, to) = pair(*from, *to)?;
                 if both_ways { vec![(from, to), (to, from)] } else { vec![(from, to)] }
             }
-            TargetsMut::Link((one, other)) => vec![pair(*one, *other)?],
+            TargetsMut::Link((first, second)) => vec![pair(*first, *second)?],
             TargetsMut::Zone(zone) => each(self.zones.get(usize::from(zone)).ok_or(ActionError::NoSuchZone(zone))?),
             TargetsMut::Nodes => each(&layout.data),
             // ZooKeeper has no quota.
@@ -314,8 +314,8 @@ impl Run {
 
     /// Returns `machine` if a process is running on it.
     fn running(&self, target: Target, machine: MachineId) -> Result<MachineId, ActionError> {
-        let runs = self.world.machine(machine).status().has_process();
-        if runs { Ok(machine) } else { Err(ActionError::NotRunning(target)) }
+        let is_running = self.world.machine(machine).status().has_process();
+        if is_running { Ok(machine) } else { Err(ActionError::NotRunning(target)) }
     }
 
     /// Translates an operator command into the commands that this system needs.
@@ -338,9 +338,9 @@ impl Run {
             }
             // Sentinels choose the new master themselves.
             Action::Switchover { .. } if self.shape().decider == Decider::Sentinels => {
-                let runs = |id: &&MachineId| self.world.machine(**id).status().has_process();
+                let is_running = |id: &&MachineId| self.world.machine(**id).status().has_process();
                 let sentinel =
-                    layout.sentinels.iter().find(runs).ok_or(ActionError::NotRunning(Target::Sentinel(0)))?;
+                    layout.sentinels.iter().find(is_running).ok_or(ActionError::NotRunning(Target::Sentinel(0)))?;
                 vec![send(*sentinel, Command::Switchover(None))]
             }
             Action::Switchover { to: target } => {
@@ -363,25 +363,28 @@ impl Run {
             Action::Leave { on } => vec![send(worker(on)?, Command::Leave)],
             Action::AcceptLoss { shard } => vec![send(self.leader_accepting_loss(shard)?, Command::AcceptLoss(shard))],
             Action::AddMember { on } => {
-                let (who, leader) = self.member_and_leader(self.running(on, self.resolve(on)?)?, on)?;
+                let (server, leader) = self.member_and_leader(self.running(on, self.resolve(on)?)?, on)?;
                 match self.world.machine(leader).process().and_then(Node::member) {
-                    Some(member) if !member.may_be_member(who) => {
-                        vec![send(who, Command::BeAdded(member.standing())), send(leader, Command::AddMember(who))]
+                    Some(member) if !member.may_be_member(server) => {
+                        vec![
+                            send(server, Command::BeAdded(member.standing())),
+                            send(leader, Command::AddMember(server)),
+                        ]
                     }
                     _ => return Err(ActionError::IsAMember(on)),
                 }
             }
             Action::RemoveMember { on } => {
-                let (who, leader) = self.member_and_leader(self.resolve(on)?, on)?;
-                vec![send(leader, Command::RemoveMember(who))]
+                let (server, leader) = self.member_and_leader(self.resolve(on)?, on)?;
+                vec![send(leader, Command::RemoveMember(server))]
             }
             Action::ForceNewCluster { on } => {
-                let who = self.running(on, self.resolve(on)?)?;
-                match self.world.machine(who).process().and_then(Node::member) {
+                let server = self.running(on, self.resolve(on)?)?;
+                match self.world.machine(server).process().and_then(Node::member) {
                     Some(member) if member.can_stand_alone() => self
-                        .abandoned_members(who)
+                        .abandoned_members(server)
                         .map(Fault::WipeDisk)
-                        .chain([send(who, Command::ForceNewCluster)])
+                        .chain([send(server, Command::ForceNewCluster)])
                         .collect(),
                     Some(_) => return Err(ActionError::CannotStandAlone(on)),
                     None => return Err(ActionError::NotAServer(on)),
@@ -415,27 +418,27 @@ impl Run {
     }
 
     /// Returns an ensemble server and the leader that can change its membership.
-    fn member_and_leader(&self, who: MachineId, target: Target) -> Result<(MachineId, MachineId), ActionError> {
+    fn member_and_leader(&self, server: MachineId, target: Target) -> Result<(MachineId, MachineId), ActionError> {
         let config = self.world.config();
         if !config.shape().has_ensemble() {
             return Err(ActionError::NoManager);
         }
-        if !config.members().contains(&who) {
+        if !config.members().contains(&server) {
             return Err(ActionError::NotAServer(target));
         }
         let leader = self.resolve(Target::Leader)?;
         // A leader that hasn't committed anything yet doesn't know the ensemble's commit index.
         let member = self.world.machine(leader).process().and_then(Node::member);
         let leads = member.is_some_and(|member| member.serves_as_leader().is_some());
-        if leads { Ok((who, leader)) } else { Err(ActionError::NobodyIs(Target::Leader)) }
+        if leads { Ok((server, leader)) } else { Err(ActionError::NobodyIs(Target::Leader)) }
     }
 
     /// Returns the other servers that still hold the old ensemble's state. Unless their disks are wiped, they could
     /// form a second ensemble with the same terms, now or after a restart, and Raft can't tell the two apart.
     fn abandoned_members(&self, survivor: MachineId) -> impl Iterator<Item = MachineId> {
-        let remembers =
+        let has_state =
             |id: MachineId| self.world.machine(id).disk().image().member.as_ref().is_some_and(|disk| !disk.is_blank());
-        self.world.config().members().iter().copied().filter(move |id| *id != survivor && remembers(*id))
+        self.world.config().members().iter().copied().filter(move |id| *id != survivor && has_state(*id))
     }
 
     /// Sends a command to every running load balancer.
@@ -444,8 +447,8 @@ impl Run {
         if balancers.is_empty() {
             return Err(ActionError::NoBalancer);
         }
-        let runs = |id: &&MachineId| self.world.machine(**id).status().has_process();
-        let commands: Vec<_> = balancers.iter().filter(runs).map(|id| Fault::Command(*id, command)).collect();
+        let is_running = |id: &&MachineId| self.world.machine(**id).status().has_process();
+        let commands: Vec<_> = balancers.iter().filter(is_running).map(|id| Fault::Command(*id, command)).collect();
         if commands.is_empty() { Err(ActionError::NotRunning(Target::Balancer(0))) } else { Ok(commands) }
     }
 
@@ -454,13 +457,13 @@ impl Run {
         if !(2..=4).contains(&groups.len()) {
             return Err(ActionError::Groups);
         }
-        let mut of = vec![None; self.layout().machines()];
+        let mut group_of = vec![None; self.layout().machines()];
         for (group, targets) in (0_u8..).zip(groups) {
             for target in targets {
-                of[self.resolve(*target)?.index()].get_or_insert(group);
+                group_of[self.resolve(*target)?.index()].get_or_insert(group);
             }
         }
-        Ok(Fault::partition(of.len(), |id| of[id.index()].unwrap_or(0)))
+        Ok(Fault::partition(group_of.len(), |id| group_of[id.index()].unwrap_or(0)))
     }
 }
 

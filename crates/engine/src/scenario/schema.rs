@@ -31,8 +31,8 @@ fn schema() -> Value {
     for length in LENGTHS {
         for subschema in pointers_to(&schema, length.path) {
             let subschema = schema.pointer_mut(&subschema).unwrap();
-            let word = if subschema["type"] == json!("string") { "maxLength" } else { "maxItems" };
-            subschema[word] = json!(length.max);
+            let keyword = if subschema["type"] == json!("string") { "maxLength" } else { "maxItems" };
+            subschema[keyword] = json!(length.max);
         }
     }
     let pointers =
@@ -133,11 +133,13 @@ fn every_field_has_a_description() {
 fn every_action_is_listed() {
     let menu = Menu { zones: 1, shards: 1, ..Menu::of(Target::Master) };
     let listed = Action::listed(menu).into_iter().map(|(_, amounts)| serde_json::to_value(&amounts[0]).unwrap());
-    let mut listed: Vec<_> = listed.map(|one| one.as_str().map_or_else(|| key(&one), str::to_owned)).collect();
+    let mut listed: Vec<_> =
+        listed.map(|variant| variant.as_str().map_or_else(|| key(&variant), str::to_owned)).collect();
     let schema = schemars::schema_for!(Action).to_value();
     let variants = schema["oneOf"].as_array().unwrap();
-    let plain = |one: &Value| one["const"].as_str().or(one["enum"][0].as_str()).map(str::to_owned);
-    let mut known: Vec<_> = variants.iter().map(|one| plain(one).unwrap_or_else(|| key(&one["properties"]))).collect();
+    let plain = |variant: &Value| variant["const"].as_str().or(variant["enum"][0].as_str()).map(str::to_owned);
+    let mut known: Vec<_> =
+        variants.iter().map(|variant| plain(variant).unwrap_or_else(|| key(&variant["properties"]))).collect();
     listed.sort();
     known.sort();
     assert_eq!(listed, known);

@@ -64,14 +64,14 @@ pub enum Status {
 }
 
 /// Deserializes either one string for both languages (names and numbers) or a translated pair (prose).
-fn text_or_pair<'de, D: Deserializer<'de>>(written: D) -> Result<Text, D::Error> {
+fn text_or_pair<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Text, D::Error> {
     #[derive(Deserialize)]
     #[serde(untagged)]
     enum Written {
         Same(String),
         Two(Text),
     }
-    Ok(match Written::deserialize(written)? {
+    Ok(match Written::deserialize(deserializer)? {
         Written::Same(same) => Text { en: same.clone(), zh: same },
         Written::Two(text) => text,
     })
@@ -124,23 +124,23 @@ pub fn set(document: &Value, path: &str, value: Value) -> Value {
     let is_item = at.to_string() == item && (rest.is_empty() || rest.starts_with('.'));
     let nested = |path: &str, value| path.rsplit('.').fold(value, |inner, name| Value::from_iter([(name, inner)]));
     match at.get_mut(&mut changed).filter(|_| is_item && !item.is_empty()) {
-        Some(onto) if rest.is_empty() => merge(&value, onto, &at),
-        Some(onto) => merge(&nested(&rest[1..], value), onto, &at),
+        Some(target) if rest.is_empty() => merge(&value, target, &at),
+        Some(target) => merge(&nested(&rest[1..], value), target, &at),
         None => merge(&nested(path, value), &mut changed, &Path::default()),
     }
     changed
 }
 
-/// Merges `settings` into `onto`, the value at the path `at`: objects field by field, everything else whole. A choice that
+/// Merges `settings` into `target`, the value at the path `at`: objects field by field, everything else whole. A choice that
 /// differs is replaced together with its options.
-fn merge(settings: &Value, onto: &mut Value, at: &Path) {
-    match (settings, onto) {
-        (Value::Object(settings), Value::Object(onto)) if !is_other_choice(settings, onto, at) => {
+fn merge(settings: &Value, target: &mut Value, at: &Path) {
+    match (settings, target) {
+        (Value::Object(settings), Value::Object(target)) if !is_other_choice(settings, target, at) => {
             for (name, value) in settings {
-                merge(value, onto.entry(name.clone()).or_insert(Value::Null), &at.key(name));
+                merge(value, target.entry(name.clone()).or_insert(Value::Null), &at.key(name));
             }
         }
-        (settings, onto) => *onto = settings.clone(),
+        (settings, target) => *target = settings.clone(),
     }
 }
 

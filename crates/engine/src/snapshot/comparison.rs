@@ -26,7 +26,7 @@ const WITH: &str = "with";
 impl Snapshot {
     /// Encodes the snapshot and its comparison for use in a URL.
     pub fn to_link_beside(&self, preset_diff: &PresetDiff, compared: &ComparedRun) -> String {
-        let mut text = self.to_map(preset_diff);
+        let mut document = self.to_map(preset_diff);
         let mut with = Map::new();
         if let Some(changes) = diff::between(&to_value(&self.session.scenario), &to_value(&compared.scenario)) {
             with.insert("but".into(), changes);
@@ -40,8 +40,8 @@ impl Snapshot {
             let actions = compared.only.iter().map(|(at, action)| json!([at.us(), to_value(action)])).collect();
             with.insert("did".into(), actions);
         }
-        text.insert(WITH.into(), Value::Object(with));
-        link::pack(&Value::Object(text).to_string())
+        document.insert(WITH.into(), Value::Object(with));
+        link::pack(&Value::Object(document).to_string())
     }
 }
 

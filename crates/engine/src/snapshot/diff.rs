@@ -28,18 +28,18 @@ pub(super) fn between(from: &Value, to: &Value) -> Option<Value> {
 }
 
 /// Applies a diff to a document. Any invalid result is caught when the document is parsed.
-pub(super) fn apply(diff: &Value, over: &mut Value) {
+pub(super) fn apply(diff: &Value, target: &mut Value) {
     match diff {
         Value::Array(value) => {
             if let Some(value) = value.first() {
-                *over = value.clone();
+                *target = value.clone();
             }
         }
         Value::Object(fields) => {
-            if !over.is_object() {
-                *over = Value::Object(Map::new());
+            if !target.is_object() {
+                *target = Value::Object(Map::new());
             }
-            let Value::Object(document) = over else { return };
+            let Value::Object(document) = target else { return };
             for (name, change) in fields {
                 if *change == Value::Array(Vec::new()) {
                     document.remove(name);
@@ -73,8 +73,8 @@ mod tests {
     #[test]
     fn an_empty_or_invalid_diff_changes_nothing() {
         let mut document = json!({"a": 1});
-        for nonsense in [json!(null), json!(7), json!("x"), json!({})] {
-            apply(&nonsense, &mut document);
+        for invalid in [json!(null), json!(7), json!("x"), json!({})] {
+            apply(&invalid, &mut document);
         }
         assert_eq!(document, json!({"a": 1}));
     }

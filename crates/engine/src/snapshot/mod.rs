@@ -118,15 +118,15 @@ pub struct PresetDiff(Map<String, Value>);
 impl PresetDiff {
     /// Computes the diff between a scenario and the built-in scenario that it is based on.
     pub fn of(scenario: &Scenario) -> Self {
-        let mut text = Map::new();
+        let mut fields = Map::new();
         let (name, base) = find_base(scenario);
         if let Some(name) = name {
-            text.insert("of".into(), name.into());
+            fields.insert("of".into(), name.into());
         }
         if let Some(changes) = diff::between(&to_value(&base), &to_value(scenario)) {
-            text.insert("but".into(), changes);
+            fields.insert("but".into(), changes);
         }
-        Self(text)
+        Self(fields)
     }
 }
 
@@ -147,25 +147,25 @@ impl Snapshot {
 
     fn to_map(&self, preset_diff: &PresetDiff) -> Map<String, Value> {
         let Session { scenario, seed, actions, undone, now } = &self.session;
-        let mut text = preset_diff.0.clone();
-        text.insert("moment".into(), VERSION.into());
+        let mut fields = preset_diff.0.clone();
+        fields.insert("moment".into(), VERSION.into());
         if *seed != scenario.seed {
-            text.insert("seed".into(), (*seed).into());
+            fields.insert("seed".into(), (*seed).into());
         }
         for (field, actions) in [("did", actions), ("undone", undone)] {
             if !actions.is_empty() {
                 let actions = actions.iter().map(|(at, action)| json!([at.us(), to_value(action)])).collect();
-                text.insert(field.into(), actions);
+                fields.insert(field.into(), actions);
             }
         }
-        text.insert("at".into(), now.us().into());
+        fields.insert("at".into(), now.us().into());
         if let Some(hash) = self.hash {
-            text.insert("hash".into(), format!("{hash:016x}").into());
+            fields.insert("hash".into(), format!("{hash:016x}").into());
         }
         if self.shown != ViewState::default() {
-            text.insert("shown".into(), to_value(&self.shown));
+            fields.insert("shown".into(), to_value(&self.shown));
         }
-        text
+        fields
     }
 
     /// Parses a snapshot from JSON.
@@ -242,7 +242,7 @@ pub fn file_name_of(title: &Text) -> String {
 
 fn slug(title: &str) -> String {
     let title = title.to_lowercase();
-    let words: Vec<&str> = title.split(|ch: char| !ch.is_alphanumeric()).filter(|link| !link.is_empty()).collect();
+    let words: Vec<&str> = title.split(|ch: char| !ch.is_alphanumeric()).filter(|word| !word.is_empty()).collect();
     words.join("-").chars().take(MAX_FILE_NAME_CHARS).collect()
 }
 
@@ -255,9 +255,9 @@ const EMPTY: &str = r#"{"version": 1}"#;
 /// Returns the built-in scenario with the same title and its name, or else the all-defaults scenario.
 fn find_base(scenario: &Scenario) -> (Option<&'static str>, Scenario) {
     let title = &scenario.title;
-    let same = presets().iter().filter(|preset| !title.en.is_empty() && preset.json.contains(title.en.as_str()));
+    let candidates = presets().iter().filter(|preset| !title.en.is_empty() && preset.json.contains(title.en.as_str()));
     let read = |json| parse(json).expect("built-in scenarios are valid");
-    let mut found = same.map(|preset| (Some(preset.name), read(preset.json)));
+    let mut found = candidates.map(|preset| (Some(preset.name), read(preset.json)));
     found.find(|(_, built_in)| built_in.title == *title).unwrap_or_else(|| (None, read(EMPTY)))
 }
 

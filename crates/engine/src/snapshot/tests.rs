@@ -43,7 +43,7 @@ fn a_link_keeps_changed_settings_and_user_actions() {
     let view_state = ViewState { lang: Some("zh".into()), select: Some(Target::Node(1)), ..ViewState::default() };
     let snapshot = Snapshot { shown: view_state, ..Snapshot::of(&player) };
     let link = snapshot.to_link();
-    assert!(link.len() < 1_000, "{} letters", link.len());
+    assert!(link.len() < 1_000, "{} characters", link.len());
     let read = Snapshot::from_link(&link).expect("a valid link");
     assert_eq!(read, snapshot);
     let (mut again, now) = read.session.resume();
@@ -66,8 +66,8 @@ fn an_invalid_snapshot_is_rejected_with_the_reason() {
     assert_eq!(Snapshot::from_text(r#"{"moment": 2}"#), Err(SnapshotError::Newer(2)));
     let unknown = Snapshot::from_text(r#"{"moment": 1, "of": "nothing", "at": 0}"#);
     assert_eq!(unknown, Err(SnapshotError::Unknown("nothing".into())));
-    let late = Snapshot::from_text(r#"{"moment": 1, "of": "crash", "at": 0, "did": [[5, "dance"]]}"#);
-    assert!(matches!(late, Err(SnapshotError::Session(_))), "{late:?}");
+    let unknown_action = Snapshot::from_text(r#"{"moment": 1, "of": "crash", "at": 0, "did": [[5, "dance"]]}"#);
+    assert!(matches!(unknown_action, Err(SnapshotError::Session(_))), "{unknown_action:?}");
     assert_eq!(Snapshot::from_text(&" ".repeat(MAX_BYTES + 1)), Err(SnapshotError::TooLong));
     let deep = format!(r#"{{"moment": 1, "but": {}"#, "[".repeat(100_000));
     assert_eq!(Snapshot::from_text(&deep), Err(SnapshotError::Damaged));
@@ -100,18 +100,18 @@ fn a_file_is_named_after_its_scenario() {
 /// A comparison is a snapshot with a second scenario.
 #[test]
 fn a_link_keeps_the_compared_run() {
-    let one = parse(preset("async-loss").expect("a built-in scenario").json).expect("valid");
-    let mut document = to_value(&one);
+    let base = parse(preset("async-loss").expect("a built-in scenario").json).expect("valid");
+    let mut document = to_value(&base);
     document["system"]["master_standby"]["replication"]["mode"] = json!("sync");
     document["system"]["master_standby"]["standbys"] = json!(3);
     let changed = parse(&document.to_string()).expect("valid");
     let built_in = parse(preset("crash").expect("a built-in scenario").json).expect("valid");
     let only = vec![(at(9_000), Action::MachineCrash { on: Target::Node(3) })];
-    let snapshot = Snapshot::of(&Player::new(one.clone()));
-    for (scenario, only) in [(changed, only), (built_in, Vec::new()), (one.clone(), Vec::new())] {
+    let snapshot = Snapshot::of(&Player::new(base.clone()));
+    for (scenario, only) in [(changed, only), (built_in, Vec::new()), (base.clone(), Vec::new())] {
         let compared = ComparedRun { scenario, only };
-        let link = snapshot.to_link_beside(&PresetDiff::of(&one), &compared);
-        assert!(link.len() < 400, "{} letters", link.len());
+        let link = snapshot.to_link_beside(&PresetDiff::of(&base), &compared);
+        assert!(link.len() < 400, "{} characters", link.len());
         assert_eq!(ComparedRun::from_link(&link), Ok(Some(compared)));
         // A reader that doesn't support comparisons still opens the snapshot.
         assert_eq!(Snapshot::from_link(&link), Ok(snapshot.clone()));

@@ -34,10 +34,10 @@ pub(super) fn check(document: &Value) -> Result<(), SnapshotError> {
     let mut report = |path: &str, expected| {
         problems.push(Mismatch::at(Path::of(path), Actual::field(document.get(path)), expected));
     };
-    for (field, most, may_be_missing) in [("at", MAX_TIME_US, false), ("seed", MAX_SAFE_INTEGER.unsigned_abs(), true)] {
+    for (field, max, may_be_missing) in [("at", MAX_TIME_US, false), ("seed", MAX_SAFE_INTEGER.unsigned_abs(), true)] {
         let value = &document[field];
-        if !(value.as_u64().is_some_and(|number| number <= most) || may_be_missing && value.is_null()) {
-            report(field, Expected::Number { min: 0, max: most.cast_signed() });
+        if !(value.as_u64().is_some_and(|number| number <= max) || may_be_missing && value.is_null()) {
+            report(field, Expected::Number { min: 0, max: max.cast_signed() });
         }
     }
     for list in ["did", "undone"] {
@@ -63,9 +63,9 @@ pub(super) fn with_snapshot_paths(error: SessionError) -> SessionError {
     let SessionError::Scenario(mut problems) = error else { return error };
     for problem in &mut problems.0 {
         let path = &problem.path;
-        let of = |list: &str| path.strip_prefix(list).filter(|rest| rest.starts_with('['));
+        let strip_list = |list: &str| path.strip_prefix(list).filter(|rest| rest.starts_with('['));
         let in_list = |rest: &str| rest.replacen("].do", "][1]", 1).replacen("].at_us", "][0]", 1);
-        problem.path = match (of("actions"), of("undone")) {
+        problem.path = match (strip_list("actions"), strip_list("undone")) {
             (Some(rest), _) => format!("did{}", in_list(rest)),
             (_, Some(rest)) => format!("undone{}", in_list(rest)),
             _ => format!("but.{path}"),

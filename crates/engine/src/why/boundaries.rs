@@ -26,8 +26,9 @@ pub fn outage_ended(player: &Player, outage: &Incident) -> Option<u64> {
 pub fn split_brain_began(player: &Player, split: &SplitBrain) -> Option<u64> {
     let concerns = |event: &Event<Ha>| event.machine().is_some_and(|machine| split.nodes.contains(&machine));
     let key_events = player.story().iter().chain(player.story_ahead()).rev();
-    let mut then = key_events.skip_while(|record| record.at > split.from).take_while(|record| record.at == split.from);
-    let record = then.find(|record| concerns(&record.event)).map(|record| record.order);
+    let mut same_instant =
+        key_events.skip_while(|record| record.at > split.from).take_while(|record| record.at == split.from);
+    let record = same_instant.find(|record| concerns(&record.event)).map(|record| record.order);
     record.or_else(|| first(player, split.from, split.from, |_, event| concerns(event)))
 }
 
@@ -41,22 +42,27 @@ fn is_probe_result(config: &Config, event: &Event<Ha>, shard: u8, served: bool) 
 }
 
 /// Returns the first matching event in a time range.
-fn first(player: &Player, from: SimTime, last: SimTime, wanted: impl Fn(&Config, &Event<Ha>) -> bool) -> Option<u64> {
+fn first(
+    player: &Player,
+    from: SimTime,
+    last: SimTime,
+    predicate: impl Fn(&Config, &Event<Ha>) -> bool,
+) -> Option<u64> {
     let config = player.world().config();
-    let mut search = Search { from, wanted: |event: &Event<Ha>| wanted(config, event), found: None };
+    let mut search = Search { from, predicate: |event: &Event<Ha>| predicate(config, event), found: None };
     player.tell_until(from, (last, u64::MAX), &mut search, |search| search.found.is_some());
     search.found
 }
 
 struct Search<F> {
     from: SimTime,
-    wanted: F,
+    predicate: F,
     found: Option<u64>,
 }
 
 impl<F: Fn(&Event<Ha>) -> bool> Sink<Ha> for Search<F> {
     fn event(&mut self, at: SimTime, order: u64, event: &Event<Ha>) {
-        if self.found.is_none() && at >= self.from && (self.wanted)(event) {
+        if self.found.is_none() && at >= self.from && (self.predicate)(event) {
             self.found = Some(order);
         }
     }

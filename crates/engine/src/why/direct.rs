@@ -85,10 +85,10 @@ impl Walk<'_> {
                 Link::by(CauseKind::Connection, self.up(machine, record.order).max(self.up(peer, record.order)))
             }
             Event::Closed { machine, peer, .. } => {
-                let began = SimTime::from_us(record.at.us().saturating_sub(super::limits::CONNECTION_US));
-                let stopped = self.stopped(peer, began, record.order);
+                let since = SimTime::from_us(record.at.us().saturating_sub(super::limits::CONNECTION_US));
+                let stopped = self.stopped(peer, since, record.order);
                 let closed = || replayed.cause.map(|cause| self.last_note_in_step(peer, cause, record.order));
-                let silent = || self.silence_reason(machine, peer, began, record.order);
+                let silent = || self.silence_reason(machine, peer, since, record.order);
                 Link::by(CauseKind::Connection, stopped.or_else(closed).or_else(silent))
             }
             Event::Synced { machine, .. } => Link::by(
@@ -114,18 +114,19 @@ impl Walk<'_> {
     /// Returns the last key note that `machine` emitted before event `before` while handling event `cause`, or else
     /// `cause`.
     pub(super) fn last_note_in_step(&self, machine: MachineId, cause: u64, before: u64) -> u64 {
-        let answers = self.window.since(cause).take_while(|replayed| replayed.record.order < before);
-        let of_step = answers
+        let later_events = self.window.since(cause).take_while(|replayed| replayed.record.order < before);
+        let in_step = later_events
             .filter(|replayed| replayed.cause == Some(cause) && replayed.record.event.machine() == Some(machine));
-        let emitted = of_step.filter(|replayed| matches!(replayed.record.event, Event::Note { .. }));
+        let emitted = in_step.filter(|replayed| matches!(replayed.record.event, Event::Note { .. }));
         let emitted = emitted.filter(|replayed| replayed.record.event.tier() == Retention::Story).last();
         emitted.map_or(cause, |emitted| emitted.record.order)
     }
 
     /// Returns the event that sent a message.
     pub(super) fn sent(&self, id: u64, before: u64) -> Option<Replayed> {
-        let is_it = |replayed: &&Replayed| matches!(replayed.record.event, Event::Sent { id: sent, .. } if sent == id);
-        self.window.before(before).find(is_it).copied()
+        let is_send =
+            |replayed: &&Replayed| matches!(replayed.record.event, Event::Sent { id: sent, .. } if sent == id);
+        self.window.before(before).find(is_send).copied()
     }
 
     fn machine(&self, replayed: &Replayed, machine: MachineId, status: Status) -> Link {
@@ -133,7 +134,7 @@ impl Walk<'_> {
         let mut earlier = self.story(record.order);
         let is_own = |event: &Event<Ha>| match event {
             Event::Fault { fault, .. } => fault.machine() == Some(machine) && !matches!(fault, Fault::Command(..)),
-            Event::Machine { machine: which, .. } => *which == machine,
+            Event::Machine { machine: subject, .. } => *subject == machine,
             _ => false,
         };
         let previous = earlier.find(|record| is_own(&record.event));
@@ -152,7 +153,7 @@ impl Walk<'_> {
 
     /// Returns the event in which a machine last came up.
     pub(super) fn up(&self, machine: MachineId, before: u64) -> Option<u64> {
-        let is_up = |event: &Event<Ha>| matches!(event, Event::Machine { machine: which, status: Status::Up, .. } if *which == machine);
+        let is_up = |event: &Event<Ha>| matches!(event, Event::Machine { machine: subject, status: Status::Up, .. } if *subject == machine);
         self.story(before).find(|record| is_up(&record.event)).map(|record| record.order)
     }
 
@@ -173,7 +174,7 @@ impl Walk<'_> {
 
     /// Returns the last event since startup in which a machine took on a leading or monitoring role.
     fn took_role(&self, machine: MachineId, before: u64) -> Option<u64> {
-        let took = |note: &Note| {
+        let is_role_change = |note: &Note| {
             matches!(
                 note,
                 Note::BecameMaster { .. }
@@ -185,8 +186,7 @@ impl Walk<'_> {
             )
         };
         let up = self.up(machine, before);
-        let emitted =
-            |event: &Event<Ha>| matches!(event, Event::Note { machine: by, note, .. } if *by == machine && took(note));
+        let emitted = |event: &Event<Ha>| matches!(event, Event::Note { machine: by, note, .. } if *by == machine && is_role_change(note));
         let emitted =
             self.story(before).take_while(|record| Some(record.order) > up).find(|record| emitted(&record.event));
         emitted.map(|record| record.order)
@@ -226,9 +226,9 @@ impl Walk<'_> {
     /// Returns the last loss or delay fault on the link between two machines, unless it was reverted.
     fn link_fault(&self, (from, to): (MachineId, MachineId), before: u64) -> Option<u64> {
         let pair = [(from, to), (to, from)];
-        let is_it = |fault: &Fault<Ha>| matches!(*fault, Fault::Loss(a, b, _) | Fault::Delay(a, b, ..) if pair.contains(&(a, b)));
+        let is_on_link = |fault: &Fault<Ha>| matches!(*fault, Fault::Loss(a, b, _) | Fault::Delay(a, b, ..) if pair.contains(&(a, b)));
         let faults = self.story(before).filter_map(|record| match record.event {
-            Event::Fault { fault, .. } if is_it(&fault) => Some((record.order, fault)),
+            Event::Fault { fault, .. } if is_on_link(&fault) => Some((record.order, fault)),
             _ => None,
         });
         faults.take(1).find(|(_, fault)| Impact::of(fault) == Impact::Harm).map(|(order, _)| order)

@@ -107,11 +107,11 @@ pub fn chain(player: &Player, order: u64) -> Vec<Cause> {
 /// Returns the chains of several events, in the order given. Much faster than calling [`chain`] for each.
 pub fn chains(player: &Player, orders: &[u64]) -> Vec<Vec<Cause>> {
     let mut search = walk::Search::new(player);
-    let mut places: Vec<usize> = (0..orders.len()).collect();
+    let mut indexes: Vec<usize> = (0..orders.len()).collect();
     // Go latest first, since that event's replay window also covers earlier ones.
-    sort::by_key(&mut places, |index| std::cmp::Reverse(orders[*index]));
+    sort::by_key(&mut indexes, |index| std::cmp::Reverse(orders[*index]));
     let mut chains = vec![Vec::new(); orders.len()];
-    for index in places {
+    for index in indexes {
         chains[index] = search.back(orders[index]);
     }
     chains

@@ -19,25 +19,25 @@ impl Walk<'_> {
     /// Returns the cause of a note that a machine emitted in one of its lanes.
     pub(super) fn note_cause(&self, replayed: &Replayed, (machine, lane): (MachineId, u8), note: &Note) -> Link {
         let before = replayed.record.order;
-        let own = |wanted: &dyn Fn(&Note) -> bool| {
-            self.last_note(before, |by, in_lane, note| (by, in_lane) == (machine, lane) && wanted(note))
+        let own_note = |predicate: &dyn Fn(&Note) -> bool| {
+            self.last_note(before, |by, in_lane, note| (by, in_lane) == (machine, lane) && predicate(note))
         };
-        let by = |who: MachineId, wanted: &dyn Fn(&Note) -> bool| {
-            self.last_note(before, |by, _, note| by == who && wanted(note))
+        let by = |emitter: MachineId, predicate: &dyn Fn(&Note) -> bool| {
+            self.last_note(before, |by, _, note| by == emitter && predicate(note))
         };
-        let anywhere = |wanted: &dyn Fn(&registry::Note) -> bool| {
-            self.last_note(before, |_, _, note| matches!(note, Note::Registry(note) if wanted(note)))
+        let registry_note = |predicate: &dyn Fn(&registry::Note) -> bool| {
+            self.last_note(before, |_, _, note| matches!(note, Note::Registry(note) if predicate(note)))
         };
         let worker = |index: u8| self.config.layout.data[usize::from(index)];
         let found = match *note {
             Note::Issued { .. } => return Link::end(CauseKind::Request),
-            Note::BecameMaster { epoch, .. } => own(
-                &|note| matches!(*note, Note::Fenced { epoch: of, .. } | Note::Decided { epoch: of, .. } if of == epoch),
+            Note::BecameMaster { epoch, .. } => own_note(
+                &|note| matches!(*note, Note::Fenced { epoch: noted, .. } | Note::Decided { epoch: noted, .. } if noted == epoch),
             ),
             Note::Decided { epoch, .. }
                 if self.config.cluster().is_some() && self.config.layout.data.contains(&machine) =>
             {
-                anywhere(&|note| match *note {
+                registry_note(&|note| match *note {
                     registry::Note::Assigned { shard, token, .. } | registry::Note::HandedOver { shard, token, .. } => {
                         (shard, token) == (lane, epoch)
                     }
@@ -45,29 +45,29 @@ impl Walk<'_> {
                 })
             }
             Note::Decided { epoch, .. } => {
-                let asked = own(&|note| match *note {
-                    Note::Canvassing { epoch: of, .. } => of == epoch,
+                let candidacy = own_note(&|note| match *note {
+                    Note::Canvassing { epoch: noted, .. } => noted == epoch,
                     Note::Zab(zab::Note::Elected { leader, .. }) => leader == machine,
                     _ => false,
                 });
-                let votes = self.messages_since(machine, asked, before, &|brief| {
+                let votes = self.messages_since(machine, candidacy, before, &|brief| {
                     brief.kind == Kind::VoteGranted && brief.epoch == epoch && brief.count == 0
                 });
-                return self.or_step(replayed, asked, votes);
+                return self.or_step(replayed, candidacy, votes);
             }
             Note::Zab(zab::Note::Elected { leader, .. }) => {
-                let began = own(&|note| matches!(note, Note::Zab(zab::Note::Looking { .. })));
-                let votes = self.messages_since(machine, began, before, &|brief| {
+                let election_start = own_note(&|note| matches!(note, Note::Zab(zab::Note::Looking { .. })));
+                let votes = self.messages_since(machine, election_start, before, &|brief| {
                     brief.kind == Kind::Notification && brief.number == u32::from(leader.number())
                 });
-                return self.or_step(replayed, began, votes);
+                return self.or_step(replayed, election_start, votes);
             }
             Note::Suspected { master, .. } => return self.silence_cause(replayed, machine, &[master]),
             Note::Routed { to, epoch } => {
-                by(to, &|note| matches!(*note, Note::BecameMaster { epoch: of, .. } if of == epoch))
+                by(to, &|note| matches!(*note, Note::BecameMaster { epoch: noted, .. } if noted == epoch))
             }
             Note::Follows { master, epoch } => {
-                by(master, &|note| matches!(*note, Note::BecameMaster { epoch: of, .. } if of == epoch))
+                by(master, &|note| matches!(*note, Note::BecameMaster { epoch: noted, .. } if noted == epoch))
             }
             Note::SteppedDown { why: StepDown::NoQuorum, .. } => {
                 let others: Vec<_> = self.config.members().iter().copied().filter(|other| *other != machine).collect();
@@ -76,11 +76,13 @@ impl Walk<'_> {
             Note::Registry(registry::Note::Expired { worker: index, .. }) => {
                 return self.silence_cause(replayed, machine, &[worker(index)]);
             }
-            Note::Registry(registry::Note::Revoked { worker, lease }) => anywhere(
-                &|note| matches!(*note, registry::Note::Expired { worker: of, lease: which, .. } if (of, which) == (worker, lease)),
+            Note::Registry(registry::Note::Revoked { worker, lease }) => registry_note(
+                &|note| matches!(*note, registry::Note::Expired { worker: id, lease: expired, .. } if (id, expired) == (worker, lease)),
             ),
-            Note::Registry(registry::Note::ClaimLost { lease, told: true }) => anywhere(&|note| match *note {
-                registry::Note::Expired { lease: of, .. } | registry::Note::Revoked { lease: of, .. } => of == lease,
+            Note::Registry(registry::Note::ClaimLost { lease, told: true }) => registry_note(&|note| match *note {
+                registry::Note::Expired { lease: noted, .. } | registry::Note::Revoked { lease: noted, .. } => {
+                    noted == lease
+                }
                 _ => false,
             }),
             Note::Registry(registry::Note::HandedOver { from, .. }) => {
@@ -95,16 +97,17 @@ impl Walk<'_> {
 
     fn sentinel(&self, replayed: &Replayed, machine: MachineId, emitted: &sentinel::Note) -> Link {
         let before = replayed.record.order;
-        let own = |wanted: &dyn Fn(&Note) -> bool| self.last_note(before, |by, _, note| by == machine && wanted(note));
+        let own_note =
+            |predicate: &dyn Fn(&Note) -> bool| self.last_note(before, |by, _, note| by == machine && predicate(note));
         let found = match *emitted {
             sentinel::Note::ObjectivelyDown { master, .. } => {
-                own(&|note| matches!(*note, Note::Suspected { master: of, .. } if of == master))
+                own_note(&|note| matches!(*note, Note::Suspected { master: noted, .. } if noted == master))
             }
-            sentinel::Note::Elected { epoch, .. } => {
-                own(&|note| matches!(*note, Note::Sentinel(sentinel::Note::TriesFailover { epoch: of }) if of == epoch))
-            }
+            sentinel::Note::Elected { epoch, .. } => own_note(
+                &|note| matches!(*note, Note::Sentinel(sentinel::Note::TriesFailover { epoch: noted }) if noted == epoch),
+            ),
             sentinel::Note::Selected { .. } => {
-                own(&|note| matches!(note, Note::Sentinel(sentinel::Note::Elected { .. })))
+                own_note(&|note| matches!(note, Note::Sentinel(sentinel::Note::Elected { .. })))
             }
             sentinel::Note::Promoted { node } => {
                 self.last_note(before, |by, _, note| by == node && matches!(note, Note::BecameMaster { .. }))
@@ -124,10 +127,9 @@ impl Walk<'_> {
     }
 
     /// Returns the last matching note before event `before`.
-    fn last_note(&self, before: u64, wanted: impl Fn(MachineId, u8, &Note) -> bool) -> Option<u64> {
-        let is_it =
-            |event: &Event<Ha>| matches!(event, Event::Note { machine, lane, note } if wanted(*machine, *lane, note));
-        self.story(before).find(|record| is_it(&record.event)).map(|record| record.order)
+    fn last_note(&self, before: u64, predicate: impl Fn(MachineId, u8, &Note) -> bool) -> Option<u64> {
+        let is_match = |event: &Event<Ha>| matches!(event, Event::Note { machine, lane, note } if predicate(*machine, *lane, note));
+        self.story(before).find(|record| is_match(&record.event)).map(|record| record.order)
     }
 
     /// Returns the first matching message from each other machine since event `since`.
@@ -136,20 +138,20 @@ impl Walk<'_> {
         machine: MachineId,
         since: Option<u64>,
         before: u64,
-        counts: MessageFilter<'_>,
+        filter: MessageFilter<'_>,
     ) -> Vec<u64> {
         let Some(since) = since else { return Vec::new() };
-        let mut replayed: Vec<(MachineId, u64)> = Vec::new();
-        for one in self.window.since(since).take_while(|replayed| replayed.record.order < before) {
-            if let Event::Arrived { from, to, brief, .. } = one.record.event
+        let mut senders: Vec<(MachineId, u64)> = Vec::new();
+        for entry in self.window.since(since).take_while(|replayed| replayed.record.order < before) {
+            if let Event::Arrived { from, to, brief, .. } = entry.record.event
                 && to == machine
-                && counts(&brief)
-                && replayed.iter().all(|(known, _)| *known != from)
+                && filter(&brief)
+                && senders.iter().all(|(known, _)| *known != from)
             {
-                replayed.push((from, one.record.order));
+                senders.push((from, entry.record.order));
             }
         }
-        replayed.into_iter().map(|(_, order)| order).collect()
+        senders.into_iter().map(|(_, order)| order).collect()
     }
 
     /// Uses `found` as the cause, or else the step's trigger. If that is a timeout, the note takes over its cause.

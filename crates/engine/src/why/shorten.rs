@@ -63,15 +63,15 @@ fn note_noise(note: &Note) -> u8 {
 
 /// Returns the most informative links, latest first.
 pub(super) fn shorten(mut links: Vec<Cause>) -> Vec<Cause> {
-    let (Some(asked), Some(end)) = (links.first().copied(), links.last().copied()) else { return links };
+    let (Some(start), Some(end)) = (links.first().copied(), links.last().copied()) else { return links };
     sort::by_key(&mut links, |link| std::cmp::Reverse(link.order));
     links.dedup_by_key(|link| link.order);
-    let is_end = |link: &Cause| link.order == asked.order || link.order == end.order;
+    let is_end = |link: &Cause| link.order == start.order || link.order == end.order;
     // A machine's status change adds nothing to a fault at the same time.
-    let actions: Vec<SimTime> =
+    let fault_times: Vec<SimTime> =
         links.iter().filter(|link| matches!(link.event, Event::Fault { .. })).map(|link| link.at).collect();
     links.retain(|link| {
-        let is_redundant = matches!(link.event, Event::Machine { .. }) && actions.contains(&link.at);
+        let is_redundant = matches!(link.event, Event::Machine { .. }) && fault_times.contains(&link.at);
         is_end(link) || !is_redundant && noise(link) < MAX_NOISE
     });
     while links.len() > limits::LINKS {

@@ -10,9 +10,9 @@ use crate::player::Player;
 use crate::scenario::{Action, Scenario, Target, parse, presets};
 
 /// Returns the position of the earliest matching link, counted from the root cause and starting at 1.
-fn place(chain: &[Cause], what: &str, wanted: impl Fn(&Cause) -> bool) -> usize {
-    let index = chain.iter().rposition(wanted);
-    index.map_or_else(|| panic!("{what} is missing in {chain:#?}"), |index| chain.len() - index)
+fn position(chain: &[Cause], label: &str, predicate: impl Fn(&Cause) -> bool) -> usize {
+    let index = chain.iter().rposition(predicate);
+    index.map_or_else(|| panic!("{label} is missing in {chain:#?}"), |index| chain.len() - index)
 }
 
 #[test]
@@ -26,17 +26,16 @@ fn a_promotion_traces_back_through_votes_and_a_timeout_to_the_crash() {
         .iter()
         .rfind(|record| matches!(record.event, Event::Note { note: Note::BecameMaster { .. }, .. }));
     let chain = chain(&player, promoted.expect("a standby took over").order);
-    let note =
-        |wanted: fn(&Note) -> bool| move |link: &Cause| matches!(&link.event, Event::Note { note, .. } if wanted(note));
+    let note = |predicate: fn(&Note) -> bool| move |link: &Cause| matches!(&link.event, Event::Note { note, .. } if predicate(note));
     let steps = [
-        place(&chain, "the kill", |link| link.how == CauseKind::ByHand && matches!(link.event, Event::Fault { .. })),
-        place(&chain, "the silence", |link| matches!(link.how, CauseKind::Missing { .. })),
-        place(&chain, "the canvass", note(|note| matches!(note, Note::Canvassing { .. }))),
-        place(&chain, "a vote", |link| matches!(link.event, Event::Arrived { .. })),
-        place(&chain, "the decision", note(|note| matches!(note, Note::Decided { .. }))),
-        place(&chain, "the promotion", note(|note| matches!(note, Note::BecameMaster { .. }))),
+        position(&chain, "the kill", |link| link.how == CauseKind::ByHand && matches!(link.event, Event::Fault { .. })),
+        position(&chain, "the silence", |link| matches!(link.how, CauseKind::Missing { .. })),
+        position(&chain, "the canvass", note(|note| matches!(note, Note::Canvassing { .. }))),
+        position(&chain, "a vote", |link| matches!(link.event, Event::Arrived { .. })),
+        position(&chain, "the decision", note(|note| matches!(note, Note::Decided { .. }))),
+        position(&chain, "the promotion", note(|note| matches!(note, Note::BecameMaster { .. }))),
     ];
-    assert!(steps.is_sorted_by(|one, next| one < next), "the steps are in causal order: {steps:?} in {chain:#?}");
+    assert!(steps.is_sorted_by(|link, next| link < next), "the steps are in causal order: {steps:?} in {chain:#?}");
     assert_eq!((steps[0], steps[5]), (1, chain.len()), "from the kill to the promotion: {chain:#?}");
 }
 
@@ -45,7 +44,7 @@ fn a_promotion_traces_back_through_votes_and_a_timeout_to_the_crash() {
 #[test]
 fn every_key_event_traces_back_to_a_root_cause() {
     let is_thorough = std::env::var_os("HALAB_TIMES").is_some();
-    let mut broken = Vec::new();
+    let mut failures = Vec::new();
     for preset in presets() {
         let mut player = Player::new(parse(preset.json).expect("a built-in scenario"));
         player.seek(SimTime::from_us(60_000_000));
@@ -55,7 +54,7 @@ fn every_key_event_traces_back_to_a_root_cause() {
         let mut events: Vec<Option<u64>> = outages.map(|outage| outage_began(&player, outage)).chain(ends).collect();
         events.extend(recorder.split_brains().iter().take(3).map(|split| split_brain_began(&player, split)));
         if events.contains(&None) {
-            broken.push(format!("{}: an outage or a split brain has no event: {events:?}", preset.name));
+            failures.push(format!("{}: an outage or a split brain has no event: {events:?}", preset.name));
         }
         let mut kinds = Vec::new();
         for record in player.story().iter().rev() {
@@ -73,17 +72,17 @@ fn every_key_event_traces_back_to_a_root_cause() {
             let is_end = |link: &Cause| {
                 matches!(link.how, CauseKind::Fault | CauseKind::ByHand | CauseKind::Request | CauseKind::Start)
             };
-            let goes_back = chain.is_sorted_by(|one, next| one.order > next.order && one.at >= next.at);
+            let goes_back = chain.is_sorted_by(|link, next| link.order > next.order && link.at >= next.at);
             if chain.first().map(|link| link.order) != Some(*order) || !chain.last().is_some_and(is_end) || !goes_back {
-                broken.push(format!("{}, event {order}: {chain:#?}", preset.name));
+                failures.push(format!("{}, event {order}: {chain:#?}", preset.name));
             }
         }
     }
     assert!(
-        broken.is_empty(),
+        failures.is_empty(),
         "{} chains have no root cause or are out of order:\n{}",
-        broken.len(),
-        broken.join("\n")
+        failures.len(),
+        failures.join("\n")
     );
 }
 

@@ -38,18 +38,18 @@ impl Walk<'_> {
             }
             _ => {}
         }
-        let Some(set) = self.find(armed) else { return Link::earlier(CauseKind::Did) };
-        let since = set.record.at;
-        let asked = self.window.since(armed).take_while(|replayed| replayed.record.order < before);
-        let mut asked = asked.filter(|replayed| replayed.cause == Some(armed));
-        let request = asked.find_map(|sent| match sent.record.event {
+        let Some(armed_by) = self.find(armed) else { return Link::earlier(CauseKind::Did) };
+        let since = armed_by.record.at;
+        let outputs = self.window.since(armed).take_while(|replayed| replayed.record.order < before);
+        let mut outputs = outputs.filter(|replayed| replayed.cause == Some(armed));
+        let request = outputs.find_map(|sent| match sent.record.event {
             Event::Sent { from, to, brief, .. } if from == machine && is_request(brief.kind) => Some((*sent, to)),
             _ => None,
         });
-        match (request, set.record.event) {
+        match (request, armed_by.record.event) {
             (Some((sent, to)), _) if matches!(timer, Timer::Request(_) | Timer::Upstream(_) | Timer::Passed) => {
-                let how = CauseKind::Missing { from: to, since, last: None };
-                Link::by(how, self.unanswered(sent, before))
+                let kind = CauseKind::Missing { from: to, since, last: None };
+                Link::by(kind, self.unanswered(sent, before))
             }
             (_, Event::Arrived { from, .. }) if from != machine => self.silence_cause(replayed, machine, &[from]),
             _ => Link::by(CauseKind::Waited { since }, Some(self.last_note_in_step(machine, armed, before))),
@@ -72,10 +72,10 @@ impl Walk<'_> {
         if last.is_none() && self.window.first_order() > 0 {
             return Link::earlier(CauseKind::Did); // its last message is before the replay window
         }
-        let how = CauseKind::Missing { from, since, last };
+        let kind = CauseKind::Missing { from, since, last };
         // Losing a majority takes more than one silent machine.
         let contributing = silent.iter().filter_map(|(reason, ..)| *reason).collect();
-        Link { contributing, ..Link::by(how, reason.or(last)) }
+        Link { contributing, ..Link::by(kind, reason.or(last)) }
     }
 
     /// Returns the last message from `other` to `machine`, ignoring client traffic.
@@ -96,8 +96,8 @@ impl Walk<'_> {
         before: u64,
     ) -> Option<u64> {
         // The last message may have been sent before the sender stopped.
-        let left = SimTime::from_us(since.us().saturating_sub(super::limits::IN_FLIGHT_US));
-        self.stopped(other, left, before)
+        let sent_at = SimTime::from_us(since.us().saturating_sub(super::limits::IN_FLIGHT_US));
+        self.stopped(other, sent_at, before)
             .or_else(|| self.partitioned_by((other, machine), before))
             .or_else(|| self.stopped(machine, since, before))
             .or_else(|| self.lost_since((other, machine), since, before))
@@ -120,14 +120,14 @@ impl Walk<'_> {
             let Event::Sent { id, from, to, brief, .. } = sent.record.event else { return None };
             let mut after = self.window.since(sent.record.order).take_while(|replayed| replayed.record.order < before);
             let delivery = after.find(|replayed| match replayed.record.event {
-                Event::Arrived { id: which, .. } | Event::Lost { id: which, .. } => which == id,
+                Event::Arrived { id: message_id, .. } | Event::Lost { id: message_id, .. } => message_id == id,
                 _ => false,
             });
             let Some(delivery) = delivery else { return self.silence_reason(from, to, sent.record.at, before) };
             if matches!(delivery.record.event, Event::Lost { .. }) {
                 return Some(delivery.record.order);
             }
-            let on = after.find(|replayed| match replayed.record.event {
+            let forwarded = after.find(|replayed| match replayed.record.event {
                 Event::Sent { from, brief: next, .. } => {
                     from == to
                         && replayed.cause == Some(delivery.record.order)
@@ -136,13 +136,13 @@ impl Walk<'_> {
                 }
                 _ => false,
             });
-            let Some(on) = on else {
+            let Some(forwarded) = forwarded else {
                 return self
                     .stopped(to, sent.record.at, before)
                     .or_else(|| self.unavailable_since(to, before))
                     .or_else(|| self.unrepaired_fault(&self.config.layout.data, before));
             };
-            sent = *on;
+            sent = *forwarded;
         }
         None
     }
@@ -152,8 +152,8 @@ impl Walk<'_> {
         if !matches!(kind, Kind::Failed | Kind::NotMaster) {
             return None;
         }
-        let asked = self.find(sent.cause?)?;
-        let is_own = matches!(asked.record.event, Event::Arrived { brief, .. } if is_request(brief.kind));
+        let trigger = self.find(sent.cause?)?;
+        let is_own = matches!(trigger.record.event, Event::Arrived { brief, .. } if is_request(brief.kind));
         let reason = || {
             self.unavailable_since(machine, sent.record.order)
                 .or_else(|| self.unrepaired_fault(&[machine], sent.record.order))
@@ -163,7 +163,7 @@ impl Walk<'_> {
 
     /// Returns the machine's last note or status change that keeps it from serving.
     fn unavailable_since(&self, machine: MachineId, before: u64) -> Option<u64> {
-        let keeps = |note: &Note| {
+        let prevents_serving = |note: &Note| {
             matches!(
                 note,
                 Note::Health { up: false, .. }
@@ -186,8 +186,8 @@ impl Walk<'_> {
         };
         let mut emitted = self.story(before);
         let emitted = emitted.find(|record| match record.event {
-            Event::Note { machine: by, note, .. } => by == machine && keeps(&note),
-            Event::Machine { machine: which, .. } => which == machine,
+            Event::Note { machine: by, note, .. } => by == machine && prevents_serving(&note),
+            Event::Machine { machine: subject, .. } => subject == machine,
             _ => false,
         })?;
         (emitted.at > SimTime::ZERO).then_some(emitted.order)
@@ -234,10 +234,10 @@ fn repaired_by_restart(fault: &Fault<Ha>) -> Option<MachineId> {
 
 /// Whether a fault affects one of these machines. An empty list matches every fault.
 pub(super) fn concerns(fault: &Fault<Ha>, machines: &[MachineId]) -> bool {
-    let is_one = |machine| machines.is_empty() || machines.contains(&machine);
+    let is_affected = |machine| machines.is_empty() || machines.contains(&machine);
     match fault.scope() {
-        Scope::Machine(machine) => is_one(machine),
-        Scope::Way(a, b) | Scope::Link(a, b) => is_one(a) || is_one(b),
+        Scope::Machine(machine) => is_affected(machine),
+        Scope::Way(a, b) | Scope::Link(a, b) => is_affected(a) || is_affected(b),
         Scope::Network => true,
     }
 }

@@ -30,16 +30,16 @@ pub(super) struct Link {
 }
 
 impl Link {
-    pub(super) fn end(how: CauseKind) -> Self {
-        Self { how, contributing: Vec::new(), from: None, earlier: false }
+    pub(super) fn end(kind: CauseKind) -> Self {
+        Self { how: kind, contributing: Vec::new(), from: None, earlier: false }
     }
 
-    pub(super) fn by(how: CauseKind, from: Option<u64>) -> Self {
-        Self { from, ..Self::end(how) }
+    pub(super) fn by(kind: CauseKind, from: Option<u64>) -> Self {
+        Self { from, ..Self::end(kind) }
     }
 
-    pub(super) fn earlier(how: CauseKind) -> Self {
-        Self { earlier: true, ..Self::end(how) }
+    pub(super) fn earlier(kind: CauseKind) -> Self {
+        Self { earlier: true, ..Self::end(kind) }
     }
 }
 
@@ -59,17 +59,17 @@ impl<'a> Search<'a> {
         let player = self.player;
         let Some(mut at) = time_of(player, order) else { return Vec::new() };
         let mut links = Vec::new();
-        let (mut order, mut width) = (order, 0);
-        while let Some(window_us) = limits::WINDOWS_US.get(width) {
+        let (mut order, mut window_index) = (order, 0);
+        while let Some(window_us) = limits::WINDOWS_US.get(window_index) {
             let from = SimTime::from_us(at.us().saturating_sub(*window_us));
             if !self.window.covers(from, order) {
                 self.window = Window::of(player, from, order);
             }
-            let is_last = self.window.first_order() == 0 || width + 1 == limits::WINDOWS_US.len();
+            let is_last = self.window.first_order() == 0 || window_index + 1 == limits::WINDOWS_US.len();
             let walk = Walk { window: &self.window, config: player.world().config(), player };
             let Some(open) = walk.back(order, is_last, &mut links) else { break };
             // Continue from there, with a longer window if this one made no progress.
-            width = if open.order == order { width + 1 } else { 0 };
+            window_index = if open.order == order { window_index + 1 } else { 0 };
             (at, order) = (open.at, open.order);
         }
         shorten::shorten(links)
@@ -88,31 +88,31 @@ impl Walk<'_> {
     /// Appends links going back from event number `order`. Unless `is_last`, returns the event whose cause lies before
     /// the window.
     fn back(&self, order: u64, is_last: bool, links: &mut Vec<Cause>) -> Option<RecordedEvent> {
-        let mut here = self.find(order)?;
+        let mut current = self.find(order)?;
         while links.len() < limits::STEPS {
-            let link = self.link_of(&here);
+            let link = self.link_of(&current);
             if link.earlier && !is_last {
-                return Some(here.record);
+                return Some(current.record);
             }
             let known = links.len();
-            links.push(cause(&here, link.how));
+            links.push(cause(&current, link.how));
             for contributing in link.contributing {
                 self.push_contributing(contributing, links);
             }
             if matches!(link.how, CauseKind::Fault | CauseKind::ByHand | CauseKind::Request | CauseKind::Start) {
                 return None;
             }
-            let is_before = |from: &u64| *from < here.record.order;
-            let mut from = link.from.filter(is_before).or_else(|| self.fallback_cause(&here));
-            if is_request_due(&here.record.event) {
+            let is_before = |from: &u64| *from < current.record.order;
+            let mut from = link.from.filter(is_before).or_else(|| self.fallback_cause(&current));
+            if is_request_due(&current.record.event) {
                 from = self.last_change_on_path(links).or(from);
             }
             let next = from.and_then(|from| self.find(from));
             if next.is_none() && from.is_some() && !is_last {
                 links.truncate(known);
-                return Some(here.record);
+                return Some(current.record);
             }
-            here = next?;
+            current = next?;
         }
         None
     }
@@ -120,10 +120,10 @@ impl Walk<'_> {
     /// Appends a contributing event and, if it is a machine status change, its cause.
     fn push_contributing(&self, order: u64, links: &mut Vec<Cause>) {
         let mut next = self.find(order);
-        while let Some(here) = next {
-            let link = self.link_of(&here);
-            links.push(cause(&here, link.how));
-            let from = link.from.filter(|from| link.how == CauseKind::Machine && *from < here.record.order);
+        while let Some(current) = next {
+            let link = self.link_of(&current);
+            links.push(cause(&current, link.how));
+            let from = link.from.filter(|from| link.how == CauseKind::Machine && *from < current.record.order);
             next = from.and_then(|from| self.find(from));
         }
     }
@@ -137,7 +137,7 @@ impl Walk<'_> {
         for link in links.iter().rev().take_while(|link| link.order <= note_order) {
             path.extend(link.event.machine().filter(|machine| !path.contains(machine)));
         }
-        let opens = |event: &Event<Ha>| match event {
+        let restores_path = |event: &Event<Ha>| match event {
             Event::Machine { machine, status: Status::Up, .. }
             | Event::Note {
                 machine,
@@ -147,18 +147,20 @@ impl Walk<'_> {
             Event::Fault { fault, .. } => Impact::of(fault) == Impact::Repair && concerns(fault, &path),
             _ => false,
         };
-        let opened =
-            self.story(note_order).take_while(|record| record.at > SimTime::ZERO).find(|record| opens(&record.event));
-        opened.map(|record| record.order).max(self.unrepaired_fault(&path, note_order))
+        let restored = self
+            .story(note_order)
+            .take_while(|record| record.at > SimTime::ZERO)
+            .find(|record| restores_path(&record.event));
+        restored.map(|record| record.order).max(self.unrepaired_fault(&path, note_order))
     }
 
     /// Finds an event in the window, or among the key events outside it.
     pub(super) fn find(&self, order: u64) -> Option<Replayed> {
-        let of_story = || {
+        let from_key_events = || {
             let record = self.story(order + 1).next().filter(|record| record.order == order)?;
             Some(Replayed { record: *record, cause: None })
         };
-        self.window.get(order).copied().or_else(of_story)
+        self.window.get(order).copied().or_else(from_key_events)
     }
 
     /// Returns the key events before number `order`, newest first.
@@ -172,9 +174,9 @@ impl Walk<'_> {
     pub(super) fn stopped(&self, machine: MachineId, since: SimTime, order: u64) -> Option<u64> {
         let mut first = None;
         for record in self.story(order) {
-            let Event::Machine { machine: which, status, .. } = record.event else { continue };
+            let Event::Machine { machine: subject, status, .. } = record.event else { continue };
             match status {
-                _ if which != machine => {}
+                _ if subject != machine => {}
                 Status::Up if first.is_some() || record.at <= since => break,
                 Status::Up => {}
                 _ => first = Some(record.order),
@@ -189,7 +191,7 @@ fn is_request_due(event: &Event<Ha>) -> bool {
     matches!(event, Event::Fired { timer: Timer::Canary | Timer::Arrival, .. })
 }
 
-fn cause(replayed: &Replayed, how: CauseKind) -> Cause {
+fn cause(replayed: &Replayed, kind: CauseKind) -> Cause {
     let RecordedEvent { at, order, event } = replayed.record;
-    Cause { at, order, event, how }
+    Cause { at, order, event, how: kind }
 }

@@ -91,7 +91,7 @@ impl Window {
             Event::Synced { machine, ticket } => {
                 let written = self.writes.range((machine, Ticket::FIRST)..=(machine, ticket));
                 let last = written.last().map(|(_, cause)| *cause);
-                self.writes.retain(|(whose, write), _| *whose != machine || *write > ticket);
+                self.writes.retain(|(owner, write), _| *owner != machine || *write > ticket);
                 last
             }
             Event::Fault { fault, .. } => fault.machine().and_then(|machine| self.power_commands.remove(&machine)),

@@ -16,7 +16,7 @@ use ha_lab_test_support::sampling::{on_all_cores, sample_or, seeds};
 const INPUTS: u64 = 1_000;
 /// The longest error message, in bytes: fifty problems, each with the found value and the names of all built-in
 /// scenarios.
-const LONGEST: usize = 100_000;
+const MAX_MESSAGE_BYTES: usize = 100_000;
 
 /// Fragments to splice into valid input.
 const FRAGMENTS: [&str; 28] = [
@@ -50,32 +50,32 @@ const FRAGMENTS: [&str; 28] = [
     "\"until\": \"9999999h\",",
 ];
 
-fn pick<'a, T: ?Sized>(rng: &mut Rng, all: &[&'a T]) -> &'a T {
-    all[rng.below(all.len() as u64) as usize]
+fn pick<'a, T: ?Sized>(rng: &mut Rng, choices: &[&'a T]) -> &'a T {
+    choices[rng.below(choices.len() as u64) as usize]
 }
 
 /// Mutates a text in one to five places.
 fn mutate(rng: &mut Rng, text: &str) -> String {
-    let mut letters: Vec<char> = text.chars().collect();
+    let mut chars: Vec<char> = text.chars().collect();
     for _ in 0..=rng.below(4) {
-        let from = rng.below(letters.len() as u64 + 1) as usize;
-        let to = (from + rng.below(12) as usize).min(letters.len());
+        let from = rng.below(chars.len() as u64 + 1) as usize;
+        let to = (from + rng.below(12) as usize).min(chars.len());
         match rng.below(5) {
-            0 => drop(letters.drain(from..to)),
-            1 => drop(letters.splice(from..to, pick(rng, &FRAGMENTS).chars())),
-            2 => drop(letters.splice(from..from, pick(rng, &FRAGMENTS).chars())),
+            0 => drop(chars.drain(from..to)),
+            1 => drop(chars.splice(from..to, pick(rng, &FRAGMENTS).chars())),
+            2 => drop(chars.splice(from..from, pick(rng, &FRAGMENTS).chars())),
             3 => {
-                let again = letters[from..to].to_vec();
-                letters.splice(from..from, again);
+                let copy = chars[from..to].to_vec();
+                chars.splice(from..from, copy);
             }
             _ => {
-                if let Some(letter) = letters.get_mut(from) {
-                    *letter = char::from(rng.below(128) as u8);
+                if let Some(ch) = chars.get_mut(from) {
+                    *ch = char::from(rng.below(128) as u8);
                 }
             }
         }
     }
-    letters.into_iter().collect()
+    chars.into_iter().collect()
 }
 
 fn random_text(rng: &mut Rng) -> String {
@@ -84,37 +84,37 @@ fn random_text(rng: &mut Rng) -> String {
 }
 
 /// Asserts that a message is short and has no control characters.
-fn is_clear(said: &impl Display, input: &str) {
-    let said = said.to_string();
-    assert!(!said.is_empty() && said.len() < LONGEST, "{} bytes for {input:?}", said.len());
-    assert!(!said.contains(|letter: char| letter.is_control() && letter != '\n'), "{said:?} for {input:?}");
+fn assert_printable(message: &impl Display, input: &str) {
+    let message = message.to_string();
+    assert!(!message.is_empty() && message.len() < MAX_MESSAGE_BYTES, "{} bytes for {input:?}", message.len());
+    assert!(!message.contains(|ch: char| ch.is_control() && ch != '\n'), "{message:?} for {input:?}");
 }
 
-fn moment(read: Result<Snapshot, ha_lab_engine::snapshot::SnapshotError>, input: &str) {
+fn check_snapshot(read: Result<Snapshot, ha_lab_engine::snapshot::SnapshotError>, input: &str) {
     match read {
-        Ok(moment) => {
-            assert!(moment.session.now.us() <= MAX_TIME_US);
-            assert_eq!(Snapshot::from_text(&moment.to_text()).as_ref(), Ok(&moment), "{input:?}");
+        Ok(snapshot) => {
+            assert!(snapshot.session.now.us() <= MAX_TIME_US);
+            assert_eq!(Snapshot::from_text(&snapshot.to_text()).as_ref(), Ok(&snapshot), "{input:?}");
         }
-        Err(why) => {
-            is_clear(&why, input);
-            is_clear(&why.problems("\"…\"".to_owned()), input);
+        Err(error) => {
+            assert_printable(&error, input);
+            assert_printable(&error.problems("\"…\"".to_owned()), input);
         }
     }
 }
 
-fn lesson(text: &str) {
+fn check_lesson(text: &str) {
     match Lesson::parse(text) {
         Ok(lesson) => assert_eq!(Lesson::parse(&lesson.to_json()), Ok(lesson), "{text}"),
-        Err(problems) => is_clear(&problems, text),
+        Err(problems) => assert_printable(&problems, text),
     }
 }
 
 #[test]
 fn any_input_yields_a_document_or_a_clear_error() {
     let good = Snapshot::from_link(include_str!("../../../../tests/data/link.txt")).expect("a link");
-    let (word, text) = (good.to_link(), good.to_text());
-    let a_lesson = r#"{"lesson": 1, "title": {"en": "x"}, "steps": [{"moment": {"scenario": "crash", "at": "12s"},
+    let (link, text) = (good.to_link(), good.to_text());
+    let lesson_json = r#"{"lesson": 1, "title": {"en": "x"}, "steps": [{"moment": {"scenario": "crash", "at": "12s"},
         "question": {"ask": {"en": "?"}, "choices": [{"text": {"en": "a"}, "right": true}, {"text": {"en": "b"}}]},
         "claim": {"until": "30s", "master": "A", "failovers": {"at_least": 1}, "availability": {"at_most": "99%"}}}]}"#;
     on_all_cores(seeds(sample_or(25, 250)), |seed| {
@@ -123,19 +123,19 @@ fn any_input_yields_a_document_or_a_clear_error() {
             match rng.below(100) {
                 0..40 => {
                     let bytes = random_text(&mut rng);
-                    moment(Snapshot::from_link(&bytes), &bytes);
-                    moment(Snapshot::from_text(&bytes), &bytes);
-                    lesson(&bytes);
+                    check_snapshot(Snapshot::from_link(&bytes), &bytes);
+                    check_snapshot(Snapshot::from_text(&bytes), &bytes);
+                    check_lesson(&bytes);
                 }
                 40..75 => {
-                    let changed = mutate(&mut rng, &word);
-                    moment(Snapshot::from_link(&changed), &changed);
+                    let changed = mutate(&mut rng, &link);
+                    check_snapshot(Snapshot::from_link(&changed), &changed);
                 }
                 75..90 => {
                     let changed = mutate(&mut rng, &text);
-                    moment(Snapshot::from_text(&changed), &changed);
+                    check_snapshot(Snapshot::from_text(&changed), &changed);
                 }
-                _ => lesson(&mutate(&mut rng, a_lesson)),
+                _ => check_lesson(&mutate(&mut rng, lesson_json)),
             }
         }
     });
@@ -150,8 +150,8 @@ fn every_accepted_document_runs_without_a_panic() {
         let text = Snapshot::of(&player).to_text().replacen('{', r#"{"but": {"clients": {"sites": [2]}},"#, 1);
         for _ in 0..50 {
             let changed = mutate(&mut rng, &text);
-            if let Ok(moment) = Snapshot::from_text(&changed) {
-                let (mut player, _) = moment.session.resume();
+            if let Ok(snapshot) = Snapshot::from_text(&changed) {
+                let (mut player, _) = snapshot.session.resume();
                 player.seek(ha_lab_sim::SimTime::from_us(300_000));
             }
         }

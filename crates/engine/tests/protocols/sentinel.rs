@@ -5,14 +5,14 @@ use ha_lab_sim::{Event, MachineId, SimTime, Sink};
 use ha_lab_systems::ha::Ha;
 use ha_lab_systems::ha::inspect::Role;
 use ha_lab_systems::ha::note::{Note, StepDown};
-use ha_lab_systems::ha::sentinel::{Abort, Note as Said};
+use ha_lab_systems::ha::sentinel::{Abort, Note as SentinelNote};
 use ha_lab_systems::measure::{MetricsRecorder, Remedy};
 
 const S: u64 = 1_000_000;
 
-/// A master, two replicas, three Sentinels with a timeout of one second, and 20 writes per second. `more` maps JSON
+/// A master, two replicas, three Sentinels with a timeout of one second, and 20 writes per second. `overrides` maps JSON
 /// pointers to other values.
-fn redis(more: &str) -> Scenario {
+fn redis(overrides: &str) -> Scenario {
     let text = r#"{
             "version": 1, "until_us": 600000000,
             "system": { "master_standby": {
@@ -24,9 +24,9 @@ fn redis(more: &str) -> Scenario {
             "network": { "between_nodes": { "lo_us": 200, "hi_us": 800 }, "to_clients": { "lo_us": 200, "hi_us": 800 } }
         }"#;
     let mut document: serde_json::Value = serde_json::from_str(text).unwrap();
-    let changes: serde_json::Value = serde_json::from_str(more).unwrap();
-    for (place, value) in changes.as_object().unwrap() {
-        let (parent, field) = place.rsplit_once('/').unwrap();
+    let changes: serde_json::Value = serde_json::from_str(overrides).unwrap();
+    for (pointer, value) in changes.as_object().unwrap() {
+        let (parent, field) = pointer.rsplit_once('/').unwrap();
         document.pointer_mut(parent).unwrap()[field] = value.clone();
     }
     parse(&document.to_string()).unwrap_or_else(|problems| panic!("{problems}"))
@@ -35,13 +35,13 @@ fn redis(more: &str) -> Scenario {
 /// A finished run.
 struct Observed {
     run: Run,
-    ledger: MetricsRecorder,
+    recorder: MetricsRecorder,
     notes: Vec<(u64, MachineId, Note)>,
 }
 
 impl Sink<Ha> for Observed {
     fn event(&mut self, at: SimTime, order: u64, event: &Event<Ha>) {
-        self.ledger.event(at, order, event);
+        self.recorder.event(at, order, event);
         if let Event::Note { machine, note, .. } = *event {
             self.notes.push((at.us(), machine, note));
         }
@@ -54,7 +54,7 @@ fn run(mut scenario: Scenario, until_s: u64, actions: &[(u64, Action)]) -> Obser
     scenario.faults.scheduled.extend(scheduled);
     let mut run = Run::new(&scenario, scenario.seed);
     let mut observed =
-        Observed { ledger: MetricsRecorder::new(run.world().config()), run: run.clone(), notes: Vec::new() };
+        Observed { recorder: MetricsRecorder::new(run.world().config()), run: run.clone(), notes: Vec::new() };
     run.start(&mut observed);
     run.run_until(SimTime::from_us(until_s * S), &mut observed);
     observed.run = run;
@@ -63,14 +63,14 @@ fn run(mut scenario: Scenario, until_s: u64, actions: &[(u64, Action)]) -> Obser
 
 impl Observed {
     /// Returns the times of the matching Sentinel notes, in seconds.
-    fn said(&self, what: impl Fn(&Said) -> bool) -> Vec<f64> {
-        let is_it = |note: &Note| matches!(note, Note::Sentinel(said) if what(said));
-        self.notes.iter().filter(|(.., note)| is_it(note)).map(|(at, ..)| *at as f64 / 1e6).collect()
+    fn note_times(&self, predicate: impl Fn(&SentinelNote) -> bool) -> Vec<f64> {
+        let is_match = |note: &Note| matches!(note, Note::Sentinel(note) if predicate(note));
+        self.notes.iter().filter(|(.., note)| is_match(note)).map(|(at, ..)| *at as f64 / 1e6).collect()
     }
 
-    fn masters(&self) -> Vec<(u64, MachineId)> {
-        let became = |note: &Note| matches!(note, Note::BecameMaster { .. });
-        self.notes.iter().filter(|(.., note)| became(note)).map(|(at, machine, _)| (at / S, *machine)).collect()
+    fn promotions(&self) -> Vec<(u64, MachineId)> {
+        let is_promotion = |note: &Note| matches!(note, Note::BecameMaster { .. });
+        self.notes.iter().filter(|(.., note)| is_promotion(note)).map(|(at, machine, _)| (at / S, *machine)).collect()
     }
 
     fn role(&self, node: usize) -> Option<Role> {
@@ -84,20 +84,20 @@ fn crash(on: Target) -> Action {
 }
 
 /// Partitions these machines from all others.
-fn apart(side: &[Target]) -> Action {
+fn isolate(side: &[Target]) -> Action {
     Action::Partition { groups: vec![vec![Target::Node(2)], side.to_vec()] }
 }
 
 #[test]
 fn three_sentinels_replace_a_master_that_died() {
     let observed = run(redis("{}"), 30, &[(10, crash(Target::Master))]);
-    let down = observed.said(|said| matches!(said, Said::ObjectivelyDown { .. }));
-    assert!((11.0..11.4).contains(&down[0]), "it is down after a second without an answer: {down:?}");
-    let [(0, old), (11..=12, new)] = observed.masters()[..] else { panic!("{:?}", observed.masters()) };
+    let down = observed.note_times(|note| matches!(note, SentinelNote::ObjectivelyDown { .. }));
+    assert!((11.0..11.4).contains(&down[0]), "the master is marked down after 1 s without a reply: {down:?}");
+    let [(0, old), (11..=12, new)] = observed.promotions()[..] else { panic!("{:?}", observed.promotions()) };
     assert_ne!(old, new);
-    let switched = observed.said(|said| matches!(said, Said::Switched { to, epoch: 1 } if *to == new));
-    assert_eq!(switched.len(), 3, "all Sentinels come to the same master");
-    assert_eq!(observed.ledger.incidents().len(), 1, "clients ask the Sentinels, and find it");
+    let switched = observed.note_times(|note| matches!(note, SentinelNote::Switched { to, epoch: 1 } if *to == new));
+    assert_eq!(switched.len(), 3, "all Sentinels switch to the same master");
+    assert_eq!(observed.recorder.incidents().len(), 1, "clients ask the Sentinels, and find it");
 }
 
 /// A replica reports how long its master has been down, by its own clock.
@@ -105,7 +105,7 @@ fn three_sentinels_replace_a_master_that_died() {
 fn replicas_whose_clocks_are_set_back_can_still_take_over() {
     let [one, other] = [1, 2].map(|node| (11, Action::ClockJump { on: Target::Node(node), by_us: -5_000_000 }));
     let observed = run(redis("{}"), 30, &[(10, crash(Target::Master)), one, other]);
-    assert_eq!(observed.masters().len(), 2, "{:?}", observed.masters());
+    assert_eq!(observed.promotions().len(), 2, "{:?}", observed.promotions());
 }
 
 #[test]
@@ -114,12 +114,22 @@ fn a_quorum_finds_the_master_down_and_a_majority_replaces_it() {
     let lone = redis(r#"{ "/system/master_standby/decision/sentinels/quorum": 1 }"#);
     let others = [(5, crash(Target::Sentinel(1))), (5, crash(Target::Sentinel(2))), (10, crash(Target::Master))];
     let observed = run(lone, 60, &others);
-    assert_eq!(observed.said(|said| matches!(said, Said::ObjectivelyDown { agree: 1, quorum: 1, .. })).len(), 1);
-    assert!(observed.said(|said| matches!(said, Said::Elected { .. })).is_empty());
-    assert_eq!(observed.masters().len(), 1, "nobody takes over");
+    assert_eq!(
+        observed.note_times(|note| matches!(note, SentinelNote::ObjectivelyDown { agree: 1, quorum: 1, .. })).len(),
+        1
+    );
+    assert!(observed.note_times(|note| matches!(note, SentinelNote::Elected { .. })).is_empty());
+    assert_eq!(observed.promotions().len(), 1, "no failover");
     // With a quorum of two it does not even try.
     let observed = run(redis("{}"), 60, &others);
-    assert!(observed.said(|said| matches!(said, Said::ObjectivelyDown { .. } | Said::TriesFailover { .. })).is_empty());
+    assert!(
+        observed
+            .note_times(|note| matches!(
+                note,
+                SentinelNote::ObjectivelyDown { .. } | SentinelNote::TriesFailover { .. }
+            ))
+            .is_empty()
+    );
 }
 
 #[test]
@@ -127,35 +137,38 @@ fn after_a_failed_failover_sentinels_wait_twice_the_failover_timeout() {
     let lone = || redis(r#"{ "/system/master_standby/decision/sentinels/quorum": 1 }"#);
     let mut actions =
         vec![(5, crash(Target::Sentinel(1))), (5, crash(Target::Sentinel(2))), (10, crash(Target::Master))];
-    let tries = |observed: &Observed| observed.said(|said| matches!(said, Said::TriesFailover { .. }));
+    let tries = |observed: &Observed| observed.note_times(|note| matches!(note, SentinelNote::TriesFailover { .. }));
     let observed = run(lone(), 90, &actions);
-    let aborted = observed.said(|said| *said == Said::Aborted { why: Abort::NotElected });
+    let aborted = observed.note_times(|note| *note == SentinelNote::Aborted { why: Abort::NotElected });
     assert!((21.0..22.5).contains(&aborted[0]), "an election has ten seconds: {aborted:?}");
     let pause = tries(&observed)[1] - tries(&observed)[0];
     assert!((39.9..41.2).contains(&pause), "{pause}");
-    assert!(!observed.said(|said| matches!(said, Said::Waits { .. })).is_empty(), "and it says so");
+    assert!(
+        !observed.note_times(|note| matches!(note, SentinelNote::Waits { .. })).is_empty(),
+        "the Sentinel reports that it is waiting"
+    );
     // A Sentinel that was down during the attempt doesn't have to wait.
     actions.extend([1, 2].map(|sentinel| (25, Action::Restart { on: Target::Sentinel(sentinel) })));
     let observed = run(lone(), 90, &actions);
     assert!((26.0..32.0).contains(&tries(&observed)[1]), "{:?}", tries(&observed));
-    assert_eq!(observed.masters().len(), 2);
+    assert_eq!(observed.promotions().len(), 2);
 }
 
 /// The master and the clients are partitioned from all other machines for 30 s.
 fn cut_off(scenario: Scenario) -> Observed {
     let side = [Target::Node(0), Target::Site(0)];
-    run(scenario, 90, &[(10, apart(&side)), (40, Action::Heal)])
+    run(scenario, 90, &[(10, isolate(&side)), (40, Action::Heal)])
 }
 
 #[test]
 fn the_old_master_becomes_a_replica_and_its_writes_are_lost() {
     let observed = cut_off(redis("{}"));
-    assert_eq!(observed.role(0), Some(Role::Standby), "it obeys");
+    assert_eq!(observed.role(0), Some(Role::Standby), "the old master becomes a replica");
     let replaced = |note: &Note| matches!(note, Note::SteppedDown { why: StepDown::Replaced, .. });
-    let at = observed.notes.iter().find(|(.., note)| replaced(note)).expect("a Sentinel told it").0;
-    assert!((48 * S..65 * S).contains(&at), "not before it has been seen as a master for eight seconds: {at}");
-    let data = observed.ledger.metrics(SimTime::from_us(90 * S)).writes;
-    assert!(data.lost > 500, "it took twenty writes a second all that time: {data:?}");
+    let at = observed.notes.iter().find(|(.., note)| replaced(note)).expect("a Sentinel demotes the old master").0;
+    assert!((48 * S..65 * S).contains(&at), "the demotion comes at least 8 s after the repair: {at}");
+    let data = observed.recorder.metrics(SimTime::from_us(90 * S)).writes;
+    assert!(data.lost > 500, "the isolated master loses the writes it accepted: {data:?}");
 }
 
 #[test]
@@ -164,7 +177,7 @@ fn min_replicas_to_write_bounds_the_lost_writes() {
         r#"{ "/system/master_standby/decision/sentinels/min_replicas": { "to_write": 1, "max_lag_us": 5000000 } }"#,
     );
     let observed = cut_off(bounded);
-    let data = observed.ledger.metrics(SimTime::from_us(90 * S)).writes;
+    let data = observed.recorder.metrics(SimTime::from_us(90 * S)).writes;
     let lost = data.lost;
     assert!((60..160).contains(&lost), "five to seven seconds of twenty writes each: {lost}");
     assert!(observed.notes.iter().any(|(.., note)| matches!(note, Note::ShortOfStandbys { on: true })));
@@ -174,16 +187,16 @@ fn min_replicas_to_write_bounds_the_lost_writes() {
 fn a_sentinel_that_was_frozen_enters_tilt_mode() {
     let frozen = Target::Sentinel(0);
     let observed = run(redis("{}"), 60, &[(10, Action::Freeze { on: frozen }), (15, Action::Thaw { on: frozen })]);
-    let tilt = |on| observed.said(|said| *said == Said::Tilt { on });
+    let tilt = |on| observed.note_times(|note| *note == SentinelNote::Tilt { on });
     assert!((14.9..15.2).contains(&tilt(true)[0]) && (44.9..45.3).contains(&tilt(false)[0]));
-    assert_eq!(observed.masters().len(), 1, "it does not take the others for dead");
+    assert_eq!(observed.promotions().len(), 1, "no failover in TILT mode");
 }
 
 #[test]
 fn a_manual_failover_needs_no_votes() {
     let observed = run(redis("{}"), 60, &[(10, Action::Switchover { to: None })]);
-    assert_eq!(observed.said(|said| matches!(said, Said::Elected { needed: 0, .. })).len(), 1);
-    assert_eq!((observed.masters().len(), observed.role(0)), (2, Some(Role::Standby)));
+    assert_eq!(observed.note_times(|note| matches!(note, SentinelNote::Elected { needed: 0, .. })).len(), 1);
+    assert_eq!((observed.promotions().len(), observed.role(0)), (2, Some(Role::Standby)));
 }
 
 #[test]
@@ -223,9 +236,9 @@ fn an_old_master_that_restarts_is_a_second_master_but_no_failover() {
     let twice = [once.clone(), vec![(24, crash(Target::Node(0))), (25, restart(0))]].concat();
     for actions in [once, twice] {
         let observed = run(redis("{}"), 60, &actions);
-        let metrics = observed.ledger.metrics(SimTime::from_us(60 * S));
-        assert_eq!(metrics.failovers, 1, "{:?}", observed.ledger.failovers());
-        assert_eq!(metrics.writes.lost, observed.ledger.failovers()[0].lost);
+        let metrics = observed.recorder.metrics(SimTime::from_us(60 * S));
+        assert_eq!(metrics.failovers, 1, "{:?}", observed.recorder.failovers());
+        assert_eq!(metrics.writes.lost, observed.recorder.failovers()[0].lost);
         assert!(metrics.split_brains > 0);
         assert_eq!(observed.role(0), Some(Role::Standby));
     }
@@ -235,14 +248,14 @@ fn an_old_master_that_restarts_is_a_second_master_but_no_failover() {
 fn promoting_a_stale_old_master_is_a_failover_that_loses_the_writes_of_its_successor() {
     let pair = redis(r#"{ "/system/master_standby/standbys": 1, "/clients/read_permille": 500 }"#);
     let observed = run(pair, 100, &[(10, crash(Target::Node(0))), (30, crash(Target::Node(1))), (40, restart(0))]);
-    let [first, second] = observed.ledger.failovers() else { panic!("{:?}", observed.ledger.failovers()) };
+    let [first, second] = observed.recorder.failovers() else { panic!("{:?}", observed.recorder.failovers()) };
     assert_eq!((second.from, second.to), (Some(first.to), observed.run.layout().data[0]));
     // The attempt at 31 s finds no replica, and the next one comes twice the failover timeout later.
     assert!((70 * S..74 * S).contains(&second.at.us()) && second.epoch > first.epoch, "{second:?}");
-    let metrics = observed.ledger.metrics(SimTime::from_us(100 * S));
+    let metrics = observed.recorder.metrics(SimTime::from_us(100 * S));
     assert!(second.lost > 100);
     assert_eq!([second.lost, metrics.writes.lost - first.lost], [acknowledged_by(&observed, 1); 2]);
-    let outage = &observed.ledger.incidents()[second.outage.expect("clients noticed")];
+    let outage = &observed.recorder.incidents()[second.outage.expect("clients noticed")];
     assert_eq!(outage.remedy, Some(Remedy::Failover));
     assert!(outage.phases.detect_us < 2 * S && outage.phases.decide_us > 39 * S, "{:?}", outage.phases);
 }
@@ -260,6 +273,6 @@ fn a_failover_that_the_other_sentinels_undo_does_not_lose_the_later_writes() {
         [0, 1, 2].map(|node| observed.role(node)),
         [Some(Role::Master), Some(Role::Standby), Some(Role::Standby)]
     );
-    assert_eq!(observed.ledger.failovers().last().map(|failover| failover.to), Some(observed.run.layout().data[0]));
-    assert_eq!(observed.ledger.lost(), 0);
+    assert_eq!(observed.recorder.failovers().last().map(|failover| failover.to), Some(observed.run.layout().data[0]));
+    assert_eq!(observed.recorder.lost(), 0);
 }

@@ -33,7 +33,7 @@ pub fn shrink(scenario: &Scenario, healed_us: u64, fails: &dyn Fn(&Scenario) -> 
 }
 
 /// Shrinks a failing scenario, writes it to a file, and panics with the command that replays it.
-pub fn report(what: &str, scenario: &Scenario, healed_us: u64, fails: &dyn Fn(&Scenario) -> bool) -> ! {
+pub fn report(label: &str, scenario: &Scenario, healed_us: u64, fails: &dyn Fn(&Scenario) -> bool) -> ! {
     let small = shrink(scenario, healed_us, fails);
     let name = format!("failing-{}.json", scenario.seed);
     let path = std::path::Path::new(env!("CARGO_TARGET_TMPDIR")).join(&name);
@@ -43,5 +43,5 @@ pub fn report(what: &str, scenario: &Scenario, healed_us: u64, fails: &dyn Fn(&S
         let _ = writeln!(faults, "  {:>9} µs {:?}", scheduled.span_us().0, scheduled.action);
     }
     let (seed, path) = (scenario.seed, path.display());
-    panic!("{what}\nseed {seed}, these faults are enough:\n{faults}replay: halab run {path} --seed {seed}");
+    panic!("{label}\nseed {seed}, these faults are enough:\n{faults}replay: halab run {path} --seed {seed}");
 }

@@ -33,7 +33,7 @@ fn after_killing(name: &str, victims: &[Target]) -> Player {
     let mut player = Player::new(scenario);
     player.seek(SimTime::from_us(KILLED_AT_US));
     for on in victims {
-        player.act(Action::MachineCrash { on: *on }).expect("it runs");
+        player.act(Action::MachineCrash { on: *on }).expect("the machine is running");
     }
     player
 }
@@ -42,16 +42,16 @@ fn after_killing(name: &str, victims: &[Target]) -> Player {
 fn victims(name: &str) -> Vec<Vec<Target>> {
     let player = after_killing(name, &[]);
     let layout = &player.world().config().layout;
-    let named = |ids: &[MachineId]| ids.iter().map(|id| Target::of(layout, *id)).collect::<Vec<_>>();
-    let mut all: Vec<Vec<Target>> = Vec::new();
+    let targets = |ids: &[MachineId]| ids.iter().map(|id| Target::of(layout, *id)).collect::<Vec<_>>();
+    let mut sets: Vec<Vec<Target>> = Vec::new();
     let others = layout.parts().into_iter().map(|(id, _)| id).filter(|id| {
         ![&layout.data, &layout.members, &layout.sentinels, &layout.clients].iter().any(|kind| kind.contains(id))
     });
-    all.extend(others.map(|id| named(&[id])));
+    sets.extend(others.map(|id| targets(&[id])));
     for kind in [&layout.data, &layout.members, &layout.sentinels].into_iter().filter(|kind| kind.len() > 1) {
-        all.extend([named(&kind[..1]), named(&kind[1..]), named(kind)]);
+        sets.extend([targets(&kind[..1]), targets(&kind[1..]), targets(kind)]);
     }
-    all
+    sets
 }
 
 #[test]
@@ -65,10 +65,10 @@ fn a_service_that_is_forecast_to_stay_up_stays_up() {
                 "{name}, 1.5 s after {victims:?} crashed (reproduce with cargo test explain::tests::manual_faults)"
             );
             let outlook = Outlook::of(&player);
-            let now = Explanation::with(&player, &outlook);
-            check_forecast(&label, &player, &outlook, now.forecast);
-            if now.fare == ServiceStatus::Served && now.forecast.unserved.is_none() {
-                player.seek(now.at.after(WATCHED_US));
+            let explanation = Explanation::with(&player, &outlook);
+            check_forecast(&label, &player, &outlook, explanation.forecast);
+            if explanation.fare == ServiceStatus::Served && explanation.forecast.unserved.is_none() {
+                player.seek(explanation.at.after(WATCHED_US));
                 assert_eq!(player.metrics_recorder().service(player.now()).writes, Health::Up, "{label}");
                 checked += 1;
             }
@@ -80,9 +80,12 @@ fn a_service_that_is_forecast_to_stay_up_stays_up() {
 #[test]
 fn lease_expiry_is_forecast_when_the_manager_is_down() {
     let player = after_killing("manager-lease", &[0, 1, 2].map(Target::Member));
-    let now = Explanation::of(&player);
-    let end = now.forecast.unserved.expect("the lease cannot be renewed");
-    assert!(now.fare == ServiceStatus::Served && (3_000_000..15_000_000).contains(&end.since(now.at)), "{now:?}");
+    let explanation = Explanation::of(&player);
+    let end = explanation.forecast.unserved.expect("the lease cannot be renewed");
+    assert!(
+        explanation.fare == ServiceStatus::Served && (3_000_000..15_000_000).contains(&end.since(explanation.at)),
+        "{explanation:?}"
+    );
 }
 
 #[test]

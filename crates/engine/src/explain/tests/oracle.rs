@@ -20,82 +20,88 @@ pub fn leads(process: &Node) -> bool {
     process.leads().is_some() || process.data_nodes().any(|node| node.as_master().is_some())
 }
 
-fn check_state(world: &World<Ha>, who: &[MachineId], whom: MachineId, state: ActualState) -> Result<(), String> {
-    let machine = world.machine(whom);
+fn check_state(
+    world: &World<Ha>,
+    observers: &[MachineId],
+    subject: MachineId,
+    state: ActualState,
+) -> Result<(), String> {
+    let machine = world.machine(subject);
     let status = machine.status();
-    let is_cut = |one: MachineId| {
+    let is_cut = |observer: MachineId| {
         let passes = |from: MachineId, to: MachineId| from == to || world.network().passes(from, to);
-        !passes(one, whom) || !passes(whom, one)
+        !passes(observer, subject) || !passes(subject, observer)
     };
     let holds = match state {
         ActualState::Gone(StopReason::Down) => matches!(status, Status::Down | Status::Crashed),
         ActualState::Gone(StopReason::Frozen) => status == Status::Frozen,
         ActualState::Gone(StopReason::Starting) => matches!(status, Status::Starting | Status::Booting),
-        ActualState::CutOff => status == Status::Up && who.iter().all(|one| is_cut(*one)),
+        ActualState::CutOff => status == Status::Up && observers.iter().all(|observer| is_cut(*observer)),
         // It is correct to follow a member that has just been elected.
         ActualState::NotMaster => {
-            status == Status::Up && !machine.process().is_some_and(|it| leads(it) || it.role() == Role::Elected)
+            status == Status::Up
+                && !machine.process().is_some_and(|process| leads(process) || process.role() == Role::Elected)
         }
     };
-    if holds { Ok(()) } else { Err(format!("{whom:?} is {status:?}")) }
+    if holds { Ok(()) } else { Err(format!("{subject:?} is {status:?}")) }
 }
 
 /// Checks that a reported belief matches the processes' actual state.
 pub fn check(world: &World<Ha>, belief: &Belief) -> Result<(), String> {
     let process = |id: MachineId| world.machine(id).process();
     match belief {
-        Belief::Follow { who, whom, reality: state, .. } => {
-            if let Some(other) = who.iter().find(|id| process(**id).and_then(master_of) != Some(*whom)) {
-                return Err(format!("{other:?} follows somebody else"));
+        Belief::Follow { who: believer, whom: subject, reality: state, .. } => {
+            if let Some(other) = believer.iter().find(|id| process(**id).and_then(master_of) != Some(*subject)) {
+                return Err(format!("{other:?} follows another machine"));
             }
-            check_state(world, who, *whom, *state)
+            check_state(world, believer, *subject, *state)
         }
-        Belief::Rule { who, over, hears, .. } => {
-            if !process(*who).is_some_and(leads) {
-                return Err("it does not lead".into());
+        Belief::Rule { who: believer, over: replaced_by, hears: quorum, .. } => {
+            if !process(*believer).is_some_and(leads) {
+                return Err("the machine is not a master".into());
             }
-            match over {
-                Some((by, _)) if process(*by).is_some_and(leads) => Ok(()),
-                Some((by, _)) => Err(format!("{by:?} does not lead")),
-                None if hears.is_some_and(|(heard, needed)| heard < needed) => Ok(()),
-                None => Err("it has every reason to".into()),
+            match replaced_by {
+                Some((successor, _)) if process(*successor).is_some_and(leads) => Ok(()),
+                Some((successor, _)) => Err(format!("{successor:?} does not lead")),
+                None if quorum.is_some_and(|(reachable, needed)| reachable < needed) => Ok(()),
+                None => Err("the master has a quorum and no successor".into()),
             }
         }
-        Belief::Ask { who, whom, reality: state } => {
-            let asks = |id: MachineId| match process(id).map(|process| &process.kind) {
-                Some(NodeKind::Client(client)) => client.next_hop() == Some(*whom),
-                Some(NodeKind::Proxy(proxy)) => proxy.target() == Some(*whom),
-                Some(NodeKind::Gateway(gateway)) => (0..8).any(|shard| gateway.route(shard) == Some(*whom)),
+        Belief::Ask { who: believer, whom: subject, reality: state } => {
+            let sends_to_target = |id: MachineId| match process(id).map(|process| &process.kind) {
+                Some(NodeKind::Client(client)) => client.next_hop() == Some(*subject),
+                Some(NodeKind::Proxy(proxy)) => proxy.target() == Some(*subject),
+                Some(NodeKind::Gateway(gateway)) => (0..8).any(|shard| gateway.route(shard) == Some(*subject)),
                 Some(NodeKind::Balancer(_)) => true,
                 _ => false,
             };
-            if let Some(other) = who.iter().find(|id| !asks(**id)) {
-                return Err(format!("{other:?} asks somebody else"));
+            if let Some(other) = believer.iter().find(|id| !sends_to_target(**id)) {
+                return Err(format!("{other:?} sends requests to another machine"));
             }
-            check_state(world, who, *whom, *state)
+            check_state(world, believer, *subject, *state)
         }
-        Belief::Miss { who, whom, .. } => {
+        Belief::Miss { who: believer, whom: subject, .. } => {
             let watches_another = |id: &&MachineId| match process(**id).map(|process| &process.kind) {
-                Some(NodeKind::Sentinel(sentinel)) => sentinel.memory().master != *whom,
+                Some(NodeKind::Sentinel(sentinel)) => sentinel.memory().master != *subject,
                 _ => false,
             };
-            if let Some(other) = who.iter().find(watches_another) {
-                return Err(format!("{other:?} misses somebody else"));
+            if let Some(other) = believer.iter().find(watches_another) {
+                return Err(format!("{other:?} suspects another machine"));
             }
-            let machine = world.machine(*whom);
-            let lives = machine.status() == Status::Up;
-            if lives { Ok(()) } else { Err(format!("it is {:?}", machine.status())) }
+            let machine = world.machine(*subject);
+            let is_up = machine.status() == Status::Up;
+            if is_up { Ok(()) } else { Err(format!("the suspected master is {:?}", machine.status())) }
         }
         Belief::Claim { worker, reality: state, .. } => {
-            let runs = |id: &MachineId| world.machine(*id).status() == Status::Up;
-            let members: Vec<MachineId> = world.config().members().iter().copied().filter(runs).collect();
+            let is_up = |id: &MachineId| world.machine(*id).status() == Status::Up;
+            let members: Vec<MachineId> = world.config().members().iter().copied().filter(is_up).collect();
             check_state(world, &members, *worker, *state)
         }
-        Belief::Healthy { who, .. } => {
-            if process(*who).is_some_and(Node::is_gray) {
+        Belief::Healthy { who: believer, .. } => {
+            if process(*believer).is_some_and(Node::is_gray) {
                 Ok(())
             } else {
-                Err("it is well".into())
+                Err("the machine has no gray failure".into())
             }
         }
     }

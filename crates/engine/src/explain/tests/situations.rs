@@ -27,16 +27,21 @@ fn m(index: usize) -> MachineId {
 #[test]
 fn standbys_follow_a_dead_master_until_their_timeout() {
     let player = player_at("crash", 11_000);
-    let now = Explanation::of(&player);
-    let Some(Belief::Follow { who, whom, reality: state, patience_us: Some(left_us) }) = now.beliefs.first() else {
-        panic!("{:?}", now.beliefs)
+    let explanation = Explanation::of(&player);
+    let Some(Belief::Follow { who, whom, reality: state, patience_us: Some(left_us) }) = explanation.beliefs.first()
+    else {
+        panic!("{:?}", explanation.beliefs)
     };
     assert_eq!((&who[..], *whom, *state), (&[m(1), m(2)][..], m(0), ActualState::Gone(StopReason::Down)));
-    let next = now.forecast.next.expect("a timeout expires");
+    let next = explanation.forecast.next.expect("a timeout expires");
     assert!(matches!(next.event, Event::Note { note: Note::Suspected { master, .. }, .. } if master == m(0)));
-    assert_eq!(next.at, now.at.after(*left_us), "the next key event is the earliest timeout");
-    let (then, new) = now.forecast.master.expect("one of them takes over");
-    assert!(then > next.at && who.contains(&new) && now.forecast.served.is_some_and(|served| served >= then));
+    assert_eq!(next.at, explanation.at.after(*left_us), "the next key event is the earliest timeout");
+    let (promoted_at, successor) = explanation.forecast.master.expect("a standby takes over");
+    assert!(
+        promoted_at > next.at
+            && who.contains(&successor)
+            && explanation.forecast.served.is_some_and(|served| served >= promoted_at)
+    );
 }
 
 #[test]
@@ -49,26 +54,33 @@ fn a_standby_that_gets_heartbeats_follows_its_master() {
         panic!("{:?}", why_not_master(player.world(), m(1)))
     };
     assert!(master == m(0) && silent_us < limit_us && limit_us == 3_000_000);
-    assert_eq!(why_not_master(player.world(), m(0)), None, "it is master");
+    assert_eq!(why_not_master(player.world(), m(0)), None, "the node is the master");
 }
 
 #[test]
 fn a_split_brain_reports_the_replaced_master() {
     let player = player_at("split-brain", 20_000);
-    let now = Explanation::of(&player);
-    let split = now.split.expect("both acknowledge writes");
+    let explanation = Explanation::of(&player);
+    let split = explanation.split.expect("both acknowledge writes");
     assert_eq!(split.nodes, [m(0), m(1)]);
-    assert!(now.beliefs.iter().any(|belief| matches!(belief, Belief::Rule { who, over: Some(_), .. } if *who == m(0))));
+    assert!(
+        explanation
+            .beliefs
+            .iter()
+            .any(|belief| matches!(belief, Belief::Rule { who, over: Some(_), .. } if *who == m(0)))
+    );
 }
 
 #[test]
 fn a_minority_leader_is_reported_until_it_steps_down() {
     let player = player_at("leader-in-minority", 11_000);
-    let now = Explanation::of(&player);
-    let rules = |belief: &&Belief| matches!(belief, Belief::Rule { .. });
-    let Some(Belief::Rule { who, hears, .. }) = now.beliefs.iter().find(rules) else { panic!("{:?}", now.beliefs) };
+    let explanation = Explanation::of(&player);
+    let is_stale_master = |belief: &&Belief| matches!(belief, Belief::Rule { .. });
+    let Some(Belief::Rule { who, hears, .. }) = explanation.beliefs.iter().find(is_stale_master) else {
+        panic!("{:?}", explanation.beliefs)
+    };
     assert_eq!((*who, *hears), (m(0), Some((2, 3))), "two of five servers are not a majority");
-    let write = now.write.expect("the clients on its side are waiting");
+    let write = explanation.write.expect("the clients on its side are waiting");
     if let WriteBlocker::Copies { master, have, needed, missing } = write.why {
         assert!(master == m(0) && have < needed);
         assert!(missing.iter().any(|(_, why)| *why == LagReason::CutOff));
@@ -83,11 +95,15 @@ fn no_promotion_is_forecast_without_a_majority() {
         player.act(Action::MachineCrash { on: Target::Node(node) }).unwrap();
     }
     player.seek(at(15_000));
-    let now = Explanation::of(&player);
-    assert!(matches!(now.fare, ServiceStatus::Down { .. }), "{:?}", now.fare);
-    let Some((who, Obstacle::Votes(votes))) = &now.obstacle else { panic!("{:?}", now.obstacle) };
+    let explanation = Explanation::of(&player);
+    assert!(matches!(explanation.fare, ServiceStatus::Down { .. }), "{:?}", explanation.fare);
+    let Some((who, Obstacle::Votes(votes))) = &explanation.obstacle else { panic!("{:?}", explanation.obstacle) };
     assert_eq!((*who, votes.needed, &votes.agree[..], &votes.silent[..]), (m(2), 2, &[m(2)][..], &[m(0), m(1)][..]));
-    assert_eq!((now.forecast.master, now.forecast.served), (None, None), "recovery needs a machine to be restarted");
+    assert_eq!(
+        (explanation.forecast.master, explanation.forecast.served),
+        (None, None),
+        "recovery needs a machine to be restarted"
+    );
 }
 
 #[test]
@@ -102,11 +118,11 @@ fn a_refused_vote_has_a_reason() {
     };
     assert_eq!(votes.refuse, [(m(1), Refusal::HearsMaster)]);
     assert_eq!(votes.silent, [m(0)]);
-    let now = Explanation::of(&player);
+    let explanation = Explanation::of(&player);
     assert!(
-        now.beliefs.contains(&Belief::Miss { who: vec![m(2)], whom: m(0), is_cut: true }),
-        "it suspects a live master: {:?}",
-        now.beliefs
+        explanation.beliefs.contains(&Belief::Miss { who: vec![m(2)], whom: m(0), is_cut: true }),
+        "the standby suspects a live master: {:?}",
+        explanation.beliefs
     );
 }
 

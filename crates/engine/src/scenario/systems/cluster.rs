@@ -55,17 +55,17 @@ impl System for Cluster {
 
     fn check(&self, rules: &mut Checker<'_>) {
         check_ensemble(&self.manager, "system.cluster.manager", rules);
-        let (most, spares) = (limits::ENSEMBLE as u8, self.spare_members);
+        let (max, spares) = (limits::ENSEMBLE as u8, self.spare_members);
         let at = ["system.cluster.spare_members", "system.cluster.members"];
-        if self.members.saturating_add(spares) > most {
-            rules.refuse(Rule::MostMembers { most }, Actual::Counts(self.members, spares), &at);
+        if self.members.saturating_add(spares) > max {
+            rules.refuse(Rule::MostMembers { most: max }, Actual::Counts(self.members, spares), &at);
         }
         if let DataPath::Workers(workers) = &self.data {
             return check_workers(self, workers, rules);
         }
         let logs = self.logs.len();
-        let stay = matches!(&self.manager, Manager::Etcd(etcd) if etcd.withhold_entries);
-        if logs > 0 && !self.cold_start && !stay {
+        let withholds_entries = matches!(&self.manager, Manager::Etcd(etcd) if etcd.withhold_entries);
+        if logs > 0 && !self.cold_start && !withholds_entries {
             rules.refuse(
                 Rule::LogsNeedColdStart,
                 Actual::literal("logs"),
@@ -126,10 +126,10 @@ fn check_workers(options: &Cluster, workers: &Workers, rules: &mut Checker<'_>) 
     if !options.logs.is_empty() {
         rules.refuse(Rule::LogsNeedTheLog, Actual::literal("logs"), &["system.cluster.logs", "system.cluster.data"]);
     }
-    let most = limits::POOL as u8;
-    if workers.count.saturating_add(workers.spares) > most {
+    let max = limits::POOL as u8;
+    if workers.count.saturating_add(workers.spares) > max {
         let found = Actual::Counts(workers.count, workers.spares);
-        rules.refuse(Rule::MostWorkers { most }, found, &[&at("spares"), &at("count")]);
+        rules.refuse(Rule::MostWorkers { most: max }, found, &[&at("spares"), &at("count")]);
     }
     if workers.copies > workers.count {
         let rule = Rule::EnoughWorkers { count: workers.count };
@@ -137,9 +137,9 @@ fn check_workers(options: &Cluster, workers: &Workers, rules: &mut Checker<'_>) 
     }
     let standbys = workers.copies.saturating_sub(1);
     match workers.replication.mode {
-        ReplicationMode::SemiSync { standbys: wanted } if wanted > standbys => {
+        ReplicationMode::SemiSync { standbys: required } if required > standbys => {
             let (field, other) = (at("replication.mode.semi_sync.standbys"), at("copies"));
-            rules.refuse(Rule::EnoughStandbys { standbys }, Actual::literal(wanted), &[&field, &other]);
+            rules.refuse(Rule::EnoughStandbys { standbys }, Actual::literal(required), &[&field, &other]);
         }
         ReplicationMode::SharedStorage => {
             rules.refuse(Rule::NotShared, Actual::literal("shared_storage"), &[&at("replication.mode")]);
@@ -149,7 +149,7 @@ fn check_workers(options: &Cluster, workers: &Workers, rules: &mut Checker<'_>) 
     if workers.election != Election::None && !matches!(options.manager, Manager::Zookeeper(_)) {
         rules.refuse(Rule::ElectionNeedsNodes, Actual::Election, &[&at("election"), "system.cluster.manager"]);
     }
-    check_claim(&workers.claim, &at("claim"), rules);
+    check_lease_config(&workers.claim, &at("claim"), rules);
 }
 
 /// Rejects inconsistent ensemble timings.
@@ -165,11 +165,11 @@ pub(super) fn check_ensemble(manager: &Manager, at: &str, rules: &mut Checker<'_
 }
 
 /// Rejects a lease that would expire before it is renewed.
-pub(super) fn check_claim(claim: &LeaseConfig, at: &str, rules: &mut Checker<'_>) {
-    if claim.keep_alive_us >= claim.ttl_us {
-        let rule = Rule::KeptAliveInTime { ttl_us: claim.ttl_us };
-        let concerns = [format!("{at}.keep_alive_us"), format!("{at}.ttl_us")];
-        rules.refuse(rule, Actual::literal(claim.keep_alive_us), &concerns.each_ref().map(String::as_str));
+pub(super) fn check_lease_config(lease_config: &LeaseConfig, at: &str, rules: &mut Checker<'_>) {
+    if lease_config.keep_alive_us >= lease_config.ttl_us {
+        let rule = Rule::KeptAliveInTime { ttl_us: lease_config.ttl_us };
+        let fields = [format!("{at}.keep_alive_us"), format!("{at}.ttl_us")];
+        rules.refuse(rule, Actual::literal(lease_config.keep_alive_us), &fields.each_ref().map(String::as_str));
     }
 }
 
@@ -213,8 +213,8 @@ fn holder(cluster: &Cluster, workers: &Workers) -> NodeConfig {
 }
 
 /// Returns the failsafe lease, if enabled. The other replicas grant it, with the same TTL as the manager's lease.
-pub(super) fn failsafe(claim: &LeaseConfig) -> Option<Lease> {
-    claim.failsafe.then_some(Lease { length_us: claim.ttl_us, drift_ppm: FAILSAFE_DRIFT_PPM })
+pub(super) fn failsafe(lease_config: &LeaseConfig) -> Option<Lease> {
+    lease_config.failsafe.then_some(Lease { length_us: lease_config.ttl_us, drift_ppm: FAILSAFE_DRIFT_PPM })
 }
 
 fn managed(cluster: &Cluster, jvm: Jvm, workers: &Workers, layout: &Layout) -> ClusterConfig {

@@ -52,15 +52,15 @@ impl System for MasterStandby {
         if self.never_promoted > standbys {
             let found = Actual::literal(self.never_promoted);
             rules.refuse(Rule::EnoughStandbys { standbys }, found, &[&at("never_promoted"), &at("standbys")]);
-        } else if let ReplicationMode::SemiSync { standbys: wanted } = self.replication.mode
-            && wanted > standbys - self.never_promoted
+        } else if let ReplicationMode::SemiSync { standbys: required } = self.replication.mode
+            && required > standbys - self.never_promoted
         {
             let rule = match self.never_promoted {
                 0 => Rule::EnoughStandbys { standbys },
-                never => Rule::EnoughCandidates { standbys: standbys - never },
+                excluded => Rule::EnoughCandidates { standbys: standbys - excluded },
             };
             let field = at("replication.mode.semi_sync.standbys");
-            rules.refuse(rule, Actual::literal(wanted), &[&field, &at("never_promoted"), &at("standbys")]);
+            rules.refuse(rule, Actual::literal(required), &[&field, &at("never_promoted"), &at("standbys")]);
         }
         if let Some(min) = self.min_replicas.filter(|min| min.to_write > standbys) {
             let (field, found) = (at("min_replicas.to_write"), Actual::literal(min.to_write));
@@ -70,8 +70,8 @@ impl System for MasterStandby {
             check_shared_storage(self, rules);
         }
         if self.fencing.lease.is_some() && self.decision != Decision::Majority {
-            let concerns = ["system.master_standby.fencing.lease", "system.master_standby.decision"];
-            rules.refuse(Rule::LeaseNeedsMajority, Actual::Lease, &concerns);
+            let fields = ["system.master_standby.fencing.lease", "system.master_standby.decision"];
+            rules.refuse(Rule::LeaseNeedsMajority, Actual::Lease, &fields);
         }
         if let Decision::Operator { reaction_lo_us, reaction_hi_us } = self.decision
             && reaction_lo_us > reaction_hi_us
@@ -81,8 +81,8 @@ impl System for MasterStandby {
             rules.refuse(Rule::Ordered, Actual::Above(reaction_lo_us, reaction_hi_us), &[&at(lo), &at(hi)]);
         }
         if rules.scenario.clients.reads_anywhere && !self.standby.serves_reads {
-            let concerns = ["clients.reads_anywhere", "system.master_standby.standby.serves_reads"];
-            rules.refuse(Rule::ReadsNeedServingStandbys, Actual::literal("true"), &concerns);
+            let fields = ["clients.reads_anywhere", "system.master_standby.standby.serves_reads"];
+            rules.refuse(Rule::ReadsNeedServingStandbys, Actual::literal("true"), &fields);
         }
     }
 
@@ -121,8 +121,8 @@ fn at(field: &str) -> String {
 fn check_lease(options: &MasterStandby, lease: &ManagerLease, rules: &mut Checker<'_>) {
     let decision = at("decision");
     cluster::check_ensemble(&lease.ensemble, &at("decision.manager.ensemble"), rules);
-    cluster::check_claim(&lease.claim, &at("decision.manager.claim"), rules);
-    check_led_by_others(options, Rule::ManagerFences, &decision, rules);
+    cluster::check_lease_config(&lease.claim, &at("decision.manager.claim"), rules);
+    check_external_decider(options, Rule::ManagerFences, &decision, rules);
 }
 
 /// Rejects options that conflict with Sentinels, which manage only Redis servers.
@@ -141,12 +141,12 @@ fn check_sentinels(options: &MasterStandby, sentinels: &Sentinels, rules: &mut C
         let (field, other) = (at("decision.sentinels.min_replicas.to_write"), at("standbys"));
         rules.refuse(Rule::EnoughStandbys { standbys }, Actual::literal(min.to_write), &[&field, &other]);
     }
-    check_led_by_others(options, Rule::SentinelsDoNotFence, &decision, rules);
+    check_external_decider(options, Rule::SentinelsDoNotFence, &decision, rules);
 }
 
 /// Rejects options that require the nodes to decide failover themselves. `no_fencing` is the rule reported for fencing
 /// and failback.
-fn check_led_by_others(options: &MasterStandby, no_fencing: Rule, decision: &str, rules: &mut Checker<'_>) {
+fn check_external_decider(options: &MasterStandby, no_fencing: Rule, decision: &str, rules: &mut Checker<'_>) {
     if options.replication.mode == ReplicationMode::SharedStorage {
         rules.refuse(Rule::NotShared, Actual::literal("shared_storage"), &[&at("replication.mode"), decision]);
     }

@@ -30,10 +30,10 @@ pub struct Acked {
 /// What the checker records about a run.
 pub struct Record {
     config: Rc<Config>,
-    ledger: MetricsRecorder,
+    recorder: MetricsRecorder,
     /// For each shard and token: the master, when it started, and the last position of its log at that time.
     masters: BTreeMap<(u8, u32), (MachineId, SimTime, Pos)>,
-    said: BTreeMap<(RequestId, Pos), SimTime>,
+    acknowledged_at: BTreeMap<(RequestId, Pos), SimTime>,
     acked: Vec<Acked>,
     /// Successful probe writes, with client group and time.
     probes: Vec<(u8, SimTime)>,
@@ -42,14 +42,14 @@ pub struct Record {
     /// The registry at each applied index.
     applied: BTreeMap<u32, Rc<Registry>>,
     /// When each shard was last seen with its owner as master.
-    mastered: BTreeMap<u8, SimTime>,
+    last_led_at: BTreeMap<u8, SimTime>,
     /// Safety violations.
     pub violations: Vec<String>,
 }
 
 impl Sink<Ha> for Record {
     fn event(&mut self, at: SimTime, order: u64, event: &Event<Ha>) {
-        self.ledger.event(at, order, event);
+        self.recorder.event(at, order, event);
         let Event::Note { machine, lane, note } = *event else { return };
         match note {
             Note::BecameMaster { epoch, base, .. } if self.config.layout.data_index(machine).is_some() => {
@@ -59,10 +59,11 @@ impl Sink<Ha> for Record {
                 }
             }
             Note::Acknowledged { id, pos, .. } => {
-                self.said.entry((id, pos)).or_insert(at);
+                self.acknowledged_at.entry((id, pos)).or_insert(at);
             }
             Note::Finished { id, kind, key, outcome: Outcome::Done, version } if kind != OpKind::Read => {
-                let (shard, confirmed_at) = (self.config.shard_of(key), self.said.get(&(id, version)).copied());
+                let (shard, confirmed_at) =
+                    (self.config.shard_of(key), self.acknowledged_at.get(&(id, version)).copied());
                 // A retry can succeed for a write that an earlier owner hadn't acknowledged.
                 self.acked.push(Acked { id, shard, pos: version, confirmed_at: confirmed_at.unwrap_or(at) });
                 if id.canary {
@@ -78,29 +79,29 @@ impl Record {
     fn new(config: &Rc<Config>) -> Self {
         Self {
             config: Rc::clone(config),
-            ledger: MetricsRecorder::new(config),
+            recorder: MetricsRecorder::new(config),
             masters: BTreeMap::new(),
-            said: BTreeMap::new(),
+            acknowledged_at: BTreeMap::new(),
             acked: Vec::new(),
             probes: Vec::new(),
             registries: BTreeMap::new(),
             applied: BTreeMap::new(),
-            mastered: BTreeMap::new(),
+            last_led_at: BTreeMap::new(),
             violations: Vec::new(),
         }
     }
 
     pub fn metrics(&self, at: u64) -> Metrics {
-        self.ledger.metrics(SimTime::from_us(at))
+        self.recorder.metrics(SimTime::from_us(at))
     }
 
     /// Whether the log of the master with this token contains `pos`.
-    fn holds(&self, shard: u8, mut token: u32, pos: Pos) -> bool {
+    fn log_contains(&self, shard: u8, mut token: u32, pos: Pos) -> bool {
         let mut upto = u32::MAX;
         while token > pos.epoch {
             let Some((_, _, base)) = self.masters.get(&(shard, token)) else { return false };
             if base.epoch >= token {
-                return false; // its token began twice, which is said elsewhere
+                return false; // a reused token is reported separately
             }
             (token, upto) = (base.epoch, base.index);
         }
@@ -111,7 +112,7 @@ impl Record {
     pub fn missing(&self) -> Vec<Acked> {
         let misses = |ack: &&Acked| {
             let later = self.masters.range((ack.shard, ack.pos.epoch + 1)..=(ack.shard, u32::MAX));
-            later.into_iter().any(|((shard, token), _)| !self.holds(*shard, *token, ack.pos))
+            later.into_iter().any(|((shard, token), _)| !self.log_contains(*shard, *token, ack.pos))
         };
         self.acked.iter().filter(misses).copied().collect()
     }
@@ -122,14 +123,14 @@ impl Record {
         let conflict = |ack: &&Acked| {
             let later = self.masters.range((ack.shard, ack.pos.epoch + 1)..=(ack.shard, u32::MAX));
             later.into_iter().any(|((shard, token), (_, opened, _))| {
-                *opened < ack.confirmed_at && !self.holds(*shard, *token, ack.pos)
+                *opened < ack.confirmed_at && !self.log_contains(*shard, *token, ack.pos)
             })
         };
         self.acked.iter().filter(conflict).copied().collect()
     }
 
     /// Checks that all processes agree on the registry at each index and at each revision.
-    fn look(&mut self, run: &Run) {
+    fn check_registries(&mut self, run: &Run) {
         let newest = self.registries.values().next_back().map(Rc::clone);
         for (number, shard) in (0..).zip(newest.iter().flat_map(|newest| newest.shards())) {
             let master = shard.owner.and_then(|owner| {
@@ -137,7 +138,7 @@ impl Record {
                 run.world().machine(machine).process()?.holder()?.node(number)?.as_master()
             });
             if master.is_some_and(|master| master.epoch == shard.token) {
-                self.mastered.insert(number, run.now());
+                self.last_led_at.insert(number, run.now());
             }
         }
         let mut found = Vec::new();
@@ -174,10 +175,10 @@ impl Record {
         let mut violations = Vec::new();
         let known: Vec<_> = self.registries.values().filter(|known| known.revision() > 0).collect();
         for pair in known.windows(2) {
-            for (shard, (was, is)) in pair[0].shards().iter().zip(pair[1].shards()).enumerate() {
-                let given = is.owner.is_some() && is.owner != was.owner;
-                if is.token < was.token || given && is.token == was.token {
-                    violations.push(format!("shard {shard}: {was:?}, then {is:?}"));
+            for (shard, (previous, current)) in pair[0].shards().iter().zip(pair[1].shards()).enumerate() {
+                let is_reassigned = current.owner.is_some() && current.owner != previous.owner;
+                if current.token < previous.token || is_reassigned && current.token == previous.token {
+                    violations.push(format!("shard {shard}: {previous:?}, then {current:?}"));
                 }
             }
         }
@@ -202,9 +203,9 @@ impl Record {
     }
 
     fn check_phases(&mut self, now: SimTime) {
-        let ended = self.ledger.incidents().iter().filter(|incident| !incident.open());
-        let odd = ended.filter(|incident| incident.phases.sum_us() != incident.outage_us(now));
-        self.violations.extend(odd.map(|incident| format!("the phases do not add up: {incident:?}")));
+        let ended = self.recorder.incidents().iter().filter(|incident| !incident.open());
+        let inconsistent = ended.filter(|incident| incident.phases.sum_us() != incident.outage_us(now));
+        self.violations.extend(inconsistent.map(|incident| format!("the phases do not add up: {incident:?}")));
     }
 
     /// Checks that, long after the repair, every shard has an owner and all clients are served. Shards without a
@@ -218,13 +219,13 @@ impl Record {
                 continue;
             }
             // On a lossy network a lease can expire at any time, but only briefly.
-            if self.mastered.get(&number).is_none_or(|at| end.since(*at) > 2 * S) {
+            if self.last_led_at.get(&number).is_none_or(|at| end.since(*at) > 2 * S) {
                 self.violations.push(format!("shard {number} is without master: {newest:?}"));
             }
         }
         let workers = newest.workers().count();
         if workers != self.config.layout.data.len() {
-            self.violations.push(format!("only {workers} workers are there: {newest:?}"));
+            self.violations.push(format!("only {workers} workers are registered: {newest:?}"));
         }
         let owned: Vec<usize> = (0..workers as u8).map(|worker| newest.owned_by(worker)).collect();
         let uneven = owned.iter().max() > owned.iter().min().map(|least| least + 1).as_ref();
@@ -232,10 +233,10 @@ impl Record {
             self.violations.push(format!("owners are uneven: {owned:?} {newest:?}"));
         }
         for site in 0..scenario.clients.sites {
-            let well = self.probes.iter().filter(|(of, at)| *of == site && end.since(*at) < 3 * S).count();
-            if well < 5 && !lost {
+            let successes = self.probes.iter().filter(|(group, at)| *group == site && end.since(*at) < 3 * S).count();
+            if successes < 5 && !lost {
                 self.violations
-                    .push(format!("site {site} has {well} of 20 successful probes in the last three seconds"));
+                    .push(format!("site {site} has {successes} of 20 successful probes in the last three seconds"));
             }
         }
     }
@@ -243,7 +244,7 @@ impl Record {
 
 /// Runs a scenario and checks its safety.
 pub fn observe(scenario: &Scenario) -> Record {
-    let (mut record, run) = watch(scenario);
+    let (mut record, run) = run_and_record(scenario);
     record.check_tokens();
     record.check_phases(run.now());
     record
@@ -251,14 +252,14 @@ pub fn observe(scenario: &Scenario) -> Record {
 
 /// Runs a scenario and checks its safety and liveness.
 pub fn observe_healing(scenario: &Scenario) -> Record {
-    let (mut record, run) = watch(scenario);
+    let (mut record, run) = run_and_record(scenario);
     record.check_tokens();
     record.check_phases(run.now());
     record.check_liveness(scenario);
     record
 }
 
-fn watch(scenario: &Scenario) -> (Record, Run) {
+fn run_and_record(scenario: &Scenario) -> (Record, Run) {
     let mut run = Run::new(scenario, scenario.seed);
     let mut record = Record::new(run.world().config());
     run.start(&mut record);
@@ -266,7 +267,7 @@ fn watch(scenario: &Scenario) -> (Record, Run) {
     while at < scenario.until_us {
         at = (at + CHECK_INTERVAL_US).min(scenario.until_us);
         run.run_until(SimTime::from_us(at), &mut record);
-        record.look(&run);
+        record.check_registries(&run);
         if !record.violations.is_empty() {
             break;
         }

@@ -2,7 +2,7 @@
 
 use ha_lab_engine::scenario::{Action, Run, Scenario, Scheduled, Target};
 use ha_lab_sim::{MachineId, SimTime};
-use ha_lab_systems::ha::cluster::registry::Note as Said;
+use ha_lab_systems::ha::cluster::registry::Note as RegistryNote;
 use ha_lab_systems::ha::cluster::tree::{Contender, Path};
 use ha_lab_systems::ha::note::Note;
 use ha_lab_systems::measure::MetricsRecorder;
@@ -12,17 +12,17 @@ use super::schedules::S;
 
 /// Returns each change of a worker's role: the time in seconds, the worker, and whether it now coordinates.
 fn coordinators(observed: &Observed) -> Vec<(u64, MachineId, bool)> {
-    let says = |(at, machine, _, note): (SimTime, MachineId, u8, Note)| match note {
-        Note::Registry(Said::Coordinates { on, .. }) => Some((at.us() / S, machine, on)),
+    let role_change = |(at, machine, _, note): (SimTime, MachineId, u8, Note)| match note {
+        Note::Registry(RegistryNote::Coordinates { on, .. }) => Some((at.us() / S, machine, on)),
         _ => None,
     };
-    observed.notes().filter_map(says).collect()
+    observed.notes().filter_map(role_change).collect()
 }
 
 /// Returns the machines whose node watches fired in a time range, given in seconds.
 fn woken(observed: &Observed, from_s: u64, to_s: u64) -> Vec<MachineId> {
     let fired = observed.notes().filter(|(at, _, _, note)| {
-        (from_s * S..to_s * S).contains(&at.us()) && matches!(note, Note::Registry(Said::NodeFired { .. }))
+        (from_s * S..to_s * S).contains(&at.us()) && matches!(note, Note::Registry(RegistryNote::NodeFired { .. }))
     });
     fired.map(|(_, machine, ..)| machine).collect()
 }
@@ -31,18 +31,20 @@ fn woken(observed: &Observed, from_s: u64, to_s: u64) -> Vec<MachineId> {
 fn a_crash_wakes_the_whole_herd_but_only_the_next_in_a_queue() {
     for seed in 1..=5 {
         let herd = simulate(&Scenario { seed, ..built_in("herd-effect") });
-        let mut all = woken(&herd, 10, 35);
-        all.sort_unstable();
-        herd.holds(all == [1, 2, 3, 4, 5].map(m), "five others live, and all of them ask");
-        herd.holds(woken(&herd, 35, 60).len() >= 5, "and once more when A is back, for nothing");
+        let mut woken_workers = woken(&herd, 10, 35);
+        woken_workers.sort_unstable();
+        herd.holds(woken_workers == [1, 2, 3, 4, 5].map(m), "all five other workers wake up");
+        herd.holds(woken(&herd, 35, 60).len() >= 5, "they wake up again when A rejoins");
 
-        let line = simulate(&Scenario { seed, ..built_in("no-herd") });
-        line.holds(woken(&line, 10, 25) == [m(1)], "A was first: B is next");
-        line.holds(woken(&line, 25, 60) == [m(4)], "D was in the middle of the queue: E wakes, and waits again");
-        for observed in [&herd, &line] {
-            let who: Vec<_> = coordinators(observed).into_iter().map(|(_, who, on)| (who, on)).collect();
-            observed
-                .holds(who == [(m(0), true), (m(1), true)], "A coordinates, then B, and A's return changes nothing");
+        let queue = simulate(&Scenario { seed, ..built_in("no-herd") });
+        queue.holds(woken(&queue, 10, 25) == [m(1)], "A was first: B is next");
+        queue.holds(woken(&queue, 25, 60) == [m(4)], "D was in the middle of the queue: E wakes, and waits again");
+        for observed in [&herd, &queue] {
+            let changes: Vec<_> = coordinators(observed).into_iter().map(|(_, worker, on)| (worker, on)).collect();
+            observed.holds(
+                changes == [(m(0), true), (m(1), true)],
+                "A coordinates, then B, and A's return changes nothing",
+            );
         }
     }
 }
@@ -54,10 +56,10 @@ fn a_coordinator_that_was_frozen_past_its_session_resigns_when_it_wakes() {
     scenario.faults.scheduled =
         vec![Scheduled::at(10 * S, Action::Freeze { on }), Scheduled::at(30 * S, Action::Thaw { on })];
     let observed = simulate(&scenario);
-    let told = coordinators(&observed);
-    observed.holds(told.len() == 3, "A, B, and A no more");
-    observed.holds(told[1].1 == m(1) && (20..26).contains(&told[1].0), "B is next when A's session is over");
-    observed.holds(told[2] == (30, m(0), false), "A looks at its clock first; until then there were two of them");
+    let changes = coordinators(&observed);
+    observed.holds(changes.len() == 3, "A is elected, B is elected, and A resigns");
+    observed.holds(changes[1].1 == m(1) && (20..26).contains(&changes[1].0), "B is next when A's session is over");
+    observed.holds(changes[2] == (30, m(0), false), "A resigns as soon as it resumes");
 }
 
 #[test]
@@ -69,8 +71,8 @@ fn a_watch_is_set_again_at_the_next_member() {
         scenario.faults.scheduled = vec![crash(6, Target::Member(member)), crash(14, Target::Node(0))];
         let observed = simulate(&scenario);
         observed.holds(
-            coordinators(&observed).last().is_some_and(|(_, who, on)| *who == m(1) && *on),
-            "B is next all the same",
+            coordinators(&observed).last().is_some_and(|(_, worker, on)| *worker == m(1) && *on),
+            "B is elected although its member crashed",
         );
     }
 }
@@ -85,7 +87,7 @@ fn without_a_majority_of_the_manager_no_coordinator_is_elected() {
     let elected: Vec<_> = coordinators(&observed).into_iter().filter(|(_, _, on)| *on).collect();
     observed.holds(
         elected == [(2, m(0), true)] || elected == [(1, m(0), true)],
-        "A's node is there as long as nobody can delete it",
+        "A's node can't be deleted without a majority",
     );
 }
 
@@ -94,7 +96,7 @@ fn after_random_faults_there_is_one_coordinator_and_one_node_per_worker() {
     for name in ["herd-effect", "no-herd"] {
         for seed in 1..=12 {
             let mut scenario = Scenario { seed, ..built_in(name) };
-            let pick = |salt: u64, of: u64| (seed * 7 + salt * 13) % of;
+            let pick = |salt: u64, modulus: u64| (seed * 7 + salt * 13) % modulus;
             scenario.faults.scheduled = (0..8)
                 .flat_map(|step| {
                     let at = (6 + 5 * step) * S + pick(step, 997) * 1_000;
@@ -111,31 +113,31 @@ fn after_random_faults_there_is_one_coordinator_and_one_node_per_worker() {
                         ),
                         _ => (Action::Freeze { on }, Action::Thaw { on }),
                     };
-                    let lasts = (2 + pick(step + 5, 13)) * S;
-                    [Scheduled::at(at, fault), Scheduled::at(at + lasts, undo)]
+                    let duration_us = (2 + pick(step + 5, 13)) * S;
+                    [Scheduled::at(at, fault), Scheduled::at(at + duration_us, undo)]
                 })
                 .collect();
             scenario.until_us = 110 * S;
             let mut run = Run::new(&scenario, seed);
-            let mut ledger = MetricsRecorder::new(run.world().config());
-            run.start(&mut ledger);
-            run.run_until(SimTime::from_us(scenario.until_us), &mut ledger);
+            let mut recorder = MetricsRecorder::new(run.world().config());
+            run.start(&mut recorder);
+            run.run_until(SimTime::from_us(scenario.until_us), &mut recorder);
             let replay = format!("seed {seed}; halab run of\n{}", scenario.to_json());
             let contenders: Vec<&Contender> =
                 run.world().machines().filter_map(|(_, machine)| machine.process()?.holder()?.contender()).collect();
             assert_eq!(
-                contenders.iter().filter(|one| one.leads()).count(),
+                contenders.iter().filter(|contender| contender.leads()).count(),
                 1,
-                "one coordinates\n{contenders:#?}\n{replay}"
+                "exactly one coordinator\n{contenders:#?}\n{replay}"
             );
-            let mut nodes: Vec<Path> = contenders.iter().filter_map(|one| one.node()).collect();
+            let mut nodes: Vec<Path> = contenders.iter().filter_map(|contender| contender.node()).collect();
             nodes.sort_unstable();
             for (_, machine) in run.world().machines() {
                 let Some(member) = machine.process().and_then(|process| process.member()) else { continue };
                 let tree = &member.applied().tree;
                 let known: Vec<Path> =
                     tree.nodes().map(|(path, _)| path).filter(|path| *path != Path::ELECTION).collect();
-                assert_eq!(known, nodes, "each has its node, in everybody's tree\n{replay}");
+                assert_eq!(known, nodes, "every member's tree has one node per worker\n{replay}");
             }
         }
     }

@@ -13,7 +13,7 @@ use super::schedules::S;
 pub struct Observed {
     replay: String,
     until: SimTime,
-    pub ledger: MetricsRecorder,
+    pub recorder: MetricsRecorder,
     events: Vec<(SimTime, Event<Ha>)>,
 }
 
@@ -42,9 +42,9 @@ pub fn simulate(scenario: &Scenario) -> Observed {
     let mut sinks = (MetricsRecorder::new(run.world().config()), Vec::new());
     run.start(&mut sinks);
     run.run_until(until, &mut sinks);
-    let (ledger, events) = sinks;
+    let (recorder, events) = sinks;
     let replay = format!("seed {}; halab run of\n{}", scenario.seed, scenario.to_json());
-    Observed { replay, until, ledger, events }
+    Observed { replay, until, recorder, events }
 }
 
 /// Cuts one data node off from the manager at 10 s.
@@ -58,8 +58,8 @@ pub fn m(index: usize) -> MachineId {
 }
 
 impl Observed {
-    pub fn figures(&self) -> Metrics {
-        self.ledger.metrics(self.until)
+    pub fn metrics(&self) -> Metrics {
+        self.recorder.metrics(self.until)
     }
 
     pub fn notes(&self) -> impl Iterator<Item = (SimTime, MachineId, u8, Note)> + '_ {
@@ -70,13 +70,13 @@ impl Observed {
     }
 
     /// Returns the time of the first matching registry note.
-    pub fn said(&self, which: impl Fn(&registry::Note) -> bool) -> Option<SimTime> {
-        let is = |note: &Note| matches!(note, Note::Registry(said) if which(said));
-        self.notes().find(|(_, _, _, note)| is(note)).map(|(at, ..)| at)
+    pub fn registry_note_at(&self, predicate: impl Fn(&registry::Note) -> bool) -> Option<SimTime> {
+        let is_match = |note: &Note| matches!(note, Note::Registry(inner) if predicate(inner));
+        self.notes().find(|(_, _, _, note)| is_match(note)).map(|(at, ..)| at)
     }
 
-    pub fn count(&self, which: impl Fn(&Note) -> bool) -> usize {
-        self.notes().filter(|(_, _, _, note)| which(note)).count()
+    pub fn count(&self, predicate: impl Fn(&Note) -> bool) -> usize {
+        self.notes().filter(|(_, _, _, note)| predicate(note)).count()
     }
 
     /// Returns the machines that acknowledged writes to a shard in a time range, given in seconds.
@@ -90,28 +90,28 @@ impl Observed {
 
     /// Counts the client reads that balancers sent to each worker.
     pub fn reads_by_worker(&self) -> [u32; 3] {
-        let mut asked = [0; 3];
+        let mut counts = [0; 3];
         for (_, event) in &self.events {
             if let Event::Sent { to, brief, .. } = event
                 && brief.kind == Kind::ReadRequest
                 && !brief.canary
-                && let Some(count) = asked.get_mut(to.index())
+                && let Some(count) = counts.get_mut(to.index())
             {
                 *count += 1;
             }
         }
-        asked
+        counts
     }
 
     #[track_caller]
-    pub fn holds(&self, what: bool, expectation: &str) {
-        assert!(what, "{expectation}\n{:#?}\n{:#?}\n{}", self.figures(), self.ledger.incidents(), self.replay);
+    pub fn holds(&self, condition: bool, expectation: &str) {
+        assert!(condition, "{expectation}\n{:#?}\n{:#?}\n{}", self.metrics(), self.recorder.incidents(), self.replay);
     }
 
     #[track_caller]
-    pub fn loses_nothing(&self) {
-        let figures = self.figures();
-        self.holds(figures.writes.lost == 0 && figures.writes.conflicting == 0, "no acknowledged write is lost");
-        self.holds(figures.split_brains == 0, "no two owners are able to acknowledge");
+    pub fn assert_no_loss(&self) {
+        let metrics = self.metrics();
+        self.holds(metrics.writes.lost == 0 && metrics.writes.conflicting == 0, "no acknowledged write is lost");
+        self.holds(metrics.split_brains == 0, "no split brain");
     }
 }

@@ -7,14 +7,14 @@ use ha_lab_systems::ha::manager::{Agent, DataPath};
 use ha_lab_test_support::sampling::{on_all_cores, sample_or, seeds};
 
 use super::checker::{observe, observe_healing};
-use super::schedules::{SAFE, Safety, changing, report, with_random_faults};
+use super::schedules::{SAFE, Safety, report, with_membership_changes, with_random_faults};
 
 /// Regression seeds: a wiped holder that forgot its data loss, and a retried write that a new master confirmed before
 /// it was replicated.
 const REGRESSION_SEEDS: [u64; 2] = [4_921, 8_006];
 
 /// Returns the violations in a run that has all safeguards on.
-fn faults(scenario: &Scenario) -> Vec<String> {
+fn find_violations(scenario: &Scenario) -> Vec<String> {
     let record = observe_healing(scenario);
     let mut violations = record.violations.clone();
     let missing = record.missing();
@@ -25,11 +25,11 @@ fn faults(scenario: &Scenario) -> Vec<String> {
     if !conflicts.is_empty() {
         violations.push(format!("two owners acknowledged: {conflicts:?}"));
     }
-    let figures = record.metrics(scenario.until_us);
+    let metrics = record.metrics(scenario.until_us);
     // Data that was on only one disk can't survive that disk's loss.
-    let lost = figures.writes.lost > 0 && !record.has_lost_a_shard();
-    if lost || figures.writes.conflicting > 0 || figures.split_brains > 0 {
-        violations.push(format!("the metrics count {:?}, {} split brains", figures.writes, figures.split_brains));
+    let lost = metrics.writes.lost > 0 && !record.has_lost_a_shard();
+    if lost || metrics.writes.conflicting > 0 || metrics.split_brains > 0 {
+        violations.push(format!("the metrics count {:?}, {} split brains", metrics.writes, metrics.split_brains));
     }
     violations
 }
@@ -38,17 +38,17 @@ fn faults(scenario: &Scenario) -> Vec<String> {
 /// acknowledge at the same time, all processes agree on ownership, and the cluster recovers.
 #[test]
 fn faults_keep_the_cluster_safe_and_live() {
-    on_all_cores(seeds(sample_or(100, 1_000)), |seed| holds(&with_random_faults(seed, SAFE)));
+    on_all_cores(seeds(sample_or(100, 1_000)), |seed| assert_safe_and_live(&with_random_faults(seed, SAFE)));
 }
 
 #[test]
 fn membership_changes_keep_the_cluster_safe_and_live() {
-    on_all_cores(seeds(sample_or(40, 300)), |seed| holds(&changing(seed)));
+    on_all_cores(seeds(sample_or(40, 300)), |seed| assert_safe_and_live(&with_membership_changes(seed)));
 }
 
 #[test]
 fn orderly_stops_agents_and_retry_timeouts_keep_the_cluster_safe_and_live() {
-    on_all_cores(seeds(sample_or(30, 200)), |seed| holds(&with_product_options(seed)));
+    on_all_cores(seeds(sample_or(30, 200)), |seed| assert_safe_and_live(&with_product_options(seed)));
 }
 
 /// A random schedule with orderly stops and database crashes, under the options of Patroni and Kafka.
@@ -84,14 +84,14 @@ fn with_product_options(seed: u64) -> Scenario {
 #[test]
 fn regression_seeds_pass() {
     for seed in REGRESSION_SEEDS {
-        holds(&with_random_faults(seed, SAFE));
+        assert_safe_and_live(&with_random_faults(seed, SAFE));
     }
 }
 
-fn holds(scenario: &Scenario) {
-    let violations = faults(scenario);
+fn assert_safe_and_live(scenario: &Scenario) {
+    let violations = find_violations(scenario);
     if !violations.is_empty() {
-        report(&format!("{violations:#?}"), scenario, &|scenario| !faults(scenario).is_empty());
+        report(&format!("{violations:#?}"), scenario, &|scenario| !find_violations(scenario).is_empty());
     }
 }
 
@@ -105,43 +105,45 @@ fn a_run_repeats_and_seeking_changes_nothing() {
         assert_eq!(trace_hash(&scenario, seed, end), hash, "seed {seed}");
         let mut player = Player::with_seed(scenario.clone(), seed);
         player.seek(end);
-        let figures = player.metrics_recorder().metrics(end);
+        let metrics = player.metrics_recorder().metrics(end);
         assert_eq!(player.hash(), hash, "seed {seed}");
         player.seek(SimTime::from_us(5_000_000));
         player.seek(end);
         assert_eq!(player.hash(), hash, "seed {seed}: back and forth");
-        assert_eq!(player.metrics_recorder().metrics(end), figures, "seed {seed}");
+        assert_eq!(player.metrics_recorder().metrics(end), metrics, "seed {seed}");
     }
 }
 
 /// Asserts that the `known` seed shows a violation. If it doesn't, searches for one that does.
 #[track_caller]
-fn breaks(known: u64, safety: Safety, what: &str, is_broken: impl Fn(&Scenario) -> bool) {
+fn assert_violation(known: u64, safety: Safety, description: &str, is_broken: impl Fn(&Scenario) -> bool) {
     let found = std::iter::once(known).chain(0..3_000).find(|seed| is_broken(&with_random_faults(*seed, safety)));
     match found {
         Some(seed) if seed == known => {}
-        Some(seed) => panic!("seed {known} does not show any more that {what}; seed {seed} does"),
-        None => panic!("nothing shows that {what}"),
+        Some(seed) => panic!("seed {known} does not show that {description}, but seed {seed} does"),
+        None => panic!("no seed shows that {description}"),
     }
 }
 
 #[test]
 fn without_tokens_lease_checks_or_synchronous_replication_two_owners_acknowledge() {
     let safety = Safety { tokens: false, checked: false, sync: false };
-    breaks(TWO_OWNERS, safety, "two owners acknowledge", |scenario| !observe(scenario).conflicts().is_empty());
+    assert_violation(TWO_OWNERS, safety, "two owners acknowledge", |scenario| {
+        !observe(scenario).conflicts().is_empty()
+    });
 }
 
 /// Synchronous replication is not enough while holders still accept writes from an old owner.
 #[test]
 fn without_tokens_or_lease_checks_synchronous_replication_loses_writes() {
     let safety = Safety { tokens: false, checked: false, sync: true };
-    breaks(UNGUARDED, safety, "writes are lost", |scenario| !observe(scenario).missing().is_empty());
+    assert_violation(UNGUARDED, safety, "writes are lost", |scenario| !observe(scenario).missing().is_empty());
 }
 
 #[test]
 fn with_asynchronous_replication_acknowledged_writes_are_lost() {
     let safety = Safety { sync: false, ..SAFE };
-    breaks(LOST, safety, "writes are lost", |scenario| !observe(scenario).missing().is_empty());
+    assert_violation(LOST, safety, "writes are lost", |scenario| !observe(scenario).missing().is_empty());
 }
 
 /// Seeds that show each violation.

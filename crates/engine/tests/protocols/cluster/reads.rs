@@ -1,7 +1,7 @@
 //! Local reads: how the balancer spreads them over the holders of a shard, and ejects a holder that fails them.
 
 use ha_lab_engine::scenario::{Action, Ejection, ReadLevel, Scenario, Scheduled, Strategy, Target};
-use ha_lab_systems::ha::cluster::registry::Note as Said;
+use ha_lab_systems::ha::cluster::registry::Note as RegistryNote;
 use ha_lab_systems::ha::note::Note;
 
 use super::fixture::{built_in, cluster, m, simulate, workers};
@@ -31,10 +31,10 @@ fn every_strategy_spreads_reads_over_all_holders() {
     ];
     for strategy in strategies {
         let observed = simulate(&local(strategy, None));
-        let asked = observed.reads_by_worker();
-        let (least, most) = (asked.iter().min().unwrap_or(&0), asked.iter().max().unwrap_or(&0));
-        observed.holds(*least * 4 > *most, &format!("{strategy:?} asks all three: {asked:?}"));
-        observed.holds(observed.figures().reads.failed == 0, "and all answer");
+        let counts = observed.reads_by_worker();
+        let (min, max) = (counts.iter().min().unwrap_or(&0), counts.iter().max().unwrap_or(&0));
+        observed.holds(*min * 4 > *max, &format!("{strategy:?} uses all three holders: {counts:?}"));
+        observed.holds(observed.metrics().reads.failed == 0, "no read fails");
     }
 }
 
@@ -46,7 +46,7 @@ fn local_reads_do_not_wait_for_a_new_owner() {
     scenario.faults.scheduled = vec![Scheduled::at(10 * S, crash)];
     let observed = simulate(&scenario);
     let ejected = observed.notes().find(|(_, _, _, note)| matches!(note, Note::Ejected { node, .. } if *node == m(0)));
-    let revoked = observed.said(|said| matches!(said, Said::Revoked { worker: 0, .. }));
+    let revoked = observed.registry_note_at(|note| matches!(note, RegistryNote::Revoked { worker: 0, .. }));
     observed.holds(ejected.is_some_and(|(at, ..)| at.us() < 12 * S && Some(at) < revoked), "before the lease expires");
 }
 
@@ -60,12 +60,12 @@ fn a_holder_that_fails_reads_is_ejected_and_most_reads_are_spared() {
             let observed = simulate(&scenario);
             let reads = observed.reads_by_worker();
             let ejected = observed.count(|note| matches!(note, Note::Ejected { node, .. } if *node == m(2)));
-            (reads[2], ejected, observed.figures().reads.failed)
+            (reads[2], ejected, observed.metrics().reads.failed)
         };
-        let (asked, ejected, without) = failed(None);
+        let (baseline, ejected, without) = failed(None);
         assert_eq!(ejected, 0);
-        let (spared, ejected, with) = failed(Some(Ejection { base_us: 20 * S, ..Ejection::default() }));
-        assert!(ejected > 0 && spared * 2 < asked, "hang {hang}: asked {spared} times instead of {asked}");
+        let (reduced, ejected, with) = failed(Some(Ejection { base_us: 20 * S, ..Ejection::default() }));
+        assert!(ejected > 0 && reduced * 2 < baseline, "hang {hang}: {reduced} reads instead of {baseline}");
         assert!(hang || with * 10 < without, "{with} reads fail instead of {without}");
     }
 }
@@ -83,8 +83,8 @@ fn a_hanging_read_counts_against_its_holder_without_a_client_retry() {
             observed.notes().find(|(_, _, _, note)| matches!(note, Note::Ejected { node, .. } if *node == m(2)));
         first.map(|(at, ..)| at.us())
     };
-    let at = ejected_at(S).expect("it is ejected");
+    let at = ejected_at(S).expect("the holder is ejected");
     assert!((11 * S..13 * S).contains(&at), "a second after the first reads that hang: {at}");
-    assert!(ejected_at(4 * S).expect("later") >= 14 * S, "a longer timeout ejects later");
+    assert!(ejected_at(4 * S).expect("the holder is ejected") >= 14 * S, "a longer timeout ejects later");
     assert_eq!(ejected_at(600 * S), None, "without a timeout it is never ejected");
 }

@@ -32,8 +32,8 @@ pub const SAFE: Safety = Safety { tokens: true, checked: true, sync: true };
 pub struct Draw(Rng);
 
 impl Draw {
-    fn new(seed: u64, what: u64) -> Self {
-        Self(Rng::keyed(seed, Domain::Schedule, 0xc1a5, what))
+    fn new(seed: u64, stream: u64) -> Self {
+        Self(Rng::keyed(seed, Domain::Schedule, 0xc1a5, stream))
     }
 
     fn below(&mut self, n: u64) -> u64 {
@@ -44,7 +44,7 @@ impl Draw {
         self.below(n) == 0
     }
 
-    fn of<T: Copy>(&mut self, choices: &[T]) -> T {
+    fn pick<T: Copy>(&mut self, choices: &[T]) -> T {
         choices[self.below(choices.len() as u64) as usize]
     }
 }
@@ -82,8 +82,8 @@ fn replication(draw: &mut Draw, safety: Safety) -> Replication {
 
 fn claim(draw: &mut Draw, safety: Safety) -> LeaseConfig {
     LeaseConfig {
-        ttl_us: draw.of(&[800, 1_200, 1_600]) * MS,
-        keep_alive_us: draw.of(&[200, 300]) * MS,
+        ttl_us: draw.pick(&[800, 1_200, 1_600]) * MS,
+        keep_alive_us: draw.pick(&[200, 300]) * MS,
         checked: safety.checked,
         failsafe: draw.one_in(4),
         poll_us: None,
@@ -92,8 +92,8 @@ fn claim(draw: &mut Draw, safety: Safety) -> LeaseConfig {
 }
 
 fn workers(draw: &mut Draw, reads: &mut Draw, safety: Safety) -> Setup {
-    let count = draw.of(&[2, 3, 3, 4]);
-    let copies = draw.of(&[2, 2, 3, 1]).min(count);
+    let count = draw.pick(&[2, 3, 3, 4]);
+    let copies = draw.pick(&[2, 2, 3, 1]).min(count);
     let mut replication = replication(draw, safety);
     if copies == 1 {
         // Strict replication would never acknowledge with one copy.
@@ -101,27 +101,27 @@ fn workers(draw: &mut Draw, reads: &mut Draw, safety: Safety) -> Setup {
     }
     let workers = Workers {
         count,
-        spares: draw.of(&[0, 0, 1]),
-        shards: draw.of(&[1, 2, 3, 4]),
+        spares: draw.pick(&[0, 0, 1]),
+        shards: draw.pick(&[1, 2, 3, 4]),
         copies,
         replication,
         heartbeat_us: 100 * MS,
-        recovery_us: draw.of(&[0, 50 * MS]),
+        recovery_us: draw.pick(&[0, 50 * MS]),
         claim: claim(draw, safety),
         tokens: safety.tokens,
-        balancers: draw.of(&[1, 2]),
-        strategy: reads.of(&[Strategy::RoundRobin, Strategy::LeastConnections, Strategy::TwoChoices]),
+        balancers: draw.pick(&[1, 2]),
+        strategy: reads.pick(&[Strategy::RoundRobin, Strategy::LeastConnections, Strategy::TwoChoices]),
         ejection: reads.one_in(2).then(|| Ejection { base_us: S, ..Ejection::default() }),
         timeout_us: 2_500_000,
         election: Election::None,
     };
     Setup::Cluster(Cluster {
         manager: manager(draw),
-        members: draw.of(&[1, 3, 3, 5]),
-        reads: reads.of(&[ReadLevel::Linearizable, ReadLevel::Linearizable, ReadLevel::Local]),
+        members: draw.pick(&[1, 3, 3, 5]),
+        reads: reads.pick(&[ReadLevel::Linearizable, ReadLevel::Linearizable, ReadLevel::Local]),
         data: DataPath::Workers(workers),
         idempotence: draw.one_in(2),
-        write_us: draw.of(&[500, 4 * MS]),
+        write_us: draw.pick(&[500, 4 * MS]),
         read_us: 500,
         cold_start: draw.one_in(6),
         ..Cluster::default()
@@ -131,18 +131,18 @@ fn workers(draw: &mut Draw, reads: &mut Draw, safety: Safety) -> Setup {
 /// A master and its standbys under the manager's lease.
 fn pair(draw: &mut Draw, safety: Safety) -> Setup {
     Setup::MasterStandby(MasterStandby {
-        standbys: draw.of(&[1, 1, 2]),
+        standbys: draw.pick(&[1, 1, 2]),
         replication: replication(draw, safety),
         detection: Detection { heartbeat_us: 100 * MS, limit: SilenceLimit::Missed { heartbeats: 3 } },
         decision: Decision::Manager(ManagerLease {
             agent: None,
             ensemble: manager(draw),
-            members: Members(draw.of(&[1, 3, 3])),
+            members: Members(draw.pick(&[1, 3, 3])),
             claim: claim(draw, safety),
         }),
         fencing: Fencing { stonith: None, lease: None, epochs: safety.tokens },
-        recovery_us: draw.of(&[0, 50 * MS]),
-        write_us: draw.of(&[500, 4 * MS]),
+        recovery_us: draw.pick(&[0, 50 * MS]),
+        write_us: draw.pick(&[500, 4 * MS]),
         read_us: 500,
         ..MasterStandby::default()
     })
@@ -155,7 +155,7 @@ pub fn fault_free(seed: u64, safety: Safety) -> Scenario {
     let system = if is_pair { pair(&mut draw, safety) } else { workers(&mut draw, &mut Draw::new(seed, 3), safety) };
     let proxy =
         Proxy { proxies: 1, check_us: 100 * MS, check_timeout_us: 80 * MS, fall: 2, rise: 2, ..Proxy::default() };
-    let wide = if draw.one_in(4) { 30 } else { 3 };
+    let max_latency_ms = if draw.one_in(4) { 30 } else { 3 };
     Scenario {
         title: Text::default(),
         story: Text::default(),
@@ -172,23 +172,23 @@ pub fn fault_free(seed: u64, safety: Safety) -> Scenario {
             mean_gap_us: Some(60 * MS),
             read_permille: 300,
             reads_anywhere: false,
-            timeout_us: draw.of(&[400 * MS, 1_500 * MS]),
+            timeout_us: draw.pick(&[400 * MS, 1_500 * MS]),
             attempts: 3,
             backoff_us: 50 * MS,
             canary_us: Some(150 * MS),
             retry_budget: None,
         },
         network: Network {
-            between_nodes: Latency { lo_us: MS, hi_us: wide * MS },
+            between_nodes: Latency { lo_us: MS, hi_us: max_latency_ms * MS },
             to_clients: Latency { lo_us: MS, hi_us: 3 * MS },
-            loss_ppm: draw.of(&[0, 0, 3_000]),
+            loss_ppm: draw.pick(&[0, 0, 3_000]),
             connection_timeout_us: 2 * S,
             zones: Vec::new(),
         },
         machines: Machines {
             boot_us: 300 * MS,
             start_us: 50 * MS,
-            sync_us: draw.of(&[500, 8 * MS]),
+            sync_us: draw.pick(&[500, 8 * MS]),
             ..Machines::default()
         },
         ..Scenario::default()
@@ -230,10 +230,10 @@ impl Topology {
     fn victim(&self, draw: &mut Draw) -> Target {
         match draw.below(8) {
             0 => Target::Leader,
-            1 | 2 => draw.of(&self.members),
-            3 if !self.routers.is_empty() => draw.of(&self.routers),
+            1 | 2 => draw.pick(&self.members),
+            3 if !self.routers.is_empty() => draw.pick(&self.routers),
             4 => Target::Master,
-            _ => draw.of(&self.nodes),
+            _ => draw.pick(&self.nodes),
         }
     }
 }
@@ -247,7 +247,7 @@ pub fn with_random_faults(seed: u64, safety: Safety) -> Scenario {
     let mut plan: Vec<(u64, Action)> = Vec::new();
     for _ in 0..=draw.below(8) {
         let at = 500 * MS + draw.below(HEALED_US - 3 * S);
-        let until = at + draw.of(&[60 * MS, 400 * MS, 900 * MS, 2 * S, 5 * S]) + draw.below(100 * MS);
+        let until = at + draw.pick(&[60 * MS, 400 * MS, 900 * MS, 2 * S, 5 * S]) + draw.below(100 * MS);
         let victim = topology.victim(&mut draw);
         inject(&mut plan, &mut draw, &topology, victim, (at, until));
     }
@@ -258,7 +258,7 @@ pub fn with_random_faults(seed: u64, safety: Safety) -> Scenario {
 }
 
 /// Adds random membership changes of the manager, with spare members or a wiped one.
-pub fn changing(seed: u64) -> Scenario {
+pub fn with_membership_changes(seed: u64) -> Scenario {
     let mut scenario = with_random_faults(seed, SAFE);
     let mut draw = Draw::new(seed, 4);
     let Setup::Cluster(cluster) = &mut scenario.system else { return scenario };
@@ -293,7 +293,7 @@ pub fn changing(seed: u64) -> Scenario {
 }
 
 /// Applies an action to every machine, because a role may have moved since its holder was hit.
-fn all(plan: &mut Vec<(u64, Action)>, at: u64, all_machines: &[Target], action: impl Fn(Target) -> Action) {
+fn apply_to_all(plan: &mut Vec<(u64, Action)>, at: u64, all_machines: &[Target], action: impl Fn(Target) -> Action) {
     plan.extend(all_machines.iter().map(|on| (at, action(*on))));
 }
 
@@ -306,26 +306,26 @@ fn inject(
 ) {
     let all_machines = topology.all_machines();
     let restart = |on| Action::Restart { on };
-    let worker = draw.of(&topology.nodes);
+    let worker = draw.pick(&topology.nodes);
     match draw.below(17) {
         0 | 1 => {
             plan.push((at, Action::ProcessCrash { on: victim }));
-            all(plan, until, &all_machines, restart);
+            apply_to_all(plan, until, &all_machines, restart);
         }
         2 => {
             plan.push((at, Action::MachineCrash { on: victim }));
-            all(plan, until, &all_machines, restart);
+            apply_to_all(plan, until, &all_machines, restart);
         }
         3 | 4 => {
             plan.push((at, Action::PowerLoss { on: victim }));
-            all(plan, until, &all_machines, restart);
+            apply_to_all(plan, until, &all_machines, restart);
         }
         5 | 6 => {
             plan.push((at, Action::Freeze { on: victim }));
-            all(plan, until, &all_machines, |on| Action::Thaw { on });
+            apply_to_all(plan, until, &all_machines, |on| Action::Thaw { on });
         }
         7 => {
-            let (from, to) = (draw.of(&all_machines), draw.of(&all_machines));
+            let (from, to) = (draw.pick(&all_machines), draw.pick(&all_machines));
             if from != to {
                 let both_ways = draw.one_in(2);
                 plan.push((at, Action::Cut { from, to, both_ways }));
@@ -333,7 +333,7 @@ fn inject(
             }
         }
         8 | 9 => {
-            let mut groups = vec![Vec::new(); draw.of(&[2, 2, 3])];
+            let mut groups = vec![Vec::new(); draw.pick(&[2, 2, 3])];
             let count = groups.len() as u64;
             for target in &all_machines {
                 groups[draw.below(count) as usize].push(*target);
@@ -351,9 +351,9 @@ fn inject(
             plan.push((until, Action::Heal));
         }
         11 => {
-            let between = (worker, draw.of(&all_machines));
+            let between = (worker, draw.pick(&all_machines));
             if between.0 != between.1 {
-                let (latency_us, jitter_us) = (draw.of(&[50_000, 400_000]), draw.of(&[0, 200_000]));
+                let (latency_us, jitter_us) = (draw.pick(&[50_000, 400_000]), draw.pick(&[0, 200_000]));
                 plan.push((at, Action::Delay { between, latency_us, jitter_us }));
                 plan.push((until, Action::Delay { between, latency_us: 0, jitter_us: 0 }));
             }
@@ -365,7 +365,7 @@ fn inject(
         }
         13 => {
             let on = draw_node(draw, topology);
-            plan.push((at, Action::SlowDisk { on, permille: draw.of(&[5_000, 50_000]) }));
+            plan.push((at, Action::SlowDisk { on, permille: draw.pick(&[5_000, 50_000]) }));
             plan.push((until, Action::SlowDisk { on, permille: 1_000 }));
         }
         14 => {
@@ -375,7 +375,7 @@ fn inject(
         15 => {
             plan.push((at, Action::PowerLoss { on: worker }));
             plan.push((at + 1, Action::WipeDisk { on: worker }));
-            all(plan, until, &all_machines, restart);
+            apply_to_all(plan, until, &all_machines, restart);
         }
         _ => {
             let (begin, end) = match draw.below(4) {
@@ -391,26 +391,26 @@ fn inject(
 }
 
 fn draw_node(draw: &mut Draw, topology: &Topology) -> Target {
-    if draw.one_in(2) { draw.of(&topology.nodes) } else { draw.of(&topology.members) }
+    if draw.one_in(2) { draw.pick(&topology.nodes) } else { draw.pick(&topology.members) }
 }
 
 /// Repairs all faults.
 fn heal(scenario: &mut Scenario, all_machines: &[Target], topology: &Topology) {
-    let mut last = vec![Action::Heal];
+    let mut repairs = vec![Action::Heal];
     for node in &topology.nodes {
         for other in all_machines.iter().filter(|other| *other != node) {
-            last.push(Action::Delay { between: (*node, *other), latency_us: 0, jitter_us: 0 });
+            repairs.push(Action::Delay { between: (*node, *other), latency_us: 0, jitter_us: 0 });
         }
     }
     for on in topology.nodes.iter().chain(&topology.members) {
-        last.push(Action::DiskFull { on: *on, full: false });
-        last.push(Action::SlowDisk { on: *on, permille: 1_000 });
+        repairs.push(Action::DiskFull { on: *on, full: false });
+        repairs.push(Action::SlowDisk { on: *on, permille: 1_000 });
     }
     for on in all_machines {
-        last.push(Action::Thaw { on: *on });
-        last.push(Action::Restart { on: *on });
+        repairs.push(Action::Thaw { on: *on });
+        repairs.push(Action::Restart { on: *on });
     }
-    scenario.faults.scheduled.extend(last.into_iter().map(|action| Scheduled::at(HEALED_US, action)));
+    scenario.faults.scheduled.extend(repairs.into_iter().map(|action| Scheduled::at(HEALED_US, action)));
     // Once the workers run again, each rejoins the cluster and accepts shards.
     for again in [S, 4 * S] {
         for on in &topology.nodes {
@@ -422,6 +422,6 @@ fn heal(scenario: &mut Scenario, all_machines: &[Target], topology: &Topology) {
 }
 
 /// Shrinks a failing schedule and panics with the command that replays it.
-pub fn report(what: &str, scenario: &Scenario, fails: &dyn Fn(&Scenario) -> bool) -> ! {
-    crate::shrink::report(what, scenario, HEALED_US, fails)
+pub fn report(label: &str, scenario: &Scenario, fails: &dyn Fn(&Scenario) -> bool) -> ! {
+    crate::shrink::report(label, scenario, HEALED_US, fails)
 }

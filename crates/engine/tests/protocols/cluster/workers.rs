@@ -3,7 +3,7 @@
 use ha_lab_engine::player::Player;
 use ha_lab_engine::scenario::{Action, ActionError, Replication, ReplicationMode, Scenario, Scheduled, Target};
 use ha_lab_sim::SimTime;
-use ha_lab_systems::ha::cluster::registry::Note as Said;
+use ha_lab_systems::ha::cluster::registry::Note as RegistryNote;
 use ha_lab_systems::ha::note::{Note, StepDown};
 use ha_lab_systems::measure::{Assumption, Invariant};
 
@@ -15,16 +15,20 @@ fn a_dead_workers_shard_moves_when_its_lease_expires_and_the_balancer_follows() 
     for name in ["worker-crash", "worker-crash-zookeeper"] {
         for seed in 1..=5 {
             let observed = simulate(&Scenario { seed, ..built_in(name) });
-            observed.loses_nothing();
-            let revoked = observed.said(|said| matches!(said, Said::Revoked { worker: 0, .. }));
-            let given = observed.said(|said| matches!(said, Said::Assigned { shard: 0, worker: 1, token: 2.. }));
-            observed.holds(revoked.is_some_and(|at| (13..22).contains(&(at.us() / S))), "nobody may know before that");
-            observed.holds(given.is_some() && given == revoked, "in the same step B gets it");
+            observed.assert_no_loss();
+            let revoked = observed.registry_note_at(|note| matches!(note, RegistryNote::Revoked { worker: 0, .. }));
+            let assigned = observed
+                .registry_note_at(|note| matches!(note, RegistryNote::Assigned { shard: 0, worker: 1, token: 2.. }));
+            observed.holds(
+                revoked.is_some_and(|at| (13..22).contains(&(at.us() / S))),
+                "the lease is revoked only when it expires",
+            );
+            observed.holds(assigned.is_some() && assigned == revoked, "the shard is assigned to B in the same step");
             let routed = observed.notes().any(|(at, _, shard, note)| {
-                shard == 0 && Some(at) > given && matches!(note, Note::Routed { to, epoch: 2.. } if to == m(1))
+                shard == 0 && Some(at) > assigned && matches!(note, Note::Routed { to, epoch: 2.. } if to == m(1))
             });
-            observed.holds(routed, "and requests go there");
-            observed.holds(observed.acknowledged(0, 24, 34).iter().all(|by| *by == m(1)), "B serves");
+            observed.holds(routed, "the balancer routes to B");
+            observed.holds(observed.acknowledged(0, 24, 34).iter().all(|owner| *owner == m(1)), "B serves");
             observed.holds(!observed.acknowledged(1, 16, 30).is_empty(), "the other shards are served all along");
         }
     }
@@ -33,61 +37,62 @@ fn a_dead_workers_shard_moves_when_its_lease_expires_and_the_balancer_follows() 
 #[test]
 fn a_returning_worker_gets_its_share_by_handover() {
     let observed = simulate(&built_in("worker-crash"));
-    let handed = observed.said(|said| matches!(said, Said::HandedOver { to: 0, .. }));
-    observed.holds(handed.is_some_and(|at| at.us() > 35 * S), "by its owner, when it has everything");
-    observed.holds(!observed.acknowledged(0, 50, 60).is_empty(), "and it is well");
+    let handed_over = observed.registry_note_at(|note| matches!(note, RegistryNote::HandedOver { to: 0, .. }));
+    observed
+        .holds(handed_over.is_some_and(|at| at.us() > 35 * S), "the owner hands the shard over once A has caught up");
+    observed.holds(!observed.acknowledged(0, 50, 60).is_empty(), "writes succeed after the handover");
 }
 
 #[test]
 fn a_long_lease_lengthens_the_outage_and_a_short_one_causes_false_failovers() {
-    let longest = |name: &str| simulate(&built_in(name)).figures().achieved_recovery_us.unwrap_or(0);
+    let longest = |name: &str| simulate(&built_in(name)).metrics().achieved_recovery_us.unwrap_or(0);
     let (short, long) = (longest("worker-crash"), longest("lease-too-long"));
     assert!(short < 14 * S && long > 25 * S, "{short} {long}");
     let short_lease = simulate(&built_in("lease-too-short"));
-    short_lease.loses_nothing();
-    short_lease.holds(!short_lease.ledger.failovers().is_empty(), "A was healthy all the time");
+    short_lease.assert_no_loss();
+    short_lease.holds(!short_lease.recorder.failovers().is_empty(), "a short lease causes a false failover");
     let mut scenario = built_in("lease-too-short");
     // The keep-alive interval must also allow for a member that answers slowly.
     workers(&mut scenario).claim.ttl_us = 30 * S;
     workers(&mut scenario).claim.keep_alive_us = 6 * S;
-    let calm = simulate(&scenario);
-    calm.holds(calm.ledger.failovers().is_empty(), "a long lease sits it out");
+    let long_lease = simulate(&scenario);
+    long_lease.holds(long_lease.recorder.failovers().is_empty(), "a long lease causes no failover");
 }
 
 #[test]
 fn fencing_tokens_stop_an_expired_owner() {
     for seed in 1..=5 {
         let observed = simulate(&Scenario { seed, ..built_in("expired-lease") });
-        observed.loses_nothing();
-        observed.holds(observed.figures().stale_holders > 0, "A acts on an expired lease");
-        observed.holds(observed.figures().writes.by_stale_holders == 0, "in vain");
+        observed.assert_no_loss();
+        observed.holds(observed.metrics().stale_holders > 0, "A acts on an expired lease");
+        observed.holds(observed.metrics().writes.by_stale_holders == 0, "no write of the stale owner is acknowledged");
     }
 }
 
 #[test]
 fn without_tokens_an_expired_owner_acknowledges_writes_that_are_later_discarded() {
     let observed = simulate(&built_in("expired-lease-no-token"));
-    let writes = observed.figures().writes;
+    let writes = observed.metrics().writes;
     observed.holds(
         writes.by_stale_holders > 0 && writes.lost + writes.conflicting > 0,
-        "two histories, one is thrown away",
+        "the stale owner's writes are discarded",
     );
     let mut scenario = built_in("expired-lease-no-token");
     workers(&mut scenario).claim.checked = true;
     let observed = simulate(&scenario);
-    observed.holds(observed.figures().writes.by_stale_holders == 0, "an owner that checks its lease stops in time");
+    observed.holds(observed.metrics().writes.by_stale_holders == 0, "an owner that checks its lease stops in time");
 }
 
 #[test]
 fn a_drained_worker_leaves_without_a_failover_and_a_spare_gets_its_share() {
     for seed in 1..=5 {
         let observed = simulate(&Scenario { seed, ..built_in("drain-and-join") });
-        observed.loses_nothing();
-        let drained = observed.said(|said| matches!(said, Said::Drained { worker: 0 }));
+        observed.assert_no_loss();
+        let drained = observed.registry_note_at(|note| matches!(note, RegistryNote::Drained { worker: 0 }));
         observed.holds(drained.is_some_and(|at| at.us() < 40 * S), "A is empty before it leaves");
-        let shards = observed.count(|note| matches!(note, Note::Registry(Said::HandedOver { to: 3, .. })));
+        let shards = observed.count(|note| matches!(note, Note::Registry(RegistryNote::HandedOver { to: 3, .. })));
         observed.holds(shards == 1, "D gets one of three");
-        observed.holds(observed.ledger.failovers().iter().all(|failover| failover.planned), "no unplanned failover");
+        observed.holds(observed.recorder.failovers().iter().all(|failover| failover.planned), "no unplanned failover");
     }
 }
 
@@ -98,11 +103,15 @@ fn a_process_that_restarts_quickly_registers_again_before_its_lease_expires() {
     scenario.faults.scheduled =
         vec![Scheduled::at(10 * S, Action::ProcessCrash { on }), Scheduled::at(11 * S, Action::Restart { on })];
     let observed = simulate(&scenario);
-    observed.loses_nothing();
-    observed.holds(observed.said(|said| matches!(said, Said::Expired { .. })).is_none(), "its lease did not run out");
-    let again = observed.said(|said| matches!(said, Said::Registered { worker: 0, lease: 2.., .. }));
+    observed.assert_no_loss();
     observed.holds(
-        again.is_some_and(|at| at.us() < 16 * S),
+        observed.registry_note_at(|note| matches!(note, RegistryNote::Expired { .. })).is_none(),
+        "its lease did not run out",
+    );
+    let registered =
+        observed.registry_note_at(|note| matches!(note, RegistryNote::Registered { worker: 0, lease: 2.., .. }));
+    observed.holds(
+        registered.is_some_and(|at| at.us() < 16 * S),
         "a restarted process gets a new lease, and its shards new tokens",
     );
 }
@@ -116,9 +125,9 @@ fn a_retried_write_is_applied_once_with_idempotence_keys() {
         scenario.clients.attempts = 6;
         scenario.faults.scheduled[0].action = Action::ProcessCrash { on: Target::Node(0) };
         cluster(&mut scenario).idempotence = false;
-        repeated.0 += simulate(&scenario).figures().writes.repeated;
+        repeated.0 += simulate(&scenario).metrics().writes.repeated;
         cluster(&mut scenario).idempotence = true;
-        repeated.1 += simulate(&scenario).figures().writes.repeated;
+        repeated.1 += simulate(&scenario).metrics().writes.repeated;
     }
     assert!(repeated.0 > 0 && repeated.1 == 0, "applied again without keys, and with keys: {repeated:?}");
 }
@@ -134,15 +143,24 @@ fn an_empty_disk_does_not_count_as_a_copy() {
         scenario.faults.scheduled = wipe.iter().map(|(at, act)| Scheduled::at(at * S, act.clone())).collect();
         simulate(&scenario)
     };
-    let two = wiped(2);
-    two.loses_nothing();
-    two.holds(two.said(|said| matches!(said, Said::Emptied { worker: 0 })).is_some(), "the manager is told");
-    two.holds(two.said(|said| matches!(said, Said::Lost { .. })).is_none(), "another holder has everything");
-    two.holds(!two.acknowledged(0, 25, 60).is_empty(), "and takes over");
-    let one = wiped(1);
-    one.holds(one.said(|said| matches!(said, Said::Lost { shard: 0 })).is_some(), "the only copy is gone");
-    one.holds(one.acknowledged(0, 12, 60).is_empty(), "nobody pretends that an empty shard is all there was");
-    one.holds(!one.acknowledged(1, 25, 60).is_empty(), "the other shards go on");
+    let two_copies = wiped(2);
+    two_copies.assert_no_loss();
+    two_copies.holds(
+        two_copies.registry_note_at(|note| matches!(note, RegistryNote::Emptied { worker: 0 })).is_some(),
+        "the worker reports its data loss",
+    );
+    two_copies.holds(
+        two_copies.registry_note_at(|note| matches!(note, RegistryNote::Lost { .. })).is_none(),
+        "another holder has a complete copy",
+    );
+    two_copies.holds(!two_copies.acknowledged(0, 25, 60).is_empty(), "the other holder takes over");
+    let one_copy = wiped(1);
+    one_copy.holds(
+        one_copy.registry_note_at(|note| matches!(note, RegistryNote::Lost { shard: 0 })).is_some(),
+        "the only copy is gone",
+    );
+    one_copy.holds(one_copy.acknowledged(0, 12, 60).is_empty(), "the lost shard accepts no writes");
+    one_copy.holds(!one_copy.acknowledged(1, 25, 60).is_empty(), "the other shards go on");
 }
 
 /// A starting worker replays the registry's history. An early revision in which it held nothing must not make it forget
@@ -151,20 +169,23 @@ fn an_empty_disk_does_not_count_as_a_copy() {
 fn a_wiped_worker_reports_its_loss_after_replaying_the_registry() {
     let mut scenario = built_in("worker-crash");
     cluster(&mut scenario).cold_start = true;
-    let of = workers(&mut scenario);
-    (of.count, of.shards) = (4, 2);
+    let options = workers(&mut scenario);
+    (options.count, options.shards) = (4, 2);
     // A owns shard 1, and D has its copy. A's lease expires while D is down.
     let on = Target::Node(3);
-    let dies = Action::MachineCrash { on: Target::Node(0) };
-    let plan = [(10, dies), (19, Action::WipeDisk { on }), (21, Action::Restart { on })];
+    let crash = Action::MachineCrash { on: Target::Node(0) };
+    let plan = [(10, crash), (19, Action::WipeDisk { on }), (21, Action::Restart { on })];
     scenario.faults.scheduled = plan.iter().map(|(at, act)| Scheduled::at(at * S, act.clone())).collect();
     let observed = simulate(&scenario);
-    observed.loses_nothing();
-    observed.holds(observed.said(|said| matches!(said, Said::Emptied { worker: 3 })).is_some(), "the manager is told");
+    observed.assert_no_loss();
+    observed.holds(
+        observed.registry_note_at(|note| matches!(note, RegistryNote::Emptied { worker: 3 })).is_some(),
+        "the worker reports its data loss",
+    );
 }
 
 /// The last complete copy of a shard is wiped, and the operator accepts the loss at 30 s.
-fn given_up(manager: &str, copies: u8) -> Scenario {
+fn with_accepted_loss(manager: &str, copies: u8) -> Scenario {
     let mut scenario = built_in(manager);
     workers(&mut scenario).copies = copies;
     let on = Target::Node(0);
@@ -185,41 +206,46 @@ fn given_up(manager: &str, copies: u8) -> Scenario {
 fn a_lost_shard_serves_again_only_after_the_operator_accepts_the_loss() {
     for (manager, copies) in [("worker-crash", 1), ("worker-crash-zookeeper", 1), ("worker-crash", 2)] {
         for seed in 1..=4 {
-            let observed = simulate(&Scenario { seed, ..given_up(manager, copies) });
+            let observed = simulate(&Scenario { seed, ..with_accepted_loss(manager, copies) });
             observed.holds(
-                observed.said(|said| matches!(said, Said::Lost { shard: 0 })).is_some(),
-                "nobody has everything",
+                observed.registry_note_at(|note| matches!(note, RegistryNote::Lost { shard: 0 })).is_some(),
+                "no complete copy is left",
             );
-            observed.holds(observed.acknowledged(0, 13, 30).is_empty(), "it stays down as long as nobody decides");
-            let accepted = observed.said(|said| matches!(said, Said::LossAccepted { shard: 0, .. }));
+            observed.holds(observed.acknowledged(0, 13, 30).is_empty(), "the shard is down until the operator decides");
+            let accepted =
+                observed.registry_note_at(|note| matches!(note, RegistryNote::LossAccepted { shard: 0, .. }));
             observed.holds(accepted.is_some_and(|at| (30..33).contains(&(at.us() / S))), "the operator decides");
-            observed.holds(!observed.acknowledged(0, 35, 60).is_empty(), "then it serves again");
-            observed.holds(observed.figures().writes.lost > 0, "without what was acknowledged and is gone");
-            observed.holds(observed.figures().split_brains == 0, "and nobody else writes it");
+            observed.holds(!observed.acknowledged(0, 35, 60).is_empty(), "the shard serves again");
+            observed.holds(observed.metrics().writes.lost > 0, "acknowledged writes are lost");
+            observed.holds(observed.metrics().split_brains == 0, "no split brain");
         }
     }
 }
 
 #[test]
 fn accepting_a_loss_violates_the_durability_invariant() {
-    let scenario = given_up("worker-crash", 1);
+    let scenario = with_accepted_loss("worker-crash", 1);
     let mut player = Player::new(scenario.clone());
     player.seek(SimTime::from_us(29 * S));
     assert_eq!(player.violation(), None, "a shard that is down has lost nothing yet");
     player.seek(SimTime::from_us(scenario.until_us));
-    let breach = player.violation().expect("acknowledged writes are gone");
-    assert!(matches!(breach.promise, Invariant::NothingLost { writes: 1.. }), "{breach:?}");
-    assert_eq!(breach.because, Some(Assumption::NothingGivenUp(0)), "the wiped disk alone did not do it");
+    let violation = player.violation().expect("acknowledged writes are gone");
+    assert!(matches!(violation.promise, Invariant::NothingLost { writes: 1.. }), "{violation:?}");
+    assert_eq!(
+        violation.because,
+        Some(Assumption::NothingGivenUp(0)),
+        "the violation is attributed to the accepted loss"
+    );
 }
 
 #[test]
 fn only_the_loss_of_a_shard_without_an_owner_can_be_accepted() {
-    let mut player = Player::new(given_up("worker-crash", 1));
+    let mut player = Player::new(with_accepted_loss("worker-crash", 1));
     player.seek(SimTime::from_us(5 * S));
     assert_eq!(player.act(Action::AcceptLoss { shard: 0 }), Err(ActionError::ShardHasOwner(0)));
     assert_eq!(player.act(Action::AcceptLoss { shard: 3 }), Err(ActionError::NoSuchShard(3)));
     player.seek(SimTime::from_us(29 * S));
-    player.act(Action::AcceptLoss { shard: 0 }).expect("nobody owns it");
+    player.act(Action::AcceptLoss { shard: 0 }).expect("the shard has no owner");
 }
 
 #[test]
@@ -232,9 +258,9 @@ fn asynchronous_replication_loses_what_only_the_dead_owner_had() {
         // The other holder is unreachable during the owner's last second.
         let cut = Action::Cut { from: Target::Node(0), to: Target::Node(1), both_ways: true };
         scenario.faults.scheduled.insert(0, Scheduled::at(9 * S, cut));
-        lost += simulate(&scenario).figures().writes.lost;
+        lost += simulate(&scenario).metrics().writes.lost;
     }
-    assert!(lost > 0, "nobody waited for the other holder");
+    assert!(lost > 0, "asynchronous replication loses writes");
 }
 
 /// A's shard has three asynchronous copies, and B misses A's last seconds. The keep-alives tell the manager that C has
@@ -252,13 +278,14 @@ fn the_most_advanced_asynchronous_copy_takes_over() {
             let cut = Action::Cut { from: Target::Node(0), to: Target::Node(1), both_ways: true };
             scenario.faults.scheduled.insert(0, Scheduled::at(6 * S, cut));
             let observed = simulate(&scenario);
-            let successor = observed.said(|said| matches!(said, Said::Assigned { shard: 0, worker: 2, .. }));
+            let successor =
+                observed.registry_note_at(|note| matches!(note, RegistryNote::Assigned { shard: 0, worker: 2, .. }));
             observed.holds(successor.is_some(), "C has more than B");
-            lost += observed.figures().writes.lost;
+            lost += observed.metrics().writes.lost;
             // For comparison, the writes that are lost if B is the only choice.
             scenario.faults.scheduled.insert(0, Scheduled::at(S, Action::Drain { on: Target::Node(2) }));
             workers(&mut scenario).copies = 2;
-            by_index += simulate(&scenario).figures().writes.lost;
+            by_index += simulate(&scenario).metrics().writes.lost;
         }
     }
     assert!(lost * 10 < by_index, "{lost} writes lost, {by_index} with the other one");
@@ -270,11 +297,14 @@ fn an_owner_steps_down_when_its_lease_expires_on_its_own_clock() {
     scenario.faults.scheduled = without_manager(0);
     scenario.until_us = 24 * S;
     let observed = simulate(&scenario);
-    observed.loses_nothing();
-    let stops = observed.notes().find_map(|(at, machine, _, note)| match note {
+    observed.assert_no_loss();
+    let stepped_down = observed.notes().find_map(|(at, machine, _, note)| match note {
         Note::SteppedDown { why: StepDown::LeaseLost, .. } if machine == m(0) => Some(at),
         _ => None,
     });
-    let given = observed.said(|said| matches!(said, Said::Assigned { shard: 0, worker: 1, .. }));
-    observed.holds(stops.is_some() && stops < given, "its lease counts from sending, the manager's from later");
+    let assigned = observed.registry_note_at(|note| matches!(note, RegistryNote::Assigned { shard: 0, worker: 1, .. }));
+    observed.holds(
+        stepped_down.is_some() && stepped_down < assigned,
+        "the owner steps down before the shard is reassigned",
+    );
 }

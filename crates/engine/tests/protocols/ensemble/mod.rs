@@ -23,7 +23,7 @@ const SECOND: Micros = 1_000_000;
 struct Observed {
     replay: String,
     until: SimTime,
-    ledger: MetricsRecorder,
+    recorder: MetricsRecorder,
     events: Vec<(SimTime, Event<Ha>)>,
 }
 
@@ -47,36 +47,36 @@ fn etcd(scenario: &mut Scenario) -> &mut Etcd {
 }
 
 fn simulate(scenario: &Scenario) -> Observed {
-    let observed = play(scenario);
+    let observed = simulate_unchecked(scenario);
     // In every scenario, consensus loses no write, and no two leaders can acknowledge at the same time.
-    let figures = observed.figures();
-    observed.holds(figures.writes.lost == 0 && figures.writes.conflicting == 0, "no acknowledged write is ever lost");
-    observed.holds(figures.split_brains == 0, "no two leaders can acknowledge");
+    let metrics = observed.metrics();
+    observed.holds(metrics.writes.lost == 0 && metrics.writes.conflicting == 0, "no acknowledged write is ever lost");
+    observed.holds(metrics.split_brains == 0, "no two leaders can acknowledge");
     observed
 }
 
-fn play(scenario: &Scenario) -> Observed {
+fn simulate_unchecked(scenario: &Scenario) -> Observed {
     let until = SimTime::from_us(scenario.until_us);
     let mut run = Run::new(scenario, scenario.seed);
     let mut sinks = (MetricsRecorder::new(run.world().config()), Vec::new());
     run.start(&mut sinks);
     run.run_until(until, &mut sinks);
-    let (ledger, events) = sinks;
+    let (recorder, events) = sinks;
     let replay = format!("seed {}; halab run of\n{}", scenario.seed, scenario.to_json());
-    let observed = Observed { replay, until, ledger, events };
-    for incident in observed.ledger.incidents().iter().filter(|incident| !incident.open()) {
+    let observed = Observed { replay, until, recorder, events };
+    for incident in observed.recorder.incidents().iter().filter(|incident| !incident.open()) {
         assert_eq!(incident.phases.sum_us(), incident.outage_us(until), "the phases add up; {}", observed.replay);
     }
     observed
 }
 
 impl Observed {
-    fn figures(&self) -> Metrics {
-        self.ledger.metrics(self.until)
+    fn metrics(&self) -> Metrics {
+        self.recorder.metrics(self.until)
     }
 
     fn outage(&self) -> &Incident {
-        match self.ledger.incidents() {
+        match self.recorder.incidents() {
             [incident] => incident,
             other => panic!("one outage expected, not {other:#?}\n{}", self.replay),
         }
@@ -89,8 +89,8 @@ impl Observed {
         })
     }
 
-    fn count(&self, which: impl Fn(&Note) -> bool) -> usize {
-        self.notes().filter(|(_, _, note)| which(note)).count()
+    fn count(&self, predicate: impl Fn(&Note) -> bool) -> usize {
+        self.notes().filter(|(_, _, note)| predicate(note)).count()
     }
 
     /// Returns the machines that acknowledged writes in a time range, given in seconds.
@@ -113,8 +113,8 @@ impl Observed {
     }
 
     #[track_caller]
-    fn holds(&self, what: bool, expectation: &str) {
-        assert!(what, "{expectation}\n{:#?}\n{:#?}\n{}", self.figures(), self.ledger.incidents(), self.replay);
+    fn holds(&self, condition: bool, expectation: &str) {
+        assert!(condition, "{expectation}\n{:#?}\n{:#?}\n{}", self.metrics(), self.recorder.incidents(), self.replay);
     }
 }
 
@@ -126,53 +126,58 @@ fn m(index: usize) -> MachineId {
 fn a_dead_leader_is_detected_after_an_election_timeout_and_nothing_is_lost() {
     for seed in 1..=10 {
         let observed = simulate(&Scenario { seed, ..built_in("leader-crash") });
-        observed.holds(observed.ledger.failovers().len() == 1, "one failover");
+        observed.holds(observed.recorder.failovers().len() == 1, "one failover");
         let outage = observed.outage();
         // The last heartbeat came up to a second before the crash.
         observed.holds((1_800_000..=6_300_000).contains(&outage.phases.detect_us), "one election timeout to notice");
-        observed
-            .holds(outage.phases.fence_us == 0 && outage.phases.promote_us > 0, "nobody is fenced; it has to commit");
-        observed.holds(outage.promoted.is_some(), "the election ended it");
+        observed.holds(
+            outage.phases.fence_us == 0 && outage.phases.promote_us > 0,
+            "no fencing, but promotion waits for a commit",
+        );
+        observed.holds(outage.promoted.is_some(), "the election ends the outage");
     }
 }
 
 #[test]
 fn zookeeper_needs_more_rounds_and_notices_a_dead_process_at_once() {
     let (raft, zab) = (simulate(&built_in("leader-crash")), simulate(&built_in("leader-crash-zookeeper")));
-    zab.holds(zab.outage().phases.decide_us > raft.outage().phases.decide_us, "it votes, then finds an epoch");
+    zab.holds(
+        zab.outage().phases.decide_us > raft.outage().phases.decide_us,
+        "Zab needs an election and an epoch discovery",
+    );
     let mut scenario = built_in("leader-crash-zookeeper");
     scenario.faults.scheduled[0].action = Action::ProcessCrash { on: Target::Master };
     let observed = simulate(&scenario);
-    observed.holds(observed.outage().phases.detect_us < 500_000, "a closed connection says it");
+    observed.holds(observed.outage().phases.detect_us < 500_000, "a closed connection reveals the crash");
     zab.holds(zab.outage().phases.detect_us > 2 * SECOND, "silence takes syncLimit ticks");
     // Raft ignores closed connections.
     let mut scenario = built_in("leader-crash");
     scenario.faults.scheduled[0].action = Action::ProcessCrash { on: Target::Master };
     let observed = simulate(&scenario);
-    observed.holds(observed.outage().phases.detect_us > SECOND, "it waits for its election timeout");
+    observed.holds(observed.outage().phases.detect_us > SECOND, "Raft waits for the election timeout");
 }
 
 #[test]
 fn the_textbook_cluster_elects_another_leader() {
     let observed = simulate(&built_in("cluster-article"));
     observed.holds(
-        observed.ledger.failovers().len() == 1 && observed.outage().fault_at == Some(SimTime::from_us(5 * SECOND)),
-        "A",
+        observed.recorder.failovers().len() == 1 && observed.outage().fault_at == Some(SimTime::from_us(5 * SECOND)),
+        "one failover after the crash at 5 s",
     );
 }
 
 #[test]
 fn a_minority_may_die_and_a_majority_may_not() {
     let observed = simulate(&built_in("majority-loss"));
-    observed.holds(!observed.acknowledged(11, 16).is_empty(), "three of five go on as if nothing had happened");
+    observed.holds(!observed.acknowledged(11, 16).is_empty(), "three of five keep serving");
     observed.holds(observed.acknowledged(17, 30).is_empty(), "two of five acknowledge nothing");
     observed.holds(
         observed.count(|note| matches!(note, Note::SteppedDown { why: StepDown::NoQuorum, .. })) == 1,
-        "it resigns",
+        "the leader steps down",
     );
-    observed.holds(!observed.acknowledged(45, 60).is_empty(), "with three again the service is there");
+    observed.holds(!observed.acknowledged(45, 60).is_empty(), "writes resume with three members");
     let outage = observed.outage();
-    observed.holds(outage.started >= SimTime::from_us(15 * SECOND), "the first two cost nothing");
+    observed.holds(outage.started >= SimTime::from_us(15 * SECOND), "the first two crashes cause no outage");
 }
 
 #[test]
@@ -193,7 +198,7 @@ fn four_members_tolerate_no_more_failures_than_three() {
         }
         let observed = simulate(&scenario);
         observed.holds(!observed.acknowledged(9, 16).is_empty(), "one dead server is survived");
-        observed.holds(observed.acknowledged(17, 32).is_empty(), "two are not");
+        observed.holds(observed.acknowledged(17, 32).is_empty(), "two crashes stop the service");
         observed.outage().started.us() / SECOND
     };
     assert_eq!((stops_at(3), stops_at(4)), (16, 16), "at the second crash");
@@ -206,29 +211,30 @@ fn a_leader_in_the_minority_cannot_acknowledge() {
     // Without check-quorum it does not even step down.
     etcd(&mut scenario).check_quorum = false;
     scenario.until_us = 25 * SECOND;
-    let stubborn = simulate(&scenario);
-    stubborn.holds(stubborn.ledger.dual_master(), "two leaders at once");
+    let no_check_quorum = simulate(&scenario);
+    no_check_quorum.holds(no_check_quorum.recorder.dual_master(), "two leaders at once");
     let observed = simulate(&built_in("leader-in-minority"));
     let by_old = |from, to| observed.acknowledged(from, to).into_iter().filter(|machine| *machine == m(0)).count();
-    observed.holds(by_old(5, 10) > 0 && by_old(11, 30) == 0, "with two disks of five it acknowledges nothing");
-    observed.holds(observed.acknowledged(20, 30).iter().any(|machine| machine.index() >= 2), "the others go on");
+    observed.holds(by_old(5, 10) > 0 && by_old(11, 30) == 0, "the minority leader acknowledges nothing");
+    observed
+        .holds(observed.acknowledged(20, 30).iter().any(|machine| machine.index() >= 2), "the majority keeps serving");
     let resigns = |(_, machine, note): (SimTime, MachineId, Note)| {
         machine == m(0) && matches!(note, Note::SteppedDown { epoch: 1, why: StepDown::NoQuorum })
     };
-    observed.holds(observed.notes().any(resigns), "and notices that it hears no majority");
+    observed.holds(observed.notes().any(resigns), "the minority leader steps down");
     let rewinds = |(_, machine, note): (SimTime, MachineId, Note)| {
         machine == m(0) && matches!(note, Note::Rewound { dropped: 1.., .. })
     };
-    observed.holds(observed.notes().any(rewinds), "what it could not commit is thrown away");
+    observed.holds(observed.notes().any(rewinds), "its uncommitted entries are discarded");
 }
 
 #[test]
 fn in_a_minority_local_reads_are_stale_and_linearizable_ones_fail() {
     let local = simulate(&built_in("stale-reads"));
-    local.holds(local.figures().reads.stale > 5, "A answers from what it has");
+    local.holds(local.metrics().reads.stale > 5, "A serves stale local reads");
     let strict = simulate(&built_in("no-stale-reads"));
-    strict.holds(strict.figures().reads.stale == 0, "nothing old is given");
-    strict.holds(strict.figures().reads.failed > local.figures().reads.failed + 5, "and nothing at all on A's side");
+    strict.holds(strict.metrics().reads.stale == 0, "no read is stale");
+    strict.holds(strict.metrics().reads.failed > local.metrics().reads.failed + 5, "reads fail on A's side");
 }
 
 #[test]
@@ -240,42 +246,48 @@ fn narrow_timeouts_split_the_votes() {
         let Timing::Continuous(times) = &mut etcd(&mut scenario).timing else { panic!("ranges") };
         times.election_hi_us = 2 * times.election_lo_us;
         let wide = simulate(&scenario);
-        wide.holds(wide.ledger.failovers().len() == 1, "a wide range finds a leader");
+        wide.holds(wide.recorder.failovers().len() == 1, "a wide range finds a leader");
         rounds.1 += wide.candidacies().len();
     }
     assert!(2 * rounds.0 > 3 * rounds.1, "terms with a candidate, narrow and wide: {rounds:?}");
-    let told = simulate(&built_in("split-votes"));
-    let failovers = told.ledger.failovers();
-    told.holds(failovers.len() == 1 && failovers[0].epoch == 6, "four rounds fail, and the fifth does not");
+    let built_in_run = simulate(&built_in("split-votes"));
+    let failovers = built_in_run.recorder.failovers();
+    built_in_run.holds(failovers.len() == 1 && failovers[0].epoch == 6, "four rounds fail, and the fifth does not");
 }
 
 #[test]
 fn a_one_way_link_deposes_leaders_without_pre_vote_or_check_quorum() {
-    let bare = simulate(&built_in("asymmetric-link"));
-    bare.holds(bare.led_terms().len() >= 3, "a healthy leader is deposed again and again");
-    bare.holds(bare.ledger.incidents().len() >= 2, "and the users notice");
+    let unprotected = simulate(&built_in("asymmetric-link"));
+    unprotected.holds(unprotected.led_terms().len() >= 3, "a healthy leader is deposed again and again");
+    unprotected.holds(unprotected.recorder.incidents().len() >= 2, "the elections cause outages");
     for (pre_vote, check_quorum) in [(true, false), (false, true), (true, true)] {
         let mut scenario = built_in("asymmetric-link");
         let etcd = etcd(&mut scenario);
         (etcd.pre_vote, etcd.check_quorum) = (pre_vote, check_quorum);
         let observed = simulate(&Scenario { until_us: 44 * SECOND, ..scenario.clone() });
-        observed.holds(observed.led_terms() == [1] && observed.ledger.incidents().is_empty(), "nothing happens");
+        observed.holds(
+            observed.led_terms() == [1] && observed.recorder.incidents().is_empty(),
+            "no election and no outage",
+        );
         // Without pre-vote the member's term has grown, so repairing the link costs an election (Ongaro §9.6).
         let observed = simulate(&scenario);
         observed
-            .holds(observed.ledger.incidents().len() == usize::from(!pre_vote), "only pre-vote keeps the term down");
+            .holds(observed.recorder.incidents().len() == usize::from(!pre_vote), "only pre-vote keeps the term down");
     }
 }
 
 #[test]
 fn a_retried_write_is_applied_twice_without_idempotence_keys() {
     let observed = simulate(&built_in("duplicate-writes"));
-    observed.holds(observed.figures().writes.repeated > 0, "asked again at the new leader, applied again");
+    observed.holds(observed.metrics().writes.repeated > 0, "a retried write is applied twice");
     let mut scenario = built_in("duplicate-writes");
     cluster(&mut scenario).idempotence = true;
     let observed = simulate(&scenario);
-    observed.holds(observed.figures().writes.repeated == 0, "applied once");
-    observed.holds(observed.count(|note| matches!(note, Note::Repeated { twice: false, .. })) > 0, "and recognised");
+    observed.holds(observed.metrics().writes.repeated == 0, "applied once");
+    observed.holds(
+        observed.count(|note| matches!(note, Note::Repeated { twice: false, .. })) > 0,
+        "the retry is recognized as a duplicate",
+    );
 }
 
 #[test]
@@ -309,18 +321,18 @@ fn the_leadership_is_handed_over_as_planned() {
     let observed = simulate(&scenario);
     observed.holds(
         observed.count(|note| matches!(note, Note::SteppedDown { why: StepDown::Handover, .. })) == 1,
-        "it hands over",
+        "the leader hands over",
     );
-    let failovers = observed.ledger.failovers();
+    let failovers = observed.recorder.failovers();
     observed
-        .holds(failovers.len() == 1 && failovers[0].to == m(2) && failovers[0].planned, "to C, and nobody has failed");
+        .holds(failovers.len() == 1 && failovers[0].to == m(2) && failovers[0].planned, "one planned switchover to C");
 }
 
 /// C missed the removal of D and E. Both return with empty disks and reach only C. Their votes would make C a second
 /// leader, without the entries that were committed meanwhile.
 #[test]
 fn a_server_with_an_empty_disk_does_not_elect_an_outdated_member() {
-    let (away, new) = (Target::Node(2), [3, 4].map(Target::Node));
+    let (isolated, new) = (Target::Node(2), [3, 4].map(Target::Node));
     let (pair, sites) = ([0, 1].map(Target::Node), [0, 1].map(Target::Site));
     // With the check, etcd would add no member while C is unreachable.
     let etcd = Etcd { strict_reconfig_check: false, ..Etcd::default() };
@@ -328,27 +340,28 @@ fn a_server_with_an_empty_disk_does_not_elect_an_outdated_member() {
         let mut scenario = built_in("change-members");
         (cluster(&mut scenario).manager, cluster(&mut scenario).spare_members) = (manager, 2);
         scenario.clients.mean_gap_us = Some(200_000);
-        let apart =
+        let partition =
             |one: &[&[Target]], other: &[&[Target]]| Action::Partition { groups: vec![one.concat(), other.concat()] };
         let each = |at: u64, action: fn(Target) -> Action| new.map(|on| (at, action(on)));
-        let mut plan = vec![(9, apart(&[&pair, &new, &sites], &[&[away]]))];
+        let mut plan = vec![(9, partition(&[&pair, &new, &sites], &[&[isolated]]))];
         plan.extend([(3, Action::AddMember { on: new[0] }), (6, Action::AddMember { on: new[1] })]);
         plan.extend([(12, Action::RemoveMember { on: new[1] }), (15, Action::RemoveMember { on: new[0] })]);
         plan.extend(each(20, |on| Action::PowerLoss { on }));
         plan.extend(each(21, |on| Action::WipeDisk { on }));
         plan.extend(each(22, |on| Action::Restart { on }));
-        plan.push((25, apart(&[&pair, &sites[..1]], &[&[away], &new, &sites[1..]])));
+        plan.push((25, partition(&[&pair, &sites[..1]], &[&[isolated], &new, &sites[1..]])));
         plan.extend(each(26, |on| Action::AddMember { on }));
         scenario.faults.scheduled = plan.into_iter().map(|(at, action)| Scheduled::at(at * SECOND, action)).collect();
         let observed = simulate(&scenario);
-        observed.holds(observed.led_terms().len() == 1, "A leads all the time, and nobody else");
-        observed.holds(observed.acknowledged(50, 60).iter().all(|leader| *leader == m(0)), "and it alone acknowledges");
-        observed.holds(!observed.acknowledged(50, 60).is_empty(), "which it does");
+        observed.holds(observed.led_terms().len() == 1, "A is the only leader");
+        observed
+            .holds(observed.acknowledged(50, 60).iter().all(|leader| *leader == m(0)), "only A acknowledges writes");
+        observed.holds(!observed.acknowledged(50, 60).is_empty(), "writes succeed");
     }
 }
 
 /// The scenario `change-members`, with these actions instead of its own.
-fn changing(changes: &[(u64, Action)]) -> Scenario {
+fn with_actions(changes: &[(u64, Action)]) -> Scenario {
     let mut scenario = built_in("change-members");
     scenario.faults.scheduled = changes.iter().map(|(at, change)| Scheduled::at(at * SECOND, change.clone())).collect();
     scenario
@@ -361,8 +374,8 @@ fn commits_members(note: &Note) -> bool {
 /// etcd's `--strict-reconfig-check`: with one dead voter and one new voter, another failure would destroy the majority.
 #[test]
 fn no_member_is_added_while_a_voter_is_down() {
-    let (dies, added) = (Action::MachineCrash { on: Target::Node(2) }, Action::AddMember { on: Target::Node(3) });
-    let mut scenario = changing(&[(10, dies.clone()), (20, added.clone())]);
+    let (crash, added) = (Action::MachineCrash { on: Target::Node(2) }, Action::AddMember { on: Target::Node(3) });
+    let mut scenario = with_actions(&[(10, crash.clone()), (20, added.clone())]);
     let observed = simulate(&scenario);
     let refused = |note: &Note| matches!(note, Note::Raft(RaftNote::Refused { why: Busy::Unhealthy }));
     observed.holds(observed.count(refused) == 1 && observed.count(commits_members) == 0, "refused, with the reason");
@@ -370,29 +383,31 @@ fn no_member_is_added_while_a_voter_is_down() {
     let observed = simulate(&scenario);
     observed
         .holds(observed.count(refused) == 0 && observed.count(commits_members) > 0, "an option switches the check off");
-    let observed = simulate(&changing(&[(10, dies), (20, Action::RemoveMember { on: Target::Node(2) }), (25, added)]));
+    let observed =
+        simulate(&with_actions(&[(10, crash), (20, Action::RemoveMember { on: Target::Node(2) }), (25, added)]));
     observed.holds(
         observed.count(refused) == 0 && observed.count(commits_members) > 3,
-        "the dead one goes, and then the new one comes",
+        "the new member is added after the dead one is removed",
     );
 }
 
 #[test]
 fn adding_a_voter_without_a_learner_phase_can_cost_the_quorum() {
-    let mut scenario = changing(&[
+    let mut scenario = with_actions(&[
         (5, Action::Partition { groups: vec![vec![Target::Node(0)], vec![Target::Node(3)]] }),
         (10, Action::AddMember { on: Target::Node(3) }),
         (15, Action::MachineCrash { on: Target::Node(2) }),
     ]);
-    let learns = simulate(&scenario);
-    learns.holds(
-        !learns.acknowledged(20, 30).is_empty(),
+    let with_learner = simulate(&scenario);
+    with_learner.holds(
+        !with_learner.acknowledged(20, 30).is_empty(),
         "an unreachable learner is never promoted, so two of three continue",
     );
     etcd(&mut scenario).learner_first = false;
-    let counts = simulate(&scenario);
-    counts.holds(!counts.acknowledged(11, 14).is_empty(), "three of four have a majority without the new one");
-    counts.holds(counts.acknowledged(17, 30).is_empty(), "two of four have none");
+    let without_learner = simulate(&scenario);
+    without_learner
+        .holds(!without_learner.acknowledged(11, 14).is_empty(), "three of four have a majority without the new one");
+    without_learner.holds(without_learner.acknowledged(17, 30).is_empty(), "two out of four is not a majority");
 }
 
 #[test]
@@ -400,21 +415,21 @@ fn followers_forward_writes_and_wait_for_a_leader() {
     let mut scenario = built_in("leader-crash");
     scenario.faults.scheduled = vec![Scheduled::at(10 * SECOND, Action::Switchover { to: Some(Target::Node(2)) })];
     let by_follower = |observed: &Observed| observed.acknowledged(11, 30).iter().any(|member| *member != m(2));
-    let refuses = simulate(&scenario);
-    refuses.holds(!by_follower(&refuses), "clients are sent to C");
+    let refusing = simulate(&scenario);
+    refusing.holds(!by_follower(&refusing), "clients are sent to C");
     etcd(&mut scenario).forward_writes = true;
-    let passes = simulate(&scenario);
-    passes.holds(by_follower(&passes), "followers forward writes");
+    let forwarding = simulate(&scenario);
+    forwarding.holds(by_follower(&forwarding), "followers forward writes");
 
     scenario.faults.scheduled = vec![Scheduled::at(10 * SECOND, Action::ProcessCrash { on: Target::Master })];
     (scenario.clients.timeout_us, scenario.clients.attempts) = (20 * SECOND, 1);
     let waits = simulate(&scenario);
     etcd(&mut scenario).forward_writes = false;
-    let refuses = simulate(&scenario);
-    let failed = |observed: &Observed| observed.figures().writes.failed;
-    refuses.holds(failed(&refuses) > 0, "nobody leads, and that is what clients hear");
-    waits.holds(failed(&waits) == 0, "what comes meanwhile is done when there is a leader");
-    waits.holds(waits.figures().writes.unknown > 0, "what was passed on to the dead one gets no reply");
+    let refusing = simulate(&scenario);
+    let failed = |observed: &Observed| observed.metrics().writes.failed;
+    refusing.holds(failed(&refusing) > 0, "writes fail while there is no leader");
+    waits.holds(failed(&waits) == 0, "forwarded writes wait for the new leader");
+    waits.holds(waits.metrics().writes.unknown > 0, "writes forwarded to the dead leader get no reply");
 }
 
 #[test]
@@ -423,10 +438,10 @@ fn a_leader_that_is_told_to_stop_hands_over_first() {
     scenario.faults.scheduled = vec![Scheduled::at(10 * SECOND, Action::Stop { on: Target::Master })];
     let observed = simulate(&scenario);
     let hands_over = |note: &Note| matches!(note, Note::SteppedDown { why: StepDown::Handover, .. });
-    observed.holds(observed.count(hands_over) == 1 && observed.led_terms().len() == 2, "another leads");
-    let down_us: Micros = observed.ledger.incidents().iter().map(|incident| incident.outage_us(observed.until)).sum();
-    observed.holds(down_us < 3 * SECOND, "nobody waits for an election timeout");
-    observed.holds(!observed.acknowledged(12, 30).contains(&m(0)), "and the process is gone");
+    observed.holds(observed.count(hands_over) == 1 && observed.led_terms().len() == 2, "leadership is handed over");
+    let down_us: Micros = observed.recorder.incidents().iter().map(|incident| incident.outage_us(observed.until)).sum();
+    observed.holds(down_us < 3 * SECOND, "the handover needs no election timeout");
+    observed.holds(!observed.acknowledged(12, 30).contains(&m(0)), "the stopped member acknowledges nothing");
 }
 
 #[test]
@@ -439,7 +454,7 @@ fn the_initial_tick_advance_shortens_the_first_election() {
         etcd(&mut scenario).initial_election_tick_advance = advance;
         let observed = simulate(&scenario);
         let leads = observed.notes().find(|(_, _, note)| matches!(note, Note::BecameMaster { .. }));
-        leads.expect("somebody is elected").0.us()
+        leads.expect("a leader is elected").0.us()
     };
     let median_us = |advance| {
         let mut times: Vec<_> = (1..=21).map(|seed| first_leader_us(seed, advance)).collect();
@@ -460,8 +475,8 @@ fn random_faults(seed: u64, members: u8) -> Vec<Scheduled> {
         if at > 40 * SECOND {
             break;
         }
-        let any = |rng: &mut Rng| Target::Node(rng.below(members.into()) as u8);
-        let (on, other) = (any(&mut rng), any(&mut rng));
+        let random_node = |rng: &mut Rng| Target::Node(rng.below(members.into()) as u8);
+        let (on, other) = (random_node(&mut rng), random_node(&mut rng));
         let action = match rng.below(16) {
             0 => Action::ProcessCrash { on },
             1 => Action::MachineCrash { on },
@@ -532,8 +547,8 @@ fn survives_random_faults(seed: u64, adjust_raft: impl Fn(&mut Scenario)) {
     let idempotence = rng.below(2) == 0;
     // Without pre-vote or check-quorum, a server that hasn't learned of its removal deposes every leader (Ongaro
     // §4.2.3).
-    let is_sheltered = !matches!(&manager, Manager::Etcd(etcd) if !etcd.pre_vote && !etcd.check_quorum);
-    let spare_members = if is_sheltered { (rng.below(3) as u8).min(7 - members) } else { 0 };
+    let tolerates_removed_servers = !matches!(&manager, Manager::Etcd(etcd) if !etcd.pre_vote && !etcd.check_quorum);
+    let spare_members = if tolerates_removed_servers { (rng.below(3) as u8).min(7 - members) } else { 0 };
     let system = Setup::Cluster(Cluster {
         members,
         spare_members,
@@ -556,7 +571,7 @@ fn survives_random_faults(seed: u64, adjust_raft: impl Fn(&mut Scenario)) {
         adjust_raft(&mut scenario);
     }
     let observed = simulate(&scenario);
-    observed.holds(!is_raft || observed.figures().reads.stale == 0, "linearizable reads are not stale");
-    observed.holds(!idempotence || observed.figures().writes.repeated == 0, "nothing is applied twice");
-    observed.holds(observed.acknowledged(85, 90).len() > 50, "long after everything is healed the service is well");
+    observed.holds(!is_raft || observed.metrics().reads.stale == 0, "linearizable reads are not stale");
+    observed.holds(!idempotence || observed.metrics().writes.repeated == 0, "nothing is applied twice");
+    observed.holds(observed.acknowledged(85, 90).len() > 50, "writes succeed after the repair");
 }

@@ -25,9 +25,9 @@ fn slow_disk(member: u8, times: u32) -> Scheduled {
     Scheduled::at(10 * SECOND, Action::SlowDisk { on: Target::Node(member), permille: times * 1_000 })
 }
 
-fn first_us(observed: &Observed, after_us: Micros, which: impl Fn(&Note) -> bool) -> Micros {
-    let found = observed.notes().find(|(at, _, note)| at.us() >= after_us && which(note));
-    found.unwrap_or_else(|| panic!("it never happens\n{}", observed.replay)).0.us()
+fn first_us(observed: &Observed, after_us: Micros, predicate: impl Fn(&Note) -> bool) -> Micros {
+    let found = observed.notes().find(|(at, _, note)| at.us() >= after_us && predicate(note));
+    found.unwrap_or_else(|| panic!("no matching note\n{}", observed.replay)).0.us()
 }
 
 #[test]
@@ -39,7 +39,10 @@ fn an_etcd_leader_whose_disk_stalls_is_replaced_after_an_election_timeout() {
         observed.holds((10_900_000..12_600_000).contains(&suspected_us), "the followers time out after 1 to 2 s");
         observed.holds(observed.led_terms().len() == 2, "one new leader, which the slow member doesn't disturb");
         let acknowledged = observed.acknowledged(20, 30);
-        observed.holds(!acknowledged.is_empty() && acknowledged.iter().any(|by| *by != m(0)), "writes succeed again");
+        observed.holds(
+            !acknowledged.is_empty() && acknowledged.iter().any(|leader| *leader != m(0)),
+            "writes succeed again",
+        );
     }
 }
 
@@ -92,8 +95,10 @@ fn in_hashicorp_raft_a_majority_times_out_before_a_leader_is_elected() {
             let observed = simulate(&scenario);
             let elected_us = first_us(&observed, 10 * SECOND, |note| matches!(note, Note::BecameMaster { .. }));
             let before = observed.notes().filter(|(at, ..)| at.us() < elected_us);
-            let timed_out: BTreeSet<_> =
-                before.filter(|(.., note)| matches!(note, Note::Suspected { .. })).map(|(_, who, _)| who).collect();
+            let timed_out: BTreeSet<_> = before
+                .filter(|(.., note)| matches!(note, Note::Suspected { .. }))
+                .map(|(_, member, _)| member)
+                .collect();
             observed.holds(timed_out.len() > usize::from(members / 2), "a majority has timed out");
         }
     }

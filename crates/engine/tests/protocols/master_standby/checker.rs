@@ -29,7 +29,7 @@ pub struct Acked {
 pub struct Record {
     /// For each epoch: the master, when it started, and the last position of its log at that time.
     pub masters: BTreeMap<u32, (MachineId, SimTime, Pos)>,
-    said: BTreeMap<(RequestId, Pos), SimTime>,
+    acknowledged_at: BTreeMap<(RequestId, Pos), SimTime>,
     pub acked: Vec<Acked>,
     issued: BTreeMap<RequestId, SimTime>,
     /// Successful probe writes, with client group and time.
@@ -44,13 +44,13 @@ impl Sink<Ha> for Record {
         let Event::Note { machine, note, .. } = *event else { return };
         match note {
             Note::BecameMaster { epoch, base, .. } => {
-                if let Some((other, then, _)) = self.masters.insert(epoch, (machine, at, base)) {
+                if let Some((other, other_at, _)) = self.masters.insert(epoch, (machine, at, base)) {
                     self.violations
-                        .push(format!("epoch {epoch} began twice: {other:?} at {then:?}, {machine:?} at {at:?}"));
+                        .push(format!("epoch {epoch} began twice: {other:?} at {other_at:?}, {machine:?} at {at:?}"));
                 }
             }
             Note::Acknowledged { id, pos, .. } => {
-                self.said.insert((id, pos), at);
+                self.acknowledged_at.insert((id, pos), at);
             }
             Note::Issued { id, .. } => {
                 let known = self.issued.insert(id, at);
@@ -61,7 +61,7 @@ impl Sink<Ha> for Record {
                     self.violations.push(format!("{id:?} finished twice, or was never issued"));
                 }
                 if outcome == Outcome::Done && kind != OpKind::Read {
-                    match self.said.get(&(id, version)) {
+                    match self.acknowledged_at.get(&(id, version)) {
                         Some(confirmed_at) => self.acked.push(Acked { id, pos: version, confirmed_at: *confirmed_at }),
                         None => {
                             self.violations
@@ -80,7 +80,7 @@ impl Sink<Ha> for Record {
 
 impl Record {
     /// Whether the log of the master of `epoch` contains `pos`.
-    pub fn holds(&self, mut epoch: u32, pos: Pos) -> bool {
+    pub fn log_contains(&self, mut epoch: u32, pos: Pos) -> bool {
         let mut upto = u32::MAX;
         while epoch > pos.epoch {
             let Some((_, _, base)) = self.masters.get(&epoch) else { return false };
@@ -91,30 +91,33 @@ impl Record {
 
     /// Returns the acknowledged writes that any later master started without.
     pub fn ever_missing(&self) -> Vec<Acked> {
-        let missing =
-            |ack: &&Acked| self.masters.range(ack.pos.epoch + 1..).any(|(epoch, _)| !self.holds(*epoch, ack.pos));
+        let missing = |ack: &&Acked| {
+            self.masters.range(ack.pos.epoch + 1..).any(|(epoch, _)| !self.log_contains(*epoch, ack.pos))
+        };
         self.acked.iter().filter(missing).copied().collect()
     }
 
     /// Returns the acknowledged writes that the last master lacks.
     pub fn lost(&self) -> Vec<Acked> {
         let Some(last) = self.masters.keys().next_back() else { return Vec::new() };
-        self.acked.iter().filter(|ack| !self.holds(*last, ack.pos)).copied().collect()
+        self.acked.iter().filter(|ack| !self.log_contains(*last, ack.pos)).copied().collect()
     }
 
     /// Returns conflicting writes: a superseded master acknowledged the first after its successor had acknowledged the
     /// second, and the successor lacks the first.
     pub fn conflicts(&self) -> Vec<(Acked, Acked)> {
-        let mut first_said: BTreeMap<u32, Acked> = BTreeMap::new();
+        let mut first_acked: BTreeMap<u32, Acked> = BTreeMap::new();
         for ack in &self.acked {
-            let first = first_said.entry(ack.pos.epoch).or_insert(*ack);
+            let first = first_acked.entry(ack.pos.epoch).or_insert(*ack);
             if ack.confirmed_at < first.confirmed_at {
                 *first = *ack;
             }
         }
         let conflict = |old: &Acked| {
-            let newer = first_said.range(old.pos.epoch + 1..).map(|(_, new)| *new);
-            newer.into_iter().find(|new| new.confirmed_at < old.confirmed_at && !self.holds(new.pos.epoch, old.pos))
+            let newer = first_acked.range(old.pos.epoch + 1..).map(|(_, new)| *new);
+            newer
+                .into_iter()
+                .find(|new| new.confirmed_at < old.confirmed_at && !self.log_contains(new.pos.epoch, old.pos))
         };
         self.acked.iter().filter_map(|old| conflict(old).map(|new| (*old, new))).collect()
     }
@@ -175,10 +178,10 @@ impl Record {
     pub fn check_liveness(&mut self, scenario: &Scenario) {
         let end = SimTime::from_us(scenario.until_us);
         for site in 0..scenario.clients.sites {
-            let well = self.probes.iter().filter(|(of, at)| *of == site && end.since(*at) < 3 * S).count();
-            if well < 5 {
+            let successes = self.probes.iter().filter(|(group, at)| *group == site && end.since(*at) < 3 * S).count();
+            if successes < 5 {
                 self.violations
-                    .push(format!("site {site} has {well} of 20 successful probes in the last three seconds"));
+                    .push(format!("site {site} has {successes} of 20 successful probes in the last three seconds"));
             }
         }
     }

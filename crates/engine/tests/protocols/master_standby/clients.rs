@@ -18,7 +18,7 @@ fn clients_find_the_new_master_when_their_dns_entry_expires() {
             let client = observed.run.layout().clients.contains(machine);
             matches!(note, Note::Routed { epoch, .. } if client && *epoch > 1).then_some(*at)
         };
-        observed.notes.iter().filter_map(routed).max().expect("every site finds it")
+        observed.notes.iter().filter_map(routed).max().expect("every client group finds the new master")
     };
     let (short, long) = (with_ttl(1), with_ttl(10));
     assert!(short < 5 * S && long > 6 * S, "{short} {long}");
@@ -29,7 +29,7 @@ fn after_a_takeover_of_the_address_clients_hang_on_the_old_connection() {
     // After a machine crash, requests on its connections get no reply and no reset.
     let takeover = |fault: Action| builder().router(Router::Vip).at(2_000, fault).run(6_000);
     let silent = takeover(crash(Target::Node(0)));
-    let told = takeover(Action::ProcessCrash { on: Target::Node(0) });
+    let with_reset = takeover(Action::ProcessCrash { on: Target::Node(0) });
     let unknown = |observed: &Observed| {
         let hung = |(at, _, note): &&(u64, MachineId, Note)| {
             *at > 2_300 * MS && matches!(note, Note::Finished { outcome: Outcome::Unknown, .. })
@@ -42,7 +42,7 @@ fn after_a_takeover_of_the_address_clients_hang_on_the_old_connection() {
         observed.events.iter().filter(|(at, event)| *at < 2_100 * MS && reset(event)).count()
     };
     assert_eq!(resets(&silent), 0, "a machine crash closes no connection");
-    assert!(resets(&told) >= 3, "a process crash closes them all");
+    assert!(resets(&with_reset) >= 3, "a process crash closes them all");
 }
 
 #[test]
@@ -80,60 +80,63 @@ fn arrivals_depend_only_on_the_seed_and_the_client_group() {
         let arrival = |(_, _, note): &&(u64, MachineId, Note)| matches!(note, Note::Issued { id, .. } if !id.canary);
         observed.notes.iter().filter(arrival).copied().collect()
     };
-    let calm = builder().run(6_000);
-    let storm = builder().with(|system| system.replication.mode = ReplicationMode::Async).router(Router::Discovery);
-    let storm = storm.at(2_000, crash(Target::Master)).at(3_000, Action::Freeze { on: Target::Node(2) }).run(6_000);
+    let fault_free = builder().run(6_000);
+    let with_faults =
+        builder().with(|system| system.replication.mode = ReplicationMode::Async).router(Router::Discovery);
+    let with_faults =
+        with_faults.at(2_000, crash(Target::Master)).at(3_000, Action::Freeze { on: Target::Node(2) }).run(6_000);
     // Machine IDs differ without a proxy, but client groups, request numbers and times are the same.
     let strip =
         |observed: &Observed| arrivals(observed).into_iter().map(|(at, _, note)| (at, note)).collect::<Vec<_>>();
-    assert_eq!(strip(&calm), strip(&storm));
-    assert!(strip(&calm).len() > 100);
+    assert_eq!(strip(&fault_free), strip(&with_faults));
+    assert!(strip(&fault_free).len() > 100);
 }
 
 /// A single node with these service times, behind a proxy.
-fn alone(write_us: u64, read_us: u64) -> Builder {
-    let mut alone = builder();
-    alone.0.system = Setup::SingleNode(SingleNode { write_us, read_us, ..SingleNode::default() });
-    alone
+fn single_node(write_us: u64, read_us: u64) -> Builder {
+    let mut single_node = builder();
+    single_node.0.system = Setup::SingleNode(SingleNode { write_us, read_us, ..SingleNode::default() });
+    single_node
 }
 
 #[test]
 fn probes_use_no_server_capacity() {
     // The node can serve 50 requests per second, and the probes of two client groups send 80.
-    let fates = |canary_us| {
-        let mut busy = alone(20 * MS, 20 * MS);
+    let outcomes = |canary_us| {
+        let mut busy = single_node(20 * MS, 20 * MS);
         busy.0.clients.canary_us = canary_us;
         let observed = busy.run(10_000);
-        let of_users = |good: bool| {
+        let count_requests = |good: bool| {
             observed.count(|_, note| match note {
                 Note::Finished { id, outcome, .. } => !id.canary && (*outcome == Outcome::Done) == good,
                 _ => false,
             })
         };
-        (of_users(true), of_users(false))
+        (count_requests(true), count_requests(false))
     };
-    let ((without, _), (with, failed)) = (fates(None), fates(Some(50 * MS)));
+    let ((without, _), (with, failed)) = (outcomes(None), outcomes(Some(50 * MS)));
     assert!(without > 200 && with + 2 >= without && failed == 0, "{without} without it, {with} with it, {failed} fail");
 }
 
 #[test]
 fn a_probe_takes_as_long_as_a_request_and_fails_like_one() {
     let slow = Action::Slow { on: Target::Node(0), permille: 1_000_000 };
-    let mut alone = alone(MS, MS).at(2_000, slow);
-    alone.0.clients.mean_gap_us = None;
-    let observed = alone.run(6_000);
+    let mut single_node = single_node(MS, MS).at(2_000, slow);
+    single_node.0.clients.mean_gap_us = None;
+    let observed = single_node.run(6_000);
     assert!(observed.writes_done(1_000, 2_000) > 10);
-    assert_eq!(observed.writes_done(2_500, 6_000), 0, "a second for each, and nobody waits that long");
+    assert_eq!(observed.writes_done(2_500, 6_000), 0, "every write times out");
 }
 
 #[test]
 fn a_proxy_uses_a_new_connection_for_a_restarted_node() {
-    let observed = alone(MS, MS).at(2_000, crash(Target::Node(0))).at(9_000, Action::Restart { on: Target::Node(0) });
+    let observed =
+        single_node(MS, MS).at(2_000, crash(Target::Node(0))).at(9_000, Action::Restart { on: Target::Node(0) });
     let observed = observed.run(14_000);
-    let opens = observed.masters()[1].0;
+    let promoted_at = observed.promotions()[1].0;
     let done = |(at, _, note): &&(u64, MachineId, Note)| {
-        *at > opens && matches!(note, Note::Finished { outcome: Outcome::Done, .. })
+        *at > promoted_at && matches!(note, Note::Finished { outcome: Outcome::Done, .. })
     };
-    let served = observed.notes.iter().find(done).expect("it serves").0;
-    assert!(served < opens + 600 * MS, "not only when the old connection is tried again: {opens} {served}");
+    let served = observed.notes.iter().find(done).expect("the node serves again").0;
+    assert!(served < promoted_at + 600 * MS, "the proxy reconnects at once: {promoted_at} {served}");
 }

@@ -14,16 +14,16 @@ const IN_TURN: &str = r#"{
 
 #[test]
 fn refused_batches_do_not_multiply() {
-    let scenario = parse(IN_TURN).expect("it is valid");
+    let scenario = parse(IN_TURN).expect("a valid scenario");
     let mut run = Run::new(&scenario, scenario.seed);
-    let mut ledger = MetricsRecorder::new(run.world().config());
-    run.start(&mut ledger);
+    let mut recorder = MetricsRecorder::new(run.world().config());
+    run.start(&mut recorder);
     for tenth in 1..=3_000 {
-        run.run_until(SimTime::from_us(tenth * 100_000), &mut ledger);
+        run.run_until(SimTime::from_us(tenth * 100_000), &mut recorder);
         let pending = run.world().pending();
         assert!(pending < 1_000, "{pending} events are pending after {} s of: {IN_TURN}", tenth / 10);
     }
-    assert!(ledger.metrics(run.now()).failovers >= 6, "masters do take turns");
-    let last = ledger.incidents().last().expect("each turn is an outage");
-    assert!(last.started.us() > 240_000_000, "and C catches up with each, so that the service comes back");
+    assert!(recorder.metrics(run.now()).failovers >= 6, "the master changes repeatedly");
+    let last = recorder.incidents().last().expect("each turn is an outage");
+    assert!(last.started.us() > 240_000_000, "C catches up with each master, so the service recovers");
 }

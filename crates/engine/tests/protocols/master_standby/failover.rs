@@ -11,7 +11,7 @@ use super::schedules::{MS, S};
 #[test]
 fn a_standby_takes_over_from_a_master_that_crashes() {
     let observed = builder().at(2_000, crash(Target::Master)).run(6_000);
-    let [(0, A), (took_over, successor)] = observed.masters()[..] else { panic!("{:?}", observed.masters()) };
+    let [(0, A), (took_over, successor)] = observed.promotions()[..] else { panic!("{:?}", observed.promotions()) };
     assert!(
         successor != A && (2_200 * MS..3_000 * MS).contains(&took_over),
         "three missed heartbeats and a vote: {took_over}"
@@ -23,16 +23,16 @@ fn a_standby_takes_over_from_a_master_that_crashes() {
 #[test]
 fn without_a_majority_no_standby_takes_over() {
     let observed = builder().at(2_000, crash(Target::Node(0))).at(2_000, crash(Target::Node(2))).run(10_000);
-    assert_eq!(observed.masters().len(), 1);
+    assert_eq!(observed.promotions().len(), 1);
     assert_eq!(observed.writes_done(3_000, 10_000), 0);
 }
 
 #[test]
 fn a_witness_gives_a_pair_a_majority() {
     let pair = |standbys| builder().with(|system| system.standbys = standbys).at(2_000, crash(Target::Master));
-    assert!(pair(1).run(6_000).masters().len() == 2, "the standby and the witness are two of three");
+    assert!(pair(1).run(6_000).promotions().len() == 2, "the standby and the witness are two of three");
     let observed = pair(1).at(2_000, crash(Target::Witness)).run(6_000);
-    assert_eq!(observed.masters().len(), 1, "the dead count among those of whom a majority is needed");
+    assert_eq!(observed.promotions().len(), 1, "a dead witness still counts toward the number of voters");
 }
 
 #[test]
@@ -40,7 +40,7 @@ fn a_cold_start_elects_a_master_and_only_one() {
     for decision in [Decision::Majority, Decision::Operator { reaction_lo_us: S, reaction_hi_us: S }] {
         let observed =
             builder().with(|system| (system.cold_start, system.decision) = (true, decision.clone())).run(8_000);
-        assert_eq!(observed.masters().len(), 1, "{decision:?}");
+        assert_eq!(observed.promotions().len(), 1, "{decision:?}");
         assert!(observed.writes_done(5_000, 8_000) > 20);
     }
 }
@@ -52,14 +52,14 @@ fn a_single_node_is_down_until_it_is_up_again() {
     let observed = builder.run(9_000);
     assert_eq!(observed.writes_done(2_100, 5_000), 0);
     assert!(observed.writes_done(7_000, 9_000) > 20);
-    assert!(observed.record.lost().is_empty(), "what is on its disk is still there");
+    assert!(observed.record.lost().is_empty(), "synced writes survive the restart");
 }
 
 #[test]
 fn a_cold_standby_takes_over_late() {
     let late = builder().with(|system| system.standby = Standby { start_up_us: 3 * S, serves_reads: false });
     let observed = late.at(2_000, crash(Target::Master)).run(9_000);
-    assert!((5_200 * MS..6_500 * MS).contains(&observed.masters()[1].0), "{:?}", observed.masters());
+    assert!((5_200 * MS..6_500 * MS).contains(&observed.promotions()[1].0), "{:?}", observed.promotions());
 }
 
 #[test]
@@ -67,10 +67,10 @@ fn an_operator_reacts_slowly_and_does_not_replace_a_master_that_has_recovered() 
     let operator = |lo: u64, hi: u64| Decision::Operator { reaction_lo_us: lo * S, reaction_hi_us: hi * S };
     let night = builder().with(|system| system.decision = operator(4, 6));
     let observed = night.clone().at(2_000, crash(Target::Master)).run(12_000);
-    assert!((6_200 * MS..9_000 * MS).contains(&observed.masters()[1].0), "{:?}", observed.masters());
+    assert!((6_200 * MS..9_000 * MS).contains(&observed.promotions()[1].0), "{:?}", observed.promotions());
     let observed = night.at(2_000, isolate(&[Target::Node(0)])).at(3_000, Action::Heal).run(12_000);
     assert!(observed.first(|_, note| matches!(note, Note::OperatorCalled { .. })).is_some());
-    assert_eq!(observed.masters().len(), 1, "they were called, and found it well again");
+    assert_eq!(observed.promotions().len(), 1, "the operator finds that the master has recovered");
 }
 
 #[test]
@@ -86,8 +86,8 @@ fn a_short_timeout_makes_the_master_role_flap() {
     let (tight, wide) = (flap(1), flap(5));
     let alarms = |observed: &Observed| observed.count(|_, note| matches!(note, Note::Suspected { .. }));
     assert!(alarms(&tight) > 100, "{}", alarms(&tight));
-    assert!(tight.masters().len() > 2, "{:?}", tight.masters());
-    assert_eq!((alarms(&wide), wide.masters().len()), (0, 1));
+    assert!(tight.promotions().len() > 2, "{:?}", tight.promotions());
+    assert_eq!((alarms(&wide), wide.promotions().len()), (0, 1));
 }
 
 #[test]
@@ -97,9 +97,9 @@ fn phi_accrual_adapts_to_the_network() {
     builder.0.network.between_nodes.hi_us = 100 * MS;
     let observed = builder.at(20_000, crash(Target::Master)).run(26_000);
     assert_eq!(
-        observed.masters().len(),
+        observed.promotions().len(),
         2,
         "no false alarm in twenty seconds, and the real one: {:?}",
-        observed.masters()
+        observed.promotions()
     );
 }

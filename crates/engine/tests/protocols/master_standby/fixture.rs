@@ -53,7 +53,7 @@ impl Builder {
     pub fn system(&mut self) -> &mut MasterStandby {
         match &mut self.0.system {
             Setup::MasterStandby(system) => system,
-            _ => panic!("only a pair has the options of a pair"),
+            _ => panic!("not a master-standby system"),
         }
     }
 
@@ -73,14 +73,14 @@ impl Builder {
     }
 
     pub fn run(&self, until_ms: u64) -> Observed {
-        let observed = self.watch(until_ms);
+        let observed = self.run_unchecked(until_ms);
         assert!(observed.record.violations.is_empty(), "{:?}", observed.record.violations);
         observed
     }
 
     /// Runs without asserting safety. Use it with a manager, whose epochs the checker can't tell from those of the data
     /// nodes.
-    pub fn watch(&self, until_ms: u64) -> Observed {
+    pub fn run_unchecked(&self, until_ms: u64) -> Observed {
         self.0.validate().unwrap_or_else(|problems| panic!("{problems}"));
         let mut run = Run::new(&self.0, self.0.seed);
         let mut observed =
@@ -94,20 +94,20 @@ impl Builder {
 
 impl Observed {
     /// Returns the time of the first matching note, in microseconds.
-    pub fn first(&self, what: impl Fn(MachineId, &Note) -> bool) -> Option<u64> {
-        self.notes.iter().find(|(_, machine, note)| what(*machine, note)).map(|(at, ..)| *at)
+    pub fn first(&self, predicate: impl Fn(MachineId, &Note) -> bool) -> Option<u64> {
+        self.notes.iter().find(|(_, machine, note)| predicate(*machine, note)).map(|(at, ..)| *at)
     }
 
-    pub fn count(&self, what: impl Fn(MachineId, &Note) -> bool) -> usize {
-        self.notes.iter().filter(|(_, machine, note)| what(*machine, note)).count()
+    pub fn count(&self, predicate: impl Fn(MachineId, &Note) -> bool) -> usize {
+        self.notes.iter().filter(|(_, machine, note)| predicate(*machine, note)).count()
     }
 
     /// Returns each promotion, with its time.
-    pub fn masters(&self) -> Vec<(u64, MachineId)> {
-        let became = |(at, machine, note): &(u64, MachineId, Note)| {
+    pub fn promotions(&self) -> Vec<(u64, MachineId)> {
+        let promotion = |(at, machine, note): &(u64, MachineId, Note)| {
             matches!(note, Note::BecameMaster { .. }).then_some((*at, *machine))
         };
-        self.notes.iter().filter_map(became).collect()
+        self.notes.iter().filter_map(promotion).collect()
     }
 
     pub fn role(&self, machine: MachineId) -> Option<Role> {

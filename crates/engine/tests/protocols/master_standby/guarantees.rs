@@ -122,8 +122,8 @@ fn every_no_holds() {
             for ordinal in 0..times(sample_or(3, 25)) {
                 let scenario = with_random_faults(cell, 1_000_000 + ordinal * 1_000 + number as u64, EVERYTHING);
                 if violates(&scenario, question) {
-                    let what = format!("{}: {question:?} was to be impossible ({because:?})", key(cell));
-                    report(&what, &scenario, &|scenario| violates(scenario, question));
+                    let label = format!("{}: {question:?} was to be impossible ({because:?})", key(cell));
+                    report(&label, &scenario, &|scenario| violates(scenario, question));
                 }
             }
         }
@@ -163,11 +163,11 @@ fn every_yes_reproduces_and_the_document_is_up_to_date() {
         std::fs::write(DOCUMENT, document).expect("writable");
         return;
     }
-    let how = "UPDATE_GOLDEN=1 cargo test --profile checked --test protocols guarantees:: brings it up to date";
-    assert!(stale.is_empty(), "these seeds don't show their failure: {stale:?}; {how}");
+    let hint = "UPDATE_GOLDEN=1 cargo test --profile checked --test protocols guarantees:: brings it up to date";
+    assert!(stale.is_empty(), "these seeds don't show their failure: {stale:?}; {hint}");
     assert!(
         std::fs::read_to_string(DOCUMENT).unwrap_or_default() == document,
-        "docs/guarantees.md is out of date; {how}"
+        "docs/guarantees.md is out of date; {hint}"
     );
 }
 

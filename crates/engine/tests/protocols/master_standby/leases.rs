@@ -11,18 +11,18 @@ use super::schedules::{Cell, Decider, EVERYTHING, Fence, MS, Route, S, Writes, r
 fn most_lease_holders(scenario: &Scenario) -> usize {
     let mut run = Run::new(scenario, scenario.seed);
     run.start(&mut ());
-    let mut most = 0;
+    let mut max_holders = 0;
     while run.now() < SimTime::from_us(scenario.until_us) && run.advance(&mut ()) {
         let world = run.world();
-        let holds = |id: &&MachineId| {
+        let holds_lease = |id: &&MachineId| {
             let machine = world.machine(**id);
             let master = machine.process().and_then(|node| node.data()).and_then(|data| data.as_master());
             let until = master.and_then(|master| master.lease_until);
             until.is_some_and(|until| machine.local(world.now()) < until)
         };
-        most = most.max(run.layout().data.iter().filter(holds).count());
+        max_holders = max_holders.max(run.layout().data.iter().filter(holds_lease).count());
     }
-    most
+    max_holders
 }
 
 fn leased(seed: u64, fence: Fence) -> Scenario {

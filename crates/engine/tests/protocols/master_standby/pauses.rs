@@ -16,7 +16,7 @@ fn a_frozen_master_wakes_up_and_is_fenced() {
     let frozen =
         builder().at(2_000, Action::Freeze { on: Target::Node(0) }).at(5_000, Action::Thaw { on: Target::Node(0) });
     let observed = frozen.run(8_000);
-    assert_eq!(observed.masters().len(), 2);
+    assert_eq!(observed.promotions().len(), 2);
     let refused =
         |note: &Note| matches!(note, Note::StaleRefused { from: A, what: Stale::Append | Stale::Heartbeat, .. });
     assert!(observed.first(|_, note| refused(note)).is_some_and(|at| at >= 5_000 * MS));
@@ -34,13 +34,16 @@ fn restarting_a_frozen_machine_reboots_it() {
         Event::Machine { machine: B, status, .. } => Some(status),
         _ => None,
     };
-    let went: Vec<Status> = observed.events.iter().filter_map(status).collect();
-    assert!(went.starts_with(&[Status::Up, Status::Frozen, Status::Down, Status::Booting]), "{went:?}");
-    assert_eq!((went.last(), observed.role(B)), (Some(&Status::Up), Some(Role::Standby)));
+    let statuses: Vec<Status> = observed.events.iter().filter_map(status).collect();
+    assert!(statuses.starts_with(&[Status::Up, Status::Frozen, Status::Down, Status::Booting]), "{statuses:?}");
+    assert_eq!((statuses.last(), observed.role(B)), (Some(&Status::Up), Some(Role::Standby)));
     let caught_up = observed.notes.iter().filter(|(_, m, note)| *m == B && matches!(note, Note::CaughtUp { .. }));
     let copied = observed.count(|m, note| m == B && matches!(note, Note::Copied { .. }));
-    assert_eq!((caught_up.count(), copied), (2, 0), "it goes on with what is on its disk");
-    assert!(frozen(Action::Restart { on: Target::Node(2) }).run.skipped().len() == 1, "one that runs is left alone");
+    assert_eq!((caught_up.count(), copied), (2, 0), "the node resumes from its disk without a resync");
+    assert!(
+        frozen(Action::Restart { on: Target::Node(2) }).run.skipped().len() == 1,
+        "restarting a running machine is skipped"
+    );
 }
 
 #[test]
@@ -97,18 +100,18 @@ fn write_in_mid_step(route: Route) -> Observed {
 #[test]
 fn a_write_that_leaves_after_the_lease_ran_out_is_stopped_by_its_epoch() {
     let observed = write_in_mid_step(Route::Proxy);
-    assert_eq!(observed.masters().len(), 2);
+    assert_eq!(observed.promotions().len(), 2);
     let late = |note: &Note| matches!(note, Note::Acknowledged { pos, .. } if pos.epoch == 1);
     let late = observed.notes.iter().find(|(at, _, note)| *at >= 4_000 * MS && late(note)).map(|(at, ..)| *at);
-    assert_eq!(late, Some(4_000 * MS), "checked two seconds ago, said now");
+    assert_eq!(late, Some(4_000 * MS), "the write is acknowledged when the master resumes");
     let refused = |note: &Note| matches!(note, Note::StaleRefused { from: A, what: Stale::Response, .. });
-    assert!(observed.first(|_, note| refused(note)).is_some(), "the proxy knows better");
+    assert!(observed.first(|_, note| refused(note)).is_some(), "the proxy rejects the stale response");
     assert!(observed.record.conflicts().is_empty());
 }
 
 #[test]
 fn without_a_proxy_the_late_write_is_acknowledged_and_lost() {
     let observed = write_in_mid_step(Route::Direct);
-    assert_eq!(observed.record.conflicts().len(), 1, "acknowledged, and superseded before it was");
+    assert_eq!(observed.record.conflicts().len(), 1, "a superseded master acknowledged the write");
     assert_eq!(observed.record.lost().len(), 1);
 }

@@ -10,7 +10,7 @@ fn proxy() -> Proxy {
     Proxy { proxies: 1, check_us: 100 * MS, check_timeout_us: 100 * MS, fall: 3, rise: 1, ..Proxy::default() }
 }
 
-fn out(observed: &Observed) -> Option<u64> {
+fn marked_down_at(observed: &Observed) -> Option<u64> {
     observed.first(|_, note| matches!(note, Note::Health { node: A, up: false }))
 }
 
@@ -21,11 +21,11 @@ fn a_silent_node_is_marked_down_even_if_the_check_timeout_exceeds_the_interval()
         let frozen = Action::Freeze { on: Target::Node(0) };
         let observed = builder().router(Router::Proxy(proxy)).at(2_000, frozen).run(5_000);
         // Three checks time out, each starting one interval after the previous one ended.
-        let least = 2 * S + 3 * timeout + 2 * 100 * MS;
+        let earliest = 2 * S + 3 * timeout + 2 * 100 * MS;
         assert!(
-            out(&observed).is_some_and(|at| (least - 10 * MS..least + 120 * MS).contains(&at)),
+            marked_down_at(&observed).is_some_and(|at| (earliest - 10 * MS..earliest + 120 * MS).contains(&at)),
             "{timeout}: {:?}",
-            out(&observed)
+            marked_down_at(&observed)
         );
     }
 }
@@ -33,9 +33,13 @@ fn a_silent_node_is_marked_down_even_if_the_check_timeout_exceeds_the_interval()
 #[test]
 fn a_process_that_is_gone_refuses_its_checks_at_once() {
     let proxy = Proxy { check_timeout_us: S, ..proxy() };
-    let with = |fault| out(&builder().router(Router::Proxy(proxy)).at(2_000, fault).run(8_000)).expect("noticed");
-    assert!(with(Action::ProcessCrash { on: Target::Node(0) }) < 2 * S + 350 * MS, "the machine still answers for it");
-    assert!(with(crash(Target::Node(0))) > 5 * S, "nobody is there to refuse anything");
+    let with =
+        |fault| marked_down_at(&builder().router(Router::Proxy(proxy)).at(2_000, fault).run(8_000)).expect("noticed");
+    assert!(
+        with(Action::ProcessCrash { on: Target::Node(0) }) < 2 * S + 350 * MS,
+        "the operating system refuses the checks"
+    );
+    assert!(with(crash(Target::Node(0))) > 5 * S, "checks of a dead machine time out");
 }
 
 #[test]
@@ -57,43 +61,43 @@ fn a_new_master_also_needs_consecutive_good_checks() {
         let observed =
             builder().router(Router::Proxy(Proxy { rise, ..proxy() })).at(2_000, crash(Target::Node(0))).run(6_000);
         let proxy = observed.run.layout().proxies[0];
-        let became = observed.masters()[1].0;
+        let promoted_at = observed.promotions()[1].0;
         let routed = |m, note: &Note| m == proxy && matches!(note, Note::Routed { epoch: 2.., .. });
-        observed.first(routed).expect("it finds the new master") - became
+        observed.first(routed).expect("the proxy finds the new master") - promoted_at
     };
     assert!(found_after(1) < 120 * MS);
     assert!((400 * MS..550 * MS).contains(&found_after(5)), "{}", found_after(5));
 }
 
 /// Runs the default scenario with a preset. The master crashes after a minute.
-fn as_set_by(system: &str) -> Observed {
-    let timing = timings::timings().iter().find(|timing| timing.name == system).expect("it is known");
-    let scenario: Scenario = parse(&to_text(&timing.over(&to_value(&Scenario::default())))).expect("it is valid");
+fn run_with_preset(system: &str) -> Observed {
+    let timing = timings::timings().iter().find(|timing| timing.name == system).expect("a known preset");
+    let scenario: Scenario = parse(&to_text(&timing.over(&to_value(&Scenario::default())))).expect("a valid scenario");
     let mut builder = Builder(scenario);
     builder.0.faults.scheduled.clear();
-    builder.at(60_000, crash(Target::Node(0))).watch(140_000)
+    builder.at(60_000, crash(Target::Node(0))).run_unchecked(140_000)
 }
 
 #[test]
 fn kubernetes_sends_requests_to_a_dead_node_until_its_grace_period_is_over() {
-    let observed = as_set_by("kubernetes");
-    let out = out(&observed).expect("the node controller notices");
-    assert!((100 * S..=112 * S).contains(&out), "50 s after its last heartbeat: {out}");
+    let observed = run_with_preset("kubernetes");
+    let marked_down_at = marked_down_at(&observed).expect("the node controller notices");
+    assert!((100 * S..=112 * S).contains(&marked_down_at), "50 s after its last heartbeat: {marked_down_at}");
     // The Lease expires 15 s after its last renewal. The successor sees the renewal in one poll, and the expiry in a
     // later one.
-    let next = observed.masters().iter().find(|(at, _)| *at > 60 * S).expect("a new leader").0;
+    let next = observed.promotions().iter().find(|(at, _)| *at > 60 * S).expect("a new leader").0;
     assert!((74 * S..=86 * S).contains(&next), "{next}");
     let failed = |note: &Note| matches!(note, Note::Finished { outcome: Outcome::Unknown | Outcome::Failed, .. });
     let failed =
         |from, to| observed.notes.iter().filter(|(at, _, note)| (from..to).contains(at) && failed(note)).count();
-    assert!(failed(next + 15 * S, out) > 100, "half of the requests still go to the dead node");
-    assert_eq!(failed(out + 5 * S, 140 * S), 0);
+    assert!(failed(next + 15 * S, marked_down_at) > 100, "half of the requests still go to the dead node");
+    assert_eq!(failed(marked_down_at + 5 * S, 140 * S), 0);
 }
 
 #[test]
 fn haproxy_and_patroni_notice_a_silent_node() {
     for (system, limit) in [("haproxy", 73), ("patroni", 85)] {
-        let out = out(&as_set_by(system));
-        assert!(out.is_some_and(|at| at < limit * S), "{system}: {out:?}");
+        let marked_down_at = marked_down_at(&run_with_preset(system));
+        assert!(marked_down_at.is_some_and(|at| at < limit * S), "{system}: {marked_down_at:?}");
     }
 }

@@ -16,19 +16,19 @@ const REGRESSION_SEEDS: [u64; 1] = [54_808];
 /// is left (see [`super::stonith`]).
 #[test]
 fn every_architecture_is_safe_and_live() {
-    on_all_cores(seeds(sample_or(400, 2_000)), holds);
+    on_all_cores(seeds(sample_or(400, 2_000)), assert_safe_and_live);
 }
 
 #[test]
 fn regression_seeds_pass() {
-    REGRESSION_SEEDS.into_iter().for_each(holds);
+    REGRESSION_SEEDS.into_iter().for_each(assert_safe_and_live);
 }
 
 /// Uses orderly stops instead of crashes, and masters that don't wait for the nodes they have fenced.
 #[test]
 fn every_architecture_is_safe_and_live_with_orderly_stops() {
     on_all_cores(seeds(sample_or(100, 400)), |seed| {
-        holds_after(seed, |scenario| {
+        assert_safe_and_live_with(seed, |scenario| {
             for fault in &mut scenario.faults.scheduled {
                 if let Action::ProcessCrash { on } | Action::MachineCrash { on } = fault.action {
                     fault.action = Action::Stop { on };
@@ -43,11 +43,11 @@ fn every_architecture_is_safe_and_live_with_orderly_stops() {
     });
 }
 
-fn holds(seed: u64) {
-    holds_after(seed, |_| {});
+fn assert_safe_and_live(seed: u64) {
+    assert_safe_and_live_with(seed, |_| {});
 }
 
-fn holds_after(seed: u64, change: impl Fn(&mut Scenario)) {
+fn assert_safe_and_live_with(seed: u64, change: impl Fn(&mut Scenario)) {
     let cells = Cell::all();
     let cell = cells[(seed % cells.len() as u64) as usize];
     let heals = cell.decider != Decider::Alone || !cell.fence.stonith();

@@ -24,10 +24,15 @@ fn a_gray_failure_is_missed_by_shallow_checks_and_caught_by_deep_ones() {
         builder().router(Router::Proxy(proxy)).at(2_000, Action::Gray { on: Target::Node(0), hang }).run(6_000)
     };
     for hang in [false, true] {
-        let out = |observed: &Observed| observed.first(|_, note| matches!(note, Note::Health { node: A, up: false }));
+        let marked_down_at =
+            |observed: &Observed| observed.first(|_, note| matches!(note, Note::Health { node: A, up: false }));
         let shallow = gray(false, hang);
-        assert_eq!((out(&shallow), shallow.writes_done(2_500, 6_000)), (None, 0), "everything looks well");
-        assert!(out(&gray(true, hang)).is_some_and(|at| at < 2_500 * MS));
+        assert_eq!(
+            (marked_down_at(&shallow), shallow.writes_done(2_500, 6_000)),
+            (None, 0),
+            "shallow checks pass while writes fail"
+        );
+        assert!(marked_down_at(&gray(true, hang)).is_some_and(|at| at < 2_500 * MS));
     }
 }
 
@@ -37,18 +42,19 @@ fn a_poison_write_reaches_every_standby_and_restoring_a_backup_loses_writes() {
     let poisoned = builder().with(|system| system.backup = Some(backup)).at(3_000, Action::PoisonWrite);
     let observed = poisoned.clone().at(5_000, crash(Target::Node(0))).run(9_000);
     assert_eq!(observed.count(|_, note| matches!(note, Note::Poisoned { .. })), 3);
-    assert_eq!(observed.masters().len(), 2);
-    assert_eq!(observed.writes_done(4_000, 9_000), 0, "a failover only changes who cannot serve");
+    assert_eq!(observed.promotions().len(), 2);
+    assert_eq!(observed.writes_done(4_000, 9_000), 0, "the new master is poisoned too");
     let observed = poisoned.at(5_000, Action::RestoreBackup { on: Target::Master }).run(12_000);
     assert!(observed.writes_done(8_000, 12_000) > 20);
-    let again =
-        observed.first(|_, note| matches!(note, Note::BecameMaster { epoch, .. } if *epoch > 1)).expect("it is back");
+    let restored_at = observed
+        .first(|_, note| matches!(note, Note::BecameMaster { epoch, .. } if *epoch > 1))
+        .expect("the restored node becomes master");
     let acknowledged =
-        |(at, _, note): &&(u64, MachineId, Note)| *at > again && matches!(note, Note::Acknowledged { .. });
-    let first = observed.notes.iter().find(acknowledged).expect("it takes writes").0;
-    assert!(first < again + 200 * MS, "it does not wait until its log is as long as it was: {again} {first}");
+        |(at, _, note): &&(u64, MachineId, Note)| *at > restored_at && matches!(note, Note::Acknowledged { .. });
+    let first = observed.notes.iter().find(acknowledged).expect("the restored master accepts writes").0;
+    assert!(first < restored_at + 200 * MS, "writes resume at once: {restored_at} {first}");
     let lost = observed.record.lost();
-    assert!(!lost.is_empty(), "all that was written between the backup and the poison");
+    assert!(!lost.is_empty(), "writes after the backup are lost");
     let world = observed.run.world();
     let poisoned = |id: &&MachineId| {
         world
@@ -69,7 +75,10 @@ fn falling_back_to_asynchronous_replication_loses_writes_that_strict_mode_keeps(
         pair.at(5_050, crash(Target::Node(0))).at(9_000, Action::Restart { on: Target::Node(0) }).run(14_000)
     };
     let degraded = pair(Fallback::Degrade { after_us: 300 * MS });
-    assert!(degraded.first(|_, note| matches!(note, Note::Degraded { on: true, .. })).is_some(), "it says so");
+    assert!(
+        degraded.first(|_, note| matches!(note, Note::Degraded { on: true, .. })).is_some(),
+        "the master reports the fallback"
+    );
     assert!(degraded.record.lost().len() > 20, "{}", degraded.record.lost().len());
     let strict = pair(Fallback::Strict);
     assert_eq!(strict.writes_done(2_500, 5_000), 0);
@@ -86,7 +95,7 @@ fn an_agreed_set_makes_degrading_cost_availability_instead_of_writes() {
     let pair = pair.at(2_000, crash(Target::Node(1))).at(5_000, Action::Restart { on: Target::Node(1) });
     let observed =
         pair.at(5_050, crash(Target::Node(0))).at(9_000, Action::Restart { on: Target::Node(0) }).run(14_000);
-    assert!(observed.writes_done(3_000, 5_000) > 10, "alone, and on record");
+    assert!(observed.writes_done(3_000, 5_000) > 10, "the master serves alone after shrinking the in-sync set");
     assert_eq!(observed.writes_done(5_200, 9_000), 0, "a node outside the in-sync set is not promoted");
     assert!(observed.writes_done(11_000, 14_000) > 10);
     assert!(observed.record.lost().is_empty());
@@ -103,7 +112,7 @@ fn a_bad_release_reaches_a_node_that_is_down_and_no_restart_cures_it() {
     assert_eq!([gray(A), gray(B), gray(C)], [2, 1, 1], "B starts with it, A starts with it again");
     assert_eq!(observed.writes_done(2_500, 7_000), 0);
     let rolled_back = bad.at(5_000, Action::RollBack).run(9_000);
-    assert!(rolled_back.writes_done(6_500, 9_000) > 20, "taken back everywhere, it is over");
+    assert!(rolled_back.writes_done(6_500, 9_000) > 20, "the rollback ends the outage");
 }
 
 #[test]
@@ -151,11 +160,14 @@ fn a_master_with_too_few_standbys_rejects_writes() {
         builder.at(2_000, isolate(&[Target::Node(0), Target::Site(0)])).at(8_000, Action::Heal).run(12_000)
     };
     let min = MinReplicas { to_write: 1, max_lag_us: 300 * MS };
-    let (free, bound) = (alone(None), alone(Some(min)));
-    assert!(free.record.lost().len() > 3 * bound.record.lost().len(), "it goes on, and all of that is lost");
-    let stops = bound.first(|id, note| id == A && matches!(note, Note::ShortOfStandbys { on: true }));
+    let (unlimited, limited) = (alone(None), alone(Some(min)));
+    assert!(
+        unlimited.record.lost().len() > 3 * limited.record.lost().len(),
+        "without the limit many more writes are lost"
+    );
+    let stops = limited.first(|id, note| id == A && matches!(note, Note::ShortOfStandbys { on: true }));
     assert!(stops.is_some_and(|at| (2_200 * MS..2_600 * MS).contains(&at)), "{stops:?}");
     // With enough standbys, the rule never triggers, not even at startup.
-    let calm = builder().with(|system| system.min_replicas = Some(min)).run(4_000);
-    assert_eq!(calm.count(|_, note| matches!(note, Note::ShortOfStandbys { .. })), 0);
+    let healthy = builder().with(|system| system.min_replicas = Some(min)).run(4_000);
+    assert_eq!(healthy.count(|_, note| matches!(note, Note::ShortOfStandbys { .. })), 0);
 }

@@ -11,16 +11,18 @@ use super::schedules::MS;
 #[test]
 fn an_old_master_discards_its_unreplicated_entries() {
     // Isolated with one client group, A acknowledges writes that its successor never sees.
-    let lone = builder().with(|system| system.replication.mode = ReplicationMode::Async).router(Router::Discovery);
-    let observed = lone.at(2_000, isolate(&[Target::Node(0), Target::Site(0)])).at(5_000, Action::Heal).run(9_000);
-    let thrown = observed.notes.iter().find_map(|(_, machine, note)| match note {
+    let asynchronous =
+        builder().with(|system| system.replication.mode = ReplicationMode::Async).router(Router::Discovery);
+    let observed =
+        asynchronous.at(2_000, isolate(&[Target::Node(0), Target::Site(0)])).at(5_000, Action::Heal).run(9_000);
+    let discarded = observed.notes.iter().find_map(|(_, machine, note)| match note {
         Note::Rewound { dropped, .. } if *machine == A => Some(*dropped),
         _ => None,
     });
-    assert!(thrown.is_some_and(|dropped| dropped > 10), "{thrown:?}");
+    assert!(discarded.is_some_and(|dropped| dropped > 10), "{discarded:?}");
     assert!(
         observed.record.lost().len() > 10 && !observed.record.conflicts().is_empty(),
-        "a split brain, and its price"
+        "the split brain loses writes"
     );
     assert!(
         observed
@@ -36,7 +38,7 @@ fn an_old_master_discards_its_unreplicated_entries() {
             .map(ha_lab_systems::ha::master_standby::DataNode::log_end)
     };
     assert_eq!(observed.role(A), Some(Role::Standby));
-    assert!(log(A).expect("it is up").epoch > 1);
+    assert!(log(A).expect("the node is running").epoch > 1);
 }
 
 #[test]
@@ -59,11 +61,11 @@ fn a_wiped_disk_does_not_vote_before_it_has_the_data_again() {
     // Node 1 loses its disk, so the third node has no other voter.
     let wiped = builder().at(2_000, Action::WipeDisk { on: Target::Node(1) }).at(2_100, crash(Target::Node(0)));
     let observed = wiped.at(2_500, Action::Restart { on: Target::Node(1) }).run(6_000);
-    assert_eq!(observed.masters().len(), 1, "one vote of three: a wiped node doesn't vote");
+    assert_eq!(observed.promotions().len(), 1, "one vote of three: a wiped node doesn't vote");
     // After a resync from the master, it votes again.
     let again = builder().at(2_000, Action::WipeDisk { on: Target::Node(1) });
     let again = again.at(2_500, Action::Restart { on: Target::Node(1) }).at(5_000, crash(Target::Node(0)));
-    assert_eq!(again.run(9_000).masters().len(), 2);
+    assert_eq!(again.run(9_000).promotions().len(), 2);
 }
 
 #[test]
@@ -74,7 +76,7 @@ fn a_master_that_returns_just_in_time_is_not_replaced() {
     });
     let frozen = system.at(2_000, Action::Freeze { on: Target::Node(0) });
     let acts = |note: &Note| matches!(note, Note::OperatorActs { .. });
-    let acted = frozen.run(4_000).first(|_, note| acts(note)).expect("the operator picks somebody");
+    let acted = frozen.run(4_000).first(|_, note| acts(note)).expect("the operator picks a standby");
     // A wakes up while the operator's order is in flight. The chosen standby hears A again, and ignores the order.
     let mut back = frozen.clone();
     back.0.faults.scheduled.push(Scheduled::at(acted - 2 * MS, Action::Thaw { on: Target::Node(0) }));
@@ -87,7 +89,7 @@ fn a_master_that_returns_just_in_time_is_not_replaced() {
     assert!(
         observed.first(|m, note| m == A && matches!(note, Note::InSyncSet { set } if set.members == 0b011)).is_some()
     );
-    assert_eq!(observed.masters().len(), 1, "no failover: nobody was lost");
+    assert_eq!(observed.promotions().len(), 1, "no failover");
     assert!(observed.writes_done(7_500, 9_000) > 10);
 }
 
@@ -104,13 +106,13 @@ fn each_promotion_by_the_operator_gets_a_newer_epoch() {
     let observed = system.at(2_000, process).at(2_300, restart).at(2_400, cut(Target::Node(1)));
     let observed = observed.at(2_400, cut(Target::Node(2))).run(6_000);
     let epochs: Vec<u32> = observed.record.masters.keys().copied().collect();
-    let in_time: Vec<u32> = observed
+    let in_time_order: Vec<u32> = observed
         .notes
         .iter()
         .filter_map(|(_, _, note)| if let Note::BecameMaster { epoch, .. } = note { Some(*epoch) } else { None })
         .collect();
-    assert!(in_time.len() > 2, "{in_time:?}");
-    assert_eq!(in_time, epochs, "later masters have newer epochs");
+    assert!(in_time_order.len() > 2, "{in_time_order:?}");
+    assert_eq!(in_time_order, epochs, "later masters have newer epochs");
 }
 
 #[test]
@@ -135,8 +137,8 @@ fn a_wiped_voter_does_not_vote_before_it_knows_the_in_sync_set_again() {
     let copied = |m, note: &Note| m == B && matches!(note, Note::CaughtUp { .. });
     assert!(observed.notes.iter().any(|(at, m, note)| (4_600 * MS..8_000 * MS).contains(at) && copied(*m, note)));
     assert!(observed.writes_done(8_000, 8_200) > 0, "A has acknowledged what B cannot have");
-    let masters: Vec<_> = observed.masters().into_iter().map(|(_, id)| id).collect();
-    assert_eq!(masters, [A, A], "nobody takes over from A but A itself");
+    let masters: Vec<_> = observed.promotions().into_iter().map(|(_, id)| id).collect();
+    assert_eq!(masters, [A, A], "only A can become master again");
     assert!(observed.record.lost().is_empty());
 }
 
@@ -152,9 +154,9 @@ fn a_degraded_master_waits_for_its_standby_again_once_it_is_back() {
     let observed = pair.at(8_000, cut).at(8_200, crash(Target::Node(0))).at(8_300, Action::Heal).run(12_000);
     let degraded = |on: bool| observed.first(|_, note| matches!(note, Note::Degraded { on: is, .. } if *is == on));
     assert!(degraded(true).is_some_and(|at| at < 4_000 * MS));
-    assert!(degraded(false).is_some_and(|at| at < 5_000 * MS), "though writes never stop coming");
-    assert_eq!(observed.masters().len(), 2);
-    assert!(observed.record.lost().is_empty(), "what the standby did not get was not acknowledged");
+    assert!(degraded(false).is_some_and(|at| at < 5_000 * MS), "the fallback ends under constant writes");
+    assert_eq!(observed.promotions().len(), 2);
+    assert!(observed.record.lost().is_empty(), "no acknowledged write is lost");
 }
 
 #[test]

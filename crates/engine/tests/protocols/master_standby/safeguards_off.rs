@@ -91,6 +91,6 @@ fn without_a_lease_a_master_that_is_cut_off_goes_on_acknowledging() {
 fn a_manual_promotion_needs_no_vote() {
     let observed =
         builder().at(2_000, isolate(&[Target::Node(2)])).at(2_500, Action::Promote { on: Target::Node(2) }).run(5_000);
-    assert_eq!(observed.masters().len(), 2);
-    assert_eq!(observed.masters()[1].1, C);
+    assert_eq!(observed.promotions().len(), 2);
+    assert_eq!(observed.promotions()[1].1, C);
 }

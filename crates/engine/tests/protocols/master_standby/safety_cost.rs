@@ -14,10 +14,10 @@ fn writes_take(mode: &str) -> Response {
     println!("halab run - <<< '{text}'");
     let scenario = parse(&text).unwrap_or_else(|problems| panic!("{problems:?}"));
     let mut run = Run::new(&scenario, 1);
-    let mut ledger = MetricsRecorder::new(run.world().config());
-    run.start(&mut ledger);
-    run.run_until(SimTime::from_us(scenario.until_us), &mut ledger);
-    ledger.metrics(run.now()).write_response.expect("there were writes")
+    let mut recorder = MetricsRecorder::new(run.world().config());
+    run.start(&mut recorder);
+    run.run_until(SimTime::from_us(scenario.until_us), &mut recorder);
+    recorder.metrics(run.now()).write_response.expect("there were writes")
 }
 
 #[test]

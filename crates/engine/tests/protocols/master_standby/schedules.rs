@@ -156,8 +156,8 @@ pub const DRIFT_PPM: u32 = 20_000;
 struct Draw(Rng);
 
 impl Draw {
-    fn new(seed: u64, what: u64) -> Self {
-        Self(Rng::keyed(seed, Domain::Schedule, 0x7e57, what))
+    fn new(seed: u64, stream: u64) -> Self {
+        Self(Rng::keyed(seed, Domain::Schedule, 0x7e57, stream))
     }
 
     fn below(&mut self, n: u64) -> u64 {
@@ -172,7 +172,7 @@ impl Draw {
         self.below(n) == 0
     }
 
-    fn of<T: Copy>(&mut self, choices: &[T]) -> T {
+    fn pick<T: Copy>(&mut self, choices: &[T]) -> T {
         choices[self.below(choices.len() as u64) as usize]
     }
 }
@@ -182,22 +182,22 @@ pub fn fault_free(cell: Cell, seed: u64) -> Scenario {
     let mut draw = Draw::new(seed, 1);
     let stonith = Stonith {
         delay_us: draw.between(20, 300) * MS,
-        success_ppm: draw.of(&[1_000_000, 1_000_000, 600_000]),
+        success_ppm: draw.pick(&[1_000_000, 1_000_000, 600_000]),
         tries: 2,
         operator_us: S,
-        stagger_us: draw.of(&[0, 100 * MS]),
+        stagger_us: draw.pick(&[0, 100 * MS]),
         reboot: draw.below(4) > 0,
         wait_for_all: false,
         exclude_fenced: false,
     };
-    let lease = Lease { length_us: draw.of(&[250 * MS, 400 * MS, 800 * MS]), drift_ppm: DRIFT_PPM };
-    let wide = if draw.one_in(4) { 40 } else { 3 };
+    let lease = Lease { length_us: draw.pick(&[250 * MS, 400 * MS, 800 * MS]), drift_ppm: DRIFT_PPM };
+    let max_latency_ms = if draw.one_in(4) { 40 } else { 3 };
     let system = MasterStandby {
         standbys: cell.writes.standbys(),
         replication: cell.writes.replication(),
         detection: Detection { heartbeat_us: 100 * MS, limit: SilenceLimit::Missed { heartbeats: 3 } },
         decision: match cell.decider {
-            Decider::Alone => Decision::Alone { canvass_us: draw.of(&[20 * MS, 150 * MS]) },
+            Decider::Alone => Decision::Alone { canvass_us: draw.pick(&[20 * MS, 150 * MS]) },
             Decider::Majority => Decision::Majority,
             Decider::Operator => Decision::Operator { reaction_lo_us: 300 * MS, reaction_hi_us: 900 * MS },
         },
@@ -206,9 +206,9 @@ pub fn fault_free(cell: Cell, seed: u64) -> Scenario {
             lease: cell.fence.lease().then_some(lease),
             epochs: cell.fence.epochs(),
         },
-        recovery_us: draw.of(&[0, 50 * MS]),
+        recovery_us: draw.pick(&[0, 50 * MS]),
         failback_after_us: draw.one_in(8).then_some(500 * MS),
-        write_us: draw.of(&[500, 4 * MS]),
+        write_us: draw.pick(&[500, 4 * MS]),
         read_us: 500,
         ..MasterStandby::default()
     };
@@ -231,7 +231,7 @@ pub fn fault_free(cell: Cell, seed: u64) -> Scenario {
             }),
             Route::Direct => match draw.below(3) {
                 0 => Router::Vip,
-                1 => Router::Dns(Dns { ttl_us: draw.of(&[100 * MS, 2 * S]) }),
+                1 => Router::Dns(Dns { ttl_us: draw.pick(&[100 * MS, 2 * S]) }),
                 _ => Router::Discovery,
             },
         },
@@ -240,23 +240,23 @@ pub fn fault_free(cell: Cell, seed: u64) -> Scenario {
             mean_gap_us: Some(80 * MS),
             read_permille: 300,
             reads_anywhere: false,
-            timeout_us: draw.of(&[400 * MS, 1_500 * MS]),
+            timeout_us: draw.pick(&[400 * MS, 1_500 * MS]),
             attempts: 3,
             backoff_us: 50 * MS,
             canary_us: Some(150 * MS),
             retry_budget: None,
         },
         network: Network {
-            between_nodes: Latency { lo_us: MS, hi_us: wide * MS },
+            between_nodes: Latency { lo_us: MS, hi_us: max_latency_ms * MS },
             to_clients: Latency { lo_us: MS, hi_us: 3 * MS },
-            loss_ppm: draw.of(&[0, 0, 10_000]),
+            loss_ppm: draw.pick(&[0, 0, 10_000]),
             connection_timeout_us: 2 * S,
             zones: Vec::new(),
         },
         machines: Machines {
             boot_us: 300 * MS,
             start_us: 50 * MS,
-            sync_us: draw.of(&[500, 8 * MS]),
+            sync_us: draw.pick(&[500, 8 * MS]),
             ..Machines::default()
         },
         ..Scenario::default()
@@ -272,7 +272,7 @@ fn aimed(cell: Cell, seed: u64) -> Scenario {
     let mut scenario = fault_free(cell, seed);
     let mut draw = Draw::new(seed, 3);
     let at = draw.between(2 * S, 4 * S);
-    let until = at + draw.of(&[700, 1_000, 1_300]) * MS;
+    let until = at + draw.pick(&[700, 1_000, 1_300]) * MS;
     let faults = [(at, Action::Freeze { on: Target::Node(0) }), (until, Action::Thaw { on: Target::Node(0) })];
     scenario.faults.scheduled = faults.map(|(at, action)| Scheduled::at(at, action)).into();
     scenario
@@ -297,13 +297,13 @@ pub fn with_random_faults(cell: Cell, seed: u64, allowed: Allowed) -> Scenario {
     let fault_count = draw.between(1, 7);
     for _ in 0..fault_count {
         let at = draw.between(500 * MS, HEALED_US - 2 * S);
-        let until = at + draw.of(&[60 * MS, 400 * MS, 900 * MS, 2 * S, 5 * S]) + draw.below(100 * MS);
+        let until = at + draw.pick(&[60 * MS, 400 * MS, 900 * MS, 2 * S, 5 * S]) + draw.below(100 * MS);
         let node = if draw.one_in(3) {
-            draw.of(&nodes)
+            draw.pick(&nodes)
         } else {
-            draw.of(&[Target::Master, Target::Master, Target::Standby, Target::OldMaster])
+            draw.pick(&[Target::Master, Target::Master, Target::Standby, Target::OldMaster])
         };
-        let victim = if draw.one_in(8) && !others.is_empty() { draw.of(&others) } else { node };
+        let victim = if draw.one_in(8) && !others.is_empty() { draw.pick(&others) } else { node };
         match draw.below(13) {
             0 | 1 => {
                 plan.push((at, Action::ProcessCrash { on: victim }));
@@ -322,7 +322,7 @@ pub fn with_random_faults(cell: Cell, seed: u64, allowed: Allowed) -> Scenario {
                 plan.extend(all_machines.iter().map(|on| (until, Action::Thaw { on: *on })));
             }
             6 => {
-                let (from, to) = (draw.of(&all_machines), draw.of(&all_machines));
+                let (from, to) = (draw.pick(&all_machines), draw.pick(&all_machines));
                 if from != to {
                     let both_ways = draw.one_in(2);
                     plan.push((at, Action::Cut { from, to, both_ways }));
@@ -331,7 +331,7 @@ pub fn with_random_faults(cell: Cell, seed: u64, allowed: Allowed) -> Scenario {
             }
             7 | 8 => {
                 // One side has the master, a client group and perhaps some other machines.
-                let site = draw.of(&sites);
+                let site = draw.pick(&sites);
                 let (mut side, mut rest): (Vec<_>, Vec<_>) =
                     all_machines.iter().partition(|target| **target == site || draw.one_in(4));
                 side.insert(0, Target::Master);
@@ -349,7 +349,7 @@ pub fn with_random_faults(cell: Cell, seed: u64, allowed: Allowed) -> Scenario {
                 }
             }
             10 => {
-                let between = (draw.of(&nodes), draw.of(&all_machines));
+                let between = (draw.pick(&nodes), draw.pick(&all_machines));
                 if between.0 != between.1 {
                     plan.push((at, link_fault(&mut draw, between)));
                     plan.push((until, Action::Loss { between, ppm: 0 }));
@@ -360,16 +360,16 @@ pub fn with_random_faults(cell: Cell, seed: u64, allowed: Allowed) -> Scenario {
                 // Any two clocks stay within the bound of each other: (1 + d) / (1 − d) ≤ 1 + bound.
                 let bound = i64::from(DRIFT_PPM) * 490;
                 let ppb = draw.below(2 * bound.unsigned_abs()).cast_signed() - bound;
-                plan.push((at, Action::ClockRate { on: draw.of(&nodes), ppb }));
+                plan.push((at, Action::ClockRate { on: draw.pick(&nodes), ppb }));
             }
             12 if allowed.full_disks => {
-                let on = draw.of(&disks);
+                let on = draw.pick(&disks);
                 plan.push((at, Action::DiskFull { on, full: true }));
                 plan.push((until, Action::DiskFull { on, full: false }));
             }
             _ => {
-                let on = draw.of(&disks);
-                plan.push((at, Action::SlowDisk { on, permille: draw.of(&[5_000, 50_000]) }));
+                let on = draw.pick(&disks);
+                plan.push((at, Action::SlowDisk { on, permille: draw.pick(&[5_000, 50_000]) }));
                 plan.push((until, Action::SlowDisk { on, permille: 1_000 }));
             }
         }
@@ -417,9 +417,9 @@ fn random_groups(draw: &mut Draw, all_machines: &[Target]) -> Vec<Vec<Target>> {
 /// Returns packet loss or a delay on a link.
 fn link_fault(draw: &mut Draw, between: (Target, Target)) -> Action {
     if draw.one_in(2) {
-        Action::Loss { between, ppm: draw.of(&[100_000, 500_000, 1_000_000]) }
+        Action::Loss { between, ppm: draw.pick(&[100_000, 500_000, 1_000_000]) }
     } else {
-        Action::Delay { between, latency_us: draw.of(&[50_000, 400_000]), jitter_us: draw.of(&[0, 200_000]) }
+        Action::Delay { between, latency_us: draw.pick(&[50_000, 400_000]), jitter_us: draw.pick(&[0, 200_000]) }
     }
 }
 
@@ -430,26 +430,26 @@ fn restart(plan: &mut Vec<(u64, Action)>, at: u64, all_machines: &[Target]) {
 
 /// Repairs all faults.
 fn heal(scenario: &mut Scenario, all_machines: &[Target], nodes: &[Target]) {
-    let mut last = vec![Action::Heal];
+    let mut repairs = vec![Action::Heal];
     for node in nodes {
-        last.push(Action::DiskFull { on: *node, full: false });
-        last.push(Action::SlowDisk { on: *node, permille: 1_000 });
+        repairs.push(Action::DiskFull { on: *node, full: false });
+        repairs.push(Action::SlowDisk { on: *node, permille: 1_000 });
         for other in all_machines.iter().filter(|other| *other != node) {
-            last.push(Action::Loss { between: (*node, *other), ppm: 0 });
-            last.push(Action::Delay { between: (*node, *other), latency_us: 0, jitter_us: 0 });
+            repairs.push(Action::Loss { between: (*node, *other), ppm: 0 });
+            repairs.push(Action::Delay { between: (*node, *other), latency_us: 0, jitter_us: 0 });
         }
     }
     for on in all_machines {
-        last.push(Action::Thaw { on: *on });
-        last.push(Action::Restart { on: *on });
+        repairs.push(Action::Thaw { on: *on });
+        repairs.push(Action::Restart { on: *on });
     }
-    scenario.faults.scheduled.extend(last.into_iter().map(|action| Scheduled::at(HEALED_US, action)));
+    scenario.faults.scheduled.extend(repairs.into_iter().map(|action| Scheduled::at(HEALED_US, action)));
     // A fencing order that was still in flight may have powered off a node after the repair.
     let again = all_machines.iter().map(|on| Scheduled::at(HEALED_US + 3 * S, Action::Restart { on: *on }));
     scenario.faults.scheduled.extend(again);
 }
 
 /// Shrinks a failing schedule and panics with the command that replays it.
-pub fn report(what: &str, scenario: &Scenario, fails: &dyn Fn(&Scenario) -> bool) -> ! {
-    crate::shrink::report(what, scenario, HEALED_US, fails)
+pub fn report(label: &str, scenario: &Scenario, fails: &dyn Fn(&Scenario) -> bool) -> ! {
+    crate::shrink::report(label, scenario, HEALED_US, fails)
 }

@@ -22,17 +22,17 @@ fn with_acknowledging(standbys: u8, acknowledging: u8, seed: u64) -> Scenario {
     system.standbys = standbys;
     system.replication.mode = ReplicationMode::SemiSync { standbys: acknowledging };
     // Drop the actions on nodes that this system doesn't have.
-    let there = |target: &Target| !matches!(target, Target::Node(node) if *node > standbys);
+    let exists = |target: &Target| !matches!(target, Target::Node(node) if *node > standbys);
     scenario.faults.scheduled.retain_mut(|scheduled| match &mut scheduled.action {
         Action::Partition { groups } => {
             for group in groups.iter_mut() {
-                group.retain(there);
+                group.retain(exists);
             }
             groups.retain(|group| !group.is_empty());
             groups.len() > 1
         }
-        Action::Cut { from, to, .. } | Action::Mend { from, to, .. } => there(from) && there(to),
-        Action::Loss { between, .. } | Action::Delay { between, .. } => there(&between.0) && there(&between.1),
+        Action::Cut { from, to, .. } | Action::Mend { from, to, .. } => exists(from) && exists(to),
+        Action::Loss { between, .. } | Action::Delay { between, .. } => exists(&between.0) && exists(&between.1),
         Action::ProcessCrash { on }
         | Action::MachineCrash { on }
         | Action::PowerLoss { on }
@@ -41,7 +41,7 @@ fn with_acknowledging(standbys: u8, acknowledging: u8, seed: u64) -> Scenario {
         | Action::Thaw { on }
         | Action::SlowDisk { on, .. }
         | Action::DiskFull { on, .. }
-        | Action::ClockRate { on, .. } => there(on),
+        | Action::ClockRate { on, .. } => exists(on),
         _ => true,
     });
     scenario

@@ -16,16 +16,16 @@ fn shared() -> Builder {
 /// Runs the scenario and returns its metrics.
 fn record_metrics(builder: &Builder, until_ms: u64) -> MetricsRecorder {
     let mut run = Run::new(&builder.0, builder.0.seed);
-    let mut ledger = MetricsRecorder::new(run.world().config());
-    run.start(&mut ledger);
-    run.run_until(SimTime::from_us(until_ms * MS), &mut ledger);
-    ledger
+    let mut recorder = MetricsRecorder::new(run.world().config());
+    run.start(&mut recorder);
+    run.run_until(SimTime::from_us(until_ms * MS), &mut recorder);
+    recorder
 }
 
 #[test]
 fn a_standby_holds_nothing_and_finds_everything_on_the_storage() {
     let observed = shared().at(3_000, crash(Target::Node(0))).run(8_000);
-    let masters: Vec<_> = observed.masters().into_iter().map(|(_, id)| id).collect();
+    let masters: Vec<_> = observed.promotions().into_iter().map(|(_, id)| id).collect();
     assert_eq!(masters, [A, B]);
     let (read, pos) = observed
         .notes
@@ -34,30 +34,30 @@ fn a_standby_holds_nothing_and_finds_everything_on_the_storage() {
         .expect("the new master reads the storage");
     assert!(pos.epoch == 1 && pos.index > 30, "{pos:?} at {read}");
     let c = observed.run.world().machine(C).process().and_then(|process| process.data()).expect("C runs");
-    assert_eq!(c.log_end().index, 0, "C has nothing to read but through the master");
+    assert_eq!(c.log_end().index, 0, "a standby holds no data");
     assert!(observed.record.lost().is_empty());
-    assert!(observed.writes_done(5_000, 8_000) > 20, "and the service goes on");
+    assert!(observed.writes_done(5_000, 8_000) > 20, "writes succeed after the failover");
 }
 
 #[test]
 fn the_storage_is_a_single_point_of_failure() {
     let builder = shared().at(3_000, crash(Target::Storage)).at(6_000, Action::Restart { on: Target::Storage });
     let observed = builder.run(9_000);
-    assert_eq!(observed.masters().len(), 1, "the master is well, and nobody could do better");
-    assert_eq!(observed.writes_done(3_100, 6_000), 0, "but it cannot acknowledge anything");
-    assert!(observed.writes_done(7_500, 9_000) > 10, "until the storage is back");
+    assert_eq!(observed.promotions().len(), 1, "no failover");
+    assert_eq!(observed.writes_done(3_100, 6_000), 0, "no write succeeds without the storage");
+    assert!(observed.writes_done(7_500, 9_000) > 10, "writes resume when the storage is back");
     assert!(observed.record.lost().is_empty());
-    let ledger = record_metrics(&builder, 9_000);
-    let [outage] = ledger.incidents() else { panic!("one outage, not {:?}", ledger.incidents()) };
-    assert_eq!(outage.fault_at, Some(SimTime::from_us(3_000 * MS)), "whose cause is the storage");
+    let recorder = record_metrics(&builder, 9_000);
+    let [outage] = recorder.incidents() else { panic!("one outage, not {:?}", recorder.incidents()) };
+    assert_eq!(outage.fault_at, Some(SimTime::from_us(3_000 * MS)), "the storage fault caused the outage");
 }
 
 #[test]
 fn a_new_master_waits_for_the_storage() {
     let builder = shared().at(3_000, crash(Target::Node(0))).at(3_000, crash(Target::Storage));
     let observed = builder.at(6_000, Action::Restart { on: Target::Storage }).run(9_000);
-    let [(_, A), (opened, B)] = observed.masters()[..] else { panic!("{:?}", observed.masters()) };
-    assert!(opened > 6_300 * MS, "it cannot open before it has read: {opened}");
+    let [(_, A), (promoted_at, B)] = observed.promotions()[..] else { panic!("{:?}", observed.promotions()) };
+    assert!(promoted_at > 6_300 * MS, "the promotion waits for the storage: {promoted_at}");
     assert!(observed.record.lost().is_empty());
 }
 
@@ -66,7 +66,7 @@ fn a_slow_storage_makes_every_write_slow() {
     let slow = Action::SlowDisk { on: Target::Storage, permille: 300_000 };
     let observed = shared().at(3_000, slow).run(6_000);
     let (before, after) = (observed.writes_done(1_000, 3_000), observed.writes_done(4_000, 6_000));
-    assert!(after > 0 && observed.masters().len() == 1, "{before} and {after}");
+    assert!(after > 0 && observed.promotions().len() == 1, "{before} and {after}");
     let waiting = |node: MachineId| match &observed.run.world().machine(node).process().expect("A runs").kind {
         NodeKind::Data(node) => node.as_master().expect("A is master").waiting.len(),
         _ => panic!("A holds data"),
@@ -80,7 +80,7 @@ fn a_full_storage_blocks_writes_until_space_is_freed() {
     let observed = shared().at(3_000, full(true)).at(5_000, full(false)).run(8_000);
     assert_eq!(observed.writes_done(3_100, 5_000), 0);
     assert!(observed.writes_done(5_500, 8_000) > 20);
-    assert_eq!(observed.masters().len(), 1);
+    assert_eq!(observed.promotions().len(), 1);
 }
 
 /// A freezes for a second, and is then cut off from the other nodes. All nodes reach the storage and some clients, and
@@ -103,13 +103,14 @@ fn two_masters(epochs: bool) -> Builder {
 fn without_fencing_two_masters_overwrite_each_other() {
     let builder = two_masters(false);
     let observed = builder.run(9_000);
-    let over = |by| observed.count(|_, note| matches!(note, Note::Overwritten { by: who, .. } if *who == by));
-    assert!(over(A) > 0, "A writes over what B has written");
-    assert!(!observed.record.conflicts().is_empty(), "both have told clients that their writes are done");
-    let ledger = record_metrics(&builder, 9_000);
-    let figures = ledger.metrics(SimTime::from_us(9_000 * MS));
-    assert!(figures.split_brains == 1 && figures.writes.conflicting > 0, "{figures:?}");
-    assert!(ledger.failovers().last().expect("C takes over at last").lost > 0, "and C cannot read what B had written");
+    let overwrites =
+        |by| observed.count(|_, note| matches!(note, Note::Overwritten { by: writer, .. } if *writer == by));
+    assert!(overwrites(A) > 0, "A writes over what B has written");
+    assert!(!observed.record.conflicts().is_empty(), "both masters acknowledged conflicting writes");
+    let recorder = record_metrics(&builder, 9_000);
+    let metrics = recorder.metrics(SimTime::from_us(9_000 * MS));
+    assert!(metrics.split_brains == 1 && metrics.writes.conflicting > 0, "{metrics:?}");
+    assert!(recorder.failovers().last().expect("C takes over at last").lost > 0, "B's writes are lost");
 }
 
 #[test]
@@ -117,12 +118,13 @@ fn with_epochs_the_storage_accepts_only_one_master() {
     let builder = two_masters(true);
     let observed = builder.run(9_000);
     let refused = |note: &Note| matches!(note, Note::StaleRefused { from: A, what: Stale::Storage, .. });
-    let reserved = observed.first(|_, note| matches!(note, Note::Reserved { node: B, .. })).expect("B has it reserved");
+    let reserved =
+        observed.first(|_, note| matches!(note, Note::Reserved { node: B, .. })).expect("B reserves the storage");
     let refused = observed.first(|_, note| refused(note)).expect("A is refused");
     assert!((reserved..reserved + S).contains(&refused), "{reserved}, {refused}");
     assert!(observed.record.conflicts().is_empty() && observed.record.lost().is_empty());
-    let figures = record_metrics(&builder, 9_000).metrics(SimTime::from_us(9_000 * MS));
-    assert_eq!((figures.split_brains, figures.writes.conflicting, figures.writes.lost), (0, 0, 0), "{figures:?}");
+    let metrics = record_metrics(&builder, 9_000).metrics(SimTime::from_us(9_000 * MS));
+    assert_eq!((metrics.split_brains, metrics.writes.conflicting, metrics.writes.lost), (0, 0, 0), "{metrics:?}");
 }
 
 #[test]
@@ -130,12 +132,8 @@ fn a_master_without_the_storage_causes_no_split_brain() {
     let mut builder = two_masters(false);
     let cut = Action::Cut { from: Target::Node(0), to: Target::Storage, both_ways: true };
     builder = builder.at(3_000, cut);
-    let figures = record_metrics(&builder, 5_900).metrics(SimTime::from_us(5_900 * MS));
-    assert_eq!(
-        (figures.split_brains, figures.writes.conflicting),
-        (0, 0),
-        "A takes itself for the master and can do nothing"
-    );
+    let metrics = record_metrics(&builder, 5_900).metrics(SimTime::from_us(5_900 * MS));
+    assert_eq!((metrics.split_brains, metrics.writes.conflicting), (0, 0), "A can't acknowledge without the storage");
 }
 
 #[test]
@@ -146,15 +144,15 @@ fn a_write_cache_without_a_battery_loses_what_was_acknowledged() {
         let builder = builder.at(2_000, slow).at(3_000, Action::PowerLoss { on: Target::Storage });
         builder.at(3_500, Action::Restart { on: Target::Storage }).at(5_000, crash(Target::Node(0))).run(9_000)
     };
-    assert!(power(Durability::Synced).record.lost().is_empty(), "what is on the disk stays");
-    assert!(!power(Durability::Received).record.lost().is_empty(), "what was only in the cache does not");
+    assert!(power(Durability::Synced).record.lost().is_empty(), "synced writes survive");
+    assert!(!power(Durability::Received).record.lost().is_empty(), "cached writes are lost");
 }
 
 #[test]
 fn a_switchover_reads_the_storage_and_failback_works_as_well() {
     let observed = shared().with(|system| system.failback_after_us = Some(S));
     let observed = observed.at(2_000, Action::Switchover { to: Some(Target::Node(2)) }).run(8_000);
-    let masters: Vec<_> = observed.masters().into_iter().map(|(_, id)| id).collect();
+    let masters: Vec<_> = observed.promotions().into_iter().map(|(_, id)| id).collect();
     assert_eq!(masters, [A, C, A]);
     assert!(observed.record.lost().is_empty());
 }

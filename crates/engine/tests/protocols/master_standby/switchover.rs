@@ -11,7 +11,7 @@ use super::schedules::{MS, S};
 #[test]
 fn a_switchover_is_quick_and_loses_nothing() {
     let observed = builder().at(2_000, Action::Switchover { to: Some(Target::Node(2)) }).run(6_000);
-    let [(0, A), (took_over, C)] = observed.masters()[..] else { panic!("{:?}", observed.masters()) };
+    let [(0, A), (took_over, C)] = observed.promotions()[..] else { panic!("{:?}", observed.promotions()) };
     assert!(took_over < 2_200 * MS, "{took_over}");
     assert!(observed.notes.iter().any(|(_, _, n)| matches!(n, Note::Fenced { by: FencedBy::Handover, .. })));
     assert!(observed.record.lost().is_empty());
@@ -23,7 +23,7 @@ fn a_switchover_to_a_dead_node_is_aborted() {
     let observed =
         builder().at(2_000, crash(Target::Node(2))).at(3_000, Action::Switchover { to: Some(Target::Node(2)) });
     let observed = observed.run(8_000);
-    assert_eq!(observed.masters().len(), 1);
+    assert_eq!(observed.promotions().len(), 1);
     assert!(observed.first(|_, note| matches!(note, Note::SwitchoverFailed { to: C })).is_some());
     assert!(observed.writes_done(6_000, 8_000) > 20, "the master goes on");
 }
@@ -34,7 +34,7 @@ fn a_switchover_hands_the_lease_over_instead_of_waiting_for_its_end() {
     let observed =
         builder().with(|system| system.fencing = Fencing { stonith: None, lease: Some(lease), epochs: true });
     let observed = observed.at(3_000, Action::Switchover { to: Some(Target::Node(1)) }).run(6_000);
-    assert_eq!(observed.masters().len(), 2);
+    assert_eq!(observed.promotions().len(), 2);
     assert!(observed.writes_done(3_500, 4_500) > 5, "half a second later it takes writes");
 }
 
@@ -43,7 +43,7 @@ fn failback_gives_the_role_back_to_the_preferred_master() {
     let observed = builder().with(|system| system.failback_after_us = Some(S));
     let observed =
         observed.at(2_000, crash(Target::Node(0))).at(5_000, Action::Restart { on: Target::Node(0) }).run(9_000);
-    let masters: Vec<MachineId> = observed.masters().into_iter().map(|(_, id)| id).collect();
+    let masters: Vec<MachineId> = observed.promotions().into_iter().map(|(_, id)| id).collect();
     assert!(masters.len() == 3 && masters[2] == A, "{masters:?}");
     assert!(observed.record.lost().is_empty());
 }
@@ -55,7 +55,7 @@ fn failback_works_under_constant_writes() {
     busy.0.clients.mean_gap_us = Some(5 * MS);
     (busy.0.network.between_nodes.lo_us, busy.0.network.between_nodes.hi_us) = (20 * MS, 30 * MS);
     let observed = busy.at(2_000, crash(Target::Node(0))).at(5_000, Action::Restart { on: Target::Node(0) }).run(9_000);
-    assert_eq!(observed.masters().last().map(|(_, id)| *id), Some(A), "{:?}", observed.masters());
+    assert_eq!(observed.promotions().last().map(|(_, id)| *id), Some(A), "{:?}", observed.promotions());
     assert!(observed.record.lost().is_empty());
 }
 
@@ -65,5 +65,5 @@ fn a_master_is_not_asked_to_hand_over_to_itself() {
     let observed = asked.at(2_100, Action::Promote { on: Target::Node(0) }).run(4_000);
     let skipped: Vec<_> = observed.run.skipped().iter().map(|skipped| skipped.why.clone()).collect();
     assert_eq!(skipped, [ActionError::IsMaster(Target::Node(0)), ActionError::IsMaster(Target::Node(0))]);
-    assert_eq!(observed.masters().len(), 1);
+    assert_eq!(observed.promotions().len(), 1);
 }

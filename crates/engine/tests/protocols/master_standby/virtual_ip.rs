@@ -20,12 +20,12 @@ fn pair(fencing: Fencing) -> Builder {
     })
 }
 
-fn sent(observed: &Observed, kind: Kind, who: MachineId) -> Vec<(u64, Brief)> {
-    let is_it = |(at, event): &(u64, Event<Ha>)| match *event {
-        Event::Sent { from, brief, .. } if from == who && brief.kind == kind => Some((*at, brief)),
+fn sent(observed: &Observed, kind: Kind, sender: MachineId) -> Vec<(u64, Brief)> {
+    let matching = |(at, event): &(u64, Event<Ha>)| match *event {
+        Event::Sent { from, brief, .. } if from == sender && brief.kind == kind => Some((*at, brief)),
         _ => None,
     };
-    observed.events.iter().filter_map(is_it).collect()
+    observed.events.iter().filter_map(matching).collect()
 }
 
 #[test]
@@ -36,15 +36,20 @@ fn clients_write_to_the_owner_of_the_address_whatever_its_epoch() {
     let cut = Action::Cut { from: Target::Node(0), to: Target::Node(1), both_ways: true };
     let observed = pair.at(2_000, cut).run(30_000);
     let mut led_terms = 0;
-    for (from, master) in observed.masters() {
-        let shot = |event: &Event<Ha>| matches!(event, Event::Fault { fault: Fault::PowerLoss(m), .. } if *m == master);
-        let until = observed.events.iter().find(|(at, event)| *at > from && shot(event)).map_or(30 * S, |(at, _)| *at);
+    for (from, master) in observed.promotions() {
+        let is_power_cut =
+            |event: &Event<Ha>| matches!(event, Event::Fault { fault: Fault::PowerLoss(m), .. } if *m == master);
+        let until =
+            observed.events.iter().find(|(at, event)| *at > from && is_power_cut(event)).map_or(30 * S, |(at, _)| *at);
         if until > from + 600 * MS {
             led_terms += 1;
-            assert!(observed.writes_done(from / MS + 250, until / MS) > 0, "{master:?} rules from {from} to {until}");
+            assert!(
+                observed.writes_done(from / MS + 250, until / MS) > 0,
+                "{master:?} is master from {from} to {until}"
+            );
         }
     }
-    assert!(led_terms > 6, "{:?}", observed.masters());
+    assert!(led_terms > 6, "{:?}", observed.promotions());
 }
 
 #[test]
@@ -52,17 +57,23 @@ fn a_thawed_owner_does_not_announce_the_address() {
     let frozen = pair(Fencing { stonith: None, lease: None, epochs: false });
     let frozen = frozen.at(2_000, Action::Freeze { on: Target::Node(0) });
     let observed = frozen.at(4_000, Action::Thaw { on: Target::Node(0) }).run(8_000);
-    let unasked = |who| sent(&observed, Kind::Announce, who).iter().filter(|(_, brief)| brief.count == 0).count();
+    let gratuitous =
+        |sender| sent(&observed, Kind::Announce, sender).iter().filter(|(_, brief)| brief.count == 0).count();
     let sites = observed.run.layout().clients.len();
-    assert_eq!((unasked(A), unasked(B)), (0, 3 * sites), "only B has become its owner");
+    assert_eq!((gratuitous(A), gratuitous(B)), (0, 3 * sites), "only B has become its owner");
     // B has released the address, and A doesn't know that it ever lost it. Clients resolve it again only after a
     // timeout.
-    let gave_up =
-        observed.first(|m, note| m == B && matches!(note, Note::SteppedDown { .. })).expect("the higher rank stays");
+    let stepped_down = observed
+        .first(|m, note| m == B && matches!(note, Note::SteppedDown { .. }))
+        .expect("B yields to the higher rank");
     let back = |note: &Note| matches!(note, Note::Routed { to: A, .. });
-    let back =
-        observed.notes.iter().find(|(at, _, note)| *at > 4 * S && back(note)).map(|(at, ..)| *at).expect("asked");
-    assert!(back > gave_up + 300 * MS, "{gave_up} {back}: requests wait 400 ms for an answer");
+    let back = observed
+        .notes
+        .iter()
+        .find(|(at, _, note)| *at > 4 * S && back(note))
+        .map(|(at, ..)| *at)
+        .expect("clients return to A");
+    assert!(back > stepped_down + 300 * MS, "{stepped_down} {back}: requests wait 400 ms for an answer");
 }
 
 #[test]
@@ -73,20 +84,20 @@ fn repeated_announcements_bring_clients_back_before_they_time_out() {
     let observed = frozen.at(4_000, Action::Thaw { on: Target::Node(0) }).run(8_000);
     let sites = observed.run.layout().clients.len();
     let announced: Vec<u64> = sent(&observed, Kind::Announce, A).iter().map(|(at, _)| *at).step_by(sites).collect();
-    let beat = 2 * observed.run.world().config().nodes.detection.heartbeat_us;
+    let interval_us = 2 * observed.run.world().config().nodes.detection.heartbeat_us;
     let before: Vec<u64> = announced.into_iter().filter(|at| *at < 2 * S).collect();
-    assert!(before.len() > 4 && before.windows(2).all(|two| two[1] - two[0] >= beat), "{before:?}");
+    assert!(before.len() > 4 && before.windows(2).all(|pair| pair[1] - pair[0] >= interval_us), "{before:?}");
     let back = observed.notes.iter().find(|(at, _, note)| *at > 4 * S && matches!(note, Note::Routed { to: A, .. }));
-    assert!(back.is_some_and(|(at, ..)| *at < 4 * S + beat + 100 * MS), "{back:?}");
+    assert!(back.is_some_and(|(at, ..)| *at < 4 * S + interval_us + 100 * MS), "{back:?}");
 }
 
 #[test]
 fn keepalived_takes_the_address_back_unless_it_is_told_not_to() {
-    let keepalived = timings().iter().find(|timing| timing.name == "keepalived").expect("it is known");
+    let keepalived = timings().iter().find(|timing| timing.name == "keepalived").expect("a known preset");
     let scenario = parse(&keepalived.over(&serde_json::json!({ "version": 1 })).to_string()).expect("valid");
     let builder =
         Builder(scenario).at(2_000, crash(Target::Node(0))).at(10_000, Action::Restart { on: Target::Node(0) });
-    let owners = |observed: &Observed| observed.masters().into_iter().map(|(_, owner)| owner).collect::<Vec<_>>();
+    let owners = |observed: &Observed| observed.promotions().into_iter().map(|(_, owner)| owner).collect::<Vec<_>>();
     let observed = builder.run(25_000);
     assert_eq!(owners(&observed), [A, B, A]);
     assert!(observed.writes_done(22_000, 25_000) > 0, "clients follow the address");

@@ -20,8 +20,11 @@ fn every_strategy_gives_every_node_its_share() {
         let shares = spread(strategy, &[]).shares(0, 20_000);
         let mean = shares.iter().sum::<usize>() / 3;
         // With 4,000 requests, the standard deviation of a node's share is 30.
-        let far = if strategy == Strategy::RoundRobin { 1 } else { 120 };
-        assert!(mean > 1_200 && shares.iter().all(|share| share.abs_diff(mean) <= far), "{strategy:?}: {shares:?}");
+        let tolerance = if strategy == Strategy::RoundRobin { 1 } else { 120 };
+        assert!(
+            mean > 1_200 && shares.iter().all(|share| share.abs_diff(mean) <= tolerance),
+            "{strategy:?}: {shares:?}"
+        );
     }
 }
 
@@ -29,8 +32,8 @@ fn every_strategy_gives_every_node_its_share() {
 fn weights_are_shares() {
     let shares = spread(Strategy::Weighted, &[3, 2, 1]).shares(0, 20_000);
     let sixth = shares.iter().sum::<usize>() / 6;
-    let right = shares.iter().zip([3, 2, 1]).all(|(share, weight)| share.abs_diff(weight * sixth) <= 8);
-    assert!(right, "{shares:?}");
+    let is_proportional = shares.iter().zip([3, 2, 1]).all(|(share, weight)| share.abs_diff(weight * sixth) <= 8);
+    assert!(is_proportional, "{shares:?}");
 }
 
 #[test]
@@ -40,13 +43,13 @@ fn least_connections_spares_a_slow_node_and_round_robin_does_not() {
         let builder = builder().with(|pool| pool.balancer.strategy = strategy);
         builder.at(0, Action::Slow { on: super::node(0), permille: 10_000 }).run(10_000)
     };
-    let turns = with(Strategy::RoundRobin);
-    assert!(turns.ended(2_000, 10_000).1 > 20, "{:?}", turns.ended(2_000, 10_000));
+    let round_robin = with(Strategy::RoundRobin);
+    assert!(round_robin.ended(2_000, 10_000).1 > 20, "{:?}", round_robin.ended(2_000, 10_000));
     for strategy in [Strategy::LeastConnections, Strategy::TwoChoices] {
         let observed = with(strategy);
         let shares = observed.shares(2_000, 10_000);
         assert!(shares[0] * 2 < shares[1], "{strategy:?}: {shares:?}");
-        assert!(observed.ended(2_000, 10_000).1 * 4 < turns.ended(2_000, 10_000).1, "{strategy:?}");
+        assert!(observed.ended(2_000, 10_000).1 * 4 < round_robin.ended(2_000, 10_000).1, "{strategy:?}");
     }
 }
 
@@ -74,7 +77,7 @@ fn the_balancers_retries_stay_within_their_budget() {
     });
     let observed = builder.at(2_000, crash(0)).at(2_000, crash(1)).run(12_000);
     let requests = observed.count(|note| matches!(note, Note::Issued { id, .. } if !id.canary));
-    let retries = observed.balancer(0).expect("it runs").retries() as usize;
+    let retries = observed.balancer(0).expect("the balancer is running").retries() as usize;
     assert!(retries > 20, "{retries}");
     assert!(retries <= usize::from(burst) + requests * share_permille as usize / 1_000, "{retries} for {requests}");
     assert!(observed.sent.len() <= requests + retries);

@@ -7,14 +7,14 @@ use ha_lab_systems::measure::Cause;
 
 use super::{MS, Observed, S, builder, crash, node, restart};
 
-fn out(observed: &Observed) -> Option<u64> {
+fn marked_down_at(observed: &Observed) -> Option<u64> {
     observed.first(|note| matches!(note, Note::Health { up: false, .. }))
 }
 
 #[test]
 fn a_crash_costs_a_third_of_the_requests_until_three_checks_have_failed() {
     let observed = builder().at(2_000, crash(0)).run(6_000);
-    let noticed = out(&observed).expect("the checks fail");
+    let noticed = marked_down_at(&observed).expect("the checks fail");
     // Each check times out after 100 ms, and the next one starts 200 ms later.
     assert!((2_690 * MS..2_920 * MS).contains(&noticed), "{noticed}");
     assert_eq!(observed.ended(0, 2_000).1, 0);
@@ -26,7 +26,8 @@ fn a_crash_costs_a_third_of_the_requests_until_three_checks_have_failed() {
 #[test]
 fn a_node_that_is_back_has_to_pass_two_checks() {
     let observed = builder().at(2_000, crash(0)).at(4_000, restart(0)).run(8_000);
-    let back = observed.first(|note| matches!(note, Note::Health { up: true, .. })).expect("it is well again");
+    let back =
+        observed.first(|note| matches!(note, Note::Health { up: true, .. })).expect("the node passes its checks again");
     let up_at = 4_600 * MS;
     assert!((up_at + 200 * MS..up_at + 600 * MS).contains(&back), "{back}");
     assert_eq!(observed.shares(4_600, back / MS)[0], 0);
@@ -39,11 +40,11 @@ fn reads_are_retried_and_possibly_applied_writes_only_if_enabled() {
         let retries = Retries { most: 1, writes, budget: None, ..Retries::default() };
         builder().with(|pool| pool.balancer.retries = Some(retries)).at(2_000, crash(0)).run(6_000)
     };
-    let careful = builder(false);
-    assert_eq!(careful.failed(OpKind::Read), 0);
-    assert!(careful.failed(OpKind::Write) > 0, "a write that got no answer may have been done");
-    let bold = builder(true);
-    assert_eq!(bold.failed(OpKind::Read) + bold.failed(OpKind::Write), 0);
+    let reads_only = builder(false);
+    assert_eq!(reads_only.failed(OpKind::Read), 0);
+    assert!(reads_only.failed(OpKind::Write) > 0, "a write that got no answer may have been done");
+    let with_writes = builder(true);
+    assert_eq!(with_writes.failed(OpKind::Read) + with_writes.failed(OpKind::Write), 0);
 }
 
 #[test]
@@ -54,10 +55,10 @@ fn a_shallow_check_does_not_see_a_gray_node_and_a_deep_one_does() {
             builder.at(2_000, Action::Gray { on: node(0), hang }).run(6_000)
         };
         let shallow = gray(false);
-        assert_eq!(out(&shallow), None, "hang {hang}");
+        assert_eq!(marked_down_at(&shallow), None, "hang {hang}");
         assert!(shallow.ended(5_000, 6_000).1 > 10, "hang {hang}: a third fails for as long as it lasts");
         let deep = gray(true);
-        assert!(out(&deep).is_some_and(|at| at < 3_000 * MS), "hang {hang}: {:?}", out(&deep));
+        assert!(marked_down_at(&deep).is_some_and(|at| at < 3_000 * MS), "hang {hang}: {:?}", marked_down_at(&deep));
         assert_eq!(deep.ended(4_000, 6_000).1, 0, "hang {hang}");
     }
 }
@@ -77,17 +78,17 @@ fn failed_requests_eject_a_gray_node_each_time_for_longer() {
         .collect();
     assert_eq!(times, [S, 2 * S, 3 * S, 4 * S]);
     let failed = observed.ended(0, 12_500).1;
-    assert!((20..=24).contains(&failed), "five for each time: {failed}");
-    assert_eq!(out(&observed), None, "no check has seen it");
+    assert!((20..=24).contains(&failed), "five failures per ejection: {failed}");
+    assert_eq!(marked_down_at(&observed), None, "no health check fails");
 }
 
 #[test]
 fn no_more_than_the_share_is_ejected_even_if_all_fail() {
-    for (share_permille, most) in [(0, 1), (340, 1), (700, 2), (1_000, 3)] {
+    for (share_permille, max_ejected) in [(0, 1), (340, 1), (700, 2), (1_000, 3)] {
         let ejection = Ejection { failures: 3, base_us: 60 * S, share_permille };
         let builder = builder().with(|pool| pool.balancer.ejection = Some(ejection));
         let observed = builder.at(2_000, Action::BadRelease).run(6_000);
-        assert_eq!(observed.count(|note| matches!(note, Note::Ejected { .. })), most, "{share_permille}");
+        assert_eq!(observed.count(|note| matches!(note, Note::Ejected { .. })), max_ejected, "{share_permille}");
     }
 }
 
@@ -112,18 +113,18 @@ fn a_drained_node_can_be_stopped_without_a_failed_request() {
     let observed = stop(true);
     let (done, failed) = observed.ended(0, 12_000);
     assert!(done > 80 && failed == 0, "{done} done, {failed} failed");
-    assert!(observed.ledger.incidents().is_empty(), "nobody noticed: {:?}", observed.ledger.incidents());
+    assert!(observed.recorder.incidents().is_empty(), "no outage: {:?}", observed.recorder.incidents());
     assert_eq!(observed.count(|note| matches!(note, Note::Drained { .. })), 3);
     assert_eq!(observed.shares(2_000, 4_000)[0], 0, "a node that drains gets nothing new");
-    assert!(observed.shares(4_000, 5_000)[0] > 0, "and gets its share again when it is ready");
-    assert!(stop(false).ended(0, 12_000).1 > 0, "what is under way is broken off without draining");
+    assert!(observed.shares(4_000, 5_000)[0] > 0, "the node gets requests again when it is ready");
+    assert!(stop(false).ended(0, 12_000).1 > 0, "without draining, requests in flight fail");
 }
 
 #[test]
 fn draining_the_last_node_is_a_planned_outage() {
     let lone = builder().with(|pool| pool.nodes = 1).at(2_000, Action::Drain { on: node(0) });
     let observed = lone.at(3_000, Action::Ready { on: node(0) }).run(5_000);
-    let incidents = observed.ledger.incidents();
+    let incidents = observed.recorder.incidents();
     assert_eq!(incidents.len(), 1, "{incidents:?}");
     assert_eq!(incidents[0].cause, Cause::Planned);
     assert!(observed.first(|note| matches!(note, Note::NobodyIn)).is_some());
@@ -147,16 +148,20 @@ fn a_total_outage_breaks_down_into_detection_and_repair() {
         builder = builder.at(2_000, crash(index)).at(4_000, restart(index));
     }
     let observed = builder.run(8_000);
-    let incident = &observed.ledger.incidents()[0];
+    let incident = &observed.recorder.incidents()[0];
     assert_eq!((incident.cause, incident.promoted), (Cause::Fault, None));
-    let noticed = out(&observed).expect("the checks fail");
+    let noticed = marked_down_at(&observed).expect("the checks fail");
     assert_eq!(incident.noticed, Some(ha_lab_sim::SimTime::from_us(noticed)));
     let phases = incident.phases;
     assert_eq!(phases.detect_us, noticed - incident.started.us());
-    assert_eq!(phases.detect_us + phases.repair_us, incident.outage_us(observed.run.now()), "nobody is promoted");
-    assert!(observed.ledger.failovers().is_empty() && observed.ledger.split_brains().is_empty());
-    let figures = observed.ledger.metrics(observed.run.now());
-    assert_eq!((figures.writes.lost, figures.writes.conflicting, figures.reads.stale), (0, 0, 0));
+    assert_eq!(
+        phases.detect_us + phases.repair_us,
+        incident.outage_us(observed.run.now()),
+        "detection and repair make up the whole outage"
+    );
+    assert!(observed.recorder.failovers().is_empty() && observed.recorder.split_brains().is_empty());
+    let metrics = observed.recorder.metrics(observed.run.now());
+    assert_eq!((metrics.writes.lost, metrics.writes.conflicting, metrics.reads.stale), (0, 0, 0));
 }
 
 #[test]
@@ -171,7 +176,7 @@ fn in_panic_mode_the_balancer_uses_nodes_that_fail_their_checks() {
         builder.run(8_000)
     };
     let (strict, panics) = (slow(0), slow(500));
-    assert_eq!(strict.ended(4_000, 8_000).0, 0, "nobody is in, though everybody could serve");
+    assert_eq!(strict.ended(4_000, 8_000).0, 0, "without panic mode every node is excluded");
     let (done, failed) = panics.ended(4_000, 8_000);
     assert!(done > 100 && failed == 0, "{done} done, {failed} failed");
     assert_eq!(strict.count(|note| matches!(note, Note::Panics { .. })), 0);
@@ -187,8 +192,8 @@ fn a_balancer_panics_below_its_share_of_healthy_nodes() {
         let gray = |index| Action::Gray { on: node(index), hang: false };
         builder.at(2_000, gray(0)).at(2_000, gray(1)).at(6_000, Action::Recover { on: node(1) }).run(9_000)
     };
-    let (panics, calm) = (one_left(500), one_left(300));
-    assert!(panics.shares(4_000, 6_000)[0] > 10, "one of three is less than half: all get their share, well or not");
-    assert_eq!(calm.shares(4_000, 6_000)[0], 0, "and more than 30 %");
+    let (panics, no_panic) = (one_left(500), one_left(300));
+    assert!(panics.shares(4_000, 6_000)[0] > 10, "below 50% healthy, unhealthy nodes get requests too");
+    assert_eq!(no_panic.shares(4_000, 6_000)[0], 0, "above 30% healthy, unhealthy nodes get no requests");
     assert_eq!(panics.shares(8_000, 9_000)[0], 0, "two of three are enough");
 }

@@ -67,10 +67,10 @@ fn median(mut values: Vec<u64>) -> u64 {
 
 #[test]
 fn as_many_requests_fail_for_as_long_as_behind_haproxy_and_nginx() {
-    let all: Vec<Measured> =
+    let measurements: Vec<Measured> =
         serde_json::from_str(include_str!("../../../../../tests/measured/load-balancers.json")).expect("JSON");
-    let mut off = Vec::new();
-    for measured in all {
+    let mut mismatches = Vec::new();
+    for measured in measurements {
         let (failed, last_error_ms) = (0..RUNS).map(|run| measured.simulate(run)).unzip();
         let pairs = [(measured.failed, failed), (measured.last_error_ms, last_error_ms)];
         let medians = pairs.map(|(real, simulated)| (median(real), median(simulated)));
@@ -78,8 +78,12 @@ fn as_many_requests_fail_for_as_long_as_behind_haproxy_and_nginx() {
         println!("{row}");
         // The medians of 13 measured runs are themselves uncertain by about 10 %.
         if medians.iter().any(|(real, simulated)| real.abs_diff(*simulated) * 100 > real * 15) {
-            off.push(row);
+            mismatches.push(row);
         }
     }
-    assert!(off.is_empty(), "(measured, simulated) failed requests and last error in ms:\n{}", off.join("\n"));
+    assert!(
+        mismatches.is_empty(),
+        "(measured, simulated) failed requests and last error in ms:\n{}",
+        mismatches.join("\n")
+    );
 }

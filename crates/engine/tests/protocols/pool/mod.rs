@@ -25,7 +25,7 @@ pub struct Builder(pub Scenario);
 /// A finished run.
 pub struct Observed {
     pub run: Run,
-    pub ledger: MetricsRecorder,
+    pub recorder: MetricsRecorder,
     pub notes: Vec<(u64, MachineId, Note)>,
     /// The client requests that a balancer sent, with time and node.
     pub sent: Vec<(u64, MachineId)>,
@@ -33,7 +33,7 @@ pub struct Observed {
 
 impl Sink<Ha> for Observed {
     fn event(&mut self, at: SimTime, order: u64, event: &Event<Ha>) {
-        self.ledger.event(at, order, event);
+        self.recorder.event(at, order, event);
         match *event {
             Event::Note { machine, note, .. } => self.notes.push((at.us(), machine, note)),
             Event::Sent { to, brief, .. } if !brief.canary && self.run.layout().data_index(to).is_some() => {
@@ -69,7 +69,7 @@ pub fn builder() -> Builder {
 
 impl Builder {
     pub fn with(mut self, change: impl FnOnce(&mut Pool)) -> Self {
-        let Setup::Pool(pool) = &mut self.0.system else { panic!("it is a pool") };
+        let Setup::Pool(pool) = &mut self.0.system else { panic!("not a pool") };
         change(pool);
         self
     }
@@ -83,22 +83,22 @@ impl Builder {
         self.run_in_steps(until_ms, until_ms, |_| {})
     }
 
-    /// Runs the scenario, and calls `look` every 10 ms.
-    pub fn run_while(&self, until_ms: u64, look: impl FnMut(&Observed)) -> Observed {
-        self.run_in_steps(until_ms, 10, look)
+    /// Runs the scenario, and calls `inspect` every 10 ms.
+    pub fn run_while(&self, until_ms: u64, inspect: impl FnMut(&Observed)) -> Observed {
+        self.run_in_steps(until_ms, 10, inspect)
     }
 
-    fn run_in_steps(&self, until_ms: u64, step_ms: u64, mut look: impl FnMut(&Observed)) -> Observed {
+    fn run_in_steps(&self, until_ms: u64, step_ms: u64, mut inspect: impl FnMut(&Observed)) -> Observed {
         self.0.validate().unwrap_or_else(|problems| panic!("{problems}"));
         let run = Run::new(&self.0, self.0.seed);
-        let ledger = MetricsRecorder::new(run.world().config());
-        let mut observed = Observed { run: run.clone(), ledger, notes: Vec::new(), sent: Vec::new() };
+        let recorder = MetricsRecorder::new(run.world().config());
+        let mut observed = Observed { run: run.clone(), recorder, notes: Vec::new(), sent: Vec::new() };
         let mut run = run;
         run.start(&mut observed);
         for ms in (step_ms..=until_ms).step_by(step_ms as usize) {
             run.run_until(SimTime::from_us(ms * MS), &mut observed);
             observed.run = run.clone();
-            look(&observed);
+            inspect(&observed);
         }
         observed
     }
@@ -106,12 +106,12 @@ impl Builder {
 
 impl Observed {
     /// Returns the time of the first matching note, in microseconds.
-    pub fn first(&self, what: impl Fn(&Note) -> bool) -> Option<u64> {
-        self.notes.iter().find(|(_, _, note)| what(note)).map(|(at, ..)| *at)
+    pub fn first(&self, predicate: impl Fn(&Note) -> bool) -> Option<u64> {
+        self.notes.iter().find(|(_, _, note)| predicate(note)).map(|(at, ..)| *at)
     }
 
-    pub fn count(&self, what: impl Fn(&Note) -> bool) -> usize {
-        self.notes.iter().filter(|(_, _, note)| what(note)).count()
+    pub fn count(&self, predicate: impl Fn(&Note) -> bool) -> usize {
+        self.notes.iter().filter(|(_, _, note)| predicate(note)).count()
     }
 
     /// Counts the client requests that succeeded and that didn't, in a time range.
@@ -123,8 +123,8 @@ impl Observed {
             _ => None,
         });
         let (mut done, mut failed) = (0, 0);
-        for well in ended {
-            if well { done += 1 } else { failed += 1 }
+        for succeeded in ended {
+            if succeeded { done += 1 } else { failed += 1 }
         }
         (done, failed)
     }
@@ -132,16 +132,16 @@ impl Observed {
     /// Counts the client requests of one kind that failed or whose outcome is unknown.
     pub fn failed(&self, kind: OpKind) -> usize {
         self.count(|note| {
-            matches!(note, Note::Finished { id, kind: of, outcome, .. }
-                if !id.canary && *of == kind && *outcome != Outcome::Done)
+            matches!(note, Note::Finished { id, kind: finished_kind, outcome, .. }
+                if !id.canary && *finished_kind == kind && *outcome != Outcome::Done)
         })
     }
 
     /// Counts the requests sent to each node in a time range.
     pub fn shares(&self, from_ms: u64, to_ms: u64) -> Vec<usize> {
         let within = |at: u64| (from_ms * MS..to_ms * MS).contains(&at);
-        let of = |node: &MachineId| self.sent.iter().filter(|(at, to)| within(*at) && to == node).count();
-        self.run.layout().data.iter().map(of).collect()
+        let sent_to = |node: &MachineId| self.sent.iter().filter(|(at, to)| within(*at) && to == node).count();
+        self.run.layout().data.iter().map(sent_to).collect()
     }
 
     pub fn worker(&self, index: usize) -> Option<&Worker> {

@@ -33,7 +33,7 @@ fn losing_a_node_causes_a_lasting_retry_storm_unless_there_is_a_retry_budget() {
         let storm = |budget| near_the_limit(budget, seed).at(5_000, crash(0)).at(15_000, restart(0)).run(40_000);
         let storm_without = storm(None);
         let one_less = storm_without.ended(0, 5_000);
-        assert_eq!(one_less.1, 0, "seed {seed}: all is well before");
+        assert_eq!(one_less.1, 0, "seed {seed}: no request fails before the crash");
         assert!(done_at_the_end(&storm_without) < 60, "seed {seed}: {} %", done_at_the_end(&storm_without));
         let with = storm(Some(RetryBudget { share_permille: 100, burst: 10 }));
         assert!(done_at_the_end(&with) > 98, "seed {seed}: {} %", done_at_the_end(&with));
@@ -56,10 +56,10 @@ fn too_many_requests_are_an_overload_not_a_fault() {
     let mut builder = near_the_limit(None, 1).at(5_000, Action::Load { permille: 2_000 });
     builder.0.clients.attempts = 1;
     let observed = builder.at(8_000, Action::Load { permille: 1_000 }).run(16_000);
-    let incident = observed.ledger.incidents().first().expect("twice the load is too much");
+    let incident = observed.recorder.incidents().first().expect("twice the load is too much");
     assert_eq!(incident.cause, Cause::Overload, "{incident:?}");
     let (done, failed) = observed.ended(12_000, 16_000);
-    assert!(failed * 20 < done, "without retries it is over with the load: {done} done, {failed} failed");
+    assert!(failed * 20 < done, "without retries the outage ends with the load: {done} done, {failed} failed");
 }
 
 #[test]
@@ -68,14 +68,14 @@ fn a_full_queue_rejects_requests_at_once() {
         (pool.nodes, pool.worker.service_us, pool.worker.queue) = (1, 100 * MS, 4);
         pool.balancer.timeout_us = 5 * S;
     });
-    let mut most = 0;
+    let mut max_queued = 0;
     let observed = builder.run_while(4_000, |observed| {
-        let worker = observed.worker(0).expect("it runs");
+        let worker = observed.worker(0).expect("the worker is running");
         assert!(worker.busy() <= 2 && worker.queued() <= 4, "{} {}", worker.busy(), worker.queued());
-        assert!(worker.queued() == 0 || worker.busy() == 2, "nobody waits while a server is free");
-        most = most.max(worker.queued());
+        assert!(worker.queued() == 0 || worker.busy() == 2, "no request waits while a server is free");
+        max_queued = max_queued.max(worker.queued());
     });
-    assert_eq!(most, 4);
+    assert_eq!(max_queued, 4);
     assert!(observed.first(|note| matches!(note, Note::QueueFull { waiting: 4 })).is_some());
     // The capacity is 20 requests per second, and the load is 50. A served request waits for at most 4 others: 300 ms
     // plus latency.
@@ -94,13 +94,13 @@ fn a_slow_machine_serves_slowly() {
         builder().with(|pool| pool.balancer.check = None).at(2_000, Action::Slow { on: node(0), permille: 30_000 });
     let observed = slow.run(5_000);
     assert_eq!(observed.ended(0, 2_000).1, 0);
-    assert!(observed.ended(3_000, 5_000).1 > 10, "600 ms are longer than anybody waits");
+    assert!(observed.ended(3_000, 5_000).1 > 10, "a service time of 600 ms exceeds the timeout");
     assert!(observed.worker(0).is_some_and(|worker| worker.busy() == 2 && worker.queued() > 0));
 }
 
 #[test]
 fn a_cold_node_is_overloaded_without_slow_start() {
-    let back = |slow_start_us| {
+    let after_restart = |slow_start_us| {
         let mut builder = builder().with(|pool| {
             pool.worker.warm_up = Some(WarmUp { lasts_us: 3 * S, permille: 10_000 });
             pool.balancer.slow_start_us = slow_start_us;
@@ -109,7 +109,7 @@ fn a_cold_node_is_overloaded_without_slow_start() {
         builder.0.clients.mean_gap_us = Some(20 * MS);
         builder.at(2_000, crash(0)).at(3_000, restart(0)).run(10_000)
     };
-    let (at_once, slowly) = (back(0), back(4 * S));
+    let (at_once, slowly) = (after_restart(0), after_restart(4 * S));
     assert!(at_once.ended(3_500, 10_000).1 > 10, "{:?}", at_once.ended(3_500, 10_000));
     assert_eq!(slowly.ended(3_500, 10_000).1, 0, "{:?}", slowly.ended(3_500, 10_000));
     let shares = slowly.shares(4_300, 5_300);
@@ -129,11 +129,15 @@ fn probes_queue_like_requests_but_use_no_capacity() {
     lone.0.clients.canary_us = Some(5 * MS);
     lone.0.clients.mean_gap_us = None;
     let idle = lone.run(3_000);
-    assert_eq!(idle.ledger.incidents().len(), 0, "{:?}", idle.ledger.incidents());
+    assert_eq!(idle.recorder.incidents().len(), 0, "{:?}", idle.recorder.incidents());
     assert_eq!(idle.count(|note| matches!(note, Note::QueueFull { .. })), 0);
-    assert_eq!(idle.balancer(0).map(ha_lab_systems::ha::pool::Balancer::sent_lately), Some(0), "they are no load");
+    assert_eq!(
+        idle.balancer(0).map(ha_lab_systems::ha::pool::Balancer::sent_lately),
+        Some(0),
+        "probes don't count as load"
+    );
     // When client requests are rejected, so are probes.
     lone.0.clients.mean_gap_us = Some(2 * MS);
     let busy = lone.run(3_000);
-    assert_eq!(busy.ledger.incidents().first().map(|incident| incident.started.us() < S), Some(true));
+    assert_eq!(busy.recorder.incidents().first().map(|incident| incident.started.us() < S), Some(true));
 }

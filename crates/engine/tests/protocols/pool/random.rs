@@ -108,7 +108,7 @@ fn check(seed: u64) -> Result<(), String> {
     let builder = with_random_faults(seed);
     let mut violations = None;
     let observed = builder.run_while(END_MS, |observed| {
-        let options = inspect::options(observed.run.world()).expect("it is a pool");
+        let options = inspect::options(observed.run.world()).expect("the system is a pool");
         for index in 0..observed.run.layout().data.len() {
             let Some(worker) = observed.worker(index) else { continue };
             let (busy, queued) = (worker.busy(), worker.queued());
@@ -120,11 +120,11 @@ fn check(seed: u64) -> Result<(), String> {
             }
         }
         for (_, balancer) in inspect::balancers(observed.run.world()) {
-            let out = balancer.backends().iter().filter(|backend| backend.outlier.is_out()).count();
-            let most =
+            let ejected = balancer.backends().iter().filter(|backend| backend.outlier.is_out()).count();
+            let max_ejected =
                 options.balancer.ejection.map_or(0, |ejection| most_ejected(balancer.backends().len(), ejection));
-            if out > most {
-                violations = Some(format!("{out} are ejected, {most} may be"));
+            if ejected > max_ejected {
+                violations = Some(format!("{ejected} are ejected, {max_ejected} may be"));
             }
         }
     });
@@ -135,11 +135,11 @@ fn check(seed: u64) -> Result<(), String> {
     let light = inspect::options(observed.run.world()).is_some_and(|options| options.worker.queue >= 10);
     let (done, failed) = observed.ended(RECOVERED_MS, END_MS);
     if light && (done == 0 || failed > 0) {
-        return Err(format!("all was mended, and of {} requests {failed} fail", done + failed));
+        return Err(format!("{failed} of {} requests fail after the repair", done + failed));
     }
     for (_, balancer) in inspect::balancers(observed.run.world()) {
         if let Some(stuck) = balancer.backends().iter().find(|backend| backend.active[0] > 60 || !backend.is_in()) {
-            return Err(format!("a node is not used, or forgotten requests count: {stuck:?}"));
+            return Err(format!("a node is excluded, or its active requests leaked: {stuck:?}"));
         }
     }
     Ok(())
@@ -149,8 +149,8 @@ fn check(seed: u64) -> Result<(), String> {
 fn random_faults_keep_the_invariants_and_the_pool_recovers() {
     for seed in seeds(sample_or(50, 150)) {
         if let Err(violations) = check(seed) {
-            let again = format!("HALAB_SEED={seed} cargo test --test protocols pool::random");
-            panic!("seed {seed}: {violations}\n{again}\n{}", with_random_faults(seed).0.to_json());
+            let replay = format!("HALAB_SEED={seed} cargo test --test protocols pool::random");
+            panic!("seed {seed}: {violations}\n{replay}\n{}", with_random_faults(seed).0.to_json());
         }
     }
 }

@@ -65,7 +65,7 @@ impl Setup {
         let scenario = parse(&to_text(&document)).unwrap_or_else(|problems| panic!("{problems}"));
         let mut run = Run::new(&scenario, seed);
         let mut outcome =
-            Outcome { ledger: MetricsRecorder::new(run.world().config()), notes: Vec::new(), end: SimTime::ZERO };
+            Outcome { recorder: MetricsRecorder::new(run.world().config()), notes: Vec::new(), end: SimTime::ZERO };
         run.start(&mut outcome);
         run.run_until(SimTime::from_us(seconds * 1_000_000), &mut outcome);
         outcome.end = run.now();
@@ -80,7 +80,7 @@ impl Setup {
 
 /// What happened in a run.
 struct Outcome {
-    ledger: MetricsRecorder,
+    recorder: MetricsRecorder,
     /// Time in seconds, machine index and note.
     notes: Vec<(f64, usize, Note)>,
     end: SimTime,
@@ -88,7 +88,7 @@ struct Outcome {
 
 impl Sink<Ha> for Outcome {
     fn event(&mut self, at: SimTime, order: u64, event: &Event<Ha>) {
-        self.ledger.event(at, order, event);
+        self.recorder.event(at, order, event);
         if let Event::Note { machine, note, .. } = *event {
             self.notes.push((at.us() as f64 / 1e6, machine.index(), note));
         }
@@ -96,13 +96,13 @@ impl Sink<Ha> for Outcome {
 }
 
 impl Outcome {
-    fn figures(&self) -> Metrics {
-        self.ledger.metrics(self.end)
+    fn metrics(&self) -> Metrics {
+        self.recorder.metrics(self.end)
     }
 
     /// The length of each outage, in seconds.
     fn outages(&self) -> Vec<f64> {
-        self.ledger.incidents().iter().map(|incident| incident.outage_us(self.end) as f64 / 1e6).collect()
+        self.recorder.incidents().iter().map(|incident| incident.outage_us(self.end) as f64 / 1e6).collect()
     }
 
     fn downtime(&self) -> f64 {
@@ -122,7 +122,7 @@ impl Outcome {
         self.notes.iter().filter(is_promotion).map(|(at, machine, _)| (*at, *machine)).collect()
     }
 
-    fn masters(&self) -> Vec<usize> {
+    fn promoted_nodes(&self) -> Vec<usize> {
         self.promotions().into_iter().map(|(_, node)| node).collect()
     }
 }

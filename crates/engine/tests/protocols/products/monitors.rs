@@ -35,8 +35,8 @@ fn the_failover_happens_when_the_cooldown_ends() {
 
 #[test]
 fn the_cooldown_blocks_neither_a_promotion_by_hand_nor_the_return_of_the_master() {
-    assert_eq!(two_failures("mha").at(100.0, "promote", node(0)).run(120, 1).masters()[1..], [0]);
-    let masters = two_failures("mha").at(100.0, "restart", "master").run(160, 1).masters();
+    assert_eq!(two_failures("mha").at(100.0, "promote", node(0)).run(120, 1).promoted_nodes()[1..], [0]);
+    let masters = two_failures("mha").at(100.0, "restart", "master").run(160, 1).promoted_nodes();
     assert!(matches!(masters[..], [first, second] if first == second), "{masters:?}");
 }
 

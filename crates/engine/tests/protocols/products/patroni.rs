@@ -19,10 +19,10 @@ fn stepped_down(run: &super::Outcome, reason: StepDown) -> Option<f64> {
 #[test]
 fn a_dead_database_is_restarted_in_place_at_the_next_loop() {
     for run in patroni().at(25.0, "database_crash", "master").runs(90) {
-        assert_eq!(run.masters(), [0]);
+        assert_eq!(run.promoted_nodes(), [0]);
         assert!(matches!(run.outages()[..], [outage] if (3.0..14.0).contains(&outage)), "{:?}", run.outages());
         assert!(run.first(|note| matches!(note, Note::Fenced { by: FencedBy::SameNode, .. })).is_some());
-        assert!(run.ledger.failovers().is_empty() && run.figures().writes.lost == 0);
+        assert!(run.recorder.failovers().is_empty() && run.metrics().writes.lost == 0);
     }
 }
 
@@ -30,7 +30,7 @@ fn a_dead_database_is_restarted_in_place_at_the_next_loop() {
 fn a_restart_in_place_works_again_and_again_on_any_master() {
     let setup = patroni().at(5.0, "stop", node(0)).at(10.0, "restart", node(0));
     let run = setup.at(30.0, "database_crash", "master").at(60.0, "database_crash", "master").run(100, 1);
-    assert!(matches!(run.masters()[..], [first, second, third] if first != 0 && [second, third] == [first; 2]));
+    assert!(matches!(run.promoted_nodes()[..], [first, second, third] if first != 0 && [second, third] == [first; 2]));
 }
 
 #[test]
@@ -54,7 +54,10 @@ fn a_slow_restart_fails_over_after_the_start_timeout() {
 fn the_agent_keeps_the_lock_when_no_standby_could_take_over() {
     let alone = patroni().with("standbys", 1).with(START_TIMEOUT, 0).at(5.0, "stop", node(1));
     let run = alone.at(25.0, "database_crash", node(0)).run(60, 1);
-    assert_eq!((run.masters(), run.first(|note| *note == Note::Agent(AgentNote::ReleasesLock))), (vec![0], None));
+    assert_eq!(
+        (run.promoted_nodes(), run.first(|note| *note == Note::Agent(AgentNote::ReleasesLock))),
+        (vec![0], None)
+    );
 }
 
 #[test]
@@ -70,7 +73,7 @@ fn a_process_crash_kills_both_and_so_does_a_database_crash_without_an_agent() {
 fn a_master_that_reboots_within_the_ttl_keeps_its_role() {
     let setup = patroni().with("standbys", 1).at(21.0, "machine_crash", node(0)).at(23.0, "restart", node(0));
     for run in setup.runs(120) {
-        assert_eq!(run.masters(), [0]);
+        assert_eq!(run.promoted_nodes(), [0]);
     }
 }
 
@@ -84,32 +87,32 @@ fn a_standby_beyond_the_lag_limit_is_not_promoted() {
     for run in lagging_standby().at(200.0, "restart", node(0)).runs(260) {
         assert!(run.first(|note| matches!(note, Note::Agent(AgentNote::Lagging { .. }))).is_some());
         assert!(matches!(run.promotions()[..], [(at, 0)] if at > 200.0), "{:?}", run.promotions());
-        assert_eq!(run.figures().writes.lost, 0);
+        assert_eq!(run.metrics().writes.lost, 0);
     }
     let unlimited = lagging_standby().with("decision.manager.agent.maximum_lag_on_failover", 0).run(200, 1);
-    assert!(unlimited.masters() == [1] && unlimited.figures().writes.lost > 50);
+    assert!(unlimited.promoted_nodes() == [1] && unlimited.metrics().writes.lost > 50);
 }
 
 #[test]
 fn the_operator_can_accept_the_loss_and_the_old_master_is_a_candidate_again() {
     let setup = lagging_standby().act(160.0, &json!({ "accept_loss": { "shard": 0 } }));
     let run = setup.at(180.0, "restart", node(0)).at(220.0, "stop", node(1)).run(260, 1);
-    assert!(run.masters() == [1, 0] && run.promotions()[0].0 > 160.0, "{:?}", run.promotions());
-    assert!(run.figures().writes.lost > 50);
+    assert!(run.promoted_nodes() == [1, 0] && run.promotions()[0].0 > 160.0, "{:?}", run.promotions());
+    assert!(run.metrics().writes.lost > 50);
 }
 
 #[test]
 fn a_standby_that_has_caught_up_may_be_promoted_again() {
     let setup = patroni().with("standbys", 1).at(10.0, "process_crash", node(1)).at(100.0, "restart", node(1));
-    assert_eq!(setup.at(130.0, "machine_crash", node(0)).run(200, 1).masters(), [1]);
+    assert_eq!(setup.at(130.0, "machine_crash", node(0)).run(200, 1).promoted_nodes(), [1]);
 }
 
 #[test]
 fn the_master_steps_down_within_one_loop_and_the_retry_timeout() {
     for run in patroni().etcd(19.0, "machine_crash").etcd(37.0, "restart").runs(120) {
-        let at = stepped_down(&run, StepDown::RenewalFailed).expect("it steps down");
+        let at = stepped_down(&run, StepDown::RenewalFailed).expect("the master steps down");
         assert!((29.0..=39.0).contains(&at), "{at}");
-        assert_eq!((run.masters(), run.outages().len()), (vec![0], 1));
+        assert_eq!((run.promoted_nodes(), run.outages().len()), (vec![0], 1));
     }
 }
 
@@ -127,7 +130,7 @@ fn a_demoted_primary_still_serves_reads() {
     let reads_after_demotion = |setup: Setup| {
         let run = setup.etcd(19.0, "machine_crash").run(70, 1);
         let is_read = |note: &Note| matches!(note, Note::Finished { kind: OpKind::Read, outcome: Outcome::Done, .. });
-        let demoted = stepped_down(&run, StepDown::RenewalFailed).expect("it steps down");
+        let demoted = stepped_down(&run, StepDown::RenewalFailed).expect("the master steps down");
         run.notes.iter().filter(|(at, _, note)| *at > demoted + 0.1 && is_read(note)).count()
     };
     assert!(reads_after_demotion(patroni()) > 0, "until HAProxy marks it down");
@@ -139,7 +142,7 @@ fn a_demoted_primary_still_serves_reads() {
 fn failsafe_mode_checks_the_members_in_every_loop() {
     let setup = patroni().with("decision.manager.claim.failsafe", true).etcd(15.0, "machine_crash");
     for run in setup.at(75.0, "machine_crash", node(2)).runs(120) {
-        let at = stepped_down(&run, StepDown::StandbyUnreachable).expect("it steps down");
+        let at = stepped_down(&run, StepDown::StandbyUnreachable).expect("the master steps down");
         assert!((75.0..88.1).contains(&at), "{at}");
         assert_eq!(run.outages().len(), 1);
     }
@@ -160,8 +163,8 @@ fn a_fresh_lease_does_not_lapse_after_etcd_returns() {
 #[test]
 fn a_kubernetes_leader_gives_up_at_the_renew_deadline() {
     for run in preset("kubernetes").etcd(20.5, "freeze").etcd(33.5, "thaw").runs(90) {
-        let at = stepped_down(&run, StepDown::RenewalFailed).expect("it steps down");
+        let at = stepped_down(&run, StepDown::RenewalFailed).expect("the master steps down");
         assert!((30.5..=32.5).contains(&at), "{at}");
-        assert!(!run.masters().is_empty(), "the service recovers");
+        assert!(!run.promoted_nodes().is_empty(), "the service recovers");
     }
 }

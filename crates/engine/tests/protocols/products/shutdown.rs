@@ -16,7 +16,7 @@ fn patroni_releases_its_lock() {
         assert!(promoted < 25.6, "{promoted}");
         // HAProxy needs two checks, 3 s apart.
         assert!(run.downtime() < 7.0, "{}", run.downtime());
-        assert_eq!(run.figures().writes.lost, 0);
+        assert_eq!(run.metrics().writes.lost, 0);
     }
 }
 
@@ -52,9 +52,9 @@ fn keepalived_waits_only_for_the_skew_time() {
 fn pacemaker_leaves_without_being_fenced() {
     for run in preset("pacemaker-corosync").at(10.0, "stop", "master").runs(60) {
         assert_eq!(run.first(is_fencing), None);
-        assert!(run.masters() == [1] && run.downtime() < 4.0, "{:?}", run.outages());
+        assert!(run.promoted_nodes() == [1] && run.downtime() < 4.0, "{:?}", run.outages());
         assert!(run.promotions()[0].0 < 11.0, "{:?}", run.promotions());
-        assert_eq!(run.figures().writes.lost, 0);
+        assert_eq!(run.metrics().writes.lost, 0);
     }
 }
 
@@ -68,7 +68,7 @@ fn a_stopped_standby_is_neither_fenced_nor_waited_for_until_it_returns() {
 }
 
 #[test]
-fn a_stop_that_nobody_hears_is_fenced_like_a_crash() {
+fn an_unnoticed_stop_is_fenced_like_a_crash() {
     let cut = json!({ "cut": { "from": node(0), "to": node(1), "both_ways": false } });
     let run = preset("pacemaker-corosync").act(10.0, &cut).at(10.1, "stop", node(0)).run(60, 1);
     assert!(run.first(is_fencing).is_some());
@@ -97,7 +97,7 @@ fn a_kafka_broker_moves_leadership_first() {
         setup.document.as_object_mut().unwrap().remove("router");
         for run in setup.runs(60) {
             assert!(run.promotions()[0].0 < 20.05, "{:?}", run.promotions());
-            assert!(run.downtime() < 0.5 && run.figures().writes.lost == 0, "{:?}", run.outages());
+            assert!(run.downtime() < 0.5 && run.metrics().writes.lost == 0, "{:?}", run.outages());
         }
     }
 }
@@ -116,9 +116,9 @@ fn every_system_recovers_sooner_from_a_stop_than_from_a_crash_and_loses_nothing(
     ];
     for options in options {
         let end = |action| system(&json!({ "master_standby": options })).at(10.0, action, "master").run(60, 1);
-        let promoted = |run: &super::Outcome| run.ledger.failovers()[0].at;
+        let promoted = |run: &super::Outcome| run.recorder.failovers()[0].at;
         let (stopped, crashed) = (end("stop"), end("process_crash"));
         assert!(promoted(&stopped).us() + 1_500_000 < promoted(&crashed).us(), "{options}");
-        assert_eq!((stopped.figures().writes.lost, stopped.first(is_fencing)), (0, None), "{options}");
+        assert_eq!((stopped.metrics().writes.lost, stopped.first(is_fencing)), (0, None), "{options}");
     }
 }
