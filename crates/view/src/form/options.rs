@@ -30,7 +30,6 @@ impl Form<'_> {
         self.add_options(at, which, true);
     }
 
-    #[inline(never)]
     fn add_options(&mut self, at: &str, which: Which, inner: bool) -> &mut [Field] {
         let before = self.fields.len();
         let (part, all) = options_at(at);

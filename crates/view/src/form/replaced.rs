@@ -22,7 +22,6 @@ pub struct Replaced {
 }
 
 /// Returns every setting that differs between the two documents, those of the system first.
-#[inline(never)]
 pub(super) fn replaced(before: &Value, after: &Value, lang: Lang) -> Vec<Replaced> {
     let [old, new] = [before, after].map(|document| Side::of(document, lang));
     let (system, others): (Vec<_>, Vec<_>) =
