@@ -43,26 +43,28 @@ pub fn action(lang: Lang, action: &Action) -> String {
 
 /// Like [`action`], but uses the system's machine names.
 pub fn action_among(lang: Lang, action: &Action, names: &Names) -> String {
-    let mut done = action.clone();
-    let row = done.row(ANY, ANY);
+    let mut copy = action.clone();
+    let row = copy.row(ANY, ANY);
     let details =
-        [row.fault.map_or_else(String::new, |fault| amount(lang, fault.detail())), whom(lang, row.whom, names)];
+        [row.fault.map_or_else(String::new, |fault| amount(lang, fault.detail())), target_names(lang, row.whom, names)];
     let details: Vec<String> = details.into_iter().rev().filter(|details| !details.is_empty()).collect();
     about(lang, action_label(lang, action).name, &details.join(words!(lang, ", ", "，")))
 }
 
 /// Returns an action's targets, such as "A → B", or an empty string if they are implied.
-pub(super) fn whom(lang: Lang, whom: TargetsMut<'_>, names: &Names) -> String {
-    let of = |whom: &Target| names.target(lang, *whom);
-    match whom {
-        TargetsMut::Machine(on) | TargetsMut::Node(on) | TargetsMut::Server(on) | TargetsMut::Heir(Some(on)) => of(on),
-        TargetsMut::Way(from, to, both_ways) => {
-            format!("{} {} {}", of(from), if both_ways { "↔" } else { "→" }, of(to))
+pub(super) fn target_names(lang: Lang, targets: TargetsMut<'_>, names: &Names) -> String {
+    let name_of = |target: &Target| names.target(lang, *target);
+    match targets {
+        TargetsMut::Machine(on) | TargetsMut::Node(on) | TargetsMut::Server(on) | TargetsMut::Heir(Some(on)) => {
+            name_of(on)
         }
-        TargetsMut::Link((one, other)) => format!("{} ↔ {}", of(one), of(other)),
+        TargetsMut::Way(from, to, both_ways) => {
+            format!("{} {} {}", name_of(from), if both_ways { "↔" } else { "→" }, name_of(to))
+        }
+        TargetsMut::Link((one, other)) => format!("{} ↔ {}", name_of(one), name_of(other)),
         TargetsMut::Groups(groups) => {
             let side = |group: &Vec<Target>| {
-                let names: Vec<String> = group.iter().map(of).collect();
+                let names: Vec<String> = group.iter().map(name_of).collect();
                 names.join(words!(lang, ", ", "、"))
             };
             let sides: Vec<String> = groups.iter().map(side).collect();
@@ -96,36 +98,36 @@ pub(super) fn amount(lang: Lang, detail: Detail<Ha>) -> String {
 }
 
 /// Returns a sentence that says why an action can't be applied.
-pub fn unable(lang: Lang, why: &ActionError) -> String {
-    unable_among(lang, why, &Names::PLAIN)
+pub fn unable(lang: Lang, error: &ActionError) -> String {
+    unable_among(lang, error, &Names::PLAIN)
 }
 
 /// Like [`unable`], but uses the system's machine names.
 #[expect(clippy::too_many_lines, reason = "a flat table with one sentence for each error")]
-pub fn unable_among(lang: Lang, why: &ActionError, names: &Names) -> String {
-    let of = |whom: Target| names.target(lang, whom);
-    let text = match why {
-        ActionError::NoSuchMachine(whom) => {
-            let whom = of(*whom);
-            say!(lang, "This system has no such machine: {whom}.", "该系统中没有这台机器：{whom}。")
+pub fn unable_among(lang: Lang, error: &ActionError, names: &Names) -> String {
+    let name_of = |target: Target| names.target(lang, target);
+    let text = match error {
+        ActionError::NoSuchMachine(target) => {
+            let target = name_of(*target);
+            say!(lang, "This system has no such machine: {target}.", "该系统中没有这台机器：{target}。")
         }
-        ActionError::NobodyIs(whom) => {
-            let whom = of(*whom);
-            say!(lang, "Nobody is {whom} now.", "目前没有{whom}。")
+        ActionError::NobodyIs(target) => {
+            let target = name_of(*target);
+            say!(lang, "Nobody is {target} now.", "目前没有{target}。")
         }
-        ActionError::NotADataNode(whom) => {
-            let whom = of(*whom);
-            say!(lang, "Only a data node can do this, not {whom}.", "此操作只适用于数据节点：{whom} 不是。")
+        ActionError::NotADataNode(target) => {
+            let target = name_of(*target);
+            say!(lang, "Only a data node can do this, not {target}.", "此操作只适用于数据节点：{target} 不是。")
         }
-        ActionError::NotRunning(whom) => {
-            let whom = of(*whom);
-            say!(lang, "Nothing runs on {whom}: start it first.", "{whom} 上没有进程在运行：请先启动它。")
+        ActionError::NotRunning(target) => {
+            let target = name_of(*target);
+            say!(lang, "Nothing runs on {target}: start it first.", "{target} 上没有进程在运行：请先启动它。")
         }
-        ActionError::TooMany(most) => {
+        ActionError::TooMany(max) => {
             say!(
                 lang,
-                "One run keeps at most {most} actions by hand: undo some, or start again.",
-                "一次运行最多保留 {most} 个手动操作：请撤销一些，或重新开始。"
+                "One run keeps at most {max} actions by hand: undo some, or start again.",
+                "一次运行最多保留 {max} 个手动操作：请撤销一些，或重新开始。"
             )
         }
         ActionError::Stateless => {
@@ -133,13 +135,13 @@ pub fn unable_among(lang: Lang, why: &ActionError, names: &Names) -> String {
                 .into()
         }
         ActionError::NoBalancer => words!(lang, "This system has no balancer.", "该系统中没有负载均衡器。").into(),
-        ActionError::IsMaster(whom) => {
-            let whom = of(*whom);
-            say!(lang, "{whom} is master already.", "{whom} 已经是主节点。")
+        ActionError::IsMaster(target) => {
+            let target = name_of(*target);
+            say!(lang, "{target} is master already.", "{target} 已经是主节点。")
         }
-        ActionError::NoBackup(whom) => {
-            let whom = of(*whom);
-            say!(lang, "{whom} has no backup that could be restored.", "{whom} 没有可供恢复的备份。")
+        ActionError::NoBackup(target) => {
+            let target = name_of(*target);
+            say!(lang, "{target} has no backup that could be restored.", "{target} 没有可供恢复的备份。")
         }
         ActionError::SoAlready => {
             words!(lang, "This would change nothing: it is already so.", "无需操作：现在已经是这样。").into()
@@ -156,24 +158,24 @@ pub fn unable_among(lang: Lang, why: &ActionError, names: &Names) -> String {
             "主节点由集群管理器决定：可以让主节点宕机，或让它交出角色。"
         )
         .into(),
-        ActionError::IsAMember(whom) => {
-            let whom = of(*whom);
+        ActionError::IsAMember(target) => {
+            let target = name_of(*target);
             say!(
                 lang,
-                "{whom} belongs to the ensemble already: remove it first.",
-                "{whom} 已是集群管理器的成员：请先将其移除。"
+                "{target} belongs to the ensemble already: remove it first.",
+                "{target} 已是集群管理器的成员：请先将其移除。"
             )
         }
-        ActionError::NotAServer(whom) => {
-            let whom = of(*whom);
-            say!(lang, "{whom} is not a server of the manager.", "{whom} 不是集群管理器的服务器。")
+        ActionError::NotAServer(target) => {
+            let target = name_of(*target);
+            say!(lang, "{target} is not a server of the manager.", "{target} 不是集群管理器的服务器。")
         }
-        ActionError::CannotStandAlone(whom) => {
-            let whom = of(*whom);
+        ActionError::CannotStandAlone(target) => {
+            let target = name_of(*target);
             say!(
                 lang,
-                "{whom} cannot go on alone: only a member like etcd's can that has its data.",
-                "{whom} 无法单独继续运行：只有类似 etcd、数据还在的成员才可以。"
+                "{target} cannot go on alone: only a member like etcd's can that has its data.",
+                "{target} 无法单独继续运行：只有类似 etcd、数据还在的成员才可以。"
             )
         }
         ActionError::NoManager => words!(
@@ -207,8 +209,8 @@ pub fn unable_among(lang: Lang, why: &ActionError, names: &Names) -> String {
             say!(lang, "This system has no zone {zone}.", "该系统中没有可用区 {zone}。")
         }
         ActionError::SameMachine => words!(lang, "Both ends are the same machine.", "两端是同一台机器。").into(),
-        ActionError::OutOfRange(what) => {
-            let (path, expected) = (&what.path, problem::expected(lang, &what.expected));
+        ActionError::OutOfRange(problem) => {
+            let (path, expected) = (&problem.path, problem::expected(lang, &problem.expected));
             say!(lang, "{path}: expected {expected}.", "{path}：应为 {expected}。")
         }
         ActionError::Groups => words!(lang, "A partition has two to four groups.", "网络分区应有二到四个分组。").into(),

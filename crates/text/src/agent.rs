@@ -6,57 +6,57 @@ use ha_lab_systems::ha::note::{AgentNote, Deferral};
 use super::card::countdown;
 use super::{Lang, length};
 
-/// Returns the log message for a note of the agent on `who`.
-pub(super) fn note(lang: Lang, who: &str, note: AgentNote) -> String {
+/// Returns the log message for a note of the agent on `actor`.
+pub(super) fn note(lang: Lang, actor: &str, note: AgentNote) -> String {
     match note {
         AgentNote::Crashed => {
             say!(
                 lang,
-                "the database on {who} is down, and its agent keeps running.",
-                "{who} 的数据库已崩溃，守护进程仍在运行。"
+                "the database on {actor} is down, and its agent keeps running.",
+                "{actor} 的数据库已崩溃，守护进程仍在运行。"
             )
         }
         AgentNote::Restarting { takes_us } => {
             let takes = length(lang, takes_us);
             say!(
                 lang,
-                "the agent on {who} finds the database down and restarts it, which takes {takes}.",
-                "{who} 的守护进程发现数据库已停止，开始就地重启，需要 {takes}。"
+                "the agent on {actor} finds the database down and restarts it, which takes {takes}.",
+                "{actor} 的守护进程发现数据库已停止，开始就地重启，需要 {takes}。"
             )
         }
         AgentNote::ReleasesLock => say!(
             lang,
-            "{who} releases the leader lock, because its database did not start within the start timeout.",
-            "{who} 的数据库没能在启动超时内恢复，于是释放主节点锁。"
+            "{actor} releases the leader lock, because its database did not start within the start timeout.",
+            "{actor} 的数据库没能在启动超时内恢复，于是释放主节点锁。"
         ),
-        AgentNote::Lagging { behind, .. } => lagging(lang, who, behind),
-        _ => say!(lang, "the database on {who} is running again.", "{who} 的数据库已恢复运行。"),
+        AgentNote::Lagging { behind, .. } => lagging(lang, actor, behind),
+        _ => say!(lang, "the database on {actor} is running again.", "{actor} 的数据库已恢复运行。"),
     }
 }
 
 /// Explains why a lagging standby is not promoted.
-pub(super) fn lagging(lang: Lang, who: &str, behind: u32) -> String {
+pub(super) fn lagging(lang: Lang, actor: &str, behind: u32) -> String {
     say!(
         lang,
-        "{who} can't be promoted: it is {behind} writes behind, which exceeds the lag limit.",
-        "{who} 落后 {behind} 次写入，超过了复制延迟上限，不能升为主节点。"
+        "{actor} can't be promoted: it is {behind} writes behind, which exceeds the lag limit.",
+        "{actor} 落后 {behind} 次写入，超过了复制延迟上限，不能升为主节点。"
     )
 }
 
-/// Explains why `who` doesn't start a failover yet.
-pub(super) fn deferred(lang: Lang, who: &str, why: Deferral, left_us: Micros) -> String {
+/// Explains why `actor` doesn't start a failover yet.
+pub(super) fn deferred(lang: Lang, actor: &str, why: Deferral, left_us: Micros) -> String {
     let left = countdown(lang, left_us);
     if why == Deferral::Cooldown {
         say!(
             lang,
-            "{who} doesn't take over: after the last failover, automatic failover is blocked for another {left}.",
-            "{who} 不会接管：上一次故障转移之后的冷却期还剩 {left}。"
+            "{actor} doesn't take over: after the last failover, automatic failover is blocked for another {left}.",
+            "{actor} 不会接管：上一次故障转移之后的冷却期还剩 {left}。"
         )
     } else {
         say!(
             lang,
-            "{who} doesn't confirm the failure yet: its replication connection times out in {left}.",
-            "{who} 暂不确认主节点故障：复制连接还要 {left} 才超时。"
+            "{actor} doesn't confirm the failure yet: its replication connection times out in {left}.",
+            "{actor} 暂不确认主节点故障：复制连接还要 {left} 才超时。"
         )
     }
 }

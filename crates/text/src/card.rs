@@ -193,7 +193,7 @@ pub fn doing(lang: Lang, doing: NodeActivity, names: &Names) -> String {
             let since = countdown(lang, since_us);
             say!(lang, "down for {since}", "已宕机 {since}")
         }
-        NodeActivity::Member(what) => membership(lang, what, names, false),
+        NodeActivity::Member(activity) => membership(lang, activity, names, false),
         NodeActivity::DatabaseDown { restarting: true } => {
             words!(lang, "agent restarts it", "守护进程正在重启它").into()
         }
@@ -207,8 +207,8 @@ pub fn doing(lang: Lang, doing: NodeActivity, names: &Names) -> String {
 }
 
 /// Like [`doing`], but short enough for a small card.
-pub fn doing_briefly(lang: Lang, what: NodeActivity, names: &Names) -> String {
-    match what {
+pub fn doing_briefly(lang: Lang, activity: NodeActivity, names: &Names) -> String {
+    match activity {
         NodeActivity::Master { epoch, .. } => say!(lang, "epoch {epoch}", "纪元 {epoch}"),
         NodeActivity::Follows { silent_us, .. } => {
             let silent = countdown(lang, silent_us);
@@ -237,9 +237,9 @@ pub fn doing_briefly(lang: Lang, what: NodeActivity, names: &Names) -> String {
             let since = countdown(lang, since_us);
             say!(lang, "frozen for {since}", "已冻结 {since}")
         }
-        NodeActivity::Member(what) => membership(lang, what, names, true),
+        NodeActivity::Member(activity) => membership(lang, activity, names, true),
         NodeActivity::HandsOver { .. } | NodeActivity::Starts | NodeActivity::DatabaseDown { .. } => {
-            doing(lang, what, names)
+            doing(lang, activity, names)
         }
     }
 }

@@ -46,19 +46,19 @@ pub fn instead(lang: Lang, found: &str) -> String {
 }
 
 /// Formats the limit on the number of machines, with the current number.
-pub fn machines(lang: Lang, most: usize, has: usize) -> String {
-    let (most, has) = (count(most as u64), count(has as u64));
-    say!(lang, "Machines: at most {most} (now {has})", "机器：至多 {most} 台（现有 {has} 台）")
+pub fn machines(lang: Lang, max: usize, actual: usize) -> String {
+    let (max, actual) = (count(max as u64), count(actual as u64));
+    say!(lang, "Machines: at most {max} (now {actual})", "机器：至多 {max} 台（现有 {actual} 台）")
 }
 
 /// Explains why a solution is rejected without being run.
-pub fn unfit(lang: Lang, why: &InvalidSolution) -> String {
-    match why {
+pub fn unfit(lang: Lang, error: &InvalidSolution) -> String {
+    match error {
         InvalidSolution::NoChallenge => words!(lang, "This step is no challenge.", "这一步不是挑战。").into(),
-        InvalidSolution::Machines { has, most } => say!(
+        InvalidSolution::Machines { has: actual, most: max } => say!(
             lang,
-            "This system has {has} machines; at most {most} are allowed.",
-            "这个系统有 {has} 台机器，最多允许 {most} 台。"
+            "This system has {actual} machines; at most {max} are allowed.",
+            "这个系统有 {actual} 台机器，最多允许 {max} 台。"
         ),
         InvalidSolution::Other { field } => say!(
             lang,

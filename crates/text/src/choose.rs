@@ -116,8 +116,8 @@ pub fn design(lang: Lang, design: &Design) -> &'static str {
 }
 
 /// Returns the title of a design's scenario, in both languages.
-pub fn title(of: &Design) -> Text {
-    Text { en: design(Lang::En, of).into(), zh: design(Lang::Zh, of).into() }
+pub fn title(subject: &Design) -> Text {
+    Text { en: design(Lang::En, subject).into(), zh: design(Lang::Zh, subject).into() }
 }
 
 /// The description of the scenario in which the master crashes.
@@ -153,9 +153,9 @@ pub fn fault_story(fault: InjectedFault) -> Text {
 pub fn results(lang: Lang, verdict: &Verdict) -> Vec<(&'static str, String)> {
     let t = lang.choose();
     // The double faults are simulated without replication lag, so they can lose less than a single crash.
-    let double = |seen: FaultImpact| match (seen.lost, verdict.crash.lost) {
+    let double = |impact: FaultImpact| match (impact.lost, verdict.crash.lost) {
         (0, 1..) => words!(lang, "loses no more than a single crash", "丢失的写入不多于单点宕机").into(),
-        _ => double_fault(lang, seen),
+        _ => double_fault(lang, impact),
     };
     let rows = [
         (t.replication, Some(mode(lang, verdict.replication.mode).to_owned())),
@@ -163,7 +163,7 @@ pub fn results(lang: Lang, verdict: &Verdict) -> Vec<(&'static str, String)> {
         (t.crash, Some(seen(lang, verdict.crash))),
         (t.zone, verdict.zone.map(|zone| seen(lang, zone))),
         (t.split, verdict.split.map(|split| seen(lang, split))),
-        (t.double_fault, verdict.double_fault.map(|(_, seen)| double(seen))),
+        (t.double_fault, verdict.double_fault.map(|(_, impact)| double(impact))),
         (t.year, Some(year(lang, verdict.availability))),
         (t.count, Some(verdict.machines.to_string())),
     ];
@@ -200,11 +200,11 @@ pub fn replication(lang: Lang, replication: Replication) -> String {
 }
 
 /// What a double fault cost. The length of the outage is left out, because it mostly depends on when the standby returns.
-pub fn double_fault(lang: Lang, seen: FaultImpact) -> String {
-    if seen.lost > 0 {
-        let writes = duration(lang, seen.lost_us());
+pub fn double_fault(lang: Lang, impact: FaultImpact) -> String {
+    if impact.lost > 0 {
+        let writes = duration(lang, impact.lost_us());
         say!(lang, "{writes} of writes lost", "丢失 {writes}的写入")
-    } else if seen.outage_us.is_some() {
+    } else if impact.outage_us.is_some() {
         words!(lang, "no writes lost", "不丢写入").into()
     } else {
         words!(lang, "no writes lost; down until repaired", "不丢写入，修复前不可用").into()
@@ -212,8 +212,8 @@ pub fn double_fault(lang: Lang, seen: FaultImpact) -> String {
 }
 
 /// The settings or limits of the real product that the results of a design depend on.
-pub fn note(lang: Lang, design: &Design, needs: &Requirements) -> Option<&'static str> {
-    let existing = needs.has.filter(|has| *has == Product::Redis);
+pub fn note(lang: Lang, design: &Design, requirements: &Requirements) -> Option<&'static str> {
+    let existing = requirements.has.filter(|has| *has == Product::Redis);
     Some(match design.product().or(existing)? {
         Product::Redis => words!(
             lang,
@@ -240,16 +240,16 @@ pub fn note(lang: Lang, design: &Design, needs: &Requirements) -> Option<&'stati
 }
 
 /// Describes the outage and data loss that an injected fault caused.
-pub fn seen(lang: Lang, seen: FaultImpact) -> String {
-    let down = match seen.outage_us {
+pub fn seen(lang: Lang, impact: FaultImpact) -> String {
+    let down = match impact.outage_us {
         None => lang.choose().repaired.into(),
         Some(0) => words!(lang, "no outage", "没有中断").into(),
         Some(us) => duration(lang, us),
     };
-    if seen.lost == 0 {
+    if impact.lost == 0 {
         return down;
     }
-    let writes = duration(lang, seen.lost_us());
+    let writes = duration(lang, impact.lost_us());
     say!(lang, "{down}; {writes} of writes lost", "{down}，丢失 {writes}的写入")
 }
 
@@ -261,28 +261,28 @@ pub fn year(lang: Lang, availability: Share) -> String {
 }
 
 /// Describes a requirement that a design misses.
-pub fn lack(lang: Lang, lack: Shortfall, of: &Verdict) -> String {
+pub fn lack(lang: Lang, shortfall: Shortfall, verdict: &Verdict) -> String {
     let cost = |impact: Option<FaultImpact>| impact.map_or_else(String::new, |impact| seen(lang, impact));
-    match lack {
+    match shortfall {
         Shortfall::OnCall => words!(lang, "Somebody has to be on call.", "需要有人昼夜值班。").into(),
         Shortfall::Machines => {
-            let machines = of.machines;
+            let machines = verdict.machines;
             say!(lang, "It takes {machines} machines.", "需要 {machines} 台机器。")
         }
         Shortfall::Outage => {
-            let cost = cost(Some(of.crash));
+            let cost = cost(Some(verdict.crash));
             say!(lang, "Down too long when the master dies: {cost}.", "主节点宕机时停得太久：{cost}。")
         }
         Shortfall::Loss => {
-            let cost = duration(lang, of.crash.lost_us().max(of.zone.unwrap_or_default().lost_us()));
+            let cost = duration(lang, verdict.crash.lost_us().max(verdict.zone.unwrap_or_default().lost_us()));
             say!(lang, "It loses confirmed writes: {cost} of them.", "会丢失已确认的写入：{cost}的量。")
         }
         Shortfall::Zone => {
-            let cost = cost(of.zone);
+            let cost = cost(verdict.zone);
             say!(lang, "Down too long when a zone fails: {cost}.", "可用区故障时停得太久：{cost}。")
         }
         Shortfall::Split => {
-            let cost = duration(lang, of.split.unwrap_or_default().lost_us());
+            let cost = duration(lang, verdict.split.unwrap_or_default().lost_us());
             say!(
                 lang,
                 "When the network splits, there are two masters: {cost} of writes are lost.",
@@ -290,8 +290,9 @@ pub fn lack(lang: Lang, lack: Shortfall, of: &Verdict) -> String {
             )
         }
         Shortfall::DoubleFault => {
-            let (fault, seen) = of.double_fault.unwrap_or((InjectedFault::StandbyThenMaster, FaultImpact::default()));
-            let cost = duration(lang, seen.lost_us());
+            let (fault, impact) =
+                verdict.double_fault.unwrap_or((InjectedFault::StandbyThenMaster, FaultImpact::default()));
+            let cost = duration(lang, impact.lost_us());
             if fault == InjectedFault::StandbyThenMaster {
                 say!(
                     lang,
@@ -313,15 +314,15 @@ pub fn lack(lang: Lang, lack: Shortfall, of: &Verdict) -> String {
         )
         .into(),
         Shortfall::Year => {
-            let year = year(lang, of.availability);
+            let year = year(lang, verdict.availability);
             say!(lang, "Its year is not good enough: {year}.", "全年可用性不够：{year}。")
         }
     }
 }
 
 /// Describes a design's main weakness.
-pub fn weak(lang: Lang, weak: Weakness) -> String {
-    match weak {
+pub fn weak(lang: Lang, weakness: Weakness) -> String {
+    match weakness {
         Weakness::Loses => words!(lang, "What was confirmed last can be lost.", "最后确认的写入可能丢失。").into(),
         Weakness::DoubleFault => {
             words!(lang, "A double fault loses acknowledged writes.", "双重故障会丢失已确认的写入。").into()
@@ -347,11 +348,11 @@ pub fn weak(lang: Lang, weak: Weakness) -> String {
 }
 
 /// Formats the longest failover time that still meets the objective.
-pub fn way(lang: Lang, way: &Sizing) -> String {
+pub fn way(lang: Lang, sizing: &Sizing) -> String {
     let t = lang.choose();
-    match way.failover_s {
+    match sizing.failover_s {
         None => t.impossible.into(),
-        Some(_) if way.copies == 1 => "–".into(),
+        Some(_) if sizing.copies == 1 => "–".into(),
         Some(seconds) if seconds >= 86_400.0 => t.anything.into(),
         Some(seconds) => calculator::time(lang, seconds),
     }

@@ -44,12 +44,12 @@ pub fn shards(lang: Lang, shards: &[u8]) -> String {
 
 /// Lists the shards that a worker owns or, if it owns none, those that it has replicas of.
 pub fn owns(lang: Lang, owned: &[u8], held: &[u8]) -> String {
-    let (mine, copies) = (numbers(lang, owned), numbers(lang, held));
+    let (owned_list, copies) = (numbers(lang, owned), numbers(lang, held));
     match (owned.len(), held.len()) {
         (0, 0) => words!(lang, "holds nothing", "没有分片").into(),
         (0, _) => say!(lang, "copies of {copies}", "持有副本 {copies}"),
-        (1, _) => say!(lang, "owns shard {mine}", "拥有分片 {mine}"),
-        _ => say!(lang, "owns shards {mine}", "拥有分片 {mine}"),
+        (1, _) => say!(lang, "owns shard {owned_list}", "拥有分片 {owned_list}"),
+        _ => say!(lang, "owns shards {owned_list}", "拥有分片 {owned_list}"),
     }
 }
 
@@ -79,8 +79,8 @@ pub fn why_without_owner(lang: Lang, shard: u8, lost: bool) -> String {
 
 /// Formats the time left on a worker's lease or session, with its label.
 pub fn claim_left(lang: Lang, left_us: Micros, names: &Names) -> String {
-    let (claim, left) = (claim(lang, names), countdown(lang, left_us));
-    say!(lang, "{claim} {left}", "{claim} {left}")
+    let (lease_word, left) = (claim(lang, names), countdown(lang, left_us));
+    say!(lang, "{lease_word} {left}", "{lease_word} {left}")
 }
 
 /// Formats the time left without a label, for the inspector.
@@ -182,9 +182,9 @@ pub fn survives(lang: Lang, members: usize, losses: usize, even: bool) -> String
 }
 
 /// Explains that too few voters are up for a majority, and what that blocks.
-pub fn no_majority(lang: Lang, of: MajorityDecides, up: usize, voters: usize) -> String {
+pub fn no_majority(lang: Lang, decisions: MajorityDecides, up: usize, voters: usize) -> String {
     let needed = voters / 2 + 1;
-    match of {
+    match decisions {
         MajorityDecides::Everything => say!(
             lang,
             "{up} of {voters} up, {needed} needed: nothing can be decided",

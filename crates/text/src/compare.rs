@@ -62,8 +62,8 @@ impl Lang {
 }
 
 /// Names a run by its position: "Run 1" or "Run 2".
-pub fn run(lang: Lang, place: usize) -> String {
-    let number = place + 1;
+pub fn run(lang: Lang, index: usize) -> String {
+    let number = index + 1;
     say!(lang, "Run {number}", "运行 {number}")
 }
 
@@ -74,46 +74,51 @@ pub fn differ(lang: Lang, settings: usize) -> String {
 
 /// Describes where two runs first diverge.
 pub fn difference(lang: Lang, difference: &Divergence, names: [&Names; 2]) -> String {
-    let [one, other] = [0, 1].map(|place| run(lang, place));
-    let here = usize::from(difference.of[0].is_none());
-    let (here, there, who) = if here == 0 { (&one, &other, names[0]) } else { (&other, &one, names[1]) };
+    let [first, second] = [0, 1].map(|index| run(lang, index));
+    let this_run = usize::from(difference.of[0].is_none());
+    let (this_run, other_run, side_names) =
+        if this_run == 0 { (&first, &second, names[0]) } else { (&second, &first, names[1]) };
     match difference.of {
         [Some(KeyEvent::Master(a)), Some(KeyEvent::Master(b))] => {
             let (a, b) = (machine(lang, a, names[0]), machine(lang, b, names[1]));
-            say!(lang, "{one}: {a} takes over. {other}: {b} does.", "{one}：{a} 接管。{other}：{b} 接管。")
+            say!(lang, "{first}: {a} takes over. {second}: {b} does.", "{first}：{a} 接管。{second}：{b} 接管。")
         }
         [Some(KeyEvent::Lost(a)), Some(KeyEvent::Lost(b))] => {
             let (a, b) = (count(a), count(b));
             say!(
                 lang,
-                "{one} loses {a} acknowledged writes, {other} loses {b}.",
-                "{one} 丢失 {a} 条已确认的写入，{other} 丢失 {b} 条。"
+                "{first} loses {a} acknowledged writes, {second} loses {b}.",
+                "{first} 丢失 {a} 条已确认的写入，{second} 丢失 {b} 条。"
             )
         }
         [Some(KeyEvent::Request(a)), Some(KeyEvent::Request(b))] => {
             let (a, b) = (outcome(lang, a), outcome(lang, b));
             say!(
                 lang,
-                "The same request {a} in {one}, and {b} in {other}.",
-                "同一个请求，在{one} 中{a}，在{other} 中{b}。"
+                "The same request {a} in {first}, and {b} in {second}.",
+                "同一个请求，在{first} 中{a}，在{second} 中{b}。"
             )
         }
         [Some(KeyEvent::Master(node)), _] | [_, Some(KeyEvent::Master(node))] => {
-            let node = machine(lang, node, who);
+            let node = machine(lang, node, side_names);
             say!(
                 lang,
-                "{here}: {node} takes over. {there}: not at that time.",
-                "{here}：{node} 接管。{there}：此时没有接管。"
+                "{this_run}: {node} takes over. {other_run}: not at that time.",
+                "{this_run}：{node} 接管。{other_run}：此时没有接管。"
             )
         }
         [Some(KeyEvent::Down), _] | [_, Some(KeyEvent::Down)] => {
             say!(
                 lang,
-                "{here}: an outage begins. {there}: the service goes on.",
-                "{here}：服务中断。{there}：服务照常。"
+                "{this_run}: an outage begins. {other_run}: the service goes on.",
+                "{this_run}：服务中断。{other_run}：服务照常。"
             )
         }
-        _ => say!(lang, "{here}: the service is back. {there}: not yet.", "{here}：服务恢复。{there}：尚未恢复。"),
+        _ => say!(
+            lang,
+            "{this_run}: the service is back. {other_run}: not yet.",
+            "{this_run}：服务恢复。{other_run}：尚未恢复。"
+        ),
     }
 }
 
@@ -165,9 +170,9 @@ pub fn amount(lang: Lang, amount: MetricValue) -> String {
 }
 
 /// Formats the second run's difference from the first: "+3.2 s", "−4".
-pub fn by(lang: Lang, (way, by): (Ordering, MetricValue)) -> String {
+pub fn by(lang: Lang, (ordering, by): (Ordering, MetricValue)) -> String {
     let by = amount(lang, by);
-    match way {
+    match ordering {
         Ordering::Less => format!("−{by}"),
         Ordering::Equal => lang.compare().equal.to_owned(),
         Ordering::Greater => format!("+{by}"),
@@ -190,23 +195,27 @@ pub fn tenths(lang: Lang, tenth: &str, ninth: &str) -> String {
 
 /// Says for how many seeds the second run was better, and for how many it was worse.
 pub fn in_worlds(lang: Lang, better: usize, worse: usize, all: usize) -> String {
-    let one = run(lang, 0);
-    let other = run(lang, 1);
+    let first = run(lang, 0);
+    let second = run(lang, 1);
     let same = all - better - worse;
     match (better, worse) {
         (0, 0) => say!(lang, "Equal in all {all}.", "{all} 次都相同。"),
-        (_, 0) if same == 0 => say!(lang, "{other} is better in all {all}.", "{all} 次都是{other} 更好。"),
-        (0, _) if same == 0 => say!(lang, "{one} is better in all {all}.", "{all} 次都是{one} 更好。"),
+        (_, 0) if same == 0 => say!(lang, "{second} is better in all {all}.", "{all} 次都是{second} 更好。"),
+        (0, _) if same == 0 => say!(lang, "{first} is better in all {all}.", "{all} 次都是{first} 更好。"),
         (_, 0) => {
-            say!(lang, "{other} is better in {better}, equal in {same}.", "{other} 有 {better} 次更好，{same} 次相同。")
+            say!(
+                lang,
+                "{second} is better in {better}, equal in {same}.",
+                "{second} 有 {better} 次更好，{same} 次相同。"
+            )
         }
         (0, _) => {
-            say!(lang, "{one} is better in {worse}, equal in {same}.", "{one} 有 {worse} 次更好，{same} 次相同。")
+            say!(lang, "{first} is better in {worse}, equal in {same}.", "{first} 有 {worse} 次更好，{same} 次相同。")
         }
         _ => say!(
             lang,
-            "{other} is better in {better}, {one} in {worse}.",
-            "{other} 有 {better} 次更好，{one} 有 {worse} 次更好。"
+            "{second} is better in {better}, {first} in {worse}.",
+            "{second} 有 {better} 次更好，{first} 有 {worse} 次更好。"
         ),
     }
 }

@@ -42,46 +42,46 @@ pub fn term_heading(lang: Lang) -> &'static str {
 /// Returns a note's log message in an ensemble's terms, or `None` if the master and standby wording applies.
 pub fn note(lang: Lang, machine: MachineId, note: &Note, names: &Names) -> Option<String> {
     let name = |machine| names.name(lang, machine);
-    let (who, epoch_word, members) = (name(machine), epoch_word(lang, names), names.voters);
+    let (actor, epoch_word, members) = (name(machine), epoch_word(lang, names), names.voters);
     Some(match *note {
         Note::Routed { to, epoch } if epoch > 0 => {
             let to = name(to);
             say!(
                 lang,
-                "{who} now sends writes to {to}, {epoch_word} {epoch}.",
-                "{who} 现在把写请求发往 {to}，{epoch_word} {epoch}。"
+                "{actor} now sends writes to {to}, {epoch_word} {epoch}.",
+                "{actor} 现在把写请求发往 {to}，{epoch_word} {epoch}。"
             )
         }
         Note::StaleRefused { from, epoch, newest, .. } => {
             let from = name(from);
             say!(
                 lang,
-                "{who} refuses what comes from {from}: its {epoch_word} {epoch} is over, the newest is {newest}.",
-                "{who} 拒绝来自 {from} 的消息：{epoch_word} {epoch} 已过时，最新是 {newest}。"
+                "{actor} refuses what comes from {from}: its {epoch_word} {epoch} is over, the newest is {newest}.",
+                "{actor} 拒绝来自 {from} 的消息：{epoch_word} {epoch} 已过时，最新是 {newest}。"
             )
         }
         Note::BecameMaster { epoch, base, .. } => {
             let at = base.index;
             say!(
                 lang,
-                "{who} is leader of {epoch_word} {epoch} and serves: a majority has what it inherited, up to log {at}.",
-                "{who} 成为{epoch_word} {epoch} 的领导者并开始服务：它继承的日志（到 {at} 为止）已在多数派上。"
+                "{actor} is leader of {epoch_word} {epoch} and serves: a majority has what it inherited, up to log {at}.",
+                "{actor} 成为{epoch_word} {epoch} 的领导者并开始服务：它继承的日志（到 {at} 为止）已在多数派上。"
             )
         }
         Note::SteppedDown { epoch, why } => {
             let why = step_down(lang, why, names);
             say!(
                 lang,
-                "{who} is leader of {epoch_word} {epoch} no longer: {why}.",
-                "{who} 不再是{epoch_word} {epoch} 的领导者：{why}。"
+                "{actor} is leader of {epoch_word} {epoch} no longer: {why}.",
+                "{actor} 不再是{epoch_word} {epoch} 的领导者：{why}。"
             )
         }
         Note::Follows { master, epoch } => {
             let leader = name(master);
             say!(
                 lang,
-                "{who} follows the leader {leader} in {epoch_word} {epoch}.",
-                "{who} 在{epoch_word} {epoch} 跟随领导者 {leader}。"
+                "{actor} follows the leader {leader} in {epoch_word} {epoch}.",
+                "{actor} 在{epoch_word} {epoch} 跟随领导者 {leader}。"
             )
         }
         Note::Acknowledged { id, pos, standbys } => {
@@ -89,57 +89,57 @@ pub fn note(lang: Lang, machine: MachineId, note: &Note, names: &Names) -> Optio
             let have = u32::from(standbys) + 1;
             say!(
                 lang,
-                "{who} acknowledges request {number} of site {site} at log {at}: {have} of {members} members have it.",
-                "{who} 确认站点 {site} 的请求 {number}，日志 {at}：{members} 个成员中 {have} 个已落盘。"
+                "{actor} acknowledges request {number} of site {site} at log {at}: {have} of {members} members have it.",
+                "{actor} 确认站点 {site} 的请求 {number}，日志 {at}：{members} 个成员中 {have} 个已落盘。"
             )
         }
         Note::Rewound { to, dropped } => {
             let at = to.index;
             say!(
                 lang,
-                "{who} throws away log entries that its leader does not have, {dropped} in number; its log ends at {at} \
+                "{actor} throws away log entries that its leader does not have, {dropped} in number; its log ends at {at} \
                  now.",
-                "{who} 丢弃领导者没有的日志条目，共 {dropped} 条；它的日志现在到 {at} 为止。"
+                "{actor} 丢弃领导者没有的日志条目，共 {dropped} 条；它的日志现在到 {at} 为止。"
             )
         }
         Note::Copied { pos } => {
             let at = pos.index;
             say!(
                 lang,
-                "{who} was too far behind: it has taken over its leader's snapshot up to log {at}.",
-                "{who} 落后太多：已接收领导者到日志 {at} 为止的快照。"
+                "{actor} was too far behind: it has taken over its leader's snapshot up to log {at}.",
+                "{actor} 落后太多：已接收领导者到日志 {at} 为止的快照。"
             )
         }
         Note::SwitchoverBegan { to } => {
             let to = name(to);
             say!(
                 lang,
-                "{who} hands the leadership over to {to}: it takes no more writes.",
-                "{who} 把领导权移交给 {to}：不再接受写入。"
+                "{actor} hands the leadership over to {to}: it takes no more writes.",
+                "{actor} 把领导权移交给 {to}：不再接受写入。"
             )
         }
         Note::SwitchoverFailed { to } if names.dialect == Terminology::Zab => {
             let to = name(to);
             say!(
                 lang,
-                "{who} cannot hand over to {to}: Zab knows no transfer of leadership.",
-                "{who} 无法移交给 {to}：Zab 不支持领导权移交。"
+                "{actor} cannot hand over to {to}: Zab knows no transfer of leadership.",
+                "{actor} 无法移交给 {to}：Zab 不支持领导权移交。"
             )
         }
         Note::SwitchoverFailed { to } => {
             let to = name(to);
             say!(
                 lang,
-                "{who} gives up handing over to {to} and goes on as leader.",
-                "{who} 放弃移交给 {to}，继续担任领导者。"
+                "{actor} gives up handing over to {to} and goes on as leader.",
+                "{actor} 放弃移交给 {to}，继续担任领导者。"
             )
         }
-        _ => return election_note(lang, &who, note, names),
+        _ => return election_note(lang, &actor, note, names),
     })
 }
 
 /// Returns the log message for a note about failure detection or an election, and `None` for any other note.
-fn election_note(lang: Lang, who: &str, note: &Note, names: &Names) -> Option<String> {
+fn election_note(lang: Lang, actor: &str, note: &Note, names: &Names) -> Option<String> {
     let name = |machine| names.name(lang, machine);
     let (epoch_word, members) = (epoch_word(lang, names), names.voters);
     Some(match *note {
@@ -148,76 +148,76 @@ fn election_note(lang: Lang, who: &str, note: &Note, names: &Names) -> Option<St
             let leader = name(master);
             say!(
                 lang,
-                "{who} misses its leader {leader}: their connection is closed.",
-                "{who} 认为领导者 {leader} 已失联：连接已关闭。"
+                "{actor} misses its leader {leader}: their connection is closed.",
+                "{actor} 认为领导者 {leader} 已失联：连接已关闭。"
             )
         }
         Note::Suspected { master, silent_us } => {
             let (leader, silent) = (name(master), duration(lang, silent_us));
             say!(
                 lang,
-                "{who} misses its leader {leader}: nothing heard for {silent}.",
-                "{who} 认为领导者 {leader} 已失联：已有 {silent}没有收到它的消息。"
+                "{actor} misses its leader {leader}: nothing heard for {silent}.",
+                "{actor} 认为领导者 {leader} 已失联：已有 {silent}没有收到它的消息。"
             )
         }
-        Note::NoMaster { silent_us: 0 } => say!(lang, "{who} knows no leader.", "{who} 不知道谁是领导者。"),
+        Note::NoMaster { silent_us: 0 } => say!(lang, "{actor} knows no leader.", "{actor} 不知道谁是领导者。"),
         Note::NoMaster { silent_us } => {
             let silent = duration(lang, silent_us);
             say!(
                 lang,
-                "{who} knows no leader, and has heard of none for {silent}.",
-                "{who} 不知道谁是领导者，已有 {silent}没有收到任何领导者的消息。"
+                "{actor} knows no leader, and has heard of none for {silent}.",
+                "{actor} 不知道谁是领导者，已有 {silent}没有收到任何领导者的消息。"
             )
         }
         Note::Trusted { master } => {
             let leader = name(master);
-            say!(lang, "{who} hears its leader {leader} again.", "{who} 又收到了领导者 {leader} 的消息。")
+            say!(lang, "{actor} hears its leader {leader} again.", "{actor} 又收到了领导者 {leader} 的消息。")
         }
         Note::Canvassing { epoch, last } => {
             let at = last.index;
             say!(
                 lang,
-                "{who} is a candidate: it raises its {epoch_word} to {epoch}, votes for itself and asks the others; its log ends \
+                "{actor} is a candidate: it raises its {epoch_word} to {epoch}, votes for itself and asks the others; its log ends \
                  at {at}.",
-                "{who} 成为候选人：把{epoch_word}升到 {epoch}，投票给自己并向其他成员拉票；它的日志到 {at} 为止。"
+                "{actor} 成为候选人：把{epoch_word}升到 {epoch}，投票给自己并向其他成员拉票；它的日志到 {at} 为止。"
             )
         }
         Note::Voted { candidate, epoch, why: Refusal::None } => {
             let candidate = name(candidate);
             say!(
                 lang,
-                "{who} votes for {candidate} in {epoch_word} {epoch}.",
-                "{who} 在{epoch_word} {epoch} 把选票投给 {candidate}。"
+                "{actor} votes for {candidate} in {epoch_word} {epoch}.",
+                "{actor} 在{epoch_word} {epoch} 把选票投给 {candidate}。"
             )
         }
         Note::Voted { candidate, epoch, why } => {
             let (candidate, why) = (name(candidate), vote_refused(lang, why));
             say!(
                 lang,
-                "{who} refuses {candidate} its vote in {epoch_word} {epoch}: {why}.",
-                "{who} 在{epoch_word} {epoch} 拒绝投票给 {candidate}：{why}。"
+                "{actor} refuses {candidate} its vote in {epoch_word} {epoch}: {why}.",
+                "{actor} 在{epoch_word} {epoch} 拒绝投票给 {candidate}：{why}。"
             )
         }
         Note::Decided { epoch, votes, .. } if names.dialect == Terminology::Zab => {
             say!(
                 lang,
-                "{who} has a quorum that follows it, {votes} of {members}: it proposes epoch {epoch}.",
-                "{members} 个成员中已有 {votes} 个跟随 {who}，达到法定人数：它提议纪元 {epoch}。"
+                "{actor} has a quorum that follows it, {votes} of {members}: it proposes epoch {epoch}.",
+                "{members} 个成员中已有 {votes} 个跟随 {actor}，达到法定人数：它提议纪元 {epoch}。"
             )
         }
         Note::Decided { epoch, votes, .. } => {
             say!(
                 lang,
-                "{who} is elected in {epoch_word} {epoch} with {votes} of {members} votes; it cannot commit before an entry of its \
+                "{actor} is elected in {epoch_word} {epoch} with {votes} of {members} votes; it cannot commit before an entry of its \
                  own has a majority.",
-                "{who} 在{epoch_word} {epoch} 当选，{members} 票中得到 {votes} 票；自己的日志条目复制到多数派之前，还不能提交。"
+                "{actor} 在{epoch_word} {epoch} 当选，{members} 票中得到 {votes} 票；自己的日志条目复制到多数派之前，还不能提交。"
             )
         }
         Note::CanvassFailed { epoch, votes, needed } => {
             say!(
                 lang,
-                "{who} is not elected in {epoch_word} {epoch}: {votes} of {members} votes, {needed} were needed.",
-                "{who} 在{epoch_word} {epoch} 未能当选：{members} 票中得到 {votes} 票，需要 {needed} 票。"
+                "{actor} is not elected in {epoch_word} {epoch}: {votes} of {members} votes, {needed} were needed.",
+                "{actor} 在{epoch_word} {epoch} 未能当选：{members} 票中得到 {votes} 票，需要 {needed} 票。"
             )
         }
         _ => return None,
@@ -226,7 +226,7 @@ fn election_note(lang: Lang, who: &str, note: &Note, names: &Names) -> Option<St
 
 /// Returns the log message for a note that only ensembles produce.
 pub fn own_note(lang: Lang, machine: MachineId, note: &Note, names: &Names) -> String {
-    let who = names.name(lang, machine);
+    let actor = names.name(lang, machine);
     match *note {
         Note::Repeated { id, first, pos, twice } => {
             let (number, site) = (id.ordinal, u32::from(id.site) + 1);
@@ -234,27 +234,27 @@ pub fn own_note(lang: Lang, machine: MachineId, note: &Note, names: &Names) -> S
             if twice {
                 say!(
                     lang,
-                    "{who} applies request {number} of site {site} a second time, at log {again}: it was applied at {first} \
+                    "{actor} applies request {number} of site {site} a second time, at log {again}: it was applied at {first} \
                      already, and without idempotence keys nobody can tell.",
-                    "{who} 在日志 {again} 再次执行了站点 {site} 的请求 {number}：它在 {first} 已执行过，没有幂等键就无从分辨。"
+                    "{actor} 在日志 {again} 再次执行了站点 {site} 的请求 {number}：它在 {first} 已执行过，没有幂等键就无从分辨。"
                 )
             } else {
                 say!(
                     lang,
-                    "{who} recognises request {number} of site {site} at log {again}: it was applied at {first}, and is not \
+                    "{actor} recognises request {number} of site {site} at log {again}: it was applied at {first}, and is not \
                      applied twice.",
-                    "{who} 在日志 {again} 认出站点 {site} 的请求 {number}：它在 {first} 已执行过，不会重复执行。"
+                    "{actor} 在日志 {again} 认出站点 {site} 的请求 {number}：它在 {first} 已执行过，不会重复执行。"
                 )
             }
         }
         Note::Outside => say!(
             lang,
-            "{who} has lost its disk and what it promised: it takes no part until it is replaced as a new member.",
-            "{who} 的磁盘已损坏，做过的承诺也随之丢失：必须移除后作为新成员加入，才能重新参与。"
+            "{actor} has lost its disk and what it promised: it takes no part until it is replaced as a new member.",
+            "{actor} 的磁盘已损坏，做过的承诺也随之丢失：必须移除后作为新成员加入，才能重新参与。"
         ),
-        Note::Raft(note) => raft_note(lang, &who, &note, names),
-        Note::Zab(note) => zab_note(lang, &who, &note, names),
-        _ => who,
+        Note::Raft(note) => raft_note(lang, &actor, &note, names),
+        Note::Zab(note) => zab_note(lang, &actor, &note, names),
+        _ => actor,
     }
 }
 
@@ -333,10 +333,10 @@ pub fn kind(lang: Lang, kind: Kind) -> &'static str {
 
 /// Describes an ensemble's message with its key fields. Returns `None` for other messages.
 pub fn message(lang: Lang, brief: &Brief, names: &Names) -> Option<String> {
-    let Brief { kind: what, epoch, number, count, .. } = *brief;
+    let Brief { kind: message_kind, epoch, number, count, .. } = *brief;
     let epoch_word = epoch_word(lang, names);
-    let name = kind(lang, what);
-    let details = match what {
+    let name = kind(lang, message_kind);
+    let details = match message_kind {
         Kind::Canvass | Kind::VoteGranted | Kind::VoteRefused if count == 1 => {
             say!(lang, "pre-vote for {epoch_word} {epoch}", "预投票，{epoch_word} {epoch}")
         }
@@ -500,10 +500,10 @@ pub enum MemberActivity {
 }
 
 /// Returns the status line of a member's card.
-pub fn membership(lang: Lang, what: MemberActivity, names: &Names, brief: bool) -> String {
+pub fn membership(lang: Lang, activity: MemberActivity, names: &Names, brief: bool) -> String {
     let name = |machine| names.name(lang, machine);
     let epoch_word = epoch_word(lang, names);
-    match what {
+    match activity {
         MemberActivity::Takes { term: 0 } if brief => words!(lang, "no epoch yet", "纪元未定").into(),
         MemberActivity::Leads { term, .. } | MemberActivity::Takes { term } if brief => {
             say!(lang, "{epoch_word} {term}", "{epoch_word} {term}")
@@ -516,12 +516,12 @@ pub fn membership(lang: Lang, what: MemberActivity, names: &Names, brief: bool) 
             say!(lang, "{votes} of {needed} votes", "已得 {votes}/{needed} 票")
         }
         MemberActivity::Spare | MemberActivity::Removed if brief => words!(lang, "has no vote", "没有投票权").into(),
-        MemberActivity::Leads { term, with, of: members, beat_us } => {
+        MemberActivity::Leads { term, with: in_contact, of: members, beat_us } => {
             let beat = countdown(lang, beat_us);
             say!(
                 lang,
-                "{epoch_word} {term} · hears {with} of {members} · next heartbeat in {beat}",
-                "{epoch_word} {term} · {members} 个成员中联系得上 {with} 个 · {beat}后发下一次心跳"
+                "{epoch_word} {term} · hears {in_contact} of {members} · next heartbeat in {beat}",
+                "{epoch_word} {term} · {members} 个成员中联系得上 {in_contact} 个 · {beat}后发下一次心跳"
             )
         }
         // A Zab leader has no new epoch until a quorum has reported its accepted epochs.
@@ -584,8 +584,8 @@ pub fn membership(lang: Lang, what: MemberActivity, names: &Names, brief: bool) 
 }
 
 /// Like [`role`], but short enough for a small card.
-pub fn role_briefly(lang: Lang, of: Role) -> &'static str {
-    if of == Role::PreCandidate { words!(lang, "Pre-vote", "预投票") } else { role(lang, of) }
+pub fn role_briefly(lang: Lang, member_role: Role) -> &'static str {
+    if member_role == Role::PreCandidate { words!(lang, "Pre-vote", "预投票") } else { role(lang, member_role) }
 }
 
 /// Returns the name of a member's role.

@@ -266,8 +266,8 @@ fn quoted(lang: Lang, names: &[String]) -> String {
 }
 
 /// Explains why a list can't be evaluated, and how to fix it.
-pub fn refusal(lang: Lang, why: &EvaluationError) -> String {
-    match why {
+pub fn refusal(lang: Lang, error: &EvaluationError) -> String {
+    match error {
         EvaluationError::Empty => words!(lang, "There is nothing in this list.", "清单是空的。").into(),
         EvaluationError::TooLong => words!(lang, "The list is longer than 2 MB.", "清单超过 2 MB。").into(),
         EvaluationError::TooMany => words!(lang, "The list has more than 10,000 rows.", "清单超过 10000 行。").into(),
@@ -329,7 +329,7 @@ pub fn refusal(lang: Lang, why: &EvaluationError) -> String {
         )
         .into(),
         EvaluationError::Nothing { remarks } => {
-            let first = remarks.first().map_or_else(String::new, |one| remark(lang, one));
+            let first = remarks.first().map_or_else(String::new, |first_remark| remark(lang, first_remark));
             say!(lang, "No row can be counted. {first}", "没有一行可以计入。{first}")
         }
         EvaluationError::Period => {
@@ -347,7 +347,7 @@ fn no_columns(lang: Lang, known: &[Column]) -> String {
         )
         .into();
     }
-    let known = list(lang, known.iter().map(|one| role(lang, *one).to_lowercase()));
+    let known = list(lang, known.iter().map(|column| role(lang, *column).to_lowercase()));
     say!(
         lang,
         "The list needs a start, and an end or a duration. Only these columns were recognised: {known}.",
@@ -427,13 +427,13 @@ pub fn remark(lang: Lang, remark: &Remark) -> String {
 }
 
 /// Describes an improvement that would have reduced the downtime.
-pub fn help(lang: Lang, help: &Improvement) -> String {
-    match help {
+pub fn help(lang: Lang, improvement: &Improvement) -> String {
+    match improvement {
         Improvement::Half => lang.evaluate().half.into(),
         Improvement::AtOnce => lang.evaluate().at_once.into(),
-        Improvement::NoneLonger(most) => {
-            let most = length(lang, *most);
-            say!(lang, "No outage longer than {most}", "每次中断都不超过 {most}")
+        Improvement::NoneLonger(max) => {
+            let max = length(lang, *max);
+            say!(lang, "No outage longer than {max}", "每次中断都不超过 {max}")
         }
         Improvement::Without(cause) => {
             let cause = shorten(cause, 160);
@@ -465,8 +465,8 @@ pub fn outages(lang: Lang, some: usize, all: usize) -> String {
 }
 
 /// Returns sentences about the users' reports.
-pub fn felt(lang: Lang, felt: &UserReports) -> Vec<String> {
-    let UserReports { known, first, earlier_s, reports, .. } = felt;
+pub fn felt(lang: Lang, user_reports: &UserReports) -> Vec<String> {
+    let UserReports { known, first, earlier_s, reports, .. } = user_reports;
     let mut rendered = Vec::new();
     if let Some(reports) = reports {
         rendered.push(say!(lang, "{reports} reports in {known} outages.", "{known} 次中断共收到 {reports} 条反馈。"));
@@ -541,8 +541,8 @@ fn format_assumptions(lang: Lang, found: &Evaluation) -> Vec<Assumption> {
             "date_order",
             found
                 .order
-                .map(|one| order(lang, one))
-                .map(|one| say!(lang, "Dates are read as {one}.", "日期按“{one}”读取。")),
+                .map(|value| order(lang, value))
+                .map(|value| say!(lang, "Dates are read as {value}.", "日期按“{value}”读取。")),
         ),
         (
             "year",
@@ -558,8 +558,8 @@ fn format_assumptions(lang: Lang, found: &Evaluation) -> Vec<Assumption> {
             "duration_unit",
             assumed
                 .unit
-                .map(|one| unit(lang, one))
-                .map(|one| say!(lang, "Durations without a unit are in {one}.", "没有单位的时长按{one}计。")),
+                .map(|value| unit(lang, value))
+                .map(|value| say!(lang, "Durations without a unit are in {value}.", "没有单位的时长按{value}计。")),
         ),
         (
             "duration_format",

@@ -12,12 +12,12 @@ pub fn event(lang: Lang, event: &Event<Ha>, names: &Names) -> String {
     let name = |machine| names.name(lang, machine);
     let text = match event {
         Event::Sent { from, to, brief, .. } => {
-            let (from, to, what) = (name(*from), name(*to), message_between(lang, brief, (*from, *to), names));
-            say!(lang, "{from} sends to {to}: {what}.", "{from} 向 {to} 发送：{what}。")
+            let (from, to, content) = (name(*from), name(*to), message_between(lang, brief, (*from, *to), names));
+            say!(lang, "{from} sends to {to}: {content}.", "{from} 向 {to} 发送：{content}。")
         }
         Event::Arrived { from, to, brief, .. } => {
-            let (from, to, what) = (name(*from), name(*to), message_between(lang, brief, (*from, *to), names));
-            say!(lang, "{to} receives from {from}: {what}.", "{to} 收到 {from} 的：{what}。")
+            let (from, to, content) = (name(*from), name(*to), message_between(lang, brief, (*from, *to), names));
+            say!(lang, "{to} receives from {from}: {content}.", "{to} 收到 {from} 的：{content}。")
         }
         Event::Lost { from, to, why, .. } => {
             let (from, to, why) = (name(*from), name(*to), loss(lang, *why));
@@ -47,9 +47,9 @@ pub fn event(lang: Lang, event: &Event<Ha>, names: &Names) -> String {
             let (machine, peer, why) = (name(*machine), name(*peer), close(lang, *reason));
             say!(lang, "{machine}'s connection with {peer} is gone: {why}.", "{machine} 与 {peer} 的连接断开：{why}。")
         }
-        Event::Fired { machine, timer: which } => {
-            let (machine, which) = (name(*machine), timer_among(lang, *which, names));
-            say!(lang, "a timer of {machine} runs out: {which}.", "{machine} 的定时器到期：{which}。")
+        Event::Fired { machine, timer: fired } => {
+            let (machine, fired) = (name(*machine), timer_among(lang, *fired, names));
+            say!(lang, "a timer of {machine} runs out: {fired}.", "{machine} 的定时器到期：{fired}。")
         }
         Event::Synced { machine, ticket } => {
             let (machine, ticket) = (name(*machine), ticket.number());
@@ -60,31 +60,31 @@ pub fn event(lang: Lang, event: &Event<Ha>, names: &Names) -> String {
             )
         }
         Event::Machine { machine, status, lost_writes } => machine_is(lang, &name(*machine), *status, *lost_writes),
-        Event::Fault { origin, fault: what } => fault(lang, *origin, what, names),
-        Event::Note { machine, note: what, .. } if names.manager.is_none() => note(lang, *machine, what, names),
-        Event::Note { machine, lane, note: what } => cluster::note(lang, (*machine, *lane), what, names),
+        Event::Fault { origin, fault: content } => fault(lang, *origin, content, names),
+        Event::Note { machine, note: content, .. } if names.manager.is_none() => note(lang, *machine, content, names),
+        Event::Note { machine, lane, note: content } => cluster::note(lang, (*machine, *lane), content, names),
     };
     names.finish(lang, text)
 }
 
-fn machine_is(lang: Lang, who: &str, status: Status, lost_writes: u32) -> String {
+fn machine_is(lang: Lang, actor: &str, status: Status, lost_writes: u32) -> String {
     let text = match status {
-        Status::Up => say!(lang, "{who} is up.", "{who} 正在运行。"),
+        Status::Up => say!(lang, "{actor} is up.", "{actor} 正在运行。"),
         Status::Frozen => say!(
             lang,
-            "{who} is frozen in mid-step; it keeps everything, also what it believes.",
-            "{who} 在运行中冻结；内存中的一切都停在这一刻。"
+            "{actor} is frozen in mid-step; it keeps everything, also what it believes.",
+            "{actor} 在运行中冻结；内存中的一切都停在这一刻。"
         ),
         Status::Crashed => {
             say!(
                 lang,
-                "the process on {who} has exited; its operating system still answers.",
-                "{who} 上的进程已退出，操作系统仍有响应。"
+                "the process on {actor} has exited; its operating system still answers.",
+                "{actor} 上的进程已退出，操作系统仍有响应。"
             )
         }
-        Status::Starting => say!(lang, "the process on {who} is starting.", "{who} 上的进程正在启动。"),
-        Status::Down => say!(lang, "{who} is down: nothing runs there.", "{who} 宕机：所有进程均已停止。"),
-        Status::Booting => say!(lang, "{who} is booting.", "{who} 正在开机。"),
+        Status::Starting => say!(lang, "the process on {actor} is starting.", "{actor} 上的进程正在启动。"),
+        Status::Down => say!(lang, "{actor} is down: nothing runs there.", "{actor} 宕机：所有进程均已停止。"),
+        Status::Booting => say!(lang, "{actor} is booting.", "{actor} 正在开机。"),
     };
     match lost_writes {
         0 => text,
@@ -124,8 +124,8 @@ fn close(lang: Lang, reason: CloseReason) -> &'static str {
 }
 
 /// Returns the text that a screen reader announces for a key event, without its time. Returns `None` for other events.
-pub fn announcement(lang: Lang, what: &Event<Ha>, names: &Names) -> Option<String> {
-    let is_key_event = match what {
+pub fn announcement(lang: Lang, candidate: &Event<Ha>, names: &Names) -> Option<String> {
+    let is_key_event = match candidate {
         Event::Fault { .. } => true,
         Event::Machine { status, .. } => matches!(status, Status::Up | Status::Down | Status::Crashed),
         Event::Note { note, .. } => matches!(
@@ -161,5 +161,5 @@ pub fn announcement(lang: Lang, what: &Event<Ha>, names: &Names) -> Option<Strin
         ),
         _ => false,
     };
-    is_key_event.then(|| event(lang, what, names))
+    is_key_event.then(|| event(lang, candidate, names))
 }

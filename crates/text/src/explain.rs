@@ -71,9 +71,9 @@ const MAX_SENTENCES: usize = 4;
 const MAX_NAMED: usize = 3;
 
 /// Explains the current state in at most four sentences. `complete` says whether the forecast has finished.
-pub fn explanation(lang: Lang, now: &Explanation, complete: bool, names: &Names) -> Vec<String> {
-    let explainer = Explainer { lang, names, at: now.at };
-    let mut all = if now.is_calm() { explainer.healthy(now) } else { explainer.trouble(now, complete) };
+pub fn explanation(lang: Lang, state: &Explanation, complete: bool, names: &Names) -> Vec<String> {
+    let explainer = Explainer { lang, names, at: state.at };
+    let mut all = if state.is_calm() { explainer.healthy(state) } else { explainer.trouble(state, complete) };
     all.truncate(MAX_SENTENCES);
     all.into_iter().map(|sentence| names.finish(lang, sentence)).collect()
 }
@@ -94,12 +94,12 @@ fn master_word(lang: Lang, names: &Names, among: MachineId) -> &'static str {
 }
 
 /// Lists machines for a sentence: "A, B and C".
-fn list(lang: Lang, names: &Names, who: &[MachineId]) -> String {
-    let shown = if who.len() > MAX_NAMED + 1 { MAX_NAMED } else { who.len() };
-    let mut rendered: Vec<String> = who[..shown].iter().map(|id| names.name(lang, *id)).collect();
-    let more = who.len() - shown;
+fn list(lang: Lang, names: &Names, machines: &[MachineId]) -> String {
+    let shown = if machines.len() > MAX_NAMED + 1 { MAX_NAMED } else { machines.len() };
+    let mut rendered: Vec<String> = machines[..shown].iter().map(|id| names.name(lang, *id)).collect();
+    let more = machines.len() - shown;
     match lang {
-        Lang::Zh if more > 0 => format!("{} 等 {} 台机器", rendered.join("、"), who.len()),
+        Lang::Zh if more > 0 => format!("{} 等 {} 台机器", rendered.join("、"), machines.len()),
         Lang::Zh => rendered.join("、"),
         Lang::En => {
             if more > 0 {
@@ -116,8 +116,8 @@ impl Explainer<'_> {
         self.names.name(self.lang, id)
     }
 
-    fn list(&self, who: &[MachineId]) -> String {
-        list(self.lang, self.names, who)
+    fn list(&self, machines: &[MachineId]) -> String {
+        list(self.lang, self.names, machines)
     }
 
     fn master_word(&self, among: MachineId) -> &'static str {
@@ -135,60 +135,60 @@ impl Explainer<'_> {
     }
 
     /// Explains a healthy system.
-    fn healthy(&self, now: &Explanation) -> Vec<String> {
+    fn healthy(&self, state: &Explanation) -> Vec<String> {
         let lang = self.lang;
-        let Some(leader) = now.leader else {
+        let Some(leader) = state.leader else {
             return vec![
                 words!(lang, "Everything is running, and all clients are served.", "一切正常，各客户端都能得到响应。")
                     .into(),
             ];
         };
-        let (master_word, who) = (self.master_word(leader), self.name(leader));
+        let (master_word, leader_name) = (self.master_word(leader), self.name(leader));
         let mut all = vec![say!(
             lang,
-            "{who} is the {master_word}, all the others know that, and clients are served.",
-            "{who} 是{master_word}，其他机器也都知道，客户端的请求正常得到响应。"
+            "{leader_name} is the {master_word}, all the others know that, and clients are served.",
+            "{leader_name} 是{master_word}，其他机器也都知道，客户端的请求正常得到响应。"
         )];
-        all.extend(self.lost(now.lost));
-        if let Some(notice_us) = now.notice_us {
+        all.extend(self.lost(state.lost));
+        if let Some(notice_us) = state.notice_us {
             let limit = countdown(lang, notice_us);
             all.push(say!(
                 lang,
-                "If {who} fell silent now, the others would notice after {limit}.",
-                "如果 {who} 此刻失去响应，其他机器要过 {limit}才会发觉。"
+                "If {leader_name} fell silent now, the others would notice after {limit}.",
+                "如果 {leader_name} 此刻失去响应，其他机器要过 {limit}才会发觉。"
             ));
         }
         all
     }
 
     /// Explains a system that has a problem or is about to change.
-    fn trouble(&self, now: &Explanation, complete: bool) -> Vec<String> {
-        let mut causes: Vec<String> = now.split.iter().map(|split| self.split(split.nodes)).collect();
+    fn trouble(&self, state: &Explanation, complete: bool) -> Vec<String> {
+        let mut causes: Vec<String> = state.split.iter().map(|split| self.split(split.nodes)).collect();
         // If several nodes are wrong about the same machine, mention only the first.
         let mut known = Vec::new();
-        for belief in &now.beliefs {
-            let is_covered = now.split.is_some() && matches!(belief, Belief::Rule { .. });
+        for belief in &state.beliefs {
+            let is_covered = state.split.is_some() && matches!(belief, Belief::Rule { .. });
             if is_covered || known.contains(&belief.about()) {
                 continue;
             }
             if let Belief::Healthy { hangs, .. } = belief {
                 let same = |other: &&Belief| matches!(other, Belief::Healthy { hangs: other, .. } if other == hangs);
-                let who: Vec<MachineId> = now.beliefs.iter().filter(same).map(Belief::about).collect();
-                causes.push(self.gray(&who, *hangs));
-                known.extend(who);
+                let machines: Vec<MachineId> = state.beliefs.iter().filter(same).map(Belief::about).collect();
+                causes.push(self.gray(&machines, *hangs));
+                known.extend(machines);
             } else {
                 causes.push(self.belief(belief));
                 known.push(belief.about());
             }
         }
-        let unknown = now.troubles.iter().filter_map(|trouble| self.further_problem(trouble, &known));
+        let unknown = state.troubles.iter().filter_map(|trouble| self.further_problem(trouble, &known));
         causes.extend(unknown.collect::<Vec<_>>());
-        causes.extend(self.lost(now.lost));
-        let coming = self.forecast(now, complete);
-        let mut all: Vec<String> = self.client_impact(now).into_iter().collect();
-        let room = MAX_SENTENCES - all.len() - coming.len().min(2);
-        all.extend(causes.into_iter().take(room));
-        all.extend(coming.into_iter().take(2));
+        causes.extend(self.lost(state.lost));
+        let upcoming = self.forecast(state, complete);
+        let mut all: Vec<String> = self.client_impact(state).into_iter().collect();
+        let remaining = MAX_SENTENCES - all.len() - upcoming.len().min(2);
+        all.extend(causes.into_iter().take(remaining));
+        all.extend(upcoming.into_iter().take(2));
         all
     }
 
@@ -199,21 +199,21 @@ impl Explainer<'_> {
             .then(|| say!(self.lang, "{count} acknowledged {writes} been lost.", "已有 {count} 条已确认的写入丢失。"))
     }
 
-    fn split(&self, [one, other]: [MachineId; 2]) -> String {
-        let (one, other) = (self.name(one), self.name(other));
+    fn split(&self, [first, other]: [MachineId; 2]) -> String {
+        let (first, other) = (self.name(first), self.name(other));
         say!(
             self.lang,
-            "{one} and {other} both believe they are the master, and can confirm conflicting writes: that is \
+            "{first} and {other} both believe they are the master, and can confirm conflicting writes: that is \
              split brain.",
-            "{one} 和 {other} 都以为自己是主节点，可能确认互相冲突的写入：这就是脑裂。"
+            "{first} 和 {other} 都以为自己是主节点，可能确认互相冲突的写入：这就是脑裂。"
         )
     }
 
     /// Describes how clients are affected, if they are.
-    fn client_impact(&self, now: &Explanation) -> Option<String> {
+    fn client_impact(&self, state: &Explanation) -> Option<String> {
         let lang = self.lang;
-        Some(match now.fare {
-            ServiceStatus::Served if now.split.is_none() => match now.leader {
+        Some(match state.fare {
+            ServiceStatus::Served if state.split.is_none() => match state.leader {
                 Some(leader) => {
                     let (leader, master_word) = (self.name(leader), self.master_word(leader));
                     say!(
@@ -222,13 +222,13 @@ impl Explainer<'_> {
                         "{leader} 是{master_word}，客户端的请求正常得到响应。"
                     )
                 }
-                None if now.forecast.unserved.is_some() => {
+                None if state.forecast.unserved.is_some() => {
                     words!(lang, "Clients have not noticed anything yet.", "客户端暂时还没有察觉异常。").into()
                 }
                 None => words!(lang, "Clients are served.", "客户端的请求正常得到响应。").into(),
             },
-            ServiceStatus::Unknown if now.split.is_none() => {
-                let (leader, master_word) = now.leader.map(|leader| (self.name(leader), self.master_word(leader)))?;
+            ServiceStatus::Unknown if state.split.is_none() => {
+                let (leader, master_word) = state.leader.map(|leader| (self.name(leader), self.master_word(leader)))?;
                 say!(lang, "{leader} is the {master_word}.", "{leader} 是{master_word}。")
             }
             ServiceStatus::Unknown | ServiceStatus::Served => return None,
@@ -266,85 +266,86 @@ impl Explainer<'_> {
     }
 
     /// Describes a machine's actual state, as the second half of a sentence.
-    fn reality(&self, who: MachineId, reality: ActualState) -> String {
-        let (lang, whom, master_word) = (self.lang, self.name(who), self.master_word(who));
+    fn reality(&self, machine: MachineId, reality: ActualState) -> String {
+        let (lang, name, master_word) = (self.lang, self.name(machine), self.master_word(machine));
         match reality {
-            ActualState::Gone(StopReason::Down) => say!(lang, "{whom} is down", "{whom} 已宕机"),
-            ActualState::Gone(StopReason::Frozen) => say!(lang, "{whom} is frozen", "{whom} 已冻结"),
+            ActualState::Gone(StopReason::Down) => say!(lang, "{name} is down", "{name} 已宕机"),
+            ActualState::Gone(StopReason::Frozen) => say!(lang, "{name} is frozen", "{name} 已冻结"),
             ActualState::Gone(StopReason::Starting) => {
-                say!(lang, "{whom} has not finished starting up", "{whom} 还在启动")
+                say!(lang, "{name} has not finished starting up", "{name} 还在启动")
             }
-            ActualState::CutOff => say!(lang, "{whom} is cut off by the network", "{whom} 的网络不通"),
-            ActualState::NotMaster => say!(lang, "{whom} is not {master_word} any more", "{whom} 已不是{master_word}"),
+            ActualState::CutOff => say!(lang, "{name} is cut off by the network", "{name} 的网络不通"),
+            ActualState::NotMaster => say!(lang, "{name} is not {master_word} any more", "{name} 已不是{master_word}"),
         }
     }
 
     fn belief(&self, belief: &Belief) -> String {
         let lang = self.lang;
         match belief {
-            Belief::Follow { who, whom, reality, .. } => {
-                let (reality, is_one) = (self.reality(*whom, *reality), who.len() == 1);
-                let (master_word, who, whom) = (self.master_word(*whom), self.list(who), self.name(*whom));
+            Belief::Follow { who: subject, whom: target, reality, .. } => {
+                let (reality, is_one) = (self.reality(*target, *reality), subject.len() == 1);
+                let (master_word, subject, target) =
+                    (self.master_word(*target), self.list(subject), self.name(*target));
                 let verb = if is_one { "believes" } else { "believe" };
                 say!(
                     lang,
-                    "{reality}, but {who} still {verb} {whom} is the {master_word}.",
-                    "{reality}，但 {who} 还把它当作{master_word}。"
+                    "{reality}, but {subject} still {verb} {target} is the {master_word}.",
+                    "{reality}，但 {subject} 还把它当作{master_word}。"
                 )
             }
-            Belief::Rule { who, over: Some((by, _)), frozen: true, .. } => {
-                let (who, by, master_word) = (self.name(*who), self.name(*by), self.master_word(*who));
+            Belief::Rule { who: subject, over: Some((by, _)), frozen: true, .. } => {
+                let (subject, by, master_word) = (self.name(*subject), self.name(*by), self.master_word(*subject));
                 say!(
                     lang,
-                    "{who} is frozen: when it wakes up, it will still believe it is the {master_word}, but {by} has taken its place.",
-                    "{who} 已冻结：醒来时它仍会以为自己是{master_word}，其实 {by} 已经接替。"
+                    "{subject} is frozen: when it wakes up, it will still believe it is the {master_word}, but {by} has taken its place.",
+                    "{subject} 已冻结：醒来时它仍会以为自己是{master_word}，其实 {by} 已经接替。"
                 )
             }
             // An elected leader may not be serving yet. The forecast reports when it does.
-            Belief::Rule { who, over: Some((by, _)), .. }
-                if self.names.spoken_by(*who).dialect != Terminology::Pair =>
+            Belief::Rule { who: subject, over: Some((by, _)), .. }
+                if self.names.spoken_by(*subject).dialect != Terminology::Pair =>
             {
-                let (who, by) = (self.name(*who), self.name(*by));
+                let (subject, by) = (self.name(*subject), self.name(*by));
                 say!(
                     lang,
-                    "{who} still believes it is the leader, but the others have elected {by}.",
-                    "{who} 仍以为自己是领导者，其实其他成员已选出 {by}。"
+                    "{subject} still believes it is the leader, but the others have elected {by}.",
+                    "{subject} 仍以为自己是领导者，其实其他成员已选出 {by}。"
                 )
             }
-            Belief::Rule { who, over: Some((by, _)), .. } => {
-                let (who, by, master_word) = (self.name(*who), self.name(*by), self.master_word(*who));
+            Belief::Rule { who: subject, over: Some((by, _)), .. } => {
+                let (subject, by, master_word) = (self.name(*subject), self.name(*by), self.master_word(*subject));
                 say!(
                     lang,
-                    "{who} still believes it is the {master_word}, but {by} has taken its place.",
-                    "{who} 仍以为自己是{master_word}，其实 {by} 已经接替它。"
+                    "{subject} still believes it is the {master_word}, but {by} has taken its place.",
+                    "{subject} 仍以为自己是{master_word}，其实 {by} 已经接替它。"
                 )
             }
-            Belief::Rule { who, hears, .. } => {
-                let (who, master_word) = (self.name(*who), self.master_word(*who));
-                let (heard, needed) = hears.unwrap_or_default();
+            Belief::Rule { who: subject, hears, .. } => {
+                let (subject, master_word) = (self.name(*subject), self.master_word(*subject));
+                let (reachable, needed) = hears.unwrap_or_default();
                 say!(
                     lang,
-                    "{who} still believes it is the {master_word}, but it has lost its majority: it needs {needed} voters, itself \
-                     included, and can reach only {heard}.",
-                    "{who} 仍以为自己是{master_word}，却已联系不上多数派：至少要有 {needed} 个投票成员（含自己），现在只有 {heard} 个。"
+                    "{subject} still believes it is the {master_word}, but it has lost its majority: it needs {needed} voters, itself \
+                     included, and can reach only {reachable}.",
+                    "{subject} 仍以为自己是{master_word}，却已联系不上多数派：至少要有 {needed} 个投票成员（含自己），现在只有 {reachable} 个。"
                 )
             }
-            Belief::Ask { who, whom, reality } => {
-                let is_one = who.len() == 1;
+            Belief::Ask { who: subject, whom: target, reality } => {
+                let is_one = subject.len() == 1;
                 let reality = match reality {
                     // Don't blame either end: the sender may be the one that is isolated.
                     ActualState::CutOff => words!(lang, "the network between them is cut", "它们之间的网络不通").into(),
-                    _ => format!("{}{}", words!(lang, "", " "), self.reality(*whom, *reality)),
+                    _ => format!("{}{}", words!(lang, "", " "), self.reality(*target, *reality)),
                 };
-                let (whom, who) = (self.name(*whom), self.list(who));
+                let (target, subject) = (self.name(*target), self.list(subject));
                 let verb = if is_one { "sends" } else { "send" };
                 say!(
                     lang,
-                    "{who} still {verb} requests to {whom}, but {reality}.",
-                    "{who} 仍把请求发给 {whom}，但{reality}。"
+                    "{subject} still {verb} requests to {target}, but {reality}.",
+                    "{subject} 仍把请求发给 {target}，但{reality}。"
                 )
             }
-            Belief::Miss { who, whom, is_cut } => self.false_suspicion(who, *whom, *is_cut),
+            Belief::Miss { who: subject, whom: target, is_cut } => self.false_suspicion(subject, *target, *is_cut),
             Belief::Claim { manager: None, worker, reality, .. } => {
                 let reality = self.reality(*worker, *reality);
                 say!(
@@ -365,46 +366,46 @@ impl Explainer<'_> {
                     "{reality}，但集群管理器还以为它活着。"
                 )
             }
-            Belief::Healthy { who, hangs } => self.gray(&[*who], *hangs),
+            Belief::Healthy { who: subject, hangs } => self.gray(&[*subject], *hangs),
         }
     }
 
-    /// Describes machines that suspect `whom`, although it is running.
-    fn false_suspicion(&self, who: &[MachineId], whom: MachineId, is_cut: bool) -> String {
+    /// Describes machines that suspect `target`, although it is running.
+    fn false_suspicion(&self, machines: &[MachineId], target: MachineId, is_cut: bool) -> String {
         let lang = self.lang;
-        let is_one = who.len() == 1;
-        let (who, whom) = (self.list(who), self.name(whom));
+        let is_one = machines.len() == 1;
+        let (machines, target) = (self.list(machines), self.name(target));
         let verb = if is_one { "thinks" } else { "think" };
         if is_cut {
             say!(
                 lang,
-                "{who} {verb} {whom} is dead, but {whom} is running: only the network between them is cut.",
-                "{who} 以为 {whom} 已失效，其实 {whom} 还在运行，只是它们之间的网络断了。"
+                "{machines} {verb} {target} is dead, but {target} is running: only the network between them is cut.",
+                "{machines} 以为 {target} 已失效，其实 {target} 还在运行，只是它们之间的网络断了。"
             )
         } else {
             say!(
                 lang,
-                "{who} {verb} {whom} is dead, but {whom} is running: nothing came from it for too long.",
-                "{who} 以为 {whom} 已失效，其实 {whom} 还在运行，只是太久没有收到它的消息。"
+                "{machines} {verb} {target} is dead, but {target} is running: nothing came from it for too long.",
+                "{machines} 以为 {target} 已失效，其实 {target} 还在运行，只是太久没有收到它的消息。"
             )
         }
     }
 
     /// Describes machines with a gray failure, which look healthy but fail requests.
-    fn gray(&self, who: &[MachineId], hangs: bool) -> String {
-        let (verb, them) = if who.len() == 1 { ("shows", "it looks") } else { ("show", "they look") };
-        let who = self.list(who);
+    fn gray(&self, machines: &[MachineId], hangs: bool) -> String {
+        let (verb, them) = if machines.len() == 1 { ("shows", "it looks") } else { ("show", "they look") };
+        let machines = self.list(machines);
         if hangs {
             say!(
                 self.lang,
-                "{who} still {verb} signs of life, so {them} healthy, but requests get no answer there.",
-                "{who} 仍能通过存活检查，看起来一切正常，其实发给它的请求得不到响应。"
+                "{machines} still {verb} signs of life, so {them} healthy, but requests get no answer there.",
+                "{machines} 仍能通过存活检查，看起来一切正常，其实发给它的请求得不到响应。"
             )
         } else {
             say!(
                 self.lang,
-                "{who} still {verb} signs of life, so {them} healthy, but requests fail there.",
-                "{who} 仍能通过存活检查，看起来一切正常，其实发给它的请求会出错。"
+                "{machines} still {verb} signs of life, so {them} healthy, but requests fail there.",
+                "{machines} 仍能通过存活检查，看起来一切正常，其实发给它的请求会出错。"
             )
         }
     }
@@ -412,48 +413,48 @@ impl Explainer<'_> {
     /// Describes a further problem, leaving out the machines in `known`, which earlier sentences have covered.
     fn further_problem(&self, trouble: &Trouble, known: &[MachineId]) -> Option<String> {
         let lang = self.lang;
-        let news: Vec<MachineId> = trouble.who().iter().copied().filter(|id| !known.contains(id)).collect();
-        let (who, whole) = (self.list(&news), self.list(trouble.who()));
-        let (is, has) = if news.len() == 1 { ("is", "has") } else { ("are", "have") };
+        let unmentioned: Vec<MachineId> = trouble.who().iter().copied().filter(|id| !known.contains(id)).collect();
+        let (subject, all_names) = (self.list(&unmentioned), self.list(trouble.who()));
+        let (is, has) = if unmentioned.len() == 1 { ("is", "has") } else { ("are", "have") };
         let is_one = trouble.who().len() == 1;
         Some(match trouble {
             Trouble::Load(load) => super::pool::pressure(lang, *load).to_owned(),
             // No node has a wrong view of these machines, so no other sentence has named them.
             Trouble::Slow(_) => {
                 let works = if is_one { "works" } else { "work" };
-                say!(lang, "{whole} {works} more slowly than usual.", "{whole} 比平时慢。")
+                say!(lang, "{all_names} {works} more slowly than usual.", "{all_names} 比平时慢。")
             }
             Trouble::SlowDisk(_) => {
                 let has = if is_one { "has a slow disk" } else { "have slow disks" };
-                say!(lang, "{whole} {has}.", "{whole} 的磁盘很慢。")
+                say!(lang, "{all_names} {has}.", "{all_names} 的磁盘很慢。")
             }
             Trouble::Lossy(both) => {
-                let [one, other] = both.map(|id| self.name(id));
-                say!(lang, "Some messages between {one} and {other} get lost.", "{one} 与 {other} 之间在丢包。")
+                let [first, other] = both.map(|id| self.name(id));
+                say!(lang, "Some messages between {first} and {other} get lost.", "{first} 与 {other} 之间在丢包。")
             }
             Trouble::Delayed(both) => {
-                let [one, other] = both.map(|id| self.name(id));
-                say!(lang, "Messages between {one} and {other} are delayed.", "{one} 与 {other} 之间的延迟偏高。")
+                let [first, other] = both.map(|id| self.name(id));
+                say!(lang, "Messages between {first} and {other} are delayed.", "{first} 与 {other} 之间的延迟偏高。")
             }
-            Trouble::Apart(both) if news.len() == 2 => {
-                let [one, other] = both.map(|id| self.name(id));
-                say!(lang, "The network between {one} and {other} is cut.", "{one} 与 {other} 之间的网络不通。")
+            Trouble::Apart(both) if unmentioned.len() == 2 => {
+                let [first, other] = both.map(|id| self.name(id));
+                say!(lang, "The network between {first} and {other} is cut.", "{first} 与 {other} 之间的网络不通。")
             }
             Trouble::DatabaseDown(_) => say!(
                 lang,
-                "The database on {whole} is down, and its agent restarts it.",
-                "{whole} 的数据库没有运行，守护进程会就地重启它。"
+                "The database on {all_names} is down, and its agent restarts it.",
+                "{all_names} 的数据库没有运行，守护进程会就地重启它。"
             ),
             Trouble::Apart(_) => return None,
-            _ if news.is_empty() => return None,
-            Trouble::Down(_) => say!(lang, "{who} {is} down.", "{who} 已宕机。"),
-            Trouble::Frozen(_) => say!(lang, "{who} {is} frozen.", "{who} 已冻结。"),
+            _ if unmentioned.is_empty() => return None,
+            Trouble::Down(_) => say!(lang, "{subject} {is} down.", "{subject} 已宕机。"),
+            Trouble::Frozen(_) => say!(lang, "{subject} {is} frozen.", "{subject} 已冻结。"),
             Trouble::Poisoned(_) => say!(
                 lang,
-                "{who} {has} bad data and cannot serve: copies do not help, because the bad data was copied, too.",
-                "{who} 的数据已损坏，无法提供服务：副本也没有用，因为坏数据同样被复制了。"
+                "{subject} {has} bad data and cannot serve: copies do not help, because the bad data was copied, too.",
+                "{subject} 的数据已损坏，无法提供服务：副本也没有用，因为坏数据同样被复制了。"
             ),
-            Trouble::DiskFull(_) => say!(lang, "{who} cannot write to disk.", "{who} 的磁盘无法写入。"),
+            Trouble::DiskFull(_) => say!(lang, "{subject} cannot write to disk.", "{subject} 的磁盘无法写入。"),
         })
     }
 }

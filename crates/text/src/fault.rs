@@ -6,7 +6,7 @@ use ha_lab_systems::ha::Ha;
 use ha_lab_systems::ha::action::{ANY, TargetsMut};
 use ha_lab_systems::ha::message::Command;
 
-use super::action::{amount, whom};
+use super::action::{amount, target_names};
 use super::labels::labels;
 use super::{Label, Lang, Names, length, ppm, times};
 
@@ -115,8 +115,8 @@ pub fn choice(lang: Lang, action: &Action) -> String {
 
 /// Like [`choice`], but uses the system's machine names.
 pub fn choice_among(lang: Lang, action: &Action, names: &Names) -> String {
-    let mut done = action.clone();
-    let row = done.row(ANY, ANY);
+    let mut copy = action.clone();
+    let row = copy.row(ANY, ANY);
     match (action, row.fault, row.whom) {
         (Action::DiskFull { full: true, .. }, ..) => words!(lang, "full", "写满").into(),
         (Action::ManagerFull { full: true }, ..) => words!(lang, "over its quota", "超出配额").into(),
@@ -127,84 +127,94 @@ pub fn choice_among(lang: Lang, action: &Action, names: &Names) -> String {
         (Action::Gray { hang: true, .. }, ..) => words!(lang, "requests hang", "请求挂起").into(),
         _ if row.undo.as_ref() == Some(action) => words!(lang, "normal again", "恢复正常").into(),
         (_, _, TargetsMut::Way(_, _, true)) => lang.texts().both_ways.into(),
-        (_, _, to @ (TargetsMut::Way(..) | TargetsMut::Zone(_) | TargetsMut::Shard(_))) => whom(lang, to, names),
+        (_, _, to @ (TargetsMut::Way(..) | TargetsMut::Zone(_) | TargetsMut::Shard(_))) => {
+            target_names(lang, to, names)
+        }
         (_, fault, _) => fault.map_or_else(String::new, |fault| amount(lang, fault.detail())),
     }
 }
 
 /// Returns a fault's log message, which also says what injected it.
 pub fn fault(lang: Lang, origin: Origin, fault: &Fault<Ha>, names: &Names) -> String {
-    let what = what(lang, fault, names);
+    let description = fault_clause(lang, fault, names);
     match origin {
-        Origin::Hand => say!(lang, "{what} (by hand).", "{what}（手动）。"),
-        Origin::Schedule => say!(lang, "{what} (scheduled).", "{what}（预设）。"),
-        Origin::Random => say!(lang, "{what} (at random).", "{what}（随机）。"),
-        Origin::Process => say!(lang, "{what} (by the fencing device).", "{what}（由隔离设备执行）。"),
+        Origin::Hand => say!(lang, "{description} (by hand).", "{description}（手动）。"),
+        Origin::Schedule => say!(lang, "{description} (scheduled).", "{description}（预设）。"),
+        Origin::Random => say!(lang, "{description} (at random).", "{description}（随机）。"),
+        Origin::Process => say!(lang, "{description} (by the fencing device).", "{description}（由隔离设备执行）。"),
     }
 }
 
 /// Describes a fault in a clause, without saying what injected it.
-pub(super) fn what(lang: Lang, fault: &Fault<Ha>, names: &Names) -> String {
-    let one = |machine: MachineId| names.name(lang, machine);
+pub(super) fn fault_clause(lang: Lang, fault: &Fault<Ha>, names: &Names) -> String {
+    let name = |machine: MachineId| names.name(lang, machine);
     match *fault {
-        Fault::ProcessCrash(m) => {
-            let m = one(m);
-            say!(lang, "the process on {m} crashes", "{m} 上的进程崩溃")
+        Fault::ProcessCrash(actor) => {
+            let actor = name(actor);
+            say!(lang, "the process on {actor} crashes", "{actor} 上的进程崩溃")
         }
-        Fault::MachineCrash(m) => {
-            let m = one(m);
-            say!(lang, "{m} crashes", "{m} 整机崩溃")
+        Fault::MachineCrash(actor) => {
+            let actor = name(actor);
+            say!(lang, "{actor} crashes", "{actor} 整机崩溃")
         }
-        Fault::PowerLoss(m) => {
-            let m = one(m);
-            say!(lang, "{m} loses power", "{m} 断电")
+        Fault::PowerLoss(actor) => {
+            let actor = name(actor);
+            say!(lang, "{actor} loses power", "{actor} 断电")
         }
-        Fault::Restart(m) => {
-            let m = one(m);
-            say!(lang, "{m} is started again", "重新启动 {m}")
+        Fault::Restart(actor) => {
+            let actor = name(actor);
+            say!(lang, "{actor} is started again", "重新启动 {actor}")
         }
-        Fault::WipeDisk(m) => {
-            let m = one(m);
-            say!(lang, "{m} loses its disk and everything on it", "{m} 的磁盘损坏，数据全部丢失")
+        Fault::WipeDisk(actor) => {
+            let actor = name(actor);
+            say!(lang, "{actor} loses its disk and everything on it", "{actor} 的磁盘损坏，数据全部丢失")
         }
-        Fault::Freeze(m) => {
-            let m = one(m);
-            say!(lang, "{m} freezes", "{m} 冻结")
+        Fault::Freeze(actor) => {
+            let actor = name(actor);
+            say!(lang, "{actor} freezes", "{actor} 冻结")
         }
-        Fault::Thaw(m) => {
-            let m = one(m);
-            say!(lang, "{m} wakes up and goes on as if nothing had happened", "{m} 解冻，接着冻结前的进度继续运行")
+        Fault::Thaw(actor) => {
+            let actor = name(actor);
+            say!(
+                lang,
+                "{actor} wakes up and goes on as if nothing had happened",
+                "{actor} 解冻，接着冻结前的进度继续运行"
+            )
         }
-        Fault::Slow(m, 1000) => {
-            let m = one(m);
-            say!(lang, "{m} works at its normal speed again", "{m} 恢复正常速度")
+        Fault::Slow(actor, 1000) => {
+            let actor = name(actor);
+            say!(lang, "{actor} works at its normal speed again", "{actor} 恢复正常速度")
         }
-        Fault::Slow(m, permille) => {
-            let (m, times) = (one(m), times(permille.into()));
-            say!(lang, "each step of {m} takes {times} its time", "{m} 变慢：每一步耗时为平时的 {times}")
+        Fault::Slow(actor, permille) => {
+            let (actor, times) = (name(actor), times(permille.into()));
+            say!(lang, "each step of {actor} takes {times} its time", "{actor} 变慢：每一步耗时为平时的 {times}")
         }
-        Fault::SlowDisk(m, 1000) => {
-            let m = one(m);
-            say!(lang, "the disk of {m} works at its normal speed again", "{m} 的磁盘恢复正常速度")
+        Fault::SlowDisk(actor, 1000) => {
+            let actor = name(actor);
+            say!(lang, "the disk of {actor} works at its normal speed again", "{actor} 的磁盘恢复正常速度")
         }
-        Fault::SlowDisk(m, permille) => {
-            let (m, times) = (one(m), times(permille.into()));
-            say!(lang, "each sync of {m}'s disk takes {times} its time", "{m} 的磁盘变慢：每次落盘耗时为平时的 {times}")
+        Fault::SlowDisk(actor, permille) => {
+            let (actor, times) = (name(actor), times(permille.into()));
+            say!(
+                lang,
+                "each sync of {actor}'s disk takes {times} its time",
+                "{actor} 的磁盘变慢：每次落盘耗时为平时的 {times}"
+            )
         }
-        Fault::DiskFull(m, true) => {
-            let m = one(m);
-            say!(lang, "the disk of {m} is full", "{m} 的磁盘已满")
+        Fault::DiskFull(actor, true) => {
+            let actor = name(actor);
+            say!(lang, "the disk of {actor} is full", "{actor} 的磁盘已满")
         }
-        Fault::DiskFull(m, false) => {
-            let m = one(m);
-            say!(lang, "the disk of {m} has room again", "{m} 的磁盘重新有了空间")
+        Fault::DiskFull(actor, false) => {
+            let actor = name(actor);
+            say!(lang, "the disk of {actor} has room again", "{actor} 的磁盘重新有了空间")
         }
         Fault::Cut(a, b) => {
-            let (a, b) = (one(a), one(b));
+            let (a, b) = (name(a), name(b));
             say!(lang, "the link from {a} to {b} is cut", "从 {a} 到 {b} 的链路断开")
         }
         Fault::Mend(a, b) => {
-            let (a, b) = (one(a), one(b));
+            let (a, b) = (name(a), name(b));
             say!(lang, "the link from {a} to {b} is mended", "从 {a} 到 {b} 的链路恢复")
         }
         Fault::Partition(groups) => {
@@ -213,17 +223,17 @@ pub(super) fn what(lang: Lang, fault: &Fault<Ha>, names: &Names) -> String {
         }
         Fault::Heal => words!(lang, "the network is whole again", "网络恢复连通").into(),
         Fault::Loss(a, b, 0) => {
-            let (a, b) = (one(a), one(b));
+            let (a, b) = (name(a), name(b));
             say!(lang, "the link between {a} and {b} loses nothing extra any more", "{a} 与 {b} 之间不再额外丢包")
         }
         Fault::Loss(a, b, share) => {
-            let (a, b, share) = (one(a), one(b), ppm(lang, share));
+            let (a, b, share) = (name(a), name(b), ppm(lang, share));
             say!(lang, "the link between {a} and {b} loses {share} of all datagrams", "{a} 与 {b} 之间丢包 {share}")
         }
-        Fault::Delay(a, b, latency_us, jitter_us) => delay(lang, &one(a), &one(b), latency_us, jitter_us),
-        Fault::ClockJump(m, by_us) => clock_jump(lang, &one(m), by_us),
-        Fault::ClockRate(m, ppb) => clock_rate(lang, &one(m), ppb),
-        Fault::Command(m, order) => command(lang, &one(m), order, names),
+        Fault::Delay(a, b, latency_us, jitter_us) => delay(lang, &name(a), &name(b), latency_us, jitter_us),
+        Fault::ClockJump(actor, by_us) => clock_jump(lang, &name(actor), by_us),
+        Fault::ClockRate(actor, ppb) => clock_rate(lang, &name(actor), ppb),
+        Fault::Command(actor, order) => command(lang, &name(actor), order, names),
     }
 }
 
@@ -242,21 +252,21 @@ fn delay(lang: Lang, a: &str, b: &str, latency_us: u32, jitter_us: u32) -> Strin
     }
 }
 
-fn clock_jump(lang: Lang, m: &str, by_us: i64) -> String {
+fn clock_jump(lang: Lang, actor: &str, by_us: i64) -> String {
     let by = length(lang, by_us.unsigned_abs());
     if by_us < 0 {
-        say!(lang, "the clock of {m} jumps back by {by}", "{m} 的时钟向后跳 {by}")
+        say!(lang, "the clock of {actor} jumps back by {by}", "{actor} 的时钟向后跳 {by}")
     } else {
-        say!(lang, "the clock of {m} jumps ahead by {by}", "{m} 的时钟向前跳 {by}")
+        say!(lang, "the clock of {actor} jumps ahead by {by}", "{actor} 的时钟向前跳 {by}")
     }
 }
 
-fn clock_rate(lang: Lang, m: &str, ppb: i64) -> String {
+fn clock_rate(lang: Lang, actor: &str, ppb: i64) -> String {
     let by = ppm(lang, (ppb.unsigned_abs() / 1_000) as u32);
     match ppb {
-        0 => say!(lang, "the clock of {m} runs true again", "{m} 的时钟恢复准确"),
-        ..0 => say!(lang, "the clock of {m} runs {by} slow", "{m} 的时钟走慢 {by}"),
-        1.. => say!(lang, "the clock of {m} runs {by} fast", "{m} 的时钟走快 {by}"),
+        0 => say!(lang, "the clock of {actor} runs true again", "{actor} 的时钟恢复准确"),
+        ..0 => say!(lang, "the clock of {actor} runs {by} slow", "{actor} 的时钟走慢 {by}"),
+        1.. => say!(lang, "the clock of {actor} runs {by} fast", "{actor} 的时钟走快 {by}"),
     }
 }
 
@@ -270,89 +280,101 @@ fn sides(lang: Lang, groups: u64, names: &Names) -> String {
     sides.join(words!(lang, " | ", " ｜ "))
 }
 
-fn command(lang: Lang, m: &str, order: Command, names: &Names) -> String {
+fn command(lang: Lang, actor: &str, order: Command, names: &Names) -> String {
     match order {
-        Command::Promote => say!(lang, "{m} is ordered to become master", "命令 {m} 成为主节点"),
+        Command::Promote => say!(lang, "{actor} is ordered to become master", "命令 {actor} 成为主节点"),
         Command::Switchover(None) => {
             say!(
                 lang,
-                "{m} is asked to hand over to the most advanced standby",
-                "{m} 按计划把主节点角色交给日志最新的备节点"
+                "{actor} is asked to hand over to the most advanced standby",
+                "{actor} 按计划把主节点角色交给日志最新的备节点"
             )
         }
         Command::Switchover(Some(to)) => {
             let to = names.name(lang, to);
-            say!(lang, "{m} is asked to hand over to {to}", "{m} 按计划把主节点角色交给 {to}")
+            say!(lang, "{actor} is asked to hand over to {to}", "{actor} 按计划把主节点角色交给 {to}")
         }
         Command::Gray { hang: true } => {
-            say!(lang, "{m} lets requests hang, but answers heartbeats", "{m} 让请求一直挂起，但仍响应心跳")
+            say!(lang, "{actor} lets requests hang, but answers heartbeats", "{actor} 让请求一直挂起，但仍响应心跳")
         }
         Command::Gray { hang: false } => {
-            say!(lang, "{m} fails requests, but answers heartbeats", "{m} 让请求出错，但仍响应心跳")
+            say!(lang, "{actor} fails requests, but answers heartbeats", "{actor} 让请求出错，但仍响应心跳")
         }
-        Command::Recover => say!(lang, "{m} is put right", "{m} 已修复"),
+        Command::Recover => say!(lang, "{actor} is put right", "{actor} 已修复"),
         Command::BadRelease => {
-            say!(lang, "a bad release reaches {m}: it fails every request", "{m} 上线了有缺陷的版本：所有请求都会失败")
+            say!(
+                lang,
+                "a bad release reaches {actor}: it fails every request",
+                "{actor} 上线了有缺陷的版本：所有请求都会失败"
+            )
         }
-        Command::Restore => say!(lang, "{m} is told to restore the last good backup", "{m} 开始恢复最近的完好备份"),
+        Command::Restore => {
+            say!(lang, "{actor} is told to restore the last good backup", "{actor} 开始恢复最近的完好备份")
+        }
         Command::Drain(node) => {
             let node = names.name(lang, node);
             // In a cluster the command goes to the worker itself. In a pool it goes to the balancer.
-            if m == node {
-                return say!(lang, "{m} is to be drained", "开始排空 {m}");
+            if actor == node {
+                return say!(lang, "{actor} is to be drained", "开始排空 {actor}");
             }
-            say!(lang, "{m} is told to drain {node}", "{m} 开始排空 {node}")
+            say!(lang, "{actor} is told to drain {node}", "{actor} 开始排空 {node}")
         }
         Command::Ready(node) => {
             let node = names.name(lang, node);
-            if m == node {
-                return say!(lang, "{m} may have shards again", "{m} 可以重新分得分片");
+            if actor == node {
+                return say!(lang, "{actor} may have shards again", "{actor} 可以重新分得分片");
             }
-            say!(lang, "{m} is told to send requests to {node} again", "{m} 重新把请求发给 {node}")
+            say!(lang, "{actor} is told to send requests to {node} again", "{actor} 重新把请求发给 {node}")
         }
         Command::AddMember(node) => {
             let node = names.name(lang, node);
-            say!(lang, "{m} is told to add {node} to the ensemble", "{m} 开始把 {node} 加入集群管理器")
+            say!(lang, "{actor} is told to add {node} to the ensemble", "{actor} 开始把 {node} 加入集群管理器")
         }
         Command::BeAdded(_) => {
-            say!(lang, "{m} is told that it is to be a member of the ensemble", "通知 {m}：它将加入集群管理器")
+            say!(lang, "{actor} is told that it is to be a member of the ensemble", "通知 {actor}：它将加入集群管理器")
         }
         Command::RemoveMember(node) => {
             let node = names.name(lang, node);
-            say!(lang, "{m} is told to remove {node} from the ensemble", "{m} 开始把 {node} 移出集群管理器")
+            say!(lang, "{actor} is told to remove {node} from the ensemble", "{actor} 开始把 {node} 移出集群管理器")
         }
         Command::NoSpace(true) => say!(
             lang,
-            "the database of {m} is over its quota: it takes no writes",
-            "{m} 的数据库超出配额：不再接受写入"
+            "the database of {actor} is over its quota: it takes no writes",
+            "{actor} 的数据库超出配额：不再接受写入"
         ),
         Command::NoSpace(false) => {
-            say!(lang, "the database of {m} has room again: it takes writes", "{m} 的数据库恢复空间：重新接受写入")
+            say!(
+                lang,
+                "the database of {actor} has room again: it takes writes",
+                "{actor} 的数据库恢复空间：重新接受写入"
+            )
         }
         Command::ForceNewCluster => say!(
             lang,
-            "the operator gives the other members up: {m} goes on as a new cluster of one",
-            "值班人员放弃其他成员：{m} 作为单成员的新集群继续运行"
+            "the operator gives the other members up: {actor} goes on as a new cluster of one",
+            "值班人员放弃其他成员：{actor} 作为单成员的新集群继续运行"
         ),
-        Command::DatabaseCrash => say!(lang, "the database process on {m} is killed", "终止 {m} 的数据库进程"),
-        Command::Stop => say!(lang, "{m} is told to stop", "通知 {m} 正常停止"),
+        Command::DatabaseCrash => say!(lang, "the database process on {actor} is killed", "终止 {actor} 的数据库进程"),
+        Command::Stop => say!(lang, "{actor} is told to stop", "通知 {actor} 正常停止"),
         Command::AcceptLoss(shard) => {
             let number = u32::from(shard) + 1;
             say!(
                 lang,
-                "the operator has {m} accept the loss of shard {number}, which nobody owns",
-                "值班人员通过 {m} 接受分片 {number} 的数据丢失（该分片已无归属）"
+                "the operator has {actor} accept the loss of shard {number}, which nobody owns",
+                "值班人员通过 {actor} 接受分片 {number} 的数据丢失（该分片已无归属）"
             )
         }
-        Command::Join => say!(lang, "{m} is told to join the cluster", "{m} 申请加入集群"),
-        Command::Leave => say!(lang, "{m} is told to leave the cluster", "{m} 开始退出集群"),
+        Command::Join => say!(lang, "{actor} is told to join the cluster", "{actor} 申请加入集群"),
+        Command::Leave => say!(lang, "{actor} is told to leave the cluster", "{actor} 开始退出集群"),
         Command::SendPoison => {
-            say!(lang, "{m} sends a write with bad data, a poison write", "{m} 发出一次毒丸写入（坏数据）")
+            say!(lang, "{actor} sends a write with bad data, a poison write", "{actor} 发出一次毒丸写入（坏数据）")
         }
-        Command::Load(1000) => say!(lang, "{m} sends its usual number of requests again", "{m} 的请求量恢复正常"),
+        Command::Load(1000) => {
+            say!(lang, "{actor} sends its usual number of requests again", "{actor} 的请求量恢复正常")
+        }
         Command::Load(permille) => {
             let times = times(permille.into());
-            say!(lang, "{m} sends {times} its usual number of requests", "{m} 的请求量变为平时的 {times}")
+            say!(lang, "{actor} sends {times} its usual number of requests", "{actor} 的请求量变为平时的 {times}")
         }
     }
 }
@@ -410,13 +432,13 @@ fn command_briefly(lang: Lang, command: Command, names: &Names) -> String {
         Command::Ready(_) => words!(lang, "in service again", "恢复服务").into(),
         Command::Join => words!(lang, "joins", "加入").into(),
         Command::Leave => words!(lang, "leaves", "退出").into(),
-        Command::AddMember(who) => {
-            let who = names.name(lang, who);
-            say!(lang, "{who} is to join", "{who} 将加入")
+        Command::AddMember(node) => {
+            let node = names.name(lang, node);
+            say!(lang, "{node} is to join", "{node} 将加入")
         }
-        Command::RemoveMember(who) => {
-            let who = names.name(lang, who);
-            say!(lang, "{who} is to leave", "{who} 将移出")
+        Command::RemoveMember(node) => {
+            let node = names.name(lang, node);
+            say!(lang, "{node} is to leave", "{node} 将移出")
         }
         Command::BeAdded(_) => words!(lang, "to be a member", "将成为成员").into(),
         Command::AcceptLoss(_) => words!(lang, "loss accepted", "接受丢失").into(),

@@ -53,9 +53,9 @@ impl Lang {
 }
 
 /// Compares the predicted master with the actual one. A name of `None` means that there is no master.
-pub fn who(lang: Lang, predicted: Option<Option<&str>>, was: Option<&str>) -> String {
-    match was {
-        Some(name) if predicted == Some(was) => {
+pub fn who(lang: Lang, predicted: Option<Option<&str>>, actual: Option<&str>) -> String {
+    match actual {
+        Some(name) if predicted == Some(actual) => {
             return say!(lang, "You said {name}, and so it was.", "你选的是 {name}，这次运行中也正是 {name}。");
         }
         None if predicted == Some(None) => {
@@ -64,7 +64,7 @@ pub fn who(lang: Lang, predicted: Option<Option<&str>>, was: Option<&str>) -> St
         }
         _ => {}
     }
-    let was = match was {
+    let actual = match actual {
         Some(name) => say!(lang, "In this run it was {name}.", "这次运行中是 {name}。"),
         None => words!(lang, "In this run it was nobody.", "这次运行中没有主节点。").into(),
     };
@@ -73,12 +73,12 @@ pub fn who(lang: Lang, predicted: Option<Option<&str>>, was: Option<&str>) -> St
         Some(None) => words!(lang, "You said nobody. ", "你选的是“没有”。").into(),
         None => String::new(),
     };
-    rendered + &was
+    rendered + &actual
 }
 
 /// Names a node that the reader can pick: "Node B", or its custom name.
-pub fn node(lang: Lang, names: &Names, place: u8) -> String {
-    let (name, plain) = (names.node(place), Names::data(place));
+pub fn node(lang: Lang, names: &Names, index: u8) -> String {
+    let (name, plain) = (names.node(index), Names::data(index));
     if name == plain.to_string() { say!(lang, "Node {name}", "节点 {name}") } else { name }
 }
 
@@ -88,8 +88,8 @@ pub fn pick(lang: Lang, name: &str) -> String {
 }
 
 /// Describes the actual outage, for a reader who has drawn no prediction.
-pub fn real(lang: Lang, dip: Option<OutageSummary>) -> String {
-    match dip {
+pub fn real(lang: Lang, outage: Option<OutageSummary>) -> String {
+    match outage {
         None => words!(lang, "There was no outage.", "没有中断。").into(),
         Some(OutageSummary { us, is_open: true, .. }) => {
             let us = duration(lang, us);
@@ -103,14 +103,14 @@ pub fn real(lang: Lang, dip: Option<OutageSummary>) -> String {
 }
 
 /// Describes the correct answer to a question, for the lesson's author.
-pub fn answer(lang: Lang, of: ForecastKind, came: &ForecastOutcome) -> String {
-    match came {
+pub fn answer(lang: Lang, kind: ForecastKind, outcome: &ForecastOutcome) -> String {
+    match outcome {
         ForecastOutcome::Availability(curve) => real(lang, curve.dip()),
-        ForecastOutcome::Master(Master::Node(place)) => {
-            let name = Names::data(*place);
+        ForecastOutcome::Master(Master::Node(index)) => {
+            let name = Names::data(*index);
             say!(lang, "Master: {name}", "主节点：{name}")
         }
-        ForecastOutcome::Master(Master::Nobody) if of == ForecastKind::Master => words!(
+        ForecastOutcome::Master(Master::Nobody) if kind == ForecastKind::Master => words!(
             lang,
             "No node is master then: ask at another time, or for \"master_or_nobody\"",
             "那时没有主节点：请换一个时刻，或改用 \"master_or_nobody\""

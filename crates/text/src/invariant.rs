@@ -5,9 +5,9 @@ use ha_lab_systems::measure::{Assumption, Invariant, Violation};
 use super::{Lang, Names, clock};
 
 /// Explains in two or three sentences which invariant was violated, and why.
-pub fn breach(lang: Lang, breach: &Violation, seed: u64, names: &Names) -> String {
+pub fn breach(lang: Lang, violation: &Violation, seed: u64, names: &Names) -> String {
     let name = |machine| names.name(lang, machine);
-    let what = match breach.promise {
+    let violated = match violation.promise {
         Invariant::OneLeader { epoch, first, second } => {
             let (first, second) = (name(first), name(second));
             say!(
@@ -38,7 +38,7 @@ pub fn breach(lang: Lang, breach: &Violation, seed: u64, names: &Names) -> Strin
             )
         }
     };
-    let why = match breach.because {
+    let cause = match violation.because {
         Some(Assumption::DiskKeeps(machine)) => {
             let machine = name(machine);
             say!(
@@ -70,7 +70,7 @@ pub fn breach(lang: Lang, breach: &Violation, seed: u64, names: &Names) -> Strin
             )
         }
         None => {
-            let at = clock(breach.at.us());
+            let at = clock(violation.at.us());
             say!(
                 lang,
                 " Nothing that was done explains that: it is a fault of the lab itself. The run stops at {at}; please report it \
@@ -79,7 +79,7 @@ pub fn breach(lang: Lang, breach: &Violation, seed: u64, names: &Names) -> Strin
             )
         }
     };
-    format!("{what}{why}")
+    format!("{violated}{cause}")
 }
 
 #[cfg(test)]
@@ -93,9 +93,9 @@ mod tests {
     fn a_violation_names_the_invariant_and_the_broken_assumption() {
         let names = Names::new(&Layout::new(3, false, 0, false, false, false, 1));
         let [a, b] = [0, 1].map(MachineId::from_index);
-        let promise = Invariant::OneLeader { epoch: 4, first: a, second: b };
+        let invariant = Invariant::OneLeader { epoch: 4, first: a, second: b };
         let because = Some(Assumption::DiskKeeps(a));
-        let violation = |because| Violation { at: SimTime::from_us(12_000_000), promise, because };
+        let violation = |because| Violation { at: SimTime::from_us(12_000_000), promise: invariant, because };
         let explained = breach(Lang::En, &violation(because), 7, &names);
         assert!(explained.starts_with("A and B both led in term 4. The protocol relies"), "{explained}");
         let report = breach(Lang::En, &violation(None), 7, &names);

@@ -21,20 +21,20 @@ pub fn figure(lang: Lang, figure: Metric) -> &'static str {
 }
 
 /// Formats an assertion: "Failovers: at least 1".
-pub fn claimed(lang: Lang, fact: &Condition) -> String {
-    let (what, how) = match *fact {
-        Condition::Master(who) => (lang.texts().master, master(lang, who)),
-        Condition::Within(what, bounds) => (figure(lang, what), within(lang, what.measure(), bounds)),
+pub fn claimed(lang: Lang, condition: &Condition) -> String {
+    let (metric, expected) = match *condition {
+        Condition::Master(node) => (lang.texts().master, master(lang, node)),
+        Condition::Within(metric, bounds) => (figure(lang, metric), within(lang, metric.measure(), bounds)),
     };
-    say!(lang, "{what}: {how}", "{what}：{how}")
+    say!(lang, "{metric}: {expected}", "{metric}：{expected}")
 }
 
 /// Formats the actual value that the run produced: "2".
 pub fn found(lang: Lang, verdict: &Verdict) -> String {
     match (verdict.found, verdict.fact) {
-        (ObservedValue::Master(who), _) => master(lang, who),
+        (ObservedValue::Master(node), _) => master(lang, node),
         (ObservedValue::Share(share), _) => percent(lang, share.good, share.all),
-        (ObservedValue::Amount(us), Condition::Within(what, _)) if what.measure() == MetricUnit::Time => match us {
+        (ObservedValue::Amount(us), Condition::Within(metric, _)) if metric.measure() == MetricUnit::Time => match us {
             0 => length(lang, 0),
             us => duration(lang, us),
         },
@@ -43,24 +43,24 @@ pub fn found(lang: Lang, verdict: &Verdict) -> String {
     }
 }
 
-fn master(lang: Lang, who: Master) -> String {
-    match who {
+fn master(lang: Lang, node: Master) -> String {
+    match node {
         Master::Nobody => words!(lang, "nobody", "无").into(),
-        Master::Node(place) => Names::data(place).into(),
+        Master::Node(index) => Names::data(index).into(),
     }
 }
 
-fn within(lang: Lang, measure: MetricUnit, Bounds { least, most }: Bounds) -> String {
+fn within(lang: Lang, measure: MetricUnit, Bounds { least: min, most: max }: Bounds) -> String {
     let amount = |amount: u64| match measure {
         MetricUnit::Count => count(amount),
         MetricUnit::Time => length(lang, amount),
         MetricUnit::Share => ppm(lang, amount as u32),
     };
-    match (least.map(amount), most.map(amount)) {
-        (Some(least), Some(most)) if least == most => least,
-        (Some(least), Some(most)) => say!(lang, "from {least} to {most}", "从 {least} 到 {most}"),
-        (Some(least), None) => say!(lang, "at least {least}", "至少 {least}"),
-        (None, Some(most)) => say!(lang, "at most {most}", "至多 {most}"),
+    match (min.map(amount), max.map(amount)) {
+        (Some(min), Some(max)) if min == max => min,
+        (Some(min), Some(max)) => say!(lang, "from {min} to {max}", "从 {min} 到 {max}"),
+        (Some(min), None) => say!(lang, "at least {min}", "至少 {min}"),
+        (None, Some(max)) => say!(lang, "at most {max}", "至多 {max}"),
         (None, None) => words!(lang, "any", "不限").into(),
     }
 }

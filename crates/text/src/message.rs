@@ -218,8 +218,8 @@ pub fn timer_among(lang: Lang, timer: Timer, names: &Names) -> String {
         Timer::Session(_) => words!(lang, "the session of a client", "客户端的会话建立").into(),
         Timer::Ttl => words!(lang, "the cached name expires", "缓存的域名过期").into(),
         Timer::Shard(shard, of_node) => {
-            let (number, what) = (shard + 1, timer_among(lang, of_node.plain(), names));
-            say!(lang, "shard {number}: {what}", "分片 {number}：{what}")
+            let (number, inner) = (shard + 1, timer_among(lang, of_node.plain(), names));
+            say!(lang, "shard {number}: {inner}", "分片 {number}：{inner}")
         }
         Timer::Registry(timer) => registry::timer(lang, timer, names),
         Timer::Sentinel => words!(lang, "its next timer tick", "下一次巡检").into(),

@@ -42,7 +42,7 @@ pub struct Names {
 #[derive(Clone, Debug, PartialEq, Eq)]
 struct CustomName {
     machine: MachineId,
-    place: Target,
+    target: Target,
     name: String,
 }
 
@@ -64,11 +64,11 @@ impl Names {
 
     /// Returns the names of a scenario's machines, including its custom names.
     pub fn in_scenario(scenario: &Scenario, config: &Config) -> Self {
-        let place = |(machine, _)| (machine, Target::of(&config.layout, machine));
+        let target = |(machine, _)| (machine, Target::of(&config.layout, machine));
         let own = scenario.machines.names.iter().filter_map(|named| {
-            let (machine, place) =
-                config.layout.parts().into_iter().map(place).find(|(_, place)| *place == named.on)?;
-            Some(CustomName { machine, place, name: named.name.clone() })
+            let (machine, target) =
+                config.layout.parts().into_iter().map(target).find(|(_, target)| *target == named.on)?;
+            Some(CustomName { machine, target, name: named.name.clone() })
         });
         Self { own: own.collect(), ..Self::of(config) }
     }
@@ -92,12 +92,12 @@ impl Names {
 
     /// Returns the default names and the terms of a configured system.
     pub fn of(config: &Config) -> Self {
-        let words = |protocol: &Protocol| match protocol {
+        let terminology = |protocol: &Protocol| match protocol {
             Protocol::Raft(_) => Terminology::Raft,
             Protocol::Zab(_) => Terminology::Zab,
         };
         let shape = config.shape();
-        let ensemble = config.ensemble().map(|ensemble| words(&ensemble.protocol));
+        let ensemble = config.ensemble().map(|ensemble| terminology(&ensemble.protocol));
         let dialect = ensemble.filter(|_| !shape.is_managed()).unwrap_or(Terminology::Pair);
         let manager = ensemble.filter(|_| shape.is_managed()).map(|dialect| (dialect, config.layout.members.len()));
         let sessions = manager.is_some_and(|(dialect, _)| dialect == Terminology::Zab);
@@ -138,14 +138,14 @@ impl Names {
     }
 
     /// Returns a target's name for use within a sentence.
-    pub(super) fn target(&self, lang: Lang, whom: Target) -> String {
-        let own = self.own.iter().find(|own| own.place == whom);
-        own.map_or_else(|| target(lang, whom), |own| own.name.clone())
+    pub(super) fn target(&self, lang: Lang, wanted: Target) -> String {
+        let own = self.own.iter().find(|own| own.target == wanted);
+        own.map_or_else(|| target(lang, wanted), |own| own.name.clone())
     }
 
     /// Returns the name of the data node with this index.
     pub fn node(&self, index: u8) -> String {
-        let own = self.own.iter().find(|own| own.place == Target::Node(index));
+        let own = self.own.iter().find(|own| own.target == Target::Node(index));
         own.map_or_else(|| Self::data(index).into(), |own| own.name.clone())
     }
 
@@ -260,9 +260,9 @@ mod tests {
         let scenario = parse(text).unwrap();
         let names = Names::in_scenario(&scenario, &scenario.config(1));
         let [a, b] = [0, 1].map(MachineId::from_index);
-        let suspicion = |who, of| {
-            let note = Note::Suspected { master: of, silent_us: 3_000_000 };
-            event(Lang::En, &Event::Note { machine: who, lane: 0, note }, &names)
+        let suspicion = |actor, master| {
+            let note = Note::Suspected { master, silent_us: 3_000_000 };
+            event(Lang::En, &Event::Note { machine: actor, lane: 0, note }, &names)
         };
         assert_eq!(suspicion(b, a), "db-2 suspects A: no heartbeat for 3.00 s.");
         assert_eq!(suspicion(a, b), "A suspects db-2: no heartbeat for 3.00 s.");

@@ -41,7 +41,7 @@ pub fn carried_over(lang: Lang, kept: usize, dropped: &[Action]) -> String {
     if dropped.is_empty() {
         return again;
     }
-    let mut names: Vec<String> = dropped.iter().map(|one| action(lang, one)).collect();
+    let mut names: Vec<String> = dropped.iter().map(|dropped_action| action(lang, dropped_action)).collect();
     names.dedup();
     let more = names.len().saturating_sub(MAX_NAMED);
     let all = names.len();
@@ -85,13 +85,13 @@ pub fn no_moment(lang: Lang, why: &SnapshotError) -> String {
 }
 
 /// Explains which numbers a field accepts.
-pub fn out_of_range(lang: Lang, wanted: Quantity, least: u64, most: u64) -> String {
-    let is_time = matches!(wanted, Quantity::Time { .. });
-    let [least, most] = [least, most].map(|end| if is_time { length(lang, end) } else { count(end) });
+pub fn out_of_range(lang: Lang, quantity: Quantity, min: u64, max: u64) -> String {
+    let is_time = matches!(quantity, Quantity::Time { .. });
+    let [min, max] = [min, max].map(|end| if is_time { length(lang, end) } else { count(end) });
     if is_time {
-        say!(lang, "It must be a time from {least} to {most}.", "时间应在 {least}到 {most}之间。")
+        say!(lang, "It must be a time from {min} to {max}.", "时间应在 {min}到 {max}之间。")
     } else {
-        say!(lang, "It must be a whole number from {least} to {most}.", "应为 {least} 到 {most} 之间的整数。")
+        say!(lang, "It must be a whole number from {min} to {max}.", "应为 {min} 到 {max} 之间的整数。")
     }
 }
 

@@ -311,15 +311,15 @@ mod tests {
 
     #[test]
     fn a_nine_is_shown_only_when_it_is_reached() {
-        let of = |good, all| percent(Lang::En, good, all);
-        assert_eq!(of(57_720_000, 61_500_000), "93.85 %");
-        assert_eq!(of(99_999, 100_000), "99.9990 %");
-        assert_eq!(of(999_989, 1_000_000), "99.9989 %", "not 99.999: that would be a nine too many");
-        assert_eq!(of(1_000_000, 1_000_000), "100 %");
-        assert_eq!(of(999_999_999, 1_000_000_000), "99.9999999 %", "never 100 as long as something failed");
-        assert_eq!(of(2, 3), "66.6 %", "three requests give no long number");
-        assert_eq!(of(0, 0), "–");
-        assert_eq!(of(0, 10), "0.0 %");
+        let format = |good, all| percent(Lang::En, good, all);
+        assert_eq!(format(57_720_000, 61_500_000), "93.85 %");
+        assert_eq!(format(99_999, 100_000), "99.9990 %");
+        assert_eq!(format(999_989, 1_000_000), "99.9989 %", "the percentage is truncated, not rounded up");
+        assert_eq!(format(1_000_000, 1_000_000), "100 %");
+        assert_eq!(format(999_999_999, 1_000_000_000), "99.9999999 %", "any failure keeps it below 100%");
+        assert_eq!(format(2, 3), "66.6 %", "a small sample gets few digits");
+        assert_eq!(format(0, 0), "–");
+        assert_eq!(format(0, 10), "0.0 %");
         assert_eq!(percent(Lang::Zh, 997, 1000), "99.70%");
     }
 

@@ -6,87 +6,87 @@ use ha_lab_systems::ha::pool::inspect::{BackendStatus, Load, Pressure};
 use super::card::countdown;
 use super::{Lang, Names, length, ppm};
 
-/// Returns the log message for a note of `who`, or an empty string if pools don't produce that note.
-pub fn note(lang: Lang, who: &str, note: &Note, names: &Names) -> String {
+/// Returns the log message for a note of `actor`, or an empty string if pools don't produce that note.
+pub fn note(lang: Lang, actor: &str, note: &Note, names: &Names) -> String {
     match *note {
         Note::Ejected { node, failures, for_us } => {
             let (node, time) = (names.name(lang, node), length(lang, for_us));
             say!(
                 lang,
-                "{who} ejects {node} for {time}: {failures} requests in a row failed there.",
-                "{who} 摘除 {node}，为期 {time}：它连续失败了 {failures} 个请求。"
+                "{actor} ejects {node} for {time}: {failures} requests in a row failed there.",
+                "{actor} 摘除 {node}，为期 {time}：它连续失败了 {failures} 个请求。"
             )
         }
         Note::Reinstated { node } => {
             let node = names.name(lang, node);
             say!(
                 lang,
-                "{who} gives {node} another chance: its ejection is over.",
-                "{who} 让 {node} 重新接受请求：摘除期已满。"
+                "{actor} gives {node} another chance: its ejection is over.",
+                "{actor} 让 {node} 重新接受请求：摘除期已满。"
             )
         }
         Note::Draining { node } => {
             let node = names.name(lang, node);
             say!(
                 lang,
-                "{who} drains {node}: no new requests; what is under way may end.",
-                "{who} 开始排空 {node}：不再发送新请求，已在处理的请求继续完成。"
+                "{actor} drains {node}: no new requests; what is under way may end.",
+                "{actor} 开始排空 {node}：不再发送新请求，已在处理的请求继续完成。"
             )
         }
         Note::Drained { node } => {
             let node = names.name(lang, node);
             say!(
                 lang,
-                "{who} has nothing under way at {node} any more: it can be stopped without a failed request.",
-                "{who} 在 {node} 上已没有进行中的请求：现在停止它不会让任何请求失败。"
+                "{actor} has nothing under way at {node} any more: it can be stopped without a failed request.",
+                "{actor} 在 {node} 上已没有进行中的请求：现在停止它不会让任何请求失败。"
             )
         }
         Note::Ready { node } => {
             let node = names.name(lang, node);
-            say!(lang, "{who} sends requests to {node} again.", "{who} 重新把请求发给 {node}。")
+            say!(lang, "{actor} sends requests to {node} again.", "{actor} 重新把请求发给 {node}。")
         }
         Note::ShuttingDown => say!(
             lang,
-            "{who} shuts down gracefully: it refuses new requests and finishes those in progress.",
-            "{who} 开始优雅停机：拒绝新请求，处理完进行中的请求后退出。"
+            "{actor} shuts down gracefully: it refuses new requests and finishes those in progress.",
+            "{actor} 开始优雅停机：拒绝新请求，处理完进行中的请求后退出。"
         ),
         Note::NobodyIn => say!(
             lang,
-            "{who} has no node to send requests to: it refuses them at once.",
-            "{who} 没有可用的节点：立即拒绝请求。"
+            "{actor} has no node to send requests to: it refuses them at once.",
+            "{actor} 没有可用的节点：立即拒绝请求。"
         ),
         Note::Panics { on: true } => say!(
             lang,
-            "{who} panics: so few nodes are healthy that it sends requests to all of them.",
-            "{who} 进入恐慌模式：健康的节点太少，于是把请求分给所有节点。"
+            "{actor} panics: so few nodes are healthy that it sends requests to all of them.",
+            "{actor} 进入恐慌模式：健康的节点太少，于是把请求分给所有节点。"
         ),
         Note::Panics { on: false } => say!(
             lang,
-            "{who} calms down: enough nodes are healthy, and only they get requests.",
-            "{who} 退出恐慌模式：健康的节点够了，只把请求分给它们。"
+            "{actor} calms down: enough nodes are healthy, and only they get requests.",
+            "{actor} 退出恐慌模式：健康的节点够了，只把请求分给它们。"
         ),
         Note::RetriesStopped { on: true } => {
-            say!(lang, "{who} stops retrying: its retry budget is used up.", "{who} 停止重试：重试预算已用完。")
+            say!(lang, "{actor} stops retrying: its retry budget is used up.", "{actor} 停止重试：重试预算已用完。")
         }
         Note::RetriesStopped { on: false } => say!(
             lang,
-            "{who} may retry again: its retry budget is at least half full.",
-            "{who} 又可以重试：重试预算已恢复到一半以上。"
+            "{actor} may retry again: its retry budget is at least half full.",
+            "{actor} 又可以重试：重试预算已恢复到一半以上。"
         ),
         Note::QueueFull { waiting: 0 } => say!(
             lang,
-            "{who} is overloaded: all its servers are busy, and it has no queue; it refuses what comes on top.",
-            "{who} 过载：服务线程全忙且没有队列，新请求被立即拒绝。"
+            "{actor} is overloaded: all its servers are busy, and it has no queue; it refuses what comes on top.",
+            "{actor} 过载：服务线程全忙且没有队列，新请求被立即拒绝。"
         ),
         Note::QueueFull { waiting } => say!(
             lang,
-            "{who} is overloaded: its queue is full with {waiting} requests, and it refuses what comes on top.",
-            "{who} 过载：队列已满（{waiting} 个请求），新请求被立即拒绝。"
+            "{actor} is overloaded: its queue is full with {waiting} requests, and it refuses what comes on top.",
+            "{actor} 过载：队列已满（{waiting} 个请求），新请求被立即拒绝。"
         ),
         Note::QueueEased { waiting } => say!(
             lang,
-            "{who} can breathe again: {waiting} requests wait.",
-            "{who} 得到缓解：还有 {waiting} 个请求在排队。"
+            "{actor} can breathe again: {waiting} requests wait.",
+            "{actor} 得到缓解：还有 {waiting} 个请求在排队。"
         ),
         // Other modules handle the remaining notes.
         _ => String::new(),
@@ -94,8 +94,8 @@ pub fn note(lang: Lang, who: &str, note: &Note, names: &Names) -> String {
 }
 
 /// Describes a worker's status at the balancer, in one line.
-pub fn standing(lang: Lang, standing: BackendStatus) -> String {
-    match standing {
+pub fn standing(lang: Lang, status: BackendStatus) -> String {
+    match status {
         BackendStatus::In => words!(lang, "gets its share of requests", "正常接收请求").into(),
         BackendStatus::Warming(permille) => {
             let share = ppm(lang, permille / 10 * 10_000);
@@ -121,8 +121,8 @@ pub fn standing(lang: Lang, standing: BackendStatus) -> String {
 }
 
 /// Like [`standing`], but short enough for a small card.
-pub fn standing_briefly(lang: Lang, what: BackendStatus) -> String {
-    match what {
+pub fn standing_briefly(lang: Lang, status: BackendStatus) -> String {
+    match status {
         BackendStatus::In => words!(lang, "in rotation", "未摘除").into(),
         BackendStatus::Warming(permille) => {
             let share = ppm(lang, permille / 10 * 10_000);

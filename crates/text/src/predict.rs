@@ -54,16 +54,16 @@ pub fn model(lang: Lang, model: &Model) -> String {
             words!(lang, "One node: up, or in repair and on its way back.", "单节点：要么正常，要么在修复和恢复途中。")
                 .into()
         }
-        Model::Failover(one) => {
-            let (nodes, choose, write) = (one.nodes, one.choose, one.write);
+        Model::Failover(params) => {
+            let (nodes, choose, write) = (params.nodes, params.choose, params.write);
             say!(
                 lang,
                 "{nodes} nodes, one of them master: {choose} must be up to choose one, {write} for writes. A failover is an outage.",
                 "{nodes} 个节点，其中一个是主节点：至少 {choose} 个正常才能选出主节点，至少 {write} 个正常才能写入。每次故障切换都是一次中断。"
             )
         }
-        Model::Quorum(one) => {
-            let (nodes, majority) = (one.nodes, one.choose);
+        Model::Quorum(params) => {
+            let (nodes, majority) = (params.nodes, params.choose);
             say!(
                 lang,
                 "{majority} of {nodes} members must be up, and have a leader. Each election is an outage.",
@@ -100,8 +100,8 @@ pub fn phase(lang: Lang, phase: Phase) -> &'static Label {
 }
 
 /// Formats `number / of` with at most one decimal place.
-fn permille_as(number: u32, of: u32) -> String {
-    let tenths = u64::from(number) * 10 / u64::from(of);
+fn permille_as(number: u32, divisor: u32) -> String {
+    let tenths = u64::from(number) * 10 / u64::from(divisor);
     if tenths.is_multiple_of(10) { count(tenths / 10) } else { format!("{}.{}", count(tenths / 10), tenths % 10) }
 }
 
@@ -124,11 +124,11 @@ pub fn part(lang: Lang, part: &Part) -> String {
             say!(lang, "a whole silence limit of {limit}", "一整个静默上限 {limit}")
         }
         Term::FirstTimeout { lo_us, hi_us, waiting, words_us } => {
-            let (lo, hi, words) = (time(lo_us), time(hi_us), duration(lang, words_us / 2));
+            let (lo, hi, half_interval) = (time(lo_us), time(hi_us), duration(lang, words_us / 2));
             say!(
                 lang,
-                "the first of {waiting} timeouts between {lo} and {hi}, less {words}, and one trip",
-                "{lo}到 {hi}之间 {waiting} 个超时中最早的一个，减 {words}，加一次单程"
+                "the first of {waiting} timeouts between {lo} and {hi}, less {half_interval}, and one trip",
+                "{lo}到 {hi}之间 {waiting} 个超时中最早的一个，减 {half_interval}，加一次单程"
             )
         }
         Term::MajorityTimeout => {
@@ -137,12 +137,12 @@ pub fn part(lang: Lang, part: &Part) -> String {
         }
         Term::NextCampaign => words!(lang, "until somebody asks for votes again", "直到有节点再次拉票").into(),
         Term::Trips { count, one_way_us } => {
-            let one = duration(lang, one_way_us);
-            say!(lang, "{count} × one way of {one}", "{count} × 单程 {one}")
+            let each = duration(lang, one_way_us);
+            say!(lang, "{count} × one way of {each}", "{count} × 单程 {each}")
         }
         Term::Syncs { count, sync_us } => {
-            let one = time(sync_us);
-            say!(lang, "{count} × disk sync of {one}", "{count} × 落盘 {one}")
+            let each = time(sync_us);
+            say!(lang, "{count} × disk sync of {each}", "{count} × 落盘 {each}")
         }
         Term::Stagger { heartbeat_us } => {
             let beat = time(heartbeat_us);
@@ -295,7 +295,7 @@ pub fn part(lang: Lang, part: &Part) -> String {
 }
 
 /// Returns an assumption's name, and the consequence if it doesn't hold.
-pub fn assumption(lang: Lang, what: Assumption) -> Label {
+pub fn assumption(lang: Lang, assumption: Assumption) -> Label {
     macro_rules! label {
         ($en:literal, $en_explain:literal, $zh:literal, $zh_explain:literal) => {
             match lang {
@@ -304,7 +304,7 @@ pub fn assumption(lang: Lang, what: Assumption) -> Label {
             }
         };
     }
-    match what {
+    match assumption {
         Assumption::Chance => label!(
             "Failures come by chance",
             "Faults made by hand or by schedule come when somebody wants them, not at their rate.",
@@ -419,8 +419,8 @@ pub fn verdict(lang: Lang, verdict: Verdict) -> &'static str {
 }
 
 /// Like [`verdict`], but as a sentence, with the reason if there is one.
-pub fn conclusion(lang: Lang, what: Verdict, outages: u64, reason: Option<Assumption>) -> String {
-    match (what, reason) {
+pub fn conclusion(lang: Lang, verdict: Verdict, outages: u64, reason: Option<Assumption>) -> String {
+    match (verdict, reason) {
         (Verdict::ByHand, _) => lang.predict().no_year.into(),
         (Verdict::TooFew, _) => say!(
             lang,

@@ -128,7 +128,7 @@ fn chinese(expected: &Expected) -> String {
     match expected {
         Expected::Json(why) => format!("JSON 文档（{}）", compat::unread(why)),
         Expected::Syntax(error) => format!("JSON 文档（{}）", chinese_syntax(error.kind)),
-        Expected::Bytes(most) => format!("不超过 {most} 字节"),
+        Expected::Bytes(limit) => format!("不超过 {limit} 字节"),
         Expected::Version(version) => format!("{version}，即本引擎支持的版本"),
         Expected::Number { min, max } => format!("从 {min} 到 {max} 的整数"),
         Expected::Float => "数字".into(),
@@ -137,8 +137,8 @@ fn chinese(expected: &Expected) -> String {
         Expected::Text => "双引号中的文本".into(),
         Expected::Object => "对象 {…}".into(),
         Expected::List(None) => "列表 […]".into(),
-        Expected::List(Some(most)) => format!("不超过 {most} 项"),
-        Expected::Characters(most) => format!("不超过 {most} 个字符"),
+        Expected::List(Some(limit)) => format!("不超过 {limit} 项"),
+        Expected::Characters(limit) => format!("不超过 {limit} 个字符"),
         Expected::OneOf(options) => format!("以下之一：{}", options.join("、")),
         Expected::Alone(name) => format!("仅写名称：\"{name}\""),
         Expected::WithOptions(name) => format!("连同其选项：{{\"{name}\": {{…}}}}"),
@@ -148,7 +148,7 @@ fn chinese(expected: &Expected) -> String {
         Expected::Once => "该字段只出现一次".into(),
         Expected::Rule(rule) => chinese_rule(*rule),
         Expected::Advice(advice) => chinese_advice(*advice),
-        Expected::Other(what) => what.clone(),
+        Expected::Other(text) => text.clone(),
     }
 }
 
@@ -164,14 +164,14 @@ fn chinese_advice(advice: Advice) -> String {
             format!("晚于该步骤所示时刻 \"{}\" 的时间，或让下一步停在同一次运行的更晚时刻", time_text(at_us))
         }
         Advice::InOrder => "按时间先后排列的操作".into(),
-        Advice::Bounds { such, or_number: true } => format!("整数，或 {such} 这样的上下限"),
-        Advice::Bounds { such, or_number: false } => format!("{such} 这样的上下限"),
+        Advice::Bounds { such: example, or_number: true } => format!("整数，或 {example} 这样的上下限"),
+        Advice::Bounds { such: example, or_number: false } => format!("{example} 这样的上下限"),
         Advice::Master { nodes } => {
             let last = Names::data(nodes.saturating_sub(1) as u8);
             format!("从 \"A\" 到 \"{last}\" 的节点，或表示没有主节点的 \"nobody\"")
         }
         Advice::OneMaster => "不写这一条：该系统没有主节点，或每个分片各有一个主节点".into(),
-        Advice::Choices { least, most } => format!("{least} 到 {most} 个选项"),
+        Advice::Choices { least: min, most: max } => format!("{min} 到 {max} 个选项"),
         Advice::SameInBoth => "两种语言的内容一一对应".into(),
         Advice::Goal => "至少含一项要求的目标，如 {\"lost_writes\": 0}".into(),
         Advice::OneRight => "至少有一个选项带有 \"right\": true".into(),
@@ -222,7 +222,7 @@ fn chinese_rule(rule: Rule) -> String {
         Rule::AServer => {
             "集群管理器的服务器：{\"member\": 0}；数据全部经由管理器日志时为 {\"node\": 0}".into()
         }
-        Rule::MostMembers { most } => format!("成员连同备用的不超过 {most} 个"),
+        Rule::MostMembers { most: max } => format!("成员连同备用的不超过 {max} 个"),
         Rule::NeedsManager => {
             "有集群管理器的系统：在 system 中选择 cluster，或把 system.master_standby.decision 设为 {\"manager\": {}}".into()
         }
@@ -230,7 +230,7 @@ fn chinese_rule(rule: Rule) -> String {
         Rule::LogsNeedTheLog => {
             "不写，或把 system.cluster.data 设为 \"through_the_log\"：工作节点有自己的日志".into()
         }
-        Rule::MostWorkers { most } => format!("工作节点连同备用的不超过 {most} 个"),
+        Rule::MostWorkers { most: max } => format!("工作节点连同备用的不超过 {max} 个"),
         Rule::EnoughWorkers { count } => {
             format!("不超过 {count}，因为没有更多工作节点；或调大 system.cluster.data.workers.count")
         }

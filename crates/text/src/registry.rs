@@ -5,40 +5,40 @@ use ha_lab_systems::ha::message::{Brief, Kind};
 
 use super::{Lang, Names, duration, tree};
 
-/// Returns the log message for a note of `who`.
-pub fn note(lang: Lang, who: &str, note: &Note, names: &Names) -> String {
-    let (worker, claim) = (|index| names.node(index), claim(lang, names));
+/// Returns the log message for a note of `actor`.
+pub fn note(lang: Lang, actor: &str, note: &Note, names: &Names) -> String {
+    let (worker, lease_word) = (|index| names.node(index), claim(lang, names));
     match *note {
         Note::Registered { worker: index, lease, sequence: Some(sequence) } => {
             let (worker, node) = (worker(index), node_name(sequence));
             say!(
                 lang,
-                "{who} registers {worker} as a living worker, under {claim} {lease}: its ephemeral node is {node}.",
-                "{who} 登记工作节点 {worker}，{claim} {lease}，临时顺序节点为 {node}。"
+                "{actor} registers {worker} as a living worker, under {lease_word} {lease}: its ephemeral node is {node}.",
+                "{actor} 登记工作节点 {worker}，{lease_word} {lease}，临时顺序节点为 {node}。"
             )
         }
         Note::Registered { worker: index, lease, sequence: None } => {
             let worker = worker(index);
             say!(
                 lang,
-                "{who} registers {worker} as a living worker, under {claim} {lease}.",
-                "{who} 登记工作节点 {worker}，{claim} {lease}。"
+                "{actor} registers {worker} as a living worker, under {lease_word} {lease}.",
+                "{actor} 登记工作节点 {worker}，{lease_word} {lease}。"
             )
         }
         Note::Expired { worker: index, lease, silent_us } => {
             let (worker, silent) = (worker(index), duration(lang, silent_us));
             say!(
                 lang,
-                "{who} has {claim} {lease} of {worker} revoked: nothing heard of it for {silent}.",
-                "{who} 发起撤销 {worker} 的{claim} {lease}：已有 {silent}没有收到它的消息。"
+                "{actor} has {lease_word} {lease} of {worker} revoked: nothing heard of it for {silent}.",
+                "{actor} 发起撤销 {worker} 的{lease_word} {lease}：已有 {silent}没有收到它的消息。"
             )
         }
         Note::Revoked { worker: index, lease } => {
             let worker = worker(index);
             say!(
                 lang,
-                "{who} strikes {worker} off the list of living workers: {claim} {lease} is revoked.",
-                "{who} 把 {worker} 从存活的工作节点中除名：{claim} {lease} 已撤销。"
+                "{actor} strikes {worker} off the list of living workers: {lease_word} {lease} is revoked.",
+                "{actor} 把 {worker} 从存活的工作节点中除名：{lease_word} {lease} 已撤销。"
             )
         }
         Note::Assigned { .. }
@@ -47,97 +47,97 @@ pub fn note(lang: Lang, who: &str, note: &Note, names: &Names) -> String {
         | Note::HandedOver { .. }
         | Note::Moving { .. }
         | Note::Lost { .. }
-        | Note::LossAccepted { .. } => owner(lang, who, note, names),
+        | Note::LossAccepted { .. } => owner(lang, actor, note, names),
         Note::Emptied { worker: index } => {
             let worker = worker(index);
             say!(
                 lang,
-                "{who} no longer counts {worker} among those that have all data: its disk was lost.",
-                "{who} 不再把 {worker} 算作数据完整的节点：它的磁盘已损坏。"
+                "{actor} no longer counts {worker} among those that have all data: its disk was lost.",
+                "{actor} 不再把 {worker} 算作数据完整的节点：它的磁盘已损坏。"
             )
         }
         Note::Recorded { shard, set } => {
             let (shard, members) = (number(shard), names.members(lang, set.members));
             say!(
                 lang,
-                "{who} records the in-sync set of shard {shard}: {members}; only these may own it.",
-                "{who} 记录分片 {shard} 的同步集：{members}；只有它们可以接管该分片。"
+                "{actor} records the in-sync set of shard {shard}: {members}; only these may own it.",
+                "{actor} 记录分片 {shard} 的同步集：{members}；只有它们可以接管该分片。"
             )
         }
         Note::Placed { shard, holders } => {
             let (shard, holders) = (number(shard), names.members(lang, holders));
             say!(
                 lang,
-                "{who} has the data of shard {shard} held by {holders}.",
-                "{who} 安排由 {holders} 保存分片 {shard} 的数据。"
+                "{actor} has the data of shard {shard} held by {holders}.",
+                "{actor} 安排由 {holders} 保存分片 {shard} 的数据。"
             )
         }
         Note::Draining { worker: index } => {
             let worker = worker(index);
             say!(
                 lang,
-                "{who} drains {worker}: its shards go to others, and no new ones come.",
-                "{who} 开始排空 {worker}：它的分片移交给其他节点，也不再分给它新的分片。"
+                "{actor} drains {worker}: its shards go to others, and no new ones come.",
+                "{actor} 开始排空 {worker}：它的分片移交给其他节点，也不再分给它新的分片。"
             )
         }
         Note::Drained { worker: index } => {
             let worker = worker(index);
             say!(
                 lang,
-                "{who} finds {worker} empty: it owns and holds nothing any more, and can be removed.",
-                "{who} 确认 {worker} 已排空：它不再拥有或保存任何分片，可以移除。"
+                "{actor} finds {worker} empty: it owns and holds nothing any more, and can be removed.",
+                "{actor} 确认 {worker} 已排空：它不再拥有或保存任何分片，可以移除。"
             )
         }
         Note::Ready { worker: index } => {
             let worker = worker(index);
-            say!(lang, "{who} lets {worker} have shards again.", "{who} 允许重新把分片分给 {worker}。")
+            say!(lang, "{actor} lets {worker} have shards again.", "{actor} 允许重新把分片分给 {worker}。")
         }
         Note::WatchFired { .. }
         | Note::SessionMoved { .. }
         | Note::TooNew { .. }
         | Note::ClaimLost { .. }
-        | Note::RenewalFailed { .. } => session(lang, who, note, names),
+        | Note::RenewalFailed { .. } => session(lang, actor, note, names),
         Note::Znode { .. } | Note::Waits { .. } | Note::NodeFired { .. } | Note::Coordinates { .. } => {
-            tree::note(lang, who, note, names)
+            tree::note(lang, actor, note, names)
         }
     }
 }
 
 /// Returns the log message for a change of a shard's owner.
-fn owner(lang: Lang, who: &str, note: &Note, names: &Names) -> String {
+fn owner(lang: Lang, actor: &str, note: &Note, names: &Names) -> String {
     match *note {
         Note::Assigned { shard, worker, token } => {
             let (shard, worker) = (number(shard), names.node(worker));
             say!(
                 lang,
-                "{who} gives shard {shard} to {worker}, under fencing token {token}.",
-                "{who} 把分片 {shard} 分配给 {worker}，隔离令牌 {token}。"
+                "{actor} gives shard {shard} to {worker}, under fencing token {token}.",
+                "{actor} 把分片 {shard} 分配给 {worker}，隔离令牌 {token}。"
             )
         }
         Note::Spared { shard, worker, .. } => {
             let (shard, worker) = (number(shard), names.node(worker));
             say!(
                 lang,
-                "{who} leaves shard {shard} with {worker}: its claim has run out, but all others that hold the data hear it \
+                "{actor} leaves shard {shard} with {worker}: its claim has run out, but all others that hold the data hear it \
                  (failsafe mode).",
-                "{who} 让 {worker} 继续拥有分片 {shard}：租约虽已到期，但保存该分片的其他节点都能收到它的心跳（故障保护模式）。"
+                "{actor} 让 {worker} 继续拥有分片 {shard}：租约虽已到期，但保存该分片的其他节点都能收到它的心跳（故障保护模式）。"
             )
         }
         Note::Vacant { shard, .. } => {
             let shard = number(shard);
             say!(
                 lang,
-                "{who} has nobody to give shard {shard} to: no live worker is known to have all of its data.",
-                "{who} 找不到可以接管分片 {shard} 的节点：存活的工作节点中，没有一个确定拥有它的全部数据。"
+                "{actor} has nobody to give shard {shard} to: no live worker is known to have all of its data.",
+                "{actor} 找不到可以接管分片 {shard} 的节点：存活的工作节点中，没有一个确定拥有它的全部数据。"
             )
         }
         Note::Lost { shard } => {
             let shard = number(shard);
             say!(
                 lang,
-                "{who} has nobody left for shard {shard}: the last disk known to have all of its data is lost, and \
+                "{actor} has nobody left for shard {shard}: the last disk known to have all of its data is lost, and \
                  acknowledged writes with it. An operator has to decide.",
-                "{who} 再也找不到可以接管分片 {shard} 的节点：最后一块确定拥有全部数据的磁盘已损坏，已确认的写入也随之丢失，\
+                "{actor} 再也找不到可以接管分片 {shard} 的节点：最后一块确定拥有全部数据的磁盘已损坏，已确认的写入也随之丢失，\
                  只能由值班人员决定。"
             )
         }
@@ -145,25 +145,25 @@ fn owner(lang: Lang, who: &str, note: &Note, names: &Names) -> String {
             let (shard, worker) = (number(shard), names.node(worker));
             say!(
                 lang,
-                "{who} has shard {shard} begin anew with what {worker} has of it: the operator has accepted that the rest \
+                "{actor} has shard {shard} begin anew with what {worker} has of it: the operator has accepted that the rest \
                  is lost.",
-                "{who} 让分片 {shard} 以 {worker} 现有的数据重新开始：值班人员已接受其余数据的丢失。"
+                "{actor} 让分片 {shard} 以 {worker} 现有的数据重新开始：值班人员已接受其余数据的丢失。"
             )
         }
         Note::HandedOver { shard, from, to, token } => {
             let (shard, from, to) = (number(shard), names.node(from), names.node(to));
             say!(
                 lang,
-                "{who} gives shard {shard} to {to}, under fencing token {token}: {from} has handed it over.",
-                "{who} 把分片 {shard} 分配给 {to}，隔离令牌 {token}：{from} 已主动移交。"
+                "{actor} gives shard {shard} to {to}, under fencing token {token}: {from} has handed it over.",
+                "{actor} 把分片 {shard} 分配给 {to}，隔离令牌 {token}：{from} 已主动移交。"
             )
         }
         Note::Moving { shard, to } => {
             let (shard, to) = (number(shard), names.node(to));
             say!(
                 lang,
-                "{who} asks the owner of shard {shard} to hand it over to {to}.",
-                "{who} 要求分片 {shard} 的归属节点把它移交给 {to}。"
+                "{actor} asks the owner of shard {shard} to hand it over to {to}.",
+                "{actor} 要求分片 {shard} 的归属节点把它移交给 {to}。"
             )
         }
         _ => String::new(),
@@ -171,48 +171,48 @@ fn owner(lang: Lang, who: &str, note: &Note, names: &Names) -> String {
 }
 
 /// Returns the log message for a change in a worker's or balancer's session.
-fn session(lang: Lang, who: &str, note: &Note, names: &Names) -> String {
-    let claim = claim(lang, names);
+fn session(lang: Lang, actor: &str, note: &Note, names: &Names) -> String {
+    let lease_word = claim(lang, names);
     match *note {
         Note::WatchFired { revision } => say!(
             lang,
-            "the watch of {who} fires: the registry has changed, revision {revision}.",
-            "{who} 的监听触发：登记表有变化，修订号 {revision}。"
+            "the watch of {actor} fires: the registry has changed, revision {revision}.",
+            "{actor} 的监听触发：登记表有变化，修订号 {revision}。"
         ),
         Note::SessionMoved { member } => {
             let member = names.name(lang, member);
             say!(
                 lang,
-                "{who} goes on with {member}: the member that it talked to was silent, or could not help.",
-                "{who} 改与 {member} 通信：之前的成员没有响应，或无法服务。"
+                "{actor} goes on with {member}: the member that it talked to was silent, or could not help.",
+                "{actor} 改与 {member} 通信：之前的成员没有响应，或无法服务。"
             )
         }
         Note::TooNew { client, seen, mine } => {
             let client = names.name(lang, client);
             say!(
                 lang,
-                "{who} refuses {client}, which has seen revision {seen}: its own is {mine}, and no client may go back in \
+                "{actor} refuses {client}, which has seen revision {seen}: its own is {mine}, and no client may go back in \
                  time.",
-                "{who} 拒绝 {client}：对方已见过修订号 {seen}，而自己只到 {mine}，不能让它看到更旧的状态。"
+                "{actor} 拒绝 {client}：对方已见过修订号 {seen}，而自己只到 {mine}，不能让它看到更旧的状态。"
             )
         }
         Note::ClaimLost { lease, told: true } => say!(
             lang,
-            "{who} is told that its {claim} {lease} is revoked: it owns nothing any more, and registers anew.",
-            "{who} 得知自己的{claim} {lease} 已被撤销：不再拥有任何分片，并重新登记。"
+            "{actor} is told that its {lease_word} {lease} is revoked: it owns nothing any more, and registers anew.",
+            "{actor} 得知自己的{lease_word} {lease} 已被撤销：不再拥有任何分片，并重新登记。"
         ),
         Note::RenewalFailed { lease, tried_us } => {
             let tried = super::length(lang, tried_us);
             say!(
                 lang,
-                "{who} gives up its {claim} {lease}: it has tried to renew it for {tried}.",
-                "{who} 放弃自己的{claim} {lease}：重试了 {tried} 仍未能续期。"
+                "{actor} gives up its {lease_word} {lease}: it has tried to renew it for {tried}.",
+                "{actor} 放弃自己的{lease_word} {lease}：重试了 {tried} 仍未能续期。"
             )
         }
         Note::ClaimLost { lease, told: false } => say!(
             lang,
-            "{who} gives up its {claim} {lease}: its own clock says that it has run out, and was not renewed.",
-            "{who} 放弃自己的{claim} {lease}：按本机时钟它已到期，且未能续期。"
+            "{actor} gives up its {lease_word} {lease}: its own clock says that it has run out, and was not renewed.",
+            "{actor} 放弃自己的{lease_word} {lease}：按本机时钟它已到期，且未能续期。"
         ),
         _ => String::new(),
     }
@@ -254,32 +254,32 @@ pub fn kind(lang: Lang, kind: Kind) -> &'static str {
 
 /// Describes a registry message with its key fields. Returns `None` for other messages.
 pub fn message(lang: Lang, brief: &Brief, names: &Names) -> Option<String> {
-    let Brief { kind: what, epoch, number: which, count, .. } = *brief;
-    let claim = claim(lang, names);
-    let details = match what {
-        Kind::Watch => say!(lang, "from revision {which} on", "从修订号 {which} 起"),
-        Kind::Map | Kind::WatchFired => say!(lang, "revision {which}", "修订号 {which}"),
-        Kind::KeepAlive if count == 0 => say!(lang, "no. {which}, nothing to renew", "编号 {which}，无需续期"),
-        Kind::KeepAlive => say!(lang, "no. {which}, {claim} {count}", "编号 {which}，{claim} {count}"),
-        Kind::Kept => say!(lang, "no. {which}", "编号 {which}"),
-        Kind::ClaimGone => say!(lang, "{claim} {which}", "{claim} {which}"),
-        Kind::Order => order(lang, (epoch, which as u8, count), claim),
-        Kind::Ordered if count == 1 => say!(lang, "done, revision {which}", "完成，修订号 {which}"),
+    let Brief { kind: message_kind, epoch, number: argument, count, .. } = *brief;
+    let lease_word = claim(lang, names);
+    let details = match message_kind {
+        Kind::Watch => say!(lang, "from revision {argument} on", "从修订号 {argument} 起"),
+        Kind::Map | Kind::WatchFired => say!(lang, "revision {argument}", "修订号 {argument}"),
+        Kind::KeepAlive if count == 0 => say!(lang, "no. {argument}, nothing to renew", "编号 {argument}，无需续期"),
+        Kind::KeepAlive => say!(lang, "no. {argument}, {lease_word} {count}", "编号 {argument}，{lease_word} {count}"),
+        Kind::Kept => say!(lang, "no. {argument}", "编号 {argument}"),
+        Kind::ClaimGone => say!(lang, "{lease_word} {argument}", "{lease_word} {argument}"),
+        Kind::Order => order(lang, (epoch, argument as u8, count), lease_word),
+        Kind::Ordered if count == 1 => say!(lang, "done, revision {argument}", "完成，修订号 {argument}"),
         Kind::Ordered => words!(lang, "refused", "拒绝").into(),
         Kind::Look | Kind::Found | Kind::NodeFired => tree::details(lang, brief),
-        Kind::Unavailable | Kind::TooNew => return Some(kind(lang, what).into()),
+        Kind::Unavailable | Kind::TooNew => return Some(kind(lang, message_kind).into()),
         _ => return super::ensemble::message(lang, brief, names),
     };
-    let name = kind(lang, what);
+    let name = kind(lang, message_kind);
     Some(say!(lang, "{name} ({details})", "{name}（{details}）"))
 }
 
 /// Describes a registry command. The message summary stores the command's kind in `count`.
-fn order(lang: Lang, (token, which, kind): (u32, u8, u32), claim: &str) -> String {
-    let (worker, shard) = (char::from(b'A'.saturating_add(which)), number(which));
+fn order(lang: Lang, (token, argument, kind): (u32, u8, u32), lease_word: &str) -> String {
+    let (worker, shard) = (char::from(b'A'.saturating_add(argument)), number(argument));
     match kind {
         1 => say!(lang, "register {worker}", "登记 {worker}"),
-        2 => say!(lang, "revoke {claim} {token} of {worker}", "撤销 {worker} 的{claim} {token}"),
+        2 => say!(lang, "revoke {lease_word} {token} of {worker}", "撤销 {worker} 的{lease_word} {token}"),
         3 => say!(lang, "in-sync set of shard {shard}, token {token}", "分片 {shard} 的同步集，令牌 {token}"),
         4 => say!(lang, "hand over shard {shard}, token {token}", "移交分片 {shard}，令牌 {token}"),
         5 => say!(lang, "drain {worker}", "排空 {worker}"),

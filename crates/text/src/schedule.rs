@@ -132,9 +132,9 @@ impl SystemRoles {
 }
 
 /// Returns a role's label in a system, or `None` if the target is a specific machine.
-pub fn role_label(lang: Lang, role: Target, cast: SystemRoles) -> Option<Label> {
+pub fn role_label(lang: Lang, role: Target, roles: SystemRoles) -> Option<Label> {
     let o = lang.schedule_options();
-    Some(match (role, cast) {
+    Some(match (role, roles) {
         (Target::Master | Target::Leader, SystemRoles::Ensemble) => o.leader,
         (Target::Standby, SystemRoles::Ensemble) => o.follower,
         (Target::OldMaster, SystemRoles::Ensemble) => o.old_leader,
@@ -150,9 +150,9 @@ pub fn role_label(lang: Lang, role: Target, cast: SystemRoles) -> Option<Label> 
 }
 
 /// Returns a machine's name with its kind, for a menu: "Node A", "Proxy P1", "Site 1".
-pub fn machine_choice(lang: Lang, place: Target, cast: SystemRoles) -> String {
-    let name = short_choice(lang, place);
-    match (place, cast) {
+pub fn machine_choice(lang: Lang, machine: Target, roles: SystemRoles) -> String {
+    let name = short_choice(lang, machine);
+    match (machine, roles) {
         (Target::Node(_), SystemRoles::Workers) => say!(lang, "Worker {name}", "工作节点 {name}"),
         (Target::Node(_), SystemRoles::Ensemble) | (Target::Member(_), _) => say!(lang, "Member {name}", "成员 {name}"),
         (Target::Node(_), _) => say!(lang, "Node {name}", "节点 {name}"),
@@ -164,13 +164,13 @@ pub fn machine_choice(lang: Lang, place: Target, cast: SystemRoles) -> String {
 }
 
 /// Combines a machine's default name with its custom name.
-pub fn with_own_name(lang: Lang, name: &str, own: &str) -> String {
-    say!(lang, "{name} ({own})", "{name}（{own}）")
+pub fn with_own_name(lang: Lang, name: &str, custom: &str) -> String {
+    say!(lang, "{name} ({custom})", "{name}（{custom}）")
 }
 
 /// Returns a target's name for a small button: "A", "P1", "Name server".
-pub fn short_choice(lang: Lang, place: Target) -> String {
-    let name = target(lang, place);
+pub fn short_choice(lang: Lang, machine: Target) -> String {
+    let name = target(lang, machine);
     finish(lang, name.strip_prefix("the ").unwrap_or(&name).to_owned())
 }
 
@@ -211,6 +211,6 @@ pub fn within(lang: Lang, name: &str) -> String {
 }
 
 /// Returns a sentence that says what a field's value should be.
-pub fn should_be(lang: Lang, what: &str) -> String {
-    say!(lang, "Should be {what}.", "应为：{what}。")
+pub fn should_be(lang: Lang, expected: &str) -> String {
+    say!(lang, "Should be {expected}.", "应为：{expected}。")
 }

@@ -6,45 +6,45 @@ use ha_lab_systems::ha::sentinel::{Abort, Note, Phase, Sentinel};
 
 use super::{Lang, Names, length};
 
-/// Returns the log message for a note of `who`.
-pub fn note(lang: Lang, who: &str, note: Note, names: &Names) -> String {
+/// Returns the log message for a note of `actor`.
+pub fn note(lang: Lang, actor: &str, note: Note, names: &Names) -> String {
     let name = |machine| names.name(lang, machine);
     match note {
         Note::ObjectivelyDown { master, agree, quorum } => {
             let master = name(master);
             say!(
                 lang,
-                "{who} finds {master} objectively down: {agree} Sentinels say so, and {quorum} are enough.",
-                "{who} 判定 {master} 客观下线：{agree} 个哨兵认为它已下线，达到所需的 {quorum} 个。"
+                "{actor} finds {master} objectively down: {agree} Sentinels say so, and {quorum} are enough.",
+                "{actor} 判定 {master} 客观下线：{agree} 个哨兵认为它已下线，达到所需的 {quorum} 个。"
             )
         }
         Note::TriesFailover { epoch } => say!(
             lang,
-            "{who} wants to lead the failover, and asks the other Sentinels for their votes in epoch {epoch}.",
-            "{who} 请求主导故障切换，在纪元 {epoch} 向其他哨兵拉票。"
+            "{actor} wants to lead the failover, and asks the other Sentinels for their votes in epoch {epoch}.",
+            "{actor} 请求主导故障切换，在纪元 {epoch} 向其他哨兵拉票。"
         ),
         Note::Waits { for_us } => {
             let time = length(lang, for_us);
             say!(
                 lang,
-                "{who} begins no failover for {time}: the last attempt was too recent (twice failover-timeout).",
-                "{who} 在 {time}内不会发起故障切换：距上次尝试不足两倍 failover-timeout。"
+                "{actor} begins no failover for {time}: the last attempt was too recent (twice failover-timeout).",
+                "{actor} 在 {time}内不会发起故障切换：距上次尝试不足两倍 failover-timeout。"
             )
         }
         Note::Elected { needed: 0, .. } => {
-            say!(lang, "{who} leads a failover by order.", "{who} 按人工命令主导故障切换。")
+            say!(lang, "{actor} leads a failover by order.", "{actor} 按人工命令主导故障切换。")
         }
         Note::Elected { epoch, votes, needed } => say!(
             lang,
-            "{who} leads the failover of epoch {epoch}: it has {votes} votes and needed {needed}.",
-            "{who} 当选，主导纪元 {epoch} 的故障切换：获得 {votes} 票，需要 {needed} 票。"
+            "{actor} leads the failover of epoch {epoch}: it has {votes} votes and needed {needed}.",
+            "{actor} 当选，主导纪元 {epoch} 的故障切换：获得 {votes} 票，需要 {needed} 票。"
         ),
         Note::Selected { node } => {
             let node = name(node);
             say!(
                 lang,
-                "{who} selects {node}: of the replicas in good order it has most data.",
-                "{who} 选中 {node}：在状态正常的副本中，它的数据最新。"
+                "{actor} selects {node}: of the replicas in good order it has most data.",
+                "{actor} 选中 {node}：在状态正常的副本中，它的数据最新。"
             )
         }
         Note::Aborted { why } => {
@@ -57,35 +57,35 @@ pub fn note(lang: Lang, who: &str, note: Note, names: &Names) -> String {
                     words!(lang, "the chosen replica has not become master in time", "选中的副本未能及时成为主节点")
                 }
             };
-            say!(lang, "{who} gives up its failover: {why}.", "{who} 放弃本次故障切换：{why}。")
+            say!(lang, "{actor} gives up its failover: {why}.", "{actor} 放弃本次故障切换：{why}。")
         }
         Note::Promoted { node } => {
             let node = name(node);
             say!(
                 lang,
-                "{who} sees that {node} is master now, and names it to clients and to the other Sentinels.",
-                "{who} 确认 {node} 已成为主节点，并告知客户端和其他哨兵。"
+                "{actor} sees that {node} is master now, and names it to clients and to the other Sentinels.",
+                "{actor} 确认 {node} 已成为主节点，并告知客户端和其他哨兵。"
             )
         }
-        Note::MadeReplica { node, of } => {
-            let (node, of) = (name(node), name(of));
-            say!(lang, "{who} orders {node} to replicate {of}.", "{who} 命令 {node} 成为 {of} 的副本。")
+        Note::MadeReplica { node, of: master } => {
+            let (node, master) = (name(node), name(master));
+            say!(lang, "{actor} orders {node} to replicate {master}.", "{actor} 命令 {node} 成为 {master} 的副本。")
         }
         Note::Switched { to, epoch } => {
             let to = name(to);
             say!(
                 lang,
-                "{who} goes by {to} as the master from now on (configuration epoch {epoch}).",
-                "{who} 更新配置：主节点改为 {to}（配置纪元 {epoch}）。"
+                "{actor} goes by {to} as the master from now on (configuration epoch {epoch}).",
+                "{actor} 更新配置：主节点改为 {to}（配置纪元 {epoch}）。"
             )
         }
         Note::Tilt { on: true } => say!(
             lang,
-            "{who} enters tilt mode: it did not run, or its clock jumped, so it only watches for 30 s.",
-            "{who} 进入 TILT 模式：它曾停止运行或时钟跳变，30 秒内只监视、不行动。"
+            "{actor} enters tilt mode: it did not run, or its clock jumped, so it only watches for 30 s.",
+            "{actor} 进入 TILT 模式：它曾停止运行或时钟跳变，30 秒内只监视、不行动。"
         ),
         Note::Tilt { on: false } => {
-            say!(lang, "{who} leaves tilt mode and acts again.", "{who} 退出 TILT 模式，恢复行动。")
+            say!(lang, "{actor} leaves tilt mode and acts again.", "{actor} 退出 TILT 模式，恢复行动。")
         }
     }
 }
@@ -168,8 +168,8 @@ fn phase(lang: Lang, sentinel: &Sentinel, names: &Names) -> String {
 /// Returns the name and value of each of a Sentinel's state variables, for the inspector.
 pub fn sentinel_facts(lang: Lang, sentinel: &Sentinel, names: &Names) -> Vec<(&'static str, String)> {
     let memory = sentinel.memory();
-    let yes = |is: bool| if is { words!(lang, "yes", "是") } else { words!(lang, "no", "否") }.to_owned();
-    let (alone, all) = sentinel.finds_down();
+    let yes = |value: bool| if value { words!(lang, "yes", "是") } else { words!(lang, "no", "否") }.to_owned();
+    let (subjective, objective) = sentinel.finds_down();
     let vote = memory.vote.map_or_else(
         || words!(lang, "none", "无").to_owned(),
         |(candidate, epoch)| {
@@ -180,8 +180,8 @@ pub fn sentinel_facts(lang: Lang, sentinel: &Sentinel, names: &Names) -> Vec<(&'
     vec![
         (words!(lang, "Master", "主节点"), names.name(lang, sentinel.master())),
         (words!(lang, "Configuration epoch", "配置纪元"), memory.since.to_string()),
-        (words!(lang, "Subjectively down", "主观下线"), yes(alone)),
-        (words!(lang, "Objectively down", "客观下线"), yes(all)),
+        (words!(lang, "Subjectively down", "主观下线"), yes(subjective)),
+        (words!(lang, "Objectively down", "客观下线"), yes(objective)),
         (words!(lang, "Last vote", "最近一次投票"), vote),
         (words!(lang, "Failover", "故障切换"), phase(lang, sentinel, names)),
     ]

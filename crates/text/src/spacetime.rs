@@ -88,70 +88,70 @@ pub fn in_sight(lang: Lang, from: SimTime, until: SimTime, messages: u32) -> Str
 }
 
 /// Formats the position among the search results, or their number if none is selected.
-pub fn finds(lang: Lang, at: Option<usize>, of: usize) -> String {
+pub fn finds(lang: Lang, at: Option<usize>, total: usize) -> String {
     match at {
-        Some(at) => say!(lang, "{at} of {of}", "第 {at} 个，共 {of} 个"),
-        None => say!(lang, "{of} found", "找到 {of} 个"),
+        Some(at) => say!(lang, "{at} of {total}", "第 {at} 个，共 {total} 个"),
+        None => say!(lang, "{total} found", "找到 {total} 个"),
     }
 }
 
 /// Returns the filter label for messages from a machine.
-pub fn from(lang: Lang, who: MachineId, names: &Names) -> String {
-    let who = names.name(lang, who);
-    say!(lang, "from {who}", "来自 {who}")
+pub fn from(lang: Lang, machine: MachineId, names: &Names) -> String {
+    let machine = names.name(lang, machine);
+    say!(lang, "from {machine}", "来自 {machine}")
 }
 
 /// Returns the filter label for messages to a machine.
-pub fn to(lang: Lang, who: MachineId, names: &Names) -> String {
-    let who = names.name(lang, who);
-    say!(lang, "to {who}", "发给 {who}")
+pub fn to(lang: Lang, machine: MachineId, names: &Names) -> String {
+    let machine = names.name(lang, machine);
+    say!(lang, "to {machine}", "发给 {machine}")
 }
 
 /// Returns the filter label for votes for a machine.
-pub fn votes_for(lang: Lang, who: MachineId, names: &Names) -> String {
-    let who = names.name(lang, who);
-    say!(lang, "votes for {who}", "投给 {who} 的票")
+pub fn votes_for(lang: Lang, machine: MachineId, names: &Names) -> String {
+    let machine = names.name(lang, machine);
+    say!(lang, "votes for {machine}", "投给 {machine} 的票")
 }
 
 /// Returns the filter label for the time after an event.
-pub fn after(lang: Lang, at: SimTime, what: &Event<Ha>, names: &Names) -> String {
-    let (at, what) = (clock(at.us()), event_clause(lang, what, names));
-    say!(lang, "after {at}: {what}", "{at} 之后：{what}")
+pub fn after(lang: Lang, at: SimTime, event: &Event<Ha>, names: &Names) -> String {
+    let (at, event) = (clock(at.us()), event_clause(lang, event, names));
+    say!(lang, "after {at}: {event}", "{at} 之后：{event}")
 }
 
 /// Returns the filter label for the time before an event.
-pub fn before(lang: Lang, at: SimTime, what: &Event<Ha>, names: &Names) -> String {
-    let (at, what) = (clock(at.us()), event_clause(lang, what, names));
-    say!(lang, "before {at}: {what}", "{at} 之前：{what}")
+pub fn before(lang: Lang, at: SimTime, event: &Event<Ha>, names: &Names) -> String {
+    let (at, event) = (clock(at.us()), event_clause(lang, event, names));
+    say!(lang, "before {at}: {event}", "{at} 之前：{event}")
 }
 
 /// Returns an event's log message without the full stop.
-fn event_clause(lang: Lang, what: &Event<Ha>, names: &Names) -> String {
-    sentence(lang, what, names).trim_end_matches(['.', '。']).to_owned()
+fn event_clause(lang: Lang, event: &Event<Ha>, names: &Names) -> String {
+    sentence(lang, event, names).trim_end_matches(['.', '。']).to_owned()
 }
 
 /// Returns the name of the built-in query for all votes for a machine.
-pub fn ask_votes(lang: Lang, who: MachineId, names: &Names) -> String {
-    let who = names.name(lang, who);
-    say!(lang, "Every vote for {who}", "投给 {who} 的每一票")
+pub fn ask_votes(lang: Lang, machine: MachineId, names: &Names) -> String {
+    let machine = names.name(lang, machine);
+    say!(lang, "Every vote for {machine}", "投给 {machine} 的每一票")
 }
 
 /// Returns the name of the built-in query for messages that reached a machine after its lease expired.
-pub fn ask_after_lease(lang: Lang, who: MachineId, names: &Names) -> String {
-    let who = names.name(lang, who);
-    say!(lang, "What reached {who} after its lease ran out", "租约到期后，{who} 还收到了什么")
+pub fn ask_after_lease(lang: Lang, machine: MachineId, names: &Names) -> String {
+    let machine = names.name(lang, machine);
+    say!(lang, "What reached {machine} after its lease ran out", "租约到期后，{machine} 还收到了什么")
 }
 
 /// Returns the name of the built-in query for messages that a master sent after it was replaced.
-pub fn ask_after_superseded(lang: Lang, who: MachineId, names: &Names) -> String {
-    let who = names.name(lang, who);
-    say!(lang, "What {who} sent after another became master", "别的节点成为主节点后，{who} 还发出了什么")
+pub fn ask_after_superseded(lang: Lang, machine: MachineId, names: &Names) -> String {
+    let machine = names.name(lang, machine);
+    say!(lang, "What {machine} sent after another became master", "别的节点成为主节点后，{machine} 还发出了什么")
 }
 
 /// Returns the name of the built-in query for messages to a machine that was down.
-pub fn ask_after_down(lang: Lang, who: MachineId, names: &Names) -> String {
-    let who = names.name(lang, who);
-    say!(lang, "What was sent to {who} after it went down", "{who} 停止后，还有什么发给它")
+pub fn ask_after_down(lang: Lang, machine: MachineId, names: &Names) -> String {
+    let machine = names.name(lang, machine);
+    say!(lang, "What was sent to {machine} after it went down", "{machine} 停止后，还有什么发给它")
 }
 
 /// Returns the name of the built-in query for lost messages.
@@ -165,10 +165,10 @@ pub fn ask_promotions(lang: Lang) -> &'static str {
 }
 
 /// Labels a key event in two or three words, for its machine's lane. Returns `None` if the event's mark is enough.
-pub fn turn_briefly(lang: Lang, what: &Event<Ha>, names: &Names) -> Option<String> {
-    Some(match what {
+pub fn turn_briefly(lang: Lang, event: &Event<Ha>, names: &Names) -> Option<String> {
+    Some(match event {
         Event::Fault { fault, .. } => fault_briefly(lang, fault, names),
-        Event::Machine { status: now, .. } => status(lang, *now).to_lowercase(),
+        Event::Machine { status: new_status, .. } => status(lang, *new_status).to_lowercase(),
         Event::Note { machine, note: Note::BecameMaster { epoch, .. }, .. } => {
             match names.spoken_by(*machine).dialect {
                 Terminology::Pair => say!(lang, "master, epoch {epoch}", "主节点，纪元 {epoch}"),

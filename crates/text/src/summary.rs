@@ -3,7 +3,7 @@
 use ha_lab_sim::{Fault, MachineId, Micros};
 use ha_lab_systems::ha::Ha;
 
-use super::fault::what;
+use super::fault::fault_clause;
 use super::{Lang, Names, count, duration};
 
 /// The facts that a run's summary reports.
@@ -69,15 +69,15 @@ pub fn summary(lang: Lang, summary: &RunSummary, names: &Names) -> String {
     let service = service(lang, summary, names);
     let service = match &summary.fault {
         Some(fault) => {
-            let what = what(lang, fault, names);
+            let cause = fault_clause(lang, fault, names);
             if service.is_empty() {
-                say!(lang, "{what}.", "{what}。")
-            } else if what.contains([':', '：']) {
+                say!(lang, "{cause}.", "{cause}。")
+            } else if cause.contains([':', '：']) {
                 // Start a new sentence to avoid a second colon.
                 let service = names.finish(lang, service);
-                say!(lang, "{what}. {service}.", "{what}。{service}。")
+                say!(lang, "{cause}. {service}.", "{cause}。{service}。")
             } else {
-                say!(lang, "{what}: {service}.", "{what}：{service}。")
+                say!(lang, "{cause}: {service}.", "{cause}：{service}。")
             }
         }
         None if service.is_empty() => return data(lang, summary.data),
@@ -90,7 +90,7 @@ pub fn summary(lang: Lang, summary: &RunSummary, names: &Names) -> String {
 
 fn service(lang: Lang, summary: &RunSummary, names: &Names) -> String {
     // The phrases for a recovery and for an outage.
-    let (again, able) = match summary.whom {
+    let (recovery, operation) = match summary.whom {
         AffectedClients::Writers => {
             (words!(lang, "clients can write again", "客户端恢复写入"), words!(lang, "write", "写入"))
         }
@@ -117,45 +117,45 @@ fn service(lang: Lang, summary: &RunSummary, names: &Names) -> String {
         }
         Service::Back(us) => {
             let us = time(us);
-            say!(lang, "after {us} {again}", "{us}后{again}")
+            say!(lang, "after {us} {recovery}", "{us}后{recovery}")
         }
         Service::Down(us) => {
             let us = time(us);
-            say!(lang, "nobody has been able to {able} for {us}", "已有 {us}无法{able}")
+            say!(lang, "nobody has been able to {operation} for {us}", "已有 {us}无法{operation}")
         }
-        Service::TakenOver(who, us) => {
-            let (who, us) = (names.name(lang, who), time(us));
-            say!(lang, "{who} takes over, and after {us} {again}", "{who} 接管，{us}后{again}")
+        Service::TakenOver(node, us) => {
+            let (node, us) = (names.name(lang, node), time(us));
+            say!(lang, "{node} takes over, and after {us} {recovery}", "{node} 接管，{us}后{recovery}")
         }
-        Service::HandedOver(Some(who), us) => {
-            let (who, us) = (names.name(lang, who), time(us));
+        Service::HandedOver(Some(node), us) => {
+            let (node, us) = (names.name(lang, node), time(us));
             say!(
                 lang,
-                "{who} takes over as planned; for {us} nobody could {able}",
-                "{who} 按计划接任，其间有 {us}无法{able}"
+                "{node} takes over as planned; for {us} nobody could {operation}",
+                "{node} 按计划接任，其间有 {us}无法{operation}"
             )
         }
         Service::HandedOver(None, us) => {
             let us = time(us);
-            say!(lang, "during planned work nobody could {able} for {us}", "计划内操作期间有 {us}无法{able}")
+            say!(lang, "during planned work nobody could {operation} for {us}", "计划内操作期间有 {us}无法{operation}")
         }
         Service::Mended(us) => {
             let us = time(us);
-            say!(lang, "after {us} {again}; nobody had to take over", "{us}后{again}，没有发生接管")
+            say!(lang, "after {us} {recovery}; nobody had to take over", "{us}后{recovery}，没有发生接管")
         }
         Service::Often(outages, us) => {
             let (outages, us) = (count(outages), time(us));
             say!(
                 lang,
-                "{outages} outages so far: for {us} in all, nobody could {able}",
-                "共中断 {outages} 次，累计 {us}无法{able}"
+                "{outages} outages so far: for {us} in all, nobody could {operation}",
+                "共中断 {outages} 次，累计 {us}无法{operation}"
             )
         }
     }
 }
 
-fn data(lang: Lang, became: Data) -> String {
-    match became {
+fn data(lang: Lang, outcome: Data) -> String {
+    match outcome {
         Data::Untold => String::new(),
         Data::Kept => words!(lang, "No acknowledged write is lost.", "已确认的写入没有丢失。").into(),
         Data::Lost(1) => words!(lang, "One acknowledged write is lost.", "有 1 条已确认的写入丢失。").into(),

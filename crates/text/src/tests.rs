@@ -36,7 +36,7 @@ fn is_han(c: char) -> bool {
 }
 
 /// Returns the first typographic error in a text, if there is one.
-fn flaw(lang: Lang, text: &str) -> Option<String> {
+fn typography_error(lang: Lang, text: &str) -> Option<String> {
     let chars: Vec<char> = text.chars().collect();
     if text.contains(['{', '}']) {
         return Some("a brace is left over".into());
@@ -68,15 +68,18 @@ fn flaw(lang: Lang, text: &str) -> Option<String> {
     }
 }
 
-fn check_sentence(what: &str, of: impl Fn(Lang) -> String) {
+fn check_sentence(context: &str, render: impl Fn(Lang) -> String) {
     for lang in Lang::ALL {
-        let text = of(lang);
-        assert_eq!(flaw(lang, &text), None, "{what}: {text}");
+        let text = render(lang);
+        assert_eq!(typography_error(lang, &text), None, "{context}: {text}");
         let end = words!(lang, '.', '。');
-        assert!(text.ends_with(end), "{what} ends without a full stop: {text}");
-        assert!(!text.ends_with("..") && !text.ends_with("。。"), "{what}: {text}");
+        assert!(text.ends_with(end), "{context} ends without a full stop: {text}");
+        assert!(!text.ends_with("..") && !text.ends_with("。。"), "{context}: {text}");
         if lang == Lang::En {
-            assert!(!text.starts_with(|c: char| c.is_ascii_lowercase()), "{what} begins small: {text}");
+            assert!(
+                !text.starts_with(|c: char| c.is_ascii_lowercase()),
+                "{context} starts with a lowercase letter: {text}"
+            );
         }
     }
 }
@@ -181,7 +184,7 @@ fn note_variations() -> Vec<Note> {
     notes.extend(REFUSALS.map(|why| Note::Voted { candidate: m(1), epoch: 2, why }));
     notes.extend(
         [Stale::Append, Stale::Response, Stale::Route, Stale::Heartbeat, Stale::Storage]
-            .map(|what| Note::StaleRefused { from: m(0), epoch: 1, newest: 2, what }),
+            .map(|record| Note::StaleRefused { from: m(0), epoch: 1, newest: 2, what: record }),
     );
     notes.extend(
         [StepDown::NewerEpoch, StepDown::LeaseLost, StepDown::Handover].map(|why| Note::SteppedDown { epoch: 1, why }),
@@ -215,11 +218,11 @@ const REFUSALS: [Refusal; 8] = [
 #[test]
 fn every_note_is_a_sentence_in_both_languages() {
     let names = names();
-    for what in notes() {
+    for note in notes() {
         // Try a data node, the candidate itself, and machines whose names are words instead of letters.
         for machine in [0, 1, 9, 10, 11] {
-            let traced = Event::Note { machine: m(machine), lane: 0, note: what };
-            check_sentence(&format!("{traced:?}"), |lang| event(lang, &traced, &names));
+            let logged = Event::Note { machine: m(machine), lane: 0, note };
+            check_sentence(&format!("{logged:?}"), |lang| event(lang, &logged, &names));
         }
     }
 }
@@ -274,10 +277,10 @@ fn every_fault_is_a_sentence_in_both_languages() {
         Fault::Command(m(11), Command::Drain(a)),
         Fault::Command(m(11), Command::Ready(a)),
     ];
-    for what in faults {
+    for fault in faults {
         for origin in [Origin::Hand, Origin::Schedule, Origin::Random, Origin::Process] {
-            let traced = Event::Fault { origin, fault: what };
-            check_sentence(&format!("{traced:?}"), |lang| event(lang, &traced, &names));
+            let logged = Event::Fault { origin, fault };
+            check_sentence(&format!("{logged:?}"), |lang| event(lang, &logged, &names));
         }
     }
 }
@@ -315,8 +318,8 @@ fn every_message_and_wire_event_is_a_sentence_in_both_languages() {
         }
     }
     all.extend(TIMERS.map(|timer| Event::Fired { machine: from, timer }));
-    for traced in all {
-        check_sentence(&format!("{traced:?}"), |lang| event(lang, &traced, &names));
+    for logged in all {
+        check_sentence(&format!("{logged:?}"), |lang| event(lang, &logged, &names));
     }
 }
 
@@ -389,8 +392,8 @@ const TIMERS: [Timer; 30] = [
 fn log_messages_include_the_reason() {
     let names = names();
     let rendered = |machine, note| {
-        let traced = Event::Note { machine: m(machine), lane: 0, note };
-        Lang::ALL.map(|lang| event(lang, &traced, &names))
+        let logged = Event::Note { machine: m(machine), lane: 0, note };
+        Lang::ALL.map(|lang| event(lang, &logged, &names))
     };
     assert_eq!(
         rendered(1, Note::Decided { epoch: 2, votes: 4, needed: 4, logs_read: 3 }),
@@ -422,12 +425,12 @@ fn a_degraded_master_reports_whether_writes_can_be_lost() {
             r#"{{"master_standby": {{"decision": {decision},
                 "replication": {{"mode": {mode}, "fallback": {{"degrade": {{}}}}}}}}}}"#
         );
-        let scenario =
-            ha_lab_engine::scenario::parse(&format!(r#"{{"version": 1, "system": {system}}}"#)).expect("it is valid");
+        let scenario = ha_lab_engine::scenario::parse(&format!(r#"{{"version": 1, "system": {system}}}"#))
+            .expect("the scenario is valid");
         let names = Names::of(&scenario.config(1));
-        let traced = Event::Note { machine: m(0), lane: 0, note: Note::Degraded { on: true, needed: 1 } };
-        check_sentence("alone", |lang| event(lang, &traced, &names));
-        event(Lang::En, &traced, &names)
+        let logged = Event::Note { machine: m(0), lane: 0, note: Note::Degraded { on: true, needed: 1 } };
+        check_sentence("alone", |lang| event(lang, &logged, &names));
+        event(Lang::En, &logged, &names)
     };
     let (semi, alone) = (r#"{"semi_sync": {"standbys": 1}}"#, r#"{"alone": {}}"#);
     // An in-sync set that a majority has recorded prevents data loss. Without voters, it prevents nothing.
@@ -451,9 +454,9 @@ fn machines_are_named_after_their_function() {
 #[test]
 fn only_key_events_are_announced() {
     let names = names();
-    let traced = |note| announcement(Lang::En, &Event::Note { machine: m(1), lane: 0, note }, &names);
-    assert!(traced(Note::Suspected { master: m(0), silent_us: 3_000_000 }).is_some());
-    assert!(traced(Note::CaughtUp { pos: Pos::default() }).is_none());
+    let logged = |note| announcement(Lang::En, &Event::Note { machine: m(1), lane: 0, note }, &names);
+    assert!(logged(Note::Suspected { master: m(0), silent_us: 3_000_000 }).is_some());
+    assert!(logged(Note::CaughtUp { pos: Pos::default() }).is_none());
 }
 
 #[test]
@@ -469,21 +472,21 @@ fn the_log_of_a_failover_lists_its_steps_in_order() {
     let scenario = Scenario::default();
     let mut run = Run::new(&scenario, 1);
     let names = Names::new(run.layout());
-    let mut traced = Vec::new();
+    let mut logged = Vec::new();
 
-    run.start(&mut traced);
-    run.run_until(SimTime::from_us(8_000_000), &mut traced);
-    run.act(&Action::MachineCrash { on: Target::Master }, &mut traced).unwrap();
-    run.run_until(SimTime::from_us(20_000_000), &mut traced);
+    run.start(&mut logged);
+    run.run_until(SimTime::from_us(8_000_000), &mut logged);
+    run.act(&Action::MachineCrash { on: Target::Master }, &mut logged).unwrap();
+    run.run_until(SimTime::from_us(20_000_000), &mut logged);
 
     // Every log message is well formed, including those for messages and timers.
-    for (_, what) in &traced {
-        check_sentence(&format!("{what:?}"), |lang| event(lang, what, &names));
+    for (_, record) in &logged {
+        check_sentence(&format!("{record:?}"), |lang| event(lang, record, &names));
     }
     // The key events appear in this order, each with its reason.
     let log = |lang| -> Vec<String> {
-        let key_events = traced.iter().filter(|(_, what)| what.tier() == Retention::Story);
-        key_events.map(|(_, what)| event(lang, what, &names)).collect()
+        let key_events = logged.iter().filter(|(_, record)| record.tier() == Retention::Story);
+        key_events.map(|(_, record)| event(lang, record, &names)).collect()
     };
     let key_events = [
         ("A crashes (by hand).", "A 整机崩溃（手动）。"),
@@ -503,7 +506,7 @@ fn the_log_of_a_failover_lists_its_steps_in_order() {
             };
             assert!(
                 rest.any(|rendered| rendered.contains(expected)),
-                "“{expected}” is not in its place:\n{}",
+                "“{expected}” is missing or out of order:\n{}",
                 log.join("\n")
             );
         }
@@ -516,13 +519,13 @@ fn the_logs_of_all_built_in_scenarios_are_well_formed() {
         let scenario = ha_lab_engine::scenario::parse(preset.json).unwrap();
         let mut run = Run::new(&scenario, scenario.seed);
         let names = Names::of(run.world().config());
-        let mut traced = Vec::new();
+        let mut logged = Vec::new();
 
-        run.start(&mut traced);
-        run.run_until(SimTime::from_us(40_000_000), &mut traced);
-        for (index, (_, what)) in traced.iter().enumerate() {
-            if what.tier() == Retention::Story || index % 50 == 0 {
-                check_sentence(&format!("{}: {what:?}", preset.name), |lang| event(lang, what, &names));
+        run.start(&mut logged);
+        run.run_until(SimTime::from_us(40_000_000), &mut logged);
+        for (index, (_, record)) in logged.iter().enumerate() {
+            if record.tier() == Retention::Story || index % 50 == 0 {
+                check_sentence(&format!("{}: {record:?}", preset.name), |lang| event(lang, record, &names));
             }
         }
     }
@@ -574,11 +577,11 @@ fn actions_and_action_errors_are_well_formed() {
         Action::ManagerFull { full: true },
         Action::ManagerFull { full: false },
     ];
-    for what in &actions {
+    for case in &actions {
         for lang in Lang::ALL {
-            let text = action(lang, what);
-            assert_eq!(flaw(lang, &text), None, "{what:?}: {text}");
-            assert!(text.starts_with(action_label(lang, what).name), "{text}");
+            let text = action(lang, case);
+            assert_eq!(typography_error(lang, &text), None, "{case:?}: {text}");
+            assert!(text.starts_with(action_label(lang, case).name), "{text}");
         }
     }
     assert_eq!(action(Lang::En, &actions[1]), "Slow down: A, 10×");

@@ -160,11 +160,12 @@ pub fn percent(down: f64, error: f64) -> String {
     if down <= 0.0 {
         return "100".into();
     }
-    let doubt = if error > 0.0 { error } else { down / 10.0 };
-    let decimals = (1.0 - libm::floor(libm::log10(doubt * 100.0))).clamp(1.0, 12.0) as usize;
+    let uncertainty = if error > 0.0 { error } else { down / 10.0 };
+    let decimals = (1.0 - libm::floor(libm::log10(uncertainty * 100.0))).clamp(1.0, 12.0) as usize;
     let text = format!("{:.*}", decimals, 100.0 * (1.0 - down));
-    let Some((whole, behind)) = text.split_once('.') else { return text };
-    let groups: Vec<_> = behind.as_bytes().chunks(3).map(|three| String::from_utf8_lossy(three).into_owned()).collect();
+    let Some((whole, fraction)) = text.split_once('.') else { return text };
+    let groups: Vec<_> =
+        fraction.as_bytes().chunks(3).map(|three| String::from_utf8_lossy(three).into_owned()).collect();
     format!("{whole}.{}", groups.join(" "))
 }
 
@@ -174,8 +175,8 @@ pub fn of(lang: Lang, some: u8, all: u8) -> String {
 }
 
 /// Formats a measured value next to the exact one.
-pub fn beside(lang: Lang, seen: &str, exact: &str) -> String {
-    say!(lang, "{seen} · exactly {exact}", "{seen} · 精确值 {exact}")
+pub fn beside(lang: Lang, observed: &str, exact: &str) -> String {
+    say!(lang, "{observed} · exactly {exact}", "{observed} · 精确值 {exact}")
 }
 
 /// Reports how many crashes have been measured.
@@ -184,11 +185,11 @@ pub fn measuring(lang: Lang, done: u64, all: u64) -> String {
 }
 
 /// Summarizes the measured failover times.
-pub fn failover_cost(lang: Lang, runs: &str, median: &str, p90: &str, most: &str) -> String {
+pub fn failover_cost(lang: Lang, runs: &str, median: &str, p90: &str, max: &str) -> String {
     say!(
         lang,
-        "A failover, measured {runs} times: half of them take {median} or less, nine in ten {p90} or less, the longest {most}.",
-        "故障切换测量了 {runs} 次：一半不超过 {median}，九成不超过 {p90}，最长 {most}。"
+        "A failover, measured {runs} times: half of them take {median} or less, nine in ten {p90} or less, the longest {max}.",
+        "故障切换测量了 {runs} 次：一半不超过 {median}，九成不超过 {p90}，最长 {max}。"
     )
 }
 
@@ -223,14 +224,14 @@ pub fn worst_title(lang: Lang, years: u64) -> String {
 /// began.
 pub fn worst_story(lang: Lang, years: u64, length_us: Micros, down: Option<(&[Target], SystemRoles)>) -> String {
     let (years, length) = (self::years(lang, years), duration(lang, length_us));
-    let Some((down, cast)) = down else {
+    let Some((down, roles)) = down else {
         return say!(
             lang,
             "The longest outage of {years} was one failover of {length}. This is that very run, just before the crash.",
             "{years}里最长的中断是一次 {length}的故障切换。这就是那一次运行，停在崩溃之前。"
         );
     };
-    let names: Vec<_> = down.iter().map(|machine| machine_choice(lang, *machine, cast)).collect();
+    let names: Vec<_> = down.iter().map(|machine| machine_choice(lang, *machine, roles)).collect();
     let names = names.join(words!(lang, ", ", "、"));
     say!(
         lang,

@@ -26,14 +26,14 @@ impl ActionButton {
 
 /// Whether an action applies to a system with this layout, regardless of its target.
 pub(super) fn is_offered(action: &Action, layout: &Layout) -> bool {
-    let (has_balancers, has_manager) = (!layout.balancers.is_empty(), !layout.members.is_empty());
+    let (has_balancers, has_members) = (!layout.balancers.is_empty(), !layout.members.is_empty());
     match action {
         Action::PoisonWrite => !layout.is_pool(),
         Action::Switchover { .. } => layout.data.len() > 1 && !has_balancers,
-        Action::Promote { .. } => layout.data.len() > 1 && !has_balancers && !has_manager,
+        Action::Promote { .. } => layout.data.len() > 1 && !has_balancers && !has_members,
         Action::Drain { .. } | Action::Ready { .. } => has_balancers,
-        Action::Join { .. } | Action::Leave { .. } => has_balancers && has_manager,
-        Action::AcceptLoss { .. } => has_manager,
+        Action::Join { .. } | Action::Leave { .. } => has_balancers && has_members,
+        Action::AcceptLoss { .. } => has_members,
         _ => true,
     }
 }
@@ -57,7 +57,7 @@ fn buttons(
 pub fn on_machine(config: &Config, machine: MachineId, lang: Lang) -> Vec<ActionButton> {
     let on = Target::of(&config.layout, machine);
     let menu = Menu { heir: Some(on), shards: config.shards(), ..Menu::of(on) };
-    buttons(menu, &config.layout, (lang, &Names::PLAIN), |action, whom| match (action, whom) {
+    buttons(menu, &config.layout, (lang, &Names::PLAIN), |action, targets| match (action, targets) {
         (Action::RestoreBackup { .. }, _) if config.nodes.backup.is_none() => false,
         (Action::DatabaseCrash { .. }, _) if config.agent().is_none() => false,
         // An ensemble elects its leader, so the operator can't promote a member.
@@ -75,7 +75,7 @@ pub fn on_machine(config: &Config, machine: MachineId, lang: Lang) -> Vec<Action
 /// Returns the buttons for the link between two machines.
 pub fn between(layout: &Layout, from: MachineId, to: MachineId, names: &Names, lang: Lang) -> Vec<ActionButton> {
     let menu = Menu { other: Target::of(layout, to), ..Menu::of(Target::of(layout, from)) };
-    buttons(menu, layout, (lang, names), |_, whom| matches!(whom, TargetsMut::Way(..) | TargetsMut::Link(_)))
+    buttons(menu, layout, (lang, names), |_, targets| matches!(targets, TargetsMut::Way(..) | TargetsMut::Link(_)))
 }
 
 /// Returns the buttons for the whole system.
@@ -83,10 +83,10 @@ pub fn on_system(layout: &Layout, zones: usize, names: &Names, lang: Lang) -> Ve
     let menu = Menu { zones: zones as u8, ..Menu::of(Target::Master) };
     let is_like_etcd =
         [Some(names.dialect), names.manager.map(|(dialect, _)| dialect)].contains(&Some(Terminology::Raft));
-    let mut buttons = buttons(menu, layout, (lang, names), |_, whom| {
-        is_like_etcd && matches!(whom, TargetsMut::Manager)
+    let mut buttons = buttons(menu, layout, (lang, names), |_, targets| {
+        is_like_etcd && matches!(targets, TargetsMut::Manager)
             || matches!(
-                whom,
+                targets,
                 TargetsMut::Zone(_)
                     | TargetsMut::Network
                     | TargetsMut::Nodes
@@ -95,14 +95,14 @@ pub fn on_system(layout: &Layout, zones: usize, names: &Names, lang: Lang) -> Ve
                     | TargetsMut::Heir(None)
             )
     });
-    let a = lang.actions();
+    let labels = lang.actions();
     let sides = partitions(layout, names, lang);
     if !sides.is_empty() {
-        buttons.insert(0, ActionButton { label: a.partition, amounts: sides });
+        buttons.insert(0, ActionButton { label: labels.partition, amounts: sides });
     }
     if !layout.members.is_empty() {
         let action = Action::MachineCrash { on: Target::Leader };
-        buttons.push(ActionButton { label: a.leader_crash, amounts: vec![(String::new(), action)] });
+        buttons.push(ActionButton { label: labels.leader_crash, amounts: vec![(String::new(), action)] });
     }
     buttons
 }
@@ -189,7 +189,7 @@ mod tests {
         for manager in ["etcd", "zookeeper"] {
             let text =
                 format!(r#"{{ "version": 1, "system": {{ "cluster": {{ "manager": {{ "{manager}": {{}} }} }} }} }}"#);
-            let scenario = ha_lab_engine::scenario::parse(&text).expect("it is valid");
+            let scenario = ha_lab_engine::scenario::parse(&text).expect("the scenario is valid");
             let added = all(&scenario).iter().filter(|button| button.label == Lang::En.actions().add_member).count();
             assert_eq!(added, 3, "{manager}");
         }
@@ -197,11 +197,11 @@ mod tests {
 
     #[test]
     fn every_fault_has_a_button() {
-        let cluster =
-            ha_lab_engine::scenario::parse(r#"{ "version": 1, "system": { "cluster": {} } }"#).expect("it is valid");
+        let cluster = ha_lab_engine::scenario::parse(r#"{ "version": 1, "system": { "cluster": {} } }"#)
+            .expect("the scenario is valid");
         let agent =
             r#"{ "version": 1, "system": { "master_standby": { "decision": { "manager": { "agent": {} } } } } }"#;
-        let agent = ha_lab_engine::scenario::parse(agent).expect("it is valid");
+        let agent = ha_lab_engine::scenario::parse(agent).expect("the scenario is valid");
         let labels: Vec<_> =
             [full_scenario(), cluster, agent].iter().flat_map(all).map(|button| button.label.name).collect();
         for (_, amounts) in Action::listed(Menu { zones: 1, ..Menu::of(Target::Master) }) {
@@ -213,11 +213,11 @@ mod tests {
 
     #[test]
     fn every_button_has_a_valid_action() {
-        let of =
+        let parse_system =
             |text: &str| ha_lab_engine::scenario::parse(&format!(r#"{{ "version": 1, "system": {text} }}"#)).unwrap();
-        let cluster = of(r#"{ "cluster": { "data": { "workers": { "spares": 1 } } } }"#);
-        let managed = of(r#"{ "master_standby": { "decision": { "manager": {} } } }"#);
-        let pool = of(r#"{ "pool": {} }"#);
+        let cluster = parse_system(r#"{ "cluster": { "data": { "workers": { "spares": 1 } } } }"#);
+        let managed = parse_system(r#"{ "master_standby": { "decision": { "manager": {} } } }"#);
+        let pool = parse_system(r#"{ "pool": {} }"#);
         for scenario in [full_scenario(), Scenario { router: Router::Vip, ..full_scenario() }, cluster, managed, pool] {
             let mut player = Player::new(scenario.clone());
             player.seek(ha_lab_sim::SimTime::from_us(2_000_000));

@@ -69,7 +69,7 @@ pub struct Calculator {
     /// An error that doesn't belong to a single field.
     pub wrong: Option<ValidationError>,
     /// The block diagram editor, created on first use.
-    board: Option<Box<Editor>>,
+    editor: Option<Box<Editor>>,
     /// Whether the block diagram is shown instead of an architecture.
     shows_editor: bool,
     /// The field being typed into, and its value before the typing began.
@@ -100,7 +100,7 @@ impl Field {
     }
 
     /// Returns how to parse the field. A time without a unit is in `unit`.
-    fn wanted(self, unit: Time) -> Quantity {
+    fn quantity(self, unit: Time) -> Quantity {
         match self.amount() {
             Amount::Time => Quantity::Time { unit_us: (unit.seconds() * 1e6) as u64 },
             Amount::Share if self == Self::Input(Input::CommonCause) => Quantity::Share,
@@ -183,7 +183,7 @@ impl FieldState {
 
     /// Parses and validates the text.
     pub(super) fn read(&self) -> Result<f64, ValidationError> {
-        self.field.check(read_as(&self.text, self.field.wanted(self.unit))?)
+        self.field.check(read_as(&self.text, self.field.quantity(self.unit))?)
     }
 
     /// Whether the text can't be read as a number yet, for example because it is incomplete or ambiguous.
@@ -204,14 +204,14 @@ pub fn show(field: Field, value: f64, unit: Time) -> String {
         Amount::Time => format_number(value / unit.seconds()),
         Amount::Share => {
             // Shift the decimal point in the text, because multiplying by 100 would add rounding errors.
-            let moved: f64 = format!("{value:e}").parse().unwrap_or(value);
+            let parsed: f64 = format!("{value:e}").parse().unwrap_or(value);
             let (digits, exponent) =
-                format!("{moved:e}").split_once('e').map_or((String::new(), 0), |(digits, exponent)| {
+                format!("{parsed:e}").split_once('e').map_or((String::new(), 0), |(digits, exponent)| {
                     (digits.to_owned(), exponent.parse::<i32>().unwrap_or(0))
                 });
             let percent = format_number(format!("{digits}e{}", exponent + 2).parse().unwrap_or(value * 100.0));
             // Without a percent sign, an availability of "0.9" would be read back as 90%.
-            let is_small = value > 0.0 && value <= 0.01 && field.wanted(unit) == Quantity::Availability;
+            let is_small = value > 0.0 && value <= 0.01 && field.quantity(unit) == Quantity::Availability;
             if is_small { percent + "%" } else { percent }
         }
         Amount::Count | Amount::Factor => format_number(value),
@@ -271,7 +271,7 @@ impl Calculator {
             article,
             budget,
             wrong: None,
-            board: None,
+            editor: None,
             shows_editor: false,
             typing: None,
         }
@@ -279,7 +279,7 @@ impl Calculator {
 
     /// Returns a field's state. The selected block's fields take precedence while the editor is shown.
     pub fn entry(&self, field: Field) -> &FieldState {
-        let in_editor = self.board().and_then(|board| board.entries.iter().find(|entry| entry.field == field));
+        let in_editor = self.board().and_then(|editor| editor.entries.iter().find(|entry| entry.field == field));
         if let Some(entry) = in_editor {
             return entry;
         }
@@ -287,8 +287,8 @@ impl Calculator {
     }
 
     fn entry_mut(&mut self, field: Field) -> &mut FieldState {
-        let place = self.entries.iter().position(|entry| entry.field == field).unwrap_or(0);
-        &mut self.entries[place]
+        let index = self.entries.iter().position(|entry| entry.field == field).unwrap_or(0);
+        &mut self.entries[index]
     }
 
     /// Selects an architecture and keeps the field values.
@@ -311,8 +311,8 @@ impl Calculator {
 
     /// Sets a field's text.
     pub fn type_in(&mut self, field: Field, text: String) {
-        if let Some(board) = self.editor_of(field) {
-            return board.type_in(field, text);
+        if let Some(editor) = self.editor_of(field) {
+            return editor.type_in(field, text);
         }
         if self.typing.is_none_or(|(other, _)| other != field) {
             self.typing = Some((field, self.entry(field).value));
@@ -323,8 +323,8 @@ impl Calculator {
 
     /// Sets a field from its slider.
     pub fn slide(&mut self, field: Field, step: u32) {
-        if let Some(board) = self.editor_of(field) {
-            return board.slide(field, step);
+        if let Some(editor) = self.editor_of(field) {
+            return editor.slide(field, step);
         }
         let nodes = self.inputs.nodes();
         self.typing = None;
@@ -334,8 +334,8 @@ impl Calculator {
 
     /// Changes a field's unit and keeps its value.
     pub fn measure(&mut self, field: Field, unit: usize) {
-        if let Some(board) = self.editor_of(field) {
-            return board.measure(field, unit);
+        if let Some(editor) = self.editor_of(field) {
+            return editor.measure(field, unit);
         }
         self.typing = None;
         self.entry_mut(field).measure(unit);
@@ -344,33 +344,33 @@ impl Calculator {
 
     /// Returns the block diagram editor, if it is shown.
     pub fn board(&self) -> Option<&Editor> {
-        self.board.as_deref().filter(|_| self.shows_editor)
+        self.editor.as_deref().filter(|_| self.shows_editor)
     }
 
     /// Like [`Self::board`], but mutable.
     pub fn board_mut(&mut self) -> Option<&mut Editor> {
-        self.board.as_deref_mut().filter(|_| self.shows_editor)
+        self.editor.as_deref_mut().filter(|_| self.shows_editor)
     }
 
     /// Returns the editor, if `field` belongs to its selected block.
     fn editor_of(&mut self, field: Field) -> Option<&mut Editor> {
-        self.board_mut().filter(|board| board.entries.iter().any(|entry| entry.field == field))
+        self.board_mut().filter(|editor| editor.entries.iter().any(|entry| entry.field == field))
     }
 
     /// Whether the block diagram editor has been opened.
     pub fn has_board(&self) -> bool {
-        self.board.is_some()
+        self.editor.is_some()
     }
 
     /// Shows the block diagram editor instead of an architecture.
     pub fn compose(&mut self, lang: Lang) {
         self.shows_editor = true;
-        self.board.get_or_insert_with(|| Box::new(Editor::new(lang))).speak(lang);
+        self.editor.get_or_insert_with(|| Box::new(Editor::new(lang))).speak(lang);
     }
 
     /// Returns the result to display: the block diagram's or the architecture's.
     pub fn said(&self) -> &Answer {
-        self.board().map_or(&self.answer, |board| &board.whole)
+        self.board().map_or(&self.answer, |editor| &editor.whole)
     }
 
     /// Returns the number of nodes, which limits the sliders.
@@ -385,7 +385,7 @@ impl Calculator {
             let entry = &mut self.entries[index];
             match entry.read() {
                 Ok(value) => (entry.value, entry.wrong) = (value, None),
-                Err(wrong) => entry.wrong = Some(wrong),
+                Err(error) => entry.wrong = Some(error),
             }
             if let (Some((field, before)), true) = (self.typing, entry.is_incomplete())
                 && field == entry.field
@@ -411,21 +411,21 @@ impl Calculator {
         }
         match self.inputs.answer() {
             Ok(answer) => (self.answer, self.shown) = (answer, self.inputs.clone()),
-            Err(complaints) => complaints.into_iter().for_each(|complaint| self.set_error(complaint)),
+            Err(errors) => errors.into_iter().for_each(|input_error| self.set_error(input_error)),
         }
     }
 
-    fn set_error(&mut self, complaint: InputError) {
-        match complaint.input {
-            Some(input) => self.entry_mut(Field::Input(input)).wrong = Some(complaint.wrong),
-            None => self.wrong = Some(complaint.wrong),
+    fn set_error(&mut self, input_error: InputError) {
+        match input_error.input {
+            Some(input) => self.entry_mut(Field::Input(input)).wrong = Some(input_error.wrong),
+            None => self.wrong = Some(input_error.wrong),
         }
     }
 
     /// Whether the result is up to date and its inputs are valid.
     pub fn is_good(&self) -> bool {
-        if let Some(board) = self.board() {
-            return board.is_good();
+        if let Some(editor) = self.board() {
+            return editor.is_good();
         }
         self.shown == self.inputs
             && self.inputs.architecture.inputs().iter().all(|input| self.entry(Field::Input(*input)).wrong.is_none())
@@ -443,10 +443,10 @@ mod tests {
     fn invalid_input_is_marked_and_keeps_the_last_result() {
         let mut calculator = Calculator::new();
         let before = calculator.answer.clone();
-        for wrong in ["0", "-5", "many", "", "1e999", "inf", "1e-30"] {
-            calculator.type_in(Field::Input(Input::Mttf), wrong.into());
-            assert!(calculator.entry(Field::Input(Input::Mttf)).wrong.is_some(), "'{wrong}'");
-            assert_eq!(calculator.answer, before, "'{wrong}'");
+        for invalid in ["0", "-5", "many", "", "1e999", "inf", "1e-30"] {
+            calculator.type_in(Field::Input(Input::Mttf), invalid.into());
+            assert!(calculator.entry(Field::Input(Input::Mttf)).wrong.is_some(), "'{invalid}'");
+            assert_eq!(calculator.answer, before, "'{invalid}'");
             assert!(!calculator.is_good());
         }
         calculator.type_in(Field::Input(Input::Mttf), "2000".into());
@@ -458,8 +458,8 @@ mod tests {
             "7 of 3"
         );
         calculator.type_in(Field::Input(Input::Needed), "1.5".into());
-        let wrong = &calculator.entry(Field::Input(Input::Needed)).wrong;
-        assert!(matches!(wrong, Some(ValidationError::Kind { expected: Kind::Whole, .. })), "{wrong:?}");
+        let error = &calculator.entry(Field::Input(Input::Needed)).wrong;
+        assert!(matches!(error, Some(ValidationError::Kind { expected: Kind::Whole, .. })), "{error:?}");
         calculator.type_in(Field::Input(Input::Nodes), "102".into());
         assert!(calculator.entry(Field::Input(Input::Nodes)).wrong.is_some(), "more nodes than allowed");
     }

@@ -45,9 +45,10 @@ pub fn corners(stage: &StageLayout) -> (Rect, Rect) {
 /// Returns the height available to text in `corner`. Text may cover wires, but stops at the first machine. If that
 /// leaves less than `min_height`, it may extend down to the data nodes.
 pub fn depth(stage: &StageLayout, corner: Rect, min_height: f64) -> f64 {
-    let boxes = stage.places.iter().map(|place| place.rect).chain(stage.hub);
+    let boxes = stage.places.iter().map(|placement| placement.rect).chain(stage.hub);
     let below = boxes.filter(|rect| rect.right() > corner.x && rect.x < corner.right());
-    let nodes = stage.places.iter().filter(|place| matches!(place.part, Part::Data(_))).map(|place| place.rect);
+    let nodes =
+        stage.places.iter().filter(|placement| matches!(placement.part, Part::Data(_))).map(|placement| placement.rect);
     let area =
         |tops: &mut dyn Iterator<Item = Rect>| tops.map(|rect| rect.y).fold(stage.height, f64::min) - GAP - corner.y;
     Some(area(&mut { below })).filter(|area| *area >= min_height).unwrap_or_else(|| area(&mut { nodes }))
@@ -55,16 +56,16 @@ pub fn depth(stage: &StageLayout, corner: Rect, min_height: f64) -> f64 {
 
 /// Returns the largest free box in the top corner from which `x` is measured.
 fn free_box(stage: &StageLayout, x: impl Fn(f64) -> f64) -> Rect {
-    let boxes = stage.places.iter().map(|place| place.rect).chain(stage.hub);
+    let boxes = stage.places.iter().map(|placement| placement.rect).chain(stage.hub);
     let boxes = boxes.flat_map(|rect| [(x(rect.x), rect.y), (x(rect.right()), rect.y)]);
     let wires = stage.links.iter().flat_map(|link| (0..=40).map(|step| link.path.at(f64::from(step) / 40.0).0));
     let drawn: Vec<(f64, f64)> = boxes.chain(wires.map(|point| (x(point.x), point.y))).collect();
-    let of = |w: f64| {
+    let box_of_width = |w: f64| {
         let under = drawn.iter().filter(|(x, _)| *x < MARGIN.0 + w + GAP).map(|(_, y)| *y);
         let bottom = under.fold(stage.height, f64::min) - GAP;
         Rect { x: MARGIN.0, y: MARGIN.1, w, h: (bottom - MARGIN.1).max(0.0) }
     };
-    let widths = (18..=30).map(|tens| of(f64::from(tens) * 10.0));
+    let widths = (18..=30).map(|tens| box_of_width(f64::from(tens) * 10.0));
     widths.max_by(|a, b| (a.w * a.h).total_cmp(&(b.w * b.h))).unwrap_or_default()
 }
 
@@ -85,8 +86,8 @@ pub fn beginning(text: &str, area: Rect) -> (&str, u32, bool) {
     }
     let ends = text.match_indices([' ', '。']).map(|(at, end)| if end == " " { at } else { at + end.len() });
     let sentences = ends.map(|end| &text[..end]).filter(|shown| shown.ends_with(['.', '。']));
-    let whole = sentences.take_while(|shown| needed(shown) <= lines).last();
-    (whole.unwrap_or(text), lines as u32, false)
+    let complete = sentences.take_while(|shown| needed(shown) <= lines).last();
+    (complete.unwrap_or(text), lines as u32, false)
 }
 
 #[cfg(test)]
@@ -105,17 +106,17 @@ mod tests {
             let config = player.world().config();
             let stage = StageLayout::new(&config.layout, RouterKind::from(&config.router), 896.0, 474.0);
             let area = corner(&stage);
-            let boxes = stage.places.iter().map(|place| place.rect).chain(stage.hub);
+            let boxes = stage.places.iter().map(|placement| placement.rect).chain(stage.hub);
             assert!(boxes.clone().all(|rect| !rect.overlaps(area)), "{}: {area:?}", preset.name);
             let inside = |at: Point| at.x < area.right() && at.y < area.bottom();
             for link in &stage.links {
-                let on_it = (0..=200).map(|step| link.path.at(f64::from(step) / 200.0).0).find(|at| inside(*at));
-                assert_eq!(on_it, None, "{}: {} in {area:?}", preset.name, link.name);
+                let covered = (0..=200).map(|step| link.path.at(f64::from(step) / 200.0).0).find(|at| inside(*at));
+                assert_eq!(covered, None, "{}: {} in {area:?}", preset.name, link.name);
             }
             let other = right_corner(&stage);
-            assert!(stage.places.iter().all(|place| !place.rect.overlaps(other)), "{}: {other:?}", preset.name);
+            assert!(stage.places.iter().all(|placement| !placement.rect.overlaps(other)), "{}: {other:?}", preset.name);
             let deep = Rect { h: depth(&stage, other, 0.0), ..other };
-            let is_clear = stage.places.iter().all(|place| !place.rect.overlaps(deep));
+            let is_clear = stage.places.iter().all(|placement| !placement.rect.overlaps(deep));
             assert!(deep.h >= other.h && (is_clear || other.h < LINE), "{}: {deep:?}", preset.name);
             // The start of every description must fit.
             for text in [&player.scenario().story.en, &player.scenario().story.zh] {
@@ -147,7 +148,7 @@ mod tests {
         let area = corner(&StageLayout::new(&layout, RouterKind::Address, 896.0, 474.0));
         assert_eq!(beginning("Short.", area), ("Short.", 2, true));
         let long = "A long story. ".repeat(200);
-        let (shown, lines, whole) = beginning(&long, area);
-        assert!(!whole && shown.ends_with("story.") && f64::from(lines) * LINE + BUTTON <= area.h);
+        let (shown, lines, complete) = beginning(&long, area);
+        assert!(!complete && shown.ends_with("story.") && f64::from(lines) * LINE + BUTTON <= area.h);
     }
 }

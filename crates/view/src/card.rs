@@ -57,16 +57,16 @@ pub fn cells(window: &[u32], log: LogView) -> [Cell; CELLS] {
         };
     }
     // Diverged entries are drawn at the end of the bar.
-    let strays = (log.strays as usize).min(CELLS / 3);
-    cells[CELLS - strays..].fill(Cell::Diverged);
+    let diverged_count = (log.strays as usize).min(CELLS / 3);
+    cells[CELLS - diverged_count..].fill(Cell::Diverged);
     cells
 }
 
 /// Returns a timer's elapsed fraction and remaining time. All arguments are on the machine's local clock.
 pub fn ring(now_us: u64, set_at_us: u64, deadline_us: u64) -> (f64, u64) {
-    let whole = deadline_us.saturating_sub(set_at_us);
+    let total_us = deadline_us.saturating_sub(set_at_us);
     let left = deadline_us.saturating_sub(now_us);
-    let share = if whole == 0 { 1.0 } else { 1.0 - left as f64 / whole as f64 };
+    let share = if total_us == 0 { 1.0 } else { 1.0 - left as f64 / total_us as f64 };
     (share.clamp(0.0, 1.0), left)
 }
 

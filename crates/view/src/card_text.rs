@@ -134,8 +134,8 @@ fn badge(sign: Icon, word: &'static str, tone: Tone) -> Badge {
     Badge { sign, word, tone }
 }
 
-fn warning(is: bool, word: &'static str) -> Option<Flag> {
-    is.then_some(Flag { word, is_bad: true })
+fn warning(applies: bool, word: &'static str) -> Option<Flag> {
+    applies.then_some(Flag { word, is_bad: true })
 }
 
 impl CardFormatter<'_> {
@@ -191,14 +191,14 @@ impl CardFormatter<'_> {
     }
 
     /// Returns the badge of an ensemble member.
-    fn member_role(&self, now: Role, doing: NodeActivity) -> Badge {
+    fn member_role(&self, member_role: Role, doing: NodeActivity) -> Badge {
         let w = self.lang.cluster_texts();
         match doing {
             NodeActivity::Member(MemberActivity::Spare) => return badge(Icon::Person, w.standing_spare, Tone::Spare),
             NodeActivity::Member(MemberActivity::Removed) => return badge(Icon::Cross, w.removed, Tone::Spare),
             _ => {}
         }
-        let (sign, tone) = match now {
+        let (sign, tone) = match member_role {
             Role::Leader => (Icon::Crown, Tone::Master),
             Role::SteppingDown => (Icon::Crown, Tone::Busy),
             Role::Elected => (Icon::Rise, Tone::Busy),
@@ -209,7 +209,7 @@ impl CardFormatter<'_> {
             _ => (Icon::Shield, Tone::Standby),
         };
         let word = if self.density == Density::Full { role } else { role_briefly };
-        badge(sign, word(self.lang, now), tone)
+        badge(sign, word(self.lang, member_role), tone)
     }
 
     /// Returns the replication status: a standby's lag, or a master's unacknowledged or committed writes.
@@ -239,7 +239,7 @@ impl CardFormatter<'_> {
     /// Returns the text for a pool worker.
     pub fn worker(&self, worker: &WorkerView) -> CardText {
         let (t, lang) = (self.lang.texts(), self.lang);
-        let standing = || match worker.standing {
+        let status_badge = || match worker.standing {
             _ if worker.overflows => badge(Icon::Alert, t.worker_overloaded, Tone::Warn),
             BackendStatus::Draining(_) => badge(Icon::Turn, t.worker_draining, Tone::Busy),
             BackendStatus::Ejected(_) => badge(Icon::Alert, t.worker_ejected, Tone::Warn),
@@ -259,7 +259,7 @@ impl CardFormatter<'_> {
         };
         let cold = worker.cold_permille > 1_000 && !worker.gray;
         CardText {
-            badge: self.not_running_badge(worker.machine, worker.health).unwrap_or_else(standing),
+            badge: self.not_running_badge(worker.machine, worker.health).unwrap_or_else(status_badge),
             line,
             ends,
             flags: [cold.then_some(Flag { word: t.cold, is_bad: false }), warning(worker.gray, t.gray)],
@@ -269,7 +269,7 @@ impl CardFormatter<'_> {
     /// Returns the text for a cluster worker.
     pub fn holder(&self, worker: &ClusterWorkerView) -> CardText {
         let (t, w, lang) = (self.lang.texts(), self.lang.cluster_texts(), self.lang);
-        let standing = || match worker.standing {
+        let status_badge = || match worker.standing {
             _ if worker.poisoned => badge(Icon::Alert, t.poisoned, Tone::Warn),
             WorkerStatus::Claiming | WorkerStatus::Gone => badge(Icon::Alert, w.standing_claiming, Tone::Warn),
             WorkerStatus::Failsafe => badge(Icon::Crown, w.standing_failsafe, Tone::Warn),
@@ -287,11 +287,11 @@ impl CardFormatter<'_> {
             _ if !worker.ownerless.is_empty() => say::without_owner(lang, &worker.ownerless),
             WorkerStatus::Owner | WorkerStatus::Holder | WorkerStatus::Idle => {
                 let is_owned = |hold| matches!(hold, ShardRole::Owner | ShardRole::Opening | ShardRole::HandingOver);
-                let of = |mine: bool| -> Vec<u8> {
-                    let shards = worker.shards.iter().filter(|shard| is_owned(shard.hold) == mine);
+                let shards_where = |owned: bool| -> Vec<u8> {
+                    let shards = worker.shards.iter().filter(|shard| is_owned(shard.hold) == owned);
                     shards.map(|shard| shard.shard).collect()
                 };
-                say::owns(lang, &of(true), &of(false))
+                say::owns(lang, &shards_where(true), &shards_where(false))
             }
         };
         let small = self.density == Density::Chip;
@@ -302,7 +302,7 @@ impl CardFormatter<'_> {
         };
         let via = worker.member.filter(|_| !small && worker.standing != WorkerStatus::Spare);
         CardText {
-            badge: self.not_running_badge(worker.machine, worker.health).unwrap_or_else(standing),
+            badge: self.not_running_badge(worker.machine, worker.health).unwrap_or_else(status_badge),
             line,
             ends: [left, via.map_or_else(String::new, |member| say::via(lang, member, self.names))],
             flags: [None, warning(worker.gray, t.gray)],
@@ -311,19 +311,19 @@ impl CardFormatter<'_> {
 
     /// Returns the text for a manager member in a box of this width.
     pub fn member(&self, machine: MachineId, view: &MemberView, width: f64) -> CardText {
-        let words = self.names.spoken_by(machine);
-        let now = || match view.role {
+        let tier_names = self.names.spoken_by(machine);
+        let role_badge = || match view.role {
             Some(role) => self.member_role(role, view.doing),
             None => badge(Icon::Turn, self.status(machine), Tone::Busy),
         };
         let line = if view.health == Health::Up {
             let line = if width < SLIM { say::member_line_briefly } else { say::member_line };
-            line(self.lang, (view.term, view.committed, view.last), &words)
+            line(self.lang, (view.term, view.committed, view.last), &tier_names)
         } else {
-            doing_briefly(self.lang, view.doing, &words)
+            doing_briefly(self.lang, view.doing, &tier_names)
         };
         CardText {
-            badge: self.not_running_badge(machine, view.health).unwrap_or_else(now),
+            badge: self.not_running_badge(machine, view.health).unwrap_or_else(role_badge),
             line,
             ends: [String::new(), String::new()],
             flags: [None; 2],

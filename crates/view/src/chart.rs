@@ -94,14 +94,14 @@ impl Scale {
 
 /// Formats tick labels with enough digits to make them distinct. `write` gets a value and the number of extra digits.
 pub fn labels(ticks: &[f64], write: impl Fn(f64, usize) -> String) -> Vec<String> {
-    let with = |more: usize| ticks.iter().map(|tick| write(*tick, more)).collect::<Vec<_>>();
-    let differ = |labels: &Vec<String>| (1..labels.len()).all(|place| !labels[..place].contains(&labels[place]));
-    (0..12).map(with).find(differ).unwrap_or_else(|| with(0))
+    let with_digits = |extra_digits: usize| ticks.iter().map(|tick| write(*tick, extra_digits)).collect::<Vec<_>>();
+    let differ = |labels: &Vec<String>| (1..labels.len()).all(|index| !labels[..index].contains(&labels[index]));
+    (0..12).map(with_digits).find(differ).unwrap_or_else(|| with_digits(0))
 }
 
-/// Returns `times` × 10^`exponent`. It parses the number, because multiplying leaves rounding errors, as in 3 · 10⁻⁴.
-fn decimal(times: u32, exponent: i32) -> f64 {
-    format!("{times}e{exponent}").parse().unwrap_or(0.0)
+/// Returns `mantissa` × 10^`exponent`. It parses the number, because multiplying leaves rounding errors, as in 3 · 10⁻⁴.
+fn decimal(mantissa: u32, exponent: i32) -> f64 {
+    format!("{mantissa}e{exponent}").parse().unwrap_or(0.0)
 }
 
 fn decade(value: f64) -> i32 {
@@ -111,13 +111,13 @@ fn decade(value: f64) -> i32 {
 
 /// Rounds down to 1, 2 or 5 times a power of ten.
 fn step_down(value: f64) -> f64 {
-    let steps = [5, 2, 1].map(|times| decimal(times, decade(value)));
+    let steps = [5, 2, 1].map(|mantissa| decimal(mantissa, decade(value)));
     steps.into_iter().find(|step| *step <= value * (1.0 + 1e-9)).unwrap_or(steps[2])
 }
 
 /// Rounds up to 1, 2 or 5 times a power of ten.
 fn step_up(value: f64) -> f64 {
-    let steps = [1, 2, 5, 10].map(|times| decimal(times, decade(value)));
+    let steps = [1, 2, 5, 10].map(|mantissa| decimal(mantissa, decade(value)));
     steps.into_iter().find(|step| *step >= value * (1.0 - 1e-9)).unwrap_or(steps[3])
 }
 
@@ -136,8 +136,8 @@ fn log_ticks(from: f64, to: f64, max: usize) -> Vec<f64> {
         let all = (first..=last).flat_map(|decade| steps.iter().map(move |step| decimal(*step, decade)));
         all.filter(fits).collect()
     };
-    for some in [&[1, 2, 3, 4, 5, 6, 7, 8, 9][..], &[1, 2, 5], &[1, 3], &[1]] {
-        let ticks = steps(some);
+    for multipliers in [&[1, 2, 3, 4, 5, 6, 7, 8, 9][..], &[1, 2, 5], &[1, 3], &[1]] {
+        let ticks = steps(multipliers);
         if ticks.len() <= max {
             return ticks;
         }
@@ -207,11 +207,11 @@ pub fn bars(values: &[f64], max: f64, row: f64) -> Vec<Bar> {
     let clean = |value: &f64| if value.is_finite() && *value > 0.0 { *value } else { 0.0 };
     let (longest, all) =
         values.iter().map(clean).fold((0.0_f64, 0.0), |(longest, all), value| (longest.max(value), all + value));
-    let of = |value: f64, whole: f64| if whole > 0.0 { value / whole } else { 0.0 };
+    let ratio = |value: f64, total: f64| if total > 0.0 { value / total } else { 0.0 };
     let bar = |(index, value): (usize, &f64)| {
         let value = clean(value);
-        let length = of(value, longest) * max;
-        Bar { y: row * index as f64, length: if value > 0.0 { length.max(1.5) } else { 0.0 }, share: of(value, all) }
+        let length = ratio(value, longest) * max;
+        Bar { y: row * index as f64, length: if value > 0.0 { length.max(1.5) } else { 0.0 }, share: ratio(value, all) }
     };
     values.iter().enumerate().map(bar).collect()
 }
@@ -291,7 +291,10 @@ mod tests {
             for (from, to) in [(0.0, 3.7), (12.0, 9_000.0), (1.0, 15.0)] {
                 for kind in [Kind::Linear, Kind::Whole, Kind::Log] {
                     let ticks = ticks(kind, from, to, max);
-                    assert!(ticks.len() <= max && ticks.windows(2).all(|two| two[0] < two[1]), "{kind:?}: {ticks:?}");
+                    assert!(
+                        ticks.len() <= max && ticks.windows(2).all(|pair| pair[0] < pair[1]),
+                        "{kind:?}: {ticks:?}"
+                    );
                 }
             }
         }
@@ -303,8 +306,8 @@ mod tests {
         let years = [50_000.0, 100_000.0, 150_000.0, 200_000.0];
         assert_eq!(labels(&years, tick_number), ["50000", "10⁵", "1.5·10⁵", "2·10⁵"]);
         let narrow = Scale::new(Kind::Linear, 0.001_234_1, 0.001_234_8, (0.0, 1.0)).ticks(5);
-        let all = labels(&narrow, |tick, more| digits(tick, 3 + more));
-        assert!(all.len() > 1 && all.windows(2).all(|two| two[0] != two[1]), "{all:?}");
+        let all = labels(&narrow, |tick, extra_digits| digits(tick, 3 + extra_digits));
+        assert!(all.len() > 1 && all.windows(2).all(|pair| pair[0] != pair[1]), "{all:?}");
     }
 
     #[test]
@@ -330,7 +333,7 @@ mod tests {
         let columns = columns(&[(1.0, 2.0, 0.5), (2.0, 4.0, 0.0), (4.0, 16.0, 1e-9)], &x, &y);
         assert!(columns.iter().all(|column| (column.y + column.height - 210.0).abs() < 1e-9), "{columns:?}");
         assert!((columns[0].height - 100.0).abs() < 1e-9 && columns[1].height == 0.0 && columns[2].height > 1.0);
-        assert!(columns.windows(2).all(|two| two[0].x + two[0].width < two[1].x), "{columns:?}");
+        assert!(columns.windows(2).all(|pair| pair[0].x + pair[0].width < pair[1].x), "{columns:?}");
     }
 
     #[test]

@@ -120,26 +120,28 @@ pub fn workers(world: &World<Ha>) -> Vec<WorkerView> {
 
 fn worker(world: &World<Ha>, registry: &Registry, index: u8, id: MachineId) -> WorkerView {
     let machine = world.machine(id);
-    let holder = machine.process().and_then(Node::holder);
-    let shards =
-        holder.map_or_else(|| shards_of_stopped(registry, index), |holder| shards_of_running(registry, index, holder));
-    let is = |hold: ShardRole| shards.iter().any(|shard| shard.hold == hold);
-    let nodes = |holder: &Worker| -> Vec<(GrayFailure, bool)> {
-        let nodes = (0..world.config().shards()).filter_map(|shard| holder.node(shard));
+    let running = machine.process().and_then(Node::holder);
+    let shards = running
+        .map_or_else(|| shards_of_stopped(registry, index), |running| shards_of_running(registry, index, running));
+    let has_role = |role: ShardRole| shards.iter().any(|shard| shard.hold == role);
+    let nodes = |running: &Worker| -> Vec<(GrayFailure, bool)> {
+        let nodes = (0..world.config().shards()).filter_map(|shard| running.node(shard));
         nodes.map(|node| (node.trouble(), node.is_poisoned())).collect()
     };
-    let troubles = holder.map(nodes).unwrap_or_default();
+    let troubles = running.map(nodes).unwrap_or_default();
     WorkerView {
         machine: id,
         health: Health::of(machine.status()),
-        standing: match holder {
+        standing: match running {
             None => WorkerStatus::Gone,
-            Some(holder) if !holder.registrar().has_joined() => WorkerStatus::Spare,
-            Some(holder) if holder.registrar().claim().is_none() => {
+            Some(running) if !running.registrar().has_joined() => WorkerStatus::Spare,
+            Some(running) if running.registrar().claim().is_none() => {
                 let failsafe = world.config().cluster().is_some_and(|cluster| cluster.workers.claim.failsafe);
-                if failsafe && is(ShardRole::Owner) { WorkerStatus::Failsafe } else { WorkerStatus::Claiming }
+                if failsafe && has_role(ShardRole::Owner) { WorkerStatus::Failsafe } else { WorkerStatus::Claiming }
             }
-            Some(_) if is(ShardRole::Owner) || is(ShardRole::Opening) || is(ShardRole::HandingOver) => {
+            Some(_)
+                if has_role(ShardRole::Owner) || has_role(ShardRole::Opening) || has_role(ShardRole::HandingOver) =>
+            {
                 WorkerStatus::Owner
             }
             Some(_) if shards.is_empty() => WorkerStatus::Idle,
@@ -152,42 +154,42 @@ fn worker(world: &World<Ha>, registry: &Registry, index: u8, id: MachineId) -> W
         claim_left_us: claim(world, machine).map(|(left, _)| left),
         manager_left_us: session_time_left(world, index),
         claimed: registry.worker(index).is_some(),
-        member: holder.map(|holder| holder.registrar().member()),
-        sequence: registry.worker(index).and_then(|known| known.sequence),
-        coordinates: holder.and_then(Worker::contender).is_some_and(Contender::leads),
+        member: running.map(|running| running.registrar().member()),
+        sequence: registry.worker(index).and_then(|record| record.sequence),
+        coordinates: running.and_then(Worker::contender).is_some_and(Contender::leads),
         gray: troubles.iter().any(|(trouble, _)| *trouble != GrayFailure::None),
         poisoned: troubles.iter().any(|(_, poisoned)| *poisoned),
     }
 }
 
 /// Returns a running worker's shards, as the worker sees them.
-fn shards_of_running(registry: &Registry, index: u8, holder: &Worker) -> Vec<ShardView> {
-    let of = |(shard, known): (u8, &Shard)| {
-        let node = holder.node(shard)?;
-        let hold = match node.role() {
+fn shards_of_running(registry: &Registry, index: u8, running: &Worker) -> Vec<ShardView> {
+    let to_view = |(shard, record): (u8, &Shard)| {
+        let node = running.node(shard)?;
+        let role = match node.role() {
             Role::Master => ShardRole::Owner,
             Role::SteppingDown => ShardRole::HandingOver,
             Role::Fencing | Role::Promoting => ShardRole::Opening,
-            _ if !known.is_held_by(index) => return None,
-            Role::Standby if known.in_sync.has(index.into()) || node.voter().in_sync.has(index.into()) => {
+            _ if !record.is_held_by(index) => return None,
+            Role::Standby if record.in_sync.has(index.into()) || node.voter().in_sync.has(index.into()) => {
                 ShardRole::Follower
             }
-            Role::Standby if !holder.config().agrees_in_sync() => ShardRole::Follower,
+            Role::Standby if !running.config().agrees_in_sync() => ShardRole::Follower,
             _ => ShardRole::Behind,
         };
-        Some(ShardView { shard, hold, token: node.voter().epoch })
+        Some(ShardView { shard, hold: role, token: node.voter().epoch })
     };
-    (0..).zip(registry.shards()).filter_map(of).collect()
+    (0..).zip(registry.shards()).filter_map(to_view).collect()
 }
 
 /// Returns a stopped worker's shards, as the manager sees them.
 fn shards_of_stopped(registry: &Registry, index: u8) -> Vec<ShardView> {
     let holds = |(_, shard): &(u8, &Shard)| shard.is_held_by(index);
-    let of = |(number, shard): (u8, &Shard)| {
-        let hold = if shard.owner == Some(index) { ShardRole::LostOwner } else { ShardRole::LostCopy };
-        ShardView { shard: number, hold, token: shard.token }
+    let to_view = |(number, shard): (u8, &Shard)| {
+        let role = if shard.owner == Some(index) { ShardRole::LostOwner } else { ShardRole::LostCopy };
+        ShardView { shard: number, hold: role, token: shard.token }
     };
-    (0..).zip(registry.shards()).filter(holds).map(of).collect()
+    (0..).zip(registry.shards()).filter(holds).map(to_view).collect()
 }
 
 /// Returns the time left on a worker's lease, by its own clock, and the lease's full TTL.
@@ -201,7 +203,7 @@ pub(super) fn log_of_shard(machine: &Machine<Ha>, shard: u8) -> LogRef<'_> {
     if shard == 0 {
         return log_of(machine);
     }
-    let node = machine.process().and_then(Node::holder).and_then(|holder| holder.node(shard));
+    let node = machine.process().and_then(Node::holder).and_then(|running| running.node(shard));
     let disk = machine.disk().image().shards.get(usize::from(shard));
     let log = node.map(DataNode::log).or(disk.map(|disk| &disk.log));
     log.map_or_else(|| log_of(machine), LogRef::Data)
@@ -351,8 +353,8 @@ mod tests {
     fn a_lease_does_not_expire_while_the_manager_is_down() {
         let mut player = Player::new(parse(ha_lab_engine::scenario::preset("manager-down").unwrap().json).unwrap());
         player.seek(at(21));
-        let now = workers(player.world());
-        assert!(now.iter().all(|worker| worker.standing == WorkerStatus::Failsafe), "{now:?}");
+        let views = workers(player.world());
+        assert!(views.iter().all(|worker| worker.standing == WorkerStatus::Failsafe), "{views:?}");
         player.seek(at(30));
         let dead = workers(player.world()).swap_remove(2);
         assert_eq!((dead.standing, dead.manager_left_us, dead.claimed), (WorkerStatus::Gone, None, true));

@@ -53,7 +53,7 @@ pub(super) fn logs(form: &mut Form, lang: Lang) {
 fn ensemble(form: &mut Form, at: &str, o: &Options, c: &ClusterOptions) {
     let etcd = format!("{at}/etcd");
     let manager = |manager: &Manager| {
-        to_value(manager).as_object().and_then(|one| one.values().next().cloned()).unwrap_or_default()
+        to_value(manager).as_object().and_then(|object| object.values().next().cloned()).unwrap_or_default()
     };
     form.choice(
         at,

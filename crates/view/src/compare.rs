@@ -61,8 +61,8 @@ pub fn alternatives(scenario: &Scenario, lang: Lang) -> Vec<Alternative> {
         let Some(rank) = RANKED_SETTINGS.iter().position(|ending| field.pointer.ends_with(ending)) else { continue };
         for (value, explain) in other_values(&field, document.pointer(&field.pointer).unwrap_or(&Value::Null)) {
             let mut changed = document.clone();
-            let Some(place) = changed.pointer_mut(&field.pointer) else { continue };
-            *place = value;
+            let Some(slot) = changed.pointer_mut(&field.pointer) else { continue };
+            *slot = value;
             let name = about(lang, field.label.name, &value_text(&field, &changed, lang));
             // Skip invalid combinations.
             let Ok(scenario) = parse(&changed.to_string()) else { continue };
@@ -80,8 +80,8 @@ fn other_values(field: &Field, value: &Value) -> Vec<(Value, &'static str)> {
     let explain = field.label.explain;
     match &field.control {
         Control::Choice(choices) => {
-            let here = chosen(choices, value);
-            let others = choices.iter().enumerate().filter(|(place, _)| Some(*place) != here);
+            let selected = chosen(choices, value);
+            let others = choices.iter().enumerate().filter(|(index, _)| Some(*index) != selected);
             others.map(|(_, choice)| (choice.contents.clone(), choice.explain)).collect()
         }
         Control::Flag => vec![(json!(!value.as_bool().unwrap_or_default()), explain)],
@@ -127,14 +127,14 @@ pub fn changes(sides: [&Scenario; 2], lang: Lang) -> Vec<Change> {
         let fields = documents.each_ref().map(|document| form::fields(document, page, lang));
         for field in fields.iter().flatten() {
             let is_known = |(pointer, _): &(String, Change)| field.pointer.starts_with(pointer.as_str());
-            let [one, other] = documents.each_ref().map(|document| document.pointer(&field.pointer));
-            if one == other || matches!(field.control, Control::List(_)) || changes.iter().any(is_known) {
+            let [first, other] = documents.each_ref().map(|document| document.pointer(&field.pointer));
+            if first == other || matches!(field.control, Control::List(_)) || changes.iter().any(is_known) {
                 continue;
             }
-            let of = documents.each_ref().map(|document| value_text(field, document, lang));
+            let values = documents.each_ref().map(|document| value_text(field, document, lang));
             // If both chose the same variant, only its options differ, and those have their own fields.
-            if of[0] != of[1] {
-                changes.push((field.pointer.clone(), Change { name: field.label.name, of }));
+            if values[0] != values[1] {
+                changes.push((field.pointer.clone(), Change { name: field.label.name, of: values }));
             }
         }
     }
@@ -202,7 +202,7 @@ mod tests {
     use super::*;
 
     fn built_in(name: &str) -> Scenario {
-        parse(preset(name).expect("it exists").json).expect("valid")
+        parse(preset(name).expect("the scenario is built in").json).expect("valid")
     }
 
     #[test]
@@ -235,7 +235,7 @@ mod tests {
     fn similar_scenarios_have_the_same_kind_of_system() {
         let catalog: Vec<Scenario> = presets().iter().map(|preset| built_in(preset.name)).collect();
         let similar: Vec<_> =
-            similar_scenarios(&built_in("crash"), &catalog).map(|(place, _)| presets()[place].name).collect();
+            similar_scenarios(&built_in("crash"), &catalog).map(|(index, _)| presets()[index].name).collect();
         assert!(
             similar.contains(&"async-loss") && !similar.contains(&"crash") && !similar.contains(&"pool-crash"),
             "{similar:?}"

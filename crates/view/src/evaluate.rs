@@ -45,7 +45,7 @@ impl Overrides {
         !self.zone.trim().is_empty() && parse_offset(&self.zone).is_none()
     }
 
-    fn question(&self) -> Query {
+    fn query(&self) -> Query {
         let by_number = |(role, index): &(Column, Option<usize>)| (*role, index.map(|index| (index + 1).to_string()));
         Query {
             columns: self.columns.iter().map(by_number).collect(),
@@ -94,7 +94,7 @@ impl Form {
         if self.workbook.is_some() {
             overrides.sheet = None;
         }
-        let layout = IncidentFile::from_text(&list).ok().and_then(|file| file.layout(&overrides.question()));
+        let layout = IncidentFile::from_text(&list).ok().and_then(|file| file.layout(&overrides.query()));
         let has_same_columns = layout.zip(self.layout.take()).is_some_and(|(new, old)| new.headers == old.headers);
         self.write(list);
         if has_same_columns {
@@ -106,7 +106,7 @@ impl Form {
     pub fn open(&mut self, text: Result<String, NoText>) {
         match text {
             Ok(list) => self.write(list),
-            Err(why) => self.no_text = Some(why),
+            Err(reason) => self.no_text = Some(reason),
         }
     }
 
@@ -121,8 +121,8 @@ impl Form {
         // A duration replaces an end that was chosen earlier.
         let replaces_end = role == Column::Length && index.is_some();
         let is_replaced =
-            |known: Column| known == role || replaces_end && matches!(known, Column::End | Column::EndDate);
-        self.overrides.columns.retain(|(known, _)| !is_replaced(*known));
+            |assigned: Column| assigned == role || replaces_end && matches!(assigned, Column::End | Column::EndDate);
+        self.overrides.columns.retain(|(assigned, _)| !is_replaced(*assigned));
         self.overrides.columns.push((role, index));
         self.service = None;
     }
@@ -150,17 +150,17 @@ impl Form {
     /// Recomputes the result.
     pub fn settle(&mut self, budget: Budget) {
         let (from, until) = (self.day(DateField::From), self.day(DateField::Until));
-        let question = Query { budget, from, until, service: self.service.clone(), ..self.overrides.question() };
+        let query = Query { budget, from, until, service: self.service.clone(), ..self.overrides.query() };
         if let Some(Ok(workbook)) = &self.workbook {
-            self.list = workbook.to_csv(&question).unwrap_or_default();
+            self.list = workbook.to_csv(&query).unwrap_or_default();
         }
         let text =
             (self.workbook.is_none() && !self.list.trim().is_empty()).then(|| IncidentFile::from_text(&self.list));
         let file = self.workbook.as_ref().or(text.as_ref());
         let parsed = file.and_then(|file| file.as_ref().ok());
-        self.layout = parsed.and_then(|file| file.layout(&question));
+        self.layout = parsed.and_then(|file| file.layout(&query));
         self.sheets = parsed.map(IncidentFile::sheet_names).unwrap_or_default();
-        self.answer = file.map(|file| file.as_ref().map_err(EvaluationError::clone)?.evaluate(&question));
+        self.answer = file.map(|file| file.as_ref().map_err(EvaluationError::clone)?.evaluate(&query));
     }
 
     /// Returns the result, if the evaluation succeeded.

@@ -216,8 +216,12 @@ impl<'a> Form<'a> {
 
     /// Whether a manager or Sentinels decide on failover, which rules out some options.
     fn is_managed(&self) -> bool {
-        let decides =
-            |decider| self.document.pointer("/system/master_standby/decision").and_then(|it| it.get(decider)).is_some();
+        let decides = |decider| {
+            self.document
+                .pointer("/system/master_standby/decision")
+                .and_then(|decision| decision.get(decider))
+                .is_some()
+        };
         decides("manager") || decides("sentinels")
     }
 
@@ -244,10 +248,10 @@ impl<'a> Form<'a> {
         let item = (items.len() < max_items(pointer)).then_some(item);
         self.add(pointer, label, Control::List(item), false);
         for index in 0..items.len() {
-            let (at, place) = (format!("{pointer}/{index}"), self.fields.len());
+            let (at, field_index) = (format!("{pointer}/{index}"), self.fields.len());
             self.add(&at, label, Control::Item(Item::default()), false);
             let summary = each(self, &at, index);
-            self.fields[place].control = Control::Item(summary);
+            self.fields[field_index].control = Control::Item(summary);
         }
     }
 

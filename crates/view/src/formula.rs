@@ -98,15 +98,15 @@ impl Math {
         match self {
             Self::Symbol(symbol) => name(*symbol).concat(),
             Self::Numbered(symbol, index) => format!("{}{index}", name(*symbol).concat()),
-            Self::Of(symbol, of) => format!("{}[{of}]", name(*symbol).concat()),
+            Self::Of(symbol, subscript) => format!("{}[{subscript}]", name(*symbol).concat()),
             Self::Number(text) => text.clone(),
             Self::Op(op) if matches!(*op, "(" | ")") => (*op).to_owned(),
             Self::Op(op) => format!(" {op} "),
             Self::Row(parts) => parts.iter().map(Self::text).collect(),
-            Self::Over(two) => format!("{}/{}", two[0].grouped(), two[1].grouped()),
-            Self::Power(two) => format!("{}^{}", two[0].grouped(), two[1].grouped()),
+            Self::Over(operands) => format!("{}/{}", operands[0].grouped(), operands[1].grouped()),
+            Self::Power(operands) => format!("{}^{}", operands[0].grouped(), operands[1].grouped()),
             Self::Big(op, ends) => format!("{op}({}…{}) ", ends[0].text(), ends[1].text()),
-            Self::Choose(two) => format!("C({}, {})", two[0].text(), two[1].text()),
+            Self::Choose(operands) => format!("C({}, {})", operands[0].text(), operands[1].text()),
         }
     }
 
@@ -118,8 +118,8 @@ impl Math {
         match self {
             Self::Symbol(symbol) | Self::Numbered(symbol, _) if !found.contains(symbol) => found.push(*symbol),
             Self::Row(parts) => parts.iter().for_each(|part| part.collect(found)),
-            Self::Over(two) | Self::Power(two) | Self::Big(_, two) | Self::Choose(two) => {
-                two.iter().for_each(|part| part.collect(found));
+            Self::Over(operands) | Self::Power(operands) | Self::Big(_, operands) | Self::Choose(operands) => {
+                operands.iter().for_each(|part| part.collect(found));
             }
             _ => {}
         }
@@ -175,78 +175,79 @@ pub fn formula(inputs: &Inputs, answer: &Answer) -> Vec<Line> {
     let beta = inputs.common_cause() > 0.0;
     let (up, u) = if beta { (S::MttfOwn, S::UOwn) } else { (S::Mttf, S::U) };
     let value = |symbol: S| symbol.value(inputs, answer);
-    let put = |symbol: S| value(symbol).map_or(Math::Symbol(symbol), |value| Math::Number(digits(value, 4)));
-    let line = |left: S, near: bool, build: &Build, result: Option<f64>| {
-        let (symbols, numbers) = (build(&Math::Symbol), build(&put));
+    let substitute = |symbol: S| value(symbol).map_or(Math::Symbol(symbol), |value| Math::Number(digits(value, 4)));
+    let line = |left: S, approximate: bool, build: &Build, result: Option<f64>| {
+        let (symbols, numbers) = (build(&Math::Symbol), build(&substitute));
         let numbers = (symbols != numbers && result.is_some()).then_some(numbers);
-        Line { left: Math::Symbol(left), near, symbols, numbers, result }
+        Line { left: Math::Symbol(left), near: approximate, symbols, numbers, result }
     };
-    let one = |of: &Leaf| over(of(S::Mttf), plus(of(S::Mttf), of(S::Mttr)));
+    let single_node = |leaf: &Leaf| over(leaf(S::Mttf), plus(leaf(S::Mttf), leaf(S::Mttr)));
     let parts = &answer.parts;
     let mut lines = Vec::new();
     if beta {
-        let own = |of: &Leaf| over(of(S::Mttf), minus(number("1"), of(S::Beta)));
+        let own = |leaf: &Leaf| over(leaf(S::Mttf), minus(number("1"), leaf(S::Beta)));
         lines.push(line(S::MttfOwn, false, &own, Some(parts.own_up_hours)));
     }
-    let ratio = line(S::R, false, &|of| over(of(S::Mttr), of(up)), Some(parts.ratio));
-    let cycle = |of: &Leaf| plus(of(up), of(S::Mttr));
+    let ratio = line(S::R, false, &|leaf| over(leaf(S::Mttr), leaf(up)), Some(parts.ratio));
+    let cycle = |leaf: &Leaf| plus(leaf(up), leaf(S::Mttr));
     // π₂ of the Markov chain over the number of failed nodes. The states have the weights 1, (1 + α)·r and (1 +
     // α)·r²/m, all multiplied by m here.
-    let pair = |of: &Leaf| {
-        let failing = || brackets(plus(number("1"), of(S::Alpha)));
-        let two = times(failing(), power(of(S::R), number("2")));
-        let others = plus(number("1"), times(failing(), of(S::R)));
-        over(two.clone(), plus(times(of(S::M), brackets(others)), two))
+    let pair = |leaf: &Leaf| {
+        let failing = || brackets(plus(number("1"), leaf(S::Alpha)));
+        let both_down = times(failing(), power(leaf(S::R), number("2")));
+        let others = plus(number("1"), times(failing(), leaf(S::R)));
+        over(both_down.clone(), plus(times(leaf(S::M), brackets(others)), both_down))
     };
     let both = line(S::UPair, false, &pair, parts.both);
-    let near = |lines: &mut Vec<Line>, build: &Build| {
+    let approximate = |lines: &mut Vec<Line>, build: &Build| {
         lines.push(line(u, true, build, parts.classroom));
     };
     match inputs.architecture {
-        Architecture::Single => lines.push(line(S::A, false, &one, Some(answer.availability.up))),
+        Architecture::Single => lines.push(line(S::A, false, &single_node, Some(answer.availability.up))),
         Architecture::Series => lines.push(series(inputs, answer)),
         Architecture::Pair => lines.extend([ratio, line(u, false, &pair, Some(parts.own))]),
         Architecture::Failover => {
             lines.extend([ratio, both]);
-            near(&mut lines, &|of| plus(over(of(S::Tf), cycle(of)), of(S::UPair)));
+            approximate(&mut lines, &|leaf| plus(over(leaf(S::Tf), cycle(leaf)), leaf(S::UPair)));
         }
         Architecture::Coverage => {
             lines.extend([ratio, both]);
-            near(&mut lines, &|of| {
-                let rest = brackets(minus(number("1"), of(S::C)));
-                plus(over(plus(times(of(S::C), of(S::Tf)), times(rest, of(S::Tm))), cycle(of)), of(S::UPair))
+            approximate(&mut lines, &|leaf| {
+                let rest = brackets(minus(number("1"), leaf(S::C)));
+                plus(over(plus(times(leaf(S::C), leaf(S::Tf)), times(rest, leaf(S::Tm))), cycle(leaf)), leaf(S::UPair))
             });
         }
         Architecture::Latent => {
             lines.extend([ratio, both]);
-            near(&mut lines, &|of| {
-                let unseen = over(of(S::Tt), plus(of(up), times(number("2"), of(S::Tt))));
-                let sum = plus(over(of(S::Tf), cycle(of)), of(S::UPair));
-                plus(sum, times(unseen, over(of(S::R), of(S::M))))
+            approximate(&mut lines, &|leaf| {
+                let unseen = over(leaf(S::Tt), plus(leaf(up), times(number("2"), leaf(S::Tt))));
+                let sum = plus(over(leaf(S::Tf), cycle(leaf)), leaf(S::UPair));
+                plus(sum, times(unseen, over(leaf(S::R), leaf(S::M))))
             });
         }
         Architecture::Failback => {
             lines.extend([ratio, both]);
-            near(&mut lines, &|of| plus(over(plus(of(S::Tf), of(S::Tb)), cycle(of)), of(S::UPair)));
+            approximate(&mut lines, &|leaf| plus(over(plus(leaf(S::Tf), leaf(S::Tb)), cycle(leaf)), leaf(S::UPair)));
         }
         Architecture::KOfN if inputs.crews() == inputs.nodes() => {
-            lines.extend([ratio, binomial(u, S::N, parts.ratio, put, Some(parts.own))]);
+            lines.extend([ratio, binomial(u, S::N, parts.ratio, substitute, Some(parts.own))]);
         }
-        Architecture::KOfN => lines.extend([ratio, birth_death_ratio(None), tail(u, put, Some(parts.own))]),
+        Architecture::KOfN => lines.extend([ratio, birth_death_ratio(None), tail(u, substitute, Some(parts.own))]),
         Architecture::Quorum => {
-            lines.extend([ratio, birth_death_ratio(None), tail(S::UMajority, put, parts.majority)]);
-            near(&mut lines, &|of| plus(over(of(S::Te), of(up)), of(S::UMajority)));
+            lines.extend([ratio, birth_death_ratio(None), tail(S::UMajority, substitute, parts.majority)]);
+            approximate(&mut lines, &|leaf| plus(over(leaf(S::Te), leaf(up)), leaf(S::UMajority)));
         }
         Architecture::Managed => {
-            let away =
-                |of: &Leaf| over(of(S::Mttr), row([of(S::Q), Math::Op("−"), of(S::K), Math::Op("+"), number("1")]));
-            lines.extend([ratio, binomial(S::UMajority, S::Q, parts.ratio, put, parts.majority)]);
-            lines.push(line(S::Ta, false, &away, parts.away_hours));
-            near(&mut lines, &|of| {
-                let takeovers = over(plus(of(S::Tl), of(S::Tp)), cycle(of));
-                let all = power(brackets(over(of(S::R), plus(number("1"), of(S::R)))), of(S::N));
-                let outlasts = over(of(S::Ta), plus(of(S::Ta), of(S::Tl)));
-                plus(plus(takeovers, all), times(of(S::UMajority), outlasts))
+            let manager_down = |leaf: &Leaf| {
+                over(leaf(S::Mttr), row([leaf(S::Q), Math::Op("−"), leaf(S::K), Math::Op("+"), number("1")]))
+            };
+            lines.extend([ratio, binomial(S::UMajority, S::Q, parts.ratio, substitute, parts.majority)]);
+            lines.push(line(S::Ta, false, &manager_down, parts.away_hours));
+            approximate(&mut lines, &|leaf| {
+                let takeovers = over(plus(leaf(S::Tl), leaf(S::Tp)), cycle(leaf));
+                let all = power(brackets(over(leaf(S::R), plus(number("1"), leaf(S::R)))), leaf(S::N));
+                let outlasts = over(leaf(S::Ta), plus(leaf(S::Ta), leaf(S::Tl)));
+                plus(plus(takeovers, all), times(leaf(S::UMajority), outlasts))
             });
         }
         Architecture::Pool => {
@@ -257,10 +258,10 @@ pub fn formula(inputs: &Inputs, answer: &Answer) -> Vec<Line> {
         }
     }
     if beta {
-        let total = |of: &Leaf| {
-            let common = times(of(S::Beta), of(S::Mttr));
-            let common = over(common.clone(), plus(of(S::Mttf), common));
-            plus(of(S::UOwn), times(brackets(minus(number("1"), of(S::UOwn))), common))
+        let total = |leaf: &Leaf| {
+            let common = times(leaf(S::Beta), leaf(S::Mttr));
+            let common = over(common.clone(), plus(leaf(S::Mttf), common));
+            plus(leaf(S::UOwn), times(brackets(minus(number("1"), leaf(S::UOwn))), common))
         };
         let result = parts.approximation().unwrap_or(answer.availability.down);
         lines.push(line(S::U, parts.classroom.is_some(), &total, Some(result)));
@@ -271,9 +272,9 @@ pub fn formula(inputs: &Inputs, answer: &Answer) -> Vec<Line> {
 /// Builds the availability of a series: the product of its parts' availabilities.
 fn series(inputs: &Inputs, answer: &Answer) -> Line {
     let part = |up: Math, down: Math| over(up.clone(), plus(up, down));
-    let of = [(Input::Mttf, Input::Mttr), (Input::Mttf2, Input::Mttr2), (Input::Mttf3, Input::Mttr3)];
+    let input_pairs = [(Input::Mttf, Input::Mttr), (Input::Mttf2, Input::Mttr2), (Input::Mttf3, Input::Mttr3)];
     let mut numbers = Vec::new();
-    for (up, down) in of {
+    for (up, down) in input_pairs {
         if !numbers.is_empty() {
             numbers.push(Math::Op("·"));
         }
@@ -304,18 +305,18 @@ fn birth_death_ratio(gamma: Option<Symbol>) -> Line {
 }
 
 /// Builds the probability that fewer than k nodes are up.
-fn tail(left: Symbol, put: impl Fn(Symbol) -> Math, result: Option<f64>) -> Line {
+fn tail(left: Symbol, substitute: impl Fn(Symbol) -> Math, result: Option<f64>) -> Line {
     use Symbol as S;
-    let sum = |of: &Leaf| {
+    let sum = |leaf: &Leaf| {
         let from =
-            row([Math::Symbol(S::J), Math::Op("="), of(S::N), Math::Op("−"), of(S::K), Math::Op("+"), number("1")]);
-        row([Math::Big("∑", Box::new([from, of(S::N)])), Math::Symbol(S::P)])
+            row([Math::Symbol(S::J), Math::Op("="), leaf(S::N), Math::Op("−"), leaf(S::K), Math::Op("+"), number("1")]);
+        row([Math::Big("∑", Box::new([from, leaf(S::N)])), Math::Symbol(S::P)])
     };
-    Line { left: Math::Symbol(left), near: false, symbols: sum(&Math::Symbol), numbers: Some(sum(&put)), result }
+    Line { left: Math::Symbol(left), near: false, symbols: sum(&Math::Symbol), numbers: Some(sum(&substitute)), result }
 }
 
 /// Builds the probability that fewer than k independent machines are up. Each is down r/(1 + r) of the time.
-fn binomial(left: Symbol, count: Symbol, ratio: f64, put: impl Fn(Symbol) -> Math, result: Option<f64>) -> Line {
+fn binomial(left: Symbol, count: Symbol, ratio: f64, substitute: impl Fn(Symbol) -> Math, result: Option<f64>) -> Line {
     use Symbol as S;
     let sum = |n: Math, k: Math, r: Math| {
         let from = row([Math::Symbol(S::J), Math::Op("="), n.clone(), Math::Op("−"), k, Math::Op("+"), number("1")]);
@@ -325,7 +326,13 @@ fn binomial(left: Symbol, count: Symbol, ratio: f64, put: impl Fn(Symbol) -> Mat
     };
     let r = Math::Number(digits(ratio, 4));
     let symbols = sum(Math::Symbol(count), Math::Symbol(S::K), Math::Symbol(S::R));
-    Line { left: Math::Symbol(left), near: false, symbols, numbers: Some(sum(put(count), put(S::K), r)), result }
+    Line {
+        left: Math::Symbol(left),
+        near: false,
+        symbols,
+        numbers: Some(sum(substitute(count), substitute(S::K), r)),
+        result,
+    }
 }
 
 #[cfg(test)]

@@ -29,7 +29,7 @@ pub(super) fn fields(form: &mut Form, lang: Lang) {
     zones(form, &targets, lang);
     clocks(form, &targets, lang);
     let down = "/machines/down";
-    let choices = targets.members(&targets.places(), form.value(down));
+    let choices = targets.members(&targets.machines(), form.value(down));
     form.add(down, lang.schedule_options().down, Control::Set(choices, None), false);
 }
 
@@ -38,15 +38,15 @@ fn names(form: &mut Form, targets: &Targets, lang: Lang) {
     let s = lang.schedule_options();
     let all = "/machines/names";
     let given = form.value(all).as_array().map_or(&[][..], Vec::as_slice);
-    let places: Vec<Value> = targets.places().iter().map(to_value).collect();
-    let next = places.iter().find(|place| given.iter().all(|one| one["on"] != **place)).or(places.first());
+    let machines: Vec<Value> = targets.machines().iter().map(to_value).collect();
+    let next = machines.iter().find(|machine| given.iter().all(|entry| entry["on"] != **machine)).or(machines.first());
     let name = (1..=given.len() + 1)
         .map(|number| format!("db-{number}"))
-        .find(|name| given.iter().all(|one| one["name"] != **name));
+        .find(|name| given.iter().all(|entry| entry["name"] != **name));
     let item = json!({ "on": next, "name": name });
     form.list(all, s.names, item, &mut |form, at, _| {
         let (on, name) = (format!("{at}/on"), format!("{at}/name"));
-        let choices = targets.choices(&targets.places(), form.value(&on));
+        let choices = targets.choices(&targets.machines(), form.value(&on));
         let title = name_of(&choices, form.value(&on));
         form.add(&on, s.named, Control::Choice(choices), true);
         form.add(&name, s.own_name, Control::Text(false), true);
@@ -58,7 +58,7 @@ fn zones(form: &mut Form, targets: &Targets, lang: Lang) {
     let s = lang.schedule_options();
     let all = "/network/zones";
     form.list(all, s.zones, json!([]), &mut |form, at, index| {
-        let choices = targets.members(&targets.places(), form.value(at));
+        let choices = targets.members(&targets.machines(), form.value(at));
         form.add(at, s.zone_of, Control::Set(choices, Some(all.to_owned())), true);
         Item { title: zone_choice(lang, index + 1, &[]), ..Item::default() }
     });
@@ -67,18 +67,18 @@ fn zones(form: &mut Form, targets: &Targets, lang: Lang) {
 fn clocks(form: &mut Form, targets: &Targets, lang: Lang) {
     let s = lang.schedule_options();
     let all = "/machines/clocks";
-    let places: Vec<Value> = targets.places().iter().map(to_value).collect();
-    let listed = |place: &&Value| {
+    let machines: Vec<Value> = targets.machines().iter().map(to_value).collect();
+    let listed = |machine: &&Value| {
         form.document()
             .pointer(all)
             .and_then(Value::as_array)
-            .is_some_and(|all| all.iter().any(|one| one["on"] == **place))
+            .is_some_and(|all| all.iter().any(|entry| entry["on"] == **machine))
     };
-    let next = places.iter().find(|place| !listed(place)).or(places.first()).cloned().unwrap_or_default();
+    let next = machines.iter().find(|machine| !listed(machine)).or(machines.first()).cloned().unwrap_or_default();
     let item = json!({ "on": next, "offset_us": 0, "rate_ppb": 0 });
     form.list(all, s.clocks, item, &mut |form, at, _| {
         let on = format!("{at}/on");
-        let choices = targets.choices(&targets.places(), form.value(&on));
+        let choices = targets.choices(&targets.machines(), form.value(&on));
         let title = name_of(&choices, form.value(&on));
         form.add(&on, s.clock_of, Control::Choice(choices), true);
         form.inner_options(at, ALL);
@@ -110,10 +110,10 @@ pub(super) fn random_failures(form: &mut Form, lang: Lang) {
             (Class::Sentinels, o.by_sentinels),
         ];
         let on = format!("{at}/on");
-        let is_there = |class: Class| targets.has(class) || form.value(&on) == &to_value(&class);
+        let is_offered = |class: Class| targets.has(class) || form.value(&on) == &to_value(&class);
         let classes: Vec<Choice> = classes
             .into_iter()
-            .filter(|(class, _)| is_there(*class))
+            .filter(|(class, _)| is_offered(*class))
             .map(|(class, label)| Choice::new(label, to_value(&class)))
             .collect();
         let kinds = vec![
@@ -141,5 +141,5 @@ pub(super) fn distributions(lang: Lang) -> Vec<Choice> {
 
 /// Returns the name of the choice that matches `value`.
 pub(super) fn name_of(choices: &[Choice], value: &Value) -> String {
-    chosen(choices, value).map_or_else(String::new, |place| choices[place].name.clone().into_owned())
+    chosen(choices, value).map_or_else(String::new, |index| choices[index].name.clone().into_owned())
 }

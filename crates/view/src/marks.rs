@@ -130,63 +130,63 @@ pub struct Mark {
 
 /// Returns the mark for a kind of message.
 pub fn mark(kind: Kind) -> Mark {
-    let of = |shape, tint, size| Mark { shape, tint, size };
+    let new_mark = |shape, tint, size| Mark { shape, tint, size };
     match kind {
-        Kind::ReadRequest => of(Shape::Dot, Tint::Request, 4.0),
-        Kind::WriteRequest => of(Shape::Dot, Tint::Request, 5.5),
-        Kind::Done => of(Shape::Ring, Tint::Request, 4.5),
-        Kind::NotMaster | Kind::Failed => of(Shape::NoEntry, Tint::Down, 5.0),
-        Kind::Check | Kind::CheckReply | Kind::HeartbeatReply => of(Shape::Ringlet, Tint::Heartbeat, 2.6),
-        Kind::Heartbeat => of(Shape::Speck, Tint::Heartbeat, 3.2),
+        Kind::ReadRequest => new_mark(Shape::Dot, Tint::Request, 4.0),
+        Kind::WriteRequest => new_mark(Shape::Dot, Tint::Request, 5.5),
+        Kind::Done => new_mark(Shape::Ring, Tint::Request, 4.5),
+        Kind::NotMaster | Kind::Failed => new_mark(Shape::NoEntry, Tint::Down, 5.0),
+        Kind::Check | Kind::CheckReply | Kind::HeartbeatReply => new_mark(Shape::Ringlet, Tint::Heartbeat, 2.6),
+        Kind::Heartbeat => new_mark(Shape::Speck, Tint::Heartbeat, 3.2),
         Kind::WhoHas | Kind::Announce | Kind::DnsUpdate | Kind::DnsQuery | Kind::DnsAnswer => {
-            of(Shape::Flag, Tint::Accent, 6.0)
+            new_mark(Shape::Flag, Tint::Accent, 6.0)
         }
-        Kind::Append => of(Shape::Square, Tint::Replication, 5.5),
-        Kind::Copy | Kind::Mounted => of(Shape::Square, Tint::Replication, 8.0),
-        Kind::AppendReply => of(Shape::Frame, Tint::Replication, 4.5),
-        Kind::AppendRefused => of(Shape::Frame, Tint::Down, 4.5),
-        Kind::Follow | Kind::Mount => of(Shape::Frame, Tint::Replication, 6.0),
-        Kind::Canvass => of(Shape::Diamond, Tint::Vote, 7.0),
-        Kind::VoteGranted | Kind::SetInSync | Kind::InSyncRecorded => of(Shape::Lozenge, Tint::Vote, 6.5),
-        Kind::VoteRefused => of(Shape::Lozenge, Tint::Down, 6.5),
+        Kind::Append => new_mark(Shape::Square, Tint::Replication, 5.5),
+        Kind::Copy | Kind::Mounted => new_mark(Shape::Square, Tint::Replication, 8.0),
+        Kind::AppendReply => new_mark(Shape::Frame, Tint::Replication, 4.5),
+        Kind::AppendRefused => new_mark(Shape::Frame, Tint::Down, 4.5),
+        Kind::Follow | Kind::Mount => new_mark(Shape::Frame, Tint::Replication, 6.0),
+        Kind::Canvass => new_mark(Shape::Diamond, Tint::Vote, 7.0),
+        Kind::VoteGranted | Kind::SetInSync | Kind::InSyncRecorded => new_mark(Shape::Lozenge, Tint::Vote, 6.5),
+        Kind::VoteRefused => new_mark(Shape::Lozenge, Tint::Down, 6.5),
         Kind::Handover | Kind::Promote | Kind::Decline | Kind::Stopping | Kind::Cooldown => {
-            of(Shape::Triangle, Tint::Accent, 7.0)
+            new_mark(Shape::Triangle, Tint::Accent, 7.0)
         }
-        Kind::Fence | Kind::FenceReply => of(Shape::Bolt, Tint::Warn, 8.0),
-        Kind::Page => of(Shape::Bell, Tint::Warn, 7.0),
-        _ => of_ensemble(kind),
+        Kind::Fence | Kind::FenceReply => new_mark(Shape::Bolt, Tint::Warn, 8.0),
+        Kind::Page => new_mark(Shape::Bell, Tint::Warn, 7.0),
+        _ => ensemble_mark(kind),
     }
 }
 
 /// Returns the mark for a message of an ensemble, a manager or a Sentinel.
-fn of_ensemble(kind: Kind) -> Mark {
-    let of = |shape, tint, size| Mark { shape, tint, size };
+fn ensemble_mark(kind: Kind) -> Mark {
+    let new_mark = |shape, tint, size| Mark { shape, tint, size };
     match kind {
-        Kind::Notification => of(Shape::Diamond, Tint::Vote, 6.0),
-        Kind::FollowerInfo | Kind::LeaderInfo => of(Shape::Flag, Tint::Vote, 6.0),
-        Kind::AckEpoch | Kind::MasterDown => of(Shape::Lozenge, Tint::Vote, 6.5),
-        Kind::NewLeader | Kind::UpToDate | Kind::Designate => of(Shape::Triangle, Tint::Accent, 6.5),
-        Kind::Propose => of(Shape::Square, Tint::Replication, 5.5),
-        Kind::Diff | Kind::Trunc | Kind::History => of(Shape::Square, Tint::Replication, 7.0),
-        Kind::Ack => of(Shape::Frame, Tint::Replication, 4.5),
-        Kind::Commit => of(Shape::Ring, Tint::Replication, 4.0),
-        Kind::Forward => of(Shape::Dot, Tint::Request, 4.5),
-        Kind::ReadIndex | Kind::SyncRequest => of(Shape::Ringlet, Tint::Request, 3.4),
-        Kind::ReadIndexReply | Kind::SyncReply => of(Shape::Ring, Tint::Request, 3.4),
-        Kind::KeepAlive => of(Shape::Ringlet, Tint::Vote, 3.4),
-        Kind::Kept => of(Shape::Ring, Tint::Vote, 3.4),
-        Kind::Watch => of(Shape::Ringlet, Tint::Accent, 4.5),
-        Kind::Map => of(Shape::Square, Tint::Accent, 5.5),
-        Kind::Look => of(Shape::Ringlet, Tint::Accent, 3.4),
-        Kind::Found => of(Shape::Ring, Tint::Accent, 3.4),
-        Kind::WatchFired | Kind::NodeFired => of(Shape::Bell, Tint::Accent, 6.0),
-        Kind::Order => of(Shape::Flag, Tint::Accent, 6.0),
-        Kind::Ping | Kind::Pong => of(Shape::Speck, Tint::Heartbeat, 3.2),
-        Kind::Info | Kind::Report | Kind::Hello => of(Shape::Ringlet, Tint::Heartbeat, 3.4),
-        Kind::ReplicaOf => of(Shape::Triangle, Tint::Accent, 7.0),
-        Kind::IsMasterDown => of(Shape::Diamond, Tint::Vote, 7.0),
-        Kind::Ordered => of(Shape::Frame, Tint::Accent, 5.0),
-        _ => of(Shape::NoEntry, Tint::Down, 5.0),
+        Kind::Notification => new_mark(Shape::Diamond, Tint::Vote, 6.0),
+        Kind::FollowerInfo | Kind::LeaderInfo => new_mark(Shape::Flag, Tint::Vote, 6.0),
+        Kind::AckEpoch | Kind::MasterDown => new_mark(Shape::Lozenge, Tint::Vote, 6.5),
+        Kind::NewLeader | Kind::UpToDate | Kind::Designate => new_mark(Shape::Triangle, Tint::Accent, 6.5),
+        Kind::Propose => new_mark(Shape::Square, Tint::Replication, 5.5),
+        Kind::Diff | Kind::Trunc | Kind::History => new_mark(Shape::Square, Tint::Replication, 7.0),
+        Kind::Ack => new_mark(Shape::Frame, Tint::Replication, 4.5),
+        Kind::Commit => new_mark(Shape::Ring, Tint::Replication, 4.0),
+        Kind::Forward => new_mark(Shape::Dot, Tint::Request, 4.5),
+        Kind::ReadIndex | Kind::SyncRequest => new_mark(Shape::Ringlet, Tint::Request, 3.4),
+        Kind::ReadIndexReply | Kind::SyncReply => new_mark(Shape::Ring, Tint::Request, 3.4),
+        Kind::KeepAlive => new_mark(Shape::Ringlet, Tint::Vote, 3.4),
+        Kind::Kept => new_mark(Shape::Ring, Tint::Vote, 3.4),
+        Kind::Watch => new_mark(Shape::Ringlet, Tint::Accent, 4.5),
+        Kind::Map => new_mark(Shape::Square, Tint::Accent, 5.5),
+        Kind::Look => new_mark(Shape::Ringlet, Tint::Accent, 3.4),
+        Kind::Found => new_mark(Shape::Ring, Tint::Accent, 3.4),
+        Kind::WatchFired | Kind::NodeFired => new_mark(Shape::Bell, Tint::Accent, 6.0),
+        Kind::Order => new_mark(Shape::Flag, Tint::Accent, 6.0),
+        Kind::Ping | Kind::Pong => new_mark(Shape::Speck, Tint::Heartbeat, 3.2),
+        Kind::Info | Kind::Report | Kind::Hello => new_mark(Shape::Ringlet, Tint::Heartbeat, 3.4),
+        Kind::ReplicaOf => new_mark(Shape::Triangle, Tint::Accent, 7.0),
+        Kind::IsMasterDown => new_mark(Shape::Diamond, Tint::Vote, 7.0),
+        Kind::Ordered => new_mark(Shape::Frame, Tint::Accent, 5.0),
+        _ => new_mark(Shape::NoEntry, Tint::Down, 5.0),
     }
 }
 

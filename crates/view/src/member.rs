@@ -14,9 +14,11 @@ pub(super) fn member_state(player: &Player, member: &Member, left_us: Micros) ->
         return MemberActivity::Outside;
     }
     match member.inside() {
-        CoreRef::Raft(server) => outside(player, server).unwrap_or_else(|| of_raft(player, member, server, left_us)),
-        CoreRef::Zab(server) if !server.voters().newest().contains(server.me()) => non_voter(server),
-        CoreRef::Zab(server) => of_zab(member, server, left_us),
+        CoreRef::Raft(server) => {
+            raft_non_voter(player, server).unwrap_or_else(|| raft_activity(player, member, server, left_us))
+        }
+        CoreRef::Zab(server) if !server.voters().newest().contains(server.me()) => zab_non_voter(server),
+        CoreRef::Zab(server) => zab_activity(member, server, left_us),
     }
 }
 
@@ -24,7 +26,7 @@ type Raft = raft::Raft<ha_lab_systems::ha::cluster::Cmd>;
 
 /// Returns the status of a server that isn't a voter. This uses the ensemble's configuration, because a removed
 /// follower isn't notified and keeps requesting votes.
-fn outside(player: &Player, server: &Raft) -> Option<MemberActivity> {
+fn raft_non_voter(player: &Player, server: &Raft) -> Option<MemberActivity> {
     let world = player.world();
     let members = configuration(world).filter(|members| !members.contains(&server.me()))?;
     let leader = members.iter().copied().find(|id| {
@@ -39,13 +41,18 @@ fn outside(player: &Player, server: &Raft) -> Option<MemberActivity> {
     })
 }
 
-fn of_raft(player: &Player, member: &Member, server: &Raft, left_us: Micros) -> MemberActivity {
+fn raft_activity(player: &Player, member: &Member, server: &Raft, left_us: Micros) -> MemberActivity {
     let term = server.term();
     let (votes, needed) = (server.votes().count() as u32, server.configuration().1.quorum());
     match server.role() {
         raft::Role::Leader(_) if member.serves_as_leader().is_some() => {
-            let of = server.configuration().1.voters().count() as u32;
-            MemberActivity::Leads { term, with: voters_in_contact(player, server.me(), server), of, beat_us: left_us }
+            let voter_count = server.configuration().1.voters().count() as u32;
+            MemberActivity::Leads {
+                term,
+                with: voters_in_contact(player, server.me(), server),
+                of: voter_count,
+                beat_us: left_us,
+            }
         }
         raft::Role::Leader(_) => MemberActivity::Takes { term },
         raft::Role::Candidate(_) => MemberActivity::Stands { term, pre: false, votes, needed },
@@ -58,7 +65,7 @@ fn of_raft(player: &Player, member: &Member, server: &Raft, left_us: Micros) -> 
 }
 
 /// Returns the status of a non-voting Zab server. It follows the leader, but doesn't count toward a quorum.
-fn non_voter(server: &zab::Zab<ha_lab_systems::ha::cluster::Ensemble>) -> MemberActivity {
+fn zab_non_voter(server: &zab::Zab<ha_lab_systems::ha::cluster::Ensemble>) -> MemberActivity {
     match server.state() {
         zab::State::Following { leader, .. } if !server.serves() => MemberActivity::Joins { leader },
         _ if server.config().members.contains(server.me()) => MemberActivity::Removed,
@@ -66,7 +73,7 @@ fn non_voter(server: &zab::Zab<ha_lab_systems::ha::cluster::Ensemble>) -> Member
     }
 }
 
-fn of_zab(
+fn zab_activity(
     member: &Member,
     server: &zab::Zab<ha_lab_systems::ha::cluster::Ensemble>,
     left_us: Micros,
@@ -90,8 +97,9 @@ fn of_zab(
         zab::State::Leading { .. } if member.serves_as_leader().is_some() => {
             let members = server.voters().newest();
             let serving = server.learners().filter(|(_, learner)| learner.phase == zab::LearnerPhase::Serving);
-            let with = serving.map(|(id, _)| id).chain([server.me()]).filter(|id| members.contains(*id)).count() as u32;
-            MemberActivity::Leads { term: server.epoch(), with, of: members.len(), beat_us: left_us }
+            let in_contact =
+                serving.map(|(id, _)| id).chain([server.me()]).filter(|id| members.contains(*id)).count() as u32;
+            MemberActivity::Leads { term: server.epoch(), with: in_contact, of: members.len(), beat_us: left_us }
         }
         zab::State::Leading { .. } => MemberActivity::Takes { term: server.epoch() },
         zab::State::Halted => MemberActivity::Halted { left_us },

@@ -34,16 +34,16 @@ pub struct PhasePart {
 ///
 /// A very short phase gets a minimum width, at the expense of the long ones.
 pub fn parts(phases_us: &[u64], width: f64) -> Vec<PhasePart> {
-    let whole: u64 = phases_us.iter().sum();
+    let total: u64 = phases_us.iter().sum();
     let min_share = 4.0 / width;
-    let real = |us: u64| us as f64 / whole as f64;
+    let share_of = |us: u64| us as f64 / total as f64;
     let present = || phases_us.iter().enumerate().filter(|(_, us)| **us > 0);
-    let slivers = present().filter(|(_, us)| real(**us) < min_share).count() as f64;
-    let rest: f64 = present().map(|(_, us)| real(*us)).filter(|share| *share >= min_share).sum();
+    let slivers = present().filter(|(_, us)| share_of(**us) < min_share).count() as f64;
+    let rest: f64 = present().map(|(_, us)| share_of(*us)).filter(|share| *share >= min_share).sum();
     let scale = (1.0 - slivers * min_share) / rest.max(f64::EPSILON);
     present()
         .map(|(phase, us)| {
-            let share = if real(*us) < min_share { min_share } else { real(*us) * scale };
+            let share = if share_of(*us) < min_share { min_share } else { share_of(*us) * scale };
             PhasePart { phase, us: *us, share, labelled: share * width >= 38.0 }
         })
         .collect()
@@ -65,13 +65,13 @@ pub struct AlignedPhase {
 pub fn aligned<const PHASES: usize>(outages: &[[Micros; PHASES]]) -> Vec<Vec<AlignedPhase>> {
     let longest: [Micros; PHASES] =
         std::array::from_fn(|phase| outages.iter().map(|phases| phases[phase]).max().unwrap_or(0));
-    let whole = longest.iter().sum::<Micros>().max(1) as f64;
-    let begins = |phase: usize| longest[..phase].iter().sum::<Micros>() as f64 / whole;
-    let of = |phases: &[Micros; PHASES]| {
-        let taken = phases.iter().enumerate().filter(|(_, us)| **us > 0);
-        taken.map(|(phase, us)| AlignedPhase { phase, from: begins(phase), share: *us as f64 / whole }).collect()
+    let total = longest.iter().sum::<Micros>().max(1) as f64;
+    let start_of = |phase: usize| longest[..phase].iter().sum::<Micros>() as f64 / total;
+    let align = |phases: &[Micros; PHASES]| {
+        let nonempty = phases.iter().enumerate().filter(|(_, us)| **us > 0);
+        nonempty.map(|(phase, us)| AlignedPhase { phase, from: start_of(phase), share: *us as f64 / total }).collect()
     };
-    outages.iter().map(of).collect()
+    outages.iter().map(align).collect()
 }
 
 /// Returns the index of the outage to show by default: the oldest ongoing one, or else the last one.

@@ -194,7 +194,10 @@ fn node(player: &Player, id: MachineId, master: Option<LogRef<'_>>) -> NodeView 
         unacknowledged: machine.process().map_or(0, |_| client_writes(log, committed + 1)),
         lag: if dataless { 0 } else { leading_log(world).last_index().saturating_sub(last) },
         dataless,
-        gray: data.map(DataNode::trouble).or(member.map(Member::trouble)).is_some_and(|is| is != GrayFailure::None),
+        gray: data
+            .map(DataNode::trouble)
+            .or(member.map(Member::trouble))
+            .is_some_and(|failure| failure != GrayFailure::None),
         poisoned: data.is_some_and(DataNode::is_poisoned) || member.is_some_and(Member::is_poisoned),
         degraded: data.and_then(DataNode::as_master).is_some_and(|master| master.degraded),
     }
@@ -215,9 +218,9 @@ pub(super) fn client_writes(log: LogRef<'_>, from: u32) -> u32 {
 fn diverged(log: LogRef<'_>, reference: LogRef<'_>) -> Option<u32> {
     let first = log.base_index().max(reference.base_index()) + 1;
     (first..=log.last_index()).find(|index| match (log.pos(*index), reference.pos(*index)) {
-        (Some(mine), Some(other)) => mine != other,
+        (Some(own), Some(other)) => own != other,
         // An entry beyond the end of the master's log has diverged only if it is from an older epoch.
-        (Some(mine), None) => mine.epoch < reference.last().epoch,
+        (Some(own), None) => own.epoch < reference.last().epoch,
         _ => false,
     })
 }
@@ -322,8 +325,8 @@ pub fn current_routes(world: &World<Ha>) -> Vec<(MachineId, Option<MachineId>)> 
         _ => None,
     };
     let is_proxied = matches!(world.config().router, Router::Proxy { .. });
-    let who = if is_proxied { &layout.proxies } else { &layout.clients };
-    who.iter().map(|id| (*id, target(id))).collect()
+    let senders = if is_proxied { &layout.proxies } else { &layout.clients };
+    senders.iter().map(|id| (*id, target(id))).collect()
 }
 
 #[cfg(test)]

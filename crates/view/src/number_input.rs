@@ -11,27 +11,27 @@ const SECONDS: Quantity = Quantity::Time { unit_us: 1_000_000 };
 /// The kind and range of number that an input accepts. Times are in microseconds, and fractions in percent.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct NumberInput {
-    wanted: Quantity,
+    quantity: Quantity,
     min: u64,
     max: u64,
 }
 
 impl NumberInput {
     /// A time in a run. The default unit is seconds.
-    pub const TIME: Self = Self { wanted: SECONDS, min: 0, max: MAX_TIME_US };
+    pub const TIME: Self = Self { quantity: SECONDS, min: 0, max: MAX_TIME_US };
     /// How long a run plays before it answers a prediction question.
-    pub const WAIT: Self = Self { wanted: SECONDS, min: 1_000_000, max: limits::HOURS * 3_600_000_000 };
+    pub const WAIT: Self = Self { quantity: SECONDS, min: 1_000_000, max: limits::HOURS * 3_600_000_000 };
     /// A percentage, rounded down to an integer.
-    pub const PERCENT: Self = Self { wanted: Quantity::Share, min: 0, max: 100 };
+    pub const PERCENT: Self = Self { quantity: Quantity::Share, min: 0, max: 100 };
     /// A seed. The maximum is the largest integer that a JavaScript number holds exactly.
-    pub const SEED: Self = Self { wanted: Quantity::Count, min: 0, max: (1 << 53) - 1 };
+    pub const SEED: Self = Self { quantity: Quantity::Count, min: 0, max: (1 << 53) - 1 };
     /// The number of votes for a choice in a poll.
-    pub const HANDS: Self = Self { wanted: Quantity::Count, min: 0, max: super::lesson::MOST_HANDS as u64 };
+    pub const HANDS: Self = Self { quantity: Quantity::Count, min: 0, max: super::lesson::MOST_HANDS as u64 };
 
     /// Parses a number. Returns `None` exactly when [`NumberInput::complaint`] returns an error.
     pub fn read(self, text: &str) -> Option<u64> {
-        let number = typed::read(text, self.wanted).ok().filter(|number| number.to_f64() >= 0.0)?;
-        let whole = match self.wanted {
+        let number = typed::read(text, self.quantity).ok().filter(|number| number.to_f64() >= 0.0)?;
+        let whole = match self.quantity {
             Quantity::Count => number.whole(),
             Quantity::Share => number.shifted(2).before_the_point(),
             _ => number.before_the_point(),
@@ -41,10 +41,10 @@ impl NumberInput {
 
     /// Returns the error message for invalid text.
     pub fn complaint(self, lang: Lang, text: &str) -> Option<String> {
-        if let Err(why) = typed::read(text, self.wanted) {
-            return Some(not_read(lang, &why));
+        if let Err(error) = typed::read(text, self.quantity) {
+            return Some(not_read(lang, &error));
         }
-        self.read(text).is_none().then(|| i18n::out_of_range(lang, self.wanted, self.min, self.max))
+        self.read(text).is_none().then(|| i18n::out_of_range(lang, self.quantity, self.min, self.max))
     }
 }
 

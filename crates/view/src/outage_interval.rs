@@ -15,10 +15,10 @@ pub enum IntervalUnit {
 }
 
 impl IntervalUnit {
-    /// From the shortest.
+    /// All units, shortest first.
     pub const ALL: [Self; 3] = [Self::Hour, Self::Day, Self::Month];
 
-    /// How long it is.
+    /// Returns the unit's length.
     pub fn us(self) -> Micros {
         match self {
             Self::Hour => 3_600_000_000,
@@ -60,8 +60,8 @@ impl OutageInterval {
     }
 
     /// Selects a unit by its index.
-    pub fn measured_in(&mut self, place: usize) {
-        self.unit = IntervalUnit::ALL[place.min(IntervalUnit::ALL.len() - 1)];
+    pub fn measured_in(&mut self, index: usize) {
+        self.unit = IntervalUnit::ALL[index.min(IntervalUnit::ALL.len() - 1)];
         self.read();
     }
 
@@ -76,14 +76,14 @@ impl OutageInterval {
 
     /// Serializes the field for browser storage. Returns `None` if it is invalid.
     pub fn kept(&self) -> Option<String> {
-        let place = IntervalUnit::ALL.iter().position(|unit| *unit == self.unit)?;
-        (!self.wrong).then(|| format!("{place} {}", self.text.trim()))
+        let index = IntervalUnit::ALL.iter().position(|unit| *unit == self.unit)?;
+        (!self.wrong).then(|| format!("{index} {}", self.text.trim()))
     }
 
     /// Parses a stored field. Returns `None` if it is invalid.
-    pub fn from_kept(kept: &str) -> Option<Self> {
-        let (place, text) = kept.split_once(' ')?;
-        let mut interval = Self { unit: *IntervalUnit::ALL.get(place.parse::<usize>().ok()?)?, ..Self::default() };
+    pub fn from_kept(stored: &str) -> Option<Self> {
+        let (index, text) = stored.split_once(' ')?;
+        let mut interval = Self { unit: *IntervalUnit::ALL.get(index.parse::<usize>().ok()?)?, ..Self::default() };
         interval.typed(text.to_owned());
         (!interval.wrong).then_some(interval)
     }
@@ -115,8 +115,8 @@ mod tests {
         interval.measured_in(0);
         interval.typed("12.25".into());
         assert_eq!(OutageInterval::from_kept(&interval.kept().unwrap()), Some(interval));
-        for kept in ["", "9 1", "1 x", "1"] {
-            assert_eq!(OutageInterval::from_kept(kept), None, "'{kept}'");
+        for stored in ["", "9 1", "1 x", "1"] {
+            assert_eq!(OutageInterval::from_kept(stored), None, "'{stored}'");
         }
     }
 }

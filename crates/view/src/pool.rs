@@ -56,7 +56,7 @@ pub fn workers(world: &World<Ha>) -> Vec<WorkerView> {
     data.map(|(index, id)| {
         let machine = world.machine(*id);
         let worker = machine.process().and_then(|process| process.worker());
-        let standing = standing(world, index);
+        let status = standing(world, index);
         WorkerView {
             machine: *id,
             health: Health::of(machine.status()),
@@ -67,7 +67,7 @@ pub fn workers(world: &World<Ha>) -> Vec<WorkerView> {
             overflows: worker.is_some_and(Worker::overflows),
             gray: worker.is_some_and(|worker| worker.trouble() != GrayFailure::None),
             cold_permille: worker.map_or(1_000, |worker| worker.cold_permille(machine.local(world.now()))),
-            standing,
+            standing: status,
             draining: balancers(world).any(|(_, balancer)| balancer.backends()[index].draining),
         }
     })
@@ -81,8 +81,8 @@ pub fn slots(worker: &WorkerView) -> [Slot; CELLS] {
     let queue = CELLS - servers;
     let taken = share(worker.queued.into(), worker.queue.into(), queue);
     let mut slots = [Slot::Free; CELLS];
-    for (index, place) in slots.iter_mut().enumerate() {
-        *place = match index.checked_sub(servers) {
+    for (index, slot) in slots.iter_mut().enumerate() {
+        *slot = match index.checked_sub(servers) {
             None if index < busy => Slot::Busy,
             None => Slot::Idle,
             Some(index) if index < taken => Slot::Taken,
@@ -100,11 +100,11 @@ fn share(part: usize, whole: usize, cells: usize) -> usize {
 /// Returns every pair of a balancer and a worker that it sends requests to.
 pub fn active_routes(world: &World<Ha>) -> Vec<(MachineId, Option<MachineId>)> {
     let data = &world.config().layout.data;
-    let of = |(id, balancer): (MachineId, &Balancer)| {
+    let routes_of = |(id, balancer): (MachineId, &Balancer)| {
         let targets = balancer.backends().iter().zip(data).filter(|(backend, _)| balancer.sends_to(backend));
         targets.map(|(_, node)| (id, Some(*node))).collect::<Vec<_>>()
     };
-    balancers(world).flat_map(of).collect()
+    balancers(world).flat_map(routes_of).collect()
 }
 
 /// Released names of items that have been renamed.
@@ -164,16 +164,16 @@ mod tests {
     fn a_card_shows_the_workers_status_at_the_balancer() {
         let mut player = player("passive-ejection");
         player.seek(SimTime::from_us(15_000_000));
-        let standing = |player: &Player, index: usize| workers(player.world())[index].standing;
-        assert!(matches!(standing(&player, 0), BackendStatus::Ejected(1..=10_000_000)), "{:?}", standing(&player, 0));
-        assert_eq!(standing(&player, 1), BackendStatus::In);
+        let status = |player: &Player, index: usize| workers(player.world())[index].standing;
+        assert!(matches!(status(&player, 0), BackendStatus::Ejected(1..=10_000_000)), "{:?}", status(&player, 0));
+        assert_eq!(status(&player, 1), BackendStatus::In);
         assert_eq!(active_routes(player.world()).len(), 2);
         player.act(Action::Drain { on: Target::Node(1) }).unwrap();
         player.seek(SimTime::from_us(17_500_000));
-        assert_eq!(standing(&player, 1), BackendStatus::Draining(0));
+        assert_eq!(status(&player, 1), BackendStatus::Draining(0));
         player.act(Action::MachineCrash { on: Target::Balancer(0) }).unwrap();
         player.seek(SimTime::from_us(18_000_000));
-        assert_eq!(standing(&player, 1), BackendStatus::Unknown);
+        assert_eq!(status(&player, 1), BackendStatus::Unknown);
         assert!(load(player.world()).is_none());
     }
 

@@ -3,7 +3,7 @@
 //! ```
 //! use ha_lab_view::qr;
 //!
-//! let code = qr::code("https://example.org/#m=1.q1Yqzk8").expect("it is short");
+//! let code = qr::code("https://example.org/#m=1.q1Yqzk8").expect("the link fits a QR code");
 //! let svg = format!("<svg viewBox=\"0 0 {0} {0}\"><path d=\"{1}\"/></svg>", code.side, code.path);
 //! assert!(svg.contains("M4 4h7v1h-7z"), "the finder pattern starts after the quiet zone");
 //! ```

@@ -67,10 +67,10 @@ fn entry(form: &mut Form, at: &str, targets: &Targets, lang: Lang) -> Item {
         (_, true) => json!({ "between_us": [lo, later(lo)], "do": entry["do"] }),
         (_, false) => json!({ "at_us": lo, "do": entry["do"] }),
     };
-    let whens = vec![Choice::new(s.at_fixed, when(false)), Choice::new(s.at_random, when(true))];
+    let time_choices = vec![Choice::new(s.at_fixed, when(false)), Choice::new(s.at_random, when(true))];
     let shown = |us: &Value| us.as_u64().map_or_else(|| Unit::Seconds.show(us), |us| length(lang, us));
     let lead = if is_random { format!("{} – {}", shown(lo), shown(hi)) } else { shown(lo) };
-    form.add(at, s.when, Control::Choice(whens), true);
+    form.add(at, s.when, Control::Choice(time_choices), true);
     form.inner(at, &[("at_us", s.at, Unit::Seconds)]);
     form.inner(&format!("{at}/between_us"), &[("0", s.earliest, Unit::Seconds), ("1", s.latest, Unit::Seconds)]);
     let title = action(form, &format!("{at}/do"), targets, |_| true, lang);
@@ -83,24 +83,27 @@ fn later(us: &Value) -> Value {
 }
 
 /// Adds an action's fields, and returns its one-line summary.
-fn action(form: &mut Form, at: &str, targets: &Targets, may: impl Fn(&Action) -> bool, lang: Lang) -> String {
+fn action(form: &mut Form, at: &str, targets: &Targets, is_allowed: impl Fn(&Action) -> bool, lang: Lang) -> String {
     let s = lang.schedule_options();
-    let now = form.value(at);
-    let mut kinds = kinds(now, targets, lang);
-    kinds.retain(|(action, kind)| may(action) || variant(&kind.contents) == variant(now));
-    let mut like = kinds.iter().find(|(_, kind)| variant(&kind.contents) == variant(now)).map(|(like, _)| like.clone());
+    let current = form.value(at);
+    let mut kinds = kinds(current, targets, lang);
+    kinds.retain(|(action, kind)| is_allowed(action) || variant(&kind.contents) == variant(current));
+    let mut template = kinds
+        .iter()
+        .find(|(_, kind)| variant(&kind.contents) == variant(current))
+        .map(|(template, _)| template.clone());
     let kinds: Vec<Choice> = kinds.into_iter().map(|(_, kind)| kind).collect();
-    let (tag, kind) = (variant(now).to_owned(), name_of(&kinds, now));
+    let (tag, kind) = (variant(current).to_owned(), name_of(&kinds, current));
     form.add(at, s.what, Control::Choice(kinds), true);
     let base = format!("{at}/{tag}");
     let mut summary = Vec::new();
-    let mut target = |form: &mut Form, field: &str, label: Label, whom: &[Target]| {
+    let mut target = |form: &mut Form, field: &str, label: Label, candidates: &[Target]| {
         let at = format!("{base}/{field}");
-        let choices = targets.choices(whom, form.value(&at));
+        let choices = targets.choices(candidates, form.value(&at));
         summary.push(within(lang, &name_of(&choices, form.value(&at))));
         form.add(&at, label, Control::Choice(choices), true);
     };
-    match like.as_mut().map(|action| action.row(ANY, ANY).whom) {
+    match template.as_mut().map(|action| action.row(ANY, ANY).whom) {
         Some(TargetsMut::Machine(_)) => target(form, "on", s.on, &targets.all_targets()),
         Some(TargetsMut::Node(_)) => target(form, "on", s.on, &targets.data()),
         Some(TargetsMut::Server(_)) => target(form, "on", s.on, &targets.servers()),
@@ -169,7 +172,7 @@ fn partition(form: &mut Form, at: &str, targets: &Targets, lang: Lang) -> String
     let s = lang.schedule_options();
     let groups = form.value(at).as_array().cloned().unwrap_or_default();
     let with_groups =
-        |count: usize| resized(&groups, count, &targets.places().iter().map(to_value).collect::<Vec<_>>());
+        |count: usize| resized(&groups, count, &targets.machines().iter().map(to_value).collect::<Vec<_>>());
     let counts = [s.two_groups, s.three_groups, s.four_groups];
     let counts = counts.iter().zip(2..).map(|(label, count)| Choice::new(*label, with_groups(count))).collect();
     form.add(at, s.groups, Control::Choice(counts), true);
@@ -187,12 +190,12 @@ fn partition(form: &mut Form, at: &str, targets: &Targets, lang: Lang) -> String
 
 /// Resizes a partition to `count` groups. Empty groups are invalid, so a new group gets an unassigned machine, or else
 /// one from the largest group.
-fn resized(groups: &[Value], count: usize, places: &[Value]) -> Value {
+fn resized(groups: &[Value], count: usize, machines: &[Value]) -> Value {
     let mut groups: Vec<Vec<Value>> =
         groups.iter().map(|group| group.as_array().cloned().unwrap_or_default()).collect();
     groups.truncate(count);
     while groups.len() < count {
-        let free = places.iter().find(|place| groups.iter().all(|group| !group.contains(place))).cloned();
+        let free = machines.iter().find(|machine| groups.iter().all(|group| !group.contains(machine))).cloned();
         let largest = groups.iter_mut().filter(|group| group.len() > 1).max_by_key(|group| group.len());
         let first = free.or_else(|| largest.and_then(Vec::pop));
         groups.push(first.into_iter().collect());
@@ -203,7 +206,7 @@ fn resized(groups: &[Value], count: usize, places: &[Value]) -> Value {
 /// Adds the choice of zone, and returns the selected zone's name.
 fn zone(form: &mut Form, at: &str, targets: &Targets, lang: Lang) -> String {
     let zones = &targets.scenario.network.zones;
-    let now = form.value(at);
+    let current = form.value(at);
     let named = |(index, zone): (usize, &Vec<Target>)| Choice {
         group: "",
         name: zone_choice(lang, index + 1, &targets.names(&to_value(zone))).into(),
@@ -211,12 +214,12 @@ fn zone(form: &mut Form, at: &str, targets: &Targets, lang: Lang) -> String {
         contents: json!(index),
     };
     let mut choices: Vec<Choice> = zones.iter().enumerate().map(named).collect();
-    let number = now.as_u64().map_or(0, |zone| zone as usize);
+    let number = current.as_u64().map_or(0, |zone| zone as usize);
     if number >= zones.len() {
         let name = ha_lab_text::missing_choice(lang, &zone_choice(lang, number + 1, &[]));
-        choices.push(Choice { group: "", name: name.into(), explain: "", contents: now.clone() });
+        choices.push(Choice { group: "", name: name.into(), explain: "", contents: current.clone() });
     }
-    let summary = name_of(&choices, now);
+    let summary = name_of(&choices, current);
     form.add(at, lang.schedule_options().zone, Control::Choice(choices), true);
     summary
 }
@@ -224,15 +227,15 @@ fn zone(form: &mut Form, at: &str, targets: &Targets, lang: Lang) -> String {
 /// Adds the choice of shard, and returns the selected shard's name.
 fn shard(form: &mut Form, at: &str, lang: Lang) -> String {
     let shards = form.value("/system/cluster/data/workers/shards").as_u64().unwrap_or(1) as u8;
-    let now = form.value(at);
-    let called = |shard| ha_lab_text::cluster::shard(lang, shard);
+    let current = form.value(at);
+    let shard_name = |shard| ha_lab_text::cluster::shard(lang, shard);
     let choice = |name: String, contents| Choice { group: "", name: name.into(), explain: "", contents };
-    let mut choices: Vec<Choice> = (0..shards).map(|number| choice(called(number), json!(number))).collect();
-    if let Some(number) = now.as_u64().filter(|number| *number >= u64::from(shards)) {
-        let name = called(u8::try_from(number).unwrap_or(u8::MAX - 1));
-        choices.push(choice(ha_lab_text::missing_choice(lang, &name), now.clone()));
+    let mut choices: Vec<Choice> = (0..shards).map(|number| choice(shard_name(number), json!(number))).collect();
+    if let Some(number) = current.as_u64().filter(|number| *number >= u64::from(shards)) {
+        let name = shard_name(u8::try_from(number).unwrap_or(u8::MAX - 1));
+        choices.push(choice(ha_lab_text::missing_choice(lang, &name), current.clone()));
     }
-    let summary = name_of(&choices, now);
+    let summary = name_of(&choices, current);
     form.add(at, lang.schedule_options().shard, Control::Choice(choices), true);
     summary
 }
@@ -247,14 +250,14 @@ fn target_of(action: &Value) -> Option<&Value> {
 }
 
 /// Returns the actions that apply to this system, with default parameters. The current action is always included.
-fn kinds(now: &Value, targets: &Targets, lang: Lang) -> Vec<(Action, Choice)> {
+fn kinds(current: &Value, targets: &Targets, lang: Lang) -> Vec<(Action, Choice)> {
     let keep = |among: &[Target]| {
-        let kept = target_of(now).and_then(|now| among.iter().find(|target| to_value(*target) == *now));
+        let kept = target_of(current).and_then(|current| among.iter().find(|target| to_value(*target) == *current));
         kept.or(among.first()).copied().unwrap_or(Target::Master)
     };
     let on = keep(&targets.all_targets());
     // The other end of a link defaults to the last machine that isn't `on`.
-    let other = targets.places().into_iter().rev().find(|place| *place != on).unwrap_or(on);
+    let other = targets.machines().into_iter().rev().find(|machine| *machine != on).unwrap_or(on);
     let (node, server) = (keep(&targets.data()), keep(&targets.servers()));
     let menu = Menu { on, other, node, server, heir: None, zones: 1, shards: 1 };
     let is_offered = |action: &Action| match action {
@@ -262,7 +265,7 @@ fn kinds(now: &Value, targets: &Targets, lang: Lang) -> Vec<(Action, Choice)> {
         Action::AddMember { .. }
         | Action::RemoveMember { .. }
         | Action::ForceNewCluster { .. }
-        | Action::ManagerFull { .. } => targets.has_manager(),
+        | Action::ManagerFull { .. } => targets.shape.has_ensemble(),
         Action::Promote { .. } if targets.shape.has_ensemble() => false,
         Action::DatabaseCrash { .. } => targets.scenario.config(0).agent().is_some(),
         Action::RestoreBackup { .. } => targets.scenario.has_backups(),
@@ -271,9 +274,9 @@ fn kinds(now: &Value, targets: &Targets, lang: Lang) -> Vec<(Action, Choice)> {
     let entry = |(group, amounts): (Group, Vec<Action>)| {
         let action = amounts.into_iter().next()?;
         let contents = to_value(&action);
-        let is_now = variant(&contents) == variant(now);
-        let choice = Choice::new(*action_label(lang, &action), if is_now { now.clone() } else { contents });
-        (is_now || is_offered(&action)).then(|| (action, choice.under(group_name(group, lang))))
+        let is_current = variant(&contents) == variant(current);
+        let choice = Choice::new(*action_label(lang, &action), if is_current { current.clone() } else { contents });
+        (is_current || is_offered(&action)).then(|| (action, choice.under(group_name(group, lang))))
     };
     Action::listed(menu).into_iter().filter_map(entry).collect()
 }

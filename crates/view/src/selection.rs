@@ -23,21 +23,21 @@ pub fn place(event: &Event<Ha>) -> Location {
 
 /// Returns the last event that changed a machine's role or status. If several happened at the current time, prefers the
 /// selected one.
-pub fn last_change(player: &Player, machine: MachineId, chosen: Option<u64>) -> Option<&RecordedEvent> {
+pub fn last_change(player: &Player, machine: MachineId, selected: Option<u64>) -> Option<&RecordedEvent> {
     let is_change = |record: &&RecordedEvent| match record.event {
         Event::Machine { machine: source, .. } => source == machine,
         Event::Note { machine: source, note, .. } => source == machine && note.is_turn(),
         _ => false,
     };
-    just_now(player, chosen).filter(is_change).or_else(|| player.story().iter().rfind(is_change))
+    just_now(player, selected).filter(is_change).or_else(|| player.story().iter().rfind(is_change))
 }
 
 /// Returns the selected event, if it is a key event at the playhead.
-pub fn just_now(player: &Player, chosen: Option<u64>) -> Option<&RecordedEvent> {
+pub fn just_now(player: &Player, selected: Option<u64>) -> Option<&RecordedEvent> {
     player
         .story()
         .iter()
         .rev()
         .take_while(|record| record.at == player.now())
-        .find(|record| Some(record.order) == chosen)
+        .find(|record| Some(record.order) == selected)
 }

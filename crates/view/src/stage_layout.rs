@@ -217,7 +217,10 @@ impl StageLayout {
 
     /// Returns a machine's bounds.
     pub fn rect(&self, machine: MachineId) -> Rect {
-        self.places.iter().find(|place| place.machine == machine).map_or_else(Rect::default, |place| place.rect)
+        self.places
+            .iter()
+            .find(|placement| placement.machine == machine)
+            .map_or_else(Rect::default, |placement| placement.rect)
     }
 
     fn join_clients(&mut self, layout: &Layout) {
@@ -260,7 +263,7 @@ impl StageLayout {
 
     fn join_nodes(&mut self, layout: &Layout, per_row: usize) {
         if layout.is_pool() {
-            return; // workers have nothing to say to each other
+            return; // pool workers don't communicate with each other
         }
         for (b, node) in layout.data.iter().enumerate() {
             for (a, other) in layout.data.iter().enumerate().take(b) {
@@ -314,10 +317,10 @@ impl StageLayout {
         let clearance =
             |at: Point| self.links.iter().map(|link| link.handle.distance(at)).fold(f64::INFINITY, f64::min);
         let tries = (0..20).map(|step| share + f64::from((step + 1) / 2) * if step % 2 == 0 { 0.035 } else { -0.035 });
-        let places = || tries.clone().filter(|share| (0.12..0.88).contains(share)).map(|share| path.at(share).0);
-        let free = places().find(|at| clearance(*at) >= MIN_HANDLE_DISTANCE);
+        let candidates = || tries.clone().filter(|share| (0.12..0.88).contains(share)).map(|share| path.at(share).0);
+        let free = candidates().find(|at| clearance(*at) >= MIN_HANDLE_DISTANCE);
         let clearest = || {
-            places()
+            candidates()
                 .max_by(|a, b| clearance(*a).total_cmp(&clearance(*b)))
                 .expect("a candidate position is on the link")
         };
@@ -330,8 +333,9 @@ impl StageLayout {
         if let Some(path) = self.network.as_ref().and_then(|network| network.route(from, to)) {
             return (path, false);
         }
-        let whole = |link: &&Link| matches!(link.ends, (a, Some(b)) if (a, b) == (from, to) || (a, b) == (to, from));
-        if let Some(link) = self.links.iter().find(whole) {
+        let is_direct =
+            |link: &&Link| matches!(link.ends, (a, Some(b)) if (a, b) == (from, to) || (a, b) == (to, from));
+        if let Some(link) = self.links.iter().find(is_direct) {
             return (link.path.clone(), link.ends.0 != from);
         }
         let to_hub =
@@ -471,7 +475,7 @@ mod tests {
     #[test]
     fn boxes_do_not_overlap_or_leave_the_stage() {
         for (name, stage) in stages() {
-            let boxes: Vec<Rect> = stage.places.iter().map(|place| place.rect).chain(stage.hub).collect();
+            let boxes: Vec<Rect> = stage.places.iter().map(|placement| placement.rect).chain(stage.hub).collect();
             for (i, a) in boxes.iter().enumerate() {
                 assert!(
                     a.x >= 0.0 && a.y >= 0.0 && a.right() <= stage.width && a.bottom() <= stage.height,
@@ -512,9 +516,9 @@ mod tests {
         {
             let stage = at(workers, 7, 2);
             assert_eq!((stage.height, stage.density), (474.0, density), "{workers} workers");
-            let members = stage.places.iter().filter(|place| matches!(place.part, Part::Member(_)));
+            let members = stage.places.iter().filter(|placement| matches!(placement.part, Part::Member(_)));
             assert!(
-                members.clone().all(|place| (place.rect.h - 46.0).abs() < 0.1 && place.rect.w >= 100.0),
+                members.clone().all(|placement| (placement.rect.h - 46.0).abs() < 0.1 && placement.rect.w >= 100.0),
                 "{members:?}"
             );
         }
@@ -524,11 +528,11 @@ mod tests {
     fn a_network_link_carries_all_traffic_to_the_network() {
         let layout = Layout::new(4, false, 0, false, false, false, 2).with_balancers(1).with_members(3);
         for width in [896.0, 360.0] {
-            is_separated(&layout, &StageLayout::new(&layout, RouterKind::Balancer, width, 474.0));
+            assert_links_carry_network_traffic(&layout, &StageLayout::new(&layout, RouterKind::Balancer, width, 474.0));
         }
     }
 
-    fn is_separated(layout: &Layout, stage: &StageLayout) {
+    fn assert_links_carry_network_traffic(layout: &Layout, stage: &StageLayout) {
         let on_net = || layout.data.iter().chain(&layout.members).chain(&layout.balancers);
         for machine in on_net() {
             let link = stage.links.iter().find(|link| link.net && link.ends.0 == *machine).unwrap();
@@ -564,7 +568,7 @@ mod tests {
                             && rect.y + 1.0 < at.y
                             && at.y < rect.bottom() - 1.0
                     };
-                    let hidden = stage.places.iter().find(|place| covers(place.rect));
+                    let hidden = stage.places.iter().find(|placement| covers(placement.rect));
                     assert!(hidden.is_none(), "{name}: {} to {} under {hidden:?}", a.name, b.name);
                 }
             }

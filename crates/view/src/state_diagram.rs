@@ -137,7 +137,7 @@ impl Routing {
         let (out, into) = (at(a, 0.4), at(b, 0.6));
         let before = b.x - GAP / 2.0;
         let (right, left) = (a.right_middle(), b.left_middle());
-        let places = match self {
+        let corners = match self {
             Self::Straight if (a.x - b.x).abs() < 1.0 => {
                 let x = at(a, if a.y < b.y { 0.2 } else { 0.8 });
                 vec![(x, facing(a)), (x, facing(b))]
@@ -157,7 +157,7 @@ impl Routing {
             }
             Self::Up => vec![(right.x, right.y), (at(b, 0.8), right.y), (at(b, 0.8), b.bottom())],
         };
-        places.into_iter().map(|(x, y)| Point::new(x, y)).collect()
+        corners.into_iter().map(|(x, y)| Point::new(x, y)).collect()
     }
 }
 
@@ -169,15 +169,15 @@ fn lay_out(
     transitions: &[(&[State], Routing, &[State])],
 ) -> Diagram {
     let w = (width - MARGIN - 2.0 - (columns - 1.0) * GAP) / columns;
-    let place = |(state, column, row): &(State, f64, usize)| {
+    let position = |(state, column, row): &(State, f64, usize)| {
         (*state, Rect { x: 2.0 + column * (w + GAP), y: ROWS[*row], w, h: HEIGHT })
     };
-    let states: Vec<(State, Rect)> = boxes.iter().map(place).collect();
+    let states: Vec<(State, Rect)> = boxes.iter().map(position).collect();
     let rect = |wanted: State| states.iter().find(|(state, _)| *state == wanted).expect("every state has a box").1;
     let arrow = |from: State, routing: Routing, to: State| {
         let mut d = String::new();
-        for (place, point) in routing.points(rect(from), rect(to), width).into_iter().enumerate() {
-            d.push(if place == 0 { 'M' } else { 'L' });
+        for (index, point) in routing.points(rect(from), rect(to), width).into_iter().enumerate() {
+            d.push(if index == 0 { 'M' } else { 'L' });
             let _ = write!(d, "{} {}", tenths(point.x), tenths(point.y));
         }
         Arrow { from, to, d }
@@ -324,7 +324,7 @@ impl Diagram {
         states.extend(events.filter_map(|event| self.state_at(event)));
         states.push(after);
         states.dedup();
-        states.windows(2).map(|two| (two[0], two[1])).collect()
+        states.windows(2).map(|pair| (pair[0], pair[1])).collect()
     }
 
     /// Returns the transition that the first of `events` caused, if any. `events` are one node's, newest first.
@@ -339,26 +339,26 @@ impl Diagram {
         }
     }
 
-    /// Returns the transition into the current state `here`. `events` are one node's, newest first. Returns `None` if
+    /// Returns the transition into the current state `current`. `events` are one node's, newest first. Returns `None` if
     /// the node has only started, or if the events don't determine the transition.
-    pub fn last_step<'a>(&self, here: State, events: impl Iterator<Item = &'a Event<Ha>>) -> Option<(State, State)> {
-        let is = |event: &Event<Ha>, what: fn(&Note) -> bool| matches!(event, Event::Note { note, .. } if what(note));
+    pub fn last_step<'a>(&self, current: State, events: impl Iterator<Item = &'a Event<Ha>>) -> Option<(State, State)> {
+        let is_note = |event: &Event<Ha>, predicate: fn(&Note) -> bool| matches!(event, Event::Note { note, .. } if predicate(note));
         let gave_up = |note: &Note| matches!(note, Note::CanvassFailed { .. } | Note::SwitchoverFailed { .. });
         let is_silent = |note: &Note| matches!(note, Note::Trusted { .. } | Note::DiskFailed);
         let mut arrived = false;
         for event in events {
             match self.state_at(event) {
                 // The node doesn't report its state between giving up and arriving here.
-                Some(_) if arrived && is(event, gave_up) => return None,
-                Some(state) if state == here => arrived = true,
+                Some(_) if arrived && is_note(event, gave_up) => return None,
+                Some(state) if state == current => arrived = true,
                 // A node that follows a master again may have been a candidate in between, without reporting it.
-                Some(_) if here == State::Standby => return None,
+                Some(_) if current == State::Standby => return None,
                 Some(state) => {
-                    let is_drawn = self.arrows.iter().any(|arrow| (arrow.from, arrow.to) == (state, here));
-                    return is_drawn.then_some((state, here));
+                    let is_drawn = self.arrows.iter().any(|arrow| (arrow.from, arrow.to) == (state, current));
+                    return is_drawn.then_some((state, current));
                 }
                 // The same holds when it hears from its master again, and after a disk failure.
-                None if is(event, is_silent) => return None,
+                None if is_note(event, is_silent) => return None,
                 None if matches!(event, Event::Machine { status, .. } if !status.has_process()) => return None,
                 None => {}
             }
@@ -391,11 +391,12 @@ mod tests {
     fn no_arrow_crosses_a_state() {
         for diagram in all() {
             for arrow in &diagram.arrows {
-                let numbers = |one: &str| one.split(' ').map(|number| number.parse().unwrap()).collect::<Vec<f64>>();
+                let numbers =
+                    |point: &str| point.split(' ').map(|number| number.parse().unwrap()).collect::<Vec<f64>>();
                 let points: Vec<_> = arrow.d[1..].split('L').map(numbers).collect();
-                for two in points.windows(2) {
-                    let (x, y) = (two[0][0].min(two[1][0]), two[0][1].min(two[1][1]));
-                    let (w, h) = ((two[0][0] - two[1][0]).abs(), (two[0][1] - two[1][1]).abs());
+                for pair in points.windows(2) {
+                    let (x, y) = (pair[0][0].min(pair[1][0]), pair[0][1].min(pair[1][1]));
+                    let (w, h) = ((pair[0][0] - pair[1][0]).abs(), (pair[0][1] - pair[1][1]).abs());
                     assert!(w < 0.2 || h < 0.2, "{arrow:?} has a diagonal segment");
                     let inner =
                         |rect: &Rect| Rect { x: rect.x + 1.0, y: rect.y + 1.0, w: rect.w - 2.0, h: rect.h - 2.0 };
@@ -411,10 +412,10 @@ mod tests {
     #[test]
     fn every_transition_is_drawn_once() {
         for diagram in all() {
-            for (place, one) in diagram.arrows.iter().enumerate() {
+            for (index, arrow) in diagram.arrows.iter().enumerate() {
                 assert!(
-                    diagram.arrows[..place].iter().all(|other| (other.from, other.to) != (one.from, one.to)),
-                    "{one:?}"
+                    diagram.arrows[..index].iter().all(|other| (other.from, other.to) != (arrow.from, arrow.to)),
+                    "{arrow:?}"
                 );
             }
         }

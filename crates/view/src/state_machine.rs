@@ -37,18 +37,18 @@ impl StateMachine {
             Terminology::Zab => zab_diagram(width),
         };
         let role_of = |process: &Node| only_node(process).map_or(process.role(), DataNode::role);
-        let here = player.world().machine(machine).process().and_then(|process| State::of(role_of(process)));
+        let current = player.world().machine(machine).process().and_then(|process| State::of(role_of(process)));
         let events = player.story().iter().rev().map(|record| &record.event);
         let events = events.filter(|event| event.machine() == Some(machine));
-        let last = here.and_then(|here| diagram.last_step(here, events));
-        Some(Self { diagram, here, last, dialect })
+        let last = current.and_then(|current| diagram.last_step(current, events));
+        Some(Self { diagram, here: current, last, dialect })
     }
 
     /// Returns the transition that `event` caused, if any. Later transitions may have the same timestamp.
     pub fn step_of(&self, player: &Player, event: &RecordedEvent) -> Option<(State, State)> {
         let until = player.story().partition_point(|record| record.order <= event.order);
         let events = player.story()[..until].iter().rev().map(|record| &record.event);
-        self.diagram.step_by(events.filter(|events| events.machine() == event.event.machine()))
+        self.diagram.step_by(events.filter(|other| other.machine() == event.event.machine()))
     }
 
     /// Returns a state's display name.

@@ -18,18 +18,19 @@ pub fn summarize(player: &Player) -> Option<RunSummary> {
     let (recorder, now) = (player.metrics_recorder(), player.now());
     let metrics = recorder.metrics(now);
     let shape = player.world().config().shape();
-    let all = || recorder.incidents().iter().map(|one| &**one);
+    let all = || recorder.incidents().iter().map(|incident| &**incident);
     let last = all().nth(focused_outage(recorder));
     // A fault that takes several shards down is one incident, which ends when the last shard recovers.
     let is_one_event = usize::from(recorder.shards()) >= all().len()
         && last.is_some_and(|last| {
-            all().all(|one| one.fault_at.is_some() && one.fault_at == last.fault_at && !one.open())
+            all().all(|incident| incident.fault_at.is_some() && incident.fault_at == last.fault_at && !incident.open())
         })
-        && sort::distinct(all().map(|one| one.shard)).len() == all().len();
-    let last = if is_one_event { all().max_by_key(|one| one.ended) } else { last };
+        && sort::distinct(all().map(|incident| incident.shard)).len() == all().len();
+    let last = if is_one_event { all().max_by_key(|incident| incident.ended) } else { last };
     let latest_fault = last_fault(player);
     // A fault after the last outage takes precedence.
-    let is_newer = |at: SimTime| recorder.incidents().iter().all(|one| one.ended.is_some_and(|ended| at > ended));
+    let is_newer =
+        |at: SimTime| recorder.incidents().iter().all(|incident| incident.ended.is_some_and(|ended| at > ended));
     let (fault, service) = match (latest_fault, last) {
         (Some((at, fault)), _) if is_newer(at) => {
             (Some(fault), if would_be_noticed(player, at) { Service::Unhurt } else { Service::Unsure })
@@ -45,7 +46,7 @@ pub fn summarize(player: &Player) -> Option<RunSummary> {
         _ if shape.stores_data && (metrics.writes.lost > 0 || metrics.split_brain_us > 0) => (None, Service::Unsure),
         _ => return None,
     };
-    let whom = match shape.masters {
+    let affected = match shape.masters {
         Masters::Nobody => AffectedClients::Everybody,
         Masters::EachShard => AffectedClients::SomeWriters,
         Masters::One => AffectedClients::Writers,
@@ -57,13 +58,13 @@ pub fn summarize(player: &Player) -> Option<RunSummary> {
         0 => Data::Untold,
         lost => Data::Lost(lost),
     };
-    Some(RunSummary { fault, service, whom, data })
+    Some(RunSummary { fault, service, whom: affected, data })
 }
 
 /// Returns the last harmful fault and its time.
 fn last_fault(player: &Player) -> Option<(SimTime, Fault<Ha>)> {
-    player.story().iter().rev().find_map(|summary| match &summary.event {
-        Event::Fault { fault, .. } if Impact::of(fault) == Impact::Harm => Some((summary.at, *fault)),
+    player.story().iter().rev().find_map(|record| match &record.event {
+        Event::Fault { fault, .. } if Impact::of(fault) == Impact::Harm => Some((record.at, *fault)),
         _ => None,
     })
 }
@@ -77,8 +78,8 @@ fn would_be_noticed(player: &Player, at: SimTime) -> bool {
 }
 
 fn cause_of(incident: &Incident) -> Option<Fault<Ha>> {
-    let of = || incident.faults.iter().find(|fault| Some(fault.at) == incident.fault_at).or(incident.faults.last());
-    (incident.cause == Cause::Fault).then(of).flatten().map(|fault| fault.fault)
+    let cause = || incident.faults.iter().find(|fault| Some(fault.at) == incident.fault_at).or(incident.faults.last());
+    (incident.cause == Cause::Fault).then(cause).flatten().map(|fault| fault.fault)
 }
 
 fn service_in(incident: &Incident, now: SimTime, is_served: bool) -> Service {
@@ -109,7 +110,7 @@ mod tests {
     }
 
     fn built_in(name: &str) -> Scenario {
-        parse(preset(name).expect("it exists").json).expect("valid")
+        parse(preset(name).expect("the scenario is built in").json).expect("valid")
     }
 
     #[test]
@@ -137,7 +138,7 @@ mod tests {
         let planned = built_in("planned-switchover");
         let alternative =
             alternatives(&planned, Lang::En).into_iter().find(|alternative| alternative.name == "Decision: Sentinels");
-        let text = summary_text(alternative.expect("it is offered").scenario, 20, Lang::En);
+        let text = summary_text(alternative.expect("the alternative is offered").scenario, 20, Lang::En);
         assert!(text.starts_with(char::is_alphanumeric) && text.contains("lost."), "{text:?}");
     }
 
@@ -163,33 +164,37 @@ mod tests {
                 player.seek(at);
                 let (recorder, summary) = (player.metrics_recorder(), summarize(&player));
                 let metrics = recorder.metrics(at);
-                let place = format!("{} at {} s: {summary:?}", preset.name, at.us() / 1_000_000);
+                let context = format!("{} at {} s: {summary:?}", preset.name, at.us() / 1_000_000);
                 let Some(RunSummary { service, data, .. }) = summary else {
-                    assert_eq!((metrics.outages, metrics.failovers), (0, 0), "{place}");
+                    assert_eq!((metrics.outages, metrics.failovers), (0, 0), "{context}");
                     continue;
                 };
-                let is_of_one = |us| recorder.incidents().iter().any(|one| !one.open() && one.outage_us(at) == us);
-                let is_down = recorder.incidents().iter().any(|one| one.open());
-                assert_eq!(is_down, matches!(service, Service::Down(_) | Service::Back(_)), "{place}");
+                let is_of_one =
+                    |us| recorder.incidents().iter().any(|incident| !incident.open() && incident.outage_us(at) == us);
+                let is_down = recorder.incidents().iter().any(|incident| incident.open());
+                assert_eq!(is_down, matches!(service, Service::Down(_) | Service::Back(_)), "{context}");
                 let is_served = recorder.service(at).writes == Health::Up;
                 let is_true = match service {
                     Service::Unsure => true,
                     Service::Unhurt => metrics.availability.time.is_some(),
                     Service::Down(_) => !is_served,
                     Service::Back(_) => is_served,
-                    Service::TakenOver(who, us) => {
-                        is_of_one(us) && recorder.failovers().iter().any(|one| one.to == who && !one.planned)
+                    Service::TakenOver(node, us) => {
+                        is_of_one(us)
+                            && recorder.failovers().iter().any(|incident| incident.to == node && !incident.planned)
                     }
                     Service::HandedOver(_, us) | Service::Mended(us) => is_of_one(us),
                     Service::Often(outages, us) => (outages, us) == (metrics.outages, metrics.any_down_us),
                 };
-                assert!(is_true, "{place}");
+                assert!(is_true, "{context}");
                 let (lost, split_us) = (metrics.writes.lost, metrics.split_brain_us);
                 match data {
-                    Data::Lost(summary) => assert_eq!((summary, 0), (lost, split_us), "{place}"),
-                    Data::Split(summary_us, summary) => assert_eq!((summary_us, summary), (split_us, lost), "{place}"),
-                    Data::Kept => assert_eq!((lost, split_us), (0, 0), "{place}"),
-                    Data::Untold => assert!(lost == 0 || !player.run().shape().stores_data, "{place}"),
+                    Data::Lost(reported) => assert_eq!((reported, 0), (lost, split_us), "{context}"),
+                    Data::Split(reported_us, reported) => {
+                        assert_eq!((reported_us, reported), (split_us, lost), "{context}");
+                    }
+                    Data::Kept => assert_eq!((lost, split_us), (0, 0), "{context}"),
+                    Data::Untold => assert!(lost == 0 || !player.run().shape().stores_data, "{context}"),
                 }
             }
         }

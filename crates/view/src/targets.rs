@@ -20,7 +20,7 @@ pub(super) struct Targets {
     /// Its machines.
     pub(super) layout: Layout,
     /// Its roles.
-    pub(super) cast: SystemRoles,
+    pub(super) system_roles: SystemRoles,
     /// The general properties of its system.
     pub(super) shape: Shape,
     lang: Lang,
@@ -30,12 +30,12 @@ impl Targets {
     pub(super) fn of(document: &Value, lang: Lang) -> Self {
         let scenario = parse_lenient(document);
         let layout = scenario.layout();
-        let (cast, shape) = (SystemRoles::of(&scenario.system), scenario.shape());
-        Self { scenario, layout, cast, shape, lang }
+        let (system_roles, shape) = (SystemRoles::of(&scenario.system), scenario.shape());
+        Self { scenario, layout, system_roles, shape, lang }
     }
 
     /// Returns all machines.
-    pub(super) fn places(&self) -> Vec<Target> {
+    pub(super) fn machines(&self) -> Vec<Target> {
         self.layout.parts().into_iter().map(|(machine, _)| Target::of(&self.layout, machine)).collect()
     }
 
@@ -55,7 +55,7 @@ impl Targets {
     /// Returns the roles, then all machines.
     pub(super) fn all_targets(&self) -> Vec<Target> {
         let mut all = self.roles();
-        all.extend(self.places());
+        all.extend(self.machines());
         all
     }
 
@@ -74,48 +74,44 @@ impl Targets {
         self.all_targets().into_iter().filter(is_server).collect()
     }
 
-    /// Whether members can be added and removed.
-    pub(super) fn has_manager(&self) -> bool {
-        self.shape.has_ensemble()
-    }
-
     /// Whether the system has a machine of this class.
     pub(super) fn has(&self, class: Class) -> bool {
         self.layout.parts().into_iter().any(|(_, part)| class.has(part))
     }
 
-    /// Converts targets to the choices of a field. The current value `current` is always included, even if the system has
+    /// Converts targets to the choices of a field. `current` is always included, even if the system has
     /// no such target.
-    pub(super) fn choices(&self, whom: &[Target], current: &Value) -> Vec<Choice> {
+    pub(super) fn choices(&self, targets: &[Target], current: &Value) -> Vec<Choice> {
         let t = self.lang.schedule_texts();
         // If the members hold the data, the master is the leader, so offer only one of the two.
         let is_leader = self.shape.decider == Decider::Members && *current == to_value(&Target::Leader);
-        let whom = whom.iter().map(|one| if is_leader && *one == Target::Master { Target::Leader } else { *one });
-        let choice = |target: Target| match role_label(self.lang, target, self.cast) {
+        let targets =
+            targets.iter().map(|target| if is_leader && *target == Target::Master { Target::Leader } else { *target });
+        let choice = |target: Target| match role_label(self.lang, target, self.system_roles) {
             Some(label) => Choice::new(label, to_value(&target)).under(t.group_roles),
             None => Choice {
                 group: t.group_machines,
-                name: Cow::Owned(self.full_name(&machine_choice(self.lang, target, self.cast), target)),
+                name: Cow::Owned(self.full_name(&machine_choice(self.lang, target, self.system_roles), target)),
                 explain: "",
                 contents: to_value(&target),
             },
         };
-        let choices = whom.map(choice).collect();
+        let choices = targets.map(choice).collect();
         self.with_current(choices, current)
     }
 
-    /// Converts targets to the choices of a multi-select field, with short names. The current values `current` are always
+    /// Converts targets to the choices of a multi-select field, with short names. The values in `current` are always
     /// included.
-    pub(super) fn members(&self, whom: &[Target], current: &Value) -> Vec<Choice> {
-        let mut choices: Vec<Choice> = whom.iter().map(|target| self.short(*target)).collect();
-        for one in current.as_array().into_iter().flatten() {
-            choices = self.with_current(choices, one);
+    pub(super) fn members(&self, targets: &[Target], current: &Value) -> Vec<Choice> {
+        let mut choices: Vec<Choice> = targets.iter().map(|target| self.short(*target)).collect();
+        for value in current.as_array().into_iter().flatten() {
+            choices = self.with_current(choices, value);
         }
         choices
     }
 
     fn short(&self, target: Target) -> Choice {
-        let (name, explain) = match role_label(self.lang, target, self.cast) {
+        let (name, explain) = match role_label(self.lang, target, self.system_roles) {
             Some(label) => (Cow::Borrowed(label.name), label.explain),
             None => (
                 Cow::Owned(self.custom_name(target).map_or_else(|| short_choice(self.lang, target), str::to_owned)),
@@ -133,7 +129,7 @@ impl Targets {
 
     /// Appends a machine's custom name, if it has one, to `name`.
     fn full_name(&self, name: &str, target: Target) -> String {
-        self.custom_name(target).map_or_else(|| name.to_owned(), |own| with_own_name(self.lang, name, own))
+        self.custom_name(target).map_or_else(|| name.to_owned(), |custom| with_own_name(self.lang, name, custom))
     }
 
     fn with_current(&self, mut choices: Vec<Choice>, current: &Value) -> Vec<Choice> {
@@ -151,7 +147,7 @@ impl Targets {
 
     /// Returns the short names of a JSON array of targets.
     pub(super) fn names(&self, current: &Value) -> Vec<String> {
-        current.as_array().into_iter().flatten().map(|one| self.name(one)).collect()
+        current.as_array().into_iter().flatten().map(|value| self.name(value)).collect()
     }
 }
 
@@ -164,8 +160,8 @@ fn read_target(value: &Value) -> Option<Target> {
     /// The reader accepts only an object at the top level.
     #[derive(serde::Deserialize)]
     struct Holder {
-        whom: Target,
+        target: Target,
     }
-    let holder: Holder = read_as(&Value::from_iter([("whom", value.clone())]).to_string(), MAX_TARGET_BYTES).ok()?;
-    Some(holder.whom)
+    let holder: Holder = read_as(&Value::from_iter([("target", value.clone())]).to_string(), MAX_TARGET_BYTES).ok()?;
+    Some(holder.target)
 }

@@ -74,10 +74,10 @@ impl Scale {
         let max_ticks = (width / 96.0).max(2.0) as u64;
         // Half-hour ticks are easy to read only on a timeline of up to two hours.
         let fits = |us: &u64| self.end_us / us <= max_ticks && (*us != 1_800 * SECOND || self.end_us <= 7_200 * SECOND);
-        let distance = TICK_INTERVALS_S.iter().map(|seconds| seconds * SECOND).find(fits);
-        let distance = distance.unwrap_or(self.end_us);
-        (0..=self.end_us / distance)
-            .map(|number| number * distance)
+        let interval = TICK_INTERVALS_S.iter().map(|seconds| seconds * SECOND).find(fits);
+        let interval = interval.unwrap_or(self.end_us);
+        (0..=self.end_us / interval)
+            .map(|number| number * interval)
             .map(|at_us| Tick { at_us, share: at_us as f64 / self.end_us as f64 })
             .collect()
     }
@@ -102,28 +102,28 @@ const MIN_SEGMENT_WIDTH: f64 = 4.0;
 impl Scale {
     /// Returns the segments up to `explored` on a timeline of `width` pixels. Short periods are merged, so the width
     /// bounds the number of segments.
-    pub fn pieces(self, stretches: &[StateChange], explored: SimTime, width: f64) -> Vec<Segment> {
+    pub fn pieces(self, periods: &[StateChange], explored: SimTime, width: f64) -> Vec<Segment> {
         let min_segment_us = (MIN_SEGMENT_WIDTH / width.max(MIN_SEGMENT_WIDTH) * self.end_us as f64) as Micros;
-        let ends = stretches.iter().skip(1).map(|next| next.from).chain([explored]);
+        let ends = periods.iter().skip(1).map(|next| next.from).chain([explored]);
         let mut segments: Vec<Segment> = Vec::new();
         // Set while the last segment still absorbs short periods. It holds the time in which the service wasn't up.
         let mut open: Option<Micros> = None;
-        for (stretch, until) in stretches.iter().zip(ends) {
-            let length_us = until.since(stretch.from);
-            let impaired_us = if stretch.state == State::Up { 0 } else { length_us };
+        for (change, until) in periods.iter().zip(ends) {
+            let length_us = until.since(change.from);
+            let impaired_us = if change.state == State::Up { 0 } else { length_us };
             let is_short = length_us < min_segment_us;
             match (segments.last_mut(), &mut open) {
                 (Some(last), Some(sum_us)) if is_short => {
                     *sum_us += impaired_us;
                     last.until = until;
-                    last.state = last.state.max(stretch.state);
+                    last.state = last.state.max(change.state);
                     last.share = *sum_us as f64 / until.since(last.from).max(1) as f64;
                     if until.since(last.from) >= min_segment_us {
                         open = None;
                     }
                 }
                 _ => {
-                    segments.push(Segment { from: stretch.from, until, state: stretch.state, share: 1.0 });
+                    segments.push(Segment { from: change.from, until, state: change.state, share: 1.0 });
                     open = is_short.then_some(impaired_us);
                 }
             }
@@ -137,10 +137,10 @@ impl Scale {
 pub fn spread(marks: impl Iterator<Item = (f64, f64)>) -> Vec<bool> {
     let mut free_from = f64::NEG_INFINITY;
     marks
-        .map(|(place, label_width)| {
-            let fits = place >= free_from;
+        .map(|(position, label_width)| {
+            let fits = position >= free_from;
             if fits {
-                free_from = place + label_width;
+                free_from = position + label_width;
             }
             fits
         })
@@ -180,9 +180,9 @@ mod tests {
     #[test]
     fn outages_are_separate_segments_if_there_is_space() {
         let explored = SimTime::from_us(50 * SECOND);
-        let stretches = flapping(10 * SECOND, SECOND, explored);
-        let segments = Scale::new(explored).pieces(&stretches, explored, 1_248.0);
-        assert_eq!(segments.len(), stretches.len());
+        let periods = flapping(10 * SECOND, SECOND, explored);
+        let segments = Scale::new(explored).pieces(&periods, explored, 1_248.0);
+        assert_eq!(segments.len(), periods.len());
         let first = Segment { from: SimTime::ZERO, until: SimTime::from_us(9 * SECOND), state: State::Up, share: 1.0 };
         assert_eq!(segments[0], first);
         // A single short outage isn't merged with the long periods around it.
@@ -200,9 +200,9 @@ mod tests {
     fn a_flapping_service_has_a_bounded_number_of_segments() {
         for hours in [1, 10, 200] {
             let explored = SimTime::from_us(hours * 3_600 * SECOND);
-            let stretches = flapping(60 * SECOND, 6 * SECOND, explored);
-            let segments = Scale::new(explored).pieces(&stretches, explored, 1_248.0);
-            assert!(segments.len() <= 625, "{hours} h: {} segments for {} periods", segments.len(), stretches.len());
+            let periods = flapping(60 * SECOND, 6 * SECOND, explored);
+            let segments = Scale::new(explored).pieces(&periods, explored, 1_248.0);
+            assert!(segments.len() <= 625, "{hours} h: {} segments for {} periods", segments.len(), periods.len());
             assert!(segments.windows(2).all(|pair| pair[0].until == pair[1].from), "{hours} h: without gaps");
             assert_eq!(segments.last().map(|last| last.until), Some(explored));
             let impaired = |segment: &Segment| if segment.state == State::Up { 0.0 } else { segment.share };

@@ -6,8 +6,8 @@ use super::labels::architecture;
 use crate::Lang;
 
 /// Formats the k and n of a k-out-of-n block.
-pub fn needed(lang: Lang, needed: usize, of: usize) -> String {
-    say!(lang, "{needed} of {of} needed", "{of} 中取 {needed}")
+pub fn needed(lang: Lang, needed: usize, total: usize) -> String {
+    say!(lang, "{needed} of {total} needed", "{total} 中取 {needed}")
 }
 
 /// Returns a block's name, or its kind if it has no name.
@@ -44,8 +44,8 @@ pub fn alive_after(lang: Lang, time: &str) -> String {
 }
 
 /// Formats an error in a block.
-pub fn refused(lang: Lang, name: &str, wrong: &str) -> String {
-    say!(lang, "{name}: {wrong}", "{name}：{wrong}")
+pub fn refused(lang: Lang, name: &str, error: &str) -> String {
+    say!(lang, "{name}: {error}", "{name}：{error}")
 }
 
 /// Warns that a block has an invalid field.

@@ -163,8 +163,8 @@ pub fn tick_number(value: f64, more: usize) -> String {
 }
 
 /// Explains what the article's formula actually computes.
-pub fn verdict(lang: Lang, figure: Share) -> String {
-    let number = digits(figure.up * 100.0, 3);
+pub fn verdict(lang: Lang, result: Share) -> String {
+    let number = digits(result.up * 100.0, 3);
     say!(
         lang,
         "What it really computes: the probability, here {number} %, that the standby fails before the master. That is a statement about order, not about time: there is no repair in it, a better standby makes it worse, and two equal nodes always give 50 %.",
@@ -179,7 +179,7 @@ pub fn share(lang: Lang, share: f64, figures: usize) -> String {
 }
 
 /// Returns a sentence that says what is wrong with a field and which values it accepts.
-pub fn wrong(lang: Lang, wrong: &ValidationError, amount: Amount) -> String {
+pub fn wrong(lang: Lang, error: &ValidationError, amount: Amount) -> String {
     let show = |value: f64| {
         let sign = if value < 0.0 { "−" } else { "" };
         let size = match amount {
@@ -196,7 +196,7 @@ pub fn wrong(lang: Lang, wrong: &ValidationError, amount: Amount) -> String {
         let ends_in_words = text.ends_with(|last: char| ('\u{4e00}'..='\u{9fff}').contains(&last));
         if lang == Lang::En || ends_in_words { text } else { text + " " }
     };
-    match wrong {
+    match error {
         ValidationError::Range { found, expected } => {
             let (found, from, to) = (show(*found), show(expected.from), show(expected.to));
             if expected.closed {
@@ -232,21 +232,21 @@ pub fn wrong(lang: Lang, wrong: &ValidationError, amount: Amount) -> String {
         ValidationError::Kind { found, expected: Kind::Number } => {
             say!(lang, "“{found}” is not a number.", "“{found}”不是数字。")
         }
-        ValidationError::Typed(why) => not_read(lang, why),
-        ValidationError::NoText(why) => no_text(lang, *why),
+        ValidationError::Typed(reason) => not_read(lang, reason),
+        ValidationError::NoText(reason) => no_text(lang, *reason),
         ValidationError::Digits => words!(
             lang,
             "The result is too close to 0 or 1 for its digits to hold; take fewer nodes or less extreme times.",
             "结果过于接近 0 或 1，无法保证数字准确；请减少节点或采用不那么极端的时间。"
         )
         .into(),
-        other => of_file(lang, other),
+        other => file_error(lang, other),
     }
 }
 
 /// Returns a sentence that says why the input can't be read as a number.
-pub fn not_read(lang: Lang, why: &NumberError) -> String {
-    match why {
+pub fn not_read(lang: Lang, reason: &NumberError) -> String {
+    match reason {
         NumberError::Empty => words!(lang, "A number is missing.", "请填写数字。").into(),
         NumberError::Unfinished => words!(lang, "The number is incomplete.", "数字还没有输完。").into(),
         NumberError::NoNumber { found } => say!(lang, "“{found}” is not a number.", "“{found}”不是数字。"),
@@ -260,8 +260,8 @@ pub fn not_read(lang: Lang, why: &NumberError) -> String {
 }
 
 /// Describes the errors that occur only in files.
-fn of_file(lang: Lang, wrong: &ValidationError) -> String {
-    match wrong {
+fn file_error(lang: Lang, problem: &ValidationError) -> String {
+    match problem {
         ValidationError::Missing => words!(lang, "It is missing.", "缺少此项。").into(),
         ValidationError::Twice => words!(lang, "It appears twice.", "该字段重复出现。").into(),
         ValidationError::Unknown { known } => {
@@ -275,35 +275,35 @@ fn of_file(lang: Lang, wrong: &ValidationError) -> String {
         )
         .into(),
         ValidationError::Kind { found, expected } => {
-            let right = kind(lang, *expected);
-            say!(lang, "Found {found}; expected {right}.", "这里是 {found}，应为{right}。")
+            let valid = kind(lang, *expected);
+            say!(lang, "Found {found}; expected {valid}.", "这里是 {found}，应为{valid}。")
         }
         ValidationError::Word { found, known } => {
             let known = known.join(", ");
             say!(lang, "Found {found}; expected one of {known}.", "这里是 {found}，应为以下之一：{known}。")
         }
-        ValidationError::Items { found, most } => {
-            say!(lang, "Found {found} items; expected 1 to {most}.", "共 {found} 项，应为 1 到 {most} 项。")
+        ValidationError::Items { found, most: max } => {
+            say!(lang, "Found {found} items; expected 1 to {max}.", "共 {found} 项，应为 1 到 {max} 项。")
         }
-        ValidationError::Deep { found, most } => say!(
+        ValidationError::Deep { found, most: max } => say!(
             lang,
-            "Found {found} levels of nested blocks; at most {most} are allowed.",
-            "方块嵌套了 {found} 层，最多 {most} 层。"
+            "Found {found} levels of nested blocks; at most {max} are allowed.",
+            "方块嵌套了 {found} 层，最多 {max} 层。"
         ),
-        ValidationError::Long { found, most } => {
-            say!(lang, "Found {found} characters; at most {most} fit.", "共 {found} 个字符，最多 {most} 个。")
+        ValidationError::Long { found, most: max } => {
+            say!(lang, "Found {found} characters; at most {max} fit.", "共 {found} 个字符，最多 {max} 个。")
         }
-        ValidationError::Family { found, right } => {
-            let right = right.join(", ");
-            say!(lang, "This file is about {found}; expected {right}.", "该文件的内容是 {found}，应为 {right}。")
+        ValidationError::Family { found, right: valid } => {
+            let valid = valid.join(", ");
+            say!(lang, "This file is about {found}; expected {valid}.", "该文件的内容是 {found}，应为 {valid}。")
         }
         ValidationError::Json { found } => {
-            let why = if lang == Lang::Zh { compat::unread(found) } else { found.clone() };
-            say!(lang, "This is not JSON: {why}.", "这不是 JSON：{why}。")
+            let reason = if lang == Lang::Zh { compat::unread(found) } else { found.clone() };
+            say!(lang, "This is not JSON: {reason}.", "这不是 JSON：{reason}。")
         }
         ValidationError::Syntax { error, field } => {
-            let why = syntax_error(lang, error, field.as_deref());
-            say!(lang, "This is not JSON: {why}.", "这不是 JSON：{why}。")
+            let reason = syntax_error(lang, error, field.as_deref());
+            say!(lang, "This is not JSON: {reason}.", "这不是 JSON：{reason}。")
         }
         ValidationError::TooLarge { max_bytes } => {
             say!(lang, "This is not JSON: longer than {max_bytes} bytes.", "这不是 JSON：文档过长。")
@@ -313,7 +313,7 @@ fn of_file(lang: Lang, wrong: &ValidationError) -> String {
         | ValidationError::Order { .. }
         | ValidationError::Typed(_)
         | ValidationError::NoText(_)
-        | ValidationError::Digits => wrong.to_string(),
+        | ValidationError::Digits => problem.to_string(),
     }
 }
 
@@ -339,49 +339,52 @@ mod tests {
 
     #[test]
     fn seven_nines_differ_from_eight() {
-        let of = |down| percent(Share::but(down));
-        assert_eq!(of(1e-7), "99.999 99");
-        assert_eq!(of(1e-8), "99.999 999");
-        assert_eq!(of(9.99e-8), "99.999 990 01");
-        assert_eq!(of(1.04e-6), "99.999 896", "cut off, not rounded up to a nine that is not there");
-        assert_eq!(of(3.2e-20), "100 − 3.2 × 10⁻¹⁸");
-        assert_eq!(of(0.4), "60");
+        let format = |down| percent(Share::but(down));
+        assert_eq!(format(1e-7), "99.999 99");
+        assert_eq!(format(1e-8), "99.999 999");
+        assert_eq!(format(9.99e-8), "99.999 990 01");
+        assert_eq!(format(1.04e-6), "99.999 896", "the percentage is truncated, not rounded up");
+        assert_eq!(format(3.2e-20), "100 − 3.2 × 10⁻¹⁸");
+        assert_eq!(format(0.4), "60");
         assert_eq!(percent(Share { up: 2.5e-9, down: 1.0 }), "2.5 × 10⁻⁷");
     }
 
     #[test]
     fn an_axis_has_no_more_digits_than_its_ticks() {
-        let of = |down| axis_percent(Lang::En, down);
-        assert_eq!([1.0, 0.5, 0.1, 0.01, 0.002, 1e-7].map(of), ["0 %", "50 %", "90 %", "99 %", "99.8 %", "99.99999 %"]);
-        assert_eq!(of(1e-12), "1 − 10⁻¹²");
-        assert_eq!(of(5e-12), "1 − 5 × 10⁻¹²");
+        let format = |down| axis_percent(Lang::En, down);
+        assert_eq!(
+            [1.0, 0.5, 0.1, 0.01, 0.002, 1e-7].map(format),
+            ["0 %", "50 %", "90 %", "99 %", "99.8 %", "99.99999 %"]
+        );
+        assert_eq!(format(1e-12), "1 − 10⁻¹²");
+        assert_eq!(format(5e-12), "1 − 5 × 10⁻¹²");
     }
 
     #[test]
     fn durations_use_the_most_readable_unit() {
-        let of = |seconds| time(Lang::En, seconds);
-        assert_eq!(of(31_536_000.0), "365 days");
-        assert_eq!(of(86_400.0 * 3.5), "3.5 days");
-        assert_eq!(of(3_600_000.0), "41.7 days");
-        assert_eq!(of(2.5e-8), "0.025 µs");
+        let format = |seconds| time(Lang::En, seconds);
+        assert_eq!(format(31_536_000.0), "365 days");
+        assert_eq!(format(86_400.0 * 3.5), "3.5 days");
+        assert_eq!(format(3_600_000.0), "41.7 days");
+        assert_eq!(format(2.5e-8), "0.025 µs");
         assert_eq!([0.01, 0.5, 1e4, 1e6, 2e7].map(axis_number), ["0.01", "0.5", "10000", "10⁶", "2·10⁷"]);
         assert_eq!([1e5, 1.5e5, 2e5].map(|value| tick_number(value, 1)), ["10⁵", "1.5·10⁵", "2·10⁵"]);
     }
 
     #[test]
     fn input_errors_are_in_both_languages() {
-        let wrong_time = Input::Mttf.check(-5.0).expect_err("negative");
-        assert!(wrong(Lang::En, &wrong_time, Amount::Time).starts_with("−5 s is not possible here"));
-        assert!(wrong(Lang::Zh, &wrong_time, Amount::Time).contains("超出范围"));
+        let invalid_time = Input::Mttf.check(-5.0).expect_err("negative");
+        assert!(wrong(Lang::En, &invalid_time, Amount::Time).starts_with("−5 s is not possible here"));
+        assert!(wrong(Lang::Zh, &invalid_time, Amount::Time).contains("超出范围"));
         let (short, long) = (Input::Mttr.check(-5.0).expect_err("negative"), Input::Coverage.check(f64::INFINITY));
         assert_eq!(wrong(Lang::Zh, &short, Amount::Time), "−5 秒超出范围：应在 3.6 微秒到 1.14 × 10⁵ 年之间。");
-        let long = long.expect_err("more than all");
+        let long = long.expect_err("above 100%");
         assert_eq!(wrong(Lang::En, &long, Amount::Share), "∞ is not possible here: take 0 % to 100 %.");
         let negative = Input::Nodes.check(-5.0).expect_err("negative");
         assert!(wrong(Lang::En, &negative, Amount::Count).starts_with("−5 is not possible"), "with a minus sign");
         let too_many = Input::Nodes.check(500.0).expect_err("too many");
         assert_eq!(wrong(Lang::En, &too_many, Amount::Count), "500 is not possible here: take 1 to 101.");
-        let share = Input::Coverage.check(1.5).expect_err("more than all");
+        let share = Input::Coverage.check(1.5).expect_err("above 100%");
         assert_eq!(wrong(Lang::Zh, &share, Amount::Share), "150% 超出范围：应在 0% 到 100% 之间。");
     }
 }

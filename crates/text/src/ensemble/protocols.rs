@@ -5,183 +5,183 @@ use ha_lab_systems::ha::cluster::{raft, zab};
 use super::super::{Lang, Names};
 
 #[expect(clippy::too_many_lines, reason = "a flat table with one sentence for each note")]
-pub(super) fn raft_note(lang: Lang, who: &str, note: &raft::Note, names: &Names) -> String {
+pub(super) fn raft_note(lang: Lang, node: &str, note: &raft::Note, names: &Names) -> String {
     let name = |machine| names.name(lang, machine);
     match *note {
         raft::Note::BecameFollower { term, why, .. } => {
             let why = role_change_reason(lang, why);
             say!(
                 lang,
-                "{who} is a follower in term {term}, and knows no leader: {why}.",
-                "{who} 在任期 {term} 成为跟随者，还不知道领导者：{why}。"
+                "{node} is a follower in term {term}, and knows no leader: {why}.",
+                "{node} 在任期 {term} 成为跟随者，还不知道领导者：{why}。"
             )
         }
         raft::Note::BecamePreCandidate { term, .. } => {
             let next = term + 1;
             say!(
                 lang,
-                "{who} is a pre-candidate: it asks whether the others would vote for it in term {next}, and raises nothing \
+                "{node} is a pre-candidate: it asks whether the others would vote for it in term {next}, and raises nothing \
                  yet.",
-                "{who} 成为预候选人：先询问其他成员是否会在任期 {next} 投票给它，暂不增加任期。"
+                "{node} 成为预候选人：先询问其他成员是否会在任期 {next} 投票给它，暂不增加任期。"
             )
         }
         raft::Note::BecameCandidate { term, .. } => {
-            say!(lang, "{who} is a candidate in term {term}.", "{who} 在任期 {term} 成为候选人。")
+            say!(lang, "{node} is a candidate in term {term}.", "{node} 在任期 {term} 成为候选人。")
         }
         raft::Note::BecameLeader { term, last } => {
             let at = last.index;
             say!(
                 lang,
-                "{who} leads term {term} with a log up to {at}, and adds an entry of its own to it.",
-                "{who} 当选任期 {term} 的领导者，日志到 {at} 为止，并追加一条本任期的日志。"
+                "{node} leads term {term} with a log up to {at}, and adds an entry of its own to it.",
+                "{node} 当选任期 {term} 的领导者，日志到 {at} 为止，并追加一条本任期的日志。"
             )
         }
         raft::Note::SteppedDown { term, why } => {
             let why = role_change_reason(lang, why);
             say!(
                 lang,
-                "{who} leads term {term} no longer, and has never served in it: {why}.",
-                "{who} 卸任任期 {term} 的领导者，任内没有提供过服务：{why}。"
+                "{node} leads term {term} no longer, and has never served in it: {why}.",
+                "{node} 卸任任期 {term} 的领导者，任内没有提供过服务：{why}。"
             )
         }
         raft::Note::VoteGranted { candidate, term, .. } => {
             let candidate = name(candidate);
             say!(
                 lang,
-                "{who} would vote for {candidate} in term {term}.",
-                "{who} 愿意在任期 {term} 投票给 {candidate}。"
+                "{node} would vote for {candidate} in term {term}.",
+                "{node} 愿意在任期 {term} 投票给 {candidate}。"
             )
         }
         raft::Note::VoteRefused { candidate, term, why, .. } => {
             let (candidate, why) = (name(candidate), raft_refusal(lang, why));
             say!(
                 lang,
-                "{who} would not vote for {candidate} in term {term}: {why}.",
-                "{who} 不会在任期 {term} 投票给 {candidate}：{why}。"
+                "{node} would not vote for {candidate} in term {term}: {why}.",
+                "{node} 不会在任期 {term} 投票给 {candidate}：{why}。"
             )
         }
         raft::Note::MembersAppended { index, .. } => {
             say!(
                 lang,
-                "{who} has new members of the ensemble in its log at {index}, and goes by them.",
-                "{who} 的日志 {index} 中有新的成员名单，立即生效。"
+                "{node} has new members of the ensemble in its log at {index}, and goes by them.",
+                "{node} 的日志 {index} 中有新的成员名单，立即生效。"
             )
         }
         raft::Note::MembersCommitted { index, .. } => {
             say!(
                 lang,
-                "{who} knows that the new members at log {index} are committed.",
-                "{who} 得知日志 {index} 的新成员名单已提交。"
+                "{node} knows that the new members at log {index} are committed.",
+                "{node} 得知日志 {index} 的新成员名单已提交。"
             )
         }
         raft::Note::MembersUndone { index, .. } => {
             say!(
                 lang,
-                "{who} goes back to the members of log {index}: a newer list was thrown away.",
-                "{who} 退回到日志 {index} 的成员名单：较新的名单已被丢弃。"
+                "{node} goes back to the members of log {index}: a newer list was thrown away.",
+                "{node} 退回到日志 {index} 的成员名单：较新的名单已被丢弃。"
             )
         }
         raft::Note::CatchingUp { server, round, goal } => {
             let server = name(server);
             say!(
                 lang,
-                "{who} lets the new member {server} catch up to log {goal}, round {round}.",
-                "{who} 让新成员 {server} 追赶到日志 {goal}，第 {round} 轮。"
+                "{node} lets the new member {server} catch up to log {goal}, round {round}.",
+                "{node} 让新成员 {server} 追赶到日志 {goal}，第 {round} 轮。"
             )
         }
         raft::Note::CatchUpFailed { server } => {
             let server = name(server);
             say!(
                 lang,
-                "{who} gives up the new member {server}: it is too slow, or cannot be reached.",
-                "{who} 放弃新成员 {server}：它太慢，或者联系不上。"
+                "{node} gives up the new member {server}: it is too slow, or cannot be reached.",
+                "{node} 放弃新成员 {server}：它太慢，或者联系不上。"
             )
         }
         raft::Note::SnapshotSent { to, pos } => {
             let (to, at) = (name(to), pos.index);
             say!(
                 lang,
-                "{who} sends {to} a snapshot of everything up to log {at}: its own log does not reach back far enough.",
-                "{who} 向 {to} 发送到日志 {at} 为止的快照：更早的日志已经清理。"
+                "{node} sends {to} a snapshot of everything up to log {at}: its own log does not reach back far enough.",
+                "{node} 向 {to} 发送到日志 {at} 为止的快照：更早的日志已经清理。"
             )
         }
         raft::Note::Refused { why } => {
             let why = busy(lang, why);
-            say!(lang, "{who} does not do what it is asked for: {why}.", "{who} 无法执行：{why}。")
+            say!(lang, "{node} does not do what it is asked for: {why}.", "{node} 无法执行：{why}。")
         }
         raft::Note::DiskRecovered => {
             say!(
                 lang,
-                "{who} has everything on its disk again, and takes part.",
-                "{who} 已把一切重新写到磁盘上，恢复参与。"
+                "{node} has everything on its disk again, and takes part.",
+                "{node} 已把一切重新写到磁盘上，恢复参与。"
             )
         }
         raft::Note::CommittedTo { index } | raft::Note::SnapshotTaken { pos: raft::Pos { index, .. } } => {
-            say!(lang, "{who} knows that log {index} is committed.", "{who} 得知日志 {index} 已提交。")
+            say!(lang, "{node} knows that log {index} is committed.", "{node} 得知日志 {index} 已提交。")
         }
         raft::Note::ConflictRepaired { after, dropped } => {
             let at = after.index;
             say!(
                 lang,
-                "{who} throws away {dropped} entries behind log {at}.",
-                "{who} 丢弃日志 {at} 之后的 {dropped} 条。"
+                "{node} throws away {dropped} entries behind log {at}.",
+                "{node} 丢弃日志 {at} 之后的 {dropped} 条。"
             )
         }
         raft::Note::SnapshotInstalled { pos } => {
             let at = pos.index;
-            say!(lang, "{who} has taken over a snapshot up to log {at}.", "{who} 已接收到日志 {at} 为止的快照。")
+            say!(lang, "{node} has taken over a snapshot up to log {at}.", "{node} 已接收到日志 {at} 为止的快照。")
         }
         raft::Note::TransferBegan { to } | raft::Note::TransferDone { to } | raft::Note::TransferFailed { to } => {
             let to = name(to);
-            say!(lang, "{who} hands over to {to}.", "{who} 移交给 {to}。")
+            say!(lang, "{node} hands over to {to}.", "{node} 移交给 {to}。")
         }
         raft::Note::ReadRefused { .. } => {
             say!(
                 lang,
-                "{who} cannot answer a read: it knows no leader who could vouch for it.",
-                "{who} 无法响应读请求：没有领导者能确认数据是否最新。"
+                "{node} cannot answer a read: it knows no leader who could vouch for it.",
+                "{node} 无法响应读请求：没有领导者能确认数据是否最新。"
             )
         }
-        raft::Note::DiskFailed => say!(lang, "{who} could not write to its disk.", "{who} 写磁盘失败。"),
+        raft::Note::DiskFailed => say!(lang, "{node} could not write to its disk.", "{node} 写磁盘失败。"),
     }
 }
 
-pub(super) fn zab_note(lang: Lang, who: &str, note: &zab::Note, names: &Names) -> String {
+pub(super) fn zab_note(lang: Lang, node: &str, note: &zab::Note, names: &Names) -> String {
     let name = |machine| names.name(lang, machine);
     match *note {
         zab::Note::Looking { round, why } => {
             let why = looking_reason(lang, why);
             say!(
                 lang,
-                "{who} looks for a leader, round {round}: {why}.",
-                "{who} 开始寻找领导者，第 {round} 轮：{why}。"
+                "{node} looks for a leader, round {round}: {why}.",
+                "{node} 开始寻找领导者，第 {round} 轮：{why}。"
             )
         }
         zab::Note::Voted { leader, zxid, .. } => {
             let (leader, epoch, counter) = (name(leader), zxid.epoch(), zxid.counter());
             say!(
                 lang,
-                "{who} votes for {leader}, whose history ends at zxid {epoch}.{counter}.",
-                "{who} 把选票投给 {leader}，其历史到 zxid {epoch}.{counter} 为止。"
+                "{node} votes for {leader}, whose history ends at zxid {epoch}.{counter}.",
+                "{node} 把选票投给 {leader}，其历史到 zxid {epoch}.{counter} 为止。"
             )
         }
-        zab::Note::Elected { leader, round, how } => zab_elected(lang, who, &name(leader), round, how),
+        zab::Note::Elected { leader, round, how } => zab_elected(lang, node, &name(leader), round, how),
         zab::Note::Reconfigured { members } => {
             let members = names.list(lang, members.iter());
-            say!(lang, "{who} goes by new members from now on: {members}.", "{who} 开始采用新的成员名单：{members}。")
+            say!(lang, "{node} goes by new members from now on: {members}.", "{node} 开始采用新的成员名单：{members}。")
         }
         zab::Note::ReconfigRefused { why } => {
             let why = reconfig_refusal(lang, why);
-            say!(lang, "{who} does not change the members: {why}.", "{who} 不变更成员：{why}。")
+            say!(lang, "{node} does not change the members: {why}.", "{node} 不变更成员：{why}。")
         }
         zab::Note::EpochProposed { epoch } => {
-            say!(lang, "{who} proposes epoch {epoch}.", "{who} 提议纪元 {epoch}。")
+            say!(lang, "{node} proposes epoch {epoch}.", "{node} 提议纪元 {epoch}。")
         }
         zab::Note::EpochAccepted { epoch } => {
             say!(
                 lang,
-                "{who} has promised epoch {epoch}: it follows no older leader any more.",
-                "{who} 已承诺纪元 {epoch}：不再跟随更旧的领导者。"
+                "{node} has promised epoch {epoch}: it follows no older leader any more.",
+                "{node} 已承诺纪元 {epoch}：不再跟随更旧的领导者。"
             )
         }
         zab::Note::Synchronising { follower, mode, from } => {
@@ -189,79 +189,82 @@ pub(super) fn zab_note(lang: Lang, who: &str, note: &zab::Note, names: &Names) -
             let how = sync_mode(lang, mode);
             say!(
                 lang,
-                "{who} brings {follower} from zxid {epoch}.{counter} to its own history: it {how}.",
-                "{who} 把 {follower} 从 zxid {epoch}.{counter} 同步到自己的历史：{how}。"
+                "{node} brings {follower} from zxid {epoch}.{counter} to its own history: it {how}.",
+                "{node} 把 {follower} 从 zxid {epoch}.{counter} 同步到自己的历史：{how}。"
             )
         }
         zab::Note::LostLeader { leader, why } => {
             let (leader, why) = (name(leader), looking_reason(lang, why));
-            say!(lang, "{who} does not follow {leader}: {why}.", "{who} 不再跟随 {leader}：{why}。")
+            say!(lang, "{node} does not follow {leader}: {why}.", "{node} 不再跟随 {leader}：{why}。")
         }
         zab::Note::FollowerDropped { follower, why } => {
-            let follower = name(follower);
-            let why = drop_reason(lang, why);
-            say!(lang, "{who} gives up its follower {follower}: {why}.", "{who} 放弃跟随者 {follower}：{why}。")
+            let (follower, why) = (name(follower), drop_reason(lang, why));
+            say!(lang, "{node} gives up its follower {follower}: {why}.", "{node} 放弃跟随者 {follower}：{why}。")
         }
         zab::Note::RequestDropped { follower } => {
             let follower = name(follower);
             say!(
                 lang,
-                "{who} drops a request that {follower} has forwarded: too much is under way.",
-                "{who} 丢弃 {follower} 转发的请求：在途的请求太多。"
+                "{node} drops a request that {follower} has forwarded: too much is under way.",
+                "{node} 丢弃 {follower} 转发的请求：在途的请求太多。"
             )
         }
         zab::Note::SteppedDown { why, .. } => {
             let why = looking_reason(lang, why);
-            say!(lang, "{who} leads no longer, and has never served: {why}.", "{who} 卸任，任内没有提供过服务：{why}。")
+            say!(
+                lang,
+                "{node} leads no longer, and has never served: {why}.",
+                "{node} 卸任，任内没有提供过服务：{why}。"
+            )
         }
         zab::Note::Truncated { dropped, .. } => {
             say!(
                 lang,
-                "{who} throws away {dropped} transactions that its leader does not have.",
-                "{who} 丢弃领导者没有的 {dropped} 个事务。"
+                "{node} throws away {dropped} transactions that its leader does not have.",
+                "{node} 丢弃领导者没有的 {dropped} 个事务。"
             )
         }
         zab::Note::Established { epoch, .. } => {
-            say!(lang, "{who} serves in epoch {epoch}.", "{who} 在纪元 {epoch} 提供服务。")
+            say!(lang, "{node} serves in epoch {epoch}.", "{node} 在纪元 {epoch} 提供服务。")
         }
         zab::Note::Delivered { upto } => {
             let (epoch, counter) = (upto.epoch(), upto.counter());
             say!(
                 lang,
-                "{who} has applied everything up to zxid {epoch}.{counter}.",
-                "{who} 已执行到 zxid {epoch}.{counter}。"
+                "{node} has applied everything up to zxid {epoch}.{counter}.",
+                "{node} 已执行到 zxid {epoch}.{counter}。"
             )
         }
         zab::Note::SnapshotTaken { upto } => {
             let (epoch, counter) = (upto.epoch(), upto.counter());
             say!(
                 lang,
-                "{who} writes a snapshot of everything up to zxid {epoch}.{counter}.",
-                "{who} 写入快照，包含 zxid {epoch}.{counter} 及之前的全部事务。"
+                "{node} writes a snapshot of everything up to zxid {epoch}.{counter}.",
+                "{node} 写入快照，包含 zxid {epoch}.{counter} 及之前的全部事务。"
             )
         }
         zab::Note::Halted => {
-            say!(lang, "{who} could not write to its disk, and stops.", "{who} 写磁盘失败，停止运行。")
+            say!(lang, "{node} could not write to its disk, and stops.", "{node} 写磁盘失败，停止运行。")
         }
     }
 }
 
-fn zab_elected(lang: Lang, who: &str, leader: &str, round: u32, how: zab::LeaderDiscovery) -> String {
+fn zab_elected(lang: Lang, node: &str, leader: &str, round: u32, how: zab::LeaderDiscovery) -> String {
     match how {
         zab::LeaderDiscovery::Joined => say!(
             lang,
-            "{who} finds an ensemble that has its leader already, round {round}: {leader}.",
-            "{who} 发现集群已有领导者，第 {round} 轮：{leader}。"
+            "{node} finds an ensemble that has its leader already, round {round}: {leader}.",
+            "{node} 发现集群已有领导者，第 {round} 轮：{leader}。"
         ),
         zab::LeaderDiscovery::Voted => say!(
             lang,
-            "{who} has finished its election, round {round}: a quorum votes for {leader}.",
-            "{who} 的选举结束，第 {round} 轮：法定人数的成员投给 {leader}。"
+            "{node} has finished its election, round {round}: a quorum votes for {leader}.",
+            "{node} 的选举结束，第 {round} 轮：法定人数的成员投给 {leader}。"
         ),
         zab::LeaderDiscovery::Designated => say!(
             lang,
-            "{who} is told who leads from now on: {leader}. Nobody has to vote.",
-            "{who} 得知继任的领导者：{leader}，无需投票。"
+            "{node} is told who leads from now on: {leader}. Nobody has to vote.",
+            "{node} 得知继任的领导者：{leader}，无需投票。"
         ),
     }
 }

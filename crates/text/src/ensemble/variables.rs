@@ -35,7 +35,7 @@ pub fn variables(lang: Lang, member: &Member, names: &Names) -> Vec<(&'static st
                 .into_iter()
                 .flatten()
                 .filter(|(_, notification)| notification.vote.leader == vote.leader);
-            let agree: Vec<String> = agree.map(|(who, _)| name(*who)).collect();
+            let agree: Vec<String> = agree.map(|(peer, _)| name(*peer)).collect();
             if !agree.is_empty() {
                 all.push((words!(lang, "Share its vote", "同样投票的成员"), agree.join(words!(lang, ", ", "、"))));
             }
@@ -47,8 +47,8 @@ pub fn variables(lang: Lang, member: &Member, names: &Names) -> Vec<(&'static st
     let waiting = (member.waiting_writes(), member.waiting_reads());
     if waiting != (0, 0) {
         let (writes, reads) = waiting;
-        let notification = say!(lang, "{writes} writes, {reads} reads", "{writes} 个写，{reads} 个读");
-        all.push((words!(lang, "Waiting clients", "等待中的请求"), notification));
+        let counts = say!(lang, "{writes} writes, {reads} reads", "{writes} 个写，{reads} 个读");
+        all.push((words!(lang, "Waiting clients", "等待中的请求"), counts));
     }
     all
 }
@@ -59,21 +59,21 @@ pub fn progress(lang: Lang, member: &Member, names: &Names) -> Vec<(String, Stri
     match member.inside() {
         CoreRef::Raft(server) => {
             let others = server.as_leader().into_iter().flat_map(|leader| leader.progress.iter());
-            let row = |(who, progress): (MachineId, &raft::Progress)| {
+            let row = |(peer, progress): (MachineId, &raft::Progress)| {
                 let (matched, next) = (progress.matched, progress.next);
                 let flow = match progress.flow {
                     raft::Flow::Probe { .. } => words!(lang, "probing", "探测中"),
                     raft::Flow::Replicate { .. } => words!(lang, "replicating", "复制中"),
                     raft::Flow::Snapshot { .. } => words!(lang, "snapshot under way", "正在发送快照"),
                 };
-                (name(who), say!(lang, "match {matched}, next {next}, {flow}", "match {matched}，next {next}，{flow}"))
+                (name(peer), say!(lang, "match {matched}, next {next}, {flow}", "match {matched}，next {next}，{flow}"))
             };
             others.map(row).collect()
         }
         CoreRef::Zab(server) => {
-            let row = |(who, learner): (MachineId, &zab::Learner)| {
+            let row = |(peer, learner): (MachineId, &zab::Learner)| {
                 let (epoch, counter) = (learner.acked.epoch(), learner.acked.counter());
-                let how = match learner.phase {
+                let phase = match learner.phase {
                     zab::LearnerPhase::Serving => words!(lang, "serves", "提供服务"),
                     zab::LearnerPhase::Registered | zab::LearnerPhase::EpochSent | zab::LearnerPhase::EpochAcked(_) => {
                         words!(lang, "learns the epoch", "正在获知纪元")
@@ -82,7 +82,7 @@ pub fn progress(lang: Lang, member: &Member, names: &Names) -> Vec<(String, Stri
                         words!(lang, "is synchronised", "正在同步")
                     }
                 };
-                (name(who), say!(lang, "zxid {epoch}.{counter}, {how}", "zxid {epoch}.{counter}，{how}"))
+                (name(peer), say!(lang, "zxid {epoch}.{counter}, {phase}", "zxid {epoch}.{counter}，{phase}"))
             };
             server.learners().map(row).collect()
         }

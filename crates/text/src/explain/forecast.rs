@@ -10,24 +10,24 @@ use super::{Explainer, next, obstacle, waiting};
 const FLAPPING_US: Micros = 20_000_000;
 
 /// Whether some writes can still succeed.
-fn is_partly(now: &Explanation) -> bool {
-    matches!(now.fare, ServiceStatus::Partly | ServiceStatus::Failing)
+fn is_partly(state: &Explanation) -> bool {
+    matches!(state.fare, ServiceStatus::Partly | ServiceStatus::Failing)
 }
 
 impl Explainer<'_> {
     /// Describes what happens next, and how the incident ends.
-    pub(super) fn forecast(&self, now: &Explanation, complete: bool) -> Vec<String> {
-        let Forecast { next, master, served, partly, relapses, until, .. } = now.forecast;
+    pub(super) fn forecast(&self, state: &Explanation, complete: bool) -> Vec<String> {
+        let Forecast { next, master, served, partly, relapses, until, .. } = state.forecast;
         let mut all = Vec::new();
         if let Some(next) = next {
-            let (when, what) = (self.until(next.at), next::key_event(self.lang, &next.event, self.names));
-            all.push(say!(self.lang, "In {when}, {what}.", "{when}后，{what}。"));
+            let (when, event) = (self.until(next.at), next::key_event(self.lang, &next.event, self.names));
+            all.push(say!(self.lang, "In {when}, {event}.", "{when}后，{event}。"));
         }
         if !complete {
             return all;
         }
-        let is_it = |traced: &RecordedEvent, (at, who)| traced.at == at && traced.event.machine() == Some(who);
-        let is_covered = next.zip(master).is_some_and(|(next, master)| is_it(&next, master));
+        let is_promotion = |record: &RecordedEvent, (at, node)| record.at == at && record.event.machine() == Some(node);
+        let is_covered = next.zip(master).is_some_and(|(next, master)| is_promotion(&next, master));
         match (master.filter(|_| !is_covered), served) {
             // The service keeps flapping, so the time of the last known recovery would mislead.
             _ if relapses > 2 && until.since(self.at) >= FLAPPING_US => {
@@ -39,9 +39,9 @@ impl Explainer<'_> {
                     "如果不再发生别的事，服务会时好时坏：接下来的 {span}里，写入会中断 {relapses} 次。"
                 ));
             }
-            (Some((at, who)), served) => all.push(self.outcome(at, who, served, now.fare)),
-            (None, served) if now.fare == ServiceStatus::Served => {
-                all.extend(self.relapse(now, served));
+            (Some((at, node)), served) => all.push(self.outcome(at, node, served, state.fare)),
+            (None, served) if state.fare == ServiceStatus::Served => {
+                all.extend(self.relapse(state, served));
                 if all.is_empty() {
                     all.push(
                         words!(
@@ -53,7 +53,7 @@ impl Explainer<'_> {
                     );
                 }
             }
-            (None, Some(served)) if !now.forecast.fails && matches!(now.fare, ServiceStatus::Unanswered { .. }) => {
+            (None, Some(served)) if !state.forecast.fails && matches!(state.fare, ServiceStatus::Unanswered { .. }) => {
                 let when = self.until(served);
                 all.push(say!(
                     self.lang,
@@ -69,7 +69,7 @@ impl Explainer<'_> {
                     "如果不再发生别的事，{when}后写请求恢复响应。"
                 ));
             }
-            (None, None) if let Some(partly) = partly.filter(|_| !is_partly(now)) => {
+            (None, None) if let Some(partly) = partly.filter(|_| !is_partly(state)) => {
                 let when = self.until(partly);
                 all.push(say!(
                     self.lang,
@@ -77,17 +77,17 @@ impl Explainer<'_> {
                     "如果不再发生别的事，{when}后一部分写请求恢复响应，其余的仍会失败。"
                 ));
             }
-            (None, None) if now.fare != ServiceStatus::Unknown => all.push(self.stuck(now)),
+            (None, None) if state.fare != ServiceStatus::Unknown => all.push(self.stuck(state)),
             (None, None) => {}
         }
         all
     }
 
     /// Warns that writes, which succeed now, will be interrupted.
-    fn relapse(&self, now: &Explanation, served: Option<SimTime>) -> Option<String> {
-        let from = self.until(now.forecast.unserved?);
+    fn relapse(&self, state: &Explanation, served: Option<SimTime>) -> Option<String> {
+        let from = self.until(state.forecast.unserved?);
         Some(match served.map(|served| self.until(served)) {
-            Some(until) if !now.forecast.fails => say!(
+            Some(until) if !state.forecast.fails => say!(
                 self.lang,
                 "If nothing else happens, some writes have to wait, but none fails: in {until} all are answered as usual.",
                 "如果不再发生别的事，一部分写请求需要多等一会儿，但不会失败，{until}后恢复正常。"
@@ -105,9 +105,9 @@ impl Explainer<'_> {
         })
     }
 
-    fn outcome(&self, at: SimTime, who: MachineId, served: Option<SimTime>, client_impact: ServiceStatus) -> String {
-        let (who, master_word, when) = (self.name(who), self.master_word(who), self.until(at));
-        let rises = if self.names.shards > 1 {
+    fn outcome(&self, at: SimTime, node: MachineId, served: Option<SimTime>, client_impact: ServiceStatus) -> String {
+        let (node, master_word, when) = (self.name(node), self.master_word(node), self.until(at));
+        let promotion = if self.names.shards > 1 {
             words!(self.lang, "takes over a shard", "接管分片").into()
         } else {
             say!(self.lang, "becomes {master_word}", "成为{master_word}")
@@ -117,32 +117,33 @@ impl Explainer<'_> {
                 let later = self.until(served);
                 say!(
                     self.lang,
-                    "If nothing else happens, {who} {rises} in {when}, and writes are answered again in {later}.",
-                    "如果不再发生别的事，{when}后 {who} {rises}，{later}后写请求恢复响应。"
+                    "If nothing else happens, {node} {promotion} in {when}, and writes are answered again in {later}.",
+                    "如果不再发生别的事，{when}后 {node} {promotion}，{later}后写请求恢复响应。"
                 )
             }
             None if !matches!(client_impact, ServiceStatus::Served | ServiceStatus::Unknown) => say!(
                 self.lang,
-                "If nothing else happens, {who} {rises} in {when}, but that does not end the outage.",
-                "如果不再发生别的事，{when}后 {who} {rises}，但中断不会因此结束。"
+                "If nothing else happens, {node} {promotion} in {when}, but that does not end the outage.",
+                "如果不再发生别的事，{when}后 {node} {promotion}，但中断不会因此结束。"
             ),
             _ => say!(
                 self.lang,
-                "If nothing else happens, {who} {rises} in {when}.",
-                "如果不再发生别的事，{when}后 {who} {rises}。"
+                "If nothing else happens, {node} {promotion} in {when}.",
+                "如果不再发生别的事，{when}后 {node} {promotion}。"
             ),
         }
     }
 
     /// Explains what is missing when the service can't recover by itself.
-    fn stuck(&self, now: &Explanation) -> String {
+    fn stuck(&self, state: &Explanation) -> String {
         let lang = self.lang;
-        let why = match (&now.obstacle, &now.write) {
+        let why = match (&state.obstacle, &state.write) {
             // If a node is about to take over, the missing master is not what blocks the service.
-            (Some((who, why)), _) if now.forecast.master.is_none() => obstacle(lang, *who, why, self.names),
+            (Some((node, why)), _) if state.forecast.master.is_none() => obstacle(lang, *node, why, self.names),
             // If some writes are served, the oldest pending write may be one of them.
             (None, Some(write))
-                if !is_partly(now) && matches!(write.why, WriteBlocker::Copies { .. } | WriteBlocker::Disk { .. }) =>
+                if !is_partly(state)
+                    && matches!(write.why, WriteBlocker::Copies { .. } | WriteBlocker::Disk { .. }) =>
             {
                 waiting(lang, write, self.names)
             }

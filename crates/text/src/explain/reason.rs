@@ -10,93 +10,93 @@ use ha_lab_systems::ha::{Config, Part};
 use super::{countdown, list, master_word};
 use crate::{Lang, Names, agent, length, refusal};
 
-/// Returns a sentence that says why `who` is not master.
-pub fn obstacle(lang: Lang, who: MachineId, why: &Obstacle, names: &Names) -> String {
+/// Returns a sentence that says why `machine` is not master.
+pub fn obstacle(lang: Lang, machine: MachineId, why: &Obstacle, names: &Names) -> String {
     let name = |id| names.name(lang, id);
-    let (me, master_word) = (name(who), master_word(lang, names, who));
+    let (subject, master_word) = (name(machine), master_word(lang, names, machine));
     let left = |left_us: Option<Micros>| left_us.map(|us| countdown(lang, us));
     let rendered = match why {
-        Obstacle::Still(StopReason::Down) => say!(lang, "{me} is down.", "{me} 已宕机。"),
-        Obstacle::Still(StopReason::Frozen) => say!(lang, "{me} is frozen.", "{me} 已冻结。"),
-        Obstacle::Still(StopReason::Starting) => say!(lang, "{me} is starting up.", "{me} 正在启动。"),
+        Obstacle::Still(StopReason::Down) => say!(lang, "{subject} is down.", "{subject} 已宕机。"),
+        Obstacle::Still(StopReason::Frozen) => say!(lang, "{subject} is frozen.", "{subject} 已冻结。"),
+        Obstacle::Still(StopReason::Starting) => say!(lang, "{subject} is starting up.", "{subject} 正在启动。"),
         Obstacle::Follows { master, silence, left_us } => {
-            follows(lang, &me, master_word, &name(*master), *silence, left(*left_us))
+            follows(lang, &subject, master_word, &name(*master), *silence, left(*left_us))
         }
         Obstacle::Amnesia => say!(
             lang,
-            "{me} has lost its disk and does not know what it had promised: first it has to get the data back.",
-            "{me} 的磁盘丢失，不记得承诺过什么：必须先取回数据。"
+            "{subject} has lost its disk and does not know what it had promised: first it has to get the data back.",
+            "{subject} 的磁盘丢失，不记得承诺过什么：必须先取回数据。"
         ),
-        Obstacle::DatabaseDown => say!(lang, "The database on {me} is down.", "{me} 的数据库没有运行。"),
-        Obstacle::Lagging { behind } => agent::lagging(lang, &me, *behind),
-        Obstacle::Deferred { why, left_us } => agent::deferred(lang, &me, *why, *left_us),
+        Obstacle::DatabaseDown => say!(lang, "The database on {subject} is down.", "{subject} 的数据库没有运行。"),
+        Obstacle::Lagging { behind } => agent::lagging(lang, &subject, *behind),
+        Obstacle::Deferred { why, left_us } => agent::deferred(lang, &subject, *why, *left_us),
         Obstacle::Barred => say!(
             lang,
-            "{me} is never promoted by itself: only an operator can order it.",
-            "{me} 被设为从不自动提升：只有人工下令才会成为{master_word}。"
+            "{subject} is never promoted by itself: only an operator can order it.",
+            "{subject} 被设为从不自动提升：只有人工下令才会成为{master_word}。"
         ),
-        Obstacle::Voteless => say!(lang, "{me} has no vote in the ensemble.", "{me} 在集群中没有投票权。"),
+        Obstacle::Voteless => say!(lang, "{subject} has no vote in the ensemble.", "{subject} 在集群中没有投票权。"),
         Obstacle::NotInSync(members) => {
             let members = names.members(lang, *members);
             say!(
                 lang,
-                "{me} may lack confirmed writes: only {members} can be sure to have them all.",
-                "{me} 可能缺少已确认的写入：只有 {members} 确定拥有全部数据。"
+                "{subject} may lack confirmed writes: only {members} can be sure to have them all.",
+                "{subject} 可能缺少已确认的写入：只有 {members} 确定拥有全部数据。"
             )
         }
-        Obstacle::Votes(of) => votes(lang, &me, of, names),
-        Obstacle::Asks { votes, left_us } => candidate(lang, &me, votes.needed, left(*left_us)),
+        Obstacle::Votes(tally) => votes(lang, &subject, tally, names),
+        Obstacle::Asks { votes, left_us } => candidate(lang, &subject, votes.needed, left(*left_us)),
         Obstacle::Lease { left_us } => {
             let left = countdown(lang, *left_us);
             say!(
                 lang,
-                "{me} is chosen, but waits {left} more: until then the old {master_word}'s lease might still let it write.",
-                "{me} 已被选定，但还要等 {left}：在此之前，旧{master_word}可能仍凭租约写入。"
+                "{subject} is chosen, but waits {left} more: until then the old {master_word}'s lease might still let it write.",
+                "{subject} 已被选定，但还要等 {left}：在此之前，旧{master_word}可能仍凭租约写入。"
             )
         }
         Obstacle::Power { targets, .. } => {
             let targets = list(lang, names, targets);
             say!(
                 lang,
-                "{me} is chosen, but has no proof yet that {targets} is switched off.",
-                "{me} 已被选定，但还没有确认 {targets} 已断电。"
+                "{subject} is chosen, but has no proof yet that {targets} is switched off.",
+                "{subject} 已被选定，但还没有确认 {targets} 已断电。"
             )
         }
         Obstacle::Opens { left_us } => match left(*left_us) {
             Some(left) => say!(
                 lang,
-                "{me} is chosen, and is ready in {left}: it starts its service and replays its log.",
-                "{me} 已被选定，正在启动服务并重放日志，{left}后就绪。"
+                "{subject} is chosen, and is ready in {left}: it starts its service and replays its log.",
+                "{subject} 已被选定，正在启动服务并重放日志，{left}后就绪。"
             ),
-            None => say!(lang, "{me} is chosen, and is getting ready.", "{me} 已被选定，正在准备就任。"),
+            None => say!(lang, "{subject} is chosen, and is getting ready.", "{subject} 已被选定，正在准备就任。"),
         },
         Obstacle::Copies { left_us } => {
             let left = left(*left_us).unwrap_or_default();
             say!(
                 lang,
-                "{me} copies all data from the {master_word}, for {left} more.",
-                "{me} 正在从{master_word}全量复制数据，还要 {left}。"
+                "{subject} copies all data from the {master_word}, for {left} more.",
+                "{subject} 正在从{master_word}全量复制数据，还要 {left}。"
             )
         }
         Obstacle::Outdated => say!(
             lang,
-            "{me} needs a whole copy of the data, and there is no {master_word} to copy from.",
-            "{me} 需要全量复制数据，但现在没有{master_word}可以复制。"
+            "{subject} needs a whole copy of the data, and there is no {master_word} to copy from.",
+            "{subject} 需要全量复制数据，但现在没有{master_word}可以复制。"
         ),
         Obstacle::Restores { left_us } => {
             let left = left(*left_us).unwrap_or_default();
-            say!(lang, "{me} restores a backup, for {left} more.", "{me} 正在恢复备份，还要 {left}。")
+            say!(lang, "{subject} restores a backup, for {left} more.", "{subject} 正在恢复备份，还要 {left}。")
         }
         Obstacle::Operator { left_us: Some(us) } => {
             let left = countdown(lang, *us);
             say!(
                 lang,
-                "{me} waits for the operator, who has been called and is there in {left}.",
-                "{me} 在等值班人员：已经呼叫，{left}后赶到。"
+                "{subject} waits for the operator, who has been called and is there in {left}.",
+                "{subject} 在等值班人员：已经呼叫，{left}后赶到。"
             )
         }
         Obstacle::Operator { left_us: None } => {
-            say!(lang, "{me} waits for the operator to decide.", "{me} 在等值班人员决定。")
+            say!(lang, "{subject} waits for the operator to decide.", "{subject} 在等值班人员决定。")
         }
         Obstacle::Sentinels { master } => {
             let master = name(*master);
@@ -107,7 +107,7 @@ pub fn obstacle(lang: Lang, who: MachineId, why: &Obstacle, names: &Names) -> St
             )
         }
         Obstacle::Manager { owner, left_us, leaderless } => {
-            manager(lang, &me, *leaderless, owner.map(name), left(*left_us))
+            manager(lang, &subject, *leaderless, owner.map(name), left(*left_us))
         }
     };
     names.finish(lang, rendered)
@@ -116,7 +116,7 @@ pub fn obstacle(lang: Lang, who: MachineId, why: &Obstacle, names: &Names) -> St
 /// Explains that a node still follows `master`. `silence` is the time since the last heartbeat, and the timeout.
 fn follows(
     lang: Lang,
-    me: &str,
+    subject: &str,
     master_word: &str,
     master: &str,
     silence: Option<(Micros, Micros)>,
@@ -127,43 +127,43 @@ fn follows(
             let (silent, limit) = (countdown(lang, silent_us), length(lang, limit_us));
             say!(
                 lang,
-                "{me} heard from its {master_word}, {master}, {silent} ago, and suspects it only after {limit} of silence.",
-                "{me} 的{master_word}是 {master}：{silent}前刚收到它的心跳，超过 {limit}没有心跳才会怀疑它。"
+                "{subject} heard from its {master_word}, {master}, {silent} ago, and suspects it only after {limit} of silence.",
+                "{subject} 的{master_word}是 {master}：{silent}前刚收到它的心跳，超过 {limit}没有心跳才会怀疑它。"
             )
         }
         (None, Some(left)) => say!(
             lang,
-            "{me} follows {master}; it would stand for election if it heard nothing for {left} more.",
-            "{me} 正跟随 {master}；如果再有 {left}收不到它的消息，才会参选。"
+            "{subject} follows {master}; it would stand for election if it heard nothing for {left} more.",
+            "{subject} 正跟随 {master}；如果再有 {left}收不到它的消息，才会参选。"
         ),
-        (None, None) => say!(lang, "{me} follows {master}.", "{me} 正跟随 {master}。"),
+        (None, None) => say!(lang, "{subject} follows {master}.", "{subject} 正跟随 {master}。"),
     }
 }
 
 /// Explains that a node can get the votes that it needs, and when it will try.
-fn candidate(lang: Lang, me: &str, needed: usize, left: Option<String>) -> String {
+fn candidate(lang: Lang, subject: &str, needed: usize, left: Option<String>) -> String {
     match (left, needed) {
         (Some(left), 0 | 1) => say!(
             lang,
-            "{me} tries to take over in {left}, without asking anybody.",
-            "{me} 无需征得同意，{left}后尝试接任。"
+            "{subject} tries to take over in {left}, without asking anybody.",
+            "{subject} 无需征得同意，{left}后尝试接任。"
         ),
         (Some(left), _) => say!(
             lang,
-            "{me} can get the {needed} votes that it needs; it goes on in {left}.",
-            "{me} 能得到所需的 {needed} 票，{left}后继续。"
+            "{subject} can get the {needed} votes that it needs; it goes on in {left}.",
+            "{subject} 能得到所需的 {needed} 票，{left}后继续。"
         ),
-        (None, _) => say!(lang, "{me} is about to take over.", "{me} 即将接任。"),
+        (None, _) => say!(lang, "{subject} is about to take over.", "{subject} 即将接任。"),
     }
 }
 
 /// Explains why the manager doesn't promote a node.
-fn manager(lang: Lang, me: &str, leaderless: bool, owner: Option<String>, left: Option<String>) -> String {
+fn manager(lang: Lang, subject: &str, leaderless: bool, owner: Option<String>, left: Option<String>) -> String {
     match (owner, left) {
         _ if leaderless => say!(
             lang,
-            "Only the manager can promote {me}, and the manager has no leader to decide that.",
-            "{me} 要由集群管理器指定，而管理器没有领导者，无法作决定。"
+            "Only the manager can promote {subject}, and the manager has no leader to decide that.",
+            "{subject} 要由集群管理器指定，而管理器没有领导者，无法作决定。"
         ),
         (Some(owner), Some(left)) => say!(
             lang,
@@ -182,25 +182,25 @@ fn manager(lang: Lang, me: &str, leaderless: bool, owner: Option<String>, left: 
 }
 
 /// Explains that a candidate can't get enough votes.
-fn votes(lang: Lang, me: &str, votes: &Votes, names: &Names) -> String {
+fn votes(lang: Lang, subject: &str, votes: &Votes, names: &Names) -> String {
     let Votes { needed, agree, refuse, silent } = votes;
-    let has = agree.len();
+    let granted = agree.len();
     let mut reasons = Vec::new();
     if !silent.is_empty() {
         let is_one = silent.len() == 1;
-        let who = list(lang, names, silent);
+        let machine = list(lang, names, silent);
         let verb = if is_one { "does" } else { "do" };
-        reasons.push(say!(lang, "{who} {verb} not answer", "{who} 没有回应"));
+        reasons.push(say!(lang, "{machine} {verb} not answer", "{machine} 没有回应"));
     }
-    for (who, why) in refuse {
-        let (who, why) = (names.name(lang, *who), why_not(lang, *why, master_word(lang, names, *who)));
-        reasons.push(say!(lang, "{who} refuses, because {why}", "{who} 不同意，因为{why}"));
+    for (machine, why) in refuse {
+        let (machine, why) = (names.name(lang, *machine), why_not(lang, *why, master_word(lang, names, *machine)));
+        reasons.push(say!(lang, "{machine} refuses, because {why}", "{machine} 不同意，因为{why}"));
     }
     let reasons = reasons.join(words!(lang, "; ", "；"));
     say!(
         lang,
-        "{me} needs {needed} votes and can get only {has}, its own included: {reasons}.",
-        "{me} 需要 {needed} 票，连自己在内只能得到 {has} 票：{reasons}。"
+        "{subject} needs {needed} votes and can get only {granted}, its own included: {reasons}.",
+        "{subject} 需要 {needed} 票，连自己在内只能得到 {granted} 票：{reasons}。"
     )
 }
 
@@ -255,7 +255,8 @@ pub fn waiting(lang: Lang, write: &PendingWrite, names: &Names) -> String {
         }
         WriteBlocker::Copies { master, have, needed, missing } => {
             let master = name(*master);
-            let missing: Vec<String> = missing.iter().map(|(who, why)| lack(lang, &name(*who), *why)).collect();
+            let missing: Vec<String> =
+                missing.iter().map(|(machine, why)| lag_reason(lang, &name(*machine), *why)).collect();
             let missing = missing.join(words!(lang, ", ", "，"));
             say!(
                 lang,
@@ -270,28 +271,28 @@ pub fn waiting(lang: Lang, write: &PendingWrite, names: &Names) -> String {
     names.finish(lang, rendered)
 }
 
-fn lack(lang: Lang, who: &str, why: LagReason) -> String {
+fn lag_reason(lang: Lang, machine: &str, why: LagReason) -> String {
     match why {
-        LagReason::Gone(StopReason::Down) => say!(lang, "{who} is down", "{who} 已宕机"),
-        LagReason::Gone(StopReason::Frozen) => say!(lang, "{who} is frozen", "{who} 已冻结"),
-        LagReason::Gone(StopReason::Starting) => say!(lang, "{who} is starting up", "{who} 正在启动"),
-        LagReason::CutOff => say!(lang, "{who} is cut off", "{who} 的网络不通"),
-        LagReason::Behind => say!(lang, "it is on its way to {who}", "正在发给 {who}"),
+        LagReason::Gone(StopReason::Down) => say!(lang, "{machine} is down", "{machine} 已宕机"),
+        LagReason::Gone(StopReason::Frozen) => say!(lang, "{machine} is frozen", "{machine} 已冻结"),
+        LagReason::Gone(StopReason::Starting) => say!(lang, "{machine} is starting up", "{machine} 正在启动"),
+        LagReason::CutOff => say!(lang, "{machine} is cut off", "{machine} 的网络不通"),
+        LagReason::Behind => say!(lang, "it is on its way to {machine}", "正在发给 {machine}"),
     }
 }
 
 /// Describes the condition that triggered a node's last step, with its numbers. Returns `None` if it has no numbers.
-pub fn guard(lang: Lang, who: MachineId, note: &Note, config: &Config, names: &Names) -> Option<String> {
+pub fn guard(lang: Lang, machine: MachineId, note: &Note, config: &Config, names: &Names) -> Option<String> {
     let nodes = &config.nodes;
     let rendered = match *note {
         Note::Suspected { silent_us, .. } | Note::NoMaster { silent_us } if silent_us > 0 => {
             let silent = countdown(lang, silent_us);
-            match (names.part(who)?, nodes.detection.limit, &nodes.decision) {
+            match (names.part(machine)?, nodes.detection.limit, &nodes.decision) {
                 (Part::Sentinel(_), _, Decision::Sentinels(sentinels)) => {
                     let limit = length(lang, sentinels.down_after_us);
                     say!(lang, "no answer for {silent}, limit {limit}", "已有 {silent}没有响应，上限 {limit}")
                 }
-                _ if config.members().contains(&who) => {
+                _ if config.members().contains(&machine) => {
                     say!(lang, "nothing heard for {silent}: its timeout has run out", "已有 {silent}没有消息，等待超时")
                 }
                 (_, SilenceLimit::Missed { heartbeats }, _) => {

@@ -15,64 +15,64 @@ pub(super) struct Tally {
 }
 
 pub(super) fn suspected(lang: Lang, machine: MachineId, master: &str, silent_us: Micros, names: &Names) -> String {
-    let (who, silent) = (names.name(lang, machine), duration(lang, silent_us));
+    let (actor, silent) = (names.name(lang, machine), duration(lang, silent_us));
     if matches!(names.part(machine), Some(Part::Sentinel(_))) {
         say!(
             lang,
-            "{who} finds {master} subjectively down: its ping has not been answered for {silent}.",
-            "{who} 判定 {master} 主观下线：PING 已有 {silent}没有得到响应。"
+            "{actor} finds {master} subjectively down: its ping has not been answered for {silent}.",
+            "{actor} 判定 {master} 主观下线：PING 已有 {silent}没有得到响应。"
         )
     } else {
         say!(
             lang,
-            "{who} suspects {master}: no heartbeat for {silent}.",
-            "{who} 怀疑 {master} 已失效：已有 {silent}没有收到心跳。"
+            "{actor} suspects {master}: no heartbeat for {silent}.",
+            "{actor} 怀疑 {master} 已失效：已有 {silent}没有收到心跳。"
         )
     }
 }
 
-pub(super) fn no_master(lang: Lang, who: &str, silent_us: Micros) -> String {
+pub(super) fn no_master(lang: Lang, actor: &str, silent_us: Micros) -> String {
     let silent = duration(lang, silent_us);
     say!(
         lang,
-        "{who} knows no master, and has heard of none for {silent}.",
-        "{who} 不知道谁是主节点，已有 {silent}没有收到任何主节点的消息。"
+        "{actor} knows no master, and has heard of none for {silent}.",
+        "{actor} 不知道谁是主节点，已有 {silent}没有收到任何主节点的消息。"
     )
 }
 
-pub(super) fn trusted(lang: Lang, who: &str, master: &str) -> String {
-    say!(lang, "{who} hears {master} again and trusts it.", "{who} 重新收到 {master} 的心跳，不再怀疑它。")
+pub(super) fn trusted(lang: Lang, actor: &str, master: &str) -> String {
+    say!(lang, "{actor} hears {master} again and trusts it.", "{actor} 重新收到 {master} 的心跳，不再怀疑它。")
 }
 
-pub(super) fn master_stopped(lang: Lang, who: &str, master: &str) -> String {
+pub(super) fn master_stopped(lang: Lang, actor: &str, master: &str) -> String {
     say!(
         lang,
-        "{who} learns that {master} has shut down, and doesn't wait for a timeout.",
-        "{who} 得知 {master} 已正常停止，不再等待超时。"
+        "{actor} learns that {master} has shut down, and doesn't wait for a timeout.",
+        "{actor} 得知 {master} 已正常停止，不再等待超时。"
     )
 }
 
-pub(super) fn waits_for_all(lang: Lang, who: &str) -> String {
+pub(super) fn waits_for_all(lang: Lang, actor: &str) -> String {
     say!(
         lang,
-        "{who} has booted and hears nobody: it decides nothing before it has heard every other node once.",
-        "{who} 重启后联系不上其他节点：与每个节点都联系上一次之前，它不作任何决定。"
+        "{actor} has booted and hears nobody: it decides nothing before it has heard every other node once.",
+        "{actor} 重启后联系不上其他节点：与每个节点都联系上一次之前，它不作任何决定。"
     )
 }
 
-pub(super) fn canvassing(lang: Lang, who: &str, epoch: u32, at: u32, names: &Names) -> String {
+pub(super) fn canvassing(lang: Lang, actor: &str, epoch: u32, at: u32, names: &Names) -> String {
     if names.decides_alone {
         say!(
             lang,
-            "{who} means to be master in epoch {epoch}: it asks the others how far their logs reach, not for votes; its \
+            "{actor} means to be master in epoch {epoch}: it asks the others how far their logs reach, not for votes; its \
                  own ends at {at}.",
-            "{who} 打算在纪元 {epoch} 成为主节点：只询问其他节点的日志进度，不需要投票；自己的日志到 {at} 为止。"
+            "{actor} 打算在纪元 {epoch} 成为主节点：只询问其他节点的日志进度，不需要投票；自己的日志到 {at} 为止。"
         )
     } else {
         say!(
             lang,
-            "{who} asks the voters whether it may be master in epoch {epoch}; its log ends at {at}.",
-            "{who} 向投票成员征询能否在纪元 {epoch} 成为主节点；它的日志到 {at} 为止。"
+            "{actor} asks the voters whether it may be master in epoch {epoch}; its log ends at {at}.",
+            "{actor} 向投票成员征询能否在纪元 {epoch} 成为主节点；它的日志到 {at} 为止。"
         )
     }
 }
@@ -86,20 +86,20 @@ pub(super) fn voted(
     names: &Names,
 ) -> String {
     let for_itself = candidate == voter;
-    let (who, candidate) = (names.name(lang, voter), names.name(lang, candidate));
+    let (actor, candidate) = (names.name(lang, voter), names.name(lang, candidate));
     match why {
         Refusal::None if for_itself => {
-            say!(lang, "{who} votes for itself in epoch {epoch}.", "{who} 在纪元 {epoch} 投票给自己。")
+            say!(lang, "{actor} votes for itself in epoch {epoch}.", "{actor} 在纪元 {epoch} 投票给自己。")
         }
         Refusal::None => {
-            say!(lang, "{who} votes for {candidate} in epoch {epoch}.", "{who} 在纪元 {epoch} 投票给 {candidate}。")
+            say!(lang, "{actor} votes for {candidate} in epoch {epoch}.", "{actor} 在纪元 {epoch} 投票给 {candidate}。")
         }
         _ => {
             let why = refusal(lang, why);
             say!(
                 lang,
-                "{who} refuses {candidate} its vote in epoch {epoch}: {why}.",
-                "{who} 在纪元 {epoch} 拒绝投票给 {candidate}：{why}。"
+                "{actor} refuses {candidate} its vote in epoch {epoch}: {why}.",
+                "{actor} 在纪元 {epoch} 拒绝投票给 {candidate}：{why}。"
             )
         }
     }
@@ -107,7 +107,7 @@ pub(super) fn voted(
 
 pub(super) fn decided(
     lang: Lang,
-    who: &str,
+    actor: &str,
     epoch: u32,
     Tally { votes, needed, voters }: Tally,
     logs_read: u8,
@@ -116,27 +116,27 @@ pub(super) fn decided(
     match needed {
         0 => say!(
             lang,
-            "the manager has made {who} the owner, under fencing token {epoch}.",
-            "集群管理器指定 {who} 为归属节点，隔离令牌 {epoch}。"
+            "the manager has made {actor} the owner, under fencing token {epoch}.",
+            "集群管理器指定 {actor} 为归属节点，隔离令牌 {epoch}。"
         ),
         1 => say!(
             lang,
-            "{who} is to be master in epoch {epoch}: that takes no votes; {logs}.",
-            "决定由 {who} 在纪元 {epoch} 成为主节点：无需投票；{logs}。"
+            "{actor} is to be master in epoch {epoch}: that takes no votes; {logs}.",
+            "决定由 {actor} 在纪元 {epoch} 成为主节点：无需投票；{logs}。"
         ),
         _ => say!(
             lang,
-            "{who} is to be master in epoch {epoch}: {votes} of {voters} voters agreed, {needed} were needed; {logs}.",
-            "决定由 {who} 在纪元 {epoch} 成为主节点：{voters} 个投票成员中 {votes} 个同意，需要 {needed} 个；{logs}。"
+            "{actor} is to be master in epoch {epoch}: {votes} of {voters} voters agreed, {needed} were needed; {logs}.",
+            "决定由 {actor} 在纪元 {epoch} 成为主节点：{voters} 个投票成员中 {votes} 个同意，需要 {needed} 个；{logs}。"
         ),
     }
 }
 
-pub(super) fn canvass_failed(lang: Lang, who: &str, epoch: u32, Tally { votes, needed, voters }: Tally) -> String {
+pub(super) fn canvass_failed(lang: Lang, actor: &str, epoch: u32, Tally { votes, needed, voters }: Tally) -> String {
     say!(
         lang,
-        "{who} may not be master in epoch {epoch}: {votes} of {voters} voters agreed, {needed} were needed.",
-        "{who} 未能在纪元 {epoch} 成为主节点：{voters} 个投票成员中只有 {votes} 个同意，需要 {needed} 个。"
+        "{actor} may not be master in epoch {epoch}: {votes} of {voters} voters agreed, {needed} were needed.",
+        "{actor} 未能在纪元 {epoch} 成为主节点：{voters} 个投票成员中只有 {votes} 个同意，需要 {needed} 个。"
     )
 }
 

@@ -4,7 +4,7 @@ use ha_lab_theory::blocks::Block;
 use ha_lab_theory::explore::{Amount, Architecture, Basis, Inputs, Symbol};
 use ha_lab_theory::{Kind, ValidationError};
 
-use super::{check_sentence, flaw};
+use super::{check_sentence, typography_error};
 use crate::Lang;
 use crate::calculator::{CalculatorTexts, architecture, block, cause, input, needed, symbol, weakest_is, wrong};
 
@@ -12,8 +12,8 @@ use crate::calculator::{CalculatorTexts, architecture, block, cause, input, need
 fn fixed_texts_of_the_calculator_are_well_formed() {
     for (field, texts) in CalculatorTexts::ALL {
         for (lang, text) in Lang::ALL.into_iter().zip(texts) {
-            let flaw = flaw(lang, text).filter(|_| *field != "csv");
-            assert_eq!(flaw, None, "{field}: {text}");
+            let typography_error = typography_error(lang, text).filter(|_| *field != "csv");
+            assert_eq!(typography_error, None, "{field}: {text}");
         }
     }
 }
@@ -30,12 +30,12 @@ fn block_diagram_texts_are_well_formed() {
         Block::built("", Inputs::of(Architecture::Quorum)),
     ];
     for lang in Lang::ALL {
-        for one in &unnamed {
-            assert_eq!(flaw(lang, &block(lang, one)), None, "{one:?}");
+        for case in &unnamed {
+            assert_eq!(typography_error(lang, &block(lang, case)), None, "{case:?}");
         }
-        assert_eq!(flaw(lang, &needed(lang, 2, 3)), None);
+        assert_eq!(typography_error(lang, &needed(lang, 2, 3)), None);
     }
-    let wrongs = [
+    let errors = [
         ValidationError::Missing,
         ValidationError::Twice,
         ValidationError::Json { found: "mttf_hours: expected value at line 1 column 60".into() },
@@ -48,39 +48,39 @@ fn block_diagram_texts_are_well_formed() {
         ValidationError::Family { found: "\"single\"".into(), right: vec!["composite"] },
         ValidationError::Kind { found: "\"x\"".into(), expected: Kind::Availability },
     ];
-    for one in &wrongs {
-        let chinese = wrong(Lang::Zh, one, Amount::Factor);
+    for case in &errors {
+        let chinese = wrong(Lang::Zh, case, Amount::Factor);
         assert!(chinese.ends_with('。') && chinese.chars().any(|letter| letter > '\u{4e00}'), "{chinese}");
-        assert!(wrong(Lang::En, one, Amount::Factor).ends_with('.'), "{one:?}");
+        assert!(wrong(Lang::En, case, Amount::Factor).ends_with('.'), "{case:?}");
     }
 }
 
 #[test]
 fn every_calculator_label_has_an_explanation() {
-    for one in Architecture::ALL {
-        check_sentence("architecture", |lang| architecture(lang, one).explain.into());
+    for case in Architecture::ALL {
+        check_sentence("architecture", |lang| architecture(lang, case).explain.into());
         for lang in Lang::ALL {
-            assert_eq!(flaw(lang, architecture(lang, one).name), None, "{one:?}");
+            assert_eq!(typography_error(lang, architecture(lang, case).name), None, "{case:?}");
         }
         for kind in [Basis::Mttf, Basis::Mtbf] {
-            for field in one.inputs() {
+            for field in case.inputs() {
                 check_sentence("input", |lang| input(lang, *field, kind).explain.into());
                 let name = input(Lang::En, *field, kind).name;
-                let says = if kind == Basis::Mtbf { "MTBF" } else { "MTTF" };
-                assert!(!field.is_up_time() || name.contains(says), "{name} says which time it is");
+                let expected = if kind == Basis::Mtbf { "MTBF" } else { "MTTF" };
+                assert!(!field.is_up_time() || name.contains(expected), "{name} must say MTTF or MTBF");
             }
         }
-        let inputs = Inputs::of(one);
+        let inputs = Inputs::of(case);
         let answer = inputs.answer().expect("valid inputs");
         for lang in Lang::ALL {
-            for (of, _) in &answer.causes {
-                assert_eq!(flaw(lang, cause(lang, *of)), None);
+            for (item, _) in &answer.causes {
+                assert_eq!(typography_error(lang, cause(lang, *item)), None);
             }
         }
     }
-    for of in Symbol::ALL {
+    for item in Symbol::ALL {
         for lang in Lang::ALL {
-            assert_eq!(flaw(lang, symbol(lang, of)), None, "{of:?}");
+            assert_eq!(typography_error(lang, symbol(lang, item)), None, "{item:?}");
         }
     }
 }

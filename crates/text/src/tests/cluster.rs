@@ -20,14 +20,14 @@ fn log_messages_of_every_tier_are_well_formed() {
         let (layout, names) = cluster_of(manager);
         for machine in [layout.data[0], layout.members[1], layout.balancers[0]] {
             for note in notes().into_iter().chain([Note::Decided { epoch: 3, votes: 0, needed: 0, logs_read: 0 }]) {
-                let traced = Event::Note { machine, lane: 1, note };
-                check_sentence(&format!("{traced:?}"), |lang| event(lang, &traced, &names));
+                let logged = Event::Note { machine, lane: 1, note };
+                check_sentence(&format!("{logged:?}"), |lang| event(lang, &logged, &names));
             }
         }
         for (from, to) in [(0, 1), (1, 0)].map(|(a, b)| (layout.data[a], layout.data[b])) {
             let brief = Brief { kind: Kind::Append, canary: false, epoch: 3, number: 4, count: 1, lane: 1 };
-            let traced = Event::Arrived { id: 1, from, to, brief };
-            check_sentence("replication", |lang| event(lang, &traced, &names));
+            let logged = Event::Arrived { id: 1, from, to, brief };
+            check_sentence("replication", |lang| event(lang, &logged, &names));
         }
     }
 }
@@ -36,8 +36,8 @@ fn log_messages_of_every_tier_are_well_formed() {
 fn log_messages_name_their_shard() {
     let (layout, names) = cluster_of(MANAGERS[0]);
     let rendered = |machine, note| {
-        let traced = Event::Note { machine, lane: 1, note };
-        Lang::ALL.map(|lang| event(lang, &traced, &names))
+        let logged = Event::Note { machine, lane: 1, note };
+        Lang::ALL.map(|lang| event(lang, &logged, &names))
     };
     let (worker, balancer, member) = (layout.data[1], layout.balancers[0], layout.members[1]);
     assert_eq!(
@@ -63,7 +63,7 @@ fn card_texts_are_in_both_languages() {
     let (layout, names) = cluster_of(MANAGERS[1]);
     let tier_names = names.spoken_by(layout.members[0]);
     for lang in Lang::ALL {
-        let mut words = vec![
+        let mut texts = vec![
             cluster::shard(lang, 0),
             cluster::shards(lang, &[0, 2]),
             cluster::claim_left(lang, 3_400_000, &names),
@@ -74,20 +74,20 @@ fn card_texts_are_in_both_languages() {
             cluster::cut(lang, 3, 2),
         ];
         for (owned, held) in [(&[][..], &[][..]), (&[], &[1]), (&[0], &[1]), (&[0, 2], &[])] {
-            words.push(cluster::owns(lang, owned, held));
+            texts.push(cluster::owns(lang, owned, held));
         }
         for (left, claimed, held) in [(Some(2_000_000), true, 1), (None, true, 1), (None, false, 1), (None, false, 0)] {
-            words.push(cluster::manager_waits(lang, left, claimed, held));
+            texts.push(cluster::manager_waits(lang, left, claimed, held));
         }
-        for of in [MajorityDecides::Everything, MajorityDecides::Owners, MajorityDecides::Promotions] {
-            words.push(cluster::no_majority(lang, of, 1, 2));
+        for decisions in [MajorityDecides::Everything, MajorityDecides::Owners, MajorityDecides::Promotions] {
+            texts.push(cluster::no_majority(lang, decisions, 1, 2));
         }
         for (members, losses, even) in [(1, 0, false), (2, 0, true), (3, 1, false), (4, 1, true)] {
-            words.push(cluster::survives_briefly(lang, members, losses));
+            texts.push(cluster::survives_briefly(lang, members, losses));
             check_sentence("survives", |lang| cluster::survives(lang, members, losses, even));
         }
-        for word in words {
-            assert_eq!(flaw(lang, &word), None, "{word}");
+        for text in texts {
+            assert_eq!(typography_error(lang, &text), None, "{text}");
         }
     }
 }

@@ -137,10 +137,10 @@ fn every_note_of_an_ensemble_is_a_sentence_in_both_languages() {
     all.extend(raft_notes().into_iter().map(Note::Raft));
     all.extend(zab_notes().into_iter().map(Note::Zab));
     for names in dialects() {
-        for what in &all {
+        for note in &all {
             for machine in [0, 1] {
-                let traced = Event::Note { machine: m(machine), lane: 0, note: *what };
-                check_sentence(&format!("{traced:?}"), |lang| event(lang, &traced, &names));
+                let logged = Event::Note { machine: m(machine), lane: 0, note: *note };
+                check_sentence(&format!("{logged:?}"), |lang| event(lang, &logged, &names));
             }
         }
     }
@@ -154,8 +154,8 @@ fn a_raft_ensemble_has_a_leader_and_terms() {
     assert_eq!(event(Lang::Zh, &leader, &raft), "B 在任期 3 跟随领导者 A。");
     assert_eq!(event(Lang::En, &leader, &zab), "B follows the leader A in epoch 3.");
     for note in notes().into_iter().chain(raft_notes().into_iter().map(Note::Raft)) {
-        let words = [Note::Health { node: m(0), up: true }, Note::Recovered];
-        if note.is_story() && !words.contains(&note) && raft_only(&note) {
+        let shared = [Note::Health { node: m(0), up: true }, Note::Recovered];
+        if note.is_story() && !shared.contains(&note) && raft_only(&note) {
             let text = event(Lang::En, &Event::Note { machine: m(1), lane: 0, note }, &raft);
             assert!(!text.contains("master") && !text.contains("epoch"), "{text}");
         }
@@ -225,8 +225,8 @@ fn every_message_and_timer_of_an_ensemble_is_a_sentence_in_both_languages() {
         }
     }
     for names in dialects().into_iter().chain([names()]) {
-        for traced in &all {
-            check_sentence(&format!("{traced:?}"), |lang| event(lang, traced, &names));
+        for logged in &all {
+            check_sentence(&format!("{logged:?}"), |lang| event(lang, logged, &names));
         }
     }
 }
@@ -249,14 +249,15 @@ fn a_member_card_shows_its_activity() {
         MemberActivity::Halted { left_us: 4_200_000 },
     ];
     for names in dialects() {
-        for what in all {
+        for activity in all {
             for lang in Lang::ALL {
                 for text in [
-                    doing(lang, NodeActivity::Member(what), &names),
-                    doing_briefly(lang, NodeActivity::Member(what), &names),
+                    doing(lang, NodeActivity::Member(activity), &names),
+                    doing_briefly(lang, NodeActivity::Member(activity), &names),
                 ] {
-                    let flaw = flaw(lang, &text).filter(|flaw| flaw != "no Han in Chinese");
-                    assert_eq!(flaw, None, "{what:?}: {text}");
+                    let typography_error = typography_error(lang, &text)
+                        .filter(|typography_error| typography_error != "no Han in Chinese");
+                    assert_eq!(typography_error, None, "{activity:?}: {text}");
                 }
             }
         }

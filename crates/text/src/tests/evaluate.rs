@@ -11,7 +11,7 @@ use crate::{Lang, choose, evaluate};
 fn every_error_in_a_list_is_a_sentence_in_both_languages() {
     let unread = || RemarkKind::Unread { found: "soon".into() };
     let names = || vec!["a".to_owned(), "b".to_owned()];
-    let refusals = [
+    let errors = [
         EvaluationError::Empty,
         EvaluationError::TooLong,
         EvaluationError::TooMany,
@@ -37,8 +37,8 @@ fn every_error_in_a_list_is_a_sentence_in_both_languages() {
         EvaluationError::UnknownService { name: "x".into(), services: Vec::new() },
         EvaluationError::NoYear { line: 2, found: "Mar 5".into() },
     ];
-    for refusal in refusals {
-        check_sentence(&format!("{refusal:?}"), |lang| evaluate::refusal(lang, &refusal));
+    for error in errors {
+        check_sentence(&format!("{error:?}"), |lang| evaluate::refusal(lang, &error));
     }
     let reasons = [
         RemarkKind::NoStart,
@@ -77,12 +77,12 @@ fn every_assumption_about_a_list_is_a_sentence_in_both_languages() {
 
 #[test]
 fn every_shortfall_of_a_design_is_a_sentence_in_both_languages() {
-    let needs = Requirements { zones: 2, ..Requirements::default() };
-    let jobs = Job::all(&needs);
-    let seen = vec![FaultImpact { outage_us: Some(3_600_000_000), lost: 12 }; jobs.len()];
-    let choice = Recommendation::from(&needs, &jobs, &seen);
+    let requirements = Requirements { zones: 2, ..Requirements::default() };
+    let jobs = Job::all(&requirements);
+    let impacts = vec![FaultImpact { outage_us: Some(3_600_000_000), lost: 12 }; jobs.len()];
+    let choice = Recommendation::from(&requirements, &jobs, &impacts);
     assert_eq!(choice.all.len(), DESIGNS.len());
-    let lacks = [
+    let shortfalls = [
         Shortfall::OnCall,
         Shortfall::Machines,
         Shortfall::Outage,
@@ -93,10 +93,10 @@ fn every_shortfall_of_a_design_is_a_sentence_in_both_languages() {
         Shortfall::DoubleFault,
         Shortfall::Replication,
     ];
-    for lack in lacks {
-        check_sentence(&format!("{lack:?}"), |lang| choose::lack(lang, lack, &choice.all[1]));
+    for shortfall in shortfalls {
+        check_sentence(&format!("{shortfall:?}"), |lang| choose::lack(lang, shortfall, &choice.all[1]));
     }
-    for weak in [
+    for weakness in [
         Weakness::Loses,
         Weakness::Repair,
         Weakness::Human,
@@ -105,15 +105,15 @@ fn every_shortfall_of_a_design_is_a_sentence_in_both_languages() {
         Weakness::DoubleFault,
         Weakness::Fallback,
     ] {
-        check_sentence(&format!("{weak:?}"), |lang| choose::weak(lang, weak));
+        check_sentence(&format!("{weakness:?}"), |lang| choose::weak(lang, weakness));
     }
     for verdict in &choice.all {
         let name = verdict.design.name;
         check_sentence(name, |lang| choose::lack(lang, Shortfall::DoubleFault, verdict));
         for lang in crate::Lang::ALL {
-            let note = choose::note(lang, verdict.design, &needs).map(str::to_owned);
+            let note = choose::note(lang, verdict.design, &requirements).map(str::to_owned);
             for text in note.into_iter().chain([choose::replication(lang, verdict.replication)]) {
-                assert_eq!(super::flaw(lang, &text), None, "{name}: {text}");
+                assert_eq!(super::typography_error(lang, &text), None, "{name}: {text}");
             }
         }
     }

@@ -13,15 +13,16 @@ fn rendered(lang: Lang, player: &Player) -> Vec<String> {
     explanation(lang, &Explanation::of(player), true, &names)
 }
 
-fn playing(name: &str, us: u64) -> Player {
-    let mut player = Player::new(parse(preset(name).expect("it is ready").json).expect("it is valid"));
+fn player_at(name: &str, us: u64) -> Player {
+    let mut player =
+        Player::new(parse(preset(name).expect("the scenario is built in").json).expect("the scenario is valid"));
     player.seek(SimTime::from_us(us));
     player
 }
 
 #[test]
 fn a_crash_is_explained_with_wrong_views_and_a_forecast() {
-    let player = playing("crash", 11_000_000);
+    let player = player_at("crash", 11_000_000);
     let rendered = [Lang::En, Lang::Zh].map(|lang| rendered(lang, &player).join("\n"));
     println!("{}\n{}", rendered[0], rendered[1]);
     assert!(rendered[0].contains("A is down, but B and C still believe A is the master."), "{}", rendered[0]);
@@ -30,14 +31,14 @@ fn a_crash_is_explained_with_wrong_views_and_a_forecast() {
 
 #[test]
 fn no_recovery_is_forecast_for_a_flapping_service() {
-    let rendered = rendered(Lang::En, &playing("passive-ejection", 17_548_000)).join(" ");
+    let rendered = rendered(Lang::En, &player_at("passive-ejection", 17_548_000)).join(" ");
     assert!(rendered.contains("comes and goes") && !rendered.contains("answered again"), "{rendered}");
 }
 
 /// Each case lists the phrases that its explanation must contain, and those that would mislead.
 #[test]
 fn explanations_have_the_key_facts_and_do_not_exaggerate() {
-    for (name, second, wanted, misleading) in [
+    for (name, second, expected, misleading) in [
         ("no-interruption", 13, "none fails", "failing"),
         ("no-interruption", 14, "Some writes have had no answer", "failing"),
         ("stale-reads", 14, "some writes are answered again", "will not get better"),
@@ -45,9 +46,9 @@ fn explanations_have_the_key_facts_and_do_not_exaggerate() {
         ("split-brain", 16, "it stays that way", "answered again"),
         ("async-loss", 20, "acknowledged writes have been lost", "failing"),
     ] {
-        let rendered = rendered(Lang::En, &playing(name, second * 1_000_000)).join(" ");
+        let rendered = rendered(Lang::En, &player_at(name, second * 1_000_000)).join(" ");
         assert!(
-            rendered.contains(wanted) && !rendered.contains(misleading),
+            rendered.contains(expected) && !rendered.contains(misleading),
             "?scenario={name}&at={second}s: {rendered}"
         );
     }
@@ -56,20 +57,20 @@ fn explanations_have_the_key_facts_and_do_not_exaggerate() {
 /// To read 30 of the explanations, run `MOMENTS=30 cargo test -p ha-lab-text four_sentences -- --nocapture`.
 #[test]
 fn every_explanation_has_at_most_four_sentences() {
-    let wanted = std::env::var("MOMENTS").ok().and_then(|count| count.parse().ok()).unwrap_or(0_usize);
-    let mut read = 0;
+    let samples = std::env::var("MOMENTS").ok().and_then(|count| count.parse().ok()).unwrap_or(0_usize);
+    let mut printed = 0;
     for (number, preset) in presets().iter().enumerate() {
-        let mut rng = Rng::keyed(wanted as u64, Domain::Step, number as u64, 1);
-        let player = playing(preset.name, 8_000_000 + rng.below(30_000_000));
+        let mut rng = Rng::keyed(samples as u64, Domain::Step, number as u64, 1);
+        let player = player_at(preset.name, 8_000_000 + rng.below(30_000_000));
         for lang in Lang::ALL {
             let rendered = rendered(lang, &player);
             assert!((1..=4).contains(&rendered.len()), "{}: {rendered:?}", preset.name);
             for sentence in &rendered {
-                assert_eq!(super::flaw(lang, sentence), None, "{}: {sentence}", preset.name);
+                assert_eq!(super::typography_error(lang, sentence), None, "{}: {sentence}", preset.name);
             }
-            if read < 2 * wanted {
+            if printed < 2 * samples {
                 println!("{} at {} ms: {}", preset.name, player.now().us() / 1_000, rendered.join(" | "));
-                read += 1;
+                printed += 1;
             }
         }
     }
@@ -77,7 +78,7 @@ fn every_explanation_has_at_most_four_sentences() {
 
 #[test]
 fn a_member_of_the_manager_becomes_leader_and_owns_no_shard() {
-    let player = playing("worker-crash", 0);
+    let player = player_at("worker-crash", 0);
     let [en, zh] = [Lang::En, Lang::Zh].map(|lang| rendered(lang, &player).join(" "));
     assert!(en.contains("M1 becomes the new leader"), "?scenario=worker-crash&at=0s: {en}");
     assert!(zh.contains("M1 成为新的领导者"), "?scenario=worker-crash&at=0s: {zh}");
@@ -85,7 +86,7 @@ fn a_member_of_the_manager_becomes_leader_and_owns_no_shard() {
 
 /// Runs the first scenario with these actions instead of its own faults, and stops `us` after them.
 fn after(actions: &[&str], us: u64) -> Player {
-    let mut scenario = parse(preset("crash").expect("it is ready").json).expect("it is valid");
+    let mut scenario = parse(preset("crash").expect("the scenario is built in").json).expect("the scenario is valid");
     scenario.faults.scheduled.clear();
     let mut player = Player::new(scenario);
     player.seek(SimTime::from_us(8_000_000));
@@ -113,9 +114,9 @@ fn slow_machines_and_lossy_links_are_named() {
         ),
     ] {
         let player = after(&[action], 1_000_000);
-        for (lang, wanted) in [(Lang::En, en), (Lang::Zh, zh)] {
+        for (lang, expected) in [(Lang::En, en), (Lang::Zh, zh)] {
             let rendered = rendered(lang, &player).join(" ");
-            assert!(rendered.contains(wanted), "{action}: {rendered}");
+            assert!(rendered.contains(expected), "{action}: {rendered}");
         }
     }
 }
@@ -136,7 +137,7 @@ fn a_deferred_failover_is_forecast_to_its_end() {
             r#"{{"version": 1, "system": {{"master_standby": {{"monitor": {{"replica_timeout_us": {timeout_s}000000}}}}}},
                 "faults": {{"scheduled": [{{"at_us": 1000000, "do": {{"machine_crash": {{"on": "master"}}}}}}]}}}}"#
         );
-        let mut player = Player::new(parse(&text).expect("it is valid"));
+        let mut player = Player::new(parse(&text).expect("the scenario is valid"));
         for at_us in [3_000_000, 20_000_000] {
             player.seek(SimTime::from_us(at_us));
             let rendered = rendered(Lang::En, &player).join(" ");

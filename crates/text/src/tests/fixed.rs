@@ -1,7 +1,7 @@
 //! Checks the fixed texts and labels.
 
 use super::super::*;
-use super::flaw;
+use super::typography_error;
 
 #[test]
 fn fixed_texts_are_well_formed() {
@@ -31,8 +31,12 @@ fn fixed_texts_are_well_formed() {
     for (field, texts) in &all {
         for (lang, text) in Lang::ALL.into_iter().zip(texts) {
             assert!(!text.is_empty(), "{field} is empty");
-            let flaw = flaw(lang, text);
-            assert!(flaw.is_none() || foreign.contains(field), "{field}: {}: {text}", flaw.unwrap_or_default());
+            let typography_error = typography_error(lang, text);
+            assert!(
+                typography_error.is_none() || foreign.contains(field),
+                "{field}: {}: {text}",
+                typography_error.unwrap_or_default()
+            );
         }
     }
 }
@@ -50,9 +54,10 @@ fn every_label_has_a_name_and_one_sentence_that_explains_it() {
         for (lang, label) in Lang::ALL.into_iter().zip(labels) {
             assert!(label.name.chars().count() <= 32, "{field} is too long for a control: {}", label.name);
             // An abbreviation such as DNS is a valid name in Chinese too.
-            let name = flaw(lang, label.name).filter(|flaw| flaw != "no Han in Chinese");
+            let name =
+                typography_error(lang, label.name).filter(|typography_error| typography_error != "no Han in Chinese");
             assert_eq!(name, None, "{field}: {}", label.name);
-            assert_eq!(flaw(lang, label.explain), None, "{field}: {}", label.explain);
+            assert_eq!(typography_error(lang, label.explain), None, "{field}: {}", label.explain);
             assert!(label.explain.ends_with(words!(lang, '.', '。')), "{field}: {}", label.explain);
         }
     }

@@ -3,7 +3,7 @@
 use serde_json::Value;
 
 use super::super::guide::{GuideTexts, down_for, failed_of, level, minutes, now_up};
-use super::flaw;
+use super::typography_error;
 use crate::Lang;
 
 const FILES: [(&str, &str); 3] = [
@@ -13,19 +13,19 @@ const FILES: [(&str, &str); 3] = [
 ];
 
 /// Collects every pair of English and Chinese texts in a document, with its path.
-fn pairs(place: &str, value: &Value, found: &mut Vec<(String, [String; 2])>) {
+fn pairs(path: &str, value: &Value, found: &mut Vec<(String, [String; 2])>) {
     match value {
         Value::Object(fields) => {
             if let [Some(en), Some(zh)] = ["en", "zh"].map(|lang| value[lang].as_str()) {
-                found.push((place.to_owned(), [en, zh].map(str::to_owned)));
+                found.push((path.to_owned(), [en, zh].map(str::to_owned)));
             }
             for (name, inner) in fields {
-                pairs(&format!("{place}.{name}"), inner, found);
+                pairs(&format!("{path}.{name}"), inner, found);
             }
         }
         Value::Array(items) => {
             for (index, inner) in items.iter().enumerate() {
-                pairs(&format!("{place}[{index}]"), inner, found);
+                pairs(&format!("{path}[{index}]"), inner, found);
             }
         }
         _ => {}
@@ -34,21 +34,22 @@ fn pairs(place: &str, value: &Value, found: &mut Vec<(String, [String; 2])>) {
 
 #[test]
 fn texts_in_files_are_in_both_languages_and_well_formed() {
-    let mut wrong = Vec::new();
+    let mut errors = Vec::new();
     for (file, text) in FILES {
         let mut found = Vec::new();
         pairs(file, &serde_json::from_str(text).unwrap(), &mut found);
         assert!(found.len() > 4, "{file}: {} texts", found.len());
-        for (place, texts) in found {
+        for (path, texts) in found {
             for (lang, text) in Lang::ALL.into_iter().zip(&texts) {
                 // An abbreviation such as DNS is a valid name in Chinese too.
-                let is_name = place.rsplit('.').next() == Some("name");
-                let flaw = flaw(lang, text).filter(|flaw| !(is_name && flaw == "no Han in Chinese"));
-                wrong.extend(flaw.map(|flaw| format!("{place}: {flaw}: {text}")));
+                let is_name = path.rsplit('.').next() == Some("name");
+                let typography_error = typography_error(lang, text)
+                    .filter(|typography_error| !(is_name && typography_error == "no Han in Chinese"));
+                errors.extend(typography_error.map(|typography_error| format!("{path}: {typography_error}: {text}")));
             }
         }
     }
-    assert!(wrong.is_empty(), "\n{}", wrong.join("\n"));
+    assert!(errors.is_empty(), "\n{}", errors.join("\n"));
 }
 
 #[test]
@@ -66,7 +67,7 @@ fn every_term_is_explained_in_two_sentences() {
 fn fixed_texts_of_the_guide_are_well_formed() {
     for (field, texts) in GuideTexts::ALL {
         for (lang, text) in Lang::ALL.into_iter().zip(texts) {
-            assert_eq!(flaw(lang, text), None, "{field}: {text}");
+            assert_eq!(typography_error(lang, text), None, "{field}: {text}");
         }
     }
     for lang in Lang::ALL {
@@ -80,7 +81,7 @@ fn fixed_texts_of_the_guide_are_well_formed() {
             now_up(lang, 1, 3, None),
         ];
         for text in rendered {
-            assert_eq!(flaw(lang, &text), None, "{text}");
+            assert_eq!(typography_error(lang, &text), None, "{text}");
         }
         assert!(failed_of(lang, 3, 120).contains("120"));
     }

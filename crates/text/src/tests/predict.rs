@@ -3,7 +3,7 @@
 use ha_lab_engine::scenario::{parse, presets};
 use ha_lab_study::predict::{Assumption, Prediction, Rates, Verdict, Violation};
 
-use super::flaw;
+use super::typography_error;
 use crate::Lang;
 use crate::predict::{
     PredictTexts, a_year, assumption, breach, conclusion, model, once_wrong, part, phase, reckoned, verdict,
@@ -11,10 +11,10 @@ use crate::predict::{
 
 /// Asserts that a text is well formed in both languages.
 #[track_caller]
-fn check(what: &str, say: impl Fn(Lang) -> String) {
+fn check(context: &str, render: impl Fn(Lang) -> String) {
     for lang in Lang::ALL {
-        let text = say(lang);
-        assert_eq!(flaw(lang, &text), None, "{what}: {text}");
+        let text = render(lang);
+        assert_eq!(typography_error(lang, &text), None, "{context}: {text}");
     }
 }
 
@@ -22,7 +22,7 @@ fn check(what: &str, say: impl Fn(Lang) -> String) {
 fn fixed_texts_of_predictions_are_well_formed() {
     for (field, texts) in PredictTexts::ALL {
         for (lang, text) in Lang::ALL.into_iter().zip(texts) {
-            assert_eq!(flaw(lang, text), None, "{field}: {text}");
+            assert_eq!(typography_error(lang, text), None, "{field}: {text}");
         }
     }
     check("wrong", |lang| once_wrong(lang).into());
@@ -43,10 +43,10 @@ fn predictions_for_built_in_scenarios_are_well_formed() {
         for step in prediction.failover.iter().chain(&prediction.again) {
             assert!(step.us().is_finite() && step.us() > 0.0, "{}: {step:?}", preset.name);
             for lang in Lang::ALL {
-                assert_eq!(flaw(lang, phase(lang, step.phase).name), None);
+                assert_eq!(typography_error(lang, phase(lang, step.phase).name), None);
             }
-            for one in &step.parts {
-                check(preset.name, |lang| part(lang, one));
+            for item in &step.parts {
+                check(preset.name, |lang| part(lang, item));
             }
         }
     }
@@ -54,17 +54,17 @@ fn predictions_for_built_in_scenarios_are_well_formed() {
 
 #[test]
 fn every_assumption_and_verdict_has_a_text() {
-    for one in Assumption::ALL {
-        check("assumption", |lang| assumption(lang, one).name.into());
-        check("assumption", |lang| assumption(lang, one).explain.into());
+    for item in Assumption::ALL {
+        check("assumption", |lang| assumption(lang, item).name.into());
+        check("assumption", |lang| assumption(lang, item).explain.into());
     }
     for broken in [None, Some(Violation::Configured), Some(Violation::Happened)] {
         check("breach", |lang| breach(lang, broken).into());
     }
-    for what in [Verdict::ByHand, Verdict::TooFew, Verdict::Agrees, Verdict::Parts] {
-        check("verdict", |lang| verdict(lang, what).into());
+    for case in [Verdict::ByHand, Verdict::TooFew, Verdict::Agrees, Verdict::Parts] {
+        check("verdict", |lang| verdict(lang, case).into());
         for reason in [None, Some(Assumption::Independent)] {
-            check("conclusion", |lang| conclusion(lang, what, 7, reason));
+            check("conclusion", |lang| conclusion(lang, case, 7, reason));
         }
     }
 }

@@ -22,28 +22,37 @@ fn a_bad_file_is_explained_in_both_languages() {
 /// Only quoted JSON may stay untranslated. The JSON parser's own messages must be in Chinese.
 #[test]
 fn found_values_and_syntax_errors_are_translated() {
-    let all = |text: &str| {
+    let translate = |text: &str| {
         let problems = ha_lab_engine::scenario::parse(text).unwrap_err();
-        let rendered = problems.0.iter().map(|one| {
-            format!("{}：{}；{}", location(Lang::Zh, one), found(Lang::Zh, one), expected(Lang::Zh, &one.expected))
+        let rendered = problems.0.iter().map(|problem| {
+            format!(
+                "{}：{}；{}",
+                location(Lang::Zh, problem),
+                found(Lang::Zh, problem),
+                expected(Lang::Zh, &problem.expected)
+            )
         });
         rendered.collect::<Vec<_>>().join("\n")
     };
-    assert_eq!(all(""), "：空白；JSON 文档（没有任何内容）");
+    assert_eq!(translate(""), "：空白；JSON 文档（没有任何内容）");
     assert_eq!(
-        all("{\"a and b\": 1,\n}"),
+        translate("{\"a and b\": 1,\n}"),
         "第 1 行第 14 列：{\"a and b\": 1,；JSON 文档（多了一个逗号，后面已没有内容）"
     );
-    assert!(all("{\"a and b\": nought}").contains("{\"a and b\": nought}；JSON 文档（既不是数字"));
-    assert!(all(r#"{"version": 1, "seed": 1, "seed": 2}"#).starts_with("seed：出现多次；"));
+    assert!(translate("{\"a and b\": nought}").contains("{\"a and b\": nought}；JSON 文档（既不是数字"));
+    assert!(translate(r#"{"version": 1, "seed": 1, "seed": 2}"#).starts_with("seed：出现多次；"));
     let range = r#"{"version": 1, "network": {"between_nodes": {"lo_us": 9, "hi_us": 3}},
         "faults": {"scheduled": [{"do": "heal"}]}}"#;
-    assert!(all(range).contains("9，大于 3；") && all(range).contains("两者都没有；"), "{}", all(range));
+    assert!(
+        translate(range).contains("9，大于 3；") && translate(range).contains("两者都没有；"),
+        "{}",
+        translate(range)
+    );
     let zones = r#"{"version": 1, "network": {"zones": [[{"node": 0}, {"node": 0}]]}}"#;
-    assert!(all(zones).contains("{\"node\":0} 重复出现；"), "{}", all(zones));
-    assert!(all("{\"version\":\u{3000}1}").ends_with("JSON 文档（此处有 JSON 不允许的字符，例如全角空格）"));
+    assert!(translate(zones).contains("{\"node\":0} 重复出现；"), "{}", translate(zones));
+    assert!(translate("{\"version\":\u{3000}1}").ends_with("JSON 文档（此处有 JSON 不允许的字符，例如全角空格）"));
     let triple = r#"{"version": 1, "faults": {"scheduled": [{"between_us": [1, 2, 3], "do": "heal"}]}}"#;
-    assert!(all(triple).contains("[1,2,3]；包含两项的列表"), "{}", all(triple));
+    assert!(translate(triple).contains("[1,2,3]；包含两项的列表"), "{}", translate(triple));
     let request = &ha_lab_theory::answer("{\"mttf_hours\": .5}").unwrap_err()[0].wrong;
     assert_eq!(
         crate::calculator::wrong(Lang::Zh, request, ha_lab_theory::explore::Amount::Count),
@@ -61,7 +70,7 @@ fn input_and_file_errors_are_explained_in_both_languages() {
         let rendered = format!("{cause} at line 3 column 14");
         let chinese = unread(&rendered);
         assert!(chinese.starts_with("第 3 行第 14 列，") && !chinese.contains("at line"), "{chinese}");
-        assert_ne!(chinese, format!("第 3 行第 14 列，{cause}"), "it is still English");
+        assert_ne!(chinese, format!("第 3 行第 14 列，{cause}"), "the message is not translated");
     }
     let field = format!("mttf_hours: {} at line 1 column 2", Cause::Number);
     assert_eq!(unread(&field), "第 1 行第 2 列，mttf_hours：数字写法有误，应如 0.5 或 -20");
@@ -102,7 +111,11 @@ fn lesson_errors_and_assertion_results_are_in_both_languages() {
         "failovers": {"at_least": 1}, "longest_outage": {"at_most": "8s"}, "availability": {"at_least": "99%"}}}]}"#;
     let played = Lesson::parse(claims).unwrap().steps[0].play(|| false).unwrap();
     let rendered = |lang| {
-        played.verdicts.iter().map(|one| [claimed(lang, &one.fact), found(lang, one)].join(" / ")).collect::<Vec<_>>()
+        played
+            .verdicts
+            .iter()
+            .map(|verdict| [claimed(lang, &verdict.fact), found(lang, verdict)].join(" / "))
+            .collect::<Vec<_>>()
     };
     assert_eq!(
         rendered(Lang::En),

@@ -11,7 +11,7 @@ fn names_with(sessions: bool) -> Names {
     names
 }
 
-fn rendered() -> Vec<RegistryNote> {
+fn registry_notes() -> Vec<RegistryNote> {
     let set = InSync { epoch: 7, version: 2, members: 0b101 };
     vec![
         RegistryNote::Registered { worker: 1, lease: 7, sequence: None },
@@ -53,9 +53,9 @@ fn rendered() -> Vec<RegistryNote> {
 #[test]
 fn every_note_of_the_registry_is_a_sentence_in_both_languages() {
     for names in [names_with(false), names_with(true)] {
-        for what in rendered() {
-            let traced = Event::Note { machine: m(0), lane: 0, note: Note::Registry(what) };
-            check_sentence(&format!("{traced:?}"), |lang| event(lang, &traced, &names));
+        for note in registry_notes() {
+            let logged = Event::Note { machine: m(0), lane: 0, note: Note::Registry(note) };
+            check_sentence(&format!("{logged:?}"), |lang| event(lang, &logged, &names));
         }
     }
 }
@@ -64,12 +64,12 @@ fn every_note_of_the_registry_is_a_sentence_in_both_languages() {
 fn messages_say_lease_or_session_to_match_the_manager() {
     let lost = RegistryNote::ClaimLost { lease: 7, told: false };
     let lost = Event::Note { machine: m(1), lane: 0, note: Note::Registry(lost) };
-    let say = |lang, sessions| event(lang, &lost, &names_with(sessions));
-    assert_eq!(say(Lang::Zh, false), "B 放弃自己的租约 7：按本机时钟它已到期，且未能续期。");
-    assert_eq!(say(Lang::Zh, true), "B 放弃自己的会话 7：按本机时钟它已到期，且未能续期。");
+    let render = |lang, sessions| event(lang, &lost, &names_with(sessions));
+    assert_eq!(render(Lang::Zh, false), "B 放弃自己的租约 7：按本机时钟它已到期，且未能续期。");
+    assert_eq!(render(Lang::Zh, true), "B 放弃自己的会话 7：按本机时钟它已到期，且未能续期。");
     let lease = "B gives up its lease 7: its own clock says that it has run out, and was not renewed.";
-    assert_eq!(say(Lang::En, false), lease);
-    assert_eq!(say(Lang::En, true), lease.replace("lease", "session"));
+    assert_eq!(render(Lang::En, false), lease);
+    assert_eq!(render(Lang::En, true), lease.replace("lease", "session"));
 }
 
 #[test]
@@ -104,7 +104,7 @@ fn every_message_and_timer_of_the_registry_is_a_sentence_in_both_languages() {
             all.push(Event::Arrived { id: 1, from: m(0), to: m(1), brief });
         }
     }
-    for traced in &all {
-        check_sentence(&format!("{traced:?}"), |lang| event(lang, traced, &names_with(false)));
+    for logged in &all {
+        check_sentence(&format!("{logged:?}"), |lang| event(lang, logged, &names_with(false)));
     }
 }

@@ -14,7 +14,7 @@ fn redis() -> Run {
     run
 }
 
-fn rendered() -> Vec<Note> {
+fn sentinel_notes() -> Vec<Note> {
     let aborted =
         [Abort::NotElected, Abort::NoGoodReplica, Abort::ReplicaTimeout].map(|why| SentinelNote::Aborted { why });
     let others = [
@@ -40,16 +40,16 @@ fn every_note_and_message_of_a_sentinel_is_a_sentence_in_both_languages() {
     let (config, names) = (run.world().config(), Names::of(run.world().config()));
     let sentinel = config.layout.sentinels[0];
     let suspected = Note::Suspected { master: m(0), silent_us: 1_050_000 };
-    for note in rendered().into_iter().chain([suspected]) {
-        let traced = Event::Note { machine: sentinel, lane: 0, note };
-        check_sentence(&format!("{traced:?}"), |lang| event(lang, &traced, &names));
+    for note in sentinel_notes().into_iter().chain([suspected]) {
+        let logged = Event::Note { machine: sentinel, lane: 0, note };
+        check_sentence(&format!("{logged:?}"), |lang| event(lang, &logged, &names));
     }
     let kinds = [Kind::Ping, Kind::Pong, Kind::Info, Kind::Report, Kind::ReplicaOf, Kind::IsMasterDown];
     for kind in kinds.into_iter().chain([Kind::MasterDown, Kind::Hello]) {
         for (number, count) in [(0, 0), (2, 0), (0, 1), (2, 1)] {
             let brief = Brief { kind, canary: false, epoch: 1, number, count, lane: 0 };
-            let traced = Event::Arrived { id: 1, from: sentinel, to: m(0), brief };
-            check_sentence(&format!("{traced:?}"), |lang| event(lang, &traced, &names));
+            let logged = Event::Arrived { id: 1, from: sentinel, to: m(0), brief };
+            check_sentence(&format!("{logged:?}"), |lang| event(lang, &logged, &names));
         }
     }
 }
@@ -67,7 +67,7 @@ fn a_sentinel_card_shows_its_view_of_the_master() {
             lines.insert(sentinel_believes(Lang::En, sentinel, &names));
             for lang in Lang::ALL {
                 let line = sentinel_believes(lang, sentinel, &names);
-                assert_eq!(flaw(lang, &line), None, "{line}");
+                assert_eq!(typography_error(lang, &line), None, "{line}");
                 assert!(
                     sentinel_facts(lang, sentinel, &names)
                         .iter()

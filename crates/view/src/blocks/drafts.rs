@@ -17,24 +17,24 @@ pub fn has_error(entries: &[FieldState]) -> bool {
 impl Drafts {
     /// Returns the first block that has a draft.
     pub fn first(&self) -> Option<&BlockPath> {
-        self.0.first().map(|(spot, _)| spot)
+        self.0.first().map(|(path, _)| path)
     }
 
     /// Whether a block has a draft.
-    pub fn has(&self, spot: &[usize]) -> bool {
-        self.0.iter().any(|(at, _)| at == spot)
+    pub fn has(&self, path: &[usize]) -> bool {
+        self.0.iter().any(|(at, _)| at == path)
     }
 
     /// Stores a block's fields if any is invalid.
-    pub fn put(&mut self, spot: &BlockPath, entries: &[FieldState]) {
+    pub fn put(&mut self, path: &BlockPath, entries: &[FieldState]) {
         if has_error(entries) {
-            self.0.push((spot.clone(), entries.to_vec()));
+            self.0.push((path.clone(), entries.to_vec()));
         }
     }
 
     /// Removes and returns a block's draft.
-    pub fn take(&mut self, spot: &BlockPath) -> Option<Vec<FieldState>> {
-        let index = self.0.iter().position(|(at, _)| at == spot)?;
+    pub fn take(&mut self, path: &BlockPath) -> Option<Vec<FieldState>> {
+        let index = self.0.iter().position(|(at, _)| at == path)?;
         Some(self.0.remove(index).1)
     }
 
@@ -48,28 +48,28 @@ impl Drafts {
         // To see where the blocks move, give them names that can't be typed and apply the same edit to that copy.
         let name = |number: usize| format!("\u{1}{number}\u{1}");
         let mut marked = root.clone();
-        for (number, (spot, _)) in self.0.iter().enumerate() {
-            if let Some(block) = marked.at_mut(spot) {
+        for (number, (path, _)) in self.0.iter().enumerate() {
+            if let Some(block) = marked.at_mut(path) {
                 block.name = name(number);
             }
         }
         let Some((after, _)) = edit::apply(&marked, selected, edit) else { return self };
         let moved = self.0.into_iter().enumerate().filter_map(|(number, (_, entries))| {
-            let mut spot = BlockPath::new();
-            find(&after, &name(number), &mut spot).then_some((spot, entries))
+            let mut path = BlockPath::new();
+            find(&after, &name(number), &mut path).then_some((path, entries))
         });
         Self(moved.collect())
     }
 }
 
-/// Finds the first block with this name, and appends its path to `spot`. An original comes before its copy.
-fn find(block: &Block, name: &str, spot: &mut BlockPath) -> bool {
+/// Finds the first block with this name, and appends its path to `path`. An original comes before its copy.
+fn find(block: &Block, name: &str, path: &mut BlockPath) -> bool {
     block.name == name
         || block.blocks().iter().enumerate().any(|(index, inside)| {
-            spot.push(index);
-            let found = find(inside, name, spot);
+            path.push(index);
+            let found = find(inside, name, path);
             if !found {
-                spot.pop();
+                path.pop();
             }
             found
         })

@@ -46,10 +46,10 @@ pub enum Edit {
 /// The MTTF and MTTR of a new part, in hours.
 const NEW_PART_HOURS: (f64, f64) = (1_000.0, 4.0);
 
-/// Applies an edit to the block at `spot`. Returns the new diagram and selection, or `None` if the edit doesn't apply.
-pub fn apply(root: &Block, spot: &[usize], edit: &Edit) -> Option<(Block, BlockPath)> {
+/// Applies an edit to the block at `path`. Returns the new diagram and selection, or `None` if the edit doesn't apply.
+pub fn apply(root: &Block, path: &[usize], edit: &Edit) -> Option<(Block, BlockPath)> {
     let mut root = root.clone();
-    let Some((&index, parent_path)) = spot.split_last() else {
+    let Some((&index, parent_path)) = path.split_last() else {
         let Edit::After(name) = edit else { return None };
         let blocks = root.blocks_mut()?;
         blocks.push(Block::part(name, NEW_PART_HOURS.0, NEW_PART_HOURS.1));
@@ -57,11 +57,11 @@ pub fn apply(root: &Block, spot: &[usize], edit: &Edit) -> Option<(Block, BlockP
         return Some((root, vec![last]));
     };
     let at = |index: usize| -> BlockPath { parent_path.iter().copied().chain([index]).collect() };
-    let selected = root.at(spot)?.clone();
+    let selected = root.at(path)?.clone();
     let parent = root.at_mut(parent_path)?;
     let is_series = matches!(parent.kind, Kind::Series(_));
     let blocks = parent.blocks_mut()?;
-    let mut selection = spot.to_vec();
+    let mut selection = path.to_vec();
     match edit {
         Edit::After(name) => {
             let new = Block::part(name, NEW_PART_HOURS.0, NEW_PART_HOURS.1);
@@ -106,7 +106,7 @@ pub fn apply(root: &Block, spot: &[usize], edit: &Edit) -> Option<(Block, BlockP
             blocks.remove(index);
             selection = match blocks.len() {
                 0 => parent_path.to_vec(),
-                left => at(index.min(left - 1)),
+                remaining => at(index.min(remaining - 1)),
             };
         }
         Edit::Earlier => {
@@ -120,11 +120,11 @@ pub fn apply(root: &Block, spot: &[usize], edit: &Edit) -> Option<(Block, BlockP
             blocks.swap(index, index + 1);
             selection = at(index + 1);
         }
-        Edit::Become(is) => {
+        Edit::Become(part_kind) => {
             if selected.is_group() {
                 return None;
             }
-            blocks[index].kind = convert(&selected.kind, *is);
+            blocks[index].kind = convert(&selected.kind, *part_kind);
         }
         Edit::AllNeeded(all) => {
             let inside = selected.blocks().to_vec();
@@ -144,14 +144,14 @@ pub fn apply(root: &Block, spot: &[usize], edit: &Edit) -> Option<(Block, BlockP
 /// The root is never unwrapped or removed.
 fn normalize(root: &mut Block, parent_path: &[usize], selection: &mut BlockPath) {
     let Some(group) = root.at_mut(parent_path) else { return };
-    let left = group.blocks().len();
+    let remaining = group.blocks().len();
     if let Kind::Parallel { needed, .. } = &mut group.kind {
-        *needed = (*needed).clamp(1, left.max(1) as u32);
+        *needed = (*needed).clamp(1, remaining.max(1) as u32);
     }
-    if parent_path.is_empty() || left > 1 {
+    if parent_path.is_empty() || remaining > 1 {
         return;
     }
-    if left == 1 {
+    if remaining == 1 {
         *group = group.blocks()[0].clone();
         if selection.len() > parent_path.len() {
             selection.remove(parent_path.len());
@@ -169,7 +169,7 @@ fn normalize(root: &mut Block, parent_path: &[usize], selection: &mut BlockPath)
 }
 
 /// Converts a leaf block to another kind, keeping its MTTF and MTTR where possible.
-fn convert(kind: &Kind, is: PartKind) -> Kind {
+fn convert(kind: &Kind, part_kind: PartKind) -> Kind {
     let times = match kind {
         Kind::Part(part) => part.clone(),
         Kind::Known(KnownPart { availability, mttr_hours }) => {
@@ -182,7 +182,7 @@ fn convert(kind: &Kind, is: PartKind) -> Kind {
     };
     // Reuse a typed availability, because converting it to times and back would lose digits.
     let availability = if let Kind::Known(known) = kind { known.availability } else { times.availability() };
-    match is {
+    match part_kind {
         PartKind::Part => Kind::Part(times),
         PartKind::Known => Kind::Known(KnownPart { availability, mttr_hours: times.mttr_hours }),
         PartKind::Promised => Kind::Known(KnownPart { availability, mttr_hours: 0.0 }),
@@ -229,8 +229,8 @@ mod tests {
     fn apply_all(start: &[&str], edits: &[(Option<&[usize]>, Edit)]) -> (String, BlockPath) {
         let parts = start.iter().map(|name| Block::part(name, 100.0, 1.0)).collect();
         let (mut root, mut selection) = (Block::series("", parts), vec![0]);
-        for (spot, edit) in edits {
-            let at = spot.map_or_else(|| selection.clone(), <[usize]>::to_vec);
+        for (path, edit) in edits {
+            let at = path.map_or_else(|| selection.clone(), <[usize]>::to_vec);
             (root, selection) =
                 apply(&root, &at, edit).unwrap_or_else(|| panic!("{edit:?} at {at:?} of {}", outline(&root)));
         }
@@ -282,7 +282,7 @@ mod tests {
     fn removing_a_block_lowers_the_number_needed() {
         let parts = vec![Block::part("a", 1.0, 1.0); 3];
         let root = Block::series("", vec![Block::parallel("", 3, parts)]);
-        let (root, _) = apply(&root, &[0, 1], &Edit::Remove).expect("it can be removed");
+        let (root, _) = apply(&root, &[0, 1], &Edit::Remove).expect("the block can be removed");
         assert_eq!(outline(&root), "([2: a | a])");
     }
 

@@ -63,7 +63,7 @@ pub struct Editor {
     /// The field being typed into. Consecutive changes to it are one undo step.
     typing: Option<&'static str>,
     /// The example and its language, until the user edits it.
-    untouched: Option<(Example, Lang)>,
+    unedited_example: Option<(Example, Lang)>,
 }
 
 /// An entry of the undo history.
@@ -108,7 +108,7 @@ impl Editor {
             undo_stack: Vec::new(),
             redo_stack: Vec::new(),
             typing: None,
-            untouched: Some((Example::Shop, lang)),
+            unedited_example: Some((Example::Shop, lang)),
         };
         editor.look(editor.answer.blocks[editor.answer.weakest].spot.clone());
         editor
@@ -116,10 +116,10 @@ impl Editor {
 
     /// Translates the diagram, if it is still an unedited example.
     pub fn speak(&mut self, lang: Lang) {
-        let Some((example_kind, _)) = self.untouched.filter(|(_, current)| *current != lang) else { return };
+        let Some((example_kind, _)) = self.unedited_example.filter(|(_, current)| *current != lang) else { return };
         self.drafts = self.all_drafts();
         self.entries.clear();
-        (self.root, self.untouched) = (example_kind.block(lang), Some((example_kind, lang)));
+        (self.root, self.unedited_example) = (example_kind.block(lang), Some((example_kind, lang)));
         (self.undo_stack, self.redo_stack) = (Vec::new(), Vec::new());
         self.recompute();
         self.look(self.spot.clone());
@@ -133,19 +133,19 @@ impl Editor {
     /// Returns the current error message.
     pub fn says(&self, lang: Lang) -> Option<String> {
         let w = lang.numbers();
-        let Some(told) = &self.told else {
+        let Some(error) = &self.told else {
             let unused = self.root.at(self.drafts.first()?)?;
             return Some(calculator::unused(lang, &calculator::block(lang, unused)));
         };
-        Some(match told {
+        Some(match error {
             EditorError::Empty => w.b_empty.into(),
             EditorError::TooMany => w.b_too_many.into(),
             EditorError::TooDeep => w.b_too_deep.into(),
-            EditorError::Refused(BlockError { spot, wrong }) => {
-                let wrong = calculator::wrong(lang, wrong, Amount::Factor);
-                match self.root.at(spot).filter(|_| !spot.is_empty()) {
-                    Some(block) => calculator::refused(lang, &calculator::block(lang, block), &wrong),
-                    None => wrong,
+            EditorError::Refused(BlockError { spot: path, wrong: reason }) => {
+                let reason = calculator::wrong(lang, reason, Amount::Factor);
+                match self.root.at(path).filter(|_| !path.is_empty()) {
+                    Some(block) => calculator::refused(lang, &calculator::block(lang, block), &reason),
+                    None => reason,
                 }
             }
         })
@@ -157,14 +157,14 @@ impl Editor {
     }
 
     /// Whether a block has an invalid field.
-    pub fn is_wrong_at(&self, spot: &[usize]) -> bool {
-        if spot == self.spot { has_error(&self.entries) } else { self.drafts.has(spot) }
+    pub fn is_wrong_at(&self, path: &[usize]) -> bool {
+        if path == self.spot { has_error(&self.entries) } else { self.drafts.has(path) }
     }
 
     /// Selects a block.
-    pub fn look(&mut self, spot: BlockPath) {
+    pub fn look(&mut self, path: BlockPath) {
         self.drafts = self.all_drafts();
-        self.spot = if self.root.at(&spot).is_some() { spot } else { Vec::new() };
+        self.spot = if self.root.at(&path).is_some() { path } else { Vec::new() };
         self.typing = None;
         self.file = None;
         self.fill_fields();
@@ -179,31 +179,31 @@ impl Editor {
 
     /// Moves the selection in a direction.
     pub fn walk(&mut self, direction: Direction) {
-        if let Some(spot) = DiagramLayout::of(&self.root).towards(&self.spot, direction) {
-            self.look(spot);
+        if let Some(path) = DiagramLayout::of(&self.root).towards(&self.spot, direction) {
+            self.look(path);
         }
     }
 
     /// Whether an edit applies to the selected block.
-    pub fn can(&self, act: &Edit) -> bool {
-        edit::apply(&self.root, &self.spot, act).is_some()
+    pub fn can(&self, edit: &Edit) -> bool {
+        edit::apply(&self.root, &self.spot, edit).is_some()
     }
 
     /// Applies an edit to the selected block.
-    pub fn act(&mut self, act: &Edit) {
-        let Some((root, spot)) = edit::apply(&self.root, &self.spot, act) else { return };
+    pub fn act(&mut self, edit: &Edit) {
+        let Some((root, path)) = edit::apply(&self.root, &self.spot, edit) else { return };
         self.told = None;
         if root.count() > limits::BLOCKS {
             self.told = Some(EditorError::TooMany);
         } else if root.depth() > limits::BLOCK_DEPTH {
             self.told = Some(EditorError::TooDeep);
         } else if root != self.root {
-            self.push_undo(matches!(act, Edit::Rename(_)).then_some("name"));
-            if matches!(act, Edit::Rename(_)) {
+            self.push_undo(matches!(edit, Edit::Rename(_)).then_some("name"));
+            if matches!(edit, Edit::Rename(_)) {
                 self.root = root;
             } else {
-                self.drafts = self.all_drafts().after(&self.root, &self.spot, act);
-                (self.root, self.spot) = (root, spot);
+                self.drafts = self.all_drafts().after(&self.root, &self.spot, edit);
+                (self.root, self.spot) = (root, path);
                 self.fill_fields();
             }
             self.recompute();
@@ -211,10 +211,11 @@ impl Editor {
         self.forget_example_if_edited();
     }
 
-    /// Clears `untouched` if the diagram differs from the example. The page saves an edited diagram and doesn't
+    /// Clears `unedited_example` if the diagram differs from the example. The page saves an edited diagram and doesn't
     /// translate it.
     fn forget_example_if_edited(&mut self) {
-        self.untouched = self.untouched.filter(|(example_kind, lang)| self.root == example_kind.block(*lang));
+        self.unedited_example =
+            self.unedited_example.filter(|(example_kind, lang)| self.root == example_kind.block(*lang));
     }
 
     /// Returns an unused block name: `stem` and a number.
@@ -229,16 +230,16 @@ impl Editor {
     /// Undoes the last edit.
     pub fn undo(&mut self) {
         if let Some(before) = self.undo_stack.pop() {
-            let now = self.restore(before);
-            self.redo_stack.push(now);
+            let current = self.restore(before);
+            self.redo_stack.push(current);
         }
     }
 
     /// Redoes the last undone edit.
     pub fn redo(&mut self) {
         if let Some(after) = self.redo_stack.pop() {
-            let now = self.restore(after);
-            self.undo_stack.push(now);
+            let current = self.restore(after);
+            self.undo_stack.push(current);
         }
     }
 
@@ -249,10 +250,10 @@ impl Editor {
 
     /// Replaces the diagram.
     pub fn replace(&mut self, root: Block) {
-        let row = matches!(root.kind, Kind::Series(_));
-        let root = if row { root } else { Block::series("", vec![root]) };
+        let is_series = matches!(root.kind, Kind::Series(_));
+        let root = if is_series { root } else { Block::series("", vec![root]) };
         self.push_undo(None);
-        (self.root, self.untouched) = (root, None);
+        (self.root, self.unedited_example) = (root, None);
         self.drafts = Drafts::default();
         self.entries.clear();
         self.recompute();
@@ -262,7 +263,7 @@ impl Editor {
     /// Replaces the diagram with an example.
     pub fn begin_again(&mut self, example_kind: Example, lang: Lang) {
         self.replace(example_kind.block(lang));
-        self.untouched = Some((example_kind, lang));
+        self.unedited_example = Some((example_kind, lang));
     }
 
     /// Opens a file. If it is invalid, sets `file` and keeps the diagram.
@@ -275,8 +276,8 @@ impl Editor {
     }
 
     /// Reports a file that couldn't be read as text.
-    pub fn refuse(&mut self, why: NoText) {
-        self.file = Some(vec![Problem { field: String::new(), wrong: ValidationError::NoText(why) }]);
+    pub fn refuse(&mut self, reason: NoText) {
+        self.file = Some(vec![Problem { field: String::new(), wrong: ValidationError::NoText(reason) }]);
     }
 
     /// Restores the diagram of an earlier visit. Does nothing if it is invalid.
@@ -289,7 +290,7 @@ impl Editor {
 
     /// Whether the diagram is this example, unedited.
     pub fn is_example(&self, example_kind: Example) -> bool {
-        self.untouched.is_some_and(|(it, _)| it == example_kind)
+        self.unedited_example.is_some_and(|(current, _)| current == example_kind)
     }
 
     /// Serializes the diagram in the format that `halab theory` reads.
@@ -301,7 +302,7 @@ impl Editor {
     pub fn type_in(&mut self, field: Field, text: String) {
         if let Some(entry) = self.entries.iter_mut().find(|entry| entry.field == field) {
             entry.text = text;
-            self.take(field);
+            self.commit_fields(field);
         }
     }
 
@@ -310,7 +311,7 @@ impl Editor {
         let nodes = self.nodes();
         if let Some(entry) = self.entries.iter_mut().find(|entry| entry.field == field) {
             entry.slide(step, nodes);
-            self.take(field);
+            self.commit_fields(field);
         }
     }
 
@@ -318,13 +319,13 @@ impl Editor {
     pub fn measure(&mut self, field: Field, unit: usize) {
         if let Some(entry) = self.entries.iter_mut().find(|entry| entry.field == field) {
             entry.measure(unit);
-            self.take(field);
+            self.commit_fields(field);
         }
     }
 
     /// Returns the number of nodes in the selected block, which limits its sliders.
     pub fn nodes(&self) -> u32 {
-        match self.here().map(|here| &here.kind) {
+        match self.here().map(|block| &block.kind) {
             Some(Kind::Built(inputs)) => inputs.nodes(),
             Some(Kind::Parallel { blocks, .. }) => blocks.len() as u32,
             _ => 1,
@@ -349,14 +350,14 @@ impl Editor {
             .collect()
     }
 
-    fn restore(&mut self, UndoState { root, spot, drafts }: UndoState) -> UndoState {
+    fn restore(&mut self, UndoState { root, spot: path, drafts }: UndoState) -> UndoState {
         let drafts_now = self.all_drafts();
         let root = std::mem::replace(&mut self.root, root);
         let before = UndoState { root, spot: self.spot.clone(), drafts: drafts_now };
         self.drafts = drafts;
         self.entries.clear();
         self.recompute();
-        self.look(spot);
+        self.look(path);
         self.forget_example_if_edited();
         before
     }
@@ -368,8 +369,8 @@ impl Editor {
             return;
         }
         self.typing = typing;
-        let (root, spot) = (self.root.clone(), self.spot.clone());
-        self.undo_stack.push(UndoState { root, spot, drafts: self.all_drafts() });
+        let (root, path) = (self.root.clone(), self.spot.clone());
+        self.undo_stack.push(UndoState { root, spot: path, drafts: self.all_drafts() });
         if self.undo_stack.len() > MAX_UNDO {
             self.undo_stack.remove(0);
         }
@@ -381,16 +382,16 @@ impl Editor {
             self.entries = entries;
             // The draft may have become valid, for example "4 needed" in a group that has grown to four.
             if let Some(field) = self.entries.iter().find(|entry| entry.wrong.is_some()).map(|entry| entry.field) {
-                self.take(field);
+                self.commit_fields(field);
             }
             return;
         }
         let time = |input: Input, hours: f64| FieldState::of(Field::Input(input), hours * HOUR_S, Time::Hour);
-        let Some(here) = self.here() else {
+        let Some(block) = self.here() else {
             self.entries.clear();
             return;
         };
-        self.entries = match &here.kind {
+        self.entries = match &block.kind {
             Kind::Part(part) => vec![time(Input::Mttf, part.mttf_hours), time(Input::Mttr, part.mttr_hours)],
             Kind::Known(known) => {
                 let availability = FieldState::of(Field::Availability, known.availability.up, Time::Hour);
@@ -409,7 +410,7 @@ impl Editor {
     }
 
     /// Writes the fields to the diagram, if they are valid.
-    fn take(&mut self, field: Field) {
+    fn commit_fields(&mut self, field: Field) {
         self.told = None;
         let typed = self.read();
         let is_incomplete = self.entries.iter().any(|entry| entry.field == field && entry.is_incomplete());
@@ -419,13 +420,13 @@ impl Editor {
             return self.recompute();
         }
         if let Some(kind) = typed {
-            if self.here().is_some_and(|here| here.kind == kind) {
+            if self.here().is_some_and(|block| block.kind == kind) {
                 return self.recompute();
             }
             self.push_undo(Some(field.name()));
-            self.untouched = None;
-            if let Some(here) = self.root.at_mut(&self.spot) {
-                here.kind = kind;
+            self.unedited_example = None;
+            if let Some(block) = self.root.at_mut(&self.spot) {
+                block.kind = kind;
             }
             self.recompute();
         }
@@ -436,7 +437,7 @@ impl Editor {
         for entry in &mut self.entries {
             match entry.read() {
                 Ok(value) => (entry.value, entry.wrong) = (value, None),
-                Err(wrong) => entry.wrong = Some(wrong),
+                Err(error) => entry.wrong = Some(error),
             }
         }
         let mut kind = self.here()?.kind.clone();
@@ -447,13 +448,13 @@ impl Editor {
             return None;
         }
         if let Kind::Built(inputs) = &kind
-            && let Err(complaints) = inputs.answer()
+            && let Err(errors) = inputs.answer()
         {
-            for complaint in complaints {
-                let about =
-                    |entry: &&mut FieldState| complaint.input.is_none_or(|input| entry.field == Field::Input(input));
-                if let Some(entry) = self.entries.iter_mut().find(about) {
-                    entry.wrong = Some(complaint.wrong);
+            for input_error in errors {
+                let is_affected =
+                    |entry: &&mut FieldState| input_error.input.is_none_or(|input| entry.field == Field::Input(input));
+                if let Some(entry) = self.entries.iter_mut().find(is_affected) {
+                    entry.wrong = Some(input_error.wrong);
                 }
             }
             return None;
@@ -508,8 +509,8 @@ fn parse_diagram(text: &str) -> Result<Block, Vec<Problem>> {
     match Request::parse(text)?.model {
         Model::Composite(composite) => Ok(composite.block),
         other => {
-            let wrong = ValidationError::Family { found: format!("\"{}\"", other.family()), right: vec!["composite"] };
-            Err(vec![Problem { field: "family".into(), wrong }])
+            let error = ValidationError::Family { found: format!("\"{}\"", other.family()), right: vec!["composite"] };
+            Err(vec![Problem { field: "family".into(), wrong: error }])
         }
     }
 }

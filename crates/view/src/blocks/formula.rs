@@ -15,36 +15,36 @@ fn row(parts: impl IntoIterator<Item = Math>) -> Math {
 
 /// Returns the formula: the unavailability of a part, then of each group, and finally of the whole diagram.
 pub fn formula(root: &Block, answer: &Answer) -> Vec<Line> {
-    let times = |symbol| Math::Symbol(symbol);
-    let cycle = row([times(Symbol::Mttf), Math::Op("+"), times(Symbol::Mttr)]);
-    let part = Math::Over(Box::new([times(Symbol::Mttr), cycle]));
+    let symbol_of = |symbol| Math::Symbol(symbol);
+    let cycle = row([symbol_of(Symbol::Mttf), Math::Op("+"), symbol_of(Symbol::Mttr)]);
+    let part = Math::Over(Box::new([symbol_of(Symbol::Mttr), cycle]));
     let left = Math::Numbered(Symbol::U, "i");
     let mut lines = vec![Line { left, near: false, symbols: part, numbers: None, result: None }];
     push_groups(root, answer, &mut Vec::new(), &mut lines);
     lines
 }
 
-fn push_groups(block: &Block, answer: &Answer, spot: &mut Vec<usize>, lines: &mut Vec<Line>) {
+fn push_groups(block: &Block, answer: &Answer, path: &mut Vec<usize>, lines: &mut Vec<Line>) {
     for (index, child) in block.blocks().iter().enumerate() {
-        spot.push(index);
-        push_groups(child, answer, spot, lines);
-        spot.pop();
+        path.push(index);
+        push_groups(child, answer, path, lines);
+        path.pop();
     }
-    let Some(own) = answer.place(spot).filter(|_| block.is_group()) else { return };
-    let left = if spot.is_empty() { Math::Symbol(Symbol::U) } else { Math::Of(Symbol::U, subscript(block, spot)) };
+    let Some(index_in_answer) = answer.place(path).filter(|_| block.is_group()) else { return };
+    let left = if path.is_empty() { Math::Symbol(Symbol::U) } else { Math::Of(Symbol::U, subscript(block, path)) };
     let inside: Vec<(Math, Math)> = block
         .blocks()
         .iter()
         .enumerate()
         .filter_map(|(index, child)| {
-            let at: Vec<usize> = spot.iter().copied().chain([index]).collect();
+            let at: Vec<usize> = path.iter().copied().chain([index]).collect();
             let down = answer.blocks[answer.place(&at)?].availability.down;
             Some((Math::Of(Symbol::U, subscript(child, &at)), Math::Number(digits(down, 4))))
         })
         .collect();
     let (symbols, numbers): (Vec<_>, Vec<_>) = inside.into_iter().unzip();
     let (needed, n) = (block.needed(), block.blocks().len());
-    let are_identical = block.blocks().windows(2).all(|two| two[0].kind == two[1].kind);
+    let are_identical = block.blocks().windows(2).all(|pair| pair[0].kind == pair[1].kind);
     let (symbols, numbers) = match &block.kind {
         _ if needed == n => (series(symbols), Some(series(numbers))),
         Kind::Parallel { .. } if needed == 1 => (product(symbols), Some(product(numbers))),
@@ -55,14 +55,14 @@ fn push_groups(block: &Block, answer: &Answer, spot: &mut Vec<usize>, lines: &mu
         }
         _ => (k_of_n(needed, n), None),
     };
-    let result = Some(answer.blocks[own].availability.down);
+    let result = Some(answer.blocks[index_in_answer].availability.down);
     lines.push(Line { left, near: false, symbols, numbers, result });
 }
 
 /// Returns a block's subscript: its name, or its position if it has none.
-fn subscript(block: &Block, spot: &[usize]) -> String {
+fn subscript(block: &Block, path: &[usize]) -> String {
     if block.name.is_empty() {
-        spot.iter().map(|index| (index + 1).to_string()).collect::<Vec<_>>().join(".")
+        path.iter().map(|index| (index + 1).to_string()).collect::<Vec<_>>().join(".")
     } else {
         block.name.clone()
     }

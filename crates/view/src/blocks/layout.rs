@@ -74,44 +74,44 @@ struct Extent {
 }
 
 fn extent(block: &Block, outermost: bool) -> Extent {
-    let inside: Vec<_> = block.blocks().iter().map(|block| extent(block, false)).collect();
-    let mut found = match &block.kind {
-        Kind::Series(_) if !inside.is_empty() => {
-            let axis = inside.iter().map(|one| one.axis).fold(0.0, f64::max);
-            let below = inside.iter().map(|one| one.height - one.axis).fold(0.0, f64::max);
-            let width = inside.iter().map(|one| one.width + GAP_X).sum::<f64>() - GAP_X;
+    let children: Vec<_> = block.blocks().iter().map(|block| extent(block, false)).collect();
+    let mut total = match &block.kind {
+        Kind::Series(_) if !children.is_empty() => {
+            let axis = children.iter().map(|child| child.axis).fold(0.0, f64::max);
+            let below = children.iter().map(|child| child.height - child.axis).fold(0.0, f64::max);
+            let width = children.iter().map(|child| child.width + GAP_X).sum::<f64>() - GAP_X;
             Extent { width, height: axis + below, axis }
         }
-        Kind::Parallel { .. } if !inside.is_empty() => {
-            let width = SPLIT_WIDTH + JOIN_WIDTH + inside.iter().map(|one| one.width).fold(0.0, f64::max);
-            let height = inside.iter().map(|one| one.height + GAP_Y).sum::<f64>() - GAP_Y;
-            let last = &inside[inside.len() - 1];
-            Extent { width, height, axis: f64::midpoint(inside[0].axis, height - last.height + last.axis) }
+        Kind::Parallel { .. } if !children.is_empty() => {
+            let width = SPLIT_WIDTH + JOIN_WIDTH + children.iter().map(|child| child.width).fold(0.0, f64::max);
+            let height = children.iter().map(|child| child.height + GAP_Y).sum::<f64>() - GAP_Y;
+            let last = &children[children.len() - 1];
+            Extent { width, height, axis: f64::midpoint(children[0].axis, height - last.height + last.axis) }
         }
         _ => Extent { width: PART_SIZE.0, height: PART_SIZE.1, axis: PART_SIZE.1 / 2.0 },
     };
     if block.is_group() && !outermost {
-        found.width += 2.0 * FRAME_PADDING;
-        found.height += TITLE_HEIGHT + FRAME_PADDING;
-        found.axis += TITLE_HEIGHT;
+        total.width += 2.0 * FRAME_PADDING;
+        total.height += TITLE_HEIGHT + FRAME_PADDING;
+        total.axis += TITLE_HEIGHT;
     }
-    found
+    total
 }
 
 impl DiagramLayout {
     /// Lays out a diagram.
     pub fn of(root: &Block) -> Self {
-        let all = extent(root, true);
+        let size = extent(root, true);
         let mut layout = Self {
-            width: all.width + 2.0 * (MARGIN + LEAD_LENGTH),
-            height: all.height + 2.0 * MARGIN,
+            width: size.width + 2.0 * (MARGIN + LEAD_LENGTH),
+            height: size.height + 2.0 * MARGIN,
             shapes: Vec::new(),
             wires: Vec::new(),
             marks: Vec::new(),
             ends: [(0.0, 0.0); 2],
         };
-        let axis = MARGIN + all.axis;
-        let (from, to) = (MARGIN + LEAD_LENGTH, MARGIN + LEAD_LENGTH + all.width);
+        let axis = MARGIN + size.axis;
+        let (from, to) = (MARGIN + LEAD_LENGTH, MARGIN + LEAD_LENGTH + size.width);
         layout.ends = [(MARGIN, axis), (to + LEAD_LENGTH, axis)];
         if root.blocks().is_empty() && root.is_group() {
             layout.wires.push(vec![(MARGIN, axis), (to + LEAD_LENGTH, axis)]);
@@ -124,54 +124,54 @@ impl DiagramLayout {
     }
 
     /// Lays out a block whose wire enters at `(x, axis)`. Returns the x at which the wire leaves.
-    fn place(&mut self, block: &Block, spot: &mut BlockPath, (x, axis): (f64, f64)) -> f64 {
-        let outermost = spot.is_empty();
-        let all = extent(block, outermost);
+    fn place(&mut self, block: &Block, path: &mut BlockPath, (x, axis): (f64, f64)) -> f64 {
+        let outermost = path.is_empty();
+        let size = extent(block, outermost);
         let framed = block.is_group() && !outermost;
         if framed || !block.is_group() {
-            let rect = Rect { x, y: axis - all.axis, w: all.width, h: all.height };
-            self.shapes.push(Shape { spot: spot.clone(), rect, is_frame: framed });
+            let rect = Rect { x, y: axis - size.axis, w: size.width, h: size.height };
+            self.shapes.push(Shape { spot: path.clone(), rect, is_frame: framed });
         }
         let pad = if framed { FRAME_PADDING } else { 0.0 };
-        let (start, end) = (x + pad, x + all.width - pad);
+        let (start, end) = (x + pad, x + size.width - pad);
         if framed {
             self.wires.push(vec![(x, axis), (start, axis)]);
-            self.wires.push(vec![(end, axis), (x + all.width, axis)]);
+            self.wires.push(vec![(end, axis), (x + size.width, axis)]);
         }
         match &block.kind {
             Kind::Series(blocks) => {
                 let mut at = start;
-                for (index, one) in blocks.iter().enumerate() {
-                    spot.push(index);
-                    let left = self.place(one, spot, (at, axis));
-                    spot.pop();
-                    at = left + GAP_X;
+                for (index, child) in blocks.iter().enumerate() {
+                    path.push(index);
+                    let exit_x = self.place(child, path, (at, axis));
+                    path.pop();
+                    at = exit_x + GAP_X;
                     if index + 1 < blocks.len() {
-                        self.wires.push(vec![(left, axis), (at, axis)]);
+                        self.wires.push(vec![(exit_x, axis), (at, axis)]);
                     }
                 }
             }
             Kind::Parallel { needed, blocks } => {
-                let mut y = axis - all.axis + if framed { TITLE_HEIGHT } else { 0.0 };
+                let mut y = axis - size.axis + if framed { TITLE_HEIGHT } else { 0.0 };
                 let join = end - JOIN_WIDTH + SPLIT_WIDTH;
-                for (index, one) in blocks.iter().enumerate() {
-                    let own = extent(one, false);
+                for (index, child) in blocks.iter().enumerate() {
+                    let branch = extent(child, false);
                     // Center each branch between the split and the join.
                     let free = end - JOIN_WIDTH - (start + SPLIT_WIDTH);
-                    let from = start + SPLIT_WIDTH + (free - own.width) / 2.0;
-                    let own_axis = y + own.axis;
-                    spot.push(index);
-                    let left = self.place(one, spot, (from, own_axis));
-                    spot.pop();
-                    let parts = start + SPLIT_WIDTH / 2.0;
-                    self.wires.push(vec![(start, axis), (parts, axis), (parts, own_axis), (from, own_axis)]);
+                    let from = start + SPLIT_WIDTH + (free - branch.width) / 2.0;
+                    let branch_axis = y + branch.axis;
+                    path.push(index);
+                    let exit_x = self.place(child, path, (from, branch_axis));
+                    path.pop();
+                    let split_x = start + SPLIT_WIDTH / 2.0;
+                    self.wires.push(vec![(start, axis), (split_x, axis), (split_x, branch_axis), (from, branch_axis)]);
                     self.wires.push(vec![
-                        (left, own_axis),
-                        (join - SPLIT_WIDTH / 2.0, own_axis),
+                        (exit_x, branch_axis),
+                        (join - SPLIT_WIDTH / 2.0, branch_axis),
                         (join - SPLIT_WIDTH / 2.0, axis),
                         (end, axis),
                     ]);
-                    y += own.height + GAP_Y;
+                    y += branch.height + GAP_Y;
                 }
                 self.marks.push((
                     (end - (JOIN_WIDTH - SPLIT_WIDTH / 2.0) / 2.0 + 2.0, axis),
@@ -181,32 +181,33 @@ impl DiagramLayout {
             }
             _ => {}
         }
-        x + all.width
+        x + size.width
     }
 
     /// Returns the shape of a block.
-    pub fn shape(&self, spot: &[usize]) -> Option<&Shape> {
-        self.shapes.iter().find(|shape| shape.spot == spot)
+    pub fn shape(&self, path: &[usize]) -> Option<&Shape> {
+        self.shapes.iter().find(|shape| shape.spot == path)
     }
 
     /// Returns the block that an arrow key selects.
     pub fn towards(&self, from: &[usize], direction: Direction) -> Option<BlockPath> {
-        let Some(here) = self.shape(from) else { return self.shapes.first().map(|shape| shape.spot.clone()) };
+        let Some(current) = self.shape(from) else { return self.shapes.first().map(|shape| shape.spot.clone()) };
         let inside = |outer: &[usize], inner: &[usize]| inner.len() > outer.len() && inner.starts_with(outer);
-        if direction == Direction::Down && here.is_frame {
+        if direction == Direction::Down && current.is_frame {
             return self.shapes.iter().find(|shape| inside(from, &shape.spot)).map(|shape| shape.spot.clone());
         }
         let middle = |rect: Rect| (rect.x + rect.w / 2.0, rect.y + rect.h / 2.0);
-        let (x, y) = middle(here.rect);
+        let (x, y) = middle(current.rect);
         let distance = |other: &Shape| -> Option<f64> {
             let (to_x, to_y) = middle(other.rect);
             let (along, aside) = match direction {
-                Direction::Left => (here.rect.x - other.rect.right(), (to_y - y).abs()),
-                Direction::Right => (other.rect.x - here.rect.right(), (to_y - y).abs()),
-                Direction::Up => (here.rect.y - other.rect.bottom(), (to_x - x).abs()),
-                Direction::Down => (other.rect.y - here.rect.bottom(), (to_x - x).abs()),
+                Direction::Left => (current.rect.x - other.rect.right(), (to_y - y).abs()),
+                Direction::Right => (other.rect.x - current.rect.right(), (to_y - y).abs()),
+                Direction::Up => (current.rect.y - other.rect.bottom(), (to_x - x).abs()),
+                Direction::Down => (other.rect.y - current.rect.bottom(), (to_x - x).abs()),
             };
-            let limit = if matches!(direction, Direction::Up | Direction::Down) { here.rect.w } else { f64::INFINITY };
+            let limit =
+                if matches!(direction, Direction::Up | Direction::Down) { current.rect.w } else { f64::INFINITY };
             (along >= 0.0 && aside <= limit).then_some(along + 2.0 * aside)
         };
         let parts = self.shapes.iter().filter(|shape| !shape.is_frame && !inside(from, &shape.spot));
@@ -216,7 +217,7 @@ impl DiagramLayout {
             // Select the enclosing frame if no block inside it is above this one.
             (Direction::Up, nearest) => {
                 let outer = &from[..from.len().saturating_sub(1)];
-                let within = nearest.filter(|spot| outer.is_empty() || inside(outer, spot));
+                let within = nearest.filter(|path| outer.is_empty() || inside(outer, path));
                 within.or_else(|| self.shape(outer).map(|shape| shape.spot.clone()))
             }
             (_, nearest) => nearest,
@@ -272,24 +273,28 @@ mod tests {
         for root in [example(Lang::En), zones(), Block::part("alone", 1.0, 1.0), Block::series("", vec![])] {
             let layout = DiagramLayout::of(&root);
             let page = Rect { x: 0.0, y: 0.0, w: layout.width, h: layout.height };
-            for one in &layout.shapes {
-                let rect = one.rect;
-                assert!(rect.x >= 0.0 && rect.y >= 0.0 && rect.right() <= page.w && rect.bottom() <= page.h, "{one:?}");
-                for other in layout.shapes.iter().filter(|other| other.spot != one.spot) {
-                    let within = other.spot.starts_with(&one.spot);
+            for shape in &layout.shapes {
+                let rect = shape.rect;
+                assert!(
+                    rect.x >= 0.0 && rect.y >= 0.0 && rect.right() <= page.w && rect.bottom() <= page.h,
+                    "{shape:?}"
+                );
+                for other in layout.shapes.iter().filter(|other| other.spot != shape.spot) {
+                    let within = other.spot.starts_with(&shape.spot);
                     let outside = other.rect.x < rect.x
                         || other.rect.right() > rect.right()
                         || other.rect.bottom() > rect.bottom();
-                    assert!(!within || !outside, "{other:?} sticks out of {one:?}");
-                    let apart = within || one.spot.starts_with(&other.spot) || !overlap(rect, other.rect);
-                    assert!(apart, "{one:?} and {other:?}");
+                    assert!(!within || !outside, "{other:?} sticks out of {shape:?}");
+                    let apart = within || shape.spot.starts_with(&other.spot) || !overlap(rect, other.rect);
+                    assert!(apart, "{shape:?} and {other:?}");
                 }
             }
             let points = layout.wires.iter().flatten();
             assert!(points.into_iter().all(|(x, y)| *x >= 0.0 && *y >= 0.0 && *x <= page.w && *y <= page.h));
             for wire in &layout.wires {
-                let straight =
-                    wire.windows(2).all(|two| (two[0].0 - two[1].0).abs() < 0.01 || (two[0].1 - two[1].1).abs() < 0.01);
+                let straight = wire
+                    .windows(2)
+                    .all(|pair| (pair[0].0 - pair[1].0).abs() < 0.01 || (pair[0].1 - pair[1].1).abs() < 0.01);
                 assert!(straight, "{wire:?}");
             }
         }
@@ -298,7 +303,7 @@ mod tests {
     #[test]
     fn every_parallel_group_has_a_label() {
         let layout = DiagramLayout::of(&example(Lang::En));
-        let labels: Vec<_> = layout.marks.iter().map(|(_, needed, of)| (*needed, *of)).collect();
+        let labels: Vec<_> = layout.marks.iter().map(|(_, needed, total)| (*needed, *total)).collect();
         assert_eq!(labels, [(1, 2), (2, 3)]);
     }
 
@@ -308,10 +313,10 @@ mod tests {
             let layout = DiagramLayout::of(&root);
             let mut reached = vec![layout.shapes[0].spot.clone()];
             let mut next = 0;
-            while let Some(spot) = reached.get(next).cloned() {
+            while let Some(path) = reached.get(next).cloned() {
                 for direction in [Direction::Left, Direction::Right, Direction::Up, Direction::Down] {
-                    let there = layout.towards(&spot, direction);
-                    reached.extend(there.filter(|there| !reached.contains(there)));
+                    let neighbor = layout.towards(&path, direction);
+                    reached.extend(neighbor.filter(|neighbor| !reached.contains(neighbor)));
                 }
                 next += 1;
             }

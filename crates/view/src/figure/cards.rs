@@ -49,17 +49,23 @@ impl Scene<'_> {
         };
         if !world.config().shape().has_roles() {
             let workers = pool_workers(world);
-            return workers.iter().map(|it| card(it.machine, formatter.worker(it), Body::Load(slots(it)))).collect();
+            return workers
+                .iter()
+                .map(|view| card(view.machine, formatter.worker(view), Body::Load(slots(view))))
+                .collect();
         }
         if world.config().shards() > 1 {
-            let shards = |it: &crate::cluster::WorkerView| {
-                Body::Shards(it.shards.iter().map(|shard| (shard.shard, shard.hold)).collect())
+            let shards = |view: &crate::cluster::WorkerView| {
+                Body::Shards(view.shards.iter().map(|shard| (shard.shard, shard.hold)).collect())
             };
-            return workers(world).iter().map(|it| card(it.machine, formatter.holder(it), shards(it))).collect();
+            return workers(world)
+                .iter()
+                .map(|view| card(view.machine, formatter.holder(view), shards(view)))
+                .collect();
         }
         let window = window(leading_log(world));
         let nodes = nodes(player);
-        nodes.iter().map(|it| card(it.machine, formatter.node(it), Body::Log(cells(&window, it.log)))).collect()
+        nodes.iter().map(|view| card(view.machine, formatter.node(view), Body::Log(cells(&window, view.log)))).collect()
     }
 
     /// Returns the text of a manager member's box.

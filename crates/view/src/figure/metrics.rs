@@ -64,7 +64,10 @@ fn rows(player: &Player, metrics: &Metrics, options: &FigureOptions) -> Vec<(Lab
     let time = |label: Label, us: Option<Micros>| us.map(|us| (label, duration(lang, us), false));
     let plain = |label: Label, number: u64| (label, count(number), false);
     let loss = |label: Label, number: u64| (number > 0).then(|| (label, count(number), true));
-    let share = metrics.availability.requests.map(|it| (f.by_requests, percent(lang, it.good, it.all), false));
+    let share = metrics
+        .availability
+        .requests
+        .map(|requests| (f.by_requests, percent(lang, requests.good, requests.all), false));
     let downtime_us = player.metrics_recorder().counted_downtime_us(player.now());
     let downtime = if downtime_us == 0 { length(lang, 0) } else { duration(lang, downtime_us) };
     let rows = [

@@ -111,10 +111,10 @@ fn title_and_time(player: &Player, options: &FigureOptions) -> String {
 
 /// Draws the title and the time at the top of a figure. `scale` is the font size relative to the stage figure.
 fn caption(svg: &mut Svg, player: &Player, width: f64, scale: f64) {
-    let (margin, y, word) = (18.0 * scale, 27.0 * scale, TextStyle::bold(17.0 * scale, "--ink"));
+    let (margin, y, style) = (18.0 * scale, 27.0 * scale, TextStyle::bold(17.0 * scale, "--ink"));
     let title = heading(player, svg.options);
-    svg.text(Point::new(margin, y), width - 2.0 * margin - 130.0 * scale, word, &title);
-    let time = TextStyle { colour: "--muted", ..word }.to_the_left();
+    svg.text(Point::new(margin, y), width - 2.0 * margin - 130.0 * scale, style, &title);
+    let time = TextStyle { colour: "--muted", ..style }.to_the_left();
     svg.text(Point::new(width - margin, y), 120.0 * scale, time, &clock(player.now().us()));
 }
 

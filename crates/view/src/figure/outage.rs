@@ -35,10 +35,10 @@ pub fn outage(player: &Player, options: &FigureOptions) -> String {
     let shown = parts(lang, &us);
     let named = phases.iter().filter(|(_, us)| *us > 0).count() as f64;
     let height = BAR.bottom() + 46.0 + named * ROW;
-    let what = if incident.open() { t.this_outage } else { t.last_outage };
-    let mut svg = Svg::new(options, WIDTH, height, &format!("{title}. {what}, {}", shown[0]));
+    let heading = if incident.open() { t.this_outage } else { t.last_outage };
+    let mut svg = Svg::new(options, WIDTH, height, &format!("{title}. {heading}, {}", shown[0]));
     caption(&mut svg, player, WIDTH, 1.0);
-    svg.text(Point::new(MARGIN, 70.0), BAR.w - 320.0, TextStyle::bold(20.0, "--ink"), what);
+    svg.text(Point::new(MARGIN, 70.0), BAR.w - 320.0, TextStyle::bold(20.0, "--ink"), heading);
     let summary = format!("{} · {}", shown[0], cause(lang, incident.cause).name);
     svg.text(Point::new(BAR.right(), 70.0), 300.0, TextStyle::bold(20.0, "--ink").to_the_left(), &summary);
 
@@ -54,9 +54,9 @@ pub fn outage(player: &Player, options: &FigureOptions) -> String {
         let middle = Point::new(x + w / 2.0, BAR.y + BAR.h / 2.0);
         // A narrow segment is labeled only in the legend.
         if w > 74.0 {
-            let of = TextStyle::bold(14.0, "--on-phase").centred();
-            svg.text(Point::new(middle.x, middle.y - 3.0), w - 8.0, of, phases[part.phase].0.name);
-            svg.text(Point::new(middle.x, middle.y + 15.0), w - 8.0, of, &shown[part.phase + 1]);
+            let style = TextStyle::bold(14.0, "--on-phase").centred();
+            svg.text(Point::new(middle.x, middle.y - 3.0), w - 8.0, style, phases[part.phase].0.name);
+            svg.text(Point::new(middle.x, middle.y + 15.0), w - 8.0, style, &shown[part.phase + 1]);
         }
         x += w;
     }

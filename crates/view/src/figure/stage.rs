@@ -44,12 +44,12 @@ pub fn stage(player: &Player, options: &FigureOptions) -> String {
     svg.open_group(0.0, HEADER_HEIGHT);
     let scene = Scene { player, stage: &stage, names: &names, options };
     scene.wires(&mut svg);
-    for place in &stage.places {
-        scene.helper(place, &mut svg);
+    for placement in &stage.places {
+        scene.helper(placement, &mut svg);
     }
     scene.hub(&mut svg);
-    for one in scene.cards() {
-        card(&one, stage.density, &mut svg);
+    for node_card in scene.cards() {
+        card(&node_card, stage.density, &mut svg);
     }
     let shapes = scene.messages(&mut svg);
     svg.close_group();
@@ -133,26 +133,26 @@ impl Scene<'_> {
     }
 
     /// Draws a machine that isn't a data node.
-    fn helper(&self, at: &Placement, svg: &mut Svg) {
+    fn helper(&self, placement: &Placement, svg: &mut Svg) {
         let lang = self.options.lang;
-        let health = Health::of(self.player.world().machine(at.machine).status());
-        let name = self.names.heading(lang, at.machine);
-        match at.part {
+        let health = Health::of(self.player.world().machine(placement.machine).status());
+        let name = self.names.heading(lang, placement.machine);
+        match placement.part {
             Part::Data(_) => {}
             Part::Client(_) => {
                 let colour = if health == Health::Up { "--muted" } else { "--down" };
-                let (x, y) = (at.rect.x + at.rect.w / 2.0, at.rect.y);
+                let (x, y) = (placement.rect.x + placement.rect.w / 2.0, placement.rect.y);
                 let screen = Rect::centred(x, y + 3.0, 26.0, 16.0);
                 svg.rect(screen, 2.0, Paint::fill("--surface").framed(colour, 1.7));
                 svg.path(
                     &view::Path::line(Point::new(x - 5.0, y + 23.0), Point::new(x + 5.0, y + 23.0)).d,
                     Paint::line(colour, 1.7),
                 );
-                svg.text(Point::new(x, y + 40.0), at.rect.w, TextStyle::plain(13.0, colour).centred(), &name);
+                svg.text(Point::new(x, y + 40.0), placement.rect.w, TextStyle::plain(13.0, colour).centred(), &name);
             }
             Part::Member(_) => {
-                let text = self.member(at.machine, at.rect.w);
-                small_card(at.rect, (&name, text.badge.word, &text.line), text.badge.tone, svg);
+                let text = self.member(placement.machine, placement.rect.w);
+                small_card(placement.rect, (&name, text.badge.word, &text.line), text.badge.tone, svg);
             }
             part => {
                 let t = lang.texts();
@@ -169,15 +169,15 @@ impl Scene<'_> {
                     Health::Down => Tone::Down,
                 };
                 let name = if kind.is_empty() { name } else { format!("{kind} {name}") };
-                small_card(at.rect, (&name, "", &self.status_line(at, health)), tone, svg);
+                small_card(placement.rect, (&name, "", &self.status_line(placement, health)), tone, svg);
             }
         }
     }
 
     /// Returns the status line of a helper machine.
-    fn status_line(&self, at: &Placement, health: Health) -> String {
+    fn status_line(&self, placement: &Placement, health: Health) -> String {
         let (world, lang, names) = (self.player.world(), self.options.lang, self.names);
-        let machine = world.machine(at.machine);
+        let machine = world.machine(placement.machine);
         let state = status(lang, machine.status()).to_owned();
         let name = |to: Option<MachineId>| to.map(|to| names.name(lang, to));
         let Some(process) = machine.process().filter(|_| health == Health::Up) else { return state };
@@ -199,8 +199,8 @@ impl Scene<'_> {
             _ if !world.config().shape().has_roles() => {
                 ha_lab_systems::ha::pool::inspect::load(world).map_or(state, |load| pool::load(lang, load))
             }
-            _ if matches!(at.part, Part::Balancer(_)) => {
-                let to = (1..).zip(routes(world, at.machine));
+            _ if matches!(placement.part, Part::Balancer(_)) => {
+                let to = (1..).zip(routes(world, placement.machine));
                 let to = to.map(|(shard, (_, to))| format!("{shard} → {}", name(to).unwrap_or_else(|| "?".to_owned())));
                 to.collect::<Vec<_>>().join(" · ")
             }
@@ -278,19 +278,19 @@ fn card(Card { rect, name, text, body: inside }: &Card, density: Density, svg: &
     let (left, max_width) = (x + 11.0, w - 22.0);
     let bold = TextStyle::bold(if density == Density::Full { 18.0 } else { 16.0 }, "--ink");
     // The badge goes beside the name, or below it on a narrow card.
-    let word = TextStyle::bold(12.5, ink);
-    let wanted = width(text.badge.word, word) + 14.0;
+    let style = TextStyle::bold(12.5, ink);
+    let badge_width = width(text.badge.word, style) + 14.0;
     let badge = if density == Density::Chip {
         svg.text(Point::new(left, y + 26.0), max_width, bold, name);
-        Rect { x: left, y: y + 36.0, w: wanted.min(max_width), h: 20.0 }
+        Rect { x: left, y: y + 36.0, w: badge_width.min(max_width), h: 20.0 }
     } else {
-        svg.text(Point::new(left, y + 26.0), max_width - wanted.min(max_width / 2.0) - 8.0, bold, name);
-        let wanted = wanted.min((max_width - width(name, bold) - 8.0).max(max_width / 2.0));
-        Rect { x: left + max_width - wanted, y: y + 10.0, w: wanted, h: 20.0 }
+        svg.text(Point::new(left, y + 26.0), max_width - badge_width.min(max_width / 2.0) - 8.0, bold, name);
+        let badge_width = badge_width.min((max_width - width(name, bold) - 8.0).max(max_width / 2.0));
+        Rect { x: left + max_width - badge_width, y: y + 10.0, w: badge_width, h: 20.0 }
     };
     svg.rect(badge, 5.0, Paint::fill(soft));
     let middle = Point::new(badge.x + badge.w / 2.0, badge.y + 14.5);
-    svg.text(middle, badge.w - 6.0, word.centred(), text.badge.word);
+    svg.text(middle, badge.w - 6.0, style.centred(), text.badge.word);
     let line = TextStyle::plain(13.0, if tone == Tone::Down { "--ink" } else { "--muted" });
     match density {
         Density::Full => svg.lines(Point::new(left, y + 54.0), (max_width, 2), line, &text.line),
@@ -298,25 +298,25 @@ fn card(Card { rect, name, text, body: inside }: &Card, density: Density, svg: &
         Density::Chip => 0,
     };
     let end = TextStyle::plain(12.5, "--muted");
-    let [one, two] = &text.ends;
-    let stacked = width(one, end) + width(two, end) + 8.0 > max_width;
+    let [left_text, right_text] = &text.ends;
+    let stacked = width(left_text, end) + width(right_text, end) + 8.0 > max_width;
     let bottom = y + h - 14.0;
-    svg.text(Point::new(left, bottom - if stacked { 17.0 } else { 0.0 }), max_width, end, one);
+    svg.text(Point::new(left, bottom - if stacked { 17.0 } else { 0.0 }), max_width, end, left_text);
     if stacked {
-        svg.text(Point::new(left, bottom), max_width, end, two);
+        svg.text(Point::new(left, bottom), max_width, end, right_text);
     } else {
-        svg.text(Point::new(left + max_width, bottom), max_width, end.to_the_left(), two);
+        svg.text(Point::new(left + max_width, bottom), max_width, end.to_the_left(), right_text);
     }
     let top = bottom - if density == Density::Full { 52.0 } else { 50.0 };
     body(inside, Rect { x: left, y: top, w: max_width, h: 14.0 }, svg);
     // Warnings go on the left, and other flags on the right.
     for flag in text.flags.into_iter().flatten() {
         let ink = if flag.is_bad { "--surface" } else { "--on-accent" };
-        let word = TextStyle::bold(12.0, ink);
-        let w = (width(flag.word, word) + 14.0).min(max_width);
+        let style = TextStyle::bold(12.0, ink);
+        let w = (width(flag.word, style) + 14.0).min(max_width);
         let rect = Rect { x: if flag.is_bad { left } else { left + max_width - w }, y: y - 11.0, w, h: 19.0 };
         svg.rect(rect, 5.0, Paint::fill(if flag.is_bad { "--down" } else { "--accent" }));
-        svg.text(Point::new(rect.x + 7.0, rect.y + 14.0), rect.w - 12.0, word, flag.word);
+        svg.text(Point::new(rect.x + 7.0, rect.y + 14.0), rect.w - 12.0, style, flag.word);
     }
 }
 
@@ -338,9 +338,9 @@ fn body(body: &Body, at: Rect, svg: &mut Svg) {
                 Cell::Empty => Paint::fill("--line"),
             })
             .collect()),
-        Body::Load(places) => bar(places
+        Body::Load(slots) => bar(slots
             .iter()
-            .map(|place| match place {
+            .map(|slot| match slot {
                 Slot::Busy => Paint::fill("--repl"),
                 Slot::Taken => Paint::fill("--warn-line"),
                 Slot::Idle => Paint::fill("--surface").framed("--edge", 1.0),
@@ -348,8 +348,8 @@ fn body(body: &Body, at: Rect, svg: &mut Svg) {
             })
             .collect()),
         Body::Shards(shards) => {
-            for (index, (shard, hold)) in shards.iter().enumerate() {
-                let (round, paint, ink) = match hold {
+            for (index, (shard, role)) in shards.iter().enumerate() {
+                let (round, paint, ink) = match role {
                     ShardRole::Owner => (4.0, Paint::fill("--accent"), "--on-accent"),
                     ShardRole::Opening => (4.0, Paint::fill("--vote-soft").framed("--vote", 1.5), "--vote"),
                     ShardRole::HandingOver => (4.0, Paint::fill("--accent-soft").framed("--accent", 1.5), "--accent"),
@@ -384,9 +384,9 @@ fn legend(shapes: &[Shape], at: Point, svg: &mut Svg) {
     ];
     let mut x = at.x;
     for (shape, tint, name) in all.into_iter().filter(|(shape, ..)| shapes.contains(shape)) {
-        let of = TextStyle::plain(12.5, "--muted");
+        let style = TextStyle::plain(12.5, "--muted");
         svg.mark(Point::new(x + 6.0, at.y - 4.5), Mark { shape, tint, size: 5.0 });
-        svg.text(Point::new(x + 16.0, at.y), 160.0, of, name);
-        x += 34.0 + width(name, of);
+        svg.text(Point::new(x + 16.0, at.y), 160.0, style, name);
+        x += 34.0 + width(name, style);
     }
 }

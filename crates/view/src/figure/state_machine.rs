@@ -22,9 +22,9 @@ pub fn diagram(player: &Player, machine: MachineId, options: &FigureOptions) -> 
     let (lang, content_width) = (options.lang, WIDTH - 2.0 * MARGIN);
     let name = names.heading(lang, machine);
     let states = StateMachine::of(player, &names, machine, content_width);
-    let state = states.as_ref().and_then(|it| Some(it.name(lang, it.here?)));
+    let state = states.as_ref().and_then(|states| Some(states.name(lang, states.here?)));
     let state = state.unwrap_or_else(|| status(lang, player.world().machine(machine).status()));
-    let height = TOP + states.as_ref().map_or(26.0, |it| it.diagram.height + 8.0);
+    let height = TOP + states.as_ref().map_or(26.0, |states| states.diagram.height + 8.0);
     let mut svg = Svg::new(options, WIDTH, height, &format!("{}. {name}: {state}", title_and_time(player, options)));
     caption(&mut svg, player, WIDTH, 0.5);
     svg.text(Point::new(MARGIN, 36.0), content_width, TextStyle::bold(12.0, "--ink"), &format!("{name} · {state}"));
@@ -47,9 +47,9 @@ pub fn diagram(player: &Player, machine: MachineId, options: &FigureOptions) -> 
         let (fill, edge, ink) =
             if is_current { ("--accent", "--accent", "--on-accent") } else { ("--surface", "--edge", "--ink") };
         svg.rect(*rect, 7.0, Paint::fill(fill).framed(edge, 1.0));
-        let word = TextStyle { bold: is_current, ..TextStyle::plain(10.5, ink) }.centred();
+        let style = TextStyle { bold: is_current, ..TextStyle::plain(10.5, ink) }.centred();
         let middle = Point::new(rect.x + rect.w / 2.0, rect.y + rect.h / 2.0 + 3.7);
-        svg.text(middle, rect.w - 4.0, word, states.name(lang, *state));
+        svg.text(middle, rect.w - 4.0, style, states.name(lang, *state));
     }
     svg.close_group();
     svg.finish()

@@ -20,7 +20,7 @@ fn every_built_in_scenario_can_be_drawn() {
             let options = FigureOptions { lang, palette, width, height };
             let machines = player.world().config().layout.parts();
             let machine = machines[number % machines.len()].0;
-            for svg in FigureKind::ALL.map(|what| what.draw(&player, machine, &options)) {
+            for svg in FigureKind::ALL.map(|kind| kind.draw(&player, machine, &options)) {
                 assert!(!svg.contains("NaN") && !svg.contains("inf"), "{}", preset.name);
                 assert!(!svg.contains("\"#000\""), "{}: a colour that the style sheet lacks", preset.name);
             }
@@ -40,11 +40,11 @@ fn long_text_is_truncated_or_wrapped() {
     use super::svg::{Svg, TextStyle, width};
     use crate::Point;
     let options = FigureOptions { lang: Lang::Zh, palette: Palette::of(STYLES, false), width: 100.0, height: 100.0 };
-    let of = TextStyle::plain(10.0, "--ink");
-    assert!((width("主节点", of) - 30.0).abs() < 1e-9);
+    let style = TextStyle::plain(10.0, "--ink");
+    assert!((width("主节点", style) - 30.0).abs() < 1e-9);
     let mut svg = Svg::new(&options, 100.0, 100.0, "");
-    svg.text(Point::new(0.0, 10.0), 60.0, of, "主节点已经宕机，没有谁察觉");
-    assert_eq!(svg.lines(Point::new(0.0, 20.0), (60.0, 2), of, "主节点已经宕机，没有谁察觉"), 2);
+    svg.text(Point::new(0.0, 10.0), 60.0, style, "主节点已经宕机，没有谁察觉");
+    assert_eq!(svg.lines(Point::new(0.0, 20.0), (60.0, 2), style, "主节点已经宕机，没有谁察觉"), 2);
     let svg = svg.finish();
     assert!(svg.contains(">主节点已经…<") && svg.contains(">主节点已经宕<"), "{svg}");
 }

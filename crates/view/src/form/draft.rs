@@ -69,8 +69,8 @@ impl Draft {
         if !self.is_object {
             return;
         }
-        if let Some(place) = self.document.pointer_mut(pointer) {
-            *place = value;
+        if let Some(slot) = self.document.pointer_mut(pointer) {
+            *slot = value;
             self.document = with_omitted_options(std::mem::take(&mut self.document));
             self.document_changed();
         }
@@ -146,7 +146,7 @@ mod tests {
     #[test]
     fn a_preset_lists_what_it_replaced_until_the_next_change() {
         let preset =
-            |name: &str| ha_lab_engine::scenario::timings::timings().iter().find(|one| one.name == name).unwrap();
+            |name: &str| ha_lab_engine::scenario::timings::timings().iter().find(|timing| timing.name == name).unwrap();
         let (patroni, etcd) = (preset("patroni"), preset("etcd"));
         let mut draft = Draft::of(&Scenario::default());
         draft.set("/system/master_standby/replication/mode", json!("sync"));

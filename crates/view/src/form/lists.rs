@@ -28,11 +28,11 @@ pub fn toggled(document: &Value, field: &Field, index: usize) -> Option<(String,
     let mut changed = document.clone();
     let set = changed.pointer_mut(&field.pointer)?.as_array_mut()?;
     let old_len = set.len();
-    set.retain(|one| one != machine);
+    set.retain(|member| member != machine);
     if set.len() == old_len {
         let others = among.as_ref().and_then(|among| changed.pointer_mut(among)).and_then(Value::as_array_mut);
         for other in others.into_iter().flatten().filter_map(Value::as_array_mut) {
-            other.retain(|one| one != machine);
+            other.retain(|member| member != machine);
         }
         changed.pointer_mut(&field.pointer)?.as_array_mut()?.push(machine.clone());
     }

@@ -34,8 +34,10 @@ impl Form<'_> {
         let before = self.fields.len();
         let (part, all) = options_at(at);
         let shown: Vec<&options::Field> = match which {
-            Which::Only(names) => names.iter().filter_map(|name| all.iter().find(|one| one.name == *name)).collect(),
-            Which::AllBut(names) => all.iter().filter(|one| !names.contains(&one.name)).collect(),
+            Which::Only(names) => {
+                names.iter().filter_map(|name| all.iter().find(|option| option.name == *name)).collect()
+            }
+            Which::AllBut(names) => all.iter().filter(|option| !names.contains(&option.name)).collect(),
         };
         for option in shown {
             self.option(at, part, option, inner);

@@ -48,7 +48,7 @@ fn is_shown(document: &Value, leaf: &str, fields: &[Field]) -> bool {
                 && document
                     .pointer(&field.pointer)
                     .and_then(Value::as_array)
-                    .is_some_and(|set| set.iter().all(|one| is_one_of(choices, one)))
+                    .is_some_and(|set| set.iter().all(|member| is_one_of(choices, member)))
         }
         Control::Choice(choices) if field.pointer == parent => {
             let value = &document.pointer(parent).unwrap();
@@ -86,7 +86,7 @@ fn test_documents() -> impl Iterator<Item = (&'static str, Value)> {
 fn is_offered(document: &Value, leaf: &str) -> bool {
     let ensembles = ["/system/cluster/manager/zookeeper", "/system/master_standby/decision/manager/ensemble/zookeeper"];
     match leaf {
-        _ if leaf.starts_with("/machines/jvm") => ensembles.iter().any(|place| document.pointer(place).is_some()),
+        _ if leaf.starts_with("/machines/jvm") => ensembles.iter().any(|path| document.pointer(path).is_some()),
         _ if leaf.ends_with("/announce_again_us") => document["router"] == "vip",
         _ => true,
     }
@@ -104,7 +104,7 @@ fn every_value_of_every_built_in_scenario_has_a_field() {
         hidden.retain(|leaf| local || !spread.iter().any(|end| leaf.ends_with(end)));
         let ruled_out = ["/backup", "/fencing/lease", "/fencing/stonith", "/failback_after_us"];
         let decision = document.pointer("/system/master_standby/decision");
-        let managed = decision.is_some_and(|it| it.get("manager").or(it.get("sentinels")).is_some());
+        let managed = decision.is_some_and(|decision| decision.get("manager").or(decision.get("sentinels")).is_some());
         hidden.retain(|leaf| !(managed && ruled_out.iter().any(|end| leaf.ends_with(end))));
         hidden.retain(|leaf| is_offered(&document, leaf));
         assert!(hidden.is_empty(), "{name}: {hidden:?}");
@@ -122,7 +122,8 @@ fn every_field_shows_its_value() {
                 Control::Text(_) => value.is_string(),
                 Control::Choice(choices) => chosen(choices, value).is_some(),
                 Control::Set(choices, _) => {
-                    let holds = |one: &Value| choices.iter().filter(|choice| choice.contents == *one).count() == 1;
+                    let holds =
+                        |member: &Value| choices.iter().filter(|choice| choice.contents == *member).count() == 1;
                     value.as_array().unwrap().iter().all(holds)
                 }
                 Control::Present(_) | Control::List(_) | Control::Item(_) => true,
@@ -202,8 +203,9 @@ fn clusters() -> Vec<Value> {
     let zookeeper = Cluster { manager: Manager::Zookeeper(Zookeeper::default()), ..Cluster::default() };
     let decision = Decision::Manager(ManagerLease::default());
     let pair = Setup::MasterStandby(MasterStandby { decision, ..MasterStandby::default() });
-    let of = |system| to_value(&Scenario { system, ..Scenario::default() });
-    let mut all = vec![of(pair), of(Setup::Cluster(etcd)), of(Setup::Cluster(zookeeper))];
+    let document_with = |system| to_value(&Scenario { system, ..Scenario::default() });
+    let mut all =
+        vec![document_with(pair), document_with(Setup::Cluster(etcd)), document_with(Setup::Cluster(zookeeper))];
     for cluster in &mut all[1..] {
         cluster.as_object_mut().unwrap().remove("router"); // it has balancers
         cluster["system"]["cluster"]["reads"] = json!("local"); // enables the balancing options
@@ -249,7 +251,8 @@ fn every_choice_in_a_schedule_is_valid() {
                 // Choosing the machine at the other end of a link is the only expected error.
                 let is_end =
                     ["/from", "/to", "/between/0", "/between/1"].iter().any(|end| field.pointer.ends_with(end));
-                let is_fine = problems.iter().all(|one| is_end && one.expected.to_string() == "two different machines");
+                let is_fine =
+                    problems.iter().all(|problem| is_end && problem.expected.to_string() == "two different machines");
                 assert!(is_fine, "{name}: {} = {}: {problems:?}", field.pointer, choice.contents);
             }
         }
@@ -262,14 +265,14 @@ fn changing_an_action_keeps_its_target() {
     document["faults"]["scheduled"] = json!([{ "at_us": 1_000_000, "do": { "freeze": { "on": { "node": 1 } } } }]);
     let choose = |document: &Value, tag: &str| {
         let shown = fields(document, Page::Schedule, Lang::En);
-        let what = shown.iter().find(|field| field.pointer == "/faults/scheduled/0/do").unwrap();
-        let Control::Choice(choices) = &what.control else { panic!("a choice") };
+        let action_field = shown.iter().find(|field| field.pointer == "/faults/scheduled/0/do").unwrap();
+        let Control::Choice(choices) = &action_field.control else { panic!("a choice") };
         choices.iter().find(|choice| variant(&choice.contents) == tag).unwrap().contents.clone()
     };
     assert_eq!(choose(&document, "gray"), json!({ "gray": { "on": { "node": 1 }, "hang": false } }));
     assert_eq!(choose(&document, "cut")["cut"]["from"], json!({ "node": 1 }));
     document["faults"]["scheduled"][0]["do"] = json!({ "freeze": { "on": { "site": 0 } } });
-    assert_eq!(choose(&document, "gray")["gray"]["on"], json!("master"), "a site has no requests to fail");
+    assert_eq!(choose(&document, "gray")["gray"]["on"], json!("master"), "a client group can't have a gray failure");
 }
 
 #[test]
@@ -293,7 +296,7 @@ fn lists_grow_and_shrink_one_by_one() {
 }
 
 #[test]
-fn a_full_list_takes_no_more() {
+fn a_full_list_rejects_new_items() {
     let mut document = to_value(&Scenario::default());
     document["network"]["zones"] = json!([[], [], [], [], [], [], [], []]);
     let shown = fields(&document, Page::Machines, Lang::En);
@@ -311,8 +314,8 @@ fn a_machine_belongs_to_one_zone_only() {
         let matches = |field: &&Field| field.pointer == zone && matches!(field.control, Control::Set(..));
         let field = shown.iter().find(matches).unwrap();
         let Control::Set(choices, _) = &field.control else { unreachable!() };
-        let place = choices.iter().position(|choice| choice.name == name).unwrap();
-        let (at, value) = toggled(document, field, place).unwrap();
+        let index = choices.iter().position(|choice| choice.name == name).unwrap();
+        let (at, value) = toggled(document, field, index).unwrap();
         *document.pointer_mut(&at).unwrap() = value;
     };
     toggle(&mut document, "/network/zones/1", "A");
@@ -336,8 +339,8 @@ fn a_removed_machine_is_still_shown_where_it_is_used() {
     let all = all_fields(&document);
     let problems = parse(&document.to_string()).unwrap_err();
     assert_eq!(problems.0.len(), 2);
-    for one in &problems.0 {
-        let field = &all[field_of(&all, &one.path).unwrap_or_else(|| panic!("{}: at no field", one.path))];
+    for problem in &problems.0 {
+        let field = &all[field_of(&all, &problem.path).unwrap_or_else(|| panic!("{}: at no field", problem.path))];
         let (Control::Choice(choices) | Control::Set(choices, _)) = &field.control else { panic!("{field:?}") };
         assert_eq!(choices.last().unwrap().name, "C (not in this system)");
     }
@@ -369,7 +372,7 @@ fn an_error_is_shown_at_its_field() {
         document["faults"]["scheduled"] = scheduled;
         let problems = parse(&document.to_string()).unwrap_err();
         let shown = fields(&document, Page::Schedule, Lang::En);
-        let found = field_of(&shown, &problems.0[0].path).map(|place| shown[place].pointer.as_str());
+        let found = field_of(&shown, &problems.0[0].path).map(|index| shown[index].pointer.as_str());
         assert_eq!(found, Some(expected), "{problems}");
     }
     // An error nested deep inside a choice belongs to the tab that shows its field.
@@ -402,8 +405,8 @@ fn numbers_are_read_as_they_are_shown() {
         assert_eq!(unit.understood(text).as_deref(), understood, "'{text}'");
     }
     assert_eq!(Unit::Count.read("1.5"), json!("1.5"), "a count must be an integer");
-    let asked = Unit::Ms.not_read("1,500", Lang::En).unwrap();
-    assert!(asked.contains("1500") && asked.contains("1.5"), "{asked}");
+    let message = Unit::Ms.not_read("1,500", Lang::En).unwrap();
+    assert!(message.contains("1500") && message.contains("1.5"), "{message}");
     assert_eq!(Unit::Drift.show(&json!(-20_000)), "-0.02");
     assert_eq!(Unit::Seconds.between((0, 3_600_000_000), Lang::En), "a number from 0 to 3600 s");
     assert_eq!(Unit::Ppm.between((0, 1_000_000), Lang::Zh), "从 0 到 100% 的数字");

@@ -89,9 +89,9 @@ impl Unit {
 
     /// Parses typed text into a stored value. Invalid text is returned as a string, so that validation reports it.
     pub fn read(self, text: &str) -> Value {
-        let (quantity, places) = quantity(self);
+        let (quantity, decimals) = quantity(self);
         // The stored value must be an integer: 1.5 ms is valid, but 1.5 standbys is not.
-        let number = typed::read(text, quantity).ok().and_then(|number| number.shifted(places).whole());
+        let number = typed::read(text, quantity).ok().and_then(|number| number.shifted(decimals).whole());
         number.and_then(|number| i64::try_from(number).ok()).map_or_else(|| json!(text), |number| json!(number))
     }
 
@@ -101,7 +101,7 @@ impl Unit {
         (!typed::is_clearly(text, &shown)).then_some(shown)
     }
 
-    /// Explains error the text is not a number, if it is ambiguous, incomplete or has an invalid unit.
+    /// Explains why the text is not a number, if it is ambiguous, incomplete or has an invalid unit.
     pub fn not_read(self, text: &str, lang: Lang) -> Option<String> {
         let error = typed::read(text, quantity(self).0).err()?;
         (!matches!(error, NumberError::Empty | NumberError::NoNumber { .. })).then(|| not_read(lang, &error))

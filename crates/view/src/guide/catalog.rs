@@ -76,7 +76,8 @@ pub fn search(scenarios: &[Scenario]) -> Index {
     for question in questions() {
         for entry in &question.scenarios {
             let is_entry = |(_, (preset, _)): &(usize, (&Preset, &Scenario))| preset.name == entry.name;
-            let Some((place, (preset, scenario))) = presets().iter().zip(scenarios).enumerate().find(is_entry) else {
+            let Some((position, (preset, scenario))) = presets().iter().zip(scenarios).enumerate().find(is_entry)
+            else {
                 continue;
             };
             for (text, weight) in [
@@ -89,10 +90,10 @@ pub fn search(scenarios: &[Scenario]) -> Index {
                 (&scenario.story.en, 1.0),
                 (&scenario.story.zh, 1.0),
             ] {
-                index.add(place, text, weight);
+                index.add(position, text, weight);
             }
             for lang in Lang::ALL {
-                index.add(place, topic(lang, preset.topic), 1.0);
+                index.add(position, topic(lang, preset.topic), 1.0);
             }
         }
     }
@@ -107,11 +108,11 @@ mod tests {
 
     #[test]
     fn every_built_in_scenario_is_in_the_catalog_once() {
-        let mut answered: Vec<&str> = entries().map(|entry| &*entry.name).collect();
+        let mut listed: Vec<&str> = entries().map(|entry| &*entry.name).collect();
         let mut built_in: Vec<&str> = presets().iter().map(|preset| preset.name).collect();
-        answered.sort_unstable();
+        listed.sort_unstable();
         built_in.sort_unstable();
-        assert_eq!(answered, built_in, "assets/questions.json lists each built-in scenario once");
+        assert_eq!(listed, built_in, "assets/questions.json lists each built-in scenario once");
         for entry in entries() {
             assert!((1..=3).contains(&entry.level), "{}: level {}", entry.name, entry.level);
             let is_chinese = |word: &str| word.chars().any(|letter| letter >= '\u{4e00}');
@@ -189,10 +190,10 @@ mod tests {
         let scenarios: Vec<Scenario> = presets().iter().map(|preset| parse(preset.json).unwrap()).collect();
         let index = search(&scenarios);
         let mut missed = Vec::new();
-        for (query, wanted) in QUERIES.iter().copied() {
-            let found: Vec<&str> = index.find(query).into_iter().map(|place| presets()[place].name).collect();
-            if !found.iter().take(3).any(|name| *name == wanted) {
-                missed.push(format!("“{query}” should find {wanted}, and finds {:?}", &found[..found.len().min(5)]));
+        for (query, expected) in QUERIES.iter().copied() {
+            let found: Vec<&str> = index.find(query).into_iter().map(|position| presets()[position].name).collect();
+            if !found.iter().take(3).any(|name| *name == expected) {
+                missed.push(format!("“{query}” should find {expected}, and finds {:?}", &found[..found.len().min(5)]));
             }
         }
         assert!(missed.is_empty(), "\n{}", missed.join("\n"));

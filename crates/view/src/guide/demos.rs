@@ -54,8 +54,8 @@ pub fn observe(scenario: &Scenario) -> DemoResult {
     let incidents = recorder.incidents();
     let shards = incidents.iter().map(|incident| incident.shard).max().map_or(0, |last| last + 1);
     let of_shard = |shard| {
-        let own = incidents.iter().filter(|incident| incident.shard == shard);
-        own.map(|incident| incident.outage_us(until)).sum::<Micros>()
+        let of_this_shard = incidents.iter().filter(|incident| incident.shard == shard);
+        of_this_shard.map(|incident| incident.outage_us(until)).sum::<Micros>()
     };
     let end = |ended: Option<SimTime>| ended.unwrap_or(until).us();
     DemoResult {
@@ -107,9 +107,9 @@ mod tests {
         let runs: Demos = serde_json::from_str(include_str!("../../../../assets/texts/one-machine-dies.json")).unwrap();
         let glossary = super::super::Glossary::parse(include_str!("../../../../assets/texts/glossary.json")).unwrap();
         assert!(runs.words.iter().all(|word| glossary.place(word).is_some()), "{:?}", runs.words);
-        for one in &runs.runs {
-            assert!(preset(&one.scenario).is_some(), "{}", one.scenario);
-            assert!(!one.shows.en.is_empty() && !one.shows.zh.is_empty(), "{}", one.scenario);
+        for demo in &runs.runs {
+            assert!(preset(&demo.scenario).is_some(), "{}", demo.scenario);
+            assert!(!demo.shows.en.is_empty() && !demo.shows.zh.is_empty(), "{}", demo.scenario);
         }
     }
 }

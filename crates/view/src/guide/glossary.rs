@@ -97,8 +97,8 @@ impl Glossary {
     /// wins.
     pub fn marks(&self, lang: Lang, text: &str) -> Rc<[TermMatch]> {
         let key = (lang == Lang::Zh, text.to_owned());
-        if let Some(known) = self.marked.borrow().get(&key) {
-            return Rc::clone(known);
+        if let Some(cached) = self.marked.borrow().get(&key) {
+            return Rc::clone(cached);
         }
         let marks: Rc<[TermMatch]> = self.scan(lang, text).into();
         let mut marked = self.marked.borrow_mut();
@@ -113,11 +113,11 @@ impl Glossary {
         // ASCII lowercasing keeps the byte offsets.
         let lowercase = text.to_ascii_lowercase();
         let mut found: Vec<TermMatch> = Vec::new();
-        for (term, known) in self.terms.iter().enumerate() {
-            for form in known.forms(lang) {
+        for (term, entry) in self.terms.iter().enumerate() {
+            for form in entry.forms(lang) {
                 let form = form.to_ascii_lowercase();
-                let places = lowercase.match_indices(&*form).map(|(start, _)| start..start + form.len());
-                found.extend(places.filter(|at| is_whole_word(&lowercase, at)).map(|at| TermMatch { at, term }));
+                let ranges = lowercase.match_indices(&*form).map(|(start, _)| start..start + form.len());
+                found.extend(ranges.filter(|at| is_whole_word(&lowercase, at)).map(|at| TermMatch { at, term }));
             }
         }
         sort::by_key(&mut found, |mark| (mark.at.start, usize::MAX - mark.at.end, mark.term));
@@ -141,15 +141,15 @@ impl Glossary {
 
     fn build_index(&self) -> Index {
         let mut index = Index::default();
-        for (place, term) in self.terms.iter().enumerate() {
+        for (position, term) in self.terms.iter().enumerate() {
             for form in Lang::ALL.into_iter().flat_map(|lang| term.forms(lang)) {
-                index.add(place, form, 5.0);
+                index.add(position, form, 5.0);
             }
             for name in term.called.values() {
-                index.add(place, name, 3.0);
+                index.add(position, name, 3.0);
             }
-            index.add(place, &term.text.en, 1.0);
-            index.add(place, &term.text.zh, 1.0);
+            index.add(position, &term.text.en, 1.0);
+            index.add(position, &term.text.zh, 1.0);
         }
         index
     }
@@ -228,19 +228,19 @@ mod tests {
 
     #[test]
     fn terms_are_found_in_page_text() {
-        let of = |lang, text: &str| marked(lang, text).into_iter().map(|(form, _)| form).collect::<Vec<_>>();
-        assert_eq!(of(Lang::En, "In-sync set"), ["In-sync set"]);
-        assert_eq!(of(Lang::En, "Missed heartbeats"), ["heartbeats"]);
-        assert_eq!(of(Lang::Zh, "租约剩余"), ["租约"]);
-        assert_eq!(of(Lang::Zh, "平均修复时间（MTTR）"), ["平均修复时间（MTTR）"], "the longest match wins");
-        assert_eq!(of(Lang::En, "Logic and catalogues"), [""; 0], "a part of a word does not match");
+        let forms_in = |lang, text: &str| marked(lang, text).into_iter().map(|(form, _)| form).collect::<Vec<_>>();
+        assert_eq!(forms_in(Lang::En, "In-sync set"), ["In-sync set"]);
+        assert_eq!(forms_in(Lang::En, "Missed heartbeats"), ["heartbeats"]);
+        assert_eq!(forms_in(Lang::Zh, "租约剩余"), ["租约"]);
+        assert_eq!(forms_in(Lang::Zh, "平均修复时间（MTTR）"), ["平均修复时间（MTTR）"], "the longest match wins");
+        assert_eq!(forms_in(Lang::En, "Logic and catalogues"), [""; 0], "a part of a word does not match");
         assert_eq!(marked(Lang::En, "Fencing token")[0].1, "fencing-token");
     }
 
     #[test]
     fn search_covers_both_languages_and_product_names() {
         let glossary = glossary();
-        let first = |query: &str| glossary.find(query).first().map(|place| glossary.terms[*place].id.as_str());
+        let first = |query: &str| glossary.find(query).first().map(|position| glossary.terms[*position].id.as_str());
         for (query, term) in [
             ("quorum", "quorum"),
             ("多数派", "majority"),
@@ -276,7 +276,7 @@ mod tests {
         let explained = |lang, text| glossary.marks(lang, text).iter().map(|mark| mark.term).collect::<BTreeSet<_>>();
         let options = [Options::ALL, PoolOptions::ALL, ClusterOptions::ALL].concat();
         for (is_metric, (field, _, [en, zh])) in
-            MetricLabels::ALL.iter().map(|one| (true, one)).chain(options.iter().map(|one| (false, one)))
+            MetricLabels::ALL.iter().map(|label| (true, label)).chain(options.iter().map(|label| (false, label)))
         {
             let terms = explained(Lang::En, en.name);
             assert!(!is_metric || !terms.is_empty() || PLAIN.contains(&en.name), "nothing explains “{}”", en.name);

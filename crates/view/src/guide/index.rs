@@ -56,8 +56,8 @@ impl Index {
     pub fn add(&mut self, number: usize, text: &str, weight: f64) {
         self.texts = self.texts.max(number + 1);
         for token in tokenize(text) {
-            let here = self.postings.entry(token).or_default().entry(number).or_default();
-            *here = here.max(weight);
+            let best_weight = self.postings.entry(token).or_default().entry(number).or_default();
+            *best_weight = best_weight.max(weight);
         }
     }
 
@@ -67,19 +67,19 @@ impl Index {
         // For each document: its score, and how many query tokens it matches.
         let mut scores: LiteMap<usize, (f64, f64)> = LiteMap::new();
         for token in &query_tokens {
-            let mut here: LiteMap<usize, f64> = LiteMap::new();
+            let mut token_scores: LiteMap<usize, f64> = LiteMap::new();
             // Match prefixes too, because the user may still be typing.
-            let longer =
-                self.postings.range(token.clone()..).take_while(|(known, _)| known.starts_with(token.as_str()));
-            for (known, postings) in longer {
+            let prefixed =
+                self.postings.range(token.clone()..).take_while(|(indexed, _)| indexed.starts_with(token.as_str()));
+            for (indexed, postings) in prefixed {
                 let idf = libm::log((self.texts + 1) as f64 / postings.len() as f64);
-                let whole = if known == token { 1.0 } else { 0.6 };
+                let match_factor = if indexed == token { 1.0 } else { 0.6 };
                 for (number, weight) in postings {
-                    let score = here.entry(*number).or_default();
-                    *score = score.max(idf * whole * weight);
+                    let score = token_scores.entry(*number).or_default();
+                    *score = score.max(idf * match_factor * weight);
                 }
             }
-            for (number, score) in here {
+            for (number, score) in token_scores {
                 let (sum, matched) = scores.entry(number).or_default();
                 *sum += score;
                 *matched += 1.0;

@@ -56,7 +56,7 @@ impl Answers {
 
     /// Whether these answers are valid for a question with `choices` choices.
     pub fn fit(&self, choices: usize) -> bool {
-        let is_vote = |hands: &Vec<u32>| hands.len() == choices && hands.iter().all(|hands| *hands <= MOST_HANDS);
+        let is_vote = |votes: &Vec<u32>| votes.len() == choices && votes.iter().all(|votes| *votes <= MOST_HANDS);
         (1..=MAX_ROUNDS).contains(&self.votes.len())
             && self.votes.iter().all(is_vote)
             && self.chosen.is_none_or(|chosen| chosen < choices)
@@ -68,16 +68,16 @@ impl Answers {
     }
 
     /// Sets the votes for a choice from typed text. Invalid text counts as zero.
-    pub fn count(&mut self, choice: usize, hands: &str) {
-        let hands = NumberInput::HANDS.read(hands).unwrap_or_default() as u32;
-        if let Some(counted) = self.votes.last_mut().and_then(|vote| vote.get_mut(choice)) {
-            *counted = hands;
+    pub fn count(&mut self, choice: usize, votes: &str) {
+        let votes = NumberInput::HANDS.read(votes).unwrap_or_default() as u32;
+        if let Some(counted) = self.votes.last_mut().and_then(|round| round.get_mut(choice)) {
+            *counted = votes;
         }
     }
 
     /// Whether a round has any votes.
-    pub fn has_hands(&self, vote: usize) -> bool {
-        self.votes.get(vote).is_some_and(|hands| hands.iter().any(|hands| *hands > 0))
+    pub fn has_hands(&self, round: usize) -> bool {
+        self.votes.get(round).is_some_and(|votes| votes.iter().any(|votes| *votes > 0))
     }
 
     /// Whether another round can start.
@@ -93,18 +93,18 @@ impl Answers {
     }
 
     /// Returns a choice's percentage of the votes in a round.
-    pub fn percent(&self, vote: usize, choice: usize) -> u64 {
-        let Some(hands) = self.votes.get(vote) else { return 0 };
-        let all: u64 = hands.iter().map(|hands| u64::from(*hands)).sum();
-        hands.get(choice).map_or(0, |hands| (u64::from(*hands) * 200 + all) / (2 * all.max(1)))
+    pub fn percent(&self, round: usize, choice: usize) -> u64 {
+        let Some(votes) = self.votes.get(round) else { return 0 };
+        let all: u64 = votes.iter().map(|votes| u64::from(*votes)).sum();
+        votes.get(choice).map_or(0, |votes| (u64::from(*votes) * 200 + all) / (2 * all.max(1)))
     }
 
     /// Returns the advice for the last round, or `None` if it has no votes.
     pub fn advice(&self, question: &Question) -> Option<Advice> {
-        let hands = self.votes.last()?;
-        let all: u64 = hands.iter().map(|hands| u64::from(*hands)).sum();
-        let right = question.choices.iter().zip(hands).filter(|(choice, _)| choice.right);
-        let right: u64 = right.map(|(_, hands)| u64::from(*hands)).sum();
+        let votes = self.votes.last()?;
+        let all: u64 = votes.iter().map(|votes| u64::from(*votes)).sum();
+        let right = question.choices.iter().zip(votes).filter(|(choice, _)| choice.right);
+        let right: u64 = right.map(|(_, votes)| u64::from(*votes)).sum();
         (all > 0).then(|| match right * 100 {
             share if share < DISCUSSION_RANGE.0 * all => Advice::Explain,
             share if share <= DISCUSSION_RANGE.1 * all => Advice::Discuss,
@@ -155,7 +155,7 @@ mod tests {
         answers.count(0, "a few");
         answers.count(1, "9");
         assert_eq!(answers.votes, [[6, 3], [0, 9]]);
-        assert_eq!([(0, 0), (0, 1), (1, 1)].map(|(vote, choice)| answers.percent(vote, choice)), [67, 33, 100]);
+        assert_eq!([(0, 0), (0, 1), (1, 1)].map(|(round, choice)| answers.percent(round, choice)), [67, 33, 100]);
         answers.vote_again();
         assert_eq!(answers.votes.len(), MAX_ROUNDS);
     }

@@ -114,33 +114,33 @@ impl Draft {
     /// Adds a snapshot as a step after the expanded one, or at the end. Returns false if the lesson is full.
     ///
     /// The snapshot's display settings are dropped, so that a lesson never changes the reader's language.
-    pub fn add(&mut self, moment: Snapshot) -> bool {
+    pub fn add(&mut self, snapshot: Snapshot) -> bool {
         if self.lesson.steps.len() >= limits::STEPS {
             return false;
         }
-        let place = self.open.map_or(self.lesson.steps.len(), |open| (open + 1).min(self.lesson.steps.len()));
-        let mut session = moment.session;
+        let index = self.open.map_or(self.lesson.steps.len(), |open| (open + 1).min(self.lesson.steps.len()));
+        let mut session = snapshot.session;
         session.undone.clear();
-        let moment = Snapshot { session, hash: None, shown: ViewState::default() };
-        self.lesson.steps.insert(place, Step::of(moment));
-        self.open = Some(place);
+        let snapshot = Snapshot { session, hash: None, shown: ViewState::default() };
+        self.lesson.steps.insert(index, Step::of(snapshot));
+        self.open = Some(index);
         true
     }
 
     /// Returns a field's text.
     pub fn text(&self, field: Field) -> Option<&Text> {
         let step = |step: usize| self.lesson.steps.get(step);
-        let question = |at: usize| step(at)?.question.as_ref();
+        let question = |step_index: usize| step(step_index)?.question.as_ref();
         match field {
             Field::Title => Some(&self.lesson.title),
             Field::About => Some(&self.lesson.notes),
-            Field::Text(at) => Some(&step(at)?.text),
-            Field::Notes(at) => Some(&step(at)?.notes),
-            Field::Ask(at) => Some(&question(at)?.ask),
-            Field::Choice(at, choice) => Some(&question(at)?.choices.get(choice)?.text),
-            Field::Why(at, choice) => match &question(at)?.forecast {
+            Field::Text(step_index) => Some(&step(step_index)?.text),
+            Field::Notes(step_index) => Some(&step(step_index)?.notes),
+            Field::Ask(step_index) => Some(&question(step_index)?.ask),
+            Field::Choice(step_index, choice) => Some(&question(step_index)?.choices.get(choice)?.text),
+            Field::Why(step_index, choice) => match &question(step_index)?.forecast {
                 Some(forecast) => Some(&forecast.why),
-                None => Some(&question(at)?.choices.get(choice)?.why),
+                None => Some(&question(step_index)?.choices.get(choice)?.why),
             },
         }
     }
@@ -149,19 +149,19 @@ impl Draft {
         match field {
             Field::Title => Some(&mut self.lesson.title),
             Field::About => Some(&mut self.lesson.notes),
-            Field::Text(at) => Some(&mut self.lesson.steps.get_mut(at)?.text),
-            Field::Notes(at) => Some(&mut self.lesson.steps.get_mut(at)?.notes),
-            Field::Ask(at) => Some(&mut self.question(at)?.ask),
-            Field::Choice(at, choice) => Some(&mut self.question(at)?.choices.get_mut(choice)?.text),
-            Field::Why(at, choice) => match self.question(at)? {
+            Field::Text(step_index) => Some(&mut self.lesson.steps.get_mut(step_index)?.text),
+            Field::Notes(step_index) => Some(&mut self.lesson.steps.get_mut(step_index)?.notes),
+            Field::Ask(step_index) => Some(&mut self.question(step_index)?.ask),
+            Field::Choice(step_index, choice) => Some(&mut self.question(step_index)?.choices.get_mut(choice)?.text),
+            Field::Why(step_index, choice) => match self.question(step_index)? {
                 Question { forecast: Some(forecast), .. } => Some(&mut forecast.why),
                 Question { choices, .. } => Some(&mut choices.get_mut(choice)?.why),
             },
         }
     }
 
-    fn question(&mut self, at: usize) -> Option<&mut Question> {
-        self.lesson.steps.get_mut(at)?.question.as_mut()
+    fn question(&mut self, step_index: usize) -> Option<&mut Question> {
+        self.lesson.steps.get_mut(step_index)?.question.as_mut()
     }
 
     /// Applies an edit.
@@ -174,68 +174,71 @@ impl Draft {
                     *(if lang == Lang::En { &mut text.en } else { &mut text.zh }) = typed;
                 }
             }
-            Edit::Open(at) => self.open = (self.open != Some(at) && at < steps).then_some(at),
-            Edit::Move(at, down) => {
-                let to = if down { at + 1 } else { at.wrapping_sub(1) };
-                if at < steps && to < steps {
-                    self.lesson.steps.swap(at, to);
+            Edit::Open(step_index) => {
+                self.open = (self.open != Some(step_index) && step_index < steps).then_some(step_index);
+            }
+            Edit::Move(step_index, down) => {
+                let to = if down { step_index + 1 } else { step_index.wrapping_sub(1) };
+                if step_index < steps && to < steps {
+                    self.lesson.steps.swap(step_index, to);
                     self.open = self.open.map(|open| match open {
-                        open if open == at => to,
-                        open if open == to => at,
+                        open if open == step_index => to,
+                        open if open == to => step_index,
                         open => open,
                     });
                 }
             }
-            Edit::Drop(at) if at < steps => {
-                self.dropped = Some((at, Box::new(self.lesson.steps.remove(at))));
+            Edit::Drop(step_index) if step_index < steps => {
+                self.dropped = Some((step_index, Box::new(self.lesson.steps.remove(step_index))));
                 self.open = None;
             }
             Edit::PutBack => {
-                if let Some((at, step)) = self.dropped.take().filter(|_| steps < limits::STEPS) {
-                    let at = at.min(steps);
-                    self.lesson.steps.insert(at, *step);
-                    self.open = Some(at);
+                if let Some((step_index, step)) = self.dropped.take().filter(|_| steps < limits::STEPS) {
+                    let step_index = step_index.min(steps);
+                    self.lesson.steps.insert(step_index, *step);
+                    self.open = Some(step_index);
                 }
             }
-            Edit::Asks(at) => {
-                if let Some(step) = self.lesson.steps.get_mut(at) {
+            Edit::Asks(step_index) => {
+                if let Some(step) = self.lesson.steps.get_mut(step_index) {
                     let new = || Question { ask: Text::default(), choices: blank(), forecast: None };
                     step.question = if step.question.is_some() { None } else { Some(new()) };
                 }
             }
-            Edit::MoreChoices(at) => {
-                if let Some(question) = self.question(at).filter(|question| question.choices.len() < limits::CHOICES.1)
+            Edit::MoreChoices(step_index) => {
+                if let Some(question) =
+                    self.question(step_index).filter(|question| question.choices.len() < limits::CHOICES.1)
                 {
                     question.choices.push(Choice::default());
                 }
             }
-            Edit::DropChoice(at, choice) => {
-                let question = self.question(at);
+            Edit::DropChoice(step_index, choice) => {
+                let question = self.question(step_index);
                 if let Some(question) =
                     question.filter(|question| question.choices.len() > limits::CHOICES.0.max(choice))
                 {
                     question.choices.remove(choice);
                 }
             }
-            Edit::Right(at, choice) => {
-                if let Some(choice) = self.question(at).and_then(|question| question.choices.get_mut(choice)) {
+            Edit::Right(step_index, choice) => {
+                if let Some(choice) = self.question(step_index).and_then(|question| question.choices.get_mut(choice)) {
                     choice.right = !choice.right;
                 }
             }
-            Edit::Foresee(at, of) => {
-                let until = self.default_prediction_end(at);
-                if let Some(question) = self.question(at) {
+            Edit::Foresee(step_index, kind) => {
+                let until = self.default_prediction_end(step_index);
+                if let Some(question) = self.question(step_index) {
                     let before = question.forecast.take();
-                    question.choices = if of.is_some() { Vec::new() } else { blank() };
-                    question.forecast = of.map(|of| match before {
-                        Some(before) => Forecast { of, ..before },
-                        None => Forecast { of, until, why: Text::default() },
+                    question.choices = if kind.is_some() { Vec::new() } else { blank() };
+                    question.forecast = kind.map(|kind| match before {
+                        Some(before) => Forecast { of: kind, ..before },
+                        None => Forecast { of: kind, until, why: Text::default() },
                     });
                 }
             }
-            Edit::After(at, typed) => {
-                let now = self.lesson.steps.get(at).map_or(SimTime::ZERO, |step| step.moment.session.now);
-                let forecast = self.question(at).and_then(|question| question.forecast.as_mut());
+            Edit::After(step_index, typed) => {
+                let now = self.lesson.steps.get(step_index).map_or(SimTime::ZERO, |step| step.moment.session.now);
+                let forecast = self.question(step_index).and_then(|question| question.forecast.as_mut());
                 if let (Some(forecast), Some(us)) = (forecast, NumberInput::WAIT.read(&typed)) {
                     forecast.until = now.after(us);
                 }
@@ -245,10 +248,10 @@ impl Draft {
     }
 
     /// Returns the default end of a prediction: the time of the next step, or 30 seconds after this one.
-    fn default_prediction_end(&self, at: usize) -> SimTime {
-        let (here, next) = (self.lesson.steps.get(at), self.lesson.steps.get(at + 1));
-        let next = next.filter(|next| here.is_some_and(|here| next.is_ahead_of(here)));
-        let later = || here.map_or(SimTime::ZERO, |here| here.moment.session.now).after(DEFAULT_PREDICTION_US);
+    fn default_prediction_end(&self, step_index: usize) -> SimTime {
+        let (current, next) = (self.lesson.steps.get(step_index), self.lesson.steps.get(step_index + 1));
+        let next = next.filter(|next| current.is_some_and(|current| next.is_ahead_of(current)));
+        let later = || current.map_or(SimTime::ZERO, |current| current.moment.session.now).after(DEFAULT_PREDICTION_US);
         next.map_or_else(later, |next| next.moment.session.now)
     }
 
@@ -274,7 +277,7 @@ impl Draft {
         let questions = lesson.steps.iter_mut().map(|step| {
             let Question { ask, choices, forecast } = step.question.take()?;
             let choices = choices.into_iter().map(|Choice { text, right, why }| (text, right, why)).collect();
-            let forecast = forecast.map(|Forecast { of, until, why }| (of, until.us(), why));
+            let forecast = forecast.map(|Forecast { of: kind, until, why }| (kind, until.us(), why));
             Some(StoredQuestion { ask, choices, forecast })
         });
         let questions = questions.collect();
@@ -288,7 +291,7 @@ impl Draft {
         for (step, question) in lesson.steps.iter_mut().zip(questions) {
             step.question = question.map(|StoredQuestion { ask, choices, forecast }| {
                 let choices = choices.into_iter().map(|(text, right, why)| Choice { text, right, why }).collect();
-                let forecast = forecast.map(|(of, us, why)| Forecast { of, until: SimTime::from_us(us), why });
+                let forecast = forecast.map(|(kind, us, why)| Forecast { of: kind, until: SimTime::from_us(us), why });
                 Question { ask, choices, forecast }
             });
         }
@@ -377,11 +380,11 @@ mod tests {
     #[test]
     fn steps_can_be_moved_deleted_and_restored() {
         let mut draft = draft();
-        let [first, second] = [0, 1].map(|at| draft.lesson.steps[at].clone());
+        let [first, second] = [0, 1].map(|step_index| draft.lesson.steps[step_index].clone());
         draft.edit(Edit::Move(0, true));
         assert_eq!((&draft.lesson.steps[1], draft.open), (&first, Some(0)), "the open one stays open");
-        for (at, down) in [(0, false), (1, true), (7, false)] {
-            draft.edit(Edit::Move(at, down));
+        for (step_index, down) in [(0, false), (1, true), (7, false)] {
+            draft.edit(Edit::Move(step_index, down));
         }
         draft.edit(Edit::Drop(0));
         draft.edit(Edit::Drop(9));
@@ -405,8 +408,8 @@ mod tests {
             draft.edit(Edit::DropChoice(1, 0));
         }
         assert_eq!(draft.lesson.steps[1].question.as_ref().map(|question| question.choices.len()), Some(2));
-        let moment = draft.lesson.steps[0].moment.clone();
-        while draft.add(moment.clone()) {}
+        let snapshot = draft.lesson.steps[0].moment.clone();
+        while draft.add(snapshot.clone()) {}
         assert_eq!(draft.lesson.steps.len(), limits::STEPS);
     }
 }

@@ -146,34 +146,38 @@ impl Drawing {
             }
             PenInput::Drag(x, y) => self.line_to(self.column(x), height(y)),
             PenInput::Up => {}
-            PenInput::Step(on) => {
-                self.at = if on { (self.at + 1).min(last) } else { self.at.saturating_sub(1) };
+            PenInput::Step(forward) => {
+                self.at = if forward { (self.at + 1).min(last) } else { self.at.saturating_sub(1) };
                 self.reach = self.reach.max(self.at);
             }
-            PenInput::End(last_one) => self.at = if last_one { last } else { 0 },
+            PenInput::End(to_end) => self.at = if to_end { last } else { 0 },
             PenInput::Lift(up) => {
-                let here = self.heights[self.at];
+                let current_height = self.heights[self.at];
                 self.put(
                     self.at,
-                    if up { (here + KEY_STEP_PERCENT).min(100) } else { here.saturating_sub(KEY_STEP_PERCENT) },
+                    if up {
+                        (current_height + KEY_STEP_PERCENT).min(100)
+                    } else {
+                        current_height.saturating_sub(KEY_STEP_PERCENT)
+                    },
                 );
             }
             PenInput::After(typed) => {
-                let (_, lasts) = self.outage(grid).unwrap_or((0, grid.step_us));
+                let (_, duration_us) = self.outage(grid).unwrap_or((0, grid.step_us));
                 if let Some(after) = NumberInput::TIME.read(&typed) {
-                    self.put_outage((after, lasts), grid);
+                    self.put_outage((after, duration_us), grid);
                 }
             }
             PenInput::For(typed) => {
                 let (after, _) = self.outage(grid).unwrap_or((0, 0));
-                if let Some(lasts) = NumberInput::TIME.read(&typed) {
-                    self.put_outage((after, lasts), grid);
+                if let Some(duration_us) = NumberInput::TIME.read(&typed) {
+                    self.put_outage((after, duration_us), grid);
                 }
             }
             PenInput::Left(typed) => {
                 let percent = NumberInput::PERCENT.read(&typed).map(|percent| percent as u8);
-                if let (Some(percent), Some(OutageSummary { least, .. })) = (percent, self.curve(grid).dip()) {
-                    let is_low = |height: &&mut u8| u16::from(**height) * 10 == least;
+                if let (Some(percent), Some(OutageSummary { least: lowest, .. })) = (percent, self.curve(grid).dip()) {
+                    let is_low = |height: &&mut u8| u16::from(**height) * 10 == lowest;
                     self.heights.iter_mut().filter(is_low).for_each(|height| *height = percent);
                 }
             }
@@ -194,11 +198,14 @@ impl Drawing {
 
     /// Draws a straight line from the pen, so that a fast drag leaves no gaps.
     fn line_to(&mut self, to: usize, height: u8) {
-        let (from, here) = (self.at, f64::from(self.heights[self.at]));
-        let far = from.abs_diff(to);
-        for done in 1..=far {
+        let (from, current_height) = (self.at, f64::from(self.heights[self.at]));
+        let distance = from.abs_diff(to);
+        for done in 1..=distance {
             let column = if to > from { from + done } else { from - done };
-            self.put(column, (here + (f64::from(height) - here) * done as f64 / far as f64) as u8);
+            self.put(
+                column,
+                (current_height + (f64::from(height) - current_height) * done as f64 / distance as f64) as u8,
+            );
         }
         self.put(to, height);
         self.at = to;
@@ -222,14 +229,14 @@ impl Drawing {
     }
 
     /// Replaces the line with a single outage.
-    fn put_outage(&mut self, (after, lasts): (Micros, Micros), grid: &Grid) {
-        let least = self.left(grid).unwrap_or(0);
+    fn put_outage(&mut self, (after, duration_us): (Micros, Micros), grid: &Grid) {
+        let lowest = self.left(grid).unwrap_or(0);
         let column = |us: Micros| ((us + grid.step_us / 2) / grid.step_us) as usize;
         self.heights.fill(100);
         self.reach = self.heights.len() - 1;
         let from = column(after).min(self.reach);
-        let until = column(after.saturating_add(lasts)).clamp(from, self.heights.len());
-        self.heights[from..until].fill(least);
+        let until = column(after.saturating_add(duration_us)).clamp(from, self.heights.len());
+        self.heights[from..until].fill(lowest);
         self.at = from;
     }
 }
@@ -244,8 +251,8 @@ fn height(share: f64) -> u8 {
 }
 
 /// Returns the outcome's availability curve, if it is one.
-pub fn curve_of(came: Option<&ForecastOutcome>) -> Option<&Curve> {
-    match came {
+pub fn curve_of(outcome: Option<&ForecastOutcome>) -> Option<&Curve> {
+    match outcome {
         Some(ForecastOutcome::Availability(curve)) => Some(curve),
         _ => None,
     }

@@ -22,15 +22,15 @@ impl MissingPart {
     pub fn all(lesson: &Lesson) -> Vec<Self> {
         let empty = |text: &Text| text.en.is_empty() && text.zh.is_empty();
         let mut missing = Vec::new();
-        for (at, step) in lesson.steps.iter().enumerate() {
+        for (step_index, step) in lesson.steps.iter().enumerate() {
             let Some(question) = &step.question else { continue };
-            missing.extend(empty(&question.ask).then_some(Self::Question(at)));
+            missing.extend(empty(&question.ask).then_some(Self::Question(step_index)));
             if question.forecast.is_some() {
                 continue;
             }
             let blank = question.choices.iter().enumerate().filter(|(_, choice)| empty(&choice.text));
-            missing.extend(blank.map(|(place, _)| Self::Choice(at, place)));
-            missing.extend(question.choices.iter().all(|choice| !choice.right).then_some(Self::Right(at)));
+            missing.extend(blank.map(|(choice_index, _)| Self::Choice(step_index, choice_index)));
+            missing.extend(question.choices.iter().all(|choice| !choice.right).then_some(Self::Right(step_index)));
         }
         missing
     }

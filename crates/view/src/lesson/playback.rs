@@ -78,15 +78,15 @@ impl Playback {
 
     /// Returns the transition for "Next". If the run is already playing toward the next step, it jumps there.
     pub fn next(&self) -> Option<Move> {
-        let (here, next) = (self.step(), self.progress.step + 1);
-        let ahead = self.ahead()?;
+        let (current, next) = (self.step(), self.progress.step + 1);
+        let next_step = self.ahead()?;
         // After a prediction, the run has advanced beyond the step's snapshot.
-        let answered = here.forecast().filter(|_| self.has_outcome()).map(|forecast| forecast.until);
+        let answered = current.forecast().filter(|_| self.has_outcome()).map(|forecast| forecast.until);
         Some(if self.progress.on_the_way {
             Move::Show(next)
-        } else if ahead.moment == here.moment && answered.is_none() {
+        } else if next_step.moment == current.moment && answered.is_none() {
             Move::Stay(next)
-        } else if ahead.is_ahead_of(here) && answered.is_none_or(|until| until < ahead.moment.session.now) {
+        } else if next_step.is_ahead_of(current) && answered.is_none_or(|until| until < next_step.moment.session.now) {
             Move::Play(next)
         } else {
             Move::Show(next)
@@ -164,7 +164,7 @@ mod tests {
                 { "moment": { "at": "20s" } },
                 { "moment": { "scenario": "split-brain", "at": "1s" } } ] }"#,
         );
-        Playback::new(lesson.unwrap(), None).expect("it has steps")
+        Playback::new(lesson.unwrap(), None).expect("the lesson has steps")
     }
 
     #[test]
@@ -197,7 +197,7 @@ mod tests {
                 { "moment": { "scenario": "crash", "at": "9s" }, "question": { "ask": { "en": "Who?" }, "forecast": "master" } },
                 { "moment": { "at": "20s" } } ] }"#,
         );
-        let mut playback = Playback::new(lesson.unwrap(), None).expect("it has steps");
+        let mut playback = Playback::new(lesson.unwrap(), None).expect("the lesson has steps");
         assert_eq!((playback.awaited(), playback.next()), (None, Some(Move::Play(1))), "the question can be skipped");
         let answers = playback.answers().unwrap();
         (answers.chosen, answers.stands) = (Some(1), true);

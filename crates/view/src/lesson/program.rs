@@ -26,7 +26,7 @@ const stop = (node) => { labCommands.stop.push(String(node)); };
 onmessage = ({ data }) => {
   labCommands = { promote: [], kill: [], stop: [] };
   let error = null;
-  try { const { silence, now } = JSON.parse(data); look(silence, now); } catch (wrong) { error = String(wrong); }
+  try { const { silence, now } = JSON.parse(data); look(silence, now); } catch (thrown) { error = String(thrown); }
   postMessage(JSON.stringify({ ...labCommands, error }));
 };
 ";
@@ -95,7 +95,7 @@ pub fn report(player: &Player) -> String {
 /// Resolves the name of a data node.
 pub fn node(player: &Player, name: &str) -> Option<Target> {
     let nodes = player.world().config().layout.data.len() as u8;
-    (0..nodes).find(|place| short_name(Part::Data(*place)) == name).map(Target::Node)
+    (0..nodes).find(|index| short_name(Part::Data(*index)) == name).map(Target::Node)
 }
 
 #[cfg(test)]

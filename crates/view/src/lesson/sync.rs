@@ -220,8 +220,8 @@ mod tests {
             assert_eq!(monitor.compare(&playing(1_000_000), &playing(1_150_000)), None);
         }
         monitor.compare(&playing(1_000_000), &playing(1_250_000));
-        let there = Some(Correction::Go(SimTime::from_us(2_000_000)));
-        assert_eq!(monitor.compare(&playing(2_000_000), &playing(2_250_000)), there);
+        let seek = Some(Correction::Go(SimTime::from_us(2_000_000)));
+        assert_eq!(monitor.compare(&playing(2_000_000), &playing(2_250_000)), seek);
     }
 
     #[test]

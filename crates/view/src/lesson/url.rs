@@ -18,11 +18,11 @@ pub fn address(playback: &Playback, step: usize) -> String {
 }
 
 /// Returns a short query if the snapshot is a built-in scenario without changes or actions.
-fn short_query(moment: &Snapshot) -> Option<String> {
-    let text: Value = serde_json::from_str(&moment.to_text()).ok()?;
+fn short_query(snapshot: &Snapshot) -> Option<String> {
+    let text: Value = serde_json::from_str(&snapshot.to_text()).ok()?;
     let is_plain = ["but", "did", "undone"].iter().all(|field| text.get(field).is_none());
-    let at = SimTime::from_us(moment.session.now.us().min(moment.session.scenario.until_us));
-    let name = text["of"].as_str().filter(|_| is_plain && at == moment.session.now)?;
+    let at = SimTime::from_us(snapshot.session.now.us().min(snapshot.session.scenario.until_us));
+    let name = text["of"].as_str().filter(|_| is_plain && at == snapshot.session.now)?;
     let seed = text.get("seed").map(|seed| format!("&seed={seed}")).unwrap_or_default();
     Some(format!("?scenario={name}&at={}{seed}", time_text(at.us()).replace(' ', "+")))
 }

@@ -139,19 +139,19 @@ pub fn ticks(axis: &Axis, apart: f64) -> (Vec<SimTime>, Micros) {
     let min_interval = apart * axis.per_px;
     let fine = (1..7).flat_map(|exponent| [1, 2, 5].map(|digit| digit * 10_u64.pow(exponent)));
     let mut all = fine.chain(COARSE_INTERVALS_S.map(|seconds| seconds * 1_000_000));
-    let distance = all.find(|us| *us as f64 >= min_interval).unwrap_or(COARSE_INTERVALS_S[12] * 1_000_000);
-    let first = axis.top.max(0.0) as u64 / distance;
-    let last = axis.bottom().max(0.0) as u64 / distance;
-    let ticks = (first..=last).take(200).map(|number| number * distance).filter(|us| *us as f64 >= axis.top);
-    (ticks.map(SimTime::from_us).collect(), distance)
+    let interval = all.find(|us| *us as f64 >= min_interval).unwrap_or(COARSE_INTERVALS_S[12] * 1_000_000);
+    let first = axis.top.max(0.0) as u64 / interval;
+    let last = axis.bottom().max(0.0) as u64 / interval;
+    let ticks = (first..=last).take(200).map(|number| number * interval).filter(|us| *us as f64 >= axis.top);
+    (ticks.map(SimTime::from_us).collect(), interval)
 }
 
 /// Formats a tick's time, with the precision that the interval needs.
-pub fn tick_name(at: SimTime, distance: Micros) -> String {
+pub fn tick_name(at: SimTime, interval: Micros) -> String {
     let us = at.us();
     let (h, m, s) = (us / 3_600_000_000, us / 60_000_000 % 60, us / 1_000_000 % 60);
     let clock = if h > 0 { format!("{h}:{m:02}:{s:02}") } else { format!("{m:02}:{s:02}") };
-    match distance {
+    match interval {
         1_000_000.. => clock,
         100_000.. => format!("{clock}.{}", us / 100_000 % 10),
         1_000.. => format!("{clock}.{:03}", us / 1_000 % 1_000),

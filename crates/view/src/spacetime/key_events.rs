@@ -79,16 +79,16 @@ impl EventKind {
 
     /// Returns the mark, or `None` for a fault, which is drawn as a cross.
     pub fn mark(self) -> Option<Mark> {
-        let of = |shape, tint, size| Some(Mark { shape, tint, size });
+        let new_mark = |shape, tint, size| Some(Mark { shape, tint, size });
         match self {
             Self::Fault => None,
-            Self::Repair => of(Shape::Ring, Tint::Up, 4.5),
-            Self::Order => of(Shape::Flag, Tint::Accent, 6.0),
-            Self::Promotion => of(Shape::Triangle, Tint::Accent, 7.5),
-            Self::StepDown => of(Shape::Frame, Tint::Accent, 4.5),
-            Self::Election => of(Shape::Lozenge, Tint::Vote, 5.5),
-            Self::Fencing => of(Shape::Bolt, Tint::Warn, 7.0),
-            Self::Other => of(Shape::Dot, Tint::Heartbeat, 2.8),
+            Self::Repair => new_mark(Shape::Ring, Tint::Up, 4.5),
+            Self::Order => new_mark(Shape::Flag, Tint::Accent, 6.0),
+            Self::Promotion => new_mark(Shape::Triangle, Tint::Accent, 7.5),
+            Self::StepDown => new_mark(Shape::Frame, Tint::Accent, 4.5),
+            Self::Election => new_mark(Shape::Lozenge, Tint::Vote, 5.5),
+            Self::Fencing => new_mark(Shape::Bolt, Tint::Warn, 7.0),
+            Self::Other => new_mark(Shape::Dot, Tint::Heartbeat, 2.8),
         }
     }
 }
@@ -120,7 +120,7 @@ impl Location {
     /// Whether the location includes a machine.
     pub fn has(self, machine: MachineId) -> bool {
         match self {
-            Self::Lane(one) => one == machine,
+            Self::Lane(lane) => lane == machine,
             Self::Between(a, b) => a == machine || b == machine,
             Self::All => true,
         }

@@ -150,12 +150,12 @@ impl MessageLog {
         let Some(first) = player.whole_wire().next() else { return false };
         let next = first.order + player.whole_wire().len() as u64;
         let is_continuation = self.branch == player.branch() && (self.span.0..=self.span.1).contains(&first.order);
-        let here = player.world().events();
+        let playhead = player.world().events();
         if !is_continuation
             || next < self.span.1
-            || self.read_ahead_at.is_some_and(|then| here >= next.min(then + RECLASSIFY_AFTER))
+            || self.read_ahead_at.is_some_and(|read_at| playhead >= next.min(read_at + RECLASSIFY_AFTER))
         {
-            let read_ahead_at = (here < next).then_some(here);
+            let read_ahead_at = (playhead < next).then_some(playhead);
             *self =
                 Self { branch: player.branch(), span: (first.order, first.order), read_ahead_at, ..Self::default() };
         }
@@ -170,10 +170,10 @@ impl MessageLog {
         while self.ends.front().is_some_and(|end| end.order < first.order) {
             self.ends.pop_front();
         }
-        while self.messages.front().is_some_and(|it| it.sent.is_none_or(|(_, order)| order < first.order)) {
+        while self.messages.front().is_some_and(|message| message.sent.is_none_or(|(_, order)| order < first.order)) {
             self.messages.pop_front();
         }
-        while self.orphans.front().is_some_and(|it| it.order() < first.order) {
+        while self.orphans.front().is_some_and(|message| message.order() < first.order) {
             self.orphans.pop_front();
         }
         is_new
@@ -187,37 +187,37 @@ impl MessageLog {
                 let is_ahead = order >= player.world().events()
                     && matches!(brief.kind, Kind::Append | Kind::AppendReply | Kind::Ack | Kind::Commit);
                 let is_probe = is_ahead || is_probe_message(player.world(), from, to, &brief);
-                let family = if is_probe { Category::Probe } else { Category::of(&brief) };
+                let category = if is_probe { Category::Probe } else { Category::of(&brief) };
                 let held = arrives == SimTime::NEVER;
-                let (end, fate) = if held { (at, Delivery::Held) } else { (arrives, Delivery::Flying) };
+                let (end, delivery) = if held { (at, Delivery::Held) } else { (arrives, Delivery::Flying) };
                 let sent = Some((at, order));
                 self.messages.push_back(Message {
                     id,
                     from,
                     to,
                     brief,
-                    family,
+                    family: category,
                     sent,
                     left: at,
                     end,
                     due: end,
                     ended: None,
-                    fate,
+                    fate: delivery,
                 });
-                self.ends.push_back(MessageEnd { at, order, family, odd: held });
+                self.ends.push_back(MessageEnd { at, order, family: category, odd: held });
             }
             Event::Arrived { id, from, to, brief } => {
-                let family = self.change(id, |message| {
+                let category = self.change(id, |message| {
                     (message.end, message.ended, message.fate) = (at, Some(order), Delivery::Arrived);
                 });
-                let (family, odd) = family.unwrap_or_else(|| {
-                    let family = if brief.canary { Category::Probe } else { Category::of(&brief) };
+                let (category, irregular) = category.unwrap_or_else(|| {
+                    let category = if brief.canary { Category::Probe } else { Category::of(&brief) };
                     let orphan = Message {
                         id,
                         from,
                         to,
                         brief,
-                        family,
+                        family: category,
                         sent: None,
                         left: at,
                         end: at,
@@ -229,15 +229,20 @@ impl MessageLog {
                         self.orphans.pop_front();
                     }
                     self.orphans.push_back(orphan);
-                    (family, false)
+                    (category, false)
                 });
-                self.ends.push_back(MessageEnd { at, order, family, odd });
+                self.ends.push_back(MessageEnd { at, order, family: category, odd: irregular });
             }
             Event::Lost { id, why, .. } => {
                 let lost = self.change(id, |message| {
                     (message.end, message.ended, message.fate) = (at, Some(order), Delivery::Lost(why));
                 });
-                self.ends.extend(lost.map(|(family, odd)| MessageEnd { at, order, family, odd }));
+                self.ends.extend(lost.map(|(category, irregular)| MessageEnd {
+                    at,
+                    order,
+                    family: category,
+                    odd: irregular,
+                }));
             }
             Event::Held { id, .. } => {
                 self.change(id, |message| message.fate = Delivery::Held);
@@ -256,13 +261,13 @@ impl MessageLog {
         let index = self.messages.binary_search_by_key(&id, |message| message.id).ok()?;
         let message = &mut self.messages[index];
         change(message);
-        let (family, odd) = (message.family, message.is_odd());
-        if let Some((_, sent)) = message.sent.filter(|_| odd)
+        let (category, irregular) = (message.family, message.is_odd());
+        if let Some((_, sent)) = message.sent.filter(|_| irregular)
             && let Ok(index) = self.ends.binary_search_by_key(&sent, |end| end.order)
         {
             self.ends[index].odd = true;
         }
-        Some((family, odd))
+        Some((category, irregular))
     }
 
     /// Returns all messages, starting with those whose send event is unknown.
@@ -306,7 +311,7 @@ pub fn find_event(player: &Player, order: u64) -> Option<&RecordedEvent> {
     let in_ring = order.checked_sub(first).and_then(|index| player.whole_wire().nth(index as usize));
     in_ring.or_else(|| {
         let find = |events: &'_ [RecordedEvent]| events.binary_search_by_key(&order, |record| record.order).ok();
-        let (before, ahead) = (player.story(), player.story_ahead());
-        find(before).map(|index| &before[index]).or_else(|| find(ahead).map(|index| &ahead[index]))
+        let (before, upcoming) = (player.story(), player.story_ahead());
+        find(before).map(|index| &before[index]).or_else(|| find(upcoming).map(|index| &upcoming[index]))
     })
 }

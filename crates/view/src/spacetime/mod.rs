@@ -62,15 +62,18 @@ pub struct Folds {
 
 impl Default for Folds {
     fn default() -> Self {
-        Self { away: Category::ALL.map(|family| matches!(family, Category::Pulse | Category::Probe)), open: Vec::new() }
+        Self {
+            away: Category::ALL.map(|category| matches!(category, Category::Pulse | Category::Probe)),
+            open: Vec::new(),
+        }
     }
 }
 
 impl Folds {
-    /// Whether the message event `order` is shown. `odd` is [`Message::is_odd`].
-    pub fn shows(&self, family: Category, odd: bool, order: u64) -> bool {
-        !self.away[family as usize]
-            || odd && family != Category::Probe
+    /// Whether the message event `order` is shown. `irregular` is [`Message::is_odd`].
+    pub fn shows(&self, category: Category, irregular: bool, order: u64) -> bool {
+        !self.away[category as usize]
+            || irregular && category != Category::Probe
             || self.open.iter().any(|(from, to)| (*from..=*to).contains(&order))
     }
 }

@@ -47,10 +47,11 @@ fn words(text: &str) -> Vec<String> {
 
 /// Splits a phrase into words, replacing synonyms and dropping stop words.
 fn query_words(typed: &str) -> Vec<String> {
-    let typed = SYNONYMS_ZH.iter().fold(typed.to_owned(), |typed, (other, ours)| typed.replace(other, ours));
+    let typed = SYNONYMS_ZH.iter().fold(typed.to_owned(), |typed, (other, canonical)| typed.replace(other, canonical));
     let typed = STOP_WORDS_ZH.iter().fold(typed, |typed, stop_word| typed.replace(stop_word, " "));
-    let ours = |word: String| SYNONYMS.iter().find(|(other, _)| *other == word).map_or(word, |it| it.1.to_owned());
-    words(&typed).into_iter().filter(|word| !STOP_WORDS.contains(&word.as_str())).map(ours).collect()
+    let canonical =
+        |word: String| SYNONYMS.iter().find(|(other, _)| *other == word).map_or(word, |synonym| synonym.1.to_owned());
+    words(&typed).into_iter().filter(|word| !STOP_WORDS.contains(&word.as_str())).map(canonical).collect()
 }
 
 /// Strips a suffix, so that "crashed" and "crashes" match.
@@ -83,21 +84,22 @@ pub fn parses(typed: &str, parts: &[(Filter, String)]) -> Vec<Vec<usize>> {
     let mut read: Vec<Vec<(Vec<usize>, usize)>> = vec![Vec::new(); typed.len() + 1];
     read[0].push((Vec::new(), 0));
     for from in 0..=typed.len() {
-        sort::by_key(&mut read[from], |(taken, untyped)| (taken.len(), *untyped));
+        sort::by_key(&mut read[from], |(matched, untyped)| (matched.len(), *untyped));
         read[from].truncate(BEAM_WIDTH);
-        for (taken, untyped) in read[from].clone() {
-            let is_free =
-                |part: &usize| taken.iter().all(|it| discriminant(&parts[*it].0) != discriminant(&parts[*part].0));
+        for (matched, untyped) in read[from].clone() {
+            let is_free = |part: &usize| {
+                matched.iter().all(|other| discriminant(&parts[*other].0) != discriminant(&parts[*part].0))
+            };
             for part in (0..parts.len()).filter(is_free) {
                 // Each word of a label matches at most once.
                 let mut left: Vec<&String> = names[part].iter().collect();
                 // Most words occur in the label of some event, so a time filter also requires "before" or "after".
                 let mut is_complete = !matches!(parts[part].0, Filter::After(_) | Filter::Before(_));
                 for (at, word) in typed.iter().enumerate().skip(from) {
-                    let Some(place) = left.iter().position(|name| is_prefix(word, name)) else { break };
-                    is_complete |= ["after", "before", "后", "前"].contains(&left.remove(place).as_str());
+                    let Some(position) = left.iter().position(|name| is_prefix(word, name)) else { break };
+                    is_complete |= ["after", "before", "后", "前"].contains(&left.remove(position).as_str());
                     if is_complete {
-                        read[at + 1].push(([&taken[..], &[part]].concat(), untyped + left.len()));
+                        read[at + 1].push(([&matched[..], &[part]].concat(), untyped + left.len()));
                     }
                 }
             }
@@ -105,6 +107,6 @@ pub fn parses(typed: &str, parts: &[(Filter, String)]) -> Vec<Vec<usize>> {
     }
     // Keep only the parses with the fewest filters.
     let all = read.pop().unwrap_or_default();
-    let fewest = all.first().map_or(0, |(taken, _)| taken.len());
-    all.into_iter().map(|(taken, _)| taken).filter(|taken| fewest > 1 && taken.len() == fewest).collect()
+    let fewest = all.first().map_or(0, |(matched, _)| matched.len());
+    all.into_iter().map(|(matched, _)| matched).filter(|matched| fewest > 1 && matched.len() == fewest).collect()
 }

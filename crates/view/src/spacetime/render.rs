@@ -95,40 +95,41 @@ impl<'a> Renderer<'a> {
 
     /// Shades the periods in which the service was down or degraded.
     fn outages(&self, painter: &mut impl Painter, labels: &mut Labels) {
-        let (it, explored) = (self.it, self.player.explored());
+        let (diagram, explored) = (self.it, self.player.explored());
         let stretches = self.player.explored_metrics_recorder().timeline_with_splits();
-        let pieces = match it.axis.spacing {
+        let segments = match diagram.axis.spacing {
             Spacing::Time => {
-                let end_us = (it.axis.per_px * it.axis.height) as u64;
-                Scale { end_us: end_us.max(1) }.pieces(&stretches, explored, it.axis.height)
+                let end_us = (diagram.axis.per_px * diagram.axis.height) as u64;
+                Scale { end_us: end_us.max(1) }.pieces(&stretches, explored, diagram.axis.height)
             }
             Spacing::Order => Scale { end_us: explored.us().max(1) }.pieces(&stretches, explored, 100_000.0),
         };
-        let lanes = &it.lanes;
-        for (place, piece) in pieces.iter().enumerate() {
-            let (top, bottom) = (it.y_at(piece.from).max(0.0), it.y_at(piece.until).min(it.axis.height));
+        let lanes = &diagram.lanes;
+        for (index, segment) in segments.iter().enumerate() {
+            let (top, bottom) =
+                (diagram.y_at(segment.from).max(0.0), diagram.y_at(segment.until).min(diagram.axis.height));
             if bottom <= top {
                 continue;
             }
             let strip = Rect { x: lanes.gutter - 7.0, y: top, w: 4.0, h: bottom - top };
-            let (soft, strong) = match piece.state {
+            let (soft, strong) = match segment.state {
                 State::Up => ("", "--up"),
                 State::Down | State::SplitBrain => ("--down-soft", "--down-line"),
                 State::PartlyDown | State::ReadsOnly | State::WritesOnly => ("--warn-soft", "--warn-line"),
             };
-            painter.fill(strip, strong, if piece.state == State::Up { 0.45 } else { 1.0 });
+            painter.fill(strip, strong, if segment.state == State::Up { 0.45 } else { 1.0 });
             if soft.is_empty() {
                 continue;
             }
             let wide = Rect { x: lanes.gutter - 7.0, w: lanes.width - lanes.gutter + 7.0, ..strip };
-            painter.fill(wide, soft, 0.55 * piece.share.max(0.3));
-            let lasts = duration(self.lang, piece.until.since(piece.from));
+            painter.fill(wide, soft, 0.55 * segment.share.max(0.3));
+            let length = duration(self.lang, segment.until.since(segment.from));
             // Reads can recover before writes. Add that tail, or the outage would look shorter than in the metrics
             // panel.
             let tail =
-                pieces.get(place + 1).filter(|next| piece.state == State::Down && next.state == State::ReadsOnly);
+                segments.get(index + 1).filter(|next| segment.state == State::Down && next.state == State::ReadsOnly);
             let tail = tail.map(|tail| format!(" + {}", duration(self.lang, tail.until.since(tail.from))));
-            let text = format!("{} · {lasts}{}", state(self.lang, piece.state), tail.unwrap_or_default());
+            let text = format!("{} · {length}{}", state(self.lang, segment.state), tail.unwrap_or_default());
             let style = TextStyle::bold(11.0, if strong == "--down-line" { "--down" } else { "--warn" }).to_the_left();
             if bottom - top > 15.0 {
                 labels.put(Point::new(lanes.width - 8.0, top + 12.0), style, &text, 180.0);
@@ -138,17 +139,17 @@ impl<'a> Renderer<'a> {
 
     /// Draws the time labels and grid lines.
     fn scale(&self, painter: &mut impl Painter) {
-        let (it, lanes) = (self.it, &self.it.lanes);
+        let (diagram, lanes) = (self.it, &self.it.lanes);
         let style = TextStyle::plain(if lanes.gutter < 75.0 { 10.0 } else { 11.0 }, "--muted").to_the_left();
         let right = lanes.gutter - 11.0;
         let line = |y: f64| (Point::new(lanes.gutter, y), Point::new(lanes.width, y));
-        if it.axis.spacing == Spacing::Time {
-            let (ticks, distance) = ticks(&it.axis, 44.0);
-            let lines: Vec<_> = ticks.iter().map(|at| line(it.axis.y(at.us() as f64))).collect();
+        if diagram.axis.spacing == Spacing::Time {
+            let (ticks, distance) = ticks(&diagram.axis, 44.0);
+            let lines: Vec<_> = ticks.iter().map(|at| line(diagram.axis.y(at.us() as f64))).collect();
             painter.lines(&lines, Stroke::new("--line", 1.0));
-            let head = it.axis.y(it.head(self.player));
+            let head = diagram.axis.y(diagram.head(self.player));
             for at in ticks {
-                let y = it.axis.y(at.us() as f64);
+                let y = diagram.axis.y(at.us() as f64);
                 // The playhead has its own label.
                 if (y - head).abs() < 18.0 {
                     continue;
@@ -161,9 +162,9 @@ impl<'a> Renderer<'a> {
         let mut free_from = f64::NEG_INFINITY;
         let mut last = String::new();
         let mut folds = Vec::new();
-        for (index, row) in it.rows.between(it.axis.top, it.axis.bottom()) {
-            let y = it.axis.y(index as f64);
-            if row.folded > 0 && it.axis.per_px < 0.2 {
+        for (index, row) in diagram.rows.between(diagram.axis.top, diagram.axis.bottom()) {
+            let y = diagram.axis.y(index as f64);
+            if row.folded > 0 && diagram.axis.per_px < 0.2 {
                 folds.push(line(y));
             }
             if y < free_from || y < 2.0 {
@@ -185,23 +186,23 @@ impl<'a> Renderer<'a> {
 
     /// Hatches the periods whose messages aren't in memory.
     fn gaps(&self, painter: &mut impl Painter) {
-        let (it, explored) = (self.it, self.player.explored());
-        if it.axis.spacing == Spacing::Order {
+        let (diagram, explored) = (self.it, self.player.explored());
+        if diagram.axis.spacing == Spacing::Order {
             return;
         }
-        let (first, last) = it.tape.span();
-        let x = it.lanes.gutter;
+        let (first, last) = diagram.tape.span();
+        let x = diagram.lanes.gutter;
         for (from, until) in [(SimTime::ZERO, first), (last, explored)] {
-            let (top, bottom) = (it.y_at(from).max(0.0), it.y_at(until).min(it.axis.height));
+            let (top, bottom) = (diagram.y_at(from).max(0.0), diagram.y_at(until).min(diagram.axis.height));
             if from >= until || bottom - top < 1.0 {
                 continue;
             }
             let steps = ((bottom - top) / 9.0) as usize;
-            let rung = |step: usize| {
+            let hatch_line = |step: usize| {
                 let y = top + 9.0 * step as f64;
-                (Point::new(x, y), Point::new(it.lanes.width, y))
+                (Point::new(x, y), Point::new(diagram.lanes.width, y))
             };
-            painter.lines(&(0..=steps).map(rung).collect::<Vec<_>>(), Stroke::new("--line", 1.0).pale(0.8));
+            painter.lines(&(0..=steps).map(hatch_line).collect::<Vec<_>>(), Stroke::new("--line", 1.0).pale(0.8));
             if bottom - top > 20.0 {
                 let text = self.lang.spacetime().forgotten;
                 let style = TextStyle::plain(12.0, "--ink");
@@ -217,14 +218,14 @@ impl<'a> Renderer<'a> {
 
     /// Returns the visible lines, merging those that would be drawn on top of each other.
     fn lines(&self, stats: &mut RenderStats) -> Vec<Line<'a>> {
-        let it = self.it;
-        let height = it.axis.height;
-        let count = it.lanes.machines.len();
+        let diagram = self.it;
+        let height = diagram.axis.height;
+        let count = diagram.lanes.machines.len();
         let mut last = vec![(f64::NAN, f64::NAN); count * count * Tint::ALL.len()];
         let mut lines = Vec::new();
-        let (from, until) = it.in_sight();
-        let is_searching = !it.query.is_empty();
-        for message in it.tape.messages() {
+        let (from, until) = diagram.in_sight();
+        let is_searching = !diagram.query.is_empty();
+        for message in diagram.tape.messages() {
             let ends = if matches!(message.fate, Delivery::Held) { SimTime::NEVER } else { message.end };
             if ends < from {
                 continue;
@@ -236,19 +237,19 @@ impl<'a> Renderer<'a> {
                 }
                 continue;
             }
-            let is_match = is_searching && it.query.finds(message);
-            if !is_match && !it.shows(message) {
+            let is_match = is_searching && diagram.query.finds(message);
+            if !is_match && !diagram.shows(message) {
                 stats.folded[message.family as usize] += 1;
                 continue;
             }
-            let Some((start, end)) = it.line(self.player, message) else { continue };
+            let Some((start, end)) = diagram.line(self.player, message) else { continue };
             if end.y < 0.0 || start.y > height {
                 continue;
             }
             stats.shown += 1;
             let tint = mark(message.brief.kind).tint as usize;
-            let place = (message.from.index() * count + message.to.index()) * Tint::ALL.len() + tint;
-            if !is_match && let Some(before) = last.get_mut(place) {
+            let slot = (message.from.index() * count + message.to.index()) * Tint::ALL.len() + tint;
+            if !is_match && let Some(before) = last.get_mut(slot) {
                 if (start.y - before.0).abs() < MERGE_DISTANCE && (end.y - before.1).abs() < MERGE_DISTANCE {
                     continue;
                 }
@@ -265,27 +266,27 @@ impl<'a> Renderer<'a> {
         let strength = if lines.len() > 4 * MAX_MARKED_LINES { 0.6 } else { 0.9 };
         let mut plain: [Vec<(Point, Point)>; Tint::ALL.len()] = Default::default();
         let mut found: [Vec<(Point, Point)>; Tint::ALL.len()] = Default::default();
-        let (mut lost, mut waits) = (Vec::new(), Vec::new());
+        let (mut lost, mut held) = (Vec::new(), Vec::new());
         for line in lines {
             let Line { message, start, end, .. } = line;
             let tint = mark(message.brief.kind).tint as usize;
             match message.fate {
                 _ if line.is_match => found[tint].push((*start, *end)),
                 Delivery::Lost(_) => lost.push((*start, *end)),
-                Delivery::Held => waits.push((*start, *end)),
+                Delivery::Held => held.push((*start, *end)),
                 _ => plain[tint].push((*start, *end)),
             }
             // Show the time that a retransmitted message waited at its sender.
             if let Some((at, order)) = message.sent.filter(|(at, _)| *at != message.left) {
                 let x = start.x + (end.x - start.x).signum() * 8.0;
-                waits.push((Point::new(x, self.it.y(at, order)), Point::new(x, start.y)));
+                held.push((Point::new(x, self.it.y(at, order)), Point::new(x, start.y)));
             }
         }
         let fade = if is_searching { 0.16 } else { 1.0 };
         for (tint, lines) in Tint::ALL.into_iter().zip(&plain) {
             painter.lines(lines, Stroke::new(tint.property(), width).pale(strength * fade));
         }
-        painter.lines(&waits, Stroke::new("--warn-line", 1.4).dashed().pale(fade));
+        painter.lines(&held, Stroke::new("--warn-line", 1.4).dashed().pale(fade));
         painter.lines(&lost, Stroke::new("--down-line", 1.2).dashed().pale(strength * fade));
         for (tint, lines) in Tint::ALL.into_iter().zip(&found) {
             painter.lines(lines, Stroke::new(tint.property(), 2.4));
@@ -333,26 +334,26 @@ impl<'a> Renderer<'a> {
 
     /// Draws each machine's states as a bar: wide for a master, and a thin dashed line while it is down.
     fn machines(&self, painter: &mut impl Painter) {
-        let (it, explored) = (self.it, self.player.explored());
-        let bottom = it.y_at(explored).min(it.axis.height);
-        for machine in &it.lanes.machines {
-            let x = it.lanes.x(*machine);
-            let spans = it.spells.of(*machine);
-            let tops = spans.iter().map(|span| it.y(span.from, span.order));
+        let (diagram, explored) = (self.it, self.player.explored());
+        let bottom = diagram.y_at(explored).min(diagram.axis.height);
+        for machine in &diagram.lanes.machines {
+            let x = diagram.lanes.x(*machine);
+            let spans = diagram.spells.of(*machine);
+            let tops = spans.iter().map(|span| diagram.y(span.from, span.order));
             let ends = tops.clone().skip(1).chain([bottom]);
             for ((span, top), end) in spans.iter().zip(tops).zip(ends) {
                 let (top, end) = (top.max(0.0), end.min(bottom));
                 if end <= top || end < 0.0 {
                     continue;
                 }
-                let (being, tone) = (span.being, colour(span.being.tone()));
-                if being == LaneState::Down {
+                let (state, tone) = (span.being, colour(span.being.tone()));
+                if state == LaneState::Down {
                     painter.lines(&[(Point::new(x, top), Point::new(x, end))], Stroke::new(tone, 1.6).dashed());
                     continue;
                 }
-                let bar = Rect { x: x - being.width() / 2.0, y: top, w: being.width(), h: end - top };
+                let bar = Rect { x: x - state.width() / 2.0, y: top, w: state.width(), h: end - top };
                 painter.fill(bar, tone, 1.0);
-                if being == LaneState::Frozen {
+                if state == LaneState::Frozen {
                     // A frozen machine has a hollow bar.
                     painter.fill(Rect { x: bar.x + 1.5, w: bar.w - 3.0, ..bar }, "--surface", 1.0);
                 }
@@ -362,37 +363,37 @@ impl<'a> Renderer<'a> {
 
     /// Draws the key events. The most important ones get their labels first.
     fn key_events(&self, painter: &mut impl Painter, labels: &mut Labels) {
-        let it = self.it;
-        let (from, until) = it.in_sight();
+        let diagram = self.it;
+        let (from, until) = diagram.in_sight();
         let mut key_events: Vec<(EventKind, &RecordedEvent)> = Vec::new();
         for events in [self.player.story(), self.player.story_ahead()] {
             let first = events.partition_point(|record| record.at < from);
             let in_sight = events[first..].iter().take_while(|record| record.at <= until);
             key_events.extend(in_sight.filter_map(|record| Some((EventKind::of(record.at, &record.event)?, record))));
         }
-        let is_searching = !it.query.is_empty();
+        let is_searching = !diagram.query.is_empty();
         let mut last: Vec<(EventKind, Location, f64)> = Vec::new();
         for (event_kind, record) in &key_events {
-            let (place, y) = (Location::of(&record.event), it.y(record.at, record.order));
+            let (location, y) = (Location::of(&record.event), diagram.y(record.at, record.order));
             let is_same = |(other, at, before): &(EventKind, Location, f64)| {
-                (other, at) == (event_kind, &place) && (y - before).abs() < 2.0
+                (other, at) == (event_kind, &location) && (y - before).abs() < 2.0
             };
             if last.iter().rev().take(12).any(is_same) {
                 continue;
             }
-            last.push((*event_kind, place, y));
-            if is_searching && *event_kind == EventKind::Other && !it.query.finds_turn(record) {
+            last.push((*event_kind, location, y));
+            if is_searching && *event_kind == EventKind::Other && !diagram.query.finds_turn(record) {
                 continue;
             }
-            let x = match place {
-                Location::Lane(machine) => it.lanes.x(machine),
+            let x = match location {
+                Location::Lane(machine) => diagram.lanes.x(machine),
                 Location::Between(a, b) => {
-                    let (a, b) = (it.lanes.x(a), it.lanes.x(b));
+                    let (a, b) = (diagram.lanes.x(a), diagram.lanes.x(b));
                     painter.lines(&[(Point::new(a, y), Point::new(b, y))], Stroke::new("--down-line", 1.4).dashed());
                     f64::midpoint(a, b)
                 }
                 Location::All => {
-                    let (left, right) = (it.lanes.gutter, it.lanes.right());
+                    let (left, right) = (diagram.lanes.gutter, diagram.lanes.right());
                     painter.lines(
                         &[(Point::new(left, y), Point::new(right, y))],
                         Stroke::new("--down-line", 1.4).dashed(),
@@ -419,9 +420,9 @@ impl<'a> Renderer<'a> {
         for (event_kind, record) in key_events {
             let Some(text) = turn_briefly(self.lang, &record.event, self.names) else { continue };
             let x = match Location::of(&record.event) {
-                Location::Lane(machine) => it.lanes.x(machine),
-                Location::Between(a, b) => f64::midpoint(it.lanes.x(a), it.lanes.x(b)),
-                Location::All => it.lanes.gutter + 6.0,
+                Location::Lane(machine) => diagram.lanes.x(machine),
+                Location::Between(a, b) => f64::midpoint(diagram.lanes.x(a), diagram.lanes.x(b)),
+                Location::All => diagram.lanes.gutter + 6.0,
             };
             let style = match event_kind {
                 EventKind::Promotion => TextStyle::bold(11.5, "--accent"),
@@ -430,8 +431,8 @@ impl<'a> Renderer<'a> {
             };
             // The playhead is on the selected event, and would strike through its label.
             let lift = if self.chosen == Some(record.order) { 9.0 } else { 0.0 };
-            let at = Point::new(x + 10.0, it.y(record.at, record.order) + 4.0 - lift);
-            labels.put(at, style, &text, (2.0 * it.lanes.pitch - 22.0).clamp(40.0, 230.0));
+            let at = Point::new(x + 10.0, diagram.y(record.at, record.order) + 4.0 - lift);
+            labels.put(at, style, &text, (2.0 * diagram.lanes.pitch - 22.0).clamp(40.0, 230.0));
         }
     }
 
@@ -439,21 +440,21 @@ impl<'a> Renderer<'a> {
 
     /// Draws the playhead, and fades the events after it, which an action can still change.
     fn playhead(&self, painter: &mut impl Painter) {
-        let (it, lanes) = (self.it, &self.it.lanes);
-        let y = it.axis.y(it.head(self.player));
-        let end = it.y_at(self.player.explored()).min(it.axis.height);
+        let (diagram, lanes) = (self.it, &self.it.lanes);
+        let y = diagram.axis.y(diagram.head(self.player));
+        let end = diagram.y_at(self.player.explored()).min(diagram.axis.height);
         if end > y.max(0.0) + 1.0 {
             let top = y.max(0.0);
             let rest = Rect { x: lanes.gutter - 8.0, y: top, w: lanes.width - lanes.gutter + 8.0, h: end - top };
             painter.fill(rest, "--surface", 0.6);
         }
-        if !(-1.0..=it.axis.height + 1.0).contains(&y) {
+        if !(-1.0..=diagram.axis.height + 1.0).contains(&y) {
             return;
         }
         painter.lines(&[(Point::new(0.0, y), Point::new(lanes.width, y))], Stroke::new("--accent", 1.6));
         let name = clock(self.player.now().us());
         let size = if lanes.gutter < 75.0 { 10.0 } else { 11.0 };
-        let top = if y > it.axis.height - 18.0 { y - 17.0 } else { y };
+        let top = if y > diagram.axis.height - 18.0 { y - 17.0 } else { y };
         painter.fill(Rect { x: 0.0, y: top, w: lanes.gutter - 8.0, h: 17.0 }, "--accent", 1.0);
         let style = TextStyle::bold(size, "--on-accent").to_the_left();
         painter.text(Point::new(lanes.gutter - 11.0, top + 12.5), style, &name);
@@ -461,24 +462,24 @@ impl<'a> Renderer<'a> {
 
     /// Returns an event's position.
     fn position(&self, order: u64) -> Option<Point> {
-        let it = self.it;
+        let diagram = self.it;
         let record = find_event(self.player, order)?;
-        let y = it.y(record.at, order);
+        let y = diagram.y(record.at, order);
         let x = match (&record.event, Location::of(&record.event)) {
             (Event::Lost { .. }, _) => {
-                let message = it.tape.about(self.player, order)?;
-                return it.line(self.player, message).map(|(_, end)| end);
+                let message = diagram.tape.about(self.player, order)?;
+                return diagram.line(self.player, message).map(|(_, end)| end);
             }
-            (_, Location::Lane(machine)) => it.lanes.x(machine),
-            (_, Location::Between(a, b)) => f64::midpoint(it.lanes.x(a), it.lanes.x(b)),
-            (_, Location::All) => it.lanes.gutter + 6.0,
+            (_, Location::Lane(machine)) => diagram.lanes.x(machine),
+            (_, Location::Between(a, b)) => f64::midpoint(diagram.lanes.x(a), diagram.lanes.x(b)),
+            (_, Location::All) => diagram.lanes.gutter + 6.0,
         };
         Some(Point::new(x, y))
     }
 
     /// Highlights the selected event, its chain of causes, and the search results.
     fn causes(&self, painter: &mut impl Painter) {
-        let it = self.it;
+        let diagram = self.it;
         let ring = |size| Mark { shape: Shape::Ring, tint: Tint::Accent, size };
         let mut chain = Vec::new();
         let mut positions: Vec<(u64, Point)> =
@@ -486,8 +487,10 @@ impl<'a> Renderer<'a> {
         sort::by_key(&mut positions, |(order, _)| *order);
         positions.dedup_by_key(|(order, _)| *order);
         chain.extend(positions.windows(2).map(|two| (two[0].1, two[1].1)));
-        let chosen = self.chosen.and_then(|order| it.tape.about(self.player, order));
-        chain.extend(chosen.filter(|message| message.sent.is_some()).and_then(|message| it.line(self.player, message)));
+        let chosen = self.chosen.and_then(|order| diagram.tape.about(self.player, order));
+        chain.extend(
+            chosen.filter(|message| message.sent.is_some()).and_then(|message| diagram.line(self.player, message)),
+        );
         painter.lines(&chain, Stroke::new("--accent", 3.0).pale(0.85));
         for (_, position) in &positions {
             painter.mark(*position, ring(5.0));
@@ -495,10 +498,10 @@ impl<'a> Renderer<'a> {
         if let Some(position) = self.chosen.and_then(|order| self.position(order)) {
             painter.mark(position, ring(8.5));
         }
-        let found = it.finds.iter().filter(|_| it.finds.len() <= MAX_MARKED_LINES);
+        let found = diagram.finds.iter().filter(|_| diagram.finds.len() <= MAX_MARKED_LINES);
         for position in found
             .filter_map(|order| self.position(*order))
-            .filter(|position| (0.0..=it.axis.height).contains(&position.y))
+            .filter(|position| (0.0..=diagram.axis.height).contains(&position.y))
         {
             painter.mark(position, ring(5.5));
         }

@@ -50,7 +50,7 @@ pub enum Filter {
 /// A search query, with at most one filter of each kind.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Query {
-    what: Option<Subject>,
+    subject: Option<Subject>,
     lost: bool,
     from: Option<MachineId>,
     to: Option<MachineId>,
@@ -63,7 +63,7 @@ impl Query {
     #[must_use]
     pub fn with(mut self, filter: Filter) -> Self {
         match filter {
-            Filter::What(what) => self.what = Some(what),
+            Filter::What(subject) => self.subject = Some(subject),
             Filter::Lost => self.lost = true,
             Filter::From(machine) => self.from = Some(machine),
             Filter::To(machine) => self.to = Some(machine),
@@ -77,7 +77,7 @@ impl Query {
     #[must_use]
     pub fn without(mut self, filter: Filter) -> Self {
         match filter {
-            Filter::What(_) => self.what = None,
+            Filter::What(_) => self.subject = None,
             Filter::Lost => self.lost = false,
             Filter::From(_) => self.from = None,
             Filter::To(_) => self.to = None,
@@ -90,7 +90,7 @@ impl Query {
     /// Returns the filters.
     pub fn pieces(&self) -> Vec<Filter> {
         let pieces = [
-            self.what.map(Filter::What),
+            self.subject.map(Filter::What),
             self.lost.then_some(Filter::Lost),
             self.from.map(Filter::From),
             self.to.map(Filter::To),
@@ -108,28 +108,28 @@ impl Query {
     /// Whether a message matches. Time bounds apply to its arrival if the query names a receiver, and otherwise to its
     /// send.
     pub fn finds(&self, message: &Message) -> bool {
-        let is_match = match self.what {
+        let is_match = match self.subject {
             None => true,
             Some(Subject::Kind(kind)) => message.brief.kind == kind,
             Some(Subject::VoteFor(machine)) => voted_for(message) == Some(machine),
             Some(Subject::Turn(_)) => false,
         };
         let sent = message.sent.map_or(0, |(_, order)| order);
-        let counts = if self.to.is_some() { message.ended.unwrap_or(u64::MAX) } else { sent };
+        let event_number = if self.to.is_some() { message.ended.unwrap_or(u64::MAX) } else { sent };
         is_match
             && (!self.lost || matches!(message.fate, Delivery::Lost(_)))
             && self.from.is_none_or(|from| from == message.from)
             && self.to.is_none_or(|to| to == message.to)
-            && self.after.is_none_or(|after| counts > after.order)
-            && self.before.is_none_or(|before| counts < before.order)
+            && self.after.is_none_or(|after| event_number > after.order)
+            && self.before.is_none_or(|before| event_number < before.order)
     }
 
     /// Whether a key event matches. Key events match only if the query asks for their kind.
     pub fn finds_turn(&self, record: &RecordedEvent) -> bool {
-        let (Some(Subject::Turn(kind)), false) = (self.what, self.lost) else { return false };
-        let place = Location::of(&record.event);
+        let (Some(Subject::Turn(kind)), false) = (self.subject, self.lost) else { return false };
+        let location = Location::of(&record.event);
         EventKind::of(record.at, &record.event) == Some(kind)
-            && [self.from, self.to].into_iter().flatten().all(|machine| place.has(machine))
+            && [self.from, self.to].into_iter().flatten().all(|machine| location.has(machine))
             && self.after.is_none_or(|after| record.order > after.order)
             && self.before.is_none_or(|before| record.order < before.order)
     }
@@ -207,13 +207,14 @@ impl ExampleQuery {
     /// event.
     pub fn ready(player: &Player, log: &MessageLog) -> Vec<Self> {
         let events = || player.story().iter().chain(player.story_ahead()).rev();
-        let about = |ask: fn(MachineId, EventRef) -> Self, is_match: fn(&Event<Ha>) -> bool| {
-            let mut known = Vec::new();
+        let about = |make: fn(MachineId, EventRef) -> Self, is_match: fn(&Event<Ha>) -> bool| {
+            let mut found = Vec::new();
             events().filter(|record| is_match(&record.event)).for_each(|record| {
-                let machine = record.event.machine().filter(|it| known.iter().all(|(known, _)| known != it));
-                known.extend(machine.map(|machine| (machine, EventRef { at: record.at, order: record.order })));
+                let machine =
+                    record.event.machine().filter(|machine_id| found.iter().all(|(found, _)| found != machine_id));
+                found.extend(machine.map(|machine| (machine, EventRef { at: record.at, order: record.order })));
             });
-            known.into_iter().map(move |(machine, bound)| ask(machine, bound))
+            found.into_iter().map(move |(machine, bound)| make(machine, bound))
         };
         let lost_lease = about(Self::AfterLease, |event| {
             matches!(event, Event::Note { note: Note::SteppedDown { why: StepDown::LeaseLost, .. }, .. })

@@ -70,7 +70,7 @@ struct Lane {
     is_member: bool,
     status: Status,
     /// Bit *i* is set if it is the master of shard *i*.
-    leads: u32,
+    led_shards: u32,
     /// Its state while it is up and not a master.
     role: LaneState,
     spans: Vec<StateSpan>,
@@ -91,8 +91,8 @@ pub struct StateHistory {
 impl StateHistory {
     /// Reads new key events from the player.
     pub fn follow(&mut self, player: &Player) {
-        let ahead = player.story_ahead().last().or(player.story().last());
-        let newest = ahead.map_or(0, |record| record.order + 1);
+        let last_event = player.story_ahead().last().or(player.story().last());
+        let newest = last_event.map_or(0, |record| record.order + 1);
         if self.lanes.is_empty() || self.branch != player.branch() || newest < self.next {
             *self = Self::begin(player.world().config());
             self.branch = player.branch();
@@ -112,7 +112,7 @@ impl StateHistory {
             part: *part,
             is_member: config.members().contains(machine),
             status: Status::Down,
-            leads: 0,
+            led_shards: 0,
             role: LaneState::Helps,
             spans: vec![StateSpan { from: SimTime::ZERO, order: 0, being: LaneState::Down }],
         };
@@ -134,7 +134,7 @@ impl StateHistory {
             Event::Machine { status, .. } => {
                 // Only a restart resets the role. A machine that unfreezes keeps it.
                 if !status.has_process() || status == Status::Starting {
-                    lane.leads = 0;
+                    lane.led_shards = 0;
                     lane.role = lane.initial_state(has_roles, shards, false);
                 } else if record.at == SimTime::ZERO {
                     lane.role = lane.initial_state(has_roles, shards, warm);
@@ -147,9 +147,9 @@ impl StateHistory {
         if record.at == SimTime::ZERO {
             lane.spans.clear();
         }
-        let being = lane.state();
-        if lane.spans.last().is_none_or(|last| last.being != being) {
-            lane.spans.push(StateSpan { from: record.at, order: record.order, being });
+        let state = lane.state();
+        if lane.spans.last().is_none_or(|last| last.being != state) {
+            lane.spans.push(StateSpan { from: record.at, order: record.order, being: state });
         }
     }
 
@@ -181,7 +181,7 @@ impl Lane {
             Status::Down | Status::Crashed => LaneState::Down,
             Status::Booting | Status::Starting => LaneState::Starts,
             Status::Frozen => LaneState::Frozen,
-            Status::Up if self.leads > 0 => LaneState::Leads,
+            Status::Up if self.led_shards > 0 => LaneState::Leads,
             Status::Up => self.role,
         }
     }
@@ -190,18 +190,18 @@ impl Lane {
         let bit = 1 << (shard % 32);
         let role = match note {
             Note::BecameMaster { .. } | Note::SwitchoverFailed { .. } => {
-                self.leads |= bit;
+                self.led_shards |= bit;
                 return;
             }
             Note::SteppedDown { .. }
             | Note::SwitchoverBegan { .. }
             | Note::Restoring { .. }
             | Note::Raft(raft::Note::SteppedDown { .. }) => {
-                self.leads &= !bit;
+                self.led_shards &= !bit;
                 LaneState::Seeks
             }
             Note::Follows { .. } | Note::Raft(raft::Note::BecameFollower { .. }) => {
-                self.leads &= !bit;
+                self.led_shards &= !bit;
                 LaneState::Serves
             }
             Note::Trusted { .. } | Note::Zab(zab::Note::Established { leading: false, .. }) => LaneState::Serves,

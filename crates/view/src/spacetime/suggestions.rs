@@ -44,17 +44,17 @@ fn kind_name(lang: Lang, event_kind: EventKind) -> &'static str {
 pub fn piece(lang: Lang, piece: Filter, player: &Player, names: &Names) -> String {
     let event = |order| find_event(player, order).map(|record| (record.at, &record.event));
     match piece {
-        Filter::What(Subject::Kind(of)) => kind(lang, of).to_owned(),
+        Filter::What(Subject::Kind(subject_kind)) => kind(lang, subject_kind).to_owned(),
         Filter::What(Subject::VoteFor(candidate)) => say::votes_for(lang, candidate, names),
         Filter::Lost => lang.spacetime().lost.to_owned(),
-        Filter::What(Subject::Turn(of)) => kind_name(lang, of).to_owned(),
+        Filter::What(Subject::Turn(subject_kind)) => kind_name(lang, subject_kind).to_owned(),
         Filter::From(machine) => say::from(lang, machine, names),
         Filter::To(machine) => say::to(lang, machine, names),
-        Filter::After(moment) => {
-            event(moment.order).map_or_else(String::new, |(at, it)| say::after(lang, at, it, names))
+        Filter::After(bound) => {
+            event(bound.order).map_or_else(String::new, |(at, event)| say::after(lang, at, event, names))
         }
-        Filter::Before(moment) => {
-            event(moment.order).map_or_else(String::new, |(at, it)| say::before(lang, at, it, names))
+        Filter::Before(bound) => {
+            event(bound.order).map_or_else(String::new, |(at, event)| say::before(lang, at, event, names))
         }
     }
 }
@@ -88,35 +88,41 @@ impl Spacetime {
     pub fn suggest(&self, typed: &str, player: &Player, lang: Lang, names: &Names) -> Vec<Suggestion> {
         let log: &MessageLog = &self.tape;
         let is_typed = !typed.trim().is_empty();
-        let mut whole = ExampleQuery::ready(player, log);
+        let mut examples = ExampleQuery::ready(player, log);
         if !is_typed {
-            whole.dedup_by_key(|it| std::mem::discriminant(it));
-            whole.retain(|_| self.query.is_empty());
+            examples.dedup_by_key(|example| std::mem::discriminant(example));
+            examples.retain(|_| self.query.is_empty());
         }
-        let whole =
-            whole.into_iter().map(|it| Suggestion { text: question(lang, it, names), query: it.query(), whole: true });
-        let whole = whole.filter(|one| matches_words(typed, &one.text) && one.query.has_answer(player, log));
-        let known = self.query.pieces();
-        let is_known = |one: &Filter| known.iter().any(|it| std::mem::discriminant(it) == std::mem::discriminant(one));
-        let parts = pieces(player, log, &self.lanes.machines).into_iter().filter(|one| !is_known(one));
-        let parts: Vec<(Filter, String)> = parts.map(|one| (one, piece(lang, one, player, names))).collect();
+        let examples = examples.into_iter().map(|example| Suggestion {
+            text: question(lang, example, names),
+            query: example.query(),
+            whole: true,
+        });
+        let examples = examples
+            .filter(|suggestion| matches_words(typed, &suggestion.text) && suggestion.query.has_answer(player, log));
+        let active = self.query.pieces();
+        let is_known = |filter: &Filter| {
+            active.iter().any(|other| std::mem::discriminant(other) == std::mem::discriminant(filter))
+        };
+        let parts = pieces(player, log, &self.lanes.machines).into_iter().filter(|filter| !is_known(filter));
+        let parts: Vec<(Filter, String)> = parts.map(|filter| (filter, piece(lang, filter, player, names))).collect();
         let made_of = |taken: Vec<usize>| Suggestion {
             text: taken.iter().map(|part| parts[*part].1.as_str()).collect::<Vec<_>>().join(" · "),
             query: taken.iter().fold(self.query, |query, part| query.with(parts[*part].0)),
             whole: taken.len() > 1,
         };
-        let mut several: Vec<Suggestion> = parses(typed, &parts).into_iter().map(made_of).collect();
+        let mut combined: Vec<Suggestion> = parses(typed, &parts).into_iter().map(made_of).collect();
         // Keep the best parse even without results, because "nothing was lost" is an answer too.
         let mut is_closest = true;
-        several.retain(|one| std::mem::take(&mut is_closest) || one.query.has_answer(player, log));
+        combined.retain(|suggestion| std::mem::take(&mut is_closest) || suggestion.query.has_answer(player, log));
         let single =
             (0..parts.len()).filter(|part| matches_words(typed, &parts[*part].1)).map(|part| made_of(vec![part]));
-        let matching = whole.chain(several).chain(single);
+        let matching = examples.chain(combined).chain(single);
         let mut all: Vec<Suggestion> =
             matching.take(if is_typed { 4 * MAX_SUGGESTIONS } else { MAX_SUGGESTIONS }).collect();
         // Prefix matches are usually what the user wants, so list them first.
         let start = typed.trim().to_lowercase();
-        sort::by_key(&mut all, |one| is_typed && !one.text.to_lowercase().starts_with(&start));
+        sort::by_key(&mut all, |suggestion| is_typed && !suggestion.text.to_lowercase().starts_with(&start));
         all.truncate(MAX_SUGGESTIONS);
         all
     }

@@ -55,10 +55,10 @@ fn open(player: &Player) -> Spacetime {
     diagram
 }
 
-fn drawn(player: &Player, it: &Spacetime) -> (Recorder, RenderStats) {
+fn drawn(player: &Player, diagram: &Spacetime) -> (Recorder, RenderStats) {
     let names = Names::in_scenario(player.scenario(), player.world().config());
     let mut recorder = Recorder::default();
-    let renderer = Renderer { it, player, names: &names, lang: Lang::En, chosen: None, lit: &[] };
+    let renderer = Renderer { it: diagram, player, names: &names, lang: Lang::En, chosen: None, lit: &[] };
     let stats = renderer.draw(&mut recorder);
     (recorder, stats)
 }
@@ -121,33 +121,33 @@ fn lines(diagram: &Spacetime) -> Vec<Message> {
 #[test]
 fn incremental_updates_match_a_fresh_diagram() {
     let mut player = Player::new(Scenario::default());
-    let mut watched = open(&player);
+    let mut incremental = open(&player);
     for step in 1..150 {
         player.seek(at(step * 100));
         if step == 80 {
             player.act(Action::MachineCrash { on: Target::Master }).unwrap();
         }
-        watched.follow(&player);
+        incremental.follow(&player);
     }
     // Seek back, then branch the run with another action.
     player.seek(at(6_000));
-    watched.follow(&player);
-    let late = open(&player);
-    assert!(lines(&watched) == lines(&late));
+    incremental.follow(&player);
+    let fresh = open(&player);
+    assert!(lines(&incremental) == lines(&fresh));
     player.act(Action::Freeze { on: Target::Master }).unwrap();
     player.seek(at(18_000));
-    watched.follow(&player);
-    let late = open(&player);
-    assert!(lines(&watched) == lines(&late));
-    for machine in &late.lanes.machines {
-        assert_eq!(watched.spells.of(*machine), late.spells.of(*machine));
+    incremental.follow(&player);
+    let fresh = open(&player);
+    assert!(lines(&incremental) == lines(&fresh));
+    for machine in &fresh.lanes.machines {
+        assert_eq!(incremental.spells.of(*machine), fresh.spells.of(*machine));
     }
 }
 
 /// Compares the bars with the simulator's state.
 #[test]
 fn bars_match_the_machines_states() {
-    let mut wrong = Vec::new();
+    let mut errors = Vec::new();
     for preset in presets() {
         let mut player = Player::new(parse(preset.json).expect("valid"));
         let mut diagram = open(&player);
@@ -174,13 +174,13 @@ fn bars_match_the_machines_states() {
                     other => other == Some(expected),
                 };
                 if !is_right {
-                    let place = player.world().config().layout.part(*machine);
-                    wrong.push(format!("{} at {second} s: {place:?} is {expected:?}, not {shown:?}", preset.name));
+                    let part = player.world().config().layout.part(*machine);
+                    errors.push(format!("{} at {second} s: {part:?} is {expected:?}, not {shown:?}", preset.name));
                 }
             }
         }
     }
-    assert!(wrong.is_empty(), "{}", wrong.join("\n"));
+    assert!(errors.is_empty(), "{}", errors.join("\n"));
 }
 
 #[test]
@@ -190,8 +190,8 @@ fn rows_follow_the_order_of_events_and_fold_what_is_not_shown() {
     diagram.space(&player, Spacing::Order);
     diagram.follow(&player);
     let rows: Vec<Row> = diagram.rows.between(0.0, diagram.rows.len() as f64).map(|(_, row)| *row).collect();
-    assert!(rows.windows(2).all(|two| two[0].last < two[1].order), "in order");
-    assert!(rows.windows(2).all(|two| two[0].folded == 0 || two[1].folded == 0), "one fold, not two in a row");
+    assert!(rows.windows(2).all(|pair| pair[0].last < pair[1].order), "in order");
+    assert!(rows.windows(2).all(|pair| pair[0].folded == 0 || pair[1].folded == 0), "one fold, not two in a row");
     let shown = diagram.tape.messages().filter(|message| diagram.shows(message));
     for message in shown.filter(|message| message.fate == Delivery::Arrived) {
         let (start, end) = diagram.line(&player, message).unwrap();
@@ -220,14 +220,15 @@ fn pointing_at_a_message_or_mark_selects_it() {
     let promoted = promoted.expect("a standby took over");
     diagram.axis.top = promoted.at.us() as f64 - 600_000.0;
     let x = diagram.lanes.x(promoted.event.machine().unwrap());
-    let spot = Point::new(x, diagram.y(promoted.at, promoted.order));
-    let hit = diagram.hit(&player, spot);
+    let point = Point::new(x, diagram.y(promoted.at, promoted.order));
+    let hit = diagram.hit(&player, point);
     assert_eq!(hit, Some(Hit::Event(promoted.order)), "{:?}", hit.map(|_| find_event(&player, promoted.order)));
     let mut found = 0;
     diagram.axis.per_px = 6_000.0;
     diagram.axis.top = promoted.at.us() as f64 - 600_000.0;
     let (from, until) = diagram.in_sight();
-    for message in diagram.tape.messages().filter(|it| diagram.shows(it) && it.fate == Delivery::Arrived) {
+    for message in diagram.tape.messages().filter(|message| diagram.shows(message) && message.fate == Delivery::Arrived)
+    {
         if message.left < from || message.end > until {
             continue;
         }
@@ -244,17 +245,17 @@ fn the_arrow_keys_reach_every_shown_event_once() {
     let player = failover();
     let diagram = open(&player);
     let mut all = Vec::new();
-    let mut here = diagram.step(&player, Some(0), true);
-    while let Some(order) = here {
+    let mut current = diagram.step(&player, Some(0), true);
+    while let Some(order) = current {
         all.push(order);
-        here = diagram.step(&player, Some(order), true);
+        current = diagram.step(&player, Some(order), true);
     }
-    assert!(all.windows(2).all(|two| two[0] < two[1]) && all.len() > 50);
+    assert!(all.windows(2).all(|pair| pair[0] < pair[1]) && all.len() > 50);
     let back: Vec<u64> = std::iter::successors(all.last().copied(), |order| diagram.step(&player, Some(*order), false))
         .filter(|order| *order > 0)
         .collect();
     assert!(back.iter().rev().eq(&all));
-    let sent = diagram.tape.messages().find(|it| it.fate == Delivery::Arrived).unwrap();
+    let sent = diagram.tape.messages().find(|message| message.fate == Delivery::Arrived).unwrap();
     let (start, end) = (sent.sent.unwrap().1, sent.ended.unwrap());
     assert_eq!(
         (diagram.other_end(&player, start, true), diagram.other_end(&player, end, false)),
@@ -267,9 +268,14 @@ fn search_finds_every_vote_for_a_machine() {
     let mut player = built_in("split-votes");
     player.seek(at(20_000));
     let mut diagram = open(&player);
-    let voted = diagram.tape.messages().find(|it| it.brief.kind == Kind::VoteGranted).expect("a leader is elected").to;
+    let voted = diagram
+        .tape
+        .messages()
+        .find(|message| message.brief.kind == Kind::VoteGranted)
+        .expect("a leader is elected")
+        .to;
     diagram.ask(&player, Query::default().with(Filter::What(Subject::VoteFor(voted))));
-    let is_match = |it: &&Message| it.brief.kind == Kind::VoteGranted && it.to == voted;
+    let is_match = |message: &&Message| message.brief.kind == Kind::VoteGranted && message.to == voted;
     assert_eq!(diagram.finds.len(), diagram.tape.messages().filter(is_match).count());
     assert!(diagram.finds.iter().all(|order| is_match(&diagram.tape.about(&player, *order).unwrap())));
     let first = diagram.next_find(None, true);
@@ -288,12 +294,12 @@ fn search_finds_messages_to_a_master_after_its_lease_expired() {
         .find(|player| player.story().iter().any(|record| is_lost(&record.event)));
     let player = player.expect("a lease expires in some built-in scenario");
     let mut diagram = open(&player);
-    let question = ExampleQuery::ready(&player, &diagram.tape)[0];
-    let ExampleQuery::AfterLease(machine, moment) = question else { panic!("{question:?}") };
-    diagram.ask(&player, question.query());
+    let example = ExampleQuery::ready(&player, &diagram.tape)[0];
+    let ExampleQuery::AfterLease(machine, bound) = example else { panic!("{example:?}") };
+    diagram.ask(&player, example.query());
     for order in &diagram.finds {
         let message = diagram.tape.about(&player, *order).unwrap();
-        assert!(message.to == machine && message.ended.is_none_or(|ended| ended > moment.order));
+        assert!(message.to == machine && message.ended.is_none_or(|ended| ended > bound.order));
     }
 }
 
@@ -303,7 +309,7 @@ fn typed_text_gets_filter_suggestions() {
     let diagram = open(&player);
     let names = Names::in_scenario(player.scenario(), player.world().config());
     let offered = |typed, lang| -> Vec<String> {
-        diagram.suggest(typed, &player, lang, &names).into_iter().map(|one| one.text).collect()
+        diagram.suggest(typed, &player, lang, &names).into_iter().map(|suggestion| suggestion.text).collect()
     };
     assert!(offered("", Lang::En).contains(&"What was lost on its way".to_owned()), "{:?}", offered("", Lang::En));
     assert_eq!(offered("to b", Lang::En)[0], "to B");

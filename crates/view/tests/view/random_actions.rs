@@ -23,12 +23,12 @@ const AFTERWARDS_US: Micros = 12_000_000;
 #[test]
 fn no_sequence_of_actions_makes_the_engine_panic() {
     on_all_cores(seeds(sample_or(100, 300)), |seed| {
-        let mut done = Vec::new();
-        let survived = catch_unwind(AssertUnwindSafe(|| play(seed, &mut done))).is_ok();
+        let mut steps = Vec::new();
+        let survived = catch_unwind(AssertUnwindSafe(|| run_seed(seed, &mut steps))).is_ok();
         assert!(
             survived,
             "{}\nagain: HALAB_SEED={seed} cargo test --profile checked --test view random_actions",
-            done.join("\n")
+            steps.join("\n")
         );
     });
 }
@@ -37,8 +37,8 @@ fn one_of<'a, T>(rng: &mut Rng, all: &'a [T]) -> Option<&'a T> {
     all.get(rng.below(all.len().max(1) as u64) as usize)
 }
 
-/// Runs one seed. Each step is added to `done` before it runs, so that a panic can be reproduced.
-fn play(seed: u64, done: &mut Vec<String>) {
+/// Runs one seed. Each step is added to `steps` before it runs, so that a panic can be reproduced.
+fn run_seed(seed: u64, steps: &mut Vec<String>) {
     let mut rng = Rng::keyed(seed, Domain::Step, 0, 0);
     let preset = &presets()[(seed % presets().len() as u64) as usize];
     let mut scenario = parse(preset.json).expect("built-in scenarios are valid");
@@ -46,18 +46,18 @@ fn play(seed: u64, done: &mut Vec<String>) {
     if is_calm {
         scenario.faults.scheduled.clear();
     }
-    done.push(format!("{}{}", preset.name, if is_calm { ", without its own faults" } else { "" }));
+    steps.push(format!("{}{}", preset.name, if is_calm { ", without its own faults" } else { "" }));
     for _ in 0..rng.below(MAX_CHANGES + 1) {
-        if let Some(offer) = one_of(&mut rng, &alternatives(&scenario, Lang::En)) {
-            done.push(offer.name.clone());
-            scenario = offer.scenario.clone();
+        if let Some(alternative) = one_of(&mut rng, &alternatives(&scenario, Lang::En)) {
+            steps.push(alternative.name.clone());
+            scenario = alternative.scenario.clone();
         }
     }
     let mut player = Player::new(scenario);
     let layout = player.world().config().layout.clone();
     let targets: Vec<Target> = layout.parts().into_iter().map(|(id, _)| Target::of(&layout, id)).collect();
     for _ in 0..=rng.below(MAX_ACTIONS) {
-        let pause_us = *one_of(&mut rng, &PAUSES_US).expect("there are some");
+        let pause_us = *one_of(&mut rng, &PAUSES_US).expect("the list of pauses is not empty");
         player.seek(player.now().after(rng.below(pause_us)));
         let [on, other, node, server] = [(); 4].map(|()| *one_of(&mut rng, &targets).expect("there are machines"));
         let menu = Action::listed(Menu { on, other, node, server, heir: Some(other), zones: 2, shards: 3 });
@@ -65,9 +65,9 @@ fn play(seed: u64, done: &mut Vec<String>) {
         // A hundred times the load takes a hundred times as long, and has its own tests.
         let is_quick = |action: &&Action| !matches!(action, Action::Load { permille: 10_001.. });
         let Some(action) = one_of(&mut rng, amounts).filter(is_quick) else { continue };
-        done.push(format!("{} µs: {action:?}", player.now().us()));
+        steps.push(format!("{} µs: {action:?}", player.now().us()));
         if player.act(action.clone()).is_err() {
-            done.pop();
+            steps.pop();
         }
     }
     player.seek(player.now().after(AFTERWARDS_US));

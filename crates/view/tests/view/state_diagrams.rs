@@ -114,17 +114,17 @@ fn transitions_of(seed: u64) -> Transitions {
             if let (Some(before), Some(after)) = (node.state, state)
                 && (before != after || !events.is_empty())
             {
-                let went = node.diagram.went(before, events.iter(), after);
-                node.made.extend(&went);
-                made.entry(name(node.dialect)).or_default().extend(went);
+                let transitions = node.diagram.went(before, events.iter(), after);
+                node.made.extend(&transitions);
+                made.entry(name(node.dialect)).or_default().extend(transitions);
             }
             node.events.extend(events);
             // Skip a node that has just started, because it has no previous state.
-            if let Some(here) = state.filter(|here| node.state.is_some_and(|before| before != *here)) {
-                let lit = node.diagram.last_step(here, node.events.iter().rev());
+            if let Some(current) = state.filter(|current| node.state.is_some_and(|before| before != *current)) {
+                let highlighted = node.diagram.last_step(current, node.events.iter().rev());
                 assert!(
-                    lit.is_none_or(|transition| node.made.contains(&transition)),
-                    "seed {seed}, {}: {lit:?} is highlighted but never happened; \
+                    highlighted.is_none_or(|transition| node.made.contains(&transition)),
+                    "seed {seed}, {}: {highlighted:?} is highlighted but never happened; \
                      again: HALAB_SEED={seed} cargo test --test view state_diagrams",
                     preset.name
                 );
@@ -144,8 +144,9 @@ fn the_diagrams_show_exactly_the_transitions_that_nodes_make() {
         let mut all = all.lock().expect("the lock is not poisoned");
         for (kind, transitions) in made {
             for transition in &transitions {
-                let diagram =
-                    [Terminology::Pair, Terminology::Raft, Terminology::Zab].into_iter().find(|one| name(*one) == kind);
+                let diagram = [Terminology::Pair, Terminology::Raft, Terminology::Zab]
+                    .into_iter()
+                    .find(|dialect| name(*dialect) == kind);
                 let arrows = diagram.map(drawn).expect("a kind that has a diagram").arrows;
                 let shown = arrows.iter().any(|arrow| (arrow.from, arrow.to) == *transition);
                 assert!(

@@ -107,7 +107,7 @@ fn an_empty_diagram_is_an_error_and_keeps_the_last_result() {
     assert_eq!(editor.answer, last);
     editor.act(&Edit::After("new".into()));
     assert!(editor.is_good() && editor.told.is_none());
-    assert_eq!(editor.here().map(|here| here.name.as_str()), Some("new"));
+    assert_eq!(editor.here().map(|block| block.name.as_str()), Some("new"));
 }
 
 #[test]
@@ -199,18 +199,18 @@ fn an_edited_diagram_restored_by_undo_is_not_an_example() {
     let mut editor = Editor::new(Lang::En);
     editor.look(vec![3]);
     editor.act(&Edit::Remove);
-    let made = editor.root.clone();
+    let edited = editor.root.clone();
     editor.begin_again(Example::Zones, Lang::En);
     editor.speak(Lang::Zh);
     assert_eq!(editor.root, Example::Zones.block(Lang::Zh));
     editor.begin_again(Example::Shop, Lang::Zh);
     editor.undo();
     assert!(!editor.is_example(Example::Shop) && !editor.is_example(Example::Zones));
-    editor.replace(made.clone());
+    editor.replace(edited.clone());
     editor.begin_again(Example::Shop, Lang::Zh);
     editor.undo();
     editor.speak(Lang::En);
-    assert_eq!(editor.root, made);
+    assert_eq!(editor.root, edited);
 }
 
 #[test]

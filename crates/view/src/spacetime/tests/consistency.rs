@@ -34,22 +34,22 @@ fn ensure(holds: bool, otherwise: &str) -> Agreement {
 
 impl Views {
     /// Draws the diagram with every key event highlighted, and puts the playhead at the start.
-    fn of(whole: &Player) -> Self {
-        let config = whole.world().config();
-        let names = Names::in_scenario(whole.scenario(), config);
-        let mut diagram = open(whole);
+    fn of(full_run: &Player) -> Self {
+        let config = full_run.world().config();
+        let names = Names::in_scenario(full_run.scenario(), config);
+        let mut diagram = open(full_run);
         let end = diagram.end();
         diagram.axis.fit(end);
-        let lit: Vec<u64> = whole.story().iter().map(|record| record.order).collect();
+        let lit: Vec<u64> = full_run.story().iter().map(|record| record.order).collect();
         let mut drawn = Recorder::default();
-        Renderer { it: &diagram, player: whole, names: &names, lang: Lang::En, chosen: None, lit: &lit }
+        Renderer { it: &diagram, player: full_run, names: &names, lang: Lang::En, chosen: None, lit: &lit }
             .draw(&mut drawn);
         let stage = StageLayout::new(&config.layout, RouterKind::from(&config.router), WIDTH, HEIGHT);
-        Self { player: Player::new(whole.scenario().clone()), names, stage, diagram, drawn }
+        Self { player: Player::new(full_run.scenario().clone()), names, stage, diagram, drawn }
     }
 
     /// Checks that the diagram marks and highlights the event at the playhead, on the same machines as the stage.
-    fn where_and_when(&self, record: &RecordedEvent, kind: EventKind) -> Agreement {
+    fn position(&self, record: &RecordedEvent, kind: EventKind) -> Agreement {
         let lanes = &self.diagram.lanes;
         let (x, machines) = match place(&record.event) {
             Location::Lane(machine) => (lanes.x(machine), vec![machine]),
@@ -60,10 +60,11 @@ impl Views {
             ensure(lanes.machines.contains(&machine), "its machine has no lane")?;
             ensure(self.stage.places.iter().any(|place| place.machine == machine), "its machine is not on the stage")?;
         }
-        let spot = Point::new(x, self.diagram.y_at(self.player.now()));
-        let near = |at: &Point| at.distance(spot) < 2.5;
-        let has = |looks| self.drawn.marks.iter().any(|(at, mark)| (mark.shape, mark.tint) == looks && near(at));
-        let has_sign = kind.mark().map_or_else(|| self.drawn.crosses.iter().any(near), |it| has((it.shape, it.tint)));
+        let point = Point::new(x, self.diagram.y_at(self.player.now()));
+        let near = |at: &Point| at.distance(point) < 2.5;
+        let has = |style| self.drawn.marks.iter().any(|(at, mark)| (mark.shape, mark.tint) == style && near(at));
+        let has_sign =
+            kind.mark().map_or_else(|| self.drawn.crosses.iter().any(near), |mark| has((mark.shape, mark.tint)));
         ensure(has_sign, "the diagram has no mark for it")?;
         ensure(has((Shape::Ring, Tint::Accent)), "the diagram does not highlight it")
     }
@@ -87,13 +88,16 @@ impl Views {
     fn step(&self, record: &RecordedEvent) -> Agreement {
         let Event::Note { machine, note, .. } = record.event else { return Ok(()) };
         let is_shown =
-            last_change(&self.player, machine, Some(record.order)).is_some_and(|it| it.order == record.order);
+            last_change(&self.player, machine, Some(record.order)).is_some_and(|change| change.order == record.order);
         ensure(is_shown == note.is_turn(), "the inspector shows another event")?;
         let Some(states) = StateMachine::of(&self.player, &self.names, machine, WIDTH) else { return Ok(()) };
         let step = states.step_of(&self.player, record);
-        let rises = matches!(note, Note::BecameMaster { .. });
-        let is_rise = matches!(step, Some((_, State::Master | State::Leader)));
-        ensure(record.at == SimTime::ZERO || rises == is_rise, &format!("the state machine marks {step:?}"))
+        let is_promotion = matches!(note, Note::BecameMaster { .. });
+        let shows_promotion = matches!(step, Some((_, State::Master | State::Leader)));
+        ensure(
+            record.at == SimTime::ZERO || is_promotion == shows_promotion,
+            &format!("the state machine marks {step:?}"),
+        )
     }
 
     /// Checks that a machine's card, bar and state machine agree.
@@ -110,12 +114,12 @@ impl Views {
         let Some(states) = StateMachine::of(&self.player, &self.names, machine, WIDTH) else { return Ok(()) };
         let card = nodes(&self.player).into_iter().find(|card| card.machine == machine);
         let role = card.map_or_else(|| member_view(&self.player, machine).role, |card| card.role);
-        let here = states.here;
+        let current = states.here;
         // A non-voting member has no state in the diagram. Its card shows its membership, and its bar its activity.
-        if matches!((role, here), (Some(Role::Outside | Role::Joining), None)) {
+        if matches!((role, current), (Some(Role::Outside | Role::Joining), None)) {
             return Ok(());
         }
-        ensure(role.and_then(State::of) == here, &format!("its card says {role:?}, its state machine {here:?}"))?;
+        ensure(role.and_then(State::of) == current, &format!("its card says {role:?}, its state machine {current:?}"))?;
         let expected = match role.filter(|_| health == Health::Up) {
             None => return Ok(()),
             Some(Role::Master | Role::Leader) => LaneState::Leads,
@@ -128,37 +132,43 @@ impl Views {
 
 #[test]
 fn the_four_views_agree_on_every_key_event_of_every_built_in_scenario() {
-    let mut wrong: BTreeMap<String, Vec<String>> = BTreeMap::new();
+    let mut errors: BTreeMap<String, Vec<String>> = BTreeMap::new();
     let mut events = 0;
     for preset in presets() {
-        let mut whole = Player::new(parse(preset.json).expect("valid"));
-        whole.seek(SimTime::from_us(whole.scenario().until_us));
-        let mut views = Views::of(&whole);
-        for record in whole.story() {
+        let mut full_run = Player::new(parse(preset.json).expect("valid"));
+        full_run.seek(SimTime::from_us(full_run.scenario().until_us));
+        let mut views = Views::of(&full_run);
+        for record in full_run.story() {
             let Some(kind) = EventKind::of(record.at, &record.event) else { continue };
             views.player.seek(record.at);
             let state = record.event.machine().map_or(Ok(()), |machine| views.state(machine));
-            let all = [views.where_and_when(record, kind), views.log(record), views.step(record), state];
-            for what in all.into_iter().filter_map(Result::err) {
-                wrong.entry(what).or_default().push(format!("{} at {:?}: {:?}", preset.name, record.at, record.event));
+            let all = [views.position(record, kind), views.log(record), views.step(record), state];
+            for error in all.into_iter().filter_map(Result::err) {
+                errors
+                    .entry(error)
+                    .or_default()
+                    .push(format!("{} at {:?}: {:?}", preset.name, record.at, record.event));
             }
             events += 1;
         }
-        for outage in whole.metrics_recorder().incidents() {
+        for outage in full_run.metrics_recorder().incidents() {
             // A shard's outage lies within the service's outage.
-            let y = views.diagram.y_at(outage.started.after(outage.outage_us(whole.now()) / 2));
+            let y = views.diagram.y_at(outage.started.after(outage.outage_us(full_run.now()) / 2));
             let is_marked = views.drawn.fills.iter().any(|(rect, colour)| {
                 matches!(*colour, "--down-line" | "--warn-line") && rect.y - 2.5 <= y && y <= rect.bottom() + 2.5
             });
             if !is_marked {
-                wrong.entry("an outage is not marked".into()).or_default().push(format!("{}: {outage:?}", preset.name));
+                errors
+                    .entry("an outage is not marked".into())
+                    .or_default()
+                    .push(format!("{}: {outage:?}", preset.name));
             }
         }
     }
-    let text = wrong.iter().map(|(what, all)| {
+    let text = errors.iter().map(|(error, all)| {
         let some: Vec<_> = all.iter().step_by(all.len().div_ceil(12)).cloned().collect();
-        format!("{what}, {} times:\n  {}", all.len(), some.join("\n  "))
+        format!("{error}, {} times:\n  {}", all.len(), some.join("\n  "))
     });
-    assert!(wrong.is_empty(), "{}", text.collect::<Vec<_>>().join("\n"));
+    assert!(errors.is_empty(), "{}", text.collect::<Vec<_>>().join("\n"));
     assert!(events > 1_000, "{events}");
 }

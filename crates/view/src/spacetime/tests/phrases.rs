@@ -18,7 +18,7 @@ fn a_phrase_is_parsed_into_filters_in_both_languages() {
     let down = player.story().iter().find(|record| matches!(record.event, Event::Machine { status: Status::Down, .. }));
     let down = down.map(|record| EventRef { at: record.at, order: record.order }).expect("A went down");
     let heartbeats = Filter::What(Subject::Kind(Kind::Heartbeat));
-    for (english, chinese, meant) in [
+    for (english, chinese, expected) in [
         ("lost heartbeats", "丢失的心跳", vec![heartbeats, Filter::Lost]),
         ("Heartbeats from A to B", "A发出的发给B的心跳", vec![heartbeats, Filter::From(a), Filter::To(b)]),
         ("what reached B after A went down?", "A宕机之后发给B的消息", vec![Filter::To(b), Filter::After(down)]),
@@ -27,7 +27,11 @@ fn a_phrase_is_parsed_into_filters_in_both_languages() {
     ] {
         for (typed, lang) in [(english, Lang::En), (chinese, Lang::Zh)] {
             let offered = diagram.suggest(typed, &player, lang, &names);
-            assert_eq!(offered.first().map(|first| first.query.pieces()), Some(meant.clone()), "{typed}: {offered:#?}");
+            assert_eq!(
+                offered.first().map(|first| first.query.pieces()),
+                Some(expected.clone()),
+                "{typed}: {offered:#?}"
+            );
         }
     }
 }
@@ -46,7 +50,7 @@ fn lost_combines_with_other_filters() {
 fn a_time_filter_needs_before_or_after() {
     let (player, diagram, names) = after_the_crash();
     let offered = diagram.suggest("votes after A crashed", &player, Lang::En, &names);
-    assert!(offered.len() > 1 && offered.iter().all(|one| !one.text.contains("before")), "{offered:#?}");
+    assert!(offered.len() > 1 && offered.iter().all(|suggestion| !suggestion.text.contains("before")), "{offered:#?}");
 }
 
 #[test]
