@@ -1,7 +1,7 @@
 //! The state of the whole system over time, across all shards.
 //!
 //! The system is down when all shards are, and partly down when any shard, or any client group of a shard, is. Each
-//! shard's account has its own downtime, and this module computes what depends on several shards.
+//! shard's recorder has its own downtime, and this module computes what depends on several shards.
 
 use ha_lab_sim::{Micros, SimTime};
 
@@ -23,7 +23,7 @@ pub(super) struct AffectedShards {
 pub(super) struct Overall {
     shards: usize,
     /// The kind of probe that decides whether the service is down.
-    lead: usize,
+    primary_kind: usize,
     affected: [AffectedShards; 2],
     since: SimTime,
     any_down_us: Micros,
@@ -32,12 +32,12 @@ pub(super) struct Overall {
 }
 
 impl Overall {
-    pub(super) fn new(shards: usize, lead: usize) -> Self {
+    pub(super) fn new(shards: usize, primary_kind: usize) -> Self {
         let mut timeline = Capped::new(limits::TIMELINE);
         timeline.push(StateChange { from: SimTime::ZERO, state: State::Up });
         Self {
             shards,
-            lead,
+            primary_kind,
             affected: [AffectedShards::default(); 2],
             since: SimTime::ZERO,
             any_down_us: 0,
@@ -48,7 +48,7 @@ impl Overall {
 
     /// Returns how long any shard was down, and how long only some shards or client groups were, up to `now`.
     pub(super) fn until(&self, now: SimTime) -> (Micros, Micros) {
-        let AffectedShards { down, degraded } = self.affected[self.lead];
+        let AffectedShards { down, degraded } = self.affected[self.primary_kind];
         let passed = now.since(self.since);
         let any_down_us = self.any_down_us + if down > 0 { passed } else { 0 };
         let partial_us = self.partial_us + if degraded > 0 && down < self.shards { passed } else { 0 };

@@ -32,16 +32,16 @@ pub struct SplitBrain {
 
 /// Overlays split brains on a timeline. A split brain outranks every other state except a complete outage.
 pub(super) fn overlay_on(timeline: &[StateChange], splits: &[SplitBrain]) -> Vec<StateChange> {
-    let lasts = SimTime::from_us(u64::MAX);
-    let ends = splits.iter().map(|split| split.until.unwrap_or(lasts));
-    let mut turns: Vec<SimTime> = timeline.iter().map(|change| change.from).collect();
-    turns.extend(splits.iter().map(|split| split.from).chain(ends.clone().filter(|end| *end != lasts)));
-    sort::by_key(&mut turns, |one| *one);
+    let never = SimTime::from_us(u64::MAX);
+    let ends = splits.iter().map(|split| split.until.unwrap_or(never));
+    let mut boundaries: Vec<SimTime> = timeline.iter().map(|change| change.from).collect();
+    boundaries.extend(splits.iter().map(|split| split.from).chain(ends.clone().filter(|end| *end != never)));
+    sort::by_key(&mut boundaries, |at| *at);
     let mut changes = timeline.iter().copied().peekable();
     let mut splits = splits.iter().zip(ends).peekable();
     let (mut service, mut split_until) = (State::Up, SimTime::ZERO);
-    let mut all: Vec<StateChange> = Vec::with_capacity(timeline.len());
-    for at in turns {
+    let mut merged: Vec<StateChange> = Vec::with_capacity(timeline.len());
+    for at in boundaries {
         while let Some(change) = changes.next_if(|change| change.from <= at) {
             service = change.state;
         }
@@ -49,11 +49,11 @@ pub(super) fn overlay_on(timeline: &[StateChange], splits: &[SplitBrain]) -> Vec
             split_until = split_until.max(end);
         }
         let state = if at < split_until && service != State::Down { State::SplitBrain } else { service };
-        if all.last().is_none_or(|last| last.state != state) {
-            all.push(StateChange { from: at, state });
+        if merged.last().is_none_or(|last| last.state != state) {
+            merged.push(StateChange { from: at, state });
         }
     }
-    all
+    merged
 }
 
 /// The split brains of all shards.
@@ -72,16 +72,16 @@ impl SplitBrains {
     }
 
     /// Updates a shard's current split brain, which may be none.
-    pub(super) fn follow(&mut self, at: SimTime, shard: u8, now: Option<SplitBrain>) {
-        let before = std::mem::replace(&mut self.open[usize::from(shard)], now);
-        if before == now {
+    pub(super) fn follow(&mut self, at: SimTime, shard: u8, current: Option<SplitBrain>) {
+        let before = std::mem::replace(&mut self.open[usize::from(shard)], current);
+        if before == current {
             return;
         }
         if let Some(open) = before {
             self.close(at, open);
         }
-        if let Some(begun) = now {
-            self.list.push(begun);
+        if let Some(started) = current {
+            self.list.push(started);
             self.count += 1;
         }
     }
@@ -168,7 +168,7 @@ pub(super) struct NodeViews {
     leased: bool,
     /// Whether a node that has promised a newer epoch rejects masters of older ones.
     epochs: bool,
-    all: [NodeView; SEATS],
+    views: [NodeView; SEATS],
     /// The shared storage, if there is one.
     volume: Option<Volume>,
     /// The newest in-sync set that any master has had recorded.
@@ -182,7 +182,7 @@ pub(super) struct NodeViews {
 impl NodeViews {
     pub(super) fn new(config: &Config, shard: u8) -> Self {
         let data = config.layout.data.clone();
-        let all = config.first_holders(shard);
+        let holders = config.first_holders(shard);
         let candidates = (0..data.len()).filter(|index| config.is_candidate(*index)).count();
         Self {
             shard,
@@ -192,16 +192,16 @@ impl NodeViews {
             degrades: matches!(config.nodes.replication.fallback, Fallback::Degrade { .. }),
             leased: config.nodes.fencing.lease.is_some() || config.checks_claims(),
             epochs: config.nodes.fencing.epochs,
-            all: [NodeView::default(); SEATS],
+            views: [NodeView::default(); SEATS],
             volume: config.layout.storage.map(|_| Volume::default()),
-            in_sync: InSync { epoch: 0, version: 0, members: all },
+            in_sync: InSync { epoch: 0, version: 0, members: holders },
             promotions: 0,
             open: None,
         }
     }
 
     pub(super) fn status(&mut self, at: SimTime, node: usize, status: Status) {
-        let view = &mut self.all[node];
+        let view = &mut self.views[node];
         view.running = status == Status::Up;
         if let (Status::Frozen, Some(mastership), true) = (status, &mut view.mastership, self.leased) {
             mastership.unproven = true;
@@ -238,7 +238,7 @@ impl NodeViews {
 
     /// Records a heartbeat or acknowledgement, which shows that the node considers its lease valid.
     pub(super) fn acts_as_master(&mut self, at: SimTime, node: usize) {
-        if let Some(mastership) = &mut self.all[node].mastership
+        if let Some(mastership) = &mut self.views[node].mastership
             && std::mem::take(&mut mastership.unproven)
         {
             self.update(at);
@@ -247,7 +247,7 @@ impl NodeViews {
 
     pub(super) fn became_master(&mut self, at: SimTime, node: usize, epoch: u32) {
         self.promotions += 1;
-        let view = &mut self.all[node];
+        let view = &mut self.views[node];
         view.mastership = Some(Mastership {
             epoch,
             takes_writes: true,
@@ -262,40 +262,40 @@ impl NodeViews {
     }
 
     pub(super) fn stepped_down(&mut self, at: SimTime, node: usize) {
-        self.all[node].mastership = None;
+        self.views[node].mastership = None;
         self.update(at);
     }
 
     /// Records that the master stops accepting writes for a switchover, or resumes.
     pub(super) fn takes_writes(&mut self, at: SimTime, node: usize, takes: bool) {
-        if let Some(mastership) = &mut self.all[node].mastership {
+        if let Some(mastership) = &mut self.views[node].mastership {
             mastership.takes_writes = takes;
         }
         self.update(at);
     }
 
     pub(super) fn short_of_standbys(&mut self, at: SimTime, node: usize, on: bool) {
-        if let Some(mastership) = &mut self.all[node].mastership {
+        if let Some(mastership) = &mut self.views[node].mastership {
             mastership.short_of_standbys = on;
         }
         self.update(at);
     }
 
     pub(super) fn degraded(&mut self, at: SimTime, node: usize, on: bool) {
-        if let Some(mastership) = &mut self.all[node].mastership {
+        if let Some(mastership) = &mut self.views[node].mastership {
             mastership.degraded = on;
         }
         self.update(at);
     }
 
     pub(super) fn in_sync(&mut self, at: SimTime, node: usize, set: InSync) {
-        self.all[node].in_sync = Some(set);
+        self.views[node].in_sync = Some(set);
         self.in_sync = self.in_sync.max(set);
         self.update(at);
     }
 
     pub(super) fn follows(&mut self, at: SimTime, node: usize, master: MachineId, epoch: u32) {
-        let view = &mut self.all[node];
+        let view = &mut self.views[node];
         view.followed = Some((master, epoch));
         view.follows = true;
         view.log_of = Some(master);
@@ -305,7 +305,7 @@ impl NodeViews {
 
     /// Records that a node hears its master again. With epoch fencing, that can only be one that it hasn't rejected.
     pub(super) fn trusts(&mut self, at: SimTime, node: usize, master: MachineId) {
-        let view = &mut self.all[node];
+        let view = &mut self.views[node];
         view.follows |= view.mastership.is_none() && view.followed.is_some_and(|(followed, _)| followed == master);
         self.update(at);
     }
@@ -313,7 +313,7 @@ impl NodeViews {
     /// Records a node's vote, for a candidate or for itself. With epoch fencing, it then rejects masters of older
     /// epochs.
     pub(super) fn voted(&mut self, at: SimTime, node: usize, epoch: u32) {
-        let view = &mut self.all[node];
+        let view = &mut self.views[node];
         if self.epochs && view.followed.is_some_and(|(_, followed)| followed < epoch) {
             view.follows = false;
         }
@@ -322,25 +322,25 @@ impl NodeViews {
 
     /// Records that a node accepts no entries, because it is being promoted or restores a backup.
     pub(super) fn rejects_entries(&mut self, at: SimTime, node: usize) {
-        self.all[node].follows = false;
+        self.views[node].follows = false;
         self.update(at);
     }
 
     pub(super) fn is_master(&self, node: usize) -> bool {
-        self.all[node].mastership.is_some()
+        self.views[node].mastership.is_some()
     }
 
     /// Returns the node on whose behalf this one answers clients: itself if it is master, or else its leader, which
     /// committed what it acknowledges.
     pub(super) fn serves_for(&self, node: usize) -> MachineId {
-        let view = &self.all[node];
+        let view = &self.views[node];
         let leader = view.followed.filter(|_| view.mastership.is_none() && view.follows).map(|(leader, _)| leader);
         leader.unwrap_or(self.data[node])
     }
 
     /// Returns the most recently promoted of the running nodes that believe they are master, with its epoch.
     pub(super) fn newest_master(&self) -> Option<(MachineId, u32)> {
-        let running = self.all.iter().zip(&self.data).filter(|(view, _)| view.running);
+        let running = self.views.iter().zip(&self.data).filter(|(view, _)| view.running);
         let newest =
             running.filter_map(|(view, machine)| Some((view.mastership?, *machine))).max_by_key(|(r, _)| r.number)?;
         Some((newest.1, newest.0.epoch))
@@ -348,29 +348,29 @@ impl NodeViews {
 
     /// Whether another node, running or frozen, also believes that it is master.
     pub(super) fn has_other_master(&self, node: usize) -> bool {
-        self.all.iter().enumerate().any(|(other, view)| other != node && view.mastership.is_some())
+        self.views.iter().enumerate().any(|(other, view)| other != node && view.mastership.is_some())
     }
 
     /// Records whether a node has data.
     pub(super) fn has_data(&mut self, node: usize, has: bool) {
-        self.all[node].has_data = has;
+        self.views[node].has_data = has;
     }
 
     /// Records the start or end of a node's full resync.
     pub(super) fn set_resyncing(&mut self, at: SimTime, node: usize, on: bool) {
-        if std::mem::replace(&mut self.all[node].resyncing, on) != on {
+        if std::mem::replace(&mut self.views[node].resyncing, on) != on {
             self.update(at);
         }
     }
 
     /// Whether any disk has data of the shard.
     pub(super) fn any_data(&self) -> bool {
-        self.all.iter().any(|view| view.has_data)
+        self.views.iter().any(|view| view.has_data)
     }
 
     /// Returns the last master whose log a node has had.
     pub(super) fn log_of(&self, node: usize) -> Option<MachineId> {
-        self.all[node].log_of
+        self.views[node].log_of
     }
 
     /// Whether the master has the followers that its replication mode needs, or the shared storage accepts its writes.
@@ -380,7 +380,7 @@ impl NodeViews {
             return volume.running && !refused && volume.cut_off >> node & 1 == 0;
         }
         let follows = |other: &usize| {
-            let view = &self.all[*other];
+            let view = &self.views[*other];
             view.running
                 && view.follows
                 && !view.resyncing
@@ -392,11 +392,11 @@ impl NodeViews {
             _ if mastership.degraded => true,
             ReplicationMode::Async | ReplicationMode::SharedStorage => true,
             ReplicationMode::SemiSync { standbys: needed } => {
-                let confirm = others().filter(|other| *other < self.candidates && follows(other));
-                confirm.count() >= usize::from(needed)
+                let confirming = others().filter(|other| *other < self.candidates && follows(other));
+                confirming.count() >= usize::from(needed)
             }
             ReplicationMode::Sync => {
-                let own = self.all[node].in_sync.filter(|set| set.epoch == mastership.epoch);
+                let own = self.views[node].in_sync.filter(|set| set.epoch == mastership.epoch);
                 let set = own.unwrap_or(self.in_sync);
                 let mut members = others().filter(|other| set.has(*other)).peekable();
                 if members.peek().is_none() { self.degrades } else { members.all(|other| follows(&other)) }
@@ -407,7 +407,7 @@ impl NodeViews {
     /// Returns the nodes that are able to acknowledge writes, with their epochs.
     fn writable_masters(&self) -> impl Iterator<Item = (u32, usize)> {
         (0..self.data.len()).filter_map(|node| {
-            let view = self.all[node];
+            let view = self.views[node];
             let mastership =
                 view.mastership.filter(|mastership| mastership.takes_writes && !mastership.unproven && view.running)?;
             self.has_write_quorum(node, mastership).then_some((mastership.epoch, node))
@@ -416,13 +416,13 @@ impl NodeViews {
 
     /// Returns the two such nodes with the newest epochs, the older one first.
     fn conflicting_pair(&self) -> Option<[(u32, usize); 2]> {
-        let mut able: Vec<_> = self.writable_masters().collect();
-        sort::by_key(&mut able, |one| *one);
-        able.last_chunk().copied()
+        let mut writable: Vec<_> = self.writable_masters().collect();
+        sort::by_key(&mut writable, |master| *master);
+        writable.last_chunk().copied()
     }
 
     fn update(&mut self, at: SimTime) {
-        let masters = self.all.iter().filter(|view| view.mastership.is_some()).count();
+        let masters = self.views.iter().filter(|view| view.mastership.is_some()).count();
         if masters < 2 && self.open.is_none() {
             return;
         }
@@ -443,6 +443,6 @@ impl NodeViews {
 
     /// Whether two running nodes both believe that they are master.
     pub(super) fn is_dual(&self) -> bool {
-        self.all.iter().filter(|view| view.running && view.mastership.is_some()).count() >= 2
+        self.views.iter().filter(|view| view.running && view.mastership.is_some()).count() >= 2
     }
 }

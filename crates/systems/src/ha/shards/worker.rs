@@ -62,30 +62,30 @@ struct Offer {
     token: u32,
     /// When the previous owner's lease expired or was released.
     since: LocalTime,
-    handed: bool,
+    handed_over: bool,
 }
 
 /// Returns a worker's initial disk: for each shard, an empty data node's disk in the owner's first epoch.
 pub fn provision(config: &Config, cluster: &ClusterConfig, machine: MachineId) -> Vec<Durable> {
     let Some(index) = config.layout.data_index(machine) else { return Vec::new() };
     let registry = Registry::provision(config);
-    let of = |number: u8| {
+    let disk_of = |number: u8| {
         let shard = registry.shards().get(usize::from(number)).copied().unwrap_or_default();
         let holds = shard.holders >> index & 1 == 1;
         let owner = shard.owner.filter(|_| holds).map(|owner| config.layout.data[usize::from(owner)]);
         let epoch = if holds { shard.token } else { 0 };
         Durable { provisioned: true, epoch, voted_for: owner, in_sync: shard.in_sync, ..Durable::default() }
     };
-    (0..cluster.workers.shards).map(of).collect()
+    (0..cluster.workers.shards).map(disk_of).collect()
 }
 
 /// Tags the effects of a data node with its shard.
-struct OfShard<'a> {
+struct ShardLane<'a> {
     shard: u8,
     config: &'a Config,
 }
 
-impl Lane<Ha> for OfShard<'_> {
+impl Lane<Ha> for ShardLane<'_> {
     fn number(&self) -> u8 {
         self.shard
     }
@@ -122,7 +122,7 @@ impl Worker {
         let election = config.cluster().and_then(|cluster| cluster.workers.election.recipe());
         let contender = election.map(|recipe| Box::new(Contender::new(recipe, index)));
         let offers = vec![Offer::default(); shards];
-        let (asked, polls) = (vec![None; shards], VecDeque::new());
+        let (sent_updates, polls) = (vec![None; shards], VecDeque::new());
         let agent = config.agent().map(|options| Agent::new(options, index));
         Self {
             config,
@@ -131,7 +131,7 @@ impl Worker {
             registrar,
             contender,
             nodes,
-            sent_updates: asked,
+            sent_updates,
             known,
             disks,
             offers,
@@ -241,8 +241,8 @@ impl Worker {
     fn shard_reports(&self, now: LocalTime) -> ShardReports {
         // A replica that needs a full resync should be chosen last.
         let end = |node: &DataNode| if node.is_outdated() { Pos::default() } else { node.log_end() };
-        let of = |node: &DataNode| ShardReport { end: end(node), hears: node.heard_epoch(now) };
-        (0..self.config.shards()).map(|shard| self.node(shard).map(of).unwrap_or_default()).collect()
+        let report_of = |node: &DataNode| ShardReport { end: end(node), hears: node.heard_epoch(now) };
+        (0..self.config.shards()).map(|shard| self.node(shard).map(report_of).unwrap_or_default()).collect()
     }
 
     /// Returns the shards (a bit set) of which this worker is master through failsafe leases.
@@ -260,9 +260,9 @@ impl Worker {
         self.with_node(shard, out, |node, out| node.step(now, input, false, out));
     }
 
-    fn with_node(&mut self, shard: u8, out: &mut Outbox<Ha>, act: impl FnOnce(&mut DataNode, &mut Outbox<Ha>)) {
+    fn with_node(&mut self, shard: u8, out: &mut Outbox<Ha>, action: impl FnOnce(&mut DataNode, &mut Outbox<Ha>)) {
         let Some(Some(node)) = self.nodes.get_mut(usize::from(shard)) else { return };
-        out.within(&OfShard { shard, config: &self.config }, |out| act(node, out));
+        out.within(&ShardLane { shard, config: &self.config }, |out| action(node, out));
     }
 
     fn for_each_node(&mut self, now: LocalTime, input: impl Fn() -> Input<Ha>, out: &mut Outbox<Ha>) {
@@ -280,8 +280,8 @@ impl Worker {
         self.poll(now, out);
         if first && !self.config.cold_start {
             let claim = self.registrar.claim();
-            let map = Rc::clone(self.registrar.map());
-            for (number, shard) in (0..).zip(map.shards()) {
+            let registry = Rc::clone(self.registrar.map());
+            for (number, shard) in (0..).zip(registry.shards()) {
                 self.update_replica(number, shard.holders);
                 self.with_node(number, out, |node, out| {
                     if let Some((_, until)) = claim {
@@ -318,8 +318,8 @@ impl Worker {
         // Ignore a registry older than the lease: a restarted worker is shown old revisions, and members can lag. It
         // could name this worker as owner under a lost lease's token, or delete a replica that has since been
         // reassigned to it.
-        let fresh = |(lease, _): &(u32, LocalTime)| *lease <= self.registrar.map().revision();
-        let claim = self.registrar.claim().filter(fresh);
+        let is_current = |(lease, _): &(u32, LocalTime)| *lease <= self.registrar.map().revision();
+        let claim = self.registrar.claim().filter(is_current);
         let until = claim.filter(|_| changes.renewed || changes.map).map(|(_, until)| until);
         if let Some(until) = until {
             for shard in 0..self.config.shards() {
@@ -327,23 +327,25 @@ impl Worker {
             }
         }
         if changes.map || until.is_some() {
-            let map = Rc::clone(self.registrar.map());
-            let known = std::mem::replace(&mut self.known, Rc::clone(&map));
-            for (number, shard) in (0..).zip(map.shards()) {
-                let handed = was_handed_over(&known, &map, number);
-                let emptied = were_emptied(&known, &map);
+            let registry = Rc::clone(self.registrar.map());
+            let known = std::mem::replace(&mut self.known, Rc::clone(&registry));
+            for (number, shard) in (0..).zip(registry.shards()) {
+                let handed_over = was_handed_over(&known, &registry, number);
+                let emptied = were_emptied(&known, &registry);
                 if claim.is_some() || self.node(number).is_some_and(|node| node.log_end().index == 0) {
                     self.drop_if_unassigned(now, number, shard.holders, out);
                 }
-                let shard = self.visible_record(now, number, *shard, handed);
-                self.with_node(number, out, |node, out| node.apply_shard_record(now, &shard, (handed, emptied), out));
+                let shard = self.visible_record(now, number, *shard, handed_over);
+                self.with_node(number, out, |node, out| {
+                    node.apply_shard_record(now, &shard, (handed_over, emptied), out);
+                });
             }
         }
     }
 
     /// Returns the shard's record as this worker sees it. With polling, a new ownership is hidden until a poll finds
     /// it.
-    fn visible_record(&mut self, now: LocalTime, number: u8, shard: Shard, handed: bool) -> Shard {
+    fn visible_record(&mut self, now: LocalTime, number: u8, shard: Shard, handed_over: bool) -> Shard {
         if shard.owner == Some(self.index) && !self.may_take_over() {
             return Shard { owner: None, ..shard };
         }
@@ -353,7 +355,7 @@ impl Worker {
         }
         let offer = &mut self.offers[usize::from(number)];
         if offer.token != shard.token {
-            *offer = Offer { token: shard.token, since: now, handed };
+            *offer = Offer { token: shard.token, since: now, handed_over };
         }
         Shard { owner: None, ..shard }
     }
@@ -369,16 +371,19 @@ impl Worker {
         let (Some(pause), Some(cluster)) = (self.poll_us(), self.config.cluster()) else { return };
         out.set_timer(Timer::Registry(registry::Timer::Look), pause, pause * 22 / 10);
         let ttl_us = cluster.workers.claim.ttl_us;
-        self.polls.retain(|look| look.after(2 * ttl_us) >= now);
+        self.polls.retain(|polled_at| polled_at.after(2 * ttl_us) >= now);
         self.polls.push_back(now);
-        let map = Rc::clone(&self.known);
-        for (number, shard) in (0..).zip(map.shards()) {
+        let registry = Rc::clone(&self.known);
+        for (number, shard) in (0..).zip(registry.shards()) {
             let offer = self.offers[usize::from(number)];
-            let renewal_seen = self.polls.iter().find(|look| look.after(ttl_us) >= offer.since);
-            let was_released = offer.handed || self.node(number).is_some_and(|node| node.voter().master_has_stopped());
-            let is_over = was_released || renewal_seen.is_some_and(|seen| now >= seen.after(ttl_us));
-            if is_over && self.may_take_over() && offer.token == shard.token && shard.owner == Some(self.index) {
-                self.with_node(number, out, |node, out| node.apply_shard_record(now, shard, (offer.handed, 0), out));
+            let renewal_seen = self.polls.iter().find(|polled_at| polled_at.after(ttl_us) >= offer.since);
+            let was_released =
+                offer.handed_over || self.node(number).is_some_and(|node| node.voter().master_has_stopped());
+            let has_expired = was_released || renewal_seen.is_some_and(|seen| now >= seen.after(ttl_us));
+            if has_expired && self.may_take_over() && offer.token == shard.token && shard.owner == Some(self.index) {
+                self.with_node(number, out, |node, out| {
+                    node.apply_shard_record(now, shard, (offer.handed_over, 0), out);
+                });
             }
         }
     }
@@ -393,13 +398,13 @@ impl Worker {
     }
 
     /// Sends the nodes' updates to the manager: once, and again with every renewal until the registry shows them.
-    fn send_updates(&mut self, again: bool, out: &mut Outbox<Ha>) {
+    fn send_updates(&mut self, resend: bool, out: &mut Outbox<Ha>) {
         for shard in 0..self.config.shards() {
             let position = usize::from(shard);
             let update = self.nodes[position].as_ref().and_then(|node| node.pending_update());
             let before = std::mem::replace(&mut self.sent_updates[position], update);
             match update {
-                Some(update) if again || before != Some(update) => {
+                Some(update) if resend || before != Some(update) => {
                     self.registrar.ask(self.command_for(shard, update), out);
                 }
                 _ => {}
@@ -436,12 +441,12 @@ impl Worker {
 
 /// Whether the new owner got the shard from a previous owner whose lease is still valid.
 fn was_handed_over(before: &Registry, after: &Registry, shard: u8) -> bool {
-    let of = |map: &Registry| map.shards().get(usize::from(shard)).copied().unwrap_or_default();
-    let lease = |map: &Registry, worker: u8| map.worker(worker).map(|worker| worker.lease);
-    let (old, new) = (of(before), of(after));
+    let record_of = |registry: &Registry| registry.shards().get(usize::from(shard)).copied().unwrap_or_default();
+    let lease = |registry: &Registry, worker: u8| registry.worker(worker).map(|worker| worker.lease);
+    let (old, new) = (record_of(before), record_of(after));
     let keeps_lease = |owner: u8| lease(before, owner).is_some_and(|claim| lease(after, owner) == Some(claim));
-    let given = |owner: u8| new.owner != Some(owner) && keeps_lease(owner);
-    new.token > old.token && old.owner.is_some_and(given)
+    let was_transferred = |owner: u8| new.owner != Some(owner) && keeps_lease(owner);
+    new.token > old.token && old.owner.is_some_and(was_transferred)
 }
 
 /// Bit *i*: worker *i* registered with a lost disk between the two revisions.

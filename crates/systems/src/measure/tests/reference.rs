@@ -71,7 +71,7 @@ impl<'a> Reference<'a> {
                     reference.acts[node.index()].push(position);
                 }
                 Event::Note { machine: node, note: Note::BecameMaster { epoch, base, .. }, .. } => {
-                    reference.promotions.push(Promotion { place: position, node, epoch, base });
+                    reference.promotions.push(Promotion { position, node, epoch, base });
                 }
                 _ => {}
             }
@@ -102,9 +102,9 @@ impl<'a> Reference<'a> {
         let client = self.config.layout.clients[site];
         let stops = self.statuses(client).filter(|(_, _, status)| *status != Status::Up).map(|(position, ..)| position);
         let mut from = 0;
-        let mut lives = Vec::new();
+        let mut uptimes = Vec::new();
         for stop in stops.chain([usize::MAX]) {
-            let mut life: Vec<(RequestId, Probe)> = Vec::new();
+            let mut uptime: Vec<(RequestId, Probe)> = Vec::new();
             for (position, at, machine, note) in
                 self.notes().filter(|(position, ..)| from <= *position && *position < stop)
             {
@@ -112,35 +112,36 @@ impl<'a> Reference<'a> {
                     Note::Issued { id, kind, .. }
                         if machine == client && id.canary && (kind == OpKind::Write) == write =>
                     {
-                        life.push((id, Probe { issued: (position, at), finished: None }));
+                        uptime.push((id, Probe { issued: (position, at), finished: None }));
                     }
                     Note::Finished { id, kind, outcome, .. }
                         if machine == client && id.canary && (kind == OpKind::Write) == write =>
                     {
-                        if let Some((_, probe)) = life.iter_mut().find(|(known, _)| *known == id) {
+                        if let Some((_, probe)) = uptime.iter_mut().find(|(known, _)| *known == id) {
                             probe.finished = Some((position, at, outcome == Outcome::Done));
                         }
                     }
                     _ => {}
                 }
             }
-            lives.push(life.into_iter().map(|(_, probe)| probe).collect());
+            uptimes.push(uptime.into_iter().map(|(_, probe)| probe).collect());
             from = stop;
         }
-        lives
+        uptimes
     }
 
     /// Returns when one client group was down, and the time up to which that is final.
     fn site_down(&self, site: usize, write: bool) -> (Vec<Span>, SimTime) {
-        let lives = self.probes(site, write);
+        let uptimes = self.probes(site, write);
         let mut spans: Vec<Span> = Vec::new();
         let mut last_edge = SimTime::ZERO;
         let mut last_good = SimTime::ZERO;
         let mut horizon = self.now.after(1);
-        let count = lives.len();
-        for (life, probes) in lives.into_iter().enumerate() {
+        let count = uptimes.len();
+        for (uptime, probes) in uptimes.into_iter().enumerate() {
             let result = |position: usize| probes.get(position).and_then(|probe| probe.finished);
-            let is = |position: usize, wanted: bool| result(position).is_some_and(|(_, _, good)| good == wanted);
+            let has_result =
+                |position: usize, wanted: bool| result(position).is_some_and(|(_, _, good)| good == wanted);
             let mut failed: Option<usize> = None;
             let mut at = 0;
             let mut known_from = 0; // the event index from which the current state is known
@@ -149,7 +150,8 @@ impl<'a> Reference<'a> {
                     // The group is up again at the first two consecutive successes to be known, even if earlier probes still hang.
                     let known =
                         |position: &usize| [*position, position + 1].map(|p| result(p).unwrap().0).into_iter().max();
-                    let pairs = (at..probes.len()).filter(|position| is(*position, true) && is(position + 1, true));
+                    let pairs = (at..probes.len())
+                        .filter(|position| has_result(*position, true) && has_result(position + 1, true));
                     let Some(first) = pairs.min_by_key(|position| (known(position).max(Some(known_from)), *position))
                     else {
                         break;
@@ -173,8 +175,8 @@ impl<'a> Reference<'a> {
                         let behind = probes[at + 1..].iter().filter_map(|probe| probe.finished);
                         let good = behind.filter(|(p, _, good)| *p < known_from && *good).map(|(_, at, _)| at);
                         // That doesn't hold if probes take different routes.
-                        let is_witness = write || !self.config.clients.reads_anywhere;
-                        let completed = good.filter(|_| is_witness).fold(result(first).unwrap().1, SimTime::min);
+                        let shares_route = write || !self.config.clients.reads_anywhere;
+                        let completed = good.filter(|_| shares_route).fold(result(first).unwrap().1, SimTime::min);
                         let fault = self.trigger(last_good, issued, completed, known_from);
                         let fault = fault.or_else(|| self.order(last_good, completed, known_from));
                         last_edge = fault.map_or(issued, |at| at.max(issued)).max(last_edge);
@@ -187,10 +189,10 @@ impl<'a> Reference<'a> {
                 }
                 at += 1;
             }
-            if life + 1 == count {
+            if uptime + 1 == count {
                 if spans.last().is_some_and(|span| span.1.is_none()) {
                     // A failed probe is final, and so is a success before it, unless an earlier probe still hangs.
-                    while is(at, false) || is(at, true) && is(at + 1, false) {
+                    while has_result(at, false) || has_result(at, true) && has_result(at + 1, false) {
                         at += 1;
                     }
                     let good = probes[at.min(probes.len())..].iter().filter_map(|probe| probe.finished);
@@ -224,7 +226,8 @@ impl<'a> Reference<'a> {
             if origin == Origin::Process || !breaks {
                 continue;
             }
-            let master = self.promotions.iter().filter(|p| p.place < position).max_by_key(|p| p.epoch).map(|p| p.node);
+            let master =
+                self.promotions.iter().filter(|p| p.position < position).max_by_key(|p| p.epoch).map(|p| p.node);
             let harmful = match fault.machine().map(|machine| (machine, self.config.layout.part(machine))) {
                 Some((machine, Part::Data(_))) => {
                     master.is_none_or(|master| master == machine)
@@ -251,10 +254,10 @@ impl<'a> Reference<'a> {
     /// Returns the start of the first switchover, before which its outage cannot begin.
     fn order(&self, last_good: SimTime, completed: SimTime, known_from: usize) -> Option<SimTime> {
         let is_data = |machine: MachineId| matches!(self.config.layout.part(machine), Part::Data(_));
-        let began = |(position, at, machine, note): (usize, SimTime, MachineId, Note)| {
+        let switchover_start = |(position, at, machine, note): (usize, SimTime, MachineId, Note)| {
             (position < known_from && is_data(machine) && matches!(note, Note::SwitchoverBegan { .. })).then_some(at)
         };
-        self.notes().filter_map(began).find(|at| last_good < *at && *at <= completed)
+        self.notes().filter_map(switchover_start).find(|at| last_good < *at && *at <= completed)
     }
 
     /// Returns the time up to which all results are final.
@@ -292,8 +295,8 @@ impl<'a> Reference<'a> {
             }
         }
         // An outage that reaches the present is ongoing unless enough client groups have come up.
-        let still = spans.iter().filter(|(_, to)| to.is_none()).count();
-        if still > 0 && 2 * still >= sites {
+        let still_down = spans.iter().filter(|(_, to)| to.is_none()).count();
+        if still_down > 0 && 2 * still_down >= sites {
             match outages.last_mut().filter(|(_, to)| *to == Some(self.now)) {
                 Some(last) => last.1 = None,
                 None => outages.push((self.now, None)),
@@ -366,15 +369,16 @@ impl<'a> Reference<'a> {
             let acknowledged = self
                 .notes()
                 .filter(|(p, _, _, note)| {
-                    let this = matches!(note, Note::Acknowledged { id: i, pos, .. } if *i == id && *pos == version);
-                    this && issued < *p && *p < position
+                    let is_match = matches!(note, Note::Acknowledged { id: i, pos, .. } if *i == id && *pos == version);
+                    is_match && issued < *p && *p < position
                 })
                 .last();
             writes.by_stale_holders += u64::from(acknowledged.is_some_and(|(p, ..)| stale.contains(&p)));
-            let beside = acknowledged.is_some_and(|(p, _, by, _)| self.masters(p).iter().any(|other| other.node != by));
+            let during_dual_master =
+                acknowledged.is_some_and(|(p, _, by, _)| self.masters(p).iter().any(|other| other.node != by));
             let lost = !self.contains(version, self.events.len());
             writes.lost += u64::from(lost);
-            writes.conflicting += u64::from(lost && beside);
+            writes.conflicting += u64::from(lost && during_dual_master);
             // Find the change of log that lost the write: before its acknowledgement arrived, or later.
             let changes = self.logs.iter().map(|(from, _)| *from);
             let before = changes.clone().filter(|from| *from < position).count();
@@ -411,7 +415,7 @@ impl<'a> Reference<'a> {
 
     fn failovers(&self) -> u32 {
         let promotions = &self.promotions;
-        let newest_before = |p: &Promotion| self.newest(p.place);
+        let newest_before = |p: &Promotion| self.newest(p.position);
         promotions
             .iter()
             .filter(|p| p.epoch > 1 && newest_before(p).is_some_and(|before| before.node != p.node))
@@ -419,23 +423,23 @@ impl<'a> Reference<'a> {
     }
 
     /// Whether a master that was frozen has since shown that it considers its lease valid.
-    fn has_proved(&self, node: MachineId, position: usize) -> bool {
+    fn has_acted_since_freeze(&self, node: MachineId, position: usize) -> bool {
         let frozen = self.statuses(node).filter(|(p, _, status)| *p <= position && *status == Status::Frozen).last();
         let Some((frozen, ..)) = frozen.filter(|_| is_leased(self.config)) else { return true };
         self.acts[node.index()].iter().any(|act| frozen < *act && *act <= position)
-            || self.promotions.iter().any(|p| p.node == node && frozen < p.place && p.place <= position)
+            || self.promotions.iter().any(|p| p.node == node && frozen < p.position && p.position <= position)
     }
 
     /// Computes from scratch which nodes can acknowledge writes after some of the events.
     fn writable_masters(&self, events: &[(usize, MachineId, Note)], position: usize) -> Vec<(u32, MachineId)> {
         let data = &self.config.layout.data;
         let up = |node: MachineId| self.status_before(node, position + 1) == Some(Status::Up);
-        let born = |node: MachineId| {
+        let started = |node: MachineId| {
             let stopped = self.statuses(node).filter(|(p, _, status)| *p <= position && !status.has_process());
             stopped.last().map_or(0, |(p, ..)| p)
         };
         let notes_of = |node: MachineId| {
-            let from = born(node);
+            let from = started(node);
             events.iter().filter(move |(p, m, _)| *m == node && from <= *p && *p <= position)
         };
         let mastership = |node: MachineId| {
@@ -445,13 +449,13 @@ impl<'a> Reference<'a> {
                     Note::BecameMaster { epoch, .. } => mastership = Some((*epoch, [true; 2], false)),
                     Note::SteppedDown { .. } | Note::Follows { .. } => mastership = None,
                     Note::SwitchoverBegan { .. } => {
-                        mastership = mastership.map(|(e, [_, near], d)| (e, [false, near], d));
+                        mastership = mastership.map(|(e, [_, has_standbys], d)| (e, [false, has_standbys], d));
                     }
                     Note::SwitchoverFailed { .. } => {
-                        mastership = mastership.map(|(e, [_, near], d)| (e, [true, near], d));
+                        mastership = mastership.map(|(e, [_, has_standbys], d)| (e, [true, has_standbys], d));
                     }
                     Note::ShortOfStandbys { on } => {
-                        mastership = mastership.map(|(e, [takes, _], d)| (e, [takes, !on], d));
+                        mastership = mastership.map(|(e, [takes_writes, _], d)| (e, [takes_writes, !on], d));
                     }
                     Note::Degraded { on, .. } => mastership = mastership.map(|(e, w, _)| (e, w, *on)),
                     _ => {}
@@ -460,25 +464,25 @@ impl<'a> Reference<'a> {
             mastership
         };
         let follows = |node: MachineId| {
-            let (mut whom, mut still) = (None, false);
+            let (mut followed, mut is_following) = (None, false);
             for (_, _, note) in notes_of(node) {
                 match note {
-                    Note::Follows { master, epoch } => (whom, still) = (Some((*master, *epoch)), true),
+                    Note::Follows { master, epoch } => (followed, is_following) = (Some((*master, *epoch)), true),
                     Note::Trusted { master }
-                        if whom.is_some_and(|(m, _)| m == *master) && mastership(node).is_none() =>
+                        if followed.is_some_and(|(m, _)| m == *master) && mastership(node).is_none() =>
                     {
-                        still = true;
+                        is_following = true;
                     }
-                    Note::BecameMaster { .. } | Note::Decided { .. } | Note::Restoring { .. } => still = false,
+                    Note::BecameMaster { .. } | Note::Decided { .. } | Note::Restoring { .. } => is_following = false,
                     Note::Canvassing { epoch, .. } | Note::Voted { epoch, why: Refusal::None, .. }
-                        if self.config.nodes.fencing.epochs && whom.is_some_and(|(_, e)| e < *epoch) =>
+                        if self.config.nodes.fencing.epochs && followed.is_some_and(|(_, e)| e < *epoch) =>
                     {
-                        still = false;
+                        is_following = false;
                     }
                     _ => {}
                 }
             }
-            whom.filter(|_| still && up(node))
+            followed.filter(|_| is_following && up(node))
         };
         let all_sets = events.iter().filter(|(p, ..)| *p <= position).filter_map(|(_, node, note)| match note {
             Note::InSyncSet { set } => Some((*node, *set)),
@@ -486,10 +490,10 @@ impl<'a> Reference<'a> {
         });
         let all_sets: Vec<(MachineId, InSync)> = all_sets.collect();
         let holders = self.first_holders();
-        let mut able = Vec::new();
+        let mut writable = Vec::new();
         for node in data {
-            let fit = up(*node) && self.has_proved(*node, position);
-            let Some((epoch, [true, true], degraded)) = mastership(*node).filter(|_| fit) else { continue };
+            let is_active = up(*node) && self.has_acted_since_freeze(*node, position);
+            let Some((epoch, [true, true], degraded)) = mastership(*node).filter(|_| is_active) else { continue };
             let followers: Vec<_> =
                 data.iter().filter(|other| *other != node && follows(**other) == Some((*node, epoch))).collect();
             let enough = match self.config.nodes.replication.mode {
@@ -497,7 +501,7 @@ impl<'a> Reference<'a> {
                 _ if degraded => true,
                 ReplicationMode::SemiSync { standbys: needed } => followers.len() >= usize::from(needed),
                 ReplicationMode::Sync => {
-                    let own = all_sets.iter().rfind(|(of, _)| of == node).map(|(_, set)| *set);
+                    let own = all_sets.iter().rfind(|(sender, _)| sender == node).map(|(_, set)| *set);
                     let set = own.filter(|set| set.epoch == epoch).or(all_sets.iter().map(|(_, set)| *set).max());
                     let members = set.map_or(holders, |set| set.members);
                     let others: Vec<_> =
@@ -510,11 +514,11 @@ impl<'a> Reference<'a> {
                 }
             };
             if enough {
-                able.push((epoch, *node));
+                writable.push((epoch, *node));
             }
         }
-        able.sort();
-        able
+        writable.sort();
+        writable
     }
 
     fn split_brains(&self) -> (u32, u64) {
@@ -524,22 +528,22 @@ impl<'a> Reference<'a> {
             .map(|(position, _, machine, note)| (position, machine, note))
             .collect();
         assert!(self.config.layout.data.len() <= SEATS);
-        let proves = |position: &usize| {
+        let is_first_act = |position: &usize| {
             self.acts.iter().enumerate().any(|(machine, acts)| {
                 let node = MachineId::from_index(machine);
-                acts.binary_search(position).is_ok() && !self.has_proved(node, position - 1)
+                acts.binary_search(position).is_ok() && !self.has_acted_since_freeze(node, position - 1)
             })
         };
-        let moments = self.events.iter().enumerate().filter(|(position, (_, event))| match event {
+        let changes = self.events.iter().enumerate().filter(|(position, (_, event))| match event {
             Event::Note { note, .. } if note.is_story() => true,
             Event::Machine { .. } => true,
-            _ => proves(position),
+            _ => is_first_act(position),
         });
         // The nodes that could acknowledge writes, from each instant on.
         let mut states: Vec<(SimTime, Vec<(u32, MachineId)>)> = Vec::new();
-        for (position, (at, _)) in moments {
-            let able = self.writable_masters(&notes, position);
-            let pair = if able.len() < 2 { Vec::new() } else { able[able.len() - 2..].to_vec() };
+        for (position, (at, _)) in changes {
+            let writable = self.writable_masters(&notes, position);
+            let pair = if writable.len() < 2 { Vec::new() } else { writable[writable.len() - 2..].to_vec() };
             if states.last().is_none_or(|(_, last)| *last != pair) {
                 // A state of zero length is dropped, but still separates the states before and after it.
                 states.push((*at, pair));
@@ -557,9 +561,9 @@ impl<'a> Reference<'a> {
         let mut metrics = NodeMetrics::default();
         let changes: Vec<_> = self.statuses(machine).map(|(_, at, status)| (at, status == Status::Up)).collect();
         let ends = changes.iter().skip(1).map(|(at, _)| *at).chain([self.now]);
-        let born = changes.iter().position(|(_, up)| *up).unwrap_or(changes.len());
+        let started = changes.iter().position(|(_, up)| *up).unwrap_or(changes.len());
         let (mut repairs, mut repaired_us, mut failing) = (0, 0, 0);
-        for ((from, up), to) in changes.iter().zip(ends).skip(born) {
+        for ((from, up), to) in changes.iter().zip(ends).skip(started) {
             if *up {
                 metrics.up_us += to.since(*from);
                 repaired_us += std::mem::take(&mut failing);
@@ -568,7 +572,7 @@ impl<'a> Reference<'a> {
                 failing += to.since(*from);
             }
         }
-        for pair in changes[born..].windows(2) {
+        for pair in changes[started..].windows(2) {
             metrics.failures += u32::from(pair[0].1 && !pair[1].1);
             repairs += u64::from(!pair[0].1 && pair[1].1);
         }
@@ -598,7 +602,7 @@ fn covers((from, to): &Span, between: &[SimTime]) -> bool {
 
 #[derive(Clone, Copy, Debug)]
 struct Promotion {
-    place: usize,
+    position: usize,
     node: MachineId,
     epoch: u32,
     base: Pos,

@@ -9,7 +9,7 @@ use crate::ha::note::{Note, StepDown};
 impl Reference<'_> {
     /// Returns the newest promotion before an event index.
     pub(super) fn newest(&self, position: usize) -> Option<Promotion> {
-        self.promotions.iter().copied().filter(|p| p.place < position).max_by_key(|p| p.epoch)
+        self.promotions.iter().copied().filter(|p| p.position < position).max_by_key(|p| p.epoch)
     }
 
     /// Returns the nodes that believed they were master before an event index, in order of promotion.
@@ -17,11 +17,14 @@ impl Reference<'_> {
         let ends = |p: &Promotion| {
             let stops = self.notes().any(|(at, _, node, note)| {
                 let ends = matches!(note, Note::SteppedDown { .. } | Note::Follows { .. } | Note::BecameMaster { .. });
-                node == p.node && ends && p.place < at && at < position
+                node == p.node && ends && p.position < at && at < position
             });
-            stops || self.statuses(p.node).any(|(at, _, status)| p.place < at && at < position && !status.has_process())
+            stops
+                || self
+                    .statuses(p.node)
+                    .any(|(at, _, status)| p.position < at && at < position && !status.has_process())
         };
-        self.promotions.iter().copied().filter(|p| p.place < position && !ends(p)).collect()
+        self.promotions.iter().copied().filter(|p| p.position < position && !ends(p)).collect()
     }
 
     /// With epoch fencing or a central decision, the newest epoch's log survives. Otherwise it is that of the most
@@ -32,7 +35,7 @@ impl Reference<'_> {
         let mut logs: Vec<(usize, Promotion)> = Vec::new();
         for (position, (_, event)) in self.events.iter().enumerate() {
             let is_data = |machine: MachineId| self.config.layout.data_index(machine).is_some();
-            let now = match *event {
+            let surviving = match *event {
                 Event::Note { note: Note::BecameMaster { .. }, .. } if nodes.fencing.epochs || decided => {
                     self.newest(position + 1)
                 }
@@ -47,8 +50,10 @@ impl Reference<'_> {
                 Event::Machine { machine, .. } if is_data(machine) => self.newest_master(position + 1),
                 _ => None,
             };
-            if let Some(now) = now.filter(|now| logs.last().is_none_or(|(_, last)| last.place != now.place)) {
-                logs.push((position, now));
+            if let Some(surviving) =
+                surviving.filter(|surviving| logs.last().is_none_or(|(_, last)| last.position != surviving.position))
+            {
+                logs.push((position, surviving));
             }
         }
         logs

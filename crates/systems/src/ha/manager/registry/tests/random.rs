@@ -15,19 +15,19 @@ fn workers(registry: &Registry) -> u8 {
 fn random_command(registry: &Registry, rng: &mut Rng) -> RegistryCommand {
     let worker = rng.below(workers(registry).into()) as u8;
     let shard = rng.below(registry.shards().len() as u64) as u8;
-    let known = *registry.shard(shard).expect("a write is pending");
+    let current = *registry.shard(shard).expect("the shard exists");
     // Some commands are delayed.
-    let token = if rng.below(8) == 0 { known.token.saturating_sub(1) } else { known.token };
+    let token = if rng.below(8) == 0 { current.token.saturating_sub(1) } else { current.token };
     match rng.below(16) {
         0 => RegistryCommand::Grant { worker, lost: 0 },
         1 => RegistryCommand::Grant { worker, lost: if rng.below(3) == 0 { rng.word() as u8 } else { 0 } },
         2 => {
-            let lease = registry.worker(worker).map_or(1, |known| known.lease);
+            let lease = registry.worker(worker).map_or(1, |current| current.lease);
             RegistryCommand::Revoke { worker, lease: if rng.below(6) == 0 { lease.saturating_sub(1) } else { lease } }
         }
         3 => RegistryCommand::Drain { worker, on: rng.below(3) != 0 },
         13 => {
-            let lease = registry.worker(worker).map_or(1, |known| known.lease);
+            let lease = registry.worker(worker).map_or(1, |current| current.lease);
             RegistryCommand::Lapse { worker, lease, heard: rng.word() as u8 }
         }
         15 => {
@@ -41,17 +41,17 @@ fn random_command(registry: &Registry, rng: &mut Rng) -> RegistryCommand {
         12 => RegistryCommand::AcceptLoss { shard },
         4 => RegistryCommand::Drain { worker, on: false },
         5..=8 => {
-            let owner = known.owner.unwrap_or(0);
-            let members = if rng.below(8) == 0 { rng.below(256) as u8 } else { known.holders & rng.word() as u8 };
+            let owner = current.owner.unwrap_or(0);
+            let members = if rng.below(8) == 0 { rng.below(256) as u8 } else { current.holders & rng.word() as u8 };
             let members = if rng.below(8) == 0 { members } else { members | 1 << owner };
-            let version = known.in_sync.version + rng.below(3) as u32;
+            let version = current.in_sync.version + rng.below(3) as u32;
             let seen = registry.revision() - rng.below(4).min(registry.revision().into()) as u32;
             RegistryCommand::Record { shard, token, set: InSync { epoch: token, version, members }, seen }
         }
         _ => RegistryCommand::HandOver {
             shard,
             token,
-            to: known.successor.filter(|_| rng.below(6) != 0).unwrap_or(worker),
+            to: current.successor.filter(|_| rng.below(6) != 0).unwrap_or(worker),
         },
     }
 }
@@ -59,81 +59,84 @@ fn random_command(registry: &Registry, rng: &mut Rng) -> RegistryCommand {
 /// Returns the invariant that a command violated, if any.
 fn violation(before: &Registry, after: &Registry, command: RegistryCommand, outcome: Outcome) -> Option<String> {
     let changed = before != after;
-    let wrong = |what: &str| Some(format!("{what}: {command:?} gives {outcome:?}\nbefore {before:?}\nafter {after:?}"));
+    let violated = |invariant: &str| {
+        Some(format!("{invariant}: {command:?} gives {outcome:?}\nbefore {before:?}\nafter {after:?}"))
+    };
     if after.revision() != before.revision() + u32::from(changed) || (changed && outcome == Outcome::Refused) {
-        return wrong("a change increments the revision, and a refusal doesn't");
+        return violated("a change increments the revision, and a refusal doesn't");
     }
-    let mut again = after.clone();
-    again.settle(UNHEARD);
-    if outcome != Outcome::Refused && again != *after {
-        return wrong("placement is idempotent");
+    let mut settled = after.clone();
+    settled.settle(UNHEARD);
+    if outcome != Outcome::Refused && settled != *after {
+        return violated("placement is idempotent");
     }
-    let given_up =
-        |shard: usize| matches!(command, RegistryCommand::AcceptLoss { shard: of } if usize::from(of) == shard);
+    let accepts_loss =
+        |shard: usize| matches!(command, RegistryCommand::AcceptLoss { shard: s } if usize::from(s) == shard);
     let grants = matches!(command, RegistryCommand::Grant { .. } | RegistryCommand::Resume { .. });
     let granted = u32::from(grants && outcome != Outcome::Refused);
     if after.next_sequence != before.next_sequence.map(|next| next + granted) {
-        return wrong("every registration takes one number, and nothing else does");
+        return violated("every registration takes one number, and nothing else does");
     }
-    for (shard, (was, is)) in before.shards().iter().zip(after.shards()).enumerate() {
-        if given_up(shard) && changed && was.owner.is_some() {
-            return wrong("data loss is not accepted for a shard with an owner");
+    for (shard, (old, new)) in before.shards().iter().zip(after.shards()).enumerate() {
+        if accepts_loss(shard) && changed && old.owner.is_some() {
+            return violated("data loss is not accepted for a shard with an owner");
         }
-        let has = |worker: u8| after.worker(worker).is_some();
-        let may_own = |worker: u8| has(worker) && is.is_held_by(worker) && is.in_sync.has(worker.into());
-        if is.token < was.token || (is.owner.is_some() && is.owner != was.owner && is.token != after.revision()) {
-            return wrong("tokens grow, and are the revision of the change");
+        let is_alive = |worker: u8| after.worker(worker).is_some();
+        let may_own = |worker: u8| is_alive(worker) && new.is_held_by(worker) && new.in_sync.has(worker.into());
+        if new.token < old.token || (new.owner.is_some() && new.owner != old.owner && new.token != after.revision()) {
+            return violated("tokens grow, and are the revision of the change");
         }
         if let (
-            RegistryCommand::Record { token, shard: at, .. } | RegistryCommand::HandOver { token, shard: at, .. },
+            RegistryCommand::Record { token, shard: target, .. }
+            | RegistryCommand::HandOver { token, shard: target, .. },
             true,
         ) = (command, changed)
-            && usize::from(at) == shard
-            && token != was.token
+            && usize::from(target) == shard
+            && token != old.token
         {
-            return wrong("an old token changes nothing");
+            return violated("an old token changes nothing");
         }
-        if let Some(owner) = is.owner {
+        if let Some(owner) = new.owner {
             // Failsafe mode: an owner without a lease keeps the shards whose replicas hear it.
             let spared =
-                was.owner == is.owner && was.token == is.token && (!has(owner) || !before.is_registered(owner));
-            if !(may_own(owner) || spared && is.is_held_by(owner) && is.in_sync.has(owner.into())) {
-                return wrong("an owner is alive and in sync");
+                old.owner == new.owner && old.token == new.token && (!is_alive(owner) || !before.is_registered(owner));
+            if !(may_own(owner) || spared && new.is_held_by(owner) && new.in_sync.has(owner.into())) {
+                return violated("an owner is alive and in sync");
             }
-            let had = (was.in_sync.members | was.eligible) >> owner & 1 == 1;
-            if was.owner != is.owner && after.sync && !had && !given_up(shard) {
-                return wrong("a new owner was in sync before");
+            let was_in_sync = (old.in_sync.members | old.eligible) >> owner & 1 == 1;
+            if old.owner != new.owner && after.sync && !was_in_sync && !accepts_loss(shard) {
+                return violated("a new owner was in sync before");
             }
         } else if (0..workers(after)).any(may_own) {
-            return wrong("a shard with an eligible replica has an owner");
+            return violated("a shard with an eligible replica has an owner");
         }
         let wiped = matches!(command, RegistryCommand::Grant { lost, .. } | RegistryCommand::Resume { lost, .. } if lost >> shard & 1 == 1);
-        if is.eligible & (is.in_sync.members | !is.holders) != 0 {
-            return wrong("an eligible worker holds a replica and is not in the in-sync set");
+        if new.eligible & (new.in_sync.members | !new.holders) != 0 {
+            return violated("an eligible worker holds a replica and is not in the in-sync set");
         }
-        if is.in_sync.members & !is.holders != 0 || is.is_lost() && !was.is_lost() && !wiped {
-            return wrong("some replica has all writes, unless disks are lost");
+        if new.in_sync.members & !new.holders != 0 || new.is_lost() && !old.is_lost() && !wiped {
+            return violated("some replica has all writes, unless disks are lost");
         }
         if let (RegistryCommand::Grant { worker, .. } | RegistryCommand::Resume { worker, .. }, true) = (command, wiped)
-            && (is.in_sync.members | is.eligible) >> worker & 1 == 1
+            && (new.in_sync.members | new.eligible) >> worker & 1 == 1
         {
-            return wrong("a worker that lost its disk is not in sync");
+            return violated("a worker that lost its disk is not in sync");
         }
-        if let (RegistryCommand::Record { seen, set, .. }, true) = (command, is.in_sync != was.in_sync)
+        if let (RegistryCommand::Record { seen, set, .. }, true) = (command, new.in_sync != old.in_sync)
             && (0..workers(after)).any(|worker| set.has(worker.into()) && after.emptied(worker) > seen)
         {
-            return wrong("a set requested before a disk was lost is refused");
+            return violated("a set requested before a disk was lost is refused");
         }
-        if let Some(to) = is.successor
-            && (!(may_own(to) || !after.sync && is.is_held_by(to) && has(to))
-                || is.owner == Some(to)
+        if let Some(to) = new.successor
+            && (!(may_own(to) || !after.sync && new.is_held_by(to) && is_alive(to))
+                || new.owner == Some(to)
                 || after.is_leaving(to))
         {
-            return wrong("a successor could take over at once");
+            return violated("a successor could take over at once");
         }
-        let new = is.holders & !was.holders;
-        if (0..8).any(|worker| new >> worker & 1 == 1 && (!has(worker) || after.is_leaving(worker))) {
-            return wrong("only a live worker that isn't draining gets a new replica");
+        let added = new.holders & !old.holders;
+        if (0..8).any(|worker| added >> worker & 1 == 1 && (!is_alive(worker) || after.is_leaving(worker))) {
+            return violated("only a live worker that isn't draining gets a new replica");
         }
     }
     None
@@ -144,18 +147,21 @@ fn converge(registry: &mut Registry) -> bool {
     for _ in 0..200 {
         let before = registry.clone();
         for shard in 0..registry.shards().len() as u8 {
-            let known = *registry.shard(shard).expect("a write is pending");
-            let Some(owner) = known.owner else { continue };
+            let current = *registry.shard(shard).expect("the shard exists");
+            let Some(owner) = current.owner else { continue };
             let live = registry.workers().fold(0, |bits, (worker, _)| bits | 1 << worker);
-            let members = known.holders & live;
-            if known.in_sync.members != members || known.in_sync.epoch != known.token {
-                let set =
-                    InSync { epoch: known.token, version: known.in_sync.version + 1, members: members | 1 << owner };
-                registry.apply(RegistryCommand::Record { shard, token: known.token, set, seen: registry.revision() });
+            let members = current.holders & live;
+            if current.in_sync.members != members || current.in_sync.epoch != current.token {
+                let set = InSync {
+                    epoch: current.token,
+                    version: current.in_sync.version + 1,
+                    members: members | 1 << owner,
+                };
+                registry.apply(RegistryCommand::Record { shard, token: current.token, set, seen: registry.revision() });
             }
-            let known = *registry.shard(shard).expect("a write is pending");
-            if let Some(to) = known.successor {
-                registry.apply(RegistryCommand::HandOver { shard, token: known.token, to });
+            let current = *registry.shard(shard).expect("the shard exists");
+            if let Some(to) = current.successor {
+                registry.apply(RegistryCommand::HandOver { shard, token: current.token, to });
             }
         }
         if *registry == before {
@@ -188,13 +194,13 @@ fn run(seed: u64) -> Result<(usize, usize), String> {
     for _ in 0..COMMANDS {
         let before = registry.clone();
         let command = random_command(&registry, rng);
-        let mut ahead = UNHEARD;
-        ahead.fill_with(|| rng.word() as u8 & rng.word() as u8);
-        let outcome = registry.apply_knowing(command, ahead);
+        let mut up_to_date = UNHEARD;
+        up_to_date.fill_with(|| rng.word() as u8 & rng.word() as u8);
+        let outcome = registry.apply_knowing(command, up_to_date);
         refused += usize::from(outcome == Outcome::Refused);
-        owners += registry.shards().iter().zip(before.shards()).filter(|(is, was)| is.token != was.token).count();
-        if let Some(fault) = violation(&before, &registry, command, outcome) {
-            return Err(fault);
+        owners += registry.shards().iter().zip(before.shards()).filter(|(new, old)| new.token != old.token).count();
+        if let Some(error) = violation(&before, &registry, command, outcome) {
+            return Err(error);
         }
     }
     // Register all workers again, and stop draining.
@@ -215,10 +221,10 @@ fn run(seed: u64) -> Result<(usize, usize), String> {
         return Err(format!("shards are not balanced: {registry:?}"));
     }
     // Drain one worker.
-    let leaver = rng.below(count.into()) as u8;
-    registry.apply(RegistryCommand::Drain { worker: leaver, on: true });
-    if !converge(&mut registry) || (count > 1 && !lost && !registry.is_drained(leaver)) {
-        return Err(format!("{leaver} is not empty: {registry:?}"));
+    let drained = rng.below(count.into()) as u8;
+    registry.apply(RegistryCommand::Drain { worker: drained, on: true });
+    if !converge(&mut registry) || (count > 1 && !lost && !registry.is_drained(drained)) {
+        return Err(format!("{drained} is not empty: {registry:?}"));
     }
     Ok((refused, owners))
 }
@@ -229,8 +235,8 @@ fn random_commands_keep_owners_in_sync_and_tokens_increasing() {
     for seed in seeds(1_500) {
         match run(seed) {
             Ok(seen) => (refused, owners) = (refused + seen.0, owners + seen.1),
-            Err(fault) => panic!(
-                "seed {seed}: {fault}\nreplay: HALAB_SEED={seed} cargo test --profile checked --lib registry::tests::random"
+            Err(error) => panic!(
+                "seed {seed}: {error}\nreplay: HALAB_SEED={seed} cargo test --profile checked --lib registry::tests::random"
             ),
         }
     }
