@@ -45,7 +45,7 @@ fn seek(hours: u64) {
     let mut player = Player::new(crash);
     let end_s = hours * 3_600;
     player.seek(SimTime::from_us(end_s * 1_000_000));
-    let mut took_ms: Vec<f64> = (1..=40)
+    let mut elapsed_ms: Vec<f64> = (1..=40)
         .map(|number| {
             // Targets are spread over the session, all different, and each far from the previous one.
             let to_s = end_s * (number * 17 % 41) / 41;
@@ -54,8 +54,8 @@ fn seek(hours: u64) {
             (now_s() - start) * 1_000.0
         })
         .collect();
-    took_ms.sort_by(f64::total_cmp);
-    say!("seek in {hours} h: {:.1} ms (median of 40, longest {:.1})", took_ms[20], took_ms[39]);
+    elapsed_ms.sort_by(f64::total_cmp);
+    say!("seek in {hours} h: {:.1} ms (median of 40, longest {:.1})", elapsed_ms[20], elapsed_ms[39]);
 }
 
 /// Measures simulated years per second for a pair: exponential times, MTTF 1000 h, MTTR 10 h, failover 30 s, two repair
@@ -65,23 +65,23 @@ fn years() {
     let exponential = |seconds: u64| Distribution::Exponential { mean_us: seconds * 1_000_000 };
     let failover = Serving::Leader(FailoverConfig::lasting(exponential(30)));
     let pair = SystemModel::of(2, 1, exponential(3_600_000), exponential(36_000), failover);
-    let mut all = Tally::default();
+    let mut total = Tally::default();
     let mut speeds: Vec<f64> = (0..5)
         .map(|seed| {
             let start = now_s();
             let tally = Study { plant: &pair, seed, years: YEARS }.run(1).expect("a valid model");
-            let took = now_s() - start;
-            say!("  years, seed {seed}: {} failures and {} outages in {took:.3} s", tally.failures, tally.outages);
-            all.add(&tally);
-            YEARS as f64 / took
+            let elapsed_s = now_s() - start;
+            say!("  years, seed {seed}: {} failures and {} outages in {elapsed_s:.3} s", tally.failures, tally.outages);
+            total.add(&tally);
+            YEARS as f64 / elapsed_s
         })
         .collect();
     speeds.sort_by(f64::total_cmp);
     say!("years of a pair: {:.0} a second (median of 5, {:.0} to {:.0})", speeds[2], speeds[0], speeds[4]);
-    let report = Study { plant: &pair, seed: 0, years: 5 * YEARS }.report([&all]).expect("years");
+    let report = Study { plant: &pair, seed: 0, years: 5 * YEARS }.report([&total]).expect("years");
     let (low, high) = report.interval().expect("enough outages");
-    let (seen, outages) = (report.estimate.unavailability, report.estimate.outages_per_year);
-    say!("  unavailability {seen:.4e}, 95 %: {low:.4e} to {high:.4e}; {outages:.3} outages a year");
+    let (observed, outages) = (report.estimate.unavailability, report.estimate.outages_per_year);
+    say!("  unavailability {observed:.4e}, 95 %: {low:.4e} to {high:.4e}; {outages:.3} outages a year");
 }
 
 /// Returns the host's time in seconds, from an arbitrary origin.
@@ -124,10 +124,10 @@ fn measure() {
                 let start = now_s();
                 run.start(&mut sinks);
                 run.run_until(SimTime::from_us(SIMULATED_S * 1_000_000), &mut sinks);
-                let took = now_s() - start;
+                let elapsed_s = now_s() - start;
                 let (events, hash) = (run.world().events(), sinks.0.value());
-                say!("  {name}, seed {seed}: {events} events in {took:.3} s, hash {hash:016x}");
-                SIMULATED_S as f64 / took
+                say!("  {name}, seed {seed}: {events} events in {elapsed_s:.3} s, hash {hash:016x}");
+                SIMULATED_S as f64 / elapsed_s
             })
             .collect();
         speeds.sort_by(f64::total_cmp);

@@ -1,4 +1,4 @@
-//! What `halab advise` says about replication and data loss.
+//! The output of `halab advise` on replication and data loss.
 
 use ha_lab_test_support::cli::{prints, refuses};
 use serde_json::{Value, json};
@@ -7,7 +7,8 @@ use serde_json::{Value, json};
 fn json_has_the_replication_mode_its_fallback_and_the_double_fault() {
     let advice: Value = serde_json::from_str(&prints(&["advise", "--has", "mysql", "--json"])).unwrap();
     assert_eq!(advice["fits"], json!(["group-replication"]));
-    let design = |name: &str| advice["played"].as_array().unwrap().iter().find(|one| one["design"] == name).unwrap();
+    let design =
+        |name: &str| advice["played"].as_array().unwrap().iter().find(|entry| entry["design"] == name).unwrap();
     for (name, mode, fallback, after_us) in [
         ("single", "none", None, None),
         ("keepalived", "async", None, None),
@@ -34,7 +35,8 @@ fn a_redis_user_is_told_why_nothing_fits() {
 fn a_double_fault_can_be_printed_as_a_scenario() {
     let text = prints(&["advise", "--scenario", "witness", "--fault", "standby-then-master"]);
     let scenario: Value = serde_json::from_str(&text).unwrap();
-    let actions: Vec<_> = scenario["faults"]["scheduled"].as_array().unwrap().iter().map(|one| &one["do"]).collect();
+    let actions: Vec<_> =
+        scenario["faults"]["scheduled"].as_array().unwrap().iter().map(|fault| &fault["do"]).collect();
     let on = |action: &str, node: u8| json!({ action: { "on": { "node": node } } });
     assert_eq!(actions, [&on("machine_crash", 1), &on("machine_crash", 0), &on("restart", 1)]);
 }

@@ -1,4 +1,4 @@
-//! The command line, as a user meets it: the built program with real arguments and files.
+//! The main commands of `halab`: their output, errors and exit statuses.
 
 use std::io::{BufRead, BufReader, Read, Write};
 use std::net::TcpStream;
@@ -8,7 +8,7 @@ use std::process::{Command, Stdio};
 use ha_lab_test_support::cli::{halab, prints, refuses};
 use serde_json::Value;
 
-/// A file of this test; `name` has to be unique.
+/// Writes a file and returns its path. `name` has to be unique.
 fn file(name: &str, content: &str) -> PathBuf {
     let path = Path::new(env!("CARGO_TARGET_TMPDIR")).join(name);
     std::fs::write(&path, content).expect("a file for the test");
@@ -32,7 +32,7 @@ fn list_has_names_and_titles_as_json() {
     let list = json(&["list", "--json"]);
     let list = list.as_array().unwrap();
     assert_eq!(list.len(), ha_lab_engine::scenario::presets().len());
-    let crash = list.iter().find(|one| one["name"] == "crash").expect("it is built in");
+    let crash = list.iter().find(|entry| entry["name"] == "crash").expect("crash is a built-in scenario");
     assert_eq!(crash["title"], json(&["run", "crash", "--until", "1s", "--json"])["title"]);
 }
 
@@ -48,7 +48,7 @@ fn a_dash_sends_the_trace_to_standard_output() {
 }
 
 #[test]
-fn a_run_gives_its_figures_as_json() {
+fn run_prints_its_metrics_as_json() {
     let run = json(&["run", "crash", "--json"]);
     assert_eq!(run["engine_version"], env!("CARGO_PKG_VERSION"));
     assert_eq!((&run["seed"], &run["until_us"]), (&Value::from(1), &Value::from(60_000_000)));
@@ -77,32 +77,35 @@ fn a_run_gives_its_figures_as_json() {
 }
 
 #[test]
-fn an_outage_that_is_not_over_is_open_and_its_phases_add_up_so_far() {
+fn an_unfinished_outage_is_open_and_its_phases_add_up() {
     let run = json(&["run", "crash", "--until", "13s", "--json"]);
     let outage = &run["incidents"][0];
     assert_eq!(outage["open"], true);
     let phases = outage["phases_us"].as_object().unwrap();
     assert_eq!(phases.values().filter_map(Value::as_u64).sum::<u64>(), outage["outage_us"].as_u64().unwrap());
-    assert_eq!(run["mttr_us"], Value::Null, "a mean without a sample");
+    assert_eq!(run["mttr_us"], Value::Null, "no outage has ended, so there is no mean");
 }
 
 #[test]
-fn the_same_seed_gives_the_same_trace_and_another_another() {
+fn the_trace_depends_only_on_the_seed() {
     let hash = |seed| json(&["run", "crash", "--seed", seed, "--until", "20s", "--json"])["trace_hash"].clone();
     assert_eq!(hash("7"), hash("7"));
     assert_ne!(hash("7"), hash("8"));
 }
 
 #[test]
-fn times_are_read_as_people_write_them() {
+fn durations_are_parsed_in_common_formats() {
     let until = |text| json(&["run", "crash", "--until", text, "--json"])["until_us"].as_u64().unwrap();
     assert_eq!([until("500ms"), until("1.5s"), until("1m")], [500_000, 1_500_000, 60_000_000]);
     assert_eq!([until("1,5 s"), until("2 秒"), until("1 min 1 s")], [1_500_000, 2_000_000, 61_000_000]);
-    for wrong in ["", "5", "s", "-5s", "5 kg", "1.2.3s", "0s", "99999999999999h"] {
-        assert!(refuses(&["run", "crash", "--until", wrong]).contains("expected a time from 1ms to 1000h"), "{wrong}");
+    for invalid in ["", "5", "s", "-5s", "5 kg", "1.2.3s", "0s", "99999999999999h"] {
+        assert!(
+            refuses(&["run", "crash", "--until", invalid]).contains("expected a time from 1ms to 1000h"),
+            "{invalid}"
+        );
     }
-    let asked = refuses(&["run", "crash", "--until", "1,500s"]);
-    assert!(asked.contains("'--until <TIME>': “1,500s” can mean 1500 or 1.5: type the one that you mean."), "{asked}");
+    let error = refuses(&["run", "crash", "--until", "1,500s"]);
+    assert!(error.contains("'--until <TIME>': “1,500s” can mean 1500 or 1.5: type the one that you mean."), "{error}");
     assert_eq!(json(&["study", "crash", "--runs", "1 ", "--seed", "1,000", "--until", "1s", "--json"])["seed"], 1_000);
 }
 
@@ -126,7 +129,7 @@ fn a_trace_is_one_json_object_a_line() {
 }
 
 #[test]
-fn a_trace_names_machines_and_writes_zxids_as_people_do() {
+fn a_trace_has_machine_names_and_readable_zxids() {
     let path = Path::new(env!("CARGO_TARGET_TMPDIR")).join("named.jsonl");
     let path = path.to_str().unwrap();
     json(&["run", "change-members-zookeeper", "--until", "11s", "--trace", path, "--json"]);
@@ -136,7 +139,7 @@ fn a_trace_names_machines_and_writes_zxids_as_people_do() {
 }
 
 #[test]
-fn diff_shows_where_two_traces_part() {
+fn diff_shows_where_two_traces_diverge() {
     let trace = |name: &str, seed| {
         let path = Path::new(env!("CARGO_TARGET_TMPDIR")).join(name);
         let path = path.to_str().unwrap().to_owned();
@@ -147,9 +150,9 @@ fn diff_shows_where_two_traces_part() {
     assert!(prints(&["diff", &a, &same]).starts_with("The traces are equal: "));
     let output = halab(&["diff", &a, &other]);
     assert_eq!(output.status.code(), Some(1));
-    let said = String::from_utf8(output.stdout).unwrap();
-    assert!(said.starts_with("The traces differ from event "), "{said}");
-    assert!(said.contains(&format!("\n- {a}\n- {{")) && said.contains(&format!("\n+ {other}\n+ {{")), "{said}");
+    let stdout = String::from_utf8(output.stdout).unwrap();
+    assert!(stdout.starts_with("The traces differ from event "), "{stdout}");
+    assert!(stdout.contains(&format!("\n- {a}\n- {{")) && stdout.contains(&format!("\n+ {other}\n+ {{")), "{stdout}");
     let scenario = file("no-trace.json", "{\"version\": 1}\n");
     assert!(
         refuses(&["diff", &a, scenario.to_str().unwrap()])
@@ -158,30 +161,30 @@ fn diff_shows_where_two_traces_part() {
 }
 
 #[test]
-fn a_shorter_trace_ends_where_the_longer_goes_on() {
+fn diff_reports_the_end_of_the_shorter_trace() {
     let event = |seq| format!("{{\"t_us\":{seq},\"seq\":{seq},\"kind\":\"note\"}}\n");
     let short = file("short.jsonl", &(0..3).map(event).collect::<String>());
     let long = file("long.jsonl", &(0..9).map(event).collect::<String>());
     let output = halab(&["diff", short.to_str().unwrap(), long.to_str().unwrap()]);
     assert_eq!(output.status.code(), Some(1));
-    let said = String::from_utf8(output.stdout).unwrap();
-    assert!(said.contains("from event 3 on") && said.contains("- (the trace ends here)"), "{said}");
+    let stdout = String::from_utf8(output.stdout).unwrap();
+    assert!(stdout.contains("from event 3 on") && stdout.contains("- (the trace ends here)"), "{stdout}");
 }
 
 #[test]
-fn check_names_every_field_that_is_wrong() {
+fn check_names_every_invalid_field() {
     let good = file("good.json", r#"{"version": 1}"#);
     assert!(prints(&["check", good.to_str().unwrap()]).ends_with("is a valid scenario.\n"));
     let bad = file("bad.json", r#"{"version": 1, "seed": -1, "clients": {"sites": 9, "atempts": 2}}"#);
-    let said = refuses(&["check", bad.to_str().unwrap()]);
-    assert!(said.contains("seed: found -1; expected a whole number from 0 to 9007199254740991\n"), "{said}");
-    assert!(said.contains("clients.sites: found 9; expected a whole number from 1 to 4\n"), "{said}");
-    assert!(said.contains("clients.atempts: found 2; expected no such field; known here: "), "{said}");
-    assert_eq!(refuses(&["run", bad.to_str().unwrap(), "--json"]), said, "run refuses it as check does");
+    let error = refuses(&["check", bad.to_str().unwrap()]);
+    assert!(error.contains("seed: found -1; expected a whole number from 0 to 9007199254740991\n"), "{error}");
+    assert!(error.contains("clients.sites: found 9; expected a whole number from 1 to 4\n"), "{error}");
+    assert!(error.contains("clients.atempts: found 2; expected no such field; known here: "), "{error}");
+    assert_eq!(refuses(&["run", bad.to_str().unwrap(), "--json"]), error, "run and check print the same error");
 }
 
 #[test]
-fn every_ready_scenario_can_be_checked_by_name() {
+fn every_built_in_scenario_can_be_checked_by_name() {
     for preset in ha_lab_engine::scenario::presets() {
         prints(&["check", preset.name]);
     }
@@ -194,19 +197,19 @@ fn a_trace_file_that_cannot_be_created_is_named() {
 }
 
 #[test]
-fn a_study_runs_many_seeds_and_sums_them_up() {
+fn a_study_runs_many_seeds_and_summarizes_them() {
     let study = json(&["study", "crash", "--runs", "3", "--seed", "7", "--json"]);
     let runs = study["runs"].as_array().unwrap();
     assert_eq!(runs.iter().map(|run| run["seed"].as_u64().unwrap()).collect::<Vec<_>>(), [7, 8, 9]);
     for run in runs {
         let seed = run["seed"].to_string();
-        let alone = json(&["run", "crash", "--seed", &seed, "--json"]);
-        assert_eq!(run["trace_hash"], alone["trace_hash"], "the same run as 'halab run' with that seed");
-        assert_eq!(run["writes"], alone["writes"]);
-        assert_eq!(run["outages_us"][0], alone["incidents"][0]["outage_us"]);
-        assert_eq!(run["phases_us"][0], alone["incidents"][0]["phases_us"]);
+        let single = json(&["run", "crash", "--seed", &seed, "--json"]);
+        assert_eq!(run["trace_hash"], single["trace_hash"], "the same run as 'halab run' with that seed");
+        assert_eq!(run["writes"], single["writes"]);
+        assert_eq!(run["outages_us"][0], single["incidents"][0]["outage_us"]);
+        assert_eq!(run["phases_us"][0], single["incidents"][0]["phases_us"]);
         let election = &run["elections"][0];
-        assert_eq!(election["started_at_us"], alone["incidents"][0]["fault_at_us"], "since the master crashed");
+        assert_eq!(election["started_at_us"], single["incidents"][0]["fault_at_us"], "since the master crashed");
         assert!(election["elected_at_us"].as_u64() > election["started_at_us"].as_u64());
         assert!(election["terms"].as_u64() >= Some(1));
     }
@@ -224,11 +227,11 @@ fn a_failover_is_timed_from_the_kill_to_the_next_write() {
     let slow = ["--set", "system.cluster.manager.etcd.timing.continuous.election_hi_us=12000000"];
     let arguments =
         [&["failover", "leader-crash", "--runs", "2", "--seed", "7", "--every", "100ms"][..], &slow].concat();
-    let timed = json(&[&arguments[..], &["--json"]].concat());
+    let report = json(&[&arguments[..], &["--json"]].concat());
     let outages: Vec<_> =
-        timed["runs"].as_array().unwrap().iter().map(|run| run["outage_us"].as_u64().unwrap()).collect();
+        report["runs"].as_array().unwrap().iter().map(|run| run["outage_us"].as_u64().unwrap()).collect();
     assert!(outages.len() == 2 && outages.iter().all(|us| (2_000_000..60_000_000).contains(us)), "{outages:?}");
-    assert_eq!(timed["summary"]["count"], 2);
+    assert_eq!(report["summary"]["count"], 2);
     let csv = prints(&[&arguments[..], &["--csv"]].concat());
     assert_eq!(csv.lines().next(), Some("run,outage_ms"));
     assert_eq!(csv.lines().nth(1), Some(&*format!("0,{}.{:03}", outages[0] / 1_000, outages[0] % 1_000)));
@@ -236,9 +239,9 @@ fn a_failover_is_timed_from_the_kill_to_the_next_write() {
 
 /// The median outage of a few failovers, in milliseconds.
 fn failover_ms(arguments: &[&str]) -> u64 {
-    let timed = json(&[&["failover", "--runs", "5", "--json"], arguments].concat());
-    assert_eq!(timed["summary"]["count"], 5, "{timed}");
-    timed["summary"]["p50_us"].as_u64().unwrap() / 1_000
+    let report = json(&[&["failover", "--runs", "5", "--json"], arguments].concat());
+    assert_eq!(report["summary"]["count"], 5, "{report}");
+    report["summary"]["p50_us"].as_u64().unwrap() / 1_000
 }
 
 #[test]
@@ -256,22 +259,22 @@ fn a_failover_can_be_timed_with_another_fault() {
     assert!(etcd("freeze") >= 900 && etcd("process-crash") >= 900, "an election timeout has to pass");
     assert_eq!(json(&["failover", "crash", "--runs", "1", "--fault", "Power_Loss", "--json"])["fault"], "power_loss");
     for not_a_fault in ["restart", "slow", "melt"] {
-        let said = refuses(&["failover", "crash", "--fault", not_a_fault]);
-        assert!(said.contains("expected one of stop, process_crash, "), "{said}");
+        let error = refuses(&["failover", "crash", "--fault", not_a_fault]);
+        assert!(error.contains("expected one of stop, process_crash, "), "{error}");
     }
-    let said = refuses(&["failover", "crash", "--runs", "2", "--fault", "drain"]);
-    assert!(said.contains("drain could not be injected in 2 of 2 runs. ") && said.contains("balancer"), "{said}");
+    let error = refuses(&["failover", "crash", "--runs", "2", "--fault", "drain"]);
+    assert!(error.contains("drain could not be injected in 2 of 2 runs. ") && error.contains("balancer"), "{error}");
 }
 
 #[test]
-fn a_failover_needs_somebody_to_take_over_and_fields_that_there_are() {
+fn failover_rejects_a_single_node_and_unknown_fields() {
     assert!(refuses(&["failover", "single-node"]).contains("no node that could take over"));
     assert!(refuses(&["failover", "crash", "--set", "clients.colour=3"]).contains("colour"));
     assert!(refuses(&["failover", "crash", "--set", "clients"]).contains("FIELD=VALUE"));
 }
 
 #[test]
-fn a_study_says_what_it_cannot_do() {
+fn study_validates_its_arguments() {
     assert!(
         refuses(&["study", "crash", "--runs", "0"])
             .contains("'0' for '--runs <N>': expected a whole number from 1 to 1000000")
@@ -283,63 +286,60 @@ fn a_study_says_what_it_cannot_do() {
 }
 
 #[test]
-fn timings_of_a_real_system_are_laid_over_a_scenario() {
+fn a_timing_preset_overrides_the_scenario() {
     let usual = json(&["run", "crash", "--until", "3m", "--json"]);
     let sentinel = json(&["run", "crash", "--until", "3m", "--timings", "redis-sentinel", "--json"]);
     let outage = |run: &Value| run["incidents"][0]["outage_us"].as_u64().unwrap();
-    assert!(
-        outage(&usual) < 10_000_000 && outage(&sentinel) > 25_000_000,
-        "it waits 30 s before it believes in a failure"
-    );
+    assert!(outage(&usual) < 10_000_000 && outage(&sentinel) > 25_000_000, "Sentinel's failure detection takes 30 s");
     assert!(refuses(&["run", "crash", "--timings", "nothing"]).contains("possible values: etcd, zookeeper, patroni"));
 }
 
 #[test]
-fn theory_answers_in_json_what_it_is_asked_in_json() {
-    let question = r#"{"family": "k_of_n",
+fn theory_answers_a_json_request_in_json() {
+    let request = r#"{"family": "k_of_n",
         "params": {"model": "k-of-n", "n": 7, "k": 4, "mttf_hours": 8760, "mttr_hours": 24, "crews": 7}}"#;
-    let path = file("theory.json", question);
-    let said = prints(&["theory", path.to_str().unwrap()]);
-    assert!(said.contains(r#""availability": 0.999999998062271112575657"#), "more digits than a float has: {said}");
-    let answer: Value = serde_json::from_str(&said).unwrap();
+    let path = file("theory.json", request);
+    let stdout = prints(&["theory", path.to_str().unwrap()]);
+    assert!(stdout.contains(r#""availability": 0.999999998062271112575657"#), "more digits than a float has: {stdout}");
+    let answer: Value = serde_json::from_str(&stdout).unwrap();
     assert_eq!(answer["outputs"]["state_probabilities"].as_object().unwrap().len(), 8);
 
-    let mut asked = Command::new(env!("CARGO_BIN_EXE_halab"));
-    let asked = asked.arg("theory").stdin(Stdio::piped()).stdout(Stdio::piped()).spawn();
-    let mut asked = asked.expect("halab runs");
-    std::io::Write::write_all(&mut asked.stdin.take().unwrap(), format!("[{question}]").as_bytes()).unwrap();
-    let output = asked.wait_with_output().unwrap();
+    let mut child = Command::new(env!("CARGO_BIN_EXE_halab"));
+    let child = child.arg("theory").stdin(Stdio::piped()).stdout(Stdio::piped()).spawn();
+    let mut child = child.expect("halab runs");
+    std::io::Write::write_all(&mut child.stdin.take().unwrap(), format!("[{request}]").as_bytes()).unwrap();
+    let output = child.wait_with_output().unwrap();
     let list: Value = serde_json::from_slice(&output.stdout).unwrap();
     assert_eq!(list[0], answer, "from standard input, in a list");
 }
 
 /// Fields outside `params`, such as an ID, belong to the caller. A model parameter there is a mistake.
 #[test]
-fn a_parameter_beside_params_is_warned_of_and_changes_nothing() {
-    let question = r#"{"id": 7, "family": "single", "params": {"model": "single", "mttf_hours": 99, "mttr_hours": 1}}"#;
-    let good = file("beside-nothing.json", question);
-    let slip = file("beside-params.json", &question.replace("\"id\": 7", "\"mttr_hours\": 24"));
-    let [good, slip] = [good, slip].map(|path| halab(&["theory", path.to_str().unwrap()]));
-    assert!(slip.status.success() && good.stderr.is_empty());
-    assert_eq!(slip.stdout, good.stdout, "it answers as before");
-    let said = String::from_utf8(slip.stderr).unwrap();
-    assert!(said.contains("mttr_hours is outside params, so it is ignored"), "{said}");
+fn a_parameter_outside_params_is_ignored_with_a_warning() {
+    let request = r#"{"id": 7, "family": "single", "params": {"model": "single", "mttf_hours": 99, "mttr_hours": 1}}"#;
+    let good = file("beside-nothing.json", request);
+    let misplaced = file("beside-params.json", &request.replace("\"id\": 7", "\"mttr_hours\": 24"));
+    let [good, misplaced] = [good, misplaced].map(|path| halab(&["theory", path.to_str().unwrap()]));
+    assert!(misplaced.status.success() && good.stderr.is_empty());
+    assert_eq!(misplaced.stdout, good.stdout, "the output is unchanged");
+    let warning = String::from_utf8(misplaced.stderr).unwrap();
+    assert!(warning.contains("mttr_hours is outside params, so it is ignored"), "{warning}");
 }
 
 #[test]
-fn theory_names_what_it_cannot_answer() {
+fn theory_names_every_invalid_parameter() {
     let path = file(
         "absurd.json",
         r#"[{"family": "single", "params": {"model": "single", "mttf_hours": 0, "mttr_hours": 1e300}},
             {"family": "single", "params": {"model": "double", "mttf_hours": 1}}]"#,
     );
-    let said = refuses(&["theory", path.to_str().unwrap()]);
+    let error = refuses(&["theory", path.to_str().unwrap()]);
     for line in [
         "  [0].params.mttf_hours: found 0; expected from 1e-9 to 1e9 hours",
         "  [0].params.mttr_hours: found 1e300; expected from 1e-9 to 1e9 hours",
         r#"  [1].params.model: found "double"; expected one of single, mtbf-naming, renewal"#,
     ] {
-        assert!(said.lines().any(|found| found == line), "{line}\n{said}");
+        assert!(error.lines().any(|found| found == line), "{line}\n{error}");
     }
     assert!(refuses(&["theory", "no-such-file.json"]).contains("no-such-file.json: "));
     assert!(refuses(&["theory", "a", "b"]).contains("unexpected argument 'b'"));
@@ -350,7 +350,7 @@ fn theory_names_what_it_cannot_answer() {
     }
 }
 
-/// Editors and spreadsheets save texts in many encodings; the same scenario gives the same run.
+/// Editors save text in many encodings. The same scenario must give the same run in all of them.
 #[test]
 fn a_file_is_read_in_the_encoding_in_which_it_was_saved() {
     let text = "{\"version\": 1, \"title\": {\"en\": \"Test\", \"zh\": \"测试：主节点\"}, \"until_us\": 1000000}";
@@ -379,55 +379,55 @@ fn a_file_is_read_in_the_encoding_in_which_it_was_saved() {
     }
 }
 
-/// What cannot be read is named, and is not read as something else.
+/// The error names the kind of file, instead of reporting a JSON syntax error.
 #[test]
-fn a_file_without_a_text_is_refused_in_plain_words() {
+fn a_binary_or_empty_file_is_rejected_with_the_reason() {
     let bytes: [(&str, &[u8], &str); 4] = [
         ("latin-1", b"{\"version\": 1, \"title\": {\"en\": \"caf\xe9\"}}", "Byte 35 is not UTF-8"),
         ("picture", b"\x89PNG\r\n\x1a\n\0\0\0\rIHDR", "This file is a picture."),
         ("empty", b"", "This file is empty"),
         ("sheet", b"PK\x03\x04\x14\0\x06\0", "This file is an office document, a PDF or an archive."),
     ];
-    for (name, bytes, clear) in bytes {
+    for (name, bytes, expected) in bytes {
         let path = Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("{name}.json"));
         std::fs::write(&path, bytes).expect("a file for the test");
         for command in ["run", "check", "study", "predict", "theory", "years", "merge"] {
-            let said = refuses(&[command, path.to_str().unwrap()]);
-            assert!(said.contains(&format!("{name}.json: {clear}")), "{command}: {said}");
+            let error = refuses(&[command, path.to_str().unwrap()]);
+            assert!(error.contains(&format!("{name}.json: {expected}")), "{command}: {error}");
         }
     }
 }
 
-/// The real cause and its place, not the one where the reader gave up.
+/// The error points to the cause, not to where the parser stopped.
 #[test]
-fn a_slip_in_a_file_is_named_with_its_line() {
+fn a_syntax_error_is_reported_with_its_line() {
     let path = file("trailing-comma.json", "{\n  \"version\": 1,\n}\n");
-    let said = refuses(&["check", path.to_str().unwrap()]);
-    assert!(said.contains("line 2, column 15: found \"version\": 1,; expected JSON (a comma too many"), "{said}");
-    let said = refuses(&["theory", path.to_str().unwrap()]);
-    assert!(said.contains("a comma too many: nothing follows it at line 2 column 15"), "{said}");
+    let error = refuses(&["check", path.to_str().unwrap()]);
+    assert!(error.contains("line 2, column 15: found \"version\": 1,; expected JSON (a comma too many"), "{error}");
+    let error = refuses(&["theory", path.to_str().unwrap()]);
+    assert!(error.contains("a comma too many: nothing follows it at line 2 column 15"), "{error}");
 }
 
-/// A file can come from anywhere: what it says of itself does not reach the terminal as a command.
+/// Files are untrusted, so control characters must not reach the terminal.
 #[test]
-fn a_title_cannot_speak_to_the_terminal() {
+fn a_title_cannot_send_escape_sequences() {
     let path = file("escape.json", r#"{"version": 1, "title": {"en": "\u001b[31mred\u0007", "zh": ""}}"#);
-    let said = prints(&["run", path.to_str().unwrap(), "--until", "1s"]);
-    assert!(said.starts_with(" [31mred \n") && !said.contains('\u{1b}'), "{said:?}");
+    let stdout = prints(&["run", path.to_str().unwrap(), "--until", "1s"]);
+    assert!(stdout.starts_with(" [31mred \n") && !stdout.contains('\u{1b}'), "{stdout:?}");
     let path = file("escape-in-the-raw.json", "{\"version\": \u{1b}[31m");
     assert!(!refuses(&["check", path.to_str().unwrap()]).contains('\u{1b}'));
 }
 
-/// A wrong file must not fill the memory: a line that never ends is given up.
+/// A file without line breaks must not exhaust memory.
 #[test]
-fn a_trace_without_line_ends_is_given_up() {
+fn an_overlong_trace_line_is_rejected() {
     let event = "{\"t_us\":0,\"seq\":0,\"kind\":\"note\",\"long\":\"";
     let path = file("endless.jsonl", &format!("{event}{}\"}}\n", "x".repeat(2 << 20)));
     let path = path.to_str().unwrap();
     assert!(refuses(&["diff", path, path]).contains("line 1: found {\"t_us\":0,"));
 }
 
-/// What a connection that is being opened will carry has no time of arrival yet; no number stands for that.
+/// A message on a connection that is still opening has no arrival time. That must be `null`, not a huge number.
 #[test]
 fn a_trace_has_no_number_that_a_reader_would_round() {
     let path = Path::new(env!("CARGO_TARGET_TMPDIR")).join("small-numbers.jsonl");
@@ -437,25 +437,27 @@ fn a_trace_has_no_number_that_a_reader_would_round() {
         .lines()
         .map(|line| serde_json::from_str::<Value>(line).expect("an event")["arrives_us"].clone())
         .collect();
-    assert!(trace.contains("\"arrives_us\":null"), "it begins with connections being opened");
+    assert!(trace.contains("\"arrives_us\":null"), "connections are opened at the start");
     assert!(arrivals.iter().filter_map(Value::as_u64).all(|us| us < 1 << 53));
 }
 
-/// What could not be done is said in a sentence.
 #[test]
-fn an_action_that_could_not_be_done_is_told_in_words() {
+fn a_skipped_action_is_reported_with_the_reason() {
     let path = file(
         "skipped.json",
         r#"{"version": 1, "faults": {"scheduled": [{"at_us": 1000000, "do": {"process_crash": {"on": "old_master"}}}]}}"#,
     );
-    let said = prints(&["run", path.to_str().unwrap(), "--until", "2s"]);
-    let line = said.lines().find(|line| line.starts_with("not done ")).expect("nobody is the old master yet");
+    let stdout = prints(&["run", path.to_str().unwrap(), "--until", "2s"]);
+    let line = stdout
+        .lines()
+        .find(|line| line.starts_with("not done "))
+        .expect("the action is skipped: there is no old master yet");
     assert!(line.ends_with(": the old master. Nobody is the old master now."), "{line}");
 }
 
-/// The page's diagram of blocks, as it saves it.
+/// The input is in the format that the page's block diagram editor saves.
 #[test]
-fn years_take_a_diagram_of_blocks() {
+fn years_accepts_a_block_diagram() {
     let diagram = file(
         "diagram.json",
         r#"{"family": "composite", "params": {"model": "blocks", "block": {"series": [
@@ -469,42 +471,44 @@ fn years_take_a_diagram_of_blocks() {
     let exact = exact["outputs"]["unavailability"].as_f64().unwrap();
     assert_eq!(years["theory"]["unavailability"].as_f64(), Some(exact));
     let [low, high] = [0, 1].map(|end| years["unavailability_95"][end].as_f64().unwrap());
-    // Twice as wide: a fixed seed, but no lucky one.
+    // Allow twice the interval, so that the test doesn't depend on a lucky seed.
     let middle = f64::midpoint(low, high);
     assert!((middle - exact).abs() < high - low, "seed 1: {low} to {high} is far from {exact}");
-    let blame: Vec<f64> = years["of_downtime"].as_array().unwrap().iter().filter_map(Value::as_f64).collect();
-    assert_eq!(blame.len(), 5, "the whole, the web with its two nodes, the database");
-    assert!(blame[4] > 0.75, "it is the database: {blame:?}");
-    let said = prints(&["years", diagram, "--years", "20000"]);
-    assert!(said.starts_with("diagram of 5 blocks: 20000 years, seed 1\n") && said.contains("(blocks, by the solver)"));
+    let downtime_shares: Vec<f64> = years["of_downtime"].as_array().unwrap().iter().filter_map(Value::as_f64).collect();
+    assert_eq!(downtime_shares.len(), 5, "the system, the web tier, its two nodes, and the database");
+    assert!(downtime_shares[4] > 0.75, "the database causes most downtime: {downtime_shares:?}");
+    let stdout = prints(&["years", diagram, "--years", "20000"]);
+    assert!(
+        stdout.starts_with("diagram of 5 blocks: 20000 years, seed 1\n") && stdout.contains("(blocks, by the solver)")
+    );
     assert!(refuses(&["years", diagram, "--shard", "1/2"]).contains("--shard: "));
 }
 
-/// Starts a job that would take hours, presses Ctrl-C, and gives what it has printed.
+/// Starts a job that would take hours, sends it SIGINT, and returns its standard output and standard error.
 #[cfg(unix)]
-fn stopped(arguments: &[&str]) -> (String, String) {
-    // On a busy machine it takes a while until there is something to stop.
-    for patience_s in [1, 4, 16, 60] {
+fn interrupt(arguments: &[&str]) -> (String, String) {
+    // On a busy machine, the first partial result can take a while.
+    for delay_s in [1, 4, 16, 60] {
         let mut job = Command::new(env!("CARGO_BIN_EXE_halab"));
         let job = job.args(arguments).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().expect("halab runs");
-        std::thread::sleep(std::time::Duration::from_secs(patience_s));
-        let pressed = Command::new("kill").args(["-INT", &job.id().to_string()]).status();
-        assert!(pressed.is_ok_and(|status| status.success()), "it still runs");
-        let output = job.wait_with_output().expect("it ends");
+        std::thread::sleep(std::time::Duration::from_secs(delay_s));
+        let signalled = Command::new("kill").args(["-INT", &job.id().to_string()]).status();
+        assert!(signalled.is_ok_and(|status| status.success()), "the job is still running");
+        let output = job.wait_with_output().expect("the job exits");
         if output.status.code() == Some(130) && !output.stdout.is_empty() {
             let text = |bytes| String::from_utf8(bytes).expect("UTF-8");
             return (text(output.stdout), text(output.stderr));
         }
     }
-    panic!("halab {arguments:?} never had anything to show");
+    panic!("halab {arguments:?} printed no partial results");
 }
 
-/// What it prints then is what a shorter job prints, byte for byte.
+/// The partial results equal the output of a shorter job, byte for byte.
 #[cfg(unix)]
 #[test]
-fn a_long_job_that_is_stopped_keeps_what_it_has() {
-    let (run, said) = stopped(&["run", "crash", "--until", "1000h", "--json"]);
-    assert!(said.starts_with("halab: stopped after ") && said.ends_with(" of 1000 h\n"), "{said}");
+fn an_interrupted_job_prints_its_partial_results() {
+    let (run, stderr) = interrupt(&["run", "crash", "--until", "1000h", "--json"]);
+    assert!(stderr.starts_with("halab: stopped after ") && stderr.ends_with(" of 1000 h\n"), "{stderr}");
     let until = serde_json::from_str::<Value>(&run).expect("JSON")["until_us"].to_string() + "us";
     assert_eq!(run, prints(&["run", "crash", "--until", &until, "--json"]));
 
@@ -512,14 +516,14 @@ fn a_long_job_that_is_stopped_keeps_what_it_has() {
         "mttf_hours": 1000, "mttr_hours": 10, "failover_mean_seconds": 30, "crews": 2}}"#;
     let pair = file("stopped-pair.json", pair);
     let pair = pair.to_str().unwrap();
-    let (report, said) = stopped(&["years", pair, "--years", "1e9"]);
-    assert!(said.contains(" of 1,000,000,000 years"), "{said}");
-    let years = report.split_once(": ").and_then(|(_, rest)| rest.split_once(" years")).expect("how many").0;
+    let (report, stderr) = interrupt(&["years", pair, "--years", "1e9"]);
+    assert!(stderr.contains(" of 1,000,000,000 years"), "{stderr}");
+    let years = report.split_once(": ").and_then(|(_, rest)| rest.split_once(" years")).expect("the number of years").0;
     assert_eq!(report, prints(&["years", pair, "--years", years]));
 }
 
-/// `halab serve` at work, with its address, such as `127.0.0.1:8080`.
-fn serving(arguments: &[&str]) -> (std::process::Child, String) {
+/// Starts `halab serve`, and returns the process and its address, such as `127.0.0.1:8080`.
+fn start_server(arguments: &[&str]) -> (std::process::Child, String) {
     let mut command = Command::new(env!("CARGO_BIN_EXE_halab"));
     let mut child = command.arg("serve").args(arguments).arg("--no-open").stdout(Stdio::piped()).spawn().unwrap();
     let mut line = String::new();
@@ -529,10 +533,10 @@ fn serving(arguments: &[&str]) -> (std::process::Child, String) {
 }
 
 #[test]
-fn serve_hands_out_the_page_until_ctrl_c_and_says_if_the_port_is_taken() {
+fn serve_runs_until_ctrl_c_and_reports_a_port_in_use() {
     let index = file("index.html", "<h1>The lab</h1>");
     let page = index.parent().unwrap().to_str().unwrap();
-    let (mut child, address) = serving(&[page, "--port", "0"]);
+    let (mut child, address) = start_server(&[page, "--port", "0"]);
     let mut stream = TcpStream::connect(&address).unwrap();
     stream.write_all(b"GET / HTTP/1.1\r\n\r\n").unwrap();
     stream.shutdown(std::net::Shutdown::Write).unwrap();
@@ -548,12 +552,12 @@ fn serve_hands_out_the_page_until_ctrl_c_and_says_if_the_port_is_taken() {
     );
 
     assert!(Command::new("kill").args(["-INT", &child.id().to_string()]).status().unwrap().success());
-    assert!(child.wait().unwrap().success(), "Ctrl-C is how it ends");
+    assert!(child.wait().unwrap().success(), "Ctrl-C is a normal exit");
 }
 
 #[test]
-fn serve_says_what_is_missing() {
-    // Tests run in a checkout, where there is no page inside.
+fn serve_reports_a_missing_page_and_an_invalid_port() {
+    // Tests run in a checkout, where no page is embedded.
     let reason = refuses(&["serve", "--no-open"]);
     assert!(reason.lines().count() == 1 && reason.contains("./dev serve"), "{reason}");
     assert!(refuses(&["serve", "src", "--no-open"]).contains("src is not a built page: it has no index.html."));
@@ -572,12 +576,15 @@ fn two_scenarios_are_compared_with_the_same_seeds() {
         (&compared["first_difference"]["a"], &compared["first_difference"]["b"]),
         (&Value::Null, &"outage_begins".into())
     );
-    let worlds = compared["worlds"].as_array().unwrap();
-    assert_eq!(worlds.len(), 8);
-    assert!(worlds.iter().all(|world| world["b"]["lost_writes"] == 0 && world["a"]["response_us"]["p99"].is_u64()));
-    let took = |name: &str| compared["summary"][name]["b"]["p50"].as_u64().expect(name);
-    assert!(took("read_median_us") < took("write_median_us"), "only a write waits for the standbys");
-    assert!(took("read_median_us") < took("read_p99_us") && took("write_p99_us") == took("response_p99_us"));
+    let seeds = compared["worlds"].as_array().unwrap();
+    assert_eq!(seeds.len(), 8);
+    assert!(seeds.iter().all(|seed| seed["b"]["lost_writes"] == 0 && seed["a"]["response_us"]["p99"].is_u64()));
+    let median_us = |name: &str| compared["summary"][name]["b"]["p50"].as_u64().expect(name);
+    assert!(median_us("read_median_us") < median_us("write_median_us"), "only a write waits for the standbys");
+    assert!(
+        median_us("read_median_us") < median_us("read_p99_us")
+            && median_us("write_p99_us") == median_us("response_p99_us")
+    );
     let lost = &compared["summary"]["lost_writes"];
     assert!(
         lost["a"]["p50"].as_u64() > Some(0) && lost["b"]["max"] == 0 && lost["b_less"].as_u64() > Some(4),
@@ -588,22 +595,23 @@ fn two_scenarios_are_compared_with_the_same_seeds() {
 }
 
 #[test]
-fn a_class_hands_in_solutions_and_each_is_judged() {
+fn judge_tests_every_solution_in_a_folder() {
     let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("class");
     std::fs::create_dir_all(&folder).unwrap();
-    let door = |proxies: u64| format!(r#"{{ "version": 1, "router": {{ "proxy": {{ "proxies": {proxies} }} }} }}"#);
-    for (name, text) in [("ada", &*door(2)), ("bob", &door(1)), ("eve", "I forgot")] {
+    let with_proxies =
+        |proxies: u64| format!(r#"{{ "version": 1, "router": {{ "proxy": {{ "proxies": {proxies} }} }} }}"#);
+    for (name, text) in [("ada", &*with_proxies(2)), ("bob", &with_proxies(1)), ("eve", "I forgot")] {
         std::fs::write(folder.join(name).with_extension("json"), text).unwrap();
     }
-    assert!(prints(&["judge"]).contains(" 3  One door"), "it lists the challenges");
+    assert!(prints(&["judge"]).contains(" 3  One door"), "without arguments, judge lists the challenges");
     let output = halab(&["judge", "3", folder.to_str().unwrap(), "--runs", "4", "--json"]);
-    assert_eq!(output.status.code(), Some(1), "somebody has not solved it");
+    assert_eq!(output.status.code(), Some(1), "at least one solution fails");
     let report: Value = serde_json::from_slice(&output.stdout).unwrap();
-    let of = |at: usize| &report["solutions"][at];
-    assert_eq!([0, 1, 2].map(|at| of(at)["solved"] == true), [true, false, false], "{report}");
-    assert_eq!(of(1)["failed"], 4);
-    let link = of(1)["worst"].as_str().unwrap();
-    assert!(prints(&["check", link]).contains("One door"), "the worst world can be looked at");
-    assert!(of(2)["why"].as_str().unwrap().contains("eve.json"));
+    let solution = |index: usize| &report["solutions"][index];
+    assert_eq!([0, 1, 2].map(|index| solution(index)["solved"] == true), [true, false, false], "{report}");
+    assert_eq!(solution(1)["failed"], 4);
+    let link = solution(1)["worst"].as_str().unwrap();
+    assert!(prints(&["check", link]).contains("One door"), "the link to the worst run is valid");
+    assert!(solution(2)["why"].as_str().unwrap().contains("eve.json"));
     assert!(refuses(&["judge", "99", "crash"]).contains("no challenge 99"));
 }

@@ -1,4 +1,4 @@
-//! `halab evaluate`, as somebody uses it who has a list of incidents: files as people and spreadsheets save them.
+//! `halab evaluate` with incident lists in the formats that spreadsheets save, and `halab advise`.
 
 use ha_lab_test_support::cli::{prints, refuses};
 use serde_json::Value;
@@ -7,14 +7,14 @@ fn json(arguments: &[&str]) -> Value {
     serde_json::from_str(&prints(arguments)).expect("JSON")
 }
 
-/// From a German spreadsheet: titles above, semicolons, an overlap, an outage that is still open, one that ends before it begins.
+/// The file is from a German spreadsheet. It has title rows, semicolons, an overlap, an open outage and a negative duration.
 #[test]
-fn a_list_of_incidents_says_how_available_the_system_was() {
+fn availability_is_calculated_from_an_incident_list() {
     let list = "tests/data/incidents.csv";
     let year = ["--from", "2024-01-01", "--until", "2024-12-31"];
-    let found = json(&[&["evaluate", list, "--json"], &year[..]].concat());
+    let report = json(&[&["evaluate", list, "--json"], &year[..]].concat());
     // 19, 72, 25 (two at once) and 145 minutes of a leap year.
-    assert_eq!(found["down_s"], 261 * 60, "another one began after the one without an end");
+    assert_eq!(report["down_s"], 261 * 60, "an outage without an end is left out if a later one exists");
     let closed = json(&["evaluate", list, "--json", "--until", "2024-09-30", "--from", "2024-01-01"]);
     assert_eq!((closed["down_s"].as_i64(), closed["outages"].as_array().unwrap().len()), (Some(261 * 60), 4));
     let down = 261.0 / (274.0 * 1_440.0);
@@ -23,17 +23,17 @@ fn a_list_of_incidents_says_how_available_the_system_was() {
     assert_eq!(closed["tests"][0]["scenario"], "split-brain-prevented");
     assert_eq!(closed["users"]["first"], 2, "{}", closed["users"]);
     let remarks: Vec<_> =
-        closed["remarks"].as_array().unwrap().iter().map(|one| one["line"].as_u64().unwrap()).collect();
+        closed["remarks"].as_array().unwrap().iter().map(|remark| remark["line"].as_u64().unwrap()).collect();
     assert_eq!(remarks, [8, 11, 12], "the overlap, the one after September, and the one that ends first");
 
-    let said = prints(&["evaluate", list, "--slo", "99.95", "--window", "90d"]);
+    let text = prints(&["evaluate", list, "--slo", "99.95", "--window", "90d"]);
     for part in [
         "99.95 % of 90 days allows 1.08 h",
         "halab run split-brain-prevented",
         "Line 11: nobody says when it was over.",
         "whole months",
     ] {
-        assert!(said.contains(part), "{part}:\n{said}");
+        assert!(text.contains(part), "{part}:\n{text}");
     }
 }
 
@@ -51,11 +51,11 @@ fn a_list_opens_in_the_encoding_in_which_it_was_saved() {
 #[test]
 fn text_and_json_show_the_columns_and_assumptions_and_flags_override_them() {
     let list = "tests/data/incidents.csv";
-    let found = json(&["evaluate", list, "--json"]);
-    assert_eq!(found["columns"]["end"], serde_json::json!({ "name": "Resolved", "number": 2, "alternatives": [] }));
+    let report = json(&["evaluate", list, "--json"]);
+    assert_eq!(report["columns"]["end"], serde_json::json!({ "name": "Resolved", "number": 2, "alternatives": [] }));
     let text = prints(&["evaluate", list]);
     assert!(text.contains("“Resolved” (column 2)") && text.contains("rows left out: 2"), "{text}");
-    for assumption in found["assumptions"].as_array().unwrap() {
+    for assumption in report["assumptions"].as_array().unwrap() {
         assert!(text.contains(assumption["said"].as_str().unwrap()), "{assumption}");
     }
 
@@ -63,8 +63,8 @@ fn text_and_json_show_the_columns_and_assumptions_and_flags_override_them() {
     let changed = json(&[&["evaluate", list, "--json"], &flags[..]].concat());
     assert_eq!(changed["down_s"], 19 + 72 + 4 + 23 + 145);
     assert!(changed["columns"]["end"].is_null() && changed["columns"]["cause"].is_null(), "{}", changed["columns"]);
-    let start = |found: &Value| found["outages"][0]["from"].as_i64().unwrap();
-    assert_eq!(start(&changed) - start(&found), 5 * 3_600);
+    let start = |report: &Value| report["outages"][0]["from"].as_i64().unwrap();
+    assert_eq!(start(&changed) - start(&report), 5 * 3_600);
     let unit = serde_json::json!({ "kind": "duration_unit", "said": "Durations without a unit are in seconds." });
     assert!(changed["assumptions"].as_array().unwrap().contains(&unit), "{}", changed["assumptions"]);
 
@@ -77,8 +77,8 @@ fn text_and_json_show_the_columns_and_assumptions_and_flags_override_them() {
 #[test]
 fn a_workbook_with_several_lists_asks_for_the_sheet() {
     let workbook = "tests/data/incidents.xlsx";
-    let asked = refuses(&["evaluate", workbook]);
-    assert!(asked.contains("several incident lists: “Shop”, “Mail”.") && asked.contains("--sheet"), "{asked}");
+    let error = refuses(&["evaluate", workbook]);
+    assert!(error.contains("several incident lists: “Shop”, “Mail”.") && error.contains("--sheet"), "{error}");
     let shop = json(&["evaluate", workbook, "--sheet", "shop", "--json"]);
     assert_eq!(
         (&shop["sheet"], &shop["down_s"]),
@@ -99,7 +99,7 @@ fn an_objective_alone_has_its_budget_and_its_alerts() {
 }
 
 #[test]
-fn what_cannot_be_evaluated_is_refused_with_its_reason() {
+fn invalid_input_is_rejected_with_the_reason() {
     assert!(refuses(&["evaluate"]).contains("a FILE, or --slo alone"));
     assert!(refuses(&["evaluate", "no-such.csv"]).contains("no-such.csv"));
     assert!(refuses(&["evaluate", "tests/data/pool.json"]).contains("columns"));
@@ -113,10 +113,10 @@ fn what_cannot_be_evaluated_is_refused_with_its_reason() {
 }
 
 #[test]
-fn advice_is_played_and_each_design_opens_as_a_scenario() {
+fn advise_simulates_designs_and_prints_them_as_scenarios() {
     let advice = json(&["advise", "--machines", "3", "--json"]);
     assert!(!advice["fits"].as_array().unwrap().is_empty() && advice["nearest_miss"].is_string(), "{advice:#}");
-    let keepalived = advice["played"].as_array().unwrap().iter().find(|one| one["design"] == "keepalived").unwrap();
+    let keepalived = advice["played"].as_array().unwrap().iter().find(|entry| entry["design"] == "keepalived").unwrap();
     assert!(keepalived["network_splits"]["lost_writes"].as_u64() > Some(0), "two masters: {keepalived:#}");
     let scenario = prints(&["advise", "--scenario", "etcd"]);
     assert!(ha_lab_engine::scenario::parse(&scenario).is_ok());

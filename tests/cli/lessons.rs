@@ -1,4 +1,4 @@
-//! `halab check` with lessons, as a teacher meets it.
+//! `halab check` with lesson files.
 
 use ha_lab_engine::lesson::Lesson;
 use ha_lab_test_support::cli::{halab, prints, refuses};
@@ -8,22 +8,22 @@ use super::file;
 
 const DOCS: &str = include_str!("../../docs/lesson-format.md");
 
-/// The example of the documentation, which is the first block of JSON in it.
+/// Returns the documentation's example, which is its first JSON block.
 fn example() -> &'static str {
     DOCS.split("```json\n").nth(1).and_then(|rest| rest.split("```").next()).expect("there is an example")
 }
 
 #[test]
-fn the_example_of_the_documentation_is_a_lesson_whose_claims_hold() {
+fn the_documented_example_is_valid_and_its_claims_hold() {
     let path = file("example-lesson.json", example());
-    let said = prints(&["check", &path]);
-    assert!(said.contains("is a valid lesson: “Who may write?”, 4 steps.\n"), "{said}");
-    assert!(said.matches("  holds  ").count() >= 5 && !said.contains("FAILS"), "{said}");
+    let stdout = prints(&["check", &path]);
+    assert!(stdout.contains("is a valid lesson: “Who may write?”, 4 steps.\n"), "{stdout}");
+    assert!(stdout.matches("  holds  ").count() >= 5 && !stdout.contains("FAILS"), "{stdout}");
 }
 
-/// Every block of the page is read: a document that is out of step teaches wrong things.
+/// Parses every `moment` in the documentation's tables, so that they can't go out of date.
 #[test]
-fn every_form_of_a_moment_in_the_documentation_can_be_read() {
+fn every_documented_form_of_the_moment_field_parses() {
     let forms: Vec<&str> = DOCS.lines().filter_map(|line| line.strip_prefix("| `")?.split("` |").next()).collect();
     let moments: Vec<_> = forms.iter().filter(|form| form.starts_with(['{', '"'])).collect();
     assert!(moments.len() >= 5, "{forms:?}");
@@ -35,7 +35,7 @@ fn every_form_of_a_moment_in_the_documentation_can_be_read() {
 }
 
 #[test]
-fn a_claim_that_does_not_hold_is_told_with_what_happened() {
+fn a_failed_claim_is_reported_with_the_actual_value() {
     let path = file(
         "wrong-lesson.json",
         r#"{"lesson": 1, "title": {"en": "Boast\u001b[31m"}, "steps": [
@@ -43,10 +43,10 @@ fn a_claim_that_does_not_hold_is_told_with_what_happened() {
     );
     let output = halab(&["check", &path]);
     assert_eq!(output.status.code(), Some(1));
-    let said = String::from_utf8(output.stdout).unwrap();
-    assert!(said.contains("step 1, 00:30.000\n  FAILS  Master: A; found: "), "{said}");
-    assert!(said.contains("  FAILS  Failovers: 0; found: 1\n  holds  Lost writes: 0; found: 0\n"), "{said}");
-    assert!(!said.contains('\u{1b}'), "a title cannot speak to the terminal");
+    let stdout = String::from_utf8(output.stdout).unwrap();
+    assert!(stdout.contains("step 1, 00:30.000\n  FAILS  Master: A; found: "), "{stdout}");
+    assert!(stdout.contains("  FAILS  Failovers: 0; found: 1\n  holds  Lost writes: 0; found: 0\n"), "{stdout}");
+    assert!(!stdout.contains('\u{1b}'), "escape sequences are removed from the title");
 
     let json: Value = serde_json::from_slice(&halab(&["check", &path, "--json"]).stdout).unwrap();
     let claim = &json["files"][0]["steps"][0]["claims"][1];
@@ -54,36 +54,39 @@ fn a_claim_that_does_not_hold_is_told_with_what_happened() {
 }
 
 #[test]
-fn what_the_run_answers_is_printed_and_a_question_without_an_answer_fails() {
-    let asks = |forecast: &str| {
+fn answers_are_printed_and_a_question_without_an_answer_fails() {
+    let lesson_with = |forecast: &str| {
         format!(
             r#"{{"lesson": 1, "steps": [{{"moment": {{"scenario": "no-failover-without-majority", "at": "11.5s"}},
                 "question": {{"ask": {{"en": "Who?"}}, "forecast": "{forecast}", "until": "21s"}}}}]}}"#
         )
     };
-    let said = prints(&["check", &file("nobody.json", &asks("master_or_nobody"))]);
-    assert!(said.ends_with("step 1, 00:21.000\n  answer Master: nobody\n"), "{said}");
-    let said = prints(&["check", &file("curve.json", &asks("availability"))]);
-    assert!(said.contains("  answer After 9.00 s the outage was not over."), "{said}");
-    let output = halab(&["check", &file("no-answer.json", &asks("master"))]);
+    let stdout = prints(&["check", &file("nobody.json", &lesson_with("master_or_nobody"))]);
+    assert!(stdout.ends_with("step 1, 00:21.000\n  answer Master: nobody\n"), "{stdout}");
+    let stdout = prints(&["check", &file("curve.json", &lesson_with("availability"))]);
+    assert!(stdout.contains("  answer After 9.00 s the outage was not over."), "{stdout}");
+    let output = halab(&["check", &file("no-answer.json", &lesson_with("master"))]);
     assert_eq!(output.status.code(), Some(1));
-    let said = String::from_utf8(output.stdout).unwrap();
-    assert!(said.contains("  FAILS  No node is master then: ask at another time"), "{said}");
+    let stdout = String::from_utf8(output.stdout).unwrap();
+    assert!(stdout.contains("  FAILS  No node is master then: ask at another time"), "{stdout}");
 }
 
 #[test]
-fn all_files_are_checked_and_the_worst_counts() {
+fn all_files_are_checked_and_the_worst_sets_the_exit_status() {
     let bad =
         file("bad-lesson.json", r#"{"lesson": 1, "steps": [{"moment": {"scenario": "crush"}}, {"question": 3}]}"#);
     let output = halab(&["check", "crash", &bad, "no-such", "split-brain"]);
     assert_eq!(output.status.code(), Some(2));
     assert_eq!(output.stdout, b"crash is a valid scenario.\nsplit-brain is a valid scenario.\n");
-    let said = String::from_utf8(output.stderr).unwrap();
+    let stderr = String::from_utf8(output.stderr).unwrap();
     assert!(
-        said.contains("bad-lesson.json is not a valid lesson.\nsteps[0].moment.scenario: found \"crush\""),
-        "{said}"
+        stderr.contains("bad-lesson.json is not a valid lesson.\nsteps[0].moment.scenario: found \"crush\""),
+        "{stderr}"
     );
-    assert!(said.contains("steps[1].question: found 3") && said.contains("no-such: there is no such file"), "{said}");
+    assert!(
+        stderr.contains("steps[1].question: found 3") && stderr.contains("no-such: there is no such file"),
+        "{stderr}"
+    );
 
     let json: Value = serde_json::from_slice(&halab(&["check", &bad, "--json"]).stdout).unwrap();
     assert_eq!(json["files"][0]["problems"][0]["path"], "steps[0].moment.scenario");

@@ -80,7 +80,7 @@ fn a_refused_write_has_failed_on_every_route() {
     let direct = json!({ "system": { "single_node": {} }, "router": "discovery" });
     for system in [direct, proxied(1), pool(&json!({ "retries": null })), sharded()] {
         let mut document = document(&system, &[(5, "process_crash", &json!({ "node": 0 }))]);
-        // It ends before the shard's lease does: the gateway then gives up on connections that are still opening.
+        // End the run before the shard's lease expires: the gateway then gives up on connections that are still opening.
         document["until_us"] = json!(12 * S);
         let observed = Observed::of(&document, 1);
         // By then the writes that were in progress during the crash have been answered.

@@ -14,7 +14,7 @@ mod years;
 
 use std::path::Path;
 
-/// A file of this test, by its path; `name` has to be unique.
+/// Writes a file and returns its path. `name` has to be unique.
 fn file(name: &str, content: &str) -> String {
     let path = Path::new(env!("CARGO_TARGET_TMPDIR")).join(name);
     std::fs::write(&path, content).expect("a file for the test");

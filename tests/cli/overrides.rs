@@ -93,8 +93,8 @@ fn only_the_result_is_validated() {
         ("twice", r#"{"version": 1, "seed": 1, "seed": 2}"#, "more than one"),
         ("no-json", r#"{"version": 1,}"#, "line 1"),
     ] {
-        let said = refuses(&["run", &file(name, &text), "--timings", "etcd", "--set", "seed=3"]);
-        assert!(said.contains(cause), "{said}");
+        let error = refuses(&["run", &file(name, &text), "--timings", "etcd", "--set", "seed=3"]);
+        assert!(error.contains(cause), "{error}");
     }
 }
 
@@ -194,8 +194,8 @@ fn set_takes_units() {
         ("faults.scheduled[9].at_us=1s", "faults.scheduled[9]: "),
         ("faults.scheduled[x].at_us=1s", "faults.scheduled[x]: "),
     ] {
-        let said = refuses(&["check", "crash", "--set", assignment]);
-        assert!(said.contains(cause), "{assignment}: {said}");
+        let error = refuses(&["check", "crash", "--set", assignment]);
+        assert!(error.contains(cause), "{assignment}: {error}");
     }
 }
 

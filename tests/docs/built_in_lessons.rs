@@ -28,41 +28,41 @@ fn lessons() -> Vec<(String, String)> {
 
 #[test]
 fn every_claim_of_a_built_in_lesson_holds() {
-    let mut wrong = Vec::new();
+    let mut failures = Vec::new();
     for (path, text) in lessons() {
         let lesson = Lesson::parse(&text).unwrap_or_else(|problems| panic!("{path}:\n{problems}"));
         for (number, step) in (1..).zip(&lesson.steps) {
-            let played = step.play(|| false).expect("nobody stops it");
-            let fails: Vec<_> = played.verdicts.iter().filter(|verdict| !verdict.holds).collect();
+            let result = step.play(|| false).expect("the run is not interrupted");
+            let fails: Vec<_> = result.verdicts.iter().filter(|verdict| !verdict.holds).collect();
             for verdict in &fails {
                 let (claimed, found) = (claimed(Lang::En, &verdict.fact), found(Lang::En, verdict));
-                wrong.push(format!("{path}, step {number}: {claimed}; found: {found}"));
+                failures.push(format!("{path}, step {number}: {claimed}; found: {found}"));
             }
             if !fails.is_empty() {
-                let (link, until) = (step.moment.to_link(), time_text(played.at.us()));
-                wrong.push(format!("  replay it: halab run {link} --until {until}"));
+                let (link, until) = (step.moment.to_link(), time_text(result.at.us()));
+                failures.push(format!("  replay it: halab run {link} --until {until}"));
             }
         }
     }
-    assert!(wrong.is_empty(), "\n{}", wrong.join("\n"));
+    assert!(failures.is_empty(), "\n{}", failures.join("\n"));
 }
 
 #[test]
 fn built_in_lessons_have_both_languages() {
     for (path, text) in lessons() {
         let lesson: Value = serde_json::from_str(&text).expect("JSON");
-        let mut rest = vec![(path, &lesson)];
-        while let Some((place, value)) = rest.pop() {
+        let mut pending = vec![(path, &lesson)];
+        while let Some((location, value)) = pending.pop() {
             if value.get("en").or(value.get("zh")).is_some() {
-                let says = |lang: &str| value[lang].as_str().is_some_and(|text| !text.trim().is_empty());
-                assert!(says("en") && says("zh"), "{place}: one of the languages is missing: {value}");
+                let has_text = |lang: &str| value[lang].as_str().is_some_and(|text| !text.trim().is_empty());
+                assert!(has_text("en") && has_text("zh"), "{location}: one of the languages is missing: {value}");
             }
             match value {
                 Value::Object(fields) => {
-                    rest.extend(fields.iter().map(|(name, value)| (format!("{place}: {name}"), value)));
+                    pending.extend(fields.iter().map(|(name, value)| (format!("{location}: {name}"), value)));
                 }
                 Value::Array(items) => {
-                    rest.extend((1..).zip(items).map(|(number, value)| (format!("{place} {number}"), value)));
+                    pending.extend((1..).zip(items).map(|(number, value)| (format!("{location} {number}"), value)));
                 }
                 _ => {}
             }

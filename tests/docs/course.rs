@@ -38,20 +38,20 @@ fn check(path: &str) -> (Option<i32>, String) {
 fn claims_numbers_links_and_translations_of_every_chapter_hold() {
     assert!(chapters().len() >= 12, "seven chapters and five outages");
     let mut computed = 0;
-    for one in chapters() {
-        let (status, said) = check(&format!("assets/course/{}", one.en));
-        assert_eq!(status, Some(0), "{said}");
-        computed += said.matches("; computed: ").count();
-        let lesson = chapter(one.name);
-        assert_eq!(lesson.steps.len(), one.steps, "{}", one.name);
-        assert!(!lesson.title.zh.is_empty(), "{} has both languages", one.name);
+    for entry in chapters() {
+        let (status, output) = check(&format!("assets/course/{}", entry.en));
+        assert_eq!(status, Some(0), "{output}");
+        computed += output.matches("; computed: ").count();
+        let lesson = chapter(entry.name);
+        assert_eq!(lesson.steps.len(), entry.steps, "{}", entry.name);
+        assert!(!lesson.title.zh.is_empty(), "{} has both languages", entry.name);
         for question in lesson.steps.iter().filter_map(|step| step.question.as_ref()) {
             let reasons = question.choices.iter().map(|choice| &choice.why);
             let mut reasons = reasons.chain(question.forecast.iter().map(|forecast| &forecast.why));
             assert!(reasons.all(|why| !why.en.is_empty()), "every answer is explained: {}", question.ask.en);
         }
     }
-    assert!(computed >= 10, "{computed} figures were computed");
+    assert!(computed >= 10, "{computed} numbers were computed");
 }
 
 #[test]
@@ -80,9 +80,9 @@ Down for 729 minutes. See [this](?scenario=crash&at=9s) and [that](?lesson=5-cod
         fs::write(format!("{stem}.zh.md"), format!("# 一年\n## 一台机器\n{ZH}").replace(from, to)).unwrap();
         check(&format!("{stem}.en.md"))
     };
-    let (status, said) = changed("See", "Watch");
-    assert_eq!(status, Some(0), "{said}");
-    for (from, to, fault) in [
+    let (status, output) = changed("See", "Watch");
+    assert_eq!(status, Some(0), "{output}");
+    for (from, to, expected) in [
         ("=crash", "=crush", "The link ?scenario=crush&at=9s leads nowhere."),
         ("step=2", "step=99", "The link ?lesson=5-code&step=99 leads nowhere."),
         ("[这里]", "这里", "The link ?scenario=crash&at=9s is missing in Chinese."),
@@ -94,8 +94,8 @@ Down for 729 minutes. See [this](?scenario=crash&at=9s) and [that](?lesson=5-cod
         ("\"A\"", "\"B\"", "At 00:01.000, Master: B; found: A"),
         ("[10]", "[9]", "“A crashes” in the seconds [9]; found: [10]"),
     ] {
-        let (status, said) = changed(from, to);
-        assert!(status == Some(1) && said.contains(&format!("FAILS  {fault}")), "{fault}\n{said}");
+        let (status, output) = changed(from, to);
+        assert!(status == Some(1) && output.contains(&format!("FAILS  {expected}")), "{expected}\n{output}");
     }
 }
 
@@ -120,7 +120,7 @@ fn every_topic_of_the_article_leads_to_a_step_with_a_run() {
         let step = chapter(name).steps.swap_remove(number.parse::<usize>().unwrap() - 1);
         let headings = [&step.text.en, &step.text.zh].map(|text| lines(text).remove(0));
         assert!(headings.contains(&Line::Heading(heading)), "{to} is {headings:?}, not {heading}");
-        assert!(step.claim.is_some_and(|claim| !claim.facts.is_empty()), "{to} claims something of its run");
+        assert!(step.claim.is_some_and(|claim| !claim.facts.is_empty()), "{to} has a claim about its run");
     }
 }
 
@@ -153,21 +153,21 @@ fn a_chapter_that_is_saved_keeps_its_comparison() {
 }
 
 #[test]
-fn workers_judge_as_the_command_line_does() {
+fn workers_and_the_command_line_judge_alike() {
     let steps = chapter("8-challenges").steps;
-    let trials: Vec<_> =
+    let submissions: Vec<_> =
         steps.iter().filter_map(|step| Submission::new(step, &step.moment.session.scenario).ok()).collect();
-    assert!(trials.len() >= 12);
-    for trial in trials {
-        let mut course = Scheduler::new(Task::Judge(trial.case()));
-        let [first, second] = [(); 2].map(|()| course.hand_out().unwrap());
+    assert!(submissions.len() >= 12);
+    for submission in submissions {
+        let mut scheduler = Scheduler::new(Task::Judge(submission.case()));
+        let [first, second] = [(); 2].map(|()| scheduler.hand_out().unwrap());
         for (number, job) in [second, first] {
             let WorkerMessage::Answer(answer) = WorkerMessage::read(&WorkerMessage::to(&job.to_json()).to_json())
             else {
                 panic!("no answer")
             };
-            course.take(number, answer).unwrap();
+            scheduler.take(number, answer).unwrap();
         }
-        assert_eq!(*course.sum(), MergedResults::Judged(vec![trial.world(0), trial.world(1)]));
+        assert_eq!(*scheduler.sum(), MergedResults::Judged(vec![submission.world(0), submission.world(1)]));
     }
 }

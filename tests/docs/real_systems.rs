@@ -59,15 +59,15 @@ impl Sample {
     }
 
     /// Counts the outages that are at most this long.
-    fn over_by(&self, time: f64) -> usize {
-        self.0.partition_point(|one| *one <= time)
+    fn count_up_to(&self, time: f64) -> usize {
+        self.0.partition_point(|outage| *outage <= time)
     }
 
     /// Returns the Kolmogorov-Smirnov distance. It uses integers, so that rounding can't decide a case at the limit.
     fn distance(&self, other: &Self) -> f64 {
         let (ours, theirs) = (self.0.len(), other.0.len());
-        let apart = |time: &f64| (self.over_by(*time) * theirs).abs_diff(other.over_by(*time) * ours);
-        self.0.iter().chain(&other.0).map(apart).max().expect("a failover") as f64 / (ours * theirs) as f64
+        let gap = |time: &f64| (self.count_up_to(*time) * theirs).abs_diff(other.count_up_to(*time) * ours);
+        self.0.iter().chain(&other.0).map(gap).max().expect("a failover") as f64 / (ours * theirs) as f64
     }
 }
 

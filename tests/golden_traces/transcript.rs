@@ -31,10 +31,10 @@ impl Transcript {
         inspect::short_name(self.layout.part(machine))
     }
 
-    fn line(&mut self, at: SimTime, who: &str, what: &str) {
+    fn line(&mut self, at: SimTime, source: &str, message: &str) {
         self.flush();
         let us = at.us();
-        let _ = writeln!(self.text, "{:>7}.{:06}  {who:<4} {what}", us / 1_000_000, us % 1_000_000);
+        let _ = writeln!(self.text, "{:>7}.{:06}  {source:<4} {message}", us / 1_000_000, us % 1_000_000);
     }
 
     /// Writes the request counts since the last line.
@@ -64,7 +64,7 @@ impl Sink<Ha> for Transcript {
         }
         match *event {
             Event::Machine { machine, status, lost_writes } => {
-                let what = match status {
+                let change = match status {
                     Status::Up => "is up",
                     Status::Frozen => "is frozen",
                     Status::Crashed => "process has crashed",
@@ -74,16 +74,16 @@ impl Sink<Ha> for Transcript {
                 };
                 let lost =
                     if lost_writes > 0 { format!(", {lost_writes} unsynced writes lost") } else { String::new() };
-                self.line(now, &self.name(machine), &format!("{what}{lost}"));
+                self.line(now, &self.name(machine), &format!("{change}{lost}"));
             }
             Event::Fault { origin, fault } => {
-                let by = match origin {
+                let source = match origin {
                     Origin::Hand => "hand",
                     Origin::Schedule => "plan",
                     Origin::Random => "fate",
                     Origin::Process => "dev",
                 };
-                self.line(now, &format!("[{by}]"), &self.fault(&fault));
+                self.line(now, &format!("[{source}]"), &self.fault(&fault));
             }
             Event::Note { machine, note, .. } => self.line(now, &self.name(machine), &self.note(&note)),
             _ => {}
@@ -144,14 +144,14 @@ impl Transcript {
                 Command::Leave => format!("{} is to leave", n(m)),
                 Command::Drain(node) => format!("{} is to drain {}", n(m), n(node)),
                 Command::Ready(node) => format!("{} is to use {} again", n(m), n(node)),
-                other => format!("{} is told: {}", n(m), self.by_name(&format!("{other:?}"))),
+                other => format!("{} is told: {}", n(m), self.with_names(&format!("{other:?}"))),
             },
-            jump @ Fault::ClockJump(..) => self.by_name(&format!("{jump:?}")),
+            jump @ Fault::ClockJump(..) => self.with_names(&format!("{jump:?}")),
         }
     }
 
     /// Replaces machine IDs with names: `MachineId(2)` becomes C.
-    fn by_name(&self, text: &str) -> String {
+    fn with_names(&self, text: &str) -> String {
         let machines = self.layout.parts().into_iter().map(|(machine, _)| machine);
         machines.fold(text.to_owned(), |text, machine| text.replace(&format!("{machine:?}"), &self.name(machine)))
     }
@@ -164,33 +164,17 @@ impl Transcript {
             Note::Routed { to, epoch } => format!("sends writes to {} (epoch {epoch})", n(to)),
             Note::Tries { node } => format!("tries {}", n(node)),
             Note::StaleRefused { from, epoch, newest, what } => {
-                let what = match what {
-                    Stale::Append => "entries",
-                    Stale::Response => "an answer",
-                    Stale::Route => "the address",
-                    Stale::Heartbeat => "a heartbeat",
-                    Stale::Storage => "a write",
-                };
-                format!("refuses {what} of {}: epoch {epoch} < {newest}", n(from))
+                format!("refuses {} of {}: epoch {epoch} < {newest}", stale_item(what), n(from))
             }
             Note::Health { node, up } => format!("takes {} {}", n(node), if up { "in" } else { "out" }),
             Note::Suspected { master, silent_us } => format!("suspects {}: silent for {silent_us} µs", n(master)),
             Note::NoMaster { silent_us } => format!("finds no master: silence for {silent_us} µs"),
             Note::Trusted { master } => format!("hears {} again", n(master)),
             Note::Canvassing { epoch, last } => format!("asks for epoch {epoch}, log ends at {}", at(last)),
-            Note::Voted { candidate, epoch, why } => {
-                let why = match why {
-                    Refusal::None => return format!("votes for {} in epoch {epoch}", n(candidate)),
-                    Refusal::HearsMaster => "it hears the master",
-                    Refusal::Leads => "it is master itself",
-                    Refusal::Waits => "another was chosen",
-                    Refusal::AlreadyVoted => "has voted already",
-                    Refusal::BehindMe => "its log is behind",
-                    Refusal::NotInSync => "it is not in sync",
-                    Refusal::Amnesia => "does not remember its promises",
-                };
-                format!("does not vote for {} in epoch {epoch}: {why}", n(candidate))
-            }
+            Note::Voted { candidate, epoch, why } => match refusal_reason(why) {
+                None => format!("votes for {} in epoch {epoch}", n(candidate)),
+                Some(reason) => format!("does not vote for {} in epoch {epoch}: {reason}", n(candidate)),
+            },
             Note::Decided { epoch, votes, needed, logs_read } => {
                 format!("is to be master in epoch {epoch}: {votes} votes of {needed} needed, {logs_read} logs read")
             }
@@ -204,40 +188,12 @@ impl Transcript {
             }
             Note::FenceOrdered { target, order } => format!("has the power of {} cut, order {order}", n(target)),
             Note::FenceFailed { target, order } => format!("order {order} to cut the power of {} failed", n(target)),
-            Note::Fenced { epoch, by } => {
-                let by = match by {
-                    FencedBy::Nothing => "nothing",
-                    FencedBy::PowerCut => "power cut",
-                    FencedBy::Lease => "lease run out",
-                    FencedBy::Epoch => "newer epoch",
-                    FencedBy::Operator => "the operator's word",
-                    FencedBy::Handover => "handover",
-                    FencedBy::SameNode => "it is the same node",
-                };
-                format!("old master fenced for epoch {epoch}: {by}")
-            }
+            Note::Fenced { epoch, by } => format!("old master fenced for epoch {epoch}: {}", fencing_method(by)),
             Note::Promoting { epoch, last, takes_us } => {
                 format!("replays its log up to {} for epoch {epoch}: {takes_us} µs", at(last))
             }
             Note::BecameMaster { epoch, base, .. } => format!("IS MASTER of epoch {epoch}, log ends at {}", at(base)),
-            Note::SteppedDown { epoch, why } => {
-                let why = match why {
-                    StepDown::NewerEpoch => "there is a newer epoch",
-                    StepDown::LeaseLost => "its lease has run out",
-                    StepDown::Handover => "it hands over",
-                    StepDown::Outranked => "another is preferred",
-                    StepDown::Restore => "a backup is restored",
-                    StepDown::NoQuorum => "it hears no majority",
-                    StepDown::DiskFailed => "its disk has failed",
-                    StepDown::Replaced => "a Sentinel made it a replica",
-                    StepDown::Stopped => "it shuts down",
-                    StepDown::DatabaseCrashed => "its database has crashed",
-                    StepDown::RenewalFailed => "it could not renew its lease",
-                    StepDown::StandbyUnreachable => "a standby is unreachable",
-                    StepDown::Removed => "it belongs to the ensemble no more",
-                };
-                format!("steps down from epoch {epoch}: {why}")
-            }
+            Note::SteppedDown { epoch, why } => format!("steps down from epoch {epoch}: {}", step_down_reason(why)),
             Note::Follows { master, epoch } => format!("follows {} in epoch {epoch}", n(master)),
             Note::InSyncSet { set } => {
                 let members: Vec<_> = self.layout.data.iter().enumerate().filter(|(i, _)| set.has(*i)).collect();
@@ -273,17 +229,17 @@ impl Transcript {
                 let what = if twice { "applies" } else { "does not apply" };
                 format!("{what} S{} {} again at {}: it stands at {}", id.site + 1, id.ordinal, at(pos), at(first))
             }
-            Note::Registry(said) => format!("(registry) {}", self.by_name(&format!("{said:?}"))),
-            Note::Sentinel(said) => format!("(sentinel) {}", self.by_name(&format!("{said:?}"))),
+            Note::Registry(inner) => format!("(registry) {}", self.with_names(&format!("{inner:?}"))),
+            Note::Sentinel(inner) => format!("(sentinel) {}", self.with_names(&format!("{inner:?}"))),
             Note::ShortOfStandbys { on: true } => "takes no writes: too few standbys are in touch".to_owned(),
             Note::ShortOfStandbys { on: false } => "takes writes again".to_owned(),
             Note::Failsafe { epoch } => format!("has lost its claim and goes on in epoch {epoch} (failsafe)"),
             Note::MasterStopped { master } => format!("learns that {} has shut down", n(master)),
             Note::FailoverDeferred { why, left_us } => format!("defers the failover for {left_us} µs: {why:?}"),
-            Note::Agent(said) => format!("(agent) {said:?}"),
+            Note::Agent(inner) => format!("(agent) {inner:?}"),
             Note::Outside => "has lost its disk and takes no part".to_owned(),
-            Note::Raft(said) => format!("(raft) {}", self.by_name(&format!("{said:?}"))),
-            Note::Zab(said) => format!("(zab) {}", self.by_name(&format!("{said:?}"))),
+            Note::Raft(inner) => format!("(raft) {}", self.with_names(&format!("{inner:?}"))),
+            Note::Zab(inner) => format!("(zab) {}", self.with_names(&format!("{inner:?}"))),
             Note::Ejected { node, failures, for_us } => {
                 format!("ejects {} for {for_us} µs: {failures} failures in a row", n(node))
             }
@@ -298,5 +254,59 @@ impl Transcript {
             Note::QueueFull { waiting } => format!("OVERFLOWS: {waiting} wait"),
             Note::QueueEased { waiting } => format!("is eased: {waiting} wait"),
         }
+    }
+}
+
+fn stale_item(stale: Stale) -> &'static str {
+    match stale {
+        Stale::Append => "entries",
+        Stale::Response => "an answer",
+        Stale::Route => "the address",
+        Stale::Heartbeat => "a heartbeat",
+        Stale::Storage => "a write",
+    }
+}
+
+/// Returns why a vote was refused, or `None` if it was granted.
+fn refusal_reason(refusal: Refusal) -> Option<&'static str> {
+    Some(match refusal {
+        Refusal::None => return None,
+        Refusal::HearsMaster => "it hears the master",
+        Refusal::Leads => "it is master itself",
+        Refusal::Waits => "another was chosen",
+        Refusal::AlreadyVoted => "has voted already",
+        Refusal::BehindMe => "its log is behind",
+        Refusal::NotInSync => "it is not in sync",
+        Refusal::Amnesia => "does not remember its promises",
+    })
+}
+
+fn fencing_method(fenced_by: FencedBy) -> &'static str {
+    match fenced_by {
+        FencedBy::Nothing => "nothing",
+        FencedBy::PowerCut => "power cut",
+        FencedBy::Lease => "lease run out",
+        FencedBy::Epoch => "newer epoch",
+        FencedBy::Operator => "the operator's word",
+        FencedBy::Handover => "handover",
+        FencedBy::SameNode => "it is the same node",
+    }
+}
+
+fn step_down_reason(reason: StepDown) -> &'static str {
+    match reason {
+        StepDown::NewerEpoch => "there is a newer epoch",
+        StepDown::LeaseLost => "its lease has run out",
+        StepDown::Handover => "it hands over",
+        StepDown::Outranked => "another is preferred",
+        StepDown::Restore => "a backup is restored",
+        StepDown::NoQuorum => "it hears no majority",
+        StepDown::DiskFailed => "its disk has failed",
+        StepDown::Replaced => "a Sentinel made it a replica",
+        StepDown::Stopped => "it shuts down",
+        StepDown::DatabaseCrashed => "its database has crashed",
+        StepDown::RenewalFailed => "it could not renew its lease",
+        StepDown::StandbyUnreachable => "a standby is unreachable",
+        StepDown::Removed => "it belongs to the ensemble no more",
     }
 }

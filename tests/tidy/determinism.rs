@@ -29,16 +29,16 @@ fn the_simulation_uses_no_host_clock_hash_order_or_platform_floats() {
     let mut violations = Vec::new();
     for file in SIMULATION.into_iter().flat_map(|folder| files(folder, &["rs"])) {
         for (number, line) in (1..).zip(code(&file).lines()) {
-            let place = format!("{}:{number}", relative(&file));
+            let location = format!("{}:{number}", relative(&file));
             for (identifier, fix) in BANNED {
                 if has_identifier(line, identifier) {
-                    violations.push(format!("{place}: {identifier}: {fix}"));
+                    violations.push(format!("{location}: {identifier}: {fix}"));
                 }
             }
             for method in FLOAT_METHODS {
                 // `.log()` is an accessor: std's logarithm takes a base.
                 if line.replace(".log()", "").contains(&format!(".{method}(")) {
-                    violations.push(format!("{place}: .{method}(): use libm: std's result depends on the platform"));
+                    violations.push(format!("{location}: .{method}(): use libm: std's result depends on the platform"));
                 }
             }
         }

@@ -24,7 +24,7 @@ fn text_files_are_clean() {
         // Markdown has one line for each paragraph, and `crates/text` one for each text with its translation.
         let has_length_limit = file.extension().is_some_and(|kind| kind == "rs" || kind == "toml")
             && !name.starts_with("crates/text/src/");
-        let mut report = |line: usize, what: &str| violations.push(format!("{name}:{line}: {what}"));
+        let mut report = |line: usize, message: &str| violations.push(format!("{name}:{line}: {message}"));
         for (number, line) in (1..).zip(content.lines()) {
             if line.contains('\t') {
                 report(number, "a tab: use spaces");

@@ -54,7 +54,7 @@ impl PresetReport {
         let count = match self.changes.len() {
             0 => "nothing".to_owned(),
             1 => "1 value".to_owned(),
-            many => format!("{many} values"),
+            number => format!("{number} values"),
         };
         writeln!(out, "\n--timings {} replaced {count} in {scenario}", preset.name)?;
         for change in &self.changes {

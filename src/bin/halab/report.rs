@@ -252,9 +252,10 @@ impl Report<'_> {
         let time = |us| i18n::duration(EN, us);
         let share = |share: Option<Share>| share.map_or("–".to_owned(), |s| i18n::percent(EN, s.good, s.all));
         let mean = |us: Option<Micros>| us.map_or("–".to_owned(), time);
-        let by = metrics.mttr_by;
-        let kinds = [("a failover", by.failover_us), ("a planned change", by.planned_us), ("a repair", by.repair_us)];
-        let means = kinds.iter().filter_map(|(what, us)| Some(format!("; {what} {}", time((*us)?))));
+        let mttr = metrics.mttr_by;
+        let kinds =
+            [("a failover", mttr.failover_us), ("a planned change", mttr.planned_us), ("a repair", mttr.repair_us)];
+        let means = kinds.iter().filter_map(|(label, us)| Some(format!("; {label} {}", time((*us)?))));
         // A file must not be able to send escape sequences to the terminal.
         writeln!(out, "{}", title.replace(char::is_control, " "))?;
         writeln!(

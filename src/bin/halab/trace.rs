@@ -172,9 +172,9 @@ pub fn fault_json(fault: &Fault<Ha>, names: &Names) -> Value {
             fields.put("groups", groups);
         }
         Detail::Command(command) => {
-            let mut what = serde_json::to_value(command).unwrap_or_default();
-            name_machines(&mut what, names);
-            fields.put("what", what);
+            let mut value = serde_json::to_value(command).unwrap_or_default();
+            name_machines(&mut value, names);
+            fields.put("what", value);
         }
     }
     if fields.0.is_empty() { json!(fault.name()) } else { json!({ fault.name(): fields.0 }) }

@@ -17,11 +17,11 @@ use serde_json::json;
 const END_US: u64 = 24_000_000;
 
 /// The API that a Web Worker gives the script.
-const AS_A_WORKER: &str = "
+const WORKER_SHIM: &str = "
 globalThis.postMessage = console.log;
 require('readline').createInterface({ input: process.stdin }).on('line', (data) => onmessage({ data }));
 ";
-const AROUND_PYTHON: &str = "
+const PYTHON_DRIVER: &str = "
 import json, sys
 for line in sys.stdin:
     actions = {'promote': [], 'kill': [], 'stop': []}
@@ -31,9 +31,9 @@ for line in sys.stdin:
 ";
 
 /// A child process that answers each line of input with one line.
-struct Running(Child, BufReader<ChildStdout>);
+struct Interpreter(Child, BufReader<ChildStdout>);
 
-impl Running {
+impl Interpreter {
     fn start(command: &str, flag: &str, code: &str) -> Self {
         let child = Command::new(command).args([flag, code]).stdin(Stdio::piped()).stdout(Stdio::piped()).spawn();
         let mut child = child.unwrap_or_else(|error| panic!("this test needs {command}: {error}"));
@@ -41,7 +41,7 @@ impl Running {
         Self(child, answers)
     }
 
-    fn look(&mut self, report: &str) -> Answer {
+    fn ask(&mut self, report: &str) -> Answer {
         writeln!(self.0.stdin.as_mut().unwrap(), "{report}").unwrap();
         let mut line = String::new();
         self.1.read_line(&mut line).unwrap();
@@ -49,7 +49,7 @@ impl Running {
     }
 }
 
-impl Drop for Running {
+impl Drop for Interpreter {
     fn drop(&mut self) {
         // Waiting closes its input, which ends it.
         let _ = self.0.wait();
@@ -60,11 +60,12 @@ impl Drop for Running {
 fn run(step: &Step) -> (String, Metrics) {
     let code = |text| lines(text).into_iter().filter(|line| matches!(line, Line::Code(_))).collect::<Vec<_>>();
     assert_eq!(code(&step.text.en), code(&step.text.zh));
-    let mut javascript = Running::start("node", "-e", &(script(&of(step).unwrap()) + AS_A_WORKER));
-    let mut python = Running::start("python3", "-c", &(in_python(step).expect("Python beside it") + AROUND_PYTHON));
+    let mut javascript = Interpreter::start("node", "-e", &(script(&of(step).unwrap()) + WORKER_SHIM));
+    let mut python =
+        Interpreter::start("python3", "-c", &(in_python(step).expect("the step has a Python version") + PYTHON_DRIVER));
     let mut decide = |report: &str| {
-        let answer = javascript.look(report);
-        assert_eq!(answer, python.look(report), "{report}\n{}", step.text.en);
+        let answer = javascript.ask(report);
+        assert_eq!(answer, python.ask(report), "{report}\n{}", step.text.en);
         answer
     };
     let (mut player, from) = step.moment.session.clone().resume();
@@ -80,7 +81,7 @@ fn run(step: &Step) -> (String, Metrics) {
             decide(&json!({ "silence": silence, "now": 30 }).to_string());
         }
     }
-    let master = current_master(player.world()).expect("somebody is master");
+    let master = current_master(player.world()).expect("there is a master");
     (short_name(player.world().config().layout.part(master)), player.metrics_recorder().metrics(player.now()))
 }
 
@@ -89,10 +90,15 @@ fn each_program_does_what_the_text_says_in_javascript_and_in_python() {
     let mut steps = super::chapter("5-code").steps;
     steps.retain(|step| of(step).is_some());
     let runs: Vec<_> = steps.iter().map(run).collect();
-    let [hasty, patient, misled, asking, killed, stopped] = &runs[..] else { panic!("{} programs", runs.len()) };
-    assert_eq!([hasty, patient, misled, asking, killed].map(|run| run.0.as_str()), ["B", "B", "B", "A", "B"]);
-    assert!(misled.1.writes.lost > 0 && misled.1.split_brains == 1, "a broken cable: {misled:?}");
-    assert_eq!((asking.1.writes.lost, asking.1.outages), (0, 0));
+    let [short_timeout, long_timeout, partitioned, two_observers, killed, stopped] = &runs[..] else {
+        panic!("{} programs", runs.len())
+    };
+    assert_eq!(
+        [short_timeout, long_timeout, partitioned, two_observers, killed].map(|run| run.0.as_str()),
+        ["B", "B", "B", "A", "B"]
+    );
+    assert!(partitioned.1.writes.lost > 0 && partitioned.1.split_brains == 1, "a broken cable: {partitioned:?}");
+    assert_eq!((two_observers.1.writes.lost, two_observers.1.outages), (0, 0));
 
     let mut article = Player::new(parse(preset("cluster-article").unwrap().json).unwrap());
     article.seek(SimTime::from_us(END_US));

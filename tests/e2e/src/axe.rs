@@ -18,7 +18,7 @@ pub fn violations(browser: &Browser) -> String {
     }
     // On a phone, the sticky timeline and explanation overlap whatever is scrolled beneath them, which axe would report
     // as targets that are too small. Unstick them during the check.
-    let found = browser.eval_async(
+    let result = browser.eval_async(
         "const bars = [...document.querySelectorAll('.time, .moment')].filter(bar => getComputedStyle(bar).position === 'sticky');
          for (const bar of bars) bar.style.bottom = 'auto';
          const run = await axe.run(document, {
@@ -28,11 +28,11 @@ pub fn violations(browser: &Browser) -> String {
          for (const bar of bars) bar.style.bottom = '';
          return run.violations.flatMap(rule => rule.nodes.map(node => [rule.id, node.target.join(' '), node.failureSummary]));",
     );
-    let rows = found.as_array().unwrap_or_else(|| panic!("axe did not run: {found}"));
+    let rows = result.as_array().unwrap_or_else(|| panic!("axe did not run: {result}"));
     let mut list = String::new();
     for row in rows {
-        let word = |i: usize| row[i].as_str().unwrap_or_default().split_whitespace().collect::<Vec<_>>().join(" ");
-        let _ = writeln!(list, "{} at {}: {}", word(0), word(1), word(2));
+        let column = |i: usize| row[i].as_str().unwrap_or_default().split_whitespace().collect::<Vec<_>>().join(" ");
+        let _ = writeln!(list, "{} at {}: {}", column(0), column(1), column(2));
     }
     list
 }

@@ -101,23 +101,23 @@ impl Lab {
         Locator { lab: self, css: css.to_owned() }
     }
 
-    /// Waits for a condition. On timeout, saves a screenshot and reports `what`.
+    /// Waits for a condition. On timeout, saves a screenshot and reports `description`.
     ///
     /// # Panics
     ///
     /// On timeout.
-    pub fn wait_until(&self, what: &str, is_true: impl FnMut() -> bool) {
-        self.wait(TIMEOUT, what, is_true);
+    pub fn wait_until(&self, description: &str, condition: impl FnMut() -> bool) {
+        self.wait(TIMEOUT, description, condition);
     }
 
-    fn wait(&self, timeout: Duration, what: &str, mut is_true: impl FnMut() -> bool) {
+    fn wait(&self, timeout: Duration, description: &str, mut condition: impl FnMut() -> bool) {
         let start = Instant::now();
-        while !is_true() {
+        while !condition() {
             if start.elapsed() > timeout {
                 let screenshot = self.shot_of_failure();
                 let errors = self.browser.errors().join("\n  ");
                 panic!(
-                    "timed out after {timeout:?} waiting until {what}\n  screenshot: {}\n  {errors}",
+                    "timed out after {timeout:?} waiting until {description}\n  screenshot: {}\n  {errors}",
                     screenshot.display()
                 );
             }
@@ -136,7 +136,7 @@ impl Lab {
     /// Waits until there is one master, and returns its ID.
     pub fn master(&self) -> String {
         self.wait_until("there is one master", || self.master_now().is_some());
-        self.master_now().expect("just seen")
+        self.master_now().expect("the wait has found one")
     }
 
     /// The ids of the machines that match, in the order of the page.
@@ -197,13 +197,13 @@ impl Lab {
     ///
     /// If the page is wider than its window; the message names the elements that stick out.
     pub fn assert_fits_the_width(&self) {
-        let wide = self.browser.eval(
+        let overflowing = self.browser.eval(
             "const width = document.documentElement.clientWidth;
              if (document.documentElement.scrollWidth <= width) return '';
              return [...document.querySelectorAll('body *')].filter(e => e.getBoundingClientRect().right > width + 1)
                .slice(0, 8).map(e => `${e.tagName}.${e.className} ${e.dataset.testid ?? ''}`).join('\\n') || 'unknown';",
         );
-        assert_eq!(wide, "", "the page scrolls sideways because of");
+        assert_eq!(overflowing, "", "the page scrolls sideways because of");
     }
 
     /// Selects an option of a `<select>` by index.
@@ -265,46 +265,49 @@ impl Locator<'_> {
     }
 
     /// Acts on the element, retrying while it is missing, hidden, covered or stale.
-    fn with<T>(&self, what: &str, act: impl Fn(&Browser, &Handle) -> Result<T, String>) -> T {
-        let mut done = None;
-        let mut last = String::from("there is no such element");
-        let what = format!("{} can be {what}", self.css);
+    fn retry<T>(&self, action: &str, act: impl Fn(&Browser, &Handle) -> Result<T, String>) -> T {
+        let mut result = None;
+        let mut last_error = String::from("there is no such element");
+        let description = format!("{} can be {action}", self.css);
         let start = Instant::now();
-        while done.is_none() && start.elapsed() < TIMEOUT {
+        while result.is_none() && start.elapsed() < TIMEOUT {
             if let Some(handle) = self.try_handle() {
                 match act(&self.lab.browser, &handle) {
-                    Ok(value) => done = Some(value),
-                    Err(error) => last = error,
+                    Ok(value) => result = Some(value),
+                    Err(error) => last_error = error,
                 }
             }
-            if done.is_none() {
+            if result.is_none() {
                 pace::poll_delay(&self.lab.browser, start);
             }
         }
-        done.unwrap_or_else(|| {
-            panic!("timed out waiting until {what}: {last}\n  screenshot: {}", self.lab.shot_of_failure().display())
+        result.unwrap_or_else(|| {
+            panic!(
+                "timed out waiting until {description}: {last_error}\n  screenshot: {}",
+                self.lab.shot_of_failure().display()
+            )
         })
     }
 
     pub fn click(&self) {
-        self.with("clicked", Browser::click);
+        self.retry("clicked", Browser::click);
     }
 
     pub fn text(&self) -> String {
-        self.with("read", Browser::text)
+        self.retry("read", Browser::text)
     }
 
     pub fn attribute(&self, name: &str) -> Option<String> {
-        self.with("asked", |browser, handle| browser.attribute(handle, name))
+        self.retry("queried", |browser, handle| browser.attribute(handle, name))
     }
 
     pub fn type_text(&self, text: &str) {
-        self.with("typed into", |browser, handle| browser.type_into(handle, text));
+        self.retry("typed into", |browser, handle| browser.type_into(handle, text));
     }
 
     /// Drags inside the element, see [`Browser::drag`].
     pub fn drag(&self, from: f64, to: f64) {
-        self.with("dragged in", |browser, handle| {
+        self.retry("dragged in", |browser, handle| {
             browser.drag(handle, from, to);
             Ok(())
         });
@@ -312,7 +315,7 @@ impl Locator<'_> {
 
     /// Touches the middle of the element for `for_ms`.
     pub fn touch(&self, for_ms: u32) {
-        self.with("touched", |browser, handle| {
+        self.retry("touched", |browser, handle| {
             browser.touch(handle, &[0.5], for_ms);
             Ok(())
         });
@@ -320,7 +323,7 @@ impl Locator<'_> {
 
     /// Slides a finger inside the element; see [`Browser::drag`].
     pub fn slide(&self, from: f64, to: f64) {
-        self.with("touched", |browser, handle| {
+        self.retry("touched", |browser, handle| {
             browser.touch(handle, &[from, f64::midpoint(from, to), to], 0);
             Ok(())
         });
@@ -328,7 +331,7 @@ impl Locator<'_> {
 
     /// Moves a stylus through positions inside the element; see [`Browser::drag`].
     pub fn pen(&self, positions: &[f64]) {
-        self.with("touched", |browser, handle| {
+        self.retry("touched", |browser, handle| {
             browser.pen(handle, positions);
             Ok(())
         });

@@ -11,8 +11,8 @@ pub fn halab(arguments: &[&str]) -> Output {
 #[track_caller]
 pub fn prints(arguments: &[&str]) -> String {
     let output = halab(arguments);
-    let said = String::from_utf8_lossy(&output.stderr);
-    assert!(output.status.success(), "halab {arguments:?} ended with {}: {said}", output.status);
+    let stderr = String::from_utf8_lossy(&output.stderr);
+    assert!(output.status.success(), "halab {arguments:?} ended with {}: {stderr}", output.status);
     String::from_utf8(output.stdout).expect("UTF-8")
 }
 

@@ -49,25 +49,26 @@ pub fn is_linearizable(events: &[Event]) -> bool {
     let gave_up: Vec<usize> = events.iter().filter(|e| e.what == What::GaveUp).map(|e| e.client).collect();
     let mut tester = LinearizabilityTester::new(Register(0_u32));
     let mut skipped: Vec<usize> = Vec::new();
-    for (at, Event { client, what, .. }) in events.iter().enumerate() {
-        let last_of_client = !events[at + 1..].iter().any(|e| e.client == *client && matches!(e.what, What::Call(_)));
+    for (index, Event { client, what, .. }) in events.iter().enumerate() {
+        let last_of_client =
+            !events[index + 1..].iter().any(|e| e.client == *client && matches!(e.what, What::Call(_)));
         let open = last_of_client && gave_up.contains(client);
-        let done = match what {
+        let result = match what {
             What::Call(Op::Read) if open => {
                 skipped.push(*client);
                 Ok(&mut tester)
             }
-            What::Call(Op::Write(word)) if open && !seen.contains(word) => {
+            What::Call(Op::Write(value)) if open && !seen.contains(value) => {
                 skipped.push(*client);
                 Ok(&mut tester)
             }
-            What::Call(Op::Write(word)) => tester.on_invoke(*client, RegisterOp::Write(*word)),
+            What::Call(Op::Write(value)) => tester.on_invoke(*client, RegisterOp::Write(*value)),
             What::Call(Op::Read) => tester.on_invoke(*client, RegisterOp::Read),
             What::Written => tester.on_return(*client, RegisterRet::WriteOk),
             What::Read(value) => tester.on_return(*client, RegisterRet::ReadOk(*value)),
             What::GaveUp => Ok(&mut tester),
         };
-        done.expect("a client does one thing at a time");
+        result.expect("a client does one thing at a time");
     }
     tester.is_consistent()
 }

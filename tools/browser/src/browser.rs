@@ -89,7 +89,7 @@ impl Browser {
         drop(self.driver().command("POST", "/execute/async", &json!({"script": script, "args": []})));
     }
 
-    fn must(&self, method: &str, path: &str, body: &Value) -> Value {
+    fn expect_command(&self, method: &str, path: &str, body: &Value) -> Value {
         self.command(method, path, body).unwrap_or_else(|error| panic!("{method} {path}: {error}"))
     }
 
@@ -104,7 +104,7 @@ impl Browser {
 
     /// Navigates to a URL.
     pub fn goto(&self, url: &str) {
-        self.must("POST", "/url", &json!({"url": url}));
+        self.expect_command("POST", "/url", &json!({"url": url}));
     }
 
     /// Replaces all tabs with an empty one. Navigating away is not enough, because a page can live on in the
@@ -120,7 +120,7 @@ impl Browser {
 
     /// Returns the current URL.
     pub fn url(&self) -> String {
-        self.must("GET", "/url", &Value::Null).as_str().unwrap_or_default().to_owned()
+        self.expect_command("GET", "/url", &Value::Null).as_str().unwrap_or_default().to_owned()
     }
 
     /// Sets the exact size of the viewport.
@@ -129,12 +129,12 @@ impl Browser {
     ///
     /// If the command fails.
     pub fn resize(&self, width: u32, height: u32) {
-        let done = if self.is_firefox() {
+        let result = if self.is_firefox() {
             firefox::resize(self.driver(), width, height)
         } else {
             chromium::resize(self.driver(), width, height)
         };
-        done.unwrap_or_else(|error| panic!("{width} × {height}: {error}"));
+        result.unwrap_or_else(|error| panic!("{width} × {height}: {error}"));
         // The page is notified with its next frame, but a hidden page has no frames.
         self.eval_async("await new Promise((next) => { requestAnimationFrame(next); setTimeout(next, 500) })");
         self.settle();
@@ -146,12 +146,12 @@ impl Browser {
     ///
     /// If the command fails.
     pub fn reduce_motion(&self) {
-        let done = if self.is_firefox() {
+        let result = if self.is_firefox() {
             firefox::reduce_motion(self.driver())
         } else {
             chromium::reduce_motion(self.driver())
         };
-        done.unwrap_or_else(|error| panic!("reduced motion: {error}"));
+        result.unwrap_or_else(|error| panic!("reduced motion: {error}"));
     }
 
     /// Turns emulation of the `print` media type on or off.
@@ -161,24 +161,24 @@ impl Browser {
     /// If the command fails.
     pub fn emulate_print(&self, is_print: bool) {
         let medium = if is_print { "print" } else { "" };
-        let done = if self.is_firefox() {
+        let result = if self.is_firefox() {
             firefox::set_medium(self.driver(), medium)
         } else {
             chromium::set_medium(self.driver(), medium)
         };
-        done.unwrap_or_else(|error| panic!("print media: {error}"));
+        result.unwrap_or_else(|error| panic!("print media: {error}"));
     }
 
     /// Runs the body of a function in the page, and returns its result.
     pub fn eval(&self, code: &str) -> Value {
-        self.must("POST", "/execute/sync", &json!({"script": code, "args": []}))
+        self.expect_command("POST", "/execute/sync", &json!({"script": code, "args": []}))
     }
 
     /// Runs the body of an async function in the page, and returns its result.
     pub fn eval_async(&self, code: &str) -> Value {
         let script =
             format!("const done = arguments[0]; (async () => {{ {code} }})().then(done, e => done('error: ' + e));");
-        self.must("POST", "/execute/async", &json!({"script": script, "args": []}))
+        self.expect_command("POST", "/execute/async", &json!({"script": script, "args": []}))
     }
 
     /// Returns the first element that matches a CSS selector.
@@ -188,7 +188,7 @@ impl Browser {
 
     /// Returns all elements that match a CSS selector.
     pub fn find_all(&self, css: &str) -> Vec<Handle> {
-        let found = self.must("POST", "/elements", &json!({"using": "css selector", "value": css}));
+        let found = self.expect_command("POST", "/elements", &json!({"using": "css selector", "value": css}));
         let handle = |element: &Value| element[ELEMENT].as_str().map(|id| Handle(id.to_owned()));
         found.as_array().map(|list| list.iter().filter_map(handle).collect()).unwrap_or_default()
     }
@@ -249,7 +249,11 @@ impl Browser {
             actions.extend(keys.iter().map(|key| json!({"type": "keyDown", "value": key})));
             actions.extend(keys.iter().rev().map(|key| json!({"type": "keyUp", "value": key})));
         }
-        self.must("POST", "/actions", &json!({"actions": [{"type": "key", "id": "keyboard", "actions": actions}]}));
+        self.expect_command(
+            "POST",
+            "/actions",
+            &json!({"actions": [{"type": "key", "id": "keyboard", "actions": actions}]}),
+        );
     }
 
     /// Clicks at a point of the viewport.
@@ -259,7 +263,11 @@ impl Browser {
             json!({"type": "pointerDown", "button": 0}),
             json!({"type": "pointerUp", "button": 0}),
         ];
-        self.must("POST", "/actions", &json!({"actions": [{"type": "pointer", "id": "mouse", "actions": actions}]}));
+        self.expect_command(
+            "POST",
+            "/actions",
+            &json!({"actions": [{"type": "pointer", "id": "mouse", "actions": actions}]}),
+        );
     }
 
     /// Scrolls the mouse wheel by `down` pixels, with the pointer at a point of the viewport.
@@ -267,7 +275,11 @@ impl Browser {
         let (x, y) = (x as i64, y as i64);
         let scroll =
             json!({"type": "scroll", "duration": 0, "origin": "viewport", "x": x, "y": y, "deltaX": 0, "deltaY": down});
-        self.must("POST", "/actions", &json!({"actions": [{"type": "wheel", "id": "wheel", "actions": [scroll]}]}));
+        self.expect_command(
+            "POST",
+            "/actions",
+            &json!({"actions": [{"type": "wheel", "id": "wheel", "actions": [scroll]}]}),
+        );
     }
 
     /// Drags the mouse horizontally through the middle of an element. Positions are fractions of its width.
@@ -278,7 +290,7 @@ impl Browser {
     /// Moves a finger through positions in an element (see [`Browser::drag`]), holding it at the first for `hold_ms`.
     pub fn touch(&self, element: &Handle, positions: &[f64], hold_ms: u32) {
         let script = "arguments[0].scrollIntoView({block: 'center', behavior: 'instant'})";
-        self.must("POST", "/execute/sync", &json!({"script": script, "args": [{ELEMENT: element.0}]}));
+        self.expect_command("POST", "/execute/sync", &json!({"script": script, "args": [{ELEMENT: element.0}]}));
         self.stroke("touch", element, positions, hold_ms);
     }
 
@@ -293,28 +305,31 @@ impl Browser {
         }
         let script = "const { x, y, width, height } = arguments[0].getBoundingClientRect();
             return arguments[1].map((share) => [x + share * width, y + height / 2])";
-        let positions =
-            self.must("POST", "/execute/sync", &json!({"script": script, "args": [{ELEMENT: element.0}, positions]}));
+        let positions = self.expect_command(
+            "POST",
+            "/execute/sync",
+            &json!({"script": script, "args": [{ELEMENT: element.0}, positions]}),
+        );
         firefox::pen(self.driver(), &positions).unwrap_or_else(|error| panic!("the stylus: {error}"));
     }
 
-    fn stroke(&self, with: &str, element: &Handle, positions: &[f64], hold_ms: u32) {
-        let rect = self.must("GET", &format!("/element/{}/rect", element.0), &Value::Null);
+    fn stroke(&self, pointer_type: &str, element: &Handle, positions: &[f64], hold_ms: u32) {
+        let rect = self.expect_command("GET", &format!("/element/{}/rect", element.0), &Value::Null);
         let width = rect["width"].as_f64().unwrap_or_default();
-        let mv = |share: f64, time_ms: u32| {
+        let move_to = |share: f64, time_ms: u32| {
             // WebDriver counts from the middle of the element.
             let x = ((share - 0.5) * width).round() as i64;
             json!({"type": "pointerMove", "duration": time_ms, "origin": {ELEMENT: element.0}, "x": x, "y": 0})
         };
         let mut actions = vec![
-            mv(positions[0], 0),
+            move_to(positions[0], 0),
             json!({"type": "pointerDown", "button": 0}),
             json!({"type": "pause", "duration": hold_ms}),
         ];
-        actions.extend(positions[1..].iter().map(|position| mv(*position, 50)));
+        actions.extend(positions[1..].iter().map(|position| move_to(*position, 50)));
         actions.push(json!({"type": "pointerUp", "button": 0}));
-        let pointer = json!({"type": "pointer", "id": with, "parameters": {"pointerType": with}, "actions": actions});
-        self.must("POST", "/actions", &json!({ "actions": [pointer] }));
+        let pointer = json!({"type": "pointer", "id": pointer_type, "parameters": {"pointerType": pointer_type}, "actions": actions});
+        self.expect_command("POST", "/actions", &json!({ "actions": [pointer] }));
     }
 
     /// Returns a screenshot of the viewport as PNG.
@@ -323,7 +338,7 @@ impl Browser {
     ///
     /// If the browser returns no image.
     pub fn screenshot(&self) -> Vec<u8> {
-        let image = self.must("GET", "/screenshot", &Value::Null);
+        let image = self.expect_command("GET", "/screenshot", &Value::Null);
         BASE64_STANDARD.decode(image.as_str().unwrap_or_default()).expect("a screenshot in base64")
     }
 

@@ -87,9 +87,9 @@ pub(crate) fn reset(driver: &Driver) -> Result<(), String> {
 /// Runs a script in the privileged browser window instead of the page.
 fn in_window(driver: &Driver, code: &str) -> Result<Value, String> {
     driver.command("POST", "/moz/context", &json!({ "value": "chrome" }))?;
-    let answer = driver.command("POST", "/execute/sync", &json!({ "script": code, "args": [] }));
+    let result = driver.command("POST", "/execute/sync", &json!({ "script": code, "args": [] }));
     driver.command("POST", "/moz/context", &json!({ "value": "content" }))?;
-    answer
+    result
 }
 
 /// Resizes the content area, because the window's minimum size is larger than a phone.
@@ -143,5 +143,5 @@ pub(crate) fn errors(driver: &Driver) -> Result<Vec<String>, String> {
     // The first window collects the errors of all windows.
     let collected =
         in_window(driver, "return [...Services.wm.getEnumerator(null)].find((one) => one.errors).errors.splice(0)")?;
-    Ok(collected.as_array().into_iter().flatten().map(|one| one.as_str().unwrap_or_default().to_owned()).collect())
+    Ok(collected.as_array().into_iter().flatten().map(|error| error.as_str().unwrap_or_default().to_owned()).collect())
 }

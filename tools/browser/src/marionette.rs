@@ -24,12 +24,12 @@ impl Marionette {
     pub(crate) fn command(&self, method: &str, path: &str, body: &Value) -> Result<Value, String> {
         let parts: Vec<&str> = path.trim_start_matches('/').split('/').collect();
         let named = |name: &str| self.send(name, body);
-        let of = |id: &str, name: &str, more: &Value| {
-            let mut all = json!({ "id": id });
-            for (key, value) in more.as_object().into_iter().flatten() {
-                all[key] = value.clone();
+        let on_element = |id: &str, name: &str, extra: &Value| {
+            let mut params = json!({ "id": id });
+            for (key, value) in extra.as_object().into_iter().flatten() {
+                params[key] = value.clone();
             }
-            self.send(name, &all)
+            self.send(name, &params)
         };
         match (method, parts.as_slice()) {
             ("POST", ["moz", "context"]) => named("Marionette:SetContext"),
@@ -48,13 +48,13 @@ impl Marionette {
             ("POST", ["window", "new"]) => named("WebDriver:NewWindow"),
             ("POST", ["frame"]) => self.send("WebDriver:SwitchToFrame", &json!({ "element": body["id"] })),
             ("POST", ["frame", "parent"]) => named("WebDriver:SwitchToParentFrame"),
-            ("POST", ["element", id, "click"]) => of(id, "WebDriver:ElementClick", body),
-            ("POST", ["element", id, "value"]) => of(id, "WebDriver:ElementSendKeys", body),
-            ("GET", ["element", id, "text"]) => of(id, "WebDriver:GetElementText", body),
-            ("GET", ["element", id, "rect"]) => of(id, "WebDriver:GetElementRect", body),
-            ("GET", ["element", id, "displayed"]) => of(id, "WebDriver:IsElementDisplayed", body),
+            ("POST", ["element", id, "click"]) => on_element(id, "WebDriver:ElementClick", body),
+            ("POST", ["element", id, "value"]) => on_element(id, "WebDriver:ElementSendKeys", body),
+            ("GET", ["element", id, "text"]) => on_element(id, "WebDriver:GetElementText", body),
+            ("GET", ["element", id, "rect"]) => on_element(id, "WebDriver:GetElementRect", body),
+            ("GET", ["element", id, "displayed"]) => on_element(id, "WebDriver:IsElementDisplayed", body),
             ("GET", ["element", id, "attribute", name]) => {
-                of(id, "WebDriver:GetElementAttribute", &json!({ "name": name }))
+                on_element(id, "WebDriver:GetElementAttribute", &json!({ "name": name }))
             }
             _ => Err(format!("{method} {path} is not mapped to a Marionette command")),
         }
@@ -71,7 +71,8 @@ impl Marionette {
             return Err(format!("{kind}: {}", message.lines().next().unwrap_or_default()));
         }
         let mut response = response[3].take();
-        let is_only_a_value = response.as_object().is_some_and(|all| all.len() == 1 && all.contains_key("value"));
+        let is_only_a_value =
+            response.as_object().is_some_and(|fields| fields.len() == 1 && fields.contains_key("value"));
         Ok(if is_only_a_value { response["value"].take() } else { response })
     }
 }

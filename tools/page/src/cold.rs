@@ -124,16 +124,16 @@ impl Liveness {
                 Instr::Return(_) | Instr::Unreachable(_) => live.clear(),
                 Instr::Loop(Loop { seq }) => {
                     self.after.insert(*seq, live.clone());
-                    let mut begin = Locals::new();
+                    let mut at_start = Locals::new();
                     loop {
-                        self.loops.insert(*seq, begin.clone());
-                        let again = self.before(function, &function.block(*seq).instrs, live.clone());
-                        if again == begin {
+                        self.loops.insert(*seq, at_start.clone());
+                        let updated = self.before(function, &function.block(*seq).instrs, live.clone());
+                        if updated == at_start {
                             break;
                         }
-                        begin = again;
+                        at_start = updated;
                     }
-                    live = begin;
+                    live = at_start;
                 }
                 _ => {
                     let mut before = Locals::new();
@@ -182,10 +182,11 @@ impl Outlined {
         let instrs = &function.block(seq).instrs[from..];
         let entry = function.entry_block();
         let returned = types.get(function.ty()).results().to_vec();
-        let (mut size, mut own, mut written, mut exits) = (0, BTreeSet::new(), Locals::new(), BTreeSet::new());
+        let (mut size, mut nested_labels, mut written, mut exits) =
+            (0, BTreeSet::new(), Locals::new(), BTreeSet::new());
         each(function, instrs, &mut |instr| {
             size += 1;
-            own.extend(inner(instr));
+            nested_labels.extend(inner(instr));
             exits.extend(targets(instr).into_iter().map(Exit::Branch));
             match instr {
                 Instr::LocalSet(LocalSet { local }) | Instr::LocalTee(LocalTee { local }) => {
@@ -195,7 +196,7 @@ impl Outlined {
                 _ => {}
             }
         });
-        exits.retain(|exit| !matches!(exit, Exit::Branch(label) if own.contains(label)));
+        exits.retain(|exit| !matches!(exit, Exit::Branch(label) if nested_labels.contains(label)));
         let jumps_out = exits.remove(&Exit::Branch(entry));
         if jumps_out {
             exits.insert(Exit::Return);
@@ -217,7 +218,7 @@ impl Outlined {
         }
         let exits: Vec<Exit> = exits.into_iter().collect();
 
-        let later: Locals = exits
+        let live_outputs: Locals = exits
             .iter()
             .flat_map(|exit| match exit {
                 Exit::Branch(label) => liveness.at_label(*label).clone(),
@@ -229,12 +230,12 @@ impl Outlined {
         let mut inside = Liveness::default();
         for exit in &exits {
             if let Exit::Branch(label) = exit {
-                inside.after.insert(*label, liveness.at_label(*label).intersection(&later).copied().collect());
+                inside.after.insert(*label, liveness.at_label(*label).intersection(&live_outputs).copied().collect());
             }
         }
         inside.after.insert(entry, Locals::new());
-        let fallen = if exits.contains(&Exit::Fall) { later.clone() } else { Locals::new() };
-        let inputs: Vec<LocalId> = inside.before(function, instrs, fallen).into_iter().collect();
+        let live_at_end = if exits.contains(&Exit::Fall) { live_outputs.clone() } else { Locals::new() };
+        let inputs: Vec<LocalId> = inside.before(function, instrs, live_at_end).into_iter().collect();
 
         // A tail that can only return passes on the original function's results directly.
         let results: Vec<LocalId> = if exits.contains(&Exit::Return) && exits.len() > 1 {
@@ -243,7 +244,7 @@ impl Outlined {
             Vec::new()
         };
         let call_site =
-            CallSite { exits, outputs: later.into_iter().chain(results.iter().copied()).collect(), results };
+            CallSite { exits, outputs: live_outputs.into_iter().chain(results.iter().copied()).collect(), results };
         // The size of the replacement: arguments, the indirect call, results, and the branch to each exit.
         if size < inputs.len() + 3 + call_site.outputs.len() + 2 * call_site.exits.len() {
             return None;
@@ -287,22 +288,22 @@ impl CallSite {
         let results: Vec<ValType> =
             several.then_some(ValType::I32).into_iter().chain(self.outputs.iter().map(type_of)).collect();
         let mut builder = FunctionBuilder::new(types, &parameters, &results);
-        let ways: Vec<InstrSeqId> = self.exits.iter().map(|_| builder.dangling_instr_seq(None).id()).collect();
+        let exit_blocks: Vec<InstrSeqId> = self.exits.iter().map(|_| builder.dangling_instr_seq(None).id()).collect();
         let (mut labels, mut returns) = (BTreeMap::new(), None);
-        for (exit, way) in self.exits.iter().zip(&ways) {
+        for (exit, exit_block) in self.exits.iter().zip(&exit_blocks) {
             match exit {
-                Exit::Branch(label) => drop(labels.insert(*label, *way)),
+                Exit::Branch(label) => drop(labels.insert(*label, *exit_block)),
                 Exit::Return => {
-                    labels.insert(function.entry_block(), *way);
-                    returns = Some(*way);
+                    labels.insert(function.entry_block(), *exit_block);
+                    returns = Some(*exit_block);
                 }
                 Exit::Fall => {}
             }
         }
         let mut body = self.copy(function, instrs, labels, returns, &mut builder);
-        for (code, way) in (0_i32..).zip(ways).collect::<Vec<_>>().into_iter().rev() {
-            *builder.instr_seq(way).instrs_mut() = body;
-            body = vec![plain(Block { seq: way })];
+        for (code, exit_block) in (0_i32..).zip(exit_blocks).collect::<Vec<_>>().into_iter().rev() {
+            *builder.instr_seq(exit_block).instrs_mut() = body;
+            body = vec![plain(Block { seq: exit_block })];
             if several {
                 body.push(plain(Const { value: Value::I32(code) }));
             }
@@ -342,19 +343,20 @@ impl CallSite {
             [Exit::Branch(label)] => body.push(plain(Br { block: *label })),
             [_] => {}
             several => {
-                let new = function.builder_mut();
-                let (past, back) = (new.dangling_instr_seq(None).id(), new.dangling_instr_seq(None).id());
+                let builder = function.builder_mut();
+                let (fall_label, return_label) =
+                    (builder.dangling_instr_seq(None).id(), builder.dangling_instr_seq(None).id());
                 let mut labels: Vec<InstrSeqId> = several
                     .iter()
                     .map(|exit| match exit {
                         Exit::Branch(label) => *label,
-                        Exit::Return => back,
-                        Exit::Fall => past,
+                        Exit::Return => return_label,
+                        Exit::Fall => fall_label,
                     })
                     .collect();
                 let default = labels.pop().expect("a branch table has a default label");
                 body.push(plain(BrTable { blocks: labels.into(), default }));
-                for (seq, exit) in [(back, Exit::Return), (past, Exit::Fall)] {
+                for (seq, exit) in [(return_label, Exit::Return), (fall_label, Exit::Fall)] {
                     if several.contains(&exit) {
                         function.block_mut(seq).instrs = body;
                         body = vec![plain(Block { seq })];

@@ -19,7 +19,7 @@ pub fn points(function: &LocalFunction) -> Vec<(InstrSeqId, usize)> {
         for (index, (instr, _)) in function.block(seq).instrs.iter().enumerate() {
             match instr {
                 Instr::Block(block) => walk(function, block.seq, points),
-                Instr::Loop(one) => walk(function, one.seq, points),
+                Instr::Loop(body) => walk(function, body.seq, points),
                 Instr::IfElse(IfElse { consequent, alternative }) => {
                     walk(function, *consequent, points);
                     walk(function, *alternative, points);

@@ -14,7 +14,7 @@ use wasmparser::{
 };
 
 /// The shortest range that is worth the overhead of a new data segment.
-const SHORTEST: u32 = 24;
+const MIN_RANGE_BYTES: u32 = 24;
 
 /// The symbols and relocations of the linker's output.
 #[derive(Default)]
@@ -28,11 +28,11 @@ pub struct Linked {
 
 /// Adds all symbols that are reachable from `symbols`.
 fn follow(symbols: &mut BTreeSet<u32>, pointers: &BTreeMap<u32, Vec<u32>>) {
-    let mut open: Vec<u32> = symbols.iter().copied().collect();
-    while let Some(symbol) = open.pop() {
+    let mut pending: Vec<u32> = symbols.iter().copied().collect();
+    while let Some(symbol) = pending.pop() {
         for target in pointers.get(&symbol).into_iter().flatten() {
             if symbols.insert(*target) {
-                open.push(*target);
+                pending.push(*target);
             }
         }
     }
@@ -54,35 +54,35 @@ fn ranges(unordered: impl Iterator<Item = Range<u32>>) -> Vec<Range<u32>> {
 
 /// Returns the parts of `these` that are not in `those`. Both must be sorted.
 fn without(these: &[Range<u32>], those: &[Range<u32>]) -> Vec<Range<u32>> {
-    let mut left = Vec::new();
+    let mut remaining = Vec::new();
     for range in these {
         let mut from = range.start;
         for other in those.iter().filter(|other| other.start < range.end && range.start < other.end) {
-            left.push(from..other.start.max(from));
+            remaining.push(from..other.start.max(from));
             from = from.max(other.end);
         }
-        left.push(from..range.end.max(from));
+        remaining.push(from..range.end.max(from));
     }
-    left.retain(|range| !range.is_empty());
-    left
+    remaining.retain(|range| !range.is_empty());
+    remaining
 }
 
 impl Linked {
     /// Returns the address ranges that are unreachable from code that contains only these `constants`.
     pub fn unreachable_from(&self, constants: &BTreeSet<u32>) -> Vec<Range<u32>> {
-        let (mut stay, mut go) = (BTreeSet::new(), BTreeSet::new());
+        let (mut needed, mut deferred) = (BTreeSet::new(), BTreeSet::new());
         for entry in &self.in_code {
-            let Some(place) = self.place(entry.index) else { continue };
-            let address = i64::from(place.start) + entry.addend;
-            let is_there = u32::try_from(address).is_ok_and(|address| constants.contains(&address));
-            if is_there { &mut stay } else { &mut go }.insert(entry.index);
+            let Some(span) = self.range_of(entry.index) else { continue };
+            let address = i64::from(span.start) + entry.addend;
+            let is_used = u32::try_from(address).is_ok_and(|address| constants.contains(&address));
+            if is_used { &mut needed } else { &mut deferred }.insert(entry.index);
         }
         let pointers = self.pointers();
-        follow(&mut stay, &pointers);
-        follow(&mut go, &pointers);
-        let kept = ranges(stay.iter().filter_map(|symbol| self.place(*symbol)));
-        let gone = ranges(go.difference(&stay).filter_map(|symbol| self.place(*symbol)));
-        without(&gone, &kept).into_iter().filter(|range| range.end - range.start >= SHORTEST).collect()
+        follow(&mut needed, &pointers);
+        follow(&mut deferred, &pointers);
+        let kept = ranges(needed.iter().filter_map(|symbol| self.range_of(*symbol)));
+        let unused = ranges(deferred.difference(&needed).filter_map(|symbol| self.range_of(*symbol)));
+        without(&unused, &kept).into_iter().filter(|range| range.end - range.start >= MIN_RANGE_BYTES).collect()
     }
 
     pub fn read(bytes: &[u8]) -> Result<Self> {
@@ -151,7 +151,7 @@ impl Linked {
     }
 
     /// Returns the address range of a symbol.
-    fn place(&self, symbol: u32) -> Option<Range<u32>> {
+    fn range_of(&self, symbol: u32) -> Option<Range<u32>> {
         let symbol = self.symbols.get(symbol as usize).copied().flatten()?;
         let (address, _) = self.segments.get(symbol.index as usize)?;
         Some(address + symbol.offset..address + symbol.offset + symbol.size)
@@ -160,18 +160,18 @@ impl Linked {
     /// Returns, for each symbol, the symbols that its data points to.
     fn pointers(&self) -> BTreeMap<u32, Vec<u32>> {
         let mut owners: Vec<(Range<u32>, u32)> =
-            (0..self.symbols.len() as u32).filter_map(|symbol| Some((self.place(symbol)?, symbol))).collect();
+            (0..self.symbols.len() as u32).filter_map(|symbol| Some((self.range_of(symbol)?, symbol))).collect();
         owners.sort_by_key(|(range, _)| range.start);
         let longest = owners.iter().map(|(range, _)| range.end - range.start).max().unwrap_or(0);
         let mut pointers: BTreeMap<u32, Vec<u32>> = BTreeMap::new();
         for entry in &self.in_data {
             let segment = self.segments.partition_point(|(_, at)| *at <= entry.offset).saturating_sub(1);
             let Some((address, at)) = self.segments.get(segment) else { continue };
-            let place = address + (entry.offset - at);
+            let pointer = address + (entry.offset - at);
             // Symbols can overlap, because strings share common suffixes. The pointer belongs to all that contain it.
-            let upto = owners.partition_point(|(range, _)| range.start <= place);
-            for (range, owner) in owners[..upto].iter().rev().take_while(|(range, _)| range.start + longest > place) {
-                if range.contains(&place) {
+            let upto = owners.partition_point(|(range, _)| range.start <= pointer);
+            for (range, owner) in owners[..upto].iter().rev().take_while(|(range, _)| range.start + longest > pointer) {
+                if range.contains(&pointer) {
                     pointers.entry(*owner).or_default().push(entry.index);
                 }
             }

@@ -37,8 +37,8 @@ pub struct Program<'a> {
 pub fn in_two(program: Program, linked: &[u8]) -> Result<(Vec<u8>, Vec<u8>)> {
     let mut first = Parts::of(program)?;
     let slots = first.make_first_part();
-    let later = Linked::read(linked)?.unreachable_from(&first.constants());
-    let pieces = first.take_data(&later)?;
+    let deferred = Linked::read(linked)?.unreachable_from(&first.constants());
+    let pieces = first.take_data(&deferred)?;
     let mut whole = Parts::of(program)?;
     whole.make_full_program(&slots, pieces)?;
     Ok((by_name(&first.module.emit_wasm())?, by_name(&whole.module.emit_wasm())?))
@@ -124,7 +124,7 @@ impl Parts {
         new
     }
 
-    fn lacks(&self, id: FunctionId) -> bool {
+    fn is_missing(&self, id: FunctionId) -> bool {
         !self.kept.contains(&id) && matches!(self.module.funcs.get(id).kind, FunctionKind::Local(_))
     }
 
@@ -137,7 +137,7 @@ impl Parts {
             let ElementKind::Active { offset: ConstExpr::Value(Value::I32(from)), .. } = element.kind else { continue };
             let ElementItems::Functions(mut functions) = element.items.clone() else { continue };
             for (slot, function) in (from.cast_unsigned()..).zip(&mut functions) {
-                if self.lacks(*function) {
+                if self.is_missing(*function) {
                     slots.insert(*function, slot);
                     *function = stubs.of(&self.module, *function);
                 }
@@ -160,7 +160,7 @@ impl Parts {
                 let mut instrs = Vec::new();
                 for (instr, at) in self.module.funcs.get(*id).kind.unwrap_local().block(seq).instrs.clone() {
                     match instr {
-                        Instr::Call(Call { func }) if self.lacks(func) => {
+                        Instr::Call(Call { func }) if self.is_missing(func) => {
                             let slot = *slots.entry(func).or_insert_with(|| {
                                 new.push(positions[&func]);
                                 first_new + new.len() as u32 - 1
@@ -289,8 +289,8 @@ impl Stubs {
         let slot = module.globals.add_local(ValType::I32, true, false, zero.clone());
         let is_whole = module.globals.add_local(ValType::I32, true, false, zero);
         module.exports.add("isWhole", is_whole);
-        let nothing = module.types.add(&[], &[]);
-        let (need_whole, _) = module.add_import_func("more", "needWhole", nothing);
+        let void_type = module.types.add(&[], &[]);
+        let (need_whole, _) = module.add_import_func("more", "needWhole", void_type);
         let by_type = types.into_iter().map(|ty| {
             let (parameters, results) =
                 (module.types.get(ty).params().to_vec(), module.types.get(ty).results().to_vec());
@@ -299,8 +299,8 @@ impl Stubs {
             let mut body = builder.func_body();
             body.global_get(is_whole).unop(UnaryOp::I32Eqz).if_else(
                 None,
-                |not_here| {
-                    not_here.call(need_whole).i32_const(1).global_set(is_whole);
+                |if_not_loaded| {
+                    if_not_loaded.call(need_whole).i32_const(1).global_set(is_whole);
                 },
                 |_| {},
             );

@@ -65,8 +65,8 @@ mod tests {
         fs::write(dist.join("index.html"), format!("<head>{HASH_ELEMENT}</head>")).unwrap();
 
         let texts = read(&project.join("index.html")).unwrap();
-        let forgotten = add_hash(&texts, &dist).unwrap_err().to_string();
-        assert_eq!(forgotten, "index.html does not copy words.json");
+        let error = add_hash(&texts, &dist).unwrap_err().to_string();
+        assert_eq!(error, "index.html does not copy words.json");
 
         fs::write(dist.join("words.json"), "[]").unwrap();
         for folder in [&project.join("assets/course"), &dist] {

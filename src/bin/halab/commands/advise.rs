@@ -151,7 +151,7 @@ fn to_json(recommendation: &Recommendation, requirements: &Requirements) -> Json
             "network_splits": verdict.split.map(outcome),
             "double_fault": verdict.double_fault.map(double_fault),
             "unavailability": verdict.availability.down,
-            "lacks": verdict.lacks.iter().map(|lack| say::lack(EN, *lack, verdict)).collect::<Vec<_>>(),
+            "lacks": verdict.lacks.iter().map(|shortfall| say::lack(EN, *shortfall, verdict)).collect::<Vec<_>>(),
             "weak_point": say::weak(EN, verdict.weak),
             "note": say::note(EN, verdict.design, requirements),
         })).collect::<Vec<_>>(),
@@ -206,7 +206,7 @@ fn print_design(verdict: &Verdict, requirements: &Requirements, out: &mut impl W
     let mut rows = say::results(EN, verdict);
     rows.push((texts.weak, say::weak(EN, verdict.weak)));
     rows.extend(say::note(EN, verdict.design, requirements).map(|note| (texts.note, note.to_owned())));
-    rows.extend(verdict.lacks.iter().map(|lack| (texts.lacks, say::lack(EN, *lack, verdict))));
+    rows.extend(verdict.lacks.iter().map(|shortfall| (texts.lacks, say::lack(EN, *shortfall, verdict))));
     rows.push(("run it", run_command(verdict, requirements)));
     rows.iter().try_for_each(|(label, value)| writeln!(out, "    {:20}{value}", label.to_lowercase()))
 }

@@ -285,8 +285,8 @@ fn print(name: &str, evaluation: &Evaluation, budget: &Budget, out: &mut impl Wr
     writeln!(out, "{:14}{availability}; 95 % interval {}", "availability", say::interval(EN, evaluation))?;
     for (title, mean) in [("MTTF", evaluation.mttf), ("MTTR", evaluation.mttr)] {
         let Some(mean) = mean else { continue };
-        let [at, from, to] = [mean.mean_s, mean.interval_s.0, mean.interval_s.1].map(|s| calculator::time(EN, s));
-        writeln!(out, "{title:14}{at}; {}", say::between(EN, &from, &to))?;
+        let [estimate, from, to] = [mean.mean_s, mean.interval_s.0, mean.interval_s.1].map(|s| calculator::time(EN, s));
+        writeln!(out, "{title:14}{estimate}; {}", say::between(EN, &from, &to))?;
     }
     if evaluation.planned.0 > 0 {
         writeln!(

@@ -68,9 +68,9 @@ enum Theme {
 }
 
 fn figures() -> impl TypedValueParser<Value = FigureKind> {
-    keywords(FigureKind::ALL.map(|what| {
-        let alias = (what == FigureKind::Anatomy).then_some("outage");
-        (PossibleValue::new(what.word()).aliases(alias), what)
+    keywords(FigureKind::ALL.map(|kind| {
+        let alias = (kind == FigureKind::Anatomy).then_some("outage");
+        (PossibleValue::new(kind.word()).aliases(alias), kind)
     }))
 }
 

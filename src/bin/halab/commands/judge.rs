@@ -77,7 +77,7 @@ fn challenges(lesson: Option<&str>) -> Result<Vec<Step>, Error> {
 pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
     let challenges = challenges(args.lesson.as_deref())?;
     let Some(number) = args.challenge else { return list(&challenges, args.json, out) };
-    let Some(step) = number.checked_sub(1).and_then(|at| challenges.get(at)) else {
+    let Some(step) = number.checked_sub(1).and_then(|index| challenges.get(index)) else {
         let count = challenges.len();
         return Err(Error::Usage(format!("There is no challenge {number}; they are numbered from 1 to {count}.")));
     };

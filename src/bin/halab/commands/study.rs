@@ -61,8 +61,8 @@ pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
     }
     let outages = Summary::of(runs.iter().flat_map(|run| run.outages.iter().map(|outage| outage.length_us)));
     // Failovers, planned changes and repairs take very different times, so each gets its own summary.
-    let ended_by = Remedy::ALL.map(|by| {
-        let outages = runs.iter().flat_map(|run| &run.outages).filter(|outage| outage.remedy == by);
+    let ended_by = Remedy::ALL.map(|kind| {
+        let outages = runs.iter().flat_map(|run| &run.outages).filter(|outage| outage.remedy == kind);
         Summary::of(outages.map(|outage| outage.length_us))
     });
     let elections = Summary::of(runs.iter().flat_map(|run| run.elections.iter().map(Election::length_us)));
@@ -76,8 +76,8 @@ pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
             "runs": runs.iter().map(|run| run_json(run, &scenario.objective)).collect::<Vec<_>>(),
             "summary": {
                 "outages": outages.as_ref().map(summary_json),
-                "outages_by": Remedy::ALL.iter().zip(&ended_by).map(|(by, summary)| {
-                    (remedy(*by).to_owned(), json!(summary.as_ref().map(summary_json)))
+                "outages_by": Remedy::ALL.iter().zip(&ended_by).map(|(kind, summary)| {
+                    (remedy(*kind).to_owned(), json!(summary.as_ref().map(summary_json)))
                 }).collect::<serde_json::Map<_, _>>(),
                 "elections": elections.as_ref().map(summary_json),
                 "objective": objective::study_json(&scenario.objective, &runs),
@@ -157,7 +157,7 @@ fn print(
     let until = i18n::length(EN, study.until.us());
     match runs.len() {
         1 => writeln!(out, "{name}: one run of {until}, seed {}", study.seed)?,
-        many => writeln!(out, "{name}: {many} runs of {until}, seeds {} and following", study.seed)?,
+        count => writeln!(out, "{name}: {count} runs of {until}, seeds {} and following", study.seed)?,
     }
     let sum = |count: fn(&RunResult) -> u64| runs.iter().map(count).sum::<u64>();
     let (acked, lost) = (sum(|run| run.writes.acked), sum(|run| run.writes.lost));
@@ -167,8 +167,8 @@ fn print(
     let (served, failed, stale) =
         (sum(|run| run.reads.served), sum(|run| run.reads.failed), sum(|run| run.reads.stale));
     writeln!(out, "reads         {served} served, {failed} failed; {stale} stale")?;
-    let [of_writes, of_reads] = responses(runs);
-    writeln!(out, "answers       writes {}; reads {}", latency_text(of_writes), latency_text(of_reads))?;
+    let [write_latency, read_latency] = responses(runs);
+    writeln!(out, "answers       writes {}; reads {}", latency_text(write_latency), latency_text(read_latency))?;
     objective::print_study(objective, runs, out)?;
     let open = sum(|run| u64::from(run.open));
     if open > 0 {

@@ -129,7 +129,7 @@ fn frames(query: &str, prepare: impl Fn(&Lab)) {
     println!("\nframes: 1280 × 720, {machines} machines on the stage, {} s with a failover", FRAMES_FOR.as_secs());
     let first = || lab.machines(":is([data-role='master'], [data-role='leader'])[data-state='up']").into_iter().next();
     lab.wait_until("there is a master or a leader", || first().is_some());
-    let master = first().expect("just seen");
+    let master = first().expect("the wait has found one");
     lab.browser.eval("window.frameTimes.length = 0");
     thread::sleep(KILL_AFTER);
     lab.get(&format!("kill-{master}")).click();
@@ -173,13 +173,13 @@ fn spacetime() {
         shown >= MESSAGES
     });
     println!("\nspace-time diagram: 1280 × 720, {shown} messages visible");
-    let measure = |what: &str, prepare: &dyn Fn()| {
+    let measure = |label: &str, prepare: &dyn Fn()| {
         prepare();
         lab.browser.eval("window.frameTimes.length = 0");
         thread::sleep(DIAGRAM_FOR);
         let times = lab.browser.eval("return window.frameTimes");
         let mut times: Vec<f64> = times.as_array().into_iter().flatten().filter_map(Value::as_f64).collect();
-        println!("{:>10} frames, {what}", times.len());
+        println!("{:>10} frames, {label}", times.len());
         for (name, share, goal) in [("median", 0.5, "the goal is 8"), ("p99", 0.99, ""), ("longest", 1.0, "")] {
             println!("{:>10.2} ms {name:<8} {goal}", quantile(&mut times, share));
         }
@@ -201,13 +201,13 @@ fn spacetime() {
 /// Times 100 runs from the click to the last result, for a comparison and for a challenge.
 fn hundred_runs() {
     println!("\n100 runs");
-    let time = |lab: &Lab, what: &str, button: &str, is_over: &dyn Fn() -> bool| {
+    let time = |lab: &Lab, label: &str, button: &str, is_done: &dyn Fn() -> bool| {
         lab.get(button).wait();
         lab.pause();
         let start = Instant::now();
         lab.get(button).click();
-        lab.wait_until("all runs have finished", is_over);
-        println!("{:>10.1} s  {what}", start.elapsed().as_secs_f64());
+        lab.wait_until("all runs have finished", is_done);
+        println!("{:>10.1} s  {label}", start.elapsed().as_secs_f64());
     };
     for scenario in ["async-loss", "leader-crash"] {
         let lab = Lab::open(&format!("?scenario={scenario}&at=5s"), DESKTOP);

@@ -8,7 +8,7 @@ fn main() {
         let lab = Lab::open(&format!("?lang={language}&theme={theme}"), size);
         let name = |phase: &str| format!("{}-{theme}-{language}-{phase}", size.width);
         let master = lab.master();
-        lab.wait_until("messages are on their way", || lab.clock() > 3.0);
+        lab.wait_until("messages are in flight", || lab.clock() > 3.0);
         let before = lab.shot(&name("1-before"));
         lab.get(&format!("kill-{master}")).click();
         let killed = lab.clock();

@@ -7,8 +7,8 @@ use ha_lab_e2e::{DESKTOP, Lab, PHONE};
 fn tab_to(lab: &Lab, id: &str) {
     for _ in 0..200 {
         lab.browser.press(&[key::TAB]);
-        let here = lab.browser.eval("return document.activeElement?.dataset?.testid ?? ''");
-        if here == id {
+        let focused = lab.browser.eval("return document.activeElement?.dataset?.testid ?? ''");
+        if focused == id {
             return;
         }
     }
@@ -20,11 +20,11 @@ fn a_failover_works_with_the_keyboard_alone() {
     let lab = Lab::open("?lang=en", DESKTOP);
     let master = lab.master();
     tab_to(&lab, &format!("kill-{master}"));
-    let seen = lab.browser.eval(
+    let is_visible = lab.browser.eval(
         "const e = document.activeElement, style = getComputedStyle(e);
          return e.matches(':focus-visible') && (style.outlineStyle !== 'none' || style.boxShadow !== 'none');",
     );
-    assert_eq!(seen, true, "the focus can be seen");
+    assert_eq!(is_visible, true, "the focus ring is visible");
     lab.browser.press(&[key::ENTER]);
     lab.wait_until("a standby is promoted", || lab.master_now().is_some_and(|now| now != master));
     tab_to(&lab, "play");
@@ -33,7 +33,7 @@ fn a_failover_works_with_the_keyboard_alone() {
     tab_to(&lab, "ribbon");
     let before = lab.clock();
     lab.browser.press(&[key::LEFT, key::LEFT]);
-    lab.wait_until("the arrow leads into the past", || lab.clock() < before);
+    lab.wait_until("the arrow key seeks backwards", || lab.clock() < before);
     tab_to(&lab, &format!("restart-{master}"));
     lab.close();
 }
@@ -48,20 +48,22 @@ fn space_pauses_and_plays_after_a_click_and_presses_what_was_reached_by_tab() {
     assert_eq!(
         lab.get("slow-at-faults").attribute("aria-pressed").as_deref(),
         Some("true"),
-        "it was not pressed again"
+        "the space bar did not toggle the button"
     );
     lab.get("play").click();
     lab.browser.press(&[key::SPACE]);
     lab.wait_until("played by the button, paused by the key", || !lab.is_playing());
     tab_to(&lab, "slow-at-faults");
     lab.browser.press(&[key::SPACE]);
-    lab.wait_until("it is pressed", || lab.get("slow-at-faults").attribute("aria-pressed").as_deref() == Some("false"));
+    lab.wait_until("the button is toggled", || {
+        lab.get("slow-at-faults").attribute("aria-pressed").as_deref() == Some("false")
+    });
     assert!(!lab.is_playing());
     lab.get("help").click();
     lab.browser.press(&[key::ESCAPE]);
     lab.css("dialog[open]").wait_gone();
     lab.browser.press(&[key::SPACE]);
-    lab.wait_until("it goes on after a dialog", || lab.is_playing());
+    lab.wait_until("playback resumes after a dialog", || lab.is_playing());
     lab.close();
 }
 
@@ -71,7 +73,7 @@ fn space_pauses_and_plays_after_a_click_and_presses_what_was_reached_by_tab() {
 fn on_a_slow_machine_a_dialog_opens_at_once_and_space_does_not_scroll() {
     let lab = Lab::open("?lang=en", DESKTOP);
     lab.pause();
-    let after = |first: &str, question: &str| {
+    let after = |first: &str, expression: &str| {
         lab.browser.eval_async(&format!(
             "const {{ Date }} = window, {{ now }} = Date;
              const press = (key) => document.body.dispatchEvent(new KeyboardEvent('keydown', {{ key, bubbles: true, cancelable: true }}));
@@ -82,10 +84,10 @@ fn on_a_slow_machine_a_dialog_opens_at_once_and_space_does_not_scroll() {
              press('{first}');
              for (let turn = 0; turn < 20; turn++) await null;
              Date.now = now;
-             return {question}"
+             return {expression}"
         ))
     };
-    assert_eq!(after("n", "press(' ')"), false, "the browser must not scroll for it");
+    assert_eq!(after("n", "press(' ')"), false, "the space bar must not scroll the page");
     lab.wait_until("the lab plays", || lab.is_playing());
     assert_eq!(after("?", "document.querySelector('dialog').open"), true);
     lab.close();
@@ -110,7 +112,7 @@ fn a_live_region_announces_events() {
     lab.get(&format!("kill-{master}")).click();
     let live =
         || lab.browser.eval("return [...document.querySelectorAll('[aria-live]')].map(e => e.textContent).join('')");
-    lab.wait_until("the live region speaks", || live().as_str().is_some_and(|text| !text.trim().is_empty()));
+    lab.wait_until("the live region has text", || live().as_str().is_some_and(|text| !text.trim().is_empty()));
     lab.close();
 }
 

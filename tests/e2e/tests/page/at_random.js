@@ -1,12 +1,12 @@
-// Runs before the page's own script. Time belongs to the test, so that the same steps lead to the same page; and the page is
-// looked at after each of them.
+// Runs before the page's own script. It gives the test control of the clock, so that the same steps lead to the same page,
+// and checks the page after each step.
 (() => {
   const waiting = new Map();
   const [now, frame] = [performance.now.bind(performance), window.requestAnimationFrame.bind(window)];
   let [held, at, last] = [false, 0, 0];
-  // Whoever asks often has worked long: so the lab ends its part of a frame at the same event each time.
+  // Each call advances the clock, so the lab's time budget for a frame always ends at the same event.
   performance.now = () => held ? at += 0.25 : now();
-  // Yew takes a break when this clock says that it has worked long, and frames would be lost.
+  // Yew yields when this clock shows that it has worked for 16 ms, which would lose frames.
   const today = Date.now();
   Date.now = () => today;
   window.requestAnimationFrame = (draw) => {
@@ -16,13 +16,13 @@
     return id;
   };
   window.cancelAnimationFrame = (id) => waiting.delete(id);
-  // The browser's dialog would wait for somebody who answers it.
+  // The print dialog would block the test.
   window.print = () => {};
   const errors = [];
   addEventListener('error', (event) => errors.push(event.message ?? 'a file is missing'), true);
   addEventListener('unhandledrejection', (event) => errors.push(String(event.reason)));
 
-  // So many frames of so many milliseconds; the page does in between what it does after a frame.
+  // Runs `frames` frames of `ms` milliseconds each, and lets queued tasks run in between.
   const play = async (frames, ms) => {
     if (!held) [held, at] = [true, 1e6];
     for (; frames > 0; frames--) {
@@ -38,7 +38,7 @@
     }
   };
 
-  // The browser tells a page of its new size with the next picture that it draws itself.
+  // A resize takes effect with the browser's next real frame.
   const fitted = () => new Promise((done) => frame(() => frame(done)));
 
   const shown = () => document.querySelector('dialog[open]') ?? document.getElementById('app');
@@ -48,30 +48,30 @@
     return `${element.tagName.toLowerCase()}${label && '#' + label}.${element.getAttribute('class') ?? ''} “${text}”`;
   };
 
-  // A control out of all that can be used now, as `pick` says, and where it is taken hold of.
+  // Returns the enabled, visible control that `pick` selects, and the point to click.
   const control = (css, pick) => {
-    const all = [...shown().querySelectorAll(css)].filter((one) => !one.disabled && one.checkVisibility({ visibilityProperty: true }));
-    const one = all[pick % Math.max(all.length, 1)];
-    if (!one) return null;
-    one.scrollIntoView({ block: 'center', inline: 'center', behavior: 'instant' });
-    const box = one.getBoundingClientRect();
+    const all = [...shown().querySelectorAll(css)].filter((element) => !element.disabled && element.checkVisibility({ visibilityProperty: true }));
+    const element = all[pick % Math.max(all.length, 1)];
+    if (!element) return null;
+    element.scrollIntoView({ block: 'center', inline: 'center', behavior: 'instant' });
+    const box = element.getBoundingClientRect();
     const [x, y] = [box.left + box.width / 2, box.top + box.height / 2];
-    const there = document.elementFromPoint(x, y);
-    return there && (one.contains(there) || there.contains(one)) ? { name: name(one), x, y, options: one.options?.length } : null;
+    const topmost = document.elementFromPoint(x, y);
+    return topmost && (element.contains(topmost) || topmost.contains(element)) ? { name: name(element), x, y, options: element.options?.length } : null;
   };
 
-  // What nobody should see.
-  const wrong = () => {
+  // Returns errors and layout problems.
+  const problems = () => {
     const found = errors.splice(0);
     const root = document.documentElement;
     if (root.dataset.panic) found.push('panic: ' + root.dataset.panic);
     if (root.scrollWidth > root.clientWidth) {
-      // What sticks out of a box has no box of its own to be found by: its parent knows how wide it is.
-      const right = (one) => one.getBoundingClientRect().left + (getComputedStyle(one).overflowX === 'visible' ? Math.max(one.scrollWidth, one.getBoundingClientRect().width) : 0);
-      const wide = [...document.querySelectorAll('body *:not(svg *)')].filter((one) => right(one) > root.clientWidth + 1);
+      // Overflowing text has no box of its own, so use its parent's scroll width.
+      const right = (element) => element.getBoundingClientRect().left + (getComputedStyle(element).overflowX === 'visible' ? Math.max(element.scrollWidth, element.getBoundingClientRect().width) : 0);
+      const wide = [...document.querySelectorAll('body *:not(svg *)')].filter((element) => right(element) > root.clientWidth + 1);
       found.push('the page scrolls sideways because of ' + wide.slice(-3).map(name).join(', '));
     }
-    // A wide window, and a low one, has its transport at the bottom, and nothing below that.
+    // In wide or low windows, the playback controls are at the bottom and the page must not scroll.
     const low = matchMedia('(min-width: 941px), (min-width: 601px) and (max-height: 639px)').matches;
     if (low && document.querySelector('.transport')?.checkVisibility() && root.scrollHeight > root.clientHeight) {
       found.push('the page scrolls down');
@@ -83,38 +83,38 @@
       const parent = text.parentElement;
       if (!text.data.trim() || parent.closest('.sr, option, select, textarea, math, style') || !parent.checkVisibility({ visibilityProperty: true })) continue;
       range.selectNodeContents(text);
-      const is = range.getBoundingClientRect();
-      if (is.width === 0) continue;
+      const textRect = range.getBoundingClientRect();
+      if (textRect.width === 0) continue;
       for (let box = parent; box && box !== shown().parentElement; box = box.parentElement) {
-        const style = getComputedStyle(box), has = box.getBoundingClientRect();
-        // It says itself that there is more.
+        const style = getComputedStyle(box), boxRect = box.getBoundingClientRect();
+        // This text is truncated on purpose.
         if (style.textOverflow === 'ellipsis' || style.webkitLineClamp !== 'none' || style.clipPath !== 'none') break;
-        const across = is.left < has.left - 1.5 || is.right > has.right + 1.5;
-        const down = is.top < has.top - 3 || is.bottom > has.bottom + 3;
+        const across = textRect.left < boxRect.left - 1.5 || textRect.right > boxRect.right + 1.5;
+        const down = textRect.top < boxRect.top - 3 || textRect.bottom > boxRect.bottom + 3;
         if (across && (hides(style.overflowX) || box.tagName === 'BUTTON') || down && hides(style.overflowY)) {
           found.push(`“${text.data.trim().slice(0, 40)}” is cut off by ${name(box)}`);
           break;
         }
-        // One can scroll there.
+        // The rest can be reached by scrolling.
         if (/auto|scroll/.test(style.overflow)) break;
       }
     }
-    // Numbers at an axis that stand on each other. Fonts leave as much room above and below them as they like: digits themselves
-    // take four fifths of their size, with a little air.
+    // Find overlapping axis labels. Line height varies by font, so assume that digits
+    // take up 80% of the font size.
     for (const axis of shown().querySelectorAll('.ribbon, .n-chart')) {
       const ticks = [...axis.querySelectorAll('.tick')].map((tick) => {
         const { left, right, top, bottom } = tick.getBoundingClientRect();
         const size = parseFloat(getComputedStyle(tick).fontSize) * (tick.getScreenCTM?.().d ?? 1);
         return [tick, { left, right, middle: (top + bottom) / 2, height: 0.8 * size }];
       });
-      ticks.forEach(([tick, a], place) => ticks.slice(0, place).forEach(([other, b]) => {
+      ticks.forEach(([tick, a], index) => ticks.slice(0, index).forEach(([other, b]) => {
         if (a.left < b.right - 1 && b.left < a.right - 1 && Math.abs(a.middle - b.middle) < (a.height + b.height) / 2) {
-          found.push(`“${tick.textContent}” stands on “${other.textContent}”`);
+          found.push(`“${tick.textContent}” overlaps “${other.textContent}”`);
         }
       }));
     }
     return found;
   };
 
-  window.random = { play, fitted, control, wrong };
+  window.random = { play, fitted, control, problems };
 })();

@@ -91,7 +91,7 @@ impl Rng {
         ((z ^ z >> 31) % n as u64) as usize
     }
 
-    fn of<T: Copy>(&mut self, all: &[T]) -> T {
+    fn pick<T: Copy>(&mut self, all: &[T]) -> T {
         all[self.below(all.len())]
     }
 }
@@ -109,9 +109,9 @@ fn random_input_causes_no_error_overflow_or_lost_text() {
     }
     let mut failed = Vec::new();
     for seed in seeds.take_while(|_| end.is_none_or(|end| Instant::now() < end)) {
-        let wrong = visit(seed).err();
-        println!("seed {seed}: {}", wrong.as_deref().unwrap_or("nothing wrong"));
-        failed.extend(wrong);
+        let problems = visit(seed).err();
+        println!("seed {seed}: {}", problems.as_deref().unwrap_or("ok"));
+        failed.extend(problems);
     }
     assert!(failed.is_empty(), "{}", failed.join("\n\n"));
 }
@@ -119,37 +119,39 @@ fn random_input_causes_no_error_overflow_or_lost_text() {
 /// Runs one random visit. An error describes the problem and the last steps.
 fn visit(seed: u64) -> Result<(), String> {
     let mut rng = Rng(seed);
-    let (width, height) = rng.of(&SIZES);
+    let (width, height) = rng.pick(&SIZES);
     let lab = Lab::start(Size { width, height });
     lab.before_each_page(include_str!("at_random.js"));
-    let (language, theme) = (rng.of(&["en", "zh"]), rng.of(&["light", "dark"]));
+    let (language, theme) = (rng.pick(&["en", "zh"]), rng.pick(&["light", "dark"]));
     lab.visit(&format!("?lang={language}&theme={theme}"));
-    let mut done = vec![format!("{width} × {height}, {language}, {theme}")];
+    let mut history = vec![format!("{width} × {height}, {language}, {theme}")];
     play(&lab, 2, 16);
     // Restart the run, so that the load time doesn't matter.
     lab.browser.press(&["r"]);
     for _ in 0..STEPS {
-        let (what, typed) = step(&lab, &mut rng);
-        done.push(what);
+        let (description, typed) = step(&lab, &mut rng);
+        history.push(description);
         play(&lab, 8, 40);
-        let mut wrong: Vec<String> = lab.browser.errors();
-        let seen = lab.browser.eval("return random.wrong()");
-        wrong.extend(seen.as_array().into_iter().flatten().map(|one| one.as_str().unwrap_or_default().to_owned()));
+        let mut problems: Vec<String> = lab.browser.errors();
+        let reported = lab.browser.eval("return random.problems()");
+        problems.extend(
+            reported.as_array().into_iter().flatten().map(|problem| problem.as_str().unwrap_or_default().to_owned()),
+        );
         if let Some(typed) = typed {
-            let stands = lab.browser.eval("return document.activeElement.value ?? null");
-            if stands != typed.as_str() {
-                wrong.push(format!("{typed:?} was typed, but the field has {stands}"));
+            let actual = lab.browser.eval("return document.activeElement.value ?? null");
+            if actual != typed.as_str() {
+                problems.push(format!("{typed:?} was typed, but the field has {actual}"));
             }
         }
-        if !wrong.is_empty() {
-            let picture = lab.shot(&format!("at-random-{seed}"));
-            let last = done.len().saturating_sub(12);
+        if !problems.is_empty() {
+            let screenshot = lab.shot(&format!("at-random-{seed}"));
+            let last = history.len().saturating_sub(12);
             return Err(format!(
                 "{}\n  after {} steps, the last of them:\n    {}\n  picture: {}\n  again: HALAB_SEED={seed} ./dev e2e at_random",
-                wrong.join("\n"),
-                done.len() - 1,
-                done[last..].join("\n    "),
-                picture.display()
+                problems.join("\n"),
+                history.len() - 1,
+                history[last..].join("\n    "),
+                screenshot.display()
             ));
         }
     }
@@ -164,7 +166,8 @@ fn play(lab: &Lab, frames: u32, ms: u32) {
 fn step(lab: &Lab, rng: &mut Rng) -> (String, Option<String>) {
     let pick = rng.below(1 << 20);
     let control = |css: &str| lab.browser.eval(&format!("return random.control({}, {pick})", json!(css)));
-    let named = |what: &str, control: &Value| format!("{what} {}", control["name"].as_str().unwrap_or("nothing"));
+    let named =
+        |description: &str, control: &Value| format!("{description} {}", control["name"].as_str().unwrap_or("nothing"));
     match rng.below(20) {
         0..10 => {
             let button = control(BUTTONS);
@@ -173,20 +176,20 @@ fn step(lab: &Lab, rng: &mut Rng) -> (String, Option<String>) {
         }
         10 | 11 => {
             let list = control("select");
-            let place = rng.below(list["options"].as_u64().unwrap_or(1) as usize);
+            let index = rng.below(list["options"].as_u64().unwrap_or(1) as usize);
             click_in(
                 lab,
                 &list,
-                &format!("e.selectedIndex = {place}; e.dispatchEvent(new Event('change', {{bubbles: true}}))"),
+                &format!("e.selectedIndex = {index}; e.dispatchEvent(new Event('change', {{bubbles: true}}))"),
             );
-            (named(&format!("choose number {place} of"), &list), None)
+            (named(&format!("choose number {index} of"), &list), None)
         }
         12..15 => {
             let field = control(FIELDS);
             if field.is_null() {
                 return ("find nothing to type into".into(), None);
             }
-            let text = rng.of(&TEXTS);
+            let text = rng.pick(&TEXTS);
             click(lab, &field);
             lab.browser.press(&[&format!("{}a", key::CONTROL), "\u{e017}"]);
             let letters: Vec<String> = text.chars().map(String::from).collect();
@@ -194,21 +197,21 @@ fn step(lab: &Lab, rng: &mut Rng) -> (String, Option<String>) {
             (named(&format!("type {text:?} into"), &field), Some(text.to_owned()))
         }
         15 | 16 => {
-            let pressed = rng.of(&KEYS);
+            let pressed = rng.pick(&KEYS);
             lab.browser.press(&[pressed]);
             (format!("press {pressed:?}"), None)
         }
         17 => {
             let share = rng.below(100) as f64 / 100.0;
-            if let Some(ribbon) =
+            if let Some(timeline) =
                 lab.browser.find("dialog[open]").is_none().then(|| lab.browser.find("#ribbon")).flatten()
             {
-                lab.browser.drag(&ribbon, 0.5, share);
+                lab.browser.drag(&timeline, 0.5, share);
             }
             (format!("drag the playhead to {share}"), None)
         }
         18 => {
-            let (width, height) = rng.of(&SIZES);
+            let (width, height) = rng.pick(&SIZES);
             lab.browser.resize(width, height);
             lab.browser.eval_async("await random.fitted()");
             (format!("resize to {width} × {height}"), None)

@@ -56,15 +56,15 @@ fn a_diagram_is_built_with_the_keyboard_alone() {
     press(&lab, "\u{e007}", "b-name");
     set(&lab, "b-name", "WAN");
     set(&lab, "n-mttf", "500");
-    lab.wait_until("the figure falls", || text(&lab, "n-availability") < before);
-    lab.wait_until("the weakest is another", || text(&lab, "b-verdict").starts_with("WAN is the weakest"));
+    lab.wait_until("the availability falls", || text(&lab, "n-availability") < before);
+    lab.wait_until("another block is the weakest", || text(&lab, "b-verdict").starts_with("WAN is the weakest"));
     press(&lab, "\u{e00c}", "b-3");
     // Add a parallel block, which makes a group that needs one of two.
     lab.browser.eval("document.querySelector(\"[data-testid='b-beside']\").focus()");
     lab.browser.press(&["\u{e007}"]);
     lab.get("b-3-1").wait();
-    lab.wait_until("the figure rises above what it was", || text(&lab, "n-availability") > before);
-    assert!(text(&lab, "b-table").contains("WAN 2"), "the table tells the same");
+    lab.wait_until("the availability exceeds its first value", || text(&lab, "n-availability") > before);
+    assert!(text(&lab, "b-table").contains("WAN 2"), "the table lists the new block");
     lab.browser.eval("document.querySelector(\"[data-testid='b-3-1']\").focus()");
     lab.browser.press(&["\u{e017}"]);
     lab.get("b-3-1").wait_gone();
@@ -80,16 +80,16 @@ fn an_sla_alone_gives_the_downtime_and_leaves_the_rest_open() {
     assert!(text(&lab, "b-alone-mean").ends_with("days"), "{}", text(&lab, "b-alone-mean"));
     lab.css("[data-testid='b-3'] rect").click();
     lab.choose("b-kind", 2);
-    lab.wait_until("nobody knows how often it is down", || text(&lab, "n-outages") == "–");
+    lab.wait_until("the outage frequency is unknown", || text(&lab, "n-outages") == "–");
     assert!(text(&lab, "n-availability").starts_with("99.9") && text(&lab, "n-downtime").ends_with('h'));
-    assert!(lab.browser.find("[data-testid='b-alone']").is_none(), "nor for how long it lasts");
+    assert!(lab.browser.find("[data-testid='b-alone']").is_none(), "the outage duration is unknown too");
     lab.assert_accessible("a block known by its SLA");
     lab.close();
 }
 
 #[test]
 fn an_invalid_value_is_reported_at_its_field_and_the_last_result_stays() {
-    for (language, word, empty) in [("en", "not possible", "empty"), ("zh", "超出范围", "为空")] {
+    for (language, message, empty) in [("en", "not possible", "empty"), ("zh", "超出范围", "为空")] {
         let lab = open(&format!("?lang={language}"));
         lab.get("b-3").wait();
         lab.browser.eval(
@@ -97,13 +97,13 @@ fn an_invalid_value_is_reported_at_its_field_and_the_last_result_stays() {
         );
         lab.get("n-mttf").wait();
         let before = text(&lab, "n-availability");
-        for wrong in ["0", "1e999", "many", "", "-5"] {
-            set(&lab, "n-mttf", wrong);
-            lab.wait_until("it is said", || lab.get("n-mttf-wrong").is_shown());
-            assert_eq!(text(&lab, "n-availability"), before, "'{wrong}'");
+        for invalid in ["0", "1e999", "many", "", "-5"] {
+            set(&lab, "n-mttf", invalid);
+            lab.wait_until("the error is shown", || lab.get("n-mttf-wrong").is_shown());
+            assert_eq!(text(&lab, "n-availability"), before, "'{invalid}'");
             lab.get("n-stays").wait();
         }
-        lab.wait_until("in the language of the page", || text(&lab, "n-mttf-wrong").contains(word));
+        lab.wait_until("the error is in the page's language", || text(&lab, "n-mttf-wrong").contains(message));
         lab.assert_accessible(&format!("a wrong value of a block, {language}"));
         for _ in 0..4 {
             lab.get("b-remove").click();
@@ -119,21 +119,21 @@ fn an_invalid_value_is_reported_at_its_field_and_the_last_result_stays() {
 #[test]
 fn an_invalid_value_stays_with_its_block() {
     let lab = open("?lang=en");
-    let look = |block: &str| {
+    let select = |block: &str| {
         lab.browser.eval(&format!(
             "document.querySelector(\"[data-testid='{block}']\").dispatchEvent(new MouseEvent('click', {{bubbles: true}}))"
         ));
     };
     let field = || lab.browser.eval("return document.querySelector(\"[data-testid='n-mttf']\").value");
-    look("b-3");
+    select("b-3");
     lab.wait_until("the network's fields are there", || field() == "8760");
     set(&lab, "n-mttf", "-5");
-    look("b-0-0");
+    select("b-0-0");
     lab.wait_until("the other block's fields are there", || field() == "4000");
-    lab.wait_until("it is said of which block", || text(&lab, "b-told").contains("Network"));
+    lab.wait_until("the error names the block", || text(&lab, "b-told").contains("Network"));
     lab.get("n-stays").wait();
-    look("b-3");
-    lab.wait_until("it is still there", || field() == "-5");
+    select("b-3");
+    lab.wait_until("the invalid value is kept", || field() == "-5");
     set(&lab, "n-mttf", "5000");
     lab.get("n-stays").wait_gone();
     lab.close();
@@ -160,13 +160,13 @@ fn the_example_diagram_is_translated_and_an_edited_one_is_saved() {
     lab.get("lang").click();
     lab.wait_until("the example is Chinese", || text(&lab, "b-table").contains("负载均衡器"));
     set(&lab, "b-name", "某物");
-    lab.wait_until("it has the name", || text(&lab, "b-table").contains("某物"));
+    lab.wait_until("the block is renamed", || text(&lab, "b-table").contains("某物"));
     lab.visit("?lang=en");
     lab.get("view-numbers").click();
     compose(&lab);
-    assert!(text(&lab, "b-table").contains("某物"), "what somebody made is there again");
+    assert!(text(&lab, "b-table").contains("某物"), "the edited diagram is restored");
     lab.get("b-again").click();
-    lab.wait_until("and the example, if it is wanted", || text(&lab, "b-table").contains("Load balancer"));
+    lab.wait_until("the example is restored", || text(&lab, "b-table").contains("Load balancer"));
     lab.close();
 }
 

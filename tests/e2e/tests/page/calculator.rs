@@ -35,31 +35,31 @@ fn a_slider_changes_the_results() {
     // A pair whose failover takes 30 s: 55.8 minutes a year (docs/models.md).
     lab.choose("n-architecture", 3);
     set(&lab, "n-mttf", "1000");
-    lab.wait_until("the known figure is shown", || text(&lab, "n-downtime") == "55.8 min");
+    lab.wait_until("the expected downtime is shown", || text(&lab, "n-downtime") == "55.8 min");
     lab.choose("n-mttf-unit", 3);
-    lab.wait_until("the unit is another", || {
+    lab.wait_until("the value is converted to the new unit", || {
         lab.browser.eval("return document.getElementById('n-mttf').value") == "41.6666666667"
     });
-    assert_eq!(text(&lab, "n-downtime"), "55.8 min", "and the time the same");
+    assert_eq!(text(&lab, "n-downtime"), "55.8 min", "the downtime is unchanged");
     lab.close();
 }
 
 #[test]
 fn every_architecture_has_results_charts_and_a_formula() {
     let lab = open("en");
-    for place in 0..11 {
-        lab.choose("n-architecture", place);
-        lab.wait_until("it is chosen", || {
-            lab.browser.eval("return document.getElementById('n-architecture').selectedIndex") == place
+    for index in 0..11 {
+        lab.choose("n-architecture", index);
+        lab.wait_until("the architecture is selected", || {
+            lab.browser.eval("return document.getElementById('n-architecture').selectedIndex") == index
         });
         let broken = lab.browser.eval("return /NaN|inf/.test(document.querySelector('.n-out').innerHTML)");
-        assert_eq!(broken, false, "architecture {place}");
+        assert_eq!(broken, false, "architecture {index}");
         let drawn = lab.browser.eval(
             "return [document.querySelectorAll('.n-chart .present').length > 0,
                      document.querySelectorAll('.n-chart .bar').length > 0,
                      document.querySelector('math')?.namespaceURI].join()",
         );
-        assert_eq!(drawn, "true,true,http://www.w3.org/1998/Math/MathML", "architecture {place}");
+        assert_eq!(drawn, "true,true,http://www.w3.org/1998/Math/MathML", "architecture {index}");
     }
     lab.close();
 }
@@ -69,30 +69,30 @@ fn every_architecture_has_results_charts_and_a_formula() {
 fn csv_files_hold_plain_numbers() {
     let lab = open("zh");
     lab.get("n-sweep-csv").wait();
-    let spoilt = lab.browser.eval(
+    let invalid_cells = lab.browser.eval(
         "const files = [...document.querySelectorAll('a.n-csv')].map(link => decodeURIComponent(link.href.split(',').slice(1).join(',')));
          const cells = file => file.trim().split('\\r\\n').slice(1).flatMap(row => row.split(',').slice(1));
          return files.length < 3 ? 'too few files' : files
              .flatMap(file => file.startsWith('\\ufeff') ? cells(file).filter(cell => !isFinite(cell)) : ['no mark'])
              .join()",
     );
-    assert_eq!(spoilt, "");
+    assert_eq!(invalid_cells, "");
     lab.close();
 }
 
 #[test]
 fn invalid_input_is_reported_at_its_field_and_the_last_result_stays() {
-    for (language, word) in [("en", "not possible"), ("zh", "超出范围")] {
+    for (language, message) in [("en", "not possible"), ("zh", "超出范围")] {
         let lab = open(language);
         let before = text(&lab, "n-availability");
-        for wrong in ["0", "-5", "1e999", "many", ""] {
-            set(&lab, "n-mttr", wrong);
-            lab.wait_until("it is said", || lab.get("n-mttr-wrong").is_shown());
-            assert_eq!(text(&lab, "n-availability"), before, "'{wrong}'");
+        for invalid in ["0", "-5", "1e999", "many", ""] {
+            set(&lab, "n-mttr", invalid);
+            lab.wait_until("the error is shown", || lab.get("n-mttr-wrong").is_shown());
+            assert_eq!(text(&lab, "n-availability"), before, "'{invalid}'");
             lab.get("n-stays").wait();
         }
         set(&lab, "n-mttr", "-5");
-        lab.wait_until("in the language of the page", || text(&lab, "n-mttr-wrong").contains(word));
+        lab.wait_until("the error is in the page's language", || text(&lab, "n-mttr-wrong").contains(message));
         lab.assert_accessible(&format!("a wrong number, {language}"));
         set(&lab, "n-mttr", "10");
         lab.get("n-mttr-wrong").wait_gone();
@@ -106,11 +106,11 @@ fn invalid_input_is_reported_at_its_field_and_the_last_result_stays() {
 #[test]
 fn a_better_standby_makes_the_articles_result_worse() {
     let lab = open("en");
-    let figure = |id: &str| ha_lab_e2e::lab::number(&text(&lab, id).replace(' ', "")).unwrap_or(0.0);
-    let (wrong, real) = (figure("n-article-says"), figure("n-article-real"));
+    let value = |id: &str| ha_lab_e2e::lab::number(&text(&lab, id).replace(' ', "")).unwrap_or(0.0);
+    let (article, real) = (value("n-article-says"), value("n-article-real"));
     set(&lab, "n-article-standby-slider", "900");
-    lab.wait_until("the article's figure falls", || figure("n-article-says") < wrong);
-    assert!(figure("n-article-real") > real, "while the real one rises");
+    lab.wait_until("the article's result falls", || value("n-article-says") < article);
+    assert!(value("n-article-real") > real, "while the real one rises");
     assert!(text(&lab, "n-verdict").contains("fails before the master"));
     lab.close();
 }
@@ -121,14 +121,14 @@ fn the_lab_pauses_while_the_calculator_is_shown() {
     lab.get("n-availability").wait();
     lab.browser.press(&["v"]);
     lab.get("stage").wait();
-    lab.wait_until("time goes on", || lab.clock() > 1.0);
+    lab.wait_until("the clock advances", || lab.clock() > 1.0);
     let before = lab.clock();
     lab.browser.press(&["v"]);
     lab.get("n-availability").wait();
     std::thread::sleep(std::time::Duration::from_secs(3));
     lab.get("view-lab").click();
     lab.get("stage").wait();
-    assert!(lab.clock() < before + 2.5, "the lab ran on unseen: {before} to {}", lab.clock());
+    assert!(lab.clock() < before + 2.5, "the lab kept running while hidden: {before} to {}", lab.clock());
     lab.close();
 }
 
@@ -149,8 +149,8 @@ fn the_calculator_is_accessible_and_fits_a_projector_and_a_phone() {
         lab.assert_accessible(&format!("numbers, {theme}, {language}"));
         lab.assert_fits_the_width();
         lab.browser.resize(PHONE.width, PHONE.height);
-        for place in [4, 7, 8] {
-            lab.choose("n-architecture", place);
+        for index in [4, 7, 8] {
+            lab.choose("n-architecture", index);
             lab.assert_fits_the_width();
         }
         lab.assert_accessible(&format!("numbers on a phone, {theme}, {language}"));

@@ -40,7 +40,7 @@ fn a_workers_shards_move_and_the_manager_survives_its_leader() {
     assert_eq!(owned(&lab, "0"), ["1"]);
     lab.assert_accessible("a cluster");
     lab.get("kill-0").click();
-    lab.wait_until("the manager waits for it", || lab.get("node-0").text().contains("manager waits"));
+    lab.wait_until("the manager waits for the worker's lease", || lab.get("node-0").text().contains("manager waits"));
     lab.wait_until("its shard has another owner", || {
         ["1", "2"].iter().any(|worker| owned(&lab, worker).contains(&"1".to_owned()))
     });
@@ -50,13 +50,15 @@ fn a_workers_shards_move_and_the_manager_survives_its_leader() {
     let first = leader(&lab).expect("the manager has a leader");
     lab.get(&format!("kill-{first}")).click();
     lab.wait_until("another member leads", || leader(&lab).is_some_and(|next| next != first));
-    lab.wait_until("without its leader the manager's word still holds", || {
+    lab.wait_until("the workers keep their shards after the leader change", || {
         !owned(&lab, "1").is_empty() && !owned(&lab, "2").is_empty()
     });
     lab.get("tab-node").click();
     lab.get("node-0").click();
     lab.get("restart-0").click();
-    lab.wait_until("it is back", || lab.get("node-0").attribute("data-standing").as_deref() != Some("gone"));
+    lab.wait_until("the worker has rejoined", || {
+        lab.get("node-0").attribute("data-standing").as_deref() != Some("gone")
+    });
     lab.assert_accessible("a cluster after two crashes");
     lab.close();
 }
@@ -69,15 +71,15 @@ fn the_largest_cluster_fits_a_projector_and_a_phone() {
         lab.get("kill-1").click();
         lab.get("restart-1").wait();
         // Find clipped text.
-        let cut = lab.browser.eval(
+        let clipped = lab.browser.eval(
             "return [...document.querySelectorAll('.worker .name span, .worker .badge span, .worker .ends span, .worker .acts, .member b, \
                .member .who > span')].filter(e => e.offsetWidth > 0 && e.scrollWidth > e.clientWidth + 1 && e.clientWidth > 0)
                .map(e => e.textContent).join(', ');",
         );
-        assert_eq!(cut, "", "cut off, {language}, {size:?}");
+        assert_eq!(clipped, "", "cut off, {language}, {size:?}");
         if size.width > 1000 {
-            let high = lab.browser.eval("return document.documentElement.scrollHeight <= innerHeight");
-            assert_eq!(high, true, "everything fits the projector");
+            let fits = lab.browser.eval("return document.documentElement.scrollHeight <= innerHeight");
+            assert_eq!(fits, true, "everything fits the projector");
         }
         lab.shot(&format!("cluster-largest-{language}-{}", size.width));
         lab.close();
@@ -94,17 +96,17 @@ const WIPED: &str = r#"{ "version": 1, "system": { "cluster": { "data": { "worke
 #[test]
 fn an_operator_accepts_the_loss_of_a_shard_without_an_owner() {
     let lab = open("?lang=en", DESKTOP, WIPED);
-    lab.wait_until("its card says that nobody owns the shard", || {
+    lab.wait_until("the card shows that the shard has no owner", || {
         lab.get("node-0").text().contains("no owner: shard 1")
     });
     lab.get("tab-node").click();
     lab.get("node-0").click();
     lab.wait_until("the inspector says why", || lab.get("inspector").text().contains("Nobody owns shard 1"));
-    lab.assert_accessible("a shard that nobody owns");
+    lab.assert_accessible("a shard without an owner");
     lab.shot("cluster-loss");
     lab.get("accept-0").click();
     lab.get("tab-log").click();
-    lab.wait_until("it has an owner again", || owned(&lab, "0") == ["1"]);
-    lab.wait_until("the log says what it cost", || lab.get("log").text().contains("begin anew with what A has"));
+    lab.wait_until("the shard has an owner again", || owned(&lab, "0") == ["1"]);
+    lab.wait_until("the log reports the data loss", || lab.get("log").text().contains("begin anew with what A has"));
     lab.close();
 }

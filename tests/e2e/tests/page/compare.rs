@@ -30,7 +30,7 @@ fn seek(lab: &Lab, share: f64) {
 }
 
 #[test]
-fn a_comparison_that_is_begun_from_the_diagram_shows_both_runs() {
+fn a_comparison_started_from_the_diagram_shows_both_runs() {
     let lab = Lab::open("?lang=en&scenario=crash&at=12s", DESKTOP);
     lab.get("show-diagram").click();
     lab.get("st-search").wait();
@@ -69,16 +69,16 @@ fn a_machine_that_is_killed_dies_in_both_runs() {
     for run in [2, 1] {
         let node = if run == 2 { "1" } else { "0" };
         lab.css(&format!("[data-testid='run-{run}'] [data-testid='kill-{node}']")).click();
-        lab.wait_until("it is down in both", || is_down(&lab, 1, node) && is_down(&lab, 2, node));
+        lab.wait_until("the node is down in both runs", || is_down(&lab, 1, node) && is_down(&lab, 2, node));
     }
     lab.get("undo").click();
-    lab.wait_until("it is undone in both", || {
+    lab.wait_until("the kill is undone in both runs", || {
         !is_down(&lab, 1, "0") && !is_down(&lab, 2, "0") && is_down(&lab, 2, "1")
     });
     // Keep only the second run.
     lab.get("keep-2").click();
     lab.get("run-2").wait_gone();
-    lab.wait_until("it is the same run", || lab.machines("[data-testid='node-1'][data-state='down']").len() == 1);
+    lab.wait_until("the second run is kept", || lab.machines("[data-testid='node-1'][data-state='down']").len() == 1);
     assert!(lab.css(".chips").text().contains("Asynchronous"));
     lab.close();
 }
@@ -102,9 +102,9 @@ fn a_reload_the_back_button_and_a_link_keep_the_comparison() {
     lab.get("run-2").wait();
     lab.close();
 
-    let other = Lab::open(&format!("?lang=en{}", &link[link.find('#').expect("a moment")..]), DESKTOP);
+    let other = Lab::open(&format!("?lang=en{}", &link[link.find('#').expect("a fragment")..]), DESKTOP);
     other.get("run-2").wait();
-    other.wait_until("it is the same moment", || other.clock() > 1.0);
+    other.wait_until("the link's time is restored", || other.clock() > 1.0);
     other.close();
 }
 
@@ -114,14 +114,14 @@ fn a_hundred_seeds_run_in_the_background() {
     compare(&lab, "Replication: Synchronous");
     lab.get("worlds-start").click();
     lab.get("spread-LostWrites").wait();
-    lab.wait_until("all are played", || lab.browser.find("[data-testid='worlds-stop']").is_none());
+    lab.wait_until("all seeds have finished", || lab.browser.find("[data-testid='worlds-stop']").is_none());
     in_both(&lab, [["Run 2 is better in", "write", "read"], ["更好", "写", "读"]], |[better, write, read]| {
         assert!(lab.get("spread-LostWrites").text().contains(better), "{}", lab.get("worlds").text());
-        for (measure, what) in
+        for (measure, kind) in
             [("WriteMedian", write), ("WriteSlowest", write), ("ReadMedian", read), ("ReadSlowest", read)]
         {
-            let said = lab.get(&format!("spread-{measure}")).text();
-            assert!(said.to_lowercase().contains(what), "{measure}: {said}");
+            let text = lab.get(&format!("spread-{measure}")).text();
+            assert!(text.to_lowercase().contains(kind), "{measure}: {text}");
         }
     });
     lab.assert_accessible("many seeds");
@@ -155,10 +155,12 @@ fn the_outages_of_a_run_are_listed_with_aligned_phases() {
         );
         let outages = phases.as_array().expect("a list");
         assert_eq!(outages.len(), 2, "{phases}");
-        let of = |place: usize| outages[place].as_array().expect("its phases");
-        let shared: Vec<_> =
-            of(0).iter().filter_map(|one| Some((one, of(1).iter().find(|two| two[0] == one[0])?))).collect();
-        assert!(!shared.is_empty() && shared.iter().all(|(one, two)| one[1] == two[1]), "{phases}");
+        let phases_of = |index: usize| outages[index].as_array().expect("its phases");
+        let shared: Vec<_> = phases_of(0)
+            .iter()
+            .filter_map(|first| Some((first, phases_of(1).iter().find(|second| second[0] == first[0])?)))
+            .collect();
+        assert!(!shared.is_empty() && shared.iter().all(|(first, second)| first[1] == second[1]), "{phases}");
         assert!(phases.to_string().to_lowercase().contains(detect), "{phases}");
     });
     lab.assert_accessible("outages compared");

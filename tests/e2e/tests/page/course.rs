@@ -27,7 +27,7 @@ fn a_chapter_asks_before_it_shows_and_saves_the_progress() {
     assert!(lab.get("why-B").text().contains("60 / (60 + 13) is 0.82"));
 
     lab.visit("?lang=zh");
-    lab.wait_until("a reload goes on there, in the other language", || {
+    lab.wait_until("a reload resumes the step in the other language", || {
         lab.get("lesson-text").is_shown() && lab.get("lesson-text").text().contains("平均正常工作一分钟")
     });
     lab.get("course-open").click();
@@ -65,35 +65,36 @@ fn etcd_and_zookeeper_run_side_by_side_until_the_next_step() {
 fn programs_choose_the_master_and_can_be_edited() {
     let lab = Lab::open("?lang=en&lesson=5-code&step=2", DESKTOP);
     // Machines are numbered: 0 is A.
-    let runs = |what: &str, master: &str| {
+    let assert_master = |description: &str, master: &str| {
         lab.get("program-run").click();
         lab.choose("speed", TENFOLD);
-        lab.wait_until(what, || lab.clock() > 16.0);
+        lab.wait_until(description, || lab.clock() > 16.0);
         lab.pause();
-        assert_eq!(lab.master_now().as_deref(), Some(master), "{what}");
+        assert_eq!(lab.master_now().as_deref(), Some(master), "{description}");
     };
     lab.get("program-run").wait();
-    runs("an impatient program replaces a healthy master", "1");
+    assert_master("a short timeout replaces a healthy master", "1");
 
     lab.visit("?lang=en&lesson=5-code&step=3");
     lab.wait_until("the master will die", || lab.get("lesson-step").text().starts_with("Step 3"));
-    runs("a patient one replaces a dead master", "1");
+    assert_master("a longer timeout replaces a dead master", "1");
 
     lab.get("lesson-next").click();
     lab.wait_until("only a cable will break", || lab.get("lesson-step").text().starts_with("Step 4"));
-    runs("the same one replaces a master that only B cannot hear", "1");
-    let bad = lab.browser.eval("return [...document.querySelectorAll('.tiles .bad')].map(e => e.textContent).join()");
-    assert!(bad.to_string().contains("Lost writes"), "{bad}");
+    assert_master("the same program replaces a master that only B cannot reach", "1");
+    let warnings =
+        lab.browser.eval("return [...document.querySelectorAll('.tiles .bad')].map(e => e.textContent).join()");
+    assert!(warnings.to_string().contains("Lost writes"), "{warnings}");
     lab.css("[data-testid='program-python'] summary").click();
     assert!(lab.get("program-python").text().contains("def look(silence, now):"));
 
     lab.visit("?lang=en&lesson=5-code&step=5");
     lab.wait_until("a cable will break", || lab.get("lesson-step").text().starts_with("Step 5"));
-    runs("a program that asks both standbys leaves it alone", "0");
+    assert_master("a program that asks both standbys leaves it alone", "0");
 
     lab.get("program-text").type_text("function look() { nobody.knows() }");
     lab.get("program-run").click();
-    lab.wait_until("a mistake is named", || {
+    lab.wait_until("the program's error is shown", || {
         lab.get("program-error").is_shown() && lab.get("program-error").text().contains("nobody is not defined")
     });
     lab.get("program-reset").click();
@@ -145,22 +146,22 @@ fn programs_that_a_policy_blocks_name_the_missing_directive() {
 #[test]
 fn a_challenge_is_checked_inspected_fixed_and_solved() {
     let lab = Lab::open("?lang=en&lesson=8-challenges&step=4", DESKTOP);
-    let judged = |what: &str| {
+    let assert_verdict = |verdict: &str| {
         lab.get("judge").wait();
         lab.get("judge").click();
-        lab.wait_until("the judge speaks", || lab.get("judged").text().contains(what));
+        lab.wait_until("the verdict is shown", || lab.get("judged").text().contains(verdict));
     };
-    judged("Not yet: it is missed in 100 of 100 runs.");
+    assert_verdict("Not yet: it is missed in 100 of 100 runs.");
     lab.get("worst").click();
     lab.wait_until("the worst run is at its end", || lab.clock() > 50.0);
     lab.get("change-system").click();
     lab.get("page-Router").click();
     set(&lab, "-router-proxy-proxies", "2");
     lab.get("apply").click();
-    judged("Solved: the goal is kept in all of 100 runs.");
+    assert_verdict("Solved: the goal is kept in all of 100 runs.");
     lab.assert_accessible("a challenge that is solved");
     lab.visit("?lang=zh&lesson=8-challenges&step=4");
-    lab.wait_until("the browser remembers it", || {
+    lab.wait_until("the solved challenge is remembered", || {
         lab.get("challenge").is_shown() && lab.get("challenge").text().contains("已解决")
     });
     lab.close();

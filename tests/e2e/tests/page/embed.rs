@@ -31,7 +31,7 @@ fn host(page: &str) -> Server {
     .expect("a port")
 }
 
-fn visitor(server: &Server, size: Size) -> Browser {
+fn open_browser(server: &Server, size: Size) -> Browser {
     let browser = Browser::start();
     browser.resize(size.width, size.height);
     browser.goto(&server.url());
@@ -39,7 +39,7 @@ fn visitor(server: &Server, size: Size) -> Browser {
 }
 
 /// Waits until a JavaScript expression is neither null nor false, and returns its value.
-fn until(browser: &Browser, what: &str, code: &str) -> Value {
+fn until(browser: &Browser, description: &str, code: &str) -> Value {
     let start = std::time::Instant::now();
     while start.elapsed().as_secs() < 120 {
         let value = browser.eval(&format!("return {code}"));
@@ -48,9 +48,9 @@ fn until(browser: &Browser, what: &str, code: &str) -> Value {
         }
         ha_lab_browser::pace::poll_delay(browser, start);
     }
-    let picture = repository().join("target/failed-embed.png");
-    fs::write(&picture, browser.screenshot()).expect("a picture");
-    panic!("timed out waiting until {what}: {}\n{}", picture.display(), browser.errors().join("\n"));
+    let screenshot = repository().join("target/failed-embed.png");
+    fs::write(&screenshot, browser.screenshot()).expect("the screenshot can be written");
+    panic!("timed out waiting until {description}: {}\n{}", screenshot.display(), browser.errors().join("\n"));
 }
 
 /// Switches to the frame that the expression `frame` returns.
@@ -60,7 +60,7 @@ fn enter(browser: &Browser, frame: &str) {
 }
 
 fn leave(browser: &Browser) {
-    browser.command("POST", "/frame/parent", &json!({})).expect("there is a page around");
+    browser.command("POST", "/frame/parent", &json!({})).expect("there is a parent frame");
 }
 
 const READY: &str = "document.querySelector(\"html[data-ready='1']:not([data-part]) [data-testid='play']\") !== null";
@@ -73,14 +73,14 @@ fn a_small_frame_shows_the_stage_the_availability_play_and_kill() {
         let master = lab.master();
         lab.assert_fits_the_width();
         lab.assert_in_view(&["stage", "play", "availability", "full", &format!("kill-{master}")]);
-        let place_of = |id: &str| format!("document.querySelector(\"[data-testid='{id}']\").getBoundingClientRect()");
-        let stand_apart = format!("return {}.right <= {}.left", place_of("availability"), place_of("full"));
-        assert!(!lab.is_playing(), "it waits for its visitor");
+        let rect_of = |id: &str| format!("document.querySelector(\"[data-testid='{id}']\").getBoundingClientRect()");
+        let do_not_overlap = format!("return {}.right <= {}.left", rect_of("availability"), rect_of("full"));
+        assert!(!lab.is_playing(), "an embedded lab starts paused");
         lab.shot(&format!("embed-{width}-1"));
         lab.get(&format!("kill-{master}")).click();
         lab.wait_until("another machine is master", || lab.master_now().is_some_and(|now| now != master));
         lab.shot(&format!("embed-{width}-2"));
-        assert_eq!(lab.browser.eval(&stand_apart), true, "the figure lies under a button at {width} × {height}");
+        assert_eq!(lab.browser.eval(&do_not_overlap), true, "a button overlaps the availability at {width} × {height}");
         lab.assert_in_view(&["stage", "play", "availability", &format!("restart-{master}")]);
         lab.assert_accessible("in a small frame");
         lab.close();
@@ -108,8 +108,8 @@ fn the_full_lab_continues_at_the_same_time() {
         tabs.as_array().is_some_and(|tabs| tabs.len() == 2)
     });
     let tabs = lab.browser.command("GET", "/window/handles", &Value::Null).expect("tabs");
-    lab.browser.command("POST", "/window", &json!({ "handle": tabs[1] })).expect("it is open");
-    lab.wait_until("it is the whole lab at that moment", || {
+    lab.browser.command("POST", "/window", &json!({ "handle": tabs[1] })).expect("the tab is open");
+    lab.wait_until("the full lab opens at the same time", || {
         lab.browser.find("[data-testid='clock']").is_some() && (lab.clock() - 3.0).abs() < 0.001
     });
     lab.close();
@@ -119,57 +119,57 @@ fn the_full_lab_continues_at_the_same_time() {
 fn an_element_takes_commands_and_emits_events() {
     let page = "<!doctype html><html lang=zh><title>t</title><script src=lab/ha-lab.js></script>
         <ha-lab id=a title='<b>\"x'></ha-lab><ha-lab id=b scenario='\"><img src=x onerror=window.bad=1>' theme=dark></ha-lab>
-        <script>window.told = []; for (const event of ['ready', 'failover', 'outage', 'availability', 'end', 'refused'])
-          a.addEventListener(event, (e) => told.push([event, e.detail]));</script>";
+        <script>window.events = []; for (const event of ['ready', 'failover', 'outage', 'availability', 'end', 'refused'])
+          a.addEventListener(event, (e) => events.push([event, e.detail]));</script>";
     let server = host(page);
-    let browser = visitor(&server, DESKTOP);
-    until(&browser, "it is ready", "told.some(([event]) => event === 'ready')");
-    assert_eq!(browser.eval("return told.some(([event]) => event === 'failover')"), false);
+    let browser = open_browser(&server, DESKTOP);
+    until(&browser, "the lab is ready", "events.some(([event]) => event === 'ready')");
+    assert_eq!(browser.eval("return events.some(([event]) => event === 'failover')"), false);
     browser.eval("a.kill('master')");
-    until(&browser, "a standby has taken over", "told.some(([event]) => event === 'failover')");
-    until(&browser, "the outage is over", "told.some(([event, what]) => event === 'outage' && what.over)");
+    until(&browser, "a standby has taken over", "events.some(([event]) => event === 'failover')");
+    until(&browser, "the outage is over", "events.some(([event, what]) => event === 'outage' && what.over)");
     until(
         &browser,
         "availability fell",
-        "told.some(([event, what]) => event === 'availability' && what.percent < 100)",
+        "events.some(([event, what]) => event === 'availability' && what.percent < 100)",
     );
     browser.eval("a.kill('nobody')");
     until(
         &browser,
-        "it says what it cannot do",
-        "told.some(([event, what]) => event === 'refused' && what.why.includes('nobody'))",
+        "the command is rejected",
+        "events.some(([event, what]) => event === 'refused' && what.why.includes('nobody'))",
     );
-    assert_eq!(browser.eval("return window.bad ?? null"), Value::Null, "what is typed stays text");
+    assert_eq!(browser.eval("return window.bad ?? null"), Value::Null, "attributes are escaped");
 
     // Messages from any window but the parent are ignored.
     enter(&browser, "a.shadowRoot.querySelector('iframe')");
     assert_eq!(
         browser.eval("const is = document.documentElement; return [is.lang, is.dataset.theme, is.dataset.frame]"),
         json!(["zh-CN", "light", "ha-lab-0."]),
-        "it speaks the page's language, and keeps what it keeps under a name of its own"
+        "the frame has the page's language and theme, and its own storage prefix"
     );
     browser.eval("window.postMessage({ 'ha-lab': 1, do: 'pause' }, '*')");
     std::thread::sleep(std::time::Duration::from_millis(500));
-    assert_eq!(browser.eval(&format!("return {IS_PAUSED}")), false, "it has obeyed a stranger");
+    assert_eq!(browser.eval(&format!("return {IS_PAUSED}")), false, "a message from another window was accepted");
     leave(&browser);
     browser.eval("a.pause(); document.documentElement.lang = 'en'; document.body.style.color = '#eee'");
     enter(&browser, "a.shadowRoot.querySelector('iframe')");
-    until(&browser, "it stands still", IS_PAUSED);
+    until(&browser, "the lab is paused", IS_PAUSED);
     until(
         &browser,
-        "it looks like the page",
+        "the frame follows the page's language and theme",
         "document.documentElement.lang + document.documentElement.dataset.theme === 'endark'",
     );
 }
 
 #[test]
-fn a_clip_ends_where_it_was_told_to() {
+fn a_clip_stops_at_its_end_time() {
     let page = "<!doctype html><html lang=en><title>t</title><script src=lab/ha-lab.js></script>
         <ha-lab id=a scenario=crash start=2s end=3s autoplay></ha-lab>
         <script>a.addEventListener('end', (e) => { window.end = e.detail.at_s })</script>";
     let server = host(page);
-    let browser = visitor(&server, DESKTOP);
-    assert_eq!(until(&browser, "it is over", "window.end"), 3.0);
+    let browser = open_browser(&server, DESKTOP);
+    assert_eq!(until(&browser, "the clip has ended", "window.end"), 3.0);
 }
 
 #[test]
@@ -181,12 +181,12 @@ fn a_strict_policy_changes_nothing() {
     {
         browser.resize(size.width, size.height);
         browser.goto(&format!("{}lab/strict.html{query}", server.url()));
-        until(&browser, "it is ready", READY);
+        until(&browser, "the lab is ready", READY);
         let placed = "new Set([...document.querySelectorAll('.node')].map(e => e.getBoundingClientRect().x)).size > 2";
-        until(&browser, "the machines stand where they belong", placed);
+        until(&browser, "the machines are laid out", placed);
         // The policy blocks one inline script, which only adds a missing trailing slash.
-        let complaints = browser.errors();
-        assert!(complaints.len() <= 1, "{}", complaints.join("\n"));
+        let errors = browser.errors();
+        assert!(errors.len() <= 1, "{}", errors.join("\n"));
     }
 }
 
@@ -195,9 +195,9 @@ fn it_runs_without_an_origin_without_a_host_and_without_a_slash() {
     let server = host(
         "<!doctype html><title>t</title><iframe sandbox=allow-scripts src='lab/?embed' width=640 height=400></iframe>",
     );
-    let browser = visitor(&server, DESKTOP);
+    let browser = open_browser(&server, DESKTOP);
     enter(&browser, "document.querySelector('iframe')");
-    until(&browser, "it runs in a sandbox", READY);
+    until(&browser, "the lab runs in a sandbox", READY);
     let index = page_folder().join("index.html").canonicalize().expect("the page is built");
     for address in [format!("file://{}?embed", index.display()), format!("{}lab?embed", server.url())] {
         // If the navigation fails, the previous page must not pass for this one.
@@ -212,16 +212,16 @@ fn a_frame_plays_only_while_it_is_visible() {
     let page = "<!doctype html><html lang=en><title>t</title><div style='height:3000px'>above</div>
         <iframe src='lab/?embed&autoplay&lang=en' width=640 height=400></iframe>";
     let server = host(page);
-    let browser = visitor(&server, DESKTOP);
+    let browser = open_browser(&server, DESKTOP);
     let frame = "document.querySelector('iframe').contentDocument.documentElement";
-    until(&browser, "it is there", &format!("{frame}.dataset.ready === '1'"));
+    until(&browser, "the lab is ready", &format!("{frame}.dataset.ready === '1'"));
     std::thread::sleep(std::time::Duration::from_secs(2));
     let number = format!("{frame}.querySelector('.line, .ends').textContent");
     let before = browser.eval(&format!("return {number}"));
     std::thread::sleep(std::time::Duration::from_secs(2));
-    assert_eq!(browser.eval(&format!("return {number}")), before, "it runs on unseen");
+    assert_eq!(browser.eval(&format!("return {number}")), before, "the lab kept running while out of view");
     browser.eval("scrollTo(0, 3000)");
-    until(&browser, "it plays once it is seen", &format!("{number} !== {before}"));
+    until(&browser, "the lab plays once it is visible", &format!("{number} !== {before}"));
 
     // The wheel scrolls the host page, which also gets the keys back after a click.
     browser.eval("window.keys = []; addEventListener('keydown', (e) => keys.push(e.key))");
@@ -230,19 +230,19 @@ fn a_frame_plays_only_while_it_is_visible() {
     browser.click_at(300.0, top + 200.0);
     std::thread::sleep(std::time::Duration::from_millis(300));
     browser.press(&[key::RIGHT]);
-    until(&browser, "the page hears the key", "keys.includes('ArrowRight')");
+    until(&browser, "the host page receives the key", "keys.includes('ArrowRight')");
     let scrolled = browser.eval("return scrollY").as_f64().expect("a number");
     browser.turn_wheel(300.0, top + 200.0, -300);
     until(&browser, "the page scrolls", &format!("scrollY < {scrolled} - 100"));
 }
 
-/// A page with `<ha-lab id=a>`, whose events are listed in `told`.
+/// A page with `<ha-lab id=a>`, whose events are listed in `events`.
 fn element(attributes: &str) -> Server {
     host(&format!(
         "<!doctype html><html lang=en><title>t</title><script src=lab/ha-lab.js></script>
         <ha-lab id=a {attributes}></ha-lab>
-        <script>window.told = {{ ready: [], failover: [], outage: [], end: [], refused: [] }};
-          for (const event in told) a.addEventListener(event, (e) => told[event].push(e.detail));
+        <script>window.events = {{ ready: [], failover: [], outage: [], end: [], refused: [] }};
+          for (const event in events) a.addEventListener(event, (e) => events[event].push(e.detail));
           window.inside = (css) => a.shadowRoot.querySelector('iframe').contentDocument.querySelector(css);</script>"
     ))
 }
@@ -250,41 +250,41 @@ fn element(attributes: &str) -> Server {
 #[test]
 fn an_element_plays_seeks_and_loads() {
     let server = element("controls=all height=680 seed=77 start=4s");
-    let browser = visitor(&server, DESKTOP);
-    let says = |css: &str, words: &str| {
+    let browser = open_browser(&server, DESKTOP);
+    let wait_for_text = |css: &str, words: &str| {
         until(&browser, &format!("{css} says {words}"), &format!("inside('{css}')?.textContent.includes('{words}')"));
     };
-    assert_eq!(until(&browser, "it is ready", "told.ready[0]?.at_s"), 4.0);
-    says(".transport .end", "77");
+    assert_eq!(until(&browser, "the lab is ready", "events.ready[0]?.at_s"), 4.0);
+    wait_for_text(".transport .end", "77");
     // The lab must keep answering during a seek of thirty years.
     browser.eval("a.seek(1e9); a.seek(-1)");
-    until(&browser, "it answers", "told.refused.length === 1");
+    until(&browser, "the lab responds", "events.refused.length === 1");
     browser.eval("a.load({ start: 1.125 }); a.seek(20); a.kill(); a.seek(30); a.pause()");
-    let at_s = until(&browser, "a standby has taken over", "told.failover[0]?.at_s").as_f64().expect("a time");
+    let at_s = until(&browser, "a standby has taken over", "events.failover[0]?.at_s").as_f64().expect("a time");
     assert!((21.0..25.0).contains(&at_s), "the kill waits for the seek, and the failover is at {at_s}");
-    says("[data-testid=clock]", "00:30.0");
+    wait_for_text("[data-testid=clock]", "00:30.0");
     browser.eval("a.play()");
-    until(&browser, "it plays", "!inside('[data-testid=clock]').textContent.includes('00:30.0')");
+    until(&browser, "the lab plays", "!inside('[data-testid=clock]').textContent.includes('00:30.0')");
     browser.eval("a.pause(); a.load({ scenario: 'crash', seed: 'seven' })");
-    until(&browser, "it says why not", "told.refused[1]?.why.includes('seven')");
+    until(&browser, "the invalid seed is reported", "events.refused[1]?.why.includes('seven')");
     let moment = json!({ "moment": 1, "of": "crash", "at": 12_000_000, "hash": "1", "shown": { "view": "spacetime" } });
     browser.eval(&format!("a.load({{ moment: '{}' }})", super::links::packed(&browser, &moment)));
-    says(".notice", "another version");
-    says("[data-testid=clock]", "00:12.0");
-    until(&browser, "it is shown as it was", "inside('[data-testid=spacetime]') !== null");
+    wait_for_text(".notice", "another version");
+    wait_for_text("[data-testid=clock]", "00:12.0");
+    until(&browser, "the link's view is restored", "inside('[data-testid=spacetime]') !== null");
 }
 
 #[test]
 fn a_bare_clip_loops_and_prints_as_a_link() {
     let server = element("scenario=crash start=2s end=2.2s controls=none autoplay loop");
-    let browser = visitor(&server, DESKTOP);
-    until(&browser, "it has ended twice", "told.end.length > 1");
-    let there = "return ['stage', 'play', 'availability'].map(id => inside(`[data-testid=${id}]`) !== null)";
-    assert_eq!(browser.eval(there), json!([true, false, false]));
-    let seen = "['iframe', 'a'].filter(tag => a.shadowRoot.querySelector(tag).checkVisibility()).join()";
-    assert_eq!(browser.eval(&format!("return {seen}")), "iframe");
+    let browser = open_browser(&server, DESKTOP);
+    until(&browser, "the clip has ended twice", "events.end.length > 1");
+    let present = "return ['stage', 'play', 'availability'].map(id => inside(`[data-testid=${id}]`) !== null)";
+    assert_eq!(browser.eval(present), json!([true, false, false]));
+    let visible = "['iframe', 'a'].filter(tag => a.shadowRoot.querySelector(tag).checkVisibility()).join()";
+    assert_eq!(browser.eval(&format!("return {visible}")), "iframe");
     browser.emulate_print(true);
-    until(&browser, "paper has the link alone", &format!("{seen} === 'a'"));
+    until(&browser, "the printout has only the link", &format!("{visible} === 'a'"));
     browser.emulate_print(false);
     let link = "a.shadowRoot.querySelector('a').text";
     assert_eq!(browser.eval(&format!("return {link}.includes('?scenario=crash&start=2s')")), true);
@@ -297,7 +297,7 @@ fn without_webassembly_there_is_a_picture_and_a_link() {
         "<!doctype html><title>t</title><script>delete window.WebAssembly</script><script src=lab/ha-lab.js></script>
         <ha-lab id=a moment='#m=1.abc'></ha-lab><ha-lab><p id=own>Two masters</p></ha-lab>",
     );
-    let browser = visitor(&server, DESKTOP);
+    let browser = open_browser(&server, DESKTOP);
     until(&browser, "the picture is there", "a.shadowRoot.querySelector('img').naturalWidth > 0");
     let found = "const link = a.shadowRoot.querySelector('a');
         return [link.hash, link.checkVisibility(), own.checkVisibility(), a.shadowRoot.querySelector('iframe')]";
@@ -316,27 +316,27 @@ fn only_the_named_origin_can_send_commands_and_receive_events() {
     let named = other.url().trim_end_matches('/').to_owned();
     let server = host(&format!(
         "<!doctype html><title>t</title><iframe id=a src='lab/?embed&origin={named}' width=640 height=400></iframe>
-        <script>window.told = 0; addEventListener('message', () => told++)</script>"
+        <script>window.events = 0; addEventListener('message', () => events++)</script>"
     ));
-    let browser = visitor(&server, DESKTOP);
+    let browser = open_browser(&server, DESKTOP);
     let bar = "a.contentDocument.querySelector('[data-ready]:not([data-part]) [data-testid=play]')";
     // The lab's listener was added first, so it has run by the time this one does.
-    let obeys = || {
+    let plays_on_command = || {
         browser.eval_async(&format!(
             "const frame = a.contentWindow, drawn = () => new Promise(done => frame.requestAnimationFrame(done));
              await drawn(); await drawn();
-             const heard = new Promise(done => frame.addEventListener('message', done));
+             const delivered = new Promise(done => frame.addEventListener('message', done));
              window.eval(`a.contentWindow.postMessage({{ 'ha-lab': 1, do: 'play' }}, origin)`);
-             await heard; await drawn(); await drawn();
+             await delivered; await drawn(); await drawn();
              return {bar}.getAttribute('aria-pressed')"
         ))
     };
-    until(&browser, "it is ready", &format!("{bar} !== null"));
-    assert_eq!(obeys(), "false");
-    assert_eq!(browser.eval("return told"), 0);
+    until(&browser, "the lab is ready", &format!("{bar} !== null"));
+    assert_eq!(plays_on_command(), "false");
+    assert_eq!(browser.eval("return events"), 0);
     browser.eval("a.src = 'lab/?embed&origin=' + location.origin");
-    until(&browser, "the page that was named is told", "told > 0");
-    assert_eq!(obeys(), "true");
+    until(&browser, "the named origin receives events", "events > 0");
+    assert_eq!(plays_on_command(), "true");
     // Discard the browser's reports of undelivered messages.
     browser.errors();
 }
@@ -361,18 +361,18 @@ const ACTIVITY: &str = "a.contentDocument.querySelector('ha-lab')";
 /// Leaves the activity, and returns the status that the platform has recorded.
 fn leave_the_activity(browser: &Browser) -> Value {
     browser.eval("a.src = 'about:blank'");
-    until(browser, "it is left", "calls.includes('Finish') && lessonStatus")
+    until(browser, "the activity has finished", "calls.includes('Finish') && lessonStatus")
 }
 
 #[test]
-fn a_learning_platform_hears_when_the_task_is_done() {
+fn a_learning_platform_is_notified_of_completion() {
     let server = learning_platform("not attempted");
-    let browser = visitor(&server, DESKTOP);
+    let browser = open_browser(&server, DESKTOP);
     let (incomplete, completed) =
         ("SetValue cmi.core.lesson_status incomplete", "SetValue cmi.core.lesson_status completed");
     assert_eq!(browser.eval("return calls"), json!(["Initialize", incomplete, "Commit"]));
     browser.eval(&format!("const lab = {ACTIVITY}; lab.kill(); lab.seek(9); lab.pause()"));
-    until(&browser, "it is done", "lessonStatus === 'completed'");
+    until(&browser, "the activity is completed", "lessonStatus === 'completed'");
     assert_eq!(leave_the_activity(&browser), "completed");
     let calls = browser.eval("return calls");
     assert_eq!(calls, json!(["Initialize", incomplete, "Commit", completed, "Commit", "Finish"]));
@@ -382,14 +382,14 @@ fn a_learning_platform_hears_when_the_task_is_done() {
 fn a_learning_platform_gives_no_credit_for_a_visit_and_takes_none_away() {
     for (before, after) in [("not attempted", "incomplete"), ("completed", "completed")] {
         let server = learning_platform(before);
-        assert_eq!(leave_the_activity(&visitor(&server, DESKTOP)), after);
+        assert_eq!(leave_the_activity(&open_browser(&server, DESKTOP)), after);
     }
 }
 
 #[test]
 fn a_learning_platform_gives_no_credit_for_pressing_play() {
     let server = learning_platform("not attempted");
-    let browser = visitor(&server, DESKTOP);
+    let browser = open_browser(&server, DESKTOP);
     // The refusal of the last command shows that the lab has handled those before it.
     browser.eval(&format!(
         "const lab = {ACTIVITY}; lab.addEventListener('refused', () => {{ window.isThere = true }});
@@ -404,7 +404,7 @@ fn a_learning_platform_gives_no_credit_for_pressing_play() {
 #[test]
 fn the_theme_follows_the_text_colour_in_any_syntax() {
     let server = host("<!doctype html><title>t</title><script src=lab/ha-lab.js></script><p id=text></p>");
-    let browser = visitor(&server, DESKTOP);
+    let browser = open_browser(&server, DESKTOP);
     let theme = |colour: &str| {
         browser.eval(&format!(
             "text.style.color = '{colour}';

@@ -32,7 +32,7 @@ fn a_list_of_incidents_gives_metrics_and_links_to_the_lab() {
         lab.get("part-evaluate").click();
         lab.get("watch-full-disk").click();
         lab.get("stage").wait();
-        lab.wait_until("the lab plays on", || lab.clock() > 0.2);
+        lab.wait_until("the scenario is running", || lab.clock() > 0.2);
         lab.close();
     }
 }
@@ -55,7 +55,7 @@ fn an_ambiguous_date_is_queried_and_a_file_opens() {
     lab.get("e-file").type_text(&path.to_string_lossy());
     lab.wait_until("the file is evaluated", || lab.get("e-causes").text().contains("<b>Kühlung</b>"));
     write(&lab, "colour\nred\n");
-    lab.wait_until("it says what is missing", || lab.get("e-refused").text().contains("names the columns"));
+    lab.wait_until("the missing columns are reported", || lab.get("e-refused").text().contains("names the columns"));
     lab.close();
 }
 
@@ -86,13 +86,13 @@ fn designs_are_simulated_before_they_are_proposed() {
     lab.css("[data-testid='c-backwards'] .term").wait();
     lab.get("c-play").click();
     // On a busy machine, all designs together would exceed the timeout of one wait.
-    let played = || {
+    let progress = || {
         let share = "const bar = document.querySelector('.c-result progress'); return bar ? bar.value / bar.max : 1";
         lab.browser.eval(share).as_f64().unwrap_or_default()
     };
-    lab.wait_until("the first is being played", || played() < 1.0);
+    lab.wait_until("the simulation has started", || progress() < 1.0);
     for share in [0.25, 0.5, 0.75, 1.0] {
-        lab.wait_until("more have been played", || played() >= share);
+        lab.wait_until("the simulation makes progress", || progress() >= share);
     }
     lab.get("c-fits").wait();
     lab.get("c-near").wait();
@@ -100,6 +100,6 @@ fn designs_are_simulated_before_they_are_proposed() {
     lab.assert_fits_the_width();
     lab.css("[data-testid='c-fits'] button").click();
     lab.get("stage").wait();
-    lab.wait_until("the design is played", || lab.clock() > 0.2);
+    lab.wait_until("the design is running", || lab.clock() > 0.2);
     lab.close();
 }

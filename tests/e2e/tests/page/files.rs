@@ -20,7 +20,7 @@ fn a_broken_file_is_refused_and_the_lab_goes_on() {
     assert!(!lab.get("error-box").text().is_empty());
     assert_eq!(lab.master(), master);
     let before = lab.clock();
-    lab.wait_until("the lab goes on", || lab.clock() > before);
+    lab.wait_until("the lab keeps running", || lab.clock() > before);
     lab.close();
 }
 

@@ -23,7 +23,7 @@ fn killing_the_master_shows_the_outage_and_the_failover() {
 
     lab.wait_until("the master is down", || !lab.machines("[data-state='down']").is_empty());
     assert_eq!(lab.machines("[data-state='down']"), [master.as_str()]);
-    lab.wait_until("the figure falls", || lab.availability() < 100.0);
+    lab.wait_until("the availability falls", || lab.availability() < 100.0);
     lab.wait_until("a standby is promoted", || lab.master_now().is_some_and(|now| now != master));
 
     lab.get("incident-card").wait();
@@ -32,8 +32,8 @@ fn killing_the_master_shows_the_outage_and_the_failover() {
         phases.iter().all(|text| text.chars().any(|letter| letter.is_ascii_digit()))
     });
     let worst = lab.availability();
-    lab.wait_until("the figure recovers", || lab.availability() > worst);
-    assert!(lab.get("log").text().lines().count() >= 3, "the log tells what happened");
+    lab.wait_until("the availability recovers", || lab.availability() > worst);
+    assert!(lab.get("log").text().lines().count() >= 3, "the log lists the events");
     lab.close();
 }
 
@@ -47,7 +47,7 @@ fn after_a_kill_the_availability_waits_for_the_probe() {
     lab.get(&format!("kill-{master}")).click();
     lab.get("watching").wait();
     lab.get("play").click();
-    lab.wait_until("it falls", || lab.availability() < 100.0);
+    lab.wait_until("the availability falls", || lab.availability() < 100.0);
     // Two seconds after a crash, writes are known to fail, but the start of the outage isn't known yet.
     lab.visit("?lang=en&scenario=crash&at=12s");
     lab.get("watching").wait();
@@ -64,15 +64,17 @@ fn a_long_description_can_be_read_whole_on_every_screen() {
         let story = words(lab.css("[data-testid='preset-no-stale-reads'] span").text());
         lab.get("preset-no-stale-reads").click();
         lab.get("story").click();
-        lab.wait_until("all of it is there", || words(lab.get("dialog").text()).ends_with(&story[story.len() - 20..]));
+        lab.wait_until("the whole description is shown", || {
+            words(lab.get("dialog").text()).ends_with(&story[story.len() - 20..])
+        });
         let before = lab.clock();
         lab.browser.eval_async("for (let frame = 0; frame < 20; frame++) await new Promise(requestAnimationFrame)");
-        assert!(lab.clock() <= before, "time stands still while one reads");
+        assert!(lab.clock() <= before, "the dialog pauses the lab");
         lab.browser.press(&[key::ESCAPE]);
-        lab.wait_until("it is closed", || lab.browser.find("dialog").is_none());
+        lab.wait_until("the dialog is closed", || lab.browser.find("dialog").is_none());
         let focused = lab.browser.eval("return document.activeElement.dataset.testid");
-        assert_eq!(focused, "stage", "after a click the keys belong to the stage");
-        lab.wait_until("time goes on", || lab.clock() > before + 0.1);
+        assert_eq!(focused, "stage", "after a click, the focus returns to the stage");
+        lab.wait_until("the clock advances", || lab.clock() > before + 0.1);
         lab.close();
     }
 }
@@ -80,7 +82,7 @@ fn a_long_description_can_be_read_whole_on_every_screen() {
 #[test]
 fn a_split_brain_colours_the_timeline_the_availability_and_the_summary() {
     let lab = Lab::open("?lang=en&scenario=split-brain&at=20s", DESKTOP);
-    lab.wait_until("it is there", || lab.clock() >= 20.0);
+    lab.wait_until("the start time is reached", || lab.clock() >= 20.0);
     let red = "const sample = document.body.appendChild(document.createElement('i'));
         const is = (css, paint, red = '--down') => {
           sample.style.color = `var(${red})`;
@@ -91,6 +93,6 @@ fn a_split_brain_colours_the_timeline_the_availability_and_the_summary() {
           is('.alarm', 'color'), /two masters/i.test(document.querySelector('.story').textContent)].join()";
     assert_eq!(lab.browser.eval(red), "true,true,true,true");
     lab.get("ribbon").drag(0.2, 0.05);
-    lab.wait_until("before it, nothing is", || lab.browser.eval(red) == "false,false,false,false");
+    lab.wait_until("nothing is red before the split brain", || lab.browser.eval(red) == "false,false,false,false");
     lab.close();
 }

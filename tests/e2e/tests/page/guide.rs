@@ -20,7 +20,7 @@ pub fn explains(lab: &Lab, part: &str) {
 }
 
 #[test]
-fn a_term_explains_itself_to_a_mouse_a_finger_and_the_keyboard() {
+fn a_term_opens_by_mouse_touch_and_keyboard() {
     for (size, query) in [(DESKTOP, "?lang=en"), (PHONE, "?lang=zh")] {
         let lab = Lab::open(query, size);
         lab.css(TERM).wait();
@@ -42,7 +42,7 @@ fn a_term_explains_itself_to_a_mouse_a_finger_and_the_keyboard() {
         let playing = lab.is_playing();
         lab.browser.press(&[key::SPACE]);
         lab.get("word").wait();
-        assert_eq!(lab.is_playing(), playing, "the key belongs to the term");
+        assert_eq!(lab.is_playing(), playing, "the space bar opens the term and doesn't toggle playback");
         lab.browser.press(&[key::ESCAPE]);
         lab.get("word").wait_gone();
         assert_eq!(
@@ -81,35 +81,35 @@ fn the_list_of_terms_is_searched_in_either_language_and_leads_to_a_scenario() {
     lab.wait_until("a Chinese word finds the English entry", || first() == "Split brain");
     lab.get("watch-split-brain").click();
     lab.get("dialog").wait_gone();
-    lab.wait_until("it plays", || lab.css("h1").text().starts_with("Split brain"));
+    lab.wait_until("the scenario is open", || lab.css("h1").text().starts_with("Split brain"));
     lab.close();
 }
 
 #[test]
 fn scenarios_are_found_by_a_symptom_in_the_other_language() {
     let lab = Lab::open("?lang=en", DESKTOP);
-    let said = [["when the master dies?", "双主", "Split brain"], ["主节点宕机后", "two masters", "脑裂"]];
-    in_both(&lab, said, |[question, symptom, title]| {
+    let expected = [["when the master dies?", "双主", "Split brain"], ["主节点宕机后", "two masters", "脑裂"]];
+    in_both(&lab, expected, |[question, symptom, title]| {
         lab.get("scenario-open").click();
         let top = "return document.querySelector('[data-testid=question-0]')?.textContent";
         lab.wait_until(question, || lab.browser.eval(top).as_str().is_some_and(|top| top.contains(question)));
         lab.get("scenario-search").type_text(symptom);
-        lab.wait_until("the best one comes first", || {
+        lab.wait_until("the best match comes first", || {
             let first = lab.browser.eval("return document.querySelector('[data-testid=found] button')?.dataset.testid");
             first == "preset-split-brain"
         });
         lab.assert_accessible("a search among the scenarios");
         lab.get("preset-split-brain").click();
-        lab.wait_until("it plays", || lab.css("h1").text().starts_with(title));
+        lab.wait_until("the scenario is open", || lab.css("h1").text().starts_with(title));
     });
     // The end of a scenario suggests the next one.
     lab.visit("?lang=en&scenario=split-brain&at=59s");
     lab.get("play").click();
     in_both(&lab, ["Split brain prevented", "防住脑裂"], |next| {
-        lab.wait_until("the next one is named", || lab.get("way-on").text().contains(next));
+        lab.wait_until("the next scenario is suggested", || lab.get("way-on").text().contains(next));
     });
     lab.get("next-scenario").click();
-    lab.wait_until("the next one plays", || lab.css("h1").text().starts_with("防住脑裂"));
+    lab.wait_until("the next scenario is open", || lab.css("h1").text().starts_with("防住脑裂"));
     lab.close();
 }
 
@@ -124,7 +124,7 @@ fn a_search_field_has_the_focus_when_it_opens() {
     lab.get("dialog").wait_gone();
     lab.get("help").click();
     lab.get("words-open").click();
-    lab.wait_until("the words, which come later, too", || has_focus("word-search"));
+    lab.wait_until("the glossary, which loads later, can be searched", || has_focus("word-search"));
     lab.close();
 }
 
@@ -146,47 +146,51 @@ fn the_first_failover_leads_on_to_split_brain_lost_writes_and_majorities() {
     assert!(!lab.get("way-on").is_shown(), "first there is only the hint at the kill button");
     lab.get(&format!("kill-{master}")).click();
     lab.get("first-lesson").wait();
-    let is_apart = "const [one, other] = ['way-on', 'explain']
+    let do_not_overlap = "const [one, other] = ['way-on', 'explain']
           .map(id => document.querySelector(`[data-testid=${id}]`).getBoundingClientRect());
         return one.right <= other.left";
-    assert_eq!(lab.browser.eval(is_apart), true, "the way on leaves the explanation to be read");
+    assert_eq!(lab.browser.eval(do_not_overlap), true, "the suggestion doesn't cover the explanation");
     lab.get("first-lesson").click();
     lab.get("lesson-text").wait();
     assert!(lab.get("lesson-text").text().contains("A is the master"));
     assert!(!lab.get("way-on").is_shown());
     let step = || number(&lab.get("lesson-step").text()).map_or(0, |step| step as usize);
     // The step, its number of masters, and its text.
-    let stations = [
+    let checkpoints = [
         (1, 1, ["A is the master", "A 是主节点"]),
         (5, 2, ["Split brain", "这就是脑裂"]),
         (10, 1, ["writes are missing", "写入不见了"]),
         (12, 0, ["gets only its own", "只有自己的一票"]),
     ];
-    for (station, masters, said) in stations {
-        lab.wait_until("the path leads there", || {
+    for (wanted_step, masters, expected) in checkpoints {
+        lab.wait_until("the step is reached", || {
             // A playing step may end just before the key that was meant to skip it.
-            match step().cmp(&station) {
+            match step().cmp(&wanted_step) {
                 Ordering::Less => lab.browser.press(&[key::PAGE_DOWN]),
                 Ordering::Equal if !lab.is_playing() => return true,
                 _ => lab.browser.press(&[key::PAGE_UP]),
             }
             false
         });
-        lab.wait_until("the stage shows it", || lab.machines("[data-role='master'][data-state='up']").len() == masters);
-        in_both(&lab, said, |said| lab.wait_until(said, || lab.get("lesson-text").text().contains(said)));
+        lab.wait_until("the stage has the expected number of masters", || {
+            lab.machines("[data-role='master'][data-state='up']").len() == masters
+        });
+        in_both(&lab, expected, |expected| {
+            lab.wait_until(expected, || lab.get("lesson-text").text().contains(expected));
+        });
         lab.get("lang").click();
     }
     lab.close();
 }
 
 #[test]
-fn five_runs_show_what_four_words_mean() {
+fn five_runs_compare_downtime_side_by_side() {
     let lab = Lab::open("?lang=en", DESKTOP);
     in_both(&lab, [["none", " s"], ["无", "秒"]], |[none, seconds]| {
         lab.get("scenario-open").click();
         lab.get("runs-open").click();
         let downtime = |run: &str| lab.css(&format!("[data-testid='run-{run}'] [data-testid='downtime']")).text();
-        lab.wait_until("all are played", || lab.browser.find_all("[data-testid='downtime']").len() == 5);
+        lab.wait_until("all runs have finished", || lab.browser.find_all("[data-testid='downtime']").len() == 5);
         assert_eq!(downtime("no-interruption"), none);
         for run in ["single-node", "crash", "only-balancer", "no-copies"] {
             assert!(downtime(run).ends_with(seconds), "{run}: {}", downtime(run));
@@ -202,20 +206,20 @@ fn five_runs_show_what_four_words_mean() {
 fn a_manager_says_how_many_of_its_members_may_fail() {
     let lab = Lab::open("?lang=en&scenario=majority-loss&at=5s", DESKTOP);
     lab.get("tab-node").click();
-    lab.wait_until("it is there", || lab.clock() >= 5.0);
+    lab.wait_until("the start time is reached", || lab.clock() >= 5.0);
     let marked = "return [...document.querySelectorAll('[data-testid=majorities] [aria-current]')]
                     .map(cell => cell.textContent).join()";
-    let says = |said: &str| lab.wait_until(said, || lab.get("majorities").text().contains(said));
-    let said = [
+    let wait_for_text = |expected: &str| lab.wait_until(expected, || lab.get("majorities").text().contains(expected));
+    let expected = [
         ["4", "5 of 5 are up: 2 more may fail", "4 of 5 are up: 1 more may fail"],
         ["3", "5 个中 4 个正常：还能再坏 1 个", "5 个中 3 个正常：不能再坏了"],
     ];
-    in_both(&lab, said, |[victim, before, after]| {
-        says(before);
+    in_both(&lab, expected, |[victim, before, after]| {
+        wait_for_text(before);
         lab.get(&format!("kill-{victim}")).click();
         lab.pause();
         lab.get("node-0").click();
-        says(after);
+        wait_for_text(after);
         assert_eq!(lab.browser.eval(marked), "5,3,2", "a dead member still counts");
     });
     lab.close();

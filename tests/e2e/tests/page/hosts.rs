@@ -12,7 +12,7 @@ use ha_lab_serve::{Server, folder};
 const LAB: &str = "document.querySelector('ha-lab')";
 
 /// The host page's content security policy. The nonce is for the inline scripts of mdBook and the slides.
-const AROUND: &str = "default-src 'none'; script-src 'self' 'nonce-host'; style-src 'self'; img-src 'self' data:; \
+const HOST_POLICY: &str = "default-src 'none'; script-src 'self' 'nonce-host'; style-src 'self'; img-src 'self' data:; \
     font-src 'self' data:; frame-src 'self'";
 
 /// Serves the site built from `tests/hosts/NAME`, with the host's policy and the lab's.
@@ -28,7 +28,7 @@ fn open(name: &str) -> (Browser, Server) {
             let page = if request.path.contains("ha-lab/") {
                 with_policy(POLICY, &page)
             } else {
-                with_policy(AROUND, &page.replace("<script>", "<script nonce=host>"))
+                with_policy(HOST_POLICY, &page.replace("<script>", "<script nonce=host>"))
             };
             body.bytes = page.into_bytes().into();
         }
@@ -40,7 +40,7 @@ fn open(name: &str) -> (Browser, Server) {
     (browser, server)
 }
 
-fn until(browser: &Browser, what: &str, code: &str) {
+fn until(browser: &Browser, description: &str, code: &str) {
     let start = std::time::Instant::now();
     while start.elapsed().as_secs() < 120 {
         if browser.eval(&format!("return {code}")) == true {
@@ -48,7 +48,7 @@ fn until(browser: &Browser, what: &str, code: &str) {
         }
         ha_lab_browser::pace::poll_delay(browser, start);
     }
-    panic!("timed out waiting until {what}\n{}", browser.errors().join("\n"));
+    panic!("timed out waiting until {description}\n{}", browser.errors().join("\n"));
 }
 
 /// Asserts that both policies are in force, and that the element is still styled.
@@ -65,7 +65,7 @@ fn assert_strict(browser: &Browser) {
     assert_eq!(found, serde_json::json!([false, false, true, "block", true]));
 }
 
-fn a_reader_kills_the_master(name: &str, page: &str) {
+fn assert_failover_works(name: &str, page: &str) {
     let (browser, server) = open(name);
     browser.goto(&format!("{}{page}", server.url()));
     browser
@@ -73,11 +73,11 @@ fn a_reader_kills_the_master(name: &str, page: &str) {
     browser.eval(&format!("{LAB}.kill()"));
     until(&browser, "a standby has taken over", "window.done === true");
     assert_strict(&browser);
-    a_reader_opens_a_chapter(&browser);
+    assert_chapter_opens(&browser);
 }
 
-/// The course files have survived the host's build.
-fn a_reader_opens_a_chapter(browser: &Browser) {
+/// Asserts that the course files have survived the host's build.
+fn assert_chapter_opens(browser: &Browser) {
     let lab = browser.eval(&format!("return {LAB}.shadowRoot.querySelector('iframe').src.split('?')[0]"));
     browser.goto(&format!("{}?lang=en&lesson=1-availability", lab.as_str().expect("an address")));
     until(browser, "the chapter is shown", "document.querySelector('[data-testid=lesson-text]') !== null");
@@ -93,12 +93,12 @@ fn the_page_ships_no_markdown() {
 
 #[test]
 fn in_a_book_of_mdbook() {
-    a_reader_kills_the_master("mdbook/book", "master.html");
+    assert_failover_works("mdbook/book", "master.html");
 }
 
 #[test]
 fn in_a_manual_of_sphinx() {
-    a_reader_kills_the_master("sphinx/book", "");
+    assert_failover_works("sphinx/book", "");
 }
 
 #[test]
@@ -109,17 +109,17 @@ fn in_a_talk_with_reveal_js() {
     browser.eval(&format!(
         "for (const event of ['ready', 'availability']) {LAB}.addEventListener(event, (e) => {{ window.at = e.detail.at_s }})"
     ));
-    until(&browser, "it is there before its slide", "window.at >= 0");
+    until(&browser, "the lab is ready before its slide is shown", "window.at >= 0");
     std::thread::sleep(std::time::Duration::from_secs(5));
     // The run starts at a time with messages in flight.
-    assert_eq!(browser.eval("return window.at <= 2"), true, "it plays before its slide is shown");
+    assert_eq!(browser.eval("return window.at <= 2"), true, "the lab played before its slide was shown");
     browser.press(&[key::RIGHT]);
-    until(&browser, "it plays on its slide", "window.at > 2.5");
+    until(&browser, "the lab plays on its slide", "window.at > 2.5");
     assert_strict(&browser);
     // In the middle of the lab, where there is no button.
     browser.click_at(640.0, 300.0);
     std::thread::sleep(std::time::Duration::from_millis(300));
     browser.press(&[key::RIGHT]);
     until(&browser, "the arrow key still turns the slides", "Reveal.getIndices().h === 2");
-    a_reader_opens_a_chapter(&browser);
+    assert_chapter_opens(&browser);
 }

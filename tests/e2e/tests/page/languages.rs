@@ -32,7 +32,7 @@ fn the_language_changes_everywhere_and_is_remembered() {
     lab.get("lang").click();
     lab.wait_until("the page is Chinese", || language().starts_with("zh"));
     assert!(has_chinese(&lab.get("stage").text()));
-    assert!(has_chinese(&lab.get("log").text()), "what has been logged before speaks Chinese too");
+    assert!(has_chinese(&lab.get("log").text()), "earlier log entries are translated too");
     assert!(lab.browser.eval("return document.title").as_str().is_some_and(has_chinese));
 
     lab.visit("");
@@ -48,7 +48,7 @@ fn switching_the_language_does_not_disturb_the_lab() {
     lab.wait_until("the master is down", || lab.machines("[data-state='down']") == [master.as_str()]);
     let before = lab.clock();
     lab.get("lang").click();
-    lab.wait_until("time goes on", || lab.clock() > before);
+    lab.wait_until("the clock advances", || lab.clock() > before);
     assert_eq!(lab.machines("[data-state='down']"), [master.as_str()]);
     lab.close();
 }

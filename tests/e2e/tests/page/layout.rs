@@ -75,7 +75,7 @@ fn the_theme_can_be_switched_and_is_remembered() {
 }
 
 /// Whether the top and bottom of an element are visible and not covered.
-fn is_seen_whole(lab: &Lab, id: &str) -> bool {
+fn is_fully_visible(lab: &Lab, id: &str) -> bool {
     let code = format!(
         "const one = document.querySelector(\"[data-testid='{id}']\"), r = one.getBoundingClientRect();
          return [r.top + 3, r.bottom - 3].every(y => one.contains(document.elementFromPoint(r.x + r.width / 2, y)))"
@@ -91,7 +91,7 @@ fn a_short_phone_shows_the_kill_button_and_all_of_the_transport_without_scrollin
         for id in
             [&kill, "restart", "restart-new", "play", "speed", "slow-at-faults", "undo", "redo", "clock", "ribbon"]
         {
-            assert!(is_seen_whole(&lab, id), "{id}, {language}");
+            assert!(is_fully_visible(&lab, id), "{id}, {language}");
         }
     });
     lab.close();
@@ -101,23 +101,23 @@ fn a_short_phone_shows_the_kill_button_and_all_of_the_transport_without_scrollin
 fn a_phone_has_the_whole_legend_and_the_explanation_beside_the_machines() {
     let lab = Lab::open("?lang=en&scenario=worker-crash&at=11s", PHONE);
     in_both(&lab, ["is down", "已宕机"], |down| {
-        lab.wait_until("the moment is explained", || lab.get("explain").text().contains(down));
+        lab.wait_until("the explanation is shown", || lab.get("explain").text().contains(down));
         let dead = format!("node-{}", lab.machines("[data-state='down']")[0]);
-        assert!(is_seen_whole(&lab, "explain") && is_seen_whole(&lab, &dead), "without scrolling");
+        assert!(is_fully_visible(&lab, "explain") && is_fully_visible(&lab, &dead), "without scrolling");
         // The manager's members are at the bottom.
         lab.browser.eval("scrollTo(0, 150)");
         for machine in lab.machines("") {
-            assert!(is_seen_whole(&lab, &format!("node-{machine}")), "machine {machine}");
+            assert!(is_fully_visible(&lab, &format!("node-{machine}")), "machine {machine}");
         }
-        assert!(is_seen_whole(&lab, "explain"), "beside all of them");
-        let seen = lab.browser.eval(
+        assert!(is_fully_visible(&lab, "explain"), "the explanation is visible with all machines");
+        let visible = lab.browser.eval(
             "document.querySelector('.legend').scrollIntoView({ block: 'center' });
              return [...document.querySelectorAll('.legend li')].filter(item => {
                const r = item.getBoundingClientRect(), y = r.y + r.height / 2;
                return [r.left + 2, r.right - 2].every(x => item.contains(document.elementFromPoint(x, y)));
              }).length",
         );
-        assert_eq!(seen, 9, "eight marks and the scale of time, none cut off or covered");
+        assert_eq!(visible, 9, "eight marks and the scale of time, none cut off or covered");
         lab.browser.eval("scrollTo(0, 0)");
     });
     lab.close();
@@ -126,21 +126,21 @@ fn a_phone_has_the_whole_legend_and_the_explanation_beside_the_machines() {
 #[test]
 fn the_panel_has_response_times_tabs_that_stay_and_only_the_nines_that_are_reached() {
     let lab = Lab::open("?lang=en&scenario=crash&at=90s", DESKTOP);
-    lab.wait_until("it is there", || lab.clock() >= 90.0);
+    lab.wait_until("the start time is reached", || lab.clock() >= 90.0);
     let nines = || lab.browser.find_all(".nine.on").len();
     let tabs = || {
-        let places = lab.browser.eval(
+        let positions = lab.browser.eval(
             "return [...document.querySelectorAll('[data-testid^=tab-]')]
                .map(tab => tab.getBoundingClientRect()).flatMap(r => [r.left, r.top])",
         );
-        serde_json::from_value::<[f64; 8]>(places).expect("four tabs")
+        serde_json::from_value::<[f64; 8]>(positions).expect("four tabs")
     };
     in_both(&lab, [["write", "read"], ["写", "读"]], |kinds| {
         let part =
             |nth: usize, css: &str| lab.css(&format!("[data-testid='responses'] > :nth-child({nth}) {css}")).text();
         for (nth, kind) in (1..).zip(kinds) {
-            let said = part(nth, "").to_lowercase();
-            assert!(said.contains(kind) && said.replace(char::is_whitespace, "").contains("99%"), "{said}");
+            let text = part(nth, "").to_lowercase();
+            assert!(text.contains(kind) && text.replace(char::is_whitespace, "").contains("99%"), "{text}");
         }
         let [write, read] = [1, 2].map(|nth| number(&part(nth, "b")).expect("a median"));
         assert!(write > read && read > 0.0, "only a write waits for a standby: {write}, {read}");
@@ -149,12 +149,12 @@ fn the_panel_has_response_times_tabs_that_stay_and_only_the_nines_that_are_reach
             lab.get(tab).click();
             lab.css(&format!("[data-testid='{tab}'][aria-pressed='true']")).wait();
             let after = tabs();
-            assert!(before.iter().zip(after).all(|(was, is)| (was - is).abs() < 1.0), "{tab}: {before:?}, {after:?}");
+            assert!(before.iter().zip(after).all(|(old, new)| (old - new).abs() < 1.0), "{tab}: {before:?}, {after:?}");
         }
     });
     assert!((90.0..99.0).contains(&lab.availability()) && nines() == 1, "{} %", lab.availability());
     lab.get("ribbon").drag(0.22, 0.22);
-    lab.wait_until("the outage weighs more", || (70.0..90.0).contains(&lab.availability()));
+    lab.wait_until("the availability is lower just after the outage", || (70.0..90.0).contains(&lab.availability()));
     assert_eq!((lab.browser.find_all(".nine").len(), nines()), (5, 0));
     lab.close();
 }

@@ -7,7 +7,7 @@ use ha_lab_e2e::{DESKTOP, Lab, PHONE, Size};
 use ha_lab_test_support::sampling::sample_every;
 use serde_json::{Value, json};
 
-fn place(lab: &Lab) -> String {
+fn step_label(lab: &Lab) -> String {
     lab.get("lesson-step").text()
 }
 
@@ -15,26 +15,28 @@ fn place(lab: &Lab) -> String {
 fn a_lesson_is_played_with_the_keys_of_a_clicker() {
     let lab = Lab::open("?lang=en&lesson=who-may-write", DESKTOP);
     lab.get("lesson").wait();
-    lab.wait_until("the first moment", || (lab.clock() - 9.0).abs() < 0.001 && !lab.is_playing());
-    assert_eq!(place(&lab), "Step 1 of 5");
+    lab.wait_until("the first step is shown", || (lab.clock() - 9.0).abs() < 0.001 && !lab.is_playing());
+    assert_eq!(step_label(&lab), "Step 1 of 5");
     lab.browser.press(&[key::PAGE_DOWN]);
     lab.get("choice-B").click();
     assert!(lab.get("why-A").text().contains("Right") && lab.get("why-B").text().contains("Not quite"));
 
     lab.browser.press(&[key::PAGE_DOWN]);
-    lab.wait_until("it plays on to the pause point", || lab.is_playing());
+    lab.wait_until("the run plays towards the pause point", || lab.is_playing());
     lab.browser.press(&[key::PAGE_DOWN]);
     lab.wait_until("a second press jumps there", || (lab.clock() - 20.0).abs() < 0.001 && !lab.is_playing());
-    assert_eq!(place(&lab), "Step 3 of 5");
+    assert_eq!(step_label(&lab), "Step 3 of 5");
     lab.assert_in_view(&["lesson-back", "lesson-next", "lesson-text", "play"]);
     lab.assert_accessible("a lesson beside the stage");
 
     lab.visit("?lang=en&lesson=who-may-write");
-    lab.wait_until("a reload goes on at the same step", || {
-        lab.get("lesson-step").is_shown() && place(&lab) == "Step 3 of 5"
+    lab.wait_until("a reload resumes at the same step", || {
+        lab.get("lesson-step").is_shown() && step_label(&lab) == "Step 3 of 5"
     });
     lab.browser.press(&[key::PAGE_UP]);
-    lab.wait_until("back", || place(&lab) == "Step 2 of 5" && (lab.clock() - 9.0).abs() < 0.001);
+    lab.wait_until("the previous step is shown", || {
+        step_label(&lab) == "Step 2 of 5" && (lab.clock() - 9.0).abs() < 0.001
+    });
     lab.close();
 }
 
@@ -83,11 +85,11 @@ fn snapshots_are_saved_as_a_lesson_file_and_played_from_it() {
     lab.get("close").click();
     lab.get("scenario-open").click();
     lab.get("file-input").type_text(&path.to_string_lossy());
-    lab.wait_until("it begins", || lab.get("lesson-text").text() == "All is well.");
+    lab.wait_until("the lesson starts", || lab.get("lesson-text").text() == "All is well.");
     lab.get("lesson-next").click();
     lab.get("lesson-next").click();
-    lab.wait_until("what was typed is text", || lab.get("lesson-text").text() == "<b>A standby</b> has taken over.");
-    lab.wait_until("the kill has happened on the way", || lab.master_now().is_some_and(|now| now != master));
+    lab.wait_until("markup is escaped", || lab.get("lesson-text").text() == "<b>A standby</b> has taken over.");
+    lab.wait_until("the kill has been replayed", || lab.master_now().is_some_and(|now| now != master));
     lab.close();
 }
 
@@ -101,52 +103,54 @@ fn two_windows_show_the_same_trace_after_a_kill_and_a_reload() {
         all.as_array().cloned().unwrap_or_default()
     };
     lab.wait_until("the lecturer's window", || windows().len() == 2);
-    let (hall, windows) = (lab.browser.command("GET", "/window", &Value::Null).expect("this one"), windows());
-    let speaker = windows.iter().find(|window| **window != hall).expect("the other one").clone();
-    let go_to =
-        |window: &Value| lab.browser.command("POST", "/window", &json!({ "handle": window })).expect("it is open");
-    let same = |what: &str| {
+    let (audience, windows) =
+        (lab.browser.command("GET", "/window", &Value::Null).expect("the current window"), windows());
+    let speaker = windows.iter().find(|window| **window != audience).expect("the speaker's window").clone();
+    let go_to = |window: &Value| {
+        lab.browser.command("POST", "/window", &json!({ "handle": window })).expect("the window is open")
+    };
+    let assert_in_sync = |description: &str| {
         go_to(&speaker);
         lab.pause();
-        lab.wait_until(what, || lab.get("hall-state").attribute("data-same").as_deref() == Some("true"));
+        lab.wait_until(description, || lab.get("hall-state").attribute("data-same").as_deref() == Some("true"));
         let hash = lab.get("hash").attribute("title");
-        go_to(&hall);
-        assert_eq!(lab.get("hash").attribute("data-hash"), hash, "{what}");
+        go_to(&audience);
+        assert_eq!(lab.get("hash").attribute("data-hash"), hash, "{description}");
     };
 
     go_to(&speaker);
     lab.get("speaker").wait();
     assert!(lab.get("notes").text().contains("two groups of clients"));
     assert!(lab.get("up-next").text().contains("What will node B do?"));
-    same("both are at the first step");
+    assert_in_sync("both are at the first step");
     go_to(&speaker);
     lab.get(&format!("kill-{}", lab.master())).click();
     lab.get("play").click();
     let before = lab.clock();
-    lab.wait_until("it plays", || lab.clock() > before + 2.0);
-    same("both have seen the same kill");
+    lab.wait_until("the clock advances", || lab.clock() > before + 2.0);
+    assert_in_sync("both have seen the same kill");
     lab.visit("?lang=en");
     lab.get("hall").wait();
-    same("the audience window has caught up after a reload");
+    assert_in_sync("the audience window has caught up after a reload");
 
     lab.browser.press(&[key::PAGE_DOWN]);
     lab.get("question").wait();
     go_to(&speaker);
     lab.get("question").wait();
-    for (choice, hands) in [("A", "10"), ("B", "9"), ("C", "1")] {
-        lab.get(&format!("hands-{choice}")).type_text(hands);
+    for (choice, votes) in [("A", "10"), ("B", "9"), ("C", "1")] {
+        lab.get(&format!("hands-{choice}")).type_text(votes);
     }
     assert!(lab.get("advice").text().contains("neighbours"), "half of them are right");
     lab.get("vote-again").click();
     lab.get("hands-A").type_text("20");
-    go_to(&hall);
-    lab.wait_until("both votes stand side by side", || {
+    go_to(&audience);
+    lab.wait_until("both polls are shown", || {
         lab.get("bar-0-A").text().contains("50 %") && lab.get("bar-1-A").text().contains("100 %")
     });
-    assert!(lab.browser.find("[data-testid='why-A']").is_none(), "nobody has asked for the answer yet");
+    assert!(lab.browser.find("[data-testid='why-A']").is_none(), "the answer is not revealed yet");
     go_to(&speaker);
     lab.get("reveal").click();
-    go_to(&hall);
+    go_to(&audience);
     lab.get("why-A").wait();
     lab.close();
 }
@@ -169,11 +173,11 @@ fn the_voting_page_loads_no_webassembly() {
 fn the_lecturers_handout_has_the_answers_of_the_runs() {
     let lab = Lab::open("?lang=en&lesson=3-clusters", DESKTOP);
     lab.get("lesson-print").click();
-    let right = || lab.browser.eval("return document.querySelectorAll('.p-ask li.yes').length").as_u64();
-    assert_eq!(right(), Some(0));
+    let marked_answers = || lab.browser.eval("return document.querySelectorAll('.p-ask li.yes').length").as_u64();
+    assert_eq!(marked_answers(), Some(0));
     lab.get("hand-out-lecturer").click();
     let first = "return document.querySelector('.p-ask li.yes')?.innerText ?? ''";
-    lab.wait_until("the run has told who leads", || {
+    lab.wait_until("the handout names the leader", || {
         lab.browser.eval(first).as_str().is_some_and(|text| text.contains('B'))
     });
     lab.close();
@@ -183,11 +187,11 @@ fn the_lecturers_handout_has_the_answers_of_the_runs() {
 fn the_students_handout_omits_the_answers() {
     let lab = Lab::open("?lang=en&lesson=who-may-write", DESKTOP);
     lab.get("lesson-print").click();
-    let paper = || lab.get("hand-out").text();
-    assert!(paper().contains("What will node B do?") && !paper().contains("It decides alone"));
-    assert!(paper().contains("?lesson=who-may-write&step=2"), "{}", paper());
+    let handout = || lab.get("hand-out").text();
+    assert!(handout().contains("What will node B do?") && !handout().contains("It decides alone"));
+    assert!(handout().contains("?lesson=who-may-write&step=2"), "{}", handout());
     lab.get("hand-out-lecturer").click();
-    lab.wait_until("the answers", || paper().contains("It decides alone"));
+    lab.wait_until("the answers", || handout().contains("It decides alone"));
     lab.assert_accessible("a lesson on paper");
     lab.get("hand-out-close").click();
     lab.get("stage").wait();
@@ -224,8 +228,8 @@ fn all_text_in_the_audience_window_is_large_and_unclipped() {
     for (scenario, lang) in sample_every(5, cases) {
         lab.visit(&format!("?lang={lang}&scenario={scenario}&at=14s&hall=last-row"));
         lab.get("hall").wait();
-        lab.wait_until("it is there", || lab.get("hall").text().contains("00:14"));
-        assert!(lab.get("hall-tale").text().chars().count() > 5, "{scenario}, {lang}: what happened is told");
+        lab.wait_until("the start time is reached", || lab.get("hall").text().contains("00:14"));
+        assert!(lab.get("hall-tale").text().chars().count() > 5, "{scenario}, {lang}: the summary is shown");
         let illegible = lab.browser.eval(ILLEGIBLE);
         assert_eq!(illegible, "", "{scenario}, {lang}");
     }

@@ -10,21 +10,21 @@ use ha_lab_test_support::sampling::sample_every;
 use serde_json::{Value, json};
 
 /// Encodes a snapshot as a URL fragment.
-pub fn packed(browser: &Browser, moment: &Value) -> String {
-    let word = browser.eval_async(&format!(
-        "const stream = new Blob([JSON.stringify({moment})]).stream().pipeThrough(new CompressionStream('deflate-raw'));
+pub fn packed(browser: &Browser, snapshot: &Value) -> String {
+    let payload = browser.eval_async(&format!(
+        "const stream = new Blob([JSON.stringify({snapshot})]).stream().pipeThrough(new CompressionStream('deflate-raw'));
          return btoa(String.fromCharCode(...new Uint8Array(await new Response(stream).arrayBuffer())))"
     ));
-    format!("#m=1.{}", word.as_str().expect("a word").replace('+', "-").replace('/', "_").replace('=', ""))
+    format!("#m=1.{}", payload.as_str().expect("a payload").replace('+', "-").replace('/', "_").replace('=', ""))
 }
 
 /// Decodes the snapshot in a link.
 fn unpacked(lab: &Lab, link: &str) -> Value {
-    let Some((_, word)) = link.split_once("#m=1.") else { return Value::Null };
+    let Some((_, payload)) = link.split_once("#m=1.") else { return Value::Null };
     lab.browser.eval_async(&format!(
         "const bytes = new Blob([Uint8Array.from(atob('{}'), letter => letter.charCodeAt())]);
          return await new Response(bytes.stream().pipeThrough(new DecompressionStream('deflate-raw'))).json()",
-        word.replace('-', "+").replace('_', "/")
+        payload.replace('-', "+").replace('_', "/")
     ))
 }
 
@@ -36,7 +36,7 @@ pub fn follow(lab: &Lab, link: &str) -> Value {
 }
 
 fn halab(arguments: &[&str]) -> String {
-    let halab = env::var("HALAB").expect("HALAB is where the command line is: ./dev e2e builds it and says so");
+    let halab = env::var("HALAB").expect("HALAB is the path of halab: run ./dev e2e");
     let run = Command::new(halab).args(arguments).output().expect("halab runs");
     assert!(run.status.success(), "{}", String::from_utf8_lossy(&run.stderr));
     String::from_utf8(run.stdout).expect("text").trim().to_owned()
@@ -47,7 +47,7 @@ fn address(lab: &Lab) -> String {
 }
 
 /// Returns the seed, the log and the machines' states, as the page shows them.
-fn seen(lab: &Lab) -> String {
+fn page_state(lab: &Lab) -> String {
     let text = lab.browser.eval(
         "return document.querySelector('.transport .end').textContent + document.querySelector(\"[data-testid='log']\").textContent \
          + [...document.querySelectorAll(\"[data-testid^='node-']\")].map(node => node.dataset.testid + node.dataset.state)",
@@ -65,18 +65,18 @@ fn a_link_restores_the_same_state_in_another_browser() {
     lab.get("moment-open").click();
     let link = lab.browser.eval("return document.querySelector(\"[data-testid='moment']\").value");
     let link = link.as_str().expect("a link").to_owned();
-    assert!(link.len() < 2_000, "{} letters: {link}", link.len());
+    assert!(link.len() < 2_000, "{} characters: {link}", link.len());
     lab.get("moment-copy").click();
     lab.get("close").click();
     lab.get("dialog").wait_gone();
-    let (clock, before) = (lab.clock(), seen(&lab));
+    let (clock, before) = (lab.clock(), page_state(&lab));
     lab.close();
 
-    let other = Lab::open(&format!("?lang=en{}", &link[link.find('#').expect("a moment")..]), DESKTOP);
-    other.wait_until("the same moment", || (other.clock() - clock).abs() < 0.001);
-    assert_eq!(seen(&other), before);
-    assert!(!other.is_playing(), "it waits to be looked at");
-    assert!(other.browser.find(".notice").is_none(), "the trace is the one that the link promised");
+    let other = Lab::open(&format!("?lang=en{}", &link[link.find('#').expect("a fragment")..]), DESKTOP);
+    other.wait_until("the link's time is restored", || (other.clock() - clock).abs() < 0.001);
+    assert_eq!(page_state(&other), before);
+    assert!(!other.is_playing(), "a link opens paused");
+    assert!(other.browser.find(".notice").is_none(), "the trace matches the link's hash");
     other.close();
 }
 
@@ -87,7 +87,7 @@ fn back_leads_to_the_run_before() {
     lab.get(&format!("kill-{master}")).click();
     lab.pause();
     let clock = lab.clock();
-    lab.wait_until("the address holds the moment", || address(&lab).contains("#m="));
+    lab.wait_until("the address holds the snapshot", || address(&lab).contains("#m="));
     lab.get("scenario-open").click();
     lab.get("preset-split-brain").click();
     lab.get("dialog").wait_gone();
@@ -101,14 +101,16 @@ fn back_leads_to_the_run_before() {
 #[test]
 fn a_changed_address_is_not_overwritten_before_its_event() {
     let lab = Lab::start(DESKTOP);
-    lab.before_each_page("addEventListener('hashchange', (news) => window.hears || news.stopImmediatePropagation())");
+    lab.before_each_page(
+        "addEventListener('hashchange', (event) => window.deliverHashChange || event.stopImmediatePropagation())",
+    );
     lab.visit("?lang=en");
     lab.get("view-numbers").click();
     let saved = || lab.browser.eval("return sessionStorage.getItem('ha-lab.session')");
     let before = saved();
-    lab.wait_until("the page has saved its moment", || saved() != before);
+    lab.wait_until("the page has saved its session", || saved() != before);
     assert_eq!(address(&lab), "?lang=en#numbers");
-    lab.browser.eval("window.hears = true; dispatchEvent(new Event('hashchange'))");
+    lab.browser.eval("window.deliverHashChange = true; dispatchEvent(new Event('hashchange'))");
     lab.get("n-availability").wait();
     lab.close();
 }
@@ -116,19 +118,19 @@ fn a_changed_address_is_not_overwritten_before_its_event() {
 #[test]
 fn the_address_holds_the_snapshot_again_after_leaving_the_calculator() {
     let lab = Lab::open("?scenario=crash&at=3s", DESKTOP);
-    lab.wait_until("the address holds the moment", || address(&lab).contains("#m="));
+    lab.wait_until("the address holds the snapshot", || address(&lab).contains("#m="));
     let before = address(&lab);
     lab.get("view-numbers").click();
     lab.get("n-availability").wait();
     lab.get("view-lab").click();
-    lab.wait_until("it holds the same moment again", || address(&lab) == before);
+    lab.wait_until("the address holds the same snapshot again", || address(&lab) == before);
     lab.close();
 }
 
 #[test]
 fn an_address_can_be_written_by_hand() {
     let lab = Lab::open("?scenario=split-brain&at=12+s&seed=7&lang=zh", DESKTOP);
-    lab.wait_until("the moment that was asked for", || (lab.clock() - 12.0).abs() < 0.001);
+    lab.wait_until("the requested time is reached", || (lab.clock() - 12.0).abs() < 0.001);
     let end = lab.browser.eval("return document.querySelector('.transport .end').textContent");
     assert!(end.as_str().is_some_and(|end| end.contains('7')), "{end}");
     lab.close();
@@ -138,19 +140,20 @@ fn an_address_can_be_written_by_hand() {
 fn a_broken_link_is_explained_and_the_lab_runs() {
     for (query, words) in [("?lang=en#m=1.abc", "a part of it is missing"), ("?lang=en&scenario=nothing", "nothing")] {
         let lab = Lab::open(query, DESKTOP);
-        lab.wait_until("it is said", || {
+        lab.wait_until("the notice is shown", || {
             lab.browser.find(".notice").is_some() && lab.css(".notice").text().contains(words)
         });
-        lab.wait_until("there is a master all the same", || lab.master_now().is_some());
+        lab.wait_until("the lab runs anyway", || lab.master_now().is_some());
         lab.close();
     }
 }
 
 /// Returns a time from the golden trace: just after the first failover, or else five seconds after the first fault.
 fn interesting_time_s(name: &str) -> f64 {
-    let story = fs::read_to_string(repository().join(format!("tests/golden/{name}.txt"))).expect("its story");
+    let transcript = fs::read_to_string(repository().join(format!("tests/golden/{name}.txt")))
+        .expect("the scenario has a golden trace");
     let first = |words: &str, after: f64| {
-        story.lines().filter(|line| line.contains(words)).filter_map(number).find(|at| *at > after)
+        transcript.lines().filter(|line| line.contains(words)).filter_map(number).find(|at| *at > after)
     };
     let fault = first("[plan]", 0.0).unwrap_or_default();
     first("IS MASTER", fault).map_or(fault + 5.0, |at| at + 0.5)
@@ -158,10 +161,10 @@ fn interesting_time_s(name: &str) -> f64 {
 
 /// Asserts that the page reproduces the command line's trace, and that its own link is short.
 fn assert_opens(lab: &Lab, name: &str, link: &str) {
-    let (promised, found) = (unpacked(lab, link), follow(lab, link));
-    assert!(promised["hash"].is_string(), "{name}");
+    let (expected, actual) = (unpacked(lab, link), follow(lab, link));
+    assert!(expected["hash"].is_string(), "{name}");
     for field in ["hash", "at", "did"] {
-        assert_eq!(found[field], promised[field], "{field} of {name}");
+        assert_eq!(actual[field], expected[field], "{field} of {name}");
     }
     assert!(lab.browser.url().len() < 2_000, "{name}");
 }
@@ -183,8 +186,8 @@ fn the_link_of_every_built_in_scenario_opens_to_its_trace() {
 fn thirty_actions_open_to_their_trace_and_a_wrong_hash_is_reported() {
     let lab = Lab::open("?lang=en&at=1s", DESKTOP);
     let action = |n: usize| {
-        let what = ["machine_crash", "restart", "freeze", "thaw"][n % 4];
-        json!([n * 1_913_377 + 1_000_003, { what: { "on": { "node": n / 2 % 5 } } }])
+        let kind = ["machine_crash", "restart", "freeze", "thaw"][n % 4];
+        json!([n * 1_913_377 + 1_000_003, { kind: { "on": { "node": n / 2 % 5 } } }])
     };
     let mut own = json!({
         "moment": 1, "seed": 4_711, "at": 60_000_000, "did": (0..30).map(action).collect::<Value>(),
@@ -197,7 +200,7 @@ fn thirty_actions_open_to_their_trace_and_a_wrong_hash_is_reported() {
     assert_opens(&lab, "thirty actions", &halab(&["link", &packed(&lab.browser, &own)]));
     assert!(lab.browser.find(".notice").is_none());
     own["hash"] = "1".into();
-    assert_eq!(follow(&lab, &packed(&lab.browser, &own))["did"], own["did"], "the same actions are played");
+    assert_eq!(follow(&lab, &packed(&lab.browser, &own))["did"], own["did"], "the same actions are replayed");
     assert!(lab.css(".notice").text().contains("another version of the lab"));
     lab.close();
 }
@@ -240,8 +243,8 @@ fn a_link_and_a_reload_show_what_was_shown() {
 #[test]
 fn numbers_in_addresses_and_lessons_are_parsed_or_reported() {
     let lab = Lab::open("?lang=en&scenario=crash&seed=seven&at=1,500", DESKTOP);
-    let said = lab.css(".notice").text();
-    assert!(said.contains("“seven” is not a number") && said.contains("1500 or 1.5"), "{said}");
+    let notice = lab.css(".notice").text();
+    assert!(notice.contains("“seven” is not a number") && notice.contains("1500 or 1.5"), "{notice}");
     lab.visit("?lang=en&lesson=1-availability");
     lab.get("outage-for").type_text("5000 ms");
     lab.get("outage-after").type_text(" soon");

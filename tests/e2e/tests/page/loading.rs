@@ -4,16 +4,16 @@ use ha_lab_e2e::{DESKTOP, Lab};
 use serde_json::json;
 
 /// Lists how the second part was requested: "fetch" in the background, or "xmlhttprequest" when it was needed at once.
-const ASKED: &str = "return performance.getEntriesByType('resource')
+const REQUESTS: &str = "return performance.getEntriesByType('resource')
     .filter(e => e.name.endsWith('_more.wasm')).map(e => e.initiatorType)";
 
 /// Makes the background fetch of the second part hang.
-const HELD: &str = "
+const HANG_FETCH: &str = "
     const real = window.fetch;
     window.fetch = (what, ...more) => String(what).endsWith('_more.wasm') ? new Promise(() => {}) : real(what, ...more);";
 
 /// Makes the synchronous request for the second part fail.
-const LOST: &str = "
+const FAIL_SYNC_REQUEST: &str = "
     const open = XMLHttpRequest.prototype.open;
     XMLHttpRequest.prototype.open = function (how, what, ...more) { open.call(this, how, what + '.lost', ...more) };";
 
@@ -45,39 +45,39 @@ const KILL_SOON: &str = "
 #[test]
 fn the_first_visit_does_not_wait_for_the_second_part() {
     let lab = Lab::open("?lang=en", DESKTOP);
-    lab.wait_until("the second part is asked for", || lab.browser.eval(ASKED) != json!([]));
+    lab.wait_until("the second part is requested", || lab.browser.eval(REQUESTS) != json!([]));
     // On a busy machine it may be needed while it is still loading, and is then requested again.
-    assert_eq!(lab.browser.eval(ASKED)[0], "fetch", "something in the first part needed it before it was ready");
+    assert_eq!(lab.browser.eval(REQUESTS)[0], "fetch", "something in the first part needed it before it was ready");
     lab.close();
 }
 
 #[test]
 fn the_second_part_is_loaded_at_once_when_it_is_needed() {
     let lab = Lab::start(DESKTOP);
-    lab.before_each_page(HELD);
+    lab.before_each_page(HANG_FETCH);
     lab.before_each_page(WATCH_FIRST_DOWN);
     lab.before_each_page(KILL_SOON);
     lab.browser.goto(&format!("{}?lang=en", lab.url()));
     let master = "0";
-    lab.wait_until("it is down", || lab.machines("[data-state='down']") == [master]);
-    let asked = lab.browser.eval("return window.askedUntilDown");
-    assert_eq!(asked, json!([]), "the first machine can be killed without the second part");
+    lab.wait_until("the master is down", || lab.machines("[data-state='down']") == [master]);
+    let requests = lab.browser.eval("return window.askedUntilDown");
+    assert_eq!(requests, json!([]), "the first machine can be killed without the second part");
     lab.wait_until("another machine is master", || lab.master_now().is_some_and(|now| now != master));
     lab.get("help").click();
     lab.get("dialog").wait();
-    assert_eq!(lab.browser.eval(ASKED), json!(["xmlhttprequest"]));
+    assert_eq!(lab.browser.eval(REQUESTS), json!(["xmlhttprequest"]));
     lab.close();
 }
 
 #[test]
 fn a_missing_second_part_is_reported() {
     let lab = Lab::start(DESKTOP);
-    lab.before_each_page(HELD);
-    lab.before_each_page(LOST);
+    lab.before_each_page(HANG_FETCH);
+    lab.before_each_page(FAIL_SYNC_REQUEST);
     // A failover needs the second part sooner.
     lab.before_each_page(KILL_SOON);
     lab.browser.goto(&format!("{}?lang=en", lab.url()));
-    lab.wait_until("the page says so", || lab.browser.find(".failure[role='alert']").is_some());
+    lab.wait_until("the error is shown", || lab.browser.find(".failure[role='alert']").is_some());
     let text = lab.css(".failure").text();
     assert!(text.contains("did not arrive"), "{text}");
     assert!(text.contains("Try again"), "{text}");
@@ -90,7 +90,7 @@ fn a_program_that_fails_to_load_is_reported() {
         "WebAssembly.compileStreaming = WebAssembly.instantiateStreaming = () => Promise.reject(new TypeError('no way'));",
     );
     lab.browser.goto(&format!("{}?lang=zh", lab.url()));
-    lab.wait_until("the page says so", || lab.browser.find(".failure[role='alert']").is_some());
+    lab.wait_until("the error is shown", || lab.browser.find(".failure[role='alert']").is_some());
     let text = lab.css(".failure").text();
     assert!(text.contains("实验室无法启动") && text.contains("重试"), "{text}");
 }
@@ -104,13 +104,13 @@ fn after_a_panic_the_seed_is_shown_and_a_restart_leads_to_just_before_it() {
     // A failing DOM call causes a real panic.
     lab.browser.eval("Node.prototype.insertBefore = () => { throw new Error('a test') }");
     lab.browser.press(&["?"]);
-    lab.wait_until("the page says so", || lab.browser.find(".failure[role='alert']").is_some());
+    lab.wait_until("the error is shown", || lab.browser.find(".failure[role='alert']").is_some());
     let text = lab.css(".failure").text();
     assert!(text.contains("Seed") && text.contains("saved"), "{text}");
     lab.css(".failure .primary").click();
     lab.wait_until("the page is back", || lab.browser.find("html[data-ready='1'] [data-testid='undo']").is_some());
-    lab.wait_until("the master is dead there, too", || {
+    lab.wait_until("the kill has been replayed", || {
         lab.machines(&format!("[data-testid='node-{master}'][data-state='down']")).len() == 1
     });
-    assert!(lab.clock() > 1.0, "not at the beginning");
+    assert!(lab.clock() > 1.0, "the run resumes shortly before the panic");
 }

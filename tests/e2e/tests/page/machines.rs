@@ -13,7 +13,7 @@ fn a_killed_master_is_restarted_and_comes_back_as_a_standby() {
     lab.wait_until("the old master is a standby", || {
         lab.machines("[data-role='standby'][data-state='up']").contains(&old)
     });
-    assert_eq!(lab.master(), new, "it does not take its place back");
+    assert_eq!(lab.master(), new, "there is no failback");
     lab.close();
 }
 
@@ -23,7 +23,7 @@ fn killing_a_standby_costs_no_availability() {
     let master = lab.master();
     let standby = lab.machines("[data-role='standby']").pop().expect("a standby");
     lab.get(&format!("kill-{standby}")).click();
-    lab.wait_until("it is down", || lab.machines("[data-state='down']").contains(&standby));
+    lab.wait_until("the standby is down", || lab.machines("[data-state='down']").contains(&standby));
     let killed = lab.clock();
     lab.wait_until("five more seconds are over", || lab.clock() > killed + 5.0);
     assert_eq!(lab.master(), master);
@@ -40,6 +40,6 @@ fn a_link_is_cut_and_restored() {
     link.click();
     lab.wait_until("the link is cut", || link.attribute("data-state").as_deref() == Some("cut"));
     link.click();
-    lab.wait_until("the link is mended", || link.attribute("data-state").as_deref() == Some("up"));
+    lab.wait_until("the link is restored", || link.attribute("data-state").as_deref() == Some("up"));
     lab.close();
 }

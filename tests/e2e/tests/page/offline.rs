@@ -22,10 +22,10 @@ struct Host {
 impl Host {
     fn start() -> Self {
         let files = Arc::new(Mutex::new(page_folder()));
-        let now = Arc::clone(&files);
+        let current = Arc::clone(&files);
         let server = Server::start(0, move |request| {
             let path = request.path.strip_prefix("some/lab/")?;
-            folder(now.lock().expect("nobody broke").clone())(Request { path, ..request })
+            folder(current.lock().expect("the lock is not poisoned").clone())(Request { path, ..request })
         });
         Self { server: server.expect("a port"), files }
     }
@@ -34,8 +34,8 @@ impl Host {
         format!("{}some/lab/", self.server.url())
     }
 
-    fn has_now(&self, files: &Path) {
-        files.clone_into(&mut self.files.lock().expect("nobody broke"));
+    fn deploy(&self, files: &Path) {
+        files.clone_into(&mut self.files.lock().expect("the lock is not poisoned"));
     }
 }
 
@@ -101,7 +101,7 @@ impl Drop for Folder {
 const BUILD: &str = "return document.querySelector('meta[name=ha-lab-build]').content";
 
 fn build(lab: &Lab) -> String {
-    lab.browser.eval(BUILD).as_str().expect("it has a build").to_owned()
+    lab.browser.eval(BUILD).as_str().expect("the page has a build ID").to_owned()
 }
 
 /// Returns a copy of the page with every checksum changed, as in a new build.
@@ -114,14 +114,16 @@ fn next_build() -> Folder {
         text.get(..16).filter(|sum| sum.bytes().all(|letter| letter.is_ascii_hexdigit())).map(str::to_owned)
     };
     let page = fs::read_to_string(page_folder().join("index.html")).expect("there is a page");
-    let sums: BTreeSet<_> = page.match_indices(['-', '"']).filter_map(|(at, _)| checksum(&page[at + 1..])).collect();
-    let turned =
-        |text: String| sums.iter().fold(text, |text, sum| text.replace(sum, &sum.chars().rev().collect::<String>()));
+    let checksums: BTreeSet<_> =
+        page.match_indices(['-', '"']).filter_map(|(at, _)| checksum(&page[at + 1..])).collect();
+    let rehash = |text: String| {
+        checksums.iter().fold(text, |text, sum| text.replace(sum, &sum.chars().rev().collect::<String>()))
+    };
     for file in &files {
-        let to = next.0.join(turned(name(file)));
+        let to = next.0.join(rehash(name(file)));
         match fs::read_to_string(file) {
-            Ok(text) => fs::write(to, turned(text)).expect("it can be written"),
-            Err(_) => drop(fs::copy(file, to).expect("it can be copied")),
+            Ok(text) => fs::write(to, rehash(text)).expect("the file can be written"),
+            Err(_) => drop(fs::copy(file, to).expect("the file can be copied")),
         }
     }
     next
@@ -134,8 +136,10 @@ fn visit(lab: &Lab, address: &str) {
     });
 }
 
-fn wait_until_kept(lab: &Lab) {
-    lab.wait_until("the page is kept", || lab.browser.eval("return !!navigator.serviceWorker.controller") == true);
+fn wait_until_cached(lab: &Lab) {
+    lab.wait_until("the service worker is active", || {
+        lab.browser.eval("return !!navigator.serviceWorker.controller") == true
+    });
 }
 
 fn kill_the_master(lab: &Lab) {
@@ -160,15 +164,15 @@ fn tabs(lab: &Lab) -> Vec<Value> {
 }
 
 fn go_to_tab(lab: &Lab, tab: &Value) {
-    lab.browser.command("POST", "/window", &json!({ "handle": tab })).expect("it is open");
+    lab.browser.command("POST", "/window", &json!({ "handle": tab })).expect("the tab is open");
 }
 
 #[test]
-fn after_a_visit_the_lab_needs_no_host() {
+fn after_one_visit_the_lab_works_offline() {
     let (lab, host) = (Lab::start(DESKTOP), Host::start());
     let url = host.url();
     visit(&lab, &format!("{url}?lang=en"));
-    wait_until_kept(&lab);
+    wait_until_cached(&lab);
     drop(host);
     for query in ["?lang=en", "index.html?lang=en&scenario=crash"] {
         visit(&lab, &format!("{url}{query}"));
@@ -189,29 +193,29 @@ fn after_a_visit_the_lab_needs_no_host() {
 }
 
 #[test]
-fn a_new_build_waits_until_it_is_wanted_and_is_never_mixed_with_the_old_one() {
+fn a_new_build_waits_for_consent_and_is_never_mixed_with_the_old_one() {
     let (lab, host, next) = (Lab::start(DESKTOP), Host::start(), next_build());
     let url = format!("{}?lang=en", host.url());
     visit(&lab, &url);
-    wait_until_kept(&lab);
+    wait_until_cached(&lab);
     let old = build(&lab);
-    host.has_now(&next.0);
+    host.deploy(&next.0);
 
     lab.browser.command("POST", "/window/new", &json!({ "type": "tab" })).expect("another tab");
     let [first, second] = tabs(&lab).try_into().expect("two tabs");
     go_to_tab(&lab, &second);
     visit(&lab, &url);
-    assert_eq!(build(&lab), old, "nobody has asked for the new one");
+    assert_eq!(build(&lab), old, "the update has not been accepted yet");
     lab.get("renewal").wait();
     lab.shot("renewal");
     lab.pause();
     let before = lab.clock();
     lab.get("renew").click();
-    lab.wait_until("the new one is there", || {
+    lab.wait_until("the new build has loaded", || {
         lab.browser.find("html[data-ready='1']:not([data-part]) [data-testid='clock']").is_some() && build(&lab) != old
     });
     // A fresh run would be playing.
-    lab.wait_until("it goes on where the old one was", || !lab.is_playing() && (lab.clock() - before).abs() < 3.0);
+    lab.wait_until("the session is restored", || !lab.is_playing() && (lab.clock() - before).abs() < 3.0);
     assert!(!lab.get("renewal").is_shown());
     simulate_years(&lab);
 
@@ -226,12 +230,12 @@ fn a_new_build_waits_until_it_is_wanted_and_is_never_mixed_with_the_old_one() {
 fn a_new_build_takes_over_once_no_page_is_open() {
     let (lab, host, next) = (Lab::start(DESKTOP), Host::start(), next_build());
     visit(&lab, &host.url());
-    wait_until_kept(&lab);
+    wait_until_cached(&lab);
     let old = build(&lab);
-    host.has_now(&next.0);
+    host.deploy(&next.0);
     visit(&lab, &host.url());
     lab.get("renewal").wait();
-    lab.wait_until("the new one has taken over", || {
+    lab.wait_until("the new build has taken over", || {
         lab.browser.close_all_pages();
         thread::sleep(std::time::Duration::from_secs(1));
         visit(&lab, &host.url());
@@ -244,13 +248,13 @@ fn a_new_build_takes_over_once_no_page_is_open() {
 fn another_page_at_the_same_address_replaces_the_offline_copy() {
     let (lab, host, other) = (Lab::start(DESKTOP), Host::start(), Folder::new("other"));
     visit(&lab, &host.url());
-    wait_until_kept(&lab);
+    wait_until_cached(&lab);
     fs::write(other.0.join("index.html"), "<!doctype html><title>Another page</title>").expect("a page");
-    host.has_now(&other.0);
+    host.deploy(&other.0);
     lab.browser.goto(&host.url());
     assert_eq!(lab.browser.eval("return document.title"), "Another page");
     lab.browser.goto(&host.url());
-    lab.wait_until("nothing is left of it", || lab.browser.eval_async(STORED) == 0);
+    lab.wait_until("the offline copy is removed", || lab.browser.eval_async(STORED) == 0);
 }
 
 /// Counts service workers and caches.
@@ -261,7 +265,7 @@ fn an_http_error_keeps_the_offline_copy_unless_the_lab_is_gone() {
     let (lab, host) = (Lab::start(DESKTOP), Host::start());
     let proxy = Proxy::start(&host);
     visit(&lab, &proxy.url);
-    wait_until_kept(&lab);
+    wait_until_cached(&lab);
     let title = |status: u16| {
         proxy.status.store(status, Ordering::Relaxed);
         lab.browser.goto(&proxy.url);
@@ -277,7 +281,7 @@ fn an_http_error_keeps_the_offline_copy_unless_the_lab_is_gone() {
         assert_eq!(lab.browser.eval_async(STORED), 2, "{challenge}");
     }
     lab.wait_until("the lab is gone", || title(404) == "404");
-    lab.wait_until("nothing is left of it", || lab.browser.eval_async(STORED) == 0);
+    lab.wait_until("the offline copy is removed", || lab.browser.eval_async(STORED) == 0);
 }
 
 #[test]
@@ -285,8 +289,8 @@ fn an_embedded_lab_registers_no_service_worker_or_manifest() {
     let (lab, host) = (Lab::start(FRAME), Host::start());
     visit(&lab, &format!("{}?embed", host.url()));
     thread::sleep(std::time::Duration::from_secs(1));
-    let asked = "return (await navigator.serviceWorker.getRegistrations()).length + document.querySelectorAll('[rel=manifest]').length";
-    assert_eq!(lab.browser.eval_async(asked), 0);
+    let count = "return (await navigator.serviceWorker.getRegistrations()).length + document.querySelectorAll('[rel=manifest]').length";
+    assert_eq!(lab.browser.eval_async(count), 0);
     lab.close();
 }
 
@@ -294,7 +298,7 @@ fn an_embedded_lab_registers_no_service_worker_or_manifest() {
 fn the_lab_can_be_installed() {
     let (lab, host) = (Lab::start(DESKTOP), Host::start());
     visit(&lab, &host.url());
-    wait_until_kept(&lab);
+    wait_until_cached(&lab);
     if lab.browser.is_firefox() {
         // Desktop Firefox can't install web apps.
         return;
@@ -308,36 +312,35 @@ fn the_lab_can_be_installed() {
 
 /// Opens the single-file page from a disk, without a network. `before` runs before the page's scripts.
 fn from_a_disk(before: &str) -> (Lab, Folder) {
-    let file =
-        env::var("HA_LAB_SINGLE").expect("HA_LAB_SINGLE is the page as one file: ./dev e2e makes it and says so");
-    let (lab, stick) = (Lab::start(DESKTOP), Folder::new("stick"));
-    let page = fs::read_to_string(file).expect("it can be read");
-    let copy = stick.0.join("ha-lab.html");
+    let file = env::var("HA_LAB_SINGLE").expect("HA_LAB_SINGLE is the path of the single-file page: run ./dev e2e");
+    let (lab, folder) = (Lab::start(DESKTOP), Folder::new("stick"));
+    let page = fs::read_to_string(file).expect("the file can be read");
+    let copy = folder.0.join("ha-lab.html");
     fs::write(&copy, page.replacen("<head>", &format!("<head><script>{{{before}}}</script>"), 1))
-        .expect("there is room");
+        .expect("the file can be written");
     if !lab.browser.is_firefox() {
         lab.browser.chromium("Network.enable", &json!({}));
-        let nothing = json!({ "offline": true, "latency": 0, "downloadThroughput": 0, "uploadThroughput": 0 });
-        lab.browser.chromium("Network.emulateNetworkConditions", &nothing);
+        let offline = json!({ "offline": true, "latency": 0, "downloadThroughput": 0, "uploadThroughput": 0 });
+        lab.browser.chromium("Network.emulateNetworkConditions", &offline);
     }
     lab.browser.goto(&format!("file://{}?lang=en", copy.display()));
-    (lab, stick)
+    (lab, folder)
 }
 
 #[test]
 fn one_file_on_a_disk_is_the_whole_lab() {
-    let (lab, _stick) = from_a_disk(
+    let (lab, _folder) = from_a_disk(
         "const real = Worker; window.workers = 0; window.Worker = function (...all) { workers++; return new real(...all) }",
     );
     kill_the_master(&lab);
-    lab.css(".term").wait(); // What other pages fetch is in the file.
+    lab.css(".term").wait(); // The glossary is embedded in the file.
     lab.pause();
     let (before, address) = (lab.clock(), lab.browser.url());
     assert!(address.starts_with("file://") && address.contains(".html?lang=en#m="), "{address}");
     visit(&lab, &address);
-    assert!((lab.clock() - before).abs() < 0.2, "a reload goes on there");
+    assert!((lab.clock() - before).abs() < 0.2, "a reload resumes at the same time");
     simulate_years(&lab);
-    assert!(lab.browser.eval("return workers").as_u64() > Some(0), "in workers");
+    assert!(lab.browser.eval("return workers").as_u64() > Some(0), "the years ran in workers");
     lab.close();
 }
 
@@ -346,13 +349,13 @@ fn without_workers_the_page_simulates_on_its_main_thread() {
     let refused = "window.Worker = function () { throw new DOMException('no workers here', 'SecurityError') };";
     let dead = "const real = Worker; window.Worker = function () { return new real('data:,nonsense(') };";
     for workers in [refused, dead] {
-        let (lab, _stick) = from_a_disk(&format!(
+        let (lab, _folder) = from_a_disk(&format!(
             "{workers}
              window.longest = 0;
              let last = performance.now();
              setInterval(() => {{ const now = performance.now(); longest = Math.max(longest, now - last); last = now }}, 10);"
         ));
-        lab.wait_until("it is ready", || lab.browser.find("html[data-ready='1']:not([data-part])").is_some());
+        lab.wait_until("the page is ready", || lab.browser.find("html[data-ready='1']:not([data-part])").is_some());
         lab.pause();
         lab.browser.eval("window.longest = 0");
         lab.get("y-open").click();
@@ -364,8 +367,8 @@ fn without_workers_the_page_simulates_on_its_main_thread() {
 }
 
 #[test]
-fn a_browser_that_cannot_unpack_the_file_is_told_so() {
-    let (lab, _stick) = from_a_disk("delete window.DecompressionStream");
+fn a_browser_that_cannot_unpack_the_file_shows_an_error() {
+    let (lab, _folder) = from_a_disk("delete window.DecompressionStream");
     lab.css(".failure[role='alert']").wait();
     assert!(lab.css(".failure").text().contains("too old to unpack"));
 }

@@ -13,14 +13,18 @@ fn open(lab: &Lab, preset: &str) {
 fn a_pool_warns_before_it_breaks_and_a_node_can_be_drained() {
     let lab = Lab::open("?lang=en", DESKTOP);
     open(&lab, "overload-cascade");
-    lab.wait_until("the pool is tight", || lab.get("pressure").is_shown());
+    lab.wait_until("the overload warning is shown", || lab.get("pressure").is_shown());
     assert!(lab.get("node-6").text().contains("one less"), "{}", lab.get("node-6").text());
     lab.get("drain-1").click();
-    lab.wait_until("it drains", || lab.get("node-1").attribute("data-standing").as_deref() == Some("draining"));
+    lab.wait_until("the node is draining", || {
+        lab.get("node-1").attribute("data-standing").as_deref() == Some("draining")
+    });
     lab.shot("pool-draining");
     lab.assert_accessible("a pool");
     lab.get("ready-1").click();
-    lab.wait_until("it is used again", || lab.get("node-1").attribute("data-standing").as_deref() == Some("in"));
+    lab.wait_until("the node is back in rotation", || {
+        lab.get("node-1").attribute("data-standing").as_deref() == Some("in")
+    });
     lab.get("kill-0").click();
     lab.wait_until("the balancer notices", || lab.get("node-0").attribute("data-standing").as_deref() == Some("out"));
     lab.shot("pool-one-less");
@@ -29,7 +33,7 @@ fn a_pool_warns_before_it_breaks_and_a_node_can_be_drained() {
 }
 
 #[test]
-fn a_pool_fits_a_phone_and_speaks_chinese() {
+fn a_pool_fits_a_phone_in_chinese() {
     let lab = Lab::open("?lang=zh", PHONE);
     open(&lab, "pool-crash");
     lab.wait_until("the load is known", || lab.get("node-5").text().contains("利用率"));

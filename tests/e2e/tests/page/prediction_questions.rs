@@ -5,24 +5,24 @@ use ha_lab_e2e::{DESKTOP, Lab, PHONE};
 use serde_json::json;
 
 /// Waits for the run's answer, and returns it.
-fn came(lab: &Lab) -> String {
+fn wait_for_answer(lab: &Lab) -> String {
     lab.wait_until("the run has the answer", || lab.browser.find("[data-testid='came'] .l-came").is_some());
     lab.get("came").text()
 }
 
 /// Drags the mouse through points, given as fractions of the field from its top left.
-fn draw(browser: &Browser, places: &[(f64, f64)]) {
-    let paper = browser.eval(
+fn draw(browser: &Browser, points: &[(f64, f64)]) {
+    let field = browser.eval(
         "const r = document.querySelector(\"[data-testid='curve-field']\").getBoundingClientRect();
          return [r.left, r.top, r.width, r.height]",
     );
-    let side = |at: usize| paper[at].as_f64().expect("a length");
-    let mv = |&(x, y): &(f64, f64)| {
+    let side = |index: usize| field[index].as_f64().expect("a length");
+    let move_to = |&(x, y): &(f64, f64)| {
         let [x, y] = [side(0) + x * side(2), side(1) + y * side(3)].map(|pixel| pixel as i64);
         json!({"type": "pointerMove", "duration": 30, "origin": "viewport", "x": x, "y": y})
     };
-    let mut actions = vec![mv(&places[0]), json!({"type": "pointerDown", "button": 0})];
-    actions.extend(places[1..].iter().map(mv));
+    let mut actions = vec![move_to(&points[0]), json!({"type": "pointerDown", "button": 0})];
+    actions.extend(points[1..].iter().map(move_to));
     actions.push(json!({"type": "pointerUp", "button": 0}));
     let pointer = json!({"type": "pointer", "id": "mouse", "actions": actions});
     browser.command("POST", "/actions", &json!({ "actions": [pointer] })).expect("a mouse");
@@ -34,21 +34,21 @@ fn the_next_leader_is_picked_on_the_stage_and_the_run_answers() {
     lab.get("pick-2").wait();
     lab.assert_accessible("machines to choose from");
     lab.get("pick-2").click();
-    lab.wait_until("the answer stands, and the run goes on", || lab.is_playing() && lab.get("chosen").is_shown());
+    lab.wait_until("the answer is recorded and the run continues", || lab.is_playing() && lab.get("chosen").is_shown());
     lab.get("lesson-next").click();
-    let came = came(&lab);
+    let answer = wait_for_answer(&lab);
     let leaders = lab.machines("[data-role='leader'][data-state='up']");
-    let [leader] = &leaders[..] else { panic!("one leads: {leaders:?}") };
+    let [leader] = &leaders[..] else { panic!("expected one leader: {leaders:?}") };
     let name = char::from(b'A' + leader.parse::<u8>().expect("a number"));
-    assert!(came.contains(&format!("You said C. In this run it was {name}.")), "{came}");
-    assert!(came.contains("loses patience"), "{came}");
+    assert!(answer.contains(&format!("You said C. In this run it was {name}.")), "{answer}");
+    assert!(answer.contains("loses patience"), "{answer}");
     assert!((lab.clock() - 20.0).abs() < 0.001);
     lab.assert_accessible("an answer of the run");
     lab.browser.eval("window.isOld = true; location.reload()");
     lab.wait_until("a reload", || {
         lab.browser.eval("return !window.isOld && document.readyState === 'complete'") == true
     });
-    assert_eq!(self::came(&lab), came, "a reload does not ask again");
+    assert_eq!(wait_for_answer(&lab), answer, "a reload does not ask again");
     assert!((lab.clock() - 20.0).abs() < 0.001);
     lab.get("lesson-next").click();
     lab.wait_until("the next section", || lab.get("lesson-step").text().starts_with("Step 2"));
@@ -62,15 +62,15 @@ fn the_keyboard_picks_a_machine_and_the_answer_can_be_changed() {
     lab.get("pick-0").wait();
     lab.browser.eval("document.querySelector(\"[data-testid='pick-0']\").focus()");
     lab.browser.press(&[key::RIGHT, key::ENTER]);
-    lab.wait_until("it stands", || lab.get("chosen").is_shown());
+    lab.wait_until("the answer is recorded", || lab.get("chosen").is_shown());
     lab.browser.press(&[key::PAGE_DOWN]);
-    assert!(came(&lab).contains("You said B. In this run it was nobody."));
+    assert!(wait_for_answer(&lab).contains("You said B. In this run it was nobody."));
     lab.get("answer-again").click();
     lab.get("pick-1").wait();
     assert!((lab.clock() - 11.5).abs() < 0.001, "the run is back at the question");
     lab.get("choice-D").click();
     lab.get("lesson-next").click();
-    assert!(came(&lab).contains("You said nobody, and so it was."));
+    assert!(wait_for_answer(&lab).contains("You said nobody, and so it was."));
     lab.close();
 }
 
@@ -85,9 +85,9 @@ fn a_line_is_drawn_and_the_run_draws_its_own_over_it() {
     lab.get("see").click();
     lab.wait_until("the run draws", || lab.is_playing() && lab.get("real-curve").is_shown());
     lab.get("lesson-next").click();
-    let came = came(&lab);
-    assert!(came.contains("You expected 5 s of outage; it lasted 1"), "{came}");
-    assert!(came.contains("earlier than you drew"), "{came}");
+    let answer = wait_for_answer(&lab);
+    assert!(answer.contains("You expected 5 s of outage; it lasted 1"), "{answer}");
+    assert!(answer.contains("earlier than you drew"), "{answer}");
     lab.get("lang").click();
     lab.wait_until("the same in the other language", || {
         lab.get("came").text().contains("你以为会中断 5 秒，实际中断了")
@@ -104,15 +104,15 @@ fn keys_and_numbers_draw_as_well() {
     let mut keys = vec![key::RIGHT; 4];
     keys.extend([key::UP; 10]);
     lab.browser.press(&keys);
-    lab.wait_until("it is over after 4 s", || input(&lab, "outage-for") == "4");
+    lab.wait_until("the drawn outage lasts 4 s", || input(&lab, "outage-for") == "4");
     lab.browser.eval("document.querySelector(\"[data-testid='outage-for']\").select()");
     lab.get("outage-for").type_text("9");
-    lab.wait_until("it is over after 9 s", || {
+    lab.wait_until("the drawn outage lasts 9 s", || {
         lab.get("curve-field").attribute("aria-valuenow").as_deref() == Some("0") && input(&lab, "outage-for") == "9"
     });
     lab.get("see").click();
     lab.get("lesson-next").click();
-    assert!(came(&lab).contains("You expected it to be over after 9 s; it took 18"));
+    assert!(wait_for_answer(&lab).contains("You expected it to be over after 9 s; it took 18"));
     lab.assert_fits_the_width();
     lab.close();
 }

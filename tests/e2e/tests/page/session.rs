@@ -9,7 +9,7 @@ fn is_down(lab: &Lab, node: &str) -> bool {
 }
 
 /// Kills the master and waits for the failover. Returns the killed machine.
-fn failed_over(lab: &Lab) -> String {
+fn fail_over(lab: &Lab) -> String {
     let master = lab.master();
     lab.get(&format!("kill-{master}")).click();
     lab.wait_until("another machine is master", || lab.master_now().is_some_and(|now| now != master));
@@ -19,19 +19,21 @@ fn failed_over(lab: &Lab) -> String {
 #[test]
 fn a_reload_resumes_the_run() {
     let lab = Lab::open("?lang=en", DESKTOP);
-    let killed = failed_over(&lab);
+    let killed = fail_over(&lab);
     let before = lab.clock();
     lab.visit("?lang=en");
-    lab.wait_until("the same machine is down, and time goes on", || is_down(&lab, &killed) && lab.clock() > before);
+    lab.wait_until("the same machine is down, and the clock advances", || {
+        is_down(&lab, &killed) && lab.clock() > before
+    });
     assert!(lab.is_playing());
 
     lab.pause();
     let paused = lab.clock();
     lab.visit("?lang=en");
-    lab.wait_until("the same moment is back", || (lab.clock() - paused).abs() < 0.001);
-    assert!(!lab.is_playing(), "it stood still before");
+    lab.wait_until("the same time is restored", || (lab.clock() - paused).abs() < 0.001);
+    assert!(!lab.is_playing(), "the lab stays paused");
     lab.get("undo").click();
-    lab.wait_until("what was done before the reload is undone", || !is_down(&lab, &killed));
+    lab.wait_until("the kill from before the reload is undone", || !is_down(&lab, &killed));
     lab.close();
 }
 
@@ -40,29 +42,29 @@ fn the_address_follows_after_a_reload_as_well() {
     let lab = Lab::open("?lang=en", DESKTOP);
     let hash = || lab.browser.eval("return location.hash").as_str().unwrap_or_default().to_owned();
     lab.pause();
-    lab.wait_until("the address holds the moment", || hash().starts_with("#m="));
+    lab.wait_until("the address holds the snapshot", || hash().starts_with("#m="));
     let before = hash();
     lab.browser.eval("window.isOld = true; location.reload()");
     let is_new = "return !window.isOld && document.documentElement.dataset.ready === '1'";
-    lab.wait_until("the page is there again", || lab.browser.eval(is_new) == true);
+    lab.wait_until("the page has reloaded", || lab.browser.eval(is_new) == true);
     lab.get(&format!("kill-{}", lab.master())).click();
-    lab.wait_until("the address has what was done since", || hash().starts_with("#m=") && hash() != before);
+    lab.wait_until("the address includes the new action", || hash().starts_with("#m=") && hash() != before);
     lab.close();
 }
 
 #[test]
 fn each_tab_has_a_session_of_its_own() {
     let lab = Lab::open("?lang=en", DESKTOP);
-    let killed = failed_over(&lab);
+    let killed = fail_over(&lab);
     lab.pause();
     let (first, before) = (lab.browser.command("GET", "/window", &Value::Null).expect("a tab"), lab.clock());
 
     let tab = lab.browser.command("POST", "/window/new", &json!({"type": "tab"})).expect("another tab");
-    let go_to = |tab: &Value| lab.browser.command("POST", "/window", &json!({"handle": tab})).expect("it is open");
+    let go_to = |tab: &Value| lab.browser.command("POST", "/window", &json!({"handle": tab})).expect("the tab is open");
     go_to(&tab["handle"]);
     lab.visit("?lang=en");
-    assert!(!is_down(&lab, &killed), "nobody has killed anything in this tab");
-    lab.wait_until("there is some past", || lab.clock() > 1.0);
+    assert!(!is_down(&lab, &killed), "the new tab has a new session");
+    lab.wait_until("the clock has advanced", || lab.clock() > 1.0);
     lab.visit("?lang=en");
 
     go_to(&first);
@@ -84,7 +86,7 @@ fn a_session_saved_by_an_older_release_opens() {
         json!(old)
     ));
     lab.visit("?lang=en");
-    lab.wait_until("it is at the moment that was kept", || lab.clock() >= 31.234);
+    lab.wait_until("the saved time is restored", || lab.clock() >= 31.234);
     assert_eq!(
         lab.browser.eval("return document.querySelector('.transport .end').textContent.includes('271828')"),
         true
@@ -98,18 +100,18 @@ fn a_storage_failure_is_reported_once() {
     lab.before_each_page("Storage.prototype.setItem = () => { throw new DOMException('full', 'QuotaExceededError') };");
     lab.visit("?lang=en");
     // A notice disappears after a few seconds, possibly between two commands.
-    let said =
+    let has_notice =
         || lab.browser.eval("return document.querySelector('.notice')?.innerText.includes('keeps nothing')") == true;
-    lab.wait_until("the page says so", said);
+    lab.wait_until("the error is shown", has_notice);
     lab.browser.eval("document.querySelector('.notice button')?.click()");
     lab.css(".notice").wait_gone();
     let clock = lab.clock();
     lab.wait_until("time for another try to save has passed", || lab.clock() > clock + 5.0);
-    assert!(!said(), "once is enough");
+    assert!(!has_notice(), "the notice appears only once");
     // A failing DOM call causes a real panic.
     lab.browser.eval("Node.prototype.insertBefore = () => { throw new Error('a test') }");
     lab.browser.press(&["?"]);
-    lab.wait_until("the page says so", || lab.browser.find(".failure[role='alert']").is_some());
+    lab.wait_until("the error is shown", || lab.browser.find(".failure[role='alert']").is_some());
     let text = lab.css(".failure").text();
     assert!(text.contains("could not be saved") && !text.contains("are saved"), "{text}");
 }
@@ -150,28 +152,28 @@ fn a_long_run_keeps_elements_and_memory_bounded() {
          }",
     );
     lab.visit("?lang=en");
-    let given = |name: &str| std::env::var(name).ok();
+    let variable = |name: &str| std::env::var(name).ok();
     let hours: f64 =
-        given("HA_LAB_HOURS").map_or(sample_or(0.25, 1.0), |hours| hours.parse().expect("a number of hours"));
-    let scenario = given("HA_LAB_SCENARIO").unwrap_or_else(|| "random-failures".to_owned());
+        variable("HA_LAB_HOURS").map_or(sample_or(0.25, 1.0), |hours| hours.parse().expect("a number of hours"));
+    let scenario = variable("HA_LAB_SCENARIO").unwrap_or_else(|| "random-failures".to_owned());
     lab.get("scenario-open").click();
     lab.get(&format!("preset-{scenario}")).click();
     lab.get("dialog").wait_gone();
     lab.choose("speed", 18);
     let elements = || lab.browser.eval("return document.querySelectorAll('*').length").as_u64().expect("a number");
     let memory = || lab.browser.eval("return window.memoryOfTheLab.buffer.byteLength").as_u64().expect("a number");
-    let begun = std::time::Instant::now();
-    let mut most = 0;
+    let start = std::time::Instant::now();
+    let mut max_elements = 0;
     for step in 1..=10 {
         let to_s = hours * 360.0 * f64::from(step);
         while lab.clock() < to_s {
             std::thread::sleep(std::time::Duration::from_millis(500));
         }
-        most = most.max(elements());
-        let (mib, took) = (memory() >> 20, begun.elapsed().as_secs_f64());
-        println!("{scenario}, {:.2} h: {} elements, {mib} MiB, {:.0}×", to_s / 3_600.0, elements(), to_s / took);
+        max_elements = max_elements.max(elements());
+        let (mib, elapsed_s) = (memory() >> 20, start.elapsed().as_secs_f64());
+        println!("{scenario}, {:.2} h: {} elements, {mib} MiB, {:.0}×", to_s / 3_600.0, elements(), to_s / elapsed_s);
     }
-    assert!(most < 2_500, "{most} elements");
+    assert!(max_elements < 2_500, "{max_elements} elements");
     assert!(memory() < 200 << 20, "{} MiB", memory() >> 20);
     lab.close();
 }

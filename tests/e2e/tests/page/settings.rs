@@ -11,7 +11,7 @@ pub fn set(lab: &Lab, field: &str, value: &str) {
     ));
 }
 
-fn is_off(lab: &Lab, test: &str) -> bool {
+fn is_disabled(lab: &Lab, test: &str) -> bool {
     lab.get(test).attribute("disabled").is_some()
 }
 
@@ -49,8 +49,8 @@ fn applied_settings_keep_manual_actions_and_list_the_dropped_ones() {
     lab.get(&format!("kill-{other}")).click();
     lab.wait_until("another one is down", || is_down(&other));
     apply("1");
-    let said = lab.css(".notice").text();
-    assert!(said.contains("Left out") && said.contains("Crash"), "{said}");
+    let message = lab.css(".notice").text();
+    assert!(message.contains("Left out") && message.contains("Crash"), "{message}");
     lab.close();
 }
 
@@ -59,14 +59,14 @@ fn an_invalid_value_is_reported_at_its_field_and_not_applied() {
     let lab = Lab::open("?lang=en", DESKTOP);
     lab.get("settings-open").click();
     lab.get("apply").wait();
-    for wrong in ["9", "-1", "1.5", "many", ""] {
-        set(&lab, "-system-master_standby-standbys", wrong);
-        lab.wait_until("it cannot be applied", || is_off(&lab, "apply"));
-        let said = lab.css("#-system-master_standby-standbys-wrong").text();
-        assert!(!said.is_empty(), "'{wrong}' is wrong, and nothing says so");
+    for invalid in ["9", "-1", "1.5", "many", ""] {
+        set(&lab, "-system-master_standby-standbys", invalid);
+        lab.wait_until("Apply is disabled", || is_disabled(&lab, "apply"));
+        let message = lab.css("#-system-master_standby-standbys-wrong").text();
+        assert!(!message.is_empty(), "'{invalid}' is invalid, but no error is shown");
     }
     set(&lab, "-system-master_standby-standbys", "1");
-    lab.wait_until("it can be applied again", || !is_off(&lab, "apply"));
+    lab.wait_until("Apply is enabled", || !is_disabled(&lab, "apply"));
     lab.get("close").click();
     assert_eq!(lab.machines("[data-role='standby']").len(), 2);
     lab.close();
@@ -90,17 +90,17 @@ fn a_fault_added_to_the_schedule_happens() {
     lab.get("add/faults/scheduled").click();
     let entry = lab.get("entry/faults/scheduled/0");
     lab.wait_until("the new entry is open", || entry.attribute("aria-expanded").as_deref() == Some("true"));
-    lab.wait_until("the keyboard is at it", || {
+    lab.wait_until("the entry has the focus", || {
         lab.browser.eval("return document.activeElement.id") == "item-faults-scheduled-0"
     });
     lab.assert_accessible("an entry of a schedule");
     choose(&lab, "-faults-scheduled-0-do", "Crash the machine");
     choose(&lab, "-faults-scheduled-0-do-machine_crash-on", "Node C");
     set(&lab, "-faults-scheduled-0-at_us", "soon");
-    lab.wait_until("it cannot be applied", || is_off(&lab, "apply"));
+    lab.wait_until("Apply is disabled", || is_disabled(&lab, "apply"));
     assert!(lab.css("#-faults-scheduled-0-at_us-wrong").text().contains("a number from 0 to"));
     set(&lab, "-faults-scheduled-0-at_us", "2");
-    lab.wait_until("it can be applied again", || !is_off(&lab, "apply"));
+    lab.wait_until("Apply is enabled", || !is_disabled(&lab, "apply"));
     assert!(entry.text().contains("Crash the machine: Node C"), "{}", entry.text());
     lab.get("apply").click();
     lab.wait_until("the machine crashed by itself", || lab.machines("[data-state='down']").len() == 1);
@@ -116,7 +116,7 @@ fn a_zone_is_added_and_removed() {
     lab.get("page-Machines and network").click();
     lab.get("add/network/zones").click();
     lab.css("#-network-zones-0 button").wait().click();
-    lab.wait_until("the machine is in it", || {
+    lab.wait_until("the machine is in the zone", || {
         lab.css("#-network-zones-0 button").attribute("aria-pressed").as_deref() == Some("true")
     });
     lab.assert_fits_the_width();
@@ -139,7 +139,7 @@ fn a_preset_replaces_the_settings() {
     lab.get("page-Real systems").click();
     lab.get("timing-redis-sentinel").wait();
     lab.css("[data-testid='timing-redis-sentinel'] button").click();
-    lab.wait_until("it is marked as in use", || {
+    lab.wait_until("the preset is marked as in use", || {
         lab.css("[data-testid='timing-redis-sentinel'] button").attribute("aria-pressed").as_deref() == Some("true")
     });
     let replaced = lab.get("timing-replaced").text();

@@ -12,14 +12,14 @@ fn a_snapshot_is_shared_as_a_qr_code_a_figure_and_a_printout() {
     let lab = Lab::open("?scenario=crash&at=12s&lang=en", DESKTOP);
     lab.get("moment-open").click();
     lab.get("code").wait();
-    lab.assert_accessible("a moment to share");
+    lab.assert_accessible("the share dialog");
     let loaded = "return document.querySelector(\"[data-testid='figure']\").naturalWidth";
-    for what in ["anatomy", "diagram", "numbers", "spacetime", "stage"] {
-        lab.get(&format!("figure-{what}")).click();
+    for kind in ["anatomy", "diagram", "numbers", "spacetime", "stage"] {
+        lab.get(&format!("figure-{kind}")).click();
         let name = || lab.get("save-svg").attribute("download").unwrap_or_default();
-        lab.wait_until("the file is called after it", || name().contains(&format!("-crash-{what}-12.000s.svg")));
-        lab.wait_until("it is a picture", || lab.browser.eval(loaded) == 960);
-        lab.shot(&format!("share-{what}"));
+        lab.wait_until("the file is named after the figure", || name().contains(&format!("-crash-{kind}-12.000s.svg")));
+        lab.wait_until("the image has loaded", || lab.browser.eval(loaded) == 960);
+        lab.shot(&format!("share-{kind}"));
     }
     lab.browser.eval(SAVED);
     lab.get("save-png").click();
@@ -51,13 +51,13 @@ fn machines_can_be_named() {
     let typed = "const field = document.getElementById('-machines-names-0-name'); field.value = '<b>db</b>'; \
                  field.dispatchEvent(new Event('input', { bubbles: true }))";
     lab.browser.eval(typed);
-    lab.wait_until("the draft has it", || lab.get("entry/machines/names/0").text().contains("<b>db</b>"));
+    lab.wait_until("the draft has the name", || lab.get("entry/machines/names/0").text().contains("<b>db</b>"));
     lab.get("apply").click();
     lab.get("dialog").wait_gone();
     let master = lab.master();
-    lab.wait_until("the stage has it", || lab.get(&format!("node-{master}")).text().contains("<b>db</b>"));
+    lab.wait_until("the stage shows the name", || lab.get(&format!("node-{master}")).text().contains("<b>db</b>"));
     lab.get(&format!("kill-{master}")).click();
-    lab.wait_until("the log has it", || lab.get("log").text().contains("<b>db</b>"));
+    lab.wait_until("the log shows the name", || lab.get("log").text().contains("<b>db</b>"));
     lab.shot("named");
     lab.close();
 }
@@ -66,11 +66,11 @@ fn machines_can_be_named() {
 fn a_long_snapshot_has_a_qr_code_on_paper_and_can_be_saved_as_a_file() {
     let lab = Lab::open("?lang=en&at=1s", DESKTOP);
     let action = |n: u64| json!([n * 40_000 + n.pow(3) % 39_989, "heal"]);
-    let moment = json!({
+    let snapshot = json!({
         "moment": 1, "of": "crash", "at": 14_000_000, "did": (1..280).map(action).collect::<Vec<_>>(),
         "with": { "of": "async-loss" },
     });
-    super::links::follow(&lab, &super::links::packed(&lab.browser, &moment));
+    super::links::follow(&lab, &super::links::packed(&lab.browser, &snapshot));
     let link = || lab.browser.eval("return location.hash");
     let before = link();
     lab.get("moment-open").click();
@@ -101,14 +101,15 @@ fn a_long_snapshot_has_a_qr_code_on_paper_and_can_be_saved_as_a_file() {
 }
 
 #[test]
-fn a_link_is_said_to_be_copied_only_if_the_browser_took_it() {
+fn copying_a_link_is_confirmed_only_if_it_succeeded() {
     let lab = Lab::open("?lang=en&scenario=crash&at=12s", DESKTOP);
     lab.get("moment-open").click();
-    for (answer, said) in [("reject(new DOMException('denied'))", "copy it yourself"), ("resolve()", "Link copied")] {
+    for (answer, expected) in [("reject(new DOMException('denied'))", "copy it yourself"), ("resolve()", "Link copied")]
+    {
         lab.browser.eval(&format!("navigator.clipboard.writeText = () => Promise.{answer}"));
         lab.get("moment-copy").click();
         let notice = "return document.querySelector('.notice')?.textContent ?? ''";
-        lab.wait_until(said, || lab.browser.eval(notice).to_string().contains(said));
+        lab.wait_until(expected, || lab.browser.eval(notice).to_string().contains(expected));
     }
     lab.close();
 }

@@ -23,7 +23,7 @@ fn shown(lab: &Lab) -> u32 {
 }
 
 /// Returns the visible time range, in microseconds.
-fn in_sight(lab: &Lab) -> [f64; 2] {
+fn visible_range(lab: &Lab) -> [f64; 2] {
     ["data-from", "data-until"]
         .map(|name| lab.get("spacetime").attribute(name).and_then(|us| us.parse().ok()).unwrap_or_default())
 }
@@ -65,21 +65,21 @@ pub fn place_in_diagram(lab: &Lab, lanes: [&str; 2], words: &str) -> (f64, f64) 
          Date.now = now;
          return [x, found[found.length >> 1] ?? null];"
     );
-    let mut place = None;
+    let mut point = None;
     lab.wait_until(&format!("the diagram says “{words}” somewhere"), || {
         let found = lab.browser.eval_async(&search);
-        place = found[0].as_f64().zip(found[1].as_f64());
-        place.is_some()
+        point = found[0].as_f64().zip(found[1].as_f64());
+        point.is_some()
     });
-    place.expect("just found")
+    point.expect("the wait has found one")
 }
 
 /// Opens the diagram of a finished failover.
 fn after_failover() -> Lab {
     let lab = Lab::open("?lang=en&scenario=crash&at=20s", DESKTOP);
-    lab.wait_until("it is there", || lab.clock() >= 20.0);
+    lab.wait_until("the start time is reached", || lab.clock() >= 20.0);
     lab.get("show-diagram").click();
-    lab.wait_until("messages are in sight", || shown(&lab) > 0);
+    lab.wait_until("messages are visible", || shown(&lab) > 0);
     lab
 }
 
@@ -90,9 +90,9 @@ fn a_message_is_read_by_pointing_and_chosen_by_a_click_and_the_diagram_is_saved_
         // When a notice disappears, the diagram grows and the message moves.
         lab.wait_until("the message is read and chosen", || {
             let (x, y) = place_in_diagram(&lab, ["1", "2"], vote);
-            let read = point_at(&lab, (x, y));
+            let tooltip = point_at(&lab, (x, y));
             lab.browser.click_at(x, y);
-            read.contains(vote) && lab.get("st-said").text() == read && lab.clock() < 15.0
+            tooltip.contains(vote) && lab.get("st-said").text() == tooltip && lab.clock() < 15.0
         });
         lab.get("let-go").click();
     });
@@ -113,7 +113,7 @@ fn a_failover_is_searched_read_and_exported_in_both_languages() {
     let languages = [("en", "who became", "is master now"), ("zh", "谁成为了", "成为主节点")];
     for (language, question, sentence) in languages {
         let lab = fail_over(language);
-        lab.wait_until("messages are in sight", || shown(&lab) > 0);
+        lab.wait_until("messages are visible", || shown(&lab) > 0);
         lab.get("st-search").type_text(question);
         lab.css("#st-list li").wait();
         lab.browser.press(&[key::ENTER]);
@@ -138,7 +138,7 @@ fn a_failover_is_searched_read_and_exported_in_both_languages() {
         assert!(picture.starts_with("data:image/svg+xml") && picture.len() > 5_000, "{} bytes", picture.len());
         lab.browser.press(&[key::ESCAPE]);
         lab.get("show-stage").click();
-        lab.wait_until("the stage is back, at the same moment", || lab.get("node-0").is_shown());
+        lab.wait_until("the stage is shown again", || lab.get("node-0").is_shown());
         lab.close();
     }
 }
@@ -151,7 +151,7 @@ fn a_question_is_typed_in_one_go() {
         lab.css("#st-list li").wait();
         lab.browser.press(&[key::ENTER]);
         let parts = || lab.browser.find_all("[data-testid='st-part']").len();
-        lab.wait_until("it has three parts", || parts() == 3);
+        lab.wait_until("the query has three parts", || parts() == 3);
         let count = lab.get("st-count").text();
         assert!(ha_lab_e2e::lab::number(&count).is_some_and(|found| found > 0.0), "{count}");
         for left in (0..3).rev() {
@@ -165,17 +165,17 @@ fn a_question_is_typed_in_one_go() {
 #[test]
 fn the_diagram_zooms_with_buttons_and_keys_and_leaves_the_wheel_to_the_page() {
     let lab = after_failover();
-    let length = || in_sight(&lab)[1] - in_sight(&lab)[0];
+    let length = || visible_range(&lab)[1] - visible_range(&lab)[0];
     let is_pressed = |test: &str| lab.get(test).attribute("aria-pressed").as_deref() == Some("true");
     in_both(&lab, ["heartbeat", "心跳"], |heartbeats| {
         let before = length();
         lab.browser.turn_wheel(500.0, 300.0, 240);
         lab.get("st-in").click();
-        lab.wait_until("half as much is in sight", || length() < 0.8 * before);
+        lab.wait_until("the diagram has zoomed in", || length() < 0.8 * before);
         assert!(length() > 0.3 * before, "the wheel alone does not zoom");
         lab.browser.eval("document.getElementById('spacetime').focus()");
         lab.browser.press(&["0"]);
-        lab.wait_until("all of it is in sight", || in_sight(&lab)[0] == 0.0 && length() >= before * 0.9);
+        lab.wait_until("the whole run is visible", || visible_range(&lab)[0] == 0.0 && length() >= before * 0.9);
         let folded = shown(&lab);
         assert!(lab.get("fold-pulse").text().to_lowercase().contains(heartbeats));
         lab.get("fold-pulse").click();
@@ -193,7 +193,7 @@ fn a_phone_shows_the_diagram() {
     let lab = Lab::open("?lang=zh", PHONE);
     lab.master();
     lab.get("show-diagram").click();
-    lab.wait_until("messages are in sight", || shown(&lab) > 0);
+    lab.wait_until("messages are visible", || shown(&lab) > 0);
     lab.pause();
     lab.assert_fits_the_width();
     lab.assert_accessible("the diagram on a phone");

@@ -28,8 +28,8 @@ fn a_failover_is_predicted_and_then_compared_with_the_measured_one() {
     lab.wait_until("the outage is over", || lab.get("observed").text().ends_with(" s"));
     lab.get("predict-row").click();
     lab.get("theory").wait();
-    let said = lab.get("conclusion").text();
-    assert!(said.contains("no year is projected"), "faults by hand have no rate: {said}");
+    let conclusion = lab.get("conclusion").text();
+    assert!(conclusion.contains("no year is projected"), "manual faults have no rate: {conclusion}");
     lab.close();
 }
 
@@ -40,7 +40,7 @@ fn invalid_input_leaves_the_last_result() {
     lab.get(&format!("kill-{master}")).click();
     lab.get("once-every").wait();
     let is_over = "return document.querySelector(\"[data-testid='incident-card'].open\") === null";
-    lab.wait_until("the outage is over, and grows no more", || lab.browser.eval(is_over) == true);
+    lab.wait_until("the outage has ended", || lab.browser.eval(is_over) == true);
     set(&lab, "once-every", "6");
     let good = lab.get("in-a-year").text();
     set(&lab, "once-every", "many");
@@ -48,7 +48,7 @@ fn invalid_input_leaves_the_last_result() {
     assert_eq!(lab.get("in-a-year").text(), good);
     set(&lab, "once-every", "12");
     set(&lab, "once-unit", "0");
-    lab.wait_until("it is recalculated", || lab.get("in-a-year").text() != good);
-    assert_eq!(lab.browser.eval("return localStorage.getItem('ha-lab.once')"), "0 12", "and remembered");
+    lab.wait_until("the projection is recalculated", || lab.get("in-a-year").text() != good);
+    assert_eq!(lab.browser.eval("return localStorage.getItem('ha-lab.once')"), "0 12", "the rate is saved");
     lab.close();
 }

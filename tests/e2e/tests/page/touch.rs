@@ -13,9 +13,9 @@ fn a_finger_kills_selects_travels_in_time_and_opens_dialogs() {
     let standby = lab.machines("[data-role='standby'][data-state='up']").pop().expect("a standby");
     let name = lab.css(&format!("[data-testid='node-{standby}'] .name"));
     name.touch(0);
-    lab.wait_until("it is selected", || name.attribute("aria-pressed").as_deref() == Some("true"));
+    lab.wait_until("the standby is selected", || name.attribute("aria-pressed").as_deref() == Some("true"));
     lab.get("ribbon").slide(0.9, 0.02);
-    lab.wait_until("the past is back", || lab.clock() < 3.0);
+    lab.wait_until("the playhead has moved back", || lab.clock() < 3.0);
     lab.get("help").touch(0);
     lab.css("dialog[open]").wait();
     lab.get("close").touch(0);
@@ -39,14 +39,14 @@ fn a_touch_cuts_a_link_and_a_long_one_selects_no_text() {
 #[test]
 fn a_stylus_kills_travels_in_time_and_draws() {
     let lab = Lab::open("?lang=en&at=20s", DESKTOP);
-    lab.wait_until("it is there", || lab.clock() >= 20.0);
+    lab.wait_until("the start time is reached", || lab.clock() >= 20.0);
     lab.browser.eval("addEventListener('pointerdown', (event) => { window.pointer = event.pointerType }, true)");
     let master = lab.master();
     lab.get(&format!("kill-{master}")).pen(&[0.5]);
     lab.get(&format!("restart-{master}")).wait();
     assert_eq!(lab.browser.eval("return window.pointer"), "pen");
     lab.get("ribbon").pen(&[0.3, 0.1, 0.02]);
-    lab.wait_until("the past is back", || lab.clock() < 3.0);
+    lab.wait_until("the playhead has moved back", || lab.clock() < 3.0);
     lab.visit("?lang=en&lesson=1-availability");
     lab.get("curve-field").wait().pen(&[0.2, 0.4, 0.6]);
     let left = "return Math.abs(document.getElementById('outage-left').value - 50) < 3";

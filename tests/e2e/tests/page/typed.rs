@@ -21,7 +21,7 @@ fn value(lab: &Lab, css: &str) -> String {
 
 /// The lab keeps running behind the settings, and renders the page repeatedly.
 #[test]
-fn a_scenario_that_is_typed_stays_and_is_what_is_applied() {
+fn a_typed_scenario_survives_rendering_and_is_applied() {
     let lab = Lab::open("?lang=en", DESKTOP);
     lab.get("settings-open").click();
     lab.get("apply").wait();
@@ -29,7 +29,7 @@ fn a_scenario_that_is_typed_stays_and_is_what_is_applied() {
     for text in ["{ \"version\": 1,", "{ \"version\": 1,\n\n  \"system\": {\"master_standby\": {\"standbys\": 4}} }"] {
         put(&lab, "textarea", text);
         let before = lab.clock();
-        lab.wait_until("the lab has gone on", || lab.clock() > before + 1.0);
+        lab.wait_until("the clock has advanced", || lab.clock() > before + 1.0);
         assert_eq!(value(&lab, "textarea"), text);
     }
     lab.get("apply").click();
@@ -38,13 +38,13 @@ fn a_scenario_that_is_typed_stays_and_is_what_is_applied() {
 }
 
 #[test]
-fn numbers_are_read_as_people_write_them() {
+fn numbers_are_parsed_in_common_formats() {
     let lab = Lab::open("?lang=zh#numbers", DESKTOP);
     let (mttr, objective) = ("[data-testid='n-mttr']", "[data-testid='n-objective']");
     lab.get("n-availability").wait();
     put(&lab, mttr, "30 分钟");
-    lab.wait_until("it is half an hour", || lab.get("n-mttr-understood").text().contains("0.5"));
-    assert_eq!(value(&lab, mttr), "30 分钟", "and stays as it was typed");
+    lab.wait_until("the value is read as half an hour", || lab.get("n-mttr-understood").text().contains("0.5"));
+    assert_eq!(value(&lab, mttr), "30 分钟", "the field keeps the typed text");
     for text in ["99,9", "99.9%", "0.999", "９９．９"] {
         put(&lab, objective, text);
         lab.wait_until(text, || lab.get("n-allowed").text() == "43.2 分钟");
@@ -52,9 +52,9 @@ fn numbers_are_read_as_people_write_them() {
         lab.wait_until("another objective", || lab.get("n-allowed").text() != "43.2 分钟");
     }
     put(&lab, "[data-testid='n-mttf']", "1,500");
-    lab.wait_until("it is asked which is meant", || {
-        let asked = lab.get("n-mttf-wrong").text();
-        asked.contains("1500") && asked.contains("1.5")
+    lab.wait_until("both readings are offered", || {
+        let error = lab.get("n-mttf-wrong").text();
+        error.contains("1500") && error.contains("1.5")
     });
     lab.close();
 }
@@ -75,22 +75,22 @@ fn a_file_opens_in_the_encoding_in_which_it_was_saved() {
     open(&lab, "utf-16.json", &utf_16);
     is_open("双字节");
     // 测试 in GBK.
-    let (before, behind) = (b"{\"version\": 1, \"title\": {\"en\": \"\", \"zh\": \"", b"\"}}");
-    open(&lab, "gbk.json", &[&before[..], b"\xb2\xe2\xca\xd4", behind].concat());
+    let (before, after) = (b"{\"version\": 1, \"title\": {\"en\": \"\", \"zh\": \"", b"\"}}");
+    open(&lab, "gbk.json", &[&before[..], b"\xb2\xe2\xca\xd4", after].concat());
     is_open("测试");
     lab.close();
 }
 
 #[test]
-fn what_cannot_be_opened_is_explained() {
+fn an_unreadable_file_is_reported_with_the_reason() {
     let lab = Lab::open("?lang=zh", DESKTOP);
-    for (name, content, clear) in [
+    for (name, content, expected) in [
         ("picture.json", &b"\x89PNG\r\n\x1a\n\0\0\0\rIHDR"[..], "图片"),
         ("empty.json", b"", "空的"),
         ("comma.json", b"{\"version\":1,}", "第 1 行第 13 列"),
     ] {
         open(&lab, name, content);
-        lab.wait_until(clear, || lab.get("error-box").text().contains(clear));
+        lab.wait_until(expected, || lab.get("error-box").text().contains(expected));
         lab.get("close").click();
         lab.get("error-box").wait_gone();
     }

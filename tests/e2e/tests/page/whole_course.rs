@@ -10,11 +10,11 @@ fn has(lab: &Lab, id: &str) -> bool {
 }
 
 /// Answers the step's question or submits its challenge, and waits for the feedback.
-fn answer(lab: &Lab, place: &str) {
+fn answer(lab: &Lab, context: &str) {
     if has(lab, "judge") {
         lab.get("judge").click();
         // An unchanged challenge must miss its goal, or have too many machines.
-        lab.wait_until(&format!("{place}: the judge refuses it"), || has(lab, "worst") || has(lab, "unfit"));
+        lab.wait_until(&format!("{context}: the unchanged challenge fails"), || has(lab, "worst") || has(lab, "unfit"));
     }
     if !has(lab, "question") {
         return;
@@ -29,8 +29,8 @@ fn answer(lab: &Lab, place: &str) {
             lab.get("lesson-next").click();
         }
     }
-    lab.wait_until(&format!("{place}: the answer is told"), || lab.browser.find(".l-ask.answered").is_some());
-    lab.wait_until(&format!("{place}: and explained"), || {
+    lab.wait_until(&format!("{context}: the answer is shown"), || lab.browser.find(".l-ask.answered").is_some());
+    lab.wait_until(&format!("{context}: the answer is explained"), || {
         lab.browser.eval("return document.querySelector('.l-ask.answered')?.innerText.length > 25") == true
     });
 }
@@ -41,7 +41,7 @@ fn advance(lab: &Lab, from: &str) {
     let label = || lab.get("lesson-next").text();
     let before = label();
     lab.get("lesson-next").click();
-    lab.wait_until(&format!("it goes on after {from}"), || step() != from || label() != before);
+    lab.wait_until(&format!("the lesson continues after {from}"), || step() != from || label() != before);
     // Check and click in one script: if the run arrived in between, the click would skip a step. Texts may lag by 0.1
     // s, and a resize updates them.
     lab.browser.eval_async(&format!(
@@ -53,8 +53,8 @@ fn advance(lab: &Lab, from: &str) {
     lab.wait_until(&format!("the step after {from}"), || step() != from);
 }
 
-/// Works through the chapters that `which` selects at full size, and otherwise only through `sample`.
-fn take(lang: &str, sample: &str, which: impl Fn(&str) -> bool) {
+/// Works through the chapters that `is_selected` selects at full size, and otherwise only through `sample`.
+fn work_through(lang: &str, sample: &str, is_selected: impl Fn(&str) -> bool) {
     let lab = Lab::open(&format!("?lang={lang}"), DESKTOP);
     lab.get("course-open").click();
     lab.get("course").wait();
@@ -64,19 +64,23 @@ fn take(lang: &str, sample: &str, which: impl Fn(&str) -> bool) {
     let chapters: Vec<&str> = chapters.as_array().expect("a list").iter().filter_map(|name| name.as_str()).collect();
     assert!(chapters.len() >= 13, "{chapters:?}");
     assert!(chapters.contains(&sample), "{chapters:?}");
-    for name in chapters.into_iter().filter(|name| sample_or(*name == sample, which(name))) {
+    for name in chapters.into_iter().filter(|name| sample_or(*name == sample, is_selected(name))) {
         lab.visit(&format!("?lang={lang}&lesson={name}"));
         lab.get("lesson-step").wait();
         let steps = lab.browser.eval("return document.querySelector(\"[data-testid='lesson-step']\").innerText");
         let steps = steps.as_str().and_then(|text| text.rsplit(|c: char| !c.is_ascii_digit()).find_map(number));
-        for at in 1..=steps.expect("a number") as u32 {
+        for step_number in 1..=steps.expect("a number") as u32 {
             let step = lab.get("lesson-step").text();
-            let place = format!("{name}, {step}");
-            println!("{lang}: {place}");
-            assert_eq!(number(step.trim_start_matches(|c: char| !c.is_ascii_digit())), Some(f64::from(at)), "{place}");
-            assert!(lab.get("lesson-text").text().chars().count() > 20, "{place}: it says something");
-            answer(&lab, &place);
-            if f64::from(at) < steps.expect("a number") {
+            let context = format!("{name}, {step}");
+            println!("{lang}: {context}");
+            assert_eq!(
+                number(step.trim_start_matches(|c: char| !c.is_ascii_digit())),
+                Some(f64::from(step_number)),
+                "{context}"
+            );
+            assert!(lab.get("lesson-text").text().chars().count() > 20, "{context}: the step has a text");
+            answer(&lab, &context);
+            if f64::from(step_number) < steps.expect("a number") {
                 advance(&lab, &step);
             }
         }
@@ -86,17 +90,17 @@ fn take(lang: &str, sample: &str, which: impl Fn(&str) -> bool) {
 
 #[test]
 fn the_course_is_taken_in_english() {
-    take("en", "4-numbers", |name| !name.starts_with("outage-"));
+    work_through("en", "4-numbers", |name| !name.starts_with("outage-"));
 }
 
 #[test]
 fn the_course_is_taken_in_chinese() {
-    take("zh", "7-choosing", |name| !name.starts_with("outage-"));
+    work_through("zh", "7-choosing", |name| !name.starts_with("outage-"));
 }
 
 #[test]
 fn the_famous_outages_are_taken_in_both_languages() {
     for (lang, sample) in [("en", "outage-stripe"), ("zh", "outage-cloudflare")] {
-        take(lang, sample, |name| name.starts_with("outage-"));
+        work_through(lang, sample, |name| name.starts_with("outage-"));
     }
 }

@@ -7,7 +7,7 @@ use crate::guide::explains;
 use crate::languages::in_both;
 use crate::spacetime::place_in_diagram;
 
-fn is_in_sight(lab: &Lab, css: &str) -> bool {
+fn is_visible(lab: &Lab, css: &str) -> bool {
     lab.browser.eval(&format!(
         "const it = document.querySelector({css:?}), {{ x, y, width, height }} = it.getBoundingClientRect();
          return it.contains(document.elementFromPoint(x + width / 2, y + height / 2))"
@@ -15,11 +15,11 @@ fn is_in_sight(lab: &Lab, css: &str) -> bool {
 }
 
 #[test]
-fn a_promotion_is_marked_in_every_picture_and_leads_back_to_the_crash() {
+fn a_promotion_is_highlighted_in_every_view_and_leads_back_to_the_crash() {
     for (lang, silence) in [("en", "Nothing has come from A since"), ("zh", "没有再收到 A 的消息")] {
         // The master crashes after ten seconds.
         let lab = Lab::open(&format!("?lang={lang}&scenario=crash&at=30s"), DESKTOP);
-        lab.wait_until("it is there", || lab.clock() >= 30.0);
+        lab.wait_until("the start time is reached", || lab.clock() >= 30.0);
         let new = lab.master();
         lab.browser.press(&[key::TAB]);
         lab.css("[data-testid='log'] .rise button").type_text(key::ENTER);
@@ -34,14 +34,14 @@ fn a_promotion_is_marked_in_every_picture_and_leads_back_to_the_crash() {
 
         lab.get("why").click();
         lab.wait_until("the silence is named", || lab.get("because").text().contains(silence));
-        assert!(is_in_sight(&lab, ".because li:nth-child(2)"), "the answer needs no scrolling");
+        assert!(is_visible(&lab, ".because li:nth-child(2)"), "the answer needs no scrolling");
         explains(&lab, "because");
         // The notice about the past covers the legend for a few seconds, which would make the check flaky.
         lab.css(".notice").wait_gone();
         lab.assert_accessible("what led to an event");
         lab.css("[data-testid='because'] li:last-child button").click();
         lab.wait_until("the chain ends at the crash", || (lab.clock() - 10.0).abs() < 0.01);
-        assert_ne!(lab.master_now(), Some(new), "nobody has taken over yet");
+        assert_ne!(lab.master_now(), Some(new), "the failover has not happened yet");
 
         lab.browser.press(&[key::ESCAPE]);
         lab.get("because").wait_gone();
@@ -53,7 +53,7 @@ fn a_promotion_is_marked_in_every_picture_and_leads_back_to_the_crash() {
 #[test]
 fn an_event_goes_from_the_log_to_the_diagram_and_back() {
     let lab = Lab::open("?lang=en&scenario=crash&at=20s", DESKTOP);
-    lab.wait_until("it is there", || lab.clock() >= 20.0);
+    lab.wait_until("the start time is reached", || lab.clock() >= 20.0);
     let new = lab.master();
     lab.get("show-diagram").click();
     let letters = |css: &str| lab.css(css).text().replace(|letter: char| !letter.is_alphanumeric(), "");
@@ -63,14 +63,11 @@ fn an_event_goes_from_the_log_to_the_diagram_and_back() {
         lab.css("[data-testid='log'] > .log .rise button").click();
         lab.wait_until("the diagram says what the log says", || agree() && in_log().contains(master));
         lab.css(&format!("[data-testid='lane-{new}'][aria-pressed='true']")).wait();
-        assert!(is_in_sight(&lab, "[data-testid='why']"));
+        assert!(is_visible(&lab, "[data-testid='why']"));
         let squeezed = "await new Promise(requestAnimationFrame);
             const canvas = document.getElementById('spacetime');
             return canvas.height / devicePixelRatio - canvas.clientHeight";
-        assert!(
-            (0..6).any(|_| lab.browser.eval_async(squeezed) == 0),
-            "the notice about the past takes room, and the picture follows"
-        );
+        assert!((0..6).any(|_| lab.browser.eval_async(squeezed) == 0), "the canvas is resized when the notice appears");
 
         // The notice may disappear between aiming and clicking, which moves the diagram.
         lab.wait_until("the crash is chosen", || {
@@ -81,7 +78,7 @@ fn an_event_goes_from_the_log_to_the_diagram_and_back() {
         lab.wait_until("the log says what the diagram says", || agree() && (lab.clock() - 10.0).abs() < 0.001);
         lab.css("[data-testid='lane-0'][aria-pressed='true']").wait();
         lab.get("to-end").click();
-        lab.wait_until("it is back", || lab.clock() >= 20.0);
+        lab.wait_until("the playhead is back at the end", || lab.clock() >= 20.0);
     });
     lab.close();
 }

@@ -22,7 +22,7 @@ fn click(lab: &Lab, id: &str) {
 }
 
 /// Returns the study's results, from its JSON download.
-fn figures(lab: &Lab) -> String {
+fn results(lab: &Lab) -> String {
     let file = lab.browser.eval(
         "return decodeURIComponent(document.querySelector(\"[data-testid='y-json']\").href.split(',').slice(1).join(','))",
     );
@@ -30,14 +30,14 @@ fn figures(lab: &Lab) -> String {
 }
 
 /// Returns the command line's results for the same system model, years and seed.
-fn on_the_command_line(figures: &str) -> String {
-    let json: serde_json::Value = serde_json::from_str(figures).expect("figures are JSON");
-    let plant = env::temp_dir().join(format!("ha-lab-plant-{}.json", std::process::id()));
-    fs::write(&plant, json["plant"].to_string()).expect("a file can be written");
-    let halab = env::var("HALAB").expect("HALAB is where the command line is: ./dev e2e builds it and says so");
+fn on_the_command_line(results: &str) -> String {
+    let json: serde_json::Value = serde_json::from_str(results).expect("the results are JSON");
+    let model = env::temp_dir().join(format!("ha-lab-plant-{}.json", std::process::id()));
+    fs::write(&model, json["plant"].to_string()).expect("a file can be written");
+    let halab = env::var("HALAB").expect("HALAB is the path of halab: run ./dev e2e");
     let run = Command::new(halab)
         .arg("years")
-        .arg(&plant)
+        .arg(&model)
         .args(["--years", &json["years"].to_string(), "--seed", &json["seed"].to_string(), "--json"])
         .output()
         .expect("halab runs");
@@ -58,8 +58,8 @@ fn years_in_workers_give_the_bytes_of_the_command_line() {
         lab.get("y-stop").wait();
         lab.get("y-done").wait();
         assert_eq!(lab.get("y-done").text(), "100,000 years simulated.");
-        let figures = figures(&lab);
-        assert_eq!(figures, on_the_command_line(&figures), "{cores} workers");
+        let downloaded = results(&lab);
+        assert_eq!(downloaded, on_the_command_line(&downloaded), "{cores} workers");
     }
     assert!(lab.get("y-verdict").text().contains("in the interval"), "99.987 % is known exactly");
     lab.close();
@@ -94,36 +94,36 @@ fn a_stopped_study_keeps_its_results() {
     let lab = Lab::open("?lang=en#numbers", DESKTOP);
     lab.choose("y-amount", 3);
     click(&lab, "y-run");
-    lab.wait_until("some years are over", || lab.browser.find("[data-testid='y-availability']").is_some());
+    lab.wait_until("the first results are shown", || lab.browser.find("[data-testid='y-availability']").is_some());
     click(&lab, "y-stop");
     lab.get("y-done").wait();
-    let said = lab.get("y-done").text();
-    assert!(said.starts_with("Stopped after ") && said.ends_with(" of 1,000,000 years."), "{said}");
+    let status = lab.get("y-done").text();
+    assert!(status.starts_with("Stopped after ") && status.ends_with(" of 1,000,000 years."), "{status}");
     std::thread::sleep(std::time::Duration::from_millis(800));
-    assert_eq!(lab.get("y-done").text(), said, "nobody works on");
+    assert_eq!(lab.get("y-done").text(), status, "the workers have stopped");
     lab.get("y-json").wait();
     lab.close();
 }
 
 #[test]
 fn an_unsupported_model_and_a_missing_worker_are_reported() {
-    for (language, word) in [("en", "at most 16 nodes"), ("zh", "16 个节点")] {
+    for (language, message) in [("en", "at most 16 nodes"), ("zh", "16 个节点")] {
         let lab = Lab::open(&format!("?lang={language}#numbers"), DESKTOP);
         lab.choose("n-architecture", 7);
         set(&lab, "n-nodes", "17");
-        lab.wait_until("it is said", || lab.get("y-cannot").text().contains(word));
+        lab.wait_until("the message is shown", || lab.get("y-cannot").text().contains(message));
         lab.close();
     }
     let lab = Lab::open("?lang=en#numbers", DESKTOP);
     lab.browser.eval("document.querySelector(\"meta[name='ha-lab-worker']\").content = 'nowhere.js'");
     click(&lab, "y-run");
-    lab.wait_until("it is said", || lab.get("y-trouble").text().contains("in the background"));
+    lab.wait_until("the message is shown", || lab.get("y-trouble").text().contains("in the background"));
 }
 
 #[test]
 fn from_the_lab_to_years_and_the_worst_outage_opens_in_the_lab() {
     let lab = Lab::open("?lang=en", DESKTOP);
-    lab.wait_until("time goes on", || lab.clock() > 3.0);
+    lab.wait_until("the clock advances", || lab.clock() > 3.0);
     lab.pause();
     let before = lab.clock();
     let title = lab.css("h1").text();
@@ -136,23 +136,23 @@ fn from_the_lab_to_years_and_the_worst_outage_opens_in_the_lab() {
     lab.assert_accessible("from the lab to years");
     click(&lab, "y-worst-open");
     lab.wait_until("the worst outage is open", || lab.css("h1").text().contains("worst outage of 1,000 years"));
-    assert!(!lab.is_playing(), "and one looks at the moment before it");
+    assert!(!lab.is_playing(), "the lab is paused just before the outage");
     click(&lab, "play");
-    lab.wait_until("somebody is down", || !lab.machines("[data-state='down']").is_empty());
+    lab.wait_until("a machine is down", || !lab.machines("[data-state='down']").is_empty());
     click(&lab, "y-back");
-    lab.wait_until("the session is there again", || lab.css("h1").text() == title && lab.clock() >= before);
-    assert!(lab.clock() < before + 0.2, "where it was left: {before}, {}", lab.clock());
+    lab.wait_until("the previous session is restored", || lab.css("h1").text() == title && lab.clock() >= before);
+    assert!(lab.clock() < before + 0.2, "the session resumes at the same time: {before}, {}", lab.clock());
     lab.close();
 }
 
 #[test]
-fn a_cluster_of_workers_is_seen_from_one_of_its_shards() {
+fn a_cluster_of_workers_is_modelled_as_one_of_its_shards() {
     let lab = Lab::open("?lang=zh", DESKTOP);
     click(&lab, "scenario-open");
     click(&lab, "preset-worker-crash");
     lab.get("y-open").wait();
     click(&lab, "y-open");
-    lab.wait_until("it is said", || lab.get("y-shard").text().contains("一个分片"));
+    lab.wait_until("the message is shown", || lab.get("y-shard").text().contains("一个分片"));
     // Its manager and balancer can fail too, and failures can have a common cause.
     assert!(
         lab.browser.find("[data-testid='y-all']").is_some() && lab.browser.find("[data-testid='y-shared']").is_some()

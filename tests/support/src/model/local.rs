@@ -19,13 +19,13 @@ pub enum SearchState<W: Clone + fmt::Debug + PartialEq + Hash + 'static> {
 }
 
 /// Evaluates a predicate on the system. In the initial state, returns `initially`.
-pub fn holds<W>(state: &SearchState<W>, what: impl FnOnce(&W) -> bool, initially: bool) -> bool
+pub fn holds<W>(state: &SearchState<W>, predicate: impl FnOnce(&W) -> bool, initially: bool) -> bool
 where
     W: Clone + fmt::Debug + PartialEq + Hash + 'static,
 {
     match state {
         SearchState::Initial => initially,
-        SearchState::At(world) => what(&world.get()),
+        SearchState::At(world) => predicate(&world.get()),
     }
 }
 
@@ -43,15 +43,15 @@ thread_local! {
 pub struct Local<T> {
     slot: usize,
     owner: ThreadId,
-    of: PhantomData<fn() -> T>,
+    marker: PhantomData<fn() -> T>,
 }
 
 impl<T: 'static> Local<T> {
     pub fn new(value: T) -> Self {
-        Self::keep(Rc::new(value))
+        Self::store_value(Rc::new(value))
     }
 
-    fn keep(value: Rc<T>) -> Self {
+    fn store_value(value: Rc<T>) -> Self {
         let slot = STORE.with_borrow_mut(|store| {
             let slot = store.free.pop().unwrap_or_else(|| {
                 store.slots.push(None);
@@ -60,13 +60,13 @@ impl<T: 'static> Local<T> {
             store.slots[slot] = Some(value);
             slot
         });
-        Self { slot, owner: thread::current().id(), of: PhantomData }
+        Self { slot, owner: thread::current().id(), marker: PhantomData }
     }
 
     pub fn get(&self) -> Rc<T> {
         assert_eq!(self.owner, thread::current().id(), "a state is accessed only on its own thread");
         let value = STORE.with_borrow(|store| store.slots[self.slot].clone());
-        value.expect("it is kept").downcast().expect("it is what was kept")
+        value.expect("the slot is occupied").downcast().expect("the slot holds a value of this type")
     }
 }
 
@@ -88,7 +88,7 @@ impl<T> Drop for Local<T> {
 
 impl<T: 'static> Clone for Local<T> {
     fn clone(&self) -> Self {
-        Self::keep(self.get())
+        Self::store_value(self.get())
     }
 }
 

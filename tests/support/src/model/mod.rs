@@ -85,7 +85,7 @@ where
         panic!("{name}: no violation in {} states", checker.unique_state_count());
     };
     println!("{name}: violated after {} states: {property}", checker.unique_state_count());
-    for (step, act) in path.into_actions().iter().enumerate() {
-        println!("  {step:>3}  {}", checker.model().format_action(act));
+    for (step, action) in path.into_actions().iter().enumerate() {
+        println!("  {step:>3}  {}", checker.model().format_action(action));
     }
 }

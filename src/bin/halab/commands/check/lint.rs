@@ -36,8 +36,8 @@ type Outcome = Result<Vec<(bool, String)>, String>;
 /// Finds dead links and missing translations. A lesson that is entirely in one language needs no translation.
 pub fn check_texts(lesson: &Lesson) -> Vec<Finding> {
     let mut entries = vec![(None, ("The title", &lesson.title)), (None, ("The introduction", &lesson.notes))];
-    for (at, step) in lesson.steps.iter().enumerate() {
-        entries.extend(texts(step).into_iter().map(|text| (Some(at + 1), text)));
+    for (index, step) in lesson.steps.iter().enumerate() {
+        entries.extend(texts(step).into_iter().map(|text| (Some(index + 1), text)));
     }
     let has = |language: fn(&Text) -> &str| entries.iter().any(|(_, (_, text))| !language(text).is_empty());
     let has_both = has(|text| &text.en) && has(|text| &text.zh);
@@ -200,10 +200,10 @@ fn check_claims(block: &str, step: &Step, progress: &Progress) -> Outcome {
     steps.insert(0, json!({ "moment": step.moment.to_link() }));
     let lesson = Lesson::parse(&json!({ "lesson": VERSION, "steps": steps }).to_string());
     let mut results = Vec::new();
-    for other in &lesson.map_err(|error| error.to_string())?.steps[1..] {
-        let Some(played) = other.play(|| progress.is_stopped()) else { break };
-        let at = i18n::clock(played.at.us());
-        results.extend(played.verdicts.iter().map(|verdict| {
+    for hidden_step in &lesson.map_err(|error| error.to_string())?.steps[1..] {
+        let Some(result) = hidden_step.play(|| progress.is_stopped()) else { break };
+        let at = i18n::clock(result.at.us());
+        results.extend(result.verdicts.iter().map(|verdict| {
             (verdict.holds, format!("At {at}, {}; found: {}", claimed(EN, &verdict.fact), found(EN, verdict)))
         }));
     }
@@ -212,7 +212,7 @@ fn check_claims(block: &str, step: &Step, progress: &Progress) -> Outcome {
 
 /// Checks a `log` block, which maps phrases of the English event log to all the seconds in which they occur.
 fn check_log(block: &str, step: &Step, progress: &Progress) -> Outcome {
-    let says: BTreeMap<String, Vec<u64>> = serde_json::from_str(block).map_err(|error| error.to_string())?;
+    let phrases: BTreeMap<String, Vec<u64>> = serde_json::from_str(block).map_err(|error| error.to_string())?;
     let (mut player, _) = step.moment.session.clone().resume();
     player.play(step.until(), || progress.is_stopped());
     if player.story_is_cut() {
@@ -224,5 +224,5 @@ fn check_log(block: &str, step: &Step, progress: &Progress) -> Outcome {
         let seconds: Vec<u64> = entries.map(|entry| entry.at.us() / 1_000_000).collect();
         (seconds == expected, format!("“{phrase}” in the seconds {expected:?}; found: {seconds:?}"))
     };
-    Ok(says.into_iter().map(check).collect())
+    Ok(phrases.into_iter().map(check).collect())
 }
