@@ -18,7 +18,7 @@ fn logarithms_have_the_same_bits() {
 /// Runs every built-in scenario for thirty simulated seconds. `UPDATE_GOLDEN=1 cargo test --test golden_traces` updates the
 /// hashes.
 #[test]
-fn every_ready_scenario_has_the_same_trace() {
+fn every_built_in_scenario_has_the_same_trace() {
     let golden: serde_json::Value =
         serde_json::from_str(include_str!("../../../tests/golden/hashes.json")).expect("JSON");
     for preset in ha_lab_engine::scenario::presets() {
@@ -42,7 +42,7 @@ fn theory_answers_with_the_same_digits() {
 
 /// Simulates three thousand years of a system model that uses every kind of distribution.
 #[test]
-fn years_come_to_the_same_sums() {
+fn simulated_years_have_the_same_totals() {
     use ha_lab_study::years::{Distribution, FailoverConfig, Serving, Study, SystemModel};
     let hour_us = 3_600_000_000;
     let model = SystemModel {

@@ -14,7 +14,7 @@
 //! let study = Comparison { sides, seed: 1, runs: 4, until_us: 60_000_000 };
 //! let results = study.run(2);
 //! assert_eq!(results, study.run(1));
-//! let lost = |side: usize| Range::of(results.iter().map(|shifted| shifted.sides[side].lost)).unwrap();
+//! let lost = |side: usize| Range::of(results.iter().map(|result| result.sides[side].lost)).unwrap();
 //! assert!(lost(0).median > 0 && lost(1).most == 0);
 //! ```
 
@@ -108,7 +108,7 @@ impl Range {
 /// Returns the distinct times of all scheduled actions in these scenarios, sorted.
 pub(super) fn instants<'a>(scenarios: impl IntoIterator<Item = &'a Scenario>) -> Vec<Micros> {
     let scheduled = scenarios.into_iter().flat_map(|scenario| &scenario.faults.scheduled);
-    let mut instants: Vec<Micros> = scheduled.filter_map(|one| one.at_us).collect();
+    let mut instants: Vec<Micros> = scheduled.filter_map(|fault| fault.at_us).collect();
     instants.sort_unstable();
     instants.dedup();
     instants
@@ -130,9 +130,9 @@ pub(super) fn with_shifted_faults(scenario: &Scenario, instants: &[Micros], seed
         let before = index.checked_sub(1).map_or(at_us, |before| at_us - instants[before]);
         let after = instants.get(index + 1).map_or(limit_us * 2, |after| after - at_us);
         // Move by less than half the gap, so that neighbors can't meet.
-        let [back, on] = [before, after].map(|gap| limit_us.min(gap.saturating_sub(1) / 2));
-        let own_shift_us = Rng::keyed(seed, Domain::Schedule, at_us, 1).between(0, back + on);
-        (at_us + common_shift_us + own_shift_us).saturating_sub(max_shift_us + back)
+        let [earlier_us, later_us] = [before, after].map(|gap| limit_us.min(gap.saturating_sub(1) / 2));
+        let own_shift_us = Rng::keyed(seed, Domain::Schedule, at_us, 1).between(0, earlier_us + later_us);
+        (at_us + common_shift_us + own_shift_us).saturating_sub(max_shift_us + earlier_us)
     };
     for Scheduled { at_us, .. } in &mut shifted.faults.scheduled {
         *at_us = at_us.map(moved);
@@ -213,10 +213,10 @@ mod tests {
                 let shifted = with_shifted_faults(&scenario, &instants([&scenario]), seed);
                 assert_eq!(shifted.validate(), Ok(()), "{}, seed {seed}", preset.name);
                 let after = times(&shifted);
-                for (one, (was, is)) in before.iter().zip(&after).enumerate() {
-                    assert!(is.abs_diff(*was) <= FAULT_JITTER_US, "{}, seed {seed}: {was} → {is}", preset.name);
-                    for other in 0..one {
-                        let order = (before[other].cmp(was), after[other].cmp(is));
+                for (index, (old, new)) in before.iter().zip(&after).enumerate() {
+                    assert!(new.abs_diff(*old) <= FAULT_JITTER_US, "{}, seed {seed}: {old} → {new}", preset.name);
+                    for other in 0..index {
+                        let order = (before[other].cmp(old), after[other].cmp(new));
                         assert_eq!(order.0, order.1, "{}, seed {seed}: {before:?} → {after:?}", preset.name);
                     }
                 }
@@ -229,14 +229,11 @@ mod tests {
     fn different_seeds_give_different_outages() {
         let sides = [built_in("crash"), built_in("crash")];
         let results = Comparison { sides, seed: 1, runs: 30, until_us: 30_000_000 }.run(2);
-        let lengths: BTreeSet<_> = results.iter().map(|shifted| shifted.sides[0].longest_outage_us).collect();
+        let lengths: BTreeSet<_> = results.iter().map(|result| result.sides[0].longest_outage_us).collect();
         assert!(lengths.len() > 20, "{lengths:?}");
-        let (least, most) = (lengths.first().expect("not empty"), lengths.last().expect("not empty"));
-        assert!(most - least > 700_000, "crashes hit every heartbeat phase: {least} to {most}");
-        assert!(
-            results.iter().all(|shifted| shifted.sides[0] == shifted.sides[1]),
-            "both sides get the same fault times"
-        );
+        let (min, max) = (lengths.first().expect("not empty"), lengths.last().expect("not empty"));
+        assert!(max - min > 700_000, "crashes hit every heartbeat phase: {min} to {max}");
+        assert!(results.iter().all(|result| result.sides[0] == result.sides[1]), "both sides get the same fault times");
     }
 
     #[test]

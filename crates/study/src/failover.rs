@@ -9,7 +9,7 @@
 //! use ha_lab_study::failover::{measure, crash_scenario};
 //!
 //! let scenario = Scenario::default();
-//! let measured = measure(&scenario, 7).expect("it has a master");
+//! let measured = measure(&scenario, 7).expect("the scenario has a master");
 //! assert!(measured.outage_us.expect("a standby takes over") > 1_000_000);
 //! assert_eq!(crash_scenario(&scenario, 7).expect("the same run").faults.scheduled.len(), 1);
 //! ```
@@ -134,11 +134,11 @@ impl Trial {
         if until < noticed_at_us {
             return None;
         }
-        let of_shard = || recorder.incidents().iter().filter(|incident| incident.shard == SHARD);
-        let since_crash = || of_shard().filter(|incident| incident.started.us() >= crash_at_us);
+        let shard_incidents = || recorder.incidents().iter().filter(|incident| incident.shard == SHARD);
+        let since_crash = || shard_incidents().filter(|incident| incident.started.us() >= crash_at_us);
         if !since_crash().any(|incident| incident.open()) {
-            let all = since_crash().map(|incident| incident.outage_us(run.now())).sum();
-            return Some(Measurement { seed, crash_at_us, outage_us: Some(all) });
+            let total_us = since_crash().map(|incident| incident.outage_us(run.now())).sum();
+            return Some(Measurement { seed, crash_at_us, outage_us: Some(total_us) });
         }
         (until >= crash_at_us + RECOVERY_TIMEOUT_US).then_some(Measurement { seed, crash_at_us, outage_us: None })
     }
@@ -202,7 +202,7 @@ mod tests {
     #[test]
     fn the_scenarios_own_faults_are_removed() {
         let scheduled = parse(preset("split-brain").expect("a built-in scenario").json).expect("a valid scenario");
-        let crash = crash_scenario(&scheduled, 1).expect("it has a master");
+        let crash = crash_scenario(&scheduled, 1).expect("the scenario has a master");
         assert_eq!(crash.faults.scheduled.len(), 1, "only the crash: {:?}", crash.faults);
     }
 

@@ -73,8 +73,8 @@ impl IncrementalJob {
             }
             Self::Crashes { scenario, seeds, trial, measured } => {
                 if let Some(running) = trial {
-                    if let Some(found) = running.go_on() {
-                        measured.push(found);
+                    if let Some(measurement) = running.go_on() {
+                        measured.push(measurement);
                         *trial = None;
                     }
                     return None;

@@ -368,7 +368,7 @@ impl Scheduler {
     /// Fails if the job failed or the result belongs to a different kind of task.
     pub fn take(&mut self, number: u64, result: JobResult) -> Result<(), RejectedResult> {
         match (&result, &self.sum) {
-            (JobResult::Refused(why), _) => return Err(RejectedResult::Refused(why.clone())),
+            (JobResult::Refused(reason), _) => return Err(RejectedResult::Refused(reason.clone())),
             (JobResult::Years(_) | JobResult::Rare(_), MergedResults::Years(..))
             | (JobResult::Diagram(_), MergedResults::Diagram(_))
             | (JobResult::Failovers(_), MergedResults::Failovers(_))

@@ -16,7 +16,7 @@
 //! let asynchronous = &lesson.steps[0].moment.session.scenario;
 //! let synchronous = parse(&asynchronous.to_json().replace(r#""mode": "async""#, r#""mode": "sync""#))?;
 //! for (solution, solves) in [(asynchronous, false), (&synchronous, true)] {
-//!     let submission = Submission::new(&lesson.steps[0], solution).expect("it fits the challenge");
+//!     let submission = Submission::new(&lesson.steps[0], solution).expect("the solution fits the challenge");
 //!     assert_eq!((0..20).all(|run_index| submission.world(run_index).holds()), solves);
 //! }
 //! # Ok::<(), ha_lab_engine::scenario::Problems>(())
@@ -124,11 +124,11 @@ impl Submission {
             document = set(&document, path, value.clone());
         }
         let scenario = parse(&to_text(&document)).map_err(InvalidSolution::Invalid)?;
-        let has = machines(&scenario.config(scenario.seed));
+        let count = machines(&scenario.config(scenario.seed));
         if let Some(most) = *most
-            && has > most
+            && count > most
         {
-            return Err(InvalidSolution::Machines { has, most });
+            return Err(InvalidSolution::Machines { has: count, most });
         }
         let until = goal.until.unwrap_or(step.moment.session.now);
         Ok(Self { instants: instants([&scenario]), scenario, goal: goal.clone(), until })

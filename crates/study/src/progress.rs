@@ -111,11 +111,11 @@ mod tests {
                 }
                 Ok::<_, ()>(vec![number])
             };
-            let (mut found, done) =
+            let (mut results, done) =
                 parallel_sum(1_000, threads, &progress, piece, |sum, mut more| sum.append(&mut more)).unwrap();
-            found.sort_unstable();
+            results.sort_unstable();
             assert!((21..=20 + threads as u64).contains(&done) && progress.done() == done);
-            assert_eq!(found, (0..done).collect::<Vec<_>>(), "no earlier result is missing");
+            assert_eq!(results, (0..done).collect::<Vec<_>>(), "no earlier result is missing");
         }
     }
 }

@@ -68,8 +68,8 @@ impl ReliabilityAssumptions {
 
 /// Returns the mean time to an independent failure of one machine in a group of `nodes`.
 fn independent_mttf_us(assumptions: &ReliabilityAssumptions, nodes: u8) -> Micros {
-    let alone_ppm = 1_000_000 - u64::from(if nodes > 1 { assumptions.common_cause_ppm.min(999_999) } else { 0 });
-    (u128::from(assumptions.mttf_us) * 1_000_000 / u128::from(alone_ppm)) as Micros
+    let independent_ppm = 1_000_000 - u64::from(if nodes > 1 { assumptions.common_cause_ppm.min(999_999) } else { 0 });
+    (u128::from(assumptions.mttf_us) * 1_000_000 / u128::from(independent_ppm)) as Micros
 }
 
 /// Returns the time between common-cause failures of a group of `nodes`, if there are any.
@@ -77,8 +77,8 @@ fn common_cause(assumptions: &ReliabilityAssumptions, nodes: u8) -> Option<Distr
     let common_ppm = u128::from(assumptions.common_cause_ppm.min(999_999));
     let mean_us = (u128::from(assumptions.mttf_us) * 1_000_000).checked_div(common_ppm)?;
     // Ignore failures that are rarer than once in a thousand years.
-    let seen = nodes > 1 && mean_us < u128::from(1_000 * super::years::YEAR_US);
-    seen.then_some(Distribution::Exponential { mean_us: mean_us as Micros })
+    let is_relevant = nodes > 1 && mean_us < u128::from(1_000 * super::years::YEAR_US);
+    is_relevant.then_some(Distribution::Exponential { mean_us: mean_us as Micros })
 }
 
 /// Returns the scenario's node counts. A cluster with workers is counted by the replicas of one shard.
@@ -95,12 +95,12 @@ pub fn system_model_of(
     let shape = shape(scenario);
     // With a manager, a repaired node serves only when the manager assigns it.
     let managed = assumptions.all_fail && manager(scenario).is_some();
-    let over: Vec<Micros> = measured.iter().filter_map(|run| run.outage_us).map(|us| us.max(1)).collect();
+    let durations: Vec<Micros> = measured.iter().filter_map(|run| run.outage_us).map(|us| us.max(1)).collect();
     let serving = if measured.is_empty() {
         Serving::Everybody
     } else {
-        let covered = over.len() == measured.len();
-        let automatic = if over.is_empty() { NEVER } else { Distribution::Empirical(over) };
+        let covered = durations.len() == measured.len();
+        let automatic = if durations.is_empty() { NEVER } else { Distribution::Empirical(durations) };
         let share = measured.iter().filter(|run| run.outage_us.is_some()).count() as u64 * 1_000_000;
         Serving::Leader(FailoverConfig {
             covered_ppm: (share / measured.len() as u64) as u32,
@@ -116,9 +116,9 @@ pub fn system_model_of(
     let needed = assumptions.needed.clamp(1, shape.nodes);
     let (up, repair) = (exponential(independent_mttf_us(&assumptions, shape.nodes)), exponential(assumptions.mttr_us));
     // A dependency that only blocks failover is irrelevant without a leader.
-    let leads = matches!(serving, Serving::Leader(_));
+    let has_leader = matches!(serving, Serving::Leader(_));
     let mut groups = if assumptions.all_fail { dependencies(scenario, &assumptions) } else { Vec::new() };
-    groups.retain(|dependency| leads || dependency.goes_on.is_none());
+    groups.retain(|dependency| has_leader || dependency.goes_on.is_none());
     let common_cause = common_cause(&assumptions, shape.nodes);
     let nodes = SystemModel::of(shape.nodes, needed, up, repair, serving);
     SystemModel { crews: shape.nodes, common_cause, supports: groups, ..nodes }
@@ -140,7 +140,9 @@ impl Replay {
     pub fn down(&self) -> Option<Vec<Target>> {
         let begins_us = self.at.us() + BEFORE_US;
         let mut down = Vec::new();
-        for scheduled in self.scenario.faults.scheduled.iter().filter(|it| it.at_us.is_some_and(|at| at <= begins_us)) {
+        for scheduled in
+            self.scenario.faults.scheduled.iter().filter(|fault| fault.at_us.is_some_and(|at| at <= begins_us))
+        {
             match scheduled.action {
                 Action::MachineCrash { on } => down.push(on),
                 Action::Restart { on } => down.retain(|other| *other != on),
@@ -169,9 +171,9 @@ pub fn replay(scenario: &Scenario, measured: &[Measurement], history: &History) 
 fn plain_failover(scenario: &Scenario, measured: &[Measurement], history: &History) -> Option<Replay> {
     let outage = history.outage;
     let down = nodes_down_at(history, outage.from_us);
-    let changes = |what| matches!(what, EventKind::Failed | EventKind::FailedUnseen);
-    let during = history.events.iter().filter(|event| event.at_us > outage.from_us && changes(event.what)).count();
-    let is_dependency_event = |what| matches!(what, EventKind::SupportAway | EventKind::SupportBack);
+    let is_failure = |kind| matches!(kind, EventKind::Failed | EventKind::FailedUnseen);
+    let during = history.events.iter().filter(|event| event.at_us > outage.from_us && is_failure(event.what)).count();
+    let is_dependency_event = |kind| matches!(kind, EventKind::SupportAway | EventKind::SupportBack);
     let dependency_failed =
         !history.supports_away_before.is_empty() || history.events.iter().any(|event| is_dependency_event(event.what));
     if down.len() != 1 || during > 0 || dependency_failed {
@@ -209,11 +211,11 @@ fn replay_in_order(scenario: &Scenario, measured: &[Measurement], history: &Hist
     let mut node_map: Vec<u8> = (0..nodes).collect();
     let mut leader = history.leader_before;
     let (mut now_us, mut last_us, mut at) = (FIRST_US, None, None);
-    let (mut down, mut away): (Vec<u8>, bool) = (Vec::new(), false);
+    let (mut down, mut dependency_down): (Vec<u8>, bool) = (Vec::new(), false);
     let steps = history.supports_away_before.iter().map(|dependency| (None, *dependency, EventKind::SupportAway));
     let steps = steps.chain(history.down_before.iter().map(|node| (None, *node, EventKind::Failed)));
     let steps = steps.chain(history.events.iter().map(|event| (Some(event.at_us), event.node, event.what)));
-    for (when, node, what) in steps {
+    for (when, node, kind) in steps {
         if let (Some(when), Some(last)) = (when, last_us) {
             // While a leader serves, allow time for returning nodes to catch up and for the system to adapt to missing
             // ones.
@@ -221,16 +223,16 @@ fn replay_in_order(scenario: &Scenario, measured: &[Measurement], history: &Hist
             now_us += gap_us.min(wait_us).max(if when == last { 0 } else { WAIT_US.0 / 5 });
         }
         last_us = when.or(last_us);
-        let begins = when == Some(outage.from_us);
+        let starts_outage = when == Some(outage.from_us);
         let schedule = |scenario: &mut Scenario, action| {
             scenario.faults.scheduled.push(Scheduled::at(now_us, action));
         };
-        match what {
+        match kind {
             EventKind::Failed | EventKind::FailedUnseen => {
-                if let Some(leads) = leader {
-                    map_leader(&replay, now_us, leads, &mut node_map);
+                if let Some(current) = leader {
+                    map_leader(&replay, now_us, current, &mut node_map);
                 }
-                leader = leader.filter(|leads| *leads != node);
+                leader = leader.filter(|current| *current != node);
                 schedule(&mut replay, Action::MachineCrash { on: Target::Node(node_map[usize::from(node)]) });
                 down.push(node);
             }
@@ -244,10 +246,10 @@ fn replay_in_order(scenario: &Scenario, measured: &[Measurement], history: &Hist
                 // Crash just enough machines to take the dependency down.
                 for index in 0..=dependency.nodes - dependency.needed {
                     let on = dependencies::machine(scenario, dependency.what, index);
-                    let away = what == EventKind::SupportAway;
-                    schedule(&mut replay, if away { Action::MachineCrash { on } } else { Action::Restart { on } });
+                    let fails = kind == EventKind::SupportAway;
+                    schedule(&mut replay, if fails { Action::MachineCrash { on } } else { Action::Restart { on } });
                 }
-                away = what == EventKind::SupportAway;
+                dependency_down = kind == EventKind::SupportAway;
             }
             EventKind::Found
             | EventKind::TakenDown
@@ -255,11 +257,11 @@ fn replay_in_order(scenario: &Scenario, measured: &[Measurement], history: &Hist
             | EventKind::ZoneFailed
             | EventKind::ZoneBack => {}
         }
-        if begins && at.is_none() {
+        if starts_outage && at.is_none() {
             at = Some(now_us.saturating_sub(BEFORE_US));
         }
         // Failures that were fully repaired before the outage didn't contribute to it.
-        if down.is_empty() && !away && when.is_some_and(|when| when < outage.from_us) {
+        if down.is_empty() && !dependency_down && when.is_some_and(|when| when < outage.from_us) {
             replay.faults.scheduled.clear();
             (now_us, last_us) = (FIRST_US, None);
         }
@@ -270,8 +272,10 @@ fn replay_in_order(scenario: &Scenario, measured: &[Measurement], history: &Hist
 
 /// Swaps entries in `node_map` so that the model's leader maps to the scenario's leader at `at_us`.
 fn map_leader(scenario: &Scenario, at_us: Micros, node: u8, node_map: &mut [u8]) {
-    let here = leader_at(scenario, at_us);
-    let Some(other) = here.and_then(|index| node_map.iter().position(|lab| usize::from(*lab) == index)) else { return };
+    let leader = leader_at(scenario, at_us);
+    let Some(other) = leader.and_then(|index| node_map.iter().position(|mapped| usize::from(*mapped) == index)) else {
+        return;
+    };
     node_map.swap(usize::from(node), other);
 }
 
@@ -300,7 +304,7 @@ mod tests {
     const HOUR_US: Micros = 3_600_000_000;
 
     fn measured(scenario: &Scenario) -> Vec<Measurement> {
-        (1..=12).map(|seed| measure(scenario, seed).expect("it has a master")).collect()
+        (1..=12).map(|seed| measure(scenario, seed).expect("the scenario has a master")).collect()
     }
 
     fn assumed(needed: u8) -> ReliabilityAssumptions {
@@ -314,7 +318,7 @@ mod tests {
     }
 
     /// Runs a replay, and returns the number of scheduled actions and the length of each outage.
-    fn watch(replay: &Replay) -> (usize, Vec<Micros>) {
+    fn run_replay(replay: &Replay) -> (usize, Vec<Micros>) {
         let scenario = &replay.scenario;
         assert!(scenario.validate().is_ok(), "{:?}", scenario.validate());
         let mut run = Run::new(scenario, scenario.seed);
@@ -325,7 +329,10 @@ mod tests {
         run.run_until(SimTime::from_us(scenario.until_us), &mut recorder);
         assert_eq!(run.skipped(), [], "no action was skipped");
         let until = run.now();
-        (scenario.faults.scheduled.len(), recorder.incidents().iter().map(|it| it.outage_us(until)).collect())
+        (
+            scenario.faults.scheduled.len(),
+            recorder.incidents().iter().map(|incident| incident.outage_us(until)).collect(),
+        )
     }
 
     #[test]
@@ -367,15 +374,19 @@ mod tests {
             change(&mut options);
             shape(&Scenario { system: Setup::MasterStandby(options), ..Scenario::default() }).needed
         };
-        assert_eq!(needed(|it| it.decision = Decision::Alone { canvass_us: 0 }), 1);
-        assert_eq!(needed(|it| (it.decision, it.standbys) = (Decision::Majority, 2)), 2);
-        assert_eq!(needed(|it| (it.decision, it.standbys) = (Decision::Majority, 1)), 1, "the witness votes");
-        assert_eq!(needed(|it| (it.decision, it.standbys) = (Decision::Majority, 4)), 3);
+        assert_eq!(needed(|options| options.decision = Decision::Alone { canvass_us: 0 }), 1);
+        assert_eq!(needed(|options| (options.decision, options.standbys) = (Decision::Majority, 2)), 2);
         assert_eq!(
-            needed(|it| {
-                it.decision = Decision::Alone { canvass_us: 0 };
-                it.replication.mode = ReplicationMode::SemiSync { standbys: 2 };
-                it.replication.fallback = Fallback::Strict;
+            needed(|options| (options.decision, options.standbys) = (Decision::Majority, 1)),
+            1,
+            "the witness votes"
+        );
+        assert_eq!(needed(|options| (options.decision, options.standbys) = (Decision::Majority, 4)), 3);
+        assert_eq!(
+            needed(|options| {
+                options.decision = Decision::Alone { canvass_us: 0 };
+                options.replication.mode = ReplicationMode::SemiSync { standbys: 2 };
+                options.replication.fallback = Fallback::Strict;
             }),
             3
         );
@@ -400,7 +411,7 @@ mod tests {
         };
         let replay = replay(&scenario, &measured, &history);
         assert!(replay.is_measured);
-        assert_eq!(watch(&replay), (1, vec![length_us]), "seed {}", worst.seed);
+        assert_eq!(run_replay(&replay), (1, vec![length_us]), "seed {}", worst.seed);
     }
 
     /// Each crash in a replay hits a node with the same role as in the long-term study.
@@ -412,16 +423,16 @@ mod tests {
             let model = system_model_of(&scenario, &measured, assumed(shape(&scenario).needed));
             for seed in 1..=2 {
                 let study = Study { plant: &model, seed, years: 1_000 };
-                let longest = study.run(1).expect("possible").longest.expect("a thousand years are enough");
-                let history = study.history(longest).expect("possible");
+                let longest = study.run(1).expect("a valid model").longest.expect("a thousand years are enough");
+                let history = study.history(longest).expect("a valid model");
                 let replay = replay_in_order(&scenario, &measured, &history);
                 let mut leader = history.leader_before;
-                let mut led = vec![false; history.down_before.len()];
+                let mut was_leader = vec![false; history.down_before.len()];
                 for event in &history.events {
                     match event.what {
                         EventKind::Failed => {
-                            led.push(leader == Some(event.node));
-                            leader = leader.filter(|leads| *leads != event.node);
+                            was_leader.push(leader == Some(event.node));
+                            leader = leader.filter(|current| *current != event.node);
                         }
                         EventKind::Leads => leader = Some(event.node),
                         _ => {}
@@ -432,16 +443,17 @@ mod tests {
                     _ => None,
                 });
                 let crashes: Vec<_> = crashes.collect();
-                let led = &led[led.len() - crashes.len()..];
-                for ((at_us, node), led) in crashes.iter().zip(led) {
-                    let leads = leader_at(&replay.scenario, at_us - 1);
-                    let both = format!("{name}, seed {seed}, {at_us} us: {leads:?} leads\n{history:#?}\n{crashes:?}");
-                    assert!(leads.is_none_or(|leads| (leads == *node) == *led), "{both}");
+                let was_leader = &was_leader[was_leader.len() - crashes.len()..];
+                for ((at_us, node), was_leader) in crashes.iter().zip(was_leader) {
+                    let current = leader_at(&replay.scenario, at_us - 1);
+                    let context =
+                        format!("{name}, seed {seed}, {at_us} us: {current:?} leads\n{history:#?}\n{crashes:?}");
+                    assert!(current.is_none_or(|current| (current == *node) == *was_leader), "{context}");
                 }
                 let down = replay.down().expect("not the measured run");
                 assert!(!down.is_empty(), "{name}, seed {seed}");
                 // The replay has an outage too, although the waits were shortened.
-                let (_, outages) = watch(&replay);
+                let (_, outages) = run_replay(&replay);
                 let index = replay.place_among_outages().expect("the shard is down");
                 assert!(outages[index] > 3_000_000, "{name}, seed {seed}: {outages:?}, the {index}th");
             }
@@ -465,11 +477,11 @@ mod tests {
             let model = system_model_of(&scenario, &measured, assumed(shape(&scenario).needed));
             for seed in 1..=5 {
                 let study = Study { plant: &model, seed, years: 1_000 };
-                let tally = study.run(1).expect("possible");
+                let tally = study.run(1).expect("a valid model");
                 let longest = tally.longest.expect("a thousand years are enough");
-                let history = study.history(longest).expect("possible");
+                let history = study.history(longest).expect("a valid model");
                 let replay = replay(&scenario, &measured, &history);
-                let (crashes, outages) = watch(&replay);
+                let (crashes, outages) = run_replay(&replay);
                 assert!(!replay.is_measured && crashes >= 2, "{name}, seed {seed}: {history:?}");
                 assert!(outages.iter().any(|us| *us > 3_000_000), "{name}, seed {seed}: {outages:?}\n{history:#?}");
             }

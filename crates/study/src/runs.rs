@@ -69,10 +69,10 @@ impl Study {
     /// Like [`Self::run`], with progress reporting and cancellation.
     pub fn run_watched(&self, scenario: &Scenario, threads: usize, progress: &Progress) -> Vec<RunResult> {
         progress.expect(self.runs.min(limits::RUNS));
-        parallel_map(self.runs.min(limits::RUNS), threads, progress, |number| self.one(scenario, number))
+        parallel_map(self.runs.min(limits::RUNS), threads, progress, |number| self.run_one(scenario, number))
     }
 
-    fn one(&self, scenario: &Scenario, number: u64) -> RunResult {
+    fn run_one(&self, scenario: &Scenario, number: u64) -> RunResult {
         let seed = (self.seed + number) & MAX_SEED;
         let mut run = Run::new(scenario, seed);
         let config = run.world().config();
@@ -105,9 +105,9 @@ pub(super) fn parallel_map<T: Send>(
     count: u64,
     threads: usize,
     progress: &Progress,
-    one: impl Fn(u64) -> T + Sync,
+    compute: impl Fn(u64) -> T + Sync,
 ) -> Vec<T> {
-    let piece = |number| Ok::<_, Infallible>(vec![(number, one(number))]);
+    let piece = |number| Ok::<_, Infallible>(vec![(number, compute(number))]);
     let Ok((mut results, _)) = parallel_sum(count, threads, progress, piece, |all, mut more| all.append(&mut more));
     sort::by_key(&mut results, |(number, _)| *number);
     results.into_iter().map(|(_, result)| result).collect()

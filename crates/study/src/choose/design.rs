@@ -231,8 +231,8 @@ impl Design {
         }
         let mut by_zone = vec![Vec::new(); usize::from(zones)];
         let mut assign = |count: u8, target: fn(u8) -> Target| {
-            for one in 0..count {
-                by_zone[usize::from(one % zones)].push(target(one));
+            for index in 0..count {
+                by_zone[usize::from(index % zones)].push(target(index));
             }
         };
         assign(self.nodes, Target::Node);

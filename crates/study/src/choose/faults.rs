@@ -26,7 +26,7 @@ const AT_US: Micros = 15_000_000;
 const LAG_US: Micros = 1_000_000;
 /// How long a partition lasts.
 const PARTITION_US: Micros = 60_000_000;
-/// When the master follows its standby. By then every timeout of every design has expired.
+/// When the master crashes in a double fault. By then every timeout of every design has expired.
 const SECOND_CRASH_US: Micros = 60_000_000;
 /// When the standby of a double fault returns.
 const RETURN_US: Micros = 65_000_000;

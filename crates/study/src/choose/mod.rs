@@ -110,7 +110,7 @@ impl FaultImpact {
     }
 
     fn worse(self, other: Self) -> Self {
-        let outage_us = self.outage_us.zip(other.outage_us).map(|(one, other)| one.max(other));
+        let outage_us = self.outage_us.zip(other.outage_us).map(|(a, b)| a.max(b));
         Self { outage_us, lost: self.lost.max(other.lost) }
     }
 }
@@ -312,8 +312,8 @@ impl Recommendation {
         let mut all: Vec<_> = designs
             .map(|design| {
                 Verdict::of(requirements, design, |fault| {
-                    let own = jobs.iter().zip(impact).filter(|(job, _)| job.design == design && job.blow == fault);
-                    own.map(|(_, impact)| *impact).reduce(FaultImpact::worse)
+                    let runs = jobs.iter().zip(impact).filter(|(job, _)| job.design == design && job.blow == fault);
+                    runs.map(|(_, impact)| *impact).reduce(FaultImpact::worse)
                 })
             })
             .collect();
@@ -411,7 +411,7 @@ impl Verdict {
         if self.zone.is_some_and(|impact| impact.outage_us.is_none()) {
             return Weakness::Zone;
         }
-        let longest = prediction.failover.iter().max_by(|one, other| one.us().total_cmp(&other.us()));
+        let longest = prediction.failover.iter().max_by(|a, b| a.us().total_cmp(&b.us()));
         longest.map_or(Weakness::Repair, |step| Weakness::Phase(step.phase, step.us().max(0.0) as Micros))
     }
 }

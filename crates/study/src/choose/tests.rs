@@ -13,7 +13,7 @@ fn verdict<'a>(recommendation: &'a Recommendation, name: &str) -> &'a Verdict {
 }
 
 /// Simulates one design.
-fn only(name: &str, requirements: &Requirements) -> Recommendation {
+fn simulate_design(name: &str, requirements: &Requirements) -> Recommendation {
     let jobs: Vec<_> = Job::all(requirements).into_iter().filter(|job| job.design.name == name).collect();
     let impact: Vec<_> = jobs.iter().map(|job| job.play(requirements)).collect();
     Recommendation::from(requirements, &jobs, &impact)
@@ -37,9 +37,9 @@ fn only_asynchronous_designs_lose_writes_in_a_crash() {
         ("etcd", false),
         ("zookeeper", false),
     ] {
-        let found = verdict(&recommendation, name);
-        assert_eq!(found.crash.lost > 0, loses, "{name}: {found:?}");
-        assert!(found.crash.outage_us.is_some_and(|us| us < 60_000_000), "{name}: {found:?}");
+        let result = verdict(&recommendation, name);
+        assert_eq!(result.crash.lost > 0, loses, "{name}: {result:?}");
+        assert!(result.crash.outage_us.is_some_and(|us| us < 60_000_000), "{name}: {result:?}");
     }
     assert_eq!(verdict(&recommendation, "keepalived").lacks, [Shortfall::Loss, Shortfall::Split]);
     assert!(verdict(&recommendation, "single").lacks.contains(&Shortfall::Outage));
@@ -85,7 +85,7 @@ fn no_redis_design_rules_out_data_loss() {
     assert_eq!(recommendation.fits, []);
     assert_eq!(recommendation.near.as_ref().map(|near| near.design.name), Some("redis-sentinel"));
     assert!(
-        recommendation.all.iter().all(|one| matches!(one.replication.mode, Mode::None | Mode::Async)),
+        recommendation.all.iter().all(|verdict| matches!(verdict.replication.mode, Mode::None | Mode::Async)),
         "{:?}",
         recommendation.all
     );
@@ -98,7 +98,7 @@ fn an_existing_coordination_service_holds_the_leader_lock_but_no_data() {
         let offered = offered(existing);
         assert!(!offered.iter().any(|name| ["etcd", "etcd-5", "zookeeper"].contains(name)), "{offered:?}");
         let requirements = Requirements { has: Some(existing), ..Requirements::default() };
-        let recommendation = only("patroni-sync", &requirements);
+        let recommendation = simulate_design("patroni-sync", &requirements);
         assert_eq!(recommendation.fits.first().map(|fit| fit.machines), Some(3), "{recommendation:?}");
         let scenario = demo_scenario(recommendation.fits[0].design, &requirements);
         let is_zookeeper = matches!(scenario.system.manager(), Some((Manager::Zookeeper(_), ..)));
@@ -108,23 +108,23 @@ fn an_existing_coordination_service_holds_the_leader_lock_but_no_data() {
 
 #[test]
 fn semi_synchronous_replication_with_a_fallback_loses_writes_in_a_double_fault() {
-    let recommendation = only("witness", &Requirements::default());
+    let recommendation = simulate_design("witness", &Requirements::default());
     let witness = verdict(&recommendation, "witness");
     assert_eq!((witness.replication.mode, witness.replication.async_after_us()), (Mode::SemiSync, Some(10_000_000)));
     assert_eq!((witness.crash.lost, witness.lacks.as_slice()), (0, &[Shortfall::DoubleFault][..]));
     // The master is alone for 45 s and waits for the first 10 s. Clients write 15 times a second.
-    let (fault, impact) = witness.double_fault.expect("it has two nodes");
+    let (fault, impact) = witness.double_fault.expect("the design has two nodes");
     assert_eq!(fault, InjectedFault::StandbyThenMaster);
     assert!((35 * 15..45 * 15).contains(&impact.lost), "{impact:?}");
 
-    let tolerant = only("witness", &Requirements { loss: LossTolerance::Moment, ..Requirements::default() });
+    let tolerant = simulate_design("witness", &Requirements { loss: LossTolerance::Moment, ..Requirements::default() });
     assert_eq!(tolerant.fits.first().map(|fit| fit.weak), Some(Weakness::DoubleFault));
 }
 
 /// With `wait_for_all` the returning standby waits for the master, but the master's disk has the only copy.
 #[test]
 fn a_fallback_rules_out_a_design_even_if_no_run_loses_a_write() {
-    let recommendation = only("pacemaker", &Requirements::default());
+    let recommendation = simulate_design("pacemaker", &Requirements::default());
     let pacemaker = verdict(&recommendation, "pacemaker");
     assert_eq!(
         pacemaker.double_fault,
@@ -136,7 +136,7 @@ fn a_fallback_rules_out_a_design_even_if_no_run_loses_a_write() {
 #[test]
 fn synchronous_patroni_never_promotes_a_standby_that_lags() {
     let recommendation =
-        only("patroni-sync", &Requirements { has: Some(Product::Postgres), ..Requirements::default() });
+        simulate_design("patroni-sync", &Requirements { has: Some(Product::Postgres), ..Requirements::default() });
     let patroni = verdict(&recommendation, "patroni-sync");
     assert_eq!(patroni.double_fault.map(|(_, impact)| impact.lost), Some(0));
     assert_eq!((patroni.replication.mode, patroni.replication.async_after_us()), (Mode::Sync, None));
@@ -145,7 +145,7 @@ fn synchronous_patroni_never_promotes_a_standby_that_lags() {
 
 #[test]
 fn a_majority_needs_three_zones_to_lose_one() {
-    let in_zones = |zones| only("etcd", &Requirements { zones, ..Requirements::default() });
+    let in_zones = |zones| simulate_design("etcd", &Requirements { zones, ..Requirements::default() });
     assert_eq!(verdict(&in_zones(2), "etcd").lacks, [Shortfall::Zone], "two of three members are in the first zone");
     assert_eq!(in_zones(3).fits.len(), 1);
 }

@@ -50,20 +50,20 @@ impl Alert {
         // The threshold, as the fraction of a window that must be downtime.
         let share = self.after_s? as f64 / self.long_s as f64;
         let (from, to) = outages.0[index];
-        let is_on = |at: i64| {
+        let is_firing = |at: i64| {
             [self.long_s, self.short_s]
                 .iter()
                 .all(|window| outages.down_s(at - window, at) as f64 >= share * *window as f64)
         };
-        if !is_on(to) {
+        if !is_firing(to) {
             return None;
         }
-        let (mut before, mut on) = (from - 1, to);
-        while on - before > 1 {
-            let middle = i64::midpoint(before, on);
-            *if is_on(middle) { &mut on } else { &mut before } = middle;
+        let (mut quiet_at, mut firing_at) = (from - 1, to);
+        while firing_at - quiet_at > 1 {
+            let middle = i64::midpoint(quiet_at, firing_at);
+            *if is_firing(middle) { &mut firing_at } else { &mut quiet_at } = middle;
         }
-        Some((on - from).max(0))
+        Some((firing_at - from).max(0))
     }
 }
 

@@ -119,17 +119,17 @@ impl<'a> Calendar<'a> {
         }
         // Without a known year, a leap year allows every date.
         let year = first_day.map_or(2_000, |day| datetime::civil(day).0 as u32);
-        let open = days().filter_map(|(row, role, day)| match day {
+        let ambiguous = days().filter_map(|(row, role, day)| match day {
             Day::Open(date) => Some((row, role, date)),
             Day::OpenNoYear([a, b]) => Some((row, role, [a, b, year])),
             Day::Known(_) | Day::NoYear(_) => None,
         });
-        let open: Vec<_> = open.collect();
-        if !open.is_empty() {
-            let dates: Vec<_> = open.iter().map(|(_, _, date)| *date).collect();
-            let found = query.order.map_or_else(|| datetime::order_of(&dates), Ok).map_err(|why| match why {
+        let ambiguous: Vec<_> = ambiguous.collect();
+        if !ambiguous.is_empty() {
+            let dates: Vec<_> = ambiguous.iter().map(|(_, _, date)| *date).collect();
+            let found = query.order.map_or_else(|| datetime::order_of(&dates), Ok).map_err(|error| match error {
                 DateOrderError::Open(index, readings) => {
-                    let (row, role, _) = open[index];
+                    let (row, role, _) = ambiguous[index];
                     EvaluationError::Dates { line: row.line, found: truncate(table.cell(row, role)), readings }
                 }
                 DateOrderError::None => EvaluationError::MixedDates,
@@ -223,19 +223,19 @@ impl<'a> Calendar<'a> {
 
     /// The assumptions about years and time zones.
     pub fn assumptions(&self) -> Assumptions {
-        let mut found = Assumptions { year_start: self.year_start, ..Assumptions::default() };
+        let mut assumptions = Assumptions { year_start: self.year_start, ..Assumptions::default() };
         let mut unknown = Vec::new();
         for (role, timestamp) in self.records.iter().flat_map(Record::stamps) {
             let stated = self.stated_offset_s(role, timestamp);
-            found.is_converted_to_utc |= stated.or(self.utc_offset_s).is_some_and(|offset_s| offset_s != 0);
+            assumptions.is_converted_to_utc |= stated.or(self.utc_offset_s).is_some_and(|offset_s| offset_s != 0);
             if stated.is_none() {
-                found.utc_offset_s = self.utc_offset_s;
+                assumptions.utc_offset_s = self.utc_offset_s;
                 if let (Some(Zone::Name(name)), None) = (&timestamp.zone, self.utc_offset_s) {
                     unknown.push(name.to_uppercase());
                 }
             }
         }
-        Assumptions { unknown_zones: sort::distinct(unknown), ..found }
+        Assumptions { unknown_zones: sort::distinct(unknown), ..assumptions }
     }
 }
 

@@ -185,8 +185,8 @@ pub fn start_of(text: &str) -> Option<Timestamp> {
 
 /// Parses Unix time in seconds or milliseconds, or a spreadsheet's serial date in days since 1900.
 fn parse_serial(text: &str) -> Option<Timestamp> {
-    let (whole, part) = text.split_once('.').unwrap_or((text, ""));
-    if !whole.bytes().chain(part.bytes()).all(|digit| digit.is_ascii_digit()) {
+    let (whole, fraction) = text.split_once('.').unwrap_or((text, ""));
+    if !whole.bytes().chain(fraction.bytes()).all(|digit| digit.is_ascii_digit()) {
         return None;
     }
     let number: i64 = whole.parse().ok()?;
@@ -199,9 +199,9 @@ fn parse_serial(text: &str) -> Option<Timestamp> {
     };
     match whole.len() {
         10 => known(number),
-        13 if part.is_empty() => known(number / 1_000),
+        13 if fraction.is_empty() => known(number / 1_000),
         5 if (SPREADSHEET_1970..=109_574).contains(&number) => {
-            let share: f64 = format!("0.{part}0").parse().ok()?;
+            let share: f64 = format!("0.{fraction}0").parse().ok()?;
             let second = libm::round(share * DAY_S as f64) as i64;
             Some(Timestamp { day: Some(Day::Known(number - SPREADSHEET_1970)), second: Some(second), zone: None })
         }
@@ -322,9 +322,9 @@ impl Reader {
             match token {
                 Token::Number(number, length) => {
                     let is_time = self.tokens.get(self.at) == Some(&Token::Sign(':'));
-                    let has_half =
+                    let has_meridiem =
                         matches!(self.tokens.get(self.at), Some(Token::Word(word)) if word == "am" || word == "pm");
-                    if self.second.is_none() && (is_time || has_half) {
+                    if self.second.is_none() && (is_time || has_meridiem) {
                         self.time(number)?;
                     } else {
                         self.numbers.push((number, length));
@@ -369,13 +369,13 @@ impl Reader {
         };
         let (hours, minutes) = if length > 2 { (number / 100, number % 100) } else { (number, 0) };
         let minutes = if self.sign(":").is_some() { self.number()?.0 } else { minutes };
-        let ahead_s = i64::from(hours) * 3_600 + i64::from(minutes) * 60;
-        self.zone = Some(Zone::Offset(if sign == '-' { -ahead_s } else { ahead_s }));
+        let offset_s = i64::from(hours) * 3_600 + i64::from(minutes) * 60;
+        self.zone = Some(Zone::Offset(if sign == '-' { -offset_s } else { offset_s }));
         (hours <= 14 && minutes < 60).then_some(())
     }
 
     fn word(&mut self, word: &str) -> Option<()> {
-        let begins = |names: &[&str]| names.iter().position(|name| word.starts_with(name));
+        let index_in = |names: &[&str]| names.iter().position(|name| word.starts_with(name));
         match word {
             "am" | "morning" => self.meridiem = Some("am"),
             "pm" | "evening" => self.meridiem = Some("pm"),
@@ -385,8 +385,8 @@ impl Reader {
                 self.zone()?;
             }
             _ if FILLER_WORDS.contains(&word) => {}
-            _ if begins(&WEEKDAYS).is_some() => {}
-            _ => match begins(&MONTHS) {
+            _ if index_in(&WEEKDAYS).is_some() => {}
+            _ => match index_in(&MONTHS) {
                 Some(month) if self.month.is_none() => self.month = u32::try_from(month + 1).ok(),
                 // An offset is more precise than the abbreviation after it.
                 _ if self.second.is_some() && (2..=5).contains(&word.len()) => {
@@ -455,15 +455,15 @@ pub fn order_of(dates: &[[u32; 3]]) -> Result<DateOrder, DateOrderError> {
     let span = |days: &[i64]| days.iter().max().unwrap_or(&0) - days.iter().min().unwrap_or(&0);
     let has_long_years = dates.iter().any(|date| date[2] > 99);
     let orders = DateOrder::ALL.into_iter().filter(|order| !has_long_years || *order != DateOrder::YearFirst);
-    let mut left: Vec<_> = orders.filter_map(|order| Some((order, days(order)?))).collect();
-    if left.iter().any(|(_, days)| span(days) <= MAX_SPAN_DAYS) && dates.len() > 2 {
-        left.retain(|(_, days)| span(days) <= MAX_SPAN_DAYS);
+    let mut candidates: Vec<_> = orders.filter_map(|order| Some((order, days(order)?))).collect();
+    if candidates.iter().any(|(_, days)| span(days) <= MAX_SPAN_DAYS) && dates.len() > 2 {
+        candidates.retain(|(_, days)| span(days) <= MAX_SPAN_DAYS);
     }
-    let Some((first, known)) = left.first() else { return Err(DateOrderError::None) };
-    let differs = |index: &usize| left.iter().any(|(_, days)| days[*index] != known[*index]);
+    let Some((first, known)) = candidates.first() else { return Err(DateOrderError::None) };
+    let differs = |index: &usize| candidates.iter().any(|(_, days)| days[*index] != known[*index]);
     match (0..dates.len()).find(differs) {
         Some(index) => {
-            Err(DateOrderError::Open(index, left.iter().map(|(order, days)| (*order, days[index])).collect()))
+            Err(DateOrderError::Open(index, candidates.iter().map(|(order, days)| (*order, days[index])).collect()))
         }
         None => Ok(*first),
     }

@@ -178,19 +178,19 @@ impl<'a> Detector<'a> {
         }
     }
 
-    fn ask(&mut self, role: Column, candidates: &[&Profile]) {
+    fn mark_ambiguous(&mut self, role: Column, candidates: &[&Profile]) {
         self.roles.ambiguous.get_or_insert_with(|| (role, candidates.iter().map(|column| column.index).collect()));
     }
 
     /// The columns without a role that pass a test.
-    fn free(&self, fits: impl Fn(&Profile<'a>) -> bool) -> Vec<&'a Profile<'a>> {
+    fn unassigned(&self, fits: impl Fn(&Profile<'a>) -> bool) -> Vec<&'a Profile<'a>> {
         let is_free = |column: &&Profile| self.roles.columns.iter().all(|(_, index)| *index != column.index);
         self.profiles.iter().filter(is_free).filter(|column| fits(column)).collect()
     }
 
     /// The free columns that pass a test and whose name fits a role, best first.
     fn ranked(&self, role: Column, fits: impl Fn(&Profile<'a>) -> bool) -> Vec<(Rank, &'a Profile<'a>)> {
-        let named = self.free(fits).into_iter().filter_map(|column| Some((column.name.rank(role)?, column)));
+        let named = self.unassigned(fits).into_iter().filter_map(|column| Some((column.name.rank(role)?, column)));
         let mut ranked: Vec<_> = named.collect();
         sort::by_key(&mut ranked, |(rank, column)| {
             (*rank, column.times == Some(Times::Date), column.name.unit().is_none(), column.index)
@@ -208,7 +208,7 @@ impl<'a> Detector<'a> {
         let tied: Vec<_> = [*best].into_iter().chain(rivals).collect();
         // Next to an end, the duration is only a fallback.
         if tied.len() > 1 && !(role == Column::Length && self.has(Column::End)) {
-            self.ask(role, &tied);
+            self.mark_ambiguous(role, &tied);
         }
     }
 
@@ -263,7 +263,7 @@ impl<'a> Detector<'a> {
                 && column.is_time_of_day()
                 && (column.name.is_generic() || self.roles.is_guessed && column.is_unexplained())
         };
-        if let Some(next) = self.free(is_its_time).first().filter(|_| self.is_open(date)) {
+        if let Some(next) = self.unassigned(is_its_time).first().filter(|_| self.is_open(date)) {
             self.roles.columns.retain(|(role, _)| *role != time);
             self.roles.columns.extend([(date, chosen.index), (time, next.index)]);
         }
@@ -272,14 +272,14 @@ impl<'a> Detector<'a> {
     /// Handles lists without a header, or with names in another language: the first timestamp is the start, the second the end.
     fn times_by_content(&mut self) {
         let is_headerless = self.profiles.iter().all(|column| !column.has_name);
-        let dated = self.free(|column| column.has_dates() && column.is_unexplained());
+        let dated = self.unassigned(|column| column.has_dates() && column.is_unexplained());
         let needs_date = self.get(Column::Start).is_some_and(Profile::is_time_of_day) && self.is_open(Column::Date);
         let guesses_start = !self.has_start() && self.is_open(Column::Start) && !dated.is_empty();
         if needs_date || guesses_start {
             let role = if needs_date { Column::Date } else { Column::Start };
             let Some(first) = dated.first() else { return };
             if !is_headerless && dated.len() > if self.has_duration() { 1 } else { 2 } {
-                self.ask(role, &dated);
+                self.mark_ambiguous(role, &dated);
             }
             self.roles.is_guessed = true;
             self.assign(role, first.index);
@@ -288,22 +288,22 @@ impl<'a> Detector<'a> {
         let Some(start) = self.get(Column::Start).filter(|_| !self.has_duration()) else { return };
         // After a full timestamp, "0:30" is more likely a duration than the time of the end.
         let is_end = |column: &Profile| column.has_dates() || column.is_time_of_day() && start.is_time_of_day();
-        let ends = self.free(|column| column.index > start.index && column.is_unexplained() && is_end(column));
-        let durations = self.free(|column| {
+        let ends = self.unassigned(|column| column.index > start.index && column.is_unexplained() && is_end(column));
+        let durations = self.unassigned(|column| {
             let is_clear = if is_headerless { column.index > start.index } else { column.times.is_none() };
             column.is_duration && column.is_unexplained() && is_clear
         });
         if let Some(end) = ends.first().filter(|_| (guesses_start || is_headerless) && self.is_open(Column::End)) {
             // More times of day in a row are a list of events, not one start and one end.
             if end.is_time_of_day() && ends.len() > 1 {
-                self.ask(Column::End, &ends);
+                self.mark_ambiguous(Column::End, &ends);
             }
             self.roles.is_guessed = true;
             self.assign(Column::End, end.index);
             self.join_time_of_day(Column::End, Column::EndDate);
         } else if let Some(first) = durations.iter().min_by_key(|column| column.is_number) {
             if durations.iter().filter(|column| column.is_number == first.is_number).count() > 1 {
-                self.ask(Column::Length, &durations);
+                self.mark_ambiguous(Column::Length, &durations);
             }
             self.roles.is_guessed = true;
             self.assign(Column::Length, first.index);
@@ -332,7 +332,7 @@ impl<'a> Detector<'a> {
                 rows().any(|(_, cell)| cell.eq_ignore_ascii_case("up"))
             }
         };
-        let states = self.free(is_state);
+        let states = self.unassigned(is_state);
         if let Some(best) = states.iter().min_by_key(|column| column.name.rank(Column::State).is_none()) {
             self.assign(Column::State, best.index);
         }
@@ -343,12 +343,12 @@ impl<'a> Detector<'a> {
     /// If there are none, names alone decide, so that the error can quote the unreadable cells.
     fn last_resort(&mut self) {
         if self.has_start() && !self.has_extent() {
-            let ends = self.free(|column| column.times.is_some() && !column.is_number);
+            let ends = self.unassigned(|column| column.times.is_some() && !column.is_number);
             let durations =
-                self.free(|column| column.is_duration && !column.is_boolean() && !column.name.is_category());
+                self.unassigned(|column| column.is_duration && !column.is_boolean() && !column.name.is_category());
             for (role, candidates) in [(Column::End, ends), (Column::Length, durations)] {
                 if !candidates.is_empty() && self.is_open(role) && self.ranked(role, |_| true).is_empty() {
-                    return self.ask(role, &candidates);
+                    return self.mark_ambiguous(role, &candidates);
                 }
             }
         }
@@ -392,8 +392,8 @@ impl<'a> Detector<'a> {
             self.assign(Column::Planned, column.index);
         }
         let start = self.get(Column::Start).map_or(usize::MAX, |start| start.index);
-        let unnamed =
-            self.free(|column| !column.has_name && column.index > start && column.is_text() && !column.is_duration);
+        let unnamed = self
+            .unassigned(|column| !column.has_name && column.index > start && column.is_text() && !column.is_duration);
         if let Some(first) = unnamed.first().filter(|_| self.profiles.iter().all(|column| !column.has_name)) {
             self.assign(Column::Cause, first.index);
         }

@@ -82,7 +82,7 @@ impl IncidentFile {
         }
         let has_incidents = |sheet: &&Sheet| match Table::new(sheet, query) {
             Ok(table) => table.is_complete(),
-            Err(why) => why == EvaluationError::TooMany,
+            Err(error) => error == EvaluationError::TooMany,
         };
         let mut lists: Vec<_> = self.sheets.iter().filter(has_incidents).collect();
         // A JSON object with a period and an array of incidents is a report, not itself an incident.

@@ -24,7 +24,7 @@ fn json_records_are_found_at_any_depth_and_keep_their_lines() {
         ),
         (format!("[{{\"fields\": {FIRST}}}, {{\"fields\": {SECOND}}}]"), [1, 1]),
     ] {
-        let found = evaluate(&text, &Query::default()).unwrap_or_else(|why| panic!("{why:?}\n{text}"));
+        let found = evaluate(&text, &Query::default()).unwrap_or_else(|error| panic!("{error:?}\n{text}"));
         assert_eq!((found.down_s, &found.services[..]), (3_000, &["API".to_owned()][..]), "{text}");
         assert_eq!([found.outages[0].line, found.outages[1].line], lines, "{text}");
     }

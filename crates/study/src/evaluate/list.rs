@@ -197,9 +197,14 @@ pub fn read(table: &Table, query: &Query) -> Result<List, EvaluationError> {
     }
     let Reader { assumptions, unit, .. } = reader;
     // 100 % is a result only if the list says so, not if its outages are unreadable.
-    if assumptions.up_rows == incidents.len() || !remarks.is_empty() && incidents.iter().all(|one| one.from == one.to) {
+    if assumptions.up_rows == incidents.len()
+        || !remarks.is_empty() && incidents.iter().all(|incident| incident.from == incident.to)
+    {
         remarks.extend(
-            incidents.iter().take(assumptions.up_rows).map(|one| Remark { line: one.line, why: RemarkKind::NotDown }),
+            incidents
+                .iter()
+                .take(assumptions.up_rows)
+                .map(|incident| Remark { line: incident.line, why: RemarkKind::NotDown }),
         );
         return Err(EvaluationError::Nothing { remarks });
     }
@@ -290,12 +295,12 @@ fn is_up(table: &Table, row: &Row) -> bool {
 
 /// Places incidents that have the same date and no time of day one after another, so that they don't overlap.
 fn serialize_date_only(incidents: &mut [Incident]) {
-    for at in 1..incidents.len() {
-        let (before, here) = incidents.split_at_mut(at);
-        let (before, here) = (&before[at - 1], &mut here[0]);
-        if here.is_day_only && before.to > here.from && before.from / DAY_S == here.from / DAY_S {
-            let later = before.to - here.from;
-            (here.from, here.to) = (here.from + later, here.to + later);
+    for index in 1..incidents.len() {
+        let (before, current) = incidents.split_at_mut(index);
+        let (before, current) = (&before[index - 1], &mut current[0]);
+        if current.is_day_only && before.to > current.from && before.from / DAY_S == current.from / DAY_S {
+            let shift_s = before.to - current.from;
+            (current.from, current.to) = (current.from + shift_s, current.to + shift_s);
         }
     }
 }
@@ -383,7 +388,7 @@ impl Reader<'_> {
     }
 
     fn duration(&mut self, cell: &str) -> Result<i64, RemarkKind> {
-        let seconds = self.parse_duration(cell).map_err(|why| match why {
+        let seconds = self.parse_duration(cell).map_err(|error| match error {
             NumberError::Ambiguous { found, readings } => RemarkKind::TwoMeanings { found, readings },
             _ => RemarkKind::InvalidDuration { found: truncate(cell) },
         })?;

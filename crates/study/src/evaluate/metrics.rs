@@ -161,19 +161,19 @@ impl Evaluation {
         let List { incidents, mut remarks, order, in_minutes, mixes_zones, layout, mut assumptions } = list;
         let services = services(&incidents);
         let wanted = query.service.as_ref().map(|name| name.trim().to_lowercase());
-        let is_asked = |one: &Incident| {
-            let mut names = values::services(&one.service).chain([one.service.as_str()]);
+        let is_selected = |incident: &Incident| {
+            let mut names = values::services(&incident.service).chain([incident.service.as_str()]);
             wanted.as_ref().is_none_or(|wanted| names.any(|name| name.to_lowercase() == *wanted))
         };
         match &query.service {
-            Some(name) if !incidents.iter().any(is_asked) => {
+            Some(name) if !incidents.iter().any(is_selected) => {
                 return Err(EvaluationError::UnknownService { name: name.clone(), services });
             }
             None if services.len() > 1 => assumptions.merged_services = services.len(),
             _ => {}
         }
         // The last second that a row covers. An outage that ends at midnight doesn't reach into the next month.
-        let last = incidents.iter().map(|one| (one.to - 1).max(one.from)).max().unwrap_or_default();
+        let last = incidents.iter().map(|incident| (incident.to - 1).max(incident.from)).max().unwrap_or_default();
         let first = incidents[0].from;
         let period = Period {
             from: query.from.unwrap_or_else(|| month_of(first.div_euclid(DAY_S), false) * DAY_S),
@@ -185,7 +185,7 @@ impl Evaluation {
         }
         let mut inside = Vec::new();
         // Rows without downtime only show that the system was being monitored.
-        for mut incident in incidents.into_iter().filter(|one| one.from < one.to && is_asked(one)) {
+        for mut incident in incidents.into_iter().filter(|row| row.from < row.to && is_selected(row)) {
             (incident.from, incident.to) = (incident.from.max(period.from), incident.to.min(period.until));
             if incident.from < incident.to {
                 inside.push(incident);
@@ -193,29 +193,29 @@ impl Evaluation {
                 remarks.push(Remark { line: incident.line, why: RemarkKind::Outside });
             }
         }
-        let (planned, counted): (Vec<_>, Vec<_>) = inside.into_iter().partition(|one| one.is_planned);
+        let (planned, counted): (Vec<_>, Vec<_>) = inside.into_iter().partition(|incident| incident.is_planned);
         let mut causes: Vec<(String, i64)> = Vec::new();
         let mut outages: Vec<Outage> = Vec::new();
-        for one in &counted {
+        for incident in &counted {
             // Overlapping downtime is attributed to the incident that began first.
-            let mut own_s = one.to - one.from;
-            match outages.last_mut().filter(|last| one.from < last.to) {
+            let mut own_s = incident.to - incident.from;
+            match outages.last_mut().filter(|last| incident.from < last.to) {
                 Some(last) => {
-                    own_s = (one.to - last.to).max(0);
-                    last.to = last.to.max(one.to);
-                    remarks.push(Remark { line: one.line, why: RemarkKind::Overlaps { with: last.line } });
+                    own_s = (incident.to - last.to).max(0);
+                    last.to = last.to.max(incident.to);
+                    remarks.push(Remark { line: incident.line, why: RemarkKind::Overlaps { with: last.line } });
                 }
                 None => outages.push(Outage {
-                    line: one.line,
-                    from: one.from,
-                    to: one.to,
-                    cause: one.cause.clone(),
+                    line: incident.line,
+                    from: incident.from,
+                    to: incident.to,
+                    cause: incident.cause.clone(),
                     alert: None,
                 }),
             }
-            match causes.iter().position(|(cause, _)| cause.eq_ignore_ascii_case(&one.cause)) {
+            match causes.iter().position(|(cause, _)| cause.eq_ignore_ascii_case(&incident.cause)) {
                 Some(index) => causes[index].1 += own_s,
-                None if causes.len() < limits::CAUSES => causes.push((one.cause.clone(), own_s)),
+                None if causes.len() < limits::CAUSES => causes.push((incident.cause.clone(), own_s)),
                 None => {}
             }
         }
@@ -228,25 +228,25 @@ impl Evaluation {
         let times = Outages(outages.iter().map(|outage| (outage.from, outage.to)).collect());
         let alerts = Alert::usual(&query.budget);
         for (index, outage) in outages.iter_mut().enumerate() {
-            let fired = alerts.iter().enumerate().filter_map(|(alert, one)| Some((alert, one.fires(&times, index)?)));
+            let fired = alerts.iter().enumerate().filter_map(|(alert, rule)| Some((alert, rule.fires(&times, index)?)));
             outage.alert = fired.min_by_key(|(alert, after_s)| (*after_s, *alert));
         }
         let lengths: Vec<_> = outages.iter().map(|outage| outage.to - outage.from).collect();
-        let (down_s, all_s) = (lengths.iter().sum::<i64>(), period.until - period.from);
-        let share = |down_s: f64| Share::but(down_s / all_s as f64);
+        let (down_s, period_s) = (lengths.iter().sum::<i64>(), period.until - period.from);
+        let share = |down_s: f64| Share::but(down_s / period_s as f64);
         let (low, high) = downtime_interval(&lengths);
-        let levers = improvements(&counted, &lengths, &causes, all_s);
+        let levers = improvements(&counted, &lengths, &causes, period_s);
         Ok(Self {
             period,
             down_s,
             availability: share(down_s as f64),
-            interval: (low / all_s as f64, (high / all_s as f64).min(1.0)),
-            mttf: mttf(lengths.len(), all_s - down_s),
+            interval: (low / period_s as f64, (high / period_s as f64).min(1.0)),
+            mttf: mttf(lengths.len(), period_s - down_s),
             mttr: mttr(&lengths),
             spent: budget_usage(&times, query.budget.allowed_s(), query.budget.window_s as i64, period.until),
             tests: suggested_tests(&causes),
-            felt: user_reports(&counted, &outages, all_s),
-            planned: (planned.len(), planned.iter().map(|one| one.to - one.from).sum()),
+            felt: user_reports(&counted, &outages, period_s),
+            planned: (planned.len(), planned.iter().map(|incident| incident.to - incident.from).sum()),
             outages,
             alerts,
             causes,
@@ -269,7 +269,7 @@ impl Evaluation {
 
 /// The services of all incidents in alphabetical order. Names that differ only in case are one service.
 fn services(incidents: &[Incident]) -> Vec<String> {
-    let names = incidents.iter().flat_map(|one| values::services(&one.service));
+    let names = incidents.iter().flat_map(|incident| values::services(&incident.service));
     let mut names = sort::distinct(names.map(|name| (name.to_lowercase(), name)));
     names.dedup_by(|a, b| a.0 == b.0);
     names.into_iter().map(|(_, name)| name.to_owned()).collect()
@@ -284,12 +284,12 @@ fn services(incidents: &[Incident]) -> Vec<String> {
 fn downtime_interval(lengths: &[i64]) -> (f64, f64) {
     let sum: f64 = lengths.iter().map(|s| *s as f64).sum();
     let squares: f64 = lengths.iter().map(|s| (*s as f64) * (*s as f64)).sum();
-    let most = lengths.iter().max().map_or(0.0, |s| *s as f64);
+    let longest = lengths.iter().max().map_or(0.0, |s| *s as f64);
     if sum <= 0.0 {
         return (0.0, f64::INFINITY);
     }
     let bound = |sum: f64, squares: f64, below: f64| gamma_quantile(sum * sum / squares, below) * squares / sum;
-    (bound(sum, squares, TAIL), bound(sum + most, squares + most * most, 1.0 - TAIL))
+    (bound(sum, squares, TAIL), bound(sum + longest, squares + longest * longest, 1.0 - TAIL))
 }
 
 /// Returns the MTTF, with the exact interval for a Poisson count (Garwood, *Biometrika* 28, 1936).
@@ -307,10 +307,10 @@ fn mttr(lengths: &[i64]) -> Option<Mean> {
         return None;
     }
     let squares: f64 = lengths.iter().map(|s| (*s as f64 - mean_s) * (*s as f64 - mean_s)).sum();
-    let scatter = if count > 1.0 { squares / (count - 1.0) / (mean_s * mean_s) } else { 1.0 };
-    let shape = count / scatter.max(1.0);
-    let end = |below: f64| mean_s * shape / gamma_quantile(shape, below);
-    Some(Mean { mean_s, interval_s: (end(1.0 - TAIL), end(TAIL)) })
+    let relative_variance = if count > 1.0 { squares / (count - 1.0) / (mean_s * mean_s) } else { 1.0 };
+    let shape = count / relative_variance.max(1.0);
+    let bound = |below: f64| mean_s * shape / gamma_quantile(shape, below);
+    Some(Mean { mean_s, interval_s: (bound(1.0 - TAIL), bound(TAIL)) })
 }
 
 fn budget_usage(times: &Outages, allowed_s: f64, window_s: i64, until: i64) -> BudgetUsage {
@@ -320,19 +320,28 @@ fn budget_usage(times: &Outages, allowed_s: f64, window_s: i64, until: i64) -> B
     BudgetUsage { allowed_s, last_s: times.down_s(until - window_s, until), worst }
 }
 
-fn improvements(counted: &[Incident], lengths: &[i64], causes: &[(String, i64)], all_s: i64) -> Vec<ImprovementEffect> {
+fn improvements(
+    counted: &[Incident],
+    lengths: &[i64],
+    causes: &[(String, i64)],
+    period_s: i64,
+) -> Vec<ImprovementEffect> {
     let down_s: i64 = lengths.iter().sum();
     let mut sorted = lengths.to_vec();
-    sort::by_key(&mut sorted, |one| *one);
+    sort::by_key(&mut sorted, |seconds| *seconds);
     let median = sorted.get(sorted.len() / 2).copied().unwrap_or(0);
-    let over = lengths.iter().map(|length| (length - median).max(0)).sum();
-    let unnoticed = counted.iter().filter_map(|one| Some((one.noticed?.min(one.to) - one.from).max(0))).sum();
+    let above_median = lengths.iter().map(|length| (length - median).max(0)).sum();
+    let unnoticed =
+        counted.iter().filter_map(|incident| Some((incident.noticed?.min(incident.to) - incident.from).max(0))).sum();
     let by_cause = causes.iter().filter(|(cause, _)| !cause.is_empty()).take(3);
-    let all =
-        [(Improvement::Half, down_s / 2), (Improvement::NoneLonger(median), over), (Improvement::AtOnce, unnoticed)]
-            .into_iter()
-            .chain(by_cause.map(|(cause, down_s)| (Improvement::Without(cause.clone()), *down_s)));
-    let availability = |saved_s: i64| Share::but((down_s - saved_s).max(0) as f64 / all_s as f64);
+    let all = [
+        (Improvement::Half, down_s / 2),
+        (Improvement::NoneLonger(median), above_median),
+        (Improvement::AtOnce, unnoticed),
+    ]
+    .into_iter()
+    .chain(by_cause.map(|(cause, down_s)| (Improvement::Without(cause.clone()), *down_s)));
+    let availability = |saved_s: i64| Share::but((down_s - saved_s).max(0) as f64 / period_s as f64);
     let improvements = all.filter(|(_, saved_s)| *saved_s > 0);
     let mut improvements: Vec<_> = improvements
         .map(|(help, saved_s)| ImprovementEffect { help, saved_s, availability: availability(saved_s) })
@@ -352,20 +361,20 @@ fn suggested_tests(causes: &[(String, i64)]) -> Vec<SuggestedTest> {
     tests
 }
 
-fn user_reports(counted: &[Incident], outages: &[Outage], all_s: i64) -> Option<UserReports> {
+fn user_reports(counted: &[Incident], outages: &[Outage], period_s: i64) -> Option<UserReports> {
     let mut reports = UserReports::default();
     let mut earlier = Vec::new();
-    let mut more_s = 0;
-    for one in counted {
-        match one.users {
+    let mut extra_s = 0;
+    for incident in counted {
+        match incident.users {
             Some(Users::At(at)) => {
-                earlier.push(one.noticed.unwrap_or(one.from) - at);
+                earlier.push(incident.noticed.unwrap_or(incident.from) - at);
                 // The time from a user report to the recorded start counts as downtime, unless it is part of the
                 // previous outage.
-                let free =
-                    outages.iter().rev().find(|outage| outage.to <= one.from).map_or(i64::MIN, |before| before.to);
-                more_s += (one.from - at.max(free)).max(0);
-                reports.first += usize::from(at < one.noticed.unwrap_or(one.from));
+                let previous_end =
+                    outages.iter().rev().find(|outage| outage.to <= incident.from).map_or(i64::MIN, |before| before.to);
+                extra_s += (incident.from - at.max(previous_end)).max(0);
+                reports.first += usize::from(at < incident.noticed.unwrap_or(incident.from));
             }
             Some(Users::Count(count)) => *reports.reports.get_or_insert(0) += count,
             Some(Users::First(first)) => reports.first += usize::from(first),
@@ -373,11 +382,11 @@ fn user_reports(counted: &[Incident], outages: &[Outage], all_s: i64) -> Option<
         }
         reports.known += 1;
     }
-    sort::by_key(&mut earlier, |one| *one);
+    sort::by_key(&mut earlier, |seconds| *seconds);
     reports.earlier_s = earlier.get(earlier.len() / 2).copied();
-    if more_s > 0 {
+    if extra_s > 0 {
         let down_s: i64 = outages.iter().map(|outage| outage.to - outage.from).sum();
-        reports.availability = Some(Share::but((down_s + more_s) as f64 / all_s as f64));
+        reports.availability = Some(Share::but((down_s + extra_s) as f64 / period_s as f64));
     }
     (reports.known > 0).then_some(reports)
 }

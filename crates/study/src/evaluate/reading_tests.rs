@@ -3,7 +3,7 @@
 use super::*;
 
 fn read(text: &str, query: &Query) -> Evaluation {
-    evaluate(text, query).unwrap_or_else(|why| panic!("{why:?}\n{text}"))
+    evaluate(text, query).unwrap_or_else(|error| panic!("{error:?}\n{text}"))
 }
 
 fn found(text: &str) -> Evaluation {
@@ -186,10 +186,10 @@ fn the_decimal_mark_determines_the_thousands_separator() {
 fn a_service_matches_regardless_of_case_or_is_refused() {
     let list =
         "Monitor,start,minutes\n\"Web, API\",2025-06-13 10:00,20\napi,2025-06-14 10:00,5\nMail,2025-06-15 10:00,1";
-    let of = |name: &str| evaluate(list, &Query { service: Some(name.into()), ..Query::default() });
-    assert_eq!(["api", "WEB", "Web, API"].map(|name| of(name).unwrap().down_s), [1_500, 1_200, 1_200]);
+    let for_service = |name: &str| evaluate(list, &Query { service: Some(name.into()), ..Query::default() });
+    assert_eq!(["api", "WEB", "Web, API"].map(|name| for_service(name).unwrap().down_s), [1_500, 1_200, 1_200]);
     let services = ["API", "Mail", "Web"].map(String::from).to_vec();
-    assert_eq!(of("shop"), Err(EvaluationError::UnknownService { name: "shop".into(), services }));
+    assert_eq!(for_service("shop"), Err(EvaluationError::UnknownService { name: "shop".into(), services }));
     assert_eq!(found(list).assumptions.merged_services, 3);
 }
 

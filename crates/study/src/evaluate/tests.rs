@@ -7,7 +7,7 @@ use super::list::Incident;
 use super::*;
 
 fn found(text: &str) -> Evaluation {
-    evaluate(text, &Query::default()).unwrap_or_else(|why| panic!("{why:?}\n{text}"))
+    evaluate(text, &Query::default()).unwrap_or_else(|error| panic!("{error:?}\n{text}"))
 }
 
 fn year() -> Query {
@@ -34,8 +34,8 @@ fn the_example_from_the_course_gives_its_results() {
 fn results_do_not_depend_on_the_file_format() {
     let plain =
         "Start,End,Cause\n2024-03-05 14:02,2024-03-05 14:32,disk full\n2024-03-17 23:50,2024-03-18 00:10,deploy\n";
-    let same = found(plain);
-    assert_eq!((same.outages.len(), same.down_s), (2, 50 * 60));
+    let expected = found(plain);
+    assert_eq!((expected.outages.len(), expected.down_s), (2, 50 * 60));
     for list in [
         // A German spreadsheet, with a title above the header.
         "Ausfälle;;\n;;\nCause;Start;End\ndisk full;05.03.2024 14:02;05.03.2024 14:32\ndeploy;17.03.2024 23:50;18.03.2024 00:10\n",
@@ -48,9 +48,11 @@ fn results_do_not_depend_on_the_file_format() {
         "start,duration,cause\n2024-03-05 14:02,0:30,disk full\n2024-03-17 23:50,20 min,deploy\n",
     ] {
         let other = found(list);
-        assert_eq!((other.down_s, &other.causes), (same.down_s, &same.causes), "{list}");
-        let spans = |one: &Evaluation| one.outages.iter().map(|outage| (outage.from, outage.to)).collect::<Vec<_>>();
-        assert_eq!(spans(&other), spans(&same), "{list}");
+        assert_eq!((other.down_s, &other.causes), (expected.down_s, &expected.causes), "{list}");
+        let spans = |evaluation: &Evaluation| {
+            evaluation.outages.iter().map(|outage| (outage.from, outage.to)).collect::<Vec<_>>()
+        };
+        assert_eq!(spans(&other), spans(&expected), "{list}");
         assert!(other.remarks.is_empty(), "{list}: {:?}", other.remarks);
     }
 }
@@ -70,14 +72,14 @@ fn overlapping_incidents_count_once() {
 fn invalid_rows_are_reported_with_their_lines() {
     let list = "start,end\n2024-03-05 10:00,2024-03-05 11:00\n2024-03-06 10:00,\n2024-03-07 10:00,2024-03-07 09:00\n\
         soon,2024-03-08 09:00\n,2024-03-08 09:00\nTotal,\n";
-    let one = found(list);
-    let lines: Vec<_> = one.remarks.iter().map(|remark| (remark.line, remark.why.clone())).collect();
+    let evaluation = found(list);
+    let lines: Vec<_> = evaluation.remarks.iter().map(|remark| (remark.line, remark.why.clone())).collect();
     let unread = |found: &str| RemarkKind::Unread { found: found.into() };
     assert_eq!(
         lines,
         [(3, RemarkKind::Open), (4, RemarkKind::EndsFirst), (5, unread("soon")), (6, RemarkKind::NoStart)]
     );
-    assert_eq!((one.lost(), one.outages.len()), (4, 1));
+    assert_eq!((evaluation.lost(), evaluation.outages.len()), (4, 1));
     // With an explicit end of the period, only the last open incident lasts until then. Earlier ones ended before the
     // next began.
     let until = Query { until: parse_timestamp("2024-03-09 12:00", true), ..Query::default() };
@@ -149,10 +151,11 @@ fn user_reports_are_compared_with_monitoring() {
     );
     let counted = found("start,minutes,tickets\n2024-03-05 10:00,60,12\n2024-03-06 10:00,5,0\n").felt.unwrap();
     assert_eq!((counted.known, counted.reports), (2, Some(12)));
-    let who = found("start,minutes,Detected by\n2024-03-05 10:00,60,customer call\n2024-03-06 10:00,5,monitoring\n")
-        .felt
-        .unwrap();
-    assert_eq!((who.known, who.first), (2, 1));
+    let by_reporter =
+        found("start,minutes,Detected by\n2024-03-05 10:00,60,customer call\n2024-03-06 10:00,5,monitoring\n")
+            .felt
+            .unwrap();
+    assert_eq!((by_reporter.known, by_reporter.first), (2, 1));
 }
 
 #[test]
@@ -173,14 +176,14 @@ fn the_confidence_interval_covers_the_true_value_for_skewed_lengths() {
     const SEED: u64 = 1;
     let mut rng = Xoshiro256PlusPlus::seed_from_u64(SEED);
     let year_s = 365 * DAY_S;
-    for (a_year, sigma, least) in [(4.0, 0.0, 0.95), (12.0, 0.8, 0.93), (12.0, 1.2, 0.88), (50.0, 1.2, 0.9)] {
-        let truth = a_year * 1_800.0 * libm::exp(sigma * sigma / 2.0) / year_s as f64;
-        let (mut held, mut all) = (0, 0);
+    for (per_year, sigma, min_coverage) in [(4.0, 0.0, 0.95), (12.0, 0.8, 0.93), (12.0, 1.2, 0.88), (50.0, 1.2, 0.9)] {
+        let truth = per_year * 1_800.0 * libm::exp(sigma * sigma / 2.0) / year_s as f64;
+        let (mut covered, mut all) = (0, 0);
         for _ in 0..2_000 {
             let mut at = 0.0;
             let mut list = super::list::List::default();
             loop {
-                at -= libm::log(1.0 - rng.random::<f64>()) * year_s as f64 / a_year;
+                at -= libm::log(1.0 - rng.random::<f64>()) * year_s as f64 / per_year;
                 if at >= year_s as f64 {
                     break;
                 }
@@ -207,12 +210,12 @@ fn the_confidence_interval_covers_the_true_value_for_skewed_lengths() {
             }
             let query = Query { from: Some(0), until: Some(year_s), ..Query::default() };
             let (low, high) = Evaluation::of(list, &query).unwrap().interval;
-            held += u32::from((low..=high).contains(&truth));
+            covered += u32::from((low..=high).contains(&truth));
             all += 1;
         }
-        let share = f64::from(held) / f64::from(all);
-        println!("{a_year} a year, sigma {sigma}: {share:.3}");
-        assert!(share >= least, "{a_year} a year, sigma {sigma}: {share} (seed {SEED})");
+        let share = f64::from(covered) / f64::from(all);
+        println!("{per_year} a year, sigma {sigma}: {share:.3}");
+        assert!(share >= min_coverage, "{per_year} a year, sigma {sigma}: {share} (seed {SEED})");
     }
 }
 

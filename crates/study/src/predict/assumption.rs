@@ -146,16 +146,16 @@ fn is_violated(scenario: &Scenario, prediction: &Prediction, assumption: Assumpt
             _ => false,
         },
         Assumption::ClientsMove => {
-            let (timeout_us, open_us) = (scenario.clients.timeout_us as f64, until_promoted_us(prediction));
+            let (timeout_us, leaderless_us) = (scenario.clients.timeout_us as f64, until_promoted_us(prediction));
             // Standbys redirect clients to the old master until one of them is promoted. In an ensemble, clients avoid
             // a silent member for twice their timeout, counted from the first timeout. If there is no leader for longer
             // than that, most have returned to it.
             let timeouts = if scenario.shape().decider == Decider::Members { 4.0 } else { 2.0 };
-            let turn_back = open_us > timeouts * timeout_us;
+            let clients_return = leaderless_us > timeouts * timeout_us;
             prediction.failover_us().is_some()
                 && match &scenario.router {
-                    Router::Discovery => timeout_us > open_us || turn_back,
-                    Router::Proxy(proxy) => !has_epochs(scenario) && until_marked_down_us(proxy) > open_us,
+                    Router::Discovery => timeout_us > leaderless_us || clients_return,
+                    Router::Proxy(proxy) => !has_epochs(scenario) && until_marked_down_us(proxy) > leaderless_us,
                     _ => false,
                 }
         }
@@ -209,22 +209,22 @@ impl Prediction {
     /// Returns the assumptions, including the violations that these outages show.
     pub fn premises_after<'a>(&self, outages: impl IntoIterator<Item = &'a Incident>) -> Vec<CheckedAssumption> {
         let mut assumptions = self.premises.clone();
-        let mut broke = |assumption: Assumption| {
+        let mut mark_violated = |assumption: Assumption| {
             if let Some(checked) = assumptions.iter_mut().find(|checked| checked.assumption == assumption) {
                 checked.broken.get_or_insert(Violation::Happened);
             }
         };
         for outage in outages {
             match outage.cause {
-                Cause::Overload => broke(Assumption::Capacity),
-                Cause::FalseAlarm | Cause::Planned => broke(Assumption::NoFalseAlarm),
+                Cause::Overload => mark_violated(Assumption::Capacity),
+                Cause::FalseAlarm | Cause::Planned => mark_violated(Assumption::NoFalseAlarm),
                 Cause::Fault | Cause::Unknown => {}
             }
             for fault in &outage.faults {
                 if matches!(fault.origin, Origin::Hand | Origin::Schedule) {
-                    broke(Assumption::Chance);
+                    mark_violated(Assumption::Chance);
                     if let Some(assumption) = violated_by_fault(&fault.fault) {
-                        broke(assumption);
+                        mark_violated(assumption);
                     }
                 }
             }
@@ -236,8 +236,8 @@ impl Prediction {
 /// Returns the assumption that a planned action violates, other than [`Assumption::Chance`].
 fn violated_by_action(action: &Action) -> Option<Assumption> {
     let mut action = action.clone();
-    let Row { kind, fault, whom, .. } = action.row(ANY, ANY);
-    match (kind, whom) {
+    let Row { kind, fault, whom: targets, .. } = action.row(ANY, ANY);
+    match (kind, targets) {
         (Kind::Stroke, TargetsMut::Zone(_)) => Some(Assumption::Independent),
         // A slow machine may still be fast enough. Only an outage shows that it isn't.
         (Kind::Dial, TargetsMut::Machine(_)) => None,

@@ -22,8 +22,8 @@ use super::{HOUR_US, InSeries, Model, Rates, Series, SystemPrediction, agrees_in
 pub fn election_us(scenario: &Scenario, manager: &Manager, members: u8, lease: &LeaseConfig) -> f64 {
     let traffic = LeaderTraffic::heartbeats_only(lease.keep_alive_us.max(1) as f64);
     let members = u32::from(members.max(1));
-    let all = (members, members.saturating_sub(1));
-    election(manager, all, &Latencies::of(scenario), traffic, scenario.network.connection_timeout_us).total_us()
+    let counts = (members, members.saturating_sub(1));
+    election(manager, counts, &Latencies::of(scenario), traffic, scenario.network.connection_timeout_us).total_us()
 }
 
 /// The settings that a leased master and a sharded cluster have in common.
@@ -41,8 +41,8 @@ impl Managed<'_> {
     /// Returns the manager's leader election. Its only regular traffic is keep-alives.
     fn election(&self, scenario: &Scenario, times: &Latencies) -> Election {
         let traffic = LeaderTraffic::heartbeats_only(self.lease.keep_alive_us.max(1) as f64);
-        let all = (self.members, self.members.saturating_sub(1));
-        election(self.manager, all, times, traffic, scenario.network.connection_timeout_us)
+        let counts = (self.members, self.members.saturating_sub(1));
+        election(self.manager, counts, times, traffic, scenario.network.connection_timeout_us)
     }
 
     /// Returns the manager as a component in series, if its members fail at random. Only outages that outlast a lease
@@ -53,14 +53,14 @@ impl Managed<'_> {
         let (takeover_us, again_us) = (election.total_us(), election.restart_total_us());
         let succession = quorum(self.members, rates, takeover_us, again_us);
         // Count only the loss of the majority, because an election alone is shorter than any lease.
-        let (all, _) = solve_steady_state(&succession.chain());
+        let (availability, _) = solve_steady_state(&succession.chain());
         let elections = takeover_us / rates.mttf_us;
-        let too_few = (all.down - elections).max(0.0);
+        let no_majority = (availability.down - elections).max(0.0);
         // Without a majority, this many members are repaired in parallel.
         let missing = f64::from(self.members - self.members / 2);
         let outage_us = rates.mttr_us / missing;
         let outlasts = libm::exp(-(self.lease.ttl_us as f64) / outage_us);
-        let share = ha_lab_theory::Share::but((too_few * outlasts).min(1.0));
+        let share = ha_lab_theory::Share::but((no_majority * outlasts).min(1.0));
         Some(InSeries { part: Series::Manager, share, outages_per_hour: share.down / outage_us * HOUR_US })
     }
 

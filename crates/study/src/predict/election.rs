@@ -42,19 +42,19 @@ pub(super) fn ensemble(scenario: &Scenario, cluster: &Cluster, rates: Rates) -> 
     let election_with = |waiting: u32| {
         election(&cluster.manager, (members, waiting), &times, traffic, scenario.network.connection_timeout_us)
     };
-    let all = election_with(members.saturating_sub(1));
-    let elapsed_us = all.total_us();
+    let all_up = election_with(members.saturating_sub(1));
+    let elapsed_us = all_up.total_us();
     let steps_after = |elapsed_us: f64| client_steps(scenario, cluster, &times, elapsed_us);
-    let [redirect, resume] = steps_after(elapsed_us - last_return_to_leader_us(all.detect.us(), &times));
+    let [redirect, resume] = steps_after(elapsed_us - last_return_to_leader_us(all_up.detect.us(), &times));
     // If other members are down too, fewer timers compete, so the first one fires later.
-    let spread: f64 =
+    let mean_election_us: f64 =
         followers_up(members, rates).map(|(chance, waiting)| chance * election_with(waiting).total_us()).sum();
-    let fewer_us = if members > 1 { spread - elapsed_us } else { 0.0 };
-    let failover = steps([all.detect, all.decide, all.promote.clone(), redirect, resume]);
+    let extra_us = if members > 1 { mean_election_us - elapsed_us } else { 0.0 };
+    let failover = steps([all_up.detect, all_up.decide, all_up.promote.clone(), redirect, resume]);
     let [redirect, resume] = steps_after(f64::INFINITY);
-    let again = steps([all.restart_detect, all.restart_decide, all.promote, redirect, resume]);
+    let again = steps([all_up.restart_detect, all_up.restart_decide, all_up.promote, redirect, resume]);
     let unseen_us = times.unseen_us(probe_latency_us(scenario, &times, 2.0 * times.node_us));
-    let succession = quorum(members, rates, sum_us(&failover) + fewer_us - unseen_us, sum_us(&again) - unseen_us);
+    let succession = quorum(members, rates, sum_us(&failover) + extra_us - unseen_us, sum_us(&again) - unseen_us);
     let (share, outages_per_hour) = solve_steady_state(&succession.chain());
     SystemPrediction {
         model: Model::Quorum(succession),
@@ -86,8 +86,8 @@ fn followers_up(members: u32, rates: Rates) -> impl Iterator<Item = (f64, u32)> 
             * libm::pow(share.down, f64::from(others - up))
     };
     let enough = (members / 2 + 1).min(others)..=others;
-    let all: f64 = enough.clone().map(chance).sum();
-    enough.map(move |up| (chance(up) / all, up))
+    let total: f64 = enough.clone().map(chance).sum();
+    enough.map(move |up| (chance(up) / total, up))
 }
 
 /// Returns the client traffic that makes the leader send messages. All client groups send both of their probes at the
@@ -96,11 +96,11 @@ fn client_traffic(scenario: &Scenario, cluster: &Cluster, times: &Latencies) -> 
     let clients = &scenario.clients;
     let per_us = clients.mean_gap_us.map_or(0.0, |gap| f64::from(times.sites) / gap.max(1) as f64);
     let reads = f64::from(clients.read_permille.min(1_000)) / 1_000.0;
-    let request_trips = cluster.reads == ReadLevel::Linearizable;
+    let reads_need_quorum = cluster.reads == ReadLevel::Linearizable;
     LeaderTraffic {
         probe_us: if times.canary_us > 0.0 { times.canary_us } else { f64::INFINITY },
         write_rate: per_us * (1.0 - reads),
-        read_rate: if request_trips { per_us * reads } else { 0.0 },
+        read_rate: if reads_need_quorum { per_us * reads } else { 0.0 },
         commit_us: 2.0 * times.node_us + times.sync_us as f64,
         ..LeaderTraffic::heartbeats_only(f64::INFINITY)
     }
@@ -206,8 +206,8 @@ fn raft(
 
     // A member that returns waits for a full election timeout, unless the others reconnect first, with exponential
     // backoff.
-    let alone = members == 1;
-    let waits_us = if alone { first_us } else { next_campaign_us(lo_us, hi_us, connection_timeout_us) };
+    let is_single_member = members == 1;
+    let waits_us = if is_single_member { first_us } else { next_campaign_us(lo_us, hi_us, connection_timeout_us) };
     Election {
         detect: Step::new(Phase::Detect, [detection]),
         decide: Step::new(Phase::Decide, decide(request_trips)),
@@ -231,17 +231,17 @@ fn next_campaign_us(lo_us: Micros, hi_us: Micros, connection_timeout_us: Micros)
     let mut pauses = Vec::new();
     let (mut pause, mut sum) = (limits::RETRANSMIT_FIRST_US, 0);
     while sum < connection_timeout_us {
-        let this = pause.min(connection_timeout_us - sum);
-        pauses.push(this as f64);
-        sum += this;
+        let capped = pause.min(connection_timeout_us - sum);
+        pauses.push(capped as f64);
+        sum += capped;
         pause = (pause * 2).min(limits::RETRANSMIT_MAX_US);
     }
-    let all: f64 = pauses.iter().sum();
+    let total: f64 = pauses.iter().sum();
     let (lo, hi) = (lo_us as f64, hi_us.max(lo_us + 1) as f64);
     let step = hi / f64::from(STEPS);
     let survives = |at: f64| {
-        let calls = pauses.iter().map(|pause| (pause - at).max(0.0)).sum::<f64>() / all.max(1.0);
-        calls * ((hi - at) / (hi - lo)).clamp(0.0, 1.0)
+        let not_connected = pauses.iter().map(|pause| (pause - at).max(0.0)).sum::<f64>() / total.max(1.0);
+        not_connected * ((hi - at) / (hi - lo)).clamp(0.0, 1.0)
     };
     (0..STEPS).map(|index| survives((f64::from(index) + 0.5) * step) * step).sum()
 }
@@ -249,8 +249,8 @@ fn next_campaign_us(lo_us: Micros, hi_us: Micros, connection_timeout_us: Micros)
 fn zab(zookeeper: &Zookeeper, members: u32, times: &Latencies, traffic: LeaderTraffic) -> Election {
     let (node, sync_us, jvm, tick_us) = (times.node_us, times.sync_us, times.jvm, zookeeper.tick_us);
     // The leader pings every half tick. Proposals and commits also reset the timeout.
-    let beat_us = tick_us as f64 / 2.0;
-    let age_us = LeaderTraffic { heartbeat_us: traffic.heartbeat_us.min(beat_us), read_rate: 0.0, ..traffic }.age_us();
+    let ping_us = tick_us as f64 / 2.0;
+    let age_us = LeaderTraffic { heartbeat_us: traffic.heartbeat_us.min(ping_us), read_rate: 0.0, ..traffic }.age_us();
     let silence_us = f64::from(zookeeper.sync_limit) * tick_us as f64 - age_us + node;
     let term = Term::Silence { beats_permille: zookeeper.sync_limit * 2_000, heartbeat_us: tick_us / 2 };
     let wait_us = zookeeper.finalize_wait_us;
@@ -265,8 +265,8 @@ fn zab(zookeeper: &Zookeeper, members: u32, times: &Latencies, traffic: LeaderTr
         2 => early(500, f64::midpoint(2.0 * node, retry_us as f64)),
         _ => trips(1, node),
     };
-    let alone = members == 1;
-    let back = if alone { trips(0, node) } else { trips(5, node) };
+    let is_single_member = members == 1;
+    let rejoin = if is_single_member { trips(0, node) } else { trips(5, node) };
     let votes = work(2 * jvm.vote_us);
     // All members start looking within one trip of each other and connect to each other; of two connections, the later
     // one is kept. The best vote takes three trips on its sender's connection or two on the peer's, and the reply one
@@ -290,13 +290,13 @@ fn zab(zookeeper: &Zookeeper, members: u32, times: &Latencies, traffic: LeaderTr
         // The members agree on the leader's epoch and history.
         promote: Step::new(
             Phase::Promote,
-            [trips(if alone { 0 } else { 4 }, node), syncs(3, sync_us), work(jvm.serve_us)],
+            [trips(if is_single_member { 0 } else { 4 }, node), syncs(3, sync_us), work(jvm.serve_us)],
         ),
         // A member that returns notifies the others immediately.
         restart_detect: Step::new(Phase::Detect, []),
         restart_decide: Step::new(
             Phase::Decide,
-            [back, votes, waits, follower_connects].into_iter().filter(|_| !alone),
+            [rejoin, votes, waits, follower_connects].into_iter().filter(|_| !is_single_member),
         ),
     }
 }

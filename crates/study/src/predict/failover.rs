@@ -93,8 +93,9 @@ impl ClientPath {
             Router::Dns(Dns { ttl_us }) => {
                 // Enough client groups must have resolved the name again that fewer than half are down.
                 let (sites, ttl) = (f64::from(times.sites), *ttl_us as f64);
-                let asked = f64::from(times.sites / 2 + 1) / (sites + 1.0);
-                let caches = Part { term: Term::Caches { ttl_us: *ttl_us, sites: times.sites }, us: ttl * asked };
+                let ttl_fraction = f64::from(times.sites / 2 + 1) / (sites + 1.0);
+                let caches =
+                    Part { term: Term::Caches { ttl_us: *ttl_us, sites: times.sites }, us: ttl * ttl_fraction };
                 Self {
                     redirect: vec![trips(3, node), caches, trips(2, client)],
                     request: vec![times.next_probe(), trips(3, client)],
@@ -130,19 +131,29 @@ pub(super) fn single(scenario: &Scenario, single: &SingleNode, rates: Rates) -> 
     let promote = Step::new(Phase::Promote, [recovery]);
     let path = ClientPath::of(scenario, &times, rates.mttr_us);
     let write = write(single.write_us);
-    let own = u32::from(single.durability == Durability::Synced);
+    let local_syncs = u32::from(single.durability == Durability::Synced);
     let mut resume = path.request;
     // The address is unchanged, so clients only have to reconnect.
     let redirect = if matches!(scenario.router, Router::Proxy(_)) { path.redirect } else { Vec::new() };
-    resume.extend([write, syncs(own, times.sync_us)]);
+    resume.extend([write, syncs(local_syncs, times.sync_us)]);
     resume.extend(path.response);
-    let again = steps([promote, Step::new(Phase::Redirect, redirect), Step::new(Phase::Resume, resume)]);
+    let recovery_steps = steps([promote, Step::new(Phase::Redirect, redirect), Step::new(Phase::Resume, resume)]);
     let unseen_us = times.unseen_us(probe_latency_us(scenario, &times, 0.0));
-    let succession =
-        Succession { again_seconds: SystemPrediction::observed_seconds(sum_us(&again), unseen_us), ..rates.nodes(1) };
+    let succession = Succession {
+        again_seconds: SystemPrediction::observed_seconds(sum_us(&recovery_steps), unseen_us),
+        ..rates.nodes(1)
+    };
     let (share, outages_per_hour) = solve_steady_state(&succession.chain());
     let model = Model::Single(succession);
-    SystemPrediction { model, failover: Vec::new(), again, unseen_us, share, outages_per_hour, manager: None }
+    SystemPrediction {
+        model,
+        failover: Vec::new(),
+        again: recovery_steps,
+        unseen_us,
+        share,
+        outages_per_hour,
+        manager: None,
+    }
 }
 
 /// Returns the latency of a probe write in a healthy system.
@@ -163,11 +174,11 @@ pub(super) fn detection_timeout(scenario: &Scenario, detection: &Detection, time
         SilenceLimit::Phi { .. } => {
             // Train a detector on intervals that vary like the difference of two latencies.
             let nodes = scenario.network.between_nodes;
-            let scatter = ((nodes.hi_us.saturating_sub(nodes.lo_us)) as f64 / libm::sqrt(6.0)) as u64;
+            let jitter_us = ((nodes.hi_us.saturating_sub(nodes.lo_us)) as f64 / libm::sqrt(6.0)) as u64;
             let mut at = 0;
             let mut detector = Detector::new(LocalTime::from_us(at));
             for beat in 0..32_u64 {
-                at += if beat % 2 == 0 { heartbeat_us + scatter } else { heartbeat_us.saturating_sub(scatter) };
+                at += if beat % 2 == 0 { heartbeat_us + jitter_us } else { heartbeat_us.saturating_sub(jitter_us) };
                 detector.hear(LocalTime::from_us(at), detection);
             }
             detector.limit_us(detection)
@@ -184,16 +195,18 @@ pub(super) fn detection_timeout(scenario: &Scenario, detection: &Detection, time
 /// Returns the probability that a voter gets a vote request before it suspects the master itself. That happens if it
 /// received the last heartbeat later than the candidate did, by more than the candidate's delay plus the request's
 /// latency.
-fn asked_too_early(times: &Latencies, heartbeat_us: f64) -> f64 {
+fn early_request_probability(times: &Latencies, heartbeat_us: f64) -> f64 {
     const STEPS: u32 = 12;
     let (lo, hi) = times.node_range_us;
     let points =
         |from: f64, to: f64| (0..STEPS).map(move |i| from + (to - from) * (f64::from(i) + 0.5) / f64::from(STEPS));
     let mut early = 0_usize;
-    for heard in points(lo, hi) {
-        for candidate in points(lo, hi) {
-            for asks in points(lo, hi) {
-                early += points(0.0, heartbeat_us / 8.0).filter(|pause| heard > candidate + pause + asks).count();
+    for voter_latency in points(lo, hi) {
+        for candidate_latency in points(lo, hi) {
+            for request_latency in points(lo, hi) {
+                early += points(0.0, heartbeat_us / 8.0)
+                    .filter(|delay| voter_latency > candidate_latency + delay + request_latency)
+                    .count();
             }
         }
     }
@@ -201,7 +214,7 @@ fn asked_too_early(times: &Latencies, heartbeat_us: f64) -> f64 {
 }
 
 /// Returns the parts of the decision, and how much of the old master's lease elapses during them.
-fn decide(pair: &MasterStandby, times: &Latencies, again: bool) -> (Vec<Part>, f64) {
+fn decide(pair: &MasterStandby, times: &Latencies, is_restart: bool) -> (Vec<Part>, f64) {
     let heartbeat_us = pair.detection.heartbeat_us;
     let interval_us = heartbeat_us as f64;
     let stagger = Part { term: Term::Stagger { heartbeat_us }, us: interval_us / 16.0 };
@@ -212,7 +225,7 @@ fn decide(pair: &MasterStandby, times: &Latencies, again: bool) -> (Vec<Part>, f
         }
         Decision::Majority => {
             // First a pre-vote, then the vote, which is synced to disk before it is granted.
-            let early = if again { 0.0 } else { asked_too_early(times, interval_us) };
+            let early = if is_restart { 0.0 } else { early_request_probability(times, interval_us) };
             let cost = if pair.standbys > 1 { 0.5 * interval_us } else { 2.75 * interval_us };
             let too_early =
                 Part { term: Term::AskedTooEarly { permille: (early * 1_000.0).round() as u32 }, us: early * cost };
@@ -229,7 +242,7 @@ fn decide(pair: &MasterStandby, times: &Latencies, again: bool) -> (Vec<Part>, f
         }
         Decision::Manager(_) => (Vec::new(), 0.0),
         // A restarted node resumes its previous role.
-        Decision::Sentinels(_) if again => (Vec::new(), 0.0),
+        Decision::Sentinels(_) if is_restart => (Vec::new(), 0.0),
         Decision::Sentinels(sentinels) => {
             ([sentinel::decide(times), vec![sentinel::split_vote(sentinels, times)]].concat(), 0.0)
         }
@@ -240,19 +253,19 @@ fn decide(pair: &MasterStandby, times: &Latencies, again: bool) -> (Vec<Part>, f
 fn fence(pair: &MasterStandby, times: &Latencies, elapsed_us: f64) -> Vec<Part> {
     if let Some(stonith) = &pair.fencing.stonith {
         let success = (f64::from(stonith.success_ppm) / 1e6).clamp(0.0, 1.0);
-        let once = stonith.delay_us as f64 + 2.0 * times.node_us;
+        let attempt_us = stonith.delay_us as f64 + 2.0 * times.node_us;
         let tries = i32::from(stonith.tries.max(1));
         let all_fail = (0..tries).fold(1.0, |chance, _| chance * (1.0 - success));
         // 1 + q + q² + …: each attempt is made only if all earlier ones failed.
-        let orders = (0..tries).fold((0.0, 1.0), |(sum, chance), _| (sum + chance, chance * (1.0 - success))).0;
-        let by_hand = all_fail * (stonith.operator_us as f64 + 4.0 * times.node_us);
+        let attempts = (0..tries).fold((0.0, 1.0), |(sum, chance), _| (sum + chance, chance * (1.0 - success))).0;
+        let manual_us = all_fail * (stonith.operator_us as f64 + 4.0 * times.node_us);
         let term = Term::PowerOff { delay_us: stonith.delay_us, success_ppm: stonith.success_ppm };
-        return vec![trips(2, times.node_us), Part { term, us: orders * once + by_hand }];
+        return vec![trips(2, times.node_us), Part { term, us: attempts * attempt_us + manual_us }];
     }
     if let Some(lease) = &pair.fencing.lease {
         let length = lease.length_us as f64 * (1.0 + f64::from(lease.drift_ppm) / 1e6);
-        let left = (length - elapsed_us).max(0.0) * (1.0 + f64::from(lease.drift_ppm) / 1e6);
-        return vec![Part { term: Term::LeaseLeft { length_us: lease.length_us }, us: left }];
+        let remaining_us = (length - elapsed_us).max(0.0) * (1.0 + f64::from(lease.drift_ppm) / 1e6);
+        return vec![Part { term: Term::LeaseLeft { length_us: lease.length_us }, us: remaining_us }];
     }
     Vec::new()
 }
@@ -317,19 +330,19 @@ pub(super) fn client_steps(
     if pair.replication.mode == ReplicationMode::SharedStorage {
         resume.extend([trips(4, node), syncs(1, times.sync_us)]);
     } else if let Some(after_us) = stall_us {
-        let asked_us = redirect.us() + Step::new(Phase::Resume, resume.iter().copied()).us();
-        let soon_us = (returns_us - asked_us).max(0.0);
-        let returns = Part { term: Term::Returns, us: soon_us };
-        let given_up = Part { term: Term::GivenUp { after_us }, us: after_us as f64 };
-        resume.push(if soon_us < given_up.us { returns } else { given_up });
+        let request_us = redirect.us() + Step::new(Phase::Resume, resume.iter().copied()).us();
+        let rejoin_wait_us = (returns_us - request_us).max(0.0);
+        let returns = Part { term: Term::Returns, us: rejoin_wait_us };
+        let timeout = Part { term: Term::GivenUp { after_us }, us: after_us as f64 };
+        resume.push(if rejoin_wait_us < timeout.us { returns } else { timeout });
         if write_quorum(pair).uses_in_sync_set() && pair.decision == Decision::Majority {
             // The smaller in-sync set must be on a majority of disks before it is used to acknowledge writes.
             resume.extend([trips(2, node), syncs(1, times.sync_us)]);
         }
     } else if write_quorum(pair).standbys_awaited() > 0 {
         // A standby has to hear from the new master, connect and start replicating. Earlier writes wait for that.
-        let arrived = redirect.us() + Step::new(Phase::Resume, resume.iter().copied()).us();
-        resume.push(Part { term: Term::Followers, us: (4.0 * node - arrived).max(0.0) });
+        let arrival_us = redirect.us() + Step::new(Phase::Resume, resume.iter().copied()).us();
+        resume.push(Part { term: Term::Followers, us: (4.0 * node - arrival_us).max(0.0) });
         resume.extend([trips(2, node), syncs(1, times.sync_us)]);
     } else if pair.replication.durability == Durability::Synced {
         resume.push(syncs(1, times.sync_us));
@@ -353,28 +366,28 @@ pub(super) fn master_standby(scenario: &Scenario, pair: &MasterStandby, rates: R
     let promoted = Step::new(Phase::Promote, promote(pair, &times));
     let elapsed_us = [&detect, &decide_step, &fence_step, &promoted].into_iter().map(Step::us).sum();
     let interval_us = pair.detection.heartbeat_us as f64;
-    let follows = interval_us / 2.0 + 6.0 * times.node_us + times.sync_us as f64;
+    let catch_up_us = interval_us / 2.0 + 6.0 * times.node_us + times.sync_us as f64;
     // Fencing power-cycles the old master, which reboots while the new one replays its log.
     let revives = pair.fencing.stonith.as_ref().is_some_and(|stonith| stonith.reboot);
     let up_us = (scenario.machines.boot_us + scenario.machines.start_us) as f64;
-    let returns_us = if revives { up_us + follows - promoted.us() } else { f64::INFINITY };
+    let returns_us = if revives { up_us + catch_up_us - promoted.us() } else { f64::INFINITY };
     let [redirect, resume] =
         client_steps(scenario, pair, &times, elapsed_us, first_write_stall_us(pair, limit_us), returns_us);
     let failover = steps([detect, decide_step, fence_step, promoted.clone(), redirect, resume]);
 
     let choose = election_quorum(scenario, nodes);
-    let again = restart_steps(scenario, pair, &times, choose, limit_us, promoted);
+    let recovery_steps = restart_steps(scenario, pair, &times, choose, limit_us, promoted);
     let unseen_us = times.unseen_us(probe_latency_us(scenario, &times, replication_us(pair, &times)));
     let measured = |us: f64| SystemPrediction::observed_seconds(us, unseen_us);
     // A standby that returns hears from the master, connects and receives the pending writes, which are then
     // acknowledged.
     let proxied = if matches!(scenario.router, Router::Proxy(_)) { times.node_us } else { 0.0 };
-    let rejoin_us = follows + times.client_us + proxied;
+    let rejoin_us = catch_up_us + times.client_us + proxied;
     let min_replicas = pair.min_replicas.map_or(0, |min| u32::from(min.to_write));
     let write = u32::from(write_quorum(pair).min_nodes()).max(1 + min_replicas);
     // Removing a standby from the in-sync set needs a majority.
-    let records = write_quorum(pair).uses_in_sync_set() && pair.decision == Decision::Majority;
-    let write = if records { write.max(choose) } else { write };
+    let needs_majority = write_quorum(pair).uses_in_sync_set() && pair.decision == Decision::Majority;
+    let write = if needs_majority { write.max(choose) } else { write };
     let succession = Succession {
         choose: choose.max(1),
         write,
@@ -382,14 +395,14 @@ pub(super) fn master_standby(scenario: &Scenario, pair: &MasterStandby, rates: R
         steps_down: pair.fencing.lease.is_some() && matches!(pair.decision, Decision::Majority),
         revives,
         takeover_seconds: measured(sum_us(&failover)),
-        again_seconds: measured(sum_us(&again)),
+        again_seconds: measured(sum_us(&recovery_steps)),
         rejoin_seconds: measured(rejoin_us),
         stall: stall(write_quorum(pair), limit_us, &times),
         ..rates.nodes(nodes)
     };
     let (share, outages_per_hour) = with_witness(scenario, &succession);
     let model = Model::Failover(succession);
-    SystemPrediction { model, failover, again, unseen_us, share, outages_per_hour, manager: None }
+    SystemPrediction { model, failover, again: recovery_steps, unseen_us, share, outages_per_hour, manager: None }
 }
 
 /// Returns the number of data nodes that must be up to choose a master, assuming that the witness is up.

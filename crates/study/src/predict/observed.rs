@@ -52,9 +52,11 @@ impl Observed {
         let metrics = recorder.metrics(now);
         let time = metrics.availability.time;
         let unavailability = time.map_or(0.0, |share| (share.all - share.good) as f64 / share.all as f64);
-        let over = || recorder.incidents().iter().filter(|incident| !incident.open());
-        let mut ended: Vec<_> = over().map(|one| (one.ended.unwrap_or(now), one.shard, one.outage_us(now))).collect();
-        sort::by_key(&mut ended, |one| *one);
+        let finished = || recorder.incidents().iter().filter(|incident| !incident.open());
+        let mut ended: Vec<_> = finished()
+            .map(|incident| (incident.ended.unwrap_or(now), incident.shard, incident.outage_us(now)))
+            .collect();
+        sort::by_key(&mut ended, |entry| *entry);
         let (mut cycles, mut last, mut down_us) = (Cycles::default(), None, 0);
         for (at, shard, outage_us) in ended {
             down_us += outage_us;
@@ -66,7 +68,8 @@ impl Observed {
             }
         }
         let (_, standard_error) = cycles.spread(unavailability);
-        let promoted: Vec<Micros> = over().filter(|one| failed_over(one)).map(|one| one.outage_us(now)).collect();
+        let promoted: Vec<Micros> =
+            finished().filter(|incident| failed_over(incident)).map(|incident| incident.outage_us(now)).collect();
         let failovers = promoted.len() as u64;
         let sum: u128 = promoted.iter().map(|us| u128::from(*us)).sum();
         Self {

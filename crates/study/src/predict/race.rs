@@ -58,9 +58,9 @@ impl PeriodicChecks {
 
     /// The mean silence until the first of these followers campaigns.
     pub(super) fn first_of_us(self, followers: u32) -> f64 {
-        let least =
+        let min_quantile =
             |point: u32| 1.0 - libm::pow((f64::from(point) + 0.5) / f64::from(POINTS), 1.0 / f64::from(followers));
-        (0..POINTS).map(|point| self.silence_us(least(point))).sum::<f64>() / f64::from(POINTS)
+        (0..POINTS).map(|point| self.silence_us(min_quantile(point))).sum::<f64>() / f64::from(POINTS)
     }
 }
 
@@ -107,13 +107,13 @@ impl Race {
             let mut timers: Vec<f64> =
                 (0..self.waiting).map(|member| self.first_timeout(samples.first(member))).collect();
             timers.sort_by(f64::total_cmp);
-            let quiet_us = timers[0] + self.unopposed_us();
+            let unopposed_end_us = timers[0] + self.unopposed_us();
             // By then every member has voted for the first candidate.
-            if timers[1] > quiet_us && !self.needs_majority_timeout() {
+            if timers[1] > unopposed_end_us && !self.needs_majority_timeout() {
                 continue;
             }
             let (elected_us, terms) = Simulation::of(self, timers, samples).run();
-            sum.cost_us += elected_us - quiet_us;
+            sum.cost_us += elected_us - unopposed_end_us;
             sum.again += f64::from(u32::from(terms > 1));
         }
         SplitVoteCost { again: sum.again / f64::from(POINTS), cost_us: sum.cost_us / f64::from(POINTS) }
@@ -131,12 +131,12 @@ impl Race {
 /// Numbers from 0 to 1. Each member's first one comes from the lattice, and the rest are pseudorandom.
 struct Samples {
     point: u32,
-    word: u64,
+    state: u64,
 }
 
 impl Samples {
     fn at(point: u32) -> Self {
-        Self { point, word: u64::from(point) }
+        Self { point, state: u64::from(point) }
     }
 
     fn first(&self, member: u32) -> f64 {
@@ -157,8 +157,8 @@ impl Samples {
 
     /// Returns the next number from `SplitMix64`.
     fn next(&mut self) -> f64 {
-        self.word = self.word.wrapping_add(0x9e37_79b9_7f4a_7c15);
-        let z = (self.word ^ (self.word >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
+        self.state = self.state.wrapping_add(0x9e37_79b9_7f4a_7c15);
+        let z = (self.state ^ (self.state >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
         let z = (z ^ (z >> 27)).wrapping_mul(0x94d0_49bb_1331_11eb);
         ((z ^ (z >> 31)) >> 11) as f64 / (1_u64 << 53) as f64
     }
@@ -190,7 +190,7 @@ struct Member {
 /// A connection: which member opened it, and when.
 #[derive(Clone, Copy, Debug)]
 struct Connection {
-    by: usize,
+    opened_by: usize,
     at_us: f64,
     id: u32,
 }
@@ -221,7 +221,7 @@ struct InFlight {
     to: usize,
     /// The connection that carries the message.
     connection: Option<(usize, usize, u32)>,
-    word: Message,
+    message: Message,
 }
 
 /// The simulation of one election.
@@ -315,7 +315,7 @@ impl<'a> Simulation<'a> {
             at_us: synced_us,
             to: id,
             connection: None,
-            word: Message::VoteSynced { term },
+            message: Message::VoteSynced { term },
         });
     }
 
@@ -338,12 +338,12 @@ impl<'a> Simulation<'a> {
     fn send(&mut self, now_us: f64, from: usize, to: usize, message: Message) {
         let trip_us = self.trip_us();
         if !self.race.connects {
-            return self.in_flight.push(InFlight { at_us: now_us + trip_us, to, connection: None, word: message });
+            return self.in_flight.push(InFlight { at_us: now_us + trip_us, to, connection: None, message });
         }
         let pair = (from.min(to), from.max(to));
         let mean_us = self.race.mean_trip_us();
-        let leaves_us = match self.connections.get(&pair) {
-            Some(connection) if connection.by == from => now_us.max(connection.at_us + 2.0 * mean_us),
+        let departure_us = match self.connections.get(&pair) {
+            Some(connection) if connection.opened_by == from => now_us.max(connection.at_us + 2.0 * mean_us),
             // The peer's connection attempt has arrived, so the message follows the handshake's reply.
             Some(connection) if now_us >= connection.at_us + mean_us => {
                 now_us.max(connection.at_us + 2.0 * mean_us - trip_us)
@@ -351,16 +351,16 @@ impl<'a> Simulation<'a> {
             // The sender knows of no connection, so it opens one. Messages queued on the peer's attempt are lost.
             _ => {
                 self.next_connection += 1;
-                self.connections.insert(pair, Connection { by: from, at_us: now_us, id: self.next_connection });
+                self.connections.insert(pair, Connection { opened_by: from, at_us: now_us, id: self.next_connection });
                 now_us + 2.0 * mean_us
             }
         };
         let id = self.connections[&pair].id;
         self.in_flight.push(InFlight {
-            at_us: leaves_us + trip_us,
+            at_us: departure_us + trip_us,
             to,
             connection: Some((pair.0, pair.1, id)),
-            word: message,
+            message,
         });
     }
 
@@ -372,7 +372,7 @@ impl<'a> Simulation<'a> {
             return false;
         }
         let node = next.to;
-        match next.word {
+        match next.message {
             Message::VoteSynced { term } => {
                 if self.members_up[node].role == Role::Candidate && self.members_up[node].term == term {
                     self.members_up[node].granted |= 1 << node;
@@ -414,8 +414,8 @@ impl<'a> Simulation<'a> {
         let member = &self.members_up[id];
         let future = pre && term > member.term;
         let granted = term >= member.term && (future || member.vote.is_none_or(|vote| vote == from));
-        let answer = Message::VoteReply { from: id, term: if granted { term } else { member.term }, pre, granted };
-        let leaves_us = if granted && !pre {
+        let reply = Message::VoteReply { from: id, term: if granted { term } else { member.term }, pre, granted };
+        let departure_us = if granted && !pre {
             let synced_us = now_us + self.race.sync_us;
             let member = &mut self.members_up[id];
             member.vote = Some(from);
@@ -425,7 +425,7 @@ impl<'a> Simulation<'a> {
         } else {
             now_us.max(member.synced_us)
         };
-        self.send(leaves_us, id, from, answer);
+        self.send(departure_us, id, from, reply);
     }
 
     fn become_follower(&mut self, now_us: f64, id: usize, term: u32) {
@@ -474,8 +474,8 @@ mod tests {
     }
 
     /// Two timeouts are less than d apart with probability 1 − (1 − d/range)².
-    fn within(parts: f64) -> f64 {
-        1.0 - (1.0 - parts) * (1.0 - parts)
+    fn within(fraction: f64) -> f64 {
+        1.0 - (1.0 - fraction) * (1.0 - fraction)
     }
 
     #[test]

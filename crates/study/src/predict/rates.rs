@@ -38,7 +38,7 @@ impl Rates {
     /// during boot and require another repair. The mean down time is then (MTTF + MTTR)·e^(boot/MTTF) − MTTF.
     fn of_faults(scenario: &Scenario, faults: &RandomFaults) -> Self {
         let machines = &scenario.machines;
-        let up_again = match faults.kind {
+        let startup_us = match faults.kind {
             RandomKind::ProcessCrash => machines.start_us,
             RandomKind::MachineCrash | RandomKind::PowerLoss => machines.boot_us + machines.start_us,
             RandomKind::Freeze => 0,
@@ -48,10 +48,10 @@ impl Rates {
             Distribution::Exponential => {
                 // A machine that keeps failing during boot effectively never returns, but the chain needs a finite
                 // repair time.
-                let mttr_us = (mttf_us + mttr_us) * libm::exp(up_again / mttf_us) - mttf_us;
+                let mttr_us = (mttf_us + mttr_us) * libm::exp(startup_us / mttf_us) - mttf_us;
                 Self { mttf_us, mttr_us: mttr_us.min(NEVER_US) }
             }
-            Distribution::Fixed => Self { mttf_us: (mttf_us - up_again).max(1.0), mttr_us: mttr_us + up_again },
+            Distribution::Fixed => Self { mttf_us: (mttf_us - startup_us).max(1.0), mttr_us: mttr_us + startup_us },
         }
     }
 
@@ -102,12 +102,12 @@ pub(super) fn router(scenario: &Scenario) -> Option<InSeries> {
     }
     let clients = &scenario.clients;
     let to_clients = midpoint_us(scenario.network.to_clients.lo_us, scenario.network.to_clients.hi_us);
-    let two = Succession {
+    let redundant = Succession {
         takeover_seconds: (clients.timeout_us as f64 + 4.0 * to_clients) / 1e6,
         again_seconds: 4.0 * to_clients / 1e6,
         ..rates.nodes(u32::from(count))
     };
-    let (share, outages_per_hour) = solve_steady_state(&two.chain());
+    let (share, outages_per_hour) = solve_steady_state(&redundant.chain());
     Some(InSeries { part: Series::Router, share, outages_per_hour })
 }
 

@@ -34,9 +34,9 @@ pub(super) fn detect(sentinels: &Sentinels) -> Vec<Part> {
 
 /// Returns the parts in which the Sentinels agree and elect a leader, which selects and promotes a replica.
 pub(super) fn decide(times: &Latencies) -> Vec<Part> {
-    let asked_us = 2.0 * times.node_us;
-    let elected_us = asked_us + 2.0 * times.sync_us as f64;
-    vec![trips(5, times.node_us), syncs(2, times.sync_us), tick_after(asked_us), tick_after(elected_us), ticks(2)]
+    let round_trip_us = 2.0 * times.node_us;
+    let elected_us = round_trip_us + 2.0 * times.sync_us as f64;
+    vec![trips(5, times.node_us), syncs(2, times.sync_us), tick_after(round_trip_us), tick_after(elected_us), ticks(2)]
 }
 
 /// The mean cost of a split vote, after which no Sentinel tries again for twice the `failover-timeout`.
@@ -56,11 +56,11 @@ pub(super) fn split_vote(sentinels: &Sentinels, times: &Latencies) -> Part {
     // and its request then arrives half a timer period too late.
     let delay = TICK_US.1 / SECOND_US;
     let lead = (2.0 * trip - delay).max(0.0);
-    let is_ahead = f64::from(count * count.saturating_sub(1)) * lead * (1.0 - trip - lead / 2.0).max(0.0);
+    let head_start = f64::from(count * count.saturating_sub(1)) * lead * (1.0 - trip - lead / 2.0).max(0.0);
     let chance = match rivals {
         _ if count == 1 => 0.0,
         0 | 1 => together,
-        _ => together + is_ahead * binomial(count - 2, rivals - 1) * power(delay, rivals - 1),
+        _ => together + head_start * binomial(count - 2, rivals - 1) * power(delay, rivals - 1),
     };
     let permille = (chance * 1_000.0).round() as u32;
     // A chance that rounds to zero would only clutter the breakdown.
@@ -72,12 +72,12 @@ pub(super) fn split_vote(sentinels: &Sentinels, times: &Latencies) -> Part {
 /// queried all replicas when it found the master down, and does so again a second later, unless it already polls every
 /// second.
 pub(super) fn notify_clients(sentinels: &Sentinels, times: &Latencies) -> Vec<Part> {
-    let gone_us = super::step::Step::new(super::Phase::Decide, decide(times)).us() - 2.0 * times.node_us;
-    let since_then_us = (SECOND_US + 2.0 * times.node_us - gone_us).max(0.0) % SECOND_US;
-    let asked_us = if sentinels.info_us > 1_000_000 { since_then_us } else { SECOND_US / 2.0 };
+    let elapsed_us = super::step::Step::new(super::Phase::Decide, decide(times)).us() - 2.0 * times.node_us;
+    let since_then_us = (SECOND_US + 2.0 * times.node_us - elapsed_us).max(0.0) % SECOND_US;
+    let next_info_us = if sentinels.info_us > 1_000_000 { since_then_us } else { SECOND_US / 2.0 };
     let others = 1.0 - 1.0 / f64::from(sentinels.count.max(1));
     vec![
-        Part { term: Term::NextInfo, us: asked_us },
+        Part { term: Term::NextInfo, us: next_info_us },
         trips(2, times.node_us),
         Part { term: Term::Hello, us: others * (TICK_US.1 + times.node_us) },
         times.next_probe(),

@@ -9,7 +9,7 @@ use super::*;
 
 const SECOND_US: u64 = 1_000_000;
 
-fn of(change: impl FnOnce(&mut Scenario, &mut MasterStandby)) -> Prediction {
+fn predict(change: impl FnOnce(&mut Scenario, &mut MasterStandby)) -> Prediction {
     let (mut scenario, mut pair) = (Scenario::default(), MasterStandby::default());
     scenario.faults.random = vec![RandomFaults { mttf_us: 86_400 * SECOND_US, ..RandomFaults::default() }];
     change(&mut scenario, &mut pair);
@@ -25,9 +25,9 @@ fn seconds(prediction: &Prediction, phase: Phase) -> f64 {
 
 #[test]
 fn three_missed_heartbeats_take_two_and_a_half_intervals_and_a_trip() {
-    let three = of(|_, _| ());
+    let three = predict(|_, _| ());
     assert!((seconds(&three, Phase::Detect) - 2.65).abs() < 1e-9);
-    let six = of(|_, pair| pair.detection.limit = SilenceLimit::Missed { heartbeats: 6 });
+    let six = predict(|_, pair| pair.detection.limit = SilenceLimit::Missed { heartbeats: 6 });
     assert!((six.failover_us().unwrap() - three.failover_us().unwrap() - 3e6).abs() < 1.0);
     assert!(six.availability.down > three.availability.down);
 }
@@ -36,7 +36,7 @@ fn three_missed_heartbeats_take_two_and_a_half_intervals_and_a_trip() {
 fn fencing_waits_only_for_the_rest_of_the_lease() {
     let leased = |length_us| {
         let lease = Some(Lease { length_us, drift_ppm: 0 });
-        of(|_, pair| pair.fencing = Fencing { lease, ..Fencing::default() })
+        predict(|_, pair| pair.fencing = Fencing { lease, ..Fencing::default() })
     };
     assert!(
         seconds(&leased(3 * SECOND_US), Phase::Fence).abs() < 1e-9,
@@ -48,16 +48,16 @@ fn fencing_waits_only_for_the_rest_of_the_lease() {
 
 #[test]
 fn both_of_two_client_groups_must_resolve_the_name_again() {
-    let named = |sites| {
-        of(|scenario, _| {
+    let with_dns = |sites| {
+        predict(|scenario, _| {
             scenario.router = Router::Dns(Dns { ttl_us: 60 * SECOND_US });
             scenario.clients.sites = sites;
         })
     };
-    let difference = seconds(&named(2), Phase::Redirect) - seconds(&named(1), Phase::Redirect);
+    let difference = seconds(&with_dns(2), Phase::Redirect) - seconds(&with_dns(1), Phase::Redirect);
     assert!((difference - 10.0).abs() < 1e-6, "two thirds of a minute, not half of it: {difference}");
     let broken = |checked: &&CheckedAssumption| checked.broken == Some(Violation::Configured);
-    let broken: Vec<_> = named(2).premises.iter().filter(broken).map(|checked| checked.assumption).collect();
+    let broken: Vec<_> = with_dns(2).premises.iter().filter(broken).map(|checked| checked.assumption).collect();
     assert_eq!(broken, [Assumption::ShortCaches]);
 }
 
@@ -76,9 +76,9 @@ fn boot_time_is_added_to_the_repair_time() {
 
 #[test]
 fn redundancy_raises_availability_and_a_proxy_is_in_series() {
-    let single = of(|scenario, _| scenario.system = Setup::SingleNode(SingleNode::default()));
+    let single = predict(|scenario, _| scenario.system = Setup::SingleNode(SingleNode::default()));
     let pair = |mode| {
-        of(|_, pair| {
+        predict(|_, pair| {
             pair.standbys = 1;
             pair.replication.mode = mode;
         })
@@ -86,12 +86,12 @@ fn redundancy_raises_availability_and_a_proxy_is_in_series() {
     assert!(pair(ReplicationMode::Async).availability.down < single.availability.down / 2.0);
     // A master that waits for its only standby needs both nodes.
     assert!(pair(ReplicationMode::SemiSync { standbys: 1 }).availability.down > single.availability.down);
-    let all_fail = of(|scenario, _| scenario.faults.random[0].on = Class::All);
-    let two = of(|scenario, _| {
+    let all_fail = predict(|scenario, _| scenario.faults.random[0].on = Class::All);
+    let two = predict(|scenario, _| {
         scenario.faults.random[0].on = Class::All;
         scenario.router = Router::Proxy(Proxy { proxies: 2, ..Proxy::default() });
     });
-    let perfect = of(|_, _| ());
+    let perfect = predict(|_, _| ());
     let proxy_down = all_fail.availability.down - perfect.availability.down;
     assert!((proxy_down / all_fail.rates.share().down - 1.0).abs() < 0.01, "one proxy is as bad as one node");
     assert!(perfect.availability.down < two.availability.down && two.availability.down < all_fail.availability.down);
@@ -115,7 +115,7 @@ fn a_machine_that_keeps_failing_during_boot_has_a_finite_prediction() {
 #[test]
 fn a_promotion_that_cannot_write_is_not_a_failover() {
     let pair = |standbys, mode| {
-        of(|_, pair| {
+        predict(|_, pair| {
             pair.standbys = standbys;
             pair.replication.mode = mode;
         })

@@ -19,13 +19,13 @@ pub fn manager(scenario: &Scenario) -> Option<(&Manager, u8, &LeaseConfig)> {
 /// Returns all dependencies of the service, failing at the same rate as the nodes.
 pub fn dependencies(scenario: &Scenario, assumptions: &ReliabilityAssumptions) -> Vec<Dependency> {
     let mut groups = Vec::new();
-    if let Some((manager, members, claim)) = manager(scenario) {
-        let forever = claim.failsafe || !claim.checked;
+    if let Some((manager, members, lease)) = manager(scenario) {
+        let forever = lease.failsafe || !lease.checked;
         let expiry = Distribution::Uniform {
-            lo_us: claim.ttl_us.saturating_sub(claim.keep_alive_us),
-            hi_us: claim.ttl_us.max(claim.keep_alive_us),
+            lo_us: lease.ttl_us.saturating_sub(lease.keep_alive_us),
+            hi_us: lease.ttl_us.max(lease.keep_alive_us),
         };
-        let takeover_us = election_us(scenario, manager, members, claim);
+        let takeover_us = election_us(scenario, manager, members, lease);
         groups.push(Dependency {
             takeover: Distribution::Constant { us: takeover_us as Micros },
             goes_on: Some(if forever { NEVER } else { expiry }),
@@ -47,10 +47,10 @@ pub fn dependencies(scenario: &Scenario, assumptions: &ReliabilityAssumptions) -
     groups
 }
 
-fn group(what: DependencyKind, nodes: u8, needed: u8, assumptions: &ReliabilityAssumptions) -> Dependency {
+fn group(kind: DependencyKind, nodes: u8, needed: u8, assumptions: &ReliabilityAssumptions) -> Dependency {
     let exponential = |mean_us| Distribution::Exponential { mean_us };
     Dependency {
-        what,
+        what: kind,
         nodes,
         needed,
         up: exponential(independent_mttf_us(assumptions, nodes)),
@@ -62,8 +62,8 @@ fn group(what: DependencyKind, nodes: u8, needed: u8, assumptions: &ReliabilityA
 }
 
 /// Returns the scenario target for one machine of a dependency.
-pub(super) fn machine(scenario: &Scenario, what: DependencyKind, index: u8) -> Target {
-    match what {
+pub(super) fn machine(scenario: &Scenario, kind: DependencyKind, index: u8) -> Target {
+    match kind {
         DependencyKind::Manager => Target::Member(index),
         DependencyKind::Storage => Target::Storage,
         DependencyKind::Router if scenario.shape().has_balancers => Target::Balancer(index),

@@ -50,12 +50,12 @@ pub enum DependencyKind {
 impl Dependency {
     /// Whether the machine counts and distributions are valid.
     pub(super) fn is_possible(&self) -> bool {
-        let some = (1..=NODES).contains(&self.nodes) && (1..=self.nodes).contains(&self.needed);
-        let long = self
+        let valid_counts = (1..=NODES).contains(&self.nodes) && (1..=self.nodes).contains(&self.needed);
+        let valid_uptimes = self
             .times_to_failure()
             .all(|distribution| distribution.is_possible() && distribution.mean_us() >= SHORTEST_US);
-        let short = [Some(&self.repair), Some(&self.takeover), self.goes_on.as_ref()];
-        some && long && short.into_iter().flatten().all(Distribution::is_possible)
+        let durations = [Some(&self.repair), Some(&self.takeover), self.goes_on.as_ref()];
+        valid_counts && valid_uptimes && durations.into_iter().flatten().all(Distribution::is_possible)
     }
 
     /// Returns the time-to-failure distributions.

@@ -146,8 +146,8 @@ impl Diagram {
             }
             Kind::Built(inputs) => Self::of_inputs(inputs).map_err(refused),
             Kind::Series(_) | Kind::Parallel { .. } => {
-                let blocks = block.blocks().iter().enumerate().map(|(index, inside)| {
-                    Self::of(inside).map_err(|UnsupportedBlock { spot: mut path, why }| {
+                let blocks = block.blocks().iter().enumerate().map(|(index, child)| {
+                    Self::of(child).map_err(|UnsupportedBlock { spot: mut path, why }| {
                         path.insert(0, index);
                         UnsupportedBlock { spot: path, why }
                     })

@@ -94,7 +94,7 @@ pub(super) fn simulate(model: &SystemModel, years: u64, number: u64, rng: ChunkR
 pub(super) struct Chunk<'a> {
     model: &'a SystemModel,
     number: u64,
-    takeover: Option<&'a FailoverConfig>,
+    failover: Option<&'a FailoverConfig>,
     rng: ChunkRng,
     now: Micros,
     nodes: [NodeState; NODES as usize],
@@ -105,7 +105,7 @@ pub(super) struct Chunk<'a> {
     /// When the current failover completes.
     service_timer: Micros,
     external: External,
-    supports: Vec<DependencyState<'a>>,
+    dependencies: Vec<DependencyState<'a>>,
     /// When the earliest dependency timer fires.
     dependency_timer: Micros,
     /// The number of nodes that are up and not in a failed zone.
@@ -129,7 +129,7 @@ pub(super) struct Chunk<'a> {
     /// The standbys' failure rate relative to the leader's, if lower. 0 means that they never fail.
     dormancy: Option<f64>,
     /// A bitmask of the nodes that age at the leader's rate.
-    awake: u32,
+    active: u32,
     /// When each standby became dormant.
     dormant_since: [Micros; NODES as usize],
     /// The failure mode that each node will fail from. 0 is the primary mode.
@@ -138,7 +138,7 @@ pub(super) struct Chunk<'a> {
     /// Whether all nodes use just one uptime and one repair distribution, which enables the fast path.
     plain: bool,
     /// Whether nodes are interchangeable, so it doesn't matter which one leads.
-    alike: bool,
+    interchangeable: bool,
     /// Why the service is down, if it is.
     down: Option<Cause>,
     /// When the current outage began.
@@ -161,11 +161,11 @@ impl<'a> Chunk<'a> {
             Serving::Everybody => None,
             Serving::Leader(failover) => Some(failover),
         };
-        let dormancy = failover.map_or(1.0, |it| if it.cold { 0.0 } else { it.dormancy_factor });
+        let dormancy = failover.map_or(1.0, |config| if config.cold { 0.0 } else { config.dormancy_factor });
         let mut chunk = Self {
             model,
             number,
-            takeover: failover,
+            failover,
             rng,
             now: 0,
             nodes: [NodeState::Up; NODES as usize],
@@ -173,7 +173,7 @@ impl<'a> Chunk<'a> {
             remaining: [NEVER; NODES as usize],
             service_timer: NEVER,
             external: External::new(model),
-            supports: DependencyState::all(model),
+            dependencies: DependencyState::all(model),
             dependency_timer: NEVER,
             up: model.nodes,
             undetected: 0,
@@ -187,12 +187,12 @@ impl<'a> Chunk<'a> {
             stress: nodes::stress(model),
             aging_paused: false,
             dormancy: (dormancy < 1.0).then_some(dormancy),
-            awake: 0,
+            active: 0,
             dormant_since: [0; NODES as usize],
             failure_mode: [0; NODES as usize],
             coverage_draw: CoverageDraw::Unbiased,
             plain: dormancy >= 1.0 && model.nodes_are_plain(),
-            alike: model.nodes_are_alike(),
+            interchangeable: model.nodes_are_alike(),
             down: None,
             outage_from: 0,
             cause_from: 0,
@@ -222,14 +222,14 @@ impl<'a> Chunk<'a> {
                 (first, at) = (node, self.timers[node]);
             }
         }
-        let of_nodes = at;
+        let earliest_node_timer = at;
         at = at.min(self.service_timer).min(self.external.next).min(self.dependency_timer);
         if at >= end {
             return false;
         }
         self.now = at;
         // At the same instant nodes come first.
-        let next = if at == of_nodes {
+        let next = if at == earliest_node_timer {
             NextEvent::Node(first as u8)
         } else if at == self.service_timer {
             NextEvent::Service

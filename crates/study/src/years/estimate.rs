@@ -32,22 +32,22 @@ impl Estimate {
     /// independent, which is nearly true if repairs take days rather than months. Returns `None` if no years were
     /// simulated.
     pub fn of(model: &SystemModel, tally: &Tally) -> Option<Self> {
-        Self::by(model.has_no_memory(), tally)
+        Self::compute(model.has_no_memory(), tally)
     }
 
     /// Like [`Self::of`], but always treats years as independent.
     pub fn of_years(tally: &Tally) -> Option<Self> {
-        Self::by(false, tally)
+        Self::compute(false, tally)
     }
 
-    fn by(cycles: bool, tally: &Tally) -> Option<Self> {
+    fn compute(cycles: bool, tally: &Tally) -> Option<Self> {
         if tally.years == 0 {
             return None;
         }
         let years = tally.years as f64;
-        let all_us = years * YEAR_US as f64;
+        let total_us = years * YEAR_US as f64;
         let down_us = tally.down_in_all_us() as f64;
-        let share = down_us / all_us;
+        let share = down_us / total_us;
         let cycles = cycles.then_some(&tally.cycles).filter(|cycles| cycles.count > 1);
         let (effective_outages, standard_error) = cycles.map_or_else(
             || {
@@ -61,7 +61,7 @@ impl Estimate {
         let outages_error = (outages >= MIN_OUTAGES && (cycles.is_some() || tally.years > 1)).then(|| {
             if let Some(cycles) = cycles {
                 let squares = residual_squares(
-                    outages / (all_us / 1_000.0),
+                    outages / (total_us / 1_000.0),
                     [cycles.outages_squared as f64, cycles.length_outages as f64, cycles.length_squared as f64],
                 );
                 squares.sqrt() / (cycles.length_ms as f64 * 1_000.0) * YEAR_US as f64

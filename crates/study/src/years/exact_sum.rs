@@ -66,16 +66,16 @@ impl ExactSum {
 
 /// Serializes only the nonzero limbs, each as `[place, "digits"]`.
 impl Serialize for ExactSum {
-    fn serialize<S: Serializer>(&self, to: S) -> Result<S::Ok, S::Error> {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         let limbs = self.limbs.iter().enumerate().filter(|(_, limb)| **limb > 0);
-        to.collect_seq(limbs.map(|(index, limb)| (index as u32, limb.to_string())))
+        serializer.collect_seq(limbs.map(|(index, limb)| (index as u32, limb.to_string())))
     }
 }
 
 impl<'de> Deserialize<'de> for ExactSum {
-    fn deserialize<D: Deserializer<'de>>(from: D) -> Result<Self, D::Error> {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         let mut sum = Self::default();
-        for (index, digits) in Vec::<(u32, String)>::deserialize(from)? {
+        for (index, digits) in Vec::<(u32, String)>::deserialize(deserializer)? {
             // The last limb is reserved for carries, so that adding two deserialized sums can't overflow.
             let limb = sum.limbs[..LIMBS - 1].get_mut(index as usize);
             let limb = limb.ok_or_else(|| Error::custom("places from 0 to 32"))?;
@@ -92,7 +92,8 @@ mod tests {
     /// Sums floats from almost the whole range forward, backward and in two halves.
     #[test]
     fn the_order_does_not_matter() {
-        let numbers: Vec<f64> = (0..2_000).map(|it| libm::ldexp(1.0 + f64::from(it) / 7.0, it - 1_050)).collect();
+        let numbers: Vec<f64> =
+            (0..2_000).map(|index| libm::ldexp(1.0 + f64::from(index) / 7.0, index - 1_050)).collect();
         let sum = |numbers: &[f64]| {
             let mut sum = ExactSum::default();
             for number in numbers {

@@ -42,76 +42,88 @@ pub fn system_model_of(model: &Model) -> Result<SystemModel, Problem> {
     let pair = |mttf, mttr, crews, failover| build(2, 1, crews, exponential(mttf), exponential(mttr), failover);
     let hours = |hours: f64| exponential(hours);
     match model {
-        Model::Single(it) => build(1, 1, 1, hours(it.mttf_hours), hours(it.mttr_hours), None),
-        Model::Renewal(it) => build(1, 1, 1, convert_distribution(&it.uptime), convert_distribution(&it.repair), None),
-        Model::PairHot(it) => pair(it.mttf_hours, it.mttr_hours, it.crews, None),
-        Model::PairUnequal(it) => {
-            let crews = it.crews.unwrap_or(2);
-            let each = [&it.master, &it.slave].map(node_distributions).to_vec();
-            Ok(SystemModel { each, ..pair(it.master.mttf_hours, it.master.mttr_hours, crews, None)? })
+        Model::Single(params) => build(1, 1, 1, hours(params.mttf_hours), hours(params.mttr_hours), None),
+        Model::Renewal(params) => {
+            build(1, 1, 1, convert_distribution(&params.uptime), convert_distribution(&params.repair), None)
         }
-        Model::Series(it) => series(it),
-        Model::PairCold(it) | Model::PairWarm(it) => {
-            let at_once = with_dormancy(FailoverConfig::lasting(Distribution::none()), it.dormancy_factor);
-            pair(it.mttf_hours, it.mttr_hours, it.crews, Some(at_once))
+        Model::PairHot(params) => pair(params.mttf_hours, params.mttr_hours, params.crews, None),
+        Model::PairUnequal(params) => {
+            let crews = params.crews.unwrap_or(2);
+            let each = [&params.master, &params.slave].map(node_distributions).to_vec();
+            Ok(SystemModel { each, ..pair(params.master.mttf_hours, params.master.mttr_hours, crews, None)? })
         }
-        Model::PairFailover(it) => pair(it.mttf_hours, it.mttr_hours, it.crews, Some(failover_of(it)?)),
-        Model::PairConstant(it) | Model::PairHeartbeat(it) => {
+        Model::Series(params) => series(params),
+        Model::PairCold(params) | Model::PairWarm(params) => {
+            let instant = with_dormancy(FailoverConfig::lasting(Distribution::none()), params.dormancy_factor);
+            pair(params.mttf_hours, params.mttr_hours, params.crews, Some(instant))
+        }
+        Model::PairFailover(params) => {
+            pair(params.mttf_hours, params.mttr_hours, params.crews, Some(failover_of(params)?))
+        }
+        Model::PairConstant(params) | Model::PairHeartbeat(params) => {
             let us = |seconds: f64| (seconds * SECOND_US).round() as Micros;
-            let times = match it.delay {
+            let times = match params.delay {
                 Delay::Constant { failover_seconds } => Distribution::Constant { us: us(failover_seconds) },
                 Delay::Heartbeat { heartbeat_seconds, timeout_seconds, promote_seconds } => Distribution::Uniform {
                     lo_us: us(timeout_seconds - heartbeat_seconds + promote_seconds),
                     hi_us: us(timeout_seconds + promote_seconds),
                 },
             };
-            pair(it.mttf_hours, it.mttr_hours, it.crews, Some(FailoverConfig::lasting(times)))
+            pair(params.mttf_hours, params.mttr_hours, params.crews, Some(FailoverConfig::lasting(times)))
         }
-        Model::PairCoverage(it) => {
+        Model::PairCoverage(params) => {
             let failover = FailoverConfig {
-                covered_ppm: ppm(it.coverage)?,
-                by_hand: seconds(it.manual_failover_mean_seconds),
-                ..FailoverConfig::lasting(seconds(it.failover_mean_seconds))
+                covered_ppm: ppm(params.coverage)?,
+                by_hand: seconds(params.manual_failover_mean_seconds),
+                ..FailoverConfig::lasting(seconds(params.failover_mean_seconds))
             };
-            pair(it.mttf_hours, it.mttr_hours, it.crews, Some(failover))
+            pair(params.mttf_hours, params.mttr_hours, params.crews, Some(failover))
         }
-        Model::PairLatent(it) => {
-            let unseen_until = Some(hours(it.standby_test_mean_hours));
+        Model::PairLatent(params) => {
+            let unseen_until = Some(hours(params.standby_test_mean_hours));
             let failover =
-                FailoverConfig { unseen_until, ..FailoverConfig::lasting(seconds(it.failover_mean_seconds)) };
-            pair(it.mttf_hours, it.mttr_hours, it.crews, Some(failover))
+                FailoverConfig { unseen_until, ..FailoverConfig::lasting(seconds(params.failover_mean_seconds)) };
+            pair(params.mttf_hours, params.mttr_hours, params.crews, Some(failover))
         }
-        Model::PairFailback(it) => {
+        Model::PairFailback(params) => {
             let failback =
-                Failback { wait: hours(it.failback_wait_mean_hours), takes: seconds(it.failback_mean_seconds) };
+                Failback { wait: hours(params.failback_wait_mean_hours), takes: seconds(params.failback_mean_seconds) };
             let failover = FailoverConfig {
                 failback: Some(failback),
-                ..FailoverConfig::lasting(seconds(it.failover_mean_seconds))
+                ..FailoverConfig::lasting(seconds(params.failover_mean_seconds))
             };
-            pair(it.mttf_hours, it.mttr_hours, 2, Some(failover))
+            pair(params.mttf_hours, params.mttr_hours, 2, Some(failover))
         }
-        Model::KOfN(KOfN::Alike(it)) => {
-            let system = build(it.n, it.k, it.crews, hours(it.mttf_hours), hours(it.mttr_hours), None)?;
-            Ok(SystemModel { rest_while_down: !it.failures_while_down, ..system })
+        Model::KOfN(KOfN::Alike(params)) => {
+            let system =
+                build(params.n, params.k, params.crews, hours(params.mttf_hours), hours(params.mttr_hours), None)?;
+            Ok(SystemModel { rest_while_down: !params.failures_while_down, ..system })
         }
         Model::KOfN(KOfN::Different(_)) => Err(unsupported(
             "params.node_availability",
             "a list",
             "n, mttf_hours and mttr_hours instead: what is simulated are times",
         )),
-        Model::QuorumLeader(it) => {
-            let election = seconds(it.election_mean_seconds);
+        Model::QuorumLeader(params) => {
+            let election = seconds(params.election_mean_seconds);
             let failover = FailoverConfig {
                 restart: Some(election.clone()),
                 repaired_serves: false,
                 ..FailoverConfig::lasting(election)
             };
-            build(it.n, it.k, it.crews, hours(it.mttf_hours), hours(it.mttr_hours), Some(failover))
+            build(params.n, params.k, params.crews, hours(params.mttf_hours), hours(params.mttr_hours), Some(failover))
         }
-        Model::ManagedCluster(it) => Ok(managed(it)),
-        Model::LoadShared(it) => {
-            let system = build(it.n, 1, it.crews, hours(it.mttf_hours_at_full_strength), hours(it.mttr_hours), None)?;
-            Ok(SystemModel { stress: it.gamma, ..system })
+        Model::ManagedCluster(params) => Ok(managed(params)),
+        Model::LoadShared(params) => {
+            let system = build(
+                params.n,
+                1,
+                params.crews,
+                hours(params.mttf_hours_at_full_strength),
+                hours(params.mttr_hours),
+                None,
+            )?;
+            Ok(SystemModel { stress: params.gamma, ..system })
         }
         other => {
             let known = SIMULATED.iter().map(|name| (*name).to_owned()).collect();
@@ -122,40 +134,41 @@ pub fn system_model_of(model: &Model) -> Result<SystemModel, Problem> {
 }
 
 /// Returns the system model for lease-holding replicas and their manager.
-pub(super) fn managed(it: &ManagedCluster) -> SystemModel {
-    let (up, repair, lease) = (exponential(it.mttf_hours), exponential(it.mttr_hours), seconds(it.lease_mean_seconds));
+pub(super) fn managed(params: &ManagedCluster) -> SystemModel {
+    let (up, repair, lease) =
+        (exponential(params.mttf_hours), exponential(params.mttr_hours), seconds(params.lease_mean_seconds));
     let failover = FailoverConfig {
-        restart: Some(seconds(it.promotion_mean_seconds)),
+        restart: Some(seconds(params.promotion_mean_seconds)),
         repaired_serves: false,
-        ..FailoverConfig::lasting(seconds(it.lease_mean_seconds + it.promotion_mean_seconds))
+        ..FailoverConfig::lasting(seconds(params.lease_mean_seconds + params.promotion_mean_seconds))
     };
     let manager = Dependency {
         what: DependencyKind::Manager,
-        nodes: it.members as u8,
-        needed: (it.members / 2 + 1) as u8,
+        nodes: params.members as u8,
+        needed: (params.members / 2 + 1) as u8,
         up: up.clone(),
         repair: repair.clone(),
-        takeover: seconds(it.election_mean_seconds),
+        takeover: seconds(params.election_mean_seconds),
         common_cause: None,
         goes_on: Some(lease),
     };
-    let holders = SystemModel::of(it.copies as u8, 1, up, repair, Serving::Leader(failover));
+    let holders = SystemModel::of(params.copies as u8, 1, up, repair, Serving::Leader(failover));
     SystemModel { supports: vec![manager], ..holders }
 }
 
 /// Returns the failover settings of a pair.
-fn failover_of(it: &Failover) -> Result<FailoverConfig, Problem> {
-    let factor = it.dormancy_factor.unwrap_or(1.0);
-    if factor < 1.0 && it.restart_mean_seconds.is_some() {
+fn failover_of(params: &Failover) -> Result<FailoverConfig, Problem> {
+    let factor = params.dormancy_factor.unwrap_or(1.0);
+    if factor < 1.0 && params.restart_mean_seconds.is_some() {
         // During a restart, the Markov chain applies the leader's failure rate, but the simulation does so only once
         // the node leads.
         let expectation = "no such field beside a dormancy_factor below 1";
         return Err(unsupported("params.restart_mean_seconds", "one", expectation));
     }
     let failover = FailoverConfig {
-        repair_waits: it.during == DuringFailover::NoRepair,
-        restart: it.restart_mean_seconds.map(seconds),
-        ..FailoverConfig::lasting(seconds(it.failover_mean_seconds))
+        repair_waits: params.during == DuringFailover::NoRepair,
+        restart: params.restart_mean_seconds.map(seconds),
+        ..FailoverConfig::lasting(seconds(params.failover_mean_seconds))
     };
     Ok(with_dormancy(failover, factor))
 }
@@ -167,16 +180,16 @@ fn with_dormancy(failover: FailoverConfig, dormancy_factor: f64) -> FailoverConf
 }
 
 /// Returns the system model for components in series, each with its own distributions.
-fn series(it: &Series) -> Result<SystemModel, Problem> {
-    let count = it.components.len() as u32;
-    let first = it.components.first().cloned().unwrap_or_default();
+fn series(params: &Series) -> Result<SystemModel, Problem> {
+    let count = params.components.len() as u32;
+    let first = params.components.first().cloned().unwrap_or_default();
     let system = build(count, count, count, exponential(first.mttf_hours), exponential(first.mttr_hours), None)?;
-    let each = it.components.iter().map(node_distributions).collect();
-    Ok(SystemModel { each, rest_while_down: it.while_down == WhileDown::Frozen, ..system })
+    let each = params.components.iter().map(node_distributions).collect();
+    Ok(SystemModel { each, rest_while_down: params.while_down == WhileDown::Frozen, ..system })
 }
 
-fn node_distributions(it: &Single) -> NodeDistributions {
-    NodeDistributions { up: Some(exponential(it.mttf_hours)), repair: Some(exponential(it.mttr_hours)) }
+fn node_distributions(params: &Single) -> NodeDistributions {
+    NodeDistributions { up: Some(exponential(params.mttf_hours)), repair: Some(exponential(params.mttr_hours)) }
 }
 
 fn build(
@@ -203,14 +216,16 @@ fn seconds(mean: f64) -> Distribution {
     Distribution::Exponential { mean_us: (mean * SECOND_US).round() as Micros }
 }
 
-fn convert_distribution(of: &models::Distribution) -> Distribution {
+fn convert_distribution(distribution: &models::Distribution) -> Distribution {
     let us = |hours: f64| (hours * HOUR_US).round() as Micros;
-    match of {
-        models::Distribution::Exponential(it) => exponential(it.mean_hours),
-        models::Distribution::Constant(it) => Distribution::Constant { us: us(it.hours) },
-        models::Distribution::Weibull(it) => Distribution::Weibull { shape: it.shape, scale_us: us(it.scale_hours) },
-        models::Distribution::Lognormal(it) => {
-            Distribution::Lognormal { median_us: us(libm::exp(it.mu_ln_hours)), sigma: it.sigma }
+    match distribution {
+        models::Distribution::Exponential(params) => exponential(params.mean_hours),
+        models::Distribution::Constant(params) => Distribution::Constant { us: us(params.hours) },
+        models::Distribution::Weibull(params) => {
+            Distribution::Weibull { shape: params.shape, scale_us: us(params.scale_hours) }
+        }
+        models::Distribution::Lognormal(params) => {
+            Distribution::Lognormal { median_us: us(libm::exp(params.mu_ln_hours)), sigma: params.sigma }
         }
     }
 }

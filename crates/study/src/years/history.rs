@@ -99,8 +99,8 @@ impl SystemState {
     fn until<'a>(&'a self, later: &'a Self, at_us: Micros) -> impl Iterator<Item = Event> + 'a {
         let pairs = (0..).zip(self.nodes.iter().zip(&later.nodes));
         let nodes = pairs.filter_map(move |(node, (before, after))| {
-            let what = change(*before, *after)?;
-            Some(Event { at_us, node, what })
+            let kind = change(*before, *after)?;
+            Some(Event { at_us, node, what: kind })
         });
         let zones = (0..).zip(self.zones.iter().zip(&later.zones)).filter(|(_, (before, after))| before != after);
         let zones = zones.map(move |(node, (_, down))| Event {
@@ -108,15 +108,15 @@ impl SystemState {
             node,
             what: if *down { EventKind::ZoneFailed } else { EventKind::ZoneBack },
         });
-        let leads = later.leader.filter(|_| later.leader != self.leader);
+        let elected = later.leader.filter(|_| later.leader != self.leader);
         let dependencies =
             (0..).zip(self.supports.iter().zip(&later.supports)).filter(|(_, (before, after))| before != after);
-        let dependencies = dependencies.map(move |(node, (_, there))| Event {
+        let dependencies = dependencies.map(move |(node, (_, is_up))| Event {
             at_us,
             node,
-            what: if *there { EventKind::SupportBack } else { EventKind::SupportAway },
+            what: if *is_up { EventKind::SupportBack } else { EventKind::SupportAway },
         });
-        zones.chain(dependencies).chain(nodes).chain(leads.map(|node| Event { at_us, node, what: EventKind::Leads }))
+        zones.chain(dependencies).chain(nodes).chain(elected.map(|node| Event { at_us, node, what: EventKind::Leads }))
     }
 }
 
@@ -142,7 +142,7 @@ pub(super) fn history(mut chunk: Chunk, outage: Outage) -> History {
     while chunk.step(end + 1) {
         let after = SystemState::of(&chunk);
         let at_us = chunk.now();
-        let begun = at_us > outage.from_us || chunk.down_since() == Some(outage.from_us);
+        let has_started = at_us > outage.from_us || chunk.down_since() == Some(outage.from_us);
         for event in before.until(&after, at_us) {
             if at_us > outage.from_us {
                 during += 1;
@@ -156,7 +156,7 @@ pub(super) fn history(mut chunk: Chunk, outage: Outage) -> History {
             events.push_back((before.clone(), event));
         }
         before = after;
-        if begun && chunk.down_since().is_none() {
+        if has_started && chunk.down_since().is_none() {
             break;
         }
     }
@@ -164,7 +164,7 @@ pub(super) fn history(mut chunk: Chunk, outage: Outage) -> History {
     let (down_before, leader_before) = (first.down(), first.leader);
     let zones_down_before = (0..).zip(&first.zones).filter(|(_, down)| **down).map(|(zone, _)| zone).collect();
     let supports_away_before =
-        (0..).zip(&first.supports).filter(|(_, there)| !**there).map(|(dependency, _)| dependency).collect();
+        (0..).zip(&first.supports).filter(|(_, is_up)| !**is_up).map(|(dependency, _)| dependency).collect();
     let events = events.into_iter().map(|(_, event)| event).collect();
     History { outage, down_before, zones_down_before, supports_away_before, leader_before, events, left_out }
 }

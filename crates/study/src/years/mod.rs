@@ -151,7 +151,7 @@ impl<'a> Study<'a> {
     /// Like [`Self::run_shard`], with cancellation. Also returns the number of chunks completed, which form a prefix.
     pub fn run_watched(&self, shard: Shard, threads: usize, progress: &Progress) -> Result<(Tally, u64), ModelError> {
         self.plant.check()?;
-        self.spread(shard, threads, progress, |number| self.chunk(number), |sum, more| sum.add(&more))
+        self.sum_chunks(shard, threads, progress, |number| self.chunk(number), |sum, more| sum.add(&more))
     }
 
     /// Runs importance sampling for one shard on `threads` threads.
@@ -168,10 +168,10 @@ impl<'a> Study<'a> {
         progress: &Progress,
     ) -> Result<(RareTally, u64), ModelError> {
         self.plant.check()?;
-        self.spread(shard, threads, progress, |number| self.rare_chunk(number), |sum, more| sum.add(&more))
+        self.sum_chunks(shard, threads, progress, |number| self.rare_chunk(number), |sum, more| sum.add(&more))
     }
 
-    fn spread<T: Default + Send>(
+    fn sum_chunks<T: Default + Send>(
         &self,
         shard: Shard,
         threads: usize,

@@ -135,7 +135,7 @@ pub struct FailoverConfig {
     /// The duration of an automatic failover, from the leader's failure.
     pub automatic: Distribution,
     /// The coverage: the probability that automatic failover works, in parts per million.
-    #[serde(default = "always")]
+    #[serde(default = "full_coverage")]
     pub covered_ppm: u32,
     /// The duration of a manual failover.
     #[serde(default = "Distribution::missing")]
@@ -144,7 +144,7 @@ pub struct FailoverConfig {
     #[serde(default)]
     pub restart: Option<Distribution>,
     /// Whether a node that is repaired during an outage starts serving immediately.
-    #[serde(default = "yes")]
+    #[serde(default = "default_true")]
     pub repaired_serves: bool,
     /// Whether a failed leader's repair starts only after the failover ends.
     #[serde(default)]
@@ -160,7 +160,7 @@ pub struct FailoverConfig {
     #[serde(default)]
     pub cold: bool,
     /// The standbys' failure rate relative to the leader's: 1 for hot standbys, less for warm ones.
-    #[serde(default = "hot")]
+    #[serde(default = "hot_standby_factor")]
     pub dormancy_factor: f64,
     /// If present, standby failures are latent until a test finds them after this time, or until a failover needs the
     /// standby.
@@ -180,15 +180,15 @@ pub struct Failback {
 }
 
 /// Returns full coverage, in parts per million.
-fn always() -> u32 {
+fn full_coverage() -> u32 {
     1_000_000
 }
 
-fn hot() -> f64 {
+fn hot_standby_factor() -> f64 {
     1.0
 }
 
-fn yes() -> bool {
+fn default_true() -> bool {
     true
 }
 
@@ -286,8 +286,8 @@ impl SystemModel {
         if !(0.0..=10.0).contains(&self.stress) {
             return Err(ModelError::Stress);
         }
-        let disturbed = !self.zones.is_empty() || self.maintenance.is_some();
-        if self.rest_while_down && (self.stress > 0.0 || self.serving != Serving::Everybody || disturbed) {
+        let has_external_events = !self.zones.is_empty() || self.maintenance.is_some();
+        if self.rest_while_down && (self.stress > 0.0 || self.serving != Serving::Everybody || has_external_events) {
             return Err(ModelError::Rest);
         }
         if self.each.len() > usize::from(self.nodes) {
@@ -302,21 +302,24 @@ impl SystemModel {
         let has_leader = matches!(self.serving, Serving::Leader(_));
         let is_valid =
             |dependency: &Dependency| dependency.is_possible() && (has_leader || dependency.goes_on.is_none());
-        let rests = self.rest_while_down && !self.supports.is_empty();
-        if self.supports.len() > limits::DEPENDENCIES || rests || !self.supports.iter().all(is_valid) {
+        let pauses_aging = self.rest_while_down && !self.supports.is_empty();
+        if self.supports.len() > limits::DEPENDENCIES || pauses_aging || !self.supports.iter().all(is_valid) {
             return Err(ModelError::Supports);
         }
-        let lasts = |distribution: &Distribution| distribution.is_possible() && distribution.mean_us() >= SHORTEST_US;
-        let mut possible = self.times_to_failure().all(lasts) && self.repair_times().all(Distribution::is_possible);
+        let is_valid_uptime =
+            |distribution: &Distribution| distribution.is_possible() && distribution.mean_us() >= SHORTEST_US;
+        let mut valid_times =
+            self.times_to_failure().all(is_valid_uptime) && self.repair_times().all(Distribution::is_possible);
         if let Serving::Leader(failover) = &self.serving {
             let FailoverConfig { automatic, by_hand, restart, unseen_until, failback, .. } = failover;
-            let [wait, takes] = [failback.as_ref().map(|it| &it.wait), failback.as_ref().map(|it| &it.takes)];
-            let all = [Some(automatic), Some(by_hand), restart.as_ref(), unseen_until.as_ref(), wait, takes];
-            possible &= all.into_iter().flatten().all(Distribution::is_possible);
+            let [wait, takes] =
+                [failback.as_ref().map(|failback| &failback.wait), failback.as_ref().map(|failback| &failback.takes)];
+            let durations = [Some(automatic), Some(by_hand), restart.as_ref(), unseen_until.as_ref(), wait, takes];
+            valid_times &= durations.into_iter().flatten().all(Distribution::is_possible);
             if failover.covered_ppm > 1_000_000 {
                 return Err(ModelError::Coverage);
             }
-            if disturbed && unseen_until.is_some() {
+            if has_external_events && unseen_until.is_some() {
                 return Err(ModelError::Unseen);
             }
             if failover.in_sync && unseen_until.is_some() {
@@ -331,7 +334,7 @@ impl SystemModel {
                 return Err(ModelError::OneServes);
             }
         }
-        if possible { Ok(()) } else { Err(ModelError::Times) }
+        if valid_times { Ok(()) } else { Err(ModelError::Times) }
     }
 
     /// Returns a short fingerprint of the model (64-bit FNV-1a).
@@ -401,20 +404,23 @@ impl SystemModel {
     /// the time spent without one is part of the state.
     pub fn is_markovian(&self) -> bool {
         let exponential = Distribution::has_no_memory;
-        let mut long = self.times_to_failure().chain(self.maintenance.iter().map(|it| &it.takes));
-        let (causes, zones) = (self.other_causes.iter().map(|it| &it.repair), self.zones.iter().map(|it| &it.repair));
-        let each = self.each.iter().filter_map(|it| it.repair.as_ref());
+        let mut intervals =
+            self.times_to_failure().chain(self.maintenance.iter().map(|maintenance| &maintenance.takes));
+        let (causes, zones) =
+            (self.other_causes.iter().map(|cause| &cause.repair), self.zones.iter().map(|zone| &zone.repair));
+        let each = self.each.iter().filter_map(|node| node.repair.as_ref());
         let mut repairs = [&self.repair].into_iter().chain(each).chain(causes).chain(zones);
         let serving = match &self.serving {
             Serving::Everybody => true,
-            Serving::Leader(it) => {
-                let failback = it.failback.iter().flat_map(|it| [&it.wait, &it.takes]);
-                let mut quick = [&it.automatic, &it.by_hand].into_iter().chain(&it.restart).chain(failback);
-                quick.all(Distribution::is_markovian) && it.unseen_until.as_ref().is_none_or(exponential)
+            Serving::Leader(failover) => {
+                let failback = failover.failback.iter().flat_map(|failback| [&failback.wait, &failback.takes]);
+                let mut failover_times =
+                    [&failover.automatic, &failover.by_hand].into_iter().chain(&failover.restart).chain(failback);
+                failover_times.all(Distribution::is_markovian) && failover.unseen_until.as_ref().is_none_or(exponential)
             }
         };
-        let switchover = self.maintenance.as_ref().is_none_or(|it| it.switchover.is_markovian());
-        serving && switchover && self.supports.is_empty() && long.all(exponential) && repairs.all(exponential)
+        let switchover = self.maintenance.as_ref().is_none_or(|maintenance| maintenance.switchover.is_markovian());
+        serving && switchover && self.supports.is_empty() && intervals.all(exponential) && repairs.all(exponential)
     }
 
     /// Whether all nodes use only the default distributions, unaffected by load or outages.

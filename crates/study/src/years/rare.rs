@@ -85,10 +85,10 @@ impl RareTally {
         // The variance of a mean, in units of the mean length.
         let variance =
             |sum: f64, squared: f64| (squared / count - (sum / count) * (sum / count)).max(0.0) / (count - 1.0);
-        let of_length = variance(length, self.length_squared.value());
+        let length_variance = variance(length, self.length_squared.value());
         let error = |sum: f64, squared: f64| {
             let ratio = sum / length;
-            (variance(sum, squared) + ratio * ratio * of_length).sqrt() * count / length
+            (variance(sum, squared) + ratio * ratio * length_variance).sqrt() * count / length
         };
         let effective_outages = if squared > 0.0 { down * down / squared } else { 0.0 };
         let per_year = YEAR_US as f64;
@@ -160,23 +160,23 @@ impl Sampler<'_> {
     fn cycle(&mut self, biased: bool) -> Option<Cycle> {
         let mut cycle = Cycle::default();
         let (mut weight, mut too_few) = (1.0, false);
-        let begun = self.chunk.cycles();
-        while self.chunk.cycles() == begun {
+        let first_cycle = self.chunk.cycles();
+        while self.chunk.cycles() == first_cycle {
             self.events += 1;
             if self.events > limits::RARE_EVENTS {
                 return None;
             }
             self.chunk.transitions(&mut self.transitions);
-            let all: f64 = self.transitions.iter().map(|it| it.per_us).sum();
-            let lasts_us = 1.0 / all;
-            cycle.length_us += lasts_us;
+            let total_rate: f64 = self.transitions.iter().map(|transition| transition.per_us).sum();
+            let holding_us = 1.0 / total_rate;
+            cycle.length_us += holding_us;
             if let Some(cause) = self.chunk.cause() {
-                cycle.down_us[cause as usize] += weight * lasts_us;
+                cycle.down_us[cause as usize] += weight * holding_us;
             }
             too_few |= !self.chunk.is_enough();
             let outages = self.chunk.outages();
             let biases = biased && !too_few;
-            let (chosen, bias) = if biases { self.choose_biased(all) } else { (self.choose(all), 1.0) };
+            let (chosen, bias) = if biases { self.choose_biased(total_rate) } else { (self.choose(total_rate), 1.0) };
             weight /= bias;
             weight *= self.chunk.with_coverage_bias(biases, |chunk| chunk.apply(chosen));
             cycle.outages += weight * (self.chunk.outages() - outages) as f64;
@@ -185,48 +185,51 @@ impl Sampler<'_> {
     }
 
     /// Picks a transition in proportion to its rate.
-    fn choose(&mut self, all: f64) -> NextEvent {
-        let at = self.chunk.uniform() * all;
+    fn choose(&mut self, total_rate: f64) -> NextEvent {
+        let at = self.chunk.uniform() * total_rate;
         pick(&self.transitions, at, |_| true)
     }
 
     /// Picks a transition with failure biasing, and returns the factor by which that raised its probability.
-    fn choose_biased(&mut self, all: f64) -> (NextEvent, f64) {
-        let failures = self.transitions.iter().filter(|it| it.fails).count();
-        let repairs: f64 = self.transitions.iter().filter(|it| !it.fails).map(|it| it.per_us).sum();
+    fn choose_biased(&mut self, total_rate: f64) -> (NextEvent, f64) {
+        let failures = self.transitions.iter().filter(|transition| transition.fails).count();
+        let repairs: f64 =
+            self.transitions.iter().filter(|transition| !transition.fails).map(|transition| transition.per_us).sum();
         let share = match (failures, repairs > 0.0) {
-            (0, _) => return (self.choose(all), 1.0),
+            (0, _) => return (self.choose(total_rate), 1.0),
             (_, false) => 1.0,
             _ => FAILURE_BIAS,
         };
         if self.chunk.uniform() < share {
             let each = share / failures as f64;
-            let which = (self.chunk.uniform() * failures as f64) as usize;
-            let failure = self.transitions.iter().filter(|it| it.fails).nth(which.min(failures - 1));
+            let index = (self.chunk.uniform() * failures as f64) as usize;
+            let failure = self.transitions.iter().filter(|transition| transition.fails).nth(index.min(failures - 1));
             // There is at least one.
-            failure.map_or((NextEvent::Service, 1.0), |it| (it.next, each / (it.per_us / all)))
+            failure.map_or((NextEvent::Service, 1.0), |transition| {
+                (transition.next, each / (transition.per_us / total_rate))
+            })
         } else {
             let at = self.chunk.uniform() * repairs;
-            (pick(&self.transitions, at, |it| !it.fails), (1.0 - share) / (repairs / all))
+            (pick(&self.transitions, at, |transition| !transition.fails), (1.0 - share) / (repairs / total_rate))
         }
     }
 }
 
-/// Returns the transition at cumulative rate `at`, among those that `counts` selects.
-fn pick(transitions: &[Transition], at: f64, counts: impl Fn(&Transition) -> bool) -> NextEvent {
-    let mut left = at;
+/// Returns the transition at cumulative rate `at`, among those that `filter` selects.
+fn pick(transitions: &[Transition], at: f64, filter: impl Fn(&Transition) -> bool) -> NextEvent {
+    let mut remaining = at;
     let mut last = NextEvent::Service;
-    for it in transitions.iter().filter(|it| counts(it)) {
-        last = it.next;
-        left -= it.per_us;
-        if left < 0.0 {
+    for transition in transitions.iter().filter(|transition| filter(transition)) {
+        last = transition.next;
+        remaining -= transition.per_us;
+        if remaining < 0.0 {
             break;
         }
     }
     last
 }
 
-/// Returns the likelihood ratio of a biased coverage draw, for [`Chunk::with_coin`].
+/// Returns the likelihood ratio of a biased coverage draw, for [`Chunk::with_coverage_bias`].
 pub(super) fn likelihood_ratio(draw: CoverageDraw, covered_ppm: u32) -> f64 {
     let covered = f64::from(covered_ppm) / 1e6;
     match draw {

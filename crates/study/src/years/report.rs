@@ -82,13 +82,13 @@ impl<'a> Report<'a> {
     #[must_use]
     pub fn with_rare(self, rare: Option<RareTally>) -> Self {
         let estimate = Estimate::of(self.study.plant, &self.tally).unwrap_or(self.estimate);
-        let found = rare.as_ref().and_then(RareTally::estimate);
-        let estimate = found.map_or(estimate, |found| Estimate {
-            unavailability: found.unavailability,
-            effective_outages: found.effective_outages,
-            standard_error: Some(found.standard_error),
-            outages_per_year: found.outages_per_year,
-            outages_error: Some(found.outages_error),
+        let sampled = rare.as_ref().and_then(RareTally::estimate);
+        let estimate = sampled.map_or(estimate, |sampled| Estimate {
+            unavailability: sampled.unavailability,
+            effective_outages: sampled.effective_outages,
+            standard_error: Some(sampled.standard_error),
+            outages_per_year: sampled.outages_per_year,
+            outages_error: Some(sampled.outages_error),
         });
         Self { estimate, rare, ..self }
     }
@@ -150,9 +150,9 @@ impl<'a> Report<'a> {
         if let Some(rare) = self.rare.as_ref().filter(|_| self.is_rare()) {
             return rare.causes().collect();
         }
-        let all = self.tally.down_in_all_us() as f64;
-        let each = ALL_CAUSES.into_iter().zip(self.tally.down_us);
-        each.filter(|(_, us)| *us > 0).map(|(cause, us)| (cause, us as f64 / all)).collect()
+        let total_us = self.tally.down_in_all_us() as f64;
+        let by_cause = ALL_CAUSES.into_iter().zip(self.tally.down_us);
+        by_cause.filter(|(_, us)| *us > 0).map(|(cause, us)| (cause, us as f64 / total_us)).collect()
     }
 
     /// Returns the report as JSON.

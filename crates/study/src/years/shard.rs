@@ -97,8 +97,8 @@ impl ShardResult {
         }
         let mut sampled = None;
         if rare && done == chunks {
-            let (tally, of) = study.run_rare_watched(shard, threads, progress)?;
-            sampled = (of == chunks).then_some(tally);
+            let (tally, rare_done) = study.run_rare_watched(shard, threads, progress)?;
+            sampled = (rare_done == chunks).then_some(tally);
             if sampled.is_none() && shard != Shard::WHOLE {
                 return Ok(None);
             }

@@ -127,7 +127,7 @@ pub struct Outage {
 impl Outage {
     /// Returns the longer outage, or the earlier one on a tie.
     fn longer(self, other: Self) -> Self {
-        let key = |it: Self| (it.length_us, std::cmp::Reverse((it.chunk, it.from_us)));
+        let key = |outage: Self| (outage.length_us, std::cmp::Reverse((outage.chunk, outage.from_us)));
         if key(other) > key(self) { other } else { self }
     }
 }
@@ -328,26 +328,26 @@ impl Tally {
         self.years_by_downtime[0]
     }
 
-    /// Returns a histogram of the years with downtime, as `(from, to, years)`, with `of_a_doubling` bins per doubling
+    /// Returns a histogram of the years with downtime, as `(from, to, years)`, with `bins_per_doubling` bins per doubling
     /// (1, 2, 4 or 8). Empty bins between the first and last are included.
-    pub fn years_by_downtime(&self, of_a_doubling: usize) -> Vec<(Micros, Micros, u64)> {
-        let wide = (8 / of_a_doubling.clamp(1, 8)).max(1);
-        let mut classes: Vec<(Micros, Micros, u64)> = Vec::new();
-        for buckets in (8..=BUCKETS).step_by(wide) {
-            let last = (buckets + wide - 1).min(BUCKETS);
+    pub fn years_by_downtime(&self, bins_per_doubling: usize) -> Vec<(Micros, Micros, u64)> {
+        let width = (8 / bins_per_doubling.clamp(1, 8)).max(1);
+        let mut bins: Vec<(Micros, Micros, u64)> = Vec::new();
+        for buckets in (8..=BUCKETS).step_by(width) {
+            let last = (buckets + width - 1).min(BUCKETS);
             let mut count: u64 = self.years_by_downtime[buckets..=last].iter().sum();
             if buckets == 8 {
                 // Merge downtimes of a few microseconds into the first bin.
                 count += self.years_by_downtime[1..8].iter().sum::<u64>();
             }
-            if count > 0 || !classes.is_empty() {
-                classes.push((bucket_max_us(buckets - 1) + 1, bucket_max_us(last) + 1, count));
+            if count > 0 || !bins.is_empty() {
+                bins.push((bucket_max_us(buckets - 1) + 1, bucket_max_us(last) + 1, count));
             }
         }
-        while classes.last().is_some_and(|(_, _, count)| *count == 0) {
-            classes.pop();
+        while bins.last().is_some_and(|(_, _, count)| *count == 0) {
+            bins.pop();
         }
-        classes
+        bins
     }
 
     /// Returns a quantile of the yearly downtime, overestimated by at most one eighth, or `None` if there are no years.
@@ -386,12 +386,12 @@ mod digits {
     use serde::de::Error;
     use serde::{Deserialize, Deserializer, Serializer};
 
-    pub fn serialize<S: Serializer>(sum: &u128, to: S) -> Result<S::Ok, S::Error> {
-        to.collect_str(sum)
+    pub fn serialize<S: Serializer>(sum: &u128, serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.collect_str(sum)
     }
 
-    pub fn deserialize<'de, D: Deserializer<'de>>(from: D) -> Result<u128, D::Error> {
-        read(&String::deserialize(from)?)
+    pub fn deserialize<'de, D: Deserializer<'de>>(deserializer: D) -> Result<u128, D::Error> {
+        read(&String::deserialize(deserializer)?)
     }
 
     pub fn read<E: Error>(text: &str) -> Result<u128, E> {
@@ -405,12 +405,12 @@ pub(super) mod digits_of_list {
 
     use super::digits;
 
-    pub fn serialize<S: Serializer>(sums: &[u128], to: S) -> Result<S::Ok, S::Error> {
-        to.collect_seq(sums.iter().map(u128::to_string))
+    pub fn serialize<S: Serializer>(sums: &[u128], serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.collect_seq(sums.iter().map(u128::to_string))
     }
 
-    pub fn deserialize<'de, D: Deserializer<'de>>(from: D) -> Result<Vec<u128>, D::Error> {
-        Vec::<String>::deserialize(from)?.iter().map(|text| digits::read(text)).collect()
+    pub fn deserialize<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Vec<u128>, D::Error> {
+        Vec::<String>::deserialize(deserializer)?.iter().map(|text| digits::read(text)).collect()
     }
 }
 
@@ -423,12 +423,12 @@ mod digits_of_each {
 
     use super::{ALL_CAUSES, CAUSES, digits};
 
-    pub fn serialize<S: Serializer>(sums: &[u128; CAUSES], to: S) -> Result<S::Ok, S::Error> {
-        to.collect_map(ALL_CAUSES.iter().zip(sums).map(|(cause, sum)| (cause.name(), sum.to_string())))
+    pub fn serialize<S: Serializer>(sums: &[u128; CAUSES], serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.collect_map(ALL_CAUSES.iter().zip(sums).map(|(cause, sum)| (cause.name(), sum.to_string())))
     }
 
-    pub fn deserialize<'de, D: Deserializer<'de>>(from: D) -> Result<[u128; CAUSES], D::Error> {
-        let mut given = BTreeMap::<String, String>::deserialize(from)?;
+    pub fn deserialize<'de, D: Deserializer<'de>>(deserializer: D) -> Result<[u128; CAUSES], D::Error> {
+        let mut given = BTreeMap::<String, String>::deserialize(deserializer)?;
         let mut sums = [0; CAUSES];
         for (cause, sum) in ALL_CAUSES.iter().zip(&mut sums) {
             let text = given.remove(cause.name()).ok_or_else(|| Error::missing_field(cause.name()))?;
@@ -445,15 +445,15 @@ mod buckets {
 
     use super::BUCKETS;
 
-    pub fn serialize<S: Serializer>(years: &[u64], to: S) -> Result<S::Ok, S::Error> {
-        to.collect_seq(
+    pub fn serialize<S: Serializer>(years: &[u64], serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.collect_seq(
             years.iter().enumerate().filter(|(_, count)| **count > 0).map(|(bucket, count)| [bucket as u64, *count]),
         )
     }
 
-    pub fn deserialize<'de, D: Deserializer<'de>>(from: D) -> Result<Vec<u64>, D::Error> {
+    pub fn deserialize<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Vec<u64>, D::Error> {
         let mut years = vec![0; 1 + BUCKETS];
-        for [bucket, count] in Vec::<[u64; 2]>::deserialize(from)? {
+        for [bucket, count] in Vec::<[u64; 2]>::deserialize(deserializer)? {
             let index = years.get_mut(bucket as usize).ok_or_else(|| Error::custom("buckets from 0 to 368"))?;
             *index = count;
         }
@@ -483,11 +483,11 @@ mod tests {
             tally.year(us, 1);
         }
         assert_eq!(tally.years_without_downtime(), 2);
-        for of_a_doubling in [1, 2, 4, 8] {
-            let classes = tally.years_by_downtime(of_a_doubling);
-            assert_eq!(classes.iter().map(|(_, _, count)| count).sum::<u64>(), 6, "{of_a_doubling}");
-            assert!(classes.windows(2).all(|two| two[0].1 == two[1].0), "{of_a_doubling}: {classes:?}");
-            assert!(classes[0].2 > 0 && classes.last().unwrap().2 > 0, "the first and last bins are not empty");
+        for bins_per_doubling in [1, 2, 4, 8] {
+            let bins = tally.years_by_downtime(bins_per_doubling);
+            assert_eq!(bins.iter().map(|(_, _, count)| count).sum::<u64>(), 6, "{bins_per_doubling}");
+            assert!(bins.windows(2).all(|two| two[0].1 == two[1].0), "{bins_per_doubling}: {bins:?}");
+            assert!(bins[0].2 > 0 && bins.last().unwrap().2 > 0, "the first and last bins are not empty");
         }
         assert_eq!(Tally::default().years_by_downtime(2), []);
     }

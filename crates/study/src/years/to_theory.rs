@@ -21,15 +21,16 @@ const ALWAYS_PPM: u32 = 1_000_000;
 
 /// Returns the matching analytical model, or `None` if there is none.
 pub fn model_of(system: &SystemModel) -> Option<Model> {
-    let more = !system.zones.is_empty() || system.maintenance.is_some() || !system.other_causes.is_empty();
-    if system.common_cause.is_some() || more {
+    let has_extra_failures =
+        !system.zones.is_empty() || system.maintenance.is_some() || !system.other_causes.is_empty();
+    if system.common_cause.is_some() || has_extra_failures {
         return None;
     }
     if !system.supports.is_empty() {
         return managed(system);
     }
     if !system.each.is_empty() {
-        return (system.serving == Serving::Everybody).then(|| different(system)).flatten();
+        return (system.serving == Serving::Everybody).then(|| distinct_nodes(system)).flatten();
     }
     let (nodes, needed, crews) = (u32::from(system.nodes), u32::from(system.needed), u32::from(system.crews));
     let failover = match &system.serving {
@@ -54,8 +55,8 @@ pub fn model_of(system: &SystemModel) -> Option<Model> {
                 return (needed == 1).then_some(Model::LoadShared(shared));
             }
             let failures_while_down = !system.rest_while_down;
-            let alike = IdenticalNodes { n: nodes, k: needed, mttf_hours, mttr_hours, crews, failures_while_down };
-            return Some(Model::KOfN(KOfN::Alike(alike)));
+            let identical = IdenticalNodes { n: nodes, k: needed, mttf_hours, mttr_hours, crews, failures_while_down };
+            return Some(Model::KOfN(KOfN::Alike(identical)));
         }
     };
     let (mttf_hours, mttr_hours) = (hours(&system.up)?, hours(&system.repair)?);
@@ -82,7 +83,7 @@ pub fn model_of(system: &SystemModel) -> Option<Model> {
 /// Returns the model for a system whose only dependency is a manager.
 fn managed(system: &SystemModel) -> Option<Model> {
     let (Serving::Leader(failover), [manager]) = (&system.serving, &system.supports[..]) else { return None };
-    let one = ManagedCluster {
+    let cluster = ManagedCluster {
         copies: system.nodes.into(),
         members: manager.nodes.into(),
         mttf_hours: hours(&system.up)?,
@@ -91,12 +92,12 @@ fn managed(system: &SystemModel) -> Option<Model> {
         promotion_mean_seconds: seconds(failover.restart.as_ref()?)?,
         election_mean_seconds: seconds(&manager.takeover)?,
     };
-    (one.copies.max(one.members) <= limits::MANAGED && from_theory::managed(&one) == *system)
-        .then_some(Model::ManagedCluster(one))
+    (cluster.copies.max(cluster.members) <= limits::MANAGED && from_theory::managed(&cluster) == *system)
+        .then_some(Model::ManagedCluster(cluster))
 }
 
 /// Returns the model for non-identical nodes that all serve.
-fn different(system: &SystemModel) -> Option<Model> {
+fn distinct_nodes(system: &SystemModel) -> Option<Model> {
     let nodes = 0..system.nodes;
     let times = |node| (system.up_of(node), system.repair_of(node, 0));
     if system.stress > 0.0 {
@@ -112,8 +113,8 @@ fn different(system: &SystemModel) -> Option<Model> {
     if system.crews == system.nodes {
         // The nodes are independent, so only their means matter.
         let share = |node| Share::of_times(times(node).0.mean_us(), times(node).1.mean_us());
-        let different = DistinctNodes { nodes: nodes.map(share).collect(), k: system.needed.into() };
-        return Some(Model::KOfN(KOfN::Different(different)));
+        let distinct_nodes = DistinctNodes { nodes: nodes.map(share).collect(), k: system.needed.into() };
+        return Some(Model::KOfN(KOfN::Different(distinct_nodes)));
     }
     let unequal = UnequalPair { master: node(0)?, slave: node(1)?, crews: Some(1) };
     ((system.nodes, system.needed) == (2, 1)).then_some(Model::PairUnequal(unequal))
@@ -125,12 +126,12 @@ fn pair(config: &FailoverConfig, mttf_hours: f64, mttr_hours: f64, crews: u32) -
     let covered = *covered_ppm == ALWAYS_PPM;
     let dormancy_factor = if *cold { 0.0 } else { config.dormancy_factor };
     let hot = dormancy_factor >= 1.0;
-    let alone = failback.is_none() && unseen_until.is_none() && restart.is_none() && !repair_waits;
+    let has_no_options = failback.is_none() && unseen_until.is_none() && restart.is_none() && !repair_waits;
     if *automatic == Distribution::none() {
         let standby = if *cold { Standby::Cold } else { Standby::Warm };
         let pair = Pair { standby, mttf_hours, mttr_hours, dormancy_factor, crews };
         let model = if *cold { Model::PairCold(pair) } else { Model::PairWarm(pair) };
-        return (alone && covered).then_some(model);
+        return (has_no_options && covered).then_some(model);
     }
     // The models below support none of these additional options.
     let plain = restart.is_none() && !repair_waits && hot;

@@ -6,7 +6,7 @@
 //!   runs. That gives the mean to about 1.5%, so a prediction that is 3% off in either direction is detected.
 //!
 //! All confidence intervals are 99.9%. Where an assumption is broken, the results must disagree, and the prediction
-//! must name the broken premise.
+//! must name the violated assumption.
 //!
 //! `AGREEMENT=1 cargo test --profile checked --test study agreement:: -- --nocapture` prints the predicted and measured
 //! phases.
@@ -31,7 +31,7 @@ const OUTAGES: u64 = 1_000;
 /// Crashes for measuring the cost of a failover, at full size.
 const CRASHES: u64 = 1_200;
 /// The same for Raft, whose elections vary more.
-const RACES: u64 = 5_000;
+const RAFT_CRASHES: u64 = 5_000;
 /// At full size, a prediction with this relative error must fail.
 const DETECTABLE_ERROR: f64 = 0.03;
 /// The relative error allowed for the derivation, which uses mean latencies.
@@ -60,13 +60,13 @@ fn scenario(system: Setup, router: Router) -> Scenario {
 /// Runs until there are enough outages.
 fn observe(scenario: &Scenario, seed: u64) -> (Observed, MetricsRecorder) {
     let mut run = Run::new(scenario, seed);
-    let mut ledger = MetricsRecorder::new(run.world().config());
-    run.start(&mut ledger);
+    let mut recorder = MetricsRecorder::new(run.world().config());
+    run.start(&mut recorder);
     loop {
         let until = SimTime::from_us(run.now().us() + STRIDE_US);
-        run.run_until(until, &mut ledger);
-        if ledger.metrics(until).outages >= sample_size(OUTAGES) {
-            return (Observed::of(&ledger, until), ledger);
+        run.run_until(until, &mut recorder);
+        if recorder.metrics(until).outages >= sample_size(OUTAGES) {
+            return (Observed::of(&recorder, until), recorder);
         }
     }
 }
@@ -75,24 +75,30 @@ fn observe(scenario: &Scenario, seed: u64) -> (Observed, MetricsRecorder) {
 type Length = fn(&Incident) -> u64;
 
 /// Formats the prediction and the observation, with the phases of a failover.
-fn side_by_side(seed: u64, prediction: &Prediction, observed: &Observed, ledger: &MetricsRecorder) -> String {
+fn side_by_side(seed: u64, prediction: &Prediction, observed: &Observed, recorder: &MetricsRecorder) -> String {
     let (low, high) = observed.interval(STANDARD_ERRORS).unwrap_or_default();
     let down = prediction.availability.down;
     let year_us = 365.0 * 86_400e6;
-    let over: Vec<&Incident> =
-        ledger.incidents().iter().map(|one| &**one).filter(|one| one.promoted.is_some()).collect();
-    let mean = |of: Length| over.iter().map(|one| of(one) as f64).sum::<f64>() / over.len().max(1) as f64 / 1e6;
+    let failovers: Vec<&Incident> = recorder
+        .incidents()
+        .iter()
+        .map(|incident| &**incident)
+        .filter(|incident| incident.promoted.is_some())
+        .collect();
+    let mean = |length: Length| {
+        failovers.iter().map(|incident| length(incident) as f64).sum::<f64>() / failovers.len().max(1) as f64 / 1e6
+    };
     let phases: [(&str, Length); 7] = [
-        ("repair", |one| one.phases.repair_us),
-        ("detect", |one| one.phases.detect_us),
-        ("decide", |one| one.phases.decide_us),
-        ("fence", |one| one.phases.fence_us),
-        ("promote", |one| one.phases.promote_us),
-        ("redirect", |one| one.phases.redirect_us),
-        ("resume", |one| one.phases.resume_us),
+        ("repair", |incident| incident.phases.repair_us),
+        ("detect", |incident| incident.phases.detect_us),
+        ("decide", |incident| incident.phases.decide_us),
+        ("fence", |incident| incident.phases.fence_us),
+        ("promote", |incident| incident.phases.promote_us),
+        ("redirect", |incident| incident.phases.redirect_us),
+        ("resume", |incident| incident.phases.resume_us),
     ];
-    let measured: Vec<_> = phases.iter().map(|(name, of)| format!("{name} {:.3}", mean(*of))).collect();
-    let said = |steps: &[ha_lab_study::predict::Step]| {
+    let measured: Vec<_> = phases.iter().map(|(name, length)| format!("{name} {:.3}", mean(*length))).collect();
+    let format_steps = |steps: &[ha_lab_study::predict::Step]| {
         let all: Vec<_> = steps.iter().map(|step| format!("{:?} {:.3}", step.phase, step.us() / 1e6)).collect();
         all.join(", ")
     };
@@ -105,35 +111,35 @@ fn side_by_side(seed: u64, prediction: &Prediction, observed: &Observed, ledger:
         observed.outages as f64 / observed.watched_us as f64 * year_us,
         prediction.failover_us().unwrap_or_default() / 1e6,
         observed.failover_us.unwrap_or_default() / 1e6,
-        said(&prediction.failover),
-        said(&prediction.again),
+        format_steps(&prediction.failover),
+        format_steps(&prediction.again),
         measured.join(", "),
     )
 }
 
 #[track_caller]
-fn agrees(scenario: &Scenario, seeds: impl IntoIterator<Item = u64>) {
+fn assert_agrees(scenario: &Scenario, seeds: impl IntoIterator<Item = u64>) {
     let prediction = Prediction::of(scenario, Rates::NEVER);
     for seed in seeds {
-        agrees_once(scenario, &prediction, seed);
+        assert_agrees_once(scenario, &prediction, seed);
     }
 }
 
 #[track_caller]
-fn agrees_once(scenario: &Scenario, prediction: &Prediction, seed: u64) -> Observed {
-    let (observed, ledger) = observe(scenario, seed);
-    let both = side_by_side(seed, prediction, &observed, &ledger);
+fn assert_agrees_once(scenario: &Scenario, prediction: &Prediction, seed: u64) -> Observed {
+    let (observed, recorder) = observe(scenario, seed);
+    let details = side_by_side(seed, prediction, &observed, &recorder);
     if std::env::var_os("AGREEMENT").is_some() {
-        println!("{both}");
+        println!("{details}");
     }
     assert!(observed.outages >= sample_size(OUTAGES));
-    assert_eq!(observed.verdict(prediction, STANDARD_ERRORS), Verdict::Agrees, "{both}\n{scenario:?}");
+    assert_eq!(observed.verdict(prediction, STANDARD_ERRORS), Verdict::Agrees, "{details}\n{scenario:?}");
     observed
 }
 
 /// All timers start together, so intervals of 0.5 s or 1 s would stay in phase with the heartbeats. In a long run,
 /// failures break that up; short runs need odd intervals.
-fn out_of_step(mut scenario: Scenario) -> Scenario {
+fn with_unaligned_intervals(mut scenario: Scenario) -> Scenario {
     scenario.clients.canary_us = scenario.clients.canary_us.map(|us| us.min(470_000));
     if let Router::Proxy(proxy) = &mut scenario.router {
         proxy.check_us = 830_000;
@@ -143,19 +149,19 @@ fn out_of_step(mut scenario: Scenario) -> Scenario {
 
 /// Asserts that the mean failover time is as predicted, and at full size that a prediction 3% off would fail.
 #[track_caller]
-fn costs_as_predicted(scenario: &Scenario, crashes: u64) {
-    let (scenario, crashes) = (&out_of_step(scenario.clone()), sample_size(crashes));
+fn assert_failover_time(scenario: &Scenario, crashes: u64) {
+    let (scenario, crashes) = (&with_unaligned_intervals(scenario.clone()), sample_size(crashes));
     let prediction = Prediction::of(scenario, Rates::NEVER);
-    let predicted = prediction.failover_us().expect("somebody takes over") - prediction.unseen_us;
+    let predicted = prediction.failover_us().expect("the system has a failover") - prediction.unseen_us;
     let runs = measure_all(scenario, 1..1 + crashes, 2);
     let costs: Vec<f64> = runs.iter().filter_map(|run| run.outage_us).map(|us| us as f64).collect();
-    assert_eq!(costs.len() as u64, crashes, "somebody took over each time");
+    assert_eq!(costs.len() as u64, crashes, "every run recovers");
     let n = costs.len() as f64;
     let mean = costs.iter().sum::<f64>() / n;
     let variance = costs.iter().map(|cost| (cost - mean) * (cost - mean)).sum::<f64>() / (n - 1.0);
     let half = STANDARD_ERRORS * (variance / n).sqrt();
     let steps: Vec<_> = prediction.failover.iter().map(|step| (step.phase, step.us() / 1e6)).collect();
-    let both = format!(
+    let details = format!(
         "{crashes} crashes: a failover costs {:.4} s, predicted; {:.4} ± {:.4} s, observed ({:+.2} %)\n  {steps:?}",
         predicted / 1e6,
         mean / 1e6,
@@ -163,28 +169,28 @@ fn costs_as_predicted(scenario: &Scenario, crashes: u64) {
         (predicted / mean - 1.0) * 100.0,
     );
     if std::env::var_os("AGREEMENT").is_some() {
-        println!("{both}");
+        println!("{details}");
     }
     let inside = |us: f64| (us - mean).abs() <= half + SLACK * mean;
-    assert!(inside(predicted), "{both}\n{scenario:?}");
+    assert!(inside(predicted), "{details}\n{scenario:?}");
     if !is_full_size() {
         return;
     }
-    for wrong in [1.0 - DETECTABLE_ERROR, 1.0 + DETECTABLE_ERROR] {
-        assert!(!inside(wrong * predicted), "{wrong} times as much would pass too: {both}");
+    for factor in [1.0 - DETECTABLE_ERROR, 1.0 + DETECTABLE_ERROR] {
+        assert!(!inside(factor * predicted), "{factor} times as much would pass too: {details}");
     }
 }
 
-/// Asserts that the run disagrees with the prediction, and that the prediction names this broken premise.
+/// Asserts that the run disagrees with the prediction, and that the prediction names this violated assumption.
 #[track_caller]
-fn disagrees(scenario: &Scenario, seed: u64, reason: Assumption) {
+fn assert_disagrees(scenario: &Scenario, seed: u64, reason: Assumption) {
     let prediction = Prediction::of(scenario, Rates::NEVER);
-    let (observed, ledger) = observe(scenario, seed);
-    let both = side_by_side(seed, &prediction, &observed, &ledger);
-    assert_eq!(observed.verdict(&prediction, STANDARD_ERRORS), Verdict::Parts, "{both}");
-    let premises = prediction.premises_after(ledger.incidents().iter().map(|one| &**one));
-    let broken: Vec<_> = premises.iter().filter(|premise| premise.broken.is_some()).collect();
-    assert!(broken.iter().any(|premise| premise.assumption == reason), "{broken:?}\n{both}");
+    let (observed, recorder) = observe(scenario, seed);
+    let details = side_by_side(seed, &prediction, &observed, &recorder);
+    assert_eq!(observed.verdict(&prediction, STANDARD_ERRORS), Verdict::Parts, "{details}");
+    let assumptions = prediction.premises_after(recorder.incidents().iter().map(|incident| &**incident));
+    let broken: Vec<_> = assumptions.iter().filter(|checked| checked.broken.is_some()).collect();
+    assert!(broken.iter().any(|checked| checked.assumption == reason), "{broken:?}\n{details}");
 }
 
 fn proxy() -> Router {
@@ -239,37 +245,37 @@ fn zab(members: u8) -> Setup {
 
 #[test]
 fn a_single_node_is_down_while_it_is_repaired() {
-    agrees(&scenario(Setup::SingleNode(SingleNode::default()), proxy()), 1..=1);
-    agrees(&scenario(Setup::SingleNode(SingleNode::default()), Router::Vip), 3..=3);
+    assert_agrees(&scenario(Setup::SingleNode(SingleNode::default()), proxy()), 1..=1);
+    assert_agrees(&scenario(Setup::SingleNode(SingleNode::default()), Router::Vip), 3..=3);
 }
 
 #[test]
 fn a_pair_whose_standby_decides_alone_and_takes_the_address() {
-    agrees(&scenario(pair(alone), Router::Vip), 1..=2);
+    assert_agrees(&scenario(pair(alone), Router::Vip), 1..=2);
 }
 
 #[test]
 fn a_pair_with_a_witness_and_a_lease_behind_a_proxy() {
-    agrees(&scenario(pair(leased), proxy()), 4..=4);
-    costs_as_predicted(&scenario(pair(leased), proxy()), CRASHES);
+    assert_agrees(&scenario(pair(leased), proxy()), 4..=4);
+    assert_failover_time(&scenario(pair(leased), proxy()), CRASHES);
 }
 
 #[test]
 fn a_pair_with_stonith_behind_a_proxy() {
-    agrees(&scenario(pair(with_stonith), proxy()), 6..=6);
-    costs_as_predicted(&scenario(pair(with_stonith), proxy()), CRASHES);
+    assert_agrees(&scenario(pair(with_stonith), proxy()), 6..=6);
+    assert_failover_time(&scenario(pair(with_stonith), proxy()), CRASHES);
 }
 
 #[test]
 fn a_pair_behind_dns_with_a_short_ttl() {
     let name = Router::Dns(Dns { ttl_us: SECOND_US });
-    agrees(&scenario(pair(|_| ()), name), 8..=8);
+    assert_agrees(&scenario(pair(|_| ()), name), 8..=8);
 }
 
 #[test]
 fn a_master_with_two_semi_synchronous_standbys() {
-    agrees(&scenario(Setup::MasterStandby(MasterStandby::default()), proxy()), 9..=9);
-    costs_as_predicted(&scenario(Setup::MasterStandby(MasterStandby::default()), proxy()), CRASHES);
+    assert_agrees(&scenario(Setup::MasterStandby(MasterStandby::default()), proxy()), 9..=9);
+    assert_failover_time(&scenario(Setup::MasterStandby(MasterStandby::default()), proxy()), CRASHES);
 }
 
 /// When both holders are down, the shard needs the one that served last, because the other lacks the newest writes. A
@@ -279,7 +285,7 @@ fn shards_that_wait_for_the_copy_that_served_last() {
     let workers = Cluster { data: DataPath::Workers(Workers::default()), ..Cluster::default() };
     let shards = with_long_repairs(scenario(Setup::Cluster(workers), proxy()));
     let mut either = Prediction::of(&shards, Rates::NEVER);
-    let observed = agrees_once(&shards, &either, 1);
+    let observed = assert_agrees_once(&shards, &either, 1);
     if !is_full_size() {
         return;
     }
@@ -290,12 +296,12 @@ fn shards_that_wait_for_the_copy_that_served_last() {
 
 #[test]
 fn a_synchronous_pair_that_waits_for_the_copy_that_served_last() {
-    agrees(&with_long_repairs(scenario(pair(synchronous), Router::Vip)), 1..=1);
+    assert_agrees(&with_long_repairs(scenario(pair(synchronous), Router::Vip)), 1..=1);
     let managed = |pair: &mut MasterStandby| {
         synchronous(pair);
         pair.decision = Decision::Manager(ManagerLease::default());
     };
-    agrees(&with_long_repairs(scenario(pair(managed), Router::Vip)), 2..=2);
+    assert_agrees(&with_long_repairs(scenario(pair(managed), Router::Vip)), 2..=2);
 }
 
 #[test]
@@ -304,27 +310,27 @@ fn three_synchronous_nodes_need_a_majority_to_record_the_in_sync_set() {
         synchronous(pair);
         pair.standbys = 2;
     };
-    agrees(&with_long_repairs(scenario(pair(three), Router::Vip)), 1..=1);
+    assert_agrees(&with_long_repairs(scenario(pair(three), Router::Vip)), 1..=1);
 }
 
 #[test]
 fn a_raft_ensemble() {
-    agrees(&scenario(raft(3), Router::Vip), 1..=1);
-    agrees(&scenario(raft(3), proxy()), 3..=3);
-    agrees(&scenario(raft(5), Router::Vip), 4..=4);
+    assert_agrees(&scenario(raft(3), Router::Vip), 1..=1);
+    assert_agrees(&scenario(raft(3), proxy()), 3..=3);
+    assert_agrees(&scenario(raft(5), Router::Vip), 4..=4);
 }
 
 #[test]
 fn a_raft_election_takes_as_long_as_predicted() {
     for members in [3, 5, 7] {
-        costs_as_predicted(&scenario(raft(members), Router::Vip), RACES);
+        assert_failover_time(&scenario(raft(members), Router::Vip), RAFT_CRASHES);
     }
 }
 
 #[test]
 fn a_zab_ensemble() {
-    agrees(&scenario(zab(3), Router::Vip), 1..=1);
-    agrees(&scenario(zab(5), Router::Vip), 2..=2);
+    assert_agrees(&scenario(zab(3), Router::Vip), 1..=1);
+    assert_agrees(&scenario(zab(5), Router::Vip), 2..=2);
 }
 
 #[test]
@@ -334,28 +340,32 @@ fn a_zab_election_takes_as_long_as_predicted() {
         // Proposals also count as heartbeats, so the timeout starts at a probe. A coarse probe would stay in phase with
         // its end.
         scenario.clients.canary_us = Some(100_000);
-        costs_as_predicted(&scenario, CRASHES);
+        assert_failover_time(&scenario, CRASHES);
     }
 }
 
 #[test]
 fn a_pool_of_one_worker_is_down_until_it_has_passed_its_checks() {
-    agrees(&scenario(Setup::Pool(Pool { nodes: 1, ..Pool::default() }), proxy()), 1..=1);
+    assert_agrees(&scenario(Setup::Pool(Pool { nodes: 1, ..Pool::default() }), proxy()), 1..=1);
 }
 
 /// With round robin, all probe writes go to one of the two workers. Its crash is then an outage until its checks fail,
 /// which a chain of up and down machines can't express.
 #[test]
-fn a_dead_worker_of_two_breaks_the_single_request_premise() {
-    disagrees(&scenario(Setup::Pool(Pool { nodes: 2, ..Pool::default() }), proxy()), 1, Assumption::SingleRequests);
+fn a_dead_worker_of_two_breaks_the_single_request_assumption() {
+    assert_disagrees(
+        &scenario(Setup::Pool(Pool { nodes: 2, ..Pool::default() }), proxy()),
+        1,
+        Assumption::SingleRequests,
+    );
 }
 
 #[test]
-fn machines_that_fail_in_step_break_the_independence_premise() {
+fn machines_that_fail_together_break_the_independence_assumption() {
     let mut together = scenario(pair(alone), Router::Vip);
     together.faults.random[0].distribution = Distribution::Fixed;
     let prediction = Prediction::of(&together, Rates::NEVER);
-    let broken = |premise: &&ha_lab_study::predict::CheckedAssumption| premise.broken == Some(Violation::Configured);
-    assert!(prediction.premises.iter().filter(broken).any(|premise| premise.assumption == Assumption::Independent));
-    disagrees(&together, 1, Assumption::Independent);
+    let broken = |checked: &&ha_lab_study::predict::CheckedAssumption| checked.broken == Some(Violation::Configured);
+    assert!(prediction.premises.iter().filter(broken).any(|checked| checked.assumption == Assumption::Independent));
+    assert_disagrees(&together, 1, Assumption::Independent);
 }

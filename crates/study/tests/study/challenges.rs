@@ -28,51 +28,53 @@ fn challenges() -> Vec<(Step, Solved)> {
     let steps = lesson.expect("the chapter is valid").steps.into_iter().filter(|step| step.challenge.is_some());
     let solved: Vec<Solved> =
         serde_json::from_str(include_str!("../../../../tests/data/challenges.json")).expect("the solutions are JSON");
-    let both: Vec<_> = steps.zip(solved).collect();
-    assert!(both.len() >= 12, "{} challenges", both.len());
-    for (step, solved) in &both {
+    let pairs: Vec<_> = steps.zip(solved).collect();
+    assert!(pairs.len() >= 12, "{} challenges", pairs.len());
+    for (step, solved) in &pairs {
         assert!(
             step.text.en.starts_with(&format!("## {}", solved.challenge)),
             "in the same order: {}",
             solved.challenge
         );
     }
-    both
+    pairs
 }
 
 /// The system of a challenge with some fields set.
-fn with(step: &Step, fields: &BTreeMap<String, Value>) -> Scenario {
-    let mut document: Value = serde_json::from_str(&step.moment.session.scenario.to_json()).expect("it is JSON");
+fn with_fields(step: &Step, fields: &BTreeMap<String, Value>) -> Scenario {
+    let mut document: Value =
+        serde_json::from_str(&step.moment.session.scenario.to_json()).expect("a scenario is valid JSON");
     for (path, value) in fields {
         let (parent, field) = path.rsplit_once('.').unwrap_or(("", path));
         let pointer = if parent.is_empty() { String::new() } else { format!("/{}", parent.replace('.', "/")) };
-        let parent = document.pointer_mut(&pointer).unwrap_or_else(|| panic!("{path} is there"));
+        let parent = document.pointer_mut(&pointer).unwrap_or_else(|| panic!("{path} does not exist"));
         parent[field] = value.clone();
     }
     parse(&document.to_string()).unwrap_or_else(|problems| panic!("{fields:?}: {problems}"))
 }
 
 /// The number of runs that a solution must pass.
-fn worlds() -> u64 {
+fn runs() -> u64 {
     sample_or(10, RUNS)
 }
 
 /// Returns the first run that misses the goal.
-fn failure(trial: &Submission, worlds: u64) -> Option<GradedRun> {
-    (0..worlds).map(|world| trial.world(world)).find(|world| !world.holds())
+fn first_failure(submission: &Submission, runs: u64) -> Option<GradedRun> {
+    (0..runs).map(|run| submission.world(run)).find(|run| !run.holds())
 }
 
 #[test]
 fn each_has_a_right_solution_and_a_tempting_one_that_fails() {
     for (step, Solved { challenge, right, tempting }) in challenges() {
         match Submission::new(&step, &step.moment.session.scenario) {
-            Ok(trial) => assert!(failure(&trial, RUNS).is_some(), "{challenge}: it must fail as given"),
-            Err(why) => assert!(matches!(why, InvalidSolution::Machines { .. }), "{challenge}: {why:?}"),
+            Ok(submission) => assert!(first_failure(&submission, RUNS).is_some(), "{challenge}: it must fail as given"),
+            Err(error) => assert!(matches!(error, InvalidSolution::Machines { .. }), "{challenge}: {error:?}"),
         }
-        let trial = Submission::new(&step, &with(&step, &right)).expect("the right solution is allowed");
-        assert_eq!(failure(&trial, worlds()), None, "{challenge}: {right:?} keeps the goal everywhere");
-        let trial = Submission::new(&step, &with(&step, &tempting)).expect("the tempting one is allowed, too");
-        assert!(failure(&trial, RUNS).is_some(), "{challenge}: {tempting:?} does not keep the goal");
+        let submission = Submission::new(&step, &with_fields(&step, &right)).expect("the right solution is allowed");
+        assert_eq!(first_failure(&submission, runs()), None, "{challenge}: {right:?} meets the goal in every run");
+        let submission =
+            Submission::new(&step, &with_fields(&step, &tempting)).expect("the tempting one is allowed, too");
+        assert!(first_failure(&submission, RUNS).is_some(), "{challenge}: {tempting:?} misses the goal");
     }
 }
 
@@ -80,11 +82,11 @@ fn each_has_a_right_solution_and_a_tempting_one_that_fails() {
 fn no_solution_solves_more_than_three() {
     let all = challenges();
     for (step, Solved { challenge, right, .. }) in &all {
-        let solution = with(step, right);
+        let solution = with_fields(step, right);
         let solves: Vec<&str> = all
             .iter()
             .filter(|(other, _)| {
-                Submission::new(other, &solution).is_ok_and(|trial| failure(&trial, worlds()).is_none())
+                Submission::new(other, &solution).is_ok_and(|submission| first_failure(&submission, runs()).is_none())
             })
             .map(|(_, other)| &*other.challenge)
             .collect();

@@ -1,8 +1,8 @@
 //! Compares the predicted failover time with simulated crashes, for every built-in scenario and every preset.
 //!
 //! A scenario's own faults are left out, and its master crashes at a random time instead. The mean outage must match the
-//! prediction. A broken premise excuses a miss only if it is listed in [`excuse`], the miss has the direction and the size that
-//! the premise can cause, and the miss goes away when the premise is restored. Scenarios that can't be measured are listed in
+//! prediction. A violated assumption excuses a miss only if it is listed in [`allowance`], the miss has the direction and the size that
+//! the assumption can cause, and the miss goes away when the assumption is restored. Scenarios that can't be measured are listed in
 //! [`SKIPPED`].
 //!
 //! `HALAB_TIMES=1 cargo test --profile checked --test study predictions:: -- --nocapture` prints one line for each scenario.
@@ -24,11 +24,11 @@ use serde_json::{Value, json};
 
 /// Crashes are simulated in batches of this size until the mean is known to [`PRECISION`].
 const BATCH: u64 = 60;
-const MOST_CRASHES: u64 = 900;
+const MAX_CRASHES: u64 = 900;
 /// The widest confidence interval that counts as a check, as a share of the mean.
 const PRECISION: f64 = 0.2;
 /// The half-width of a 99.9% confidence interval, in standard errors.
-const ERRORS: f64 = 3.29;
+const STANDARD_ERRORS: f64 = 3.29;
 /// The share of the mean that the derivation may leave out.
 const SLACK: f64 = 0.03;
 
@@ -76,14 +76,14 @@ fn skip(scenario: &Scenario) -> Option<Skip> {
 }
 
 /// The system of a scenario without its faults and texts, and with the probe that the measurement needs.
-fn bare(scenario: Scenario) -> Scenario {
+fn without_faults(scenario: Scenario) -> Scenario {
     let Scenario { system, router, mut clients, network, machines, .. } = scenario;
     clients.canary_us = clients.canary_us.or(Clients::default().canary_us);
     Scenario { system, router, clients, network, machines, ..Scenario::default() }
 }
 
 fn built_in(name: &str) -> Scenario {
-    bare(parse(preset(name).expect("it is built in").json).expect("it is valid"))
+    without_faults(parse(preset(name).expect("a built-in scenario").json).expect("a valid scenario"))
 }
 
 /// Every built-in scenario, and the default scenario with each preset.
@@ -91,7 +91,7 @@ fn subjects() -> impl Iterator<Item = (String, Scenario)> {
     let built_in = presets().iter().map(|preset| (preset.name.to_owned(), built_in(preset.name)));
     let timed = timings().iter().map(|timing| {
         let document = timing.over(&to_value(&Scenario::default()));
-        (format!("--timings {}", timing.name), bare(parse(&to_text(&document)).expect("it is valid")))
+        (format!("--timings {}", timing.name), without_faults(parse(&to_text(&document)).expect("a valid scenario")))
     });
     built_in.chain(timed)
 }
@@ -121,9 +121,9 @@ impl Comparison {
             let n = outages.len() as f64;
             let mean_us = outages.iter().sum::<f64>() / n;
             let variance = outages.iter().map(|us| (us - mean_us).powi(2)).sum::<f64>() / (n - 1.0);
-            let half_width_us = ERRORS * (variance / n).sqrt();
+            let half_width_us = STANDARD_ERRORS * (variance / n).sqrt();
             let so_far = Self { predicted_us, mean_us, half_width_us, recovered: outages.len() as u64, crashes };
-            if so_far.recovered < crashes || crashes >= BATCH && so_far.is_precise() || crashes >= MOST_CRASHES {
+            if so_far.recovered < crashes || crashes >= BATCH && so_far.is_precise() || crashes >= MAX_CRASHES {
                 return so_far;
             }
         }
@@ -153,12 +153,12 @@ impl fmt::Display for Comparison {
     }
 }
 
-/// By how much a broken premise can lengthen a failover, and the same scenario with that premise restored.
-/// `None` for premises that concern the yearly results only, or whose cost is already part of the prediction.
-fn excuse(assumption: Assumption, scenario: &Scenario) -> Option<(u64, Scenario)> {
+/// By how much a violated assumption can lengthen a failover, and the same scenario with that assumption restored.
+/// `None` for assumptions that concern the yearly results only, or whose cost is already part of the prediction.
+fn allowance(assumption: Assumption, scenario: &Scenario) -> Option<(u64, Scenario)> {
     let mut restored = scenario.clone();
     let extra_us = match (assumption, &scenario.router, &mut restored.system) {
-        // A client that has turned back to the dead node waits for one more timeout.
+        // A client that has returned to the dead node waits for one more timeout.
         (Assumption::ClientsMove, Router::Discovery, _) => {
             restored.router = Router::Vip;
             scenario.clients.timeout_us
@@ -178,20 +178,21 @@ fn excuse(assumption: Assumption, scenario: &Scenario) -> Option<(u64, Scenario)
     Some((extra_us, restored))
 }
 
-/// The broken premise that explains a miss, if there is one.
+/// The violated assumption that explains a miss, if there is one.
 fn explanation(scenario: &Scenario, comparison: Comparison) -> Option<Assumption> {
-    let premises = Prediction::of(scenario, Rates::NEVER).premises;
-    let mut broken = premises.into_iter().filter(|premise| premise.broken.is_some()).map(|premise| premise.assumption);
+    let assumptions = Prediction::of(scenario, Rates::NEVER).premises;
+    let mut broken =
+        assumptions.into_iter().filter(|checked| checked.broken.is_some()).map(|checked| checked.assumption);
     broken.find(|assumption| {
-        excuse(*assumption, scenario).is_some_and(|(extra_us, restored)| {
+        allowance(*assumption, scenario).is_some_and(|(extra_us, restored)| {
             comparison.agrees(extra_us as f64) && Comparison::of(&restored).agrees(0.0)
         })
     })
 }
 
 #[test]
-fn every_failover_is_as_predicted_or_a_broken_premise_explains_the_miss() {
-    let (mut checked, mut wrong) = (Vec::<(String, Scenario)>::new(), Vec::new());
+fn every_failover_is_as_predicted_or_a_violated_assumption_explains_the_miss() {
+    let (mut checked, mut misses) = (Vec::<(String, Scenario)>::new(), Vec::new());
     let only = std::env::var("PREDICTIONS").unwrap_or_default();
     let selected = subjects().filter(|(name, _)| only.split(',').any(|part| name.contains(part)));
     for (name, scenario) in sample_every(if only.is_empty() { 6 } else { 1 }, selected) {
@@ -208,26 +209,26 @@ fn every_failover_is_as_predicted_or_a_broken_premise_explains_the_miss() {
                 println!("{line}; explained by {assumption:?}");
             } else {
                 println!("{line}; WRONG");
-                wrong.push(line);
+                misses.push(line);
             }
             checked.push((name, scenario));
         }
     }
     assert!(!checked.is_empty(), "PREDICTIONS={only} matches no scenario with a failover");
-    assert!(wrong.is_empty(), "no broken premise explains these misses:\n{}", wrong.join("\n"));
+    assert!(misses.is_empty(), "no violated assumption explains these misses:\n{}", misses.join("\n"));
 }
 
 #[test]
 fn only_the_listed_scenarios_are_skipped() {
     let skipped: Vec<_> = subjects().filter_map(|(name, scenario)| Some((name, skip(&scenario)?))).collect();
     let skipped: Vec<_> = skipped.iter().map(|(name, reason)| (name.as_str(), *reason)).collect();
-    let unlisted: Vec<_> = skipped.iter().filter(|one| !SKIPPED.contains(one)).collect();
-    let measurable: Vec<_> = SKIPPED.iter().filter(|one| !skipped.contains(one)).collect();
+    let unlisted: Vec<_> = skipped.iter().filter(|entry| !SKIPPED.contains(entry)).collect();
+    let measurable: Vec<_> = SKIPPED.iter().filter(|entry| !skipped.contains(entry)).collect();
     assert!(unlisted.is_empty() && measurable.is_empty(), "add to SKIPPED: {unlisted:?}; remove: {measurable:?}");
 }
 
 #[test]
-fn a_broken_premise_does_not_excuse_every_miss() {
+fn a_violated_assumption_does_not_excuse_every_miss() {
     let scenario = built_in("frozen-lease");
     let real = Comparison::of(&scenario);
     assert_eq!(explanation(&scenario, real), Some(Assumption::ClientsMove));
@@ -235,7 +236,7 @@ fn a_broken_premise_does_not_excuse_every_miss() {
     for predicted_us in [Some(real.mean_us + timeout_us / 2.0), Some(real.mean_us - 2.0 * timeout_us), None] {
         assert_eq!(explanation(&scenario, Comparison { predicted_us, ..real }), None, "{predicted_us:?}");
     }
-    // That an operator decides is a broken premise too, but the reaction time is part of the prediction.
+    // Manual failover is a violated assumption too, but the reaction time is part of the prediction.
     let too_short = Comparison { predicted_us: Some(real.mean_us - timeout_us / 2.0), ..real };
     assert_eq!(explanation(&built_in("operator-at-night"), too_short), None);
 }
@@ -244,13 +245,15 @@ fn a_broken_premise_does_not_excuse_every_miss() {
 fn a_synchronous_master_with_a_lease_stalls_as_predicted_when_a_standby_crashes() {
     let scenario =
         Design::named("patroni-sync").unwrap().scenario(&Requirements::default(), InjectedFault::StandbyThenMaster);
-    let Model::Failover(chain) = Prediction::of(&scenario, Rates::NEVER).model else { panic!("it has a master") };
+    let Model::Failover(chain) = Prediction::of(&scenario, Rates::NEVER).model else {
+        panic!("expected a failover model")
+    };
     let (_, predicted_s) = chain.stall.expect("writes wait for the standby");
     let mut run = Run::new(&scenario, 1);
-    let mut ledger = MetricsRecorder::new(run.world().config());
-    run.start(&mut ledger);
-    run.run_until(SimTime::from_us(55_000_000), &mut ledger);
-    let [stall] = ledger.incidents().iter().collect::<Vec<_>>()[..] else { panic!("only the standby has crashed") };
+    let mut recorder = MetricsRecorder::new(run.world().config());
+    run.start(&mut recorder);
+    run.run_until(SimTime::from_us(55_000_000), &mut recorder);
+    let [stall] = recorder.incidents().iter().collect::<Vec<_>>()[..] else { panic!("only the standby has crashed") };
     let observed_s = stall.outage_us(run.now()) as f64 / 1e6;
     assert!((observed_s / predicted_s - 1.0).abs() < 0.1, "predicted {predicted_s} s, observed {observed_s} s");
 }
@@ -258,19 +261,19 @@ fn a_synchronous_master_with_a_lease_stalls_as_predicted_when_a_standby_crashes(
 /// Applies a preset to a scenario document.
 fn with_preset(name: &str, document: &Value) -> Scenario {
     let timing = timings().iter().find(|timing| timing.name == name).expect("a preset");
-    parse(&to_text(&timing.over(document))).expect("it is valid")
+    parse(&to_text(&timing.over(document))).expect("a valid scenario")
 }
 
 #[test]
 fn predictions_for_hashicorp_raft_include_the_wait_for_a_majority() {
-    let leader_crash = parse(preset("leader-crash").expect("it is built in").json).expect("it is valid");
+    let leader_crash = parse(preset("leader-crash").expect("a built-in scenario").json).expect("a valid scenario");
     for (members, pre_vote) in [(3, true), (3, false), (5, false)] {
         let mut scenario = with_preset("hashicorp-raft", &to_value(&leader_crash));
         scenario.faults.scheduled.clear();
         scenario.clients.timeout_us = 100_000;
-        let Setup::Cluster(cluster) = &mut scenario.system else { panic!("it is a cluster") };
+        let Setup::Cluster(cluster) = &mut scenario.system else { panic!("expected a cluster") };
         cluster.members = members;
-        let Manager::Etcd(etcd) = &mut cluster.manager else { panic!("it runs Raft") };
+        let Manager::Etcd(etcd) = &mut cluster.manager else { panic!("expected Raft") };
         etcd.pre_vote = pre_vote;
         let runs = measure_all(&scenario, 1..61, 2);
         let mean_us = runs.iter().map(|run| run.outage_us.expect("a new leader") as f64).sum::<f64>() / 60.0;
@@ -286,10 +289,10 @@ fn a_stop_is_not_compared_with_the_prediction_for_a_crash() {
         let fault = json!({ "at_us": 10_500_000, "do": { action: { "on": "master" } } });
         let scenario = with_preset("keepalived", &json!({ "version": 1, "faults": { "scheduled": [fault] } }));
         let mut run = Run::new(&scenario, 1);
-        let mut ledger = MetricsRecorder::new(run.world().config());
-        run.start(&mut ledger);
-        run.run_until(SimTime::from_us(40_000_000), &mut ledger);
-        Observed::of(&ledger, run.now()).failovers
+        let mut recorder = MetricsRecorder::new(run.world().config());
+        run.start(&mut recorder);
+        run.run_until(SimTime::from_us(40_000_000), &mut recorder);
+        Observed::of(&recorder, run.now()).failovers
     };
     assert_eq!((observed("stop"), observed("machine_crash")), (0, 1));
 }

@@ -25,9 +25,9 @@ fn system_model(params: &Json) -> Option<SystemModel> {
     let seconds_us = |name: &str| number(name).map(|seconds| (seconds * 1e6).round() as u64);
     let seconds = |name: &str| seconds_us(name).map(|mean_us| Distribution::Exponential { mean_us });
     let count = |name: &str, otherwise: u8| params[name].as_u64().map_or(otherwise, |count| count as u8);
-    let takeover = match params["model"].as_str()? {
+    let failover = match params["model"].as_str()? {
         "single" | "pair-hot" | "pair-hot-unequal" | "series" | "k-of-n" | "load-shared" => None,
-        // A takeover that takes no time.
+        // An instant failover.
         "pair-cold" | "pair-warm" => Some(FailoverConfig {
             cold: params["model"] == "pair-cold",
             dormancy_factor: number("dormancy_factor").filter(|factor| *factor > 0.0).unwrap_or(1.0),
@@ -79,8 +79,8 @@ fn system_model(params: &Json) -> Option<SystemModel> {
         _ => return None,
     };
     let each = node_distributions(params);
-    let alone = params["model"] == "single";
-    let nodes = count("n", count("copies", if alone { 1 } else { 2.max(each.len() as u8) }));
+    let is_single = params["model"] == "single";
+    let nodes = count("n", count("copies", if is_single { 1 } else { 2.max(each.len() as u8) }));
     let manager = || {
         let members = params["members"].as_u64()? as u8;
         Some(Dependency {
@@ -107,10 +107,10 @@ fn system_model(params: &Json) -> Option<SystemModel> {
             needed,
             common(hours("mttf_hours").or(hours("mttf_hours_at_full_strength")), |node| node.up.clone())?,
             common(hours("mttr_hours"), |node| node.repair.clone())?,
-            takeover.map_or(Serving::Everybody, Serving::Leader),
+            failover.map_or(Serving::Everybody, Serving::Leader),
         )
     })
-    .map(|plant| SystemModel { each, supports: manager().into_iter().collect(), ..plant })
+    .map(|model| SystemModel { each, supports: manager().into_iter().collect(), ..model })
 }
 
 /// Returns the distributions of each node, if the nodes of a reference model differ.
@@ -213,7 +213,7 @@ fn intervals_cover_the_exact_value_at_their_nominal_rate() {
 }
 
 /// The most node failures that one seed may simulate. `HALAB_TIMES` raises it, which includes rarer models.
-fn most_failures() -> u64 {
+fn max_failures() -> u64 {
     sampling::times(60_000).min(500_000)
 }
 
@@ -221,7 +221,7 @@ fn most_failures() -> u64 {
 fn agrees(case: &Json) -> bool {
     let id = case["id"].as_str().unwrap();
     let comparable = id != TOO_RARE && case["family"] != "transient";
-    let Some(plant) = system_model(&case["params"]).filter(|_| comparable) else { return false };
+    let Some(model) = system_model(&case["params"]).filter(|_| comparable) else { return false };
     let outputs = Request::read(case).and_then(|request| request.answer());
     let outputs = outputs.unwrap_or_else(|problems| panic!("{id}: {problems:?}"));
     let exact_of = |name: &str| match outputs.get(name) {
@@ -230,14 +230,14 @@ fn agrees(case: &Json) -> bool {
         _ => None,
     };
     let exact = exact_of("availability").unwrap();
-    let run = |seed, years| Study { plant: &plant, seed, years }.run(1).unwrap_or_else(|wrong| panic!("{id}: {wrong}"));
+    let run = |seed, years| Study { plant: &model, seed, years }.run(1).unwrap_or_else(|error| panic!("{id}: {error}"));
     // Simulate enough years for a fixed number of effective outages. A mix of many short and a few long outages is
     // skewed, and needs more.
     let pilot = run(SEEDS, 2_000);
-    let in_a_year = Estimate::of(&plant, &pilot).unwrap().effective_outages / 2_000.0;
-    let wanted = if plant.serving == Serving::Everybody { 400.0 } else { 1_200.0 };
-    let years = (wanted / in_a_year).ceil() as u64;
-    if years.saturating_mul(pilot.failures / 2_000) > most_failures() {
+    let outages_per_year = Estimate::of(&model, &pilot).unwrap().effective_outages / 2_000.0;
+    let wanted = if model.serving == Serving::Everybody { 400.0 } else { 1_200.0 };
+    let years = (wanted / outages_per_year).ceil() as u64;
+    if years.saturating_mul(pilot.failures / 2_000) > max_failures() {
         return false;
     }
     let exact_outages = exact_of("outages_per_year_365d").filter(|_| id != TOO_SHORT);
@@ -245,7 +245,7 @@ fn agrees(case: &Json) -> bool {
     let (mut outages_95, mut outages_999) = (0, 0);
     for seed in 0..SEEDS {
         let tally = run(seed, years);
-        let estimate = Estimate::of(&plant, &tally).unwrap();
+        let estimate = Estimate::of(&model, &tally).unwrap();
         let covers = |errors| estimate.interval(errors).is_some_and(|(low, high)| low <= exact && exact <= high);
         within_95 += u64::from(covers(1.96));
         within_999 += u64::from(covers(3.2905));
@@ -257,8 +257,8 @@ fn agrees(case: &Json) -> bool {
         outages_999 += u64::from(covers(3.2905) == Some(true));
         all.add(&tally);
     }
-    let all = Estimate::of(&plant, &all).unwrap();
-    println!("{id}: {years} years, {within_95} and {within_999}, together {:.5} of it", all.unavailability / exact);
+    let all = Estimate::of(&model, &all).unwrap();
+    println!("{id}: {years} years, {within_95} and {within_999}, pooled ratio {:.5}", all.unavailability / exact);
     assert!(plausible(0.95).contains(&within_95), "{id}: {within_95} of {SEEDS} intervals of 95 % cover {exact}");
     assert!(plausible(0.999).contains(&within_999), "{id}: {within_999} of {SEEDS} of 99.9 % cover {exact}");
     if let Some(outages) = exact_outages {
@@ -278,8 +278,8 @@ fn pair(failover_mean_us: u64) -> SystemModel {
 
 #[test]
 fn any_sharding_gives_the_same_bytes() {
-    let plant = pair(30_000_000);
-    let study = Study { plant: &plant, seed: 5, years: 65_432 };
+    let model = pair(30_000_000);
+    let study = Study { plant: &model, seed: 5, years: 65_432 };
     let whole = study.run(1).unwrap();
     assert_eq!((study.chunks(), whole.years), (7, 65_432));
     for threads in [2, 3, 16] {
@@ -296,8 +296,8 @@ fn any_sharding_gives_the_same_bytes() {
 /// The longest outage of all chunks is reported, and the first one in a tie.
 #[test]
 fn the_longest_outage_is_replayed_with_its_causes() {
-    let plant = pair(30_000_000);
-    let study = Study { plant: &plant, seed: 9, years: 25_000 };
+    let model = pair(30_000_000);
+    let study = Study { plant: &model, seed: 9, years: 25_000 };
     let tallies: Vec<Tally> = (0..study.chunks()).map(|number| study.chunk(number).unwrap()).collect();
     let longest = study.report(&tallies).unwrap().tally.longest.unwrap();
     assert_eq!(longest, study.report(tallies.iter().rev()).unwrap().tally.longest.unwrap(), "in any order");
@@ -326,9 +326,9 @@ fn the_longest_outage_is_replayed_with_its_causes() {
     // A node that is always up for 100 hours and down for 100: all outages tie, so the first is reported.
     let hundred_hours_us = 360_000_000_000;
     let times = Distribution::Constant { us: hundred_hours_us };
-    let clockwork =
+    let periodic =
         SystemModel { nodes: 1, crews: 1, up: times.clone(), repair: times, serving: Serving::Everybody, ..pair(1) };
-    let study = Study { plant: &clockwork, seed: 1, years: 10_001 };
+    let study = Study { plant: &periodic, seed: 1, years: 10_001 };
     let first = Outage { length_us: hundred_hours_us, chunk: 0, from_us: hundred_hours_us };
     for threads in [1, 2] {
         assert_eq!(study.run(threads).unwrap().longest, Some(first));
@@ -338,8 +338,8 @@ fn the_longest_outage_is_replayed_with_its_causes() {
 /// A worker sends only integers, and a study may be shorter than a chunk.
 #[test]
 fn a_tally_survives_a_json_round_trip() {
-    let plant = pair(30_000_000);
-    let study = Study { plant: &plant, seed: 2, years: 1_000 };
+    let model = pair(30_000_000);
+    let study = Study { plant: &model, seed: 2, years: 1_000 };
     assert_eq!((study.chunks(), study.years_of(0), study.years_of(1)), (1, 1_000, 0));
     let tally = study.chunk(0).unwrap();
     assert_eq!(tally.years, 1_000);
@@ -349,51 +349,48 @@ fn a_tally_survives_a_json_round_trip() {
     let refused = |from: &str, to: &str| Tally::read(&text.replacen(from, to, 1)).unwrap_err().to_string();
     assert!(refused("\"years\":1000", "\"years\":999").contains("years: found 999; expected sums that so many"));
     assert!(refused("\"outages\"", "\"outrages\"").contains("outrages: found"));
-    assert_eq!(study.report([]), None, "nothing is known yet");
+    assert_eq!(study.report([]), None, "no tallies give no report");
     assert!(study.report([&tally]).unwrap().interval().is_some());
 }
 
 /// Every microsecond of downtime belongs to exactly one cause, year and outage.
 #[test]
 fn nothing_is_counted_twice() {
-    let mut plant = pair(3_600_000_000);
-    if let Serving::Leader(takeover) = &mut plant.serving {
-        takeover.covered_ppm = 700_000;
-        takeover.restart = Some(exponential(HOUR_US));
-        takeover.failback = Some(Failback { wait: exponential(HOUR_US), takes: exponential(HOUR_US) });
-        takeover.unseen_until = Some(exponential(100.0 * HOUR_US));
+    let mut model = pair(3_600_000_000);
+    if let Serving::Leader(failover) = &mut model.serving {
+        failover.covered_ppm = 700_000;
+        failover.restart = Some(exponential(HOUR_US));
+        failover.failback = Some(Failback { wait: exponential(HOUR_US), takes: exponential(HOUR_US) });
+        failover.unseen_until = Some(exponential(100.0 * HOUR_US));
     }
-    plant.common_cause = Some(exponential(5_000.0 * HOUR_US));
+    model.common_cause = Some(exponential(5_000.0 * HOUR_US));
     for seed in 0..20 {
-        let tally = Study { plant: &plant, seed, years: 50 }.run(1).unwrap();
+        let tally = Study { plant: &model, seed, years: 50 }.run(1).unwrap();
         let down_us = |cause: Cause| tally.down_us[cause as usize];
-        let of_nodes = [Cause::Automatic, Cause::ByHand, Cause::InVain, Cause::Restart, Cause::TooFew, Cause::Failback]
+        let by_cause = [Cause::Automatic, Cause::ByHand, Cause::InVain, Cause::Restart, Cause::TooFew, Cause::Failback]
             .map(down_us);
-        assert!(of_nodes.iter().all(|down_us| *down_us > 0), "seed {seed}: every cause: {:?}", tally.down_us);
-        assert_eq!(of_nodes.iter().sum::<u128>(), tally.down_in_all_us(), "seed {seed}: and there is no other");
+        assert!(by_cause.iter().all(|down_us| *down_us > 0), "seed {seed}: every cause: {:?}", tally.down_us);
+        assert_eq!(by_cause.iter().sum::<u128>(), tally.down_in_all_us(), "seed {seed}: no other cause has downtime");
         // Cycles omit only the time after the last complete one.
-        let (in_all, in_cycles) = (tally.down_in_all_us(), tally.cycles.down_us);
-        assert!(
-            in_cycles <= in_all && in_all - in_cycles < u128::from(YEAR_US),
-            "seed {seed}: {in_cycles} of {in_all}"
-        );
+        let (total, in_cycles) = (tally.down_in_all_us(), tally.cycles.down_us);
+        assert!(in_cycles <= total && total - in_cycles < u128::from(YEAR_US), "seed {seed}: {in_cycles} of {total}");
         let longest_year = tally.year_quantile_us(1_000).unwrap();
-        assert!(u128::from(longest_year) * 50 >= in_all, "seed {seed}: the worst year is no better than the mean");
-        assert!(u128::from(tally.longest_us()) <= in_all && tally.takeovers <= tally.failures, "seed {seed}");
+        assert!(u128::from(longest_year) * 50 >= total, "seed {seed}: the worst year is no better than the mean");
+        assert!(u128::from(tally.longest_us()) <= total && tally.takeovers <= tally.failures, "seed {seed}");
     }
 }
 
 /// The system is almost never up, and its outages span several years.
 #[test]
 fn outages_that_last_for_years_are_spread_over_them() {
-    let plant = SystemModel::of(
+    let model = SystemModel::of(
         1,
         1,
         exponential(HOUR_US),
         Distribution::Constant { us: 2 * YEAR_US + YEAR_US / 2 },
         Serving::Everybody,
     );
-    let tally = Study { plant: &plant, seed: 1, years: 10 }.run(1).unwrap();
+    let tally = Study { plant: &model, seed: 1, years: 10 }.run(1).unwrap();
     let up_us = u128::from(10 * YEAR_US) - tally.down_in_all_us();
     assert_eq!(tally.years, 10);
     assert_eq!(tally.outages, 4, "the fourth is cut off");
@@ -405,9 +402,9 @@ fn outages_that_last_for_years_are_spread_over_them() {
 fn a_common_cause_defeats_redundancy() {
     let without = pair(30_000_000);
     let with = SystemModel { common_cause: Some(exponential(10_000.0 * HOUR_US)), ..without.clone() };
-    let down = |plant: &SystemModel| {
-        let tally = Study { plant, seed: 1, years: 20_000 }.run(2).unwrap();
-        Estimate::of(plant, &tally).unwrap().unavailability
+    let down = |model: &SystemModel| {
+        let tally = Study { plant: model, seed: 1, years: 20_000 }.run(2).unwrap();
+        Estimate::of(model, &tally).unwrap().unavailability
     };
     // Both nodes fail every 10,000 hours, and the first is repaired after 5.
     let more = down(&with) - down(&without);
@@ -417,28 +414,28 @@ fn a_common_cause_defeats_redundancy() {
 /// With non-exponential times, the interval comes from the variation between years.
 #[test]
 fn the_availability_of_an_ageing_node_depends_only_on_its_means() {
-    let plant = SystemModel::of(
+    let model = SystemModel::of(
         1,
         1,
         Distribution::Weibull { shape: 2.0, scale_us: 3_600_000_000_000 },
         Distribution::Lognormal { median_us: 14_400_000_000, sigma: 0.8 },
         Serving::Everybody,
     );
-    assert!(!plant.has_no_memory());
-    let tally = Study { plant: &plant, seed: 3, years: 20_000 }.run(2).unwrap();
-    let estimate = Estimate::of(&plant, &tally).unwrap();
+    assert!(!model.has_no_memory());
+    let tally = Study { plant: &model, seed: 3, years: 20_000 }.run(2).unwrap();
+    let estimate = Estimate::of(&model, &tally).unwrap();
     let (low, high) = estimate.interval(3.2905).unwrap();
-    let exact = plant.repair.mean_us() / (plant.repair.mean_us() + plant.up.mean_us());
+    let exact = model.repair.mean_us() / (model.repair.mean_us() + model.up.mean_us());
     assert!(low < exact && exact < high, "seed 3: {exact} is not in {low}..{high}");
     assert!((high - low) / exact < 0.03);
 }
 
 #[test]
 fn too_few_outages_give_no_interval() {
-    let plant = pair(30_000_000);
-    let tally = Study { plant: &plant, seed: 1, years: 2 }.run(1).unwrap();
+    let model = pair(30_000_000);
+    let tally = Study { plant: &model, seed: 1, years: 2 }.run(1).unwrap();
     assert!(tally.outages > 5 && tally.outages < 30);
-    assert_eq!(Estimate::of(&plant, &tally).unwrap().interval(1.96), None);
+    assert_eq!(Estimate::of(&model, &tally).unwrap().interval(1.96), None);
     let (low, high) = poisson_bounds(tally.outages, 0.025);
     assert!(low < 2.0 * 8.76 && 2.0 * 8.76 < high, "seed 1: {} outages in two years", tally.outages);
 }
@@ -446,7 +443,7 @@ fn too_few_outages_give_no_interval() {
 #[test]
 fn invalid_models_are_refused() {
     let good = pair(30_000_000);
-    let refused = |plant: SystemModel| Study { plant: &plant, seed: 1, years: 1 }.run(1).unwrap_err();
+    let refused = |model: SystemModel| Study { plant: &model, seed: 1, years: 1 }.run(1).unwrap_err();
     assert_eq!(refused(SystemModel { nodes: 17, ..good.clone() }), ModelError::Nodes);
     assert_eq!(refused(SystemModel { needed: 3, ..good.clone() }), ModelError::Needed);
     assert_eq!(refused(SystemModel { crews: 0, ..good.clone() }), ModelError::Crews);
@@ -459,9 +456,9 @@ fn invalid_models_are_refused() {
     }
     let repair = Distribution::Weibull { shape: f64::NAN, scale_us: 1 };
     assert_eq!(refused(SystemModel { repair, ..good.clone() }), ModelError::Times);
-    let with = |takeover| SystemModel { serving: Serving::Leader(takeover), ..good.clone() };
-    let takeover = FailoverConfig::lasting(Distribution::Constant { us: 1 });
-    assert_eq!(refused(with(FailoverConfig { covered_ppm: 1_000_001, ..takeover.clone() })), ModelError::Coverage);
-    let cold = with(FailoverConfig { cold: true, ..takeover });
+    let with = |failover| SystemModel { serving: Serving::Leader(failover), ..good.clone() };
+    let failover = FailoverConfig::lasting(Distribution::Constant { us: 1 });
+    assert_eq!(refused(with(FailoverConfig { covered_ppm: 1_000_001, ..failover.clone() })), ModelError::Coverage);
+    let cold = with(FailoverConfig { cold: true, ..failover });
     assert_eq!(refused(SystemModel { nodes: 3, needed: 2, ..cold }), ModelError::OneServes);
 }

@@ -58,7 +58,7 @@ impl<'a> DiagramChunk<'a> {
     }
 
     fn add_block(&mut self, diagram: &'a Diagram, parent: usize, seed: u64) {
-        let here = self.blocks.len();
+        let block_index = self.blocks.len();
         let (needed, up) = match diagram {
             Diagram::Plant(_) => (1, 1),
             Diagram::Of { needed, blocks } => (*needed as usize, blocks.len()),
@@ -67,11 +67,11 @@ impl<'a> DiagramChunk<'a> {
         if let Diagram::Plant(model) = diagram {
             // An odd multiplier gives each model a different seed. The first keeps the original.
             let key = seed ^ (self.models.len() as u64).wrapping_mul(0xd134_2543_de82_ef95);
-            self.leaves.push((here, None));
+            self.leaves.push((block_index, None));
             self.models.push(Chunk::new(model, self.number, ChunkRng::new(key, self.number)));
         }
         for block in diagram.blocks() {
-            self.add_block(block, here, seed);
+            self.add_block(block, block_index, seed);
         }
     }
 
@@ -115,16 +115,16 @@ impl<'a> DiagramChunk<'a> {
     /// Propagates a model's state change up through its enclosing groups.
     fn propagate(&mut self, model: usize) {
         let cause = self.models[model].outage_cause();
-        let mut here = self.leaves[model].0;
+        let mut block_index = self.leaves[model].0;
         self.leaves[model].1 = cause;
         let mut is_up = cause.is_none();
-        while self.blocks[here].is_up != is_up {
-            self.blocks[here].is_up = is_up;
-            if here == 0 {
+        while self.blocks[block_index].is_up != is_up {
+            self.blocks[block_index].is_up = is_up;
+            if block_index == 0 {
                 return;
             }
-            here = self.blocks[here].parent;
-            let group = &mut self.blocks[here];
+            block_index = self.blocks[block_index].parent;
+            let group = &mut self.blocks[block_index];
             group.up = if is_up { group.up + 1 } else { group.up - 1 };
             is_up = group.up >= group.needed;
         }
@@ -164,8 +164,8 @@ impl<'a> DiagramChunk<'a> {
         let mut from = std::mem::replace(&mut self.since, now);
         let Some(cause) = self.down else { return };
         self.tally.whole.down_us[cause as usize] += u128::from(now - from);
-        for (sum, index) in self.tally.hung_us.iter_mut().zip(&self.blocks) {
-            *sum += if index.is_critical { u128::from(now - from) } else { 0 };
+        for (sum, block) in self.tally.hung_us.iter_mut().zip(&self.blocks) {
+            *sum += if block.is_critical { u128::from(now - from) } else { 0 };
         }
         while self.year_end <= now {
             self.year_down += self.year_end.saturating_sub(from);

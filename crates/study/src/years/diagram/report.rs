@@ -45,16 +45,16 @@ impl DiagramReport<'_> {
 
     /// Returns the fraction of downtime during which a block was critical. Blocks are numbered in preorder from 0.
     pub fn of_downtime(&self, block: usize) -> f64 {
-        let all = self.tally.whole.down_in_all_us() as f64;
+        let total_us = self.tally.whole.down_in_all_us() as f64;
         let critical = self.tally.hung_us.get(block).copied().unwrap_or_default() as f64;
-        if all > 0.0 { critical / all } else { 0.0 }
+        if total_us > 0.0 { critical / total_us } else { 0.0 }
     }
 
     /// Returns each cause of downtime with its fraction.
     pub fn causes(&self) -> Vec<(Cause, f64)> {
-        let all = self.tally.whole.down_in_all_us() as f64;
-        let each = ALL_CAUSES.into_iter().zip(self.tally.whole.down_us);
-        each.filter(|(_, us)| *us > 0).map(|(cause, us)| (cause, us as f64 / all)).collect()
+        let total_us = self.tally.whole.down_in_all_us() as f64;
+        let by_cause = ALL_CAUSES.into_iter().zip(self.tally.whole.down_us);
+        by_cause.filter(|(_, us)| *us > 0).map(|(cause, us)| (cause, us as f64 / total_us)).collect()
     }
 
     /// Returns the report as JSON.

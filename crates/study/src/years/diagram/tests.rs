@@ -61,14 +61,23 @@ fn a_simulated_diagram_agrees_with_theory() {
     // 95 % of 300 within 3.3 standard deviations.
     assert!((273..=297).contains(&covered), "{covered} of {seeds}");
     let report = study(&diagram, 0, 1).report(all, &exact).unwrap();
-    let off = |seen: f64, right: f64| (seen / right - 1.0).abs();
-    assert!(off(report.estimate.unavailability, exact.down) < 0.005, "{:?} {exact:?}", report.estimate);
-    assert!(off(report.estimate.outages_per_year, exact.outages_per_year) < 0.005, "{:?} {exact:?}", report.estimate);
+    let relative_error = |observed: f64, expected: f64| (observed / expected - 1.0).abs();
+    assert!(relative_error(report.estimate.unavailability, exact.down) < 0.005, "{:?} {exact:?}", report.estimate);
+    assert!(
+        relative_error(report.estimate.outages_per_year, exact.outages_per_year) < 0.005,
+        "{:?} {exact:?}",
+        report.estimate
+    );
     // The common cause adds two blocks to the pair, which the analytical model counts as one.
     let mut number = 0;
     for ranked in &answer.blocks {
-        let seen = report.of_downtime(number);
-        assert!(off(seen, ranked.of_downtime) < 0.02, "{}: {seen} {}", ranked.name, ranked.of_downtime);
+        let observed = report.of_downtime(number);
+        assert!(
+            relative_error(observed, ranked.of_downtime) < 0.02,
+            "{}: {observed} {}",
+            ranked.name,
+            ranked.of_downtime
+        );
         number += if ranked.name == "queue" { 3 } else { 1 };
     }
     assert_eq!(number, diagram.count());
@@ -95,19 +104,19 @@ fn an_unsupported_block_is_reported_with_its_path() {
         let known = KnownPart { availability: Share::but(down), mttr_hours: 1.0 };
         Block { name: String::new(), kind: Kind::Known(known) }
     };
-    let promised = KnownPart { availability: Share::but(0.01), mttr_hours: 0.0 };
-    let promised = Block { name: String::new(), kind: Kind::Known(promised) };
+    let no_mttr = KnownPart { availability: Share::but(0.01), mttr_hours: 0.0 };
+    let no_mttr = Block { name: String::new(), kind: Kind::Known(no_mttr) };
     let all = [
         (many, UnsupportedReason::Nodes),
         (fine, UnsupportedReason::Coverage),
         (brief, UnsupportedReason::Times),
         (known(1e-12), UnsupportedReason::Times),
-        (promised, UnsupportedReason::Length),
+        (no_mttr, UnsupportedReason::Length),
     ];
-    for (block, why) in all {
+    for (block, reason) in all {
         let part = Block::part("", 100.0, 1.0);
-        let around = Block::series("", vec![part.clone(), Block::parallel("", 1, vec![part, block])]);
-        assert_eq!(Diagram::of(&around), Err(UnsupportedBlock { spot: vec![1, 1], why }));
+        let outer = Block::series("", vec![part.clone(), Block::parallel("", 1, vec![part, block])]);
+        assert_eq!(Diagram::of(&outer), Err(UnsupportedBlock { spot: vec![1, 1], why: reason }));
     }
     assert!(Diagram::of(&known(0.01)).is_ok());
     assert_eq!(Diagram::Of { needed: 2, blocks: vec![] }.check(), Err(DiagramError::Needed));

@@ -10,10 +10,10 @@ impl Chunk<'_> {
             self.leader.is_some()
                 || self.running != ServiceTimer::Nothing
                 || !self.has_candidate()
-                || self.takeover.is_none(),
+                || self.failover.is_none(),
             "a candidate is available, but no failover is running"
         );
-        if self.leader.is_some() && self.takeover.is_some_and(|it| it.in_sync) {
+        if self.leader.is_some() && self.failover.is_some_and(|failover| failover.in_sync) {
             // Returning nodes catch up, and failed nodes leave the in-sync set.
             self.in_sync = (0..self.model.nodes).filter(|node| self.is_up(*node)).fold(0, |set, node| set | 1 << node);
         }
@@ -39,9 +39,9 @@ impl Chunk<'_> {
 
     /// Whether the system is back in its initial state, given that all nodes and the service are up.
     pub(super) fn is_regenerated(&self) -> bool {
-        (self.alike || self.leader.is_none_or(|leader| leader == PREFERRED))
+        (self.interchangeable || self.leader.is_none_or(|leader| leader == PREFERRED))
             && self.external.is_idle()
-            && self.supports.iter().all(super::DependencyState::is_healthy)
+            && self.dependencies.iter().all(super::DependencyState::is_healthy)
     }
 
     fn begin_outage(&mut self) {
@@ -62,7 +62,7 @@ impl Chunk<'_> {
 
     #[inline(always)]
     fn find_outage_cause(&self) -> Option<Cause> {
-        if self.leader.is_some() || (self.takeover.is_none() && self.up >= self.model.needed) {
+        if self.leader.is_some() || (self.failover.is_none() && self.up >= self.model.needed) {
             return self.missing_dependency();
         }
         if self.up >= self.model.needed

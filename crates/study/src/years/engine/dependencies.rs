@@ -12,24 +12,24 @@ pub(super) struct DependencyState<'a> {
     /// Whether each machine is up, and when that changes.
     machines: Vec<(bool, Micros)>,
     leader: Option<usize>,
-    takeover: Micros,
-    common: Micros,
+    failover: Micros,
+    common_cause_timer: Micros,
     /// When the service can no longer continue without this dependency.
-    limit: Micros,
+    grace_timer: Micros,
 }
 
 impl<'a> DependencyState<'a> {
     /// Creates the state for all of a model's dependencies, with no timers running.
     pub(super) fn all(model: &'a SystemModel) -> Vec<Self> {
-        let one = |plan: &'a Dependency| Self {
-            config: plan,
-            machines: vec![(true, NEVER); usize::from(plan.nodes)],
+        let initial_state = |config: &'a Dependency| Self {
+            config,
+            machines: vec![(true, NEVER); usize::from(config.nodes)],
             leader: Some(0),
-            takeover: NEVER,
-            common: NEVER,
-            limit: NEVER,
+            failover: NEVER,
+            common_cause_timer: NEVER,
+            grace_timer: NEVER,
         };
-        model.supports.iter().map(one).collect()
+        model.supports.iter().map(initial_state).collect()
     }
 
     fn begin(&mut self, now: Micros, rng: &mut ChunkRng) {
@@ -41,14 +41,14 @@ impl<'a> DependencyState<'a> {
 
     fn next_common(&mut self, now: Micros, rng: &mut ChunkRng) {
         if let Some(distribution) = &self.config.common_cause {
-            self.common = now + rng.draw(distribution);
+            self.common_cause_timer = now + rng.draw(distribution);
         }
     }
 
     /// Returns when the earliest timer fires.
     pub(super) fn next(&self) -> Micros {
         let machines = self.machines.iter().map(|(_, timer)| *timer);
-        machines.chain([self.takeover, self.common, self.limit]).min().unwrap_or(NEVER)
+        machines.chain([self.failover, self.common_cause_timer, self.grace_timer]).min().unwrap_or(NEVER)
     }
 
     pub(super) fn is_available(&self) -> bool {
@@ -70,14 +70,14 @@ impl<'a> DependencyState<'a> {
 
     /// Fires the timer that is due. Returns true if the service has run out of time without the dependency.
     fn fire(&mut self, now: Micros, rng: &mut ChunkRng) -> bool {
-        if self.limit == now {
-            self.limit = NEVER;
+        if self.grace_timer == now {
+            self.grace_timer = NEVER;
             return true;
         }
         let (was_available, had_enough) = (self.is_available(), self.has_enough());
-        if self.takeover == now {
+        if self.failover == now {
             self.lead();
-        } else if self.common == now {
+        } else if self.common_cause_timer == now {
             for machine in self.machines.iter_mut().filter(|(up, _)| *up) {
                 *machine = (false, now + rng.draw(&self.config.repair));
             }
@@ -91,18 +91,19 @@ impl<'a> DependencyState<'a> {
             self.leader = None;
         }
         if !self.has_enough() {
-            self.takeover = NEVER;
+            self.failover = NEVER;
         } else if lost || !had_enough {
-            self.takeover = now + rng.draw(&self.config.takeover);
-            if self.takeover == now {
+            self.failover = now + rng.draw(&self.config.takeover);
+            if self.failover == now {
                 self.lead();
             }
         }
         match (was_available, self.is_available()) {
             (true, false) => {
-                self.limit = self.config.goes_on.as_ref().map_or(NEVER, |distribution| now + rng.draw(distribution));
+                self.grace_timer =
+                    self.config.goes_on.as_ref().map_or(NEVER, |distribution| now + rng.draw(distribution));
             }
-            (false, true) => self.limit = NEVER,
+            (false, true) => self.grace_timer = NEVER,
             _ => {}
         }
         false
@@ -110,44 +111,44 @@ impl<'a> DependencyState<'a> {
 
     /// Makes the first running machine the leader.
     fn lead(&mut self) {
-        self.takeover = NEVER;
+        self.failover = NEVER;
         self.leader = self.machines.iter().position(|(up, _)| *up);
     }
 }
 
 impl Chunk<'_> {
     pub(super) fn start_dependencies(&mut self) {
-        for dependency in &mut self.supports {
+        for dependency in &mut self.dependencies {
             dependency.begin(self.now, &mut self.rng);
         }
         self.update_dependency_timer();
     }
 
     fn update_dependency_timer(&mut self) {
-        self.dependency_timer = self.supports.iter().map(DependencyState::next).min().unwrap_or(NEVER);
+        self.dependency_timer = self.dependencies.iter().map(DependencyState::next).min().unwrap_or(NEVER);
     }
 
     /// Returns the index of the dependency whose timer fires now.
     pub(super) fn due_dependency(&self) -> u8 {
-        self.supports.iter().position(|dependency| dependency.next() == self.now).unwrap_or(0) as u8
+        self.dependencies.iter().position(|dependency| dependency.next() == self.now).unwrap_or(0) as u8
     }
 
     #[cold]
     pub(super) fn dependency_timer(&mut self, number: usize) {
         let was_blocked = self.is_failover_blocked();
-        let too_long = self.supports[number].fire(self.now, &mut self.rng);
-        if too_long && self.leader.is_some() {
+        let grace_expired = self.dependencies[number].fire(self.now, &mut self.rng);
+        if grace_expired && self.leader.is_some() {
             self.depose();
             self.wait_for_manager();
         } else if was_blocked && !self.is_failover_blocked() {
-            self.manager_is_back();
+            self.resume_failover();
         }
         self.update_dependency_timer();
     }
 
     /// Whether failover is blocked because a dependency that it needs is down.
     pub(super) fn is_failover_blocked(&self) -> bool {
-        self.supports.iter().any(|dependency| dependency.config.goes_on.is_some() && !dependency.is_available())
+        self.dependencies.iter().any(|dependency| dependency.config.goes_on.is_some() && !dependency.is_available())
     }
 
     /// Suspends the failover until the manager returns.
@@ -159,14 +160,14 @@ impl Chunk<'_> {
     }
 
     /// Restarts a suspended failover from the beginning, including failure detection.
-    fn manager_is_back(&mut self) {
-        let Some(failover) = self.takeover.filter(|_| self.service_timer == NEVER) else { return };
+    fn resume_failover(&mut self) {
+        let Some(failover) = self.failover.filter(|_| self.service_timer == NEVER) else { return };
         match self.running {
             ServiceTimer::Automatic => self.start(ServiceTimer::Automatic, &failover.automatic),
             ServiceTimer::ByHand => self.start(ServiceTimer::ByHand, &failover.by_hand),
             ServiceTimer::Restart => {
-                let again = failover.restart.as_ref().unwrap_or(&failover.automatic);
-                self.start(ServiceTimer::Restart, again);
+                let restart = failover.restart.as_ref().unwrap_or(&failover.automatic);
+                self.start(ServiceTimer::Restart, restart);
             }
             _ => {}
         }
@@ -174,26 +175,30 @@ impl Chunk<'_> {
 
     /// Returns the cause if a failed dependency in series takes the service down.
     pub(super) fn missing_dependency(&self) -> Option<Cause> {
-        let missing =
-            self.supports.iter().find(|dependency| dependency.config.goes_on.is_none() && !dependency.is_available());
+        let missing = self
+            .dependencies
+            .iter()
+            .find(|dependency| dependency.config.goes_on.is_none() && !dependency.is_available());
         missing.map(|dependency| cause(dependency.config.what))
     }
 
     /// Returns the cause if a failover is waiting for a dependency.
     pub(super) fn awaited_dependency(&self) -> Option<Cause> {
-        let away =
-            self.supports.iter().find(|dependency| dependency.config.goes_on.is_some() && !dependency.is_available());
-        away.filter(|_| self.service_timer == NEVER).map(|dependency| cause(dependency.config.what))
+        let unavailable = self
+            .dependencies
+            .iter()
+            .find(|dependency| dependency.config.goes_on.is_some() && !dependency.is_available());
+        unavailable.filter(|_| self.service_timer == NEVER).map(|dependency| cause(dependency.config.what))
     }
 
     /// Returns whether each dependency is up.
     pub(in crate::years) fn dependencies_up(&self) -> impl Iterator<Item = bool> {
-        self.supports.iter().map(DependencyState::is_available)
+        self.dependencies.iter().map(DependencyState::is_available)
     }
 }
 
-fn cause(what: DependencyKind) -> Cause {
-    match what {
+fn cause(kind: DependencyKind) -> Cause {
+    match kind {
         DependencyKind::Router => Cause::Router,
         DependencyKind::Storage => Cause::Storage,
         DependencyKind::Manager => Cause::Manager,

@@ -17,7 +17,7 @@ enum MaintenanceState {
     /// This node is under maintenance.
     Node(u8),
     /// All nodes are under maintenance.
-    Everybody,
+    AllNodes,
 }
 
 /// The timers and state of external events.
@@ -25,7 +25,7 @@ enum MaintenanceState {
 pub(super) struct External {
     /// When the earliest timer fires.
     pub(super) next: Micros,
-    common: Micros,
+    common_cause_timer: Micros,
     zones: Vec<ZoneState>,
     maintenance: Micros,
     maintenance_state: MaintenanceState,
@@ -47,7 +47,7 @@ impl External {
         let zones = model.zones.iter().map(zone).collect();
         Self {
             next: NEVER,
-            common: NEVER,
+            common_cause_timer: NEVER,
             zones,
             maintenance: NEVER,
             maintenance_state: MaintenanceState::Idle,
@@ -57,7 +57,7 @@ impl External {
 
     /// Returns the event whose timer fires at `now`.
     pub(super) fn due_event(&self, now: Micros) -> NextEvent {
-        if self.common == now {
+        if self.common_cause_timer == now {
             return NextEvent::CommonCause;
         }
         let zone = self.zones.iter().position(|zone| zone.timer == now);
@@ -79,13 +79,13 @@ impl External {
     }
 
     /// Whether all nodes are down for maintenance.
-    pub(super) fn everybody_is_maintained(&self) -> bool {
-        self.maintenance_state == MaintenanceState::Everybody
+    pub(super) fn is_full_maintenance(&self) -> bool {
+        self.maintenance_state == MaintenanceState::AllNodes
     }
 
     fn set_next(&mut self) {
         let zones = self.zones.iter().map(|zone| zone.timer).min().unwrap_or(NEVER);
-        self.next = self.common.min(zones).min(self.maintenance);
+        self.next = self.common_cause_timer.min(zones).min(self.maintenance);
     }
 }
 
@@ -124,7 +124,7 @@ impl Chunk<'_> {
 
     fn next_common_cause(&mut self) {
         if let Some(distribution) = &self.model.common_cause {
-            self.external.common = self.now + self.rng.draw(distribution);
+            self.external.common_cause_timer = self.now + self.rng.draw(distribution);
         }
     }
 
@@ -133,10 +133,10 @@ impl Chunk<'_> {
     pub(super) fn zone_timer(&mut self, zone: usize) {
         let model = self.model;
         let (was_in_failed_zone, had_candidate) = (self.external.in_failed_zone, self.has_candidate());
-        let now = &mut self.external.zones[zone];
-        now.is_down = !now.is_down;
-        let distribution = if now.is_down { &model.zones[zone].repair } else { &model.zones[zone].up };
-        now.timer = self.now + self.rng.draw(distribution);
+        let state = &mut self.external.zones[zone];
+        state.is_down = !state.is_down;
+        let distribution = if state.is_down { &model.zones[zone].repair } else { &model.zones[zone].up };
+        state.timer = self.now + self.rng.draw(distribution);
         let down = self.external.zones.iter().filter(|zone| zone.is_down);
         let in_failed_zone = down.fold(0, |in_failed_zone, zone| in_failed_zone | zone.nodes);
         self.external.in_failed_zone = in_failed_zone;
@@ -161,12 +161,12 @@ impl Chunk<'_> {
         if let Some(distribution) = &model.common_cause {
             transitions.push(Transition { next: NextEvent::CommonCause, per_us: rate(distribution), fails: true });
         }
-        for (number, (zone, now)) in (0..).zip(model.zones.iter().zip(&self.external.zones)) {
-            let distribution = if now.is_down { &zone.repair } else { &zone.up };
+        for (number, (zone, state)) in (0..).zip(model.zones.iter().zip(&self.external.zones)) {
+            let distribution = if state.is_down { &zone.repair } else { &zone.up };
             transitions.push(Transition {
                 next: NextEvent::Zone(number),
                 per_us: rate(distribution),
-                fails: !now.is_down,
+                fails: !state.is_down,
             });
         }
         if let Some(maintenance) = model.maintenance.as_ref().filter(|_| self.external.maintenance != NEVER) {
@@ -188,10 +188,10 @@ impl Chunk<'_> {
         let Some(maintenance) = &self.model.maintenance else { return };
         self.external.maintenance = NEVER;
         match self.external.maintenance_state {
-            MaintenanceState::Idle if maintenance.at_once => self.maintain_everybody(),
+            MaintenanceState::Idle if maintenance.at_once => self.start_full_maintenance(),
             MaintenanceState::Idle => self.external.maintenance_state = MaintenanceState::Next(0),
-            MaintenanceState::Node(node) => self.node_maintained(node),
-            MaintenanceState::Everybody => self.everybody_maintained(),
+            MaintenanceState::Node(node) => self.finish_node_maintenance(node),
+            MaintenanceState::AllNodes => self.finish_full_maintenance(),
             MaintenanceState::Next(_) | MaintenanceState::Switching(_) => {
                 unreachable!("no timer runs while maintenance waits")
             }
@@ -210,7 +210,7 @@ impl Chunk<'_> {
             self.external.maintenance_state = MaintenanceState::Next(node);
         }
         let MaintenanceState::Next(node) = self.external.maintenance_state else { return };
-        let is_healthy = self.up == self.model.nodes && (self.takeover.is_none() || self.leader.is_some());
+        let is_healthy = self.up == self.model.nodes && (self.failover.is_none() || self.leader.is_some());
         if !is_healthy {
             return;
         }
@@ -234,7 +234,7 @@ impl Chunk<'_> {
         self.timers[usize::from(node)] = NEVER;
     }
 
-    fn node_maintained(&mut self, node: u8) {
+    fn finish_node_maintenance(&mut self, node: u8) {
         let last = node + 1 == self.model.nodes;
         self.external.maintenance_state = if last { MaintenanceState::Idle } else { MaintenanceState::Next(node + 1) };
         if last {
@@ -251,9 +251,9 @@ impl Chunk<'_> {
         }
     }
 
-    fn maintain_everybody(&mut self) {
+    fn start_full_maintenance(&mut self) {
         let Some(maintenance) = &self.model.maintenance else { return };
-        self.external.maintenance_state = MaintenanceState::Everybody;
+        self.external.maintenance_state = MaintenanceState::AllNodes;
         self.external.maintenance = self.now + self.rng.draw(&maintenance.takes);
         for node in 0..self.model.nodes {
             if self.nodes[usize::from(node)] == NodeState::Up {
@@ -265,7 +265,7 @@ impl Chunk<'_> {
         self.cancel_failover();
     }
 
-    fn everybody_maintained(&mut self) {
+    fn finish_full_maintenance(&mut self) {
         self.external.maintenance_state = MaintenanceState::Idle;
         self.next_window();
         let had_candidate = self.has_candidate();

@@ -27,12 +27,12 @@ impl<'a> Chunk<'a> {
         if served {
             self.change_up(self.up - 1);
         }
-        let leads = self.leader == Some(node);
-        if !leads && self.takeover.is_some_and(|failover| failover.unseen_until.is_some()) {
+        let is_leader = self.leader == Some(node);
+        if !is_leader && self.failover.is_some_and(|failover| failover.unseen_until.is_some()) {
             self.nodes[usize::from(node)] = NodeState::Undetected;
             self.undetected += 1;
-            self.test_later(node);
-        } else if leads && self.has_candidate() && self.takeover.is_some_and(|it| it.repair_waits) {
+            self.schedule_test(node);
+        } else if is_leader && self.has_candidate() && self.failover.is_some_and(|failover| failover.repair_waits) {
             self.nodes[usize::from(node)] = NodeState::Waiting;
             self.timers[usize::from(node)] = NEVER;
             self.held = Some(node);
@@ -51,7 +51,7 @@ impl<'a> Chunk<'a> {
             let next = self.queue.remove(0);
             self.begin_repair(next);
         }
-        if self.external.everybody_is_maintained() {
+        if self.external.is_full_maintenance() {
             self.nodes[usize::from(node)] = NodeState::Maintained;
             self.timers[usize::from(node)] = NEVER;
             return;
@@ -103,10 +103,10 @@ impl<'a> Chunk<'a> {
     fn start_general_lifetime(&mut self, node: u8) {
         let index = usize::from(node);
         if let Some(dormancy) = self.dormancy {
-            self.awake &= !(1 << node);
+            self.active &= !(1 << node);
             self.timers[index] = NEVER;
             if self.leader == Some(node) {
-                self.wake(node);
+                self.activate(node);
             } else if dormancy > 0.0 {
                 self.remaining[index] = self.draw_lifetime(node);
                 self.set_dormant_timer(node);
@@ -141,35 +141,35 @@ impl<'a> Chunk<'a> {
 
     /// Makes a new leader age at the full rate. A cold standby starts aging now.
     #[inline]
-    pub(super) fn wake(&mut self, node: u8) {
+    pub(super) fn activate(&mut self, node: u8) {
         if let Some(dormancy) = self.dormancy {
-            self.wake_from(node, dormancy);
+            self.activate_dormant(node, dormancy);
         }
     }
 
     #[cold]
-    fn wake_from(&mut self, node: u8, dormancy: f64) {
+    fn activate_dormant(&mut self, node: u8, dormancy: f64) {
         let index = usize::from(node);
-        if self.awake & (1 << node) != 0 {
+        if self.active & (1 << node) != 0 {
             return;
         }
-        self.awake |= 1 << node;
-        let left = if dormancy > 0.0 && self.timers[index] != NEVER {
-            let lived = (self.now - self.dormant_since[index]) as f64 * dormancy;
-            self.remaining[index].saturating_sub(lived as Micros)
+        self.active |= 1 << node;
+        let remaining = if dormancy > 0.0 && self.timers[index] != NEVER {
+            let aged = (self.now - self.dormant_since[index]) as f64 * dormancy;
+            self.remaining[index].saturating_sub(aged as Micros)
         } else {
             self.draw_lifetime(node)
         };
-        self.timers[index] = self.now + left;
+        self.timers[index] = self.now + remaining;
     }
 
     /// Makes a former leader age at the standby rate, which may be zero.
     pub(super) fn make_dormant(&mut self, node: u8) {
         let index = usize::from(node);
-        if self.dormancy.is_none() || self.nodes[index] != NodeState::Up || self.awake & (1 << node) == 0 {
+        if self.dormancy.is_none() || self.nodes[index] != NodeState::Up || self.active & (1 << node) == 0 {
             return;
         }
-        self.awake &= !(1 << node);
+        self.active &= !(1 << node);
         self.remaining[index] = self.timers[index] - self.now;
         self.set_dormant_timer(node);
     }
@@ -179,8 +179,8 @@ impl<'a> Chunk<'a> {
         let index = usize::from(node);
         let dormancy = self.dormancy.unwrap_or(1.0);
         self.dormant_since[index] = self.now;
-        let takes = (self.remaining[index] as f64 / dormancy).min(LONGEST_US) as Micros;
-        self.timers[index] = if dormancy > 0.0 { self.now + takes } else { NEVER };
+        let lifetime = (self.remaining[index] as f64 / dormancy).min(LONGEST_US) as Micros;
+        self.timers[index] = if dormancy > 0.0 { self.now + lifetime } else { NEVER };
     }
 
     /// Pauses or resumes aging.
@@ -198,8 +198,8 @@ impl<'a> Chunk<'a> {
     }
 
     #[cold]
-    pub(super) fn test_later(&mut self, node: u8) {
-        let distribution = self.takeover.and_then(|failover| failover.unseen_until.as_ref());
+    pub(super) fn schedule_test(&mut self, node: u8) {
+        let distribution = self.failover.and_then(|failover| failover.unseen_until.as_ref());
         self.timers[usize::from(node)] =
             distribution.map_or(NEVER, |distribution| self.now + self.rng.draw(distribution));
     }
@@ -231,7 +231,7 @@ impl<'a> Chunk<'a> {
 
 /// Returns the failure rate multiplier for each number of nodes up.
 pub(super) fn stress(model: &SystemModel) -> Vec<f64> {
-    let all = f64::from(model.nodes);
-    let of = |up: u8| libm::pow(all / f64::from(up.max(1)), model.stress);
-    if model.stress > 0.0 { (0..=model.nodes).map(of).collect() } else { Vec::new() }
+    let nodes = f64::from(model.nodes);
+    let multiplier = |up: u8| libm::pow(nodes / f64::from(up.max(1)), model.stress);
+    if model.stress > 0.0 { (0..=model.nodes).map(multiplier).collect() } else { Vec::new() }
 }

@@ -3,25 +3,25 @@
 use super::{Chunk, Distribution, NEVER, NodeState, PREFERRED, ServiceTimer};
 
 impl Chunk<'_> {
-    /// Handles the loss of the nodes in the bitmask `gone`.
+    /// Handles the loss of the nodes in the bitmask `lost`.
     #[inline(always)]
-    pub(super) fn on_nodes_lost(&mut self, gone: u32) {
-        let Some(failover) = self.takeover else { return };
-        let is_gone = |node: u8| gone & (1 << node) != 0;
+    pub(super) fn on_nodes_lost(&mut self, lost: u32) {
+        let Some(failover) = self.failover else { return };
+        let is_lost = |node: u8| lost & (1 << node) != 0;
         if self.running == ServiceTimer::Failback {
             // If one of the two nodes in a failback fails, the other serves.
-            let old_is_gone = is_gone(self.handing_over);
-            if old_is_gone {
+            let old_leader_lost = is_lost(self.handing_over);
+            if old_leader_lost {
                 self.make_dormant(self.handing_over);
             }
-            match (is_gone(PREFERRED), old_is_gone) {
+            match (is_lost(PREFERRED), old_leader_lost) {
                 (true, false) => return self.lead(self.handing_over),
                 (false, true) => return self.lead(PREFERRED),
                 (false, false) => return,
                 (true, true) => {}
             }
         }
-        let leaderless = self.running == ServiceTimer::Failback || self.leader.is_some_and(is_gone);
+        let leaderless = self.running == ServiceTimer::Failback || self.leader.is_some_and(is_lost);
         if leaderless || (self.leader.is_some() && self.up < self.model.needed) {
             self.depose();
             if self.has_candidate() {
@@ -33,7 +33,7 @@ impl Chunk<'_> {
             } else {
                 self.cancel_failover();
             }
-        } else if (self.running == ServiceTimer::FailbackWait && is_gone(PREFERRED))
+        } else if (self.running == ServiceTimer::FailbackWait && is_lost(PREFERRED))
             || (self.leader.is_none() && !self.has_candidate())
         {
             if self.running == ServiceTimer::Switchover {
@@ -46,7 +46,7 @@ impl Chunk<'_> {
     /// Handles the return of `node`, possibly with others. `had_candidate` is whether a failover was possible before.
     #[inline(always)]
     pub(super) fn on_node_returned(&mut self, node: u8, had_candidate: bool) {
-        let Some(failover) = self.takeover else { return };
+        let Some(failover) = self.failover else { return };
         if self.leader.is_some() {
             return self.wait_for_failback();
         }
@@ -74,7 +74,7 @@ impl Chunk<'_> {
                 self.make_dormant(self.handing_over);
                 return self.lead(PREFERRED);
             }
-            ServiceTimer::Switchover => return self.switched_over(),
+            ServiceTimer::Switchover => return self.complete_switchover(),
             _ if self.is_failover_blocked() => return self.wait_for_manager(),
             _ => self.cancel_failover(),
         }
@@ -94,20 +94,20 @@ impl Chunk<'_> {
     pub(super) fn lead(&mut self, node: u8) {
         self.cancel_failover();
         self.leader = Some(node);
-        self.wake(node);
+        self.activate(node);
         self.wait_for_failback();
         if self.undetected > 0 {
-            self.test_again();
+            self.resume_tests();
         }
     }
 
     /// Resumes standby tests, which are paused while there is no leader.
     #[cold]
-    fn test_again(&mut self) {
+    fn resume_tests(&mut self) {
         for node in 0..self.model.nodes {
             let index = usize::from(node);
             if self.nodes[index] == NodeState::Undetected && self.timers[index] == NEVER {
-                self.test_later(node);
+                self.schedule_test(node);
             }
         }
     }
@@ -122,16 +122,16 @@ impl Chunk<'_> {
     /// Schedules a failback if the preferred node is up but isn't the leader.
     #[inline(always)]
     fn wait_for_failback(&mut self) {
-        let Some(failback) = self.takeover.and_then(|failover| failover.failback.as_ref()) else { return };
-        let is_away = self.leader.is_some_and(|leader| leader != PREFERRED);
-        if is_away && self.running == ServiceTimer::Nothing && self.is_up(PREFERRED) {
+        let Some(failback) = self.failover.and_then(|failover| failover.failback.as_ref()) else { return };
+        let is_on_standby = self.leader.is_some_and(|leader| leader != PREFERRED);
+        if is_on_standby && self.running == ServiceTimer::Nothing && self.is_up(PREFERRED) {
             self.start(ServiceTimer::FailbackWait, &failback.wait);
         }
     }
 
     #[cold]
     fn hand_over(&mut self) {
-        let Some(failback) = self.takeover.and_then(|failover| failover.failback.as_ref()) else { return };
+        let Some(failback) = self.failover.and_then(|failover| failover.failback.as_ref()) else { return };
         self.handing_over = self.leader.take().unwrap_or(PREFERRED);
         self.start(ServiceTimer::Failback, &failback.takes);
     }
@@ -144,7 +144,7 @@ impl Chunk<'_> {
 
     /// Completes a switchover to another node, if one is still up.
     #[cold]
-    fn switched_over(&mut self) {
+    fn complete_switchover(&mut self) {
         let old = self.handing_over;
         let Some(node) = (0..self.model.nodes).find(|node| *node != old && self.is_up(*node)) else {
             return self.lead(old);
@@ -157,11 +157,11 @@ impl Chunk<'_> {
     #[inline(always)]
     pub(super) fn start(&mut self, running: ServiceTimer, distribution: &Distribution) {
         self.running = running;
-        let takes = self.rng.draw(distribution);
-        if takes == 0 {
+        let duration = self.rng.draw(distribution);
+        if duration == 0 {
             return self.complete_instant_failover();
         }
-        self.service_timer = self.now + takes;
+        self.service_timer = self.now + duration;
     }
 
     /// Completes an instantaneous failover, which causes no outage.

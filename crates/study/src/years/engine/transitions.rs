@@ -36,34 +36,36 @@ impl Chunk<'_> {
         match self.nodes[index] {
             NodeState::Up => {
                 let causes = self.model.other_causes.iter().map(|cause| rate(&cause.up));
-                let fails = rate(self.model.up_of(node)) + causes.sum::<f64>();
+                let failure_rate = rate(self.model.up_of(node)) + causes.sum::<f64>();
                 let stress = self.stress.get(usize::from(self.up)).copied().unwrap_or(1.0);
-                let asleep = self.awake & (1 << node) == 0;
-                (fails * stress * self.dormancy.filter(|_| asleep).unwrap_or(1.0), true)
+                let is_dormant = self.active & (1 << node) == 0;
+                (failure_rate * stress * self.dormancy.filter(|_| is_dormant).unwrap_or(1.0), true)
             }
-            NodeState::Undetected => (self.takeover.and_then(|it| it.unseen_until.as_ref()).map_or(0.0, rate), false),
+            NodeState::Undetected => {
+                (self.failover.and_then(|failover| failover.unseen_until.as_ref()).map_or(0.0, rate), false)
+            }
             _ => (rate(self.model.repair_of(node, self.failure_mode[index])), false),
         }
     }
 
     fn service_times(&self) -> Option<&Distribution> {
-        let FailoverConfig { automatic, by_hand, restart, failback, .. } = self.takeover?;
+        let FailoverConfig { automatic, by_hand, restart, failback, .. } = self.failover?;
         match self.running {
             ServiceTimer::Nothing => None,
             ServiceTimer::Automatic => Some(automatic),
             ServiceTimer::ByHand => Some(by_hand),
             ServiceTimer::Restart => restart.as_ref(),
-            ServiceTimer::FailbackWait => failback.as_ref().map(|it| &it.wait),
-            ServiceTimer::Failback => failback.as_ref().map(|it| &it.takes),
-            ServiceTimer::Switchover => self.model.maintenance.as_ref().map(|it| &it.switchover),
+            ServiceTimer::FailbackWait => failback.as_ref().map(|failback| &failback.wait),
+            ServiceTimer::Failback => failback.as_ref().map(|failback| &failback.takes),
+            ServiceTimer::Switchover => self.model.maintenance.as_ref().map(|maintenance| &maintenance.switchover),
         }
     }
 
     /// Runs `transition`, with failover success biased to one half if `biased`. Returns the likelihood ratio.
     pub(in crate::years) fn with_coverage_bias(&mut self, biased: bool, transition: impl FnOnce(&mut Self)) -> f64 {
-        let covered_ppm = self.takeover.map_or(1_000_000, |failover| failover.covered_ppm);
-        let is_open = biased && (1..1_000_000).contains(&covered_ppm);
-        self.coverage_draw = if is_open { CoverageDraw::Biased } else { CoverageDraw::Unbiased };
+        let covered_ppm = self.failover.map_or(1_000_000, |failover| failover.covered_ppm);
+        let is_biased = biased && (1..1_000_000).contains(&covered_ppm);
+        self.coverage_draw = if is_biased { CoverageDraw::Biased } else { CoverageDraw::Unbiased };
         transition(self);
         likelihood_ratio(std::mem::replace(&mut self.coverage_draw, CoverageDraw::Unbiased), covered_ppm)
     }

@@ -39,7 +39,7 @@ pub fn attribution(lab: &Lab, model: Option<&str>, source: &DiagramSource, repor
         return html! {};
     }
     let mut largest: Vec<&Row> = rows.iter().collect();
-    sort::by(&mut largest, |one, other| other.1.total_cmp(&one.1));
+    sort::by(&mut largest, |a, b| b.1.total_cmp(&a.1));
     largest.truncate(MAX_BARS);
     // Simulated shares are only accurate to two significant digits.
     let rounded = |share: f64| calculator::share(lang, share, 2);
@@ -51,7 +51,7 @@ pub fn attribution(lab: &Lab, model: Option<&str>, source: &DiagramSource, repor
         |(name, simulated, exact): &&Row| (name.clone(), i18n::beside(lang, &rounded(*simulated), &percent(*exact)));
     let texts: Vec<_> = largest.iter().map(label).collect();
     let headers = [lang.numbers().b_block.into(), share_header(lab, t.seen), share_header(lab, t.exact)];
-    let all: Vec<_> = rows
+    let table_rows: Vec<_> = rows
         .iter()
         .map(|(name, simulated, exact)| {
             vec![name.clone().into(), Cell::new(rounded(*simulated), simulated), Cell::new(percent(*exact), exact)]
@@ -62,7 +62,7 @@ pub fn attribution(lab: &Lab, model: Option<&str>, source: &DiagramSource, repor
             <h3>{ t.blame }</h3>
             <p class="fine">{ terms(lab, t.blame_explain) }</p>
             { bar_chart(t.blame.into(), frame.width, &shapes, &texts) }
-            { table(lab, model, "year-blocks", &headers, &all) }
+            { table(lab, model, "year-blocks", &headers, &table_rows) }
         </div>
     }
 }

@@ -1,4 +1,4 @@
-//! The results of a study of years: simulated and exact metrics, the causes of downtime, its distribution over the years, and the
+//! The results of a long-term study: simulated and exact metrics, the causes of downtime, its distribution over the years, and the
 //! convergence of the confidence interval.
 
 use ha_lab_study::projection::NEVER;
@@ -113,35 +113,41 @@ fn metrics(lab: &Lab, results: &StudyResults, report: &StudyReport) -> Html {
 fn distribution(lab: &Lab, model: Option<&str>, results: &StudyResults, report: &StudyReport) -> Html {
     let (lang, t) = (lab.lang, lab.lang.years());
     let tally = &results.tally;
-    let all = tally.years.max(1) as f64;
-    let without = tally.years_without_downtime() as f64 / all;
+    let total_years = tally.years.max(1) as f64;
+    let zero_share = tally.years_without_downtime() as f64 / total_years;
     let bins = [8, 4, 2, 1].map(|per_doubling| merge_outliers(&tally.years_by_downtime(per_doubling)));
     let bins = bins.iter().find(|bins| bins.len() <= MAX_COLUMNS).unwrap_or(&bins[3]);
-    let shares: Vec<_> =
-        bins.iter().map(|(from, to, years)| (*from as f64 / 1e6, *to as f64 / 1e6, *years as f64 / all)).collect();
+    let shares: Vec<_> = bins
+        .iter()
+        .map(|(from, to, years)| (*from as f64 / 1e6, *to as f64 / 1e6, *years as f64 / total_years))
+        .collect();
     let frame = Frame::of(lab);
     let (width, height) = (frame.width, frame.height);
     let ((left, right), (top, bottom)) = (frame.x_range(), frame.y_range());
-    let max_share = shares.iter().map(|class| class.2).fold(without, f64::max);
+    let max_share = shares.iter().map(|bin| bin.2).fold(zero_share, f64::max);
     let y = Scale::new(Kind::Linear, 0.0, max_share * 1.08, (bottom, top));
-    let from = if without > 0.0 { left + ZERO_COLUMN_WIDTH } else { left };
-    let (first, last) = (shares.first().map_or(1.0, |class| class.0), shares.last().map_or(10.0, |class| class.1));
+    let from = if zero_share > 0.0 { left + ZERO_COLUMN_WIDTH } else { left };
+    let (first, last) = (shares.first().map_or(1.0, |bin| bin.0), shares.last().map_or(10.0, |bin| bin.1));
     let x = Scale::new(Kind::Log, first, last, (from, right));
     let shapes = columns(&shares, &x, &y);
-    let none =
-        Column { x: left + 6.0, width: ZERO_COLUMN_WIDTH - 18.0, y: y.at(without), height: bottom - y.at(without) };
+    let zero_column = Column {
+        x: left + 6.0,
+        width: ZERO_COLUMN_WIDTH - 18.0,
+        y: y.at(zero_share),
+        height: bottom - y.at(zero_share),
+    };
     let mean_s = report.mean_s();
     let percent = |share: f64| calculator::share(lang, share, 3);
     let headers = [time_header(lab, t.from), time_header(lab, t.to), t.years.into(), share_header(lab, t.years_share)];
     let row = |times: [Cell; 2], years: u64| {
-        let share = years as f64 / all;
+        let share = years as f64 / total_years;
         times
             .into_iter()
             .chain([Cell::new(count(years), &years), Cell::new(percent(share), &share)])
             .collect::<Vec<_>>()
     };
-    let nothing = || Cell::new(t.without, &0);
-    let rows: Vec<_> = std::iter::once(row([nothing(), nothing()], tally.years_without_downtime()))
+    let no_downtime = || Cell::new(t.without, &0);
+    let rows: Vec<_> = std::iter::once(row([no_downtime(), no_downtime()], tally.years_without_downtime()))
         .chain(bins.iter().map(|(from, to, years)| {
             let seconds = |us: &u64| *us as f64 / 1e6;
             row([from, to].map(|us| Cell::new(calculator::time(lang, seconds(us)), &seconds(us))), *years)
@@ -153,7 +159,7 @@ fn distribution(lab: &Lab, model: Option<&str>, results: &StudyResults, report: 
                 width={tenths(column.width).to_string()} height={tenths(column.height).to_string()} />
         }
     };
-    let middle = f64::midpoint(none.x, none.x + none.width);
+    let middle = f64::midpoint(zero_column.x, zero_column.x + zero_column.width);
     html! {
         <>
             <h3>{ t.distribution }</h3>
@@ -177,11 +183,11 @@ fn distribution(lab: &Lab, model: Option<&str>, results: &StudyResults, report: 
                         </>
                     }
                 }) }
-                if without > 0.0 {
-                    { column(&none, "column y-none") }
+                if zero_share > 0.0 {
+                    { column(&zero_column, "column y-none") }
                     <text class="tick middle" x={middle.to_string()} y={(bottom + 14.0).to_string()}>{ t.without }</text>
                 }
-                { for shapes.iter().map(|one| column(one, "column")) }
+                { for shapes.iter().map(|shape| column(shape, "column")) }
                 if mean_s > first && mean_s < last {
                     <line class="y-mean" x1={tenths(x.at(mean_s)).to_string()} x2={tenths(x.at(mean_s)).to_string()}
                         y1={top.to_string()} y2={bottom.to_string()} />
@@ -260,8 +266,8 @@ fn convergence_chart(lab: &Lab, model: Option<&str>, results: &StudyResults, rep
     let y_ticks = y.ticks(4);
     let mut x_ticks = x.ticks(if lab.env.narrow { 3 } else { 5 });
     x_ticks.retain(|tick| *tick > 0.0);
-    let at = |of: fn(&Checkpoint) -> f64| -> Vec<(f64, f64)> {
-        convergence.iter().map(|checkpoint| (x.at(checkpoint.years as f64), y.at(of(checkpoint)))).collect()
+    let at = |value: fn(&Checkpoint) -> f64| -> Vec<(f64, f64)> {
+        convergence.iter().map(|checkpoint| (x.at(checkpoint.years as f64), y.at(value(checkpoint)))).collect()
     };
     let headers =
         [t.simulated_years.into(), share_header(lab, t.seen), share_header(lab, t.lower), share_header(lab, t.upper)];
@@ -316,7 +322,7 @@ fn causes(lab: &Lab, model: Option<&str>, results: &StudyResults, report: &Study
     // In a model without manual failover, these outages last until the repair.
     let waits_for_repair = match &results.subject {
         Subject::SystemModel(system) => {
-            matches!(&system.serving, Serving::Leader(takeover) if takeover.by_hand == NEVER)
+            matches!(&system.serving, Serving::Leader(failover) if failover.by_hand == NEVER)
         }
         Subject::Diagram(..) => false,
     };
@@ -336,8 +342,8 @@ fn causes(lab: &Lab, model: Option<&str>, results: &StudyResults, report: &Study
         Cause::Manager => t.manager,
     };
     let frame = Frame::of(lab);
-    let downs: Vec<_> = shares.iter().map(|(_, share)| *share).collect();
-    let shapes = bars(&downs, frame.width, BAR_ROW);
+    let fractions: Vec<_> = shares.iter().map(|(_, share)| *share).collect();
+    let shapes = bars(&fractions, frame.width, BAR_ROW);
     let per_year = |share: f64| calculator::time(lang, share * report.estimate().unavailability * year_s());
     let percent = |share: f64| calculator::share(lang, share, 3);
     let texts: Vec<_> = shares

@@ -1,4 +1,4 @@
-//! The subject of a study of years, and its results so far.
+//! The subject of a long-term study, and its results so far.
 
 use ha_lab_study::years::{
     Cause, Diagram, DiagramReport, DiagramStudy, DiagramTally, Estimate, ExactResults, History, RareTally, Report,
@@ -26,21 +26,21 @@ pub enum Subject {
     Diagram(Diagram, ExactResults, DiagramSource),
 }
 
-/// What a diagram was built from, which provides the names of its blocks.
+/// The source of a diagram. It provides the names of the blocks.
 #[derive(Clone, Debug, PartialEq)]
 pub enum DiagramSource {
-    /// An architecture in series with a common cause, with the exact shares of the downtime of the nodes and of that cause.
+    /// An architecture with common-cause failures. Holds two exact shares of the downtime: node failures, then the common cause.
     Architecture(f64, f64),
     /// A diagram from the editor, and its exact answer.
     Editor(Box<Block>, Box<Answer>),
 }
 
 impl Subject {
-    /// Whether both give the same results. The names of blocks don't matter.
+    /// Whether two subjects give the same simulation results. The names of blocks don't matter.
     pub fn has_same_model(&self, other: &Self) -> bool {
         match (self, other) {
-            (Self::SystemModel(one), Self::SystemModel(other)) => one == other,
-            (Self::Diagram(one, ..), Self::Diagram(other, ..)) => one == other,
+            (Self::SystemModel(a), Self::SystemModel(b)) => a == b,
+            (Self::Diagram(a, ..), Self::Diagram(b, ..)) => a == b,
             _ => false,
         }
     }
@@ -48,7 +48,7 @@ impl Subject {
     /// Returns the task that simulates this subject.
     pub fn task(&self, seed: u64, years: u64) -> Task {
         match self {
-            Self::SystemModel(plant) => Task::Years { plant: plant.clone(), seed, years },
+            Self::SystemModel(model) => Task::Years { plant: model.clone(), seed, years },
             Self::Diagram(diagram, ..) => Task::Diagram { diagram: Box::new(diagram.clone()), seed, years },
         }
     }
@@ -82,8 +82,8 @@ impl StudyResults {
     pub fn report(&self) -> Option<StudyReport<'_>> {
         let (seed, years) = (self.seed, self.years);
         Some(match &self.subject {
-            Subject::SystemModel(plant) => {
-                let study = Study { plant, seed, years };
+            Subject::SystemModel(model) => {
+                let study = Study { plant: model, seed, years };
                 let report = Report::of(study, self.tally.clone())?.with_rare(self.rare.clone());
                 StudyReport::SystemModel(Box::new(Report { history: self.history.clone(), ..report }))
             }
@@ -96,13 +96,13 @@ impl StudyResults {
 
     /// Ends the study, and reconstructs the history of the longest outage.
     pub fn finish(&mut self) {
-        // A diagram's history would span many system models, and nothing displays it.
-        let Subject::SystemModel(plant) = &self.subject else { return };
-        let study = Study { plant, seed: self.seed, years: self.years };
+        // Diagrams are skipped, because the page doesn't display an outage history for them.
+        let Subject::SystemModel(model) = &self.subject else { return };
+        let study = Study { plant: model, seed: self.seed, years: self.years };
         self.history = self.tally.longest.and_then(|longest| study.history(longest).ok());
     }
 
-    /// Updates the results from those that the scheduler has merged so far.
+    /// Copies the scheduler's merged results, and adds a checkpoint if more years have finished.
     pub fn update(&mut self, merged: &MergedResults) {
         let tally = match merged {
             MergedResults::Years(tally, rare) => {
