@@ -215,7 +215,7 @@ fn mismatched_shards_are_rejected() {
     assert!(years.contains("tally.years: found 9999; expected 10000"), "{years}");
     let outages = content.lines().find(|line| line.contains("\"outages\"")).unwrap();
     let counts = edited("e-counts.json", outages, "\"outages\": 18446744073709551615,");
-    assert!(counts.contains("tally: found counts that so many years cannot"), "{counts}");
+    assert!(counts.contains("tally: found counts that are impossible"), "{counts}");
     // The longest outage is replayed from its chunk, so that chunk must belong to the shard.
     let length = content.lines().find(|line| line.contains("\"length_us\"")).unwrap();
     for (name, from, to) in [
@@ -223,7 +223,7 @@ fn mismatched_shards_are_rejected() {
         ("e-chunk.json", "\"chunk\": 1,", "\"chunk\": 2,"),
     ] {
         let longest = edited(name, from, to);
-        assert!(longest.contains("tally: found counts that so many years cannot"), "{longest}");
+        assert!(longest.contains("tally: found counts that are impossible"), "{longest}");
     }
     let digest = edited("e-plant.json", "\"mean_us\": 30000000", "\"mean_us\": 30000001");
     assert!(digest.contains("plant_digest: found "), "{digest}");

@@ -163,7 +163,7 @@ impl ShardResult {
         if !part.tally.is_plausible() || part.tally.longest.is_some_and(|longest| !is_ours(longest.chunk)) {
             return differs(
                 "tally",
-                &"counts that so many years cannot have come to",
+                &"counts that are impossible for this number of years",
                 &"what 'halab years' has written",
             );
         }

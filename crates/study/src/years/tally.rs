@@ -257,7 +257,7 @@ impl Tally {
         if tally.years_in_buckets() == Some(tally.years) && tally.is_plausible() {
             return Ok(tally);
         }
-        let expected = Expected::Other("sums that so many years can have come to".to_owned());
+        let expected = Expected::Other("sums that are possible for this number of years".to_owned());
         Err(Mismatch::at(Path::of("years"), Actual::literal(tally.years), expected).into())
     }
 

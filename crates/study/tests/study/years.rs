@@ -347,7 +347,7 @@ fn a_tally_survives_a_json_round_trip() {
     assert!(text.len() < 4_000 && !text.contains('.'), "{text}");
     assert_eq!(Tally::read(&text).unwrap(), tally);
     let refused = |from: &str, to: &str| Tally::read(&text.replacen(from, to, 1)).unwrap_err().to_string();
-    assert!(refused("\"years\":1000", "\"years\":999").contains("years: found 999; expected sums that so many"));
+    assert!(refused("\"years\":1000", "\"years\":999").contains("years: found 999; expected sums that are"));
     assert!(refused("\"outages\"", "\"outrages\"").contains("outrages: found"));
     assert_eq!(study.report([]), None, "no tallies give no report");
     assert!(study.report([&tally]).unwrap().interval().is_some());
