@@ -29,19 +29,24 @@ fn failover() -> FailoverConfig {
 /// Asserts that the simulation is within 4.5 standard errors of the exact unavailability and, if given, outages per
 /// year.
 #[track_caller]
-fn agrees(plant: &SystemModel, unavailability: f64, outages_per_year: Option<f64>) {
+fn assert_agrees(model: &SystemModel, unavailability: f64, outages_per_year: Option<f64>) {
     const SEED: u64 = 4;
-    let study = Study { plant, seed: SEED, years: 20_000 };
+    let study = Study { plant: model, seed: SEED, years: 20_000 };
     let report = Report::of(study, study.run(2).unwrap()).unwrap();
-    let Estimate { unavailability: seen, standard_error, outages_per_year: outages, outages_error, .. } =
+    let Estimate { unavailability: observed, standard_error, outages_per_year: outages, outages_error, .. } =
         report.estimate;
-    let off = (seen - unavailability) / standard_error.unwrap();
-    println!("seed {SEED}: {seen} seen, {unavailability} exactly, {off:.2} errors off; {outages} outages a year");
-    assert!(off.abs() < 4.5, "seed {SEED}: {seen} is {off:.1} errors off {unavailability}");
-    assert!(standard_error.unwrap() < 0.02 * seen, "seed {SEED}: the standard error is too large: {standard_error:?}");
+    let z_score = (observed - unavailability) / standard_error.unwrap();
+    println!(
+        "seed {SEED}: {observed} observed, {unavailability} exact, {z_score:.2} standard errors off; {outages} outages a year"
+    );
+    assert!(z_score.abs() < 4.5, "seed {SEED}: {observed} is {z_score:.1} standard errors off {unavailability}");
+    assert!(
+        standard_error.unwrap() < 0.02 * observed,
+        "seed {SEED}: the standard error is too large: {standard_error:?}"
+    );
     if let Some(exact) = outages_per_year {
-        let off = (outages - exact) / outages_error.unwrap();
-        assert!(off.abs() < 4.5, "seed {SEED}: {outages} outages are {off:.1} errors off {exact}");
+        let z_score = (outages - exact) / outages_error.unwrap();
+        assert!(z_score.abs() < 4.5, "seed {SEED}: {outages} outages are {z_score:.1} standard errors off {exact}");
     }
 }
 
@@ -49,9 +54,8 @@ fn agrees(plant: &SystemModel, unavailability: f64, outages_per_year: Option<f64
 #[test]
 fn stale_copies_wait_for_an_up_to_date_one() {
     for count in [2, 3, 4] {
-        let takeover =
-            FailoverConfig { restart: Some(hours(0.5)), repaired_serves: false, in_sync: true, ..failover() };
-        let plant = nodes(count, 1, Serving::Leader(takeover.clone()));
+        let config = FailoverConfig { restart: Some(hours(0.5)), repaired_serves: false, in_sync: true, ..failover() };
+        let model = nodes(count, 1, Serving::Leader(config.clone()));
         let chain = Succession {
             nodes: count.into(),
             choose: 1,
@@ -66,14 +70,14 @@ fn stale_copies_wait_for_an_up_to_date_one() {
             rejoin_seconds: 0.0,
             stall: None,
         };
-        let exactly = |chain: &Succession| SteadyState::of(&chain.chain()).availability().down;
-        agrees(&plant, exactly(&chain), None);
+        let unavailability = |chain: &Succession| SteadyState::of(&chain.chain()).availability().down;
+        assert_agrees(&model, unavailability(&chain), None);
         assert!(
-            exactly(&chain) > 1.02 * exactly(&Succession { in_sync: false, ..chain }),
-            "{count}: it makes a difference"
+            unavailability(&chain) > 1.02 * unavailability(&Succession { in_sync: false, ..chain }),
+            "{count}: waiting for an in-sync copy adds downtime"
         );
-        assert_eq!(model_of(&plant), None);
-        let unseen = FailoverConfig { unseen_until: Some(hours(1.0)), ..takeover };
+        assert_eq!(model_of(&model), None);
+        let unseen = FailoverConfig { unseen_until: Some(hours(1.0)), ..config };
         assert_eq!(nodes(count, 1, Serving::Leader(unseen)).check(), Err(ModelError::InSync));
     }
 }
@@ -88,20 +92,20 @@ enum NodeState {
 
 /// The progress of rolling maintenance.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-enum Turn {
-    Nobody,
-    Waits(usize),
-    HandsOver(usize),
-    Runs(usize),
+enum MaintenanceState {
+    Idle,
+    Waiting(usize),
+    HandingOver(usize),
+    Running(usize),
 }
 
 /// A state of the chain.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 struct State {
     nodes: Vec<NodeState>,
-    dark: Vec<bool>,
+    zone_down: Vec<bool>,
     leader: Option<usize>,
-    turn: Turn,
+    maintenance: MaintenanceState,
 }
 
 /// The transition rates, per hour.
@@ -114,18 +118,19 @@ struct Rules {
     zones: Vec<(Vec<usize>, f64, f64)>,
     /// The rates at which a maintenance window starts, a node's maintenance ends, and a switchover ends.
     maintenance: Option<(f64, f64, f64)>,
-    takeover: f64,
+    failover_rate: f64,
 }
 
 impl Rules {
     fn new(count: usize) -> Self {
         let (fails, repaired) = (vec![0.01; count], vec![0.1; count]);
-        Self { fails, repaired, dormancy: 1.0, zones: Vec::new(), maintenance: None, takeover: 2.0 }
+        Self { fails, repaired, dormancy: 1.0, zones: Vec::new(), maintenance: None, failover_rate: 2.0 }
     }
 
     fn serves(&self, state: &State, node: usize) -> bool {
-        let dark = self.zones.iter().zip(&state.dark).any(|((nodes, ..), dark)| *dark && nodes.contains(&node));
-        state.nodes[node] == NodeState::Up && !dark
+        let zone_down =
+            self.zones.iter().zip(&state.zone_down).any(|((nodes, ..), zone_down)| *zone_down && nodes.contains(&node));
+        state.nodes[node] == NodeState::Up && !zone_down
     }
 
     fn up(&self, state: &State) -> Vec<usize> {
@@ -134,89 +139,98 @@ impl Rules {
 
     /// Applies the immediate consequences of a change, to the leader and to maintenance.
     fn settled(&self, before: &State, mut state: State) -> State {
-        let (was, up) = (self.up(before), self.up(&state));
-        let handing_over = matches!(state.turn, Turn::HandsOver(_));
+        let (up_before, up) = (self.up(before), self.up(&state));
+        let handing_over = matches!(state.maintenance, MaintenanceState::HandingOver(_));
         if state.leader.is_some_and(|leader| !up.contains(&leader)) {
             state.leader = None;
         }
         // A node that returns while there is no leader takes over, unless other nodes can finish a running switchover.
-        let back = up.iter().find(|node| !was.contains(node));
+        let returned = up.iter().find(|node| !up_before.contains(node));
         if state.leader.is_none()
-            && let Some(back) = back
-            && (!handing_over || was.is_empty())
+            && let Some(returned) = returned
+            && (!handing_over || up_before.is_empty())
         {
-            state.leader = Some(*back);
+            state.leader = Some(*returned);
         }
-        if let Turn::HandsOver(node) = state.turn
+        if let MaintenanceState::HandingOver(node) = state.maintenance
             && (state.leader.is_some() || up.is_empty())
         {
-            state.turn = Turn::Waits(node);
+            state.maintenance = MaintenanceState::Waiting(node);
         }
-        if let Turn::Waits(node) = state.turn
+        if let MaintenanceState::Waiting(node) = state.maintenance
             && up.len() == state.nodes.len()
             && let Some(leader) = state.leader
         {
             if leader == node {
                 state.leader = None;
-                state.turn = Turn::HandsOver(node);
+                state.maintenance = MaintenanceState::HandingOver(node);
             } else {
                 state.nodes[node] = NodeState::Maintained;
-                state.turn = Turn::Runs(node);
+                state.maintenance = MaintenanceState::Running(node);
             }
         }
         state
     }
 
-    fn moves(&self, state: &State) -> Vec<(State, f64)> {
-        let mut moves = Vec::new();
+    fn transitions(&self, state: &State) -> Vec<(State, f64)> {
+        let mut transitions = Vec::new();
         let mut change = |rate: f64, act: &dyn Fn(&mut State)| {
             let mut next = state.clone();
             act(&mut next);
-            moves.push((self.settled(state, next), rate));
+            transitions.push((self.settled(state, next), rate));
         };
         for node in 0..state.nodes.len() {
-            let handing_over = state.turn == Turn::HandsOver(node) && state.leader.is_none();
-            let pace = if state.leader == Some(node) || handing_over { 1.0 } else { self.dormancy };
+            let handing_over = state.maintenance == MaintenanceState::HandingOver(node) && state.leader.is_none();
+            let rate_factor = if state.leader == Some(node) || handing_over { 1.0 } else { self.dormancy };
             match state.nodes[node] {
-                NodeState::Up => change(self.fails[node] * pace, &|next| next.nodes[node] = NodeState::Down),
+                NodeState::Up => change(self.fails[node] * rate_factor, &|next| next.nodes[node] = NodeState::Down),
                 NodeState::Down => change(self.repaired[node], &|next| next.nodes[node] = NodeState::Up),
                 NodeState::Maintained => {}
             }
         }
-        for (zone, (_, fails, back)) in self.zones.iter().enumerate() {
-            change(if state.dark[zone] { *back } else { *fails }, &|next| next.dark[zone] = !next.dark[zone]);
+        for (zone, (_, fails, repair_rate)) in self.zones.iter().enumerate() {
+            change(if state.zone_down[zone] { *repair_rate } else { *fails }, &|next| {
+                next.zone_down[zone] = !next.zone_down[zone];
+            });
         }
         let up = self.up(state);
         if let Some((every, takes, switchover)) = self.maintenance {
-            match state.turn {
-                Turn::Nobody => change(every, &|next| next.turn = Turn::Waits(0)),
-                Turn::Runs(node) => change(takes, &|next| {
+            match state.maintenance {
+                MaintenanceState::Idle => change(every, &|next| next.maintenance = MaintenanceState::Waiting(0)),
+                MaintenanceState::Running(node) => change(takes, &|next| {
                     next.nodes[node] = NodeState::Up;
                     let last = node + 1 == next.nodes.len();
-                    next.turn = if last { Turn::Nobody } else { Turn::Waits(node + 1) };
+                    next.maintenance = if last { MaintenanceState::Idle } else { MaintenanceState::Waiting(node + 1) };
                 }),
-                Turn::HandsOver(node) => {
-                    change(switchover, &|next| next.leader = up.iter().copied().find(|it| *it != node).or(Some(node)));
+                MaintenanceState::HandingOver(node) => {
+                    change(switchover, &|next| {
+                        next.leader = up.iter().copied().find(|other| *other != node).or(Some(node));
+                    });
                 }
-                Turn::Waits(_) => {}
+                MaintenanceState::Waiting(_) => {}
             }
         }
-        if state.leader.is_none() && !up.is_empty() && !matches!(state.turn, Turn::HandsOver(_)) {
-            change(self.takeover, &|next| next.leader = up.first().copied());
+        if state.leader.is_none() && !up.is_empty() && !matches!(state.maintenance, MaintenanceState::HandingOver(_)) {
+            change(self.failover_rate, &|next| next.leader = up.first().copied());
         }
-        moves
+        transitions
     }
 
     /// Returns the exact unavailability and outages per year.
     fn exact(&self) -> (f64, f64) {
         let count = self.fails.len();
         let zones = vec![false; self.zones.len()];
-        let first = State { nodes: vec![NodeState::Up; count], dark: zones, leader: Some(0), turn: Turn::Nobody };
+        let first = State {
+            nodes: vec![NodeState::Up; count],
+            zone_down: zones,
+            leader: Some(0),
+            maintenance: MaintenanceState::Idle,
+        };
         let (mut known, mut states) = (BTreeMap::from([(first.clone(), 0)]), vec![first]);
         let mut arcs = Vec::new();
         let mut at = 0;
         while at < states.len() {
-            for (next, rate) in self.moves(&states[at].clone()) {
+            for (next, rate) in self.transitions(&states[at].clone()) {
                 let to = *known.entry(next.clone()).or_insert_with(|| {
                     states.push(next);
                     states.len() - 1
@@ -243,15 +257,15 @@ fn a_zone_takes_its_nodes_with_it() {
     let zone = |nodes: &[u8]| Zone { nodes: nodes.to_vec(), up: hours(1_000.0), repair: hours(5.0) };
     let (node, zone_up) = (100.0 / 110.0, 1_000.0 / 1_005.0);
     let both = SystemModel { zones: vec![zone(&[0, 1])], ..nodes(2, 1, Serving::Everybody) };
-    agrees(&both, 1.0 - zone_up * (1.0 - (1.0 - node) * (1.0 - node)), None);
+    assert_agrees(&both, 1.0 - zone_up * (1.0 - (1.0 - node) * (1.0 - node)), None);
     let apart = SystemModel { zones: vec![zone(&[0]), zone(&[1])], ..both.clone() };
-    agrees(&apart, (1.0 - node * zone_up) * (1.0 - node * zone_up), None);
+    assert_agrees(&apart, (1.0 - node * zone_up) * (1.0 - node * zone_up), None);
     // A rack in a zone: two of three are needed, and one zone has two.
     let uneven = SystemModel { zones: vec![zone(&[0, 1]), zone(&[2]), zone(&[0])], ..nodes(3, 2, Serving::Everybody) };
     let (with, without) = (node, node * zone_up);
     let two_of = |a: f64, b: f64, c: f64| a * b + a * c + b * c - 2.0 * a * b * c;
     // Without the zone of nodes 0 and 1, there are never two nodes.
-    agrees(&uneven, 1.0 - zone_up * two_of(node * zone_up, with, without), None);
+    assert_agrees(&uneven, 1.0 - zone_up * two_of(node * zone_up, with, without), None);
     let causes = Study { plant: &uneven, seed: 1, years: 100 }.run(1).unwrap();
     assert!(causes.down_us.iter().filter(|us| **us > 0).count() == 2, "zones and too few: {:?}", causes.down_us);
 }
@@ -260,11 +274,11 @@ fn a_zone_takes_its_nodes_with_it() {
 #[test]
 fn a_leader_is_lost_with_its_zone() {
     let zone = |nodes: &[u8]| Zone { nodes: nodes.to_vec(), up: hours(500.0), repair: hours(4.0) };
-    let plant = nodes(3, 1, Serving::Leader(failover()));
-    let plant = SystemModel { zones: vec![zone(&[0, 1]), zone(&[2])], ..plant };
+    let model = nodes(3, 1, Serving::Leader(failover()));
+    let model = SystemModel { zones: vec![zone(&[0, 1]), zone(&[2])], ..model };
     let zones = vec![(vec![0, 1], 0.002, 0.25), (vec![2], 0.002, 0.25)];
     let (down, outages) = Rules { zones, ..Rules::new(3) }.exact();
-    agrees(&plant, down, Some(outages));
+    assert_agrees(&model, down, Some(outages));
 }
 
 /// Each node has its own zone.
@@ -272,21 +286,21 @@ fn a_leader_is_lost_with_its_zone() {
 fn a_warm_standby_fails_less_often_until_it_leads() {
     let zone = |node: u8| Zone { nodes: vec![node], up: hours(300.0), repair: hours(6.0) };
     let warm = FailoverConfig { dormancy_factor: 0.25, ..failover() };
-    let plant = SystemModel { zones: vec![zone(0), zone(1)], ..nodes(2, 1, Serving::Leader(warm)) };
+    let model = SystemModel { zones: vec![zone(0), zone(1)], ..nodes(2, 1, Serving::Leader(warm)) };
     let zones = vec![(vec![0], 1.0 / 300.0, 1.0 / 6.0), (vec![1], 1.0 / 300.0, 1.0 / 6.0)];
     let (down, outages) = Rules { zones, dormancy: 0.25, ..Rules::new(2) }.exact();
-    agrees(&plant, down, Some(outages));
+    assert_agrees(&model, down, Some(outages));
 }
 
 /// One reliable node and one unreliable one. The leader depends on which failed last.
 #[test]
 fn nodes_may_differ() {
     let poor = NodeDistributions { up: Some(hours(20.0)), repair: Some(hours(2.0)) };
-    let plant =
+    let model =
         SystemModel { each: vec![NodeDistributions::default(), poor], ..nodes(2, 1, Serving::Leader(failover())) };
     let rules = Rules { fails: vec![0.01, 0.05], repaired: vec![0.1, 0.5], ..Rules::new(2) };
     let (down, outages) = rules.exact();
-    agrees(&plant, down, Some(outages));
+    assert_agrees(&model, down, Some(outages));
 }
 
 /// Nodes are maintained one at a time, while all are up. The leader hands over first, and that downtime has its own
@@ -297,21 +311,21 @@ fn rolling_maintenance_costs_switchovers() {
     for count in [2, 3] {
         for dormancy_factor in [1.0, 0.5] {
             let warm = FailoverConfig { dormancy_factor, ..failover() };
-            let plant = nodes(count, 1, Serving::Leader(warm));
-            let plant = SystemModel { maintenance: Some(maintenance.clone()), ..plant };
+            let model = nodes(count, 1, Serving::Leader(warm));
+            let model = SystemModel { maintenance: Some(maintenance.clone()), ..model };
             let rules = Rules::new(count.into());
             let rules = Rules { maintenance: Some((0.02, 0.5, 4.0)), dormancy: dormancy_factor, ..rules };
             let (down, outages) = rules.exact();
-            agrees(&plant, down, Some(outages));
+            assert_agrees(&model, down, Some(outages));
         }
     }
     // All nodes are needed, so each node's maintenance is a planned outage.
-    let calm = SystemModel { up: hours(1e6), maintenance: Some(maintenance), ..nodes(2, 2, Serving::Everybody) };
-    let study = Study { plant: &calm, seed: 1, years: 1_000 };
+    let reliable = SystemModel { up: hours(1e6), maintenance: Some(maintenance), ..nodes(2, 2, Serving::Everybody) };
+    let study = Study { plant: &reliable, seed: 1, years: 1_000 };
     let causes = Report::of(study, study.run(1).unwrap()).unwrap().causes();
     assert!(causes.iter().any(|(cause, share)| cause.name() == "maintenance" && *share > 0.99), "{causes:?}");
-    // 50 hours, then two turns of two hours.
-    agrees(&SystemModel { up: hours(8e7), ..calm }, 4.0 / 54.0, None);
+    // 50 hours, then two hours for each of two nodes.
+    assert_agrees(&SystemModel { up: hours(8e7), ..reliable }, 4.0 / 54.0, None);
 }
 
 /// Maintenance starts regardless of failures. Repairs continue meanwhile, and a repaired node waits for the window to
@@ -319,7 +333,7 @@ fn rolling_maintenance_costs_switchovers() {
 #[test]
 fn maintenance_of_all_at_once_is_an_outage() {
     let maintenance = Maintenance { every: hours(40.0), takes: hours(3.0), at_once: true, switchover: hours(1.0) };
-    let plant = SystemModel { maintenance: Some(maintenance), ..nodes(1, 1, Serving::Everybody) };
+    let model = SystemModel { maintenance: Some(maintenance), ..nodes(1, 1, Serving::Everybody) };
     let mut chain = Chain::new();
     let [up, repair] = [chain.up("up"), chain.down("repair")];
     let [window, both] = [chain.down("window"), chain.down("repair in a window")];
@@ -331,31 +345,31 @@ fn maintenance_of_all_at_once_is_an_outage() {
         chain.arc(during, before, 1.0 / 3.0);
     }
     let steady = SteadyState::of(&chain);
-    agrees(&plant, steady.availability().down, Some(steady.outages_per_hour() * 8_760.0));
+    assert_agrees(&model, steady.availability().down, Some(steady.outages_per_hour() * 8_760.0));
     // A leader changes nothing: the service returns with its only node.
-    let led = SystemModel { serving: Serving::Leader(failover()), ..plant };
-    agrees(&led, steady.availability().down, Some(steady.outages_per_hour() * 8_760.0));
+    let with_leader = SystemModel { serving: Serving::Leader(failover()), ..model };
+    assert_agrees(&with_leader, steady.availability().down, Some(steady.outages_per_hour() * 8_760.0));
 }
 
 /// A disk fails often and is replaced quickly. A board fails rarely and is replaced slowly.
 #[test]
-fn a_node_fails_of_whichever_cause_comes_first() {
+fn a_node_fails_from_the_earliest_cause() {
     let board = Failure { up: hours(400.0), repair: hours(50.0) };
-    let plant = SystemModel { other_causes: vec![board], ..nodes(1, 1, Serving::Everybody) };
+    let model = SystemModel { other_causes: vec![board], ..nodes(1, 1, Serving::Everybody) };
     let (fails, down) = (0.01 + 0.0025, 0.01 * 10.0 + 0.0025 * 50.0);
-    agrees(&plant, down / (1.0 + down), Some(8_760.0 * fails / (1.0 + down)));
+    assert_agrees(&model, down / (1.0 + down), Some(8_760.0 * fails / (1.0 + down)));
 }
 
 /// Returns a request's system model, with its exact unavailability and outages per year.
-fn exactly(params: &serde_json::Value, family: &str) -> (SystemModel, f64, f64) {
-    let request = Request::read(&json!({"family": family, "params": params})).expect("a good question");
+fn solve(params: &serde_json::Value, family: &str) -> (SystemModel, f64, f64) {
+    let request = Request::read(&json!({"family": family, "params": params})).expect("a valid request");
     let outputs = request.answer().expect("an answer");
     let number = |name| match outputs.get(name) {
         Some(Value::Number(number)) => *number,
         _ => panic!("{params}: no {name}"),
     };
-    let plant = system_model_of(&request.model).expect("a plant");
-    (plant, number("unavailability"), number("outages_per_year_365d"))
+    let model = system_model_of(&request.model).expect("a system model");
+    (model, number("unavailability"), number("outages_per_year_365d"))
 }
 
 /// From seven to thirteen nines, plain sampling sees no relevant outage. The intervals of importance sampling must
@@ -365,7 +379,7 @@ fn importance_sampling_estimates_rare_outages() {
     const SEEDS: u64 = 1_000;
     let node = |n: u32, k: u32, mttf: f64| {
         let params = json!({"model": "k-of-n", "n": n, "k": k, "mttf_hours": mttf, "mttr_hours": 24, "crews": n});
-        exactly(&params, "k_of_n")
+        solve(&params, "k_of_n")
     };
     let pair = json!({"model": "pair-coverage", "mttf_hours": 87_600, "mttr_hours": 10, "failover_mean_seconds": 0.01,
         "coverage": 0.999_999, "manual_failover_mean_seconds": 3600, "crews": 1});
@@ -375,31 +389,32 @@ fn importance_sampling_estimates_rare_outages() {
         ("two of two", node(2, 1, 87_600.0)),
         ("five, three needed", node(5, 3, 87_600.0)),
         ("seven, four needed", node(7, 4, 8_760.0)),
-        ("seven, four needed, calm", node(7, 4, 87_600.0)),
-        ("a pair, almost always covered", exactly(&pair, "coverage")),
-        ("a pair whose standby fails unseen", exactly(&unseen, "latent_standby")),
+        ("seven, four needed, reliable nodes", node(7, 4, 87_600.0)),
+        ("a pair, almost always covered", solve(&pair, "coverage")),
+        ("a pair with latent standby failures", solve(&unseen, "latent_standby")),
     ];
-    for (name, (plant, unavailability, outages)) in &cases {
-        assert!(model_of(plant).is_some());
+    for (name, (model, unavailability, outages)) in &cases {
+        assert!(model_of(model).is_some());
         let (mut covered, mut outages_covered, mut all) = ([0_u64; 2], [0_u64; 2], RareTally::default());
         for seed in 0..SEEDS {
-            let tally = Study { plant, seed, years: 2_000 }.rare_chunk(0).unwrap();
-            let found = tally.estimate().unwrap_or_else(|| panic!("{name}, seed {seed}: too few"));
-            for (place, errors) in [1.96, 3.2905].into_iter().enumerate() {
-                let within = |seen: f64, error: f64, exact: f64| u64::from((seen - exact).abs() <= errors * error);
-                covered[place] += within(found.unavailability, found.standard_error, *unavailability);
-                outages_covered[place] += within(found.outages_per_year, found.outages_error, *outages);
+            let tally = Study { plant: model, seed, years: 2_000 }.rare_chunk(0).unwrap();
+            let estimate = tally.estimate().unwrap_or_else(|| panic!("{name}, seed {seed}: too few"));
+            for (index, errors) in [1.96, 3.2905].into_iter().enumerate() {
+                let within =
+                    |observed: f64, error: f64, exact: f64| u64::from((observed - exact).abs() <= errors * error);
+                covered[index] += within(estimate.unavailability, estimate.standard_error, *unavailability);
+                outages_covered[index] += within(estimate.outages_per_year, estimate.outages_error, *outages);
             }
             all.add(&tally);
         }
-        let together = all.estimate().unwrap().unavailability / unavailability;
-        println!("{name}: {unavailability:.3e}; {covered:?} and {outages_covered:?}, together {together:.5} of it");
+        let pooled_ratio = all.estimate().unwrap().unavailability / unavailability;
+        println!("{name}: {unavailability:.3e}; {covered:?} and {outages_covered:?}, pooled ratio {pooled_ratio:.5}");
         for [at_95, at_999] in [covered, outages_covered] {
             // Five standard deviations of a binomial.
             assert!((915..=985).contains(&at_95), "{name}: {at_95} of {SEEDS} intervals of 95 % cover the exact value");
             assert!(at_999 >= 993, "{name}: {at_999} of {SEEDS} intervals of 99.9 % cover the exact value");
         }
-        assert!((together - 1.0).abs() < 0.01, "{name}: {together}");
+        assert!((pooled_ratio - 1.0).abs() < 0.01, "{name}: {pooled_ratio}");
     }
 }
 
@@ -409,7 +424,7 @@ fn importance_sampling_matches_the_chain_with_zones_and_maintenance() {
     let zone = |node: u8| Zone { nodes: vec![node], up: hours(5_000.0), repair: hours(4.0) };
     let maintenance = Maintenance { every: hours(700.0), takes: hours(2.0), at_once: false, switchover: hours(0.001) };
     let warm = FailoverConfig { dormancy_factor: 0.5, ..FailoverConfig::lasting(hours(0.01)) };
-    let plant = SystemModel {
+    let model = SystemModel {
         up: hours(10_000.0),
         zones: vec![zone(0), zone(1), zone(2)],
         maintenance: Some(maintenance),
@@ -418,25 +433,28 @@ fn importance_sampling_matches_the_chain_with_zones_and_maintenance() {
     let zones = (0..3).map(|node| (vec![node], 0.0002, 0.25)).collect();
     let maintenance = Some((1.0 / 700.0, 0.5, 1_000.0));
     let fails = vec![1e-4; 3];
-    let rules = Rules { fails, zones, maintenance, dormancy: 0.5, takeover: 100.0, ..Rules::new(3) };
+    let rules = Rules { fails, zones, maintenance, dormancy: 0.5, failover_rate: 100.0, ..Rules::new(3) };
     let (down, outages) = rules.exact();
-    let study = Study { plant: &plant, seed: 2, years: 20_000 };
-    let found = study.run_rare_shard(ha_lab_study::years::Shard::WHOLE, 2).unwrap().estimate().unwrap();
-    let off = (found.unavailability - down) / found.standard_error;
-    println!("{down:.4e} exactly, {found:?}: {off:.2} errors off");
-    assert!(off.abs() < 4.0 && found.standard_error < 0.05 * down, "seed 2: {off} errors off {down}: {found:?}");
-    let off = (found.outages_per_year - outages) / found.outages_error;
-    assert!(off.abs() < 4.0, "seed 2: {off} errors off {outages} outages: {found:?}");
+    let study = Study { plant: &model, seed: 2, years: 20_000 };
+    let estimate = study.run_rare_shard(ha_lab_study::years::Shard::WHOLE, 2).unwrap().estimate().unwrap();
+    let z_score = (estimate.unavailability - down) / estimate.standard_error;
+    println!("{down:.4e} exactly, {estimate:?}: {z_score:.2} standard errors off");
+    assert!(
+        z_score.abs() < 4.0 && estimate.standard_error < 0.05 * down,
+        "seed 2: {z_score} standard errors off {down}: {estimate:?}"
+    );
+    let z_score = (estimate.outages_per_year - outages) / estimate.outages_error;
+    assert!(z_score.abs() < 4.0, "seed 2: {z_score} standard errors off {outages} outages: {estimate:?}");
 }
 
 /// Weights are floats, but their sums are exact, so the order of the chunks doesn't matter.
 #[test]
-fn rare_chunks_come_to_the_same_in_any_order() {
-    let (plant, ..) = exactly(
+fn rare_chunks_have_the_same_sum_in_any_order() {
+    let (model, ..) = solve(
         &json!({"model": "k-of-n", "n": 3, "k": 2, "mttf_hours": 87_600, "mttr_hours": 24, "crews": 3}),
         "k_of_n",
     );
-    let study = Study { plant: &plant, seed: 8, years: 45_000 };
+    let study = Study { plant: &model, seed: 8, years: 45_000 };
     let sum = |numbers: &[u64]| {
         let mut sum = RareTally::default();
         for number in numbers {
@@ -456,7 +474,7 @@ fn rare_chunks_come_to_the_same_in_any_order() {
 
 /// Importance sampling needs exponential times, and a system that regularly has all nodes up.
 #[test]
-fn importance_sampling_says_where_it_does_not_apply() {
+fn importance_sampling_reports_unsupported_models() {
     let constant = SystemModel { repair: Distribution::Constant { us: 1 }, ..nodes(2, 1, Serving::Everybody) };
     let study = Study { plant: &constant, seed: 1, years: 10_000 };
     assert_eq!((study.rare_chunk(0), study.is_rare()), (Err(ModelError::Memory), Ok(false)));
