@@ -40,10 +40,16 @@ const SLACK: f64 = 0.005;
 const STRIDE_US: u64 = 2_000 * SECOND_US;
 
 const SECOND_US: u64 = 1_000_000;
+const LONG_REPAIR_US: u64 = 300 * SECOND_US;
 
 /// Returns `full` at full size, and otherwise an eighth of it. The confidence intervals widen accordingly.
 fn sample_size(full: u64) -> u64 {
     sample_or(full / 8, full)
+}
+
+/// Returns the number of outages to simulate. With long repairs, the smaller sample gives no confidence interval.
+fn outages(scenario: &Scenario) -> u64 {
+    if scenario.faults.random[0].mttr_us == LONG_REPAIR_US { OUTAGES } else { sample_size(OUTAGES) }
 }
 
 fn scenario(system: Setup, router: Router) -> Scenario {
@@ -65,7 +71,7 @@ fn observe(scenario: &Scenario, seed: u64) -> (Observed, MetricsRecorder) {
     loop {
         let until = SimTime::from_us(run.now().us() + STRIDE_US);
         run.run_until(until, &mut recorder);
-        if recorder.metrics(until).outages >= sample_size(OUTAGES) {
+        if recorder.metrics(until).outages >= outages(scenario) {
             return (Observed::of(&recorder, until), recorder);
         }
     }
@@ -132,7 +138,7 @@ fn assert_agrees_once(scenario: &Scenario, prediction: &Prediction, seed: u64) -
     if std::env::var_os("AGREEMENT").is_some() {
         println!("{details}");
     }
-    assert!(observed.outages >= sample_size(OUTAGES));
+    assert!(observed.outages >= outages(scenario));
     assert_eq!(observed.verdict(prediction, STANDARD_ERRORS), Verdict::Agrees, "{details}\n{scenario:?}");
     observed
 }
@@ -229,7 +235,7 @@ fn synchronous(pair: &mut MasterStandby) {
 /// Repairs take half as long as the time to failure, so that all copies are often down together.
 fn with_long_repairs(mut scenario: Scenario) -> Scenario {
     scenario.faults.random[0].mttf_us = 600 * SECOND_US;
-    scenario.faults.random[0].mttr_us = 300 * SECOND_US;
+    scenario.faults.random[0].mttr_us = LONG_REPAIR_US;
     scenario.clients.canary_us = Some(SECOND_US);
     scenario
 }
@@ -279,16 +285,13 @@ fn a_master_with_two_semi_synchronous_standbys() {
 }
 
 /// When both holders are down, the shard needs the one that served last, because the other lacks the newest writes. A
-/// model in which either holder suffices must fail, at full size.
+/// model in which either holder suffices must fail.
 #[test]
 fn shards_that_wait_for_the_copy_that_served_last() {
     let workers = Cluster { data: DataPath::Workers(Workers::default()), ..Cluster::default() };
     let shards = with_long_repairs(scenario(Setup::Cluster(workers), proxy()));
     let mut either = Prediction::of(&shards, Rates::NEVER);
     let observed = assert_agrees_once(&shards, &either, 1);
-    if !is_full_size() {
-        return;
-    }
     let Model::Shards { holders, .. } = &either.model else { panic!("{:?}", either.model) };
     either.availability = SteadyState::of(&Succession { in_sync: false, ..holders.clone() }.chain()).availability();
     assert_eq!(observed.verdict(&either, STANDARD_ERRORS), Verdict::Parts, "{observed:?} {:?}", either.availability);

@@ -205,11 +205,11 @@ fn intervals_cover_the_exact_value_at_their_nominal_rate() {
         serde_json::from_str(include_str!("../../../../tests/oracles/availability.json")).expect("JSON");
     cases.extend(more_cases());
     let models = std::thread::scope(|scope| {
-        let cases: Vec<_> = cases.iter().map(|case| scope.spawn(|| agrees(case))).collect();
+        let cases: Vec<_> = sampling::sample_every(4, &cases).map(|case| scope.spawn(|| agrees(case))).collect();
         // A failed thread has printed its message.
         cases.into_iter().map(|case| usize::from(case.join().expect("agreement"))).sum::<usize>()
     });
-    assert!(models >= 28, "only {models} models were compared");
+    assert!(models >= sampling::sample_or(4, 28), "only {models} models were compared");
 }
 
 /// The most node failures that one seed may simulate. `HALAB_TIMES` raises it, which includes rarer models.
