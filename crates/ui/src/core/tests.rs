@@ -35,7 +35,8 @@ fn playback_stops_at_the_limit_and_while_scrubbing() {
 
 #[test]
 fn one_undo_reverts_all_cuts_of_one_click() {
-    let mut lab = lab_at(1);
+    let mut lab = Lab::with_builtin("worker-crash");
+    lab.player.seek(at(1));
     let index = lab.plan.links.iter().position(|link| link.pairs.len() > 1).expect("a link that several pairs use");
     lab.toggle_link(index);
     assert!(lab.player.actions().len() > 1);

@@ -175,7 +175,7 @@ fn check_theory(block: &str, step: &Step) -> Outcome {
     let mut results = Vec::new();
     for (name, quoted) in says {
         let value = outputs.get(&name).or_else(|| outputs["table"][0].get(&name)).and_then(Json::as_f64);
-        let value = value.ok_or_else(|| format!("{name} is no number that 'halab theory' gives for it"))?;
+        let value = value.ok_or_else(|| format!("{name} is not a number in the output of 'halab theory'"))?;
         let decimals = quoted.split_once('.').map_or(0, |(_, decimals)| decimals.len().min(DECIMALS));
         let value = format!("{value:.decimals$}");
         results.push((value == quoted, format!("{name}: {quoted}; computed: {value}")));
