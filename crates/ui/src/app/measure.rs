@@ -43,7 +43,7 @@ pub fn estimate(env: &mut Environment) {
     env.available = match env.mode {
         Mode::Embedded(Controls::Few) => (width, height - EMBED_BAR_HEIGHT),
         Mode::Embedded(Controls::None) => (width, height),
-        _ if env.narrow => (width, height),
+        _ if env.narrow => (width, 0.0),
         _ => (width - AROUND_PICTURE.0, height - AROUND_PICTURE.1),
     };
 }
@@ -53,7 +53,13 @@ pub fn fit(lab: &mut Lab) {
     let narrow = is_narrow(lab.env.mode);
     let fit_one = |lab: &mut Lab| {
         lab.env.narrow = narrow;
-        let available = browser::free_size_of(&lab.id("picture"));
+        let id = lab.id("picture");
+        let available = if narrow {
+            // Only the width matters. Measuring the free size would shorten the page, and so hide its scrollbar.
+            (browser::by_id(&id).map_or(0.0, |picture| picture.client_width().into()), 0.0)
+        } else {
+            browser::free_size_of(&id)
+        };
         if available.0 >= 1.0 {
             lab.env.available = available;
         }
