@@ -2,7 +2,7 @@
 
 use std::ops::Deref;
 
-use ha_lab_sim::SimTime;
+use ha_lab_sim::{MachineId, SimTime};
 use ha_lab_view::Scale;
 use yew::{Callback, Html};
 
@@ -121,6 +121,8 @@ pub enum Slot {
     InspectorTab(Tab),
     /// The footer of the lab.
     Footer,
+    /// The status of the service, its availability and its lost writes.
+    Status,
     /// List: marks on the timeline, which has this scale.
     TimelineMarks(Scale),
     /// The bar below an embedded stage.
@@ -137,6 +139,12 @@ pub enum Slot {
     Picture,
     /// List: marks on top of the drawn system.
     PictureMarks,
+    /// The sentence that narrates the run, and the phases of a failover.
+    Caption,
+    /// List: the controls in the row below the picture.
+    StageTools,
+    /// List: the items in the menu that opens from a machine's name.
+    MachineMenu(MachineId),
     /// The main settings, above the picture.
     Chips,
     /// The buttons that change the main view.

@@ -52,6 +52,8 @@ pub struct Lab {
     /// The factor by which the plan is scaled on the screen.
     pub scale: f64,
     pub page: Page,
+    /// Whether the instrument panel is shown, instead of the simple view.
+    pub details: bool,
     pub main_view: MainView,
     pub tab: Tab,
     pub dialog: Option<Dialog>,
@@ -119,6 +121,7 @@ impl Lab {
             plan,
             scale,
             page: Page::Lab,
+            details: true,
             main_view: MainView::Stage,
             tab: Tab::Log,
             dialog: None,

@@ -75,6 +75,7 @@ fn view(lab: &Lab, effects: &Callback<Effect>, slots: Slots) -> Html {
             { picture::view(lab, effects, slots) }
             if lab.env.narrow { { slots.top(Slot::Explanation) }{ slots.top(Slot::NextStep) } }
             { notice(lab, effects) }
+            if !lab.is_stage_only() { <div class="stage-tools">{ slots.all(Slot::StageTools) }</div> }
             <ul class="legend" aria-label={text!(lab.lang, legend)}>{ slots.top(Slot::Legend) }</ul>
         </main>
     }
