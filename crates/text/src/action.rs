@@ -31,7 +31,7 @@ pub fn target(lang: Lang, target: Target) -> String {
         }
         Target::Site(index) => {
             let number = numbered(index);
-            say!(lang, "site {number}", "站点 {number}")
+            say!(lang, "Clients {number}", "客户端 {number}")
         }
     }
 }

@@ -17,6 +17,8 @@ pub struct Names {
     parts: Vec<Part>,
     /// The custom names from the scenario.
     own: Vec<CustomName>,
+    /// Whether client groups are called by their [identifiers](Self::identifier).
+    uses_identifiers: bool,
     /// The number of voters in a promotion.
     pub voters: usize,
     /// Whether all data nodes share one storage.
@@ -51,6 +53,7 @@ impl Names {
     pub const PLAIN: Self = Self {
         parts: Vec::new(),
         own: Vec::new(),
+        uses_identifiers: false,
         voters: 0,
         shared_storage: false,
         alone_is_recorded: false,
@@ -78,6 +81,7 @@ impl Names {
         Self {
             parts: layout.parts().into_iter().map(|(_, part)| part).collect(),
             own: Vec::new(),
+            uses_identifiers: false,
             voters: layout.voters().count(),
             shared_storage: layout.storage.is_some(),
             alone_is_recorded: false,
@@ -140,7 +144,35 @@ impl Names {
     /// Returns a target's name for use within a sentence.
     pub(super) fn target(&self, lang: Lang, wanted: Target) -> String {
         let own = self.own.iter().find(|own| own.target == wanted);
-        own.map_or_else(|| target(lang, wanted), |own| own.name.clone())
+        match (own, wanted) {
+            (Some(own), _) => own.name.clone(),
+            (None, Target::Site(index)) => self.clients(lang, index),
+            (None, _) => target(lang, wanted),
+        }
+    }
+
+    /// Returns the default name of a client group: "Clients 2", or "Clients" if it is the only one.
+    pub(super) fn clients(&self, lang: Lang, index: u8) -> String {
+        if self.uses_identifiers {
+            format!("site {}", u32::from(index) + 1)
+        } else if index == 0 && self.parts.iter().filter(|part| matches!(part, Part::Client(_))).count() == 1 {
+            words!(lang, "Clients", "客户端").into()
+        } else {
+            target(lang, Target::Site(index))
+        }
+    }
+
+    /// Returns these names with every machine called by its [identifier](Self::identifier).
+    pub(super) fn identifiers(&self) -> Self {
+        Self { uses_identifiers: true, ..self.clone() }
+    }
+
+    /// Returns a machine's name in JSON output. It is the English name, except that a client group is "site 1".
+    pub fn identifier(&self, machine: MachineId) -> String {
+        match self.part(machine) {
+            Some(Part::Client(_)) => self.identifiers().name(Lang::En, machine),
+            _ => self.name(Lang::En, machine),
+        }
     }
 
     /// Returns the name of the data node with this index.
@@ -158,19 +190,19 @@ impl Names {
         }
     }
 
-    /// Returns a machine's name for use within a sentence: "B", "site 1", "the operator".
+    /// Returns a machine's name for use within a sentence: "B", "Clients 1", "the operator".
     pub fn name(&self, lang: Lang, machine: MachineId) -> String {
         if let Some(own) = self.own(machine) {
             own.to_owned()
         } else if let Some(part) = self.part(machine) {
-            part_name(lang, part)
+            self.part_name(lang, part)
         } else {
             let number = machine.number();
             say!(lang, "machine {number}", "机器 {number}")
         }
     }
 
-    /// Returns a machine's name for use as a heading: "B", "Site 1", "Operator".
+    /// Returns a machine's name for use as a heading: "B", "Clients 1", "Operator".
     pub fn heading(&self, lang: Lang, machine: MachineId) -> String {
         let name = self.name(lang, machine);
         if self.own(machine).is_some() {
@@ -195,32 +227,29 @@ impl Names {
         let is_member = |machine: &MachineId| matches!(self.part(*machine), Some(Part::Data(i)) if bits >> i & 1 == 1);
         self.list(lang, self.machines().filter(is_member))
     }
-}
 
-fn part_name(lang: Lang, part: Part) -> String {
-    match part {
-        Part::Data(index) => Names::data(index).into(),
-        Part::Witness => "W".into(),
-        Part::Proxy(index) => format!("P{}", index + 1),
-        Part::Dns => words!(lang, "the name server", "域名服务器").into(),
-        Part::Fencer => words!(lang, "the fencing device", "隔离设备").into(),
-        Part::Operator => words!(lang, "the operator", "值班人员").into(),
-        Part::Balancer(index) => format!("L{}", index + 1),
-        Part::Member(index) => format!("M{}", index + 1),
-        Part::Storage => words!(lang, "the shared storage", "共享存储").into(),
-        Part::Sentinel(index) => {
-            let number = index + 1;
-            say!(lang, "Sentinel {number}", "哨兵 {number}")
-        }
-        Part::Client(index) => {
-            let number = index + 1;
-            say!(lang, "site {number}", "站点 {number}")
+    fn part_name(&self, lang: Lang, part: Part) -> String {
+        match part {
+            Part::Data(index) => Names::data(index).into(),
+            Part::Witness => "W".into(),
+            Part::Proxy(index) => format!("P{}", index + 1),
+            Part::Dns => words!(lang, "the name server", "域名服务器").into(),
+            Part::Fencer => words!(lang, "the fencing device", "隔离设备").into(),
+            Part::Operator => words!(lang, "the operator", "值班人员").into(),
+            Part::Balancer(index) => format!("L{}", index + 1),
+            Part::Member(index) => format!("M{}", index + 1),
+            Part::Storage => words!(lang, "the shared storage", "共享存储").into(),
+            Part::Sentinel(index) => {
+                let number = index + 1;
+                say!(lang, "Sentinel {number}", "哨兵 {number}")
+            }
+            Part::Client(index) => self.clients(lang, index),
         }
     }
 }
 
 /// Tidies a sentence after names have been inserted. In English, it capitalizes the first letter. In Chinese, it
-/// removes spaces between Han characters: "收到 站点 1 的" becomes "收到站点 1 的".
+/// removes spaces between Han characters: "收到 客户端 1 的" becomes "收到客户端 1 的".
 pub(super) fn finish(lang: Lang, mut text: String) -> String {
     match lang {
         Lang::En => {
@@ -253,6 +282,17 @@ mod tests {
 
     use super::*;
     use crate::{action_among, event};
+
+    #[test]
+    fn client_groups_are_numbered_only_if_there_are_several() {
+        let first_group = |groups| {
+            let layout = Layout::new(3, false, 0, false, false, false, groups);
+            let (names, machine) = (Names::new(&layout), layout.clients[0]);
+            [names.heading(Lang::En, machine), names.name(Lang::Zh, machine), names.identifier(machine)]
+        };
+        assert_eq!(first_group(1), ["Clients", "客户端", "site 1"]);
+        assert_eq!(first_group(2), ["Clients 1", "客户端 1", "site 1"]);
+    }
 
     #[test]
     fn custom_names_replace_default_names() {

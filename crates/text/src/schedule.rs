@@ -149,7 +149,7 @@ pub fn role_label(lang: Lang, role: Target, roles: SystemRoles) -> Option<Label>
     })
 }
 
-/// Returns a machine's name with its kind, for a menu: "Node A", "Proxy P1", "Site 1".
+/// Returns a machine's name with its kind, for a menu: "Node A", "Proxy P1", "Clients 1".
 pub fn machine_choice(lang: Lang, machine: Target, roles: SystemRoles) -> String {
     let name = short_choice(lang, machine);
     match (machine, roles) {

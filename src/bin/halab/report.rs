@@ -100,7 +100,7 @@ pub fn conflicting(writes: u64) -> String {
 
 impl Report<'_> {
     fn machine(&self, machine: MachineId) -> String {
-        self.names.name(EN, machine)
+        self.names.identifier(machine)
     }
 
     pub fn json(&self) -> Value {

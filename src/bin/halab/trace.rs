@@ -5,7 +5,7 @@ use std::io::{self, BufWriter, Write};
 use ha_lab_sim::{Detail, Event, Fault, MachineId, Scope, SimTime, Sink};
 use ha_lab_systems::ha::Ha;
 use ha_lab_systems::ha::message::Brief;
-use ha_lab_text::{Lang, Names};
+use ha_lab_text::Names;
 use serde::Serialize;
 use serde_json::{Map, Value, json};
 
@@ -47,7 +47,7 @@ impl Sink<Ha> for Writer<'_> {
 
 /// Returns the fields of an event, other than its time and sequence number.
 fn event_json(event: &Event<Ha>, names: &Names) -> Value {
-    let name = |machine: MachineId| json!(names.name(Lang::En, machine));
+    let name = |machine: MachineId| json!(names.identifier(machine));
     let mut fields = Fields(Map::new());
     match event {
         Event::Sent { id, from, to, wire, arrives, brief } => {
@@ -144,7 +144,7 @@ fn name_machines(value: &mut Value, names: &Names) {
     for (key, field) in fields {
         let number = field.as_u64().filter(|_| MACHINE_FIELDS.contains(&key.as_str()));
         match number.and_then(|number| names.machines().nth(number as usize)) {
-            Some(machine) => *field = json!(names.name(Lang::En, machine)),
+            Some(machine) => *field = json!(names.identifier(machine)),
             None => name_machines(field, names),
         }
     }
@@ -152,7 +152,7 @@ fn name_machines(value: &mut Value, names: &Names) {
 
 /// Returns a fault as JSON, with machine names.
 pub fn fault_json(fault: &Fault<Ha>, names: &Names) -> Value {
-    let name = |machine: MachineId| names.name(Lang::En, machine);
+    let name = |machine: MachineId| names.identifier(machine);
     let mut fields = Fields(Map::new());
     match fault.scope() {
         Scope::Machine(on) => _ = fields.put("on", name(on)),

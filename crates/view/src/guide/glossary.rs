@@ -256,13 +256,13 @@ mod tests {
     /// Metrics whose names need no glossary entry.
     const PLAIN: &[&str] = &[
         "By requests",
-        "Writes take",
-        "Reads take",
+        "Write latency",
+        "Read latency",
         "By time",
         "Failed writes",
-        "Served reads",
+        "Successful reads",
         "Failed reads",
-        "Until users noticed",
+        "Time to impact",
         "Resume",
         "Repair",
         "Fault",

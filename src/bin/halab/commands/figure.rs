@@ -108,7 +108,11 @@ fn machine(player: &Player, name: Option<&str>, selected: Option<Target>) -> Res
         return Ok(selected.unwrap_or(config.layout.data[0]));
     };
     let names = Names::in_scenario(player.scenario(), config);
-    let has_name = |machine: &MachineId| names.name(Lang::En, *machine).eq_ignore_ascii_case(wanted);
+    let has_name = |machine: &MachineId| {
+        [names.name(Lang::En, *machine), names.identifier(*machine)]
+            .iter()
+            .any(|name| name.eq_ignore_ascii_case(wanted))
+    };
     names.machines().find(has_name).ok_or_else(|| {
         let all = names.list(Lang::En, names.machines());
         Error::Usage(format!("--node: found '{wanted}'; expected one of {all}."))
