@@ -146,7 +146,7 @@ impl Transcript {
                 Command::Ready(node) => format!("{} is to use {} again", n(m), n(node)),
                 other => format!("{} is told: {}", n(m), self.with_names(&format!("{other:?}"))),
             },
-            jump @ Fault::ClockJump(..) => self.with_names(&format!("{jump:?}")),
+            other @ (Fault::ClockJump(..) | Fault::DropMessage { .. }) => self.with_names(&format!("{other:?}")),
         }
     }
 

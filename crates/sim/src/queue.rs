@@ -221,6 +221,14 @@ impl<T> Queue<T> {
         }
     }
 
+    /// Cancels and returns the event that matches. At most one may match, because the order of the search is arbitrary.
+    pub(super) fn take(&mut self, matches: impl Fn(&T) -> bool) -> Option<T> {
+        let entry = self.slab.iter().position(|event| event.as_ref().is_some_and(&matches))?;
+        let event = self.slab[entry].take();
+        self.remove(self.slots[entry].position);
+        event
+    }
+
     fn take_from_wheel(&mut self, position: Position) -> Option<u32> {
         let bucket = bucket_of(position.tick());
         let tail = Some(self.tails[bucket]).filter(|tail| *tail != NONE && self.slot(*tail).position >= position)?;
@@ -244,7 +252,7 @@ impl<T> Queue<T> {
         *self = compacted;
     }
 
-    /// Iterates over pending events in no particular order. Use it for display only, never for decisions.
+    /// Iterates over pending events in no particular order. Sort them before you base a decision on them.
     pub(super) fn iter(&self) -> impl Iterator<Item = (SimTime, &T)> {
         self.slots.iter().zip(&self.slab).filter_map(|(slot, event)| Some((slot.position.at, event.as_ref()?)))
     }

@@ -28,6 +28,8 @@ pub enum Loss {
     Overflow = 4,
     /// The connection that it travelled on is gone.
     Closed = 5,
+    /// [`Fault::DropMessage`] dropped it.
+    Dropped = 6,
 }
 
 /// A trace event.

@@ -1,6 +1,7 @@
 //! The simulator's state and event loop: schedules everything and emits the trace.
 
 mod connections;
+mod drop_message;
 mod fault;
 mod machines;
 

@@ -77,7 +77,8 @@ pub(super) fn target_names(lang: Lang, targets: TargetsMut<'_>, names: &Names) -
         | TargetsMut::Manager
         | TargetsMut::Clients
         | TargetsMut::Client
-        | TargetsMut::Network => String::new(),
+        | TargetsMut::Network
+        | TargetsMut::Schedule => String::new(),
     }
 }
 
@@ -208,6 +209,11 @@ pub fn unable_among(lang: Lang, error: &ActionError, names: &Names) -> String {
             let zone = u32::from(*zone) + 1;
             say!(lang, "This system has no zone {zone}.", "该系统中没有可用区 {zone}。")
         }
+        ActionError::NoTimer(target) => {
+            let target = name_of(*target);
+            say!(lang, "{target} has no timer running.", "{target} 没有正在计时的定时器。")
+        }
+        ActionError::NoMessage => words!(lang, "No such message is in flight.", "没有这样的消息正在传输。").into(),
         ActionError::SameMachine => words!(lang, "Both ends are the same machine.", "两端是同一台机器。").into(),
         ActionError::OutOfRange(problem) => {
             let (path, expected) = (&problem.path, problem::expected(lang, &problem.expected));

@@ -108,6 +108,7 @@ pub fn status(lang: Lang, status: Status) -> &'static str {
 fn loss(lang: Lang, why: Loss) -> &'static str {
     match why {
         Loss::Random => words!(lang, "the network dropped it", "网络丢包"),
+        Loss::Dropped => words!(lang, "an injected fault dropped it", "被注入的故障丢弃"),
         Loss::Cut => words!(lang, "the link is cut", "链路已断开"),
         Loss::Down => words!(lang, "nobody listens there", "对方没有进程在监听"),
         Loss::Overflow => words!(lang, "the receiver is overloaded", "接收方过载"),

@@ -7,6 +7,7 @@ use ha_lab_systems::ha::action::{ANY, TargetsMut};
 use ha_lab_systems::ha::message::Command;
 
 use super::action::{amount, target_names};
+use super::by_hand::{dropped_message, timer_name};
 use super::labels::labels;
 use super::{Label, Lang, Names, length, ppm, times};
 
@@ -33,6 +34,10 @@ labels! {
     heal: "Heal the network", "All cuts and partitions are over."; "恢复网络", "所有断开的链路和分区都恢复。";
     loss: "Lose messages", "A share of the datagrams between the two is dropped."; "丢包", "两者之间的一部分数据报被丢弃。";
     delay: "Delay messages", "Messages between the two take longer, with jitter."; "延迟", "两者之间的消息变慢，并带有抖动。";
+    drop_message: "Drop a message", "Drops the oldest message in flight. A datagram is lost; on a connection, the sender retransmits it."; "丢弃一条消息", "丢弃传输中最早发出的一条消息。数据报会丢失；连接上的消息会由发送方重传。";
+    fire_timer: "Fire the timer", "The timer that the machine is waiting for expires now, such as its election timeout or its lease."; "触发定时器", "让机器正在等待的定时器立即到期，例如选举超时或租约。";
+    cancel_scheduled: "Cancel scheduled faults", "Scheduled actions that are still ahead won't run."; "取消预设故障", "尚未发生的预设操作不再执行。";
+    restore_scheduled: "Restore scheduled faults", "Cancelled actions that are still ahead will run after all."; "恢复预设故障", "已取消且时间未到的预设操作照常执行。";
     zone_down: "Zone outage", "Every machine of the zone loses power at once."; "可用区断电", "该可用区的所有机器同时断电。";
     zone_up: "Zone restored", "Every machine of the zone boots again."; "可用区恢复", "该可用区的所有机器重新开机。";
     clock_jump: "Clock jump", "The machine's own clock jumps ahead or back."; "时钟跳变", "机器自身的时钟向前或向后跳。";
@@ -82,6 +87,10 @@ pub fn action_label(lang: Lang, action: &Action) -> &'static Label {
         Action::Heal => &labels.heal,
         Action::Loss { .. } => &labels.loss,
         Action::Delay { .. } => &labels.delay,
+        Action::DropMessage { .. } => &labels.drop_message,
+        Action::FireTimer { .. } => &labels.fire_timer,
+        Action::CancelScheduled { .. } => &labels.cancel_scheduled,
+        Action::RestoreScheduled { .. } => &labels.restore_scheduled,
         Action::ZoneDown { .. } => &labels.zone_down,
         Action::ZoneUp { .. } => &labels.zone_up,
         Action::ClockJump { .. } => &labels.clock_jump,
@@ -233,6 +242,9 @@ pub(super) fn fault_clause(lang: Lang, fault: &Fault<Ha>, names: &Names) -> Stri
         Fault::Delay(a, b, latency_us, jitter_us) => delay(lang, &name(a), &name(b), latency_us, jitter_us),
         Fault::ClockJump(actor, by_us) => clock_jump(lang, &name(actor), by_us),
         Fault::ClockRate(actor, ppb) => clock_rate(lang, &name(actor), ppb),
+        Fault::DropMessage { from, to, retransmits, brief, .. } => {
+            dropped_message(lang, &brief, (from, to), retransmits, names)
+        }
         Fault::Command(actor, order) => command(lang, &name(actor), order, names),
     }
 }
@@ -355,6 +367,10 @@ fn command(lang: Lang, actor: &str, order: Command, names: &Names) -> String {
             "值班人员放弃其他成员：{actor} 作为单成员的新集群继续运行"
         ),
         Command::DatabaseCrash => say!(lang, "the database process on {actor} is killed", "终止 {actor} 的数据库进程"),
+        Command::FireTimer(timer) => {
+            let timer = timer_name(lang, timer);
+            say!(lang, "the {timer} on {actor} fires early", "{actor} 的{timer}提前触发")
+        }
         Command::Stop => say!(lang, "{actor} is told to stop", "通知 {actor} 正常停止"),
         Command::AcceptLoss(shard) => {
             let number = u32::from(shard) + 1;
@@ -409,6 +425,7 @@ pub(super) fn fault_briefly(lang: Lang, fault: &Fault<Ha>, names: &Names) -> Str
         Fault::ClockJump(..) => words!(lang, "clock jumps", "时钟跳变").into(),
         Fault::ClockRate(_, 0) => words!(lang, "clock runs true", "时钟准确").into(),
         Fault::ClockRate(..) => words!(lang, "clock drifts", "时钟漂移").into(),
+        Fault::DropMessage { .. } => words!(lang, "message dropped", "消息被丢弃").into(),
         Fault::Command(_, command) => command_briefly(lang, command, names),
     }
 }
@@ -446,6 +463,7 @@ fn command_briefly(lang: Lang, command: Command, names: &Names) -> String {
         Command::NoSpace(false) => words!(lang, "has room again", "恢复空间").into(),
         Command::ForceNewCluster => words!(lang, "goes on alone", "单独继续").into(),
         Command::DatabaseCrash => words!(lang, "database killed", "数据库崩溃").into(),
+        Command::FireTimer(_) => words!(lang, "timer fired", "定时器触发").into(),
         Command::Stop => words!(lang, "told to stop", "受命停止").into(),
     }
 }

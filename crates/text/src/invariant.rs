@@ -55,6 +55,14 @@ pub fn breach(lang: Lang, violation: &Violation, seed: u64, names: &Names) -> St
                 "租约的前提是各机器的时钟快慢一致，而 {machine} 的时钟不准。运行继续。"
             )
         }
+        Some(Assumption::TimerRuns(machine)) => {
+            let machine = name(machine);
+            say!(
+                lang,
+                " Leases are safe only if timers run their full time, and a timer on {machine} was fired early. The run continues.",
+                "租约的前提是定时器不会提前到期，而 {machine} 的定时器被提前触发过。运行继续。"
+            )
+        }
         Some(Assumption::NothingGivenUp(_)) if names.manager.is_none() => words!(
             lang,
             " That was accepted: an operator had one server go on without the others. The run goes on.",

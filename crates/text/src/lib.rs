@@ -66,6 +66,7 @@ macro_rules! text {
 
 mod action;
 mod agent;
+pub mod by_hand;
 pub mod calculator;
 mod card;
 pub mod challenge;

@@ -249,6 +249,7 @@ fn every_fault_is_a_sentence_in_both_languages() {
         Fault::Mend(m(11), a),
         Fault::partition(13, |machine| machine.number() % 3),
         Fault::Heal,
+        Fault::Command(a, Command::FireTimer(Timer::Silence)),
         Fault::Loss(a, m(1), 200_000),
         Fault::Loss(a, m(1), 0),
         Fault::Delay(a, m(1), 150_000, 0),
@@ -300,12 +301,14 @@ fn every_message_and_wire_event_is_a_sentence_in_both_languages() {
         peer: to,
         reason,
     }));
-    all.extend([Loss::Random, Loss::Cut, Loss::Down, Loss::Overflow, Loss::Closed].map(|why| Event::Lost {
-        id: 1,
-        from,
-        to,
-        why,
-    }));
+    all.extend(
+        [Loss::Random, Loss::Cut, Loss::Down, Loss::Overflow, Loss::Closed, Loss::Dropped].map(|why| Event::Lost {
+            id: 1,
+            from,
+            to,
+            why,
+        }),
+    );
     for status in [Status::Up, Status::Frozen, Status::Crashed, Status::Starting, Status::Down, Status::Booting] {
         all.extend([0, 1, 7].map(|lost_writes| Event::Machine { machine: from, status, lost_writes }));
         assert!(Lang::ALL.map(|lang| super::status(lang, status)).iter().all(|word| !word.is_empty()));
@@ -594,6 +597,8 @@ fn actions_and_action_errors_are_well_formed() {
         ActionError::NotRunning(Target::Node(1)),
         ActionError::TooMany(4_096),
         ActionError::NoSuchZone(3),
+        ActionError::NoTimer(Target::Node(0)),
+        ActionError::NoMessage,
         ActionError::NoSuchShard(3),
         ActionError::ShardHasOwner(0),
         ActionError::CannotStandAlone(Target::Node(0)),

@@ -33,6 +33,8 @@ pub(super) fn is_offered(action: &Action, layout: &Layout) -> bool {
         Action::Promote { .. } => layout.data.len() > 1 && !has_balancers && !has_members,
         Action::Drain { .. } | Action::Ready { .. } => has_balancers,
         Action::Join { .. } | Action::Leave { .. } => has_balancers && has_members,
+        Action::FireTimer { .. } => !layout.is_pool(),
+        Action::CancelScheduled { .. } | Action::RestoreScheduled { .. } => false,
         Action::AcceptLoss { .. } => has_members,
         _ => true,
     }
@@ -59,6 +61,9 @@ pub fn on_machine(config: &Config, machine: MachineId, lang: Lang) -> Vec<Action
     let menu = Menu { heir: Some(on), shards: config.shards(), ..Menu::of(on) };
     buttons(menu, &config.layout, (lang, &Names::PLAIN), |action, targets| match (action, targets) {
         (Action::RestoreBackup { .. }, _) if config.nodes.backup.is_none() => false,
+        (Action::FireTimer { .. }, _) => {
+            matches!(on, Target::Node(_) | Target::Member(_) | Target::Witness | Target::Sentinel(_) | Target::Operator)
+        }
         (Action::DatabaseCrash { .. }, _) if config.agent().is_none() => false,
         // An ensemble elects its leader, so the operator can't promote a member.
         (Action::Promote { .. }, _) if config.shape().has_ensemble() => false,
@@ -225,7 +230,7 @@ mod tests {
                 for (name, action) in button.amounts {
                     let result = player.clone().act(action);
                     // These errors depend on the state when the button is pressed: the master, the membership, the
-                    // active faults, the backups and the shard owners.
+                    // active faults, the backups, the shard owners, the timers and the messages in flight.
                     let depends_on_state = matches!(
                         result,
                         Err(ActionError::IsAMember(_)
@@ -233,6 +238,8 @@ mod tests {
                             | ActionError::CannotStandAlone(_)
                             | ActionError::IsMaster(_)
                             | ActionError::NoBackup(_)
+                            | ActionError::NoTimer(_)
+                            | ActionError::NoMessage
                             | ActionError::SoAlready)
                     );
                     assert!(result.is_ok() || depends_on_state, "{} {name}: {result:?}", button.label.name);

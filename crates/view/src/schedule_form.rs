@@ -125,7 +125,12 @@ fn action(form: &mut Form, at: &str, targets: &Targets, is_allowed: impl Fn(&Act
         Some(TargetsMut::Zone(_)) => summary.push(zone(form, &format!("{base}/zone"), targets, lang)),
         Some(TargetsMut::Shard(_)) => summary.push(shard(form, &format!("{base}/shard"), lang)),
         Some(
-            TargetsMut::Nodes | TargetsMut::Manager | TargetsMut::Clients | TargetsMut::Client | TargetsMut::Network,
+            TargetsMut::Nodes
+            | TargetsMut::Manager
+            | TargetsMut::Clients
+            | TargetsMut::Client
+            | TargetsMut::Network
+            | TargetsMut::Schedule,
         )
         | None => {}
     }

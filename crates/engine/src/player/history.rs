@@ -32,9 +32,13 @@ impl Player {
             self.fork(self.now(), self.done);
         }
         let moved_to_redo = later.len();
-        self.undone = later;
-        self.undone.reverse();
-        self.actions.push((self.now(), action));
+        let action = (self.now(), action);
+        // A cancellation is part of the fault before it, which may just have filled the redo stack.
+        if !later.is_empty() || !self.actions.last().is_some_and(|last| Self::is_cancellation_by(last, &action)) {
+            self.undone = later;
+            self.undone.reverse();
+        }
+        self.actions.push(action);
         self.apply_next_action();
         Ok(ActionOutcome { moved_to_redo })
     }

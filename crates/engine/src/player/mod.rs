@@ -10,8 +10,8 @@
 //! - **An action runs after all events in its microsecond**, so its time is enough to replay it. Actions in the same
 //!   microsecond keep their order.
 //! - **Actions and the redo stack form one time-ordered list**, split by a cursor. Undo moves the cursor back, redo
-//!   moves it forward, and acting in the past moves later actions behind it. Scheduled and random faults are never
-//!   affected.
+//!   moves it forward, and acting in the past moves later actions behind it. Scheduled faults are affected only by
+//!   the actions that cancel and restore them, and random faults never are.
 //! - **Memory is bounded** by [`limits`].
 //!
 //! ```
@@ -37,6 +37,7 @@ pub mod limits;
 mod lookahead;
 mod pace;
 mod replay;
+mod schedule;
 mod seek;
 mod session;
 

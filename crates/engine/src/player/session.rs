@@ -4,6 +4,7 @@ use ha_lab_sim::SimTime;
 use serde_json::{Value, json};
 
 use super::Player;
+use super::schedule::{changes_schedule, translated};
 use crate::scenario::{self, Action, LENGTHS, Problems, Scenario, Scheduled, to_value};
 
 /// The inputs needed to replay a session.
@@ -127,7 +128,8 @@ impl Session {
 pub struct CarriedOver {
     /// The new player at time zero, with the user's actions pending.
     pub player: Player,
-    /// The number of actions kept, either at their original times or on the redo stack.
+    /// The number of actions kept, either at their original times or on the redo stack. Changes to the schedule
+    /// are kept too, but not counted.
     pub kept: usize,
     /// The actions that don't apply to the new scenario, for example because their target doesn't exist.
     pub dropped: Vec<Action>,
@@ -143,7 +145,7 @@ impl Player {
         let mut dropped = Vec::new();
         let mut keep_valid = |actions: &[(SimTime, Action)]| -> Vec<(SimTime, Action)> {
             let mut kept = Vec::with_capacity(actions.len());
-            for (at, action) in actions {
+            for (at, action) in &translated(actions, &self.scenario.faults.scheduled, &scheduled) {
                 // An action applies if it would be valid in the scenario's schedule.
                 scenario.faults.scheduled = vec![Scheduled::at(0, action.clone())];
                 match scenario.validate() {
@@ -157,7 +159,8 @@ impl Player {
         scenario.faults.scheduled = scheduled;
         let mut player = Self::with_seed(scenario, seed);
         (player.actions, player.undone) = (actions, undone);
-        CarriedOver { kept: player.actions.len() + player.undone.len(), player, dropped }
+        let kept = player.actions.iter().chain(&player.undone).filter(|(_, action)| !changes_schedule(action)).count();
+        CarriedOver { player, kept, dropped }
     }
 
     /// Returns the inputs needed to replay this session.
@@ -173,12 +176,14 @@ impl Player {
 
     /// Returns the scenario with the current seed and the user's actions added to its schedule, for saving to a file.
     ///
-    /// Actions beyond the schedule's maximum length are dropped from the end.
+    /// Cancelled entries are left out. Actions beyond the schedule's maximum length are dropped from the end.
     pub fn as_scenario(&self) -> Scenario {
         let mut scenario = self.scenario.clone();
         scenario.seed = self.seed;
         let scheduled = &mut scenario.faults.scheduled;
-        scheduled.extend(self.actions.iter().map(|(at, action)| Scheduled::at(at.us(), action.clone())));
+        *scheduled = self.remaining_schedule();
+        let actions = self.actions.iter().filter(|(_, action)| !changes_schedule(action));
+        scheduled.extend(actions.map(|(at, action)| Scheduled::at(at.us(), action.clone())));
         scheduled.truncate(max_scheduled());
         scenario
     }

@@ -2,6 +2,8 @@
 //!
 //! Randomized tests are seeded. `LAB_SEED=7 cargo test --lib player` replays seed 7.
 
+mod by_hand;
+mod schedule;
 mod session;
 
 use ha_lab_sim::{Domain, Event, Fault, Origin, Retention, Rng, Sink, TraceHash};

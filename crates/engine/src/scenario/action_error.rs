@@ -75,4 +75,10 @@ pub enum ActionError {
     /// A partition has two to four groups.
     #[error("a partition has two to four groups")]
     Groups,
+    /// The target is not waiting for a timer that can be fired.
+    #[error("{0:?} has no timer running")]
+    NoTimer(Target),
+    /// The message to drop is not in flight.
+    #[error("no such message is in flight")]
+    NoMessage,
 }

@@ -90,7 +90,7 @@ pub struct Faults {
 
 impl HasOptions for Faults {
     const OPTIONS: &'static [Field] = &[
-        length("scheduled", 256),
+        length("scheduled", super::action::SCHEDULED),
         part::<Scheduled>("scheduled[]"),
         length("random", 16),
         length("recurring", 16),

@@ -21,6 +21,7 @@ mod problem;
 mod ranges;
 mod rules;
 mod run;
+mod schedule;
 #[cfg(test)]
 mod schema;
 mod systems;
@@ -60,6 +61,7 @@ pub use problem::{Actual, Expected, Mismatch, Rule};
 pub(crate) use ranges::MAX_SAFE_INTEGER;
 pub use ranges::{LENGTHS, Length, RANGES, Range, Table, range_of};
 pub use run::{Run, Skipped, trace_hash};
+pub use schedule::{Schedule, ScheduleEntry};
 pub use systems::{Redundancy, Setup, SingleNode, Theory};
 pub use write::{to_text, to_value};
 

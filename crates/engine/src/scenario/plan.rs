@@ -2,10 +2,10 @@
 
 use ha_lab_sim::{Domain, Fault, MachineId, Micros, Rng, SimTime};
 use ha_lab_systems::ha::Ha;
-use ha_lab_systems::sort;
 
 use super::action::Action;
 use super::document::{Distribution, RandomKind, Scenario};
+use super::schedule::Schedule;
 use super::wiring;
 
 /// A planned action that is due.
@@ -20,7 +20,7 @@ pub(super) enum Planned {
     Recurring(usize, Action),
     /// Reverts a recurring action on the machines it affected.
     Undo(Action),
-    /// The recurring action was skipped, so there is nothing to revert.
+    /// A cancelled action, or the end of a recurring action that was skipped.
     Nothing,
 }
 
@@ -28,10 +28,7 @@ pub(super) enum Planned {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Plan {
     seed: u64,
-    /// The scheduled actions, sorted by time.
-    schedule: Vec<(SimTime, Action)>,
-    /// The number of scheduled actions that have run.
-    done: usize,
+    pub(super) schedule: Schedule,
     streams: Vec<Stream>,
 }
 
@@ -60,15 +57,6 @@ struct Stream {
 
 impl Plan {
     pub(super) fn new(scenario: &Scenario, seed: u64) -> Self {
-        let mut schedule: Vec<_> = (0_u64..)
-            .zip(&scenario.faults.scheduled)
-            .map(|(index, scheduled)| {
-                let (lo, hi) = scheduled.span_us();
-                let at = Rng::keyed(seed, Domain::Schedule, index, 0).between(lo, hi);
-                (SimTime::from_us(at), scheduled.action.clone())
-            })
-            .collect();
-        sort::by_key(&mut schedule, |(at, _)| *at); // stable: at one instant, in the order of the file
         let layout = scenario.layout();
         let streams = (0_u64..).zip(&scenario.faults.random).flat_map(|(entry, random)| {
             wiring::members(&layout, random.on).into_iter().map(move |machine| Stream {
@@ -94,12 +82,12 @@ impl Plan {
         for stream in &mut streams {
             stream.next = stream.next.after(stream.pause_us(seed));
         }
-        Self { seed, schedule, done: 0, streams }
+        Self { seed, schedule: Schedule::new(scenario, seed), streams }
     }
 
     /// Returns the time of the next planned action.
     pub(super) fn next_at(&self) -> Option<SimTime> {
-        let scheduled = self.schedule.get(self.done).map(|(at, _)| *at);
+        let scheduled = self.schedule.upcoming().first().map(|entry| entry.at);
         let random = self.streams.iter().map(|stream| stream.next).min();
         scheduled.into_iter().chain(random).min()
     }
@@ -107,9 +95,8 @@ impl Plan {
     /// Pops the next planned action. On a tie, scheduled actions come first, then streams in order.
     pub(super) fn pop(&mut self) -> Option<Planned> {
         let at = self.next_at()?;
-        if let Some((_, action)) = self.schedule.get(self.done).filter(|(due, _)| *due == at) {
-            self.done += 1;
-            return Some(Planned::Scheduled(action.clone()));
+        if let Some(entry) = self.schedule.pop_due(at) {
+            return Some(if entry.is_cancelled { Planned::Nothing } else { Planned::Scheduled(entry.action.clone()) });
         }
         let stream = self.streams.iter_mut().find(|stream| stream.next == at)?;
         let planned = stream.take();

@@ -223,7 +223,8 @@ impl Checker<'_> {
             | TargetsMut::Nodes
             | TargetsMut::Clients
             | TargetsMut::Client
-            | TargetsMut::Network => {}
+            | TargetsMut::Network
+            | TargetsMut::Schedule => {}
         }
         if matches!(action, Action::RestoreBackup { .. }) && !self.scenario.has_backups() {
             self.refuse(Rule::NeedsBackup, Actual::literal(name), &[at, "system"]);

@@ -9,12 +9,13 @@ use ha_lab_systems::ha::inspect::best_standby;
 use ha_lab_systems::ha::message::Command;
 use ha_lab_systems::ha::roles::{Roles, Watch};
 use ha_lab_systems::ha::shape::Decider;
-use ha_lab_systems::ha::{Ha, Layout, Node, Shape};
+use ha_lab_systems::ha::{Ha, Layout, Node, Shape, timer_to_fire};
 
 use super::action::{ANY, Action, Kind, Target, TargetsMut};
 use super::action_error::ActionError;
 use super::document::Scenario;
 use super::plan::{Plan, Planned};
+use super::schedule::Schedule;
 use super::write::to_value;
 use super::{ranges, wiring};
 
@@ -96,6 +97,11 @@ impl Run {
     /// Returns the time of the next event or planned action.
     pub fn next_at(&self) -> Option<SimTime> {
         self.world.next_at().into_iter().chain(self.plan.next_at()).min()
+    }
+
+    /// Returns the scenario's scheduled actions.
+    pub fn schedule(&self) -> &Schedule {
+        &self.plan.schedule
     }
 
     /// Returns the first 64 planned actions that could not be applied.
@@ -208,11 +214,15 @@ impl Run {
         for fault in self.faults_that_change(origin, action)? {
             self.apply(origin, fault, sink);
         }
+        self.plan.schedule.apply(action);
         Ok(())
     }
 
     /// Returns the faults that implement an action, or an error if none of them would change anything.
     fn faults_that_change(&self, origin: Origin, action: &Action) -> Result<Vec<Fault<Ha>>, ActionError> {
+        if let Some(changes) = self.plan.schedule.is_changed_by(action) {
+            return if changes { Ok(Vec::new()) } else { Err(ActionError::SoAlready) };
+        }
         let faults = self.faults(action)?;
         let changes = |fault: &Fault<Ha>| match *fault {
             Fault::Command(on, Command::Recover) => {
@@ -238,6 +248,15 @@ impl Run {
             return Err(ActionError::Stateless);
         }
         let mut action = match *action {
+            Action::DropMessage { from, to, position } => {
+                let fault = self.world.drop_fault(self.resolve(from)?, self.resolve(to)?, position.into());
+                return Ok(vec![fault.ok_or(ActionError::NoMessage)?]);
+            }
+            Action::FireTimer { on } => {
+                let machine = self.running(on, self.resolve(on)?)?;
+                let timer = timer_to_fire(self.world.machine(machine)).ok_or(ActionError::NoTimer(on))?;
+                return Ok(vec![Fault::Command(machine, Command::FireTimer(timer))]);
+            }
             Action::DatabaseCrash { on } if self.world.config().agent().is_none() => Action::ProcessCrash { on },
             _ => action.clone(),
         };
@@ -300,7 +319,11 @@ impl Run {
             }
             TargetsMut::Clients => each(&layout.clients),
             TargetsMut::Client => each(&layout.clients[..1]),
-            TargetsMut::Network | TargetsMut::Groups(_) | TargetsMut::Heir(_) | TargetsMut::Shard(_) => {
+            TargetsMut::Network
+            | TargetsMut::Groups(_)
+            | TargetsMut::Heir(_)
+            | TargetsMut::Shard(_)
+            | TargetsMut::Schedule => {
                 vec![(ANY, ANY)]
             }
         })

@@ -78,7 +78,8 @@ impl Walk<'_> {
             }
             Event::Lost { from, to, why, .. } => Link::by(CauseKind::Lost, self.lost((from, to), why, record.order)),
             Event::Held { from, to, .. } | Event::Resent { from, to, .. } => {
-                Link::by(CauseKind::Lost, self.lost((from, to), Loss::Cut, record.order))
+                let dropped = || self.dropped((from, to), record.order);
+                Link::by(CauseKind::Lost, self.lost((from, to), Loss::Cut, record.order).or_else(dropped))
             }
             Event::Opened { machine, peer } => {
                 // The connection was enabled by whichever machine came up last.
@@ -198,12 +199,24 @@ impl Walk<'_> {
         match why {
             Loss::Down => stopped().or_else(|| self.unrepaired_fault(&[to], before)),
             Loss::Cut => self.partitioned_by((from, to), before).or_else(stopped),
+            Loss::Dropped => self.dropped((from, to), before),
             Loss::Random => self.link_fault((from, to), before),
             Loss::Overflow | Loss::Closed => self
                 .partitioned_by((from, to), before)
                 .or_else(stopped)
                 .or_else(|| self.unrepaired_fault(&[to], before)),
         }
+    }
+
+    /// Returns the fault that dropped a message between two machines, if that was the last fault on the network.
+    fn dropped(&self, way: (MachineId, MachineId), before: u64) -> Option<u64> {
+        self.story(before).find_map(|record| match record.event {
+            Event::Fault { fault: Fault::DropMessage { from, to, .. }, .. } => {
+                ((from, to) == way).then_some(Some(record.order))
+            }
+            Event::Fault { fault, .. } if fault.machine().is_none() => Some(None),
+            _ => None,
+        })?
     }
 
     /// Returns the cut or partition that separates two machines.

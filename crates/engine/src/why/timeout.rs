@@ -200,7 +200,8 @@ impl Walk<'_> {
         for record in self.story(before) {
             match record.event {
                 Event::Fault { fault, .. } if Impact::of(&fault) == Impact::Harm => {
-                    let is_over = remedy(&fault).is_some_and(|remedy| repairs.contains(&remedy))
+                    let is_over = ha_lab_systems::ha::is_momentary(&fault)
+                        || remedy(&fault).is_some_and(|remedy| repairs.contains(&remedy))
                         || matches!(fault, Fault::Cut(..)) && repairs.contains(&Fault::Heal)
                         || repaired_by_restart(&fault).is_some_and(|machine| started.contains(&machine));
                     if !is_over && concerns(&fault, machines) {

@@ -210,7 +210,7 @@ impl<S: System> World<S> {
 
     /// Schedules a retransmission in one direction, with exponential backoff.
     #[cold]
-    fn schedule_retransmit(&mut self, pair: Pair, side: usize) {
+    pub(super) fn schedule_retransmit(&mut self, pair: Pair, side: usize) {
         let (from, to) = (pair.machine(side), pair.machine(1 - side));
         let state = self.connections.get_mut(pair).expect("a retransmission belongs to a connection");
         let connection = state.id;

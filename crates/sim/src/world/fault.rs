@@ -63,6 +63,19 @@ pub enum Fault<S: System> {
     ClockRate(MachineId, i64),
     /// Sends a command to the process, or injects a fault into it.
     Command(MachineId, S::Command),
+    /// The network drops one message that is in flight. A connection retransmits it. See [`World::drop_fault`].
+    DropMessage {
+        /// The message.
+        id: u64,
+        /// Sender.
+        from: MachineId,
+        /// Receiver.
+        to: MachineId,
+        /// Whether the message is on an open connection, so that the sender retransmits it.
+        retransmits: bool,
+        /// A summary of the message.
+        brief: S::Brief,
+    },
 }
 
 /// The target of a fault.
@@ -121,6 +134,9 @@ impl<S: System> Fault<S> {
             Self::ClockJump(m, by_us) => (17, "clock_jump", Machine(m), Detail::Number("by_us", by_us)),
             Self::ClockRate(m, ppb) => (18, "clock_rate", Machine(m), Detail::Number("ppb", ppb)),
             Self::Command(m, command) => (19, "command", Machine(m), Detail::Command(command)),
+            Self::DropMessage { id, from, to, .. } => {
+                (20, "drop_message", Way(from, to), Detail::Number("message", id.cast_signed()))
+            }
         }
     }
 
@@ -266,6 +282,7 @@ impl<S: System> World<S> {
                 self.machines[m.index()].clock.set_rate(self.now, ppb);
                 self.reschedule_timers(m);
             }
+            Fault::DropMessage { id, .. } => self.drop_message(id, sink),
             Fault::Command(m, command) => {
                 if self.machines[m.index()].status.has_process() {
                     self.deliver(m, Input::Command(command), sink);

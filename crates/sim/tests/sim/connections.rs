@@ -322,3 +322,33 @@ fn every_message_either_arrives_on_time_or_is_lost() {
         assert!(unresolved.is_empty(), "seed {seed}: {unresolved:?}");
     }
 }
+
+/// Sends three messages on an open connection, which are then in flight.
+fn three_in_flight() -> Harness {
+    let mut harness = connected(1);
+    for number in 1..=3 {
+        harness.command(A, Op::Stream { to: B, number });
+    }
+    harness
+}
+
+#[test]
+fn a_dropped_segment_is_retransmitted_and_later_ones_wait_for_it() {
+    let mut harness = three_in_flight();
+    let fault = harness.world.drop_fault(A, B, 1).expect("three are in flight");
+    assert!(matches!(fault, Fault::DropMessage { retransmits: true, .. }));
+    harness.fault(fault).until(299);
+    assert_eq!(harness.received(B), [0, 1]);
+    harness.until(302);
+    assert_eq!(harness.received(B), [0, 1, 2, 3]);
+}
+
+#[test]
+fn a_dropped_segment_of_a_dead_sender_ends_the_stream() {
+    let mut harness = three_in_flight();
+    harness.fault(Fault::MachineCrash(A));
+    let fault = harness.world.drop_fault(A, B, 1).expect("three are in flight");
+    assert!(matches!(fault, Fault::DropMessage { retransmits: false, .. }));
+    harness.fault(fault).until(10_000);
+    assert_eq!(harness.received(B), [0, 1]);
+}

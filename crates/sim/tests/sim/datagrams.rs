@@ -36,3 +36,18 @@ fn a_cut_is_one_way_and_a_partition_is_both() {
     harness.command(A, Op::Datagram { to: B, number: 5 }).until(20);
     assert_eq!((harness.received(A), harness.received(B), harness.received(C)), (vec![2], vec![5], vec![]));
 }
+
+#[test]
+fn only_the_dropped_datagram_is_lost() {
+    let mut harness = Harness::new(1, 2, 50, 50);
+    for number in 0..3 {
+        harness.command(A, Op::Datagram { to: B, number });
+    }
+    harness.until(20);
+    assert_eq!((harness.world.drop_fault(A, B, 3), harness.world.drop_fault(B, A, 0)), (None, None));
+    let fault = harness.world.drop_fault(A, B, 1).expect("three are in flight");
+    assert!(matches!(fault, Fault::DropMessage { retransmits: false, .. }));
+    harness.fault(fault).until(5_000);
+    assert_eq!(harness.received(B), [0, 2]);
+    assert!(harness.trace.iter().any(|(_, event)| matches!(event, Event::Lost { why: Loss::Dropped, .. })));
+}

@@ -251,7 +251,7 @@ fn violated_by_fault(fault: &Fault<Ha>) -> Option<Assumption> {
         _ if Impact::of(fault) != Impact::Harm => None,
         Fault::Command(_, Command::BadRelease) => Some(Assumption::Independent),
         Fault::Command(_, Command::Load(_)) => Some(Assumption::Capacity),
-        Fault::ClockJump(..) | Fault::ClockRate(..) => None,
+        Fault::ClockJump(..) | Fault::ClockRate(..) | Fault::Command(_, Command::FireTimer(_)) => None,
         _ if fault.machine().is_none() => Some(Assumption::WholeNetwork),
         // A machine that needs a restart is silent until then.
         _ if matches!(remedy(fault), Some(Fault::Restart(_))) => None,

@@ -13,7 +13,7 @@ use ha_lab_sim::{Fault, MachineId};
 use serde::{Deserialize, Serialize};
 
 use super::limits;
-use super::message::Command;
+use super::message::{Command, Timer};
 use super::options::{DAY, Field, SECOND, Unit, fields, length, ms, number, seconds, up_to};
 use super::system::Ha;
 pub use super::target::Target;
@@ -244,10 +244,40 @@ pub enum Action {
         /// The target data node.
         on: Target,
     },
+    /// The network drops one message that is in flight. A datagram is lost; a connection retransmits the message.
+    DropMessage {
+        /// Sender.
+        from: Target,
+        /// Receiver.
+        to: Target,
+        /// Which of the messages in flight between them, in the order of sending: 0 is the oldest. Probes count too.
+        #[serde(default)]
+        position: u16,
+    },
+    /// The timer that the machine is waiting for expires now: its election timeout, failure detector, heartbeat or lease.
+    FireTimer {
+        /// The target machine.
+        on: Target,
+    },
+    /// Cancels scheduled actions that have not run yet.
+    CancelScheduled {
+        /// Their indexes in `faults.scheduled`.
+        entries: Vec<u16>,
+    },
+    /// Restores cancelled actions whose time has not passed yet.
+    RestoreScheduled {
+        /// Their indexes in `faults.scheduled`.
+        entries: Vec<u16>,
+    },
 }
 
 /// The maximum number of zones.
 pub const ZONES: usize = 8;
+
+/// The maximum number of actions in a scenario's schedule.
+pub const SCHEDULED: usize = 256;
+
+const SCHEDULE_ENTRIES: &[Field] = &[length("entries", SCHEDULED), up_to("entries[]", 0, SCHEDULED - 1)];
 
 /// The valid range of each action's parameters.
 pub const AMOUNTS: &[Field] = &[
@@ -262,6 +292,9 @@ pub const AMOUNTS: &[Field] = &[
     fields("clock_rate", &[number("ppb", -500_000_000, 500_000_000, Unit::Drift)]),
     fields("load", &[number("permille", 0, 100_000, Unit::Times)]),
     fields("partition", &[length("groups", 4), length("groups[]", 32)]),
+    fields("drop_message", &[up_to("position", 0, u16::MAX as usize)]),
+    fields("cancel_scheduled", SCHEDULE_ENTRIES),
+    fields("restore_scheduled", SCHEDULE_ENTRIES),
 ];
 
 /// The normal value of a parameter given in thousandths.
@@ -272,7 +305,7 @@ pub const USUAL: u32 = 1_000;
 pub struct Row<'a> {
     /// The kind of action.
     pub kind: Kind,
-    /// The fault applied to one target. `None` for commands, whose effect depends on the system.
+    /// The fault applied to one target. `None` for commands and dropped messages, whose effect depends on the run.
     pub fault: Option<Fault<Ha>>,
     /// The action that undoes this one on the same machines. `None` if it is irreversible or itself a repair.
     pub undo: Option<Action>,
@@ -324,6 +357,8 @@ pub enum TargetsMut<'a> {
     Client,
     /// The whole network.
     Network,
+    /// The scenario's schedule.
+    Schedule,
 }
 
 impl<'a> TargetsMut<'a> {
@@ -341,7 +376,8 @@ impl<'a> TargetsMut<'a> {
             | Self::Manager
             | Self::Clients
             | Self::Client
-            | Self::Network => Vec::new(),
+            | Self::Network
+            | Self::Schedule => Vec::new(),
         }
     }
 }
@@ -427,6 +463,14 @@ impl Action {
             Self::RestoreBackup { on } => repair(inject(Command::Restore), Node(on)),
             Self::Load { permille } => {
                 adjustable(inject(Command::Load(*permille)), Self::Load { permille: USUAL }, Clients)
+            }
+            Self::DropMessage { from, to, .. } => {
+                Row { kind: Kind::Stroke, fault: None, undo: None, whom: Way(from, to, false) }
+            }
+            // The actual timer is only known at run time.
+            Self::FireTimer { on } => one_shot(inject(Command::FireTimer(Timer::Silence)), None, Machine(on)),
+            Self::CancelScheduled { .. } | Self::RestoreScheduled { .. } => {
+                operator_command(None, TargetsMut::Schedule)
             }
             Self::Promote { on } | Self::Ready { on } | Self::Join { on } => operator_command(None, Node(on)),
             Self::Switchover { to } => operator_command(None, Heir(to)),
@@ -516,6 +560,7 @@ impl Action {
             (Group::Network, directions.map(|(from, to, both_ways)| Self::Mend { from, to, both_ways }).into()),
             (Group::Network, vec![Self::Partition { groups: vec![vec![other], vec![on]] }]),
             (Group::Network, vec![Self::Heal]),
+            (Group::Network, vec![Self::DropMessage { from: on, to: other, position: 0 }]),
             (Group::Network, [300_000, 100_000, 900_000, 0].map(|ppm| Self::Loss { between, ppm }).into()),
             (
                 Group::Network,
@@ -523,6 +568,7 @@ impl Action {
                     .map(|latency_us| Self::Delay { between, latency_us, jitter_us: latency_us / 5 })
                     .into(),
             ),
+            (Group::Clock, vec![Self::FireTimer { on }]),
             (Group::Clock, [5_000_000, 60_000_000, -5_000_000].map(|by_us| Self::ClockJump { on, by_us }).into()),
             (
                 Group::Clock,
@@ -546,6 +592,8 @@ impl Action {
             (Group::Orders, vec![Self::AddMember { on: server }]),
             (Group::Orders, vec![Self::RemoveMember { on: server }]),
             (Group::Orders, vec![Self::ForceNewCluster { on: server }]),
+            (Group::Orders, vec![Self::CancelScheduled { entries: Vec::new() }]),
+            (Group::Orders, vec![Self::RestoreScheduled { entries: Vec::new() }]),
         ]
     }
 }

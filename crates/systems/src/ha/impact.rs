@@ -50,12 +50,28 @@ impl Impact {
         match (fault, look_up(fault)) {
             // Lower load is harmless, and a partition into one group separates nothing.
             (Fault::Command(_, Command::Load(permille)), _) if *permille < USUAL => Self::Order,
+            (Fault::DropMessage { .. }, _) => Self::Harm,
             (Fault::Partition(0), _) | (_, Some((Kind::Repair, _))) => Self::Repair,
             (_, Some((Kind::Dial, Some(normal)))) if normal.detail() == fault.detail() => Self::Repair,
             (_, Some((Kind::Dial | Kind::Stroke, _))) => Self::Harm,
             (_, Some((Kind::Order, _)) | None) => Self::Order,
         }
     }
+}
+
+impl Action {
+    /// Classifies an action as a fault, a repair or a command.
+    pub fn impact(&self) -> Impact {
+        match self.clone().row(ANY, ANY) {
+            Row { kind: Kind::Order, .. } => Impact::Order,
+            Row { fault, .. } => fault.map_or(Impact::Harm, |fault| Impact::of(&fault)),
+        }
+    }
+}
+
+/// Whether a fault is over as soon as it is injected, and leaves nothing to repair.
+pub fn is_momentary(fault: &Fault<Ha>) -> bool {
+    matches!(fault, Fault::DropMessage { .. } | Fault::Command(_, Command::FireTimer(_)))
 }
 
 /// Returns what ends a fault on the same machines. Two faults with the same remedy count as one problem, and the later

@@ -404,6 +404,8 @@ pub enum Command {
     Stop,
     /// The database process dies, and its agent keeps running.
     DatabaseCrash,
+    /// This timer expires now, ahead of its deadline.
+    FireTimer(Timer),
 }
 
 impl StableHash for Timer {
@@ -471,6 +473,10 @@ impl StableHash for Command {
             Self::AcceptLoss(shard) => (26, shard.into()),
             Self::Stop => (27, 0),
             Self::DatabaseCrash => (30, 0),
+            Self::FireTimer(timer) => {
+                sink(50 << 32);
+                return timer.words(sink);
+            }
             Self::BeAdded(EnsembleStatus { epoch, committed, members }) => {
                 sink(27 << 32 | u64::from(epoch));
                 sink(members.into());

@@ -261,7 +261,11 @@ impl Node {
 }
 
 impl Process<Ha> for Node {
-    fn step(&mut self, now: LocalTime, input: Input<Ha>, rng: &mut Rng, out: &mut Outbox<Ha>) {
+    fn step(&mut self, now: LocalTime, mut input: Input<Ha>, rng: &mut Rng, out: &mut Outbox<Ha>) {
+        if let Input::Command(Command::FireTimer(timer)) = input {
+            let Some(early) = self.early_timer(timer, out) else { return };
+            input = early;
+        }
         if self.shutdown.intercepts(&self.kind, &input, out) {
             return;
         }

@@ -6,7 +6,7 @@ use ha_lab_sim::{Fault, MachineId, Origin, SimTime, Status};
 
 use super::limits;
 use crate::ha::message::Command;
-use crate::ha::{Ha, Impact, remedy};
+use crate::ha::{Ha, Impact, is_momentary, remedy};
 
 /// A fault that was active in an incident.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -88,7 +88,12 @@ impl Faults {
             return;
         }
         self.prune(at);
-        self.tracked.push_back(TrackedFault { fault: injected, harmful, remedy, ended: None });
+        self.tracked.push_back(TrackedFault {
+            fault: injected,
+            harmful,
+            remedy,
+            ended: is_momentary(&fault).then_some(at),
+        });
     }
 
     /// Records that a machine has started or thawed.

@@ -2,7 +2,7 @@
 
 use std::collections::VecDeque;
 
-use ha_lab_sim::{Event, Loss, MachineId, SimTime, Wire};
+use ha_lab_sim::{Event, Fault, Loss, MachineId, SimTime, Wire};
 
 use super::limits;
 use crate::ha::Ha;
@@ -87,14 +87,25 @@ impl Flights {
             }
             Event::Lost { id, why, .. } => {
                 let Some(flight) = self.find(id).and_then(|index| self.in_flight.remove(index)) else { return false };
-                if self.lost.len() == limits::LOSSES {
-                    self.lost.pop_front();
-                }
-                self.lost.push_back(Lost { flight, at, why });
+                self.record_loss(Lost { flight, at, why });
                 flight.brief.canary
+            }
+            // This transmission is lost, although the message stays in flight.
+            Event::Fault { fault: Fault::DropMessage { id, retransmits: true, .. }, .. } => {
+                if let Some(index) = self.find(id) {
+                    self.record_loss(Lost { flight: self.in_flight[index], at, why: Loss::Dropped });
+                }
+                false
             }
             _ => false,
         }
+    }
+
+    fn record_loss(&mut self, lost: Lost) {
+        if self.lost.len() == limits::LOSSES {
+            self.lost.pop_front();
+        }
+        self.lost.push_back(lost);
     }
 
     fn change(&mut self, id: u64, change: impl FnOnce(&mut Flight)) -> bool {

@@ -6,8 +6,8 @@
 //!   data, and for clusters that replicate synchronously and enforce fencing tokens and leases.
 //! - *State machine safety*: what two members have applied at one index is the same ([`audit`]).
 //!
-//! These invariants depend on [`Assumption`]s: disks keep synced data, clocks run at the same rate, and nobody accepts
-//! data loss. If an action broke an assumption before an invariant was violated, both are reported and the run
+//! These invariants depend on [`Assumption`]s: disks keep synced data, clocks run at the same rate, timers don't fire early, and
+//! nobody accepts data loss. If an action broke an assumption before an invariant was violated, both are reported and the run
 //! continues. Otherwise the violation is a bug in the lab.
 
 use std::collections::VecDeque;
@@ -72,6 +72,8 @@ pub enum Assumption {
     ClockRuns(MachineId),
     /// Nobody accepts data loss, but an operator has done so for this shard.
     NothingGivenUp(u8),
+    /// Timers run their full time, but one of this machine's was fired early.
+    TimerRuns(MachineId),
 }
 
 /// A violation of an invariant.
@@ -200,6 +202,7 @@ impl InvariantChecker {
 fn broken_by(fault: &Fault<Ha>) -> Option<Assumption> {
     match *fault {
         Fault::WipeDisk(machine) => Some(Assumption::DiskKeeps(machine)),
+        Fault::Command(machine, Command::FireTimer(_)) => Some(Assumption::TimerRuns(machine)),
         Fault::ClockJump(machine, _) => Some(Assumption::ClockRuns(machine)),
         Fault::ClockRate(machine, ppb) if ppb != 0 => Some(Assumption::ClockRuns(machine)),
         _ => None,
@@ -289,6 +292,10 @@ mod tests {
         let fault = Event::Fault { origin: Origin::Hand, fault: Fault::WipeDisk(member(1)) };
         let violation = check(&[fault, two[0], two[1]]).expect("two leaders");
         assert_eq!(violation.because, Some(Assumption::DiskKeeps(member(1))));
+        let fire = Fault::Command(member(1), Command::FireTimer(crate::ha::message::Timer::LeaseWait));
+        let violation =
+            check(&[Event::Fault { origin: Origin::Hand, fault: fire }, two[0], two[1]]).expect("two leaders");
+        assert_eq!(violation.because, Some(Assumption::TimerRuns(member(1))));
         let late = check(&[two[0], two[1], fault]).expect("two leaders");
         assert_eq!(late.because, None, "a later fault is not the cause");
     }

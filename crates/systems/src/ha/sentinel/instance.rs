@@ -46,6 +46,8 @@ pub struct Instance {
     hello_at: Option<LocalTime>,
     /// Subjectively down.
     pub is_down: bool,
+    /// Whether its down-after timeout was fired early. It then counts as down until its next reply to a ping.
+    pub(super) timed_out_early: bool,
     /// When it was last found to be down.
     pub(super) down_at: Option<LocalTime>,
 
@@ -77,6 +79,7 @@ impl Instance {
             answered_at: now,
             hello_at: Some(now),
             is_down: false,
+            timed_out_early: false,
             down_at: None,
             report,
             info_at: None,
@@ -184,6 +187,7 @@ impl Instance {
     /// Records the reply to a ping.
     pub(super) fn on_pong(&mut self, now: LocalTime) {
         (self.answered_at, self.ping_pending_since) = (now, None);
+        self.timed_out_early = false;
     }
 
     /// Records the reply to `INFO`.

@@ -133,6 +133,11 @@ impl Sentinel {
                 }
             }
             Input::Command(Command::Switchover(_)) => self.force(now, rng, out),
+            Input::Command(Command::FireTimer(_)) => {
+                let master = self.index(self.saved.master);
+                self.nodes[master].timed_out_early = true;
+                self.tick(now, rng, out);
+            }
             _ => {}
         }
     }
@@ -212,10 +217,11 @@ impl Sentinel {
         if tilted {
             return;
         }
-        let silent_us = node.check_link(now, limit_us, out);
+        let pending_us = node.check_link(now, limit_us, out);
+        let silent_us = if node.timed_out_early { now.since(node.answered_at) } else { pending_us };
         // A master that reports itself as a replica counts as down.
         let reports_replica = is_master && !node.report.is_master && now.since(node.role_at) > limit_us + 2 * INFO_US;
-        let is_down = silent_us > limit_us || reports_replica;
+        let is_down = pending_us > limit_us || reports_replica || node.timed_out_early;
         if node.set_down(now, is_down) && is_master {
             out.note(if is_down { HaNote::Suspected { master, silent_us } } else { HaNote::Trusted { master } });
         }

@@ -426,6 +426,8 @@ impl Worker {
             Command::Drain(_) => self.registrar.ask(RegistryCommand::Drain { worker: self.index, on: true }, out),
             Command::Ready(_) => self.registrar.ask(RegistryCommand::Drain { worker: self.index, on: false }, out),
             Command::Join => self.registrar.join(out),
+            // The registrar has handled it.
+            Command::FireTimer(_) => {}
             Command::Stop => self.begin_stop(out),
             Command::Leave => {
                 let has_lease = self.registrar.claim().is_some();

@@ -155,6 +155,11 @@ impl Registrar {
             }
             Input::Timer(message::Timer::Registry(Timer::KeepAlive)) => self.on_keep_alive_timer(out),
             Input::Timer(message::Timer::Registry(Timer::Retry)) => self.retry(&mut update, out),
+            Input::Command(message::Command::FireTimer(_)) => {
+                if let Some((lease, _)) = self.claim() {
+                    self.lose_lease(lease, false, &mut update, out);
+                }
+            }
             Input::Closed { peer, .. } if *peer == self.member() => self.abandon_member(out),
             _ => {}
         }
