@@ -92,3 +92,47 @@ fn all_files_are_checked_and_the_worst_sets_the_exit_status() {
     assert_eq!(json["files"][0]["problems"][0]["path"], "steps[0].moment.scenario");
     assert!(refuses(&["check"]).contains("not provided:\n  <FILE>..."));
 }
+
+#[test]
+fn a_lesson_of_version_1_opens_whole_and_is_written_in_version_1() {
+    let released = include_str!("../data/lesson-1.json");
+    let lesson = Lesson::parse(released).unwrap();
+    let [before, after] = [released, &lesson.to_json()].map(|json| serde_json::from_str::<Value>(json).unwrap());
+    assert_eq!((&after["lesson"], &after["title"]), (&1.into(), &before["title"]));
+    assert_eq!(Lesson::parse(&after.to_string()), Ok(lesson));
+    assert!(!prints(&["check", &file("lesson-1.json", released)]).contains("FAILS"));
+}
+
+#[test]
+fn declared_panels_must_match_the_run_and_the_text() {
+    let check = |step: &str| {
+        let output = halab(&["check", &file("panels.json", &format!(r#"{{"lesson": 2, "steps": [{{{step}}}]}}"#))]);
+        (output.status.code(), String::from_utf8(output.stdout).unwrap())
+    };
+    let at = |at: &str, rest: &str| format!(r#""moment": {{"scenario": "crash", "at": "{at}"}}, {rest}"#);
+    for passes in [
+        at("30s", r#""show": ["outage", "writes"], "text": {"en": "Read the breakdown."}"#),
+        at("5s", r#""show": ["outage"], "question": {"ask": {"en": "Who?"}, "forecast": "master", "until": "30s"}"#),
+        at("5s", r#""show": [], "text": {"en": "A appends it to the log. Try [the calculator](#numbers)."}"#),
+        at("5s", r#""show": [], "notes": {"en": "Open the event log if they ask."}"#),
+        at("5s", r#""text": {"en": "Without a declaration, the timeline and the event log are not checked."}"#),
+    ] {
+        assert_eq!(check(&passes).0, Some(0), "{passes}: {}", check(&passes).1);
+    }
+    for (fails, message) in [
+        (at("5s", r#""show": ["outage"]"#), r#"The panel "outage" would be empty: there has been no outage"#),
+        (at("5s", r#""show": ["calculator"]"#), r#"The panel "calculator" would be empty"#),
+        (at("5s", r#""show": [], "text": {"en": "The timeline has a gap."}"#), "The text says “the timeline”, but"),
+        (
+            at("5s", r#""show": ["node"], "text": {"zh": "请看事件日志。"}"#),
+            r#"The text says “事件日志”, but "show" lacks "log"."#,
+        ),
+        (
+            r#""moment": {"scenario": {"version": 1, "system": {"pool": {}}}}, "show": ["writes"]"#.to_owned(),
+            r#"The panel "writes" would be empty: this system stores no data."#,
+        ),
+    ] {
+        let (status, stdout) = check(&fails);
+        assert!(status == Some(1) && stdout.contains(&format!("FAILS  {message}")), "{fails}: {stdout}");
+    }
+}

@@ -114,7 +114,7 @@ impl Submission {
     ///
     /// Fails if the two are incompatible, or the solution has too many machines.
     pub fn new(step: &Step, solution: &Scenario) -> Result<Self, InvalidSolution> {
-        let Some(Challenge { goal, machines: most, free }) = &step.challenge else {
+        let Some(Challenge { goal, machines: most, free, .. }) = &step.challenge else {
             return Err(InvalidSolution::NoChallenge);
         };
         let (mut document, edited) = (to_value(&step.moment.session.scenario), to_value(solution));

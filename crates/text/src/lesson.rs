@@ -1,8 +1,23 @@
-//! Texts for a lesson's assertions about a run, and their results.
+//! Texts for a lesson's panels, its assertions about a run, and their results.
 
-use ha_lab_engine::lesson::{Bounds, Condition, Master, Metric, MetricUnit, ObservedValue, Verdict};
+use ha_lab_engine::lesson::{Bounds, Condition, Master, Metric, MetricUnit, ObservedValue, Panel, Verdict};
 
 use super::{Lang, Names, count, duration, length, percent, ppm};
+
+/// Returns the name of a panel that a step can show.
+pub fn panel_name(lang: Lang, panel: Panel) -> &'static str {
+    match panel {
+        Panel::Status => words!(lang, "Status", "服务状态"),
+        Panel::Timeline => words!(lang, "Timeline", "时间轴"),
+        Panel::Outage => words!(lang, "Outage breakdown", "中断分解"),
+        Panel::Writes => words!(lang, "Writes", "写入"),
+        Panel::Metrics => words!(lang, "Metrics", "指标"),
+        Panel::Log => words!(lang, "Event log", "事件日志"),
+        Panel::Node => words!(lang, "State diagram", "状态图"),
+        Panel::Diagram => words!(lang, "Space-time diagram", "时空图"),
+        Panel::Calculator => words!(lang, "Calculator", "计算器"),
+    }
+}
 
 /// Returns the short name of the metric that an assertion checks.
 pub fn figure(lang: Lang, figure: Metric) -> &'static str {

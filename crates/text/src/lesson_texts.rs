@@ -67,6 +67,14 @@ texts! {
     about: "About the lesson, for the lecturer", "课程说明（供讲师参考）";
     text: "Text for the audience", "给观众的文字";
     notes: "Notes for the lecturer", "讲师备注";
+    panels: "Panels to show", "显示的面板";
+    default_panels: "Use the default", "恢复默认";
+    selected_machine: "Selected machine", "选中的机器";
+    model: "Model for the calculator, as JSON", "计算器中的模型（JSON）";
+    hint: "Hint", "提示";
+    add_hint: "Add a hint", "添加提示";
+    drop_hint: "Remove this hint", "删除此提示";
+    solution: "Solution", "解答";
     question: "Question", "问题";
     ask: "Ask a question here", "在此提问";
     no_question: "Remove the question", "删除问题";

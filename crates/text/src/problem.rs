@@ -173,6 +173,9 @@ fn chinese_advice(advice: Advice) -> String {
         Advice::OneMaster => "不写这一条：该系统没有主节点，或每个分片各有一个主节点".into(),
         Advice::Choices { least: min, most: max } => format!("{min} 到 {max} 个选项"),
         Advice::SameInBoth => "两种语言的内容一一对应".into(),
+        Advice::LessonVersion { version } => format!("使用该字段的课程在开头写明 \"lesson\": {version}"),
+        Advice::ClosestPanel { name } => format!("面板的名称，可能是 \"{name}\""),
+        Advice::CalculatorModel => "框图，或计算器中已有的架构（只能使用计算器提供的参数）".into(),
         Advice::Goal => "至少含一项要求的目标，如 {\"lost_writes\": 0}".into(),
         Advice::OneRight => "至少有一个选项带有 \"right\": true".into(),
     }

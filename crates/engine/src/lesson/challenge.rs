@@ -1,6 +1,7 @@
 //! Challenges, in which the reader changes a system until it meets a goal for every tested seed.
 
 use super::Assertion;
+use crate::scenario::Text;
 
 /// A challenge: the step's system misses a goal, and the reader has to fix it.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -11,4 +12,8 @@ pub struct Challenge {
     pub machines: Option<usize>,
     /// The scenario fields that the reader may change, such as `system` or `clients.retry_budget`.
     pub free: Vec<String>,
+    /// The hints, which the reader reveals one at a time.
+    pub hints: Vec<Text>,
+    /// The explanation of the solution, shown after success.
+    pub solution: Text,
 }

@@ -14,6 +14,8 @@ pub const TITLE: usize = 200;
 pub const TEXT: usize = 4_000;
 /// The maximum length of a question, choice or explanation.
 pub const QUESTION: usize = 1_000;
+/// The maximum number of hints in a challenge.
+pub const HINTS: usize = 8;
 /// The maximum time in a hand-written lesson, in hours.
 pub const HOURS: u64 = 1_000;
 /// The maximum count in an assertion.

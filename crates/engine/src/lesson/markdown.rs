@@ -2,7 +2,7 @@
 //!
 //! They are converted to the JSON that [`read`](super::read) parses, so there is one format and one validator.
 //!
-//! Data that the two files share goes in one of them, in a ```` ```lab ```` block with the fields `moment` and `claim`.
+//! Data that the two files share goes in one of them, in a ```` ```lab ```` block with fields such as `moment`.
 //! The parser is custom because lessons need only a dozen Markdown constructs, and a full parser would be larger
 //! than all the lessons together.
 
@@ -45,6 +45,46 @@ struct Answer {
     text: String,
     right: bool,
     why: Vec<String>,
+}
+
+/// The text of a challenge in one language, split at its `### Hint` and `### Solution` headings.
+#[derive(Default)]
+struct ChallengeText {
+    text: String,
+    hints: Vec<String>,
+    solution: String,
+}
+
+#[derive(Clone, Copy)]
+enum Heading {
+    Hint,
+    Solution,
+}
+
+impl Heading {
+    /// Reads a heading. Hints may be numbered.
+    fn of(line: &str) -> Option<Self> {
+        let word = line.strip_prefix("### ")?.trim_matches(|ch: char| ch.is_whitespace() || ch.is_ascii_digit());
+        match word.to_ascii_lowercase().as_str() {
+            "hint" | "提示" => Some(Self::Hint),
+            "solution" | "解答" => Some(Self::Solution),
+            _ => None,
+        }
+    }
+}
+
+impl ChallengeText {
+    fn split(paragraphs: &[String]) -> Self {
+        let mut split = Self::default();
+        for section in paragraphs.chunk_by(|_, next| Heading::of(next).is_none()) {
+            match Heading::of(&section[0]) {
+                None => split.text = section.join("\n"),
+                Some(Heading::Hint) => split.hints.push(section[1..].join("\n")),
+                Some(Heading::Solution) => split.solution = section[1..].join("\n"),
+            }
+        }
+        split
+    }
 }
 
 /// Converts a Markdown lesson to its JSON document. A missing language yields empty strings.
@@ -105,9 +145,39 @@ fn step(path: &str, en: &Section, zh: &Section) -> Result<Value, Problems> {
             question.insert("why".into(), bilingual(&why(en), &why(zh)));
         }
     }
-    step.insert("text".into(), bilingual(&en.text.join("\n"), &zh.text.join("\n")));
+    let text = match step.get_mut("challenge").and_then(Value::as_object_mut) {
+        Some(challenge) => {
+            let (en, zh) = (ChallengeText::split(&en.text), ChallengeText::split(&zh.text));
+            add_help(path, challenge, &en, &zh)?;
+            bilingual(&en.text, &zh.text)
+        }
+        None => bilingual(&en.text.join("\n"), &zh.text.join("\n")),
+    };
+    step.insert("text".into(), text);
     step.insert("notes".into(), bilingual(&en.notes.join("\n"), &zh.notes.join("\n")));
     Ok(Value::Object(step))
+}
+
+/// Adds the hints and the solution to a challenge.
+fn add_help(
+    path: &str,
+    challenge: &mut Map<String, Value>,
+    en: &ChallengeText,
+    zh: &ChallengeText,
+) -> Result<(), Problems> {
+    let counts = (en.hints.len(), zh.hints.len());
+    if counts.0 != counts.1 && !en.text.is_empty() && !zh.text.is_empty() {
+        return Err(language_mismatch(&format!("{path}.challenge.hints"), &counts.0, &counts.1));
+    }
+    if counts != (0, 0) {
+        let hint = |text: &ChallengeText, index: usize| text.hints.get(index).cloned().unwrap_or_default();
+        let hints = (0..counts.0.max(counts.1)).map(|index| bilingual(&hint(en, index), &hint(zh, index)));
+        challenge.insert("hints".into(), hints.collect());
+    }
+    if !en.solution.is_empty() || !zh.solution.is_empty() {
+        challenge.insert("solution".into(), bilingual(&en.solution, &zh.solution));
+    }
+    Ok(())
 }
 
 /// Parses the fields of a `lab` block.
@@ -140,6 +210,10 @@ impl MarkdownLesson {
                 title.trim().clone_into(&mut lesson.title);
             } else if line.starts_with("## ") {
                 lesson.steps.push(Section { text: vec![line.trim().to_owned()], ..Section::default() });
+                starts_paragraph = true;
+                continue;
+            } else if let Some(section) = lesson.steps.last_mut().filter(|_| Heading::of(line).is_some()) {
+                section.text.push(trimmed.to_owned());
                 starts_paragraph = true;
                 continue;
             } else if let Some(kind) = line.strip_prefix("```") {
@@ -287,6 +361,26 @@ promote("B")
         let path_of = |en: &str, zh: &str| Lesson::from_prose(en, zh).unwrap_err().0[0].path.clone();
         assert_eq!(path_of(&en, ZH), "steps[0].question", "the other language has choices");
         assert_eq!(path_of(&en.replace("forecast", "forecasts"), ""), "steps[0].question.forecasts");
+    }
+
+    #[test]
+    fn hints_and_the_solution_are_sections_of_a_challenge() {
+        let lab = r#"{"moment": {"scenario": "crash"}, "challenge": {"goal": {"lost_writes": 0}, "free": []}}"#;
+        let en = format!(
+            "## Fix it\n```lab\n{lab}\n```\nLose nothing.\n### Hint\nWho has\nthe write?\n\n### Hint 2\nWait.\n\n\
+             ### Solution\nSync.\n\nIt costs latency.\n\n> Five minutes."
+        );
+        let zh = "## 修好它\n不能丢。\n### 提示\n谁有？\n### 提示\n等待。\n### 解答\n同步。";
+        let step = Lesson::from_prose(&en, zh).unwrap().steps.remove(0);
+        assert_eq!((&*step.text.en, &*step.notes.en), ("## Fix it\nLose nothing.", "Five minutes."));
+        let challenge = step.challenge.unwrap();
+        let hints: Vec<_> = challenge.hints.iter().map(|hint| (&*hint.en, &*hint.zh)).collect();
+        assert_eq!(hints, [("Who has the write?", "谁有？"), ("Wait.", "等待。")]);
+        assert_eq!((&*challenge.solution.en, &*challenge.solution.zh), ("Sync.\nIt costs latency.", "同步。"));
+        let problems = Lesson::from_prose(&en, &zh.replace("### 提示\n等待。\n", "")).unwrap_err();
+        assert_eq!(problems.0[0].path, "steps[0].challenge.hints");
+        let plain = Lesson::from_prose(&en.replace(lab, r#"{"moment": {"scenario": "crash"}}"#), "").unwrap();
+        assert!(plain.steps[0].text.en.contains("Wait."), "without a challenge, the sections are ordinary text");
     }
 
     #[test]

@@ -30,26 +30,31 @@
 
 mod assertion;
 mod built_in;
+mod calculator;
 mod challenge;
 mod curve;
 mod forecast;
 pub mod limits;
 mod markdown;
+mod panel;
 mod read;
 mod write;
 
 pub use assertion::{Assertion, Bounds, Condition, Master, Metric, MetricUnit, ObservedValue, StepResult, Verdict};
 pub use built_in::{BuiltInLesson, built_in_lessons};
+pub use calculator::CalculatorModel;
 pub use challenge::Challenge;
 pub use curve::{Curve, Difference, FULL_PERMILLE, OutageSummary};
 pub use forecast::{Forecast, ForecastKind, ForecastOutcome};
+use ha_lab_systems::ha::inspect::short_name;
+pub use panel::Panel;
 
 pub use crate::compat::lesson::*;
-use crate::scenario::{Problems, Scenario, Text};
+use crate::scenario::{Problems, Scenario, Target, Text};
 use crate::snapshot::Snapshot;
 
-/// The format version that is written, and the highest that can be read.
-pub const VERSION: u64 = 1;
+/// The highest format version that can be read. A lesson is written in the lowest version that can hold it.
+pub const VERSION: u64 = 2;
 
 /// A lesson.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -79,6 +84,12 @@ pub struct Step {
     pub claim: Option<Assertion>,
     /// The challenge for the reader.
     pub challenge: Option<Challenge>,
+    /// The panels that the step declares. [`Step::panels`] has the default for a step that declares none.
+    pub show: Option<Vec<Panel>>,
+    /// The machine to select.
+    pub select: Option<Target>,
+    /// The model that [`Panel::Calculator`] shows.
+    pub calculator: Option<CalculatorModel>,
 }
 
 /// A question with its answers.
@@ -131,8 +142,23 @@ impl Lesson {
 impl Step {
     /// Creates a step with only a snapshot.
     pub fn of(snapshot: Snapshot) -> Self {
-        let (text, notes) = (Text::default(), Text::default());
-        Self { moment: snapshot, beside: None, text, notes, question: None, claim: None, challenge: None }
+        Self {
+            moment: snapshot,
+            beside: None,
+            text: Text::default(),
+            notes: Text::default(),
+            question: None,
+            claim: None,
+            challenge: None,
+            show: None,
+            select: None,
+            calculator: None,
+        }
+    }
+
+    /// Returns the machines that the step can select, with their names.
+    pub fn machines(&self) -> Vec<(Target, String)> {
+        machines(&self.moment)
     }
 
     /// Whether playing on from `before` reaches this step, making it a pause point in the same run. User actions in
@@ -147,6 +173,21 @@ impl Step {
             && later.scenario == earlier.scenario
             && self.beside == before.beside
     }
+}
+
+/// Returns a snapshot's machines, with their custom or default names.
+fn machines(snapshot: &Snapshot) -> Vec<(Target, String)> {
+    let scenario = &snapshot.session.scenario;
+    let layout = scenario.config(snapshot.session.seed).layout.clone();
+    let groups =
+        [&layout.data, &layout.members, &layout.sentinels, &layout.balancers, &layout.proxies, &layout.clients];
+    let singles = [layout.witness, layout.dns, layout.fencer, layout.operator, layout.storage];
+    let named = |machine| {
+        let target = Target::of(&layout, machine);
+        let custom = scenario.machines.names.iter().find(|custom| custom.on == target);
+        (target, custom.map_or_else(|| short_name(layout.part(machine)), |custom| custom.name.clone()))
+    };
+    groups.into_iter().flatten().copied().chain(singles.into_iter().flatten()).map(named).collect()
 }
 
 #[cfg(test)]

@@ -7,10 +7,13 @@ use ha_lab_typed::{Path, Problem, Quantity, read};
 use serde_json::Value;
 
 use super::assertion::{Assertion, Bounds, Condition, Master, Metric, MetricUnit};
-use super::{Challenge, Choice, Forecast, ForecastKind, Lesson, Question, Step, VERSION, limits};
+use super::{
+    CalculatorModel, Challenge, Choice, Forecast, ForecastKind, Lesson, Panel, Question, Step, VERSION, limits,
+    machines,
+};
 use crate::player::Session;
 use crate::scenario::{
-    Actual, Advice, Expected, MAX_PROBLEMS, MAX_SAFE_INTEGER, Mismatch, Problems, Rule, Scenario, Text, parse,
+    Actual, Advice, Expected, MAX_PROBLEMS, MAX_SAFE_INTEGER, Mismatch, Problems, Rule, Scenario, Target, Text, parse,
     parse_object, preset, presets,
 };
 use crate::snapshot::{Snapshot, ViewState};
@@ -22,14 +25,14 @@ pub(super) fn lesson(text: &str) -> Result<Lesson, Problems> {
 /// Reads a lesson from parsed JSON.
 pub(super) fn document(document: &Value) -> Result<Lesson, Problems> {
     let expected = match document["lesson"].as_u64() {
-        Some(VERSION) => None,
+        Some(1..=VERSION) => None,
         Some(newer) if newer > VERSION => Some(Expected::Advice(Advice::Newer { reads: VERSION })),
         _ => Some(Expected::Version(VERSION as u32)),
     };
     if let Some(expected) = expected {
         return Err(Mismatch::at(Path::of("lesson"), Actual::field(document.get("lesson")), expected).into());
     }
-    let mut reader = Reader::default();
+    let mut reader = Reader { is_version_1: document["lesson"] == 1, problems: Vec::new() };
     let root = Node { path: Path::default(), value: document };
     reader.object(&root, &["lesson", "title", "notes", "steps"]);
     let title = reader.text(&root, "title", limits::TITLE);
@@ -71,8 +74,8 @@ enum Previous {
     Snapshot(Box<Snapshot>),
 }
 
-#[derive(Default)]
 struct Reader {
+    is_version_1: bool,
     problems: Vec<Problem<Mismatch>>,
 }
 
@@ -136,10 +139,13 @@ impl Reader {
 
     /// Reads a bilingual text, in which either language may be missing.
     fn text(&mut self, node: &Node, field: &str, max: usize) -> Text {
-        let Some(translations) = node.field(field).filter(|translations| self.object(translations, &["en", "zh"]))
-        else {
+        node.field(field).map(|translations| self.translations(&translations, max)).unwrap_or_default()
+    }
+
+    fn translations(&mut self, translations: &Node, max: usize) -> Text {
+        if !self.object(translations, &["en", "zh"]) {
             return Text::default();
-        };
+        }
         let mut read_language = |lang: &str| {
             let Some(text) = translations.field(lang) else { return String::new() };
             let Some(string) = text.value.as_str() else {
@@ -162,6 +168,15 @@ impl Reader {
         self.text(node, field, max)
     }
 
+    /// Returns a field of version 2, and reports it in a lesson of version 1.
+    fn version_2_field<'a>(&mut self, node: &Node<'a>, name: &str) -> Option<Node<'a>> {
+        let field = node.field(name)?;
+        if self.is_version_1 {
+            self.advise(&field, Advice::LessonVersion { version: 2 });
+        }
+        Some(field)
+    }
+
     fn time(&mut self, node: &Node) -> Option<u64> {
         let time = node.value.as_str().and_then(|text| read(text, Quantity::Duration).ok()?.whole());
         let longest = i128::from(limits::HOURS) * 3_600_000_000;
@@ -176,7 +191,9 @@ impl Reader {
 
     /// Returns the step if it could be read, and its snapshot for the next step.
     fn step(&mut self, node: &Node, previous: &Previous) -> (Option<Step>, Option<Snapshot>) {
-        if !self.object(node, &["moment", "text", "notes", "question", "claim", "challenge", "beside"]) {
+        let known =
+            ["moment", "text", "notes", "question", "claim", "challenge", "beside", "show", "select", "calculator"];
+        if !self.object(node, &known) {
             return (None, None);
         }
         let snapshot = self.snapshot(node, previous);
@@ -186,6 +203,11 @@ impl Reader {
         let assertion = node.field("claim").and_then(|assertion| self.assertion(&assertion, snapshot.as_ref()));
         let challenge = node.field("challenge").and_then(|challenge| self.challenge(&challenge, snapshot.as_ref()));
         let compared = node.field("beside").and_then(|compared| self.scenario(&compared)).map(Box::new);
+        let show = self.version_2_field(node, "show").map(|_| self.panels(node));
+        let select = self.version_2_field(node, "select").and_then(|name| self.machine(&name, snapshot.as_ref()?));
+        let calculator = self.version_2_field(node, "calculator").and_then(|model| {
+            CalculatorModel::read(model.value).map_err(|expected| self.reject(&model, expected)).ok()
+        });
         let step = snapshot.clone().map(|snapshot| Step {
             moment: snapshot,
             beside: compared,
@@ -194,8 +216,40 @@ impl Reader {
             question,
             claim: assertion,
             challenge,
+            show,
+            select,
+            calculator,
         });
         (step, snapshot)
+    }
+
+    fn panels(&mut self, step: &Node) -> Vec<Panel> {
+        let mut panels = Vec::new();
+        for item in self.items(step, "show", Panel::ALL.len()) {
+            let name = item.value.as_str().unwrap_or_default();
+            match (Panel::ALL.iter().find(|panel| panel.name() == name), Panel::closest(name)) {
+                (Some(panel), _) if panels.contains(panel) => {}
+                (Some(panel), _) => panels.push(*panel),
+                (None, Some(closest)) => self.advise(&item, Advice::ClosestPanel { name: closest.name() }),
+                (None, None) => {
+                    self.reject(
+                        &item,
+                        Expected::OneOf(Panel::ALL.iter().map(|panel| panel.name().to_owned()).collect()),
+                    );
+                }
+            }
+        }
+        panels
+    }
+
+    /// Reads a machine's name.
+    fn machine(&mut self, node: &Node, snapshot: &Snapshot) -> Option<Target> {
+        let (machines, name) = (machines(snapshot), node.value.as_str().unwrap_or_default().trim());
+        let found = machines.iter().find(|(_, known)| known.eq_ignore_ascii_case(name)).map(|(target, _)| *target);
+        if found.is_none() {
+            self.reject(node, Expected::OneOf(machines.into_iter().map(|(_, name)| name).collect()));
+        }
+        found
     }
 
     fn snapshot(&mut self, step: &Node, previous: &Previous) -> Option<Snapshot> {
@@ -348,7 +402,7 @@ impl Reader {
     }
 
     fn challenge(&mut self, node: &Node, snapshot: Option<&Snapshot>) -> Option<Challenge> {
-        if !self.object(node, &["goal", "machines", "free"]) {
+        if !self.object(node, &["goal", "machines", "free", "hints", "solution"]) {
             return None;
         }
         let goal = node.field("goal").and_then(|goal| self.assertion(&goal, snapshot));
@@ -369,7 +423,10 @@ impl Reader {
                 None => self.reject(&field, Expected::Text),
             }
         }
-        Some(Challenge { goal: goal?, machines, free })
+        let hints = self.version_2_field(node, "hints").map(|_| self.items(node, "hints", limits::HINTS));
+        let hints = hints.iter().flatten().map(|hint| self.translations(hint, limits::QUESTION)).collect();
+        let solution = self.version_2_field(node, "solution").map(|text| self.translations(&text, limits::TEXT));
+        Some(Challenge { goal: goal?, machines, free, hints, solution: solution.unwrap_or_default() })
     }
 
     // ---- assertions ----------------------------------------------------------------------------------

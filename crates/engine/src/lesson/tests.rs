@@ -257,12 +257,45 @@ fn errors_in_a_link_have_paths() {
 
 #[test]
 fn a_newer_format_version_is_the_only_error_reported() {
-    let newer = Lesson::parse(r#"{"lesson": 2, "chapters": []}"#).unwrap_err().to_string();
+    let newer = Lesson::parse(r#"{"lesson": 3, "chapters": []}"#).unwrap_err().to_string();
     assert_eq!(
         newer,
-        "lesson: found 2; expected at most 1: a newer release of the lab has made this, and only a newer one can read it"
+        "lesson: found 3; expected at most 2: a newer release of the lab has made this, and only a newer one can read it"
     );
-    assert!(Lesson::parse("{}").unwrap_err().to_string().starts_with("lesson: missing; expected 1, the version"));
+    assert!(Lesson::parse("{}").unwrap_err().to_string().starts_with("lesson: missing; expected 2, the version"));
+}
+
+/// A step with every field of version 2.
+const DECLARATIONS: &str = r#"{"moment": {"scenario": "crash"}, "show": ["node", "calculator"], "select": "b",
+    "calculator": {"family": "single", "params": {"model": "single", "mttf_hours": 99, "mttr_hours": 1}},
+    "challenge": {"goal": {"lost_writes": 0}, "free": [], "hints": [{"en": "Wait."}], "solution": {"zh": "同步。"}}}"#;
+
+fn version_2(steps: &str) -> Result<Lesson, Problems> {
+    Lesson::parse(&format!(r#"{{"lesson": 2, "steps": [{steps}]}}"#))
+}
+
+#[test]
+fn declarations_round_trip_in_version_2() {
+    let lesson = version_2(&format!(r#"{DECLARATIONS}, {{"show": []}}, {{}}"#)).unwrap();
+    assert_eq!(lesson.steps[0].select, Some(Target::Node(1)));
+    let panels: Vec<_> = lesson.steps.iter().map(Step::panels).collect();
+    let default = vec![Panel::Status, Panel::Timeline, Panel::Outage];
+    assert_eq!(panels, [vec![Panel::Node, Panel::Calculator], vec![], default]);
+    let written = lesson.to_json();
+    assert!(written.contains(r#""lesson": 2"#) && written.contains(r#""select": "B""#), "{written}");
+    assert_eq!(Lesson::parse(&written), Ok(lesson));
+}
+
+#[test]
+fn invalid_declarations_name_what_is_expected() {
+    let error = |from: &str, to: &str| version_2(&DECLARATIONS.replace(from, to)).unwrap_err().to_string();
+    assert_eq!(error("node", "nod"), r#"steps[0].show[0]: found "nod"; expected the name of a panel, probably "node""#);
+    assert!(error("node", "sky").contains("expected one of status, timeline, outage,"));
+    assert!(error(r#""b""#, r#""Z""#).starts_with(r#"steps[0].select: found "Z"; expected one of A, B, C,"#));
+    assert!(error("99", "-1").contains("params.mttf_hours"));
+    let in_version_1 = errors(DECLARATIONS);
+    assert_eq!(in_version_1.len(), 5, "{in_version_1:?}");
+    assert!(in_version_1.iter().all(|error| error.contains(r#""lesson": 2"#)), "{in_version_1:?}");
 }
 
 #[test]

@@ -6,7 +6,7 @@ use serde::Serialize;
 use serde_json::{Map, Value};
 
 use super::assertion::{Assertion, Condition, Master, Metric, MetricUnit};
-use super::{Challenge, Lesson, Question, Step, VERSION, limits};
+use super::{Challenge, Lesson, Question, Step, limits};
 use crate::scenario::{Text, parse, presets, time_text, to_text, to_value};
 use crate::snapshot::{Snapshot, ViewState};
 
@@ -27,6 +27,12 @@ struct StepEntry<'a> {
     moment: Value,
     #[serde(skip_serializing_if = "Value::is_null")]
     beside: Value,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    show: Option<Vec<&'static str>>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    select: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    calculator: Option<&'a Value>,
     #[serde(skip_serializing_if = "is_empty")]
     text: &'a Text,
     #[serde(skip_serializing_if = "is_empty")]
@@ -68,15 +74,30 @@ fn is_empty(text: &&Text) -> bool {
 pub(super) fn lesson(lesson: &Lesson) -> String {
     let previous = std::iter::once(None).chain(lesson.steps.iter().map(|step| Some(&step.moment)));
     let steps = lesson.steps.iter().zip(previous).map(|(step, previous)| entry(step, previous)).collect();
-    let mut text = to_text(&Document { lesson: VERSION, title: &lesson.title, notes: &lesson.notes, steps });
+    let version = if lesson.steps.iter().any(needs_version_2) { 2 } else { 1 };
+    let mut text = to_text(&Document { lesson: version, title: &lesson.title, notes: &lesson.notes, steps });
     text.push('\n');
     text
+}
+
+/// Whether a step has a field that releases which read only version 1 would reject.
+fn needs_version_2(step: &Step) -> bool {
+    let has_help = |challenge: &Challenge| !challenge.hints.is_empty() || !is_empty(&&challenge.solution);
+    step.show.is_some()
+        || step.select.is_some()
+        || step.calculator.is_some()
+        || step.challenge.as_ref().is_some_and(has_help)
 }
 
 fn entry<'a>(step: &'a Step, previous: Option<&Snapshot>) -> StepEntry<'a> {
     StepEntry {
         moment: snapshot(&step.moment, previous),
         beside: step.beside.as_deref().map_or(Value::Null, to_value),
+        show: step.show.as_ref().map(|panels| panels.iter().map(|panel| panel.name()).collect()),
+        select: step.select.and_then(|selected| {
+            step.machines().into_iter().find_map(|(target, name)| (target == selected).then_some(name))
+        }),
+        calculator: step.calculator.as_ref().map(|model| &model.0),
         text: &step.text,
         notes: &step.notes,
         question: step.question.as_ref().map(question),
@@ -92,6 +113,12 @@ fn challenge(challenge: &Challenge) -> Value {
         fields.insert("machines".to_owned(), machines.into());
     }
     fields.insert("free".to_owned(), challenge.free.clone().into());
+    if !challenge.hints.is_empty() {
+        fields.insert("hints".to_owned(), to_value(&challenge.hints));
+    }
+    if !is_empty(&&challenge.solution) {
+        fields.insert("solution".to_owned(), to_value(&challenge.solution));
+    }
     Value::Object(fields)
 }
 

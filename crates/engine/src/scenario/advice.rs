@@ -63,6 +63,18 @@ pub enum Advice {
     SameInBoth,
     /// A challenge must have a goal.
     Goal,
+    /// The field needs a later version of the lesson format than the document declares.
+    LessonVersion {
+        /// The first version that has the field.
+        version: u64,
+    },
+    /// The name of a panel.
+    ClosestPanel {
+        /// The name that is closest to the one found.
+        name: &'static str,
+    },
+    /// A model that the calculator can show.
+    CalculatorModel,
 }
 
 impl fmt::Display for Advice {
@@ -101,6 +113,16 @@ impl fmt::Display for Advice {
             Self::Choices { least, most } => write!(f, "from {least} to {most} choices"),
             Self::OneRight => write!(f, "at least one choice with \"right\": true"),
             Self::SameInBoth => write!(f, "the same in both languages, one for one"),
+            Self::LessonVersion { version } => {
+                write!(f, "\"lesson\": {version} at the top of a lesson that has this field")
+            }
+            Self::ClosestPanel { name } => write!(f, "the name of a panel, probably \"{name}\""),
+            Self::CalculatorModel => {
+                write!(
+                    f,
+                    "a block diagram or one of the calculator's architectures, with only the options that it has there"
+                )
+            }
             Self::Goal => write!(f, "a goal with at least one claim, such as {{\"lost_writes\": 0}}"),
         }
     }

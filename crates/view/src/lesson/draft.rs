@@ -3,8 +3,10 @@
 //! Edits never exceed the limits of the lesson format. An incomplete lesson, such as one with a question that has no
 //! correct answer, is still stored in the browser. It just can't be saved as a file.
 
-use ha_lab_engine::lesson::{Choice, Forecast, ForecastKind, Lesson, Question, Step, limits};
-use ha_lab_engine::scenario::{Problem, Text};
+use ha_lab_engine::lesson::{
+    CalculatorModel, Challenge, Choice, Forecast, ForecastKind, Lesson, Panel, Question, Step, limits,
+};
+use ha_lab_engine::scenario::{Problem, Target, Text};
 use ha_lab_engine::snapshot::{Snapshot, ViewState, file_name_of};
 use ha_lab_sim::SimTime;
 use ha_lab_text::Lang;
@@ -21,6 +23,8 @@ pub struct Draft {
     pub open: Option<usize>,
     /// The last deleted step and its index.
     dropped: Option<(usize, Box<Step>)>,
+    /// The text typed as the expanded step's calculator model, with its errors.
+    typed_model: Option<(String, Vec<Problem>)>,
 }
 
 /// A text field of the editor.
@@ -40,6 +44,10 @@ pub enum Field {
     Choice(usize, usize),
     /// The explanation of a choice, or of a prediction question.
     Why(usize, usize),
+    /// A hint of a challenge, by step and hint.
+    Hint(usize, usize),
+    /// The solution of a step's challenge.
+    Solution(usize),
 }
 
 /// An edit to a draft. The first index is the step.
@@ -67,6 +75,26 @@ pub enum Edit {
     Foresee(usize, Option<ForecastKind>),
     /// Sets how long the run plays before it answers a prediction, from typed text.
     After(usize, String),
+    /// Changes a declaration of the step.
+    Declare(usize, Declaration),
+}
+
+/// A change to what a step shows.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Declaration {
+    /// Shows or hides a panel.
+    Toggle(Panel),
+    /// Returns to the default panels.
+    DefaultPanels,
+    /// Sets the machine to select.
+    Select(Option<Target>),
+    /// Sets the calculator's model, from typed JSON. Invalid text keeps the last valid model.
+    Model(String),
+    /// Adds a hint to the challenge.
+    AddHint,
+    /// Removes a hint from the challenge.
+    DropHint(usize),
 }
 
 /// The stored form of a question, which may be incomplete.
@@ -99,8 +127,8 @@ impl Field {
     pub fn longest(self) -> usize {
         match self {
             Self::Title => limits::TITLE,
-            Self::About | Self::Text(_) | Self::Notes(_) => limits::TEXT,
-            Self::Ask(_) | Self::Choice(..) | Self::Why(..) => limits::QUESTION,
+            Self::About | Self::Text(_) | Self::Notes(_) | Self::Solution(_) => limits::TEXT,
+            Self::Ask(_) | Self::Choice(..) | Self::Why(..) | Self::Hint(..) => limits::QUESTION,
         }
     }
 }
@@ -123,7 +151,7 @@ impl Draft {
         session.undone.clear();
         let snapshot = Snapshot { session, hash: None, shown: ViewState::default() };
         self.lesson.steps.insert(index, Step::of(snapshot));
-        self.open = Some(index);
+        (self.open, self.typed_model) = (Some(index), None);
         true
     }
 
@@ -142,6 +170,8 @@ impl Draft {
                 Some(forecast) => Some(&forecast.why),
                 None => Some(&question(step_index)?.choices.get(choice)?.why),
             },
+            Field::Hint(step_index, hint) => step(step_index)?.challenge.as_ref()?.hints.get(hint),
+            Field::Solution(step_index) => Some(&step(step_index)?.challenge.as_ref()?.solution),
         }
     }
 
@@ -157,7 +187,13 @@ impl Draft {
                 Question { forecast: Some(forecast), .. } => Some(&mut forecast.why),
                 Question { choices, .. } => Some(&mut choices.get_mut(choice)?.why),
             },
+            Field::Hint(step_index, hint) => self.challenge(step_index)?.hints.get_mut(hint),
+            Field::Solution(step_index) => Some(&mut self.challenge(step_index)?.solution),
         }
+    }
+
+    fn challenge(&mut self, step_index: usize) -> Option<&mut Challenge> {
+        self.lesson.steps.get_mut(step_index)?.challenge.as_mut()
     }
 
     fn question(&mut self, step_index: usize) -> Option<&mut Question> {
@@ -167,6 +203,9 @@ impl Draft {
     /// Applies an edit.
     pub fn edit(&mut self, edit: Edit) {
         let steps = self.lesson.steps.len();
+        if matches!(edit, Edit::Open(_) | Edit::Drop(_) | Edit::PutBack) {
+            self.typed_model = None;
+        }
         match edit {
             Edit::Type(field, lang, typed) => {
                 let typed = typed.chars().take(field.longest()).collect();
@@ -243,7 +282,45 @@ impl Draft {
                     forecast.until = now.after(us);
                 }
             }
+            Edit::Declare(step_index, declaration) => self.declare(step_index, declaration),
             Edit::Drop(_) => {}
+        }
+    }
+
+    fn declare(&mut self, step_index: usize, declaration: Declaration) {
+        let Some(step) = self.lesson.steps.get_mut(step_index) else { return };
+        match (declaration, &mut step.challenge) {
+            (Declaration::Toggle(panel), _) => {
+                let before = step.panels();
+                let is_shown = |other: &Panel| before.contains(other) != (*other == panel);
+                step.show = Some(Panel::ALL.iter().copied().filter(is_shown).collect());
+                if panel == Panel::Calculator && before.contains(&panel) {
+                    (step.calculator, self.typed_model) = (None, None);
+                }
+            }
+            (Declaration::DefaultPanels, _) => step.show = None,
+            (Declaration::Select(target), _) => step.select = target,
+            (Declaration::Model(typed), _) => {
+                let parsed = Some(typed.trim()).filter(|typed| !typed.is_empty()).map(CalculatorModel::parse);
+                let problems = parsed.transpose().map(|model| step.calculator = model).err();
+                self.typed_model = Some((typed, problems.map_or_else(Vec::new, |problems| problems.0)));
+            }
+            (Declaration::AddHint, Some(challenge)) if challenge.hints.len() < limits::HINTS => {
+                challenge.hints.push(Text::default());
+            }
+            (Declaration::DropHint(hint), Some(challenge)) if hint < challenge.hints.len() => {
+                challenge.hints.remove(hint);
+            }
+            (Declaration::AddHint | Declaration::DropHint(_), _) => {}
+        }
+    }
+
+    /// Returns the text of the expanded step's calculator model, and its errors.
+    pub fn model(&self) -> (String, &[Problem]) {
+        let saved = || Some(self.lesson.steps.get(self.open?)?.calculator.as_ref()?.to_json());
+        match &self.typed_model {
+            Some((typed, problems)) => (typed.clone(), problems),
+            None => (saved().unwrap_or_default(), &[]),
         }
     }
 
@@ -375,6 +452,27 @@ mod tests {
         assert_eq!(Draft::from_text(&draft.to_text()).expect("the stored draft is valid").lesson, draft.lesson);
         draft.edit(Edit::Foresee(0, None));
         assert_eq!(MissingPart::all(&draft.lesson).len(), 3, "the new choices are empty");
+    }
+
+    #[test]
+    fn declarations_are_edited_stored_and_saved() {
+        let mut draft = draft();
+        assert!(draft.lesson.to_json().contains(r#""lesson": 1"#), "older releases can open it");
+        let model = r#"{"mttf_hours": 99, "mttr_hours": 1}"#;
+        for declaration in [
+            Declaration::Toggle(Panel::Timeline),
+            Declaration::Toggle(Panel::Calculator),
+            Declaration::Select(Some(Target::Node(1))),
+            Declaration::Model(text(model)),
+            Declaration::Model(text("{")),
+        ] {
+            draft.edit(Edit::Declare(1, declaration));
+        }
+        assert_eq!((draft.model().0.as_str(), draft.model().1.len()), ("{", 1));
+        let step = &draft.lesson.steps[1];
+        assert_eq!(step.show, Some(vec![Panel::Status, Panel::Outage, Panel::Calculator]));
+        assert_eq!(step.calculator, CalculatorModel::parse(model).ok(), "the last valid model is kept");
+        assert_eq!(Draft::from_text(&draft.to_text()).expect("the stored draft is valid").lesson, draft.lesson);
     }
 
     #[test]

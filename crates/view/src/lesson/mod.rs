@@ -13,7 +13,7 @@ mod url;
 
 pub use answers::{Advice, Answers, MOST_HANDS};
 pub use course::{Chapter, chapters};
-pub use draft::{Draft, Edit, Field};
+pub use draft::{Declaration, Draft, Edit, Field};
 pub use drawing::{Drawing, Grid, PenInput, curve_of};
 use ha_lab_engine::scenario::Text;
 use ha_lab_text::Lang;

@@ -1,6 +1,7 @@
 //! `halab check`: validates scenarios, links and lessons, and verifies a lesson's claims.
 
 mod lint;
+mod panels;
 
 use std::io::{self, Write};
 use std::process::ExitCode;
@@ -24,6 +25,7 @@ const AFTER_HELP: &str = "\
 Exit status:
   0  everything is valid
   1  a claim does not hold, a question has no answer, a link gives a different run than when it was made,
+     a step's panels don't match its run or its text,
      or a Markdown lesson has a dead link, a missing translation or a wrong number
   2  a document is not valid";
 
@@ -120,10 +122,11 @@ impl<'a> Check<'a> {
             for step in &steps {
                 let Some(result) = step.play(|| progress.is_stopped()) else { break };
                 let from_blocks = lint::check_blocks(results.len() + 1, step, &document.markdown, progress);
+                let from_panels = panels::check(results.len() + 1, step, progress);
                 if progress.is_stopped() {
                     break;
                 }
-                findings.extend(from_blocks);
+                findings.extend(from_blocks.into_iter().chain(from_panels));
                 results.push(result);
                 progress.reach(results.len() as u64);
             }
@@ -132,9 +135,9 @@ impl<'a> Check<'a> {
         Self { document, kind, steps, results, findings }
     }
 
-    /// Whether findings fail the check. They do only in Markdown, because a JSON lesson may omit a language in any text.
-    fn is_strict(&self) -> bool {
-        !self.document.markdown.is_empty()
+    /// Whether a finding fails the check. Most do only in Markdown, because a JSON lesson may omit a language in any text.
+    fn fails(&self, finding: &Finding) -> bool {
+        !finding.holds && (finding.kind == panels::KIND || !self.document.markdown.is_empty())
     }
 
     /// Returns the status, and reports an interruption on standard error.
@@ -148,7 +151,7 @@ impl<'a> Check<'a> {
                 && result.verdicts.iter().all(|verdict| verdict.holds)
                 && is_answered(step, result)
         });
-        let texts_pass = !self.is_strict() || self.findings.iter().all(|finding| finding.holds);
+        let texts_pass = !self.findings.iter().any(|finding| self.fails(finding));
         if steps_pass && texts_pass { Status::Passed } else { Status::Failed }
     }
 
@@ -186,7 +189,7 @@ impl<'a> Check<'a> {
             print_claims(number, result, self.kind, out)?;
             print_answer(number, step, result, out)?;
         }
-        print_findings(&self.findings, self.is_strict(), out)?;
+        print_findings(self, out)?;
         if markdown.iter().any(String::is_empty) {
             writeln!(out, "It has one language only: NAME.en.md and NAME.zh.md belong side by side.")?;
         }
@@ -198,14 +201,14 @@ fn steps_label(steps: u64) -> String {
     if steps == 1 { "1 step".to_owned() } else { format!("{steps} steps") }
 }
 
-fn print_findings(findings: &[Finding], is_strict: bool, out: &mut impl Write) -> io::Result<()> {
-    let failure_label = if is_strict { "FAILS" } else { "note " };
-    for group in findings.chunk_by(|a, b| a.step == b.step) {
+fn print_findings(check: &Check, out: &mut impl Write) -> io::Result<()> {
+    for group in check.findings.chunk_by(|a, b| a.step == b.step) {
         match group[0].step {
             Some(step) => writeln!(out, "step {step}, its text")?,
             None => writeln!(out, "before the first step")?,
         }
-        for Finding { message, holds, .. } in group {
+        for finding @ Finding { message, holds, .. } in group {
+            let failure_label = if check.fails(finding) { "FAILS" } else { "note " };
             writeln!(
                 out,
                 "  {}  {}",

@@ -1,5 +1,7 @@
 //! The lesson editor: a list of steps, each with a snapshot, a text and an optional question.
 
+mod declarations;
+
 use ha_lab_engine::lesson::{ForecastKind, Question, Step, limits};
 use ha_lab_sim::SimTime;
 use ha_lab_text::{Lang, clock};
@@ -79,12 +81,7 @@ fn field(lab: &Lab, draft: &Draft, field: Field, label: &'static str, rows: u32,
             Lang::En => (w.en, &text.en),
             Lang::Zh => (w.zh, &text.zh),
         };
-        let link = link.clone();
-        let oninput = move |event: InputEvent| {
-            let area = event.target().and_then(|target| target.dyn_into::<HtmlTextAreaElement>().ok());
-            let value = area.map(|area| area.value()).unwrap_or_default();
-            link.emit(edit(Edit::Type(field, lang, value)));
-        };
+        let oninput = link.reform(move |event| edit(Edit::Type(field, lang, text_of(&event))));
         html! {
             <textarea rows={rows.to_string()} lang={lang.tag()} aria-label={format!("{label} ({name})")} placeholder={name}
                 maxlength={field.longest().to_string()} value={value.clone()} data-testid={test_id(field, lang)} {oninput} />
@@ -93,6 +90,12 @@ fn field(lab: &Lab, draft: &Draft, field: Field, label: &'static str, rows: u32,
     html! {
         <div class="m-field"><span>{ label }</span><div>{ input(lab.lang) }{ input(lab.lang.other()) }</div></div>
     }
+}
+
+/// Returns the content of the text area that the user typed in.
+fn text_of(event: &InputEvent) -> String {
+    let area = event.target().and_then(|target| target.dyn_into::<HtmlTextAreaElement>().ok());
+    area.map(|area| area.value()).unwrap_or_default()
 }
 
 fn test_id(field: Field, lang: Lang) -> String {
@@ -105,6 +108,8 @@ fn test_id(field: Field, lang: Lang) -> String {
         Field::Ask(index) => format!("maker-ask-{index}-{lang}"),
         Field::Choice(index, choice) => format!("maker-choice-{index}-{choice}-{lang}"),
         Field::Why(index, choice) => format!("maker-why-{index}-{choice}-{lang}"),
+        Field::Hint(index, hint) => format!("maker-hint-{index}-{hint}-{lang}"),
+        Field::Solution(index) => format!("maker-solution-{index}-{lang}"),
     }
 }
 
@@ -144,6 +149,7 @@ fn step_item(lab: &Lab, draft: &Draft, index: usize, step: &Step, link: &Link<Ms
             if is_open {
                 { field(lab, draft, Field::Text(index), w.text, 2, link) }
                 { field(lab, draft, Field::Notes(index), w.notes, 2, link) }
+                { declarations::view(lab, draft, index, step, link) }
                 if let Some(question) = &step.question { { question_fields(lab, draft, index, question, link) } }
                 { Button { test_id: format!("maker-asks-{index}"), class: "small-text",
                     text: if step.question.is_some() { w.no_question } else { w.ask }, ..Button::default() }

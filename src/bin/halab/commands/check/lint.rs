@@ -24,7 +24,7 @@ const VIEWS: [&str; 3] = ["#numbers", "#evaluate", "#choose"];
 pub struct Finding {
     /// The step's number, from 1. `None` for the lesson's title and introduction.
     pub step: Option<usize>,
-    /// `link`, `translation`, or the kind of a block.
+    /// `link`, `translation`, `panel`, or the kind of a block.
     pub kind: &'static str,
     pub message: String,
     pub holds: bool,
@@ -69,7 +69,7 @@ fn is_blank(text: &str) -> bool {
 }
 
 /// Returns all texts of a step, each with its name in messages.
-fn texts(step: &Step) -> Vec<(&'static str, &Text)> {
+pub fn texts(step: &Step) -> Vec<(&'static str, &Text)> {
     let mut texts = vec![("The text", &step.text), ("The lecturer's note", &step.notes)];
     if let Some(question) = &step.question {
         texts.push(("The question", &question.ask));
@@ -78,13 +78,21 @@ fn texts(step: &Step) -> Vec<(&'static str, &Text)> {
             texts.extend([("An answer", &choice.text), ("The reason for an answer", &choice.why)]);
         }
     }
+    if let Some(challenge) = &step.challenge {
+        texts.extend(challenge.hints.iter().map(|hint| ("A hint", hint)));
+        texts.push(("The solution", &challenge.solution));
+    }
     texts
+}
+
+/// Returns the parts of a text that are not code.
+pub fn prose(text: &str) -> impl Iterator<Item = &str> {
+    text.lines().filter(|line| !line.starts_with("    ")).flat_map(|line| line.split('`').step_by(2))
 }
 
 /// Returns the targets of the Markdown links in a text. Code is skipped, because `calls[0](x)` is not a link.
 fn links(text: &str) -> BTreeSet<&str> {
-    let prose = text.lines().filter(|line| !line.starts_with("    ")).flat_map(|line| line.split('`').step_by(2));
-    prose.flat_map(|part| part.split("](").skip(1)).filter_map(|rest| Some(rest.split_once(')')?.0)).collect()
+    prose(text).flat_map(|part| part.split("](").skip(1)).filter_map(|rest| Some(rest.split_once(')')?.0)).collect()
 }
 
 fn is_valid_link(target: &str) -> bool {

@@ -1,0 +1,135 @@
+//! The panels that a step shows beside the stage and its text.
+
+use super::Step;
+
+/// A part of the page that a step can ask for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Panel {
+    /// The status of the service, its availability and its lost writes.
+    Status,
+    /// The chart of requests, with the playback controls.
+    Timeline,
+    /// The outage breakdown.
+    Outage,
+    /// Acknowledged, lost and conflicting writes, and stale reads.
+    Writes,
+    /// Downtime, failovers, MTTR and response times.
+    Metrics,
+    /// The event log.
+    Log,
+    /// The state diagram of the selected machine.
+    Node,
+    /// The space-time diagram, in place of the stage.
+    Diagram,
+    /// The calculator, in place of the stage.
+    Calculator,
+}
+
+impl Panel {
+    /// All panels, in the order of the documentation.
+    pub const ALL: &[Self] = &[
+        Self::Status,
+        Self::Timeline,
+        Self::Outage,
+        Self::Writes,
+        Self::Metrics,
+        Self::Log,
+        Self::Node,
+        Self::Diagram,
+        Self::Calculator,
+    ];
+
+    /// Returns the name used in lesson files.
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::Status => "status",
+            Self::Timeline => "timeline",
+            Self::Outage => "outage",
+            Self::Writes => "writes",
+            Self::Metrics => "metrics",
+            Self::Log => "log",
+            Self::Node => "node",
+            Self::Diagram => "diagram",
+            Self::Calculator => "calculator",
+        }
+    }
+
+    /// Returns the panel that an unknown name probably means: a typo, a prefix, or another word for it.
+    pub(super) fn closest(name: &str) -> Option<Self> {
+        const SYNONYMS: [(&str, Panel); 8] = [
+            ("availability", Panel::Status),
+            ("chart", Panel::Timeline),
+            ("breakdown", Panel::Outage),
+            ("lost", Panel::Writes),
+            ("event", Panel::Log),
+            ("state", Panel::Node),
+            ("machine", Panel::Node),
+            ("space", Panel::Diagram),
+        ];
+        let name: String = name.trim().to_lowercase().chars().take(32).collect();
+        let synonym = SYNONYMS.iter().find(|(word, _)| name.contains(word)).map(|(_, panel)| *panel);
+        let is_close = |panel: &Self| {
+            let known = panel.name();
+            name.contains(known)
+                || name.len() > 2 && known.starts_with(&name)
+                || edit_distance(&name, known) <= known.len() / 3
+        };
+        synonym.or_else(|| Self::ALL.iter().copied().find(is_close))
+    }
+}
+
+/// Returns the Levenshtein distance of two words, in bytes.
+fn edit_distance(from: &str, to: &str) -> usize {
+    let mut row: Vec<usize> = (0..=to.len()).collect();
+    for old in from.bytes() {
+        let mut diagonal = row[0];
+        row[0] += 1;
+        for (index, new) in to.bytes().enumerate() {
+            let distance = (diagonal + usize::from(old != new)).min(row[index] + 1).min(row[index + 1] + 1);
+            diagonal = std::mem::replace(&mut row[index + 1], distance);
+        }
+    }
+    row[to.len()]
+}
+
+impl Step {
+    /// Returns the panels to show: the declared ones, or a default that follows from the step's other fields.
+    pub fn panels(&self) -> Vec<Panel> {
+        if let Some(declared) = &self.show {
+            return declared.clone();
+        }
+        if self.calculator.is_some() {
+            return vec![Panel::Calculator];
+        }
+        // The metrics of only one of two runs would mislead.
+        if self.beside.is_some() {
+            return vec![Panel::Timeline];
+        }
+        let view = &self.moment.shown;
+        let has_selection = self.select.or(view.select).is_some();
+        let mut panels = vec![Panel::Status, Panel::Timeline, if has_selection { Panel::Node } else { Panel::Outage }];
+        panels.extend((view.view.as_deref() == Some("spacetime")).then_some(Panel::Diagram));
+        panels
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn typos_and_synonyms_get_a_suggestion() {
+        for (typed, meant) in [
+            ("outgae", Some(Panel::Outage)),
+            ("Timeline", Some(Panel::Timeline)),
+            ("logs", Some(Panel::Log)),
+            ("calc", Some(Panel::Calculator)),
+            ("breakdown", Some(Panel::Outage)),
+            ("space-time", Some(Panel::Diagram)),
+            ("weather", None),
+            ("", None),
+        ] {
+            assert_eq!(Panel::closest(typed), meant, "{typed}");
+        }
+    }
+}

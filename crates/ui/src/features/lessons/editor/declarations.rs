@@ -1,0 +1,92 @@
+//! The editor's fields for what a step shows: its panels, the selected machine, the calculator's model, and hints.
+
+use ha_lab_engine::lesson::{Challenge, Panel, Step, limits};
+use ha_lab_text::lesson::panel_name;
+use ha_lab_view::lesson::{Declaration, Draft, Edit, Field};
+use yew::{Callback, Html, html};
+
+use super::{Msg, edit, field, text_of};
+use crate::core::{Lab, Link};
+use crate::widgets::button::Button;
+use crate::widgets::form::selected_index;
+use crate::widgets::text::problem_item;
+
+pub fn view(lab: &Lab, draft: &Draft, index: usize, step: &Step, link: &Link<Msg>) -> Html {
+    let w = lab.lang.lesson();
+    let declare = link.reform(move |declaration| edit(Edit::Declare(index, declaration)));
+    let shown = step.panels();
+    let checkbox = |&panel: &Panel| {
+        html! {
+            <label><input type="checkbox" checked={shown.contains(&panel)} data-testid={format!("maker-show-{index}-{}", panel.name())}
+                onchange={declare.reform(move |_| Declaration::Toggle(panel))} />{ panel_name(lab.lang, panel) }</label>
+        }
+    };
+    html! {
+        <>
+            <fieldset class="m-field m-panels">
+                <legend>{ w.panels }</legend>
+                { for Panel::ALL.iter().map(checkbox) }
+                if step.show.is_some() {
+                    { Button { class: "quiet small-text", text: w.default_panels, ..Button::default() }
+                        .html(link, edit(Edit::Declare(index, Declaration::DefaultPanels))) }
+                }
+                { machine_selector(lab, index, step, &declare) }
+            </fieldset>
+            if shown.contains(&Panel::Calculator) { { model_field(lab, draft, index, &declare) } }
+            if let Some(challenge) = &step.challenge { { help_fields(lab, draft, index, challenge, link) } }
+        </>
+    }
+}
+
+fn machine_selector(lab: &Lab, index: usize, step: &Step, declare: &Callback<Declaration>) -> Html {
+    let (targets, names): (Vec<_>, Vec<_>) = step.machines().into_iter().unzip();
+    // The first option selects nothing.
+    let selected = targets.iter().position(|target| Some(*target) == step.select).map_or(0, |position| position + 1);
+    let onchange = declare.reform(move |event: yew::Event| {
+        Declaration::Select(selected_index(&event).checked_sub(1).and_then(|position| targets.get(position).copied()))
+    });
+    let names = std::iter::once(lab.lang.texts().none.to_owned()).chain(names);
+    html! {
+        <label>{ lab.lang.lesson().selected_machine }
+            <select data-testid={format!("maker-select-{index}")} data-index={selected.to_string()} {onchange}>
+                { for names.enumerate().map(|(option, name)| html! { <option selected={option == selected}>{ name }</option> }) }
+            </select>
+        </label>
+    }
+}
+
+fn model_field(lab: &Lab, draft: &Draft, index: usize, declare: &Callback<Declaration>) -> Html {
+    const EXAMPLE: &str = r#"{"family": "single", "params": {"model": "single", "mttf_hours": 720, "mttr_hours": 1}}"#;
+    let (value, problems) = draft.model();
+    html! {
+        <>
+            <label class="m-field m-model">{ lab.lang.lesson().model }
+                <textarea rows="2" spellcheck="false" placeholder={EXAMPLE} {value} data-testid={format!("maker-model-{index}")}
+                    oninput={declare.reform(|event| Declaration::Model(text_of(&event)))} />
+            </label>
+            if !problems.is_empty() {
+                <div class="error" role="status"><ul>{ for problems.iter().map(|problem| problem_item(lab, problem)) }</ul></div>
+            }
+        </>
+    }
+}
+
+fn help_fields(lab: &Lab, draft: &Draft, index: usize, challenge: &Challenge, link: &Link<Msg>) -> Html {
+    let w = lab.lang.lesson();
+    let button = |text, disabled, declaration| {
+        Button { class: "small-text", text, disabled, ..Button::default() }
+            .html(link, edit(Edit::Declare(index, declaration)))
+    };
+    html! {
+        <div class="m-asks">
+            <ol>{ for (0..challenge.hints.len()).map(|hint| html! {
+                <li>
+                    { field(lab, draft, Field::Hint(index, hint), w.hint, 1, link) }
+                    { button(w.drop_hint, false, Declaration::DropHint(hint)) }
+                </li>
+            }) }</ol>
+            { button(w.add_hint, challenge.hints.len() >= limits::HINTS, Declaration::AddHint) }
+            { field(lab, draft, Field::Solution(index), w.solution, 2, link) }
+        </div>
+    }
+}

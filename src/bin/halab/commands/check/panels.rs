@@ -1,0 +1,81 @@
+//! Checks a step's `show`: each declared panel has content, and the text names no other panel.
+
+use ha_lab_engine::lesson::{Panel, Step};
+use ha_lab_study::Progress;
+
+use super::lint::{Finding, prose, texts};
+
+/// The kind of these findings. They fail the check in JSON lessons too.
+pub const KIND: &str = "panel";
+
+/// The phrases that refer to a panel, and the panels that satisfy them. `docs/lesson-format.md` lists them.
+///
+/// "The log" alone is not one of them, because it usually means a replicated log.
+const PHRASES: [(&[&str], &[Panel]); 7] = [
+    (&["the timeline", "时间轴"], &[Panel::Timeline]),
+    (&["breakdown", "中断分解", "中断构成", "中断的构成"], &[Panel::Outage]),
+    (&["event log", "the log shows", "the log says", "事件日志", "日志显示"], &[Panel::Log]),
+    (&["state diagram", "状态图"], &[Panel::Node]),
+    (&["space-time diagram", "时空图"], &[Panel::Diagram]),
+    (&["calculator", "block diagram", "计算器", "框图"], &[Panel::Calculator]),
+    (&["the diagram"], &[Panel::Diagram, Panel::Node, Panel::Calculator]),
+];
+
+/// Checks the step with this number. A step without `show` always passes.
+pub fn check(number: usize, step: &Step, progress: &Progress) -> Vec<Finding> {
+    let Some(declared) = &step.show else { return Vec::new() };
+    let mut messages: Vec<String> = declared
+        .iter()
+        .filter_map(|panel| Some(format!("The panel \"{}\" {}.", panel.name(), defect(*panel, step, progress)?)))
+        .collect();
+    if step.calculator.is_some() && !declared.contains(&Panel::Calculator) {
+        messages.push("The step has a model for the calculator, but \"show\" lacks \"calculator\".".to_owned());
+    }
+    messages.extend(undeclared(step, declared));
+    messages.into_iter().map(|message| Finding { step: Some(number), kind: KIND, message, holds: false }).collect()
+}
+
+/// Returns why a declared panel can't be shown, if it can't.
+fn defect(panel: Panel, step: &Step, progress: &Progress) -> Option<&'static str> {
+    let session = &step.moment.session;
+    let player = || {
+        let (mut player, now) = session.clone().resume();
+        // The step is still shown while the run answers its question.
+        player.play(step.forecast().map_or(now, |forecast| forecast.until), || progress.is_stopped());
+        player
+    };
+    match panel {
+        // In a challenge, the reader plays the run.
+        Panel::Outage if step.challenge.is_none() && player().metrics_recorder().incidents().is_empty() => {
+            Some("would be empty: there has been no outage by this moment")
+        }
+        Panel::Writes if !session.scenario.config(session.seed).shape().stores_data => {
+            Some("would be empty: this system stores no data")
+        }
+        Panel::Calculator if step.calculator.is_none() => Some("would be empty: the step has no \"calculator\" field"),
+        Panel::Diagram if step.panels().contains(&Panel::Calculator) => {
+            Some("can't be shown with \"calculator\", because both take the place of the stage")
+        }
+        _ => None,
+    }
+}
+
+/// Reports each phrase in the readers' texts that refers to an undeclared panel.
+fn undeclared(step: &Step, declared: &[Panel]) -> Vec<String> {
+    let texts =
+        texts(step).into_iter().map(|(_, text)| text).filter(|text| !std::ptr::eq(*text, &raw const step.notes));
+    let parts = texts.flat_map(|text| [&text.en, &text.zh]).flat_map(|text| prose(text)).map(without_links);
+    // "The timeline of the incident" is not the panel.
+    let text = parts.collect::<Vec<_>>().join("\n").to_lowercase().replace("the timeline of", "");
+    let missing = PHRASES.iter().filter(|(_, panels)| !panels.iter().any(|panel| declared.contains(panel)));
+    let report = |(phrases, panels): &(&[&str], &[Panel])| {
+        let phrase = phrases.iter().find(|phrase| text.contains(**phrase))?;
+        Some(format!("The text says “{phrase}”, but \"show\" lacks \"{}\".", panels[0].name()))
+    };
+    missing.filter_map(report).collect()
+}
+
+/// Removes the labels of links, which lead elsewhere.
+fn without_links(text: &str) -> String {
+    text.split('[').map(|part| part.split_once("](").map_or(part, |(_, rest)| rest)).collect()
+}
