@@ -112,6 +112,15 @@ impl<S: System> Connections<S> {
         Self { machines, slots: vec![None; machines * machines] }
     }
 
+    /// Makes room for the connections of one more machine.
+    pub(super) fn add_machine(&mut self) {
+        let mut grown = Self::new(self.machines + 1);
+        for (index, slot) in self.slots.drain(..).enumerate() {
+            grown.slots[index + index / self.machines] = slot;
+        }
+        *self = grown;
+    }
+
     fn slot_index(&self, Pair(lower, higher): Pair) -> usize {
         lower.index() * self.machines + higher.index()
     }

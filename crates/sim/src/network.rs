@@ -65,6 +65,16 @@ impl Network {
         Self { machines, links, groups: 0 }
     }
 
+    /// Adds a machine whose links have the same configuration as those of `like`.
+    pub(super) fn add_machine(&mut self, seed: u64, like: MachineId) {
+        let known = |id: MachineId| if id.index() < self.machines { id } else { like };
+        let mut grown = Self::new(seed, self.machines + 1, |from, to| self.link(known(from), known(to)).spec);
+        for (new, old) in grown.links.chunks_mut(self.machines + 1).zip(self.links.chunks(self.machines)) {
+            new[..old.len()].copy_from_slice(old);
+        }
+        *self = Self { groups: self.groups, ..grown };
+    }
+
     fn index(&self, from: MachineId, to: MachineId) -> usize {
         from.index() * self.machines + to.index()
     }

@@ -50,6 +50,9 @@ pub trait System: Copy + Eq + Hash + Debug + 'static {
     fn wipe(durable: &Self::Durable) -> Self::Durable;
     /// Carries out one synced write.
     fn write(durable: &mut Self::Durable, write: Self::Write);
+    /// Gives a running process a new configuration, at its local time. See [`World::reconfigure`](crate::World::reconfigure).
+    fn reconfigure(_: &mut Self::Process, _: &Self::Config, _: LocalTime) {}
+
     /// Applies a command to the disk of a machine with no running process. Most commands have no effect there.
     fn command_offline(_: &mut Self::Durable, _: &Self::Command) {}
     /// Service time of a step in microseconds, on a machine of normal speed.

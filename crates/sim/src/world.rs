@@ -3,6 +3,7 @@
 mod connections;
 mod drop_message;
 mod fault;
+mod growth;
 mod machines;
 
 pub use fault::{Detail, Fault, Origin, Scope};

@@ -131,6 +131,13 @@ pub fn unable_among(lang: Lang, error: &ActionError, names: &Names) -> String {
                 "一次运行最多保留 {max} 个手动操作：请撤销一些，或重新开始。"
             )
         }
+        ActionError::TooManyNodes(max) => {
+            say!(
+                lang,
+                "The lab simulates at most {max} nodes in this kind of system.",
+                "这类系统最多只能模拟 {max} 个节点。"
+            )
+        }
         ActionError::Stateless => {
             words!(lang, "In a pool nobody is master, and nothing is stored.", "节点池中没有主节点，也不存储数据。")
                 .into()

@@ -55,6 +55,7 @@ labels! {
     join: "Join the cluster", "The worker registers with the manager, and gets shards."; "加入集群", "工作节点到集群管理器登记，随后分得分片。";
     accept_loss: "Accept the loss of a shard", "A shard that nobody owns, because no live worker is known to have all of its data, starts again with what is left of it. Acknowledged writes are lost."; "接受分片的数据丢失", "没有存活的工作节点确定拥有该分片的全部数据，因此它没有归属；接受丢失后，它以残存的数据重新开始，部分已确认的写入会丢失。";
     add_member: "Add to the ensemble", "A server catches up, and then counts for majorities."; "加入成员", "服务器先追上日志，然后计入多数派。";
+    add_node: "Add a node", "Starts an empty standby, member or worker. It counts once it has caught up."; "添加节点", "启动一个空的备节点、成员或工作节点，追上数据后才计入。";
     remove_member: "Remove from the ensemble", "From then on majorities are counted without this server."; "移除成员", "此后多数派不再计入这台服务器。";
     force_new_cluster: "Force a new cluster", "The majority is lost for good: this etcd-like server goes on alone, with what it has; the others are wiped, and acknowledged writes that only they had are lost (--force-new-cluster)."; "强制建立新集群", "多数派永久丢失：这台类似 etcd 的服务器用自己的数据单独继续运行；其他成员会被清空，只存在于它们上面的已确认写入会丢失（--force-new-cluster）。";
     manager_full: "Fill the manager", "The database of an etcd-like manager reaches its quota (alarm NOSPACE): it can be read and keeps leases alive, but takes no writes."; "管理器超出配额", "类似 etcd 的管理器数据库达到配额（NOSPACE 告警）：仍可读取、仍为租约续期，但不接受写入。";
@@ -110,6 +111,7 @@ pub fn action_label(lang: Lang, action: &Action) -> &'static Label {
         Action::Leave { .. } => &labels.leave,
         Action::AcceptLoss { .. } => &labels.accept_loss,
         Action::AddMember { .. } => &labels.add_member,
+        Action::AddNode => &labels.add_node,
         Action::RemoveMember { .. } => &labels.remove_member,
         Action::ManagerFull { full: true } => &labels.manager_full,
         Action::ManagerFull { full: false } => &labels.manager_room,
@@ -292,6 +294,7 @@ fn sides(lang: Lang, groups: u64, names: &Names) -> String {
     sides.join(words!(lang, " | ", " ｜ "))
 }
 
+#[expect(clippy::too_many_lines, reason = "a flat table with one sentence for each command")]
 fn command(lang: Lang, actor: &str, order: Command, names: &Names) -> String {
     match order {
         Command::Promote => say!(lang, "{actor} is ordered to become master", "命令 {actor} 成为主节点"),
@@ -366,6 +369,10 @@ fn command(lang: Lang, actor: &str, order: Command, names: &Names) -> String {
             "the operator gives the other members up: {actor} goes on as a new cluster of one",
             "值班人员放弃其他成员：{actor} 作为单成员的新集群继续运行"
         ),
+        Command::AddNode(_) => say!(lang, "{actor} is added to the system", "添加节点 {actor}"),
+        Command::BecomeVoter => {
+            say!(lang, "{actor} has caught up and becomes a voter", "{actor} 已追上数据，开始参与投票")
+        }
         Command::DatabaseCrash => say!(lang, "the database process on {actor} is killed", "终止 {actor} 的数据库进程"),
         Command::FireTimer(timer) => {
             let timer = timer_name(lang, timer);
@@ -462,6 +469,8 @@ fn command_briefly(lang: Lang, command: Command, names: &Names) -> String {
         Command::NoSpace(true) => words!(lang, "over its quota", "超出配额").into(),
         Command::NoSpace(false) => words!(lang, "has room again", "恢复空间").into(),
         Command::ForceNewCluster => words!(lang, "goes on alone", "单独继续").into(),
+        Command::AddNode(_) => words!(lang, "added", "已添加").into(),
+        Command::BecomeVoter => words!(lang, "becomes a voter", "参与投票").into(),
         Command::DatabaseCrash => words!(lang, "database killed", "数据库崩溃").into(),
         Command::FireTimer(_) => words!(lang, "timer fired", "定时器触发").into(),
         Command::Stop => words!(lang, "told to stop", "受命停止").into(),

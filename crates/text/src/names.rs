@@ -5,6 +5,7 @@ use std::borrow::Cow;
 use ha_lab_engine::scenario::{Scenario, Target};
 use ha_lab_sim::MachineId;
 use ha_lab_systems::ha::cluster::Protocol;
+use ha_lab_systems::ha::limits::SEATS;
 use ha_lab_systems::ha::shape::Decider;
 use ha_lab_systems::ha::{Config, Layout, Part};
 
@@ -15,6 +16,8 @@ use super::{Lang, Terminology};
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Names {
     parts: Vec<Part>,
+    /// The index of the next data node, if one is added later in the run.
+    next_node: Option<u8>,
     /// The custom names from the scenario.
     own: Vec<CustomName>,
     /// Whether client groups are called by their [identifiers](Self::identifier).
@@ -52,6 +55,7 @@ impl Names {
     /// No custom names: every machine has its default name.
     pub const PLAIN: Self = Self {
         parts: Vec::new(),
+        next_node: None,
         own: Vec::new(),
         uses_identifiers: false,
         voters: 0,
@@ -67,19 +71,21 @@ impl Names {
 
     /// Returns the names of a scenario's machines, including its custom names.
     pub fn in_scenario(scenario: &Scenario, config: &Config) -> Self {
-        let target = |(machine, _)| (machine, Target::of(&config.layout, machine));
+        let names = Self::of(config);
+        let target = |machine| (machine, Target::of(&config.layout, machine));
         let own = scenario.machines.names.iter().filter_map(|named| {
-            let (machine, target) =
-                config.layout.parts().into_iter().map(target).find(|(_, target)| *target == named.on)?;
+            let (machine, target) = names.possible_machines().map(target).find(|(_, target)| *target == named.on)?;
             Some(CustomName { machine, target, name: named.name.clone() })
         });
-        Self { own: own.collect(), ..Self::of(config) }
+        let own = own.collect();
+        Self { own, ..names }
     }
 
     /// Returns the default names of a layout's machines.
     pub fn new(layout: &Layout) -> Self {
         Self {
             parts: layout.parts().into_iter().map(|(_, part)| part).collect(),
+            next_node: None,
             own: Vec::new(),
             uses_identifiers: false,
             voters: layout.voters().count(),
@@ -108,7 +114,17 @@ impl Names {
         let decides_alone = shape.decider == Decider::Standby;
         let alone_is_recorded = config.keeps_degraded_writes();
         let shards = config.shards();
-        Self { alone_is_recorded, decides_alone, dialect, sessions, shards, manager, ..Self::new(&config.layout) }
+        let next_node = (config.max_nodes() > 1).then_some(config.layout.data.len() as u8);
+        Self {
+            next_node,
+            alone_is_recorded,
+            decides_alone,
+            dialect,
+            sessions,
+            shards,
+            manager,
+            ..Self::new(&config.layout)
+        }
     }
 
     /// Returns the names with the terms of `machine`'s tier. A member of the manager uses those of its protocol.
@@ -133,7 +149,15 @@ impl Names {
 
     /// Returns a machine's function in the system.
     pub fn part(&self, machine: MachineId) -> Option<Part> {
-        self.parts.get(machine.index()).copied()
+        let Some(later) = machine.index().checked_sub(self.parts.len()) else {
+            return Some(self.parts[machine.index()]);
+        };
+        Some(usize::from(self.next_node?) + later).filter(|index| *index < SEATS).map(|index| Part::Data(index as u8))
+    }
+
+    /// Returns all machines, followed by the data nodes that may be added later.
+    fn possible_machines(&self) -> impl Iterator<Item = MachineId> {
+        (0..ha_lab_sim::limits::MACHINES).map(MachineId::from_index).take_while(|machine| self.part(*machine).is_some())
     }
 
     /// Returns a machine's custom name, if it has one.
@@ -225,7 +249,7 @@ impl Names {
     /// Lists the data nodes in a bit set, such as an in-sync set.
     pub fn members(&self, lang: Lang, bits: u8) -> String {
         let is_member = |machine: &MachineId| matches!(self.part(*machine), Some(Part::Data(i)) if bits >> i & 1 == 1);
-        self.list(lang, self.machines().filter(is_member))
+        self.list(lang, self.possible_machines().filter(is_member))
     }
 
     fn part_name(&self, lang: Lang, part: Part) -> String {

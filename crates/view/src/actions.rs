@@ -28,13 +28,13 @@ impl ActionButton {
 pub(super) fn is_offered(action: &Action, layout: &Layout) -> bool {
     let (has_balancers, has_members) = (!layout.balancers.is_empty(), !layout.members.is_empty());
     match action {
-        Action::PoisonWrite => !layout.is_pool(),
+        Action::PoisonWrite | Action::FireTimer { .. } => !layout.is_pool(),
         Action::Switchover { .. } => layout.data.len() > 1 && !has_balancers,
         Action::Promote { .. } => layout.data.len() > 1 && !has_balancers && !has_members,
         Action::Drain { .. } | Action::Ready { .. } => has_balancers,
         Action::Join { .. } | Action::Leave { .. } => has_balancers && has_members,
-        Action::FireTimer { .. } => !layout.is_pool(),
         Action::CancelScheduled { .. } | Action::RestoreScheduled { .. } => false,
+        Action::AddNode => layout.data.len() > 1 || has_balancers,
         Action::AcceptLoss { .. } => has_members,
         _ => true,
     }
@@ -235,6 +235,7 @@ mod tests {
                         result,
                         Err(ActionError::IsAMember(_)
                             | ActionError::ShardHasOwner(_)
+                            | ActionError::TooManyNodes(_)
                             | ActionError::CannotStandAlone(_)
                             | ActionError::IsMaster(_)
                             | ActionError::NoBackup(_)

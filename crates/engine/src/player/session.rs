@@ -1,11 +1,12 @@
 //! Saves and restores sessions as JSON, so that the page can restart just before a crash.
 
 use ha_lab_sim::SimTime;
+use ha_lab_systems::ha::limits::SEATS;
 use serde_json::{Value, json};
 
 use super::Player;
 use super::schedule::{changes_schedule, translated};
-use crate::scenario::{self, Action, LENGTHS, Problems, Scenario, Scheduled, to_value};
+use crate::scenario::{self, Action, LENGTHS, NameOf, Problems, Scenario, Scheduled, to_value};
 
 /// The inputs needed to replay a session.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -50,21 +51,29 @@ fn read(document: &Value, list: &'static str) -> Result<Vec<(SimTime, Action)>, 
     let items = document[list].as_array().ok_or(SessionError::Field(list))?;
     let mut scenario = document["scenario"].clone();
     let mut actions = Vec::with_capacity(items.len());
-    for (number, chunk) in items.chunks(max_scheduled()).enumerate() {
-        scenario["faults"] = json!({ "scheduled": chunk });
-        let read = scenario::parse(&scenario.to_string()).map_err(|problems| in_list(problems, list, number))?;
-        let read = read.faults.scheduled;
+    // An action may refer to a node that another list or chunk adds.
+    let lists = [&document["scenario"]["faults"]["scheduled"], &document["actions"], &document["undone"]];
+    let all = lists.into_iter().filter_map(Value::as_array).flatten();
+    let additions =
+        vec![json!({ "at_us": 0, "do": "add_node" }); all.filter(|item| item["do"] == "add_node").take(SEATS).count()];
+    let chunk_len = max_scheduled() - additions.len();
+    for (number, chunk) in items.chunks(chunk_len).enumerate() {
+        scenario["faults"] = json!({ "scheduled": ([chunk, &additions].concat()) });
+        let read =
+            scenario::parse(&scenario.to_string()).map_err(|problems| in_list(problems, list, number * chunk_len))?;
+        let mut read = read.faults.scheduled;
+        read.truncate(chunk.len());
         actions.extend(read.into_iter().map(|scheduled| (SimTime::from_us(scheduled.span_us().0), scheduled.action)));
     }
     Ok(actions)
 }
 
 /// Rewrites error paths to point into the session's `list` instead of the temporary schedule.
-fn in_list(mut problems: Problems, list: &str, chunk_index: usize) -> Problems {
+fn in_list(mut problems: Problems, list: &str, first_index: usize) -> Problems {
     for problem in &mut problems.0 {
         let item = problem.path.strip_prefix("faults.scheduled[").and_then(|rest| rest.split_once(']'));
         if let Some((index, rest)) = item {
-            let index = chunk_index * max_scheduled() + index.parse::<usize>().unwrap_or_default();
+            let index = first_index + index.parse::<usize>().unwrap_or_default();
             problem.path = format!("{list}[{index}]{rest}");
         }
     }
@@ -142,12 +151,18 @@ impl Player {
     pub fn carry_over(&self, mut scenario: Scenario) -> CarriedOver {
         let seed = if scenario.seed == self.scenario.seed { self.seed } else { scenario.seed };
         let scheduled = std::mem::take(&mut scenario.faults.scheduled);
+        // An action may refer to a node that another one adds.
+        let user_actions = self.actions.iter().chain(&self.undone).map(|(_, action)| action);
+        let all = user_actions.chain(scheduled.iter().map(|scheduled| &scheduled.action));
+        let can_grow = scenario.config(seed).max_nodes() > 1;
+        let added = all.filter(|action| can_grow && **action == Action::AddNode).take(SEATS).count();
         let mut dropped = Vec::new();
         let mut keep_valid = |actions: &[(SimTime, Action)]| -> Vec<(SimTime, Action)> {
             let mut kept = Vec::with_capacity(actions.len());
             for (at, action) in &translated(actions, &self.scenario.faults.scheduled, &scheduled) {
                 // An action applies if it would be valid in the scenario's schedule.
                 scenario.faults.scheduled = vec![Scheduled::at(0, action.clone())];
+                scenario.faults.scheduled.resize(1 + added, Scheduled::at(0, Action::AddNode));
                 match scenario.validate() {
                     Ok(()) => kept.push((*at, action.clone())),
                     Err(_) => dropped.push(action.clone()),
@@ -161,6 +176,11 @@ impl Player {
         (player.actions, player.undone) = (actions, undone);
         let kept = player.actions.iter().chain(&player.undone).filter(|(_, action)| !changes_schedule(action)).count();
         CarriedOver { player, kept, dropped }
+    }
+
+    /// Replaces the machines' custom names, which don't affect the run, and returns the previous ones. The scenario must stay valid.
+    pub fn rename(&mut self, names: Vec<NameOf>) -> Vec<NameOf> {
+        std::mem::replace(&mut self.scenario.machines.names, names)
     }
 
     /// Returns the inputs needed to replay this session.

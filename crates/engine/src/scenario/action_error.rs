@@ -21,6 +21,9 @@ pub enum ActionError {
     /// The run has reached its limit of user actions.
     #[error("{0} actions by hand are the most that one run keeps: undo some, or start again")]
     TooMany(usize),
+    /// The system has its maximum number of data nodes.
+    #[error("this system can't have more than {0} data nodes")]
+    TooManyNodes(usize),
     /// A pool has neither master nor data.
     #[error("in a pool nobody is master, and nothing is stored")]
     Stateless,

@@ -4,7 +4,9 @@ use ha_lab_sim::Micros;
 use ha_lab_systems::ha::action::ZONES;
 use ha_lab_systems::ha::cluster::Jvm;
 use ha_lab_systems::ha::config::{Dns, Proxy};
-use ha_lab_systems::ha::options::{DAY, Field, HasOptions, MS, SECOND, Unit, length, ms, number, part, seconds};
+use ha_lab_systems::ha::options::{
+    DAY, Field, HasOptions, MS, SECOND, Unit, is_off, length, ms, number, part, seconds,
+};
 use serde::{Deserialize, Serialize};
 
 use super::action::Target;
@@ -84,6 +86,9 @@ pub struct NameOf {
     pub on: Target,
     /// A unique name, such as `db-1`.
     pub name: String,
+    /// Whether this is a data node that is added while the system runs, so that it need not exist at the start.
+    #[serde(default, skip_serializing_if = "is_off")]
+    pub added: bool,
 }
 
 impl NameOf {

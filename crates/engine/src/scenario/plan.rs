@@ -1,6 +1,6 @@
 //! The fault plan: when scheduled actions, random failures and repairs, and recurring actions happen.
 
-use ha_lab_sim::{Domain, Fault, MachineId, Micros, Rng, SimTime};
+use ha_lab_sim::{Domain, Fault, MachineId, Micros, Origin, Rng, SimTime};
 use ha_lab_systems::ha::Ha;
 
 use super::action::Action;
@@ -22,6 +22,19 @@ pub(super) enum Planned {
     Undo(Action),
     /// A cancelled action, or the end of a recurring action that was skipped.
     Nothing,
+    /// The operator checks on a node that was added.
+    Check(Joining),
+}
+
+/// A data node that was added, and doesn't count towards a majority yet.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) struct Joining {
+    pub(super) node: MachineId,
+    /// Who added it.
+    pub(super) origin: Origin,
+    pub(super) check_at: SimTime,
+    /// The earliest time to ask for its membership change.
+    pub(super) ask_at: SimTime,
 }
 
 /// All planned actions of a run.
@@ -30,6 +43,8 @@ pub(super) struct Plan {
     seed: u64,
     pub(super) schedule: Schedule,
     streams: Vec<Stream>,
+    /// Sorted by the time of the next check.
+    joining: Vec<Joining>,
 }
 
 /// What a stream alternately applies and reverts.
@@ -82,21 +97,43 @@ impl Plan {
         for stream in &mut streams {
             stream.next = stream.next.after(stream.pause_us(seed));
         }
-        Self { seed, schedule: Schedule::new(scenario, seed), streams }
+        Self { seed, schedule: Schedule::new(scenario, seed), streams, joining: Vec::new() }
+    }
+
+    /// Makes an added machine fail at random in the same ways as `like`, from `now` on.
+    pub(super) fn add_random_faults(&mut self, like: MachineId, added: MachineId, now: SimTime) {
+        for index in 0..self.streams.len() {
+            let stream = &self.streams[index];
+            if let Subject::Machine(machine, kind) = stream.subject
+                && machine == like
+            {
+                let rng_key = stream.rng_key & !0xff | u64::from(added.number());
+                let stream = Stream { subject: Subject::Machine(added, kind), rng_key, ordinal: 0, ..*stream };
+                self.streams.push(Stream { next: now.after(stream.pause_us(self.seed)), ..stream });
+            }
+        }
+    }
+
+    /// Plans a check, which must not be earlier than those already planned.
+    pub(super) fn check_later(&mut self, joining: Joining) {
+        self.joining.push(joining);
     }
 
     /// Returns the time of the next planned action.
     pub(super) fn next_at(&self) -> Option<SimTime> {
         let scheduled = self.schedule.upcoming().first().map(|entry| entry.at);
         let random = self.streams.iter().map(|stream| stream.next).min();
-        scheduled.into_iter().chain(random).min()
+        scheduled.into_iter().chain(random).chain(self.joining.first().map(|joining| joining.check_at)).min()
     }
 
-    /// Pops the next planned action. On a tie, scheduled actions come first, then streams in order.
+    /// Pops the next planned action. On a tie, scheduled actions come first, then checks, then streams in order.
     pub(super) fn pop(&mut self) -> Option<Planned> {
         let at = self.next_at()?;
         if let Some(entry) = self.schedule.pop_due(at) {
             return Some(if entry.is_cancelled { Planned::Nothing } else { Planned::Scheduled(entry.action.clone()) });
+        }
+        if self.joining.first().is_some_and(|joining| joining.check_at == at) {
+            return Some(Planned::Check(self.joining.remove(0)));
         }
         let stream = self.streams.iter_mut().find(|stream| stream.next == at)?;
         let planned = stream.take();

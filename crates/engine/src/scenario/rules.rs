@@ -1,8 +1,8 @@
 //! Cross-field validation rules for scenarios.
 
-use ha_lab_systems::ha::Layout;
 use ha_lab_systems::ha::inspect::short_name;
 use ha_lab_systems::ha::shape::Decider;
+use ha_lab_systems::ha::{Layout, limits};
 use ha_lab_typed::Path;
 
 use super::action::{ANY, Action, Target, TargetsMut};
@@ -24,7 +24,7 @@ pub(super) struct Violation {
 
 /// Returns all rule violations.
 pub(super) fn check(scenario: &Scenario) -> Vec<Violation> {
-    let mut checker = Checker { scenario, layout: scenario.layout(), violations: Vec::new() };
+    let mut checker = Checker { scenario, layout: scenario.layout(), added: 0, violations: Vec::new() };
     scenario.system.options().check(&mut checker);
     checker.traffic();
     checker.machine_lists();
@@ -38,6 +38,8 @@ pub(crate) struct Checker<'a> {
     /// The scenario being checked.
     pub(super) scenario: &'a Scenario,
     layout: Layout,
+    /// The number of data nodes, beyond those of the layout, that the field being checked may refer to.
+    added: usize,
     violations: Vec<Violation>,
 }
 
@@ -98,6 +100,7 @@ impl Checker<'_> {
         let others = parts.filter(|(machine, _)| !is_named(&Target::of(&self.layout, *machine)));
         let mut taken: Vec<String> = others.map(|(_, part)| short_name(part)).collect();
         for (index, entry) in named.iter().enumerate() {
+            self.added = if entry.added { limits::SEATS } else { 0 };
             self.specific_machine(entry.on, &format!("machines.names[{index}].on"), &mut seen);
             let at = format!("machines.names[{index}].name");
             if !entry.is_readable() {
@@ -113,7 +116,7 @@ impl Checker<'_> {
     fn exists(&mut self, target: Target, at: &str) -> bool {
         let layout = &self.layout;
         let (index, count) = match target {
-            Target::Node(index) => (index, layout.data.len()),
+            Target::Node(index) => (index, limits::SEATS.min(layout.data.len() + self.added)),
             Target::Proxy(index) => (index, layout.proxies.len()),
             Target::Site(index) => (index, layout.clients.len()),
             Target::Witness => (0, usize::from(layout.witness.is_some())),
@@ -152,6 +155,8 @@ impl Checker<'_> {
     }
 
     fn faults(&mut self) {
+        self.added =
+            self.scenario.faults.scheduled.iter().filter(|scheduled| scheduled.action == Action::AddNode).count();
         for (index, scheduled) in self.scenario.faults.scheduled.iter().enumerate() {
             let at = format!("faults.scheduled[{index}]");
             self.time(scheduled, &at);
@@ -198,6 +203,7 @@ impl Checker<'_> {
                 Some(Rule::NeedsPool)
             }
             Action::Join { .. } | Action::Leave { .. } if !shape.is_managed() => Some(Rule::NeedsManager),
+            Action::AddNode if shape.stores_data && shape.decider == Decider::Nobody => Some(Rule::NeedsStandby),
             Action::Switchover { to: None } if self.layout.data.len() < 2 => Some(Rule::NeedsStandby),
             _ => None,
         };

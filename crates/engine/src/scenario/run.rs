@@ -1,5 +1,6 @@
 //! A run: a simulated world and its fault plan.
 
+mod growth;
 mod memory;
 
 use ha_lab_sim::{Fault, MachineId, Origin, SimTime, Sink, Status, TraceHash, World};
@@ -184,6 +185,7 @@ impl Run {
                     self.skipped.push(Skipped { at: self.now(), action, why });
                 }
             }
+            Some(Planned::Check(joining)) => self.continue_joining(joining, sink),
             Some(Planned::Nothing) | None => {}
         }
     }
@@ -206,6 +208,9 @@ impl Run {
     }
 
     fn apply(&mut self, origin: Origin, fault: Fault<Ha>, sink: &mut impl Sink<Ha>) {
+        if let Fault::Command(_, Command::AddNode(node)) = fault {
+            return self.add_node(origin, node, sink);
+        }
         self.world.apply(origin, &fault, &mut Watch { roles: &mut self.roles, sink });
     }
 
@@ -382,6 +387,7 @@ impl Run {
             Action::Join { .. } | Action::Leave { .. } if !self.shape().is_managed() => {
                 return Err(ActionError::NoManager);
             }
+            Action::AddNode => vec![self.node_addition()?],
             Action::Join { on } => vec![send(worker(on)?, Command::Join)],
             Action::Leave { on } => vec![send(worker(on)?, Command::Leave)],
             Action::AcceptLoss { shard } => vec![send(self.leader_accepting_loss(shard)?, Command::AcceptLoss(shard))],

@@ -1,9 +1,11 @@
 //! Protocol tests: each system runs a scenario with faults, and the test checks the trace and the metrics.
 #![cfg(not(target_arch = "wasm32"))]
 
+mod added_nodes;
 mod built_in_scenarios;
 mod cluster;
 mod ensemble;
+mod grow;
 mod malformed_input;
 mod master_standby;
 mod pool;

@@ -18,7 +18,8 @@ pub fn shrink(scenario: &Scenario, healed_us: u64, fails: &dyn Fn(&Scenario) -> 
             let mut fewer = best.clone();
             let end = (start + chunk).min(faults(&fewer));
             fewer.faults.scheduled.drain(start..end);
-            if fails(&fewer) {
+            // Other actions may refer to a node that a removed action has added.
+            if fewer.validate().is_ok() && fails(&fewer) {
                 best = fewer;
                 shrunk = true;
             } else {

@@ -269,6 +269,8 @@ pub enum Action {
         /// Their indexes in `faults.scheduled`.
         entries: Vec<u16>,
     },
+    /// Adds an empty data node: a standby, an ensemble member or a worker. It takes the next index, and counts once it has caught up.
+    AddNode,
 }
 
 /// The maximum number of zones.
@@ -473,6 +475,7 @@ impl Action {
                 operator_command(None, TargetsMut::Schedule)
             }
             Self::Promote { on } | Self::Ready { on } | Self::Join { on } => operator_command(None, Node(on)),
+            Self::AddNode => operator_command(None, Nodes),
             Self::Switchover { to } => operator_command(None, Heir(to)),
             Self::Drain { on } => operator_command(Self::Ready { on: *on }, Node(on)),
             Self::Leave { on } => operator_command(Self::Join { on: *on }, Node(on)),
@@ -589,6 +592,7 @@ impl Action {
             (Group::Orders, vec![Self::Join { on: node }]),
             (Group::Orders, vec![Self::Leave { on: node }]),
             (Group::Orders, (0..shards).map(|shard| Self::AcceptLoss { shard }).collect()),
+            (Group::Orders, vec![Self::AddNode]),
             (Group::Orders, vec![Self::AddMember { on: server }]),
             (Group::Orders, vec![Self::RemoveMember { on: server }]),
             (Group::Orders, vec![Self::ForceNewCluster { on: server }]),

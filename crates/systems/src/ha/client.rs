@@ -127,6 +127,10 @@ impl Client {
         }
     }
 
+    pub(super) fn reconfigure(&mut self, config: Rc<Config>) {
+        self.config = config;
+    }
+
     pub(super) fn step(&mut self, now: LocalTime, input: Input<Ha>, first: bool, out: &mut Outbox<Ha>) {
         match input {
             Input::Start => {

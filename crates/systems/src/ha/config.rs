@@ -65,7 +65,10 @@ impl Config {
 
     /// Whether data node `index` may be promoted automatically.
     pub fn is_candidate(&self, index: usize) -> bool {
-        index + usize::from(self.nodes.never_promoted) < self.layout.data.len()
+        let initial = self.layout.initial_nodes();
+        let is_added_voter =
+            (initial..self.layout.data.len()).contains(&index) && self.layout.learners >> index & 1 == 0;
+        index + usize::from(self.nodes.never_promoted) < initial || is_added_voter
     }
 
     /// Returns how many standbys a master needs in order to accept writes, if it needs any.
@@ -126,6 +129,11 @@ pub struct Layout {
     pub members: Vec<MachineId>,
     /// The Sentinels, if they choose the master.
     pub sentinels: Vec<MachineId>,
+    /// For each data node that was added while the system ran: the newest epoch at that time. These nodes are the last of `data`,
+    /// and the last machines.
+    pub added_after_epoch: Vec<u32>,
+    /// Bit *i*: data node *i* was added and is still catching up, so it doesn't vote.
+    pub learners: u8,
 }
 
 /// The role of one machine.
@@ -186,6 +194,8 @@ impl Layout {
             balancers: Vec::new(),
             members: Vec::new(),
             sentinels: Vec::new(),
+            added_after_epoch: Vec::new(),
+            learners: 0,
         }
     }
 
@@ -242,6 +252,7 @@ impl Layout {
             ids.iter().enumerate().map(|(index, id)| (*id, part(index as u8))).collect()
         };
         parts.extend(indexed(&self.data, Part::Data));
+        let added = parts.split_off(self.initial_nodes());
         parts.extend(self.witness.map(|id| (id, Part::Witness)));
         parts.extend(indexed(&self.proxies, Part::Proxy));
         parts.extend(self.dns.map(|id| (id, Part::Dns)));
@@ -252,12 +263,27 @@ impl Layout {
         parts.extend(indexed(&self.balancers, Part::Balancer));
         parts.extend(indexed(&self.members, Part::Member));
         parts.extend(indexed(&self.sentinels, Part::Sentinel));
+        parts.extend(added);
         parts
     }
 
-    /// Returns a machine's role.
+    /// Returns a machine's role. A machine after the last one is a data node that is added later in the run.
     pub fn part(&self, machine: MachineId) -> Part {
-        self.parts()[machine.index()].1
+        let parts = self.parts();
+        match machine.index().checked_sub(parts.len()) {
+            Some(later) => Part::Data((self.data.len() + later) as u8),
+            None => parts[machine.index()].1,
+        }
+    }
+
+    /// Returns the number of data nodes that the run started with.
+    pub fn initial_nodes(&self) -> usize {
+        self.data.len() - self.added_after_epoch.len()
+    }
+
+    /// Whether a machine is a data node that was added and doesn't vote yet.
+    pub fn is_learner(&self, machine: MachineId) -> bool {
+        self.learners != 0 && self.data_index(machine).is_some_and(|index| self.learners >> index & 1 == 1)
     }
 
     /// Returns the number of machines.
@@ -265,9 +291,9 @@ impl Layout {
         self.parts().len()
     }
 
-    /// Returns all voters, dead or alive: every data node and the witness.
+    /// Returns all voters, dead or alive: the witness, and every data node that is not a learner.
     pub fn voters(&self) -> impl Iterator<Item = MachineId> + '_ {
-        self.data.iter().copied().chain(self.witness)
+        self.data.iter().copied().filter(|node| !self.is_learner(*node)).chain(self.witness)
     }
 
     /// Returns the smallest number of voters that is more than half.
@@ -278,11 +304,15 @@ impl Layout {
     /// Returns the smallest epoch after `newest` that belongs to data node `index`. Epochs are assigned round-robin, so
     /// no two nodes are ever master in the same epoch, however they were chosen.
     pub fn epoch_after(&self, newest: u32, index: usize) -> u32 {
-        let nodes = self.data.len() as u32;
-        let remainder = (index as u32 + 1) % nodes;
-        (newest + 1..=newest + nodes)
-            .find(|epoch| epoch % nodes == remainder)
+        (newest + 1..=u32::MAX)
+            .find(|epoch| self.owner_of(*epoch) == index % self.data.len())
             .expect("each node owns one of every N epochs")
+    }
+
+    /// Returns the index of the data node to which `epoch` belongs. An added node shares only the epochs that were unused then.
+    pub(super) fn owner_of(&self, epoch: u32) -> usize {
+        let nodes = self.initial_nodes() + self.added_after_epoch.iter().filter(|newest| **newest < epoch).count();
+        (epoch as usize + nodes - 1) % nodes
     }
 
     /// Returns a data node's index.

@@ -39,6 +39,11 @@ impl Fencer {
         !self.orders[index].is_empty()
     }
 
+    pub(super) fn reconfigure(&mut self, config: Rc<Config>) {
+        self.orders.resize(config.layout.data.len(), Vec::new());
+        self.config = config;
+    }
+
     pub(super) fn step(&mut self, input: &Input<Ha>, out: &mut Outbox<Ha>) {
         let Some(stonith) = self.config.nodes.fencing.stonith else { return };
         match *input {
@@ -140,6 +145,10 @@ impl Operator {
     /// Returns the pages not yet handled.
     pub fn calls(&self) -> &[Call] {
         &self.calls
+    }
+
+    pub(super) fn reconfigure(&mut self, config: Rc<Config>) {
+        self.config = config;
     }
 
     pub(super) fn step(&mut self, input: &Input<Ha>, out: &mut Outbox<Ha>) {

@@ -406,6 +406,10 @@ pub enum Command {
     DatabaseCrash,
     /// This timer expires now, ahead of its deadline.
     FireTimer(Timer),
+    /// This data node has been added to the system.
+    AddNode(MachineId),
+    /// To an added standby that has caught up: vote from now on.
+    BecomeVoter,
 }
 
 impl StableHash for Timer {
@@ -477,6 +481,8 @@ impl StableHash for Command {
                 sink(50 << 32);
                 return timer.words(sink);
             }
+            Self::AddNode(node) => (40, u64::from(node.number())),
+            Self::BecomeVoter => (41, 0),
             Self::BeAdded(EnsembleStatus { epoch, committed, members }) => {
                 sink(27 << 32 | u64::from(epoch));
                 sink(members.into());

@@ -15,6 +15,7 @@ mod early_timer;
 pub mod entry;
 pub mod fencing;
 mod gray;
+mod growth;
 mod impact;
 pub mod inspect;
 mod lease;

@@ -11,7 +11,7 @@ use litemap::LiteMap;
 use super::config::{Config, Proxy as Options, Router};
 use super::durable::{Durable, Write};
 use super::link::confirm_refusal;
-use super::message::{Answer, Message, Op, OpKind, RequestId, Timer};
+use super::message::{Answer, Command, Message, Op, OpKind, RequestId, Timer};
 use super::note::{Note, Stale};
 use super::pool::{attempt_rng, crosses_threshold};
 use super::system::Ha;
@@ -88,6 +88,11 @@ impl Proxy {
         self.newest_epoch
     }
 
+    pub(super) fn reconfigure(&mut self, config: Rc<Config>, now: LocalTime) {
+        self.backends.resize(config.layout.data.len(), Backend { heard_at: now, ..Backend::default() });
+        self.config = config;
+    }
+
     pub(super) fn step(&mut self, now: LocalTime, input: Input<Ha>, first: bool, out: &mut Outbox<Ha>) {
         match input {
             Input::Start => self.start(now, first, out),
@@ -103,6 +108,11 @@ impl Proxy {
                 }
                 _ => {}
             },
+            Input::Command(Command::AddNode(node)) => {
+                if let Some(index) = self.config.layout.data_index(node) {
+                    self.check(index, out);
+                }
+            }
             Input::Closed { peer, reason } => self.closed(peer, reason, out),
             Input::Timer(_) | Input::Synced(_) | Input::WriteFailed(_) | Input::Opened { .. } | Input::Command(_) => {}
         }

@@ -90,6 +90,10 @@ impl Storage {
         self.config.nodes.write_us
     }
 
+    pub(super) fn reconfigure(&mut self, config: Rc<Config>) {
+        self.config = config;
+    }
+
     pub(super) fn step(&mut self, input: Input<Ha>, out: &mut Outbox<Ha>) {
         match input {
             Input::Message { from, body: Message::Mount { epoch }, .. } => self.mount(from, epoch, out),

@@ -170,6 +170,10 @@ impl System for Ha {
         durable.apply(write);
     }
 
+    fn reconfigure(process: &mut Node, config: &Rc<Config>, now: LocalTime) {
+        process.reconfigure(config, now);
+    }
+
     fn command_offline(durable: &mut Durable, command: &Command) {
         match command {
             // The release is rolled out to every disk, so a node that is down starts with it.

@@ -36,6 +36,10 @@ impl Witness {
         self.voter.consider(&self.config, candidate, request, Respondent { last: None, busy: false, yields: false })
     }
 
+    pub(super) fn reconfigure(&mut self, config: Rc<Config>) {
+        self.config = config;
+    }
+
     pub(super) fn step(&mut self, now: LocalTime, input: Input<Ha>, first: bool, out: &mut Outbox<Ha>) {
         match input {
             Input::Start if first && !self.config.cold_start => {

@@ -142,8 +142,8 @@ impl InvariantChecker {
                 self.loss_accepted |= 1 << shard;
             }
             Event::Note { machine, lane, note: Note::BecameMaster { epoch, .. } } => {
-                let shard = match self.parts[machine.index()] {
-                    Part::Member(_) => None,
+                let shard = match self.parts.get(machine.index()) {
+                    Some(Part::Member(_)) => None,
                     _ if self.is_ensemble => None,
                     _ => Some(lane),
                 };

@@ -12,7 +12,7 @@
 
 use std::rc::Rc;
 
-use ha_lab_sim::{Event, MachineId, Micros, SimTime, Sink};
+use ha_lab_sim::{Event, Fault, MachineId, Micros, SimTime, Sink};
 
 use super::budget::Budget;
 use super::capped::Archive;
@@ -29,7 +29,7 @@ use super::shard::ShardRecorder;
 use super::split_brain::{self, SplitBrain};
 use crate::ha::cluster::registry;
 use crate::ha::limits::KEYS;
-use crate::ha::message::Kind;
+use crate::ha::message::{Command, Kind};
 use crate::ha::note::Note;
 use crate::ha::{Config, Ha, Part};
 
@@ -98,6 +98,16 @@ impl MetricsRecorder {
     }
 
     // ---- input ---------------------------------------------------------------------------------------
+
+    #[cold]
+    fn add_node(&mut self, node: MachineId) {
+        let index = self.parts.iter().filter(|part| matches!(part, Part::Data(_))).count();
+        self.parts = self.parts.iter().copied().chain([Part::Data(index as u8)]).collect();
+        self.nodes.push(NodeTally::default());
+        for recorder in &mut self.shards {
+            recorder.add_node(node, &self.parts);
+        }
+    }
 
     fn note(&mut self, at: SimTime, machine: MachineId, lane: u8, note: &Note) {
         let shard = match (self.parts[machine.index()], note) {
@@ -372,6 +382,9 @@ impl Sink<Ha> for MetricsRecorder {
                 }
             }
             Event::Fault { origin, fault } => {
+                if let Fault::Command(_, Command::AddNode(node)) = *fault {
+                    self.add_node(node);
+                }
                 for recorder in &mut self.shards {
                     recorder.fault(at, *origin, fault, &mut self.records);
                     recorder.record_split_brain(&mut self.records);

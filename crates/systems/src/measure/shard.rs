@@ -112,6 +112,12 @@ impl ShardRecorder {
             worst_loss: 0,
         }
     }
+    /// Starts tracking a data node that was added, which is the last of `parts`.
+    pub(super) fn add_node(&mut self, node: ha_lab_sim::MachineId, parts: &Rc<[Part]>) {
+        self.parts = Rc::clone(parts);
+        self.statuses.push(None);
+        self.nodes.add(node);
+    }
 
     /// Returns the number of outages, including one in progress.
     pub(super) fn outages(&self) -> u64 {

@@ -13,6 +13,7 @@ use crate::ha::Config;
 use crate::ha::config::{Fallback, ReplicationMode};
 use crate::ha::limits::{SEATS, SHARDS};
 use crate::ha::message::InSync;
+use crate::ha::shape::Decider;
 use crate::sort;
 
 /// Two nodes that were able to acknowledge conflicting writes.
@@ -161,8 +162,10 @@ struct Volume {
 pub(super) struct NodeViews {
     shard: u8,
     data: Vec<MachineId>,
-    /// The first N nodes may be promoted, and writes wait only for them.
-    candidates: usize,
+    /// Bit *i*: data node *i* can be promoted automatically.
+    candidates: u8,
+    /// Whether the nodes are an ensemble, whose write quorum grows with it.
+    is_ensemble: bool,
     mode: ReplicationMode,
     degrades: bool,
     leased: bool,
@@ -183,11 +186,13 @@ impl NodeViews {
     pub(super) fn new(config: &Config, shard: u8) -> Self {
         let data = config.layout.data.clone();
         let holders = config.first_holders(shard);
-        let candidates = (0..data.len()).filter(|index| config.is_candidate(*index)).count();
+        let candidates =
+            (0..data.len()).filter(|index| config.is_candidate(*index)).fold(0, |set, index| set | 1 << index);
         Self {
             shard,
             data,
             candidates,
+            is_ensemble: config.shape().decider == Decider::Members,
             mode: config.nodes.replication.mode,
             degrades: matches!(config.nodes.replication.fallback, Fallback::Degrade { .. }),
             leased: config.nodes.fencing.lease.is_some() || config.checks_claims(),
@@ -197,6 +202,15 @@ impl NodeViews {
             in_sync: InSync { epoch: 0, version: 0, members: holders },
             promotions: 0,
             open: None,
+        }
+    }
+
+    /// Starts tracking a data node that was added.
+    pub(super) fn add(&mut self, node: MachineId) {
+        self.candidates |= 1 << self.data.len();
+        self.data.push(node);
+        if self.is_ensemble {
+            self.mode = ReplicationMode::SemiSync { standbys: (self.data.len() / 2) as u8 };
         }
     }
 
@@ -392,7 +406,7 @@ impl NodeViews {
             _ if mastership.degraded => true,
             ReplicationMode::Async | ReplicationMode::SharedStorage => true,
             ReplicationMode::SemiSync { standbys: needed } => {
-                let confirming = others().filter(|other| *other < self.candidates && follows(other));
+                let confirming = others().filter(|other| self.candidates >> other & 1 == 1 && follows(other));
                 confirming.count() >= usize::from(needed)
             }
             ReplicationMode::Sync => {

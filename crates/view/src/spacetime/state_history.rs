@@ -93,7 +93,8 @@ impl StateHistory {
     pub fn follow(&mut self, player: &Player) {
         let last_event = player.story_ahead().last().or(player.story().last());
         let newest = last_event.map_or(0, |record| record.order + 1);
-        if self.lanes.is_empty() || self.branch != player.branch() || newest < self.next {
+        let is_other_system = self.lanes.len() != player.world().machines().count();
+        if is_other_system || self.branch != player.branch() || newest < self.next {
             *self = Self::begin(player.world().config());
             self.branch = player.branch();
         }

@@ -5,9 +5,9 @@ use std::collections::BTreeMap;
 use std::rc::Rc;
 
 use ha_lab_engine::scenario::{Run, Scenario};
-use ha_lab_sim::{Event, MachineId, SimTime, Sink};
+use ha_lab_sim::{Event, Fault, MachineId, SimTime, Sink};
 use ha_lab_systems::ha::cluster::registry::Registry;
-use ha_lab_systems::ha::message::{OpKind, Pos, RequestId};
+use ha_lab_systems::ha::message::{Command, OpKind, Pos, RequestId};
 use ha_lab_systems::ha::note::{Note, Outcome};
 use ha_lab_systems::ha::{Config, Ha};
 use ha_lab_systems::measure::{Metrics, MetricsRecorder};
@@ -50,6 +50,9 @@ pub struct Record {
 impl Sink<Ha> for Record {
     fn event(&mut self, at: SimTime, order: u64, event: &Event<Ha>) {
         self.recorder.event(at, order, event);
+        if let Event::Fault { fault: Fault::Command(_, Command::AddNode(node)), .. } = *event {
+            Rc::make_mut(&mut self.config).layout.data.push(node);
+        }
         let Event::Note { machine, lane, note } = *event else { return };
         match note {
             Note::BecameMaster { epoch, base, .. } if self.config.layout.data_index(machine).is_some() => {

@@ -7,7 +7,7 @@ use ha_lab_systems::ha::manager::{Agent, DataPath};
 use ha_lab_test_support::sampling::{on_all_cores, sample_or, seeds};
 
 use super::checker::{observe, observe_healing};
-use super::schedules::{SAFE, Safety, report, with_membership_changes, with_random_faults};
+use super::schedules::{HEALED_US, SAFE, Safety, report, with_membership_changes, with_random_faults};
 
 /// Regression seeds: a wiped holder that forgot its data loss, and a retried write that a new master confirmed before
 /// it was replicated.
@@ -44,6 +44,15 @@ fn faults_keep_the_cluster_safe_and_live() {
 #[test]
 fn membership_changes_keep_the_cluster_safe_and_live() {
     on_all_cores(seeds(sample_or(40, 300)), |seed| assert_safe_and_live(&with_membership_changes(seed)));
+}
+
+#[test]
+fn the_cluster_is_safe_and_live_with_added_nodes() {
+    on_all_cores(seeds(sample_or(30, 200)), |seed| {
+        let mut scenario = with_random_faults(seed, SAFE);
+        crate::grow::add_nodes(&mut scenario, HEALED_US);
+        assert_safe_and_live(&scenario);
+    });
 }
 
 #[test]

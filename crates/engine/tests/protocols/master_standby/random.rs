@@ -3,7 +3,7 @@
 use ha_lab_engine::scenario::{Action, Scenario, Setup};
 use ha_lab_test_support::sampling::{on_all_cores, sample_or, seeds};
 
-use super::schedules::{Cell, Decider, EVERYTHING, observe, report, with_random_faults};
+use super::schedules::{Cell, Decider, EVERYTHING, HEALED_US, observe, report, with_random_faults};
 
 /// Regression seeds. In 54,808, a master with a full disk shrinks the in-sync set to itself and crashes. The other
 /// nodes have more of its log, but must not reject it for that, because they can't become master themselves.
@@ -40,6 +40,13 @@ fn every_architecture_is_safe_and_live_with_orderly_stops() {
                 stonith.exclude_fenced = true;
             }
         });
+    });
+}
+
+#[test]
+fn every_architecture_is_safe_and_live_with_added_nodes() {
+    on_all_cores(seeds(sample_or(150, 1_000)), |seed| {
+        assert_safe_and_live_with(seed, |scenario| crate::grow::add_nodes(scenario, HEALED_US));
     });
 }
 

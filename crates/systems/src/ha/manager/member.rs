@@ -186,6 +186,10 @@ impl Member {
         self.config.ensemble().expect("only an ensemble has members")
     }
 
+    pub(in crate::ha) fn reconfigure(&mut self, config: Rc<Config>) {
+        self.config = config;
+    }
+
     pub(in crate::ha) fn step(&mut self, now: LocalTime, input: Input<Ha>, first: bool, out: &mut Outbox<Ha>) {
         match input {
             Input::Start => self.start(now, first, out),

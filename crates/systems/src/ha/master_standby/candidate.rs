@@ -191,7 +191,7 @@ impl DataNode {
     pub(super) fn on_vote_reply(&mut self, now: LocalTime, from: MachineId, reply: VoteReply, out: &mut Outbox<Ha>) {
         let own_last = self.log.last();
         let State::Candidate(candidate) = &mut self.state else { return };
-        if candidate.epoch != reply.epoch || candidate.pre != reply.pre {
+        if candidate.epoch != reply.epoch || candidate.pre != reply.pre || self.config.layout.is_learner(from) {
             return;
         }
         self.voter.in_sync = self.voter.in_sync.max(reply.in_sync);

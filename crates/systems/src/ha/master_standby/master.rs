@@ -83,6 +83,20 @@ pub struct Peer {
 }
 
 impl Peer {
+    /// Returns the progress of a standby that doesn't follow yet, on a master whose log ends at `last`.
+    pub(super) fn unlinked(last: u32, now: LocalTime) -> Self {
+        Self {
+            linked: false,
+            next: last + 1,
+            has: 0,
+            synced: 0,
+            heard_at: now,
+            mark: (last, now),
+            behind_us: None,
+            probed: None,
+        }
+    }
+
     /// Resets the progress of a standby that starts following a log that ends at `last`.
     pub(super) fn begin(&mut self, last: u32, now: LocalTime) {
         (self.linked, self.has, self.heard_at) = (true, 0, now);
@@ -125,16 +139,7 @@ impl DataNode {
     pub(super) fn become_master(&mut self, now: LocalTime, epoch: u32, logs_read: u8, out: &mut Outbox<Ha>) {
         let base = self.log.last();
         let first_epoch = base.index == 0 && epoch == 1;
-        let peer = Peer {
-            linked: false,
-            next: base.index + 1,
-            has: 0,
-            synced: 0,
-            heard_at: now,
-            mark: (base.index, now),
-            behind_us: None,
-            probed: None,
-        };
+        let peer = Peer::unlinked(base.index, now);
         let fenced = if let State::Promoting(promotion) = &self.state { promotion.shot } else { 0 };
         let announcements = if first_epoch { 0 } else { self.announcements_due() };
         self.voter.epoch = epoch;
@@ -259,7 +264,7 @@ impl DataNode {
             master.peers[index].heard_at = now;
             master.shot &= !(1 << index);
         }
-        if let Some(round) = granted {
+        if let Some(round) = granted.filter(|_| !self.config.layout.is_learner(from)) {
             self.count_grant(now, from, round, out);
         }
     }
@@ -393,7 +398,7 @@ impl DataNode {
         let operator = self.config.layout.operator;
         let State::Master(master) = &mut self.state else { return };
         let Some((proposed, recorded_by)) = &mut master.proposed else { return };
-        if master.epoch != epoch || *proposed != set {
+        if master.epoch != epoch || *proposed != set || self.config.layout.is_learner(from) {
             return;
         }
         *recorded_by |= 1 << from.index();

@@ -196,6 +196,17 @@ impl DataNode {
         }
     }
 
+    pub(super) fn reconfigure(&mut self, config: Rc<Config>, now: LocalTime) {
+        let nodes = config.layout.data.len();
+        if let State::Master(master) = &mut self.state {
+            master.peers.resize(nodes, Peer::unlinked(self.log.last_index(), now));
+        }
+        if !self.is_managed() {
+            self.holders = ((1_u16 << nodes) - 1) as u8;
+        }
+        self.config = config;
+    }
+
     fn start(&mut self, now: LocalTime, first: bool, out: &mut Outbox<Ha>) {
         self.voter.detector = Detector::new(now);
         self.schedule_backup(out);
@@ -340,6 +351,8 @@ impl DataNode {
             Command::Promote => self.promote_manually(now, Decided::default(), out),
             Command::Switchover(to) => self.switchover(now, to, out),
             Command::Restore => self.restore(now, out),
+            // The master may hold a lease that only the previous voters have granted.
+            Command::BecomeVoter => self.voter.forget_grant(&self.config, now),
             Command::Stop if self.stopping => {}
             Command::Stop => {
                 self.begin_stop();
@@ -475,18 +488,13 @@ impl DataNode {
         self.config.layout.epoch_after(self.newest_epoch.max(self.voter.epoch), self.index)
     }
 
-    /// Returns the index of the data node to which `epoch` belongs.
-    fn owner(&self, epoch: u32) -> usize {
-        let nodes = self.config.layout.data.len();
-        (epoch as usize + nodes - 1) % nodes
-    }
-
-    /// Returns every voter except this node.
+    /// Returns every voter and learner except this node.
     fn other_voters(&self) -> Vec<MachineId> {
         if self.is_managed() {
             return self.other_holders();
         }
-        self.config.layout.voters().filter(|voter| *voter != self.me).collect()
+        let layout = &self.config.layout;
+        layout.data.iter().copied().chain(layout.witness).filter(|voter| *voter != self.me).collect()
     }
 
     /// Replaces the entries that follow `after`: in memory at once, and on disk asynchronously.

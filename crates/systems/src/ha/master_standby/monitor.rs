@@ -70,6 +70,6 @@ impl DataNode {
 
     /// Whether this node has restarted and was the last master that it knows of. Resuming that role is not a failover.
     fn was_last_master(&self) -> bool {
-        self.voter.master.is_none() && self.owner(self.log.last().epoch.max(1)) == self.index
+        self.voter.master.is_none() && self.config.layout.owner_of(self.log.last().epoch.max(1)) == self.index
     }
 }

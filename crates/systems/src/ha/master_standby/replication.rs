@@ -190,7 +190,7 @@ impl DataNode {
         if epoch > own_epoch {
             if self.config.nodes.fencing.epochs || self.is_managed() {
                 self.step_down(now, StepDown::NewerEpoch, out);
-            } else if self.owner(epoch) > self.index {
+            } else if self.config.layout.owner_of(epoch) > self.index {
                 self.resolve_by_priority(now, epoch, out);
             } else {
                 self.step_down(now, StepDown::Outranked, out);
@@ -240,7 +240,13 @@ impl DataNode {
     fn readmit_standby(&mut self, now: LocalTime, index: usize, out: &mut Outbox<Ha>) {
         let acknowledged = self.acknowledged();
         let replication = self.config.nodes.replication;
+        let layout = &self.config.layout;
+        let is_added_standby = index >= layout.initial_nodes()
+            && self.is_managed()
+            && layout.balancers.is_empty()
+            && !self.config.agrees_in_sync();
         let State::Master(master) = &mut self.state else { return };
+        let has_caught_up = master.peers[index].keeps_up(u64::MAX);
         match (replication.mode, replication.fallback) {
             (ReplicationMode::SemiSync { standbys: needed }, Fallback::Degrade { after_us }) if master.degraded => {
                 // Count the standbys that would have confirmed a write within the replication timeout.
@@ -260,6 +266,11 @@ impl DataNode {
                     master.joining &= !(1 << index);
                     self.propose_in_sync(now, members, out);
                 }
+            }
+            // A manager promotes only the replicas that are known to have had the data.
+            _ if is_added_standby && has_caught_up && master.proposed.is_none() && !master.in_sync.has(index) => {
+                let members = master.in_sync.members | 1 << index | 1 << self.index;
+                self.propose_in_sync(now, members, out);
             }
             _ => {}
         }

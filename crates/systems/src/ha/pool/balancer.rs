@@ -166,6 +166,17 @@ impl Balancer {
         self.slots.iter().all(Option::is_none)
     }
 
+    pub(in crate::ha) fn reconfigure(&mut self, config: Rc<Config>, now: LocalTime) {
+        for index in self.backends.len()..config.layout.data.len() {
+            self.backends.push(Backend::default());
+            self.begin_slow_start(now, index);
+        }
+        for picker in &mut self.pickers {
+            picker.resize(self.backends.len());
+        }
+        self.config = config;
+    }
+
     pub(in crate::ha) fn step(&mut self, now: LocalTime, input: &Input<Ha>, out: &mut Outbox<Ha>) {
         match *input {
             Input::Start => {
@@ -191,6 +202,12 @@ impl Balancer {
                 }
             }
             Input::Closed { peer, reason } => self.closed(now, peer, reason, out),
+            Input::Command(Command::AddNode(node)) => {
+                if let Some(index) = self.config.layout.data_index(node) {
+                    self.check(index, out);
+                    self.update_panic_mode(out);
+                }
+            }
             Input::Command(Command::Drain(node)) => self.drain(node, out),
             Input::Command(Command::Ready(node)) => self.ready(now, node, out),
             Input::Timer(_) | Input::Synced(_) | Input::WriteFailed(_) | Input::Command(_) => {}

@@ -70,6 +70,11 @@ impl Picker {
         }
         Self { strategy, credit: vec![0; workers], last: workers.saturating_sub(1) as u8, ring: ring.into() }
     }
+    /// Makes room for workers that were added. The others keep their turns, and their places on the hash ring.
+    pub(in crate::ha) fn resize(&mut self, workers: usize) {
+        self.credit.resize(workers, 0);
+        self.ring = Self::new(self.strategy, workers).ring;
+    }
 
     /// Picks one of the candidates, which are sorted by index. `key` is used for consistent hashing.
     pub fn pick(&mut self, candidates: &[Candidate], key: u64, rng: &mut Rng) -> Option<u8> {

@@ -108,6 +108,13 @@ impl Sentinel {
         }
     }
 
+    pub(super) fn reconfigure(&mut self, config: Rc<Config>, now: LocalTime) {
+        let added = &config.layout.data[self.nodes.len()..];
+        self.nodes
+            .extend(added.iter().map(|node| Instance::new(*node, now.after(INITIAL_UPTIME_US), Report::default())));
+        self.config = config;
+    }
+
     pub(super) fn step(&mut self, now: LocalTime, input: &Input<Ha>, first: bool, rng: &mut Rng, out: &mut Outbox<Ha>) {
         let now = now.after(INITIAL_UPTIME_US);
         match *input {

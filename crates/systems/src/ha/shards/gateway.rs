@@ -114,6 +114,12 @@ impl Gateway {
         self.forwarded.len()
     }
 
+    pub(in crate::ha) fn reconfigure(&mut self, config: Rc<Config>) {
+        self.readers.resize(config.layout.data.len());
+        self.registrar.reconfigure(Rc::clone(&config));
+        self.config = config;
+    }
+
     pub(in crate::ha) fn step(&mut self, now: LocalTime, input: &Input<Ha>, first: bool, out: &mut Outbox<Ha>) {
         self.now = now;
         let previous_deadline = self.deadlines.front().copied();

@@ -42,6 +42,12 @@ impl Readers {
         let pickers = vec![[picker.clone(), picker]; usize::from(config.shards())];
         Self { ejection, pickers, active: vec![[0; 2]; workers], outliers: vec![Outlier::default(); workers] }
     }
+    /// Makes room for workers that were added.
+    pub(super) fn resize(&mut self, workers: usize) {
+        self.pickers.iter_mut().flatten().for_each(|picker| picker.resize(workers));
+        self.active.resize(workers, [0; 2]);
+        self.outliers.resize(workers, Outlier::default());
+    }
 
     /// Returns a worker's outlier detection state.
     pub(super) fn outlier(&self, worker: usize) -> Option<Outlier> {

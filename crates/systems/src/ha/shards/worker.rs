@@ -171,6 +171,12 @@ impl Worker {
         self.contender.as_deref()
     }
 
+    pub(in crate::ha) fn reconfigure(&mut self, config: Rc<Config>, now: LocalTime) {
+        self.nodes_mut().for_each(|node| node.reconfigure(Rc::clone(&config), now));
+        self.registrar.reconfigure(Rc::clone(&config));
+        self.config = config;
+    }
+
     pub(in crate::ha) fn step(&mut self, now: LocalTime, input: Input<Ha>, first: bool, out: &mut Outbox<Ha>) {
         self.registrar.has_lost(self.lost());
         self.registrar.reigns(self.failsafe_shards(now));

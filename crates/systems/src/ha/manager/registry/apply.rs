@@ -139,6 +139,15 @@ impl Registry {
     /// had all the data, the shard stays without an owner: the manager must not present an empty shard to clients as
     /// complete.
     fn grant(&mut self, worker: u8, lost: u8, still_master: u8) -> Option<()> {
+        if (self.workers.len()..self.max_workers.into()).contains(&worker.into()) {
+            let workers = worker + 1;
+            self.workers.resize(workers.into(), None);
+            self.granted.resize(workers.into(), None);
+            self.emptied.resize(workers.into(), 0);
+            if self.copies_to_all {
+                self.copies = workers;
+            }
+        }
         self.workers.get(usize::from(worker))?;
         let kept = if self.keeps_owner { !lost } else { 0 };
         self.release(worker, still_master | kept);

@@ -115,6 +115,10 @@ pub struct Registry {
     unfit: u8,
     /// The log index that the master's agent recorded last. Agents run one shard.
     position: u32,
+    /// The number of workers that may register, including those that are added later.
+    max_workers: u8,
+    /// Whether an added worker gets a copy of every shard, as a standby does.
+    copies_to_all: bool,
 }
 
 /// The record of a worker that the manager considers alive.
@@ -254,7 +258,7 @@ impl Registry {
     pub fn provision(config: &Config) -> Self {
         let cold = Self::cold(config);
         let spares = config.cluster().map_or(0, |cluster| usize::from(cluster.workers.spares));
-        let members = config.layout.data.len().saturating_sub(spares).max(1) as u8;
+        let members = config.layout.initial_nodes().saturating_sub(spares).max(1) as u8;
         if config.cold_start || config.cluster().is_none() { cold } else { cold.started(members) }
     }
 
@@ -266,16 +270,18 @@ impl Registry {
         let Replication { durability, fallback, .. } = config.nodes.replication;
         let (durable, strict) = (durability == Durability::Synced, fallback == Fallback::Strict);
         let registry = Self::of(
-            config.layout.data.len() as u8,
+            config.layout.initial_nodes() as u8,
             cluster.workers.spares,
             cluster.workers.shards,
             cluster.workers.copies,
             sync,
         );
-        let never_promoted = (0..config.layout.data.len()).filter(|index| !config.is_candidate(*index));
+        let never_promoted = (0..config.layout.initial_nodes()).filter(|index| !config.is_candidate(*index));
         let never_promoted = never_promoted.fold(0, |bits, index| bits | bit(index as u8));
         let keeps_owner = config.agent().is_some_and(|agent| agent.primary_start_timeout_us > 0);
-        let registry = Self { durable, strict, no_failover: never_promoted, keeps_owner, ..registry };
+        let (max_workers, copies_to_all) = (config.max_nodes() as u8, config.layout.balancers.is_empty());
+        let registry =
+            Self { durable, strict, no_failover: never_promoted, keeps_owner, max_workers, copies_to_all, ..registry };
         if matches!(cluster.manager.protocol, Protocol::Zab(_)) { registry.with_sequences() } else { registry }
     }
 
@@ -315,6 +321,8 @@ impl Registry {
             keeps_owner: false,
             unfit: 0,
             position: 0,
+            max_workers: workers,
+            copies_to_all: false,
         }
     }
 

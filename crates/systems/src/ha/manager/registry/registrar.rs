@@ -140,6 +140,9 @@ impl Registrar {
             config,
         }
     }
+    pub(in crate::ha) fn reconfigure(&mut self, config: Rc<Config>) {
+        self.config = config;
+    }
 
     /// Processes one input. Pass it every input of the machine; it ignores those that aren't its own.
     pub fn step(&mut self, now: LocalTime, input: &Input<Ha>, first: bool, out: &mut Outbox<Ha>) -> RegistrarUpdate {
@@ -278,8 +281,8 @@ impl Registrar {
     /// Whether this client starts outside the cluster: a spare, or a client that only watches.
     fn is_spare(&self) -> bool {
         let spares = self.config.cluster().map_or(0, |cluster| cluster.workers.spares);
-        let first = self.config.layout.data.len().saturating_sub(spares.into());
-        self.worker.is_none_or(|worker| usize::from(worker) >= first)
+        let initial = self.config.layout.initial_nodes();
+        self.worker.is_none_or(|worker| (initial.saturating_sub(spares.into())..initial).contains(&worker.into()))
     }
 
     fn start(&mut self, first: bool, out: &mut Outbox<Ha>) {
