@@ -100,6 +100,7 @@ mod schedule;
 mod sentinel;
 mod share;
 pub mod spacetime;
+pub mod status;
 mod summary;
 mod texts;
 mod topic;

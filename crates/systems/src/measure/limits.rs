@@ -17,6 +17,10 @@ pub const FAILOVERS: usize = 2_048;
 pub const SPLIT_BRAINS: usize = 2_048;
 /// Change points of the timeline that are kept.
 pub const TIMELINE: usize = 8_192;
+/// Buckets of the traffic series.
+pub(super) const TRAFFIC_BUCKETS: usize = 320;
+/// How long an overdue request that counts as failed can still be corrected by its answer.
+pub(super) const CORRECTION_US: Micros = 60_000_000;
 /// Promotions whose milestones are remembered until an outage ends.
 pub const PROMOTIONS: usize = 32;
 /// Suspicions that are remembered until an outage ends.

@@ -27,6 +27,7 @@ use super::responses::Responses;
 use super::service::{READS, Service, StateChange, WRITES};
 use super::shard::ShardRecorder;
 use super::split_brain::{self, SplitBrain};
+use super::status::{ServiceIncident, ServiceStatus, StatusRecorder, TrafficBucket};
 use crate::ha::cluster::registry;
 use crate::ha::limits::KEYS;
 use crate::ha::message::{Command, Kind};
@@ -49,6 +50,7 @@ pub struct MetricsRecorder {
     shards: Vec<ShardRecorder>,
     records: Records,
     overall: Overall,
+    status: StatusRecorder,
 }
 
 /// The archived lists of a metrics recorder. Archives of the same run share their common parts.
@@ -56,6 +58,7 @@ pub struct MetricsRecorder {
 pub struct ArchivedLists {
     records: records::ArchivedRecords,
     timeline: Archive<StateChange>,
+    service_incidents: Archive<ServiceIncident>,
 }
 
 impl MetricsRecorder {
@@ -65,6 +68,7 @@ impl MetricsRecorder {
         ArchivedLists {
             records: self.records.archive(earlier.map(|earlier| &earlier.records)),
             timeline: self.overall.timeline.archive(earlier.map(|earlier| &earlier.timeline)),
+            service_incidents: self.status.incidents.archive(earlier.map(|earlier| &earlier.service_incidents)),
         }
     }
 
@@ -72,6 +76,7 @@ impl MetricsRecorder {
     pub fn take_back(&mut self, lists: &ArchivedLists) {
         self.records.restore(&lists.records);
         self.overall.timeline.restore(&lists.timeline);
+        self.status.incidents.restore(&lists.service_incidents);
     }
 
     /// Creates the recorder before a run.
@@ -88,6 +93,7 @@ impl MetricsRecorder {
             shards: (0..shards).map(|shard| ShardRecorder::new(config, &parts, shard, primary_kind)).collect(),
             records: Records::new(),
             overall: Overall::new(shards.into(), primary_kind),
+            status: StatusRecorder::new(config),
             parts,
         }
     }
@@ -195,6 +201,40 @@ impl MetricsRecorder {
     }
 
     // ---- results -----------------------------------------------------------------------------------
+
+    /// Returns whether the service is up, degraded or down at `now`, which must not be before the last event. `None`
+    /// means that it isn't measured, because clients send neither probes nor requests.
+    pub fn status(&self, now: SimTime) -> Option<ServiceStatus> {
+        self.status.status(now)
+    }
+
+    /// Returns the availability from the start of the run to `now`, in microseconds of measured time. Degraded time
+    /// counts by the share of probes and requests that failed.
+    pub fn run_availability(&self, now: SimTime) -> Option<Share> {
+        self.status.availability(now)
+    }
+
+    /// Returns the incidents up to `now`, oldest first. Each is one fault and its aftermath.
+    pub fn service_incidents(&self, now: SimTime) -> Vec<ServiceIncident> {
+        self.status.all_incidents(now)
+    }
+
+    /// Returns the last of [`service_incidents`](Self::service_incidents), without building the list.
+    pub fn latest_incident(&self, now: SimTime) -> Option<ServiceIncident> {
+        self.status.latest_incident(now)
+    }
+
+    /// Returns the outages of an incident, with their indexes in [`incidents`](Self::incidents). There are none if
+    /// every shard kept serving most client groups.
+    pub fn outages_of(&self, incident: ServiceIncident) -> impl Iterator<Item = (usize, &Incident)> {
+        self.incidents().iter().map(Rc::as_ref).enumerate().filter(move |(_, outage)| incident.includes(outage))
+    }
+
+    /// Returns the served and failed probes and requests from the start of the run to `now`. The buckets are 200 ms
+    /// long at first, and longer in long runs.
+    pub fn traffic(&self, now: SimTime) -> Vec<TrafficBucket> {
+        self.status.traffic(now)
+    }
 
     /// Returns the number of shards, which is 1 unless the system is a cluster.
     pub fn shards(&self) -> u8 {
@@ -366,6 +406,7 @@ impl Sink<Ha> for MetricsRecorder {
     #[inline(always)]
     fn event(&mut self, at: SimTime, _: u64, event: &Event<Ha>) {
         self.now = at;
+        self.status.event(at, event);
         match event {
             Event::Note { machine, lane, note } => self.note(at, *machine, *lane, note),
             Event::Sent { from, brief, .. } if brief.kind == Kind::Heartbeat => {

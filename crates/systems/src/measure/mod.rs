@@ -1,4 +1,4 @@
-//! Metrics: availability, outages and their phases, lost and stale data, split brain, and error budgets.
+//! Metrics: status, availability, outages and their phases, lost and stale data, split brain, and error budgets.
 //!
 //! The metrics recorder, [`MetricsRecorder`], is a [`Sink`](ha_lab_sim::Sink) and knows only what the trace contains. Its
 //! invariants are:
@@ -97,6 +97,7 @@ mod responses;
 mod service;
 mod shard;
 mod split_brain;
+mod status;
 #[cfg(test)]
 mod tests;
 
@@ -116,6 +117,7 @@ pub use records::Failover;
 pub use responses::{Response, Responses};
 pub use service::{Service, State, StateChange};
 pub use split_brain::SplitBrain;
+pub use status::{Degradation, Level, ServiceIncident, ServiceStatus, TrafficBucket};
 
 // Released names.
 #[doc(hidden)]

@@ -1,0 +1,203 @@
+//! The status of the service as its clients see it: up, degraded or down. Availability, incidents and the traffic chart
+//! are derived from the same counts, so they agree with it.
+//!
+//! 1. `requests` counts every probe and request once, as served or failed, in slices of 100 ms.
+//! 2. `tracker` turns the slices into the status, the availability and the incidents.
+//! 3. `series` merges them into a bounded list of buckets.
+//!
+//! A slice can change until the client timeout has passed, because an overdue request may still be answered. Only older
+//! slices are fed to the stored tracker. A query feeds the remaining ones to a copy.
+
+mod requests;
+mod series;
+mod tracker;
+
+use ha_lab_sim::{Event, Micros, SimTime};
+
+use self::requests::Requests;
+use self::series::Series;
+pub use self::series::TrafficBucket;
+use self::tracker::Tracker;
+use super::capped::Capped;
+use super::incident::Incident;
+use super::limits;
+use super::metrics::Share;
+use crate::ha::{Config, Ha};
+
+/// The three statuses, from best to worst.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub enum Level {
+    /// At least 99 % of the probes and requests succeed.
+    Up,
+    /// Some succeed.
+    Degraded,
+    /// None succeed.
+    Down,
+}
+
+impl Level {
+    /// Returns the name used in JSON and in embed events.
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::Up => "up",
+            Self::Degraded => "degraded",
+            Self::Down => "down",
+        }
+    }
+}
+
+/// Which requests fail while the service is degraded.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[non_exhaustive]
+pub enum Degradation {
+    /// Only those of some client groups, given as a bit set.
+    ClientGroups(u8),
+    /// Only those for some shards, given as a bit set.
+    Shards(u8),
+    /// Writes fail, and reads succeed.
+    ReadsOnly,
+    /// Reads fail, and writes succeed.
+    WritesOnly,
+    /// A share of all requests, while a node's queue is full.
+    Overload,
+    /// A share of all requests, for example those that reach a broken node of a pool.
+    Scattered,
+}
+
+/// The status of the service at one instant.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct ServiceStatus {
+    /// Up, degraded or down.
+    pub level: Level,
+    /// When the service entered this level.
+    pub since: SimTime,
+    /// The share of probes and requests that succeeded in the last second.
+    pub share: Share,
+    /// Which requests fail. `None` unless the service is degraded.
+    pub degradation: Option<Degradation>,
+    /// Whether the failures so far are only overdue requests, which could still be answered within the timeout.
+    pub is_provisional: bool,
+}
+
+/// One fault and its aftermath: a period in which the service was not up, including short recoveries.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct ServiceIncident {
+    /// The incident's number in the run, starting at 1.
+    pub number: u64,
+    /// When the first failed request was sent, but not before the latest fault.
+    pub started: SimTime,
+    /// When the service was up again. `None` while it isn't.
+    pub ended: Option<SimTime>,
+    /// The worst level.
+    pub worst: Level,
+    /// The time for which the service was down.
+    pub down_us: Micros,
+    /// The time for which the service was degraded.
+    pub degraded_us: Micros,
+    /// The time that counts against availability: the downtime, plus degraded time by the share that failed.
+    pub unavailable_us: Micros,
+}
+
+impl ServiceIncident {
+    /// Returns the incident's duration, up to `now` if it still lasts.
+    pub fn duration_us(&self, now: SimTime) -> Micros {
+        self.ended.unwrap_or(now).since(self.started)
+    }
+
+    /// Whether an outage of a shard overlaps this incident.
+    pub fn includes(&self, outage: &Incident) -> bool {
+        self.ended.is_none_or(|ended| outage.started < ended) && outage.ended.is_none_or(|ended| ended > self.started)
+    }
+}
+
+/// Records the status. Its results are public through the metrics recorder.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) struct StatusRecorder {
+    requests: Requests,
+    /// The state after all slices that can no longer change.
+    tracker: Tracker,
+    series: Series,
+    /// The incidents before the tracker's latest one.
+    pub(super) incidents: Capped<ServiceIncident>,
+}
+
+impl StatusRecorder {
+    pub(super) fn new(config: &Config) -> Self {
+        Self {
+            requests: Requests::new(config),
+            tracker: Tracker::new(&config.clients),
+            series: Series::new(),
+            incidents: Capped::new(limits::INCIDENTS),
+        }
+    }
+
+    #[inline]
+    pub(super) fn event(&mut self, at: SimTime, event: &Event<Ha>) {
+        if self.requests.is_slice_over(at) {
+            self.next_slice(at);
+        }
+        self.requests.event(at, event);
+    }
+
+    fn next_slice(&mut self, now: SimTime) {
+        self.requests.next_slice(now);
+        while let Some(slice) = self.requests.take_final_slice() {
+            self.tracker.add(&slice, &mut |incident| _ = self.incidents.push(incident));
+            self.series.add(&slice, self.tracker.totals());
+        }
+    }
+
+    /// Returns the tracker at `now`, or `None` if no request has been sent. `on_incident` gets each incident that a
+    /// later one follows, and `series` gets the recent slices.
+    fn tracker_at(
+        &self,
+        now: SimTime,
+        on_incident: &mut dyn FnMut(ServiceIncident),
+        mut series: Option<&mut Series>,
+    ) -> Option<Tracker> {
+        let mut tracker = self.requests.has_traffic().then(|| self.tracker.clone())?;
+        for slice in self.requests.recent_slices(now) {
+            tracker.add(slice, on_incident);
+            if let Some(series) = &mut series {
+                series.add(slice, tracker.totals());
+            }
+        }
+        tracker.advance(now, on_incident);
+        Some(tracker)
+    }
+
+    pub(super) fn status(&self, now: SimTime) -> Option<ServiceStatus> {
+        let tracker = self.tracker_at(now, &mut |_| (), None)?;
+        let (level, since) = tracker.level()?;
+        Some(ServiceStatus {
+            level,
+            since,
+            share: tracker.share(),
+            degradation: (level == Level::Degraded).then(|| self.requests.degradation(tracker.failing_streams())),
+            is_provisional: level != Level::Up && !self.requests.has_failed_since(since),
+        })
+    }
+
+    pub(super) fn availability(&self, now: SimTime) -> Option<Share> {
+        self.tracker_at(now, &mut |_| (), None)?.totals().availability()
+    }
+
+    pub(super) fn all_incidents(&self, now: SimTime) -> Vec<ServiceIncident> {
+        let mut incidents = self.incidents.to_vec();
+        let tracker = self.tracker_at(now, &mut |incident| incidents.push(incident), None);
+        incidents.extend(tracker.and_then(|tracker| tracker.latest_incident()));
+        incidents
+    }
+
+    pub(super) fn latest_incident(&self, now: SimTime) -> Option<ServiceIncident> {
+        self.tracker_at(now, &mut |_| (), None)?.latest_incident()
+    }
+
+    pub(super) fn traffic(&self, now: SimTime) -> Vec<TrafficBucket> {
+        let mut series = self.series.clone();
+        let tracker = self.tracker_at(now, &mut |_| (), Some(&mut series));
+        tracker.map_or_else(Vec::new, |tracker| series.buckets(now, tracker.totals()))
+    }
+}

@@ -1,0 +1,97 @@
+//! The traffic of the whole run, in buckets of equal length. When the list is full, the buckets are merged in pairs.
+
+use std::rc::Rc;
+
+use ha_lab_sim::{Micros, SimTime};
+
+use super::super::limits;
+use super::super::metrics::Share;
+use super::requests::{SLICE_US, Slice};
+use super::tracker::Totals;
+
+/// The probes and requests of one period.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct TrafficBucket {
+    /// The start of the period.
+    pub from: SimTime,
+    /// The end of the period.
+    pub until: SimTime,
+    /// How many were served.
+    pub served: u64,
+    /// How many failed.
+    pub failed: u64,
+    /// The mean latency of those served.
+    pub latency_us: Option<Micros>,
+    /// The availability from the start of the run to the end of the period.
+    pub availability: Option<Share>,
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+struct Counts {
+    served: u64,
+    failed: u64,
+    latency_us: Micros,
+    /// The totals of the run after the bucket's last slice.
+    totals: Totals,
+}
+
+impl Counts {
+    fn then(self, later: Self) -> Self {
+        Self {
+            served: self.served + later.served,
+            failed: self.failed + later.failed,
+            latency_us: self.latency_us.saturating_add(later.latency_us),
+            totals: later.totals,
+        }
+    }
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) struct Series {
+    bucket_us: Micros,
+    counts: Rc<Vec<Counts>>,
+}
+
+impl Series {
+    pub(super) fn new() -> Self {
+        Self { bucket_us: 2 * SLICE_US, counts: Rc::default() }
+    }
+
+    pub(super) fn add(&mut self, slice: &Slice, totals: Totals) {
+        let counts =
+            Counts { served: slice.served.into(), failed: slice.failed.into(), latency_us: slice.latency_us, totals };
+        self.add_counts(slice.start, counts);
+    }
+
+    fn add_counts(&mut self, at: SimTime, counts: Counts) {
+        let list = Rc::make_mut(&mut self.counts);
+        while at.us() / self.bucket_us >= limits::TRAFFIC_BUCKETS as u64 {
+            *list = list.chunks(2).map(|pair| pair.iter().copied().fold(Counts::default(), Counts::then)).collect();
+            self.bucket_us *= 2;
+        }
+        let index = (at.us() / self.bucket_us) as usize;
+        if list.len() <= index {
+            let totals = list.last().map(|last| last.totals).unwrap_or_default();
+            list.resize(index + 1, Counts { totals, ..Counts::default() });
+        }
+        list[index] = list[index].then(counts);
+    }
+
+    /// Returns the buckets up to the end of the last complete slice before `now`. `totals` are those at `now`.
+    pub(super) fn buckets(mut self, now: SimTime, totals: Totals) -> Vec<TrafficBucket> {
+        let end_us = now.us() - now.us() % SLICE_US;
+        if end_us > 0 {
+            self.add_counts(SimTime::from_us(end_us - 1), Counts { totals, ..Counts::default() });
+        }
+        let bucket = |(index, counts): (u64, &Counts)| TrafficBucket {
+            from: SimTime::from_us(index * self.bucket_us),
+            until: SimTime::from_us(end_us.min((index + 1) * self.bucket_us)),
+            served: counts.served,
+            failed: counts.failed,
+            latency_us: counts.latency_us.checked_div(counts.served),
+            availability: counts.totals.availability(),
+        };
+        (0..).zip(self.counts.iter()).map(bucket).collect()
+    }
+}
