@@ -17,6 +17,7 @@
   const dark = matchMedia('(prefers-color-scheme: dark)').matches;
   root.dataset.theme = query.get('theme') || kept('theme') || (dark ? 'dark' : 'light');
   root.lang = /^zh/i.test(query.get('lang') || kept('lang') || navigator.language) ? 'zh-CN' : 'en';
+  root.toggleAttribute('data-details', (query.get('details') ?? kept('details')) === '1');
   const say = (en, zh) => root.lang === 'en' ? en : zh;
 
   // An embedded lab pauses while it isn't visible. Slide decks report the current slide by message.

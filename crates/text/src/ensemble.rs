@@ -27,7 +27,7 @@ pub enum Terminology {
 }
 
 /// Returns "term" for Raft, and "epoch" otherwise.
-fn epoch_word(lang: Lang, names: &Names) -> &'static str {
+pub(super) fn epoch_word(lang: Lang, names: &Names) -> &'static str {
     match names.dialect {
         Terminology::Raft => words!(lang, "term", "任期"),
         Terminology::Pair | Terminology::Zab => words!(lang, "epoch", "纪元"),

@@ -78,6 +78,16 @@ pub fn explanation(lang: Lang, state: &Explanation, complete: bool, names: &Name
     all.into_iter().map(|sentence| names.finish(lang, sentence)).collect()
 }
 
+/// Describes one false belief.
+pub(super) fn describe_belief(lang: Lang, belief: &Belief, names: &Names) -> String {
+    Explainer { lang, names, at: SimTime::ZERO }.belief(belief)
+}
+
+/// Describes one problem.
+pub(super) fn describe_trouble(lang: Lang, trouble: &Trouble, names: &Names) -> Option<String> {
+    Explainer { lang, names, at: SimTime::ZERO }.further_problem(trouble, &[])
+}
+
 /// Writes the sentences of an explanation.
 struct Explainer<'a> {
     lang: Lang,
@@ -86,7 +96,7 @@ struct Explainer<'a> {
 }
 
 /// Returns "master" or "leader", whichever the tier of the machine `among` uses.
-fn master_word(lang: Lang, names: &Names, among: MachineId) -> &'static str {
+pub(super) fn master_word(lang: Lang, names: &Names, among: MachineId) -> &'static str {
     match names.spoken_by(among).dialect {
         Terminology::Pair => words!(lang, "master", "主节点"),
         Terminology::Raft | Terminology::Zab => words!(lang, "leader", "领导者"),
@@ -94,7 +104,7 @@ fn master_word(lang: Lang, names: &Names, among: MachineId) -> &'static str {
 }
 
 /// Lists machines for a sentence: "A, B and C".
-fn list(lang: Lang, names: &Names, machines: &[MachineId]) -> String {
+pub(super) fn list(lang: Lang, names: &Names, machines: &[MachineId]) -> String {
     let shown = if machines.len() > MAX_NAMED + 1 { MAX_NAMED } else { machines.len() };
     let mut rendered: Vec<String> = machines[..shown].iter().map(|id| names.name(lang, *id)).collect();
     let more = machines.len() - shown;

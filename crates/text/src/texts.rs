@@ -25,6 +25,16 @@ texts! {
     /// The fixed texts of the page.
     Texts;
 
+    // The simple view.
+    tagline: "High availability keeps a service running when a machine fails.", "高可用：机器出了故障，服务照常运行。";
+    details: "Details", "详情";
+    details_explain: "Details: metrics, the log and all controls", "详情：指标、日志和全部控件";
+    share: "Share", "分享";
+    menu: "Menu", "菜单";
+    more_faults: "More faults…", "更多故障…";
+    inspect: "Show its state", "查看状态";
+    failover_steps: "Phases of the failover", "故障转移的各个阶段";
+
     // Header.
     app: "HA Lab", "高可用实验室";
     page_title: "HA Lab: see how high availability works", "高可用实验室：看懂高可用的工作原理";

@@ -33,7 +33,7 @@ pub struct Locator<'a> {
 }
 
 impl Lab {
-    /// Opens the page with empty storage, and waits until it is ready. `query` is empty or starts with `?`.
+    /// Opens the page under Details, and waits until it is ready. `query` is empty or starts with `?`.
     ///
     /// # Panics
     ///
@@ -44,12 +44,30 @@ impl Lab {
         lab
     }
 
-    /// Starts a browser without opening the page, so that a test can set preferences first.
+    /// Starts a browser without opening the page, so that a test can set preferences first. Details will be open.
     ///
     /// # Panics
     ///
     /// If the page is not built.
     pub fn start(size: Size) -> Self {
+        let lab = Self::start_simple(size);
+        lab.before_each_page("try { localStorage['ha-lab.details'] ??= '1' } catch {}");
+        lab
+    }
+
+    /// Like [`Self::open`], but in the simple view, as on a first visit.
+    pub fn open_simple(query: &str, size: Size) -> Self {
+        let lab = Self::start_simple(size);
+        lab.visit(query);
+        lab
+    }
+
+    /// Like [`Self::start`], but for the simple view.
+    ///
+    /// # Panics
+    ///
+    /// If the page is not built.
+    pub fn start_simple(size: Size) -> Self {
         let folder = page_folder();
         let init_scripts = server::InitScripts::default();
         let server = server::start(&folder, init_scripts.clone())

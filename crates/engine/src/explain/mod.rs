@@ -53,7 +53,7 @@ pub use obstacle::{Obstacle, Votes, why_not_master};
 pub use outlook::Outlook;
 pub use pending_write::{LagReason, PendingWrite, WriteBlocker, oldest_write, oldest_write_of};
 pub use quorum::{Quorum, can_communicate, can_vote, configuration, voters};
-pub use trouble::Trouble;
+pub use trouble::{Trouble, troubles};
 
 pub use crate::compat::explain::*;
 use crate::player::{Player, RecordedEvent};
@@ -153,7 +153,7 @@ impl Explanation {
             split: player.metrics_recorder().split_brain_now(),
             notice_us: leader.and_then(|leader| notice_us(world, leader)),
             beliefs: beliefs(world),
-            troubles: trouble::troubles(world),
+            troubles: troubles(world),
             obstacle: if has_roles && leader.is_none() { best_candidate() } else { None },
             write: oldest_write(world).filter(|_| !matches!(status, ServiceStatus::Served | ServiceStatus::Unknown)),
             lost: player.metrics_recorder().lost(),

@@ -36,7 +36,7 @@ pub enum Trouble {
 }
 
 /// Returns all current problems, most severe first.
-pub(super) fn troubles(world: &World<Ha>) -> Vec<Trouble> {
+pub fn troubles(world: &World<Ha>) -> Vec<Trouble> {
     let clients = &world.config().layout.clients;
     let matching = |predicate: &dyn Fn(MachineId) -> bool| -> Vec<MachineId> {
         world.machines().map(|(id, _)| id).filter(|id| !clients.contains(id) && predicate(*id)).collect()

@@ -4,7 +4,7 @@ use ha_lab_engine::scenario::{parse, presets};
 
 use super::App;
 use crate::browser::{self, Storage};
-use crate::core::{Effect, Event, Lab, Page};
+use crate::core::{Effect, Event, Lab, Page, Tab};
 
 impl App {
     /// Applies an effect, and publishes the events that it causes.
@@ -17,6 +17,7 @@ impl App {
 
     fn execute(&mut self, effect: Effect) {
         let lab = &mut self.lab;
+        lab.menu = lab.menu.filter(|_| effect.keeps_menu());
         match effect {
             Effect::TogglePlay => lab.pace.playing ^= true,
             Effect::StepForward(by) => lab.step_forward(by),
@@ -60,7 +61,19 @@ impl App {
             Effect::Select(machine) => lab.select(machine),
             Effect::Highlight(event) => lab.set_highlight(event),
             Effect::Why(why) => lab.ask_why(why),
-            Effect::ShowTab(tab) => lab.tab = tab,
+            Effect::Inspect(machine) => {
+                lab.set_details(true);
+                (lab.selected, lab.tab) = (machine, Tab::Node);
+            }
+            Effect::ToggleDetails => {
+                lab.set_details(!lab.details);
+                self.store("details", if self.lab.details { "1" } else { "0" });
+            }
+            Effect::ToggleMenu(menu) => lab.menu = (lab.menu != Some(menu) && lab.env.loaded).then_some(menu),
+            Effect::ShowTab(tab) => {
+                lab.set_details(true);
+                lab.tab = tab;
+            }
             Effect::ShowMainView(view) => lab.set_main_view(view),
 
             Effect::Open(dialog) => {

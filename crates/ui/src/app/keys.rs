@@ -38,6 +38,7 @@ impl App {
         match key.name.as_str() {
             // Space presses a button that was reached with Tab. After a click, the stage has the focus.
             " " if matches!(tag, "BUTTON" | "SUMMARY") => None,
+            "c" if lab.page == Page::Lab && !lab.details => Some(Msg::Effect(Effect::ToggleDetails)),
             "c" if lab.page == Page::Lab => {
                 browser::focus("link-0");
                 None
@@ -88,6 +89,7 @@ fn lab_effect(key: &Key, lab: &Lab) -> Option<Effect> {
         }),
         "o" => Effect::Open(Dialog::Scenarios),
         "s" => Effect::Open(Dialog::Settings(form::Page::System)),
+        "i" if !lab.is_stage_only() => Effect::ToggleDetails,
         "g" => Effect::ToggleSlowAtFaults,
         "y" => Effect::Open(Dialog::Share),
         "d" if !lab.is_stage_only() => Effect::ShowMainView(match lab.main_view {

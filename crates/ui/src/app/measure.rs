@@ -8,8 +8,8 @@ use crate::core::{Controls, EMBED_BAR_HEIGHT, Environment, Lab, Mode};
 
 /// The media query with which `main.css` switches to a single column.
 const NARROW: &str = "(max-width: 940px)";
-/// The width of the side panel, and the height of everything above and below the picture, in `main.css`.
-const AROUND_PICTURE: (f64, f64) = (384.0, 217.0);
+/// The width and height of everything around the picture in `main.css`: in the simple view, and under Details.
+const AROUND_PICTURE: [(f64, f64); 2] = [(0.0, 338.0), (384.0, 338.0)];
 
 /// Everything that the layout depends on and that is cheap to read. The system is laid out again when it changes.
 #[derive(PartialEq)]
@@ -40,11 +40,12 @@ impl Measurement {
 pub fn estimate(env: &mut Environment) {
     let (width, height) = browser::viewport();
     env.narrow = is_narrow(env.mode);
+    let around = AROUND_PICTURE[usize::from(env.details)];
     env.available = match env.mode {
         Mode::Embedded(Controls::Few) => (width, height - EMBED_BAR_HEIGHT),
         Mode::Embedded(Controls::None) => (width, height),
         _ if env.narrow => (width, 0.0),
-        _ => (width - AROUND_PICTURE.0, height - AROUND_PICTURE.1),
+        _ => (width - around.0, height - around.1),
     };
 }
 

@@ -4,7 +4,10 @@ use ha_lab_text::text;
 use yew::{Callback, Html, html};
 
 use crate::core::{Controls, Dialog, Effect, Lab, Mode, Slot, Slots};
-use crate::widgets::button::Button;
+use crate::widgets::button::on;
+use crate::widgets::icons::Icon;
+use crate::widgets::styles::class_list;
+use crate::widgets::terms::terms_style;
 use crate::widgets::text::localized;
 use crate::widgets::{dialog, header};
 
@@ -17,24 +20,24 @@ pub fn view(lab: &Lab, effects: &Callback<Effect>, slots: Slots) -> Html {
 
 fn full(lab: &Lab, effects: &Callback<Effect>, slots: Slots) -> Html {
     html! {
-        <div class="app">
+        <div class={class_list(&[("app", true), ("simple", !lab.details), ("wide", !lab.has_panel())])}>
             <a class="skip" href="#stage">{ text!(lab.lang, skip_to_stage) }</a>
             <header class="head">
                 { header::brand(lab.lang) }
                 if lab.env.loaded { { header::nav(lab, effects) } }
-                <div class="scenario">
-                    { slots.top(Slot::Title).unwrap_or_else(|| title(lab)) }
-                    if lab.env.loaded { { change_button(lab, effects) } }
-                </div>
+                <div class="scenario">{ slots.top(Slot::Title).unwrap_or_else(|| title(lab, effects)) }</div>
                 if lab.env.loaded {
-                    <div class="main-tools">{ slots.all(Slot::Toolbar) }</div>
+                    { terms_style() }
+                    if lab.details { <div class="main-tools">{ slots.all(Slot::Toolbar) }</div> }
                     { header::preferences(lab, effects) }
                 }
             </header>
             { slots.top(Slot::AboveMain) }
             { slots.top(Slot::Main) }
             // The placeholders keep the stage in its place until the second part of the program has loaded.
-            { slots.top(Slot::Panel).unwrap_or_else(|| html! { <aside class="panel" aria-busy="true"></aside> }) }
+            if lab.has_panel() {
+                { slots.top(Slot::Panel).unwrap_or_else(|| html! { <aside class="panel" aria-busy="true"></aside> }) }
+            }
             { slots.top(Slot::Footer).unwrap_or_else(|| html! { <footer class="time" aria-busy="true"></footer> }) }
             { dialog::overlays(lab, slots) }
             <div class="sr" role="status" aria-live="polite">{ slots.top(Slot::Announcement) }</div>
@@ -56,14 +59,14 @@ fn small_frame(lab: &Lab, controls: Controls, slots: Slots) -> Html {
     }
 }
 
-fn title(lab: &Lab) -> Html {
-    let scenario = lab.player.scenario();
-    let title = localized(lab.lang, &scenario.title);
+/// Renders the scenario's title, which opens the list of scenarios.
+fn title(lab: &Lab, effects: &Callback<Effect>) -> Html {
+    let title = localized(lab.lang, &lab.player.scenario().title);
     let title = if title.is_empty() { text!(lab.lang, own_system) } else { title };
-    html! { <h1 title={localized(lab.lang, &scenario.story).to_owned()}>{ title }</h1> }
-}
-
-fn change_button(lab: &Lab, effects: &Callback<Effect>) -> Html {
-    Button { test_id: "scenario-open".into(), text: text!(lab.lang, change), class: "small-text", ..Button::default() }
-        .html(effects, Effect::Open(Dialog::Scenarios))
+    html! {
+        <h1>
+            <button type="button" data-testid="scenario-open" title={text!(lab.lang, choose_scenario)} disabled={!lab.env.loaded}
+                onclick={on(effects, Effect::Open(Dialog::Scenarios))}><span>{ title }</span>{ Icon::Down.sized(12) }</button>
+        </h1>
+    }
 }

@@ -93,6 +93,8 @@ fn environment() -> Environment {
     let mut env = Environment {
         mode,
         dark: root.get_attribute("data-theme").as_deref() == Some("dark"),
+        details: mode == Mode::Embedded(Controls::All)
+            || mode == Mode::Standalone && root.has_attribute("data-details"),
         reduced_motion: browser::matches("(prefers-reduced-motion: reduce)"),
         ..Environment::default()
     };

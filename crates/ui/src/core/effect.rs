@@ -10,7 +10,7 @@ use ha_lab_sim::{MachineId, SimTime};
 use ha_lab_view::figure::FigureKind;
 use ha_lab_view::spacetime::Spacetime;
 
-use super::{Dialog, MainView, Page, Tab, Why};
+use super::{Dialog, MainView, Menu, Page, Tab, Why};
 
 /// A request for something outside the feature that makes it. Views emit effects, and updates return them.
 #[derive(Clone, Debug)]
@@ -59,6 +59,12 @@ pub enum Effect {
     FromTwin(Box<Effect>),
 
     Select(MachineId),
+    /// Opens Details, with this machine in the inspector.
+    Inspect(MachineId),
+    /// Switches between the simple view and Details, and remembers the choice.
+    ToggleDetails,
+    /// Opens a menu, or closes it if it is open.
+    ToggleMenu(Menu),
     /// Highlights the event with this index in the trace and seeks to it, or clears the highlight.
     Highlight(Option<u64>),
     Why(Why),
@@ -90,6 +96,13 @@ pub enum Effect {
     Upgrade,
     /// Publishes an event to all features.
     Publish(Event),
+}
+
+impl Effect {
+    /// Whether an open menu stays open. Every command closes it, but a notice or background work doesn't.
+    pub fn keeps_menu(&self) -> bool {
+        matches!(self, Self::ToggleMenu(_) | Self::Notify(_) | Self::Store(..) | Self::StorageFailed | Self::Publish(_))
+    }
 }
 
 /// A run that is opened temporarily, paused at a time of interest.

@@ -103,7 +103,7 @@ pub enum Slot {
     Page,
     /// The heading, in place of the scenario's title.
     Title,
-    /// List: the buttons in the header.
+    /// List: the buttons in the header, or in its menu in the simple view.
     Toolbar,
     /// Above the main area, on a narrow screen.
     AboveMain,
@@ -128,6 +128,8 @@ pub enum Slot {
     /// The bar below an embedded stage.
     EmbedBar,
     Dialog(Dialog),
+    /// The open [`Menu`](super::Menu).
+    Menu,
     /// A card above the page or the open dialog.
     Popover,
     /// A message at the edge of any page.
@@ -149,12 +151,8 @@ pub enum Slot {
     Chips,
     /// The buttons that change the main view.
     ViewSwitch,
-    /// The summary of the run.
-    Summary,
     /// The warning of a split brain, a lost majority or an overload.
     Alarm,
-    /// The explanation of the current state.
-    Explanation,
     /// A suggestion of what to open next.
     NextStep,
     /// The items of the stage's legend.

@@ -96,6 +96,7 @@ impl Lab {
     }
 
     fn go_to_cause(&mut self, cause: &Cause) {
+        self.set_details(true);
         self.pace.playing = false;
         self.seek(cause.at);
         self.highlight.event = Some(cause.order);

@@ -18,7 +18,7 @@ use super::highlight::Highlight;
 use super::layout::plan_for;
 use super::notice::Notices;
 use super::playback::PendingSeek;
-use super::{Dialog, Event, Excursion, MainView, Mode, Page, Tab, Twin};
+use super::{Dialog, Event, Excursion, MainView, Menu, Mode, Page, Tab, Twin};
 
 /// The run, the selection and the layout.
 pub struct Lab {
@@ -54,9 +54,12 @@ pub struct Lab {
     pub page: Page,
     /// Whether the instrument panel is shown, instead of the simple view.
     pub details: bool,
+    /// Whether simple cards show their logs, which detailed cards always do.
+    pub shows_logs: bool,
     pub main_view: MainView,
     pub tab: Tab,
     pub dialog: Option<Dialog>,
+    pub menu: Option<Menu>,
     /// Whether a popover is open above the page or the dialog.
     pub popover: bool,
     /// Whether the first visit's hint is shown.
@@ -77,6 +80,8 @@ pub struct Environment {
     pub mode: Mode,
     pub dark: bool,
     pub reduced_motion: bool,
+    /// Whether the lab starts with Details open.
+    pub details: bool,
     /// Whether the page has a single column.
     pub narrow: bool,
     /// The width and height that the page leaves for the drawn system, in CSS pixels.
@@ -121,10 +126,12 @@ impl Lab {
             plan,
             scale,
             page: Page::Lab,
-            details: true,
+            details: env.details,
+            shows_logs: false,
             main_view: MainView::Stage,
             tab: Tab::Log,
             dialog: None,
+            menu: None,
             popover: false,
             hint: true,
             terms: None,
@@ -184,6 +191,7 @@ impl Lab {
         if matches!(self.dialog, Some(Dialog::Faults(_))) {
             self.set_dialog(None);
         }
+        self.menu = None;
         self.pending_seek = None;
         let slow_at_faults = self.pace.slow_at_faults;
         self.pace = Pace::new(self.player.scenario().view.speed_permille);
@@ -198,10 +206,26 @@ impl Lab {
         self.set_twin(None);
     }
 
-    /// Selects a machine, and shows it in the inspector in place of the log.
+    /// Opens or closes Details. Closing it also resets what only Details can show.
+    pub fn set_details(&mut self, details: bool) {
+        self.details = details && !self.is_stage_only();
+        if !details {
+            self.tab = Tab::Log;
+            self.highlight.clear();
+            self.set_main_view(MainView::Stage);
+        }
+        self.update_plan();
+    }
+
+    /// Whether the page has a side panel. A comparison always needs it for its results.
+    pub fn has_panel(&self) -> bool {
+        self.details || self.twin.is_some()
+    }
+
+    /// Selects a machine. Under Details, the inspector shows it in place of the log.
     pub fn select(&mut self, machine: MachineId) {
         self.selected = machine;
-        if self.tab == Tab::Log {
+        if self.details && self.tab == Tab::Log {
             self.tab = Tab::Node;
         }
     }
@@ -222,6 +246,11 @@ impl Lab {
     /// Returns the events since the last call.
     pub fn take_events(&mut self) -> Vec<Event> {
         std::mem::take(&mut self.events)
+    }
+
+    /// Whether the run is the one that a first visit opens, possibly with other settings.
+    pub fn is_default_scenario(&self) -> bool {
+        self.player.scenario().story.en == Scenario::default().story.en
     }
 
     pub fn is_embedded(&self) -> bool {
@@ -265,7 +294,7 @@ impl Lab {
     /// Returns a lab on a desktop screen, at the start of a built-in scenario.
     pub fn with_builtin(name: &str) -> Self {
         let scenario = super::builtin_scenarios()[super::builtin_index(name).expect("a built-in scenario")].clone();
-        let env = Environment { available: (982.0, 551.0), loaded: true, ..Environment::default() };
+        let env = Environment { available: (982.0, 551.0), loaded: true, details: true, ..Environment::default() };
         Self::new(Player::new(scenario), Pace::new(1_000), Lang::En, env)
     }
 }

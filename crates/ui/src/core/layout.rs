@@ -8,8 +8,6 @@ use super::{Controls, Environment, Event, Lab, Mode};
 
 /// The height of the bar below an embedded stage. It must match `main.css`.
 pub const EMBED_BAR_HEIGHT: f64 = 48.0;
-/// The height that a free corner of the picture needs to hold a few sentences.
-pub const CAPTION_MIN_HEIGHT: f64 = 90.0;
 
 impl Mode {
     /// Whether the stage fills the window, without the header, panel and timeline.

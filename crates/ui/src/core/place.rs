@@ -92,6 +92,24 @@ pub enum Tab {
     Theory,
 }
 
+/// A menu of the simple view.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Menu {
+    /// The menu in the header.
+    Main,
+    Machine(MachineId),
+}
+
+impl Menu {
+    /// Returns the id of the button that opens the menu.
+    pub fn opener(self) -> String {
+        match self {
+            Self::Main => "menu-open".to_owned(),
+            Self::Machine(machine) => format!("name-{}", machine.number()),
+        }
+    }
+}
+
 /// A modal dialog. The feature that owns it fills [`Slot::Dialog`](super::Slot::Dialog).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Dialog {

@@ -76,6 +76,9 @@ impl Lab {
         if let Some((tab, _)) = TABS.iter().find(|(_, name)| shown.tab.as_deref() == Some(*name)) {
             self.tab = *tab;
         }
+        if self.tab != Tab::Log || shown.event.is_some() {
+            self.set_details(true);
+        }
         if let Some(speed) = shown.speed_permille {
             self.pace.set_speed(speed);
         }

@@ -10,6 +10,7 @@ mod glossary;
 mod help;
 mod inspector;
 mod lessons;
+mod menu;
 mod metrics;
 mod predict;
 mod scenarios;
@@ -46,6 +47,7 @@ pub fn register_rest(features: &mut Registry, lab: &Lab) {
     features.add::<settings::Settings>(lab);
     features.add::<share::Share>(lab);
     features.add::<help::Help>(lab);
+    features.add::<menu::Menus>(lab);
     features.add::<spacetime::Diagram>(lab);
     features.add::<years::YearsDialog>(lab);
     features.add::<predict::Predict>(lab);

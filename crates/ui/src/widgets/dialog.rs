@@ -72,6 +72,7 @@ pub fn current(lab: &Lab, slots: Slots) -> Option<Html> {
 pub fn overlays(lab: &Lab, slots: Slots) -> Html {
     html! {
         <>
+            { slots.top(Slot::Menu) }
             { current(lab, slots) }
             if lab.dialog.is_none() { { slots.top(Slot::Popover) } }
             { slots.top(Slot::Banner) }

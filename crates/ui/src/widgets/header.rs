@@ -3,7 +3,7 @@
 use ha_lab_text::{Lang, text};
 use yew::{Callback, Html, html};
 
-use crate::core::{Dialog, Effect, Lab, Page};
+use crate::core::{Dialog, Effect, Lab, Menu, Page};
 use crate::widgets::button::{Button, on};
 use crate::widgets::icons::Icon;
 
@@ -28,15 +28,15 @@ pub fn nav(lab: &Lab, effects: &Callback<Effect>) -> Html {
     html! {
         <nav class="views" aria-label={w.views}>
             { link(Page::Lab.hash(), w.lab, "view-lab", lab.page == Page::Lab) }
-            { link(Page::CALCULATOR.hash(), w.numbers, "view-numbers", lab.page != Page::Lab) }
             <button type="button" class="quiet" data-testid="course-open" onclick={on(effects, Effect::Open(Dialog::Course))}>
                 { lab.lang.lesson().to_course }
             </button>
+            { link(Page::CALCULATOR.hash(), w.numbers, "view-numbers", lab.page != Page::Lab) }
         </nav>
     }
 }
 
-/// Renders the buttons for the language, sharing, the theme and help.
+/// Renders the buttons at the end of the header. In the simple view, the theme and help are in a menu.
 pub fn preferences(lab: &Lab, effects: &Callback<Effect>) -> Html {
     let t = lab.lang.texts();
     let tool = |test_id: &str, icon, title| Button {
@@ -46,13 +46,26 @@ pub fn preferences(lab: &Lab, effects: &Callback<Effect>) -> Html {
         title,
         ..Button::default()
     };
+    let is_lab = lab.page == Page::Lab;
     html! {
         <div class="tools">
+            if is_lab {
+                { Button { test_id: "details".into(), class: "text", text: t.details, title: t.details_explain, pressed: Some(lab.details),
+                    ..Button::default() }.html(effects, Effect::ToggleDetails) }
+                { Button { test_id: "moment-open".into(), class: "share", icon: Some(Icon::Chain), text: t.share, title: t.link_open,
+                    ..Button::default() }.html(effects, Effect::Open(Dialog::Share)) }
+            }
             <button type="button" class="quiet" data-testid="lang" title={t.switch_language}
                 lang={lab.lang.other().tag()} onclick={on(effects, Effect::ToggleLanguage)}>{ t.other_language }</button>
-            if lab.page == Page::Lab { { tool("moment-open", Icon::Chain, t.link_open).html(effects, Effect::Open(Dialog::Share)) } }
-            { tool("theme", Icon::Theme, if lab.env.dark { t.to_light } else { t.to_dark }).html(effects, Effect::ToggleTheme) }
-            { tool("help", Icon::Question, t.help).html(effects, Effect::Open(Dialog::Help)) }
+            if is_lab && !lab.details {
+                <button type="button" class="quiet icon" id={Menu::Main.opener()} data-testid="menu-open" title={t.menu} aria-label={t.menu}
+                    aria-expanded={(lab.menu == Some(Menu::Main)).to_string()} onclick={on(effects, Effect::ToggleMenu(Menu::Main))}>
+                    { Icon::Menu.html() }
+                </button>
+            } else {
+                { tool("theme", Icon::Theme, if lab.env.dark { t.to_light } else { t.to_dark }).html(effects, Effect::ToggleTheme) }
+                { tool("help", Icon::Question, t.help).html(effects, Effect::Open(Dialog::Help)) }
+            }
         </div>
     }
 }

@@ -30,6 +30,7 @@ pub enum Icon {
     Book,
     Screen,
     More,
+    Menu,
     Theme,
     Question,
     Scissors,
@@ -80,6 +81,7 @@ impl Icon {
             Self::Person => ("M8 2a2.8 2.8 0 1 0 .01 0zM2.5 14c.5-6 10.5-6 11 0", ""),
             Self::Book => ("M3 2.5h8.5a1.5 1.5 0 0 1 1.5 1.5v9.5H4.5A1.5 1.5 0 0 1 3 12zM6 6h4M6 9h4", ""),
             Self::Screen => ("M1.5 3h13v8h-13zM5.5 14h5", ""),
+            Self::Menu => ("M2.500 4h11M2.500 8h11M2.500 12h11", ""),
             Self::More => ("", "M2 6.7h2.6v2.6H2zM6.7 6.7h2.6v2.6H6.7zM11.4 6.7H14v2.6h-2.6z"),
             Self::Theme => ("M8 1.8a6.2 6.2 0 1 0 .01 0z", "M8 1.8a6.2 6.2 0 0 1 0 12.4z"),
             Self::Question => {

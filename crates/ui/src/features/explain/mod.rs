@@ -1,4 +1,4 @@
-//! "What is going on?": the current state of the run in a few sentences.
+//! "What is going on?": a section of the side panel that explains the current state and what happens next.
 //!
 //! During playback, the sentences change at most twice a second. Looking ahead is spread over several frames.
 
@@ -6,12 +6,11 @@ use ha_lab_engine::explain::{Explanation, Outlook};
 use ha_lab_engine::player::Player;
 use ha_lab_text::explain::explanation;
 use ha_lab_text::{Lang, Names, unbroken};
-use ha_lab_view::caption::corners;
 use yew::{Html, html};
 
 use crate::browser;
 use crate::browser::Storage;
-use crate::core::{CAPTION_MIN_HEIGHT, Effect, Event, Feature, Lab, Link, Slot, Slots};
+use crate::core::{Effect, Event, Feature, Lab, Link, Slot, Slots};
 use crate::widgets::button::on;
 use crate::widgets::icons::Icon;
 use crate::widgets::styles::Styles;
@@ -32,8 +31,7 @@ pub struct Explainer {
     updated_ms: f64,
     /// What the sentences were made from: the time, the event count, the language, and whether the look-ahead was complete.
     inputs: Option<(u64, u64, Lang, bool)>,
-    /// The user's choice to expand or collapse it.
-    expanded: Option<bool>,
+    is_expanded: bool,
 }
 
 #[derive(Clone, Copy)]
@@ -45,20 +43,19 @@ impl Feature for Explainer {
     type Msg = Msg;
 
     fn start(&mut self, _: &Lab, _: &Link<Msg>) {
-        self.expanded = Storage::Local.get(STORAGE_KEY).map(|stored| stored == "1");
+        self.is_expanded = Storage::Local.get(STORAGE_KEY).is_some_and(|stored| stored == "1");
     }
 
-    fn update(&mut self, Msg::Toggle: Msg, lab: &mut Lab, _: &Link<Msg>) -> Vec<Effect> {
-        let expanded = !self.is_open(lab);
-        self.expanded = Some(expanded);
-        vec![Effect::Store(STORAGE_KEY, u8::from(expanded).to_string())]
+    fn update(&mut self, Msg::Toggle: Msg, _: &mut Lab, _: &Link<Msg>) -> Vec<Effect> {
+        self.is_expanded ^= true;
+        vec![Effect::Store(STORAGE_KEY, u8::from(self.is_expanded).to_string())]
     }
 
     fn on_event(&mut self, event: &Event, lab: &mut Lab, _: &Link<Msg>) -> Vec<Effect> {
         if let Event::Tick { at_ms, is_moving } = *event
-            && !lab.is_stage_only()
+            && lab.details
             && !lab.is_seeking()
-            && self.is_open(lab)
+            && self.is_expanded
         {
             lab.dirty |= self.refresh(at_ms, &lab.player, &lab.names, lab.lang, is_moving);
         }
@@ -66,16 +63,11 @@ impl Feature for Explainer {
     }
 
     fn view(&self, slot: Slot, lab: &Lab, link: &Link<Msg>, _: Slots) -> Option<Html> {
-        (slot == Slot::Explanation).then(|| card(self, lab, link))
+        (slot == Slot::PanelSections).then(|| card(self, lab, link))
     }
 }
 
 impl Explainer {
-    /// Whether the explanation is expanded. Unless the user has chosen, it is expanded where it fits.
-    fn is_open(&self, lab: &Lab) -> bool {
-        self.expanded.unwrap_or_else(|| lab.env.narrow || corners(&lab.plan).1.h >= CAPTION_MIN_HEIGHT)
-    }
-
     /// Updates the sentences if an update is due, and returns whether they changed. During playback, a new look-ahead starts only when
     /// an update is due.
     fn refresh(&mut self, at: f64, player: &Player, names: &Names, lang: Lang, is_playing: bool) -> bool {
@@ -97,13 +89,12 @@ impl Explainer {
     }
 }
 
-/// Renders the explanation, which goes in a free corner of the stage, or below the picture on a phone.
 fn card(state: &Explainer, lab: &Lab, link: &Link<Msg>) -> Html {
     let t = lab.lang.explain();
-    let is_open = state.is_open(lab);
+    let is_open = state.is_expanded;
     let fold = if is_open { Icon::Down } else { Icon::Right };
     html! {
-        <section class={if is_open { "moment" } else { "moment folded" }} aria-label={t.heading} data-testid="explain">
+        <section class="explain" aria-label={t.heading} data-testid="explain">
             <Styles css={STYLES} />
             <button type="button" class="quiet" data-testid="explain-fold" aria-expanded={is_open.to_string()}
                 onclick={on(link, Msg::Toggle)}>

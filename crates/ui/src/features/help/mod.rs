@@ -27,7 +27,7 @@ impl Feature for Help {
 type Description = fn(&ha_lab_text::Texts) -> &'static str;
 
 /// The shortcuts and their descriptions.
-const KEYS: [(&str, Description); 25] = [
+const KEYS: [(&str, Description); 26] = [
     ("␣", |t| t.key_play),
     ("← →", |t| t.key_step),
     ("⇧ ← →", |t| t.key_story),
@@ -47,6 +47,7 @@ const KEYS: [(&str, Description); 25] = [
     ("y", |t| t.link_open),
     ("PageUp PageDown", |t| t.key_lesson),
     ("a", |t| t.key_add),
+    ("i", |t| t.details_explain),
     ("v", |t| t.key_view),
     ("d", |t| t.key_diagram),
     ("l", |t| t.key_language),

@@ -4,6 +4,7 @@ use std::rc::Rc;
 
 use ha_lab_engine::player::Flight;
 use ha_lab_sim::{Loss, MachineId};
+use ha_lab_text::gist;
 use ha_lab_view as view;
 use ha_lab_view::{Path, Tint};
 use litemap::LiteMap;
@@ -73,7 +74,11 @@ impl Animation {
                     if lab.env.reduced_motion {
                         share = ((share * 3.0).floor().min(2.0) + 0.5) / 3.0;
                     }
-                    painter.mark(path.lane(share, reversed, LANE_OFFSET), view::mark(flight.brief.kind), false);
+                    let (at, mark) = (path.lane(share, reversed, LANE_OFFSET), view::mark(flight.brief.kind));
+                    painter.mark(at, mark, false);
+                    if let Some(label) = gist::vote_label(lab.lang, flight.brief.kind) {
+                        painter.label(at, label, mark.tint);
+                    }
                 }
             }
             for (position, flight) in flights.iter().filter(|flight| flight.held).take(6).enumerate() {

@@ -3,13 +3,14 @@
 use ha_lab_engine::scenario::{Action, Target};
 use ha_lab_sim::MachineId;
 use ha_lab_systems::ha::inspect::Role;
-use ha_lab_text::{ClusterTexts, cluster as i18n, doing, node_name};
+use ha_lab_text::{ClusterTexts, cluster as i18n, doing, doing_briefly, node_name};
 use ha_lab_view::cluster::{ShardView, WorkerStatus, WorkerView, member_view, routes, workers};
-use ha_lab_view::{CardText, Density, Health, Placement, SLIM};
+use ha_lab_view::simple_card::{self, name_width};
+use ha_lab_view::{CardText, Density, Health, Placement, SLIM, tenths};
 use yew::{Callback, Html, html};
 
-use super::picture::{badge, flags};
-use crate::core::{Dialog, Effect, Lab};
+use super::card::{Card, action_button, badge, ballots, click, name_button, ring};
+use crate::core::{Effect, Lab};
 use crate::widgets::button::{Button, on};
 use crate::widgets::icons::Icon;
 use crate::widgets::labels::shard_role;
@@ -53,76 +54,37 @@ fn shard_list(lab: &Lab, shards: &[ShardView]) -> Html {
 }
 
 fn card(lab: &Lab, worker: &WorkerView, effects: &Callback<Effect>) -> Html {
-    let t = lab.lang.texts();
-    let w = lab.lang.cluster_texts();
-    let machine = worker.machine;
-    let number = machine.number();
-    let name = lab.names.heading(lab.lang, machine);
-    let CardText { badge: role_badge, line, ends: [left, right], flags: card_flags } =
-        lab.card_formatter().holder(worker);
-    let small = lab.plan.density == Density::Chip;
-    let selected = lab.selected == machine;
-    let classes = class_list(&[
-        ("box node worker", true),
-        (role_badge.tone.word(), true),
-        ("selected", selected),
-        ("compact", !small),
-        ("chipped", small),
-    ]);
-    let target = Target::of(&lab.player.world().config().layout, machine);
-    let button = |test_id: String, class: &'static str, text: &'static str, action: Action| {
-        Button { test_id, class, text, title: &format!("{text}: {name}"), ..Button::default() }
-            .html(effects, Effect::Act(action))
-    };
-    let kill = if worker.health == Health::Down {
-        button(format!("restart-{number}"), "go", t.restart_node, Action::Restart { on: target })
-    } else {
-        button(format!("kill-{number}"), "kill", t.kill, Action::MachineCrash { on: target })
-    };
-    let second = if let Some(shard) = worker.ownerless.first().filter(|_| worker.health != Health::Down) {
-        button(format!("accept-{number}"), "kill", w.accept_loss, Action::AcceptLoss { shard: *shard })
-    } else if worker.standing == WorkerStatus::Spare {
-        button(format!("join-{number}"), "go", w.join, Action::Join { on: target })
+    let (t, w, machine) = (lab.lang.texts(), lab.lang.cluster_texts(), worker.machine);
+    let is_small = lab.plan.density == Density::Chip;
+    let button = if worker.standing == WorkerStatus::Spare {
+        action_button(lab, machine, ("join", "go", w.join), |on| Action::Join { on }, effects)
+    } else if is_small {
+        html! {}
+    } else if let Some(&shard) = worker.ownerless.first().filter(|_| worker.health != Health::Down) {
+        action_button(lab, machine, ("accept", "kill", w.accept_loss), |_| Action::AcceptLoss { shard }, effects)
     } else if worker.leaving {
-        button(format!("ready-{number}"), "go", t.undrain, Action::Ready { on: target })
-    } else if worker.health == Health::Up {
-        button(format!("drain-{number}"), "", t.drain, Action::Drain { on: target })
+        action_button(lab, machine, ("ready", "go", t.undrain), |on| Action::Ready { on }, effects)
+    } else if lab.details && worker.health == Health::Up {
+        action_button(lab, machine, ("drain", "", t.drain), |on| Action::Drain { on }, effects)
     } else {
         html! {}
     };
-    let more = format!("{}: {name}", t.more_about);
-    // The menu doesn't fit beside "restart" on a small card, or beside "accept loss" on a large one. The toolbar opens the same dialog.
-    let has_menu = if small { worker.health != Health::Down } else { worker.ownerless.is_empty() };
-    html! {
-        <article class={classes} style={position_style(lab.plan.rect(machine))} key={format!("m{machine:?}")}
-            data-testid={format!("node-{number}")} data-role="holder" data-state={worker.health.word()}
-            data-standing={status_id(worker.standing)} aria-label={format!("{name}: {}", role_badge.word)}
-            onclick={on(effects, Effect::Select(machine))}>
-            <div class="top">
-                <button type="button" class="name" tabindex={lab.tab_index()} aria-pressed={selected.to_string()}
-                    title={format!("{}: {name}", w.worker)} onclick={on(effects, Effect::Select(machine))}>
-                    <svg class="ring" width="19" height="19" viewBox="-9.5 -9.5 19 19" aria-hidden="true">
-                        <circle r="7" /><circle class="run" r="7" id={lab.id(&format!("ring-{number}"))} />
-                    </svg>
-                    <span>{ name.clone() }</span>
-                </button>
-                { sequence(w, worker) }
-                { badge(role_badge, 12) }
-            </div>
-            <p class="line" title={line.clone()}>{ line.clone() }</p>
-            { shard_list(lab, &worker.shards) }
-            <div class="ends" title={line}><span>{ left }</span><span>{ right }</span></div>
-            <div class="acts">
-                { kill }
-                if !small || worker.standing == WorkerStatus::Spare { { second } }
-                if has_menu {
-                    { Button { class: "menu", icon: Some(Icon::More), title: &more, ..Button::default() }
-                        .html(effects, Effect::Open(Dialog::Faults(machine))) }
-                }
-            </div>
-            { flags(card_flags) }
-        </article>
-    }
+    let card = Card {
+        machine,
+        health: worker.health,
+        class: "worker",
+        density: if is_small { Density::Chip } else { Density::Compact },
+        role: "holder",
+        standing: Some(status_id(worker.standing)),
+        text: lab.card_formatter().holder(worker),
+        has_ring: true,
+        tags: sequence(w, worker),
+        bar: shard_list(lab, &worker.shards),
+        button,
+        // It doesn't fit beside "Restart" on a small card, or beside "Accept loss" on a large one. The toolbar opens the same dialog.
+        has_faults_button: if is_small { worker.health != Health::Down } else { worker.ownerless.is_empty() },
+    };
+    card.html(lab, effects)
 }
 
 /// Renders the sequence number of a worker's ephemeral node, and a mark if the worker is the coordinator.
@@ -160,11 +122,14 @@ pub fn member(lab: &Lab, at: &Placement, effects: &Callback<Effect>) -> Html {
     } else {
         doing(lab.lang, view.doing, &wording)
     };
-    let selected = lab.selected == machine;
+    let line = if lab.details { line } else { doing_briefly(lab.lang, view.doing, &wording) };
+    let votes = simple_card::ballots(&lab.player, machine, view.doing);
+    let selected = lab.details && lab.selected == machine;
     let classes = class_list(&[
         ("box small node member", true),
         (role_badge.tone.word(), true),
         ("selected", selected),
+        ("long", name_width(&name) > 3.0),
         ("tight", at.rect.w < TIGHT),
         ("slim", at.rect.w < SLIM),
     ]);
@@ -192,16 +157,14 @@ pub fn member(lab: &Lab, at: &Placement, effects: &Callback<Effect>) -> Html {
     };
     let role_word = view.role.map_or("none", |role| if role == Role::Leader { "leader" } else { "member" });
     html! {
-        <article class={classes} style={position_style(at.rect)} key={format!("m{machine:?}")}
+        <article class={classes} style={format!("{};--name:{}", position_style(at.rect), tenths(name_width(&name)))} key={format!("m{machine:?}")}
             data-testid={format!("node-{number}")} data-role={role_word} data-state={view.health.word()}
-            aria-label={format!("{} {name}: {}", w.member, role_badge.word)} title={title} onclick={on(effects, Effect::Select(machine))}>
-            <svg class="ring" width="19" height="19" viewBox="-9.5 -9.5 19 19" aria-hidden="true">
-                <circle r="7" /><circle class="run" r="7" id={lab.id(&format!("ring-{number}"))} />
-            </svg>
-            <button type="button" class="who" tabindex={lab.tab_index()} aria-pressed={selected.to_string()}
-                onclick={on(effects, Effect::Select(machine))}>
-                <b>{ name }{ badge(role_badge, 11) }</b><span>{ line }</span>
-            </button>
+            aria-label={format!("{} {name}: {}", w.member, role_badge.word)} title={title} onclick={on(effects, click(lab, machine))}>
+            { ring(lab, machine) }
+            { name_button(lab, machine, "who", effects, html! { <>
+                <b>{ name.clone() }{ badge(role_badge, 11) }</b>
+                if let Some(votes) = votes { { ballots(votes) } } else { <span>{ line }</span> }
+            </> }) }
             { kill }
         </article>
     }

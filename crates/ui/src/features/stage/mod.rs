@@ -4,14 +4,17 @@
 
 mod alarms;
 mod animation;
+mod caption;
+mod card;
 mod chips;
 mod cluster;
+mod failures;
 mod legend;
+mod machine_menu;
 mod node_card;
 mod painter;
 mod picture;
 mod pool;
-mod summary;
 
 use std::convert::Infallible;
 
@@ -56,6 +59,7 @@ impl Feature for Stage {
         match slot {
             Slot::Main => Some(view(lab, &link.effects, slots)),
             Slot::Picture => Some(picture::view(lab, &link.effects, slots)),
+            Slot::Caption => Some(caption::view(lab, &link.effects)),
             Slot::Alarm => Some(alarms::alarm(lab, &link.effects)),
             _ => None,
         }
@@ -65,23 +69,24 @@ impl Feature for Stage {
 fn view(lab: &Lab, effects: &Callback<Effect>, slots: Slots) -> Html {
     html! {
         <main class="stage" id="stage" tabindex="-1" data-testid="stage" aria-label={text!(lab.lang, stage)}>
-            <div class="above">
-                <div class="chips">{ slots.top(Slot::Chips) }</div>
-                if !lab.is_stage_only() { { slots.top(Slot::ViewSwitch) } }
-            </div>
-            if lab.env.narrow {
-                <div class="foreword">{ slots.top(Slot::Summary) }{ alarms::alarm(lab, effects) }</div>
+            if !lab.is_stage_only() { { slots.top(Slot::Caption) } }
+            if lab.details {
+                <div class="above"><div class="chips">{ slots.top(Slot::Chips) }</div>{ slots.top(Slot::ViewSwitch) }</div>
             }
+            <div class="notices">{ notice(lab, effects) }</div>
             { picture::view(lab, effects, slots) }
-            if lab.env.narrow { { slots.top(Slot::Explanation) }{ slots.top(Slot::NextStep) } }
-            { notice(lab, effects) }
-            if !lab.is_stage_only() { <div class="stage-tools">{ slots.all(Slot::StageTools) }</div> }
-            <ul class="legend" aria-label={text!(lab.lang, legend)}>{ slots.top(Slot::Legend) }</ul>
+            if !lab.is_stage_only() {
+                <div class="stage-tools">
+                    { slots.all(Slot::StageTools) }
+                    { slots.top(Slot::NextStep) }
+                    <ul class="legend" aria-label={text!(lab.lang, legend)}>{ slots.top(Slot::Legend) }</ul>
+                </div>
+            }
         </main>
     }
 }
 
-/// The text around the picture: the chips, the legend, the summary and the scenario's description.
+/// What the stage gains after the first load: the chips, the legend, failed requests and the scenario's description.
 #[derive(Default)]
 pub struct StageDetails;
 
@@ -92,11 +97,12 @@ impl Feature for StageDetails {
         match slot {
             Slot::Chips => Some(chips::chips(lab, &link.effects)),
             Slot::Legend => Some(legend::view(lab)),
-            Slot::Summary => Some(summary::view(lab, &link.effects)),
+            Slot::PictureMarks => Some(failures::view(lab)),
+            Slot::MachineMenu(machine) => Some(machine_menu::items(lab, machine, &link.effects)),
             Slot::Dialog(Dialog::Description) => {
                 let scenario = lab.player.scenario();
                 let description = terms(lab, &unbroken(localized(lab.lang, &scenario.story)));
-                let body = html! { <div class="body tale" tabindex="0"><p>{ description }</p></div> };
+                let body = html! { <div class="body description" tabindex="0"><p>{ description }</p></div> };
                 let title = localized(lab.lang, &scenario.title);
                 let content = dialog::Content { class: "slim", title, body, ..Default::default() };
                 Some(content.html(lab, &link.effects, slots))

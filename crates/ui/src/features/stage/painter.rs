@@ -66,6 +66,16 @@ impl Painter {
         c.set_global_alpha(1.0);
     }
 
+    /// Draws a word above a message.
+    #[inline(never)]
+    pub fn label(&self, at: Point, label: &str, tint: Tint) {
+        let c = &self.context;
+        c.set_font("600 13px system-ui, sans-serif");
+        c.set_text_align("center");
+        c.set_fill_style_str(self.colour(tint));
+        let _ = c.fill_text(label, at.x, at.y - 11.0);
+    }
+
     fn polygon(&self, at: Point, corners: &[(f64, f64)], size: f64) {
         for (index, (x, y)) in corners.iter().enumerate() {
             let (x, y) = (at.x + x * size, at.y + y * size);

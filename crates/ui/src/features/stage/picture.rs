@@ -7,15 +7,16 @@ use ha_lab_systems::ha::{NodeKind, Part};
 use ha_lab_systems::sort;
 use ha_lab_text::{Lang, cuts_power, holds, option_name, sentinel_believes, status, text, was_called};
 use ha_lab_view as view;
-use ha_lab_view::caption::{corners, depth};
-use ha_lab_view::{Badge, Flag, Health, Placement, whole};
+use ha_lab_view::simple_card::name_width;
+use ha_lab_view::{Health, Placement, tenths, whole};
 use yew::{Callback, Html, html};
 
 use super::alarms::{alarm, hint};
+use super::card::{click, faults_button, name_button};
 use super::node_card::card;
 use super::{cluster, pool};
-use crate::core::{CAPTION_MIN_HEIGHT, Dialog, Effect, Lab, Slot, Slots};
-use crate::widgets::button::{Button, on};
+use crate::core::{Effect, Lab, Slot, Slots};
+use crate::widgets::button::on;
 use crate::widgets::icons::Icon;
 use crate::widgets::styles::{class_list, position_style};
 
@@ -40,28 +41,9 @@ pub fn view(lab: &Lab, effects: &Callback<Effect>, slots: Slots) -> Html {
             { hub(lab, &routes) }
             { cards(lab, effects) }
             { slots.all(Slot::PictureMarks) }
-            if !lab.env.narrow { { captions(lab, effects, slots) } }
+            if !lab.env.narrow { { alarm(lab, effects) } }
             { hint(lab) }
         </div>
-    }
-}
-
-/// Returns the texts that lie on the picture. On a full page they are in its two free corners.
-fn captions(lab: &Lab, effects: &Callback<Effect>, slots: Slots) -> Html {
-    let summary = if lab.is_half() { None } else { slots.top(Slot::Summary) };
-    let explanation = if lab.is_half() || lab.is_stage_only() { None } else { slots.top(Slot::Explanation) };
-    let Some(explanation) = explanation else { return html! { <>{ summary }{ alarm(lab, effects) }</> } };
-    let (other, corner) = corners(&lab.plan);
-    let is_left = corner.x < other.x;
-    let style =
-        format!("width:{}px;--depth:{}px", whole(corner.w), whole(depth(&lab.plan, corner, CAPTION_MIN_HEIGHT)));
-    html! {
-        <>
-            <div class={if is_left { "told on-right" } else { "told" }}>
-                { summary }{ alarm(lab, effects) }{ slots.top(Slot::NextStep) }
-            </div>
-            <div class={if is_left { "corner on-left" } else { "corner" }} {style}>{ explanation }</div>
-        </>
     }
 }
 
@@ -74,9 +56,9 @@ fn cards(lab: &Lab, effects: &Callback<Effect>) -> Html {
     if lab.has_shards() {
         return cluster::cards(lab, effects);
     }
-    let window = if lab.env.loaded { view::window(view::leading_log(world)) } else { Vec::new() };
+    let window = (lab.env.loaded && (lab.details || lab.shows_logs)).then(|| view::window(view::leading_log(world)));
     let nodes = view::nodes(&lab.player);
-    html! { <>{ for nodes.iter().map(|node| card(lab, node, &window, effects)) }</> }
+    html! { <>{ for nodes.iter().map(|node| card(lab, node, window.as_deref(), effects)) }</> }
 }
 
 /// Returns a short name for how clients find the master.
@@ -147,7 +129,10 @@ fn wires(lab: &Lab, routes: &Routes, effects: &Callback<Effect>) -> Html {
 /// Renders a button on each link that cuts or repairs it.
 fn handles(lab: &Lab, effects: &Callback<Effect>) -> Html {
     let t = lab.lang.texts();
-    let handles = lab.plan.links.iter().enumerate().map(|(index, link)| {
+    // The simple view has handles only on broken links.
+    let links =
+        lab.plan.links.iter().enumerate().filter(|(_, link)| lab.details || lab.link_state(link) != (false, false));
+    let handles = links.map(|(index, link)| {
         let (cut, impaired) = lab.link_state(link);
         let name = |id| lab.names.name(lab.lang, id);
         let other = if link.net { lab.lang.cluster_texts().net_label } else { t.clients };
@@ -182,17 +167,13 @@ fn machine_box(lab: &Lab, at: &Placement, routes: &Routes, effects: &Callback<Ef
     let health = Health::of(world.machine(machine).status());
     let name = lab.names.heading(lab.lang, machine);
     let target = routes.iter().find(|(from, _)| *from == machine).and_then(|(_, to)| *to);
-    let selected = lab.selected == machine;
     if let Part::Client(_) = at.part {
+        let content = html! { <>{ Icon::Screen.sized(24) }<span>{ name }</span></> };
         return html! {
             <div class={class_list(&[("box site", true), ("failing", health == Health::Down)])} style={position_style(at.rect)}
                 key={format!("m{machine:?}")}
                 data-testid={format!("node-{}", machine.number())} data-role="client" data-state={health.word()}>
-                <button type="button" tabindex={lab.tab_index()} aria-pressed={selected.to_string()}
-                    onclick={on(effects, Effect::Select(machine))}>
-                    { Icon::Screen.sized(24) }
-                    <span>{ name }</span>
-                </button>
+                if lab.details { { name_button(lab, machine, "", effects, content) } } else { { content } }
             </div>
         };
     }
@@ -210,7 +191,7 @@ fn device(lab: &Lab, at: &Placement, target: Option<MachineId>, effects: &Callba
     let name = lab.names.heading(lab.lang, machine);
     let state = status(lab.lang, world.machine(machine).status());
     let process = world.machine(machine).process();
-    let selected = lab.selected == machine;
+    let selected = lab.details && lab.selected == machine;
     let (icon, kind, role) = match at.part {
         Part::Witness => (Icon::Eye, text!(lab.lang, witness), "witness"),
         Part::Dns => (Icon::Book, text!(lab.lang, dns), "dns"),
@@ -221,11 +202,12 @@ fn device(lab: &Lab, at: &Placement, target: Option<MachineId>, effects: &Callba
         Part::Balancer(_) => (Icon::Router, text!(lab.lang, balancer), "balancer"),
         _ => (Icon::Router, text!(lab.lang, proxy), "proxy"),
     };
-    let title = if matches!(at.part, Part::Witness | Part::Proxy(_) | Part::Balancer(_)) {
-        format!("{kind} {name}")
-    } else {
-        name
-    };
+    let title =
+        if matches!(at.part, Part::Witness | Part::Proxy(_) | Part::Balancer(_)) && lab.names.own(machine).is_none() {
+            format!("{kind} {name}")
+        } else {
+            name
+        };
     let is_balancer = matches!(at.part, Part::Balancer(_));
     let (pool_line, pressure) = if !is_balancer {
         (String::new(), Pressure::Calm)
@@ -261,7 +243,6 @@ fn device(lab: &Lab, at: &Placement, target: Option<MachineId>, effects: &Callba
             _ => state.to_owned(),
         }
     };
-    let more = format!("{}: {title}", text!(lab.lang, more_about));
     let classes = class_list(&[
         ("box small node", true),
         ("selected", selected),
@@ -271,15 +252,12 @@ fn device(lab: &Lab, at: &Placement, target: Option<MachineId>, effects: &Callba
     ]);
     html! {
         <div class={classes}
-            style={position_style(at.rect)} key={format!("m{machine:?}")} data-testid={format!("node-{}", machine.number())}
-            data-role={role} data-state={health.word()} onclick={on(effects, Effect::Select(machine))}>
+            style={format!("{};--name:{}", position_style(at.rect), tenths(name_width(&title)))} key={format!("m{machine:?}")}
+            data-testid={format!("node-{}", machine.number())} data-role={role} data-state={health.word()}
+            onclick={on(effects, click(lab, machine))}>
             { icon.sized(18) }
-            <button type="button" class="who" tabindex={lab.tab_index()} aria-pressed={selected.to_string()}
-                onclick={on(effects, Effect::Select(machine))}>
-                <b>{ title.clone() }</b><span>{ line }</span>
-            </button>
-            { Button { class: "menu quiet", icon: Some(Icon::More), title: &more, ..Button::default() }
-                .html(effects, Effect::Open(Dialog::Faults(machine))) }
+            { name_button(lab, machine, "who", effects, html! { <><b>{ title }</b><span>{ line }</span></> }) }
+            if lab.details { { faults_button(lab, machine, "menu quiet", effects) } }
         </div>
     }
 }
@@ -300,21 +278,4 @@ fn hub(lab: &Lab, routes: &Routes) -> Html {
             <div class="who"><b>{ name }</b><span>{ to }</span></div>
         </div>
     }
-}
-
-/// Renders a card's badge: an icon and a label.
-pub fn badge(badge: Badge, size: u32) -> Html {
-    html! { <span class="badge">{ Icon::from(badge.sign).sized(size) }<span>{ badge.word }</span></span> }
-}
-
-/// Renders a card's notes and warnings.
-pub fn flags(flags: [Option<Flag>; 2]) -> Html {
-    let flag = |Flag { word, is_bad }: Flag| {
-        if is_bad {
-            html! { <span class="flag bad">{ Icon::Alert.sized(11) }{ word }</span> }
-        } else {
-            html! { <span class="flag">{ word }</span> }
-        }
-    };
-    html! { <>{ for flags.into_iter().flatten().map(flag) }</> }
 }

@@ -1,18 +1,16 @@
 //! The cards of a pool's nodes, and its overload warning.
 
-use ha_lab_engine::scenario::{Action, Target};
+use ha_lab_engine::scenario::Action;
 use ha_lab_sim::Status;
 use ha_lab_systems::ha::pool::inspect::{BackendStatus, Pressure, load};
 use ha_lab_text::{pool, status};
 use ha_lab_view::pool::{Slot, WorkerView, slots, workers};
-use ha_lab_view::{CardText, Density, Health, whole};
+use ha_lab_view::{Density, Health, whole};
 use yew::{Callback, Html, html};
 
-use super::picture::{badge, flags};
-use crate::core::{Dialog, Effect, Lab};
-use crate::widgets::button::{Button, on};
+use super::card::{Card, action_button};
+use crate::core::{Effect, Lab};
 use crate::widgets::icons::Icon;
-use crate::widgets::styles::{class_list, position_style};
 
 /// Renders the cards of all nodes.
 pub fn cards(lab: &Lab, effects: &Callback<Effect>) -> Html {
@@ -33,22 +31,11 @@ fn status_id(state: BackendStatus) -> &'static str {
 }
 
 fn card(lab: &Lab, worker: &WorkerView, effects: &Callback<Effect>) -> Html {
-    let t = lab.lang.texts();
-    let machine = worker.machine;
-    let number = machine.number();
-    let name = lab.names.heading(lab.lang, machine);
-    let CardText { badge: role_badge, line, ends: [busy, waiting], flags: card_flags } =
-        lab.card_formatter().worker(worker);
-    let density = lab.plan.density;
-    let selected = lab.selected == machine;
-    let classes = class_list(&[
-        ("box node", true),
-        (role_badge.tone.word(), true),
-        ("selected", selected),
-        ("compact", density == Density::Compact),
-        ("chipped", density == Density::Chip),
-    ]);
-    let target = Target::of(&lab.player.world().config().layout, machine);
+    let (t, machine, density) = (lab.lang.texts(), worker.machine, lab.plan.density);
+    let mut text = lab.card_formatter().worker(worker);
+    if !lab.details && worker.health == Health::Up && worker.standing == BackendStatus::In {
+        text.line = text.ends.join(" · ");
+    }
     let cells = slots(worker).map(|slot| {
         html! { <i class={match slot {
             Slot::Busy => "",
@@ -57,53 +44,31 @@ fn card(lab: &Lab, worker: &WorkerView, effects: &Callback<Effect>) -> Html {
             Slot::Free => "empty",
         }}></i> }
     });
-    let button = |test_id: String, class: &'static str, text: &'static str, action: Action| {
-        Button { test_id, class, text, title: &format!("{text}: {name}"), ..Button::default() }
-            .html(effects, Effect::Act(action))
-    };
-    let kill = if worker.health == Health::Down {
-        button(format!("restart-{number}"), "go", t.restart_node, Action::Restart { on: target })
+    let button = if density == Density::Chip {
+        html! {}
+    } else if worker.draining {
+        action_button(lab, machine, ("ready", "go", t.undrain), |on| Action::Ready { on }, effects)
+    } else if lab.details {
+        action_button(lab, machine, ("drain", "", t.drain), |on| Action::Drain { on }, effects)
     } else {
-        button(format!("kill-{number}"), "kill", t.kill, Action::MachineCrash { on: target })
+        html! {}
     };
-    let drain = if worker.draining {
-        button(format!("ready-{number}"), "go", t.undrain, Action::Ready { on: target })
-    } else {
-        button(format!("drain-{number}"), "", t.drain, Action::Drain { on: target })
+    let card = Card {
+        machine,
+        health: worker.health,
+        class: "",
+        density,
+        role: "worker",
+        standing: Some(status_id(worker.standing)),
+        text,
+        has_ring: false,
+        tags: html! {},
+        bar: html! { <div class="bar" aria-hidden="true">{ for cells }</div> },
+        button,
+        // It doesn't fit beside "Restart" on a small card. The toolbar opens the same dialog.
+        has_faults_button: density != Density::Chip || worker.health != Health::Down,
     };
-    let small = density == Density::Chip;
-    let more = format!("{}: {name}", t.more_about);
-    let load = format!(
-        "{} · {}",
-        pool::busy(lab.lang, worker.busy, worker.servers),
-        pool::waiting(lab.lang, worker.queued, worker.queue)
-    );
-    html! {
-        <article class={classes} style={position_style(lab.plan.rect(machine))} key={format!("m{machine:?}")}
-            data-testid={format!("node-{number}")} data-role="worker" data-state={worker.health.word()}
-            data-standing={status_id(worker.standing)} aria-label={format!("{name}: {}", role_badge.word)}
-            onclick={on(effects, Effect::Select(machine))}>
-            <div class="top">
-                <button type="button" class="name" tabindex={lab.tab_index()} aria-pressed={selected.to_string()}
-                    title={format!("{}: {name}", t.node)}
-                    onclick={on(effects, Effect::Select(machine))}><span>{ name.clone() }</span></button>
-                { badge(role_badge, 12) }
-            </div>
-            <p class="line">{ line }</p>
-            <div class="bar" aria-hidden="true">{ for cells }</div>
-            <div class="ends" title={load}><span>{ busy }</span><span>{ waiting }</span></div>
-            <div class="acts">
-                { kill }
-                if !small { { drain } }
-                // The menu doesn't fit beside "restart" on a small card. The toolbar opens the same dialog.
-                if !small || worker.health != Health::Down {
-                    { Button { class: "menu", icon: Some(Icon::More), title: &more, ..Button::default() }
-                        .html(effects, Effect::Open(Dialog::Faults(machine))) }
-                }
-            </div>
-            { flags(card_flags) }
-        </article>
-    }
+    card.html(lab, effects)
 }
 
 /// Returns the status line of a balancer, and how close the pool is to overload.

@@ -1,0 +1,288 @@
+//! The caption above the stage: one sentence about the system, and a short one about its clients or its data.
+
+use ha_lab_engine::explain::{Belief, Trouble};
+use ha_lab_sim::{MachineId, Micros};
+use ha_lab_systems::ha::shape::Decider;
+
+use super::card::countdown;
+use super::explain::{describe_belief, describe_trouble, list, master_word};
+use super::{Lang, Names, Terminology, count};
+
+/// The facts that a caption reports.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Caption {
+    /// What the system is doing.
+    pub situation: Situation,
+    /// How clients are affected.
+    pub impact: Impact,
+    /// The number of acknowledged writes that were lost.
+    pub lost: u64,
+}
+
+/// What the system is doing.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Situation {
+    /// Nothing is wrong. This node is the master, and those are its standbys.
+    Healthy(MachineId, Vec<MachineId>),
+    /// No machine has a problem, in a system without a single master.
+    Running,
+    /// A machine has a wrong view of another.
+    Mistaken(Belief),
+    /// Another problem.
+    Trouble(Trouble),
+    /// These two nodes can acknowledge conflicting writes.
+    SplitBrain([MachineId; 2]),
+    /// The only node isn't running.
+    NoStandby(MachineId),
+    /// Too few voters are up to elect a master.
+    NoMajority {
+        /// The voters that are up.
+        up: usize,
+        /// All voters.
+        voters: usize,
+    },
+    /// There is no master, and no candidate yet. This is who has to choose one.
+    Vacant(Decider),
+    /// These nodes are requesting votes.
+    Campaign(Vec<MachineId>),
+    /// This node was chosen, and waits until the old master can't write.
+    Fencing(MachineId),
+    /// This node was chosen, and is being promoted.
+    Promoting(MachineId),
+    /// This node is the new master, and requests don't all reach it yet.
+    Redirecting(MachineId),
+    /// The last incident is over. It lasted this long, and this node took over, if any did.
+    Recovered(Micros, Option<MachineId>),
+}
+
+/// How clients are affected.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Impact {
+    /// It isn't measured, or it is too early to tell.
+    Unknown,
+    /// The service is up.
+    Up,
+    /// Some requests fail.
+    Degraded,
+    /// Reads succeed, and writes fail.
+    ReadsOnly,
+    /// All requests fail.
+    Down,
+}
+
+/// A step of a failover.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[non_exhaustive]
+pub enum Step {
+    /// The master fails.
+    Failure,
+    /// The failure is detected.
+    Detect,
+    /// A new master is chosen.
+    Elect,
+    /// The old master is kept from writing.
+    Fence,
+    /// The chosen node becomes master.
+    Promote,
+    /// Requests are sent to the new master.
+    Redirect,
+}
+
+impl Step {
+    /// Returns the step's name, which is that of its phase in the outage breakdown.
+    pub fn name(self, lang: Lang) -> &'static str {
+        macro_rules! phase {
+            ($field:ident) => {
+                match lang {
+                    Lang::En => super::MetricLabels::EN.$field.name,
+                    Lang::Zh => super::MetricLabels::ZH.$field.name,
+                }
+            };
+        }
+        match self {
+            Self::Failure => words!(lang, "Failure", "故障"),
+            Self::Detect => phase!(detect),
+            Self::Elect => phase!(decide),
+            Self::Fence => phase!(fence),
+            Self::Promote => phase!(promote),
+            Self::Redirect => phase!(redirect),
+        }
+    }
+}
+
+impl Caption {
+    /// Creates a caption.
+    pub fn new(situation: Situation, impact: Impact, lost: u64) -> Self {
+        Self { situation, impact, lost }
+    }
+
+    /// Returns the caption's sentences.
+    pub fn text(&self, lang: Lang, names: &Names) -> String {
+        let sentences = [self.situation(lang, names), self.impact(lang).to_owned(), self.data(lang, names)];
+        let sentences = sentences.into_iter().filter(|sentence| !sentence.is_empty());
+        sentences.map(|sentence| names.finish(lang, sentence)).collect::<Vec<_>>().join(words!(lang, " ", ""))
+    }
+
+    fn situation(&self, lang: Lang, names: &Names) -> String {
+        match &self.situation {
+            Situation::Healthy(master, others) => healthy(lang, *master, others, names),
+            Situation::Mistaken(belief) => describe_belief(lang, belief, names),
+            Situation::Trouble(trouble) => describe_trouble(lang, trouble, names).unwrap_or_default(),
+            other => transition(lang, other, names),
+        }
+    }
+
+    fn impact(&self, lang: Lang) -> &'static str {
+        match (self.impact, &self.situation) {
+            (Impact::Unknown, _)
+            | (Impact::Up, Situation::Healthy(..) | Situation::Recovered(..) | Situation::SplitBrain(_)) => "",
+            (Impact::Up, _) => words!(lang, "The service is up.", "服务正常。"),
+            (Impact::Degraded, _) => words!(lang, "Some requests fail.", "部分请求失败。"),
+            (Impact::ReadsOnly, _) => words!(lang, "Reads work, but writes fail.", "可以读，但写入失败。"),
+            (Impact::Down, _) => words!(lang, "No request succeeds.", "所有请求都失败。"),
+        }
+    }
+
+    fn data(&self, lang: Lang, names: &Names) -> String {
+        let lost = count(self.lost);
+        match (self.lost, &self.situation) {
+            (0, Situation::Recovered(_, Some(_))) if !names.stateless => {
+                words!(lang, "No acknowledged write was lost.", "已确认的写入没有丢失。").into()
+            }
+            (1, Situation::Recovered(..) | Situation::Healthy(..) | Situation::Running) => {
+                words!(lang, "One acknowledged write was lost.", "有 1 条已确认的写入丢失。").into()
+            }
+            (2.., Situation::Recovered(..) | Situation::Healthy(..) | Situation::Running) => {
+                say!(lang, "{lost} acknowledged writes were lost.", "有 {lost} 条已确认的写入丢失。")
+            }
+            _ => String::new(),
+        }
+    }
+}
+
+fn healthy(lang: Lang, master: MachineId, others: &[MachineId], names: &Names) -> String {
+    let (name, word, rest) = (names.name(lang, master), master_word(lang, names, master), list(lang, names, others));
+    match (others.len(), names.dialect) {
+        (0, _) => say!(lang, "{name} serves all requests on its own.", "{name} 独自处理所有请求。"),
+        (1, Terminology::Pair) => {
+            say!(lang, "{name} is the {word}, and {rest} is its standby.", "{name} 是{word}，{rest} 是备节点。")
+        }
+        (_, Terminology::Pair) => {
+            say!(lang, "{name} is the {word}, and {rest} are standbys.", "{name} 是{word}，{rest} 是备节点。")
+        }
+        (1, _) => say!(lang, "{name} is the {word}, and {rest} is its follower.", "{name} 是{word}，{rest} 是跟随者。"),
+        _ => say!(lang, "{name} is the {word}, and {rest} are followers.", "{name} 是{word}，{rest} 是跟随者。"),
+    }
+}
+
+/// Describes the stages of a failover and its outcome. It is separate so that the page's first load can leave it out.
+#[inline(never)]
+fn transition(lang: Lang, situation: &Situation, names: &Names) -> String {
+    let name = |machine: &MachineId| names.name(lang, *machine);
+    let word = master_word(lang, names, MachineId::from_index(0));
+    match situation {
+        Situation::SplitBrain([first, second]) => {
+            let (first, second) = (name(first), name(second));
+            say!(
+                lang,
+                "Split brain: {first} and {second} both act as {word}, so their writes can conflict.",
+                "脑裂：{first} 和 {second} 都在充当{word}，两边的写入可能冲突。"
+            )
+        }
+        Situation::NoStandby(node) => {
+            let node = name(node);
+            say!(
+                lang,
+                "{node} isn't running, and there is no standby to take over.",
+                "{node} 已停止工作，没有备节点可以接管。"
+            )
+        }
+        Situation::NoMajority { up, voters } => say!(
+            lang,
+            "With {up} of {voters} voters up, there is no majority to elect a {word}.",
+            "{voters} 个投票成员只剩 {up} 个，凑不够多数派，选不出{word}。"
+        ),
+        Situation::Vacant(Decider::Operator) => {
+            say!(
+                lang,
+                "There is no {word}, and failover is waiting for the operator.",
+                "没有{word}，正在等待运维人员手动切换。"
+            )
+        }
+        Situation::Vacant(Decider::Sentinels) => {
+            say!(
+                lang,
+                "There is no {word}. The Sentinels have to agree on a new one.",
+                "没有{word}，要由哨兵共同选出新的{word}。"
+            )
+        }
+        Situation::Vacant(Decider::Manager) if names.shards > 1 => words!(
+            lang,
+            "A shard has no owner. The manager has to assign one.",
+            "有分片没有所有者，要由集群管理器重新分配。"
+        )
+        .into(),
+        Situation::Vacant(Decider::Manager) => {
+            say!(
+                lang,
+                "There is no {word}. The manager has to choose a new one.",
+                "没有{word}，要由集群管理器重新指定。"
+            )
+        }
+        Situation::Vacant(_) => {
+            say!(lang, "There is no {word}, and none has been elected yet.", "没有{word}，新的{word}还没选出来。")
+        }
+        Situation::Campaign(candidates) if candidates.len() == 1 => {
+            let candidate = name(&candidates[0]);
+            say!(
+                lang,
+                "{candidate} timed out, and asks the others to vote for it.",
+                "{candidate} 等待超时，请其他节点投票给自己。"
+            )
+        }
+        Situation::Campaign(candidates) => {
+            let candidates = list(lang, names, candidates);
+            say!(lang, "{candidates} are voting on a new {word}.", "{candidates} 正在投票选举新的{word}。")
+        }
+        Situation::Fencing(node) => {
+            let node = name(node);
+            say!(
+                lang,
+                "{node} was chosen, and first makes sure that the old {word} can't write.",
+                "{node} 当选，要先确保旧{word}不能再写入。"
+            )
+        }
+        Situation::Promoting(node) => {
+            let node = name(node);
+            say!(lang, "{node} was chosen, and is becoming the {word}.", "{node} 当选，正在升为{word}。")
+        }
+        Situation::Redirecting(node) => {
+            let node = name(node);
+            say!(
+                lang,
+                "{node} is the new {word}, but requests still have to find it.",
+                "{node} 已是新的{word}，但请求还没切换过来。"
+            )
+        }
+        Situation::Recovered(us, Some(node)) => {
+            let (node, time) = (name(node), countdown(lang, *us));
+            say!(
+                lang,
+                "{node} took over, and the service was back after {time}.",
+                "{node} 已接管，服务在 {time}后恢复。"
+            )
+        }
+        Situation::Recovered(us, None) => {
+            let time = countdown(lang, *us);
+            say!(
+                lang,
+                "The service was back after {time}, without a failover.",
+                "服务在 {time}后恢复，没有发生故障转移。"
+            )
+        }
+        _ => words!(lang, "All machines are running.", "所有机器都在运行。").into(),
+    }
+}

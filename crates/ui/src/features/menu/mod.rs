@@ -1,0 +1,96 @@
+//! The menus of the simple view: the header's, and each machine's. Other features supply most of their items.
+
+use std::convert::Infallible;
+
+use wasm_bindgen::JsCast as _;
+use web_sys::HtmlElement;
+use yew::{Callback, Html, KeyboardEvent, html};
+
+use crate::browser;
+use crate::core::{Dialog, Effect, Event, Feature, Lab, Link, Menu, Slot, Slots};
+use crate::widgets::button::{Button, on};
+use crate::widgets::styles::Styles;
+
+const STYLES: &str = include_str!("../../../../../assets/styles/menu.css");
+const ID: &str = "menu";
+/// The distance between a menu and its button or the edge of the window.
+const GAP: f64 = 6.0;
+
+#[derive(Default)]
+pub struct Menus {
+    /// The menu that was open at the last render.
+    shown: Option<Menu>,
+}
+
+impl Feature for Menus {
+    type Msg = Infallible;
+
+    fn on_event(&mut self, event: &Event, lab: &mut Lab, _: &Link<Infallible>) -> Vec<Effect> {
+        if matches!(event, Event::Rendered) {
+            lab.menu.map(place);
+            match (std::mem::replace(&mut self.shown, lab.menu), lab.menu) {
+                (before, Some(menu)) if before != Some(menu) => browser::focus_in_place(browser::by_id(ID)),
+                (Some(closed), None) if has_lost_focus() => browser::focus_in_place(browser::by_id(&closed.opener())),
+                _ => {}
+            }
+        }
+        Vec::new()
+    }
+
+    fn view(&self, slot: Slot, lab: &Lab, link: &Link<Infallible>, slots: Slots) -> Option<Html> {
+        let menu = lab.menu.filter(|_| slot == Slot::Menu)?;
+        let (label, items) = match menu {
+            Menu::Main => (lab.lang.texts().menu.to_owned(), main_items(lab, &link.effects, slots)),
+            Menu::Machine(machine) => (lab.names.heading(lab.lang, machine), slots.all(Slot::MachineMenu(machine))),
+        };
+        let close = link.effects.clone();
+        // The shortcuts don't see keys that are pressed in a field.
+        let onkeydown = move |event: KeyboardEvent| {
+            if event.key() == "Escape" {
+                event.prevent_default();
+                close.emit(Effect::ToggleMenu(menu));
+            }
+        };
+        Some(html! {
+            <>
+                <Styles css={STYLES} />
+                <div class="popup-backdrop" onclick={on(&link.effects, Effect::ToggleMenu(menu))}></div>
+                <div class="popup" id={ID} data-testid="menu" role="group" aria-label={label} tabindex="-1" {onkeydown}>{ items }</div>
+            </>
+        })
+    }
+}
+
+fn main_items(lab: &Lab, effects: &Callback<Effect>, slots: Slots) -> Html {
+    let t = lab.lang.texts();
+    let item = |test_id: &str, text, effect| {
+        Button { test_id: test_id.to_owned(), text, ..Button::default() }.html(effects, effect)
+    };
+    html! {
+        <>
+            { slots.all(Slot::Toolbar) }
+            <hr />
+            { item("words-open", lab.lang.guide().words, Effect::Open(Dialog::Glossary)) }
+            { item("theme", if lab.env.dark { t.to_light } else { t.to_dark }, Effect::ToggleTheme) }
+            { item("help", t.help, Effect::Open(Dialog::Help)) }
+        </>
+    }
+}
+
+/// Whether the focused element was removed from the page.
+fn has_lost_focus() -> bool {
+    browser::document().active_element().is_none_or(|element| element.tag_name() == "BODY")
+}
+
+/// Moves a menu below its button, or above it if there is no space.
+fn place(menu: Menu) -> Option<()> {
+    let button = browser::by_id(&menu.opener())?.get_bounding_client_rect();
+    let popup: HtmlElement = browser::by_id(ID)?.dyn_into().ok()?;
+    let (width, height) = (f64::from(popup.offset_width()), f64::from(popup.offset_height()));
+    let window = browser::viewport();
+    let left = button.left().min(window.0 - width - GAP).max(GAP);
+    let below = button.bottom() + GAP;
+    let top = if below + height + GAP <= window.1 { below } else { (button.top() - GAP - height).max(GAP) };
+    popup.style().set_css_text(&format!("left:{}px;top:{}px", ha_lab_view::whole(left), ha_lab_view::whole(top)));
+    Some(())
+}

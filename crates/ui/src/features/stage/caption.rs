@@ -1,0 +1,46 @@
+//! The caption above the picture, and below it the steps of a failover or a line about the scenario.
+
+use ha_lab_text::{text, unbroken};
+use ha_lab_view::narration::{Narration, Progress};
+use yew::{Callback, Html, html};
+
+use crate::core::{Dialog, Effect, Lab};
+use crate::widgets::button::Button;
+use crate::widgets::icons::Icon;
+use crate::widgets::text::localized;
+
+pub fn view(lab: &Lab, effects: &Callback<Effect>) -> Html {
+    let Narration { caption, progress, .. } = Narration::of(&lab.player);
+    let description = localized(lab.lang, &lab.player.scenario().story);
+    let is_introduction = lab.is_default_scenario() || description.is_empty();
+    let about =
+        Button { test_id: "story".into(), class: "quiet", text: text!(lab.lang, read_story), ..Button::default() };
+    html! {
+        <section class="caption">
+            <p class="sentence" data-testid="caption">{ unbroken(&caption.text(lab.lang, &lab.names)) }</p>
+            <div class="below">
+                if let Some(progress) = progress {
+                    { steps(lab, &progress) }
+                } else {
+                    <p data-testid="tagline">{ if is_introduction { text!(lab.lang, tagline) } else { description } }</p>
+                }
+                if !description.is_empty() && (lab.details || !is_introduction) {
+                    { about.html(effects, Effect::Open(Dialog::Description)) }
+                }
+            </div>
+        </section>
+    }
+}
+
+fn steps(lab: &Lab, progress: &Progress) -> Html {
+    let steps = progress.steps.iter().map(|step| {
+        let is_done = progress.current.is_none_or(|current| *step < current);
+        html! {
+            <li class={is_done.then_some("done")} aria-current={(progress.current == Some(*step)).then_some("step")}>
+                if is_done { { Icon::Check.sized(11) } }
+                { step.name(lab.lang) }
+            </li>
+        }
+    });
+    html! { <ol class="steps" data-testid="steps" aria-label={text!(lab.lang, failover_steps)}>{ for steps }</ol> }
+}

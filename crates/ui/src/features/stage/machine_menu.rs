@@ -1,0 +1,26 @@
+//! The stage's items in a machine's menu.
+
+use ha_lab_sim::MachineId;
+use ha_lab_systems::ha::Part;
+use ha_lab_view::Health;
+use yew::{Callback, Html, html};
+
+use super::card::kill_button;
+use super::node_card::freeze_button;
+use crate::core::{Dialog, Effect, Lab};
+use crate::widgets::button::Button;
+
+pub fn items(lab: &Lab, machine: MachineId, effects: &Callback<Effect>) -> Html {
+    let t = lab.lang.texts();
+    let health = Health::of(lab.player.world().machine(machine).status());
+    let item = |test_id: &str, text| Button { test_id: test_id.to_owned(), text, ..Button::default() };
+    html! {
+        <>
+            // Cards have a Kill button of their own.
+            if !matches!(lab.part(machine), Part::Data(_) | Part::Member(_)) { { kill_button(lab, machine, health, effects) } }
+            { freeze_button(lab, machine, health, effects) }
+            { item("menu-faults", t.more_faults).html(effects, Effect::Open(Dialog::Faults(machine))) }
+            { item("menu-inspect", t.inspect).html(effects, Effect::Inspect(machine)) }
+        </>
+    }
+}

@@ -1,0 +1,203 @@
+//! Where requests have just failed, and why. Both are read from the trace, by following each request to where it ended.
+
+use ha_lab_engine::player::{Player, RecordedEvent};
+use ha_lab_sim::{CloseReason, Event, MachineId, Micros, Status};
+use ha_lab_systems::ha::master_standby::DataNode;
+use ha_lab_systems::ha::message::{Brief, Kind, RequestId};
+use ha_lab_systems::ha::note::{Note, Outcome};
+use ha_lab_systems::ha::{Node, Part};
+use ha_lab_text::gist::Failure;
+
+/// The most events that are searched for failures, and for the earlier steps of one request.
+const MAX_EVENTS: usize = 8_000;
+const MAX_REQUEST_EVENTS: usize = 30_000;
+/// The most failures that are followed for each client group or router.
+const MAX_FOLLOWED: usize = 6;
+
+/// Returns each machine at which a request has failed in the last `window_us`, with the latest reason. Probes count as requests.
+pub fn failed_requests(player: &Player, window_us: Micros) -> Vec<(MachineId, Failure)> {
+    let layout = &player.world().config().layout;
+    let mut followed = vec![0; layout.parts().len()];
+    let mut may_follow = |machine: MachineId| {
+        followed[machine.index()] += 1;
+        followed[machine.index()] <= MAX_FOLLOWED
+    };
+    let mut found: Vec<(MachineId, Failure)> = Vec::new();
+    let recent = player.wire().enumerate().rev().take(MAX_EVENTS);
+    for (index, record) in recent.take_while(|(_, record)| player.now().since(record.at) <= window_us) {
+        let failure = match record.event {
+            Event::Sent { from, brief, .. } if is_error(&brief) => match layout.part(from) {
+                Part::Data(_) => Some((from, error_of(player, from, brief.kind))),
+                Part::Proxy(_) | Part::Balancer(_) if may_follow(from) => at_router(player, index, from, &brief),
+                _ => None,
+            },
+            Event::Note { machine, note: Note::Finished { id, outcome, .. }, .. }
+                if outcome != Outcome::Done && may_follow(machine) =>
+            {
+                timed_out(player, index, machine, id)
+            }
+            Event::Closed { machine, peer, reason: CloseReason::Refused } if layout.clients.contains(&machine) => {
+                Some((peer, Failure::Refused))
+            }
+            _ => None,
+        };
+        found.extend(failure.filter(|(place, _)| found.iter().all(|(known, _)| known != place)));
+    }
+    found
+}
+
+fn is_request(brief: &Brief) -> bool {
+    matches!(brief.kind, Kind::ReadRequest | Kind::WriteRequest)
+}
+
+fn is_error(brief: &Brief) -> bool {
+    matches!(brief.kind, Kind::Failed | Kind::NotMaster)
+}
+
+fn is_same_request(one: &Brief, other: &Brief) -> bool {
+    (one.number, one.canary) == (other.number, other.canary)
+}
+
+/// Returns the events before the one at `index` in the buffer, newest first.
+fn before(player: &Player, index: usize) -> impl Iterator<Item = (usize, &RecordedEvent)> {
+    player.wire().enumerate().take(index).rev().take(MAX_REQUEST_EVENTS)
+}
+
+/// Returns why a node answers with an error.
+fn error_of(player: &Player, node: MachineId, answer: Kind) -> Failure {
+    let machine = player.world().machine(node);
+    let any_data =
+        |test: fn(&DataNode) -> bool| machine.process().is_some_and(|process| process.data_nodes().any(test));
+    if answer == Kind::NotMaster {
+        Failure::NotMaster
+    } else if machine.process().is_some_and(Node::is_gray) {
+        Failure::Error
+    } else if machine.process().and_then(Node::worker).is_some() {
+        Failure::QueueFull
+    } else if any_data(DataNode::is_poisoned) {
+        Failure::BadData
+    } else if machine.disk().is_full() {
+        Failure::DiskFull
+    } else if any_data(|data| data.as_master().is_some_and(|master| master.short_of_standbys)) {
+        Failure::TooFewStandbys
+    } else {
+        Failure::Error
+    }
+}
+
+/// Explains a router's error response. Returns `None` if it only relays a node's error, which is shown at that node.
+fn at_router(player: &Player, index: usize, router: MachineId, response: &Brief) -> Option<(MachineId, Failure)> {
+    for (_, record) in before(player, index) {
+        match record.event {
+            Event::Arrived { to, brief, .. } if to == router && is_same_request(&brief, response) => {
+                if is_error(&brief) {
+                    return None;
+                } else if is_request(&brief) {
+                    return Some((router, Failure::NoTarget));
+                }
+            }
+            Event::Sent { from, to, brief, .. }
+                if from == router && is_request(&brief) && is_same_request(&brief, response) =>
+            {
+                return Some((to, unanswered(player, router, to)));
+            }
+            _ => {}
+        }
+    }
+    None
+}
+
+/// If a request failed by timing out, explains that at the last machine that it was sent to.
+fn timed_out(player: &Player, index: usize, client: MachineId, failed: RequestId) -> Option<(MachineId, Failure)> {
+    let is_failed = |brief: &Brief| (brief.number, brief.canary) == (failed.ordinal, failed.canary);
+    let (start, last) = before(player, index).find(|(_, record)| match record.event {
+        Event::Sent { from, brief, .. } => from == client && is_request(&brief) && is_failed(&brief),
+        Event::Arrived { to, brief, .. } => to == client && is_error(&brief) && is_failed(&brief),
+        _ => false,
+    })?;
+    let Event::Sent { mut id, from, to, brief: request, .. } = last.event else { return None };
+    let mut hop = (from, to);
+    let mut has_arrived = false;
+    for record in player.wire().take(index).skip(start) {
+        match record.event {
+            Event::Arrived { id: arrived, .. } if arrived == id => has_arrived = true,
+            Event::Sent { id: next, from, to, brief, .. }
+                if has_arrived && from == hop.1 && is_request(&brief) && is_same_request(&brief, &request) =>
+            {
+                (id, hop, has_arrived) = (next, (from, to), false);
+            }
+            _ => {}
+        }
+    }
+    Some((hop.1, if has_arrived { Failure::TimedOut } else { unanswered(player, hop.0, hop.1) }))
+}
+
+/// Returns why `to` didn't answer `from`.
+fn unanswered(player: &Player, from: MachineId, to: MachineId) -> Failure {
+    let world = player.world();
+    if !world.network().passes(from, to) {
+        Failure::Unreachable
+    } else if matches!(world.machine(to).status(), Status::Crashed | Status::Starting) {
+        Failure::Refused
+    } else {
+        Failure::TimedOut
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use ha_lab_engine::scenario::{parse, preset};
+    use ha_lab_sim::SimTime;
+
+    use super::*;
+
+    /// Returns the failures of a built-in scenario between two times, with the part of each machine.
+    fn failures(name: &str, from_s: u64, until_s: u64) -> Vec<(Part, Failure)> {
+        let mut player = Player::new(parse(preset(name).unwrap().json).unwrap());
+        let mut all = Vec::new();
+        for half in 2 * from_s..=2 * until_s {
+            player.seek(SimTime::from_us(half * 500_000));
+            for (machine, failure) in failed_requests(&player, 500_000) {
+                let found = (player.world().config().layout.part(machine), failure);
+                if !all.contains(&found) {
+                    all.push(found);
+                }
+            }
+        }
+        all
+    }
+
+    #[test]
+    fn a_healthy_system_has_no_failures() {
+        for name in ["crash", "leader-crash", "pool-crash"] {
+            assert_eq!(failures(name, 1, 9), [], "{name}");
+        }
+    }
+
+    #[test]
+    fn requests_time_out_at_a_dead_master_until_the_proxy_rejects_them() {
+        let expected = [(Part::Data(0), Failure::TimedOut), (Part::Proxy(0), Failure::NoTarget)];
+        assert_eq!(failures("crash", 10, 17), expected);
+    }
+
+    #[test]
+    fn only_the_dead_worker_of_a_cluster_is_blamed() {
+        assert_eq!(failures("worker-crash", 10, 12), [(Part::Data(0), Failure::TimedOut)]);
+    }
+
+    #[test]
+    fn a_node_says_why_it_rejects_requests() {
+        for (name, failure) in [
+            ("process-crash", Failure::Refused),
+            ("full-disk", Failure::DiskFull),
+            ("poison-write", Failure::BadData),
+            ("overload", Failure::QueueFull),
+        ] {
+            let found = failures(name, 9, 25);
+            assert!(
+                found.iter().any(|(part, why)| matches!(part, Part::Data(_)) && *why == failure),
+                "{name}: {found:?}"
+            );
+        }
+    }
+}

@@ -1,0 +1,178 @@
+//! The content of a simple card: one line about what matters right now, and a running timer or the votes of an election.
+
+use ha_lab_engine::explain::Quorum;
+use ha_lab_engine::player::Player;
+use ha_lab_sim::{Event, MachineId};
+use ha_lab_systems::ha::message::Refusal;
+use ha_lab_systems::ha::note::Note;
+use ha_lab_systems::ha::shape::Decider;
+use ha_lab_text::{Lang, MemberActivity, Names, NodeActivity, gist};
+
+use super::node_state::NodeView;
+
+/// How many of the latest key events are searched for the current election.
+const ELECTION_EVENTS: usize = 200;
+
+/// The content of a simple card, below its name and role.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct SimpleCard {
+    /// What matters right now.
+    pub line: String,
+    /// Whether the node's timer is shown.
+    pub has_timer: bool,
+    /// Whether the node has missed a heartbeat.
+    pub is_overdue: bool,
+    /// The votes of a candidate, or of a winner that isn't serving yet.
+    pub ballots: Option<Ballots>,
+}
+
+/// The votes in an election.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Ballots {
+    /// The votes received, including the candidate's own.
+    pub votes: u32,
+    /// The size of a majority.
+    pub needed: u32,
+    /// The number of voters.
+    pub voters: u32,
+}
+
+impl SimpleCard {
+    /// Returns the card of a master, a standby or an ensemble member.
+    pub fn of(player: &Player, node: &NodeView, lang: Lang, names: &Names) -> Self {
+        let config = player.world().config();
+        // Under Sentinels or a manager, a standby's own timer decides nothing.
+        let detects = matches!(config.shape().decider, Decider::Standby | Decider::Majority | Decider::Operator);
+        let heartbeat_us = config.nodes.detection.heartbeat_us;
+        let is_overdue = detects
+            && matches!(node.doing, NodeActivity::Follows { silent_us, .. } if silent_us > heartbeat_us * 5 / 4);
+        let has_timer = match node.doing {
+            NodeActivity::Follows { .. } | NodeActivity::Alone { .. } => detects,
+            NodeActivity::Master { lease_us, .. } => lease_us.is_some() && config.shape().is_managed(),
+            NodeActivity::Fences { .. }
+            | NodeActivity::Replays { .. }
+            | NodeActivity::Copies { .. }
+            | NodeActivity::Restores { .. } => !config.shape().is_managed(),
+            NodeActivity::Member(MemberActivity::Follows { .. } | MemberActivity::Waits { .. }) => true,
+            _ => false,
+        };
+        let ballots = ballots(player, node.machine, node.doing);
+        let has_won =
+            matches!(node.doing, NodeActivity::Replays { .. } | NodeActivity::Member(MemberActivity::Takes { .. }));
+        let line = match (ballots, vote_of(player, node.machine)) {
+            (Some(Ballots { votes, voters, .. }), _) if has_won => gist::elected(lang, votes, voters),
+            (None, Some((candidate, is_granted, term))) => gist::voted(lang, candidate, is_granted, term, names),
+            _ if node.log.strays > 0 => gist::diverged(lang).to_owned(),
+            _ => gist::activity(lang, node.doing, is_overdue, names),
+        };
+        Self { line, has_timer, is_overdue, ballots }
+    }
+}
+
+/// Returns the votes of a machine that is a candidate, or has won and isn't serving yet.
+pub fn ballots(player: &Player, machine: MachineId, doing: NodeActivity) -> Option<Ballots> {
+    let (votes, needed) = match doing {
+        NodeActivity::Asks { votes, needed, .. } => (votes, needed as u32),
+        NodeActivity::Member(
+            MemberActivity::Stands { votes, needed, .. } | MemberActivity::Looks { votes, needed, .. },
+        ) => (votes, needed),
+        NodeActivity::Fences { .. }
+        | NodeActivity::Replays { .. }
+        | NodeActivity::Member(MemberActivity::Takes { .. }) => {
+            player.story().iter().rev().take(ELECTION_EVENTS).find_map(|record| match record.event {
+                Event::Note { machine: winner, note: Note::Decided { votes, needed, .. }, .. } if winner == machine => {
+                    Some((votes.into(), needed.into()))
+                }
+                _ => None,
+            })?
+        }
+        _ => return None,
+    };
+    let voters = Quorum::of(player.world())?.voters as u32;
+    (needed > 1).then_some(Ballots { votes: votes.min(voters), needed, voters })
+}
+
+/// Returns a voter's answer in the election that is in progress: the candidate, whether it got the vote, and the term.
+fn vote_of(player: &Player, voter: MachineId) -> Option<(MachineId, bool, u32)> {
+    let mut refusal = None;
+    for record in player.story().iter().rev().take(ELECTION_EVENTS) {
+        match record.event {
+            Event::Note { machine, note: Note::Voted { candidate, epoch, why }, .. } if machine == voter => {
+                if refusal.is_some_and(|(_, _, term)| term != epoch) {
+                    break;
+                } else if why == Refusal::None {
+                    // A voter refuses a second candidate because of this vote, so this one says more.
+                    return Some((candidate, true, epoch));
+                }
+                refusal.get_or_insert((candidate, false, epoch));
+            }
+            Event::Note { machine, note, .. } if machine == voter && ends_vote(&note) => break,
+            Event::Note { machine, note: Note::CanvassFailed { .. }, .. } if machine != voter => break,
+            Event::Machine { machine, .. } if machine == voter => break,
+            _ => {}
+        }
+    }
+    // A leader and its followers refuse stray candidates without being part of an election.
+    refusal.filter(|_| ha_lab_systems::ha::inspect::current_master(player.world()).is_none())
+}
+
+fn ends_vote(note: &Note) -> bool {
+    matches!(note, Note::Follows { .. } | Note::Trusted { .. } | Note::Canvassing { .. } | Note::BecameMaster { .. })
+}
+
+/// Returns the approximate width of a name in bold type, in units of the font size.
+pub fn name_width(name: &str) -> f64 {
+    let width = |letter: char| match letter {
+        'i' | 'j' | 'l' | 't' | 'f' | 'r' | '-' | '.' | ' ' => 0.45,
+        'm' | 'w' | 'M' | 'W' | '\u{2e80}'.. => 1.05,
+        'A'..='Z' => 0.8,
+        _ => 0.7,
+    };
+    name.chars().map(width).sum()
+}
+
+#[cfg(test)]
+mod tests {
+    use ha_lab_engine::scenario::{parse, preset};
+    use ha_lab_sim::SimTime;
+
+    use super::*;
+    use crate::nodes;
+
+    /// Returns each node's cards during the failover of a built-in scenario.
+    fn cards(name: &str) -> Vec<SimpleCard> {
+        let mut player = Player::new(parse(preset(name).unwrap().json).unwrap());
+        let names = Names::of(player.world().config());
+        let mut all = Vec::new();
+        for step in 0..500 {
+            player.seek(SimTime::from_us(9_000_000 + step * 20_000));
+            all.extend(nodes(&player).iter().map(|node| SimpleCard::of(&player, node, Lang::En, &names)));
+        }
+        all
+    }
+
+    #[test]
+    fn votes_are_counted_towards_a_majority() {
+        for name in ["crash", "leader-crash"] {
+            let cards = cards(name);
+            let position =
+                |votes| cards.iter().position(|card| card.ballots == Some(Ballots { votes, needed: 2, voters: 3 }));
+            assert!(position(1).is_some() && position(1) < position(2), "{name}");
+            assert!(cards.iter().any(|card| card.line.contains("voted for")), "{name}");
+            let after = &cards[cards.len() - 3..];
+            assert!(
+                after.iter().all(|card| card.ballots.is_none() && !card.line.contains("voted")),
+                "{name}: {after:?}"
+            );
+        }
+    }
+
+    #[test]
+    fn a_standby_mentions_heartbeats_only_when_one_is_missing() {
+        let cards = cards("crash");
+        assert!(cards[..150].iter().all(|card| !card.is_overdue && !card.line.contains("heartbeat")));
+        assert!(cards.iter().any(|card| card.is_overdue && card.has_timer && card.line.starts_with("no heartbeat")));
+    }
+}
