@@ -94,6 +94,7 @@ mod note;
 mod notice;
 mod number;
 mod outage;
+pub mod partition;
 pub mod pool;
 pub mod predict;
 mod problem;

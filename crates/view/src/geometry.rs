@@ -59,6 +59,11 @@ impl Rect {
         self.y + self.h
     }
 
+    /// The center.
+    pub fn centre(self) -> Point {
+        Point::new(self.x + self.w / 2.0, self.y + self.h / 2.0)
+    }
+
     /// Middle of the top edge.
     pub fn top_middle(self) -> Point {
         Point::new(self.x + self.w / 2.0, self.y)
@@ -77,6 +82,11 @@ impl Rect {
     /// Middle of the right edge.
     pub fn right_middle(self) -> Point {
         Point::new(self.right(), self.y + self.h / 2.0)
+    }
+
+    /// Whether the rectangles have the same top edge.
+    pub(super) fn is_level_with(self, other: Self) -> bool {
+        (self.y - other.y).abs() < 0.5
     }
 
     /// Whether the rectangles share more than an edge.
@@ -103,6 +113,19 @@ impl Path {
         let _ = write!(path.d, "L{} {}", tenths(to.x), tenths(to.y));
         path.add(to);
         path
+    }
+
+    /// A straight line between the facing edges of two rectangles.
+    pub(super) fn between(from: Rect, to: Rect) -> Self {
+        if from.bottom() <= to.y {
+            Self::line(from.bottom_middle(), to.top_middle())
+        } else if to.bottom() <= from.y {
+            Self::line(from.top_middle(), to.bottom_middle())
+        } else if from.x < to.x {
+            Self::line(from.right_middle(), to.left_middle())
+        } else {
+            Self::line(from.left_middle(), to.right_middle())
+        }
     }
 
     /// A polyline.

@@ -44,6 +44,7 @@ mod node_state;
 pub mod number_input;
 mod objective;
 mod outage_interval;
+pub mod partition;
 pub mod pool;
 mod pool_form;
 pub mod qr;
@@ -73,8 +74,8 @@ pub use node_state::{Health, NodeView, countdown, current_routes, is_probe_messa
 pub use objective::objective;
 pub use outage_interval::{IntervalUnit, OutageInterval};
 pub use quorum::{Quorum, configuration};
-pub use scaling::{scale_to_fill, scale_to_fit};
-pub use stage_layout::{Density, Link, Placement, RouterKind, StageLayout};
+pub use scaling::{Zoom, fit_stage, scale_to_fill, scale_to_fit};
+pub use stage_layout::{Area, AreaKind, Density, Hub, Link, Placement, RouterKind, StageLayout, StageOptions};
 pub use state_diagram::{Arrow, Diagram, State, diagram, raft_diagram, zab_diagram};
 pub use state_machine::StateMachine;
 pub use summary::summarize;

@@ -11,173 +11,159 @@
 //!
 //! Every worker, member and balancer has one link to the network. Cutting it separates the machine from all others on
 //! the network. The network runs below each row of workers and above each row of members. It connects rows along the
-//! right margin, so that no wire passes behind a card.
+//! right margin, so that no wire passes behind a card. Each side of a partition has a network of its own.
+//!
+//! In the simple view, the members also have a path to each other, so that an election can be followed.
 
 use ha_lab_sim::MachineId;
 use ha_lab_systems::ha::Layout;
 
 use super::geometry::{Path, Point, Rect};
-use super::stage_layout::{Density, StageLayout};
+use super::stage_layout::{StageLayout, Wiring};
+
+/// The distance between the rightmost box and the vertical line, if there is space. The button that adds a node fits in.
+const CLEARANCE: f64 = 60.0;
 
 /// The geometry of the shared network.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Network {
     /// The lines to draw.
     pub lines: Vec<Path>,
-    /// The x of the vertical line along the right margin.
-    margin: f64,
-    /// The y of each horizontal line, from top to bottom.
-    heights: Vec<f64>,
     taps: Vec<Tap>,
+    /// The direct paths between members.
+    peers: Vec<(MachineId, MachineId, Path)>,
 }
 
 /// A machine's connection to the network.
 #[derive(Clone, Debug, PartialEq)]
 struct Tap {
     machine: MachineId,
-    /// The index of the horizontal line.
-    line: usize,
-    /// The polyline from the machine's box to that line.
+    /// The polyline from the machine's box to a horizontal line.
     points: Vec<Point>,
+    /// The x of the vertical line that joins the horizontal ones. It differs between the sides of a partition.
+    margin: f64,
 }
 
 impl Network {
-    /// Returns the path between two machines, or `None` unless both are on the network.
-    pub(super) fn route(&self, from: MachineId, to: MachineId) -> Option<Path> {
-        let tap = |machine| self.taps.iter().find(|tap| tap.machine == machine);
-        let (a, b) = (tap(from)?, tap(to)?);
-        let mut corners = a.points.clone();
-        if a.line != b.line {
-            corners.extend([a.line, b.line].map(|line| Point::new(self.margin, self.heights[line])));
-        }
-        corners.extend(b.points.iter().rev());
-        Some(Path::through(&corners))
-    }
-}
-
-/// The dimensions of the worker and member tiers.
-pub(super) struct Tiers {
-    /// The workers' card density, card size and cards per row.
-    pub workers: (Density, (f64, f64), usize),
-    /// The members' box width and boxes per row.
-    members: (f64, usize),
-    rows: usize,
-    /// The margin between the boxes and the sides of the stage.
-    pub margin: f64,
-}
-
-/// The maximum width and the height of a member's box.
-const MEMBER_SIZE: (f64, f64) = (196.0, 46.0);
-/// The distance from a box to its network line.
-const TAP_LENGTH: f64 = 34.0;
-/// The distance between a network line and the neighboring row that doesn't connect to it.
-const ROW_CLEARANCE: f64 = 14.0;
-
-impl Tiers {
-    /// The gap between two rows.
-    pub const ROW_GAP: f64 = TAP_LENGTH + ROW_CLEARANCE;
-
-    pub fn new(layout: &Layout, width: f64, margin: f64, narrow: bool) -> Self {
-        let margin = margin + 8.0;
-        let available_width = width - 2.0 * margin;
-        let (count, members) = (layout.data.len(), layout.deciders().len());
-        let per_row = if narrow && members > 3 { members.div_ceil(2) } else { members };
-        let each = (available_width - 8.0 * (per_row.max(1) - 1) as f64) / per_row.max(1) as f64;
-        let rows = members.div_ceil(per_row.max(1));
-        Self {
-            workers: worker_card(count, available_width, narrow),
-            members: (each.min(MEMBER_SIZE.0), per_row),
-            rows,
-            margin,
-        }
-    }
-
-    /// Returns the height of the network and the members below the workers.
-    pub fn height(&self) -> f64 {
-        let rows = self.rows as f64;
-        2.0 * TAP_LENGTH + rows * MEMBER_SIZE.1 + (rows - 1.0) * Self::ROW_GAP
-    }
-
-    /// Places the members below the workers, which end at `top`, and connects all of them to the network.
-    pub fn join(&self, stage: &mut StageLayout, layout: &Layout, top: f64) {
-        let (width, per_row) = self.members;
-        let mut heights = Vec::new();
-        let worker_rows = layout.data.len().div_ceil(self.workers.2.max(1));
-        for row in 0..worker_rows {
-            let rows_below = (worker_rows - 1 - row) as f64;
-            heights.push(top - rows_below * (self.workers.1.1 + Self::ROW_GAP) + TAP_LENGTH);
-        }
-        let mut y = top + 2.0 * TAP_LENGTH;
-        for (row, ids) in layout.deciders().chunks(per_row.max(1)).enumerate() {
-            if row > 0 {
-                heights.push(y - TAP_LENGTH);
+    /// Connects the workers, members and balancers of a stage, and adds their links to it.
+    pub(super) fn join(stage: &mut StageLayout, layout: &Layout, wiring: &Wiring) -> Self {
+        let peers = if wiring.simple { stage.peer_paths(layout.deciders(), wiring) } else { Vec::new() };
+        let mut network = Self { lines: Vec::new(), taps: Vec::new(), peers };
+        // A balancer between two sides connects to the first one that has a member.
+        for machine in layout.deciders().iter().chain(&layout.data) {
+            if network.tap(*machine).is_none() {
+                network.join_side(stage, layout, *machine, wiring.tap);
             }
-            stage.row(ids, |index| layout.part(ids[usize::from(index)]), y, (width, MEMBER_SIZE.1), self.margin, 298.0);
-            y += MEMBER_SIZE.1 + Self::ROW_GAP;
         }
-        let margin = stage.width - self.margin / 2.0;
-        let mut taps = Vec::new();
-        for (index, machine) in layout.data.iter().enumerate() {
-            let from = stage.rect(*machine).bottom_middle();
-            taps.push(Tap::vertical(*machine, from, index / self.workers.2.max(1), &heights));
+        network.lines.extend(network.peers.iter().map(|(.., path)| path.clone()));
+        network
+    }
+
+    /// Connects the machines that are on the same side as `first`.
+    fn join_side(&mut self, stage: &mut StageLayout, layout: &Layout, first: MachineId, length: f64) {
+        let (workers, members) =
+            (stage.within_reach(first, &layout.data), stage.within_reach(first, layout.deciders()));
+        let mut balancers = stage.within_reach(first, &layout.balancers);
+        balancers.retain(|balancer| !members.is_empty() && self.tap(*balancer).is_none());
+        let machines = [&workers[..], &members, &balancers].concat();
+        if machines.len() < 2 {
+            return;
         }
-        for (index, machine) in layout.deciders().iter().enumerate() {
-            let line = worker_rows - 1 + index / per_row.max(1);
-            taps.push(Tap::vertical(*machine, stage.rect(*machine).top_middle(), line, &heights));
+        let edge = stage.side_of(first).map_or(stage.width, Rect::right);
+        let right =
+            machines.iter().map(|machine| stage.rect(*machine).right()).filter(|x| *x < edge).fold(0.0, f64::max);
+        let margin = right + CLEARANCE.min(((edge - right) / 2.0).max(edge - right - 13.0));
+        let vertical = |machine: MachineId, from: Point, by: f64| Tap {
+            machine,
+            points: vec![from, Point::new(from.x, from.y + by)],
+            margin,
+        };
+        let mut taps: Vec<Tap> =
+            workers.iter().map(|id| vertical(*id, stage.rect(*id).bottom_middle(), length)).collect();
+        taps.extend(members.iter().map(|id| vertical(*id, stage.rect(*id).top_middle(), -length)));
+        let top = taps.iter().map(|tap| tap.end().y).fold(f64::INFINITY, f64::min);
+        for (index, machine) in balancers.iter().enumerate() {
+            let others = (balancers.len() - 1 - index) as f64;
+            taps.push(Tap::along_margin(*machine, stage.rect(*machine), others, margin, top));
         }
-        let last = layout.balancers.len().saturating_sub(1);
-        for (index, machine) in layout.balancers.iter().enumerate() {
-            taps.push(Tap::along_margin(*machine, stage.rect(*machine), (last - index) as f64, margin, heights[0]));
-        }
-        let lines = lines(&heights, &taps, margin);
+        self.lines.append(&mut lines(&taps, margin));
         for tap in &taps {
-            let pairs = pairs(layout, tap.machine);
+            let mut pairs = pairs(layout, tap.machine);
+            pairs.retain(|(_, other)| !stage.are_apart(first, *other));
             // Put a balancer's handle close to its box.
-            let share = if layout.balancers.contains(&tap.machine) { 0.16 } else { 0.5 };
-            let name = format!("net-{}", tap.machine.number());
-            stage.link(name, (tap.machine, None), pairs, Path::through(&tap.points), share);
-            if let Some(link) = stage.links.last_mut() {
+            let share = if balancers.contains(&tap.machine) { 0.16 } else { 0.5 };
+            let (name, width) = (format!("net-{}", tap.machine.number()), stage.width);
+            if let Some(link) = stage.link(name, (tap.machine, None), pairs, Path::through(&tap.points), share) {
                 link.net = true;
                 // Keep the whole handle on screen, even on a phone.
-                link.handle.x = link.handle.x.clamp(12.0, stage.width - 12.0);
+                link.handle.x = link.handle.x.clamp(12.0, width - 12.0);
             }
         }
-        stage.network = Some(Network { lines, margin, heights, taps });
+        self.taps.append(&mut taps);
+    }
+
+    fn tap(&self, machine: MachineId) -> Option<&Tap> {
+        self.taps.iter().find(|tap| tap.machine == machine)
+    }
+
+    /// Returns the path between two machines and whether it is reversed, or `None` unless both are on the same network.
+    pub(super) fn route(&self, from: MachineId, to: MachineId) -> Option<(Path, bool)> {
+        if let Some((a, _, path)) = self.peers.iter().find(|(a, b, _)| [(from, to), (to, from)].contains(&(*a, *b))) {
+            return Some((path.clone(), *a != from));
+        }
+        let (a, b) = (self.tap(from)?, self.tap(to)?);
+        if !is_near(a.margin, b.margin) {
+            return None;
+        }
+        let mut corners = a.points.clone();
+        if !is_near(a.end().y, b.end().y) {
+            corners.extend([a, b].map(|tap| Point::new(a.margin, tap.end().y)));
+        }
+        corners.extend(b.points.iter().rev());
+        Some((Path::through(&corners), false))
     }
 }
 
 impl Tap {
-    /// Creates a vertical connection.
-    fn vertical(machine: MachineId, from: Point, line: usize, heights: &[f64]) -> Self {
-        Self { machine, line, points: vec![from, Point::new(from.x, heights[line])] }
-    }
-
     /// Creates a connection along the right margin. It passes below the `others` boxes to its right.
     fn along_margin(machine: MachineId, rect: Rect, others: f64, margin: f64, height: f64) -> Self {
-        let margin = margin - 5.0 * others;
+        let x = margin - 5.0 * others;
         let mut points = vec![rect.right_middle()];
-        if others > 0.0 {
+        if others > 0.0 || rect.right() > x {
             let from = Point::new(rect.right() - 24.0, rect.bottom());
             points = vec![from, Point::new(from.x, from.y + 12.0)];
         }
-        points.push(Point::new(margin, points[points.len() - 1].y));
-        points.push(Point::new(margin, height));
-        Self { machine, line: 0, points }
+        points.push(Point::new(x, points[points.len() - 1].y));
+        points.push(Point::new(x, height));
+        Self { machine, points, margin }
+    }
+
+    /// Returns the point on the horizontal line.
+    fn end(&self) -> Point {
+        self.points[self.points.len() - 1]
     }
 }
 
+fn is_near(a: f64, b: f64) -> bool {
+    (a - b).abs() < 0.5
+}
+
 /// Returns the horizontal lines, trimmed to their connections, and the vertical line that joins them.
-fn lines(heights: &[f64], taps: &[Tap], margin: f64) -> Vec<Path> {
-    let mut lines: Vec<Path> = (heights.iter().enumerate())
-        .map(|(line, height)| {
-            let ends = taps.iter().filter(|tap| tap.line == line).filter_map(|tap| tap.points.last()).map(|end| end.x);
-            let left = ends.clone().fold(margin, f64::min);
-            let right = if heights.len() > 1 { margin } else { ends.fold(left, f64::max) };
-            Path::line(Point::new(left, *height), Point::new(right, *height))
-        })
-        .collect();
-    if let (Some(first), Some(last), true) = (heights.first(), heights.last(), heights.len() > 1) {
-        lines.push(Path::line(Point::new(margin, *first), Point::new(margin, *last)));
+fn lines(taps: &[Tap], margin: f64) -> Vec<Path> {
+    let ends = || taps.iter().map(Tap::end);
+    let (top, bottom) = ends().fold((f64::INFINITY, 0.0), |(top, bottom), end| (end.y.min(top), end.y.max(bottom)));
+    let mut lines = Vec::new();
+    for (index, Point { y, .. }) in ends().enumerate() {
+        if ends().take(index).any(|end| is_near(end.y, y)) {
+            continue;
+        }
+        let on_line = || ends().filter(|end| is_near(end.y, y)).map(|end| end.x);
+        let left = on_line().fold(margin, f64::min);
+        let right = if is_near(top, bottom) { on_line().fold(left, f64::max) } else { margin };
+        lines.push(Path::line(Point::new(left, y), Point::new(right, y)));
+    }
+    if !is_near(top, bottom) {
+        lines.push(Path::line(Point::new(margin, top), Point::new(margin, bottom)));
     }
     lines
 }
@@ -191,17 +177,4 @@ fn pairs(layout: &Layout, machine: MachineId) -> Vec<(MachineId, MachineId)> {
     let balancers = layout.balancers.iter().filter(|_| is_member);
     let others = workers.chain(layout.deciders()).chain(balancers).filter(|other| **other != machine);
     others.map(|other| (machine, *other)).collect()
-}
-
-/// Returns the workers' card density, card size and cards per row.
-fn worker_card(count: usize, available_width: f64, narrow: bool) -> (Density, (f64, f64), usize) {
-    let gap = if narrow || count > 5 { 8.0 } else { 22.0 };
-    let each = |count: usize| (available_width - gap * (count.max(1) - 1) as f64) / count.max(1) as f64;
-    if count <= 5 && each(count) >= 148.0 {
-        return (Density::Compact, (each(count).min(176.0), 136.0), count);
-    }
-    let max_per_row = ((available_width + gap) / (96.0 + gap)).floor().max(1.0) as usize;
-    let rows = count.div_ceil(max_per_row);
-    let per_row = count.div_ceil(rows.max(1));
-    (Density::Chip, (each(per_row).min(132.0), 128.0), per_row)
 }

@@ -2,31 +2,57 @@
 
 use ha_lab_systems::ha::Layout;
 
-use super::{RouterKind, StageLayout};
+use super::{RouterKind, StageLayout, StageOptions};
 
-/// The smallest scale at which text is legible.
-const MIN_SCALE: f64 = 0.6;
 const STEP: f64 = 0.05;
 
-/// The largest useful scale. At this scale the smallest text is as large as a normal heading.
-const MAX_SCALE: f64 = 2.4;
+/// The scales at which a stage may be drawn.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub struct Zoom {
+    least: f64,
+    most: f64,
+}
+
+impl Zoom {
+    /// Always the normal size, because link handles and small buttons can't get any smaller.
+    pub const NONE: Self = Self { least: 1.0, most: 1.0 };
+    /// A little smaller, for a page that can also scroll.
+    pub const SLIGHT: Self = Self { least: 0.8, most: 1.0 };
+    /// Down to the smallest scale at which text is legible.
+    pub const FIT: Self = Self { least: 0.6, most: 1.0 };
+    /// Also larger, for a projector, until the smallest text is as large as a normal heading.
+    pub const FILL: Self = Self { most: 2.4, ..Self::FIT };
+}
 
 /// Returns the layout and the largest scale, at most 1, at which it fits the frame. At the minimum scale it may
 /// overflow.
 pub fn scale_to_fit(layout: &Layout, router: RouterKind, width: f64, height: f64) -> (StageLayout, f64) {
-    fit(layout, router, (width, height), 1.0)
+    fit_stage(layout, router, (width, height), &StageOptions::default(), Zoom::FIT)
 }
 
 /// Like [`scale_to_fit`], but also enlarges the stage, for a projector.
 pub fn scale_to_fill(layout: &Layout, router: RouterKind, width: f64, height: f64) -> (StageLayout, f64) {
-    fit(layout, router, (width, height), MAX_SCALE)
+    fit_stage(layout, router, (width, height), &StageOptions::default(), Zoom::FILL)
 }
 
-fn fit(layout: &Layout, router: RouterKind, (width, height): (f64, f64), max_scale: f64) -> (StageLayout, f64) {
-    let mut scale = max_scale;
+/// Returns the layout and the largest scale at which it fits the frame. A height of zero means any height.
+///
+/// Gaps and cards shrink before the scale does. The result may be too high at the minimum scale, but is never too wide.
+pub fn fit_stage(
+    layout: &Layout,
+    router: RouterKind,
+    (width, height): (f64, f64),
+    options: &StageOptions,
+    zoom: Zoom,
+) -> (StageLayout, f64) {
+    let mut scale = zoom.most;
     loop {
-        let stage = StageLayout::new(layout, router, width / scale, height / scale);
-        if scale <= MIN_SCALE || stage.height * scale <= height + 0.5 {
+        let may_shrink = height > 0.0 && scale < 1.0 + STEP / 2.0;
+        let stage = StageLayout::build(layout, router, (width / scale, height / scale), options, may_shrink);
+        let is_too_wide = stage.width * scale > width + 0.5;
+        let is_too_high = height > 0.0 && stage.height * scale > height + 0.5;
+        if scale < zoom.least + STEP / 2.0 || !(is_too_wide || is_too_high) {
+            let scale = if is_too_wide { width / stage.width } else { scale };
             return (stage, scale);
         }
         scale -= STEP;

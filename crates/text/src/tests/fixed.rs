@@ -24,6 +24,7 @@ fn fixed_texts_are_well_formed() {
             compare::CompareTexts::ALL,
             evaluate::EvaluateTexts::ALL,
             choose::ChooseTexts::ALL,
+            partition::PartitionTexts::ALL,
             forecast::ForecastTexts::ALL,
         ]
         .concat(),

@@ -179,6 +179,7 @@ impl App {
     fn settle(&mut self) {
         self.lab.drop_stale_highlight();
         self.lab.sync_twin();
+        self.lab.refresh_plans();
         for event in self.document.sync(&self.lab) {
             self.publish(&event);
         }

@@ -139,6 +139,8 @@ pub enum Slot {
 
     /// The drawn system.
     Picture,
+    /// The background of the drawn system, behind its links.
+    PictureGround,
     /// List: marks on top of the drawn system.
     PictureMarks,
     /// The sentence that narrates the run, and the phases of a failover.

@@ -15,7 +15,7 @@ use web_sys::Element;
 use yew::Callback;
 
 use super::highlight::Highlight;
-use super::layout::plan_for;
+use super::layout::{PlanInputs, plan_for};
 use super::notice::Notices;
 use super::playback::PendingSeek;
 use super::{Dialog, Event, Excursion, MainView, Menu, Mode, Page, Tab, Twin};
@@ -51,6 +51,7 @@ pub struct Lab {
     pub plan: StageLayout,
     /// The factor by which the plan is scaled on the screen.
     pub scale: f64,
+    pub(super) planned_for: PlanInputs,
     pub page: Page,
     /// Whether the instrument panel is shown, instead of the simple view.
     pub details: bool,
@@ -84,7 +85,7 @@ pub struct Environment {
     pub details: bool,
     /// Whether the page has a single column.
     pub narrow: bool,
-    /// The width and height that the page leaves for the drawn system, in CSS pixels.
+    /// The width and height that the page leaves for the drawn system, in CSS pixels. A height of zero has no limit.
     pub available: (f64, f64),
     /// Whether the second part of the program has loaded. Only code of the first load needs to check this.
     pub loaded: bool,
@@ -108,10 +109,11 @@ impl Lab {
     /// Returns a lab that shows this run.
     pub fn new(player: Player, pace: Pace, lang: Lang, env: Environment) -> Self {
         let config = player.world().config();
-        let (plan, scale) = plan_for(config, &env, false);
+        let names = Names::in_scenario(player.scenario(), config);
+        let (plan, scale) = plan_for(&player, &names, &env, env.details, false);
         Self {
             pace,
-            names: Names::in_scenario(player.scenario(), config),
+            names,
             twin: None,
             suspended: None,
             scrubbing: false,
@@ -124,6 +126,7 @@ impl Lab {
             env,
             lang,
             plan,
+            planned_for: PlanInputs::default(),
             scale,
             page: Page::Lab,
             details: env.details,

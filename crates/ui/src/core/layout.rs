@@ -1,8 +1,10 @@
 //! Fitting the drawn system into the space that the page leaves for it.
 
-use ha_lab_systems::ha::Config;
+use ha_lab_engine::player::Player;
+use ha_lab_text::Names;
 use ha_lab_view as view;
-use ha_lab_view::{RouterKind, StageLayout};
+use ha_lab_view::partition::Cuts;
+use ha_lab_view::{RouterKind, StageLayout, StageOptions, Zoom};
 
 use super::{Controls, Environment, Event, Lab, Mode};
 
@@ -16,18 +18,34 @@ impl Mode {
     }
 }
 
-/// Returns the plan of a system and its scale on the screen. `is_half` is true for each stage of a comparison.
-pub(super) fn plan_for(config: &Config, env: &Environment, is_half: bool) -> (StageLayout, f64) {
-    let (layout, way) = (&config.layout, RouterKind::from(&config.router));
-    let (width, height) = env.available;
-    if env.mode == Mode::Audience {
-        view::scale_to_fill(layout, way, width, height)
-    } else if env.mode.is_stage_only() || is_half && !env.narrow {
-        view::scale_to_fit(layout, way, width, height)
+/// What a plan depends on, as far as it can change at any time during a run.
+#[derive(Default, PartialEq)]
+pub(super) struct PlanInputs {
+    cuts: Cuts,
+    machines: usize,
+    details: bool,
+}
+
+/// Returns the plan of a run and its scale on the screen. `is_half` is true for each stage of a comparison.
+pub(super) fn plan_for(
+    player: &Player,
+    names: &Names,
+    env: &Environment,
+    details: bool,
+    is_half: bool,
+) -> (StageLayout, f64) {
+    let config = player.world().config();
+    let zoom = if env.mode == Mode::Audience {
+        Zoom::FILL
+    } else if env.mode.is_stage_only() || is_half || env.narrow {
+        Zoom::FIT
+    } else if details {
+        Zoom::NONE
     } else {
-        // A single column scrolls, so the plan can be as high as it needs.
-        (StageLayout::new(layout, way, width, if env.narrow { 0.0 } else { height }), 1.0)
-    }
+        Zoom::SLIGHT
+    };
+    let options = StageOptions::of(player, names, !details);
+    view::fit_stage(&config.layout, RouterKind::from(&config.router), env.available, &options, zoom)
 }
 
 impl Lab {
@@ -43,9 +61,31 @@ impl Lab {
 
     /// Lays the system out again, for the current [`Environment`].
     pub fn update_plan(&mut self) {
-        (self.plan, self.scale) = plan_for(self.player.world().config(), &self.env, self.is_half());
+        (self.plan, self.scale) = plan_for(&self.player, &self.names, &self.env, self.details, self.is_half());
+        self.planned_for = self.plan_inputs();
         self.events.push(Event::LayoutChanged);
         self.dirty = true;
+    }
+
+    fn plan_inputs(&self) -> PlanInputs {
+        let world = self.player.world();
+        PlanInputs { cuts: Cuts::of(world), machines: world.config().layout.machines(), details: self.details }
+    }
+
+    /// Lays the runs out again if their network at the playhead has changed, such as by a partition.
+    pub fn refresh_plans(&mut self) {
+        let mut is_stale = self.planned_for != self.plan_inputs();
+        if let Some(twin) = &mut self.twin {
+            twin.lab.details = self.details;
+            if twin.lab.planned_for != twin.lab.plan_inputs() {
+                twin.lab.update_plan();
+                // Features see only the events of the first run.
+                is_stale = true;
+            }
+        }
+        if is_stale {
+            self.update_plan();
+        }
     }
 
     /// Returns the source of the text on the cards. The audience window has less text, in larger type.

@@ -118,6 +118,8 @@ pub enum Dialog {
     Settings(form::Page),
     /// All faults, starting with those of this machine.
     Faults(MachineId),
+    /// Choosing the sides of a network partition.
+    Split,
     /// The link to the current state, and figures to export.
     Share,
     /// The scenario's full description.

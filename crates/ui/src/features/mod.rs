@@ -12,6 +12,7 @@ mod inspector;
 mod lessons;
 mod menu;
 mod metrics;
+mod partition;
 mod predict;
 mod scenarios;
 mod settings;
@@ -43,6 +44,7 @@ pub fn register_rest(features: &mut Registry, lab: &Lab) {
     features.add::<glossary::Glossary>(lab);
     features.add::<scenarios::Scenarios>(lab);
     features.add::<compare::Compare>(lab);
+    features.add::<partition::Partition>(lab);
     features.add::<faults::Faults>(lab);
     features.add::<settings::Settings>(lab);
     features.add::<share::Share>(lab);

@@ -15,6 +15,7 @@
 //! assert!(svg.starts_with("<svg ") && svg.contains(">Master<"));
 //! ```
 
+mod areas;
 mod cards;
 mod marks;
 mod metrics;

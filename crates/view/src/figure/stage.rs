@@ -4,7 +4,6 @@ use ha_lab_engine::player::Player;
 use ha_lab_sim::MachineId;
 use ha_lab_systems::ha::config::Router;
 use ha_lab_systems::ha::{NodeKind, Part};
-use ha_lab_systems::sort;
 use ha_lab_text::{Names, cuts_power, holds, pool, sentinel_believes, status, was_called};
 
 use super::cards::{Body, Card, colours};
@@ -13,8 +12,8 @@ use super::{FigureOptions, caption, title_and_time};
 use crate::cluster::{ShardRole, routes};
 use crate::pool::Slot;
 use crate::{
-    self as view, CardFormatter, Cell, Density, Health, Link, Mark, Placement, Point, Rect, RouterKind, Shape,
-    StageLayout, Tint, Tone,
+    self as view, CardFormatter, Cell, Density, Health, Hub, Link, Mark, Placement, Point, Rect, RouterKind, Shape,
+    StageLayout, StageOptions, Tint, Tone,
 };
 
 /// The heights of the title and the legend.
@@ -32,22 +31,26 @@ const LOSS_VISIBLE_US: u64 = 1_400_000;
 pub fn stage(player: &Player, options: &FigureOptions) -> String {
     let config = player.world().config();
     let names = Names::in_scenario(player.scenario(), config);
-    let stage = StageLayout::new(
+    let stage = StageLayout::with_options(
         &config.layout,
         RouterKind::from(&config.router),
-        options.width,
-        options.height - HEADER_HEIGHT - FOOTER_HEIGHT,
+        (options.width, options.height - HEADER_HEIGHT - FOOTER_HEIGHT),
+        &StageOptions::of(player, &names, false),
     );
     let height = stage.height + HEADER_HEIGHT + FOOTER_HEIGHT;
     let mut svg = Svg::new(options, stage.width, height, &title_and_time(player, options));
     caption(&mut svg, player, stage.width, 1.0);
     svg.open_group(0.0, HEADER_HEIGHT);
     let scene = Scene { player, stage: &stage, names: &names, options };
+    scene.areas(&mut svg);
     scene.wires(&mut svg);
+    scene.headings(&mut svg);
     for placement in &stage.places {
         scene.helper(placement, &mut svg);
     }
-    scene.hub(&mut svg);
+    for hub in &stage.hubs {
+        scene.hub(hub, &mut svg);
+    }
     for node_card in scene.cards() {
         card(&node_card, stage.density, &mut svg);
     }
@@ -148,7 +151,7 @@ impl Scene<'_> {
                     &view::Path::line(Point::new(x - 5.0, y + 23.0), Point::new(x + 5.0, y + 23.0)).d,
                     Paint::line(colour, 1.7),
                 );
-                svg.text(Point::new(x, y + 40.0), placement.rect.w, TextStyle::plain(13.0, colour).centred(), &name);
+                svg.name(Point::new(x, y + 40.0), placement.rect.w, TextStyle::plain(13.0, colour).centred(), &name);
             }
             Part::Member(_) => {
                 let text = self.member(placement.machine, placement.rect.w);
@@ -168,7 +171,8 @@ impl Scene<'_> {
                     Health::Starting => Tone::Busy,
                     Health::Down => Tone::Down,
                 };
-                let name = if kind.is_empty() { name } else { format!("{kind} {name}") };
+                let is_plain = kind.is_empty() || self.names.own(placement.machine).is_some();
+                let name = if is_plain { name } else { format!("{kind} {name}") };
                 small_card(placement.rect, (&name, "", &self.status_line(placement, health)), tone, svg);
             }
         }
@@ -209,20 +213,20 @@ impl Scene<'_> {
     }
 
     /// Draws the hub: the virtual IP, DNS name or service discovery, with its targets.
-    fn hub(&self, svg: &mut Svg) {
-        let Some(rect) = self.stage.hub else { return };
+    fn hub(&self, hub: &Hub, svg: &mut Svg) {
+        let rect = hub.rect;
         let o = self.options.lang.options();
         let name = match self.player.world().config().router {
             Router::Vip => o.vip.name,
             Router::Dns { .. } => o.dns.name,
             _ => o.discovery.name,
         };
-        let targets = sort::distinct(view::current_routes(self.player.world()).iter().filter_map(|(_, to)| *to));
-        let to = self.names.list(self.options.lang, targets.into_iter());
+        let to =
+            self.names.list(self.options.lang, hub.targets(&view::current_routes(self.player.world())).into_iter());
         let text = format!("{name} → {}", if to.is_empty() { "?" } else { &to });
         svg.rect(rect, rect.h / 2.0, Paint::fill("--surface").framed("--edge", 1.5));
         let middle = Point::new(rect.x + rect.w / 2.0, rect.y + rect.h / 2.0 + 4.8);
-        svg.text(middle, rect.w - 24.0, TextStyle::bold(13.5, "--ink").centred(), &text);
+        svg.name(middle, rect.w - 20.0, TextStyle::bold(13.5, "--ink").centred(), &text);
     }
 
     /// Draws the messages in flight and those lost recently. Returns the shapes of the former, for the legend.
@@ -248,8 +252,9 @@ impl Scene<'_> {
         let visible_us = LOSS_VISIBLE_US * u64::from(player.scenario().view.speed_permille) / 1_000;
         for lost in player.losses().filter(|lost| !is_probe_message(&lost.flight) && now.since(lost.at) < visible_us) {
             let (path, reversed) = stage.route(lost.flight.from, lost.flight.to);
-            let share = view::progress(lost.at, lost.flight.sent, lost.flight.arrives);
-            svg.cross(path.lane(share.clamp(0.08, 0.92), reversed, LANE_OFFSET), 4.5);
+            let share = view::progress(lost.at, lost.flight.sent, lost.flight.arrives).clamp(0.08, 0.92);
+            let is_at_gap = stage.are_apart(lost.flight.from, lost.flight.to);
+            svg.cross(path.lane(if is_at_gap { 1.0 } else { share }, reversed, LANE_OFFSET), 4.5);
         }
         shapes
     }
@@ -261,10 +266,19 @@ fn small_card(rect: Rect, (name, badge, line): (&str, &str, &str), tone: Tone, s
     let [edge, fill, _, ink] = colours(tone);
     svg.rect(rect, 8.0, Paint::fill(fill).framed(edge, 1.5));
     let (bold, max_width) = (TextStyle::bold(13.5, "--ink"), w - 20.0);
-    svg.text(Point::new(x + 10.0, y + 19.0), max_width, bold, name);
-    let used = width(name, bold) + 8.0;
-    svg.text(Point::new(x + 10.0 + used, y + 19.0), max_width - used, TextStyle::bold(12.0, ink), badge);
-    svg.text(Point::new(x + 10.0, y + h - 10.0), max_width, TextStyle::plain(12.0, "--muted"), line);
+    svg.name(Point::new(x + 10.0, y + 19.0), max_width, bold, name);
+    let (used, badge_style) = (width(name, bold) + 8.0, TextStyle::bold(12.0, ink));
+    let (bottom, plain) = (Point::new(x + 10.0, y + h - 9.0), TextStyle::plain(12.0, "--muted"));
+    if !badge.is_empty() && used + width(badge, badge_style).min(56.0) > max_width {
+        // The role matters more than the status line.
+        return svg.text(bottom, max_width, badge_style, badge);
+    }
+    svg.text(Point::new(x + 10.0 + used, y + 19.0), max_width - used, badge_style, badge);
+    if line.starts_with('→') {
+        svg.name(bottom, max_width, plain, line);
+    } else {
+        svg.text(bottom, max_width, plain, line);
+    }
 }
 
 /// Draws a node's card.
@@ -277,24 +291,26 @@ fn card(Card { rect, name, text, body: inside }: &Card, density: Density, svg: &
     svg.rect(*rect, 10.0, if is_broken { frame.dashed("7 4") } else { frame });
     let (left, max_width) = (x + 11.0, w - 22.0);
     let bold = TextStyle::bold(if density == Density::Full { 18.0 } else { 16.0 }, "--ink");
-    // The badge goes beside the name, or below it on a narrow card.
+    // The badge goes beside the name, or below it if the card is narrow or the name is long.
     let style = TextStyle::bold(12.5, ink);
     let badge_width = width(text.badge.word, style) + 14.0;
-    let badge = if density == Density::Chip {
-        svg.text(Point::new(left, y + 26.0), max_width, bold, name);
-        Rect { x: left, y: y + 36.0, w: badge_width.min(max_width), h: 20.0 }
+    let beside_badge = max_width - badge_width.min(max_width / 2.0) - 8.0;
+    let is_stacked = density == Density::Chip || width(name, TextStyle { size: 13.0, ..bold }) > beside_badge;
+    svg.name(Point::new(left, y + 26.0), if is_stacked { max_width } else { beside_badge }, bold, name);
+    let badge = if is_stacked {
+        Rect { x: left, y: y + 35.0, w: badge_width.min(max_width), h: 20.0 }
     } else {
-        svg.text(Point::new(left, y + 26.0), max_width - badge_width.min(max_width / 2.0) - 8.0, bold, name);
-        let badge_width = badge_width.min((max_width - width(name, bold) - 8.0).max(max_width / 2.0));
+        let badge_width = badge_width.min(max_width - width(name, bold).min(beside_badge) - 8.0);
         Rect { x: left + max_width - badge_width, y: y + 10.0, w: badge_width, h: 20.0 }
     };
     svg.rect(badge, 5.0, Paint::fill(soft));
     let middle = Point::new(badge.x + badge.w / 2.0, badge.y + 14.5);
     svg.text(middle, badge.w - 6.0, style.centred(), text.badge.word);
     let line = TextStyle::plain(13.0, if tone == Tone::Down { "--ink" } else { "--muted" });
+    let below = if is_stacked { 18.0 } else { 0.0 };
     match density {
-        Density::Full => svg.lines(Point::new(left, y + 54.0), (max_width, 2), line, &text.line),
-        Density::Compact => svg.lines(Point::new(left, y + 50.0), (max_width, 1), line, &text.line),
+        Density::Full => svg.lines(Point::new(left, y + 54.0 + below), (max_width, 2), line, &text.line),
+        Density::Compact => svg.lines(Point::new(left, y + 50.0 + below), (max_width, 1), line, &text.line),
         Density::Chip => 0,
     };
     let end = TextStyle::plain(12.5, "--muted");

@@ -11,6 +11,9 @@ use crate::{Point, Rect, fixed, tenths};
 const FONT: &str = "system-ui, 'Segoe UI', Roboto, 'Helvetica Neue', Arial, 'Noto Sans', 'PingFang SC', 'Microsoft YaHei', \
     'Noto Sans SC', 'Noto Sans CJK SC', sans-serif";
 
+/// The smallest font size of a name on one line.
+const MIN_NAME_SIZE: f64 = 10.5;
+
 /// An SVG document under construction.
 pub(super) struct Svg<'a> {
     pub(super) options: &'a FigureOptions,
@@ -205,6 +208,20 @@ impl<'a> Svg<'a> {
         self.text.push('>');
         self.escaped(&text);
         self.text.push_str("</text>\n");
+    }
+
+    /// Draws a name in full. If it is too long, the font gets smaller, and then it takes two lines around the baseline.
+    pub(super) fn name(&mut self, at: Point, max_width: f64, style: TextStyle, name: &str) {
+        let fitting = |text: &str| max_width / width(text, TextStyle { size: 1.0, ..style });
+        if fitting(name) >= MIN_NAME_SIZE {
+            return self.text(at, f64::INFINITY, TextStyle { size: style.size.min(fitting(name)), ..style }, name);
+        }
+        let middle = name.char_indices().nth(name.chars().count().div_ceil(2)).map_or(name.len(), |(index, _)| index);
+        let (first, second) = name.split_at(middle);
+        let size = MIN_NAME_SIZE.min(fitting(first)).min(fitting(second));
+        for (line, y) in [(first, at.y - 0.6 * size), (second, at.y + 0.5 * size)] {
+            self.text(Point::new(at.x, y), f64::INFINITY, TextStyle { size, ..style }, line);
+        }
     }
 
     /// Draws text wrapped to at most `max_lines` lines. Returns the number of lines.

@@ -48,3 +48,43 @@ fn long_text_is_truncated_or_wrapped() {
     let svg = svg.finish();
     assert!(svg.contains(">主节点已经…<") && svg.contains(">主节点已经宕<"), "{svg}");
 }
+
+/// Returns the text of a figure without its markup.
+fn text_of(svg: &str) -> String {
+    svg.split('<').filter_map(|tag| tag.split_once('>')).map(|(_, text)| text.trim_end_matches('\n')).collect()
+}
+
+#[test]
+fn names_of_sixteen_characters_are_never_cut_off() {
+    use ha_lab_engine::scenario::{Target, preset};
+    for name in ["crash", "split-brain-prevented", "leader-in-minority", "herd-effect", "redis-sentinel", "overload"] {
+        for stem in ["postgresql-east", "WWWWWWWWWWWWWWW", "华东一区订单数据库的同步备用节"] {
+            let mut document: serde_json::Value = serde_json::from_str(preset(name).unwrap().json).unwrap();
+            let layout = parse(&document.to_string()).unwrap().layout();
+            let names: Vec<String> = ('a'..='z').take(layout.machines()).map(|last| format!("{stem}{last}")).collect();
+            let named = layout.parts().into_iter().zip(&names);
+            let named = named.map(|((id, _), name)| serde_json::json!({ "on": Target::of(&layout, id), "name": name }));
+            document["machines"]["names"] = named.collect();
+            let mut player = Player::new(parse(&document.to_string()).unwrap());
+            player.seek(SimTime::from_us(11_000_000));
+            for (width, height) in [(960.0, 600.0), (375.0, 700.0)] {
+                let options = FigureOptions { lang: Lang::En, palette: Palette::of(STYLES, false), width, height };
+                let text = text_of(&stage(&player, &options));
+                assert!(names.iter().all(|name| text.contains(name)), "{name} at {width}: {text}");
+            }
+        }
+    }
+}
+
+#[test]
+fn a_figure_shows_the_sides_of_a_partition_and_the_zones() {
+    let options = FigureOptions { lang: Lang::En, palette: Palette::of(STYLES, false), width: 960.0, height: 600.0 };
+    let text = |name| {
+        let mut player = Player::new(parse(ha_lab_engine::scenario::preset(name).unwrap().json).unwrap());
+        player.seek(SimTime::from_us(13_000_000));
+        text_of(&stage(&player, &options))
+    };
+    let sides = text("leader-in-minority");
+    assert!(sides.contains("2 of 5 votes: no majority") && sides.contains("3 of 5 votes: majority"), "{sides}");
+    assert!(text("power-loss").contains("Zone 1: down"));
+}

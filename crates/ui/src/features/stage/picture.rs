@@ -4,7 +4,6 @@ use ha_lab_sim::MachineId;
 use ha_lab_systems::ha::config::Router;
 use ha_lab_systems::ha::pool::inspect::Pressure;
 use ha_lab_systems::ha::{NodeKind, Part};
-use ha_lab_systems::sort;
 use ha_lab_text::{Lang, cuts_power, holds, option_name, sentinel_believes, status, text, was_called};
 use ha_lab_view as view;
 use ha_lab_view::simple_card::name_width;
@@ -28,17 +27,20 @@ pub fn view(lab: &Lab, effects: &Callback<Effect>, slots: Slots) -> Html {
         let [width, height] = [lab.plan.width, lab.plan.height].map(whole);
         let scale = view::fixed(lab.scale, 3);
         format!("flex:none;width:{width}px;height:{height}px;--k:{scale};transform:scale({scale})")
+    } else if lab.scale < 0.99 {
+        scaled_style(lab)
     } else {
         format!("{}height:{}px", if lab.env.narrow { "" } else { "min-" }, whole(height.ceil()))
     };
     let routes = view::current_routes(lab.player.world());
     html! {
         <div class="picture" id={lab.id("picture")} style={size}>
+            { slots.top(Slot::PictureGround).unwrap_or_default() }
             { wires(lab, &routes, effects) }
             <canvas id={lab.id("canvas")} aria-hidden="true"></canvas>
             { for lab.plan.places.iter().filter(|place| !matches!(place.part, Part::Data(_)))
                 .map(|place| machine_box(lab, place, &routes, effects)) }
-            { hub(lab, &routes) }
+            { for lab.plan.hubs.iter().map(|at| hub(lab, at, &routes)) }
             { cards(lab, effects) }
             { slots.all(Slot::PictureMarks) }
             if !lab.env.narrow { { alarm(lab, effects) } }
@@ -59,6 +61,17 @@ fn cards(lab: &Lab, effects: &Callback<Effect>) -> Html {
     let window = (lab.env.loaded && (lab.details || lab.shows_logs)).then(|| view::window(view::leading_log(world)));
     let nodes = view::nodes(&lab.player);
     html! { <>{ for nodes.iter().map(|node| card(lab, node, window.as_deref(), effects)) }</> }
+}
+
+/// Returns the style of a picture that is scaled down within a page. Its margins take back the space that it doesn't fill.
+#[inline(never)]
+fn scaled_style(lab: &Lab) -> String {
+    let (height, unused) = (whole(lab.plan.height), whole((lab.plan.height * (1.0 - lab.scale)).ceil()));
+    format!(
+        "--k:{};flex:none;width:calc(100%/var(--k));height:{height}px;margin:0 calc(100% - 100%/var(--k)) -{unused}px 0;\
+         transform:scale(var(--k));transform-origin:0 0",
+        view::fixed(lab.scale, 3)
+    )
 }
 
 /// Returns a short name for how clients find the master.
@@ -263,17 +276,15 @@ fn device(lab: &Lab, at: &Placement, target: Option<MachineId>, effects: &Callba
 }
 
 /// Renders the point where the clients' routes meet, such as a virtual IP.
-fn hub(lab: &Lab, routes: &Routes) -> Html {
-    let Some(rect) = lab.plan.hub else { return html! {} };
+fn hub(lab: &Lab, at: &view::Hub, routes: &Routes) -> Html {
     let name = match lab.player.world().config().router {
         Router::Vip => option_name!(lab.lang, vip),
         other => router_name(lab.lang, other),
     };
-    let targets = sort::distinct(routes.iter().filter_map(|(_, to)| *to));
-    let to = lab.names.list(lab.lang, targets.into_iter());
+    let to = lab.names.list(lab.lang, at.targets(routes).into_iter());
     let to = if to.is_empty() { "→ ?".to_owned() } else { format!("→ {to}") };
     html! {
-        <div class="box small hub" style={position_style(rect)} key="hub">
+        <div class="box small hub" style={position_style(at.rect)} key={format!("hub{:?}", at.clients[0])}>
             { Icon::Route.sized(16) }
             <div class="who"><b>{ name }</b><span>{ to }</span></div>
         </div>

@@ -1,0 +1,44 @@
+//! What the layout depends on besides the machines: the style of the cards, names, zones and a partition.
+
+use ha_lab_engine::player::Player;
+use ha_lab_engine::scenario::Target;
+use ha_lab_sim::MachineId;
+use ha_lab_systems::ha::shape::Decider;
+use ha_lab_text::Names;
+
+use crate::figure::{TextStyle, width};
+use crate::partition::Cuts;
+
+/// The inputs of [`StageLayout::with_options`](super::StageLayout::with_options). The default is detailed cards with
+/// short names, without zones or a partition.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct StageOptions {
+    /// Whether the cards are those of the simple view.
+    pub(super) simple: bool,
+    /// Whether the data nodes are the members of an ensemble.
+    pub(super) ensemble: bool,
+    /// The width of each machine's custom name, in units of the font size.
+    pub(super) name_widths: Vec<f64>,
+    /// The machines of each zone.
+    pub(super) zones: Vec<Vec<MachineId>>,
+    /// The machines on each side of a partition.
+    pub(super) sides: Vec<Vec<MachineId>>,
+}
+
+impl StageOptions {
+    /// Returns the options for a run at its playhead, with simple or detailed cards.
+    pub fn of(player: &Player, names: &Names, simple: bool) -> Self {
+        let config = player.world().config();
+        let name_width = |machine| names.own(machine).map_or(0.0, |name| width(name, TextStyle::bold(1.0, "")));
+        let machines_of = |zone: &Vec<Target>| {
+            names.machines().filter(|machine| zone.contains(&Target::of(&config.layout, *machine))).collect()
+        };
+        Self {
+            simple,
+            ensemble: config.shape().decider == Decider::Members,
+            name_widths: names.machines().map(name_width).collect(),
+            zones: player.scenario().network.zones.iter().map(machines_of).collect(),
+            sides: Cuts::of(player.world()).sides(config),
+        }
+    }
+}
