@@ -76,24 +76,24 @@
       const next = (resume) => { try { sessionStorage.setItem(inTab('resume'), resume) } catch {} };
       const again = (resume) => () => { next(resume); renew() };
       next('1'); // also applies to a manual reload
-      add(row, 'button', say('Restart and go to just before it', '重启并回到出错前一刻'), { className: 'primary', onclick: again('1') });
-      add(row, 'button', say('Start afresh', '从头开始'), { onclick: again('0') });
+      add(row, 'button', say('Restart just before the error', '重启并回到出错前一刻'), { className: 'primary', onclick: again('1') });
+      add(row, 'button', say('Start over', '从头开始'), { onclick: again('0') });
     } else {
       add(page, 'button', say('Try again', '重试'), { className: 'primary', onclick: renew });
     }
     const report = add(page, 'details', '');
-    add(report, 'summary', say('Report', '报告'));
+    add(report, 'summary', say('Error details', '错误详情'));
     add(report, 'pre', detail + (root.dataset.panic && session ? '\n\n' + session : ''), { tabIndex: 0 });
   };
   const missing = (detail) => {
-    const title = root.dataset.ready ? say('HA Lab cannot go on', '实验室无法继续') : say('HA Lab could not start', '实验室无法启动');
+    const title = root.dataset.ready ? say('HA Lab cannot continue', '实验室无法继续') : say('HA Lab could not start', '实验室无法启动');
     fail(title, /DecompressionStream/.test(detail)
-      ? say('This browser is too old to unpack this page. Chrome 80, Firefox 113, Safari 16.4 and later ones can.',
+      ? say('This browser is too old to unpack this page. Use Chrome 80, Firefox 113, Safari 16.4 or later.',
             '此浏览器版本过旧，无法解压本页面。请使用 Chrome 80、Firefox 113、Safari 16.4 或更新的版本。')
       : typeof WebAssembly === 'object'
-      ? say('A part of the page did not arrive, or this browser cannot run it.', '页面没有加载完整，或此浏览器无法运行它。')
-      : say('HA Lab runs its machines in this page and needs WebAssembly, which this browser lacks or has switched off.',
-            '实验室里的机器就运行在这个页面里，需要 WebAssembly，而此浏览器不支持或已禁用它。'), String(detail));
+      ? say('Part of the page failed to load, or this browser cannot run it.', '页面没有加载完整，或此浏览器无法运行它。')
+      : say('HA Lab needs WebAssembly, which this browser does not support or has disabled.',
+            '实验室需要 WebAssembly，但此浏览器不支持或已禁用它。'), String(detail));
   };
 
   const cannotLoad = (detail) => { if (!root.dataset.ready) missing(detail) };
@@ -104,7 +104,7 @@
   }, true);
   addEventListener('unhandledrejection', (e) => cannotLoad(e.reason));
   addEventListener('ha-lab-panic', () => fail(say('The simulator has stopped', '模拟器已停止'),
-    say('This is a defect of the lab, not of your experiment. ', '这是实验室自身的缺陷，不是你的实验出错。') + (saved()
+    say('This is a bug in the lab, not a problem with your experiment. ', '这是实验室自身的缺陷，与你的操作无关。') + (saved()
       ? say('The seed and your actions are saved.', '种子和你的操作已保存。')
       : say('Your experiment could not be saved.', '你的实验未能保存。')), root.dataset.panic));
 
@@ -165,7 +165,7 @@
   setTimeout(() => {
     const start = document.getElementById('start');
     if (!start) return;
-    start.querySelector('p').textContent = say('The machines are starting…', '机器正在启动…');
+    start.querySelector('p').textContent = say('Loading…', '正在加载…');
     start.hidden = false;
   }, 1000);
 })();

@@ -105,7 +105,7 @@ fn durations_are_parsed_in_common_formats() {
         );
     }
     let error = refuses(&["run", "crash", "--until", "1,500s"]);
-    assert!(error.contains("'--until <TIME>': “1,500s” can mean 1500 or 1.5: type the one that you mean."), "{error}");
+    assert!(error.contains("'--until <TIME>': “1,500s” could mean 1500 or 1.5. Enter one of them."), "{error}");
     assert_eq!(json(&["study", "crash", "--runs", "1 ", "--seed", "1,000", "--until", "1s", "--json"])["seed"], 1_000);
 }
 
@@ -384,7 +384,7 @@ fn a_file_is_read_in_the_encoding_in_which_it_was_saved() {
 fn a_binary_or_empty_file_is_rejected_with_the_reason() {
     let bytes: [(&str, &[u8], &str); 4] = [
         ("latin-1", b"{\"version\": 1, \"title\": {\"en\": \"caf\xe9\"}}", "Byte 35 is not UTF-8"),
-        ("picture", b"\x89PNG\r\n\x1a\n\0\0\0\rIHDR", "This file is a picture."),
+        ("picture", b"\x89PNG\r\n\x1a\n\0\0\0\rIHDR", "This file is an image."),
         ("empty", b"", "This file is empty"),
         ("sheet", b"PK\x03\x04\x14\0\x06\0", "This file is an office document, a PDF or an archive."),
     ];
@@ -452,7 +452,7 @@ fn a_skipped_action_is_reported_with_the_reason() {
         .lines()
         .find(|line| line.starts_with("not done "))
         .expect("the action is skipped: there is no old master yet");
-    assert!(line.ends_with(": the old master. Nobody is the old master now."), "{line}");
+    assert!(line.ends_with(": the old master. No node is the old master right now."), "{line}");
 }
 
 /// The input is in the format that the page's block diagram editor saves.

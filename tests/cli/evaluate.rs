@@ -30,7 +30,7 @@ fn availability_is_calculated_from_an_incident_list() {
     for part in [
         "99.95 % of 90 days allows 1.08 h",
         "halab run split-brain-prevented",
-        "Line 11: nobody says when it was over.",
+        "Line 11: it has no end time.",
         "whole months",
     ] {
         assert!(text.contains(part), "{part}:\n{text}");
@@ -108,7 +108,7 @@ fn invalid_input_is_rejected_with_the_reason() {
     let list = "tests/data/incidents.csv";
     assert!(refuses(&["evaluate", list, "--from", "05/03/2024"]).contains("expected a day such as 2024-01-31"));
     assert!(
-        refuses(&["evaluate", list, "--from", "2025-01-01", "--until", "2024-01-01"]).contains("ends before it begins")
+        refuses(&["evaluate", list, "--from", "2025-01-01", "--until", "2024-01-01"]).contains("ends before it starts")
     );
 }
 

@@ -25,13 +25,13 @@ fn texts(svg: &str) -> Vec<String> {
 fn the_stage_is_drawn_with_text_labels() {
     let figure = prints(&["figure", "crash", "--at", "12s"]);
     let labels = texts(&figure);
-    for name in ["The master crashes", "00:12.000", "A", "B", "C", "Down", "Standby", "Site 1", "Proxy P1"] {
+    for name in ["The master crashes", "00:12.000", "A", "B", "C", "Down", "Standby", "Clients 1", "Proxy P1"] {
         assert!(labels.iter().any(|text| text == name), "no {name}: {labels:?}");
     }
     assert!(figure.starts_with("<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"960.0\" height=\"600.0\""));
     let chinese = prints(&["figure", "crash", "--at", "12s", "--lang", "zh", "--theme", "dark", "--size", "1280x720"]);
     let labels = texts(&chinese);
-    for name in ["主节点崩溃", "已宕机", "备节点", "站点 1", "代理 P1"] {
+    for name in ["主节点崩溃", "已宕机", "备节点", "客户端 1", "代理 P1"] {
         assert!(labels.iter().any(|text| text == name), "no {name}: {labels:?}");
     }
     assert!(
@@ -43,7 +43,7 @@ fn the_stage_is_drawn_with_text_labels() {
 #[test]
 fn the_breakdown_of_the_last_outage_is_drawn() {
     let labels = texts(&prints(&["figure", "crash", "--what", "outage"]));
-    for name in ["The last outage, taken apart", "Detect", "Decide", "Until a standby suspects the master."] {
+    for name in ["Breakdown of the last outage", "Detect", "Elect", "The time until a standby suspects the master."] {
         assert!(labels.iter().any(|text| text == name), "no {name}: {labels:?}");
     }
     let labels = texts(&prints(&["figure", "crash", "--at", "5s", "--what", "outage", "--lang", "zh"]));
@@ -57,7 +57,7 @@ fn a_state_machine_and_the_metrics_are_drawn() {
         assert!(labels.iter().any(|text| text == name), "no {name}: {labels:?}");
     }
     let labels = texts(&prints(&["figure", "crash", "--what", "numbers", "--lang", "zh"]));
-    for name in ["主节点崩溃", "服务可用性", "故障切换", "停机时间"] {
+    for name in ["主节点崩溃", "服务可用性", "故障转移", "停机时间"] {
         assert!(labels.iter().any(|text| text == name), "no {name}: {labels:?}");
     }
 }

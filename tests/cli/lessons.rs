@@ -136,3 +136,17 @@ fn declared_panels_must_match_the_run_and_the_text() {
         assert!(status == Some(1) && stdout.contains(&format!("FAILS  {message}")), "{fails}: {stdout}");
     }
 }
+
+#[test]
+fn a_log_block_may_quote_the_current_or_the_released_wording() {
+    let passes = |name: &str, block: &str| {
+        let lab = r#"{"moment": {"scenario": "crash", "at": "14s"}}"#;
+        let lesson = format!("# Log\n\n## A crash\n\n```lab\n{lab}\n```\n\nA crashes.\n\n```log\n{block}\n```\n");
+        let output = halab(&["check", &file(&format!("{name}.en.md"), &lesson)]);
+        assert!(String::from_utf8_lossy(&output.stdout).contains("in the seconds"), "{output:?}");
+        output.status.success()
+    };
+    assert!(passes("current-log", r#"{"becomes master in epoch 1": [0], "Clients 1 is up": [0]}"#));
+    assert!(passes("released-log", r#"{"is master now, epoch 1": [0], "Site 1 is up": [0]}"#));
+    assert!(!passes("wrong-log", r#"{"becomes master in epoch 1": [], "is master now, epoch 1": []}"#));
+}

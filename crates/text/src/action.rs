@@ -114,20 +114,24 @@ pub fn unable_among(lang: Lang, error: &ActionError, names: &Names) -> String {
         }
         ActionError::NobodyIs(target) => {
             let target = name_of(*target);
-            say!(lang, "Nobody is {target} now.", "目前没有{target}。")
+            say!(lang, "No node is {target} right now.", "目前没有{target}。")
         }
         ActionError::NotADataNode(target) => {
             let target = name_of(*target);
-            say!(lang, "Only a data node can do this, not {target}.", "此操作只适用于数据节点：{target} 不是。")
+            say!(
+                lang,
+                "This action needs a data node, and {target} is not one.",
+                "此操作只适用于数据节点，{target} 不是数据节点。"
+            )
         }
         ActionError::NotRunning(target) => {
             let target = name_of(*target);
-            say!(lang, "Nothing runs on {target}: start it first.", "{target} 上没有进程在运行：请先启动它。")
+            say!(lang, "{target} is not running. Start it first.", "{target} 未在运行，请先启动它。")
         }
         ActionError::TooMany(max) => {
             say!(
                 lang,
-                "One run keeps at most {max} actions by hand: undo some, or start again.",
+                "A run can have at most {max} manual actions. Undo some, or restart the run.",
                 "一次运行最多保留 {max} 个手动操作：请撤销一些，或重新开始。"
             )
         }
@@ -139,57 +143,54 @@ pub fn unable_among(lang: Lang, error: &ActionError, names: &Names) -> String {
             )
         }
         ActionError::Stateless => {
-            words!(lang, "In a pool nobody is master, and nothing is stored.", "节点池中没有主节点，也不存储数据。")
-                .into()
+            words!(lang, "A pool has no master and stores no data.", "节点池中没有主节点，也不存储数据。").into()
         }
-        ActionError::NoBalancer => words!(lang, "This system has no balancer.", "该系统中没有负载均衡器。").into(),
+        ActionError::NoBalancer => words!(lang, "This system has no load balancer.", "该系统中没有负载均衡器。").into(),
         ActionError::IsMaster(target) => {
             let target = name_of(*target);
-            say!(lang, "{target} is master already.", "{target} 已经是主节点。")
+            say!(lang, "{target} is already the master.", "{target} 已经是主节点。")
         }
         ActionError::NoBackup(target) => {
             let target = name_of(*target);
-            say!(lang, "{target} has no backup that could be restored.", "{target} 没有可供恢复的备份。")
+            say!(lang, "{target} has no backup to restore.", "{target} 没有可供恢复的备份。")
         }
-        ActionError::SoAlready => {
-            words!(lang, "This would change nothing: it is already so.", "无需操作：现在已经是这样。").into()
-        }
+        ActionError::SoAlready => words!(lang, "This action would have no effect.", "此操作不会产生任何效果。").into(),
         ActionError::MembersElect => words!(
             lang,
-            "The members elect their leader: crash the present one, or let it hand over.",
-            "领导者由成员选举产生：可以让现任领导者宕机，或让它交出角色。"
+            "The members elect their leader. To change it, crash the leader or start a switchover.",
+            "领导者由成员选举产生。要更换领导者，请让它宕机或执行计划切换。"
         )
         .into(),
         ActionError::ManagerDecides => words!(
             lang,
-            "The manager decides who is master: take the master down, or let it hand over.",
-            "主节点由集群管理器决定：可以让主节点宕机，或让它交出角色。"
+            "The manager chooses the master. To change it, crash the master or start a switchover.",
+            "主节点由集群管理器指定。要更换主节点，请让它宕机或执行计划切换。"
         )
         .into(),
         ActionError::IsAMember(target) => {
             let target = name_of(*target);
             say!(
                 lang,
-                "{target} belongs to the ensemble already: remove it first.",
+                "{target} is already a member. Remove it first.",
                 "{target} 已是集群管理器的成员：请先将其移除。"
             )
         }
         ActionError::NotAServer(target) => {
             let target = name_of(*target);
-            say!(lang, "{target} is not a server of the manager.", "{target} 不是集群管理器的服务器。")
+            say!(lang, "{target} is not one of the manager's servers.", "{target} 不是集群管理器的服务器。")
         }
         ActionError::CannotStandAlone(target) => {
             let target = name_of(*target);
             say!(
                 lang,
-                "{target} cannot go on alone: only a member like etcd's can that has its data.",
-                "{target} 无法单独继续运行：只有类似 etcd、数据还在的成员才可以。"
+                "{target} can't start a new cluster. That needs an etcd-like member that still has its data.",
+                "{target} 无法建立新集群：只有数据完好的 etcd 类成员才可以。"
             )
         }
         ActionError::NoManager => words!(
             lang,
-            "This system has no manager that workers could join.",
-            "该系统没有集群管理器，工作节点无处加入。"
+            "This system has no cluster manager for workers to join.",
+            "该系统没有可供工作节点加入的集群管理器。"
         )
         .into(),
         ActionError::NoSuchShard(shard) => {
@@ -200,7 +201,7 @@ pub fn unable_among(lang: Lang, error: &ActionError, names: &Names) -> String {
             let number = u32::from(*shard) + 1;
             say!(
                 lang,
-                "Shard {number} has an owner: there is no loss to accept.",
+                "Shard {number} has an owner, so there is no data loss to accept.",
                 "分片 {number} 有归属节点：无需放弃数据。"
             )
         }
@@ -208,8 +209,8 @@ pub fn unable_among(lang: Lang, error: &ActionError, names: &Names) -> String {
             let number = u32::from(*shard) + 1;
             say!(
                 lang,
-                "No worker is registered that could own shard {number}: start one first.",
-                "没有已登记的工作节点可以接管分片 {number}：请先启动一个。"
+                "No registered worker can own shard {number}. Start one first.",
+                "没有已注册的工作节点可以接管分片 {number}：请先启动一个。"
             )
         }
         ActionError::NoSuchZone(zone) => {

@@ -50,13 +50,13 @@ pub(super) fn deferred(lang: Lang, actor: &str, why: Deferral, left_us: Micros) 
         say!(
             lang,
             "{actor} doesn't take over: after the last failover, automatic failover is blocked for another {left}.",
-            "{actor} 不会接管：上一次故障转移之后的冷却期还剩 {left}。"
+            "{actor} 暂不接管：故障转移冷却期还剩 {left}。"
         )
     } else {
         say!(
             lang,
             "{actor} doesn't confirm the failure yet: its replication connection times out in {left}.",
-            "{actor} 暂不确认主节点故障：复制连接还要 {left} 才超时。"
+            "{actor} 暂不确认主节点故障：复制连接将在 {left}后超时。"
         )
     }
 }

@@ -19,48 +19,48 @@ texts! {
     page_title: "HA Lab: choose an architecture", "高可用实验室：选择架构";
     title: "Which architecture fits?", "哪种架构合适？";
     explain: "Answer the questions, and the lab simulates every design that your product supports: the master crashes, a zone fails, the network splits, two machines fail.", "回答这些问题后，实验室会模拟你的产品支持的每种方案：主节点宕机、可用区故障、网络分区、两台机器同时或先后故障。";
-    loss: "Of what was confirmed, what may be lost?", "已确认的写入，可以丢多少？";
-    outage: "How long may one failure keep it down?", "一次故障最多可以停多久？";
-    on_call: "Is somebody on call, day and night?", "有没有人昼夜值班？";
-    zones: "Over how many zones can it be spread?", "可以分布在几个可用区？";
-    machines: "How many machines may it take?", "最多用几台机器？";
-    has: "What is there already?", "手头已经有什么？";
+    loss: "How many acknowledged writes can you afford to lose?", "已确认的写入，可以丢多少？";
+    outage: "How long an outage can you accept after one failure?", "一次故障最多可以停多久？";
+    on_call: "Is someone on call around the clock?", "是否有人 7×24 小时值班？";
+    zones: "How many zones can you use?", "可以分布在几个可用区？";
+    machines: "How many machines can you use?", "最多用几台机器？";
+    has: "What do you already run?", "目前在用什么？";
     nothing: "Nothing", "没有";
     yes: "Yes", "有";
     no: "No", "没有";
-    mttf: "A machine is up for", "单台机器平均运行";
-    mttr: "Its repair takes", "单台机器平均修复";
-    play: "Play all designs", "演练所有方案";
-    again: "The answers have changed since. This was played before.", "回答已经改变，以下是之前演练的结果。";
+    mttf: "MTTF of a machine", "单台机器的 MTTF";
+    mttr: "MTTR of a machine", "单台机器的 MTTR";
+    play: "Simulate all designs", "模拟所有方案";
+    again: "Your answers have changed. These results are from the previous simulation.", "回答已经改变，以下是之前模拟的结果。";
 
-    fits: "These fit", "合适的方案";
-    none: "Nothing fits all of this. The nearest is below, with what it lacks.", "没有方案满足全部条件。下面是最接近的一种，以及它缺什么。";
-    near: "This one nearly fits", "差一点的方案";
-    crash: "The master dies", "主节点宕机";
-    zone: "A zone fails", "可用区故障";
-    split: "The network splits", "网络分区";
+    fits: "Suitable designs", "合适的方案";
+    none: "No design meets all of your requirements. The closest one is below, with what it lacks.", "没有方案满足全部条件。下面是最接近的一种，以及它缺什么。";
+    near: "Closest design", "最接近的方案";
+    crash: "Master crash", "主节点宕机";
+    zone: "Zone outage", "可用区故障";
+    split: "Network partition", "网络分区";
     double_fault: "Double fault", "双重故障";
     replication: "Replication", "复制方式";
     fallback: "Too few replicas", "副本不足时";
     note: "Note", "注意";
-    year: "Predicted year", "预计全年";
+    year: "Predicted availability", "预计可用性";
     count: "Machines", "机器";
     weak: "Weak point", "弱点";
     lacks: "Why not", "原因";
     open: "Open in the lab", "在实验室打开";
     open_double_fault: "Open the double fault", "查看双重故障";
-    all: "Everything that was played", "全部演练结果";
+    all: "All results", "全部模拟结果";
     design: "Design", "方案";
 
-    backwards: "Backwards: what does this availability ask for?", "反过来：这个可用性需要什么？";
-    backwards_explain: "The longest failover, from the failure until another serves, noticing it included. Machines fail by themselves; zones, releases and mistakes come on top.", "允许的最长故障切换时间，从故障发生到新节点开始服务，包括发现故障的时间。这里只算机器各自故障，可用区故障、发布和失误另计。";
+    backwards: "What does this availability require?", "达到这个可用性需要什么？";
+    backwards_explain: "The longest acceptable failover time, including detection. Only independent machine failures are counted: zone outages, releases and human error add to the downtime.", "允许的最长故障转移时间，从故障发生到新节点开始服务，包括发现故障的时间。这里只算机器各自故障，可用区故障、发布和失误另计。";
     one_enough: "one is enough", "一个即可";
     majority: "a majority is needed", "需要多数派";
-    impossible: "not enough, however fast", "再快也不够";
-    anything: "as long as it likes", "不限";
+    impossible: "not achievable", "无法达到";
+    anything: "no limit", "不限";
     repaired: "until it is repaired", "直到修好";
     premises: "Timings are the defaults of the named systems, and disks survive a crash. The master is cut off a second before it crashes, so its standbys lag behind. In a double fault, a standby crashes before the master or with it, and only the standby returns. Double faults rule out a design only if nothing may be lost. Each fault runs with three seeds, and the worst result counts.", "时间参数取自所列系统的默认值，并假定宕机后磁盘完好。主节点宕机前一秒先与备节点断开，使备节点落后。双重故障指一个备节点先于主节点或与主节点同时宕机，之后只有备节点恢复；只有要求零丢失时，才会因此排除某个方案。每种故障用三个随机种子模拟，取最坏结果。";
-    year_explain: "The predicted year counts only failures of data nodes, with each design's own failover time and the number of nodes that its writes need. Proxies, witnesses, Sentinels and Patroni's etcd never fail in it. The Numbers calculator uses the failover time that you enter, and its pairs never wait for a standby, so its results differ.", "“预计全年”只计算数据节点的故障，采用各方案自己的故障转移时间和写入所需的节点数，并假定代理、见证节点、哨兵和 Patroni 的 etcd 不出故障。“可用性计算”采用你填写的故障转移时间，其主备模型的写入也从不等待备节点，因此结果不同。";
+    year_explain: "The predicted availability counts only failures of data nodes, with each design's own failover time and the number of nodes that its writes need. It assumes that proxies, witnesses, Sentinels and Patroni's etcd never fail. The calculator uses the failover time that you enter, and its pairs never wait for a standby, so its results differ.", "“预计可用性”只计算数据节点的故障，采用各方案自己的故障转移时间和写入所需的节点数，并假定代理、见证节点、哨兵和 Patroni 的 etcd 不出故障。计算器采用你填写的故障转移时间，其主备模型的写入也从不等待备节点，因此结果不同。";
 }
 
 impl Lang {
@@ -76,9 +76,9 @@ impl Lang {
 /// Returns the label of a tolerated amount of data loss.
 pub fn loss(lang: Lang, loss: LossTolerance) -> &'static str {
     match loss {
-        LossTolerance::Nothing => words!(lang, "Nothing", "一点也不能丢"),
+        LossTolerance::Nothing => words!(lang, "None", "一点也不能丢"),
         LossTolerance::Moment => words!(lang, "The last few seconds", "最后几秒"),
-        LossTolerance::Anything => words!(lang, "It does not matter", "无所谓"),
+        LossTolerance::Anything => words!(lang, "It doesn't matter", "无所谓"),
     }
 }
 
@@ -97,21 +97,21 @@ pub fn product(lang: Lang, product: Product) -> &'static str {
 /// Describes a design in a few words.
 pub fn design(lang: Lang, design: &Design) -> &'static str {
     match design.name {
-        "single" => words!(lang, "One machine that is repaired", "单台机器，坏了就修"),
-        "operator" => words!(lang, "A pair, and a human who switches over", "一主一备，由人切换"),
+        "single" => words!(lang, "A single machine", "单机"),
+        "operator" => words!(lang, "A pair with manual failover", "一主一备，人工切换"),
         "keepalived" => words!(lang, "A pair with keepalived (VRRP)", "一主一备，用 keepalived（VRRP）切换"),
         "pacemaker" => {
-            words!(lang, "A pair with Pacemaker, which shoots the old master", "一主一备，Pacemaker 先关掉旧主节点")
+            words!(lang, "A pair with Pacemaker and STONITH", "一主一备，用 Pacemaker 和 STONITH 切换")
         }
-        "witness" => words!(lang, "A MySQL pair and a witness that votes", "MySQL 一主一备，加一个见证节点投票"),
+        "witness" => words!(lang, "A MySQL pair with a witness", "MySQL 一主一备，加一个见证节点投票"),
         "redis-sentinel" => words!(lang, "Redis with three Sentinels", "Redis 与三个哨兵"),
         "patroni" => words!(lang, "PostgreSQL with Patroni, asynchronous", "PostgreSQL 与 Patroni，异步复制"),
         "patroni-sync" => words!(lang, "PostgreSQL with Patroni, synchronous", "PostgreSQL 与 Patroni，同步复制"),
         "group-replication" => words!(lang, "MySQL Group Replication, three members", "MySQL 组复制，三个成员"),
-        "mongodb" => words!(lang, "A MongoDB replica set of three", "MongoDB 副本集，三个成员"),
-        "etcd" => words!(lang, "An etcd cluster of three", "etcd 集群，三个成员"),
-        "etcd-5" => words!(lang, "An etcd cluster of five", "etcd 集群，五个成员"),
-        _ => words!(lang, "A ZooKeeper ensemble of three", "ZooKeeper 集群，三个成员"),
+        "mongodb" => words!(lang, "A three-member MongoDB replica set", "MongoDB 副本集，三个成员"),
+        "etcd" => words!(lang, "A three-member etcd cluster", "etcd 集群，三个成员"),
+        "etcd-5" => words!(lang, "A five-member etcd cluster", "etcd 集群，五个成员"),
+        _ => words!(lang, "A three-member ZooKeeper ensemble", "ZooKeeper 集群，三个成员"),
     }
 }
 
@@ -264,29 +264,29 @@ pub fn year(lang: Lang, availability: Share) -> String {
 pub fn lack(lang: Lang, shortfall: Shortfall, verdict: &Verdict) -> String {
     let cost = |impact: Option<FaultImpact>| impact.map_or_else(String::new, |impact| seen(lang, impact));
     match shortfall {
-        Shortfall::OnCall => words!(lang, "Somebody has to be on call.", "需要有人昼夜值班。").into(),
+        Shortfall::OnCall => words!(lang, "It needs someone on call.", "需要有人 7×24 小时值班。").into(),
         Shortfall::Machines => {
             let machines = verdict.machines;
-            say!(lang, "It takes {machines} machines.", "需要 {machines} 台机器。")
+            say!(lang, "It needs {machines} machines.", "需要 {machines} 台机器。")
         }
         Shortfall::Outage => {
             let cost = cost(Some(verdict.crash));
-            say!(lang, "Down too long when the master dies: {cost}.", "主节点宕机时停得太久：{cost}。")
+            say!(lang, "A master crash causes too long an outage: {cost}.", "主节点宕机时中断太久：{cost}。")
         }
         Shortfall::Loss => {
             let cost = duration(lang, verdict.crash.lost_us().max(verdict.zone.unwrap_or_default().lost_us()));
-            say!(lang, "It loses confirmed writes: {cost} of them.", "会丢失已确认的写入：{cost}的量。")
+            say!(lang, "It loses {cost} of acknowledged writes.", "会丢失 {cost}的已确认写入。")
         }
         Shortfall::Zone => {
             let cost = cost(verdict.zone);
-            say!(lang, "Down too long when a zone fails: {cost}.", "可用区故障时停得太久：{cost}。")
+            say!(lang, "A zone failure causes too long an outage: {cost}.", "可用区故障时中断太久：{cost}。")
         }
         Shortfall::Split => {
             let cost = duration(lang, verdict.split.unwrap_or_default().lost_us());
             say!(
                 lang,
-                "When the network splits, there are two masters: {cost} of writes are lost.",
-                "网络分区时会有两个主节点：丢失 {cost}的写入。"
+                "A network partition causes split brain: {cost} of writes are lost.",
+                "网络分区时会发生脑裂，丢失 {cost}的写入。"
             )
         }
         Shortfall::DoubleFault => {
@@ -315,7 +315,7 @@ pub fn lack(lang: Lang, shortfall: Shortfall, verdict: &Verdict) -> String {
         .into(),
         Shortfall::Year => {
             let year = year(lang, verdict.availability);
-            say!(lang, "Its year is not good enough: {year}.", "全年可用性不够：{year}。")
+            say!(lang, "Its predicted availability is too low: {year}.", "预计可用性不达标：{year}。")
         }
     }
 }
@@ -323,7 +323,9 @@ pub fn lack(lang: Lang, shortfall: Shortfall, verdict: &Verdict) -> String {
 /// Describes a design's main weakness.
 pub fn weak(lang: Lang, weakness: Weakness) -> String {
     match weakness {
-        Weakness::Loses => words!(lang, "What was confirmed last can be lost.", "最后确认的写入可能丢失。").into(),
+        Weakness::Loses => {
+            words!(lang, "The most recent acknowledged writes can be lost.", "最近确认的写入可能丢失。").into()
+        }
         Weakness::DoubleFault => {
             words!(lang, "A double fault loses acknowledged writes.", "双重故障会丢失已确认的写入。").into()
         }
@@ -333,16 +335,26 @@ pub fn weak(lang: Lang, weakness: Weakness) -> String {
             "备节点宕机期间，新的写入只存在于一台机器上。"
         )
         .into(),
-        Weakness::Repair => {
-            words!(lang, "Nobody takes over: it waits for the repair.", "没有谁能接管，只能等修好。").into()
+        Weakness::Repair => words!(
+            lang,
+            "There is no failover: the service is down until the repair.",
+            "没有故障转移，修复之前服务不可用。"
+        )
+        .into(),
+        Weakness::Human => {
+            words!(lang, "Recovery depends on how fast the operator responds.", "恢复速度取决于值班人员的响应速度。")
+                .into()
         }
-        Weakness::Human => words!(lang, "It is as fast as the human who is called.", "快慢取决于被叫醒的人。").into(),
         Weakness::Zone => {
-            words!(lang, "It does not survive the loss of every zone.", "并非失去任何一个可用区都能撑住。").into()
+            words!(lang, "The loss of one of its zones can take it down.", "某个可用区故障时，服务可能中断。").into()
         }
         Weakness::Phase(phase, us) => {
             let (phase, time) = (predict::phase(lang, phase).name, duration(lang, us));
-            say!(lang, "Most of a failover is “{phase}”: {time}.", "切换的大部分时间花在“{phase}”上：{time}。")
+            say!(
+                lang,
+                "The longest phase of a failover is “{phase}”: {time}.",
+                "故障转移中耗时最长的阶段是“{phase}”：{time}。"
+            )
         }
     }
 }
@@ -365,7 +377,7 @@ pub fn limit(lang: Lang, us: Micros) -> String {
 
 /// Reports how many runs have finished.
 pub fn played(lang: Lang, done: usize, all: usize) -> String {
-    say!(lang, "{done} of {all} runs played", "已演练 {done} 次，共 {all} 次")
+    say!(lang, "{done} of {all} runs finished", "已模拟 {done} 次，共 {all} 次")
 }
 
 /// Formats a number of replicas.

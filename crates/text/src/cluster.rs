@@ -46,8 +46,8 @@ pub fn shards(lang: Lang, shards: &[u8]) -> String {
 pub fn owns(lang: Lang, owned: &[u8], held: &[u8]) -> String {
     let (owned_list, copies) = (numbers(lang, owned), numbers(lang, held));
     match (owned.len(), held.len()) {
-        (0, 0) => words!(lang, "holds nothing", "没有分片").into(),
-        (0, _) => say!(lang, "copies of {copies}", "持有副本 {copies}"),
+        (0, 0) => words!(lang, "no shards", "没有分片").into(),
+        (0, _) => say!(lang, "replica of {copies}", "持有副本 {copies}"),
         (1, _) => say!(lang, "owns shard {owned_list}", "拥有分片 {owned_list}"),
         _ => say!(lang, "owns shards {owned_list}", "拥有分片 {owned_list}"),
     }
@@ -65,14 +65,15 @@ pub fn why_without_owner(lang: Lang, shard: u8, lost: bool) -> String {
     if lost {
         say!(
             lang,
-            "Nobody owns shard {number}: the last disk known to have all of its data is lost.",
-            "分片 {number} 无归属：最后一块确定拥有全部数据的磁盘已损坏。"
+            "Shard {number} has no owner: its last in-sync replica is lost.",
+            "分片 {number} 无归属：最后一个同步副本已损坏。"
         )
     } else {
         say!(
             lang,
-            "Nobody owns shard {number}: no live worker is known to have all of its data. It waits until one is back.",
-            "分片 {number} 无归属：存活的工作节点中，没有一个确定拥有全部数据；要等这样的节点回来。"
+            "Shard {number} has no owner: no live worker is known to have all of its data. It is unavailable until \
+             one returns.",
+            "分片 {number} 无归属：没有确定拥有其全部数据的存活节点，要等这样的节点恢复。"
         )
     }
 }
@@ -93,11 +94,11 @@ pub fn manager_waits(lang: Lang, left_us: Option<Micros>, claimed: bool, held: u
     match left_us {
         Some(left) => {
             let left = countdown(lang, left);
-            say!(lang, "manager waits {left}", "管理器再等 {left}")
+            say!(lang, "expires in {left}", "{left}后过期")
         }
-        None if claimed => words!(lang, "nobody can replace it", "谁也不能接替它").into(),
-        None if held > 0 => words!(lang, "claim taken from it", "租约已被收回").into(),
-        None => words!(lang, "off the list", "已被除名").into(),
+        None if claimed => words!(lang, "can't be replaced", "没有节点能接管").into(),
+        None if held > 0 => words!(lang, "lease revoked", "租约已被收回").into(),
+        None => words!(lang, "deregistered", "已注销").into(),
     }
 }
 
@@ -105,7 +106,7 @@ pub fn manager_waits(lang: Lang, left_us: Option<Micros>, claimed: bool, held: u
 pub fn waits(lang: Lang, left_us: Option<Micros>) -> String {
     left_us.map_or_else(String::new, |left| {
         let left = countdown(lang, left);
-        say!(lang, "waits {left}", "再等 {left}")
+        say!(lang, "{left} left", "还剩 {left}")
     })
 }
 
@@ -119,7 +120,7 @@ pub fn via(lang: Lang, member: MachineId, names: &Names) -> String {
 pub fn member_line(lang: Lang, (term, committed, last): (u32, u32, u32), names: &Names) -> String {
     match names.dialect {
         Terminology::Raft => say!(lang, "term {term} · {committed}/{last}", "任期 {term} · {committed}/{last}"),
-        _ => say!(lang, "epoch {term} · {committed}/{last}", "纪元 {term} · {committed}/{last}"),
+        _ => say!(lang, "epoch {term} · {committed}/{last}", "任期 {term} · {committed}/{last}"),
     }
 }
 
@@ -134,13 +135,13 @@ pub fn member_numbers(lang: Lang, (term, committed, last): (u32, u32, u32), name
     match names.dialect {
         Terminology::Raft => say!(
             lang,
-            "term {term}, log committed up to {committed} of {last}",
+            "term {term}, {committed} of {last} entries committed",
             "任期 {term}，日志共 {last} 条，已提交 {committed} 条"
         ),
         _ => say!(
             lang,
-            "epoch {term}, log committed up to {committed} of {last}",
-            "纪元 {term}，日志共 {last} 条，已提交 {committed} 条"
+            "epoch {term}, {committed} of {last} entries committed",
+            "任期 {term}，日志共 {last} 条，已提交 {committed} 条"
         ),
     }
 }
@@ -148,8 +149,8 @@ pub fn member_numbers(lang: Lang, (term, committed, last): (u32, u32, u32), name
 /// Like [`survives`], but short enough for a heading.
 pub fn survives_briefly(lang: Lang, members: usize, losses: usize) -> String {
     match losses {
-        0 => say!(lang, "{members} · survive no loss", "{members} · 一个都不能坏"),
-        _ => say!(lang, "{members} · survive {losses} down", "{members} · 允许坏 {losses} 个"),
+        0 => say!(lang, "{members} · tolerates none", "{members} · 不能容错"),
+        _ => say!(lang, "{members} · tolerates {losses}", "{members} · 可容忍 {losses} 个故障"),
     }
 }
 
@@ -159,24 +160,23 @@ pub fn survives(lang: Lang, members: usize, losses: usize, even: bool) -> String
     match (losses, even) {
         (0, true) => say!(
             lang,
-            "{members} members survive no loss: a majority of {members} is both. One member alone fails less often.",
-            "{members} 个成员一个都不能坏：两个成员的多数派就是两个。只用一个成员，出故障的机会反而更少。"
+            "{members} members can't tolerate a failure: a majority of {members} needs both. A single member is \
+             more available.",
+            "{members} 个成员无法容忍故障：多数派需要两个成员都在，可用性反而不如单个成员。"
         ),
-        (0, false) => words!(
-            lang,
-            "A single member survives no loss: nothing is decided without it.",
-            "只有一个成员，一旦宕机就什么也决定不了。"
-        )
-        .into(),
+        (0, false) => {
+            words!(lang, "A single member can't tolerate a failure.", "只有一个成员，无法容忍任何故障。").into()
+        }
         (_, true) => say!(
             lang,
-            "{members} members survive the loss of {losses}, no more than {less} do: the extra one only adds what can fail.",
-            "{members} 个成员允许坏 {losses} 个，和 {less} 个成员一样：多出来的那一个，只是多了一台会坏的机器。"
+            "{members} members tolerate the loss of {losses}, the same as {less} members. The extra member adds no \
+             fault tolerance.",
+            "{members} 个成员可容忍 {losses} 个故障，与 {less} 个成员相同：多出的成员不会提高容错能力。"
         ),
         (_, false) => say!(
             lang,
-            "{members} members survive the loss of {losses}: the others are still a majority.",
-            "{members} 个成员允许坏 {losses} 个：剩下的仍是多数派。"
+            "{members} members tolerate the loss of {losses}: the rest are still a majority.",
+            "{members} 个成员可容忍 {losses} 个故障：其余成员仍是多数派。"
         ),
     }
 }
@@ -187,18 +187,18 @@ pub fn no_majority(lang: Lang, decisions: MajorityDecides, up: usize, voters: us
     match decisions {
         MajorityDecides::Everything => say!(
             lang,
-            "{up} of {voters} up, {needed} needed: nothing can be decided",
-            "{voters} 个成员中有 {up} 个在运行，需要 {needed} 个：无法作出任何决定"
+            "{up} of {voters} up, {needed} needed: no quorum",
+            "{voters} 个成员中有 {up} 个在运行，需要 {needed} 个：已失去多数派"
         ),
         MajorityDecides::Owners => say!(
             lang,
-            "Manager: {up} of {voters} up, {needed} needed: nobody can take over",
-            "管理器：{voters} 个成员中有 {up} 个在运行，需要 {needed} 个：谁也不能接管"
+            "Manager: {up} of {voters} up, {needed} needed: no failover is possible",
+            "管理器：{voters} 个成员中有 {up} 个在运行，需要 {needed} 个：无法故障转移"
         ),
         MajorityDecides::Promotions => say!(
             lang,
-            "{up} of {voters} voters up, {needed} needed: nobody can be promoted",
-            "{voters} 个投票成员中有 {up} 个在运行，需要 {needed} 个：无法提升任何节点"
+            "{up} of {voters} voters up, {needed} needed: no failover is possible",
+            "{voters} 个投票成员中有 {up} 个在运行，需要 {needed} 个：无法故障转移"
         ),
     }
 }
@@ -216,7 +216,7 @@ pub enum MajorityDecides {
 
 /// Formats a cluster's numbers of shards and replicas: "3 × 2 copies".
 pub fn cut(lang: Lang, shards: u8, copies: u8) -> String {
-    say!(lang, "{shards} × {copies} copies", "{shards} × {copies} 副本")
+    say!(lang, "{shards} × {copies} replicas", "{shards} × {copies} 副本")
 }
 
 #[doc(hidden)]

@@ -16,24 +16,24 @@ texts! {
     EvaluateTexts;
 
     nav: "Evaluate", "评估";
-    compute: "Compute", "计算";
-    ways: "What to do with numbers", "用数字做什么";
+    compute: "Calculate", "计算";
+    ways: "Calculator tools", "计算器工具";
     page_title: "HA Lab: evaluate a real system", "高可用实验室：评估真实系统";
     title: "How available was your system?", "你的系统可用性如何？";
     explain: "Paste your incident list, or open a CSV, Excel or JSON file. Each incident needs a start, and an end or a duration. The data stays in this browser. Without a list, you can still see your error budget and alerts below.", "粘贴故障清单，或打开 CSV、Excel、JSON 文件。每次故障需要有开始时间，以及恢复时间或时长。数据不会离开这个浏览器。没有清单也可以：下面是按可用性目标算出的错误预算和告警规则。";
-    list: "Incidents, one a row, with the names of the columns above", "故障清单：每行一次，第一行为列名";
+    list: "Incidents: one per row, with column names in the first row", "故障清单：每行一次，第一行为列名";
     open: "Open a file", "打开文件";
     example: "Load an example", "载入示例";
     clear: "Clear", "清空";
     objective: "Objective", "目标";
     window: "Window", "窗口";
-    from: "Watched from", "统计起始日";
-    until: "Until", "统计截止日";
+    from: "Period start", "统计起始日";
+    until: "Period end", "统计截止日";
     day_hint: "year-month-day", "年-月-日";
-    day_wrong: "A day such as 2024-01-31, please.", "请填写日期，例如 2024-01-31。";
+    day_wrong: "Enter a date such as 2024-01-31.", "请填写日期，例如 2024-01-31。";
     service: "Service", "服务";
-    all_services: "All together", "全部合计";
-    which_order: "Which is meant?", "是哪一天？";
+    all_services: "All services", "全部服务";
+    which_order: "Which date is it?", "是哪一天？";
 
     reading: "Columns and formats", "列与格式";
     columns_used: "Columns and assumptions used", "使用的列和假设";
@@ -53,49 +53,49 @@ texts! {
     interval_premise: "The interval assumes that outages occur at random. With few outages it is wide, and it can't account for an outage much longer than any so far.", "置信区间假定中断随机发生。中断次数越少，区间越宽；远长于以往的中断不在估计之内。";
 
     availability: "Availability", "可用性";
-    interval: "95 % interval", "95% 置信区间";
+    interval: "95 % confidence interval", "95% 置信区间";
     outages: "Outages", "中断次数";
     down: "Downtime", "停机时间";
-    mttf: "MTTF: mean up time", "MTTF：平均无故障时间";
-    mttr: "MTTR: mean down time", "MTTR：平均修复时间";
+    mttf: "MTTF: mean uptime", "MTTF：平均无故障时间";
+    mttr: "MTTR: mean downtime", "MTTR：平均修复时间";
     planned: "Planned work, not counted", "计划内维护（不计入）";
 
     budget: "Error budget", "错误预算";
-    allowed: "Allowed in a window", "一个窗口允许";
+    allowed: "Allowed per window", "每个窗口允许";
     last: "Spent in the last window", "最近一个窗口已用";
     worst: "Spent in the worst window", "最差的窗口已用";
 
-    alerts: "Which alerts would have told you?", "哪些告警会及时提醒？";
-    alerts_explain: "An alert fires while the budget burns this fast in a long window and in a short one. Each outage is taken as a total one; partial failures are noticed later.", "当长、短两个窗口内预算的消耗速率都达到阈值时告警。这里把每次中断都当作全部请求失败；部分失败会更晚被发现。";
+    alerts: "Which alerts would have fired?", "哪些告警会触发？";
+    alerts_explain: "An alert fires when the burn rate exceeds its threshold in both a long and a short window. Every outage is treated as a total outage; partial failures would be detected later.", "当长、短两个窗口内预算的消耗速率都达到阈值时告警。这里把每次中断都当作全部请求失败；部分失败会更晚被发现。";
     windows: "Windows", "窗口";
     burn: "Burn rate", "消耗速率";
     spends: "Budget spent", "消耗预算";
-    after: "After a total outage of", "全部中断多久后告警";
-    caught: "Noticed first", "最先发现";
-    pages: "wakes somebody up", "立即叫人";
-    ticket: "makes a ticket", "建工单";
+    after: "Time to fire in a total outage", "全部中断多久后告警";
+    caught: "First to fire", "最先触发";
+    pages: "page", "电话告警";
+    ticket: "ticket", "工单";
     never: "never", "不会触发";
-    nobody: "No alert at all", "没有任何告警";
+    nobody: "No alert", "没有任何告警";
 
     help: "What would have helped most?", "改进哪里最有效？";
-    help_explain: "Downtime that would not have been, and the availability then.", "可以避免的停机时间，以及那时的可用性。";
+    help_explain: "The downtime that you would have avoided, and the resulting availability.", "可以避免的停机时间，以及改进后的可用性。";
     half: "Half as many outages, or half as long", "中断次数减半，或时长减半";
-    at_once: "Every outage noticed at once", "每次中断都立即发现";
+    at_once: "Every outage detected immediately", "每次中断都立即发现";
     causes: "Downtime by cause", "各原因的停机时间";
-    no_cause: "not said", "未说明";
+    no_cause: "not specified", "未说明";
 
     tests: "What to test", "该测试什么";
-    tests_explain: "Play each here first. Then cause it in your own system, where it hurts nobody, and see whether it goes as planned.", "先在这里演练，再到自己的系统里、在不影响别人的地方制造同样的故障，看看是否按计划进行。";
-    always: "always worth a test", "任何系统都值得测试";
+    tests_explain: "Try each fault here first. Then inject it in your own system, where it can't affect users, and check that recovery goes as planned.", "先在这里模拟，再到自己系统中不影响用户的环境里注入同样的故障，检查是否按预期恢复。";
+    always: "always worth testing", "任何系统都值得测试";
 
-    users: "What users said", "用户的反馈";
-    felt: "Availability as users felt it", "用户感受到的可用性";
+    users: "User reports", "用户的反馈";
+    felt: "Availability as users experienced it", "用户感受到的可用性";
 
-    left_out: "Rows that are not counted as they stand", "未按原样计入的行";
-    seen: "What it rests on", "这些结果的前提";
-    compute_with: "Compute with this MTTF and MTTR", "用这个 MTTF 和 MTTR 继续计算";
-    began: "Began", "开始";
-    lasted: "Lasted", "时长";
+    left_out: "Rows that were skipped or adjusted", "被跳过或调整的行";
+    seen: "Assumptions", "假设";
+    compute_with: "Calculate with this MTTF and MTTR", "用这个 MTTF 和 MTTR 继续计算";
+    began: "Start", "开始";
+    lasted: "Duration", "时长";
     cause: "Cause", "原因";
     line: "Line", "行";
     alert: "First alert after", "首个告警延迟";
@@ -268,7 +268,7 @@ fn quoted(lang: Lang, names: &[String]) -> String {
 /// Explains why a list can't be evaluated, and how to fix it.
 pub fn refusal(lang: Lang, error: &EvaluationError) -> String {
     match error {
-        EvaluationError::Empty => words!(lang, "There is nothing in this list.", "清单是空的。").into(),
+        EvaluationError::Empty => words!(lang, "The list is empty.", "清单是空的。").into(),
         EvaluationError::TooLong => words!(lang, "The list is longer than 2 MB.", "清单超过 2 MB。").into(),
         EvaluationError::TooMany => words!(lang, "The list has more than 10,000 rows.", "清单超过 10000 行。").into(),
         EvaluationError::NoColumns { known } => no_columns(lang, known),
@@ -318,7 +318,7 @@ pub fn refusal(lang: Lang, error: &EvaluationError) -> String {
             let days = days.join(words!(lang, " or ", " 或 "));
             say!(
                 lang,
-                "Line {line}: “{found}” can be {days}, and no other date of the list tells which.",
+                "Line {line}: “{found}” could be {days}, and the other dates in the list don't settle which.",
                 "第 {line} 行：“{found}”可能是 {days}，清单里的其他日期也无法判断。"
             )
         }
@@ -332,9 +332,7 @@ pub fn refusal(lang: Lang, error: &EvaluationError) -> String {
             let first = remarks.first().map_or_else(String::new, |first_remark| remark(lang, first_remark));
             say!(lang, "No row can be counted. {first}", "没有一行可以计入。{first}")
         }
-        EvaluationError::Period => {
-            words!(lang, "What was watched ends before it begins.", "统计截止日早于起始日。").into()
-        }
+        EvaluationError::Period => words!(lang, "The period ends before it starts.", "统计截止日早于起始日。").into(),
     }
 }
 
@@ -383,7 +381,7 @@ fn unknown_sheet(lang: Lang, name: &str, sheets: &[String]) -> String {
 pub fn remark(lang: Lang, remark: &Remark) -> String {
     let line = remark.line;
     let why = match &remark.why {
-        RemarkKind::NoStart => words!(lang, "it does not say when it began.", "没有开始时间。").into(),
+        RemarkKind::NoStart => words!(lang, "it has no start time.", "没有开始时间。").into(),
         RemarkKind::Unread { found } => {
             say!(lang, "“{found}” is neither a date nor a time.", "“{found}”不是日期或时间。")
         }
@@ -406,19 +404,19 @@ pub fn remark(lang: Lang, remark: &Remark) -> String {
         RemarkKind::TwoMeanings { found, readings } => {
             calculator::not_read(lang, &NumberError::Ambiguous { found: found.clone(), readings: readings.clone() })
         }
-        RemarkKind::Open => words!(lang, "nobody says when it was over.", "没有恢复时间。").into(),
+        RemarkKind::Open => words!(lang, "it has no end time.", "没有恢复时间。").into(),
         RemarkKind::OpenUntilNow => words!(
             lang,
-            "nobody says when it was over; it counts until the last day.",
+            "it has no end time, so it counts until the end of the period.",
             "没有恢复时间，按持续到统计截止日计入。"
         )
         .into(),
-        RemarkKind::EndsFirst => words!(lang, "it was over before it began.", "恢复时间早于开始时间。").into(),
-        RemarkKind::Outside => words!(lang, "it lies outside of the time that was watched.", "不在统计时间内。").into(),
+        RemarkKind::EndsFirst => words!(lang, "it ends before it starts.", "恢复时间早于开始时间。").into(),
+        RemarkKind::Outside => words!(lang, "it is outside the period.", "不在统计时间内。").into(),
         RemarkKind::Overlaps { with } => {
             say!(
                 lang,
-                "it was down already, see line {with}; down is down once.",
+                "it overlaps line {with}, and the overlap is counted once.",
                 "与第 {with} 行重叠，重叠时间只计一次。"
             )
         }
@@ -451,7 +449,7 @@ pub fn windows(lang: Lang, alert: &Alert) -> String {
 /// Formats the time spent, with its share of the error budget.
 pub fn of_budget(lang: Lang, spent_s: i64, allowed_s: f64) -> String {
     let (spent, share) = (length(lang, spent_s), calculator::share(lang, spent_s as f64 / allowed_s, 2));
-    say!(lang, "{spent}, {share} of it", "{spent}，占 {share}")
+    say!(lang, "{spent}, {share} of the budget", "{spent}，占 {share}")
 }
 
 /// Formats a burn rate as a factor.
@@ -474,16 +472,18 @@ pub fn felt(lang: Lang, user_reports: &UserReports) -> Vec<String> {
     if reports.is_none() {
         rendered.push(say!(
             lang,
-            "In {first} of {known} outages users knew before the monitoring did.",
+            "In {first} of {known} outages, users noticed before the monitoring did.",
             "{known} 次中断里，有 {first} 次是用户先于监控发现的。"
         ));
     }
     if let Some(earlier_s) = earlier_s {
         let by = length(lang, earlier_s.abs());
         rendered.push(match earlier_s {
-            0 => words!(lang, "In the median outage both came at the same time.", "中位情况下，两者同时发现。").into(),
-            1.. => say!(lang, "In the median outage they were {by} earlier.", "中位情况下，用户早 {by}。"),
-            _ => say!(lang, "In the median outage they were {by} later.", "中位情况下，用户晚 {by}。"),
+            0 => {
+                words!(lang, "In the median case, both noticed at the same time.", "按中位数计，两者同时发现。").into()
+            }
+            1.. => say!(lang, "Users noticed a median of {by} earlier.", "按中位数计，用户早 {by}。"),
+            _ => say!(lang, "Users noticed a median of {by} later.", "按中位数计，用户晚 {by}。"),
         });
     }
     rendered

@@ -9,15 +9,20 @@ use super::{Lang, Names, clock, cluster, fault, message_between, note, timer_amo
 
 /// Returns an event's log message, which ends with a full stop.
 pub fn event(lang: Lang, event: &Event<Ha>, names: &Names) -> String {
+    names.finish(lang, unfinished(lang, event, names))
+}
+
+/// Returns an event's log message before [`Names::finish`] has tidied it.
+pub(super) fn unfinished(lang: Lang, event: &Event<Ha>, names: &Names) -> String {
     let name = |machine| names.name(lang, machine);
-    let text = match event {
+    match event {
         Event::Sent { from, to, brief, .. } => {
             let (from, to, content) = (name(*from), name(*to), message_between(lang, brief, (*from, *to), names));
             say!(lang, "{from} sends to {to}: {content}.", "{from} 向 {to} 发送：{content}。")
         }
         Event::Arrived { from, to, brief, .. } => {
             let (from, to, content) = (name(*from), name(*to), message_between(lang, brief, (*from, *to), names));
-            say!(lang, "{to} receives from {from}: {content}.", "{to} 收到 {from} 的：{content}。")
+            say!(lang, "{to} receives from {from}: {content}.", "{to} 收到 {from} 的消息：{content}。")
         }
         Event::Lost { from, to, why, .. } => {
             let (from, to, why) = (name(*from), name(*to), loss(lang, *why));
@@ -27,44 +32,43 @@ pub fn event(lang: Lang, event: &Event<Ha>, names: &Names) -> String {
             let (from, to) = (name(*from), name(*to));
             say!(
                 lang,
-                "a message from {from} to {to} cannot pass yet: it waits until the connection carries it.",
-                "{from} 发给 {to} 的一条消息暂时无法通过，等待连接恢复后再发。"
+                "a message from {from} to {to} is waiting for the connection to be available.",
+                "{from} 发给 {to} 的消息暂时无法送达，等待连接恢复。"
             )
         }
         Event::Resent { from, to, arrives, .. } => {
             let (from, to, at) = (name(*from), name(*to), clock(arrives.us()));
             say!(
                 lang,
-                "a message from {from} to {to} is on its way; it is due at {at}.",
-                "{from} 发给 {to} 的一条消息已在途中，预计 {at} 到达。"
+                "a message from {from} to {to} is in flight, and will arrive at {at}.",
+                "{from} 发给 {to} 的消息正在传输，预计 {at} 到达。"
             )
         }
         Event::Opened { machine, peer } => {
             let (machine, peer) = (name(*machine), name(*peer));
-            say!(lang, "{machine} has a connection with {peer}.", "{machine} 与 {peer} 建立了连接。")
+            say!(lang, "a connection is opened between {machine} and {peer}.", "{machine} 与 {peer} 建立了连接。")
         }
         Event::Closed { machine, peer, reason } => {
             let (machine, peer, why) = (name(*machine), name(*peer), close(lang, *reason));
-            say!(lang, "{machine}'s connection with {peer} is gone: {why}.", "{machine} 与 {peer} 的连接断开：{why}。")
+            say!(
+                lang,
+                "the connection from {machine} to {peer} is closed: {why}.",
+                "{machine} 与 {peer} 的连接断开：{why}。"
+            )
         }
         Event::Fired { machine, timer: fired } => {
             let (machine, fired) = (name(*machine), timer_among(lang, *fired, names));
-            say!(lang, "a timer of {machine} runs out: {fired}.", "{machine} 的定时器到期：{fired}。")
+            say!(lang, "a timer fires on {machine}: {fired}.", "{machine} 的定时器触发：{fired}。")
         }
         Event::Synced { machine, ticket } => {
             let (machine, ticket) = (name(*machine), ticket.number());
-            say!(
-                lang,
-                "{machine}'s disk has everything up to write {ticket}.",
-                "{machine} 的磁盘已落盘到第 {ticket} 次写入。"
-            )
+            say!(lang, "{machine} has synced its disk up to write {ticket}.", "{machine} 已将前 {ticket} 次写入落盘。")
         }
         Event::Machine { machine, status, lost_writes } => machine_is(lang, &name(*machine), *status, *lost_writes),
         Event::Fault { origin, fault: content } => fault(lang, *origin, content, names),
         Event::Note { machine, note: content, .. } if names.manager.is_none() => note(lang, *machine, content, names),
         Event::Note { machine, lane, note: content } => cluster::note(lang, (*machine, *lane), content, names),
-    };
-    names.finish(lang, text)
+    }
 }
 
 fn machine_is(lang: Lang, actor: &str, status: Status, lost_writes: u32) -> String {
@@ -72,18 +76,18 @@ fn machine_is(lang: Lang, actor: &str, status: Status, lost_writes: u32) -> Stri
         Status::Up => say!(lang, "{actor} is up.", "{actor} 正在运行。"),
         Status::Frozen => say!(
             lang,
-            "{actor} is frozen in mid-step; it keeps everything, also what it believes.",
-            "{actor} 在运行中冻结；内存中的一切都停在这一刻。"
+            "{actor} is frozen: its process is paused, and its memory is intact.",
+            "{actor} 已冻结：进程暂停，内存状态保持不变。"
         ),
         Status::Crashed => {
             say!(
                 lang,
-                "the process on {actor} has exited; its operating system still answers.",
-                "{actor} 上的进程已退出，操作系统仍有响应。"
+                "the process on {actor} has exited, but the machine is still up.",
+                "{actor} 上的进程已退出，机器仍在运行。"
             )
         }
         Status::Starting => say!(lang, "the process on {actor} is starting.", "{actor} 上的进程正在启动。"),
-        Status::Down => say!(lang, "{actor} is down: nothing runs there.", "{actor} 宕机：所有进程均已停止。"),
+        Status::Down => say!(lang, "{actor} is down.", "{actor} 已宕机。"),
         Status::Booting => say!(lang, "{actor} is booting.", "{actor} 正在开机。"),
     };
     match lost_writes {
@@ -110,17 +114,17 @@ fn loss(lang: Lang, why: Loss) -> &'static str {
         Loss::Random => words!(lang, "the network dropped it", "网络丢包"),
         Loss::Dropped => words!(lang, "an injected fault dropped it", "被注入的故障丢弃"),
         Loss::Cut => words!(lang, "the link is cut", "链路已断开"),
-        Loss::Down => words!(lang, "nobody listens there", "对方没有进程在监听"),
+        Loss::Down => words!(lang, "no process is listening", "对方没有进程在监听"),
         Loss::Overflow => words!(lang, "the receiver is overloaded", "接收方过载"),
-        Loss::Closed => words!(lang, "its connection is gone", "它所在的连接已断开"),
+        Loss::Closed => words!(lang, "the connection is closed", "连接已断开"),
     }
 }
 
 fn close(lang: Lang, reason: CloseReason) -> &'static str {
     match reason {
         CloseReason::Reset => words!(lang, "the other end closed it", "对方关闭了连接"),
-        CloseReason::Refused => words!(lang, "nobody listens there", "对方没有进程在监听"),
-        CloseReason::TimedOut => words!(lang, "no answer for too long", "长时间没有响应"),
+        CloseReason::Refused => words!(lang, "no process is listening", "对方没有进程在监听"),
+        CloseReason::TimedOut => words!(lang, "it timed out", "连接超时"),
     }
 }
 

@@ -156,16 +156,16 @@ impl Explainer<'_> {
         let (master_word, leader_name) = (self.master_word(leader), self.name(leader));
         let mut all = vec![say!(
             lang,
-            "{leader_name} is the {master_word}, all the others know that, and clients are served.",
-            "{leader_name} 是{master_word}，其他机器也都知道，客户端的请求正常得到响应。"
+            "{leader_name} is the {master_word}, the other nodes follow it, and clients are served.",
+            "{leader_name} 是{master_word}，其他节点都跟随它，客户端的请求正常得到响应。"
         )];
         all.extend(self.lost(state.lost));
         if let Some(notice_us) = state.notice_us {
             let limit = countdown(lang, notice_us);
             all.push(say!(
                 lang,
-                "If {leader_name} fell silent now, the others would notice after {limit}.",
-                "如果 {leader_name} 此刻失去响应，其他机器要过 {limit}才会发觉。"
+                "If {leader_name} failed now, the others would detect it after {limit}.",
+                "如果 {leader_name} 此刻发生故障，其他节点要过 {limit}才能检测到。"
             ));
         }
         all
@@ -213,7 +213,7 @@ impl Explainer<'_> {
         let (first, other) = (self.name(first), self.name(other));
         say!(
             self.lang,
-            "{first} and {other} both believe they are the master, and can confirm conflicting writes: that is \
+            "{first} and {other} both believe they are the master, and can acknowledge conflicting writes: that is \
              split brain.",
             "{first} 和 {other} 都以为自己是主节点，可能确认互相冲突的写入：这就是脑裂。"
         )
@@ -282,10 +282,10 @@ impl Explainer<'_> {
             ActualState::Gone(StopReason::Down) => say!(lang, "{name} is down", "{name} 已宕机"),
             ActualState::Gone(StopReason::Frozen) => say!(lang, "{name} is frozen", "{name} 已冻结"),
             ActualState::Gone(StopReason::Starting) => {
-                say!(lang, "{name} has not finished starting up", "{name} 还在启动")
+                say!(lang, "{name} is still starting up", "{name} 还在启动")
             }
             ActualState::CutOff => say!(lang, "{name} is cut off by the network", "{name} 的网络不通"),
-            ActualState::NotMaster => say!(lang, "{name} is not {master_word} any more", "{name} 已不是{master_word}"),
+            ActualState::NotMaster => say!(lang, "{name} is no longer {master_word}", "{name} 已不是{master_word}"),
         }
     }
 
@@ -307,8 +307,9 @@ impl Explainer<'_> {
                 let (subject, by, master_word) = (self.name(*subject), self.name(*by), self.master_word(*subject));
                 say!(
                     lang,
-                    "{subject} is frozen: when it wakes up, it will still believe it is the {master_word}, but {by} has taken its place.",
-                    "{subject} 已冻结：醒来时它仍会以为自己是{master_word}，其实 {by} 已经接替。"
+                    "{subject} is frozen. When it resumes, it will still believe it is the {master_word}, but {by} \
+                     has replaced it.",
+                    "{subject} 已冻结。恢复后它仍会以为自己是{master_word}，但 {by} 已经接管。"
                 )
             }
             // An elected leader may not be serving yet. The forecast reports when it does.
@@ -326,8 +327,8 @@ impl Explainer<'_> {
                 let (subject, by, master_word) = (self.name(*subject), self.name(*by), self.master_word(*subject));
                 say!(
                     lang,
-                    "{subject} still believes it is the {master_word}, but {by} has taken its place.",
-                    "{subject} 仍以为自己是{master_word}，其实 {by} 已经接替它。"
+                    "{subject} still believes it is the {master_word}, but {by} has replaced it.",
+                    "{subject} 仍以为自己是{master_word}，但 {by} 已经接管。"
                 )
             }
             Belief::Rule { who: subject, hears, .. } => {
@@ -335,8 +336,8 @@ impl Explainer<'_> {
                 let (reachable, needed) = hears.unwrap_or_default();
                 say!(
                     lang,
-                    "{subject} still believes it is the {master_word}, but it has lost its majority: it needs {needed} voters, itself \
-                     included, and can reach only {reachable}.",
+                    "{subject} still believes it is the {master_word}, but it has lost its majority: it needs \
+                     {needed} voters, including itself, and can reach only {reachable}.",
                     "{subject} 仍以为自己是{master_word}，却已联系不上多数派：至少要有 {needed} 个投票成员（含自己），现在只有 {reachable} 个。"
                 )
             }
@@ -360,20 +361,20 @@ impl Explainer<'_> {
                 let reality = self.reality(*worker, *reality);
                 say!(
                     lang,
-                    "{reality}, and nobody can take over from it: the manager has no leader.",
-                    "{reality}，但谁也不能接替它：集群管理器没有领导者。"
+                    "{reality}, and no node can take over, because the manager has no leader.",
+                    "{reality}，但集群管理器没有领导者，无法指定其他节点接管。"
                 )
             }
             Belief::Claim { worker, reality: ActualState::CutOff, .. } => {
                 let reality = self.reality(*worker, ActualState::CutOff);
-                say!(lang, "{reality}, but the manager is still waiting for it.", "{reality}，但集群管理器还在等它。")
+                say!(lang, "{reality}, but the manager is still waiting for it.", "{reality}，但集群管理器仍在等待它。")
             }
             Belief::Claim { worker, reality, .. } => {
                 let reality = self.reality(*worker, *reality);
                 say!(
                     lang,
                     "{reality}, but the manager still believes it is alive.",
-                    "{reality}，但集群管理器还以为它活着。"
+                    "{reality}，但集群管理器仍认为它存活。"
                 )
             }
             Belief::Healthy { who: subject, hangs } => self.gray(&[*subject], *hangs),
@@ -395,26 +396,26 @@ impl Explainer<'_> {
         } else {
             say!(
                 lang,
-                "{machines} {verb} {target} is dead, but {target} is running: nothing came from it for too long.",
-                "{machines} 以为 {target} 已失效，其实 {target} 还在运行，只是太久没有收到它的消息。"
+                "{machines} {verb} {target} is dead, but {target} is running: it only missed a timeout.",
+                "{machines} 以为 {target} 已失效，其实 {target} 还在运行，只是响应超时了。"
             )
         }
     }
 
     /// Describes machines with a gray failure, which look healthy but fail requests.
     fn gray(&self, machines: &[MachineId], hangs: bool) -> String {
-        let (verb, them) = if machines.len() == 1 { ("shows", "it looks") } else { ("show", "they look") };
+        let (verb, them) = if machines.len() == 1 { ("passes", "it looks") } else { ("pass", "they look") };
         let machines = self.list(machines);
         if hangs {
             say!(
                 self.lang,
-                "{machines} still {verb} signs of life, so {them} healthy, but requests get no answer there.",
+                "{machines} still {verb} liveness checks, so {them} healthy, but requests hang.",
                 "{machines} 仍能通过存活检查，看起来一切正常，其实发给它的请求得不到响应。"
             )
         } else {
             say!(
                 self.lang,
-                "{machines} still {verb} signs of life, so {them} healthy, but requests fail there.",
+                "{machines} still {verb} liveness checks, so {them} healthy, but requests fail.",
                 "{machines} 仍能通过存活检查，看起来一切正常，其实发给它的请求会出错。"
             )
         }
@@ -440,7 +441,7 @@ impl Explainer<'_> {
             }
             Trouble::Lossy(both) => {
                 let [first, other] = both.map(|id| self.name(id));
-                say!(lang, "Some messages between {first} and {other} get lost.", "{first} 与 {other} 之间在丢包。")
+                say!(lang, "Some packets between {first} and {other} are dropped.", "{first} 与 {other} 之间在丢包。")
             }
             Trouble::Delayed(both) => {
                 let [first, other] = both.map(|id| self.name(id));
@@ -452,7 +453,7 @@ impl Explainer<'_> {
             }
             Trouble::DatabaseDown(_) => say!(
                 lang,
-                "The database on {all_names} is down, and its agent restarts it.",
+                "The database on {all_names} is down, and its agent is restarting it.",
                 "{all_names} 的数据库没有运行，守护进程会就地重启它。"
             ),
             Trouble::Apart(_) => return None,
@@ -461,8 +462,9 @@ impl Explainer<'_> {
             Trouble::Frozen(_) => say!(lang, "{subject} {is} frozen.", "{subject} 已冻结。"),
             Trouble::Poisoned(_) => say!(
                 lang,
-                "{subject} {has} bad data and cannot serve: copies do not help, because the bad data was copied, too.",
-                "{subject} 的数据已损坏，无法提供服务：副本也没有用，因为坏数据同样被复制了。"
+                "{subject} {has} corrupt data and cannot serve requests. Replicas don't help, because the corrupt \
+                 data was replicated too.",
+                "{subject} 的数据已损坏，无法提供服务。损坏的数据同样复制到了副本，切换也没有用。"
             ),
             Trouble::DiskFull(_) => say!(lang, "{subject} cannot write to disk.", "{subject} 的磁盘无法写入。"),
         })

@@ -15,54 +15,54 @@ labels! {
     /// The labels of all actions, manual or scheduled.
     Actions;
 
-    stop: "Stop the process", "The process is told to end (SIGTERM). A master or leader gives up its role first."; "正常停止进程", "让进程自行退出（SIGTERM）。主节点或领导者会先让出角色。";
-    process_crash: "Kill the process", "The process dies; its operating system closes the connections at once."; "终止进程", "进程退出；操作系统立即关闭它的连接。";
+    stop: "Stop the process", "Shuts the process down gracefully (SIGTERM). A master or leader steps down first."; "正常停止进程", "让进程自行退出（SIGTERM）。主节点或领导者会先让出角色。";
+    process_crash: "Kill the process", "The process dies, and the operating system closes its connections immediately."; "终止进程", "进程退出；操作系统立即关闭它的连接。";
     database_crash: "Kill only the database", "The database process dies. Its agent keeps running, and restarts it or fails over."; "只终止数据库进程", "数据库进程退出；守护进程仍在运行，会就地重启它或发起故障转移。";
-    machine_crash: "Crash the machine", "The whole machine stops without a word; nobody is told."; "整机崩溃", "整台机器突然停止，没有任何通知。";
+    machine_crash: "Crash the machine", "The whole machine stops suddenly. Other nodes are not notified."; "整机崩溃", "整台机器突然停止，没有任何通知。";
     power_loss: "Cut the power", "The machine stops, and writes that were not synced are lost."; "断电", "机器停止，未落盘的写入丢失。";
-    restart: "Restart", "The machine boots, or its process is started again, from what is on its disk; one that is frozen reboots."; "重启", "机器开机，或重新启动进程，从磁盘上的数据恢复；冻结的机器会强制重启。";
-    wipe_disk: "Lose the disk", "The disk fails with all that is on it; the machine comes back empty."; "磁盘损坏", "磁盘连同全部数据丢失；机器恢复后是空的。";
-    freeze: "Freeze", "The machine stops in mid-step, as in a long pause; it will wake with stale beliefs."; "冻结", "机器中途停住，就像一次长时间的垃圾回收；醒来时，它所知道的已经过时。";
-    thaw: "Thaw", "The frozen machine goes on as if no time had passed."; "解冻", "冻结的机器继续运行，仿佛时间没有流逝。";
-    slow: "Slow down", "Every step of the machine takes longer."; "变慢", "机器的每一步都耗时更久。";
-    slow_disk: "Slow disk", "Every sync of its disk takes longer."; "磁盘变慢", "每次落盘都耗时更久。";
-    disk_full: "Fill the disk", "Writes to its disk fail until there is space again."; "磁盘写满", "磁盘有空间之前，写入都会失败。";
-    disk_room: "Make room on the disk", "Writes to its disk work again."; "清理磁盘", "磁盘重新可以写入。";
-    cut: "Cut the link", "Nothing passes between the two, in one direction or in both."; "断开链路", "两者之间无法通信，可以单向或双向。";
-    mend: "Mend the link", "Messages pass again."; "恢复链路", "消息重新可以通过。";
-    partition: "Partition the network", "Machines of different groups cannot hear each other; each side may think that the other is dead."; "网络分区", "不同分组的机器无法互通；每一侧都可能以为对方已失效。";
-    heal: "Heal the network", "All cuts and partitions are over."; "恢复网络", "所有断开的链路和分区都恢复。";
-    loss: "Lose messages", "A share of the datagrams between the two is dropped."; "丢包", "两者之间的一部分数据报被丢弃。";
-    delay: "Delay messages", "Messages between the two take longer, with jitter."; "延迟", "两者之间的消息变慢，并带有抖动。";
+    restart: "Restart", "Boots the machine, or restarts its process, which recovers from disk. A frozen machine is rebooted."; "重启", "机器开机，或重新启动进程，从磁盘上的数据恢复；冻结的机器会强制重启。";
+    wipe_disk: "Destroy the disk", "The disk fails and all of its data is lost. The machine restarts with an empty disk."; "磁盘损坏", "磁盘连同全部数据丢失；机器恢复后是空的。";
+    freeze: "Freeze", "Pauses the machine, like a long GC pause. It resumes with stale state."; "冻结", "暂停整台机器，类似长时间的 GC 停顿；恢复后它的状态已经过时。";
+    thaw: "Unfreeze", "The frozen machine resumes where it stopped."; "解冻", "冻结的机器从暂停处继续运行。";
+    slow: "Slow down", "The machine takes longer to process everything."; "变慢", "机器的所有处理都变慢。";
+    slow_disk: "Slow disk", "Every disk sync takes longer."; "磁盘变慢", "每次落盘都耗时更久。";
+    disk_full: "Fill the disk", "Disk writes fail until you free up space."; "磁盘写满", "释放空间之前，写磁盘都会失败。";
+    disk_room: "Free up disk space", "Disk writes succeed again."; "清理磁盘", "磁盘重新可以写入。";
+    cut: "Cut the link", "Blocks all traffic between two machines, in one direction or both."; "断开链路", "两者之间无法通信，可以单向或双向。";
+    mend: "Reconnect the link", "Traffic flows again."; "恢复链路", "两台机器恢复通信。";
+    partition: "Partition the network", "Machines in different groups can't communicate, so each side may conclude that the other has failed."; "网络分区", "不同分组的机器无法互通；每一侧都可能以为对方已失效。";
+    heal: "Heal the network", "Reconnects all cut links and ends the partition."; "恢复网络", "所有断开的链路和分区都恢复。";
+    loss: "Drop packets", "Drops a percentage of the packets between two machines."; "丢包", "按比例丢弃两台机器之间的数据包。";
+    delay: "Add latency", "Adds latency and jitter between two machines."; "增加延迟", "增加两台机器之间的延迟和抖动。";
     drop_message: "Drop a message", "Drops the oldest message in flight. A datagram is lost; on a connection, the sender retransmits it."; "丢弃一条消息", "丢弃传输中最早发出的一条消息。数据报会丢失；连接上的消息会由发送方重传。";
     fire_timer: "Fire the timer", "The timer that the machine is waiting for expires now, such as its election timeout or its lease."; "触发定时器", "让机器正在等待的定时器立即到期，例如选举超时或租约。";
     cancel_scheduled: "Cancel scheduled faults", "Scheduled actions that are still ahead won't run."; "取消预设故障", "尚未发生的预设操作不再执行。";
     restore_scheduled: "Restore scheduled faults", "Cancelled actions that are still ahead will run after all."; "恢复预设故障", "已取消且时间未到的预设操作照常执行。";
-    zone_down: "Zone outage", "Every machine of the zone loses power at once."; "可用区断电", "该可用区的所有机器同时断电。";
-    zone_up: "Zone restored", "Every machine of the zone boots again."; "可用区恢复", "该可用区的所有机器重新开机。";
-    clock_jump: "Clock jump", "The machine's own clock jumps ahead or back."; "时钟跳变", "机器自身的时钟向前或向后跳。";
-    clock_rate: "Clock drift", "The machine's own clock runs fast or slow; leases rely on it."; "时钟漂移", "机器自身的时钟走快或走慢；租约依赖它。";
-    gray: "Gray failure", "It answers heartbeats and shallow checks, but requests fail or hang."; "灰色故障", "它响应心跳和浅层检查，但请求失败或挂起。";
-    recover: "End the gray failure", "The node serves requests well again."; "结束灰色故障", "节点重新正常处理请求。";
-    bad_release: "Bad release", "A release that fails every request reaches all nodes; no standby helps."; "坏版本发布", "有缺陷的版本发布到全部节点，所有请求都失败；有备节点也没用。";
-    roll_back: "Roll back", "All nodes get the previous release back."; "回滚版本", "所有节点恢复到上一个版本。";
-    poison_write: "Poison write", "A write with bad data: it is replicated everywhere, and every node that applies it stops serving."; "毒丸写入", "一次带坏数据的写入：它会复制到各处，应用它的节点都无法再服务。";
-    restore_backup: "Restore the backup", "The node takes the last good backup; what was written since then is lost."; "恢复备份", "节点恢复最近的完好备份；此后的写入会丢失。";
+    zone_down: "Zone outage", "All machines in the zone lose power at once."; "可用区断电", "该可用区的所有机器同时断电。";
+    zone_up: "Restore the zone", "All machines in the zone boot again."; "恢复可用区", "该可用区的所有机器重新开机。";
+    clock_jump: "Clock jump", "The machine's clock jumps forward or backward."; "时钟跳变", "机器自身的时钟向前或向后跳。";
+    clock_rate: "Clock drift", "The machine's clock runs fast or slow, which can make leases unsafe."; "时钟漂移", "机器的时钟走快或走慢，可能使租约失去安全性。";
+    gray: "Gray failure", "The node responds to heartbeats and shallow checks, but requests fail or hang."; "灰色故障", "节点仍响应心跳和浅层检查，但请求失败或挂起。";
+    recover: "End the gray failure", "The node serves requests normally again."; "结束灰色故障", "节点重新正常处理请求。";
+    bad_release: "Bad release", "Deploys a release that fails every request to all nodes, so a failover doesn't help."; "发布缺陷版本", "把有缺陷的版本发布到全部节点，所有请求都失败，故障转移也无济于事。";
+    roll_back: "Roll back", "Rolls all nodes back to the previous release."; "回滚版本", "所有节点恢复到上一个版本。";
+    poison_write: "Poison write", "Writes corrupt data. It is replicated, and every node that applies it stops serving requests."; "毒丸写入", "写入损坏的数据。它会被复制到各节点，应用了它的节点都无法继续服务。";
+    restore_backup: "Restore the backup", "Restores the last good backup on the node. Later writes are lost."; "恢复备份", "节点恢复最近的完好备份；此后的写入会丢失。";
     load: "Change the load", "Clients send more or fewer requests than usual."; "改变负载", "客户端发送的请求比平时更多或更少。";
-    promote: "Promote", "Promotes this node by hand, whatever the others think."; "提升", "人工提升：不管其他节点的意见，直接让该节点成为主节点。";
-    drain: "Drain", "The balancer sends the node no new requests; what is under way there may end."; "排空", "负载均衡器不再把新请求发给该节点；已在处理的请求继续完成。";
-    leader_crash: "Crash the manager's leader", "The machine on which the leader of the ensemble runs stops without a word."; "领导者整机崩溃", "集群管理器的领导者所在的机器突然停止，没有任何通知。";
-    join: "Join the cluster", "The worker registers with the manager, and gets shards."; "加入集群", "工作节点到集群管理器登记，随后分得分片。";
-    accept_loss: "Accept the loss of a shard", "A shard that nobody owns, because no live worker is known to have all of its data, starts again with what is left of it. Acknowledged writes are lost."; "接受分片的数据丢失", "没有存活的工作节点确定拥有该分片的全部数据，因此它没有归属；接受丢失后，它以残存的数据重新开始，部分已确认的写入会丢失。";
-    add_member: "Add to the ensemble", "A server catches up, and then counts for majorities."; "加入成员", "服务器先追上日志，然后计入多数派。";
+    promote: "Promote", "Forces this node to become master, without an election."; "升为主节点", "不经选举，强制把该节点升为主节点。";
+    drain: "Drain", "The load balancer sends the node no new requests, and lets active ones finish."; "排空", "负载均衡器不再把新请求发给该节点；已在处理的请求继续完成。";
+    leader_crash: "Crash the manager's leader", "Crashes the machine that runs the cluster manager's leader."; "领导者整机崩溃", "集群管理器的领导者所在的机器突然停止，没有任何通知。";
+    join: "Join the cluster", "The worker registers with the manager, and gets shards."; "加入集群", "工作节点到集群管理器注册，随后分得分片。";
+    accept_loss: "Accept data loss in a shard", "Restarts an ownerless shard from the data that is left, when no live worker is known to have all of it. Acknowledged writes are lost."; "接受分片的数据丢失", "没有存活节点确定拥有分片的全部数据时，用剩余的数据恢复该分片；部分已确认的写入会丢失。";
+    add_member: "Add a member", "The server catches up, and then counts towards the quorum."; "添加成员", "服务器先追上日志，然后计入多数派。";
     add_node: "Add a node", "Starts an empty standby, member or worker. It counts once it has caught up."; "添加节点", "启动一个空的备节点、成员或工作节点，追上数据后才计入。";
-    remove_member: "Remove from the ensemble", "From then on majorities are counted without this server."; "移除成员", "此后多数派不再计入这台服务器。";
-    force_new_cluster: "Force a new cluster", "The majority is lost for good: this etcd-like server goes on alone, with what it has; the others are wiped, and acknowledged writes that only they had are lost (--force-new-cluster)."; "强制建立新集群", "多数派永久丢失：这台类似 etcd 的服务器用自己的数据单独继续运行；其他成员会被清空，只存在于它们上面的已确认写入会丢失（--force-new-cluster）。";
-    manager_full: "Fill the manager", "The database of an etcd-like manager reaches its quota (alarm NOSPACE): it can be read and keeps leases alive, but takes no writes."; "管理器超出配额", "类似 etcd 的管理器数据库达到配额（NOSPACE 告警）：仍可读取、仍为租约续期，但不接受写入。";
-    manager_room: "Make room in the manager", "Its database is compacted and the alarm is disarmed: it takes writes again."; "清理管理器", "压缩数据库并解除告警：管理器重新接受写入。";
-    leave: "Leave the cluster", "The worker gives its claim back: the manager gives its shards to others at once."; "退出集群", "工作节点交还租约，集群管理器立即把它的分片交给其他工作节点。";
-    ready: "Back into rotation", "The balancer sends the drained node requests again."; "重新启用", "负载均衡器重新把请求发给被排空的节点。";
-    switchover: "Planned switchover", "The master stops taking writes, lets a standby catch up, and hands over without loss."; "计划切换", "主节点停止写入，等备节点追平后移交，不丢数据。";
+    remove_member: "Remove a member", "The server no longer counts towards the quorum."; "移除成员", "此后多数派不再计入这台服务器。";
+    force_new_cluster: "Force a new cluster", "After a permanent loss of quorum, restarts this etcd-like server as a one-member cluster. The others are wiped, and writes that only they had are lost (--force-new-cluster)."; "强制建立新集群", "多数派永久丢失：这台类似 etcd 的服务器用自己的数据单独继续运行；其他成员会被清空，只存在于它们上面的已确认写入会丢失（--force-new-cluster）。";
+    manager_full: "Fill the manager's database", "The etcd-like manager exceeds its space quota (NOSPACE alarm). It serves reads and renews leases, but rejects writes."; "管理器超出配额", "类似 etcd 的管理器数据库达到配额（NOSPACE 告警）：仍可读取、仍为租约续期，但不接受写入。";
+    manager_room: "Free up space in the manager", "Compacts its database and disarms the alarm, so it accepts writes again."; "释放管理器空间", "压缩数据库并解除告警：管理器重新接受写入。";
+    leave: "Leave the cluster", "The worker releases its lease, and the manager reassigns its shards immediately."; "退出集群", "工作节点交还租约，集群管理器立即把它的分片交给其他工作节点。";
+    ready: "Return to rotation", "The load balancer sends requests to the drained node again."; "重新启用", "负载均衡器重新把请求发给被排空的节点。";
+    switchover: "Planned switchover", "The master stops accepting writes, waits for a standby to catch up, and hands over without data loss."; "计划切换", "主节点停止写入，等备节点追平后移交，不丢数据。";
 }
 
 /// Returns an action's name and explanation.
@@ -130,13 +130,13 @@ pub fn choice_among(lang: Lang, action: &Action, names: &Names) -> String {
     let row = copy.row(ANY, ANY);
     match (action, row.fault, row.whom) {
         (Action::DiskFull { full: true, .. }, ..) => words!(lang, "full", "写满").into(),
-        (Action::ManagerFull { full: true }, ..) => words!(lang, "over its quota", "超出配额").into(),
+        (Action::ManagerFull { full: true }, ..) => words!(lang, "over quota", "超出配额").into(),
         (Action::ManagerFull { full: false } | Action::DiskFull { full: false, .. }, ..) => {
-            words!(lang, "has room again", "恢复空间").into()
+            words!(lang, "space freed", "已释放空间").into()
         }
         (Action::Gray { hang: false, .. }, ..) => words!(lang, "requests fail", "请求失败").into(),
         (Action::Gray { hang: true, .. }, ..) => words!(lang, "requests hang", "请求挂起").into(),
-        _ if row.undo.as_ref() == Some(action) => words!(lang, "normal again", "恢复正常").into(),
+        _ if row.undo.as_ref() == Some(action) => words!(lang, "back to normal", "恢复正常").into(),
         (_, _, TargetsMut::Way(_, _, true)) => lang.texts().both_ways.into(),
         (_, _, to @ (TargetsMut::Way(..) | TargetsMut::Zone(_) | TargetsMut::Shard(_))) => {
             target_names(lang, to, names)
@@ -149,9 +149,9 @@ pub fn choice_among(lang: Lang, action: &Action, names: &Names) -> String {
 pub fn fault(lang: Lang, origin: Origin, fault: &Fault<Ha>, names: &Names) -> String {
     let description = fault_clause(lang, fault, names);
     match origin {
-        Origin::Hand => say!(lang, "{description} (by hand).", "{description}（手动）。"),
+        Origin::Hand => say!(lang, "{description} (manual).", "{description}（手动）。"),
         Origin::Schedule => say!(lang, "{description} (scheduled).", "{description}（预设）。"),
-        Origin::Random => say!(lang, "{description} (at random).", "{description}（随机）。"),
+        Origin::Random => say!(lang, "{description} (random).", "{description}（随机）。"),
         Origin::Process => say!(lang, "{description} (by the fencing device).", "{description}（由隔离设备执行）。"),
     }
 }
@@ -174,7 +174,7 @@ pub(super) fn fault_clause(lang: Lang, fault: &Fault<Ha>, names: &Names) -> Stri
         }
         Fault::Restart(actor) => {
             let actor = name(actor);
-            say!(lang, "{actor} is started again", "重新启动 {actor}")
+            say!(lang, "{actor} is restarted", "重新启动 {actor}")
         }
         Fault::WipeDisk(actor) => {
             let actor = name(actor);
@@ -186,39 +186,31 @@ pub(super) fn fault_clause(lang: Lang, fault: &Fault<Ha>, names: &Names) -> Stri
         }
         Fault::Thaw(actor) => {
             let actor = name(actor);
-            say!(
-                lang,
-                "{actor} wakes up and goes on as if nothing had happened",
-                "{actor} 解冻，接着冻结前的进度继续运行"
-            )
+            say!(lang, "{actor} is unfrozen and resumes where it stopped", "{actor} 解冻，从暂停处继续运行")
         }
         Fault::Slow(actor, 1000) => {
             let actor = name(actor);
-            say!(lang, "{actor} works at its normal speed again", "{actor} 恢复正常速度")
+            say!(lang, "{actor} is back to normal speed", "{actor} 恢复正常速度")
         }
         Fault::Slow(actor, permille) => {
             let (actor, times) = (name(actor), times(permille.into()));
-            say!(lang, "each step of {actor} takes {times} its time", "{actor} 变慢：每一步耗时为平时的 {times}")
+            say!(lang, "processing on {actor} takes {times} as long", "{actor} 的处理耗时变为平时的 {times}")
         }
         Fault::SlowDisk(actor, 1000) => {
             let actor = name(actor);
-            say!(lang, "the disk of {actor} works at its normal speed again", "{actor} 的磁盘恢复正常速度")
+            say!(lang, "the disk on {actor} is back to normal speed", "{actor} 的磁盘恢复正常速度")
         }
         Fault::SlowDisk(actor, permille) => {
             let (actor, times) = (name(actor), times(permille.into()));
-            say!(
-                lang,
-                "each sync of {actor}'s disk takes {times} its time",
-                "{actor} 的磁盘变慢：每次落盘耗时为平时的 {times}"
-            )
+            say!(lang, "disk syncs on {actor} take {times} as long", "{actor} 的落盘耗时变为平时的 {times}")
         }
         Fault::DiskFull(actor, true) => {
             let actor = name(actor);
-            say!(lang, "the disk of {actor} is full", "{actor} 的磁盘已满")
+            say!(lang, "the disk on {actor} is full", "{actor} 的磁盘已满")
         }
         Fault::DiskFull(actor, false) => {
             let actor = name(actor);
-            say!(lang, "the disk of {actor} has room again", "{actor} 的磁盘重新有了空间")
+            say!(lang, "the disk on {actor} has free space again", "{actor} 的磁盘已释放空间")
         }
         Fault::Cut(a, b) => {
             let (a, b) = (name(a), name(b));
@@ -226,20 +218,20 @@ pub(super) fn fault_clause(lang: Lang, fault: &Fault<Ha>, names: &Names) -> Stri
         }
         Fault::Mend(a, b) => {
             let (a, b) = (name(a), name(b));
-            say!(lang, "the link from {a} to {b} is mended", "从 {a} 到 {b} 的链路恢复")
+            say!(lang, "the link from {a} to {b} is reconnected", "从 {a} 到 {b} 的链路恢复")
         }
         Fault::Partition(groups) => {
             let sides = sides(lang, groups, names);
-            say!(lang, "the network is split: {sides}", "网络分区：{sides}")
+            say!(lang, "the network is partitioned: {sides}", "网络分区：{sides}")
         }
-        Fault::Heal => words!(lang, "the network is whole again", "网络恢复连通").into(),
+        Fault::Heal => words!(lang, "the network is healed", "网络恢复连通").into(),
         Fault::Loss(a, b, 0) => {
             let (a, b) = (name(a), name(b));
-            say!(lang, "the link between {a} and {b} loses nothing extra any more", "{a} 与 {b} 之间不再额外丢包")
+            say!(lang, "the link between {a} and {b} stops dropping extra packets", "{a} 与 {b} 之间不再额外丢包")
         }
         Fault::Loss(a, b, share) => {
             let (a, b, share) = (name(a), name(b), ppm(lang, share));
-            say!(lang, "the link between {a} and {b} loses {share} of all datagrams", "{a} 与 {b} 之间丢包 {share}")
+            say!(lang, "the link between {a} and {b} drops {share} of packets", "{a} 与 {b} 之间丢包 {share}")
         }
         Fault::Delay(a, b, latency_us, jitter_us) => delay(lang, &name(a), &name(b), latency_us, jitter_us),
         Fault::ClockJump(actor, by_us) => clock_jump(lang, &name(actor), by_us),
@@ -254,13 +246,13 @@ pub(super) fn fault_clause(lang: Lang, fault: &Fault<Ha>, names: &Names) -> Stri
 fn delay(lang: Lang, a: &str, b: &str, latency_us: u32, jitter_us: u32) -> String {
     let (latency, jitter) = (length(lang, latency_us.into()), length(lang, jitter_us.into()));
     match (latency_us, jitter_us) {
-        (0, 0) => say!(lang, "the link between {a} and {b} is as fast as before", "{a} 与 {b} 之间的延迟恢复正常"),
+        (0, 0) => say!(lang, "the latency between {a} and {b} is back to normal", "{a} 与 {b} 之间的延迟恢复正常"),
         (_, 0) => {
-            say!(lang, "the link between {a} and {b} takes {latency} longer", "{a} 与 {b} 之间的延迟增加 {latency}")
+            say!(lang, "the latency between {a} and {b} increases by {latency}", "{a} 与 {b} 之间的延迟增加 {latency}")
         }
         _ => say!(
             lang,
-            "the link between {a} and {b} takes {latency} longer, with {jitter} of jitter",
+            "the latency between {a} and {b} increases by {latency}, with {jitter} of jitter",
             "{a} 与 {b} 之间的延迟增加 {latency}，抖动 {jitter}"
         ),
     }
@@ -269,18 +261,18 @@ fn delay(lang: Lang, a: &str, b: &str, latency_us: u32, jitter_us: u32) -> Strin
 fn clock_jump(lang: Lang, actor: &str, by_us: i64) -> String {
     let by = length(lang, by_us.unsigned_abs());
     if by_us < 0 {
-        say!(lang, "the clock of {actor} jumps back by {by}", "{actor} 的时钟向后跳 {by}")
+        say!(lang, "the clock on {actor} jumps back by {by}", "{actor} 的时钟回拨 {by}")
     } else {
-        say!(lang, "the clock of {actor} jumps ahead by {by}", "{actor} 的时钟向前跳 {by}")
+        say!(lang, "the clock on {actor} jumps forward by {by}", "{actor} 的时钟向前跳 {by}")
     }
 }
 
 fn clock_rate(lang: Lang, actor: &str, ppb: i64) -> String {
     let by = ppm(lang, (ppb.unsigned_abs() / 1_000) as u32);
     match ppb {
-        0 => say!(lang, "the clock of {actor} runs true again", "{actor} 的时钟恢复准确"),
-        ..0 => say!(lang, "the clock of {actor} runs {by} slow", "{actor} 的时钟走慢 {by}"),
-        1.. => say!(lang, "the clock of {actor} runs {by} fast", "{actor} 的时钟走快 {by}"),
+        0 => say!(lang, "the clock on {actor} stops drifting", "{actor} 的时钟恢复准确"),
+        ..0 => say!(lang, "the clock on {actor} runs {by} slow", "{actor} 的时钟走慢 {by}"),
+        1.. => say!(lang, "the clock on {actor} runs {by} fast", "{actor} 的时钟走快 {by}"),
     }
 }
 
@@ -297,11 +289,11 @@ fn sides(lang: Lang, groups: u64, names: &Names) -> String {
 #[expect(clippy::too_many_lines, reason = "a flat table with one sentence for each command")]
 fn command(lang: Lang, actor: &str, order: Command, names: &Names) -> String {
     match order {
-        Command::Promote => say!(lang, "{actor} is ordered to become master", "命令 {actor} 成为主节点"),
+        Command::Promote => say!(lang, "{actor} is told to become master", "将 {actor} 升为主节点"),
         Command::Switchover(None) => {
             say!(
                 lang,
-                "{actor} is asked to hand over to the most advanced standby",
+                "{actor} is asked to hand over to the most up-to-date standby",
                 "{actor} 按计划把主节点角色交给日志最新的备节点"
             )
         }
@@ -310,16 +302,24 @@ fn command(lang: Lang, actor: &str, order: Command, names: &Names) -> String {
             say!(lang, "{actor} is asked to hand over to {to}", "{actor} 按计划把主节点角色交给 {to}")
         }
         Command::Gray { hang: true } => {
-            say!(lang, "{actor} lets requests hang, but answers heartbeats", "{actor} 让请求一直挂起，但仍响应心跳")
+            say!(
+                lang,
+                "requests start to hang on {actor}, which still responds to heartbeats",
+                "{actor} 上的请求开始挂起，但心跳正常"
+            )
         }
         Command::Gray { hang: false } => {
-            say!(lang, "{actor} fails requests, but answers heartbeats", "{actor} 让请求出错，但仍响应心跳")
+            say!(
+                lang,
+                "requests start to fail on {actor}, which still responds to heartbeats",
+                "{actor} 上的请求开始失败，但心跳正常"
+            )
         }
-        Command::Recover => say!(lang, "{actor} is put right", "{actor} 已修复"),
+        Command::Recover => say!(lang, "{actor} is repaired", "{actor} 已修复"),
         Command::BadRelease => {
             say!(
                 lang,
-                "a bad release reaches {actor}: it fails every request",
+                "a bad release is deployed to {actor}: every request fails",
                 "{actor} 上线了有缺陷的版本：所有请求都会失败"
             )
         }
@@ -330,14 +330,14 @@ fn command(lang: Lang, actor: &str, order: Command, names: &Names) -> String {
             let node = names.name(lang, node);
             // In a cluster the command goes to the worker itself. In a pool it goes to the balancer.
             if actor == node {
-                return say!(lang, "{actor} is to be drained", "开始排空 {actor}");
+                return say!(lang, "{actor} starts draining", "开始排空 {actor}");
             }
             say!(lang, "{actor} is told to drain {node}", "{actor} 开始排空 {node}")
         }
         Command::Ready(node) => {
             let node = names.name(lang, node);
             if actor == node {
-                return say!(lang, "{actor} may have shards again", "{actor} 可以重新分得分片");
+                return say!(lang, "{actor} can be assigned shards again", "{actor} 可以重新分得分片");
             }
             say!(lang, "{actor} is told to send requests to {node} again", "{actor} 重新把请求发给 {node}")
         }
@@ -346,7 +346,7 @@ fn command(lang: Lang, actor: &str, order: Command, names: &Names) -> String {
             say!(lang, "{actor} is told to add {node} to the ensemble", "{actor} 开始把 {node} 加入集群管理器")
         }
         Command::BeAdded(_) => {
-            say!(lang, "{actor} is told that it is to be a member of the ensemble", "通知 {actor}：它将加入集群管理器")
+            say!(lang, "{actor} is told to join the ensemble", "通知 {actor}：它将加入集群管理器")
         }
         Command::RemoveMember(node) => {
             let node = names.name(lang, node);
@@ -354,20 +354,20 @@ fn command(lang: Lang, actor: &str, order: Command, names: &Names) -> String {
         }
         Command::NoSpace(true) => say!(
             lang,
-            "the database of {actor} is over its quota: it takes no writes",
+            "the database on {actor} exceeds its quota and rejects writes",
             "{actor} 的数据库超出配额：不再接受写入"
         ),
         Command::NoSpace(false) => {
             say!(
                 lang,
-                "the database of {actor} has room again: it takes writes",
+                "the database on {actor} has free space and accepts writes again",
                 "{actor} 的数据库恢复空间：重新接受写入"
             )
         }
         Command::ForceNewCluster => say!(
             lang,
-            "the operator gives the other members up: {actor} goes on as a new cluster of one",
-            "值班人员放弃其他成员：{actor} 作为单成员的新集群继续运行"
+            "the operator forces a new cluster with {actor} as its only member",
+            "值班人员强制建立新集群，{actor} 是唯一的成员"
         ),
         Command::AddNode(_) => say!(lang, "{actor} is added to the system", "添加节点 {actor}"),
         Command::BecomeVoter => {
@@ -383,21 +383,21 @@ fn command(lang: Lang, actor: &str, order: Command, names: &Names) -> String {
             let number = u32::from(shard) + 1;
             say!(
                 lang,
-                "the operator has {actor} accept the loss of shard {number}, which nobody owns",
+                "the operator tells {actor} to accept data loss in shard {number}, which has no owner",
                 "值班人员通过 {actor} 接受分片 {number} 的数据丢失（该分片已无归属）"
             )
         }
         Command::Join => say!(lang, "{actor} is told to join the cluster", "{actor} 申请加入集群"),
         Command::Leave => say!(lang, "{actor} is told to leave the cluster", "{actor} 开始退出集群"),
         Command::SendPoison => {
-            say!(lang, "{actor} sends a write with bad data, a poison write", "{actor} 发出一次毒丸写入（坏数据）")
+            say!(lang, "{actor} sends a poison write with corrupt data", "{actor} 发出毒丸写入（损坏的数据）")
         }
         Command::Load(1000) => {
-            say!(lang, "{actor} sends its usual number of requests again", "{actor} 的请求量恢复正常")
+            say!(lang, "the load from {actor} is back to normal", "{actor} 的请求量恢复正常")
         }
         Command::Load(permille) => {
             let times = times(permille.into());
-            say!(lang, "{actor} sends {times} its usual number of requests", "{actor} 的请求量变为平时的 {times}")
+            say!(lang, "the load from {actor} changes to {times} the normal rate", "{actor} 的请求量变为平时的 {times}")
         }
     }
 }
@@ -411,7 +411,7 @@ pub(super) fn fault_briefly(lang: Lang, fault: &Fault<Ha>, names: &Names) -> Str
         Fault::Restart(_) => words!(lang, "restart", "重启").into(),
         Fault::WipeDisk(_) => words!(lang, "disk lost", "磁盘损坏").into(),
         Fault::Freeze(_) => words!(lang, "freeze", "冻结").into(),
-        Fault::Thaw(_) => words!(lang, "thaw", "解冻").into(),
+        Fault::Thaw(_) => words!(lang, "unfreeze", "解冻").into(),
         Fault::Slow(_, 1000) => words!(lang, "normal speed", "恢复正常速度").into(),
         Fault::Slow(_, permille) => {
             let by = times(permille.into());
@@ -420,18 +420,18 @@ pub(super) fn fault_briefly(lang: Lang, fault: &Fault<Ha>, names: &Names) -> Str
         Fault::SlowDisk(_, 1000) => words!(lang, "disk at normal speed", "磁盘恢复正常").into(),
         Fault::SlowDisk(..) => words!(lang, "slow disk", "磁盘变慢").into(),
         Fault::DiskFull(_, true) => words!(lang, "disk full", "磁盘写满").into(),
-        Fault::DiskFull(_, false) => words!(lang, "disk has room", "磁盘有空间").into(),
+        Fault::DiskFull(_, false) => words!(lang, "disk space freed", "磁盘空间释放").into(),
         Fault::Cut(..) => words!(lang, "link cut", "链路断开").into(),
-        Fault::Mend(..) => words!(lang, "link mended", "链路恢复").into(),
-        Fault::Partition(_) => words!(lang, "network split", "网络分区").into(),
-        Fault::Heal => words!(lang, "network whole again", "网络恢复").into(),
+        Fault::Mend(..) => words!(lang, "link reconnected", "链路恢复").into(),
+        Fault::Partition(_) => words!(lang, "partition", "网络分区").into(),
+        Fault::Heal => words!(lang, "network healed", "网络恢复").into(),
         Fault::Loss(_, _, 0) => words!(lang, "no extra loss", "不再丢包").into(),
         Fault::Loss(..) => words!(lang, "packet loss", "丢包").into(),
-        Fault::Delay(_, _, 0, 0) => words!(lang, "normal delay", "延迟正常").into(),
-        Fault::Delay(..) => words!(lang, "longer delay", "延迟变长").into(),
-        Fault::ClockJump(..) => words!(lang, "clock jumps", "时钟跳变").into(),
-        Fault::ClockRate(_, 0) => words!(lang, "clock runs true", "时钟准确").into(),
-        Fault::ClockRate(..) => words!(lang, "clock drifts", "时钟漂移").into(),
+        Fault::Delay(_, _, 0, 0) => words!(lang, "normal latency", "延迟正常").into(),
+        Fault::Delay(..) => words!(lang, "added latency", "延迟增加").into(),
+        Fault::ClockJump(..) => words!(lang, "clock jump", "时钟跳变").into(),
+        Fault::ClockRate(_, 0) => words!(lang, "drift ends", "时钟恢复").into(),
+        Fault::ClockRate(..) => words!(lang, "clock drift", "时钟漂移").into(),
         Fault::DropMessage { .. } => words!(lang, "message dropped", "消息被丢弃").into(),
         Fault::Command(_, command) => command_briefly(lang, command, names),
     }
@@ -439,40 +439,40 @@ pub(super) fn fault_briefly(lang: Lang, fault: &Fault<Ha>, names: &Names) -> Str
 
 fn command_briefly(lang: Lang, command: Command, names: &Names) -> String {
     match command {
-        Command::Promote => words!(lang, "told to lead", "受命成为主节点").into(),
-        Command::Switchover(_) => words!(lang, "told to hand over", "受命移交").into(),
+        Command::Promote => words!(lang, "manual promotion", "手动升主").into(),
+        Command::Switchover(_) => words!(lang, "switchover", "计划切换").into(),
         Command::Gray { hang: true } => words!(lang, "requests hang", "请求挂起").into(),
         Command::Gray { hang: false } => words!(lang, "requests fail", "请求失败").into(),
-        Command::BadRelease => words!(lang, "bad release", "坏版本").into(),
-        Command::Recover => words!(lang, "put right", "已修复").into(),
-        Command::Restore => words!(lang, "restores a backup", "恢复备份").into(),
-        Command::SendPoison => words!(lang, "sends bad data", "发出坏数据").into(),
-        Command::Load(1000) => words!(lang, "usual load", "负载正常").into(),
+        Command::BadRelease => words!(lang, "bad release", "缺陷版本").into(),
+        Command::Recover => words!(lang, "repaired", "已修复").into(),
+        Command::Restore => words!(lang, "restore", "恢复备份").into(),
+        Command::SendPoison => words!(lang, "poison write", "毒丸写入").into(),
+        Command::Load(1000) => words!(lang, "normal load", "负载正常").into(),
         Command::Load(permille) => {
             let by = times(permille.into());
             say!(lang, "load {by}", "负载 {by}")
         }
         Command::Drain(_) => words!(lang, "drain", "排空").into(),
-        Command::Ready(_) => words!(lang, "in service again", "恢复服务").into(),
+        Command::Ready(_) => words!(lang, "back in service", "恢复服务").into(),
         Command::Join => words!(lang, "joins", "加入").into(),
         Command::Leave => words!(lang, "leaves", "退出").into(),
         Command::AddMember(node) => {
             let node = names.name(lang, node);
-            say!(lang, "{node} is to join", "{node} 将加入")
+            say!(lang, "add {node}", "添加 {node}")
         }
         Command::RemoveMember(node) => {
             let node = names.name(lang, node);
-            say!(lang, "{node} is to leave", "{node} 将移出")
+            say!(lang, "remove {node}", "移除 {node}")
         }
-        Command::BeAdded(_) => words!(lang, "to be a member", "将成为成员").into(),
+        Command::BeAdded(_) => words!(lang, "added as a member", "添加为成员").into(),
         Command::AcceptLoss(_) => words!(lang, "loss accepted", "接受丢失").into(),
-        Command::NoSpace(true) => words!(lang, "over its quota", "超出配额").into(),
-        Command::NoSpace(false) => words!(lang, "has room again", "恢复空间").into(),
-        Command::ForceNewCluster => words!(lang, "goes on alone", "单独继续").into(),
+        Command::NoSpace(true) => words!(lang, "over quota", "超出配额").into(),
+        Command::NoSpace(false) => words!(lang, "space freed", "已释放空间").into(),
+        Command::ForceNewCluster => words!(lang, "forced new cluster", "强制新集群").into(),
         Command::AddNode(_) => words!(lang, "added", "已添加").into(),
         Command::BecomeVoter => words!(lang, "becomes a voter", "参与投票").into(),
         Command::DatabaseCrash => words!(lang, "database killed", "数据库崩溃").into(),
         Command::FireTimer(_) => words!(lang, "timer fired", "定时器触发").into(),
-        Command::Stop => words!(lang, "told to stop", "受命停止").into(),
+        Command::Stop => words!(lang, "shutdown", "正常停止").into(),
     }
 }

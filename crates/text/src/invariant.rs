@@ -12,7 +12,7 @@ pub fn breach(lang: Lang, violation: &Violation, seed: u64, names: &Names) -> St
             let (first, second) = (name(first), name(second));
             say!(
                 lang,
-                "{first} and {second} both led in term {epoch}.",
+                "{first} and {second} were both leader in term {epoch}.",
                 "{first} 和 {second} 在同一任期 {epoch} 都成了领导者。"
             )
         }
@@ -20,14 +20,14 @@ pub fn breach(lang: Lang, violation: &Violation, seed: u64, names: &Names) -> St
             let (first, second, number) = (name(first), name(second), shard + 1);
             say!(
                 lang,
-                "{first} and {second} both owned shard {number} under token {token}.",
+                "{first} and {second} both owned shard {number} with fencing token {token}.",
                 "{first} 和 {second} 凭同一个隔离令牌 {token} 都成了分片 {number} 的主节点。"
             )
         }
         Invariant::NothingLost { writes } => say!(
             lang,
-            "{writes} acknowledged writes are missing from the log that counts.",
-            "有效日志中缺少 {writes} 次已确认的写入。"
+            "{writes} acknowledged writes are missing from the surviving log.",
+            "最终的日志中缺少 {writes} 次已确认的写入。"
         ),
         Invariant::SameState { first, second, index } => {
             let (first, second) = (name(first), name(second));
@@ -43,16 +43,17 @@ pub fn breach(lang: Lang, violation: &Violation, seed: u64, names: &Names) -> St
             let machine = name(machine);
             say!(
                 lang,
-                " The protocol relies on disks that keep what they have synced; that of {machine} was wiped. The run goes on.",
-                "协议的前提是磁盘保住已落盘的数据，而 {machine} 的磁盘被清空过。运行继续。"
+                " The protocol assumes that synced data is never lost, but {machine}'s disk was wiped. The run \
+                 continues.",
+                "协议假定已落盘的数据不会丢失，但 {machine} 的磁盘被清空过。运行继续。"
             )
         }
         Some(Assumption::ClockRuns(machine)) => {
             let machine = name(machine);
             say!(
                 lang,
-                " Leases rely on clocks that run alike; that of {machine} does not. The run goes on.",
-                "租约的前提是各机器的时钟快慢一致，而 {machine} 的时钟不准。运行继续。"
+                " Leases assume bounded clock drift, but {machine}'s clock exceeds the bound. The run continues.",
+                "租约假定时钟漂移有上限，但 {machine} 的时钟超出了上限。运行继续。"
             )
         }
         Some(Assumption::TimerRuns(machine)) => {
@@ -65,25 +66,25 @@ pub fn breach(lang: Lang, violation: &Violation, seed: u64, names: &Names) -> St
         }
         Some(Assumption::NothingGivenUp(_)) if names.manager.is_none() => words!(
             lang,
-            " That was accepted: an operator had one server go on without the others. The run goes on.",
-            "这是值班人员接受的结果：让一台服务器不等其他成员，单独继续。运行继续。"
+            " This is expected: an operator forced a new cluster from one server. The run continues.",
+            "这是预期的结果：值班人员用一台服务器强制建立了新集群。运行继续。"
         )
         .into(),
         Some(Assumption::NothingGivenUp(shard)) => {
             let number = u32::from(shard) + 1;
             say!(
                 lang,
-                " That was accepted: an operator had shard {number} begin anew without them. The run goes on.",
-                "这是值班人员接受的结果：分片 {number} 在缺少这些数据的情况下重新开始。运行继续。"
+                " This is expected: an operator accepted data loss in shard {number}. The run continues.",
+                "这是预期的结果：值班人员接受了分片 {number} 的数据丢失。运行继续。"
             )
         }
         None => {
             let at = clock(violation.at.us());
             say!(
                 lang,
-                " Nothing that was done explains that: it is a fault of the lab itself. The run stops at {at}; please report it \
-                 with seed {seed} and the saved session.",
-                "没有任何操作能解释这一点：这是实验室自身的错误。运行停在 {at}；请把种子 {seed} 和保存的会话一起反馈给我们。"
+                " No injected fault explains this, so it is a bug in the lab. The run stops at {at}. Please report \
+                 it with seed {seed} and the saved session.",
+                "注入的故障无法解释这一结果，这是实验室自身的缺陷。运行停在 {at}，请附上种子 {seed} 和保存的会话向我们反馈。"
             )
         }
     };
@@ -105,7 +106,7 @@ mod tests {
         let because = Some(Assumption::DiskKeeps(a));
         let violation = |because| Violation { at: SimTime::from_us(12_000_000), promise: invariant, because };
         let explained = breach(Lang::En, &violation(because), 7, &names);
-        assert!(explained.starts_with("A and B both led in term 4. The protocol relies"), "{explained}");
+        assert!(explained.starts_with("A and B were both leader in term 4. The protocol assumes"), "{explained}");
         let report = breach(Lang::En, &violation(None), 7, &names);
         assert!(report.contains("seed 7") && report.contains("00:12"), "{report}");
         assert!(!breach(Lang::Zh, &violation(None), 7, &names).contains(". "), "full-width punctuation");

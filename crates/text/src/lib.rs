@@ -99,6 +99,8 @@ pub mod pool;
 pub mod predict;
 mod problem;
 mod registry;
+#[cfg(not(target_arch = "wasm32"))]
+pub mod released_log;
 mod schedule;
 mod sentinel;
 mod share;

@@ -205,8 +205,9 @@ impl Names {
         own.map_or_else(|| Self::data(index).into(), |own| own.name.clone())
     }
 
-    /// Like [`finish`], but doesn't capitalize a custom name at the start.
+    /// Like [`finish`], but doesn't capitalize a custom name at the start, and gives "Clients" a plural verb.
     pub(super) fn finish(&self, lang: Lang, text: String) -> String {
+        let text = if self.uses_identifiers { text } else { with_plural_clients(text) };
         if lang == Lang::En && self.own.iter().any(|own| text.starts_with(&own.name)) {
             text
         } else {
@@ -272,6 +273,26 @@ impl Names {
     }
 }
 
+/// Makes the verb after "Clients" plural, because sentences are written for a singular subject such as "Clients 1".
+fn with_plural_clients(text: String) -> String {
+    const SUBJECT: &str = "Clients ";
+    const REGULAR: [&str; 9] =
+        ["sends", "receives", "issues", "stops", "resumes", "loses", "freezes", "believes", "rejects"];
+    let Some(start) = text.find(SUBJECT) else { return text };
+    let rest = &text[start + SUBJECT.len()..];
+    let rest = rest.strip_prefix("now ").or_else(|| rest.strip_prefix("still ")).unwrap_or(rest);
+    let (at, verb) = (text.len() - rest.len(), rest.split(' ').next().unwrap_or_default());
+    let plural = match verb {
+        "is" => "are",
+        "has" => "have",
+        "tries" => "try",
+        "crashes" => "crash",
+        _ if REGULAR.contains(&verb) => &verb[..verb.len() - 1],
+        _ => return text,
+    };
+    format!("{}{plural}{}", &text[..at], &text[at + verb.len()..])
+}
+
 /// Tidies a sentence after names have been inserted. In English, it capitalizes the first letter. In Chinese, it
 /// removes spaces between Han characters: "收到 客户端 1 的" becomes "收到客户端 1 的".
 pub(super) fn finish(lang: Lang, mut text: String) -> String {
@@ -316,6 +337,16 @@ mod tests {
         };
         assert_eq!(first_group(1), ["Clients", "客户端", "site 1"]);
         assert_eq!(first_group(2), ["Clients 1", "客户端 1", "site 1"]);
+    }
+
+    #[test]
+    fn a_single_client_group_takes_a_plural_verb() {
+        let routed = |groups| {
+            let layout = Layout::new(3, false, 0, false, false, false, groups);
+            let note = Note::Routed { to: layout.data[1], epoch: 0 };
+            event(Lang::En, &Event::Note { machine: layout.clients[0], lane: 0, note }, &Names::new(&layout))
+        };
+        assert_eq!([1, 2].map(routed), ["Clients now send writes to B.", "Clients 1 now sends writes to B."]);
     }
 
     #[test]

@@ -39,7 +39,7 @@ pub fn note(lang: Lang, machine: MachineId, note: &Note, names: &Names) -> Strin
             requests::stale_refused(lang, actor, &name(from), what, epoch, newest)
         }
         Note::TurnedGray { hang } => requests::turned_gray(lang, actor, hang),
-        Note::Recovered => say!(lang, "{actor} serves well again.", "{actor} 恢复正常服务。"),
+        Note::Recovered => say!(lang, "{actor} is serving requests normally again.", "{actor} 恢复正常服务。"),
 
         Note::Suspected { master, silent_us } => election::suspected(lang, machine, &name(master), silent_us, names),
         Note::NoMaster { silent_us } => election::no_master(lang, actor, silent_us),

@@ -11,14 +11,14 @@ pub fn moved_to_redo(lang: Lang, actions: usize) -> String {
     match actions {
         1 => words!(
             lang,
-            "Another course of events begins here. Your later action waits under redo.",
-            "从这一刻起重新推演。原先在此之后的 1 个操作可用“重做”找回。"
+            "The run continues differently from here. Redo restores your later action.",
+            "运行从这里开始改变。之后的 1 个操作可用“重做”恢复。"
         )
         .into(),
         n => say!(
             lang,
-            "Another course of events begins here. Your {n} later actions wait under redo.",
-            "从这一刻起重新推演。原先在此之后的 {n} 个操作可用“重做”找回。"
+            "The run continues differently from here. Redo restores your {n} later actions.",
+            "运行从这里开始改变。之后的 {n} 个操作可用“重做”恢复。"
         ),
     }
 }
@@ -30,12 +30,11 @@ const MAX_NAMED: usize = 3;
 pub fn carried_over(lang: Lang, kept: usize, dropped: &[Action]) -> String {
     let again = match kept {
         0 => String::new(),
-        1 => words!(lang, "What you did by hand is done again at its time.", "你之前的操作会在原来的时刻再次执行。")
-            .into(),
+        1 => words!(lang, "Your action is replayed at its original time.", "你之前的操作会在原来的时刻重放。").into(),
         n => say!(
             lang,
-            "The {n} things you did by hand are done again, each at its time.",
-            "你之前的 {n} 个操作会在各自原来的时刻再次执行。"
+            "Your {n} actions are replayed at their original times.",
+            "你之前的 {n} 个操作会在原来的时刻重放。"
         ),
     };
     if dropped.is_empty() {
@@ -50,8 +49,8 @@ pub fn carried_over(lang: Lang, kept: usize, dropped: &[Action]) -> String {
     let others = if more == 0 { String::new() } else { say!(lang, " and {more} more", " 等共 {all} 项") };
     let left_out = say!(
         lang,
-        "Left out, because this system has no place for it: {names}{others}.",
-        "新系统中无法执行、已去掉的操作：{names}{others}。"
+        "Removed, because the new system doesn't support them: {names}{others}.",
+        "以下操作不适用于新系统，已移除：{names}{others}。"
     );
     if again.is_empty() { left_out } else { format!("{again}{}{left_out}", words!(lang, " ", "")) }
 }
@@ -75,10 +74,10 @@ pub fn no_moment(lang: Lang, why: &SnapshotError) -> String {
         SnapshotError::Unknown(name) => {
             return say!(lang, "There is no scenario called “{name}”.", "没有名为“{name}”的场景。");
         }
-        SnapshotError::TooLong => words!(lang, "it is far too long", "它太长了"),
-        SnapshotError::Damaged => words!(lang, "a part of it is missing", "它缺了一部分"),
+        SnapshotError::TooLong => words!(lang, "it is too long", "链接过长"),
+        SnapshotError::Damaged => words!(lang, "it is incomplete", "链接不完整"),
         SnapshotError::Session(_) => {
-            words!(lang, "it asks for something that the lab does not have", "其中有实验室不支持的内容")
+            words!(lang, "it uses a feature that the lab doesn't support", "其中有实验室不支持的内容")
         }
     };
     say!(lang, "This link cannot be opened: {reason}.", "无法打开此链接：{reason}。")
@@ -97,5 +96,5 @@ pub fn out_of_range(lang: Lang, quantity: Quantity, min: u64, max: u64) -> Strin
 
 /// Reports that a parameter in the URL was ignored, and why.
 pub fn passed_over(lang: Lang, field: &str, why: &str) -> String {
-    say!(lang, "“{field}” in the address was ignored. {why}", "已忽略网址中的参数“{field}”：{why}")
+    say!(lang, "“{field}” in the URL was ignored. {why}", "已忽略网址中的参数“{field}”：{why}")
 }

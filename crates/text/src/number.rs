@@ -88,6 +88,11 @@ pub fn length(lang: Lang, us: Micros) -> String {
     }
 }
 
+/// Formats a long wait in whole seconds, and a short one like [`duration`]: "40 s", "3.78 s".
+pub(super) fn rounded(lang: Lang, us: Micros) -> String {
+    if us < 10 * SECOND { duration(lang, us) } else { on_axis(lang, (us + SECOND / 2) / SECOND * SECOND) }
+}
+
 /// Formats a tick on a time axis exactly, in mixed units: "40 s", "1 min 10 s", "2 h 30 min".
 pub fn on_axis(lang: Lang, us: Micros) -> String {
     let units = [(DAY, "d", "天"), (HOUR, "h", "小时"), (MINUTE, "min", "分"), (SECOND, "s", "秒")];
@@ -263,6 +268,12 @@ mod tests {
         for (us, en, zh) in cases {
             assert_eq!((duration(Lang::En, us).as_str(), duration(Lang::Zh, us).as_str()), (en, zh), "{us} µs");
         }
+    }
+
+    #[test]
+    fn long_waits_are_rounded_to_seconds() {
+        let shown = [3_784_000, 40_425_976, 359_600_000].map(|us| rounded(Lang::En, us));
+        assert_eq!(shown, ["3.78 s", "40 s", "6 min"]);
     }
 
     #[test]

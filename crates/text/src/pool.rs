@@ -13,23 +13,23 @@ pub fn note(lang: Lang, actor: &str, note: &Note, names: &Names) -> String {
             let (node, time) = (names.name(lang, node), length(lang, for_us));
             say!(
                 lang,
-                "{actor} ejects {node} for {time}: {failures} requests in a row failed there.",
-                "{actor} 摘除 {node}，为期 {time}：它连续失败了 {failures} 个请求。"
+                "{actor} ejects {node} for {time} after {failures} consecutive failed requests.",
+                "{actor} 摘除 {node} {time}：连续 {failures} 个请求失败。"
             )
         }
         Note::Reinstated { node } => {
             let node = names.name(lang, node);
             say!(
                 lang,
-                "{actor} gives {node} another chance: its ejection is over.",
-                "{actor} 让 {node} 重新接受请求：摘除期已满。"
+                "{actor} returns {node} to rotation: its ejection has expired.",
+                "{actor} 恢复向 {node} 转发请求：摘除时间已到。"
             )
         }
         Note::Draining { node } => {
             let node = names.name(lang, node);
             say!(
                 lang,
-                "{actor} drains {node}: no new requests; what is under way may end.",
+                "{actor} drains {node}: it gets no new requests, and finishes the active ones.",
                 "{actor} 开始排空 {node}：不再发送新请求，已在处理的请求继续完成。"
             )
         }
@@ -37,8 +37,8 @@ pub fn note(lang: Lang, actor: &str, note: &Note, names: &Names) -> String {
             let node = names.name(lang, node);
             say!(
                 lang,
-                "{actor} has nothing under way at {node} any more: it can be stopped without a failed request.",
-                "{actor} 在 {node} 上已没有进行中的请求：现在停止它不会让任何请求失败。"
+                "{actor} has no active requests on {node}, which can now be stopped safely.",
+                "{actor} 已排空 {node}，现在可以安全地停止它。"
             )
         }
         Note::Ready { node } => {
@@ -52,41 +52,41 @@ pub fn note(lang: Lang, actor: &str, note: &Note, names: &Names) -> String {
         ),
         Note::NobodyIn => say!(
             lang,
-            "{actor} has no node to send requests to: it refuses them at once.",
+            "{actor} has no available nodes, and rejects requests immediately.",
             "{actor} 没有可用的节点：立即拒绝请求。"
         ),
         Note::Panics { on: true } => say!(
             lang,
-            "{actor} panics: so few nodes are healthy that it sends requests to all of them.",
+            "{actor} enters panic mode: too few nodes are healthy, so it sends requests to all of them.",
             "{actor} 进入恐慌模式：健康的节点太少，于是把请求分给所有节点。"
         ),
         Note::Panics { on: false } => say!(
             lang,
-            "{actor} calms down: enough nodes are healthy, and only they get requests.",
-            "{actor} 退出恐慌模式：健康的节点够了，只把请求分给它们。"
+            "{actor} leaves panic mode, and sends requests only to healthy nodes again.",
+            "{actor} 退出恐慌模式：恢复只向健康节点转发请求。"
         ),
         Note::RetriesStopped { on: true } => {
-            say!(lang, "{actor} stops retrying: its retry budget is used up.", "{actor} 停止重试：重试预算已用完。")
+            say!(lang, "{actor} stops retrying: the retry budget is exhausted.", "{actor} 停止重试：重试预算已用完。")
         }
         Note::RetriesStopped { on: false } => say!(
             lang,
-            "{actor} may retry again: its retry budget is at least half full.",
-            "{actor} 又可以重试：重试预算已恢复到一半以上。"
+            "{actor} resumes retrying: the retry budget is at least half full.",
+            "{actor} 恢复重试：重试预算已恢复到一半以上。"
         ),
         Note::QueueFull { waiting: 0 } => say!(
             lang,
-            "{actor} is overloaded: all its servers are busy, and it has no queue; it refuses what comes on top.",
-            "{actor} 过载：服务线程全忙且没有队列，新请求被立即拒绝。"
+            "{actor} is overloaded: all its threads are busy and it has no queue, so it rejects new requests.",
+            "{actor} 过载：工作线程全忙且没有队列，新请求被立即拒绝。"
         ),
         Note::QueueFull { waiting } => say!(
             lang,
-            "{actor} is overloaded: its queue is full with {waiting} requests, and it refuses what comes on top.",
+            "{actor} is overloaded: its queue is full ({waiting} requests), so it rejects new requests.",
             "{actor} 过载：队列已满（{waiting} 个请求），新请求被立即拒绝。"
         ),
         Note::QueueEased { waiting } => say!(
             lang,
-            "{actor} can breathe again: {waiting} requests wait.",
-            "{actor} 得到缓解：还有 {waiting} 个请求在排队。"
+            "{actor} is no longer overloaded: {waiting} requests are queued.",
+            "{actor} 不再过载：还有 {waiting} 个请求在排队。"
         ),
         // Other modules handle the remaining notes.
         _ => String::new(),
@@ -96,46 +96,43 @@ pub fn note(lang: Lang, actor: &str, note: &Note, names: &Names) -> String {
 /// Describes a worker's status at the balancer, in one line.
 pub fn standing(lang: Lang, status: BackendStatus) -> String {
     match status {
-        BackendStatus::In => words!(lang, "gets its share of requests", "正常接收请求").into(),
+        BackendStatus::In => words!(lang, "receiving requests", "正常接收请求").into(),
         BackendStatus::Warming(permille) => {
             let share = ppm(lang, permille / 10 * 10_000);
-            say!(lang, "slow start: {share} of its share", "慢启动：得到份额的 {share}")
+            say!(lang, "slow start: {share} of normal traffic", "慢启动：正常流量的 {share}")
         }
-        BackendStatus::Out => words!(lang, "out: its checks fail", "已摘除：健康检查失败").into(),
-        BackendStatus::Regardless => words!(
-            lang,
-            "its checks fail, but the balancer panics and sends to all",
-            "检查失败，但均衡器处于恐慌模式，仍向它分发请求"
-        )
-        .into(),
+        BackendStatus::Out => words!(lang, "out of rotation: health checks fail", "已摘除：健康检查失败").into(),
+        BackendStatus::Regardless => {
+            words!(lang, "unhealthy, but gets requests in panic mode", "健康检查失败，但恐慌模式下仍接收请求").into()
+        }
         BackendStatus::Ejected(left_us) => {
             let left = countdown(lang, left_us);
-            say!(lang, "ejected for {left} more: it failed requests", "已被动摘除，还剩 {left}：它让请求失败")
+            say!(lang, "ejected after failed requests: {left} left", "因请求失败被摘除，还剩 {left}")
         }
-        BackendStatus::Draining(0) => words!(lang, "drained: can be stopped", "已排空：可以停止").into(),
+        BackendStatus::Draining(0) => words!(lang, "drained: safe to stop", "已排空：可以停止").into(),
         BackendStatus::Draining(active) => {
-            say!(lang, "draining: {active} still under way", "排空中：还有 {active} 个请求")
+            say!(lang, "draining: {active} still active", "排空中：还有 {active} 个请求")
         }
-        BackendStatus::Unknown => words!(lang, "no balancer sends requests", "没有负载均衡器发来请求").into(),
+        BackendStatus::Unknown => words!(lang, "no load balancer is running", "没有运行中的负载均衡器").into(),
     }
 }
 
 /// Like [`standing`], but short enough for a small card.
 pub fn standing_briefly(lang: Lang, status: BackendStatus) -> String {
     match status {
-        BackendStatus::In => words!(lang, "in rotation", "未摘除").into(),
+        BackendStatus::In => words!(lang, "in rotation", "使用中").into(),
         BackendStatus::Warming(permille) => {
             let share = ppm(lang, permille / 10 * 10_000);
             say!(lang, "slow start {share}", "慢启动 {share}")
         }
         BackendStatus::Out => words!(lang, "checks fail", "检查失败").into(),
-        BackendStatus::Regardless => words!(lang, "gets requests (panic)", "照发请求（恐慌）").into(),
+        BackendStatus::Regardless => words!(lang, "in panic mode", "恐慌模式").into(),
         BackendStatus::Ejected(left_us) => {
             let left = countdown(lang, left_us);
-            say!(lang, "out for {left}", "还要摘除 {left}")
+            say!(lang, "out for {left}", "摘除剩余 {left}")
         }
         BackendStatus::Draining(0) => words!(lang, "drained", "已排空").into(),
-        BackendStatus::Draining(active) => say!(lang, "{active} under way", "还有 {active} 个"),
+        BackendStatus::Draining(active) => say!(lang, "{active} active", "处理中 {active} 个"),
         BackendStatus::Unknown => words!(lang, "no balancer", "没有均衡器").into(),
     }
 }
@@ -148,9 +145,9 @@ pub fn load(lang: Lang, load: Load) -> String {
     match load.one_less_permille {
         Some(one_less) => {
             let one_less = percent(one_less);
-            say!(lang, "{now} busy, one less: {one_less}", "利用率 {now}，少一个 {one_less}")
+            say!(lang, "{now} busy, N−1: {one_less}", "利用率 {now}，N−1 时 {one_less}")
         }
-        None if load.workers == 0 => words!(lang, "no node is in", "没有可用的节点").into(),
+        None if load.workers == 0 => words!(lang, "no available nodes", "没有可用的节点").into(),
         None => say!(lang, "{now} busy, no other node", "利用率 {now}，没有其他节点"),
     }
 }
@@ -158,16 +155,16 @@ pub fn load(lang: Lang, load: Load) -> String {
 /// Returns a sentence that says how much headroom the pool has.
 pub fn pressure(lang: Lang, load: Load) -> &'static str {
     match load.pressure() {
-        Pressure::Calm => words!(lang, "One node can be lost.", "允许再坏一个节点。"),
+        Pressure::Calm => words!(lang, "The pool can tolerate the loss of one node.", "可以容忍一个节点故障。"),
         Pressure::Tight => words!(
             lang,
-            "With one node fewer there is little or no headroom: the rest may be overloaded.",
-            "再少一个节点就几乎没有余量：其余节点可能被压垮。"
+            "There is little or no headroom: losing one node may overload the rest.",
+            "余量不足：再坏一个节点，其余节点就可能过载。"
         ),
         Pressure::Over => words!(
             lang,
-            "More is sent than can be served: queues fill, and requests are refused.",
-            "发来的请求多于处理能力：队列变满，请求被拒绝。"
+            "The load exceeds the capacity: queues fill up, and requests are rejected.",
+            "负载超过处理能力：队列排满，请求被拒绝。"
         ),
     }
 }
@@ -179,5 +176,5 @@ pub fn busy(lang: Lang, busy: u8, servers: u8) -> String {
 
 /// Formats the length of a worker's queue: "7 of 10 wait".
 pub fn waiting(lang: Lang, queued: u16, queue: u16) -> String {
-    say!(lang, "{queued} of {queue} wait", "排队 {queued}/{queue}")
+    say!(lang, "{queued} of {queue} queued", "排队 {queued}/{queue}")
 }

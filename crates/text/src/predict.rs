@@ -12,29 +12,29 @@ texts! {
     PredictTexts;
 
     tab: "Theory", "理论";
-    title: "Predicted beside observed", "预测与实测对照";
+    title: "Predicted and observed", "预测与实测对照";
     predicted: "Predicted", "预测";
     observed: "Observed", "实测";
     availability: "Availability", "可用性";
-    outages_a_year: "Outages a year", "每年中断次数";
-    failover: "Failover", "故障切换用时";
-    interval: "In 95 % of such runs the bar covers the true value.", "横线表示 95% 置信区间。";
+    outages_a_year: "Outages per year", "每年中断次数";
+    failover: "Failover", "故障转移用时";
+    interval: "The bar shows the 95 % confidence interval.", "横线表示 95% 置信区间。";
     model: "Model", "模型";
-    parts: "What a failover is made of", "故障切换由哪些部分组成";
-    parts_again: "The way back after a repair", "修复之后恢复服务的过程";
-    rests_on: "What the prediction rests on", "预测所依据的假设";
+    parts: "Breakdown of a failover", "故障转移耗时分解";
+    parts_again: "Recovery after a repair", "修复之后恢复服务的过程";
+    rests_on: "Assumptions of the prediction", "预测所依据的假设";
     holds: "holds", "成立";
-    broken_by_scenario: "broken by the scenario", "场景不满足";
-    broken_in_run: "broken in this run", "本次运行中不成立";
-    all_hold: "No assumption is known to be broken: then it is chance, or something that the model leaves out.", "各项假设都成立：差异要么出于偶然，要么来自模型没有考虑的因素。";
+    broken_by_scenario: "violated by the scenario", "场景不满足";
+    broken_in_run: "violated in this run", "本次运行中不成立";
+    all_hold: "No assumption is known to be violated, so the cause is chance or something that the model leaves out.", "各项假设都成立：差异要么出于偶然，要么来自模型没有考虑的因素。";
     compare: "Compare with theory", "与理论对照";
-    no_year: "Nothing fails by chance in this scenario, so no year is projected. What can be compared is how long a failover takes.", "本场景没有随机故障，因此不推算全年数字；可以对照的是一次故障切换的用时。";
-    once_label: "How often such an outage is assumed to happen", "假定多久发生一次这样的中断";
+    no_year: "This scenario has no random failures, so there is no yearly projection. You can still compare the failover time.", "本场景没有随机故障，因此不推算全年数字；可以对照的是一次故障转移的用时。";
+    once_label: "Assumed frequency of such an outage", "假定多久发生一次这样的中断";
     once_unit: "Unit", "单位";
     per_hours: "hours", "小时";
     per_days: "days", "天";
     per_months: "months", "个月";
-    still: "Still computed with the last good value.", "仍按上一个有效值计算。";
+    still: "Showing the result for the last valid value.", "仍按上一个有效值计算。";
 }
 
 impl Lang {
@@ -50,23 +50,26 @@ impl Lang {
 /// Returns a sentence that describes a scenario's availability model.
 pub fn model(lang: Lang, model: &Model) -> String {
     match model {
-        Model::Single(_) => {
-            words!(lang, "One node: up, or in repair and on its way back.", "单节点：要么正常，要么在修复和恢复途中。")
-                .into()
-        }
+        Model::Single(_) => words!(
+            lang,
+            "A single node, which is either up or being repaired and restarted.",
+            "单节点：要么正常运行，要么正在修复和重启。"
+        )
+        .into(),
         Model::Failover(params) => {
             let (nodes, choose, write) = (params.nodes, params.choose, params.write);
             say!(
                 lang,
-                "{nodes} nodes, one of them master: {choose} must be up to choose one, {write} for writes. A failover is an outage.",
-                "{nodes} 个节点，其中一个是主节点：至少 {choose} 个正常才能选出主节点，至少 {write} 个正常才能写入。每次故障切换都是一次中断。"
+                "{nodes} nodes with one master: an election needs {choose} of them, and a write needs {write}. Each \
+                 failover is an outage.",
+                "{nodes} 个节点，其中一个是主节点：至少 {choose} 个正常才能选出主节点，至少 {write} 个正常才能写入。每次故障转移都是一次中断。"
             )
         }
         Model::Quorum(params) => {
             let (nodes, majority) = (params.nodes, params.choose);
             say!(
                 lang,
-                "{majority} of {nodes} members must be up, and have a leader. Each election is an outage.",
+                "{majority} of {nodes} members must be up and have a leader. Each election is an outage.",
                 "{nodes} 个成员中至少 {majority} 个正常，并且选出了领导者。每次选举都是一次中断。"
             )
         }
@@ -79,8 +82,9 @@ pub fn model(lang: Lang, model: &Model) -> String {
             let copies = holders.nodes;
             say!(
                 lang,
-                "{shards} shards with {copies} holders each; a shard is down until the manager has given it to another holder.",
-                "{shards} 个分片，每个有 {copies} 个持有者；集群管理器把分片交给另一个持有者之前，该分片不可用。"
+                "{shards} shards with {copies} replicas each. When its owner fails, a shard is down until the \
+                 manager reassigns it.",
+                "{shards} 个分片，每个有 {copies} 个副本；归属节点故障后，分片要等集群管理器重新分配才能恢复。"
             )
         }
     }
@@ -115,30 +119,31 @@ pub fn part(lang: Lang, part: &Part) -> String {
             let (beats, beat) = (permille_as(beats_permille, 1_000), time(heartbeat_us));
             say!(
                 lang,
-                "silence: ({beats} − ½) heartbeats of {beat}, and one trip",
-                "静默：（{beats} − ½）次心跳 × {beat}，加一次单程"
+                "heartbeat timeout: ({beats} − ½) × {beat}, plus one-way latency",
+                "心跳超时：（{beats} − ½）× {beat}，加单程延迟"
             )
         }
         Term::WholeSilence { limit_us } => {
             let limit = time(limit_us);
-            say!(lang, "a whole silence limit of {limit}", "一整个静默上限 {limit}")
+            say!(lang, "a full timeout of {limit}", "完整的超时时间 {limit}")
         }
         Term::FirstTimeout { lo_us, hi_us, waiting, words_us } => {
             let (lo, hi, half_interval) = (time(lo_us), time(hi_us), duration(lang, words_us / 2));
             say!(
                 lang,
-                "the first of {waiting} timeouts between {lo} and {hi}, less {half_interval}, and one trip",
-                "{lo}到 {hi}之间 {waiting} 个超时中最早的一个，减 {half_interval}，加一次单程"
+                "the earliest of {waiting} timeouts between {lo} and {hi}, minus {half_interval}, plus one-way \
+                 latency",
+                "{lo}到 {hi}之间 {waiting} 个超时中最早的一个，减 {half_interval}，加单程延迟"
             )
         }
         Term::MajorityTimeout => {
             words!(lang, "until a majority has timed out and an election succeeds", "直到多数派都已超时且选举成功")
                 .into()
         }
-        Term::NextCampaign => words!(lang, "until somebody asks for votes again", "直到有节点再次拉票").into(),
+        Term::NextCampaign => words!(lang, "until the next election attempt", "直到下一次发起选举").into(),
         Term::Trips { count, one_way_us } => {
             let each = duration(lang, one_way_us);
-            say!(lang, "{count} × one way of {each}", "{count} × 单程 {each}")
+            say!(lang, "{count} × one-way latency of {each}", "{count} × 单程延迟 {each}")
         }
         Term::Syncs { count, sync_us } => {
             let each = time(sync_us);
@@ -146,58 +151,58 @@ pub fn part(lang: Lang, part: &Part) -> String {
         }
         Term::Stagger { heartbeat_us } => {
             let beat = time(heartbeat_us);
-            say!(lang, "a pause of up to an eighth of {beat}", "随机停顿，不超过 {beat}的八分之一")
+            say!(lang, "a random delay of up to an eighth of {beat}", "随机延迟，不超过 {beat}的八分之一")
         }
         Term::Canvass { window_us } => {
             let window = time(window_us);
-            say!(lang, "the window for other standbys, {window}", "等待其他备节点响应的窗口 {window}")
+            say!(lang, "waiting for the other standbys, {window}", "等待其他备节点响应 {window}")
         }
         Term::AskedTooEarly { permille } => {
             let share = ppm(lang, permille * 1_000);
-            say!(lang, "asked too early in {share} of the cases", "有 {share} 的情形问得太早，需要重来")
+            say!(
+                lang,
+                "in {share} of cases, votes are requested too early and the election is retried",
+                "有 {share} 的情形过早发起选举，需要重试"
+            )
         }
         Term::SplitVotes { permille } => {
             let share = ppm(lang, permille * 1_000);
-            say!(lang, "votes split in {share} of the elections", "有 {share} 的选举选票分散，需要重选")
+            say!(lang, "split votes in {share} of elections", "有 {share} 的选举出现选票瓜分，需要重选")
         }
         Term::Work { takes_us } => {
             let takes = time(takes_us);
-            say!(lang, "work of the processes, {takes}", "进程自身处理 {takes}")
+            say!(lang, "processing time, {takes}", "处理耗时 {takes}")
         }
         Term::VoteLost { permille, notify_us } => {
             let (share, pause) = (ppm(lang, permille * 1_000), time(notify_us));
             say!(
                 lang,
-                "calls cross: in {share} of the elections the best vote is lost and comes again after {pause}",
-                "两边同时建立连接：有 {share} 的选举中最好的选票丢失，{pause}后重发"
+                "simultaneous connections: in {share} of elections, the winning vote is lost and resent after {pause}",
+                "双方同时建立连接：有 {share} 的选举中获胜的选票丢失，{pause}后重发"
             )
         }
         Term::CameTooEarly { permille, retry_us } => {
             let (share, pause) = (ppm(lang, permille * 1_000), time(retry_us));
             say!(
                 lang,
-                "in {share} of the elections the follower comes before the leader is ready, and again after {pause}",
-                "有 {share} 的选举中跟随者到达时领导者尚未就绪，{pause}后重试"
+                "in {share} of elections, the follower connects before the leader is ready, and retries after {pause}",
+                "有 {share} 的选举中跟随者连接时领导者尚未就绪，{pause}后重试"
             )
         }
         Term::Operator { lo_us, hi_us } => {
             let (lo, hi) = (time(lo_us), time(hi_us));
-            say!(lang, "the operator's reaction, {lo} to {hi}", "值班人员的反应时间，{lo}到 {hi}")
+            say!(lang, "the operator's response time, {lo} to {hi}", "值班人员的响应时间，{lo}到 {hi}")
         }
         Term::Claim { ttl_us, keep_alive_us } => {
             let (ttl, pause) = (time(ttl_us), time(keep_alive_us));
-            say!(
-                lang,
-                "the claim of {ttl} runs out, less half of {pause}",
-                "租约 {ttl}到期，减去续约间隔 {pause}的一半"
-            )
+            say!(lang, "lease expiry: {ttl}, minus half of {pause}", "租约 {ttl}到期，减去续约间隔 {pause}的一半")
         }
         Term::Polls { poll_us } => {
             let pause = time(poll_us);
             say!(
                 lang,
-                "candidates look only every {pause} or more: once to see the last renewal, once to see that it is over",
-                "候选人每隔 {pause}以上才查看一次：先看到最后一次续约，之后再看到租约到期"
+                "candidates poll every {pause} or more: once to see the last renewal, and once to see the expiry",
+                "候选人每隔 {pause}以上才查询一次：先看到最后一次续约，之后才看到租约过期"
             )
         }
         Term::NextTick { tick_us } => {
@@ -206,31 +211,31 @@ pub fn part(lang: Lang, part: &Part) -> String {
         }
         Term::LeaseLeft { length_us } => {
             let whole = time(length_us);
-            say!(lang, "what is left of the lease of {whole}", "租约 {whole}剩余的部分")
+            say!(lang, "the remainder of the {whole} lease", "租约 {whole}剩余的部分")
         }
         Term::PowerOff { delay_us, success_ppm: 1_000_000.. } => {
             let delay = time(delay_us);
-            say!(lang, "the power is cut: {delay}, and two trips", "断电：{delay}，加来回单程各一次")
+            say!(lang, "power-off: {delay}, plus a round trip", "断电：{delay}，加一次往返延迟")
         }
         Term::PowerOff { delay_us, success_ppm } => {
             let (delay, share) = (time(delay_us), ppm(lang, success_ppm));
             say!(
                 lang,
-                "the power is cut: {delay} a try, which works in {share} of the cases",
+                "power-off: {delay} per attempt, with a success rate of {share}",
                 "断电：每次 {delay}，成功率 {share}"
             )
         }
         Term::FinalizeWait { wait_us } => {
             let wait = time(wait_us);
-            say!(lang, "a better vote is waited for, {wait}", "等待更好的选票 {wait}")
+            say!(lang, "election finalize wait, {wait}", "选举确认等待 {wait}")
         }
         Term::StartUp { start_up_us } => {
             let takes = time(start_up_us);
-            say!(lang, "the service starts, {takes}", "启动服务 {takes}")
+            say!(lang, "service startup, {takes}", "启动服务 {takes}")
         }
         Term::Recovery { recovery_us } => {
             let takes = time(recovery_us);
-            say!(lang, "the log is replayed, {takes}", "重放日志 {takes}")
+            say!(lang, "log replay, {takes}", "重放日志 {takes}")
         }
         Term::NextCheck { check_us } => {
             let pause = time(check_us);
@@ -238,15 +243,19 @@ pub fn part(lang: Lang, part: &Part) -> String {
         }
         Term::Rise { checks, check_us } => {
             let pause = time(check_us);
-            say!(lang, "({checks} − ½) good checks, one every {pause}", "（{checks} − ½）次检查通过，每 {pause}一次")
+            say!(
+                lang,
+                "({checks} − ½) successful checks, one every {pause}",
+                "（{checks} − ½）次检查通过，每 {pause}一次"
+            )
         }
-        Term::OldRoute => words!(lang, "until the proxy gives up the old master", "直到代理放弃旧主节点").into(),
+        Term::OldRoute => words!(lang, "until the proxy marks the old master as down", "直到代理摘除旧主节点").into(),
         Term::Caches { ttl_us, sites } => {
             let ttl = time(ttl_us);
             say!(
                 lang,
-                "caches of {ttl} run out, at more than half of the sites ({sites})",
-                "缓存 {ttl}到期，直到半数以上站点（共 {sites} 个）"
+                "until the DNS cache (TTL {ttl}) expires in more than half of the {sites} client groups",
+                "直到半数以上客户端组（共 {sites} 组）的 DNS 缓存过期（TTL {ttl}）"
             )
         }
         Term::AskAround { nodes } => {
@@ -258,15 +267,15 @@ pub fn part(lang: Lang, part: &Part) -> String {
         }
         Term::NextCanary { canary_us } => {
             let pace = time(canary_us);
-            say!(lang, "the next canary: half of {pace}", "下一次探测：{pace}的一半")
+            say!(lang, "the next probe: half of {pace}", "下一次探测：{pace}的一半")
         }
         Term::Followers => {
-            words!(lang, "until a standby that writes wait for follows", "直到写入所等待的备节点跟上").into()
+            words!(lang, "until a synchronous standby follows the new master", "直到同步备节点跟上新主节点").into()
         }
         Term::NextPing => say!(lang, "until the next ping, {mean}", "等待下一次 PING，{mean}"),
         Term::Owed { down_after_us } => {
             let time = length(lang, down_after_us);
-            say!(lang, "no answer for {time} (down-after-milliseconds)", "{time}没有响应（down-after-milliseconds）")
+            say!(lang, "no response for {time} (down-after-milliseconds)", "{time}没有响应（down-after-milliseconds）")
         }
         Term::Looks { count: 1 } => say!(lang, "a Sentinel's next timer tick, {mean}", "哨兵的下一次巡检，{mean}"),
         Term::Looks { count } => {
@@ -275,18 +284,18 @@ pub fn part(lang: Lang, part: &Part) -> String {
         Term::NextInfo => {
             say!(
                 lang,
-                "until the leading Sentinel asks the new master, {mean}",
+                "until the leading Sentinel queries the new master, {mean}",
                 "等待主导哨兵下一次查询新主节点，{mean}"
             )
         }
-        Term::Hello => say!(lang, "until the other Sentinels are told, {mean}", "等待其他哨兵得到通告，{mean}"),
+        Term::Hello => say!(lang, "until the other Sentinels are notified, {mean}", "等待其他哨兵得到通告，{mean}"),
         Term::Returns => {
             say!(lang, "writes wait for the failed node until it is back, {mean}", "写入等待失效节点重启归队，{mean}")
         }
         Term::GivenUp { .. } => {
             say!(
                 lang,
-                "writes wait for the failed node until it is given up, {mean}",
+                "writes wait for the failed node until it times out, {mean}",
                 "写入等待失效节点，{mean}后不再等它"
             )
         }
@@ -306,94 +315,100 @@ pub fn assumption(lang: Lang, assumption: Assumption) -> Label {
     }
     match assumption {
         Assumption::Chance => label!(
-            "Failures come by chance",
-            "Faults made by hand or by schedule come when somebody wants them, not at their rate.",
+            "Failures are random",
+            "Manual and scheduled faults happen at chosen times, not at the failure rate.",
             "故障随机发生",
-            "手动或预定的故障由人安排，与故障率无关。"
+            "手动和预设的故障发生在指定时刻，与故障率无关。"
         ),
         Assumption::Memoryless => label!(
             "Times are exponential",
-            "With fixed times a machine is due at a known moment.",
+            "With fixed times, each machine fails at a predictable time.",
             "时间服从指数分布",
             "时间固定时，机器在预定时刻故障，不服从指数分布。"
         ),
         Assumption::Independent => label!(
-            "Machines fail by themselves",
-            "A zone, a bad release or a common clock takes several down together, and then redundancy is worth nothing.",
-            "机器各自独立故障",
-            "可用区、坏版本或共同的时刻表会让多台机器一起失效，冗余便失去作用。"
+            "Failures are independent",
+            "A zone outage, a bad release or a shared schedule takes down several machines at once, so redundancy \
+             doesn't help.",
+            "故障相互独立",
+            "可用区故障、有缺陷的版本或相同的时间表会让多台机器同时故障，冗余便失去作用。"
         ),
         Assumption::FailSilent => label!(
-            "What fails is gone",
-            "Gray failures and frozen machines answer heartbeats, or wake up later: nobody takes over, or two do.",
+            "Failed machines stop",
+            "A gray node still responds to heartbeats, and a frozen one resumes later. So there may be no failover, \
+             or two masters.",
             "故障即停止",
             "灰色故障的节点仍响应心跳，冻结的机器会再醒来：要么没有节点接管，要么两个节点都自认为主节点。"
         ),
         Assumption::WholeNetwork => label!(
-            "The network is whole",
-            "Cut links look like dead machines, to some and not to others.",
-            "网络完好",
-            "断开的链路在一部分机器看来就像对方宕机，在另一部分看来却不是。"
+            "The network is not partitioned",
+            "A cut link makes a machine look dead to some nodes but not to others.",
+            "没有网络分区",
+            "链路断开时，一部分机器认为对方已宕机，另一部分则不这么认为。"
         ),
         Assumption::Capacity => label!(
             "There is enough capacity",
-            "When the rest cannot carry the load, it goes down too.",
+            "If the remaining nodes can't carry the load, they fail too.",
             "容量充足",
             "其余节点扛不住负载时，也会跟着中断。"
         ),
         Assumption::SingleRequests => label!(
-            "A dead worker costs single requests",
-            "Until its checks have failed, a dead worker gets its share of the requests. Where several canaries in a row go to it, that is an outage, which the model leaves out.",
+            "A dead worker fails only isolated requests",
+            "A dead worker gets requests until its health checks fail. If several probes in a row reach it, that \
+             counts as an outage, which the model leaves out.",
             "失效的工作节点只影响个别请求",
             "健康检查失败之前，失效的工作节点仍会分到请求。如果连续几次探测都落到它上面，就算一次中断，而模型不考虑这种情况。"
         ),
         Assumption::RareFailures => label!(
             "Failures are far apart",
-            "The next failure often comes while the last failover still runs, and the model only knows its mean.",
+            "Failures often occur during a failover, and the model uses only the mean failover time.",
             "故障间隔远长于切换",
-            "上一次切换还没结束，下一次故障就常常到来，而模型只知道切换的平均用时。"
+            "故障经常发生在上一次切换尚未结束时，而模型只使用切换的平均耗时。"
         ),
         Assumption::ShortCaches => label!(
-            "Caches expire sooner than a failover takes",
-            "Most of the outage is old answers in clients' caches, and how that ends depends on which sites ask when.",
+            "The DNS TTL is shorter than a failover",
+            "Most of the outage is caused by stale DNS caches, so its length depends on when each client group \
+             queries again.",
             "缓存时间短于切换",
-            "中断的大部分来自客户端缓存里的旧地址，何时结束取决于各站点何时重新查询。"
+            "中断主要由过期的 DNS 缓存造成，何时结束取决于各组客户端何时重新查询。"
         ),
         Assumption::ClientsMove => label!(
             "Clients leave the dead node in time",
-            "Their requests hang there until they time out, and they may turn back to it before the new master is open.",
+            "Their requests hang until they time out, and they may retry the dead node before the new master is \
+             ready.",
             "客户端及时离开失效节点",
-            "请求会一直挂到超时；新主节点就任之前，客户端还可能又转回失效节点。"
+            "请求会一直挂起到超时；新主节点就绪之前，客户端还可能再次尝试故障节点。"
         ),
         Assumption::Automatic => label!(
-            "Somebody takes over by itself",
-            "An operator decides: reaction times of people scatter more than any timeout.",
-            "自动接管",
-            "由值班人员决定：人的反应时间比任何超时都更分散。"
+            "Failover is automatic",
+            "An operator decides, and human response times vary much more than timeouts.",
+            "故障转移是自动的",
+            "由值班人员决定，而人的响应时间远比超时时间不稳定。"
         ),
         Assumption::FineProbe => label!(
-            "The probe is frequent enough",
-            "Canaries are so far apart that short outages fall between them.",
-            "探测足够密",
-            "两次探测相隔太久，短的中断会落在中间。"
+            "Probes are frequent enough",
+            "Probes are so far apart that they miss short outages.",
+            "探测足够频繁",
+            "探测间隔太长，会漏掉短暂的中断。"
         ),
         Assumption::NoFalseAlarm => label!(
-            "Nobody replaces a healthy master",
-            "A false alarm or planned work is an outage that no failure explains.",
+            "A healthy master is never replaced",
+            "False alarms and planned work cause outages without any failure.",
             "不替换健康的主节点",
             "误报或计划内操作造成的中断，不是由故障引起的。"
         ),
         Assumption::SamePatience => label!(
-            "All standbys are equally patient",
-            "Each has learnt its own limit of silence. Whoever asks before the others suspect is refused, and asks again.",
-            "各备节点的耐心相同",
-            "各备节点学到的静默上限不同。最先起疑的拉票会被其他节点拒绝，只能重来。"
+            "All standbys have the same timeout",
+            "Each standby learns its own timeout. One that requests votes before the others suspect the master is \
+             refused, and has to retry.",
+            "各备节点的超时阈值相同",
+            "各备节点学到的超时阈值不同。最先超时的节点发起的选举会被拒绝，只能重试。"
         ),
         Assumption::NoLoss => label!(
             "Messages are not lost",
-            "Lost heartbeats raise false alarms, and lost votes prolong a decision.",
+            "Lost heartbeats cause false alarms, and lost votes prolong elections.",
             "消息不丢失",
-            "丢失的心跳会造成误报，丢失的选票会拖长决策。"
+            "丢失的心跳会造成误报，丢失的选票会拖长选举。"
         ),
     }
 }
@@ -411,7 +426,7 @@ pub fn breach(lang: Lang, broken: Option<Violation>) -> &'static str {
 /// Says in a few words whether the prediction and the measurement agree.
 pub fn verdict(lang: Lang, verdict: Verdict) -> &'static str {
     match verdict {
-        Verdict::ByHand => words!(lang, "faults by hand", "手动故障"),
+        Verdict::ByHand => words!(lang, "manual faults", "手动故障"),
         Verdict::TooFew => words!(lang, "too few outages to tell", "中断太少，无法判断"),
         Verdict::Agrees => words!(lang, "agree", "一致"),
         Verdict::Parts => words!(lang, "differ", "不一致"),
@@ -424,18 +439,20 @@ pub fn conclusion(lang: Lang, verdict: Verdict, outages: u64, reason: Option<Ass
         (Verdict::ByHand, _) => lang.predict().no_year.into(),
         (Verdict::TooFew, _) => say!(
             lang,
-            "{outages} outages are too few to tell: an interval needs 30 that matter.",
-            "只有 {outages} 次中断，还无法判断：有效次数达到 30 次才给出区间。"
+            "{outages} outages are too few: a confidence interval needs an effective sample of 30.",
+            "只有 {outages} 次中断：有效样本达到 30 个才能给出置信区间。"
         ),
-        (Verdict::Agrees, _) => {
-            words!(lang, "The prediction lies within the interval of what was observed.", "预测值落在实测的区间之内。")
-                .into()
-        }
+        (Verdict::Agrees, _) => words!(
+            lang,
+            "The prediction is within the confidence interval of the observation.",
+            "预测值在实测结果的置信区间之内。"
+        )
+        .into(),
         (Verdict::Parts, Some(reason)) => {
             let Label { name, explain } = assumption(lang, reason);
             say!(
                 lang,
-                "They differ. Not true here: “{name}”. {explain}",
+                "They differ. This assumption doesn't hold: “{name}”. {explain}",
                 "两者不一致。这里不成立的假设是“{name}”。{explain}"
             )
         }
@@ -451,14 +468,14 @@ pub fn reckoned(lang: Lang, mttf_us: Micros, mttr_us: Micros) -> String {
     let (every, repair) = (length(lang, mttf_us), length(lang, mttr_us));
     say!(
         lang,
-        "Computed with one failure of each node every {every}, repaired in {repair}.",
+        "Assumes that each node fails every {every} and is repaired in {repair}.",
         "按每个节点每 {every}故障一次、{repair}修复计算。"
     )
 }
 
 /// Returns the error message for an invalid outage frequency.
 pub fn once_wrong(lang: Lang) -> &'static str {
-    words!(lang, "Take a number from 0.01 to 100,000.", "请输入 0.01 到 100,000 之间的数。")
+    words!(lang, "Enter a number from 0.01 to 100,000.", "请输入 0.01 到 100,000 之间的数。")
 }
 
 /// Formats a range of outages per year.

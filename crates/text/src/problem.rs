@@ -68,20 +68,21 @@ pub fn no_text(lang: Lang, why: NoText) -> String {
         NoText::Empty => words!(lang, "This file is empty.", "这个文件是空的。").into(),
         NoText::Picture => words!(
             lang,
-            "This file is a picture. What can be opened here is a text file in JSON, as the lab saves it.",
+            "This file is an image. You can open only JSON files here, such as those that the lab saves.",
             "这是图片文件。这里只能打开 JSON 文本文件，例如实验室保存的文件。"
         )
         .into(),
         NoText::Packed => words!(
             lang,
-            "This file is an office document, a PDF or an archive. What can be opened here is a text file in JSON, as the lab saves it.",
+            "This file is an office document, a PDF or an archive. You can open only JSON files here, such as those \
+             that the lab saves.",
             "这是办公文档、PDF 或压缩包。这里只能打开 JSON 文本文件，例如实验室保存的文件。"
         )
         .into(),
         NoText::Unknown { byte } => say!(
             lang,
             "Byte {byte} is not UTF-8, and no other encoding is recognised. Save it as UTF-8.",
-            "第 {byte} 字节不符合 UTF-8，也看不出是哪种编码。请把文件另存为 UTF-8。"
+            "第 {byte} 字节不是有效的 UTF-8，也无法识别为其他编码。请把文件另存为 UTF-8。"
         ),
     }
 }
@@ -212,7 +213,7 @@ fn chinese_rule(rule: Rule) -> String {
         }
         Rule::Exists { count: 0 } => "其他种类的机器：该系统中没有这一种".into(),
         Rule::Exists { count } => format!("从 0 到 {} 的编号：该系统中没有更大的编号", count - 1),
-        Rule::Place => "固定的位置，如 {\"node\": 0}，而不是会易手的角色".into(),
+        Rule::Place => "具体的机器，如 {\"node\": 0}，而不是会变化的角色".into(),
         Rule::DataNode => "数据节点，如 \"master\" 或 {\"node\": 0}".into(),
         Rule::NeedsStandby => "有备节点的系统：在 system 中选择 master_standby 或 cluster".into(),
         Rule::NeedsBackup => "有备份的系统：在 system 中设置 backup".into(),
@@ -248,7 +249,7 @@ fn chinese_rule(rule: Rule) -> String {
         Rule::OneLogEach { count } => format!("不超过 {count} 个数字，每个成员一个"),
         Rule::SomebodyUp => "启动时至少有一个数据节点在运行".into(),
         Rule::PoolHasItsBalancer => "不写 router：节点池的客户端经由 system.pool.balancer 访问".into(),
-        Rule::NoRolesInAPool => "固定的位置，如 {\"node\": 0}：节点池中没有主节点和备节点".into(),
+        Rule::NoRolesInAPool => "具体的机器，如 {\"node\": 0}：节点池中没有主节点和备节点".into(),
         Rule::PoolStoresNothing => "其他操作，或会存储数据的系统：节点池没有数据，也没有主节点".into(),
         Rule::NeedsPool => "带负载均衡器的系统：在 system 中选择 pool".into(),
         Rule::ElectionNeedsNodes => "none；或把 system.cluster.manager 设为 zookeeper：选举需要 znode".into(),

@@ -4,7 +4,8 @@ use ha_lab_sim::MachineId;
 use ha_lab_systems::ha::message::{Brief, Kind};
 use ha_lab_systems::ha::sentinel::{Abort, Note, Phase, Sentinel};
 
-use super::{Lang, Names, length};
+use super::number::rounded;
+use super::{Lang, Names};
 
 /// Returns the log message for a note of `actor`.
 pub fn note(lang: Lang, actor: &str, note: Note, names: &Names) -> String {
@@ -14,36 +15,36 @@ pub fn note(lang: Lang, actor: &str, note: Note, names: &Names) -> String {
             let master = name(master);
             say!(
                 lang,
-                "{actor} finds {master} objectively down: {agree} Sentinels say so, and {quorum} are enough.",
-                "{actor} 判定 {master} 客观下线：{agree} 个哨兵认为它已下线，达到所需的 {quorum} 个。"
+                "{actor} marks {master} as objectively down: {agree} Sentinels agree, and the quorum is {quorum}.",
+                "{actor} 判定 {master} 客观下线：{agree} 个哨兵认为它已下线，quorum 为 {quorum}。"
             )
         }
         Note::TriesFailover { epoch } => say!(
             lang,
-            "{actor} wants to lead the failover, and asks the other Sentinels for their votes in epoch {epoch}.",
-            "{actor} 请求主导故障切换，在纪元 {epoch} 向其他哨兵拉票。"
+            "{actor} requests votes from the other Sentinels to lead the failover in epoch {epoch}.",
+            "{actor} 请求其他哨兵投票，由它主导故障转移（任期 {epoch}）。"
         ),
         Note::Waits { for_us } => {
-            let time = length(lang, for_us);
+            let time = rounded(lang, for_us);
             say!(
                 lang,
-                "{actor} begins no failover for {time}: the last attempt was too recent (twice failover-timeout).",
-                "{actor} 在 {time}内不会发起故障切换：距上次尝试不足两倍 failover-timeout。"
+                "{actor} won't start another failover for {time} (twice failover-timeout after the last attempt).",
+                "{actor} 在 {time}内不再发起故障转移（两次尝试须间隔两倍 failover-timeout）。"
             )
         }
         Note::Elected { needed: 0, .. } => {
-            say!(lang, "{actor} leads a failover by order.", "{actor} 按人工命令主导故障切换。")
+            say!(lang, "{actor} starts a manual failover.", "{actor} 开始手动故障转移。")
         }
         Note::Elected { epoch, votes, needed } => say!(
             lang,
-            "{actor} leads the failover of epoch {epoch}: it has {votes} votes and needed {needed}.",
-            "{actor} 当选，主导纪元 {epoch} 的故障切换：获得 {votes} 票，需要 {needed} 票。"
+            "{actor} is elected to lead the failover in epoch {epoch}, with {votes} votes ({needed} needed).",
+            "{actor} 当选，主导任期 {epoch} 的故障转移：获得 {votes} 票，需要 {needed} 票。"
         ),
         Note::Selected { node } => {
             let node = name(node);
             say!(
                 lang,
-                "{actor} selects {node}: of the replicas in good order it has most data.",
+                "{actor} selects {node}, the most up-to-date healthy replica.",
                 "{actor} 选中 {node}：在状态正常的副本中，它的数据最新。"
             )
         }
@@ -51,41 +52,45 @@ pub fn note(lang: Lang, actor: &str, note: Note, names: &Names) -> String {
             let why = match why {
                 Abort::NotElected => words!(lang, "it was not elected in time", "未能及时当选"),
                 Abort::NoGoodReplica => {
-                    words!(lang, "no replica answers and has recent data", "没有可用且数据较新的副本")
+                    words!(lang, "no reachable replica has recent data", "没有可用且数据较新的副本")
                 }
                 Abort::ReplicaTimeout => {
-                    words!(lang, "the chosen replica has not become master in time", "选中的副本未能及时成为主节点")
+                    words!(lang, "the promotion of the selected replica timed out", "选中的副本未能及时成为主节点")
                 }
             };
-            say!(lang, "{actor} gives up its failover: {why}.", "{actor} 放弃本次故障切换：{why}。")
+            say!(lang, "{actor} aborts the failover: {why}.", "{actor} 放弃本次故障转移：{why}。")
         }
         Note::Promoted { node } => {
             let node = name(node);
             say!(
                 lang,
-                "{actor} sees that {node} is master now, and names it to clients and to the other Sentinels.",
+                "{actor} confirms that {node} is the new master, and announces it to clients and the other Sentinels.",
                 "{actor} 确认 {node} 已成为主节点，并告知客户端和其他哨兵。"
             )
         }
         Note::MadeReplica { node, of: master } => {
             let (node, master) = (name(node), name(master));
-            say!(lang, "{actor} orders {node} to replicate {master}.", "{actor} 命令 {node} 成为 {master} 的副本。")
+            say!(
+                lang,
+                "{actor} reconfigures {node} as a replica of {master}.",
+                "{actor} 把 {node} 配置为 {master} 的副本。"
+            )
         }
         Note::Switched { to, epoch } => {
             let to = name(to);
             say!(
                 lang,
-                "{actor} goes by {to} as the master from now on (configuration epoch {epoch}).",
+                "{actor} switches to {to} as the master (configuration epoch {epoch}).",
                 "{actor} 更新配置：主节点改为 {to}（配置纪元 {epoch}）。"
             )
         }
         Note::Tilt { on: true } => say!(
             lang,
-            "{actor} enters tilt mode: it did not run, or its clock jumped, so it only watches for 30 s.",
-            "{actor} 进入 TILT 模式：它曾停止运行或时钟跳变，30 秒内只监视、不行动。"
+            "{actor} enters TILT mode after a pause or a clock jump: for 30 s, it only monitors.",
+            "{actor} 因进程暂停或时钟跳变进入 TILT 模式：30 秒内只监控，不执行操作。"
         ),
         Note::Tilt { on: false } => {
-            say!(lang, "{actor} leaves tilt mode and acts again.", "{actor} 退出 TILT 模式，恢复行动。")
+            say!(lang, "{actor} exits TILT mode.", "{actor} 退出 TILT 模式。")
         }
     }
 }
@@ -95,12 +100,12 @@ pub fn kind(lang: Lang, kind: Kind) -> Option<&'static str> {
     Some(match kind {
         Kind::Ping => words!(lang, "PING", "PING"),
         Kind::Pong => words!(lang, "PONG", "PONG"),
-        Kind::Info => words!(lang, "INFO query", "INFO 查询"),
-        Kind::Report => words!(lang, "INFO answer", "INFO 响应"),
-        Kind::ReplicaOf => words!(lang, "REPLICAOF order", "REPLICAOF 命令"),
+        Kind::Info => words!(lang, "INFO request", "INFO 请求"),
+        Kind::Report => words!(lang, "INFO response", "INFO 响应"),
+        Kind::ReplicaOf => words!(lang, "REPLICAOF command", "REPLICAOF 命令"),
         Kind::IsMasterDown => words!(lang, "“is the master down?”", "询问主节点是否下线"),
-        Kind::MasterDown => words!(lang, "answer on the master", "主节点状态响应"),
-        Kind::Hello => words!(lang, "Sentinel greeting", "哨兵通告"),
+        Kind::MasterDown => words!(lang, "master status response", "主节点状态响应"),
+        Kind::Hello => words!(lang, "Sentinel hello", "哨兵 hello 消息"),
         _ => return None,
     })
 }
@@ -110,12 +115,12 @@ pub fn details(lang: Lang, brief: &Brief, names: &Names) -> Option<String> {
     let Brief { epoch, number, count, .. } = *brief;
     let name = |number: u32| names.name(lang, MachineId::from_index(number as usize));
     Some(match brief.kind {
-        Kind::Report if count == 1 => say!(lang, "master, data up to {number}", "主节点，数据到 {number}"),
-        Kind::Report => say!(lang, "replica, data up to {number}", "副本，数据到 {number}"),
+        Kind::Report if count == 1 => say!(lang, "master, offset {number}", "主节点，偏移量 {number}"),
+        Kind::Report => say!(lang, "replica, offset {number}", "副本，偏移量 {number}"),
         Kind::ReplicaOf if number == 0 => words!(lang, "NO ONE: become master", "NO ONE：成为主节点").into(),
         Kind::ReplicaOf => name(number - 1),
         Kind::IsMasterDown if count == 1 => {
-            say!(lang, "and a request for a vote in epoch {epoch}", "并在纪元 {epoch} 拉票")
+            say!(lang, "with a vote request for epoch {epoch}", "附带任期 {epoch} 的投票请求")
         }
         Kind::IsMasterDown => name(number),
         Kind::MasterDown => {
@@ -125,11 +130,11 @@ pub fn details(lang: Lang, brief: &Brief, names: &Names) -> Option<String> {
                 return Some(down.into());
             }
             let candidate = name(number - 1);
-            say!(lang, "{down}; vote for {candidate} in epoch {epoch}", "{down}；纪元 {epoch} 投给 {candidate}")
+            say!(lang, "{down}; vote for {candidate} in epoch {epoch}", "{down}；任期 {epoch} 投给 {candidate}")
         }
         Kind::Hello => {
             let master = name(number);
-            say!(lang, "master {master}, epoch {epoch}", "主节点 {master}，纪元 {epoch}")
+            say!(lang, "master {master}, epoch {epoch}", "主节点 {master}，任期 {epoch}")
         }
         _ => return None,
     })
@@ -139,7 +144,7 @@ pub fn details(lang: Lang, brief: &Brief, names: &Names) -> Option<String> {
 pub fn sentinel_believes(lang: Lang, sentinel: &Sentinel, names: &Names) -> String {
     let master = names.name(lang, sentinel.master());
     match sentinel.finds_down() {
-        _ if sentinel.is_tilted() => words!(lang, "tilt: only watches", "TILT：只监视").into(),
+        _ if sentinel.is_tilted() => words!(lang, "TILT: monitoring only", "TILT：仅监控").into(),
         _ if sentinel.failover().is_some() => phase(lang, sentinel, names),
         (true, true) => say!(lang, "{master} objectively down", "{master} 客观下线"),
         (true, false) => say!(lang, "{master} subjectively down", "{master} 主观下线"),
@@ -152,15 +157,15 @@ fn phase(lang: Lang, sentinel: &Sentinel, names: &Names) -> String {
     let node = |index: usize| names.name(lang, MachineId::from_index(index));
     match sentinel.failover().map(|failover| failover.phase) {
         None => words!(lang, "none", "无").into(),
-        Some(Phase::WaitStart) => words!(lang, "waits for votes", "等待选票").into(),
-        Some(Phase::Select) => words!(lang, "selects a replica", "选择副本").into(),
+        Some(Phase::WaitStart) => words!(lang, "waiting for votes", "等待选票").into(),
+        Some(Phase::Select) => words!(lang, "selecting a replica", "选择副本").into(),
         Some(Phase::Promote(index) | Phase::WaitPromotion(index)) => {
             let node = node(index);
-            say!(lang, "promotes {node}", "正在提升 {node}")
+            say!(lang, "promoting {node}", "正在将 {node} 升为主节点")
         }
         Some(Phase::Move(index) | Phase::Update(index)) => {
             let node = node(index);
-            say!(lang, "moves replicas to {node}", "让副本改为跟随 {node}")
+            say!(lang, "pointing replicas to {node}", "让副本改为跟随 {node}")
         }
     }
 }
@@ -174,7 +179,7 @@ pub fn sentinel_facts(lang: Lang, sentinel: &Sentinel, names: &Names) -> Vec<(&'
         || words!(lang, "none", "无").to_owned(),
         |(candidate, epoch)| {
             let candidate = names.name(lang, candidate);
-            say!(lang, "{candidate}, epoch {epoch}", "{candidate}，纪元 {epoch}")
+            say!(lang, "{candidate}, epoch {epoch}", "{candidate}，任期 {epoch}")
         },
     );
     vec![
@@ -183,6 +188,6 @@ pub fn sentinel_facts(lang: Lang, sentinel: &Sentinel, names: &Names) -> Vec<(&'
         (words!(lang, "Subjectively down", "主观下线"), yes(subjective)),
         (words!(lang, "Objectively down", "客观下线"), yes(objective)),
         (words!(lang, "Last vote", "最近一次投票"), vote),
-        (words!(lang, "Failover", "故障切换"), phase(lang, sentinel, names)),
+        (words!(lang, "Failover", "故障转移"), phase(lang, sentinel, names)),
     ]
 }

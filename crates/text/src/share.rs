@@ -7,25 +7,25 @@ texts! {
     /// The fixed texts for sharing.
     ShareTexts;
 
-    title: "Share this moment", "分享这一刻";
-    explain: "Whoever opens the link sees exactly this: the same system, the same faults, the same second.", "打开链接的人会看到完全相同的画面：同样的系统、同样的故障、同一秒。";
-    link: "Link to this moment", "此刻的链接";
+    title: "Share", "分享";
+    explain: "The link opens exactly this view: the same system, with the same faults, at the same time.", "打开链接会看到完全相同的画面：同样的系统、故障和时刻。";
+    link: "Link to this snapshot", "当前快照的链接";
     code: "QR code of the link", "链接的二维码";
     code_explain: "Scan it with a phone.", "用手机扫码打开。";
     figure: "Figure", "配图";
     stage: "Stage", "系统图";
     spacetime: "Space-time diagram", "时空图";
-    anatomy: "Outage", "中断构成";
+    anatomy: "Outage breakdown", "中断分解";
     diagram: "State machine", "状态机";
-    numbers: "Figures", "指标";
+    numbers: "Metrics", "指标";
     save_svg: "Save as SVG", "保存为 SVG";
     save_png: "Save as PNG", "保存为 PNG";
     save_moment: "Save as file", "保存为文件";
-    opened: "Moment opened.", "已打开保存的时刻。";
-    file_bad: "This file is not a moment that the lab can open:", "无法打开这个文件中保存的时刻：";
-    code_on_paper: "The QR code of this link is too fine for a screen. The printed sheet has it.", "此链接的二维码太密，在屏幕上难以识别，请打印后扫码。";
+    opened: "Snapshot opened.", "快照已打开。";
+    file_bad: "This file is not a valid snapshot:", "该文件不是有效的快照：";
+    code_on_paper: "This QR code is too dense to scan from a screen. Print it instead.", "此链接的二维码太密，在屏幕上难以识别，请打印后扫码。";
     print: "Print…", "打印…";
-    no_states: "This machine has no roles to change between.", "这台机器没有可切换的角色。";
+    no_states: "This machine has no state machine to show.", "这台机器没有可显示的状态机。";
 }
 
 impl Lang {

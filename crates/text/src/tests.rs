@@ -12,6 +12,7 @@ mod log;
 mod predict;
 mod problem;
 mod registry;
+mod released_log;
 mod sentinels;
 
 use ha_lab_engine::scenario::{Action, ActionError, Run, Scenario, Target, presets};
@@ -403,15 +404,15 @@ fn log_messages_include_the_reason() {
     assert_eq!(
         rendered(1, Note::Decided { epoch: 2, votes: 4, needed: 4, logs_read: 3 }),
         [
-            "B is to be master in epoch 2: 4 of 6 voters agreed, 4 were needed; 3 standby logs were read, its own included.",
-            "决定由 B 在纪元 2 成为主节点：6 个投票成员中 4 个同意，需要 4 个；共比较了 3 个备节点的日志（含自己的）。",
+            "B wins the election for epoch 2 with 4 of 6 votes (4 needed); it compared the logs of 3 standbys, including its own.",
+            "B 当选主节点（任期 2）：获得 6 票中的 4 票，需要 4 票；共比较了 3 个备节点的日志（含自己的）。",
         ]
     );
     assert_eq!(
         rendered(5, Note::Voted { candidate: m(1), epoch: 2, why: Refusal::HearsMaster }),
         [
-            "W refuses B its vote in epoch 2: it still hears the master.",
-            "W 在纪元 2 拒绝投票给 B：它仍能收到主节点的心跳。",
+            "W refuses to vote for B in epoch 2: it still receives heartbeats from the master.",
+            "W 在任期 2 拒绝投票给 B：它仍能收到主节点的心跳。",
         ]
     );
     assert_eq!(
@@ -419,7 +420,7 @@ fn log_messages_include_the_reason() {
             11,
             Note::Issued { id: RequestId { site: 0, ordinal: 12, canary: false }, kind: OpKind::Write, key: 3 }
         ),
-        ["Site 1 issues request 12: write of key 3.", "站点 1 发出请求 12：写键 3。"]
+        ["Clients 1 issues request 12: write of key 3.", "客户端 1 发出请求 12：写入键 3。"]
     );
 }
 
@@ -439,9 +440,9 @@ fn a_degraded_master_reports_whether_writes_can_be_lost() {
     };
     let (semi, alone) = (r#"{"semi_sync": {"standbys": 1}}"#, r#"{"alone": {}}"#);
     // An in-sync set that a majority has recorded prevents data loss. Without voters, it prevents nothing.
-    assert!(rendered(r#""sync""#, r#""majority""#).ends_with("is lost only with its disk."));
+    assert!(rendered(r#""sync""#, r#""majority""#).ends_with("are lost only if its disk fails."));
     for (mode, decision) in [(semi, r#""majority""#), (r#""sync""#, alone)] {
-        assert!(rendered(mode, decision).ends_with("so they can be lost."), "{mode} {decision}");
+        assert!(rendered(mode, decision).ends_with("acknowledged writes can be lost."), "{mode} {decision}");
     }
 }
 
@@ -450,9 +451,9 @@ fn machines_are_named_after_their_function() {
     let names = names();
     let en: Vec<String> = names.machines().map(|machine| names.name(Lang::En, machine)).collect();
     assert_eq!(en[..8], ["A", "B", "C", "D", "E", "W", "P1", "P2"]);
-    assert_eq!(en[8..], ["the name server", "the fencing device", "the operator", "site 1", "site 2"]);
+    assert_eq!(en[8..], ["the name server", "the fencing device", "the operator", "Clients 1", "Clients 2"]);
     assert_eq!(names.heading(Lang::En, m(10)), "Operator");
-    assert_eq!(names.heading(Lang::Zh, m(12)), "站点 2");
+    assert_eq!(names.heading(Lang::Zh, m(12)), "客户端 2");
     assert_eq!(names.members(Lang::Zh, 0b10101), "A、C、E");
 }
 
@@ -494,16 +495,16 @@ fn the_log_of_a_failover_lists_its_steps_in_order() {
         key_events.map(|(_, record)| event(lang, record, &names)).collect()
     };
     let key_events = [
-        ("A crashes (by hand).", "A 整机崩溃（手动）。"),
+        ("A crashes (manual).", "A 整机崩溃（手动）。"),
         ("suspects A: no heartbeat for ", "怀疑 A 已失效：已有 "),
-        ("asks the voters whether it may be master in epoch 2", "向投票成员征询能否在纪元 2 成为主节点"),
-        ("is to be master in epoch 2: 2 of 3 voters agreed", "在纪元 2 成为主节点：3 个投票成员中 2 个同意"),
-        ("is master now, epoch 2: it starts from log ", "成为主节点，纪元 2：从日志 "),
+        ("requests votes to become master in epoch 2", "发起选举（任期 2）"),
+        ("wins the election for epoch 2 with 2 of 3 votes", "当选主节点（任期 2）：获得 3 票中的 2 票"),
+        ("becomes master in epoch 2 at log index ", "成为主节点（任期 2），日志索引为 "),
         ("P1 now sends writes to ", "P1 现在把写请求发往 "),
     ];
     for lang in Lang::ALL {
         let log = log(lang);
-        let mut rest = log.iter().skip_while(|rendered| !rendered.contains(words!(lang, "(by hand)", "（手动）")));
+        let mut rest = log.iter().skip_while(|rendered| !rendered.contains(words!(lang, "(manual)", "（手动）")));
         for (en, zh) in key_events {
             let expected = match lang {
                 Lang::En => en,
@@ -590,7 +591,7 @@ fn actions_and_action_errors_are_well_formed() {
         }
     }
     assert_eq!(action(Lang::En, &actions[1]), "Slow down: A, 10×");
-    assert_eq!(action(Lang::Zh, &actions[3]), "断开链路：A → 站点 1");
+    assert_eq!(action(Lang::Zh, &actions[3]), "断开链路：A → 客户端 1");
     for why in [
         ActionError::NoSuchMachine(Target::Dns),
         ActionError::NobodyIs(Target::OldMaster),

@@ -13,12 +13,12 @@ pub(super) fn note(lang: Lang, actor: &str, note: &Note, names: &Names) -> Strin
             let worker = names.node(worker);
             say!(
                 lang,
-                "{actor} creates znode {path}: ephemeral, it goes with the session of {worker}.",
-                "{actor} 创建 znode {path}：临时节点，随 {worker} 的会话一起消失。"
+                "{actor} creates the ephemeral znode {path}, owned by the session of {worker}.",
+                "{actor} 创建临时节点 {path}，属于 {worker} 的会话。"
             )
         }
         Note::Znode { path, change: Change::Created { owner: None } } => {
-            say!(lang, "{actor} creates znode {path}: persistent.", "{actor} 创建 znode {path}：持久节点。")
+            say!(lang, "{actor} creates the persistent znode {path}.", "{actor} 创建持久节点 {path}。")
         }
         Note::Znode { path, change: Change::Set { version } } => {
             say!(
@@ -34,32 +34,32 @@ pub(super) fn note(lang: Lang, actor: &str, note: &Note, names: &Names) -> Strin
             say!(
                 lang,
                 "{actor} waits for its turn, and watches all children of {on}.",
-                "{actor} 等待轮到自己，监听 {on} 的全部子节点。"
+                "{actor} 排队等待，监听 {on} 的全部子节点。"
             )
         }
         Note::Waits { on } => {
             say!(
                 lang,
-                "{actor} waits for its turn, and watches only the node before its own: {on}.",
-                "{actor} 等待轮到自己，只监听排在它前面的节点 {on}。"
+                "{actor} waits for its turn, and watches only its predecessor, {on}.",
+                "{actor} 排队等待，只监听前驱节点 {on}。"
             )
         }
         Note::NodeFired { path, event } => {
             let change = happened(lang, event);
-            say!(lang, "the watch of {actor} on {path} fires: {change}.", "{actor} 对 {path} 的监听触发：{change}。")
+            say!(lang, "{actor}'s watch on {path} fires: {change}.", "{actor} 对 {path} 的监听触发：{change}。")
         }
         Note::Coordinates { node, on: true } => {
             say!(
                 lang,
-                "{actor} coordinates the workers: no number is lower than that of its node {node}.",
-                "{actor} 成为协调者：没有比它的节点 {node} 更小的序号。"
+                "{actor} becomes the coordinator: its znode {node} has the lowest sequence number.",
+                "{actor} 成为协调者：它的节点 {node} 序号最小。"
             )
         }
         Note::Coordinates { node, on: false } => {
             say!(
                 lang,
-                "{actor} no longer coordinates: its node {node} goes with its session.",
-                "{actor} 不再是协调者：它的节点 {node} 随会话一起消失。"
+                "{actor} is no longer the coordinator: its znode {node} is deleted with its session.",
+                "{actor} 不再是协调者：它的节点 {node} 随会话结束而删除。"
             )
         }
         _ => String::new(),
@@ -69,8 +69,8 @@ pub(super) fn note(lang: Lang, actor: &str, note: &Note, names: &Names) -> Strin
 fn happened(lang: Lang, event: Event) -> &'static str {
     match event {
         Event::Created => words!(lang, "it was created", "节点已创建"),
-        Event::Changed => words!(lang, "its data have changed", "数据已改变"),
-        Event::Deleted => words!(lang, "it is deleted", "节点已删除"),
+        Event::Changed => words!(lang, "its data has changed", "数据已改变"),
+        Event::Deleted => words!(lang, "it was deleted", "节点已删除"),
         Event::Children => words!(lang, "its children have changed", "子节点有变化"),
     }
 }
@@ -82,8 +82,8 @@ pub(super) fn details(lang: Lang, brief: &Brief) -> String {
     match kind {
         Kind::Look if count == 1 => say!(lang, "{path}, with a watch", "{path}，并设置监听"),
         Kind::Look => path.to_string(),
-        Kind::Found if count == 0 => words!(lang, "no such node", "没有该节点").into(),
-        Kind::Found if number == 0 => words!(lang, "it is there", "节点存在").into(),
+        Kind::Found if count == 0 => words!(lang, "no such znode", "节点不存在").into(),
+        Kind::Found if number == 0 => words!(lang, "the znode exists", "节点存在").into(),
         Kind::Found => say!(lang, "{number} children", "{number} 个子节点"),
         _ => {
             let events = [Event::Created, Event::Changed, Event::Deleted, Event::Children];

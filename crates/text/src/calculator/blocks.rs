@@ -25,7 +25,7 @@ pub fn block(lang: Lang, block: &Block) -> String {
             say!(lang, "{count} in parallel", "{count} 个并联")
         }
         Kind::Built(inputs) => architecture(lang, inputs.architecture).name.into(),
-        Kind::Part(_) | Kind::Known(_) => words!(lang, "Part", "部件").into(),
+        Kind::Part(_) | Kind::Known(_) => words!(lang, "Component", "部件").into(),
     }
 }
 
@@ -33,14 +33,14 @@ pub fn block(lang: Lang, block: &Block) -> String {
 pub fn weakest_is(lang: Lang, name: &str, share: &str, downtime: &str) -> String {
     say!(
         lang,
-        "{name} is the weakest block: without its failures {share} of the downtime would vanish, {downtime} a year.",
-        "{name}是最弱的方块：若它从不故障，停机会减少 {share}，即每年 {downtime}。"
+        "{name} is the weakest block. If it never failed, the downtime would drop by {share}, or {downtime} a year.",
+        "{name}是最弱的模块：若它从不故障，停机会减少 {share}，即每年 {downtime}。"
     )
 }
 
 /// Returns the heading for the probability of surviving until `time`.
 pub fn alive_after(lang: Lang, time: &str) -> String {
-    say!(lang, "Still works after {time}", "{time}后仍在工作")
+    say!(lang, "Still up after {time}", "{time}后仍在工作")
 }
 
 /// Formats an error in a block.
@@ -52,7 +52,7 @@ pub fn refused(lang: Lang, name: &str, error: &str) -> String {
 pub fn unused(lang: Lang, name: &str) -> String {
     say!(
         lang,
-        "{name} has a field that cannot be used. Until it is corrected, its last good value is used.",
+        "{name} has an invalid field. Its last valid value is used until you correct it.",
         "{name}有一项输入无效；改正之前，仍按最近一次有效值计算。"
     )
 }

@@ -51,15 +51,14 @@ fn superscript(power: &str) -> String {
     power.chars().map(raised).collect()
 }
 
-/// Formats a share as a percentage without the sign, in groups of three digits. It is truncated three digits after
-/// the leading nines.
+/// Formats a share as a percentage without the sign. It is truncated three digits after the leading nines.
 ///
 /// ```
 /// use ha_lab_text::calculator::percent;
 /// use ha_lab_theory::Share;
 ///
-/// assert_eq!(percent(Share::but(1.23e-7)), "99.999 987 7");
-/// assert_eq!(percent(Share::but(1.23e-8)), "99.999 998 77");
+/// assert_eq!(percent(Share::but(1.23e-7)), "99.9999877");
+/// assert_eq!(percent(Share::but(1.23e-8)), "99.99999877");
 /// assert_eq!(percent(Share::but(0.0099)), "99.01");
 /// assert_eq!(percent(Share { up: 0.01, down: 0.99 }), "1");
 /// ```
@@ -80,10 +79,9 @@ pub fn percent(share: Share) -> String {
     let keep = (libm::floor(nines) as usize + 1).max(2);
     let (whole, rest) = decimals.split_at(2);
     let rest = rest.get(..keep.min(rest.len())).unwrap_or_default().trim_end_matches('0');
-    let groups: Vec<_> = rest.as_bytes().chunks(3).map(|three| String::from_utf8_lossy(three).into_owned()).collect();
     let whole = whole.trim_start_matches('0');
     let whole = if whole.is_empty() { "0" } else { whole };
-    if rest.is_empty() { whole.to_owned() } else { format!("{whole}.{}", groups.join(" ")) }
+    if rest.is_empty() { whole.to_owned() } else { format!("{whole}.{rest}") }
 }
 
 /// Formats the availability at an axis tick, given the unavailability: "99.98 %".
@@ -118,6 +116,7 @@ pub fn nines(lang: Lang, share: Share) -> String {
 /// use ha_lab_text::{Lang, calculator::time};
 ///
 /// assert_eq!(time(Lang::En, 3_348.0), "55.8 min");
+/// assert_eq!(time(Lang::En, 3_597.5), "1 h");
 /// assert_eq!(time(Lang::Zh, 0.0042), "4.2 毫秒");
 /// assert_eq!(time(Lang::En, 7.3e13), "2.31 × 10⁶ years");
 /// ```
@@ -134,7 +133,8 @@ pub fn time(lang: Lang, seconds: f64) -> String {
         s if s < 730.0 * 86_400.0 => (86_400.0, "days", "天"),
         _ => (31_536_000.0, "years", "年"),
     };
-    let amount = seconds / unit;
+    // A time that rounds up to the next unit is "1 h", not "0.999 h".
+    let amount = if seconds < 1e-3 { seconds / unit } else { (seconds / unit).max(1.0) };
     let number = if amount >= 1e5 && unit > 1e7 { scientific(amount) } else { digits(amount, 3) };
     say!(lang, "{number} {en}", "{number} {zh}")
 }
@@ -167,7 +167,9 @@ pub fn verdict(lang: Lang, result: Share) -> String {
     let number = digits(result.up * 100.0, 3);
     say!(
         lang,
-        "What it really computes: the probability, here {number} %, that the standby fails before the master. That is a statement about order, not about time: there is no repair in it, a better standby makes it worse, and two equal nodes always give 50 %.",
+        "This formula actually gives the probability, here {number} %, that the standby fails before the master. It \
+         says nothing about downtime: it ignores repairs, a better standby lowers it, and two equal nodes always \
+         give 50 %.",
         "它真正算出的是：备节点先于主节点故障的概率，此处为 {number}%。它只反映故障的先后，与停机多久无关：式中没有修复时间，备节点越可靠，结果反而越低；两个相同的节点永远得到 50%。"
     )
 }
@@ -202,14 +204,14 @@ pub fn wrong(lang: Lang, error: &ValidationError, amount: Amount) -> String {
             if expected.closed {
                 say!(
                     lang,
-                    "{found} is not possible here: take {from} to {to}.",
+                    "{found} is out of range. Enter {from} to {to}.",
                     "{found}超出范围：应在 {from}到 {to}之间。"
                 )
             } else {
                 let to = to.trim_end();
                 say!(
                     lang,
-                    "{found} is not possible here: take more than {from} and less than {to}.",
+                    "{found} is out of range. Enter more than {from} and less than {to}.",
                     "{found}超出范围：应大于 {from}且小于 {to}。"
                 )
             }
@@ -219,15 +221,15 @@ pub fn wrong(lang: Lang, error: &ValidationError, amount: Amount) -> String {
             let limit = limit.trim_end();
             say!(
                 lang,
-                "With an MTBF, the repair must be shorter than it: {found} is not less than {limit}.",
-                "按 MTBF 计时，修复时间必须短于它：{found}并不小于 {limit}。"
+                "The MTTR must be shorter than the MTBF, but {found} is not less than {limit}.",
+                "MTTR 必须短于 MTBF，但 {found}不小于 {limit}。"
             )
         }
         ValidationError::Kind { found, expected: Kind::Whole } => {
             say!(lang, "{found} is not a whole number.", "{found} 不是整数。")
         }
         ValidationError::Kind { found, .. } if found.is_empty() => {
-            words!(lang, "A number is missing.", "请填写数字。").into()
+            words!(lang, "Enter a number.", "请填写数字。").into()
         }
         ValidationError::Kind { found, expected: Kind::Number } => {
             say!(lang, "“{found}” is not a number.", "“{found}”不是数字。")
@@ -236,7 +238,7 @@ pub fn wrong(lang: Lang, error: &ValidationError, amount: Amount) -> String {
         ValidationError::NoText(reason) => no_text(lang, *reason),
         ValidationError::Digits => words!(
             lang,
-            "The result is too close to 0 or 1 for its digits to hold; take fewer nodes or less extreme times.",
+            "The result is too close to 0 or 1 to calculate accurately. Use fewer nodes or less extreme times.",
             "结果过于接近 0 或 1，无法保证数字准确；请减少节点或采用不那么极端的时间。"
         )
         .into(),
@@ -247,30 +249,30 @@ pub fn wrong(lang: Lang, error: &ValidationError, amount: Amount) -> String {
 /// Returns a sentence that says why the input can't be read as a number.
 pub fn not_read(lang: Lang, reason: &NumberError) -> String {
     match reason {
-        NumberError::Empty => words!(lang, "A number is missing.", "请填写数字。").into(),
+        NumberError::Empty => words!(lang, "Enter a number.", "请填写数字。").into(),
         NumberError::Unfinished => words!(lang, "The number is incomplete.", "数字还没有输完。").into(),
         NumberError::NoNumber { found } => say!(lang, "“{found}” is not a number.", "“{found}”不是数字。"),
         NumberError::Ambiguous { found, readings: [one, other] } => say!(
             lang,
-            "“{found}” can mean {one} or {other}: type the one that you mean.",
+            "“{found}” could mean {one} or {other}. Enter one of them.",
             "“{found}”可能是 {one}，也可能是 {other}，请改写成其中一种。"
         ),
-        NumberError::Unit { found } => say!(lang, "“{found}” is not a unit here.", "此处不能用“{found}”作单位。"),
+        NumberError::Unit { found } => say!(lang, "“{found}” is not a valid unit here.", "此处不能用“{found}”作单位。"),
     }
 }
 
 /// Describes the errors that occur only in files.
 fn file_error(lang: Lang, problem: &ValidationError) -> String {
     match problem {
-        ValidationError::Missing => words!(lang, "It is missing.", "缺少此项。").into(),
-        ValidationError::Twice => words!(lang, "It appears twice.", "该字段重复出现。").into(),
+        ValidationError::Missing => words!(lang, "This field is required.", "缺少此项。").into(),
+        ValidationError::Twice => words!(lang, "This field appears twice.", "该字段重复出现。").into(),
         ValidationError::Unknown { known } => {
             let known = known.join(", ");
-            say!(lang, "There is no such field here; there are: {known}.", "没有这个字段；可用的有：{known}。")
+            say!(lang, "Unknown field. The valid fields are: {known}.", "没有这个字段；可用的有：{known}。")
         }
         ValidationError::Mtbf => words!(
             lang,
-            "Give the mean up time, mttf_hours, not an MTBF.",
+            "Enter the mean uptime (mttf_hours), not an MTBF.",
             "这里需要平均无故障时间 mttf_hours，而不是 MTBF。"
         )
         .into(),
@@ -288,14 +290,14 @@ fn file_error(lang: Lang, problem: &ValidationError) -> String {
         ValidationError::Deep { found, most: max } => say!(
             lang,
             "Found {found} levels of nested blocks; at most {max} are allowed.",
-            "方块嵌套了 {found} 层，最多 {max} 层。"
+            "模块嵌套了 {found} 层，最多 {max} 层。"
         ),
         ValidationError::Long { found, most: max } => {
-            say!(lang, "Found {found} characters; at most {max} fit.", "共 {found} 个字符，最多 {max} 个。")
+            say!(lang, "Found {found} characters; at most {max} are allowed.", "共 {found} 个字符，最多 {max} 个。")
         }
         ValidationError::Family { found, right: valid } => {
             let valid = valid.join(", ");
-            say!(lang, "This file is about {found}; expected {valid}.", "该文件的内容是 {found}，应为 {valid}。")
+            say!(lang, "This file contains {found}; expected {valid}.", "该文件的内容是 {found}，应为 {valid}。")
         }
         ValidationError::Json { found } => {
             let reason = if lang == Lang::Zh { compat::unread(found) } else { found.clone() };
@@ -323,7 +325,7 @@ fn kind(lang: Lang, kind: Kind) -> &'static str {
         Kind::Number => words!(lang, "a number", "数字"),
         Kind::Whole => words!(lang, "a whole number", "整数"),
         Kind::Bool => words!(lang, "true or false", "true 或 false"),
-        Kind::Text => words!(lang, "a text", "文本"),
+        Kind::Text => words!(lang, "a string", "字符串"),
         Kind::Object => words!(lang, "an object", "对象"),
         Kind::List => words!(lang, "a list", "列表"),
         Kind::Availability => words!(lang, "an availability above 0 and below 1", "大于 0 且小于 1 的可用性"),
@@ -340,10 +342,10 @@ mod tests {
     #[test]
     fn seven_nines_differ_from_eight() {
         let format = |down| percent(Share::but(down));
-        assert_eq!(format(1e-7), "99.999 99");
-        assert_eq!(format(1e-8), "99.999 999");
-        assert_eq!(format(9.99e-8), "99.999 990 01");
-        assert_eq!(format(1.04e-6), "99.999 896", "the percentage is truncated, not rounded up");
+        assert_eq!(format(1e-7), "99.99999");
+        assert_eq!(format(1e-8), "99.999999");
+        assert_eq!(format(9.99e-8), "99.99999001");
+        assert_eq!(format(1.04e-6), "99.999896", "the percentage is truncated, not rounded up");
         assert_eq!(format(3.2e-20), "100 − 3.2 × 10⁻¹⁸");
         assert_eq!(format(0.4), "60");
         assert_eq!(percent(Share { up: 2.5e-9, down: 1.0 }), "2.5 × 10⁻⁷");
@@ -374,16 +376,16 @@ mod tests {
     #[test]
     fn input_errors_are_in_both_languages() {
         let invalid_time = Input::Mttf.check(-5.0).expect_err("negative");
-        assert!(wrong(Lang::En, &invalid_time, Amount::Time).starts_with("−5 s is not possible here"));
+        assert!(wrong(Lang::En, &invalid_time, Amount::Time).starts_with("−5 s is out of range"));
         assert!(wrong(Lang::Zh, &invalid_time, Amount::Time).contains("超出范围"));
         let (short, long) = (Input::Mttr.check(-5.0).expect_err("negative"), Input::Coverage.check(f64::INFINITY));
         assert_eq!(wrong(Lang::Zh, &short, Amount::Time), "−5 秒超出范围：应在 3.6 微秒到 1.14 × 10⁵ 年之间。");
         let long = long.expect_err("above 100%");
-        assert_eq!(wrong(Lang::En, &long, Amount::Share), "∞ is not possible here: take 0 % to 100 %.");
+        assert_eq!(wrong(Lang::En, &long, Amount::Share), "∞ is out of range. Enter 0 % to 100 %.");
         let negative = Input::Nodes.check(-5.0).expect_err("negative");
-        assert!(wrong(Lang::En, &negative, Amount::Count).starts_with("−5 is not possible"), "with a minus sign");
+        assert!(wrong(Lang::En, &negative, Amount::Count).starts_with("−5 is out of range"), "with a minus sign");
         let too_many = Input::Nodes.check(500.0).expect_err("too many");
-        assert_eq!(wrong(Lang::En, &too_many, Amount::Count), "500 is not possible here: take 1 to 101.");
+        assert_eq!(wrong(Lang::En, &too_many, Amount::Count), "500 is out of range. Enter 1 to 101.");
         let share = Input::Coverage.check(1.5).expect_err("above 100%");
         assert_eq!(wrong(Lang::Zh, &share, Amount::Share), "150% 超出范围：应在 0% 到 100% 之间。");
     }

@@ -13,7 +13,7 @@ pub fn variables(lang: Lang, member: &Member, names: &Names) -> Vec<(&'static st
     let mut all = vec![(words!(lang, "Leader", "领导者"), member.leader().map_or_else(none, name))];
     match member.inside() {
         CoreRef::Raft(server) => {
-            all.push((words!(lang, "Vote in this term", "本任期的选票"), server.vote().map_or_else(none, name)));
+            all.push((words!(lang, "Voted for", "投票给"), server.vote().map_or_else(none, name)));
             let votes: Vec<String> = server.votes().map(name).collect();
             if !votes.is_empty() {
                 all.push((words!(lang, "Votes received", "得到的选票"), votes.join(words!(lang, ", ", "、"))));
@@ -23,9 +23,9 @@ pub fn variables(lang: Lang, member: &Member, names: &Names) -> Vec<(&'static st
             let (last, vote) = (server.last(), server.vote());
             let epochs = server.storage().ahead();
             let (accepted, current) = (epochs.accepted_epoch, epochs.current_epoch);
-            all.push((words!(lang, "Last zxid", "最后的 zxid"), format!("{}.{}", last.epoch(), last.counter())));
+            all.push((words!(lang, "Last zxid", "最新 zxid"), format!("{}.{}", last.epoch(), last.counter())));
             all.push((
-                words!(lang, "Epoch promised / of its history", "承诺的纪元／历史的纪元"),
+                words!(lang, "Accepted / current epoch", "已接受的任期／当前任期"),
                 format!("{accepted} / {current}"),
             ));
             all.push((words!(lang, "Election round", "选举轮次"), server.round().to_string()));
@@ -37,18 +37,21 @@ pub fn variables(lang: Lang, member: &Member, names: &Names) -> Vec<(&'static st
                 .filter(|(_, notification)| notification.vote.leader == vote.leader);
             let agree: Vec<String> = agree.map(|(peer, _)| name(*peer)).collect();
             if !agree.is_empty() {
-                all.push((words!(lang, "Share its vote", "同样投票的成员"), agree.join(words!(lang, ", ", "、"))));
+                all.push((
+                    words!(lang, "Members with the same vote", "投票相同的成员"),
+                    agree.join(words!(lang, ", ", "、")),
+                ));
             }
         }
     }
-    all.push((words!(lang, "Last log index", "最后的日志索引"), member.log().last_index().to_string()));
+    all.push((words!(lang, "Last log index", "最新日志索引"), member.log().last_index().to_string()));
     all.push((words!(lang, "Commit index", "提交索引"), member.committed().to_string()));
-    all.push((words!(lang, "On its disk up to", "已落盘到"), member.synced_index().to_string()));
+    all.push((words!(lang, "Synced to disk up to", "已落盘到"), member.synced_index().to_string()));
     let waiting = (member.waiting_writes(), member.waiting_reads());
     if waiting != (0, 0) {
         let (writes, reads) = waiting;
-        let counts = say!(lang, "{writes} writes, {reads} reads", "{writes} 个写，{reads} 个读");
-        all.push((words!(lang, "Waiting clients", "等待中的请求"), counts));
+        let counts = say!(lang, "{writes} writes, {reads} reads", "写 {writes} 个，读 {reads} 个");
+        all.push((words!(lang, "Pending requests", "等待中的请求"), counts));
     }
     all
 }
@@ -64,7 +67,7 @@ pub fn progress(lang: Lang, member: &Member, names: &Names) -> Vec<(String, Stri
                 let flow = match progress.flow {
                     raft::Flow::Probe { .. } => words!(lang, "probing", "探测中"),
                     raft::Flow::Replicate { .. } => words!(lang, "replicating", "复制中"),
-                    raft::Flow::Snapshot { .. } => words!(lang, "snapshot under way", "正在发送快照"),
+                    raft::Flow::Snapshot { .. } => words!(lang, "sending a snapshot", "正在发送快照"),
                 };
                 (name(peer), say!(lang, "match {matched}, next {next}, {flow}", "match {matched}，next {next}，{flow}"))
             };
@@ -74,12 +77,12 @@ pub fn progress(lang: Lang, member: &Member, names: &Names) -> Vec<(String, Stri
             let row = |(peer, learner): (MachineId, &zab::Learner)| {
                 let (epoch, counter) = (learner.acked.epoch(), learner.acked.counter());
                 let phase = match learner.phase {
-                    zab::LearnerPhase::Serving => words!(lang, "serves", "提供服务"),
+                    zab::LearnerPhase::Serving => words!(lang, "serving", "提供服务"),
                     zab::LearnerPhase::Registered | zab::LearnerPhase::EpochSent | zab::LearnerPhase::EpochAcked(_) => {
-                        words!(lang, "learns the epoch", "正在获知纪元")
+                        words!(lang, "negotiating the epoch", "正在协商任期")
                     }
                     zab::LearnerPhase::Synchronising | zab::LearnerPhase::Synchronised => {
-                        words!(lang, "is synchronised", "正在同步")
+                        words!(lang, "syncing", "正在同步")
                     }
                 };
                 (name(peer), say!(lang, "zxid {epoch}.{counter}, {phase}", "zxid {epoch}.{counter}，{phase}"))

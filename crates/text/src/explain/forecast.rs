@@ -34,8 +34,8 @@ impl Explainer<'_> {
                 let span = self.until(until);
                 all.push(say!(
                     self.lang,
-                    "If nothing else happens, the service comes and goes: writes are interrupted {relapses} times in \
-                     the next {span}.",
+                    "If nothing else happens, the service keeps flapping: writes are interrupted {relapses} times \
+                     in the next {span}.",
                     "如果不再发生别的事，服务会时好时坏：接下来的 {span}里，写入会中断 {relapses} 次。"
                 ));
             }
@@ -57,7 +57,7 @@ impl Explainer<'_> {
                 let when = self.until(served);
                 all.push(say!(
                     self.lang,
-                    "If nothing else happens, none of them fails: in {when} all are answered as usual.",
+                    "If nothing else happens, none of them fails, and the service is back to normal in {when}.",
                     "如果不再发生别的事，这些请求不会失败，{when}后恢复正常。"
                 ));
             }
@@ -65,16 +65,16 @@ impl Explainer<'_> {
                 let when = self.until(served);
                 all.push(say!(
                     self.lang,
-                    "If nothing else happens, writes are answered again in {when}.",
-                    "如果不再发生别的事，{when}后写请求恢复响应。"
+                    "If nothing else happens, writes succeed again in {when}.",
+                    "如果不再发生别的事，{when}后写入恢复。"
                 ));
             }
             (None, None) if let Some(partly) = partly.filter(|_| !is_partly(state)) => {
                 let when = self.until(partly);
                 all.push(say!(
                     self.lang,
-                    "If nothing else happens, some writes are answered again in {when}, but others keep failing.",
-                    "如果不再发生别的事，{when}后一部分写请求恢复响应，其余的仍会失败。"
+                    "If nothing else happens, some writes succeed again in {when}, but others keep failing.",
+                    "如果不再发生别的事，{when}后一部分写入恢复，其余的仍会失败。"
                 ));
             }
             (None, None) if state.fare != ServiceStatus::Unknown => all.push(self.stuck(state)),
@@ -89,18 +89,19 @@ impl Explainer<'_> {
         Some(match served.map(|served| self.until(served)) {
             Some(until) if !state.forecast.fails => say!(
                 self.lang,
-                "If nothing else happens, some writes have to wait, but none fails: in {until} all are answered as usual.",
+                "If nothing else happens, some writes are delayed but none fails, and the service is back to normal \
+                 in {until}.",
                 "如果不再发生别的事，一部分写请求需要多等一会儿，但不会失败，{until}后恢复正常。"
             ),
             Some(until) => say!(
                 self.lang,
-                "If nothing else happens, writes start failing in {from}, and are answered again in {until}.",
-                "如果不再发生别的事，{from}后写请求开始失败，{until}后恢复响应。"
+                "If nothing else happens, writes start failing in {from}, and succeed again in {until}.",
+                "如果不再发生别的事，{from}后写入开始失败，{until}后恢复。"
             ),
             None => say!(
                 self.lang,
-                "If nothing else happens, writes start failing in {from}, and that will not get better by itself.",
-                "如果不再发生别的事，{from}后写请求开始失败，而且不会自行好转。"
+                "If nothing else happens, writes start failing in {from}, and the system will not recover by itself.",
+                "如果不再发生别的事，{from}后写入开始失败，而且系统无法自行恢复。"
             ),
         })
     }
@@ -117,8 +118,8 @@ impl Explainer<'_> {
                 let later = self.until(served);
                 say!(
                     self.lang,
-                    "If nothing else happens, {node} {promotion} in {when}, and writes are answered again in {later}.",
-                    "如果不再发生别的事，{when}后 {node} {promotion}，{later}后写请求恢复响应。"
+                    "If nothing else happens, {node} {promotion} in {when}, and writes succeed again in {later}.",
+                    "如果不再发生别的事，{when}后 {node} {promotion}，{later}后写入恢复。"
                 )
             }
             None if !matches!(client_impact, ServiceStatus::Served | ServiceStatus::Unknown) => say!(
@@ -147,8 +148,8 @@ impl Explainer<'_> {
             {
                 waiting(lang, write, self.names)
             }
-            _ => return words!(lang, "This will not get better by itself.", "情况不会自行好转。").into(),
+            _ => return words!(lang, "The system will not recover by itself.", "系统无法自行恢复。").into(),
         };
-        say!(lang, "This will not get better by itself. {why}", "情况不会自行好转。{why}")
+        say!(lang, "The system will not recover by itself. {why}", "系统无法自行恢复。{why}")
     }
 }

@@ -34,42 +34,42 @@ fn note(lang: Lang, machine: MachineId, lane: u8, note: &Note, names: &Names) ->
             let silent = countdown(lang, silent_us);
             say!(
                 lang,
-                "{actor} stops waiting for a {master_word}, after {silent} without one",
-                "{actor} 等满 {silent}仍不见{master_word}，不再等下去"
+                "{actor} times out after {silent} without a {master_word}",
+                "{actor} 等待{master_word} {silent}后超时"
             )
         }
         Note::Trusted { master } => {
             let master = name(master);
-            say!(lang, "{actor} hears {master} again", "{actor} 又能收到 {master} 的消息")
+            say!(lang, "{actor} hears from {master} again", "{actor} 重新收到 {master} 的消息")
         }
         Note::Canvassing { .. } if names.decides_alone => {
-            say!(lang, "{actor} wants to take over, without asking anybody", "{actor} 准备接任，不需要征得同意")
+            say!(lang, "{actor} prepares to take over, without a vote", "{actor} 准备接管，无需投票")
         }
-        Note::Canvassing { .. } => say!(lang, "{actor} asks the others for their votes", "{actor} 向其他成员拉票"),
-        Note::OperatorCalled { .. } => words!(lang, "the operator is called", "值班人员接到呼叫").into(),
+        Note::Canvassing { .. } => say!(lang, "{actor} requests votes", "{actor} 发起选举"),
+        Note::OperatorCalled { .. } => words!(lang, "the operator is paged", "值班人员收到告警").into(),
         Note::OperatorActs { node, .. } => {
             let node = name(node);
-            say!(lang, "the operator orders {node} to take over", "值班人员命令 {node} 接任")
+            say!(lang, "the operator promotes {node}", "值班人员将 {node} 升为主节点")
         }
         Note::FenceOrdered { target, .. } => {
             let target = name(target);
-            say!(lang, "{actor} orders {target} to be switched off", "{actor} 下令切断 {target} 的电源")
+            say!(lang, "{actor} asks for {target} to be powered off", "{actor} 请求切断 {target} 的电源")
         }
         Note::FenceFailed { target, .. } => {
             let target = name(target);
             say!(
                 lang,
-                "{actor} still has no proof that {target} is off, and must not take over",
-                "{actor} 仍无法确认 {target} 已断电，还不能接任"
+                "{actor} still can't confirm that {target} is off, so it can't take over",
+                "{actor} 仍无法确认 {target} 已断电，不能接管"
             )
         }
         Note::Fenced { by: FencedBy::PowerCut | FencedBy::Operator, .. } => {
-            say!(lang, "{actor} knows that the old {master_word} is off", "{actor} 确认旧{master_word}已断电")
+            say!(lang, "{actor} confirms that the old {master_word} is off", "{actor} 确认旧{master_word}已断电")
         }
         Note::Fenced { .. } => say!(
             lang,
-            "the old {master_word}'s lease has surely run out, so {actor} may take over",
-            "旧{master_word}的租约必定已过期，{actor} 可以接任"
+            "the old {master_word}'s lease expires, so {actor} can take over",
+            "旧{master_word}的租约过期，{actor} 可以接管"
         ),
         Note::BecameMaster { .. } if let Some(shard) = names.shard(lane, machine, machine) => {
             say!(lang, "{actor} takes over shard {shard}", "{actor} 接管分片 {shard}")
@@ -81,35 +81,35 @@ fn note(lang: Lang, machine: MachineId, lane: u8, note: &Note, names: &Names) ->
         Note::Degraded { on: true, .. } => {
             say!(
                 lang,
-                "{actor} stops waiting for its standbys and confirms writes alone",
-                "{actor} 不再等备节点，独自确认写入"
+                "{actor} stops waiting for its standbys before it acknowledges writes",
+                "{actor} 不再等待备节点，直接确认写入"
             )
         }
         Note::Degraded { on: false, .. } => {
             say!(
                 lang,
-                "{actor} has enough standbys again and waits for them before it confirms a write",
-                "{actor} 又有了足够的备节点，写入重新等它们确认"
+                "{actor} has enough standbys again, and waits for them before it acknowledges a write",
+                "{actor} 的备节点已恢复，写入重新等待它们确认"
             )
         }
         Note::ShortOfStandbys { on: true } => {
             say!(
                 lang,
-                "{actor} stops taking writes: too few replicas answer",
-                "{actor} 因为联系得上的副本太少，停止接受写入"
+                "{actor} stops accepting writes: too few replicas are connected",
+                "{actor} 因保持连接的副本不足而停止接受写入"
             )
         }
-        Note::ShortOfStandbys { on: false } => say!(lang, "{actor} takes writes again", "{actor} 恢复接受写入"),
+        Note::ShortOfStandbys { on: false } => say!(lang, "{actor} accepts writes again", "{actor} 恢复接受写入"),
         Note::Failsafe { .. } => {
             say!(
                 lang,
-                "{actor} loses contact with the manager, but carries on because all its standbys hear it",
-                "{actor} 与管理器失联，但因其他副本都能收到它的消息而继续工作"
+                "{actor} loses contact with the manager, but stays master because it can reach all its standbys",
+                "{actor} 与管理器失联，但仍能连通所有副本，因此继续服务"
             )
         }
         Note::SwitchoverFailed { to } => {
             let to = name(to);
-            say!(lang, "{actor} gives up handing over to {to}", "{actor} 放弃移交给 {to}")
+            say!(lang, "{actor} aborts the switchover to {to}", "{actor} 放弃切换到 {to}")
         }
         Note::Agent(note) => agent::note(lang, &actor, note).trim_end_matches(['.', '。']).to_owned(),
         Note::Registry(note) => registry(lang, &actor, &note, names),
@@ -123,13 +123,17 @@ fn note(lang: Lang, machine: MachineId, lane: u8, note: &Note, names: &Names) ->
 
 fn suspects(lang: Lang, actor: &str, master: &str, silent_us: Micros) -> String {
     if silent_us == 0 {
-        return say!(lang, "{actor} finds its connection to {master} closed", "{actor} 发现与 {master} 的连接已断开");
+        return say!(
+            lang,
+            "{actor} detects that its connection to {master} is closed",
+            "{actor} 发现与 {master} 的连接已断开"
+        );
     }
     let silent = countdown(lang, silent_us);
     say!(
         lang,
-        "{actor} gives up on {master}, after {silent} without a word from it",
-        "{actor} 因为 {silent}没收到 {master} 的消息，认定它已失效"
+        "{actor} suspects {master}, after {silent} without a message from it",
+        "{actor} 因 {silent}没有收到 {master} 的消息，怀疑它已失效"
     )
 }
 
@@ -149,7 +153,7 @@ fn routing(lang: Lang, actor: &str, note: &Note, names: &Names) -> Option<String
             let node = name(node);
             say!(
                 lang,
-                "{actor} gives up on {node}: it has failed its health checks",
+                "{actor} marks {node} as down after failed health checks",
                 "{actor} 摘除 {node}，因为它没有通过健康检查"
             )
         }
@@ -165,17 +169,13 @@ fn routing(lang: Lang, actor: &str, note: &Note, names: &Names) -> Option<String
         }
         Note::Ejected { node, .. } => {
             let node = name(node);
-            say!(
-                lang,
-                "{actor} sends {node} no more requests: too many failed there",
-                "{actor} 因为请求接连失败而摘除 {node}"
-            )
+            say!(lang, "{actor} ejects {node} after too many failed requests", "{actor} 因为请求接连失败而摘除 {node}")
         }
         Note::Reinstated { node } => {
             let node = name(node);
-            say!(lang, "{actor} gives {node} another chance", "{actor} 让 {node} 重新接受请求")
+            say!(lang, "{actor} returns {node} to rotation", "{actor} 恢复向 {node} 转发请求")
         }
-        Note::NobodyIn => say!(lang, "{actor} has nobody left to send requests to", "{actor} 已没有可用的节点"),
+        Note::NobodyIn => say!(lang, "{actor} has no available nodes left", "{actor} 已没有可用的节点"),
         _ => return None,
     })
 }
@@ -183,13 +183,13 @@ fn routing(lang: Lang, actor: &str, note: &Note, names: &Names) -> Option<String
 fn steps_down(lang: Lang, actor: &str, master_word: &str, why: StepDown) -> String {
     match why {
         StepDown::LeaseLost => {
-            say!(lang, "{actor}'s lease runs out, and it stops taking writes", "{actor} 的租约到期，停止接受写入")
+            say!(lang, "{actor}'s lease expires, and it stops accepting writes", "{actor} 的租约到期，停止接受写入")
         }
         StepDown::NoQuorum => {
             say!(
                 lang,
                 "{actor} notices that it has no majority, and steps down",
-                "{actor} 发觉自己失去了多数派，主动退位"
+                "{actor} 发现自己失去多数派，主动退位"
             )
         }
         StepDown::NewerEpoch | StepDown::Replaced | StepDown::Outranked => {
@@ -201,7 +201,7 @@ fn steps_down(lang: Lang, actor: &str, master_word: &str, why: StepDown) -> Stri
         }
         StepDown::Handover => say!(lang, "{actor} hands over", "{actor} 移交角色"),
         StepDown::RenewalFailed => {
-            say!(lang, "{actor} gives up renewing its lease, and stops taking writes", "{actor} 续约失败，停止接受写入")
+            say!(lang, "{actor} fails to renew its lease, and stops accepting writes", "{actor} 续约失败，停止接受写入")
         }
         StepDown::StandbyUnreachable => say!(
             lang,
@@ -226,15 +226,15 @@ fn registry(lang: Lang, actor: &str, note: &registry::Note, names: &Names) -> St
             let (worker, silent) = (names.node(worker), countdown(lang, silent_us));
             say!(
                 lang,
-                "the manager ends {worker}'s {lease_word}, after {silent} without a word from it",
-                "{worker} 失联满 {silent}，集群管理器收回它的{lease_word}"
+                "the manager revokes {worker}'s {lease_word}, after {silent} without a keep-alive",
+                "{worker} 失联 {silent}，集群管理器撤销它的{lease_word}"
             )
         }
         registry::Note::Assigned { shard, worker, .. } | registry::Note::HandedOver { shard, to: worker, .. } => {
             let worker = names.node(worker);
             let shard = u32::from(shard) + 1;
             if names.shards > 1 {
-                say!(lang, "the manager gives shard {shard} to {worker}", "集群管理器把分片 {shard} 交给 {worker}")
+                say!(lang, "the manager assigns shard {shard} to {worker}", "集群管理器把分片 {shard} 分配给 {worker}")
             } else {
                 say!(lang, "the manager makes {worker} the master", "集群管理器指定 {worker} 为主节点")
             }
@@ -243,8 +243,8 @@ fn registry(lang: Lang, actor: &str, note: &registry::Note, names: &Names) -> St
             let worker = names.node(worker);
             say!(
                 lang,
-                "the manager lets {worker} go on, because all others hear it",
-                "集群管理器让 {worker} 继续工作，因为其他副本都能收到它的消息"
+                "the manager keeps {worker} as master, because it can reach all its replicas",
+                "{worker} 仍能连通所有副本，集群管理器让它继续服务"
             )
         }
         registry::Note::Vacant { shard, .. } => {
@@ -252,19 +252,19 @@ fn registry(lang: Lang, actor: &str, note: &registry::Note, names: &Names) -> St
             if names.shards > 1 {
                 say!(
                     lang,
-                    "shard {shard} belongs to nobody: no running worker has all of its data",
+                    "shard {shard} is left without an owner: no running worker has all of its data",
                     "分片 {shard} 无归属，因为没有运行中的节点拥有它的全部数据"
                 )
             } else {
                 words!(
                     lang,
-                    "nobody may take over: no running worker has all of the data",
-                    "谁也不能接任，因为没有运行中的节点拥有全部数据"
+                    "no worker can take over: none that is running has all of the data",
+                    "没有节点能接管，因为运行中的节点都没有全部数据"
                 )
                 .into()
             }
         }
-        _ => say!(lang, "{actor}'s {lease_word} runs out", "{actor} 的{lease_word}到期"),
+        _ => say!(lang, "{actor}'s {lease_word} expires", "{actor} 的{lease_word}到期"),
     }
 }
 
@@ -277,7 +277,7 @@ fn sentinel(lang: Lang, actor: &str, note: sentinel::Note, names: &Names) -> Str
             say!(lang, "{agree} Sentinels agree that {master} is down", "{agree} 个哨兵一致认为 {master} 已下线")
         }
         SentinelNote::Elected { .. } => {
-            say!(lang, "{actor} is elected to carry out the failover", "{actor} 当选，由它执行故障切换")
+            say!(lang, "{actor} is elected to lead the failover", "{actor} 当选，由它执行故障转移")
         }
         SentinelNote::Selected { node } => {
             let node = name(node);
@@ -294,13 +294,13 @@ fn sentinel(lang: Lang, actor: &str, note: sentinel::Note, names: &Names) -> Str
         SentinelNote::Waits { .. } => {
             say!(lang, "{actor} waits, because the last attempt was too recent", "{actor} 因为距上次尝试太近而先等待")
         }
-        SentinelNote::Aborted { .. } => say!(lang, "{actor} gives up its failover", "{actor} 放弃本次故障切换"),
+        SentinelNote::Aborted { .. } => say!(lang, "{actor} aborts the failover", "{actor} 放弃本次故障转移"),
         SentinelNote::Tilt { on: true } => {
-            say!(lang, "{actor} distrusts its own clock and only watches", "{actor} 不再信任自己的时钟，只监视、不行动")
+            say!(lang, "{actor} enters TILT mode and only monitors", "{actor} 进入 TILT 模式，只监控、不执行操作")
         }
-        SentinelNote::Tilt { on: false } => say!(lang, "{actor} acts again", "{actor} 恢复行动"),
+        SentinelNote::Tilt { on: false } => say!(lang, "{actor} exits TILT mode", "{actor} 退出 TILT 模式"),
         SentinelNote::TriesFailover { .. } | SentinelNote::MadeReplica { .. } => {
-            say!(lang, "{actor} goes on with its failover", "{actor} 继续故障切换")
+            say!(lang, "{actor} continues the failover", "{actor} 继续故障转移")
         }
     }
 }

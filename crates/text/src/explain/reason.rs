@@ -24,24 +24,24 @@ pub fn obstacle(lang: Lang, machine: MachineId, why: &Obstacle, names: &Names) -
         }
         Obstacle::Amnesia => say!(
             lang,
-            "{subject} has lost its disk and does not know what it had promised: first it has to get the data back.",
-            "{subject} 的磁盘丢失，不记得承诺过什么：必须先取回数据。"
+            "{subject} has lost its disk, including its votes, and has to resync first.",
+            "{subject} 的磁盘已损坏，投票记录丢失，必须先重新同步数据。"
         ),
         Obstacle::DatabaseDown => say!(lang, "The database on {subject} is down.", "{subject} 的数据库没有运行。"),
         Obstacle::Lagging { behind } => agent::lagging(lang, &subject, *behind),
         Obstacle::Deferred { why, left_us } => agent::deferred(lang, &subject, *why, *left_us),
         Obstacle::Barred => say!(
             lang,
-            "{subject} is never promoted by itself: only an operator can order it.",
-            "{subject} 被设为从不自动提升：只有人工下令才会成为{master_word}。"
+            "{subject} is never promoted automatically: only an operator can promote it.",
+            "{subject} 被设为不自动升主，只能由人工切换为{master_word}。"
         ),
-        Obstacle::Voteless => say!(lang, "{subject} has no vote in the ensemble.", "{subject} 在集群中没有投票权。"),
+        Obstacle::Voteless => say!(lang, "{subject} is not a voting member.", "{subject} 在集群中没有投票权。"),
         Obstacle::NotInSync(members) => {
             let members = names.members(lang, *members);
             say!(
                 lang,
-                "{subject} may lack confirmed writes: only {members} can be sure to have them all.",
-                "{subject} 可能缺少已确认的写入：只有 {members} 确定拥有全部数据。"
+                "{subject} may be missing acknowledged writes: the in-sync set contains only {members}.",
+                "{subject} 可能缺少已确认的写入：同步集中只有 {members}。"
             )
         }
         Obstacle::Votes(tally) => votes(lang, &subject, tally, names),
@@ -50,60 +50,66 @@ pub fn obstacle(lang: Lang, machine: MachineId, why: &Obstacle, names: &Names) -
             let left = countdown(lang, *left_us);
             say!(
                 lang,
-                "{subject} is chosen, but waits {left} more: until then the old {master_word}'s lease might still let it write.",
-                "{subject} 已被选定，但还要等 {left}：在此之前，旧{master_word}可能仍凭租约写入。"
+                "{subject} is elected, but has to wait another {left} for the old {master_word}'s lease to expire.",
+                "{subject} 已当选，但还要等 {left}，直到旧{master_word}的租约过期。"
             )
         }
         Obstacle::Power { targets, .. } => {
             let targets = list(lang, names, targets);
             say!(
                 lang,
-                "{subject} is chosen, but has no proof yet that {targets} is switched off.",
-                "{subject} 已被选定，但还没有确认 {targets} 已断电。"
+                "{subject} is elected, but has no confirmation yet that {targets} is powered off.",
+                "{subject} 已当选，但尚未确认 {targets} 已断电。"
             )
         }
         Obstacle::Opens { left_us } => match left(*left_us) {
             Some(left) => say!(
                 lang,
-                "{subject} is chosen, and is ready in {left}: it starts its service and replays its log.",
-                "{subject} 已被选定，正在启动服务并重放日志，{left}后就绪。"
+                "{subject} is elected. It is starting its service and replaying its log, and will be ready in {left}.",
+                "{subject} 已当选，正在启动服务并重放日志，{left}后就绪。"
             ),
-            None => say!(lang, "{subject} is chosen, and is getting ready.", "{subject} 已被选定，正在准备就任。"),
+            None => {
+                say!(lang, "{subject} is elected, and is preparing to take over.", "{subject} 已当选，正在准备接管。")
+            }
         },
         Obstacle::Copies { left_us } => {
             let left = left(*left_us).unwrap_or_default();
             say!(
                 lang,
-                "{subject} copies all data from the {master_word}, for {left} more.",
-                "{subject} 正在从{master_word}全量复制数据，还要 {left}。"
+                "{subject} is doing a full resync from the {master_word}, which takes another {left}.",
+                "{subject} 正在从{master_word}全量同步，还需 {left}。"
             )
         }
         Obstacle::Outdated => say!(
             lang,
-            "{subject} needs a whole copy of the data, and there is no {master_word} to copy from.",
-            "{subject} 需要全量复制数据，但现在没有{master_word}可以复制。"
+            "{subject} needs a full resync, but there is no {master_word} to copy from.",
+            "{subject} 需要全量同步，但当前没有{master_word}。"
         ),
         Obstacle::Restores { left_us } => {
             let left = left(*left_us).unwrap_or_default();
-            say!(lang, "{subject} restores a backup, for {left} more.", "{subject} 正在恢复备份，还要 {left}。")
+            say!(
+                lang,
+                "{subject} is restoring a backup, which takes another {left}.",
+                "{subject} 正在恢复备份，还需 {left}。"
+            )
         }
         Obstacle::Operator { left_us: Some(us) } => {
             let left = countdown(lang, *us);
             say!(
                 lang,
-                "{subject} waits for the operator, who has been called and is there in {left}.",
-                "{subject} 在等值班人员：已经呼叫，{left}后赶到。"
+                "{subject} is waiting for the operator, who has been paged and will respond in {left}.",
+                "{subject} 在等待值班人员：已发出告警，{left}后响应。"
             )
         }
         Obstacle::Operator { left_us: None } => {
-            say!(lang, "{subject} waits for the operator to decide.", "{subject} 在等值班人员决定。")
+            say!(lang, "{subject} is waiting for the operator to decide.", "{subject} 在等待值班人员决定。")
         }
         Obstacle::Sentinels { master } => {
             let master = name(*master);
             say!(
                 lang,
-                "The Sentinels decide, and their master is {master}.",
-                "由哨兵决定，它们认定的主节点是 {master}。"
+                "The Sentinels choose the master, and they have chosen {master}.",
+                "主节点由哨兵决定，它们当前认定的是 {master}。"
             )
         }
         Obstacle::Manager { owner, left_us, leaderless } => {
@@ -127,14 +133,15 @@ fn follows(
             let (silent, limit) = (countdown(lang, silent_us), length(lang, limit_us));
             say!(
                 lang,
-                "{subject} heard from its {master_word}, {master}, {silent} ago, and suspects it only after {limit} of silence.",
-                "{subject} 的{master_word}是 {master}：{silent}前刚收到它的心跳，超过 {limit}没有心跳才会怀疑它。"
+                "{subject} last heard from its {master_word}, {master}, {silent} ago, and the heartbeat timeout is \
+                 {limit}.",
+                "{subject} 在 {silent}前收到过{master_word} {master} 的心跳，还没有达到 {limit}的超时阈值。"
             )
         }
         (None, Some(left)) => say!(
             lang,
-            "{subject} follows {master}; it would stand for election if it heard nothing for {left} more.",
-            "{subject} 正跟随 {master}；如果再有 {left}收不到它的消息，才会参选。"
+            "{subject} follows {master}; its election timeout expires in {left}.",
+            "{subject} 正跟随 {master}；再有 {left}收不到它的消息才会发起选举。"
         ),
         (None, None) => say!(lang, "{subject} follows {master}.", "{subject} 正跟随 {master}。"),
     }
@@ -145,15 +152,15 @@ fn candidate(lang: Lang, subject: &str, needed: usize, left: Option<String>) -> 
     match (left, needed) {
         (Some(left), 0 | 1) => say!(
             lang,
-            "{subject} tries to take over in {left}, without asking anybody.",
-            "{subject} 无需征得同意，{left}后尝试接任。"
+            "{subject} will try to take over in {left}, without a vote.",
+            "{subject} 将在 {left}后尝试接管，无需投票。"
         ),
         (Some(left), _) => say!(
             lang,
-            "{subject} can get the {needed} votes that it needs; it goes on in {left}.",
+            "{subject} can get the {needed} votes that it needs, and will continue in {left}.",
             "{subject} 能得到所需的 {needed} 票，{left}后继续。"
         ),
-        (None, _) => say!(lang, "{subject} is about to take over.", "{subject} 即将接任。"),
+        (None, _) => say!(lang, "{subject} is about to take over.", "{subject} 即将接管。"),
     }
 }
 
@@ -162,21 +169,21 @@ fn manager(lang: Lang, subject: &str, leaderless: bool, owner: Option<String>, l
     match (owner, left) {
         _ if leaderless => say!(
             lang,
-            "Only the manager can promote {subject}, and the manager has no leader to decide that.",
-            "{subject} 要由集群管理器指定，而管理器没有领导者，无法作决定。"
+            "Only the manager can promote {subject}, and the manager has no leader.",
+            "只有集群管理器能把 {subject} 升为主节点，但管理器当前没有领导者。"
         ),
         (Some(owner), Some(left)) => say!(
             lang,
-            "The manager has made {owner} the master, and gives it {left} more to show that it is alive.",
-            "集群管理器指定的主节点是 {owner}，还会再等它 {left}。"
+            "The manager has made {owner} the master, and waits another {left} for its keep-alive.",
+            "集群管理器指定的主节点是 {owner}，还会等待它的保活消息 {left}。"
         ),
         (Some(owner), None) => {
             say!(lang, "The manager has made {owner} the master.", "集群管理器指定的主节点是 {owner}。")
         }
         (None, _) => say!(
             lang,
-            "The manager finds no running node that is sure to have all the data.",
-            "集群管理器找不到确定拥有全部数据、又在运行的节点。"
+            "The manager can't find a running node that is known to have all the data.",
+            "集群管理器找不到确定拥有全部数据的存活节点。"
         ),
     }
 }
@@ -190,16 +197,16 @@ fn votes(lang: Lang, subject: &str, votes: &Votes, names: &Names) -> String {
         let is_one = silent.len() == 1;
         let machine = list(lang, names, silent);
         let verb = if is_one { "does" } else { "do" };
-        reasons.push(say!(lang, "{machine} {verb} not answer", "{machine} 没有回应"));
+        reasons.push(say!(lang, "{machine} {verb} not respond", "{machine} 没有响应"));
     }
     for (machine, why) in refuse {
         let (machine, why) = (names.name(lang, *machine), why_not(lang, *why, master_word(lang, names, *machine)));
-        reasons.push(say!(lang, "{machine} refuses, because {why}", "{machine} 不同意，因为{why}"));
+        reasons.push(say!(lang, "{machine} refuses, because {why}", "{machine} 拒绝投票，因为{why}"));
     }
     let reasons = reasons.join(words!(lang, "; ", "；"));
     say!(
         lang,
-        "{subject} needs {needed} votes and can get only {granted}, its own included: {reasons}.",
+        "{subject} needs {needed} votes and can get only {granted}, including its own: {reasons}.",
         "{subject} 需要 {needed} 票，连自己在内只能得到 {granted} 票：{reasons}。"
     )
 }
@@ -208,7 +215,7 @@ fn why_not(lang: Lang, why: Refusal, master_word: &str) -> String {
     match why {
         // The master may be dead already, but a voter refuses until its own timeout expires.
         Refusal::HearsMaster => {
-            say!(lang, "it has not given up on the {master_word} yet", "它还没有认定{master_word}已失效")
+            say!(lang, "it doesn't suspect the {master_word} yet", "它还没有认定{master_word}已失效")
         }
         _ => refusal(lang, why).to_owned(),
     }
@@ -219,7 +226,7 @@ pub fn waiting(lang: Lang, write: &PendingWrite, names: &Names) -> String {
     let name = |id| names.name(lang, id);
     let (site, since) = (name(write.site), countdown(lang, write.since_us));
     let why = match &write.why {
-        WriteBlocker::Pause => words!(lang, "it failed, and is tried again soon", "刚刚失败，稍后重试").to_owned(),
+        WriteBlocker::Pause => words!(lang, "it failed, and will be retried soon", "刚刚失败，稍后重试").to_owned(),
         WriteBlocker::Unanswerable { to, reality } => {
             let to = name(*to);
             match reality {
@@ -243,15 +250,15 @@ pub fn waiting(lang: Lang, write: &PendingWrite, names: &Names) -> String {
         }
         WriteBlocker::OnItsWay { to } => {
             let to = name(*to);
-            say!(lang, "it is on its way to {to} or back", "它正在去往 {to} 或返回的途中")
+            say!(lang, "it is in flight to or from {to}", "请求或响应正在与 {to} 之间传输")
         }
         WriteBlocker::Hangs { node } => {
             let node = name(*node);
-            say!(lang, "{node} has it and does not answer", "{node} 收到了却不响应")
+            say!(lang, "{node} has received it but does not respond", "{node} 已收到，但没有响应")
         }
         WriteBlocker::Disk { master } => {
             let master = name(*master);
-            say!(lang, "it is not on the disk of {master} yet", "它还没有写到 {master} 的磁盘")
+            say!(lang, "{master} has not written it to disk yet", "{master} 还没有把它落盘")
         }
         WriteBlocker::Copies { master, have, needed, missing } => {
             let master = name(*master);
@@ -260,7 +267,7 @@ pub fn waiting(lang: Lang, write: &PendingWrite, names: &Names) -> String {
             let missing = missing.join(words!(lang, ", ", "，"));
             say!(
                 lang,
-                "{master} may confirm it only once it is on {needed} of the other machines, and it is on {have} \
+                "{master} can't acknowledge it until it is on {needed} of the other machines, and it is on {have} \
                  ({missing})",
                 "{master} 已收到，但要复制到另外 {needed} 台机器才能确认，目前只有 {have} 台（{missing}）"
             )
@@ -277,7 +284,7 @@ fn lag_reason(lang: Lang, machine: &str, why: LagReason) -> String {
         LagReason::Gone(StopReason::Frozen) => say!(lang, "{machine} is frozen", "{machine} 已冻结"),
         LagReason::Gone(StopReason::Starting) => say!(lang, "{machine} is starting up", "{machine} 正在启动"),
         LagReason::CutOff => say!(lang, "{machine} is cut off", "{machine} 的网络不通"),
-        LagReason::Behind => say!(lang, "it is on its way to {machine}", "正在发给 {machine}"),
+        LagReason::Behind => say!(lang, "it is in flight to {machine}", "正在发给 {machine}"),
     }
 }
 
@@ -290,24 +297,28 @@ pub fn guard(lang: Lang, machine: MachineId, note: &Note, config: &Config, names
             match (names.part(machine)?, nodes.detection.limit, &nodes.decision) {
                 (Part::Sentinel(_), _, Decision::Sentinels(sentinels)) => {
                     let limit = length(lang, sentinels.down_after_us);
-                    say!(lang, "no answer for {silent}, limit {limit}", "已有 {silent}没有响应，上限 {limit}")
+                    say!(lang, "no response for {silent}, timeout {limit}", "已有 {silent}没有响应，超时阈值 {limit}")
                 }
                 _ if config.members().contains(&machine) => {
-                    say!(lang, "nothing heard for {silent}: its timeout has run out", "已有 {silent}没有消息，等待超时")
+                    say!(
+                        lang,
+                        "no message for {silent}: its election timeout has expired",
+                        "已有 {silent}没有消息，选举超时"
+                    )
                 }
                 (_, SilenceLimit::Missed { heartbeats }, _) => {
                     let limit = length(lang, nodes.detection.heartbeat_us * Micros::from(heartbeats));
                     say!(
                         lang,
-                        "{heartbeats} heartbeats missed: {silent} since the last, limit {limit}",
-                        "错过 {heartbeats} 次心跳：距上一次已有 {silent}，上限 {limit}"
+                        "{heartbeats} heartbeats missed: {silent} since the last, timeout {limit}",
+                        "丢失 {heartbeats} 次心跳：距上一次已有 {silent}，超时阈值 {limit}"
                     )
                 }
                 (_, SilenceLimit::Phi { threshold_milli }, _) => {
                     let phi = f64::from(threshold_milli) / 1_000.0;
                     say!(
                         lang,
-                        "φ has reached {phi}: {silent} since the last heartbeat, which is far more than usual",
+                        "φ has reached {phi}: {silent} since the last heartbeat, far longer than usual",
                         "φ 达到 {phi}：距上一次心跳已有 {silent}，远超平时"
                     )
                 }
@@ -323,13 +334,13 @@ pub fn guard(lang: Lang, machine: MachineId, note: &Note, config: &Config, names
             let lease = length(lang, nodes.fencing.lease?.length_us);
             say!(
                 lang,
-                "the last lease of {lease} has run out on every voter's clock",
+                "the last lease of {lease} has expired on every voter's clock",
                 "最后一份 {lease}的租约在每个投票成员的时钟上都已到期"
             )
         }
         Note::SteppedDown { why: StepDown::LeaseLost, .. } => {
             let lease = length(lang, nodes.fencing.lease?.length_us);
-            say!(lang, "its lease of {lease} was not renewed in time", "{lease}的租约没有及时续上")
+            say!(lang, "its lease of {lease} was not renewed in time", "{lease}的租约没有及时续约")
         }
         _ => return None,
     };

@@ -19,7 +19,7 @@ pub(super) fn suspected(lang: Lang, machine: MachineId, master: &str, silent_us:
     if matches!(names.part(machine), Some(Part::Sentinel(_))) {
         say!(
             lang,
-            "{actor} finds {master} subjectively down: its ping has not been answered for {silent}.",
+            "{actor} marks {master} as subjectively down: no reply to PING for {silent}.",
             "{actor} 判定 {master} 主观下线：PING 已有 {silent}没有得到响应。"
         )
     } else {
@@ -33,15 +33,15 @@ pub(super) fn suspected(lang: Lang, machine: MachineId, master: &str, silent_us:
 
 pub(super) fn no_master(lang: Lang, actor: &str, silent_us: Micros) -> String {
     let silent = duration(lang, silent_us);
-    say!(
-        lang,
-        "{actor} knows no master, and has heard of none for {silent}.",
-        "{actor} 不知道谁是主节点，已有 {silent}没有收到任何主节点的消息。"
-    )
+    say!(lang, "{actor} has not heard from any master for {silent}.", "{actor} 已有 {silent}没有收到任何主节点的消息。")
 }
 
 pub(super) fn trusted(lang: Lang, actor: &str, master: &str) -> String {
-    say!(lang, "{actor} hears {master} again and trusts it.", "{actor} 重新收到 {master} 的心跳，不再怀疑它。")
+    say!(
+        lang,
+        "{actor} receives a heartbeat from {master} and no longer suspects it.",
+        "{actor} 重新收到 {master} 的心跳，不再怀疑它。"
+    )
 }
 
 pub(super) fn master_stopped(lang: Lang, actor: &str, master: &str) -> String {
@@ -55,8 +55,8 @@ pub(super) fn master_stopped(lang: Lang, actor: &str, master: &str) -> String {
 pub(super) fn waits_for_all(lang: Lang, actor: &str) -> String {
     say!(
         lang,
-        "{actor} has booted and hears nobody: it decides nothing before it has heard every other node once.",
-        "{actor} 重启后联系不上其他节点：与每个节点都联系上一次之前，它不作任何决定。"
+        "{actor} can't reach any other node after booting. It won't take over until it has seen them all.",
+        "{actor} 重启后联系不上其他节点；与所有节点都建立联系之前不会接管。"
     )
 }
 
@@ -64,15 +64,15 @@ pub(super) fn canvassing(lang: Lang, actor: &str, epoch: u32, at: u32, names: &N
     if names.decides_alone {
         say!(
             lang,
-            "{actor} means to be master in epoch {epoch}: it asks the others how far their logs reach, not for votes; its \
-                 own ends at {at}.",
-            "{actor} 打算在纪元 {epoch} 成为主节点：只询问其他节点的日志进度，不需要投票；自己的日志到 {at} 为止。"
+            "{actor} prepares to promote itself in epoch {epoch}: it asks the others for their log positions, not \
+             for votes. Its own log ends at index {at}.",
+            "{actor} 准备自行升为主节点（任期 {epoch}）：只查询其他节点的日志位置，不发起投票。它的最新日志索引为 {at}。"
         )
     } else {
         say!(
             lang,
-            "{actor} asks the voters whether it may be master in epoch {epoch}; its log ends at {at}.",
-            "{actor} 向投票成员征询能否在纪元 {epoch} 成为主节点；它的日志到 {at} 为止。"
+            "{actor} requests votes to become master in epoch {epoch}; its log ends at index {at}.",
+            "{actor} 发起选举（任期 {epoch}），最新日志索引为 {at}。"
         )
     }
 }
@@ -89,17 +89,17 @@ pub(super) fn voted(
     let (actor, candidate) = (names.name(lang, voter), names.name(lang, candidate));
     match why {
         Refusal::None if for_itself => {
-            say!(lang, "{actor} votes for itself in epoch {epoch}.", "{actor} 在纪元 {epoch} 投票给自己。")
+            say!(lang, "{actor} votes for itself in epoch {epoch}.", "{actor} 在任期 {epoch} 投票给自己。")
         }
         Refusal::None => {
-            say!(lang, "{actor} votes for {candidate} in epoch {epoch}.", "{actor} 在纪元 {epoch} 投票给 {candidate}。")
+            say!(lang, "{actor} votes for {candidate} in epoch {epoch}.", "{actor} 在任期 {epoch} 投票给 {candidate}。")
         }
         _ => {
             let why = refusal(lang, why);
             say!(
                 lang,
-                "{actor} refuses {candidate} its vote in epoch {epoch}: {why}.",
-                "{actor} 在纪元 {epoch} 拒绝投票给 {candidate}：{why}。"
+                "{actor} refuses to vote for {candidate} in epoch {epoch}: {why}.",
+                "{actor} 在任期 {epoch} 拒绝投票给 {candidate}：{why}。"
             )
         }
     }
@@ -116,18 +116,18 @@ pub(super) fn decided(
     match needed {
         0 => say!(
             lang,
-            "the manager has made {actor} the owner, under fencing token {epoch}.",
+            "the manager has made {actor} the owner, with fencing token {epoch}.",
             "集群管理器指定 {actor} 为归属节点，隔离令牌 {epoch}。"
         ),
         1 => say!(
             lang,
-            "{actor} is to be master in epoch {epoch}: that takes no votes; {logs}.",
-            "决定由 {actor} 在纪元 {epoch} 成为主节点：无需投票；{logs}。"
+            "{actor} is chosen as master for epoch {epoch} without a vote; {logs}.",
+            "{actor} 未经投票被选为主节点（任期 {epoch}）；{logs}。"
         ),
         _ => say!(
             lang,
-            "{actor} is to be master in epoch {epoch}: {votes} of {voters} voters agreed, {needed} were needed; {logs}.",
-            "决定由 {actor} 在纪元 {epoch} 成为主节点：{voters} 个投票成员中 {votes} 个同意，需要 {needed} 个；{logs}。"
+            "{actor} wins the election for epoch {epoch} with {votes} of {voters} votes ({needed} needed); {logs}.",
+            "{actor} 当选主节点（任期 {epoch}）：获得 {voters} 票中的 {votes} 票，需要 {needed} 票；{logs}。"
         ),
     }
 }
@@ -135,8 +135,8 @@ pub(super) fn decided(
 pub(super) fn canvass_failed(lang: Lang, actor: &str, epoch: u32, Tally { votes, needed, voters }: Tally) -> String {
     say!(
         lang,
-        "{actor} may not be master in epoch {epoch}: {votes} of {voters} voters agreed, {needed} were needed.",
-        "{actor} 未能在纪元 {epoch} 成为主节点：{voters} 个投票成员中只有 {votes} 个同意，需要 {needed} 个。"
+        "{actor} loses the election for epoch {epoch} with {votes} of {voters} votes ({needed} needed).",
+        "{actor} 未能当选（任期 {epoch}）：只获得 {voters} 票中的 {votes} 票，需要 {needed} 票。"
     )
 }
 
@@ -144,32 +144,32 @@ pub(super) fn operator_called(lang: Lang, by: &str, fencing: bool) -> String {
     if fencing {
         say!(
             lang,
-            "{by} calls the operator: somebody has to make sure that the old master is off.",
-            "{by} 呼叫值班人员：需要有人确认旧主节点已关机。"
+            "{by} pages the operator to confirm that the old master is off.",
+            "{by} 呼叫值班人员，请求确认旧主节点已关机。"
         )
     } else {
-        say!(
-            lang,
-            "{by} calls the operator: somebody has to decide who is master.",
-            "{by} 呼叫值班人员：需要有人决定谁来当主节点。"
-        )
+        say!(lang, "{by} pages the operator to choose a new master.", "{by} 呼叫值班人员，请求指定新的主节点。")
     }
 }
 
 pub(super) fn operator_acts(lang: Lang, node: &str, epoch: u32) -> String {
     say!(
         lang,
-        "the operator orders {node} to become master: the master of epoch {epoch} is lost.",
-        "纪元 {epoch} 的主节点已失去联系，值班人员命令 {node} 接任主节点。"
+        "the operator promotes {node}: the master of epoch {epoch} is unreachable.",
+        "任期 {epoch} 的主节点已失联，值班人员将 {node} 升为主节点。"
     )
 }
 
 /// Says how many standbys' logs were compared before a promotion.
 pub(super) fn logs_compared(lang: Lang, read: u8) -> String {
     match read {
-        0 => words!(lang, "the log is on the shared storage", "日志在共享存储上").into(),
-        1 => words!(lang, "it has read its own log only", "只看过自己的日志").into(),
-        n => say!(lang, "{n} standby logs were read, its own included", "共比较了 {n} 个备节点的日志（含自己的）"),
+        0 => words!(lang, "the log is on shared storage", "日志在共享存储上").into(),
+        1 => words!(lang, "it checked only its own log", "只检查了自己的日志").into(),
+        n => say!(
+            lang,
+            "it compared the logs of {n} standbys, including its own",
+            "共比较了 {n} 个备节点的日志（含自己的）"
+        ),
     }
 }
 
@@ -177,16 +177,18 @@ pub(super) fn logs_compared(lang: Lang, read: u8) -> String {
 pub fn refusal(lang: Lang, why: Refusal) -> &'static str {
     match why {
         Refusal::None => words!(lang, "it agrees", "它同意"),
-        Refusal::HearsMaster => words!(lang, "it still hears the master", "它仍能收到主节点的心跳"),
-        Refusal::Leads => words!(lang, "it is master itself, or about to be", "它自己就是主节点，或即将就任"),
-        Refusal::Waits => words!(lang, "another was chosen, and gets time to open", "已选出另一个节点，正等它就任"),
-        Refusal::AlreadyVoted => {
-            words!(lang, "it has voted in this epoch or a newer one", "它在本纪元或更新的纪元已投过票")
+        Refusal::HearsMaster => words!(lang, "it still receives heartbeats from the master", "它仍能收到主节点的心跳"),
+        Refusal::Leads => words!(lang, "it is master itself, or is being promoted", "它自己是主节点，或正在升主"),
+        Refusal::Waits => {
+            words!(lang, "another node has been elected and is being promoted", "另一个节点已当选，正在升主")
         }
-        Refusal::BehindMe => words!(lang, "its own log is more advanced", "它自己的日志更新"),
+        Refusal::AlreadyVoted => {
+            words!(lang, "it has already voted in this epoch or a newer one", "它在本任期或更新的任期已投过票")
+        }
+        Refusal::BehindMe => words!(lang, "its own log is ahead of the candidate's", "它的日志比候选节点更新"),
         Refusal::NotInSync => words!(lang, "the candidate is not in the in-sync set", "候选节点不在同步集中"),
         Refusal::Amnesia => {
-            words!(lang, "it lost its disk and with it what it had promised", "它的磁盘已损坏，不记得承诺过什么")
+            words!(lang, "it lost its voting history with its disk", "它的磁盘已损坏，投票记录丢失")
         }
     }
 }

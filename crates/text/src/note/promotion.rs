@@ -9,16 +9,16 @@ use crate::{Lang, Names, length};
 pub(super) fn fence_ordered(lang: Lang, actor: &str, target: &str, order: u32) -> String {
     say!(
         lang,
-        "{actor} orders the power of {target} to be cut, try {order}.",
-        "{actor} 命令切断 {target} 的电源，第 {order} 次。"
+        "{actor} asks the fencing device to power off {target} (attempt {order}).",
+        "{actor} 请求切断 {target} 的电源（第 {order} 次）。"
     )
 }
 
 pub(super) fn fence_failed(lang: Lang, actor: &str, target: &str, order: u32) -> String {
     say!(
         lang,
-        "{actor} has no confirmation that {target} is off, try {order}: it must not be promoted yet.",
-        "{actor} 没有得到 {target} 已断电的确认，第 {order} 次：还不能提升。"
+        "{actor} can't be promoted yet: it has no confirmation that {target} is off (attempt {order}).",
+        "{actor} 未收到 {target} 已断电的确认（第 {order} 次），暂时不能升为主节点。"
     )
 }
 
@@ -26,43 +26,43 @@ pub(super) fn fenced(lang: Lang, actor: &str, epoch: u32, by: FencedBy, names: &
     match by {
         _ if names.voters == 1 => say!(
             lang,
-            "{actor} goes on to epoch {epoch}: there is no other master to be fenced.",
-            "{actor} 进入纪元 {epoch}：没有别的主节点需要隔离。"
+            "{actor} starts epoch {epoch}: there is no other master to fence.",
+            "{actor} 进入任期 {epoch}：没有其他主节点需要隔离。"
         ),
         FencedBy::Nothing => say!(
             lang,
-            "{actor} goes on to epoch {epoch} without fencing: nothing keeps the old master from writing.",
-            "{actor} 未经隔离就进入纪元 {epoch}：旧主节点如果还在运行，仍可继续写入。"
+            "{actor} starts epoch {epoch} without fencing: nothing stops the old master from writing.",
+            "{actor} 未经隔离就进入任期 {epoch}：旧主节点如果还在运行，仍可继续写入。"
         ),
         FencedBy::PowerCut => say!(
             lang,
-            "the old master is fenced before epoch {epoch}: its power is off, and {actor} has the confirmation.",
-            "旧主节点在纪元 {epoch} 之前已被隔离：电源已切断，{actor} 得到了确认。"
+            "the old master is fenced before epoch {epoch}: {actor} has confirmed that it is powered off.",
+            "旧主节点已被隔离：{actor} 确认它已断电，可以进入任期 {epoch}。"
         ),
         FencedBy::Lease => say!(
             lang,
-            "the old master is fenced before epoch {epoch}: {actor} has waited until its lease has surely run out.",
-            "旧主节点在纪元 {epoch} 之前已被隔离：{actor} 已等到它的租约必定过期。"
+            "the old master is fenced before epoch {epoch}: {actor} has waited for the old lease to expire.",
+            "旧主节点已被隔离：{actor} 已等到旧租约过期，可以进入任期 {epoch}。"
         ),
         FencedBy::Epoch => say!(
             lang,
-            "{actor} relies on epochs: whoever knows epoch {epoch} refuses the old master.",
-            "{actor} 依靠纪元隔离：凡知道纪元 {epoch} 的机器都会拒绝旧主节点。"
+            "{actor} relies on epochs for fencing: any node that has seen epoch {epoch} rejects the old master.",
+            "{actor} 通过任期号隔离旧主节点：见过任期 {epoch} 的节点都会拒绝它的消息。"
         ),
         FencedBy::Operator => say!(
             lang,
-            "the operator says that the old master is off; {actor} goes on to epoch {epoch}.",
-            "值班人员确认旧主节点已关机；{actor} 进入纪元 {epoch}。"
+            "the operator confirms that the old master is off; {actor} starts epoch {epoch}.",
+            "值班人员确认旧主节点已关机；{actor} 进入任期 {epoch}。"
         ),
         FencedBy::SameNode => say!(
             lang,
-            "{actor} was the last master itself, so there is nobody to fence before epoch {epoch}.",
-            "{actor} 自己就是上一任主节点，进入纪元 {epoch} 之前无需隔离。"
+            "{actor} was the previous master, so no fencing is needed before epoch {epoch}.",
+            "{actor} 自己就是上一任主节点，进入任期 {epoch} 之前无需隔离。"
         ),
         FencedBy::Handover => say!(
             lang,
-            "the old master has handed over and writes no more; {actor} goes on to epoch {epoch}.",
-            "旧主节点已主动移交，不再写入；{actor} 进入纪元 {epoch}。"
+            "the old master has handed over and stopped accepting writes; {actor} starts epoch {epoch}.",
+            "旧主节点已主动移交，不再写入；{actor} 进入任期 {epoch}。"
         ),
     }
 }
@@ -72,16 +72,16 @@ pub(super) fn promoting(lang: Lang, actor: &str, epoch: u32, at: u32, takes_us: 
     if names.shared_storage {
         say!(
             lang,
-            "{actor} is being promoted for epoch {epoch}: it starts the service and reads the log from the shared \
-                 storage, which takes at least {takes}.",
-            "{actor} 正在为纪元 {epoch} 提升：启动服务并从共享存储读取日志，至少需要 {takes}。"
+            "{actor} is being promoted for epoch {epoch}: it starts the service and reads the log from shared \
+             storage, which takes at least {takes}.",
+            "{actor} 正在升为主节点（任期 {epoch}）：启动服务并从共享存储读取日志，至少需要 {takes}。"
         )
     } else {
         say!(
             lang,
-            "{actor} is being promoted for epoch {epoch}: it starts its service and replays its log up to {at}, which \
-                 takes {takes}.",
-            "{actor} 正在为纪元 {epoch} 提升：启动服务并重放到 {at} 为止的日志，需要 {takes}。"
+            "{actor} is being promoted for epoch {epoch}: it starts its service and replays its log up to index \
+             {at}, which takes {takes}.",
+            "{actor} 正在升为主节点（任期 {epoch}）：启动服务并把日志重放到索引 {at}，需要 {takes}。"
         )
     }
 }
@@ -90,70 +90,70 @@ pub(super) fn became_master(lang: Lang, actor: &str, epoch: u32, at: u32, logs_r
     if at == 0 {
         say!(
             lang,
-            "{actor} is master now, epoch {epoch}: it starts with an empty log.",
-            "{actor} 成为主节点，纪元 {epoch}：从空日志开始。"
+            "{actor} becomes master in epoch {epoch}, with an empty log.",
+            "{actor} 成为主节点（任期 {epoch}），日志为空。"
         )
     } else if logs_read > 1 {
         let logs = logs_compared(lang, logs_read);
         say!(
             lang,
-            "{actor} is master now, epoch {epoch}: it starts from log {at}; {logs}.",
-            "{actor} 成为主节点，纪元 {epoch}：从日志 {at} 开始；{logs}。"
+            "{actor} becomes master in epoch {epoch} at log index {at}; {logs}.",
+            "{actor} 成为主节点（任期 {epoch}），日志索引为 {at}；{logs}。"
         )
     } else {
         say!(
             lang,
-            "{actor} is master now, epoch {epoch}: it starts from log {at}.",
-            "{actor} 成为主节点，纪元 {epoch}：从日志 {at} 开始。"
+            "{actor} becomes master in epoch {epoch} at log index {at}.",
+            "{actor} 成为主节点（任期 {epoch}），日志索引为 {at}。"
         )
     }
 }
 
 pub(super) fn follows(lang: Lang, actor: &str, master: &str, epoch: u32) -> String {
-    say!(lang, "{actor} follows {master} in epoch {epoch}.", "{actor} 在纪元 {epoch} 跟随 {master}。")
+    say!(lang, "{actor} follows {master} in epoch {epoch}.", "{actor} 开始跟随 {master}（任期 {epoch}）。")
 }
 
 pub(super) fn failsafe(lang: Lang, actor: &str, epoch: u32) -> String {
     say!(
         lang,
-        "{actor} has lost its claim at the manager and goes on as master, epoch {epoch}: all other holders of its data \
-             hear it (failsafe mode).",
-        "{actor} 与集群管理器失联，但其他副本都还能收到它的心跳，于是继续担任主节点，纪元 {epoch}（故障保护模式）。"
+        "{actor} has lost its lease but stays master in epoch {epoch}, because it can reach all of its replicas \
+         (failsafe mode).",
+        "{actor} 已失去租约，但仍能连通所有副本，因此在任期 {epoch} 继续担任主节点（故障保护模式）。"
     )
 }
 
 pub(super) fn switchover_began(lang: Lang, actor: &str, to: &str) -> String {
     say!(
         lang,
-        "{actor} begins a planned switchover to {to}: it takes no more writes.",
+        "{actor} begins a planned switchover to {to} and stops accepting writes.",
         "{actor} 开始计划切换到 {to}：不再接受写入。"
     )
 }
 
 pub(super) fn switchover_failed(lang: Lang, actor: &str, to: &str) -> String {
-    say!(
-        lang,
-        "{actor} gives up the switchover to {to} and goes on as master.",
-        "{actor} 放弃切换到 {to}，继续担任主节点。"
-    )
+    say!(lang, "{actor} aborts the switchover to {to} and stays master.", "{actor} 放弃切换到 {to}，继续担任主节点。")
 }
 
 pub(super) fn stepped_down(lang: Lang, actor: &str, epoch: u32, why: StepDown) -> String {
     let why = step_down_reason(lang, why);
-    say!(lang, "{actor} is master of epoch {epoch} no longer: {why}.", "{actor} 不再是纪元 {epoch} 的主节点：{why}。")
+    say!(
+        lang,
+        "{actor} steps down as master of epoch {epoch}: {why}.",
+        "{actor} 不再担任主节点（任期 {epoch}）：{why}。"
+    )
 }
 
 fn step_down_reason(lang: Lang, why: StepDown) -> &'static str {
     match why {
-        StepDown::NewerEpoch => words!(lang, "it has met a newer epoch", "它遇到了更新的纪元"),
-        StepDown::LeaseLost => words!(lang, "its lease ran out before it was renewed", "租约没有及时续约，已经过期"),
-        StepDown::Handover => words!(lang, "it hands the role over as planned", "按计划移交角色"),
+        StepDown::NewerEpoch => words!(lang, "it has seen a newer epoch", "发现了更新的任期"),
+        StepDown::LeaseLost => words!(lang, "its lease expired", "租约已过期"),
+        StepDown::Handover => words!(lang, "this is a planned switchover", "计划切换"),
         StepDown::Outranked => {
-            words!(lang, "it has met another master, and rank decides", "它遇到了另一个主节点，由优先级决定去留")
+            words!(lang, "it has found another master with a higher priority", "发现了优先级更高的主节点")
         }
         StepDown::Restore => words!(lang, "a backup is being restored on it", "它正在恢复备份"),
-        StepDown::NoQuorum => words!(lang, "it does not hear a majority", "它联系不上多数派"),
-        StepDown::DiskFailed => words!(lang, "its disk takes no writes", "它的磁盘无法写入"),
+        StepDown::NoQuorum => words!(lang, "it can't reach a majority", "它联系不上多数派"),
+        StepDown::DiskFailed => words!(lang, "it can't write to its disk", "它的磁盘无法写入"),
         StepDown::Replaced => words!(lang, "a Sentinel has made it a replica", "哨兵已把它改为副本"),
         StepDown::Stopped => words!(lang, "it is shutting down", "它正在正常停止"),
         StepDown::DatabaseCrashed => words!(lang, "its database has crashed", "它的数据库已崩溃"),

@@ -6,12 +6,12 @@ use crate::{Lang, Names, length};
 
 pub(super) fn in_sync_set(lang: Lang, members: &str) -> String {
     if members.is_empty() {
-        words!(lang, "the in-sync set is empty now.", "同步集现在为空。").into()
+        words!(lang, "the in-sync set is now empty.", "同步集现在为空。").into()
     } else {
         say!(
             lang,
-            "the in-sync set is {members} now: only its members may be promoted.",
-            "同步集现在是 {members}：只能提升其中的成员。"
+            "the in-sync set is now {members}: only these nodes can be promoted.",
+            "同步集更新为 {members}：只有其中的节点可以升为主节点。"
         )
     }
 }
@@ -20,19 +20,20 @@ pub(super) fn degraded(lang: Lang, actor: &str, on: bool, names: &Names) -> Stri
     match on {
         true if names.alone_is_recorded => say!(
             lang,
-            "{actor} goes on alone: nobody else may be promoted now, so what it acknowledges is lost only with its disk.",
-            "{actor} 独自运行：此时不能提升其他节点，因此它确认的写入只有在它的磁盘损坏时才会丢失。"
+            "{actor} continues without standbys. No other node can be promoted, so acknowledged writes are lost \
+             only if its disk fails.",
+            "{actor} 在没有备节点的情况下继续运行。其他节点不能升主，因此已确认的写入只在它的磁盘损坏时丢失。"
         ),
         true => say!(
             lang,
-            "{actor} falls back: it acknowledges writes without waiting for standbys, so they can be lost.",
-            "{actor} 降级运行：不等备节点就确认写入，这些写入可能丢失。"
+            "{actor} falls back to asynchronous replication: acknowledged writes can be lost.",
+            "{actor} 降级为异步复制：已确认的写入可能丢失。"
         ),
         false => {
             say!(
                 lang,
                 "{actor} has enough standbys and waits for them again.",
-                "{actor} 的备节点已够，重新等待它们确认。"
+                "{actor} 的备节点已恢复，写入重新等待备节点确认。"
             )
         }
     }
@@ -42,14 +43,14 @@ pub(super) fn short_of_standbys(lang: Lang, actor: &str, on: bool) -> String {
     if on {
         say!(
             lang,
-            "{actor} takes no more writes: too few standbys are in touch with it.",
-            "{actor} 停止接受写入：保持联系的备节点太少。"
+            "{actor} stops accepting writes: too few standbys are connected.",
+            "{actor} 停止接受写入：保持连接的备节点不足。"
         )
     } else {
         say!(
             lang,
-            "{actor} takes writes again: enough standbys are in touch.",
-            "{actor} 恢复接受写入：已有足够的备节点保持联系。"
+            "{actor} accepts writes again: enough standbys are connected.",
+            "{actor} 恢复接受写入：保持连接的备节点已足够。"
         )
     }
 }
@@ -58,13 +59,13 @@ pub(super) fn rewound(lang: Lang, actor: &str, at: u32, dropped: u32) -> String 
     match dropped {
         1 => say!(
             lang,
-            "{actor} throws away one log entry that the master does not have; its log ends at {at} now.",
-            "{actor} 丢弃主节点没有的 1 条日志；它的日志现在到 {at} 为止。"
+            "{actor} discards 1 log entry that the master doesn't have; its log now ends at index {at}.",
+            "{actor} 丢弃主节点没有的 1 条日志，回退到索引 {at}。"
         ),
         n => say!(
             lang,
-            "{actor} throws away {n} log entries that the master does not have; its log ends at {at} now.",
-            "{actor} 丢弃主节点没有的 {n} 条日志；它的日志现在到 {at} 为止。"
+            "{actor} discards {n} log entries that the master doesn't have; its log now ends at index {at}.",
+            "{actor} 丢弃主节点没有的 {n} 条日志，回退到索引 {at}。"
         ),
     }
 }
@@ -73,23 +74,27 @@ pub(super) fn copying(lang: Lang, actor: &str, from: &str, takes_us: Micros) -> 
     let takes = length(lang, takes_us);
     say!(
         lang,
-        "{actor} copies all data from {from}, which takes {takes}; until then it cannot take over.",
-        "{actor} 正在从 {from} 全量复制数据，需要 {takes}；在此之前它无法接替。"
+        "{actor} starts a full resync from {from}, which takes {takes}. It can't be promoted until then.",
+        "{actor} 开始从 {from} 全量同步，需要 {takes}；期间不能升为主节点。"
     )
 }
 
 pub(super) fn copied(lang: Lang, actor: &str, at: u32) -> String {
-    say!(lang, "{actor} has copied all data of the master up to log {at}.", "{actor} 已从主节点全量复制到日志 {at}。")
+    say!(
+        lang,
+        "{actor} has finished its full resync, up to log index {at}.",
+        "{actor} 已完成全量同步，日志索引为 {at}。"
+    )
 }
 
 pub(super) fn caught_up(lang: Lang, actor: &str, at: u32) -> String {
-    say!(lang, "{actor} has caught up with the master at log {at}.", "{actor} 已追上主节点，日志 {at}。")
+    say!(lang, "{actor} has caught up with the master at log index {at}.", "{actor} 已与主节点同步（日志索引 {at}）。")
 }
 
 pub(super) fn poisoned(lang: Lang, actor: &str, at: u32) -> String {
     say!(
         lang,
-        "{actor} applied the poison write at log {at} and cannot serve any more: replication copies bad data too.",
-        "{actor} 应用了日志 {at} 的毒丸写入，无法再提供服务：坏数据同样会复制过来。"
+        "{actor} applied the poison write at log index {at} and can no longer serve requests.",
+        "{actor} 应用了索引 {at} 处的毒丸写入，无法继续提供服务。"
     )
 }

@@ -43,7 +43,7 @@ fn log_messages_name_their_shard() {
     assert_eq!(
         rendered(worker, Note::Decided { epoch: 5, votes: 0, needed: 0, logs_read: 0 }),
         [
-            "Shard 2: the manager has made B the owner, under fencing token 5.",
+            "Shard 2: the manager has made B the owner, with fencing token 5.",
             "分片 2：集群管理器指定 B 为归属节点，隔离令牌 5。"
         ]
     );

@@ -151,7 +151,7 @@ fn a_raft_ensemble_has_a_leader_and_terms() {
     let [raft, zab] = dialects();
     let leader = Event::Note { machine: m(1), lane: 0, note: Note::Follows { master: m(0), epoch: 3 } };
     assert_eq!(event(Lang::En, &leader, &raft), "B follows the leader A in term 3.");
-    assert_eq!(event(Lang::Zh, &leader, &raft), "B 在任期 3 跟随领导者 A。");
+    assert_eq!(event(Lang::Zh, &leader, &raft), "B 开始跟随领导者 A（任期 3）。");
     assert_eq!(event(Lang::En, &leader, &zab), "B follows the leader A in epoch 3.");
     for note in notes().into_iter().chain(raft_notes().into_iter().map(Note::Raft)) {
         let shared = [Note::Health { node: m(0), up: true }, Note::Recovered];
@@ -263,5 +263,5 @@ fn a_member_card_shows_its_activity() {
         }
     }
     let [raft, _] = dialects();
-    assert_eq!(doing(Lang::En, NodeActivity::Member(all[2]), &raft), "term 3 · follows A · patience for 2.4 s");
+    assert_eq!(doing(Lang::En, NodeActivity::Member(all[2]), &raft), "term 3 · follows A · election timeout in 2.4 s");
 }

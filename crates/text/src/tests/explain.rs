@@ -32,7 +32,7 @@ fn a_crash_is_explained_with_wrong_views_and_a_forecast() {
 #[test]
 fn no_recovery_is_forecast_for_a_flapping_service() {
     let rendered = rendered(Lang::En, &player_at("passive-ejection", 17_548_000)).join(" ");
-    assert!(rendered.contains("comes and goes") && !rendered.contains("answered again"), "{rendered}");
+    assert!(rendered.contains("keeps flapping") && !rendered.contains("succeed again"), "{rendered}");
 }
 
 /// Each case lists the phrases that its explanation must contain, and those that would mislead.
@@ -41,9 +41,9 @@ fn explanations_have_the_key_facts_and_do_not_exaggerate() {
     for (name, second, expected, misleading) in [
         ("no-interruption", 13, "none fails", "failing"),
         ("no-interruption", 14, "Some writes have had no answer", "failing"),
-        ("stale-reads", 14, "some writes are answered again", "will not get better"),
+        ("stale-reads", 14, "some writes succeed again", "will not recover"),
         ("split-brain", 16, "The network between A and B is cut.", "served"),
-        ("split-brain", 16, "it stays that way", "answered again"),
+        ("split-brain", 16, "it stays that way", "succeed again"),
         ("async-loss", 20, "acknowledged writes have been lost", "failing"),
     ] {
         let rendered = rendered(Lang::En, &player_at(name, second * 1_000_000)).join(" ");
@@ -104,7 +104,7 @@ fn slow_machines_and_lossy_links_are_named() {
         (r#"{"slow_disk":{"on":{"node":1},"permille":10000}}"#, "B has a slow disk.", "B 的磁盘很慢。"),
         (
             r#"{"loss":{"between":[{"node":0},{"node":1}],"ppm":10000}}"#,
-            "between A and B get lost",
+            "between A and B are dropped",
             "A 与 B 之间在丢包",
         ),
         (
@@ -127,7 +127,7 @@ fn a_failover_that_will_not_help_is_not_forecast_as_a_recovery() {
     let early = rendered(Lang::En, &after(&both, 1_500_000)).join(" ");
     assert!(early.contains("becomes master") && early.contains("does not end the outage"), "{early}");
     let late = rendered(Lang::En, &after(&both, 3_300_000)).join(" ");
-    assert!(late.contains("becomes the new master") && late.ends_with("not get better by itself."), "{late}");
+    assert!(late.contains("becomes the new master") && late.ends_with("not recover by itself."), "{late}");
 }
 
 #[test]
@@ -141,7 +141,7 @@ fn a_deferred_failover_is_forecast_to_its_end() {
         for at_us in [3_000_000, 20_000_000] {
             player.seek(SimTime::from_us(at_us));
             let rendered = rendered(Lang::En, &player).join(" ");
-            assert!(rendered.contains("writes are answered again"), "{timeout_s} s, at {at_us} µs: {rendered}");
+            assert!(rendered.contains("writes succeed again"), "{timeout_s} s, at {at_us} µs: {rendered}");
         }
     }
 }

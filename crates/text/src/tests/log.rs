@@ -20,10 +20,8 @@ fn log_of(name: &str, lang: Lang) -> Vec<String> {
 #[test]
 fn the_log_agrees_with_the_run() {
     let contains = |name, lang, part| log_of(name, lang).iter().any(|line| line.contains(part));
-    assert!(
-        contains("split-brain", Lang::En, "not for votes") && !contains("split-brain", Lang::En, "asks the voters")
-    );
-    assert!(contains("frozen-epoch", Lang::En, "A refuses B its vote in epoch 2: it is master itself"));
+    assert!(contains("split-brain", Lang::En, "not for votes") && !contains("split-brain", Lang::En, "requests votes"));
+    assert!(contains("frozen-epoch", Lang::En, "A refuses to vote for B in epoch 2: it is master itself"));
     assert!(!contains("split-brain-prevented", Lang::Zh, "A 启动后"), "the node never restarted");
     assert!(!contains("frozen-epoch", Lang::Zh, "A 已启动"), "the node was unfrozen");
     assert!(!contains("single-node", Lang::En, "old master"), "a single node has no old master");

@@ -122,7 +122,7 @@ fn lesson_errors_and_assertion_results_are_in_both_languages() {
         [
             "Master: nobody / A",
             "Longest outage: at most 8 s / 0 s",
-            "Availability of the service: at least 99 % / 100 %",
+            "Service availability: at least 99 % / 100 %",
             "Failovers: at least 1 / 0"
         ]
     );

@@ -76,7 +76,7 @@ fn a_sentinel_card_shows_its_view_of_the_master() {
             }
         }
     }
-    for line in ["master A", "A subjectively down", "promotes B", "master B"] {
+    for line in ["master A", "A subjectively down", "promoting B", "master B"] {
         assert!(lines.contains(line), "{line}: {lines:?}");
     }
 }

@@ -89,7 +89,7 @@ fn an_sla_alone_gives_the_downtime_and_leaves_the_rest_open() {
 
 #[test]
 fn an_invalid_value_is_reported_at_its_field_and_the_last_result_stays() {
-    for (language, message, empty) in [("en", "not possible", "empty"), ("zh", "超出范围", "为空")] {
+    for (language, message, empty) in [("en", "out of range", "empty"), ("zh", "超出范围", "为空")] {
         let lab = open(&format!("?lang={language}"));
         lab.get("b-3").wait();
         lab.browser.eval(

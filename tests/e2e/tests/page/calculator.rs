@@ -1,4 +1,4 @@
-//! The calculator (the Numbers view).
+//! The calculator.
 
 use ha_lab_e2e::{DESKTOP, Lab, PHONE};
 use ha_lab_test_support::sampling::sample_every;
@@ -82,7 +82,7 @@ fn csv_files_hold_plain_numbers() {
 
 #[test]
 fn invalid_input_is_reported_at_its_field_and_the_last_result_stays() {
-    for (language, message) in [("en", "not possible"), ("zh", "超出范围")] {
+    for (language, message) in [("en", "out of range"), ("zh", "超出范围")] {
         let lab = open(language);
         let before = text(&lab, "n-availability");
         for invalid in ["0", "-5", "1e999", "many", ""] {

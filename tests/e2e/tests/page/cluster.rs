@@ -40,7 +40,7 @@ fn a_workers_shards_move_and_the_manager_survives_its_leader() {
     assert_eq!(owned(&lab, "0"), ["1"]);
     lab.assert_accessible("a cluster");
     lab.get("kill-0").click();
-    lab.wait_until("the manager waits for the worker's lease", || lab.get("node-0").text().contains("manager waits"));
+    lab.wait_until("the manager waits for the worker's lease", || lab.get("node-0").text().contains("expires in"));
     lab.wait_until("its shard has another owner", || {
         ["1", "2"].iter().any(|worker| owned(&lab, worker).contains(&"1".to_owned()))
     });
@@ -101,12 +101,12 @@ fn an_operator_accepts_the_loss_of_a_shard_without_an_owner() {
     });
     lab.get("tab-node").click();
     lab.get("node-0").click();
-    lab.wait_until("the inspector says why", || lab.get("inspector").text().contains("Nobody owns shard 1"));
+    lab.wait_until("the inspector says why", || lab.get("inspector").text().contains("Shard 1 has no owner"));
     lab.assert_accessible("a shard without an owner");
     lab.shot("cluster-loss");
     lab.get("accept-0").click();
     lab.get("tab-log").click();
     lab.wait_until("the shard has an owner again", || owned(&lab, "0") == ["1"]);
-    lab.wait_until("the log reports the data loss", || lab.get("log").text().contains("begin anew with what A has"));
+    lab.wait_until("the log reports the data loss", || lab.get("log").text().contains("from the data on A"));
     lab.close();
 }

@@ -147,7 +147,7 @@ fn the_outages_of_a_run_are_listed_with_aligned_phases() {
     let lab = Lab::open("?lang=en&scenario=failback&at=55s", DESKTOP);
     lab.get("compare-outages").click();
     lab.get("outages").wait();
-    in_both(&lab, ["detect", "发现"], |detect| {
+    in_both(&lab, ["detect", "检测"], |detect| {
         let phases = lab.browser.eval(
             "return [...document.querySelectorAll(\"[data-testid='outages'] li\")]
            .map(outage => [...outage.querySelectorAll('i')]

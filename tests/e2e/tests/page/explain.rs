@@ -43,9 +43,9 @@ fn the_explanation_is_not_clipped_on_a_crowded_stage() {
     let lab = Lab::start(DESKTOP);
     // The second scenario also shows an alarm, and the third a DNS server.
     for (query, ends) in [
-        ("worker-crash&at=13s", ["answered again", "恢复响应"]),
+        ("worker-crash&at=13s", ["succeed again", "写入恢复"]),
         ("majority-loss&at=25s", ["refuses", "认定"]),
-        ("dns-long-ttl&at=19s", ["answered again", "恢复响应"]),
+        ("dns-long-ttl&at=19s", ["succeed again", "写入恢复"]),
     ] {
         lab.visit(&format!("?scenario={query}&lang=en"));
         in_both(&lab, ends, |end| {
@@ -83,7 +83,7 @@ fn expanding_the_tab_shows_a_members_state_diagram_and_reasons() {
 #[test]
 fn every_client_group_says_why_it_waits_and_a_step_names_its_condition() {
     let lab = Lab::open("?scenario=crash&at=14s&lang=en", DESKTOP);
-    let expected = [["which is down", "suspects", "3 heartbeats missed"], ["已宕机", "怀疑", "错过 3 次心跳"]];
+    let expected = [["which is down", "suspects", "3 heartbeats missed"], ["已宕机", "怀疑", "丢失 3 次心跳"]];
     lab.wait_until("the start time is reached", || lab.clock() >= 14.0);
     in_both(&lab, expected, |[down, suspects, missed]| {
         lab.browser.eval(&format!(

@@ -211,8 +211,8 @@ fn a_manager_says_how_many_of_its_members_may_fail() {
                     .map(cell => cell.textContent).join()";
     let wait_for_text = |expected: &str| lab.wait_until(expected, || lab.get("majorities").text().contains(expected));
     let expected = [
-        ["4", "5 of 5 are up: 2 more may fail", "4 of 5 are up: 1 more may fail"],
-        ["3", "5 个中 4 个正常：还能再坏 1 个", "5 个中 3 个正常：不能再坏了"],
+        ["4", "5 of 5 are up: can tolerate 2 more", "4 of 5 are up: can tolerate 1 more"],
+        ["3", "5 个中 4 个正常：还可容忍 1 个故障", "5 个中 3 个正常：不能再容忍故障"],
     ];
     in_both(&lab, expected, |[victim, before, after]| {
         wait_for_text(before);

@@ -138,7 +138,7 @@ fn an_address_can_be_written_by_hand() {
 
 #[test]
 fn a_broken_link_is_explained_and_the_lab_runs() {
-    for (query, words) in [("?lang=en#m=1.abc", "a part of it is missing"), ("?lang=en&scenario=nothing", "nothing")] {
+    for (query, words) in [("?lang=en#m=1.abc", "it is incomplete"), ("?lang=en&scenario=nothing", "nothing")] {
         let lab = Lab::open(query, DESKTOP);
         lab.wait_until("the notice is shown", || {
             lab.browser.find(".notice").is_some() && lab.css(".notice").text().contains(words)

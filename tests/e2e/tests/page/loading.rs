@@ -79,7 +79,7 @@ fn a_missing_second_part_is_reported() {
     lab.browser.goto(&format!("{}?lang=en", lab.url()));
     lab.wait_until("the error is shown", || lab.browser.find(".failure[role='alert']").is_some());
     let text = lab.css(".failure").text();
-    assert!(text.contains("did not arrive"), "{text}");
+    assert!(text.contains("failed to load"), "{text}");
     assert!(text.contains("Try again"), "{text}");
 }
 

@@ -43,14 +43,14 @@ fn applied_settings_keep_manual_actions_and_list_the_dropped_ones() {
         lab.get("dialog").wait_gone();
     };
     apply("3");
-    assert!(lab.css(".notice").text().contains("done again"));
+    assert!(lab.css(".notice").text().contains("replayed"));
     lab.wait_until("the master is killed again at its time", || is_down(&master));
 
     lab.get(&format!("kill-{other}")).click();
     lab.wait_until("another one is down", || is_down(&other));
     apply("1");
     let message = lab.css(".notice").text();
-    assert!(message.contains("Left out") && message.contains("Crash"), "{message}");
+    assert!(message.contains("Removed") && message.contains("Crash"), "{message}");
     lab.close();
 }
 

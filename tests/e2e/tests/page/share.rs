@@ -74,7 +74,7 @@ fn a_long_snapshot_has_a_qr_code_on_paper_and_can_be_saved_as_a_file() {
     let link = || lab.browser.eval("return location.hash");
     let before = link();
     lab.get("moment-open").click();
-    assert!(lab.get("no-code").text().contains("printed sheet"));
+    assert!(lab.get("no-code").text().contains("Print it instead"));
     lab.shot("share-long");
     lab.browser.emulate_print(true);
     lab.css(".sheet .qr").wait();
@@ -94,7 +94,7 @@ fn a_long_snapshot_has_a_qr_code_on_paper_and_can_be_saved_as_a_file() {
         lab.get("file-input").type_text(&path.to_string_lossy());
     };
     open("half-a-moment", &text[..text.len() / 2]);
-    assert!(lab.get("error-box").text().contains("not a moment"));
+    assert!(lab.get("error-box").text().contains("not a valid snapshot"));
     open("moment", &text);
     lab.wait_until("actions, trace and the run beside it are the same", || link() == before);
     lab.close();
@@ -104,7 +104,7 @@ fn a_long_snapshot_has_a_qr_code_on_paper_and_can_be_saved_as_a_file() {
 fn copying_a_link_is_confirmed_only_if_it_succeeded() {
     let lab = Lab::open("?lang=en&scenario=crash&at=12s", DESKTOP);
     lab.get("moment-open").click();
-    for (answer, expected) in [("reject(new DOMException('denied'))", "copy it yourself"), ("resolve()", "Link copied")]
+    for (answer, expected) in [("reject(new DOMException('denied'))", "copy it manually"), ("resolve()", "Link copied")]
     {
         lab.browser.eval(&format!("navigator.clipboard.writeText = () => Promise.{answer}"));
         lab.get("moment-copy").click();

@@ -86,7 +86,7 @@ fn after_failover() -> Lab {
 #[test]
 fn a_message_is_read_by_pointing_and_chosen_by_a_click_and_the_diagram_is_saved_as_png() {
     let lab = after_failover();
-    in_both(&lab, ["vote “yes”", "投票“同意”"], |vote| {
+    in_both(&lab, ["vote granted", "同意投票"], |vote| {
         // When a notice disappears, the diagram grows and the message moves.
         lab.wait_until("the message is read and chosen", || {
             let (x, y) = place_in_diagram(&lab, ["1", "2"], vote);
@@ -110,7 +110,7 @@ fn a_message_is_read_by_pointing_and_chosen_by_a_click_and_the_diagram_is_saved_
 
 #[test]
 fn a_failover_is_searched_read_and_exported_in_both_languages() {
-    let languages = [("en", "who became", "is master now"), ("zh", "谁成为了", "成为主节点")];
+    let languages = [("en", "who became", "becomes master"), ("zh", "谁成为了", "成为主节点")];
     for (language, question, sentence) in languages {
         let lab = fail_over(language);
         lab.wait_until("messages are visible", || shown(&lab) > 0);

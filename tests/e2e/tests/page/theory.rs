@@ -29,7 +29,7 @@ fn a_failover_is_predicted_and_then_compared_with_the_measured_one() {
     lab.get("predict-row").click();
     lab.get("theory").wait();
     let conclusion = lab.get("conclusion").text();
-    assert!(conclusion.contains("no year is projected"), "manual faults have no rate: {conclusion}");
+    assert!(conclusion.contains("no yearly projection"), "manual faults have no rate: {conclusion}");
     lab.close();
 }
 

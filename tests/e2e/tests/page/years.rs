@@ -135,7 +135,7 @@ fn from_the_lab_to_years_and_the_worst_outage_opens_in_the_lab() {
     assert!(lab.get("y-cost").text().contains("measured 200 times"), "{}", lab.get("y-cost").text());
     lab.assert_accessible("from the lab to years");
     click(&lab, "y-worst-open");
-    lab.wait_until("the worst outage is open", || lab.css("h1").text().contains("worst outage of 1,000 years"));
+    lab.wait_until("the worst outage is open", || lab.css("h1").text().contains("worst outage in 1,000 years"));
     assert!(!lab.is_playing(), "the lab is paused just before the outage");
     click(&lab, "play");
     lab.wait_until("a machine is down", || !lab.machines("[data-state='down']").is_empty());

@@ -7,7 +7,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use ha_lab_engine::lesson::{Lesson, Step, VERSION, built_in_lessons};
 use ha_lab_engine::scenario::{Text, preset};
 use ha_lab_engine::snapshot::Snapshot;
+use ha_lab_sim::Event;
 use ha_lab_study::Progress;
+use ha_lab_systems::ha::Ha;
 use ha_lab_text::lesson::{claimed, found};
 use ha_lab_text::{self as i18n, Lang, Names};
 use ha_lab_theory as theory;
@@ -219,6 +221,8 @@ fn check_claims(block: &str, step: &Step, progress: &Progress) -> Outcome {
 }
 
 /// Checks a `log` block, which maps phrases of the English event log to all the seconds in which they occur.
+///
+/// The block is checked against the current or the released wording, whichever it matches better.
 fn check_log(block: &str, step: &Step, progress: &Progress) -> Outcome {
     let phrases: BTreeMap<String, Vec<u64>> = serde_json::from_str(block).map_err(|error| error.to_string())?;
     let (mut player, _) = step.moment.session.clone().resume();
@@ -227,10 +231,16 @@ fn check_log(block: &str, step: &Step, progress: &Progress) -> Outcome {
         return Err("the run is longer than its log".to_owned());
     }
     let names = Names::in_scenario(player.scenario(), player.world().config());
-    let check = |(phrase, expected): (String, Vec<u64>)| {
-        let entries = player.story().iter().filter(|entry| i18n::event(EN, &entry.event, &names).contains(&phrase));
-        let seconds: Vec<u64> = entries.map(|entry| entry.at.us() / 1_000_000).collect();
-        (seconds == expected, format!("“{phrase}” in the seconds {expected:?}; found: {seconds:?}"))
+    let check = |message: fn(&Event<Ha>, &Names) -> String| {
+        let log: Vec<_> = player.story().iter().map(|entry| (entry.at, message(&entry.event, &names))).collect();
+        let check_phrase = |(phrase, expected): (&String, &Vec<u64>)| {
+            let entries = log.iter().filter(|(_, message)| message.contains(phrase));
+            let seconds: Vec<u64> = entries.map(|(at, _)| at.us() / 1_000_000).collect();
+            (seconds == *expected, format!("“{phrase}” in the seconds {expected:?}; found: {seconds:?}"))
+        };
+        phrases.iter().map(check_phrase).collect::<Vec<_>>()
     };
-    Ok(phrases.into_iter().map(check).collect())
+    let (current, released) = (check(|event, names| i18n::event(EN, event, names)), check(i18n::released_log::event));
+    let failures = |results: &[(bool, String)]| results.iter().filter(|(holds, _)| !holds).count();
+    Ok(if failures(&released) < failures(&current) { released } else { current })
 }

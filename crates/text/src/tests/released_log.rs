@@ -1,0 +1,53 @@
+//! Checks that the released wording of the English log is reproduced exactly.
+//!
+//! The expected hashes were recorded before the log was reworded, and must never be regenerated.
+
+use std::collections::BTreeMap;
+
+use ha_lab_engine::scenario::{Run, parse, preset};
+use ha_lab_sim::{Event, Retention, SimTime, Sink};
+use ha_lab_systems::ha::Ha;
+use ha_lab_test_support::sampling::sample_every;
+
+use crate::{Names, released_log};
+
+const HASHES: &str = include_str!("../../../../tests/data/released-log-hashes.json");
+
+/// The longest simulated time that a hash covers.
+const HASHED_US: u64 = 600_000_000;
+
+/// Scenarios that are in every sample, because each has messages that few others have.
+const ALWAYS: [&str; 5] =
+    ["redis-sentinel", "power-loss", "duplicate-writes", "worker-crash", "leader-crash-zookeeper"];
+
+/// The FNV-1a hash of a run's key events, one message per line.
+struct LogHash {
+    names: Names,
+    hash: u64,
+}
+
+impl Sink<Ha> for LogHash {
+    fn event(&mut self, _: SimTime, _: u64, event: &Event<Ha>) {
+        if event.tier() == Retention::Story {
+            for byte in released_log::event(event, &self.names).bytes().chain([b'\n']) {
+                self.hash = (self.hash ^ u64::from(byte)).wrapping_mul(0x0100_0000_01b3);
+            }
+        }
+    }
+}
+
+#[test]
+fn built_in_scenarios_keep_their_released_log() {
+    let expected: BTreeMap<&str, &str> = serde_json::from_str(HASHES).unwrap();
+    let differs = |name: &&str| {
+        let scenario = parse(preset(name).unwrap().json).unwrap();
+        let mut run = Run::new(&scenario, scenario.seed);
+        let mut log =
+            LogHash { names: Names::in_scenario(&scenario, run.world().config()), hash: 0xcbf2_9ce4_8422_2325 };
+        run.start(&mut log);
+        run.run_until(SimTime::from_us(scenario.until_us.min(HASHED_US)), &mut log);
+        format!("{:016x}", log.hash) != expected[name]
+    };
+    let changed: Vec<&str> = sample_every(6, expected.keys().copied()).chain(ALWAYS).filter(differs).collect();
+    assert!(changed.is_empty(), "a reworded message is missing from released_log/templates.rs: {changed:?}");
+}
