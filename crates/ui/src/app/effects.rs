@@ -33,8 +33,8 @@ impl App {
                 self.edit(|lab| lab.restart(new_seed.then(|| lab.player.other_seed(browser::random()))));
             }
 
-            Effect::Act(action) => self.edit(|lab| lab.act(action)),
-            Effect::ToggleLink(index) => self.edit(|lab| lab.toggle_link(index)),
+            Effect::Act(action) => self.edit(|lab| lab.click(|lab| lab.act(action))),
+            Effect::ToggleLink(index) => self.edit(|lab| lab.click(|lab| lab.toggle_link(index))),
             Effect::Undo => lab.undo(),
             Effect::Redo => lab.redo(),
 

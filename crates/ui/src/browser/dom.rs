@@ -115,3 +115,10 @@ pub fn listen(name: &str, listener: impl FnMut(web_sys::Event) + 'static) {
 pub fn now_ms() -> f64 {
     if cfg!(test) { 0.0 } else { window().performance().map_or(0.0, |performance| performance.now()) }
 }
+
+/// Like [`listen`], but the listener runs before those of any element, and can keep the event from them.
+pub fn intercept(name: &str, listener: impl FnMut(web_sys::Event) + 'static) {
+    let closure = wasm_bindgen::closure::Closure::<dyn FnMut(web_sys::Event)>::new(listener);
+    let _ = window().add_event_listener_with_callback_and_bool(name, closure.as_ref().unchecked_ref(), true);
+    closure.forget();
+}

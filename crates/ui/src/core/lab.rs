@@ -36,6 +36,8 @@ pub struct Lab {
     pub scrubbing: bool,
     /// The length of the trace when the playhead last jumped. The user has watched the later events happen.
     pub events_at_last_seek: u64,
+    /// Whether the user's faults leave the schedule alone, because a lesson's text and challenges rely on it.
+    pub keeps_schedule: bool,
     pub(super) pending_seek: Option<PendingSeek>,
     /// Whether this is the lab of a [`Twin`].
     pub(super) is_twin: bool,
@@ -118,6 +120,7 @@ impl Lab {
             suspended: None,
             scrubbing: false,
             events_at_last_seek: player.world().events(),
+            keeps_schedule: false,
             pending_seek: None,
             is_twin: false,
             selected: config.layout.data[0],

@@ -1,12 +1,14 @@
 //! The drawn network links: their state, and cutting and repairing them with a click.
 
+use ha_lab_engine::player::Player;
 use ha_lab_engine::scenario::{Action, Target};
 use ha_lab_sim::{MachineId, SimTime};
 use ha_lab_view::Link;
 
 use super::Lab;
 
-/// Whether two actions come from one click on a link, which cuts or repairs every pair of machines that uses the link.
+/// Whether two consecutive actions come from one click. A click on a link cuts or repairs every pair of machines that uses the link,
+/// and a fault can cancel the schedule.
 pub(super) fn are_one_click(one: &(SimTime, Action), other: &(SimTime, Action)) -> bool {
     let cuts = |action: &Action| matches!(action, Action::Cut { .. });
     let repairs = |action: &Action| {
@@ -16,6 +18,7 @@ pub(super) fn are_one_click(one: &(SimTime, Action), other: &(SimTime, Action)) 
         )
     };
     one.0 == other.0 && (cuts(&one.1) && cuts(&other.1) || repairs(&one.1) && repairs(&other.1))
+        || Player::is_cancellation_by(one, other)
 }
 
 impl Lab {

@@ -1,6 +1,7 @@
 //! The state that all features share, and the interface between a feature and the app. It imports no feature.
 
 mod builtin;
+mod click;
 mod effect;
 mod feature;
 mod highlight;

@@ -2,7 +2,7 @@
 
 use ha_lab_systems::measure::Violation;
 
-use super::Lab;
+use super::{Effect, Lab};
 use crate::browser;
 
 /// How long a notice is shown.
@@ -11,6 +11,8 @@ const NOTICE_MS: f64 = 6_000.0;
 #[derive(Default)]
 pub(super) struct Notices {
     text: Option<String>,
+    /// The label and the effect of the notice's own button.
+    button: Option<(&'static str, Effect)>,
     /// When the notice expires, on the browser's clock.
     until_ms: f64,
     /// The invariant violation that was reported last.
@@ -25,7 +27,20 @@ impl Lab {
     /// Shows a notice for a few seconds. A feature returns [`Effect::Notify`](super::Effect::Notify) instead.
     pub fn notify(&mut self, text: impl Into<String>) {
         self.notices.text = Some(text.into());
+        self.notices.button = None;
         self.notices.until_ms = browser::now_ms() + NOTICE_MS;
+    }
+
+    /// Shows a notice with a button, for twice as long.
+    pub(super) fn notify_with_button(&mut self, text: &str, label: &'static str, effect: Effect) {
+        self.notify(text);
+        self.notices.button = Some((label, effect));
+        self.notices.until_ms += NOTICE_MS;
+    }
+
+    /// Returns the label and the effect of the notice's own button.
+    pub fn notice_button(&self) -> Option<&(&'static str, Effect)> {
+        self.notices.text.as_ref().and(self.notices.button.as_ref())
     }
 
     /// Hides the notice and the hint.

@@ -150,7 +150,9 @@ impl Lab {
 
     /// Applies an action at the playhead, or shows why it can't be applied.
     pub fn act(&mut self, action: Action) {
-        let for_twin = self.twin.is_some().then(|| action.clone());
+        // The second run's schedule may be numbered differently.
+        let for_twin =
+            (self.twin.is_some() && !matches!(action, Action::RestoreScheduled { .. })).then(|| action.clone());
         self.dismiss();
         match self.player.act(action) {
             Ok(acted) if acted.moved_to_redo > 0 => self.notify(i18n::moved_to_redo(self.lang, acted.moved_to_redo)),
@@ -176,8 +178,11 @@ impl Lab {
             return self.end_excursion();
         }
         if !self.undo_on_twin() {
-            let last =
-                self.player.actions().last().map(|(_, action)| i18n::action_among(self.lang, action, &self.names));
+            let last = match self.player.actions() {
+                [.., fault, last] if Player::is_cancellation_by(fault, last) => Some(fault),
+                actions => actions.last(),
+            };
+            let last = last.map(|(_, action)| i18n::action_among(self.lang, action, &self.names));
             self.undo_actions();
             let nothing = self.lang.texts().nothing_to_undo;
             self.notify(last.map_or_else(|| nothing.to_owned(), |last| i18n::undone(self.lang, &last)));
@@ -196,19 +201,16 @@ impl Lab {
 
     /// Undoes the last action, and the others from the same click.
     pub fn undo_actions(&mut self) {
-        let Some(last) = self.player.actions().last().cloned() else { return };
-        self.player.undo();
-        while self.player.actions().last().is_some_and(|one| are_one_click(one, &last)) {
-            self.player.undo();
-        }
+        while self.player.undo() && self.is_within_click() {}
     }
 
     /// Redoes the next action, and the others from the same click.
     pub fn redo_actions(&mut self) {
-        let Some(first) = self.player.next_redo().cloned() else { return };
-        self.player.redo();
-        while self.player.next_redo().is_some_and(|one| are_one_click(one, &first)) {
-            self.player.redo();
-        }
+        while self.player.redo() && self.is_within_click() {}
+    }
+
+    /// Whether the last action and the next one to redo come from one click.
+    fn is_within_click(&self) -> bool {
+        self.player.actions().last().zip(self.player.next_redo()).is_some_and(|(last, next)| are_one_click(last, next))
     }
 }

@@ -29,7 +29,8 @@ impl Twin {
         let mut player = Player::with_seed(scenario, first.player.seed());
         player.seek(SimTime::ZERO);
         let until = first.player.explored().min(SimTime::from_us(CATCH_UP_US));
-        player.follow(first.player.seed(), &merged(first.player.actions(), &only), until);
+        let shared = first.player.actions_for(player.scenario());
+        player.follow(first.player.seed(), &merged(&shared, &only), until);
         let env = Environment { mode: Mode::Standalone, ..first.env };
         let lab = Lab { is_twin: true, hint: false, ..Lab::new(player, first.pace.clone(), first.lang, env) };
         Self { lab, own_actions: only }
@@ -56,10 +57,11 @@ impl Twin {
             lab.selected = machine;
         }
         let (seed, now) = (first.player.seed(), first.player.now());
+        let shared = first.player.actions_for(lab.player.scenario());
         if self.own_actions.is_empty() {
-            lab.player.follow(seed, first.player.actions(), now);
+            lab.player.follow(seed, &shared, now);
         } else {
-            lab.player.follow(seed, &merged(first.player.actions(), &self.own_actions), now);
+            lab.player.follow(seed, &merged(&shared, &self.own_actions), now);
         }
         // Features react only to the events of the first run.
         lab.events.clear();

@@ -3,6 +3,7 @@
 mod announcer;
 mod calculator;
 mod compare;
+mod drop_message;
 mod embed;
 mod explain;
 mod faults;
@@ -15,6 +16,7 @@ mod metrics;
 mod partition;
 mod predict;
 mod scenarios;
+mod schedule;
 mod settings;
 mod share;
 mod spacetime;
@@ -46,6 +48,8 @@ pub fn register_rest(features: &mut Registry, lab: &Lab) {
     features.add::<compare::Compare>(lab);
     features.add::<partition::Partition>(lab);
     features.add::<faults::Faults>(lab);
+    features.add::<schedule::Schedule>(lab);
+    features.add::<drop_message::DropMessage>(lab);
     features.add::<settings::Settings>(lab);
     features.add::<share::Share>(lab);
     features.add::<help::Help>(lab);

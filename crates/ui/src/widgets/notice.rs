@@ -12,6 +12,9 @@ pub fn notice(lab: &Lab, effects: &Callback<Effect>) -> Html {
         Some(notice) => html! {
             <div class="notice" role="status" key="notice">
                 <span>{ notice.to_owned() }</span>
+                if let Some((text, effect)) = lab.notice_button() {
+                    { Button { test_id: "notice-action".into(), text, ..Button::default() }.html(effects, effect.clone()) }
+                }
                 { Button { text: text!(lab.lang, dismiss), ..Button::default() }.html(effects, Effect::Dismiss) }
             </div>
         },

@@ -4,6 +4,7 @@
 mod access;
 mod at_random;
 mod blocks;
+mod by_hand;
 mod calculator;
 mod cluster;
 mod compare;

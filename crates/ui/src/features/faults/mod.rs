@@ -1,6 +1,8 @@
-//! The dialog that offers every fault and repair.
+//! The dialog that offers every fault and repair, and the item in a machine's menu that fires its timer.
 
+use ha_lab_engine::scenario::{Action, Target};
 use ha_lab_sim::MachineId;
+use ha_lab_systems::ha::timer_to_fire;
 use ha_lab_view::actions;
 use ha_lab_view::actions::ActionButton;
 use litemap::LiteMap;
@@ -66,6 +68,15 @@ impl Feature for Faults {
                     ..Button::default()
                 };
                 Some(button.html(&link.effects, Effect::Open(Dialog::Faults(lab.selected))))
+            }
+            Slot::MachineMenu(machine) => {
+                let timer = timer_to_fire(lab.player.world().machine(machine))?;
+                let text = &ha_lab_text::by_hand::fire_timer(lab.lang, timer);
+                let action = Action::FireTimer { on: Target::of(lab.player.run().layout(), machine) };
+                Some(
+                    Button { test_id: "fire-timer".into(), text, ..Button::default() }
+                        .html(&link.effects, Effect::Act(action)),
+                )
             }
             Slot::Dialog(Dialog::Faults(machine)) => {
                 let (title, body) = (t.actions_more.trim_end_matches('…'), view(self, lab, machine, link));

@@ -1,14 +1,17 @@
 //! The messages of the selected machine.
 
 use ha_lab_sim::{Event, MachineId, Status};
+use ha_lab_text::by_hand::drop_message;
 use ha_lab_text::{clock, duration, event, message_between};
 use ha_lab_view as view;
 use yew::{Html, html};
 
-use crate::core::Lab;
+use super::Msg;
+use crate::core::{Lab, Link};
+use crate::widgets::button::Button;
 
 /// Renders the selected machine's messages in flight, and those that recently arrived or were lost.
-pub fn view(lab: &Lab) -> Html {
+pub fn view(lab: &Lab, link: &Link<Msg>) -> Html {
     let t = lab.lang.texts();
     let selected = lab.selected;
     let now = lab.player.now();
@@ -35,12 +38,16 @@ pub fn view(lab: &Lab) -> Html {
         } else {
             format!("{} {}", t.arrives_in, duration(lab.lang, flight.arrives.since(now)))
         };
-        row(
-            flight.id,
-            other(flight.from, flight.to),
-            when,
-            message_between(lab.lang, &flight.brief, (flight.from, flight.to), &lab.names),
-        )
+        let ends = (flight.from, flight.to);
+        let (text, title) = (lab.lang.by_hand().drop, &drop_message(lab.lang, &flight.brief, ends, &lab.names));
+        let drop = Button { test_id: "drop-message".into(), text, title, disabled: flight.held, ..Button::default() };
+        html! {
+            <tr key={flight.id}>
+                <td class="nowrap">{ other(flight.from, flight.to) }</td><td class="nowrap">{ when }</td>
+                <td>{ message_between(lab.lang, &flight.brief, ends, &lab.names) }</td>
+                <td>{ drop.html(link, Msg::DropMessage(flight.id)) }</td>
+            </tr>
+        }
     });
     let recent = lab.player.wire().rev().take(8_000).filter_map(|recorded| {
         let when = clock(recorded.at.us());
@@ -63,7 +70,7 @@ pub fn view(lab: &Lab) -> Html {
     });
     let down = lab.player.world().machine(selected).status() == Status::Down;
     html! {
-        <div data-testid="messages">
+        <div id="messages" tabindex="-1" data-testid="messages">
             <h2>{ t.on_the_way }</h2>
             <table class="table"><tbody>{ for in_flight }</tbody></table>
             <h2 class="sub">{ if down { t.never_arrived } else { t.arrived_last } }</h2>

@@ -30,6 +30,8 @@ pub struct Inspector {
 
 #[derive(Clone, Copy)]
 pub enum Msg {
+    /// Drops the message in flight that has this ID.
+    DropMessage(u64),
     Filter(Filter),
     ToggleOnlySelected,
     ToggleTall,
@@ -38,8 +40,13 @@ pub enum Msg {
 impl Feature for Inspector {
     type Msg = Msg;
 
-    fn update(&mut self, msg: Msg, _: &mut Lab, _: &Link<Msg>) -> Vec<Effect> {
+    fn update(&mut self, msg: Msg, lab: &mut Lab, _: &Link<Msg>) -> Vec<Effect> {
         match msg {
+            Msg::DropMessage(id) => {
+                // The button is about to disappear, and the next Tab should lead to the next message.
+                crate::browser::focus("messages");
+                return ha_lab_view::messages::drop_action(&lab.player, id).map(Effect::Act).into_iter().collect();
+            }
             Msg::Filter(filter) => self.filter = filter,
             Msg::ToggleOnlySelected => self.only_selected ^= true,
             Msg::ToggleTall => self.is_tall ^= true,
@@ -97,7 +104,7 @@ fn view(state: &Inspector, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Html {
                         </div>
                     },
                     Tab::Node => machine::view(lab, &link.effects),
-                    Tab::Messages => messages::view(lab),
+                    Tab::Messages => messages::view(lab, link),
                     Tab::Theory => slots.all(Slot::InspectorTab(Tab::Theory)),
                 } }
             </div>

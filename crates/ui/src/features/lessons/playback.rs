@@ -53,6 +53,7 @@ impl Lessons {
     pub(super) fn set_playback(&mut self, lab: &mut Lab, playback: Option<Playback>) {
         self.pause_at = playback.as_ref().and_then(pause_time);
         lab.hint &= playback.is_none();
+        lab.keeps_schedule = playback.is_some();
         self.playback = playback;
     }
 

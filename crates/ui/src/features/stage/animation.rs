@@ -6,6 +6,7 @@ use ha_lab_engine::player::Flight;
 use ha_lab_sim::{Loss, MachineId};
 use ha_lab_text::gist;
 use ha_lab_view as view;
+use ha_lab_view::messages::{self, LANE_OFFSET};
 use ha_lab_view::{Path, Tint};
 use litemap::LiteMap;
 
@@ -17,8 +18,6 @@ use crate::core::Lab;
 const CROSS_MS: f64 = 1_400.0;
 /// The circumference of a countdown ring.
 const RING_LENGTH: f64 = std::f64::consts::TAU * 7.0;
-/// The distance between a link and the messages that travel along it.
-const LANE_OFFSET: f64 = 4.0;
 
 /// The canvas of one run's stage.
 pub struct Animation {
@@ -61,20 +60,14 @@ impl Animation {
         for ((from, to), flights) in &groups {
             let cached = route(*from, *to);
             let (path, reversed) = (&cached.0, cached.1);
-            let moving: Vec<_> = flights.iter().filter(|flight| !flight.held).collect();
-            let flight_us: u64 = moving.iter().map(|flight| flight.arrives.since(flight.sent)).sum();
-            let mean_us = flight_us.checked_div(moving.len() as u64).unwrap_or(0);
-            if view::is_crowded(moving.len(), mean_us, speed) {
+            let moving: Vec<_> = flights.iter().copied().filter(|flight| !flight.held).collect();
+            if let Some(per_s) = messages::stream_rate(&moving, speed) {
                 let tint = moving.first().map_or(Tint::Line, |flight| view::mark(flight.brief.kind).tint);
-                let per_s = moving.len() as f64 * speed as f64 * 1_000.0 / mean_us.max(1) as f64;
                 painter.stream(path, tint, per_s);
             } else {
                 for flight in moving {
-                    let mut share = view::progress(now, flight.sent, flight.arrives);
-                    if lab.env.reduced_motion {
-                        share = ((share * 3.0).floor().min(2.0) + 0.5) / 3.0;
-                    }
-                    let (at, mark) = (path.lane(share, reversed, LANE_OFFSET), view::mark(flight.brief.kind));
+                    let at = messages::position(&cached, flight, now, lab.env.reduced_motion);
+                    let mark = view::mark(flight.brief.kind);
                     painter.mark(at, mark, false);
                     if let Some(label) = gist::vote_label(lab.lang, flight.brief.kind) {
                         painter.label(at, label, mark.tint);
