@@ -603,7 +603,7 @@ fn judge_tests_every_solution_in_a_folder() {
     for (name, text) in [("ada", &*with_proxies(2)), ("bob", &with_proxies(1)), ("eve", "I forgot")] {
         std::fs::write(folder.join(name).with_extension("json"), text).unwrap();
     }
-    assert!(prints(&["judge"]).contains(" 3  One door"), "without arguments, judge lists the challenges");
+    assert!(prints(&["judge"]).contains(" 3  The only proxy"), "without arguments, judge lists the challenges");
     let output = halab(&["judge", "3", folder.to_str().unwrap(), "--runs", "4", "--json"]);
     assert_eq!(output.status.code(), Some(1), "at least one solution fails");
     let report: Value = serde_json::from_slice(&output.stdout).unwrap();
@@ -611,7 +611,7 @@ fn judge_tests_every_solution_in_a_folder() {
     assert_eq!([0, 1, 2].map(|index| solution(index)["solved"] == true), [true, false, false], "{report}");
     assert_eq!(solution(1)["failed"], 4);
     let link = solution(1)["worst"].as_str().unwrap();
-    assert!(prints(&["check", link]).contains("One door"), "the link to the worst run is valid");
+    assert!(prints(&["check", link]).contains("The only proxy"), "the link to the worst run is valid");
     assert!(solution(2)["why"].as_str().unwrap().contains("eve.json"));
     assert!(refuses(&["judge", "99", "crash"]).contains("no challenge 99"));
 }

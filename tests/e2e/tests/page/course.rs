@@ -16,19 +16,19 @@ fn a_chapter_asks_before_it_shows_and_saves_the_progress() {
     lab.wait_until("the chapter", || {
         lab.get("lesson-step").is_shown() && lab.get("lesson-step").text() == "Step 1 of 10"
     });
-    assert!(lab.get("lesson-text").text().contains("One machine answers all requests."));
+    assert!(lab.get("lesson-text").text().contains("One server, A, handles every request."));
     lab.get("lesson-next").click();
     lab.get("lesson-next").click();
     lab.wait_until("the question can be skipped", || {
-        lab.get("lesson-text").text().contains("This time without service is an outage")
+        lab.get("lesson-text").text().contains("That was an outage")
     });
     lab.get("lesson-next").click();
     lab.get("choice-B").click();
-    assert!(lab.get("why-B").text().contains("60 / (60 + 13) is 0.82"));
+    assert!(lab.get("why-B").text().contains("60 / (60 + 12) = 0.83"));
 
     lab.visit("?lang=zh");
     lab.wait_until("a reload resumes the step in the other language", || {
-        lab.get("lesson-text").is_shown() && lab.get("lesson-text").text().contains("平均正常工作一分钟")
+        lab.get("lesson-text").is_shown() && lab.get("lesson-text").text().contains("平均运行一分钟")
     });
     lab.get("course-open").click();
     // The dialog is rendered before it opens, and hidden elements have no text.
@@ -41,10 +41,10 @@ fn a_chapter_asks_before_it_shows_and_saves_the_progress() {
 fn a_famous_outage_fits_a_phone() {
     let lab = Lab::open("?lang=zh&lesson=outage-github", PHONE);
     lab.get("question").wait();
-    assert!(lab.get("lesson-text").text().contains("断线 43 秒"));
+    assert!(lab.get("lesson-text").text().contains("断网 43 秒"));
     lab.assert_fits_the_width();
     lab.visit("?lang=zh&lesson=outage-github&step=2");
-    assert!(lab.get("lesson-table").wait().text().contains("东海岸断线"));
+    assert!(lab.get("lesson-table").wait().text().contains("东海岸断网"));
     lab.assert_fits_the_width();
     lab.close();
 }

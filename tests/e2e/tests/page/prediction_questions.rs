@@ -41,7 +41,7 @@ fn the_next_leader_is_picked_on_the_stage_and_the_run_answers() {
     let [leader] = &leaders[..] else { panic!("expected one leader: {leaders:?}") };
     let name = char::from(b'A' + leader.parse::<u8>().expect("a number"));
     assert!(answer.contains(&format!("You said C. In this run it was {name}.")), "{answer}");
-    assert!(answer.contains("loses patience"), "{answer}");
+    assert!(answer.contains("timeouts are random"), "{answer}");
     assert!((lab.clock() - 20.0).abs() < 0.001);
     lab.assert_accessible("an answer of the run");
     lab.browser.eval("window.isOld = true; location.reload()");
