@@ -94,10 +94,10 @@ pub fn manager_waits(lang: Lang, left_us: Option<Micros>, claimed: bool, held: u
     match left_us {
         Some(left) => {
             let left = countdown(lang, left);
-            say!(lang, "expires in {left}", "{left}后过期")
+            say!(lang, "manager timeout in {left}", "管理器 {left}后判定超时")
         }
         None if claimed => words!(lang, "can't be replaced", "没有节点能接管").into(),
-        None if held > 0 => words!(lang, "lease revoked", "租约已被收回").into(),
+        None if held > 0 => words!(lang, "registration expired", "注册已过期").into(),
         None => words!(lang, "deregistered", "已注销").into(),
     }
 }

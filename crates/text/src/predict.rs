@@ -328,15 +328,13 @@ pub fn assumption(lang: Lang, assumption: Assumption) -> Label {
         ),
         Assumption::Independent => label!(
             "Failures are independent",
-            "A zone outage, a bad release or a shared schedule takes down several machines at once, so redundancy \
-             doesn't help.",
+            "A zone outage, a bad release or a shared schedule takes down several machines at once, so redundancy doesn't help.",
             "故障相互独立",
             "可用区故障、有缺陷的版本或相同的时间表会让多台机器同时故障，冗余便失去作用。"
         ),
         Assumption::FailSilent => label!(
             "Failed machines stop",
-            "A gray node still responds to heartbeats, and a frozen one resumes later. So there may be no failover, \
-             or two masters.",
+            "A gray node still responds to heartbeats, and a frozen one resumes later. So there may be no failover, or two masters.",
             "故障即停止",
             "灰色故障的节点仍响应心跳，冻结的机器会再醒来：要么没有节点接管，要么两个节点都自认为主节点。"
         ),
@@ -354,8 +352,7 @@ pub fn assumption(lang: Lang, assumption: Assumption) -> Label {
         ),
         Assumption::SingleRequests => label!(
             "A dead worker fails only isolated requests",
-            "A dead worker gets requests until its health checks fail. If several probes in a row reach it, that \
-             counts as an outage, which the model leaves out.",
+            "A dead worker gets requests until its health checks fail. If several probes in a row reach it, that counts as an outage, which the model leaves out.",
             "失效的工作节点只影响个别请求",
             "健康检查失败之前，失效的工作节点仍会分到请求。如果连续几次探测都落到它上面，就算一次中断，而模型不考虑这种情况。"
         ),
@@ -367,15 +364,13 @@ pub fn assumption(lang: Lang, assumption: Assumption) -> Label {
         ),
         Assumption::ShortCaches => label!(
             "The DNS TTL is shorter than a failover",
-            "Most of the outage is caused by stale DNS caches, so its length depends on when each client group \
-             queries again.",
+            "Most of the outage is caused by stale DNS caches, so its length depends on when each client group queries again.",
             "缓存时间短于切换",
             "中断主要由过期的 DNS 缓存造成，何时结束取决于各组客户端何时重新查询。"
         ),
         Assumption::ClientsMove => label!(
             "Clients leave the dead node in time",
-            "Their requests hang until they time out, and they may retry the dead node before the new master is \
-             ready.",
+            "Their requests hang until they time out, and they may retry the dead node before the new master is ready.",
             "客户端及时离开失效节点",
             "请求会一直挂起到超时；新主节点就绪之前，客户端还可能再次尝试故障节点。"
         ),
@@ -399,8 +394,7 @@ pub fn assumption(lang: Lang, assumption: Assumption) -> Label {
         ),
         Assumption::SamePatience => label!(
             "All standbys have the same timeout",
-            "Each standby learns its own timeout. One that requests votes before the others suspect the master is \
-             refused, and has to retry.",
+            "Each standby learns its own timeout. One that requests votes before the others suspect the master is refused, and has to retry.",
             "各备节点的超时阈值相同",
             "各备节点学到的超时阈值不同。最先超时的节点发起的选举会被拒绝，只能重试。"
         ),

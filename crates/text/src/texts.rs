@@ -405,7 +405,7 @@ texts! {
     hold_lost_copy: "replica not running", "该副本未运行";
     join: "Join", "加入";
     failsafe: "still reaches all replicas", "仍能连通所有副本";
-    asks_for_claim: "requesting a lease", "正在申请租约";
+    asks_for_claim: "registering with the manager", "正在向管理器注册";
     outside_cluster: "not in the cluster", "未加入集群";
     no_route: "no owner", "无归属";
     accept_loss: "Accept loss", "接受丢失";
@@ -420,9 +420,9 @@ texts! {
     persistent: "persistent", "持久";
     registry_revision: "Registry revision", "注册表修订号";
     talks_to: "Connected to", "连接的成员";
-    claim_left: "Lease left", "租约剩余";
-    claim_number: "Lease ID", "租约 ID";
-    manager_waits: "Expires at the manager in", "管理器侧剩余租期";
+    claim_left: "Expires in", "剩余有效期";
+    claim_number: "Lease or session", "租约或会话";
+    manager_waits: "Manager timeout in", "距管理器判定超时";
     open_requests: "Pending requests", "未完成的请求";
     shards: "Shards", "分片";
     shard: "Shard", "分片";

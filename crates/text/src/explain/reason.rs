@@ -69,7 +69,7 @@ pub fn obstacle(lang: Lang, machine: MachineId, why: &Obstacle, names: &Names) -
                 "{subject} 已当选，正在启动服务并重放日志，{left}后就绪。"
             ),
             None => {
-                say!(lang, "{subject} is elected, and is preparing to take over.", "{subject} 已当选，正在准备接管。")
+                say!(lang, "{subject} is elected, and is taking over.", "{subject} 已当选，正在接管。")
             }
         },
         Obstacle::Copies { left_us } => {
@@ -106,11 +106,7 @@ pub fn obstacle(lang: Lang, machine: MachineId, why: &Obstacle, names: &Names) -
         }
         Obstacle::Sentinels { master } => {
             let master = name(*master);
-            say!(
-                lang,
-                "The Sentinels choose the master, and they have chosen {master}.",
-                "主节点由哨兵决定，它们当前认定的是 {master}。"
-            )
+            say!(lang, "The Sentinels have chosen {master} as master.", "哨兵认定的主节点是 {master}。")
         }
         Obstacle::Manager { owner, left_us, leaderless } => {
             manager(lang, &subject, *leaderless, owner.map(name), left(*left_us))

@@ -40,7 +40,9 @@ fn a_workers_shards_move_and_the_manager_survives_its_leader() {
     assert_eq!(owned(&lab, "0"), ["1"]);
     lab.assert_accessible("a cluster");
     lab.get("kill-0").click();
-    lab.wait_until("the manager waits for the worker's lease", || lab.get("node-0").text().contains("expires in"));
+    lab.wait_until("the manager waits for the worker's lease", || {
+        lab.get("node-0").text().contains("manager timeout in")
+    });
     lab.wait_until("its shard has another owner", || {
         ["1", "2"].iter().any(|worker| owned(&lab, worker).contains(&"1".to_owned()))
     });

@@ -19,9 +19,7 @@ fn a_chapter_asks_before_it_shows_and_saves_the_progress() {
     assert!(lab.get("lesson-text").text().contains("One server, A, handles every request."));
     lab.get("lesson-next").click();
     lab.get("lesson-next").click();
-    lab.wait_until("the question can be skipped", || {
-        lab.get("lesson-text").text().contains("That was an outage")
-    });
+    lab.wait_until("the question can be skipped", || lab.get("lesson-text").text().contains("That was an outage"));
     lab.get("lesson-next").click();
     lab.get("choice-B").click();
     assert!(lab.get("why-B").text().contains("60 / (60 + 12) = 0.83"));
