@@ -4,8 +4,8 @@ use ha_lab_engine::explain::{Belief, Trouble};
 use ha_lab_sim::{MachineId, Micros};
 use ha_lab_systems::ha::shape::Decider;
 
-use super::card::countdown;
 use super::explain::{describe_belief, describe_trouble, list, master_word};
+use super::status::elapsed;
 use super::{Lang, Names, Terminology, count};
 
 /// The facts that a caption reports.
@@ -53,7 +53,7 @@ pub enum Situation {
     Promoting(MachineId),
     /// This node is the new master, and requests don't all reach it yet.
     Redirecting(MachineId),
-    /// The last incident is over. It lasted this long, and this node took over, if any did.
+    /// The last incident is over. Requests failed for this long in all, and this node took over, if any did.
     Recovered(Micros, Option<MachineId>),
 }
 
@@ -81,6 +81,8 @@ pub enum Step {
     Failure,
     /// The failure is detected.
     Detect,
+    /// The master gives up its role as planned. This replaces the first two steps.
+    Handover,
     /// A new master is chosen.
     Elect,
     /// The old master is kept from writing.
@@ -104,6 +106,7 @@ impl Step {
         }
         match self {
             Self::Failure => words!(lang, "Failure", "故障"),
+            Self::Handover => words!(lang, "Step down", "主动让位"),
             Self::Detect => phase!(detect),
             Self::Elect => phase!(decide),
             Self::Fence => phase!(fence),
@@ -166,7 +169,7 @@ impl Caption {
 fn healthy(lang: Lang, master: MachineId, others: &[MachineId], names: &Names) -> String {
     let (name, word, rest) = (names.name(lang, master), master_word(lang, names, master), list(lang, names, others));
     match (others.len(), names.dialect) {
-        (0, _) => say!(lang, "{name} serves all requests on its own.", "{name} 独自处理所有请求。"),
+        (0, _) => say!(lang, "{name} is the {word}, with no standby.", "{name} 是{word}，没有备节点。"),
         (1, Terminology::Pair) => {
             say!(lang, "{name} is the {word}, and {rest} is its standby.", "{name} 是{word}，{rest} 是备节点。")
         }
@@ -237,11 +240,7 @@ fn transition(lang: Lang, situation: &Situation, names: &Names) -> String {
         }
         Situation::Campaign(candidates) if candidates.len() == 1 => {
             let candidate = name(&candidates[0]);
-            say!(
-                lang,
-                "{candidate} timed out, and asks the others to vote for it.",
-                "{candidate} 等待超时，请其他节点投票给自己。"
-            )
+            say!(lang, "{candidate} is a candidate, and asks for votes.", "{candidate} 成为候选人，正在请求投票。")
         }
         Situation::Campaign(candidates) => {
             let candidates = list(lang, names, candidates);
@@ -263,25 +262,17 @@ fn transition(lang: Lang, situation: &Situation, names: &Names) -> String {
             let node = name(node);
             say!(
                 lang,
-                "{node} is the new {word}, but requests still have to find it.",
-                "{node} 已是新的{word}，但请求还没切换过来。"
+                "{node} is the new {word}, but not all clients reach it yet.",
+                "{node} 已是新的{word}，但客户端还没全部切换过来。"
             )
         }
         Situation::Recovered(us, Some(node)) => {
-            let (node, time) = (name(node), countdown(lang, *us));
-            say!(
-                lang,
-                "{node} took over, and the service was back after {time}.",
-                "{node} 已接管，服务在 {time}后恢复。"
-            )
+            let (node, time) = (name(node), elapsed(lang, *us));
+            say!(lang, "{node} took over. Requests failed for {time}.", "{node} 已接管，请求失败了 {time}。")
         }
         Situation::Recovered(us, None) => {
-            let time = countdown(lang, *us);
-            say!(
-                lang,
-                "The service was back after {time}, without a failover.",
-                "服务在 {time}后恢复，没有发生故障转移。"
-            )
+            let time = elapsed(lang, *us);
+            say!(lang, "The service is up again. Requests failed for {time}.", "服务已恢复，请求失败了 {time}。")
         }
         _ => words!(lang, "All machines are running.", "所有机器都在运行。").into(),
     }

@@ -72,7 +72,7 @@ fn error_of(player: &Player, node: MachineId, answer: Kind) -> Failure {
         Failure::NotMaster
     } else if machine.process().is_some_and(Node::is_gray) {
         Failure::Error
-    } else if machine.process().and_then(Node::worker).is_some() {
+    } else if super::pool::workers(player.world()).iter().any(|worker| worker.machine == node && worker.queued > 0) {
         Failure::QueueFull
     } else if any_data(DataNode::is_poisoned) {
         Failure::BadData
@@ -87,17 +87,23 @@ fn error_of(player: &Player, node: MachineId, answer: Kind) -> Failure {
 
 /// Explains a router's error response. Returns `None` if it only relays a node's error, which is shown at that node.
 fn at_router(player: &Player, index: usize, router: MachineId, response: &Brief) -> Option<(MachineId, Failure)> {
+    // The probes of different client groups have the same numbers.
+    let mut has_served = Vec::new();
     for (_, record) in before(player, index) {
         match record.event {
-            Event::Arrived { to, brief, .. } if to == router && is_same_request(&brief, response) => {
-                if is_error(&brief) {
-                    return None;
-                } else if is_request(&brief) {
-                    return Some((router, Failure::NoTarget));
+            Event::Arrived { from, to, brief, .. } if to == router && is_same_request(&brief, response) => {
+                match brief.kind {
+                    Kind::Done => has_served.push(from),
+                    _ if is_error(&brief) => return None,
+                    _ if is_request(&brief) && has_served.is_empty() => return Some((router, Failure::NoTarget)),
+                    _ => {}
                 }
             }
             Event::Sent { from, to, brief, .. }
-                if from == router && is_request(&brief) && is_same_request(&brief, response) =>
+                if from == router
+                    && is_request(&brief)
+                    && is_same_request(&brief, response)
+                    && !has_served.contains(&to) =>
             {
                 return Some((to, unanswered(player, router, to)));
             }
@@ -125,6 +131,15 @@ fn timed_out(player: &Player, index: usize, client: MachineId, failed: RequestId
                 if has_arrived && from == hop.1 && is_request(&brief) && is_same_request(&brief, &request) =>
             {
                 (id, hop, has_arrived) = (next, (from, to), false);
+            }
+            // The machine has answered, so it isn't to blame unless its answer can't get through.
+            Event::Sent { from, to, brief, .. }
+                if has_arrived
+                    && (to, from) == hop
+                    && (is_error(&brief) || brief.kind == Kind::Done)
+                    && is_failed(&brief) =>
+            {
+                return (!player.world().network().passes(from, to)).then_some((from, Failure::Unreachable));
             }
             _ => {}
         }
@@ -181,8 +196,10 @@ mod tests {
     }
 
     #[test]
-    fn only_the_dead_worker_of_a_cluster_is_blamed() {
-        assert_eq!(failures("worker-crash", 10, 12), [(Part::Data(0), Failure::TimedOut)]);
+    fn only_the_dead_node_of_a_cluster_or_pool_is_blamed() {
+        for name in ["worker-crash", "pool-crash"] {
+            assert_eq!(failures(name, 10, 14), [(Part::Data(0), Failure::TimedOut)], "{name}");
+        }
     }
 
     #[test]

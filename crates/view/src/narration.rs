@@ -2,13 +2,15 @@
 //!
 //! Both are read from the state of the machines and from the service's status, so they hold for any settings.
 
-use ha_lab_engine::explain::{ActualState, Belief, Quorum, beliefs, troubles};
-use ha_lab_engine::player::Player;
-use ha_lab_sim::{Event, MachineId, SimTime, Status, World};
+use ha_lab_engine::explain::{ActualState, Belief, Quorum, beliefs, can_communicate, configuration, troubles};
+use ha_lab_engine::player::{Player, RecordedEvent};
+use ha_lab_sim::{Event, MachineId, Micros, SimTime, Status, World};
+use ha_lab_systems::ha::cluster::registry;
 use ha_lab_systems::ha::inspect::{Role, current_master};
 use ha_lab_systems::ha::note::Note;
 use ha_lab_systems::ha::shape::{Decider, Masters};
 use ha_lab_systems::ha::{Ha, Impact as FaultImpact, Node};
+use ha_lab_systems::measure::{Degradation, Level, ServiceIncident, ServiceStatus};
 use ha_lab_text::caption::{Caption, Impact, Situation, Step};
 
 use super::current_routes;
@@ -33,51 +35,93 @@ pub struct Progress {
     pub current: Option<Step>,
 }
 
-/// The latest period in which the service wasn't up.
-#[derive(Clone, Copy)]
-struct Period {
-    started: SimTime,
-    ended: Option<SimTime>,
-}
-
 impl Narration {
     /// Narrates the run at the playhead.
     pub fn of(player: &Player) -> Self {
         let (world, recorder) = (player.world(), player.metrics_recorder());
-        let (impact, period) = service(player);
+        let (impact, incident) = (impact(recorder.status(player.now())), recorder.latest_incident(player.now()));
         let beliefs = beliefs(world);
         let (situation, current) = if let Some(split) = recorder.split_brain_now() {
             (Situation::SplitBrain(split.nodes), None)
-        } else if let Some((situation, step)) = failover(player, &beliefs, period) {
+        } else if let Some((situation, step)) = failover(player, &beliefs, incident) {
             (situation, step)
         } else if let Some(belief) = beliefs.into_iter().next() {
             (Situation::Mistaken(belief), None)
         } else {
-            (recovery(player, impact, period).unwrap_or_else(|| steady_state(world)), None)
+            (incident.and_then(|incident| recovery(player, incident)).unwrap_or_else(|| steady_state(world)), None)
         };
         let has_failed_over = matches!(situation, Situation::Recovered(_, Some(_)));
         let progress =
-            (current.is_some() || has_failed_over).then(|| Progress { steps: steps(world, current), current });
-        // Right after the master is lost, the status doesn't show it yet.
-        let impact =
-            if impact == Impact::Up && (current.is_some() || recorder.is_unsure()) { Impact::Unknown } else { impact };
+            (current.is_some() || has_failed_over).then(|| Progress { steps: steps(player, current), current });
+        // Requests that a fault has broken may not have timed out yet.
+        let is_early = current.is_some() || harmed_since(player, before(player, world.config().clients.timeout_us));
+        let impact = if impact == Impact::Up && is_early && !has_failed_over { Impact::Unknown } else { impact };
         Self { caption: Caption::new(situation, impact, recorder.lost()), progress }
     }
 }
 
-fn service(player: &Player) -> (Impact, Option<Period>) {
-    use ha_lab_systems::measure::Health;
-    let recorder = player.metrics_recorder();
-    let impact = if recorder.service(player.now()).writes == Health::Up { Impact::Up } else { Impact::Down };
-    (impact, recorder.incidents().last().map(|it| Period { started: it.started, ended: it.ended }))
+fn impact(status: Option<ServiceStatus>) -> Impact {
+    let Some(status) = status else { return Impact::Unknown };
+    match (status.level, status.degradation) {
+        (Level::Up, _) => Impact::Up,
+        (Level::Degraded, Some(Degradation::ReadsOnly)) => Impact::ReadsOnly,
+        (Level::Degraded, _) => Impact::Degraded,
+        (Level::Down, _) => Impact::Down,
+    }
 }
 
-fn steps(world: &World<Ha>, current: Option<Step>) -> Vec<Step> {
-    let fencing = &world.config().nodes.fencing;
-    let fences = current == Some(Step::Fence)
-        || world.config().ensemble().is_none() && (fencing.stonith.is_some() || fencing.lease.is_some());
-    let all = [Step::Failure, Step::Detect, Step::Elect, Step::Fence, Step::Promote, Step::Redirect];
-    all.into_iter().filter(|step| fences || *step != Step::Fence).collect()
+/// Returns the time this long before the playhead.
+fn before(player: &Player, us: Micros) -> SimTime {
+    SimTime::from_us(player.now().us().saturating_sub(us))
+}
+
+/// Returns the key events after a time, newest first.
+fn events_after(player: &Player, at: SimTime) -> impl Iterator<Item = &RecordedEvent> {
+    player.story().iter().rev().take_while(move |record| record.at > at)
+}
+
+fn is_harm(event: &Event<Ha>) -> bool {
+    matches!(event, Event::Fault { fault, .. } if FaultImpact::of(fault) == FaultImpact::Harm)
+}
+
+fn harmed_since(player: &Player, at: SimTime) -> bool {
+    events_after(player, at).any(|record| is_harm(&record.event))
+}
+
+fn steps(player: &Player, current: Option<Step>) -> Vec<Step> {
+    let config = player.world().config();
+    let fencing = &config.nodes.fencing;
+    let mut steps = vec![Step::Failure, Step::Detect, Step::Elect, Step::Promote, Step::Redirect];
+    if current != Some(Step::Detect) && is_planned(player, current) {
+        steps.splice(..2, [Step::Handover]);
+    } else if config.ensemble().is_none() && (fencing.stonith.is_some() || fencing.lease.is_some()) {
+        steps.insert(3, Step::Fence);
+    }
+    if current == Some(Step::Fence) && !steps.contains(&Step::Fence) {
+        steps.insert(steps.len() - 2, Step::Fence);
+    }
+    steps
+}
+
+/// Whether the change of master was ordered: nothing has failed, and no master was suspected, since the change before it.
+#[inline(never)]
+fn is_planned(player: &Player, current: Option<Step>) -> bool {
+    let recorder = player.metrics_recorder();
+    if current.is_none_or(|step| step == Step::Redirect) {
+        return recorder.failovers().last().is_some_and(|failover| failover.planned);
+    }
+    // The shards of a cluster change their masters at about the same time.
+    let recent = before(player, player.world().config().clients.timeout_us);
+    let earlier = recorder.failovers().iter().rfind(|failover| failover.at < recent);
+    !events_after(player, earlier.map_or(SimTime::ZERO, |failover| failover.at)).any(|record| match record.event {
+        Event::Note { note, .. } => {
+            matches!(
+                note,
+                Note::Suspected { .. } | Note::NoMaster { .. } | Note::Registry(registry::Note::Expired { .. })
+            )
+        }
+        ref event => is_harm(event),
+    })
 }
 
 /// Returns the data nodes that are running and have one of these roles, for any shard.
@@ -105,7 +149,11 @@ fn lacks_master(world: &World<Ha>) -> bool {
 }
 
 /// Returns the failover in progress and its step, or why there can't be one.
-fn failover(player: &Player, beliefs: &[Belief], period: Option<Period>) -> Option<(Situation, Option<Step>)> {
+fn failover(
+    player: &Player,
+    beliefs: &[Belief],
+    incident: Option<ServiceIncident>,
+) -> Option<(Situation, Option<Step>)> {
     let world = player.world();
     let (layout, shape) = (&world.config().layout, world.config().shape());
     if shape.masters == Masters::Nobody || !with_role(world, &[Role::Restoring]).is_empty() {
@@ -120,11 +168,11 @@ fn failover(player: &Player, beliefs: &[Belief], period: Option<Period>) -> Opti
     if let Some(&node) = with_role(world, &[Role::Fencing]).first() {
         return Some((Situation::Fencing(node), Some(Step::Fence)));
     }
-    let open = period.filter(|period| period.ended.is_none());
+    let open = incident.filter(|incident| incident.ended.is_none());
     if !lacks_master(world) {
         // A master that is running may be cut off, or may be new.
-        return match promoted_since(player, open?.started) {
-            Some((at, master)) => redirection(player, at, master),
+        return match promoted_after(player, open?.started) {
+            Some(master) => redirection(player, master),
             None => before_promotion(world, beliefs),
         };
     }
@@ -156,38 +204,31 @@ fn before_promotion(world: &World<Ha>, beliefs: &[Belief]) -> Option<(Situation,
 }
 
 /// Returns the step after a promotion, while requests are on their way to the new master or go elsewhere.
-fn redirection(player: &Player, promoted_at: SimTime, master: MachineId) -> Option<(Situation, Option<Step>)> {
+fn redirection(player: &Player, master: MachineId) -> Option<(Situation, Option<Step>)> {
     let world = player.world();
-    let is_routed = world.config().shards() > 1 || current_routes(world).iter().all(|(_, to)| *to == Some(master));
-    let is_recent = player.now().since(promoted_at) <= 2 * world.config().clients.timeout_us;
+    let is_reached =
+        |(from, to): &(MachineId, Option<MachineId>)| *to == Some(master) && can_communicate(world, *from, master);
+    let is_routed = world.config().shards() > 1 || current_routes(world).iter().all(is_reached);
+    let is_recent = events_after(player, before(player, 2 * world.config().clients.timeout_us)).any(|record| {
+        matches!(record.event, Event::Note { note: Note::BecameMaster { .. } | Note::Routed { .. }, .. })
+    });
     (!is_routed || is_recent).then_some((Situation::Redirecting(master), Some(Step::Redirect)))
 }
 
-/// Returns the last promotion of a data node since a time.
-fn promoted_since(player: &Player, since: SimTime) -> Option<(SimTime, MachineId)> {
+/// Returns the data node that was promoted last, after a time.
+fn promoted_after(player: &Player, at: SimTime) -> Option<MachineId> {
     let data = &player.world().config().layout.data;
-    let recent = player.story().iter().rev().take_while(|record| record.at >= since && record.at > SimTime::ZERO);
-    recent.into_iter().find_map(|record| match record.event {
-        Event::Note { machine, note: Note::BecameMaster { .. }, .. } if data.contains(&machine) => {
-            Some((record.at, machine))
-        }
+    events_after(player, at).find_map(|record| match record.event {
+        Event::Note { machine, note: Note::BecameMaster { .. }, .. } if data.contains(&machine) => Some(machine),
         _ => None,
     })
 }
 
 /// Returns the outcome of the last incident, until the next fault.
-fn recovery(player: &Player, impact: Impact, period: Option<Period>) -> Option<Situation> {
-    let (started, ended) =
-        period.filter(|_| impact == Impact::Up).and_then(|period| Some((period.started, period.ended?)))?;
-    let mut later = player.story().iter().rev().take_while(|record| record.at > ended);
-    if later.any(
-        |record| matches!(&record.event, Event::Fault { fault, .. } if FaultImpact::of(fault) == FaultImpact::Harm),
-    ) {
-        return None;
-    }
-    let failovers = player.metrics_recorder().failovers();
-    let successor = failovers.last().filter(|failover| failover.at >= started).map(|failover| failover.to);
-    Some(Situation::Recovered(ended.since(started), successor))
+fn recovery(player: &Player, incident: ServiceIncident) -> Option<Situation> {
+    incident.ended.filter(|ended| !harmed_since(player, *ended))?;
+    let failover = player.metrics_recorder().failovers().last().filter(|failover| failover.at >= incident.started);
+    Some(Situation::Recovered(incident.down_us + incident.degraded_us, failover.map(|failover| failover.to)))
 }
 
 fn steady_state(world: &World<Ha>) -> Situation {
@@ -197,7 +238,7 @@ fn steady_state(world: &World<Ha>) -> Situation {
     match current_master(world).filter(|_| world.config().shape().masters == Masters::One) {
         Some(master) => {
             let others = with_role(world, &[Role::Standby, Role::Follower]);
-            let voters = ha_lab_engine::explain::configuration(world).filter(|_| !world.config().shape().is_managed());
+            let voters = configuration(world).filter(|_| !world.config().shape().is_managed());
             let is_member = |id: &MachineId| voters.as_ref().is_none_or(|voters| voters.contains(id));
             Situation::Healthy(master, others.into_iter().filter(is_member).collect())
         }

@@ -1,5 +1,6 @@
 //! Property tests of the view, over random actions in the built-in scenarios.
 #![cfg(not(target_arch = "wasm32"))]
 
+mod captions;
 mod random_actions;
 mod state_diagrams;
