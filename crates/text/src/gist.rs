@@ -45,11 +45,7 @@ fn member(lang: Lang, state: MemberActivity, names: &Names) -> String {
         MemberActivity::Leads { term, .. } => format!("{word} {term}"),
         MemberActivity::Follows { term, left_us, .. } | MemberActivity::Waits { term, left_us } => {
             let left = countdown(lang, left_us);
-            if names.dialect == Terminology::Raft {
-                say!(lang, "{word} {term} · election timeout in {left}", "{word} {term} · {left}后选举超时")
-            } else {
-                say!(lang, "{word} {term} · timeout in {left}", "{word} {term} · {left}后超时")
-            }
+            say!(lang, "{word} {term} · timeout in {left}", "{word} {term} · {left}后超时")
         }
         MemberActivity::Stands { term, pre, votes, needed } => {
             let round = if pre { words!(lang, "pre-vote", "预投票").to_owned() } else { format!("{word} {term}") };
@@ -57,6 +53,11 @@ fn member(lang: Lang, state: MemberActivity, names: &Names) -> String {
         }
         _ => doing(lang, NodeActivity::Member(state), names),
     }
+}
+
+/// Returns the text of a running member of a manager.
+pub fn term(lang: Lang, term: u32, names: &Names) -> String {
+    format!("{} {term}", epoch_word(lang, names))
 }
 
 /// Returns the text of a voter that has answered a candidate in this term or epoch.
@@ -77,7 +78,7 @@ pub fn elected(lang: Lang, votes: u32, voters: u32) -> String {
 
 /// Returns the text of a node whose log has writes that the master's log doesn't.
 pub fn diverged(lang: Lang) -> &'static str {
-    words!(lang, "has writes that the master lacks", "含有主节点没有的写入")
+    words!(lang, "its log has diverged", "日志已分叉")
 }
 
 /// Returns the label that travels with a message of an election.

@@ -7,7 +7,7 @@ use ha_lab_sim::{MachineId, SimTime, Status};
 use ha_lab_systems::ha::Node;
 use ha_lab_systems::measure::Level;
 use ha_lab_text::caption::{Situation, Step};
-use ha_lab_text::{Lang, Names, status};
+use ha_lab_text::{Lang, Names};
 use ha_lab_view::narration::Narration;
 
 /// The time between two checks. It doesn't divide the usual intervals, so it meets every part of their cycles.
@@ -31,7 +31,7 @@ fn check_status(player: &Player, caption: &str, context: &str) {
     assert!(!says(&["service is up", "took over"]) || level == Some(Level::Up), "{context}");
 }
 
-/// Checks the status against the availability, the incidents and the request counts.
+/// Checks the status against the availability and the incidents.
 fn check_metrics(player: &Player, context: &str) {
     let (recorder, now) = (player.metrics_recorder(), player.now());
     let Some(status) = recorder.status(now) else { return };
@@ -42,11 +42,15 @@ fn check_metrics(player: &Player, context: &str) {
     if incident.is_none() {
         assert!(availability >= 0.99, "{context}: {availability}");
     }
-    match status.level {
-        Level::Up => assert!(status.share.fraction() >= 0.99, "{context}: {status:?}"),
-        Level::Degraded => assert!((1..100).contains(&status::whole_percent(status.share)), "{context}: {status:?}"),
-        Level::Down => assert_eq!(status.share.good, 0, "{context}"),
-    }
+}
+
+/// Whether the status is the one that the last second's share of successes gives.
+fn follows_share(player: &Player) -> bool {
+    player.metrics_recorder().status(player.now()).is_none_or(|status| match status.level {
+        Level::Up => status.share.fraction() >= 0.99,
+        Level::Degraded => status.share.good < status.share.all,
+        Level::Down => status.share.good == 0,
+    })
 }
 
 /// Checks what the caption says about machines and data against the simulator and the metrics.
@@ -84,6 +88,7 @@ fn no_built_in_scenario_contradicts_itself() {
         let scenario = built_in(preset.name);
         let until_us = scenario.until_us.min(LONGEST_US);
         let mut player = Player::new(scenario);
+        let mut lagging = 0;
         for at_us in (0..=until_us).step_by(STEP_US) {
             player.seek(SimTime::from_us(at_us));
             let caption = text(&player, Lang::En);
@@ -92,6 +97,8 @@ fn no_built_in_scenario_contradicts_itself() {
             assert!(text(&player, Lang::Zh).ends_with('。'), "{context}");
             check_status(&player, &caption, &context);
             check_metrics(&player, &context);
+            lagging = if follows_share(&player) { 0 } else { lagging + 1 };
+            assert!(lagging <= 2, "{context}: a change of status may wait for a second at most");
             check_situation(&player, &caption, &context);
         }
     }

@@ -4,7 +4,7 @@ use std::fs;
 
 use ha_lab_e2e::{DESKTOP, Lab};
 
-fn open(lab: &Lab, name: &str, content: &str) {
+pub fn open(lab: &Lab, name: &str, content: &str) {
     let path = std::env::temp_dir().join(format!("ha-lab-{}-{name}", std::process::id()));
     fs::write(&path, content).expect("the file can be written");
     lab.get("scenario-open").click();

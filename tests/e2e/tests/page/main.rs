@@ -29,6 +29,7 @@ mod security;
 mod session;
 mod settings;
 mod share;
+mod simple_view;
 mod spacetime;
 mod styles;
 mod theory;

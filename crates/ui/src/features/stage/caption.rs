@@ -22,7 +22,7 @@ pub fn view(lab: &Lab, effects: &Callback<Effect>) -> Html {
                 if let Some(progress) = progress {
                     { steps(lab, &progress) }
                 } else {
-                    <p data-testid="tagline">{ if is_introduction { text!(lab.lang, tagline) } else { description } }</p>
+                    <p data-testid="tagline">{ if is_introduction { text!(lab.lang, tagline) } else { first_sentence(description) } }</p>
                 }
                 if !description.is_empty() && (lab.details || !is_introduction) {
                     { about.html(effects, Effect::Open(Dialog::Description)) }
@@ -43,4 +43,9 @@ fn steps(lab: &Lab, progress: &Progress) -> Html {
         }
     });
     html! { <ol class="steps" data-testid="steps" aria-label={text!(lab.lang, failover_steps)}>{ for steps }</ol> }
+}
+
+fn first_sentence(text: &str) -> &str {
+    let end = text.find(". ").map(|at| at + 1).or_else(|| Some(text.find('。')? + '。'.len_utf8()));
+    &text[..end.unwrap_or(text.len())]
 }

@@ -3,7 +3,7 @@
 use ha_lab_engine::scenario::{Action, Target};
 use ha_lab_sim::MachineId;
 use ha_lab_systems::ha::inspect::Role;
-use ha_lab_text::{ClusterTexts, cluster as i18n, doing, doing_briefly, node_name};
+use ha_lab_text::{ClusterTexts, cluster as i18n, doing, gist, node_name};
 use ha_lab_view::cluster::{ShardView, WorkerStatus, WorkerView, member_view, routes, workers};
 use ha_lab_view::simple_card::{self, name_width};
 use ha_lab_view::{CardText, Density, Health, Placement, SLIM, tenths};
@@ -122,7 +122,7 @@ pub fn member(lab: &Lab, at: &Placement, effects: &Callback<Effect>) -> Html {
     } else {
         doing(lab.lang, view.doing, &wording)
     };
-    let line = if lab.details { line } else { doing_briefly(lab.lang, view.doing, &wording) };
+    let line = if lab.details || view.health != Health::Up { line } else { gist::term(lab.lang, view.term, &wording) };
     let votes = simple_card::ballots(&lab.player, machine, view.doing);
     let selected = lab.details && lab.selected == machine;
     let classes = class_list(&[
