@@ -10,6 +10,7 @@ mod reason;
 
 use ha_lab_engine::explain::{ActualState, Belief, Explanation, ServiceStatus, StopReason, Trouble};
 use ha_lab_sim::{MachineId, SimTime};
+use ha_lab_systems::measure::Level;
 pub use reason::{guard, obstacle, waiting};
 
 use super::card::countdown;
@@ -139,11 +140,6 @@ impl Explainer<'_> {
         countdown(self.lang, at.since(self.at))
     }
 
-    /// Formats the time from `at` until now.
-    fn since(&self, at: SimTime) -> String {
-        countdown(self.lang, self.at.since(at))
-    }
-
     /// Explains a healthy system.
     fn healthy(&self, state: &Explanation) -> Vec<String> {
         let lang = self.lang;
@@ -219,58 +215,33 @@ impl Explainer<'_> {
         )
     }
 
-    /// Describes how clients are affected, if they are.
+    /// Describes the service's status. During a split brain, that the service is up would mislead.
     fn client_impact(&self, state: &Explanation) -> Option<String> {
         let lang = self.lang;
-        Some(match state.fare {
-            ServiceStatus::Served if state.split.is_none() => match state.leader {
-                Some(leader) => {
-                    let (leader, master_word) = (self.name(leader), self.master_word(leader));
-                    say!(
-                        lang,
-                        "{leader} is the {master_word}, and clients are served.",
-                        "{leader} 是{master_word}，客户端的请求正常得到响应。"
-                    )
-                }
-                None if state.forecast.unserved.is_some() => {
-                    words!(lang, "Clients have not noticed anything yet.", "客户端暂时还没有察觉异常。").into()
-                }
-                None => words!(lang, "Clients are served.", "客户端的请求正常得到响应。").into(),
-            },
-            ServiceStatus::Unknown if state.split.is_none() => {
-                let (leader, master_word) = state.leader.map(|leader| (self.name(leader), self.master_word(leader)))?;
-                say!(lang, "{leader} is the {master_word}.", "{leader} 是{master_word}。")
+        let leader = state.leader.map(|leader| (self.name(leader), self.master_word(leader)));
+        let is_answering = matches!(state.fare, ServiceStatus::Served | ServiceStatus::Unknown);
+        Some(match (state.status.map(|status| (status.level, status.degradation)), leader) {
+            (Some((Level::Down, _)), _) => words!(lang, "The service is down.", "服务已中断。").into(),
+            (Some((_, Some(degradation))), _) => {
+                let which = super::status::degradation(lang, degradation);
+                say!(lang, "The service is degraded: {which}.", "服务部分可用：{which}。")
             }
-            ServiceStatus::Unknown | ServiceStatus::Served => return None,
-            // In a pool or with several shards, one waiting request says nothing about the others.
-            ServiceStatus::Unanswered { since } if self.names.stateless || self.names.shards > 1 => {
-                let since = self.since(since);
-                say!(lang, "Some writes have had no answer for {since}.", "一部分写请求已有 {since}没有得到响应。")
+            _ if state.split.is_some() => return None,
+            (Some(_), _) if !is_answering => words!(
+                lang,
+                "The service is up, but some writes are slow or failing.",
+                "服务可用，但有些写请求变慢或失败。"
+            )
+            .into(),
+            (Some(_), Some((leader, word))) => {
+                say!(lang, "{leader} is the {word}, and the service is up.", "{leader} 是{word}，服务正常。")
             }
-            ServiceStatus::Unanswered { since } => {
-                let since = self.since(since);
-                say!(lang, "Writes have had no answer for {since}.", "写请求已有 {since}没有得到响应。")
+            (Some(_), None) if state.forecast.unserved.is_some() => {
+                words!(lang, "Clients haven't noticed anything yet.", "客户端还没有察觉异常。").into()
             }
-            ServiceStatus::Partly => {
-                words!(lang, "Some writes fail, others are answered.", "一部分写请求失败，另一部分仍有响应。").into()
-            }
-            ServiceStatus::Failing => words!(lang, "Some writes have just failed.", "刚刚有写请求失败。").into(),
-            ServiceStatus::Down { since: None, .. } => words!(lang, "Writes are failing.", "目前写请求失败。").into(),
-            ServiceStatus::Down { since: Some(since), reads: true } => {
-                let since = self.since(since);
-                say!(
-                    lang,
-                    "Clients can read, but for {since} nobody has been able to write.",
-                    "客户端还能读，但已有 {since}无法写入。"
-                )
-            }
-            ServiceStatus::Down { since: Some(since), reads: false } => {
-                let since = self.since(since);
-                say!(
-                    lang,
-                    "Clients have been unable to read or write for {since}.",
-                    "客户端已有 {since}既不能写也不能读。"
-                )
+            (Some(_), None) => words!(lang, "The service is up.", "服务正常。").into(),
+            (None, leader) => {
+                leader.map(|(leader, word)| say!(lang, "{leader} is the {word}.", "{leader} 是{word}。"))?
             }
         })
     }

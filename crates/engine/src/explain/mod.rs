@@ -47,7 +47,7 @@ use ha_lab_systems::ha::config::Decision;
 use ha_lab_systems::ha::inspect::{best_standby, current_master};
 use ha_lab_systems::ha::note::Note;
 use ha_lab_systems::ha::shape::Masters;
-use ha_lab_systems::measure::{Health, SplitBrain};
+use ha_lab_systems::measure::{self, Health, Level, SplitBrain};
 pub use manager::{manager, member, registry, session_time_left};
 pub use obstacle::{Obstacle, Votes, why_not_master};
 pub use outlook::Outlook;
@@ -109,8 +109,10 @@ pub struct Forecast {
 pub struct Explanation {
     /// The time being explained.
     pub at: SimTime,
-    /// Whether clients are being served.
+    /// Whether write probes are being served.
     pub fare: ServiceStatus,
+    /// Whether the service is up, degraded or down, or `None` if that isn't measured.
+    pub status: Option<measure::ServiceStatus>,
     /// The current split brain, in which two nodes can acknowledge conflicting writes.
     pub split: Option<SplitBrain>,
     /// The master or leader, if one is running.
@@ -160,12 +162,14 @@ impl Explanation {
             forecast: forecast(world, now, outlook),
             leader,
             fare: status,
+            status: player.metrics_recorder().status(now),
         }
     }
 
     /// Whether clients are served, with no false beliefs, problems or upcoming key events.
     pub fn is_calm(&self) -> bool {
         matches!(self.fare, ServiceStatus::Served | ServiceStatus::Unknown)
+            && self.status.is_none_or(|status| status.level == Level::Up)
             && self.split.is_none()
             && self.beliefs.is_empty()
             && self.troubles.is_empty()
