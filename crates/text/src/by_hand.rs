@@ -13,7 +13,7 @@ texts! {
 
     scheduled: "Scheduled", "预设";
     cancelled: "Cancelled", "已取消";
-    remove: "Remove", "取消";
+    remove: "Remove", "移除";
     restore: "Restore", "恢复";
     schedule_cancelled: "Your fault cancelled the scheduled ones.", "你注入了故障，其余预设故障已取消。";
     keep_schedule: "Bring them back", "恢复预设故障";
@@ -86,14 +86,14 @@ pub(super) fn dropped_message(
     if retransmits {
         say!(
             lang,
-            "the {kind} from {from} to {to} is dropped, and TCP will retransmit it",
-            "{from} 发给 {to} 的消息（{kind}）被丢弃，TCP 稍后会重传"
+            "the {kind} from {from} to {to}, which TCP will retransmit, is dropped",
+            "{from} 发给 {to} 的消息（{kind}，TCP 稍后会重传）被丢弃"
         )
     } else {
         say!(
             lang,
-            "the {kind} from {from} to {to} is dropped and lost",
-            "{from} 发给 {to} 的消息（{kind}）被丢弃，不会重传"
+            "the {kind} from {from} to {to}, which is not retransmitted, is dropped",
+            "{from} 发给 {to} 的消息（{kind}，不会重传）被丢弃"
         )
     }
 }

@@ -1,6 +1,6 @@
 //! The messages that move on the stage: where each is drawn, which one is under the pointer, and the action that drops it.
 
-use ha_lab_engine::player::{Flight, Player};
+use ha_lab_engine::player::{Flight, Pace, Player};
 use ha_lab_engine::scenario::{Action, Target};
 use ha_lab_sim::SimTime;
 
@@ -8,6 +8,8 @@ use super::{Path, Point, StageLayout, is_crowded, is_probe_message, progress};
 
 /// The distance between a link and the messages that travel along it.
 pub const LANE_OFFSET: f64 = 4.0;
+/// The most messages on one route that are always drawn singly while the run is paused, when they can't flicker.
+const MAX_SINGLE_PAUSED: usize = 24;
 
 /// Returns the position of a moving message on its route. With reduced motion, it makes three stops instead of gliding.
 pub fn position(route: &(Path, bool), flight: &Flight, now: SimTime, reduced_motion: bool) -> Point {
@@ -17,7 +19,11 @@ pub fn position(route: &(Path, bool), flight: &Flight, now: SimTime, reduced_mot
 }
 
 /// Returns the messages per second of real time, if the messages that move along one route are too many to draw singly.
-pub fn stream_rate(moving: &[&Flight], speed_permille: u64) -> Option<f64> {
+pub fn stream_rate(moving: &[&Flight], pace: &Pace, now: SimTime) -> Option<f64> {
+    if !pace.playing && moving.len() <= MAX_SINGLE_PAUSED {
+        return None;
+    }
+    let speed_permille = u64::from(pace.speed_now(now));
     let flight_us: u64 = moving.iter().map(|flight| flight.arrives.since(flight.sent)).sum();
     let mean_us = flight_us.checked_div(moving.len() as u64).unwrap_or(0);
     is_crowded(moving.len(), mean_us, speed_permille)
@@ -28,7 +34,7 @@ pub fn stream_rate(moving: &[&Flight], speed_permille: u64) -> Option<f64> {
 pub fn nearest(
     player: &Player,
     plan: &StageLayout,
-    (speed_permille, reduced_motion): (u64, bool),
+    (pace, reduced_motion): (&Pace, bool),
     point: Point,
     radius: f64,
 ) -> Option<(Flight, Point)> {
@@ -37,7 +43,7 @@ pub fn nearest(
     let mut moving: Vec<&Flight> = player.flights().filter(is_drawn).collect();
     ha_lab_systems::sort::by_key(&mut moving, |flight| (flight.from, flight.to));
     let routes = moving.chunk_by(|one, other| (one.from, one.to) == (other.from, other.to));
-    let marks = routes.filter(|flights| stream_rate(flights, speed_permille).is_none()).flat_map(|flights| {
+    let marks = routes.filter(|flights| stream_rate(flights, pace, player.now()).is_none()).flat_map(|flights| {
         let route = plan.route(flights[0].from, flights[0].to);
         flights.iter().map(move |flight| (**flight, position(&route, flight, player.now(), reduced_motion)))
     });
@@ -68,12 +74,15 @@ mod tests {
     fn a_click_near_a_message_drops_that_message() {
         let mut player = Player::new(Scenario::default());
         let plan = StageLayout::new(player.run().layout(), RouterKind::Proxy, 1000.0, 550.0);
+        // At this speed, only pausing turns the streams into single messages.
+        let mut pace = Pace::new(100_000);
+        pace.playing = false;
         let mut hits = 0;
         for step in 0..40 {
             player.seek(SimTime::from_us(1_000_000 + step * 53_000));
             for flight in player.flights().filter(|flight| !flight.held) {
                 let at = position(&plan.route(flight.from, flight.to), flight, player.now(), false);
-                let Some((hit, hit_at)) = nearest(&player, &plan, (100, false), at, 1.0) else {
+                let Some((hit, hit_at)) = nearest(&player, &plan, (&pace, false), at, 1.0) else {
                     assert!(is_probe_message(player.world(), flight.from, flight.to, &flight.brief));
                     continue;
                 };
@@ -83,7 +92,7 @@ mod tests {
                 assert_eq!(copy.losses().last().map(|lost| lost.flight.id), Some(hit.id));
                 hits += 1;
             }
-            assert_eq!(nearest(&player, &plan, (100, false), Point::new(0.0, 0.0), 20.0), None);
+            assert_eq!(nearest(&player, &plan, (&pace, false), Point::new(0.0, 0.0), 20.0), None);
         }
         assert!(hits > 10, "{hits}");
     }

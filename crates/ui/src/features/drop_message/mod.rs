@@ -19,7 +19,7 @@ use crate::widgets::styles::{Styles, class_list};
 
 const STYLES: &str = include_str!("../../../../../assets/styles/drop-message.css");
 /// The elements below the canvas. Cards and buttons lie above it, and keep their clicks.
-const BACKGROUND: &str = ".picture, .picture > svg *";
+const BACKGROUND: &str = ".picture, .picture > svg *, .split-surface";
 /// A press that moves further than this many pixels is a drag.
 const DRAG_DISTANCE: f64 = 12.0;
 
@@ -61,7 +61,7 @@ impl Feature for DropMessage {
     type Msg = Msg;
 
     fn start(&mut self, lab: &Lab, link: &Link<Msg>) {
-        if lab.env.mode == Mode::Embedded(Controls::None) {
+        if matches!(lab.env.mode, Mode::Audience | Mode::Embedded(Controls::None)) {
             return;
         }
         for name in ["pointermove", "pointerdown", "pointerup", "pointercancel", "click"] {
@@ -162,7 +162,7 @@ fn hit(lab: &Lab, point: Point, is_touch: bool) -> Option<Hit> {
         let bounds = browser::by_id(&run.id("canvas"))?.get_bounding_client_rect();
         let (x_scale, y_scale) = (run.plan.width / bounds.width().max(1.0), run.plan.height / bounds.height().max(1.0));
         let point = Point::new((point.x - bounds.left()) * x_scale, (point.y - bounds.top()) * y_scale);
-        let motion = (run.pace.speed_now(run.player.now()).into(), run.env.reduced_motion);
+        let motion = (&run.pace, run.env.reduced_motion);
         let (flight, at) = messages::nearest(&run.player, &run.plan, motion, point, radius * x_scale)?;
         Some(Hit { flight, at, is_on_twin })
     })

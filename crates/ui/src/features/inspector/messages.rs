@@ -40,12 +40,12 @@ pub fn view(lab: &Lab, link: &Link<Msg>) -> Html {
         };
         let ends = (flight.from, flight.to);
         let (text, title) = (lab.lang.by_hand().drop, &drop_message(lab.lang, &flight.brief, ends, &lab.names));
-        let drop = Button { test_id: "drop-message".into(), text, title, disabled: flight.held, ..Button::default() };
+        let drop = Button { test_id: "drop-message".into(), text, title, ..Button::default() };
         html! {
             <tr key={flight.id}>
-                <td class="nowrap">{ other(flight.from, flight.to) }</td><td class="nowrap">{ when }</td>
+                <td class="nowrap">{ other(flight.from, flight.to) }</td>
+                <td class="nowrap">if !flight.held { { drop.html(link, Msg::DropMessage(flight.id)) }{ " " } }{ when }</td>
                 <td>{ message_between(lab.lang, &flight.brief, ends, &lab.names) }</td>
-                <td>{ drop.html(link, Msg::DropMessage(flight.id)) }</td>
             </tr>
         }
     });

@@ -61,7 +61,7 @@ impl Animation {
             let cached = route(*from, *to);
             let (path, reversed) = (&cached.0, cached.1);
             let moving: Vec<_> = flights.iter().copied().filter(|flight| !flight.held).collect();
-            if let Some(per_s) = messages::stream_rate(&moving, speed) {
+            if let Some(per_s) = messages::stream_rate(&moving, &lab.pace, now) {
                 let tint = moving.first().map_or(Tint::Line, |flight| view::mark(flight.brief.kind).tint);
                 painter.stream(path, tint, per_s);
             } else {
