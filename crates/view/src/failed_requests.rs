@@ -1,5 +1,6 @@
 //! Where requests have just failed, and why. Both are read from the trace, by following each request to where it ended.
 
+use ha_lab_engine::explain::can_communicate;
 use ha_lab_engine::player::{Player, RecordedEvent};
 use ha_lab_sim::{CloseReason, Event, MachineId, Micros, Status};
 use ha_lab_systems::ha::master_standby::DataNode;
@@ -144,7 +145,14 @@ fn timed_out(player: &Player, index: usize, client: MachineId, failed: RequestId
             _ => {}
         }
     }
-    Some((hop.1, if has_arrived { Failure::TimedOut } else { unanswered(player, hop.0, hop.1) }))
+    // A client closes a silent connection, and so loses requests that a healthy machine would have answered.
+    let world = player.world();
+    let is_holding = has_arrived && matches!(world.config().layout.part(hop.1), Part::Data(_));
+    if is_holding {
+        Some((hop.1, Failure::TimedOut))
+    } else {
+        (!can_communicate(world, hop.0, hop.1)).then(|| (hop.1, unanswered(player, hop.0, hop.1)))
+    }
 }
 
 /// Returns why `to` didn't answer `from`.
@@ -196,10 +204,11 @@ mod tests {
     }
 
     #[test]
-    fn only_the_dead_node_of_a_cluster_or_pool_is_blamed() {
-        for name in ["worker-crash", "pool-crash"] {
-            assert_eq!(failures(name, 10, 14), [(Part::Data(0), Failure::TimedOut)], "{name}");
-        }
+    fn nodes_that_serve_are_not_blamed() {
+        let [dead, waiting] = [0, 2].map(|node| (Part::Data(node), Failure::TimedOut));
+        assert_eq!(failures("pool-crash", 10, 14), [dead]);
+        // C's writes wait for their replica on A.
+        assert_eq!(failures("worker-crash", 10, 14), [dead, waiting]);
     }
 
     #[test]
