@@ -11,7 +11,7 @@ use serde_json::Value;
 const FOLDER: &str = "assets/lessons";
 
 /// Returns the path and text of every lesson.
-fn lessons() -> Vec<(String, String)> {
+pub fn lessons() -> Vec<(String, String)> {
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join(FOLDER);
     let mut lessons: Vec<_> = std::fs::read_dir(folder)
         .expect("the folder of the lessons")

@@ -17,7 +17,7 @@ fn text(name: &str) -> String {
     fs::read_to_string(&file).unwrap_or_else(|error| panic!("{}: {error}", file.display()))
 }
 
-fn chapter(name: &str) -> Lesson {
+pub fn chapter(name: &str) -> Lesson {
     let lesson = Lesson::from_prose(&text(&format!("{name}.en.md")), &text(&format!("{name}.zh.md")));
     lesson.unwrap_or_else(|problems| panic!("{name}: {problems}"))
 }

@@ -4,3 +4,4 @@
 mod built_in_lessons;
 mod course;
 mod real_systems;
+mod teaching;
