@@ -10,7 +10,8 @@ fn main() {
     let files = fs::read_dir(course).into_iter().flatten().flatten();
     let mut names: Vec<String> =
         files.filter_map(|file| Some(file.file_name().to_str()?.strip_suffix(".en.md")?.to_owned())).collect();
-    names.sort();
+    // A chapter's name is part of its address, so one that was added later can't take a number.
+    names.sort_by_key(|name| if name == "raft-election" { "3".to_owned() } else { name.clone() });
     let chapters: String = names.iter().map(|name| chapter(course, name)).collect();
     let list = Path::new(&env::var("OUT_DIR").expect("Cargo sets OUT_DIR")).join("chapters.rs");
     fs::write(list, format!("&[{chapters}]")).expect("the list can be written");
@@ -21,6 +22,14 @@ fn chapter(course: &Path, name: &str) -> String {
     let [en, zh] = ["en", "zh"].map(|lang| format!("{name}.{lang}.md"));
     let texts = [&en, &zh].map(|file| fs::read_to_string(course.join(file)).unwrap_or_default());
     let title = texts.each_ref().map(|text| text.lines().find_map(|line| line.strip_prefix("# ")).unwrap_or_default());
-    let steps = texts[0].lines().filter(|line| line.starts_with("## ")).count();
-    format!("Chapter {{ name: {name:?}, en: {en:?}, zh: {zh:?}, title: {title:?}, steps: {steps} }},\n")
+    let sections = texts.each_ref().map(|text| text.split("\n## ").skip(1).collect::<Vec<_>>());
+    let steps = sections[0].len();
+    let heading = |sections: &[&str], step: usize| Some(sections.get(step)?.lines().next()?.trim().to_owned());
+    let challenges: Vec<_> = (0..steps)
+        .filter(|step| sections[0][*step].contains("\"challenge\""))
+        .map(|step| (step, sections.each_ref().map(|sections| heading(sections, step).unwrap_or_default())))
+        .collect();
+    format!(
+        "Chapter {{ name: {name:?}, en: {en:?}, zh: {zh:?}, title: {title:?}, steps: {steps}, challenges: &{challenges:?} }},\n"
+    )
 }

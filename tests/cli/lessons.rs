@@ -64,7 +64,7 @@ fn answers_are_printed_and_a_question_without_an_answer_fails() {
     let stdout = prints(&["check", &file("nobody.json", &lesson_with("master_or_nobody"))]);
     assert!(stdout.ends_with("step 1, 00:21.000\n  answer Master: nobody\n"), "{stdout}");
     let stdout = prints(&["check", &file("curve.json", &lesson_with("availability"))]);
-    assert!(stdout.contains("  answer After 9.00 s the outage was not over."), "{stdout}");
+    assert!(stdout.contains("  answer After 9.00 s, the outage was still going on."), "{stdout}");
     let output = halab(&["check", &file("no-answer.json", &lesson_with("master"))]);
     assert_eq!(output.status.code(), Some(1));
     let stdout = String::from_utf8(output.stdout).unwrap();

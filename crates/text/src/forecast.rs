@@ -10,36 +10,36 @@ texts! {
     /// The fixed texts of prediction questions.
     ForecastTexts;
 
-    point: "Click the machine in the picture, or its letter here. Then the run goes on.", "点击图中的机器，或下面对应的字母。选定后继续播放。";
-    nobody: "Nobody", "没有";
-    wait: "Your answer stands. Watch what happens.", "已选定。看看会怎样。";
+    point: "Click a machine on the stage, or pick an answer here.", "点击图中的机器，或在这里选择答案。";
+    nobody: "Nobody", "没有主节点";
+    wait: "Watch what happens.", "看看实际会发生什么。";
     again: "Answer again", "重新作答";
-    see: "Play on and see", "继续播放，揭晓答案";
+    see: "Run and see", "运行并查看结果";
     available: "Availability", "可用性";
-    draw: "Draw the line: with the mouse, a finger, or the arrow keys.", "画出这条线：用鼠标、手指或方向键。";
+    draw: "Draw your prediction with the mouse, a finger or the arrow keys.", "用鼠标、手指或方向键画出你的预测。";
     draw_short: "Draw here", "在这里画";
-    done: "Done: play on and compare", "画好了，继续播放并对比";
-    yours: "Your line", "你画的";
-    real: "This run", "这次运行";
+    done: "Run and compare", "运行并对比";
+    yours: "Your prediction", "你的预测";
+    real: "Actual", "实际结果";
     outage_after: "Outage after", "再过";
     outage_for: "s, for", "秒中断，持续";
     outage_left: "s, with", "秒，其间仍有";
     outage_end: "% available", "% 可用";
-    over_after: "Over after", "再过";
+    over_after: "Recovers after", "再过";
     over_end: "s", "秒恢复";
-    over_label: "Seconds until it is over", "几秒后恢复";
-    left_label: "Percent that stay available meanwhile", "中断期间仍可用的百分比";
+    over_label: "Seconds until the service recovers", "几秒后恢复";
+    left_label: "Percentage available during the outage", "中断期间仍可用的百分比";
     after_label: "Seconds until the outage begins", "几秒后开始中断";
-    for_label: "Seconds that it lasts", "中断持续几秒";
+    for_label: "Length of the outage in seconds", "中断持续几秒";
     now: "now", "现在";
     chosen: "Your answer", "你的选择";
-    paper: "Draw the line.", "请画出这条线。";
-    kind: "Answered by", "作答方式";
-    by_choice: "choosing an answer", "选择选项";
-    by_master: "clicking who will be master", "点击将成为主节点的机器";
-    by_master_or_nobody: "the same, or nobody", "同上，也可能没有主节点";
-    by_drawing: "drawing the availability", "画出可用性的变化";
-    after: "Answered after (s)", "几秒后揭晓";
+    paper: "Draw your prediction.", "请画出你的预测。";
+    kind: "Question type", "题型";
+    by_choice: "Multiple choice", "选择题";
+    by_master: "Predict the master", "预测主节点";
+    by_master_or_nobody: "Predict the master, or nobody", "预测主节点（可能没有）";
+    by_drawing: "Draw the availability", "画出可用性曲线";
+    after: "Show the result after (s)", "几秒后揭晓";
 }
 
 impl Lang {
@@ -56,21 +56,20 @@ impl Lang {
 pub fn who(lang: Lang, predicted: Option<Option<&str>>, actual: Option<&str>) -> String {
     match actual {
         Some(name) if predicted == Some(actual) => {
-            return say!(lang, "You said {name}, and so it was.", "你选的是 {name}，这次运行中也正是 {name}。");
+            return say!(lang, "Correct: it was {name}.", "正确，就是 {name}。");
         }
         None if predicted == Some(None) => {
-            return words!(lang, "You said nobody, and so it was.", "你选的是“没有”，这次运行中果然没有主节点。")
-                .into();
+            return words!(lang, "Correct: there was no master.", "正确，没有主节点。").into();
         }
         _ => {}
     }
     let actual = match actual {
         Some(name) => say!(lang, "In this run it was {name}.", "这次运行中是 {name}。"),
-        None => words!(lang, "In this run it was nobody.", "这次运行中没有主节点。").into(),
+        None => words!(lang, "In this run there was no master.", "这次运行中没有主节点。").into(),
     };
     let rendered = match predicted {
-        Some(Some(name)) => say!(lang, "You said {name}. ", "你选的是 {name}。"),
-        Some(None) => words!(lang, "You said nobody. ", "你选的是“没有”。").into(),
+        Some(Some(name)) => say!(lang, "You picked {name}. ", "你选的是 {name}。"),
+        Some(None) => words!(lang, "You picked nobody. ", "你选的是“没有主节点”。").into(),
         None => String::new(),
     };
     rendered + &actual
@@ -93,7 +92,7 @@ pub fn real(lang: Lang, outage: Option<OutageSummary>) -> String {
         None => words!(lang, "There was no outage.", "没有中断。").into(),
         Some(OutageSummary { us, is_open: true, .. }) => {
             let us = duration(lang, us);
-            say!(lang, "After {us} the outage was not over.", "中断了 {us}，还没有恢复。")
+            say!(lang, "After {us}, the outage was still going on.", "中断了 {us}，还没有恢复。")
         }
         Some(OutageSummary { us, .. }) => {
             let us = duration(lang, us);
@@ -112,7 +111,7 @@ pub fn answer(lang: Lang, kind: ForecastKind, outcome: &ForecastOutcome) -> Stri
         }
         ForecastOutcome::Master(Master::Nobody) if kind == ForecastKind::Master => words!(
             lang,
-            "No node is master then: ask at another time, or for \"master_or_nobody\"",
+            "No node is master then: ask at another time, or use \"master_or_nobody\"",
             "那时没有主节点：请换一个时刻，或改用 \"master_or_nobody\""
         )
         .into(),
@@ -136,34 +135,38 @@ pub fn difference(lang: Lang, difference: Difference) -> String {
     let share = |permille: u16| ppm(lang, u32::from(permille + 5) / 10 * 10_000);
     match difference {
         Difference::AllWell => {
-            words!(lang, "You expected no outage, and there was none.", "你认为不会中断，果然没有中断。").into()
+            words!(lang, "You expected no outage, and there was none.", "你预计不会中断，实际也没有中断。").into()
         }
         Difference::Unexpected(OutageSummary { us, is_open: true, .. }) => {
             let us = duration(lang, us);
             say!(
                 lang,
-                "You expected no outage. There was one, and after {us} it was not over.",
-                "你认为不会中断，结果中断了，过了 {us}还没有恢复。"
+                "You expected no outage, but the service was still down after {us}.",
+                "你预计不会中断，结果中断了，过了 {us}还没有恢复。"
             )
         }
         Difference::Unexpected(OutageSummary { us, .. }) => {
             let us = duration(lang, us);
-            say!(lang, "You expected no outage; there was one of {us}.", "你认为不会中断，结果中断了 {us}。")
+            say!(
+                lang,
+                "You expected no outage, but the service was down for {us}.",
+                "你预计不会中断，结果中断了 {us}。"
+            )
         }
         Difference::Spared(us) => {
             let us = length(lang, us);
-            say!(lang, "You expected {us} of outage; there was none.", "你以为会中断 {us}，结果没有中断。")
+            say!(lang, "You expected an outage of {us}, but there was none.", "你预计会中断 {us}，结果没有中断。")
         }
         Difference::AsLong(OutageSummary { us, .. }) => {
             let us = duration(lang, us);
-            say!(lang, "Its length is well drawn: the outage lasted {us}.", "时长画得很准：中断持续了 {us}。")
+            say!(lang, "You got the length right: the outage lasted {us}.", "时长预测得很准，中断持续了 {us}。")
         }
         Difference::Length(drawn_us, OutageSummary { us, is_open: true, .. }) => {
             let (drawn, us) = (length(lang, drawn_us), duration(lang, us));
             say!(
                 lang,
-                "You expected {drawn} of outage; after {us} it was not over.",
-                "你以为会中断 {drawn}，结果过了 {us}还没有恢复。"
+                "You expected an outage of {drawn}, but the service was still down after {us}.",
+                "你预计会中断 {drawn}，结果过了 {us}还没有恢复。"
             )
         }
         // The outage began before the question.
@@ -171,13 +174,13 @@ pub fn difference(lang: Lang, difference: Difference) -> String {
             let (drawn, us) = (length(lang, drawn_us), duration(lang, us));
             say!(
                 lang,
-                "You expected it to be over after {drawn}; it took {us}.",
-                "你以为再过 {drawn}就会恢复，实际用了 {us}。"
+                "You expected recovery after {drawn}. It took {us}.",
+                "你预计再过 {drawn}就会恢复，实际用了 {us}。"
             )
         }
         Difference::Length(drawn_us, OutageSummary { us, .. }) => {
             let (drawn, us) = (length(lang, drawn_us), duration(lang, us));
-            say!(lang, "You expected {drawn} of outage; it lasted {us}.", "你以为会中断 {drawn}，实际中断了 {us}。")
+            say!(lang, "You expected an outage of {drawn}. It lasted {us}.", "你预计会中断 {drawn}，实际中断了 {us}。")
         }
         Difference::Later(us) => {
             let us = length(lang, us);
@@ -191,8 +194,8 @@ pub fn difference(lang: Lang, difference: Difference) -> String {
             let (drawn, real) = (share(drawn), share(real));
             say!(
                 lang,
-                "At worst, {real} of the service was available; you drew {drawn}.",
-                "最差时可用的部分是 {real}，你画的是 {drawn}。"
+                "Availability fell to {real}. You predicted {drawn}.",
+                "可用性最低降到 {real}，你的预测是 {drawn}。"
             )
         }
     }

@@ -24,7 +24,7 @@ pub fn figure(lang: Lang, figure: Metric) -> &'static str {
     let f = lang.figures();
     match figure {
         Metric::Outages => lang.cluster_texts().outages_word,
-        Metric::LongestOutage => words!(lang, "Longest outage", "最长的一次中断"),
+        Metric::LongestOutage => words!(lang, "Longest outage", "最长中断时间"),
         Metric::Downtime => f.downtime.name,
         Metric::Availability => f.availability.name,
         Metric::Failovers => f.failovers.name,
@@ -73,9 +73,9 @@ fn within(lang: Lang, measure: MetricUnit, Bounds { least: min, most: max }: Bou
     };
     match (min.map(amount), max.map(amount)) {
         (Some(min), Some(max)) if min == max => min,
-        (Some(min), Some(max)) => say!(lang, "from {min} to {max}", "从 {min} 到 {max}"),
+        (Some(min), Some(max)) => say!(lang, "from {min} to {max}", "{min} 到 {max}"),
         (Some(min), None) => say!(lang, "at least {min}", "至少 {min}"),
-        (None, Some(max)) => say!(lang, "at most {max}", "至多 {max}"),
+        (None, Some(max)) => say!(lang, "at most {max}", "不超过 {max}"),
         (None, None) => words!(lang, "any", "不限").into(),
     }
 }

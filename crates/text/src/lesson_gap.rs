@@ -8,11 +8,11 @@ pub fn question(lang: Lang, step: usize) -> String {
 }
 
 /// Reports an answer without text.
-pub fn choice(lang: Lang, step: usize, letter: char) -> String {
-    say!(lang, "Step {step}: answer {letter} has no text.", "第 {step} 步：选项 {letter} 还没有内容。")
+pub fn choice(lang: Lang, step: usize, number: char) -> String {
+    say!(lang, "Step {step}: answer {number} has no text.", "第 {step} 步：选项 {number} 还没有内容。")
 }
 
 /// Reports that no answer is marked as correct.
 pub fn right(lang: Lang, step: usize) -> String {
-    say!(lang, "Step {step}: mark the right answer.", "第 {step} 步：请标出正确答案。")
+    say!(lang, "Step {step}: mark the correct answer.", "第 {step} 步：请标出正确答案。")
 }

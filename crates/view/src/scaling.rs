@@ -20,6 +20,8 @@ impl Zoom {
     pub const SLIGHT: Self = Self { least: 0.8, most: 1.0 };
     /// Down to the smallest scale at which text is legible.
     pub const FIT: Self = Self { least: 0.6, most: 1.0 };
+    /// As small as it takes to show every machine, for a page that can't scroll.
+    pub const WHOLE: Self = Self { least: 0.2, ..Self::FIT };
     /// Also larger, for a projector, until the smallest text is as large as a normal heading.
     pub const FILL: Self = Self { most: 2.4, ..Self::FIT };
 }

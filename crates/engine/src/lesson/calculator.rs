@@ -64,7 +64,11 @@ fn block(value: &Value, is_chinese: bool) -> Result<Block, Expected> {
     let agrees = |block: &Block| {
         block.answer().is_ok_and(|answer| (answer.availability.down - expected).abs() <= 1e-9 * expected)
     };
-    convert(&model).filter(agrees).ok_or(Expected::Advice(Advice::CalculatorModel))
+    independent_nodes(&model)
+        .into_iter()
+        .chain(convert(&model))
+        .find(agrees)
+        .ok_or(Expected::Advice(Advice::CalculatorModel))
 }
 
 /// Replaces each name of the form `{"en": …, "zh": …}` by the first of `languages` that it has.
@@ -78,6 +82,18 @@ fn translate_names(value: &mut Value, languages: [&str; 2]) {
         Value::Array(items) => items.iter_mut().for_each(|value| translate_names(value, languages)),
         _ => {}
     }
+}
+
+/// Draws each node as a block, which shows more than one block for the whole architecture. It is exact only if no node
+/// waits for a repair crew.
+fn independent_nodes(model: &Model) -> Option<Block> {
+    let (nodes, needed, mttf_hours, mttr_hours) = match model {
+        Model::PairHot(pair) => (2, 1, pair.mttf_hours, pair.mttr_hours),
+        Model::KOfN(KOfN::Alike(alike)) if alike.n <= 8 => (alike.n, alike.k, alike.mttf_hours, alike.mttr_hours),
+        _ => return None,
+    };
+    let parts = ('A'..).take(nodes as usize).map(|name| Block::part(&name.to_string(), mttf_hours, mttr_hours));
+    Some(Block::parallel("", needed, parts.collect()))
 }
 
 fn convert(model: &Model) -> Option<Block> {
@@ -190,6 +206,13 @@ mod tests {
             request("quorum_leader", "quorum-leader", r#", "n": 3, "k": 3, "crews": 3, "election_mean_seconds": 2"#);
         assert_eq!(error.unwrap_err().0[0].expected, Expected::Advice(Advice::CalculatorModel));
         assert!(request("single", "single", r#", "crew": 1"#).unwrap_err().to_string().contains("params.crew"));
+    }
+
+    #[test]
+    fn nodes_are_drawn_in_parallel_unless_they_share_a_crew() {
+        let nodes =
+            |crews: &str| request("hot_standby_perfect", "pair-hot", crews).unwrap().block(false).blocks().len();
+        assert_eq!([nodes(r#", "crews": 2"#), nodes(r#", "crews": 1"#)], [2, 0]);
     }
 
     #[test]

@@ -35,7 +35,7 @@ fn the_result_is_compared_with_the_prediction() {
     {
         check_sentence(&format!("{predicted:?}, {actual:?}"), |lang| who(lang, predicted, actual));
     }
-    assert_eq!(difference(super::Lang::En, differences[5]), "You expected 5 s of outage; it lasted 11.2 s.");
+    assert_eq!(difference(super::Lang::En, differences[5]), "You expected an outage of 5 s. It lasted 11.2 s.");
     let nobody = ha_lab_engine::lesson::ForecastOutcome::Master(ha_lab_engine::lesson::Master::Nobody);
     assert_eq!(answer(super::Lang::En, ha_lab_engine::lesson::ForecastKind::MasterOrNobody, &nobody), "Master: nobody");
 }

@@ -126,5 +126,5 @@ fn lesson_errors_and_assertion_results_are_in_both_languages() {
             "Failovers: at least 1 / 0"
         ]
     );
-    assert_eq!(rendered(Lang::Zh)[..2], ["主节点：无 / A", "最长的一次中断：至多 8 秒 / 0 秒"]);
+    assert_eq!(rendered(Lang::Zh)[..2], ["主节点：无 / A", "最长中断时间：不超过 8 秒 / 0 秒"]);
 }

@@ -29,7 +29,7 @@ impl Measurement {
         let picture = browser::by_id("picture");
         let boxes = [picture.clone(), picture.as_ref().and_then(|picture| picture.parent_element())];
         let top = |run: &Lab| Some(browser::by_id(&run.id("picture"))?.dyn_ref::<HtmlElement>()?.offset_top());
-        let heights = (!lab.env.narrow).then(|| {
+        let heights = (!lab.env.narrow || lab.env.is_lesson).then(|| {
             let [own, parent] = boxes.each_ref().map(|element| element.as_ref().map(Element::client_height));
             [own, parent, top(lab), lab.twin.as_ref().and_then(|twin| top(&twin.lab))]
         });
@@ -61,11 +61,11 @@ pub fn estimate(env: &mut Environment) {
 
 /// Measures the space, and lays out the system of each run. Without a picture on the page, the last size still applies.
 pub fn fit(lab: &mut Lab) {
-    let narrow = is_narrow(lab.env.mode);
+    let (narrow, is_lesson) = (is_narrow(lab.env.mode), lab.env.is_lesson);
     let fit_one = |lab: &mut Lab| {
-        lab.env.narrow = narrow;
+        (lab.env.narrow, lab.env.is_lesson) = (narrow, is_lesson);
         let id = lab.id("picture");
-        let available = if narrow {
+        let available = if narrow && !is_lesson {
             // Measuring the free size would shorten the page, and so hide its scrollbar.
             let size = |picture: Element| (picture.get_bounding_client_rect().width().round(), height_limit(&picture));
             browser::by_id(&id).map_or((0.0, 0.0), size)

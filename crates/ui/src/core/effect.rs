@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use ha_lab_engine::lesson::Lesson;
+use ha_lab_engine::lesson::{CalculatorModel, Lesson};
 use ha_lab_engine::player::StepBy;
 use ha_lab_engine::scenario::{Action, Scenario};
 use ha_lab_engine::snapshot::{ComparedRun, Snapshot};
@@ -161,6 +161,8 @@ pub enum Event {
     LessonChosen(&'static str),
     /// The user opened a file that contains a lesson.
     LessonOpened(Rc<Lesson>),
+    /// A lesson's step shows this model in the calculator.
+    ModelShown(CalculatorModel),
     /// The user wants to export this figure.
     FigureChosen(FigureKind),
     /// The part of the space-time diagram that is in view, for exporting it.

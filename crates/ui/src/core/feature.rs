@@ -2,6 +2,7 @@
 
 use std::ops::Deref;
 
+use ha_lab_engine::lesson::Panel;
 use ha_lab_sim::{MachineId, SimTime};
 use ha_lab_view::Scale;
 use yew::{Callback, Html};
@@ -125,6 +126,8 @@ pub enum Slot {
     Status,
     /// List: marks on the timeline, which has this scale.
     TimelineMarks(Scale),
+    /// A panel that a lesson's step asks for, unless it has a slot of its own.
+    LessonPanel(Panel),
     /// The bar below an embedded stage.
     EmbedBar,
     Dialog(Dialog),

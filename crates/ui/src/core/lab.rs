@@ -67,6 +67,10 @@ pub struct Lab {
     pub popover: bool,
     /// Whether the first visit's hint is shown.
     pub hint: bool,
+    /// Whether scheduled faults are hidden, because they would give away what a lesson is about to ask.
+    pub hides_schedule: bool,
+    /// Whether a lesson's question is waiting for its answer.
+    pub is_asking: bool,
     /// The glossary, once it has been fetched.
     pub terms: Option<TermLinks>,
     pub(super) notices: Notices,
@@ -87,6 +91,8 @@ pub struct Environment {
     pub details: bool,
     /// Whether the page has a single column.
     pub narrow: bool,
+    /// Whether the page has a lesson's layout, which doesn't scroll and scales the picture instead.
+    pub is_lesson: bool,
     /// The width and height that the page leaves for the drawn system, in CSS pixels. A height of zero has no limit.
     pub available: (f64, f64),
     /// Whether the second part of the program has loaded. Only code of the first load needs to check this.
@@ -140,6 +146,8 @@ impl Lab {
             menu: None,
             popover: false,
             hint: true,
+            hides_schedule: false,
+            is_asking: false,
             terms: None,
             notices: Notices::default(),
             dirty: true,
@@ -223,9 +231,9 @@ impl Lab {
         self.update_plan();
     }
 
-    /// Whether the page has a side panel. A comparison always needs it for its results.
+    /// Whether the page has a side panel. A comparison always needs it for its results, and a presenter for the notes.
     pub fn has_panel(&self) -> bool {
-        self.details || self.twin.is_some()
+        self.details || self.twin.is_some() || self.env.mode == Mode::Presenter
     }
 
     /// Selects a machine. Under Details, the inspector shows it in place of the log.

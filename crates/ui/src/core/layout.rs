@@ -37,6 +37,8 @@ pub(super) fn plan_for(
     let config = player.world().config();
     let zoom = if env.mode == Mode::Audience {
         Zoom::FILL
+    } else if env.is_lesson && !details {
+        Zoom::WHOLE
     } else if env.mode.is_stage_only() || is_half || env.narrow {
         Zoom::FIT
     } else if details {

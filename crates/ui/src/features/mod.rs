@@ -61,5 +61,6 @@ pub fn register_rest(features: &mut Registry, lab: &Lab) {
     features.add::<lessons::Lessons>(lab);
     features.add::<why::Causes>(lab);
     features.add::<embed::Embed>(lab);
+    features.add::<calculator::LessonCalculator>(lab);
     features.add::<calculator::CalculatorPage>(lab);
 }

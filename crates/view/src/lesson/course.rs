@@ -14,9 +14,38 @@ pub struct Chapter {
     pub title: [&'static str; 2],
     /// The number of steps.
     pub steps: usize,
+    /// The index of each step that is a challenge, with its heading in English and in Chinese.
+    pub challenges: &'static [(usize, [&'static str; 2])],
 }
 
 /// Returns all chapters, in order.
 pub fn chapters() -> &'static [Chapter] {
     include!(concat!(env!("OUT_DIR"), "/chapters.rs"))
+}
+
+/// The keys under which browsers store the solved steps of `8-challenges`. They were the English headings in the first
+/// release, and must not follow the headings when those change.
+const CHALLENGE_KEYS: [&str; 17] = [
+    "Your turn",
+    "Nobody is awake",
+    "The old address",
+    "One door",
+    "“Saved” means saved",
+    "A master that nods off",
+    "Two masters",
+    "Two of four",
+    "Which machine stands where",
+    "A lease for the dead",
+    "The manager is away",
+    "Yesterday's answer",
+    "It says that it is well",
+    "One request in three",
+    "Overload that spreads",
+    "Three machines",
+    "Whatever the lecturer kills",
+];
+
+/// Returns the key under which a challenge is stored as solved, given its lesson's name, its step and its English heading.
+pub fn challenge_key<'a>(lesson: Option<&str>, step: usize, heading: &'a str) -> &'a str {
+    CHALLENGE_KEYS.get(step).filter(|_| lesson == Some("8-challenges")).copied().unwrap_or(heading)
 }

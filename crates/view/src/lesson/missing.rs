@@ -4,7 +4,7 @@ use ha_lab_engine::lesson::Lesson;
 use ha_lab_engine::scenario::Text;
 use ha_lab_text::{Lang, lesson_gap};
 
-use super::letter;
+use super::number;
 
 /// Something that the author still has to write. Steps and choices are numbered from 0.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -39,7 +39,7 @@ impl MissingPart {
     pub fn text(self, lang: Lang) -> String {
         match self {
             Self::Question(step) => lesson_gap::question(lang, step + 1),
-            Self::Choice(step, choice) => lesson_gap::choice(lang, step + 1, letter(choice)),
+            Self::Choice(step, choice) => lesson_gap::choice(lang, step + 1, number(choice)),
             Self::Right(step) => lesson_gap::right(lang, step + 1),
         }
     }

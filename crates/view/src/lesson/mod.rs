@@ -2,6 +2,7 @@
 
 mod answers;
 mod course;
+mod course_progress;
 mod draft;
 mod drawing;
 mod markdown;
@@ -12,7 +13,8 @@ mod sync;
 mod url;
 
 pub use answers::{Advice, Answers, MOST_HANDS};
-pub use course::{Chapter, chapters};
+pub use course::{Chapter, challenge_key, chapters};
+pub use course_progress::CourseProgress;
 pub use draft::{Declaration, Draft, Edit, Field};
 pub use drawing::{Drawing, Grid, PenInput, curve_of};
 use ha_lab_engine::scenario::Text;
@@ -23,7 +25,12 @@ pub use playback::{Move, Playback, Progress};
 pub use sync::{Correction, Heartbeat, Operation, Position, Speed, SyncMessage, SyncMonitor, SyncState};
 pub use url::address;
 
-/// Returns the letter of a choice: A, B, C and so on.
+/// Returns the label of a choice: 1, 2, 3 and so on. Choices are numbered, because machines are lettered.
+pub fn number(choice: usize) -> char {
+    char::from(b'1' + choice.min(8) as u8)
+}
+
+/// Returns the letter that identifies a choice in test IDs: A, B, C and so on.
 pub fn letter(choice: usize) -> char {
     char::from(b'A' + choice.min(25) as u8)
 }

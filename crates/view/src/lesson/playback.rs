@@ -139,6 +139,17 @@ impl Playback {
         self.progress.answers.get(&self.progress.step)
     }
 
+    /// Whether the current step has a question that hasn't been answered yet.
+    pub fn is_asking(&self) -> bool {
+        let is_answered = |answers: &Answers| answers.chosen.is_some() || answers.revealed || answers.stands;
+        self.step().question.is_some() && !self.answered().is_some_and(is_answered)
+    }
+
+    /// Whether the current step has a drawing that is ready to be submitted.
+    pub fn has_drawing(&self) -> bool {
+        self.answered().is_some_and(|answers| answers.drawn.is_some() && !answers.stands)
+    }
+
     /// Whether the current step's prediction has its outcome.
     fn has_outcome(&self) -> bool {
         self.answered().is_some_and(|answers| answers.came.is_some())

@@ -30,7 +30,7 @@ fn a_chapter_asks_before_it_shows_and_saves_the_progress() {
     });
     lab.get("course-open").click();
     // The dialog is rendered before it opens, and hidden elements have no text.
-    assert!(lab.get("chapter-1-availability").wait().text().contains("已读 3 / 10 节"));
+    assert!(lab.get("chapter-1-availability").wait().text().contains("已学 2 / 10 步"));
     lab.assert_accessible("the chapters to choose from");
     lab.close();
 }
@@ -169,7 +169,7 @@ fn a_challenge_is_checked_inspected_fixed_and_solved() {
 fn a_challenge_fits_a_phone() {
     let lab = Lab::open("?lang=zh&lesson=8-challenges&step=2", PHONE);
     lab.get("challenge").wait();
-    assert!(lab.get("challenge").text().contains("最长的一次中断：至多 6 秒"));
+    assert!(lab.get("challenge").text().contains("最长中断时间：不超过 6 秒"));
     lab.assert_fits_the_width();
     lab.close();
 }

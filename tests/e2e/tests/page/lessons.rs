@@ -19,7 +19,9 @@ fn a_lesson_is_played_with_the_keys_of_a_clicker() {
     assert_eq!(step_label(&lab), "Step 1 of 5");
     lab.browser.press(&[key::PAGE_DOWN]);
     lab.get("choice-B").click();
-    assert!(lab.get("why-A").text().contains("Right") && lab.get("why-B").text().contains("Not quite"));
+    assert!(lab.get("why-B").text().contains("Not quite"));
+    lab.browser.press(&["1"]);
+    assert!(lab.get("why-A").text().contains("Correct"), "a number key picks the answer");
 
     lab.browser.press(&[key::PAGE_DOWN]);
     lab.wait_until("the run plays towards the pause point", || lab.is_playing());
@@ -42,10 +44,10 @@ fn a_lesson_is_played_with_the_keys_of_a_clicker() {
 
 #[test]
 fn a_lesson_fits_a_phone() {
-    let lab = Lab::open("?lang=zh&lesson=who-may-write&step=2", PHONE);
+    let lab = Lab::open_simple("?lang=zh&lesson=who-may-write&step=2", PHONE);
     lab.get("question").wait();
     lab.assert_fits_the_width();
-    lab.assert_in_view(&["lesson-back", "lesson-next", "choice-A", "play"]);
+    lab.assert_in_view(&["lesson-back", "lesson-next", "choice-A", "stage"]);
     lab.close();
 }
 
@@ -80,6 +82,7 @@ fn snapshots_are_saved_as_a_lesson_file_and_played_from_it() {
 
     lab.visit("?lang=en");
     lab.get("course-open").click();
+    lab.get("map-teach").click();
     lab.get("lesson-make").click();
     lab.wait_until("the draft has survived", || lab.browser.find_all(".m-steps > li").len() == 2);
     lab.get("close").click();
@@ -96,6 +99,7 @@ fn snapshots_are_saved_as_a_lesson_file_and_played_from_it() {
 #[test]
 fn two_windows_show_the_same_trace_after_a_kill_and_a_reload() {
     let lab = Lab::open("?lang=en&lesson=who-may-write", DESKTOP);
+    lab.get("teach").click();
     lab.get("lesson-present").click();
     lab.get("hall").wait();
     let windows = || {
@@ -172,6 +176,7 @@ fn the_voting_page_loads_no_webassembly() {
 #[test]
 fn the_lecturers_handout_has_the_answers_of_the_runs() {
     let lab = Lab::open("?lang=en&lesson=3-clusters", DESKTOP);
+    lab.get("teach").click();
     lab.get("lesson-print").click();
     let marked_answers = || lab.browser.eval("return document.querySelectorAll('.p-ask li.yes').length").as_u64();
     assert_eq!(marked_answers(), Some(0));
@@ -186,6 +191,7 @@ fn the_lecturers_handout_has_the_answers_of_the_runs() {
 #[test]
 fn the_students_handout_omits_the_answers() {
     let lab = Lab::open("?lang=en&lesson=who-may-write", DESKTOP);
+    lab.get("teach").click();
     lab.get("lesson-print").click();
     let handout = || lab.get("hand-out").text();
     assert!(handout().contains("What will node B do?") && !handout().contains("It decides alone"));

@@ -18,6 +18,7 @@ mod guide;
 mod hosts;
 mod languages;
 mod layout;
+mod lesson_layout;
 mod lessons;
 mod links;
 mod loading;

@@ -40,7 +40,7 @@ fn the_next_leader_is_picked_on_the_stage_and_the_run_answers() {
     let leaders = lab.machines("[data-role='leader'][data-state='up']");
     let [leader] = &leaders[..] else { panic!("expected one leader: {leaders:?}") };
     let name = char::from(b'A' + leader.parse::<u8>().expect("a number"));
-    assert!(answer.contains(&format!("You said C. In this run it was {name}.")), "{answer}");
+    assert!(answer.contains(&format!("You picked C. In this run it was {name}.")), "{answer}");
     assert!(answer.contains("timeouts are random"), "{answer}");
     assert!((lab.clock() - 20.0).abs() < 0.001);
     lab.assert_accessible("an answer of the run");
@@ -64,13 +64,13 @@ fn the_keyboard_picks_a_machine_and_the_answer_can_be_changed() {
     lab.browser.press(&[key::RIGHT, key::ENTER]);
     lab.wait_until("the answer is recorded", || lab.get("chosen").is_shown());
     lab.browser.press(&[key::PAGE_DOWN]);
-    assert!(wait_for_answer(&lab).contains("You said B. In this run it was nobody."));
+    assert!(wait_for_answer(&lab).contains("You picked B. In this run there was no master."));
     lab.get("answer-again").click();
     lab.get("pick-1").wait();
     assert!((lab.clock() - 11.5).abs() < 0.001, "the run is back at the question");
     lab.get("choice-D").click();
     lab.get("lesson-next").click();
-    assert!(wait_for_answer(&lab).contains("You said nobody, and so it was."));
+    assert!(wait_for_answer(&lab).contains("Correct: there was no master."));
     lab.close();
 }
 
@@ -82,15 +82,15 @@ fn a_line_is_drawn_and_the_run_draws_its_own_over_it() {
     lab.wait_until("an outage is drawn", || !input(&lab, "outage-for").is_empty());
     assert_eq!((&*input(&lab, "outage-after"), &*input(&lab, "outage-for")), ("5", "5"));
     lab.assert_accessible("a line that is drawn");
-    lab.get("see").click();
+    lab.get("lesson-next").click();
     lab.wait_until("the run draws", || lab.is_playing() && lab.get("real-curve").is_shown());
     lab.get("lesson-next").click();
     let answer = wait_for_answer(&lab);
-    assert!(answer.contains("You expected 5 s of outage; it lasted 1"), "{answer}");
+    assert!(answer.contains("You expected an outage of 5 s. It lasted 1"), "{answer}");
     assert!(answer.contains("earlier than you drew"), "{answer}");
     lab.get("lang").click();
     lab.wait_until("the same in the other language", || {
-        lab.get("came").text().contains("你以为会中断 5 秒，实际中断了")
+        lab.get("came").text().contains("你预计会中断 5 秒，实际中断了")
     });
     lab.close();
 }
@@ -110,9 +110,9 @@ fn keys_and_numbers_draw_as_well() {
     lab.wait_until("the drawn outage lasts 9 s", || {
         lab.get("curve-field").attribute("aria-valuenow").as_deref() == Some("0") && input(&lab, "outage-for") == "9"
     });
-    lab.get("see").click();
     lab.get("lesson-next").click();
-    assert!(wait_for_answer(&lab).contains("You expected it to be over after 9 s; it took 18"));
+    lab.get("lesson-next").click();
+    assert!(wait_for_answer(&lab).contains("You expected recovery after 9 s. It took 18"));
     lab.assert_fits_the_width();
     lab.close();
 }

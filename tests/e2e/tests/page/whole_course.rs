@@ -21,7 +21,7 @@ fn answer(lab: &Lab, context: &str) {
     }
     if has(lab, "curve-field") {
         lab.get("outage-for").type_text("3");
-        lab.get("see").click();
+        lab.get("lesson-next").click();
         lab.get("lesson-next").click();
     } else {
         lab.get("choice-A").click();

@@ -33,6 +33,20 @@ fn number(value: f64) -> String {
 /// Renders the diagram with its edit buttons.
 pub fn card(editor: &Editor, lab: &Lab, link: &Link<Msg>) -> Html {
     let (lang, w) = (lab.lang, lab.lang.numbers());
+    html! {
+        <section class="n-card wide b-card" data-testid="b-diagram">
+            <div class="n-title"><h2>{ w.b_diagram }</h2>{ history(editor, lab, link) }</div>
+            { edit_buttons(editor, lab, link) }
+            if let Some(error) = editor.says(lang) { <p class="wrong" data-testid="b-told">{ error }</p> }
+            <div class="b-scroll" id="b-scroll" data-spot={id(&editor.spot)}>{ picture(editor, lab, link) }</div>
+            <p class="fine">{ w.b_diagram_explain }{ if lang == Lang::En { " " } else { "" } }{ w.b_keys }</p>
+        </section>
+    }
+}
+
+/// Renders the diagram alone.
+pub fn picture(editor: &Editor, lab: &Lab, link: &Link<Msg>) -> Html {
+    let w = lab.lang.numbers();
     let layout = DiagramLayout::of(&editor.root);
     let DiagramLayout { width, height, .. } = layout;
     let on_key = link.clone();
@@ -80,23 +94,15 @@ pub fn card(editor: &Editor, lab: &Lab, link: &Link<Msg>) -> Html {
         }
     });
     html! {
-        <section class="n-card wide b-card" data-testid="b-diagram">
-            <div class="n-title"><h2>{ w.b_diagram }</h2>{ history(editor, lab, link) }</div>
-            { edit_buttons(editor, lab, link) }
-            if let Some(error) = editor.says(lang) { <p class="wrong" data-testid="b-told">{ error }</p> }
-            <div class="b-scroll" id="b-scroll" data-spot={id(&editor.spot)}>
-                <svg class="b-svg" width={number(width)} height={number(height)} viewBox={format!("0 0 {width} {height}")}
-                    role="group" aria-label={w.b_diagram} {onkeydown}>
-                    // Wires are drawn above frames and below parts.
-                    { for layout.shapes.iter().filter(|shape| shape.is_frame).map(|shape| block(editor, lab, shape, link)) }
-                    { for wires }
-                    { for ends }
-                    { for layout.shapes.iter().filter(|shape| !shape.is_frame).map(|shape| block(editor, lab, shape, link)) }
-                    { for marks }
-                </svg>
-            </div>
-            <p class="fine">{ w.b_diagram_explain }{ if lang == Lang::En { " " } else { "" } }{ w.b_keys }</p>
-        </section>
+        <svg class="b-svg" width={number(width)} height={number(height)} viewBox={format!("0 0 {width} {height}")}
+            role="group" aria-label={w.b_diagram} {onkeydown}>
+            // Wires are drawn above frames and below parts.
+            { for layout.shapes.iter().filter(|shape| shape.is_frame).map(|shape| block(editor, lab, shape, link)) }
+            { for wires }
+            { for ends }
+            { for layout.shapes.iter().filter(|shape| !shape.is_frame).map(|shape| block(editor, lab, shape, link)) }
+            { for marks }
+        </svg>
     }
 }
 

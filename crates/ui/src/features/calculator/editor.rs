@@ -162,7 +162,8 @@ pub fn fields(calculator: &Calculator, editor: &Editor, lab: &Lab, link: &Link<M
     }
 }
 
-fn label(lang: Lang, editor: &Editor, field: Field) -> Label {
+/// Returns the label of a field of the selected block.
+pub fn label(lang: Lang, editor: &Editor, field: Field) -> Label {
     let w = lang.numbers();
     let of_part = |name: &'static str, input: Input| Label { name, ..i18n::input(lang, input, Basis::Mttf) };
     match (field, editor.is()) {

@@ -8,6 +8,7 @@ mod diagram;
 mod editor;
 mod evaluate;
 mod fields;
+mod in_lesson;
 mod math;
 mod overrides;
 mod page;
@@ -24,6 +25,7 @@ use yew::Html;
 use self::adviser::{Adviser, AdviserMsg};
 use self::editor::EditorMsg;
 use self::evaluate::EvaluateMsg;
+pub use self::in_lesson::LessonCalculator;
 use crate::core::{CalculatorTab, Effect, Event, Feature, Key, Lab, Link, Page, Shortcut, Slot, Slots};
 use crate::widgets::years::{Years, YearsMsg};
 

@@ -29,7 +29,8 @@ fn text_length(name: &str, box_width: f64) -> Option<String> {
     (name.is_ascii() && name.len() as f64 * 5.4 > available).then(|| view::whole(available).to_string())
 }
 
-fn diagram(lab: &Lab) -> Html {
+/// Renders the state diagram, or nothing for a machine that has none.
+pub fn diagram(lab: &Lab) -> Html {
     let t = lab.lang.texts();
     let Some(machine) = StateMachine::of(&lab.player, &lab.names, lab.selected, 352.0) else { return html! {} };
     let StateMachine { diagram, here, last, .. } = &machine;

@@ -8,6 +8,7 @@ mod messages;
 mod pool;
 mod reasons;
 
+use ha_lab_engine::lesson::Panel;
 use ha_lab_systems::ha::Part;
 use ha_lab_text::only;
 use yew::{Callback, Html, html};
@@ -55,7 +56,15 @@ impl Feature for Inspector {
     }
 
     fn view(&self, slot: Slot, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Option<Html> {
-        (slot == Slot::PanelSections).then(|| view(self, lab, link, slots))
+        let t = lab.lang.texts();
+        match slot {
+            Slot::PanelSections => Some(view(self, lab, link, slots)),
+            Slot::LessonPanel(Panel::Log) => Some(html! {
+                <Log rows={rows(lab, Filter::Story, false)} empty={t.log_empty} tooltip={t.go_to_moment} effects={link.effects.clone()} />
+            }),
+            Slot::LessonPanel(Panel::Node) => Some(machine::diagram(lab)),
+            _ => None,
+        }
     }
 
     fn shortcut(&self, key: &Key, lab: &Lab) -> Shortcut<Msg> {

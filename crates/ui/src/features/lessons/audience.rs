@@ -35,7 +35,7 @@ pub fn view(state: &Lessons, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Html 
                     if let Some((_, step)) = step { <div data-testid="lesson-text">{ paragraphs(lab, &step.text) }</div> }
                     if let Some((playback, asked)) = asked { { question::view(lab, playback, asked, question::Mode::Audience, link) } }
                 </div>
-                // The voting page offers only letters, so it can't answer a question that needs a drawing.
+                // The voting page offers only numbers, so it can't answer a question that needs a drawing.
                 if asked.is_some_and(|(playback, _)| playback.step().answers() > 0) { { voting_link(lab) } }
                 <div class="h-figure">
                     <b data-testid="availability">{ number }</b>

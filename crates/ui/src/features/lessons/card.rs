@@ -1,92 +1,113 @@
-//! The lesson's card: the navigation, the step's text and question, and the tools.
+//! The lesson's card: the step's text, its question or challenge, and the navigation.
+//!
+//! Only the text scrolls, so the question and the main button stay in view.
 
 use ha_lab_text::step_of;
 use ha_lab_view::lesson::{Move, Playback, either};
 use yew::{Html, html};
 
 use super::handout::Edition;
-use super::prose::with_terms;
-use super::{EditorMsg, Lessons, Msg, PresentationMsg, QuestionMsg, STYLE, challenge, chapter, program, question};
-use crate::core::{Lab, Link};
-use crate::widgets::button::{Button, on};
+use super::prose::{paragraphs, with_terms};
+use super::{EditorMsg, Lessons, Msg, PresentationMsg, QuestionMsg, challenge, course_map, program, question};
+use crate::core::{Dialog, Effect, Lab, Link};
+use crate::widgets::button::Button;
 use crate::widgets::icons::Icon;
-use crate::widgets::styles::Styles;
+use crate::widgets::styles::class_list;
+
+/// Returns the lesson's title.
+pub fn title<'a>(lab: &Lab, playback: &'a Playback) -> &'a str {
+    Some(either(lab.lang, &playback.lesson.title))
+        .filter(|title| !title.is_empty())
+        .unwrap_or(lab.lang.lesson().untitled)
+}
 
 pub fn view(state: &Lessons, lab: &Lab, playback: &Playback, link: &Link<Msg>) -> Html {
-    let w = lab.lang.lesson();
-    let step = playback.step();
-    let title = either(lab.lang, &playback.lesson.title);
-    let title = if title.is_empty() { w.untitled } else { title };
-    let mode = if state.is_polling { question::Mode::Polling } else { question::Mode::Solo };
+    let (step, index) = (playback.step(), playback.progress.step);
+    let mode = if state.counts_votes() { question::Mode::Polling } else { question::Mode::Solo };
+    let notes = either(lab.lang, &step.notes);
     html! {
-        <section class="lesson" data-testid="lesson" aria-label={title.to_owned()}>
-            <Styles css={STYLE} />
-            { navigation(state, lab, playback, link) }
-            if state.is_expanded {
-                <div class="l-text" tabindex="0" key={playback.progress.step}>
-                    <h2>{ title.to_owned() }</h2>
-                    <div aria-live="polite" data-testid="lesson-text">
-                        { with_terms(lab, &step.text, program::original(playback).as_deref()) }
-                    </div>
-                    { program::view(lab, playback, state.program.as_ref(), link) }
-                    { challenge::view(state, lab, playback, link) }
-                    if let Some(question) = &step.question { { question::view(lab, playback, question, mode, link) } }
+        <section class="lesson l-card" data-testid="lesson" aria-label={title(lab, playback).to_owned()}>
+            if state.is_teaching { { teaching_tools(state, lab, playback, link) } }
+            // The live region must outlast the steps, and the key resets the scroll position for each.
+            <div class="l-reading" aria-live="polite">
+                <div class="l-text" tabindex="0" key={index}>
+                    <div data-testid="lesson-text">{ with_terms(lab, &step.text, program::original(playback).as_deref()) }</div>
+                    if state.is_teaching && !notes.is_empty() {
+                        <details class="l-aside" data-testid="notes">
+                            <summary>{ lab.lang.lesson().notes }</summary>{ paragraphs(lab, &step.notes) }
+                        </details>
+                    }
                 </div>
-                { tools(state, lab, playback, link) }
-            }
+            </div>
+            <div class="l-task" data-testid="lesson-task">
+                { program::view(lab, playback, state.program.as_ref(), link) }
+                { challenge::view(state, lab, playback, link) }
+                if let Some(question) = &step.question { { question::view(lab, playback, question, mode, link) } }
+            </div>
+            if playback.ahead().is_none() && !playback.is_asking() { { course_map::ending(state, lab, playback, link) } }
+            { navigation(state, lab, playback, link) }
         </section>
     }
 }
 
-/// Renders the step counter between the "Back" and "Next" buttons.
+/// Renders "Back", the position in the lesson, and the main button.
 pub fn navigation(state: &Lessons, lab: &Lab, playback: &Playback, link: &Link<Msg>) -> Html {
-    let w = lab.lang.lesson();
-    let next = playback.next();
-    let next_label = match next {
-        _ if playback.awaited().is_some() => w.skip,
-        None => w.last,
-        Some(_) if playback.progress.on_the_way => w.skip,
-        Some(Move::Play(_)) => w.play_on,
-        Some(_) => w.next,
+    let (current, steps) = (playback.progress.step, playback.lesson.steps.len());
+    let segment = |step: usize| {
+        let is_done = playback.name.as_deref().map_or(step < current, |name| state.course.is_done(name, step));
+        html! { <i class={class_list(&[("done", is_done), ("here", step == current)])}></i> }
     };
-    let counter = step_of(lab.lang, playback.progress.step + 1, playback.lesson.steps.len());
-    let toggle_label = if state.is_expanded { w.fold } else { w.unfold };
     html! {
         <div class="l-bar">
-            { Button { test_id: "lesson-back".into(), class: "icon", icon: Some(Icon::Left), title: w.back,
+            { Button { test_id: "lesson-back".into(), class: "icon", icon: Some(Icon::Left), title: lab.lang.lesson().back,
                 disabled: playback.back().is_none(), ..Button::default() }.html(link, Msg::Back) }
-            <button type="button" class="quiet l-place" data-testid="lesson-step" aria-expanded={state.is_expanded.to_string()}
-                title={toggle_label} onclick={on(link, Msg::ToggleExpanded)}>{ counter }</button>
-            if let Some(chapter) = chapter::next(playback).filter(|_| next.is_none() && playback.awaited().is_none()) {
-                { Button { test_id: "lesson-next".into(), class: "primary", icon: Some(Icon::Right), text: w.next_chapter,
-                    title: chapter::title(lab.lang, chapter), ..Button::default() }.html(link, Msg::OpenChapter(chapter, 0)) }
-            } else {
-                { Button { test_id: "lesson-next".into(), class: "primary", icon: Some(Icon::Right), text: next_label,
-                    disabled: next.is_none() && playback.awaited().is_none(),
-                    ..Button::default() }.html(link, Msg::Next) }
-            }
+            <div class="l-place">
+                <span data-testid="lesson-step">{ step_of(lab.lang, current + 1, steps) }</span>
+                <span class="l-steps" aria-hidden="true">{ for (0..steps).map(segment) }</span>
+            </div>
+            { main_button(lab, playback, link) }
         </div>
     }
 }
 
-/// Renders the buttons to poll, present, print, edit and close the lesson.
-fn tools(state: &Lessons, lab: &Lab, playback: &Playback, link: &Link<Msg>) -> Html {
-    let (w, t) = (lab.lang.lesson(), lab.lang.texts());
-    let tool = |test_id: &str, text, title, msg| {
-        Button { test_id: test_id.to_owned(), class: "quiet small-text", text, title, ..Button::default() }
-            .html(link, msg)
+fn main_button(lab: &Lab, playback: &Playback, link: &Link<Msg>) -> Html {
+    let w = lab.lang.lesson();
+    let button = |text, is_primary: bool| Button {
+        test_id: "lesson-next".into(),
+        class: if is_primary { "l-main primary" } else { "l-main" },
+        icon: Some(Icon::Right),
+        text,
+        ..Button::default()
     };
-    let has_question = playback.step().question.is_some();
+    let next = |text, is_primary| button(text, is_primary).html(link, Msg::Next);
+    match playback.next() {
+        _ if playback.awaited().is_some() || playback.progress.on_the_way => next(w.skip, true),
+        _ if playback.has_drawing() => next(lab.lang.forecast().done, true),
+        None => match course_map::next_chapter(playback) {
+            Some(chapter) => button(w.next_chapter, true).html(link, Msg::OpenChapter(chapter, 0)),
+            None => button(w.course_map, true).html(&link.effects, Effect::Open(Dialog::Course)),
+        },
+        Some(_) if playback.is_asking() => next(w.skip_question, false),
+        Some(Move::Play(_)) => next(w.play_on, true),
+        Some(_) => next(w.next, true),
+    }
+}
+
+/// Renders the buttons to present, print and edit the lesson, and to count votes.
+fn teaching_tools(state: &Lessons, lab: &Lab, playback: &Playback, link: &Link<Msg>) -> Html {
+    let w = lab.lang.lesson();
+    let tool = |test_id: &str, text, title, msg| {
+        Button { test_id: test_id.to_owned(), class: "small-text", text, title, ..Button::default() }.html(link, msg)
+    };
     html! {
-        <div class="l-tools">
-            if has_question {
-                { Button { test_id: "lesson-count".into(), class: "quiet small-text text", text: w.count_hands,
-                    pressed: Some(state.is_polling), ..Button::default() }.html(link, Msg::Question(QuestionMsg::TogglePolling)) }
-            }
+        <div class="l-tools" role="group" aria-label={w.for_teachers}>
             { tool("lesson-present", w.present, "", Msg::Presentation(PresentationMsg::Start)) }
             { tool("lesson-print", w.print, "", Msg::ShowHandout(Some(Edition::Students))) }
             { tool("lesson-edit", w.edit_short, w.edit, Msg::Editor(EditorMsg::EditCurrent)) }
-            { tool("lesson-leave", t.close, w.leave, Msg::Close) }
+            if playback.step().question.is_some() {
+                { Button { test_id: "lesson-count".into(), class: "small-text text", text: w.count_hands,
+                    pressed: Some(state.is_polling), ..Button::default() }.html(link, Msg::Question(QuestionMsg::TogglePolling)) }
+            }
         </div>
     }
 }

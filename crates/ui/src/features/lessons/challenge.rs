@@ -2,14 +2,14 @@
 
 use std::collections::BTreeSet;
 
-use ha_lab_engine::lesson::{Challenge, Condition, Step};
+use ha_lab_engine::lesson::{Challenge, Condition};
 use ha_lab_engine::scenario::Scenario;
 use ha_lab_study::judge::{GradedRun, InvalidSolution, RUNS, Submission, machines};
 use ha_lab_study::{MergedResults, Task};
 use ha_lab_text::challenge as i18n;
 use ha_lab_text::lesson::{claimed, found};
 use ha_lab_view::form::Page;
-use ha_lab_view::lesson::Playback;
+use ha_lab_view::lesson::{Playback, challenge_key};
 use yew::{Html, html};
 
 use super::{Lessons, Msg};
@@ -46,15 +46,15 @@ struct Grading {
 /// Submits the current scenario for grading.
 pub fn start(state: &mut Lessons, lab: &mut Lab, link: &Link<Msg>) {
     let solution = lab.player.scenario().clone();
-    let Some(step) = state.playback.as_ref().map(Playback::step) else { return };
+    let Some(playback) = &state.playback else { return };
     // An animated stage would take a core from the workers.
     lab.pace.playing = false;
     let callback = link.reform(Msg::Worker);
-    let grading = Submission::new(step, &solution).map(|submission| {
+    let grading = Submission::new(playback.step(), &solution).map(|submission| {
         let pool = Pool::start(Task::Judge(submission.case()), &callback).map(Some);
         Grading { submission, finished: 0, failed: 0, worst: None, pool }
     });
-    state.attempt = Some(Attempt { challenge: name(step).to_owned(), solution, grading });
+    state.attempt = Some(Attempt { challenge: name(playback).to_owned(), solution, grading });
 }
 
 /// Handles a worker's message.
@@ -91,7 +91,7 @@ pub fn show_worst(state: &mut Lessons, lab: &mut Lab) {
     lab.suspended = None;
 }
 
-/// Loads the English names of the challenges that were solved in this browser.
+/// Loads the keys of the challenges that were solved in this browser.
 pub fn load_solved() -> BTreeSet<String> {
     Storage::Local
         .get(SOLVED_KEY)
@@ -99,9 +99,10 @@ pub fn load_solved() -> BTreeSet<String> {
         .unwrap_or_default()
 }
 
-/// Returns the step's English heading, which identifies its challenge.
-fn name(step: &Step) -> &str {
-    step.text.en.lines().next().unwrap_or_default().trim_start_matches('#').trim()
+/// Returns the key that identifies the current step's challenge.
+fn name(playback: &Playback) -> &str {
+    let heading = playback.step().text.en.lines().next().unwrap_or_default().trim_start_matches('#').trim();
+    challenge_key(playback.name.as_deref(), playback.progress.step, heading)
 }
 
 /// Renders the goal and the results.
@@ -109,7 +110,8 @@ pub fn view(state: &Lessons, lab: &Lab, playback: &Playback, link: &Link<Msg>) -
     let step = playback.step();
     let Some(challenge) = &step.challenge else { return html! {} };
     let w = lab.lang.challenge();
-    let is_current = |attempt: &&Attempt| attempt.challenge == name(step) && attempt.solution == *lab.player.scenario();
+    let is_current =
+        |attempt: &&Attempt| attempt.challenge == name(playback) && attempt.solution == *lab.player.scenario();
     let attempt = state.attempt.as_ref().filter(is_current);
     let rejection =
         attempt.and_then(|attempt| attempt.grading.as_ref().err()).map(|reason| i18n::unfit(lab.lang, reason));
@@ -124,7 +126,7 @@ pub fn view(state: &Lessons, lab: &Lab, playback: &Playback, link: &Link<Msg>) -
             <div class={class_list(&[("l-goal", true), ("solved", is_solved)])} role="group" aria-label={w.goal} data-testid="challenge">
                 <h3>
                     { w.goal }
-                    if state.solved.contains(name(step)) { <span class="l-solved">{ Icon::Check.html() }{ w.solved_before }</span> }
+                    if state.solved.contains(name(playback)) { <span class="l-solved">{ Icon::Check.html() }{ w.solved_before }</span> }
                 </h3>
                 <ul>
                     { for challenge.goal.facts.iter().map(|wanted| condition(lab, wanted, grading.filter(|_| is_finished))) }

@@ -5,12 +5,13 @@ mod declarations;
 use ha_lab_engine::lesson::{ForecastKind, Question, Step, limits};
 use ha_lab_sim::SimTime;
 use ha_lab_text::{Lang, clock};
-use ha_lab_view::lesson::{Draft, Edit, Field, MissingPart, either, letter};
+use ha_lab_view::lesson::{Draft, Edit, Field, MissingPart, either};
 use ha_lab_view::number_input::NumberInput;
 use wasm_bindgen::JsCast as _;
 use web_sys::HtmlTextAreaElement;
 use yew::{Html, InputEvent, html};
 
+use super::question::badge;
 use super::{Editor, EditorMsg, Msg, STYLE};
 use crate::core::{Lab, Link};
 use crate::widgets::button::{Button, on};
@@ -172,12 +173,11 @@ fn question_fields(lab: &Lab, draft: &Draft, index: usize, question: &Question, 
         };
     }
     let choices = question.choices.iter().enumerate().map(|(choice_index, choice)| {
-        let name = letter(choice_index);
         let on_toggle = link.clone();
         html! {
             <li key={choice_index}>
                 <div class="m-row">
-                    <b class="l-letter" data-letter={name.to_string()}>{ name.to_string() }</b>
+                    { badge(choice_index) }
                     <label><input type="checkbox" checked={choice.right} data-testid={format!("maker-right-{index}-{choice_index}")}
                         onchange={move |_| on_toggle.emit(edit(Edit::Right(index, choice_index)))} />{ w.is_right }</label>
                     <span class="grow"></span>

@@ -2,7 +2,7 @@
 
 use ha_lab_engine::lesson::{ForecastOutcome, Question, Step};
 use ha_lab_text::step_of;
-use ha_lab_view::lesson::{Playback, address, either, letter};
+use ha_lab_view::lesson::{Playback, address, either, number};
 use yew::{Html, html};
 
 use super::prose::{inline, paragraphs};
@@ -117,7 +117,7 @@ fn multiple_choice(lab: &Lab, question: &Question, edition: Edition) -> Html {
             { paragraphs(lab, &question.ask) }
             <ul>{ for question.choices.iter().enumerate().map(|(index, choice)| html! {
                 <li class={class_list(&[("yes", with_answers && choice.right)])} key={index}>
-                    <b>{ letter(index).to_string() }</b>
+                    <b>{ number(index).to_string() }</b>
                     <div>
                         <p>{ inline(lab, &choice.text) }</p>
                         if with_answers {
@@ -141,7 +141,7 @@ fn prediction(lab: &Lab, step: &Step, question: &Question, outcome: Option<&Fore
             { drawing::for_print(lab.lang, step, outcome).unwrap_or_default() }
             <ul>{ for prediction::candidates(lab.lang, step).into_iter().enumerate().map(|(index, name)| html! {
                 <li class={class_list(&[("yes", right == Some(index))])} key={index}>
-                    <b>{ letter(index).to_string() }</b>
+                    <b>{ number(index).to_string() }</b>
                     <div>
                         <p>{ name }</p>
                         if right == Some(index) { <strong>{ lab.lang.lesson().right }</strong> }

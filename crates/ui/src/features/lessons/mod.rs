@@ -7,9 +7,11 @@ mod builtin;
 mod card;
 mod challenge;
 mod chapter;
+mod course_map;
 mod drawing;
 mod editor;
 mod handout;
+mod page;
 mod playback;
 mod prediction;
 mod presenter;
@@ -27,7 +29,7 @@ use ha_lab_engine::lesson::Lesson;
 use ha_lab_engine::scenario::Problem;
 use ha_lab_sim::SimTime;
 use ha_lab_view::lesson::program::Answer;
-use ha_lab_view::lesson::{Chapter, Draft, Edit, PenInput, Playback, either};
+use ha_lab_view::lesson::{Chapter, CourseProgress, Draft, Edit, PenInput, Playback, either};
 use yew::{Html, html};
 
 use self::handout::{Edition, Handout};
@@ -42,6 +44,9 @@ const STYLE: &str = include_str!("../../../../../assets/styles/lesson.css");
 /// The local storage key of the draft. Writing a lesson may take days.
 const DRAFT_KEY: &str = "lesson-draft";
 
+/// The local storage key that turns on the teachers' controls.
+const TEACHING_KEY: &str = "teaching";
+
 /// The minimum time between two writes of the draft to storage while the user types.
 const STORE_INTERVAL_MS: f64 = 2_000.0;
 
@@ -55,14 +60,17 @@ pub struct Lessons {
     playback: Option<Playback>,
     /// The time at which playback pauses.
     pause_at: Option<SimTime>,
-    /// Whether the lesson's text is shown, in place of the inspector.
-    is_expanded: bool,
+    /// The step whose declarations have been applied to the lab, and whether Details was open then.
+    applied_step: Option<(usize, bool)>,
+    course: CourseProgress,
+    /// Whether the teachers' controls are shown.
+    is_teaching: bool,
     /// Whether questions are answered by a show of hands, even without a presenter window.
     is_polling: bool,
     program: Option<program::Program>,
     /// The reader's last solution to a challenge.
     attempt: Option<challenge::Attempt>,
-    /// The English names of the challenges that were solved in this browser.
+    /// The keys of the challenges that were solved in this browser.
     solved: BTreeSet<String>,
 
     editor: Editor,
@@ -93,15 +101,15 @@ struct Editor {
 
 #[derive(Clone)]
 pub enum Msg {
-    /// Opens the built-in lesson with this name.
-    OpenBuiltin(&'static str),
+    /// Opens the built-in lesson with this name, at this step.
+    OpenBuiltin(&'static str, usize),
     /// Fetches a chapter, and opens it at this step.
     OpenChapter(&'static Chapter, usize),
     ChapterFetched(chapter::Fetched),
     Next,
     Back,
-    /// Switches between the lesson's text and the inspector.
-    ToggleExpanded,
+    /// Shows or hides the teachers' controls.
+    ToggleTeaching,
     /// Closes the lesson.
     Close,
 
@@ -178,7 +186,8 @@ impl Feature for Lessons {
     type Msg = Msg;
 
     fn start(&mut self, _: &Lab, _: &Link<Msg>) {
-        self.is_expanded = true;
+        self.is_teaching = Storage::Local.get(TEACHING_KEY).as_deref() == Some("1");
+        self.course = course_map::load_progress();
         self.solved = challenge::load_solved();
         self.editor.draft = Storage::Local.get(DRAFT_KEY).and_then(|text| Draft::from_text(&text)).unwrap_or_default();
     }
@@ -187,6 +196,7 @@ impl Feature for Lessons {
         if !lab.is_embedded() {
             self.handle(msg, lab, link);
         }
+        self.apply_step(lab);
         std::mem::take(&mut self.effects)
     }
 
@@ -202,7 +212,7 @@ impl Feature for Lessons {
             // A link to another snapshot leaves the lesson that this tab was in.
             Event::LoadedFromLink => playback::clear_storage(),
             Event::AddressRead => self.read_address(lab, link),
-            Event::LessonChosen(name) => self.handle(Msg::OpenBuiltin(name), lab, link),
+            Event::LessonChosen(name) => self.handle(Msg::OpenBuiltin(name, 0), lab, link),
             Event::LessonOpened(lesson) => self.open(lab, Lesson::clone(lesson), None, 0),
             Event::Applying(effect) => self.applying.push(self.baseline(lab, effect)),
             Event::Applied => {
@@ -211,8 +221,11 @@ impl Feature for Lessons {
                 }
             }
             Event::Leaving if self.editor.is_dirty => self.store_draft(),
+            // Another run has another selection.
+            Event::RunReplaced => self.applied_step = None,
             _ => {}
         }
+        self.apply_step(lab);
         std::mem::take(&mut self.effects)
     }
 
@@ -221,29 +234,32 @@ impl Feature for Lessons {
         match slot {
             Slot::Page => match &self.handout {
                 Some(handout) => Some(handout::view(handout, lab, self.playback.as_ref()?, link)),
+                None if lab.env.is_lesson => Some(page::view(self, lab, self.playback.as_ref()?, link, slots)),
                 None => lab.is_audience().then(|| audience::view(self, lab, link, slots)),
             },
+            _ if self.suppresses(slot, lab) => Some(Html::default()),
             Slot::Title => self.title(lab).map(|title| html! { <h1 title="">{ title }</h1> }),
-            Slot::AboveMain if is_above_stage(lab) => self.card(lab, link),
+            Slot::AboveMain if is_above_stage(lab) => self.presenter_column(lab, link),
             // In a step that compares two runs, the metrics of one of them would mislead.
             Slot::Panel
                 if lab.twin.is_some() && self.playback.as_ref()?.step().beside.is_some() && !is_above_stage(lab) =>
             {
                 let label = lab.lang.compare().panel;
-                Some(html! { <aside class="panel l-two" aria-label={label}>{ self.card(lab, link) }</aside> })
+                Some(
+                    html! { <aside class="panel l-two" aria-label={label}>{ self.presenter_column(lab, link)? }</aside> },
+                )
             }
             Slot::PanelBody if !is_above_stage(lab) => {
-                let card = self.card(lab, link)?;
-                let shows_sections = self.playback.is_none() || !self.is_expanded;
-                Some(html! { <>{ card }if shows_sections { { slots.all(Slot::PanelSections) } }</> })
+                let column = self.presenter_column(lab, link)?;
+                Some(html! { <>{ column }if self.playback.is_none() { { slots.all(Slot::PanelSections) } }</> })
             }
             Slot::PictureMarks if !lab.is_half() => Some(prediction::stage_overlay(self, lab, link)),
             // The lesson has its own next step.
             Slot::NextStep => self.playback.is_some().then(Html::default),
             Slot::Dialog(Dialog::Course) => {
-                let body = chapter::view(self, lab, link);
-                let content =
-                    dialog::Content { title: w.to_course, description: w.course_explain, body, ..Default::default() };
+                let (body, footer) = (course_map::body(self, lab, link), course_map::footer(self, lab, link));
+                let (title, description) = (w.course_map, w.course_explain);
+                let content = dialog::Content { title, description, body, footer, ..Default::default() };
                 Some(content.html(lab, &link.effects, slots))
             }
             Slot::Dialog(Dialog::LessonEditor) => {
@@ -270,7 +286,10 @@ impl Feature for Lessons {
             "PageUp" => Shortcut::Send(Msg::Back),
             "ArrowRight" | "ArrowDown" if has_arrows => Shortcut::Send(Msg::Next),
             "ArrowLeft" | "ArrowUp" if has_arrows => Shortcut::Send(Msg::Back),
-            _ => Shortcut::Unhandled,
+            name => match self.choice_for_key(name, lab) {
+                Some(choice) => Shortcut::Send(Msg::Question(QuestionMsg::Choose(choice))),
+                None => Shortcut::Unhandled,
+            },
         }
     }
 
@@ -283,7 +302,7 @@ impl Feature for Lessons {
     }
 }
 
-/// Whether the lesson is above the stage, in a single column, rather than in the side panel.
+/// Whether the presenter's column is above the stage, in a single column, rather than in the side panel.
 fn is_above_stage(lab: &Lab) -> bool {
     lab.env.narrow && !browser::matches(SHORT_SCREEN)
 }
@@ -293,12 +312,20 @@ impl Lessons {
         self.effects.push(Effect::Notify(text.into()));
     }
 
-    /// Returns the presenter's column, or the card of the lesson that is playing.
-    fn card(&self, lab: &Lab, link: &Link<Msg>) -> Option<Html> {
-        if lab.env.mode == Mode::Presenter {
-            return Some(presenter::view(self, lab, link));
-        }
-        self.playback.as_ref().map(|playback| card::view(self, lab, playback, link))
+    /// Whether a question in this window is answered by a show of hands.
+    fn counts_votes(&self) -> bool {
+        self.is_teaching && self.is_polling
+    }
+
+    /// Returns the choice that a number key picks, while a single reader has a question.
+    fn choice_for_key(&self, key: &str, lab: &Lab) -> Option<usize> {
+        let step = self.playback.as_ref().filter(|_| lab.env.is_lesson && !self.counts_votes())?.step();
+        key.parse::<usize>().ok()?.checked_sub(1).filter(|choice| *choice < step.answers())
+    }
+
+    /// Returns the presenter's column, in the presenter's window.
+    fn presenter_column(&self, lab: &Lab, link: &Link<Msg>) -> Option<Html> {
+        (lab.env.mode == Mode::Presenter).then(|| presenter::view(self, lab, link))
     }
 
     /// Returns the lesson's title while the run is the lesson's. The scenario's own title would give the answer away.

@@ -5,7 +5,7 @@ use ha_lab_engine::snapshot::{ComparedRun, Snapshot};
 use ha_lab_sim::SimTime;
 use ha_lab_view::lesson::{Move, Operation, Playback, Progress};
 
-use super::{Lessons, Msg, builtin, chapter, prediction, sync};
+use super::{Lessons, Msg, builtin, chapter, course_map, prediction, sync};
 use crate::browser::Storage;
 use crate::core::{Effect, Lab, Link, Page};
 
@@ -54,7 +54,7 @@ impl Lessons {
         self.pause_at = playback.as_ref().and_then(pause_time);
         lab.hint &= playback.is_none();
         lab.keeps_schedule = playback.is_some();
-        self.playback = playback;
+        (self.playback, self.applied_step) = (playback, None);
     }
 
     /// Starts a lesson at a step.
@@ -103,11 +103,14 @@ impl Lessons {
         // If the user has left the run, playback resumes from this time.
         let before = playback.step().moment.session.now;
         playback.make(to);
-        self.is_expanded = true;
+        self.applied_step = None;
+        let is_asking = playback.is_asking();
         let (current, next) = (playback.step().moment.clone(), playback.ahead().map(|step| step.moment.clone()));
         self.pause_at = None;
         match (to, next) {
             (Move::Play(_), Some(next)) => self.play_to(lab, before, next),
+            // The timeline shows how far the run has been simulated, which would give the answer away.
+            (Move::Show(_), _) if is_asking && lab.player.explored() > current.session.now => restart_at(lab, current),
             (Move::Show(_), _) => show_snapshot(lab, current),
             _ => {}
         }
@@ -127,9 +130,9 @@ impl Lessons {
     }
 
     /// Stores the progress.
-    pub(super) fn store_progress(&self) {
+    pub(super) fn store_progress(&mut self) {
         if let Some(playback) = self.playback.as_ref() {
-            chapter::store_progress(playback);
+            self.course = course_map::record_progress(playback);
             Storage::Tab.set(PROGRESS_KEY, &serde_json::to_string(&playback.progress).unwrap_or_default());
         }
     }
@@ -214,9 +217,15 @@ fn show_snapshot(lab: &mut Lab, snapshot: Snapshot) {
         lab.pace.playing = false;
         lab.player.seek(to);
         lab.after_seek();
+        lab.restore_view_state(&snapshot.shown);
     } else {
-        lab.resume(snapshot.session);
-        lab.suspended = None;
+        restart_at(lab, snapshot);
     }
+}
+
+/// Simulates a snapshot's run from its start, and pauses at the snapshot.
+fn restart_at(lab: &mut Lab, snapshot: Snapshot) {
+    lab.resume(snapshot.session);
+    lab.suspended = None;
     lab.restore_view_state(&snapshot.shown);
 }

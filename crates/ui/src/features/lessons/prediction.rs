@@ -11,7 +11,7 @@ use ha_lab_view::lesson::{Answers, Drawing, PenInput, Playback, letter};
 use yew::{Html, KeyboardEvent, html};
 
 use super::prose::paragraphs;
-use super::question::{Mode, choice_item};
+use super::question::{Mode, badge, choice_item};
 use super::{Lessons, Msg, QuestionMsg, drawing, question};
 use crate::browser;
 use crate::core::{Lab, Link};
@@ -74,7 +74,7 @@ pub fn handle_next(state: &mut Lessons, lab: &mut Lab) -> bool {
         state.send_state(lab);
         return true;
     }
-    let has_drawn = playback.answers().is_some_and(|answers| answers.drawn.is_some() && !answers.stands);
+    let has_drawn = playback.has_drawing();
     if has_drawn {
         submit(state, lab);
     }
@@ -147,6 +147,11 @@ pub fn view(
         <div class={class_list(&[("l-ask", true), ("open", !answers.stands), ("answered", has_outcome)])} role="group"
             aria-label={w.question} data-testid="question">
             { paragraphs(lab, &question.ask) }
+            if is_drawing {
+                { drawing::view(lab, step, answers, mode, link) }
+            } else {
+                { machines(lab, step, answers, mode, link) }
+            }
             <div role="status" data-testid="came">
                 if has_outcome {
                     <div class="l-came">
@@ -157,16 +162,11 @@ pub fn view(
                     <p class="fine">{ f.wait }</p>
                 }
             </div>
-            if is_drawing {
-                { drawing::view(lab, step, answers, mode, link) }
-            } else {
-                { machines(lab, step, answers, mode, link) }
-            }
             if mode != Mode::Audience {
                 <div class="l-votes">
                     if has_outcome {
                         { button("answer-again", f.again, "small-text", QuestionMsg::Retry) }
-                    } else if !answers.stands && (is_drawing && answers.drawn.is_some() || mode == Mode::Polling) {
+                    } else if !answers.stands && mode == Mode::Polling {
                         { button("see", if answers.drawn.is_some() { f.done } else { f.see }, "primary", QuestionMsg::Submit) }
                     }
                     if mode == Mode::Polling && !is_drawing && answers.votes.len() < 2 && !has_outcome {
@@ -181,8 +181,6 @@ pub fn view(
 
 /// Renders the machines to choose from: as buttons for a single reader, and as a list otherwise.
 fn machines(lab: &Lab, step: &Step, answers: &Answers, mode: Mode, link: &Link<Msg>) -> Html {
-    let f = lab.lang.forecast();
-    let (_, nodes) = self::names(step);
     let names = candidates(lab.lang, step);
     let right = right_choice(answers.came.as_ref(), step);
     if mode != Mode::Solo {
@@ -197,20 +195,15 @@ fn machines(lab: &Lab, step: &Step, answers: &Answers, mode: Mode, link: &Link<M
         let is_chosen = answers.chosen == Some(index);
         let letter = letter(index).to_string();
         html! {
-            <button type="button" key={index} title={name.clone()} aria-label={name.clone()} aria-pressed={is_chosen.to_string()}
+            <button type="button" key={index} aria-pressed={is_chosen.to_string()}
                 class={class_list(&[("yes", right == Some(index))])} disabled={answers.stands && !is_chosen && right != Some(index)}
                 data-testid={format!("choice-{letter}")} onclick={on(link, Msg::Question(QuestionMsg::Choose(index)))}>
-                if index < nodes { <b class="l-letter" data-letter={letter.clone()}>{ letter.clone() }</b> } else { { name } }
+                { badge(index) }{ name }
                 if right == Some(index) { { Icon::Check.html() } }
             </button>
         }
     };
-    html! {
-        <>
-            if !answers.stands { <p class="fine">{ f.point }</p> }
-            <div class="l-machines">{ for names.into_iter().enumerate().map(button) }</div>
-        </>
-    }
+    html! { <div class="l-machines">{ for names.into_iter().enumerate().map(button) }</div> }
 }
 
 /// Describes the predicted and the actual master.

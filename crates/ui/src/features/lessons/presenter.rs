@@ -20,7 +20,7 @@ pub fn view(state: &Lessons, lab: &Lab, link: &Link<Msg>) -> Html {
             { audience_status(state, lab, link) }
             if let Some(playback) = &state.playback {
                 { card::navigation(state, lab, playback, link) }
-                if state.is_expanded { { step_and_notes(lab, playback, link) } }
+                { step_and_notes(lab, playback, link) }
             }
         </section>
     }

@@ -1,7 +1,7 @@
 //! Multiple-choice questions, answered by a single reader or by a show of hands.
 
 use ha_lab_engine::lesson::{Choice, Question};
-use ha_lab_view::lesson::{Advice, Answers, Operation, Playback, letter};
+use ha_lab_view::lesson::{Advice, Answers, Operation, Playback, letter, number};
 use ha_lab_view::number_input::NumberInput;
 use yew::{Html, html};
 
@@ -68,11 +68,15 @@ pub fn view(lab: &Lab, playback: &Playback, question: &Question, mode: Mode, lin
                     }
                 </div>
                 <p class="l-advice" role="status" data-testid="advice">{ advice }</p>
-            } else if mode == Mode::Solo && !is_answered {
-                <p class="fine">{ w.choose_first }</p>
             }
         </div>
     }
+}
+
+/// Renders a choice's number, in the colour that it has on the voting page.
+pub fn badge(index: usize) -> Html {
+    let number = number(index).to_string();
+    html! { <b class="l-number" data-number={number.clone()}>{ number }</b> }
 }
 
 /// Renders one choice.
@@ -86,27 +90,31 @@ pub fn choice_item(
 ) -> Html {
     let w = lab.lang.lesson();
     let is_chosen = mode == Mode::Solo && answers.chosen == Some(index);
-    // A single reader also sees why their own choice is wrong. An audience sees only why the right one is right.
-    let is_explained = is_answered && (choice.right || is_chosen);
+    let is_marked = is_answered && (choice.right || is_chosen);
+    // A single reader gets the explanation of their own choice, and can pick the others to read theirs.
+    let is_explained = if mode == Mode::Solo && answers.chosen.is_some() { is_chosen } else { is_marked };
     let name = letter(index).to_string();
     let text = inline(lab, &choice.text);
-    let label = html! { <><b class="l-letter" data-letter={name.clone()}>{ name.clone() }</b><span>{ text }</span></> };
+    let label = html! { <>{ badge(index) }<span>{ text }</span></> };
     let icon = if choice.right { Icon::Check } else { Icon::Cross };
-    let class = class_list(&[("yes", is_explained && choice.right), ("no", is_explained && !choice.right)]);
+    let class = class_list(&[("yes", is_marked && choice.right), ("no", is_marked && !choice.right)]);
     html! {
         <li {class} key={index}>
             <div class="l-choice">
                 if mode == Mode::Solo {
                     <button type="button" data-testid={format!("choice-{name}")} aria-pressed={is_chosen.to_string()}
-                        onclick={on(link, Msg::Question(QuestionMsg::Choose(index)))}>{ label }</button>
+                        onclick={on(link, Msg::Question(QuestionMsg::Choose(index)))}>
+                        { label }
+                        if is_marked && !is_explained { { icon.html() }<span class="sr">{ w.right }</span> }
+                    </button>
                 } else {
                     <p>{ label }</p>
                 }
-                if mode == Mode::Polling { { votes_input(lab, index, &name, answers, link) } }
+                if mode == Mode::Polling { { votes_input(lab, index, answers, link) } }
             </div>
             { vote_bars(lab, index, answers) }
             if is_explained {
-                <div class="l-why" data-testid={format!("why-{name}")}>
+                <div class="l-why" role="status" data-testid={format!("why-{name}")}>
                     { icon.html() }
                     <div><b>{ if choice.right { w.right } else { w.wrong } }</b>{ paragraphs(lab, &choice.why) }</div>
                 </div>
@@ -116,7 +124,7 @@ pub fn choice_item(
 }
 
 /// Renders the input for a choice's votes. Enter moves the focus to the next choice.
-fn votes_input(lab: &Lab, index: usize, name: &str, answers: &Answers, link: &Link<Msg>) -> Html {
+fn votes_input(lab: &Lab, index: usize, answers: &Answers, link: &Link<Msg>) -> Html {
     let value = answers.votes.last().and_then(|round| round.get(index)).copied().unwrap_or_default();
     let on_input = link.reform(move |text| Msg::Question(QuestionMsg::Votes(index, text)));
     let onkeydown = move |event: yew::KeyboardEvent| {
@@ -126,8 +134,8 @@ fn votes_input(lab: &Lab, index: usize, name: &str, answers: &Answers, link: &Li
     };
     html! {
         <span class="l-count" {onkeydown}>
-            <NumberField id={format!("hands-{index}")} test_id={format!("hands-{name}")}
-                label={format!("{} {name}", lab.lang.lesson().hands)} lang={lab.lang} input={NumberInput::HANDS} {on_input}
+            <NumberField id={format!("hands-{index}")} test_id={format!("hands-{}", letter(index))}
+                label={format!("{} {}", lab.lang.lesson().hands, number(index))} lang={lab.lang} input={NumberInput::HANDS} {on_input}
                 value={if value == 0 { String::new() } else { value.to_string() }} />
         </span>
     }

@@ -1,7 +1,7 @@
 //! Tests of playing and editing a lesson.
 
 use super::*;
-use crate::core::Controls;
+use crate::core::{Controls, MainView};
 
 fn started(lab: &Lab) -> Lessons {
     let mut lessons = Lessons::default();
@@ -48,6 +48,49 @@ fn an_embedded_lab_plays_no_lessons() {
     let mut lab = Lab::with_builtin("crash");
     lab.env.mode = Mode::Embedded(Controls::All);
     let mut lessons = started(&lab);
-    lessons.update(Msg::OpenBuiltin("first-ten-minutes"), &mut lab, &Link::noop());
+    lessons.update(Msg::OpenBuiltin("first-ten-minutes", 0), &mut lab, &Link::noop());
     assert!(lessons.playback.is_none());
+}
+
+/// Opens a lesson with these steps, and waits for its first moment.
+fn opened(steps: &str, lab: &mut Lab) -> Lessons {
+    let lesson = Lesson::parse(&format!(r#"{{"lesson": 2, "steps": [{steps}]}}"#)).unwrap();
+    let mut lessons = started(lab);
+    lessons.on_event(&Event::LessonOpened(lesson.into()), lab, &Link::noop());
+    finish_seeking(&mut lessons, lab);
+    lessons
+}
+
+fn finish_seeking(lessons: &mut Lessons, lab: &mut Lab) {
+    while lab.is_seeking() {
+        lab.advance(0, None);
+    }
+    lessons.on_event(&Event::Seeked, lab, &Link::noop());
+}
+
+#[test]
+fn a_step_gets_its_selection_and_its_view_and_the_next_step_does_not() {
+    let mut lab = Lab::with_builtin("crash");
+    let steps = r#"{"moment": {"scenario": "crash", "at": "2s"}, "show": ["diagram"], "select": "C"}, {"show": []}"#;
+    let mut lessons = opened(steps, &mut lab);
+    assert_eq!((lab.selected, lab.main_view), (lab.player.world().config().layout.data[2], MainView::Spacetime));
+    lessons.update(Msg::Next, &mut lab, &Link::noop());
+    assert_eq!(lab.main_view, MainView::Stage);
+    assert!(lab.env.is_lesson && lab.hides_schedule);
+    lessons.update(Msg::Close, &mut lab, &Link::noop());
+    assert!(!lab.env.is_lesson && !lab.hides_schedule);
+}
+
+#[test]
+fn going_back_to_an_open_question_forgets_the_future_and_a_number_key_answers_it() {
+    let mut lab = Lab::with_builtin("crash");
+    let steps = r#"{"moment": {"scenario": "crash", "at": "9s"}, "question": {"ask": {"en": "Who?"}, "forecast": "master"}},
+        {"moment": {"at": "20s"}}"#;
+    let mut lessons = opened(steps, &mut lab);
+    for msg in [Msg::Next, Msg::Next, Msg::Back] {
+        lessons.update(msg, &mut lab, &Link::noop());
+        finish_seeking(&mut lessons, &mut lab);
+    }
+    assert_eq!((step(&lessons), lab.player.explored().us(), lab.is_asking), (0, 9_000_000, true));
+    assert_eq!(["0", "2", "4"].map(|key| lessons.choice_for_key(key, &lab)), [None, Some(1), None]);
 }

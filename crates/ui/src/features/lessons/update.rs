@@ -4,8 +4,8 @@ use ha_lab_view::lesson::{Answers, Draft, Edit, Move, Playback};
 
 use super::handout::Handout;
 use super::{
-    DRAFT_KEY, EditorMsg, Lessons, Msg, PresentationMsg, QuestionMsg, STORE_INTERVAL_MS, builtin, challenge, chapter,
-    playback, prediction, program, question,
+    DRAFT_KEY, EditorMsg, Lessons, Msg, PresentationMsg, QuestionMsg, STORE_INTERVAL_MS, TEACHING_KEY, builtin,
+    challenge, chapter, playback, prediction, program, question,
 };
 use crate::browser;
 use crate::core::{Dialog, Effect, Lab, Link};
@@ -13,17 +13,20 @@ use crate::core::{Dialog, Effect, Lab, Link};
 impl Lessons {
     pub(super) fn handle(&mut self, msg: Msg, lab: &mut Lab, link: &Link<Msg>) {
         match msg {
-            Msg::OpenBuiltin(name) => {
+            Msg::OpenBuiltin(name, step) => {
                 if let Some(lesson) = builtin::find(name) {
                     self.effects.push(Effect::CloseDialog);
-                    self.open(lab, lesson, Some(name.to_owned()), 0);
+                    self.open(lab, lesson, Some(name.to_owned()), step);
                 }
             }
             Msg::OpenChapter(chapter, step) => chapter::fetch(chapter, chapter::Start::Step(step), link),
             Msg::ChapterFetched(fetched) => chapter::on_fetched(self, lab, fetched),
             Msg::Next => self.next_step(lab),
             Msg::Back => self.previous_step(lab),
-            Msg::ToggleExpanded => self.is_expanded ^= true,
+            Msg::ToggleTeaching => {
+                self.is_teaching ^= true;
+                self.effects.push(Effect::Store(TEACHING_KEY, u8::from(self.is_teaching).to_string()));
+            }
             Msg::Close => self.close(lab),
 
             Msg::EditProgram(text) => program::edit(self, text),

@@ -2,7 +2,9 @@
 
 mod outage;
 mod totals;
+mod writes;
 
+use ha_lab_engine::lesson::Panel;
 use yew::{Html, html};
 
 use crate::core::{Effect, Feature, Lab, Link, Slot, Slots};
@@ -34,6 +36,9 @@ impl Feature for Metrics {
     }
 
     fn view(&self, slot: Slot, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Option<Html> {
+        if let Slot::LessonPanel(panel) = slot {
+            return self.lesson_panel(panel, lab, link, slots);
+        }
         (slot == Slot::Panel).then(|| {
             let metrics = lab.player.metrics_recorder().metrics(lab.player.now());
             html! {
@@ -46,6 +51,23 @@ impl Feature for Metrics {
                 </aside>
             }
         })
+    }
+}
+
+impl Metrics {
+    fn lesson_panel(&self, panel: Panel, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Option<Html> {
+        let metrics = || lab.player.metrics();
+        match panel {
+            Panel::Outage => {
+                let has_outage = !lab.player.metrics_recorder().incidents().is_empty();
+                has_outage.then(|| outage::view(self, lab, link, slots))
+            }
+            Panel::Writes => Some(writes::view(lab, &metrics())),
+            Panel::Metrics => {
+                Some(html! { <>{ totals::tiles(lab, &metrics()) }{ totals::responses(lab, &metrics()) }</> })
+            }
+            _ => None,
+        }
     }
 }
 

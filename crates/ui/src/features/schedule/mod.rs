@@ -86,7 +86,7 @@ impl Feature for Schedule {
     }
 
     fn view(&self, slot: Slot, lab: &Lab, link: &Link<Msg>, _: Slots) -> Option<Html> {
-        let Slot::TimelineMarks(scale) = slot else { return None };
+        let (Slot::TimelineMarks(scale), false) = (slot, lab.hides_schedule) else { return None };
         let marks =
             schedule_marks(lab.player.run().schedule().upcoming(), scale, if lab.env.narrow { 0.12 } else { 0.045 });
         (!marks.is_empty()).then(|| {

@@ -23,7 +23,7 @@ use crate::widgets::styles::{class_list, position_style};
 pub fn view(lab: &Lab, effects: &Callback<Effect>, slots: Slots) -> Html {
     // The minimum height makes a short window scroll, so that the picture doesn't overlap what is below it.
     let height = if lab.env.narrow { lab.plan.height } else { lab.plan.least_height };
-    let size = if lab.is_stage_only() || lab.is_half() && !lab.env.narrow {
+    let size = if lab.is_stage_only() || lab.env.is_lesson || lab.is_half() && !lab.env.narrow {
         let [width, height] = [lab.plan.width, lab.plan.height].map(whole);
         let scale = view::fixed(lab.scale, 3);
         format!("flex:none;width:{width}px;height:{height}px;--k:{scale};transform:scale({scale})")

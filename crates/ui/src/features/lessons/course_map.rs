@@ -1,0 +1,191 @@
+//! The course map, with the reader's progress, and what the last step of a lesson leads to.
+
+use ha_lab_text::{Lang, read_of, solved_of, up_next};
+use ha_lab_view::lesson::{Chapter, CourseProgress, Playback, challenge_key, chapters, either};
+use yew::{Html, html};
+
+use super::{Lessons, Msg, builtin};
+use crate::browser::Storage;
+use crate::core::{Dialog, Effect, Lab, Link};
+use crate::widgets::button::{Button, on};
+use crate::widgets::icons::Icon;
+use crate::widgets::styles::{Styles, class_list};
+
+const MAP_STYLE: &str = include_str!("../../../../../assets/styles/course-map.css");
+/// The local storage key of the progress.
+const PROGRESS_KEY: &str = "course-progress";
+/// The local storage key of version 1 of the progress, which is only read.
+const VERSION_1_KEY: &str = "course";
+/// The built-in lesson that comes before the first chapter.
+const INTRODUCTION: &str = "first-ten-minutes";
+/// The prefix of the names of famous outages.
+const OUTAGE_PREFIX: &str = "outage-";
+
+pub fn load_progress() -> CourseProgress {
+    let [current, version_1] = [PROGRESS_KEY, VERSION_1_KEY].map(|key| Storage::Local.get(key));
+    CourseProgress::read(current.as_deref(), version_1.as_deref())
+}
+
+/// Records the current step, and returns the progress. It is read again first, because another tab may have added to it.
+pub fn record_progress(playback: &Playback) -> CourseProgress {
+    let mut progress = load_progress();
+    progress.record(playback);
+    Storage::Local.set(PROGRESS_KEY, &progress.to_text());
+    progress
+}
+
+fn translated(lang: Lang, texts: [&'static str; 2]) -> &'static str {
+    texts[usize::from(lang == Lang::Zh)]
+}
+
+/// Returns the chapter that follows the lesson that is playing.
+pub fn next_chapter(playback: &Playback) -> Option<&'static Chapter> {
+    match playback.name.as_deref()? {
+        INTRODUCTION => chapters().first(),
+        name => chapters().iter().skip_while(|chapter| chapter.name != name).nth(1),
+    }
+}
+
+/// A challenge of the course.
+struct Challenge {
+    chapter: &'static Chapter,
+    step: usize,
+    heading: [&'static str; 2],
+    is_solved: bool,
+}
+
+fn challenges(state: &Lessons) -> impl Iterator<Item = Challenge> {
+    chapters().iter().flat_map(move |chapter| {
+        chapter.challenges.iter().map(move |&(step, heading)| {
+            let is_solved = state.solved.contains(challenge_key(Some(chapter.name), step, heading[0]));
+            Challenge { chapter, step, heading, is_solved }
+        })
+    })
+}
+
+/// Renders where the reader can go from the last step, besides the main button.
+pub fn ending(state: &Lessons, lab: &Lab, playback: &Playback, link: &Link<Msg>) -> Html {
+    let (w, next) = (lab.lang.lesson(), next_chapter(playback));
+    let challenge =
+        challenges(state).find(|challenge| !challenge.is_solved).filter(|_| playback.step().challenge.is_none());
+    let button = |test_id: &str, text| Button { test_id: test_id.to_owned(), text, ..Button::default() };
+    html! {
+        <div class="l-ending" data-testid="lesson-ending">
+            <p>{ next.map_or_else(|| w.the_end.to_owned(), |next| up_next(lab.lang, translated(lab.lang, next.title))) }</p>
+            if let Some(Challenge { chapter, step, .. }) = challenge {
+                { button("ending-challenge", w.try_challenge).html(link, Msg::OpenChapter(chapter, step)) }
+            }
+            if next.is_some() { { button("ending-map", w.course_map).html(&link.effects, Effect::Open(Dialog::Course)) } }
+        </div>
+    }
+}
+
+/// A lesson on the map.
+struct Entry<'a> {
+    name: &'static str,
+    title: &'a str,
+    steps: usize,
+    chapter: Option<&'static Chapter>,
+}
+
+/// Renders the body of the course dialog.
+pub fn body(state: &Lessons, lab: &Lab, link: &Link<Msg>) -> Html {
+    let w = lab.lang.lesson();
+    let built_in = builtin::summaries().iter().map(|(name, title, steps)| Entry {
+        name,
+        title: either(lab.lang, title),
+        steps: *steps,
+        chapter: None,
+    });
+    let (introduction, lectures): (Vec<_>, Vec<_>) = built_in.partition(|entry| entry.name == INTRODUCTION);
+    let entries = chapters().iter().map(|chapter| Entry {
+        name: chapter.name,
+        title: translated(lab.lang, chapter.title),
+        steps: chapter.steps,
+        chapter: Some(chapter),
+    });
+    let (outages, course): (Vec<_>, Vec<_>) = entries.partition(|entry| entry.name.starts_with(OUTAGE_PREFIX));
+    let course: Vec<_> = introduction.into_iter().chain(course).collect();
+    let suggested = course.iter().find(|entry| !progress(state, entry).1).map(|entry| entry.name);
+    let list = |entries: &[Entry]| -> Html {
+        entries.iter().map(|entry| row(state, lab, entry, suggested == Some(entry.name), link)).collect()
+    };
+    let challenge = |Challenge { chapter, step, heading, is_solved }| {
+        html! {
+            <li><button type="button" class={class_list(&[("done", is_solved)])} data-testid={format!("map-challenge-{}", step + 1)}
+                onclick={on(link, Msg::OpenChapter(chapter, step))}>
+                if is_solved { { Icon::Check.sized(12) }<span class="sr">{ lab.lang.challenge().solved_before }</span> }
+                { translated(lab.lang, heading) }
+            </button></li>
+        }
+    };
+    html! {
+        <div class="body c-map">
+            <Styles css={MAP_STYLE} />
+            <section>
+                <h3>{ w.course }</h3><ol class="c-list c-path" data-testid="course">{ list(&course) }</ol>
+                <h3>{ w.lessons }</h3><ul class="c-list">{ list(&lectures) }</ul>
+            </section>
+            <section>
+                <h3>{ w.challenges }</h3>
+                <ul class="c-challenges" data-testid="challenges">{ for challenges(state).map(challenge) }</ul>
+                <h3>{ w.famous }</h3><ul class="c-list" data-testid="famous">{ list(&outages) }</ul>
+            </section>
+        </div>
+    }
+}
+
+/// Returns whether each of a lesson's steps is done, or each of its challenges solved, and whether all are.
+fn progress(state: &Lessons, entry: &Entry) -> (Vec<bool>, bool) {
+    let own = challenges(state).filter(|challenge| challenge.chapter.name == entry.name);
+    let mut done: Vec<bool> = own.map(|challenge| challenge.is_solved).collect();
+    if done.is_empty() {
+        done = (0..entry.steps).map(|step| state.course.is_done(entry.name, step)).collect();
+    }
+    let is_complete = !done.contains(&false);
+    (done, is_complete)
+}
+
+fn row(state: &Lessons, lab: &Lab, entry: &Entry, is_suggested: bool, link: &Link<Msg>) -> Html {
+    let w = lab.lang.lesson();
+    let (done, is_complete) = progress(state, entry);
+    let count = done.iter().filter(|is_done| **is_done).count();
+    let has_challenges = entry.chapter.is_some_and(|chapter| !chapter.challenges.is_empty());
+    let label = if has_challenges { solved_of } else { read_of }(lab.lang, count, done.len());
+    let step = state.course.resume_at(entry.name, entry.steps);
+    let (kind, open) = match entry.chapter {
+        Some(chapter) => ("chapter", Msg::OpenChapter(chapter, step)),
+        None => ("lesson", Msg::OpenBuiltin(entry.name, step)),
+    };
+    let is_open = state.playback.as_ref().is_some_and(|playback| playback.name.as_deref() == Some(entry.name));
+    html! {
+        <li key={entry.name}>
+            <button type="button" class={class_list(&[("done", is_complete), ("begun", count > 0)])}
+                data-testid={format!("{kind}-{}", entry.name)} aria-current={is_open.then_some("true")} onclick={on(link, open)}>
+                <i class="c-mark">if is_complete { { Icon::Check.sized(12) } }</i>
+                <b>{ entry.title.to_owned() }</b>
+                if is_suggested { <em>{ if count == 0 { w.start_here } else { w.continue_here } }</em> }
+                <span class="c-progress">
+                    { label }
+                    <span aria-hidden="true">{ for done.iter().map(|is_done| html! { <i class={is_done.then_some("done")}></i> }) }</span>
+                </span>
+            </button>
+        </li>
+    }
+}
+
+/// Renders the switch for the teachers' controls, and the button that opens the editor.
+pub fn footer(state: &Lessons, lab: &Lab, link: &Link<Msg>) -> Html {
+    let w = lab.lang.lesson();
+    html! {
+        <div class="dialog-foot">
+            { Button { test_id: "map-teach".into(), class: "text", text: w.for_teachers, pressed: Some(state.is_teaching),
+                ..Button::default() }.html(link, Msg::ToggleTeaching) }
+            if state.is_teaching {
+                <span class="grow">{ w.teaching_explain }</span>
+                { Button { test_id: "lesson-make".into(), text: w.make, ..Button::default() }
+                    .html(&link.effects, Effect::Open(Dialog::LessonEditor)) }
+            }
+        </div>
+    }
+}

@@ -1,0 +1,154 @@
+//! A lesson's page: the stage, the panels that the step declares, and the lesson's card.
+//!
+//! The page doesn't scroll. When space runs out, the step's text scrolls and the picture shrinks.
+
+use ha_lab_engine::lesson::{Panel, Step};
+use ha_lab_text::lesson::panel_name;
+use ha_lab_text::text;
+use ha_lab_view::lesson::Playback;
+use yew::{Html, html};
+
+use super::{Lessons, Msg, STYLE, card};
+use crate::core::{Dialog, Effect, Event, Lab, Link, MainView, Mode, Page, Slot, Slots};
+use crate::widgets::button::Button;
+use crate::widgets::icons::Icon;
+use crate::widgets::notice::notice;
+use crate::widgets::styles::{Styles, class_list};
+use crate::widgets::terms::terms_style;
+use crate::widgets::{dialog, header};
+
+const PAGE_STYLE: &str = include_str!("../../../../../assets/styles/lesson-page.css");
+
+impl Lessons {
+    /// Tells the lab what the lesson hides, and applies a step's declarations once its run is ready.
+    pub(super) fn apply_step(&mut self, lab: &mut Lab) {
+        let is_lesson = self.playback.is_some() && lab.env.mode == Mode::Standalone && lab.page == Page::Lab;
+        if std::mem::replace(&mut lab.env.is_lesson, is_lesson) != is_lesson {
+            lab.update_plan();
+        }
+        let playback = self.playback.as_ref().filter(|_| lab.env.mode != Mode::Presenter);
+        lab.hides_schedule = playback.is_some_and(|playback| playback.step().challenge.is_none());
+        lab.is_asking = playback.is_some_and(Playback::is_asking);
+        // Lost writes show in the machines' logs. Lessons without declarations were written for cards that have them.
+        let needs_logs = |step: &Step| step.show.as_ref().is_none_or(|show| show.contains(&Panel::Writes));
+        lab.shows_logs = self.playback.as_ref().map(Playback::step).is_some_and(needs_logs);
+        let Some(playback) = self.playback.as_ref().filter(|_| !lab.is_seeking()) else { return };
+        // Closing Details resets the main view.
+        let current = (playback.progress.step, lab.details);
+        if self.applied_step.replace(current) == Some(current) {
+            return;
+        }
+        let step = playback.step();
+        if let Some(machine) = step.select.and_then(|target| lab.player.run().resolve(target).ok()) {
+            lab.selected = machine;
+        }
+        let has_diagram = step.panels().contains(&Panel::Diagram) && !lab.is_stage_only();
+        lab.set_main_view(if has_diagram { MainView::Spacetime } else { MainView::Stage });
+        self.effects.extend(step.calculator.clone().map(|model| Effect::Publish(Event::ModelShown(model))));
+        lab.dirty = true;
+    }
+
+    /// Whether the lesson's page leaves a slot empty: other narrators, predictions, and a status that the step doesn't declare.
+    pub(super) fn suppresses(&self, slot: Slot, lab: &Lab) -> bool {
+        let Some(playback) = self.playback.as_ref().filter(|_| lab.env.is_lesson) else { return false };
+        match slot {
+            Slot::Caption | Slot::OutageFooter => !lab.details || lab.is_asking,
+            Slot::Status => !lab.details && !playback.step().panels().contains(&Panel::Status),
+            _ => false,
+        }
+    }
+}
+
+pub fn view(state: &Lessons, lab: &Lab, playback: &Playback, link: &Link<Msg>, slots: Slots) -> Html {
+    let step = playback.step();
+    let panels = step.panels();
+    let has_footer = lab.details || panels.contains(&Panel::Timeline);
+    let below_stage = panels.iter().filter_map(|&panel| {
+        let content = match panel {
+            // The footer has the status, and the side panel has the others.
+            Panel::Status if !has_footer => slots.top(Slot::Status),
+            _ if lab.details => None,
+            Panel::Outage | Panel::Writes | Panel::Metrics | Panel::Log | Panel::Node => {
+                slots.top(Slot::LessonPanel(panel))
+            }
+            Panel::Status | Panel::Timeline | Panel::Diagram | Panel::Calculator => None,
+        };
+        Some(framed(lab, panel, content?))
+    });
+    let classes = [("l-page", true), ("detailed", lab.details), ("two", lab.twin.is_some())];
+    html! {
+        <div class={class_list(&classes)} data-testid="lesson-page"
+            data-show={step.show.iter().flatten().map(|panel| panel.name()).collect::<Vec<_>>().join(" ")}
+            data-ready={(state.applied_step.is_some() && !lab.is_seeking()).to_string()}>
+            <Styles css={STYLE} />
+            <Styles css={PAGE_STYLE} />
+            { terms_style() }
+            <a class="skip" href="#stage">{ text!(lab.lang, skip_to_stage) }</a>
+            { head(state, lab, playback, link) }
+            <div class="l-scene">
+                { main_view(lab, &panels, link, slots) }
+                <div class="l-panels">{ for below_stage }</div>
+                if has_footer { <div class="l-footer" data-testid="panel-timeline">{ slots.top(Slot::Footer) }</div> }
+            </div>
+            { card::view(state, lab, playback, link) }
+            if lab.details { { slots.top(Slot::Panel) } }
+            { dialog::overlays(lab, slots) }
+            <div class="sr" role="status" aria-live="polite">{ slots.top(Slot::Announcement) }</div>
+        </div>
+    }
+}
+
+fn head(state: &Lessons, lab: &Lab, playback: &Playback, link: &Link<Msg>) -> Html {
+    let w = lab.lang.lesson();
+    html! {
+        <header class="head">
+            { header::brand(lab.lang) }
+            { Button { test_id: "course-open".into(), text: w.to_course, ..Button::default() }
+                .html(&link.effects, Effect::Open(Dialog::Course)) }
+            <h1>{ card::title(lab, playback).to_owned() }</h1>
+            { Button { test_id: "teach".into(), class: "text quiet l-teach", text: w.for_teachers, pressed: Some(state.is_teaching),
+                ..Button::default() }.html(link, Msg::ToggleTeaching) }
+            { header::preferences(lab, &link.effects) }
+            { Button { test_id: "lesson-leave".into(), class: "quiet icon", icon: Some(Icon::Cross), title: w.leave, ..Button::default() }
+                .html(link, Msg::Close) }
+        </header>
+    }
+}
+
+/// Renders the stage, or what takes its place.
+fn main_view(lab: &Lab, panels: &[Panel], link: &Link<Msg>, slots: Slots) -> Html {
+    let calculator = panels.contains(&Panel::Calculator).then(|| slots.top(Slot::LessonPanel(Panel::Calculator)));
+    if let Some(calculator) = calculator.flatten().filter(|_| !lab.details) {
+        return html! {
+            <main class="stage" id="stage" tabindex="-1" key="calculator" data-testid="panel-calculator"
+                aria-label={panel_name(lab.lang, Panel::Calculator)}>{ calculator }{ notice(lab, &link.effects) }</main>
+        };
+    }
+    if lab.details || lab.twin.is_some() || lab.main_view == MainView::Spacetime {
+        return slots.top(Slot::Main).unwrap_or_default();
+    }
+    html! {
+        <main class="stage" id="stage" tabindex="-1" key="picture" data-testid="stage" aria-label={text!(lab.lang, stage)}>
+            if lab.env.narrow { { slots.top(Slot::Alarm) } }
+            { slots.top(Slot::Picture) }
+            { notice(lab, &link.effects) }
+        </main>
+    }
+}
+
+/// Renders a panel below the stage, with its name if its content doesn't say what it is.
+fn framed(lab: &Lab, panel: Panel, content: Html) -> Html {
+    let name = panel_name(lab.lang, panel);
+    let heading = match panel {
+        Panel::Log => Some(name.to_owned()),
+        Panel::Node => Some(format!("{name} · {}", lab.names.heading(lab.lang, lab.selected))),
+        _ => None,
+    };
+    html! {
+        <section key={panel.name()} class={format!("l-panel l-{}", panel.name())} data-testid={format!("panel-{}", panel.name())}
+            aria-label={name}>
+            if let Some(heading) = heading { <h2>{ heading }</h2> }
+            { content }
+        </section>
+    }
+}

@@ -1,0 +1,118 @@
+//! The reader's progress in the course and the built-in lessons, as the browser stores it.
+//!
+//! A step is done once the reader has seen it and, if it has a question, answered it.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use ha_lab_engine::scenario::read_back;
+use serde::{Deserialize, Serialize};
+
+use super::Playback;
+
+const VERSION: u32 = 2;
+
+/// The steps that are done, for each lesson that has a name.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct CourseProgress {
+    version: u32,
+    lessons: BTreeMap<String, LessonProgress>,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+struct LessonProgress {
+    done: BTreeSet<usize>,
+    /// The step that was open last.
+    last: usize,
+}
+
+impl CourseProgress {
+    /// Reads the stored progress. Without it, reads version 1, which has the furthest step of each chapter, counted from 1.
+    pub fn read(stored: Option<&str>, version_1: Option<&str>) -> Self {
+        let current = stored.and_then(|text| read_back::<Self>(text).ok()).filter(|stored| stored.version == VERSION);
+        current.unwrap_or_else(|| {
+            let furthest: BTreeMap<String, usize> = version_1.and_then(|text| read_back(text).ok()).unwrap_or_default();
+            let migrate = |(name, steps): (String, usize)| {
+                let steps = steps.min(ha_lab_engine::lesson::limits::STEPS);
+                (name, LessonProgress { done: (0..steps).collect(), last: steps.saturating_sub(1) })
+            };
+            Self { version: VERSION, lessons: furthest.into_iter().map(migrate).collect() }
+        })
+    }
+
+    /// Returns the text to store.
+    pub fn to_text(&self) -> String {
+        serde_json::to_string(self).unwrap_or_default()
+    }
+
+    /// Records the current step of a lesson.
+    pub fn record(&mut self, playback: &Playback) {
+        let Some(name) = &playback.name else { return };
+        let lesson = self.lessons.entry(name.clone()).or_default();
+        lesson.last = playback.progress.step;
+        if !playback.is_asking() {
+            lesson.done.insert(lesson.last);
+        }
+    }
+
+    /// Whether a step is done.
+    pub fn is_done(&self, name: &str, step: usize) -> bool {
+        self.lessons.get(name).is_some_and(|lesson| lesson.done.contains(&step))
+    }
+
+    /// Returns how many of a lesson's steps are done.
+    pub fn count(&self, name: &str, steps: usize) -> usize {
+        (0..steps).filter(|step| self.is_done(name, *step)).count()
+    }
+
+    /// Returns the step at which a lesson continues: where the reader left it, or after its end, the first that isn't done.
+    pub fn resume_at(&self, name: &str, steps: usize) -> usize {
+        let last = self.lessons.get(name).map(|lesson| lesson.last).filter(|last| last.saturating_add(1) < steps);
+        last.or_else(|| (0..steps).find(|step| !self.is_done(name, *step))).unwrap_or(0)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use ha_lab_engine::lesson::Lesson;
+
+    use super::*;
+    use crate::lesson::{Move, challenge_key, chapters};
+
+    #[test]
+    fn only_visited_and_answered_steps_count() {
+        let lesson = Lesson::parse(
+            r#"{ "lesson": 1, "steps": [ { "moment": { "scenario": "crash" } }, {},
+                { "question": { "ask": { "en": "?" }, "choices": [{ "text": { "en": "a" }, "right": true }, { "text": { "en": "b" } }] } },
+                {} ] }"#,
+        );
+        let mut playback = Playback::new(lesson.unwrap(), Some("demo".to_owned())).unwrap();
+        let mut progress = CourseProgress::read(None, None);
+        for step in [0, 3, 2] {
+            playback.make(Move::Show(step));
+            progress.record(&playback);
+        }
+        assert_eq!((progress.count("demo", 4), progress.resume_at("demo", 4)), (2, 2));
+        playback.answers().unwrap().chosen = Some(1);
+        progress.record(&playback);
+        playback.make(Move::Show(3));
+        progress.record(&playback);
+        assert_eq!((progress.count("demo", 4), progress.resume_at("demo", 4)), (3, 1), "the skipped step comes next");
+        assert_eq!(CourseProgress::read(Some(&progress.to_text()), Some(r#"{"demo": 4}"#)), progress);
+    }
+
+    #[test]
+    fn released_progress_opens_whole() {
+        let progress = CourseProgress::read(None, Some(r#"{"1-availability":10,"3-clusters":4}"#));
+        assert_eq!([progress.count("1-availability", 10), progress.count("3-clusters", 15)], [10, 4]);
+        assert_eq!([progress.resume_at("1-availability", 10), progress.resume_at("3-clusters", 15)], [0, 3]);
+        assert_eq!(CourseProgress::read(Some("{"), Some("[")).count("3-clusters", 15), 0);
+        assert_eq!(challenge_key(Some("8-challenges"), 3, "A single proxy"), "One door");
+        assert_eq!(challenge_key(None, 3, "A single proxy"), "A single proxy");
+    }
+
+    #[test]
+    fn the_list_of_chapters_has_their_challenges() {
+        let challenges: Vec<_> = chapters().iter().flat_map(|chapter| chapter.challenges).collect();
+        assert!(challenges.len() >= 16 && challenges.iter().all(|(_, [en, zh])| !en.is_empty() && !zh.is_empty()));
+    }
+}

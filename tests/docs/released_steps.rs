@@ -1,0 +1,47 @@
+//! Saved progress and step links name a step by its number, so the steps of released lessons must not move.
+
+use std::fs;
+use std::path::Path;
+
+use ha_lab_engine::lesson::{Lesson, built_in_lessons};
+use ha_lab_engine::scenario::time_text;
+use ha_lab_view::lesson::chapters;
+
+/// A line for each released lesson: its name, and the [`moments`] of its steps.
+const RELEASED: &str = include_str!("../data/released-steps.txt");
+
+fn lesson(name: &str) -> Lesson {
+    if let Some(built_in) = built_in_lessons().iter().find(|lesson| lesson.name == name) {
+        return Lesson::parse(built_in.json).expect(name);
+    }
+    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("assets/course");
+    Lesson::from_prose(&fs::read_to_string(folder.join(format!("{name}.en.md"))).expect(name), "").expect(name)
+}
+
+/// Returns the time of each step, after a `/` if the step has another scenario than the one before it.
+fn moments(lesson: &Lesson) -> Vec<String> {
+    let mut before = None;
+    let sessions = lesson.steps.iter().map(|step| &step.moment.session);
+    sessions
+        .map(|session| {
+            let mark = if before.replace(&session.scenario) == Some(&session.scenario) { "" } else { "/" };
+            format!("{mark}{}", time_text(session.now.us()))
+        })
+        .collect()
+}
+
+#[test]
+fn released_steps_keep_their_numbers() {
+    assert_eq!(RELEASED.lines().count(), 17);
+    for (name, released) in RELEASED.lines().filter_map(|line| line.split_once(' ')) {
+        let (released, mut current) = (released.split(' ').collect::<Vec<_>>(), moments(&lesson(name)));
+        current.truncate(released.len());
+        assert_eq!(current, released, "{name}: add steps at the end, or migrate saved progress and step links");
+    }
+}
+
+#[test]
+fn the_election_chapter_comes_right_before_clusters() {
+    let names: Vec<_> = chapters().iter().map(|chapter| chapter.name).collect();
+    assert!(names.windows(2).any(|pair| pair == ["raft-election", "3-clusters"]), "{names:?}");
+}

@@ -1,0 +1,96 @@
+// Walks the steps of the open lesson, and reports what a step needs but the window doesn't show.
+
+const get = (id) => document.querySelector(`[data-testid="${id}"]`);
+const all = (prefix) => [...document.querySelectorAll(`[data-testid^="${prefix}"]`)];
+const frame = () => new Promise(requestAnimationFrame);
+const press = (key) => document.body.dispatchEvent(new KeyboardEvent("keydown", { key, bubbles: true }));
+const position = () => get("lesson-step").textContent.match(/\d+/g).map(Number);
+
+async function until(condition) {
+  do await frame();
+  while (!condition());
+}
+
+// Whether all of an element is in the window, with nothing above it. A point that is scrolled away hits another element.
+function isVisible(element) {
+  const { left, top, right, bottom } = element.getBoundingClientRect();
+  if (right - left < 8 || bottom - top < 8 || left < -1 || top < -1 || right > innerWidth + 1 || bottom > innerHeight + 1) return false;
+  const xs = [left + 12, (left + right) / 2, right - 12];
+  const ys = [top + 3, (top + bottom) / 2, bottom - 3];
+  return xs.every((x) => ys.every((y) => element.contains(document.elementFromPoint(x, y))));
+}
+
+// A pick button may cover a machine, so machines only have to be inside the stage.
+function isOnStage(machine) {
+  const [inner, outer] = [machine, machine.closest("main")].map((element) => element.getBoundingClientRect());
+  return inner.left >= outer.left - 1 && inner.right <= outer.right + 1 && inner.top >= outer.top - 1 && inner.bottom <= outer.bottom + 1;
+}
+
+function panel(name) {
+  if (name === "diagram") return document.querySelector(".spacetime .picture");
+  // With a timeline, the status is a part of it.
+  if (name === "status") return get("panel-status") ?? get("availability");
+  return get(`panel-${name}`);
+}
+
+// Returns the names of the parts that are missing or not fully visible.
+function hidden() {
+  const parts = new Map([["lesson-next", get("lesson-next")], ["the text", document.querySelector(".l-text")]]);
+  const isAsking = document.querySelector(".l-ask.open") !== null;
+  for (const name of get("lesson-page").dataset.show.split(" ").filter(Boolean)) {
+    // The outage of a prediction or a challenge is still to come.
+    if (name !== "outage" || panel(name) || !(isAsking || get("challenge"))) parts.set(`panel ${name}`, panel(name));
+  }
+  const optional = ["challenge", "judge", "judged", "program-run", "curve-field", "came"].map(get);
+  for (const part of [...optional, ...all("choice-"), ...document.querySelectorAll(".l-why, .l-ask > p")]) {
+    if (part && (part.textContent || part === get("curve-field"))) parts.set(part.dataset.testid ?? "the question", part);
+  }
+  const found = [...parts].filter(([, part]) => !part || !isVisible(part)).map(([name]) => name);
+  if (!all("node-").every(isOnStage)) found.push("a machine");
+  if (document.documentElement.scrollHeight > innerHeight + 1) found.push("the end of the page");
+  const place = JSON.stringify(get("lesson-next").getBoundingClientRect());
+  window.mainButtonPlace ??= place;
+  if (place !== window.mainButtonPlace) found.push("the main button's place");
+  return found;
+}
+
+async function goTo(step) {
+  // The first press may only start playing towards the step.
+  while (position()[0] !== step) {
+    press(position()[0] < step ? "PageDown" : "PageUp");
+    await frame();
+  }
+  await until(() => get("lesson-page").dataset.ready === "true");
+}
+
+// Answers a prediction, and skips to its outcome.
+async function predict() {
+  if (get("curve-field")) {
+    get("curve-field").dispatchEvent(new KeyboardEvent("keydown", { key: "ArrowDown", bubbles: true }));
+    await until(() => document.querySelector(".l-curve .pen"));
+    press("PageDown");
+  } else {
+    get("choice-A").click();
+  }
+  await until(() => !document.querySelector(".l-ask.open"));
+  if (!document.querySelector(".l-came")) press("PageDown");
+  await until(() => document.querySelector(".l-came") && get("lesson-page").dataset.ready === "true");
+}
+
+// Checks a step before and after each answer. Returns the number of steps, and the problems.
+window.checkStep = async (step) => {
+  await goTo(step);
+  const problems = hidden();
+  const checkAfter = (answer) => problems.push(...hidden().map((name) => `${name} after ${answer}`));
+  if (get("came")) {
+    await predict();
+    checkAfter("the prediction");
+  } else {
+    for (const { dataset } of all("choice-")) {
+      get(dataset.testid).click();
+      await until(() => get(dataset.testid.replace("choice", "why")));
+      checkAfter(dataset.testid);
+    }
+  }
+  return [position()[1], problems.join(", ")];
+};
