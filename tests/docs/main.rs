@@ -4,5 +4,5 @@
 mod built_in_lessons;
 mod course;
 mod real_systems;
-mod teaching;
 mod released_steps;
+mod teaching;

@@ -15,7 +15,7 @@ texts! {
     /// The fixed texts of the adviser.
     ChooseTexts;
 
-    nav: "Choose", "选型";
+    nav: "Choose an architecture", "架构选型";
     page_title: "HA Lab: choose an architecture", "高可用实验室：选择架构";
     title: "Which architecture fits?", "哪种架构合适？";
     explain: "Answer the questions, and the lab simulates every design that your product supports: the master crashes, a zone fails, the network splits, two machines fail.", "回答这些问题后，实验室会模拟你的产品支持的每种方案：主节点宕机、可用区故障、网络分区、两台机器同时或先后故障。";

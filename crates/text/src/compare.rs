@@ -16,39 +16,45 @@ texts! {
 
     open: "What if…", "对比…";
     title: "What if one setting were different?", "如果换一项设置，会怎样？";
-    explain: "The same run is played beside this one: same seed, same clients, same failures.", "与当前运行并排重放一遍：种子、客户端和故障都相同，只有这项设置不同。";
-    others: "Any other setting…", "其他设置…";
-    ready: "Compare with a ready scenario", "与其他场景对比";
-    ready_explain: "Same system, same seed; each has the failures of its own scenario.", "系统类型和种子相同，故障按各自的场景发生。";
+    explain: "A second run is shown beside this one, with the same seed, clients and faults.", "并排再运行一遍：种子、客户端和故障都相同，只有这项设置不同。";
+    others: "Change other settings…", "其他设置…";
+    ready: "Compare with a built-in scenario", "与内置场景对比";
+    ready_explain: "Both runs have the same kind of system and the same seed, but each has its own faults.", "系统类型和种子相同，故障按各自的场景发生。";
+    behind_outage: "Settings behind the outage", "影响这次中断的设置";
+    other_changes: "Other changes", "其他改动";
+    searching: "Comparing the runs…", "正在比较两次运行…";
+    only_noise: "None so far. The small differences below are noise.", "目前没有明显差异，下表中的微小差别属于随机波动。";
+    noise: "too small to tell from noise", "差别太小，可能只是随机波动";
+    unclear: "No clear difference.", "没有明显差异。";
     go: "Compare", "并排对比";
-    in_settings: "Compare with the present run", "与当前运行对比";
+    in_settings: "Compare with the current run", "与当前运行对比";
     panel: "Comparison", "对比";
     keep: "Keep this run", "保留这次运行";
-    first: "First difference", "最早的不同";
-    none_yet: "None so far.", "目前还没有不同。";
+    first: "First difference", "首次出现差异";
+    none_yet: "None so far.", "目前没有差异。";
     show: "Show", "查看";
-    figure: "Figure", "指标";
-    difference: "Difference", "差别";
+    figure: "Metric", "指标";
+    difference: "Difference", "差值";
     better: "better", "更好";
     worse: "worse", "更差";
     equal: "equal", "相同";
-    worlds: "In a hundred worlds", "换一百种情形";
-    worlds_explain: "Other clients, other delays, and failures up to 2 s earlier or later; the same for both.", "每次的客户端请求、网络延迟都不同，故障也提前或推迟最多 2 秒；两边始终一致。";
-    play_worlds: "Play both 100 times", "各运行 100 次";
+    worlds: "Over 100 seeds", "用 100 个种子对比";
+    worlds_explain: "Each seed changes the requests and latencies, and shifts the faults by up to 2 s. Both runs use the same seeds.", "每个种子的请求和网络延迟都不同，故障最多提前或推迟 2 秒。两边使用相同的种子。";
+    play_worlds: "Run both 100 times", "各运行 100 次";
     stop: "Stop", "停止";
-    only_there: "This machine exists only in the other run: use the buttons on its card.", "只有另一边有这台机器：请用它卡片上的按钮。";
+    only_there: "This machine exists only in the other run. Use the buttons on its card.", "只有另一边有这台机器，请使用它卡片上的按钮。";
     outage: "Longest outage", "最长中断";
     lost: "Lost writes", "丢失的写入";
-    unserved: "Unserved requests", "未完成的请求";
+    unserved: "Failed requests", "失败的请求";
     availability: "Availability", "可用性";
     downtime: "Downtime", "停机时间";
-    failovers: "Failovers", "故障切换";
+    failovers: "Failovers", "故障转移";
     split_brain: "Split brain", "脑裂";
     stale_reads: "Stale reads", "陈旧读";
-    write_median: "Writes, median", "写入（中位数）";
-    write_slowest: "Writes, 99 %", "写入（99%）";
-    read_median: "Reads, median", "读取（中位数）";
-    read_slowest: "Reads, 99 %", "读取（99%）";
+    write_median: "Write latency, p50", "写延迟 P50";
+    write_slowest: "Write latency, p99", "写延迟 P99";
+    read_median: "Read latency, p50", "读延迟 P50";
+    read_slowest: "Read latency, p99", "读延迟 P99";
 }
 
 impl Lang {
@@ -70,6 +76,63 @@ pub fn run(lang: Lang, index: usize) -> String {
 /// Says how many settings differ.
 pub fn differ(lang: Lang, settings: usize) -> String {
     say!(lang, "{settings} settings differ", "{settings} 项设置不同")
+}
+
+/// Names the metrics that differ although the runs have the same key events.
+pub fn only_metrics(lang: Lang, metrics: &[Metric]) -> String {
+    let names: Vec<&str> = metrics.iter().map(|metric| measure(lang, *metric)).collect();
+    let names = names.join(words!(lang, "; ", "、"));
+    say!(
+        lang,
+        "Failovers and outages happen at about the same times, but these metrics differ: {names}.",
+        "故障转移和中断的时间基本相同，但这些指标不同：{names}。"
+    )
+}
+
+/// Describes what happens when an option is off. `name` is its name in a scenario.
+pub fn when_off(lang: Lang, name: &str) -> Option<&'static str> {
+    Some(match name {
+        "epochs" => {
+            words!(lang, "Nodes and proxies accept messages from an old master.", "节点和代理不再拒绝旧主节点的消息。")
+        }
+        "lease" => words!(
+            lang,
+            "The new master doesn't wait, and the old one may still be writing.",
+            "新主节点不再等待，旧主节点可能仍在写入。"
+        ),
+        "stonith" => words!(
+            lang,
+            "The old master isn't powered off, and may still be writing.",
+            "不再给旧主节点断电，它可能仍在写入。"
+        ),
+        "idempotence" => words!(lang, "A retried write can be applied twice.", "重试的写入可能生效两次。"),
+        "deep" => words!(lang, "Health checks only test whether the process responds.", "健康检查只确认进程是否响应。"),
+        "retry_budget" => words!(
+            lang,
+            "Clients retry every failed request, even under overload.",
+            "即使已经过载，客户端也会重试每个失败的请求。"
+        ),
+        "ejection" => {
+            words!(lang, "Failed requests don't take a node out of rotation.", "请求失败不会导致节点被摘除。")
+        }
+        "serves_reads" => words!(lang, "Only the master answers reads.", "只有主节点处理读请求。"),
+        "min_replicas" => words!(
+            lang,
+            "The master accepts writes even if no standby is connected.",
+            "即使没有备节点在线，主节点也接受写入。"
+        ),
+        "pre_vote" => words!(
+            lang,
+            "A member that times out raises its term at once, which can depose a healthy leader.",
+            "成员一超时就增加任期号，可能迫使健康的领导者下台。"
+        ),
+        "check_quorum" => words!(
+            lang,
+            "A leader doesn't step down when it loses contact with the majority.",
+            "领导者与多数派失联后不会主动下台。"
+        ),
+        _ => return None,
+    })
 }
 
 /// Describes where two runs first diverge.
@@ -110,7 +173,7 @@ pub fn difference(lang: Lang, difference: &Divergence, names: [&Names; 2]) -> St
         [Some(KeyEvent::Down), _] | [_, Some(KeyEvent::Down)] => {
             say!(
                 lang,
-                "{this_run}: an outage begins. {other_run}: the service goes on.",
+                "{this_run}: an outage begins. {other_run}: the service stays up.",
                 "{this_run}：服务中断。{other_run}：服务照常。"
             )
         }
@@ -132,7 +195,7 @@ fn outcome(lang: Lang, outcome: Outcome) -> &'static str {
     match outcome {
         Outcome::Done => words!(lang, "succeeds", "成功"),
         Outcome::Failed => words!(lang, "fails", "失败"),
-        Outcome::Unknown => words!(lang, "gets no answer", "没有响应"),
+        Outcome::Unknown => words!(lang, "gets no response", "没有响应"),
     }
 }
 
@@ -188,8 +251,8 @@ pub fn played(lang: Lang, done: u64, all: u64) -> String {
 pub fn tenths(lang: Lang, tenth: &str, ninth: &str) -> String {
     say!(
         lang,
-        "Median; 8 of 10 worlds lie between {tenth} and {ninth}",
-        "中位数；十次中有八次介于 {tenth} 和 {ninth} 之间"
+        "Median; 80% of the runs are between {tenth} and {ninth}",
+        "中位数；80% 的运行介于 {tenth} 和 {ninth} 之间"
     )
 }
 

@@ -109,6 +109,7 @@ pub mod status;
 mod summary;
 mod texts;
 mod topic;
+mod transition;
 mod tree;
 pub mod why;
 pub mod years;
@@ -150,6 +151,7 @@ pub use spacetime::SpacetimeTexts;
 pub use summary::{AffectedClients, Data, RunSummary, Service, summary};
 pub use texts::{ClusterTexts, Texts};
 pub use topic::topic;
+pub use transition::Trigger;
 pub use years::YearsTexts;
 
 /// A language of the page.

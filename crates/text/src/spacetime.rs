@@ -17,47 +17,50 @@ texts! {
     stage: "Stage", "系统图";
     diagram: "Diagram", "时空图";
     title: "Space-time diagram", "时空图";
-    how: "Time goes down, and each machine has a lane. Arrow keys go from event to event, left and right along a message; plus and minus zoom, 0 shows the whole run, the page keys move it.", "时间自上而下，每台机器一条泳道。上下方向键在事件之间移动，左右方向键沿消息移动；加号和减号缩放，0 显示整个过程，翻页键滚动。";
-    read: "Click a message or a mark to read it.", "点击消息或标记，即可查看内容。";
+    how: "Time runs downwards, and each machine has a lane. The up and down arrows select events, and left and right follow a message. Plus and minus zoom, 0 shows the whole run, and Page Up and Page Down scroll.", "时间自上而下，每台机器一条泳道。上下方向键在事件之间移动，左右方向键沿消息移动；加号和减号缩放，0 显示整个过程，翻页键滚动。";
+    read: "Click a message or an event for details.", "点击消息或事件可查看详情。";
     search: "Find messages and events", "查找消息与事件";
     search_hint: "Find: “votes”, “lost heartbeats”, “to B after A is down”…", "查找：投票、丢失的心跳、A 宕机后发给 B……";
     suggestions: "Suggestions", "建议";
     remove: "Remove", "移除";
     clear: "Clear the search", "清除查找";
-    previous: "Previous find", "上一个";
-    next: "Next find", "下一个";
-    nothing: "Nothing found", "没有找到";
-    no_such: "Nothing in this run is called that. Name a kind of message, a machine or an event: “votes to B”.", "本次运行中没有找到。可以输入消息类型、机器或事件，例如“发给 B 的投票”。";
+    previous: "Previous match", "上一个";
+    next: "Next match", "下一个";
+    nothing: "No matches", "没有找到";
+    no_such: "No matches in this run. Enter a message type, a machine or an event, such as “votes to B”.", "本次运行中没有找到。可以输入消息类型、机器或事件，例如“发给 B 的投票”。";
     by_time: "Time", "按时间";
     by_order: "Order", "按顺序";
-    by_time_explain: "Space events as time passed", "按真实时间排布事件";
-    by_order_explain: "Give each event a row of its own, however close in time", "每个事件各占一行，不论相隔多近";
-    zoom_in: "Closer", "放大";
-    zoom_out: "Further away", "缩小";
+    by_time_explain: "Space events by time", "按时间比例排布事件";
+    by_order_explain: "Show one event per row", "每个事件各占一行";
+    zoom_in: "Zoom in", "放大";
+    zoom_out: "Zoom out", "缩小";
     earlier: "Earlier", "更早";
     later: "Later", "更晚";
     fit: "Show the whole run", "显示整个过程";
     to_playhead: "Back to the playhead", "回到播放位置";
-    bring_back: "Play this stretch again", "重放这一段";
-    forgotten: "Messages from this stretch are no longer kept.", "这一段的消息已不再保留。";
-    picture: "Take along as a picture", "保存为图片";
+    bring_back: "Load these messages", "加载这段消息";
+    forgotten: "Zoom in to see the messages in this range.", "放大后可查看这段时间的消息。";
+    picture: "Save as an image", "保存为图片";
     requests: "Requests", "请求";
     replication: "Replication", "复制";
     votes: "Votes", "投票";
-    orders: "Orders and routes", "命令与路由";
+    orders: "Commands and routing", "命令与路由";
     heartbeats: "Heartbeats", "心跳";
     probe: "Probe", "探测";
+    key_messages: "Key messages", "关键消息";
+    key_messages_explain: "Key messages of the last outage: the last heartbeats, the votes and the route changes", "上次中断的关键消息：最后的心跳、投票和路由变更";
+    all_messages: "All messages", "全部消息";
     legend: "Messages to show", "要显示的消息";
-    fold_explain: "Fold away, or show; what was lost is always shown", "折叠或显示；丢失的消息始终显示";
+    fold_explain: "Show or hide these messages. Lost messages are always shown.", "显示或隐藏这类消息。丢失的消息始终显示。";
     lost: "lost messages", "丢失的消息";
     faults: "faults", "故障";
     repairs: "repairs", "恢复";
-    commands: "orders of the operator", "值班人员的命令";
+    commands: "operator commands", "值班人员的命令";
     promotions: "promotions", "提升";
-    step_downs: "masters that step down", "主节点退位";
+    step_downs: "step-downs", "主节点退位";
     elections: "suspicions and elections", "怀疑与选举";
     fencing: "fencing", "隔离";
-    other_turns: "other turns of the story", "其他关键事件";
+    other_turns: "other key events", "其他关键事件";
 }
 
 impl Lang {
@@ -73,9 +76,9 @@ impl Lang {
 /// Says how many events are collapsed.
 pub fn folded(lang: Lang, count: u32) -> String {
     if count == 1 {
-        return words!(lang, "1 event is folded away here.", "这里折叠了 1 个事件。").into();
+        return words!(lang, "1 event is hidden here.", "这里折叠了 1 个事件。").into();
     }
-    say!(lang, "{count} events are folded away here.", "这里折叠了 {count} 个事件。")
+    say!(lang, "{count} events are hidden here.", "这里折叠了 {count} 个事件。")
 }
 
 /// Describes the visible time range and the number of messages in it.
@@ -139,24 +142,24 @@ pub fn ask_votes(lang: Lang, machine: MachineId, names: &Names) -> String {
 /// Returns the name of the built-in query for messages that reached a machine after its lease expired.
 pub fn ask_after_lease(lang: Lang, machine: MachineId, names: &Names) -> String {
     let machine = names.name(lang, machine);
-    say!(lang, "What reached {machine} after its lease ran out", "租约到期后，{machine} 还收到了什么")
+    say!(lang, "Messages to {machine} after its lease expired", "租约到期后，{machine} 还收到了什么")
 }
 
 /// Returns the name of the built-in query for messages that a master sent after it was replaced.
 pub fn ask_after_superseded(lang: Lang, machine: MachineId, names: &Names) -> String {
     let machine = names.name(lang, machine);
-    say!(lang, "What {machine} sent after another became master", "别的节点成为主节点后，{machine} 还发出了什么")
+    say!(lang, "Messages from {machine} after it was replaced", "别的节点成为主节点后，{machine} 还发出了什么")
 }
 
 /// Returns the name of the built-in query for messages to a machine that was down.
 pub fn ask_after_down(lang: Lang, machine: MachineId, names: &Names) -> String {
     let machine = names.name(lang, machine);
-    say!(lang, "What was sent to {machine} after it went down", "{machine} 停止后，还有什么发给它")
+    say!(lang, "Messages to {machine} after it went down", "{machine} 停止后，还有什么发给它")
 }
 
 /// Returns the name of the built-in query for lost messages.
 pub fn ask_lost(lang: Lang) -> &'static str {
-    words!(lang, "What was lost on its way", "哪些消息在途中丢失")
+    words!(lang, "Messages lost in transit", "哪些消息在途中丢失")
 }
 
 /// Returns the name of the built-in query for all changes of master.
@@ -171,7 +174,7 @@ pub fn turn_briefly(lang: Lang, event: &Event<Ha>, names: &Names) -> Option<Stri
         Event::Machine { status: new_status, .. } => status(lang, *new_status).to_lowercase(),
         Event::Note { machine, note: Note::BecameMaster { epoch, .. }, .. } => {
             match names.spoken_by(*machine).dialect {
-                Terminology::Pair => say!(lang, "master, epoch {epoch}", "主节点，纪元 {epoch}"),
+                Terminology::Pair => say!(lang, "master, epoch {epoch}", "主节点，任期 {epoch}"),
                 Terminology::Raft => say!(lang, "leader, term {epoch}", "领导者，任期 {epoch}"),
                 Terminology::Zab => say!(lang, "leader, epoch {epoch}", "领导者，纪元 {epoch}"),
             }
@@ -188,17 +191,17 @@ fn note_briefly(lang: Lang, note: &Note, names: &Names) -> Option<String> {
             let master = name(master);
             say!(lang, "suspects {master}", "怀疑 {master}")
         }
-        Note::NoMaster { .. } => words!(lang, "hears no master", "没有主节点").into(),
+        Note::NoMaster { .. } => words!(lang, "finds no master", "没有主节点").into(),
         Note::Trusted { master } => {
             let master = name(master);
             say!(lang, "hears {master} again", "又收到 {master} 的消息")
         }
         Note::Canvassing { .. } | Note::Raft(raft::Note::BecameCandidate { .. }) => {
-            words!(lang, "asks for votes", "拉票").into()
+            words!(lang, "asks for votes", "请求投票").into()
         }
         Note::Raft(raft::Note::BecamePreCandidate { .. }) => words!(lang, "pre-vote", "预投票").into(),
         Note::Zab(zab::Note::Looking { .. }) => words!(lang, "looks for a leader", "寻找领导者").into(),
-        Note::Decided { .. } => words!(lang, "is chosen", "选定").into(),
+        Note::Decided { .. } => words!(lang, "is chosen", "当选").into(),
         Note::CanvassFailed { .. } => words!(lang, "too few votes", "票数不足").into(),
         Note::FenceOrdered { target, .. } => {
             let target = name(target);
@@ -208,29 +211,29 @@ fn note_briefly(lang: Lang, note: &Note, names: &Names) -> Option<String> {
         Note::Fenced { by: FencedBy::Nothing | FencedBy::Epoch, .. } => return None,
         Note::Fenced { .. } => words!(lang, "old master fenced", "旧主节点已隔离").into(),
         Note::Promoting { .. } => words!(lang, "replays its log", "重放日志").into(),
-        Note::SteppedDown { why: StepDown::LeaseLost, .. } => words!(lang, "lease ran out", "租约到期").into(),
+        Note::SteppedDown { why: StepDown::LeaseLost, .. } => words!(lang, "lease expired", "租约到期").into(),
         Note::SteppedDown { .. } => words!(lang, "steps down", "退位").into(),
         Note::StaleRefused { from, .. } => {
             let from = name(from);
             say!(lang, "refuses {from}", "拒绝 {from}")
         }
-        Note::Degraded { on: true, .. } => words!(lang, "goes on alone", "独自继续").into(),
+        Note::Degraded { on: true, .. } => words!(lang, "stops waiting", "不再等待副本").into(),
         Note::Rewound { dropped, .. } if dropped > 0 => say!(lang, "drops {dropped}", "丢弃 {dropped} 条"),
         Note::Poisoned { .. } => words!(lang, "bad data", "数据损坏").into(),
-        Note::OperatorCalled { .. } => words!(lang, "is called", "被呼叫").into(),
+        Note::OperatorCalled { .. } => words!(lang, "is paged", "收到告警").into(),
         Note::OperatorActs { .. } => words!(lang, "decides", "作出决定").into(),
         Note::SwitchoverBegan { to } => {
             let to = name(to);
             say!(lang, "hands over to {to}", "移交给 {to}")
         }
-        Note::SwitchoverFailed { .. } => words!(lang, "goes on as master", "继续担任主节点").into(),
+        Note::SwitchoverFailed { .. } => words!(lang, "remains master", "继续担任主节点").into(),
         Note::Ejected { node, .. } => {
             let node = name(node);
             say!(lang, "ejects {node}", "摘除 {node}")
         }
         Note::Reinstated { node } => {
             let node = name(node);
-            say!(lang, "takes {node} back", "恢复 {node}")
+            say!(lang, "reinstates {node}", "恢复 {node}")
         }
         Note::QueueFull { .. } => words!(lang, "queue full", "队列已满").into(),
         _ => return None,

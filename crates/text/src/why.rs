@@ -1,10 +1,39 @@
-//! Sentences for the causal chain that explains an event.
+//! The answers to "Why?": the explanation of an outage, and the causal chain of an event.
 
 use ha_lab_engine::why::{Cause, CauseKind};
-use ha_lab_sim::{Event, Micros, SimTime};
+use ha_lab_sim::{Event, Fault, Micros, SimTime};
+use ha_lab_systems::ha::Ha;
 use ha_lab_systems::ha::note::Note;
+use ha_lab_systems::measure;
 
-use super::{Lang, Names, Terminology, clock, event};
+pub use self::wait::Wait;
+use super::fault::fault_clause;
+use super::texts::texts;
+use super::{Lang, Names, Terminology, about, clock, cluster, duration, event, on_axis};
+
+mod wait;
+
+texts! {
+    /// The fixed texts of the dialog that explains an outage.
+    #[non_exhaustive]
+    WhyTexts;
+
+    title: "Why this outage?", "这次中断的原因";
+    no_outage: "No outage has been recorded so far. Kill a machine, and ask again.", "目前还没有记录到中断。可以先模拟一台机器宕机，再来查看。";
+    change: "Change the setting", "修改设置";
+    chain: "Chain of events", "事件经过";
+    diagram: "Show in the space-time diagram", "在时空图中查看";
+}
+
+impl Lang {
+    /// Returns the fixed texts of the dialog that explains an outage.
+    pub fn why(self) -> &'static WhyTexts {
+        match self {
+            Self::En => &WhyTexts::EN,
+            Self::Zh => &WhyTexts::ZH,
+        }
+    }
+}
 
 /// Times that differ by less than this are treated as equal.
 const SAME_US: Micros = 10_000;
@@ -16,7 +45,7 @@ pub fn why(lang: Lang) -> &'static str {
 
 /// Returns the label of the button that deselects an event.
 pub fn let_go(lang: Lang) -> &'static str {
-    words!(lang, "Let go of this event (Esc)", "取消选择（Esc）")
+    words!(lang, "Deselect this event (Esc)", "取消选择（Esc）")
 }
 
 /// Describes one link of a causal chain. This includes messages that never arrived, for which the trace has no event.
@@ -24,10 +53,10 @@ pub fn link(lang: Lang, cause: &Cause, names: &Names) -> String {
     let CauseKind::Missing { from, since, last } = cause.how else { return event(lang, &cause.event, names) };
     let from = names.name(lang, from);
     let missing = if last.is_none() && since == SimTime::ZERO {
-        say!(lang, "Nothing has come from {from}.", "一直没有收到 {from} 的消息。")
+        say!(lang, "No message has arrived from {from}.", "一直没有收到 {from} 的消息。")
     } else {
         let since = clock(since.us());
-        say!(lang, "Nothing has come from {from} since {since}.", "自 {since} 起没有再收到 {from} 的消息。")
+        say!(lang, "No message has arrived from {from} since {since}.", "自 {since} 起没有再收到 {from} 的消息。")
     };
     let missing = names.finish(lang, missing);
     // A timer's expiry needs no further description.
@@ -40,9 +69,129 @@ pub fn link(lang: Lang, cause: &Cause, names: &Names) -> String {
         Event::Note { machine, note: Note::Suspected { silent_us, .. }, .. }
             if silent_us > cause.at.since(since) + SAME_US && names.spoken_by(machine).dialect == Terminology::Pair =>
         {
-            words!(lang, " Only heartbeats count as a sign of life.", "判断存活只看心跳，其他消息不算。")
+            words!(lang, " Only heartbeats reset the timeout.", "判断存活只看心跳，其他消息不算。")
         }
         _ => "",
     };
     say!(lang, "{rendered} {missing}{others}", "{rendered}{missing}{others}")
+}
+
+/// Formats a time of the run to a tenth of a second, or to a second after the first minute.
+fn rounded_time(lang: Lang, at: SimTime) -> String {
+    let unit = match at.us() {
+        0..1_000_000 => 1_000,
+        1_000_000..60_000_000 => 100_000,
+        _ => 1_000_000,
+    };
+    on_axis(lang, (at.us() + unit / 2) / unit * unit)
+}
+
+/// Names the fault or command that started an outage.
+pub fn fault_at(lang: Lang, at: SimTime, fault: &Fault<Ha>, names: &Names) -> String {
+    let (at, fault) = (rounded_time(lang, at), fault_clause(lang, fault, names));
+    names.finish(lang, say!(lang, "At {at}, {fault}.", "运行到 {at}时，{fault}。"))
+}
+
+/// Names the cause of an outage that no fault started.
+pub fn without_fault(lang: Lang, at: SimTime, cause: measure::Cause) -> String {
+    let at = rounded_time(lang, at);
+    let what = match cause {
+        measure::Cause::Planned => words!(lang, "a planned switchover begins", "开始计划切换"),
+        measure::Cause::Overload => words!(lang, "the load exceeds the capacity", "负载超过了处理能力"),
+        measure::Cause::FalseAlarm => words!(lang, "a healthy master is mistaken for dead", "健康的主节点被误判为宕机"),
+        measure::Cause::Fault => words!(lang, "requests start to fail after a fault", "请求因故障开始失败"),
+        measure::Cause::Unknown => {
+            words!(lang, "requests start to fail without an injected fault", "没有注入故障，但请求开始失败")
+        }
+    };
+    say!(lang, "At {at}, {what}.", "运行到 {at}时，{what}。")
+}
+
+/// Names the longest phase of an outage, with its duration and what happens in it.
+pub fn longest(
+    lang: Lang,
+    (wait, us): (Wait, Micros),
+    total_us: Micros,
+    is_ongoing: bool,
+    shard: Option<u8>,
+) -> String {
+    let (name, reason) = wait.describe(lang);
+    let (part, total) = (duration(lang, us), duration(lang, total_us));
+    let outage = shard.map(|shard| cluster::shard(lang, shard).to_lowercase()).map_or_else(
+        || words!(lang, "The outage", "这次中断").to_owned(),
+        |shard| say!(lang, "The outage of {shard}", "{shard} 的中断"),
+    );
+    match (is_ongoing, part == total) {
+        (true, true) => say!(
+            lang,
+            "{outage} has lasted {total}, and its only phase so far is {name}: {reason}.",
+            "{outage}已持续 {total}，全部用于{name}：{reason}。"
+        ),
+        (false, true) => say!(
+            lang,
+            "{outage} lasts {total}, and its only phase is {name}: {reason}.",
+            "{outage}共 {total}，全部用于{name}：{reason}。"
+        ),
+        (true, false) => say!(
+            lang,
+            "{outage} has lasted {total}, and the longest phase so far is {name} ({part}): {reason}.",
+            "{outage}已持续 {total}，目前最长的阶段是{name}（{part}）：{reason}。"
+        ),
+        (false, false) => say!(
+            lang,
+            "{outage} lasts {total}, and the longest phase is {name} ({part}): {reason}.",
+            "{outage}共 {total}，最长的阶段是{name}（{part}）：{reason}。"
+        ),
+    }
+}
+
+/// Names up to two settings behind a phase, each with its value.
+pub fn settings(lang: Lang, settings: &[(&str, &str)]) -> String {
+    match settings {
+        [] => words!(lang, "No setting shortens this phase.", "没有哪项设置能缩短这个阶段。").into(),
+        [(name, value)] => say!(lang, "The setting behind it is {name} ({value}).", "相关设置是“{name}”（{value}）。"),
+        [(name, value), (other, other_value), ..] => say!(
+            lang,
+            "The settings behind it are {name} ({value}) and {other} ({other_value}).",
+            "相关设置是“{name}”（{value}）和“{other}”（{other_value}）。"
+        ),
+    }
+}
+
+/// Says how much of an outage a phase took.
+pub fn share(lang: Lang, wait: Wait, us: Micros, total_us: Micros) -> String {
+    let (name, part, total) = (wait.describe(lang).0, duration(lang, us), duration(lang, total_us));
+    say!(lang, "{part} of the {total} outage went to {name}.", "中断共 {total}，其中 {part}用于{name}。")
+}
+
+/// Labels the button that compares the run with another value of a setting.
+pub fn what_if(lang: Lang, change: &str) -> String {
+    about(lang, words!(lang, "What if", "对比"), &change.replace(": ", " = ").replace('：', " = "))
+}
+
+/// Formats the value of a setting that is a range.
+pub fn range(lang: Lang, from: &str, to: &str) -> String {
+    if from == to { from.to_owned() } else { say!(lang, "{from} to {to}", "{from}至 {to}") }
+}
+
+/// Formats the value of a lease that the manager grants for longer than it was asked to.
+pub fn raised(lang: Lang, asked: &str, granted_us: Micros) -> String {
+    let granted = super::length(lang, granted_us);
+    say!(lang, "{asked}, which the manager raises to {granted}", "{asked}，被管理器上调为 {granted}")
+}
+
+/// Returns the name of a setting whose label is clear only within the settings form. `ending` is the end of its JSON pointer.
+pub fn setting_name(lang: Lang, ending: &str) -> Option<&'static str> {
+    Some(match ending {
+        "/continuous/election_lo_us" => words!(lang, "Election timeout", "选举超时"),
+        "/operator/reaction_lo_us" => words!(lang, "Operator's reaction time", "值班人员响应时间"),
+        "/between_nodes/lo_us" => words!(lang, "Latency between nodes", "节点间延迟"),
+        "/to_clients/lo_us" => words!(lang, "Latency to clients", "客户端延迟"),
+        "/clients/timeout_us" => words!(lang, "Client timeout", "客户端超时"),
+        "/claim/ttl_us" => words!(lang, "Lease TTL", "租约时长（TTL）"),
+        "/dns/ttl_us" => words!(lang, "DNS TTL", "DNS 缓存时间（TTL）"),
+        "/proxy/check_us" | "/check/interval_us" => words!(lang, "Health check interval", "健康检查间隔"),
+        "/degrade/after_us" => words!(lang, "Replication timeout", "复制等待超时"),
+        _ => return None,
+    })
 }

@@ -5,11 +5,14 @@
 
 use std::mem::discriminant;
 
+use ha_lab_engine::player::Player;
 use ha_lab_engine::scenario::{Scenario, parse, to_value};
 use ha_lab_systems::sort;
+use ha_lab_text::compare::when_off;
 use ha_lab_text::{Lang, about};
 use serde_json::{Value, json};
 
+use super::diagnosis::{Diagnosis, timeouts};
 use super::form::{self, Control, Field, Page, Unit, chosen};
 
 /// A scenario that differs from the current one in one setting.
@@ -53,13 +56,51 @@ const MAX_ALTERNATIVES: usize = 14;
 /// The form pages that affect the system's behavior.
 const PAGES: [Page; 6] = [Page::System, Page::Replication, Page::Failover, Page::Balancer, Page::Router, Page::Clients];
 
+/// Maximum number of alternatives for the settings behind an outage.
+const MAX_BEHIND_OUTAGE: usize = 3;
+
+/// The changes that "What if" offers for a run.
+#[derive(Clone, Debug, Default, PartialEq)]
+#[non_exhaustive]
+pub struct Suggestions {
+    /// Changes of the settings that caused most of the outage. Each comes with a text that says how much.
+    pub behind_outage: Vec<(Alternative, String)>,
+    /// The timeouts that are not among those, followed by the [`alternatives`].
+    pub others: Vec<Alternative>,
+}
+
+impl Suggestions {
+    /// Returns the suggestions for the outage with this index, or else for the current or last one.
+    pub fn of(player: &Player, outage: Option<usize>, lang: Lang) -> Self {
+        let ranked = Diagnosis::of(player, outage).map(|diagnosis| diagnosis.ranked_settings(player, lang));
+        let mut found = Self::default();
+        for (setting, share) in ranked.into_iter().flatten() {
+            if found.behind_outage.len() < MAX_BEHIND_OUTAGE && !found.has(&setting.alternative) {
+                found.behind_outage.push((setting.alternative, share));
+            }
+        }
+        let timeouts = timeouts(player.scenario(), lang).into_iter().map(|setting| setting.alternative);
+        for alternative in timeouts.chain(alternatives(player.scenario(), lang)) {
+            if !found.has(&alternative) {
+                found.others.push(alternative);
+            }
+        }
+        found
+    }
+
+    fn has(&self, alternative: &Alternative) -> bool {
+        let mut all = self.behind_outage.iter().map(|(known, _)| known).chain(&self.others);
+        all.any(|known| known.scenario == alternative.scenario)
+    }
+}
+
 /// Returns alternatives to a scenario, most instructive first. Each changes one setting.
 pub fn alternatives(scenario: &Scenario, lang: Lang) -> Vec<Alternative> {
     let document = to_value(scenario);
     let mut found: Vec<(usize, Alternative)> = Vec::new();
     for field in PAGES.into_iter().flat_map(|page| form::fields(&document, page, lang)) {
         let Some(rank) = RANKED_SETTINGS.iter().position(|ending| field.pointer.ends_with(ending)) else { continue };
-        for (value, explain) in other_values(&field, document.pointer(&field.pointer).unwrap_or(&Value::Null)) {
+        for (value, explain) in other_values(&field, document.pointer(&field.pointer).unwrap_or(&Value::Null), lang) {
             let mut changed = document.clone();
             let Some(slot) = changed.pointer_mut(&field.pointer) else { continue };
             *slot = value;
@@ -76,16 +117,19 @@ pub fn alternatives(scenario: &Scenario, lang: Lang) -> Vec<Alternative> {
 }
 
 /// Returns the other values to try for a field, each with its explanation.
-fn other_values(field: &Field, value: &Value) -> Vec<(Value, &'static str)> {
+fn other_values(field: &Field, value: &Value, lang: Lang) -> Vec<(Value, &'static str)> {
     let explain = field.label.explain;
+    let off = || when_off(lang, field.pointer.rsplit('/').next().unwrap_or_default()).unwrap_or_default();
     match &field.control {
         Control::Choice(choices) => {
             let selected = chosen(choices, value);
             let others = choices.iter().enumerate().filter(|(index, _)| Some(*index) != selected);
             others.map(|(_, choice)| (choice.contents.clone(), choice.explain)).collect()
         }
-        Control::Flag => vec![(json!(!value.as_bool().unwrap_or_default()), explain)],
-        Control::Present(contents) => vec![(if value.is_null() { contents.clone() } else { Value::Null }, explain)],
+        Control::Flag if value == true => vec![(json!(false), off())],
+        Control::Flag => vec![(json!(true), explain)],
+        Control::Present(contents) if value.is_null() => vec![(contents.clone(), explain)],
+        Control::Present(_) => vec![(Value::Null, off())],
         Control::Number(Unit::Count) => {
             let number = value.as_u64().unwrap_or_default();
             // One, two or four standbys make two, three or five data nodes.
@@ -211,6 +255,7 @@ mod tests {
             let scenario = built_in(preset.name);
             let alternatives = alternatives(&scenario, Lang::En);
             assert!(!alternatives.is_empty(), "{}", preset.name);
+            assert!(alternatives.iter().all(|alternative| !alternative.explain.is_empty()), "{}", preset.name);
             // Check every fourth one, because computing the differences is slow.
             for alternative in alternatives.iter().step_by(4) {
                 assert_eq!(alternative.scenario.validate(), Ok(()));
@@ -229,6 +274,26 @@ mod tests {
         let alternatives = alternatives(&built_in("async-loss"), Lang::En);
         assert_eq!(alternatives[0].name, "Replication: Semi-synchronous");
         assert_eq!(alternatives[1].name, "Replication: Synchronous");
+    }
+
+    #[test]
+    fn switching_an_option_off_is_described_by_what_is_then_missing() {
+        let alternatives = alternatives(&built_in("crash"), Lang::En);
+        let off = alternatives.iter().find(|alternative| alternative.name.ends_with(": Off")).expect("epochs are on");
+        assert_eq!(Some(off.explain), when_off(Lang::En, "epochs"));
+    }
+
+    #[test]
+    fn the_timeout_is_suggested_first_before_and_after_an_outage() {
+        for (name, first) in [("leader-crash", "Election timeout: 1.5 s to 3 s"), ("manager-lease", "Lease TTL: 5 s")] {
+            let mut player = Player::new(built_in(name));
+            let before = Suggestions::of(&player, None, Lang::En);
+            assert_eq!((before.behind_outage.len(), before.others[0].name.as_str()), (0, first));
+            player.seek(ha_lab_sim::SimTime::from_us(28_000_000));
+            let after = Suggestions::of(&player, None, Lang::En);
+            assert_eq!(after.behind_outage[0].0.name, first);
+            assert!(after.others.iter().all(|other| other.name != first));
+        }
     }
 
     #[test]

@@ -1,23 +1,21 @@
 //! State diagrams of the protocols, with every transition that the code can make.
 //!
-//! ```text
-//! standby ──▶ candidate ──▶ fencing ──▶ promoting ──▶ master
-//!    ▲ ╲          ╰───────────┴────┬──────╯             ↕
-//! rejoining ◀──────────────────────╯   restoring     hand over
-//! ```
+//! The way to master or leader runs down the middle, and the ways back are at the sides. Every arrow has a label, and no label
+//! overlaps anything.
 //!
 //! No arrow crosses a box. `tests/view/state_diagrams.rs` compares the transitions with those that nodes make in
 //! random runs.
 
-use std::fmt::Write as _;
+mod layouts;
 
 use ha_lab_sim::Event;
 use ha_lab_systems::ha::Ha;
 use ha_lab_systems::ha::cluster::{raft, zab};
 use ha_lab_systems::ha::inspect::Role;
 use ha_lab_systems::ha::note::Note;
+use ha_lab_text::Trigger;
 
-use super::fixed::tenths;
+pub use self::layouts::{diagram, raft_diagram, zab_diagram};
 use super::geometry::{Point, Rect};
 
 /// A state in a diagram.
@@ -85,6 +83,25 @@ pub struct Arrow {
     pub to: State,
     /// The SVG path data.
     pub d: String,
+    /// The label, which arrows on a common line may share.
+    pub label: ArrowLabel,
+}
+
+/// The label of a transition.
+#[derive(Clone, Copy, Debug, PartialEq)]
+#[non_exhaustive]
+pub struct ArrowLabel {
+    /// What causes the transition.
+    pub trigger: Trigger,
+    /// The anchor point, on the text's baseline.
+    pub at: Point,
+    /// The SVG `text-anchor`.
+    pub anchor: &'static str,
+}
+
+impl ArrowLabel {
+    /// The font size.
+    pub const SIZE: f64 = 10.0;
 }
 
 /// The layout of a state diagram.
@@ -98,190 +115,14 @@ pub struct Diagram {
     pub height: f64,
 }
 
-const HEIGHT: f64 = 26.0;
-const GAP: f64 = 9.0;
-/// The top edges of the two rows, and the y of the arrows above, between and below them.
-const ROWS: [f64; 2] = [14.0, 64.0];
-const ABOVE: f64 = 5.0;
-const BETWEEN: f64 = 52.0;
-const BELOW: f64 = 98.0;
-/// The right margin, for arrows that go around the boxes.
-const MARGIN: f64 = 8.0;
-
-/// How an arrow is routed.
-#[derive(Clone, Copy)]
-enum Routing {
-    /// Straight to a box of the same row or column.
-    Straight,
-    /// Horizontally, with a vertical step just before the target.
-    Step,
-    /// Above the boxes.
-    Above,
-    /// Up beside the source, then above the boxes.
-    StepAbove,
-    /// Between the rows.
-    Between,
-    /// Below the boxes.
-    Below,
-    /// Around the boxes on the right, and below them.
-    Around,
-    /// Right, then up.
-    Up,
-}
-
-impl Routing {
-    fn points(self, a: Rect, b: Rect, width: f64) -> Vec<Point> {
-        let at = |rect: Rect, share: f64| rect.x + rect.w * share;
-        let facing = |rect: Rect| if rect.y < BETWEEN { rect.bottom() } else { rect.y };
-        // Arrows leave a box left of its center, and enter right of it.
-        let (out, into) = (at(a, 0.4), at(b, 0.6));
-        let before = b.x - GAP / 2.0;
-        let (right, left) = (a.right_middle(), b.left_middle());
-        let corners = match self {
-            Self::Straight if (a.x - b.x).abs() < 1.0 => {
-                let x = at(a, if a.y < b.y { 0.2 } else { 0.8 });
-                vec![(x, facing(a)), (x, facing(b))]
-            }
-            Self::Straight => vec![(right.x, right.y), (left.x, left.y)],
-            Self::Step => vec![(right.x, right.y), (before, right.y), (before, left.y), (left.x, left.y)],
-            Self::Above => vec![(out, a.y), (out, ABOVE), (into, ABOVE), (into, b.y)],
-            Self::StepAbove => {
-                let beside = a.right() + GAP / 2.0;
-                vec![(right.x, right.y), (beside, right.y), (beside, ABOVE), (into, ABOVE), (into, b.y)]
-            }
-            Self::Between => vec![(out, facing(a)), (out, BETWEEN), (into, BETWEEN), (into, facing(b))],
-            Self::Below => vec![(out, a.bottom()), (out, BELOW), (into, BELOW), (into, b.bottom())],
-            Self::Around => {
-                let edge = width - MARGIN / 2.0;
-                vec![(right.x, right.y), (edge, right.y), (edge, BELOW), (into, BELOW), (into, b.bottom())]
-            }
-            Self::Up => vec![(right.x, right.y), (at(b, 0.8), right.y), (at(b, 0.8), b.bottom())],
-        };
-        corners.into_iter().map(|(x, y)| Point::new(x, y)).collect()
-    }
-}
-
-/// Lays out boxes, given as `(state, column, row)`, and the arrows between them.
-fn lay_out(
-    width: f64,
-    columns: f64,
-    boxes: &[(State, f64, usize)],
-    transitions: &[(&[State], Routing, &[State])],
-) -> Diagram {
-    let w = (width - MARGIN - 2.0 - (columns - 1.0) * GAP) / columns;
-    let position = |(state, column, row): &(State, f64, usize)| {
-        (*state, Rect { x: 2.0 + column * (w + GAP), y: ROWS[*row], w, h: HEIGHT })
-    };
-    let states: Vec<(State, Rect)> = boxes.iter().map(position).collect();
-    let rect = |wanted: State| states.iter().find(|(state, _)| *state == wanted).expect("every state has a box").1;
-    let arrow = |from: State, routing: Routing, to: State| {
-        let mut d = String::new();
-        for (index, point) in routing.points(rect(from), rect(to), width).into_iter().enumerate() {
-            d.push(if index == 0 { 'M' } else { 'L' });
-            let _ = write!(d, "{} {}", tenths(point.x), tenths(point.y));
-        }
-        Arrow { from, to, d }
-    };
-    let each = |(from, routing, to): &(&[State], Routing, &[State])| {
-        let pairs = from.iter().flat_map(|from| to.iter().map(|to| (*from, *to)));
-        pairs.map(|(from, to)| arrow(from, *routing, to)).collect::<Vec<_>>()
-    };
-    let arrows = transitions.iter().flat_map(each).collect();
-    Diagram { states, arrows, height: BELOW + 3.0 }
-}
-
-/// Returns the state diagram of a master or standby.
-pub fn diagram(width: f64) -> Diagram {
-    use State::{Candidate, Fencing, Master, Promoting, Rejoining, Restoring, Standby, SteppingDown};
-    lay_out(
-        width,
-        5.0,
-        &[
-            (Standby, 0.0, 0),
-            (Candidate, 1.0, 0),
-            (Fencing, 2.0, 0),
-            (Promoting, 3.0, 0),
-            (Master, 4.0, 0),
-            (Rejoining, 0.0, 1),
-            (Restoring, 2.0, 1),
-            (SteppingDown, 4.0, 1),
-        ],
-        &[
-            (&[Standby], Routing::Straight, &[Candidate]),
-            (&[Candidate], Routing::Straight, &[Fencing]),
-            (&[Fencing], Routing::Straight, &[Promoting]),
-            (&[Promoting], Routing::Straight, &[Master]),
-            (&[Rejoining], Routing::Straight, &[Standby, Restoring]),
-            (&[Rejoining], Routing::Step, &[Candidate]),
-            // On an operator command or a switchover.
-            (&[Standby], Routing::Above, &[Fencing]),
-            // The same while rejoining, or when rank decides without a vote.
-            (&[Rejoining], Routing::StepAbove, &[Fencing, Promoting]),
-            // Another node became master, or the election failed.
-            (&[Candidate, Fencing, Promoting], Routing::Between, &[Standby, Rejoining]),
-            (&[Master], Routing::Straight, &[SteppingDown]),
-            (&[SteppingDown], Routing::Straight, &[Master]),
-            (&[Master], Routing::Around, &[Rejoining]),
-            (&[SteppingDown], Routing::Below, &[Rejoining]),
-            (&[Standby, Candidate, Fencing, Promoting], Routing::Between, &[Restoring]),
-            (&[Restoring], Routing::Up, &[Promoting]),
-        ],
-    )
-}
-
-/// Returns the state diagram of a Raft server (Ongaro, figure 3.3). It adds the pre-vote phase, and the phase in which
-/// a new leader can't commit yet.
-pub fn raft_diagram(width: f64) -> Diagram {
-    use State::{Candidate, Elected, Follower, Leader, PreCandidate, SteppingDown};
-    lay_out(
-        width,
-        5.0,
-        &[
-            (Follower, 0.0, 0),
-            (PreCandidate, 1.0, 0),
-            (Candidate, 2.0, 0),
-            (Elected, 3.0, 0),
-            (Leader, 4.0, 0),
-            (SteppingDown, 4.0, 1),
-        ],
-        &[
-            (&[Follower], Routing::Straight, &[PreCandidate]),
-            (&[PreCandidate], Routing::Straight, &[Candidate]),
-            (&[Candidate], Routing::Straight, &[Elected]),
-            (&[Elected], Routing::Straight, &[Leader]),
-            // Without pre-vote, or on a leadership transfer.
-            (&[Follower], Routing::Above, &[Candidate]),
-            (&[Candidate], Routing::Between, &[PreCandidate]),
-            (&[PreCandidate, Candidate, Elected, Leader, SteppingDown], Routing::Between, &[Follower]),
-            (&[Leader], Routing::Straight, &[SteppingDown]),
-            (&[SteppingDown], Routing::Straight, &[Leader]),
-            (&[Elected], Routing::Between, &[SteppingDown]),
-            (&[SteppingDown], Routing::Between, &[Elected]),
-        ],
-    )
-}
-
-/// Returns the state diagram of a Zab server.
-pub fn zab_diagram(width: f64) -> Diagram {
-    use State::{Elected, Follower, Joining, Leader, Looking};
-    lay_out(
-        width,
-        4.0,
-        &[(Looking, 0.0, 0), (Elected, 1.0, 0), (Leader, 3.0, 0), (Joining, 1.0, 1), (Follower, 2.0, 1)],
-        &[
-            (&[Looking], Routing::Straight, &[Elected]),
-            (&[Elected], Routing::Straight, &[Leader]),
-            (&[Looking], Routing::Step, &[Joining]),
-            (&[Joining], Routing::Straight, &[Follower]),
-            (&[Elected, Leader], Routing::Above, &[Looking]),
-            (&[Joining, Follower], Routing::Below, &[Looking]),
-            // A leader that is removed designates its successor.
-            (&[Follower], Routing::Between, &[Elected, Joining]),
-        ],
-    )
-}
-
 impl Diagram {
+    /// Returns the labels, each once.
+    pub fn labels(&self) -> impl Iterator<Item = &ArrowLabel> {
+        let is_first =
+            |(index, arrow): &(usize, &Arrow)| self.arrows[..*index].iter().all(|other| other.label != arrow.label);
+        self.arrows.iter().enumerate().filter(is_first).map(|(_, arrow)| &arrow.label)
+    }
+
     fn has(&self, state: State) -> bool {
         self.states.iter().any(|(known, _)| *known == state)
     }
@@ -369,7 +210,10 @@ impl Diagram {
 
 #[cfg(test)]
 mod tests {
+    use ha_lab_text::Lang;
+
     use super::*;
+    use crate::figure::{TextStyle, width};
 
     const WIDTH: f64 = 352.0;
 
@@ -387,26 +231,59 @@ mod tests {
         }
     }
 
+    /// Returns the bounding box of each segment of an arrow.
+    fn segments(arrow: &Arrow) -> Vec<Rect> {
+        let numbers = |point: &str| point.split(' ').map(|number| number.parse().unwrap()).collect::<Vec<f64>>();
+        let points: Vec<_> = arrow.d[1..].split('L').map(numbers).collect();
+        let segment = |pair: &[Vec<f64>]| {
+            let (w, h) = ((pair[0][0] - pair[1][0]).abs(), (pair[0][1] - pair[1][1]).abs());
+            assert!(w < 0.2 || h < 0.2, "{arrow:?} has a diagonal segment");
+            Rect { x: pair[0][0].min(pair[1][0]), y: pair[0][1].min(pair[1][1]), w: w.max(0.1), h: h.max(0.1) }
+        };
+        points.windows(2).map(segment).collect()
+    }
+
     #[test]
     fn no_arrow_crosses_a_state() {
         for diagram in all() {
             for arrow in &diagram.arrows {
-                let numbers =
-                    |point: &str| point.split(' ').map(|number| number.parse().unwrap()).collect::<Vec<f64>>();
-                let points: Vec<_> = arrow.d[1..].split('L').map(numbers).collect();
-                for pair in points.windows(2) {
-                    let (x, y) = (pair[0][0].min(pair[1][0]), pair[0][1].min(pair[1][1]));
-                    let (w, h) = ((pair[0][0] - pair[1][0]).abs(), (pair[0][1] - pair[1][1]).abs());
-                    assert!(w < 0.2 || h < 0.2, "{arrow:?} has a diagonal segment");
+                for segment in segments(arrow) {
                     let inner =
                         |rect: &Rect| Rect { x: rect.x + 1.0, y: rect.y + 1.0, w: rect.w - 2.0, h: rect.h - 2.0 };
-                    let routing = Rect { x, y, w: w.max(0.1), h: h.max(0.1) };
-                    let through = diagram.states.iter().find(|(_, rect)| inner(rect).overlaps(routing));
+                    let through = diagram.states.iter().find(|(_, rect)| inner(rect).overlaps(segment));
                     assert!(through.is_none(), "{arrow:?} crosses {through:?}");
-                    assert!(x >= 0.0 && x + w <= WIDTH && y + h <= diagram.height, "{arrow:?} sticks out");
+                    assert!(
+                        segment.x >= 0.0 && segment.right() <= WIDTH && segment.bottom() <= diagram.height,
+                        "{arrow:?} sticks out"
+                    );
                 }
             }
         }
+    }
+
+    #[test]
+    fn labels_overlap_nothing() {
+        let mut wrong = Vec::new();
+        for (diagram, lang) in all().iter().flat_map(|diagram| Lang::ALL.map(|lang| (diagram, lang))) {
+            let mut taken: Vec<Rect> =
+                diagram.states.iter().map(|(_, rect)| *rect).chain(diagram.arrows.iter().flat_map(segments)).collect();
+            for ArrowLabel { trigger, at, anchor } in diagram.labels() {
+                let w = width(trigger.label(lang), TextStyle::plain(ArrowLabel::SIZE, ""));
+                let x = match *anchor {
+                    "start" => at.x,
+                    "middle" => at.x - w / 2.0,
+                    _ => at.x - w,
+                };
+                let rect = Rect { x, y: at.y - 8.5, w, h: 10.5 };
+                let is_inside =
+                    rect.x >= 0.0 && rect.y >= 0.0 && rect.right() <= WIDTH && rect.bottom() <= diagram.height;
+                if !is_inside || taken.iter().any(|other| other.overlaps(rect)) {
+                    wrong.push((trigger.label(lang), rect));
+                }
+                taken.push(rect);
+            }
+        }
+        assert!(wrong.is_empty(), "{wrong:?}");
     }
 
     #[test]

@@ -54,6 +54,7 @@ use ha_lab_systems::measure::{Metrics, MetricsRecorder, Violation};
 pub use history::ActionOutcome;
 pub use lookahead::Lookahead;
 pub use pace::{Pace, SPEEDS};
+pub use replay::Replay;
 pub use seek::StepBy;
 pub use session::{CarriedOver, Session, SessionError};
 

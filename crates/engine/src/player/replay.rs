@@ -1,12 +1,45 @@
 //! Replays past events into a sink that needs more detail than the player stores.
 
-use ha_lab_sim::{SimTime, Sink};
+use ha_lab_sim::{SimTime, Sink, World};
 use ha_lab_systems::ha::Ha;
 
 use super::Player;
 use crate::scenario::Run;
 
+/// A copy of the run that repeats this branch from a checkpoint, without moving the playhead.
+#[derive(Debug)]
+pub struct Replay<'a> {
+    player: &'a Player,
+    run: Run,
+    /// The number of user actions applied.
+    done: usize,
+}
+
+impl Replay<'_> {
+    /// Runs up to and including `until`, but no further than the branch has been simulated.
+    pub fn run_until(&mut self, until: SimTime, mut sink: &mut dyn Sink<Ha>) {
+        let until = until.min(self.player.explored()).max(self.run.now());
+        while let Some((at, action)) = self.player.actions.get(self.done).filter(|(at, _)| *at <= until) {
+            self.run.run_until(*at, &mut sink);
+            let _ = self.run.act(action, &mut sink);
+            self.done += 1;
+        }
+        self.run.run_until(until, &mut sink);
+    }
+
+    /// Returns the world at the time reached.
+    pub fn world(&self) -> &World<Ha> {
+        self.run.world()
+    }
+}
+
 impl Player {
+    /// Starts a replay at the last checkpoint that isn't after `from`.
+    pub fn replay(&self, from: SimTime) -> Replay<'_> {
+        let checkpoint = self.checkpoints.before(from, u64::MAX);
+        Replay { player: self, run: checkpoint.run.clone(), done: checkpoint.done }
+    }
+
     /// Replays this branch from the last checkpoint before `from` up to time `last` or event number `until`, whichever
     /// comes first. The sink also receives each step's output ([`Sink::answer`]). The playhead doesn't move.
     pub fn tell_again(&self, from: SimTime, (last, until): (SimTime, u64), sink: &mut impl Sink<Ha>) {

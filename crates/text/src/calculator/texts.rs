@@ -79,7 +79,7 @@ texts! {
     csv: "CSV", "CSV";
     csv_explain: "Download as CSV", "下载 CSV";
 
-    b_composite: "Custom block diagram", "自定义可靠性框图";
+    b_composite: "Block diagram", "可靠性框图";
     b_composite_explain: "Combine blocks in series and in parallel, such as a load balancer, an application and a database. Model a zone as a block in series with its nodes, and maintenance as a block that is down once a month.", "用串联和并联的模块搭建系统，例如负载均衡、应用和数据库。可用区可表示为与其节点串联的模块，停机维护可表示为每月停机一次的模块。";
     b_balancers: "Load balancers", "负载均衡";
     b_balancer: "Load balancer", "负载均衡器";
@@ -91,6 +91,14 @@ texts! {
     b_zone: "Zone", "可用区";
     b_site: "Site", "机房";
     b_node: "Node", "节点";
+    b_nodes: "Nodes", "节点";
+    b_proxies: "Proxies", "代理";
+    b_shard: "One shard", "一个分片";
+    b_replica: "Replica", "副本";
+    b_manager: "Manager", "集群管理器";
+    b_failover: "Failover", "故障转移";
+    b_from_lab: "Use the system in the lab", "使用实验中的系统";
+    b_is_lab: "This is the system in the lab. Failure rates are assumed, and the failover time is predicted from its settings. Select a block to change them.", "这是实验中的系统。故障率为假设值，故障转移时间根据它的设置估算。选中模块即可修改。";
     b_window: "Maintenance", "停机维护";
     b_new: "Block", "模块";
     b_diagram: "Reliability block diagram", "可靠性框图";

@@ -22,6 +22,7 @@ fn fixed_texts_are_well_formed() {
             ShareTexts::ALL,
             LessonTexts::ALL,
             compare::CompareTexts::ALL,
+            crate::why::WhyTexts::ALL,
             evaluate::EvaluateTexts::ALL,
             choose::ChooseTexts::ALL,
             partition::PartitionTexts::ALL,

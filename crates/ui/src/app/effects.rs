@@ -4,7 +4,7 @@ use ha_lab_engine::scenario::{parse, presets};
 
 use super::App;
 use crate::browser::{self, Storage};
-use crate::core::{Effect, Event, Lab, Page, Tab};
+use crate::core::{Effect, Event, Lab, Page, Tab, Why};
 
 impl App {
     /// Applies an effect, and publishes the events that it causes.
@@ -60,7 +60,12 @@ impl App {
 
             Effect::Select(machine) => lab.select(machine),
             Effect::Highlight(event) => lab.set_highlight(event),
-            Effect::Why(why) => lab.ask_why(why),
+            Effect::Why(why) => {
+                if matches!(why, Why::Outage) {
+                    self.document.opening_dialog(lab);
+                }
+                lab.ask_why(why);
+            }
             Effect::Inspect(machine) => {
                 lab.set_details(true);
                 (lab.selected, lab.tab) = (machine, Tab::Node);

@@ -163,6 +163,8 @@ pub enum Event {
     LessonOpened(Rc<Lesson>),
     /// A lesson's step shows this model in the calculator.
     ModelShown(CalculatorModel),
+    /// The user wants to change the setting at this JSON pointer.
+    SettingChosen(String),
     /// The user wants to export this figure.
     FigureChosen(FigureKind),
     /// The part of the space-time diagram that is in view, for exporting it.

@@ -2,11 +2,11 @@
 
 use ha_lab_engine::snapshot::ViewState;
 use ha_lab_engine::why;
-use ha_lab_engine::why::{Cause, outage_began, split_brain_began};
+use ha_lab_engine::why::{Cause, split_brain_began};
 use ha_lab_systems::ha::Part;
 use ha_lab_view::spacetime::Location;
 
-use super::{Lab, Tab};
+use super::{Dialog, Lab, Tab};
 
 /// The highlighted event and its causes.
 #[derive(Default)]
@@ -42,7 +42,7 @@ pub enum Why {
     Follow(u64),
     /// Lists the causes of this event.
     Event(u64),
-    /// Lists the causes of the outage in the breakdown.
+    /// Explains the chosen outage, or else the current or last one, in a dialog.
     Outage,
     /// Lists the causes of the current split brain.
     SplitBrain,
@@ -69,7 +69,7 @@ impl Lab {
                 return;
             }
             Why::Event(event) => Some(event),
-            Why::Outage => recorder.incidents().get(self.shown_outage()).and_then(|it| outage_began(&self.player, it)),
+            Why::Outage => return self.set_dialog(Some(Dialog::Why)),
             Why::SplitBrain => recorder.split_brain_now().and_then(|split| split_brain_began(&self.player, &split)),
         };
         if event.is_some() {

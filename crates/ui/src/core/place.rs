@@ -134,5 +134,7 @@ pub enum Dialog {
     Designs,
     /// Choosing a second run to compare with.
     WhatIf,
+    /// The explanation of an outage.
+    Why,
     Help,
 }

@@ -60,6 +60,7 @@ pub fn register_rest(features: &mut Registry, lab: &Lab) {
     features.add::<inspector::Inspector>(lab);
     features.add::<lessons::Lessons>(lab);
     features.add::<why::Causes>(lab);
+    features.add::<why::OutageAnswer>(lab);
     features.add::<embed::Embed>(lab);
     features.add::<calculator::LessonCalculator>(lab);
     features.add::<calculator::CalculatorPage>(lab);

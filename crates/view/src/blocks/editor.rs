@@ -283,9 +283,14 @@ impl Editor {
     /// Restores the diagram of an earlier visit. Does nothing if it is invalid.
     pub fn resume(&mut self, stored: &str) {
         if let Ok(root) = parse_diagram(stored) {
-            self.replace(root);
-            self.undo_stack.clear();
+            self.start_with(root);
         }
+    }
+
+    /// Replaces the diagram, and clears the undo history.
+    pub fn start_with(&mut self, root: Block) {
+        self.replace(root);
+        self.undo_stack.clear();
     }
 
     /// Whether the diagram is this example, unedited.

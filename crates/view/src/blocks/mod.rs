@@ -21,12 +21,14 @@ mod editor;
 mod example;
 mod formula;
 mod layout;
+mod system;
 
 pub use edit::{Edit, PartKind};
 pub use editor::{Editor, EditorError};
 pub use example::{Example, example};
 pub use formula::formula;
 pub use layout::{DiagramLayout, Direction, Shape, fit, letters_of};
+pub use system::of_scenario;
 
 /// Released names of items that have been renamed.
 mod compat {

@@ -6,7 +6,7 @@ use ha_lab_text::{Names, status};
 
 use super::svg::{Paint, Svg, TextStyle};
 use super::{FigureOptions, caption, title_and_time};
-use crate::{Point, StateMachine, tenths};
+use crate::{ArrowLabel, Point, StateMachine, tenths};
 
 /// The width of the view box. The figure is scaled to the requested size.
 const WIDTH: f64 = 480.0;
@@ -41,6 +41,14 @@ pub fn diagram(player: &Player, machine: MachineId, options: &FigureOptions) -> 
     // Draw the last transition on top of the others.
     for arrow in states.diagram.arrows.iter().filter(is_last) {
         svg.arrow(&arrow.d, "--accent", 2.2);
+    }
+    for label in states.diagram.labels() {
+        let is_taken = states.diagram.arrows.iter().filter(is_last).any(|arrow| arrow.label == *label);
+        let style = TextStyle {
+            anchor: label.anchor,
+            ..TextStyle::plain(ArrowLabel::SIZE, if is_taken { "--accent" } else { "--muted" })
+        };
+        svg.text(label.at, f64::INFINITY, style, label.trigger.label(lang));
     }
     for (state, rect) in &states.diagram.states {
         let is_current = states.here == Some(*state);

@@ -3,7 +3,7 @@
 use ha_lab_engine::player::Player;
 
 use super::key_events::{EventKind, Location};
-use super::message_log::{Delivery, Message, find_event};
+use super::message_log::{Delivery, Message};
 use super::rows::FORGOTTEN;
 use super::{Spacetime, Spacing};
 use crate::Point;
@@ -123,7 +123,7 @@ impl Spacetime {
 
     /// Scrolls to an event, if it is in memory.
     pub fn go_to(&mut self, player: &Player, order: u64) {
-        if let Some(record) = find_event(player, order) {
+        if let Some(record) = self.tape.event(player, order).copied() {
             self.axis.show(self.unit(record.at, order));
             self.axis.follows = self.axis.sees(self.head(player));
         }

@@ -1,12 +1,13 @@
 //! The diagram's messages, built by matching the send and receive events in the player's buffer.
 //!
 //! The log contains only what is in the trace. A retransmitted message remains one entry. The log is updated
-//! incrementally, and rebuilt when the run branches.
+//! incrementally, and rebuilt when the run branches. For an earlier time, it is filled from a replay instead.
 
 use std::collections::VecDeque;
 
-use ha_lab_engine::player::{Player, RecordedEvent};
-use ha_lab_sim::{Event, Loss, MachineId, SimTime};
+use ha_lab_engine::player::{Player, RecordedEvent, limits};
+use ha_lab_sim::{Event, Loss, MachineId, Micros, SimTime, Sink, World};
+use ha_lab_systems::ha::Ha;
 use ha_lab_systems::ha::message::{Brief, Kind};
 
 use crate::{Tint, is_probe_message, mark};
@@ -137,7 +138,31 @@ pub struct MessageLog {
     orphans: VecDeque<Message>,
     /// The send, arrival and loss events, in order.
     ends: VecDeque<MessageEnd>,
+    /// Set if the messages are from a replay.
+    replayed: Option<Replayed>,
 }
+
+/// A replayed part of the run.
+#[derive(Clone, Debug, Default)]
+struct Replayed {
+    /// The time range that was asked for. The log ends earlier if it is full.
+    range: (SimTime, SimTime),
+    /// The events of the range. Their numbers are consecutive.
+    events: Vec<RecordedEvent>,
+}
+
+impl Sink<Ha> for Replayed {
+    fn event(&mut self, at: SimTime, order: u64, event: &Event<Ha>) {
+        if at >= self.range.0 && self.events.len() < MAX_REPLAYED {
+            self.events.push(RecordedEvent { at, order, event: *event });
+        }
+    }
+}
+
+/// Maximum number of events in a replayed log.
+pub(super) const MAX_REPLAYED: usize = 3 * limits::RING;
+/// The simulated time between two readings of a replay. Probe traffic is recognized by log entries, which are compacted later.
+const REPLAY_STEP_US: Micros = 250_000;
 
 /// Maximum number of messages whose send event is unknown.
 const MAX_ORPHANS: usize = 1_024;
@@ -147,6 +172,9 @@ const RECLASSIFY_AFTER: u64 = 2_000;
 impl MessageLog {
     /// Reads new events from the player. Returns whether there were any.
     pub fn follow(&mut self, player: &Player) -> bool {
+        if self.replayed.is_some() && self.branch == player.branch() {
+            return self.extend_replayed(player);
+        }
         let Some(first) = player.whole_wire().next() else { return false };
         let next = first.order + player.whole_wire().len() as u64;
         let is_continuation = self.branch == player.branch() && (self.span.0..=self.span.1).contains(&first.order);
@@ -162,7 +190,7 @@ impl MessageLog {
         let new = (self.span.1 - first.order) as usize;
         let is_new = next > self.span.1;
         for record in player.whole_wire().skip(new) {
-            self.apply(player, record);
+            self.apply(player.world(), record);
             self.until = record.at;
         }
         self.span = (first.order, next);
@@ -179,14 +207,78 @@ impl MessageLog {
         is_new
     }
 
-    fn apply(&mut self, player: &Player, record: &RecordedEvent) {
+    /// Replaces the log with the messages of a time range, which it replays.
+    pub(super) fn replay(&mut self, player: &Player, from: SimTime, until: SimTime) {
+        let until = until.min(player.explored());
+        *self = Self { branch: player.branch(), from, until: from, ..Self::default() };
+        let mut replayed = Replayed { range: (from, until), events: Vec::new() };
+        let mut replay = player.replay(from);
+        while self.until < until && replayed.events.len() < MAX_REPLAYED {
+            let known = replayed.events.len();
+            self.until = until.min(self.until.after(REPLAY_STEP_US.max(until.since(from) / 1_000)));
+            replay.run_until(self.until, &mut replayed);
+            replayed.events[known..].iter().for_each(|record| self.apply(replay.world(), record));
+        }
+        let first = replayed.events.first().map_or(0, |record| record.order);
+        self.span = (first, first + replayed.events.len() as u64);
+        self.replayed = Some(replayed);
+    }
+
+    /// Appends the player's events up to the playhead if they continue the replayed ones. Returns whether there were any.
+    fn extend_replayed(&mut self, player: &Player) -> bool {
+        let Some(known) = player.wire().next().and_then(|first| self.span.1.checked_sub(first.order)) else {
+            return false;
+        };
+        let Some(mut replayed) = self.replayed.take() else { return false };
+        let before = self.span.1;
+        for record in player.wire().skip(known as usize).take(MAX_REPLAYED - replayed.events.len()) {
+            self.apply(player.world(), record);
+            replayed.events.push(*record);
+            (self.span.1, self.until) = (record.order + 1, self.until.max(record.at));
+        }
+        if self.span.1 == player.world().events() {
+            self.until = self.until.max(player.now());
+        }
+        replayed.range.1 = replayed.range.1.max(self.until);
+        self.replayed = Some(replayed);
+        self.span.1 > before
+    }
+
+    /// Whether another replay of this time range would add nothing, or too little to be worth it.
+    pub(super) fn has_replayed(&self, player: &Player, from: SimTime, until: SimTime) -> bool {
+        let Some(Replayed { range, events }) = self.replayed.as_ref().filter(|_| self.branch == player.branch()) else {
+            return false;
+        };
+        // A full log is worth replacing once you have scrolled or zoomed past half of it.
+        let is_full = events.len() == MAX_REPLAYED;
+        let is_covered = until <= self.until
+            || if is_full { from < self.from.after(self.until.since(self.from) / 2) } else { until <= range.1 };
+        range.0 <= from && is_covered
+    }
+
+    /// Returns to the player's buffer. Returns whether the log was from a replay.
+    pub(super) fn stop_replaying(&mut self) -> bool {
+        let was_replayed = self.replayed.is_some();
+        if was_replayed {
+            *self = Self::default();
+        }
+        was_replayed
+    }
+
+    /// Returns an event by its number, if it is in memory or was replayed.
+    pub fn event<'a>(&'a self, player: &'a Player, order: u64) -> Option<&'a RecordedEvent> {
+        let replayed = || self.replayed.as_ref()?.events.get(usize::try_from(order.checked_sub(self.span.0)?).ok()?);
+        find_event(player, order).or_else(replayed)
+    }
+
+    fn apply(&mut self, world: &World<Ha>, record: &RecordedEvent) {
         let RecordedEvent { at, order, event } = *record;
         match event {
             Event::Sent { id, from, to, arrives, brief, .. } => {
                 // Replication after the playhead can't be looked up in the logs yet. Most of it is probe traffic.
-                let is_ahead = order >= player.world().events()
+                let is_ahead = order >= world.events()
                     && matches!(brief.kind, Kind::Append | Kind::AppendReply | Kind::Ack | Kind::Commit);
-                let is_probe = is_ahead || is_probe_message(player.world(), from, to, &brief);
+                let is_probe = is_ahead || is_probe_message(world, from, to, &brief);
                 let category = if is_probe { Category::Probe } else { Category::of(&brief) };
                 let held = arrives == SimTime::NEVER;
                 let (end, delivery) = if held { (at, Delivery::Held) } else { (arrives, Delivery::Flying) };
@@ -296,7 +388,7 @@ impl MessageLog {
         | Event::Arrived { id, .. }
         | Event::Lost { id, .. }
         | Event::Held { id, .. }
-        | Event::Resent { id, .. }) = find_event(player, order)?.event
+        | Event::Resent { id, .. }) = self.event(player, order)?.event
         else {
             return None;
         };

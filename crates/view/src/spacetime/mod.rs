@@ -18,6 +18,7 @@
 //! ```
 
 mod axis;
+mod focus;
 mod hit_test;
 mod key_events;
 mod labels;
@@ -35,6 +36,7 @@ mod suggestions;
 mod tests;
 
 pub use axis::{Axis, Spacing, tick_name, ticks};
+pub use focus::KeyMessages;
 use ha_lab_engine::player::Player;
 use ha_lab_sim::{Micros, SimTime};
 pub use hit_test::Hit;
@@ -51,6 +53,10 @@ pub use suggestions::{Suggestion, family, piece};
 /// The initially visible range, in real time at the scenario's speed.
 const INITIAL_RANGE_US: Micros = 16_000_000;
 
+fn initial_range_us(player: &Player) -> Micros {
+    (INITIAL_RANGE_US * u64::from(player.scenario().view.speed_permille) / 1_000).max(1_000)
+}
+
 /// Which messages are folded away.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Folds {
@@ -58,6 +64,8 @@ pub struct Folds {
     pub away: [bool; Category::ALL.len()],
     /// The ranges of event numbers that the user has expanded.
     pub open: Vec<(u64, u64)>,
+    /// The only messages that are shown during an outage, whatever their categories.
+    pub only: Option<KeyMessages>,
 }
 
 impl Default for Folds {
@@ -65,6 +73,7 @@ impl Default for Folds {
         Self {
             away: Category::ALL.map(|category| matches!(category, Category::Pulse | Category::Probe)),
             open: Vec::new(),
+            only: None,
         }
     }
 }
@@ -72,8 +81,8 @@ impl Default for Folds {
 impl Folds {
     /// Whether the message event `order` is shown. `irregular` is [`Message::is_odd`].
     pub fn shows(&self, category: Category, irregular: bool, order: u64) -> bool {
-        !self.away[category as usize]
-            || irregular && category != Category::Probe
+        let is_key = self.only.as_ref().and_then(|only| only.shows(order));
+        is_key.unwrap_or(!self.away[category as usize] || irregular && category != Category::Probe)
             || self.open.iter().any(|(from, to)| (*from..=*to).contains(&order))
     }
 }
@@ -101,13 +110,13 @@ pub struct Spacetime {
     explored: SimTime,
     /// The time scale, saved while events are spaced by order.
     time_per_px: f64,
+    focus: Option<focus::Focus>,
 }
 
 impl Spacetime {
     /// Creates an empty diagram of this size.
     pub fn new(player: &Player, width: f64, height: f64) -> Self {
-        let speed = u64::from(player.scenario().view.speed_permille);
-        let axis = Axis::new((INITIAL_RANGE_US * speed / 1_000).max(1_000), height);
+        let axis = Axis::new(initial_range_us(player), height);
         Self {
             tape: MessageLog::default(),
             spells: StateHistory::default(),
@@ -119,6 +128,7 @@ impl Spacetime {
             rows: Rows::default(),
             explored: SimTime::ZERO,
             time_per_px: axis.per_px,
+            focus: None,
         }
     }
 
@@ -133,6 +143,9 @@ impl Spacetime {
         let has_new = self.tape.follow(player);
         self.spells.follow(player);
         self.explored = player.explored();
+        if has_new {
+            self.filter(player);
+        }
         if has_new && !self.query.is_empty() {
             self.finds = self.query.all(player, &self.tape);
         }
@@ -220,6 +233,9 @@ impl Spacetime {
         self.axis.follows = false;
         self.axis.per_px = until.saturating_sub(from).max(1_000) as f64 / self.axis.height;
         self.axis.top = from as f64;
+        if self.recall(player) {
+            self.follow(player);
+        }
     }
 
     /// Switches the spacing.
@@ -236,6 +252,7 @@ impl Spacetime {
         let new = self.head(player);
         self.axis.spacing = before;
         self.axis.space(spacing, old, new, self.time_per_px);
+        self.scroll_to_focus();
     }
 
     /// Runs a search.

@@ -9,7 +9,7 @@ use ha_lab_text::{Lang, Names, clock, duration, kind, state};
 
 use super::key_events::{EventKind, Location};
 use super::labels::Labels;
-use super::message_log::{Category, Delivery, Message, find_event};
+use super::message_log::{Category, Delivery, Message};
 use super::painter::{Painter, Stroke};
 use super::rows::FORGOTTEN;
 use super::{LaneState, Spacetime, Spacing, tick_name, ticks};
@@ -463,7 +463,7 @@ impl<'a> Renderer<'a> {
     /// Returns an event's position.
     fn position(&self, order: u64) -> Option<Point> {
         let diagram = self.it;
-        let record = find_event(self.player, order)?;
+        let record = diagram.tape.event(self.player, order)?;
         let y = diagram.y(record.at, order);
         let x = match (&record.event, Location::of(&record.event)) {
             (Event::Lost { .. }, _) => {

@@ -371,3 +371,51 @@ fn zoom_keeps_the_time_under_the_pointer() {
     assert!(ticks.len() <= 12 && distance == 1_800_000_000, "{ticks:?}");
     assert_eq!(tick_name(ticks[3], distance), "1:30:00");
 }
+
+/// Returns the diagram of the last outage of a built-in scenario, and the messages that it shows.
+fn last_outage(name: &str, seconds: u64) -> (Player, Spacetime, Vec<Message>) {
+    let json = ha_lab_engine::scenario::preset(name).expect("a built-in scenario").json;
+    let mut player = Player::new(ha_lab_engine::scenario::parse(json).expect("valid"));
+    player.seek(SimTime::from_us(seconds * 1_000_000));
+    let mut diagram = Spacetime::new(&player, 800.0, 500.0);
+    diagram.show_key_messages(&player);
+    let (from, until) = diagram.in_sight();
+    let is_shown = |message: &&Message| message.left >= from && message.end <= until && diagram.shows(message);
+    let shown = diagram.tape.messages().filter(is_shown).copied().collect();
+    (player, diagram, shown)
+}
+
+#[test]
+fn the_last_outage_shows_its_votes_and_few_other_messages() {
+    for name in ["crash", "leader-crash", "leader-crash-zookeeper"] {
+        let (player, diagram, shown) = last_outage(name, 25);
+        let (incident, (from, until)) = (&player.metrics_recorder().incidents()[0], diagram.in_sight());
+        assert!(from < incident.started && incident.ended < Some(until), "{name}");
+        assert!(
+            shown.iter().any(|message| message.family == Category::Vote) && shown.len() < 60,
+            "{name}: {}",
+            shown.len()
+        );
+        assert!(shown.iter().all(|message| message.family != Category::Probe), "{name}");
+    }
+    assert!(!last_outage("gray-failure", 40).2.is_empty(), "an outage without a failover shows its failed requests");
+}
+
+#[test]
+fn an_old_outage_is_replayed_and_looks_as_it_did() {
+    let ids = |messages: &[Message]| messages.iter().map(|message| message.id).collect::<Vec<_>>();
+    let (player, mut diagram, shown) = last_outage("crash", 150);
+    assert!(player.whole_wire().next().expect("events").at > diagram.in_sight().1, "the outage has left the buffer");
+    assert_eq!(ids(&shown), ids(&last_outage("crash", 25).2));
+    assert!(!diagram.has_gap() && diagram.tape.about(&player, shown[0].order()).is_some());
+
+    diagram.axis.follows = true;
+    diagram.follow(&player);
+    diagram.recall(&player);
+    diagram.follow(&player);
+    assert_eq!(
+        diagram.tape.first(),
+        player.whole_wire().next().expect("events").order,
+        "the log returns to the buffer"
+    );
+}

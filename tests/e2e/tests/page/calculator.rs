@@ -17,11 +17,14 @@ fn text(lab: &Lab, id: &str) -> String {
     lab.get(id).text()
 }
 
-/// Opens the lab, and then the calculator by its link in the header.
+/// Opens the lab, and then the calculator by its link in the header, and chooses the pair whose failover may fail.
 fn open(language: &str) -> Lab {
     let lab = Lab::open(&format!("?lang={language}"), DESKTOP);
     lab.get("view-numbers").click();
-    lab.get("n-availability").wait();
+    lab.get("n-is-lab").wait();
+    assert!(text(&lab, "b-diagram").contains("P1"), "the calculator opens on the system in the lab");
+    lab.choose("n-architecture", 4);
+    lab.get("n-from-lab").wait();
     lab
 }
 

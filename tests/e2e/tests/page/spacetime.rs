@@ -165,6 +165,9 @@ fn a_question_is_typed_in_one_go() {
 #[test]
 fn the_diagram_zooms_with_buttons_and_keys_and_leaves_the_wheel_to_the_page() {
     let lab = after_failover();
+    let key_messages = shown(&lab);
+    lab.get("st-all").click();
+    lab.wait_until("all messages are shown", || shown(&lab) > key_messages);
     let length = || visible_range(&lab)[1] - visible_range(&lab)[0];
     let is_pressed = |test: &str| lab.get(test).attribute("aria-pressed").as_deref() == Some("true");
     in_both(&lab, ["heartbeat", "心跳"], |heartbeats| {
@@ -198,5 +201,15 @@ fn a_phone_shows_the_diagram() {
     lab.assert_fits_the_width();
     lab.assert_accessible("the diagram on a phone");
     lab.shot("spacetime-phone");
+    lab.close();
+}
+
+#[test]
+fn the_diagram_opens_on_an_outage_that_has_left_the_buffer() {
+    let lab = Lab::open("?lang=en&scenario=crash&at=120s", DESKTOP);
+    lab.wait_until("the start time is reached", || lab.clock() >= 120.0);
+    lab.get("show-diagram").click();
+    lab.wait_until("the failover is shown", || shown(&lab) > 5 && visible_range(&lab)[1] < 20e6);
+    assert!(lab.clock() >= 120.0 && !lab.get("st-bring-back").is_shown());
     lab.close();
 }

@@ -16,7 +16,7 @@ fn is_visible(lab: &Lab, css: &str) -> bool {
 
 #[test]
 fn a_promotion_is_highlighted_in_every_view_and_leads_back_to_the_crash() {
-    for (lang, silence) in [("en", "Nothing has come from A since"), ("zh", "没有再收到 A 的消息")] {
+    for (lang, silence) in [("en", "No message has arrived from A since"), ("zh", "没有再收到 A 的消息")] {
         // The master crashes after ten seconds.
         let lab = Lab::open(&format!("?lang={lang}&scenario=crash&at=30s"), DESKTOP);
         lab.wait_until("the start time is reached", || lab.clock() >= 30.0);
@@ -80,5 +80,28 @@ fn an_event_goes_from_the_log_to_the_diagram_and_back() {
         lab.get("to-end").click();
         lab.wait_until("the playhead is back at the end", || lab.clock() >= 20.0);
     });
+    lab.close();
+}
+
+#[test]
+fn why_names_the_phase_and_the_setting_of_an_outage_without_moving_the_playhead() {
+    let lab = Lab::open("?lang=en&scenario=dns-long-ttl&at=40s", DESKTOP);
+    lab.wait_until("the start time is reached", || lab.clock() >= 40.0);
+    lab.get("why-outage").click();
+    let answer = lab.get("why-answer").text().replace('\u{a0}', " ");
+    assert!(
+        ["A crashes", "redirecting clients", "DNS TTL (30 s)"].iter().all(|part| answer.contains(part)),
+        "{answer}"
+    );
+    lab.get("why-chain").click();
+    lab.get("why-events").wait();
+    lab.assert_accessible("the explanation of an outage");
+    assert!(lab.clock() >= 40.0);
+    lab.get("why-change").click();
+    lab.css("#-router-dns-ttl_us:focus").wait();
+    lab.browser.press(&[key::ESCAPE]);
+    lab.get("why-outage").click();
+    lab.get("why-what-if").click();
+    assert!(lab.css("[data-testid='run-2'] h2").text().contains("15"));
     lab.close();
 }

@@ -52,9 +52,14 @@ pub fn open(calculator: &mut Calculator, lang: Lang) {
     }
 }
 
-/// Stores the diagram for the next visit, unless it is the default example.
-pub fn store(editor: &Editor) {
-    if editor.is_example(Example::Shop) {
+/// Whether a diagram of the user's is stored.
+pub fn has_stored() -> bool {
+    Storage::Local.get(STORAGE_KEY).is_some()
+}
+
+/// Stores the diagram for the next visit, unless it is the default example or the lab's system.
+pub fn store(editor: &Editor, is_from_lab: bool) {
+    if is_from_lab || editor.is_example(Example::Shop) {
         Storage::Local.remove(STORAGE_KEY);
     } else {
         Storage::Local.set(STORAGE_KEY, &editor.written());

@@ -13,8 +13,8 @@ use crate::widgets::styles::class_list;
 use crate::widgets::terms::terms;
 use crate::widgets::text::colon;
 
-/// Renders the architecture selector, and the inputs of the selected architecture.
-pub fn inputs(calculator: &Calculator, lab: &Lab, link: &Link<Msg>) -> Html {
+/// Renders the architecture selector, and the inputs of the selected architecture. `lab_system` goes below the selector.
+pub fn inputs(calculator: &Calculator, lab_system: Html, lab: &Lab, link: &Link<Msg>) -> Html {
     let (lang, w) = (lab.lang, lab.lang.numbers());
     let current = calculator.inputs.architecture;
     let editor = calculator.board();
@@ -43,6 +43,7 @@ pub fn inputs(calculator: &Calculator, lab: &Lab, link: &Link<Msg>) -> Html {
                 <option selected={editor.is_some()}>{ w.b_composite }</option>
             </select>
             <p class="fine">{ if editor.is_some() { w.b_composite_explain } else { architecture(lang, current).explain } }</p>
+            { lab_system }
             if let Some(editor) = editor {
                 { editor::fields(calculator, editor, lab, link) }
             } else {

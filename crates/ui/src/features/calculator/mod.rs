@@ -9,6 +9,7 @@ mod editor;
 mod evaluate;
 mod fields;
 mod in_lesson;
+mod lab_system;
 mod math;
 mod overrides;
 mod page;
@@ -26,6 +27,7 @@ use self::adviser::{Adviser, AdviserMsg};
 use self::editor::EditorMsg;
 use self::evaluate::EvaluateMsg;
 pub use self::in_lesson::LessonCalculator;
+use self::lab_system::LabSystem;
 use crate::core::{CalculatorTab, Effect, Event, Feature, Key, Lab, Link, Page, Shortcut, Slot, Slots};
 use crate::widgets::years::{Years, YearsMsg};
 
@@ -33,11 +35,17 @@ use crate::widgets::years::{Years, YearsMsg};
 pub struct CalculatorPage {
     /// The inputs and results, once the page has been opened.
     state: Option<State>,
+    /// How often the address has been read. The first time is when the page loads.
+    addresses_read: u32,
+    is_open: bool,
 }
 
 struct State {
     /// The architecture and its inputs. All tabs share some of them.
     calculator: Calculator,
+    lab_system: LabSystem,
+    /// Whether the block diagram is put aside while the adviser is open.
+    is_diagram_hidden: bool,
     evaluation: Form,
     adviser: Adviser,
     years: Years,
@@ -59,6 +67,8 @@ pub enum Msg {
     Sweep(Input),
     /// Switches to the block diagram.
     ShowDiagram,
+    /// Shows the block diagram of the system in the lab.
+    ShowLabSystem,
     Editor(EditorMsg),
     Evaluate(EvaluateMsg),
     Adviser(AdviserMsg),
@@ -70,6 +80,7 @@ impl Feature for CalculatorPage {
 
     fn update(&mut self, msg: Msg, lab: &mut Lab, link: &Link<Msg>) -> Vec<Effect> {
         let Some(state) = &mut self.state else { return Vec::new() };
+        state.lab_system.is_edited = true;
         let calculator = &mut state.calculator;
         match msg {
             Msg::Architecture(architecture) => calculator.choose(architecture),
@@ -79,6 +90,7 @@ impl Feature for CalculatorPage {
             Msg::Unit(field, unit) => calculator.measure(field, unit),
             Msg::Sweep(input) => calculator.moved = input,
             Msg::ShowDiagram => editor::open(calculator, lab.lang),
+            Msg::ShowLabSystem => state.lab_system.show(calculator, lab),
             Msg::Editor(edit) => editor::update(calculator, edit, lab.lang),
             Msg::Evaluate(msg) => return evaluate::update(&mut state.evaluation, calculator, msg, lab.lang),
             Msg::Adviser(msg) => return state.adviser.update(calculator, msg, link),
@@ -88,15 +100,20 @@ impl Feature for CalculatorPage {
             }
         }
         if let Some(editor) = calculator.board() {
-            editor::store(editor);
+            editor::store(editor, state.lab_system.is_shown(calculator));
         }
         state.recompute(lab.page);
         Vec::new()
     }
 
     fn on_event(&mut self, event: &Event, lab: &mut Lab, _: &Link<Msg>) -> Vec<Effect> {
-        if matches!(event, Event::PageChanged) && lab.page != Page::Lab {
-            self.state.get_or_insert_with(State::new).recompute(lab.page);
+        match (event, &mut self.state) {
+            (Event::AddressRead, _) => self.addresses_read = self.addresses_read.saturating_add(1),
+            (Event::PageChanged, _) => self.change_page(lab),
+            (Event::LanguageChanged, Some(state)) if state.lab_system.is_shown(&state.calculator) => {
+                state.lab_system.show(&mut state.calculator, lab);
+            }
+            _ => {}
         }
         match (event, self.state.as_mut().and_then(|state| state.calculator.board_mut())) {
             (Event::LanguageChanged, Some(editor)) => editor.speak(lab.lang),
@@ -126,10 +143,36 @@ impl Feature for CalculatorPage {
     }
 }
 
+impl CalculatorPage {
+    fn change_page(&mut self, lab: &Lab) {
+        // A page that is loaded with the calculator's address shows the default architecture, as links to it expect.
+        let is_from_lab = !std::mem::replace(&mut self.is_open, lab.page != Page::Lab) && self.addresses_read > 1;
+        if !self.is_open {
+            return;
+        }
+        let state = self.state.get_or_insert_with(State::new);
+        let calculator = &mut state.calculator;
+        if std::mem::take(&mut state.is_diagram_hidden) {
+            calculator.compose(lab.lang);
+        }
+        if is_from_lab {
+            state.lab_system.arrive(calculator, lab);
+        }
+        // The adviser needs the MTTF and MTTR of a node, and not those of the selected block.
+        if lab.page == Page::Calculator(CalculatorTab::Choose) && calculator.board().is_some() {
+            calculator.choose(calculator.inputs.architecture);
+            state.is_diagram_hidden = true;
+        }
+        state.recompute(lab.page);
+    }
+}
+
 impl State {
     fn new() -> Self {
         Self {
             calculator: Calculator::new(),
+            lab_system: LabSystem::default(),
+            is_diagram_hidden: false,
             evaluation: Form::default(),
             adviser: Adviser::default(),
             years: Years::default(),

@@ -32,7 +32,7 @@ fn tabs(lab: &Lab, current: CalculatorTab) -> Html {
 
 /// Renders the whole page.
 pub fn view(state: &State, tab: CalculatorTab, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Html {
-    let State { calculator, evaluation, adviser, years } = state;
+    let State { calculator, lab_system, evaluation, adviser, years, .. } = state;
     let w = lab.lang.numbers();
     let skip = |event: MouseEvent| {
         // Following the link would change the fragment, which selects the page.
@@ -58,7 +58,7 @@ pub fn view(state: &State, tab: CalculatorTab, lab: &Lab, link: &Link<Msg>, slot
                 { adviser::view(calculator, adviser, lab, link) }
             } else {
                 <main class="numbers">
-                    { fields::inputs(calculator, lab, link) }
+                    { fields::inputs(calculator, lab_system.view(calculator, lab, link), lab, link) }
                     <div class="n-out">
                         { cards::result(calculator, lab) }
                         <div class="n-cards">

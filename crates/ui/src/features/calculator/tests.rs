@@ -61,3 +61,39 @@ fn an_edited_diagram_is_restored_on_the_next_visit() {
     second.send(Msg::ShowDiagram);
     assert_eq!(second.state().calculator.board().unwrap().root.at(&[0]).unwrap().name, "Edge");
 }
+
+/// Goes to a page, as a click on a link does.
+fn visit(opened: &mut Opened, page: Page) {
+    for _ in 0..2 {
+        opened.page.on_event(&Event::AddressRead, &mut opened.lab, &Link::noop());
+    }
+    opened.lab.page = page;
+    opened.page.on_event(&Event::PageChanged, &mut opened.lab, &Link::noop());
+}
+
+#[test]
+fn the_calculator_follows_the_lab_until_its_diagram_is_edited() {
+    let mut opened = Opened { page: CalculatorPage::default(), lab: Lab::with_builtin("crash") };
+    let root = |opened: &Opened| opened.state().calculator.board().expect("a diagram").root.clone();
+    let return_from = |opened: &mut Opened, name: &str| {
+        opened.lab = Lab::with_builtin(name);
+        visit(opened, Page::Lab);
+        visit(opened, Page::CALCULATOR);
+        ha_lab_view::blocks::of_scenario(opened.lab.player.scenario(), Lang::En)
+    };
+    for name in ["crash", "majority-loss"] {
+        let system = return_from(&mut opened, name);
+        assert_eq!(root(&opened), system);
+    }
+    opened.send(Msg::Editor(EditorMsg::Edit(Edit::Rename("Mine".into()))));
+    let (edited, system) = (root(&opened), return_from(&mut opened, "pool-crash"));
+    assert_eq!(root(&opened), edited);
+    opened.send(Msg::ShowLabSystem);
+    assert_eq!(root(&opened), system);
+    opened.send(Msg::Editor(EditorMsg::Undo));
+    assert_eq!(root(&opened), edited);
+
+    opened.page = CalculatorPage::default();
+    return_from(&mut opened, "crash");
+    assert_eq!(root(&opened), edited, "the next visit opens the stored diagram");
+}

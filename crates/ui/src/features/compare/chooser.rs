@@ -1,6 +1,6 @@
 //! The "What if" dialog, in which the user chooses the second run.
 
-use ha_lab_view::compare::{Alternative, similar_scenarios};
+use ha_lab_view::compare::{Alternative, Suggestions, similar_scenarios};
 use ha_lab_view::form::Page;
 use yew::{Callback, Event, Html, html};
 
@@ -11,17 +11,29 @@ use crate::widgets::form::selected_index;
 use crate::widgets::styles::Styles;
 use crate::widgets::text::localized;
 
-/// Renders the suggested changes, the most instructive first.
-pub fn body(alternatives: &[Alternative], effects: &Callback<Effect>) -> Html {
+/// Renders the suggested changes, starting with the settings behind the outage.
+pub fn body(suggestions: &Suggestions, lab: &Lab, effects: &Callback<Effect>) -> Html {
+    let t = lab.lang.compare();
+    let Suggestions { behind_outage, others, .. } = suggestions;
+    let card = |index: usize, alternative: &Alternative, text: &str| {
+        html! {
+            <button type="button" key={index} data-testid={format!("offer-{index}")}
+                onclick={on(effects, Effect::Compare(Box::new(alternative.scenario.clone())))}>
+                <b>{ alternative.name.clone() }</b><span>{ text.to_owned() }</span>
+            </button>
+        }
+    };
     html! {
         <div class="body" tabindex="0">
+            if !behind_outage.is_empty() {
+                <h3>{ t.behind_outage }</h3>
+                <div class="cards" data-testid="behind-outage">
+                    { for behind_outage.iter().enumerate().map(|(index, (alternative, share))| card(index, alternative, share)) }
+                </div>
+                <h3>{ t.other_changes }</h3>
+            }
             <div class="cards">
-                { for alternatives.iter().cloned().enumerate().map(|(index, alternative)| html! {
-                    <button type="button" key={alternative.name.clone()} data-testid={format!("offer-{index}")}
-                        onclick={on(effects, Effect::Compare(Box::new(alternative.scenario)))}>
-                        <b>{ alternative.name }</b><span>{ alternative.explain }</span>
-                    </button>
-                }) }
+                { for others.iter().zip(behind_outage.len()..).map(|(other, index)| card(index, other, other.explain)) }
             </div>
         </div>
     }

@@ -10,7 +10,7 @@ mod stages;
 use ha_lab_engine::compare::DivergenceSearch;
 use ha_lab_engine::player::Session;
 use ha_lab_sim::SimTime;
-use ha_lab_view::compare::{Alternative, alternatives};
+use ha_lab_view::compare::Suggestions;
 use ha_lab_view::fixed;
 use yew::Html;
 
@@ -26,13 +26,16 @@ const STYLE: &str = include_str!("../../../../../assets/styles/compare.css");
 /// The real time per frame that the search for the divergence may take.
 const SEARCH_BUDGET_MS: f64 = 3.0;
 
+/// How far the search may trail the playhead during playback.
+const SEARCH_LAG_US: u64 = 2_000_000;
+
 /// How long before the divergence the playhead is placed, so that the user can watch it happen.
 const LEAD_IN_US: u64 = 500_000;
 
 #[derive(Default)]
 pub struct Compare {
     /// The changes that the dialog offers.
-    alternatives: Vec<Alternative>,
+    suggestions: Suggestions,
     comparison: Option<Comparison>,
 }
 
@@ -88,7 +91,7 @@ impl Feature for Compare {
     fn on_event(&mut self, event: &Event, lab: &mut Lab, _: &Link<Msg>) -> Vec<Effect> {
         match (event, &mut self.comparison, &lab.twin) {
             (Event::DialogChanged, ..) if lab.dialog == Some(Dialog::WhatIf) => {
-                self.alternatives = alternatives(lab.player.scenario(), lab.lang);
+                self.suggestions = Suggestions::of(&lab.player, lab.outage, lab.lang);
             }
             (Event::TwinChanged, _, twin) => self.comparison = twin.as_ref().map(|twin| Comparison::new(lab, twin)),
             (Event::LanguageChanged, Some(comparison), Some(twin)) => {
@@ -111,7 +114,7 @@ impl Feature for Compare {
             }
             (Slot::Dialog(Dialog::WhatIf), _) => {
                 let (body, footer) =
-                    (chooser::body(&self.alternatives, &link.effects), chooser::footer(lab, &link.effects));
+                    (chooser::body(&self.suggestions, lab, &link.effects), chooser::footer(lab, &link.effects));
                 let content =
                     dialog::Content { title: t.title, description: t.explain, body, footer, ..Default::default() };
                 Some(content.html(lab, &link.effects, slots))
@@ -144,13 +147,19 @@ impl Comparison {
 
     /// Searches a little further for the first difference, and returns whether the result has changed.
     fn advance(&mut self, lab: &Lab, twin: &Twin) -> bool {
-        let first_at = |comparison: &Self| comparison.divergence.first().map(|first| first.at);
-        let before = first_at(self);
+        let result =
+            |comparison: &Self| (comparison.divergence.first().map(|first| first.at), comparison.is_behind(lab));
+        let before = result(self);
         if self.version != version(lab, twin) {
             *self = Self::new(lab, twin);
         }
         let deadline_ms = browser::now_ms() + SEARCH_BUDGET_MS;
         self.divergence.look(lab.player.explored().min(twin.lab.player.explored()), || browser::now_ms() > deadline_ms);
-        first_at(self) != before
+        result(self) != before
+    }
+
+    /// Whether the search for the first difference has yet to reach the playhead.
+    fn is_behind(&self, lab: &Lab) -> bool {
+        self.divergence.now().after(SEARCH_LAG_US) < lab.player.now()
     }
 }

@@ -2,6 +2,7 @@
 
 use ha_lab_engine::compare::{Row, side_by_side};
 use ha_lab_text::{clock, compare as i18n};
+use ha_lab_view::noise::is_significant;
 use yew::{Html, html};
 
 use super::{Comparison, Msg, STYLE, seeds};
@@ -13,21 +14,29 @@ use crate::widgets::terms::terms;
 
 pub fn view(state: &Comparison, lab: &Lab, twin: &Lab, link: &Link<Msg>) -> Html {
     let t = lab.lang.compare();
+    let rows = side_by_side([lab, twin].map(|run| run.player.metrics()).each_ref());
     html! {
         <aside class="panel w-panel" tabindex="0" aria-label={t.panel}>
             // The stages include these styles too, but the space-time diagram may replace the stages.
             <Styles css={STYLE} />
-            { divergence(state, lab, twin, link) }
-            { metrics_table(lab, twin) }
+            { divergence(state, &rows, lab, twin, link) }
+            { metrics_table(lab, &rows) }
             { seeds::view(&state.seeds, lab, link) }
         </aside>
     }
 }
 
-fn divergence(state: &Comparison, lab: &Lab, twin: &Lab, link: &Link<Msg>) -> Html {
+fn divergence(state: &Comparison, rows: &[Row], lab: &Lab, twin: &Lab, link: &Link<Msg>) -> Html {
     let t = lab.lang.compare();
     let Some(first) = state.divergence.first() else {
-        return html! { <section data-testid="first-difference"><h2>{ t.first }</h2><p>{ t.none_yet }</p></section> };
+        let differing: Vec<_> = rows.iter().filter(|row| is_significant(row)).map(|row| row.measure).collect();
+        let text = match &differing[..] {
+            _ if state.is_behind(lab) => t.searching.to_owned(),
+            [] if rows.iter().all(|row| row.of[0] == row.of[1]) => t.none_yet.to_owned(),
+            [] => t.only_noise.to_owned(),
+            metrics => i18n::only_metrics(lab.lang, metrics),
+        };
+        return html! { <section data-testid="first-difference"><h2>{ t.first }</h2><p>{ text }</p></section> };
     };
     html! {
         <section data-testid="first-difference">
@@ -41,10 +50,8 @@ fn divergence(state: &Comparison, lab: &Lab, twin: &Lab, link: &Link<Msg>) -> Ht
     }
 }
 
-fn metrics_table(lab: &Lab, twin: &Lab) -> Html {
+fn metrics_table(lab: &Lab, rows: &[Row]) -> Html {
     let t = lab.lang.compare();
-    let runs = [lab, twin];
-    let metrics = runs.map(|run| run.player.metrics_recorder().metrics(run.player.now()));
     html! {
         <table class="w-figures" data-testid="w-figures">
             <thead><tr>
@@ -55,7 +62,7 @@ fn metrics_table(lab: &Lab, twin: &Lab) -> Html {
                 }) }
                 <th scope="col">{ t.difference }</th>
             </tr></thead>
-            <tbody>{ for side_by_side(metrics.each_ref()).iter().map(|row| metric_row(lab, row)) }</tbody>
+            <tbody>{ for rows.iter().map(|row| metric_row(lab, row)) }</tbody>
         </table>
     }
 }
@@ -63,7 +70,8 @@ fn metrics_table(lab: &Lab, twin: &Lab) -> Html {
 fn metric_row(lab: &Lab, row: &Row) -> Html {
     let t = lab.lang.compare();
     let cell = |index: usize| row.of[index].map_or_else(|| "–".to_owned(), |amount| i18n::amount(lab.lang, amount));
-    let (class, sign) = match row.better() {
+    let is_noise = row.better().is_some() && !is_significant(row);
+    let (class, sign) = match row.better().filter(|_| !is_noise) {
         Some(0) => ("worse", Some((Icon::Cross, t.worse))),
         Some(_) => ("better", Some((Icon::Check, t.better))),
         None => ("equal", None),
@@ -73,9 +81,10 @@ fn metric_row(lab: &Lab, row: &Row) -> Html {
             <th scope="row">{ terms(lab, i18n::measure(lab.lang, row.measure)) }</th>
             <td>{ cell(0) }</td>
             <td>{ cell(1) }</td>
-            <td {class} title={sign.map(|(_, label)| label)}>
+            <td {class} title={sign.map(|(_, label)| label).or(is_noise.then_some(t.noise))}>
                 { row.difference().map(|by| i18n::by(lab.lang, by)) }
                 if let Some((icon, label)) = sign { { icon.sized(11) }<span class="sr">{ label }</span> }
+                if is_noise { <span aria-hidden="true">{ " ≈" }</span><span class="sr">{ t.noise }</span> }
             </td>
         </tr>
     }

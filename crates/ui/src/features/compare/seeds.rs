@@ -6,7 +6,7 @@ use ha_lab_study::comparison::{RUNS, Range, SeedResult, SideResult};
 use ha_lab_study::{MergedResults, Task};
 use ha_lab_text::compare as i18n;
 use ha_lab_view::compare::histogram;
-use ha_lab_view::fixed;
+use ha_lab_view::{fixed, noise};
 use yew::{Html, html};
 
 use super::Msg;
@@ -115,8 +115,8 @@ fn distribution(lab: &Lab, results: &[SeedResult], metric: Metric, read: ReadMet
     let is_time = !matches!(metric, Metric::LostWrites | Metric::Unserved);
     let format_value =
         |value: u64| i18n::amount(lab.lang, if is_time { MetricValue::Time(value) } else { MetricValue::Count(value) });
-    let pairs = || results.iter().filter_map(|result| Some((read(&result.sides[0])?, read(&result.sides[1])?)));
-    let (better, worse) = (pairs().filter(|(a, b)| b < a).count(), pairs().filter(|(a, b)| b > a).count());
+    let pairs: Vec<_> =
+        results.iter().filter_map(|result| read(&result.sides[0]).zip(read(&result.sides[1]))).collect();
     let row = |side: usize| {
         let range = Range::of(samples[side].iter().copied());
         html! {
@@ -141,7 +141,7 @@ fn distribution(lab: &Lab, results: &[SeedResult], metric: Metric, read: ReadMet
         <div class="w-spread" key={i18n::measure(lab.lang, metric)} data-testid={format!("spread-{metric:?}")}>
             <h3>
                 <span>{ terms(lab, i18n::measure(lab.lang, metric)) }</span>
-                <span class="w-verdict">{ i18n::in_worlds(lab.lang, better, worse, pairs().count()) }</span>
+                <span class="w-verdict">{ noise::verdict(lab.lang, &pairs) }</span>
             </h3>
             { row(0) }
             { row(1) }

@@ -61,7 +61,10 @@ pub fn headings(runs: [&Lab; 2]) -> [String; 2] {
     }
     match &changes(scenarios, lang)[..] {
         [] => [0, 1].map(|index| i18n::run(lang, index)),
-        [item] => item.of.clone().map(|value| ha_lab_text::about(lang, item.name, &value)),
+        // The two ends of a range are two settings.
+        few @ ([_] | [_, _]) => [0, 1].map(|run| {
+            few.iter().map(|item| ha_lab_text::about(lang, item.name, &item.of[run])).collect::<Vec<_>>().join(" · ")
+        }),
         many => [i18n::run(lang, 0), i18n::differ(lang, many.len())],
     }
 }

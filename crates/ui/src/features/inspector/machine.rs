@@ -12,7 +12,7 @@ use ha_lab_text::{
 };
 use ha_lab_view as view;
 use ha_lab_view::selection::{just_now, last_change};
-use ha_lab_view::{State, StateMachine, only_node, tenths};
+use ha_lab_view::{ArrowLabel, State, StateMachine, only_node, tenths};
 use yew::{Callback, Html, html};
 
 use super::majority::majorities;
@@ -61,11 +61,21 @@ pub fn diagram(lab: &Lab) -> Html {
                     <path d={arrow.d.clone()} marker-end="url(#taken)"
                         class={class_list(&[("taken", true), ("chosen", is_highlighted)])} data-testid="last-step" />
                 }) }
+                { for diagram.labels().map(|label| {
+                    let is_taken = diagram.arrows.iter().any(|arrow| arrow.label == *label && last == Some((arrow.from, arrow.to)));
+                    let colour = if is_taken { "--accent" } else { "--muted" };
+                    let style = format!("font-size:{}px;text-anchor:{};fill:var({colour})", tenths(ArrowLabel::SIZE), label.anchor);
+                    html! {
+                        <text x={tenths(label.at.x).to_string()} y={tenths(label.at.y).to_string()} {style}>
+                            { label.trigger.label(lab.lang) }
+                        </text>
+                    }
+                }) }
                 { for diagram.states.iter().map(|(state, rect)| html! {
                     <g class={if *here == Some(*state) { "here" } else { "" }}>
                         <rect x={tenths(rect.x).to_string()} y={tenths(rect.y).to_string()} width={tenths(rect.w).to_string()}
                             height={tenths(rect.h).to_string()} rx="7" />
-                        <text x={tenths(rect.x + rect.w / 2.0).to_string()} y={tenths(rect.y + 17.0).to_string()}
+                        <text x={tenths(rect.x + rect.w / 2.0).to_string()} y={tenths(rect.y + 16.0).to_string()}
                             textLength={text_length(name(*state), rect.w)} lengthAdjust="spacingAndGlyphs">{ name(*state) }</text>
                     </g>
                 }) }

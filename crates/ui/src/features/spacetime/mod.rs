@@ -12,7 +12,7 @@ use std::rc::Rc;
 
 use ha_lab_text::clock;
 use ha_lab_view::figure::FigureKind;
-use ha_lab_view::spacetime::{Category, Hit, Query, RenderStats, Renderer, Spacetime, Spacing, find_event};
+use ha_lab_view::spacetime::{Category, Hit, Query, RenderStats, Renderer, Spacetime, Spacing};
 use ha_lab_view::{Point, whole};
 use yew::Html;
 
@@ -41,7 +41,12 @@ impl Feature for Diagram {
     fn on_event(&mut self, event: &Event, lab: &mut Lab, _: &Link<Msg>) -> Vec<Effect> {
         match (event, &mut self.state) {
             (Event::MainViewChanged, _) => self.state = (lab.main_view == MainView::Spacetime).then(|| State::new(lab)),
-            (Event::Paint, Some(state)) => state.paint(lab),
+            (Event::Paint, Some(state)) => {
+                let was_stale = state.is_stale;
+                state.paint(lab);
+                // The controls depend on what the diagram has opened on.
+                lab.dirty |= was_stale;
+            }
             (Event::RunReplaced, Some(state)) => state.is_stale = true,
             (Event::Seeked, Some(state)) => state.model.axis.follows = true,
             (Event::LayoutChanged, Some(state)) => state.canvas = None,
@@ -82,9 +87,11 @@ pub enum Msg {
     Follow,
     /// Spaces the events by time or by order.
     Spacing(Spacing),
+    /// Goes to the last outage and shows only its key messages, or shows all messages.
+    KeyMessages(bool),
     /// Hides or shows a category of messages.
     ToggleCategory(Category),
-    /// Simulates the visible range again, to recover messages that were dropped from memory.
+    /// Seeks to the end of the visible range, to load the messages of a range that is too long for a replay.
     Resimulate,
     /// Selects the next or the previous visible event.
     Step(bool),
@@ -115,7 +122,7 @@ struct State {
     search: SearchInput,
     /// The statistics of the last paint.
     stats: RenderStats,
-    /// Whether the run was replaced, so that the next paint must rebuild the model.
+    /// Whether the diagram was opened or the run replaced, so that the model must be built once the playhead has arrived.
     is_stale: bool,
 }
 
@@ -134,7 +141,7 @@ impl State {
             pointers: Pointers::default(),
             search: SearchInput::default(),
             stats: RenderStats::default(),
-            is_stale: false,
+            is_stale: true,
         }
     }
 
@@ -161,6 +168,8 @@ impl State {
                 model.axis.show(playhead);
             }
             Msg::Spacing(spacing) => model.space(&lab.player, spacing),
+            Msg::KeyMessages(true) => model.show_key_messages(&lab.player),
+            Msg::KeyMessages(false) => model.show_all_messages(),
             Msg::ToggleCategory(category) => {
                 let is_hidden = &mut model.folds.away[category as usize];
                 *is_hidden = !*is_hidden;
@@ -277,7 +286,7 @@ impl State {
     fn tooltip_text(&self, lab: &Lab, hit: Hit) -> Option<String> {
         match hit {
             Hit::Event(order) => {
-                let recorded = find_event(&lab.player, order)?;
+                let recorded = self.model.tape.event(&lab.player, order)?;
                 let text = ha_lab_text::event(lab.lang, &recorded.event, &lab.names);
                 Some(format!("{} {text}", clock(recorded.at.us())))
             }
@@ -302,14 +311,22 @@ impl State {
         }
         let Some(mut canvas) = self.canvas.take() else { return };
         let (width, height) = canvas.size;
-        if std::mem::take(&mut self.is_stale) {
+        if self.is_stale {
+            self.is_stale = lab.is_seeking();
             self.model = Spacetime::new(&lab.player, width, height);
+            // A selected event is at the playhead, which the diagram follows.
+            if !self.is_stale && lab.highlight.event.is_none() {
+                self.model.show_key_messages(&lab.player);
+            }
         }
         let (old_width, old_height) = (self.model.lanes.width, self.model.axis.height);
         if (old_width - width).abs() > 0.5 || (old_height - height).abs() > 0.5 {
             self.model.resize(&lab.player, width, height);
         }
         self.model.follow(&lab.player);
+        if !self.is_stale && self.model.recall(&lab.player) {
+            self.model.follow(&lab.player);
+        }
         canvas.clear();
         let lit: Vec<u64> = lab.highlight.chain.iter().map(|cause| cause.order).collect();
         self.stats = self.renderer(lab, &lit).draw(&mut canvas);

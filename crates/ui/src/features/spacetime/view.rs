@@ -2,7 +2,7 @@
 
 use ha_lab_text::spacetime::in_sight;
 use ha_lab_text::{clock, event};
-use ha_lab_view::spacetime::{Category, Spacing, colour, family, find_event};
+use ha_lab_view::spacetime::{Category, Spacetime, Spacing, colour, family};
 use ha_lab_view::whole;
 use yew::{Html, KeyboardEvent, html};
 
@@ -55,7 +55,7 @@ pub fn view(state: &State, lab: &Lab, link: &Link<Msg>) -> Html {
                         icon: Some(Icon::Refresh), ..Button::default() }.html(link, Msg::Resimulate) }
                 }
             </div>
-            { selected_event(lab) }
+            { selected_event(state, lab) }
             { notice(lab, &link.effects) }
             { legend(state, lab, link) }
         </main>
@@ -165,8 +165,8 @@ fn key_handler(state: &State, link: &Link<Msg>) -> impl Fn(KeyboardEvent) + 'sta
 }
 
 /// Renders the selected event with its text from the log.
-fn selected_event(lab: &Lab) -> Html {
-    let recorded = lab.highlight.event.and_then(|order| find_event(&lab.player, order));
+fn selected_event(state: &State, lab: &Lab) -> Html {
+    let recorded = lab.highlight.event.and_then(|order| state.model.tape.event(&lab.player, order));
     html! {
         <p class="st-said" role="status" data-testid="st-said">
             if let Some(recorded) = recorded {
@@ -178,7 +178,7 @@ fn selected_event(lab: &Lab) -> Html {
     }
 }
 
-/// Renders a toggle for each category of messages, with the number of hidden messages in the visible range.
+/// Renders the switch for the key messages, and a toggle for each category of messages with the number of hidden messages in the visible range.
 fn legend(state: &State, lab: &Lab, link: &Link<Msg>) -> Html {
     let t = lab.lang.spacetime();
     let has = |category: Category| {
@@ -197,7 +197,22 @@ fn legend(state: &State, lab: &Lab, link: &Link<Msg>) -> Html {
             </button></li>
         }
     };
-    html! { <ul class="legend" aria-label={t.legend}>{ for Category::ALL.into_iter().filter(|category| has(*category)).map(item) }</ul> }
+    let is_focused = state.model.folds.only.is_some();
+    let scope = |test_id: &str, text, title, only_key: bool| {
+        Button { test_id: test_id.into(), text, title, pressed: Some(is_focused == only_key), ..Button::default() }
+            .html(link, Msg::KeyMessages(only_key))
+    };
+    html! {
+        <ul class="legend" aria-label={t.legend}>
+            if is_focused || Spacetime::has_outage(&lab.player) {
+                <li class="st-switch">
+                    { scope("st-key", t.key_messages, t.key_messages_explain, true) }
+                    { scope("st-all", t.all_messages, "", false) }
+                </li>
+            }
+            { for Category::ALL.into_iter().filter(|category| !is_focused && has(*category)).map(item) }
+        </ul>
+    }
 }
 
 fn category_name(category: Category) -> &'static str {

@@ -1,4 +1,6 @@
-//! The highlighted event: the list of its causes above the log, and their marks on the stage and the timeline.
+//! "Why?": the explanation of an outage, and the causes of the highlighted event, in the log, on the stage and on the timeline.
+
+mod outage;
 
 use std::convert::Infallible;
 
@@ -11,6 +13,7 @@ use ha_lab_view::spacetime::Location;
 use ha_lab_view::{Scale, fixed, tenths, whole};
 use yew::{Callback, Html, html};
 
+pub use self::outage::OutageAnswer;
 use crate::browser;
 use crate::core::{Effect, Event, Feature, Lab, Link, Slot, Slots, Tab, Why};
 use crate::widgets::button::{Button, on};

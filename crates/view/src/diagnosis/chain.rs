@@ -1,0 +1,63 @@
+//! The chain of events of an outage, from its fault to its end.
+
+use ha_lab_engine::player::{Player, RecordedEvent};
+use ha_lab_engine::why::{self, Cause, CauseKind};
+use ha_lab_sim::Event;
+use ha_lab_systems::ha::note::Note;
+use ha_lab_systems::sort;
+
+use super::Diagnosis;
+use super::outage::key_events;
+use crate::spacetime::EventKind;
+
+/// The maximum number of events that are listed besides the causes of the failover.
+const MAX_OTHER_EVENTS: usize = 12;
+
+impl Diagnosis {
+    /// Returns the events that decided the outage, oldest first: its faults and repairs, the causes of its failover, and the changes of
+    /// route. Probes are left out, because they only measure the outage.
+    pub fn chain(&self, player: &Player) -> Vec<Cause> {
+        let outage = &self.outage;
+        let events =
+            key_events(player, outage.fault.map_or(outage.started, |(at, _)| at.min(outage.started)), outage.until);
+        let is_kind = |record: &RecordedEvent, kind| EventKind::of(record.at, &record.event) == Some(kind);
+        let promotion = events
+            .iter()
+            .rfind(|record| is_kind(record, EventKind::Promotion) && record.event.machine() == outage.promoted);
+        let last = promotion.or_else(|| events.iter().rfind(|record| is_kind(record, EventKind::Election)));
+        let mut chain = last.map(|record| why::chain(player, record.order)).unwrap_or_default();
+        let is_listed = |record: &&RecordedEvent| match record.event {
+            Event::Fault { .. } => true,
+            Event::Note { note, .. } => {
+                matches!(
+                    note,
+                    Note::Routed { .. }
+                        | Note::Health { .. }
+                        | Note::Ejected { .. }
+                        | Note::Degraded { .. }
+                        | Note::QueueFull { .. }
+                )
+            }
+            _ => false,
+        };
+        let others = events.iter().filter(is_listed).take(MAX_OTHER_EVENTS);
+        chain.extend(others.map(|record| Cause {
+            at: record.at,
+            order: record.order,
+            event: record.event,
+            how: CauseKind::Did,
+        }));
+        chain.retain(|cause| !is_probe(cause));
+        sort::by_key(&mut chain, |cause| cause.order);
+        chain.dedup_by_key(|cause| cause.order);
+        chain
+    }
+}
+
+fn is_probe(cause: &Cause) -> bool {
+    match cause.event {
+        Event::Note { note: Note::Issued { id, .. } | Note::Finished { id, .. }, .. } => id.canary,
+        Event::Sent { brief, .. } | Event::Arrived { brief, .. } => brief.canary,
+        _ => cause.how == CauseKind::Request,
+    }
+}

@@ -1,0 +1,162 @@
+//! Chooses the outage to explain, and collects its facts.
+
+use std::cmp::Reverse;
+
+use ha_lab_engine::explain::can_communicate;
+use ha_lab_engine::player::{Player, RecordedEvent};
+use ha_lab_sim::{Event, Fault, MachineId, Micros, Origin, SimTime, Status, World};
+use ha_lab_systems::ha::action::USUAL;
+use ha_lab_systems::ha::note::Note;
+use ha_lab_systems::ha::{Ha, Impact};
+use ha_lab_systems::measure::{Cause, Incident, MetricsRecorder, Phases, ServiceIncident};
+
+/// How long before a planned outage its command may have been given.
+const COMMAND_US: Micros = 5_000_000;
+/// The precision with which the lengths of outages are compared.
+const SAME_LENGTH_US: Micros = 1_000_000;
+
+/// The facts of an outage.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Outage {
+    /// The affected shard, if the system has several.
+    pub(super) shard: Option<u8>,
+    pub(super) cause: Cause,
+    /// The fault or command that started the outage, and its time.
+    pub(crate) fault: Option<(SimTime, Fault<Ha>)>,
+    pub(crate) started: SimTime,
+    /// The end, or the present if the outage is ongoing.
+    pub(crate) until: SimTime,
+    pub(crate) is_ongoing: bool,
+    pub(super) phases: Phases,
+    /// The node that became master.
+    pub(super) promoted: Option<MachineId>,
+}
+
+impl Outage {
+    /// Returns the outage with this index, or else the main one of the current or last incident.
+    pub(super) fn at_playhead(player: &Player, index: Option<usize>) -> Option<Self> {
+        let (recorder, now) = (player.metrics_recorder(), player.now());
+        match index.and_then(|index| recorder.incidents().get(index)) {
+            Some(outage) => Some(Self::of(player, recorder, outage, now)),
+            None => Some(Self::of_incident(player, recorder, recorder.latest_incident(now)?, now)),
+        }
+    }
+
+    /// Returns the main outage of the last incident that began before the playhead, as far as it has been simulated.
+    pub(crate) fn last_explored(player: &Player) -> Option<Self> {
+        let (recorder, explored) = (player.explored_metrics_recorder(), player.explored());
+        let last =
+            recorder.service_incidents(explored).into_iter().rfind(|incident| incident.started <= player.now())?;
+        Some(Self::of_incident(player, recorder, last, explored))
+    }
+
+    /// Returns the longest outage of an incident, preferring ongoing ones and those with a failover.
+    fn of_incident(player: &Player, recorder: &MetricsRecorder, incident: ServiceIncident, now: SimTime) -> Self {
+        let outages = || recorder.outages_of(incident).map(|(_, outage)| outage);
+        let rank = |outage: &&Incident| {
+            (outage.open(), outage.outage_us(now) / SAME_LENGTH_US, Reverse(recorder.phases(outage, now).repair_us))
+        };
+        let last_end = outages().filter_map(|outage| outage.ended).max().unwrap_or(incident.started);
+        // Some clients can go on failing long after the failover.
+        let has_aftermath = incident.ended.is_none() && now.since(last_end) > player.scenario().clients.timeout_us;
+        match outages().max_by_key(rank) {
+            Some(outage) if outage.open() || !has_aftermath => Self::of(player, recorder, outage, now),
+            _ => Self::unrecorded(player, last_end, incident.ended, now),
+        }
+    }
+
+    fn of(player: &Player, recorder: &MetricsRecorder, incident: &Incident, now: SimTime) -> Self {
+        let until = incident.ended.unwrap_or_else(|| recorder.counted_until(incident, now));
+        let fault = if incident.cause == Cause::Planned {
+            let from = SimTime::from_us(incident.started.us().saturating_sub(COMMAND_US));
+            faults(player, from, until).find(|(_, fault)| Impact::of(fault) == Impact::Order)
+        } else {
+            let trigger = incident.faults.iter().find(|fault| Some(fault.at) == incident.fault_at);
+            trigger.map(|fault| (fault.at, fault.fault))
+        };
+        Self {
+            shard: (recorder.shards() > 1).then_some(incident.shard),
+            cause: incident.cause,
+            fault,
+            started: incident.started,
+            until,
+            is_ongoing: incident.open(),
+            phases: recorder.phases(incident, until),
+            promoted: incident.promoted.map(|(node, _)| node),
+        }
+    }
+
+    /// Describes failures that aren't recorded as an outage: no probe has timed out yet, or only some clients fail.
+    fn unrecorded(player: &Player, started: SimTime, ended: Option<SimTime>, now: SimTime) -> Self {
+        let until = ended.unwrap_or(now);
+        let is_cause = |(at, fault): &(SimTime, Fault<Ha>)| match Impact::of(fault) {
+            Impact::Harm => true,
+            Impact::Order => started.since((*at).min(started)) <= COMMAND_US,
+            Impact::Repair => false,
+        };
+        let fault = faults(player, SimTime::ZERO, started)
+            .rfind(is_cause)
+            .or_else(|| faults(player, started, until).find(is_cause));
+        let cause = match fault {
+            Some((_, fault)) if Impact::of(&fault) == Impact::Order => Cause::Planned,
+            Some(_) => Cause::Fault,
+            None => Cause::Unknown,
+        };
+        let shards = player.metrics_recorder().shards();
+        let mut masters = (0..shards).filter_map(|shard| master_at(player, shard, player.now()));
+        let mut phases = Phases::default();
+        let phase = match cause {
+            Cause::Planned => &mut phases.decide_us,
+            _ if ended.is_none() && masters.any(|master| is_silent(player.world(), master)) => &mut phases.detect_us,
+            _ => &mut phases.repair_us,
+        };
+        *phase = until.since(started);
+        Self { shard: None, cause, fault, started, until, is_ongoing: ended.is_none(), phases, promoted: None }
+    }
+
+    pub(super) fn length_us(&self) -> Micros {
+        self.until.since(self.started)
+    }
+
+    /// Returns the key events during the outage.
+    pub(super) fn events<'a>(&self, player: &'a Player) -> &'a [RecordedEvent] {
+        key_events(player, self.started, self.until)
+    }
+}
+
+/// Whether a master is down or slowed, or cut off from at least half of the other running nodes.
+fn is_silent(world: &World<Ha>, master: MachineId) -> bool {
+    let is_up = |node: MachineId| world.machine(node).status() == Status::Up;
+    let others = || world.config().layout.data.iter().copied().filter(|node| *node != master && is_up(*node));
+    let cut_off = others().filter(|node| !can_communicate(world, master, *node)).count();
+    !is_up(master) || world.machine(master).slow_permille() > USUAL || cut_off > 0 && 2 * cut_off >= others().count()
+}
+
+/// Returns the master of a shard at a time up to the playhead.
+pub(super) fn master_at(player: &Player, shard: u8, at: SimTime) -> Option<MachineId> {
+    let config = player.world().config();
+    key_events(player, SimTime::ZERO, at).iter().rev().find_map(|record| match record.event {
+        Event::Note { machine, lane, note: Note::BecameMaster { .. } } if config.layout.data.contains(&machine) => {
+            (config.shards() == 1 || lane == shard).then_some(machine)
+        }
+        _ => None,
+    })
+}
+
+/// Returns the key events in a time range, up to the playhead.
+pub(super) fn key_events(player: &Player, from: SimTime, until: SimTime) -> &[RecordedEvent] {
+    let events = &player.story()[player.story().partition_point(|record| record.at < from)..];
+    &events[..events.partition_point(|record| record.at <= until)]
+}
+
+/// Returns the faults, repairs and commands in a time range, except those of the fencing device.
+pub(super) fn faults(
+    player: &Player,
+    from: SimTime,
+    until: SimTime,
+) -> impl DoubleEndedIterator<Item = (SimTime, Fault<Ha>)> {
+    key_events(player, from, until).iter().filter_map(|record| match record.event {
+        Event::Fault { fault, origin } if origin != Origin::Process => Some((record.at, fault)),
+        _ => None,
+    })
+}

@@ -1,0 +1,243 @@
+//! The table of the settings behind each wait, with a value that would shorten it.
+
+use ha_lab_engine::scenario::{Scenario, parse};
+use ha_lab_sim::Fault;
+use ha_lab_systems::ha::cluster::registry::ttl_us;
+use ha_lab_systems::ha::message::Command;
+use ha_lab_systems::measure::Cause;
+use ha_lab_text::why::{self, Wait};
+use ha_lab_text::{Lang, about, length};
+use serde_json::{Value, json};
+
+use super::Outage;
+use crate::compare::{Alternative, value_text};
+use crate::form::{self, Control, Draft, Field, Page, Unit, variant};
+
+/// The maximum number of settings for one wait.
+const MAX_SETTINGS: usize = 2;
+
+/// A setting that an outage depends on.
+#[derive(Clone, Debug, PartialEq)]
+#[non_exhaustive]
+pub struct Setting {
+    /// The setting's name.
+    pub name: &'static str,
+    /// Its value, with the unit.
+    pub value: String,
+    /// The page of the settings form that has it.
+    pub page: Page,
+    /// Its JSON pointer.
+    pub pointer: String,
+    /// The scenario with a value that should shorten the outage.
+    pub alternative: Alternative,
+}
+
+/// How to change a setting.
+#[derive(Clone, Copy)]
+enum Change {
+    Halve,
+    /// Multiplies a number.
+    Times(u64),
+    /// Adds to a count.
+    Add(i64),
+    /// Raises a number to this value.
+    AtLeast(u64),
+    /// Raises a count to the next odd number, which tolerates one more failure.
+    NextOdd,
+    SwitchOn,
+    /// Selects the variant with this name.
+    Choose(&'static str),
+}
+
+use Change::{Add, AtLeast, Choose, Halve, NextOdd, SwitchOn, Times};
+
+/// The end of a setting's JSON pointer, and its change. Settings that a system doesn't have are skipped.
+type Rule = (&'static str, Change);
+
+/// The timeouts of the data nodes, and of the Sentinels that watch them.
+const DETECTION: &[Rule] = &[
+    ("/sentinels/down_after_us", Halve),
+    ("/detection/heartbeat_us", Halve),
+    ("/missed/heartbeats", Add(-1)),
+    ("/phi/threshold_milli", Halve),
+];
+const ELECTION_TIMEOUT: &[Rule] = &[
+    ("/continuous/election_lo_us", Halve),
+    ("/ticks/election_ticks", Halve),
+    ("/hashicorp/heartbeat_timeout_us", Halve),
+    ("/zookeeper/sync_limit", Add(-1)),
+    ("/zookeeper/tick_us", Halve),
+];
+const LEASE: &[Rule] = &[("/claim/ttl_us", Halve)];
+const NODE_LATENCY: Rule = ("/between_nodes/lo_us", Halve);
+const MORE_NODES: &[Rule] =
+    &[("/workers/copies", Add(1)), ("/master_standby/standbys", Add(1)), ("/pool/nodes", Add(1))];
+
+/// Pairs of settings that are the ends of one range, and are changed together.
+const RANGES: [(&str, &str); 3] =
+    [("/election_lo_us", "/election_hi_us"), ("/reaction_lo_us", "/reaction_hi_us"), ("/lo_us", "/hi_us")];
+
+fn rules(wait: Wait, outage: &Outage, Form { document, raised_ttl_us, .. }: &Form) -> Vec<Rule> {
+    let options = &document["system"][variant(&document["system"])];
+    let has_sentinels = variant(&options["decision"]) == "sentinels";
+    let fault = outage.fault.map(|(_, fault)| fault);
+    let was_alive = outage.cause == Cause::FalseAlarm || matches!(fault, Some(Fault::Delay(..) | Fault::Loss(..)));
+    let rules: &[Rule] = match wait {
+        Wait::Detection if has_sentinels => &DETECTION[..1],
+        Wait::Detection => DETECTION,
+        // A member that can't hear its leader deposes it, unless it has to win a pre-vote first.
+        Wait::ElectionTimeout if matches!(fault, Some(Fault::Cut(..))) => {
+            return [&[("/etcd/pre_vote", SwitchOn)], ELECTION_TIMEOUT].concat();
+        }
+        Wait::ElectionTimeout => ELECTION_TIMEOUT,
+        // The manager raises a short lease to a multiple of its own timeout.
+        Wait::LeaseExpiry if raised_ttl_us.is_some() && !was_alive => ELECTION_TIMEOUT,
+        Wait::LeaseExpiry => LEASE,
+        Wait::HealthCheck if matches!(fault, Some(Fault::Command(_, Command::Gray { .. }))) => &[
+            ("/check/deep", SwitchOn),
+            ("/ejection/failures", Halve),
+            ("/balancer/ejection", SwitchOn),
+            ("/check/interval_us", Halve),
+        ],
+        Wait::HealthCheck => &[("/balancer/check", SwitchOn), ("/check/interval_us", Halve), ("/check/fall", Add(-1))],
+        Wait::Election => &[
+            ("/alone/canvass_us", Halve),
+            ("/claim/poll_us", Halve),
+            ("/cluster/manager/zookeeper/finalize_wait_us", Halve),
+            NODE_LATENCY,
+        ],
+        Wait::RepeatedElections => &[("/continuous/election_hi_us", Times(2)), ("/etcd/pre_vote", SwitchOn)],
+        Wait::Operator => &[("/operator/reaction_lo_us", Halve), ("/decision", Choose("majority"))],
+        Wait::Monitor => &[("/monitor/cooldown_us", Halve), ("/monitor/replica_timeout_us", Halve)],
+        Wait::Handover => &[NODE_LATENCY],
+        Wait::Fencing => &[("/lease/length_us", Halve), ("/stonith/delay_us", Halve)],
+        Wait::FenceLoop => &[("/stonith/wait_for_all", SwitchOn), ("/stonith/stagger_us", AtLeast(5_000_000))],
+        Wait::Promotion if options["data"] == "through_the_log" => &[NODE_LATENCY],
+        Wait::Promotion => &[("/standby/start_up_us", Halve), ("/recovery_us", Halve)],
+        Wait::Redirection => match variant(&document["router"]) {
+            "dns" => &[("/dns/ttl_us", Halve)],
+            "discovery" => &[("/clients/timeout_us", Halve)],
+            "vip" => &[("/to_clients/lo_us", Halve)],
+            _ => &[("/proxy/check_us", Halve), ("/proxy/rise", Add(-1))],
+        },
+        Wait::FirstWrite => &[NODE_LATENCY, ("/to_clients/lo_us", Halve)],
+        Wait::Replica => {
+            &[("/workers/heartbeat_us", Halve), ("/degrade/after_us", Halve), ("/replication/mode", Choose("async"))]
+        }
+        Wait::ClientTimeout => &[("/clients/timeout_us", Halve)],
+        Wait::Overload if matches!(fault, Some(Fault::Command(_, Command::Load(_)))) => {
+            &[("/worker/servers", Times(2)), ("/pool/nodes", AtLeast(8))]
+        }
+        Wait::Overload => &[("/clients/retry_budget", SwitchOn), ("/pool/nodes", Add(1))],
+        Wait::Restore => &[("/backup", SwitchOn), ("/backup/restore_us", Halve)],
+        Wait::NoMajority => &[("/members", NextOdd), ("/master_standby/standbys", AtLeast(4))],
+        Wait::NoNode if variant(&document["system"]) == "single_node" => &[("/system", Choose("master_standby"))],
+        Wait::NoNode | Wait::NoSuccessor => MORE_NODES,
+        Wait::NoRouter => &[("/proxy/proxies", Add(1)), ("/balancers", Add(1))],
+        Wait::NoStorage => &[("/replication/mode", Choose("semi_sync"))],
+        _ => &[],
+    };
+    // If the master was alive, its timeout was too short and not too long.
+    if was_alive && matches!(wait, Wait::Detection | Wait::ElectionTimeout | Wait::LeaseExpiry) {
+        return rules.iter().map(|(ending, _)| (*ending, Times(8))).collect();
+    }
+    let mut rules = rules.to_vec();
+    // A manager's members vote, and the standbys don't.
+    if wait == Wait::NoMajority && variant(&options["decision"]) == "manager" {
+        rules.truncate(1);
+    }
+    rules
+}
+
+/// Returns the settings behind a wait, the most important first.
+pub(super) fn behind(wait: Wait, outage: &Outage, scenario: &Scenario, lang: Lang) -> Vec<Setting> {
+    let form = Form::of(scenario, lang);
+    form.settings(&rules(wait, outage, &form))
+}
+
+/// Returns the timeouts that a failover of this system would wait for.
+pub(crate) fn timeouts(scenario: &Scenario, lang: Lang) -> Vec<Setting> {
+    let form = Form::of(scenario, lang);
+    let groups: [&[Rule]; 2] = [LEASE, ELECTION_TIMEOUT];
+    let own: [&[Rule]; 3] = [DETECTION, &[("/lease/length_us", Halve)], &[("/check/interval_us", Halve)]];
+    let groups = if scenario.shape().has_ensemble() { &groups[..] } else { &own[..] };
+    groups.iter().filter_map(|rules| form.settings(rules).into_iter().next()).collect()
+}
+
+/// A scenario's document, with the fields of all pages.
+struct Form {
+    document: Value,
+    fields: Vec<(Page, Field)>,
+    /// The lease that the manager grants, if it is longer than the one asked for.
+    raised_ttl_us: Option<u64>,
+    lang: Lang,
+}
+
+impl Form {
+    fn of(scenario: &Scenario, lang: Lang) -> Self {
+        let document = Draft::of(scenario).document().clone();
+        let pages = Page::ALL.into_iter().take_while(|page| *page != Page::Failures);
+        let fields =
+            pages.flat_map(|page| form::fields(&document, page, lang).into_iter().map(move |field| (page, field)));
+        let asked_us = scenario.system.manager().map(|(_, _, lease)| lease.ttl_us);
+        let raised_ttl_us =
+            asked_us.and_then(|asked_us| Some(ttl_us(&scenario.config(scenario.seed))).filter(|us| *us > asked_us));
+        Self { fields: fields.collect(), document, raised_ttl_us, lang }
+    }
+
+    fn settings(&self, rules: &[Rule]) -> Vec<Setting> {
+        rules.iter().filter_map(|rule| self.setting(*rule)).take(MAX_SETTINGS).collect()
+    }
+
+    /// Returns `None` if the system has no such setting, or if the change does nothing or is invalid.
+    fn setting(&self, (ending, change): Rule) -> Option<Setting> {
+        let (page, field) = self.fields.iter().find(|(_, field)| field.pointer.ends_with(ending))?;
+        let upper = RANGES.iter().find_map(|(lo, hi)| Some(format!("{}{hi}", field.pointer.strip_suffix(lo)?)));
+        let mut changed = self.document.clone();
+        for pointer in std::iter::once(&field.pointer).chain(&upper) {
+            let slot = changed.pointer_mut(pointer)?;
+            *slot = change.apply(slot, &field.control)?;
+        }
+        if changed == self.document {
+            return None;
+        }
+        let scenario = parse(&changed.to_string()).ok()?;
+        let name = why::setting_name(self.lang, ending).unwrap_or(field.label.name);
+        let [value, new_value] =
+            [&self.document, &changed].map(|document| self.value(field, upper.as_deref(), document));
+        let alternative =
+            Alternative { name: about(self.lang, name, &new_value), explain: field.label.explain, scenario };
+        let value = match self.raised_ttl_us.filter(|_| ending == LEASE[0].0) {
+            Some(us) => why::raised(self.lang, &value, us),
+            None => value,
+        };
+        Some(Setting { name, value, page: *page, pointer: field.pointer.clone(), alternative })
+    }
+
+    fn value(&self, field: &Field, upper: Option<&str>, document: &Value) -> String {
+        let time = |pointer: &str| length(self.lang, document.pointer(pointer).and_then(Value::as_u64).unwrap_or(0));
+        match (&field.control, upper.map(time)) {
+            (_, Some(upper)) => why::range(self.lang, &time(&field.pointer), &upper),
+            (Control::Number(Unit::Ms | Unit::Seconds), None) => time(&field.pointer),
+            _ => value_text(field, document, self.lang),
+        }
+    }
+}
+
+impl Change {
+    fn apply(self, value: &Value, control: &Control) -> Option<Value> {
+        Some(match (self, control) {
+            (SwitchOn, Control::Flag) => json!(true),
+            (SwitchOn, Control::Present(contents)) if value.is_null() => contents.clone(),
+            (Choose(name), Control::Choice(choices)) => {
+                choices.iter().find(|choice| variant(&choice.contents) == name)?.contents.clone()
+            }
+            (Halve, _) => json!(value.as_u64()? / 2),
+            (Times(factor), _) => json!(value.as_u64()?.checked_mul(factor)?),
+            (Add(more), _) => json!(value.as_u64()?.checked_add_signed(more)?),
+            (AtLeast(least), _) => json!(value.as_u64()?.max(least)),
+            (NextOdd, _) => json!((value.as_u64()? + 1) | 1),
+            (SwitchOn | Choose(_), _) => return None,
+        })
+    }
+}

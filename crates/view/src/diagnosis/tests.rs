@@ -1,0 +1,153 @@
+//! The diagnosis names the right wait and setting, and the engine confirms that the setting matters.
+
+use ha_lab_engine::scenario::{Scenario, parse, preset};
+use ha_lab_sim::SimTime;
+use ha_lab_text::why::link;
+
+use super::*;
+
+fn played(scenario: Scenario, seconds: u64) -> Player {
+    let mut player = Player::new(scenario);
+    player.seek(SimTime::from_us(seconds * 1_000_000));
+    player
+}
+
+fn built_in(name: &str, seconds: u64) -> Player {
+    played(parse(preset(name).expect("a built-in scenario").json).expect("valid"), seconds)
+}
+
+fn names(player: &Player) -> Names {
+    Names::in_scenario(player.scenario(), player.world().config())
+}
+
+fn answer(player: &Player, lang: Lang) -> String {
+    let diagnosis = Diagnosis::of(player, None).expect("an outage");
+    diagnosis.sentences(&diagnosis.settings(player, lang), &names(player), lang).join(" ")
+}
+
+/// A scenario, a time in seconds, the longest wait of its outage, and the end of the pointer of the setting behind it.
+const CASES: [(&str, u64, Wait, &str); 27] = [
+    ("crash", 20, Wait::Detection, "/detection/heartbeat_us"),
+    ("redis-sentinel", 25, Wait::Detection, "/down_after_us"),
+    ("leader-crash", 22, Wait::ElectionTimeout, "/election_lo_us"),
+    ("leader-crash-zookeeper", 22, Wait::ElectionTimeout, "/sync_limit"),
+    ("asymmetric-link", 22, Wait::ElectionTimeout, "/pre_vote"),
+    ("split-votes", 32, Wait::RepeatedElections, "/election_hi_us"),
+    ("manager-lease", 28, Wait::LeaseExpiry, "/claim/ttl_us"),
+    ("lease-too-long", 44, Wait::LeaseExpiry, "/claim/ttl_us"),
+    ("lease-too-short", 25, Wait::LeaseExpiry, "/claim/ttl_us"),
+    ("operator-at-night", 75, Wait::Operator, "/reaction_lo_us"),
+    ("cold-standby", 35, Wait::Promotion, "/start_up_us"),
+    ("dns-long-ttl", 45, Wait::Redirection, "/dns/ttl_us"),
+    ("planned-switchover", 18, Wait::FirstWrite, "/between_nodes/lo_us"),
+    ("drain-and-join", 16, Wait::Handover, "/between_nodes/lo_us"),
+    ("majority-loss", 42, Wait::NoMajority, "/members"),
+    ("four-members", 42, Wait::NoMajority, "/members"),
+    ("no-failover-without-majority", 48, Wait::NoMajority, "/standbys"),
+    ("single-node", 35, Wait::NoNode, "/system"),
+    ("no-copies", 40, Wait::NoNode, "/copies"),
+    ("only-balancer", 35, Wait::NoRouter, "/balancers"),
+    ("two-proxies", 18, Wait::ClientTimeout, "/clients/timeout_us"),
+    ("silent-fallback", 15, Wait::Replica, "/degrade/after_us"),
+    ("pool-crash", 20, Wait::HealthCheck, "/check/interval_us"),
+    ("gray-node", 35, Wait::HealthCheck, "/check/deep"),
+    ("overload", 36, Wait::Overload, "/servers"),
+    ("overload-cascade", 50, Wait::Overload, "/retry_budget"),
+    ("poison-write", 36, Wait::Restore, "/restore_us"),
+];
+
+#[test]
+fn changing_the_named_setting_shortens_the_longest_wait() {
+    let mut wrong = Vec::new();
+    for (name, seconds, wait, ending) in CASES {
+        let player = built_in(name, seconds);
+        let diagnosis = Diagnosis::of(&player, None).expect(name);
+        assert_eq!(diagnosis.waits.iter().map(|(_, us)| us).sum::<Micros>(), diagnosis.outage.length_us(), "{name}");
+        let (found, before_us) = diagnosis.waits[0];
+        let setting = diagnosis.settings(&player, Lang::En).into_iter().next();
+        let Some(setting) = setting.filter(|setting| found == wait && setting.pointer.ends_with(ending)) else {
+            wrong.push(format!("{name}: {}", answer(&player, Lang::En)));
+            continue;
+        };
+        let after = Diagnosis::of(&played(setting.alternative.scenario, seconds), None).map(|after| after.waits);
+        let after_us = after.iter().flatten().find(|(other, _)| *other == wait).map_or(0, |(_, us)| *us);
+        if after_us * 10 > before_us * 9 {
+            wrong.push(format!("{name}: {before_us} µs, and {after_us} µs with {}", setting.alternative.name));
+        }
+    }
+    assert!(wrong.is_empty(), "{wrong:#?}");
+}
+
+#[test]
+fn an_outage_that_no_setting_shortens_says_so() {
+    for (name, seconds, wait) in [
+        ("gray-failure", 40, Wait::Undetected),
+        ("full-disk", 35, Wait::Undetected),
+        ("bad-release", 30, Wait::Repair),
+        ("deep-checks", 28, Wait::Manual),
+        ("manager-full", 52, Wait::Repair),
+    ] {
+        let player = built_in(name, seconds);
+        let answer = answer(&player, Lang::En);
+        assert_eq!(Diagnosis::of(&player, None).expect(name).waits[0].0, wait, "{name}: {answer}");
+        assert!(answer.ends_with("No setting shortens this phase."), "{name}: {answer}");
+    }
+}
+
+#[test]
+fn an_ongoing_outage_is_explained_even_before_a_probe_has_timed_out() {
+    assert!(Diagnosis::of(&built_in("crash", 9), None).is_none());
+    for (name, seconds, wait) in [
+        ("crash", 12, Wait::Detection),
+        ("leader-crash", 14, Wait::ElectionTimeout),
+        ("worker-crash", 12, Wait::LeaseExpiry),
+        ("worker-crash", 18, Wait::LeaseExpiry),
+        ("operator-at-night", 30, Wait::Operator),
+        ("dns-long-ttl", 25, Wait::Redirection),
+        ("majority-loss", 25, Wait::NoMajority),
+        ("single-node", 12, Wait::NoNode),
+        ("fence-race", 45, Wait::FenceLoop),
+        ("leader-in-minority", 12, Wait::ElectionTimeout),
+        ("leader-in-minority", 24, Wait::Network),
+        ("split-brain-prevented", 24, Wait::Network),
+        ("lost-disk", 24, Wait::NoSuccessor),
+    ] {
+        let player = built_in(name, seconds);
+        let diagnosis = Diagnosis::of(&player, None).expect(name);
+        assert_eq!(
+            (diagnosis.waits[0].0, diagnosis.outage.is_ongoing),
+            (wait, true),
+            "{name}: {}",
+            answer(&player, Lang::En)
+        );
+    }
+}
+
+#[test]
+fn the_answer_has_the_cause_the_phase_and_the_setting() {
+    let player = built_in("leader-crash", 22);
+    let answer = answer(&player, Lang::En);
+    assert!(
+        answer.starts_with("At 10 s, A crashes. ") && answer.ends_with("Election timeout (3 s to 6 s)."),
+        "{answer}"
+    );
+    let detect_us = player.metrics_recorder().incidents()[0].phases.detect_us;
+    assert!(answer.contains(&ha_lab_text::duration(Lang::En, detect_us)), "{answer}");
+}
+
+#[test]
+fn the_chain_leads_from_the_fault_to_the_end_without_probes() {
+    for (name, seconds, last) in [("crash", 20, "B"), ("gray-failure", 40, "A"), ("pool-crash", 20, "")] {
+        let player = built_in(name, seconds);
+        let chain = Diagnosis::of(&player, None).expect(name).chain(&player);
+        let lines: Vec<String> = chain.iter().map(|cause| link(Lang::En, cause, &names(&player))).collect();
+        assert!(
+            lines.len() > 1 && chain[0].at.us() == 10_000_000 && lines[lines.len() - 1].contains(last),
+            "{lines:#?}"
+        );
+        assert!(
+            lines.iter().all(|line| !line.to_lowercase().contains("probe") && !line.contains("anary")),
+            "{lines:#?}"
+        );
+    }
+}
