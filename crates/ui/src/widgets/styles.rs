@@ -33,7 +33,9 @@ impl Component for Styles {
     }
 
     fn view(&self, _: &Context<Self>) -> Html {
-        html! {}
+        // An empty component takes its position from its next sibling, and Yew panics if that is removed while another element is
+        // inserted before it. A text node gives it a position of its own.
+        html! { "" }
     }
 
     fn destroy(&mut self, _: &Context<Self>) {
