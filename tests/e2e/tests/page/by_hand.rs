@@ -19,7 +19,8 @@ fn a_kill_cancels_the_scheduled_crash_and_a_mark_removes_it() {
     assert_eq!(lab.machines("[data-state='down']").len(), 1, "the fault stays");
 
     let before = lab.clock();
-    lab.get("scheduled-0").click();
+    lab.browser.eval("document.getElementById('scheduled-0').focus()");
+    lab.browser.press(&[key::ENTER]);
     assert!(lab.get("scheduled-list").text().contains("the master"));
     lab.assert_accessible("the list of a scheduled fault");
     lab.browser.press(&[key::TAB, key::ENTER]);
