@@ -22,7 +22,7 @@ texts! {
     slider: "slider", "滑块";
     last_good: "Some inputs are invalid. Showing the last valid result.", "输入有误，保留最近一次有效结果。";
 
-    availability: "Long-term availability", "长期可用性";
+    availability: "Steady-state availability", "长期可用性";
     exact: "exact, from the model", "模型精确解";
     outages: "Outages per year", "每年中断次数";
     mean_outage: "Mean outage", "平均每次中断";

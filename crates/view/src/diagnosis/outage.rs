@@ -1,6 +1,7 @@
 //! Chooses the outage to explain, and collects its facts.
 
 use std::cmp::Reverse;
+use std::rc::Rc;
 
 use ha_lab_engine::explain::can_communicate;
 use ha_lab_engine::player::{Player, RecordedEvent};
@@ -36,9 +37,14 @@ impl Outage {
     /// Returns the outage with this index, or else the main one of the current or last incident.
     pub(super) fn at_playhead(player: &Player, index: Option<usize>) -> Option<Self> {
         let (recorder, now) = (player.metrics_recorder(), player.now());
-        match index.and_then(|index| recorder.incidents().get(index)) {
+        let latest = recorder.latest_incident(now);
+        // A short switchover can be an outage without being an incident, if clients only wait.
+        let is_later = |outage: &&Rc<Incident>| {
+            latest.is_none_or(|latest| latest.ended.is_some_and(|ended| ended <= outage.started))
+        };
+        match index.and_then(|index| recorder.incidents().get(index)).or(recorder.incidents().last().filter(is_later)) {
             Some(outage) => Some(Self::of(player, recorder, outage, now)),
-            None => Some(Self::of_incident(player, recorder, recorder.latest_incident(now)?, now)),
+            None => Some(Self::of_incident(player, recorder, latest?, now)),
         }
     }
 
@@ -50,7 +56,7 @@ impl Outage {
         Some(Self::of_incident(player, recorder, last, explored))
     }
 
-    /// Returns the longest outage of an incident, preferring ongoing ones and those with a failover.
+    /// Returns the longest outage of an incident's last fault, preferring ongoing ones and those with a failover.
     fn of_incident(player: &Player, recorder: &MetricsRecorder, incident: ServiceIncident, now: SimTime) -> Self {
         let outages = || recorder.outages_of(incident).map(|(_, outage)| outage);
         let rank = |outage: &&Incident| {
@@ -59,7 +65,8 @@ impl Outage {
         let last_end = outages().filter_map(|outage| outage.ended).max().unwrap_or(incident.started);
         // Some clients can go on failing long after the failover.
         let has_aftermath = incident.ended.is_none() && now.since(last_end) > player.scenario().clients.timeout_us;
-        match outages().max_by_key(rank) {
+        let last_fault = outages().last().map(|outage| outage.fault_at);
+        match outages().filter(|outage| outage.open() || Some(outage.fault_at) == last_fault).max_by_key(rank) {
             Some(outage) if outage.open() || !has_aftermath => Self::of(player, recorder, outage, now),
             _ => Self::unrecorded(player, last_end, incident.ended, now),
         }
@@ -104,14 +111,16 @@ impl Outage {
         };
         let shards = player.metrics_recorder().shards();
         let mut masters = (0..shards).filter_map(|shard| master_at(player, shard, player.now()));
-        let mut phases = Phases::default();
+        let (mut phases, promoted) = failover_phases(player, started, until);
+        let rest_us = until.since(started) - phases.sum_us();
         let phase = match cause {
+            _ if promoted.is_some() => &mut phases.redirect_us,
             Cause::Planned => &mut phases.decide_us,
             _ if ended.is_none() && masters.any(|master| is_silent(player.world(), master)) => &mut phases.detect_us,
             _ => &mut phases.repair_us,
         };
-        *phase = until.since(started);
-        Self { shard: None, cause, fault, started, until, is_ongoing: ended.is_none(), phases, promoted: None }
+        *phase += rest_us;
+        Self { shard: None, cause, fault, started, until, is_ongoing: ended.is_none(), phases, promoted }
     }
 
     pub(super) fn length_us(&self) -> Micros {
@@ -124,12 +133,36 @@ impl Outage {
     }
 }
 
-/// Whether a master is down or slowed, or cut off from at least half of the other running nodes.
+/// Returns the phases up to the first promotion in a time range, and the new master. They are empty if there was none.
+fn failover_phases(player: &Player, from: SimTime, until: SimTime) -> (Phases, Option<MachineId>) {
+    let events = key_events(player, from, until);
+    let is_node = |record: &&RecordedEvent| {
+        record.event.machine().is_some_and(|id| player.world().config().layout.data.contains(&id))
+    };
+    let first = |is_wanted: fn(&Note) -> bool| {
+        events
+            .iter()
+            .filter(is_node)
+            .find(|record| matches!(&record.event, Event::Note { note, .. } if is_wanted(note)))
+    };
+    let Some(promotion) = first(|note| matches!(note, Note::BecameMaster { .. })) else {
+        return (Phases::default(), None);
+    };
+    let decided =
+        first(|note| matches!(note, Note::Decided { .. })).map_or(promotion.at, |record| record.at.min(promotion.at));
+    let suspected =
+        first(|note| matches!(note, Note::Suspected { .. })).map_or(decided, |record| record.at.min(decided));
+    let (detect_us, decide_us, promote_us) =
+        (suspected.since(from), decided.since(suspected), promotion.at.since(decided));
+    (Phases { detect_us, decide_us, promote_us, ..Phases::default() }, promotion.event.machine())
+}
+
+/// Whether a master is down or slowed, or reaches at most half of the running nodes, itself included.
 fn is_silent(world: &World<Ha>, master: MachineId) -> bool {
     let is_up = |node: MachineId| world.machine(node).status() == Status::Up;
     let others = || world.config().layout.data.iter().copied().filter(|node| *node != master && is_up(*node));
     let cut_off = others().filter(|node| !can_communicate(world, master, *node)).count();
-    !is_up(master) || world.machine(master).slow_permille() > USUAL || cut_off > 0 && 2 * cut_off >= others().count()
+    !is_up(master) || world.machine(master).slow_permille() > USUAL || 2 * cut_off > others().count()
 }
 
 /// Returns the master of a shard at a time up to the playhead.

@@ -35,7 +35,7 @@ const CASES: [(&str, u64, Wait, &str); 27] = [
     ("split-votes", 32, Wait::RepeatedElections, "/election_hi_us"),
     ("manager-lease", 28, Wait::LeaseExpiry, "/claim/ttl_us"),
     ("lease-too-long", 44, Wait::LeaseExpiry, "/claim/ttl_us"),
-    ("lease-too-short", 25, Wait::LeaseExpiry, "/claim/ttl_us"),
+    ("vip-hanging-connections", 17, Wait::Detection, "/detection/heartbeat_us"),
     ("operator-at-night", 75, Wait::Operator, "/reaction_lo_us"),
     ("cold-standby", 35, Wait::Promotion, "/start_up_us"),
     ("dns-long-ttl", 45, Wait::Redirection, "/dns/ttl_us"),
@@ -76,6 +76,16 @@ fn changing_the_named_setting_shortens_the_longest_wait() {
         }
     }
     assert!(wrong.is_empty(), "{wrong:#?}");
+}
+
+#[test]
+fn a_lease_that_expires_under_a_healthy_master_is_made_longer() {
+    let player = built_in("lease-too-short", 28);
+    assert!(answer(&player, Lang::En).ends_with("Lease TTL (1.5 s, which the manager raises to 4.5 s)."));
+    let before = Diagnosis::of(&player, None).expect("an outage");
+    let longer = before.settings(&player, Lang::En).remove(0).alternative.scenario;
+    let after = Diagnosis::of(&played(longer, 28), None).expect("the slow link outlasts this lease too");
+    assert!(after.outage.started > before.outage.until);
 }
 
 #[test]

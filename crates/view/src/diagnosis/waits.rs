@@ -132,7 +132,7 @@ fn in_pool(player: &Player, outage: &Outage, from: SimTime, until: SimTime) -> W
         Some(Fault::Command(_, Command::Load(_))) => Wait::Overload,
         _ if outage.cause == Cause::Overload || has_full_queue => Wait::Overload,
         Some(fault) if is_front(player, &fault) => Wait::ClientTimeout,
-        Some(Fault::Command(_, Command::BadRelease) | Fault::Partition(_)) | None => Wait::Repair,
+        Some(Fault::Command(_, Command::BadRelease) | Fault::Partition(_) | Fault::Delay(..)) | None => Wait::Repair,
         Some(_) => Wait::HealthCheck,
     }
 }

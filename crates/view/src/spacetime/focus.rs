@@ -146,6 +146,7 @@ fn key_messages<'a>(player: &Player, focus: &Focus, messages: &[&'a Message]) ->
         let same_time = &decisions[decisions.partition_point(|(other, _)| *other < at)..];
         same_time.iter().take_while(|(other, _)| *other == at).any(|(_, other)| *other == machine)
     };
+    let first_decision = decisions.first().map_or(SimTime::NEVER, |(at, _)| *at);
     let route = |message: &Message| (message.from, message.to, message.family);
     let (mut key, mut failures, mut last_heartbeats) = (Vec::new(), Vec::new(), Vec::<&Message>::new());
     for message in messages.iter().copied().filter(|message| message.family != Category::Probe) {
@@ -157,13 +158,19 @@ fn key_messages<'a>(player: &Player, focus: &Focus, messages: &[&'a Message]) ->
                 last_heartbeats.retain(|earlier| earlier.to != message.to);
                 last_heartbeats.push(message);
             }
-        } else if message.family == Category::Vote
-            || has_arrived && decides(message.end, message.to)
-            || message.family != Category::Request && decides(message.left, message.from)
+        } else if has_failed {
+            // What the nodes send to a failed machine once they have noticed its failure decides nothing.
+            let is_lost_vote = message.family == Category::Vote && Some(message.to) != focus.failed;
+            let is_telling = message.family == Category::Request || message.left < first_decision || is_lost_vote;
+            if is_telling && failures.iter().filter(|other| **other == route(message)).count() < FAILURES_SHOWN {
+                failures.push(route(message));
+                key.push(message);
+            }
+        } else if has_arrived
+            && (message.family == Category::Vote
+                || decides(message.end, message.to)
+                || message.family != Category::Request && decides(message.left, message.from))
         {
-            key.push(message);
-        } else if has_failed && failures.iter().filter(|other| **other == route(message)).count() < FAILURES_SHOWN {
-            failures.push(route(message));
             key.push(message);
         }
     }

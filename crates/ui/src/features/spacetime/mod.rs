@@ -49,6 +49,11 @@ impl Feature for Diagram {
             }
             (Event::RunReplaced, Some(state)) => state.is_stale = true,
             (Event::Seeked, Some(state)) => state.model.axis.follows = true,
+            // Pressing play leaves an old outage for the playhead.
+            (Event::Frame { .. }, Some(state)) if !state.is_stale => {
+                state.model.axis.follows |=
+                    !std::mem::replace(&mut state.was_playing, lab.pace.playing) && lab.pace.playing;
+            }
             (Event::LayoutChanged, Some(state)) => state.canvas = None,
             // A notice or a longer legend takes space from the canvas. In a scaled picture, clicks would miss.
             (Event::Rendered, Some(state)) => lab.dirty |= state.canvas.take_if(|canvas| !canvas.fits()).is_some(),
@@ -124,6 +129,8 @@ struct State {
     stats: RenderStats,
     /// Whether the diagram was opened or the run replaced, so that the model must be built once the playhead has arrived.
     is_stale: bool,
+    /// Whether the run played in the last frame.
+    was_playing: bool,
 }
 
 /// Scrolls to an event, and selects it.
@@ -142,6 +149,8 @@ impl State {
             search: SearchInput::default(),
             stats: RenderStats::default(),
             is_stale: true,
+            // A lesson that plays wants its viewers to watch the playhead.
+            was_playing: !lab.env.is_lesson,
         }
     }
 

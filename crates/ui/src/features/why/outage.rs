@@ -111,6 +111,9 @@ impl Answer {
                     }
                     <button type="button" data-testid="why-chain" aria-expanded={self.chain.is_some().to_string()}
                         onclick={on(link, Msg::ToggleChain)}>{ t.chain }</button>
+                    if self.chain.is_some() {
+                        { Button { test_id: "why-diagram".into(), text: t.diagram, ..Button::default() }.html(link, Msg::ShowDiagram) }
+                    }
                 </div>
                 if let Some(chain) = &self.chain {
                     <ol class="why-chain" data-testid="why-events">
@@ -123,7 +126,6 @@ impl Answer {
                             </li>
                         }) }
                     </ol>
-                    { Button { test_id: "why-diagram".into(), text: t.diagram, ..Button::default() }.html(link, Msg::ShowDiagram) }
                 }
             </>
         }
