@@ -69,8 +69,6 @@ pub struct Lab {
     pub hint: bool,
     /// Whether scheduled faults are hidden, because they would give away what a lesson is about to ask.
     pub hides_schedule: bool,
-    /// Whether a lesson's question is waiting for its answer.
-    pub is_asking: bool,
     /// The glossary, once it has been fetched.
     pub terms: Option<TermLinks>,
     pub(super) notices: Notices,
@@ -147,7 +145,6 @@ impl Lab {
             popover: false,
             hint: true,
             hides_schedule: false,
-            is_asking: false,
             terms: None,
             notices: Notices::default(),
             dirty: true,

@@ -26,6 +26,12 @@ impl LessonCalculator {
         calculator.compose(lang);
         if let Some(editor) = calculator.board_mut() {
             editor.replace(model.block(lang == Lang::Zh));
+            // A part has times to change, and a group doesn't.
+            let mut path = editor.spot.clone();
+            while editor.root.at(&path).is_some_and(|block| !block.blocks().is_empty()) {
+                path.push(0);
+            }
+            editor.look(path);
         }
         self.shown = Some((model, calculator));
     }
@@ -63,16 +69,14 @@ impl Feature for LessonCalculator {
     fn view(&self, slot: Slot, lab: &Lab, link: &Link<Msg>, _: Slots) -> Option<Html> {
         let (_, calculator) = self.shown.as_ref().filter(|_| slot == Slot::LessonPanel(Panel::Calculator))?;
         let (editor, answer, lang) = (calculator.board()?, calculator.said(), lab.lang);
-        // The result is usually the answer to the step's question.
-        let result = |value: String| if lab.is_asking { "?".to_owned() } else { value };
         let downtime = i18n::time(lang, answer.downtime_s(Period::Year));
-        let classes = [("l-model", true), ("masked", lab.is_asking), ("single", editor.root.count() <= 2)];
+        let classes = [("l-model", true), ("single", editor.root.count() <= 2)];
         Some(html! {
             <div class={class_list(&classes)}>
                 <Styles css={CHART_STYLE} />
                 <dl class="l-results" aria-live="polite">
-                    { cards::tile(lab, lang.numbers().availability, result(cards::percent(lab, answer.availability)), "n-availability") }
-                    { cards::tile(lab, i18n::downtime_in(lang, Period::Year), result(downtime), "n-downtime") }
+                    { cards::tile(lab, lang.numbers().availability, cards::percent(lab, answer.availability), "n-availability") }
+                    { cards::tile(lab, i18n::downtime_in(lang, Period::Year), downtime, "n-downtime") }
                 </dl>
                 <div class="l-blocks" id="b-scroll">{ diagram::picture(editor, lab, link) }</div>
                 <div class="l-inputs">

@@ -28,7 +28,6 @@ impl Lessons {
         }
         let playback = self.playback.as_ref().filter(|_| lab.env.mode != Mode::Presenter);
         lab.hides_schedule = playback.is_some_and(|playback| playback.step().challenge.is_none());
-        lab.is_asking = playback.is_some_and(Playback::is_asking);
         // Lost writes show in the machines' logs. Lessons without declarations were written for cards that have them.
         let needs_logs = |step: &Step| step.show.as_ref().is_none_or(|show| show.contains(&Panel::Writes));
         lab.shows_logs = self.playback.as_ref().map(Playback::step).is_some_and(needs_logs);
@@ -52,7 +51,7 @@ impl Lessons {
     pub(super) fn suppresses(&self, slot: Slot, lab: &Lab) -> bool {
         let Some(playback) = self.playback.as_ref().filter(|_| lab.env.is_lesson) else { return false };
         match slot {
-            Slot::Caption | Slot::OutageFooter => !lab.details || lab.is_asking,
+            Slot::Caption | Slot::OutageFooter => !lab.details || playback.is_asking(),
             Slot::Status => !lab.details && !playback.step().panels().contains(&Panel::Status),
             _ => false,
         }

@@ -91,6 +91,6 @@ fn going_back_to_an_open_question_forgets_the_future_and_a_number_key_answers_it
         lessons.update(msg, &mut lab, &Link::noop());
         finish_seeking(&mut lessons, &mut lab);
     }
-    assert_eq!((step(&lessons), lab.player.explored().us(), lab.is_asking), (0, 9_000_000, true));
+    assert_eq!((step(&lessons), lab.player.explored().us()), (0, 9_000_000));
     assert_eq!(["0", "2", "4"].map(|key| lessons.choice_for_key(key, &lab)), [None, Some(1), None]);
 }
