@@ -75,6 +75,7 @@ pub mod choose;
 pub mod cluster;
 pub mod compare;
 mod compat;
+pub mod edit;
 mod ensemble;
 pub mod evaluate;
 mod event;

@@ -25,6 +25,7 @@ mod cluster_form;
 pub mod compare;
 mod compat;
 pub mod diagnosis;
+pub mod edit;
 pub mod evaluate;
 pub mod failed_requests;
 pub mod figure;

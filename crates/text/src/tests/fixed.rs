@@ -11,6 +11,7 @@ fn fixed_texts_are_well_formed() {
         Texts::ALL,
         ClusterTexts::ALL,
         ScheduleTexts::ALL,
+        edit::EditTexts::ALL,
         by_hand::ByHandTexts::ALL,
         YearsTexts::ALL,
         SpacetimeTexts::ALL,

@@ -45,6 +45,7 @@ impl App {
                 }
             }
             Effect::Reconfigure(scenario) => self.navigate(|lab| lab.reconfigure(*scenario)),
+            Effect::Edit(edit) => self.edit(|lab| lab.edit(*edit)),
             Effect::OpenSnapshot(snapshot, twin) => self.navigate(|lab| {
                 lab.open_snapshot(*snapshot);
                 lab.set_twin(twin.map(|twin| *twin));
@@ -118,6 +119,8 @@ impl App {
     /// Changes the run, and saves the session.
     fn edit(&mut self, change: impl FnOnce(&mut Lab)) {
         change(&mut self.lab);
+        self.lab.follow_machines();
+        self.publish_pending();
         self.save();
     }
 

@@ -152,7 +152,7 @@ impl App {
 
     /// Publishes an event to all features, and applies their effects.
     fn publish(&mut self, event: &Event) {
-        if matches!(event, Event::RunReplaced) {
+        if matches!(event, Event::RunReplaced | Event::Renamed) {
             self.address.forget_origin();
             self.session.invalidate();
         }
@@ -177,6 +177,7 @@ impl App {
 
     /// Updates everything that is derived from the core's state.
     fn settle(&mut self) {
+        self.lab.follow_machines();
         self.lab.drop_stale_highlight();
         self.lab.sync_twin();
         self.lab.refresh_plans();

@@ -7,6 +7,7 @@ use ha_lab_engine::player::StepBy;
 use ha_lab_engine::scenario::{Action, Scenario};
 use ha_lab_engine::snapshot::{ComparedRun, Snapshot};
 use ha_lab_sim::{MachineId, SimTime};
+use ha_lab_view::edit::Edit;
 use ha_lab_view::figure::FigureKind;
 use ha_lab_view::spacetime::Spacetime;
 
@@ -45,6 +46,8 @@ pub enum Effect {
     LoadBuiltin(usize),
     /// Restarts with changed settings, and keeps the user's actions.
     Reconfigure(Box<Scenario>),
+    /// Edits the scenario in a way that can be undone.
+    Edit(Box<Edit>),
     /// Opens a snapshot, with the second run of a comparison if it has one.
     OpenSnapshot(Box<Snapshot>, Option<Box<ComparedRun>>),
     /// Opens another run, and keeps the current one to return to.
@@ -136,6 +139,8 @@ pub enum Event {
     /// The playhead jumped.
     Seeked,
     RunReplaced,
+    /// A machine got another name.
+    Renamed,
     /// A comparison started, ended or got another second run.
     TwinChanged,
 

@@ -14,6 +14,7 @@ use ha_lab_view::guide::Glossary;
 use web_sys::Element;
 use yew::Callback;
 
+use super::edits::Edits;
 use super::highlight::Highlight;
 use super::layout::{PlanInputs, plan_for};
 use super::notice::Notices;
@@ -39,6 +40,9 @@ pub struct Lab {
     /// Whether the user's faults leave the schedule alone, because a lesson's text and challenges rely on it.
     pub keeps_schedule: bool,
     pub(super) pending_seek: Option<PendingSeek>,
+    pub(super) edits: Edits,
+    /// The number of data nodes, and the learners among them, for which the names and the plan were made.
+    pub(super) known_nodes: (usize, u8),
     /// Whether this is the lab of a [`Twin`].
     pub(super) is_twin: bool,
 
@@ -126,6 +130,8 @@ impl Lab {
             events_at_last_seek: player.world().events(),
             keeps_schedule: false,
             pending_seek: None,
+            edits: Edits::default(),
+            known_nodes: (config.layout.data.len(), config.layout.learners),
             is_twin: false,
             selected: config.layout.data[0],
             highlight: Highlight::default(),
@@ -197,6 +203,7 @@ impl Lab {
 
     pub(super) fn replace_run(&mut self, player: Player) {
         self.player = player;
+        self.edits = Edits::default();
         self.events_at_last_seek = 0;
         // The dialog refers to a machine that the new run may not have.
         if matches!(self.dialog, Some(Dialog::Faults(_))) {
@@ -212,6 +219,7 @@ impl Lab {
         self.highlight.clear();
         let config = self.player.world().config();
         self.names = Names::in_scenario(self.player.scenario(), config);
+        self.known_nodes = (config.layout.data.len(), config.layout.learners);
         self.selected = config.layout.data[0];
         self.events.push(Event::RunReplaced);
         self.set_twin(None);

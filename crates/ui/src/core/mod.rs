@@ -2,6 +2,7 @@
 
 mod builtin;
 mod click;
+mod edits;
 mod effect;
 mod feature;
 mod highlight;

@@ -107,6 +107,7 @@ impl Lab {
 
     /// Resets what depends on the playhead. Call it after moving the player directly.
     pub fn after_seek(&mut self) {
+        self.follow_machines();
         self.pending_seek = None;
         self.events_at_last_seek = self.player.world().events();
         self.pace.hurry();
@@ -168,12 +169,16 @@ impl Lab {
 
     pub fn can_undo(&self) -> bool {
         self.player.can_undo()
+            || self.has_edits()
             || self.suspended.is_some()
             || self.twin.as_ref().is_some_and(|twin| twin.has_own_actions())
     }
 
     /// Undoes the user's last click, and says so. Starting an excursion counts as one.
     pub fn undo(&mut self) {
+        if self.undo_edit() {
+            return;
+        }
         if self.suspended.is_some() && !self.player.can_undo() {
             return self.end_excursion();
         }
@@ -192,6 +197,9 @@ impl Lab {
 
     /// Redoes the user's next click, and says so.
     pub fn redo(&mut self) {
+        if self.redo_edit() {
+            return;
+        }
         let next = self.player.next_redo().map(|(_, action)| i18n::action_among(self.lang, action, &self.names));
         self.redo_actions();
         self.after_seek();

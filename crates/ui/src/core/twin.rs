@@ -63,6 +63,7 @@ impl Twin {
         } else {
             lab.player.follow(seed, &merged(&shared, &self.own_actions), now);
         }
+        lab.follow_machines();
         // Features react only to the events of the first run.
         lab.events.clear();
     }

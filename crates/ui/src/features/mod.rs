@@ -4,6 +4,7 @@ mod announcer;
 mod calculator;
 mod compare;
 mod drop_message;
+mod edit;
 mod embed;
 mod explain;
 mod faults;
@@ -46,8 +47,9 @@ pub fn register_rest(features: &mut Registry, lab: &Lab) {
     features.add::<glossary::Glossary>(lab);
     features.add::<scenarios::Scenarios>(lab);
     features.add::<compare::Compare>(lab);
-    features.add::<partition::Partition>(lab);
     features.add::<faults::Faults>(lab);
+    features.add::<edit::Editor>(lab);
+    features.add::<partition::Partition>(lab);
     features.add::<schedule::Schedule>(lab);
     features.add::<drop_message::DropMessage>(lab);
     features.add::<settings::Settings>(lab);

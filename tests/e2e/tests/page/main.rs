@@ -9,6 +9,7 @@ mod calculator;
 mod cluster;
 mod compare;
 mod course;
+mod edit;
 mod embed;
 mod evaluate;
 mod explain;

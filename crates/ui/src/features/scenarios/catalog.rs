@@ -2,6 +2,7 @@
 
 use ha_lab_engine::scenario::{Scenario, presets};
 use ha_lab_text::guide::{level, minutes};
+use ha_lab_view::edit::blank_scenario;
 use ha_lab_view::guide::{CatalogEntry, catalog_entry, minutes as minutes_of, questions};
 use yew::{Callback, Html, InputEvent, html};
 
@@ -58,6 +59,7 @@ fn groups(current: &Position, lab: &Lab, effects: &Callback<Effect>) -> Html {
     let current_name = current.index.map(|index| presets()[index].name);
     html! {
         <>
+            <div class="cards w-told">{ blank(lab, effects) }</div>
             if let Some(next) = next {
                 <h3>{ w.next_up }</h3>
                 <div class="cards w-told">{ card(lab, next, true, effects) }</div>
@@ -80,6 +82,16 @@ fn groups(current: &Position, lab: &Lab, effects: &Callback<Effect>) -> Html {
                 }
             }) }
         </>
+    }
+}
+
+/// Renders the button that starts a blank system.
+fn blank(lab: &Lab, effects: &Callback<Effect>) -> Html {
+    let t = lab.lang.edit();
+    html! {
+        <button type="button" data-testid="blank-system" onclick={on(effects, Effect::Load(Box::new(blank_scenario())))}>
+            <b>{ t.blank }</b><span>{ t.blank_explain }</span>
+        </button>
     }
 }
 

@@ -78,7 +78,7 @@ pub fn view(lab: &Lab, effects: &Callback<Effect>) -> Html {
                 disabled: !lab.can_undo(), ..Button::default() }
                 .html(effects, Effect::Undo) }
             { Button { class: "text undo", test_id: "redo".into(), icon: Some(Icon::Redo), text: t.redo,
-                disabled: !lab.player.can_redo(), ..Button::default() }
+                disabled: !lab.can_redo(), ..Button::default() }
                 .html(effects, Effect::Redo) }
             <span class="end">
                 if past {

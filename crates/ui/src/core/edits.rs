@@ -1,0 +1,127 @@
+//! Edits of the scenario on the stage, with undo and redo, and following the machines that a run adds.
+
+use ha_lab_engine::scenario::Action;
+use ha_lab_sim::SimTime;
+use ha_lab_text::{self as i18n, Names};
+use ha_lab_view::edit::{Change, Edit};
+
+use super::{Dialog, Event, Lab, Menu};
+
+/// The maximum number of edits that can be undone.
+const MAX_EDITS: usize = 50;
+
+/// The edits of the current scenario, the most recent last.
+#[derive(Default)]
+pub(super) struct Edits {
+    done: Vec<Record>,
+    undone: Vec<Record>,
+}
+
+struct Record {
+    /// The change that reverts the edit, or repeats it.
+    inverse: Change,
+    title: String,
+    /// The user's last action at that time. Later actions are undone before the edit.
+    after: Option<(SimTime, Action)>,
+}
+
+impl Lab {
+    /// Applies an edit.
+    pub fn edit(&mut self, Edit { change, title, notice, .. }: Edit) {
+        let now = self.player.now();
+        let record = self.apply_change(change, title);
+        // A replay is there to be watched.
+        self.pace.playing |= self.destination() < now;
+        self.edits.undone.clear();
+        if self.edits.done.len() == MAX_EDITS {
+            self.edits.done.remove(0);
+        }
+        self.edits.done.push(record);
+        if !notice.is_empty() {
+            self.notify(notice);
+        }
+    }
+
+    fn apply_change(&mut self, change: Change, title: String) -> Record {
+        let inverse = match change {
+            Change::Names(names) => {
+                let previous = self.player.rename(names);
+                self.update_names();
+                self.events.push(Event::Renamed);
+                Change::Names(previous)
+            }
+            Change::Run(session) => {
+                let previous = ha_lab_engine::player::Session { now: self.destination(), ..self.player.session() };
+                let (pace, edits) = (self.pace.clone(), std::mem::take(&mut self.edits));
+                self.resume(*session);
+                (self.pace, self.edits) = (pace, edits);
+                Change::Run(Box::new(previous))
+            }
+        };
+        Record { inverse, title, after: self.player.actions().last().cloned() }
+    }
+
+    pub(super) fn has_edits(&self) -> bool {
+        !self.edits.done.is_empty()
+    }
+
+    /// Undoes the last edit, unless there is a later action to undo. Returns whether it did.
+    pub(super) fn undo_edit(&mut self) -> bool {
+        let last = self.player.actions().last();
+        let Some(record) = self.edits.done.pop_if(|record| last.is_none() || last == record.after.as_ref()) else {
+            return false;
+        };
+        let record = self.apply_change(record.inverse, record.title);
+        self.notify(i18n::undone(self.lang, &record.title));
+        self.edits.undone.push(record);
+        true
+    }
+
+    fn next_is_edit(&self) -> bool {
+        self.edits.undone.last().is_some_and(|record| self.player.actions().last() == record.after.as_ref())
+    }
+
+    pub fn can_redo(&self) -> bool {
+        self.player.can_redo() || self.next_is_edit()
+    }
+
+    /// Redoes an edit, if that is what was undone last. Returns whether it did.
+    pub(super) fn redo_edit(&mut self) -> bool {
+        let is_next = self.next_is_edit();
+        let Some(record) = self.edits.undone.pop_if(|_| is_next) else { return false };
+        let record = self.apply_change(record.inverse, record.title);
+        self.notify(i18n::redone(self.lang, &record.title));
+        self.edits.done.push(record);
+        true
+    }
+
+    /// Updates what depends on the machines, if the playhead has passed the addition of a node or a voter.
+    pub fn follow_machines(&mut self) {
+        let layout = self.player.run().layout();
+        if self.known_nodes != (layout.data.len(), layout.learners) {
+            self.machines_changed();
+        }
+    }
+
+    #[inline(never)]
+    fn machines_changed(&mut self) {
+        let layout = self.player.run().layout();
+        let machines = layout.machines();
+        let has_shrunk = layout.data.len() < self.known_nodes.0;
+        if self.selected.index() >= machines {
+            self.selected = layout.data[0];
+        }
+        self.menu.take_if(|menu| matches!(menu, Menu::Machine(machine) if machine.index() >= machines));
+        if has_shrunk && matches!(self.dialog, Some(Dialog::Faults(_))) {
+            self.set_dialog(None);
+        }
+        self.update_names();
+    }
+
+    fn update_names(&mut self) {
+        let config = self.player.world().config();
+        self.known_nodes = (config.layout.data.len(), config.layout.learners);
+        self.names = Names::in_scenario(self.player.scenario(), config);
+        self.update_plan();
+    }
+}

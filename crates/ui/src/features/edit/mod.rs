@@ -1,0 +1,223 @@
+//! Editing the system on the stage: the button that adds a node, the items of a machine's menu, and the quick settings.
+
+mod menu;
+
+use std::cell::OnceCell;
+
+use ha_lab_engine::scenario::Action;
+use ha_lab_sim::MachineId;
+use ha_lab_view::Rect;
+use ha_lab_view::edit::{self, Addition, Edit, QuickSetting};
+use yew::{Html, html};
+
+use crate::core::{Effect, Event, Feature, Lab, Link, Slot, Slots};
+use crate::widgets::button::{Button, on};
+use crate::widgets::form::selected_index;
+use crate::widgets::icons::Icon;
+use crate::widgets::styles::{Styles, position_style};
+
+const STYLES: &str = include_str!("../../../../../assets/styles/edit.css");
+/// The diameter of the button beside the last card, and its distance from the card.
+const ADD_BUTTON: (f64, f64) = (30.0, 10.0);
+
+#[derive(Default)]
+pub struct Editor {
+    /// The quick settings of the current scenario, in the current language.
+    settings: OnceCell<Vec<QuickSetting>>,
+    /// The text of the name field, once it has been changed.
+    typed: Option<String>,
+    /// Why the typed name was refused.
+    error: Option<String>,
+}
+
+#[derive(Clone)]
+pub enum Msg {
+    Add,
+    /// Removes the data node with this index.
+    Remove(u8),
+    Type(String),
+    /// Gives a machine the typed name.
+    Rename(MachineId),
+    /// Selects a value, by the setting's index and its own.
+    Select(usize, usize),
+}
+
+impl Feature for Editor {
+    type Msg = Msg;
+
+    fn update(&mut self, msg: Msg, lab: &mut Lab, _: &Link<Msg>) -> Vec<Effect> {
+        let apply = |edit: Edit| Effect::Edit(Box::new(edit));
+        match msg {
+            Msg::Add => match edit::add_node(&lab.player, &lab.names, lab.lang) {
+                // An action in the past has a notice of its own.
+                Ok(Addition::Live(_)) if lab.player.actions_done() < lab.player.actions().len() => {
+                    vec![Effect::Act(Action::AddNode)]
+                }
+                Ok(Addition::Live(notice)) => vec![Effect::Act(Action::AddNode), Effect::Notify(notice)],
+                Ok(Addition::Edit(edit)) => vec![apply(edit)],
+                Err(why) => vec![Effect::Notify(why)],
+            },
+            Msg::Remove(index) => {
+                vec![edit::remove_node(&lab.player, index, &lab.names, lab.lang).map_or_else(Effect::Notify, apply)]
+            }
+            Msg::Type(text) => {
+                (self.typed, self.error) = (Some(text), None);
+                Vec::new()
+            }
+            Msg::Rename(machine) => {
+                match self.typed.as_deref().map(|typed| edit::rename(&lab.player, machine, typed, lab.lang)) {
+                    Some(Ok(Some(edit))) => vec![apply(edit)],
+                    Some(Err(why)) => {
+                        self.error = Some(why);
+                        Vec::new()
+                    }
+                    None | Some(Ok(None)) => lab.menu.map(Effect::ToggleMenu).into_iter().collect(),
+                }
+            }
+            Msg::Select(setting, value) => {
+                let edit =
+                    self.settings(lab).get(setting).and_then(|setting| setting.select(value, &lab.player, lab.lang));
+                edit.map(apply).into_iter().collect()
+            }
+        }
+    }
+
+    fn on_event(&mut self, event: &Event, _: &mut Lab, _: &Link<Msg>) -> Vec<Effect> {
+        match event {
+            Event::RunReplaced | Event::LanguageChanged => _ = self.settings.take(),
+            Event::Applying(effect) if matches!(**effect, Effect::ToggleMenu(_)) => {
+                (self.typed, self.error) = (None, None);
+            }
+            _ => {}
+        }
+        Vec::new()
+    }
+
+    fn view(&self, slot: Slot, lab: &Lab, link: &Link<Msg>, _: Slots) -> Option<Html> {
+        // A lesson's text describes its own system.
+        if lab.is_stage_only() || lab.is_half() || lab.env.is_lesson {
+            return None;
+        }
+        match slot {
+            Slot::PictureMarks => Some(html! { <><Styles css={STYLES} />{ add_beside_cards(lab, link) }</> }),
+            Slot::StageTools => Some(self.tools(lab, link)),
+            Slot::MachineMenu(machine) => Some(menu::items(self, lab, machine, link)),
+            _ => None,
+        }
+    }
+}
+
+impl Editor {
+    fn settings(&self, lab: &Lab) -> &[QuickSetting] {
+        self.settings.get_or_init(|| edit::quick_settings(lab.player.scenario(), lab.lang))
+    }
+
+    /// Renders the quick settings, which Details has as chips, and the add button if the picture has no space for it.
+    fn tools(&self, lab: &Lab, link: &Link<Msg>) -> Html {
+        let text = edit::add_label(lab.player.world().config(), lab.lang);
+        let add =
+            Button { test_id: "add-node".into(), class: "text", icon: Some(Icon::Plus), text, ..Button::default() };
+        let settings = if lab.details { &[] } else { self.settings(lab) };
+        html! {
+            <>
+                { for settings.iter().enumerate().map(|(index, setting)| quick_setting(index, setting, link)) }
+                if space_beside_cards(lab).is_none() { { add.html(link, Msg::Add) } }
+            </>
+        }
+    }
+}
+
+fn quick_setting(index: usize, setting: &QuickSetting, link: &Link<Msg>) -> Html {
+    let onchange = link.reform(move |event: yew::Event| Msg::Select(index, selected_index(&event)));
+    let option = |(position, (name, _)): (usize, &(String, _))| {
+        html! { <option selected={position == setting.selected}>{ name.clone() }</option> }
+    };
+    html! {
+        <label class="quick-setting" title={setting.explain}>
+            { setting.name }
+            <select data-testid={format!("quick-{index}")} data-index={setting.selected.to_string()} {onchange}>
+                { for setting.choices.iter().enumerate().map(option) }
+            </select>
+        </label>
+    }
+}
+
+/// Returns the place of the add button to the right of the last data node, if it is free.
+fn space_beside_cards(lab: &Lab) -> Option<Rect> {
+    let (size, gap) = ADD_BUTTON;
+    let last = *lab.player.run().layout().data.last()?;
+    let card = lab.plan.rect(last);
+    let rect = Rect { x: card.right() + gap, y: card.y + (card.h - size) / 2.0, w: size, h: size };
+    let overlaps = |other: Rect| {
+        other.x < rect.right() && rect.x < other.right() && other.y < rect.bottom() && rect.y < other.bottom()
+    };
+    (rect.right() <= lab.plan.width && !lab.plan.places.iter().any(|place| overlaps(place.rect))).then_some(rect)
+}
+
+fn add_beside_cards(lab: &Lab, link: &Link<Msg>) -> Option<Html> {
+    let label = edit::add_label(lab.player.world().config(), lab.lang);
+    space_beside_cards(lab).map(|rect| {
+        html! {
+            <button type="button" class="add-node" data-testid="add-node" style={position_style(rect)} title={label} aria-label={label}
+                onclick={on(link, Msg::Add)}>{ Icon::Plus.html() }</button>
+        }
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use ha_lab_engine::scenario::Target;
+    use ha_lab_sim::SimTime;
+
+    use super::*;
+
+    fn send(editor: &mut Editor, lab: &mut Lab, msg: Msg) {
+        for effect in editor.update(msg, lab, &Link::noop()) {
+            match effect {
+                Effect::Edit(edit) => lab.edit(*edit),
+                Effect::Act(action) => lab.act(action),
+                _ => {}
+            }
+        }
+        lab.follow_machines();
+    }
+
+    #[test]
+    fn a_node_is_drawn_only_after_it_was_added() {
+        let (mut editor, mut lab) = (Editor::default(), Lab::with_builtin("crash"));
+        let before = lab.plan.places.len();
+        lab.player.seek(SimTime::from_us(2_000_000));
+        send(&mut editor, &mut lab, Msg::Add);
+        assert_eq!(lab.plan.places.len(), before + 1);
+        lab.selected = lab.player.run().layout().data[3];
+        lab.seek(SimTime::from_us(1_000_000));
+        assert_eq!((lab.plan.places.len(), lab.selected.index()), (before, 0));
+    }
+
+    #[test]
+    fn edits_and_actions_are_undone_and_redone_in_order() {
+        let (mut editor, mut lab) = (Editor::default(), Lab::with_builtin("crash"));
+        let state = |lab: &Lab| (lab.player.scenario().clone(), lab.player.actions().to_vec());
+        let mut states = vec![state(&lab)];
+        send(&mut editor, &mut lab, Msg::Add);
+        states.push(state(&lab));
+        send(&mut editor, &mut lab, Msg::Type("db-1".into()));
+        send(&mut editor, &mut lab, Msg::Rename(MachineId::from_index(0)));
+        states.push(state(&lab));
+        send(&mut editor, &mut lab, Msg::Select(0, 0));
+        states.push(state(&lab));
+        lab.act(Action::Freeze { on: Target::Node(1) });
+        states.push(state(&lab));
+        assert!(states.windows(2).all(|pair| pair[0] != pair[1]));
+        for expected in states.iter().rev().skip(1) {
+            lab.undo();
+            assert_eq!(state(&lab), *expected);
+        }
+        assert!(!lab.can_undo());
+        for expected in &states[1..] {
+            lab.redo();
+            assert_eq!(state(&lab), *expected);
+        }
+        assert!(!lab.can_redo());
+    }
+}

@@ -1,0 +1,76 @@
+//! Editing the system on the stage: adding, removing and renaming nodes, and the quick settings.
+//!
+//! What a running system can do is an [`Action`](ha_lab_engine::scenario::Action). Everything else is an [`Edit`] of the scenario, which is always valid.
+
+mod names;
+mod nodes;
+mod quick;
+#[cfg(test)]
+mod tests;
+
+use ha_lab_engine::player::{Player, Session};
+use ha_lab_engine::scenario::{NameOf, Scenario};
+use ha_lab_sim::{Event, Micros, Origin, SimTime};
+use ha_lab_systems::ha::Impact;
+use ha_lab_text::{Lang, carried_over, edit};
+pub use names::rename;
+pub use nodes::{Addition, add_label, add_node, blank_scenario, membership_change, remove_node};
+pub use quick::{QuickSetting, quick_settings};
+
+/// How long before a fault its replay starts.
+const LEAD_US: Micros = 1_000_000;
+
+/// A change to the scenario.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct Edit {
+    /// The new state.
+    pub change: Change,
+    /// The edit's name, for undo and redo.
+    pub title: String,
+    /// The notice to show; may be empty.
+    pub notice: String,
+}
+
+/// What an [`Edit`] replaces.
+#[derive(Clone, Debug)]
+pub enum Change {
+    /// The machines' names. The run goes on.
+    Names(Vec<NameOf>),
+    /// The whole run.
+    Run(Box<Session>),
+}
+
+impl Edit {
+    /// Returns an edit that runs another scenario with the `actions` player's actions. It resumes just before the last fault that
+    /// `player` has shown, so that you see the difference, or else at the same time.
+    fn replay(
+        player: &Player,
+        actions: &Player,
+        mut scenario: Scenario,
+        lang: Lang,
+        title: String,
+        done: &str,
+    ) -> Self {
+        scenario.forget_story_of(player.scenario());
+        let carried = actions.carry_over(scenario);
+        let fault_at = last_fault(player);
+        let now = fault_at.map_or(player.now(), |at| SimTime::from_us(at.us().saturating_sub(LEAD_US)));
+        let replayed = edit::replayed(lang, fault_at.is_some(), fault_at.and_then(|at| outage_us(player, at)));
+        let dropped = carried_over(lang, 0, &carried.dropped);
+        let notice = [done, &replayed, &dropped].join(if lang == Lang::En { " " } else { "" }).trim_end().to_owned();
+        Self { change: Change::Run(Box::new(Session { now, ..carried.player.session() })), title, notice }
+    }
+}
+
+/// Returns the time of the last injected fault up to the playhead.
+fn last_fault(player: &Player) -> Option<SimTime> {
+    let is_fault = |event: &Event<_>| matches!(event, Event::Fault { origin: Origin::Hand | Origin::Schedule, fault } if Impact::of(fault) == Impact::Harm);
+    player.story().iter().rfind(|recorded| is_fault(&recorded.event)).map(|recorded| recorded.at)
+}
+
+/// Returns the length of the outage that followed the fault at this time, if it has ended.
+fn outage_us(player: &Player, fault_at: SimTime) -> Option<Micros> {
+    let incident = player.metrics_recorder().latest_incident(player.now())?;
+    Some(incident.down_us).filter(|down_us| *down_us > 0 && incident.ended.is_some_and(|ended| ended > fault_at))
+}

@@ -1,0 +1,267 @@
+//! Adding and removing data nodes.
+
+use ha_lab_engine::player::{Player, Session};
+use ha_lab_engine::scenario::{
+    Action, DataPath, Fallback, MasterStandby, Replication, ReplicationMode, Scenario, Setup, SingleNode, Target, Text,
+};
+use ha_lab_sim::MachineId;
+use ha_lab_systems::ha::action::ANY;
+use ha_lab_systems::ha::shape::{Decider, Masters};
+use ha_lab_systems::ha::{Config, Node};
+use ha_lab_text::edit::{self, Joins};
+use ha_lab_text::{Lang, Names, expected, location, should_be, unable};
+
+use super::Edit;
+use super::names::{name_future_nodes, set_name};
+
+/// How a node is added.
+#[derive(Clone, Debug)]
+pub enum Addition {
+    /// By [`Action::AddNode`], while the system runs. The text is the notice.
+    Live(String),
+    /// By running another kind of system.
+    Edit(Edit),
+}
+
+/// Returns a single machine without faults, to build a system from.
+pub fn blank_scenario() -> Scenario {
+    let (en, zh) = (Lang::En.edit(), Lang::Zh.edit());
+    Scenario {
+        title: Text { en: en.blank_title.to_owned(), zh: zh.blank_title.to_owned() },
+        story: Text { en: en.blank_story.to_owned(), zh: zh.blank_story.to_owned() },
+        system: Setup::SingleNode(SingleNode::default()),
+        ..Scenario::default()
+    }
+}
+
+fn joins(config: &Config) -> Joins {
+    let shape = config.shape();
+    match (shape.masters, shape.decider) {
+        (Masters::Nobody, _) => Joins::Pool,
+        (Masters::EachShard, _) => Joins::Worker,
+        (_, Decider::Members) => Joins::Member,
+        (_, Decider::Majority) => Joins::Voter,
+        _ => Joins::Standby,
+    }
+}
+
+/// Returns the label of the button that adds a node.
+pub fn add_label(config: &Config, lang: Lang) -> &'static str {
+    let t = lang.edit();
+    match joins(config) {
+        Joins::Voter | Joins::Standby => t.add_standby,
+        Joins::Member => t.add_member,
+        Joins::Worker => t.add_worker,
+        _ => t.add_node,
+    }
+}
+
+/// Returns how to add a node to the system.
+///
+/// # Errors
+///
+/// Returns a sentence that names the limit.
+pub fn add_node(player: &Player, names: &Names, lang: Lang) -> Result<Addition, String> {
+    if let Setup::SingleNode(single) = &player.scenario().system {
+        let scenario = Scenario { system: Setup::MasterStandby(pair(single)), ..player.scenario().clone() };
+        let title = lang.edit().add_standby.to_owned();
+        return Ok(Addition::Edit(Edit::replay(player, player, scenario, lang, title, edit::first_standby(lang))));
+    }
+    player.can(&Action::AddNode).map_err(|why| unable(lang, &why))?;
+    let config = player.world().config();
+    Ok(Addition::Live(edit::added(lang, &names.node(config.layout.data.len() as u8), joins(config))))
+}
+
+/// Returns a master with one standby. After a failover the survivor has no standby, so it must be able to write without one.
+fn pair(single: &SingleNode) -> MasterStandby {
+    let SingleNode { durability, recovery_us, write_us, read_us, backup } = *single;
+    let fallback = Fallback::Degrade { after_us: 1_000_000 };
+    let replication = Replication { durability, fallback, ..Replication::default() };
+    MasterStandby { standbys: 1, replication, recovery_us, write_us, read_us, backup, ..MasterStandby::default() }
+}
+
+/// Returns the action that takes a machine out of the running system or puts it back, if its protocol has one.
+pub fn membership_change(player: &Player, machine: MachineId) -> Option<Action> {
+    let (world, config) = (player.world(), player.world().config());
+    let on = Target::of(&config.layout, machine);
+    let leader = player.run().resolve(Target::Leader).ok().and_then(|leader| world.machine(leader).process()?.member());
+    if config.members().contains(&machine) {
+        let is_member = leader.is_none_or(|leader| leader.may_be_member(machine));
+        return Some(if is_member { Action::RemoveMember { on } } else { Action::AddMember { on } });
+    }
+    let index = config.layout.data_index(machine).filter(|_| config.shape().has_balancers)?;
+    let mut balancers =
+        config.layout.balancers.iter().filter_map(|id| world.machine(*id).process().and_then(Node::balancer));
+    let is_drained = balancers.any(|balancer| balancer.backends()[index].draining)
+        || leader.is_some_and(|leader| leader.registry().is_leaving(index as u8));
+    Some(if is_drained { Action::Ready { on } } else { Action::Drain { on } })
+}
+
+/// Returns the edit that runs the system without data node `index`. The other nodes keep their names, and the faults and actions
+/// that concern only them.
+///
+/// # Errors
+///
+/// Returns a sentence that says why the node is needed.
+pub fn remove_node(player: &Player, index: u8, names: &Names, lang: Lang) -> Result<Edit, String> {
+    let layout = player.run().layout();
+    if layout.data.len() == 1 {
+        return Err(lang.edit().last_node.to_owned());
+    }
+    let mut session = player.session();
+    // If nodes were added, the first of them takes the place of an initial one.
+    if !drop_addition(&mut session, usize::from(index).saturating_sub(layout.initial_nodes())) {
+        shrink(&mut session.scenario.system, index);
+    }
+    for actions in [&mut session.actions, &mut session.undone] {
+        actions.retain_mut(|(_, action)| renumber_action(action, index));
+    }
+    let mut scenario = session.scenario.clone();
+    renumber_scenario(&mut scenario, index);
+    for later in
+        (index + 1..layout.data.len() as u8).filter(|later| names.own(layout.data[usize::from(*later)]).is_none())
+    {
+        set_name(&mut scenario, Target::Node(later - 1), names.node(later));
+    }
+    name_future_nodes(&mut scenario);
+    drop_invalid_faults(&mut scenario);
+    let name = names.node(index);
+    if let Some(problem) = scenario.validate().err().and_then(|problems| problems.0.into_iter().next()) {
+        let problem = format!("{}: {}", location(lang, &problem), should_be(lang, &expected(lang, &problem.expected)));
+        return Err(edit::needed(lang, &name, &problem));
+    }
+    // The old scenario tells which scheduled faults the user's cancellations refer to.
+    let actions = Session { scenario: player.scenario().clone(), ..session }.resume().0;
+    Ok(Edit::replay(player, &actions, scenario, lang, edit::removal(lang, &name), &edit::removed(lang, &name)))
+}
+
+/// Removes the `nth` action that adds a node, scheduled or manual. Returns false if there is none.
+fn drop_addition(session: &mut Session, nth: usize) -> bool {
+    let scheduled = &mut session.scenario.faults.scheduled;
+    let planned =
+        scheduled.iter().enumerate().map(|(position, entry)| (entry.span_us().0, false, position, &entry.action));
+    let manual = session.actions.iter().enumerate().map(|(position, (at, action))| (at.us(), true, position, action));
+    let mut additions: Vec<_> = planned
+        .chain(manual)
+        .filter(|(at, .., action)| **action == Action::AddNode && *at <= session.now.us())
+        .map(|(at, is_manual, position, _)| (at, is_manual, position))
+        .collect();
+    ha_lab_systems::sort::by_key(&mut additions, |addition| *addition);
+    match additions.get(nth) {
+        Some((_, true, position)) => drop(session.actions.remove(*position)),
+        Some((_, false, position)) => drop(scheduled.remove(*position)),
+        None => return false,
+    }
+    true
+}
+
+/// Removes one initial node from a system, and lowers the numbers that depend on it.
+fn shrink(system: &mut Setup, index: u8) {
+    let limit_confirmations = |replication: &mut Replication, available: u8| {
+        if let ReplicationMode::SemiSync { standbys } = replication.mode {
+            let standbys = standbys.min(available);
+            replication.mode =
+                if standbys == 0 { ReplicationMode::Async } else { ReplicationMode::SemiSync { standbys } };
+        }
+    };
+    let remove_from = |list: &mut Vec<u32>| {
+        if usize::from(index) < list.len() {
+            list.remove(index.into());
+        }
+    };
+    match system {
+        Setup::SingleNode(_) => {}
+        Setup::MasterStandby(MasterStandby {
+            standbys: 1,
+            replication,
+            recovery_us,
+            write_us,
+            read_us,
+            backup,
+            ..
+        }) => {
+            let (durability, recovery_us, write_us, read_us) =
+                (replication.durability, *recovery_us, *write_us, *read_us);
+            *system = Setup::SingleNode(SingleNode { durability, recovery_us, write_us, read_us, backup: *backup });
+        }
+        Setup::MasterStandby(options) => {
+            options.never_promoted -= u8::from(index + options.never_promoted > options.standbys);
+            options.standbys -= 1;
+            options.never_promoted = options.never_promoted.min(options.standbys);
+            limit_confirmations(&mut options.replication, options.standbys - options.never_promoted);
+        }
+        Setup::Cluster(cluster) => match &mut cluster.data {
+            DataPath::ThroughTheLog if index >= cluster.members || cluster.members == 1 => cluster.spare_members -= 1,
+            DataPath::ThroughTheLog => {
+                cluster.members -= 1;
+                remove_from(&mut cluster.logs);
+            }
+            DataPath::Workers(workers) if index >= workers.count || workers.count == 1 => workers.spares -= 1,
+            DataPath::Workers(workers) => {
+                workers.count -= 1;
+                workers.copies = workers.copies.min(workers.count);
+                limit_confirmations(&mut workers.replication, workers.copies - 1);
+            }
+        },
+        Setup::Pool(pool) => {
+            pool.nodes -= 1;
+            remove_from(&mut pool.balancer.weights);
+        }
+    }
+}
+
+/// Adjusts a target to the removal of a node. Returns false if it is that node.
+fn renumber(target: &mut Target, removed: u8) -> bool {
+    let Target::Node(index) = target else { return true };
+    let is_kept = *index != removed;
+    *index -= u8::from(*index > removed);
+    is_kept
+}
+
+/// Adjusts an action to the removal of a node. Returns false if it can't do without that node.
+fn renumber_action(action: &mut Action, removed: u8) -> bool {
+    if let Action::Partition { groups } = action {
+        for group in &mut *groups {
+            group.retain_mut(|target| renumber(target, removed));
+        }
+        groups.retain(|group| !group.is_empty());
+        return groups.len() > 1;
+    }
+    action.row(ANY, ANY).whom.targets().into_iter().all(|target| renumber(target, removed))
+}
+
+/// Adjusts a scenario's lists of machines and its faults to the removal of a node, which may have removed the witness too.
+fn renumber_scenario(scenario: &mut Scenario, removed: u8) {
+    let layout = scenario.layout();
+    let exists = |target: Target| layout.parts().iter().any(|(machine, _)| Target::of(&layout, *machine) == target);
+    let keep = |target: &mut Target| renumber(target, removed) && exists(*target);
+    for zone in &mut scenario.network.zones {
+        zone.retain_mut(keep);
+    }
+    let Scenario { machines, faults, .. } = scenario;
+    machines.down.retain_mut(keep);
+    machines.clocks.retain_mut(|clock| keep(&mut clock.on));
+    machines.names.retain_mut(|entry| {
+        let is_kept = renumber(&mut entry.on, removed);
+        entry.added = !exists(entry.on);
+        is_kept && (!entry.added || matches!(entry.on, Target::Node(_)))
+    });
+    faults.scheduled.retain_mut(|scheduled| renumber_action(&mut scheduled.action, removed));
+    faults.recurring.retain_mut(|recurring| renumber_action(&mut recurring.action, removed));
+    faults.random.retain(|random| layout.parts().iter().any(|(_, part)| random.on.has(*part)));
+}
+
+/// Removes the faults that need a role or a machine that the system doesn't have.
+fn drop_invalid_faults(scenario: &mut Scenario) {
+    while let Err(problems) = scenario.validate() {
+        let position = |list: &str| {
+            let positions = problems.0.iter().filter_map(|problem| problem.path.strip_prefix(list)?.split_once(']'));
+            positions.filter_map(|(position, _)| position.parse().ok()).max()
+        };
+        match (position("faults.scheduled["), position("faults.recurring[")) {
+            (Some(position), _) => drop(scenario.faults.scheduled.remove(position)),
+            (_, Some(position)) => drop(scenario.faults.recurring.remove(position)),
+            _ => return,
+        }
+    }
+}
