@@ -13,17 +13,33 @@ use crate::{files, page, system, tools};
 const HOST_TESTS: [&str; 3] =
     ["hosts::in_a_book_of_mdbook", "hosts::in_a_manual_of_sphinx", "hosts::in_a_talk_with_reveal_js"];
 
+/// The main tests, which also run in WebKit. Many others need what its driver lacks, such as touch input or media emulation.
+pub const WEBKIT_TESTS: [&str; 9] = [
+    "simple_view::",
+    "first_visit::",
+    "time_travel::",
+    "course::",
+    "settings::",
+    "compare::",
+    "cluster::",
+    "pool::",
+    "calculator::",
+];
+
 #[derive(Clone, Copy)]
 pub enum Browser {
     /// The browser that `HA_LAB_BROWSER` names, or else Chromium.
     Default,
     Firefox,
+    WebKit,
 }
 
 pub fn run(args: &[&str]) -> Result<()> {
     system::require_rust()?;
     match args {
         ["--firefox", args @ ..] => tests(Browser::Firefox, args)?.run(),
+        ["--webkit"] => tests(Browser::WebKit, &WEBKIT_TESTS)?.run(),
+        ["--webkit", args @ ..] => tests(Browser::WebKit, args)?.run(),
         _ => tests(Browser::Default, args)?.run(),
     }
 }
@@ -43,6 +59,10 @@ pub fn tests(browser: Browser, args: &[&str]) -> Result<Command> {
     if matches!(browser, Browser::Firefox) || var("HA_LAB_BROWSER").is_some_and(|name| name == "firefox") {
         system::require_firefox()?;
         tests.env("HA_LAB_BROWSER", "firefox");
+    } else if matches!(browser, Browser::WebKit) {
+        system::require("WebKitWebDriver", "webkit2gtk-driver")?;
+        system::require("Xvfb", "xvfb")?;
+        tests.env("HA_LAB_BROWSER", "webkit");
     } else {
         system::require_chromium()?;
         tests.envs(system::fastest_chromium().map(|path| ("CHROME", path)));

@@ -43,8 +43,8 @@ const USAGE: &str = "\
 ./dev fmt                format the code
 ./dev bench [engine|years|size|page [QUERY]]
                          measure what docs/performance.md reports
-./dev prove [FILTER]     the long searches and the ignored tests, and all end-to-end tests in both browsers
-./dev e2e [--firefox] [FILTER]
+./dev prove [FILTER]     the long searches and the ignored tests, and the end-to-end tests in three browsers
+./dev e2e [--firefox|--webkit] [FILTER]
                          run the end-to-end tests on the page in dist/
 ./dev shots              save screenshots of the page in dist/ to target/shots/
 

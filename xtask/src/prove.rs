@@ -48,6 +48,7 @@ pub fn run(args: &[&str]) -> Result<()> {
         for (part, browser) in [("Chromium", Browser::Default), ("Firefox", Browser::Firefox)] {
             record(part, e2e_tests(browser, &[], &[("HALAB_TIMES", "1")]));
         }
+        record("WebKit", e2e::tests(Browser::WebKit, &e2e::WEBKIT_TESTS).and_then(|mut tests| tests.run()));
         for scenario in LONG_RUNS {
             let env = [("HA_LAB_HOURS", "200"), ("HA_LAB_SCENARIO", scenario)];
             record(scenario, e2e_tests(Browser::Default, &["a_long_run", "--nocapture"], &env));

@@ -9,7 +9,7 @@ use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 use std::{env, fs, thread};
 
-use ha_lab_browser::{Browser, Handle, Size, pace};
+use ha_lab_browser::{Browser, COLLECT_ERRORS, Handle, Kind, Size, pace};
 use ha_lab_serve::Server;
 
 use crate::{axe, server};
@@ -75,12 +75,15 @@ impl Lab {
         let browser = Browser::start();
         browser.resize(size.width, size.height);
         let lab = Self { browser, server, init_scripts };
+        if lab.browser.kind() == Kind::WebKit {
+            lab.before_each_page(COLLECT_ERRORS);
+        }
         if let Some(script) = pace::script() {
             // Caching the site on each first visit is slow. The `offline` tests cover the service worker with their own
             // servers.
             lab.before_each_page("delete Navigator.prototype.serviceWorker");
             // `Browser` has already installed it in Chromium.
-            if lab.browser.is_firefox() {
+            if lab.browser.kind() != Kind::Chromium {
                 lab.before_each_page(&script);
             }
         }

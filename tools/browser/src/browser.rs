@@ -6,8 +6,8 @@ use std::thread;
 use base64::prelude::{BASE64_STANDARD, Engine as _};
 use serde_json::{Value, json};
 
-use crate::driver::Driver;
-use crate::{chromium, firefox, pace, process};
+use crate::driver::{Driver, Kind};
+use crate::{chromium, firefox, pace, process, webkit};
 
 /// The JSON key of an element reference in WebDriver.
 const ELEMENT: &str = "element-6066-11e4-a52e-4f735466cecf";
@@ -46,7 +46,7 @@ impl Browser {
 
     /// Installs the script of [`pace`] in every page and frame of this tab.
     fn set_pace(&self) {
-        if let Some(script) = pace::script().filter(|_| !self.is_firefox()) {
+        if let Some(script) = pace::script().filter(|_| self.kind() == Kind::Chromium) {
             self.chromium("Page.addScriptToEvaluateOnNewDocument", &json!({ "source": format!("{{ {script} }}") }));
         }
     }
@@ -60,9 +60,14 @@ impl Browser {
         self.driver.as_ref().expect("the driver is only taken on drop")
     }
 
-    /// Whether this is Firefox, for the few tests that depend on the browser.
+    /// Returns the engine, for the few tests that depend on it.
+    pub fn kind(&self) -> Kind {
+        self.driver().kind
+    }
+
+    /// Whether this is Firefox.
     pub fn is_firefox(&self) -> bool {
-        self.driver().is_firefox()
+        self.kind() == Kind::Firefox
     }
 
     /// Sends a WebDriver command. `path` is relative to `/session/{id}`. After input, waits until the page has handled
@@ -129,10 +134,10 @@ impl Browser {
     ///
     /// If the command fails.
     pub fn resize(&self, width: u32, height: u32) {
-        let result = if self.is_firefox() {
-            firefox::resize(self.driver(), width, height)
-        } else {
-            chromium::resize(self.driver(), width, height)
+        let result = match self.kind() {
+            Kind::Chromium => chromium::resize(self.driver(), width, height),
+            Kind::Firefox => firefox::resize(self.driver(), width, height),
+            Kind::WebKit => webkit::resize(self.driver(), width, height),
         };
         result.unwrap_or_else(|error| panic!("{width} × {height}: {error}"));
         // The page is notified with its next frame, but a hidden page has no frames.
@@ -348,7 +353,11 @@ impl Browser {
     ///
     /// If the command fails.
     pub fn errors(&self) -> Vec<String> {
-        let errors = if self.is_firefox() { firefox::errors(self.driver()) } else { chromium::errors(self.driver()) };
+        let errors = match self.kind() {
+            Kind::Chromium => chromium::errors(self.driver()),
+            Kind::Firefox => firefox::errors(self.driver()),
+            Kind::WebKit => webkit::errors(self.driver()),
+        };
         errors.unwrap_or_else(|error| panic!("the browser's log: {error}"))
     }
 }

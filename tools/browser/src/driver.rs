@@ -1,4 +1,4 @@
-//! A WebDriver session: over HTTP through chromedriver for Chromium, and over Marionette for Firefox.
+//! A WebDriver session: over HTTP through a driver for Chromium and WebKit, and over Marionette for Firefox.
 
 use std::env;
 use std::io::{BufRead, BufReader, Read, Write};
@@ -9,7 +9,7 @@ use serde_json::{Value, json};
 
 use crate::marionette::Marionette;
 use crate::process::Process;
-use crate::{chromium, firefox};
+use crate::{chromium, firefox, webkit};
 
 /// How long a browser may take to start on a busy machine.
 pub(crate) const TIMEOUT: Duration = Duration::from_mins(5);
@@ -21,22 +21,34 @@ pub(crate) fn timeouts() -> Value {
     json!({ "script": TIMEOUT.as_millis() as u64 })
 }
 
+/// A browser engine.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Kind {
+    /// Chromium.
+    Chromium,
+    /// Firefox.
+    Firefox,
+    /// WebKitGTK.
+    WebKit,
+}
+
 /// A browser with its own profile, and its driver process. Both end when the value is dropped.
 pub(crate) struct Driver {
+    pub(crate) kind: Kind,
     transport: Transport,
     _process: Process,
 }
 
 /// How commands reach the browser.
 enum Transport {
-    /// Through chromedriver.
-    Chromium { port: u16, session: String },
+    /// Through a driver process.
+    Http { port: u16, session: String },
     /// Directly, without a driver process.
     Firefox(Marionette),
 }
 
 impl Driver {
-    /// Starts the browser that `HA_LAB_BROWSER` names: `chromium`, or `firefox`.
+    /// Starts the browser that `HA_LAB_BROWSER` names: `chromium`, `firefox` or `webkit`.
     ///
     /// # Panics
     ///
@@ -45,11 +57,12 @@ impl Driver {
         match env::var("HA_LAB_BROWSER").as_deref() {
             Err(_) | Ok("chromium") => {
                 let program = env::var("CHROMEDRIVER").unwrap_or_else(|_| "chromedriver".into());
-                let (process, port) = Process::listening(&program, &["--port=0"], chromium::port).expect(NO_BROWSER);
-                let request = json!({ "capabilities": { "alwaysMatch": chromium::capabilities() } });
-                let response = call(port, "POST", "/session", &request).expect("the browser starts");
-                let session = response["sessionId"].as_str().expect("a session").to_owned();
-                Self { transport: Transport::Chromium { port, session }, _process: process }
+                let driver = Process::listening(&program, &["--port=0"], chromium::port).expect(NO_BROWSER);
+                Self::over_http(Kind::Chromium, driver, &chromium::capabilities())
+            }
+            Ok("webkit") => {
+                let driver = Process::listening("sh", &["-c", webkit::START, "WebKitWebDriver"], webkit::port);
+                Self::over_http(Kind::WebKit, driver.expect(NO_BROWSER), &webkit::capabilities())
             }
             Ok("firefox") => {
                 let program = env::var("FIREFOX").unwrap_or_else(|_| "firefox".into());
@@ -57,16 +70,19 @@ impl Driver {
                 let (process, port) = Process::listening("sh", &start, firefox::port).expect(NO_BROWSER);
                 let stream = TcpStream::connect((Ipv4Addr::LOCALHOST, port)).expect("Firefox listens");
                 let marionette = Marionette::new(stream).expect("Firefox responds");
-                let driver = Self { transport: Transport::Firefox(marionette), _process: process };
+                let driver = Self { kind: Kind::Firefox, transport: Transport::Firefox(marionette), _process: process };
                 firefox::prepare(&driver).expect("Firefox can be driven");
                 driver
             }
-            Ok(other) => panic!("HA_LAB_BROWSER is chromium or firefox, not '{other}'"),
+            Ok(other) => panic!("HA_LAB_BROWSER is chromium, firefox or webkit, not '{other}'"),
         }
     }
 
-    pub(crate) const fn is_firefox(&self) -> bool {
-        matches!(self.transport, Transport::Firefox(_))
+    fn over_http(kind: Kind, (process, port): (Process, u16), capabilities: &Value) -> Self {
+        let request = json!({ "capabilities": { "alwaysMatch": capabilities } });
+        let response = call(port, "POST", "/session", &request).expect("the browser starts");
+        let session = response["sessionId"].as_str().expect("a session").to_owned();
+        Self { kind, transport: Transport::Http { port, session }, _process: process }
     }
 
     /// Sends a WebDriver command. `path` is relative to `/session/{id}`.
@@ -76,7 +92,7 @@ impl Driver {
     /// The error message of the browser or its driver.
     pub(crate) fn command(&self, method: &str, path: &str, body: &Value) -> Result<Value, String> {
         match &self.transport {
-            Transport::Chromium { port, session } => call(*port, method, &format!("/session/{session}{path}"), body),
+            Transport::Http { port, session } => call(*port, method, &format!("/session/{session}{path}"), body),
             Transport::Firefox(marionette) => marionette.command(method, path, body),
         }
     }
@@ -98,13 +114,16 @@ impl Driver {
 
     /// Resets the browser for reuse.
     pub(crate) fn reset(&self) -> Result<(), String> {
-        self.open_fresh_tab()?;
-        if self.is_firefox() { firefox::reset(self) } else { chromium::errors(self).map(drop) }
+        match self.kind {
+            Kind::Chromium => self.open_fresh_tab().and_then(|()| chromium::errors(self).map(drop)),
+            Kind::Firefox => self.open_fresh_tab().and_then(|()| firefox::reset(self)),
+            Kind::WebKit => self.command("POST", "/url", &json!({ "url": "about:blank" })).map(drop),
+        }
     }
 }
 
 fn call(port: u16, method: &str, path: &str, body: &Value) -> Result<Value, String> {
-    let response = http(port, method, path, body).map_err(|error| format!("chromedriver, {method} {path}: {error}"))?;
+    let response = http(port, method, path, body).map_err(|error| format!("the driver, {method} {path}: {error}"))?;
     let mut response: Value = serde_json::from_str(&response).map_err(|error| format!("{error} in {response}"))?;
     let value = response["value"].take();
     match value["error"].as_str() {

@@ -1,10 +1,10 @@
-//! A small WebDriver client for headless Chromium and Firefox, used by the page builder and the end-to-end tests.
+//! A small WebDriver client for Chromium, Firefox and WebKitGTK, used by the page builder and the end-to-end tests.
 //!
-//! [`Browser`] is the entry point. `HA_LAB_BROWSER` selects `chromium` (the default) or `firefox`, and `CHROMEDRIVER`,
-//! `CHROME` and `FIREFOX` override the paths of the programs. Starting Firefox needs a Unix shell.
+//! [`Browser`] is the entry point. `HA_LAB_BROWSER` selects `chromium` (the default), `firefox` or `webkit`, and
+//! `CHROMEDRIVER`, `CHROME` and `FIREFOX` override the paths of the programs. Firefox needs a Unix shell, and WebKit also Xvfb.
 //!
 //! The WebDriver crates need an async runtime, and lack what the tests rely on: exact viewport sizes, media emulation
-//! and the console log. Each browser provides those in its own way, in the modules `chromium` and `firefox`.
+//! and the console log. Each browser provides those in its own way, in a module of its own.
 
 mod browser;
 mod chromium;
@@ -15,6 +15,9 @@ mod marionette;
 pub mod pace;
 mod process;
 mod viewport;
+mod webkit;
 
 pub use browser::{Browser, Handle, SETTLE};
+pub use driver::Kind;
 pub use viewport::{DESKTOP, FRAME, PHONE, Size};
+pub use webkit::COLLECT_ERRORS;

@@ -55,7 +55,7 @@ impl Feature for Menus {
             <>
                 <Styles css={STYLES} />
                 <div class="popup-backdrop" onclick={on(&link.effects, Effect::ToggleMenu(menu))}></div>
-                <div class="popup" id={ID} data-testid="menu" role="group" aria-label={label} tabindex="-1" {onkeydown}>{ items }</div>
+                <div class="popup" id={ID} data-testid="menu" role="dialog" aria-label={label} tabindex="-1" {onkeydown}>{ items }</div>
             </>
         })
     }
