@@ -253,7 +253,7 @@ pub fn slowest(lang: Lang, p99_us: Micros) -> String {
 /// Formats the yearly downtime and the nines that an outage amounts to.
 pub fn cost(lang: Lang, yearly_us: Micros, with_nines: f64) -> String {
     let (time, nines) = (duration(lang, yearly_us), nines(lang, Some(with_nines)));
-    say!(lang, "→ {time} a year, {nines}", "一次：每年 {time}，{nines}")
+    say!(lang, "→ {time} of downtime a year, {nines}", "发生一次：每年停机 {time}，{nines}")
 }
 
 /// Returns the fencing device's status line, which names the machines that it is powering off.

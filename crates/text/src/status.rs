@@ -1,8 +1,9 @@
 //! Short texts about the status of the service, its availability and its incidents.
 
 use ha_lab_sim::{Micros, SimTime};
-use ha_lab_systems::measure::{Degradation, Level, ServiceStatus, Share};
+use ha_lab_systems::measure::{Degradation, Level, ServiceIncident, ServiceStatus, Share};
 
+use super::texts::texts;
 use super::{Lang, duration, percent_number};
 
 const SECOND: Micros = 1_000_000;
@@ -80,4 +81,115 @@ pub fn window(lang: Lang, measured_us: Micros) -> String {
     let seconds = measured_us / SECOND;
     let time = if seconds < 120 { say!(lang, "{seconds} s", "{seconds} 秒") } else { duration(lang, measured_us) };
     say!(lang, "available over these {time}", "这 {time}内的可用性")
+}
+
+/// Returns the sentence that a screen reader announces when the service enters this status.
+pub fn announcement(lang: Lang, status: ServiceStatus) -> String {
+    let percent = whole_percent(status.share);
+    match status.level {
+        Level::Up => words!(lang, "The service is up again.", "服务已恢复。").into(),
+        Level::Degraded => say!(
+            lang,
+            "The service is degraded: {percent} % of requests succeed.",
+            "服务部分可用：{percent}% 的请求成功。"
+        ),
+        Level::Down => words!(lang, "The service is down.", "服务已中断。").into(),
+    }
+}
+
+/// Explains a status: what its level means, or which requests fail.
+pub fn reason(lang: Lang, status: ServiceStatus) -> String {
+    match (status.level, status.degradation) {
+        (_, Some(which)) => degradation(lang, which),
+        (Level::Down, _) if status.is_provisional => {
+            words!(lang, "no request is being answered", "请求都没有响应").into()
+        }
+        (Level::Down, _) => words!(lang, "no request succeeds", "请求全部失败").into(),
+        _ => words!(lang, "at least 99 % of requests succeed", "至少 99% 的请求成功").into(),
+    }
+}
+
+/// Describes an incident: "down for 20.3 s, degraded for 21.0 s".
+pub fn incident(lang: Lang, incident: &ServiceIncident) -> String {
+    let (down, degraded) = (duration(lang, incident.down_us), duration(lang, incident.degraded_us));
+    match (incident.down_us, incident.degraded_us) {
+        (0, _) => say!(lang, "degraded for {degraded}", "部分可用 {degraded}"),
+        (_, 0) => say!(lang, "down for {down}", "中断 {down}"),
+        _ => say!(lang, "down for {down}, degraded for {degraded}", "中断 {down}，部分可用 {degraded}"),
+    }
+}
+
+/// Like [`incident`], but with the incident's number: "Incident 2: down for 5.72 s".
+pub fn numbered_incident(lang: Lang, which: &ServiceIncident) -> String {
+    let (number, what) = (which.number, incident(lang, which));
+    say!(lang, "Incident {number}: {what}", "第 {number} 次故障：{what}")
+}
+
+/// Returns the words that follow the number of lost writes: "writes lost", or "conflicting writes lost".
+pub fn lost_writes(lang: Lang, lost: u64, conflicting: u64) -> String {
+    let writes = if lost == 1 { "write" } else { "writes" };
+    match conflicting {
+        0 => say!(lang, "{writes} lost", "条写入丢失"),
+        _ if conflicting == lost => say!(lang, "conflicting {writes} lost", "条冲突写入丢失"),
+        _ => say!(lang, "writes lost, {conflicting} conflicting", "条写入丢失，{conflicting} 条冲突"),
+    }
+}
+
+texts! {
+    /// The fixed texts of the status and the timeline's chart.
+    #[non_exhaustive]
+    StatusTexts;
+
+    availability_help: "The share of this run in which the service was up. Degraded time counts by the share of requests that failed.",
+        "本次运行中服务正常的时间占比。部分可用的时间按失败请求的比例计入。";
+    downtime_help: "The time for which the service was down, plus degraded time by the share of requests that failed.",
+        "服务中断的时间，加上部分可用的时间（按失败请求的比例折算）。";
+    by_requests_help: "The share of probes and requests that were answered within the client timeout.",
+        "在客户端超时之前成功返回的探测和请求的占比。";
+    incidents: "Incidents", "故障次数";
+    incidents_help: "One fault and its aftermath count as one incident, however often the status changes.",
+        "一个故障及其后续影响算作一次，无论状态变化多少次。";
+    this_run: "this run", "本次运行";
+    chart: "Chart", "图表";
+    requests: "Requests per second", "每秒请求数";
+    requests_help: "Probes and requests together. An answer after the client timeout counts as failed.",
+        "探测和请求合并统计。超过客户端超时才返回的算作失败。";
+    latency: "Latency", "延迟";
+    latency_help: "The mean latency of the probes and requests that succeeded.", "成功的探测和请求的平均延迟。";
+    availability: "Availability so far", "累计可用性";
+    served: "served", "成功";
+    failed: "failed", "失败";
+}
+
+/// Returns the fixed texts of the status and the timeline's chart.
+pub fn texts(lang: Lang) -> &'static StatusTexts {
+    match lang {
+        Lang::En => &StatusTexts::EN,
+        Lang::Zh => &StatusTexts::ZH,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_availability_never_rounds_up() {
+        let numbers =
+            [(1_000_000, "100"), (999_999, "99.999"), (999_500, "99.95"), (989_999, "98.9"), (913_900, "91.3")];
+        for (good, number) in numbers {
+            assert!(availability_number(Share::of(good, 1_000_000)).starts_with(number), "{good}");
+        }
+        assert_eq!(availability(Lang::En, None), "–");
+    }
+
+    #[test]
+    fn a_degraded_share_is_neither_0_nor_99() {
+        assert_eq!([1, 500, 989].map(|good| whole_percent(Share { good, all: 1000 })), [1, 50, 98]);
+    }
+
+    #[test]
+    fn every_fixed_text_is_translated() {
+        assert!(StatusTexts::ALL.iter().all(|(_, [en, zh])| en.is_ascii() && !zh.is_ascii()));
+    }
 }

@@ -244,7 +244,7 @@ texts! {
     later_outage: "Next outage", "下一次中断";
     compare_outages: "Compare with earlier outages", "与之前的中断对比";
     mtbf_note: "MTTF is the mean uptime, MTTR is the mean downtime, and MTBF is their sum. Many sources use MTBF to mean MTTF.", "MTTF 是平均无故障时间，MTTR 是平均修复时间，MTBF（平均故障间隔）是两者之和。不少资料所说的 MTBF 其实是 MTTF。";
-    cost_assumption: "Every", "若每";
+    cost_assumption: "Projection: one such outage every", "推算：若每";
 
     // Inspector.
     inspector: "Inspector", "节点详情";

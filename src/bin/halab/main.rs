@@ -18,6 +18,7 @@ mod preset_report;
 mod products;
 mod progress;
 mod report;
+mod status;
 mod trace;
 mod values;
 

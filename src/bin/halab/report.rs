@@ -11,9 +11,9 @@ use ha_lab_systems::measure::{
 use ha_lab_text::{self as i18n, Lang, Names};
 use serde_json::{Value, json};
 
-use crate::objective;
 use crate::prediction::PredictedVsObserved;
 use crate::trace::fault_json;
+use crate::{objective, status};
 
 const EN: Lang = Lang::En;
 
@@ -122,6 +122,9 @@ impl Report<'_> {
                 "reads": share(availability.reads),
                 "writes": share(availability.writes),
             },
+            "status": status::status_json(self.recorder.status(self.until)),
+            "run_availability": share(self.recorder.run_availability(self.until)),
+            "service_incidents": status::incidents_json(self.recorder, self.until),
             "nines": metrics.nines(),
             "downtime_us": metrics.downtime_us,
             "downtime_reads_us": metrics.downtime_reads_us,
@@ -249,13 +252,6 @@ impl Report<'_> {
     pub fn print(&self, out: &mut impl Write) -> io::Result<()> {
         let metrics = self.recorder.metrics(self.until);
         let title = if self.scenario.title.en.is_empty() { self.name } else { &self.scenario.title.en };
-        let time = |us| i18n::duration(EN, us);
-        let share = |share: Option<Share>| share.map_or("–".to_owned(), |s| i18n::percent(EN, s.good, s.all));
-        let mean = |us: Option<Micros>| us.map_or("–".to_owned(), time);
-        let mttr = metrics.mttr_by;
-        let kinds =
-            [("a failover", mttr.failover_us), ("a planned change", mttr.planned_us), ("a repair", mttr.repair_us)];
-        let means = kinds.iter().filter_map(|(label, us)| Some(format!("; {label} {}", time((*us)?))));
         // A file must not be able to send escape sequences to the terminal.
         writeln!(out, "{}", title.replace(char::is_control, " "))?;
         writeln!(
@@ -267,24 +263,7 @@ impl Report<'_> {
             self.hash
         )?;
         writeln!(out)?;
-        let available = metrics.availability;
-        writeln!(
-            out,
-            "availability  {} of the time ({}), reads {}; {} of the requests",
-            share(available.time),
-            i18n::nines(EN, metrics.nines()),
-            share(available.time_reads),
-            share(available.requests),
-        )?;
-        writeln!(
-            out,
-            "downtime      {} in {} {}; on average to failure {}{}",
-            time(metrics.downtime_us),
-            metrics.outages,
-            if metrics.outages == 1 { "outage" } else { "outages" },
-            mean(metrics.mttf_us),
-            means.collect::<String>(),
-        )?;
+        status::print(self.recorder, self.scenario, &metrics, self.until, out)?;
         let writes = metrics.writes;
         writeln!(
             out,
@@ -320,30 +299,54 @@ impl Report<'_> {
         self.recorder.attainments(self.until, availability_ppm, rto_us, rpo_writes)
     }
 
-    fn print_lists(&self, out: &mut impl Write) -> io::Result<()> {
+    /// Prints the incidents in order, each with the breakdown of its main outages.
+    fn print_incidents(&self, out: &mut impl Write) -> io::Result<()> {
+        let outages = self.recorder.incidents();
+        let mut main =
+            ha_lab_view::main_outages(self.recorder, self.until).into_iter().map(|index| &outages[index]).peekable();
+        for incident in self.recorder.service_incidents(self.until) {
+            while let Some(outage) = main.next_if(|outage| outage.ended.is_some_and(|ended| ended <= incident.started))
+            {
+                writeln!(out)?;
+                self.print_outage(outage, out)?;
+            }
+            let (started, what) = (i18n::clock_fine(incident.started.us()), i18n::status::incident(EN, &incident));
+            let open = if incident.ended.is_none() { ", still open" } else { "" };
+            writeln!(out, "\nincident      {started} {what}{open}")?;
+            while let Some(outage) = main.next_if(|outage| incident.includes(outage)) {
+                self.print_outage(outage, out)?;
+            }
+        }
+        main.try_for_each(|outage| writeln!(out).and_then(|()| self.print_outage(outage, out)))
+    }
+
+    fn print_outage(&self, outage: &Incident, out: &mut impl Write) -> io::Result<()> {
         let clock = |at: SimTime| i18n::clock_fine(at.us());
         let time = |us| i18n::duration(EN, us);
-        for incident in self.recorder.incidents() {
-            let open = if incident.open() { ", still open" } else { "" };
-            writeln!(
-                out,
-                "\noutage        {} for {}{open}; cause: {}{}",
-                clock(incident.started),
-                time(incident.outage_us(self.until)),
-                cause(incident.cause).replace('_', " "),
-                self.shard_suffix(incident.shard)
-            )?;
-            for fault in &incident.faults {
-                let description = i18n::fault(EN, fault.origin, &fault.fault, self.names);
-                writeln!(out, "              {} {description}", clock(fault.at))?;
-            }
-            let parts: Vec<_> = phases(self.recorder.phases(incident, self.until))
-                .iter()
-                .filter(|(_, us)| *us > 0)
-                .map(|(name, us)| format!("{name} {}", time(*us)))
-                .collect();
-            writeln!(out, "              {}", parts.join(" + "))?;
+        let open = if outage.open() { ", still open" } else { "" };
+        writeln!(
+            out,
+            "outage        {} for {}{open}; cause: {}{}",
+            clock(outage.started),
+            time(outage.outage_us(self.until)),
+            cause(outage.cause).replace('_', " "),
+            self.shard_suffix(outage.shard)
+        )?;
+        for fault in &outage.faults {
+            let description = i18n::fault(EN, fault.origin, &fault.fault, self.names);
+            writeln!(out, "              {} {description}", clock(fault.at))?;
         }
+        let parts: Vec<_> = phases(self.recorder.phases(outage, self.until))
+            .iter()
+            .filter(|(_, us)| *us > 0)
+            .map(|(name, us)| format!("{name} {}", time(*us)))
+            .collect();
+        writeln!(out, "              {}", parts.join(" + "))
+    }
+
+    fn print_lists(&self, out: &mut impl Write) -> io::Result<()> {
+        let clock = |at: SimTime| i18n::clock_fine(at.us());
+        self.print_incidents(out)?;
         if !self.recorder.failovers().is_empty() {
             writeln!(out)?;
         }

@@ -22,6 +22,7 @@ impl App {
             Effect::TogglePlay => lab.pace.playing ^= true,
             Effect::StepForward(by) => lab.step_forward(by),
             Effect::StepBack(by) => lab.step_back(by),
+            Effect::Seek(to) if to > lab.player.explored() => lab.seek_far(to),
             Effect::Seek(to) => lab.seek(to),
             Effect::SeekEnd => lab.seek(lab.player.explored()),
             Effect::Scrub(is_held) => lab.scrubbing = is_held,

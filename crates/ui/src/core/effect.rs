@@ -19,6 +19,7 @@ pub enum Effect {
     TogglePlay,
     StepForward(StepBy),
     StepBack(StepBy),
+    /// Moves the playhead, and simulates up to that time if necessary.
     Seek(SimTime),
     /// Seeks to the latest time that has been simulated.
     SeekEnd,

@@ -299,7 +299,7 @@ impl Lab {
         let recorder = self.player.metrics_recorder();
         self.outage
             .filter(|index| *index < recorder.incidents().len())
-            .unwrap_or_else(|| view::focused_outage(recorder))
+            .unwrap_or_else(|| view::default_outage(recorder, self.player.now()))
     }
 
     /// Whether a message belongs to a probe. Such messages are not drawn.

@@ -22,6 +22,7 @@ mod settings;
 mod share;
 mod spacetime;
 mod stage;
+mod status;
 mod timeline;
 mod upgrade;
 mod why;
@@ -41,6 +42,7 @@ pub fn register_first_load(features: &mut Registry, lab: &Lab) {
 pub fn register_rest(features: &mut Registry, lab: &Lab) {
     features.add::<stage::StageDetails>(lab);
     features.add::<announcer::Announcer>(lab);
+    features.add::<status::Status>(lab);
     features.add::<metrics::Metrics>(lab);
     features.add::<timeline::Timeline>(lab);
     features.add::<explain::Explainer>(lab);

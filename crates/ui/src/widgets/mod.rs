@@ -12,6 +12,7 @@ pub mod notice;
 pub mod number_field;
 pub mod progress;
 pub mod qr_code;
+pub mod status;
 pub mod styles;
 pub mod terms;
 pub mod text;

@@ -2,12 +2,12 @@
 
 use ha_lab_engine::player::Player;
 use ha_lab_sim::Micros;
-use ha_lab_systems::measure::Metrics;
-use ha_lab_text::{Label, count, duration, length, nines, percent, percent_number};
+use ha_lab_systems::measure::{Level, Metrics};
+use ha_lab_text::{Label, count, duration, length, nines, status};
 
 use super::svg::{Paint, Svg, TextStyle, width};
 use super::{FigureOptions, caption, title_and_time};
-use crate::{Point, Rect, objective};
+use crate::{Point, Rect, objective, served_share, shows_nines};
 
 /// The width of the view box. The figure is scaled to the requested size.
 const WIDTH: f64 = 960.0;
@@ -22,9 +22,8 @@ pub fn numbers(player: &Player, options: &FigureOptions) -> String {
     let (recorder, now) = (player.metrics_recorder(), player.now());
     let metrics = recorder.metrics(now);
     let rows = rows(player, &metrics, options);
-    let share = metrics.availability.time;
-    let availability_text =
-        share.map_or_else(|| t.not_measured.to_owned(), |share| percent(lang, share.good, share.all));
+    let share = recorder.run_availability(now);
+    let availability_text = if share.is_some() { status::availability(lang, share) } else { t.not_measured.to_owned() };
     let height = TOP + rows.len() as f64 * ROW + 34.0;
     let title = format!("{}. {}: {availability_text}", title_and_time(player, options), f.availability.name);
     let mut svg = Svg::new(options, WIDTH, height, &title);
@@ -32,10 +31,21 @@ pub fn numbers(player: &Player, options: &FigureOptions) -> String {
     let content_width = WIDTH - 2.0 * MARGIN;
     svg.text(Point::new(MARGIN, 66.0), content_width, TextStyle::plain(15.0, "--muted"), f.availability.name);
     if let Some(share) = share {
-        let number = format!("{}{}", percent_number(share.good, share.all), t.percent_sign);
-        svg.text(Point::new(MARGIN, 118.0), 420.0, TextStyle::bold(48.0, "--ink"), &number);
-        let right = Point::new(WIDTH - MARGIN, 118.0);
-        svg.text(right, 440.0, TextStyle::bold(20.0, "--accent").to_the_left(), &nines(lang, metrics.nines()));
+        svg.text(Point::new(MARGIN, 112.0), 420.0, TextStyle::bold(44.0, "--ink"), &availability_text);
+        let mut window = status::window(lang, share.all);
+        if shows_nines(player.scenario(), now) && share.good < share.all {
+            window = format!("{window} · {}", nines(lang, share.nines()));
+        }
+        svg.text(Point::new(MARGIN, 134.0), 420.0, TextStyle::plain(14.0, "--muted"), &window);
+        let current = recorder.status(now);
+        let ink = match current.map(|current| current.level) {
+            Some(Level::Up) => "--up",
+            Some(Level::Degraded) => "--warn",
+            Some(Level::Down) => "--down",
+            None => "--muted",
+        };
+        let right = Point::new(WIDTH - MARGIN, 112.0);
+        svg.text(right, 440.0, TextStyle::bold(20.0, ink).to_the_left(), &status::label(lang, current, now));
     } else {
         svg.text(Point::new(MARGIN, 110.0), content_width, TextStyle::bold(24.0, "--ink"), t.not_measured);
     }
@@ -64,20 +74,25 @@ fn rows(player: &Player, metrics: &Metrics, options: &FigureOptions) -> Vec<(Lab
     let time = |label: Label, us: Option<Micros>| us.map(|us| (label, duration(lang, us), false));
     let plain = |label: Label, number: u64| (label, count(number), false);
     let loss = |label: Label, number: u64| (number > 0).then(|| (label, count(number), true));
-    let share = metrics
-        .availability
-        .requests
-        .map(|requests| (f.by_requests, percent(lang, requests.good, requests.all), false));
-    let downtime_us = player.metrics_recorder().counted_downtime_us(player.now());
-    let downtime = if downtime_us == 0 { length(lang, 0) } else { duration(lang, downtime_us) };
+    let (recorder, now, s) = (player.metrics_recorder(), player.now(), status::texts(lang));
+    let by_requests = served_share(recorder, now).map(|share| {
+        (Label { explain: s.by_requests_help, ..f.by_requests }, status::availability(lang, Some(share)), false)
+    });
+    let downtime = recorder.run_availability(now).map(|share| {
+        let us = share.all - share.good;
+        let text = if us == 0 { length(lang, 0) } else { duration(lang, us) };
+        (Label { explain: s.downtime_help, ..f.downtime }, text, false)
+    });
+    let incidents = recorder.latest_incident(now).map_or(0, |incident| incident.number);
     let rows = [
-        share,
-        Some((f.downtime, downtime, false)),
+        by_requests,
+        downtime,
+        Some(plain(Label { name: s.incidents, explain: s.incidents_help }, incidents)),
         shape.has_roles().then(|| plain(f.failovers, metrics.failovers.into())),
         time(f.mttr_failover, by.failover_us),
         time(f.mttr_repair, by.repair_us),
         time(f.mttr_planned, by.planned_us),
-        time(f.mttf, metrics.mttf_us),
+        time(f.mttf, recorder.run_availability(now).and_then(|share| share.good.checked_div(incidents))),
         loss(f.lost_writes, writes.lost).or(shape.stores_data.then(|| plain(f.lost_writes, 0))),
         loss(f.conflicting_writes, writes.conflicting),
         loss(f.stale_reads, reads.stale),

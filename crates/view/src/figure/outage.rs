@@ -23,7 +23,7 @@ pub fn outage(player: &Player, options: &FigureOptions) -> String {
     let t = options.lang.texts();
     let (recorder, now, lang) = (player.metrics_recorder(), player.now(), options.lang);
     let title = title_and_time(player, options);
-    let Some(incident) = recorder.incidents().get(view::focused_outage(recorder)) else {
+    let Some(incident) = recorder.incidents().get(view::default_outage(recorder, player.now())) else {
         let mut svg = Svg::new(options, WIDTH, 110.0, &format!("{title}: {}", t.no_outage));
         caption(&mut svg, player, WIDTH, 1.0);
         svg.text(Point::new(MARGIN, 76.0), BAR.w, TextStyle::plain(16.0, "--muted"), t.no_outage);

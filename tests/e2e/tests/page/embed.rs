@@ -119,7 +119,7 @@ fn the_full_lab_continues_at_the_same_time() {
 fn an_element_takes_commands_and_emits_events() {
     let page = "<!doctype html><html lang=zh><title>t</title><script src=lab/ha-lab.js></script>
         <ha-lab id=a title='<b>\"x'></ha-lab><ha-lab id=b scenario='\"><img src=x onerror=window.bad=1>' theme=dark></ha-lab>
-        <script>window.events = []; for (const event of ['ready', 'failover', 'outage', 'availability', 'end', 'refused'])
+        <script>window.events = []; for (const event of ['ready', 'status', 'failover', 'outage', 'availability', 'end', 'refused'])
           a.addEventListener(event, (e) => events.push([event, e.detail]));</script>";
     let server = host(page);
     let browser = open_browser(&server, DESKTOP);
@@ -133,6 +133,8 @@ fn an_element_takes_commands_and_emits_events() {
         "availability fell",
         "events.some(([event, what]) => event === 'availability' && what.percent < 100)",
     );
+    let statuses = "events.filter(([event]) => event === 'status').map(([, what]) => what.status).join()";
+    until(&browser, "the service was down and is up again", &format!("{statuses}.endsWith('up,down,up')"));
     browser.eval("a.kill('nobody')");
     until(
         &browser,

@@ -48,9 +48,6 @@ fn after_a_kill_the_availability_waits_for_the_probe() {
     lab.get("watching").wait();
     lab.get("play").click();
     lab.wait_until("the availability falls", || lab.availability() < 100.0);
-    // Two seconds after a crash, writes are known to fail, but the start of the outage isn't known yet.
-    lab.visit("?lang=en&scenario=crash&at=12s");
-    lab.get("watching").wait();
     lab.close();
 }
 
@@ -89,7 +86,7 @@ fn a_split_brain_colours_the_timeline_the_availability_and_the_summary() {
           const wanted = getComputedStyle(sample).color;
           return [...document.querySelectorAll(css)].some(one => getComputedStyle(one)[paint].includes(wanted));
         };
-        return [is('.ribbon .split:not(.after)', 'backgroundImage', '--down-line'), is('.big .number', 'color'),
+        return [is('.ribbon .split:not(.ahead)', 'backgroundColor'), is('.big .number', 'color'),
           is('.alarm', 'color'), /two masters/i.test(document.querySelector('.story').textContent)].join()";
     assert_eq!(lab.browser.eval(red), "true,true,true,true");
     lab.get("ribbon").drag(0.2, 0.05);

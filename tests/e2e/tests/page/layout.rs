@@ -124,10 +124,9 @@ fn a_phone_has_the_whole_legend_and_the_explanation_beside_the_machines() {
 }
 
 #[test]
-fn the_panel_has_response_times_tabs_that_stay_and_only_the_nines_that_are_reached() {
+fn the_panel_has_response_times_tabs_that_stay_and_no_nines_for_a_short_run() {
     let lab = Lab::open("?lang=en&scenario=crash&at=90s", DESKTOP);
     lab.wait_until("the start time is reached", || lab.clock() >= 90.0);
-    let nines = || lab.browser.find_all(".nine.on").len();
     let tabs = || {
         let positions = lab.browser.eval(
             "return [...document.querySelectorAll('[data-testid^=tab-]')]
@@ -152,9 +151,9 @@ fn the_panel_has_response_times_tabs_that_stay_and_only_the_nines_that_are_reach
             assert!(before.iter().zip(after).all(|(old, new)| (old - new).abs() < 1.0), "{tab}: {before:?}, {after:?}");
         }
     });
-    assert!((90.0..99.0).contains(&lab.availability()) && nines() == 1, "{} %", lab.availability());
+    assert!((90.0..99.0).contains(&lab.availability()), "{} %", lab.availability());
     lab.get("ribbon").drag(0.22, 0.22);
     lab.wait_until("the availability is lower just after the outage", || (70.0..90.0).contains(&lab.availability()));
-    assert_eq!((lab.browser.find_all(".nine").len(), nines()), (5, 0));
+    assert!(lab.browser.find(".nine").is_none());
     lab.close();
 }

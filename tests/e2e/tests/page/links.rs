@@ -225,7 +225,7 @@ fn a_link_and_a_reload_show_what_was_shown() {
     let is_the_same = || {
         lab.get("spacetime").wait();
         lab.get("messages").wait();
-        lab.css("[data-testid='ribbon'] .link.chosen").wait();
+        lab.css(".ribbon .link.chosen").wait();
         assert_eq!(lab.css(".pager > span").text(), "1/2");
         assert_eq!(shown(), before);
     };

@@ -33,6 +33,7 @@ mod settings;
 mod share;
 mod simple_view;
 mod spacetime;
+mod status;
 mod styles;
 mod theory;
 mod time_travel;

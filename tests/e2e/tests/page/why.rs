@@ -27,7 +27,7 @@ fn a_promotion_is_highlighted_in_every_view_and_leads_back_to_the_crash() {
         lab.css(".log .rise [aria-current='true']").wait();
         assert!(lab.clock() < 30.0, "the playhead goes to the event");
         lab.css(&format!("[data-testid='chosen'] .here[data-machine='{new}']")).wait();
-        lab.css("[data-testid='ribbon'] .link.chosen").wait();
+        lab.css(".ribbon .link.chosen").wait();
         lab.get("tab-node").click();
         lab.css("[data-testid='last-step'].chosen").wait();
         lab.get("tab-log").click();

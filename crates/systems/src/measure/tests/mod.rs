@@ -6,4 +6,5 @@ mod random;
 mod reference;
 mod roles;
 mod shards;
+mod status;
 pub(super) mod trace_builder;

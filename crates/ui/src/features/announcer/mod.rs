@@ -1,10 +1,9 @@
 //! Announcing the important events of the run to screen readers.
 
 use std::convert::Infallible;
-use std::mem::discriminant;
 
-use ha_lab_systems::measure::Health;
-use ha_lab_text::{announcement, service_turns};
+use ha_lab_systems::measure::Level;
+use ha_lab_text::{announcement, status};
 use yew::Html;
 
 use crate::core::{Effect, Event, Feature, Lab, Link, Slot, Slots};
@@ -24,8 +23,8 @@ pub struct Announcer {
     queue: Vec<String>,
     /// The index in the trace of the first event that has not been read.
     next_event: u64,
-    /// The status of writes that was seen last.
-    writes: Option<Health>,
+    /// The status that was seen last.
+    level: Option<Level>,
 }
 
 impl Feature for Announcer {
@@ -64,7 +63,7 @@ impl Feature for Announcer {
 }
 
 impl Announcer {
-    /// Queues the sentences for new events, and for a change in the status of writes.
+    /// Queues the sentences for new events, and for a change in the status.
     fn collect(&mut self, lab: &Lab) {
         let new =
             lab.player.story().iter().rev().take_while(|recorded| recorded.order >= self.next_event).take(MAX_EVENTS);
@@ -72,10 +71,9 @@ impl Announcer {
             new.filter_map(|recorded| announcement(lab.lang, &recorded.event, &lab.names)).collect();
         self.queue.extend(sentences.into_iter().rev());
         self.next_event = lab.player.world().events();
-        let service = lab.player.metrics_recorder().service(lab.player.now());
-        let before = self.writes.replace(service.writes).unwrap_or(Health::Up);
-        if discriminant(&before) != discriminant(&service.writes) {
-            self.queue.extend(service_turns(lab.lang, service));
+        let Some(current) = lab.player.metrics_recorder().status(lab.player.now()) else { return };
+        if self.level.replace(current.level).unwrap_or(Level::Up) != current.level {
+            self.queue.push(status::announcement(lab.lang, current));
         }
     }
 }

@@ -6,6 +6,7 @@
 use ha_lab_engine::scenario::{Action, Target, read_back, to_value};
 use ha_lab_sim::SimTime;
 use ha_lab_systems::ha::inspect::short_name;
+use ha_lab_systems::measure::Level;
 use ha_lab_text as i18n;
 use ha_lab_text::Lang;
 use ha_lab_view::{RouterKind, StageLayout};
@@ -35,6 +36,8 @@ pub struct Host {
     outages: (usize, bool),
     /// In thousandths of a percent.
     availability: Option<u64>,
+    /// The level, and the percentage that succeeds while the service is degraded. `None` until it has been reported.
+    status: Option<(&'static str, Option<u64>)>,
     height: f64,
     /// The commands that wait for a seek to end, and all that arrived after them.
     queue: Vec<Value>,
@@ -48,6 +51,7 @@ impl Host {
             failovers: 0,
             outages: (0, true),
             availability: None,
+            status: None,
             height: 0.0,
             queue: Vec::new(),
         }
@@ -102,8 +106,25 @@ impl Host {
                 json!({ "at_s": seconds(now), "percent": share.map(|share| share as f64 / 1e3) }),
             );
         }
+        self.report_status(lab);
         if is_over {
             self.post("end", json!({ "at_s": seconds(now) }));
+        }
+    }
+
+    fn report_status(&mut self, lab: &Lab) {
+        let (now, recorder) = (lab.player.now(), lab.player.metrics_recorder());
+        let status = recorder.status(now);
+        let level = status.map_or("not_measured", |status| status.level.name());
+        let degraded = status.filter(|status| status.level == Level::Degraded);
+        let percent = degraded.map(|status| i18n::status::whole_percent(status.share));
+        if self.status.replace((level, percent)) != Some((level, percent)) {
+            let since_s = status.map(|status| seconds(status.since));
+            let availability = recorder.run_availability(now).map(|share| (share.fraction() * 1e5).floor() / 1e3);
+            let payload = json!({
+                "at_s": seconds(now), "status": level, "since_s": since_s, "percent": percent, "availability": availability,
+            });
+            self.post("status", payload);
         }
     }
 }

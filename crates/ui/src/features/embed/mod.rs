@@ -6,7 +6,7 @@ mod host;
 
 use ha_lab_engine::snapshot::Snapshot;
 use ha_lab_sim::SimTime;
-use ha_lab_text::{live, percent};
+use ha_lab_text::status;
 use ha_lab_view::number_input::NumberInput;
 use wasm_bindgen::JsCast as _;
 use web_sys::MessageEvent;
@@ -17,6 +17,7 @@ use crate::browser;
 use crate::core::{Effect, Event, Feature, Lab, Link, Slot, Slots, request};
 use crate::widgets::button::Button;
 use crate::widgets::icons::Icon;
+use crate::widgets::status::badges;
 
 #[derive(Default)]
 pub struct Embed {
@@ -140,13 +141,12 @@ impl Embed {
 }
 
 fn bar(lab: &Lab, link: &Link<Msg>) -> Html {
-    let (t, f) = (lab.lang.texts(), lab.lang.figures());
+    let t = lab.lang.texts();
     let playing = lab.pace.playing;
     let (icon, title) = if playing { (Icon::Pause, t.pause) } else { (Icon::Play, t.play) };
     let recorder = lab.player.metrics_recorder();
-    let share = recorder.metrics(lab.player.now()).availability.time;
-    let number = share.map_or_else(|| "–".to_owned(), |share| percent(lab.lang, share.good, share.all));
-    let writes = recorder.service(lab.player.now()).writes;
+    let availability = recorder.run_availability(lab.player.now());
+    let writes = lab.player.metrics().writes;
     let full = link.clone();
     let onclick = move |event: MouseEvent| {
         event.prevent_default();
@@ -158,9 +158,13 @@ fn bar(lab: &Lab, link: &Link<Msg>) -> Html {
                 .html(&link.effects, Effect::TogglePlay) }
             { Button { test_id: "restart".into(), class: "icon", icon: Some(Icon::Restart), title: t.restart_same, ..Button::default() }
                 .html(link, Msg::Restart) }
-            <p class="guest-figure" title={f.availability.explain}>
-                <span>{ lab.lang.predict().availability }</span><b data-testid="availability">{ number }</b>
-                if share.is_some() { <span class="guest-live">{ live(lab.lang, writes) }</span> }
+            <p class="guest-figure" title={status::texts(lab.lang).availability_help}>
+                <b data-testid="availability">{ status::availability(lab.lang, availability) }</b>
+                if let Some(availability) = availability { <span class="window">{ status::window(lab.lang, availability.all) }</span> }
+                if writes.lost > 0 {
+                    <span class="lost"><b>{ writes.lost }</b>{ " " }{ status::lost_writes(lab.lang, writes.lost, 0) }</span>
+                }
+                { badges(lab) }
             </p>
             <a class="button" data-testid="full" href={browser::page_url()} target="_blank" rel="noopener"
                 title={t.open_full} {onclick}>

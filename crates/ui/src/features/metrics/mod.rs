@@ -28,8 +28,8 @@ impl Feature for Metrics {
 
     fn update(&mut self, msg: Msg, lab: &mut Lab, _: &Link<Msg>) -> Vec<Effect> {
         match msg {
-            Msg::EarlierOutage => show_outage(lab, lab.shown_outage().saturating_sub(1)),
-            Msg::LaterOutage => show_outage(lab, lab.shown_outage() + 1),
+            Msg::EarlierOutage => show_outage(lab, outage::neighbours(lab).0),
+            Msg::LaterOutage => show_outage(lab, outage::neighbours(lab).1),
             Msg::ToggleComparison => self.compares_outages ^= true,
         }
         Vec::new()
@@ -44,7 +44,7 @@ impl Feature for Metrics {
             html! {
                 <aside class="panel" aria-label={lab.lang.texts().figures}>
                     { terms_style() }
-                    { totals::availability(lab, &metrics) }
+                    { totals::availability(lab, slots) }
                     <div>{ totals::tiles(lab, &metrics) }{ totals::responses(lab, &metrics) }{ totals::hazards(lab, &metrics) }</div>
                     { outage::view(self, lab, link, slots) }
                     { slots.top(Slot::PanelBody).unwrap_or_else(|| slots.all(Slot::PanelSections)) }
@@ -72,8 +72,8 @@ impl Metrics {
 }
 
 /// Shows an outage in the breakdown. Choosing the one that would be shown anyway makes the breakdown follow the run again.
-fn show_outage(lab: &mut Lab, index: usize) {
-    let index = index.min(lab.player.metrics_recorder().incidents().len().saturating_sub(1));
+fn show_outage(lab: &mut Lab, index: Option<usize>) {
+    let Some(index) = index else { return };
     lab.outage = None;
     lab.outage = (index != lab.shown_outage()).then_some(index);
 }

@@ -1,8 +1,8 @@
 //! The outage breakdown: the phases of one outage, alone or below the outages before it.
 
 use ha_lab_sim::Micros;
-use ha_lab_systems::measure::Phases;
-use ha_lab_text::{Label, cause, clock, duration, parts};
+use ha_lab_systems::measure::{Phases, ServiceIncident};
+use ha_lab_text::{Label, cause, clock, duration, parts, status};
 use ha_lab_view as view;
 use yew::{Html, html};
 
@@ -37,42 +37,59 @@ pub fn view(state: &Metrics, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Html 
     if !incidents.is_empty() {
         return breakdown(state, lab, lab.shown_outage(), link, slots);
     }
+    let latest = lab.player.metrics_recorder().latest_incident(lab.player.now());
     html! {
         <section class="outage" data-testid="incident-card">
             <h2>{ t.last_outage }</h2>
             <div class="phases"></div>
-            <p class="fine">{ t.no_outage }</p>
+            { incident_line(lab, latest).unwrap_or_else(|| html! { <p class="fine">{ t.no_outage }</p> }) }
             { budget(lab) }
         </section>
     }
+}
+
+/// Returns the indexes of the main outages before and after the one in the breakdown.
+pub fn neighbours(lab: &Lab) -> (Option<usize>, Option<usize>) {
+    let (main, shown) = (view::main_outages(lab.player.metrics_recorder(), lab.player.now()), lab.shown_outage());
+    (main.iter().copied().rfind(|index| *index < shown), main.iter().copied().find(|index| *index > shown))
+}
+
+fn incident_line(lab: &Lab, incident: Option<ServiceIncident>) -> Option<Html> {
+    let text = status::numbered_incident(lab.lang, &incident?);
+    Some(html! { <p class="fine" data-testid="incident" title={status::texts(lab.lang).incidents_help}>{ text }</p> })
 }
 
 /// Renders an outage with its phases.
 fn breakdown(state: &Metrics, lab: &Lab, index: usize, link: &Link<Msg>, slots: Slots) -> Html {
     let (t, f) = (lab.lang.texts(), lab.lang.figures());
     let incidents = lab.player.metrics_recorder().incidents();
-    let last = incidents.len() - 1;
+    let main = view::main_outages(lab.player.metrics_recorder(), lab.player.now());
+    let (earlier, later) = neighbours(lab);
     // The recorder drops the oldest outages if there are very many, but still counts them.
-    let total = lab.player.metrics_recorder().metrics(lab.player.now()).outages.max(incidents.len() as u64);
+    let dropped = (lab.player.metrics().outages as usize).saturating_sub(incidents.len());
+    let position = format!("{}/{}", dropped + main.partition_point(|main| *main <= index), dropped + main.len());
     let incident = &incidents[index];
     let until = lab.player.metrics_recorder().counted_until(incident, lab.player.now());
     let phases = phases(lab, &lab.player.metrics_recorder().phases(incident, until));
     let shown = parts(lab.lang, &phases.map(|(_, _, us)| us));
     let bar = view::parts(&phases.map(|(_, _, us)| us), BAR_WIDTH);
-    let pager = (incidents.len() > 1).then(|| {
+    let pager = (earlier.is_some() || later.is_some()).then(|| {
         let button = |icon, title, msg, disabled| {
             Button { class: "quiet", icon: Some(icon), title, disabled, ..Button::default() }.html(link, msg)
         };
         html! {
             <span class="pager">
-                { button(Icon::Left, t.earlier_outage, Msg::EarlierOutage, index == 0) }
-                <span>{ format!("{}/{total}", total - (last - index) as u64) }</span>
-                { button(Icon::Right, t.later_outage, Msg::LaterOutage, index == last) }
+                { button(Icon::Left, t.earlier_outage, Msg::EarlierOutage, earlier.is_none()) }
+                <span>{ position }</span>
+                { button(Icon::Right, t.later_outage, Msg::LaterOutage, later.is_none()) }
                 { Button { test_id: "compare-outages".into(), class: "quiet", icon: Some(Icon::BarChart), title: t.compare_outages,
                     disabled: index == 0, pressed: Some(state.compares_outages), ..Button::default() }.html(link, Msg::ToggleComparison) }
             </span>
         }
     });
+    // An incident that was only this outage needs no line of its own.
+    let all = lab.player.metrics_recorder().service_incidents(lab.player.now());
+    let whole = all.into_iter().rfind(|whole| whole.includes(incident)).filter(|whole| whole.degraded_us > 0);
     let cause = cause(lab.lang, incident.cause);
     let title = if incident.open() { t.this_outage } else { t.latest_outage };
     // The shard's name says more than the title, and there is no room for both.
@@ -80,7 +97,7 @@ fn breakdown(state: &Metrics, lab: &Lab, index: usize, link: &Link<Msg>, slots: 
     let heading = match shard {
         Some(shard) => html! { <span data-testid="incident-shard" title={title}>{ shard }</span> },
         // The pager already shows which outage this is.
-        None if incidents.len() > 1 => html! { { t.one_outage } },
+        None if pager.is_some() => html! { { t.one_outage } },
         None => html! { { title } },
     };
     html! {
@@ -112,6 +129,7 @@ fn breakdown(state: &Metrics, lab: &Lab, index: usize, link: &Link<Msg>, slots: 
                     <li class="before" title={f.notice.explain}>{ f.notice.name }<b>{ duration(lab.lang, us) }</b></li>
                 }
             </ul>
+            { incident_line(lab, whole) }
             { slots.top(Slot::OutageFooter) }
         </section>
     }
@@ -123,7 +141,11 @@ const MAX_COMPARED: usize = 4;
 /// Renders an outage below the earlier ones, on one time scale. Each phase starts at the same position in all rows.
 fn comparison(lab: &Lab, index: usize) -> Html {
     let (recorder, now) = (lab.player.metrics_recorder(), lab.player.now());
-    let shown = &recorder.incidents()[(index + 1).saturating_sub(MAX_COMPARED)..=index];
+    let mut indexes = view::main_outages(recorder, now);
+    indexes.retain(|earlier| *earlier < index);
+    indexes.push(index);
+    let shown = indexes[indexes.len().saturating_sub(MAX_COMPARED)..].iter().map(|index| &recorder.incidents()[*index]);
+    let shown: Vec<_> = shown.collect();
     let named: Vec<_> = shown
         .iter()
         .map(|incident| phases(lab, &recorder.phases(incident, recorder.counted_until(incident, now))))

@@ -1,84 +1,33 @@
-//! The availability and the other metrics of the run so far.
+//! The status and the metrics of the run so far.
 
 use ha_lab_sim::Micros;
-use ha_lab_systems::measure::{Health, Metrics, Response};
-use ha_lab_text::{Label, count, duration, length, live, nines, percent, percent_number, slowest};
+use ha_lab_systems::measure::{Metrics, Response};
+use ha_lab_text::{Label, count, duration, length, slowest, status};
 use ha_lab_view as view;
 use yew::{Html, html};
 
-use crate::core::Lab;
-use crate::widgets::icons::Icon;
-use crate::widgets::styles::class_list;
+use crate::core::{Lab, Slot, Slots};
 use crate::widgets::terms::terms;
 use crate::widgets::text::comma;
 
-pub fn availability(lab: &Lab, metrics: &Metrics) -> Html {
-    let (t, f) = (lab.lang.texts(), lab.lang.figures());
-    let share = metrics.availability.time;
-    let number = share.map_or_else(|| "–".to_owned(), |share| percent_number(share.good, share.all));
-    // Without a probe, nothing is measured: no availability, no nines and no service status.
-    let measured = share.is_some();
-    let service = lab.player.metrics_recorder().service(lab.player.now());
-    let split = lab.player.metrics_recorder().split_brain_now().is_some();
-    let unsure = lab.player.metrics_recorder().is_unsure();
-    // Right after a fault, the availability doesn't reflect it yet, so the nines would be misleading.
-    let watching =
-        measured && !split && (unsure || matches!(service.writes, Health::Unanswered { .. } | Health::Failing));
-    let nines = if watching {
-        html! { <span class="watching" data-testid="watching" title={t.watching_why}>{ Icon::Eye.sized(16) }{ t.watching }</span> }
-    } else {
-        nine_boxes(lab, metrics, measured)
-    };
-    let status = |operation: &'static str, health: Health| {
-        if unsure && !split && health == Health::Up {
-            return html! { <span>{ operation }<span class="open">{ Icon::Question.sized(12) }{ t.watching }</span></span> };
-        }
-        let (icon, class) = match health {
-            // Both masters answer, but the writes to one of them will be lost.
-            Health::Up if split => (Icon::Alert, "bad"),
-            Health::Up => (Icon::Check, "ok"),
-            Health::Unanswered { .. } => (Icon::Question, "open"),
-            Health::Failing | Health::PartlyDown => (Icon::Alert, "bad"),
-            Health::Down => (Icon::Cross, "bad"),
-        };
-        html! { <span>{ operation }<span class={class}>{ icon.sized(12) }{ live(lab.lang, health) }</span></span> }
-    };
-    let by_requests = metrics.availability.requests.map(|share| percent(lab.lang, share.good, share.all));
+pub fn availability(lab: &Lab, slots: Slots) -> Html {
+    let (f, s) = (lab.lang.figures(), status::texts(lab.lang));
+    let (recorder, now) = (lab.player.metrics_recorder(), lab.player.now());
+    let degradation = recorder.status(now).and_then(|status| status.degradation);
     html! {
         <section>
-            <h2 title={f.availability.explain}>{ terms(lab, f.availability.name) }{ comma(lab.lang) }{ t.since_start }</h2>
-            <div class={class_list(&[("big", true), ("split", split), ("unsure", watching)])}>
-                <span class="number" data-testid="availability">{ number }<small>{ t.percent_sign }</small></span>
-                { nines }
-            </div>
+            <h2 title={s.availability_help}>{ terms(lab, f.availability.name) }{ comma(lab.lang) }{ s.this_run }</h2>
+            { slots.top(Slot::Status) }
             <p class="service">
-                if measured {
-                    { status(t.writes, service.writes) }
-                    { status(t.reads, service.reads) }
-                } else {
-                    { t.not_measured }
+                if let Some(share) = view::served_share(recorder, now) {
+                    <span title={s.by_requests_help}>{ f.by_requests.name }<b>{ status::availability(lab.lang, Some(share)) }</b></span>
                 }
-                if let Some(by_requests) = by_requests {
-                    <span title={f.by_requests.explain}>{ f.by_requests.name }<b>{ by_requests }</b></span>
+                if let Some(which) = degradation {
+                    <span class="open" data-testid="degradation">{ status::degradation(lab.lang, which) }</span>
                 }
             </p>
         </section>
     }
-}
-
-/// Renders the nines as boxes that fill up.
-fn nine_boxes(lab: &Lab, metrics: &Metrics, measured: bool) -> Html {
-    let (t, f) = (lab.lang.texts(), lab.lang.figures());
-    let boxes = view::nine_boxes(if measured { metrics.nines() } else { Some(0.0) }).map(|nine| {
-        let fill = format!("--fill:{}%", view::whole(nine.fill * 100.0));
-        html! { <i class={if nine.fill >= 1.0 { "nine on" } else { "nine" }} style={fill}>{ "9" }</i> }
-    });
-    let text = match metrics.nines() {
-        None if measured => f.nines.name.to_owned(),
-        None => t.not_measured.to_owned(),
-        some => nines(lab.lang, some),
-    };
-    html! { <span class="nines" role="img" aria-label={text} title={f.nines.explain}>{ for boxes }</span> }
 }
 
 pub fn tiles(lab: &Lab, metrics: &Metrics) -> Html {
@@ -88,10 +37,12 @@ pub fn tiles(lab: &Lab, metrics: &Metrics) -> Html {
         html! { <div class={if bad { "bad" } else { "" }} title={label.explain}><dt>{ name }</dt><dd>{ value }</dd></div> }
     };
     let time = |us: Option<Micros>| us.map_or_else(|| "–".to_owned(), |us| duration(lab.lang, us));
-    let downtime = match lab.player.metrics_recorder().counted_downtime_us(lab.player.now()) {
-        0 => length(lab.lang, 0),
-        us => duration(lab.lang, us),
+    let (recorder, now, s) = (lab.player.metrics_recorder(), lab.player.now(), status::texts(lab.lang));
+    let downtime = match recorder.run_availability(now).map(|share| share.all - share.good) {
+        Some(0) => length(lab.lang, 0),
+        us => time(us),
     };
+    let downtime = tile(Label { explain: s.downtime_help, ..f.downtime }, downtime, false);
     let lost = metrics.writes.lost;
     let third = if metrics.split_brains > 0 {
         tile(f.split_brains, count(metrics.split_brains.into()), true)
@@ -111,11 +62,12 @@ pub fn tiles(lab: &Lab, metrics: &Metrics) -> Html {
         // A pool has no failovers and stores no data.
         let w = lab.lang.cluster_texts();
         let plain = |name: &'static str, value: u64, bad: bool| tile(Label { name, explain: name }, count(value), bad);
+        let incidents = recorder.latest_incident(now).map_or(0, |incident| incident.number);
         let failed = metrics.writes.failed + metrics.writes.unknown + metrics.reads.failed;
         return html! {
             <dl class="tiles">
-                { tile(f.downtime, downtime, false) }
-                { plain(w.outages_word, metrics.outages, false) }
+                { downtime }
+                { tile(Label { name: s.incidents, explain: s.incidents_help }, count(incidents), false) }
                 { plain(w.failed_requests, failed, failed > 0) }
                 { mean }
             </dl>
@@ -123,7 +75,7 @@ pub fn tiles(lab: &Lab, metrics: &Metrics) -> Html {
     }
     html! {
         <dl class="tiles">
-            { tile(f.downtime, downtime, false) }
+            { downtime }
             { third }
             { fourth }
             { mean }

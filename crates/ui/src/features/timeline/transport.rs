@@ -14,72 +14,51 @@ use crate::widgets::icons::Icon;
 pub fn view(lab: &Lab, effects: &Callback<Effect>) -> Html {
     let t = lab.lang.texts();
     let playing = lab.pace.playing;
-    let icon = |test_id: &str, icon, title, disabled| Button {
-        test_id: test_id.to_owned(),
-        class: "icon",
+    let icon_button = |test_id: &str, icon, title, disabled, effect| {
+        Button { test_id: test_id.to_owned(), class: "icon", icon: Some(icon), title, disabled, ..Button::default() }
+            .html(effects, effect)
+    };
+    let history_button = |test_id: &str, icon, text, is_possible: bool, effect| {
+        let (test_id, disabled) = (test_id.to_owned(), !is_possible);
+        let button = Button { class: "text undo", test_id, icon: Some(icon), text, disabled, ..Button::default() };
+        // The simple view shows only the buttons that would do something.
+        (lab.details || is_possible).then(|| button.html(effects, effect))
+    };
+    let (icon, title) = if playing { (Icon::Pause, t.pause) } else { (Icon::Play, t.play) };
+    let play = Button {
+        test_id: "play".into(),
+        class: "primary play",
         icon: Some(icon),
         title,
-        disabled,
+        pressed: Some(playing),
         ..Button::default()
-    };
-    let now = clock(lab.player.now().us());
-    let (coarse, fine) = now.split_at(now.len() - 3);
-    let speed = lab.pace.speed_permille;
-    let mut speeds: Vec<u32> = SPEEDS.to_vec();
-    if !speeds.contains(&speed) {
-        speeds.push(speed);
-        sort::by_key(&mut speeds, |one| *one);
     }
-    let options = speeds.clone();
-    let selected = speeds.iter().position(|option| *option == speed).unwrap_or(0);
-    let on_speed = effects.clone();
-    let onchange = move |event: Event| {
-        if let Some(speed) = speeds.get(selected_index(&event)) {
-            on_speed.emit(Effect::SetSpeed(*speed));
-        }
-    };
-    // Above 10×, the fractions of the measured speed are noise.
-    let rounded = |reached: u32| {
-        let step = if reached > 10_000 { 1_000 } else { 100 };
-        if reached > step { reached / step * step } else { reached }
-    };
-    let now_at = lab.player.now();
-    let note = if lab.pace.playing && lab.pace.is_calm(now_at) {
-        Some((t.slowed_to, lab.pace.speed_now(now_at)))
-    } else {
-        lab.pace.reached_permille().map(|reached| (t.reaches, rounded(reached)))
-    };
+    .html(effects, Effect::TogglePlay);
+    let restart = icon_button("restart", Icon::Restart, t.restart_same, false, Effect::Restart { new_seed: false });
+    let undo = history_button("undo", Icon::Undo, t.undo, lab.can_undo(), Effect::Undo);
+    let redo = history_button("redo", Icon::Redo, t.redo, lab.can_redo(), Effect::Redo);
+    if !lab.details {
+        return html! { <div class="transport">{ play }{ restart }{ speed_menu(lab, effects) }{ undo }{ redo }</div> };
+    }
     let past = lab.player.now() < lab.player.explored();
+    let is_at_start = lab.player.now() == SimTime::ZERO;
     html! {
         <div class="transport">
-            { icon("restart", Icon::Restart, t.restart_same, false).html(effects, Effect::Restart { new_seed: false }) }
-            { icon("restart-new", Icon::NewSeed, t.restart_new, false).html(effects, Effect::Restart { new_seed: true }) }
+            { restart }
+            { icon_button("restart-new", Icon::NewSeed, t.restart_new, false, Effect::Restart { new_seed: true }) }
             <span class="sep"></span>
-            { icon("step-back", Icon::Back, t.step_back, lab.player.now() == SimTime::ZERO)
-                .html(effects, Effect::StepBack(StepBy::Event)) }
-            { Button { test_id: "play".into(), class: "primary play", icon: Some(if playing { Icon::Pause } else { Icon::Play }),
-                title: if playing { t.pause } else { t.play }, pressed: Some(playing), ..Button::default() }
-                .html(effects, Effect::TogglePlay) }
-            { icon("step-forward", Icon::Forward, t.step_forward, false).html(effects, Effect::StepForward(StepBy::Event)) }
-            <span class="clock" data-testid="clock">{ coarse.to_owned() }<small>{ fine.to_owned() }</small></span>
-            <label><span>{ t.speed }</span>
-                <select data-testid="speed" aria-label={t.speed} data-index={selected.to_string()} {onchange}>
-                    { for options.iter().map(|option| html! {
-                        <option selected={*option == speed}>{ times((*option).into()) }</option>
-                    }) }
-                </select>
-            </label>
-            if let Some((label, speed)) = note { <span class="note">{ label }{ " " }{ times(speed.into()) }</span> }
+            { icon_button("step-back", Icon::Back, t.step_back, is_at_start, Effect::StepBack(StepBy::Event)) }
+            { play }
+            { icon_button("step-forward", Icon::Forward, t.step_forward, false, Effect::StepForward(StepBy::Event)) }
+            { clock_view(lab) }
+            { speed_menu(lab, effects) }
+            { speed_note(lab) }
             { Button { class: "text slow", test_id: "slow-at-faults".into(), icon: Some(Icon::Snail), text: t.slow_at_faults,
                 pressed: Some(lab.pace.slow_at_faults), ..Button::default() }
                 .html(effects, Effect::ToggleSlowAtFaults) }
             <span class="sep"></span>
-            { Button { class: "text undo", test_id: "undo".into(), icon: Some(Icon::Undo), text: t.undo,
-                disabled: !lab.can_undo(), ..Button::default() }
-                .html(effects, Effect::Undo) }
-            { Button { class: "text undo", test_id: "redo".into(), icon: Some(Icon::Redo), text: t.redo,
-                disabled: !lab.can_redo(), ..Button::default() }
-                .html(effects, Effect::Redo) }
+            { undo }
+            { redo }
             <span class="end">
                 if past {
                     { Button { class: "text", test_id: "to-end".into(), text: t.back_to_now, ..Button::default() }
@@ -90,4 +69,51 @@ pub fn view(lab: &Lab, effects: &Callback<Effect>) -> Html {
             </span>
         </div>
     }
+}
+
+pub fn clock_view(lab: &Lab) -> Html {
+    let now = clock(lab.player.now().us());
+    let (coarse, fine) = now.split_at(now.len() - 3);
+    html! { <span class="clock" data-testid="clock">{ coarse.to_owned() }<small>{ fine.to_owned() }</small></span> }
+}
+
+fn speed_menu(lab: &Lab, effects: &Callback<Effect>) -> Html {
+    let (t, speed) = (lab.lang.texts(), lab.pace.speed_permille);
+    let mut speeds: Vec<u32> = SPEEDS.to_vec();
+    if !speeds.contains(&speed) {
+        speeds.push(speed);
+        sort::by_key(&mut speeds, |one| *one);
+    }
+    let options = speeds.clone();
+    let selected = speeds.iter().position(|option| *option == speed).unwrap_or(0);
+    let effects = effects.clone();
+    let onchange = move |event: Event| {
+        if let Some(speed) = speeds.get(selected_index(&event)) {
+            effects.emit(Effect::SetSpeed(*speed));
+        }
+    };
+    html! {
+        <label>
+            if lab.details { <span>{ t.speed }</span> }
+            <select data-testid="speed" aria-label={t.speed} title={t.speed} data-index={selected.to_string()} {onchange}>
+                { for options.iter().map(|option| html! { <option selected={*option == speed}>{ times((*option).into()) }</option> }) }
+            </select>
+        </label>
+    }
+}
+
+/// Renders the actual speed, if it differs from the chosen one.
+pub fn speed_note(lab: &Lab) -> Option<Html> {
+    let (t, now) = (lab.lang.texts(), lab.player.now());
+    // Above 10×, the fractions of the measured speed are noise.
+    let rounded = |reached: u32| {
+        let step = if reached > 10_000 { 1_000 } else { 100 };
+        if reached > step { reached / step * step } else { reached }
+    };
+    let (label, speed) = if lab.pace.playing && lab.pace.is_calm(now) {
+        (t.slowed_to, lab.pace.speed_now(now))
+    } else {
+        (t.reaches, rounded(lab.pace.reached_permille()?))
+    };
+    Some(html! { <span class="note">{ label }{ " " }{ times(speed.into()) }</span> })
 }

@@ -1,0 +1,61 @@
+//! The labels of the timeline's marks, in two or three words.
+
+use ha_lab_sim::{Fault, Origin};
+use ha_lab_systems::ha::message::Command;
+use ha_lab_systems::ha::{Ha, Impact};
+
+use super::Lang;
+
+/// Returns the label of a promotion: "B promoted".
+pub fn promotion_mark(lang: Lang, name: &str) -> String {
+    say!(lang, "{name} promoted", "{name} 升主")
+}
+
+/// Returns the label of a fault, repair or command: "A killed". `name` names the machines that it concerns.
+pub fn fault_mark(lang: Lang, origin: Origin, fault: &Fault<Ha>, name: &str) -> String {
+    let impact = Impact::of(fault);
+    match *fault {
+        Fault::MachineCrash(_) | Fault::PowerLoss(_) if origin == Origin::Process => {
+            say!(lang, "{name} powered off", "{name} 被断电")
+        }
+        Fault::MachineCrash(_) if origin == Origin::Hand => say!(lang, "{name} killed", "{name} 宕机"),
+        Fault::MachineCrash(_) => say!(lang, "{name} crashed", "{name} 宕机"),
+        Fault::ProcessCrash(_) | Fault::Command(_, Command::DatabaseCrash) => {
+            say!(lang, "{name} crashed", "{name} 进程崩溃")
+        }
+        Fault::PowerLoss(_) => say!(lang, "{name} lost power", "{name} 断电"),
+        Fault::Restart(_) => say!(lang, "{name} restarted", "{name} 重启"),
+        Fault::WipeDisk(_) => say!(lang, "{name} wiped", "{name} 磁盘清空"),
+        Fault::Freeze(_) => say!(lang, "{name} frozen", "{name} 冻结"),
+        Fault::Thaw(_) => say!(lang, "{name} resumed", "{name} 恢复运行"),
+        Fault::Command(_, Command::Load(_)) => words!(lang, "Load changed", "负载变化").into(),
+        Fault::Mend(..) | Fault::Loss(..) | Fault::Delay(..) if impact == Impact::Repair => {
+            words!(lang, "Link repaired", "链路恢复").into()
+        }
+        Fault::Heal | Fault::Partition(0) => words!(lang, "Network healed", "网络恢复").into(),
+        _ if impact == Impact::Repair => say!(lang, "{name} repaired", "{name} 已修复"),
+        Fault::Cut(..) => words!(lang, "Link cut", "链路断开").into(),
+        Fault::Partition(_) => words!(lang, "Partition", "网络分区").into(),
+        Fault::Loss(..) => words!(lang, "Packet loss", "丢包").into(),
+        Fault::Delay(..) => words!(lang, "Slow link", "链路变慢").into(),
+        Fault::DropMessage { .. } => words!(lang, "Message dropped", "丢弃消息").into(),
+        Fault::Slow(..) => say!(lang, "{name} slow", "{name} 变慢"),
+        Fault::SlowDisk(..) => say!(lang, "{name}: slow disk", "{name} 磁盘变慢"),
+        Fault::DiskFull(..) | Fault::Command(_, Command::NoSpace(_)) => {
+            say!(lang, "{name}: disk full", "{name} 磁盘已满")
+        }
+        Fault::ClockJump(..) | Fault::ClockRate(..) => say!(lang, "{name}: clock skew", "{name} 时钟偏差"),
+        Fault::Command(_, Command::Switchover(_)) => words!(lang, "Switchover", "计划切换").into(),
+        Fault::Command(_, Command::BadRelease) => words!(lang, "Bad release", "错误发布").into(),
+        Fault::Command(_, Command::SendPoison) => words!(lang, "Poison write", "毒丸写入").into(),
+        Fault::Command(_, Command::Stop | Command::Leave) => say!(lang, "{name} stopped", "{name} 停止"),
+        Fault::Command(_, Command::Drain(_)) => say!(lang, "{name} drained", "{name} 排空"),
+        Fault::Command(_, Command::AddNode(_) | Command::AddMember(_) | Command::Join) => {
+            words!(lang, "Node added", "添加节点").into()
+        }
+        Fault::Command(_, Command::RemoveMember(_)) => say!(lang, "{name} removed", "{name} 被移除"),
+        Fault::Command(_, Command::FireTimer(_)) => say!(lang, "{name}: timer fired", "{name} 定时器触发"),
+        _ if impact == Impact::Harm => say!(lang, "{name} faulty", "{name} 异常"),
+        _ => words!(lang, "Operator command", "运维操作").into(),
+    }
+}

@@ -1,0 +1,99 @@
+//! The status of the service, its availability over the run, and its lost writes.
+
+use std::convert::Infallible;
+
+use ha_lab_systems::measure::{Health, Level};
+use ha_lab_text::{count, nines, status};
+use ha_lab_view as view;
+use yew::{Callback, Html, html};
+
+use crate::core::{Effect, Feature, Lab, Link, Slot, Slots, Why};
+use crate::widgets::button::why_button;
+use crate::widgets::status::badges;
+use crate::widgets::styles::class_list;
+
+/// How long after a recovery the probes of the outage may still be arriving.
+const RECOVERY_US: u64 = 2_000_000;
+
+#[derive(Default)]
+pub struct Status;
+
+impl Feature for Status {
+    type Msg = Infallible;
+
+    fn view(&self, slot: Slot, lab: &Lab, link: &Link<Infallible>, _: Slots) -> Option<Html> {
+        (slot == Slot::Status).then(|| match &lab.twin {
+            None => html! { <div class="run-status">{ summary(lab, why(lab, &link.effects)) }</div> },
+            Some(twin) => html! {
+                <ol class="run-statuses">
+                    <li class="run-status">{ summary(lab, None) }</li>
+                    <li class="run-status">{ summary(&twin.lab, None) }</li>
+                </ol>
+            },
+        })
+    }
+}
+
+fn summary(lab: &Lab, why: Option<Html>) -> Html {
+    let (t, f) = (lab.lang.texts(), lab.lang.figures());
+    let (recorder, now) = (lab.player.metrics_recorder(), lab.player.now());
+    let availability = recorder.run_availability(now);
+    let writes = recorder.metrics(now).writes;
+    let is_split = recorder.split_brain_now().is_some();
+    html! { <>
+        <p class="badges">
+            { badges(lab) }
+            if !is_split && awaits_effect(lab) {
+                <span class="watching" data-testid={lab.id("watching")} title={t.watching_why}>{ t.watching }</span>
+            }
+            { why }
+        </p>
+        <p class={class_list(&[("big", true), ("split", is_split)])} title={status::texts(lab.lang).availability_help}>
+            <b class="number" data-testid={lab.id("availability")}>
+                { status::availability_number(availability) }
+                if availability.is_some() { <small>{ t.percent_sign }</small> }
+            </b>
+            if let Some(availability) = availability { <span>{ status::window(lab.lang, availability.all) }</span> }
+        </p>
+        if writes.lost > 0 {
+            <p class="big lost" data-testid={lab.id("status-lost")} title={f.lost_writes.explain}>
+                <b class="number">{ count(writes.lost) }</b>
+                <span>{ status::lost_writes(lab.lang, writes.lost, writes.conflicting) }</span>
+            </p>
+        }
+        if let Some(availability) = availability.filter(|_| lab.details && view::shows_nines(lab.player.scenario(), now)) {
+            { nine_boxes(lab, availability.nines()) }
+        }
+    </> }
+}
+
+/// Whether the service counts as up only because a fault's effect hasn't reached the clients yet.
+fn awaits_effect(lab: &Lab) -> bool {
+    let (recorder, now) = (lab.player.metrics_recorder(), lab.player.now());
+    let Some(up) = recorder.status(now).filter(|status| status.level == Level::Up) else { return false };
+    let has_just_recovered = up.since.us() > 0 && now.since(up.since) < RECOVERY_US;
+    !has_just_recovered && (recorder.is_unsure() || recorder.service(now).writes >= Health::Failing)
+}
+
+/// Returns the "Why?" button, if there is a split brain or an outage to explain.
+fn why(lab: &Lab, effects: &Callback<Effect>) -> Option<Html> {
+    let (recorder, now) = (lab.player.metrics_recorder(), lab.player.now());
+    let why = if recorder.split_brain_now().is_some() {
+        Why::SplitBrain
+    } else {
+        recorder.outages_of(recorder.latest_incident(now)?).next().map(|_| Why::Outage)?
+    };
+    // Details has the button in the outage breakdown.
+    (!lab.details).then(|| why_button(lab, effects, "why-status", why))
+}
+
+/// Renders the nines as boxes that fill up.
+fn nine_boxes(lab: &Lab, reached: Option<f64>) -> Html {
+    let label = lab.lang.figures().nines;
+    let boxes = view::nine_boxes(reached).map(|nine| {
+        let fill = format!("--fill:{}%", view::whole(nine.fill * 100.0));
+        html! { <i class={if nine.fill >= 1.0 { "nine on" } else { "nine" }} style={fill}>{ "9" }</i> }
+    });
+    let text = if reached.is_some() { nines(lab.lang, reached) } else { label.name.to_owned() };
+    html! { <span class="nines" role="img" aria-label={text} title={label.explain}>{ for boxes }</span> }
+}

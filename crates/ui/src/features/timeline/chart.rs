@@ -1,0 +1,95 @@
+//! The chart of one run, with its incidents and split brains, and the menu that chooses what it shows.
+
+use ha_lab_sim::SimTime;
+use ha_lab_systems::measure::{Level, ServiceIncident};
+use ha_lab_systems::sort;
+use ha_lab_text::status;
+use ha_lab_view::{ChartKind, TimelineChart};
+use yew::{Event, Html, html};
+
+use super::track::{Axis, percent};
+use super::{Msg, transport};
+use crate::core::{Lab, Link};
+use crate::widgets::form::selected_index;
+
+/// The most incidents, and the most split brains, that are drawn.
+const MAX_SPANS: usize = 200;
+
+/// Renders the menu and the key of the chart, and in the simple view also the clock.
+pub fn heading(kind: ChartKind, lab: &Lab, link: &Link<Msg>) -> Html {
+    let s = status::texts(lab.lang);
+    let texts = |kind| match kind {
+        ChartKind::Requests => (s.requests, s.requests_help),
+        ChartKind::Latency => (s.latency, s.latency_help),
+        _ => (s.availability, s.availability_help),
+    };
+    let index = ChartKind::ALL.iter().position(|other| *other == kind).unwrap_or(0);
+    let link = link.clone();
+    let onchange = move |event: Event| {
+        if let Some(kind) = ChartKind::ALL.get(selected_index(&event)) {
+            link.emit(Msg::ShowChart(*kind));
+        }
+    };
+    html! {
+        <div class="chart-head">
+            if !lab.details { { transport::clock_view(lab) }{ transport::speed_note(lab) } }
+            <select data-testid="chart-kind" aria-label={s.chart} title={texts(kind).1} data-index={index.to_string()} {onchange}>
+                { for ChartKind::ALL.iter().map(|option| html! { <option selected={*option == kind}>{ texts(*option).0 }</option> }) }
+            </select>
+            if kind == ChartKind::Requests {
+                <span class="chart-key"><i class="served"></i>{ s.served }</span>
+                <span class="chart-key"><i class="unserved"></i>{ s.failed }</span>
+            }
+        </div>
+    }
+}
+
+/// Returns the chart of everything that has been simulated.
+pub fn of(lab: &Lab, kind: ChartKind) -> TimelineChart {
+    TimelineChart::new(kind, &lab.player.explored_metrics_recorder().traffic(lab.player.explored()))
+}
+
+pub fn view(lab: &Lab, kind: ChartKind, chart: &TimelineChart, Axis { scale, now, .. }: Axis) -> Html {
+    let (recorder, explored) = (lab.player.explored_metrics_recorder(), lab.player.explored());
+    let span = |from: SimTime, until: Option<SimTime>| {
+        let (from, until) = (scale.share(from), scale.share(until.unwrap_or(explored)));
+        format!("left:{};width:{}", percent(from), percent(until - from))
+    };
+    let incidents = recorder.service_incidents(explored);
+    let incidents = incidents.iter().rev().take(MAX_SPANS).map(|incident| {
+        let class = if incident.worst == Level::Down { "incident down" } else { "incident" };
+        html! { <i {class} style={span(incident.started, incident.ended)} title={incident_title(lab, incident)}></i> }
+    });
+    let split_brain = lab.lang.texts().split_brain_now;
+    let splits = recorder.split_brains().iter().rev().take(MAX_SPANS).map(|split| {
+        // The label of a faded band would have too little contrast.
+        let label = (split.until.unwrap_or(explored) <= now).then_some(split_brain);
+        let class = if split.from > now { "split ahead" } else { "split" };
+        html! { <i {class} style={span(split.from, split.until)} title={split_brain}>{ label }</i> }
+    });
+    let [top, bottom] = chart.axis_labels(lab.lang);
+    html! {
+        <div class="track">
+            <i class={if kind == ChartKind::Requests { "served" } else { "measure" }} style={format!("clip-path:{}", chart.area(scale))}></i>
+            if let Some(area) = chart.failed_area(scale) { <i class="unserved" style={format!("clip-path:{area}")}></i> }
+            { for incidents }
+            { for splits }
+            if now < explored { <i class="after" style={span(now, None)}></i> }
+            if let Some(top) = top { <span class="axis"><span>{ top }</span></span> }
+            if let Some(bottom) = bottom { <span class="axis low"><span>{ bottom }</span></span> }
+        </div>
+    }
+}
+
+/// Describes an incident, and lists the shards that had an outage in it.
+fn incident_title(lab: &Lab, incident: &ServiceIncident) -> String {
+    let mut title = status::numbered_incident(lab.lang, incident);
+    if lab.has_shards() {
+        let outages = lab.player.explored_metrics_recorder().outages_of(*incident);
+        let shards = sort::distinct(outages.map(|(_, outage)| outage.shard));
+        if !shards.is_empty() {
+            title = format!("{title} · {}", ha_lab_text::cluster::shards(lab.lang, &shards));
+        }
+    }
+    title
+}

@@ -1,0 +1,33 @@
+//! The badge that says whether the service is up, degraded or down.
+
+use ha_lab_systems::measure::Level;
+use ha_lab_text::status;
+use yew::{Html, html};
+
+use crate::core::Lab;
+use crate::widgets::icons::Icon;
+use crate::widgets::styles::Styles;
+
+/// Renders the status at the playhead, and a second badge during a split brain.
+pub fn badges(lab: &Lab) -> Html {
+    let (recorder, now) = (lab.player.metrics_recorder(), lab.player.now());
+    let current = recorder.status(now);
+    let level = current.map(|current| current.level);
+    let icon = level.map(|level| match level {
+        Level::Up => Icon::Check,
+        Level::Degraded => Icon::Alert,
+        Level::Down => Icon::Cross,
+    });
+    html! { <>
+        <Styles css={include_str!("../../../../assets/styles/status.css")} />
+        <span class="status-badge" data-testid={lab.id("status")} data-status={level.map(Level::name)}
+            title={current.map(|current| status::reason(lab.lang, current))}>
+            { icon.map(|icon| icon.sized(12)) }{ status::label(lab.lang, current, now) }
+        </span>
+        if recorder.split_brain_now().is_some() {
+            <span class="status-badge split" data-testid={lab.id("status-split")}>
+                { Icon::Alert.sized(12) }{ lab.lang.texts().split_brain_now }
+            </span>
+        }
+    </> }
+}

@@ -1,0 +1,244 @@
+//! The timeline's chart: requests per second, latency or availability over time, and the labels of its marks.
+
+use std::fmt::Write as _;
+
+use ha_lab_sim::{Micros, SimTime};
+use ha_lab_systems::measure::{Share, TrafficBucket};
+use ha_lab_text::{Lang, count, length, ppm};
+
+use crate::{Scale, fixed};
+
+const SECOND: Micros = 1_000_000;
+
+/// What the timeline's chart shows.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum ChartKind {
+    /// Served and failed probes and requests per second.
+    #[default]
+    Requests,
+    /// The mean latency of those served.
+    Latency,
+    /// The availability from the start of the run.
+    Availability,
+}
+
+impl ChartKind {
+    /// All kinds, in the order of the menu.
+    pub const ALL: [Self; 3] = [Self::Requests, Self::Latency, Self::Availability];
+}
+
+/// The values of one period, in the chart's unit.
+#[derive(Clone, Copy, Debug, PartialEq)]
+struct Column {
+    from: SimTime,
+    until: SimTime,
+    value: f64,
+    /// The failed requests, which are stacked on the value.
+    failed: f64,
+}
+
+/// The chart of one run.
+#[derive(Clone, Debug, PartialEq)]
+pub struct TimelineChart {
+    kind: ChartKind,
+    columns: Vec<Column>,
+    /// The values at the bottom and at the top.
+    range: (f64, f64),
+}
+
+impl TimelineChart {
+    /// Creates the chart of a run's traffic.
+    pub fn new(kind: ChartKind, traffic: &[TrafficBucket]) -> Self {
+        let column = |(index, bucket): (usize, &TrafficBucket)| {
+            let (value, failed) = match kind {
+                ChartKind::Requests => rates(traffic, index),
+                ChartKind::Latency => (latency_us(traffic, index), 0.0),
+                ChartKind::Availability => (bucket.availability.map_or(1.0, Share::fraction), 0.0),
+            };
+            Column { from: bucket.from, until: bucket.until, value, failed }
+        };
+        let columns: Vec<Column> = traffic.iter().enumerate().map(column).collect();
+        let heights = columns.iter().map(|column| column.value + column.failed);
+        let range = if kind == ChartKind::Availability {
+            let lowest = heights.fold(1.0, f64::min);
+            (
+                [0.9999, 0.999, 0.99, 0.9, 0.5]
+                    .into_iter()
+                    .find(|floor| *floor < lowest && lowest < 1.0)
+                    .unwrap_or(0.0),
+                1.0,
+            )
+        } else {
+            (0.0, round_up(heights.fold(0.0, f64::max)))
+        };
+        Self { kind, columns, range }
+    }
+
+    /// Gives two charts the same vertical scale, so that they can be compared.
+    pub fn align_with(&mut self, other: &mut Self) {
+        self.range = (self.range.0.min(other.range.0), self.range.1.max(other.range.1));
+        other.range = self.range;
+    }
+
+    /// Returns the area below the values, as a CSS `polygon()`.
+    pub fn area(&self, scale: Scale) -> String {
+        self.polygon(scale, |_| self.range.0, |column| column.value)
+    }
+
+    /// Returns the area of the failed requests, which lies on top of [`area`](Self::area). `None` if none failed.
+    pub fn failed_area(&self, scale: Scale) -> Option<String> {
+        let has_failures = self.columns.iter().any(|column| column.failed > 0.0);
+        has_failures.then(|| self.polygon(scale, |column| column.value, |column| column.value + column.failed))
+    }
+
+    fn polygon(&self, scale: Scale, bottom: impl Fn(&Column) -> f64, top: impl Fn(&Column) -> f64) -> String {
+        let (Some(first), Some(last)) = (self.columns.first(), self.columns.last()) else {
+            return "polygon(0 0)".into();
+        };
+        let middles =
+            self.columns.iter().map(|column| (column.from.after(column.until.since(column.from) / 2), column));
+        let outline = || [(first.from, first)].into_iter().chain(middles.clone()).chain([(last.until, last)]);
+        let upper = outline().map(|(at, column)| (at, top(column)));
+        let lower = outline().rev().map(|(at, column)| (at, bottom(column)));
+        let mut polygon = String::from("polygon(");
+        for (at, value) in upper.chain(lower) {
+            let y = (self.range.1 - value) / (self.range.1 - self.range.0);
+            let _ = write!(polygon, "{}% {}%,", fixed(100.0 * scale.share(at), 2), fixed(100.0 * y, 1));
+        }
+        polygon.pop();
+        polygon + ")"
+    }
+
+    /// Returns the labels of the top and, unless it is 0, of the bottom. There are none without data.
+    pub fn axis_labels(&self, lang: Lang) -> [Option<String>; 2] {
+        let label = |value: f64| match self.kind {
+            ChartKind::Requests => count(value.round() as u64),
+            ChartKind::Latency => length(lang, value.round() as u64),
+            ChartKind::Availability => ppm(lang, (value * 1e6).round() as u32),
+        };
+        let has_data = self.columns.iter().any(|column| column.value + column.failed > 0.0);
+        [self.range.1, self.range.0].map(|value| (has_data && value > 0.0).then(|| label(value)))
+    }
+}
+
+/// Returns the buckets within half a second of a bucket, and its index among them.
+fn second_around(traffic: &[TrafficBucket], index: usize) -> (&[TrafficBucket], usize) {
+    let reach = (SECOND / 2 / traffic[0].until.us().max(1)) as usize;
+    let first = index.saturating_sub(reach);
+    (&traffic[first..traffic.len().min(index + reach + 1)], index - first)
+}
+
+/// Returns the served and the failed requests per second. Their sum is averaged over a second, but the split is the
+/// bucket's own, so that an outage has sharp edges. An empty bucket takes the split of its worst neighbour.
+fn rates(traffic: &[TrafficBucket], index: usize) -> (f64, f64) {
+    let (second, own) = second_around(traffic, index);
+    let total: u64 = second.iter().map(|bucket| bucket.served + bucket.failed).sum();
+    let us: Micros = second.iter().map(|bucket| bucket.until.since(bucket.from)).sum();
+    let rate = total as f64 * SECOND as f64 / us.max(1) as f64;
+    let failed_share = |bucket: &TrafficBucket| {
+        (bucket.served + bucket.failed > 0).then(|| bucket.failed as f64 / (bucket.served + bucket.failed) as f64)
+    };
+    let failed =
+        failed_share(&second[own]).unwrap_or_else(|| second.iter().filter_map(failed_share).fold(0.0, f64::max));
+    (rate * (1.0 - failed), rate * failed)
+}
+
+/// Returns a bucket's mean latency. A bucket without any results takes the latency of a neighbour.
+fn latency_us(traffic: &[TrafficBucket], index: usize) -> f64 {
+    let (second, own) = second_around(traffic, index);
+    let nearby = || second.iter().find_map(|bucket| bucket.latency_us).filter(|_| second[own].failed == 0);
+    second[own].latency_us.or_else(nearby).unwrap_or(0) as f64
+}
+
+/// Returns a round number that leaves some space above `value`.
+fn round_up(value: f64) -> f64 {
+    let mut power: f64 = 1.0;
+    loop {
+        let steps = [1.0, 1.5, 2.0, 3.0, 5.0].map(|step: f64| (step * power).floor());
+        if let Some(step) = steps.into_iter().find(|step| *step >= 1.1 * value) {
+            return step;
+        }
+        power *= 10.0;
+    }
+}
+
+/// Where the label of a mark goes.
+#[derive(Clone, Copy, Debug, PartialEq)]
+#[non_exhaustive]
+pub struct MarkLabel {
+    /// Whether the label ends at the mark, instead of starting there.
+    pub is_before: bool,
+    /// Whether there is only room for the short form.
+    pub is_short: bool,
+    /// The label's left and right edge, in pixels.
+    pub span: (f64, f64),
+}
+
+/// Places the labels of marks on a timeline of `width` pixels, without overlaps. Each mark has a position (ascending)
+/// and the widths of its full and its short label. A label goes before its mark if it would cover the next one.
+pub fn place_labels(marks: &[(f64, [f64; 2])], width: f64) -> Vec<Option<MarkLabel>> {
+    let mut free_from = 0.0;
+    let place = |(index, (x, widths)): (usize, &(f64, [f64; 2]))| {
+        let next = marks.get(index + 1).map_or(width, |(next, _)| *next);
+        let option = |is_short: bool, is_before: bool| {
+            let label_width = widths[usize::from(is_short)];
+            let left = if is_before { x - label_width } else { *x };
+            MarkLabel { is_before, is_short, span: (left, left + label_width) }
+        };
+        let options = [option(false, false), option(false, true), option(true, false), option(true, true)];
+        let ending_by = |end: f64| options.into_iter().find(|label| label.span.0 >= free_from && label.span.1 <= end);
+        let label = ending_by(next).or_else(|| ending_by(width))?;
+        free_from = label.span.1;
+        Some(label)
+    };
+    marks.iter().enumerate().map(place).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use ha_lab_engine::player::Player;
+    use ha_lab_engine::scenario::{parse, preset};
+
+    use super::*;
+
+    fn crash(kind: ChartKind) -> TimelineChart {
+        let mut player = Player::new(parse(preset("crash").unwrap().json).unwrap());
+        let now = player.play(SimTime::from_us(20 * SECOND), || false);
+        TimelineChart::new(kind, &player.metrics_recorder().traffic(now))
+    }
+
+    fn between(chart: &TimelineChart, from_ms: u64, until_ms: u64) -> impl Iterator<Item = &Column> {
+        chart.columns.iter().filter(move |column| (from_ms..until_ms).contains(&(column.from.us() / 1000)))
+    }
+
+    #[test]
+    fn an_outage_is_one_block_of_failed_requests() {
+        let chart = crash(ChartKind::Requests);
+        // Two client groups send 40 probes a second each, and a few requests.
+        let is_healthy = |column: &Column| column.failed == 0.0 && (78.0..92.0).contains(&column.value);
+        assert!(between(&chart, 2_000, 9_500).chain(between(&chart, 16_500, 19_000)).all(is_healthy), "{chart:?}");
+        assert!(between(&chart, 10_600, 15_200).all(|column| column.value == 0.0 && column.failed > 0.0), "{chart:?}");
+        assert!(chart.columns.iter().all(|column| column.value + column.failed < chart.range.1));
+        assert!(chart.failed_area(Scale::new(SimTime::ZERO)).is_some_and(|area| area.starts_with("polygon(0.00% ")));
+    }
+
+    #[test]
+    fn latency_and_availability_follow_the_outage() {
+        let latency = crash(ChartKind::Latency);
+        assert!(between(&latency, 2_000, 9_500).all(|column| (6e5..9.2e5).contains(&column.value)), "{latency:?}");
+        assert!(between(&latency, 11_000, 14_000).all(|column| column.value == 0.0));
+        let availability = crash(ChartKind::Availability);
+        assert!((availability.columns.last().unwrap().value - 0.714).abs() < 0.001);
+        assert_eq!(availability.axis_labels(Lang::En), [Some("100 %".into()), Some("50 %".into())]);
+    }
+
+    #[test]
+    fn labels_move_aside_and_shrink_instead_of_overlapping() {
+        let marks = [100.0, 130.0, 240.0, 245.0, 250.0, 395.0].map(|x| (x, [80.0, 25.0]));
+        let labels = place_labels(&marks, 400.0);
+        let forms: Vec<_> = labels.iter().map(|label| label.map(|label| (label.is_before, label.is_short))).collect();
+        let expected = [(true, false), (false, false), (true, true), (false, false)].map(Some);
+        assert_eq!((&forms[..4], forms[4], forms[5]), (&expected[..], None, Some((true, true))));
+    }
+}
