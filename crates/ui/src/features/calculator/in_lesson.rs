@@ -4,8 +4,10 @@
 
 use ha_lab_engine::lesson::{CalculatorModel, Panel};
 use ha_lab_text::{Lang, calculator as i18n};
-use ha_lab_theory::explore::Period;
+use ha_lab_theory::blocks::{Block, Kind};
+use ha_lab_theory::explore::{Inputs, Period};
 use ha_lab_view::calculator::Calculator;
+use ha_lab_view::fixed;
 use yew::{Html, html};
 
 use super::editor::{self, EditorMsg};
@@ -78,7 +80,11 @@ impl Feature for LessonCalculator {
                     { cards::tile(lab, lang.numbers().availability, cards::percent(lab, answer.availability), "n-availability") }
                     { cards::tile(lab, i18n::downtime_in(lang, Period::Year), downtime, "n-downtime") }
                 </dl>
-                <div class="l-blocks" id="b-scroll">{ diagram::picture(editor, lab, link) }</div>
+                if let [Block { kind: Kind::Built(inputs), .. }] = editor.shown.blocks() {
+                    { causes(inputs, lang) }
+                } else {
+                    <div class="l-blocks" id="b-scroll">{ diagram::picture(editor, lab, link) }</div>
+                }
                 <div class="l-inputs">
                     { for editor.entries.iter().map(|entry| {
                         fields::row(calculator, lab, entry.field, editor::label(lang, editor, entry.field), true, link)
@@ -86,5 +92,20 @@ impl Feature for LessonCalculator {
                 </div>
             </div>
         })
+    }
+}
+
+/// Renders where an architecture's downtime comes from. Its diagram would be a single block.
+fn causes(inputs: &Inputs, lang: Lang) -> Html {
+    let Ok(answer) = inputs.answer() else { return html! {} };
+    let bar = |&(cause, down): &(_, f64)| {
+        let style = format!("width:{}%", fixed(100.0 * down / answer.availability.down, 1));
+        html! { <p>{ i18n::cause(lang, cause) }<b>{ i18n::time(lang, down * Period::Year.seconds()) }</b><i {style}></i></p> }
+    };
+    html! {
+        <div class="l-causes" data-testid="n-causes">
+            <h2>{ i18n::architecture(lang, inputs.architecture).name }</h2>
+            { for answer.causes.iter().map(bar) }
+        </div>
     }
 }

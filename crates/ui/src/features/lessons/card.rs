@@ -24,6 +24,9 @@ pub fn title<'a>(lab: &Lab, playback: &'a Playback) -> &'a str {
 pub fn view(state: &Lessons, lab: &Lab, playback: &Playback, link: &Link<Msg>) -> Html {
     let (step, index) = (playback.step(), playback.progress.step);
     let mode = if state.counts_votes() { question::Mode::Polling } else { question::Mode::Solo };
+    // A program and a question together are too high to stay in view, so the program then scrolls with the text.
+    let program = Some(program::view(lab, playback, state.program.as_ref(), link));
+    let (scrolled_program, program) = if step.question.is_some() { (program, None) } else { (None, program) };
     let notes = either(lab.lang, &step.notes);
     html! {
         <section class="lesson l-card" data-testid="lesson" aria-label={title(lab, playback).to_owned()}>
@@ -32,6 +35,7 @@ pub fn view(state: &Lessons, lab: &Lab, playback: &Playback, link: &Link<Msg>) -
             <div class="l-reading" aria-live="polite">
                 <div class="l-text" tabindex="0" key={index}>
                     <div data-testid="lesson-text">{ with_terms(lab, &step.text, program::original(playback).as_deref()) }</div>
+                    { scrolled_program }
                     if state.is_teaching && !notes.is_empty() {
                         <details class="l-aside" data-testid="notes">
                             <summary>{ lab.lang.lesson().notes }</summary>{ paragraphs(lab, &step.notes) }
@@ -40,7 +44,7 @@ pub fn view(state: &Lessons, lab: &Lab, playback: &Playback, link: &Link<Msg>) -
                 </div>
             </div>
             <div class="l-task" data-testid="lesson-task">
-                { program::view(lab, playback, state.program.as_ref(), link) }
+                { program }
                 { challenge::view(state, lab, playback, link) }
                 if let Some(question) = &step.question { { question::view(lab, playback, question, mode, link) } }
             </div>

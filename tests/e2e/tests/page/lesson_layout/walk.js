@@ -41,7 +41,9 @@ function hidden() {
     // The outage of a prediction or a challenge is still to come.
     if (name !== "outage" || panel(name) || !(isAsking || get("challenge"))) parts.set(`panel ${name}`, panel(name));
   }
-  const optional = ["challenge", "judge", "judged", "program-run", "curve-field", "came"].map(get);
+  const optional = ["challenge", "judge", "judged", "curve-field", "came"].map(get);
+  // On a phone, a step with a question has its program in the text, which scrolls.
+  if (innerWidth > 600 || !get("question")) optional.push(get("program-run"));
   for (const part of [...optional, ...all("choice-"), ...document.querySelectorAll(".l-why, .l-ask > p")]) {
     if (part && (part.textContent || part === get("curve-field"))) parts.set(part.dataset.testid ?? "the question", part);
   }
