@@ -43,7 +43,7 @@ fn a_list_opens_in_the_encoding_in_which_it_was_saved() {
     assert_eq!((&chinese["down_s"], &chinese["planned"]["s"]), (&(236 * 60).into(), &7_200.into()));
     assert_eq!((&chinese["causes"][0]["cause"], &chinese["users"]["reports"]), (&"交换机故障".into(), &55.into()));
     let excel = refuses(&["evaluate", "tests/data/incidents-utf16.tsv"]);
-    assert!(excel.contains("“3/4/2024 9:12 AM” can be 2024-04-03 or 2024-03-04"), "{excel}");
+    assert!(excel.contains("“3/4/2024 9:12 AM” could be 2024-04-03 or 2024-03-04"), "{excel}");
     assert!(excel.contains("--dates dmy, mdy or ymd"), "{excel}");
     assert_eq!(json(&["evaluate", "tests/data/incidents-utf16.tsv", "--dates", "mdy", "--json"])["down_s"], 91 * 60);
 }

@@ -101,9 +101,7 @@ pub fn obstacle(lang: Lang, machine: MachineId, why: &Obstacle, names: &Names) -
                 "{subject} 在等待值班人员：已发出告警，{left}后响应。"
             )
         }
-        Obstacle::Operator { left_us: None } => {
-            say!(lang, "{subject} is waiting for the operator to decide.", "{subject} 在等待值班人员决定。")
-        }
+        Obstacle::Operator { .. } => say!(lang, "{subject} waits for the operator.", "{subject} 在等待值班人员。"),
         Obstacle::Sentinels { master } => {
             let master = name(*master);
             say!(lang, "The Sentinels have chosen {master} as master.", "哨兵认定的主节点是 {master}。")
