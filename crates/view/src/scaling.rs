@@ -5,6 +5,8 @@ use ha_lab_systems::ha::Layout;
 use super::{RouterKind, StageLayout, StageOptions};
 
 const STEP: f64 = 0.05;
+/// The height up to which a phone shows the whole picture at once.
+const PHONE_HEIGHT: f64 = 520.0;
 
 /// The scales at which a stage may be drawn.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -37,7 +39,8 @@ pub fn scale_to_fill(layout: &Layout, router: RouterKind, width: f64, height: f6
     fit_stage(layout, router, (width, height), &StageOptions::default(), Zoom::FILL)
 }
 
-/// Returns the layout and the largest scale at which it fits the frame. A height of zero means any height.
+/// Returns the layout and the largest scale at which it fits the frame. A height of zero means any height, but
+/// the simple view still tries to stay on one screen.
 ///
 /// Gaps and cards shrink before the scale does. The result may be too high at the minimum scale, but is never too wide.
 pub fn fit_stage(
@@ -51,6 +54,9 @@ pub fn fit_stage(
     loop {
         let may_shrink = height > 0.0 && scale < 1.0 + STEP / 2.0;
         let stage = StageLayout::build(layout, router, (width / scale, height / scale), options, may_shrink);
+        if height <= 0.0 && options.simple && stage.height > PHONE_HEIGHT {
+            return fit_stage(layout, router, (width, PHONE_HEIGHT), options, Zoom::SLIGHT);
+        }
         let is_too_wide = stage.width * scale > width + 0.5;
         let is_too_high = height > 0.0 && stage.height * scale > height + 0.5;
         if scale < zoom.least + STEP / 2.0 || !(is_too_wide || is_too_high) {

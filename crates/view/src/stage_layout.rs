@@ -145,8 +145,6 @@ pub struct StageLayout {
     pub hubs: Vec<Hub>,
     /// The sides of a partition from left to right, each followed by its zones. Without a partition, only the zones.
     pub areas: Vec<Area>,
-    /// The center of the button that adds a data node.
-    pub add_button: Point,
 }
 
 /// How far a message gets into the gap of a partition.

@@ -14,7 +14,7 @@ use crate::partition::Cuts;
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct StageOptions {
     /// Whether the cards are those of the simple view.
-    pub(super) simple: bool,
+    pub(crate) simple: bool,
     /// Whether the data nodes are the members of an ensemble.
     pub(super) ensemble: bool,
     /// The width of each machine's custom name, in units of the font size.

@@ -92,9 +92,8 @@ fn every_built_in_scenario_fits_a_laptop_at_full_size() {
         for (size, simple) in [(SIZES[0], true), (SIZES[1], true), (SIZES[1], false)] {
             let (stage, scale) = fit(&player, size, &options(&player, simple));
             assert!(scale > 0.99 && stage.height <= size.1, "{name} at {size:?}, simple: {simple}, scale {scale}");
-            let button = Rect::centred(stage.add_button.x, stage.add_button.y - 14.0, 28.0, 28.0);
-            let is_free = stage.places.iter().all(|place| !place.rect.overlaps(button));
-            assert!(is_free && button.right() <= stage.width, "{name} at {size:?}: {button:?}");
+            let last = stage.rect(*player.world().config().layout.data.last().unwrap());
+            assert!(!simple || last.right() + 44.0 <= stage.width, "{name} at {size:?} has no space to add a node");
         }
     }
 }
@@ -127,6 +126,7 @@ fn the_scripted_partitions_are_tidy_and_fit_a_laptop() {
             assert_tidy(&name, &stage);
             assert_eq!(stage.sides().count(), 2, "{name}");
             assert!(scale > 0.99 || size.0 < 900.0, "{name}: {scale}");
+            assert!(!simple || stage.height * scale <= 560.0, "{name}: {}", stage.height);
         }
     }
     assert!(partitions >= 8);

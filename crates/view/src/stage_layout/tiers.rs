@@ -177,14 +177,12 @@ pub(super) fn place(
         links: Vec::new(),
         hubs: Vec::new(),
         areas: grid.areas(&stack),
-        add_button: Point::default(),
     };
     let mut wiring = Wiring { simple: options.simple, tap: stack.tap, anchors: Vec::new() };
     for item in &root.items {
         grid.place(*item, &stack, &mut stage, &mut wiring);
     }
     stage.hub = stage.hubs.first().map(|hub| hub.rect);
-    stage.add_button = add_button(&stage);
     (stage, wiring)
 }
 
@@ -206,18 +204,6 @@ fn items(layout: &Layout, router: RouterKind, options: &StageOptions) -> Vec<Ite
         }
     }
     items
-}
-
-/// Returns a place to the right of the data nodes, or above the last one if there is no space.
-fn add_button(stage: &StageLayout) -> Point {
-    let cards = stage.places.iter().filter(|place| matches!(place.part, Part::Data(_))).map(|place| place.rect);
-    let last = cards.fold(Rect::default(), |last, card| if card.right() > last.right() + 0.5 { card } else { last });
-    let free = stage.width - last.right();
-    if free >= ADD_BUTTON_WIDTH - 4.0 {
-        Point::new(last.right() + (free / 2.0).min(32.0), last.centre().y)
-    } else {
-        Point::new(stage.width - ADD_BUTTON_WIDTH / 2.0, last.y - 18.0)
-    }
 }
 
 impl Grid<'_> {

@@ -25,6 +25,7 @@ mod links;
 mod loading;
 mod machines;
 mod offline;
+mod partition;
 mod pool;
 mod prediction_questions;
 mod security;

@@ -55,9 +55,10 @@ pub fn headings(lab: &Lab) -> Html {
 pub fn heal_button(lab: &Lab, effects: &Callback<Effect>) -> Html {
     let Some(gap) = lab.plan.gaps().next() else { return html! {} };
     let t = lab.lang.partition();
+    let class = if gap.w < 60.0 { "heal go lowered" } else { "heal go" };
     let style = format!("left:{}px;top:{}px", whole(gap.centre().x), whole(gap.y));
     html! {
-        <button type="button" class="heal go" {style} data-testid="heal" title={t.heal_tip} aria-label={t.heal_tip}
+        <button type="button" {class} {style} data-testid="heal" title={t.heal_tip} aria-label={t.heal_tip}
             onclick={on(effects, Effect::Act(Action::Heal))}>{ t.heal }</button>
     }
 }
