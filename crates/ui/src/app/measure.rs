@@ -20,8 +20,6 @@ pub struct Measurement {
     widths: [Option<i32>; 2],
     /// Their heights, and the top edge of each run's picture. In a single column, the plan doesn't depend on them.
     heights: Option<[Option<i32>; 4]>,
-    /// The [`height_limit`] in a single column.
-    limit: f64,
 }
 
 impl Measurement {
@@ -34,16 +32,8 @@ impl Measurement {
             [own, parent, top(lab), lab.twin.as_ref().and_then(|twin| top(&twin.lab))]
         });
         let widths = boxes.map(|element| element.as_ref().map(Element::client_width));
-        let limit = picture.as_ref().filter(|_| lab.env.narrow).map_or(0.0, height_limit);
-        Self { mode: lab.env.mode, picture, widths, heights, limit }
+        Self { mode: lab.env.mode, picture, widths, heights }
     }
-}
-
-/// Returns the height that a picture in a single column has to fit, or zero. A style sheet sets it as the picture's `--fit`,
-/// in pixels.
-fn height_limit(picture: &Element) -> f64 {
-    let pixels = browser::style_property_of(picture, "--fit");
-    pixels.trim_end_matches("px").parse::<u16>().map_or(0.0, f64::from)
 }
 
 /// Estimates the space before there is a page to measure, so that the first render is already right.
@@ -66,9 +56,8 @@ pub fn fit(lab: &mut Lab) {
         (lab.env.narrow, lab.env.is_lesson) = (narrow, is_lesson);
         let id = lab.id("picture");
         let available = if narrow && !is_lesson {
-            // Measuring the free size would shorten the page, and so hide its scrollbar.
-            let size = |picture: Element| (picture.get_bounding_client_rect().width().round(), height_limit(&picture));
-            browser::by_id(&id).map_or((0.0, 0.0), size)
+            // Only the width matters. Measuring the free size would shorten the page, and so hide its scrollbar.
+            (browser::by_id(&id).map_or(0.0, |picture| picture.get_bounding_client_rect().width().round()), 0.0)
         } else {
             browser::free_size_of(&id)
         };

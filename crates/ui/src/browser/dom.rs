@@ -72,12 +72,7 @@ pub fn free_size_of(id: &str) -> (f64, f64) {
 
 /// Returns the computed value of a CSS custom property.
 pub fn style_property(name: &str) -> String {
-    style_property_of(&root(), name)
-}
-
-/// Like [`style_property`], for any element.
-pub fn style_property_of(element: &Element, name: &str) -> String {
-    let style = window().get_computed_style(element).ok().flatten();
+    let style = window().get_computed_style(&root()).ok().flatten();
     style.and_then(|style| style.get_property_value(name).ok()).unwrap_or_default().trim().to_owned()
 }
 

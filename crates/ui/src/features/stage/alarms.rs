@@ -34,8 +34,9 @@ pub fn alarm(lab: &Lab, effects: &Callback<Effect>) -> Html {
         html! { { text } }
     };
     let has_why_button = lab.env.loaded && recorder.split_brain_now().is_some();
+    let style = lab.plan.gaps().next().map(|gap| format!("--gap:{}px", whole(gap.centre().x)));
     html! {
-        <p {class} role="status">
+        <p {class} {style} role="status">
             { Icon::Alert.html() }{ text }
             if has_why_button { { why_button(lab, effects, "why-split", Why::SplitBrain) } }
         </p>
