@@ -36,6 +36,8 @@ pub(super) struct Card {
     pub(super) name: String,
     pub(super) text: CardText,
     pub(super) body: Body,
+    /// Whether the text's line contains a machine's custom name.
+    pub(super) line_has_name: bool,
 }
 
 impl Scene<'_> {
@@ -45,7 +47,9 @@ impl Scene<'_> {
         let world = player.world();
         let card = |machine: MachineId, text: CardText, body: Body| {
             let name = self.names.heading(self.options.lang, machine);
-            Card { rect: self.stage.rect(machine), name, text, body }
+            let mut custom_names = self.names.machines().filter_map(|other| self.names.own(other));
+            let line_has_name = custom_names.any(|name| text.line.contains(name));
+            Card { rect: self.stage.rect(machine), name, text, body, line_has_name }
         };
         if !world.config().shape().has_roles() {
             let workers = pool_workers(world);

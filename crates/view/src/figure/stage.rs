@@ -7,7 +7,7 @@ use ha_lab_systems::ha::{NodeKind, Part};
 use ha_lab_text::{Names, cuts_power, holds, pool, sentinel_believes, status, was_called};
 
 use super::cards::{Body, Card, colours};
-use super::svg::{Paint, Svg, TextStyle, width};
+use super::svg::{Paint, Svg, TextStyle, name_width, width};
 use super::{FigureOptions, caption, title_and_time};
 use crate::cluster::{ShardRole, routes};
 use crate::pool::Slot;
@@ -267,7 +267,7 @@ fn small_card(rect: Rect, (name, badge, line): (&str, &str, &str), tone: Tone, s
     svg.rect(rect, 8.0, Paint::fill(fill).framed(edge, 1.5));
     let (bold, max_width) = (TextStyle::bold(13.5, "--ink"), w - 20.0);
     svg.name(Point::new(x + 10.0, y + 19.0), max_width, bold, name);
-    let (used, badge_style) = (width(name, bold) + 8.0, TextStyle::bold(12.0, ink));
+    let (used, badge_style) = (name_width(name, bold) + 8.0, TextStyle::bold(12.0, ink));
     let (bottom, plain) = (Point::new(x + 10.0, y + h - 9.0), TextStyle::plain(12.0, "--muted"));
     if !badge.is_empty() && used + width(badge, badge_style).min(56.0) > max_width {
         // The role matters more than the status line.
@@ -282,7 +282,7 @@ fn small_card(rect: Rect, (name, badge, line): (&str, &str, &str), tone: Tone, s
 }
 
 /// Draws a node's card.
-fn card(Card { rect, name, text, body: inside }: &Card, density: Density, svg: &mut Svg) {
+fn card(Card { rect, name, text, body: inside, line_has_name }: &Card, density: Density, svg: &mut Svg) {
     let Rect { x, y, w, h } = *rect;
     let tone = text.badge.tone;
     let [edge, fill, soft, ink] = colours(tone);
@@ -295,12 +295,12 @@ fn card(Card { rect, name, text, body: inside }: &Card, density: Density, svg: &
     let style = TextStyle::bold(12.5, ink);
     let badge_width = width(text.badge.word, style) + 14.0;
     let beside_badge = max_width - badge_width.min(max_width / 2.0) - 8.0;
-    let is_stacked = density == Density::Chip || width(name, TextStyle { size: 13.0, ..bold }) > beside_badge;
+    let is_stacked = density == Density::Chip || name_width(name, TextStyle { size: 13.0, ..bold }) > beside_badge;
     svg.name(Point::new(left, y + 26.0), if is_stacked { max_width } else { beside_badge }, bold, name);
     let badge = if is_stacked {
         Rect { x: left, y: y + 35.0, w: badge_width.min(max_width), h: 20.0 }
     } else {
-        let badge_width = badge_width.min(max_width - width(name, bold).min(beside_badge) - 8.0);
+        let badge_width = badge_width.min(max_width - name_width(name, bold).min(beside_badge) - 8.0);
         Rect { x: left + max_width - badge_width, y: y + 10.0, w: badge_width, h: 20.0 }
     };
     svg.rect(badge, 5.0, Paint::fill(soft));
@@ -308,11 +308,13 @@ fn card(Card { rect, name, text, body: inside }: &Card, density: Density, svg: &
     svg.text(middle, badge.w - 6.0, style.centred(), text.badge.word);
     let line = TextStyle::plain(13.0, if tone == Tone::Down { "--ink" } else { "--muted" });
     let below = if is_stacked { 18.0 } else { 0.0 };
+    let (baseline, space) = if density == Density::Full { (54.0, (max_width, 2)) } else { (50.0, (max_width, 1)) };
+    let at = Point::new(left, y + baseline + below);
     match density {
-        Density::Full => svg.lines(Point::new(left, y + 54.0 + below), (max_width, 2), line, &text.line),
-        Density::Compact => svg.lines(Point::new(left, y + 50.0 + below), (max_width, 1), line, &text.line),
-        Density::Chip => 0,
-    };
+        Density::Chip => {}
+        _ if *line_has_name => svg.lines_in_full(at, space, line, &text.line),
+        _ => _ = svg.lines(at, space, line, &text.line),
+    }
     let end = TextStyle::plain(12.5, "--muted");
     let [left_text, right_text] = &text.ends;
     let stacked = width(left_text, end) + width(right_text, end) + 8.0 > max_width;

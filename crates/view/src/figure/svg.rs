@@ -212,7 +212,7 @@ impl<'a> Svg<'a> {
 
     /// Draws a name in full. If it is too long, the font gets smaller, and then it takes two lines around the baseline.
     pub(super) fn name(&mut self, at: Point, max_width: f64, style: TextStyle, name: &str) {
-        let fitting = |text: &str| max_width / width(text, TextStyle { size: 1.0, ..style });
+        let fitting = |text: &str| max_width / name_width(text, TextStyle { size: 1.0, ..style });
         if fitting(name) >= MIN_NAME_SIZE {
             return self.text(at, f64::INFINITY, TextStyle { size: style.size.min(fitting(name)), ..style }, name);
         }
@@ -221,6 +221,19 @@ impl<'a> Svg<'a> {
         let size = MIN_NAME_SIZE.min(fitting(first)).min(fitting(second));
         for (line, y) in [(first, at.y - 0.6 * size), (second, at.y + 0.5 * size)] {
             self.text(Point::new(at.x, y), f64::INFINITY, TextStyle { size, ..style }, line);
+        }
+    }
+
+    /// Like [`lines`](Self::lines), for a text that contains a [`name`](Self::name) and so must not be truncated.
+    pub(super) fn lines_in_full(
+        &mut self,
+        at: Point,
+        (max_width, max_lines): (f64, usize),
+        style: TextStyle,
+        text: &str,
+    ) {
+        for (number, line) in wrap(text, max_width, max_lines, style, self.options.lang).iter().enumerate() {
+            self.name(Point::new(at.x, at.y + number as f64 * style.size * 1.35), max_width, style, line);
         }
     }
 
@@ -250,6 +263,12 @@ pub fn width(text: &str, style: TextStyle) -> f64 {
         _ => 0.58,
     };
     text.chars().map(share).sum::<f64>() * style.size * if style.bold { 1.05 } else { 1.0 }
+}
+
+/// Like [`width`], with a margin for the widest bold Latin fonts, because a name is sized to fill its space.
+pub(super) fn name_width(name: &str, style: TextStyle) -> f64 {
+    let latin: String = name.chars().filter(char::is_ascii).collect();
+    width(name, style) + if style.bold { 0.15 * width(&latin, style) } else { 0.0 }
 }
 
 /// Truncates a text to the width `max_width`, with an ellipsis.

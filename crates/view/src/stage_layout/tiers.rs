@@ -380,7 +380,9 @@ impl Grid<'_> {
             (size.most.min((inner + size.gap) / per_row as f64 - size.gap), 0.0)
         };
         let pitch_in = |width: f64| (width - w) / (count - 1.0).max(1.0);
-        let pitch = size.pitch.min(pitch_in(inner - reserved).max(w + 28.0)).min(pitch_in(inner));
+        // A link's handle between two detailed cards matters more than the reserved width.
+        let least_pitch = w + if self.options.simple { 16.0 } else { 28.0 };
+        let pitch = size.pitch.min(pitch_in(inner - reserved).max(least_pitch)).min(pitch_in(inner));
         let middle = (count - 1.0) / 2.0;
         let mut x = column.x + column.width / 2.0 + (position - middle) * pitch;
         if tier == Tier::Routers && self.layout.dns.is_some() {

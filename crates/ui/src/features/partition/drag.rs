@@ -56,7 +56,7 @@ impl Drag {
             let mark = |(place, machine): (usize, &_)| {
                 html! {
                     <div class={class.clone()} style={position_style(plan.rect(*machine))}>
-                        if place == labelled { <b>{ heading.text.clone() }</b> }
+                        if place == labelled { <b>{ heading.fitting(plan.rect(*machine).w + 24.0) }</b> }
                     </div>
                 }
             };
