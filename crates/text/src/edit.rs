@@ -17,6 +17,8 @@ texts! {
     rename: "Rename", "重命名";
     remove: "Remove and replay", "删除并重放";
     remove_explain: "Simulates the run again without this node, with your actions.", "去掉该节点后重新模拟，并保留你的操作。";
+    leave_ensemble: "Remove from the ensemble", "移出成员列表";
+    join_ensemble: "Add to the ensemble", "加入成员列表";
     last_node: "You can't remove the only node.", "不能删除唯一的节点。";
     invisible_name: "A name can't contain invisible characters.", "名称不能包含不可见字符。";
     failure_timeout: "Failure timeout", "故障检测超时";

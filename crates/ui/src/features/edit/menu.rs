@@ -1,5 +1,6 @@
 //! The items of a machine's menu that rename and remove it.
 
+use ha_lab_engine::scenario::Action;
 use ha_lab_sim::MachineId;
 use ha_lab_systems::ha::Part;
 use ha_lab_text::action_label;
@@ -17,7 +18,12 @@ pub fn items(editor: &Editor, lab: &Lab, machine: MachineId, link: &Link<Msg>) -
     let t = lab.lang.edit();
     let membership = membership_change(&lab.player, machine).map(|action| {
         let label = action_label(lab.lang, &action);
-        Button { test_id: "menu-membership".into(), text: label.name, title: label.explain, ..Button::default() }
+        let text = match action {
+            Action::RemoveMember { .. } => t.leave_ensemble,
+            Action::AddMember { .. } => t.join_ensemble,
+            _ => label.name,
+        };
+        Button { test_id: "menu-membership".into(), text, title: label.explain, ..Button::default() }
             .html(&link.effects, Effect::Act(action))
     });
     let remove = Button { test_id: "menu-remove".into(), text: t.remove, title: t.remove_explain, ..Button::default() };
