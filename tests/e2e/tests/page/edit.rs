@@ -22,7 +22,8 @@ fn a_system_built_from_one_machine_fails_over() {
 fn a_name_is_checked_and_survives_a_changed_setting_and_a_reload() {
     let lab = Lab::open_simple("?lang=en", DESKTOP);
     let rename = |name: &str| {
-        lab.get("menu-name").type_text(name);
+        // The backspace removes the previous letter.
+        lab.get("menu-name").type_text(&format!("\u{e003}{name}"));
         lab.get("menu-rename").click();
     };
     lab.css("#name-1").click();
