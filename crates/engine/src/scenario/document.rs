@@ -313,12 +313,11 @@ impl Default for Scenario {
             version: VERSION,
             title: Text { en: "The master crashes".to_owned(), zh: "主节点崩溃".to_owned() },
             story: Text {
-                en:
-                    "A master and two standbys serve two client sites. Kill the master and watch: the heartbeats stop, \
-                     a standby grows suspicious, asks for a majority, takes over, and the clients are led to it."
-                        .to_owned(),
-                zh: "一个主节点和两个备节点为两个客户端站点服务。让主节点宕机，看看会发生什么：心跳停止，备节点起疑，\
-                     赢得多数票后接管，客户端随即被引向新的主节点。"
+                en: "A master with two standbys serves clients through a proxy. Kill the master and watch the failover: its \
+                     heartbeats stop, a standby times out and wins a majority vote, and the proxy redirects the clients."
+                    .to_owned(),
+                zh: "一主两备通过代理为客户端服务。让主节点宕机，观察故障转移：心跳停止后，一个备节点超时并赢得多数票，\
+                     代理再把请求转给新主节点。"
                     .to_owned(),
             },
             seed: 1,

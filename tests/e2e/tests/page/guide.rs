@@ -105,11 +105,11 @@ fn scenarios_are_found_by_a_symptom_in_the_other_language() {
     // The end of a scenario suggests the next one.
     lab.visit("?lang=en&scenario=split-brain&at=59s");
     lab.get("play").click();
-    in_both(&lab, ["Split brain prevented", "防住脑裂"], |next| {
+    in_both(&lab, ["Preventing split brain", "防止脑裂"], |next| {
         lab.wait_until("the next scenario is suggested", || lab.get("way-on").text().contains(next));
     });
     lab.get("next-scenario").click();
-    lab.wait_until("the next scenario is open", || lab.css("h1").text().starts_with("防住脑裂"));
+    lab.wait_until("the next scenario is open", || lab.css("h1").text().starts_with("防止脑裂"));
     lab.close();
 }
 
