@@ -23,8 +23,8 @@ texts! {
     behind_outage: "Settings behind the outage", "影响这次中断的设置";
     other_changes: "Other changes", "其他改动";
     searching: "Comparing the runs…", "正在比较两次运行…";
-    only_noise: "None so far. The small differences below are noise.", "目前没有明显差异，下表中的微小差别属于随机波动。";
-    noise: "too small to tell from noise", "差别太小，可能只是随机波动";
+    only_noise: "None so far. The differences below may be noise.", "目前没有明显差异，下表中的差别可能只是随机波动。";
+    noise: "may be noise", "可能只是随机波动";
     unclear: "No clear difference.", "没有明显差异。";
     go: "Compare", "并排对比";
     in_settings: "Compare with the current run", "与当前运行对比";

@@ -9,8 +9,6 @@ use ha_lab_text::compare::in_worlds;
 
 /// In a single run, durations that differ by less than this fraction are noise.
 const SINGLE_RUN_SHARE: f64 = 0.1;
-/// The same for a 99th percentile, which depends on one or two requests.
-const TAIL_SHARE: f64 = 0.25;
 /// Over many seeds, means that differ by less than this fraction don't matter, however consistently they differ.
 const MEAN_SHARE: f64 = 0.02;
 /// The threshold of the sign test, in standard deviations. Chance exceeds it once in a hundred times.
@@ -33,7 +31,8 @@ pub fn is_significant(row: &Row) -> bool {
         Metric::LostWrites | Metric::StaleReads | Metric::Unserved => {
             difference >= 2.0 * (first + second).sqrt().max(1.0)
         }
-        Metric::WriteSlowest | Metric::ReadSlowest => difference > TAIL_SHARE * larger,
+        // In one run, a 99th percentile depends on one or two requests.
+        Metric::WriteSlowest | Metric::ReadSlowest => false,
         _ => difference > SINGLE_RUN_SHARE * larger,
     }
 }

@@ -82,6 +82,14 @@ impl Spacetime {
         }
     }
 
+    /// Shows the focused outage from its start if the playhead has jumped back into it.
+    pub(super) fn return_to_focus(&mut self, player: &Player) {
+        let focus = self.focus.filter(|focus| (focus.range.0..=focus.range.1).contains(&player.now()));
+        if let Some(focus) = focus.filter(|_| self.axis.y(self.head(player)) < 0.0) {
+            self.axis.top = self.unit_at(focus.range.0);
+        }
+    }
+
     /// Replays the visible range if its messages are no longer in the player's buffer. A very long range is replayed only in part, and
     /// only if it shows the focused outage. Returns whether the log was replaced.
     pub fn recall(&mut self, player: &Player) -> bool {
@@ -162,7 +170,12 @@ fn key_messages<'a>(player: &Player, focus: &Focus, messages: &[&'a Message]) ->
             // What the nodes send to a failed machine once they have noticed its failure decides nothing.
             let is_lost_vote = message.family == Category::Vote && Some(message.to) != focus.failed;
             let is_telling = message.family == Category::Request || message.left < first_decision || is_lost_vote;
-            if is_telling && failures.iter().filter(|other| **other == route(message)).count() < FAILURES_SHOWN {
+            let is_routine = message.left < focus.started
+                || message.family == Category::Replication && Some(message.to) == focus.failed;
+            if is_telling
+                && !is_routine
+                && failures.iter().filter(|other| **other == route(message)).count() < FAILURES_SHOWN
+            {
                 failures.push(route(message));
                 key.push(message);
             }

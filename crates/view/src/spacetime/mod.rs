@@ -153,6 +153,7 @@ impl Spacetime {
             self.rows.fill(player, &self.tape, &self.folds);
         }
         if self.axis.follows {
+            self.return_to_focus(player);
             self.axis.keep(self.head(player));
         }
     }

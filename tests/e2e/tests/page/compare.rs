@@ -41,7 +41,7 @@ fn a_comparison_started_from_the_diagram_shows_both_runs() {
 
 #[test]
 fn synchronous_replication_saves_what_asynchronous_loses() {
-    for (lang, name) in [("en", "Replication: Synchronous"), ("zh", "复制：同步")] {
+    for (lang, name) in [("en", "Replication: Synchronous"), ("zh", "复制方式：同步")] {
         let lab = Lab::open(&format!("?lang={lang}&scenario=async-loss&at=28s"), DESKTOP);
         compare(&lab, name);
         lab.get("parting").wait();
@@ -131,7 +131,7 @@ fn a_hundred_seeds_run_in_the_background() {
 #[test]
 fn on_a_phone_the_runs_are_stacked() {
     let lab = Lab::open("?lang=zh&scenario=async-loss&at=20s", PHONE);
-    compare(&lab, "复制：同步");
+    compare(&lab, "复制方式：同步");
     lab.assert_fits_the_width();
     let top = |run: usize| {
         let top = format!("return document.querySelector(\"[data-testid='run-{run}']\").getBoundingClientRect().top");
