@@ -205,7 +205,7 @@ fn transition(lang: Lang, situation: &Situation, names: &Names) -> String {
         }
         Situation::NoMajority { up, voters } => say!(
             lang,
-            "With {up} of {voters} voters up, there is no majority to elect a {word}.",
+            "With {up} of {voters} voters up, no majority can elect a {word}.",
             "{voters} 个投票成员只剩 {up} 个，凑不够多数派，选不出{word}。"
         ),
         Situation::Vacant(Decider::Operator) => {

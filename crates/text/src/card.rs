@@ -122,60 +122,64 @@ pub fn doing(lang: Lang, doing: NodeActivity, names: &Names) -> String {
     match doing {
         NodeActivity::Master { epoch, beat_us, lease_us: None } => {
             let beat = countdown(lang, beat_us);
-            say!(lang, "epoch {epoch} · next heartbeat in {beat}", "纪元 {epoch} · {beat}后发下一次心跳")
+            say!(lang, "epoch {epoch} · next heartbeat in {beat}", "任期 {epoch} · {beat}后发下一次心跳")
         }
         NodeActivity::Master { epoch, lease_us: Some(left), .. } => {
             let left = countdown(lang, left);
-            say!(lang, "epoch {epoch} · its lease runs for {left} more", "纪元 {epoch} · 租约还剩 {left}")
+            say!(lang, "epoch {epoch} · lease expires in {left}", "任期 {epoch} · 租约还剩 {left}")
         }
         NodeActivity::Follows { master, silent_us, limit_us } => {
             let (master, silent, limit) = (name(master), countdown(lang, silent_us), countdown(lang, limit_us));
             say!(
                 lang,
-                "follows {master} · heard {silent} ago, limit {limit}",
-                "跟随 {master} · {silent}前收到心跳，上限 {limit}"
+                "follows {master} · heartbeat {silent} ago, timeout {limit}",
+                "跟随 {master} · {silent}前收到心跳，{limit}超时"
             )
         }
         NodeActivity::Suspects { master, silent_us } => {
             let (master, silent) = (name(master), countdown(lang, silent_us));
-            say!(lang, "suspects {master}: silent for {silent}", "怀疑 {master} 失效：已静默 {silent}")
+            say!(lang, "suspects {master}: no heartbeat for {silent}", "怀疑 {master} 失效：已 {silent}无心跳")
         }
         NodeActivity::Alone { left_us } => {
             let left = countdown(lang, left_us);
-            say!(lang, "has heard no master; looks for one in {left}", "尚无主节点消息；{left}后自行寻找")
+            say!(lang, "no master known; timeout in {left}", "未发现主节点；{left}后超时")
         }
         NodeActivity::Asks { epoch, votes, needed } => {
             say!(
                 lang,
-                "asks for votes in epoch {epoch}: has {votes} of {needed}",
-                "在纪元 {epoch} 拉票：已有 {votes} 票，需 {needed} 票"
+                "candidate in epoch {epoch}: has {votes}, needs {needed} votes",
+                "任期 {epoch} 的候选人：已得 {votes} 票，需 {needed} 票"
             )
         }
         NodeActivity::Fences { epoch, left_us: 0 } => {
-            say!(lang, "fences the old master, for epoch {epoch}", "为纪元 {epoch} 隔离旧主节点")
+            say!(lang, "fencing the old master (epoch {epoch})", "正在隔离旧主节点（任期 {epoch}）")
         }
         NodeActivity::Fences { epoch, left_us } => {
             let left = countdown(lang, left_us);
-            say!(lang, "fences the old master, for epoch {epoch}: {left}", "为纪元 {epoch} 隔离旧主节点：还需 {left}")
+            say!(
+                lang,
+                "fencing the old master (epoch {epoch}): {left}",
+                "正在隔离旧主节点（任期 {epoch}）：还需 {left}"
+            )
         }
         NodeActivity::Replays { epoch, left_us } => {
             let left = countdown(lang, left_us);
-            say!(lang, "starts up for epoch {epoch}: {left} to go", "为纪元 {epoch} 启动：还需 {left}")
+            say!(lang, "becoming master (epoch {epoch}): {left} left", "正在升为主节点（任期 {epoch}）：还需 {left}")
         }
         NodeActivity::Reads { epoch } => {
-            say!(lang, "reads the shared storage, for epoch {epoch}", "为纪元 {epoch} 读取共享存储")
+            say!(lang, "reading the shared storage (epoch {epoch})", "正在读取共享存储（任期 {epoch}）")
         }
         NodeActivity::Copies { left_us } => {
             let left = countdown(lang, left_us);
-            say!(lang, "copies all data: {left} to go", "正在全量复制数据：还需 {left}")
+            say!(lang, "full resync: {left} left", "正在全量同步：还需 {left}")
         }
         NodeActivity::Restores { left_us } => {
             let left = countdown(lang, left_us);
-            say!(lang, "restores its backup: {left} to go", "正在恢复备份：还需 {left}")
+            say!(lang, "restoring a backup: {left} left", "正在恢复备份：还需 {left}")
         }
         NodeActivity::HandsOver { to } => {
             let to = name(to);
-            say!(lang, "takes no more writes: hands over to {to}", "不再接受写入：正在移交给 {to}")
+            say!(lang, "switching over to {to}", "正在切换到 {to}")
         }
         NodeActivity::Gone { master_in: Some(epoch), since_us } if names.dialect == Terminology::Raft => {
             let since = countdown(lang, since_us);
@@ -183,11 +187,11 @@ pub fn doing(lang: Lang, doing: NodeActivity, names: &Names) -> String {
         }
         NodeActivity::Gone { master_in: Some(epoch), since_us } if names.dialect == Terminology::Zab => {
             let since = countdown(lang, since_us);
-            say!(lang, "was leader of epoch {epoch} · down for {since}", "曾是纪元 {epoch} 的领导者 · 已宕机 {since}")
+            say!(lang, "was leader of epoch {epoch} · down for {since}", "曾是任期 {epoch} 的领导者 · 已宕机 {since}")
         }
         NodeActivity::Gone { master_in: Some(epoch), since_us } => {
             let since = countdown(lang, since_us);
-            say!(lang, "was master of epoch {epoch} · down for {since}", "曾是纪元 {epoch} 的主节点 · 已宕机 {since}")
+            say!(lang, "was master of epoch {epoch} · down for {since}", "曾是任期 {epoch} 的主节点 · 已宕机 {since}")
         }
         NodeActivity::Gone { master_in: None, since_us } => {
             let since = countdown(lang, since_us);
@@ -195,13 +199,13 @@ pub fn doing(lang: Lang, doing: NodeActivity, names: &Names) -> String {
         }
         NodeActivity::Member(activity) => membership(lang, activity, names, false),
         NodeActivity::DatabaseDown { restarting: true } => {
-            words!(lang, "agent restarts it", "守护进程正在重启它").into()
+            words!(lang, "the agent is restarting it", "守护进程正在重启它").into()
         }
-        NodeActivity::DatabaseDown { .. } => words!(lang, "agent hasn't noticed", "守护进程尚未发现").into(),
-        NodeActivity::Starts => words!(lang, "is starting", "正在启动").into(),
+        NodeActivity::DatabaseDown { .. } => words!(lang, "the agent hasn't noticed", "守护进程尚未发现").into(),
+        NodeActivity::Starts => words!(lang, "starting", "正在启动").into(),
         NodeActivity::Frozen { since_us } => {
             let since = countdown(lang, since_us);
-            say!(lang, "frozen for {since}; still believes what it did", "已冻结 {since}；以为一切如旧")
+            say!(lang, "frozen for {since}, with its state intact", "已冻结 {since}，状态保持不变")
         }
     }
 }
@@ -209,25 +213,25 @@ pub fn doing(lang: Lang, doing: NodeActivity, names: &Names) -> String {
 /// Like [`doing`], but short enough for a small card.
 pub fn doing_briefly(lang: Lang, activity: NodeActivity, names: &Names) -> String {
     match activity {
-        NodeActivity::Master { epoch, .. } => say!(lang, "epoch {epoch}", "纪元 {epoch}"),
+        NodeActivity::Master { epoch, .. } => say!(lang, "epoch {epoch}", "任期 {epoch}"),
         NodeActivity::Follows { silent_us, .. } => {
             let silent = countdown(lang, silent_us);
-            say!(lang, "heard {silent} ago", "{silent}前有心跳")
+            say!(lang, "heartbeat {silent} ago", "{silent}前有心跳")
         }
         NodeActivity::Suspects { silent_us, .. } => {
             let silent = countdown(lang, silent_us);
-            say!(lang, "silent for {silent}", "已静默 {silent}")
+            say!(lang, "no heartbeat for {silent}", "已 {silent}无心跳")
         }
-        NodeActivity::Alone { .. } => words!(lang, "hears no master", "没有主节点").into(),
+        NodeActivity::Alone { .. } => words!(lang, "no master known", "没有主节点").into(),
         NodeActivity::Asks { votes, needed, .. } => say!(lang, "{votes} of {needed} votes", "已得 {votes}/{needed} 票"),
         NodeActivity::Fences { epoch, .. } | NodeActivity::Reads { epoch } => {
-            say!(lang, "for epoch {epoch}", "为纪元 {epoch}")
+            say!(lang, "epoch {epoch}", "任期 {epoch}")
         }
         NodeActivity::Replays { left_us, .. }
         | NodeActivity::Copies { left_us }
         | NodeActivity::Restores { left_us } => {
             let left = countdown(lang, left_us);
-            say!(lang, "{left} to go", "还需 {left}")
+            say!(lang, "{left} left", "还需 {left}")
         }
         NodeActivity::Gone { since_us, .. } => {
             let since = countdown(lang, since_us);
@@ -247,7 +251,7 @@ pub fn doing_briefly(lang: Lang, activity: NodeActivity, names: &Names) -> Strin
 /// Formats the 99th percentile that follows a typical response time.
 pub fn slowest(lang: Lang, p99_us: Micros) -> String {
     let time = duration(lang, p99_us);
-    say!(lang, "(99 %: {time})", "（99%：{time}）")
+    say!(lang, "(p99: {time})", "（p99：{time}）")
 }
 
 /// Formats the yearly downtime and the nines that an outage amounts to.
@@ -260,9 +264,9 @@ pub fn cost(lang: Lang, yearly_us: Micros, with_nines: f64) -> String {
 pub fn cuts_power(lang: Lang, targets: impl Iterator<Item = MachineId>, names: &Names) -> String {
     let targets = names.list(lang, targets);
     if targets.is_empty() {
-        words!(lang, "waits for an order", "等待命令").into()
+        words!(lang, "idle", "空闲").into()
     } else {
-        say!(lang, "cuts the power of {targets}", "正在切断 {targets} 的电源")
+        say!(lang, "powering off {targets}", "正在切断 {targets} 的电源")
     }
 }
 
@@ -270,17 +274,17 @@ pub fn cuts_power(lang: Lang, targets: impl Iterator<Item = MachineId>, names: &
 pub fn was_called(lang: Lang, callers: impl Iterator<Item = MachineId>, names: &Names) -> String {
     let callers = names.list(lang, callers);
     if callers.is_empty() {
-        words!(lang, "has not been called", "未接到呼叫").into()
+        words!(lang, "not paged", "未收到告警").into()
     } else {
-        say!(lang, "was called by {callers}", "接到 {callers} 的呼叫")
+        say!(lang, "paged by {callers}", "收到 {callers} 的告警")
     }
 }
 
 /// Returns the shared storage's status line: the end of its log, and the epoch that it is reserved for.
 pub fn holds(lang: Lang, last: u32, reserved: Option<u32>) -> String {
     match reserved {
-        Some(epoch) => say!(lang, "log {last} · epoch ≥ {epoch}", "日志 {last} · 纪元 ≥ {epoch}"),
-        None => say!(lang, "log {last} · any epoch", "日志 {last} · 不限纪元"),
+        Some(epoch) => say!(lang, "log {last} · epoch ≥ {epoch}", "日志 {last} · 任期 ≥ {epoch}"),
+        None => say!(lang, "log {last} · any epoch", "日志 {last} · 不限任期"),
     }
 }
 
@@ -296,13 +300,13 @@ pub fn budget(lang: Lang, objective_ppm: u32, used_us: Micros, allowed_us: Micro
     if used_us == 0 {
         return say!(
             lang,
-            "An objective of {objective} allows {allowed} a month.",
+            "An SLO of {objective} allows {allowed} of downtime a month.",
             "{objective} 的目标每月允许中断 {allowed}。"
         );
     }
     say!(
         lang,
-        "An objective of {objective} allows {allowed} a month; {used} of it is used.",
+        "An SLO of {objective} allows {allowed} of downtime a month; {used} of it is used.",
         "{objective} 的目标每月允许中断 {allowed}，已用去 {used}。"
     )
 }
@@ -329,7 +333,7 @@ mod tests {
         let names = Names::new(&Layout::new(3, false, 0, false, false, false, 1));
         let a = MachineId::from_index(0);
         let follows = NodeActivity::Follows { master: a, silent_us: 640_000, limit_us: 3_000_000 };
-        assert_eq!(doing(Lang::En, follows, &names), "follows A · heard 0.6 s ago, limit 3.0 s");
-        assert_eq!(doing(Lang::Zh, follows, &names), "跟随 A · 0.6 秒前收到心跳，上限 3.0 秒");
+        assert_eq!(doing(Lang::En, follows, &names), "follows A · heartbeat 0.6 s ago, timeout 3.0 s");
+        assert_eq!(doing(Lang::Zh, follows, &names), "跟随 A · 0.6 秒前收到心跳，3.0 秒超时");
     }
 }

@@ -176,7 +176,7 @@ pub fn turn_briefly(lang: Lang, event: &Event<Ha>, names: &Names) -> Option<Stri
             match names.spoken_by(*machine).dialect {
                 Terminology::Pair => say!(lang, "master, epoch {epoch}", "主节点，任期 {epoch}"),
                 Terminology::Raft => say!(lang, "leader, term {epoch}", "领导者，任期 {epoch}"),
-                Terminology::Zab => say!(lang, "leader, epoch {epoch}", "领导者，纪元 {epoch}"),
+                Terminology::Zab => say!(lang, "leader, epoch {epoch}", "领导者，任期 {epoch}"),
             }
         }
         Event::Note { note, .. } => return note_briefly(lang, note, names),

@@ -178,6 +178,7 @@ texts! {
     gray: "Gray failure", "灰色故障";
     poisoned: "Corrupt data", "数据已损坏";
     dual_master: "Two masters", "双主";
+    two_leaders: "Two leaders", "两个领导者";
     split_brain_now: "Split brain", "脑裂";
     kill: "Kill", "模拟宕机";
     restart_node: "Restart", "重启";
@@ -283,7 +284,7 @@ texts! {
     // Log.
     log_heading: "Log", "日志";
     filter: "Filter", "筛选";
-    filter_story: "Key events", "关键事件";
+    filter_story: "Major", "关键事件";
     filter_all: "All", "全部";
     filter_faults: "Faults", "故障";
     filter_roles: "Roles", "角色";

@@ -139,7 +139,7 @@ fn the_panel_has_response_times_tabs_that_stay_and_no_nines_for_a_short_run() {
             |nth: usize, css: &str| lab.css(&format!("[data-testid='responses'] > :nth-child({nth}) {css}")).text();
         for (nth, kind) in (1..).zip(kinds) {
             let text = part(nth, "").to_lowercase();
-            assert!(text.contains(kind) && text.replace(char::is_whitespace, "").contains("99%"), "{text}");
+            assert!(text.contains(kind) && text.replace(char::is_whitespace, "").contains("p99"), "{text}");
         }
         let [write, read] = [1, 2].map(|nth| number(&part(nth, "b")).expect("a median"));
         assert!(write > read && read > 0.0, "only a write waits for a standby: {write}, {read}");

@@ -3,7 +3,7 @@
 use ha_lab_systems::ha::Part;
 use ha_lab_systems::ha::shape::Decider;
 use ha_lab_text::cluster::MajorityDecides;
-use ha_lab_text::text;
+use ha_lab_text::{Terminology, text};
 use ha_lab_view::{Quorum, whole};
 use yew::{Callback, Html, html};
 
@@ -22,7 +22,8 @@ pub fn alarm(lab: &Lab, effects: &Callback<Effect>) -> Html {
     let (class, text) = if recorder.split_brains().last().is_some_and(|split| split.until.is_none()) {
         ("alarm split", text!(lab.lang, split_brain_now))
     } else if recorder.dual_master() {
-        ("alarm", text!(lab.lang, dual_master))
+        let is_pair = lab.names.dialect == Terminology::Pair;
+        ("alarm", if is_pair { text!(lab.lang, dual_master) } else { text!(lab.lang, two_leaders) })
     } else if lab.env.loaded {
         return no_majority(lab);
     } else {

@@ -74,7 +74,9 @@ impl Animation {
                     }
                 }
             }
-            for (position, flight) in flights.iter().filter(|flight| flight.held).take(6).enumerate() {
+            for (position, flight) in
+                flights.iter().filter(|flight| flight.held && shows_held(lab, *to)).take(6).enumerate()
+            {
                 // Held messages queue up in their lane, in front of the cut.
                 let barrier = plan.cut_point(*from, *to, is_cut).map_or(0.5, |at| path.nearest(at));
                 let barrier = if reversed { 1.0 - barrier } else { barrier };
@@ -101,6 +103,14 @@ impl Animation {
             painter.cross(at, age);
         }
     }
+}
+
+/// Whether the messages that wait for a machine are drawn. Once nothing is routed to a dead one, they would only distract.
+fn shows_held(lab: &Lab, to: MachineId) -> bool {
+    let world = lab.player.world();
+    lab.details
+        || world.machine(to).status().has_process()
+        || view::current_routes(world).iter().any(|(_, target)| *target == Some(to))
 }
 
 /// Sets the countdown ring on each card. This writes to the DOM directly, because it changes in every frame.

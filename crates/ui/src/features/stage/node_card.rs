@@ -46,10 +46,11 @@ pub fn card(lab: &Lab, node: &NodeView, window: Option<&[u32]>, effects: &Callba
     let mut text = lab.card_formatter().node(node);
     let simple = SimpleCard::of(&lab.player, node, lab.lang, &lab.names);
     let bar = match (simple.ballots, window) {
-        (Some(votes), _) => ballots(votes),
-        (None, Some(window)) => log_bar(node, window),
-        (None, None) if simple.has_timer && !lab.details => timer_bar(lab, machine),
-        (None, None) => html! { <div class="bar"></div> },
+        // A lesson that is about the logs needs them during an election too.
+        (Some(votes), _) if !lab.shows_logs => ballots(votes),
+        (_, Some(window)) => log_bar(node, window),
+        (_, None) if simple.has_timer && !lab.details => timer_bar(lab, machine),
+        (_, None) => html! { <div class="bar"></div> },
     };
     if !lab.details {
         text.line = simple.line;
