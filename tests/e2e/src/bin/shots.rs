@@ -5,7 +5,7 @@ use ha_lab_e2e::{DESKTOP, Lab, PHONE};
 
 fn main() {
     for (theme, language, size) in variants() {
-        let lab = Lab::open(&format!("?lang={language}&theme={theme}"), size);
+        let lab = Lab::open_simple(&format!("?lang={language}&theme={theme}"), size);
         let name = |phase: &str| format!("{}-{theme}-{language}-{phase}", size.width);
         let master = lab.master();
         lab.wait_until("messages are in flight", || lab.clock() > 3.0);
@@ -18,11 +18,17 @@ fn main() {
         let promoted = lab.clock();
         lab.wait_until("the clients are back", || lab.clock() > promoted + 4.0);
         lab.shot(&name("3-after"));
-        if size.width == PHONE.width {
-            lab.browser.eval("window.scrollTo(0, document.body.scrollHeight)");
-            lab.shot(&name("4-further-down"));
-        }
+        lab.get("details").click();
+        lab.get("log").wait();
+        lab.shot(&name("4-details"));
         println!("{}", before.with_file_name(name("*.png")).display());
+        lab.close();
+    }
+    // The pictures of the READMEs, in `docs/pictures`.
+    for language in ["en", "zh"] {
+        let lab = Lab::open_simple(&format!("?lang={language}&theme=light&scenario=crash&at=12.6s"), DESKTOP);
+        lab.get("ballots").wait();
+        println!("{}", lab.shot(&format!("lab-{language}")).display());
         lab.close();
     }
 }
