@@ -149,7 +149,6 @@ texts! {
     incidents: "Incidents", "故障次数";
     incidents_help: "One fault and its aftermath count as one incident, however often the status changes.",
         "一个故障及其后续影响算作一次，无论状态变化多少次。";
-    this_run: "this run", "本次运行";
     chart: "Chart", "图表";
     requests: "Requests per second", "每秒请求数";
     requests_help: "Probes and requests together. An answer after the client timeout counts as failed.",

@@ -129,18 +129,20 @@ fn second_around(traffic: &[TrafficBucket], index: usize) -> (&[TrafficBucket], 
     (&traffic[first..traffic.len().min(index + reach + 1)], index - first)
 }
 
-/// Returns the served and the failed requests per second. Their sum is averaged over a second, but the split is the
-/// bucket's own, so that an outage has sharp edges. An empty bucket takes the split of its worst neighbour.
+/// Returns the requests sent per second, split into served and failed. The rate is averaged over a second, but the split
+/// is the bucket's own, so that an outage has sharp edges. A bucket without results takes its worst neighbour's split.
 fn rates(traffic: &[TrafficBucket], index: usize) -> (f64, f64) {
     let (second, own) = second_around(traffic, index);
-    let total: u64 = second.iter().map(|bucket| bucket.served + bucket.failed).sum();
+    let total: u64 = second.iter().map(|bucket| bucket.sent).sum();
     let us: Micros = second.iter().map(|bucket| bucket.until.since(bucket.from)).sum();
     let rate = total as f64 * SECOND as f64 / us.max(1) as f64;
     let failed_share = |bucket: &TrafficBucket| {
         (bucket.served + bucket.failed > 0).then(|| bucket.failed as f64 / (bucket.served + bucket.failed) as f64)
     };
-    let failed =
-        failed_share(&second[own]).unwrap_or_else(|| second.iter().filter_map(failed_share).fold(0.0, f64::max));
+    let failed = failed_share(&second[own])
+        .or_else(|| second.iter().filter_map(failed_share).reduce(f64::max))
+        .or_else(|| traffic[..index].iter().rev().find_map(failed_share))
+        .unwrap_or(0.0);
     (rate * (1.0 - failed), rate * failed)
 }
 

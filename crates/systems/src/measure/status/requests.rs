@@ -33,6 +33,7 @@ const WRITE_STREAMS: u32 = 0x5555_5555;
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) struct Slice {
     pub(super) start: SimTime,
+    pub(super) sent: u32,
     pub(super) served: u32,
     pub(super) failed: u32,
     /// The sum of the latencies of the served requests.
@@ -118,6 +119,7 @@ impl Requests {
         match *event {
             Event::Note { note: Note::Issued { id, kind, key }, .. } => {
                 self.has_traffic = true;
+                self.slice_at(at).sent += 1;
                 let stream = self.stream_of(id, kind, key);
                 self.streams[stream].waiting.push_back(InFlight { id, issued: at });
             }

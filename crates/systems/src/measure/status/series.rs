@@ -17,6 +17,8 @@ pub struct TrafficBucket {
     pub from: SimTime,
     /// The end of the period.
     pub until: SimTime,
+    /// How many were sent. Their results may fall into a later period.
+    pub sent: u64,
     /// How many were served.
     pub served: u64,
     /// How many failed.
@@ -29,6 +31,7 @@ pub struct TrafficBucket {
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 struct Counts {
+    sent: u64,
     served: u64,
     failed: u64,
     latency_us: Micros,
@@ -39,6 +42,7 @@ struct Counts {
 impl Counts {
     fn then(self, later: Self) -> Self {
         Self {
+            sent: self.sent + later.sent,
             served: self.served + later.served,
             failed: self.failed + later.failed,
             latency_us: self.latency_us.saturating_add(later.latency_us),
@@ -59,8 +63,13 @@ impl Series {
     }
 
     pub(super) fn add(&mut self, slice: &Slice, totals: Totals) {
-        let counts =
-            Counts { served: slice.served.into(), failed: slice.failed.into(), latency_us: slice.latency_us, totals };
+        let counts = Counts {
+            sent: slice.sent.into(),
+            served: slice.served.into(),
+            failed: slice.failed.into(),
+            latency_us: slice.latency_us,
+            totals,
+        };
         self.add_counts(slice.start, counts);
     }
 
@@ -87,6 +96,7 @@ impl Series {
         let bucket = |(index, counts): (u64, &Counts)| TrafficBucket {
             from: SimTime::from_us(index * self.bucket_us),
             until: SimTime::from_us(end_us.min((index + 1) * self.bucket_us)),
+            sent: counts.sent,
             served: counts.served,
             failed: counts.failed,
             latency_us: counts.latency_us.checked_div(counts.served),

@@ -101,8 +101,8 @@ impl Tracker {
 
     /// Adds the next slice. `on_incident` gets the latest incident when another one begins.
     pub(super) fn add(&mut self, slice: &Slice, on_incident: &mut dyn FnMut(ServiceIncident)) {
-        let Some(share) = Share::of(slice.served.into(), u64::from(slice.served + slice.failed)) else { return };
         self.advance(slice.start, on_incident);
+        let Some(share) = Share::of(slice.served.into(), u64::from(slice.served + slice.failed)) else { return };
         let unavailable_us = self.totals.unavailable_us;
         self.measure(SLICE_US, share);
         self.now = slice.end();

@@ -1,6 +1,6 @@
 //! The audience window: the stage, the availability and the lesson's text in large type. The controls are in the presenter window.
 
-use ha_lab_text::{clock, percent, summary, unbroken};
+use ha_lab_text::{clock, status, summary, unbroken};
 use ha_lab_view::summarize;
 use yew::{Html, html};
 
@@ -17,9 +17,7 @@ use crate::widgets::{dialog, qr_code};
 /// Renders the whole page.
 pub fn view(state: &Lessons, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Html {
     let (w, f) = (lab.lang.lesson(), lab.lang.figures());
-    let availability = lab.player.metrics_recorder().metrics(lab.player.now()).availability.time;
-    let number = availability
-        .map_or_else(|| "–".to_owned(), |availability| percent(lab.lang, availability.good, availability.all));
+    let number = status::availability(lab.lang, lab.player.metrics_recorder().run_availability(lab.player.now()));
     let step = state.playback.as_ref().map(|playback| (playback, playback.step()));
     let asked = step.and_then(|(playback, step)| Some((playback, step.question.as_ref()?)));
     let now = clock(lab.player.now().us());
@@ -39,7 +37,7 @@ pub fn view(state: &Lessons, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Html 
                 if asked.is_some_and(|(playback, _)| playback.step().answers() > 0) { { voting_link(lab) } }
                 <div class="h-figure">
                     <b data-testid="availability">{ number }</b>
-                    <p title={f.availability.explain}>{ f.availability.name }</p>
+                    <p title={status::texts(lab.lang).availability_help}>{ f.availability.name }</p>
                     <p class="h-clock" data-testid="clock">{ now }</p>
                 </div>
                 <div class="h-corner" data-testid="hash" data-hash={sync::trace_hash(lab)} title={sync::trace_hash(lab)}>

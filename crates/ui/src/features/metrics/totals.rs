@@ -8,7 +8,6 @@ use yew::{Html, html};
 
 use crate::core::{Lab, Slot, Slots};
 use crate::widgets::terms::terms;
-use crate::widgets::text::comma;
 
 pub fn availability(lab: &Lab, slots: Slots) -> Html {
     let (f, s) = (lab.lang.figures(), status::texts(lab.lang));
@@ -16,7 +15,7 @@ pub fn availability(lab: &Lab, slots: Slots) -> Html {
     let degradation = recorder.status(now).and_then(|status| status.degradation);
     html! {
         <section>
-            <h2 title={s.availability_help}>{ terms(lab, f.availability.name) }{ comma(lab.lang) }{ s.this_run }</h2>
+            <h2 class="sr">{ f.availability.name }</h2>
             { slots.top(Slot::Status) }
             <p class="service">
                 if let Some(share) = view::served_share(recorder, now) {
