@@ -75,13 +75,13 @@ fn awaits_effect(lab: &Lab) -> bool {
     !has_just_recovered && (recorder.is_unsure() || recorder.service(now).writes >= Health::Failing)
 }
 
-/// Returns the "Why?" button, if there is a split brain or an outage to explain.
+/// Returns the "Why?" button, if there is a split brain or an incident to explain.
 fn why(lab: &Lab, effects: &Callback<Effect>) -> Option<Html> {
     let (recorder, now) = (lab.player.metrics_recorder(), lab.player.now());
     let why = if recorder.split_brain_now().is_some() {
         Why::SplitBrain
     } else {
-        recorder.outages_of(recorder.latest_incident(now)?).next().map(|_| Why::Outage)?
+        recorder.latest_incident(now).map(|_| Why::Outage)?
     };
     // Details has the button in the outage breakdown.
     (!lab.details).then(|| why_button(lab, effects, "why-status", why))
