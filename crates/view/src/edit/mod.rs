@@ -1,6 +1,7 @@
 //! Editing the system on the stage: adding, removing and renaming nodes, and the quick settings.
 //!
-//! What a running system can do is an [`Action`](ha_lab_engine::scenario::Action). Everything else is an [`Edit`] of the scenario, which is always valid.
+//! What a running system can do is an [`Action`](ha_lab_engine::scenario::Action). Everything else is an [`Edit`] of the
+//! scenario, which is always valid.
 
 mod names;
 mod nodes;
@@ -65,7 +66,10 @@ impl Edit {
 
 /// Returns the time of the last injected fault up to the playhead.
 fn last_fault(player: &Player) -> Option<SimTime> {
-    let is_fault = |event: &Event<_>| matches!(event, Event::Fault { origin: Origin::Hand | Origin::Schedule, fault } if Impact::of(fault) == Impact::Harm);
+    let is_fault = |event: &Event<_>| match event {
+        Event::Fault { origin: Origin::Hand | Origin::Schedule, fault } => Impact::of(fault) == Impact::Harm,
+        _ => false,
+    };
     player.story().iter().rfind(|recorded| is_fault(&recorded.event)).map(|recorded| recorded.at)
 }
 
