@@ -197,5 +197,8 @@ mod tests {
             }
         }
         assert!(missed.is_empty(), "\n{}", missed.join("\n"));
+        for symptom in ["two masters", "双主"] {
+            assert_eq!(presets()[index.find(symptom)[0]].name, "split-brain", "the best match for {symptom}");
+        }
     }
 }

@@ -88,7 +88,7 @@ fn the_list_of_terms_is_searched_in_either_language_and_leads_to_a_scenario() {
 #[test]
 fn scenarios_are_found_by_a_symptom_in_the_other_language() {
     let lab = Lab::open("?lang=en", DESKTOP);
-    let expected = [["when the master dies?", "双主", "Split brain"], ["主节点宕机后", "two masters", "脑裂"]];
+    let expected = [["when the master crashes?", "双主", "Split brain"], ["主节点宕机后", "two masters", "脑裂"]];
     in_both(&lab, expected, |[question, symptom, title]| {
         lab.get("scenario-open").click();
         let top = "return document.querySelector('[data-testid=question-0]')?.textContent";
