@@ -35,6 +35,8 @@ function panel(name) {
 
 // Returns the names of the parts that are missing or not fully visible.
 function hidden() {
+  // Machines glide to their places when the layout changes.
+  for (const animation of document.getAnimations()) if (animation instanceof CSSTransition) animation.finish();
   const parts = new Map([["lesson-next", get("lesson-next")], ["the text", document.querySelector(".l-text")]]);
   const isAsking = document.querySelector(".l-ask.open") !== null;
   for (const name of get("lesson-page").dataset.show.split(" ").filter(Boolean)) {
@@ -54,6 +56,12 @@ function hidden() {
   window.mainButtonPlace ??= place;
   if (place !== window.mainButtonPlace) found.push("the main button's place");
   return found;
+}
+
+// The picture follows a change of its space a few frames later, so only what stays hidden is a problem.
+async function stillHidden() {
+  for (let frames = 0; frames < 10 && hidden().length > 0; frames++) await frame();
+  return hidden();
 }
 
 async function goTo(step) {
@@ -82,16 +90,16 @@ async function predict() {
 // Checks a step before and after each answer. Returns the number of steps, and the problems.
 window.checkStep = async (step) => {
   await goTo(step);
-  const problems = hidden();
-  const checkAfter = (answer) => problems.push(...hidden().map((name) => `${name} after ${answer}`));
+  const problems = await stillHidden();
+  const checkAfter = async (answer) => problems.push(...(await stillHidden()).map((name) => `${name} after ${answer}`));
   if (get("came")) {
     await predict();
-    checkAfter("the prediction");
+    await checkAfter("the prediction");
   } else {
     for (const { dataset } of all("choice-")) {
       get(dataset.testid).click();
       await until(() => get(dataset.testid.replace("choice", "why")));
-      checkAfter(dataset.testid);
+      await checkAfter(dataset.testid);
     }
   }
   return [position()[1], problems.join(", ")];
