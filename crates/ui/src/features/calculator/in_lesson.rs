@@ -58,8 +58,9 @@ impl Feature for LessonCalculator {
 
     fn on_event(&mut self, event: &Event, lab: &mut Lab, _: &Link<Msg>) -> Vec<Effect> {
         match (event, &self.shown) {
-            (Event::ModelShown(model), _) => self.show(model.clone(), lab.lang),
-            (Event::LanguageChanged, Some((model, _))) => self.show(model.clone(), lab.lang),
+            (Event::ModelShown(model), _) | (Event::LanguageChanged, Some((model, _))) => {
+                self.show(model.clone(), lab.lang);
+            }
             (Event::Rendered, Some((_, calculator))) if lab.env.is_lesson => {
                 calculator.board().into_iter().for_each(diagram::reveal_selection);
             }
