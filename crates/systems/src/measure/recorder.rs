@@ -59,6 +59,8 @@ pub struct TraceRecorder {
     pub memory: EventLog,
     /// The kinds of events seen since this was last read.
     pub heard: SeenEvents,
+    /// Whether events bypass the metrics recorder and the invariant checker.
+    pub skips_metrics: bool,
 }
 
 /// The kinds of events seen in one step.
@@ -88,14 +90,16 @@ impl TraceRecorder {
             key_events_next: 0,
             story_cut: false,
         };
-        Self { instant, memory, heard: SeenEvents::default() }
+        Self { instant, memory, heard: SeenEvents::default(), skips_metrics: false }
     }
 }
 
 impl Sink<Ha> for TraceRecorder {
     fn event(&mut self, at: SimTime, order: u64, event: &Event<Ha>) {
-        self.instant.ledger.event(at, order, event);
-        self.instant.promises.event(at, event, &self.instant.ledger);
+        if !self.skips_metrics {
+            self.instant.ledger.event(at, order, event);
+            self.instant.promises.event(at, event, &self.instant.ledger);
+        }
         self.instant.hash.event(at, order, event);
         let is_probe = self.instant.flights.event(at, event);
         let is_story = event.tier() == Retention::Story;

@@ -127,6 +127,7 @@ impl App {
     #[inline(never)]
     fn finish_loading(&mut self) {
         if !std::mem::replace(&mut self.lab.env.loaded, true) {
+            self.lab.player.measure();
             features::register_rest(&mut self.features, &self.lab);
             self.read_address();
         }

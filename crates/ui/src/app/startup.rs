@@ -71,7 +71,7 @@ pub fn lab() -> (Lab, Option<Restored>) {
     } else {
         let scenario = Scenario::default();
         let pace = Pace::new(scenario.view.speed_permille);
-        let mut player = Player::new(scenario);
+        let mut player = Player::unmeasured(scenario);
         player.seek(first_time(SimTime::ZERO));
         (Lab::new(player, pace, lang, env), None)
     };
