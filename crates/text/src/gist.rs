@@ -97,8 +97,8 @@ pub fn vote_label(lang: Lang, kind: Kind) -> Option<&'static str> {
 pub enum Failure {
     /// No response arrived in time.
     TimedOut,
-    /// The network didn't deliver the request.
-    Unreachable,
+    /// The network didn't deliver the request to this machine.
+    Unreachable(MachineId),
     /// No process is listening.
     Refused,
     /// The node is not the master or leader.
@@ -118,10 +118,13 @@ pub enum Failure {
 }
 
 /// Returns the label of a failed request.
-pub fn failure(lang: Lang, failure: Failure, names: &Names) -> &'static str {
-    match failure {
+pub fn failure(lang: Lang, failure: Failure, names: &Names) -> String {
+    let label = match failure {
         Failure::TimedOut => words!(lang, "timed out", "请求超时"),
-        Failure::Unreachable => words!(lang, "unreachable", "网络不通"),
+        Failure::Unreachable(to) => {
+            let to = names.name(lang, to);
+            return say!(lang, "can't reach {to}", "连不上 {to}");
+        }
         Failure::Refused => words!(lang, "connection refused", "连接被拒绝"),
         Failure::NotMaster if names.dialect == Terminology::Pair => words!(lang, "not the master", "不是主节点"),
         Failure::NotMaster => words!(lang, "not the leader", "不是领导者"),
@@ -132,5 +135,6 @@ pub fn failure(lang: Lang, failure: Failure, names: &Names) -> &'static str {
         Failure::BadData => words!(lang, "corrupt data", "数据损坏"),
         Failure::TooFewStandbys => words!(lang, "too few standbys", "备节点不足"),
         Failure::Error => words!(lang, "returns errors", "返回错误"),
-    }
+    };
+    label.to_owned()
 }

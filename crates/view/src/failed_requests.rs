@@ -106,7 +106,7 @@ fn at_router(player: &Player, index: usize, router: MachineId, response: &Brief)
                     && is_same_request(&brief, response)
                     && !has_served.contains(&to) =>
             {
-                return Some((to, unanswered(player, router, to)));
+                return Some(unanswered(player, router, to));
             }
             _ => {}
         }
@@ -140,7 +140,7 @@ fn timed_out(player: &Player, index: usize, client: MachineId, failed: RequestId
                     && (is_error(&brief) || brief.kind == Kind::Done)
                     && is_failed(&brief) =>
             {
-                return (!player.world().network().passes(from, to)).then_some((from, Failure::Unreachable));
+                return (!player.world().network().passes(from, to)).then_some((from, Failure::Unreachable(to)));
             }
             _ => {}
         }
@@ -151,19 +151,19 @@ fn timed_out(player: &Player, index: usize, client: MachineId, failed: RequestId
     if is_holding {
         Some((hop.1, Failure::TimedOut))
     } else {
-        (!can_communicate(world, hop.0, hop.1)).then(|| (hop.1, unanswered(player, hop.0, hop.1)))
+        (!can_communicate(world, hop.0, hop.1)).then(|| unanswered(player, hop.0, hop.1))
     }
 }
 
-/// Returns why `to` didn't answer `from`.
-fn unanswered(player: &Player, from: MachineId, to: MachineId) -> Failure {
+/// Returns where and why a request from `from` to `to` got no answer.
+fn unanswered(player: &Player, from: MachineId, to: MachineId) -> (MachineId, Failure) {
     let world = player.world();
     if !world.network().passes(from, to) {
-        Failure::Unreachable
+        (from, Failure::Unreachable(to))
     } else if matches!(world.machine(to).status(), Status::Crashed | Status::Starting) {
-        Failure::Refused
+        (to, Failure::Refused)
     } else {
-        Failure::TimedOut
+        (to, Failure::TimedOut)
     }
 }
 
@@ -209,6 +209,12 @@ mod tests {
         assert_eq!(failures("pool-crash", 10, 14), [dead]);
         // C's writes wait for their replica on A.
         assert_eq!(failures("worker-crash", 10, 14), [dead, waiting]);
+    }
+
+    #[test]
+    fn a_partition_stops_requests_on_their_own_side() {
+        let master = MachineId::from_index(0);
+        assert_eq!(failures("split-brain", 10, 13), [(Part::Client(1), Failure::Unreachable(master))]);
     }
 
     #[test]
