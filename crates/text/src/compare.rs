@@ -187,6 +187,9 @@ pub fn difference(lang: Lang, difference: &Divergence, names: [&Names; 2]) -> St
 
 /// Names a machine by its function, because its ID can differ between the runs.
 fn machine(lang: Lang, part: Part, names: &Names) -> String {
+    if let Part::Data(index) = part {
+        return names.node(index);
+    }
     let found = names.machines().find(|machine| names.part(*machine) == Some(part));
     found.map_or_else(String::new, |machine| names.name(lang, machine))
 }

@@ -19,6 +19,7 @@ texts! {
     remove_explain: "Simulates the run again without this node, with your actions.", "去掉该节点后重新模拟，并保留你的操作。";
     leave_ensemble: "Remove from the ensemble", "移出成员列表";
     join_ensemble: "Add to the ensemble", "加入成员列表";
+    without_added: "Nodes that you added during the run are not included.", "不包含你在运行中添加的节点。";
     last_node: "You can't remove the only node.", "不能删除唯一的节点。";
     invisible_name: "A name can't contain invisible characters.", "名称不能包含不可见字符。";
     failure_timeout: "Failure timeout", "故障检测超时";

@@ -147,6 +147,14 @@ impl Names {
         (0..self.parts.len()).map(MachineId::from_index)
     }
 
+    /// Appends the next data node to the [machines](Self::machines).
+    pub fn add_node(&mut self) {
+        if let Some(index) = &mut self.next_node {
+            self.parts.push(Part::Data(*index));
+            *index += 1;
+        }
+    }
+
     /// Returns a machine's function in the system.
     pub fn part(&self, machine: MachineId) -> Option<Part> {
         let Some(later) = machine.index().checked_sub(self.parts.len()) else {

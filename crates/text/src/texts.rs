@@ -146,7 +146,7 @@ texts! {
     role_fencing: "Fencing", "隔离中";
     role_promoting: "Promoting", "升主中";
     role_restoring: "Restoring", "恢复备份中";
-    role_rejoining: "Rejoining", "重新加入中";
+    role_rejoining: "Catching up", "同步中";
     database_down: "DB down", "数据库停止";
     role_stepping_down: "Handing over", "移交中";
     witness: "Witness", "见证节点";

@@ -4,21 +4,22 @@ use std::io::{self, BufWriter, Write};
 
 use ha_lab_sim::{Detail, Event, Fault, MachineId, Scope, SimTime, Sink};
 use ha_lab_systems::ha::Ha;
-use ha_lab_systems::ha::message::Brief;
+use ha_lab_systems::ha::message::{Brief, Command};
 use ha_lab_text::Names;
 use serde::Serialize;
 use serde_json::{Map, Value, json};
 
 /// A trace sink that writes one line per event.
-pub struct Writer<'a> {
+pub struct Writer {
     file: BufWriter<Box<dyn Write>>,
-    names: &'a Names,
+    /// The machines so far.
+    names: Names,
     /// The first error; nothing is written after it.
     error: Option<io::Error>,
 }
 
-impl<'a> Writer<'a> {
-    pub fn new(file: Box<dyn Write>, names: &'a Names) -> Self {
+impl Writer {
+    pub fn new(file: Box<dyn Write>, names: Names) -> Self {
         Self { file: BufWriter::new(file), names, error: None }
     }
 
@@ -34,13 +35,16 @@ impl<'a> Writer<'a> {
     }
 }
 
-impl Sink<Ha> for Writer<'_> {
+impl Sink<Ha> for Writer {
     fn event(&mut self, at: SimTime, order: u64, event: &Event<Ha>) {
         if self.error.is_some() {
             return;
         }
+        if matches!(event, Event::Fault { fault: Fault::Command(_, Command::AddNode(_)), .. }) {
+            self.names.add_node();
+        }
         let line =
-            format!("{{\"t_us\":{},\"seq\":{order},{}\n", at.us(), &event_json(event, self.names).to_string()[1..]);
+            format!("{{\"t_us\":{},\"seq\":{order},{}\n", at.us(), &event_json(event, &self.names).to_string()[1..]);
         self.error = self.file.write_all(line.as_bytes()).err();
     }
 }

@@ -78,13 +78,17 @@ impl Step {
         self.question.as_ref()?.forecast.as_ref()
     }
 
+    /// Returns the number of data nodes, including those that are added before the step's prediction has its outcome.
+    pub fn nodes(&self) -> usize {
+        super::nodes_at(&self.moment, self.forecast().map_or(self.moment.session.now, |forecast| forecast.until))
+    }
+
     /// Returns the number of options: the written choices, or the nodes and possibly "nobody". A drawing question has
     /// none.
     pub fn answers(&self) -> usize {
-        let nodes = || self.moment.session.scenario.config(self.moment.session.seed).layout.data.len();
         match (&self.question, self.forecast().map(|forecast| forecast.of)) {
-            (_, Some(ForecastKind::Master)) => nodes(),
-            (_, Some(ForecastKind::MasterOrNobody)) => nodes() + 1,
+            (_, Some(ForecastKind::Master)) => self.nodes(),
+            (_, Some(ForecastKind::MasterOrNobody)) => self.nodes() + 1,
             (_, Some(ForecastKind::Availability)) | (None, _) => 0,
             (Some(question), None) => question.choices.len(),
         }

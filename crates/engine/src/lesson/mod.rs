@@ -46,11 +46,13 @@ pub use calculator::CalculatorModel;
 pub use challenge::Challenge;
 pub use curve::{Curve, Difference, FULL_PERMILLE, OutageSummary};
 pub use forecast::{Forecast, ForecastKind, ForecastOutcome};
+use ha_lab_sim::SimTime;
+use ha_lab_systems::ha::Part;
 use ha_lab_systems::ha::inspect::short_name;
 pub use panel::Panel;
 
 pub use crate::compat::lesson::*;
-use crate::scenario::{Problems, Scenario, Target, Text};
+use crate::scenario::{Action, Problems, Scenario, Target, Text};
 use crate::snapshot::Snapshot;
 
 /// The highest format version that can be read. A lesson is written in the lowest version that can hold it.
@@ -182,12 +184,28 @@ fn machines(snapshot: &Snapshot) -> Vec<(Target, String)> {
     let groups =
         [&layout.data, &layout.members, &layout.sentinels, &layout.balancers, &layout.proxies, &layout.clients];
     let singles = [layout.witness, layout.dns, layout.fencer, layout.operator, layout.storage];
-    let named = |machine| {
-        let target = Target::of(&layout, machine);
+    let named = |(target, part)| {
         let custom = scenario.machines.names.iter().find(|custom| custom.on == target);
-        (target, custom.map_or_else(|| short_name(layout.part(machine)), |custom| custom.name.clone()))
+        (target, custom.map_or_else(|| short_name(part), |custom| custom.name.clone()))
     };
-    groups.into_iter().flatten().copied().chain(singles.into_iter().flatten()).map(named).collect()
+    let initial = groups.into_iter().flatten().copied().chain(singles.into_iter().flatten());
+    let added = layout.data.len() as u8..nodes_at(snapshot, snapshot.session.now) as u8;
+    initial
+        .map(|machine| (Target::of(&layout, machine), layout.part(machine)))
+        .chain(added.map(|index| (Target::Node(index), Part::Data(index))))
+        .map(named)
+        .collect()
+}
+
+/// Returns the number of data nodes that a snapshot's run has at a time, including those added by then.
+fn nodes_at(snapshot: &Snapshot, at: SimTime) -> usize {
+    let session = &snapshot.session;
+    let config = session.scenario.config(session.seed);
+    let scheduled = session.scenario.faults.scheduled.iter().map(|entry| (entry.span_us().0, &entry.action));
+    let manual = session.actions.iter().map(|(at, action)| (at.us(), action));
+    let added = scheduled.chain(manual).filter(|(at_us, action)| *at_us <= at.us() && **action == Action::AddNode);
+    let initial = config.layout.data.len();
+    initial + added.take(config.max_nodes().saturating_sub(initial)).count()
 }
 
 #[cfg(test)]

@@ -461,12 +461,13 @@ impl Reader {
     }
 
     fn master(&mut self, node: &Node, snapshot: Option<&Snapshot>) -> Option<Master> {
-        let config = snapshot.map(|snapshot| snapshot.session.scenario.config(snapshot.session.seed))?;
+        let snapshot = snapshot?;
+        let config = snapshot.session.scenario.config(snapshot.session.seed);
         if config.shape().masters != Masters::One {
             self.advise(node, Advice::OneMaster);
             return None;
         }
-        let nodes = config.layout.data.len();
+        let nodes = super::nodes_at(snapshot, SimTime::from_us(u64::MAX));
         let master = match node.value.as_str().map(str::as_bytes) {
             Some(b"nobody") => Some(Master::Nobody),
             Some([ch @ b'A'..=b'Z']) if usize::from(ch - b'A') < nodes => Some(Master::Node(ch - b'A')),

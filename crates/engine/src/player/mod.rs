@@ -141,14 +141,24 @@ impl Player {
 
     /// Starts again from the beginning, with the same or another seed.
     ///
-    /// Moves the user's actions to the redo stack and returns its length.
+    /// Moves the user's actions to the redo stack and returns its length. The nodes that they added stay, and are added at
+    /// time zero.
     pub fn restart(&mut self, seed: Option<u64>) -> usize {
         let seed = seed.unwrap_or(self.seed);
         let mut other = Self::with_seed(self.scenario.clone(), seed);
         std::mem::swap(self, &mut other);
         self.undone = other.undone;
-        self.undone.extend(other.actions.into_iter().rev());
+        for (at, action) in other.actions.into_iter().rev() {
+            if action == Action::AddNode {
+                self.actions.push((SimTime::ZERO, action));
+            } else {
+                self.undone.push((at, action));
+            }
+        }
         self.branch = other.branch.wrapping_add(1);
+        if !self.actions.is_empty() {
+            self.seek(SimTime::ZERO);
+        }
         self.undone.len()
     }
 

@@ -22,8 +22,7 @@ impl App {
             Effect::TogglePlay => lab.pace.playing ^= true,
             Effect::StepForward(by) => lab.step_forward(by),
             Effect::StepBack(by) => lab.step_back(by),
-            Effect::Seek(to) if to > lab.player.explored() => lab.seek_far(to),
-            Effect::Seek(to) => lab.seek(to),
+            Effect::Seek(to) => lab.seek_up_to(to, self.features.seek_limit(lab)),
             Effect::SeekEnd => lab.seek(lab.player.explored()),
             Effect::Scrub(is_held) => lab.scrubbing = is_held,
             Effect::SetSpeed(permille) => lab.pace.set_speed(permille),
@@ -74,7 +73,9 @@ impl App {
             }
             Effect::ToggleDetails => {
                 lab.set_details(!lab.details);
-                self.store("details", if self.lab.details { "1" } else { "0" });
+                if !lab.env.is_lesson {
+                    self.store("details", if self.lab.details { "1" } else { "0" });
+                }
             }
             Effect::ToggleMenu(menu) => lab.menu = (lab.menu != Some(menu) && lab.env.loaded).then_some(menu),
             Effect::ShowTab(tab) => {

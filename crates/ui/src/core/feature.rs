@@ -42,6 +42,11 @@ pub trait Feature: Default + 'static {
         None
     }
 
+    /// Returns a time that a seek must not pass, unless the run has already been simulated beyond it.
+    fn seek_limit(&self, lab: &Lab) -> Option<SimTime> {
+        self.play_limit(lab)
+    }
+
     /// Whether a message is frequent, such as a worker's progress. The page then renders at the next tick instead of at once.
     fn is_frequent(_msg: &Self::Msg) -> bool {
         false

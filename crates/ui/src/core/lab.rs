@@ -242,7 +242,12 @@ impl Lab {
     }
 
     /// Selects a machine. Under Details, the inspector shows it in place of the log.
+    ///
+    /// A node that is added after the playhead can't be selected.
     pub fn select(&mut self, machine: MachineId) {
+        if !self.has_machine(machine) {
+            return;
+        }
         self.selected = machine;
         if self.details && self.tab == Tab::Log {
             self.tab = Tab::Node;
@@ -288,6 +293,11 @@ impl Lab {
     /// Returns a machine's part in the system.
     pub fn part(&self, machine: MachineId) -> Part {
         self.player.world().config().layout.part(machine)
+    }
+
+    /// Whether a machine exists at the playhead.
+    pub fn has_machine(&self, machine: MachineId) -> bool {
+        machine.index() < self.player.run().layout().machines()
     }
 
     pub fn has_shards(&self) -> bool {

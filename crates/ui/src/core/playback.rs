@@ -79,6 +79,13 @@ impl Lab {
         }
     }
 
+    /// Seeks to `to`, but doesn't simulate past `limit`.
+    pub fn seek_up_to(&mut self, to: SimTime, limit: Option<SimTime>) {
+        let explored = self.player.explored();
+        let to = limit.map_or(to, |limit| to.min(limit.max(explored)));
+        if to > explored { self.seek_far(to) } else { self.seek(to) }
+    }
+
     /// Seeks to any time. The part that has not been simulated yet is simulated over the next frames.
     pub fn seek_far(&mut self, to: SimTime) {
         self.player.seek(to.min(self.player.explored()));
@@ -98,6 +105,10 @@ impl Lab {
     fn finish_seek(&mut self) {
         let Some(PendingSeek { hash, shown, .. }) = self.pending_seek.take() else { return };
         self.after_seek();
+        // The selected node may have been added on the way.
+        if let Some(shown) = &shown {
+            self.restore_selection(shown);
+        }
         if hash.is_some_and(|hash| hash != self.player.hash()) {
             self.notify(self.lang.texts().link_differs);
         } else if let Some(shown) = shown {

@@ -68,6 +68,11 @@ impl Registry {
         answers.find(|answer| !matches!(answer, Shortcut::Unhandled)).unwrap_or(Shortcut::Unhandled)
     }
 
+    /// Returns the earliest [`Feature::seek_limit`].
+    pub fn seek_limit(&self, lab: &Lab) -> Option<SimTime> {
+        self.features.iter().filter_map(|feature| feature.seek_limit(lab)).min()
+    }
+
     /// Returns the earliest [`Feature::play_limit`].
     pub fn play_limit(&self, lab: &Lab) -> Option<SimTime> {
         self.features.iter().filter_map(|feature| feature.play_limit(lab)).min()
@@ -115,6 +120,7 @@ trait AnyFeature {
     fn view(&self, slot: Slot, slots: Slots) -> Option<Html>;
     fn shortcut(&self, key: &Key, lab: &Lab) -> Shortcut<Envelope>;
     fn play_limit(&self, lab: &Lab) -> Option<SimTime>;
+    fn seek_limit(&self, lab: &Lab) -> Option<SimTime>;
 }
 
 struct Registered<F: Feature> {
@@ -148,5 +154,9 @@ impl<F: Feature> AnyFeature for Registered<F> {
 
     fn play_limit(&self, lab: &Lab) -> Option<SimTime> {
         self.feature.play_limit(lab)
+    }
+
+    fn seek_limit(&self, lab: &Lab) -> Option<SimTime> {
+        self.feature.seek_limit(lab)
     }
 }

@@ -65,14 +65,19 @@ impl Lab {
         self.restore_view_state(&shown);
     }
 
+    /// Selects a snapshot's machine, if it exists at the playhead.
+    pub(super) fn restore_selection(&mut self, shown: &ViewState) {
+        if let Some(machine) = shown.select.and_then(|target| self.player.run().resolve(target).ok()) {
+            self.selected = machine;
+        }
+    }
+
     /// Restores the language, the selection and the views of a snapshot.
     pub fn restore_view_state(&mut self, shown: &ViewState) {
         if let Some(lang) = &shown.lang {
             self.lang = Lang::from_tag(lang);
         }
-        if let Some(machine) = shown.select.and_then(|target| self.player.run().resolve(target).ok()) {
-            self.selected = machine;
-        }
+        self.restore_selection(shown);
         if let Some((tab, _)) = TABS.iter().find(|(_, name)| shown.tab.as_deref() == Some(*name)) {
             self.tab = *tab;
         }

@@ -111,3 +111,46 @@ fn the_twin_follows_the_actions_and_the_playhead() {
     assert!(lab.twin.is_none());
     assert_eq!((lab.destination(), lab.player.actions().len()), (at(3), 1));
 }
+
+/// Returns a lab at 4 s, with a node that was added at 2 s.
+fn lab_with_added_node() -> Lab {
+    let mut lab = lab_at(2);
+    lab.act(Action::AddNode);
+    lab.player.seek(at(4));
+    lab.after_seek();
+    lab
+}
+
+#[test]
+fn an_added_node_has_a_lane_and_can_be_selected_only_while_it_exists() {
+    let mut diagram = ha_lab_view::spacetime::Spacetime::new(&lab_at(0).player, 800.0, 500.0);
+    let mut lab = lab_with_added_node();
+    let added = lab.player.run().layout().data[3];
+    for (seconds, exists) in [(1, false), (3, true), (0, false)] {
+        lab.seek(at(seconds));
+        diagram.follow(&lab.player);
+        lab.select(added);
+        assert_eq!((diagram.lanes.machines.contains(&added), lab.selected == added), (exists, exists));
+    }
+}
+
+#[test]
+fn a_snapshot_selects_an_added_node() {
+    let mut lab = lab_with_added_node();
+    lab.select(lab.player.run().layout().data[3]);
+    let mut other = lab_at(0);
+    other.open_snapshot(lab.snapshot());
+    assert_eq!((other.advance(0, None), other.selected), (Advance::Arrived, lab.selected));
+}
+
+#[test]
+fn a_restart_keeps_an_added_node_and_moves_faults_to_redo() {
+    let mut lab = lab_with_added_node();
+    kill_master(&mut lab);
+    lab.restart(None);
+    assert_eq!((lab.player.actions(), lab.player.run().layout().data.len()), (&[(at(0), Action::AddNode)][..], 4));
+    lab.redo();
+    assert!(!lab.can_redo());
+    lab.player.seek(at(9));
+    assert_eq!((lab.player.run().layout().learners, lab.player.violation().is_none()), (0, true));
+}

@@ -1,5 +1,6 @@
 //! Views and helpers that several features share. They may use the core, but no feature.
 
+pub mod added_nodes;
 pub mod button;
 pub mod charts;
 pub mod dialog;

@@ -110,6 +110,8 @@ pub struct Spacetime {
     explored: SimTime,
     /// The time scale, saved while events are spaced by order.
     time_per_px: f64,
+    /// The width that the lanes may use.
+    available_width: f64,
     focus: Option<focus::Focus>,
 }
 
@@ -128,6 +130,7 @@ impl Spacetime {
             rows: Rows::default(),
             explored: SimTime::ZERO,
             time_per_px: axis.per_px,
+            available_width: width,
             focus: None,
         }
     }
@@ -135,11 +138,16 @@ impl Spacetime {
     /// Changes the size.
     pub fn resize(&mut self, player: &Player, width: f64, height: f64) {
         self.lanes = Lanes::new(&player.world().config().layout, width);
+        self.available_width = width;
         self.axis.resize(height);
     }
 
     /// Reads new events from the player, and scrolls with the playhead.
     pub fn follow(&mut self, player: &Player) {
+        let layout = player.run().layout();
+        if self.lanes.machines.len() != layout.machines() {
+            self.lanes = Lanes::new(layout, self.available_width);
+        }
         let has_new = self.tape.follow(player);
         self.spells.follow(player);
         self.explored = player.explored();

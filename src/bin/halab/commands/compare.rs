@@ -8,6 +8,7 @@ use ha_lab_engine::player::Session;
 use ha_lab_engine::scenario::Scenario;
 use ha_lab_sim::SimTime;
 use ha_lab_study::comparison::{Comparison, FAULT_JITTER_US, RUNS, Range, SeedResult, SideResult};
+use ha_lab_systems::ha::Part;
 use ha_lab_text::{self as i18n, Lang, Names, compare as say};
 use serde_json::{Value as Json, json};
 
@@ -142,6 +143,8 @@ fn ranges(results: &[SeedResult], extract: Extractor) -> [Option<Range>; 2] {
 fn difference_json(event: Option<KeyEvent>, scenario: &Scenario) -> Json {
     match event {
         None => Json::Null,
+        // The node may have been added during the run.
+        Some(KeyEvent::Master(Part::Data(index))) => json!({ "new_master": Names::PLAIN.node(index) }),
         Some(KeyEvent::Master(part)) => {
             let config = scenario.config(scenario.seed);
             let machine = config.layout.parts().into_iter().find(|(_, other)| *other == part);

@@ -47,14 +47,14 @@ pub struct Args {
 }
 
 /// The consumers of the run's events.
-struct Sinks<'a> {
+struct Sinks {
     hash: TraceHash,
     recorder: MetricsRecorder,
-    trace: Option<trace::Writer<'a>>,
+    trace: Option<trace::Writer>,
     events: u64,
 }
 
-impl Sink<Ha> for Sinks<'_> {
+impl Sink<Ha> for Sinks {
     fn event(&mut self, at: SimTime, order: u64, event: &Event<Ha>) {
         self.hash.event(at, order, event);
         self.recorder.event(at, order, event);
@@ -84,10 +84,10 @@ pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
     let names = Names::of(run.world().config());
     let trace = match &args.trace {
         None => None,
-        Some(_) if traces_to_stdout => Some(trace::Writer::new(Box::new(io::stdout()), &names)),
+        Some(_) if traces_to_stdout => Some(trace::Writer::new(Box::new(io::stdout()), names)),
         Some(path) => {
             let file = File::create(path).map_err(|error| Error::File(path.display().to_string(), error))?;
-            Some(trace::Writer::new(Box::new(file), &names))
+            Some(trace::Writer::new(Box::new(file), names))
         }
     };
     let recorder = MetricsRecorder::new(run.world().config());
@@ -110,12 +110,13 @@ pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
     let assumptions = prediction.premises_after(recorder.incidents().iter().map(|incident| &**incident));
     let prediction = PredictedVsObserved::new(prediction, Observed::of(recorder, until), assumptions);
     // JSON uses the standard machine names, and text uses the scenario's own.
-    let custom_names = Names::in_scenario(&scenario, run.world().config());
+    let config = run.world().config();
+    let names = if args.json { Names::of(config) } else { Names::in_scenario(&scenario, config) };
     let report = Report {
         name: &name,
         scenario: &scenario,
         run: &run,
-        names: if args.json { &names } else { &custom_names },
+        names: &names,
         seed,
         until,
         hash: hash.value(),

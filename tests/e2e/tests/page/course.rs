@@ -61,7 +61,7 @@ fn etcd_and_zookeeper_run_side_by_side_until_the_next_step() {
 /// Each version of the program fixes the failure of the previous one.
 #[test]
 fn programs_choose_the_master_and_can_be_edited() {
-    let lab = Lab::open("?lang=en&lesson=5-code&step=2", DESKTOP);
+    let lab = Lab::open("?lang=en&details=1&lesson=5-code&step=2", DESKTOP);
     // Machines are numbered: 0 is A.
     let assert_master = |description: &str, master: &str| {
         lab.get("program-run").click();
@@ -73,7 +73,7 @@ fn programs_choose_the_master_and_can_be_edited() {
     lab.get("program-run").wait();
     assert_master("a short timeout replaces a healthy master", "1");
 
-    lab.visit("?lang=en&lesson=5-code&step=3");
+    lab.visit("?lang=en&details=1&lesson=5-code&step=3");
     lab.wait_until("the master will die", || lab.get("lesson-step").text().starts_with("Step 3"));
     assert_master("a longer timeout replaces a dead master", "1");
 
@@ -86,7 +86,7 @@ fn programs_choose_the_master_and_can_be_edited() {
     lab.css("[data-testid='program-python'] summary").click();
     assert!(lab.get("program-python").text().contains("def look(silence, now):"));
 
-    lab.visit("?lang=en&lesson=5-code&step=5");
+    lab.visit("?lang=en&details=1&lesson=5-code&step=5");
     lab.wait_until("a cable will break", || lab.get("lesson-step").text().starts_with("Step 5"));
     assert_master("a program that asks both standbys leaves it alone", "0");
 
@@ -108,7 +108,7 @@ fn program_under(policy: &str) -> Lab {
         "document.head.append(Object.assign(document.createElement('meta'),
            {{ httpEquiv: 'Content-Security-Policy', content: {policy:?} }}))"
     ));
-    lab.visit("?lang=en&lesson=5-code&step=3");
+    lab.visit("?lang=en&details=1&lesson=5-code&step=3");
     lab
 }
 
@@ -143,7 +143,7 @@ fn programs_that_a_policy_blocks_name_the_missing_directive() {
 /// A single proxy is a single point of failure, and a second one solves the challenge.
 #[test]
 fn a_challenge_is_checked_inspected_fixed_and_solved() {
-    let lab = Lab::open("?lang=en&lesson=8-challenges&step=4", DESKTOP);
+    let lab = Lab::open("?lang=en&details=1&lesson=8-challenges&step=4", DESKTOP);
     let assert_verdict = |verdict: &str| {
         lab.get("judge").wait();
         lab.get("judge").click();

@@ -13,7 +13,7 @@ fn step_label(lab: &Lab) -> String {
 
 #[test]
 fn a_lesson_is_played_with_the_keys_of_a_clicker() {
-    let lab = Lab::open("?lang=en&lesson=who-may-write", DESKTOP);
+    let lab = Lab::open("?lang=en&details=1&lesson=who-may-write", DESKTOP);
     lab.get("lesson").wait();
     lab.wait_until("the first step is shown", || (lab.clock() - 9.0).abs() < 0.001 && !lab.is_playing());
     assert_eq!(step_label(&lab), "Step 1 of 5");
@@ -31,7 +31,7 @@ fn a_lesson_is_played_with_the_keys_of_a_clicker() {
     lab.assert_in_view(&["lesson-back", "lesson-next", "lesson-text", "play"]);
     lab.assert_accessible("a lesson beside the stage");
 
-    lab.visit("?lang=en&lesson=who-may-write");
+    lab.visit("?lang=en&details=1&lesson=who-may-write");
     lab.wait_until("a reload resumes at the same step", || {
         lab.get("lesson-step").is_shown() && step_label(&lab) == "Step 3 of 5"
     });

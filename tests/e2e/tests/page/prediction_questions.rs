@@ -30,7 +30,7 @@ fn draw(browser: &Browser, points: &[(f64, f64)]) {
 
 #[test]
 fn the_next_leader_is_picked_on_the_stage_and_the_run_answers() {
-    let lab = Lab::open("?lang=en&lesson=3-clusters", DESKTOP);
+    let lab = Lab::open("?lang=en&details=1&lesson=3-clusters", DESKTOP);
     lab.get("pick-2").wait();
     lab.assert_accessible("machines to choose from");
     lab.get("pick-2").click();
@@ -58,7 +58,7 @@ fn the_next_leader_is_picked_on_the_stage_and_the_run_answers() {
 
 #[test]
 fn the_keyboard_picks_a_machine_and_the_answer_can_be_changed() {
-    let lab = Lab::open("?lang=en&lesson=2-master-and-standbys&step=5", DESKTOP);
+    let lab = Lab::open("?lang=en&details=1&lesson=2-master-and-standbys&step=5", DESKTOP);
     lab.get("pick-0").wait();
     lab.browser.eval("document.querySelector(\"[data-testid='pick-0']\").focus()");
     lab.browser.press(&[key::RIGHT, key::ENTER]);
@@ -76,7 +76,7 @@ fn the_keyboard_picks_a_machine_and_the_answer_can_be_changed() {
 
 #[test]
 fn a_line_is_drawn_and_the_run_draws_its_own_over_it() {
-    let lab = Lab::open("?lang=en&lesson=1-availability", DESKTOP);
+    let lab = Lab::open("?lang=en&details=1&lesson=1-availability", DESKTOP);
     lab.get("curve-field").wait();
     draw(&lab.browser, &[(0.02, 0.0), (0.15, 0.0), (0.17, 1.0), (0.31, 1.0), (0.33, 0.0), (0.6, 0.0)]);
     lab.wait_until("an outage is drawn", || !input(&lab, "outage-for").is_empty());

@@ -7,6 +7,7 @@ use yew::{Html, html};
 
 use super::{Msg, editor};
 use crate::core::{Lab, Link};
+use crate::widgets::added_nodes::with_note;
 use crate::widgets::button::Button;
 
 /// How the calculator's content relates to the lab.
@@ -54,7 +55,7 @@ impl LabSystem {
         html! {
             <div class="n-lab">
                 if self.is_shown(calculator) {
-                    <p data-testid="n-is-lab">{ w.b_is_lab }</p>
+                    <p data-testid="n-is-lab">{ with_note(lab, w.b_is_lab) }</p>
                 } else {
                     { Button { test_id: "n-from-lab".into(), text: w.b_from_lab, ..Button::default() }.html(link, Msg::ShowLabSystem) }
                 }

@@ -1,4 +1,4 @@
-//! The items of a machine's menu that rename and remove it.
+//! The controls that rename and remove a machine, in its menu and in the inspector.
 
 use ha_lab_engine::scenario::Action;
 use ha_lab_sim::MachineId;

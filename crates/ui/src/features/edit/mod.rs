@@ -10,7 +10,7 @@ use ha_lab_view::Rect;
 use ha_lab_view::edit::{self, Addition, Edit, QuickSetting};
 use yew::{Html, html};
 
-use crate::core::{Effect, Event, Feature, Lab, Link, Slot, Slots};
+use crate::core::{Effect, Event, Feature, Lab, Link, Slot, Slots, Tab};
 use crate::widgets::button::{Button, on};
 use crate::widgets::form::selected_index;
 use crate::widgets::icons::Icon;
@@ -28,6 +28,8 @@ pub struct Editor {
     typed: Option<String>,
     /// Why the typed name was refused.
     error: Option<String>,
+    /// The selection at the last event. The inspector's name field belongs to it.
+    selected: Option<MachineId>,
 }
 
 #[derive(Clone)]
@@ -82,13 +84,18 @@ impl Feature for Editor {
         }
     }
 
-    fn on_event(&mut self, event: &Event, _: &mut Lab, _: &Link<Msg>) -> Vec<Effect> {
-        match event {
-            Event::RunReplaced | Event::LanguageChanged => _ = self.settings.take(),
-            Event::Applying(effect) if matches!(**effect, Effect::ToggleMenu(_)) => {
-                (self.typed, self.error) = (None, None);
+    fn on_event(&mut self, event: &Event, lab: &mut Lab, _: &Link<Msg>) -> Vec<Effect> {
+        if matches!(event, Event::RunReplaced | Event::LanguageChanged) {
+            self.settings.take();
+        }
+        let resets_name = match event {
+            Event::Applying(effect) => {
+                matches!(**effect, Effect::ToggleMenu(_) | Effect::ToggleDetails | Effect::Inspect(_))
             }
-            _ => {}
+            event => matches!(event, Event::RunReplaced | Event::Renamed),
+        };
+        if self.selected.replace(lab.selected) != Some(lab.selected) || resets_name {
+            (self.typed, self.error) = (None, None);
         }
         Vec::new()
     }
@@ -102,6 +109,9 @@ impl Feature for Editor {
             Slot::PictureMarks => Some(html! { <><Styles css={STYLES} />{ add_beside_cards(lab, link) }</> }),
             Slot::StageTools => Some(self.tools(lab, link)),
             Slot::MachineMenu(machine) => Some(menu::items(self, lab, machine, link)),
+            Slot::InspectorTab(Tab::Node) => Some(html! {
+                <div class="node-edits"><Styles css={STYLES} />{ menu::items(self, lab, lab.selected, link) }</div>
+            }),
             _ => None,
         }
     }

@@ -112,7 +112,7 @@ fn view(state: &Inspector, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Html {
                                 effects={link.effects.clone()} />
                         </div>
                     },
-                    Tab::Node => machine::view(lab, &link.effects),
+                    Tab::Node => html! { <>{ machine::view(lab, &link.effects) }{ slots.all(Slot::InspectorTab(Tab::Node)) }</> },
                     Tab::Messages => messages::view(lab, link),
                     Tab::Theory => slots.all(Slot::InspectorTab(Tab::Theory)),
                 } }

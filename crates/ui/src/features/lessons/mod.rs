@@ -62,6 +62,10 @@ pub struct Lessons {
     pause_at: Option<SimTime>,
     /// The step whose declarations have been applied to the lab, and whether Details was open then.
     applied_step: Option<(usize, bool)>,
+    /// Whether Details was open before the lesson, while one is playing.
+    details_before: Option<bool>,
+    /// Whether the address asks for Details, which a lesson then leaves open.
+    keeps_details: bool,
     course: CourseProgress,
     /// Whether the teachers' controls are shown.
     is_teaching: bool,
@@ -295,6 +299,14 @@ impl Feature for Lessons {
 
     fn play_limit(&self, _: &Lab) -> Option<SimTime> {
         self.pause_at.into_iter().chain(self.program.as_ref().and_then(program::Program::next_call)).min()
+    }
+
+    fn seek_limit(&self, lab: &Lab) -> Option<SimTime> {
+        // Seeking ahead would give an open question's answer away, and skip the calls of a running program.
+        let is_running = self.program.as_ref().and_then(program::Program::next_call).is_some();
+        let is_asking =
+            self.playback.as_ref().is_some_and(|playback| playback.is_asking() && !playback.progress.on_the_way);
+        if is_running || is_asking { Some(lab.player.explored()) } else { self.pause_at }
     }
 
     fn is_frequent(msg: &Msg) -> bool {

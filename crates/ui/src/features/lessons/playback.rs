@@ -13,6 +13,8 @@ use crate::core::{Effect, Lab, Link, Page};
 const LESSON_KEY: &str = "lesson";
 /// The tab storage key of the progress.
 const PROGRESS_KEY: &str = "lesson-at";
+/// The version of the stored progress. Answers are indexes, so it must change when a built-in lesson's choices are reordered.
+const PROGRESS_VERSION: u64 = 2;
 /// The tab storage key of the last query string that requested a lesson.
 const REQUEST_KEY: &str = "lesson-asked";
 /// Marks a stored lesson as a name. JSON starts with a brace instead.
@@ -35,8 +37,7 @@ impl Lessons {
             Some(name) => (builtin::find(name), Some(name.to_owned())),
             None => (Lesson::parse(&stored).ok(), None),
         };
-        let progress: Option<Progress> =
-            Storage::Tab.get(PROGRESS_KEY).and_then(|stored| serde_json::from_str(&stored).ok());
+        let progress = Storage::Tab.get(PROGRESS_KEY).and_then(|stored| read_progress(&stored, name.is_some()));
         if let Some(chapter) = name.as_deref().and_then(chapter::find) {
             return chapter::fetch(chapter, chapter::Start::Restored(progress.unwrap_or_default()), link);
         }
@@ -55,6 +56,22 @@ impl Lessons {
         lab.hint &= playback.is_none();
         lab.keeps_schedule = playback.is_some();
         (self.playback, self.applied_step) = (playback, None);
+        self.update_details(lab);
+    }
+
+    /// Closes Details when a lesson starts, because it replaces the panels that the steps declare, and restores it afterwards.
+    fn update_details(&mut self, lab: &mut Lab) {
+        let details = match (&self.playback, self.details_before) {
+            (Some(_), None) => {
+                self.details_before = Some(lab.details);
+                lab.details && self.keeps_details
+            }
+            (Some(_), Some(_)) => return,
+            (None, _) => self.details_before.take().unwrap_or(lab.details),
+        };
+        if details != lab.details {
+            lab.set_details(details);
+        }
     }
 
     /// Starts a lesson at a step.
@@ -133,7 +150,7 @@ impl Lessons {
     pub(super) fn store_progress(&mut self) {
         if let Some(playback) = self.playback.as_ref() {
             self.course = course_map::record_progress(playback);
-            Storage::Tab.set(PROGRESS_KEY, &serde_json::to_string(&playback.progress).unwrap_or_default());
+            Storage::Tab.set(PROGRESS_KEY, &write_progress(&playback.progress));
         }
     }
 
@@ -184,6 +201,22 @@ impl Lessons {
         let playback = self.playback.as_ref();
         playback.map(|playback| playback.progress.clone()).unwrap_or_default()
     }
+}
+
+/// Returns the progress as it is stored.
+pub(super) fn write_progress(progress: &Progress) -> String {
+    let mut stored = serde_json::to_value(progress).unwrap_or_default();
+    stored["version"] = PROGRESS_VERSION.into();
+    stored.to_string()
+}
+
+/// Parses stored progress. A built-in lesson keeps only the step if the answers are from another version.
+pub(super) fn read_progress(stored: &str, is_builtin: bool) -> Option<Progress> {
+    let mut progress: Progress = serde_json::from_str(stored).ok()?;
+    if is_builtin && serde_json::from_str::<serde_json::Value>(stored).ok()?["version"] != PROGRESS_VERSION {
+        progress.answers.clear();
+    }
+    Some(progress)
 }
 
 /// Returns the time at which playback pauses: when a pending prediction gets its outcome, or else at the next step.

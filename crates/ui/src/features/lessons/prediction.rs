@@ -105,7 +105,7 @@ pub fn record_outcome(state: &mut Lessons, lab: &mut Lab) -> bool {
 fn names(step: &Step) -> (Names, usize) {
     let session = &step.moment.session;
     let config = session.scenario.config(session.seed);
-    (Names::in_scenario(&session.scenario, &config), config.layout.data.len())
+    (Names::in_scenario(&session.scenario, &config), step.nodes())
 }
 
 /// Returns the labels of the choices: the nodes that can be master, and then "nobody" if the question allows it.
@@ -119,7 +119,7 @@ pub fn candidates(lang: Lang, step: &Step) -> Vec<String> {
 /// Returns the index of the right choice among the [`candidates`].
 pub fn right_choice(outcome: Option<&ForecastOutcome>, step: &Step) -> Option<usize> {
     match outcome? {
-        ForecastOutcome::Master(Master::Node(index)) => Some(usize::from(*index)),
+        ForecastOutcome::Master(Master::Node(index)) => Some(usize::from(*index)).filter(|index| *index < step.nodes()),
         ForecastOutcome::Master(Master::Nobody) => step.answers().checked_sub(1),
         ForecastOutcome::Availability(_) => None,
     }
@@ -210,7 +210,10 @@ fn machines(lab: &Lab, step: &Step, answers: &Answers, mode: Mode, link: &Link<M
 fn outcome_text(lab: &Lab, step: &Step, answers: &Answers) -> Html {
     let (names, nodes) = names(step);
     let name = |index: usize| (index < nodes).then(|| names.node(index as u8));
-    let actual = right_choice(answers.came.as_ref(), step).and_then(name);
+    let actual = match answers.came {
+        Some(ForecastOutcome::Master(Master::Node(index))) => Some(names.node(index)),
+        _ => None,
+    };
     let predicted = answers.chosen.map(name);
     html! { <p><b>{ i18n::who(lab.lang, predicted.as_ref().map(Option::as_deref), actual.as_deref()) }</b></p> }
 }
@@ -227,6 +230,8 @@ pub fn stage_overlay(state: &Lessons, lab: &Lab, link: &Link<Msg>) -> Html {
     let is_submitted = answers.is_some_and(|answers| answers.stands);
     let chosen = answers.and_then(|answers| answers.chosen);
     let data = &lab.player.world().config().layout.data;
+    // A node that the reader has added is not a choice.
+    let data = &data[..data.len().min(step.nodes())];
     if is_submitted || lab.is_audience() {
         let Some(machine) = chosen.and_then(|chosen| data.get(chosen)) else { return html! {} };
         return html! {

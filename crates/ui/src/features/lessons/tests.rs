@@ -94,3 +94,51 @@ fn going_back_to_an_open_question_forgets_the_future_and_a_number_key_answers_it
     assert_eq!((step(&lessons), lab.player.explored().us()), (0, 9_000_000));
     assert_eq!(["0", "2", "4"].map(|key| lessons.choice_for_key(key, &lab)), [None, Some(1), None]);
 }
+
+#[test]
+fn seeking_ahead_stops_at_an_open_question_and_at_the_next_step() {
+    let mut lab = Lab::with_builtin("crash");
+    let steps = r#"{"moment": {"scenario": "crash", "at": "9s"}, "question": {"ask": {"en": "Who?"}, "forecast": "master"}},
+        {"moment": {"at": "20s"}}"#;
+    let mut lessons = opened(steps, &mut lab);
+    for expected_us in [9_000_000, 20_000_000] {
+        lab.seek_up_to(SimTime::from_us(30_000_000), lessons.seek_limit(&lab));
+        assert_eq!(lab.destination().us(), expected_us);
+        lessons.update(Msg::Next, &mut lab, &Link::noop());
+    }
+}
+
+#[test]
+fn details_is_closed_during_a_lesson_and_returns_after_it() {
+    let mut lab = Lab::with_builtin("crash");
+    let mut lessons = opened(r#"{"moment": {"scenario": "crash", "at": "2s"}}"#, &mut lab);
+    assert!(!lab.details);
+    lessons.update(Msg::Close, &mut lab, &Link::noop());
+    assert!(lab.details);
+}
+
+#[test]
+fn an_added_node_can_be_predicted_and_selected() {
+    let mut lab = Lab::with_builtin("crash");
+    lab.act(ha_lab_engine::scenario::Action::AddNode);
+    let scenario = lab.player.as_scenario().to_json();
+    let steps = format!(
+        r#"{{"moment": {{"scenario": {scenario}, "at": "9s"}}, "select": "D",
+        "question": {{"ask": {{"en": "Who?"}}, "forecast": "master"}}}},
+        {{"moment": {{"at": "20s"}}}}"#
+    );
+    let lessons = opened(&steps, &mut lab);
+    assert_eq!(prediction::candidates(lab.lang, lessons.playback.as_ref().unwrap().step()).len(), 4);
+    assert_eq!(lab.selected, lab.player.run().layout().data[3]);
+}
+
+#[test]
+fn answers_without_a_version_are_dropped_only_for_built_in_lessons() {
+    let mut progress = ha_lab_view::lesson::Progress { step: 2, ..Default::default() };
+    progress.answers.insert(1, ha_lab_view::lesson::Answers::new(3));
+    let old = serde_json::to_string(&progress).unwrap();
+    let migrated = playback::read_progress(&old, true).unwrap();
+    assert_eq!((migrated.step, migrated.answers.len()), (2, 0));
+    assert_eq!(playback::read_progress(&old, false).as_ref(), Some(&progress));
+    assert_eq!(playback::read_progress(&playback::write_progress(&progress), true), Some(progress));
+}

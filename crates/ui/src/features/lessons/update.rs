@@ -97,6 +97,7 @@ impl Lessons {
 
     /// Opens the lesson in the query. The first time, it also restores this tab's lesson and presentation.
     pub(super) fn read_address(&mut self, lab: &mut Lab, link: &Link<Msg>) {
+        self.keeps_details = browser::query("details").as_deref() == Some("1");
         let requested = browser::query("lesson").filter(|_| playback::record_request(&browser::search()));
         if !std::mem::replace(&mut self.has_started, true) {
             if requested.is_none() {

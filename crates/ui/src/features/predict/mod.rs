@@ -9,10 +9,11 @@ use std::rc::Rc;
 use ha_lab_sim::Micros;
 use ha_lab_study::predict::{Prediction, Rates};
 use ha_lab_view::OutageInterval;
-use yew::Html;
+use yew::{Html, html};
 
 use crate::browser::Storage;
 use crate::core::{Effect, Event, Feature, Lab, Link, Slot, Slots, Tab};
+use crate::widgets::added_nodes::note;
 
 /// The assumed repair time for scenarios without random failures.
 const REPAIR_US: Micros = 600_000_000;
@@ -63,7 +64,9 @@ impl Feature for Predict {
     fn view(&self, slot: Slot, lab: &Lab, link: &Link<Msg>, _: Slots) -> Option<Html> {
         match slot {
             Slot::PanelSections => Some(comparison::row(self, lab, &link.effects)),
-            Slot::InspectorTab(Tab::Theory) => Some(comparison::tab(self, lab)),
+            Slot::InspectorTab(Tab::Theory) => Some(html! {
+                <>if let Some(note) = note(lab) { <p class="fine">{ note }</p> }{ comparison::tab(self, lab) }</>
+            }),
             Slot::OutageFooter => {
                 let outage = lab.player.metrics_recorder().incidents().get(lab.shown_outage())?;
                 Some(projection::view(lab, &self.interval, outage, link))

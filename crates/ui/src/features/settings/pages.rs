@@ -10,6 +10,7 @@ use yew::{Html, InputEvent, TargetCast as _, html};
 
 use super::{Msg, fields, timings};
 use crate::core::{Dialog, Effect, Lab, Link, Slots};
+use crate::widgets::added_nodes::with_note;
 use crate::widgets::button::on;
 use crate::widgets::dialog;
 use crate::widgets::icons::Icon;
@@ -74,7 +75,7 @@ pub fn view(lab: &Lab, draft: &Draft, open_item: Option<&str>, page: Page, link:
     dialog::Content {
         class: "",
         title: t.settings,
-        description: t.settings_explain,
+        description: &with_note(lab, t.settings_explain),
         body,
         footer,
         has_changes: draft.is_changed(),

@@ -12,6 +12,7 @@ use yew::{Callback, Html, html};
 
 use self::study::Study;
 use crate::core::{Dialog, Effect, Event, Feature, Lab, Link, Slot, Slots};
+use crate::widgets::added_nodes::with_note;
 use crate::widgets::button::Button;
 use crate::widgets::dialog;
 use crate::widgets::years::YearsMsg;
@@ -82,8 +83,8 @@ impl Feature for YearsDialog {
             Slot::PanelSections => Some(buttons(lab, &link.effects)),
             Slot::Dialog(Dialog::Years) => {
                 let (t, body) = (lab.lang.years(), view::body(self.study.as_ref()?, lab, link));
-                let content =
-                    dialog::Content { title: t.lab_title, description: t.lab_explain, body, ..Default::default() };
+                let description = &with_note(lab, t.lab_explain);
+                let content = dialog::Content { title: t.lab_title, description, body, ..Default::default() };
                 Some(content.html(lab, &link.effects, slots))
             }
             _ => None,
