@@ -114,16 +114,10 @@ impl Submission {
     ///
     /// Fails if the two are incompatible, or the solution has too many machines.
     pub fn new(step: &Step, solution: &Scenario) -> Result<Self, InvalidSolution> {
-        let Some(Challenge { goal, machines: most, free, .. }) = &step.challenge else {
+        let Some(Challenge { goal, machines: most, .. }) = &step.challenge else {
             return Err(InvalidSolution::NoChallenge);
         };
-        let (mut document, edited) = (to_value(&step.moment.session.scenario), to_value(solution));
-        for path in free {
-            let value = edited.pointer(&format!("/{}", path.replace('.', "/")));
-            let value = value.ok_or_else(|| InvalidSolution::Other { field: path.clone() })?;
-            document = set(&document, path, value.clone());
-        }
-        let scenario = parse(&to_text(&document)).map_err(InvalidSolution::Invalid)?;
+        let scenario = graded_scenario(step, solution)?;
         let count = machines(&scenario.config(scenario.seed));
         if let Some(most) = *most
             && count > most
@@ -166,6 +160,22 @@ impl Submission {
             Session { seed: scenario.seed, scenario, actions: Vec::new(), undone: Vec::new(), now: self.until };
         Snapshot { session, hash: None, shown: ViewState::default() }
     }
+}
+
+/// Returns the scenario that is graded: the challenge's own, with the editable fields of the solution.
+///
+/// # Errors
+///
+/// Fails if the step has no challenge, or the two scenarios are incompatible.
+pub fn graded_scenario(step: &Step, solution: &Scenario) -> Result<Scenario, InvalidSolution> {
+    let challenge = step.challenge.as_ref().ok_or(InvalidSolution::NoChallenge)?;
+    let (mut document, edited) = (to_value(&step.moment.session.scenario), to_value(solution));
+    for path in &challenge.free {
+        let value = edited.pointer(&format!("/{}", path.replace('.', "/")));
+        let value = value.ok_or_else(|| InvalidSolution::Other { field: path.clone() })?;
+        document = set(&document, path, value.clone());
+    }
+    parse(&to_text(&document)).map_err(InvalidSolution::Invalid)
 }
 
 /// Returns the number of machines you would pay for, which excludes clients and the operator.

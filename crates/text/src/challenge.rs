@@ -10,12 +10,22 @@ texts! {
     ChallengeTexts;
 
     goal: "Goal", "目标";
-    solved_before: "solved", "已解决";
-    change: "Change the system…", "修改系统…";
-    judge: "Judge it", "提交评判";
+    solved_before: "solved", "已通过";
+    change: "Settings you can change", "可以修改的设置";
+    judge: "Test my solution", "测试我的方案";
     worst: "Show the worst run", "查看最差的一次";
-    worst_explain: "Beside the goal stands what came out in the worst of them. Look at that run, change the system, and try again.", "目标旁列出的是其中最差一次的结果。先看看那一次发生了什么，再修改系统重试。";
-    share: "The address of this page now leads to your solution: pass it on, or try with fewer machines.", "当前页面的网址就是你的答案，可以直接分享；也可以试试用更少的机器。";
+    worst_explain: "The values in brackets are from the worst run.", "括号里是最差一次运行的结果。";
+    share: "To share your solution, copy this page's address.", "复制本页网址，即可分享你的方案。";
+    reset: "Reset", "恢复初始设置";
+    hint: "Hint", "提示";
+    first_hint: "Show a hint", "查看提示";
+    next_hint: "Show another hint", "查看下一条提示";
+    solution: "Why it works", "解析";
+    next: "Next challenge", "下一个挑战";
+    invalid: "A setting is invalid. Correct it before you test.", "有一项设置无效，请先改正再测试。";
+    only_these: "In a challenge, you can change only the settings next to the goal.", "挑战中只能修改目标旁列出的设置。";
+    other_system: "The stage is showing a different system.", "当前显示的不是本挑战的系统。";
+    back: "Back to my solution", "回到我的方案";
 }
 
 impl Lang {
@@ -31,30 +41,30 @@ impl Lang {
 /// Reports whether a solution met the goal, or in how many runs it missed it.
 pub fn judged(lang: Lang, failed: u64, runs: u64) -> String {
     match failed {
-        0 => say!(lang, "Solved: the goal is kept in all of {runs} runs.", "已解决：{runs} 次运行全部达到目标。"),
+        0 => say!(lang, "Solved: all {runs} runs met the goal.", "挑战成功：{runs} 次运行全部达标。"),
         _ => say!(
             lang,
-            "Not yet: it is missed in {failed} of {runs} runs.",
-            "还没有：{runs} 次运行中有 {failed} 次未达到目标。"
+            "Not yet: {failed} of {runs} runs missed the goal.",
+            "未通过：{runs} 次运行中有 {failed} 次未达标。"
         ),
     }
 }
 
 /// Formats the actual value that follows a missed goal.
 pub fn instead(lang: Lang, found: &str) -> String {
-    say!(lang, " (was {found})", "（实际：{found}）")
+    say!(lang, " (worst run: {found})", "（最差一次：{found}）")
 }
 
 /// Formats the limit on the number of machines, with the current number.
 pub fn machines(lang: Lang, max: usize, actual: usize) -> String {
     let (max, actual) = (count(max as u64), count(actual as u64));
-    say!(lang, "Machines: at most {max} (now {actual})", "机器：至多 {max} 台（现有 {actual} 台）")
+    say!(lang, "Machines: at most {max} (you have {actual})", "机器：最多 {max} 台（现有 {actual} 台）")
 }
 
 /// Explains why a solution is rejected without being run.
 pub fn unfit(lang: Lang, error: &InvalidSolution) -> String {
     match error {
-        InvalidSolution::NoChallenge => words!(lang, "This step is no challenge.", "这一步不是挑战。").into(),
+        InvalidSolution::NoChallenge => words!(lang, "This step has no challenge.", "这一步没有挑战。").into(),
         InvalidSolution::Machines { has: actual, most: max } => say!(
             lang,
             "This system has {actual} machines; at most {max} are allowed.",
@@ -62,13 +72,13 @@ pub fn unfit(lang: Lang, error: &InvalidSolution) -> String {
         ),
         InvalidSolution::Other { field } => say!(
             lang,
-            "This is another kind of system: it has no “{field}”, which is what may be changed here.",
-            "这是另一类系统：它没有本挑战允许修改的“{field}”。"
+            "This challenge is about the setting “{field}”, but this system doesn't have it.",
+            "本挑战要修改的是“{field}”，但这个系统没有该设置。"
         ),
         InvalidSolution::Invalid(_) => words!(
             lang,
-            "These settings do not go together with the faults and users of this challenge.",
-            "这些设置与本挑战中的故障和用户请求不兼容。"
+            "These settings are incompatible with this challenge's faults and clients.",
+            "这些设置与本挑战中的故障和客户端不兼容。"
         )
         .into(),
     }

@@ -48,6 +48,13 @@ texts! {
     program_run: "Run", "运行";
     program_again: "Run again", "重新运行";
     program_reset: "Reset", "恢复原始代码";
+    program_functions: "Functions", "可用函数";
+    program_look: "You write this function. It is called every 0.1 s. silence.B is the number of seconds since B's last heartbeat from the master, and now is the time in seconds.", "由你编写，每 0.1 秒调用一次。silence.B 是 B 距上次收到主节点心跳的秒数，now 是当前时间（秒）。";
+    program_promote: "Makes a standby the master.", "把备节点提升为主节点。";
+    program_kill: "Kills a node's process.", "强制终止节点的进程。";
+    program_stop: "Shuts a node down gracefully.", "优雅关闭节点。";
+    program_print: "Writes a line to the output, like console.log.", "输出一行内容，与 console.log 相同。";
+    program_output: "Output", "输出";
     program_silent: "The program did not respond for two seconds and was stopped. Is there an infinite loop?", "程序两秒没有回应，已被终止。是不是有死循环？";
     program_not_allowed: "Your program could not start: the browser blocked it. If this site has a content security policy, it needs worker-src 'self' data:", "程序被浏览器拦截，未能启动。如果本站设置了内容安全策略（CSP），需要加上 worker-src 'self' data:";
 
@@ -118,6 +125,9 @@ texts! {
     no_notes: "No notes for this step.", "这一步没有备注。";
     hall_same: "The audience window is in sync", "投影窗口已同步";
     hall_moves: "The audience window is playing", "投影窗口正在同步播放";
+    on_projector: "On the projector:", "投影显示：";
+    blank: "Blank", "黑屏";
+    blank_explain: "Blank the projector (B or .)", "投影黑屏（按 B 或 .）";
     hall_gone: "The audience window is closed", "投影窗口已关闭";
     hall_open: "Open it", "打开";
     mended: "The audience window was out of sync, and has been updated.", "投影窗口刚才不同步，现已重新同步。";
@@ -178,4 +188,9 @@ pub fn up_next(lang: Lang, title: &str) -> String {
 pub fn no_lesson(lang: Lang, name: &str) -> String {
     let name: String = name.chars().take(40).collect();
     say!(lang, "There is no lesson named “{name}”.", "没有名为“{name}”的课程。")
+}
+
+/// Prefixes a program's error with its line number.
+pub fn error_at_line(lang: Lang, line: u32, error: &str) -> String {
+    say!(lang, "Line {line}: {error}", "第 {line} 行：{error}")
 }

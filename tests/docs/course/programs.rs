@@ -18,7 +18,7 @@ const END_US: u64 = 24_000_000;
 
 /// The API that a Web Worker gives the script.
 const WORKER_SHIM: &str = "
-globalThis.postMessage = console.log;
+globalThis.postMessage = (line) => process.stdout.write(line + '\\n');
 require('readline').createInterface({ input: process.stdin }).on('line', (data) => onmessage({ data }));
 ";
 const PYTHON_DRIVER: &str = "

@@ -10,7 +10,7 @@ use web_sys::{Element, KeyboardEvent};
 
 use super::{App, Msg};
 use crate::browser;
-use crate::core::{Dialog, Effect, Key, Lab, MainView, Page, Shortcut, Tab};
+use crate::core::{Dialog, Effect, Key, Lab, MainView, Mode, Page, Shortcut, Tab};
 
 impl App {
     /// Returns the message for a key press, unless the key belongs to an input field, a dialog or the browser.
@@ -26,7 +26,10 @@ impl App {
         // In a small frame, the keys belong to the page around it.
         let is_small_frame = lab.is_embedded() && lab.is_stage_only();
         let has_modifier = event.ctrl_key() || event.meta_key() || event.alt_key();
-        if is_small_frame || has_modifier || lab.dialog.is_some() || matches!(tag, "INPUT" | "SELECT" | "TEXTAREA") {
+        // A presenter's clicker works wherever the focus is.
+        let is_clicker = lab.env.mode == Mode::Presenter && name.starts_with("Page");
+        let is_taken = lab.dialog.is_some() || matches!(tag, "INPUT" | "SELECT" | "TEXTAREA");
+        if is_small_frame || has_modifier || is_taken && !is_clicker {
             return None;
         }
         let key = Key { name, shift: event.shift_key(), on_control: !matches!(tag, "BODY" | "MAIN" | "HTML") };

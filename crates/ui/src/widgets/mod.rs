@@ -5,6 +5,7 @@ pub mod button;
 pub mod charts;
 pub mod dialog;
 pub mod event_kind;
+pub mod fields;
 pub mod form;
 pub mod header;
 pub mod icons;

@@ -32,6 +32,13 @@ impl Component for Styles {
         Self(sheet)
     }
 
+    // Yew reuses the component for another sheet when the elements around it change.
+    fn changed(&mut self, ctx: &Context<Self>, _: &Props) -> bool {
+        self.destroy(ctx);
+        *self = Self::create(ctx);
+        false
+    }
+
     fn view(&self, _: &Context<Self>) -> Html {
         // An empty component takes its position from its next sibling, and Yew panics if that is removed while another element is
         // inserted before it. A text node gives it a position of its own.

@@ -1,6 +1,7 @@
 //! The browser-independent parts of lessons: playback, polls, editing, and syncing the presenter and audience windows.
 
 mod answers;
+mod attempt;
 mod course;
 mod course_progress;
 mod draft;
@@ -9,10 +10,12 @@ mod markdown;
 mod missing;
 mod playback;
 pub mod program;
+mod projection;
 mod sync;
 mod url;
 
 pub use answers::{Advice, Answers, MOST_HANDS};
+pub use attempt::{Attempt, failure_time};
 pub use course::{Chapter, challenge_key, chapters};
 pub use course_progress::CourseProgress;
 pub use draft::{Declaration, Draft, Edit, Field};
@@ -22,6 +25,7 @@ use ha_lab_text::Lang;
 pub use markdown::{Line, Span, lines};
 pub use missing::MissingPart;
 pub use playback::{Move, Playback, Progress};
+pub use projection::{Mirror, MirrorKind, MirrorToken, Projection};
 pub use sync::{Correction, Heartbeat, Operation, Position, Speed, SyncMessage, SyncMonitor, SyncState};
 pub use url::address;
 

@@ -3,10 +3,10 @@
 use ha_lab_engine::lesson::Step;
 use ha_lab_engine::player::Player;
 use ha_lab_engine::scenario::{Action, Target};
-use ha_lab_sim::Micros;
+use ha_lab_sim::{Micros, SimTime};
 use ha_lab_systems::ha::Part;
 use ha_lab_systems::ha::inspect::short_name;
-use ha_lab_text::NodeActivity;
+use ha_lab_text::{NodeActivity, clock};
 use serde::Deserialize;
 use serde_json::{Map, Value, json};
 
@@ -16,18 +16,33 @@ use crate::nodes;
 /// The simulated time between two calls of the script.
 pub const EVERY_US: Micros = 100_000;
 
-/// The wrapper around the reader's code. It calls `look` with the [`report`], and provides `promote`, `kill` and
-/// `stop`.
-const SCRIPT: &str = "
+/// The number of lines of output that are kept.
+const MAX_OUTPUT_LINES: usize = 100;
+/// The maximum length of a line of output, in characters.
+const MAX_LINE_CHARS: usize = 200;
+
+/// The code before the reader's, which captures `print` and `console.log`. It has no line break, so line numbers stay the same.
+const PRELUDE: &str = "const labOutput = []; \
+{ const show = (value) => { try { return value?.constructor === Object || Array.isArray(value) ? JSON.stringify(value) : String(value); } \
+catch { return '[object]'; } }; \
+globalThis.print = console.log = console.info = console.warn = console.error = (...values) => { \
+if (labOutput.push(values.map(show).join(' ').slice(0, 1000)) > 100) labOutput.shift(); }; } ";
+
+/// The code after the reader's. It calls `look` with the [`report`], and provides `promote`, `kill` and `stop`.
+const SCRIPT: &str = r"
 let labCommands;
 const promote = (node) => { labCommands.promote.push(String(node)); };
 const kill = (node) => { labCommands.kill.push(String(node)); };
 const stop = (node) => { labCommands.stop.push(String(node)); };
 onmessage = ({ data }) => {
   labCommands = { promote: [], kill: [], stop: [] };
-  let error = null;
-  try { const { silence, now } = JSON.parse(data); look(silence, now); } catch (thrown) { error = String(thrown); }
-  postMessage(JSON.stringify({ ...labCommands, error }));
+  let error = null, line = null;
+  try { const { silence, now } = JSON.parse(data); look(silence, now); } catch (thrown) {
+    error = String(thrown);
+    const frames = [...String(thrown?.stack).matchAll(/:(\d+):\d+\)?$/gm)];
+    line = frames.map((frame) => Number(frame[1])).find((number) => number <= labLines);
+  }
+  postMessage(JSON.stringify({ ...labCommands, error, line, output: labOutput.splice(0) }));
 };
 ";
 
@@ -42,9 +57,23 @@ pub struct Answer {
     pub stop: Vec<String>,
     /// The exception that the script threw.
     pub error: Option<String>,
+    /// The line that threw the exception, starting at 1.
+    #[serde(default)]
+    pub line: Option<u32>,
+    /// The lines that the script printed.
+    #[serde(default)]
+    pub output: Vec<String>,
 }
 
 impl Answer {
+    /// Appends the printed lines to a program's output, with the time of the call. Only the last lines are kept.
+    pub fn append_output(&self, now: SimTime, output: &mut Vec<String>) {
+        let time = clock(now.us());
+        let format = |line: &String| format!("{time}  {}", line.chars().take(MAX_LINE_CHARS).collect::<String>());
+        output.extend(self.output.iter().map(format));
+        output.drain(..output.len().saturating_sub(MAX_OUTPUT_LINES));
+    }
+
     /// Converts the commands to actions, skipping unknown node names.
     pub fn actions(&self, player: &Player) -> Vec<Action> {
         let named = |name: &String| node(player, name);
@@ -74,9 +103,9 @@ fn versions(step: &Step) -> Option<(String, Option<String>)> {
     Some((code, python))
 }
 
-/// Appends the wrapper to the reader's code.
+/// Wraps the reader's code, and keeps its line numbers.
 pub fn script(program: &str) -> String {
-    format!("{program}\n{SCRIPT}")
+    format!("{PRELUDE}{program}\nconst labLines = {};{SCRIPT}", program.lines().count())
 }
 
 /// Returns the script's input as JSON: the current time, and each standby's time since its last heartbeat, in seconds.
@@ -101,9 +130,18 @@ pub fn node(player: &Player, name: &str) -> Option<Target> {
 #[cfg(test)]
 mod tests {
     use ha_lab_engine::scenario::{parse, preset};
-    use ha_lab_sim::SimTime;
 
     use super::*;
+
+    #[test]
+    fn the_output_keeps_the_last_lines_and_cuts_long_ones() {
+        let mut printed: Vec<String> = (0..500).map(|number| number.to_string()).collect();
+        printed.push("长".repeat(5_000));
+        let mut output = Vec::new();
+        Answer { output: printed, ..Answer::default() }.append_output(SimTime::from_us(9_000_000), &mut output);
+        assert_eq!((output.len(), output[0].as_str()), (MAX_OUTPUT_LINES, "00:09.000  401"));
+        assert_eq!(output[MAX_OUTPUT_LINES - 1].matches('长').count(), MAX_LINE_CHARS);
+    }
 
     #[test]
     fn the_report_has_each_standbys_time_since_its_last_heartbeat() {

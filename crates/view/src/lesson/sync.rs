@@ -10,7 +10,7 @@ use ha_lab_engine::scenario::{Action, read_back};
 use ha_lab_sim::SimTime;
 use serde::{Deserialize, Serialize};
 
-use super::{Move, Progress};
+use super::{Mirror, Move, Progress, Projection};
 
 /// A message between the two windows.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -34,6 +34,12 @@ pub enum SyncMessage {
     Beat(Heartbeat),
     /// The presentation has ended, and the audience window returns to the normal page.
     Bye,
+    /// What the presenter has opened.
+    Project(Projection),
+    /// A copy of the dialog, card or page that the presenter has open, or `None` once it is closed.
+    Mirror(Option<Mirror>),
+    /// Blanks the audience window, or shows it again.
+    Blank(bool),
 }
 
 /// A position in a run.
@@ -67,6 +73,12 @@ pub struct SyncState {
     pub lesson: Option<(String, Option<String>)>,
     /// The lesson progress.
     pub progress: Progress,
+    /// The serialized scenario of a comparison's second run.
+    #[serde(default)]
+    pub beside: Option<String>,
+    /// The actions that apply only to the second run, with their times in microseconds.
+    #[serde(default)]
+    pub beside_actions: Vec<(u64, Action)>,
 }
 
 /// A user operation that the other window repeats.

@@ -95,6 +95,12 @@ fn programs_choose_the_master_and_can_be_edited() {
     lab.wait_until("the program's error is shown", || {
         lab.get("program-error").is_shown() && lab.get("program-error").text().contains("nobody is not defined")
     });
+    assert!(lab.get("program-error").text().starts_with("Line "));
+    lab.get("program-reset").click();
+    lab.get("program-text").type_text("console.log('loaded', { B: 1 });");
+    lab.get("program-run").click();
+    assert!(lab.get("program-output").wait().text().contains(r#"loaded {"B":1}"#));
+    assert!(lab.get("program-functions").text().contains("promote"));
     lab.get("program-reset").click();
     let text = lab.browser.eval("return document.getElementById('program-text').value");
     assert!(text.as_str().is_some_and(|text| text.contains("silence.C")));
@@ -149,18 +155,27 @@ fn a_challenge_is_checked_inspected_fixed_and_solved() {
         lab.get("judge").click();
         lab.wait_until("the verdict is shown", || lab.get("judged").text().contains(verdict));
     };
-    assert_verdict("Not yet: it is missed in 100 of 100 runs.");
+    assert_verdict("Not yet: 100 of 100 runs missed the goal.");
     lab.get("worst").click();
-    lab.wait_until("the worst run is at its end", || lab.clock() > 50.0);
-    lab.get("change-system").click();
-    lab.get("page-Router").click();
+    lab.wait_until("the worst run is in its outage", || {
+        lab.get("status").attribute("data-status").as_deref() == Some("down")
+    });
+    lab.get("show-hint").click();
+    lab.get("hint-1").wait();
+    assert!(!lab.get("hint-2").is_shown() && !lab.get("solution").is_shown());
+    lab.browser.press(&["s"]);
+    assert!(!lab.get("dialog").is_shown(), "only the challenge's own settings can be changed");
     set(&lab, "-router-proxy-proxies", "2");
-    lab.get("apply").click();
-    assert_verdict("Solved: the goal is kept in all of 100 runs.");
+    lab.visit("?lang=en&lesson=8-challenges&step=3");
+    lab.get("challenge").wait();
+    lab.get("lesson-next").click();
+    lab.get("hint-1").wait();
+    assert_verdict("Solved: all 100 runs met the goal.");
+    lab.get("solution").wait();
     lab.assert_accessible("a challenge that is solved");
     lab.visit("?lang=zh&lesson=8-challenges&step=4");
     lab.wait_until("the solved challenge is remembered", || {
-        lab.get("challenge").is_shown() && lab.get("challenge").text().contains("已解决")
+        lab.get("challenge").is_shown() && lab.get("challenge").text().contains("已通过")
     });
     lab.close();
 }

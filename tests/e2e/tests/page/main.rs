@@ -28,6 +28,7 @@ mod offline;
 mod partition;
 mod pool;
 mod prediction_questions;
+mod projector;
 mod security;
 mod session;
 mod settings;

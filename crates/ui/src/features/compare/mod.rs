@@ -17,7 +17,7 @@ use yew::Html;
 use self::seeds::SeedRuns;
 use crate::browser;
 use crate::browser::pool::PoolMessage;
-use crate::core::{Dialog, Effect, Event, Feature, Lab, Link, Mode, Slot, Slots, Twin};
+use crate::core::{Dialog, Effect, Event, Feature, Lab, Link, Slot, Slots, Twin};
 use crate::widgets::button::Button;
 use crate::widgets::dialog;
 
@@ -107,8 +107,7 @@ impl Feature for Compare {
         let t = lab.lang.compare();
         let compared = self.comparison.as_ref().zip(lab.twin.as_ref().map(|twin| &twin.lab));
         match (slot, compared) {
-            // A presentation can't synchronize a comparison that isn't part of its lesson.
-            (Slot::Toolbar, _) if lab.env.mode != Mode::Presenter => {
+            (Slot::Toolbar, _) => {
                 let button = Button { test_id: "what-if".into(), text: t.open, ..Button::default() };
                 Some(button.html(&link.effects, Effect::Open(Dialog::WhatIf)))
             }

@@ -1,71 +1,153 @@
-//! The audience window: the stage, the availability and the lesson's text in large type. The controls are in the presenter window.
+//! The audience window: the text, the stage, the step's panels and its question in large type. It has no controls.
 
-use ha_lab_text::{clock, status, summary, unbroken};
-use ha_lab_view::summarize;
+use ha_lab_engine::lesson::Panel;
+use ha_lab_text::{clock, unbroken};
+use ha_lab_view::fixed;
+use ha_lab_view::lesson::{MirrorKind, Playback, either};
+use ha_lab_view::narration::Narration;
+use wasm_bindgen::JsCast as _;
+use web_sys::HtmlElement;
 use yew::{Html, html};
 
-use super::prose::paragraphs;
-use super::{Lessons, Msg, PresentationMsg, STYLE, question, sync};
+use super::page::{PAGE_STYLE, framed, main_view};
+use super::prose::with_terms;
+use super::{Lessons, Msg, PresentationMsg, STYLE, challenge_view, mirror, program, question, sync};
 use crate::browser;
-use crate::core::{Lab, Link, Slot, Slots};
+use crate::core::{Lab, Link, Slot, Slots, Tab};
 use crate::widgets::button::Button;
 use crate::widgets::icons::Icon;
 use crate::widgets::styles::Styles;
+use crate::widgets::terms::terms_style;
 use crate::widgets::text::localized;
 use crate::widgets::{dialog, qr_code};
 
+const AUDIENCE_STYLE: &str = include_str!("../../../../../assets/styles/audience.css");
+/// The size of the window in which panels have the size that they have on the page.
+const UNZOOMED: (f64, f64) = (900.0, 675.0);
+
 /// Renders the whole page.
 pub fn view(state: &Lessons, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Html {
-    let (w, f) = (lab.lang.lesson(), lab.lang.figures());
-    let number = status::availability(lab.lang, lab.player.metrics_recorder().run_availability(lab.player.now()));
-    let step = state.playback.as_ref().map(|playback| (playback, playback.step()));
-    let asked = step.and_then(|(playback, step)| Some((playback, step.question.as_ref()?)));
-    let now = clock(lab.player.now().us());
+    let (playback, panels) = (state.playback.as_ref(), state.projected_panels());
+    let (width, height) = browser::viewport();
+    let zoom = (width / UNZOOMED.0).min(height / UNZOOMED.1).max(0.5);
+    let mirror = state.projector.mirror.as_ref();
+    let (model, overlay) =
+        if mirror.is_some_and(|mirror| mirror.kind == MirrorKind::Model) { (mirror, None) } else { (None, mirror) };
+    // The voting page offers only numbers, so it can't answer a question that needs a drawing.
+    let is_voting = playback.is_some_and(|playback| playback.is_asking() && playback.step().answers() > 0);
+    let address = format!("{}?vote", browser::page_url());
     html! {
-        <div class="guest hall" data-testid="hall">
+        <div class="guest hall" key="hall" data-testid="hall" style={format!("--zoom:{}", fixed(zoom, 3))}
+            data-step={playback.map(|playback| format!("{}/{}", playback.progress.step + 1, playback.lesson.steps.len()))}
+            data-show={panels.iter().map(|panel| panel.name()).collect::<Vec<_>>().join(" ")}
+            data-ready={(state.applied_step.is_some() && !lab.is_seeking()).to_string()}>
             <Styles css={STYLE} />
-
+            <Styles css={PAGE_STYLE} />
+            { terms_style() }
+            <Styles css={AUDIENCE_STYLE} />
             <h1 class="sr">{ localized(lab.lang, &lab.player.scenario().title).to_owned() }</h1>
-            { slots.top(Slot::Main) }
+            <header class="h-text" id="hall-text" aria-live={playback.map(|_| "polite")}>{ caption(lab, playback) }</header>
             <footer class="h-foot">
-                <div class="h-text" aria-live={step.map(|_| "polite")}>
-                    if step.is_none() { <p data-testid="hall-tale">{ summary_text(lab) }</p> }
-                    if let Some((_, step)) = step { <div data-testid="lesson-text">{ paragraphs(lab, &step.text) }</div> }
-                    if let Some((playback, asked)) = asked { { question::view(lab, playback, asked, question::Mode::Audience, link) } }
-                </div>
-                // The voting page offers only numbers, so it can't answer a question that needs a drawing.
-                if asked.is_some_and(|(playback, _)| playback.step().answers() > 0) { { voting_link(lab) } }
-                <div class="h-figure">
-                    <b data-testid="availability">{ number }</b>
-                    <p title={status::texts(lab.lang).availability_help}>{ f.availability.name }</p>
-                    <p class="h-clock" data-testid="clock">{ now }</p>
-                </div>
+                if panels.contains(&Panel::Status) { <div class="h-status" data-testid="panel-status">{ slots.top(Slot::Status) }</div> }
+                if is_voting {
+                    <p class="h-address">
+                        { lab.lang.lesson().vote_here }
+                        <b data-testid="vote-address">{ address.split_once("//").map_or(address.as_str(), |(_, short)| short) }</b>
+                    </p>
+                }
+                <p class="h-clock" data-testid="clock">{ clock(lab.player.now().us()) }</p>
                 <div class="h-corner" data-testid="hash" data-hash={sync::trace_hash(lab)} title={sync::trace_hash(lab)}>
-                    { Button { test_id: "present-end".into(), class: "quiet icon", icon: Some(Icon::Cross), title: w.end_present,
-                        ..Button::default() }
-                        .html(link, Msg::Presentation(PresentationMsg::End)) }
+                    { Button { test_id: "present-end".into(), class: "quiet icon", icon: Some(Icon::Cross),
+                        title: lab.lang.lesson().end_present, ..Button::default() }.html(link, Msg::Presentation(PresentationMsg::End)) }
                 </div>
             </footer>
-            { dialog::current(lab, slots) }
+            <div class="h-scene">
+                if let Some(model) = model.filter(|_| panels.contains(&Panel::Calculator)) {
+                    <main class="stage" data-testid="panel-calculator">{ mirror::view(model) }</main>
+                } else {
+                    { main_view(lab, &panels, link, slots) }
+                }
+                { below_stage(lab, playback, &panels, slots) }
+            </div>
+            { playback.and_then(|playback| task(lab, playback, is_voting.then_some(&address), link)).unwrap_or_default() }
+            { overlay.map(mirror::view).unwrap_or_default() }
+            if state.projector.is_blank { <div class="h-blank" data-testid="blank"></div> }
+            { dialog::current(lab, slots).unwrap_or_default() }
         </div>
     }
 }
 
-/// Returns the run's summary, or the scenario's title until something has happened.
-fn summary_text(lab: &Lab) -> String {
-    let title = || localized(lab.lang, &lab.player.scenario().title).to_owned();
-    summarize(&lab.player).map_or_else(title, |run_summary| unbroken(&summary(lab.lang, &run_summary, &lab.names)))
+/// Renders the step's text, or else the lab's own caption. That would give away the answer to a question.
+fn caption(lab: &Lab, playback: Option<&Playback>) -> Html {
+    match playback {
+        Some(playback)
+            if playback.step().question.is_some() || !either(lab.lang, &playback.step().text).trim().is_empty() =>
+        {
+            let text = with_terms(lab, &playback.step().text, program::original(playback).as_deref());
+            html! { <div data-testid="lesson-text">{ text }</div> }
+        }
+        _ => {
+            let caption = Narration::of(&lab.player).caption.text(lab.lang, &lab.names);
+            html! { <p class="h-caption" data-testid="hall-tale">{ unbroken(&caption) }</p> }
+        }
+    }
 }
 
-/// Renders the QR code and the address for voting by phone.
-fn voting_link(lab: &Lab) -> Html {
-    let address = format!("{}?vote", browser::page_url());
-    let short = address.split_once("//").map_or(address.as_str(), |(_, short)| short).to_owned();
+fn below_stage(lab: &Lab, playback: Option<&Playback>, panels: &[Panel], slots: Slots) -> Html {
+    let shown = panels.iter().filter_map(|&panel| {
+        let content = match panel {
+            Panel::Timeline => slots.top(Slot::Footer),
+            Panel::Outage | Panel::Writes | Panel::Metrics | Panel::Log | Panel::Node => {
+                slots.top(Slot::LessonPanel(panel))
+            }
+            Panel::Status | Panel::Diagram | Panel::Calculator => None,
+        };
+        Some(framed(lab, panel, content?))
+    });
     html! {
-        <aside class="h-phones">
-            <p>{ lab.lang.lesson().vote_here }</p>
-            { qr_code::view(&address, lab.lang.share().code).unwrap_or_default() }
-            <b data-testid="vote-address">{ short }</b>
-        </aside>
+        <div class="h-panels">
+            if lab.highlight.event.is_some() { <div class="l-panel h-causes">{ slots.all(Slot::InspectorTab(Tab::Log)) }</div> }
+            if let Some(program) = playback.and_then(program::original) { <pre class="l-panel h-code"><code>{ program }</code></pre> }
+            { for shown }
+        </div>
     }
+}
+
+/// Renders the question or the challenge's goal. The QR code gets only the space that they leave.
+fn task(lab: &Lab, playback: &Playback, voting_address: Option<&String>, link: &Link<Msg>) -> Option<Html> {
+    let step = playback.step();
+    (step.question.is_some() || step.challenge.is_some()).then(|| html! {
+        <aside class="h-side">
+            <div class="h-task" id="hall-task">
+                if let Some(challenge) = &step.challenge {
+                    <div data-testid="challenge"><b>{ lab.lang.challenge().goal }</b>{ challenge_view::goal(lab, challenge, None) }</div>
+                }
+                if let Some(asked) = &step.question { { question::view(lab, playback, asked, question::Mode::Audience, link) } }
+            </div>
+            <div class="h-phones">{ voting_address.and_then(|address| qr_code::view(address, lab.lang.share().code)) }</div>
+        </aside>
+    })
+}
+
+/// Shrinks the text and the question until they fit, because nobody can scroll the projector.
+pub fn fit() {
+    const FITTED: &str = "data-fitted";
+    for id in ["hall-text", "hall-task"] {
+        let Some(element) = browser::by_id(id).and_then(|element| element.dyn_into::<HtmlElement>().ok()) else {
+            continue;
+        };
+        let space = element.parent_element().map(|parent| (parent.client_width(), parent.client_height()));
+        let inputs = format!("{space:?} {}", element.text_content().unwrap_or_default());
+        if element.get_attribute(FITTED).as_ref() == Some(&inputs) {
+            continue;
+        }
+        let _ = element.set_attribute(FITTED, &inputs);
+        for percent in (30..=100).rev().step_by(3) {
+            element.style().set_css_text(&format!("font-size:{percent}%"));
+            if element.scroll_height() <= element.client_height() + 1 {
+                break;
+            }
+        }
+    }
+    browser::by_id("mirror").iter().for_each(mirror::follow_scrolling);
 }

@@ -8,7 +8,9 @@ use yew::{Html, html};
 
 use super::handout::Edition;
 use super::prose::{paragraphs, with_terms};
-use super::{EditorMsg, Lessons, Msg, PresentationMsg, QuestionMsg, challenge, course_map, program, question};
+use super::{
+    EditorMsg, Lessons, Msg, PresentationMsg, QuestionMsg, challenge, challenge_view, course_map, program, question,
+};
 use crate::core::{Dialog, Effect, Lab, Link};
 use crate::widgets::button::Button;
 use crate::widgets::icons::Icon;
@@ -36,6 +38,7 @@ pub fn view(state: &Lessons, lab: &Lab, playback: &Playback, link: &Link<Msg>) -
                 <div class="l-text" tabindex="0" key={index}>
                     <div data-testid="lesson-text">{ with_terms(lab, &step.text, program::original(playback).as_deref()) }</div>
                     { scrolled_program }
+                    { challenge_view::workspace(state, lab, playback, link) }
                     if state.is_teaching && !notes.is_empty() {
                         <details class="l-aside" data-testid="notes">
                             <summary>{ lab.lang.lesson().notes }</summary>{ paragraphs(lab, &step.notes) }
@@ -45,10 +48,12 @@ pub fn view(state: &Lessons, lab: &Lab, playback: &Playback, link: &Link<Msg>) -
             </div>
             <div class="l-task" data-testid="lesson-task">
                 { program }
-                { challenge::view(state, lab, playback, link) }
+                { challenge_view::task(state, lab, playback, link) }
                 if let Some(question) = &step.question { { question::view(lab, playback, question, mode, link) } }
             </div>
-            if playback.ahead().is_none() && !playback.is_asking() { { course_map::ending(state, lab, playback, link) } }
+            if playback.ahead().is_none() && !playback.is_asking() && !challenge::is_pending(state, playback) {
+                { course_map::ending(state, lab, playback, link) }
+            }
             { navigation(state, lab, playback, link) }
         </section>
     }
@@ -69,12 +74,12 @@ pub fn navigation(state: &Lessons, lab: &Lab, playback: &Playback, link: &Link<M
                 <span data-testid="lesson-step">{ step_of(lab.lang, current + 1, steps) }</span>
                 <span class="l-steps" aria-hidden="true">{ for (0..steps).map(segment) }</span>
             </div>
-            { main_button(lab, playback, link) }
+            { main_button(state, lab, playback, link) }
         </div>
     }
 }
 
-fn main_button(lab: &Lab, playback: &Playback, link: &Link<Msg>) -> Html {
+fn main_button(state: &Lessons, lab: &Lab, playback: &Playback, link: &Link<Msg>) -> Html {
     let w = lab.lang.lesson();
     let button = |text, is_primary: bool| Button {
         test_id: "lesson-next".into(),
@@ -87,6 +92,10 @@ fn main_button(lab: &Lab, playback: &Playback, link: &Link<Msg>) -> Html {
     match playback.next() {
         _ if playback.awaited().is_some() || playback.progress.on_the_way => next(w.skip, true),
         _ if playback.has_drawing() => next(lab.lang.forecast().done, true),
+        _ if playback.is_asking() && state.has_audience() => next(w.reveal, true),
+        Some(_) if state.challenge.is_some() && playback.ahead().is_some_and(|step| step.challenge.is_some()) => {
+            next(lab.lang.challenge().next, !challenge::is_pending(state, playback))
+        }
         None => match course_map::next_chapter(playback) {
             Some(chapter) => button(w.next_chapter, true).html(link, Msg::OpenChapter(chapter, 0)),
             None => button(w.course_map, true).html(&link.effects, Effect::Open(Dialog::Course)),

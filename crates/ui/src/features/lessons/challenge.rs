@@ -1,65 +1,158 @@
-//! Challenges: showing the goal, and grading the reader's system with 100 seeds in Web Workers.
+//! Challenges: the reader's attempt, and grading it with 100 seeds in Web Workers.
+//!
+//! The stage always shows the scenario that is graded. If the user opens another one, grading is unavailable until they return.
 
 use std::collections::BTreeSet;
 
-use ha_lab_engine::lesson::{Challenge, Condition};
 use ha_lab_engine::scenario::Scenario;
-use ha_lab_study::judge::{GradedRun, InvalidSolution, RUNS, Submission, machines};
+use ha_lab_study::judge::{GradedRun, InvalidSolution, RUNS, Submission};
 use ha_lab_study::{MergedResults, Task};
-use ha_lab_text::challenge as i18n;
-use ha_lab_text::lesson::{claimed, found};
-use ha_lab_view::form::Page;
-use ha_lab_view::lesson::{Playback, challenge_key};
-use yew::{Html, html};
+use ha_lab_view::lesson::{Attempt, Playback, challenge_key, failure_time};
 
 use super::{Lessons, Msg};
-use crate::browser::Storage;
 use crate::browser::pool::{Pool, PoolError, PoolMessage, PoolStatus};
-use crate::core::{Dialog, Effect, Lab, Link};
-use crate::widgets::button::{Button, on};
-use crate::widgets::icons::Icon;
-use crate::widgets::progress;
-use crate::widgets::styles::class_list;
+use crate::browser::{self, Storage};
+use crate::core::{Dialog, Effect, Event, Lab, Link, Mode};
+use crate::widgets::fields;
 
 /// The local storage key of the solved challenges.
 const SOLVED_KEY: &str = "solved";
 
-/// A solution that was submitted for grading.
-pub struct Attempt {
-    /// The name of the challenge.
-    challenge: String,
-    /// The submitted scenario. The results are hidden while the lab has a different one.
-    solution: Scenario,
-    grading: Result<Grading, InvalidSolution>,
+#[derive(Clone)]
+pub enum ChallengeMsg {
+    Field(fields::Msg),
+    /// Returns to the challenge's own settings.
+    Reset,
+    /// Puts the attempt back on the stage.
+    Return,
+    ShowHint,
+    Grade,
+    ShowWorstRun,
+}
+
+/// The challenge of the current step.
+pub struct OpenChallenge {
+    /// The local storage key of the attempt.
+    key: String,
+    pub attempt: Attempt,
+    /// The JSON pointer of the list item that is expanded.
+    pub open_item: Option<String>,
+    /// The results of the current settings, once they have been submitted.
+    pub grading: Option<Result<Grading, InvalidSolution>>,
+    /// The scenario of the worst run, once it has been opened. Only the times of its faults differ from the attempt's.
+    worst_run: Option<Scenario>,
+    /// The id of the element that gets the focus once it is rendered.
+    wanted_focus: Option<&'static str>,
 }
 
 /// The results so far.
-struct Grading {
+pub struct Grading {
     submission: Submission,
-    finished: u64,
-    failed: u64,
-    worst: Option<GradedRun>,
+    pub finished: u64,
+    pub failed: u64,
+    pub worst: Option<GradedRun>,
     /// The workers, `None` once they have finished, or the error that stopped them.
-    pool: Result<Option<Pool>, PoolError>,
+    pub pool: Result<Option<Pool>, PoolError>,
 }
 
-/// Submits the current scenario for grading.
-pub fn start(state: &mut Lessons, lab: &mut Lab, link: &Link<Msg>) {
-    let solution = lab.player.scenario().clone();
-    let Some(playback) = &state.playback else { return };
-    // An animated stage would take a core from the workers.
-    lab.pace.playing = false;
-    let callback = link.reform(Msg::Worker);
-    let grading = Submission::new(playback.step(), &solution).map(|submission| {
-        let pool = Pool::start(Task::Judge(submission.case()), &callback).map(Some);
-        Grading { submission, finished: 0, failed: 0, worst: None, pool }
-    });
-    state.attempt = Some(Attempt { challenge: name(playback).to_owned(), solution, grading });
+impl OpenChallenge {
+    /// Whether the stage shows the attempt, or its worst run.
+    pub fn is_on_stage(&self, lab: &Lab) -> bool {
+        let shown = lab.player.scenario();
+        shown == self.attempt.scenario() || Some(shown) == self.worst_run.as_ref()
+    }
+
+    /// Whether the current settings have met the goal in all runs.
+    pub fn has_passed(&self) -> bool {
+        matches!(self.grading, Some(Ok(Grading { finished: RUNS, failed: 0, .. })))
+    }
+
+    fn show(&self, lab: &mut Lab, playback: &Playback) {
+        lab.resume(self.attempt.session(playback.step()));
+        lab.suspended = None;
+    }
+}
+
+/// Opens the current step's challenge with the stored attempt, unless it is open already.
+pub fn follow_step(state: &mut Lessons, lab: &mut Lab) {
+    let has_challenge = |playback: &&Playback| playback.step().challenge.is_some() && !playback.progress.on_the_way;
+    let Some(playback) = state.playback.as_ref().filter(has_challenge).filter(|_| lab.env.mode == Mode::Standalone)
+    else {
+        state.challenge = None;
+        return;
+    };
+    let key =
+        format!("attempt.{}.{}", playback.name.as_ref().unwrap_or(&playback.lesson.title.en), playback.progress.step);
+    if state.challenge.as_ref().is_some_and(|open| open.key == key) {
+        return;
+    }
+    let stored = Storage::Local.get(&key).and_then(|text| Attempt::from_text(playback.step(), &text));
+    let attempt = stored.unwrap_or_else(|| Attempt::new(playback.step()));
+    let open = OpenChallenge { key, attempt, open_item: None, grading: None, worst_run: None, wanted_focus: None };
+    if !open.is_on_stage(lab) {
+        open.show(lab, playback);
+    }
+    state.challenge = Some(open);
+    lab.dirty = true;
+}
+
+/// Moves the focus after a render, and replaces the settings dialog with the challenge's own settings.
+pub fn on_event(state: &mut Lessons, event: &Event, lab: &Lab) {
+    let Some(open) = &mut state.challenge else { return };
+    match event {
+        Event::Rendered => open.wanted_focus.take().into_iter().for_each(browser::focus),
+        Event::DialogChanged if matches!(lab.dialog, Some(Dialog::Settings(_))) => {
+            open.wanted_focus = Some("challenge-settings");
+            state.effects.extend([Effect::CloseDialog, Effect::Notify(lab.lang.challenge().only_these.to_owned())]);
+        }
+        _ => {}
+    }
+}
+
+pub fn update(state: &mut Lessons, msg: ChallengeMsg, lab: &mut Lab, link: &Link<Msg>) {
+    let (Some(open), Some(playback)) = (&mut state.challenge, &state.playback) else { return };
+    let step = playback.step();
+    match msg {
+        ChallengeMsg::Field(fields::Msg::OpenItem(pointer)) => return open.open_item = pointer,
+        ChallengeMsg::Return => return open.show(lab, playback),
+        ChallengeMsg::ShowWorstRun => return show_worst(open, lab),
+        ChallengeMsg::Grade => {
+            // An animated stage would take a core from the workers.
+            lab.pace.playing = false;
+            open.grading = Some(Submission::new(step, open.attempt.scenario()).map(|submission| {
+                let pool = Pool::start(Task::Judge(submission.case()), &link.reform(Msg::Worker)).map(Some);
+                Grading { submission, finished: 0, failed: 0, worst: None, pool }
+            }));
+        }
+        ChallengeMsg::ShowHint => {
+            (open.attempt.hints, open.wanted_focus) = (open.attempt.hints.saturating_add(1), Some("last-hint"));
+        }
+        ChallengeMsg::Field(fields::Msg::Set(pointer, value)) => {
+            open.attempt.set(step, &pointer, value);
+            settings_changed(open, lab, playback);
+        }
+        ChallengeMsg::Reset => {
+            open.attempt.reset(step);
+            open.wanted_focus = Some("challenge-settings");
+            settings_changed(open, lab, playback);
+        }
+    }
+    if !Storage::Local.set(&open.key, &open.attempt.to_text()) {
+        state.effects.push(Effect::StorageFailed);
+    }
+}
+
+fn settings_changed(open: &mut OpenChallenge, lab: &mut Lab, playback: &Playback) {
+    (open.grading, open.worst_run) = (None, None);
+    if !open.is_on_stage(lab) {
+        open.show(lab, playback);
+    }
 }
 
 /// Handles a worker's message.
 pub fn on_worker_message(state: &mut Lessons, message: PoolMessage) {
-    let Some(Attempt { challenge, grading: Ok(grading), .. }) = &mut state.attempt else { return };
+    let (Some(open), Some(playback)) = (&mut state.challenge, &state.playback) else { return };
+    let Some(Ok(grading)) = &mut open.grading else { return };
     let Ok(Some(pool)) = &mut grading.pool else { return };
     let status = pool.handle(message);
     let MergedResults::Judged(runs) = pool.scheduler().sum() else { return };
@@ -75,19 +168,21 @@ pub fn on_worker_message(state: &mut Lessons, message: PoolMessage) {
         PoolStatus::Finished => grading.pool = Ok(None),
         PoolStatus::Failed(error) => grading.pool = Err(error),
     }
-    if grading.finished == RUNS && grading.failed == 0 && state.solved.insert(challenge.clone()) {
-        Storage::Local.set(SOLVED_KEY, &serde_json::to_string(&state.solved).unwrap_or_default());
+    if open.has_passed() {
+        open.wanted_focus = Some("solution");
+        if state.solved.insert(name(playback).to_owned()) {
+            Storage::Local.set(SOLVED_KEY, &serde_json::to_string(&state.solved).unwrap_or_default());
+        }
     }
 }
 
-/// Shows the end of the worst run, paused.
-pub fn show_worst(state: &mut Lessons, lab: &mut Lab) {
-    let Some(Attempt { solution, grading: Ok(grading), .. }) = &mut state.attempt else { return };
-    let Some(worst) = &grading.worst else { return };
-    let snapshot = grading.submission.moment(worst.world);
-    // Only the times of the faults differ, so the results still apply to this scenario.
-    solution.clone_from(&snapshot.session.scenario);
-    lab.resume(snapshot.session);
+/// Shows the worst run at its outage, paused.
+fn show_worst(open: &mut OpenChallenge, lab: &mut Lab) {
+    let Some(Ok(Grading { submission, worst: Some(worst), .. })) = &open.grading else { return };
+    let mut session = submission.moment(worst.world).session;
+    session.now = failure_time(&session.scenario, session.now);
+    open.worst_run = Some(session.scenario.clone());
+    lab.resume(session);
     lab.suspended = None;
 }
 
@@ -105,75 +200,12 @@ fn name(playback: &Playback) -> &str {
     challenge_key(playback.name.as_deref(), playback.progress.step, heading)
 }
 
-/// Renders the goal and the results.
-pub fn view(state: &Lessons, lab: &Lab, playback: &Playback, link: &Link<Msg>) -> Html {
-    let step = playback.step();
-    let Some(challenge) = &step.challenge else { return html! {} };
-    let w = lab.lang.challenge();
-    let is_current =
-        |attempt: &&Attempt| attempt.challenge == name(playback) && attempt.solution == *lab.player.scenario();
-    let attempt = state.attempt.as_ref().filter(is_current);
-    let rejection =
-        attempt.and_then(|attempt| attempt.grading.as_ref().err()).map(|reason| i18n::unfit(lab.lang, reason));
-    let grading = attempt.and_then(|attempt| attempt.grading.as_ref().ok());
-    // After an error, the user can submit again.
-    let error = grading.and_then(|grading| grading.pool.as_ref().err());
-    let grading = grading.filter(|_| error.is_none());
-    let is_finished = grading.is_some_and(|grading| grading.finished == RUNS);
-    let is_solved = grading.is_some_and(|grading| is_finished && grading.failed == 0);
-    html! {
-        <>
-            <div class={class_list(&[("l-goal", true), ("solved", is_solved)])} role="group" aria-label={w.goal} data-testid="challenge">
-                <h3>
-                    { w.goal }
-                    if state.solved.contains(name(playback)) { <span class="l-solved">{ Icon::Check.html() }{ w.solved_before }</span> }
-                </h3>
-                <ul>
-                    { for challenge.goal.facts.iter().map(|wanted| condition(lab, wanted, grading.filter(|_| is_finished))) }
-                    { machine_limit(lab, challenge) }
-                </ul>
-                if let Some(error) = error { { progress::error(lab, error) } }
-                if let Some(reason) = &rejection { <p class="error" role="status" data-testid="unfit">{ reason.clone() }</p> }
-                if let Some(grading) = grading.filter(|_| !is_finished) {
-                    { progress::bar(grading.finished, RUNS, ha_lab_text::compare::played(lab.lang, grading.finished, RUNS)) }
-                }
-                if is_finished { <p class="fine">{ if is_solved { w.share } else { w.worst_explain } }</p> }
-            </div>
-            <div class="l-judge">
-                <p aria-live="polite" data-testid="judged">
-                    if let Some(grading) = grading.filter(|_| is_finished) { { i18n::judged(lab.lang, grading.failed, RUNS) } }
-                </p>
-                <button type="button" data-testid="change-system" onclick={on(&link.effects, Effect::Open(Dialog::Settings(Page::System)))}>
-                    { w.change }</button>
-                if is_finished && !is_solved {
-                    { Button { test_id: "worst".into(), class: "primary", text: w.worst, ..Button::default() }
-                        .html(link, Msg::ShowWorstRun) }
-                } else {
-                    { Button { test_id: "judge".into(), class: "primary", text: w.judge, disabled: rejection.is_some() || grading.is_some(),
-                        ..Button::default() }.html(link, Msg::Grade) }
-                }
-            </div>
-        </>
-    }
+/// Whether the current step's challenge has ever been solved in this browser.
+pub fn is_solved(state: &Lessons, playback: &Playback) -> bool {
+    state.solved.contains(name(playback))
 }
 
-/// Renders one condition of the goal. After grading, it shows the worst run's value if that run missed the condition.
-fn condition(lab: &Lab, wanted: &Condition, grading: Option<&Grading>) -> Html {
-    let worst = grading.and_then(|grading| grading.worst.as_ref());
-    let missed =
-        worst.and_then(|worst| worst.verdicts.iter().find(|verdict| verdict.fact == *wanted && !verdict.holds));
-    let mark = grading.map(|_| if missed.is_some() { ("no", Icon::Cross) } else { ("yes", Icon::Check) });
-    html! {
-        <li class={mark.as_ref().map_or("", |(class, _)| *class)}>
-            if let Some((_, icon)) = mark { { icon.html() } }
-            { claimed(lab.lang, wanted) }
-            if let Some(verdict) = missed { <b>{ i18n::instead(lab.lang, &found(lab.lang, verdict)) }</b> }
-        </li>
-    }
-}
-
-fn machine_limit(lab: &Lab, challenge: &Challenge) -> Html {
-    let Some(limit) = challenge.machines else { return html! {} };
-    let count = machines(lab.player.world().config());
-    html! { <li>{ i18n::machines(lab.lang, limit, count) }</li> }
+/// Whether the current step has a challenge that is still to be solved.
+pub fn is_pending(state: &Lessons, playback: &Playback) -> bool {
+    state.challenge.is_some() && !is_solved(state, playback)
 }

@@ -6,16 +6,19 @@ mod audience;
 mod builtin;
 mod card;
 mod challenge;
+mod challenge_view;
 mod chapter;
 mod course_map;
 mod drawing;
 mod editor;
 mod handout;
+mod mirror;
 mod page;
 mod playback;
 mod prediction;
 mod presenter;
 mod program;
+mod projector;
 mod prose;
 mod question;
 mod sync;
@@ -25,7 +28,7 @@ mod update;
 
 use std::collections::BTreeSet;
 
-use ha_lab_engine::lesson::Lesson;
+use ha_lab_engine::lesson::{Lesson, Panel};
 use ha_lab_engine::scenario::Problem;
 use ha_lab_sim::SimTime;
 use ha_lab_view::lesson::program::Answer;
@@ -72,8 +75,7 @@ pub struct Lessons {
     /// Whether questions are answered by a show of hands, even without a presenter window.
     is_polling: bool,
     program: Option<program::Program>,
-    /// The reader's last solution to a challenge.
-    attempt: Option<challenge::Attempt>,
+    challenge: Option<challenge::OpenChallenge>,
     /// The keys of the challenges that were solved in this browser.
     solved: BTreeSet<String>,
 
@@ -83,6 +85,7 @@ pub struct Lessons {
 
     /// The connection to the other window, during a presentation.
     peer: Option<sync::Peer>,
+    projector: projector::Projector,
     /// The state before each effect that is being applied, for sending its changes to the other window.
     applying: Vec<Option<sync::Baseline>>,
 
@@ -123,11 +126,9 @@ pub enum Msg {
     /// The result of a call of the program.
     ProgramAnswered(Answer),
 
-    /// Grades the current scenario as a solution to the challenge.
-    Grade,
+    Challenge(challenge::ChallengeMsg),
     /// A message from a worker that is grading.
     Worker(PoolMessage),
-    ShowWorstRun,
 
     /// Shows this edition of the handout, or returns to the lab.
     ShowHandout(Option<Edition>),
@@ -184,6 +185,10 @@ pub enum PresentationMsg {
     /// A heartbeat is due.
     Heartbeat,
     ResetTimer,
+    /// Blanks the audience window, or shows it again.
+    ToggleBlank,
+    /// Shows or hides a panel in the audience window.
+    TogglePanel(Panel),
 }
 
 impl Feature for Lessons {
@@ -230,6 +235,8 @@ impl Feature for Lessons {
             _ => {}
         }
         self.apply_step(lab);
+        challenge::on_event(self, event, lab);
+        self.update_projector(event, lab);
         std::mem::take(&mut self.effects)
     }
 
@@ -241,13 +248,14 @@ impl Feature for Lessons {
                 None if lab.env.is_lesson => Some(page::view(self, lab, self.playback.as_ref()?, link, slots)),
                 None => lab.is_audience().then(|| audience::view(self, lab, link, slots)),
             },
+            Slot::OutageFooter if lab.is_audience() => Some(Html::default()),
             _ if self.suppresses(slot, lab) => Some(Html::default()),
             Slot::Title => self.title(lab).map(|title| html! { <h1 title="">{ title }</h1> }),
             Slot::AboveMain if is_above_stage(lab) => self.presenter_column(lab, link),
-            // In a step that compares two runs, the metrics of one of them would mislead.
-            Slot::Panel
-                if lab.twin.is_some() && self.playback.as_ref()?.step().beside.is_some() && !is_above_stage(lab) =>
-            {
+            Slot::Main if lab.env.mode == Mode::Presenter => presenter::calculator(self, lab, link, slots),
+            Slot::StageTools if lab.env.mode == Mode::Presenter => Some(presenter::panel_switches(self, lab, link)),
+            // A comparison's results would replace the notes.
+            Slot::Panel if lab.twin.is_some() && self.playback.is_some() && !is_above_stage(lab) => {
                 let label = lab.lang.compare().panel;
                 Some(
                     html! { <aside class="panel l-two" aria-label={label}>{ self.presenter_column(lab, link)? }</aside> },
@@ -283,6 +291,7 @@ impl Feature for Lessons {
         // The arrow keys belong to the lesson unless a control has the focus.
         let has_arrows = !key.on_control && !key.shift;
         match key.name.as_str() {
+            "b" | "B" | "." if self.peer.is_some() => Shortcut::Send(Msg::Presentation(PresentationMsg::ToggleBlank)),
             _ if lab.is_embedded() || lab.page != Page::Lab => Shortcut::Unhandled,
             "a" if !lab.is_audience() => Shortcut::Send(Msg::Editor(EditorMsg::AddStep)),
             _ if self.playback.is_none() => Shortcut::Unhandled,

@@ -8,7 +8,7 @@ use ha_lab_text::text;
 use ha_lab_view::lesson::Playback;
 use yew::{Html, html};
 
-use super::{Lessons, Msg, STYLE, card};
+use super::{Lessons, Msg, STYLE, card, challenge};
 use crate::core::{Dialog, Effect, Event, Lab, Link, MainView, Mode, Page, Slot, Slots};
 use crate::widgets::button::Button;
 use crate::widgets::icons::Icon;
@@ -17,7 +17,7 @@ use crate::widgets::styles::{Styles, class_list};
 use crate::widgets::terms::terms_style;
 use crate::widgets::{dialog, header};
 
-const PAGE_STYLE: &str = include_str!("../../../../../assets/styles/lesson-page.css");
+pub const PAGE_STYLE: &str = include_str!("../../../../../assets/styles/lesson-page.css");
 
 impl Lessons {
     /// Tells the lab what the lesson hides, and applies a step's declarations once its run is ready.
@@ -26,6 +26,7 @@ impl Lessons {
         if std::mem::replace(&mut lab.env.is_lesson, is_lesson) != is_lesson {
             lab.update_plan();
         }
+        challenge::follow_step(self, lab);
         let playback = self.playback.as_ref().filter(|_| lab.env.mode != Mode::Presenter);
         lab.hides_schedule = playback.is_some_and(|playback| playback.step().challenge.is_none());
         // Lost writes show in the machines' logs. Lessons without declarations were written for cards that have them.
@@ -41,7 +42,7 @@ impl Lessons {
         if let Some(machine) = step.select.and_then(|target| lab.player.run().resolve(target).ok()) {
             lab.selected = machine;
         }
-        let has_diagram = step.panels().contains(&Panel::Diagram) && !lab.is_stage_only();
+        let has_diagram = step.panels().contains(&Panel::Diagram);
         lab.set_main_view(if has_diagram { MainView::Spacetime } else { MainView::Stage });
         self.effects.extend(step.calculator.clone().map(|model| Effect::Publish(Event::ModelShown(model))));
         lab.dirty = true;
@@ -115,7 +116,7 @@ fn head(state: &Lessons, lab: &Lab, playback: &Playback, link: &Link<Msg>) -> Ht
 }
 
 /// Renders the stage, or what takes its place.
-fn main_view(lab: &Lab, panels: &[Panel], link: &Link<Msg>, slots: Slots) -> Html {
+pub fn main_view(lab: &Lab, panels: &[Panel], link: &Link<Msg>, slots: Slots) -> Html {
     let calculator = panels.contains(&Panel::Calculator).then(|| slots.top(Slot::LessonPanel(Panel::Calculator)));
     if let Some(calculator) = calculator.flatten().filter(|_| !lab.details) {
         return html! {
@@ -136,7 +137,7 @@ fn main_view(lab: &Lab, panels: &[Panel], link: &Link<Msg>, slots: Slots) -> Htm
 }
 
 /// Renders a panel below the stage, with its name if its content doesn't say what it is.
-fn framed(lab: &Lab, panel: Panel, content: Html) -> Html {
+pub fn framed(lab: &Lab, panel: Panel, content: Html) -> Html {
     let name = panel_name(lab.lang, panel);
     let heading = match panel {
         Panel::Log => Some(name.to_owned()),

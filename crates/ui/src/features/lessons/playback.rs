@@ -120,7 +120,7 @@ impl Lessons {
         // If the user has left the run, playback resumes from this time.
         let before = playback.step().moment.session.now;
         playback.make(to);
-        self.applied_step = None;
+        (self.applied_step, self.challenge) = (None, None);
         let is_asking = playback.is_asking();
         let (current, next) = (playback.step().moment.clone(), playback.ahead().map(|step| step.moment.clone()));
         self.pause_at = None;

@@ -1,14 +1,19 @@
 //! The presenter's column: the clocks, the notes, the next step, and the status of the audience window.
 
-use ha_lab_view::lesson::{Playback, either};
+use ha_lab_engine::lesson::Panel;
+use ha_lab_text::lesson::panel_name;
+use ha_lab_view::lesson::{Playback, Projection, either};
 use yew::{Html, html};
 
-use super::prose::paragraphs;
+use super::page::{PAGE_STYLE, main_view};
+use super::prose::{paragraphs, with_terms};
 use super::{Lessons, Msg, PresentationMsg, STYLE, card, question, sync};
-use crate::core::{Lab, Link};
+use crate::core::{Effect, Lab, Link, MainView, Slots};
 use crate::widgets::button::Button;
 use crate::widgets::icons::Icon;
 use crate::widgets::styles::{Styles, class_list};
+
+const PRESENTER_STYLE: &str = include_str!("../../../../../assets/styles/presenter.css");
 
 /// Renders the column. Without a lesson, it has only the clocks and the status.
 pub fn view(state: &Lessons, lab: &Lab, link: &Link<Msg>) -> Html {
@@ -16,6 +21,7 @@ pub fn view(state: &Lessons, lab: &Lab, link: &Link<Msg>) -> Html {
     html! {
         <section class="lesson speaker" data-testid="speaker" aria-label={w.speaker_title}>
             <Styles css={STYLE} />
+            <Styles css={PRESENTER_STYLE} />
             { clocks(state, lab, link) }
             { audience_status(state, lab, link) }
             if let Some(playback) = &state.playback {
@@ -26,30 +32,65 @@ pub fn view(state: &Lessons, lab: &Lab, link: &Link<Msg>) -> Html {
     }
 }
 
-/// Renders the current step with its notes, and a preview of the next step.
+/// Renders the step's calculator in place of the stage, if it has one.
+pub fn calculator(state: &Lessons, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Option<Html> {
+    let panels = state.playback.as_ref()?.step().panels();
+    let has_model = state.playback.as_ref()?.step().calculator.is_some() && state.applied_step.is_some();
+    (has_model
+        && panels.contains(&Panel::Calculator)
+        && !lab.details
+        && lab.twin.is_none()
+        && lab.main_view == MainView::Stage)
+        .then(|| html! { <><Styles css={PAGE_STYLE} />{ main_view(lab, &panels, link, slots) }</> })
+}
+
+/// Renders the buttons that switch the audience's panels on and off.
+pub fn panel_switches(state: &Lessons, lab: &Lab, link: &Link<Msg>) -> Html {
+    let (label, shown) = (lab.lang.lesson().on_projector, state.projected_panels());
+    let button = |panel: Panel| Button {
+        test_id: format!("project-{}", panel.name()),
+        class: "small-text text",
+        text: panel_name(lab.lang, panel),
+        pressed: Some(shown.contains(&panel)),
+        ..Button::default()
+    };
+    html! {
+        <div class="s-panels" role="group" aria-label={label}>
+            { label }
+            { for Projection::OPTIONAL.map(|panel| button(panel).html(link, Msg::Presentation(PresentationMsg::TogglePanel(panel)))) }
+            { Button { pressed: None, ..button(Panel::Diagram) }.html(&link.effects, Effect::ShowMainView(MainView::Spacetime)) }
+        </div>
+    }
+}
+
+/// Renders the current step, its notes and a preview of the next step. The notes have their own space, so a vote can't push them away.
 fn step_and_notes(lab: &Lab, playback: &Playback, link: &Link<Msg>) -> Html {
     let w = lab.lang.lesson();
     let step = playback.step();
     let notes = either(lab.lang, &step.notes);
     html! {
-        <div class="l-text" tabindex="0" key={playback.progress.step}>
-            <div class="l-seen" data-testid="lesson-text">{ paragraphs(lab, &step.text) }</div>
-            if let Some(question) = &step.question {
-                { question::view(lab, playback, question, question::Mode::Polling, link) }
-            }
-            <h2>{ w.notes }</h2>
-            <div class="l-notes" data-testid="notes">
-                if notes.is_empty() { <p class="fine">{ w.no_notes }</p> } else { { paragraphs(lab, &step.notes) } }
-                if playback.progress.step == 0 { { paragraphs(lab, &playback.lesson.notes) } }
-            </div>
-            <h2>{ w.up_next }</h2>
-            <div class="l-seen" data-testid="up-next">
-                if let Some(next) = playback.ahead() {
-                    { paragraphs(lab, &next.text) }
-                    if let Some(question) = &next.question { { paragraphs(lab, &question.ask) } }
-                } else {
-                    <p>{ w.the_end }</p>
+        <div class="s-step" key={playback.progress.step}>
+            <div class="l-text" tabindex="0">
+                if let Some(question) = &step.question {
+                    { question::view(lab, playback, question, question::Mode::Polling, link) }
                 }
+                <div class="l-seen" data-testid="lesson-text">{ with_terms(lab, &step.text, None) }</div>
+            </div>
+            <div class="s-notes" tabindex="0">
+                <h2>{ w.notes }</h2>
+                <div class="l-notes" data-testid="notes">
+                    if notes.is_empty() { <p class="fine">{ w.no_notes }</p> } else { { with_terms(lab, &step.notes, None) } }
+                    if playback.progress.step == 0 { { paragraphs(lab, &playback.lesson.notes) } }
+                </div>
+                <h2>{ w.up_next }</h2>
+                <div class="l-seen" data-testid="up-next">
+                    if let Some(next) = playback.ahead() {
+                        { with_terms(lab, &next.text, None) }
+                        if let Some(question) = &next.question { { paragraphs(lab, &question.ask) } }
+                    } else {
+                        <p>{ w.the_end }</p>
+                    }
+                </div>
             </div>
         </div>
     }
@@ -73,6 +114,8 @@ fn clocks(state: &Lessons, lab: &Lab, link: &Link<Msg>) -> Html {
             <p>{ w.since }<b data-testid="elapsed">{ elapsed }</b></p>
             { Button { test_id: "from-zero".into(), class: "quiet small-text", text: w.from_zero, ..Button::default() }
                 .html(link, Msg::Presentation(PresentationMsg::ResetTimer)) }
+            { Button { test_id: "blank-toggle".into(), class: "text small-text", text: w.blank, title: w.blank_explain,
+                pressed: Some(state.projector.is_blank), ..Button::default() }.html(link, Msg::Presentation(PresentationMsg::ToggleBlank)) }
         </div>
     }
 }

@@ -4,6 +4,7 @@
 //! for each answer, so the same program always gives the same run.
 
 use ha_lab_sim::SimTime;
+use ha_lab_text::error_at_line;
 use ha_lab_view::lesson::Playback;
 use ha_lab_view::lesson::program::{Answer, EVERY_US, in_python, of, report, script};
 use wasm_bindgen::closure::Closure;
@@ -15,6 +16,9 @@ use super::{Lessons, Msg, chapter};
 use crate::browser;
 use crate::core::{Lab, Link};
 use crate::widgets::button::Button;
+use crate::widgets::styles::Styles;
+
+const STYLE: &str = include_str!("../../../../../assets/styles/program.css");
 
 /// The real time after which a program that doesn't answer is terminated.
 const TIMEOUT_MS: f64 = 2_000.0;
@@ -27,6 +31,10 @@ pub struct Program {
     runner: Option<Runner>,
     /// Why the program stopped or couldn't start.
     error: Option<String>,
+    /// The line of the error, starting at 1.
+    error_line: Option<u32>,
+    /// The last lines that the program has printed.
+    output: Vec<String>,
 }
 
 struct Runner {
@@ -63,11 +71,18 @@ pub fn view(lab: &Lab, playback: &Playback, program: Option<&Program>, link: &Li
         let text = event.target_unchecked_into::<web_sys::HtmlTextAreaElement>().value();
         edits.emit(Msg::EditProgram(text));
     };
+    let (lines, error_line) = (source.split('\n').count(), program.and_then(|program| program.error_line));
+    let number =
+        |line: usize| html! { <span class={(error_line == Some(line as u32)).then_some("at-fault")}>{ line }</span> };
     html! {
         <div class="l-program" data-testid="program">
+            <Styles css={STYLE} />
             <label for="program-text">{ w.program }</label>
-            <textarea id="program-text" data-testid="program-text" spellcheck="false" autocapitalize="off" value={source.clone()}
-                rows={(source.lines().count() + 1).to_string()} {oninput} />
+            <div class="pg-editor">
+                <div class="pg-gutter" aria-hidden="true">{ for (1..=lines).map(number) }</div>
+                <textarea id="program-text" data-testid="program-text" spellcheck="false" autocapitalize="off" wrap="off"
+                    value={source.clone()} rows={lines.to_string()} {oninput} />
+            </div>
             <div>
                 { Button { test_id: "program-run".into(), class: "primary", text: run_label, ..Button::default() }
                     .html(link, Msg::RunProgram) }
@@ -79,6 +94,12 @@ pub fn view(lab: &Lab, playback: &Playback, program: Option<&Program>, link: &Li
             if let Some(error) = program.and_then(|program| program.error.as_ref()) {
                 <p class="error" role="alert" data-testid="program-error">{ error.clone() }</p>
             }
+            if let Some(output) = program.map(|program| &program.output).filter(|output| !output.is_empty()) {
+                <div class="pg-output" role="log" aria-live="off" aria-label={w.program_output} tabindex="0" data-testid="program-output">
+                    <samp>{ output.join("\n") }</samp>
+                </div>
+            }
+            { functions(lab) }
             if let Some(python) = in_python(playback.step()) {
                 <details data-testid="program-python">
                     <summary>{ "Python" }</summary>
@@ -89,10 +110,33 @@ pub fn view(lab: &Lab, playback: &Playback, program: Option<&Program>, link: &Li
     }
 }
 
+/// Renders the list of the functions that a program can use.
+fn functions(lab: &Lab) -> Html {
+    let w = lab.lang.lesson();
+    let functions = [
+        ("look(silence, now)", w.program_look),
+        ("promote('B')", w.program_promote),
+        ("kill('A')", w.program_kill),
+        ("stop('A')", w.program_stop),
+        ("print(…)", w.program_print),
+    ];
+    let names = functions.map(|(call, _)| call.split('(').next().unwrap_or(call)).join(", ");
+    html! {
+        <details class="pg-functions" data-testid="program-functions">
+            <summary>{ w.program_functions }{ " " }<code>{ names }</code></summary>
+            <dl>{ for functions.map(|(call, meaning)| html! { <><dt><code>{ call }</code></dt><dd>{ meaning }</dd></> }) }</dl>
+        </details>
+    }
+}
+
 /// Replaces the program's source, and stops it if it is running.
 pub fn edit(state: &mut Lessons, text: String) {
     let Some(playback) = &state.playback else { return };
-    state.program = Some(Program { step: playback.progress.step, source: text, runner: None, error: None });
+    let step = playback.progress.step;
+    // The output stays, because the reader may be editing in response to it.
+    let output =
+        state.program.take().filter(|program| program.step == step).map(|program| program.output).unwrap_or_default();
+    state.program = Some(Program { step, source: text, runner: None, error: None, error_line: None, output });
 }
 
 /// Restarts the run from the step's snapshot, with the program as the operator.
@@ -104,7 +148,7 @@ pub fn run(state: &mut Lessons, lab: &mut Lab, link: &Link<Msg>) {
     let next = snapshot.session.now;
     let runner = spawn(&script(&source), next, link);
     let error = runner.is_none().then(|| lab.lang.lesson().program_not_allowed.to_owned());
-    state.program = Some(Program { step, source, runner, error });
+    state.program = Some(Program { step, source, runner, error, error_line: None, output: Vec::new() });
     lab.resume(snapshot.session);
     lab.suspended = None;
     lab.pace.playing = true;
@@ -123,7 +167,8 @@ fn spawn(script: &str, next: SimTime, link: &Link<Msg>) -> Option<Runner> {
         event.prevent_default();
         // A worker that is blocked, for example by a content security policy, fires a plain event without a message.
         let message = event.dyn_ref::<ErrorEvent>().map(ErrorEvent::message).unwrap_or_default();
-        errors.emit(Msg::ProgramAnswered(Answer { error: Some(message), ..Answer::default() }));
+        let line = event.dyn_ref::<ErrorEvent>().map(ErrorEvent::lineno).filter(|line| *line > 0);
+        errors.emit(Msg::ProgramAnswered(Answer { error: Some(message), line, ..Answer::default() }));
     });
     worker.set_onmessage(Some(on_message.as_ref().unchecked_ref()));
     worker.set_onerror(Some(on_error.as_ref().unchecked_ref()));
@@ -160,9 +205,16 @@ pub fn on_answer(state: &mut Lessons, lab: &mut Lab, answer: Answer) {
     runner.called_at_ms = None;
     runner.next = runner.next.after(EVERY_US);
     let actions = answer.actions(&lab.player);
+    answer.append_output(lab.player.now(), &mut program.output);
     if let Some(error) = answer.error {
         program.runner = None;
-        program.error = Some(if error.is_empty() { lab.lang.lesson().program_not_allowed.to_owned() } else { error });
+        // A missing closing brace is reported in the wrapper, after the reader's last line.
+        program.error_line = answer.line.map(|line| line.min(program.source.lines().count().max(1) as u32));
+        program.error = Some(match program.error_line {
+            _ if error.is_empty() => lab.lang.lesson().program_not_allowed.to_owned(),
+            Some(line) => error_at_line(lab.lang, line, error.trim_start_matches("Uncaught ")),
+            None => error,
+        });
         lab.pace.playing = false;
     }
     for action in actions {

@@ -6,7 +6,7 @@ use ha_lab_view::number_input::NumberInput;
 use yew::{Html, html};
 
 use super::prose::{inline, paragraphs};
-use super::{Lessons, Msg, QuestionMsg, prediction, sync};
+use super::{Lessons, Msg, PresentationMsg, QuestionMsg, prediction, sync};
 use crate::browser;
 use crate::core::{Lab, Link};
 use crate::widgets::button::{Button, on};
@@ -127,10 +127,19 @@ pub fn choice_item(
 fn votes_input(lab: &Lab, index: usize, answers: &Answers, link: &Link<Msg>) -> Html {
     let value = answers.votes.last().and_then(|round| round.get(index)).copied().unwrap_or_default();
     let on_input = link.reform(move |text| Msg::Question(QuestionMsg::Votes(index, text)));
+    let link = link.clone();
     let onkeydown = move |event: yew::KeyboardEvent| {
-        if event.key() == "Enter" {
-            browser::focus(&format!("hands-{}", index + 1));
-        }
+        // The shortcuts don't see keys that are pressed in a field, and a clicker must keep working.
+        let msg = match event.key().as_str() {
+            "Enter" => return browser::focus(&format!("hands-{}", index + 1)),
+            _ if event.ctrl_key() || event.meta_key() || event.alt_key() => return,
+            "PageDown" => Msg::Next,
+            "PageUp" => Msg::Back,
+            "b" | "B" | "." => Msg::Presentation(PresentationMsg::ToggleBlank),
+            _ => return,
+        };
+        event.prevent_default();
+        link.emit(msg);
     };
     html! {
         <span class="l-count" {onkeydown}>

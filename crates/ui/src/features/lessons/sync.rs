@@ -6,8 +6,8 @@
 use gloo_timers::callback::Interval;
 use ha_lab_engine::lesson::Lesson;
 use ha_lab_engine::player::StepBy;
-use ha_lab_engine::scenario::Scenario;
-use ha_lab_engine::snapshot::Snapshot;
+use ha_lab_engine::scenario::{Scenario, parse};
+use ha_lab_engine::snapshot::{ComparedRun, Snapshot};
 use ha_lab_sim::SimTime;
 use ha_lab_view::lesson::{
     Correction, Heartbeat, Operation, Playback, Position, Speed, SyncMessage, SyncMonitor, SyncState,
@@ -17,6 +17,7 @@ use wasm_bindgen::{JsCast as _, JsValue};
 use web_sys::js_sys::{Array, Date, Function, Reflect};
 use web_sys::{EventTarget, MessageEvent};
 
+use super::projector::Projector;
 use super::{Lessons, Msg, PresentationMsg};
 use crate::browser;
 use crate::browser::Storage;
@@ -50,6 +51,8 @@ pub struct Peer {
     received: Option<(Heartbeat, f64)>,
     /// Whether this window has just opened, and is waiting for the other one's state.
     awaits_state: bool,
+    /// Whether Details was open before this window became the audience's.
+    had_details: bool,
     /// When the lecture started, in milliseconds since the Unix epoch.
     pub started_at_ms: f64,
     _on_message: Closure<dyn FnMut(MessageEvent)>,
@@ -92,6 +95,7 @@ impl Peer {
             monitor,
             received: None,
             awaits_state: true,
+            had_details: false,
             started_at_ms,
             _on_message: on_message,
             _heartbeats: heartbeats,
@@ -145,7 +149,11 @@ impl Lessons {
         if role == Role::Audience {
             Storage::Tab.set(CHANNEL_KEY, &name);
         }
-        let peer = Peer::join(role, name, link);
+        let mut peer = Peer::join(role, name, link);
+        if let Some(peer) = peer.as_mut().filter(|_| role == Role::Audience) {
+            peer.had_details = lab.details;
+            lab.set_details(false);
+        }
         if peer.is_none() {
             self.notify(lab.lang.lesson().no_channel);
         }
@@ -177,17 +185,26 @@ impl Lessons {
 
     /// Ends the presentation in both windows.
     pub(super) fn end_presentation(&mut self, lab: &mut Lab) {
-        if let Some(peer) = self.peer.as_ref() {
-            peer.send(&SyncMessage::Bye);
-        }
+        self.send(&SyncMessage::Bye);
         self.leave_presentation(lab);
+    }
+
+    /// Sends a message to the other window, if there is one.
+    pub(super) fn send(&self, message: &SyncMessage) {
+        if let Some(peer) = self.peer.as_ref() {
+            peer.send(message);
+        }
     }
 
     /// Returns this window to standalone mode. The presenter window also closes, which browsers allow because a script opened it.
     fn leave_presentation(&mut self, lab: &mut Lab) {
         Storage::Tab.remove(CHANNEL_KEY);
         lab.env.mode = Mode::Standalone;
+        self.projector = Projector::default();
         let peer = self.peer.take();
+        if peer.as_ref().is_some_and(|peer| peer.had_details) {
+            lab.set_details(true);
+        }
         if peer.is_some_and(|peer| peer.role == Role::Presenter) {
             browser::close();
         }
@@ -221,10 +238,17 @@ impl Lessons {
         snapshot.session.now = lab.destination();
         let playback = self.playback.as_ref();
         let lesson = playback.map(|playback| (playback.lesson.to_json(), playback.name.clone()));
-        let state = SyncState { moment: snapshot.to_text(), speed: speed(lab), lesson, progress: self.progress() };
-        if let Some(peer) = self.peer.as_ref() {
-            peer.send(&SyncMessage::Whole(Box::new(state)));
-        }
+        let (beside, actions) = compared_run(lab).map(|run| (run.scenario.to_json(), run.only)).unzip();
+        let beside_actions = actions.into_iter().flatten().map(|(at, action)| (at.us(), action)).collect();
+        let (moment, progress) = (snapshot.to_text(), self.progress());
+        self.send(&SyncMessage::Whole(Box::new(SyncState {
+            moment,
+            speed: speed(lab),
+            lesson,
+            progress,
+            beside,
+            beside_actions,
+        })));
     }
 
     /// Captures the state before an effect is applied. Returns `None` outside a presentation.
@@ -240,13 +264,20 @@ impl Lessons {
             _ => EffectKind::Other,
         };
         let (actions_done, scenario) = (lab.player.actions_done(), lab.player.scenario().clone());
-        Some(Baseline { from: position(lab), speed: speed(lab), actions_done, scenario, kind })
+        Some(Baseline {
+            from: position(lab),
+            speed: speed(lab),
+            actions_done,
+            scenario,
+            beside: compared_run(lab),
+            kind,
+        })
     }
 
     /// Sends what an effect has changed to the other window.
     pub(super) fn send_changes(&self, lab: &mut Lab, baseline: Baseline) {
-        let Baseline { from, speed: old_speed, actions_done, scenario, kind } = baseline;
-        if scenario != *lab.player.scenario() {
+        let Baseline { from, speed: old_speed, actions_done, scenario, beside, kind } = baseline;
+        if scenario != *lab.player.scenario() || beside != compared_run(lab) {
             return self.send_state(lab);
         }
         let operation = match kind {
@@ -274,8 +305,18 @@ impl Lessons {
                     self.peer.as_ref().is_some_and(|peer| !peer.awaits_state || peer.role == Role::Audience);
                 if has_state {
                     self.send_state(lab);
+                    self.send(&SyncMessage::Blank(self.projector.is_blank));
+                }
+                if lab.is_audience() {
+                    self.projector.mirror = None;
+                } else {
+                    self.send(&SyncMessage::Mirror(self.projector.mirror.clone()));
                 }
             }
+            SyncMessage::Project(projection) if lab.is_audience() => self.apply_projection(lab, projection),
+            SyncMessage::Mirror(mirror) if lab.is_audience() => self.projector.mirror = mirror,
+            SyncMessage::Project(_) | SyncMessage::Mirror(_) => {}
+            SyncMessage::Blank(is_blank) => self.projector.is_blank = is_blank,
             SyncMessage::Whole(state) => self.apply_state(lab, *state),
             SyncMessage::Did { from, operation, speed, progress } => {
                 // A window that is seeking skips the operation. The next heartbeat detects the difference.
@@ -286,8 +327,10 @@ impl Lessons {
                     self.apply_operation(lab, operation);
                     set_speed(lab, speed);
                 }
-                let playback = self.playback.take();
+                // Applying the same step again would close what the presenter has opened.
+                let (playback, applied_step) = (self.playback.take(), self.applied_step);
                 self.set_playback(lab, playback.map(|playback| playback.at(progress)));
+                self.applied_step = applied_step;
                 self.store_progress();
             }
             SyncMessage::Beat(heartbeat) => self.receive_heartbeat(lab, heartbeat),
@@ -304,7 +347,8 @@ impl Lessons {
         set_speed(lab, state.speed);
         let lesson = state.lesson.and_then(|(json, name)| Playback::new(Lesson::parse(&json).ok()?, name));
         self.set_playback(lab, lesson.map(|playback| playback.at(state.progress)));
-        self.show_comparison(lab);
+        let only = state.beside_actions.into_iter().map(|(at, action)| (SimTime::from_us(at), action)).collect();
+        lab.set_twin(state.beside.and_then(|json| parse(&json).ok()).map(|scenario| ComparedRun { scenario, only }));
         self.store_lesson();
     }
 
@@ -349,6 +393,11 @@ impl Lessons {
                 peer.send(&SyncMessage::Hello);
             }
         }
+        if lab.env.mode == Mode::Presenter {
+            // A hidden window gets no frames.
+            self.project(lab);
+            self.send_projection();
+        }
     }
 
     /// Records the other window's heartbeat. The presenter window also corrects the audience window if they have diverged.
@@ -377,6 +426,10 @@ pub fn position(lab: &Lab) -> Position {
     Position { at_us: lab.player.now().us(), events: lab.player.world().events() }
 }
 
+fn compared_run(lab: &Lab) -> Option<ComparedRun> {
+    lab.twin.as_ref().map(|twin| twin.snapshot())
+}
+
 fn speed(lab: &Lab) -> Speed {
     let pace = &lab.pace;
     Speed { playing: pace.playing, permille: pace.speed_permille, slow_at_faults: pace.slow_at_faults }
@@ -388,6 +441,7 @@ pub struct Baseline {
     speed: Speed,
     actions_done: usize,
     scenario: Scenario,
+    beside: Option<ComparedRun>,
     kind: EffectKind,
 }
 

@@ -32,9 +32,8 @@ impl Lessons {
             Msg::EditProgram(text) => program::edit(self, text),
             Msg::RunProgram => program::run(self, lab, link),
             Msg::ProgramAnswered(answer) => program::on_answer(self, lab, answer),
-            Msg::Grade => challenge::start(self, lab, link),
+            Msg::Challenge(msg) => challenge::update(self, msg, lab, link),
             Msg::Worker(message) => challenge::on_worker_message(self, message),
-            Msg::ShowWorstRun => challenge::show_worst(self, lab),
 
             Msg::ShowHandout(edition) => {
                 self.handout = edition.map(|edition| Handout::new(self.playback.as_ref(), edition));
@@ -92,6 +91,8 @@ impl Lessons {
             PresentationMsg::Received(text) => self.receive(lab, &text),
             PresentationMsg::Heartbeat => self.send_heartbeat(lab),
             PresentationMsg::ResetTimer => self.reset_timer(),
+            PresentationMsg::ToggleBlank => self.toggle_blank(),
+            PresentationMsg::TogglePanel(panel) => self.toggle_panel(panel),
         }
     }
 
@@ -116,7 +117,8 @@ impl Lessons {
 
     /// Goes to the next step, unless a prediction has to be resolved first.
     fn next_step(&mut self, lab: &mut Lab) {
-        if !prediction::handle_next(self, lab)
+        if !self.click(lab, true)
+            && !prediction::handle_next(self, lab)
             && let Some(to) = self.playback.as_ref().and_then(Playback::next)
         {
             self.go_to_and_sync(lab, to);
@@ -124,7 +126,9 @@ impl Lessons {
     }
 
     fn previous_step(&mut self, lab: &mut Lab) {
-        if let Some(to) = self.playback.as_ref().and_then(Playback::back) {
+        if !self.click(lab, false)
+            && let Some(to) = self.playback.as_ref().and_then(Playback::back)
+        {
             self.go_to_and_sync(lab, to);
         }
     }

@@ -1,16 +1,15 @@
 //! The settings dialog. Its changes are a draft, and the run stays as it is until they are applied.
 
-mod fields;
 mod pages;
 mod timings;
 
 use ha_lab_engine::scenario;
 use ha_lab_view::form::{Draft, Page};
-use serde_json::Value;
 use yew::Html;
 
 use crate::core::{Dialog, Effect, Event, Feature, Lab, Link, Slot, Slots};
 use crate::widgets::button::Button;
+use crate::widgets::fields;
 
 #[derive(Default)]
 pub struct Settings {
@@ -23,10 +22,7 @@ pub struct Settings {
 
 #[derive(Clone)]
 pub enum Msg {
-    /// Sets the value at a JSON pointer.
-    Set(String, Value),
-    /// Expands the list item at a JSON pointer, or none.
-    OpenItem(Option<String>),
+    Field(fields::Msg),
     /// Replaces the whole document with this text.
     Document(String),
     /// Applies the defaults of the real system with this index.
@@ -42,8 +38,8 @@ impl Feature for Settings {
     fn update(&mut self, msg: Msg, lab: &mut Lab, _: &Link<Msg>) -> Vec<Effect> {
         let Some(draft) = &mut self.draft else { return Vec::new() };
         match msg {
-            Msg::Set(pointer, value) => draft.set(&pointer, value),
-            Msg::OpenItem(pointer) => self.open_item = pointer,
+            Msg::Field(fields::Msg::Set(pointer, value)) => draft.set(&pointer, value),
+            Msg::Field(fields::Msg::OpenItem(pointer)) => self.open_item = pointer,
             Msg::Document(text) => draft.type_in(text),
             Msg::Timing(index) => {
                 if let Some(timing) = scenario::timings::timings().get(index) {
@@ -106,7 +102,7 @@ mod tests {
         let mut lab = Lab::with_builtin("crash");
         let mut settings = opened(&mut lab);
         let mut apply = |seed| {
-            settings.update(Msg::Set("/seed".into(), seed), &mut lab, &Link::noop());
+            settings.update(Msg::Field(fields::Msg::Set("/seed".into(), seed)), &mut lab, &Link::noop());
             settings.update(Msg::Apply, &mut lab, &Link::noop())
         };
         assert!(apply(json!("many")).is_empty());

@@ -8,17 +8,14 @@ use serde_json::Value;
 use web_sys::HtmlTextAreaElement;
 use yew::{Html, InputEvent, TargetCast as _, html};
 
-use super::{Msg, fields, timings};
+use super::{Msg, timings};
 use crate::core::{Dialog, Effect, Lab, Link, Slots};
 use crate::widgets::added_nodes::with_note;
 use crate::widgets::button::on;
 use crate::widgets::dialog;
-use crate::widgets::icons::Icon;
+use crate::widgets::fields::{self, STYLES, error_icon};
 use crate::widgets::styles::Styles;
 use crate::widgets::text::colon;
-
-/// The style sheet is not part of the first load.
-const STYLES: &str = include_str!("../../../../../assets/styles/settings.css");
 
 pub fn view(lab: &Lab, draft: &Draft, open_item: Option<&str>, page: Page, link: &Link<Msg>, slots: Slots) -> Html {
     let t = lab.lang.texts();
@@ -39,7 +36,7 @@ pub fn view(lab: &Lab, draft: &Draft, open_item: Option<&str>, page: Page, link:
                 }) }
             </nav>
             <div class="fields" tabindex="0" role="region" aria-label={page.name(t)}>
-                { fields::view(lab, &shown, (values, problems), open_item, link) }
+                { fields::view(lab, &shown, (values, problems), open_item, &link.reform(Msg::Field)) }
                 if page == Page::Timings && !values.is_null() { { timings::view(lab, draft, link) } }
                 if page == Page::Document { { document(lab, draft, link) } }
             </div>
@@ -81,11 +78,6 @@ pub fn view(lab: &Lab, draft: &Draft, open_item: Option<&str>, page: Page, link:
         has_changes: draft.is_changed(),
     }
     .html(lab, &link.effects, slots)
-}
-
-/// Renders an error icon, with a label for screen readers.
-pub fn error_icon(lab: &Lab) -> Html {
-    html! { <span class="wrong mark">{ Icon::Alert.html() }<span class="sr">{ lab.lang.schedule_texts().is_wrong }</span></span> }
 }
 
 /// Returns the page and the message for each problem, or `None` for one that no field shows.

@@ -68,7 +68,9 @@ impl Feature for Diagram {
     fn view(&self, slot: Slot, lab: &Lab, link: &Link<Msg>, _: Slots) -> Option<Html> {
         match slot {
             Slot::ViewSwitch => Some(view::switch(lab, link)),
-            Slot::Main if !lab.is_stage_only() => Some(view::view(self.state.as_ref()?, lab, link)),
+            Slot::Main if !lab.is_stage_only() || lab.is_audience() => {
+                Some(view::view(self.state.as_ref()?, lab, link))
+            }
             _ => None,
         }
     }
@@ -150,7 +152,7 @@ impl State {
             stats: RenderStats::default(),
             is_stale: true,
             // A lesson that plays wants its viewers to watch the playhead.
-            was_playing: !lab.env.is_lesson,
+            was_playing: !lab.env.is_lesson && !lab.is_audience(),
         }
     }
 

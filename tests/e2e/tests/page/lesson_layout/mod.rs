@@ -10,7 +10,7 @@ const PHONE: Size = Size { width: 375, height: 740 };
 const WALK: &str = include_str!("walk.js");
 
 /// Returns the names of all chapters and built-in lessons, from the course map.
-fn lessons(lab: &Lab) -> Vec<String> {
+pub fn lessons(lab: &Lab) -> Vec<String> {
     lab.visit("?lang=en");
     lab.get("course-open").click();
     lab.get("course").wait();

@@ -9,14 +9,29 @@ use wasm_bindgen::JsCast as _;
 use web_sys::{HtmlElement, HtmlInputElement, HtmlTextAreaElement};
 use yew::{Callback, Event, Html, InputEvent, MouseEvent, Properties, TargetCast as _, component, html, use_state};
 
-use super::Msg;
-use super::pages::error_icon;
 use crate::browser;
-use crate::core::{Lab, Link};
+use crate::core::Lab;
 use crate::widgets::form::{input_value, selected_index};
 use crate::widgets::icons::Icon;
 use crate::widgets::styles::class_list;
 use crate::widgets::terms::terms;
+
+/// The style sheet of the fields and of the settings dialog.
+pub const STYLES: &str = include_str!("../../../../assets/styles/settings.css");
+
+/// A change in the form.
+#[derive(Clone)]
+pub enum Msg {
+    /// Sets the value at a JSON pointer.
+    Set(String, Value),
+    /// Expands the list item at a JSON pointer, or none.
+    OpenItem(Option<String>),
+}
+
+/// Renders an error icon, with a label for screen readers.
+pub fn error_icon(lab: &Lab) -> Html {
+    html! { <span class="wrong mark">{ Icon::Alert.html() }<span class="sr">{ lab.lang.schedule_texts().is_wrong }</span></span> }
+}
 
 /// The context for rendering the fields of a page.
 struct Form<'a> {
@@ -26,7 +41,7 @@ struct Form<'a> {
     /// The problems, each with the index of the field that shows it.
     problems: Vec<(Option<usize>, &'a Problem)>,
     open_item: Option<&'a str>,
-    link: &'a Link<Msg>,
+    link: &'a Callback<Msg>,
 }
 
 /// Renders all fields of a page.
@@ -35,7 +50,7 @@ pub fn view(
     fields: &[Field],
     (draft, problems): (&Value, &[Problem]),
     open_item: Option<&str>,
-    link: &Link<Msg>,
+    link: &Callback<Msg>,
 ) -> Html {
     let problems = problems.iter().map(|problem| (field_of(fields, &problem.path), problem)).collect();
     let form = Form { lab, fields, draft, problems, open_item, link };
@@ -303,7 +318,7 @@ impl Form<'_> {
 
 /// Renders a `<select>`. Consecutive choices of the same group share an `<optgroup>`.
 fn choice(
-    link: &Link<Msg>,
+    link: &Callback<Msg>,
     choices: &[Choice],
     (pointer, value): (&str, &Value),
     (id, is_invalid): (String, bool),

@@ -1,0 +1,178 @@
+//! A challenge in the lesson's card. Its hints and settings scroll with the text, and its goal and verdict stay in view.
+
+use ha_lab_engine::lesson::{Challenge, Condition};
+use ha_lab_study::judge::{InvalidSolution, RUNS, machines};
+use ha_lab_text::challenge as i18n;
+use ha_lab_text::lesson::{claimed, found};
+use ha_lab_view::form::field_of;
+use ha_lab_view::lesson::{Playback, either};
+use yew::{Callback, Html, html};
+
+use super::challenge::{ChallengeMsg, Grading, OpenChallenge, is_solved};
+use super::prose::with_terms;
+use super::{Lessons, Msg};
+use crate::core::{Lab, Link};
+use crate::widgets::button::Button;
+use crate::widgets::icons::Icon;
+use crate::widgets::styles::{Styles, class_list};
+use crate::widgets::{fields, progress};
+
+const STYLE: &str = include_str!("../../../../../assets/styles/challenge.css");
+
+/// Renders the hints, the solution once it has been found, and the settings.
+pub fn workspace(state: &Lessons, lab: &Lab, playback: &Playback, link: &Link<Msg>) -> Html {
+    let (Some(open), Some(challenge)) = (&state.challenge, &playback.step().challenge) else { return html! {} };
+    let (w, link) = (lab.lang.challenge(), link.reform(Msg::Challenge));
+    let revealed = open.attempt.hints.min(challenge.hints.len());
+    let has_solution = !either(lab.lang, &challenge.solution).is_empty();
+    html! {
+        <div class="ch-work" aria-live="off">
+            <Styles css={fields::STYLES} />
+            <Styles css={STYLE} />
+            <ol>{ for challenge.hints[..revealed].iter().enumerate().map(|(index, hint)| html! {
+                <li class="ch-note" id={(index + 1 == revealed).then_some("last-hint")} tabindex="-1"
+                    data-testid={format!("hint-{}", index + 1)}>
+                    <b>{ format!("{} {}/{}", w.hint, index + 1, challenge.hints.len()) }</b>{ with_terms(lab, hint, None) }
+                </li>
+            }) }</ol>
+            if revealed < challenge.hints.len() && !open.has_passed() {
+                { Button { test_id: "show-hint".into(), class: "text", text: if revealed == 0 { w.first_hint } else { w.next_hint },
+                    ..Button::default() }.html(&link, ChallengeMsg::ShowHint) }
+            }
+            if has_solution && is_solved(state, playback) {
+                <details class="ch-note ch-solution" id="solution" tabindex="-1" open={open.has_passed()} data-testid="solution">
+                    <summary>{ w.solution }</summary>
+                    { with_terms(lab, &challenge.solution, None) }
+                    if open.has_passed() { <p class="fine">{ w.share }</p> }
+                </details>
+            }
+            { settings(open, lab, playback, &link) }
+        </div>
+    }
+}
+
+fn settings(open: &OpenChallenge, lab: &Lab, playback: &Playback, link: &Callback<ChallengeMsg>) -> Html {
+    let (w, step, draft) = (lab.lang.challenge(), playback.step(), open.attempt.draft());
+    let (groups, changes) = (open.attempt.fields(step, lab.lang), link.reform(ChallengeMsg::Field));
+    let is_changed = !open.attempt.is_valid() || *open.attempt.scenario() != step.moment.session.scenario;
+    // The whole system has too many settings for one list.
+    let is_broad = step.challenge.iter().flat_map(|challenge| &challenge.free).any(|path| path == "system");
+    let rows = groups.iter().map(|(page, shown)| {
+        let rows = fields::view(lab, shown, (draft.fields(), &draft.problems), open.open_item.as_deref(), &changes);
+        let name = page.name(lab.lang.texts());
+        let has_problem = draft.problems.iter().any(|problem| field_of(shown, &problem.path).is_some());
+        if is_broad {
+            html! { <details key={name}><summary>{ name }if has_problem { { fields::error_icon(lab) } }</summary>{ rows }</details> }
+        } else {
+            html! { <div key={name}>{ rows }</div> }
+        }
+    });
+    html! {
+        <section class="ch-settings" aria-label={w.change} data-testid="challenge-settings">
+            <div class="ch-head">
+                <h2 id="challenge-settings" tabindex="-1">{ w.change }</h2>
+                { Button { test_id: "challenge-reset".into(), class: "quiet small-text", text: w.reset, disabled: !is_changed,
+                    ..Button::default() }.html(link, ChallengeMsg::Reset) }
+            </div>
+            { for rows }
+        </section>
+    }
+}
+
+/// Renders the goal, the verdict and the button that tests the attempt.
+pub fn task(state: &Lessons, lab: &Lab, playback: &Playback, link: &Link<Msg>) -> Html {
+    let (Some(open), Some(challenge)) = (&state.challenge, &playback.step().challenge) else { return html! {} };
+    let (w, link) = (lab.lang.challenge(), link.reform(Msg::Challenge));
+    let grading = open.grading.as_ref().and_then(|grading| grading.as_ref().ok());
+    // After an error, the user can submit again.
+    let error = grading.and_then(|grading| grading.pool.as_ref().err());
+    let grading = grading.filter(|_| error.is_none());
+    let finished = grading.filter(|grading| grading.finished == RUNS);
+    let obstacle = obstacle(open, lab, playback);
+    let (test_id, text, msg) = if !open.is_on_stage(lab) {
+        ("challenge-return", w.back, ChallengeMsg::Return)
+    } else if finished.is_some() && !open.has_passed() {
+        ("worst", w.worst, ChallengeMsg::ShowWorstRun)
+    } else {
+        ("judge", w.judge, ChallengeMsg::Grade)
+    };
+    let disabled = matches!(msg, ChallengeMsg::Grade) && (obstacle.is_some() || grading.is_some());
+    html! {
+        <div class={class_list(&[("ch-task", true), ("solved", open.has_passed())])}>
+            <div class="ch-goal" role="group" aria-label={w.goal} data-testid="challenge">
+                <h3>
+                    { w.goal }
+                    if is_solved(state, playback) { <span class="ch-solved">{ Icon::Check.html() }{ w.solved_before }</span> }
+                </h3>
+                { goal(lab, challenge, finished) }
+            </div>
+            if let Some(error) = error { { progress::error(lab, error) } }
+            <div class="ch-judge">
+                <div role="status">
+                    if let Some(obstacle) = obstacle {
+                        <p class="ch-unfit" data-testid="unfit">{ obstacle }</p>
+                    } else {
+                        <p data-testid="judged">{ finished.map(|grading| i18n::judged(lab.lang, grading.failed, RUNS)) }</p>
+                    }
+                </div>
+                if let Some(grading) = grading.filter(|_| finished.is_none()) {
+                    { progress::bar(grading.finished, RUNS, ha_lab_text::compare::played(lab.lang, grading.finished, RUNS)) }
+                }
+                if !open.has_passed() || !open.is_on_stage(lab) {
+                    { Button { test_id: test_id.into(), class: "primary", text, disabled, ..Button::default() }.html(&link, msg) }
+                }
+            </div>
+        </div>
+    }
+}
+
+/// Returns why the attempt can't be graded.
+fn obstacle(open: &OpenChallenge, lab: &Lab, playback: &Playback) -> Option<String> {
+    let (w, draft) = (lab.lang.challenge(), open.attempt.draft());
+    if !open.is_on_stage(lab) {
+        return Some(w.other_system.to_owned());
+    }
+    if !open.attempt.is_valid() {
+        let groups = open.attempt.fields(playback.step(), lab.lang);
+        let is_at_field = draft
+            .problems
+            .iter()
+            .any(|problem| groups.iter().any(|(_, shown)| field_of(shown, &problem.path).is_some()));
+        let elsewhere = InvalidSolution::Invalid(ha_lab_engine::scenario::Problems(draft.problems.clone()));
+        return Some(if is_at_field { w.invalid.to_owned() } else { i18n::unfit(lab.lang, &elsewhere) });
+    }
+    Some(i18n::unfit(lab.lang, open.grading.as_ref()?.as_ref().err()?))
+}
+
+/// Renders the conditions of the goal, with the results if grading has finished.
+pub fn goal(lab: &Lab, challenge: &Challenge, grading: Option<&Grading>) -> Html {
+    let count = machines(lab.player.world().config());
+    html! {
+        <ul>
+            { for challenge.goal.facts.iter().map(|wanted| condition(lab, wanted, grading)) }
+            if let Some(limit) = challenge.machines {
+                <li class={(count > limit).then_some("no")}>
+                    if count > limit { { Icon::Cross.html() } }
+                    { i18n::machines(lab.lang, limit, count) }
+                </li>
+            }
+        </ul>
+    }
+}
+
+/// Renders one condition of the goal. After grading, it shows the worst run's value if that run missed the condition.
+fn condition(lab: &Lab, wanted: &Condition, grading: Option<&Grading>) -> Html {
+    let worst = grading.and_then(|grading| grading.worst.as_ref());
+    let missed =
+        worst.and_then(|worst| worst.verdicts.iter().find(|verdict| verdict.fact == *wanted && !verdict.holds));
+    let mark = grading.map(|_| if missed.is_some() { ("no", Icon::Cross) } else { ("yes", Icon::Check) });
+    html! {
+        <li class={mark.as_ref().map_or("", |(class, _)| *class)}>
+            if let Some((_, icon)) = mark { { icon.html() } }
+            { claimed(lab.lang, wanted) }
+            if let Some(verdict) = missed {
+                <b title={lab.lang.challenge().worst_explain}>{ i18n::instead(lab.lang, &found(lab.lang, verdict)) }</b>
+            }
+        </li>
+    }
+}

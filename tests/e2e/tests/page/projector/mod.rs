@@ -1,0 +1,79 @@
+//! The audience window: every step fits the projector, a clicker runs a question, and the presenter's views appear.
+
+use ha_lab_browser::key;
+use ha_lab_e2e::{DESKTOP, Lab, Size};
+use serde_json::{Value, json};
+
+use crate::lesson_layout::lessons;
+
+const XGA: Size = Size { width: 1024, height: 768 };
+const FULL_HD: Size = Size { width: 1920, height: 1080 };
+
+/// Defines `checkStep`.
+const WALK: &str = include_str!("walk.js");
+
+/// Walks every step of these lessons in the audience window.
+fn walk(lab: Lab, names: &[String], languages: &[&str]) {
+    let mut problems = Vec::new();
+    for name in names {
+        for lang in languages {
+            lab.visit(&format!("?lang={lang}&lesson={name}&hall=walk"));
+            lab.css(".hall[data-step^='1/']").wait();
+            lab.browser.eval(WALK);
+            for step in 1.. {
+                let result = lab.browser.eval_async(&format!("return await checkStep({step})"));
+                let found = result[1].as_str().expect("the step was checked");
+                problems.extend((!found.is_empty()).then(|| format!("{name}, {lang}, step {step}: {found}")));
+                if result[0] == step {
+                    break;
+                }
+            }
+        }
+    }
+    assert!(problems.is_empty(), "out of view or too small:\n{}", problems.join("\n"));
+    lab.close();
+}
+
+#[test]
+fn the_lecture_fits_a_small_projector() {
+    walk(Lab::start_simple(XGA), &["first-lecture".to_owned()], &["en"]);
+}
+
+#[test]
+#[ignore = "slow; ./dev prove runs it"]
+fn every_step_fits_both_projectors() {
+    for size in [XGA, FULL_HD] {
+        let lab = Lab::start_simple(size);
+        let names = lessons(&lab);
+        walk(lab, &names, &["en", "zh"]);
+    }
+}
+
+#[test]
+fn a_clicker_runs_a_vote_and_the_audience_sees_what_the_presenter_opens() {
+    let lab = Lab::open_simple("?lang=en&lesson=who-may-write&step=2", DESKTOP);
+    lab.get("teach").click();
+    lab.get("lesson-present").click();
+    let command = |method, path, body: Value| lab.browser.command(method, path, &body).expect("the window is open");
+    let windows = || command("GET", "/window/handles", Value::Null).as_array().cloned().unwrap_or_default();
+    lab.wait_until("the presenter's window", || windows().len() == 2);
+    let audience = command("GET", "/window", Value::Null);
+    let presenter = windows().into_iter().find(|window| *window != audience).expect("the presenter's window");
+    let then_see = |action: &dyn Fn(), selector: &str| {
+        command("POST", "/window", json!({ "handle": presenter }));
+        action();
+        command("POST", "/window", json!({ "handle": audience }));
+        lab.css(selector).wait();
+    };
+    then_see(&|| lab.get("hands-A").wait().type_text("12"), "[data-testid='bar-0-A']");
+    // The focus is still in the field.
+    then_see(&|| lab.browser.press(&["b"]), "[data-testid='blank']");
+    then_see(&|| lab.browser.press(&["."]), ".hall:not(:has(.h-blank))");
+    then_see(&|| lab.browser.press(&[key::PAGE_DOWN]), "[data-testid='why-A']");
+    then_see(&|| lab.get("project-metrics").click(), "[data-testid='panel-metrics']");
+    then_see(&|| lab.css(".speaker .term").click(), ".h-mirror .w-card");
+    then_see(&|| lab.browser.press(&[key::PAGE_DOWN]), ".hall:not(:has(.h-mirror))");
+    then_see(&|| lab.get("project-diagram").click(), ".spacetime canvas");
+    then_see(&|| lab.browser.press(&["v"]), ".h-mirror .numbers");
+    lab.close();
+}

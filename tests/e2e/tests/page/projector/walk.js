@@ -1,0 +1,67 @@
+// Walks the steps of the lesson in the audience window with a clicker's key, and reports what is out of view or too small.
+
+const get = (id) => document.querySelector(`[data-testid="${id}"]`);
+const frame = () => new Promise(requestAnimationFrame);
+const click = () => document.body.dispatchEvent(new KeyboardEvent("keydown", { key: "PageDown", bubbles: true }));
+const position = () => get("hall").dataset.step.split("/").map(Number);
+
+// Waits for a condition, and then for the run and the layout.
+async function until(condition) {
+  do await frame();
+  while (!condition() || get("hall").dataset.ready !== "true");
+  await frame();
+}
+
+// Whether all of an element is in the window, and no ancestor clips it.
+function isVisible(element) {
+  const inner = element.getBoundingClientRect();
+  for (let parent = element.parentElement; parent; parent = parent.parentElement) {
+    if (getComputedStyle(parent).overflow === "visible") continue;
+    const outer = parent.getBoundingClientRect();
+    if (inner.left < outer.left - 2 || inner.top < outer.top - 2 || inner.right > outer.right + 2 || inner.bottom > outer.bottom + 2) {
+      return false;
+    }
+  }
+  return inner.width >= 8 && inner.height >= 8 && inner.bottom <= innerHeight + 2;
+}
+
+function problems() {
+  const found = [];
+  const isAsking = document.querySelector(".l-ask.open, [data-testid=challenge]") !== null;
+  for (const name of get("hall").dataset.show.split(" ").filter(Boolean)) {
+    const panel = name === "diagram" ? document.querySelector(".spacetime .picture") : get(`panel-${name}`);
+    // The outage of a prediction or a challenge is still to come.
+    if (panel ? !isVisible(panel) : name !== "outage" || !isAsking) found.push(`panel ${name}`);
+  }
+  const large = { "the question": ".l-ask > p", "a choice": ".l-choice", "the clock": ".h-clock", "the caption": ".h-caption" };
+  const others = {
+    "the text": "[data-testid=lesson-text] > *", "an explanation": ".l-why, .l-came", "the goal": "[data-testid=challenge]",
+    "a machine": "[data-testid^=node-]",
+  };
+  for (const [name, selector] of Object.entries({ ...large, ...others })) {
+    const parts = [...document.querySelectorAll(selector)];
+    if (!parts.every(isVisible)) found.push(name);
+    const isSmall = (part) => parseFloat(getComputedStyle(part).fontSize) < 0.03 * innerHeight;
+    if (name in large && parts.some(isSmall)) found.push(`${name} is too small`);
+  }
+  return found;
+}
+
+// Checks a step before and after its answer. Returns the number of steps, and the problems.
+window.checkStep = async (step) => {
+  // The first click may only start playing towards the step.
+  while (position()[0] < step) {
+    click();
+    await frame();
+  }
+  await until(() => true);
+  const found = problems();
+  if (get("question")) {
+    click();
+    await until(() => !document.querySelector(".l-ask.open"));
+    if (get("came") && !document.querySelector(".l-came")) click();
+    await until(() => document.querySelector(".l-ask.answered"));
+    found.push(...problems().map((name) => `${name} after the answer`));
+  }
+  return [position()[1], found.join(", ")];
+};
