@@ -53,6 +53,8 @@ pub enum Situation {
     Promoting(MachineId),
     /// This node is the new master, and requests don't all reach it yet.
     Redirecting(MachineId),
+    /// This node is the new master, and requests are routed to it again.
+    Resuming(MachineId),
     /// The last incident is over. Requests failed for this long in all, and this node took over, if any did.
     Recovered(Micros, Option<MachineId>),
 }
@@ -145,6 +147,7 @@ impl Caption {
             (Impact::Up, _) => words!(lang, "The service is up.", "服务正常。"),
             (Impact::Degraded, _) => words!(lang, "Some requests fail.", "部分请求失败。"),
             (Impact::ReadsOnly, _) => words!(lang, "Reads work, but writes fail.", "可以读，但写入失败。"),
+            (Impact::Down, Situation::Resuming(_)) => words!(lang, "The service is not up yet.", "服务尚未恢复。"),
             (Impact::Down, _) => words!(lang, "No request succeeds.", "所有请求都失败。"),
         }
     }
@@ -181,7 +184,7 @@ fn healthy(lang: Lang, master: MachineId, others: &[MachineId], names: &Names) -
     }
 }
 
-/// Describes the stages of a failover and its outcome. It is separate so that the page's first load can leave it out.
+/// Describes the stages of a failover. It is separate so that the page's first load can leave it out.
 #[inline(never)]
 fn transition(lang: Lang, situation: &Situation, names: &Names) -> String {
     let name = |machine: &MachineId| names.name(lang, *machine);
@@ -240,7 +243,7 @@ fn transition(lang: Lang, situation: &Situation, names: &Names) -> String {
         }
         Situation::Campaign(candidates) if candidates.len() == 1 => {
             let candidate = name(&candidates[0]);
-            say!(lang, "{candidate} is a candidate, and asks for votes.", "{candidate} 成为候选人，正在请求投票。")
+            say!(lang, "{candidate} is a candidate, and asks for votes.", "{candidate} 成为候选节点，正在请求投票。")
         }
         Situation::Campaign(candidates) => {
             let candidates = list(lang, names, candidates);
@@ -266,6 +269,21 @@ fn transition(lang: Lang, situation: &Situation, names: &Names) -> String {
                 "{node} 已是新的{word}，但客户端还没全部切换过来。"
             )
         }
+        Situation::Resuming(node) => {
+            let node = name(node);
+            say!(
+                lang,
+                "{node} is the new {word}, and requests are on their way to it.",
+                "{node} 已是新的{word}，请求正在发往它。"
+            )
+        }
+        _ => outcome(lang, situation, names),
+    }
+}
+
+fn outcome(lang: Lang, situation: &Situation, names: &Names) -> String {
+    let name = |machine: &MachineId| names.name(lang, *machine);
+    match situation {
         Situation::Recovered(us, Some(node)) => {
             let (node, time) = (name(node), elapsed(lang, *us));
             say!(lang, "{node} took over. Requests failed for {time}.", "{node} 已接管，请求失败了 {time}。")

@@ -2,8 +2,8 @@
 
 use ha_lab_sim::Micros;
 
+use super::Lang;
 use super::texts::texts;
-use super::{Lang, duration};
 
 texts! {
     /// The fixed texts for editing the system.
@@ -23,7 +23,7 @@ texts! {
     last_node: "You can't remove the only node.", "不能删除唯一的节点。";
     invisible_name: "A name can't contain invisible characters.", "名称不能包含不可见字符。";
     failure_timeout: "Failure timeout", "故障检测超时";
-    election_timeout: "Election timeout", "选举超时";
+    election_timeout: "Min. election timeout", "最短选举超时";
     lease_timeout: "Lease TTL", "租约时长";
     session_timeout: "Session timeout", "会话超时";
     check_interval: "Health check interval", "健康检查间隔";
@@ -102,6 +102,15 @@ pub fn removed(lang: Lang, name: &str) -> String {
     say!(lang, "Removed {name}.", "已删除 {name}。")
 }
 
+/// Returns the notice for a node whose vote a witness has taken over.
+pub fn replaced_by_witness(lang: Lang, name: &str) -> String {
+    say!(
+        lang,
+        "Removed {name}, and added a witness, which votes but stores no data.",
+        "已删除 {name}，并添加了只投票、不存数据的见证节点。"
+    )
+}
+
 /// Explains that the other settings need a node. `problem` is the validation error without it.
 pub fn needed(lang: Lang, name: &str, problem: &str) -> String {
     say!(lang, "You can't remove {name} with these settings. {problem}", "当前设置下不能删除 {name}。{problem}")
@@ -133,11 +142,11 @@ pub fn changed(lang: Lang, setting: &str, from: &str, to: &str) -> String {
 
 /// Says that an edit has restarted the run. `outage_us` is how long the last fault's outage lasted before the edit.
 pub fn replayed(lang: Lang, has_fault: bool, outage_us: Option<Micros>) -> String {
-    match outage_us.map(|us| duration(lang, us)) {
+    match outage_us.map(|us| super::unbroken(&super::status::elapsed(lang, us))) {
         Some(outage) => say!(
             lang,
-            "Replaying the same fault. Last time the outage lasted {outage}.",
-            "正在重放同一故障，上次服务中断了 {outage}。"
+            "Replaying the same fault. Last time, requests failed for {outage}.",
+            "正在重放同一故障，上次请求失败了 {outage}。"
         ),
         None if has_fault => words!(lang, "Replaying the same fault.", "正在重放同一故障。").into(),
         None => words!(lang, "The run was simulated again from the start.", "已从头重新模拟。").into(),

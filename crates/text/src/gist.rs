@@ -81,6 +81,11 @@ pub fn diverged(lang: Lang) -> &'static str {
     words!(lang, "its log has diverged", "日志已分叉")
 }
 
+/// Returns the text of a master or leader that another node has replaced.
+pub fn replaced(lang: Lang) -> &'static str {
+    words!(lang, "replaced, but doesn't know it yet", "已被取代，但还不知情")
+}
+
 /// Returns the label that travels with a message of an election.
 pub fn vote_label(lang: Lang, kind: Kind) -> Option<&'static str> {
     match kind {

@@ -8,9 +8,9 @@ texts! {
     PartitionTexts;
 
     split: "Split network", "网络分区";
-    split_tip: "Choose the two sides of a network partition, or drag a line across the stage", "选择网络分区的两侧，或在图上拖出一条分界线";
+    split_tip: "Choose the two sides of a network partition, or drag a line across the picture", "选择网络分区的两侧，或在图上拖出一条分界线";
     explain: "Select a machine to move it to the other side. No message can cross the gap.", "点击一台机器，把它移到另一侧。两侧之间的消息全部不通。";
-    drag_tip: "With a mouse, you can also drag a line across the stage.", "也可以用鼠标在图上拖出一条分界线。";
+    drag_tip: "With a mouse, you can also drag a line across the picture.", "也可以用鼠标在图上拖出一条分界线。";
     confirm: "Split", "制造分区";
     cancel: "Cancel", "取消";
     empty_side: "Each side needs at least one machine.", "每一侧至少要有一台机器。";
@@ -40,7 +40,7 @@ pub fn votes(lang: Lang, (votes, all): (usize, usize), has_majority: bool) -> [S
         if has_majority { words!(lang, "majority", "过半") } else { words!(lang, "no majority", "未过半") };
     let noun = if all == 1 { "vote" } else { "votes" };
     [
-        say!(lang, "{votes} of {all} {noun}: {verdict}", "{all} 票中占 {votes} 票：{verdict}"),
+        say!(lang, "{votes} of {all} {noun}: {verdict}", "{votes}/{all} 票：{verdict}"),
         say!(lang, "{votes}/{all}: {verdict}", "{votes}/{all} 票：{verdict}"),
     ]
 }

@@ -26,7 +26,8 @@ texts! {
     Texts;
 
     // The simple view.
-    tagline: "High availability keeps a service running when a machine fails.", "高可用：机器出了故障，服务照常运行。";
+    tagline: "High availability keeps this simulated database running when a machine fails.", "高可用：即使机器故障，这个模拟的数据库也能继续服务。";
+    hint_add: "Kill A, and nothing can take over. Add a standby with +, and try again.", "A 一旦宕机就没有节点接管。点 + 添加备节点，再试一次。";
     details: "Details", "详情";
     details_explain: "Details: metrics, the log and all controls", "详情：指标、日志和全部控件";
     share: "Share", "分享";

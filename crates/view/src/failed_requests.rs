@@ -44,6 +44,12 @@ pub fn failed_requests(player: &Player, window_us: Micros) -> Vec<(MachineId, Fa
         };
         found.extend(failure.filter(|(place, _)| found.iter().all(|(known, _)| known != place)));
     }
+    // A proxy that has found a master shows it, and the label would contradict that.
+    let routes = super::current_routes(player.world());
+    let has_target = |proxy: MachineId| {
+        layout.proxies.contains(&proxy) && routes.iter().any(|(from, to)| *from == proxy && to.is_some())
+    };
+    found.retain(|(machine, failure)| *failure != Failure::NoTarget || !has_target(*machine));
     found
 }
 

@@ -2,7 +2,7 @@
 //!
 //! Both are read from the state of the machines and from the service's status, so they hold for any settings.
 
-use ha_lab_engine::explain::{ActualState, Belief, Quorum, beliefs, can_communicate, configuration, troubles};
+use ha_lab_engine::explain::{ActualState, Belief, Quorum, Trouble, beliefs, can_communicate, configuration, troubles};
 use ha_lab_engine::player::{Player, RecordedEvent};
 use ha_lab_sim::{Event, MachineId, Micros, SimTime, Status, World};
 use ha_lab_systems::ha::cluster::registry;
@@ -36,7 +36,21 @@ pub struct Progress {
 }
 
 impl Narration {
+    /// Says only which nodes are down, or else which is the master. The page's first load has no room for more.
+    pub fn outline(player: &Player) -> Self {
+        let world = player.world();
+        let (down, up): (Vec<_>, Vec<_>) =
+            world.config().layout.data.iter().partition(|id| !world.machine(**id).status().has_process());
+        let situation = match current_master(world) {
+            _ if !down.is_empty() => Situation::Trouble(Trouble::Down(down)),
+            Some(master) => Situation::Healthy(master, up.into_iter().filter(|id| *id != master).collect()),
+            None => Situation::Running,
+        };
+        Self { caption: Caption::new(situation, Impact::Unknown, 0), progress: None }
+    }
+
     /// Narrates the run at the playhead.
+    #[inline(never)]
     pub fn of(player: &Player) -> Self {
         let (world, recorder) = (player.world(), player.metrics_recorder());
         let (impact, incident) = (impact(recorder.status(player.now())), recorder.latest_incident(player.now()));
@@ -212,7 +226,8 @@ fn redirection(player: &Player, master: MachineId) -> Option<(Situation, Option<
     let is_recent = events_after(player, before(player, 2 * world.config().clients.timeout_us)).any(|record| {
         matches!(record.event, Event::Note { note: Note::BecameMaster { .. } | Note::Routed { .. }, .. })
     });
-    (!is_routed || is_recent).then_some((Situation::Redirecting(master), Some(Step::Redirect)))
+    let situation = if is_routed { Situation::Resuming(master) } else { Situation::Redirecting(master) };
+    (!is_routed || is_recent).then_some((situation, Some(Step::Redirect)))
 }
 
 /// Returns the data node that was promoted last, after a time.

@@ -3,12 +3,13 @@
 use ha_lab_engine::explain::Quorum;
 use ha_lab_engine::player::Player;
 use ha_lab_sim::{Event, MachineId};
+use ha_lab_systems::ha::inspect::current_master;
 use ha_lab_systems::ha::message::Refusal;
 use ha_lab_systems::ha::note::Note;
 use ha_lab_systems::ha::shape::Decider;
 use ha_lab_text::{Lang, MemberActivity, Names, NodeActivity, gist};
 
-use super::node_state::NodeView;
+use super::node_state::{Health, NodeView};
 
 /// How many of the latest key events are searched for the current election.
 const ELECTION_EVENTS: usize = 200;
@@ -61,10 +62,16 @@ impl SimpleCard {
         let ballots = ballots(player, node.machine, node.doing);
         let has_won =
             matches!(node.doing, NodeActivity::Replays { .. } | NodeActivity::Member(MemberActivity::Takes { .. }));
+        // During a split brain, both masters really do accept writes.
+        let is_replaced = node.answers()
+            && node.health == Health::Up
+            && current_master(player.world()) != Some(node.machine)
+            && player.metrics_recorder().split_brain_now().is_none();
         let line = match (ballots, vote_of(player, node.machine)) {
             (Some(Ballots { votes, voters, .. }), _) if has_won => gist::elected(lang, votes, voters),
             (None, Some((candidate, is_granted, term))) => gist::voted(lang, candidate, is_granted, term, names),
-            _ if node.log.strays > 0 => gist::diverged(lang).to_owned(),
+            _ if is_replaced => gist::replaced(lang).to_owned(),
+            _ if node.log.strays > 0 && !node.answers() => gist::diverged(lang).to_owned(),
             _ => gist::activity(lang, node.doing, is_overdue, names),
         };
         Self { line, has_timer, is_overdue, ballots }
@@ -115,7 +122,7 @@ fn vote_of(player: &Player, voter: MachineId) -> Option<(MachineId, bool, u32)> 
         }
     }
     // A leader and its followers refuse stray candidates without being part of an election.
-    refusal.filter(|_| ha_lab_systems::ha::inspect::current_master(player.world()).is_none())
+    refusal.filter(|_| current_master(player.world()).is_none())
 }
 
 fn ends_vote(note: &Note) -> bool {

@@ -117,7 +117,7 @@ texts! {
     b_all: "Series: all are needed", "串联：全部需要";
     b_all_short: "all needed", "全部需要";
     availability_short: "Availability", "可用性";
-    b_some: "Parallel: some are needed", "并联：至少需要几个";
+    b_some: "Parallel: at least k of n", "并联：n 个中至少 k 个";
     b_promised: "Component with only an SLA", "部件：只知道 SLA";
     b_promised_explain: "The duration of its outages is unknown, so only the downtime can be calculated, not the number of outages.", "不知道它每次中断多久，所以只能算出停机时间，算不出中断次数。";
     b_known_availability: "Availability of the component", "部件的可用性";
@@ -137,7 +137,7 @@ texts! {
     b_again_zones: "Example: zones, maintenance", "示例：可用区与停机维护";
     b_save: "Save", "保存";
     b_open: "Open", "打开";
-    b_save_explain: "You can also pass the file to halab theory.", "该文件也可交给 halab theory 计算。";
+    b_save_explain: "The command “halab theory” also reads this file.", "该文件也可交给 halab theory 计算。";
     b_table: "Blocks", "各模块";
     b_table_explain: "Share of downtime: the downtime that would be avoided if the block never failed. Redundant blocks are each counted, so the total can exceed 100 %. Share of outages: the outages that its failure triggers. Birnbaum importance: the probability that the system is up only if this block is.", "停机占比：该模块从不故障时可避免的停机时间；互为冗余的模块分别计入，合计可能超过 100%。中断占比：由它的故障引发的中断。Birnbaum 重要度：系统是否可用恰好取决于该模块的概率。";
     b_block: "Block", "模块";

@@ -103,8 +103,8 @@ impl Wait {
     fn reason(self, lang: Lang) -> &'static str {
         match self {
             Self::Detection => words!(lang,
-                "the master counts as failed only after it has been silent for a whole timeout",
-                "主节点持续无响应直到超时，才会被判定为故障"),
+                "the failure timeout has to run out, and it counts from the last heartbeat before the fault",
+                "要等故障检测超时，而超时从故障前的最后一次心跳算起"),
             Self::ElectionTimeout => words!(lang,
                 "followers start an election only after a whole timeout without hearing from the leader",
                 "跟随者一直收不到领导者的消息，直到超时才会发起选举"),

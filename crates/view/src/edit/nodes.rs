@@ -132,7 +132,9 @@ pub fn remove_node(player: &Player, index: u8, names: &Names, lang: Lang) -> Res
     }
     // The old scenario tells which scheduled faults the user's cancellations refer to.
     let actions = Session { scenario: player.scenario().clone(), ..session }.resume().0;
-    Ok(Edit::replay(player, &actions, scenario, lang, edit::removal(lang, &name), &edit::removed(lang, &name)))
+    let gains_witness = scenario.layout().witness.is_some() && player.scenario().layout().witness.is_none();
+    let notice = if gains_witness { edit::replaced_by_witness(lang, &name) } else { edit::removed(lang, &name) };
+    Ok(Edit::replay(player, &actions, scenario, lang, edit::removal(lang, &name), &notice))
 }
 
 /// Removes the `nth` action that adds a node, scheduled or manual. Returns false if there is none.

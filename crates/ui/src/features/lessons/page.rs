@@ -75,7 +75,10 @@ pub fn view(state: &Lessons, lab: &Lab, playback: &Playback, link: &Link<Msg>, s
         };
         Some(framed(lab, panel, content?))
     });
-    let classes = [("l-page", true), ("detailed", lab.details), ("two", lab.twin.is_some())];
+    // Without playback controls, an action would have no visible effect.
+    let is_read_only = !has_footer && step.challenge.is_none();
+    let classes =
+        [("l-page", true), ("read-only", is_read_only), ("detailed", lab.details), ("two", lab.twin.is_some())];
     html! {
         <div class={class_list(&classes)} data-testid="lesson-page"
             data-show={step.show.iter().flatten().map(|panel| panel.name()).collect::<Vec<_>>().join(" ")}

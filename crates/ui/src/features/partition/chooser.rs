@@ -37,6 +37,7 @@ pub fn view(sides: &[Vec<MachineId>; 2], lab: &Lab, link: &Link<Msg>, slots: Slo
                 { (side == 1).then(|| Icon::Left.sized(14)) }
                 if lab.master() == Some(machine) { { Icon::Crown.sized(14) } }
                 <span>{ name.clone() }</span>
+                if !lab.player.world().machine(machine).status().has_process() { <small>{ lab.lang.texts().down_word }</small> }
                 { (side == 0).then(|| Icon::Right.sized(14)) }
             </button>
         }

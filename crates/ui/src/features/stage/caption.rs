@@ -10,9 +10,12 @@ use crate::widgets::icons::Icon;
 use crate::widgets::text::localized;
 
 pub fn view(lab: &Lab, effects: &Callback<Effect>) -> Html {
-    let Narration { caption, progress, .. } = Narration::of(&lab.player);
+    let Narration { caption, progress, .. } =
+        if lab.env.loaded { Narration::of(&lab.player) } else { Narration::outline(&lab.player) };
     let description = localized(lab.lang, &lab.player.scenario().story);
     let is_introduction = lab.is_default_scenario() || description.is_empty();
+    let is_blank = description.is_empty() && lab.player.world().config().layout.data.len() == 1;
+    let introduction = if is_blank { text!(lab.lang, hint_add) } else { text!(lab.lang, tagline) };
     let about =
         Button { test_id: "story".into(), class: "quiet", text: text!(lab.lang, read_story), ..Button::default() };
     html! {
@@ -22,7 +25,7 @@ pub fn view(lab: &Lab, effects: &Callback<Effect>) -> Html {
                 if let Some(progress) = progress {
                     { steps(lab, &progress) }
                 } else {
-                    <p data-testid="tagline">{ if is_introduction { text!(lab.lang, tagline) } else { first_sentence(description) } }</p>
+                    <p data-testid="tagline">{ if is_introduction { introduction } else { first_sentence(description) } }</p>
                 }
                 if !description.is_empty() && (lab.details || !is_introduction) {
                     { about.html(effects, Effect::Open(Dialog::Description)) }
