@@ -189,7 +189,7 @@ fn set_takes_units() {
         ("clients.timeout_us=5%", "clients.timeout_us: found '5%'; expected a time"),
         ("network.loss_ppm=5s", "expected a percentage"),
         ("clients.read_permille=0.01%", "not a whole number"),
-        ("clients.timeout_us=1,500s", "can mean 1500 or 1.5"),
+        ("clients.timeout_us=1,500s", "could mean 1500 or 1.5"),
         ("clients.sites=2s", "clients.sites: found \"2s\""),
         ("faults.scheduled[9].at_us=1s", "faults.scheduled[9]: "),
         ("faults.scheduled[x].at_us=1s", "faults.scheduled[x]: "),
