@@ -83,7 +83,10 @@ pub(super) fn translated(
         let is_edited = |other: &Scheduled| other.span_us() == entry.span_us() && !old.contains(other);
         u16::try_from(same.or_else(|| new.get(index).is_some_and(is_edited).then_some(index))?).ok()
     };
-    let is_empty = |action: &Action| matches!(action, Action::CancelScheduled { entries } | Action::RestoreScheduled { entries } if entries.is_empty());
+    let is_empty = |action: &Action| match action {
+        Action::CancelScheduled { entries } | Action::RestoreScheduled { entries } => entries.is_empty(),
+        _ => false,
+    };
     let actions = actions.iter().map(|(at, action)| (*at, renumbered(action, new_index)));
     actions.filter(|(_, action)| !is_empty(action)).collect()
 }

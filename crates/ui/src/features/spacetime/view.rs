@@ -178,7 +178,8 @@ fn selected_event(state: &State, lab: &Lab) -> Html {
     }
 }
 
-/// Renders the switch for the key messages, and a toggle for each category of messages with the number of hidden messages in the visible range.
+/// Renders the switch for the key messages, and a toggle for each category of messages with the number of hidden
+/// messages in the visible range.
 fn legend(state: &State, lab: &Lab, link: &Link<Msg>) -> Html {
     let t = lab.lang.spacetime();
     let has = |category: Category| {

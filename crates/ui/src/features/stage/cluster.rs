@@ -157,8 +157,8 @@ pub fn member(lab: &Lab, at: &Placement, effects: &Callback<Effect>) -> Html {
     };
     let role_word = view.role.map_or("none", |role| if role == Role::Leader { "leader" } else { "member" });
     html! {
-        <article class={classes} style={format!("{};--name:{}", position_style(at.rect), tenths(name_width(&name)))} key={format!("m{machine:?}")}
-            data-testid={format!("node-{number}")} data-role={role_word} data-state={view.health.word()}
+        <article class={classes} style={format!("{};--name:{}", position_style(at.rect), tenths(name_width(&name)))}
+            key={format!("m{machine:?}")} data-testid={format!("node-{number}")} data-role={role_word} data-state={view.health.word()}
             aria-label={format!("{} {name}: {}", w.member, role_badge.word)} title={title} onclick={on(effects, click(lab, machine))}>
             { ring(lab, machine) }
             { name_button(lab, machine, "who", effects, html! { <>

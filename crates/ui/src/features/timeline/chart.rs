@@ -70,7 +70,8 @@ pub fn view(lab: &Lab, kind: ChartKind, chart: &TimelineChart, Axis { scale, now
     let [top, bottom] = chart.axis_labels(lab.lang);
     html! {
         <div class="track">
-            <i class={if kind == ChartKind::Requests { "served" } else { "measure" }} style={format!("clip-path:{}", chart.area(scale))}></i>
+            <i class={if kind == ChartKind::Requests { "served" } else { "measure" }}
+                style={format!("clip-path:{}", chart.area(scale))}></i>
             if let Some(area) = chart.failed_area(scale) { <i class="unserved" style={format!("clip-path:{area}")}></i> }
             { for incidents }
             { for splits }

@@ -39,7 +39,9 @@ pub fn view(state: &Timeline, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Html
         let mut second = chart::of(twin, state.chart);
         first.align_with(&mut second);
         html! {
-            <div class="run-chart" data-testid="ribbon-2">{ chart::view(twin, state.chart, &second, axis) }{ marks::view(twin, axis).0 }</div>
+            <div class="run-chart" data-testid="ribbon-2">
+                { chart::view(twin, state.chart, &second, axis) }{ marks::view(twin, axis).0 }
+            </div>
         }
     });
     let (own_marks, targets) = marks::view(lab, axis);
