@@ -38,7 +38,7 @@ pub fn with_terms(lab: &Lab, text: &Text, program: Option<&str>) -> Html {
 fn render_line(line: Line, render_text: &impl Fn(String) -> Html) -> Html {
     let render_spans = |spans: &[Span]| -> Html { spans.iter().map(|span| render_span(*span, render_text)).collect() };
     match line {
-        Line::Heading(title) => html! { <h3>{ title.to_owned() }</h3> },
+        Line::Heading(title) => html! { <h3 aria-level="2">{ title.to_owned() }</h3> },
         Line::Code(code) => html! { <pre tabindex="0"><code>{ code }</code></pre> },
         Line::Words(spans) => html! { <p>{ render_spans(&spans) }</p> },
         Line::Table(rows) => html! {
