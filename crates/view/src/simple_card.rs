@@ -3,7 +3,7 @@
 use ha_lab_engine::explain::Quorum;
 use ha_lab_engine::player::Player;
 use ha_lab_sim::{Event, MachineId};
-use ha_lab_systems::ha::inspect::current_master;
+use ha_lab_systems::ha::inspect::{Role, current_master};
 use ha_lab_systems::ha::message::Refusal;
 use ha_lab_systems::ha::note::Note;
 use ha_lab_systems::ha::shape::Decider;
@@ -71,7 +71,7 @@ impl SimpleCard {
             (Some(Ballots { votes, voters, .. }), _) if has_won => gist::elected(lang, votes, voters),
             (None, Some((candidate, is_granted, term))) => gist::voted(lang, candidate, is_granted, term, names),
             _ if is_replaced => gist::replaced(lang).to_owned(),
-            _ if node.log.strays > 0 && !node.answers() => gist::diverged(lang).to_owned(),
+            _ if node.log.strays > 0 && node.role == Some(Role::Rejoining) => gist::diverged(lang).to_owned(),
             _ => gist::activity(lang, node.doing, is_overdue, names),
         };
         Self { line, has_timer, is_overdue, ballots }

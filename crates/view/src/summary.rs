@@ -137,7 +137,7 @@ mod tests {
     fn lost_writes_are_reported_without_a_fault_or_an_outage() {
         let planned = built_in("planned-switchover");
         let alternative =
-            alternatives(&planned, Lang::En).into_iter().find(|alternative| alternative.name == "Decision: Sentinels");
+            alternatives(&planned, Lang::En).into_iter().find(|alternative| alternative.name == "Election: Sentinels");
         let text = summary_text(alternative.expect("the alternative is offered").scenario, 20, Lang::En);
         assert!(text.starts_with(char::is_alphanumeric) && text.contains("lost."), "{text:?}");
     }

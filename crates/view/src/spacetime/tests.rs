@@ -311,12 +311,12 @@ fn typed_text_gets_filter_suggestions() {
     let offered = |typed, lang| -> Vec<String> {
         diagram.suggest(typed, &player, lang, &names).into_iter().map(|suggestion| suggestion.text).collect()
     };
-    assert!(offered("", Lang::En).contains(&"What was lost on its way".to_owned()), "{:?}", offered("", Lang::En));
+    assert!(offered("", Lang::En).contains(&"Messages lost in transit".to_owned()), "{:?}", offered("", Lang::En));
     assert_eq!(offered("to b", Lang::En)[0], "to B");
     assert!(offered("vote", Lang::En).iter().all(|text| text.to_lowercase().contains("vote")));
     assert!(offered("发给 b", Lang::Zh).contains(&"发给 B".to_owned()));
     assert!(
-        offered("after down", Lang::En).iter().any(|text| text.contains("A is down")),
+        offered("after down", Lang::En).iter().any(|text| text.contains("after it went down")),
         "{:?}",
         offered("after down", Lang::En)
     );
