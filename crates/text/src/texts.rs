@@ -26,7 +26,7 @@ texts! {
     Texts;
 
     // The simple view.
-    tagline: "High availability keeps this simulated database running when a machine fails.", "高可用：即使机器故障，这个模拟的数据库也能继续服务。";
+    tagline: "High availability keeps this simulated database up when machines fail.", "高可用：即使机器故障，这个模拟的数据库也能继续服务。";
     hint_add: "Kill A, and nothing can take over. Add a standby with +, and try again.", "A 一旦宕机就没有节点接管。点 + 添加备节点，再试一次。";
     details: "Details", "详情";
     details_explain: "Details: metrics, the log and all controls", "详情：指标、日志和全部控件";
@@ -62,7 +62,7 @@ texts! {
     skip_to_stage: "Skip to the stage", "跳到系统图";
 
     // First visit.
-    hint_kill: "Kill the master and see what happens.", "让主节点宕机，看看会发生什么。";
+    hint_kill: "Kill the master and watch.", "让主节点宕机，看看会发生什么。";
     eye_times: "Slowed down so you can watch: a message takes 150 ms, and heartbeats are sent every second.", "为便于观察，这里的时间已放慢：消息单程 150 毫秒，每秒一次心跳。";
     eye_times_short: "Slowed down so you can watch", "时间已放慢，便于观察";
     real_times: "Realistic timings, played in slow motion.", "时间参数与真实系统一致，以慢动作播放。";

@@ -52,7 +52,7 @@ pub fn preferences(lab: &Lab, effects: &Callback<Effect>) -> Html {
             if is_lab {
                 { Button { test_id: "details".into(), class: "text", text: t.details, title: t.details_explain, pressed: Some(lab.details),
                     ..Button::default() }.html(effects, Effect::ToggleDetails) }
-                { Button { test_id: "moment-open".into(), class: "share", icon: Some(Icon::Chain), text: t.share, title: t.link_open,
+                { Button { test_id: "moment-open".into(), class: "to-share", icon: Some(Icon::Chain), text: t.share, title: t.link_open,
                     ..Button::default() }.html(effects, Effect::Open(Dialog::Share)) }
             }
             <button type="button" class="quiet" data-testid="lang" title={t.switch_language}

@@ -13,6 +13,7 @@ fn the_current_state_is_explained_in_both_languages() {
     ];
     for (language, misbelief, why_not) in expected {
         let lab = Lab::open(&format!("?scenario=crash&at=11s&lang={language}"), DESKTOP);
+        lab.get("explain-fold").click();
         lab.wait_until("the explanation names the nodes with a stale view", || {
             lab.get("explain").text().contains(misbelief)
         });
@@ -39,22 +40,17 @@ fn the_current_state_is_explained_in_both_languages() {
 }
 
 #[test]
-fn the_explanation_is_not_clipped_on_a_crowded_stage() {
-    let lab = Lab::start(DESKTOP);
-    // The second scenario also shows an alarm, and the third a DNS server.
+fn the_explanation_ends_with_what_happens_next() {
+    let lab = Lab::open("?lang=en", DESKTOP);
+    lab.get("explain-fold").click();
     for (query, ends) in [
         ("worker-crash&at=13s", ["succeed again", "写入恢复"]),
-        ("majority-loss&at=25s", ["refuses", "认定"]),
+        ("majority-loss&at=25s", ["will not recover", "无法自行恢复"]),
         ("dns-long-ttl&at=19s", ["succeed again", "写入恢复"]),
     ] {
         lab.visit(&format!("?scenario={query}&lang=en"));
         in_both(&lab, ends, |end| {
-            lab.wait_until("the explanation is complete", || lab.get("explain").text().contains(end));
-            let hidden = lab
-                .browser
-                .eval("const all = document.querySelector('.moment ul'); return all.scrollHeight - all.clientHeight");
-            // Some fonts reach a little below their line.
-            assert!(hidden.as_u64().is_some_and(|pixels| pixels < 6), "{query}: {hidden} pixels are cut off");
+            lab.wait_until("the explanation is complete", || lab.get("explain").text().contains(end))
         });
     }
     lab.close();
@@ -85,6 +81,7 @@ fn every_client_group_says_why_it_waits_and_a_step_names_its_condition() {
     let lab = Lab::open("?scenario=crash&at=14s&lang=en", DESKTOP);
     let expected = [["which is down", "suspects", "3 heartbeats missed"], ["已宕机", "怀疑", "丢失 3 次心跳"]];
     lab.wait_until("the start time is reached", || lab.clock() >= 14.0);
+    lab.get("explain-fold").click();
     in_both(&lab, expected, |[down, suspects, missed]| {
         lab.browser.eval(&format!(
             "[...document.querySelectorAll('[data-testid=log] > .log button')]

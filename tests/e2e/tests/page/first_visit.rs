@@ -77,7 +77,7 @@ fn a_long_description_can_be_read_whole_on_every_screen() {
 }
 
 #[test]
-fn a_split_brain_colours_the_timeline_the_availability_and_the_summary() {
+fn a_split_brain_colours_the_timeline_the_availability_and_the_caption() {
     let lab = Lab::open("?lang=en&scenario=split-brain&at=20s", DESKTOP);
     lab.wait_until("the start time is reached", || lab.clock() >= 20.0);
     let red = "const sample = document.body.appendChild(document.createElement('i'));
@@ -87,7 +87,7 @@ fn a_split_brain_colours_the_timeline_the_availability_and_the_summary() {
           return [...document.querySelectorAll(css)].some(one => getComputedStyle(one)[paint].includes(wanted));
         };
         return [is('.ribbon .split:not(.ahead)', 'backgroundColor'), is('.big .number', 'color'),
-          is('.alarm', 'color'), /two masters/i.test(document.querySelector('.story').textContent)].join()";
+          is('.alarm', 'color'), /split brain/i.test(document.querySelector('.sentence').textContent)].join()";
     assert_eq!(lab.browser.eval(red), "true,true,true,true");
     lab.get("ribbon").drag(0.2, 0.05);
     lab.wait_until("nothing is red before the split brain", || lab.browser.eval(red) == "false,false,false,false");

@@ -141,15 +141,12 @@ fn on_a_phone_the_questions_are_opened_one_by_one() {
 
 #[test]
 fn the_first_failover_leads_on_to_split_brain_lost_writes_and_majorities() {
-    let lab = Lab::open("?lang=en", DESKTOP);
+    let lab = Lab::open("?lang=en&details=1", DESKTOP);
     let master = lab.master();
     assert!(!lab.get("way-on").is_shown(), "first there is only the hint at the kill button");
     lab.get(&format!("kill-{master}")).click();
     lab.get("first-lesson").wait();
-    let do_not_overlap = "const [one, other] = ['way-on', 'explain']
-          .map(id => document.querySelector(`[data-testid=${id}]`).getBoundingClientRect());
-        return one.right <= other.left";
-    assert_eq!(lab.browser.eval(do_not_overlap), true, "the suggestion doesn't cover the explanation");
+    lab.assert_in_view(&["first-lesson"]);
     lab.get("first-lesson").click();
     lab.get("lesson-text").wait();
     assert!(lab.get("lesson-text").text().contains("A is the master"));
@@ -158,8 +155,8 @@ fn the_first_failover_leads_on_to_split_brain_lost_writes_and_majorities() {
     // The step, its number of masters, and its text.
     let checkpoints = [
         (1, 1, ["A is the master", "A 是主节点"]),
-        (5, 2, ["Split brain", "这就是脑裂"]),
-        (10, 1, ["writes are missing", "写入不见了"]),
+        (5, 2, ["Split brain", "这叫脑裂"]),
+        (10, 1, ["writes are lost", "写入丢了"]),
         (12, 0, ["gets only its own", "只有自己的一票"]),
     ];
     for (wanted_step, masters, expected) in checkpoints {

@@ -85,31 +85,33 @@ fn is_fully_visible(lab: &Lab, id: &str) -> bool {
 
 #[test]
 fn a_short_phone_shows_the_kill_button_and_all_of_the_transport_without_scrolling() {
-    let lab = Lab::open("?lang=en", Size { width: 375, height: 635 });
+    let lab = Lab::open_simple("?lang=en", Size { width: 375, height: 635 });
     let kill = format!("kill-{}", lab.master());
-    in_both(&lab, ["en", "zh"], |language| {
-        for id in
-            [&kill, "restart", "restart-new", "play", "speed", "slow-at-faults", "undo", "redo", "clock", "ribbon"]
-        {
-            assert!(is_fully_visible(&lab, id), "{id}, {language}");
-        }
-    });
+    let simple = ["caption", &kill, "availability", "restart", "play", "speed", "ribbon"];
+    let detailed = ["restart", "restart-new", "play", "speed", "slow-at-faults", "undo", "redo", "clock", "ribbon"];
+    for ids in [&simple[..], &detailed] {
+        in_both(&lab, ["en", "zh"], |language| {
+            for id in ids {
+                assert!(is_fully_visible(&lab, id), "{id}, {language}");
+            }
+        });
+        lab.get("details").click();
+    }
     lab.close();
 }
 
 #[test]
-fn a_phone_has_the_whole_legend_and_the_explanation_beside_the_machines() {
-    let lab = Lab::open("?lang=en&scenario=worker-crash&at=11s", PHONE);
+fn a_phone_shows_the_caption_with_all_machines_and_has_the_whole_legend_under_details() {
+    let lab = Lab::open_simple("?lang=en&scenario=worker-crash&at=11s", PHONE);
     in_both(&lab, ["is down", "已宕机"], |down| {
-        lab.wait_until("the explanation is shown", || lab.get("explain").text().contains(down));
-        let dead = format!("node-{}", lab.machines("[data-state='down']")[0]);
-        assert!(is_fully_visible(&lab, "explain") && is_fully_visible(&lab, &dead), "without scrolling");
-        // The manager's members are at the bottom.
-        lab.browser.eval("scrollTo(0, 150)");
+        lab.wait_until("the caption names the crash", || lab.get("caption").text().contains(down));
+        assert!(is_fully_visible(&lab, "caption"));
         for machine in lab.machines("") {
             assert!(is_fully_visible(&lab, &format!("node-{machine}")), "machine {machine}");
         }
-        assert!(is_fully_visible(&lab, "explain"), "the explanation is visible with all machines");
+    });
+    lab.get("details").click();
+    in_both(&lab, [(), ()], |()| {
         let visible = lab.browser.eval(
             "document.querySelector('.legend').scrollIntoView({ block: 'center' });
              return [...document.querySelectorAll('.legend li')].filter(item => {

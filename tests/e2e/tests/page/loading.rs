@@ -44,7 +44,7 @@ const KILL_SOON: &str = "
 
 #[test]
 fn the_first_visit_does_not_wait_for_the_second_part() {
-    let lab = Lab::open("?lang=en", DESKTOP);
+    let lab = Lab::open_simple("?lang=en", DESKTOP);
     lab.wait_until("the second part is requested", || lab.browser.eval(REQUESTS) != json!([]));
     // On a busy machine it may be needed while it is still loading, and is then requested again.
     assert_eq!(lab.browser.eval(REQUESTS)[0], "fetch", "something in the first part needed it before it was ready");
@@ -53,7 +53,7 @@ fn the_first_visit_does_not_wait_for_the_second_part() {
 
 #[test]
 fn the_second_part_is_loaded_at_once_when_it_is_needed() {
-    let lab = Lab::start(DESKTOP);
+    let lab = Lab::start_simple(DESKTOP);
     lab.before_each_page(HANG_FETCH);
     lab.before_each_page(WATCH_FIRST_DOWN);
     lab.before_each_page(KILL_SOON);
@@ -63,7 +63,7 @@ fn the_second_part_is_loaded_at_once_when_it_is_needed() {
     let requests = lab.browser.eval("return window.askedUntilDown");
     assert_eq!(requests, json!([]), "the first machine can be killed without the second part");
     lab.wait_until("another machine is master", || lab.master_now().is_some_and(|now| now != master));
-    lab.get("help").click();
+    lab.get("moment-open").click();
     lab.get("dialog").wait();
     assert_eq!(lab.browser.eval(REQUESTS), json!(["xmlhttprequest"]));
     lab.close();

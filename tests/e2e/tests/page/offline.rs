@@ -187,7 +187,7 @@ fn after_one_visit_the_lab_works_offline() {
     let source = "const real = window.fetch;
          window.fetch = (what, ...more) => String(what).endsWith('_more.wasm') ? new Promise(() => {}) : real(what, ...more);";
     lab.browser.chromium("Page.addScriptToEvaluateOnNewDocument", &json!({ "source": source }));
-    lab.browser.eval("sessionStorage.clear()");
+    lab.browser.eval("sessionStorage.clear(); Storage.prototype.setItem = () => {}");
     lab.browser.goto(&format!("{url}?lang=en&theme=dark"));
     kill_the_master(&lab);
 }
@@ -323,7 +323,7 @@ fn from_a_disk(before: &str) -> (Lab, Folder) {
         let offline = json!({ "offline": true, "latency": 0, "downloadThroughput": 0, "uploadThroughput": 0 });
         lab.browser.chromium("Network.emulateNetworkConditions", &offline);
     }
-    lab.browser.goto(&format!("file://{}?lang=en", copy.display()));
+    lab.browser.goto(&format!("file://{}?details=1&lang=en", copy.display()));
     (lab, folder)
 }
 
@@ -336,7 +336,7 @@ fn one_file_on_a_disk_is_the_whole_lab() {
     lab.css(".term").wait(); // The glossary is embedded in the file.
     lab.pause();
     let (before, address) = (lab.clock(), lab.browser.url());
-    assert!(address.starts_with("file://") && address.contains(".html?lang=en#m="), "{address}");
+    assert!(address.starts_with("file://") && address.contains(".html?details=1&lang=en#m="), "{address}");
     visit(&lab, &address);
     assert!((lab.clock() - before).abs() < 0.2, "a reload resumes at the same time");
     simulate_years(&lab);

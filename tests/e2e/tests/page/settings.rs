@@ -86,7 +86,7 @@ fn a_fault_added_to_the_schedule_happens() {
     let lab = Lab::open("?lang=en", DESKTOP);
     lab.get("settings-open").click();
     lab.get("apply").wait();
-    lab.get("page-Schedule").click();
+    lab.get("page-Scheduled faults").click();
     lab.get("add/faults/scheduled").click();
     let entry = lab.get("entry/faults/scheduled/0");
     lab.wait_until("the new entry is open", || entry.attribute("aria-expanded").as_deref() == Some("true"));

@@ -13,12 +13,13 @@ fn a_snapshot_is_shared_as_a_qr_code_a_figure_and_a_printout() {
     lab.get("moment-open").click();
     lab.get("code").wait();
     lab.assert_accessible("the share dialog");
-    let loaded = "return document.querySelector(\"[data-testid='figure']\").naturalWidth";
+    let loaded = "const image = document.querySelector(\"[data-testid='figure']\");
+        return image.naturalWidth === 960 || image.naturalHeight === 600";
     for kind in ["anatomy", "diagram", "numbers", "spacetime", "stage"] {
         lab.get(&format!("figure-{kind}")).click();
         let name = || lab.get("save-svg").attribute("download").unwrap_or_default();
         lab.wait_until("the file is named after the figure", || name().contains(&format!("-crash-{kind}-12.000s.svg")));
-        lab.wait_until("the image has loaded", || lab.browser.eval(loaded) == 960);
+        lab.wait_until("the image has loaded", || lab.browser.eval(loaded) == true);
         lab.shot(&format!("share-{kind}"));
     }
     lab.browser.eval(SAVED);

@@ -9,6 +9,8 @@ const LAPTOP: Size = Size { width: 1366, height: 768 };
 fn the_first_screen_has_few_controls_and_few_words() {
     let lab = Lab::open_simple("?lang=en", LAPTOP);
     lab.get("availability").wait();
+    // A busy machine would add a note about its speed.
+    lab.pause();
     let counts = lab.browser.eval(
         "const inView = (box) => box.width > 1 && box.height > 1 && box.bottom > 0 && box.top < innerHeight;
          const controls = [...document.querySelectorAll('a[href], button, select, input, summary, [role=button], [role=slider]')];
