@@ -132,7 +132,7 @@ fn from_the_lab_to_years_and_the_worst_outage_opens_in_the_lab() {
     lab.wait_until("the crashes are measured and the years are over", || {
         lab.browser.find("[data-testid='y-worst-open']").is_some()
     });
-    assert!(lab.get("y-cost").text().contains("measured 200 times"), "{}", lab.get("y-cost").text());
+    assert!(lab.get("y-cost").text().contains("in 200 runs"), "{}", lab.get("y-cost").text());
     lab.assert_accessible("from the lab to years");
     click(&lab, "y-worst-open");
     lab.wait_until("the worst outage is open", || lab.css("h1").text().contains("worst outage in 1,000 years"));
