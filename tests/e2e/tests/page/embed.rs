@@ -218,7 +218,8 @@ fn a_frame_plays_only_while_it_is_visible() {
     let frame = "document.querySelector('iframe').contentDocument.documentElement";
     until(&browser, "the lab is ready", &format!("{frame}.dataset.ready === '1'"));
     std::thread::sleep(std::time::Duration::from_secs(2));
-    let number = format!("{frame}.querySelector('.line, .ends').textContent");
+    // The status says how long the run has lasted.
+    let number = format!("{frame}.querySelector('.guest-figure').textContent");
     let before = browser.eval(&format!("return {number}"));
     std::thread::sleep(std::time::Duration::from_secs(2));
     assert_eq!(browser.eval(&format!("return {number}")), before, "the lab kept running while out of view");

@@ -4,12 +4,16 @@ const get = (id) => document.querySelector(`[data-testid="${id}"]`);
 const frame = () => new Promise(requestAnimationFrame);
 const click = () => document.body.dispatchEvent(new KeyboardEvent("keydown", { key: "PageDown", bubbles: true }));
 const position = () => get("hall").dataset.step.split("/").map(Number);
+const isSliding = (animation) => ["left", "top", "width", "height"].includes(animation.transitionProperty)
+  && animation.effect.target.matches(".box");
 
 // Waits for a condition, and then for the run and the layout.
 async function until(condition) {
   do await frame();
   while (!condition() || get("hall").dataset.ready !== "true");
   await frame();
+  // Machines slide to their places when a partition begins or ends.
+  while (document.getAnimations().some(isSliding)) await frame();
 }
 
 // Whether all of an element is in the window, and no ancestor clips it.
