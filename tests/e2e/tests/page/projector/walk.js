@@ -51,6 +51,15 @@ function problems() {
   return found;
 }
 
+// The stage adapts to a new step in the next render, so a problem counts if it is still there afterwards.
+async function settledProblems() {
+  if (problems().length > 0) {
+    const rendered = performance.now() + 250;
+    await until(() => performance.now() > rendered);
+  }
+  return problems();
+}
+
 // Checks a step before and after its answer. Returns the number of steps, and the problems.
 window.checkStep = async (step) => {
   // The first click may only start playing towards the step.
@@ -59,13 +68,13 @@ window.checkStep = async (step) => {
     await frame();
   }
   await until(() => true);
-  const found = problems();
+  const found = await settledProblems();
   if (get("question")) {
     click();
     await until(() => !document.querySelector(".l-ask.open"));
     if (get("came") && !document.querySelector(".l-came")) click();
     await until(() => document.querySelector(".l-ask.answered"));
-    found.push(...problems().map((name) => `${name} after the answer`));
+    found.push(...(await settledProblems()).map((name) => `${name} after the answer`));
   }
   return [position()[1], found.join(", ")];
 };
