@@ -95,6 +95,7 @@ fn a_short_phone_shows_the_kill_button_and_all_of_the_transport_without_scrollin
                 assert!(is_fully_visible(&lab, id), "{id}, {language}");
             }
         });
+        lab.get("lang").click();
         lab.get("details").click();
     }
     lab.close();
@@ -110,6 +111,7 @@ fn a_phone_shows_the_caption_with_all_machines_and_has_the_whole_legend_under_de
             assert!(is_fully_visible(&lab, &format!("node-{machine}")), "machine {machine}");
         }
     });
+    lab.get("lang").click();
     lab.get("details").click();
     in_both(&lab, [(), ()], |()| {
         let visible = lab.browser.eval(
