@@ -128,6 +128,8 @@ texts! {
     on_projector: "On the projector:", "投影显示：";
     blank: "Blank", "黑屏";
     blank_explain: "Blank the projector (B or .)", "投影黑屏（按 B 或 .）";
+    is_blank: "The projector is blank. Press B to resume.", "投影已黑屏，按 B 恢复。";
+    two_windows: "Keep this window on your laptop, and move the other one to the projector. Page Down goes to the next step.", "本窗口留在你的电脑上，把另一个窗口移到投影仪。按 Page Down 进入下一步。";
     hall_gone: "The audience window is closed", "投影窗口已关闭";
     hall_open: "Open it", "打开";
     mended: "The audience window was out of sync, and has been updated.", "投影窗口刚才不同步，现已重新同步。";
@@ -188,6 +190,12 @@ pub fn up_next(lang: Lang, title: &str) -> String {
 pub fn no_lesson(lang: Lang, name: &str) -> String {
     let name: String = name.chars().take(40).collect();
     say!(lang, "There is no lesson named “{name}”.", "没有名为“{name}”的课程。")
+}
+
+/// Reports that a program named a node that doesn't exist.
+pub fn unknown_node(lang: Lang, name: &str, nodes: &[String]) -> String {
+    let nodes = nodes.join(", ");
+    say!(lang, "There is no node named '{name}'. The nodes are {nodes}.", "没有名为“{name}”的节点。现有节点：{nodes}。")
 }
 
 /// Prefixes a program's error with its line number.

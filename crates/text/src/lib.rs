@@ -130,7 +130,9 @@ pub use event::{announcement, event, status};
 pub use fault::{Actions, action_label, choice, choice_among, fault};
 pub use invariant::breach;
 pub use labels::{ClusterOptions, Label, MetricLabels, Options, PoolOptions, option};
-pub use lesson_texts::{LessonTexts, error_at_line, no_lesson, read_of, solved_of, step_of, steps, up_next};
+pub use lesson_texts::{
+    LessonTexts, error_at_line, no_lesson, read_of, solved_of, step_of, steps, unknown_node, up_next,
+};
 pub use mark::{fault_mark, promotion_mark};
 pub use message::{kind, message, message_between, timer, timer_among};
 pub use names::Names;

@@ -153,8 +153,8 @@ texts! {
     witness: "Witness", "见证节点";
     proxy: "Proxy", "代理";
     balancer: "Load balancer", "负载均衡器";
-    worker_in: "In", "使用中";
-    worker_out: "Out", "已摘除";
+    worker_in: "In use", "使用中";
+    worker_out: "Not in use", "已摘除";
     worker_ejected: "Ejected", "被动摘除";
     worker_draining: "Draining", "排空中";
     worker_warming: "Slow start", "慢启动";

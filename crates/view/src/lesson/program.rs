@@ -6,7 +6,7 @@ use ha_lab_engine::scenario::{Action, Target};
 use ha_lab_sim::{Micros, SimTime};
 use ha_lab_systems::ha::Part;
 use ha_lab_systems::ha::inspect::short_name;
-use ha_lab_text::{NodeActivity, clock};
+use ha_lab_text::{Lang, NodeActivity, clock, unknown_node};
 use serde::Deserialize;
 use serde_json::{Map, Value, json};
 
@@ -34,10 +34,15 @@ let labCommands;
 const promote = (node) => { labCommands.promote.push(String(node)); };
 const kill = (node) => { labCommands.kill.push(String(node)); };
 const stop = (node) => { labCommands.stop.push(String(node)); };
+const labChecked = (silence) => new Proxy(silence, { get(nodes, key) {
+  const name = String(key).toUpperCase();
+  if (!(key in nodes) && name in nodes) throw new ReferenceError(`silence.${key} is not defined. Did you mean silence.${name}?`);
+  return nodes[key];
+} });
 onmessage = ({ data }) => {
   labCommands = { promote: [], kill: [], stop: [] };
   let error = null, line = null;
-  try { const { silence, now } = JSON.parse(data); look(silence, now); } catch (thrown) {
+  try { const { silence, now } = JSON.parse(data); look(labChecked(silence), now); } catch (thrown) {
     error = String(thrown);
     const frames = [...String(thrown?.stack).matchAll(/:(\d+):\d+\)?$/gm)];
     line = frames.map((frame) => Number(frame[1])).find((number) => number <= labLines);
@@ -72,6 +77,14 @@ impl Answer {
         let format = |line: &String| format!("{time}  {}", line.chars().take(MAX_LINE_CHARS).collect::<String>());
         output.extend(self.output.iter().map(format));
         output.drain(..output.len().saturating_sub(MAX_OUTPUT_LINES));
+    }
+
+    /// Returns the error message for the first command that names an unknown node.
+    pub fn name_error(&self, player: &Player, lang: Lang) -> Option<String> {
+        let mut names = self.kill.iter().chain(&self.stop).chain(&self.promote);
+        let unknown: String = names.find(|name| node(player, name).is_none())?.chars().take(MAX_LINE_CHARS).collect();
+        let nodes = 0..player.world().config().layout.data.len() as u8;
+        Some(unknown_node(lang, &unknown, &nodes.map(|index| short_name(Part::Data(index))).collect::<Vec<_>>()))
     }
 
     /// Converts the commands to actions, skipping unknown node names.
@@ -141,6 +154,15 @@ mod tests {
         Answer { output: printed, ..Answer::default() }.append_output(SimTime::from_us(9_000_000), &mut output);
         assert_eq!((output.len(), output[0].as_str()), (MAX_OUTPUT_LINES, "00:09.000  401"));
         assert_eq!(output[MAX_OUTPUT_LINES - 1].matches('长').count(), MAX_LINE_CHARS);
+    }
+
+    #[test]
+    fn a_command_for_an_unknown_node_is_an_error_that_lists_the_nodes() {
+        let player = Player::new(parse(preset("crash").unwrap().json).unwrap());
+        let error =
+            |name: &str| Answer { promote: vec![name.into()], ..Answer::default() }.name_error(&player, Lang::En);
+        assert_eq!(error("B"), None);
+        assert_eq!(error("D").unwrap(), "There is no node named 'D'. The nodes are A, B, C.");
     }
 
     #[test]

@@ -96,6 +96,11 @@ fn programs_choose_the_master_and_can_be_edited() {
         lab.get("program-error").is_shown() && lab.get("program-error").text().contains("nobody is not defined")
     });
     assert!(lab.get("program-error").text().starts_with("Line "));
+    for (code, error) in [("promote('D')", "no node named 'D'"), ("silence.b", "Did you mean silence.B?")] {
+        lab.get("program-reset").click();
+        lab.get("program-text").type_text(&format!("function look(silence) {{ {code} }}"));
+        run_until_error(&lab, error);
+    }
     lab.get("program-reset").click();
     lab.get("program-text").type_text("console.log('loaded', { B: 1 });");
     lab.get("program-run").click();

@@ -77,6 +77,7 @@ fn step_and_notes(lab: &Lab, playback: &Playback, link: &Link<Msg>) -> Html {
                 <div class="l-seen" data-testid="lesson-text">{ with_terms(lab, &step.text, None) }</div>
             </div>
             <div class="s-notes" tabindex="0">
+                if playback.progress.step == 0 { <p class="fine">{ w.two_windows }</p> }
                 <h2>{ w.notes }</h2>
                 <div class="l-notes" data-testid="notes">
                     if notes.is_empty() { <p class="fine">{ w.no_notes }</p> } else { { with_terms(lab, &step.notes, None) } }
@@ -128,6 +129,7 @@ fn audience_status(state: &Lessons, lab: &Lab, link: &Link<Msg>) -> Html {
     let is_in_sync = audience.is_some_and(|audience| hash.as_ref() == Some(&audience.hash));
     let status = match audience {
         None => w.hall_gone,
+        Some(_) if state.projector.is_blank => w.is_blank,
         Some(_) if is_in_sync => w.hall_same,
         Some(_) => w.hall_moves,
     };

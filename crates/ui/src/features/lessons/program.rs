@@ -206,7 +206,8 @@ pub fn on_answer(state: &mut Lessons, lab: &mut Lab, answer: Answer) {
     runner.next = runner.next.after(EVERY_US);
     let actions = answer.actions(&lab.player);
     answer.append_output(lab.player.now(), &mut program.output);
-    if let Some(error) = answer.error {
+    let name_error = answer.name_error(&lab.player, lab.lang);
+    if let Some(error) = answer.error.or(name_error) {
         program.runner = None;
         // A missing closing brace is reported in the wrapper, after the reader's last line.
         program.error_line = answer.line.map(|line| line.min(program.source.lines().count().max(1) as u32));
