@@ -50,7 +50,7 @@ fn the_explanation_ends_with_what_happens_next() {
     ] {
         lab.visit(&format!("?scenario={query}&lang=en"));
         in_both(&lab, ends, |end| {
-            lab.wait_until("the explanation is complete", || lab.get("explain").text().contains(end))
+            lab.wait_until("the explanation is complete", || lab.get("explain").text().contains(end));
         });
     }
     lab.close();
