@@ -213,7 +213,14 @@ impl Browser {
     ///
     /// If the element is gone.
     pub fn text(&self, element: &Handle) -> Result<String, String> {
-        let text = self.command("GET", &format!("/element/{}/text", element.0), &Value::Null)?;
+        let text = if self.kind() == Kind::WebKit {
+            // WebKit's driver omits the text of some visible elements that have `overflow: hidden`.
+            let script =
+                "const [e] = arguments; return e.getClientRects().length ? (e.innerText ?? e.textContent).trim() : ''";
+            self.command("POST", "/execute/sync", &json!({ "script": script, "args": [{ ELEMENT: element.0 }] }))?
+        } else {
+            self.command("GET", &format!("/element/{}/text", element.0), &Value::Null)?
+        };
         Ok(text.as_str().unwrap_or_default().to_owned())
     }
 
