@@ -39,14 +39,22 @@ fn the_lecture_fits_a_small_projector() {
     walk(Lab::start_simple(XGA), &["first-lecture".to_owned()], &["en"]);
 }
 
+fn walk_the_course(size: Size) {
+    let lab = Lab::start_simple(size);
+    let names = lessons(&lab);
+    walk(lab, &names, &["en", "zh"]);
+}
+
 #[test]
 #[ignore = "slow; ./dev prove runs it"]
-fn every_step_fits_both_projectors() {
-    for size in [XGA, FULL_HD] {
-        let lab = Lab::start_simple(size);
-        let names = lessons(&lab);
-        walk(lab, &names, &["en", "zh"]);
-    }
+fn every_step_fits_a_small_projector() {
+    walk_the_course(XGA);
+}
+
+#[test]
+#[ignore = "slow; ./dev prove runs it"]
+fn every_step_fits_a_large_projector() {
+    walk_the_course(FULL_HD);
 }
 
 #[test]
