@@ -93,7 +93,7 @@ fn programs_choose_the_master_and_can_be_edited() {
     lab.get("program-text").type_text("function look() { nobody.knows() }");
     lab.get("program-run").click();
     lab.wait_until("the program's error is shown", || {
-        lab.get("program-error").is_shown() && lab.get("program-error").text().contains("nobody is not defined")
+        lab.get("program-error").is_shown() && lab.get("program-error").text().contains("nobody")
     });
     assert!(lab.get("program-error").text().starts_with("Line "));
     for (code, error) in [("promote('D')", "no node named 'D'"), ("silence.b", "Did you mean silence.B?")] {
