@@ -51,6 +51,11 @@ fn the_explanation_ends_with_what_happens_next() {
         lab.visit(&format!("?scenario={query}&lang=en"));
         in_both(&lab, ends, |end| {
             lab.wait_until("the explanation is complete", || lab.get("explain").text().contains(end));
+            let hidden = lab
+                .browser
+                .eval("const all = document.querySelector('[data-testid=explain]'); return all.scrollHeight - all.clientHeight");
+            // Some fonts reach a little below their line.
+            assert!(hidden.as_u64().is_some_and(|pixels| pixels < 6), "{query}: {hidden} pixels are cut off");
         });
     }
     lab.close();
