@@ -246,6 +246,7 @@ fn chinese_rule(rule: Rule) -> String {
         Rule::SentinelsDoNotFence => "null：哨兵不做隔离，也没有首选主节点的概念".into(),
         Rule::Readable => "像 db-1 这样的名称，前后没有空格，也不含看不见的字符".into(),
         Rule::NameOfItsOwn => "其他机器没有用过的名称".into(),
+        Rule::Word { most } => format!("1 到 {most} 个字符的词，如“主库”，前后没有空格，也不含看不见的字符"),
         Rule::OneLogEach { count } => format!("不超过 {count} 个数字，每个成员一个"),
         Rule::SomebodyUp => "启动时至少有一个数据节点在运行".into(),
         Rule::PoolHasItsBalancer => "不写 router：节点池的客户端经由 system.pool.balancer 访问".into(),

@@ -28,6 +28,7 @@ use std::process::ExitCode;
 use clap::{Arg, CommandFactory, FromArgMatches, Parser};
 
 use crate::error::Error;
+use crate::language;
 
 /// The help of a `SCENARIO` argument.
 const SCENARIO_HELP: &str = "A scenario file, a built-in scenario (see 'halab list'), a link, or - for standard input";
@@ -78,7 +79,9 @@ impl Command {
     pub fn from_command_line() -> Result<Self, clap::Error> {
         // Released versions accept `halab -- COMMAND`, which clap rejects.
         let args = std::env::args_os().enumerate().filter(|(index, arg)| *index != 1 || arg != "--");
-        Self::from_arg_matches(&definition().try_get_matches_from(args.map(|(_, arg)| arg))?)
+        let matches = definition().try_get_matches_from(args.map(|(_, arg)| arg))?;
+        language::init(&matches);
+        Self::from_arg_matches(&matches)
     }
 
     pub fn execute(&self, out: &mut impl Write) -> Result<ExitCode, Error> {
@@ -112,7 +115,7 @@ fn definition() -> clap::Command {
         let is_option = !arg.is_positional() && arg.get_action().takes_values();
         if is_option { arg.allow_hyphen_values(true).ignore_case(true) } else { arg }
     };
-    Command::command().mut_subcommands(|command| command.mut_args(relax))
+    Command::command().arg(language::option()).mut_subcommands(|command| command.mut_args(relax))
 }
 
 #[cfg(test)]

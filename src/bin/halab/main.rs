@@ -10,6 +10,7 @@ mod commands;
 mod document;
 mod error;
 mod input;
+mod language;
 mod objective;
 mod output;
 mod overrides;

@@ -21,6 +21,7 @@ use super::parse::parse;
 use super::presets::presets;
 use super::ranges::{LONGEST, MAX_SAFE_INTEGER};
 use super::systems::Setup;
+use super::words::Words;
 
 /// The version of the format that this engine reads and writes.
 pub const VERSION: u32 = 1;
@@ -58,6 +59,12 @@ pub struct Scenario {
     pub objective: Objective,
     /// Playback settings.
     pub view: View,
+    /// The product that the scenario models, such as `patroni`. Texts use its vocabulary. It doesn't change the run.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub product: Option<String>,
+    /// Words to use in place of the lab's terms, such as "primary" for `master`. They override those of the product.
+    #[serde(skip_serializing_if = "Words::is_empty")]
+    pub words: Words,
 }
 
 /// A text in both languages.
@@ -330,6 +337,8 @@ impl Default for Scenario {
             faults: Faults::default(),
             objective: Objective::default(),
             view: View::default(),
+            product: None,
+            words: Words::default(),
         }
     }
 }

@@ -27,6 +27,7 @@ mod schema;
 mod systems;
 pub mod timings;
 mod wiring;
+mod words;
 mod write;
 
 pub use action_error::ActionError;
@@ -63,6 +64,7 @@ pub use ranges::{LENGTHS, Length, RANGES, Range, Table, range_of};
 pub use run::{Run, Skipped, trace_hash};
 pub use schedule::{Schedule, ScheduleEntry};
 pub use systems::{Redundancy, Setup, SingleNode, Theory};
+pub use words::{Term, Word, Words};
 pub use write::{to_text, to_value};
 
 pub use crate::compat::scenario::*;

@@ -54,7 +54,10 @@ mod tests {
             let mut document = to_value(&scenario);
             add_omitted_options(&mut document);
             assert_eq!(parse(&document.to_string()).as_ref(), Ok(&scenario), "{}", preset.name);
-            assert_eq!(count_fields(&document), count_fields(&to_value_with_omitted(&scenario)), "{}", preset.name);
+            let mut complete = to_value_with_omitted(&scenario);
+            // The vocabulary is not an option that a form switches on.
+            complete.as_object_mut().unwrap().retain(|name, _| !["product", "words"].contains(&name.as_str()));
+            assert_eq!(count_fields(&document), count_fields(&complete), "{}", preset.name);
         }
     }
 

@@ -91,16 +91,14 @@ pub struct NameOf {
     pub added: bool,
 }
 
-impl NameOf {
-    /// Whether the name is non-empty and has no surrounding whitespace or invisible characters.
-    pub(super) fn is_readable(&self) -> bool {
-        // Invisible characters include zero-width spaces and bidirectional controls.
-        let is_hidden = |ch: char| {
-            ch.is_control()
-                || matches!(ch, '\u{ad}' | '\u{200b}'..='\u{200f}' | '\u{2028}'..='\u{202e}' | '\u{2060}'..='\u{206f}' | '\u{feff}')
-        };
-        !self.name.is_empty() && self.name.trim() == self.name && !self.name.contains(is_hidden)
-    }
+/// Whether a name is non-empty and has no surrounding whitespace or invisible characters.
+pub(super) fn is_readable(name: &str) -> bool {
+    // Invisible characters include zero-width spaces and bidirectional controls.
+    let is_hidden = |ch: char| {
+        ch.is_control()
+            || matches!(ch, '\u{ad}' | '\u{200b}'..='\u{200f}' | '\u{2028}'..='\u{202e}' | '\u{2060}'..='\u{206f}' | '\u{feff}')
+    };
+    !name.is_empty() && name.trim() == name && !name.contains(is_hidden)
 }
 
 impl HasOptions for NameOf {

@@ -12,7 +12,7 @@ use super::compat::Problems;
 use super::document::{Scenario, VERSION};
 use super::problem::{Actual, Expected, MAX_PROBLEMS, Mismatch};
 use super::write::{to_text, to_value};
-use super::{ranges, rules};
+use super::{ranges, rules, words};
 
 /// The maximum document size in bytes.
 pub const MAX_BYTES: usize = 1 << 20;
@@ -212,6 +212,9 @@ impl Reader {
             if !self.problems.iter().any(|known| known.path == path) {
                 self.report(Problem { path, kind });
             }
+        }
+        if scenario.product.is_some() || !scenario.words.is_empty() {
+            words::check(scenario).into_iter().for_each(|problem| self.report(problem));
         }
         for violation in rules::check(scenario) {
             // A rule about a field that could not be read, or is out of range, would be misleading.

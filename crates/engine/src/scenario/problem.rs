@@ -262,6 +262,11 @@ pub enum Rule {
     Readable,
     /// No two machines have the same name.
     NameOfItsOwn,
+    /// A word of the vocabulary is short, not empty, and has no surrounding whitespace or invisible characters.
+    Word {
+        /// The maximum number of characters.
+        most: usize,
+    },
 }
 
 impl fmt::Display for Rule {
@@ -364,6 +369,12 @@ impl fmt::Display for Rule {
             Self::SentinelsDoNotFence => write!(f, "null: Sentinels fence nobody, and know no preferred master"),
             Self::Readable => write!(f, "a name such as db-1, without spaces around it and hidden characters"),
             Self::NameOfItsOwn => write!(f, "a name that no other machine has"),
+            Self::Word { most } => {
+                write!(
+                    f,
+                    "a word of 1 to {most} characters, such as primary, without spaces around it or hidden characters"
+                )
+            }
         }
     }
 }

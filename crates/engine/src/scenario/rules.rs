@@ -7,7 +7,7 @@ use ha_lab_typed::Path;
 
 use super::action::{ANY, Action, Target, TargetsMut};
 use super::document::{Class, Scenario, Scheduled};
-use super::options::Latency;
+use super::options::{Latency, is_readable};
 use super::problem::{Actual, Rule};
 use super::wiring;
 use super::write::to_value;
@@ -103,7 +103,7 @@ impl Checker<'_> {
             self.added = if entry.added { limits::SEATS } else { 0 };
             self.specific_machine(entry.on, &format!("machines.names[{index}].on"), &mut seen);
             let at = format!("machines.names[{index}].name");
-            if !entry.is_readable() {
+            if !is_readable(&entry.name) {
                 self.refuse(Rule::Readable, Actual::json(&to_value(&entry.name)), &[&at]);
             } else if taken.iter().any(|other| other.eq_ignore_ascii_case(&entry.name)) {
                 self.refuse(Rule::NameOfItsOwn, Actual::json(&to_value(&entry.name)), &[&at]);

@@ -1,15 +1,38 @@
 //! Generates `docs/scenario.schema.json` from the types, their doc comments and the range tables. Compiled only for
 //! tests.
 
+use std::borrow::Cow;
+
 use ha_lab_systems::ha::action::{Action, Menu, Target};
 use ha_lab_systems::ha::limits;
+use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde_json::{Value, json};
 
 use super::Scenario;
 use super::ranges::{LENGTHS, RANGES};
+use super::words::{MAX_WORD_CHARS, Term, Words};
 
 /// The path of the checked-in schema.
 const FILE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../docs/scenario.schema.json");
+
+impl JsonSchema for Words {
+    fn schema_name() -> Cow<'static, str> {
+        "Words".into()
+    }
+
+    fn json_schema(_: &mut SchemaGenerator) -> Schema {
+        let text = |description| json!({"description": description, "type": "string", "maxLength": MAX_WORD_CHARS});
+        let forms = json!({"en": text("English."), "zh": text("Chinese."), "plural": text("The English plural, if it is irregular.")});
+        json_schema!({
+            "type": "object",
+            "propertyNames": {"enum": Term::NAMES},
+            "additionalProperties": {"anyOf": [
+                text("One word for both languages."),
+                {"type": "object", "properties": forms, "additionalProperties": false},
+            ]},
+        })
+    }
+}
 
 fn schema() -> Value {
     let mut schema = schemars::generate::SchemaSettings::draft2020_12()

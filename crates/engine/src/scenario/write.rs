@@ -241,7 +241,6 @@ impl Serializer for &mut Writer {
         Err(fmt::Error)
     }
 
-    /// Only drafts have maps: JSON values that are edited before they are read as a scenario.
     fn serialize_map(self, _: Option<usize>) -> Result<Self, fmt::Error> {
         self.open('{');
         Ok(self)

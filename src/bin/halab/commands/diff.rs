@@ -9,6 +9,7 @@ use std::process::ExitCode;
 use serde_json::Value;
 
 use crate::error::Error;
+use crate::language::{pick, tr};
 
 /// Events shown before and after the first difference.
 const CONTEXT_EVENTS: usize = 5;
@@ -42,7 +43,7 @@ impl<'a> Trace<'a> {
     /// Returns the next event, or `None` at the end of the file.
     fn next(&mut self) -> Result<Option<String>, Error> {
         self.line_number += 1;
-        let position = || format!("{}, line {}", self.path.display(), self.line_number);
+        let position = || tr!("{}, line {}", "{} 第 {} 行", self.path.display(), self.line_number);
         let mut line = String::new();
         let mut file = (&mut self.file).take(MAX_LINE_BYTES as u64 + 1);
         let bytes = file.read_line(&mut line).map_err(|error| Error::File(position(), error))?;
@@ -56,9 +57,12 @@ impl<'a> Trace<'a> {
         if is_event {
             Ok(Some(line))
         } else {
-            let expected = "an event with t_us, seq and kind, as 'halab run --trace' writes it";
             let found: String = line.chars().filter(|c| !c.is_control()).take(60).collect();
-            Err(Error::Trace(format!("{}: found {found}; expected {expected}.", position())))
+            Err(Error::Trace(tr!(
+                "{}: found {found}; expected an event with t_us, seq and kind, as 'halab run --trace' writes it.",
+                "{}：实际为 {found}；应为 halab run --trace 写出的事件，含有 t_us、seq 和 kind。",
+                position()
+            )))
         }
     }
 }
@@ -70,7 +74,11 @@ pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
         let (ours, theirs) = (first.next()?, second.next()?);
         match (&ours, &theirs) {
             (None, None) => {
-                writeln!(out, "The traces are equal: {} events.", first.line_number - 1)?;
+                writeln!(
+                    out,
+                    "{}",
+                    tr!("The traces are equal: {} events.", "两份轨迹相同，共 {} 个事件。", first.line_number - 1)
+                )?;
                 return Ok(ExitCode::SUCCESS);
             }
             (Some(ours), Some(theirs)) if ours == theirs => {
@@ -80,7 +88,11 @@ pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
                 before.push_back(ours.clone());
             }
             _ => {
-                writeln!(out, "The traces differ from event {} on.", first.line_number - 1)?;
+                writeln!(
+                    out,
+                    "{}",
+                    tr!("The traces differ from event {} on.", "两份轨迹从事件 {} 起不同。", first.line_number - 1)
+                )?;
                 for line in before {
                     writeln!(out, "  {line}")?;
                 }
@@ -97,7 +109,7 @@ fn print_from(trace: &mut Trace, mut line: Option<String>, mark: char, out: &mut
     writeln!(out, "{mark} {}", trace.path.display())?;
     for _ in 0..=CONTEXT_EVENTS {
         let Some(event) = line else {
-            writeln!(out, "{mark} (the trace ends here)")?;
+            writeln!(out, "{mark} {}", pick("(the trace ends here)", "（轨迹到此结束）"))?;
             break;
         };
         writeln!(out, "{mark} {event}")?;

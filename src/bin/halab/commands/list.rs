@@ -7,6 +7,7 @@ use ha_lab_engine::scenario;
 use serde_json::json;
 
 use crate::error::Error;
+use crate::language::localized;
 use crate::output::write_json;
 
 /// List the built-in scenarios, one per line: name and title
@@ -26,7 +27,7 @@ pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
     } else {
         let width = scenario::presets().iter().map(|built_in| built_in.name.len()).max().unwrap_or(0);
         for (name, title) in rows {
-            writeln!(out, "{name:width$}  {}", title.en)?;
+            writeln!(out, "{name:width$}  {}", localized(&title))?;
         }
     }
     Ok(ExitCode::SUCCESS)
