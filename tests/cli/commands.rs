@@ -1,7 +1,5 @@
 //! The main commands of `halab`: their output, errors and exit statuses.
 
-use std::io::{BufRead, BufReader, Read, Write};
-use std::net::TcpStream;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
@@ -520,51 +518,6 @@ fn an_interrupted_job_prints_its_partial_results() {
     assert!(stderr.contains(" of 1,000,000,000 years"), "{stderr}");
     let years = report.split_once(": ").and_then(|(_, rest)| rest.split_once(" years")).expect("the number of years").0;
     assert_eq!(report, prints(&["years", pair, "--years", years]));
-}
-
-/// Starts `halab serve`, and returns the process and its address, such as `127.0.0.1:8080`.
-fn start_server(arguments: &[&str]) -> (std::process::Child, String) {
-    let mut command = Command::new(env!("CARGO_BIN_EXE_halab"));
-    let mut child = command.arg("serve").args(arguments).arg("--no-open").stdout(Stdio::piped()).spawn().unwrap();
-    let mut line = String::new();
-    BufReader::new(child.stdout.take().unwrap()).read_line(&mut line).unwrap();
-    let address = line.split("http://").nth(1).and_then(|rest| rest.split('/').next());
-    (child, address.unwrap_or_else(|| panic!("no address: {line}")).to_owned())
-}
-
-#[test]
-fn serve_runs_until_ctrl_c_and_reports_a_port_in_use() {
-    let index = file("index.html", "<h1>The lab</h1>");
-    let page = index.parent().unwrap().to_str().unwrap();
-    let (mut child, address) = start_server(&[page, "--port", "0"]);
-    let mut stream = TcpStream::connect(&address).unwrap();
-    stream.write_all(b"GET / HTTP/1.1\r\n\r\n").unwrap();
-    stream.shutdown(std::net::Shutdown::Write).unwrap();
-    let mut answer = String::new();
-    stream.read_to_string(&mut answer).unwrap();
-    assert!(answer.starts_with("HTTP/1.1 200 OK") && answer.ends_with("<h1>The lab</h1>"), "{answer}");
-
-    let port = address.rsplit(':').next().unwrap();
-    let taken = refuses(&["serve", page, "--port", port, "--no-open"]);
-    assert_eq!(
-        taken,
-        format!("halab: Port {port} is taken: name another one with --port, or leave it out for a free one.\n")
-    );
-
-    assert!(Command::new("kill").args(["-INT", &child.id().to_string()]).status().unwrap().success());
-    assert!(child.wait().unwrap().success(), "Ctrl-C is a normal exit");
-}
-
-#[test]
-fn serve_reports_a_missing_page_and_an_invalid_port() {
-    // Tests run in a checkout, where no page is embedded.
-    let reason = refuses(&["serve", "--no-open"]);
-    assert!(reason.lines().count() == 1 && reason.contains("./dev serve"), "{reason}");
-    assert!(refuses(&["serve", "src", "--no-open"]).contains("src is not a built page: it has no index.html."));
-    assert!(
-        refuses(&["serve", "--port", "70000"])
-            .contains("'70000' for '--port <N>': expected a whole number from 0 to 65535")
-    );
 }
 
 #[test]

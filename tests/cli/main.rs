@@ -10,6 +10,7 @@ mod lessons;
 mod links;
 mod load_balancers;
 mod overrides;
+mod serve;
 mod status;
 mod years;
 

@@ -9,7 +9,7 @@ use crate::cmd::{Run as _, cmd, program};
 use crate::e2e::{self, Browser};
 use crate::steps::{self, Stage, Step};
 use crate::wasm_runner::WasmRunner;
-use crate::{UsageError, package, page, paths, size, system, tools, trunk};
+use crate::{UsageError, files, package, page, paths, size, system, tools, trunk};
 
 const STEPS: &[Step] = &[
     Step { name: "fmt", description: "formatting", run: || cmd("cargo fmt --all --check").run() },
@@ -17,6 +17,7 @@ const STEPS: &[Step] = &[
     Step { name: "clippy-wasm", description: "clippy, WebAssembly", run: clippy_wasm },
     Step { name: "cross", description: "type checks for Windows and macOS", run: cross_check },
     Step { name: "oxlint", description: "JavaScript lints", run: oxlint },
+    Step { name: "workflows", description: "the GitHub workflows, with actionlint", run: actionlint },
     Step { name: "licences", description: "licences and banned dependencies", run: cargo_deny },
     Step { name: "compile", description: "compiling the tests and the page", run: compile },
     Step { name: "size", description: "the page and its size", run: size::check },
@@ -39,14 +40,14 @@ const STEPS: &[Step] = &[
 
 /// The stages of `test`, each with its foreground and background steps.
 const TEST: &[(&[&str], &[&str])] = &[
-    (&["fmt", "clippy", "clippy-wasm", "cross", "oxlint", "licences", "compile", "size"], &[]),
+    (&["fmt", "clippy", "clippy-wasm", "cross", "oxlint", "workflows", "licences", "compile", "size"], &[]),
     (&["native"], &["package", "debug", "wasm", "trunk", "tools"]),
     (&["e2e", "firefox"], &[]),
 ];
 
 const CHECK: &[&str] = &["fmt", "clippy", "clippy-wasm", "tidy", "unit", "golden"];
 
-const LINT: &[&str] = &["fmt", "clippy", "clippy-wasm", "cross", "oxlint", "licences", "tidy"];
+const LINT: &[&str] = &["fmt", "clippy", "clippy-wasm", "cross", "oxlint", "workflows", "licences", "tidy"];
 
 /// The steps that use the page in `dist/`, which the step `size` builds.
 const NEED_THE_PAGE: &[&str] = &["package", "e2e", "firefox"];
@@ -136,6 +137,11 @@ fn cross_check() -> Result<()> {
 /// Applies the rules in `.oxlintrc.json`.
 fn oxlint() -> Result<()> {
     program(tools::npm_program("oxlint")?).args(["--deny-warnings", "assets"]).run()
+}
+
+fn actionlint() -> Result<()> {
+    let workflows = files::names(".github/workflows")?;
+    program(tools::conda_program("actionlint")?).args(workflows).current_dir(".github/workflows").run()
 }
 
 fn cargo_deny() -> Result<()> {

@@ -14,6 +14,7 @@ mod files;
 mod package;
 mod page;
 mod paths;
+mod preview;
 mod prove;
 mod serve;
 mod site;
@@ -36,7 +37,8 @@ const USAGE: &str = "\
 ./dev serve --watch      the same, and rebuild and reload the page on every change
 ./dev check              the quick checks: formatting, clippy, unit tests, code style, golden traces
 ./dev test [STEP...]     all checks, as in CI, or only the named steps ('./dev test --list' lists them)
-./dev build              build the page into dist/
+./dev build [--address URL]
+                         build the page into dist/; link previews need the address that it will have
 ./dev single-file        build the page as one HTML file that runs from disk, into target/single/
 ./dev package            build a release: an archive, the branch 'release' and an npm package
 ./dev lint               formatting, clippy, type checks for Windows and macOS, oxlint, licences, code style
@@ -76,8 +78,10 @@ fn run(args: &[&str]) -> Result<()> {
         ["serve", args @ ..] => serve::run(args),
         ["check", ..] => checks::check(),
         ["test", names @ ..] => checks::test(names),
-        ["build", ..] => {
+        ["build", args @ ..] => {
+            let address = preview::address(args)?;
             page::build()?;
+            address.as_deref().map_or(Ok(()), preview::set_address)?;
             size::report()
         }
         ["single-file", ..] => {

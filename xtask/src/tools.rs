@@ -46,14 +46,7 @@ fn rust_package(name: &str, programs: &[&str]) -> Result<PathBuf> {
 fn install_rust_package(pin: &Pin, directory: &Path) -> Result<()> {
     let Pin { name, version, .. } = pin;
     if pin.source == "conda-forge" && paths::which("micromamba").is_some() {
-        // micromamba creates the directory itself.
-        files::remove(directory)?;
-        let result = cmd("micromamba create --yes --quiet --override-channels --channel conda-forge --prefix")
-            .arg(directory)
-            .arg(format!("{name}={version}"))
-            .env("MAMBA_ROOT_PREFIX", paths::cache().join("micromamba"))
-            .run_to_stderr();
-        if result.is_ok() {
+        if install_from_conda(pin, directory).is_ok() {
             return Ok(());
         }
         files::remove(directory)?;
@@ -78,6 +71,29 @@ fn install_rust_package(pin: &Pin, directory: &Path) -> Result<()> {
         .env("CARGO_TARGET_DIR", &build)
         .run_to_stderr()?;
     files::remove(build)
+}
+
+/// Returns the path of a program that Cargo can't compile: the one in `PATH`, or else the pinned one from conda-forge.
+pub fn conda_program(name: &str) -> Result<PathBuf> {
+    if let Some(found) = paths::which(name) {
+        return Ok(found);
+    }
+    let pin = Pin::of(name)?;
+    let directory = pin.install_once(|directory| {
+        ensure!(paths::which("micromamba").is_some(), "put {name} into PATH, or micromamba, which can fetch it");
+        install_from_conda(&pin, directory)
+    })?;
+    Ok(paths::program(&directory.join("bin"), name))
+}
+
+fn install_from_conda(Pin { name, version, .. }: &Pin, directory: &Path) -> Result<()> {
+    // micromamba creates the directory itself.
+    files::remove(directory)?;
+    cmd("micromamba create --yes --quiet --override-channels --channel conda-forge --prefix")
+        .arg(directory)
+        .arg(format!("{name}={version}"))
+        .env("MAMBA_ROOT_PREFIX", paths::cache().join("micromamba"))
+        .run_to_stderr()
 }
 
 fn succeeds_within(command: &mut Command, timeout: Duration) -> Result<bool> {

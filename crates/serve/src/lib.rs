@@ -11,13 +11,14 @@
 //! ```
 //!
 //! The server handles `GET` and `HEAD` with one thread per connection. It depends only on std, so `./dev serve` is listening
-//! within seconds. It is read-only, and everything it serves is public.
+//! within seconds. It is read-only, and everything it serves is public. `halab serve`, which others may reach, uses hyper instead.
 
+mod path;
 mod site;
 
 use std::borrow::Cow;
 use std::io::{self, BufRead, BufReader, ErrorKind, Read, Write};
-use std::net::{Ipv4Addr, SocketAddr, TcpListener, TcpStream};
+use std::net::{IpAddr, Ipv4Addr, SocketAddr, TcpListener, TcpStream};
 use std::ops::RangeInclusive;
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -25,6 +26,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 use std::{fs, thread};
 
+pub use path::{cache_control, content_type, requested_path};
 pub use site::SITE;
 
 /// The ports to try when none is specified.
@@ -65,7 +67,13 @@ impl Server {
     ///
     /// If the port cannot be bound.
     pub fn start(port: u16, find: impl Fn(Request) -> Option<Body> + Send + Sync + 'static) -> io::Result<Self> {
-        let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, port))?;
+        Self::serve(TcpListener::bind((Ipv4Addr::LOCALHOST, port))?, find)
+    }
+
+    fn serve(
+        listener: TcpListener,
+        find: impl Fn(Request) -> Option<Body> + Send + Sync + 'static,
+    ) -> io::Result<Self> {
         let address = listener.local_addr()?;
         let is_closing = Arc::new(AtomicBool::new(false));
         let closing = Arc::clone(&is_closing);
@@ -89,15 +97,7 @@ impl Server {
     ///
     /// If no port can be bound.
     pub fn start_anywhere(find: impl Fn(Request) -> Option<Body> + Send + Sync + 'static) -> io::Result<Self> {
-        let find = Arc::new(find);
-        for port in PORTS {
-            let find = Arc::clone(&find);
-            match Self::start(port, move |request| find(request)) {
-                Err(error) if error.kind() == ErrorKind::AddrInUse => {}
-                other => return other,
-            }
-        }
-        Self::start(0, move |request| find(request))
+        Self::serve(bind_anywhere(Ipv4Addr::LOCALHOST.into())?, find)
     }
 
     /// Returns the server's URL, with a trailing slash.
@@ -114,6 +114,17 @@ impl Drop for Server {
     }
 }
 
+/// Listens on the first free port from 8080, or on any free port if those are taken.
+pub fn bind_anywhere(host: IpAddr) -> io::Result<TcpListener> {
+    for port in PORTS {
+        match TcpListener::bind((host, port)) {
+            Err(error) if error.kind() == ErrorKind::AddrInUse => {}
+            other => return other,
+        }
+    }
+    TcpListener::bind((host, 0))
+}
+
 /// Returns a handler that reads files from a directory on each request.
 pub fn folder(folder: PathBuf) -> impl Fn(Request) -> Option<Body> + Send + Sync + 'static {
     move |request| {
@@ -122,28 +133,6 @@ pub fn folder(folder: PathBuf) -> impl Fn(Request) -> Option<Body> + Send + Sync
         let bytes = is_below.then(|| fs::read(folder.join(request.path)).ok())??;
         Some(Body { bytes: bytes.into(), is_gzip: false })
     }
-}
-
-fn mime(path: &str) -> &'static str {
-    let name = path.rsplit('/').next().unwrap_or(path);
-    match name.rsplit_once('.').map(|(_, end)| end) {
-        // A path without an extension, such as "/lab", means the page at "/lab/".
-        None | Some("html") => "text/html; charset=utf-8",
-        Some("js" | "mjs") => "text/javascript; charset=utf-8",
-        Some("css") => "text/css; charset=utf-8",
-        Some("txt" | "md") => "text/plain; charset=utf-8",
-        Some("wasm") => "application/wasm",
-        Some("json") => "application/json",
-        Some("svg") => "image/svg+xml",
-        Some("png") => "image/png",
-        _ => "application/octet-stream",
-    }
-}
-
-/// Whether a file name contains a content hash, as in `app-0123456789abcdef_bg.wasm`, so that it can be cached forever.
-fn never_changes(name: &str) -> bool {
-    let checksum = name.split_once('-').map_or("", |(_, rest)| rest);
-    checksum.chars().take_while(char::is_ascii_hexdigit).count() >= 15
 }
 
 fn respond(mut stream: &TcpStream, find: &impl Fn(Request) -> Option<Body>, is_closing: &AtomicBool) -> io::Result<()> {
@@ -174,15 +163,15 @@ fn respond(mut stream: &TcpStream, find: &impl Fn(Request) -> Option<Body>, is_c
         }
         let mut words = request.split_whitespace();
         let (method, address) = (words.next(), words.next().unwrap_or("/"));
-        let path = address.split(['?', '#']).next().unwrap_or("/").trim_start_matches('/');
-        let path = if path.is_empty() || path.ends_with('/') { format!("{path}index.html") } else { path.to_owned() };
+        let path = requested_path(address);
         let found = match method {
             Some("GET" | "HEAD") => find(Request { path: &path, accepts_gzip }),
             _ => None,
         };
-        let (status, mime) = if found.is_some() { ("200 OK", mime(&path)) } else { ("404 Not Found", "text/plain") };
+        let (status, mime) =
+            if found.is_some() { ("200 OK", content_type(&path)) } else { ("404 Not Found", "text/plain") };
         let body = found.unwrap_or(Body { bytes: b"There is no such file.\n".into(), is_gzip: false });
-        let cache = if never_changes(&path) { "max-age=31536000, immutable" } else { "no-cache" };
+        let cache = cache_control(&path);
         let encoding = if body.is_gzip { "Content-Encoding: gzip\r\n" } else { "" };
         let length = body.bytes.len();
         write!(

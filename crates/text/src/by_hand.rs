@@ -36,6 +36,11 @@ pub fn scheduled_at(lang: Lang, at_us: u64, action: &str) -> String {
     say!(lang, "At {at} · {action}", "第 {at} · {action}")
 }
 
+/// Returns the end of a mark's label when `others` more actions share the mark.
+pub fn and_more(lang: Lang, others: usize) -> String {
+    say!(lang, ", and {others} more", "，另有 {others} 项")
+}
+
 /// Returns the name of a timer that can be fired by hand.
 pub(super) fn timer_name(lang: Lang, timer: Timer) -> &'static str {
     match timer {

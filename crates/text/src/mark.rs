@@ -46,6 +46,7 @@ pub fn fault_mark(lang: Lang, origin: Origin, fault: &Fault<Ha>, name: &str) -> 
         }
         Fault::ClockJump(..) | Fault::ClockRate(..) => say!(lang, "{name}: clock skew", "{name} 时钟偏差"),
         Fault::Command(_, Command::Switchover(_)) => words!(lang, "Switchover", "计划切换").into(),
+        Fault::Command(_, Command::Promote) => say!(lang, "Promote {name}", "指定 {name} 升主"),
         Fault::Command(_, Command::BadRelease) => words!(lang, "Bad release", "错误发布").into(),
         Fault::Command(_, Command::SendPoison) => words!(lang, "Poison write", "毒丸写入").into(),
         Fault::Command(_, Command::Stop | Command::Leave) => say!(lang, "{name} stopped", "{name} 停止"),

@@ -51,6 +51,7 @@ mod outage_interval;
 pub mod partition;
 pub mod pool;
 mod pool_form;
+pub mod public_address;
 pub mod qr;
 mod quorum;
 mod scaling;

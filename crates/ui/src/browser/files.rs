@@ -76,19 +76,38 @@ pub fn data_url(media_type: &str, text: &str) -> String {
     url
 }
 
-/// Copies a text to the clipboard. Resolves to `false` if the browser refuses or has no clipboard API, as over plain HTTP.
+/// Copies a text to the clipboard. Resolves to `false` if the browser refuses.
 pub fn copy(text: &str) -> impl Future<Output = bool> + use<> {
     let navigator: JsValue = window().navigator().into();
     let has_clipboard =
         web_sys::js_sys::Reflect::get(&navigator, &"clipboard".into()).is_ok_and(|found| found.is_object());
     // Browsers allow this only during the click, so it must not wait until the future is polled.
     let pending = has_clipboard.then(|| window().navigator().clipboard().write_text(text));
+    let is_copied = !has_clipboard && copy_selection(text).is_ok_and(|done| done.is_truthy());
     async move {
         match pending {
             Some(promise) => promise.await.is_ok(),
-            None => false,
+            None => is_copied,
         }
     }
+}
+
+/// Copies a text by selecting it in a temporary field. Pages over plain HTTP, as on a classroom network, have no clipboard API.
+fn copy_selection(text: &str) -> Result<JsValue, JsValue> {
+    let document = document();
+    let (focused, field) = (document.active_element(), document.create_element("textarea")?);
+    // Nothing outside a modal dialog can be selected.
+    let parent = document.query_selector("dialog[open]")?.unwrap_or_else(super::root);
+    field.set_attribute("class", "sr")?;
+    field.set_text_content(Some(text));
+    parent.append_child(&field)?;
+    super::focus_in_place(Some(field.clone()));
+    field.unchecked_ref::<web_sys::HtmlTextAreaElement>().select();
+    let command: js_sys::Function = js_sys::Reflect::get(&document, &"execCommand".into())?.dyn_into()?;
+    let is_copied = command.call1(&document, &"copy".into());
+    field.remove();
+    super::focus_in_place(focused);
+    is_copied
 }
 
 pub fn print() {

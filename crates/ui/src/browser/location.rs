@@ -2,7 +2,10 @@
 
 use wasm_bindgen::JsValue;
 
-use super::window;
+use super::{Storage, window};
+
+/// The storage key of the public address, which is empty or missing unless the user has set one.
+pub const PUBLIC_ADDRESS: &str = "public-address";
 
 /// Returns the URL's fragment, including the `#`.
 pub fn hash() -> String {
@@ -18,6 +21,13 @@ pub fn search() -> String {
 pub fn page_url() -> String {
     let url = window().location().href().unwrap_or_default();
     url.split(['?', '#']).next().unwrap_or_default().to_owned()
+}
+
+/// Returns the base of links and QR codes for other people: the public address if the user has set one, or else [`page_url`].
+///
+/// Show `widgets::public_address::view` next to such links.
+pub fn public_url() -> String {
+    Storage::Local.get(PUBLIC_ADDRESS).filter(|address| address.starts_with("http")).unwrap_or_else(page_url)
 }
 
 /// Sets the URL's fragment without navigating, and returns whether the browser allowed it. `push` adds a history entry.

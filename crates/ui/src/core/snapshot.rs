@@ -54,7 +54,9 @@ impl Lab {
     /// Returns the absolute URL of the current state.
     pub fn url(&self) -> String {
         let encoded = self.encode_snapshot(&PresetDiff::of(self.player.scenario()));
-        format!("{}{SNAPSHOT_PREFIX}{encoded}", browser::page_url())
+        // An embedded lab opens the full lab that it was loaded from.
+        let page = if self.is_embedded() { browser::page_url() } else { browser::public_url() };
+        format!("{page}{SNAPSHOT_PREFIX}{encoded}")
     }
 
     /// Replaces the run with a snapshot.

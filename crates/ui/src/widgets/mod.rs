@@ -13,6 +13,7 @@ pub mod labels;
 pub mod notice;
 pub mod number_field;
 pub mod progress;
+pub mod public_address;
 pub mod qr_code;
 pub mod status;
 pub mod styles;

@@ -88,7 +88,8 @@ fn a_short_phone_shows_the_kill_button_and_all_of_the_transport_without_scrollin
     let lab = Lab::open_simple("?lang=en", Size { width: 375, height: 635 });
     let kill = format!("kill-{}", lab.master());
     let simple = ["caption", &kill, "availability", "restart", "play", "speed", "ribbon"];
-    let detailed = ["restart", "restart-new", "play", "speed", "slow-at-faults", "undo", "redo", "clock", "ribbon"];
+    let detailed =
+        [&kill, "restart", "restart-new", "play", "speed", "slow-at-faults", "undo", "redo", "clock", "ribbon"];
     for ids in [&simple[..], &detailed] {
         in_both(&lab, ["en", "zh"], |language| {
             for id in ids {

@@ -29,6 +29,7 @@ mod partition;
 mod pool;
 mod prediction_questions;
 mod projector;
+mod public_address;
 mod security;
 mod session;
 mod settings;

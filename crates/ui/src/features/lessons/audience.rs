@@ -35,7 +35,7 @@ pub fn view(state: &Lessons, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Html 
         if mirror.is_some_and(|mirror| mirror.kind == MirrorKind::Model) { (mirror, None) } else { (None, mirror) };
     // The voting page offers only numbers, so it can't answer a question that needs a drawing.
     let is_voting = playback.is_some_and(|playback| playback.is_asking() && playback.step().answers() > 0);
-    let address = format!("{}?vote", browser::page_url());
+    let address = format!("{}?vote", browser::public_url());
     html! {
         <div class="guest hall" key="hall" data-testid="hall" style={format!("--zoom:{}", fixed(zoom, 3))}
             data-step={playback.map(|playback| format!("{}/{}", playback.progress.step + 1, playback.lesson.steps.len()))}

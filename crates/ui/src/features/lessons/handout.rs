@@ -37,7 +37,7 @@ pub struct Handout {
 impl Handout {
     pub fn new(playback: Option<&Playback>, edition: Edition) -> Self {
         let Some(playback) = playback else { return Self { edition, urls: Vec::new(), outcomes: Vec::new() } };
-        let (page, steps) = (browser::page_url(), &playback.lesson.steps);
+        let (page, steps) = (browser::public_url(), &playback.lesson.steps);
         let urls = (0..steps.len()).map(|step| format!("{page}{}", address(playback, step))).collect();
         let needs_outcome = |step: &Step| edition == Edition::Lecturer && step.forecast().is_some();
         let outcomes =

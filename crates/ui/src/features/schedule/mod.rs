@@ -5,7 +5,7 @@ use std::rc::Rc;
 
 use ha_lab_engine::scenario::ScheduleEntry;
 use ha_lab_text::action_among;
-use ha_lab_text::by_hand::scheduled_at;
+use ha_lab_text::by_hand::{and_more, scheduled_at};
 use ha_lab_view::schedule_marks::{ScheduleMark, schedule_marks};
 use ha_lab_view::{Impact, fixed};
 use wasm_bindgen::JsCast as _;
@@ -130,7 +130,7 @@ impl Schedule {
             Impact::Order => Icon::Person,
         };
         let others = mark.entries.iter().filter(|entry| entry.is_cancelled == main.is_cancelled).count() - 1;
-        let more = if others > 0 { format!(" +{others}") } else { String::new() };
+        let more = if others > 0 { and_more(lab.lang, others) } else { String::new() };
         let label = action_among(lab.lang, &main.action, &lab.names) + &more;
         let state = if main.is_cancelled { t.cancelled } else { t.scheduled };
         let title = format!("{state}{}{}{more}", colon(lab.lang), describe(lab, main));

@@ -17,7 +17,7 @@ use crate::core::{Dialog, Effect, Event, Feature, Lab, Link, Slot, Slots};
 use crate::widgets::button::Button;
 use crate::widgets::styles::Styles;
 use crate::widgets::text::localized;
-use crate::widgets::{dialog, qr_code};
+use crate::widgets::{dialog, public_address, qr_code};
 
 #[derive(Default)]
 pub struct Share {
@@ -108,6 +108,7 @@ fn link_field(lab: &Lab, url: &str, effects: &Callback<Effect>) -> Html {
                 }
             </div>
             if url.len() > MAX_SAFE_URL { <p data-testid="moment-long">{ t.link_long }</p> }
+            { public_address::view(lab, effects) }
         </div>
     }
 }

@@ -1,0 +1,181 @@
+//! The HTTP server of `halab serve`. It is read-only, and limits how many connections clients hold and for how long.
+
+use std::collections::BTreeMap;
+use std::convert::Infallible;
+use std::future::ready;
+use std::net::{self, IpAddr};
+use std::sync::Arc;
+use std::time::Duration;
+use std::{io, thread};
+
+use ha_lab_serve::{cache_control, content_type, requested_path};
+use http_body_util::Full;
+use hyper::body::{Bytes, Incoming};
+use hyper::header::{self, HeaderValue};
+use hyper::server::conn::http1;
+use hyper::service::service_fn;
+use hyper::{Method, Request, Response, StatusCode};
+use hyper_util::rt::{TokioIo, TokioTimer};
+use tokio::net::{TcpListener, TcpStream};
+use tokio::sync::Semaphore;
+use tokio::{runtime, time};
+
+use super::site::Site;
+
+/// How long to wait after a failed `accept`, which usually means that the process is out of file descriptors.
+const ACCEPT_RETRY: Duration = Duration::from_millis(100);
+
+#[derive(Clone, Copy)]
+pub struct Limits {
+    /// Further connections wait until one is closed.
+    connections: usize,
+    /// Further connections from the same address are closed. A whole class may be behind one NAT.
+    connections_per_address: usize,
+    /// The time to send a request's headers, and the time for which an idle connection stays open.
+    request_timeout: Duration,
+    /// The lifetime of a connection, which bounds a client that doesn't read its response.
+    connection_timeout: Duration,
+    request_bytes: usize,
+}
+
+pub const LIMITS: Limits = Limits {
+    connections: 900,
+    connections_per_address: 300,
+    request_timeout: Duration::from_secs(10),
+    connection_timeout: Duration::from_mins(5),
+    request_bytes: 65_536,
+};
+
+/// Serves the site on a background thread, until the process ends.
+pub fn spawn(listener: net::TcpListener, site: Site, limits: Limits) -> io::Result<()> {
+    let runtime = runtime::Builder::new_current_thread().enable_all().build()?;
+    listener.set_nonblocking(true)?;
+    let listener = runtime.block_on(async { TcpListener::from_std(listener) })?;
+    thread::spawn(move || runtime.block_on(accept(listener, Arc::new(site), limits)));
+    Ok(())
+}
+
+async fn accept(listener: TcpListener, site: Arc<Site>, limits: Limits) {
+    let total = Arc::new(Semaphore::new(limits.connections));
+    let mut by_address = BTreeMap::<IpAddr, Arc<Semaphore>>::new();
+    while let Ok(permit) = Arc::clone(&total).acquire_owned().await {
+        let Ok((stream, peer)) = listener.accept().await else {
+            time::sleep(ACCEPT_RETRY).await;
+            continue;
+        };
+        by_address.retain(|_, free| free.available_permits() < limits.connections_per_address);
+        let free = by_address.entry(peer.ip()).or_insert_with(|| Semaphore::new(limits.connections_per_address).into());
+        let Ok(address_permit) = Arc::clone(free).try_acquire_owned() else { continue };
+        let site = Arc::clone(&site);
+        tokio::spawn(async move {
+            serve_connection(stream, &site, limits).await;
+            drop((permit, address_permit));
+        });
+    }
+}
+
+async fn serve_connection(stream: TcpStream, site: &Site, limits: Limits) {
+    let _ = stream.set_nodelay(true);
+    let service = service_fn(|request| ready(Ok::<_, Infallible>(respond(site, &request))));
+    let connection = http1::Builder::new()
+        .timer(TokioTimer::new())
+        .header_read_timeout(limits.request_timeout)
+        .max_buf_size(limits.request_bytes)
+        .half_close(true)
+        .serve_connection(TokioIo::new(stream), service);
+    // A client that disconnects or is too slow is not an error of the server.
+    let _ = time::timeout(limits.connection_timeout, connection).await;
+}
+
+fn respond(site: &Site, request: &Request<Incoming>) -> Response<Full<Bytes>> {
+    if ![Method::GET, Method::HEAD].contains(request.method()) {
+        let mut response = refusal(StatusCode::METHOD_NOT_ALLOWED, "This server is read-only.\n");
+        response.headers_mut().insert(header::ALLOW, HeaderValue::from_static("GET, HEAD"));
+        return response;
+    }
+    let path = requested_path(request.uri().path());
+    let encodings = request.headers().get(header::ACCEPT_ENCODING).and_then(|value| value.to_str().ok());
+    let is_gzip = encodings.is_some_and(|encodings| encodings.contains("gzip"));
+    let Some(body) = site.get(&path, is_gzip) else {
+        return refusal(StatusCode::NOT_FOUND, "There is no such file.\n");
+    };
+    let headers = [
+        (header::CONTENT_TYPE, content_type(&path)),
+        (header::CACHE_CONTROL, cache_control(&path)),
+        (header::VARY, "Accept-Encoding"),
+        (header::X_CONTENT_TYPE_OPTIONS, "nosniff"),
+    ];
+    let headers = headers.into_iter().chain(is_gzip.then_some((header::CONTENT_ENCODING, "gzip")));
+    let mut response = Response::new(Full::new(body));
+    response.headers_mut().extend(headers.map(|(name, value)| (name, HeaderValue::from_static(value))));
+    response
+}
+
+fn refusal(status: StatusCode, reason: &'static str) -> Response<Full<Bytes>> {
+    let mut response = Response::new(Full::from(reason));
+    *response.status_mut() = status;
+    response.headers_mut().insert(header::CONTENT_TYPE, HeaderValue::from_static("text/plain"));
+    response
+}
+
+#[cfg(test)]
+mod tests {
+    use std::io::{Read as _, Write as _};
+    use std::net::{Ipv4Addr, SocketAddr, TcpStream};
+    use std::path::Path;
+
+    use super::*;
+
+    const REQUEST: &str = "GET /Trunk.toml HTTP/1.1\r\nConnection: close\r\n\r\n";
+
+    fn start(limits: Limits) -> SocketAddr {
+        let listener = net::TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).unwrap();
+        let address = listener.local_addr().unwrap();
+        spawn(listener, Site::new(Some(Path::new(env!("CARGO_MANIFEST_DIR"))), None).unwrap(), limits).unwrap();
+        address
+    }
+
+    /// Sends the text, and returns what arrives until the server closes the connection.
+    fn exchange(address: SocketAddr, text: &str) -> String {
+        let mut stream = TcpStream::connect(address).unwrap();
+        stream.set_read_timeout(Some(Duration::from_mins(1))).unwrap();
+        let _ = stream.write_all(text.as_bytes());
+        let mut response = String::new();
+        if let Err(error) = stream.read_to_string(&mut response) {
+            assert_eq!(error.kind(), io::ErrorKind::ConnectionReset, "the server keeps the connection open");
+        }
+        response
+    }
+
+    #[test]
+    fn an_unfinished_request_times_out_and_frees_its_connection() {
+        let address = start(Limits { connections: 1, request_timeout: Duration::from_millis(200), ..LIMITS });
+        let _silent = TcpStream::connect(address).unwrap();
+        assert!(!exchange(address, "GET /Trunk.toml HTTP/1.1\r\n").contains("200 OK"));
+        assert!(exchange(address, REQUEST).starts_with("HTTP/1.1 200 OK"));
+    }
+
+    #[test]
+    fn a_connection_is_closed_at_the_end_of_its_lifetime() {
+        let (request_timeout, connection_timeout) = (Duration::from_hours(1), Duration::from_millis(200));
+        assert_eq!(exchange(start(Limits { request_timeout, connection_timeout, ..LIMITS }), ""), "");
+    }
+
+    #[test]
+    fn one_address_cannot_hold_all_connections() {
+        let address = start(Limits { connections_per_address: 2, request_timeout: Duration::from_hours(1), ..LIMITS });
+        let _first = TcpStream::connect(address).unwrap();
+        let mut second = TcpStream::connect(address).unwrap();
+        assert_eq!(exchange(address, REQUEST), "");
+        second.write_all(REQUEST.as_bytes()).unwrap();
+        assert!(io::read_to_string(second).unwrap().starts_with("HTTP/1.1 200 OK"));
+    }
+
+    #[test]
+    fn long_requests_and_writes_are_refused() {
+        let address = start(LIMITS);
+        let long = format!("GET /Trunk.toml HTTP/1.1\r\nCookie: {}\r\n\r\n", "a".repeat(4 * LIMITS.request_bytes));
+        assert!(!exchange(address, &long).contains("200 OK"));
+        assert!(exchange(address, &REQUEST.replace("GET", "PUT")).starts_with("HTTP/1.1 405 "));
+    }
+}
