@@ -100,6 +100,7 @@ pub mod partition;
 pub mod pool;
 pub mod predict;
 mod problem;
+pub mod products;
 pub mod public_address;
 mod registry;
 #[cfg(not(target_arch = "wasm32"))]

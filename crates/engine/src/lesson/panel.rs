@@ -1,6 +1,7 @@
 //! The panels that a step shows beside the stage and its text.
 
 use super::Step;
+use crate::scenario::edit_distance;
 
 /// A part of the page that a step can ask for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -76,20 +77,6 @@ impl Panel {
         };
         synonym.or_else(|| Self::ALL.iter().copied().find(is_close))
     }
-}
-
-/// Returns the Levenshtein distance of two words, in bytes.
-fn edit_distance(from: &str, to: &str) -> usize {
-    let mut row: Vec<usize> = (0..=to.len()).collect();
-    for old in from.bytes() {
-        let mut diagonal = row[0];
-        row[0] += 1;
-        for (index, new) in to.bytes().enumerate() {
-            let distance = (diagonal + usize::from(old != new)).min(row[index] + 1).min(row[index + 1] + 1);
-            diagonal = std::mem::replace(&mut row[index + 1], distance);
-        }
-    }
-    row[to.len()]
 }
 
 impl Step {

@@ -1,8 +1,8 @@
 //! Default timings of real systems, with their sources and how far the simulator can model them.
 //!
-//! A timing preset overlays a scenario and changes only the fields it sets. A manager preset applies to the scenario's
-//! existing ensemble, which keeps its members and whatever it manages. Values not confirmed in the system's own sources
-//! are marked.
+//! Each preset is derived from a [product table](super::products). It overlays a scenario and changes only the fields it
+//! sets. A manager preset applies to the scenario's existing ensemble, which keeps its members and whatever it manages. Values
+//! not confirmed in the system's own sources are marked.
 
 use std::sync::LazyLock;
 
@@ -12,6 +12,7 @@ use serde_json::Value;
 
 use super::changes::is_other_choice;
 use super::document::Text;
+use super::products::{Product, products};
 
 /// The defaults of one real system.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
@@ -64,7 +65,7 @@ pub enum Status {
 }
 
 /// Deserializes either one string for both languages (names and numbers) or a translated pair (prose).
-fn text_or_pair<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Text, D::Error> {
+pub(super) fn text_or_pair<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Text, D::Error> {
     #[derive(Deserialize)]
     #[serde(untagged)]
     enum Written {
@@ -77,11 +78,9 @@ fn text_or_pair<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Text, D::E
     })
 }
 
-/// Returns all timing presets, parsing them on first use.
+/// Returns all timing presets, in the order of the products.
 pub fn timings() -> &'static [Timing] {
-    static ALL: LazyLock<Vec<Timing>> = LazyLock::new(|| {
-        serde_json::from_str(include_str!("../../../../assets/timings.json")).expect("assets/timings.json is valid")
-    });
+    static ALL: LazyLock<Vec<Timing>> = LazyLock::new(|| products().iter().map(Product::preset).collect());
     &ALL
 }
 
@@ -133,7 +132,7 @@ pub fn set(document: &Value, path: &str, value: Value) -> Value {
 
 /// Merges `settings` into `target`, the value at the path `at`: objects field by field, everything else whole. A choice that
 /// differs is replaced together with its options.
-fn merge(settings: &Value, target: &mut Value, at: &Path) {
+pub(super) fn merge(settings: &Value, target: &mut Value, at: &Path) {
     match (settings, target) {
         (Value::Object(settings), Value::Object(target)) if !is_other_choice(settings, target, at) => {
             for (name, value) in settings {
@@ -163,12 +162,12 @@ mod tests {
 
     #[test]
     fn every_preset_has_sources_and_lists_what_is_not_modeled() {
-        for timing in timings() {
+        for (timing, product) in timings().iter().zip(products()) {
             assert!(!timing.values.is_empty() && !timing.leaves_out.en.is_empty() && !timing.leaves_out.zh.is_empty());
             for Sourced { what, value, source, .. } in &timing.values {
                 assert!(!source.en.is_empty() && !value.en.is_empty(), "{}: {}", timing.name, what.en);
-                for text in [what, value] {
-                    // Parameter names are single words, so two adjacent words indicate untranslated English.
+                for text in [what, value].into_iter().filter(|text| product.setting(&text.en).is_none()) {
+                    // Outside the name of a setting, two adjacent words indicate untranslated English.
                     let words: Vec<&str> = text.zh.split(' ').collect();
                     let is_word = |word: &&str| word.len() > 2 && word.chars().all(|ch| ch.is_ascii_lowercase());
                     assert!(!words.windows(2).any(|pair| pair.iter().all(is_word)), "{}", text.zh);

@@ -12,7 +12,7 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use super::document::Scenario;
 use super::options::is_readable;
 use super::problem::{Actual, Expected, Mismatch, Rule};
-use super::timings::timings;
+use super::products::products;
 
 /// The maximum length of a word, in characters.
 pub(super) const MAX_WORD_CHARS: usize = 24;
@@ -172,7 +172,7 @@ pub(super) fn check(scenario: &Scenario) -> Vec<Problem<Mismatch>> {
     let mut report =
         |path, text: &str, expected| problems.push(Mismatch::at(path, Actual::json(&text.into()), expected));
     if let Some(product) = &scenario.product {
-        let known: Vec<String> = timings().iter().map(|timing| timing.name.clone()).collect();
+        let known: Vec<String> = products().iter().map(|product| product.name.clone()).collect();
         if !known.contains(product) {
             report(Path::of("product"), product, Expected::OneOf(known));
         }

@@ -1,8 +1,9 @@
 //! The presets react to faults as the real products do: orderly stops, Patroni's agent, renew deadlines and monitors.
 //!
-//! The expected behaviour comes from each product's source, which `assets/timings.json` cites. Measured failover times
+//! The expected behaviour comes from each product's source, which its table in `assets/products` cites. Measured failover times
 //! are compared in `tests/docs/real_systems.rs`.
 
+mod deployments;
 mod monitors;
 mod patroni;
 mod shutdown;

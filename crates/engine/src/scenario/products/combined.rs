@@ -1,0 +1,298 @@
+//! The settings that don't map to a field one to one, such as an election timeout that the scenario counts in ticks.
+//!
+//! Each product has a function that computes the fields from its settings, and one that reads a setting back.
+
+use serde_json::{Value, json};
+
+use super::fields::{Fields, get};
+use super::values::Values;
+
+const SECOND: u64 = 1_000_000;
+const PPM: u64 = 1_000_000;
+
+/// The common prefixes of the paths below.
+const NODES: &str = "system.master_standby";
+const RAFT_TIMING: &str = "system.cluster.manager.etcd.timing";
+const BALANCER: &str = "system.pool.balancer";
+
+/// Returns the fields that a product's combined settings determine, or `None` if they don't apply to the scenario.
+pub(super) fn write(values: &Values<'_>) -> Option<Fields> {
+    let (prefix, fields) = match values.product.name.as_str() {
+        "etcd" => (RAFT_TIMING, write_etcd(values)?),
+        "patroni" => (NODES, write_patroni(values)?),
+        "redis-sentinel" => (NODES, write_redis(values)?),
+        "keepalived" => (NODES, write_keepalived(values)?),
+        "haproxy" => (BALANCER, write_haproxy(values)?),
+        "kubernetes" => (NODES, write_kubernetes(values)?),
+        "mongodb" => (RAFT_TIMING, write_mongodb(values)?),
+        "mha" | "orchestrator" => (NODES, write_mysql(values)?),
+        "mysql-group-replication" => (NODES, write_group_replication(values)?),
+        "pacemaker-corosync" => (NODES, write_pacemaker(values)?),
+        _ => return None,
+    };
+    Some(fields.into_iter().map(|(path, value)| (format!("{prefix}.{path}"), value)).collect())
+}
+
+/// Reads a combined setting from a complete document.
+pub(super) fn read(product: &str, name: &str, document: &Value) -> Option<Value> {
+    let part = |prefix| get(document, prefix);
+    match product {
+        "etcd" => read_etcd(name, part(RAFT_TIMING)?),
+        "patroni" => read_patroni(name, part(NODES)?),
+        "redis-sentinel" => read_redis(name, part(NODES)?),
+        "keepalived" => read_keepalived(name, part(NODES)?),
+        "haproxy" => read_haproxy(name, part(BALANCER)?),
+        "mongodb" => read_mongodb(name, part(RAFT_TIMING)?),
+        "mha" | "orchestrator" => read_mysql(name, part(NODES)?),
+        "mysql-group-replication" => read_group_replication(part(NODES)?),
+        "pacemaker-corosync" => read_pacemaker(name, part(NODES)?),
+        _ => None,
+    }
+}
+
+/// Changes values as the real product does when it loads its configuration.
+pub(super) fn adjust(values: &mut Values<'_>, is_given: &dyn Fn(&str) -> bool) {
+    if values.product.name == "patroni" {
+        adjust_patroni_timeouts(values, is_given);
+        adjust_patroni_node_count(values);
+    }
+}
+
+/// Fields by their path below a prefix.
+type Relative = Vec<(&'static str, Value)>;
+
+fn number(part: &Value, pointer: &str) -> Option<u64> {
+    part.pointer(pointer)?.as_u64()
+}
+
+fn missed_heartbeats(nodes: &Value) -> Option<u64> {
+    number(nodes, "/detection/limit/missed/heartbeats")
+}
+
+/// Returns `null` for 0, which turns a setting off.
+fn unless_zero(number: u64) -> Value {
+    if number == 0 { Value::Null } else { number.into() }
+}
+
+/// etcd's tick is the heartbeat interval, and it rounds the election timeout down to whole ticks.
+fn write_etcd(values: &Values<'_>) -> Option<Relative> {
+    let ticks = values.number("election-timeout")?.checked_div(values.number("heartbeat-interval")?)?;
+    Some(vec![("ticks.election_ticks", ticks.into())])
+}
+
+fn read_etcd(name: &str, timing: &Value) -> Option<Value> {
+    let timeout = number(timing, "/ticks/tick_us")?.saturating_mul(number(timing, "/ticks/election_ticks")?);
+    (name == "election-timeout").then(|| timeout.into())
+}
+
+fn write_patroni(values: &Values<'_>) -> Option<Relative> {
+    let mode = match values.get("synchronous_mode")?.as_str()? {
+        "on" => json!("sync"),
+        "quorum" => json!({ "semi_sync": { "standbys": values.number("synchronous_node_count")? } }),
+        _ => json!("async"),
+    };
+    // Patroni stops waiting for a replica in the first loop that finds it gone.
+    let fallback = if mode == "async" || values.flag("synchronous_mode_strict")? {
+        json!("strict")
+    } else {
+        json!({ "degrade": { "after_us": values.number("loop_wait")? } })
+    };
+    Some(vec![("replication.mode", mode), ("replication.fallback", fallback)])
+}
+
+fn read_patroni(name: &str, nodes: &Value) -> Option<Value> {
+    let replication = &nodes["replication"];
+    let quorum = number(replication, "/mode/semi_sync/standbys");
+    match name {
+        "synchronous_mode" if quorum.is_some() => Some("quorum".into()),
+        "synchronous_mode" if replication["mode"] == "sync" => Some("on".into()),
+        "synchronous_mode" if replication["mode"] == "async" => Some("off".into()),
+        "synchronous_mode_strict" => Some((replication["fallback"] == "strict").into()),
+        "synchronous_node_count" => quorum.map(Value::from),
+        _ => None,
+    }
+}
+
+/// If the timeouts don't fit into `ttl`, Patroni lowers `loop_wait`, down to one second, and then `retry_timeout`
+/// (patroni/config.py). A value that the user gave is not changed, so that the rule is reported instead.
+fn adjust_patroni_timeouts(values: &mut Values<'_>, is_given: &dyn Fn(&str) -> bool) {
+    let [Some(ttl), Some(loop_wait), Some(retry)] =
+        ["ttl", "loop_wait", "retry_timeout"].map(|name| values.number(name))
+    else {
+        return;
+    };
+    let room = ttl.saturating_sub(retry.saturating_mul(2));
+    if room >= loop_wait || is_given("loop_wait") || !(is_given("ttl") || is_given("retry_timeout")) {
+        return;
+    }
+    if room >= SECOND {
+        values.set("loop_wait", Some(room.into()));
+    } else if !is_given("retry_timeout") {
+        values.set("loop_wait", Some(SECOND.into()));
+        values.set("retry_timeout", Some(((ttl - SECOND) / 2 / SECOND * SECOND).into()));
+    }
+}
+
+/// With `synchronous_mode: on` all replicas are synchronous here, so a count that asks for all of them is already met.
+fn adjust_patroni_node_count(values: &mut Values<'_>) {
+    let is_on = values.get("synchronous_mode").is_some_and(|mode| mode == "on");
+    let count = values.number("synchronous_node_count").zip(values.nodes);
+    if is_on && count.is_some_and(|(count, nodes)| count + 1 >= nodes as u64) {
+        let default = values.product.setting("synchronous_node_count").and_then(|setting| values.default_of(setting));
+        values.set("synchronous_node_count", default);
+    }
+}
+
+fn write_redis(values: &Values<'_>) -> Option<Relative> {
+    let min_replicas = match values.number("min-replicas-to-write")? {
+        0 => Value::Null,
+        count => json!({ "to_write": count }),
+    };
+    Some(vec![("decision.sentinels.min_replicas", min_replicas)])
+}
+
+fn read_redis(name: &str, nodes: &Value) -> Option<Value> {
+    let min_replicas = nodes.pointer("/decision/sentinels/min_replicas")?;
+    (name == "min-replicas-to-write").then(|| number(min_replicas, "/to_write").unwrap_or(0).into())
+}
+
+/// Returns VRRP version 2's skew time.
+fn skew_us(priority: u64) -> u64 {
+    (256 - priority) * SECOND / 256
+}
+
+/// A returning master preempts after `preempt_delay` and one master down interval.
+fn write_keepalived(values: &Values<'_>) -> Option<Relative> {
+    let skew = skew_us(values.number("priority")?);
+    let master_down = values.number("down_timer_adverts")?.saturating_mul(values.number("advert_int")?);
+    let failback = master_down.saturating_add(skew).saturating_add(values.number("preempt_delay")?);
+    Some(vec![
+        ("decision.alone.canvass_us", skew.into()),
+        ("failback_after_us", if values.flag("nopreempt")? { Value::Null } else { failback.into() }),
+        ("announce_again_us", unless_zero(values.number("garp_master_refresh")?)),
+    ])
+}
+
+fn read_keepalived(name: &str, nodes: &Value) -> Option<Value> {
+    let skew = number(nodes, "/decision/alone/canvass_us")?;
+    let failback = number(nodes, "/failback_after_us");
+    match name {
+        "priority" => (1..=254).find(|priority| skew_us(*priority) <= skew).map(Value::from),
+        "nopreempt" => Some(failback.is_none().into()),
+        "preempt_delay" => {
+            let master_down = missed_heartbeats(nodes)?.saturating_mul(number(nodes, "/detection/heartbeat_us")?);
+            Some(failback?.saturating_sub(master_down).saturating_sub(skew).into())
+        }
+        "garp_master_refresh" => Some(number(nodes, "/announce_again_us").unwrap_or(0).into()),
+        _ => None,
+    }
+}
+
+fn write_haproxy(values: &Values<'_>) -> Option<Relative> {
+    let retries = match values.number("retries")? {
+        0 => Value::Null,
+        most => json!({ "most": most, "budget": null, "writes": *values.get("retry-on")? != "conn-failure" }),
+    };
+    let mut fields = vec![("retries", retries)];
+    let Some(balance) = values.get("balance").and_then(Value::as_str) else { return Some(fields) };
+    let weights = values.get("weight").filter(|_| balance == "roundrobin").cloned().unwrap_or_else(|| json!([]));
+    let strategy = match balance {
+        "roundrobin" if weights == json!([]) => "round_robin",
+        "roundrobin" => "weighted",
+        "leastconn" => "least_connections",
+        _ => "two_choices",
+    };
+    fields.extend([("strategy", strategy.into()), ("weights", weights)]);
+    Some(fields)
+}
+
+fn read_haproxy(name: &str, balancer: &Value) -> Option<Value> {
+    match (name, balancer["strategy"].as_str()?) {
+        ("retries", _) => Some(number(balancer, "/retries/most").unwrap_or(0).into()),
+        ("balance", "round_robin" | "weighted") => Some("roundrobin".into()),
+        ("balance", "least_connections") => Some("leastconn".into()),
+        ("balance", "two_choices") => Some("random".into()),
+        ("weight", _) => Some(balancer["weights"].clone()),
+        _ => None,
+    }
+}
+
+/// A candidate suspects the leader once it has seen no renewal for the lease duration.
+fn write_kubernetes(values: &Values<'_>) -> Option<Relative> {
+    let retry_period = values.number("leader-elect-retry-period")?.max(1);
+    let renewals = values.number("leader-elect-lease-duration")?.div_ceil(retry_period);
+    Some(vec![("detection.limit.missed.heartbeats", renewals.into())])
+}
+
+fn write_mongodb(values: &Values<'_>) -> Option<Relative> {
+    let timeout = values.number("electionTimeoutMillis")?;
+    let offset = timeout.saturating_mul(values.number("replElectionTimeoutOffsetLimitFraction")?) / PPM;
+    Some(vec![("continuous.election_hi_us", timeout.saturating_add(offset).into())])
+}
+
+fn read_mongodb(name: &str, timing: &Value) -> Option<Value> {
+    let (lo, hi) = (number(timing, "/continuous/election_lo_us")?, number(timing, "/continuous/election_hi_us")?);
+    let fraction = hi.checked_sub(lo)?.saturating_mul(PPM).checked_div(lo)?;
+    (name == "replElectionTimeoutOffsetLimitFraction").then(|| fraction.into())
+}
+
+fn write_mysql(values: &Values<'_>) -> Option<Relative> {
+    let (mode, fallback) = if values.flag("rpl_semi_sync_master_enabled")? {
+        let standbys = values.number("rpl_semi_sync_master_wait_for_slave_count")?;
+        let timeout = values.number("rpl_semi_sync_master_timeout")?;
+        (json!({ "semi_sync": { "standbys": standbys } }), json!({ "degrade": { "after_us": timeout } }))
+    } else {
+        (json!("async"), json!("strict"))
+    };
+    Some(vec![("replication.mode", mode), ("replication.fallback", fallback)])
+}
+
+fn read_mysql(name: &str, nodes: &Value) -> Option<Value> {
+    let standbys = number(nodes, "/replication/mode/semi_sync/standbys");
+    let timeout = number(nodes, "/replication/fallback/degrade/after_us");
+    match name {
+        "rpl_semi_sync_master_enabled" if nodes["replication"]["mode"] == "async" => Some(false.into()),
+        "rpl_semi_sync_master_enabled" => standbys.and(timeout).map(|_| true.into()),
+        "rpl_semi_sync_master_wait_for_slave_count" => standbys.map(Value::from),
+        "rpl_semi_sync_master_timeout" => timeout.map(Value::from),
+        _ => None,
+    }
+}
+
+/// The seconds without contact after which Group Replication suspects a member.
+const SUSPICION_SECONDS: u64 = 5;
+
+/// The model sends one heartbeat per second.
+fn write_group_replication(values: &Values<'_>) -> Option<Relative> {
+    let seconds = SUSPICION_SECONDS + values.number("group_replication_member_expel_timeout")? / SECOND;
+    Some(vec![("detection.limit.missed.heartbeats", seconds.into())])
+}
+
+fn read_group_replication(nodes: &Value) -> Option<Value> {
+    let silence = missed_heartbeats(nodes)?.saturating_mul(number(nodes, "/detection/heartbeat_us")?);
+    silence.checked_sub(SUSPICION_SECONDS * SECOND).map(Value::from)
+}
+
+/// The token is simulated as one heartbeat per retransmit. A master continues alone once a new membership has formed.
+fn write_pacemaker(values: &Values<'_>) -> Option<Relative> {
+    let token = values.number("token")?;
+    let heartbeat = token.checked_div(values.number("token_retransmits_before_loss_const")?)?;
+    let device = values.product.model.pointer("/system/master_standby/fencing/stonith")?;
+    Some(vec![
+        ("detection.heartbeat_us", heartbeat.into()),
+        ("replication.fallback.degrade.after_us", token.saturating_add(values.number("consensus")?).into()),
+        ("fencing.stonith", if values.flag("stonith-enabled")? { device.clone() } else { Value::Null }),
+    ])
+}
+
+fn read_pacemaker(name: &str, nodes: &Value) -> Option<Value> {
+    match name {
+        // Rounding to milliseconds restores what the division into heartbeats cut off.
+        "token" => {
+            let token = missed_heartbeats(nodes)?.saturating_mul(number(nodes, "/detection/heartbeat_us")?);
+            token.checked_next_multiple_of(1_000).map(Value::from)
+        }
+        "stonith-enabled" => Some((!nodes["fencing"]["stonith"].is_null()).into()),
+        _ => None,
+    }
+}

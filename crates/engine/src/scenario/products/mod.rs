@@ -1,0 +1,183 @@
+//! Product tables: the settings of real systems under their own names, and how each maps to the fields of a scenario.
+//!
+//! Each product is one file in `assets/products`. The timing presets, the YAML form, `--set`, the settings dialog and
+//! `docs/products.md` all read these tables.
+//!
+//! Invariant: a setting either takes effect or is rejected with a [`SettingError`].
+//!
+//! ```
+//! use ha_lab_engine::scenario::{parse, products::product};
+//!
+//! let patroni = product("Patroni").unwrap();
+//! let document = patroni.deployment(3).unwrap();
+//! let applied = patroni.apply(&document, &[("ttl", "1min"), ("failsafe_mode", "true")]).unwrap();
+//! assert!(parse(&applied.document.to_string()).is_ok());
+//! assert_eq!(patroni.changed_settings(&applied.document), [("ttl", "60s".into()), ("failsafe_mode", "true".into())]);
+//! ```
+
+mod apply;
+mod combined;
+mod fields;
+mod preset;
+mod setting;
+#[cfg(test)]
+mod tests;
+mod values;
+
+use std::collections::BTreeMap;
+use std::ops::RangeInclusive;
+use std::sync::LazyLock;
+
+pub use apply::{Applied, Reading, SettingError, SettingProblem};
+use serde::Deserialize;
+use serde_json::Value;
+pub use setting::{Setting, Unit};
+
+use super::document::{Class, Text};
+use super::parse::read_back;
+use super::timings::Sourced;
+
+macro_rules! tables {
+    ($($name:literal),*) => { [$(include_str!(concat!("../../../../../assets/products/", $name, ".json"))),*] };
+}
+
+/// The tables, in the order in which they are listed.
+const TABLES: &[&str] = &tables![
+    "etcd",
+    "zookeeper",
+    "patroni",
+    "redis-sentinel",
+    "keepalived",
+    "haproxy",
+    "kubernetes",
+    "hashicorp-raft",
+    "mongodb",
+    "mha",
+    "orchestrator",
+    "mysql-group-replication",
+    "pacemaker-corosync"
+];
+
+/// The table of one real system.
+#[derive(Clone, Debug, PartialEq, Deserialize)]
+#[serde(deny_unknown_fields)]
+#[non_exhaustive]
+pub struct Product {
+    /// The name in scenarios and on the command line, such as `redis-sentinel`.
+    pub name: String,
+    /// The name for people, such as "Redis Sentinel".
+    pub title: String,
+    /// Other accepted names, such as `redis`.
+    #[serde(default)]
+    pub aliases: Vec<String>,
+    /// Whether the lab models the product's whole failover, rather than only some timings.
+    pub complete: bool,
+    /// The settings that the lab models.
+    pub settings: Vec<Setting>,
+    /// Settings that are defined in an earlier table, by that table's name. They are appended to `settings`.
+    #[serde(default)]
+    settings_of: BTreeMap<String, Vec<String>>,
+    /// Inequalities between settings, such as `quorum ≤ sentinels`. `nodes` is the number of nodes.
+    #[serde(default)]
+    pub rules: Vec<String>,
+    /// Behaviour and figures that have no setting, with their sources.
+    #[serde(default)]
+    pub facts: Vec<Sourced>,
+    /// Real settings that the lab doesn't model.
+    pub not_modelled: Vec<String>,
+    /// What the model leaves out, in prose.
+    pub leaves_out: Text,
+    /// Names for groups of machines, such as `dcs`.
+    #[serde(default)]
+    groups: BTreeMap<String, Class>,
+    /// The product whose defaults the manager ensemble has.
+    #[serde(default)]
+    ensemble: Option<String>,
+    /// The scenario fields that model the product and don't depend on a setting.
+    model: Value,
+    /// Fields that the settings determine, but that the timing preset leaves as they are.
+    #[serde(default)]
+    preset_keeps: Vec<String>,
+    deployment: Deployment,
+}
+
+/// A typical deployment.
+#[derive(Clone, Debug, PartialEq, Deserialize)]
+#[serde(deny_unknown_fields)]
+struct Deployment {
+    nodes: usize,
+    min_nodes: usize,
+    /// A lower limit than the simulator's own.
+    #[serde(default)]
+    max_nodes: Option<usize>,
+    /// Scenario fields beyond the preset's, such as the duration.
+    fields: Value,
+}
+
+/// Returns all products, parsing their tables on first use.
+pub fn products() -> &'static [Product] {
+    static ALL: LazyLock<Vec<Product>> = LazyLock::new(|| {
+        let mut all: Vec<Product> = Vec::new();
+        for table in TABLES {
+            let mut product: Product = read_back(table).expect("the tables in assets/products are valid");
+            for (owner, names) in &product.settings_of {
+                let shared = all.iter().filter(|other| other.name == *owner).flat_map(|other| &other.settings);
+                product.settings.extend(shared.filter(|setting| names.contains(&setting.name)).cloned());
+            }
+            all.push(product);
+        }
+        all
+    });
+    &ALL
+}
+
+/// Returns the product with this name or alias. Case, spaces and punctuation don't matter.
+pub fn product(name: &str) -> Option<&'static Product> {
+    products().iter().find(|product| is_named(name, &product.name, &product.aliases))
+}
+
+impl Product {
+    /// Returns the setting with this name or alias. Case, spaces and punctuation don't matter.
+    pub fn setting(&self, name: &str) -> Option<&Setting> {
+        self.settings.iter().find(|setting| is_named(name, &setting.name, &setting.aliases))
+    }
+
+    /// Whether the name is a setting of the real product, modelled or not.
+    pub fn has_setting(&self, name: &str) -> bool {
+        self.setting(name).is_some() || self.not_modelled.iter().any(|known| is_same_name(name, known))
+    }
+
+    /// Returns the names that address a group of machines, such as `etcd` and `dcs`.
+    pub fn groups(&self) -> impl Iterator<Item = (&str, Class)> {
+        self.groups.iter().map(|(name, class)| (name.as_str(), *class))
+    }
+
+    /// Returns the group of machines with this name.
+    pub fn group(&self, name: &str) -> Option<Class> {
+        self.groups().find(|(known, _)| is_same_name(name, known)).map(|(_, class)| class)
+    }
+
+    /// Returns the number of nodes of a typical deployment.
+    pub fn typical_nodes(&self) -> usize {
+        self.deployment.nodes
+    }
+
+    /// Returns the numbers of nodes that a deployment can have.
+    pub fn node_range(&self) -> RangeInclusive<usize> {
+        let limit = || fields::node_field(&self.base_document()).map_or(0, fields::NodeField::max_nodes);
+        self.deployment.min_nodes..=self.deployment.max_nodes.unwrap_or_else(limit)
+    }
+}
+
+fn is_named(typed: &str, name: &str, aliases: &[String]) -> bool {
+    is_same_name(typed, name) || aliases.iter().any(|alias| is_same_name(typed, alias))
+}
+
+fn is_same_name(first: &str, second: &str) -> bool {
+    letters(first).eq(letters(second))
+}
+
+/// Returns the letters and digits of a name, in lower case.
+fn letters(name: &str) -> impl Iterator<Item = char> {
+    name.chars().filter(|ch| ch.is_alphanumeric()).map(|ch| ch.to_ascii_lowercase())
+}

@@ -1,0 +1,240 @@
+//! One setting of a product: its unit, its default, and its values as people type them.
+//!
+//! A parsed value is JSON. Times are in microseconds, and fractions in parts per million.
+
+use ha_lab_typed::{self as typed, NumberError, Quantity};
+use serde::Deserialize;
+use serde_json::Value;
+
+use super::super::advice::time_text;
+use super::super::document::Text;
+use super::super::ranges::range_of;
+use super::super::timings::{Status, text_or_pair};
+use super::{SettingProblem, is_same_name};
+
+/// A setting under the product's own name.
+#[derive(Clone, Debug, PartialEq, Deserialize)]
+#[serde(deny_unknown_fields)]
+#[non_exhaustive]
+pub struct Setting {
+    /// The name in the product's configuration, such as `loop_wait`.
+    pub name: String,
+    /// Other accepted names, such as those of older versions.
+    #[serde(default)]
+    pub aliases: Vec<String>,
+    /// The kind of value, and what a bare number means.
+    pub unit: Unit,
+    /// The default: a value, or a formula of other settings such as `1.2 × token`.
+    default: String,
+    /// The limits, where they are narrower than those of `fields`.
+    #[serde(default)]
+    min: Option<String>,
+    #[serde(default)]
+    max: Option<String>,
+    /// The condition under which the setting has an effect: `NAME = VALUE` or `NAME ≠ VALUE`.
+    #[serde(default)]
+    pub needs: Option<String>,
+    /// The scenario fields that hold the value. Empty if the product's `combined` functions map it.
+    #[serde(default)]
+    pub(super) fields: Vec<String>,
+    /// What the fields count in, such as 8192 bytes per write.
+    #[serde(default)]
+    step: Option<u64>,
+    /// What the fields hold for each choice, or for `false` and `true`.
+    #[serde(default)]
+    stored: Vec<Value>,
+    /// What the setting does in the simulation.
+    pub help: Text,
+    /// The source of the default.
+    #[serde(deserialize_with = "text_or_pair")]
+    pub source: Text,
+    /// How well the default is verified.
+    #[serde(default = "verified")]
+    pub status: Status,
+}
+
+fn verified() -> Status {
+    Status::Verified
+}
+
+/// The kind of value that a setting takes.
+#[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum Unit {
+    /// A time; a bare number is in milliseconds.
+    Milliseconds,
+    /// A time; a bare number is in seconds.
+    Seconds,
+    /// A time; a bare number is in minutes.
+    Minutes,
+    /// A whole number.
+    Count,
+    /// A whole number of ticks.
+    Ticks,
+    /// A size; a bare number is in bytes.
+    Bytes,
+    /// A number from 0 to 1.
+    Fraction,
+    /// `true` or `false`.
+    Flag,
+    /// One of these words.
+    OneOf(Vec<String>),
+    /// A whole number for each node, separated by commas or spaces.
+    PerNode,
+}
+
+impl Unit {
+    /// Returns a time's symbol and its length in microseconds.
+    pub fn time(&self) -> Option<(&'static str, u64)> {
+        match self {
+            Self::Milliseconds => Some(("ms", 1_000)),
+            Self::Seconds => Some(("s", 1_000_000)),
+            Self::Minutes => Some(("min", 60_000_000)),
+            _ => None,
+        }
+    }
+}
+
+impl Setting {
+    /// Returns the default as you would type it, or its formula.
+    pub fn default_text(&self) -> String {
+        self.default_value().map_or_else(|| self.default.clone(), |value| self.format(&value))
+    }
+
+    /// Returns the default, unless it is a formula.
+    pub(super) fn default_value(&self) -> Option<Value> {
+        self.parse(&self.default).ok()
+    }
+
+    /// Returns the formula, if the default depends on other settings.
+    pub(super) fn default_formula(&self) -> Option<&str> {
+        self.default_value().is_none().then_some(&self.default)
+    }
+
+    /// Returns the smallest and the largest value of a number.
+    pub(super) fn limits(&self) -> Option<(u64, u64)> {
+        let range = self.fields.iter().find_map(|field| range_of(field)).filter(|_| self.stored.is_empty());
+        let limit = |written: &Option<String>, of_field: Option<i64>| match written {
+            Some(text) => self.number(text).ok(),
+            None => Some(of_field?.unsigned_abs() * self.step.unwrap_or(1)),
+        };
+        limit(&self.min, range.map(|range| range.min)).zip(limit(&self.max, range.map(|range| range.max)))
+    }
+
+    /// Parses a typed value and checks its limits.
+    pub(super) fn read(&self, text: &str) -> Result<Value, SettingProblem> {
+        let value = self.parse(text)?;
+        let numbers = value.as_array().map_or(std::slice::from_ref(&value), Vec::as_slice);
+        match self.limits() {
+            Some((min, max)) if numbers.iter().filter_map(Value::as_u64).any(|number| number < min || number > max) => {
+                Err(SettingProblem::OutOfRange { min: self.format(&min.into()), max: self.format(&max.into()) })
+            }
+            _ => Ok(value),
+        }
+    }
+
+    fn parse(&self, text: &str) -> Result<Value, SettingProblem> {
+        let invalid = || SettingProblem::Invalid(self.unit.clone());
+        match &self.unit {
+            Unit::Flag => flag(text).map(Value::from).ok_or_else(invalid),
+            // YAML users write `true` for a choice such as `on`.
+            Unit::OneOf(choices) => choices
+                .iter()
+                .find(|choice| is_same_name(text, choice) || flag(text).is_some() && flag(text) == flag(choice))
+                .map(|choice| choice.as_str().into())
+                .ok_or_else(invalid),
+            Unit::PerNode => {
+                let items = text.split([',', '，', ' ', '[', ']']).filter(|item| !item.is_empty());
+                let mut numbers = items.map(|item| self.number(item)).collect::<Result<Vec<u64>, _>>()?;
+                // Unlisted nodes have 1, so equal lists have one form.
+                while numbers.last() == Some(&1) {
+                    numbers.pop();
+                }
+                Ok(numbers.into())
+            }
+            _ => self.number(text).map(Value::from),
+        }
+    }
+
+    fn number(&self, text: &str) -> Result<u64, SettingProblem> {
+        let invalid = || SettingProblem::Invalid(self.unit.clone());
+        let number = match (&self.unit, self.unit.time()) {
+            (_, Some((_, unit_us))) => typed::read(text, Quantity::Time { unit_us }).map(Some),
+            (Unit::Fraction, _) => typed::read(text, Quantity::Number).map(|number| Some(number.shifted(6))),
+            (Unit::Bytes, _) => {
+                let (digits, factor) = split_size(text);
+                typed::read(digits, Quantity::Count).map(|number| number.times(factor))
+            }
+            _ => typed::read(text, Quantity::Count).map(Some),
+        };
+        match number {
+            Ok(number) => number.and_then(|number| u64::try_from(number.whole()?).ok()).ok_or_else(invalid),
+            Err(error @ NumberError::Ambiguous { .. }) => Err(SettingProblem::Ambiguous(error)),
+            Err(_) => Err(invalid()),
+        }
+    }
+
+    /// Formats a value as you would type it. Times have their unit.
+    pub(super) fn format(&self, value: &Value) -> String {
+        match (value, value.as_u64(), self.unit.time()) {
+            (_, Some(us), Some((symbol, unit_us))) if us.is_multiple_of(unit_us) => format!("{}{symbol}", us / unit_us),
+            (_, Some(us), Some(_)) => time_text(us),
+            (_, Some(ppm), _) if self.unit == Unit::Fraction => time_text(ppm).trim_end_matches('s').to_owned(),
+            (Value::String(choice), ..) => choice.clone(),
+            (Value::Array(items), ..) if items.is_empty() => "1".to_owned(),
+            (Value::Array(items), ..) => items.iter().map(Value::to_string).collect::<Vec<_>>().join(" "),
+            _ => value.to_string(),
+        }
+    }
+
+    /// Returns every value of a flag or a choice.
+    fn choices(&self) -> Vec<Value> {
+        match &self.unit {
+            Unit::OneOf(choices) => choices.iter().map(|choice| choice.as_str().into()).collect(),
+            _ => vec![false.into(), true.into()],
+        }
+    }
+
+    /// Converts a value to what its fields hold.
+    pub(super) fn encode(&self, value: &Value) -> Value {
+        let stored =
+            self.choices().iter().zip(&self.stored).find(|(choice, _)| *choice == value).map(|(_, stored)| stored);
+        let steps = value.as_u64().zip(self.step).map(|(number, step)| (number / step).into());
+        stored.cloned().or(steps).unwrap_or_else(|| value.clone())
+    }
+
+    /// Converts what a field holds to a value. Returns `None` if the setting can't express it.
+    pub(super) fn decode(&self, field: &Value) -> Option<Value> {
+        match self.step {
+            _ if !self.stored.is_empty() => self
+                .choices()
+                .into_iter()
+                .zip(&self.stored)
+                .find(|(_, stored)| *stored == field)
+                .map(|(choice, _)| choice),
+            Some(step) => Some(field.as_u64()?.saturating_mul(step).into()),
+            None => Some(field.clone()).filter(|field| !field.is_null()),
+        }
+    }
+}
+
+fn flag(text: &str) -> Option<bool> {
+    match text.trim().to_ascii_lowercase().as_str() {
+        "true" | "on" | "yes" | "1" => Some(true),
+        "false" | "off" | "no" | "0" => Some(false),
+        _ => None,
+    }
+}
+
+/// Splits a size such as `16MB` into its number and the bytes per unit. As in PostgreSQL, a kB is 1024 bytes.
+fn split_size(text: &str) -> (&str, u64) {
+    let digits = text.trim().trim_end_matches(|ch: char| ch.is_ascii_alphabetic());
+    match text.trim()[digits.len()..].to_ascii_lowercase().as_str() {
+        "b" | "bytes" => (digits, 1),
+        "k" | "kb" | "kib" => (digits, 1 << 10),
+        "m" | "mb" | "mib" => (digits, 1 << 20),
+        "g" | "gb" | "gib" => (digits, 1 << 30),
+        _ => (text, 1),
+    }
+}

@@ -1,0 +1,237 @@
+//! Checks every table against the scenario format, and the mapping of the settings that combine.
+
+use serde_json::json;
+
+use super::super::timings::{set, timings};
+use super::super::{parse, to_text};
+use super::*;
+
+type Given<'a> = &'a [(&'a str, &'a str)];
+
+fn typical(product: &Product) -> Value {
+    product.deployment(product.typical_nodes()).unwrap()
+}
+
+fn apply(name: &str, given: Given<'_>) -> Result<Applied, Box<SettingError>> {
+    let product = product(name).unwrap();
+    product.apply(&typical(product), given)
+}
+
+/// Returns a field of a typical deployment with these settings.
+fn field(name: &str, given: Given<'_>, path: &str) -> Value {
+    let document = apply(name, given).unwrap().document;
+    parse(&to_text(&document)).unwrap();
+    ha_lab_typed::Path::of(path).get(&document).cloned().unwrap_or_default()
+}
+
+fn problem(name: &str, given: Given<'_>) -> SettingProblem {
+    apply(name, given).unwrap_err().problem
+}
+
+#[test]
+fn the_presets_are_those_that_were_released() {
+    let released: Vec<Value> = serde_json::from_str(include_str!("released_presets.json")).unwrap();
+    for released in released {
+        let timing = timings().iter().find(|timing| released["name"] == timing.name).unwrap();
+        assert_eq!(timing.settings, released["settings"], "{}", timing.name);
+        assert_eq!(timing.balancer.as_ref(), released.get("balancer"), "{}", timing.name);
+        assert!(released["of"] == timing.of && released["complete"] == timing.complete, "{}", timing.name);
+    }
+}
+
+#[test]
+fn every_file_is_listed_and_no_name_is_ambiguous() {
+    let folder = std::fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/../../assets/products")).unwrap();
+    assert_eq!(folder.count(), products().len());
+    for table in products() {
+        for name in table.aliases.iter().chain([&table.name]) {
+            assert_eq!(product(&name.to_uppercase()).unwrap().name, table.name);
+        }
+        for setting in &table.settings {
+            for name in setting.aliases.iter().chain([&setting.name]) {
+                assert_eq!(table.setting(name).unwrap().name, setting.name);
+            }
+            assert!(!setting.help.en.is_empty() && !setting.help.zh.is_empty() && !setting.source.en.is_empty());
+        }
+        assert!(table.not_modelled.iter().all(|name| table.setting(name).is_none()), "{}", table.name);
+    }
+}
+
+#[test]
+fn every_deployment_is_valid_and_has_the_defaults() {
+    for product in products() {
+        let range = product.node_range();
+        assert!(product.deployment(range.start() - 1).is_none() && product.deployment(range.end() + 1).is_none());
+        for nodes in range {
+            let document = product.deployment(nodes).unwrap();
+            let scenario = parse(&to_text(&document)).unwrap_or_else(|problems| panic!("{}: {problems}", product.name));
+            let layout = scenario.config(1).layout;
+            assert_eq!((layout.data.len(), scenario.product.as_ref()), (nodes, Some(&product.name)));
+            assert!(product.describes(&document) && product.read(&document).iter().all(|reading| reading.is_default));
+        }
+    }
+}
+
+/// Returns settings that meet a setting's condition.
+fn condition(setting: &Setting) -> Vec<(&str, &str)> {
+    match setting.needs.as_deref() {
+        Some("synchronous_mode ≠ off") => vec![("synchronous_mode", "on")],
+        Some("min-replicas-to-write ≠ 0") => vec![("min-replicas-to-write", "1")],
+        needs => needs.and_then(|needs| needs.split_once(" = ")).into_iter().collect(),
+    }
+}
+
+/// Returns other values than the current one. Numbers go both ways, because a rule may forbid one.
+fn other_values(reading: &Reading<'_>) -> Vec<String> {
+    let setting = reading.setting;
+    let all = match &setting.unit {
+        Unit::Flag => vec!["true".to_owned(), "false".to_owned()],
+        Unit::OneOf(choices) => choices.clone(),
+        Unit::PerNode => vec!["3 1 2".to_owned()],
+        unit => {
+            let (now, (min, max)) = (setting.read(&reading.text).unwrap().as_u64().unwrap(), setting.limits().unwrap());
+            let step = unit.time().map_or(1, |(_, unit_us)| unit_us);
+            let step = if now > 20 * step { now / 2 } else { step };
+            let numbers =
+                [now + step, now.saturating_sub(step)].into_iter().filter(|other| (min..=max).contains(other));
+            numbers.map(|number| setting.format(&number.into())).collect()
+        }
+    };
+    all.into_iter().filter(|text| *text != reading.text).collect()
+}
+
+#[test]
+fn every_setting_changes_the_system_and_reads_back_the_same() {
+    for product in products() {
+        for setting in &product.settings {
+            let name = setting.name.as_str();
+            let start = match name {
+                "on-marked-down" => product.preset().over(&json!({ "version": 1 })),
+                _ => product.apply(&typical(product), &condition(setting)).unwrap().document,
+            };
+            let read =
+                |document| product.read(document).into_iter().find(|reading| reading.setting == setting).unwrap();
+            let changed: Vec<(String, Value)> = other_values(&read(&start))
+                .into_iter()
+                .filter_map(|text| match product.apply(&start, &[(name, &text)]) {
+                    Ok(applied) => Some((text, applied.document)),
+                    Err(error) if matches!(error.problem, SettingProblem::Rule { .. }) => None,
+                    Err(error) => panic!("{error:?}"),
+                })
+                .collect();
+            assert!(!changed.is_empty(), "{name}");
+            for (text, document) in &changed {
+                let config = |document| {
+                    parse(&to_text(document)).unwrap_or_else(|problems| panic!("{name}: {problems}")).config(1)
+                };
+                assert_ne!(config(document), config(&start), "{name}: {text}");
+                assert_eq!(read(document).text, *text, "{name}");
+                if name != "on-marked-down" {
+                    let listed = product.changed_settings(document);
+                    let given: Vec<_> = listed.iter().map(|(name, text)| (*name, text.as_str())).collect();
+                    assert_eq!(config(&apply(&product.name, &given).unwrap().document), config(document), "{name}");
+                }
+            }
+        }
+    }
+}
+
+#[test]
+fn a_value_at_a_limit_is_valid_or_rejected_by_name() {
+    for product in products() {
+        let document = typical(product);
+        for setting in &product.settings {
+            for limit in setting.limits().into_iter().flat_map(<[u64; 2]>::from) {
+                let text = setting.format(&limit.into());
+                let given = [condition(setting), vec![(&setting.name, &text)]].concat();
+                match product.apply(&document, &given) {
+                    Ok(applied) => assert_eq!(parse(&to_text(&applied.document)).err(), None, "{given:?}"),
+                    Err(error) => assert!(matches!(error.problem, SettingProblem::Rule { .. }), "{error:?}"),
+                }
+            }
+        }
+    }
+}
+
+#[test]
+fn patroni_lowers_the_timeouts_that_were_not_given() {
+    let adjusted = |given| apply("patroni", given).unwrap().adjusted;
+    let pair = |name: &str, text: &str| (name.to_owned(), text.to_owned());
+    assert_eq!(adjusted(&[("ttl", "25")]), [pair("loop_wait", "5s")]);
+    assert_eq!(adjusted(&[("ttl", "20s")]), [pair("loop_wait", "1s"), pair("retry_timeout", "9s")]);
+    assert_eq!(adjusted(&[("loop_wait", "20"), ("ttl", "40")]), []);
+    let error = apply("patroni", &[("failsafe_mode", "on"), ("ttl", "20"), ("loop_wait", "10")]).unwrap_err();
+    let values = vec![pair("ttl", "20s"), pair("loop_wait", "10s"), pair("retry_timeout", "10s")];
+    assert_eq!(error.problem, SettingProblem::Rule { rule: "loop_wait + 2 × retry_timeout ≤ ttl".into(), values });
+    assert_eq!(error.index, 2);
+}
+
+#[test]
+fn combined_settings_reach_their_fields() {
+    let etcd = [("--election-timeout", "2500"), ("heartbeat_interval", "0.2s")];
+    let ticks = json!({ "tick_us": 200_000, "election_ticks": 12, "heartbeat_ticks": 1 });
+    assert_eq!(field("etcd", &etcd, "system.cluster.manager.etcd.timing.ticks"), ticks);
+    assert_eq!(apply("etcd", &etcd).unwrap().adjusted, [("election-timeout".into(), "2400ms".into())]);
+
+    let vrrp = [("advert_int", "2"), ("priority", "128"), ("preempt_delay", "10")];
+    assert_eq!(field("keepalived", &vrrp, "system.master_standby.decision.alone.canvass_us"), 500_000);
+    assert_eq!(field("keepalived", &vrrp, "system.master_standby.failback_after_us"), 16_500_000);
+
+    let check = json!({ "interval_us": 500_000, "timeout_us": 500_000, "fall": 2, "rise": 4, "deep": false });
+    assert_eq!(
+        field("haproxy", &[("inter", "500"), ("fall", "2"), ("rise", "4")], "system.pool.balancer.check"),
+        check
+    );
+    assert_eq!(
+        field("haproxy", &[("timeout check", "2s"), ("inter", "5s")], "system.pool.balancer.check.timeout_us"),
+        2_000_000
+    );
+
+    assert_eq!(field("corosync", &[("token", "10000")], "system.master_standby.decision.alone.canvass_us"), 12_000_000);
+    let lag = "system.master_standby.decision.manager.agent.maximum_lag_on_failover";
+    assert_eq!(field("patroni", &[("maximum_lag_on_failover", "16MB")], lag), 2_048);
+    let all_replicas = [("synchronous_mode", "true"), ("synchronous_node_count", "2")];
+    assert_eq!(field("patroni", &all_replicas, "system.master_standby.replication.mode"), "sync");
+}
+
+#[test]
+fn a_setting_without_effect_is_rejected() {
+    assert_eq!(problem("patroni", &[("use_pg_rewind", "true")]), SettingProblem::NotModelled);
+    assert_eq!(problem("haproxy", &[("on-marked-down", "shutdown-sessions")]), SettingProblem::NotApplicable);
+    let strict = problem("patroni", &[("synchronous_mode_strict", "true")]);
+    assert_eq!(strict, SettingProblem::Needs("synchronous_mode ≠ off".into()));
+    assert!(apply("patroni", &[("synchronous_mode_strict", "false")]).is_ok(), "the default is true of the simulation");
+    assert!(matches!(problem("redis", &[("sentinels", "1")]), SettingProblem::Rule { .. }));
+}
+
+#[test]
+fn a_mistake_comes_with_its_fix() {
+    let closest = |name| match problem("patroni", &[(name, "1")]) {
+        SettingProblem::Unknown { closest, .. } => closest,
+        other => panic!("{other:?}"),
+    };
+    assert_eq!(
+        ["loop_wiat", "failsafe", "colour"].map(closest),
+        [Some("loop_wait".into()), Some("failsafe_mode".into()), None]
+    );
+    assert_eq!(
+        problem("patroni", &[("ttl", "10")]),
+        SettingProblem::OutOfRange { min: "20s".into(), max: "3600s".into() }
+    );
+    for text in ["", "soon", "-30", "30 parsecs", "1e30"] {
+        assert_eq!(problem("patroni", &[("ttl", text)]), SettingProblem::Invalid(Unit::Seconds), "{text}");
+    }
+    assert!(matches!(problem("patroni", &[("ttl", "1,500")]), SettingProblem::Ambiguous(_)));
+}
+
+#[test]
+fn settings_follow_a_preset_into_another_system_and_leave_the_rest_alone() {
+    let patroni = set(&typical(product("patroni").unwrap()), "system.master_standby.replication.mode", "sync".into());
+    let etcd = product("etcd").unwrap();
+    let changed = etcd.apply(&patroni, &[("election-timeout", "2s")]).unwrap().document;
+    let ticks = "system.master_standby.decision.manager.ensemble.etcd.timing.ticks.election_ticks";
+    assert_eq!(changed, set(&patroni, ticks, 20.into()));
+    let changed = product("haproxy").unwrap().apply(&patroni, &[("inter", "1s")]).unwrap().document;
+    assert_eq!(changed, set(&patroni, "router.proxy.check_us", 1_000_000.into()));
+    assert!(!etcd.describes(&patroni));
+}
