@@ -150,3 +150,36 @@ fn a_log_block_may_quote_the_current_or_the_released_wording() {
     assert!(passes("released-log", r#"{"is master now, epoch 1": [0], "Site 1 is up": [0]}"#));
     assert!(!passes("wrong-log", r#"{"becomes master in epoch 1": [], "is master now, epoch 1": []}"#));
 }
+
+#[test]
+fn a_lessons_link_is_checked_and_turned_back_into_a_file() {
+    let path = file("linked-lesson.json", example());
+    let link = prints(&["link", &path, "--page", "https://example.org/lab/"]);
+    assert!(link.starts_with("https://example.org/lab/#lesson=1."), "{link}");
+    assert!(prints(&["check", link.trim()]).contains("the link is a valid lesson: “Who may write?”, 4 steps."));
+    let students = prints(&["link", link.trim(), "--json"]);
+    assert!(students.contains("It decides alone") && !students.contains("Ten minutes"), "{students}");
+    assert!(prints(&["link", &path, "--with-notes", "--json"]).contains("Ten minutes"));
+    let homework = prints(&["link", prints(&["link", &path, "--no-answers"]).trim(), "--json"]);
+    assert!(homework.contains("Take over") && !homework.contains("It decides alone"), "{homework}");
+    assert!(refuses(&["check", &link[..link.len() - 20]]).contains("a part of this one is missing"));
+    assert!(refuses(&["link", "crash", "--no-answers"]).contains("Only a lesson"));
+}
+
+#[test]
+fn a_link_of_the_first_encoding_opens() {
+    let lesson = Lesson::from_link(include_str!("../data/lesson-link-1.txt")).unwrap();
+    assert_eq!((&*lesson.title.en, lesson.steps.len(), lesson.without_answers), ("Who may write?", 5, true));
+}
+
+#[test]
+fn a_challenge_that_starts_solved_gets_a_note() {
+    let check = |goal: &str| {
+        let lesson = format!(
+            r#"{{"lesson": 1, "steps": [{{"moment": {{"scenario": "crash"}},
+                "challenge": {{"goal": {{"until": "{goal}", "outages": 0}}, "free": ["router"]}}}}]}}"#
+        );
+        prints(&["check", &file("solved.json", &lesson)]).contains("note   The starting point already meets the goal")
+    };
+    assert_eq!([check("2s"), check("15s")], [true, false]);
+}

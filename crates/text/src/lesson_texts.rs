@@ -28,6 +28,8 @@ texts! {
     wrong: "Not quite", "不太对";
     choose_first: "Pick an answer to see the explanation.", "选择一个答案，查看解释。";
 
+    answer_withheld: "Your teacher has the answer. Note your choice for the class.", "答案由老师公布，请记下你的选择。";
+
     // The course.
     to_course: "Course", "课程";
     course_explain: "Read, predict, and watch what happens. Your progress is saved in this browser.", "先阅读，再预测，然后看实际结果。学习进度保存在当前浏览器中。";
@@ -39,7 +41,7 @@ texts! {
     continue_here: "Continue", "继续";
     try_challenge: "Try a challenge", "试试挑战";
     for_teachers: "For teachers", "教师工具";
-    teaching_explain: "Each lesson has buttons to present, print and edit it, and to count votes.", "每门课程中都会显示演示、打印、编辑和统计投票的按钮。";
+    teaching_explain: "Each lesson has buttons to present, send, print and edit it, and to count votes.", "每门课程中都会显示演示、发送、打印、编辑和统计投票的按钮。";
     next_chapter: "Next chapter", "下一章";
     not_fetched: "This chapter couldn't be loaded. Are you offline?", "这一章加载失败，请检查网络连接。";
 
@@ -73,7 +75,7 @@ texts! {
 
     // Editing.
     make: "Create a lesson", "创建课程";
-    make_explain: "Add moments of a run as steps, write their texts, and save the lesson as a file.", "把运行中的关键时刻添加为步骤，写好讲解文字，再保存为文件。";
+    make_explain: "Add moments of a run as steps, write their texts, and send the lesson as a link.", "把运行中的关键时刻添加为步骤，写好讲解文字，再把课程链接发给学生。";
     add: "Add this moment", "添加此刻";
     add_to_lesson: "Add to a lesson", "添加到课程";
     full: "This lesson has the maximum number of steps.", "这门课程的步骤数已达上限。";
@@ -106,9 +108,44 @@ texts! {
     try_it: "Preview", "预览";
     save: "Save as a file", "保存为文件";
     fresh: "New lesson", "新建课程";
-    missing: "Fix these before you save:", "保存前请先补全：";
+    missing: "Fix these before you save or send the lesson:", "保存或发送前请先补全：";
     en: "English", "英文";
     zh: "Chinese", "中文";
+    language: "Language of the lesson", "课程语言";
+    both_languages: "English and Chinese", "中英双语";
+    step_time: "Time in the run", "运行时刻";
+    replace_draft: "This replaces the lesson that you are writing. Save it as a file first if you still need it.", "此操作会覆盖你正在编写的课程。如果还需要它，请先保存为文件。";
+    replace: "Replace it", "覆盖";
+    keep_draft: "Keep it", "保留";
+
+    // Editing a challenge.
+    add_challenge: "Add a challenge", "添加挑战";
+    drop_challenge: "Remove the challenge", "删除挑战";
+    task: "Task (start a line with ## for its name)", "任务说明（以 ## 开头的一行是挑战名称）";
+    goals: "Goals, which every run must meet", "目标（每次运行都须达到）";
+    add_goal: "Add a goal…", "添加目标…";
+    at_most: "at most", "不超过";
+    at_least: "at least", "至少";
+    machine_limit: "Machines", "机器数量";
+    judged_until: "Measured until", "统计截止时刻";
+    free_settings: "Settings that students may change", "允许学生修改的设置";
+    add_setting: "Add a setting…", "添加设置…";
+    testing_start: "Testing the starting point…", "正在测试初始设置…";
+    start_solves: "The starting point already meets the goal in every run, so there is nothing to solve. Set a stricter goal, or add a moment that has a fault.", "初始设置在每次运行中都已达标，学生无需修改就能通过。请提高目标，或改用含有故障的时刻。";
+
+    // Sending.
+    send: "Send", "发送";
+    send_title: "Send this lesson", "发送课程";
+    send_explain: "Whoever opens the link or the file gets the lesson. Nothing is uploaded.", "对方打开链接或文件即可学习，课程不会上传到任何服务器。";
+    for_students: "For students", "学生版";
+    for_students_explain: "No notes. Students see the explanation after they answer.", "不含讲师备注。学生作答后可以看到答案和解释。";
+    without_answers: "For students, without answers", "学生版（不含答案）";
+    without_answers_explain: "No notes, correct answers, explanations or solutions. The run still shows the outcome of a prediction.", "不含讲师备注、正确答案、解释和挑战解答。预测题的结果仍会在运行中显示。";
+    complete: "Complete", "完整版";
+    complete_explain: "With notes and answers, for you or a colleague.", "含备注和答案，供自己或同事使用。";
+    lesson_link: "Link to the lesson", "课程链接";
+    back_to_editor: "Back to the editor", "返回编辑";
+    cannot_open: "This lesson can't be opened", "无法打开此课程";
 
     // Presenting.
     present: "Present", "演示";
@@ -124,6 +161,7 @@ texts! {
     the_end: "This is the last step.", "这是最后一步。";
     no_notes: "No notes for this step.", "这一步没有备注。";
     hall_same: "The audience window is in sync", "投影窗口已同步";
+    sync_explain: "Each window runs its own simulation, and they check that they have the same events.", "两个窗口各自运行模拟，并核对双方的事件是否一致。";
     hall_moves: "The audience window is playing", "投影窗口正在同步播放";
     on_projector: "On the projector:", "投影显示：";
     blank: "Blank", "黑屏";
@@ -143,6 +181,9 @@ texts! {
     link: "Open this step", "打开这一步";
     answer: "Answer", "答案";
     your_notes: "Your notes", "笔记";
+    student_name: "Name", "姓名";
+    student_number: "Student number", "学号";
+    preparing_pictures: "Preparing the pictures…", "正在生成插图…";
 }
 
 impl Lang {
@@ -184,6 +225,15 @@ pub fn solved_of(lang: Lang, solved: usize, all: usize) -> String {
 /// Names the chapter that comes next.
 pub fn up_next(lang: Lang, title: &str) -> String {
     say!(lang, "Up next: {title}", "下一章：{title}")
+}
+
+/// Says in how many runs a challenge's starting point misses its goal.
+pub fn start_misses(lang: Lang, failed: u64, runs: u64) -> String {
+    say!(
+        lang,
+        "The starting point misses the goal in {failed} of {runs} runs. Use Preview to check that it can be solved.",
+        "初始设置在 {runs} 次运行中有 {failed} 次未达标。请点击“预览”，确认这个挑战有解。"
+    )
 }
 
 /// Reports that there is no built-in lesson with this name.

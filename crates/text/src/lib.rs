@@ -88,6 +88,7 @@ mod invariant;
 mod labels;
 pub mod lesson;
 pub mod lesson_gap;
+pub mod lesson_link;
 mod lesson_texts;
 mod mark;
 mod message;
@@ -133,7 +134,7 @@ pub use fault::{Actions, action_label, choice, choice_among, fault};
 pub use invariant::breach;
 pub use labels::{ClusterOptions, Label, MetricLabels, Options, PoolOptions, option};
 pub use lesson_texts::{
-    LessonTexts, error_at_line, no_lesson, read_of, solved_of, step_of, steps, unknown_node, up_next,
+    LessonTexts, error_at_line, no_lesson, read_of, solved_of, start_misses, step_of, steps, unknown_node, up_next,
 };
 pub use mark::{fault_mark, promotion_mark};
 pub use message::{kind, message, message_between, timer, timer_among};

@@ -1,8 +1,9 @@
 //! Names for downloaded files. A name includes the kind of content, so that different kinds never collide, and has only
 //! characters that file systems accept.
 
+use ha_lab_engine::lesson::{Edition, Lesson};
 use ha_lab_engine::scenario::Scenario;
-use ha_lab_engine::snapshot::{base_preset, sanitize_file_name};
+use ha_lab_engine::snapshot::{base_preset, file_name_of, sanitize_file_name};
 use ha_lab_sim::SimTime;
 use ha_lab_text::Lang;
 
@@ -18,6 +19,17 @@ pub fn of_scenario(scenario: &Scenario, lang: Lang, kind: &str, at: Option<SimTi
         format!("-{}.{:03}s", ms / 1_000, ms % 1_000)
     });
     format!("ha-lab-{name}-{kind}{at}.{extension}")
+}
+
+/// Returns the name of a lesson's file: `who-may-write.json`, or `who-may-write-students.json`.
+pub fn of_lesson(lesson: &Lesson, edition: Edition) -> String {
+    let name = file_name_of(&lesson.title);
+    let suffix = match edition {
+        Edition::Teacher => "",
+        Edition::WithoutAnswers => "-no-answers",
+        _ => "-students",
+    };
+    format!("{}{suffix}.json", if name.is_empty() { "lesson" } else { &name })
 }
 
 /// Returns the name of a calculator export, such as `ha-lab-failover-causes.csv`.

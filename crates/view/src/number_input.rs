@@ -28,12 +28,22 @@ impl NumberInput {
     /// The number of votes for a choice in a poll.
     pub const HANDS: Self = Self { quantity: Quantity::Count, min: 0, max: super::lesson::MOST_HANDS as u64 };
 
+    /// A time in a lesson.
+    pub const LESSON_TIME: Self = Self { quantity: SECONDS, min: 0, max: limits::HOURS * 3_600_000_000 };
+    /// A challenge's limit on the number of machines.
+    pub const MACHINES: Self = Self { quantity: Quantity::Count, min: 1, max: limits::MACHINES };
+    /// A count in a challenge's goal.
+    pub(crate) const GOAL_COUNT: Self = Self { quantity: Quantity::Count, min: 0, max: limits::COUNT };
+    /// An availability, in parts per million.
+    pub(crate) const AVAILABILITY: Self = Self { quantity: Quantity::Availability, min: 0, max: 1_000_000 };
+
     /// Parses a number. Returns `None` exactly when [`NumberInput::complaint`] returns an error.
     pub fn read(self, text: &str) -> Option<u64> {
         let number = typed::read(text, self.quantity).ok().filter(|number| number.to_f64() >= 0.0)?;
         let whole = match self.quantity {
             Quantity::Count => number.whole(),
             Quantity::Share => number.shifted(2).before_the_point(),
+            Quantity::Availability => number.shifted(6).before_the_point(),
             _ => number.before_the_point(),
         };
         u64::try_from(whole?).ok().filter(|whole| (self.min..=self.max).contains(whole))
@@ -44,7 +54,9 @@ impl NumberInput {
         if let Err(error) = typed::read(text, self.quantity) {
             return Some(not_read(lang, &error));
         }
-        self.read(text).is_none().then(|| i18n::out_of_range(lang, self.quantity, self.min, self.max))
+        let (quantity, max) =
+            if self == Self::AVAILABILITY { (Quantity::Share, 100) } else { (self.quantity, self.max) };
+        self.read(text).is_none().then(|| i18n::out_of_range(lang, quantity, self.min, max))
     }
 }
 

@@ -59,6 +59,7 @@ fn is_link(text: &str) -> bool {
     let is_base64 = |payload: &str| payload.bytes().all(|c| c.is_ascii_alphanumeric() || b"-_".contains(&c));
     let parts = text.split_once('.').filter(|(version, _)| version.parse::<u64>().is_ok());
     text.contains("#m=")
+        || lesson::is_link(text)
         || text.starts_with("http://")
         || text.starts_with("https://")
         || parts.is_some_and(|(_, payload)| payload.len() >= MIN_PAYLOAD_LEN && is_base64(payload))
@@ -67,6 +68,9 @@ fn is_link(text: &str) -> bool {
 /// Detects the type of a document from its fields. For invalid JSON, only the first field counts.
 fn kind_of(text: &str) -> Kind {
     let text = text.trim_start_matches('\u{feff}').trim();
+    if lesson::is_link(text) {
+        return Kind::Lesson;
+    }
     if is_link(text) && !text.starts_with('{') {
         return Kind::Snapshot;
     }
@@ -138,7 +142,15 @@ impl Source {
         Ok(Self::Text { text, name })
     }
 
-    fn open(&self, overrides: &Overrides) -> Result<Document, Error> {
+    /// Whether the input is meant as a lesson.
+    pub fn is_lesson(&self) -> bool {
+        match self {
+            Self::Markdown(_) => true,
+            Self::Text { text, .. } => kind_of(text) == Kind::Lesson,
+        }
+    }
+
+    pub fn open(&self, overrides: &Overrides) -> Result<Document, Error> {
         let document = match self {
             Self::Markdown(path) => open_markdown(path)?,
             Self::Text { text, name } => {
@@ -220,7 +232,7 @@ fn parse(text: &str, name: &str, overrides: &Overrides) -> Result<(Content, Pres
             }
             (Content::Snapshot(Box::new(snapshot)), preset_report)
         }
-        Kind::Lesson => (Content::Lesson(Lesson::parse(text).map_err(invalid)?), PresetReport::default()),
+        Kind::Lesson => (Content::Lesson(Lesson::read(text).map_err(invalid)?), PresetReport::default()),
     })
 }
 

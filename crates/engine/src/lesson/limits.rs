@@ -16,6 +16,8 @@ pub const TEXT: usize = 4_000;
 pub const QUESTION: usize = 1_000;
 /// The maximum number of hints in a challenge.
 pub const HINTS: usize = 8;
+/// The maximum number of settings that a challenge lets the reader change.
+pub const FREE: usize = 8;
 /// The maximum time in a hand-written lesson, in hours.
 pub const HOURS: u64 = 1_000;
 /// The maximum count in an assertion.

@@ -33,8 +33,10 @@ mod built_in;
 mod calculator;
 mod challenge;
 mod curve;
+mod edition;
 mod forecast;
 pub mod limits;
+mod link;
 mod markdown;
 mod panel;
 mod read;
@@ -45,10 +47,12 @@ pub use built_in::{BuiltInLesson, built_in_lessons};
 pub use calculator::CalculatorModel;
 pub use challenge::Challenge;
 pub use curve::{Curve, Difference, FULL_PERMILLE, OutageSummary};
+pub use edition::Edition;
 pub use forecast::{Forecast, ForecastKind, ForecastOutcome};
 use ha_lab_sim::SimTime;
 use ha_lab_systems::ha::Part;
 use ha_lab_systems::ha::inspect::short_name;
+pub use link::{LINK_PREFIX, LinkError, is_link};
 pub use panel::Panel;
 
 pub use crate::compat::lesson::*;
@@ -56,7 +60,7 @@ use crate::scenario::{Action, Problems, Scenario, Target, Text};
 use crate::snapshot::Snapshot;
 
 /// The highest format version that can be read. A lesson is written in the lowest version that can hold it.
-pub const VERSION: u64 = 2;
+pub const VERSION: u64 = 3;
 
 /// A lesson.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -67,6 +71,8 @@ pub struct Lesson {
     pub notes: Text,
     /// The steps, in order.
     pub steps: Vec<Step>,
+    /// Whether the answers have been removed, so that a question may have no correct choice.
+    pub without_answers: bool,
 }
 
 /// One step of a lesson.
@@ -99,7 +105,7 @@ pub struct Step {
 pub struct Question {
     /// The question.
     pub ask: Text,
-    /// The choices, at least one of which is correct. Empty for a prediction question.
+    /// The choices, at least one of which is correct unless the answers have been removed. Empty for a prediction question.
     pub choices: Vec<Choice>,
     /// The prediction, if the run provides the answer.
     pub forecast: Option<Forecast>,

@@ -32,9 +32,18 @@ pub(super) fn document(document: &Value) -> Result<Lesson, Problems> {
     if let Some(expected) = expected {
         return Err(Mismatch::at(Path::of("lesson"), Actual::field(document.get("lesson")), expected).into());
     }
-    let mut reader = Reader { is_version_1: document["lesson"] == 1, problems: Vec::new() };
+    let mut reader = Reader { is_version_1: document["lesson"] == 1, without_answers: false, problems: Vec::new() };
     let root = Node { path: Path::default(), value: document };
-    reader.object(&root, &["lesson", "title", "notes", "steps"]);
+    reader.object(&root, &["lesson", "title", "notes", "steps", "answers"]);
+    if let Some(answers) = root.field("answers") {
+        if matches!(document["lesson"].as_u64(), Some(1 | 2)) {
+            reader.advise(&answers, Advice::LessonVersion { version: 3 });
+        }
+        match answers.value.as_bool() {
+            Some(has_answers) => reader.without_answers = !has_answers,
+            None => reader.reject(&answers, Expected::Bool),
+        }
+    }
     let title = reader.text(&root, "title", limits::TITLE);
     let notes = reader.text(&root, "notes", limits::TEXT);
     let mut steps = Vec::new();
@@ -48,7 +57,7 @@ pub(super) fn document(document: &Value) -> Result<Lesson, Problems> {
         reader.default_forecast_times(&mut steps);
     }
     Problems::check(reader.problems)?;
-    Ok(Lesson { title, notes, steps })
+    Ok(Lesson { title, notes, steps, without_answers: reader.without_answers })
 }
 
 /// A value and its path.
@@ -76,6 +85,7 @@ enum Previous {
 
 struct Reader {
     is_version_1: bool,
+    without_answers: bool,
     problems: Vec<Problem<Mismatch>>,
 }
 
@@ -349,7 +359,7 @@ impl Reader {
         if let Some(list) = node.field("choices").filter(|list| list.value.is_array()) {
             if items.len() < min {
                 self.advise(&list, Advice::Choices { least: min, most: max });
-            } else if choices.iter().all(|choice| !choice.right) {
+            } else if !self.without_answers && choices.iter().all(|choice| !choice.right) {
                 self.advise(&list, Advice::OneRight);
             }
         }
@@ -417,7 +427,7 @@ impl Reader {
             number.unwrap_or(1) as usize
         });
         let mut free = Vec::new();
-        for field in self.items(node, "free", limits::CHOICES.1) {
+        for field in self.items(node, "free", limits::FREE) {
             match field.value.as_str() {
                 Some(path) => free.push(path.to_owned()),
                 None => self.reject(&field, Expected::Text),

@@ -14,6 +14,8 @@ use crate::snapshot::{Snapshot, ViewState};
 #[derive(Serialize)]
 struct Document<'a> {
     lesson: u64,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    answers: Option<bool>,
     #[serde(skip_serializing_if = "is_empty")]
     title: &'a Text,
     #[serde(skip_serializing_if = "is_empty")]
@@ -75,7 +77,8 @@ pub(super) fn lesson(lesson: &Lesson) -> String {
     let previous = std::iter::once(None).chain(lesson.steps.iter().map(|step| Some(&step.moment)));
     let steps = lesson.steps.iter().zip(previous).map(|(step, previous)| entry(step, previous)).collect();
     let version = if lesson.steps.iter().any(needs_version_2) { 2 } else { 1 };
-    let mut text = to_text(&Document { lesson: version, title: &lesson.title, notes: &lesson.notes, steps });
+    let (version, answers) = if lesson.without_answers { (3, Some(false)) } else { (version, None) };
+    let mut text = to_text(&Document { lesson: version, answers, title: &lesson.title, notes: &lesson.notes, steps });
     text.push('\n');
     text
 }

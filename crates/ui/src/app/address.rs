@@ -2,6 +2,7 @@
 //!
 //! Each run has one entry in the browser's history, so the back button returns to the previous run.
 
+use ha_lab_engine::lesson::LINK_PREFIX;
 use ha_lab_engine::snapshot::{ComparedRun, PresetDiff, Snapshot, SnapshotError};
 
 use super::startup::Restored;
@@ -67,6 +68,10 @@ impl AddressBar {
 
     fn write(&mut self, lab: &Lab, is_new_entry: bool) {
         if lab.page != Page::Lab || lab.is_embedded() {
+            return;
+        }
+        // A lesson's link stays in the address bar, so that a bookmark or "open in browser" leads to the lesson.
+        if !is_new_entry && browser::hash().starts_with(LINK_PREFIX) {
             return;
         }
         let encoded = lab.encode_snapshot(self.origin.get_or_insert_with(|| PresetDiff::of(lab.player.scenario())));

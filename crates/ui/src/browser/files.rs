@@ -11,8 +11,13 @@ use super::{document, window};
 /// Reads at most `max_bytes` of a file, and passes the decoded text to the callback.
 pub fn read_text(file: &web_sys::File, max_bytes: usize, callback: impl FnOnce(Result<String, NoText>) + 'static) {
     read_bytes(file, max_bytes, move |bytes| {
-        callback(bytes.and_then(|bytes| decode(&bytes, max_bytes, |bytes| text_of(bytes, gb18030))));
+        callback(bytes.and_then(|bytes| file_text(&bytes, max_bytes)));
     });
+}
+
+/// Decodes a text file. `bytes` are its first `max_bytes`, at most.
+pub fn file_text(bytes: &[u8], max_bytes: usize) -> Result<String, NoText> {
+    decode(bytes, max_bytes, |bytes| text_of(bytes, gb18030))
 }
 
 /// Decodes a table in one of the encodings that spreadsheets use. `bytes` are the first `max_bytes` of the file, at most.

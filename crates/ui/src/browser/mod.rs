@@ -3,6 +3,7 @@
 mod dom;
 mod files;
 mod location;
+pub mod own_origin;
 pub mod pool;
 mod storage;
 pub mod texts;

@@ -129,6 +129,10 @@ pub enum Dialog {
     /// The course, famous outages and lessons.
     Course,
     LessonEditor,
+    /// The link and the file of a lesson.
+    SendLesson,
+    /// Why the lesson in the address can't be opened.
+    LessonError,
     Glossary,
     /// The same crash in five systems, side by side.
     Designs,

@@ -16,6 +16,7 @@
 //! ```
 
 mod areas;
+mod block_diagram;
 mod cards;
 mod marks;
 mod metrics;
@@ -26,6 +27,7 @@ mod stage;
 mod state_machine;
 mod svg;
 
+pub(crate) use block_diagram::block_diagram;
 use ha_lab_engine::player::Player;
 use ha_lab_sim::MachineId;
 use ha_lab_text::{Lang, clock};

@@ -1,4 +1,4 @@
-//! The reader's progress in the course and the built-in lessons, as the browser stores it.
+//! The reader's progress in the course and in other lessons, as the browser stores it.
 //!
 //! A step is done once the reader has seen it and, if it has a question, answered it.
 
@@ -10,8 +10,10 @@ use serde::{Deserialize, Serialize};
 use super::Playback;
 
 const VERSION: u32 = 2;
+/// The maximum number of lessons without a name whose progress is kept. Every preview of a changed draft is one.
+const MAX_OWN_LESSONS: usize = 1_000;
 
-/// The steps that are done, for each lesson that has a name.
+/// The steps that are done, by [`Playback::key`].
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct CourseProgress {
     version: u32,
@@ -46,12 +48,20 @@ impl CourseProgress {
 
     /// Records the current step of a lesson.
     pub fn record(&mut self, playback: &Playback) {
-        let Some(name) = &playback.name else { return };
-        let lesson = self.lessons.entry(name.clone()).or_default();
+        let is_own = |key: &&String| key.starts_with('#') && **key != playback.key;
+        if let Some(other) = self.lessons.keys().filter(is_own).nth(MAX_OWN_LESSONS - 1).cloned() {
+            self.lessons.remove(&other);
+        }
+        let lesson = self.lessons.entry(playback.key.clone()).or_default();
         lesson.last = playback.progress.step;
         if !playback.is_asking() {
             lesson.done.insert(lesson.last);
         }
+    }
+
+    /// Returns the step that was open last, or the first.
+    pub fn last(&self, key: &str) -> usize {
+        self.lessons.get(key).map_or(0, |lesson| lesson.last)
     }
 
     /// Whether a step is done.

@@ -3,15 +3,19 @@
 //! Edits never exceed the limits of the lesson format. An incomplete lesson, such as one with a question that has no
 //! correct answer, is still stored in the browser. It just can't be saved as a file.
 
+mod challenge;
+mod stored;
+
+pub use challenge::{ChallengeEdit, GoalLimit, Setting, settings, unused_metrics};
 use ha_lab_engine::lesson::{
-    CalculatorModel, Challenge, Choice, Forecast, ForecastKind, Lesson, Panel, Question, Step, limits,
+    CalculatorModel, Challenge, Choice, Edition, Forecast, ForecastKind, Lesson, Panel, Question, Step, limits,
 };
 use ha_lab_engine::scenario::{Problem, Target, Text};
-use ha_lab_engine::snapshot::{Snapshot, ViewState, file_name_of};
+use ha_lab_engine::snapshot::{Snapshot, ViewState};
 use ha_lab_sim::SimTime;
 use ha_lab_text::Lang;
-use serde::{Deserialize, Serialize};
 
+use crate::file_name;
 use crate::number_input::NumberInput;
 
 /// A lesson being edited.
@@ -21,6 +25,8 @@ pub struct Draft {
     pub lesson: Lesson,
     /// The step that is expanded for editing.
     pub open: Option<usize>,
+    /// The only language of the lesson, or `None` for both. Texts in a hidden language stay in the draft.
+    pub language: Option<Lang>,
     /// The last deleted step and its index.
     dropped: Option<(usize, Box<Step>)>,
     /// The text typed as the expanded step's calculator model, with its errors.
@@ -77,6 +83,12 @@ pub enum Edit {
     After(usize, String),
     /// Changes a declaration of the step.
     Declare(usize, Declaration),
+    /// Sets the step's time, from typed text.
+    At(usize, String),
+    /// Changes the step's challenge.
+    Challenge(usize, ChallengeEdit),
+    /// Sets the only language, or with `None`, shows both.
+    Language(Option<Lang>),
 }
 
 /// A change to what a step shows.
@@ -97,29 +109,47 @@ pub enum Declaration {
     DropHint(usize),
 }
 
-/// The stored form of a question, which may be incomplete.
-#[derive(Serialize, Deserialize)]
-struct StoredQuestion {
-    ask: Text,
-    choices: Vec<(Text, bool, Text)>,
-    /// The prediction's subject, end time and explanation.
-    #[serde(default)]
-    forecast: Option<(ForecastKind, u64, Text)>,
-}
-
-/// The stored form of a draft. Questions are stored separately, because the lesson parser rejects incomplete ones.
-#[derive(Serialize, Deserialize)]
-struct StoredDraft {
-    lesson: String,
-    questions: Vec<Option<StoredQuestion>>,
-}
-
 /// How long a prediction's run plays if no later step sets the end.
 const DEFAULT_PREDICTION_US: u64 = 30_000_000;
 
 /// Returns the minimum number of empty choices.
 fn blank() -> Vec<Choice> {
     vec![Choice::default(); limits::CHOICES.0]
+}
+
+/// Returns all texts of a lesson.
+fn texts(lesson: &mut Lesson) -> Vec<&mut Text> {
+    let mut texts = vec![&mut lesson.title, &mut lesson.notes];
+    for step in &mut lesson.steps {
+        texts.extend([&mut step.text, &mut step.notes]);
+        if let Some(Question { ask, choices, forecast }) = &mut step.question {
+            texts.push(ask);
+            texts.extend(choices.iter_mut().flat_map(|choice| [&mut choice.text, &mut choice.why]));
+            texts.extend(forecast.as_mut().map(|forecast| &mut forecast.why));
+        }
+        if let Some(challenge) = &mut step.challenge {
+            texts.extend(challenge.hints.iter_mut().chain([&mut challenge.solution]));
+        }
+    }
+    texts
+}
+
+fn in_language(text: &mut Text, lang: Lang) -> &mut String {
+    if lang == Lang::En { &mut text.en } else { &mut text.zh }
+}
+
+/// Moves a step to another time of its run.
+fn set_time(step: &mut Step, to: SimTime) {
+    let from = std::mem::replace(&mut step.moment.session.now, to);
+    if from == to {
+        return;
+    }
+    if let Some(forecast) = step.question.as_mut().and_then(|question| question.forecast.as_mut()) {
+        forecast.until = to.after(forecast.until.since(from));
+    }
+    // These are about the former time.
+    (step.moment.hash, step.moment.shown.event, step.moment.shown.outage) = (None, None, None);
+    step.claim.take_if(|claim| claim.until.is_none_or(|until| until < to));
 }
 
 impl Field {
@@ -134,9 +164,22 @@ impl Field {
 }
 
 impl Draft {
-    /// Starts editing an existing lesson.
-    pub fn of(lesson: Lesson) -> Self {
-        Self { lesson, ..Self::default() }
+    /// Starts editing an existing lesson. If all its texts are in one language, the other is hidden.
+    pub fn of(mut lesson: Lesson) -> Self {
+        let mut has = |lang: &Lang| texts(&mut lesson).into_iter().any(|text| !in_language(text, *lang).is_empty());
+        let used: Vec<Lang> = Lang::ALL.into_iter().filter(&mut has).collect();
+        Self { lesson, language: (used.len() == 1).then(|| used[0]), ..Self::default() }
+    }
+
+    /// Returns the lesson as it is played, saved and sent: without the texts of a hidden language.
+    pub fn finished(&self) -> Lesson {
+        let mut lesson = self.lesson.clone();
+        if let Some(only) = self.language {
+            for text in texts(&mut lesson) {
+                in_language(text, only.other()).clear();
+            }
+        }
+        lesson
     }
 
     /// Adds a snapshot as a step after the expanded one, or at the end. Returns false if the lesson is full.
@@ -210,7 +253,7 @@ impl Draft {
             Edit::Type(field, lang, typed) => {
                 let typed = typed.chars().take(field.longest()).collect();
                 if let Some(text) = self.text_mut(field) {
-                    *(if lang == Lang::En { &mut text.en } else { &mut text.zh }) = typed;
+                    *in_language(text, lang) = typed;
                 }
             }
             Edit::Open(step_index) => {
@@ -283,7 +326,18 @@ impl Draft {
                 }
             }
             Edit::Declare(step_index, declaration) => self.declare(step_index, declaration),
-            Edit::Drop(_) => {}
+            Edit::At(step_index, typed) => self.set_time(step_index, &typed),
+            Edit::Challenge(step_index, edit) if step_index < steps => {
+                challenge::apply(&mut self.lesson.steps[step_index], edit);
+            }
+            Edit::Language(language) => self.language = language,
+            Edit::Drop(_) | Edit::Challenge(..) => {}
+        }
+    }
+
+    fn set_time(&mut self, step_index: usize, typed: &str) {
+        if let (Some(step), Some(us)) = (self.lesson.steps.get_mut(step_index), NumberInput::LESSON_TIME.read(typed)) {
+            set_time(step, SimTime::from_us(us));
         }
     }
 
@@ -339,175 +393,14 @@ impl Draft {
 
     /// Returns the errors that the lesson parser would report.
     pub fn problems(&self) -> Vec<Problem> {
-        Lesson::parse(&self.lesson.to_json()).err().map_or_else(Vec::new, |problems| problems.0)
+        Lesson::parse(&self.finished().to_json()).err().map_or_else(Vec::new, |problems| problems.0)
     }
 
     /// Returns the file name to save the lesson under.
     pub fn file_name(&self) -> String {
-        let name = file_name_of(&self.lesson.title);
-        format!("{}.json", if name.is_empty() { "lesson" } else { &name })
-    }
-
-    /// Serializes the draft for browser storage.
-    pub fn to_text(&self) -> String {
-        let mut lesson = self.lesson.clone();
-        let questions = lesson.steps.iter_mut().map(|step| {
-            let Question { ask, choices, forecast } = step.question.take()?;
-            let choices = choices.into_iter().map(|Choice { text, right, why }| (text, right, why)).collect();
-            let forecast = forecast.map(|Forecast { of: kind, until, why }| (kind, until.us(), why));
-            Some(StoredQuestion { ask, choices, forecast })
-        });
-        let questions = questions.collect();
-        serde_json::to_string(&StoredDraft { lesson: lesson.to_json(), questions }).expect("texts can be written")
-    }
-
-    /// Parses a stored draft. Returns `None` if it is invalid.
-    pub fn from_text(text: &str) -> Option<Self> {
-        let StoredDraft { lesson, questions } = ha_lab_engine::scenario::read_back(text).ok()?;
-        let mut lesson = Lesson::parse(&lesson).ok()?;
-        for (step, question) in lesson.steps.iter_mut().zip(questions) {
-            step.question = question.map(|StoredQuestion { ask, choices, forecast }| {
-                let choices = choices.into_iter().map(|(text, right, why)| Choice { text, right, why }).collect();
-                let forecast = forecast.map(|(kind, us, why)| Forecast { of: kind, until: SimTime::from_us(us), why });
-                Question { ask, choices, forecast }
-            });
-        }
-        Some(Self::of(lesson))
+        file_name::of_lesson(&self.finished(), Edition::Teacher)
     }
 }
 
 #[cfg(test)]
-mod tests {
-    use ha_lab_engine::player::Player;
-    use ha_lab_engine::scenario::{Action, Scenario, Target};
-    use ha_lab_sim::SimTime;
-
-    use super::*;
-    use crate::lesson::MissingPart;
-
-    fn text(text: &str) -> String {
-        text.to_owned()
-    }
-
-    /// Returns a draft with two snapshots of a run, before and after a crash.
-    fn draft() -> Draft {
-        let mut player = Player::new(Scenario::default());
-        let mut draft = Draft::default();
-        player.seek(SimTime::from_us(3_000_000));
-        assert!(draft.add(Snapshot::of(&player)));
-        player.act(Action::MachineCrash { on: Target::Master }).unwrap();
-        player.seek(SimTime::from_us(9_000_000));
-        assert!(draft.add(Snapshot::of(&player)));
-        draft
-    }
-
-    #[test]
-    fn snapshots_make_a_lesson_that_round_trips() {
-        let mut draft = draft();
-        draft.edit(Edit::Type(Field::Title, Lang::En, text("Who takes over?")));
-        draft.edit(Edit::Type(Field::Text(1), Lang::Zh, text("谁来接管？")));
-        assert_eq!(draft.file_name(), "who-takes-over.json");
-        assert_eq!(draft.problems(), []);
-        let lesson = Lesson::parse(&draft.lesson.to_json()).unwrap();
-        assert_eq!(lesson, draft.lesson);
-        assert!(lesson.steps[1].is_ahead_of(&lesson.steps[0]), "the crash happens between the steps");
-    }
-
-    #[test]
-    fn an_incomplete_question_is_stored_but_cannot_be_saved() {
-        let mut draft = draft();
-        draft.edit(Edit::Asks(0));
-        draft.edit(Edit::Type(Field::Ask(0), Lang::En, text("Who?")));
-        draft.edit(Edit::MoreChoices(0));
-        draft.edit(Edit::Type(Field::Choice(0, 2), Lang::En, text("B")));
-        assert!(!draft.problems().is_empty());
-        assert_eq!(
-            MissingPart::all(&draft.lesson),
-            [MissingPart::Choice(0, 0), MissingPart::Choice(0, 1), MissingPart::Right(0)],
-            "every missing part is listed"
-        );
-        let stored = Draft::from_text(&draft.to_text()).expect("the stored draft is valid");
-        assert_eq!(stored.lesson, draft.lesson);
-        for (choice, answer) in ["A", "C"].iter().enumerate() {
-            draft.edit(Edit::Type(Field::Choice(0, choice), Lang::En, text(answer)));
-        }
-        draft.edit(Edit::Right(0, 2));
-        assert_eq!((draft.problems(), MissingPart::all(&draft.lesson)), (vec![], vec![]));
-    }
-
-    #[test]
-    fn a_prediction_question_is_stored_and_saved() {
-        let mut draft = draft();
-        draft.edit(Edit::Asks(0));
-        draft.edit(Edit::Foresee(0, Some(ForecastKind::Master)));
-        draft.edit(Edit::Type(Field::Ask(0), Lang::En, text("Who?")));
-        draft.edit(Edit::Type(Field::Why(0, 0), Lang::En, text("It asked first.")));
-        draft.edit(Edit::Asks(1));
-        draft.edit(Edit::Foresee(1, Some(ForecastKind::Availability)));
-        draft.edit(Edit::Type(Field::Ask(1), Lang::En, text("How long?")));
-        draft.edit(Edit::After(1, text("12")));
-        assert_eq!((draft.problems(), MissingPart::all(&draft.lesson)), (vec![], vec![]));
-        let until = |step: &Step| step.forecast().map(|forecast| forecast.until.us());
-        assert_eq!(draft.lesson.steps.iter().map(until).collect::<Vec<_>>(), [Some(9_000_000), Some(21_000_000)]);
-        assert_eq!(Draft::from_text(&draft.to_text()).expect("the stored draft is valid").lesson, draft.lesson);
-        draft.edit(Edit::Foresee(0, None));
-        assert_eq!(MissingPart::all(&draft.lesson).len(), 3, "the new choices are empty");
-    }
-
-    #[test]
-    fn declarations_are_edited_stored_and_saved() {
-        let mut draft = draft();
-        assert!(draft.lesson.to_json().contains(r#""lesson": 1"#), "older releases can open it");
-        let model = r#"{"mttf_hours": 99, "mttr_hours": 1}"#;
-        for declaration in [
-            Declaration::Toggle(Panel::Timeline),
-            Declaration::Toggle(Panel::Calculator),
-            Declaration::Select(Some(Target::Node(1))),
-            Declaration::Model(text(model)),
-            Declaration::Model(text("{")),
-        ] {
-            draft.edit(Edit::Declare(1, declaration));
-        }
-        assert_eq!((draft.model().0.as_str(), draft.model().1.len()), ("{", 1));
-        let step = &draft.lesson.steps[1];
-        assert_eq!(step.show, Some(vec![Panel::Status, Panel::Outage, Panel::Calculator]));
-        assert_eq!(step.calculator, CalculatorModel::parse(model).ok(), "the last valid model is kept");
-        assert_eq!(Draft::from_text(&draft.to_text()).expect("the stored draft is valid").lesson, draft.lesson);
-    }
-
-    #[test]
-    fn steps_can_be_moved_deleted_and_restored() {
-        let mut draft = draft();
-        let [first, second] = [0, 1].map(|step_index| draft.lesson.steps[step_index].clone());
-        draft.edit(Edit::Move(0, true));
-        assert_eq!((&draft.lesson.steps[1], draft.open), (&first, Some(0)), "the open one stays open");
-        for (step_index, down) in [(0, false), (1, true), (7, false)] {
-            draft.edit(Edit::Move(step_index, down));
-        }
-        draft.edit(Edit::Drop(0));
-        draft.edit(Edit::Drop(9));
-        assert_eq!(draft.lesson.steps, std::slice::from_ref(&first));
-        draft.edit(Edit::PutBack);
-        draft.edit(Edit::PutBack);
-        assert_eq!(draft.lesson.steps, [second, first]);
-    }
-
-    #[test]
-    fn edits_respect_the_format_limits() {
-        let mut draft = draft();
-        draft.edit(Edit::Type(Field::Title, Lang::Zh, "长".repeat(1_000)));
-        assert_eq!(draft.problems(), []);
-        draft.edit(Edit::Asks(1));
-        for _ in 0..20 {
-            draft.edit(Edit::MoreChoices(1));
-        }
-        assert_eq!(draft.lesson.steps[1].question.as_ref().map(|question| question.choices.len()), Some(8));
-        for _ in 0..20 {
-            draft.edit(Edit::DropChoice(1, 0));
-        }
-        assert_eq!(draft.lesson.steps[1].question.as_ref().map(|question| question.choices.len()), Some(2));
-        let snapshot = draft.lesson.steps[0].moment.clone();
-        while draft.add(snapshot.clone()) {}
-        assert_eq!(draft.lesson.steps.len(), limits::STEPS);
-    }
-}
+mod tests;

@@ -120,5 +120,16 @@ mod tests {
         for typed in ["2 * 3 ** 4", "**", "a [note] (1)", "[x](javascript:alert(1))", "**open", "#1", "|", "|x| > 1"] {
             assert_eq!(lines(typed), [Words(vec![Plain(typed)])], "{typed}");
         }
+        for typed in [
+            "[x](data:text/html,x)",
+            "[x](//example.org)",
+            "[x]( javascript:1)",
+            "![x](a.svg)",
+            "<img src=x onerror=f()>",
+        ] {
+            assert_eq!(lines(typed), [Words(vec![Plain(typed)])], "{typed}");
+        }
+        let image = [Words(vec![Plain("!"), Link("x", "https://example.org/a.png")])];
+        assert_eq!(lines("![x](https://example.org/a.png)"), image, "an image is not loaded");
     }
 }

@@ -15,6 +15,12 @@ pub enum MissingPart {
     Choice(usize, usize),
     /// No choice is marked correct.
     Right(usize),
+    /// A challenge has no goal.
+    Goal(usize),
+    /// A challenge has no setting to change.
+    Settings(usize),
+    /// A challenge's runs end before its step.
+    Until(usize),
 }
 
 impl MissingPart {
@@ -23,6 +29,12 @@ impl MissingPart {
         let empty = |text: &Text| text.en.is_empty() && text.zh.is_empty();
         let mut missing = Vec::new();
         for (step_index, step) in lesson.steps.iter().enumerate() {
+            if let Some(challenge) = &step.challenge {
+                missing.extend(challenge.goal.facts.is_empty().then_some(Self::Goal(step_index)));
+                missing.extend(challenge.free.is_empty().then_some(Self::Settings(step_index)));
+                let ends_early = challenge.goal.until.is_some_and(|until| until < step.moment.session.now);
+                missing.extend(ends_early.then_some(Self::Until(step_index)));
+            }
             let Some(question) = &step.question else { continue };
             missing.extend(empty(&question.ask).then_some(Self::Question(step_index)));
             if question.forecast.is_some() {
@@ -30,7 +42,7 @@ impl MissingPart {
             }
             let blank = question.choices.iter().enumerate().filter(|(_, choice)| empty(&choice.text));
             missing.extend(blank.map(|(choice_index, _)| Self::Choice(step_index, choice_index)));
-            missing.extend(question.choices.iter().all(|choice| !choice.right).then_some(Self::Right(step_index)));
+            missing.extend((question.is_open() && !lesson.without_answers).then_some(Self::Right(step_index)));
         }
         missing
     }
@@ -41,6 +53,9 @@ impl MissingPart {
             Self::Question(step) => lesson_gap::question(lang, step + 1),
             Self::Choice(step, choice) => lesson_gap::choice(lang, step + 1, number(choice)),
             Self::Right(step) => lesson_gap::right(lang, step + 1),
+            Self::Goal(step) => lesson_gap::goal(lang, step + 1),
+            Self::Settings(step) => lesson_gap::settings(lang, step + 1),
+            Self::Until(step) => lesson_gap::until(lang, step + 1),
         }
     }
 }

@@ -8,9 +8,11 @@ mod draft;
 mod drawing;
 mod markdown;
 mod missing;
+mod pictures;
 mod playback;
 pub mod program;
 mod projection;
+mod source;
 mod sync;
 mod url;
 
@@ -18,16 +20,18 @@ pub use answers::{Advice, Answers, MOST_HANDS};
 pub use attempt::{Attempt, failure_time};
 pub use course::{Chapter, challenge_key, chapters};
 pub use course_progress::CourseProgress;
-pub use draft::{Declaration, Draft, Edit, Field};
+pub use draft::{ChallengeEdit, Declaration, Draft, Edit, Field, GoalLimit, Setting, settings, unused_metrics};
 pub use drawing::{Drawing, Grid, PenInput, curve_of};
 use ha_lab_engine::scenario::Text;
 use ha_lab_text::Lang;
 pub use markdown::{Line, Span, lines};
 pub use missing::MissingPart;
+pub use pictures::Pictures;
 pub use playback::{Move, Playback, Progress};
 pub use projection::{Mirror, MirrorKind, MirrorToken, Projection};
+pub use source::{OpenError, check_file_address, is_file_address, read_file};
 pub use sync::{Correction, Heartbeat, Operation, Position, Speed, SyncMessage, SyncMonitor, SyncState};
-pub use url::address;
+pub use url::{MAX_CHAT_LINK, address, lesson_address};
 
 /// Returns the label of a choice: 1, 2, 3 and so on. Choices are numbered, because machines are lettered.
 pub fn number(choice: usize) -> char {

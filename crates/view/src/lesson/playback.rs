@@ -16,8 +16,10 @@ use super::{Answers, Grid};
 pub struct Playback {
     /// The lesson. It has at least one step.
     pub lesson: Lesson,
-    /// The name used in URLs, if the lesson is built in.
+    /// The value of `?lesson=` that opens it: the name of a built-in lesson, or the address of a file.
     pub name: Option<String>,
+    /// The key under which the reader's progress is stored: the name, or else the lesson's fingerprint.
+    pub key: String,
     /// The reader's progress.
     pub progress: Progress,
 }
@@ -47,7 +49,8 @@ pub enum Move {
 impl Playback {
     /// Starts a lesson. Returns `None` if it has no steps.
     pub fn new(lesson: Lesson, name: Option<String>) -> Option<Self> {
-        (!lesson.steps.is_empty()).then_some(Self { lesson, name, progress: Progress::default() })
+        let key = name.clone().unwrap_or_else(|| format!("#{:016x}", lesson.fingerprint()));
+        (!lesson.steps.is_empty()).then_some(Self { lesson, name, key, progress: Progress::default() })
     }
 
     /// Restores saved progress, dropping whatever doesn't fit this lesson.

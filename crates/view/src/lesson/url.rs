@@ -1,5 +1,6 @@
-//! The URL of a lesson step, in a form that is easy to type if there is one.
+//! The URL of a lesson or of a step, in a form that is easy to type if there is one.
 
+use ha_lab_engine::lesson::{Edition, Lesson};
 use ha_lab_engine::scenario::time_text;
 use ha_lab_engine::snapshot::Snapshot;
 use ha_lab_sim::SimTime;
@@ -7,11 +8,28 @@ use serde_json::Value;
 
 use super::Playback;
 
+/// The longest link that chat apps pass on whole.
+pub const MAX_CHAT_LINK: usize = 2_000;
+
+/// Returns the query or fragment that opens an edition of a lesson. `name` is as in [`Playback::name`].
+pub fn lesson_address(lesson: &Lesson, name: Option<&str>, edition: Edition) -> String {
+    let sent = lesson.edition(edition);
+    name.filter(|_| sent == *lesson).map_or_else(|| sent.to_link(), query)
+}
+
+fn query(name: &str) -> String {
+    let escaped = |byte: u8| match byte {
+        _ if byte.is_ascii_alphanumeric() || b"-_./".contains(&byte) => char::from(byte).to_string(),
+        _ => format!("%{byte:02X}"),
+    };
+    format!("?lesson={}", name.bytes().map(escaped).collect::<String>())
+}
+
 /// Returns the query or fragment that opens a step: `?lesson=NAME&step=3`, `?scenario=crash&at=12s`, or a full
 /// snapshot.
 pub fn address(playback: &Playback, step: usize) -> String {
     match (&playback.name, playback.lesson.steps.get(step)) {
-        (Some(name), _) => format!("?lesson={name}&step={}", step + 1),
+        (Some(name), _) => format!("{}&step={}", query(name), step + 1),
         (None, Some(step)) => short_query(&step.moment).unwrap_or_else(|| format!("#m={}", step.moment.to_link())),
         (None, None) => String::new(),
     }
@@ -49,5 +67,7 @@ mod tests {
         assert_eq!(Snapshot::from_link(&link).as_ref(), Ok(&playback.lesson.steps[1].moment));
         playback.name = Some("first-lecture".to_owned());
         assert_eq!(address(&playback, 1), "?lesson=first-lecture&step=2");
+        playback.name = Some("ha/周 1&2.json".to_owned());
+        assert_eq!(address(&playback, 0), "?lesson=ha/%E5%91%A8%201%262.json&step=1");
     }
 }

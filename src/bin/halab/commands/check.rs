@@ -1,5 +1,6 @@
 //! `halab check`: validates scenarios, links and lessons, and verifies a lesson's claims.
 
+mod challenge;
 mod lint;
 mod panels;
 
@@ -123,10 +124,11 @@ impl<'a> Check<'a> {
                 let Some(result) = step.play(|| progress.is_stopped()) else { break };
                 let from_blocks = lint::check_blocks(results.len() + 1, step, &document.markdown, progress);
                 let from_panels = panels::check(results.len() + 1, step, progress);
+                let from_challenge = challenge::check(results.len() + 1, step, progress);
                 if progress.is_stopped() {
                     break;
                 }
-                findings.extend(from_blocks.into_iter().chain(from_panels));
+                findings.extend(from_blocks.into_iter().chain(from_panels).chain(from_challenge));
                 results.push(result);
                 progress.reach(results.len() as u64);
             }
@@ -137,7 +139,9 @@ impl<'a> Check<'a> {
 
     /// Whether a finding fails the check. Most do only in Markdown, because a JSON lesson may omit a language in any text.
     fn fails(&self, finding: &Finding) -> bool {
-        !finding.holds && (finding.kind == panels::KIND || !self.document.markdown.is_empty())
+        !finding.holds
+            && finding.kind != challenge::KIND
+            && (finding.kind == panels::KIND || !self.document.markdown.is_empty())
     }
 
     /// Returns the status, and reports an interruption on standard error.

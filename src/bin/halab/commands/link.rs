@@ -1,22 +1,25 @@
-//! `halab link`: prints a link to a point in a run.
+//! `halab link`: prints a link to a point in a run, or to a lesson.
 
 use std::io::Write;
 use std::process::ExitCode;
 
+use ha_lab_engine::lesson::{Edition, Lesson};
 use ha_lab_engine::player::Player;
 use ha_lab_engine::snapshot::Snapshot;
 use ha_lab_sim::SimTime;
 use ha_lab_text::{self as i18n, Lang};
+use ha_lab_view::lesson::MAX_CHAT_LINK;
 
 use super::SCENARIO_HELP;
-use crate::document::{Playback, Source};
+use crate::document::{Content, Playback, Source};
 use crate::error::Error;
 use crate::overrides::Overrides;
 use crate::{progress, values};
 
-/// Print a link to a point in a run
+/// Print a link to a point in a run, or to a lesson
 ///
-/// The link is the fragment that the page's URL ends in when it shows that point.
+/// The link is the fragment that the page's URL ends in when it shows that point. Given a lesson (a JSON or Markdown file, or its link),
+/// prints the link to the students' version, which has no notes.
 #[derive(clap::Args)]
 pub struct Args {
     #[arg(help = SCENARIO_HELP)]
@@ -30,26 +33,73 @@ pub struct Args {
     /// Print a complete URL, for a page at this address, such as `http://127.0.0.1:8080/`
     #[arg(long, value_name = "ADDRESS")]
     page: Option<String>,
+    /// For a lesson: also remove the correct answers, explanations and solutions
+    #[arg(long, conflicts_with = "with_notes")]
+    no_answers: bool,
+    /// For a lesson: keep the lecturer's notes
+    #[arg(long)]
+    with_notes: bool,
+    /// For a lesson: print that version as a JSON file instead of a link
+    #[arg(long, conflicts_with = "page")]
+    json: bool,
     #[command(flatten)]
     overrides: Overrides,
 }
 
 pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
-    let mut playback = open(&args.scenario, &args.overrides)?;
+    let source = Source::read(&args.scenario)?;
+    let page = args.page.as_deref().and_then(|page| page.split('#').next()).unwrap_or_default();
+    if source.is_lesson()
+        && let Content::Lesson(lesson) = source.open(&args.overrides)?.content
+    {
+        return print_lesson(&lesson, page, args, out);
+    }
+    if args.no_answers || args.with_notes || args.json {
+        return Err(Error::Usage("Only a lesson takes --no-answers, --with-notes and --json.".to_owned()));
+    }
+    let mut playback = session(&source, &args.overrides)?;
     playback.session.seed = args.seed.unwrap_or(playback.session.seed);
     let at = args.at_us.map_or(playback.session.now, SimTime::from_us);
     let player = match run_to(playback, at) {
         Ok(player) => player,
         Err(code) => return Ok(code),
     };
-    let page = args.page.as_deref().and_then(|page| page.split('#').next()).unwrap_or_default();
     writeln!(out, "{page}#m={}", Snapshot::of(&player).to_link())?;
+    Ok(ExitCode::SUCCESS)
+}
+
+fn print_lesson(lesson: &Lesson, page: &str, args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
+    if args.at_us.is_some() || args.seed.is_some() {
+        return Err(Error::Usage(
+            "A lesson sets its own times and seeds, so it takes neither --at nor --seed.".to_owned(),
+        ));
+    }
+    let lesson = lesson.edition(match (args.with_notes, args.no_answers) {
+        (true, _) => Edition::Teacher,
+        (false, true) => Edition::WithoutAnswers,
+        (false, false) => Edition::Students,
+    });
+    if args.json {
+        write!(out, "{}", lesson.to_json())?;
+        return Ok(ExitCode::SUCCESS);
+    }
+    let link = format!("{page}{}", lesson.to_link());
+    if link.len() > MAX_CHAT_LINK {
+        eprintln!(
+            "halab: the link has {} characters, and chat apps may cut it off; --json prints a file instead",
+            link.len()
+        );
+    }
+    writeln!(out, "{link}")?;
     Ok(ExitCode::SUCCESS)
 }
 
 /// Opens the session that a link or a picture will show, and reports the preset on standard error.
 pub fn open(location: &str, overrides: &Overrides) -> Result<Playback, Error> {
-    let source = Source::read(location)?;
+    session(&Source::read(location)?, overrides)
+}
+
+fn session(source: &Source, overrides: &Overrides) -> Result<Playback, Error> {
     let mut playback = source.playback(overrides)?;
     // As on the page, a description that no longer fits the scenario is dropped.
     if !overrides.is_empty()

@@ -117,7 +117,7 @@ fn two_windows_show_the_same_trace_after_a_kill_and_a_reload() {
         go_to(&speaker);
         lab.pause();
         lab.wait_until(description, || lab.get("hall-state").attribute("data-same").as_deref() == Some("true"));
-        let hash = lab.get("hash").attribute("title");
+        let hash = lab.get("hash").attribute("data-hash");
         go_to(&audience);
         assert_eq!(lab.get("hash").attribute("data-hash"), hash, "{description}");
     };

@@ -56,7 +56,7 @@ pub fn view(state: &Lessons, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Html 
                     </p>
                 }
                 <p class="h-clock" data-testid="clock">{ clock(lab.player.now().us()) }</p>
-                <div class="h-corner" data-testid="hash" data-hash={sync::trace_hash(lab)} title={sync::trace_hash(lab)}>
+                <div class="h-corner" data-testid="hash" data-hash={sync::trace_hash(lab)}>
                     { Button { test_id: "present-end".into(), class: "quiet icon", icon: Some(Icon::Cross),
                         title: lab.lang.lesson().end_present, ..Button::default() }.html(link, Msg::Presentation(PresentationMsg::End)) }
                 </div>

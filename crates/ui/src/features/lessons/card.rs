@@ -2,6 +2,7 @@
 //!
 //! Only the text scrolls, so the question and the main button stay in view.
 
+use ha_lab_engine::lesson::Question;
 use ha_lab_text::step_of;
 use ha_lab_view::lesson::{Move, Playback, either};
 use yew::{Html, html};
@@ -63,7 +64,7 @@ pub fn view(state: &Lessons, lab: &Lab, playback: &Playback, link: &Link<Msg>) -
 pub fn navigation(state: &Lessons, lab: &Lab, playback: &Playback, link: &Link<Msg>) -> Html {
     let (current, steps) = (playback.progress.step, playback.lesson.steps.len());
     let segment = |step: usize| {
-        let is_done = playback.name.as_deref().map_or(step < current, |name| state.course.is_done(name, step));
+        let is_done = state.course.is_done(&playback.key, step);
         html! { <i class={class_list(&[("done", is_done), ("here", step == current)])}></i> }
     };
     html! {
@@ -89,10 +90,12 @@ fn main_button(state: &Lessons, lab: &Lab, playback: &Playback, link: &Link<Msg>
         ..Button::default()
     };
     let next = |text, is_primary| button(text, is_primary).html(link, Msg::Next);
+    // A question without an answer has nothing to reveal.
+    let is_open = playback.step().question.as_ref().is_some_and(Question::is_open);
     match playback.next() {
         _ if playback.awaited().is_some() || playback.progress.on_the_way => next(w.skip, true),
         _ if playback.has_drawing() => next(lab.lang.forecast().done, true),
-        _ if playback.is_asking() && state.has_audience() => next(w.reveal, true),
+        _ if playback.is_asking() && state.has_audience() && !is_open => next(w.reveal, true),
         Some(_) if state.challenge.is_some() && playback.ahead().is_some_and(|step| step.challenge.is_some()) => {
             next(lab.lang.challenge().next, !challenge::is_pending(state, playback))
         }
@@ -106,7 +109,7 @@ fn main_button(state: &Lessons, lab: &Lab, playback: &Playback, link: &Link<Msg>
     }
 }
 
-/// Renders the buttons to present, print and edit the lesson, and to count votes.
+/// Renders the buttons to present, send, print and edit the lesson, and to count votes.
 fn teaching_tools(state: &Lessons, lab: &Lab, playback: &Playback, link: &Link<Msg>) -> Html {
     let w = lab.lang.lesson();
     let tool = |test_id: &str, text, title, msg| {
@@ -115,6 +118,7 @@ fn teaching_tools(state: &Lessons, lab: &Lab, playback: &Playback, link: &Link<M
     html! {
         <div class="l-tools" role="group" aria-label={w.for_teachers}>
             { tool("lesson-present", w.present, "", Msg::Presentation(PresentationMsg::Start)) }
+            { tool("lesson-send", w.send, w.send_title, Msg::Send) }
             { tool("lesson-print", w.print, "", Msg::ShowHandout(Some(Edition::Students))) }
             { tool("lesson-edit", w.edit_short, w.edit, Msg::Editor(EditorMsg::EditCurrent)) }
             if playback.step().question.is_some() {

@@ -7,12 +7,12 @@ use std::collections::BTreeSet;
 use ha_lab_engine::scenario::Scenario;
 use ha_lab_study::judge::{GradedRun, InvalidSolution, RUNS, Submission};
 use ha_lab_study::{MergedResults, Task};
-use ha_lab_view::lesson::{Attempt, Playback, challenge_key, failure_time};
+use ha_lab_view::lesson::{Attempt, Playback, challenge_key, failure_time, is_file_address};
 
-use super::{Lessons, Msg};
+use super::{Lessons, Msg, has_reader};
 use crate::browser::pool::{Pool, PoolError, PoolMessage, PoolStatus};
 use crate::browser::{self, Storage};
-use crate::core::{Dialog, Effect, Event, Lab, Link, Mode};
+use crate::core::{Dialog, Effect, Event, Lab, Link};
 use crate::widgets::fields;
 
 /// The local storage key of the solved challenges.
@@ -76,13 +76,11 @@ impl OpenChallenge {
 /// Opens the current step's challenge with the stored attempt, unless it is open already.
 pub fn follow_step(state: &mut Lessons, lab: &mut Lab) {
     let has_challenge = |playback: &&Playback| playback.step().challenge.is_some() && !playback.progress.on_the_way;
-    let Some(playback) = state.playback.as_ref().filter(has_challenge).filter(|_| lab.env.mode == Mode::Standalone)
-    else {
+    let Some(playback) = state.playback.as_ref().filter(has_challenge).filter(|_| has_reader(lab)) else {
         state.challenge = None;
         return;
     };
-    let key =
-        format!("attempt.{}.{}", playback.name.as_ref().unwrap_or(&playback.lesson.title.en), playback.progress.step);
+    let key = format!("attempt.{}.{}", playback.key, playback.progress.step);
     if state.challenge.as_ref().is_some_and(|open| open.key == key) {
         return;
     }
@@ -170,7 +168,7 @@ pub fn on_worker_message(state: &mut Lessons, message: PoolMessage) {
     }
     if open.has_passed() {
         open.wanted_focus = Some("solution");
-        if state.solved.insert(name(playback).to_owned()) {
+        if state.solved.insert(name(playback)) {
             Storage::Local.set(SOLVED_KEY, &serde_json::to_string(&state.solved).unwrap_or_default());
         }
     }
@@ -195,14 +193,18 @@ pub fn load_solved() -> BTreeSet<String> {
 }
 
 /// Returns the key that identifies the current step's challenge.
-fn name(playback: &Playback) -> &str {
+fn name(playback: &Playback) -> String {
+    // Teachers' own lessons may have the same headings as the course and as each other.
+    if playback.name.as_deref().is_none_or(is_file_address) {
+        return format!("{}.{}", playback.key, playback.progress.step);
+    }
     let heading = playback.step().text.en.lines().next().unwrap_or_default().trim_start_matches('#').trim();
-    challenge_key(playback.name.as_deref(), playback.progress.step, heading)
+    challenge_key(playback.name.as_deref(), playback.progress.step, heading).to_owned()
 }
 
 /// Whether the current step's challenge has ever been solved in this browser.
 pub fn is_solved(state: &Lessons, playback: &Playback) -> bool {
-    state.solved.contains(name(playback))
+    state.solved.contains(&name(playback))
 }
 
 /// Whether the current step has a challenge that is still to be solved.

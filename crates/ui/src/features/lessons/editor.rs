@@ -1,18 +1,25 @@
-//! The lesson editor: a list of steps, each with a snapshot, a text and an optional question.
+//! The lesson editor: a list of steps, each with a snapshot, a text and an optional question or challenge.
 
+mod challenge;
 mod declarations;
+mod start_check;
+mod state;
 
 use ha_lab_engine::lesson::{ForecastKind, Question, Step, limits};
+use ha_lab_engine::scenario::time_text;
 use ha_lab_sim::SimTime;
 use ha_lab_text::{Lang, clock};
-use ha_lab_view::lesson::{Draft, Edit, Field, MissingPart, either};
+use ha_lab_view::lesson::{ChallengeEdit, Draft, Edit, Field, either};
 use ha_lab_view::number_input::NumberInput;
 use wasm_bindgen::JsCast as _;
 use web_sys::HtmlTextAreaElement;
 use yew::{Html, InputEvent, html};
 
+#[cfg(test)]
+pub use self::state::DRAFT_KEY;
+pub use self::state::{ALERT_ID, Editor, EditorMsg};
 use super::question::badge;
-use super::{Editor, EditorMsg, Msg, STYLE};
+use super::{Msg, STYLE};
 use crate::core::{Lab, Link};
 use crate::widgets::button::{Button, on};
 use crate::widgets::form::selected_index;
@@ -20,6 +27,8 @@ use crate::widgets::icons::Icon;
 use crate::widgets::number_field::NumberField;
 use crate::widgets::styles::{Styles, class_list};
 use crate::widgets::text::{localized, problem_item};
+
+const EDITOR_STYLE: &str = include_str!("../../../../../assets/styles/lesson-editor.css");
 
 /// Renders the dialog's body and footer.
 pub fn view(editor: &Editor, lab: &Lab, link: &Link<Msg>) -> (Html, Html) {
@@ -29,10 +38,12 @@ pub fn view(editor: &Editor, lab: &Lab, link: &Link<Msg>) -> (Html, Html) {
     let body = html! {
         <div class="body maker">
             <Styles css={STYLE} />
-            { problems(editor, lab) }
+            <Styles css={EDITOR_STYLE} />
+            { if editor.replacement.is_some() { confirmation(lab, link) } else { problems(editor, lab) } }
+            { language_selector(lab, draft, link) }
             { field(lab, draft, Field::Title, w.title, 1, link) }
             <ol class="m-steps" data-testid="maker-steps">
-                { for steps.iter().enumerate().map(|(index, step)| step_item(lab, draft, index, step, link)) }
+                { for steps.iter().enumerate().map(|(index, step)| step_item(lab, editor, index, step, link)) }
             </ol>
             if steps.is_empty() { <p class="m-empty">{ w.nothing_yet }</p> }
             { field(lab, draft, Field::About, w.about, 2, link) }
@@ -49,31 +60,66 @@ pub fn view(editor: &Editor, lab: &Lab, link: &Link<Msg>) -> (Html, Html) {
             <span class="grow"></span>
             { button("maker-fresh", w.fresh, "quiet", is_empty, EditorMsg::Clear) }
             { button("maker-try", w.try_it, "", is_empty, EditorMsg::Preview) }
-            { button("maker-save", w.save, "primary", is_empty, EditorMsg::Save) }
+            { button("maker-save", w.save, "", is_empty, EditorMsg::Save) }
+            { button("maker-send", w.send, "primary", is_empty, EditorMsg::Send) }
         </div>
     };
     (body, footer)
 }
 
-/// Renders the problems that prevented saving.
+/// Renders the question whether to replace the draft.
+fn confirmation(lab: &Lab, link: &Link<Msg>) -> Html {
+    let w = lab.lang.lesson();
+    let button = |test_id: &str, text, class, answer| {
+        Button { test_id: test_id.to_owned(), text, class, ..Button::default() }
+            .html(link, Msg::Editor(EditorMsg::Replace(answer)))
+    };
+    html! {
+        <div class="m-confirm" role="alert" id={ALERT_ID} tabindex="-1">
+            <p>{ w.replace_draft }</p>
+            { button("maker-keep", w.keep_draft, "primary", false) }
+            { button("maker-replace", w.replace, "", true) }
+        </div>
+    }
+}
+
+fn language_selector(lab: &Lab, draft: &Draft, link: &Link<Msg>) -> Html {
+    let w = lab.lang.lesson();
+    let options = [(None, w.both_languages), (Some(Lang::En), w.en), (Some(Lang::Zh), w.zh)];
+    let selected = options.iter().position(|(language, _)| *language == draft.language).unwrap_or_default();
+    let onchange = link.reform(move |event: yew::Event| {
+        edit(Edit::Language(options.get(selected_index(&event)).and_then(|(language, _)| *language)))
+    });
+    html! {
+        <p class="m-row">
+            <label>{ w.language }
+                <select data-testid="maker-language" data-index={selected.to_string()} {onchange}>
+                    { for options.iter().enumerate().map(|(i, (_, name))| html! { <option selected={i == selected}>{ *name }</option> }) }
+                </select>
+            </label>
+        </p>
+    }
+}
+
+/// Renders the problems that prevented saving or sending.
 fn problems(editor: &Editor, lab: &Lab) -> Html {
-    if editor.problems.is_empty() {
+    if editor.missing.is_empty() && editor.problems.is_empty() {
         return html! {};
     }
-    let parts = MissingPart::all(&editor.draft.lesson);
+    let parts = &editor.missing;
     html! {
-        <div class="error" role="alert" data-testid="maker-missing">
+        <div class="error" role="alert" id={ALERT_ID} tabindex="-1" data-testid="maker-missing">
             <h3>{ lab.lang.lesson().missing }</h3>
             if parts.is_empty() {
                 <ul>{ for editor.problems.iter().map(|problem| problem_item(lab, problem)) }</ul>
             } else {
-                <ul class="m-gaps">{ for parts.into_iter().map(|part| html! { <li>{ part.text(lab.lang) }</li> }) }</ul>
+                <ul class="m-gaps">{ for parts.iter().map(|part| html! { <li>{ part.text(lab.lang) }</li> }) }</ul>
             }
         </div>
     }
 }
 
-/// Renders the inputs for a text in both languages, with the page's language first.
+/// Renders the inputs for a text in the lesson's languages, with the page's language first.
 fn field(lab: &Lab, draft: &Draft, field: Field, label: &'static str, rows: u32, link: &Link<Msg>) -> Html {
     let w = lab.lang.lesson();
     let Some(text) = draft.text(field) else { return html! {} };
@@ -84,12 +130,15 @@ fn field(lab: &Lab, draft: &Draft, field: Field, label: &'static str, rows: u32,
         };
         let oninput = link.reform(move |event| edit(Edit::Type(field, lang, text_of(&event))));
         html! {
-            <textarea rows={rows.to_string()} lang={lang.tag()} aria-label={format!("{label} ({name})")} placeholder={name}
+            <textarea rows={rows.to_string()} lang={lang.tag()} aria-label={format!("{label} ({name})")}
+                placeholder={draft.language.is_none().then_some(name)}
                 maxlength={field.longest().to_string()} value={value.clone()} data-testid={test_id(field, lang)} {oninput} />
         }
     };
+    let languages =
+        [lab.lang, lab.lang.other()].into_iter().filter(|lang| draft.language.is_none_or(|only| only == *lang));
     html! {
-        <div class="m-field"><span>{ label }</span><div>{ input(lab.lang) }{ input(lab.lang.other()) }</div></div>
+        <div class="m-field"><span>{ label }</span><div>{ for languages.map(input) }</div></div>
     }
 }
 
@@ -115,14 +164,18 @@ fn test_id(field: Field, lang: Lang) -> String {
 }
 
 /// Renders a step in the list, with its fields if it is expanded.
-fn step_item(lab: &Lab, draft: &Draft, index: usize, step: &Step, link: &Link<Msg>) -> Html {
-    let w = lab.lang.lesson();
-    let is_open = draft.open == Some(index);
-    let excerpt =
-        [&step.text, &step.notes].map(|text| either(lab.lang, text)).into_iter().find(|text| !text.is_empty());
-    let question_text = step.question.as_ref().map(|question| either(lab.lang, &question.ask));
+fn step_item(lab: &Lab, editor: &Editor, index: usize, step: &Step, link: &Link<Msg>) -> Html {
+    let (w, draft) = (lab.lang.lesson(), &editor.draft);
+    let (is_open, lang) = (draft.open == Some(index), draft.language.unwrap_or(lab.lang));
+    let excerpt = [&step.text, &step.notes].map(|text| either(lang, text)).into_iter().find(|text| !text.is_empty());
+    let question_text = step.question.as_ref().map(|question| either(lang, &question.ask));
     let title = localized(lab.lang, &step.moment.session.scenario.title);
-    let excerpt = excerpt.or(question_text).filter(|excerpt| !excerpt.is_empty()).unwrap_or(title).to_owned();
+    let excerpt = excerpt
+        .or(question_text)
+        .filter(|excerpt| !excerpt.is_empty())
+        .unwrap_or(title)
+        .trim_start_matches("## ")
+        .to_owned();
     let plays_on = index.checked_sub(1).is_some_and(|before| step.is_ahead_of(&draft.lesson.steps[before]));
     let tool = |test_id: &str, icon, title, disabled, change| {
         Button {
@@ -148,13 +201,25 @@ fn step_item(lab: &Lab, draft: &Draft, index: usize, step: &Step, link: &Link<Ms
                 { tool("maker-drop", Icon::Cross, w.drop, false, Edit::Drop(index)) }
             </div>
             if is_open {
-                { field(lab, draft, Field::Text(index), w.text, 2, link) }
+                <p class="m-row">
+                    <label>{ w.step_time }
+                        <NumberField id={format!("maker-at-{index}")} label={w.step_time} lang={lab.lang} input={NumberInput::LESSON_TIME}
+                            value={time_text(step.moment.session.now.us())} on_input={link.reform(move |text| edit(Edit::At(index, text)))} />
+                    </label>
+                </p>
+                { field(lab, draft, Field::Text(index), if step.challenge.is_some() { w.task } else { w.text }, 2, link) }
                 { field(lab, draft, Field::Notes(index), w.notes, 2, link) }
                 { declarations::view(lab, draft, index, step, link) }
                 if let Some(question) = &step.question { { question_fields(lab, draft, index, question, link) } }
-                { Button { test_id: format!("maker-asks-{index}"), class: "small-text",
-                    text: if step.question.is_some() { w.no_question } else { w.ask }, ..Button::default() }
-                    .html(link, edit(Edit::Asks(index))) }
+                { challenge::view(lab, editor, index, step, link) }
+                <p class="m-row m-add">
+                    { Button { test_id: format!("maker-asks-{index}"), class: "small-text",
+                        text: if step.question.is_some() { w.no_question } else { w.ask }, ..Button::default() }
+                        .html(link, edit(Edit::Asks(index))) }
+                    { Button { test_id: format!("maker-challenge-{index}"), class: "small-text",
+                        text: if step.challenge.is_some() { w.drop_challenge } else { w.add_challenge }, ..Button::default() }
+                        .html(link, edit(Edit::Challenge(index, ChallengeEdit::Toggle))) }
+                </p>
             }
         </li>
     }

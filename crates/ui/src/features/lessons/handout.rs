@@ -1,17 +1,24 @@
-//! The printable handout: a card for each step, with its link. The lecturer's edition includes the answers.
+//! The printable handout: a card for each step, with its picture and its link. The lecturer's edition includes the answers.
 
-use ha_lab_engine::lesson::{ForecastOutcome, Question, Step};
-use ha_lab_text::step_of;
-use ha_lab_view::lesson::{Playback, address, either, number};
-use yew::{Html, html};
+use gloo_timers::callback::Timeout;
+use ha_lab_engine::lesson::{Challenge, ForecastOutcome, Lesson, Question, Step};
+use ha_lab_text::lesson::claimed;
+use ha_lab_text::{Lang, clock, step_of};
+use ha_lab_view::figure::{FigureOptions, Palette};
+use ha_lab_view::lesson::{Pictures, Playback, address, number};
+use yew::{AttrValue, Html, html};
 
+use super::card::title;
 use super::prose::{inline, paragraphs};
 use super::{Msg, STYLE, drawing, prediction};
 use crate::browser;
 use crate::core::{Lab, Link};
 use crate::widgets::button::Button;
-use crate::widgets::qr_code;
 use crate::widgets::styles::{Styles, class_list};
+use crate::widgets::text::colon;
+use crate::widgets::{public_address, qr_code};
+
+const HANDOUT_STYLE: &str = include_str!("../../../../../assets/styles/handout.css");
 
 /// Who the handout is for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -25,87 +32,142 @@ pub enum Edition {
 /// The longest URL that is printed in full.
 const MAX_PRINTED_URL: usize = 90;
 
+/// The width and height that a step's picture fits into, in pixels. A small picture has large labels when it is printed.
+const PICTURE_SIZE: (f64, f64) = (620.0, 440.0);
+/// How long pictures are drawn before the page handles input again.
+const SLICE_MS: f64 = 40.0;
+
 /// The data of a handout that is too expensive to compute on every render.
 pub struct Handout {
     edition: Edition,
-    /// The URL of each step.
-    urls: Vec<String>,
-    /// The outcome of each step's prediction. Only the lecturer's edition simulates them.
+    /// The query or fragment of each step.
+    addresses: Vec<String>,
+    /// The outcome of each step's prediction. They are simulated when the lecturer's edition is first shown.
     outcomes: Vec<Option<ForecastOutcome>>,
+    pictures: Pictures,
+    /// The data URLs of each step's pictures.
+    images: Vec<Vec<AttrValue>>,
+    /// The timer for the next slice of drawing.
+    timer: Option<Timeout>,
 }
 
 impl Handout {
-    pub fn new(playback: Option<&Playback>, edition: Edition) -> Self {
-        let Some(playback) = playback else { return Self { edition, urls: Vec::new(), outcomes: Vec::new() } };
-        let (page, steps) = (browser::public_url(), &playback.lesson.steps);
-        let urls = (0..steps.len()).map(|step| format!("{page}{}", address(playback, step))).collect();
-        let needs_outcome = |step: &Step| edition == Edition::Lecturer && step.forecast().is_some();
-        let outcomes =
-            steps.iter().map(|step| if needs_outcome(step) { step.play(|| false)?.came } else { None }).collect();
-        Self { edition, urls, outcomes }
+    pub fn new(playback: &Playback, lang: Lang, link: &Link<Msg>) -> Self {
+        let steps = playback.lesson.steps.len();
+        let palette = browser::with_light_theme(|| Palette::read(browser::style_property));
+        let options = FigureOptions { lang, palette, width: PICTURE_SIZE.0, height: PICTURE_SIZE.1 };
+        let mut handout = Self {
+            edition: Edition::Students,
+            addresses: (0..steps).map(|step| address(playback, step)).collect(),
+            outcomes: Vec::new(),
+            pictures: Pictures::new(&playback.lesson, options),
+            images: vec![Vec::new(); steps],
+            timer: None,
+        };
+        handout.draw(link);
+        handout
+    }
+
+    pub fn choose(&mut self, edition: Edition, playback: &Playback) {
+        self.edition = edition;
+        if edition == Edition::Lecturer && self.outcomes.is_empty() {
+            let outcome = |step: &Step| step.forecast().and_then(|_| step.play(|| false)?.came);
+            self.outcomes = playback.lesson.steps.iter().map(outcome).collect();
+        }
+    }
+
+    /// Draws pictures for a moment, and sends [`Msg::DrawPictures`] soon if some are left.
+    pub fn draw(&mut self, link: &Link<Msg>) {
+        let deadline_ms = browser::now_ms() + SLICE_MS;
+        self.pictures.advance(|| browser::now_ms() > deadline_ms);
+        for (step, images) in self.images.iter_mut().enumerate() {
+            let added = &self.pictures.of(step)[images.len()..];
+            images.extend(added.iter().map(|svg| AttrValue::from(browser::data_url("image/svg+xml", svg))));
+        }
+        let link = link.clone();
+        self.timer = (!self.pictures.is_done()).then(|| Timeout::new(0, move || link.emit(Msg::DrawPictures)));
     }
 }
 
 /// Renders the handout below a toolbar.
 pub fn view(handout: &Handout, lab: &Lab, playback: &Playback, link: &Link<Msg>) -> Html {
-    let w = lab.lang.lesson();
-    let edition = handout.edition;
-    let lesson = &playback.lesson;
-    let title = either(lab.lang, &lesson.title);
-    let title = if title.is_empty() { w.untitled } else { title };
+    let (w, edition, lesson) = (lab.lang.lesson(), handout.edition, &playback.lesson);
     let choose = |test_id: &str, text, to| {
         Button { test_id: test_id.to_owned(), class: "text", text, pressed: Some(edition == to), ..Button::default() }
             .html(link, Msg::ShowHandout(Some(to)))
     };
-    let steps = lesson.steps.iter().zip(&handout.urls).zip(&handout.outcomes).enumerate();
+    let is_drawing = handout.timer.is_some();
     html! {
         <main class="paper" data-testid="hand-out">
             <Styles css={STYLE} />
-            <nav class="p-tools">
-                { Button { test_id: "hand-out-close".into(), text: w.back_to_lab, ..Button::default() }
-                    .html(link, Msg::ShowHandout(None)) }
-                { choose("hand-out-students", w.hand_out, Edition::Students) }
-                { choose("hand-out-lecturer", w.with_answers, Edition::Lecturer) }
-                { Button { test_id: "hand-out-print".into(), class: "primary", text: w.print, ..Button::default() }
-                    .html(link, Msg::Print) }
-            </nav>
-            <h1>{ title.to_owned() }</h1>
-            if edition == Edition::Lecturer { <div class="p-notes">{ paragraphs(lab, &lesson.notes) }</div> }
-            <ol class="p-cards">
-                { for steps.map(|(index, ((step, address), outcome))| {
-                    card(lab, (step, outcome.as_ref()), &step_of(lab.lang, index + 1, lesson.steps.len()), address, edition)
-                }) }
-            </ol>
+            <Styles css={HANDOUT_STYLE} />
+            <div class="p-screen">
+                <nav class="p-tools">
+                    { Button { test_id: "hand-out-close".into(), text: w.back_to_lab, ..Button::default() }
+                        .html(link, Msg::ShowHandout(None)) }
+                    { choose("hand-out-students", w.hand_out, Edition::Students) }
+                    { choose("hand-out-lecturer", w.with_answers, Edition::Lecturer) }
+                    { Button { test_id: "hand-out-print".into(), class: "primary", disabled: is_drawing,
+                        text: if is_drawing { w.preparing_pictures } else { w.print }, ..Button::default() }.html(link, Msg::Print) }
+                </nav>
+                { public_address::view(lab, &link.effects) }
+            </div>
+            <h1>{ title(lab, playback).to_owned() }</h1>
+            if edition == Edition::Lecturer {
+                <div class="p-notes">{ paragraphs(lab, &lesson.notes) }</div>
+            } else {
+                <p class="p-student" data-testid="hand-out-student"><span>{ w.student_name }</span><span>{ w.student_number }</span></p>
+            }
+            <ol class="p-cards">{ for (0..lesson.steps.len()).map(|index| card(handout, lab, lesson, index)) }</ol>
         </main>
     }
 }
 
-fn card(
-    lab: &Lab,
-    (step, outcome): (&Step, Option<&ForecastOutcome>),
-    heading: &str,
-    address: &str,
-    edition: Edition,
-) -> Html {
+fn card(handout: &Handout, lab: &Lab, lesson: &Lesson, index: usize) -> Html {
+    let (w, edition, step) = (lab.lang.lesson(), handout.edition, &lesson.steps[index]);
+    let heading = step_of(lab.lang, index + 1, lesson.steps.len());
+    let outcome = handout.outcomes.get(index).and_then(Option::as_ref).filter(|_| edition == Edition::Lecturer);
+    let description = format!("{heading}, {}", clock(step.moment.session.now.us()));
+    html! {
+        <li key={index}>
+            <div>
+                <h2>{ heading }</h2>
+                { paragraphs(lab, &step.text) }
+                if let Some(question) = &step.question {
+                    { if step.forecast().is_some() {
+                        prediction(lab, step, question, outcome)
+                    } else {
+                        multiple_choice(lab, question, edition)
+                    } }
+                }
+                if let Some(task) = &step.challenge { { challenge(lab, task, edition) } }
+                if edition == Edition::Lecturer {
+                    <div class="p-notes">{ paragraphs(lab, &step.notes) }</div>
+                } else {
+                    <p class="p-lines">{ w.your_notes }</p>
+                }
+            </div>
+            <div>
+                <>{ for handout.images[index].iter().map(|src| html! { <img src={src.clone()} alt={description.clone()} /> }) }</>
+                // Encoding the QR codes again after every slice would take longer than drawing.
+                if handout.timer.is_none() { { step_link(lab, &format!("{}{}", browser::public_url(), handout.addresses[index])) } }
+            </div>
+        </li>
+    }
+}
+
+/// Renders a challenge's goals. The lecturer's edition adds its solution.
+fn challenge(lab: &Lab, challenge: &Challenge, edition: Edition) -> Html {
     let w = lab.lang.lesson();
     html! {
-        <li key={heading.to_owned()}>
-            <h2>{ heading.to_owned() }</h2>
-            { paragraphs(lab, &step.text) }
-            if let Some(question) = &step.question {
-                { if step.forecast().is_some() {
-                    prediction(lab, step, question, outcome)
-                } else {
-                    multiple_choice(lab, question, edition)
-                } }
-            }
-            if edition == Edition::Lecturer {
-                <div class="p-notes">{ paragraphs(lab, &step.notes) }</div>
-            } else {
-                <p class="p-lines">{ w.your_notes }</p>
-            }
-            { step_link(lab, address) }
-        </li>
+        <div class="p-ask">
+            <p>{ lab.lang.challenge().goal }</p>
+            <ul>
+                { for challenge.goal.facts.iter().map(|goal| html! { <li>{ claimed(lab.lang, goal) }</li> }) }
+                if let Some(most) = challenge.machines { <li>{ format!("{}{}{} {most}", w.machine_limit, colon(lab.lang), w.at_most) }</li> }
+            </ul>
+            if edition == Edition::Lecturer { <div class="p-notes">{ paragraphs(lab, &challenge.solution) }</div> }
+        </div>
     }
 }
 

@@ -30,7 +30,9 @@ const SCROLL: &str = "data-scroll";
 pub fn capture(lab: &Lab) -> Option<Mirror> {
     let (kind, selector) = match lab.dialog {
         // These have the notes and the answers, or only lead elsewhere.
-        Some(Dialog::LessonEditor | Dialog::Course | Dialog::Scenarios | Dialog::Help) => return None,
+        Some(Dialog::LessonEditor | Dialog::SendLesson | Dialog::Course | Dialog::Scenarios | Dialog::Help) => {
+            return None;
+        }
         _ if lab.popover => (MirrorKind::Dialog, "#word"),
         Some(_) => (MirrorKind::Dialog, "#dialog"),
         None if lab.page != Page::Lab => (MirrorKind::Page, ".on-numbers"),

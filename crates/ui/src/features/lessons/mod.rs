@@ -1,7 +1,9 @@
-//! Lessons: playing, editing, presenting in two windows, and printing.
+//! Lessons: playing, editing, sending, presenting in two windows, and printing.
 //!
-//! The logic that needs no browser is in [`ha_lab_view::lesson`]. Lessons are disabled in an embedded lab.
+//! The logic that needs no browser is in [`ha_lab_view::lesson`]. An embedded lab plays lessons only with all its controls, and has no
+//! tools for teachers.
 
+mod address;
 mod audience;
 mod builtin;
 mod card;
@@ -21,6 +23,7 @@ mod program;
 mod projector;
 mod prose;
 mod question;
+mod send;
 mod sync;
 #[cfg(test)]
 mod tests;
@@ -28,13 +31,13 @@ mod update;
 
 use std::collections::BTreeSet;
 
-use ha_lab_engine::lesson::{Lesson, Panel};
-use ha_lab_engine::scenario::Problem;
+use ha_lab_engine::lesson::{self, Lesson, Panel};
 use ha_lab_sim::SimTime;
 use ha_lab_view::lesson::program::Answer;
-use ha_lab_view::lesson::{Chapter, CourseProgress, Draft, Edit, PenInput, Playback, either};
+use ha_lab_view::lesson::{Chapter, CourseProgress, PenInput, Playback, either};
 use yew::{Html, html};
 
+use self::editor::{Editor, EditorMsg};
 use self::handout::{Edition, Handout};
 use crate::browser;
 use crate::browser::Storage;
@@ -44,14 +47,8 @@ use crate::widgets::dialog;
 
 const STYLE: &str = include_str!("../../../../../assets/styles/lesson.css");
 
-/// The local storage key of the draft. Writing a lesson may take days.
-const DRAFT_KEY: &str = "lesson-draft";
-
 /// The local storage key that turns on the teachers' controls.
 const TEACHING_KEY: &str = "teaching";
-
-/// The minimum time between two writes of the draft to storage while the user types.
-const STORE_INTERVAL_MS: f64 = 2_000.0;
 
 /// The media query under which `main.css` keeps the side panel on a narrow screen, because the screen is also short.
 const SHORT_SCREEN: &str = "(max-height: 639px) and (min-width: 601px)";
@@ -79,7 +76,13 @@ pub struct Lessons {
     /// The keys of the challenges that were solved in this browser.
     solved: BTreeSet<String>,
 
+    /// The key of the lesson whose link is in the address bar. It is empty if that link can't be opened.
+    linked: Option<String>,
+    /// Why the lesson in the address can't be opened, while that is shown.
+    failure: Option<address::Failure>,
+
     editor: Editor,
+    sending: Option<send::Sending>,
     /// The handout, while it replaces the page.
     handout: Option<Handout>,
 
@@ -95,17 +98,6 @@ pub struct Lessons {
     effects: Vec<Effect>,
 }
 
-/// The state of the lesson editor.
-#[derive(Default)]
-struct Editor {
-    draft: Draft,
-    /// The problems that prevented the last attempt to save the draft as a file.
-    problems: Vec<Problem>,
-    /// Whether the draft has changed since it was written to storage.
-    is_dirty: bool,
-    stored_at_ms: f64,
-}
-
 #[derive(Clone)]
 pub enum Msg {
     /// Opens the built-in lesson with this name, at this step.
@@ -113,6 +105,8 @@ pub enum Msg {
     /// Fetches a chapter, and opens it at this step.
     OpenChapter(&'static Chapter, usize),
     ChapterFetched(chapter::Fetched),
+    /// A lesson from a link or from a file on the host.
+    Loaded(address::Loaded),
     Next,
     Back,
     /// Shows or hides the teachers' controls.
@@ -132,7 +126,14 @@ pub enum Msg {
 
     /// Shows this edition of the handout, or returns to the lab.
     ShowHandout(Option<Edition>),
+    DrawPictures,
     Print,
+
+    /// Opens the dialog with the link to the lesson that is playing.
+    Send,
+    ChooseEdition(lesson::Edition),
+    /// Saves the chosen edition as a file.
+    SaveEdition,
 
     Question(QuestionMsg),
     Editor(EditorMsg),
@@ -159,21 +160,6 @@ pub enum QuestionMsg {
 }
 
 #[derive(Clone)]
-pub enum EditorMsg {
-    /// Adds the current snapshot to the draft, as a step.
-    AddStep,
-    Edit(Edit),
-    /// Plays the draft.
-    Preview,
-    /// Saves the draft as a file.
-    Save,
-    /// Replaces the draft with the lesson that is playing.
-    EditCurrent,
-    /// Replaces the draft with an empty one.
-    Clear,
-}
-
-#[derive(Clone)]
 pub enum PresentationMsg {
     /// Opens the presenter window.
     Start,
@@ -194,24 +180,24 @@ pub enum PresentationMsg {
 impl Feature for Lessons {
     type Msg = Msg;
 
-    fn start(&mut self, _: &Lab, _: &Link<Msg>) {
-        self.is_teaching = Storage::Local.get(TEACHING_KEY).as_deref() == Some("1");
+    fn start(&mut self, lab: &Lab, _: &Link<Msg>) {
+        self.is_teaching = !lab.is_embedded() && Storage::Local.get(TEACHING_KEY).as_deref() == Some("1");
         self.course = course_map::load_progress();
         self.solved = challenge::load_solved();
-        self.editor.draft = Storage::Local.get(DRAFT_KEY).and_then(|text| Draft::from_text(&text)).unwrap_or_default();
     }
 
     fn update(&mut self, msg: Msg, lab: &mut Lab, link: &Link<Msg>) -> Vec<Effect> {
-        if !lab.is_embedded() {
+        if !is_small_frame(lab) {
             self.handle(msg, lab, link);
         }
+        self.release_address();
         self.apply_step(lab);
         std::mem::take(&mut self.effects)
     }
 
     fn on_event(&mut self, event: &Event, lab: &mut Lab, link: &Link<Msg>) -> Vec<Effect> {
         match event {
-            _ if lab.is_embedded() => {}
+            _ if is_small_frame(lab) => {}
             Event::Frame { played } => {
                 if *played && self.pause_at.is_some_and(|pause_at| pause_at <= lab.player.now()) {
                     self.on_pause_reached(lab);
@@ -229,11 +215,17 @@ impl Feature for Lessons {
                     self.send_changes(lab, baseline);
                 }
             }
-            Event::Leaving if self.editor.is_dirty => self.store_draft(),
+            Event::Leaving => self.effects.extend(self.editor.flush()),
+            Event::DialogChanged => {
+                self.failure.take_if(|_| lab.dialog != Some(Dialog::LessonError));
+                self.follow_editor_dialog(lab, link);
+            }
+            Event::Rendered if std::mem::take(&mut self.editor.focuses_alert) => browser::focus(editor::ALERT_ID),
             // Another run has another selection.
             Event::RunReplaced => self.applied_step = None,
             _ => {}
         }
+        self.release_address();
         self.apply_step(lab);
         challenge::on_event(self, event, lab);
         self.update_projector(event, lab);
@@ -280,6 +272,8 @@ impl Feature for Lessons {
                     dialog::Content { title: w.make, description: w.make_explain, body, footer, ..Default::default() };
                 Some(content.html(lab, &link.effects, slots))
             }
+            Slot::Dialog(Dialog::SendLesson) => Some(send::view(self.sending.as_ref()?, lab, link, slots)),
+            Slot::Dialog(Dialog::LessonError) => Some(address::error_dialog(self.failure.as_ref()?, lab, link, slots)),
             _ => None,
         }
     }
@@ -292,8 +286,8 @@ impl Feature for Lessons {
         let has_arrows = !key.on_control && !key.shift;
         match key.name.as_str() {
             "b" | "B" | "." if self.peer.is_some() => Shortcut::Send(Msg::Presentation(PresentationMsg::ToggleBlank)),
-            _ if lab.is_embedded() || lab.page != Page::Lab => Shortcut::Unhandled,
-            "a" if !lab.is_audience() => Shortcut::Send(Msg::Editor(EditorMsg::AddStep)),
+            _ if lab.page != Page::Lab => Shortcut::Unhandled,
+            "a" if !lab.is_audience() && !lab.is_embedded() => Shortcut::Send(Msg::Editor(EditorMsg::AddStep)),
             _ if self.playback.is_none() => Shortcut::Unhandled,
             "PageDown" => Shortcut::Send(Msg::Next),
             "PageUp" => Shortcut::Send(Msg::Back),
@@ -319,8 +313,18 @@ impl Feature for Lessons {
     }
 
     fn is_frequent(msg: &Msg) -> bool {
-        matches!(msg, Msg::Worker(_))
+        matches!(msg, Msg::Worker(_) | Msg::Editor(EditorMsg::Worker(_)))
     }
+}
+
+/// Whether the lab is embedded without all its controls, and so has no room for a lesson.
+fn is_small_frame(lab: &Lab) -> bool {
+    lab.is_embedded() && lab.is_stage_only()
+}
+
+/// Whether a single reader uses this window, which is not a part of a presentation.
+fn has_reader(lab: &Lab) -> bool {
+    matches!(lab.env.mode, Mode::Standalone | Mode::Embedded(_))
 }
 
 /// Whether the presenter's column is above the stage, in a single column, rather than in the side panel.

@@ -8,7 +8,7 @@ use ha_lab_text::text;
 use ha_lab_view::lesson::Playback;
 use yew::{Html, html};
 
-use super::{Lessons, Msg, STYLE, card, challenge};
+use super::{Lessons, Msg, STYLE, card, challenge, has_reader};
 use crate::core::{Dialog, Effect, Event, Lab, Link, MainView, Mode, Page, Slot, Slots};
 use crate::widgets::button::Button;
 use crate::widgets::icons::Icon;
@@ -22,7 +22,7 @@ pub const PAGE_STYLE: &str = include_str!("../../../../../assets/styles/lesson-p
 impl Lessons {
     /// Tells the lab what the lesson hides, and applies a step's declarations once its run is ready.
     pub(super) fn apply_step(&mut self, lab: &mut Lab) {
-        let is_lesson = self.playback.is_some() && lab.env.mode == Mode::Standalone && lab.page == Page::Lab;
+        let is_lesson = self.playback.is_some() && has_reader(lab) && lab.page == Page::Lab;
         if std::mem::replace(&mut lab.env.is_lesson, is_lesson) != is_lesson {
             lab.update_plan();
         }
@@ -109,8 +109,10 @@ fn head(state: &Lessons, lab: &Lab, playback: &Playback, link: &Link<Msg>) -> Ht
             { Button { test_id: "course-open".into(), text: w.to_course, ..Button::default() }
                 .html(&link.effects, Effect::Open(Dialog::Course)) }
             <h1>{ card::title(lab, playback).to_owned() }</h1>
-            { Button { test_id: "teach".into(), class: "text quiet l-teach", text: w.for_teachers, pressed: Some(state.is_teaching),
-                ..Button::default() }.html(link, Msg::ToggleTeaching) }
+            if !lab.is_embedded() {
+                { Button { test_id: "teach".into(), class: "text quiet l-teach", text: w.for_teachers, pressed: Some(state.is_teaching),
+                    ..Button::default() }.html(link, Msg::ToggleTeaching) }
+            }
             { header::preferences(lab, &link.effects) }
             { Button { test_id: "lesson-leave".into(), class: "quiet icon", icon: Some(Icon::Cross), title: w.leave, ..Button::default() }
                 .html(link, Msg::Close) }

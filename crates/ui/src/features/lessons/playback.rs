@@ -3,13 +3,13 @@
 use ha_lab_engine::lesson::Lesson;
 use ha_lab_engine::snapshot::{ComparedRun, Snapshot};
 use ha_lab_sim::SimTime;
-use ha_lab_view::lesson::{Move, Operation, Playback, Progress};
+use ha_lab_view::lesson::{Move, Operation, Playback, Progress, is_file_address};
 
-use super::{Lessons, Msg, builtin, chapter, course_map, prediction, sync};
+use super::{Lessons, Msg, address, builtin, chapter, course_map, prediction, sync};
 use crate::browser::Storage;
 use crate::core::{Effect, Lab, Link, Page};
 
-/// The tab storage key of the lesson: its JSON, or the name of a built-in lesson or chapter.
+/// The tab storage key of the lesson: its JSON, or its name as in [`Playback::name`].
 const LESSON_KEY: &str = "lesson";
 /// The tab storage key of the progress.
 const PROGRESS_KEY: &str = "lesson-at";
@@ -29,6 +29,16 @@ pub fn record_request(search: &str) -> bool {
     is_new
 }
 
+/// Lets the same query open its lesson again.
+pub fn forget_request() {
+    Storage::Tab.remove(REQUEST_KEY);
+}
+
+/// Whether this tab's lesson is stored by its name.
+pub fn has_stored_name() -> bool {
+    Storage::Tab.get(LESSON_KEY).is_some_and(|stored| stored.starts_with(NAME_PREFIX))
+}
+
 impl Lessons {
     /// Restores the lesson that was playing in this tab before the reload.
     pub(super) fn restore(&mut self, lab: &mut Lab, link: &Link<Msg>) {
@@ -40,6 +50,9 @@ impl Lessons {
         let progress = Storage::Tab.get(PROGRESS_KEY).and_then(|stored| read_progress(&stored, name.is_some()));
         if let Some(chapter) = name.as_deref().and_then(chapter::find) {
             return chapter::fetch(chapter, chapter::Start::Restored(progress.unwrap_or_default()), link);
+        }
+        if let Some(file) = name.as_ref().filter(|name| is_file_address(name)) {
+            return address::fetch(file.clone(), address::Start::Restored(progress.unwrap_or_default()), link);
         }
         self.resume_at(lab, lesson.and_then(|lesson| Playback::new(lesson, name)), progress.unwrap_or_default());
     }
@@ -81,6 +94,8 @@ impl Lessons {
         }
         let steps = lesson.steps.len();
         let Some(playback) = Playback::new(lesson, name) else { return self.notify(lab.lang.lesson().empty) };
+        // These belong to the previous lesson, whose program must not run in this one.
+        (self.program, self.handout) = (None, None);
         self.set_playback(lab, Some(playback));
         self.go_to(lab, Move::Show(step.min(steps - 1)));
         self.store_lesson();

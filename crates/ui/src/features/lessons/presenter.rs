@@ -136,8 +136,7 @@ fn audience_status(state: &Lessons, lab: &Lab, link: &Link<Msg>) -> Html {
     html! {
         <div class={class_list(&[("l-hall", true), ("gone", audience.is_none())])} data-testid="hall-state"
             data-same={is_in_sync.to_string()}>
-            <span role="status">{ status }</span>
-            if let Some(hash) = hash { <code data-testid="hash" title={hash.clone()}>{ hash[..8].to_owned() }</code> }
+            <span role="status" title={w.sync_explain} data-testid="hash" data-hash={hash}>{ status }</span>
             if audience.is_none() {
                 { Button { test_id: "hall-open".into(), text: w.hall_open, ..Button::default() }
                     .html(link, Msg::Presentation(PresentationMsg::ReopenAudience)) }

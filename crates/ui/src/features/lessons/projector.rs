@@ -101,14 +101,15 @@ impl Lessons {
     pub(super) fn click(&mut self, lab: &mut Lab, is_forward: bool) -> bool {
         let Some(playback) = self.playback.as_ref().filter(|_| self.has_audience()) else { return false };
         let (is_prediction, is_moving) = (playback.step().forecast().is_some(), playback.progress.on_the_way);
-        let (has_question, is_asking) = (playback.step().question.is_some(), playback.is_asking());
+        let has_answer = playback.step().question.as_ref().is_some_and(|question| !question.is_open());
+        let is_asking = playback.is_asking();
         let is_revealed =
             playback.progress.answers.get(&playback.progress.step).is_some_and(|answers| answers.revealed);
         if self.projector.is_blank {
             self.toggle_blank();
         } else if lab.dialog.is_some() || lab.popover {
             self.effects.push(Effect::CloseTopmost);
-        } else if !has_question || is_moving {
+        } else if !has_answer || is_moving {
             return false;
         } else if is_forward && is_asking && is_prediction {
             prediction::submit(self, lab);

@@ -7,6 +7,7 @@ use yew::{Html, html};
 
 use crate::core::Lab;
 use crate::widgets::terms::terms;
+use crate::widgets::text::localized;
 
 /// Renders a text as one line without links, so that it can be the label of a choice.
 pub fn inline(lab: &Lab, text: &Text) -> Html {
@@ -24,7 +25,8 @@ pub fn inline(lab: &Lab, text: &Text) -> Html {
 
 /// Renders a text as paragraphs.
 pub fn paragraphs(lab: &Lab, text: &Text) -> Html {
-    html! { <>{ for lines(either(lab.lang, text)).into_iter().map(|line| render_line(line, &|text| html! { { text } })) }</> }
+    let lang = fallback(lab, text);
+    html! { <>{ for lines(either(lab.lang, text)).into_iter().map(|line| render_line(line, lang, &|text| html! { { text } })) }</> }
 }
 
 /// Renders a text as paragraphs with glossary terms. It omits the code block of `program`, which has its own editor.
@@ -32,15 +34,20 @@ pub fn with_terms(lab: &Lab, text: &Text, program: Option<&str>) -> Html {
     let lines = lines(either(lab.lang, text)).into_iter();
     let lines = lines
         .filter(|line| !matches!(line, Line::Code(code) if program.is_some_and(|program| code.starts_with(program))));
-    html! { <>{ for lines.map(|line| render_line(line, &|text| terms(lab, &text))) }</> }
+    html! { <>{ for lines.map(|line| render_line(line, fallback(lab, text), &|text| terms(lab, &text))) }</> }
 }
 
-fn render_line(line: Line, render_text: &impl Fn(String) -> Html) -> Html {
+/// Returns the tag of a text's language if it is not the page's, so that screen readers pronounce it correctly.
+fn fallback(lab: &Lab, text: &Text) -> Option<&'static str> {
+    localized(lab.lang, text).trim().is_empty().then(|| lab.lang.other().tag())
+}
+
+fn render_line(line: Line, lang: Option<&'static str>, render_text: &impl Fn(String) -> Html) -> Html {
     let render_spans = |spans: &[Span]| -> Html { spans.iter().map(|span| render_span(*span, render_text)).collect() };
     match line {
-        Line::Heading(title) => html! { <h3 aria-level="2">{ title.to_owned() }</h3> },
+        Line::Heading(title) => html! { <h3 aria-level="2" {lang}>{ title.to_owned() }</h3> },
         Line::Code(code) => html! { <pre tabindex="0"><code>{ code }</code></pre> },
-        Line::Words(spans) => html! { <p>{ render_spans(&spans) }</p> },
+        Line::Words(spans) => html! { <p {lang}>{ render_spans(&spans) }</p> },
         Line::Table(rows) => html! {
             <table class="table l-table" data-testid="lesson-table">
                 <thead><tr>{ for rows[0].iter().map(|cell| html! { <th scope="col">{ render_spans(cell) }</th> }) }</tr></thead>

@@ -43,8 +43,9 @@ pub fn view(lab: &Lab, playback: &Playback, question: &Question, mode: Mode, lin
     let w = lab.lang.lesson();
     let empty = Answers::new(question.choices.len());
     let answers = playback.progress.answers.get(&playback.progress.step).unwrap_or(&empty);
-    let is_answered = answers.revealed || mode == Mode::Solo && answers.chosen.is_some();
-    let advice = answers.advice(question).filter(|_| mode == Mode::Polling && !is_answered);
+    let (is_open, has_chosen) = (question.is_open(), mode == Mode::Solo && answers.chosen.is_some());
+    let is_answered = (answers.revealed || has_chosen) && !is_open;
+    let advice = answers.advice(question).filter(|_| mode == Mode::Polling && !is_answered && !is_open);
     let advice = match advice {
         Some(Advice::Explain) => w.advice_explain,
         Some(Advice::Discuss) => w.advice_discuss,
@@ -58,10 +59,13 @@ pub fn view(lab: &Lab, playback: &Playback, question: &Question, mode: Mode, lin
             <ol>{ for question.choices.iter().enumerate().map(|(index, choice)| {
                 choice_item(lab, (index, choice), answers, is_answered, mode, link)
             }) }</ol>
+            if is_open && has_chosen { <p class="l-why" role="status" data-testid="answer-withheld">{ w.answer_withheld }</p> }
             if mode == Mode::Polling {
                 <div class="l-votes">
-                    { Button { test_id: "reveal".into(), text: w.reveal, class: "text", pressed: Some(answers.revealed),
-                        ..Button::default() }.html(link, Msg::Question(QuestionMsg::ToggleReveal)) }
+                    if !is_open {
+                        { Button { test_id: "reveal".into(), text: w.reveal, class: "text", pressed: Some(answers.revealed),
+                            ..Button::default() }.html(link, Msg::Question(QuestionMsg::ToggleReveal)) }
+                    }
                     if answers.votes.len() < 2 {
                         { Button { test_id: "vote-again".into(), text: w.vote_again, disabled: !answers.can_vote_again(),
                             ..Button::default() }.html(link, Msg::Question(QuestionMsg::VoteAgain)) }
@@ -92,7 +96,8 @@ pub fn choice_item(
     let is_chosen = mode == Mode::Solo && answers.chosen == Some(index);
     let is_marked = is_answered && (choice.right || is_chosen);
     // A single reader gets the explanation of their own choice, and can pick the others to read theirs.
-    let is_explained = if mode == Mode::Solo && answers.chosen.is_some() { is_chosen } else { is_marked };
+    let is_explained =
+        if mode == Mode::Solo && answers.chosen.is_some() { is_answered && is_chosen } else { is_marked };
     let name = letter(index).to_string();
     let text = inline(lab, &choice.text);
     let label = html! { <>{ badge(index) }<span>{ text }</span></> };

@@ -463,7 +463,7 @@ fn set_speed(lab: &mut Lab, speed: Speed) {
     }
 }
 
-/// Returns the hash of the trace while playback is paused. Both windows show it.
+/// Returns the hash of the trace while playback is paused. The windows are in sync if they have the same.
 pub fn trace_hash(lab: &Lab) -> Option<String> {
     (!lab.pace.playing && !lab.is_seeking()).then(|| format!("{:016x}", lab.player.hash()))
 }

@@ -1,5 +1,8 @@
 //! Tests of playing and editing a lesson.
 
+use ha_lab_view::lesson::Draft;
+
+use super::editor::DRAFT_KEY;
 use super::*;
 use crate::core::{Controls, MainView};
 
@@ -36,20 +39,72 @@ fn adding_a_step_opens_the_editor_and_stores_the_draft() {
     let mut lab = Lab::with_builtin("crash");
     let mut lessons = started(&lab);
     let effects = lessons.update(Msg::Editor(EditorMsg::AddStep), &mut lab, &Link::noop());
-    let [Effect::Open(Dialog::LessonEditor), Effect::Store(DRAFT_KEY, stored)] = &effects[..] else {
-        panic!("{effects:?}")
-    };
-    assert_eq!(Draft::from_text(stored).unwrap().lesson.steps.len(), 1);
+    assert!(matches!(effects[..], [Effect::Open(Dialog::LessonEditor)]), "{effects:?}");
+    assert_eq!(stored_steps(), 1);
     assert!(!lab.pace.playing);
 }
 
+fn stored_steps() -> usize {
+    Draft::from_text(&Storage::Local.get(DRAFT_KEY).unwrap()).unwrap().lesson.steps.len()
+}
+
 #[test]
-fn an_embedded_lab_plays_no_lessons() {
+fn neither_another_lesson_nor_another_tab_overwrites_the_draft() {
     let mut lab = Lab::with_builtin("crash");
-    lab.env.mode = Mode::Embedded(Controls::All);
-    let mut lessons = started(&lab);
-    lessons.update(Msg::OpenBuiltin("first-ten-minutes", 0), &mut lab, &Link::noop());
-    assert!(lessons.playback.is_none());
+    let (mut first, mut second) = (started(&lab), opened(r#"{"moment": {"scenario": "crash"}}"#, &mut lab));
+    let mut send = |tab: &mut Lessons, msg| {
+        tab.update(Msg::Editor(msg), &mut lab, &Link::noop());
+        stored_steps()
+    };
+    assert_eq!(
+        [
+            send(&mut first, EditorMsg::AddStep),
+            send(&mut second, EditorMsg::AddStep),
+            send(&mut first, EditorMsg::AddStep)
+        ],
+        [1, 2, 3]
+    );
+    let messages = [
+        EditorMsg::EditCurrent,
+        EditorMsg::Replace(false),
+        EditorMsg::Clear,
+        EditorMsg::EditCurrent,
+        EditorMsg::Replace(true),
+    ];
+    assert_eq!(messages.map(|msg| send(&mut second, msg)), [3, 3, 3, 3, 1]);
+}
+
+#[test]
+fn lessons_with_the_same_title_have_their_own_progress() {
+    let mut lab = Lab::with_builtin("crash");
+    let mut first = opened(r#"{"moment": {"scenario": "crash"}}, {}"#, &mut lab);
+    first.update(Msg::Next, &mut lab, &Link::noop());
+    let second = opened(r#"{"moment": {"scenario": "split-brain"}}, {}"#, &mut lab);
+    assert_eq!([&first, &second].map(|lessons| second.course.last(&lessons.playback.as_ref().unwrap().key)), [1, 0]);
+}
+
+#[test]
+fn only_a_chapter_has_a_program() {
+    let en = include_str!("../../../../../assets/course/5-code.en.md");
+    let lesson = Lesson::from_prose(en, "").unwrap();
+    let step = lesson.steps.iter().position(|step| ha_lab_view::lesson::program::of(step).is_some()).unwrap();
+    let has_program = |name: Option<&str>| {
+        let mut playback = Playback::new(lesson.clone(), name.map(str::to_owned)).unwrap();
+        playback.progress.step = step;
+        program::original(&playback).is_some()
+    };
+    assert_eq!([Some("5-code"), Some("./5-code"), None].map(has_program), [true, false, false]);
+}
+
+#[test]
+fn an_embedded_lab_plays_lessons_only_with_all_controls() {
+    for (controls, plays) in [(Controls::All, true), (Controls::Few, false)] {
+        let mut lab = Lab::with_builtin("crash");
+        lab.env.mode = Mode::Embedded(controls);
+        let mut lessons = started(&lab);
+        lessons.update(Msg::OpenBuiltin("first-ten-minutes", 0), &mut lab, &Link::noop());
+        assert_eq!((lessons.playback.is_some(), lab.env.is_lesson), (plays, plays));
+    }
 }
 
 /// Opens a lesson with these steps, and waits for its first moment.

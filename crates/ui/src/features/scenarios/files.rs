@@ -30,7 +30,7 @@ pub enum FileError {
 /// Returns the effects that open a file. Its kind is detected from its content.
 pub fn open(text: &str, lang: Lang) -> Result<Vec<Effect>, FileError> {
     if is_lesson(text) {
-        let lesson = Lesson::parse(text).map_err(|problems| FileError::Lesson(problems.0))?;
+        let lesson = Lesson::read(text).map_err(|problems| FileError::Lesson(problems.0))?;
         let notice = Effect::Notify(lang.lesson().opened.into());
         return Ok(vec![Effect::CloseDialog, notice, Effect::Publish(Event::LessonOpened(Rc::new(lesson)))]);
     }
@@ -54,6 +54,7 @@ pub fn open(text: &str, lang: Lang) -> Result<Vec<Effect>, FileError> {
 fn is_lesson(text: &str) -> bool {
     match read_as::<Value>(text, lesson::limits::DOCUMENT_BYTES) {
         Ok(document) => document.get("lesson").is_some(),
+        Err(_) if lesson::is_link(text) => true,
         Err(_) => text.trim_start_matches(['\u{feff}', ' ', '\n', '\r', '\t', '{']).starts_with("\"lesson\""),
     }
 }

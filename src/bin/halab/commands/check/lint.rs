@@ -4,7 +4,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ha_lab_engine::lesson::{Lesson, Step, VERSION, built_in_lessons};
+use ha_lab_engine::lesson::{LINK_PREFIX, Lesson, Step, VERSION, built_in_lessons};
 use ha_lab_engine::scenario::{Text, preset};
 use ha_lab_engine::snapshot::Snapshot;
 use ha_lab_sim::Event;
@@ -14,7 +14,7 @@ use ha_lab_text::lesson::{claimed, found};
 use ha_lab_text::{self as i18n, Lang, Names};
 use ha_lab_theory as theory;
 use ha_lab_typed::{Quantity, read};
-use ha_lab_view::lesson::chapters;
+use ha_lab_view::lesson::{chapters, is_file_address};
 use serde::Deserialize;
 use serde_json::{Value as Json, json};
 
@@ -101,6 +101,9 @@ fn is_valid_link(target: &str) -> bool {
     if target.starts_with("https://") || VIEWS.contains(&target) {
         return true;
     }
+    if target.starts_with(['?', '#']) && target.contains(LINK_PREFIX) {
+        return Lesson::from_link(target).is_ok();
+    }
     if target.starts_with(['?', '#']) && target.contains("#m=") {
         return Snapshot::from_link(target).is_ok();
     }
@@ -109,7 +112,9 @@ fn is_valid_link(target: &str) -> bool {
     let field = |name: &str| query.split('&').find_map(|field| field.strip_prefix(name)?.strip_prefix('='));
     if let Some(name) = field("lesson") {
         let step = field("step").map_or(Some(1), |step| step.parse().ok());
-        return step.zip(step_count(name)).is_some_and(|(step, steps)| (1..=steps).contains(&step));
+        // Only the host has the files.
+        return is_file_address(name)
+            || step.zip(step_count(name)).is_some_and(|(step, steps)| (1..=steps).contains(&step));
     }
     let is_time = |at: &str| read(&at.replace('+', " "), Quantity::Time { unit_us: 1_000_000 }).is_ok();
     match field("scenario") {

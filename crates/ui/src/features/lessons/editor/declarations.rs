@@ -1,11 +1,11 @@
-//! The editor's fields for what a step shows: its panels, the selected machine, the calculator's model, and hints.
+//! The editor's fields for what a step shows: its panels, the selected machine and the calculator's model.
 
-use ha_lab_engine::lesson::{Challenge, Panel, Step, limits};
+use ha_lab_engine::lesson::{Panel, Step};
 use ha_lab_text::lesson::panel_name;
-use ha_lab_view::lesson::{Declaration, Draft, Edit, Field};
+use ha_lab_view::lesson::{Declaration, Draft, Edit};
 use yew::{Callback, Html, html};
 
-use super::{Msg, edit, field, text_of};
+use super::{Msg, edit, text_of};
 use crate::core::{Lab, Link};
 use crate::widgets::button::Button;
 use crate::widgets::form::selected_index;
@@ -33,7 +33,6 @@ pub fn view(lab: &Lab, draft: &Draft, index: usize, step: &Step, link: &Link<Msg
                 { machine_selector(lab, index, step, &declare) }
             </fieldset>
             if shown.contains(&Panel::Calculator) { { model_field(lab, draft, index, &declare) } }
-            if let Some(challenge) = &step.challenge { { help_fields(lab, draft, index, challenge, link) } }
         </>
     }
 }
@@ -68,25 +67,5 @@ fn model_field(lab: &Lab, draft: &Draft, index: usize, declare: &Callback<Declar
                 <div class="error" role="status"><ul>{ for problems.iter().map(|problem| problem_item(lab, problem)) }</ul></div>
             }
         </>
-    }
-}
-
-fn help_fields(lab: &Lab, draft: &Draft, index: usize, challenge: &Challenge, link: &Link<Msg>) -> Html {
-    let w = lab.lang.lesson();
-    let button = |text, disabled, declaration| {
-        Button { class: "small-text", text, disabled, ..Button::default() }
-            .html(link, edit(Edit::Declare(index, declaration)))
-    };
-    html! {
-        <div class="m-asks">
-            <ol>{ for (0..challenge.hints.len()).map(|hint| html! {
-                <li>
-                    { field(lab, draft, Field::Hint(index, hint), w.hint, 1, link) }
-                    { button(w.drop_hint, false, Declaration::DropHint(hint)) }
-                </li>
-            }) }</ol>
-            { button(w.add_hint, challenge.hints.len() >= limits::HINTS, Declaration::AddHint) }
-            { field(lab, draft, Field::Solution(index), w.solution, 2, link) }
-        </div>
     }
 }

@@ -1,0 +1,101 @@
+//! The versions of a lesson that a teacher hands out. What a version leaves out is removed from its data.
+
+use super::{Lesson, Question, Step};
+use crate::scenario::Text;
+
+/// How much of a lesson its readers get.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Edition {
+    /// Everything.
+    Teacher,
+    /// Everything but the notes.
+    Students,
+    /// Neither the notes, nor the correct answers, explanations, solutions and claims. Hints stay.
+    WithoutAnswers,
+}
+
+impl Lesson {
+    /// Returns a copy with only what the edition has.
+    #[must_use]
+    pub fn edition(&self, edition: Edition) -> Self {
+        let mut lesson = self.clone();
+        if edition != Edition::Teacher {
+            lesson.notes = Text::default();
+            lesson.steps.iter_mut().for_each(|step| step.notes = Text::default());
+        }
+        if edition == Edition::WithoutAnswers {
+            lesson.steps.iter_mut().for_each(remove_answers);
+            // Without choices the flag isn't needed, and earlier releases can open the lesson.
+            lesson.without_answers = lesson.steps.iter().flat_map(|step| &step.question).any(Question::is_open);
+        }
+        lesson
+    }
+
+    /// Returns a hash (64-bit FNV-1a) that identifies the lesson, and is the same for all its editions.
+    pub fn fingerprint(&self) -> u64 {
+        let json = self.edition(Edition::WithoutAnswers).to_json();
+        json.bytes().fold(0xcbf2_9ce4_8422_2325, |hash, byte| (hash ^ u64::from(byte)).wrapping_mul(0x0100_0000_01b3))
+    }
+}
+
+impl Question {
+    /// Whether the lesson leaves the answer open: no choice is marked as correct, and the run doesn't answer it.
+    pub fn is_open(&self) -> bool {
+        self.forecast.is_none() && self.choices.iter().all(|choice| !choice.right)
+    }
+}
+
+fn remove_answers(step: &mut Step) {
+    // A claim says how the run ends.
+    step.claim = None;
+    if let Some(question) = &mut step.question {
+        for choice in &mut question.choices {
+            (choice.right, choice.why) = (false, Text::default());
+        }
+        if let Some(forecast) = &mut question.forecast {
+            forecast.why = Text::default();
+        }
+    }
+    if let Some(challenge) = &mut step.challenge {
+        challenge.solution = Text::default();
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const LESSON: &str = r#"{"lesson": 2, "notes": {"en": "NOTE"}, "steps": [
+        {"moment": {"scenario": "crash", "at": "9s"}, "notes": {"zh": "NOTE"}, "claim": {"master": "A"},
+         "question": {"ask": {"en": "Who?"}, "choices": [
+            {"text": {"en": "B"}, "right": true, "why": {"en": "ANSWER"}}, {"text": {"en": "C"}, "why": {"zh": "ANSWER"}}]}},
+        {"question": {"ask": {"en": "Who?"}, "forecast": "master", "until": "20s", "why": {"en": "ANSWER"}}},
+        {"challenge": {"goal": {"lost_writes": 0}, "free": [], "hints": [{"en": "HINT"}], "solution": {"en": "ANSWER"}}}]}"#;
+
+    #[test]
+    fn an_edition_has_no_trace_of_what_it_leaves_out() {
+        let lesson = Lesson::parse(LESSON).unwrap();
+        for (edition, expected) in [
+            (Edition::Teacher, [2, 4, 1, 1, 1]),
+            (Edition::Students, [0, 4, 1, 1, 1]),
+            (Edition::WithoutAnswers, [0, 0, 0, 0, 1]),
+        ] {
+            let sent = Lesson::from_link(&lesson.edition(edition).to_link()).unwrap();
+            assert_eq!(sent, lesson.edition(edition));
+            let json = sent.to_json();
+            let found = ["NOTE", "ANSWER", r#""right": true"#, "claim", "HINT"].map(|word| json.matches(word).count());
+            assert_eq!(found, expected, "{edition:?}");
+            assert_eq!(sent.fingerprint(), lesson.fingerprint());
+        }
+        assert_ne!(Lesson::parse(&LESSON.replace("9s", "8s")).unwrap().fingerprint(), lesson.fingerprint());
+    }
+
+    #[test]
+    fn only_a_lesson_that_says_so_may_lack_its_answers() {
+        let json = Lesson::parse(LESSON).unwrap().edition(Edition::WithoutAnswers).to_json();
+        let path = |json: String| Lesson::parse(&json).unwrap_err().0[0].path.clone();
+        assert_eq!(path(json.replace(r#""answers": false,"#, "")), "steps[0].question.choices");
+        assert_eq!(path(json.replace(r#""lesson": 3"#, r#""lesson": 2"#)), "answers");
+    }
+}

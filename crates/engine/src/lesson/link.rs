@@ -1,0 +1,143 @@
+//! Encodes a lesson for a URL, as compressed JSON in URL-safe Base64.
+//!
+//! The data has zlib's checksum, so a link that was cut off or changed on its way never opens as another lesson.
+
+use base64::Engine as _;
+use base64::engine::general_purpose::URL_SAFE_NO_PAD;
+use miniz_oxide::deflate::compress_to_vec_zlib;
+use miniz_oxide::inflate::{TINFLStatus, decompress_to_vec_zlib_with_limit};
+use serde_json::Value;
+
+use super::{Lesson, limits};
+use crate::scenario::{Actual, Advice, Expected, Mismatch, Problems};
+
+/// The start of a URL fragment that holds a lesson.
+pub const LINK_PREFIX: &str = "#lesson=";
+/// The number of the encoding, which precedes the data. The JSON inside has its own version.
+const ENCODING: u64 = 1;
+/// The highest compression level.
+const COMPRESSION_LEVEL: u8 = 10;
+
+/// Why a lesson's link can't be opened.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum LinkError {
+    /// A part of the link is missing or was changed.
+    Incomplete,
+    /// The link unpacks to more than [`limits::DOCUMENT_BYTES`].
+    TooLarge,
+    /// The link has an encoding of a later release.
+    Newer(u64),
+    /// The link is complete, but its lesson is invalid.
+    Invalid(Problems),
+}
+
+impl From<LinkError> for Problems {
+    fn from(error: LinkError) -> Self {
+        let (actual, expected) = match error {
+            LinkError::Incomplete => (Actual::Missing, Expected::Advice(Advice::WholeLink)),
+            LinkError::TooLarge => (Actual::LargerFile, Expected::Bytes(limits::DOCUMENT_BYTES)),
+            LinkError::Newer(newer) => (Actual::literal(newer), Expected::Advice(Advice::Newer { reads: ENCODING })),
+            LinkError::Invalid(problems) => return problems,
+        };
+        Mismatch::at(ha_lab_typed::Path::default(), actual, expected).into()
+    }
+}
+
+/// Whether a text has a lesson's link, and is not a document that merely quotes one.
+pub fn is_link(text: &str) -> bool {
+    text.contains(LINK_PREFIX) && !text.trim_start_matches('\u{feff}').trim_start().starts_with('{')
+}
+
+impl Lesson {
+    /// Returns the URL fragment that opens the lesson, including [`LINK_PREFIX`].
+    pub fn to_link(&self) -> String {
+        let json = self.to_json();
+        let compact = serde_json::from_str::<Value>(&json).map_or(json, |document| document.to_string());
+        pack(compact.as_bytes())
+    }
+
+    /// Reads the lesson from a URL or its fragment, which may have text around it.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the link is incomplete, too large or from a later release, or its lesson is invalid.
+    pub fn from_link(link: &str) -> Result<Self, LinkError> {
+        let parts = link.split_once(LINK_PREFIX).and_then(|(_, rest)| rest.split_once('.'));
+        let (encoding, rest) = parts.ok_or(LinkError::Incomplete)?;
+        match encoding.parse() {
+            Ok(ENCODING) => {}
+            Ok(newer) if newer > ENCODING => return Err(LinkError::Newer(newer)),
+            _ => return Err(LinkError::Incomplete),
+        }
+        let is_base64 = |sign: char| sign.is_ascii_alphanumeric() || matches!(sign, '-' | '_');
+        let data = rest.split(|sign| !is_base64(sign)).next().unwrap_or_default();
+        if data.len() > limits::DOCUMENT_BYTES {
+            return Err(LinkError::TooLarge);
+        }
+        let packed = URL_SAFE_NO_PAD.decode(data).map_err(|_| LinkError::Incomplete)?;
+        let json = decompress_to_vec_zlib_with_limit(&packed, limits::DOCUMENT_BYTES).map_err(|error| {
+            if error.status == TINFLStatus::HasMoreOutput { LinkError::TooLarge } else { LinkError::Incomplete }
+        })?;
+        Self::parse(&String::from_utf8(json).map_err(|_| LinkError::Incomplete)?).map_err(LinkError::Invalid)
+    }
+
+    /// Reads a lesson from a file's text, which is its JSON or its link.
+    ///
+    /// # Errors
+    ///
+    /// Returns the errors of [`Lesson::parse`] or [`Lesson::from_link`].
+    pub fn read(text: &str) -> Result<Self, Problems> {
+        if is_link(text) { Ok(Self::from_link(text)?) } else { Self::parse(text) }
+    }
+}
+
+fn pack(json: &[u8]) -> String {
+    format!("{LINK_PREFIX}{ENCODING}.{}", URL_SAFE_NO_PAD.encode(compress_to_vec_zlib(json, COMPRESSION_LEVEL)))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::lesson::built_in_lessons;
+
+    fn lesson() -> Lesson {
+        Lesson::parse(r#"{"lesson": 1, "title": {"zh": "谁来接管？"}, "steps": [{"moment": {"scenario": "crash"}}]}"#)
+            .unwrap()
+    }
+
+    #[test]
+    fn a_link_opens_the_same_lesson_with_text_around_it() {
+        for lesson in built_in_lessons().iter().map(|built_in| Lesson::parse(built_in.json).unwrap()) {
+            let message = format!("作业：https://example.org/lab/{}。周五前完成", lesson.to_link());
+            assert_eq!(Lesson::read(&message), Ok(lesson));
+        }
+    }
+
+    #[test]
+    fn a_link_that_is_cut_off_or_changed_anywhere_is_incomplete() {
+        let link = lesson().to_link();
+        for end in LINK_PREFIX.len()..link.len() {
+            assert_eq!(Lesson::from_link(&link[..end]), Err(LinkError::Incomplete), "cut at {end}");
+        }
+        for at in LINK_PREFIX.len() + 2..link.len() {
+            let mut changed = link.clone();
+            changed.replace_range(at..=at, if &link[at..=at] == "A" { "B" } else { "A" });
+            // Deflate has a few bits of padding.
+            assert!(
+                [Err(LinkError::Incomplete), Ok(lesson())].contains(&Lesson::from_link(&changed)),
+                "changed at {at}"
+            );
+        }
+    }
+
+    #[test]
+    fn other_errors_name_their_cause() {
+        assert_eq!(Lesson::from_link("#lesson=2.abc"), Err(LinkError::Newer(2)));
+        assert_eq!(Lesson::from_link(&pack(&vec![b' '; limits::DOCUMENT_BYTES + 1])), Err(LinkError::TooLarge));
+        let Err(LinkError::Invalid(problems)) = Lesson::from_link(&pack(br#"{"lesson": 1}"#)) else {
+            panic!("it has no steps")
+        };
+        assert_eq!(problems.0[0].path, "steps");
+    }
+}

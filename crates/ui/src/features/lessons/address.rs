@@ -1,0 +1,157 @@
+//! Opening the lesson that the page's address asks for: a link, a built-in lesson, or a file on the same host.
+
+use std::rc::Rc;
+
+use ha_lab_engine::lesson::{LINK_PREFIX, Lesson, limits};
+use ha_lab_view::lesson::{OpenError, Playback, Progress, check_file_address, is_file_address, read_file};
+use yew::{Html, html};
+
+use super::{Lessons, Msg, builtin, chapter, playback};
+use crate::browser;
+use crate::browser::own_origin::{self, FetchError};
+use crate::core::{Dialog, Effect, Lab, Link, Page, Slots};
+use crate::widgets::dialog;
+use crate::widgets::text::problem_item;
+
+/// Where a teacher's own lesson starts.
+#[derive(Clone)]
+pub enum Start {
+    /// At the step with this index.
+    Step(usize),
+    /// Where the reader left it.
+    Last,
+    /// After a reload, with the stored answers. The run has already been restored.
+    Restored(Progress),
+}
+
+/// The result of reading a link or fetching a file.
+#[derive(Clone)]
+pub struct Loaded {
+    /// The file's address, or `None` for a link.
+    file: Option<String>,
+    start: Start,
+    lesson: Result<Rc<Lesson>, OpenError>,
+}
+
+/// A lesson that couldn't be opened.
+pub struct Failure {
+    file: Option<String>,
+    error: OpenError,
+}
+
+impl Lessons {
+    /// Opens the lesson in the address. The first time, it also restores this tab's lesson and presentation.
+    pub(super) fn read_address(&mut self, lab: &mut Lab, link: &Link<Msg>) {
+        self.keeps_details = browser::query("details").as_deref() == Some("1");
+        let is_first = !std::mem::replace(&mut self.has_started, true);
+        let (hash, name) = (browser::hash(), browser::query("lesson"));
+        let is_link = hash.starts_with(LINK_PREFIX);
+        self.linked = None;
+        // After a reload, the stored lesson is newer than the query. An embedded lab has no saved run to continue with.
+        let is_new = is_first
+            && (is_link || name.is_some())
+            && (lab.is_embedded() || playback::record_request(&browser::search()));
+        let name = name.filter(|_| is_new && !is_link);
+        if is_first && !lab.is_embedded() {
+            // A lesson with a name may have to be fetched, and would then replace the link's.
+            if name.is_none() && !(is_link && playback::has_stored_name()) {
+                self.restore(lab, link);
+            }
+            self.restore_presentation(lab, link);
+        }
+        let step = browser::query("step").filter(|_| is_new).and_then(|step| step.parse::<usize>().ok());
+        let step = step.map(|step| step.saturating_sub(1));
+        let start = step.map_or(Start::Last, Start::Step);
+        let Some(name) = name else {
+            if is_link {
+                // As a message, it arrives after the app has left another page, which closes any dialog.
+                let lesson = Lesson::from_link(&hash).map(Rc::new).map_err(OpenError::Link);
+                link.emit(Msg::Loaded(Loaded { file: None, start, lesson }));
+            }
+            return;
+        };
+        match (builtin::find(&name), chapter::find(&name)) {
+            (Some(lesson), _) => self.open(lab, lesson, Some(name), step.unwrap_or(0)),
+            (None, Some(chapter)) => chapter::fetch(chapter, chapter::Start::Step(step.unwrap_or(0)), link),
+            (None, None) if is_file_address(&name) => fetch(name, start, link),
+            (None, None) => self.fail(lab, None, OpenError::Unknown(name)),
+        }
+    }
+
+    pub(super) fn on_loaded(&mut self, lab: &mut Lab, Loaded { file, start, lesson }: Loaded) {
+        let is_link = file.is_none();
+        let loaded = match lesson {
+            Ok(lesson) => Playback::new(Rc::unwrap_or_clone(lesson), file),
+            Err(error) => {
+                self.linked = is_link.then(String::new);
+                return self.fail(lab, file, error);
+            }
+        };
+        let Some(loaded) = loaded else { return self.notify(lab.lang.lesson().empty) };
+        let key = loaded.key.clone();
+        let is_playing =
+            self.playback.as_ref().is_some_and(|playing| playing.key == key && playing.lesson == loaded.lesson);
+        match start {
+            Start::Restored(progress) => self.resume_at(lab, Some(loaded), progress),
+            Start::Last if is_playing => {}
+            Start::Last => self.open(lab, loaded.lesson, loaded.name, self.course.last(&key)),
+            Start::Step(step) => self.open(lab, loaded.lesson, loaded.name, step),
+        }
+        self.linked = is_link.then_some(key);
+    }
+
+    fn fail(&mut self, lab: &Lab, file: Option<String>, error: OpenError) {
+        if lab.is_embedded() {
+            web_sys::console::error_1(&format!("ha-lab: {}", error.text(lab.lang)).into());
+        }
+        // A reload tries again.
+        playback::forget_request();
+        self.failure = Some(Failure { file, error });
+        self.effects.push(Effect::Open(Dialog::LessonError));
+    }
+
+    /// Takes a lesson's link out of the address bar, once neither the lesson nor its error is shown.
+    pub(super) fn release_address(&mut self) {
+        let playing = self.playback.as_ref().map(|playback| &playback.key);
+        if self.failure.is_none() && self.linked.take_if(|linked| Some(&*linked) != playing).is_some() {
+            self.effects.push(Effect::Navigate(Page::Lab));
+        }
+    }
+}
+
+/// Fetches a lesson's file, and then sends [`Msg::Loaded`].
+pub fn fetch(address: String, start: Start, link: &Link<Msg>) {
+    let link = link.clone();
+    yew::platform::spawn_local(async move {
+        let lesson = load(&address).await.map(Rc::new);
+        link.emit(Msg::Loaded(Loaded { file: Some(address), start, lesson }));
+    });
+}
+
+async fn load(address: &str) -> Result<Lesson, OpenError> {
+    // UTF-16 takes two bytes per character.
+    const MAX_BYTES: usize = 2 * limits::DOCUMENT_BYTES;
+    check_file_address(address, &own_origin::origin())?;
+    let bytes = own_origin::fetch(address, MAX_BYTES).await.map_err(|error| match error {
+        FetchError::Redirected => OpenError::Redirected,
+        FetchError::Unreachable => OpenError::Unreachable,
+        FetchError::Status(status) => OpenError::Status(status),
+    })?;
+    read_file(&browser::file_text(&bytes, MAX_BYTES).map_err(OpenError::NoText)?)
+}
+
+/// Renders the dialog that says why a lesson can't be opened.
+pub fn error_dialog(Failure { file, error }: &Failure, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Html {
+    const MAX_SHOWN_CHARS: usize = 120;
+    let body = html! {
+        <div class="body">
+            <div class="error" role="alert" data-testid="lesson-error">
+                if let Some(file) = file { <p><code>{ file.chars().take(MAX_SHOWN_CHARS).collect::<String>() }</code></p> }
+                <p>{ error.text(lab.lang) }</p>
+                if !error.problems().is_empty() { <ul>{ for error.problems().iter().map(|problem| problem_item(lab, problem)) }</ul> }
+            </div>
+        </div>
+    };
+    let content = dialog::Content { class: "slim", title: lab.lang.lesson().cannot_open, body, ..Default::default() };
+    content.html(lab, &link.effects, slots)
+}

@@ -1,0 +1,101 @@
+//! The dialog for sending a lesson: the choice of an edition, its link with a QR code, and its file.
+
+use ha_lab_engine::lesson::{Edition, Lesson};
+use ha_lab_text::lesson_link;
+use ha_lab_view::file_name;
+use ha_lab_view::lesson::{MAX_CHAT_LINK, lesson_address};
+use web_sys::HtmlInputElement;
+use yew::{Html, TargetCast as _, html};
+
+use super::Msg;
+use crate::browser;
+use crate::core::{Dialog, Effect, Lab, Link, Slots};
+use crate::widgets::button::Button;
+use crate::widgets::styles::Styles;
+use crate::widgets::{dialog, public_address, qr_code};
+
+const SEND_STYLE: &str = include_str!("../../../../../assets/styles/lesson-send.css");
+
+/// The lesson that is being sent.
+pub struct Sending {
+    lesson: Lesson,
+    /// The value of `?lesson=` that opens the complete lesson.
+    name: Option<String>,
+    is_draft: bool,
+    edition: Edition,
+    /// The edition's query or fragment, which is too expensive to compute on every render.
+    address: String,
+}
+
+impl Sending {
+    pub fn new(lesson: Lesson, name: Option<String>, is_draft: bool) -> Self {
+        // A lesson that has a name is public anyway, and its link is short.
+        let edition = if name.is_some() { Edition::Teacher } else { Edition::Students };
+        Self { address: lesson_address(&lesson, name.as_deref(), edition), lesson, name, is_draft, edition }
+    }
+
+    pub fn choose(&mut self, edition: Edition) {
+        (self.edition, self.address) = (edition, lesson_address(&self.lesson, self.name.as_deref(), edition));
+    }
+
+    /// Returns the effect that saves the edition as a file.
+    pub fn download(&self) -> Effect {
+        let json = self.lesson.edition(self.edition).to_json();
+        Effect::Download(file_name::of_lesson(&self.lesson, self.edition), browser::data_url("application/json", &json))
+    }
+}
+
+pub fn view(sending: &Sending, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Html {
+    let w = lab.lang.lesson();
+    let url = format!("{}{}", browser::public_url(), sending.address);
+    let is_long = url.len() > MAX_CHAT_LINK;
+    let choice = |test_id: &'static str, edition, name: &'static str, explanation: &'static str| {
+        html! {
+            <label>
+                <input type="radio" name="edition" checked={sending.edition == edition} data-testid={test_id}
+                    onchange={link.reform(move |_| Msg::ChooseEdition(edition))} />
+                <b>{ name }</b><span>{ explanation }</span>
+            </label>
+        }
+    };
+    let primary = |is_primary| if is_primary { "primary" } else { "" };
+    let body = html! {
+        <div class="body l-send">
+            <Styles css={SEND_STYLE} />
+            <div>
+                <div class="l-editions" role="radiogroup" aria-label={w.send_title}>
+                    { choice("send-students", Edition::Students, w.for_students, w.for_students_explain) }
+                    { choice("send-no-answers", Edition::WithoutAnswers, w.without_answers, w.without_answers_explain) }
+                    { choice("send-complete", Edition::Teacher, w.complete, w.complete_explain) }
+                </div>
+                <div class="link">
+                    <input type="text" readonly=true value={url.clone()} aria-label={w.lesson_link} data-testid="lesson-link"
+                        onfocus={|event: yew::FocusEvent| event.target_unchecked_into::<HtmlInputElement>().select()} />
+                    { Button { test_id: "lesson-link-copy".into(), class: primary(!is_long), text: lab.lang.texts().link_copy,
+                        ..Button::default() }.html(&link.effects, Effect::CopyLink(url.clone())) }
+                    { Button { test_id: "send-file".into(), class: primary(is_long), text: w.save, ..Button::default() }
+                        .html(link, Msg::SaveEdition) }
+                </div>
+                <div role="status">
+                    if is_long { <p class="l-long" data-testid="lesson-link-long">{ lesson_link::too_long(lab.lang, url.len()) }</p> }
+                    // The page's own notice is behind the dialog.
+                    if let Some(notice) = lab.notice() { <p class="fine">{ notice.to_owned() }</p> }
+                </div>
+                { public_address::view(lab, &link.effects) }
+            </div>
+            { qr_code::view(&url, lab.lang.share().code)
+                .unwrap_or_else(|| html! { <p class="fine l-no-code" data-testid="no-code">{ lesson_link::no_code(lab.lang) }</p> }) }
+        </div>
+    };
+    let footer = html! {
+        if sending.is_draft {
+            <div class="dialog-foot">
+                { Button { test_id: "send-back".into(), text: w.back_to_editor, ..Button::default() }
+                    .html(&link.effects, Effect::Open(Dialog::LessonEditor)) }
+            </div>
+        }
+    };
+    let content =
+        dialog::Content { title: w.send_title, description: w.send_explain, body, footer, ..Default::default() };
+    content.html(lab, &link.effects, slots)
+}

@@ -1,0 +1,71 @@
+//! The form in which the browser stores a draft, which may be incomplete.
+
+use ha_lab_engine::lesson::{Assertion, Bounds, Choice, Condition, Forecast, ForecastKind, Lesson, Metric, Question};
+use ha_lab_engine::scenario::Text;
+use ha_lab_sim::SimTime;
+use ha_lab_text::Lang;
+use serde::{Deserialize, Serialize};
+
+use super::Draft;
+
+/// The stored form of a question, which may be incomplete.
+#[derive(Serialize, Deserialize)]
+struct StoredQuestion {
+    ask: Text,
+    choices: Vec<(Text, bool, Text)>,
+    /// The prediction's subject, end time and explanation.
+    #[serde(default)]
+    forecast: Option<(ForecastKind, u64, Text)>,
+}
+
+/// The stored form of a draft. Questions and goals are stored separately, because the lesson parser rejects incomplete ones.
+#[derive(Serialize, Deserialize)]
+struct StoredDraft {
+    lesson: String,
+    questions: Vec<Option<StoredQuestion>>,
+    /// The end time and the conditions of each challenge's goal, in the order of the steps.
+    #[serde(default)]
+    goals: Vec<(Option<u64>, Vec<Condition>)>,
+    /// The tag of the only language.
+    #[serde(default)]
+    language: Option<String>,
+}
+
+impl Draft {
+    /// Serializes the draft for browser storage.
+    pub fn to_text(&self) -> String {
+        let mut lesson = self.lesson.clone();
+        let questions = lesson.steps.iter_mut().map(|step| {
+            let Question { ask, choices, forecast } = step.question.take()?;
+            let choices = choices.into_iter().map(|Choice { text, right, why }| (text, right, why)).collect();
+            let forecast = forecast.map(|Forecast { of: kind, until, why }| (kind, until.us(), why));
+            Some(StoredQuestion { ask, choices, forecast })
+        });
+        let questions = questions.collect();
+        let goals = lesson.steps.iter_mut().flat_map(|step| &mut step.challenge).map(|challenge| {
+            let valid = Assertion { until: None, facts: vec![Condition::Within(Metric::Outages, Bounds::exactly(0))] };
+            let Assertion { until, facts } = std::mem::replace(&mut challenge.goal, valid);
+            (until.map(SimTime::us), facts)
+        });
+        let (goals, language) = (goals.collect(), self.language.map(|lang| lang.tag().to_owned()));
+        serde_json::to_string(&StoredDraft { lesson: lesson.to_json(), questions, goals, language })
+            .expect("texts can be written")
+    }
+
+    /// Parses a stored draft. Returns `None` if it is invalid.
+    pub fn from_text(text: &str) -> Option<Self> {
+        let StoredDraft { lesson, questions, goals, language } = ha_lab_engine::scenario::read_back(text).ok()?;
+        let mut lesson = Lesson::parse(&lesson).ok()?;
+        for (step, question) in lesson.steps.iter_mut().zip(questions) {
+            step.question = question.map(|StoredQuestion { ask, choices, forecast }| {
+                let choices = choices.into_iter().map(|(text, right, why)| Choice { text, right, why }).collect();
+                let forecast = forecast.map(|(kind, us, why)| Forecast { of: kind, until: SimTime::from_us(us), why });
+                Question { ask, choices, forecast }
+            });
+        }
+        for (challenge, (until_us, facts)) in lesson.steps.iter_mut().flat_map(|step| &mut step.challenge).zip(goals) {
+            challenge.goal = Assertion { until: until_us.map(SimTime::from_us), facts };
+        }
+        Some(Self { lesson, language: language.as_deref().map(Lang::from_tag), ..Self::default() })
+    }
+}

@@ -1,0 +1,224 @@
+//! Tests of editing, storing and saving a draft.
+
+use ha_lab_engine::player::Player;
+use ha_lab_engine::scenario::{Action, Scenario, Target};
+use ha_lab_sim::SimTime;
+
+use ha_lab_engine::lesson::{Edition, Metric};
+use ha_lab_study::judge::Submission;
+
+use super::*;
+use crate::lesson::{Attempt, MissingPart};
+
+fn text(text: &str) -> String {
+    text.to_owned()
+}
+
+/// Returns a draft with two snapshots of a run, before and after a crash.
+fn draft() -> Draft {
+    let mut player = Player::new(Scenario::default());
+    let mut draft = Draft::default();
+    player.seek(SimTime::from_us(3_000_000));
+    assert!(draft.add(Snapshot::of(&player)));
+    player.act(Action::MachineCrash { on: Target::Master }).unwrap();
+    player.seek(SimTime::from_us(9_000_000));
+    assert!(draft.add(Snapshot::of(&player)));
+    draft
+}
+
+#[test]
+fn snapshots_make_a_lesson_that_round_trips() {
+    let mut draft = draft();
+    draft.edit(Edit::Type(Field::Title, Lang::En, text("Who takes over?")));
+    draft.edit(Edit::Type(Field::Text(1), Lang::Zh, text("谁来接管？")));
+    assert_eq!(draft.file_name(), "who-takes-over.json");
+    assert_eq!(draft.problems(), []);
+    let lesson = Lesson::parse(&draft.lesson.to_json()).unwrap();
+    assert_eq!(lesson, draft.lesson);
+    assert!(lesson.steps[1].is_ahead_of(&lesson.steps[0]), "the crash happens between the steps");
+}
+
+#[test]
+fn an_incomplete_question_is_stored_but_cannot_be_saved() {
+    let mut draft = draft();
+    draft.edit(Edit::Asks(0));
+    draft.edit(Edit::Type(Field::Ask(0), Lang::En, text("Who?")));
+    draft.edit(Edit::MoreChoices(0));
+    draft.edit(Edit::Type(Field::Choice(0, 2), Lang::En, text("B")));
+    assert!(!draft.problems().is_empty());
+    assert_eq!(
+        MissingPart::all(&draft.lesson),
+        [MissingPart::Choice(0, 0), MissingPart::Choice(0, 1), MissingPart::Right(0)],
+        "every missing part is listed"
+    );
+    let stored = Draft::from_text(&draft.to_text()).expect("the stored draft is valid");
+    assert_eq!(stored.lesson, draft.lesson);
+    for (choice, answer) in ["A", "C"].iter().enumerate() {
+        draft.edit(Edit::Type(Field::Choice(0, choice), Lang::En, text(answer)));
+    }
+    draft.edit(Edit::Right(0, 2));
+    assert_eq!((draft.problems(), MissingPart::all(&draft.lesson)), (vec![], vec![]));
+}
+
+#[test]
+fn a_prediction_question_is_stored_and_saved() {
+    let mut draft = draft();
+    draft.edit(Edit::Asks(0));
+    draft.edit(Edit::Foresee(0, Some(ForecastKind::Master)));
+    draft.edit(Edit::Type(Field::Ask(0), Lang::En, text("Who?")));
+    draft.edit(Edit::Type(Field::Why(0, 0), Lang::En, text("It asked first.")));
+    draft.edit(Edit::Asks(1));
+    draft.edit(Edit::Foresee(1, Some(ForecastKind::Availability)));
+    draft.edit(Edit::Type(Field::Ask(1), Lang::En, text("How long?")));
+    draft.edit(Edit::After(1, text("12")));
+    assert_eq!((draft.problems(), MissingPart::all(&draft.lesson)), (vec![], vec![]));
+    let until = |step: &Step| step.forecast().map(|forecast| forecast.until.us());
+    assert_eq!(draft.lesson.steps.iter().map(until).collect::<Vec<_>>(), [Some(9_000_000), Some(21_000_000)]);
+    assert_eq!(Draft::from_text(&draft.to_text()).expect("the stored draft is valid").lesson, draft.lesson);
+    draft.edit(Edit::Foresee(0, None));
+    assert_eq!(MissingPart::all(&draft.lesson).len(), 3, "the new choices are empty");
+}
+
+#[test]
+fn declarations_are_edited_stored_and_saved() {
+    let mut draft = draft();
+    assert!(draft.lesson.to_json().contains(r#""lesson": 1"#), "older releases can open it");
+    let model = r#"{"mttf_hours": 99, "mttr_hours": 1}"#;
+    for declaration in [
+        Declaration::Toggle(Panel::Timeline),
+        Declaration::Toggle(Panel::Calculator),
+        Declaration::Select(Some(Target::Node(1))),
+        Declaration::Model(text(model)),
+        Declaration::Model(text("{")),
+    ] {
+        draft.edit(Edit::Declare(1, declaration));
+    }
+    assert_eq!((draft.model().0.as_str(), draft.model().1.len()), ("{", 1));
+    let step = &draft.lesson.steps[1];
+    assert_eq!(step.show, Some(vec![Panel::Status, Panel::Outage, Panel::Calculator]));
+    assert_eq!(step.calculator, CalculatorModel::parse(model).ok(), "the last valid model is kept");
+    assert_eq!(Draft::from_text(&draft.to_text()).expect("the stored draft is valid").lesson, draft.lesson);
+}
+
+#[test]
+fn steps_can_be_moved_deleted_and_restored() {
+    let mut draft = draft();
+    let [first, second] = [0, 1].map(|step_index| draft.lesson.steps[step_index].clone());
+    draft.edit(Edit::Move(0, true));
+    assert_eq!((&draft.lesson.steps[1], draft.open), (&first, Some(0)), "the open one stays open");
+    for (step_index, down) in [(0, false), (1, true), (7, false)] {
+        draft.edit(Edit::Move(step_index, down));
+    }
+    draft.edit(Edit::Drop(0));
+    draft.edit(Edit::Drop(9));
+    assert_eq!(draft.lesson.steps, std::slice::from_ref(&first));
+    draft.edit(Edit::PutBack);
+    draft.edit(Edit::PutBack);
+    assert_eq!(draft.lesson.steps, [second, first]);
+}
+
+#[test]
+fn edits_respect_the_format_limits() {
+    let mut draft = draft();
+    draft.edit(Edit::Type(Field::Title, Lang::Zh, "长".repeat(1_000)));
+    assert_eq!(draft.problems(), []);
+    draft.edit(Edit::Asks(1));
+    for _ in 0..20 {
+        draft.edit(Edit::MoreChoices(1));
+    }
+    assert_eq!(draft.lesson.steps[1].question.as_ref().map(|question| question.choices.len()), Some(8));
+    for _ in 0..20 {
+        draft.edit(Edit::DropChoice(1, 0));
+    }
+    assert_eq!(draft.lesson.steps[1].question.as_ref().map(|question| question.choices.len()), Some(2));
+    let snapshot = draft.lesson.steps[0].moment.clone();
+    while draft.add(snapshot.clone()) {}
+    assert_eq!(draft.lesson.steps.len(), limits::STEPS);
+}
+
+#[test]
+fn a_typed_time_moves_the_step_and_its_prediction() {
+    let mut draft = draft();
+    draft.edit(Edit::Asks(1));
+    draft.edit(Edit::Foresee(1, Some(ForecastKind::Master)));
+    for (typed, seconds) in [("12", 12), ("1 min 30 s", 90), ("soon", 90), ("2 分钟", 120), ("1000ms", 1)] {
+        draft.edit(Edit::At(1, text(typed)));
+        let step = &draft.lesson.steps[1];
+        assert_eq!(step.moment.session.now.us(), seconds * 1_000_000, "{typed}");
+        assert_eq!(step.forecast().unwrap().until.since(step.moment.session.now), DEFAULT_PREDICTION_US);
+        assert_eq!(Draft::from_text(&draft.to_text()).unwrap().lesson, draft.lesson);
+    }
+}
+
+#[test]
+fn a_challenge_is_graded_with_the_faults_that_were_injected_by_hand() {
+    let mut draft = draft();
+    let edit = |draft: &mut Draft, edit| draft.edit(Edit::Challenge(1, edit));
+    edit(&mut draft, ChallengeEdit::Toggle);
+    edit(&mut draft, ChallengeEdit::DropGoal(0));
+    edit(&mut draft, ChallengeEdit::Until(text("5s")));
+    assert_eq!(
+        MissingPart::all(&draft.lesson),
+        [MissingPart::Goal(1), MissingPart::Settings(1), MissingPart::Until(1)]
+    );
+    assert_eq!(Draft::from_text(&draft.to_text()).unwrap().lesson, draft.lesson, "an unfinished challenge is stored");
+    for change in [
+        ChallengeEdit::Until(text("0.5 min")),
+        ChallengeEdit::AddGoal(Metric::Availability),
+        ChallengeEdit::AddGoal(Metric::LongestOutage),
+        ChallengeEdit::Limit(0, text("1500 ms")),
+        ChallengeEdit::Limit(1, text("90.5%")),
+        ChallengeEdit::ToggleMachines,
+        ChallengeEdit::ToggleSetting(text("router.proxy.proxies")),
+        ChallengeEdit::ToggleSetting(text("router")),
+    ] {
+        edit(&mut draft, change);
+    }
+    assert_eq!((draft.problems(), MissingPart::all(&draft.lesson)), (vec![], vec![]));
+    let sent = Lesson::from_link(&draft.finished().edition(Edition::WithoutAnswers).to_link()).unwrap();
+    assert_eq!(sent, draft.lesson);
+    let (step, challenge) = (&sent.steps[1], sent.steps[1].challenge.as_ref().unwrap());
+    assert_eq!(challenge.free, ["router"]);
+    let limits: Vec<_> = challenge.goal.facts.iter().map(|goal| GoalLimit::of(goal).unwrap().value).collect();
+    assert_eq!(limits, ["1.5s", "90.5%"]);
+    assert!(!Submission::new(step, &step.moment.session.scenario).unwrap().world(0).holds(), "the master crashes");
+}
+
+#[test]
+fn every_setting_on_offer_can_be_changed_and_graded() {
+    for name in ["crash", "redis-sentinel", "worker-crash", "herd-effect"] {
+        let json = format!(r#"{{"lesson": 1, "steps": [{{"moment": {{"scenario": "{name}"}}}}]}}"#);
+        let mut draft = Draft::of(Lesson::parse(&json).unwrap());
+        draft.edit(Edit::Challenge(0, ChallengeEdit::Toggle));
+        let offered = settings(&draft.lesson.steps[0], Lang::En);
+        assert!(offered.len() > 10, "{name}");
+        for Setting { path, .. } in offered {
+            let mut draft = draft.clone();
+            draft.edit(Edit::Challenge(0, ChallengeEdit::ToggleSetting(path.clone())));
+            let step = &draft.lesson.steps[0];
+            assert!(Submission::new(step, &step.moment.session.scenario).is_ok(), "{name}: {path}");
+            assert!(!Attempt::new(step).fields(step, Lang::En).is_empty(), "{name}: {path}");
+        }
+    }
+}
+
+#[test]
+fn a_hidden_language_stays_in_the_draft_but_not_in_the_lesson() {
+    let mut draft = draft();
+    draft.edit(Edit::Type(Field::Text(0), Lang::En, text("Outdated")));
+    draft.edit(Edit::Type(Field::Text(0), Lang::Zh, text("一切正常")));
+    draft.edit(Edit::Language(Some(Lang::Zh)));
+    let draft = Draft::from_text(&draft.to_text()).unwrap();
+    assert_eq!((draft.language, &*draft.lesson.steps[0].text.en), (Some(Lang::Zh), "Outdated"));
+    let finished = draft.finished();
+    assert_eq!(crate::lesson::either(Lang::En, &finished.steps[0].text), "一切正常");
+    assert_eq!([finished, draft.lesson].map(|lesson| Draft::of(lesson).language), [Some(Lang::Zh), None]);
+}
+
+#[test]
+fn a_released_draft_opens() {
+    let stored = r#"{"lesson": "{\"lesson\": 1, \"steps\": [{\"moment\": {\"scenario\": \"crash\"}}]}",
+        "questions": [{"ask": {"en": "Who?", "zh": ""}, "choices": []}]}"#;
+    let draft = Draft::from_text(stored).unwrap();
+    assert_eq!((draft.text(Field::Ask(0)).map(|ask| &*ask.en), draft.language), (Some("Who?"), None));
+}

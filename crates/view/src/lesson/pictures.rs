@@ -1,0 +1,107 @@
+//! The picture of each step of a lesson, for a handout. The runs are simulated in slices, so that the page stays responsive.
+
+use std::collections::VecDeque;
+
+use ha_lab_engine::lesson::{Lesson, Panel, Step};
+use ha_lab_engine::player::{Player, Session};
+use ha_lab_engine::scenario::Text;
+use ha_lab_sim::SimTime;
+use ha_lab_text::Lang;
+
+use crate::figure::{self, FigureOptions};
+
+/// The pictures of a lesson's steps, as far as they have been drawn.
+pub struct Pictures {
+    options: FigureOptions,
+    /// The SVG documents of each step. A comparison has two.
+    drawn: Vec<Vec<String>>,
+    /// The runs that are left to draw: the step, the run, and whether to draw its space-time diagram.
+    pending: VecDeque<(usize, Session, bool)>,
+    /// The player of the first pending run, and its target time.
+    running: Option<(Player, SimTime)>,
+}
+
+impl Pictures {
+    /// Starts drawing what each step shows: its stage, its space-time diagram or its block diagram.
+    pub fn new(lesson: &Lesson, options: FigureOptions) -> Self {
+        let (mut drawn, mut pending) = (vec![Vec::new(); lesson.steps.len()], VecDeque::new());
+        for (index, step) in lesson.steps.iter().enumerate() {
+            let panels = step.panels();
+            if let Some(model) = step.calculator.as_ref().filter(|_| panels.contains(&Panel::Calculator)) {
+                drawn[index].push(figure::block_diagram(model.block(options.lang == Lang::Zh), &options));
+            } else {
+                pending.extend(
+                    runs(lesson, index, step).into_iter().map(|run| (index, run, panels.contains(&Panel::Diagram))),
+                );
+            }
+        }
+        Self { options, drawn, pending, running: None }
+    }
+
+    /// Draws more pictures, until all are done or `should_stop` returns true.
+    pub fn advance(&mut self, should_stop: impl Fn() -> bool) {
+        while let Some((step, session, is_diagram)) = self.pending.front() {
+            let (player, to) = self.running.get_or_insert_with(|| session.clone().resume());
+            let reached = player.play(*to, &should_stop);
+            // A violation that no fault explains stops the run for good.
+            if reached >= *to || player.violation().is_some_and(|violation| violation.because.is_none()) {
+                player.seek(reached);
+                let draw = if *is_diagram { figure::spacetime } else { figure::stage };
+                self.drawn[*step].push(draw(player, &self.options));
+                self.running = None;
+                self.pending.pop_front();
+            }
+            if should_stop() {
+                return;
+            }
+        }
+    }
+
+    /// Whether all pictures have been drawn.
+    pub fn is_done(&self) -> bool {
+        self.pending.is_empty()
+    }
+
+    /// Returns a step's pictures so far.
+    pub fn of(&self, step: usize) -> &[String] {
+        self.drawn.get(step).map_or(&[], Vec::as_slice)
+    }
+}
+
+/// Returns the runs that a step shows.
+fn runs(lesson: &Lesson, index: usize, step: &Step) -> Vec<Session> {
+    let mut run = step.moment.session.clone();
+    if let Some(beside) = &step.beside {
+        let (player, now) = run.clone().resume();
+        return vec![run, Session { now, ..player.carry_over((**beside).clone()).player.session() }];
+    }
+    // The scenario's own title would give the answer away.
+    let [en, zh] = Lang::ALL.map(|lang| ha_lab_text::step_of(lang, index + 1, lesson.steps.len()));
+    run.scenario.title = Text { en, zh };
+    vec![run]
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::figure::Palette;
+
+    #[test]
+    fn each_step_is_drawn_at_its_time_without_the_scenarios_title() {
+        let lesson = Lesson::parse(
+            r#"{"lesson": 2, "steps": [{"moment": {"scenario": "crash", "at": "5s"}}, {"moment": {"at": "12s"}},
+                {"beside": "split-brain"}, {"calculator": {"name": "Disk", "mttf_hours": 99, "mttr_hours": 1}}]}"#,
+        )
+        .unwrap();
+        let options = FigureOptions { lang: Lang::En, palette: Palette::default(), width: 640.0, height: 420.0 };
+        let mut pictures = Pictures::new(&lesson, options);
+        pictures.advance(|| true);
+        assert!(!pictures.is_done());
+        pictures.advance(|| false);
+        assert_eq!([0, 1, 2, 3].map(|step| pictures.of(step).len()), [1, 1, 2, 1]);
+        let title = &lesson.steps[0].moment.session.scenario.title.en;
+        assert!(pictures.of(0)[0].contains("00:05.000") && !pictures.of(0)[0].contains(title));
+        assert!(pictures.of(1)[0].contains("00:12.000") && pictures.of(2)[1].contains("00:12.000"));
+        assert!(pictures.of(3)[0].contains(">Disk<"));
+    }
+}
