@@ -8,6 +8,7 @@
 //!
 //! - The interface, the log and the documentation use the same terms.
 //! - A log message starts with its subject, says what happened and why, and ends with a full stop.
+//! - Texts use the lab's terms, such as master and standby. [`Names::reword`] replaces them with a product's words.
 //! - Chinese uses full-width punctuation, and a space between Han characters and Latin letters or digits.
 //!
 //! ```
@@ -116,6 +117,7 @@ mod texts;
 mod topic;
 mod transition;
 mod tree;
+mod vocabulary;
 pub mod why;
 pub mod years;
 

@@ -1,6 +1,7 @@
-//! The display names of machines.
+//! The display names of machines, and the words of a scenario.
 
 use std::borrow::Cow;
+use std::sync::Arc;
 
 use ha_lab_engine::scenario::{Scenario, Target};
 use ha_lab_sim::MachineId;
@@ -10,6 +11,7 @@ use ha_lab_systems::ha::shape::Decider;
 use ha_lab_systems::ha::{Config, Layout, Part};
 
 use super::action::target;
+use super::vocabulary::{LITERAL, Vocabulary};
 use super::{Lang, Terminology};
 
 /// The names of a system's machines, and the properties of the system that affect wording.
@@ -20,6 +22,8 @@ pub struct Names {
     next_node: Option<u8>,
     /// The custom names from the scenario.
     own: Vec<CustomName>,
+    /// The words of the scenario's product and author, if it has any.
+    vocabulary: Option<Arc<Vocabulary>>,
     /// Whether client groups are called by their [identifiers](Self::identifier).
     uses_identifiers: bool,
     /// The number of voters in a promotion.
@@ -49,6 +53,17 @@ struct CustomName {
     machine: MachineId,
     target: Target,
     name: String,
+    /// Whether the name is spelled like a term that the vocabulary replaces.
+    is_term: bool,
+}
+
+impl CustomName {
+    /// Returns the name for use in a text that will be reworded.
+    fn in_text(&self) -> String {
+        let mut name = self.name.clone();
+        name.extend(self.is_term.then_some(LITERAL));
+        name
+    }
 }
 
 impl Names {
@@ -57,6 +72,7 @@ impl Names {
         parts: Vec::new(),
         next_node: None,
         own: Vec::new(),
+        vocabulary: None,
         uses_identifiers: false,
         voters: 0,
         shared_storage: false,
@@ -69,16 +85,35 @@ impl Names {
         manager: None,
     };
 
-    /// Returns the names of a scenario's machines, including its custom names.
+    /// Returns the names of a scenario's machines, including its custom names, and its words.
     pub fn in_scenario(scenario: &Scenario, config: &Config) -> Self {
         let names = Self::of(config);
+        let has_words = scenario.product.is_some() || !scenario.words.is_empty();
+        let vocabulary = if has_words { Vocabulary::of(scenario).map(Arc::new) } else { None };
         let target = |machine| (machine, Target::of(&config.layout, machine));
         let own = scenario.machines.names.iter().filter_map(|named| {
             let (machine, target) = names.possible_machines().map(target).find(|(_, target)| *target == named.on)?;
-            Some(CustomName { machine, target, name: named.name.clone() })
+            let is_term = vocabulary.as_ref().is_some_and(|vocabulary| vocabulary.is_term(&named.name));
+            Some(CustomName { machine, target, name: named.name.clone(), is_term })
         });
         let own = own.collect();
-        Self { own, ..names }
+        Self { own, vocabulary, ..names }
+    }
+
+    /// Whether the scenario's product or author replaces any of the lab's terms.
+    pub fn has_words(&self) -> bool {
+        self.vocabulary.is_some()
+    }
+
+    /// Returns a text as it is shown, in the words of the scenario's product and author. Call it last.
+    pub fn reword<'a>(&self, lang: Lang, text: &'a str) -> Cow<'a, str> {
+        let text = self.reword_early(lang, text);
+        if self.has_words() && text.contains(LITERAL) { Cow::Owned(text.replace(LITERAL, "")) } else { text }
+    }
+
+    /// Like [`reword`](Self::reword), for a text that is measured, wrapped or searched first, and reworded again when it is shown.
+    pub fn reword_early<'a>(&self, lang: Lang, text: &'a str) -> Cow<'a, str> {
+        self.vocabulary.as_ref().map_or(Cow::Borrowed(text), |vocabulary| vocabulary.apply(lang, text))
     }
 
     /// Returns the default names of a layout's machines.
@@ -87,6 +122,7 @@ impl Names {
             parts: layout.parts().into_iter().map(|(_, part)| part).collect(),
             next_node: None,
             own: Vec::new(),
+            vocabulary: None,
             uses_identifiers: false,
             voters: layout.voters().count(),
             shared_storage: layout.storage.is_some(),
@@ -177,7 +213,7 @@ impl Names {
     pub(super) fn target(&self, lang: Lang, wanted: Target) -> String {
         let own = self.own.iter().find(|own| own.target == wanted);
         match (own, wanted) {
-            (Some(own), _) => own.name.clone(),
+            (Some(own), _) => own.in_text(),
             (None, Target::Site(index)) => self.clients(lang, index),
             (None, _) => target(lang, wanted),
         }
@@ -194,39 +230,37 @@ impl Names {
         }
     }
 
-    /// Returns these names with every machine called by its [identifier](Self::identifier).
+    /// Returns these names with every machine called by its [identifier](Self::identifier), and with the lab's terms.
     pub(super) fn identifiers(&self) -> Self {
-        Self { uses_identifiers: true, ..self.clone() }
+        Self { uses_identifiers: true, vocabulary: None, ..self.clone() }
     }
 
     /// Returns a machine's name in JSON output. It is the English name, except that a client group is "site 1".
     pub fn identifier(&self, machine: MachineId) -> String {
         match self.part(machine) {
             Some(Part::Client(_)) => self.identifiers().name(Lang::En, machine),
-            _ => self.name(Lang::En, machine),
+            _ => self.name(Lang::En, machine).replace(LITERAL, ""),
         }
     }
 
     /// Returns the name of the data node with this index.
     pub fn node(&self, index: u8) -> String {
         let own = self.own.iter().find(|own| own.target == Target::Node(index));
-        own.map_or_else(|| Self::data(index).into(), |own| own.name.clone())
+        own.map_or_else(|| Self::data(index).into(), CustomName::in_text)
     }
 
-    /// Like [`finish`], but doesn't capitalize a custom name at the start, and gives "Clients" a plural verb.
+    /// Like [`finish`], but doesn't capitalize a custom name at the start, gives "Clients" a plural verb, and uses the scenario's words.
     pub(super) fn finish(&self, lang: Lang, text: String) -> String {
         let text = if self.uses_identifiers { text } else { with_plural_clients(text) };
-        if lang == Lang::En && self.own.iter().any(|own| text.starts_with(&own.name)) {
-            text
-        } else {
-            finish(lang, text)
-        }
+        let starts_with_name = lang == Lang::En && self.own.iter().any(|own| text.starts_with(&own.name));
+        let text = if starts_with_name { text } else { finish(lang, text) };
+        if self.has_words() { self.reword_early(lang, &text).into_owned() } else { text }
     }
 
     /// Returns a machine's name for use within a sentence: "B", "Clients 1", "the operator".
     pub fn name(&self, lang: Lang, machine: MachineId) -> String {
-        if let Some(own) = self.own(machine) {
-            own.to_owned()
+        if let Some(own) = self.own.iter().find(|own| own.machine == machine) {
+            own.in_text()
         } else if let Some(part) = self.part(machine) {
             self.part_name(lang, part)
         } else {

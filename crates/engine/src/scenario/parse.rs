@@ -214,7 +214,9 @@ impl Reader {
             }
         }
         if scenario.product.is_some() || !scenario.words.is_empty() {
-            words::check(scenario).into_iter().for_each(|problem| self.report(problem));
+            for problem in words::check(scenario) {
+                self.report(problem);
+            }
         }
         for violation in rules::check(scenario) {
             // A rule about a field that could not be read, or is out of range, would be misleading.

@@ -369,12 +369,7 @@ impl fmt::Display for Rule {
             Self::SentinelsDoNotFence => write!(f, "null: Sentinels fence nobody, and know no preferred master"),
             Self::Readable => write!(f, "a name such as db-1, without spaces around it and hidden characters"),
             Self::NameOfItsOwn => write!(f, "a name that no other machine has"),
-            Self::Word { most } => {
-                write!(
-                    f,
-                    "a word of 1 to {most} characters, such as primary, without spaces around it or hidden characters"
-                )
-            }
+            Self::Word { most } => write!(f, "a word of 1 to {most} visible characters, without spaces around it"),
         }
     }
 }

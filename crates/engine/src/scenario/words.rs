@@ -231,7 +231,7 @@ mod tests {
         for word in
             [json!(""), json!(" x"), json!("a\u{202e}b"), json!("x".repeat(25)), json!({"zh": "库", "plural": "xs"})]
         {
-            assert!(error(json!({"master": word})).contains("expected a word of 1 to 24 characters"), "{word}");
+            assert!(error(json!({"master": word})).contains("expected a word of 1 to 24 visible characters"), "{word}");
         }
     }
 

@@ -16,6 +16,10 @@ pub trait Feature: Default + 'static {
     /// The messages that the feature's view sends to it. Use [`Infallible`](std::convert::Infallible) if there are none.
     type Msg: 'static;
 
+    /// Whether the feature's texts are shown as they are written. By default they describe the run, so the lab's terms in them are
+    /// replaced with the words of the scenario's product and author.
+    const IS_VERBATIM: bool = false;
+
     /// Runs once, when the feature is registered.
     fn start(&mut self, _lab: &Lab, _link: &Link<Self::Msg>) {}
 

@@ -12,7 +12,7 @@ use ha_lab_view as view;
 use ha_lab_view::StageLayout;
 use ha_lab_view::guide::Glossary;
 use web_sys::Element;
-use yew::Callback;
+use yew::{Callback, Html};
 
 use super::edits::Edits;
 use super::highlight::Highlight;
@@ -113,6 +113,8 @@ pub struct TermLinks {
     pub glossary: Rc<Glossary>,
     /// Opens the card of a term. It takes the term's index, its element, and whether the keyboard was used.
     pub explain: Callback<(usize, Element, bool)>,
+    /// Renders a text with its terms linked. The core needs it to link a text again after rewording it.
+    pub render: fn(&Lab, &str) -> Html,
 }
 
 impl Lab {

@@ -14,6 +14,7 @@ mod place;
 mod playback;
 mod registry;
 pub mod request;
+mod reword;
 mod snapshot;
 #[cfg(test)]
 mod tests;

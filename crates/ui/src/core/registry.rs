@@ -9,7 +9,7 @@ use ha_lab_sim::SimTime;
 use yew::virtual_dom::VList;
 use yew::{Callback, Html};
 
-use super::{Effect, Event, Feature, Key, Lab, Link, Shortcut, Slot};
+use super::{Effect, Event, Feature, Key, Lab, Link, Shortcut, Slot, reword};
 
 /// A message on its way to the feature that it belongs to.
 pub struct Envelope {
@@ -141,7 +141,11 @@ impl<F: Feature> AnyFeature for Registered<F> {
 
     fn view(&self, slot: Slot, slots: Slots) -> Option<Html> {
         let link = Link { messages: self.link.messages.clone(), effects: slots.effects.clone() };
-        self.feature.view(slot, slots.lab, &link, slots)
+        let mut html = self.feature.view(slot, slots.lab, &link, slots)?;
+        if slots.lab.names.has_words() {
+            reword::finish(&mut html, slots.lab, F::IS_VERBATIM);
+        }
+        Some(html)
     }
 
     fn shortcut(&self, key: &Key, lab: &Lab) -> Shortcut<Envelope> {

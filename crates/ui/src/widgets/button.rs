@@ -63,7 +63,7 @@ pub fn scenario_button(lab: &Lab, name: &str, effects: &Callback<Effect>) -> Htm
     let Some(index) = builtin_index(name) else { return html! {} };
     let title = localized(lab.lang, &builtin_scenarios()[index].title).to_owned();
     html! {
-        <button type="button" class="w-watch" data-testid={format!("watch-{name}")} title={lab.lang.guide().watch}
+        <button type="button" class="w-watch" data-verbatim="" data-testid={format!("watch-{name}")} title={lab.lang.guide().watch}
             onclick={on(effects, Effect::LoadBuiltin(index))}>{ Icon::Play.sized(12) }{ title }</button>
     }
 }

@@ -34,7 +34,7 @@ pub fn comma(lang: Lang) -> &'static str {
 pub fn problem_item(lab: &Lab, problem: &Problem) -> Html {
     let t = lab.lang.texts();
     html! {
-        <li><dl>
+        <li data-verbatim=""><dl>
             if !problem.path.is_empty() { <dt>{ t.problem_path }</dt><dd><code>{ location(lab.lang, problem) }</code></dd> }
             if !problem.found.is_empty() { <dt>{ t.problem_found }</dt><dd><code>{ found(lab.lang, problem) }</code></dd> }
             <dt>{ t.problem_expected }</dt><dd>{ expected(lab.lang, &problem.expected) }</dd>

@@ -14,7 +14,7 @@ pub(crate) fn block_diagram(root: Block, options: &FigureOptions) -> String {
     let mut editor = Editor::new(lang);
     editor.replace(root);
     let options = FigureOptions { height: options.height.min(layout.height), ..options.clone() };
-    let mut svg = Svg::new(&options, layout.width, layout.height, lang.numbers().b_diagram);
+    let mut svg = Svg::new(None, &options, layout.width, layout.height, lang.numbers().b_diagram);
     for wire in &layout.wires {
         let points: Vec<String> = wire.iter().map(|(x, y)| format!("{} {}", tenths(*x), tenths(*y))).collect();
         svg.path(&format!("M{}", points.join("L")), Paint::line("--edge", 1.75));

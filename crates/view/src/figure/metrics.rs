@@ -26,7 +26,7 @@ pub fn numbers(player: &Player, options: &FigureOptions) -> String {
     let availability_text = if share.is_some() { status::availability(lang, share) } else { t.not_measured.to_owned() };
     let height = TOP + rows.len() as f64 * ROW + 34.0;
     let title = format!("{}. {}: {availability_text}", title_and_time(player, options), f.availability.name);
-    let mut svg = Svg::new(options, WIDTH, height, &title);
+    let mut svg = Svg::new(Some(player), options, WIDTH, height, &title);
     caption(&mut svg, player, WIDTH, 1.0);
     let content_width = WIDTH - 2.0 * MARGIN;
     svg.text(Point::new(MARGIN, 66.0), content_width, TextStyle::plain(15.0, "--muted"), f.availability.name);

@@ -24,7 +24,7 @@ pub fn outage(player: &Player, options: &FigureOptions) -> String {
     let (recorder, now, lang) = (player.metrics_recorder(), player.now(), options.lang);
     let title = title_and_time(player, options);
     let Some(incident) = recorder.incidents().get(view::default_outage(recorder, player.now())) else {
-        let mut svg = Svg::new(options, WIDTH, 110.0, &format!("{title}: {}", t.no_outage));
+        let mut svg = Svg::new(Some(player), options, WIDTH, 110.0, &format!("{title}: {}", t.no_outage));
         caption(&mut svg, player, WIDTH, 1.0);
         svg.text(Point::new(MARGIN, 76.0), BAR.w, TextStyle::plain(16.0, "--muted"), t.no_outage);
         return svg.finish();
@@ -36,7 +36,7 @@ pub fn outage(player: &Player, options: &FigureOptions) -> String {
     let named = phases.iter().filter(|(_, us)| *us > 0).count() as f64;
     let height = BAR.bottom() + 46.0 + named * ROW;
     let heading = if incident.open() { t.this_outage } else { t.last_outage };
-    let mut svg = Svg::new(options, WIDTH, height, &format!("{title}. {heading}, {}", shown[0]));
+    let mut svg = Svg::new(Some(player), options, WIDTH, height, &format!("{title}. {heading}, {}", shown[0]));
     caption(&mut svg, player, WIDTH, 1.0);
     svg.text(Point::new(MARGIN, 70.0), BAR.w - 320.0, TextStyle::bold(20.0, "--ink"), heading);
     let summary = format!("{} · {}", shown[0], cause(lang, incident.cause).name);

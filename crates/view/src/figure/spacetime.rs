@@ -37,7 +37,7 @@ pub fn spacetime_as(player: &Player, shown: &Spacetime, options: &FigureOptions)
     diagram.resize(player, width, height);
     let width = diagram.lanes.width;
     let title = format!("{}. {}", title_and_time(player, options), options.lang.spacetime().title);
-    let mut svg = Svg::new(options, width, height + HEADER_HEIGHT + FOOTER_HEIGHT, &title);
+    let mut svg = Svg::new(Some(player), options, width, height + HEADER_HEIGHT + FOOTER_HEIGHT, &title);
     caption(&mut svg, player, width, 0.8);
     let lanes = &diagram.lanes;
     for machine in &lanes.machines {

@@ -7,7 +7,7 @@ use ha_lab_systems::ha::{NodeKind, Part};
 use ha_lab_text::{Names, cuts_power, holds, pool, sentinel_believes, status, was_called};
 
 use super::cards::{Body, Card, colours};
-use super::svg::{Paint, Svg, TextStyle, name_width, width};
+use super::svg::{Paint, Svg, TextStyle, name_width};
 use super::{FigureOptions, caption, title_and_time};
 use crate::cluster::{ShardRole, routes};
 use crate::pool::Slot;
@@ -38,7 +38,7 @@ pub fn stage(player: &Player, options: &FigureOptions) -> String {
         &StageOptions::of(player, &names, false),
     );
     let height = stage.height + HEADER_HEIGHT + FOOTER_HEIGHT;
-    let mut svg = Svg::new(options, stage.width, height, &title_and_time(player, options));
+    let mut svg = Svg::new(Some(player), options, stage.width, height, &title_and_time(player, options));
     caption(&mut svg, player, stage.width, 1.0);
     svg.open_group(0.0, HEADER_HEIGHT);
     let scene = Scene { player, stage: &stage, names: &names, options };
@@ -269,7 +269,7 @@ fn small_card(rect: Rect, (name, badge, line): (&str, &str, &str), tone: Tone, s
     svg.name(Point::new(x + 10.0, y + 19.0), max_width, bold, name);
     let (used, badge_style) = (name_width(name, bold) + 8.0, TextStyle::bold(12.0, ink));
     let (bottom, plain) = (Point::new(x + 10.0, y + h - 9.0), TextStyle::plain(12.0, "--muted"));
-    if !badge.is_empty() && used + width(badge, badge_style).min(56.0) > max_width {
+    if !badge.is_empty() && used + svg.width(badge, badge_style).min(56.0) > max_width {
         // The role matters more than the status line.
         return svg.text(bottom, max_width, badge_style, badge);
     }
@@ -293,7 +293,7 @@ fn card(Card { rect, name, text, body: inside, line_has_name }: &Card, density: 
     let bold = TextStyle::bold(if density == Density::Full { 18.0 } else { 16.0 }, "--ink");
     // The badge goes beside the name, or below it if the card is narrow or the name is long.
     let style = TextStyle::bold(12.5, ink);
-    let badge_width = width(text.badge.word, style) + 14.0;
+    let badge_width = svg.width(text.badge.word, style) + 14.0;
     let beside_badge = max_width - badge_width.min(max_width / 2.0) - 8.0;
     let is_stacked = density == Density::Chip || name_width(name, TextStyle { size: 13.0, ..bold }) > beside_badge;
     svg.name(Point::new(left, y + 26.0), if is_stacked { max_width } else { beside_badge }, bold, name);
@@ -317,7 +317,7 @@ fn card(Card { rect, name, text, body: inside, line_has_name }: &Card, density: 
     }
     let end = TextStyle::plain(12.5, "--muted");
     let [left_text, right_text] = &text.ends;
-    let stacked = width(left_text, end) + width(right_text, end) + 8.0 > max_width;
+    let stacked = svg.width(left_text, end) + svg.width(right_text, end) + 8.0 > max_width;
     let bottom = y + h - 14.0;
     svg.text(Point::new(left, bottom - if stacked { 17.0 } else { 0.0 }), max_width, end, left_text);
     if stacked {
@@ -331,7 +331,7 @@ fn card(Card { rect, name, text, body: inside, line_has_name }: &Card, density: 
     for flag in text.flags.into_iter().flatten() {
         let ink = if flag.is_bad { "--surface" } else { "--on-accent" };
         let style = TextStyle::bold(12.0, ink);
-        let w = (width(flag.word, style) + 14.0).min(max_width);
+        let w = (svg.width(flag.word, style) + 14.0).min(max_width);
         let rect = Rect { x: if flag.is_bad { left } else { left + max_width - w }, y: y - 11.0, w, h: 19.0 };
         svg.rect(rect, 5.0, Paint::fill(if flag.is_bad { "--down" } else { "--accent" }));
         svg.text(Point::new(rect.x + 7.0, rect.y + 14.0), rect.w - 12.0, style, flag.word);
@@ -405,6 +405,6 @@ fn legend(shapes: &[Shape], at: Point, svg: &mut Svg) {
         let style = TextStyle::plain(12.5, "--muted");
         svg.mark(Point::new(x + 6.0, at.y - 4.5), Mark { shape, tint, size: 5.0 });
         svg.text(Point::new(x + 16.0, at.y), 160.0, style, name);
-        x += 34.0 + width(name, style);
+        x += 34.0 + svg.width(name, style);
     }
 }

@@ -25,7 +25,13 @@ pub fn diagram(player: &Player, machine: MachineId, options: &FigureOptions) -> 
     let state = states.as_ref().and_then(|states| Some(states.name(lang, states.here?)));
     let state = state.unwrap_or_else(|| status(lang, player.world().machine(machine).status()));
     let height = TOP + states.as_ref().map_or(26.0, |states| states.diagram.height + 8.0);
-    let mut svg = Svg::new(options, WIDTH, height, &format!("{}. {name}: {state}", title_and_time(player, options)));
+    let mut svg = Svg::new(
+        Some(player),
+        options,
+        WIDTH,
+        height,
+        &format!("{}. {name}: {state}", title_and_time(player, options)),
+    );
     caption(&mut svg, player, WIDTH, 0.5);
     svg.text(Point::new(MARGIN, 36.0), content_width, TextStyle::bold(12.0, "--ink"), &format!("{name} · {state}"));
     let Some(states) = states else {

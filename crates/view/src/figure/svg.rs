@@ -2,7 +2,8 @@
 
 use std::fmt::Write as _;
 
-use ha_lab_text::Lang;
+use ha_lab_engine::player::Player;
+use ha_lab_text::{Lang, Names};
 
 use super::FigureOptions;
 use crate::{Point, Rect, fixed, tenths};
@@ -17,6 +18,8 @@ const MIN_NAME_SIZE: f64 = 10.5;
 /// An SVG document under construction.
 pub(super) struct Svg<'a> {
     pub(super) options: &'a FigureOptions,
+    /// Every text is written in the words of the scenario's product and author.
+    names: Names,
     text: String,
 }
 
@@ -86,11 +89,14 @@ impl Paint {
 }
 
 impl<'a> Svg<'a> {
-    /// Starts a figure with this view box, scaled to fit `options`. `title` is its accessible name.
-    pub(super) fn new(options: &'a FigureOptions, width: f64, height: f64, title: &str) -> Self {
+    /// Starts a figure with this view box, scaled to fit `options`. `title` is its accessible name. The figure of a run uses
+    /// its scenario's words.
+    pub(super) fn new(run: Option<&Player>, options: &'a FigureOptions, width: f64, height: f64, title: &str) -> Self {
         let lang = options.lang.tag();
         let scale = (options.width / width).min(options.height / height);
-        let mut svg = Self { options, text: String::new() };
+        let names = run.map_or(Names::PLAIN, |player| Names::in_scenario(player.scenario(), player.world().config()));
+        let title = names.reword(options.lang, title);
+        let mut svg = Self { options, names, text: String::new() };
         let _ = write!(
             svg.text,
             "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"{}\" height=\"{}\" viewBox=\"0 0 {} {}\" role=\"img\" \
@@ -100,7 +106,7 @@ impl<'a> Svg<'a> {
             tenths(width),
             tenths(height),
         );
-        svg.escaped(title);
+        svg.escaped(&title);
         svg.text.push_str("</title>\n");
         svg.rect(Rect { x: 0.0, y: 0.0, w: width, h: height }, 0.0, Paint::fill("--surface"));
         svg
@@ -187,7 +193,16 @@ impl<'a> Svg<'a> {
 
     /// Draws one line of text, truncated to `max_width`. `at` is on the baseline.
     pub(super) fn text(&mut self, at: Point, max_width: f64, style: TextStyle, text: &str) {
-        let text = truncate(text, max_width, style);
+        let text = self.names.reword(self.options.lang, text);
+        self.verbatim(at, style, &truncate(&text, max_width, style));
+    }
+
+    /// Returns the width that [`text`](Self::text) needs for a text.
+    pub(super) fn width(&self, text: &str, style: TextStyle) -> f64 {
+        width(&self.names.reword(self.options.lang, text), style)
+    }
+
+    fn verbatim(&mut self, at: Point, style: TextStyle, text: &str) {
         if text.is_empty() {
             return;
         }
@@ -206,21 +221,22 @@ impl<'a> Svg<'a> {
             let _ = write!(self.text, " text-anchor=\"{}\"", style.anchor);
         }
         self.text.push('>');
-        self.escaped(&text);
+        self.escaped(text);
         self.text.push_str("</text>\n");
     }
 
     /// Draws a name in full. If it is too long, the font gets smaller, and then it takes two lines around the baseline.
     pub(super) fn name(&mut self, at: Point, max_width: f64, style: TextStyle, name: &str) {
+        let name = &*self.names.reword(self.options.lang, name);
         let fitting = |text: &str| max_width / name_width(text, TextStyle { size: 1.0, ..style });
         if fitting(name) >= MIN_NAME_SIZE {
-            return self.text(at, f64::INFINITY, TextStyle { size: style.size.min(fitting(name)), ..style }, name);
+            return self.verbatim(at, TextStyle { size: style.size.min(fitting(name)), ..style }, name);
         }
         let middle = name.char_indices().nth(name.chars().count().div_ceil(2)).map_or(name.len(), |(index, _)| index);
         let (first, second) = name.split_at(middle);
         let size = MIN_NAME_SIZE.min(fitting(first)).min(fitting(second));
         for (line, y) in [(first, at.y - 0.6 * size), (second, at.y + 0.5 * size)] {
-            self.text(Point::new(at.x, y), f64::INFINITY, TextStyle { size, ..style }, line);
+            self.verbatim(Point::new(at.x, y), TextStyle { size, ..style }, line);
         }
     }
 
@@ -232,7 +248,7 @@ impl<'a> Svg<'a> {
         style: TextStyle,
         text: &str,
     ) {
-        for (number, line) in wrap(text, max_width, max_lines, style, self.options.lang).iter().enumerate() {
+        for (number, line) in self.wrapped(text, max_width, max_lines, style).iter().enumerate() {
             self.name(Point::new(at.x, at.y + number as f64 * style.size * 1.35), max_width, style, line);
         }
     }
@@ -245,11 +261,16 @@ impl<'a> Svg<'a> {
         style: TextStyle,
         text: &str,
     ) -> usize {
-        let lines = wrap(text, max_width, max_lines, style, self.options.lang);
+        let lines = self.wrapped(text, max_width, max_lines, style);
         for (number, line) in lines.iter().enumerate() {
             self.text(Point::new(at.x, at.y + number as f64 * style.size * 1.35), max_width, style, line);
         }
         lines.len()
+    }
+
+    fn wrapped(&self, text: &str, max_width: f64, max_lines: usize, style: TextStyle) -> Vec<String> {
+        let lang = self.options.lang;
+        wrap(&self.names.reword_early(lang, text), max_width, max_lines, style, lang)
     }
 }
 

@@ -42,7 +42,7 @@ fn long_text_is_truncated_or_wrapped() {
     let options = FigureOptions { lang: Lang::Zh, palette: Palette::of(STYLES, false), width: 100.0, height: 100.0 };
     let style = TextStyle::plain(10.0, "--ink");
     assert!((width("主节点", style) - 30.0).abs() < 1e-9);
-    let mut svg = Svg::new(&options, 100.0, 100.0, "");
+    let mut svg = Svg::new(None, &options, 100.0, 100.0, "");
     svg.text(Point::new(0.0, 10.0), 60.0, style, "主节点已经宕机，没有谁察觉");
     assert_eq!(svg.lines(Point::new(0.0, 20.0), (60.0, 2), style, "主节点已经宕机，没有谁察觉"), 2);
     let svg = svg.finish();

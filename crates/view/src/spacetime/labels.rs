@@ -1,5 +1,7 @@
 //! Places labels so that none overlap. Earlier labels take priority.
 
+use ha_lab_text::{Lang, Names};
+
 use super::painter::Painter;
 use crate::figure::{TextStyle, truncate, width};
 use crate::{Point, Rect};
@@ -13,7 +15,9 @@ struct Label {
 }
 
 /// The labels of one frame.
-pub struct Labels {
+pub struct Labels<'a> {
+    names: &'a Names,
+    lang: Lang,
     all: Vec<Label>,
     width: f64,
     height: f64,
@@ -22,17 +26,18 @@ pub struct Labels {
 /// Maximum number of labels.
 const MAX_LABELS: usize = 140;
 
-impl Labels {
+impl<'a> Labels<'a> {
     /// Creates an empty set for a diagram of this size.
-    pub fn new(width: f64, height: f64) -> Self {
-        Self { all: Vec::new(), width, height }
+    pub fn new(names: &'a Names, lang: Lang, width: f64, height: f64) -> Self {
+        Self { names, lang, all: Vec::new(), width, height }
     }
 
-    /// Adds a label, truncated to `max_width`, unless it would overlap another.
+    /// Adds a label in the scenario's words, truncated to `max_width`, unless it would overlap another.
     pub fn put(&mut self, at: Point, style: TextStyle, text: &str, max_width: f64) {
         if self.all.len() >= MAX_LABELS || !(4.0..self.height + 10.0).contains(&at.y) {
             return;
         }
+        let text = &*self.names.reword(self.lang, text);
         let ends = style.anchor == "end";
         let edge = if ends { at.x } else { self.width - 4.0 - at.x };
         let short = truncate(text, max_width.min(edge), style);

@@ -76,7 +76,7 @@ impl<'a> Renderer<'a> {
     /// Draws the diagram.
     pub fn draw(&self, painter: &mut impl Painter) -> RenderStats {
         let mut stats = RenderStats::default();
-        let mut labels = Labels::new(self.it.lanes.width, self.it.axis.height);
+        let mut labels = Labels::new(self.names, self.lang, self.it.lanes.width, self.it.axis.height);
         self.outages(painter, &mut labels);
         self.scale(painter);
         let lines = self.lines(&mut stats);

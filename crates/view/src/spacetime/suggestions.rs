@@ -94,7 +94,7 @@ impl Spacetime {
             examples.retain(|_| self.query.is_empty());
         }
         let examples = examples.into_iter().map(|example| Suggestion {
-            text: question(lang, example, names),
+            text: names.reword_early(lang, &question(lang, example, names)).into_owned(),
             query: example.query(),
             whole: true,
         });
@@ -105,7 +105,8 @@ impl Spacetime {
             active.iter().any(|other| std::mem::discriminant(other) == std::mem::discriminant(filter))
         };
         let parts = pieces(player, log, &self.lanes.machines).into_iter().filter(|filter| !is_known(filter));
-        let parts: Vec<(Filter, String)> = parts.map(|filter| (filter, piece(lang, filter, player, names))).collect();
+        let label = |filter| names.reword_early(lang, &piece(lang, filter, player, names)).into_owned();
+        let parts: Vec<(Filter, String)> = parts.map(|filter| (filter, label(filter))).collect();
         let made_of = |taken: Vec<usize>| Suggestion {
             text: taken.iter().map(|part| parts[*part].1.as_str()).collect::<Vec<_>>().join(" · "),
             query: taken.iter().fold(self.query, |query, part| query.with(parts[*part].0)),

@@ -4,3 +4,4 @@
 mod captions;
 mod random_actions;
 mod state_diagrams;
+mod vocabulary;

@@ -36,6 +36,7 @@ pub use setting::{Setting, Unit};
 use super::document::{Class, Text};
 use super::parse::read_back;
 use super::timings::Sourced;
+use super::words::Words;
 
 macro_rules! tables {
     ($($name:literal),*) => { [$(include_str!(concat!("../../../../../assets/products/", $name, ".json"))),*] };
@@ -72,6 +73,8 @@ pub struct Product {
     pub aliases: Vec<String>,
     /// Whether the lab models the product's whole failover, rather than only some timings.
     pub complete: bool,
+    /// The product's words for the lab's terms.
+    pub words: Words,
     /// The settings that the lab models.
     pub settings: Vec<Setting>,
     /// Settings that are defined in an earlier table, by that table's name. They are appended to `settings`.

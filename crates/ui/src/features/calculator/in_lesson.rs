@@ -42,6 +42,8 @@ impl LessonCalculator {
 impl Feature for LessonCalculator {
     type Msg = Msg;
 
+    const IS_VERBATIM: bool = true;
+
     fn update(&mut self, msg: Msg, lab: &mut Lab, _: &Link<Msg>) -> Vec<Effect> {
         let Some((_, calculator)) = &mut self.shown else { return Vec::new() };
         match msg {

@@ -78,6 +78,8 @@ pub enum Msg {
 impl Feature for CalculatorPage {
     type Msg = Msg;
 
+    const IS_VERBATIM: bool = true;
+
     fn update(&mut self, msg: Msg, lab: &mut Lab, link: &Link<Msg>) -> Vec<Effect> {
         let Some(state) = &mut self.state else { return Vec::new() };
         state.lab_system.is_edited = true;

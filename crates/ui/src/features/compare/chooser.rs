@@ -60,7 +60,7 @@ pub fn footer(lab: &Lab, effects: &Callback<Effect>) -> Html {
             if !similar.is_empty() {
                 <select data-testid="what-if-ready" data-index="0" aria-label={t.ready} title={t.ready_explain} {onchange}>
                     <option selected={true}>{ t.ready }{ "…" }</option>
-                    { for similar.iter().map(|other| html! { <option>{ localized(lab.lang, &other.title) }</option> }) }
+                    { for similar.iter().map(|other| html! { <option data-verbatim="">{ localized(lab.lang, &other.title) }</option> }) }
                 </select>
             }
         </div>

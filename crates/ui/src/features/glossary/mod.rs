@@ -14,6 +14,7 @@ use crate::browser;
 use crate::browser::texts;
 use crate::core::{Dialog, Effect, Event, Feature, Lab, Link, Slot, Slots, TermLinks};
 use crate::widgets::dialog;
+use crate::widgets::terms::terms;
 
 const FILE: &str = "glossary.json";
 
@@ -60,6 +61,8 @@ pub enum Msg {
 impl Feature for Glossary {
     type Msg = Msg;
 
+    const IS_VERBATIM: bool = true;
+
     fn start(&mut self, lab: &Lab, link: &Link<Msg>) {
         // An embedded lab doesn't link terms, because its reader is there for the page around it.
         if !lab.is_embedded() {
@@ -72,7 +75,7 @@ impl Feature for Glossary {
             Msg::Fetched(text) => {
                 let glossary = text.and_then(|text| guide::Glossary::parse(&text).ok()).map(Rc::new);
                 let explain = link.reform(|(term, element, by_key)| Msg::Explain(term, element, by_key));
-                lab.terms = glossary.clone().map(|glossary| TermLinks { glossary, explain });
+                lab.terms = glossary.clone().map(|glossary| TermLinks { glossary, explain, render: terms });
                 self.terms = glossary.map_or(Fetched::Failed, Fetched::Loaded);
             }
             Msg::Retry => {

@@ -104,7 +104,7 @@ pub fn rows(lab: &Lab, filter: Filter, only_selected: bool) -> Rc<Vec<Row>> {
     let row = |recorded: &RecordedEvent| Row {
         order: recorded.order,
         at: recorded.at,
-        text: unbroken(&event(lab.lang, &recorded.event, &lab.names)),
+        text: unbroken(&lab.names.reword(lab.lang, &event(lab.lang, &recorded.event, &lab.names))),
         kind: EventKind::of(&recorded.event),
         is_highlighted: lab.highlight.event == Some(recorded.order),
         is_cause: lab.highlight.chain.iter().any(|cause| cause.order == recorded.order),

@@ -180,6 +180,8 @@ pub enum PresentationMsg {
 impl Feature for Lessons {
     type Msg = Msg;
 
+    const IS_VERBATIM: bool = true;
+
     fn start(&mut self, lab: &Lab, _: &Link<Msg>) {
         self.is_teaching = !lab.is_embedded() && Storage::Local.get(TEACHING_KEY).as_deref() == Some("1");
         self.course = course_map::load_progress();

@@ -36,6 +36,8 @@ pub enum Msg {
 impl Feature for Scenarios {
     type Msg = Msg;
 
+    const IS_VERBATIM: bool = true;
+
     fn update(&mut self, msg: Msg, lab: &mut Lab, _: &Link<Msg>) -> Vec<Effect> {
         match msg {
             Msg::Search(query) => {

@@ -37,6 +37,8 @@ pub enum Msg {
 impl Feature for Share {
     type Msg = Msg;
 
+    const IS_VERBATIM: bool = true;
+
     fn update(&mut self, msg: Msg, lab: &mut Lab, _: &Link<Msg>) -> Vec<Effect> {
         match msg {
             Msg::Figure(figure) => self.figure = figure,

@@ -280,7 +280,7 @@ impl State {
             let _ = tip.set_attribute("hidden", "");
             return;
         };
-        tip.set_text_content(Some(&text));
+        tip.set_text_content(Some(&lab.names.reword(lab.lang, &text)));
         let (width, height) = (self.model.lanes.width, self.model.axis.height);
         let horizontal = if at.x > width / 2.0 { ("right", width - at.x + 12.0) } else { ("left", at.x + 14.0) };
         let vertical = if at.y > height / 2.0 {

@@ -25,7 +25,9 @@ pub fn view(lab: &Lab, effects: &Callback<Effect>) -> Html {
                 if let Some(progress) = progress {
                     { steps(lab, &progress) }
                 } else {
-                    <p data-testid="tagline">{ if is_introduction { introduction } else { first_sentence(description) } }</p>
+                    <p data-testid="tagline" data-verbatim={(!is_introduction).then_some("")}>
+                        { if is_introduction { introduction } else { first_sentence(description) } }
+                    </p>
                 }
                 if !description.is_empty() && (lab.details || !is_introduction) {
                     { about.html(effects, Effect::Open(Dialog::Description)) }

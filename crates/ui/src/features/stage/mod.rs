@@ -102,7 +102,8 @@ impl Feature for StageDetails {
             Slot::Dialog(Dialog::Description) => {
                 let scenario = lab.player.scenario();
                 let description = terms(lab, &unbroken(localized(lab.lang, &scenario.story)));
-                let body = html! { <div class="body description" tabindex="0"><p>{ description }</p></div> };
+                let body =
+                    html! { <div class="body description" tabindex="0" data-verbatim=""><p>{ description }</p></div> };
                 let title = localized(lab.lang, &scenario.title);
                 let content = dialog::Content { class: "slim", title, body, ..Default::default() };
                 Some(content.html(lab, &link.effects, slots))

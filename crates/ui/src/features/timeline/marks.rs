@@ -81,7 +81,9 @@ fn merge_simultaneous(entries: impl Iterator<Item = Mark>) -> Vec<Mark> {
 
 /// Returns a mark's label in words, and its short form, which only names the machines.
 fn labels(lab: &Lab, mark: &Mark) -> [String; 2] {
-    let name = |id: &MachineId| lab.names.own(*id).map_or_else(|| short_name(lab.part(*id)), str::to_owned);
+    let name = |id: &MachineId| {
+        if lab.names.own(*id).is_some() { lab.names.name(lab.lang, *id) } else { short_name(lab.part(*id)) }
+    };
     let names = mark.machines.iter().map(name).collect::<Vec<_>>().join(", ");
     let words = match &mark.fault {
         Some((origin, fault)) => fault_mark(lab.lang, *origin, fault, &names),
