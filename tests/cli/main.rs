@@ -6,6 +6,7 @@ mod arguments;
 mod commands;
 mod evaluate;
 mod figures;
+mod languages;
 mod lessons;
 mod links;
 mod load_balancers;

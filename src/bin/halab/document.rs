@@ -8,11 +8,12 @@ use ha_lab_engine::player::{CarriedOver, Player, Session};
 use ha_lab_engine::scenario::{self, Scenario, Target};
 use ha_lab_engine::snapshot::{self, Snapshot};
 use ha_lab_sim::SimTime;
-use ha_lab_text::{self as i18n, Lang};
+use ha_lab_text as i18n;
 use serde_json::Value;
 
 use crate::error::Error;
 use crate::input;
+use crate::language::{lang, pick, tr};
 use crate::overrides::Overrides;
 use crate::preset_report::PresetReport;
 
@@ -31,6 +32,17 @@ impl fmt::Display for Kind {
             Self::Snapshot => "moment",
             Self::Lesson => "lesson",
         })
+    }
+}
+
+impl Kind {
+    /// Returns its name in a message.
+    pub fn noun(self) -> &'static str {
+        match self {
+            Self::Scenario => pick("scenario", "场景"),
+            Self::Snapshot => pick("moment", "快照"),
+            Self::Lesson => pick("lesson", "课程"),
+        }
     }
 }
 
@@ -135,7 +147,7 @@ impl Source {
             return Ok(Self::Markdown(location.to_owned()));
         }
         let (text, name) = if is_link(location) && !Path::new(location).exists() {
-            (location.to_owned(), "the link".to_owned())
+            (location.to_owned(), tr!("the link", "链接"))
         } else {
             input::read_or_built_in(location, lesson::limits::DOCUMENT_BYTES)?
         };
@@ -159,8 +171,12 @@ impl Source {
             }
         };
         if matches!(document.content, Content::Lesson(_)) && !overrides.is_empty() {
-            let message =
-                format!("{} is a lesson; only a scenario or a link takes {}.", document.name, overrides.flags());
+            let message = tr!(
+                "{} is a lesson; only a scenario or a link takes {}.",
+                "{} 是课程；只有场景或链接可以使用 {}。",
+                document.name,
+                overrides.flags()
+            );
             return Err(Error::Usage(message));
         }
         Ok(document)
@@ -186,7 +202,10 @@ impl Source {
                 }
             }
             Content::Lesson(_) => {
-                let message = format!("{name} is a lesson, which has several moments: 'halab check' plays them.");
+                let message = tr!(
+                    "{name} is a lesson, which has several moments: 'halab check' plays them.",
+                    "{name} 是课程，含有多个快照；请用 halab check 运行。"
+                );
                 return Err(Error::Usage(message));
             }
         })
@@ -243,7 +262,14 @@ fn apply_overrides(session: Session, name: &str, overrides: &Overrides) -> Resul
     let (player, now) = session.resume();
     let CarriedOver { player, dropped, .. } = player.carry_over(scenario);
     for action in dropped {
-        eprintln!("halab: skipped, because the changed scenario doesn't allow it: {}", i18n::action(Lang::En, &action));
+        let action = i18n::action(lang(), &action);
+        eprintln!(
+            "halab: {}",
+            tr!(
+                "skipped, because the changed scenario doesn't allow it: {action}",
+                "修改后的场景不允许此操作，已跳过：{action}"
+            )
+        );
     }
     Ok((Session { seed, now, ..player.session() }, preset_report))
 }

@@ -7,6 +7,8 @@ use ha_lab_engine::scenario::Problems;
 use ha_lab_study::years::MergeError;
 
 use crate::document::Kind;
+use crate::language::tr;
+use crate::problems::Localized;
 
 /// The exit status for invalid arguments or files.
 pub const BAD_INPUT: u8 = 2;
@@ -17,19 +19,19 @@ pub const INTERRUPTED: u8 = 130;
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
     /// An invalid argument that clap can't detect, because it depends on other arguments or on the input.
-    #[error("{0}\nTry 'halab --help'.")]
+    #[error("{}", tr!("{}\nTry 'halab --help'.", "{}\n用法见 halab --help。", .0))]
     Usage(String),
-    #[error("{0}: {1}")]
+    #[error("{}", tr!("{}: {}", "{}：{}", .0, .1.text()))]
     File(String, io::Error),
-    #[error("{name} is not a valid {kind}.\n{problems}")]
+    #[error("{}", tr!("{} is not a valid {}.\n{}", "{} 不是有效的{}。\n{}", .name, .kind.noun(), .problems.text()))]
     Document { name: String, kind: Kind, problems: Problems },
-    #[error("{name} is not a valid request.\n{problems}")]
+    #[error("{}", tr!("{} is not a valid request.\n{}", "{} 不是有效的请求。\n{}", .name, .problems))]
     Theory { name: String, problems: String },
-    #[error("{name} is not a system model that can be simulated.\n{problems}")]
+    #[error("{}", tr!("{} is not a system model that can be simulated.\n{}", "{} 不是可以模拟的系统模型。\n{}", .name, .problems))]
     SystemModel { name: String, problems: String },
-    #[error("{name} cannot be merged.\n{reason}")]
+    #[error("{}", tr!("{} cannot be merged.\n{}", "无法合并 {}。\n{}", .name, .reason.text()))]
     Shard { name: String, reason: MergeError },
-    #[error("{name} cannot be evaluated. {reason}")]
+    #[error("{}", tr!("{} cannot be evaluated. {}", "无法评估 {}。{}", .name, .reason))]
     Incidents { name: String, reason: String },
     #[error("{0}")]
     Trace(String),
@@ -38,7 +40,7 @@ pub enum Error {
     /// Ctrl-C was pressed before there was a partial result to print.
     #[error("{0}")]
     Interrupted(String),
-    #[error("cannot write the output: {0}")]
+    #[error("{}", tr!("cannot write the output: {}", "无法写出结果：{}", .0.text()))]
     Output(#[from] io::Error),
 }
 

@@ -7,17 +7,18 @@ use std::path::Path;
 
 use ha_lab_engine::scenario;
 use ha_lab_text::evaluate::no_table;
-use ha_lab_text::{Lang, no_text};
+use ha_lab_text::no_text;
 use ha_lab_typed::{Found, table_text_of, text_of};
 
 use crate::error::Error;
+use crate::language::{lang, pick, tr};
 
 /// Returns the text of a file, or of standard input for `-`, and its name for messages.
 ///
 /// Reading stops past `limit`, so a huge file can't exhaust memory. The caller's parser must reject a text that is too long.
 pub fn read(path: &str, limit: usize) -> Result<(String, String), Error> {
     let (bytes, name) = read_bytes(path, 2 * limit + 1)?;
-    let text = decode(&bytes, &name, limit, |bytes| text_of(bytes, gb18030).map_err(|error| no_text(Lang::En, error)))?;
+    let text = decode(&bytes, &name, limit, |bytes| text_of(bytes, gb18030).map_err(|error| no_text(lang(), error)))?;
     Ok((text, name))
 }
 
@@ -25,7 +26,7 @@ pub fn read(path: &str, limit: usize) -> Result<(String, String), Error> {
 pub fn read_bytes(path: &str, limit: usize) -> Result<(Vec<u8>, String), Error> {
     let mut bytes = Vec::new();
     let (result, name) = match path {
-        "-" => (io::stdin().lock().take(limit as u64).read_to_end(&mut bytes), "standard input"),
+        "-" => (io::stdin().lock().take(limit as u64).read_to_end(&mut bytes), pick("standard input", "标准输入")),
         file => (File::open(file).and_then(|file| file.take(limit as u64).read_to_end(&mut bytes)), file),
     };
     result.map_err(|error| Error::File(name.to_owned(), error))?;
@@ -34,7 +35,7 @@ pub fn read_bytes(path: &str, limit: usize) -> Result<(Vec<u8>, String), Error> 
 
 /// Decodes a table in any of the encodings that spreadsheets write.
 pub fn table_text(bytes: &[u8], name: &str, limit: usize) -> Result<String, Error> {
-    decode(bytes, name, limit, |bytes| table_text_of(bytes, gb18030).map_err(|error| no_table(Lang::En, error)))
+    decode(bytes, name, limit, |bytes| table_text_of(bytes, gb18030).map_err(|error| no_table(lang(), error)))
 }
 
 /// Like [`read`], but also accepts the name of a built-in scenario. A file with that name takes precedence.
@@ -42,9 +43,10 @@ pub fn read_or_built_in(path: &str, limit: usize) -> Result<(String, String), Er
     match scenario::preset(path) {
         Some(built_in) if !Path::new(path).exists() => Ok((built_in.json.to_owned(), path.to_owned())),
         _ => read(path, limit).map_err(|error| match error {
-            Error::File(name, error) if error.kind() == io::ErrorKind::NotFound => {
-                Error::Usage(format!("{name}: there is no such file, and 'halab list' knows no scenario of that name."))
-            }
+            Error::File(name, error) if error.kind() == io::ErrorKind::NotFound => Error::Usage(tr!(
+                "{name}: there is no such file, and 'halab list' knows no scenario of that name.",
+                "{name}：没有这个文件，halab list 中也没有同名的场景。"
+            )),
             other => other,
         }),
     }
@@ -65,7 +67,10 @@ fn decode(
         |message: String| io::Error::new(io::ErrorKind::InvalidData, message.trim_end_matches('.').to_owned());
     let decoded = decoder(bytes).map_err(|message| Error::File(name.to_owned(), invalid(message)))?;
     if decoded.is_guessed {
-        eprintln!("halab: {name} is not Unicode text; it was read as GB 18030");
+        eprintln!(
+            "halab: {}",
+            tr!("{name} is not Unicode text; it was read as GB 18030", "{name} 不是 Unicode 文本，已按 GB 18030 读取")
+        );
     }
     Ok(decoded.text)
 }

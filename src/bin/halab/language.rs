@@ -58,6 +58,16 @@ pub fn pick<T>(en: T, zh: T) -> T {
     }
 }
 
+/// Joins the clauses of a row with semicolons.
+pub fn clauses(parts: impl IntoIterator<Item = String>) -> String {
+    parts.into_iter().collect::<Vec<_>>().join(pick("; ", "；"))
+}
+
+/// Joins the items of a list with commas.
+pub fn items(parts: impl IntoIterator<Item = String>) -> String {
+    parts.into_iter().collect::<Vec<_>>().join(pick(", ", "，"))
+}
+
 /// Returns a document's text in the language of this process, or else in the other one. Control characters become spaces,
 /// because a file must not be able to send escape sequences to the terminal.
 pub fn localized(text: &Text) -> String {

@@ -16,6 +16,7 @@ mod output;
 mod overrides;
 mod prediction;
 mod preset_report;
+mod problems;
 mod products;
 mod progress;
 mod report;

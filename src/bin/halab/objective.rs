@@ -5,8 +5,11 @@ use std::io::{self, Write};
 use ha_lab_engine::scenario::Objective;
 use ha_lab_study::RunResult;
 use ha_lab_systems::measure::{Attainment, Attainments};
-use ha_lab_text::{self as i18n, Lang};
+use ha_lab_text as i18n;
 use serde_json::{Value, json};
+
+use crate::language::{clauses, items, lang, pick, tr};
+use crate::output::row;
 
 /// The results as JSON spells them, in the order in which a study lists them.
 const RESULTS: [&str; 3] = ["kept", "missed", "not_measured"];
@@ -29,9 +32,9 @@ fn counts(runs: &[RunResult]) -> [[(&'static str, usize); 3]; 3] {
 
 fn descriptions(objective: &Objective) -> [String; 3] {
     [
-        format!("{} available", i18n::ppm(Lang::En, objective.availability_ppm)),
-        format!("recovery within {}", i18n::length(Lang::En, objective.rto_us)),
-        format!("at most {} writes lost", objective.rpo_writes),
+        tr!("{} available", "可用性 {}", i18n::ppm(lang(), objective.availability_ppm)),
+        tr!("recovery within {}", "{}内恢复", i18n::length(lang(), objective.rto_us)),
+        tr!("at most {} writes lost", "最多丢失 {} 次写入", objective.rpo_writes),
     ]
 }
 
@@ -46,9 +49,16 @@ fn to_json(objective: &Objective, [availability, rto, rpo]: [Value; 3]) -> Value
 
 fn print(objective: &Objective, results: [String; 3], out: &mut impl Write) -> io::Result<()> {
     let parts = descriptions(objective).into_iter().zip(results);
-    let parts: Vec<_> =
-        parts.map(|(description, result)| format!("{description}: {}", result.replace('_', " "))).collect();
-    writeln!(out, "objective     {}", parts.join("; "))
+    let parts = parts.map(|(description, result)| tr!("{description}: {result}", "{description}：{result}"));
+    row(out, pick("objective", "目标"), &clauses(parts))
+}
+
+fn result_text(result: &str) -> String {
+    match result {
+        "kept" => tr!("kept", "达标"),
+        "missed" => tr!("missed", "未达标"),
+        _ => tr!("not measured", "未测量"),
+    }
 }
 
 pub fn run_json(objective: &Objective, attainments: Attainments) -> Value {
@@ -60,13 +70,14 @@ pub fn study_json(objective: &Objective, runs: &[RunResult]) -> Value {
 }
 
 pub fn print_run(objective: &Objective, attainments: Attainments, out: &mut impl Write) -> io::Result<()> {
-    print(objective, results(attainments).map(str::to_owned), out)
+    print(objective, results(attainments).map(result_text), out)
 }
 
 pub fn print_study(objective: &Objective, runs: &[RunResult], out: &mut impl Write) -> io::Result<()> {
     let describe = |counts: [(&str, usize); 3]| {
         let occurred = counts.iter().filter(|(_, count)| *count > 0);
-        occurred.map(|(result, count)| format!("{result} in {count} of {}", runs.len())).collect::<Vec<_>>().join(", ")
+        let all = runs.len();
+        items(occurred.map(|(result, count)| tr!("{} in {count} of {all}", "{count}/{all} 次{}", result_text(result))))
     };
     print(objective, counts(runs).map(describe), out)
 }

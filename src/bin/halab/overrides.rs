@@ -10,6 +10,7 @@ use serde_json::Value as Json;
 
 use crate::document::Kind;
 use crate::error::Error;
+use crate::language::{pick, tr};
 use crate::preset_report::PresetReport;
 use crate::products::ProductParser;
 
@@ -64,8 +65,11 @@ impl Overrides {
         };
         let set_one = |document, (path, value): &(String, Json)| set(&with_defaults(&document), path, value.clone());
         let result = self.fields.iter().fold(with_preset.clone(), set_one);
-        let scenario =
-            scenario::parse(&result.to_string()).map_err(invalid(format!("{name} with {}", self.flags())))?;
+        let scenario = scenario::parse(&result.to_string()).map_err(invalid(tr!(
+            "{name} with {}",
+            "{name} 加上 {}",
+            self.flags()
+        )))?;
         let report = self.preset.map(|preset| {
             // A field that --set overwrites doesn't count as replaced by the preset.
             let by_preset = scenario::changes(&written, &with_preset);
@@ -81,7 +85,7 @@ impl Overrides {
     pub fn flags(&self) -> String {
         let preset = self.preset.map(|preset| format!("--timings {}", preset.name));
         let set = (!self.fields.is_empty()).then(|| "--set".to_owned());
-        preset.into_iter().chain(set).collect::<Vec<_>>().join(" and ")
+        preset.into_iter().chain(set).collect::<Vec<_>>().join(pick(" and ", " 和 "))
     }
 }
 

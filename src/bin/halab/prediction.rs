@@ -3,11 +3,14 @@
 use std::io::{self, Write};
 
 use ha_lab_sim::Micros;
-use ha_lab_study::predict::{CheckedAssumption, Model, Observed, Prediction, Rates, Step, Verdict, Violation, Z_95};
-use ha_lab_text::{self as i18n, Lang};
+use ha_lab_study::predict::{
+    CheckedAssumption, Model, Observed, Prediction, Rates, Series, Step, Verdict, Violation, Z_95,
+};
+use ha_lab_text as i18n;
 use serde_json::{Value, json};
 
-const EN: Lang = Lang::En;
+use crate::language::{clauses, lang, pick, tr};
+use crate::output::{left, right, row, widest};
 
 /// The failure rates of a node in a scenario without random faults: an MTTF of 30 days and an MTTR of 10 minutes.
 pub const DEFAULT_RATES: Rates = Rates { mttf_us: 30.0 * 86_400e6, mttr_us: 600e6 };
@@ -15,6 +18,9 @@ pub const DEFAULT_RATES: Rates = Rates { mttf_us: 30.0 * 86_400e6, mttr_us: 600e
 /// Explains why `halab years` gives a different result for a scenario without random faults.
 pub const VERSUS_YEARS: &str = "Only the nodes fail here. 'halab years' has other default rates, and its proxies, storage and \
     manager fail too. To compare, give both the same --mttf and --mttr, and add --nodes-only there.";
+
+const VERSUS_YEARS_ZH: &str = "这里只有节点会故障。halab years 的默认故障率不同，而且代理、存储和管理器也会故障。\
+    要比较两者，请使用相同的 --mttf 和 --mttr，并给 halab years 加上 --nodes-only。";
 
 fn model_name(model: &Model) -> &'static str {
     match model {
@@ -29,7 +35,8 @@ fn model_name(model: &Model) -> &'static str {
 pub fn to_json(prediction: &Prediction) -> Value {
     let steps = |steps: &[Step]| {
         let entries = steps.iter().map(|step| {
-            let parts = step.parts.iter().map(|part| json!({ "what": i18n::predict::part(EN, part), "us": part.us }));
+            let parts =
+                step.parts.iter().map(|part| json!({ "what": i18n::predict::part(lang(), part), "us": part.us }));
             let phase = format!("{:?}", step.phase).to_lowercase();
             json!({ "phase": phase, "us": step.us(), "parts": parts.collect::<Vec<_>>() })
         });
@@ -72,63 +79,86 @@ fn assumptions_json(assumptions: &[CheckedAssumption]) -> Value {
 }
 
 fn time(us: f64) -> String {
-    i18n::duration(EN, us.max(0.0).round() as Micros)
+    i18n::duration(lang(), us.max(0.0).round() as Micros)
 }
 
 /// Formats the availability that corresponds to an unavailability.
 fn availability(down: f64) -> String {
     let scale = 1e12;
     let missing = (down * scale).round().clamp(0.0, scale) as u64;
-    i18n::percent(EN, scale as u64 - missing, scale as u64)
+    i18n::percent(lang(), scale as u64 - missing, scale as u64)
 }
 
 pub fn print(name: &str, prediction: &Prediction, out: &mut impl Write) -> io::Result<()> {
-    writeln!(out, "{name}: {}", i18n::predict::model(EN, &prediction.model))?;
-    let rates = prediction.rates;
-    let origin = if prediction.by_hand { "assumed, as nothing fails by chance" } else { "of the scenario" };
-    writeln!(
-        out,
-        "nodes         up for {}, down for {} on average ({origin})",
-        time(rates.mttf_us),
-        time(rates.mttr_us)
-    )?;
-    writeln!(
-        out,
-        "availability  {} ({}); {} of downtime a year",
+    writeln!(out, "{}", tr!("{name}: {}", "{name}：{}", i18n::predict::model(lang(), &prediction.model)))?;
+    let (mttf, mttr) = (time(prediction.rates.mttf_us), time(prediction.rates.mttr_us));
+    let origin = if prediction.by_hand {
+        pick("assumed, as nothing fails by chance", "场景没有随机故障，此为假设值")
+    } else {
+        pick("of the scenario", "取自场景")
+    };
+    let rates = tr!(
+        "up for {mttf}, down for {mttr} on average ({origin})",
+        "平均无故障时间 {mttf}，平均修复时间 {mttr}（{origin}）"
+    );
+    row(out, pick("nodes", "节点"), &rates)?;
+    let text = tr!(
+        "{} ({}); {} of downtime a year",
+        "{}（{}）；每年停机 {}",
         availability(prediction.availability.down),
-        i18n::nines(EN, Some(prediction.availability.nines())),
+        i18n::nines(lang(), Some(prediction.availability.nines())),
         time(prediction.downtime_us_per_year()),
-    )?;
+    );
+    row(out, pick("availability", "可用性"), &text)?;
     let outages = i18n::predict::few(prediction.outages_per_year);
     let mean = prediction.outage_us().map_or("–".to_owned(), time);
-    writeln!(out, "outages       {outages} a year, {mean} each on average")?;
+    row(
+        out,
+        pick("outages", "中断"),
+        &tr!("{outages} a year, {mean} each on average", "每年 {outages} 次，平均每次 {mean}"),
+    )?;
     for part in prediction.series.iter().skip(1) {
-        writeln!(out, "in series     {:?}: {}", part.part, availability(part.share.down))?;
+        row(
+            out,
+            pick("in series", "串联部件"),
+            &tr!("{}: {}", "{}：{}", series_name(part.part), availability(part.share.down)),
+        )?;
     }
     if prediction.by_hand {
-        writeln!(out, "note          {VERSUS_YEARS}")?;
+        row(out, pick("note", "说明"), pick(VERSUS_YEARS, VERSUS_YEARS_ZH))?;
     }
-    for (title, steps) in [("failover", &prediction.failover), ("way back", &prediction.again)] {
-        if steps.is_empty() {
-            continue;
-        }
-        writeln!(out, "\n{title:13} {}", time(steps.iter().map(Step::us).sum()))?;
-        for step in steps {
-            let parts: Vec<_> = step.parts.iter().map(|part| i18n::predict::part(EN, part)).collect();
-            writeln!(
-                out,
-                "  {:11} {:>9}  {}",
-                i18n::predict::phase(EN, step.phase).name,
-                time(step.us()),
-                parts.join("; ")
-            )?;
-        }
-    }
+    print_steps(pick("failover", "故障转移"), &prediction.failover, out)?;
+    print_steps(pick("way back", "再次恢复"), &prediction.again, out)?;
     writeln!(out)?;
     for checked in &prediction.premises {
-        let label = i18n::predict::assumption(EN, checked.assumption);
-        let status = i18n::predict::breach(EN, checked.broken);
-        writeln!(out, "assumed       {}: {status}", label.name)?;
+        let label = i18n::predict::assumption(lang(), checked.assumption);
+        let status = i18n::predict::breach(lang(), checked.broken);
+        row(out, pick("assumed", "假设"), &tr!("{}: {status}", "{}：{status}", label.name))?;
+    }
+    Ok(())
+}
+
+fn series_name(part: Series) -> &'static str {
+    match part {
+        Series::Nodes => pick("Nodes", "节点"),
+        Series::Router => pick("Router", "路由"),
+        Series::Storage => pick("Storage", "存储"),
+        Series::Manager => pick("Manager", "管理器"),
+    }
+}
+
+/// Prints the phases of a failover, each with its duration and formula.
+fn print_steps(title: &str, steps: &[Step], out: &mut impl Write) -> io::Result<()> {
+    if steps.is_empty() {
+        return Ok(());
+    }
+    writeln!(out)?;
+    row(out, title, &time(steps.iter().map(Step::us).sum()))?;
+    let width = widest(steps.iter().map(|step| time(step.us()))).max(9);
+    for step in steps {
+        let parts = clauses(step.parts.iter().map(|part| i18n::predict::part(lang(), part)));
+        let phase = i18n::predict::phase(lang(), step.phase).name;
+        writeln!(out, "  {} {}  {parts}", left(phase, 11), right(&time(step.us()), width))?;
     }
     Ok(())
 }
@@ -168,25 +198,28 @@ impl PredictedVsObserved {
 
     pub fn print(&self, out: &mut impl Write) -> io::Result<()> {
         let Self { prediction, observed, verdict, assumptions } = self;
+        let heading = pick("predicted", "理论预测");
         if *verdict != Verdict::ByHand {
-            let interval =
-                observed.interval(Z_95).map(|(low, high)| format!(", {} to {}", availability(high), availability(low)));
-            writeln!(
-                out,
-                "predicted     {} available; observed {}{}",
+            let interval = observed
+                .interval(Z_95)
+                .map(|(low, high)| tr!(", {} to {}", "（{} 到 {}）", availability(high), availability(low)));
+            let text = tr!(
+                "{} available; observed {}{}",
+                "可用性 {}；实测 {}{}",
                 availability(prediction.availability.down),
                 availability(observed.unavailability),
                 interval.unwrap_or_default(),
-            )?;
+            );
+            row(out, heading, &text)?;
         }
         if let Some(failover_us) = prediction.failover_us() {
-            let title = if *verdict == Verdict::ByHand { "predicted" } else { "" };
             let measured = observed.failover_us.map_or("–".to_owned(), time);
-            writeln!(out, "{title:13} {} a failover; observed {measured}", time(failover_us))?;
+            let text = tr!("{} a failover; observed {measured}", "每次故障转移 {}；实测 {measured}", time(failover_us));
+            row(out, if *verdict == Verdict::ByHand { heading } else { "" }, &text)?;
         }
         if *verdict != Verdict::ByHand {
             let reason = assumptions.iter().find(|checked| checked.broken.is_some()).map(|checked| checked.assumption);
-            writeln!(out, "              {}", i18n::predict::conclusion(EN, *verdict, observed.outages, reason))?;
+            row(out, "", &i18n::predict::conclusion(lang(), *verdict, observed.outages, reason))?;
         }
         Ok(())
     }

@@ -7,6 +7,8 @@ use ha_lab_engine::scenario::timings::Timing;
 use ha_lab_view::form::variant;
 use serde_json::{Value as Json, json};
 
+use crate::language::{localized, pick, tr};
+
 /// What a preset replaced. Without `--timings` it is empty, and prints nothing.
 #[derive(Debug, Default)]
 pub struct PresetReport {
@@ -45,26 +47,35 @@ impl PresetReport {
 
     /// Prints the report below a command's text output.
     pub fn print(&self, out: &mut impl Write) -> io::Result<()> {
-        self.print_for("the scenario", out)
+        self.print_for(pick("the scenario", "场景"), out)
     }
 
     /// Prints the report of one of several scenarios.
     pub fn print_for(&self, scenario: &str, out: &mut impl Write) -> io::Result<()> {
         let Some(preset) = self.preset else { return Ok(()) };
         let count = match self.changes.len() {
-            0 => "nothing".to_owned(),
-            1 => "1 value".to_owned(),
-            number => format!("{number} values"),
+            0 => tr!("nothing", "0 个值"),
+            1 => tr!("1 value", "1 个值"),
+            number => tr!("{number} values", "{number} 个值"),
         };
-        writeln!(out, "\n--timings {} replaced {count} in {scenario}", preset.name)?;
+        writeln!(
+            out,
+            "\n--timings {} {}",
+            preset.name,
+            tr!("replaced {count} in {scenario}", "替换了 {count}（{scenario}）")
+        )?;
         for change in &self.changes {
-            let field = if is_system(change) { "system (the kind of system)" } else { &change.path };
+            let field = if is_system(change) {
+                pick("system (the kind of system)", "system（系统类型）")
+            } else {
+                &change.path
+            };
             // Options that the user wrote for a choice are lost with it, so they are shown.
             let from = format_value(&change.from, change.is_choice && !change.was_written);
-            let default = if change.was_written { "" } else { " (default)" };
+            let default = if change.was_written { "" } else { pick(" (default)", "（默认值）") };
             writeln!(out, "  {field}: {from}{default} -> {}", format_value(&change.to, change.is_choice))?;
         }
-        writeln!(out, "Not modelled: {}", preset.leaves_out.en)
+        writeln!(out, "{}", tr!("Not modelled: {}", "未模拟：{}", localized(&preset.leaves_out)))
     }
 
     /// Prints the report to standard error, for commands whose standard output is read by programs.
@@ -79,7 +90,7 @@ fn is_system(change: &Change) -> bool {
 
 fn format_value(value: &Json, name_only: bool) -> String {
     let text = match value {
-        Json::Null => "off".to_owned(),
+        Json::Null => tr!("off", "关闭"),
         _ if name_only || value.is_string() => variant(value).to_owned(),
         _ => value.to_string(),
     };

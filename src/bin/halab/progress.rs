@@ -12,11 +12,12 @@ use std::thread;
 use std::time::Duration;
 
 use ha_lab_study::{Progress, time_left};
-use ha_lab_text::{self as i18n, Lang};
+use ha_lab_text as i18n;
 use signal_hook::consts::SIGINT;
 use signal_hook::flag::{register, register_conditional_shutdown};
 
 use crate::error::INTERRUPTED;
+use crate::language::{lang, tr};
 
 /// The progress line appears after this delay, so short jobs never show it.
 const INITIAL_DELAY: Duration = Duration::from_millis(800);
@@ -58,7 +59,7 @@ pub fn finish(done: u64, total: u64, label: impl Fn(u64) -> String) -> ExitCode 
     if done >= total {
         return ExitCode::SUCCESS;
     }
-    eprintln!("halab: stopped after {} of {}", label(done), label(total));
+    eprintln!("halab: {}", tr!("stopped after {} of {}", "已中止：完成 {}，共 {}", label(done), label(total)));
     ExitCode::from(INTERRUPTED)
 }
 
@@ -74,11 +75,12 @@ fn line(label: &str, progress: &Progress, elapsed: Duration) -> String {
     let permille = done.saturating_mul(1_000) / total;
     let percent = format!("{}.{}", permille / 10, permille % 10);
     if progress.is_stopped() {
-        return format!("halab: {percent} % of {label}, stopping");
+        return tr!("halab: {percent} % of {label}, stopping", "halab: {label}，已完成 {percent}%，正在中止");
     }
     let left = time_left(done, total, elapsed.as_secs_f64());
-    let left = left.map(|seconds| format!(", {} left", i18n::duration(Lang::En, 1_000_000 * seconds.ceil() as u64)));
-    format!("halab: {percent} % of {label}{}", left.unwrap_or_default())
+    let left =
+        left.map(|seconds| tr!(", {} left", "，还需 {}", i18n::duration(lang(), 1_000_000 * seconds.ceil() as u64)));
+    tr!("halab: {percent} % of {label}{}", "halab: {label}，已完成 {percent}%{}", left.unwrap_or_default())
 }
 
 /// Returns the flag that the first Ctrl-C sets.

@@ -1,6 +1,6 @@
-//! The results of a single run, as JSON and as text.
+//! The results of a single run, as JSON. [`text`] prints them for people.
 
-use std::io::{self, Write};
+pub mod text;
 
 use ha_lab_engine::scenario::{Objective, Run, Scenario};
 use ha_lab_sim::{MachineId, Micros, SimTime};
@@ -8,14 +8,12 @@ use ha_lab_systems::measure::{
     Attainments, Cause, Failover, Incident, Metrics, MetricsRecorder, Phases, Reads, Remedy, Response, Share,
     SplitBrain, Writes,
 };
-use ha_lab_text::{self as i18n, Lang, Names};
+use ha_lab_text::Names;
 use serde_json::{Value, json};
 
 use crate::prediction::PredictedVsObserved;
 use crate::trace::fault_json;
 use crate::{objective, status};
-
-const EN: Lang = Lang::En;
 
 /// A finished run and its recorded metrics.
 pub struct Report<'a> {
@@ -83,19 +81,6 @@ pub fn reads_json(reads: &Reads) -> Value {
 /// The latency of successful requests, as JSON.
 pub fn latency_json(response: Option<Response>) -> Value {
     response.map_or(Value::Null, |response| json!({ "median": response.median_us, "p99": response.p99_us }))
-}
-
-/// The latency of successful requests, as text.
-pub fn latency_text(response: Option<Response>) -> String {
-    let time = |us| i18n::duration(EN, us);
-    response.map_or("–".to_owned(), |latency| {
-        format!("{}, 99 % within {}", time(latency.median_us), time(latency.p99_us))
-    })
-}
-
-/// Returns the suffix that says how many of the lost writes conflict with those of another master.
-pub fn conflicting(writes: u64) -> String {
-    if writes == 0 { String::new() } else { format!(", {writes} of them conflicting") }
 }
 
 impl Report<'_> {
@@ -175,11 +160,6 @@ impl Report<'_> {
         entry
     }
 
-    /// Returns the suffix that names a shard in text, if there are several shards.
-    fn shard_suffix(&self, shard: u8) -> String {
-        if self.recorder.shards() > 1 { format!("; shard {}", shard + 1) } else { String::new() }
-    }
-
     fn incident(&self, incident: &Incident) -> Value {
         let phases: serde_json::Map<_, _> = phases(self.recorder.phases(incident, self.until))
             .iter()
@@ -249,131 +229,8 @@ impl Report<'_> {
         nodes.collect()
     }
 
-    pub fn print(&self, out: &mut impl Write) -> io::Result<()> {
-        let metrics = self.recorder.metrics(self.until);
-        let title = if self.scenario.title.en.is_empty() { self.name } else { &self.scenario.title.en };
-        // A file must not be able to send escape sequences to the terminal.
-        writeln!(out, "{}", title.replace(char::is_control, " "))?;
-        writeln!(
-            out,
-            "seed {}, {} simulated, {} events, trace {:016x}",
-            self.seed,
-            i18n::length(EN, self.until.us()),
-            i18n::count(self.events),
-            self.hash
-        )?;
-        writeln!(out)?;
-        status::print(self.recorder, self.scenario, &metrics, self.until, out)?;
-        let writes = metrics.writes;
-        writeln!(
-            out,
-            "writes        {} acknowledged, {} failed, {} unknown; {} lost{}",
-            writes.acked,
-            writes.failed,
-            writes.unknown,
-            writes.lost,
-            conflicting(writes.conflicting),
-        )?;
-        if writes.repeated > 0 {
-            writeln!(out, "              {} applied twice", writes.repeated)?;
-        }
-        if metrics.stale_holders > 0 {
-            let (count, acked) = (metrics.stale_holders, writes.by_stale_holders);
-            writeln!(out, "stale holders {count}; {acked} writes acknowledged by them")?;
-        }
-        let reads = metrics.reads;
-        writeln!(out, "reads         {} served, {} failed; {} stale", reads.served, reads.failed, reads.stale)?;
-        writeln!(
-            out,
-            "answers       writes {}; reads {}",
-            latency_text(metrics.write_response),
-            latency_text(metrics.read_response)
-        )?;
-        objective::print_run(&self.scenario.objective, self.attainments(), out)?;
-        self.prediction.print(out)?;
-        self.print_lists(out)
-    }
-
     fn attainments(&self) -> Attainments {
         let Objective { availability_ppm, rto_us, rpo_writes } = self.scenario.objective;
         self.recorder.attainments(self.until, availability_ppm, rto_us, rpo_writes)
-    }
-
-    /// Prints the incidents in order, each with the breakdown of its main outages.
-    fn print_incidents(&self, out: &mut impl Write) -> io::Result<()> {
-        let outages = self.recorder.incidents();
-        let mut main =
-            ha_lab_view::main_outages(self.recorder, self.until).into_iter().map(|index| &outages[index]).peekable();
-        for incident in self.recorder.service_incidents(self.until) {
-            while let Some(outage) = main.next_if(|outage| outage.ended.is_some_and(|ended| ended <= incident.started))
-            {
-                writeln!(out)?;
-                self.print_outage(outage, out)?;
-            }
-            let (started, what) = (i18n::clock_fine(incident.started.us()), i18n::status::incident(EN, &incident));
-            let open = if incident.ended.is_none() { ", still open" } else { "" };
-            writeln!(out, "\nincident      {started} {what}{open}")?;
-            while let Some(outage) = main.next_if(|outage| incident.includes(outage)) {
-                self.print_outage(outage, out)?;
-            }
-        }
-        main.try_for_each(|outage| writeln!(out).and_then(|()| self.print_outage(outage, out)))
-    }
-
-    fn print_outage(&self, outage: &Incident, out: &mut impl Write) -> io::Result<()> {
-        let clock = |at: SimTime| i18n::clock_fine(at.us());
-        let time = |us| i18n::duration(EN, us);
-        let open = if outage.open() { ", still open" } else { "" };
-        writeln!(
-            out,
-            "outage        {} for {}{open}; cause: {}{}",
-            clock(outage.started),
-            time(outage.outage_us(self.until)),
-            cause(outage.cause).replace('_', " "),
-            self.shard_suffix(outage.shard)
-        )?;
-        for fault in &outage.faults {
-            let description = i18n::fault(EN, fault.origin, &fault.fault, self.names);
-            writeln!(out, "              {} {description}", clock(fault.at))?;
-        }
-        let parts: Vec<_> = phases(self.recorder.phases(outage, self.until))
-            .iter()
-            .filter(|(_, us)| *us > 0)
-            .map(|(name, us)| format!("{name} {}", time(*us)))
-            .collect();
-        writeln!(out, "              {}", parts.join(" + "))
-    }
-
-    fn print_lists(&self, out: &mut impl Write) -> io::Result<()> {
-        let clock = |at: SimTime| i18n::clock_fine(at.us());
-        self.print_incidents(out)?;
-        if !self.recorder.failovers().is_empty() {
-            writeln!(out)?;
-        }
-        for failover in self.recorder.failovers() {
-            let from = failover.from.map_or("–".to_owned(), |node| self.machine(node));
-            let kind = if failover.planned { "switchover  " } else { "failover    " };
-            writeln!(
-                out,
-                "{kind}  {} {from} → {} in epoch {}; {} acknowledged writes lost{}",
-                clock(failover.at),
-                self.machine(failover.to),
-                failover.epoch,
-                failover.lost,
-                self.shard_suffix(failover.shard)
-            )?;
-        }
-        for split in self.recorder.split_brains() {
-            let until = split.until.map_or("the end".to_owned(), clock);
-            let [a, b] = split.nodes.map(|node| self.machine(node));
-            let shard = self.shard_suffix(split.shard);
-            writeln!(out, "split brain   {} to {until}: {a} and {b}{shard}", clock(split.from))?;
-        }
-        for skipped in self.run.skipped() {
-            let (action, why) =
-                (i18n::action_among(EN, &skipped.action, self.names), i18n::unable_among(EN, &skipped.why, self.names));
-            writeln!(out, "not done      {} {action}. {why}", clock(skipped.at))?;
-        }
-        Ok(())
     }
 }

@@ -5,10 +5,11 @@ use std::io::{self, Write};
 use ha_lab_engine::scenario::Scenario;
 use ha_lab_sim::SimTime;
 use ha_lab_systems::measure::{Degradation, Level, Metrics, MetricsRecorder, ServiceStatus};
-use ha_lab_text::{self as i18n, Lang, status};
+use ha_lab_text::{self as i18n, status};
 use serde_json::{Value, json};
 
-const EN: Lang = Lang::En;
+use crate::language::{clauses, lang, pick, tr};
+use crate::output::row;
 
 pub fn status_json(status: Option<ServiceStatus>) -> Value {
     let Some(status) = status else { return Value::Null };
@@ -52,33 +53,40 @@ pub fn print(
     out: &mut impl Write,
 ) -> io::Result<()> {
     let current = recorder.status(now);
-    let reason = current.filter(|current| current.level == Level::Degraded).map(|current| status::reason(EN, current));
-    let reason = reason.map_or(String::new(), |reason| format!("; {reason}"));
-    let split = if recorder.split_brain_now().is_some() { "; split brain" } else { "" };
-    writeln!(out, "status        {}{reason}{split}", status::label(EN, current, now).to_lowercase())?;
-    let Some(availability) = recorder.run_availability(now) else { return writeln!(out, "availability  not measured") };
+    let label = status::label(lang(), current, now).to_lowercase();
+    let reason =
+        current.filter(|current| current.level == Level::Degraded).map(|current| status::reason(lang(), current));
+    let split = recorder.split_brain_now().map(|_| tr!("split brain", "脑裂"));
+    row(out, pick("status", "状态"), &clauses([label].into_iter().chain(reason).chain(split)))?;
+    let heading = pick("availability", "可用性");
+    let Some(availability) = recorder.run_availability(now) else {
+        return row(out, heading, pick("not measured", "未测量"));
+    };
     let nines = availability.nines().filter(|_| ha_lab_view::shows_nines(scenario, now));
-    writeln!(
-        out,
-        "availability  {} over {}{}; {} of the probes and requests",
-        status::availability(EN, Some(availability)),
-        i18n::length(EN, availability.all),
-        nines.map_or(String::new(), |nines| format!(" ({})", i18n::nines(EN, Some(nines)))),
-        status::availability(EN, ha_lab_view::served_share(recorder, now)),
-    )?;
+    let nines = nines.map_or(String::new(), |nines| tr!(" ({})", "（{}）", i18n::nines(lang(), Some(nines))));
+    let (share, length) = (status::availability(lang(), Some(availability)), i18n::length(lang(), availability.all));
+    let served = status::availability(lang(), ha_lab_view::served_share(recorder, now));
+    let text = tr!(
+        "{share} over {length}{nines}; {served} of the probes and requests",
+        "{length}内为 {share}{nines}；探测和请求的成功率为 {served}"
+    );
+    row(out, heading, &text)?;
     let incidents = recorder.latest_incident(now).map_or(0, |incident| incident.number);
     let by = metrics.mttr_by;
     let means = [
-        ("time to failure", availability.good.checked_div(incidents)),
-        ("failover", by.failover_us),
-        ("planned change", by.planned_us),
-        ("repair", by.repair_us),
+        (pick("time to failure", "无故障时间"), availability.good.checked_div(incidents)),
+        (pick("failover", "故障转移耗时"), by.failover_us),
+        (pick("planned change", "计划变更耗时"), by.planned_us),
+        (pick("repair", "修复耗时"), by.repair_us),
     ];
-    let means = means.iter().filter_map(|(label, us)| Some(format!("; mean {label} {}", i18n::duration(EN, (*us)?))));
+    let means = means
+        .iter()
+        .filter_map(|(label, us)| Some(tr!("mean {label} {}", "平均{label} {}", i18n::duration(lang(), (*us)?))));
     let downtime = match availability.all - availability.good {
-        0 => i18n::length(EN, 0),
-        us => i18n::duration(EN, us),
+        0 => i18n::length(lang(), 0),
+        us => i18n::duration(lang(), us),
     };
     let noun = if incidents == 1 { "incident" } else { "incidents" };
-    writeln!(out, "downtime      {downtime} in {incidents} {noun}{}", means.collect::<String>())
+    let total = tr!("{downtime} in {incidents} {noun}", "{downtime}，共 {incidents} 起事故");
+    row(out, pick("downtime", "停机时间"), &clauses([total].into_iter().chain(means)))
 }

@@ -8,17 +8,17 @@ use ha_lab_study::choose::{
     Shortfall, Verdict, sizings,
 };
 use ha_lab_text::evaluate::percent;
-use ha_lab_text::{Lang, calculator, choose as say};
+use ha_lab_text::{calculator, choose as say};
 use ha_lab_theory::{Share, complement};
 use serde_json::{Value as Json, json};
 
 use crate::error::Error;
-use crate::output::write_json;
+use crate::language::{lang, pick, tr};
+use crate::output::{left, widest, write_json};
 use crate::products::ProductParser;
 use crate::progress;
 use crate::values::{self, keywords};
 
-const EN: Lang = Lang::En;
 /// The upper bound of `--outage`: a month.
 const MAX_OUTAGE_HOURS: u64 = 720;
 const LOSSES: [(&str, LossTolerance); 3] =
@@ -94,10 +94,10 @@ fn parse_outage_us(text: &str) -> Result<u64, String> {
 fn check_fault(fault: InjectedFault, design: &Design, requirements: &Requirements) -> Result<(), Error> {
     let problem = match fault {
         _ if fault.applies_to(design, requirements) => return Ok(()),
-        InjectedFault::Zone => "needs --zones 2 or 3".to_owned(),
-        _ => format!("needs more nodes than the design '{}' has", design.name),
+        InjectedFault::Zone => tr!("needs --zones 2 or 3", "需要 --zones 2 或 3"),
+        _ => tr!("needs more nodes than the design '{}' has", "需要的节点比方案 {} 的多", design.name),
     };
-    Err(Error::Usage(format!("--fault: '{}' {problem}.", fault.name())))
+    Err(Error::Usage(tr!("--fault: '{}' {problem}.", "--fault：{} {problem}。", fault.name())))
 }
 
 pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
@@ -113,11 +113,11 @@ pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
         return Ok(ExitCode::SUCCESS);
     }
     let threads = progress::cores();
-    let (recommendation, done, total) = progress::track("the runs", |progress| {
+    let (recommendation, done, total) = progress::track(pick("the runs", "模拟各方案"), |progress| {
         (Recommendation::watched(requirements, threads, progress), progress.done(), progress.all())
     });
     let Some(recommendation) = recommendation else {
-        return Ok(progress::finish(done, total, |runs| format!("{runs} runs")));
+        return Ok(progress::finish(done, total, |runs| tr!("{runs} runs", "{runs} 次运行")));
     };
     if args.json {
         write_json(out, &to_json(&recommendation, requirements))?;
@@ -151,11 +151,11 @@ fn to_json(recommendation: &Recommendation, requirements: &Requirements) -> Json
             "network_splits": verdict.split.map(outcome),
             "double_fault": verdict.double_fault.map(double_fault),
             "unavailability": verdict.availability.down,
-            "lacks": verdict.lacks.iter().map(|shortfall| say::lack(EN, *shortfall, verdict)).collect::<Vec<_>>(),
-            "weak_point": say::weak(EN, verdict.weak),
-            "note": say::note(EN, verdict.design, requirements),
+            "lacks": verdict.lacks.iter().map(|shortfall| say::lack(lang(), *shortfall, verdict)).collect::<Vec<_>>(),
+            "weak_point": say::weak(lang(), verdict.weak),
+            "note": say::note(lang(), verdict.design, requirements),
         })).collect::<Vec<_>>(),
-        "assumptions": [EN.choose().premises, EN.choose().year_explain],
+        "assumptions": [lang().choose().premises, lang().choose().year_explain],
         "backwards": sizings(requirements.objective, requirements.rates).iter().map(|sizing| json!({
             "copies": sizing.copies, "by_majority": sizing.by_majority, "longest_failover_s": sizing.failover_s,
         })).collect::<Vec<_>>(),
@@ -169,46 +169,46 @@ fn replication_json(replication: Replication) -> Json {
 }
 
 fn print(recommendation: &Recommendation, requirements: &Requirements, out: &mut impl Write) -> io::Result<()> {
-    let texts = EN.choose();
+    let texts = lang().choose();
     if recommendation.fits.is_empty() {
         writeln!(out, "{}", texts.none)?;
     } else {
-        writeln!(out, "{}:", texts.fits)?;
+        writeln!(out, "{}{}", texts.fits, pick(":", "："))?;
     }
     for verdict in &recommendation.fits {
         print_design(verdict, requirements, out)?;
     }
     if let Some(near) = &recommendation.near {
-        writeln!(out, "\n{}:", texts.near)?;
+        writeln!(out, "\n{}{}", texts.near, pick(":", "："))?;
         print_design(near, requirements, out)?;
     }
-    let objective = percent(EN, Share::but(complement(requirements.objective)));
+    let objective = percent(lang(), Share::but(complement(requirements.objective)));
     let [mttf, mttr] =
-        [requirements.rates.mttf_us, requirements.rates.mttr_us].map(|us| calculator::time(EN, us / 1e6));
-    writeln!(out, "\nFor {objective}, with machines that are up for {mttf} and down for {mttr}, a failover may take:")?;
+        [requirements.rates.mttf_us, requirements.rates.mttr_us].map(|us| calculator::time(lang(), us / 1e6));
+    let heading = tr!(
+        "For {objective}, with machines that are up for {mttf} and down for {mttr}, a failover may take:",
+        "机器的平均无故障时间为 {mttf}、平均修复时间为 {mttr}时，要达到 {objective}，故障转移允许的耗时："
+    );
+    writeln!(out, "\n{heading}")?;
+    let width = (widest([texts.majority, texts.one_enough]) + 1).max(24);
     for sizing in sizings(requirements.objective, requirements.rates) {
         let needed = if sizing.by_majority { texts.majority } else { texts.one_enough };
-        writeln!(
-            out,
-            "  {} {:9} {:24}{}",
-            sizing.copies,
-            if sizing.copies == 1 { "copy" } else { "copies" },
-            needed,
-            say::way(EN, &sizing)
-        )?;
+        let noun = pick(if sizing.copies == 1 { "copy" } else { "copies" }, "个副本");
+        writeln!(out, "  {} {} {}{}", sizing.copies, left(noun, 9), left(needed, width), say::way(lang(), &sizing))?;
     }
     writeln!(out, "\n{}\n\n{}", texts.premises, texts.year_explain)
 }
 
 fn print_design(verdict: &Verdict, requirements: &Requirements, out: &mut impl Write) -> io::Result<()> {
-    let texts = EN.choose();
-    writeln!(out, "\n  {}", say::design(EN, verdict.design))?;
-    let mut rows = say::results(EN, verdict);
-    rows.push((texts.weak, say::weak(EN, verdict.weak)));
-    rows.extend(say::note(EN, verdict.design, requirements).map(|note| (texts.note, note.to_owned())));
-    rows.extend(verdict.lacks.iter().map(|shortfall| (texts.lacks, say::lack(EN, *shortfall, verdict))));
-    rows.push(("run it", run_command(verdict, requirements)));
-    rows.iter().try_for_each(|(label, value)| writeln!(out, "    {:20}{value}", label.to_lowercase()))
+    let texts = lang().choose();
+    writeln!(out, "\n  {}", say::design(lang(), verdict.design))?;
+    let mut rows = say::results(lang(), verdict);
+    rows.push((texts.weak, say::weak(lang(), verdict.weak)));
+    rows.extend(say::note(lang(), verdict.design, requirements).map(|note| (texts.note, note.to_owned())));
+    rows.extend(verdict.lacks.iter().map(|shortfall| (texts.lacks, say::lack(lang(), *shortfall, verdict))));
+    rows.push((pick("run it", "运行"), run_command(verdict, requirements)));
+    let width = (widest(rows.iter().map(|(label, _)| label)) + 1).max(20);
+    rows.iter().try_for_each(|(label, value)| writeln!(out, "    {}{value}", left(&label.to_lowercase(), width)))
 }
 
 /// The command that runs a design: with the double fault if that rules it out, otherwise with a crash of the master.
@@ -217,5 +217,5 @@ fn run_command(verdict: &Verdict, requirements: &Requirements) -> String {
     let has = has.map_or_else(String::new, |(name, _)| format!(" --has {name}"));
     let fault = verdict.double_fault.filter(|_| verdict.lacks.contains(&Shortfall::DoubleFault));
     let fault = fault.map_or_else(String::new, |(fault, _)| format!(" --fault {}", fault.name()));
-    format!("halab advise{has} --scenario {}{fault} | halab run -", verdict.design.name)
+    format!("halab advise{has} --scenario {}{fault} | halab run -{}", verdict.design.name, pick("", " --lang zh"))
 }

@@ -9,18 +9,17 @@ use std::process::ExitCode;
 
 use ha_lab_engine::lesson::{Condition, Lesson, Master, ObservedValue, Step, StepResult, Verdict};
 use ha_lab_engine::scenario::Text;
+use ha_lab_text as i18n;
 use ha_lab_text::lesson::{claimed, found};
-use ha_lab_text::{self as i18n, Lang};
 use serde_json::{Value as Json, json};
 
 use self::lint::Finding;
 use crate::document::{Content, Document, Kind, open};
 use crate::error::{BAD_INPUT, Error, INTERRUPTED};
-use crate::output::write_json;
+use crate::language::{lang, localized, pick, tr};
+use crate::output::{left, write_json};
 use crate::overrides::Overrides;
 use crate::progress;
-
-const EN: Lang = Lang::En;
 
 const AFTER_HELP: &str = "\
 Exit status:
@@ -180,13 +179,22 @@ impl<'a> Check<'a> {
     fn print(&self, out: &mut impl Write) -> io::Result<()> {
         let Document { content, name, markdown, preset_report } = self.document;
         match content {
-            Content::Scenario(_) => writeln!(out, "{name} is a valid scenario.")?,
+            Content::Scenario(_) => writeln!(out, "{}", tr!("{name} is a valid scenario.", "{name} 是有效的场景。"))?,
             Content::Snapshot(snapshot) => {
                 let (at, title) = (i18n::clock(snapshot.session.now.us()), quoted(&snapshot.session.scenario.title));
-                writeln!(out, "{name} is a valid moment: {at} of {title}.")?;
+                writeln!(
+                    out,
+                    "{}",
+                    tr!("{name} is a valid moment: {at} of {title}.", "{name} 是有效的快照：{title}，时间 {at}。")
+                )?;
             }
             Content::Lesson(Lesson { title, steps, .. }) => {
-                writeln!(out, "{name} is a valid lesson: {}, {}.", quoted(title), steps_label(steps.len() as u64))?;
+                let (title, steps) = (quoted(title), steps_label(steps.len() as u64));
+                writeln!(
+                    out,
+                    "{}",
+                    tr!("{name} is a valid lesson: {title}, {steps}.", "{name} 是有效的课程：{title}，共 {steps}。")
+                )?;
             }
         }
         for ((step, result), number) in self.steps.iter().zip(&self.results).zip(1..) {
@@ -195,57 +203,70 @@ impl<'a> Check<'a> {
         }
         print_findings(self, out)?;
         if markdown.iter().any(String::is_empty) {
-            writeln!(out, "It has one language only: NAME.en.md and NAME.zh.md belong side by side.")?;
+            let note = pick(
+                "It has one language only: NAME.en.md and NAME.zh.md belong side by side.",
+                "它只有一种语言：NAME.en.md 和 NAME.zh.md 应放在同一目录。",
+            );
+            writeln!(out, "{note}")?;
         }
         preset_report.print_for(name, out)
     }
 }
 
 fn steps_label(steps: u64) -> String {
-    if steps == 1 { "1 step".to_owned() } else { format!("{steps} steps") }
+    if steps == 1 { tr!("1 step", "1 步") } else { tr!("{steps} steps", "{steps} 步") }
+}
+
+/// Returns the heading of a step's results.
+fn step_heading(number: usize, detail: &str) -> String {
+    tr!("step {number}, {detail}", "第 {number} 步，{detail}")
+}
+
+/// Returns the word that starts a result.
+fn outcome_label(holds: bool) -> &'static str {
+    if holds { pick("holds", "通过") } else { pick("FAILS", "失败") }
 }
 
 fn print_findings(check: &Check, out: &mut impl Write) -> io::Result<()> {
     for group in check.findings.chunk_by(|a, b| a.step == b.step) {
         match group[0].step {
-            Some(step) => writeln!(out, "step {step}, its text")?,
-            None => writeln!(out, "before the first step")?,
+            Some(step) => writeln!(out, "{}", step_heading(step, pick("its text", "正文")))?,
+            None => writeln!(out, "{}", pick("before the first step", "第一步之前"))?,
         }
         for finding @ Finding { message, holds, .. } in group {
-            let failure_label = if check.fails(finding) { "FAILS" } else { "note " };
-            writeln!(
-                out,
-                "  {}  {}",
-                if *holds { "holds" } else { failure_label },
-                message.replace(char::is_control, " ")
-            )?;
+            let label = if *holds || check.fails(finding) { outcome_label(*holds) } else { pick("note ", "提示") };
+            writeln!(out, "  {label}  {}", message.replace(char::is_control, " "))?;
         }
     }
     Ok(())
 }
 
-/// Returns a title in quotation marks, without control characters: a file must not send escape sequences to the terminal.
+/// Returns a title in quotation marks.
 fn quoted(title: &Text) -> String {
-    let title = if title.en.is_empty() { &title.zh } else { &title.en };
-    if title.is_empty() {
-        "without a title".to_owned()
-    } else {
-        format!("“{}”", title.replace(char::is_control, " "))
-    }
+    let title = localized(title);
+    if title.is_empty() { tr!("without a title", "无标题") } else { format!("“{title}”") }
 }
 
 fn print_claims(number: usize, result: &StepResult, kind: Kind, out: &mut impl Write) -> io::Result<()> {
     if kind == Kind::Lesson && (result.is_same == Some(false) || !result.verdicts.is_empty()) {
-        writeln!(out, "step {number}, {}", i18n::clock(result.at.us()))?;
+        writeln!(out, "{}", step_heading(number, &i18n::clock(result.at.us())))?;
     }
     if result.is_same == Some(false) {
-        writeln!(out, "  differs  Another release made the link: the same actions lead to another run in this one.")?;
+        let note = pick(
+            "differs  Another release made the link: the same actions lead to another run in this one.",
+            "不一致  链接由其他版本生成：同样的操作在此版本中结果不同。",
+        );
+        writeln!(out, "  {note}")?;
     }
     for verdict in &result.verdicts {
-        let label = if verdict.holds { "holds" } else { "FAILS" };
-        writeln!(out, "  {label}  {}; found: {}", claimed(EN, &verdict.fact), found(EN, verdict))?;
+        writeln!(out, "  {}  {}", outcome_label(verdict.holds), claim_text(verdict))?;
     }
     Ok(())
+}
+
+/// Returns what was claimed, and what happened.
+fn claim_text(verdict: &Verdict) -> String {
+    tr!("{}; found: {}", "{}；实际：{}", claimed(lang(), &verdict.fact), found(lang(), verdict))
 }
 
 /// Whether the run gives a valid answer to the step's question. True if there is no question.
@@ -257,9 +278,9 @@ fn is_answered(step: &Step, result: &StepResult) -> bool {
 /// Prints the run's answer to the step's question.
 fn print_answer(number: usize, step: &Step, result: &StepResult, out: &mut impl Write) -> io::Result<()> {
     let (Some(forecast), Some(outcome)) = (step.forecast(), &result.came) else { return Ok(()) };
-    let label = if is_answered(step, result) { "answer" } else { "FAILS " };
-    writeln!(out, "step {number}, {}", i18n::clock(forecast.until.us()))?;
-    writeln!(out, "  {label} {}", i18n::forecast::answer(EN, forecast.of, outcome))
+    let label = if is_answered(step, result) { pick("answer", "答案") } else { outcome_label(false) };
+    writeln!(out, "{}", step_heading(number, &i18n::clock(forecast.until.us())))?;
+    writeln!(out, "  {} {}", left(label, pick(6, 5)), i18n::forecast::answer(lang(), forecast.of, outcome))
 }
 
 fn step_json(step: &Step, result: &StepResult) -> Json {
@@ -268,7 +289,7 @@ fn step_json(step: &Step, result: &StepResult) -> Json {
             Condition::Master(_) => "master",
             Condition::Within(metric, _) => metric.name(),
         };
-        json!({ "of": subject, "claimed": claimed(EN, &verdict.fact), "found": measured_json(verdict), "holds": verdict.holds })
+        json!({ "of": subject, "claimed": claimed(lang(), &verdict.fact), "found": measured_json(verdict), "holds": verdict.holds })
     });
     let mut report =
         json!({ "at_us": result.at.us(), "same_trace": result.is_same, "claims": claims.collect::<Vec<_>>() });
@@ -276,7 +297,7 @@ fn step_json(step: &Step, result: &StepResult) -> Json {
         report["answer"] = json!({
             "of": forecast.of.name(),
             "until_us": forecast.until.us(),
-            "found": i18n::forecast::answer(EN, forecast.of, outcome),
+            "found": i18n::forecast::answer(lang(), forecast.of, outcome),
             "holds": is_answered(step, result),
         });
     }
@@ -289,6 +310,6 @@ fn measured_json(verdict: &Verdict) -> Json {
         ObservedValue::Amount(amount) => amount.into(),
         ObservedValue::Share(share) => share.fraction().into(),
         ObservedValue::Master(Master::Nobody) | ObservedValue::Nothing => Json::Null,
-        ObservedValue::Master(Master::Node(_)) => found(EN, verdict).into(),
+        ObservedValue::Master(Master::Node(_)) => found(lang(), verdict).into(),
     }
 }

@@ -9,16 +9,15 @@ use ha_lab_engine::scenario::Scenario;
 use ha_lab_sim::SimTime;
 use ha_lab_study::comparison::{Comparison, FAULT_JITTER_US, RUNS, Range, SeedResult, SideResult};
 use ha_lab_systems::ha::Part;
-use ha_lab_text::{self as i18n, Lang, Names, compare as say};
+use ha_lab_text::{self as i18n, Names, compare as say};
 use serde_json::{Value as Json, json};
 
 use crate::document::{Loaded, Source};
 use crate::error::Error;
-use crate::output::write_json;
+use crate::language::{lang, pick, tr};
+use crate::output::{left, right, widest, write_json, write_reworded};
 use crate::overrides::Overrides;
 use crate::{progress, values};
-
-const EN: Lang = Lang::En;
 
 const AFTER_HELP: &str = "--set changes only B, and --timings applies to both. With one scenario and no --set, A runs as written and B \
     runs with the preset.";
@@ -71,8 +70,11 @@ fn load_both(args: &Args) -> Result<[Loaded; 2], Error> {
 
 pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
     if args.b.is_none() && args.overrides.is_empty() {
-        let message = "Nothing to compare with. Name a second scenario, or change the first with --set or --timings.";
-        return Err(Error::Usage(message.to_owned()));
+        let message = tr!(
+            "Nothing to compare with. Name a second scenario, or change the first with --set or --timings.",
+            "没有可比较的对象。请指定第二个场景，或用 --set、--timings 修改第一个。"
+        );
+        return Err(Error::Usage(message));
     }
     let [a, b] = load_both(args)?;
     let (names, preset_reports) = ([a.name, b.name], [a.preset_report, b.preset_report]);
@@ -88,7 +90,7 @@ pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
     let first = divergence.first();
     let study = Comparison { sides, seed, runs: args.runs, until_us };
     let cores = progress::cores();
-    let label = |seeds: u64| format!("{seeds} seeds");
+    let label = |seeds: u64| tr!("{seeds} seeds", "{seeds} 个种子");
     let results = progress::track(&label(study.runs), |progress| study.run_watched(cores, progress));
     let code = progress::finish(results.len() as u64, study.runs, label);
     if results.is_empty() {
@@ -101,9 +103,12 @@ pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
         }
         write_json(out, &json)?;
     } else {
-        print(&study, &names, first, &results, out)?;
-        preset_reports[0].print_for("run 1", out)?;
-        preset_reports[1].print_for("run 2", out)?;
+        for (index, name) in names.iter().enumerate() {
+            writeln!(out, "{}  {name}", say::run(lang(), index))?;
+        }
+        write_reworded(out, &study.sides[0], |out| print(&study, first, &results, out))?;
+        preset_reports[0].print_for(&run_name(0), out)?;
+        preset_reports[1].print_for(&run_name(1), out)?;
     }
     Ok(code)
 }
@@ -148,7 +153,7 @@ fn difference_json(event: Option<KeyEvent>, scenario: &Scenario) -> Json {
         Some(KeyEvent::Master(part)) => {
             let config = scenario.config(scenario.seed);
             let machine = config.layout.parts().into_iter().find(|(_, other)| *other == part);
-            json!({ "new_master": machine.map(|(machine, _)| Names::of(&config).name(EN, machine)) })
+            json!({ "new_master": machine.map(|(machine, _)| Names::of(&config).name(lang(), machine)) })
         }
         Some(KeyEvent::Lost(writes)) => json!({ "lost_writes": writes }),
         Some(KeyEvent::Down) => json!("outage_begins"),
@@ -201,45 +206,57 @@ fn to_json(study: &Comparison, names: &[String; 2], first: Option<Divergence>, r
     })
 }
 
+fn run_name(index: usize) -> String {
+    say::run(lang(), index).to_lowercase()
+}
+
 fn print(
     study: &Comparison,
-    names: &[String; 2],
     first: Option<Divergence>,
     results: &[SeedResult],
     out: &mut impl Write,
 ) -> io::Result<()> {
-    for (index, name) in names.iter().enumerate() {
-        writeln!(out, "{}  {name}", say::run(EN, index))?;
-    }
-    let length = i18n::length(EN, study.until_us);
-    writeln!(out, "{} seeds starting at {}, {length} simulated each", results.len(), study.seed)?;
-    match first {
-        Some(first) => {
-            let named = |scenario: &Scenario| Names::in_scenario(scenario, &scenario.config(study.seed));
-            let [a, b] = study.sides.each_ref().map(named);
-            writeln!(
-                out,
-                "first difference at {}: {}",
-                i18n::clock(first.at.us()),
-                say::difference(EN, &first, [&a, &b])
-            )?;
-        }
-        None => writeln!(out, "no difference as they are written")?,
-    }
-    writeln!(out, "\n{:24} {:>10} {:>20}   {:>10} {:>20}", "", "run 1", "8 of 10 seeds", "run 2", "8 of 10 seeds")?;
-    for (_, metric, extract) in METRICS {
-        let is_count = matches!(metric, Metric::LostWrites | Metric::Unserved);
-        let display =
-            |value: u64| say::amount(EN, if is_count { MetricValue::Count(value) } else { MetricValue::Time(value) });
-        let cells = ranges(results, extract).map(|range| match range {
-            Some(range) => (display(range.median), format!("{} – {}", display(range.tenth), display(range.ninth))),
-            None => ("–".to_owned(), String::new()),
+    let (count, seed, length) = (results.len(), study.seed, i18n::length(lang(), study.until_us));
+    writeln!(
+        out,
+        "{}",
+        tr!(
+            "{count} seeds starting at {seed}, {length} simulated each",
+            "从 {seed} 起共 {count} 个种子，每个模拟 {length}"
+        )
+    )?;
+    let difference =
+        first.map_or(tr!("no difference as they are written", "按场景原样运行时没有差异"), |first| {
+            let [a, b] = study.sides.each_ref().map(|scenario| Names::in_scenario(scenario, &scenario.config(seed)));
+            let (at, what) = (i18n::clock(first.at.us()), say::difference(lang(), &first, [&a, &b]));
+            tr!("first difference at {at}: {what}", "首次差异出现在 {at}：{what}")
         });
-        let [(a, around_a), (b, around_b)] = cells;
-        let (less, more) = less_and_more(results, extract);
-        let measured = results.iter().filter(|result| result.sides.iter().all(|side| extract(side).is_some())).count();
-        let verdict = if measured > 0 { say::in_worlds(EN, less, more, measured) } else { String::new() };
-        writeln!(out, "{:24} {a:>10} {around_a:>20}   {b:>10} {around_b:>20}   {verdict}", say::measure(EN, metric))?;
+    writeln!(out, "{difference}\n")?;
+    let range = pick("8 of 10 seeds", "八成种子的范围").to_owned();
+    let mut rows = vec![[String::new(), run_name(0), range.clone(), run_name(1), range, String::new()]];
+    rows.extend(METRICS.map(|(_, metric, extract)| cells(metric, extract, results)));
+    let width = |column: usize, least: usize| widest(rows.iter().map(|row| &row[column])).max(least);
+    for row in &rows {
+        let side = |column: usize| {
+            format!("{} {}", right(&row[column], width(column, 10)), right(&row[column + 1], width(column + 1, 20)))
+        };
+        let line = format!("{} {}   {}   {}", left(&row[0], width(0, 24)), side(1), side(3), row[5]);
+        writeln!(out, "{}", line.trim_end())?;
     }
     Ok(())
+}
+
+/// Returns a metric's row: its name, the median and range of each side, and which side did better.
+fn cells(metric: Metric, extract: Extractor, results: &[SeedResult]) -> [String; 6] {
+    let is_count = matches!(metric, Metric::LostWrites | Metric::Unserved);
+    let display =
+        |value: u64| say::amount(lang(), if is_count { MetricValue::Count(value) } else { MetricValue::Time(value) });
+    let [(a, around_a), (b, around_b)] = ranges(results, extract).map(|range| match range {
+        Some(range) => (display(range.median), format!("{} – {}", display(range.tenth), display(range.ninth))),
+        None => ("–".to_owned(), String::new()),
+    });
+    let (less, more) = less_and_more(results, extract);
+    let measured = results.iter().filter(|result| result.sides.iter().all(|side| extract(side).is_some())).count();
+    let verdict = if measured > 0 { say::in_worlds(lang(), less, more, measured) } else { String::new() };
+    [say::measure(lang(), metric).to_owned(), a, around_a, b, around_b, verdict]
 }

@@ -8,16 +8,16 @@ use ha_lab_study::evaluate::{
     parse_timestamp, parse_year,
 };
 use ha_lab_study::limits;
-use ha_lab_text::{Lang, calculator, evaluate as say};
+use ha_lab_text::{calculator, evaluate as say};
 use ha_lab_theory::explore::Budget;
 use serde_json::{Value as Json, json};
 
 use crate::error::Error;
 use crate::input;
-use crate::output::write_json;
+use crate::language::{lang, pick, tr};
+use crate::output::{left, right, row, widest, write_json};
 use crate::values::{self, keywords};
 
-const EN: Lang = Lang::En;
 /// The upper bound of `--window`: ten years.
 const MAX_WINDOW_HOURS: u64 = 87_600;
 /// The text output shows this many remarks, so that they don't bury the results.
@@ -124,17 +124,26 @@ fn parse_column(text: &str) -> Result<(Column, Option<String>), String> {
 /// Returns a hint about the option that resolves an error.
 fn hint(error: &EvaluationError) -> Option<String> {
     Some(match error {
-        EvaluationError::Dates { .. } => "Say which is meant: --dates dmy, mdy or ymd.".into(),
-        EvaluationError::NoYear { .. } => "Give the year with --year.".into(),
-        EvaluationError::AmbiguousSheet { .. } => "Choose one with --sheet NAME.".into(),
+        EvaluationError::Dates { .. } => {
+            tr!("Say which is meant: --dates dmy, mdy or ymd.", "请用 --dates dmy、mdy 或 ymd 指定顺序。")
+        }
+        EvaluationError::NoYear { .. } => tr!("Give the year with --year.", "请用 --year 指定年份。"),
+        EvaluationError::AmbiguousSheet { .. } => tr!("Choose one with --sheet NAME.", "请用 --sheet 名称 选择一个。"),
         EvaluationError::AmbiguousColumn { role, .. } => {
-            format!("Choose one with --column {}=NAME, or by its number.", role.key())
+            tr!(
+                "Choose one with --column {}=NAME, or by its number.",
+                "请用 --column {}=列名 选择一列，也可以写列号。",
+                role.key()
+            )
         }
         EvaluationError::UnknownService { services, .. } if services.is_empty() => {
-            "Choose one with --column service=NAME.".into()
+            tr!("Choose one with --column service=NAME.", "请用 --column service=列名 选择一列。")
         }
         EvaluationError::NoColumns { .. } | EvaluationError::Nothing { .. } => {
-            "You can choose columns by name or number: --column start=NAME --column end=NAME.".into()
+            tr!(
+                "You can choose columns by name or number: --column start=NAME --column end=NAME.",
+                "可以按列名或列号指定：--column start=列名 --column end=列名。"
+            )
         }
         _ => return None,
     })
@@ -145,13 +154,16 @@ pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
     let budget = query.budget;
     let Some(file) = &args.file else {
         if args.slo.is_none() && args.window_us.is_none() {
-            return Err(Error::Usage("'halab evaluate' needs a FILE, or --slo alone.".to_owned()));
+            return Err(Error::Usage(tr!(
+                "'halab evaluate' needs a FILE, or --slo alone.",
+                "halab evaluate 需要一个文件，或者单独使用 --slo。"
+            )));
         }
         let alerts = Alert::usual(&budget);
         if args.json {
             write_json(out, &json!({ "budget": { "allowed_s": budget.allowed_s() }, "alerts": alerts_json(&alerts) }))?;
         } else {
-            writeln!(out, "{:14}{}", "error budget", allowed(&budget))?;
+            print_budget(&budget, out)?;
             print_alerts(&alerts, None, out)?;
         }
         return Ok(ExitCode::SUCCESS);
@@ -164,7 +176,7 @@ pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
         IncidentFile::from_text(&input::table_text(&bytes, &name, limits::INCIDENT_BYTES)?)
     };
     let evaluation = list.and_then(|list| list.evaluate(&query)).map_err(|error| {
-        let lines: Vec<_> = [say::refusal(EN, &error)].into_iter().chain(hint(&error)).collect();
+        let lines: Vec<_> = [say::refusal(lang(), &error)].into_iter().chain(hint(&error)).collect();
         Error::Incidents { name: name.clone(), reason: lines.join("\n") }
     })?;
     if args.json {
@@ -207,7 +219,7 @@ fn to_json(evaluation: &Evaluation, budget: &Budget) -> Json {
         "period_is_assumed": evaluation.period.is_assumed,
         "sheet": Some(&evaluation.layout.sheet).filter(|name| !name.is_empty()),
         "columns": columns_json(&evaluation.layout),
-        "assumptions": say::assumptions(EN, evaluation).iter().map(|(kind, text)| json!({
+        "assumptions": say::assumptions(lang(), evaluation).iter().map(|(kind, text)| json!({
             "kind": kind, "said": text,
         })).collect::<Vec<_>>(),
         "services": evaluation.services,
@@ -229,7 +241,7 @@ fn to_json(evaluation: &Evaluation, budget: &Budget) -> Json {
         "alerts": alerts_json(&evaluation.alerts),
         "causes": evaluation.causes.iter().map(|(cause, down_s)| json!({ "cause": cause, "down_s": down_s })).collect::<Vec<_>>(),
         "would_help": evaluation.levers.iter().map(|lever| json!({
-            "what": say::help(EN, &lever.help), "saved_s": lever.saved_s, "unavailability": lever.availability.down,
+            "what": say::help(lang(), &lever.help), "saved_s": lever.saved_s, "unavailability": lever.availability.down,
         })).collect::<Vec<_>>(),
         "tests": evaluation.tests.iter().map(|test| json!({ "cause": test.cause, "scenario": test.scenario })).collect::<Vec<_>>(),
         "users": evaluation.felt.map(|felt| json!({
@@ -238,32 +250,45 @@ fn to_json(evaluation: &Evaluation, budget: &Budget) -> Json {
         })),
         "planned": { "count": evaluation.planned.0, "s": evaluation.planned.1 },
         "remarks": evaluation.remarks.iter().map(|remark| json!({
-            "line": remark.line, "said": say::remark(EN, remark), "left_out": remark.why.is_lost(),
+            "line": remark.line, "said": say::remark(lang(), remark), "left_out": remark.why.is_lost(),
         })).collect::<Vec<_>>(),
     })
 }
 
-fn allowed(budget: &Budget) -> String {
-    let objective = calculator::share(EN, budget.objective, 6);
-    let [window, allowed] = [budget.window_s, budget.allowed_s()].map(|seconds| calculator::time(EN, seconds));
-    format!("{objective} of {window} allows {allowed}")
+fn print_budget(budget: &Budget, out: &mut impl Write) -> io::Result<()> {
+    let objective = calculator::share(lang(), budget.objective, 6);
+    let [window, allowed] = [budget.window_s, budget.allowed_s()].map(|seconds| calculator::time(lang(), seconds));
+    let text = tr!("{objective} of {window} allows {allowed}", "目标为 {objective} 时，每 {window}允许停机 {allowed}");
+    row(out, pick("error budget", "错误预算"), &text)
+}
+
+/// Prints an empty line, and the row that introduces a list.
+fn heading(out: &mut impl Write, label: &str, explanation: &str) -> io::Result<()> {
+    writeln!(out)?;
+    row(out, label, explanation)
 }
 
 fn print_alerts(alerts: &[Alert], evaluation: Option<&Evaluation>, out: &mut impl Write) -> io::Result<()> {
-    writeln!(out, "\nalerts        burn rate, in both windows; fires after a total outage of")?;
+    let explanation =
+        pick("burn rate, in both windows; fires after a total outage of", "消耗速率、长短两个窗口、完全中断多久后触发");
+    heading(out, pick("alerts", "告警"), explanation)?;
+    let after = |alert: &Alert| alert.after_s.map_or(tr!("never", "不触发"), |after_s| say::length(lang(), after_s));
+    let windows = |alert: &Alert| say::windows(lang(), alert);
+    let (windows_width, after_width) =
+        (widest(alerts.iter().map(windows)).max(16), widest(alerts.iter().map(after)).max(8));
     for (index, alert) in alerts.iter().enumerate() {
-        let after = alert.after_s.map_or("never".to_owned(), |after_s| say::length(EN, after_s));
         let first = |evaluation: &Evaluation| {
             let first =
                 evaluation.outages.iter().filter(|outage| outage.alert.is_some_and(|(alert, _)| alert == index));
-            format!("; the first for {}", say::outages(EN, first.count(), evaluation.outages.len()))
+            tr!("; the first for {}", "；最先触发：{}", say::outages(lang(), first.count(), evaluation.outages.len()))
         };
-        let kind = if alert.pages { EN.evaluate().pages } else { EN.evaluate().ticket };
+        let kind = if alert.pages { lang().evaluate().pages } else { lang().evaluate().ticket };
         writeln!(
             out,
-            "  {:>11} {:16} {after:8} {kind}{}",
-            say::times(alert.burn),
-            say::windows(EN, alert),
+            "  {} {} {} {kind}{}",
+            right(&say::times(alert.burn), 11),
+            left(&windows(alert), windows_width),
+            left(&after(alert), after_width),
             evaluation.map_or_else(String::new, first),
         )?;
     }
@@ -271,71 +296,109 @@ fn print_alerts(alerts: &[Alert], evaluation: Option<&Evaluation>, out: &mut imp
 }
 
 fn print(name: &str, evaluation: &Evaluation, budget: &Budget, out: &mut impl Write) -> io::Result<()> {
-    let left_out = match evaluation.lost() {
-        0 => String::new(),
-        rows => format!("; rows left out: {rows}, see below"),
-    };
-    writeln!(
+    print_totals(name, evaluation, budget, out)?;
+    heading(
         out,
-        "{name}: {} outages, {} down{left_out}",
-        evaluation.outages.len(),
-        say::length(EN, evaluation.down_s)
+        pick("columns", "使用的列"),
+        pick("override with --column ROLE=COLUMN", "可用 --column 用途=列名 另行指定"),
     )?;
-    let availability = say::percent(EN, evaluation.availability);
-    writeln!(out, "{:14}{availability}; 95 % interval {}", "availability", say::interval(EN, evaluation))?;
-    for (title, mean) in [("MTTF", evaluation.mttf), ("MTTR", evaluation.mttr)] {
-        let Some(mean) = mean else { continue };
-        let [estimate, from, to] = [mean.mean_s, mean.interval_s.0, mean.interval_s.1].map(|s| calculator::time(EN, s));
-        writeln!(out, "{title:14}{estimate}; {}", say::between(EN, &from, &to))?;
+    let columns = say::columns(lang(), &evaluation.layout);
+    let width = (widest(columns.iter().map(|(role, _)| role)) + 1).max(14);
+    for (role, column) in columns {
+        writeln!(out, "  {}{column}", left(&role.to_lowercase(), width))?;
     }
-    if evaluation.planned.0 > 0 {
-        writeln!(
-            out,
-            "{:14}{} {}, {}; not counted",
-            "planned work",
-            evaluation.planned.0,
-            if evaluation.planned.0 == 1 { "time" } else { "times" },
-            say::length(EN, evaluation.planned.1)
-        )?;
-    }
-    let spent = |s: i64| say::of_budget(EN, s, evaluation.spent.allowed_s);
-    writeln!(out, "{:14}{}", "error budget", allowed(budget))?;
-    writeln!(out, "{:14}spent in the last window: {}", "", spent(evaluation.spent.last_s))?;
-    let until = say::moment(evaluation.spent.worst.1);
-    writeln!(out, "{:14}in the worst, until {until}: {}", "", spent(evaluation.spent.worst.0))?;
-    writeln!(out, "\n{:14}override with --column ROLE=COLUMN", "columns")?;
-    for (role, column) in say::columns(EN, &evaluation.layout) {
-        writeln!(out, "  {:14}{column}", role.to_lowercase())?;
-    }
-    writeln!(out, "\nassumptions")?;
-    for assumption in say::premises(EN, evaluation) {
+    writeln!(out, "\n{}", pick("assumptions", "假设"))?;
+    for assumption in say::premises(lang(), evaluation) {
         writeln!(out, "  {assumption}")?;
     }
     print_alerts(&evaluation.alerts, Some(evaluation), out)?;
-    writeln!(out, "\nwould help    downtime saved, and the availability then")?;
-    for lever in evaluation.levers.iter().take(6) {
-        let saved = say::length(EN, lever.saved_s);
-        writeln!(out, "  {saved:>11} {:9} {}", say::percent(EN, lever.availability), say::help(EN, &lever.help))?;
-    }
-    writeln!(out, "\nto test       play it here first, then cause it in your system")?;
-    for test in &evaluation.tests {
-        let cause = say::shorten(test.cause.as_deref().unwrap_or(EN.evaluate().always), 160);
-        writeln!(out, "  halab run {:22} {cause}", test.scenario)?;
-    }
+    print_advice(evaluation, out)?;
     if let Some(felt) = &evaluation.felt {
-        writeln!(out, "\nusers         {}", say::felt(EN, felt).join(" "))?;
+        heading(out, pick("users", "用户"), &say::felt(lang(), felt).join(pick(" ", "")))?;
         if let Some(availability) = felt.availability {
-            writeln!(out, "{:14}{}: {}", "", EN.evaluate().felt, say::percent(EN, availability))?;
+            row(out, "", &tr!("{}: {}", "{}：{}", lang().evaluate().felt, say::percent(lang(), availability)))?;
         }
     }
     if !evaluation.remarks.is_empty() {
         writeln!(out)?;
     }
     for remark in evaluation.remarks.iter().take(MAX_REMARKS) {
-        writeln!(out, "{}", say::remark(EN, remark))?;
+        writeln!(out, "{}", say::remark(lang(), remark))?;
     }
     if let Some(more) = evaluation.remarks.len().checked_sub(MAX_REMARKS).filter(|more| *more > 0) {
-        writeln!(out, "{more} more lines are not counted as they stand; --json names them all.")?;
+        let text = tr!(
+            "{more} more lines are not counted as they stand; --json names them all.",
+            "还有 {more} 行没有按原样计入；--json 会全部列出。"
+        );
+        writeln!(out, "{text}")?;
+    }
+    Ok(())
+}
+
+fn print_totals(name: &str, evaluation: &Evaluation, budget: &Budget, out: &mut impl Write) -> io::Result<()> {
+    let left_out = match evaluation.lost() {
+        0 => String::new(),
+        rows => tr!("; rows left out: {rows}, see below", "；有 {rows} 行未计入，见下文"),
+    };
+    let (outages, down) = (evaluation.outages.len(), say::length(lang(), evaluation.down_s));
+    writeln!(
+        out,
+        "{}",
+        tr!("{name}: {outages} outages, {down} down{left_out}", "{name}：{outages} 次中断，共停机 {down}{left_out}")
+    )?;
+    let (availability, interval) = (say::percent(lang(), evaluation.availability), say::interval(lang(), evaluation));
+    row(
+        out,
+        pick("availability", "可用性"),
+        &tr!("{availability}; 95 % interval {interval}", "{availability}；95% 置信区间 {interval}"),
+    )?;
+    for (title, mean) in [("MTTF", evaluation.mttf), ("MTTR", evaluation.mttr)] {
+        let Some(mean) = mean else { continue };
+        let [estimate, from, to] =
+            [mean.mean_s, mean.interval_s.0, mean.interval_s.1].map(|s| calculator::time(lang(), s));
+        row(out, title, &tr!("{estimate}; {}", "{estimate}；{}", say::between(lang(), &from, &to)))?;
+    }
+    let (count, length) = (evaluation.planned.0, say::length(lang(), evaluation.planned.1));
+    if count > 0 {
+        let noun = if count == 1 { "time" } else { "times" };
+        row(
+            out,
+            pick("planned work", "计划内维护"),
+            &tr!("{count} {noun}, {length}; not counted", "{count} 次，共 {length}；未计入"),
+        )?;
+    }
+    print_budget(budget, out)?;
+    let spent = |s: i64| say::of_budget(lang(), s, evaluation.spent.allowed_s);
+    row(out, "", &tr!("spent in the last window: {}", "最近一个窗口已用：{}", spent(evaluation.spent.last_s)))?;
+    let until = say::moment(evaluation.spent.worst.1);
+    row(
+        out,
+        "",
+        &tr!("in the worst, until {until}: {}", "最差的窗口（截至 {until}）：{}", spent(evaluation.spent.worst.0)),
+    )
+}
+
+/// Prints what would have helped most, and what to test.
+fn print_advice(evaluation: &Evaluation, out: &mut impl Write) -> io::Result<()> {
+    heading(
+        out,
+        pick("would help", "改进建议"),
+        pick("downtime saved, and the availability then", "可减少的停机时间，以及届时的可用性"),
+    )?;
+    let levers = &evaluation.levers[..evaluation.levers.len().min(6)];
+    let width = widest(levers.iter().map(|lever| say::length(lang(), lever.saved_s))).max(11);
+    for lever in levers {
+        let (saved, availability) = (say::length(lang(), lever.saved_s), say::percent(lang(), lever.availability));
+        writeln!(out, "  {} {} {}", right(&saved, width), left(&availability, 9), say::help(lang(), &lever.help))?;
+    }
+    heading(
+        out,
+        pick("to test", "演练建议"),
+        pick("play it here first, then cause it in your system", "先在这里模拟，再到你的系统中演练"),
+    )?;
+    for test in &evaluation.tests {
+        let cause = say::shorten(test.cause.as_deref().unwrap_or(lang().evaluate().always), 160);
+        writeln!(out, "  halab run {:22} {cause}", test.scenario)?;
     }
     Ok(())
 }

@@ -7,14 +7,15 @@ use ha_lab_engine::scenario::{Action, ActionError, Scenario, Target};
 use ha_lab_study::Summary;
 use ha_lab_study::failover::victim;
 use ha_lab_study::kill::{FaultResult, Probe, faults, inject_all};
-use ha_lab_text::{self as i18n, Lang};
+use ha_lab_text as i18n;
 use serde_json::json;
 
 use super::SCENARIO_HELP;
 use super::study::{print_summary, summary_json};
 use crate::document::{Loaded, load};
 use crate::error::Error;
-use crate::output::write_json;
+use crate::language::{lang, pick, tr};
+use crate::output::{reworded, row, write_json};
 use crate::overrides::Overrides;
 use crate::{progress, values};
 
@@ -79,7 +80,11 @@ fn fault(text: &str, on: Target) -> Result<(String, Action), Error> {
     let (available, wanted) = (faults(on), text.to_lowercase().replace('-', "_"));
     available.iter().find(|(name, _)| *name == wanted).cloned().ok_or_else(|| {
         let names: Vec<&str> = available.iter().map(|(name, _)| name.as_str()).collect();
-        Error::Usage(format!("--fault: found '{text}'; expected one of {}.", names.join(", ")))
+        Error::Usage(tr!(
+            "--fault: found '{text}'; expected one of {}.",
+            "--fault：实际为“{text}”；应为以下之一：{}。",
+            names.join(", ")
+        ))
     })
 }
 
@@ -87,8 +92,12 @@ fn fault(text: &str, on: Target) -> Result<(String, Action), Error> {
 fn injected(runs: &[Result<FaultResult, ActionError>], name: &str, fault: &str) -> Result<Vec<FaultResult>, Error> {
     let killed: Vec<FaultResult> = runs.iter().flatten().copied().collect();
     if let Some(reason) = runs.iter().find_map(|run| run.as_ref().err()) {
-        let (skipped, reason) = (runs.len() - killed.len(), i18n::unable(Lang::En, reason));
-        let message = format!("{name}: {fault} could not be injected in {skipped} of {} runs. {reason}", runs.len());
+        let (skipped, reason) = (runs.len() - killed.len(), i18n::unable(lang(), reason));
+        let message = tr!(
+            "{name}: {fault} could not be injected in {skipped} of {} runs. {reason}",
+            "{name}：{} 次运行中有 {skipped} 次无法注入 {fault}。{reason}",
+            runs.len()
+        );
         if killed.is_empty() {
             return Err(Error::Usage(message));
         }
@@ -103,10 +112,14 @@ pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
     let first_seed = args.seed.unwrap_or(scenario.seed);
     let cores = progress::cores();
     let Some(on) = victim(&scenario) else {
-        return Err(Error::Usage(format!("{name}: there is no master, or no node that could take over from it.")));
+        let reason = pick(
+            "there is no master, or no node that could take over from it.",
+            "没有主节点，或者没有可以接管的节点。",
+        );
+        return Err(Error::Usage(tr!("{name}: {}", "{name}：{}", reworded(&scenario, reason))));
     };
     let (fault_name, fault) = fault(&args.fault, on)?;
-    let kills = |runs: u64| format!("{runs} kills");
+    let kills = |runs: u64| tr!("{runs} kills", "{runs} 次故障注入");
     let (runs, is_stopped) = progress::track(&kills(args.runs), |progress| {
         let runs = inject_all(&scenario, &fault, probe, first_seed..first_seed + args.runs, cores, progress);
         (runs, progress.is_stopped())
@@ -140,19 +153,22 @@ pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
         preset_report.add_to(&mut json);
         write_json(out, &json)?;
     } else {
-        let label = match fault_name.as_str() {
-            KILL => "kills of the master's process".to_owned(),
-            other => format!("runs with {other} on the master"),
+        let count = killed.len();
+        let what = match fault_name.as_str() {
+            KILL => tr!("{count} kills of the master's process", "杀死主节点进程 {count} 次"),
+            other => tr!("{count} runs with {other} on the master", "对主节点注入 {other} 故障 {count} 次"),
         };
-        writeln!(out, "{name}: {} {label}, seeds {first_seed} and following", killed.len())?;
+        let what = reworded(&scenario, &what);
+        writeln!(
+            out,
+            "{}",
+            tr!("{name}: {what}, seeds {first_seed} and following", "{name}：{what}，种子从 {first_seed} 起")
+        )?;
         let open = killed.iter().filter(|run| run.outage_us.is_none()).count();
         if open > 0 {
-            writeln!(out, "never back     {open}, not counted below")?;
+            row(out, pick("never back", "未恢复"), &tr!("{open}, not counted below", "{open} 次，未计入下面的统计"))?;
         }
-        match &summary {
-            Some(summary) => print_summary("until a write", summary, out)?,
-            None => writeln!(out, "until a write none")?,
-        }
+        print_summary(pick("until a write", "写入恢复耗时"), summary.as_ref(), out)?;
         preset_report.print(out)?;
     }
     Ok(code)

@@ -9,6 +9,7 @@ use ha_lab_study::years::{MergeError, Report, ShardResult, merge};
 use super::years::write_report;
 use crate::error::Error;
 use crate::input;
+use crate::language::tr;
 
 /// Combine the shards that 'halab years --shard' has written
 ///
@@ -35,7 +36,7 @@ pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
         let name = match reason {
             MergeError::Other { which, .. } | MergeError::Doubled { which, .. } => files[which].clone(),
             _ if files.len() == 1 => files[0].clone(),
-            _ => format!("{} files", files.len()),
+            _ => tr!("{} files", "{} 个文件", files.len()),
         };
         Error::Shard { name, reason }
     })?;

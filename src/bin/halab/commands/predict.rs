@@ -9,7 +9,7 @@ use serde_json::json;
 use super::SCENARIO_HELP;
 use crate::document::{Loaded, load};
 use crate::error::Error;
-use crate::output::write_json;
+use crate::output::{write_json, write_reworded};
 use crate::overrides::Overrides;
 use crate::prediction::{self, DEFAULT_RATES, VERSUS_YEARS};
 use crate::values;
@@ -50,7 +50,7 @@ pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
         json["note"] = json!(prediction.by_hand.then_some(VERSUS_YEARS));
         write_json(out, &json)?;
     } else {
-        prediction::print(&name, &prediction, out)?;
+        write_reworded(out, &scenario, |out| prediction::print(&name, &prediction, out))?;
         preset_report.print(out)?;
     }
     Ok(ExitCode::SUCCESS)

@@ -11,12 +11,13 @@ use ha_lab_study::Progress;
 use ha_lab_study::predict::{Observed, Prediction};
 use ha_lab_systems::ha::Ha;
 use ha_lab_systems::measure::MetricsRecorder;
-use ha_lab_text::{self as i18n, Lang, Names};
+use ha_lab_text::{self as i18n, Names};
 
 use super::SCENARIO_HELP;
 use crate::document::{Playback, Source};
 use crate::error::Error;
-use crate::output::write_json;
+use crate::language::{lang, tr};
+use crate::output::{write_json, write_reworded};
 use crate::overrides::Overrides;
 use crate::prediction::{DEFAULT_RATES, PredictedVsObserved};
 use crate::report::Report;
@@ -93,16 +94,20 @@ pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
     let recorder = MetricsRecorder::new(run.world().config());
     let mut sinks = Sinks { hash: TraceHash::new(seed), recorder, trace, events: 0 };
     run.start(&mut sinks);
-    let label = i18n::length(Lang::En, until.us());
+    let label = i18n::length(lang(), until.us());
     let reached = progress::track(&label, |progress| advance(&mut run, until, &session.actions, &mut sinks, progress));
     let Sinks { hash, recorder, trace, events } = sinks;
     trace.map_or(Ok(()), trace::Writer::finish).map_err(|error| match &args.trace {
         Some(path) if !traces_to_stdout => Error::File(path.display().to_string(), error),
         _ => Error::Output(error),
     })?;
-    let code = progress::finish(reached.us(), until.us(), |us| i18n::length(Lang::En, us));
+    let code = progress::finish(reached.us(), until.us(), |us| i18n::length(lang(), us));
     if reached == until && expected_hash.is_some_and(|expected_hash| expected_hash != hash.value()) {
-        eprintln!("halab: {name} was made with another release; the same actions give a different run in this one");
+        let warning = tr!(
+            "{name} was made with another release; the same actions give a different run in this one",
+            "{name} 由其他版本生成；同样的操作在此版本中结果不同"
+        );
+        eprintln!("halab: {warning}");
     }
     let until = reached;
     let recorder = &recorder;
@@ -129,10 +134,10 @@ pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
         preset_report.add_to(&mut json);
         write_json(out, &json)?;
     } else if traces_to_stdout {
-        report.print(&mut io::stderr())?;
+        write_reworded(&mut io::stderr(), &scenario, |out| report.print(out))?;
         preset_report.print_to_stderr()?;
     } else {
-        report.print(out)?;
+        write_reworded(out, &scenario, |out| report.print(out))?;
         preset_report.print(out)?;
     }
     Ok(code)

@@ -6,19 +6,19 @@ use std::process::ExitCode;
 use ha_lab_engine::scenario::Objective;
 use ha_lab_sim::{Micros, SimTime};
 use ha_lab_study::{QUANTILES, RunResult, Study, Summary};
-use ha_lab_systems::measure::{Election, Phases, Remedy, Response, Responses};
-use ha_lab_text::{self as i18n, Lang};
+use ha_lab_systems::measure::{Election, Phases, Reads, Remedy, Response, Responses, Writes};
+use ha_lab_text as i18n;
 use serde_json::{Value, json};
 
 use super::SCENARIO_HELP;
 use crate::document::{Loaded, load};
 use crate::error::Error;
-use crate::output::write_json;
+use crate::language::{items, lang, pick, tr};
+use crate::output::{row, write_json};
 use crate::overrides::Overrides;
-use crate::report::{conflicting, latency_json, latency_text, reads_json, remedy, writes_json};
+use crate::report::text::{print_latency, print_reads, print_writes};
+use crate::report::{latency_json, reads_json, remedy, writes_json};
 use crate::{objective, progress, values};
-
-const EN: Lang = Lang::En;
 
 /// Run a scenario with many seeds on all cores, and summarize its outages and elections
 ///
@@ -53,9 +53,9 @@ pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
         until: SimTime::from_us(args.until_us.unwrap_or(scenario.until_us)),
     };
     let cores = progress::cores();
-    let label = format!("{} runs", study.runs);
-    let runs = progress::track(&label, |progress| study.run_watched(&scenario, cores, progress));
-    let code = progress::finish(runs.len() as u64, study.runs, |runs| format!("{runs} runs"));
+    let label = |runs: u64| tr!("{runs} runs", "{runs} 次运行");
+    let runs = progress::track(&label(study.runs), |progress| study.run_watched(&scenario, cores, progress));
+    let code = progress::finish(runs.len() as u64, study.runs, label);
     if runs.is_empty() {
         return Ok(code);
     }
@@ -88,11 +88,16 @@ pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
         write_json(out, &json)?;
     } else {
         let [failovers, planned, repairs] = ended_by;
-        let no_outages = outages.is_none().then_some(("outages", None));
-        let by_remedy = [("failovers", failovers), ("planned", planned), ("repairs", repairs)];
+        let no_outages = outages.is_none().then_some((pick("outages", "中断"), None));
+        let by_remedy = [
+            (pick("failovers", "故障转移"), failovers),
+            (pick("planned", "计划变更"), planned),
+            (pick("repairs", "修复"), repairs),
+        ];
         let by_remedy = by_remedy.into_iter().filter(|(_, summary)| summary.is_some());
-        let summaries: Vec<_> = no_outages.into_iter().chain(by_remedy).chain([("elections", elections)]).collect();
-        print(&name, &study, &scenario.objective, &runs, summaries, out)?;
+        let summaries: Vec<_> =
+            no_outages.into_iter().chain(by_remedy).chain([(pick("elections", "选举"), elections)]).collect();
+        print(&name, &study, &scenario.objective, &runs, &summaries, out)?;
         preset_report.print(out)?;
     }
     Ok(code)
@@ -151,51 +156,59 @@ fn print(
     study: &Study,
     objective: &Objective,
     runs: &[RunResult],
-    summaries: Vec<(&str, Option<Summary>)>,
+    summaries: &[(&str, Option<Summary>)],
     out: &mut impl Write,
 ) -> io::Result<()> {
-    let until = i18n::length(EN, study.until.us());
-    match runs.len() {
-        1 => writeln!(out, "{name}: one run of {until}, seed {}", study.seed)?,
-        count => writeln!(out, "{name}: {count} runs of {until}, seeds {} and following", study.seed)?,
-    }
+    let (until, seed) = (i18n::length(lang(), study.until.us()), study.seed);
+    let heading = match runs.len() {
+        1 => tr!("{name}: one run of {until}, seed {seed}", "{name}：运行 1 次，模拟 {until}，种子 {seed}"),
+        count => tr!(
+            "{name}: {count} runs of {until}, seeds {seed} and following",
+            "{name}：运行 {count} 次，每次模拟 {until}，种子从 {seed} 起"
+        ),
+    };
+    writeln!(out, "{heading}")?;
     let sum = |count: fn(&RunResult) -> u64| runs.iter().map(count).sum::<u64>();
-    let (acked, lost) = (sum(|run| run.writes.acked), sum(|run| run.writes.lost));
-    let (unknown, conflicting) = (sum(|run| run.writes.unknown), conflicting(sum(|run| run.writes.conflicting)));
-    let failed = sum(|run| run.writes.failed);
-    writeln!(out, "writes        {acked} acknowledged, {failed} failed, {unknown} unknown; {lost} lost{conflicting}")?;
-    let (served, failed, stale) =
-        (sum(|run| run.reads.served), sum(|run| run.reads.failed), sum(|run| run.reads.stale));
-    writeln!(out, "reads         {served} served, {failed} failed; {stale} stale")?;
-    let [write_latency, read_latency] = responses(runs);
-    writeln!(out, "answers       writes {}; reads {}", latency_text(write_latency), latency_text(read_latency))?;
+    let writes = Writes {
+        acked: sum(|run| run.writes.acked),
+        failed: sum(|run| run.writes.failed),
+        unknown: sum(|run| run.writes.unknown),
+        lost: sum(|run| run.writes.lost),
+        conflicting: sum(|run| run.writes.conflicting),
+        ..Writes::default()
+    };
+    print_writes(&writes, out)?;
+    let reads = Reads {
+        served: sum(|run| run.reads.served),
+        failed: sum(|run| run.reads.failed),
+        stale: sum(|run| run.reads.stale),
+    };
+    print_reads(&reads, out)?;
+    print_latency(responses(runs), out)?;
     objective::print_study(objective, runs, out)?;
     let open = sum(|run| u64::from(run.open));
     if open > 0 {
-        writeln!(out, "still open    {open} outages, not counted below")?;
+        row(
+            out,
+            pick("still open", "尚未结束"),
+            &tr!("{open} outages, not counted below", "{open} 次中断，未计入下面的统计"),
+        )?;
     }
-    for (label, summary) in summaries {
-        let Some(summary) = summary else {
-            writeln!(out, "{label:13} none")?;
-            continue;
-        };
-        print_summary(label, &summary, out)?;
-    }
-    Ok(())
+    summaries.iter().try_for_each(|(label, summary)| print_summary(label, summary.as_ref(), out))
 }
 
 /// Prints the count, minimum, quantiles, maximum and mean on one line.
-pub(super) fn print_summary(label: &str, summary: &Summary, out: &mut impl Write) -> io::Result<()> {
-    let time = |us: Micros| i18n::duration(EN, us);
-    let quantiles: Vec<String> =
-        QUANTILES.iter().zip(summary.quantiles_us).map(|((name, _), us)| format!("{name} {}", time(us))).collect();
-    writeln!(
-        out,
-        "{label:13} {}: min {}, {}, max {}; mean {}",
+pub(super) fn print_summary(label: &str, summary: Option<&Summary>, out: &mut impl Write) -> io::Result<()> {
+    let Some(summary) = summary else { return row(out, label, pick("none", "无")) };
+    let time = |us: Micros| i18n::duration(lang(), us);
+    let text = tr!(
+        "{}: min {}, {}, max {}; mean {}",
+        "{} 次：最短 {}，{}，最长 {}；平均 {}",
         summary.count,
         time(summary.min_us),
-        quantiles.join(", "),
+        items(QUANTILES.iter().zip(summary.quantiles_us).map(|((name, _), us)| format!("{name} {}", time(us)))),
         time(summary.max_us),
         time(summary.mean_us.round() as Micros),
-    )
+    );
+    row(out, label, &text)
 }

@@ -7,6 +7,8 @@ use ha_lab_theory::{self as theory, limits};
 
 use crate::error::Error;
 use crate::input;
+use crate::language::tr;
+use crate::problems::Localized;
 
 const AFTER_HELP: &str = "\
 A request looks like this:
@@ -60,10 +62,16 @@ pub struct Args {
 pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
     let (text, name) = input::read(&args.file, limits::REQUEST_BYTES)?;
     for parameter in theory::beside_params(&text) {
-        eprintln!("halab: {name}: {parameter} is outside params, so it is ignored");
+        eprintln!(
+            "halab: {}",
+            tr!(
+                "{name}: {parameter} is outside params, so it is ignored",
+                "{name}：{parameter} 不在 params 之内，已忽略"
+            )
+        );
     }
     let answer = theory::answer(&text).map_err(|problems| {
-        let problems: Vec<_> = problems.iter().map(|problem| format!("  {problem}")).collect();
+        let problems: Vec<_> = problems.iter().map(|problem| format!("  {}", problem.text())).collect();
         Error::Theory { name, problems: problems.join("\n") }
     })?;
     writeln!(out, "{answer}")?;

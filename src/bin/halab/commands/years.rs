@@ -14,19 +14,20 @@ use ha_lab_study::projection::{ReliabilityAssumptions, shape, system_model_of};
 use ha_lab_study::years::{
     ModelError, Report, Shard, ShardResult, Study, SystemModel, read_diagram, read_system_model,
 };
-use ha_lab_text::{self as i18n, Lang};
+use ha_lab_text as i18n;
 use ha_lab_typed::{Decimal, Quantity};
 use serde_json::Value as Json;
 
-use self::summary::{Exact, Summary};
+use self::summary::{Exact, Summary, by_independent_years};
 use crate::error::{Error, INTERRUPTED};
-use crate::output::write_json;
+use crate::language::{lang, pick, tr};
+use crate::output::{reworded, write_json};
 use crate::overrides::Overrides;
 use crate::preset_report::PresetReport;
+use crate::problems::Localized;
 use crate::{input, progress, values};
 
 const HEADING: &str = "Failure rates (only for a scenario)";
-const NO_RESULTS: &str = "stopped before there were any results";
 
 const AFTER_HELP: &str = "\
 A scenario is first converted to a system model, which is described on standard error. Its master is crashed 200 times in the \
@@ -117,30 +118,37 @@ pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
             ("--set", !args.overrides.fields.is_empty()),
         ];
         if let Some((option, _)) = given.into_iter().find(|(_, is_given)| *is_given) {
-            return Err(Error::Usage(format!(
-                "{option}: {name} is not a scenario, and has its own failure and repair times."
+            return Err(Error::Usage(tr!(
+                "{option}: {name} is not a scenario, and has its own failure and repair times.",
+                "{option}：{name} 不是场景，它自带故障和修复时间。"
             )));
         }
-        if let Some((diagram, exact)) = read_diagram(&text).map_err(|problems| invalid(problems.to_string()))? {
+        if let Some((diagram, exact)) = read_diagram(&text).map_err(|problems| invalid(problems.text()))? {
             return diagram::simulate(args, (&diagram, &exact), &name, threads, out);
         }
-        (read_system_model(&text).map_err(|problems| invalid(problems.to_string()))?, PresetReport::default())
+        (read_system_model(&text).map_err(|problems| invalid(problems.text()))?, PresetReport::default())
     };
     let study = Study { plant: &model, seed: args.seed, years: args.years };
     if args.rare && !model.is_markovian() {
-        return Err(Error::Usage(format!("--rare: {name}: {}.", ModelError::Memory)));
+        return Err(Error::Usage(tr!("--rare: {name}: {}.", "--rare：{name}：{}。", ModelError::Memory.text())));
     }
     let shard = args.shard.unwrap_or(Shard::WHOLE);
     let (part, is_interrupted) = progress::track(&years_label(study.years), |progress| {
         let part = ShardResult::run_watched(&study, shard, threads, args.rare, progress);
         (part, progress.done() < progress.all())
     });
-    let Some(part) = part.map_err(|error| invalid(error.to_string()))? else {
-        return Err(Error::Interrupted(NO_RESULTS.to_owned()));
+    let Some(part) = part.map_err(|error| invalid(error.text()))? else {
+        return Err(no_results());
     };
     let part = ShardResult { timings: preset_report.json(), ..part };
     let code = if is_interrupted && part.years == study.years {
-        eprintln!("halab: stopped during importance sampling, whose results are left out");
+        eprintln!(
+            "halab: {}",
+            pick(
+                "stopped during importance sampling, whose results are left out",
+                "在重要性采样期间中止，结果不含这一部分"
+            )
+        );
         ExitCode::from(INTERRUPTED)
     } else {
         progress::finish(part.years, study.years, years_label)
@@ -157,7 +165,11 @@ pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
 }
 
 fn years_label(years: u64) -> String {
-    format!("{} {}", i18n::count(years), if years == 1 { "year" } else { "years" })
+    i18n::years::years(lang(), years)
+}
+
+fn no_results() -> Error {
+    Error::Interrupted(tr!("stopped before there were any results", "已中止，还没有任何结果"))
 }
 
 /// Whether the text is a scenario. System models and requests have no `version` field.
@@ -176,45 +188,56 @@ fn model_of_scenario(args: &Args, scenario: &Scenario, name: &str, threads: usiz
         common_cause_ppm: args.common_cause_ppm,
         ..defaults
     };
-    let crashes = |count: u64| format!("{count} crashes of the master");
+    let crashes = |count: u64| reworded(scenario, &tr!("{count} crashes of the master", "{count} 次主节点崩溃"));
     let (measured, is_stopped) = progress::track(&crashes(RUNS), |progress| {
         let measured = measure_with_progress(scenario, FIRST_SEED..FIRST_SEED + RUNS, threads, progress);
         (measured, progress.is_stopped())
     });
     if is_stopped {
-        return Err(Error::Interrupted(format!("stopped after {}", crashes(measured.len() as u64))));
+        return Err(Error::Interrupted(tr!("stopped after {}", "已中止：完成 {}", crashes(measured.len() as u64))));
     }
-    let time = |us: Micros| i18n::duration(Lang::En, us);
+    let time = |us: Micros| i18n::duration(lang(), us);
     // This goes to standard error, because merged shards must print the same output as a single study.
-    eprintln!(
-        "halab: {name} as a system model: {} nodes, {} of them needed, up for {} and down for {} on average",
+    let note = |text: String| eprintln!("halab: {}", reworded(scenario, &text));
+    note(tr!(
+        "{name} as a system model: {} nodes, {} of them needed, up for {} and down for {} on average",
+        "{name} 的系统模型：{} 个节点，至少需要 {} 个，平均无故障时间 {}，平均修复时间 {}",
         shape.nodes,
         shape.needed,
         time(assumed.mttf_us),
         time(assumed.mttr_us)
-    );
+    ));
     let outages = ha_lab_study::Summary::of(measured.iter().filter_map(|run| run.outage_us));
     let unrecovered = measured.iter().filter(|run| run.outage_us.is_none()).count();
     if let Some(outages) = outages {
         let [min, median, max] = [outages.min_us, outages.quantiles_us[2], outages.max_us].map(time);
-        eprintln!(
-            "halab: {} crashes of the master: {min} to {max} of outage, half of them up to {median}",
-            outages.count
-        );
+        note(tr!(
+            "{}: {min} to {max} of outage, half of them up to {median}",
+            "{}：中断 {min}到 {max}，中位数 {median}",
+            crashes(outages.count)
+        ));
     }
     if unrecovered > 0 {
-        eprintln!("halab: after {unrecovered} of {} crashes the service was not back within an hour", measured.len());
+        note(tr!(
+            "after {unrecovered} of {} crashes the service was not back within an hour",
+            "{} 次崩溃中有 {unrecovered} 次，服务在一小时内没有恢复",
+            measured.len()
+        ));
     }
     let model = system_model_of(scenario, &measured, assumed);
-    model.check().map_err(|error| Error::SystemModel { name: name.to_owned(), problems: error.to_string() })?;
-    let note = if model.supports.is_empty() {
+    model.check().map_err(|error| Error::SystemModel { name: name.to_owned(), problems: error.text() })?;
+    let supports = if model.supports.is_empty() {
         ""
     } else {
-        " Here the proxies, storage and manager fail too, unless --nodes-only."
+        pick(
+            " Here the proxies, storage and manager fail too, unless --nodes-only.",
+            "除非加上 --nodes-only，这里的代理、存储和管理器也会故障。",
+        )
     };
-    eprintln!(
-        "halab: to compare with 'halab predict', which has other defaults, give both the same --mttf and --mttr.{note}"
-    );
+    note(tr!(
+        "to compare with 'halab predict', which has other defaults, give both the same --mttf and --mttr.{supports}",
+        "halab predict 的默认值不同；要比较两者，请使用相同的 --mttf 和 --mttr。{supports}"
+    ));
     Ok(model)
 }
 
@@ -235,27 +258,27 @@ fn summarize<'a>(report: &'a Report) -> Summary<'a> {
     let method = match report.found_by() {
         "importance_sampling" => {
             let cycles = report.rare.as_ref().map_or(0, |rare| 2 * rare.cycles);
-            format!("by importance sampling, {cycles} cycles")
+            tr!("by importance sampling, {cycles} cycles", "重要性采样，{cycles} 个周期")
         }
-        "regenerative_cycles" => format!("by {} regenerative cycles", tally.cycles.count),
-        _ => format!("by {} years taken for independent", tally.years),
+        "regenerative_cycles" => tr!("by {} regenerative cycles", "再生周期法，{} 个周期", tally.cycles.count),
+        _ => by_independent_years(tally.years),
     };
     Summary {
-        subject: format!("plant {}", study.plant.digest()),
+        subject: tr!("plant {}", "系统模型 {}", study.plant.digest()),
         seed: study.seed,
         tally,
         estimate,
         interval: report.interval().map(|interval| (interval, method)),
         hint: match (study.plant.is_markovian(), &report.rare) {
-            (false, _) => "; no importance sampling, for not all times are exponential",
-            (true, Some(_)) => "; importance sampling found too few as well",
-            (true, None) => "; --rare samples them more often",
+            (false, _) => pick(
+                "; no importance sampling, for not all times are exponential",
+                "；有的时间不服从指数分布，无法使用重要性采样",
+            ),
+            (true, Some(_)) => pick("; importance sampling found too few as well", "；重要性采样得到的中断也太少"),
+            (true, None) => pick("; --rare samples them more often", "；--rare 可以提高它们的采样频率"),
         },
         mean_us: report.mean_us(),
-        outages: (
-            report.outages_per_year_bounds(),
-            if report.outages_found_by() == "poisson" { " by Poisson" } else { "" },
-        ),
+        outages: (report.outages_per_year_bounds(), report.outages_found_by() == "poisson"),
         causes: report.causes(),
         exact: theory.as_ref().map(|theory| Exact {
             model: theory.model,

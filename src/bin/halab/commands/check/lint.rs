@@ -10,7 +10,6 @@ use ha_lab_engine::snapshot::Snapshot;
 use ha_lab_sim::Event;
 use ha_lab_study::Progress;
 use ha_lab_systems::ha::Ha;
-use ha_lab_text::lesson::{claimed, found};
 use ha_lab_text::{self as i18n, Lang, Names};
 use ha_lab_theory as theory;
 use ha_lab_typed::{Quantity, read};
@@ -18,7 +17,9 @@ use ha_lab_view::lesson::{chapters, is_file_address};
 use serde::Deserialize;
 use serde_json::{Value as Json, json};
 
-const EN: Lang = Lang::En;
+use crate::language::{clauses, pick, tr};
+use crate::problems::Localized;
+
 /// Parts of the page that a link can name.
 const VIEWS: [&str; 3] = ["#numbers", "#evaluate", "#choose"];
 
@@ -37,7 +38,10 @@ type Outcome = Result<Vec<(bool, String)>, String>;
 
 /// Finds dead links and missing translations. A lesson that is entirely in one language needs no translation.
 pub fn check_texts(lesson: &Lesson) -> Vec<Finding> {
-    let mut entries = vec![(None, ("The title", &lesson.title)), (None, ("The introduction", &lesson.notes))];
+    let mut entries = vec![
+        (None, (pick("The title", "标题"), &lesson.title)),
+        (None, (pick("The introduction", "导语"), &lesson.notes)),
+    ];
     for (index, step) in lesson.steps.iter().enumerate() {
         entries.extend(texts(step).into_iter().map(|text| (Some(index + 1), text)));
     }
@@ -48,16 +52,23 @@ pub fn check_texts(lesson: &Lesson) -> Vec<Finding> {
         let mut report = |kind, message| findings.push(Finding { step, kind, message, holds: false });
         let (en, zh) = (links(&text.en), links(&text.zh));
         for target in en.union(&zh).filter(|target| !is_valid_link(target)) {
-            report("link", format!("The link {target} leads nowhere."));
+            report("link", tr!("The link {target} leads nowhere.", "链接 {target} 无效。"));
         }
-        let language_name = |english: bool| if english { "English" } else { "Chinese" };
+        let language_name = |english: bool| if english { pick("English", "英文") } else { pick("Chinese", "中文") };
         if has_both && is_blank(&text.en) != is_blank(&text.zh) {
-            report("translation", format!("{name} is missing in {}.", language_name(is_blank(&text.en))));
+            report(
+                "translation",
+                tr!("{name} is missing in {}.", "{name}缺少{}版本。", language_name(is_blank(&text.en))),
+            );
         } else if has_both {
             for target in en.symmetric_difference(&zh) {
                 report(
                     "translation",
-                    format!("The link {target} is missing in {}.", language_name(zh.contains(target))),
+                    tr!(
+                        "The link {target} is missing in {}.",
+                        "{}版本缺少链接 {target}。",
+                        language_name(zh.contains(target))
+                    ),
                 );
             }
         }
@@ -72,17 +83,21 @@ fn is_blank(text: &str) -> bool {
 
 /// Returns all texts of a step, each with its name in messages.
 pub fn texts(step: &Step) -> Vec<(&'static str, &Text)> {
-    let mut texts = vec![("The text", &step.text), ("The lecturer's note", &step.notes)];
+    let mut texts =
+        vec![(pick("The text", "正文"), &step.text), (pick("The lecturer's note", "讲师备注"), &step.notes)];
     if let Some(question) = &step.question {
-        texts.push(("The question", &question.ask));
-        texts.extend(question.forecast.iter().map(|forecast| ("The explanation", &forecast.why)));
+        texts.push((pick("The question", "问题"), &question.ask));
+        texts.extend(question.forecast.iter().map(|forecast| (pick("The explanation", "解释"), &forecast.why)));
         for choice in &question.choices {
-            texts.extend([("An answer", &choice.text), ("The reason for an answer", &choice.why)]);
+            texts.extend([
+                (pick("An answer", "一个选项"), &choice.text),
+                (pick("The reason for an answer", "一个选项的解析"), &choice.why),
+            ]);
         }
     }
     if let Some(challenge) = &step.challenge {
-        texts.extend(challenge.hints.iter().map(|hint| ("A hint", hint)));
-        texts.push(("The solution", &challenge.solution));
+        texts.extend(challenge.hints.iter().map(|hint| (pick("A hint", "一条提示"), hint)));
+        texts.push((pick("The solution", "解答"), &challenge.solution));
     }
     texts
 }
@@ -141,8 +156,9 @@ pub fn check_blocks(number: usize, step: &Step, files: &[String], progress: &Pro
             "log" => ("log", check_log(&block, step, progress)),
             _ => continue,
         };
-        let results =
-            outcome.unwrap_or_else(|error| vec![(false, format!("The {kind} block cannot be used: {error}"))]);
+        let results = outcome.unwrap_or_else(|error| {
+            vec![(false, tr!("The {kind} block cannot be used: {error}", "{kind} 代码块无法使用：{error}"))]
+        });
         findings.extend(results.into_iter().map(|(holds, message)| Finding {
             step: Some(number),
             kind,
@@ -181,8 +197,7 @@ fn check_theory(block: &str, step: &Step) -> Outcome {
     const DECIMALS: usize = 30;
     let Theory { family, params, says } = serde_json::from_str(block).map_err(|error| error.to_string())?;
     let request = json!([{ "family": family, "params": params }]).to_string();
-    let answer = theory::answer(&request)
-        .map_err(|problems| problems.iter().map(ToString::to_string).collect::<Vec<_>>().join("; "))?;
+    let answer = theory::answer(&request).map_err(|problems| clauses(problems.iter().map(Localized::text)))?;
     let answer: Json = serde_json::from_str(&answer).map_err(|error| error.to_string())?;
     let (outputs, texts) = (&answer[0]["outputs"], texts(step));
     let en: Vec<&str> = texts.iter().map(|(_, text)| text.en.as_str()).collect();
@@ -190,13 +205,19 @@ fn check_theory(block: &str, step: &Step) -> Outcome {
     let mut results = Vec::new();
     for (name, quoted) in says {
         let value = outputs.get(&name).or_else(|| outputs["table"][0].get(&name)).and_then(Json::as_f64);
-        let value = value.ok_or_else(|| format!("{name} is not a number in the output of 'halab theory'"))?;
+        let value = value.ok_or_else(|| {
+            tr!("{name} is not a number in the output of 'halab theory'", "{name} 不是 halab theory 输出中的数值")
+        })?;
         let decimals = quoted.split_once('.').map_or(0, |(_, decimals)| decimals.len().min(DECIMALS));
         let value = format!("{value:.decimals$}");
-        results.push((value == quoted, format!("{name}: {quoted}; computed: {value}")));
-        for (language, text) in [("English", en.join(" ")), ("Chinese", zh.join(" "))] {
+        results
+            .push((value == quoted, tr!("{name}: {quoted}; computed: {value}", "{name}：{quoted}；计算值：{value}")));
+        for (language, text) in [(pick("English", "英文"), en.join(" ")), (pick("Chinese", "中文"), zh.join(" "))] {
             if !text.trim().is_empty() && !has_number(&text, &quoted) {
-                results.push((false, format!("The {language} text does not say {quoted}.")));
+                results.push((
+                    false,
+                    tr!("The {language} text does not say {quoted}.", "{language}正文中没有 {quoted}。"),
+                ));
             }
         }
     }
@@ -215,12 +236,15 @@ fn check_claims(block: &str, step: &Step, progress: &Progress) -> Outcome {
     steps.insert(0, json!({ "moment": step.moment.to_link() }));
     let lesson = Lesson::parse(&json!({ "lesson": VERSION, "steps": steps }).to_string());
     let mut results = Vec::new();
-    for hidden_step in &lesson.map_err(|error| error.to_string())?.steps[1..] {
+    for hidden_step in &lesson.map_err(|error| error.text())?.steps[1..] {
         let Some(result) = hidden_step.play(|| progress.is_stopped()) else { break };
         let at = i18n::clock(result.at.us());
-        results.extend(result.verdicts.iter().map(|verdict| {
-            (verdict.holds, format!("At {at}, {}; found: {}", claimed(EN, &verdict.fact), found(EN, verdict)))
-        }));
+        results.extend(
+            result
+                .verdicts
+                .iter()
+                .map(|verdict| (verdict.holds, tr!("At {at}, {}", "在 {at}，{}", super::claim_text(verdict)))),
+        );
     }
     Ok(results)
 }
@@ -233,7 +257,7 @@ fn check_log(block: &str, step: &Step, progress: &Progress) -> Outcome {
     let (mut player, _) = step.moment.session.clone().resume();
     player.play(step.until(), || progress.is_stopped());
     if player.story_is_cut() {
-        return Err("the run is longer than its log".to_owned());
+        return Err(pick("the run is longer than its log", "运行时间超出了日志的保留范围").to_owned());
     }
     let names = Names::in_scenario(player.scenario(), player.world().config());
     let check = |message: fn(&Event<Ha>, &Names) -> String| {
@@ -241,11 +265,18 @@ fn check_log(block: &str, step: &Step, progress: &Progress) -> Outcome {
         let check_phrase = |(phrase, expected): (&String, &Vec<u64>)| {
             let entries = log.iter().filter(|(_, message)| message.contains(phrase));
             let seconds: Vec<u64> = entries.map(|(at, _)| at.us() / 1_000_000).collect();
-            (seconds == *expected, format!("“{phrase}” in the seconds {expected:?}; found: {seconds:?}"))
+            (
+                seconds == *expected,
+                tr!(
+                    "“{phrase}” in the seconds {expected:?}; found: {seconds:?}",
+                    "“{phrase}”应出现在第 {expected:?} 秒；实际：{seconds:?}"
+                ),
+            )
         };
         phrases.iter().map(check_phrase).collect::<Vec<_>>()
     };
-    let (current, released) = (check(|event, names| i18n::event(EN, event, names)), check(i18n::released_log::event));
+    let (current, released) =
+        (check(|event, names| i18n::event(Lang::En, event, names)), check(i18n::released_log::event));
     let failures = |results: &[(bool, String)]| results.iter().filter(|(holds, _)| !holds).count();
     Ok(if failures(&released) < failures(&current) { released } else { current })
 }

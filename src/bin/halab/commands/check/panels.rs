@@ -4,6 +4,7 @@ use ha_lab_engine::lesson::{Panel, Step};
 use ha_lab_study::Progress;
 
 use super::lint::{Finding, prose, texts};
+use crate::language::{pick, tr};
 
 /// The kind of these findings. They fail the check in JSON lessons too.
 pub const KIND: &str = "panel";
@@ -26,10 +27,15 @@ pub fn check(number: usize, step: &Step, progress: &Progress) -> Vec<Finding> {
     let Some(declared) = &step.show else { return Vec::new() };
     let mut messages: Vec<String> = declared
         .iter()
-        .filter_map(|panel| Some(format!("The panel \"{}\" {}.", panel.name(), defect(*panel, step, progress)?)))
+        .filter_map(|panel| {
+            Some(tr!("The panel \"{}\" {}.", "面板 \"{}\" {}。", panel.name(), defect(*panel, step, progress)?))
+        })
         .collect();
     if step.calculator.is_some() && !declared.contains(&Panel::Calculator) {
-        messages.push("The step has a model for the calculator, but \"show\" lacks \"calculator\".".to_owned());
+        messages.push(tr!(
+            "The step has a model for the calculator, but \"show\" lacks \"calculator\".",
+            "这一步有计算器的模型，但 \"show\" 中没有 \"calculator\"。"
+        ));
     }
     messages.extend(undeclared(step, declared));
     messages.into_iter().map(|message| Finding { step: Some(number), kind: KIND, message, holds: false }).collect()
@@ -47,15 +53,19 @@ fn defect(panel: Panel, step: &Step, progress: &Progress) -> Option<&'static str
     match panel {
         // In a challenge, the reader plays the run.
         Panel::Outage if step.challenge.is_none() && player().metrics_recorder().incidents().is_empty() => {
-            Some("would be empty: there has been no outage by this moment")
+            Some(pick("would be empty: there has been no outage by this moment", "会是空的：此时还没有发生中断"))
         }
         Panel::Writes if !session.scenario.config(session.seed).shape().stores_data => {
-            Some("would be empty: this system stores no data")
+            Some(pick("would be empty: this system stores no data", "会是空的：该系统不存储数据"))
         }
-        Panel::Calculator if step.calculator.is_none() => Some("would be empty: the step has no \"calculator\" field"),
-        Panel::Diagram if step.panels().contains(&Panel::Calculator) => {
-            Some("can't be shown with \"calculator\", because both take the place of the stage")
-        }
+        Panel::Calculator if step.calculator.is_none() => Some(pick(
+            "would be empty: the step has no \"calculator\" field",
+            "会是空的：这一步没有 \"calculator\" 字段",
+        )),
+        Panel::Diagram if step.panels().contains(&Panel::Calculator) => Some(pick(
+            "can't be shown with \"calculator\", because both take the place of the stage",
+            "不能与 \"calculator\" 同时显示：两者都占用系统图的位置",
+        )),
         _ => None,
     }
 }
@@ -70,7 +80,11 @@ fn undeclared(step: &Step, declared: &[Panel]) -> Vec<String> {
     let missing = PHRASES.iter().filter(|(_, panels)| !panels.iter().any(|panel| declared.contains(panel)));
     let report = |(phrases, panels): &(&[&str], &[Panel])| {
         let phrase = phrases.iter().find(|phrase| text.contains(**phrase))?;
-        Some(format!("The text says “{phrase}”, but \"show\" lacks \"{}\".", panels[0].name()))
+        Some(tr!(
+            "The text says “{phrase}”, but \"show\" lacks \"{}\".",
+            "正文提到了“{phrase}”，但 \"show\" 中没有 \"{}\"。",
+            panels[0].name()
+        ))
     };
     missing.filter_map(report).collect()
 }

@@ -6,10 +6,12 @@ use std::process::ExitCode;
 use ha_lab_study::years::{Diagram, DiagramStudy, ExactResults, YEAR_US, poisson_bounds};
 use ha_lab_theory::Share;
 
-use super::summary::{Exact, Summary};
-use super::{Args, NO_RESULTS, years_label};
+use super::summary::{Exact, Summary, by_independent_years};
+use super::{Args, no_results, years_label};
 use crate::error::Error;
+use crate::language::tr;
 use crate::output::write_json;
+use crate::problems::Localized;
 use crate::progress;
 
 /// The half-width of a 95 % confidence interval, in standard errors.
@@ -26,18 +28,19 @@ pub fn simulate(
 ) -> Result<ExitCode, Error> {
     for (option, is_given) in [("--shard", args.shard.is_some()), ("--rare", args.rare)] {
         if is_given {
-            return Err(Error::Usage(format!(
-                "{option}: {name} is a block diagram, which doesn't support this option."
+            return Err(Error::Usage(tr!(
+                "{option}: {name} is a block diagram, which doesn't support this option.",
+                "{option}：{name} 是框图，不支持此选项。"
             )));
         }
     }
     let study = DiagramStudy { diagram, seed: args.seed, years: args.years };
     let run = progress::track(&years_label(study.years), |progress| study.run_watched(threads, progress));
-    let (tally, _) = run.map_err(|error| Error::SystemModel { name: name.to_owned(), problems: error.to_string() })?;
+    let (tally, _) = run.map_err(|error| Error::SystemModel { name: name.to_owned(), problems: error.text() })?;
     let done = tally.whole.years;
     let study = DiagramStudy { years: done, ..study };
     let Some(report) = study.report(tally, exact) else {
-        return Err(Error::Interrupted(NO_RESULTS.to_owned()));
+        return Err(no_results());
     };
     let code = progress::finish(done, args.years, years_label);
     if args.json {
@@ -47,16 +50,16 @@ pub fn simulate(
         let outages = report.estimate.outages_interval(Z_95).map_or_else(
             || {
                 let (low, high) = poisson_bounds(tally.outages, TAIL_95);
-                ((low / done as f64, high / done as f64), " by Poisson")
+                ((low / done as f64, high / done as f64), true)
             },
-            |interval| (interval, ""),
+            |interval| (interval, false),
         );
         let summary = Summary {
-            subject: format!("diagram of {} blocks", diagram.count()),
+            subject: tr!("diagram of {} blocks", "含 {} 个部件的框图", diagram.count()),
             seed: study.seed,
             tally,
             estimate: &report.estimate,
-            interval: report.interval().map(|interval| (interval, format!("by {done} years taken for independent"))),
+            interval: report.interval().map(|interval| (interval, by_independent_years(done))),
             hint: "",
             mean_us: report.estimate.unavailability * YEAR_US as f64,
             outages,

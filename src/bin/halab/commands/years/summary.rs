@@ -4,8 +4,11 @@ use std::io::{self, Write};
 
 use ha_lab_sim::Micros;
 use ha_lab_study::years::{Cause, Estimate, Tally};
-use ha_lab_text::{self as i18n, Lang};
+use ha_lab_text::{self as i18n, YearsTexts};
 use ha_lab_theory::Share;
+
+use crate::language::{items, lang, pick, tr};
+use crate::output::left;
 
 /// The results of a study, with the exact solution if there is one.
 pub struct Summary<'a> {
@@ -20,8 +23,8 @@ pub struct Summary<'a> {
     pub hint: &'static str,
     /// The mean downtime per year.
     pub mean_us: f64,
-    /// The 95 % confidence interval of the outages per year, and its method unless that is the standard error.
-    pub outages: ((f64, f64), &'static str),
+    /// The 95 % confidence interval of the outages per year, and whether it is a Poisson interval.
+    pub outages: ((f64, f64), bool),
     pub causes: Vec<(Cause, f64)>,
     pub exact: Option<Exact>,
 }
@@ -33,62 +36,104 @@ pub struct Exact {
     pub outages_per_year: Option<f64>,
 }
 
+/// Names the method that treats each year as an independent sample.
+pub fn by_independent_years(years: u64) -> String {
+    tr!("by {years} years taken for independent", "把 {years} 年视为独立样本")
+}
+
+fn row(out: &mut impl Write, label: &str, value: &str) -> io::Result<()> {
+    writeln!(out, "{}{value}", left(label, 16))
+}
+
+fn exactly(value: &str) -> String {
+    tr!("; exactly {value}", "；精确值：{value}")
+}
+
 impl Summary<'_> {
     pub fn print(&self, out: &mut impl Write) -> io::Result<()> {
-        let Summary { tally, estimate, exact, .. } = self;
-        let time = |us: Micros| i18n::duration(Lang::En, us);
-        let years = if tally.years == 1 { "year" } else { "years" };
-        writeln!(out, "{}: {} {years}, seed {}", self.subject, tally.years, self.seed)?;
+        let Summary { subject, seed, tally, .. } = self;
+        let noun = if tally.years == 1 { "year" } else { "years" };
+        writeln!(out, "{}", tr!("{subject}: {} {noun}, seed {seed}", "{subject}：{} 年，种子 {seed}", tally.years))?;
+        self.print_availability(out)?;
+        self.print_outages(out)
+    }
+
+    fn print_availability(&self, out: &mut impl Write) -> io::Result<()> {
+        let Summary { estimate, exact, hint, .. } = self;
+        let (availability, unavailability) = (pick("availability", "可用性"), pick("unavailability", "不可用率"));
+        let up = |down: &str| Share::but(down.parse().unwrap_or_default()).text();
         let observed = estimate.unavailability;
         if let (Some(((low, high), method)), Some(error)) = (&self.interval, estimate.standard_error) {
             let [observed, low, high] = [observed, *low, *high].map(|share| rounded(share, error));
-            let up = |down: &str| Share::but(down.parse().unwrap_or_default()).text();
             let [mean, min, max] = [up(&observed), up(&high), up(&low)];
-            writeln!(out, "availability    {mean}, 95 %: {min} to {max}, {method}")?;
-            writeln!(out, "unavailability  {observed}, 95 %: {low} to {high}")?;
+            row(
+                out,
+                availability,
+                &tr!("{mean}, 95 %: {min} to {max}, {method}", "{mean}，95% 置信区间 {min} 到 {max}（{method}）"),
+            )?;
+            row(
+                out,
+                unavailability,
+                &tr!("{observed}, 95 %: {low} to {high}", "{observed}，95% 置信区间 {low} 到 {high}"),
+            )?;
         } else {
-            let (effective, hint) = (estimate.effective_outages, self.hint);
-            writeln!(out, "availability    too few to tell: {effective:.1} outages that matter, below 30{hint}")?;
-            writeln!(out, "unavailability  {} was seen", rounded(observed, observed))?;
+            let effective = estimate.effective_outages;
+            let text = tr!(
+                "too few to tell: {effective:.1} outages that matter, below 30{hint}",
+                "无法估计：有效中断只有 {effective:.1} 次，不足 30 次{hint}"
+            );
+            row(out, availability, &text)?;
+            row(out, unavailability, &tr!("{} was seen", "观测值 {}", rounded(observed, observed)))?;
         }
-        if let Some(exact) = exact {
-            let down = format!("{:.6e}", exact.availability.down);
-            let up = Share::but(down.parse().unwrap_or_default()).text();
-            writeln!(out, "exactly         {up}, unavailability {down} ({}, by the solver)", exact.model)?;
+        if let Some(Exact { model, availability, .. }) = exact {
+            let down = format!("{:.6e}", availability.down);
+            let text = tr!(
+                "{}, unavailability {down} ({model}, by the solver)",
+                "{}，不可用率 {down}（由 {model} 模型求解）",
+                up(&down)
+            );
+            row(out, pick("exactly", "精确值"), &text)?;
         }
-        let nines = (observed > 0.0).then(|| Share::but(observed).nines());
-        let exact_nines = exact.as_ref().map(|exact| exact.availability.nines());
-        let with_exact = |text: String| format!("; exactly {text}");
-        let exactly = exact_nines.map(|nines| with_exact(i18n::nines(Lang::En, Some(nines)))).unwrap_or_default();
-        writeln!(out, "nines           {}{exactly}", i18n::nines(Lang::En, nines))?;
+        let nines = i18n::nines(lang(), (observed > 0.0).then(|| Share::but(observed).nines()));
+        let exact = exact.as_ref().map(|exact| exactly(&i18n::nines(lang(), Some(exact.availability.nines()))));
+        row(out, pick("nines", "几个九"), &(nines + &exact.unwrap_or_default()))
+    }
+
+    fn print_outages(&self, out: &mut impl Write) -> io::Result<()> {
+        let Summary { tally, estimate, exact, outages: ((low, high), is_poisson), .. } = self;
+        let time = |us: Micros| i18n::duration(lang(), us);
         let quantiles = [("p50", 500), ("p90", 900), ("p99", 990)]
             .map(|(name, permille)| format!("{name} {}", time(tally.year_quantile_us(permille).unwrap_or_default())));
-        writeln!(
-            out,
-            "downtime        mean {} a year; {}, worst {}",
-            time(self.mean_us.round() as Micros),
-            quantiles.join(", "),
-            time(tally.worst_year_us)
-        )?;
-        let ((low, high), method) = self.outages;
-        let exactly = exact.as_ref().and_then(|exact| exact.outages_per_year);
-        writeln!(
-            out,
-            "outages         {} a year, 95 %: {} to {}{method}, {} in all{}",
-            four_digits(estimate.outages_per_year),
-            four_digits(low),
-            four_digits(high),
+        let (mean, worst) = (time(self.mean_us.round() as Micros), time(tally.worst_year_us));
+        let downtime =
+            tr!("mean {mean} a year; {}, worst {worst}", "平均每年 {mean}；{}，最差一年 {worst}", items(quantiles));
+        row(out, pick("downtime", "停机时间"), &downtime)?;
+        let yearly = |outages| tr!("{} a year", "每年 {} 次", four_digits(outages));
+        let text = tr!(
+            "{}, 95 %: {} to {}{}, {} in all{}",
+            "{}，95% 置信区间 {} 到 {}{}，共 {} 次{}",
+            yearly(estimate.outages_per_year),
+            four_digits(*low),
+            four_digits(*high),
+            if *is_poisson { pick(" by Poisson", "（按泊松分布）") } else { "" },
             tally.outages,
-            exactly.map(|outages| with_exact(format!("{} a year", four_digits(outages)))).unwrap_or_default()
-        )?;
-        writeln!(
+            exact
+                .as_ref()
+                .and_then(|exact| exact.outages_per_year)
+                .map(|outages| exactly(&yearly(outages)))
+                .unwrap_or_default()
+        );
+        row(out, pick("outages", "中断"), &text)?;
+        let none = || tr!("none", "无");
+        row(
             out,
-            "longest outage  {}",
-            if tally.longest_us() > 0 { time(tally.longest_us()) } else { "none".into() }
+            pick("longest outage", "最长中断"),
+            &if tally.longest_us() > 0 { time(tally.longest_us()) } else { none() },
         )?;
-        let causes: Vec<_> =
-            self.causes.iter().map(|(cause, share)| format!("{} {:.2} %", cause_name(*cause), 100.0 * share)).collect();
-        writeln!(out, "causes          {}", if causes.is_empty() { "none".into() } else { causes.join(", ") })
+        let causes = items(
+            self.causes.iter().map(|(cause, share)| tr!("{} {:.2} %", "{} {:.2}%", cause_name(*cause), 100.0 * share)),
+        );
+        row(out, pick("causes", "停机原因"), &if causes.is_empty() { none() } else { causes })
     }
 }
 
@@ -108,18 +153,19 @@ fn four_digits(value: f64) -> String {
 }
 
 fn cause_name(cause: Cause) -> &'static str {
+    let zh = &YearsTexts::ZH;
     match cause {
-        Cause::Automatic => "takeovers",
-        Cause::ByHand => "takeovers by hand",
-        Cause::InVain => "takeovers in vain",
-        Cause::Restart => "restarts",
-        Cause::TooFew => "too few nodes",
-        Cause::Stale => "only stale copies up",
-        Cause::Failback => "failbacks",
-        Cause::Maintenance => "maintenance",
-        Cause::Zone => "zones",
-        Cause::Router => "routers",
-        Cause::Storage => "storage",
-        Cause::Manager => "manager away",
+        Cause::Automatic => pick("takeovers", zh.automatic),
+        Cause::ByHand => pick("takeovers by hand", zh.by_hand),
+        Cause::InVain => pick("takeovers in vain", zh.in_vain),
+        Cause::Restart => pick("restarts", zh.restart),
+        Cause::TooFew => pick("too few nodes", zh.too_few_nodes),
+        Cause::Stale => pick("only stale copies up", zh.stale),
+        Cause::Failback => pick("failbacks", zh.failback),
+        Cause::Maintenance => pick("maintenance", zh.maintenance),
+        Cause::Zone => pick("zones", zh.zone),
+        Cause::Router => pick("routers", zh.router),
+        Cause::Storage => pick("storage", zh.storage),
+        Cause::Manager => pick("manager away", zh.manager),
     }
 }

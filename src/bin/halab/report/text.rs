@@ -1,0 +1,192 @@
+//! The results of a single run as text, and the rows that a study shares with it.
+
+use std::io::{self, Write};
+
+use ha_lab_sim::{MachineId, SimTime};
+use ha_lab_systems::measure::{Incident, Reads, Response, Writes};
+use ha_lab_text as i18n;
+
+use super::{Report, phases};
+use crate::language::{lang, localized, pick, tr};
+use crate::output::row;
+use crate::{objective, status};
+
+/// Prints the outcomes of the writes.
+pub fn print_writes(writes: &Writes, out: &mut impl Write) -> io::Result<()> {
+    let Writes { acked, failed, unknown, lost, conflicting, .. } = *writes;
+    let conflicts = if conflicting == 0 {
+        String::new()
+    } else {
+        tr!(", {conflicting} of them conflicting", "，其中 {conflicting} 次冲突")
+    };
+    let text = tr!(
+        "{acked} acknowledged, {failed} failed, {unknown} unknown; {lost} lost{conflicts}",
+        "已确认 {acked} 次，失败 {failed} 次，结果未知 {unknown} 次；丢失 {lost} 次{conflicts}"
+    );
+    row(out, pick("writes", "写入"), &text)
+}
+
+/// Prints the outcomes of the reads.
+pub fn print_reads(reads: &Reads, out: &mut impl Write) -> io::Result<()> {
+    let Reads { served, failed, stale, .. } = *reads;
+    let text = tr!(
+        "{served} served, {failed} failed; {stale} stale",
+        "成功 {served} 次，失败 {failed} 次；读到旧数据 {stale} 次"
+    );
+    row(out, pick("reads", "读取"), &text)
+}
+
+/// Prints the latency of successful writes and reads.
+pub fn print_latency(responses: [Option<Response>; 2], out: &mut impl Write) -> io::Result<()> {
+    let [writes, reads] = responses.map(|response| {
+        let times = response.map(|latency| [latency.median_us, latency.p99_us].map(|us| i18n::duration(lang(), us)));
+        times.map_or("–".to_owned(), |[median, p99]| tr!("{median}, 99 % within {p99}", "中位数 {median}，p99 {p99}"))
+    });
+    row(out, pick("answers", "延迟"), &tr!("writes {writes}; reads {reads}", "写入：{writes}；读取：{reads}"))
+}
+
+fn clock(at: SimTime) -> String {
+    i18n::clock_fine(at.us())
+}
+
+fn still_open(is_open: bool) -> &'static str {
+    if is_open { pick(", still open", "，尚未结束") } else { "" }
+}
+
+impl Report<'_> {
+    pub fn print(&self, out: &mut impl Write) -> io::Result<()> {
+        let metrics = self.recorder.metrics(self.until);
+        let title = localized(&self.scenario.title);
+        writeln!(out, "{}", if title.is_empty() { self.name.replace(char::is_control, " ") } else { title })?;
+        let run = tr!(
+            "seed {}, {} simulated, {} events, trace {:016x}",
+            "种子 {}，模拟 {}，{} 个事件，轨迹 {:016x}",
+            self.seed,
+            i18n::length(lang(), self.until.us()),
+            i18n::count(self.events),
+            self.hash
+        );
+        writeln!(out, "{run}\n")?;
+        status::print(self.recorder, self.scenario, &metrics, self.until, out)?;
+        let writes = metrics.writes;
+        print_writes(&writes, out)?;
+        if writes.repeated > 0 {
+            row(out, "", &tr!("{} applied twice", "重复执行 {} 次", writes.repeated))?;
+        }
+        if metrics.stale_holders > 0 {
+            let (count, acked) = (metrics.stale_holders, writes.by_stale_holders);
+            let text = tr!("{count}; {acked} writes acknowledged by them", "{count} 次；它们确认了 {acked} 次写入");
+            row(out, pick("stale holders", "过期持有者"), &text)?;
+        }
+        print_reads(&metrics.reads, out)?;
+        print_latency([metrics.write_response, metrics.read_response], out)?;
+        objective::print_run(&self.scenario.objective, self.attainments(), out)?;
+        self.prediction.print(out)?;
+        self.print_incidents(out)?;
+        self.print_lists(out)
+    }
+
+    fn name_of(&self, machine: MachineId) -> String {
+        self.names.name(lang(), machine)
+    }
+
+    /// Returns the suffix that names a shard, if there are several shards.
+    fn shard_suffix(&self, shard: u8) -> String {
+        if self.recorder.shards() > 1 { tr!("; shard {}", "；分片 {}", shard + 1) } else { String::new() }
+    }
+
+    /// Prints the incidents in order, each with the breakdown of its main outages.
+    fn print_incidents(&self, out: &mut impl Write) -> io::Result<()> {
+        let outages = self.recorder.incidents();
+        let mut main =
+            ha_lab_view::main_outages(self.recorder, self.until).into_iter().map(|index| &outages[index]).peekable();
+        for incident in self.recorder.service_incidents(self.until) {
+            while let Some(outage) = main.next_if(|outage| outage.ended.is_some_and(|ended| ended <= incident.started))
+            {
+                writeln!(out)?;
+                self.print_outage(outage, out)?;
+            }
+            let (started, what) = (clock(incident.started), i18n::status::incident(lang(), &incident));
+            writeln!(out)?;
+            row(out, pick("incident", "事故"), &format!("{started} {what}{}", still_open(incident.ended.is_none())))?;
+            while let Some(outage) = main.next_if(|outage| incident.includes(outage)) {
+                self.print_outage(outage, out)?;
+            }
+        }
+        main.try_for_each(|outage| writeln!(out).and_then(|()| self.print_outage(outage, out)))
+    }
+
+    fn print_outage(&self, outage: &Incident, out: &mut impl Write) -> io::Result<()> {
+        let time = |us| i18n::duration(lang(), us);
+        let text = tr!(
+            "{} for {}{}; cause: {}{}",
+            "{} 起持续 {}{}；原因：{}{}",
+            clock(outage.started),
+            time(outage.outage_us(self.until)),
+            still_open(outage.open()),
+            i18n::cause(lang(), outage.cause).name.to_lowercase(),
+            self.shard_suffix(outage.shard)
+        );
+        row(out, pick("outage", "中断"), &text)?;
+        for fault in &outage.faults {
+            row(
+                out,
+                "",
+                &format!("{} {}", clock(fault.at), i18n::fault(lang(), fault.origin, &fault.fault, self.names)),
+            )?;
+        }
+        let labels = lang().figures();
+        let labels = [
+            &labels.detect,
+            &labels.decide,
+            &labels.fence,
+            &labels.promote,
+            &labels.redirect,
+            &labels.resume,
+            &labels.repair,
+        ];
+        let parts =
+            labels.into_iter().zip(phases(self.recorder.phases(outage, self.until))).filter(|(_, (_, us))| *us > 0);
+        let parts: Vec<_> =
+            parts.map(|(label, (_, us))| format!("{} {}", label.name.to_lowercase(), time(us))).collect();
+        row(out, "", &parts.join(" + "))
+    }
+
+    fn print_lists(&self, out: &mut impl Write) -> io::Result<()> {
+        if !self.recorder.failovers().is_empty() {
+            writeln!(out)?;
+        }
+        for failover in self.recorder.failovers() {
+            let text = tr!(
+                "{} {} → {} in epoch {}; {} acknowledged writes lost{}",
+                "{} {} → {}，任期 {}；丢失 {} 次已确认的写入{}",
+                clock(failover.at),
+                failover.from.map_or("–".to_owned(), |node| self.name_of(node)),
+                self.name_of(failover.to),
+                failover.epoch,
+                failover.lost,
+                self.shard_suffix(failover.shard)
+            );
+            row(
+                out,
+                if failover.planned { pick("switchover", "计划切换") } else { pick("failover", "故障转移") },
+                &text,
+            )?;
+        }
+        for split in self.recorder.split_brains() {
+            let (from, until) = (clock(split.from), split.until.map_or(tr!("the end", "运行结束"), clock));
+            let ([a, b], shard) = (split.nodes.map(|node| self.name_of(node)), self.shard_suffix(split.shard));
+            row(
+                out,
+                pick("split brain", "脑裂"),
+                &tr!("{from} to {until}: {a} and {b}{shard}", "{from} – {until}：{a} 和 {b}{shard}"),
+            )?;
+        }
+        for skipped in self.run.skipped() {
+            let action = i18n::action_among(lang(), &skipped.action, self.names);
+            let (at, why) = (clock(skipped.at), i18n::unable_among(lang(), &skipped.why, self.names));
+            row(out, pick("not done", "未执行"), &tr!("{at} {action}. {why}", "{at} {action}。{why}"))?;
+        }
+        Ok(())
+    }
+}
