@@ -12,6 +12,7 @@ mod links;
 mod load_balancers;
 mod overrides;
 mod serve;
+mod show;
 mod status;
 mod years;
 

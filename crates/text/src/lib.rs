@@ -93,6 +93,7 @@ pub mod lesson_link;
 mod lesson_texts;
 mod mark;
 mod message;
+mod mistake;
 mod names;
 mod note;
 mod notice;
@@ -140,6 +141,7 @@ pub use lesson_texts::{
 };
 pub use mark::{fault_mark, promotion_mark};
 pub use message::{kind, message, message_between, timer, timer_among};
+pub use mistake::{mistake, read_error};
 pub use names::Names;
 pub use note::{note, refusal};
 pub use notice::{carried_over, moved_to_redo, no_moment, out_of_range, passed_over, redone, undone};

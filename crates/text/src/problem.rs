@@ -8,13 +8,15 @@ use ha_lab_engine::scenario::{Actual, Advice, Expected, Problem, Rule, time_text
 use ha_lab_typed::json::{Position, SyntaxError, SyntaxErrorKind};
 use ha_lab_typed::{Cause, NoText};
 
+use super::mistake::correction;
 use super::{Lang, Names};
 
 /// Returns the expected value: the end of "expected …", without a full stop.
 pub fn expected(lang: Lang, expected: &Expected) -> String {
-    match lang {
-        Lang::En => expected.to_string(),
-        Lang::Zh => chinese(expected),
+    match (lang, expected) {
+        (Lang::En, Expected::Correction(mistake)) => correction(lang, mistake),
+        (Lang::En, _) => expected.to_string(),
+        (Lang::Zh, _) => chinese(expected),
     }
 }
 
@@ -68,15 +70,15 @@ pub fn no_text(lang: Lang, why: NoText) -> String {
         NoText::Empty => words!(lang, "This file is empty.", "这个文件是空的。").into(),
         NoText::Picture => words!(
             lang,
-            "This file is an image. You can open only JSON files here, such as those that the lab saves.",
-            "这是图片文件。这里只能打开 JSON 文本文件，例如实验室保存的文件。"
+            "This file is an image. You can open only YAML and JSON files here, such as those that the lab saves.",
+            "这是图片文件。这里只能打开 YAML 或 JSON 文本文件，例如实验室保存的文件。"
         )
         .into(),
         NoText::Packed => words!(
             lang,
-            "This file is an office document, a PDF or an archive. You can open only JSON files here, such as those \
-             that the lab saves.",
-            "这是办公文档、PDF 或压缩包。这里只能打开 JSON 文本文件，例如实验室保存的文件。"
+            "This file is an office document, a PDF or an archive. You can open only YAML and JSON files here, \
+             such as those that the lab saves.",
+            "这是办公文档、PDF 或压缩包。这里只能打开 YAML 或 JSON 文本文件，例如实验室保存的文件。"
         )
         .into(),
         NoText::Unknown { byte } => say!(
@@ -150,6 +152,7 @@ fn chinese(expected: &Expected) -> String {
         Expected::Rule(rule) => chinese_rule(*rule),
         Expected::Advice(advice) => chinese_advice(*advice),
         Expected::Other(text) => text.clone(),
+        Expected::Correction(mistake) => correction(Lang::Zh, mistake),
     }
 }
 

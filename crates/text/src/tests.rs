@@ -9,6 +9,7 @@ mod fixed;
 mod forecast;
 mod guide;
 mod log;
+mod mistake;
 mod predict;
 mod problem;
 mod registry;

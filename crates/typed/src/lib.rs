@@ -1,4 +1,4 @@
-//! Parsing of user input: numbers with units, files in the encodings that editors save, and strict JSON.
+//! Parsing of user input: numbers with units, files in the encodings that editors save, strict JSON, and YAML.
 //!
 //! Ambiguous input is returned with both readings rather than guessed, and incomplete input is not mistaken for a smaller number.
 //! Errors are data rather than text, so that `ha-lab-text` can translate them.
@@ -9,6 +9,7 @@ pub mod json;
 mod number;
 mod path;
 mod problem;
+pub mod yaml;
 
 #[doc(hidden)]
 pub use compat::*;

@@ -18,6 +18,7 @@ mod merge;
 mod predict;
 mod run;
 mod serve;
+mod show;
 mod study;
 mod theory;
 mod years;
@@ -31,7 +32,8 @@ use crate::error::Error;
 use crate::language;
 
 /// The help of a `SCENARIO` argument.
-const SCENARIO_HELP: &str = "A scenario file, a built-in scenario (see 'halab list'), a link, or - for standard input";
+const SCENARIO_HELP: &str =
+    "A scenario file (YAML or JSON), a built-in scenario (see 'halab list'), a link, or - for standard input";
 
 const AFTER_HELP: &str = "\
 Examples:
@@ -41,7 +43,7 @@ Examples:
   halab evaluate incidents.csv --slo 99.9% --window 30d
   halab figure crash --at 12s --what anatomy --lang zh --theme dark --size 1280x720
 
-A scenario is a file, the name of a built-in scenario, a link, or - for standard input. Every command that takes one also \
+A scenario is a YAML or JSON file, the name of a built-in scenario, a link, or - for standard input. Every command that takes one also \
 takes --timings SYSTEM (the defaults of a real system) and --set FIELD=VALUE. See 'halab help COMMAND' for details.
 
 Exit status:
@@ -67,6 +69,7 @@ pub enum Command {
     Merge(merge::Args),
     Serve(serve::Args),
     List(list::Args),
+    Show(show::Args),
     Check(check::Args),
     Link(link::Args),
     Figure(figure::Args),
@@ -99,6 +102,7 @@ impl Command {
             Self::Merge(args) => merge::execute(args, out),
             Self::Serve(args) => serve::execute(args, out),
             Self::List(args) => list::execute(args, out),
+            Self::Show(args) => show::execute(args, out),
             Self::Check(args) => check::execute(args, out),
             Self::Link(args) => link::execute(args, out),
             Self::Figure(args) => figure::execute(args, out),

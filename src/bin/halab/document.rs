@@ -5,7 +5,7 @@ use std::path::Path;
 
 use ha_lab_engine::lesson::{self, Lesson};
 use ha_lab_engine::player::{CarriedOver, Player, Session};
-use ha_lab_engine::scenario::{self, Scenario, Target};
+use ha_lab_engine::scenario::{self, Expected, Scenario, Target};
 use ha_lab_engine::snapshot::{self, Snapshot};
 use ha_lab_sim::SimTime;
 use ha_lab_text as i18n;
@@ -80,6 +80,10 @@ fn is_link(text: &str) -> bool {
 /// Detects the type of a document from its fields. For invalid JSON, only the first field counts.
 fn kind_of(text: &str) -> Kind {
     let text = text.trim_start_matches('\u{feff}').trim();
+    // A comment may contain a link.
+    if scenario::is_yaml(text) {
+        return Kind::Scenario;
+    }
     if lesson::is_link(text) {
         return Kind::Lesson;
     }
@@ -122,7 +126,7 @@ fn open_markdown(location: &str) -> Result<Document, Error> {
             markdown: vec![this, other],
             preset_report: PresetReport::default(),
         }),
-        Err(problems) => Err(Error::Document { name, kind: Kind::Lesson, problems }),
+        Err(problems) => Err(Error::Document { name, kind: Kind::Lesson, problems: worded(problems) }),
     }
 }
 
@@ -211,13 +215,19 @@ impl Source {
         })
     }
 
+    /// Returns the text and its name, if it is a scenario rather than a link or a lesson.
+    pub fn scenario_text(&self) -> Option<(&str, &str)> {
+        match self {
+            Self::Text { text, name } if kind_of(text) == Kind::Scenario => Some((text, name)),
+            _ => None,
+        }
+    }
+
     /// Returns the scenario. A link's manual actions become part of its schedule before the overrides are applied.
     pub fn load(&self, overrides: &Overrides) -> Result<Loaded, Error> {
-        if let Self::Text { text, name } = self
-            && kind_of(text) == Kind::Scenario
-        {
+        if let Some((text, name)) = self.scenario_text() {
             let (scenario, preset_report) = overrides.parse(text, name)?;
-            return Ok(Loaded { scenario, name: name.clone(), preset_report });
+            return Ok(Loaded { scenario, name: name.to_owned(), preset_report });
         }
         let Playback { name, session, .. } = self.playback(&Overrides::default())?;
         let scenario = if session.actions.is_empty() && session.seed == session.scenario.seed {
@@ -236,7 +246,7 @@ impl Source {
 
 fn parse(text: &str, name: &str, overrides: &Overrides) -> Result<(Content, PresetReport), Error> {
     let kind = kind_of(text);
-    let invalid = |problems| Error::Document { name: name.to_owned(), kind, problems };
+    let invalid = |problems| Error::Document { name: name.to_owned(), kind, problems: worded(problems) };
     Ok(match kind {
         Kind::Scenario => {
             let (scenario, preset_report) = overrides.parse(text, name)?;
@@ -253,6 +263,14 @@ fn parse(text: &str, name: &str, overrides: &Overrides) -> Result<(Content, Pres
         }
         Kind::Lesson => (Content::Lesson(Lesson::read(text).map_err(invalid)?), PresetReport::default()),
     })
+}
+
+/// Replaces the mistakes of a lesson's YAML scenarios by their messages, which the engine doesn't have.
+fn worded(mut problems: scenario::Problems) -> scenario::Problems {
+    for problem in problems.0.iter_mut().filter(|problem| matches!(problem.expected, Expected::Correction(_))) {
+        problem.expected = Expected::Other(i18n::expected(lang(), &problem.expected));
+    }
+    problems
 }
 
 /// Applies the overrides to a link's session. Manual actions that the new scenario doesn't allow are reported and dropped.

@@ -3,11 +3,11 @@
 use std::io;
 use std::process::ExitCode;
 
-use ha_lab_engine::scenario::Problems;
+use ha_lab_engine::scenario::{Problems, ReadError};
 use ha_lab_study::years::MergeError;
 
 use crate::document::Kind;
-use crate::language::tr;
+use crate::language::{lang, tr};
 use crate::problems::Localized;
 
 /// The exit status for invalid arguments or files.
@@ -25,6 +25,8 @@ pub enum Error {
     File(String, io::Error),
     #[error("{}", tr!("{} is not a valid {}.\n{}", "{} 不是有效的{}。\n{}", .name, .kind.noun(), .problems.text()))]
     Document { name: String, kind: Kind, problems: Problems },
+    #[error("{}", tr!("{} is not a valid scenario.\n{}", "{} 不是有效的场景。\n{}", .name, by_line(.error, .name, 1)))]
+    Yaml { name: String, error: ReadError },
     #[error("{}", tr!("{} is not a valid request.\n{}", "{} 不是有效的请求。\n{}", .name, .problems))]
     Theory { name: String, problems: String },
     #[error("{}", tr!("{} is not a system model that can be simulated.\n{}", "{} 不是可以模拟的系统模型。\n{}", .name, .problems))]
@@ -42,6 +44,14 @@ pub enum Error {
     Interrupted(String),
     #[error("{}", tr!("cannot write the output: {}", "无法写出结果：{}", .0.text()))]
     Output(#[from] io::Error),
+}
+
+/// Returns `FILE:LINE: message` for each mistake of a text that starts on `first_line` of a file.
+pub fn by_line(error: &ReadError, file: &str, first_line: usize) -> String {
+    let lines = error.mistakes.iter().map(|mistake| {
+        format!("{file}:{}: {}", mistake.line + first_line - 1, ha_lab_text::mistake(lang(), &mistake.kind))
+    });
+    lines.collect::<Vec<_>>().join("\n")
 }
 
 impl Error {

@@ -1,6 +1,7 @@
 //! `--timings` and `--set`, which every command that takes a scenario accepts.
 //!
-//! The order is always the same: the file, then the preset, then each `--set`. Only the result is validated.
+//! The order is always the same: the file, then the preset, then each `--set`. Only the result is validated,
+//! except that a YAML file must be valid by itself.
 
 use ha_lab_engine::scenario::timings::{Timing, set, timings};
 use ha_lab_engine::scenario::{self, MAX_BYTES, Scenario, VERSION};
@@ -54,6 +55,10 @@ impl Overrides {
 
     /// Parses a scenario with the overrides applied. `name` is for error messages.
     pub fn parse(&self, text: &str, name: &str) -> Result<(Scenario, PresetReport), Error> {
+        if !scenario::is_json(text) {
+            let scenario = scenario::read(text).map_err(|error| Error::Yaml { name: name.to_owned(), error })?;
+            return self.parse(&scenario.to_json(), name);
+        }
         let invalid = |name: String| |problems| Error::Document { name, kind: Kind::Scenario, problems };
         if self.is_empty() {
             return Ok((scenario::parse(text).map_err(invalid(name.to_owned()))?, PresetReport::default()));

@@ -8,6 +8,7 @@
 
 use std::fmt::Display;
 
+use ha_lab_typed::json::shorten;
 use ha_lab_typed::{Path, Problem};
 use serde_json::{Map, Value, json};
 
@@ -39,6 +40,8 @@ struct Section {
     why: Option<Vec<String>>,
     /// The contents of the `lab` block.
     lab: Option<String>,
+    /// The contents of the `ha-lab` block: the step's scenario, in YAML.
+    scenario: Option<String>,
 }
 
 struct Answer {
@@ -113,6 +116,7 @@ fn step(path: &str, en: &Section, zh: &Section) -> Result<Value, Problems> {
         (Some(block), _) | (None, Some(block)) => lab(path, block)?,
         (None, None) => Map::new(),
     };
+    add_scenario(path, &mut step, en, zh)?;
     if !en.choices.is_empty() || !zh.choices.is_empty() {
         let marks = |section: &Section| section.choices.iter().map(|choice| choice.right).collect::<Vec<bool>>();
         let marks_match = en.choices.is_empty() || zh.choices.is_empty() || marks(en) == marks(zh);
@@ -156,6 +160,20 @@ fn step(path: &str, en: &Section, zh: &Section) -> Result<Value, Problems> {
     step.insert("text".into(), text);
     step.insert("notes".into(), bilingual(&en.notes.join("\n"), &zh.notes.join("\n")));
     Ok(Value::Object(step))
+}
+
+/// Makes the `ha-lab` block the scenario of the step's snapshot.
+fn add_scenario(path: &str, step: &mut Map<String, Value>, en: &Section, zh: &Section) -> Result<(), Problems> {
+    let Some(text) = en.scenario.as_ref().or(zh.scenario.as_ref()) else { return Ok(()) };
+    let path = format!("{path}.moment.scenario");
+    if let Some(other) = zh.scenario.as_ref().filter(|other| *other != text) {
+        return Err(language_mismatch(&path, &shorten(text), &shorten(other)));
+    }
+    let snapshot = step.entry("moment").or_insert_with(|| json!({})).as_object_mut();
+    match snapshot.map(|snapshot| snapshot.insert("scenario".into(), text.as_str().into())) {
+        Some(None) => Ok(()),
+        _ => Err(Mismatch::at(Path::of(&path), Actual::Duplicate, Expected::Once).into()),
+    }
 }
 
 /// Adds the hints and the solution to a challenge.
@@ -221,6 +239,7 @@ impl MarkdownLesson {
                 let Some(section) = lesson.steps.last_mut() else { continue };
                 match kind.trim() {
                     "lab" => section.lab = Some(block.join("\n")),
+                    "ha-lab" => section.scenario = Some(block.join("\n")),
                     // These blocks are for `halab check`, which verifies the numbers in the text. See
                     // docs/lesson-format.md.
                     "theory" | "claims" | "log" => {}

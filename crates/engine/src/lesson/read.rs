@@ -13,8 +13,8 @@ use super::{
 };
 use crate::player::Session;
 use crate::scenario::{
-    Actual, Advice, Expected, MAX_PROBLEMS, MAX_SAFE_INTEGER, Mismatch, Problems, Rule, Scenario, Target, Text, parse,
-    parse_object, preset, presets,
+    self, Actual, Advice, Expected, MAX_PROBLEMS, MAX_SAFE_INTEGER, Mismatch, Problems, Rule, Scenario, Target, Text,
+    parse, parse_object, preset, presets,
 };
 use crate::snapshot::{Snapshot, ViewState};
 
@@ -312,9 +312,12 @@ impl Reader {
         Some(Snapshot { session, hash: None, shown: view_state })
     }
 
-    /// Reads a built-in scenario's name or an inline scenario.
+    /// Reads a built-in scenario's name, or a scenario in JSON or as a YAML text.
     fn scenario(&mut self, node: &Node) -> Option<Scenario> {
         let text = match node.value {
+            Value::String(text) if scenario::is_yaml(text) => {
+                return scenario::read(text).map_err(|error| self.report_nested(node, error.into())).ok();
+            }
             Value::String(name) => {
                 let Some(built_in) = preset(name) else {
                     let names = presets().iter().map(|preset| preset.name.to_owned()).collect();

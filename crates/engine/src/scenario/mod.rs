@@ -1,8 +1,8 @@
 //! Scenarios: versioned JSON documents that describe a system, its clients and its faults, and the runs built from
 //! them.
 //!
-//! [`parse`] reads a document and reports its errors. [`Scenario::world`] builds the world that it describes. A [`Run`]
-//! combines that world with the plan of scheduled and random faults.
+//! [`parse`] reads a document and reports its errors, and [`read`] also takes the YAML form. [`Scenario::world`] builds the
+//! world that it describes. A [`Run`] combines that world with the plan of scheduled and random faults.
 //!
 //! Invariants: a scenario accepted by [`parse`] or [`Scenario::validate`] builds a world without panicking, and the
 //! scenario and seed fully determine the run.
@@ -31,6 +31,7 @@ pub mod timings;
 mod wiring;
 mod words;
 mod write;
+mod yaml;
 
 pub use action_error::ActionError;
 pub use advice::{Advice, time_text};
@@ -69,6 +70,9 @@ pub(crate) use spelling::edit_distance;
 pub use systems::{Redundancy, Setup, SingleNode, Theory};
 pub use words::{Term, Word, Words};
 pub use write::{to_text, to_value};
+pub use yaml::{
+    Mistake, MistakeKind, Noun, ReadError, Wanted, is_json, is_yaml, read, read_event, read_machine, to_yaml,
+};
 
 pub use crate::compat::scenario::*;
 

@@ -9,6 +9,7 @@ use ha_lab_typed::{Path, Problem};
 use serde_json::Value;
 
 use super::advice::Advice;
+use super::yaml::Mistake;
 
 /// The maximum number of problems reported at once.
 pub(crate) const MAX_PROBLEMS: usize = 50;
@@ -136,6 +137,8 @@ pub enum Expected {
     Float,
     /// A list of two items.
     Pair,
+    /// A scenario inside the document has this mistake. Only `ha-lab-text` has the full message.
+    Correction(Box<Mistake>),
 }
 
 /// A cross-field validation rule. Its message states the requirement and how to meet it.
@@ -400,6 +403,7 @@ impl fmt::Display for Expected {
             Self::Rule(rule) => rule.fmt(f),
             Self::Advice(advice) => advice.fmt(f),
             Self::Other(what) => f.write_str(what),
+            Self::Correction(mistake) => write!(f, "a scenario without the mistake on its line {}", mistake.line),
         }
     }
 }

@@ -91,6 +91,12 @@ fn report_invalid(error: &Error, json: bool) -> Json {
             );
             json!({ "name": name, "kind": kind.to_string(), "valid": false, "problems": problems.collect::<Vec<_>>() })
         }
+        Error::Yaml { name, error } if json => {
+            let problems = error.mistakes.iter().map(
+                |mistake| json!({ "path": "", "found": "", "expected": i18n::mistake(lang(), &mistake.kind), "line": mistake.line }),
+            );
+            json!({ "name": name, "kind": Kind::Scenario.to_string(), "valid": false, "problems": problems.collect::<Vec<_>>() })
+        }
         _ => {
             eprintln!("halab: {error}");
             Json::Null

@@ -1,0 +1,325 @@
+//! One event as a line of text, such as `kill etcd`, `cut A -> B` or `slow A 5x for 10s`.
+//!
+//! The verb is an action's name, and the action's fields determine what follows it. A group of machines gives one action each.
+
+use ha_lab_systems::ha::action::ANY;
+use ha_lab_typed::Path;
+use ha_lab_typed::json::{self, shorten};
+use serde_json::{Value, json};
+
+use super::machines::Directory;
+use super::mistake::{MistakeKind, Noun, Wanted};
+use super::schema::{Names, names_in};
+use super::units::{Unit, without_unit};
+use crate::scenario::{Action, Expected, Target, ranges, to_value};
+
+/// A verb, its action, and a flag of the action that it sets.
+pub(super) type Verb = (&'static str, &'static str, Option<(&'static str, bool)>);
+
+/// The verbs that are used instead of an action's name.
+pub(super) const VERBS: [Verb; 6] = [
+    ("kill", "machine_crash", None),
+    ("disk_full", "disk_full", Some(("full", true))),
+    ("disk_free", "disk_full", Some(("full", false))),
+    ("manager_full", "manager_full", Some(("full", true))),
+    ("manager_free", "manager_full", Some(("full", false))),
+    ("hang", "gray", Some(("hang", true))),
+];
+/// Other verbs that are understood.
+const SYNONYMS: [Verb; 7] = [
+    ("crash", "machine_crash", None),
+    ("start", "restart", None),
+    ("pause", "freeze", None),
+    ("resume", "thaw", None),
+    ("wipe", "wipe_disk", None),
+    ("rollback", "roll_back", None),
+    (ISOLATE, "partition", None),
+];
+const ISOLATE: &str = "isolate";
+
+/// The fields whose value follows the machines.
+pub(super) const AMOUNTS: [&str; 5] = ["permille", "ppm", "ppb", "by_us", "latency_us"];
+/// The optional fields, which are written with their name: `jitter 100ms`.
+pub(super) const OPTIONS: [&str; 2] = ["jitter_us", "position"];
+/// The fields that count from 0 in JSON, and from 1 here, as on the page.
+pub(super) const INDEXES: [&str; 3] = ["zone", "shard", "entries"];
+
+const FILLERS: [&str; 6] = ["the", "and", "between", "from", "by", "↔"];
+const ARROW: &str = "→";
+/// The maximum length of an event, in bytes.
+const MAX_BYTES: usize = 2_000;
+/// The maximum number of words in a verb, or in a name without quotes.
+const MAX_WORDS: usize = 3;
+
+/// The actions of one line.
+#[derive(Debug, PartialEq, Eq)]
+pub(super) struct Event {
+    pub(super) actions: Vec<Action>,
+    /// After `for`: the duration, and the actions that end the fault.
+    pub(super) end: Option<(u64, Vec<Action>)>,
+}
+
+/// Returns the path of any action.
+pub(super) fn action_path() -> Path {
+    Path::of("faults.scheduled[0].do")
+}
+
+/// Parses an event without its time.
+pub(super) fn parse(text: &str, directory: &Directory) -> Result<Event, MistakeKind> {
+    let mut words = if text.len() <= MAX_BYTES { split(text) } else { Vec::new() };
+    let verb = take_verb(&mut words).ok_or_else(|| unknown_verb(words.first().map_or(text, |word| &word.text)))?;
+    let mut line = Line { text, verb, fields: names_in(&action_path().key(verb.1)), words, directory };
+    let duration = line.take_option("for", Unit::Microseconds)?;
+    let actions = line.actions()?;
+    let Some(duration) = duration else { return Ok(Event { actions, end: None }) };
+    let duration = u64::try_from(duration).map_err(|_| line.usage())?;
+    let undone = actions.iter().map(|action| action.undo().ok_or_else(|| MistakeKind::NoUndo(verb.0.to_owned())));
+    let mut undone = undone.collect::<Result<Vec<Action>, _>>()?;
+    if undone.iter_mut().any(|action| action.row(ANY, ANY).whom.targets().iter().any(|target| !target.is_place())) {
+        return Err(MistakeKind::DurationOfRole(directory.name(Target::Node(0))));
+    }
+    Ok(Event { actions, end: Some((duration, undone)) })
+}
+
+#[derive(Default)]
+struct Word {
+    text: String,
+    is_quoted: bool,
+}
+
+impl Word {
+    fn is(&self, keyword: &str) -> bool {
+        !self.is_quoted && self.text.eq_ignore_ascii_case(keyword)
+    }
+}
+
+/// Splits a line at spaces and commas. Arrows and bars are words of their own, and quotes keep a name together.
+fn split(text: &str) -> Vec<Word> {
+    let mut words = Vec::new();
+    for (index, part) in text.split(['"', '“', '”']).enumerate() {
+        if index % 2 == 1 {
+            words.push(Word { text: part.to_owned(), is_quoted: true });
+            continue;
+        }
+        let mut spaced = String::new();
+        let mut chars = part.chars().peekable();
+        while let Some(ch) = chars.next() {
+            match ch {
+                // The comma in 1,500 is the number's.
+                ',' if spaced.ends_with(|ch: char| ch.is_ascii_digit())
+                    && chars.peek().is_some_and(char::is_ascii_digit) =>
+                {
+                    spaced.push(ch);
+                }
+                ',' | '，' | '、' => spaced.push(' '),
+                '|' | '｜' => spaced.push_str(" | "),
+                _ => spaced.push(ch),
+            }
+        }
+        let spaced = spaced.replace("<->", " ↔ ").replace("->", ARROW).replace(ARROW, " → ");
+        words.extend(spaced.split_whitespace().map(|word| Word { text: word.to_owned(), is_quoted: false }));
+    }
+    words
+}
+
+fn join(words: &[Word]) -> String {
+    words.iter().map(|word| word.text.as_str()).collect::<Vec<_>>().join(" ")
+}
+
+fn verbs() -> impl Iterator<Item = Verb> {
+    VERBS.into_iter().chain(names_in(&action_path()).iter().map(|name| (*name, *name, None))).chain(SYNONYMS)
+}
+
+/// Removes the verb, which may have spaces or hyphens for its underscores.
+fn take_verb(words: &mut Vec<Word>) -> Option<Verb> {
+    let (count, verb) = (1..=words.len().min(MAX_WORDS)).rev().find_map(|count| {
+        let typed = join(&words[..count]).to_lowercase().replace([' ', '-'], "_");
+        Some((count, verbs().find(|verb| verb.0 == typed && !words[count - 1].is_quoted)?))
+    })?;
+    words.drain(..count);
+    Some(verb)
+}
+
+fn unknown_verb(found: &str) -> MistakeKind {
+    const COMMON: [&str; 9] = ["kill", "stop", "restart", "freeze", "slow", "cut", "partition", "heal", "switchover"];
+    let all: Vec<&str> = verbs().map(|verb| verb.0).collect();
+    MistakeKind::unknown_among(Noun::Action, found, &all, &COMMON)
+}
+
+/// What follows the verb.
+struct Line<'a> {
+    text: &'a str,
+    verb: Verb,
+    /// The fields of the verb's action.
+    fields: Names,
+    /// The words that haven't been read.
+    words: Vec<Word>,
+    directory: &'a Directory,
+}
+
+impl Line<'_> {
+    fn has(&self, field: &str) -> bool {
+        self.fields.contains(&field)
+    }
+
+    fn field_among(&self, fields: &[&'static str]) -> Option<&'static str> {
+        fields.iter().copied().find(|field| self.has(field))
+    }
+
+    fn actions(&mut self) -> Result<Vec<Action>, MistakeKind> {
+        let mut shared: Vec<(&str, Value)> = self.verb.2.iter().map(|(flag, value)| (*flag, (*value).into())).collect();
+        if let Some(field) = self.field_among(&OPTIONS)
+            && let Some(number) = self.take_option(without_unit(field), Unit::of(field))?
+        {
+            shared.push((field, number.into()));
+        }
+        let amount = self.field_among(&AMOUNTS);
+        let all = self.operands(amount.is_some())?;
+        match amount {
+            Some(field) if !self.words.is_empty() => {
+                shared.push((field, Unit::of(field).read(self.verb.0, &join(&self.words))?.into()));
+            }
+            None if self.words.is_empty() => {}
+            _ => return Err(self.usage()),
+        }
+        let action = |mut options: Value| {
+            for (field, value) in &shared {
+                options[*field] = value.clone();
+            }
+            self.action(if self.fields.is_empty() {
+                self.verb.1.into()
+            } else {
+                Value::from_iter([(self.verb.1, options)])
+            })
+        };
+        if all.is_empty() { Err(self.usage()) } else { all.into_iter().map(action).collect() }
+    }
+
+    fn action(&self, value: Value) -> Result<Action, MistakeKind> {
+        if let Some(problem) = ranges::check_action(&value).first()
+            && let Expected::Number { min, max } = problem.kind.expected
+        {
+            return Err(MistakeKind::range(self.verb.0, self.text, &problem.path, min, max));
+        }
+        json::deserialize(&value).map_err(|_| self.usage())
+    }
+
+    /// Reads the machines or numbers, and returns the options of each action.
+    fn operands(&mut self, has_amount: bool) -> Result<Vec<Value>, MistakeKind> {
+        if let Some(field) = self.field_among(&INDEXES) {
+            let indexes = self.indexes(field)?;
+            return Ok(match field {
+                "entries" => vec![json!({ field: indexes })],
+                _ => indexes.into_iter().map(|index| json!({ field: index })).collect(),
+            });
+        }
+        if self.has("groups") {
+            return Ok(vec![json!({ "groups": to_value(&self.groups()?) })]);
+        }
+        if !self.has("both_ways") && self.words.len() > 1 && self.directory.find("to").is_none() {
+            self.words.retain(|word| !word.is("to"));
+        }
+        let first = self.names(has_amount)?;
+        let is_one_way = self.has("from") && self.skip(ARROW);
+        let names = [first, self.names(has_amount)?].concat();
+        let pairs = |from: &[Target], to: &[Target], pair: &dyn Fn(Value, Value) -> Value| {
+            let all = from.iter().flat_map(|from| to.iter().map(move |to| (from, to)));
+            all.filter(|(from, to)| from != to).map(|(from, to)| pair(to_value(from), to_value(to))).collect()
+        };
+        Ok(match &names[..] {
+            _ if self.has("on") => names.concat().iter().map(|on| json!({ "on": to_value(on) })).collect(),
+            [from, to] if self.has("both_ways") => {
+                pairs(from, to, &|from, to| json!({ "from": from, "to": to, "both_ways": !is_one_way }))
+            }
+            [from, to] if self.has("from") => pairs(from, to, &|from, to| json!({ "from": from, "to": to })),
+            [from, to] if self.has("between") => pairs(from, to, &|from, to| json!({ "between": [from, to] })),
+            [to] if self.fields == ["to"] && to.len() == 1 => vec![json!({ "to": to_value(&to[0]) })],
+            [] => vec![json!({})],
+            _ => Vec::new(),
+        })
+    }
+
+    /// Reads names up to an arrow, a bar or the amount. Each name stands for one or more machines.
+    fn names(&mut self, has_amount: bool) -> Result<Vec<Vec<Target>>, MistakeKind> {
+        let mut names = Vec::new();
+        while self.words.len() > usize::from(has_amount) && !self.words[0].is(ARROW) && !self.words[0].is("|") {
+            let unquoted = self.words.iter().take_while(|word| !word.is_quoted).count();
+            let longest = unquoted.clamp(1, MAX_WORDS).min(self.words.len() - usize::from(has_amount));
+            let found =
+                (1..=longest).rev().find_map(|count| Some((count, self.directory.find(&join(&self.words[..count]))?)));
+            let word = &self.words[0];
+            if let Some((count, machines)) = found {
+                self.words.drain(..count);
+                names.push(machines);
+            } else if FILLERS.iter().any(|filler| word.is(filler)) {
+                self.words.remove(0);
+            } else if (has_amount || !names.is_empty())
+                && word.text.starts_with(|ch: char| ch.is_numeric() || "+-".contains(ch))
+                || word.is("to")
+            {
+                break;
+            } else {
+                return Err(self.directory.unknown(&word.text));
+            }
+        }
+        Ok(names)
+    }
+
+    fn groups(&mut self) -> Result<Vec<Vec<Target>>, MistakeKind> {
+        let mut groups = vec![self.names(false)?.concat()];
+        while self.skip("|") {
+            groups.push(self.names(false)?.concat());
+        }
+        if let ([isolated], ISOLATE) = (&groups[..], self.verb.0) {
+            // Machines that aren't named join the first group, so any one of them can represent it.
+            groups.insert(0, self.directory.bystander(isolated).into_iter().collect());
+        }
+        if (2..=4).contains(&groups.len()) && !groups.iter().any(Vec::is_empty) {
+            Ok(groups)
+        } else {
+            Err(self.usage())
+        }
+    }
+
+    fn indexes(&mut self, field: &str) -> Result<Vec<i64>, MistakeKind> {
+        self.skip(field);
+        let index = |word: Word| match Unit::Count.read(self.verb.0, &word.text) {
+            Ok(number @ 1..) => Ok(number - 1),
+            _ => Err(MistakeKind::value(self.verb.0, &word.text, Wanted::Ordinal)),
+        };
+        std::mem::take(&mut self.words).into_iter().map(index).collect()
+    }
+
+    fn skip(&mut self, keyword: &str) -> bool {
+        let is_next = self.words.first().is_some_and(|word| word.is(keyword));
+        self.words.drain(..usize::from(is_next));
+        is_next
+    }
+
+    /// Removes a keyword and the number after it from the end of the line.
+    fn take_option(&mut self, keyword: &str, unit: Unit) -> Result<Option<i64>, MistakeKind> {
+        let Some(at) = self.words.iter().rposition(|word| word.is(keyword)) else { return Ok(None) };
+        unit.read(keyword, &join(&self.words.split_off(at)[1..])).map(Some)
+    }
+
+    /// Returns the mistake that the line doesn't have its verb's form, with an example of that form.
+    fn usage(&self) -> MistakeKind {
+        let [a, b] = [0, 1].map(|index| self.directory.name(Target::Node(index)));
+        let mut example = vec![self.verb.0.to_owned()];
+        example.extend(self.fields.iter().filter_map(|field| {
+            Some(match *field {
+                "on" | "from" => a.clone(),
+                "to" => b.clone(),
+                "between" => format!("{a} {b}"),
+                "groups" if self.verb.0 == ISOLATE => a.clone(),
+                "groups" => format!("{a} | {b}"),
+                "permille" => "5x".to_owned(),
+                "ppm" | "ppb" => "10%".to_owned(),
+                "by_us" | "latency_us" => "2s".to_owned(),
+                _ if INDEXES.contains(field) => "1".to_owned(),
+                _ => return None,
+            })
+        }));
+        MistakeKind::Usage { found: shorten(self.text), example: example.join(" ") }
+    }
+}

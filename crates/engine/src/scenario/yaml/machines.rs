@@ -1,0 +1,210 @@
+//! The words for machines: custom names, default names, roles and groups, in that order of precedence.
+
+use ha_lab_systems::ha::inspect::short_name;
+use ha_lab_systems::ha::limits::SEATS;
+use ha_lab_systems::ha::shape::Decider;
+use ha_lab_systems::ha::{Layout, Part};
+
+use super::mistake::{MistakeKind, Noun, Wanted};
+use crate::scenario::products::product;
+use crate::scenario::{Class, Manager, Scenario, Setup, Target, wiring};
+
+/// The names of one scenario's machines.
+pub(super) struct Directory {
+    /// The custom names.
+    custom: Vec<(String, Target)>,
+    /// The default names, those of nodes that may be added later last.
+    defaults: Vec<(String, Target)>,
+    /// The number of machines at the start.
+    initial: usize,
+    /// Roles and other words for single machines, the preferred word first.
+    words: Vec<(String, Target)>,
+    groups: Vec<Group>,
+}
+
+/// The machines of one kind.
+struct Group {
+    /// The words for all of them, the preferred word first.
+    plurals: Vec<&'static str>,
+    /// The words for one of them. They need a number, unless there is only one.
+    singulars: Vec<&'static str>,
+    machines: Vec<Target>,
+}
+
+/// Ignores case and separators, so that `old_master` is "Old master".
+fn normalized(name: &str) -> String {
+    name.chars().filter(|ch| !ch.is_whitespace() && !"_-".contains(*ch)).flat_map(char::to_lowercase).collect()
+}
+
+impl Directory {
+    pub(super) fn of(scenario: &Scenario) -> Self {
+        let layout = scenario.layout();
+        let parts = layout.parts().into_iter().map(|(machine, part)| (short_name(part), Target::of(&layout, machine)));
+        let mut defaults: Vec<_> = parts.collect();
+        let initial = defaults.len();
+        let later = layout.data.len() as u8..SEATS as u8;
+        defaults.extend(later.map(|index| (short_name(Part::Data(index)), Target::Node(index))));
+        let custom = scenario.machines.names.iter().map(|named| (named.name.clone(), named.on)).collect();
+        let mut words = roles(scenario);
+        let singles = [
+            (Target::Witness, &["witness", "arbiter"][..]),
+            (Target::Fencer, &["fencer", "fencing device"]),
+            (Target::Operator, &["operator"]),
+            (Target::Storage, &["storage", "shared storage"]),
+            (Target::Dns, &["DNS", "name server"]),
+        ];
+        for (target, names) in singles.into_iter().filter(|(target, _)| wiring::machine_of(&layout, *target).is_some())
+        {
+            words.extend(names.iter().map(|name| ((*name).to_owned(), target)));
+        }
+        Self { custom, defaults, initial, words, groups: groups(scenario, &layout) }
+    }
+
+    /// Returns the machines that a name stands for.
+    pub(super) fn find(&self, name: &str) -> Option<Vec<Target>> {
+        let (name, word) = (name.trim(), normalized(name));
+        let custom = self.custom.iter().find(|(known, _)| known == name);
+        let custom =
+            custom.or_else(|| self.custom.iter().find(|(known, _)| known.to_lowercase() == name.to_lowercase()));
+        let single =
+            custom.or_else(|| self.defaults.iter().chain(&self.words).find(|(known, _)| normalized(known) == word));
+        if let Some((_, target)) = single {
+            return Some(vec![*target]);
+        }
+        let (stem, number) = word.split_at(word.trim_end_matches(|ch: char| ch.is_ascii_digit()).len());
+        self.groups.iter().find_map(|Group { plurals, singulars, machines }| {
+            let has = |words: &[&str], word: &str| words.iter().any(|known| normalized(known) == word);
+            if has(plurals, &word) || machines.len() == 1 && has(singulars, &word) {
+                return Some(machines.clone());
+            }
+            let index = number.parse::<usize>().ok()?.checked_sub(1).filter(|_| has(singulars, stem))?;
+            Some(vec![*machines.get(index)?])
+        })
+    }
+
+    /// Returns the one machine that the value of `key` names.
+    pub(super) fn one(&self, key: &str, name: &str) -> Result<Target, MistakeKind> {
+        match self.find(name).ok_or_else(|| self.unknown(name))?[..] {
+            [target] => Ok(target),
+            _ => Err(MistakeKind::value(key, name, Wanted::OneMachine)),
+        }
+    }
+
+    /// Returns the directory without custom names, which may hide default names.
+    pub(super) fn without_custom_names(self) -> Self {
+        Self { custom: Vec::new(), ..self }
+    }
+
+    /// Returns the preferred word for a machine or role.
+    pub(super) fn name(&self, target: Target) -> String {
+        let first =
+            |names: &[(String, Target)]| names.iter().find(|(_, known)| *known == target).map(|(name, _)| name.clone());
+        // "S1" would suggest a Sentinel or a server.
+        let clients = || if let Target::Site(index) = target { Some(format!("clients{}", index + 1)) } else { None };
+        let sentinel =
+            || if let Target::Sentinel(index) = target { Some(format!("sentinel{}", index + 1)) } else { None };
+        let word = first(&self.custom).or_else(|| first(&self.words)).or_else(clients).or_else(sentinel);
+        word.or_else(|| first(&self.defaults)).unwrap_or_default()
+    }
+
+    /// Returns the preferred word for a group of exactly these machines.
+    pub(super) fn group_name(&self, machines: &[Target]) -> Option<&'static str> {
+        self.groups.iter().find(|group| group.machines == machines && machines.len() > 1).map(|group| group.plurals[0])
+    }
+
+    /// Returns a machine other than these, and one that holds no role if possible.
+    pub(super) fn bystander(&self, others: &[Target]) -> Option<Target> {
+        let candidates =
+            self.defaults[..self.initial].iter().map(|(_, target)| *target).filter(|target| !others.contains(target));
+        candidates.min_by_key(|target| matches!(target, Target::Node(_) | Target::Member(_)))
+    }
+
+    pub(super) fn unknown(&self, found: &str) -> MistakeKind {
+        let mut listed: Vec<String> =
+            self.defaults[..self.initial].iter().map(|(_, target)| self.name(*target)).collect();
+        for name in self.words.iter().map(|(_, target)| self.name(*target)) {
+            listed.extend(Some(name).filter(|name| !listed.contains(name)));
+        }
+        listed.extend(self.groups.iter().filter_map(|group| self.group_name(&group.machines)).map(str::to_owned));
+        let listed: Vec<&str> = listed.iter().map(String::as_str).collect();
+        let others = self
+            .words
+            .iter()
+            .map(|(word, _)| word.as_str())
+            .chain(self.groups.iter().flat_map(|group| group.plurals.clone()));
+        let known: Vec<&str> = listed.iter().copied().chain(others).collect();
+        let mut mistake = MistakeKind::unknown_among(Noun::Machine, found, &known, &listed);
+        // With db1 to db3, no one of them is closest to db4. The list says more.
+        if let MistakeKind::Unknown { closest, .. } = &mut mistake {
+            let stem = |name: &str| normalized(name.trim_end_matches(|ch: char| ch.is_ascii_digit()));
+            closest.take_if(|closest| stem(closest) == stem(found) || found.chars().count() < 3);
+        }
+        mistake
+    }
+}
+
+/// Returns the words for the roles that a scenario has.
+fn roles(scenario: &Scenario) -> Vec<(String, Target)> {
+    let mut words = Vec::new();
+    let mut add = |target, prefix: &str, names: &[&str]| {
+        words.extend(names.iter().map(|name| (format!("{prefix}{name}"), target)))
+    };
+    if scenario.shape().has_roles() {
+        // A cluster's leader is its ensemble's. Elsewhere, as in Patroni, the leader is the master.
+        let is_cluster = matches!(scenario.system, Setup::Cluster(_));
+        let masters = ["master", "primary", "owner", "主节点", "主库", "leader"];
+        let masters = &masters[..masters.len() - usize::from(is_cluster)];
+        add(Target::Master, "", masters);
+        add(Target::Standby, "", &["standby", "replica", "follower", "secondary", "slave", "备节点", "备库", "从库"]);
+        add(Target::OldMaster, "old ", &["master", "primary", "owner", "leader"]);
+        add(Target::OldMaster, "旧", &["主节点", "主库"]);
+        add(Target::Leader, "", if is_cluster { &["leader"] } else { &[] });
+    }
+    for ensemble in ensemble_words(scenario) {
+        add(Target::Leader, &format!("{ensemble} "), &["leader"]);
+    }
+    words
+}
+
+/// Returns the words for a scenario's ensemble, if it has one.
+fn ensemble_words(scenario: &Scenario) -> Vec<&'static str> {
+    let manager = match &scenario.system {
+        Setup::Cluster(cluster) => Some(&cluster.manager),
+        other => other.manager().map(|(manager, ..)| manager),
+    };
+    match manager {
+        Some(Manager::Etcd(_)) => vec!["etcd", "manager", "ensemble", "dcs"],
+        Some(Manager::Zookeeper(_)) => vec!["zookeeper", "zk", "manager", "ensemble", "dcs"],
+        None => Vec::new(),
+    }
+}
+
+fn groups(scenario: &Scenario, layout: &Layout) -> Vec<Group> {
+    let all = |class| wiring::members(layout, class).into_iter().map(|machine| Target::of(layout, machine)).collect();
+    let group = |plurals: &[&'static str], singulars: &[&'static str], machines| Group {
+        plurals: plurals.to_vec(),
+        singulars: singulars.to_vec(),
+        machines,
+    };
+    let ensemble = ensemble_words(scenario);
+    let members = if scenario.shape().decider == Decider::Members { Class::Data } else { Class::Members };
+    let mut groups = vec![
+        // "node 1" is left out: it is the second node in JSON, and the first to most people.
+        group(&["nodes", "workers", "database", "pool"], &[], all(Class::Data)),
+        group(&[&ensemble[..], &["members"]].concat(), &[&ensemble[..], &["member"]].concat(), all(members)),
+        group(&["sentinels"], &["sentinel", "哨兵"], all(Class::Sentinels)),
+        group(&["proxies"], &["proxy", "代理"], all(Class::Proxies)),
+        group(&["balancers", "load balancers"], &["balancer", "load balancer", "lb"], all(Class::Balancers)),
+        group(
+            &["clients", "客户端"],
+            &["clients", "client", "site", "客户端"],
+            (0..layout.clients.len() as u8).map(Target::Site).collect(),
+        ),
+    ];
+    let product = scenario.product.as_deref().and_then(product);
+    groups.extend(
+        product.iter().flat_map(|product| product.groups()).map(|(name, class)| group(&[name], &[name], all(class))),
+    );
+    groups.retain(|group| !group.machines.is_empty());
+    groups
+}

@@ -1,0 +1,252 @@
+//! The mistakes in a scenario's text. `ha_lab_text::read_error` words them.
+//!
+//! The enums are exhaustive, so that a new variant doesn't compile until it has its text.
+
+use ha_lab_systems::sort;
+use ha_lab_typed::Path;
+use ha_lab_typed::json::shorten;
+use ha_lab_typed::yaml::{self, Content, Node};
+
+use super::units::{Unit, field_of};
+use crate::scenario::products::SettingError;
+use crate::scenario::{Actual, Expected, Mismatch, Problem, Problems, edit_distance};
+
+/// Why a text is not a scenario.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+#[error("the scenario has a mistake on line {}", self.line())]
+#[non_exhaustive]
+pub struct ReadError {
+    /// At least one mistake, in the order of the text.
+    pub mistakes: Vec<Mistake>,
+}
+
+/// One mistake in a text.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Mistake {
+    /// The line, from 1.
+    pub line: usize,
+    /// What is wrong.
+    pub kind: MistakeKind,
+}
+
+/// What is wrong.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum MistakeKind {
+    /// The text is not valid YAML.
+    Syntax(yaml::ErrorKind),
+    /// The text is empty, or has no keys.
+    NotAScenario,
+    /// The text is a product's own configuration file.
+    ConfigFile {
+        /// The product as people write it, such as "Patroni".
+        title: &'static str,
+        /// The name of the lab's model of it, if there is one.
+        product: Option<&'static str>,
+    },
+    /// A name is unknown.
+    Unknown {
+        /// What it should name.
+        noun: Noun,
+        /// The name.
+        found: String,
+        /// The name that was probably meant.
+        closest: Option<String>,
+        /// Valid names.
+        known: Vec<String>,
+    },
+    /// A number needs a unit.
+    NoUnit {
+        /// The number.
+        found: String,
+        /// The number with each likely unit.
+        readings: Vec<String>,
+    },
+    /// A value has the wrong type.
+    Value {
+        /// Its key or verb.
+        key: String,
+        /// The value; empty if there is none.
+        found: String,
+        /// What it should be.
+        wanted: Wanted,
+    },
+    /// An event doesn't have the form that its verb needs.
+    Usage {
+        /// The event.
+        found: String,
+        /// A valid event with that verb.
+        example: String,
+    },
+    /// These two keys set the same thing.
+    Conflict(String, String),
+    /// This key belongs inside `database` or `pool`.
+    Misplaced(String),
+    /// This key is a setting of this product, but no product is set.
+    NeedsProduct(String, String),
+    /// This key belongs at the top level.
+    Indented(String),
+    /// The action with this verb has a duration, but nothing undoes it.
+    NoUndo(String),
+    /// An action on a role has a duration. Holds the name of a machine, as an example.
+    DurationOfRole(String),
+    /// An action has a duration, but no fixed start.
+    DurationWithoutTime,
+    /// A product's setting is invalid.
+    Setting(Box<SettingError>),
+    /// The compiled scenario, or a JSON document, is invalid.
+    Invalid(Box<Problem>),
+}
+
+/// What a name stands for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Noun {
+    /// A key of a mapping.
+    Key,
+    /// One of a field's alternatives.
+    Choice,
+    /// The verb of an event.
+    Action,
+    /// A machine, a role or a group.
+    Machine,
+    /// A product.
+    Product,
+    /// A built-in scenario.
+    Scenario,
+}
+
+/// What a value should be.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Wanted {
+    /// A time with its unit.
+    Time,
+    /// A percentage.
+    Percentage,
+    /// A factor.
+    Factor,
+    /// Any number.
+    Number,
+    /// An integer.
+    WholeNumber,
+    /// A number that counts from 1.
+    Ordinal,
+    /// A value in this inclusive range.
+    Range(String, String),
+    /// A value below this one.
+    Below(String),
+    /// A flag.
+    Flag,
+    /// A text.
+    Text,
+    /// A list.
+    List,
+    /// A mapping, which may have this key.
+    Keys(String),
+    /// This name, without options.
+    Name(&'static str),
+    /// A number of nodes, or their names.
+    Nodes,
+    /// A time and an action.
+    Event,
+    /// One action, which names no group.
+    OneAction,
+    /// One machine, not a group.
+    OneMachine,
+    /// A machine's name, not a role. Holds an example.
+    FixedMachine(String),
+    /// A data node. Holds an example.
+    DataNode(String),
+    /// A member of the ensemble. Holds an example.
+    Member(String),
+}
+
+impl ReadError {
+    /// Sorts mistakes by line, and drops repeated ones.
+    pub(super) fn of(mut mistakes: Vec<Mistake>) -> Self {
+        sort::by_key(&mut mistakes, |mistake| mistake.line);
+        mistakes.dedup();
+        Self { mistakes }
+    }
+
+    /// Returns the line of the first mistake, from 1.
+    pub fn line(&self) -> usize {
+        self.mistakes.first().map_or(1, |mistake| mistake.line)
+    }
+}
+
+impl From<MistakeKind> for ReadError {
+    fn from(kind: MistakeKind) -> Self {
+        Self { mistakes: vec![Mistake { line: 1, kind }] }
+    }
+}
+
+impl From<yaml::Error> for ReadError {
+    fn from(error: yaml::Error) -> Self {
+        Self { mistakes: vec![Mistake { line: error.line, kind: MistakeKind::Syntax(error.kind) }] }
+    }
+}
+
+/// For a document that contains the scenario's text, such as a lesson.
+impl From<ReadError> for Problems {
+    fn from(error: ReadError) -> Self {
+        let problem = |mistake| {
+            Mismatch::at(Path::default(), Actual::literal("YAML"), Expected::Correction(Box::new(mistake))).into()
+        };
+        Self(error.mistakes.into_iter().map(problem).collect())
+    }
+}
+
+impl MistakeKind {
+    pub(super) fn value(key: &str, found: &str, wanted: Wanted) -> Self {
+        Self::Value { key: shorten(key), found: shorten(found), wanted }
+    }
+
+    pub(super) fn node(key: &str, node: &Node, wanted: Wanted) -> Self {
+        Self::value(key, summary(node), wanted)
+    }
+
+    /// Returns the mistake that the field at `path` is out of range, with the range in the field's unit.
+    pub(super) fn range(key: &str, found: &str, path: &Path, min: i64, max: i64) -> Self {
+        let unit = Unit::of(field_of(path));
+        // In an event, zones and shards count from 1.
+        let offset = i64::from(super::event::INDEXES.contains(&field_of(path)) && found.contains(' '));
+        Self::value(key, found, Wanted::Range(unit.write(min + offset), unit.write(max + offset)))
+    }
+
+    pub(super) fn unknown(noun: Noun, found: &str, known: &[&str]) -> Self {
+        Self::unknown_among(noun, found, known, known)
+    }
+
+    /// Like [`Self::unknown`], but lists only `examples`.
+    pub(super) fn unknown_among(noun: Noun, found: &str, known: &[&str], examples: &[&str]) -> Self {
+        let closest = closest(found, known).map(str::to_owned);
+        Self::Unknown {
+            noun,
+            found: shorten(found),
+            closest,
+            known: examples.iter().map(|name| (*name).to_owned()).collect(),
+        }
+    }
+}
+
+/// Returns the name that a misspelt, shortened or extended name probably means.
+fn closest<'a>(found: &str, known: &[&'a str]) -> Option<&'a str> {
+    let found = shorten(found).to_lowercase();
+    let candidates = known.iter().filter_map(|name| {
+        let lower = name.to_lowercase();
+        let (distance, shorter) = (edit_distance(&found, &lower), found.len().min(lower.len()));
+        let is_part = shorter > 3 && (lower.starts_with(&found) || found.starts_with(&lower));
+        (is_part || distance <= (shorter + 1) / 3).then_some((distance, *name))
+    });
+    candidates.min_by_key(|(distance, _)| *distance).map(|(_, name)| name)
+}
+
+/// Returns a value as a message quotes it.
+pub(super) fn summary(node: &Node) -> &str {
+    match &node.content {
+        Content::Empty => "",
+        Content::Plain(text) | Content::Quoted(text) => text,
+        Content::List(_) => "[…]",
+        Content::Map(_) => "{…}",
+    }
+}

@@ -1,0 +1,90 @@
+//! The YAML form of a scenario, which compiles to the JSON format. `docs/scenario-format.md` describes both.
+//!
+//! Invariants: every mistake has a line, a number that needs a unit is never given one by guessing, and [`read`] turns the text of
+//! [`to_yaml`] back into the same scenario. Reading uses nothing from `write`, so a program that only reads doesn't contain it.
+
+mod compile;
+mod config_file;
+mod event;
+mod machines;
+mod mistake;
+mod schedule;
+mod schema;
+#[cfg(test)]
+mod tests;
+mod tier;
+mod units;
+mod validation;
+mod values;
+mod write;
+
+use ha_lab_typed::yaml::{self, ErrorKind};
+pub use mistake::{Mistake, MistakeKind, Noun, ReadError, Wanted};
+pub use write::to_yaml;
+
+use self::compile::Compiler;
+use self::machines::Directory;
+use super::{Action, MAX_BYTES, Scenario, Target, parse};
+
+/// Reads and validates a scenario in YAML or JSON.
+///
+/// ```
+/// use ha_lab_engine::scenario::read;
+///
+/// let scenario = read("database: {nodes: [db1, db2]}\nevents:\n  - 10s: freeze db1 for 5s\n").unwrap();
+/// assert_eq!(scenario.faults.scheduled[1].at_us, Some(15_000_000));
+///
+/// let error = read("events:\n  - 10s: kil primary\n").unwrap_err();
+/// assert_eq!(error.line(), 2);
+/// ```
+///
+/// # Errors
+///
+/// Returns the mistakes, each with its line.
+pub fn read(text: &str) -> Result<Scenario, ReadError> {
+    if is_json(text) {
+        return parse(text).map_err(|problems| validation::in_json(text, problems));
+    }
+    let read_yaml = |text: &str| Compiler::of(&yaml::parse(text, MAX_BYTES)?)?.finish();
+    read_yaml(text).or_else(|error| {
+        if text.len() > MAX_BYTES {
+            return Err(error);
+        }
+        // A repair that breaks a well-formed text has misjudged it.
+        let is_syntax = |error: &ReadError| {
+            matches!(&error.mistakes[0].kind, MistakeKind::Syntax(kind) if !matches!(kind, ErrorKind::DuplicateKey(..)))
+        };
+        read_yaml(&yaml::repair(text)).map_err(|again| if is_syntax(&again) && !is_syntax(&error) { error } else { again })
+    })
+}
+
+/// Whether a text is meant as JSON rather than YAML.
+pub fn is_json(text: &str) -> bool {
+    text.trim_start_matches('\u{feff}').trim_start().starts_with(['{', '[', '/', '｛'])
+}
+
+/// Whether a text is clearly meant as a scenario in YAML, because a line starts with one of its top-level keys.
+pub fn is_yaml(text: &str) -> bool {
+    let mut keys =
+        text.trim_start_matches('\u{feff}').lines().filter_map(|line| Some(line.split_once([':', '：'])?.0.trim()));
+    !is_json(text) && keys.any(|key| compile::top_level_name(key).is_some())
+}
+
+/// Reads one event without its time, such as `kill etcd` or `cut A B`. A group of machines gives one action for each.
+///
+/// # Errors
+///
+/// Fails if the text isn't an event, names an unknown machine, or has a duration (`for 5s`).
+pub fn read_event(text: &str, scenario: &Scenario) -> Result<Vec<Action>, ReadError> {
+    let event = event::parse(text, &Directory::of(scenario))?;
+    if event.end.is_some() { Err(MistakeKind::DurationWithoutTime.into()) } else { Ok(event.actions) }
+}
+
+/// Reads the name or role of one machine, such as `B`, `postgresql0` or `primary`. A data node may be one that hasn't been added yet.
+///
+/// # Errors
+///
+/// Fails if the name is unknown, or is that of a group.
+pub fn read_machine(text: &str, scenario: &Scenario) -> Result<Target, ReadError> {
+    Ok(Directory::of(scenario).one("machine", text)?)
+}

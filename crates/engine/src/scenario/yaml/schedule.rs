@@ -1,0 +1,124 @@
+//! The key `events`: the times of events, and the schedule that they compile to.
+
+use ha_lab_systems::ha::action::SCHEDULED;
+use ha_lab_typed::Path;
+use ha_lab_typed::yaml::{Content, Entry, Node};
+use serde_json::{Value, json};
+
+use super::compile::Compiler;
+use super::event;
+use super::mistake::{MistakeKind, Wanted};
+use super::schema::names_in;
+use super::units::Unit;
+use super::values::field_named;
+use crate::scenario::ranges::LONGEST;
+use crate::scenario::{Scheduled, to_value};
+
+/// How long a run goes on after its last event, unless `until` is set. It covers a failover with a 30 s lease.
+const AFTERMATH_US: u64 = 45_000_000;
+
+/// Returns the length of a run that has these events and no `until`.
+pub(super) fn implied_until_us(default_us: u64, events: &[Scheduled]) -> u64 {
+    let ends = events.iter().map(|event| event.span_us().1.saturating_add(AFTERMATH_US));
+    ends.fold(default_us, u64::max).min(LONGEST.unsigned_abs())
+}
+
+#[derive(Clone, Copy)]
+enum Time {
+    At(i64),
+    /// A random instant in this range.
+    Between(i64, i64),
+}
+
+impl Time {
+    fn read(text: &str) -> Result<Self, MistakeKind> {
+        let one = |text: &str| Unit::Microseconds.read("events", text.trim());
+        let range = ["..", " to ", "-", "–", "~", "～", "到"].iter().find_map(|separator| text.split_once(separator));
+        match range.filter(|(from, _)| !from.is_empty()) {
+            Some((from, to)) => Ok(Self::Between(one(from)?, one(to)?)),
+            None => one(text).map(Self::At),
+        }
+    }
+
+    fn entry(self, action: &Value) -> Value {
+        match self {
+            Self::At(at_us) => json!({ "at_us": at_us, "do": action }),
+            Self::Between(from_us, to_us) => json!({ "between_us": [from_us, to_us], "do": action }),
+        }
+    }
+}
+
+impl Compiler {
+    /// Compiles the events. They replace the document's schedule, unless `keeps_schedule`.
+    pub(super) fn events(&mut self, Entry { key, value, .. }: &Entry, keeps_schedule: bool, has_until: bool) {
+        let earlier = self.document["faults"]["scheduled"].as_array().filter(|_| keeps_schedule);
+        let mut schedule = earlier.cloned().unwrap_or_default();
+        let items = match &value.content {
+            Content::List(items) => &items[..],
+            Content::Empty => &[],
+            _ => std::slice::from_ref(value),
+        };
+        for item in items {
+            let fields = names_in(&Path::of("faults.scheduled[0]"));
+            match item.entries() {
+                Some(entries) if entries.iter().any(|entry| field_named(&entry.key, fields).is_some()) => {
+                    let entry = self.value(key, item, &entry_path(&schedule));
+                    schedule.extend(entry);
+                }
+                Some(entries) => entries.iter().for_each(|entry| self.timed(entry, &mut schedule)),
+                None => self.report(item.line, || MistakeKind::node(key, item, Wanted::Event)),
+            }
+        }
+        self.record(&Path::of("faults.scheduled"), value.line, key, &schedule.len().to_string());
+        self.set(&Path::of("faults.scheduled"), schedule.into());
+        if !has_until {
+            let scenario = self.scenario();
+            self.document["until_us"] = implied_until_us(scenario.until_us, &scenario.faults.scheduled).into();
+        }
+    }
+
+    /// Compiles `TIME: ACTION`, or a time with a list of actions.
+    fn timed(&mut self, Entry { line, key, value, .. }: &Entry, schedule: &mut Vec<Value>) {
+        let Some(time) = self.check(*line, Time::read(key)) else { return };
+        let actions =
+            if let Content::List(actions) = &value.content { &actions[..] } else { std::slice::from_ref(value) };
+        for action in actions {
+            // Validation reports a schedule that is too long.
+            if schedule.len() > SCHEDULED || self.is_full() {
+                return;
+            }
+            let entries = self.entries(key, time, action, &entry_path(schedule));
+            for entry in self.check(action.line, entries).unwrap_or_default() {
+                let path = entry_path(schedule);
+                self.record(&path, *line, "events", key);
+                if let Some(text) = action.text() {
+                    self.record(&path.key("do"), action.line, text.split_whitespace().next().unwrap_or(text), text);
+                }
+                schedule.push(entry);
+            }
+        }
+    }
+
+    /// Returns the schedule's entries for one action.
+    fn entries(&mut self, key: &str, time: Time, action: &Node, path: &Path) -> Result<Vec<Value>, MistakeKind> {
+        if action.content == Content::Empty {
+            return Err(MistakeKind::node(key, action, Wanted::OneAction));
+        }
+        let Some(text) = action.text() else {
+            return Ok(self.value(key, action, &path.key("do")).iter().map(|action| time.entry(action)).collect());
+        };
+        let event = event::parse(text, &self.directory)?;
+        let mut entries: Vec<Value> = event.actions.iter().map(|action| time.entry(&to_value(action))).collect();
+        if let Some((duration_us, actions)) = event.end {
+            let Time::At(at_us) = time else { return Err(MistakeKind::DurationWithoutTime) };
+            let end = Time::At(at_us.saturating_add_unsigned(duration_us));
+            entries.extend(actions.iter().map(|action| end.entry(&to_value(action))));
+        }
+        Ok(entries)
+    }
+}
+
+/// Returns the path of the schedule's next entry.
+fn entry_path(schedule: &[Value]) -> Path {
+    Path::of("faults.scheduled").index(schedule.len())
+}

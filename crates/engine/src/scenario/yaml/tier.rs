@@ -1,0 +1,267 @@
+//! The keys `database` and `pool`: a product or a kind of system, its nodes, and its settings.
+
+use ha_lab_typed::Path;
+use ha_lab_typed::json::shorten;
+use ha_lab_typed::yaml::{Content, Entry, Node};
+use serde_json::{Value, json};
+
+use super::compile::{Compiler, top_level_name};
+use super::mistake::{MistakeKind, Noun, Wanted, summary};
+use super::schema::names_in;
+use super::units::{Unit, field_of};
+use super::values::{field_named, keys_of};
+use crate::scenario::products::{Product, product, products};
+use crate::scenario::{DataPath, Setup, Target, range_of, to_value};
+
+/// The keys that describe a system. A scenario has at most one.
+pub(super) const TIERS: [&str; 2] = ["database", "pool"];
+const OWN_KEYS: [&str; 3] = ["product", "type", "nodes"];
+const DATABASES: [&str; 3] = ["master_standby", "single_node", "cluster"];
+
+/// Whether a key is valid in some tier.
+pub(super) fn has_key(key: &str) -> bool {
+    let is_option = |kind: &&str| field_named(key, names_in(&options_path(kind))).is_some();
+    OWN_KEYS.contains(&key)
+        || names_in(&Path::of("system")).iter().any(is_option)
+        || products().iter().any(|product| product.setting(key).is_some())
+}
+
+/// Returns a system's name in the JSON format.
+pub(super) fn kind_of(system: &Setup) -> &'static str {
+    match system {
+        Setup::SingleNode(_) => "single_node",
+        Setup::MasterStandby(_) => "master_standby",
+        Setup::Cluster(_) => "cluster",
+        Setup::Pool(_) => "pool",
+    }
+}
+
+pub(super) fn options_path(kind: &str) -> Path {
+    Path::of("system").key(kind)
+}
+
+/// Returns the field that `nodes` sets, its value, and the number of nodes that it doesn't count.
+pub(super) fn node_field(system: &Setup) -> Option<(&'static str, u8, u8)> {
+    Some(match system {
+        Setup::SingleNode(_) => return None,
+        Setup::MasterStandby(options) => ("system.master_standby.standbys", options.standbys, 1),
+        Setup::Cluster(cluster) => match &cluster.data {
+            DataPath::Workers(workers) => ("system.cluster.data.workers.count", workers.count, 0),
+            DataPath::ThroughTheLog => ("system.cluster.members", cluster.members, 0),
+        },
+        Setup::Pool(pool) => ("system.pool.nodes", pool.nodes, 0),
+    })
+}
+
+/// Splits a list of names that YAML took for one name, because its commas are full-width or its brackets are missing.
+pub(super) fn split_names(text: &str) -> impl Iterator<Item = &str> {
+    text.trim_matches(['【', '】', '［', '］']).split([',', '，', '、']).map(str::trim).filter(|name| !name.is_empty())
+}
+
+/// The value of `nodes`.
+struct Nodes<'a> {
+    line: usize,
+    count: usize,
+    names: Vec<(Target, &'a str, usize)>,
+}
+
+impl<'a> Nodes<'a> {
+    fn read(node: &'a Node) -> Result<Self, MistakeKind> {
+        let invalid = || MistakeKind::node("nodes", node, Wanted::Nodes);
+        let items = match &node.content {
+            Content::List(items) => &items[..],
+            _ => match Unit::Count.read("nodes", summary(node)) {
+                Ok(count) => {
+                    return Ok(Self { line: node.line, count: count.try_into().unwrap_or(0), names: Vec::new() });
+                }
+                Err(_) if split_names(summary(node)).count() > 1 => std::slice::from_ref(node),
+                Err(_) => return Err(invalid()),
+            },
+        };
+        let mut names = Vec::new();
+        for item in items {
+            match &item.content {
+                Content::Plain(text) => names.extend(split_names(text).map(|name| (name, item.line))),
+                Content::Quoted(name) => names.push((name, item.line)),
+                _ => return Err(invalid()),
+            }
+        }
+        let count = names.len();
+        let names = names.into_iter().zip(0..=u8::MAX).map(|((name, line), index)| (Target::Node(index), name, line));
+        Ok(Self { line: node.line, count, names: names.collect() })
+    }
+
+    fn check(&self, min: usize, max: usize) -> Result<(), MistakeKind> {
+        let range =
+            || MistakeKind::value("nodes", &self.count.to_string(), Wanted::Range(min.to_string(), max.to_string()));
+        if (min..=max).contains(&self.count) { Ok(()) } else { Err(range()) }
+    }
+}
+
+impl Compiler {
+    /// Compiles a tier. Returns `None` if its machines are unknown.
+    pub(super) fn tier(&mut self, tier: &str, Entry { line, key, value, .. }: &Entry) -> Option<()> {
+        self.record(&Path::default(), *line, key, "{…}");
+        let entries = value.entries().unwrap_or_default();
+        let find = |name| entries.iter().find(|entry| field_named(&entry.key, &OWN_KEYS) == Some(name));
+        if matches!(value.content, Content::List(_)) {
+            return self.check(*line, Err(MistakeKind::node(key, value, Wanted::Keys("product".into()))));
+        }
+        // `database: patroni` is short for a mapping with only a product.
+        let product =
+            match find("product").map(|entry| &entry.value).or(Some(value).filter(|value| value.text().is_some())) {
+                Some(name) => Some(self.check(name.line, product_named(summary(name)))?),
+                None => None,
+            };
+        let nodes = match find("nodes") {
+            Some(entry) => Some(self.check(entry.line, Nodes::read(&entry.value))?),
+            None => None,
+        };
+        match (product, find("type")) {
+            (Some(_), Some(kind)) => {
+                self.check(kind.line, Err(MistakeKind::Conflict("product".into(), kind.key.clone())))?
+            }
+            (Some(product), None) => self.deploy(tier, product, nodes.as_ref())?,
+            (None, kind) => self.choose_kind(tier, kind, nodes.as_ref())?,
+        }
+        let others: Vec<&Entry> = entries.iter().filter(|entry| field_named(&entry.key, &OWN_KEYS).is_none()).collect();
+        let options = self.settings(product, others, *line);
+        if let Some(nodes) = nodes {
+            self.set_nodes(&nodes, &options)?;
+        }
+        Some(())
+    }
+
+    /// Starts from a product's typical deployment, or applies its defaults to the built-in scenario.
+    fn deploy(&mut self, tier: &str, product: &Product, nodes: Option<&Nodes>) -> Option<()> {
+        if let Some(nodes) = nodes {
+            let (min, max) = product.node_range().into_inner();
+            self.check(nodes.line, nodes.check(min, max))?;
+        }
+        let deployment = product.deployment(nodes.map_or(product.typical_nodes(), |nodes| nodes.count))?;
+        if self.base.is_none() {
+            self.document = deployment;
+            return Some(());
+        }
+        if tier == "pool" {
+            self.choose_kind(tier, None, None)?;
+        }
+        self.document = product.preset().over(&self.document);
+        if product.describes(&self.document) {
+            self.document["product"] = product.name.as_str().into();
+        }
+        // The product's rules depend on the number of nodes.
+        nodes.map_or(Some(()), |nodes| self.set_nodes(nodes, &Value::Null))
+    }
+
+    fn choose_kind(&mut self, tier: &str, kind: Option<&Entry>, nodes: Option<&Nodes>) -> Option<()> {
+        let kinds: &'static [&str] = if tier == "pool" { &["pool"] } else { &DATABASES };
+        let kind = match (kind, kind_of(&self.scenario().system), nodes.map(|nodes| nodes.count)) {
+            (Some(Entry { line, value, .. }), ..) => {
+                let unknown = || MistakeKind::unknown(Noun::Choice, summary(value), kinds);
+                self.check(*line, field_named(summary(value), kinds).ok_or_else(unknown))?
+            }
+            _ if tier == "pool" => "pool",
+            (_, "cluster", _) => "cluster",
+            (_, _, Some(1)) | (_, "single_node", None) => "single_node",
+            _ => "master_standby",
+        };
+        self.set(&options_path(kind), json!({}));
+        Some(())
+    }
+
+    /// Applies the product's settings, and then the lab's own options, which it returns.
+    fn settings(&mut self, product: Option<&Product>, entries: Vec<&Entry>, line: usize) -> Value {
+        let path = options_path(kind_of(&self.scenario().system));
+        let fields = names_in(&path);
+        let (mut settings, mut options) = (Vec::new(), Vec::new());
+        for entry in entries {
+            let is_option = field_named(&entry.key, fields).is_some();
+            match product {
+                Some(product) if product.setting(&entry.key).is_some() => settings.push(entry),
+                _ if is_option => options.push(entry),
+                _ if top_level_name(&entry.key).is_some() => {
+                    self.report(entry.line, || MistakeKind::Indented(shorten(&entry.key)))
+                }
+                Some(_) => settings.push(entry),
+                None => {
+                    self.report(entry.line, || unknown_option(&entry.key, &[&OWN_KEYS[..], &keys_of(fields)].concat()))
+                }
+            }
+        }
+        if let Some(product) = product.filter(|_| !settings.is_empty()) {
+            self.apply(product, &settings);
+        }
+        self.record(&path, line, "", "{…}");
+        let options = self.fields(options, &path);
+        self.set(&path, options.clone());
+        options
+    }
+
+    fn apply(&mut self, product: &Product, settings: &[&Entry]) {
+        let text = |node: &Node| match &node.content {
+            Content::List(items) => items.iter().map(summary).collect::<Vec<_>>().join(" "),
+            _ => summary(node).to_owned(),
+        };
+        let texts: Vec<String> = settings.iter().map(|entry| text(&entry.value)).collect();
+        let given: Vec<(&str, &str)> =
+            settings.iter().zip(&texts).map(|(entry, text)| (&*entry.key, &**text)).collect();
+        match product.apply(&self.document, &given) {
+            Ok(applied) => self.document = applied.document,
+            Err(error) => {
+                let Entry { line, key, .. } = settings[error.index];
+                // A key close to `nodes` is no misspelt setting.
+                return self.report(*line, || match MistakeKind::unknown(Noun::Key, key, &OWN_KEYS) {
+                    typo @ MistakeKind::Unknown { closest: Some(_), .. } if !product.has_setting(key) => typo,
+                    _ => MistakeKind::Setting(error),
+                });
+            }
+        }
+        for (index, entry) in settings.iter().enumerate() {
+            if let Some(first) =
+                settings[..index].iter().find(|first| product.setting(&first.key) == product.setting(&entry.key))
+            {
+                return self.report(entry.line, || MistakeKind::Conflict(first.key.clone(), entry.key.clone()));
+            }
+        }
+    }
+
+    fn set_nodes(&mut self, nodes: &Nodes, options: &Value) -> Option<()> {
+        match node_field(&self.scenario().system) {
+            None => self.check(nodes.line, nodes.check(1, 1))?,
+            Some((field, _, others)) => {
+                let (range, others, path) = (range_of(field)?, usize::from(others), Path::of(field));
+                self.check(nodes.line, nodes.check(range.min as usize + others, range.max as usize + others))?;
+                if Path(path.0[2..].to_vec()).get(options).is_some() {
+                    self.report(nodes.line, || MistakeKind::Conflict("nodes".into(), field_of(&path).to_owned()));
+                }
+                self.set(&path, to_value(&(nodes.count as u64 - others as u64)));
+                self.record(&path, nodes.line, "nodes", &nodes.count.to_string());
+            }
+        }
+        if !nodes.names.is_empty() {
+            self.rename("nodes", &nodes.names);
+        }
+        Some(())
+    }
+}
+
+fn product_named(name: &str) -> Result<&'static Product, MistakeKind> {
+    product(name).ok_or_else(|| {
+        let names: Vec<&str> = products().iter().map(|product| product.name.as_str()).collect();
+        let aliases = products().iter().flat_map(|product| &product.aliases).map(String::as_str);
+        MistakeKind::unknown_among(
+            Noun::Product,
+            name,
+            &names.iter().copied().chain(aliases).collect::<Vec<_>>(),
+            &names,
+        )
+    })
+}
+
+fn unknown_option(key: &str, known: &[&str]) -> MistakeKind {
+    match products().iter().find(|product| product.setting(key).is_some()) {
+        Some(product) => MistakeKind::NeedsProduct(shorten(key), product.name.clone()),
+        None => MistakeKind::unknown(Noun::Key, key, known),
+    }
+}

@@ -1,0 +1,130 @@
+//! Validates a compiled document, and traces each problem back to the line that caused it.
+
+use ha_lab_typed::json::{self, SyntaxErrorKind};
+use ha_lab_typed::yaml::{self, Content, Node};
+use ha_lab_typed::{Cause, Path, Step};
+
+use super::compile::Compiler;
+use super::mistake::{Mistake, MistakeKind, ReadError, Wanted};
+use super::schema::{Type, type_of};
+use super::units::{Unit, field_of, without_unit};
+use crate::scenario::{Actual, Expected, MAX_BYTES, Problem, Problems, Rule, Scenario, Target, parse};
+
+/// Where a field of the document comes from.
+pub(super) struct Source {
+    pub(super) path: Path,
+    pub(super) line: usize,
+    /// The key as it was written, or the verb of an event.
+    pub(super) key: String,
+    /// The value as it was written.
+    pub(super) found: String,
+}
+
+impl Source {
+    /// Whether this is the field at `path`, or a short form that contains it.
+    fn sets(&self, path: &Path) -> bool {
+        self.path == *path || !self.path.0.is_empty() && path.0.starts_with(&self.path.0) && !self.is_collection()
+    }
+
+    /// Ranks sources by the steps that they share with `path`. A value beside it comes before the mapping around it.
+    fn closeness(&self, path: &Path) -> (usize, bool, bool) {
+        let shared = self.path.0.iter().zip(&path.0).take_while(|(a, b)| a == b).count();
+        let further = self.path.0.len() - shared;
+        (shared, shared > 0 && further == 1 && !self.is_collection(), further == 0)
+    }
+
+    fn is_collection(&self) -> bool {
+        matches!(self.found.as_str(), "{…}" | "[…]")
+    }
+}
+
+impl Compiler {
+    /// Returns the scenario if it is valid.
+    pub(super) fn finish(self) -> Result<Scenario, ReadError> {
+        parse(&self.document.to_string())
+            .map_err(|problems| ReadError::of(problems.0.into_iter().map(|problem| self.mistake(problem)).collect()))
+    }
+
+    fn mistake(&self, mut problem: Problem) -> Mistake {
+        let path = Path::of(&problem.path);
+        let written = self.sources.iter().filter(|source| source.sets(&path)).max_by_key(|source| source.path.0.len());
+        // A rule can fail at a field that has its default. The cause is then the nearest field that was written.
+        let source = written.or_else(|| self.sources.iter().max_by_key(|source| source.closeness(&path)));
+        let unit = Unit::of(field_of(&path));
+        let value = path.get(&self.document);
+        let number = problem.found.parse().ok();
+        let (key, found) = match written {
+            Some(source) => (source.key.clone(), source.found.clone()),
+            None => (
+                without_unit(field_of(&path)).to_owned(),
+                number.map_or_else(|| problem.found.clone(), |number| unit.write(number)),
+            ),
+        };
+        let machine = value.filter(|_| type_of(&path) == Type::Machine).and_then(|value| json::deserialize(value).ok());
+        let wanted = |wanted| MistakeKind::value(&key, &found, wanted);
+        let node = self.directory.name(Target::Node(0));
+        let kind = match (&problem.expected, machine) {
+            (Expected::Number { min, max }, _) => MistakeKind::range(&key, &found, &path, *min, *max),
+            (Expected::Present, _) => {
+                MistakeKind::value(field_of(&path.parent()), "", Wanted::Keys(without_unit(field_of(&path)).to_owned()))
+            }
+            (Expected::Rule(Rule::KeptAliveInTime { ttl_us }), _) => {
+                wanted(Wanted::Below(unit.write(ttl_us.cast_signed())))
+            }
+            (Expected::Rule(Rule::Exists { .. }), Some(machine)) => {
+                let name = self.directory.name(machine);
+                self.directory.unknown(if name.is_empty() { &problem.found } else { &name })
+            }
+            (Expected::Rule(Rule::Exists { count: count @ 1.. }), None) => {
+                MistakeKind::range(&key, &found, &path, 0, i64::try_from(count - 1).unwrap_or_default())
+            }
+            (Expected::Rule(Rule::Place | Rule::NoRolesInAPool), _) => wanted(Wanted::FixedMachine(node)),
+            (Expected::Rule(Rule::DataNode), _) => wanted(Wanted::DataNode(node)),
+            (Expected::Rule(Rule::AServer), _) => wanted(Wanted::Member(
+                self.directory.find("member1").map_or(node, |member| self.directory.name(member[0])),
+            )),
+            _ => {
+                problem.path = key;
+                if let Actual::Above(low, high) = problem.actual {
+                    problem.actual = Actual::Literal(format!(
+                        "{} > {}",
+                        unit.write(low.cast_signed()),
+                        unit.write(high.cast_signed())
+                    ));
+                } else if written.is_some_and(|source| !source.is_collection()) {
+                    problem.actual = Actual::Literal(format!("\"{found}\""));
+                }
+                problem.found = problem.actual.to_string();
+                MistakeKind::Invalid(Box::new(problem))
+            }
+        };
+        Mistake { line: source.map_or(1, |source| source.line), kind }
+    }
+}
+
+/// Finds the lines of a JSON document's problems. JSON is also YAML, so the YAML tree has them.
+pub(super) fn in_json(text: &str, problems: Problems) -> ReadError {
+    let tree = yaml::parse(&text.replace('\t', " "), MAX_BYTES);
+    let mistake = |mut problem: Problem| {
+        let line = match (&problem.expected, &tree) {
+            (Expected::Syntax(error), _) if error.kind != SyntaxErrorKind::Mistake(Cause::Empty) => {
+                problem.path.clear();
+                error.position.line
+            }
+            (_, Ok(root)) => line_of(root, &Path::of(&problem.path).0),
+            (_, Err(error)) => error.line,
+        };
+        Mistake { line, kind: MistakeKind::Invalid(Box::new(problem)) }
+    };
+    ReadError::of(problems.0.into_iter().map(mistake).collect())
+}
+
+/// Returns the line of the value at a path, or of the last value on the way to it.
+fn line_of(node: &Node, steps: &[Step]) -> usize {
+    let child = match (steps.first(), &node.content) {
+        (Some(Step::Key(key)), _) => node.get(key),
+        (Some(Step::Index(index)), Content::List(items)) => items.get(*index),
+        _ => None,
+    };
+    child.map_or(node.line, |child| line_of(child, &steps[1..]))
+}

@@ -1,0 +1,138 @@
+//! Converts a YAML value to the JSON of the field that it sets, using that field's type.
+
+use ha_lab_typed::Path;
+use ha_lab_typed::yaml::{Content, Entry, Node};
+use serde_json::{Map, Value};
+
+use super::compile::Compiler;
+use super::event;
+use super::mistake::{MistakeKind, Noun, Wanted, summary};
+use super::schema::{Names, Type, is_optional, names_in, type_of};
+use super::units::{Unit, field_of, short_key, without_unit};
+use crate::scenario::to_value;
+
+/// Returns the field that a key names, with or without its unit.
+pub(super) fn field_named(key: &str, fields: Names) -> Option<&'static str> {
+    let key = key.to_lowercase().replace(['-', ' '], "_");
+    let exact = fields.iter().find(|field| **field == key);
+    exact.or_else(|| fields.iter().find(|field| without_unit(field) == key)).copied()
+}
+
+/// Returns the keys for these fields.
+pub(super) fn keys_of(fields: Names) -> Vec<&'static str> {
+    fields.iter().map(|field| short_key(field, fields)).collect()
+}
+
+impl Compiler {
+    /// Returns the JSON for the field at `path`, whose key was written as `key`. Reports what is invalid, and leaves it out.
+    pub(super) fn value(&mut self, key: &str, node: &Node, path: &Path) -> Option<Value> {
+        self.record(path, node.line, key, summary(node));
+        let kind = type_of(path);
+        let is_switch = !matches!(kind, Type::Flag | Type::Text | Type::Translated | Type::Machine);
+        let is_off = node.is_null() && kind != Type::Text
+            || is_switch && (node.flag() == Some(false) || node.text() == Some("none"));
+        if is_off && is_optional(path) {
+            return Some(Value::Null);
+        }
+        let wrong = |wanted| Err(MistakeKind::node(key, node, wanted));
+        let result = match (kind, &node.content, node.text()) {
+            (Type::Text, _, Some(text)) => Ok(text.into()),
+            (Type::Translated, _, Some(text)) => Ok(Value::from_iter([("en", text), ("zh", text)])),
+            (Type::Fields(_) | Type::Translated, Content::Map(entries), _) => Ok(self.fields(entries, path)),
+            (Type::Text | Type::Translated, ..) => wrong(Wanted::Text),
+            (Type::Fields(_), ..) if node.flag() == Some(true) && is_optional(path) => Ok(Map::new().into()),
+            (Type::Fields(fields), ..) => wrong(Wanted::Keys(keys_of(fields).first().map_or("", |key| key).to_owned())),
+            (Type::Flag, ..) => node.flag().map_or_else(|| wrong(Wanted::Flag), |flag| Ok(flag.into())),
+            (Type::Number, _, text) => {
+                Unit::of(field_of(path)).read(key, text.unwrap_or(summary(node))).map(Value::from)
+            }
+            (Type::List, Content::List(items), _) => Ok(self.items(key, items, path)),
+            (Type::List, Content::Empty, _) => Ok(Value::Array(Vec::new())),
+            (Type::List, _, Some(_)) if type_of(&path.index(0)) == Type::Machine => {
+                Ok(self.items(key, std::slice::from_ref(node), path))
+            }
+            (Type::List, ..) => wrong(Wanted::List),
+            (Type::Machine, _, Some(name)) => self.directory.one(key, name).map(|target| to_value(&target)),
+            (Type::Action, _, Some(text)) => {
+                event::parse(text, &self.directory).and_then(|event| match (&event.actions[..], event.end) {
+                    ([action], None) => Ok(to_value(action)),
+                    _ => wrong(Wanted::OneAction),
+                })
+            }
+            (Type::Choice(_) | Type::Machine | Type::Action, ..) => return self.choice(key, node, path),
+            (Type::Nothing, ..) => Ok(Value::Null),
+        };
+        self.check(node.line, result)
+    }
+
+    /// Converts entries to the object at `path`.
+    pub(super) fn fields<'a>(&mut self, entries: impl IntoIterator<Item = &'a Entry>, path: &Path) -> Value {
+        let (fields, mut object) = (names_in(path), Map::new());
+        for Entry { line, key, value, .. } in entries {
+            let Some(field) = field_named(key, fields) else {
+                self.report(*line, || MistakeKind::unknown(Noun::Key, key, &keys_of(fields)));
+                continue;
+            };
+            let path = path.key(field);
+            if object.contains_key(field) {
+                let first = self.key_at(&path);
+                self.report(*line, || MistakeKind::Conflict(first, key.clone()));
+            }
+            object.extend(self.value(key, value, &path).map(|value| (field.to_owned(), value)));
+            self.record(&path, *line, key, summary(value));
+        }
+        object.into()
+    }
+
+    fn items(&mut self, key: &str, items: &[Node], path: &Path) -> Value {
+        let holds_machines = type_of(&path.index(0)) == Type::Machine;
+        let mut list = Vec::new();
+        for item in items {
+            match item.text().filter(|_| holds_machines).and_then(|name| self.directory.find(name)) {
+                Some(machines) => {
+                    for machine in machines {
+                        self.record(&path.index(list.len()), item.line, key, summary(item));
+                        list.push(to_value(&machine));
+                    }
+                }
+                None => list.extend(self.value(key, item, &path.index(list.len()))),
+            }
+        }
+        list.into()
+    }
+
+    /// Converts a variant's name, or a mapping from its name to its options.
+    fn choice(&mut self, key: &str, node: &Node, path: &Path) -> Option<Value> {
+        let variants = names_in(path);
+        let (name, options) = match node.entries() {
+            Some([first, second, ..]) => {
+                self.report(second.line, || {
+                    match [first, second].iter().find(|entry| field_named(&entry.key, variants).is_none()) {
+                        Some(entry) => MistakeKind::unknown(Noun::Choice, &entry.key, variants),
+                        None => MistakeKind::Conflict(first.key.clone(), second.key.clone()),
+                    }
+                });
+                return None;
+            }
+            Some([entry]) => (entry.key.as_str(), Some(&entry.value).filter(|value| value.content != Content::Empty)),
+            _ => (summary(node), None),
+        };
+        let variant = field_named(name, variants).ok_or_else(|| MistakeKind::unknown(Noun::Choice, name, variants));
+        let variant = self.check(node.line, variant)?;
+        let path = path.key(variant);
+        let options = match (type_of(&path), options) {
+            (Type::Nothing, None) => return Some(variant.into()),
+            (Type::Nothing, Some(options)) if options.is_null() || options.entries() == Some(&[]) => {
+                return Some(variant.into());
+            }
+            (Type::Nothing, Some(_)) => {
+                return self.check(node.line, Err(MistakeKind::node(key, node, Wanted::Name(variant))));
+            }
+            // JSON has no default for this option, but products do.
+            (_, None) if variant == "semi_sync" => Value::from_iter([("standbys", 1)]),
+            (_, None) => Map::new().into(),
+            (_, Some(options)) => self.value(name, options, &path)?,
+        };
+        Some(Value::from_iter([(variant, options)]))
+    }
+}

@@ -1,0 +1,108 @@
+//! Writes a schedule with one line per event. The reader checks each line, and the JSON form takes over where it disagrees.
+
+use std::mem::discriminant;
+
+use ha_lab_systems::ha::action::ANY;
+use serde_json::Value;
+
+use super::super::event::{self, AMOUNTS, Event, INDEXES, OPTIONS, VERBS, action_path};
+use super::super::machines::Directory;
+use super::super::units::{Unit, without_unit};
+use super::Writer;
+use super::text::Item;
+use crate::scenario::{Action, Scheduled, Target, to_value};
+
+/// The most actions that one line is tried for.
+const MAX_ACTIONS: usize = 16;
+
+pub(super) fn write(mut schedule: &[Scheduled], writer: &Writer) -> Vec<Item> {
+    let mut items = Vec::new();
+    while let Some(first) = schedule.first() {
+        let time = |us: u64| Unit::Microseconds.write(us.cast_signed());
+        let key = first
+            .between_us
+            .map_or_else(|| time(first.span_us().0), |(from, to)| format!("{}-{}", time(from), time(to)));
+        let (count, item) = match longest_line(schedule, &writer.directory) {
+            Some((count, line)) => (count, Item::Text(line)),
+            None => (1, writer.value(&to_value(&first.action), &action_path())),
+        };
+        items.push(Item::Block(vec![(key, item)]));
+        schedule = &schedule[count..];
+    }
+    items
+}
+
+/// Returns the line that covers the most entries at the start of the schedule, and their number.
+fn longest_line(schedule: &[Scheduled], directory: &Directory) -> Option<(usize, String)> {
+    let actions = |entries: &[Scheduled]| entries.iter().map(|entry| entry.action.clone()).collect::<Vec<_>>();
+    let first = schedule.first()?;
+    let is_alike = |other: &&Scheduled| {
+        (other.at_us, other.between_us, discriminant(&other.action))
+            == (first.at_us, first.between_us, discriminant(&first.action))
+    };
+    (1..=schedule.iter().take(MAX_ACTIONS).take_while(is_alike).count()).rev().find_map(|count| {
+        let faults = actions(&schedule[..count]);
+        let with_end = || {
+            let repairs = schedule.get(count..2 * count)?;
+            let end_us = repairs[0].at_us.filter(|at| repairs.iter().all(|repair| repair.at_us == Some(*at)))?;
+            let duration_us = end_us.checked_sub(first.at_us?).filter(|us| *us > 0)?;
+            Some((2 * count, line(&faults, Some((duration_us, actions(repairs))), directory)?))
+        };
+        with_end().or_else(|| Some((count, line(&faults, None, directory)?)))
+    })
+}
+
+/// Returns the line for these actions, if there is one that is read back as the same.
+pub(super) fn line(actions: &[Action], end: Option<(u64, Vec<Action>)>, directory: &Directory) -> Option<String> {
+    let value = to_value(actions.first()?);
+    let (name, options) = match &value {
+        Value::Object(variant) => variant.iter().next().map(|(name, options)| (name.as_str(), options))?,
+        other => (other.as_str()?, &Value::Null),
+    };
+    let verb = VERBS
+        .iter()
+        .find(|(_, action, flag)| *action == name && flag.is_none_or(|(flag, value)| options[flag] == value));
+    let mut words = vec![verb.map_or(name, |verb| verb.0).to_owned(), operands(actions, directory)];
+    let number = |field: &str| Some(Unit::of(field).write(options[field].as_i64()?));
+    for field in INDEXES {
+        let indexes = options[field].as_array().map_or(std::slice::from_ref(&options[field]), Vec::as_slice);
+        words.extend(indexes.iter().filter_map(Value::as_u64).map(|index| (index + 1).to_string()));
+    }
+    words.extend(AMOUNTS.into_iter().filter_map(number));
+    let options = OPTIONS.into_iter().filter(|field| options[field] != 0);
+    words.extend(options.filter_map(|field| Some(format!("{} {}", without_unit(field), number(field)?))));
+    words.extend(end.iter().map(|(us, _)| format!("for {}", Unit::Microseconds.write(us.cast_signed()))));
+    words.retain(|word| !word.is_empty());
+    let event = Event { actions: actions.to_vec(), end };
+    Some(words.join(" ")).filter(|line| event::parse(line, directory).is_ok_and(|read| read == event))
+}
+
+fn operands(actions: &[Action], directory: &Directory) -> String {
+    let name = |target: &Target| {
+        let name = directory.name(*target);
+        let is_word =
+            name.chars().all(|ch| ch.is_alphanumeric() || "-_.".contains(ch)) && !name.eq_ignore_ascii_case("for");
+        if is_word || !target.is_place() { name } else { format!("\"{name}\"") }
+    };
+    let list = |machines: &[Target]| {
+        let names = || machines.iter().map(name).collect::<Vec<_>>().join(" ");
+        // "nodes" says less than their names do.
+        directory.group_name(machines).filter(|group| *group != "nodes").map_or_else(names, str::to_owned)
+    };
+    // The machines in the first place of each action, and those in the second.
+    let mut places = [Vec::new(), Vec::new()];
+    for mut action in actions.iter().cloned() {
+        for (place, target) in places.iter_mut().zip(action.row(ANY, ANY).whom.targets()) {
+            place.extend(Some(*target).filter(|target| !place.contains(target)));
+        }
+    }
+    let separator = match &actions[0] {
+        Action::Partition { groups } => return groups.iter().map(|group| list(group)).collect::<Vec<_>>().join(" | "),
+        Action::Cut { both_ways: false, .. } | Action::Mend { both_ways: false, .. } | Action::DropMessage { .. } => {
+            " -> "
+        }
+        _ if places[1].is_empty() => "",
+        _ => " ",
+    };
+    places.map(|place| list(&place)).join(separator)
+}

@@ -1,0 +1,245 @@
+//! The mistakes in a scenario's text. Each message says what is wrong and how to correct it.
+
+use ha_lab_engine::scenario::{Mistake, MistakeKind, Noun, Problem, ReadError, Wanted};
+use ha_lab_typed::yaml::ErrorKind;
+
+use super::products::setting_error;
+use super::{Lang, expected, found};
+
+/// Returns every mistake of a text, one per line, each with its line number.
+pub fn read_error(lang: Lang, error: &ReadError) -> String {
+    error.mistakes.iter().map(|mistake| with_line(lang, mistake)).collect::<Vec<_>>().join("\n")
+}
+
+fn with_line(lang: Lang, Mistake { line, kind, .. }: &Mistake) -> String {
+    let message = mistake(lang, kind);
+    say!(lang, "Line {line}: {message}", "第 {line} 行：{message}")
+}
+
+/// Returns what is expected of a scenario that another document contains.
+pub(crate) fn correction(lang: Lang, Mistake { line, kind, .. }: &Mistake) -> String {
+    let message = mistake(lang, kind);
+    say!(lang, "a correction on line {line} of the scenario. {message}", "修改场景的第 {line} 行。{message}")
+}
+
+/// Returns the message for a mistake, without its line number.
+pub fn mistake(lang: Lang, kind: &MistakeKind) -> String {
+    match kind {
+        MistakeKind::Syntax(kind) => syntax(lang, kind),
+        MistakeKind::NotAScenario => say!(
+            lang,
+            "This is not a scenario. Start with a line such as “database: patroni”.",
+            "这不是场景描述。可以从“database: patroni”这样的一行开始写。"
+        ),
+        MistakeKind::ConfigFile { title, product: Some(product) } => say!(
+            lang,
+            "This looks like {title}'s own configuration file, not a scenario. Write “database:”, indent “product: {product}” below \
+             it, and copy your settings there.",
+            "这像是 {title} 自己的配置文件，不是场景。请先写“database:”，在下一行缩进写“product: {product}”，再把参数抄到它下面。"
+        ),
+        MistakeKind::ConfigFile { title, product: None } => say!(
+            lang,
+            "This looks like a {title} file, not a scenario. A scenario has keys such as “database” and “events”.",
+            "这像是 {title} 的文件，不是场景。场景由“database”和“events”等字段组成。"
+        ),
+        MistakeKind::Unknown { noun, found, closest, known } => unknown(lang, *noun, found, closest.as_deref(), known),
+        MistakeKind::NoUnit { found, readings } => {
+            let readings = readings.join(words!(lang, " or ", " 或 "));
+            say!(lang, "{found} needs a unit, such as {readings}.", "{found} 缺少单位，请写成 {readings} 这样的形式。")
+        }
+        MistakeKind::Value { key, found, wanted: what } => {
+            let what = wanted(lang, what);
+            if found.is_empty() {
+                say!(lang, "“{key}” is incomplete. It needs {what}.", "“{key}”没有写完整，还需要{what}。")
+            } else {
+                say!(
+                    lang,
+                    "“{found}” is not valid here. “{key}” needs {what}.",
+                    "这里不能写“{found}”。“{key}”需要{what}。"
+                )
+            }
+        }
+        MistakeKind::Usage { found, example } => {
+            say!(
+                lang,
+                "“{found}” is not a valid event. Write it like “{example}”.",
+                "事件“{found}”的写法不对，请参照“{example}”。"
+            )
+        }
+        MistakeKind::Conflict(first, second) => {
+            say!(
+                lang,
+                "“{first}” and “{second}” can't be used together. Remove one.",
+                "“{first}”和“{second}”不能同时使用，请删除其中一个。"
+            )
+        }
+        MistakeKind::Misplaced(key) => say!(
+            lang,
+            "“{key}” belongs below “database:” or “pool:”. Move it there, and indent it.",
+            "“{key}”应写在“database:”或“pool:”的下面，并且缩进。"
+        ),
+        MistakeKind::NeedsProduct(key, product) => say!(
+            lang,
+            "“{key}” is a product's setting. Add a line such as “product: {product}” above it.",
+            "“{key}”是具体产品的参数。请在它上面加一行，例如“product: {product}”。"
+        ),
+        MistakeKind::Indented(key) => {
+            say!(
+                lang,
+                "“{key}” belongs at the top level. Remove its indentation.",
+                "“{key}”是顶层字段，请去掉它的缩进。"
+            )
+        }
+        MistakeKind::NoUndo(verb) => say!(
+            lang,
+            "“{verb}” can't be undone, so it has no duration. Remove “for” and its time.",
+            "“{verb}”无法撤销，因此没有持续时间。请删除“for”及其后的时间。"
+        ),
+        MistakeKind::DurationOfRole(name) => say!(
+            lang,
+            "A role can move to another machine before the fault ends. With “for”, name the machine, such as {name}. Or end the \
+             fault in an event of its own, such as “restart old primary”.",
+            "故障结束之前，角色可能已经转移到别的机器。使用“for”时请写机器名，例如 {name}；或者另写一个事件来恢复，例如“restart old primary”。"
+        ),
+        MistakeKind::DurationWithoutTime => say!(
+            lang,
+            "“for” needs a fixed start time. End the fault in an event of its own.",
+            "“for”需要确定的开始时间。请另写一个事件来结束故障。"
+        ),
+        MistakeKind::Setting(error) => setting_error(lang, error),
+        MistakeKind::Invalid(problem) => invalid(lang, problem),
+    }
+}
+
+fn invalid(lang: Lang, problem: &Problem) -> String {
+    if lang == Lang::En {
+        return format!("{problem}.");
+    }
+    let field = if problem.path.is_empty() { String::new() } else { format!("{}：", problem.path) };
+    let found =
+        if problem.found.is_empty() { "缺失".to_owned() } else { format!("当前为 {}", found(lang, problem)) };
+    format!("{field}{found}，应为：{}。", expected(lang, &problem.expected))
+}
+
+fn unknown(lang: Lang, noun: Noun, found: &str, closest: Option<&str>, known: &[String]) -> String {
+    let name = match noun {
+        Noun::Key => words!(lang, "key", "字段"),
+        Noun::Choice => words!(lang, "choice", "选项"),
+        Noun::Action => words!(lang, "action", "操作"),
+        Noun::Machine => words!(lang, "machine", "机器"),
+        Noun::Product => words!(lang, "product", "产品"),
+        Noun::Scenario => words!(lang, "built-in scenario", "内置场景"),
+    };
+    let known = known.join(words!(lang, ", ", "、"));
+    let advice = match (closest, noun) {
+        (Some(closest), _) => say!(lang, "Did you mean “{closest}”?", "是不是“{closest}”？"),
+        (None, Noun::Action | Noun::Scenario) => say!(lang, "Examples: {known}.", "常用的有：{known}。"),
+        (None, _) => say!(lang, "Use one of these: {known}.", "可用的有：{known}。"),
+    };
+    say!(lang, "There is no {name} “{found}”. {advice}", "没有名为“{found}”的{name}。{advice}")
+}
+
+fn wanted(lang: Lang, wanted: &Wanted) -> String {
+    match wanted {
+        Wanted::Time => say!(lang, "a time such as 500ms, 30s or 1m30s", "带单位的时间（如 500ms、30s、1m30s）"),
+        Wanted::Percentage => say!(lang, "a percentage such as 5%", "百分比（如 5%）"),
+        Wanted::Factor => say!(lang, "a factor such as 2x", "倍数（如 2x）"),
+        Wanted::Number => say!(lang, "a number", "数字"),
+        Wanted::WholeNumber => say!(lang, "a whole number", "整数"),
+        Wanted::Ordinal => say!(lang, "a number, counted from 1", "从 1 开始的编号"),
+        Wanted::Range(min, max) if min == max => say!(lang, "the value {min}", "固定值 {min}"),
+        Wanted::Range(min, max) => say!(lang, "a value from {min} to {max}", "介于 {min} 和 {max} 之间的值"),
+        Wanted::Below(limit) => say!(lang, "a value below {limit}", "小于 {limit} 的值"),
+        Wanted::Flag => say!(lang, "true or false", "布尔值（true 或 false）"),
+        Wanted::Text => say!(lang, "a text, in quotes if it starts with a bracket", "文本（以括号开头时请加引号）"),
+        Wanted::List => say!(lang, "a list such as [first, second]", "列表（如 [a, b]）"),
+        Wanted::Keys(key) => {
+            say!(lang, "indented keys below it, such as “{key}:”", "写在它下面并缩进的字段（如“{key}:”）")
+        }
+        Wanted::Name(name) => say!(lang, "only the name {name}, which has no options", "单独的名称 {name}，它没有选项"),
+        Wanted::Nodes => {
+            say!(lang, "a number, or names such as [db1, db2, db3]", "节点数量，或 [db1, db2, db3] 这样的名称列表")
+        }
+        Wanted::Event => say!(lang, "lines such as “- 15s: kill A”", "形如“- 15s: kill A”的行"),
+        Wanted::OneAction => say!(lang, "one action, such as “freeze A”", "一个操作（如“freeze A”）"),
+        Wanted::OneMachine => say!(lang, "one machine, not a group", "单台机器，而不是一组机器"),
+        Wanted::FixedMachine(name) => {
+            say!(lang, "a machine's name such as {name}, not a role", "机器名（如 {name}），而不是角色")
+        }
+        Wanted::DataNode(name) => say!(lang, "a data node such as {name}", "数据节点（如 {name}）"),
+        Wanted::Member(name) => say!(lang, "a member of the ensemble, such as {name}", "集群成员（如 {name}）"),
+    }
+}
+
+fn syntax(lang: Lang, kind: &ErrorKind) -> String {
+    match kind {
+        ErrorKind::TooLarge(max) => {
+            say!(lang, "The text is too long. Shorten it to {max} bytes.", "文本过长，请缩短到 {max} 字节以内。")
+        }
+        ErrorKind::TooDeep => {
+            say!(
+                lang,
+                "The values are nested too deeply. Check the brackets and the indentation.",
+                "嵌套层数过多，请检查括号和缩进。"
+            )
+        }
+        ErrorKind::TooManyValues => say!(
+            lang,
+            "There are too many values, counting those that aliases (*name) repeat. Remove some.",
+            "值的数量过多（包括别名 *name 展开后的内容），请删减。"
+        ),
+        ErrorKind::SeveralDocuments => say!(
+            lang,
+            "A second document starts here. Remove the “---”, or put each document in its own file.",
+            "这里开始了第二个文档。请删除“---”，或把每个文档放在单独的文件中。"
+        ),
+        ErrorKind::DuplicateKey(key, first) => say!(
+            lang,
+            "“{key}” is already on line {first}. Remove one of the two, or merge them.",
+            "“{key}”已在第 {first} 行出现过。请删除其中一个，或把两处合并。"
+        ),
+        ErrorKind::Tab => {
+            say!(lang, "YAML doesn't allow a tab here. Use spaces.", "YAML 不允许在这里使用制表符（Tab），请改用空格。")
+        }
+        ErrorKind::Indentation => say!(
+            lang,
+            "This line doesn't line up. Give the keys or items of one block the same indentation.",
+            "这一行没有对齐。同一层的字段或列表项必须缩进相同。"
+        ),
+        ErrorKind::ExtraColon => say!(
+            lang,
+            "This line has a second colon. Put the text in quotes, or start a new line for each key.",
+            "这一行有第二个冒号。请给文本加上引号，或者每个字段各写一行。"
+        ),
+        ErrorKind::MissingColon => {
+            say!(lang, "A colon is missing. Write “key: value”.", "缺少冒号，请写成“字段: 值”。")
+        }
+        ErrorKind::Quotes => {
+            say!(
+                lang,
+                "The quotes don't match. Put one pair around the whole text.",
+                "引号不配对。请用一对英文引号括住整段文本。"
+            )
+        }
+        ErrorKind::Brackets => say!(
+            lang,
+            "The brackets don't match. Close each [ and {{, and put commas between the items.",
+            "括号不配对。每个 [ 和 {{ 都要闭合，各项之间用英文逗号分隔。"
+        ),
+        ErrorKind::Backslash => say!(
+            lang,
+            "In double quotes, a backslash starts an escape sequence. Write \\\\, or use single quotes.",
+            "双引号中的反斜杠表示转义。请写成 \\\\，或改用单引号。"
+        ),
+        ErrorKind::UnknownAlias => say!(
+            lang,
+            "A value that starts with * is an alias, but no anchor has this name. Put the text in quotes.",
+            "以 * 开头的值是别名，但没有同名的锚点。请给文本加上引号。"
+        ),
+        ErrorKind::SpecialCharacter => say!(
+            lang,
+            "A character on this line has a special meaning in YAML. Put the text in quotes.",
+            "这一行有字符在 YAML 中具有特殊含义，请给文本加上引号。"
+        ),
+    }
+}

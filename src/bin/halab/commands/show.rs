@@ -1,0 +1,64 @@
+//! `halab show`: prints a scenario as YAML or JSON.
+
+use std::io::Write;
+use std::process::ExitCode;
+
+use ha_lab_engine::scenario::{self, Scenario};
+
+use super::SCENARIO_HELP;
+use crate::document::Source;
+use crate::error::{BAD_INPUT, Error, by_line};
+use crate::overrides::Overrides;
+
+/// Print a scenario as YAML
+///
+/// Prints only what differs from the defaults, or from the product's defaults. A link's manual actions become events. A mistake is
+/// reported on standard error as FILE:LINE: MESSAGE. See docs/scenario-format.md.
+#[derive(clap::Args)]
+pub struct Args {
+    #[arg(help = SCENARIO_HELP)]
+    scenario: String,
+    /// Print the JSON format, with every field
+    #[arg(long)]
+    json: bool,
+    /// Report mistakes as if the text started at this line of this file, such as a code block in a page
+    #[arg(long, value_name = "FILE:LINE", value_parser = parse_origin)]
+    origin: Option<(String, u32)>,
+    #[command(flatten)]
+    overrides: Overrides,
+}
+
+fn parse_origin(text: &str) -> Result<(String, u32), &'static str> {
+    let origin = text.rsplit_once(':').and_then(|(file, line)| Some((file.to_owned(), line.parse().ok()?)));
+    origin.filter(|(file, line)| !file.is_empty() && *line > 0).ok_or("expected FILE:LINE, such as docs/failover.md:12")
+}
+
+pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
+    let message = match (load(args), &args.origin) {
+        (Ok(scenario), _) => {
+            write!(out, "{}", if args.json { scenario.to_json() } else { scenario::to_yaml(&scenario) })?;
+            return Ok(ExitCode::SUCCESS);
+        }
+        (Err(Error::Yaml { error, .. }), Some((file, line))) => by_line(&error, file, *line as usize),
+        (Err(Error::Yaml { error, name }), None) => by_line(&error, &name, 1),
+        (Err(error), Some((file, line))) => format!("{file}:{line}: {error}"),
+        (Err(error), None) => return Err(error),
+    };
+    eprintln!("{message}");
+    Ok(ExitCode::from(BAD_INPUT))
+}
+
+fn load(args: &Args) -> Result<Scenario, Error> {
+    let source = Source::read(&args.scenario)?;
+    // Unlike the other commands, this one reports the mistakes of JSON by line too.
+    if let Some((text, name)) = source.scenario_text().filter(|_| args.overrides.is_empty()) {
+        return scenario::read(text).map_err(|error| Error::Yaml { name: name.to_owned(), error });
+    }
+    let mut loaded = source.load(&args.overrides)?;
+    // As on the page, a description that no longer fits the scenario is dropped.
+    if let Ok(unchanged) = source.load(&Overrides::default()) {
+        loaded.scenario.forget_story_of(&unchanged.scenario);
+    }
+    loaded.preset_report.print_to_stderr()?;
+    Ok(loaded.scenario)
+}
