@@ -11,6 +11,7 @@ mod lessons;
 mod links;
 mod load_balancers;
 mod overrides;
+mod products;
 mod serve;
 mod show;
 mod status;

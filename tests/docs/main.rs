@@ -3,6 +3,7 @@
 
 mod built_in_lessons;
 mod course;
+mod products;
 mod real_systems;
 mod released_steps;
 mod teaching;

@@ -1,6 +1,7 @@
 //! The texts around product tables: units, errors in settings, and the headings of a table.
 
 use ha_lab_engine::scenario::products::{Product, Setting, SettingError, SettingProblem, Unit};
+use ha_lab_engine::scenario::timings::Status;
 
 use super::Lang;
 use super::calculator::not_read;
@@ -14,15 +15,10 @@ texts! {
     product_explain: "Choosing a product replaces the system with a typical deployment, and shows its settings under its own names.",
         "选择产品后，系统会换成该产品的典型部署，并按它自己的参数名显示设置。";
     no_product: "None", "无";
-    setting: "Setting", "参数";
-    unit: "Unit", "单位";
-    default: "Default", "默认值";
-    effect: "In the simulation", "在模拟中的作用";
+    lab_settings: "The lab's own settings", "实验室的通用设置";
     source: "Source", "来源";
-    needs: "Needs", "前提";
     aliases: "Also accepted", "也可写作";
     rules: "Rules", "约束";
-    facts: "Other values", "其他取值";
     groups: "Groups of machines", "机器组";
     not_modelled: "Not modelled", "未模拟";
     other_settings: "Settings that are not modelled", "未模拟的参数";
@@ -75,6 +71,29 @@ pub fn deployment(lang: Lang, product: &Product) -> String {
     )
 }
 
+/// Returns a source, with a warning unless it is the product's own code or documentation.
+pub fn source(lang: Lang, source: &str, status: Status) -> String {
+    let t = lang.texts();
+    match status {
+        Status::Verified => source.to_owned(),
+        Status::Secondary => format!("{source} · {}", t.timing_secondary),
+        Status::Unverified => format!("{source} · {}", t.timing_unverified),
+    }
+}
+
+/// Returns the lines below a product's table, each with its label. `code` formats a name or a rule.
+pub fn remarks(lang: Lang, product: &Product, code: impl Fn(&str) -> String) -> Vec<(&'static str, String)> {
+    let t = lang.products();
+    let list = |names: Vec<&str>| names.into_iter().map(&code).collect::<Vec<_>>().join(words!(lang, ", ", "、"));
+    let remarks = [
+        (t.rules, list(product.rules.iter().map(String::as_str).collect())),
+        (t.groups, list(product.groups().map(|(name, _)| name).collect())),
+        (t.not_modelled, if lang == Lang::En { &product.leaves_out.en } else { &product.leaves_out.zh }.clone()),
+        (t.other_settings, list(product.not_modelled.iter().map(String::as_str).collect())),
+    ];
+    remarks.into_iter().filter(|(_, content)| !content.is_empty()).collect()
+}
+
 /// Returns the note that a setting has another value than the one that was given or that it had before.
 pub fn adjusted(lang: Lang, name: &str, value: &str) -> String {
     say!(lang, "{name} was adjusted to {value}.", "{name} 已调整为 {value}。")
@@ -124,8 +143,8 @@ pub fn setting_error(lang: Lang, error: &SettingError) -> String {
         }
         SettingProblem::Needs(condition) => say!(
             lang,
-            "{name} has an effect in the lab only with {condition}. Change that too, or remove {name}.",
-            "在本实验室中，{name} 只在 {condition} 时生效。请一并修改，或删除 {name}。"
+            "{name} has an effect in the lab only with {condition}. Change that too, or leave {name} at its default.",
+            "在本实验室中，{name} 只在 {condition} 时生效。请一并修改，或让 {name} 保持默认值。"
         ),
         SettingProblem::Rule { rule, values } => {
             let values: Vec<String> = values.iter().map(|(name, value)| format!("{name} = {value}")).collect();

@@ -9,6 +9,7 @@
 mod draft;
 mod lists;
 mod options;
+mod product;
 mod replaced;
 mod unit;
 
@@ -24,6 +25,7 @@ use ha_lab_text::{self as i18n, Label, Lang, Options, Texts};
 use ha_lab_typed::json::deserialize;
 pub use lists::{change_list, field_of, toggled};
 pub(super) use options::{ALL, Which};
+pub use product::ProductField;
 pub use replaced::Replaced;
 use serde::Serialize;
 use serde::de::DeserializeOwned;

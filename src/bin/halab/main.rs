@@ -17,6 +17,8 @@ mod overrides;
 mod prediction;
 mod preset_report;
 mod problems;
+mod product_settings;
+mod product_table;
 mod products;
 mod progress;
 mod report;

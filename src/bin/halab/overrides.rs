@@ -1,10 +1,10 @@
 //! `--timings` and `--set`, which every command that takes a scenario accepts.
 //!
-//! The order is always the same: the file, then the preset, then each `--set`. Only the result is validated,
-//! except that a YAML file must be valid by itself.
+//! The order is always the same: the file, the preset, each `--set` of a field, and then those of a product's
+//! settings. Only the result is validated, except that a YAML file must be valid by itself.
 
 use ha_lab_engine::scenario::timings::{Timing, set, timings};
-use ha_lab_engine::scenario::{self, MAX_BYTES, Scenario, VERSION};
+use ha_lab_engine::scenario::{self, Change, MAX_BYTES, Scenario, VERSION};
 use ha_lab_text::{Lang, calculator};
 use ha_lab_typed::{self as typed, NumberError, Quantity};
 use serde_json::Value as Json;
@@ -13,6 +13,7 @@ use crate::document::Kind;
 use crate::error::Error;
 use crate::language::{pick, tr};
 use crate::preset_report::PresetReport;
+use crate::product_settings;
 use crate::products::ProductParser;
 
 const HEADING: &str = "Changing the scenario (validated after both options are applied; see docs/presets.md)";
@@ -25,7 +26,8 @@ pub struct Overrides {
     #[arg(long = "timings", value_name = "SYSTEM", value_parser = presets(), help_heading = HEADING)]
     pub preset: Option<&'static Timing>,
     /// Set a field, after --timings. Repeat it for more fields. Numbers take units: `--set clients.timeout_us=500ms`,
-    /// `--set network.loss_ppm=5%`
+    /// `--set network.loss_ppm=5%`. With --timings, or if the scenario has a product, you can also use the product's own
+    /// names: `--set ttl=20s` (see 'halab list PRODUCT')
     #[arg(long = "set", value_name = "FIELD=VALUE", value_parser = parse_assignment, help_heading = HEADING)]
     pub fields: Vec<(String, Json)>,
 }
@@ -65,11 +67,19 @@ impl Overrides {
         }
         let written: Json = scenario::read_as(text, MAX_BYTES).map_err(invalid(name.to_owned()))?;
         let with_preset = match self.preset {
-            Some(preset) => preset.over(&with_defaults(&written)),
+            Some(preset) => product_settings::with_preset(&with_defaults(&written), preset),
             None => written.clone(),
         };
         let set_one = |document, (path, value): &(String, Json)| set(&with_defaults(&document), path, value.clone());
-        let result = self.fields.iter().fold(with_preset.clone(), set_one);
+        let has_product = self.preset.is_some() || written.get("product").is_some() || self.sets("product");
+        let (settings, fields): (Vec<_>, Vec<_>) =
+            self.fields.iter().partition(|(name, _)| product_settings::is_setting(name, has_product));
+        let with_fields = fields.into_iter().fold(with_preset.clone(), set_one);
+        let result = if settings.is_empty() {
+            with_fields.clone()
+        } else {
+            product_settings::apply(with_defaults(&with_fields), self.preset, &settings)?
+        };
         let scenario = scenario::parse(&result.to_string()).map_err(invalid(tr!(
             "{name} with {}",
             "{name} 加上 {}",
@@ -78,9 +88,10 @@ impl Overrides {
         let report = self.preset.map(|preset| {
             // A field that --set overwrites doesn't count as replaced by the preset.
             let by_preset = scenario::changes(&written, &with_preset);
+            let by_settings = scenario::changes(&with_fields, &result);
+            let has = |changes: &[Change], path: &str| changes.iter().any(|change| change.path == path);
             let mut changes = scenario::changes(&written, &result);
-            changes
-                .retain(|change| !self.sets(&change.path) && by_preset.iter().any(|other| other.path == change.path));
+            changes.retain(|Change { path, .. }| !self.sets(path) && !has(&by_settings, path) && has(&by_preset, path));
             PresetReport::new(preset, changes)
         });
         Ok((scenario, report.unwrap_or_default()))

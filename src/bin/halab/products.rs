@@ -1,25 +1,13 @@
 //! Parses product names in any case, with or without separators, and by their usual short names.
 
 use std::ffi::OsStr;
+use std::iter::once;
 
 use clap::builder::{PossibleValue, TypedValueParser};
 use clap::{Arg, Command};
+use ha_lab_engine::scenario::products::product;
 
 use crate::values::keywords;
-
-/// Names for the same product, in lower case and without separators. A database is in one group with its failover manager
-/// only where the lab has a single one for it.
-const SYNONYMS: [&[&str]; 9] = [
-    &["postgresql", "postgres", "pgsql", "pg", "patroni"],
-    &["redis", "redissentinel", "sentinel"],
-    &["mongodb", "mongo"],
-    &["zookeeper", "apachezookeeper", "zk"],
-    &["kubernetes", "k8s"],
-    &["keepalived", "vrrp"],
-    &["pacemakercorosync", "pacemakerandcorosync", "corosyncpacemaker", "pacemaker", "corosync"],
-    &["mysqlgroupreplication", "groupreplication", "mgr"],
-    &["mha", "mysqlmha", "mhaformysql"],
-];
 
 /// A value parser that maps product names to values.
 #[derive(Clone)]
@@ -28,10 +16,12 @@ pub struct ProductParser<T>(pub Vec<(&'static str, T)>);
 impl<T> ProductParser<T> {
     /// Returns the listed name that the text refers to. An exact match takes precedence over a synonym.
     fn canonical_name(&self, text: &str) -> Option<&'static str> {
-        let find = |wanted: &str| self.0.iter().map(|(name, _)| *name).find(|name| normalize(name) == wanted);
-        let wanted = normalize(text);
-        let synonyms = SYNONYMS.into_iter().find(|group| group.contains(&wanted.as_str())).unwrap_or_default();
-        find(&wanted).or_else(|| synonyms.iter().copied().find_map(find))
+        let find =
+            |wanted: &str| self.0.iter().map(|(name, _)| *name).find(|name| normalize(name) == normalize(wanted));
+        let synonym = || {
+            product(text).and_then(|product| once(&product.name).chain(&product.aliases).find_map(|name| find(name)))
+        };
+        find(text).or_else(synonym)
     }
 }
 

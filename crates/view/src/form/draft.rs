@@ -3,11 +3,13 @@
 //! Typed text is kept verbatim, even if it is invalid, until a field or a preset changes the document. While the text is not a
 //! JSON object, the other tabs show no fields, because changing one would discard the text.
 
+use ha_lab_engine::scenario::products::{Product, SettingError, product};
 use ha_lab_engine::scenario::timings::Timing;
 use ha_lab_engine::scenario::{Problem, Scenario, add_omitted_options, normalize_numbers, parse, to_text, to_value};
 use ha_lab_text::Lang;
 use serde_json::Value;
 
+use super::product::{ProductEdit, ProductField, product_of, remove_product, with_deployment};
 use super::replaced::{Replaced, replaced};
 
 /// Settings that have not been applied yet.
@@ -22,6 +24,7 @@ pub struct Draft {
     is_changed: bool,
     /// The name of the preset that made the last change, and the document before it.
     last_preset: Option<(String, Value)>,
+    product_edit: ProductEdit,
     /// The validation errors.
     pub problems: Vec<Problem>,
 }
@@ -35,6 +38,7 @@ impl Draft {
             is_object: true,
             is_changed: false,
             last_preset: None,
+            product_edit: ProductEdit::default(),
             problems: Vec::new(),
         }
     }
@@ -62,26 +66,74 @@ impl Draft {
         self.is_object = document.is_some();
         self.document = document.map_or_else(|| std::mem::take(&mut self.document), with_omitted_options);
         (self.typed, self.is_changed, self.last_preset) = (Some(text), true, None);
+        self.product_edit = ProductEdit::default();
     }
 
-    /// Sets the field at a JSON pointer.
+    /// Sets the field at a JSON pointer. If that makes it another kind of system, the document loses its product.
     pub fn set(&mut self, pointer: &str, value: Value) {
         if !self.is_object {
             return;
         }
+        let product = self.product().filter(|product| product.describes(&self.document));
         if let Some(slot) = self.document.pointer_mut(pointer) {
             *slot = value;
             self.document = with_omitted_options(std::mem::take(&mut self.document));
+            if product.is_some_and(|product| !product.describes(&self.document)) {
+                remove_product(&mut self.document);
+            }
             self.document_changed();
         }
     }
 
-    /// Applies a timing preset.
+    /// Returns the document's product.
+    pub fn product(&self) -> Option<&'static Product> {
+        product_of(self.fields())
+    }
+
+    /// Replaces the system with a typical deployment of a product. With `None` the system stays, without a product.
+    pub fn choose_product(&mut self, product: Option<&Product>) {
+        if self.is_object {
+            match product {
+                Some(product) => self.document = with_omitted_options(with_deployment(&self.document, product)),
+                None => remove_product(&mut self.document),
+            }
+            self.document_changed();
+        }
+    }
+
+    /// Returns the settings of the document's product.
+    pub fn product_fields(&self, lang: Lang) -> Vec<ProductField> {
+        self.product_edit.fields(self.fields(), lang)
+    }
+
+    /// Sets one of the product's settings to the text that was typed.
+    pub fn type_setting(&mut self, name: &str, text: String) {
+        let Some(product) = self.product() else { return };
+        let mut edit = std::mem::take(&mut self.product_edit);
+        self.document = with_omitted_options(edit.type_in(product, &self.document, name, text));
+        self.document_changed();
+        self.product_edit = edit;
+    }
+
+    /// Returns the product's setting that was rejected.
+    pub fn setting_error(&self) -> Option<&SettingError> {
+        self.product_edit.error()
+    }
+
+    /// Whether the draft can be applied.
+    pub fn is_valid(&self) -> bool {
+        self.problems.is_empty() && self.setting_error().is_none()
+    }
+
+    /// Applies a timing preset, and names its product unless the preset covers only a part of the system.
     pub fn lay(&mut self, timing: &Timing) {
         // A second click must not clear the list of what the first one replaced.
         if self.is_object && self.before(timing).is_none() {
             let before = self.document.clone();
             self.document = timing.over(&before);
+            if product(&timing.name).is_some_and(|product| product.describes(&self.document)) {
+                self.document["product"] = timing.name.as_str().into();
+            }
             self.document_changed();
             self.last_preset = Some((timing.name.clone(), before));
         }
@@ -98,7 +150,7 @@ impl Draft {
 
     /// Returns the scenario, if the draft is valid.
     pub fn scenario(&self) -> Option<Scenario> {
-        parse(&self.text()).ok()
+        parse(&self.text()).ok().filter(|_| self.setting_error().is_none())
     }
 
     /// Whether the draft has been edited.
@@ -108,6 +160,7 @@ impl Draft {
 
     fn document_changed(&mut self) {
         (self.typed, self.is_changed, self.last_preset) = (None, true, None);
+        self.product_edit = ProductEdit::default();
         self.problems = check(&to_text(&self.document));
     }
 }

@@ -24,8 +24,10 @@ pub struct Replaced {
 /// Returns every setting that differs between the two documents, those of the system first.
 pub(super) fn replaced(before: &Value, after: &Value, lang: Lang) -> Vec<Replaced> {
     let [old, new] = [before, after].map(|document| Side::of(document, lang));
-    let (system, others): (Vec<_>, Vec<_>) =
-        changes(before, after).into_iter().partition(|change| change.path.starts_with("system"));
+    let (system, others): (Vec<_>, Vec<_>) = changes(before, after)
+        .into_iter()
+        .filter(|change| change.path != "product")
+        .partition(|change| change.path.starts_with("system"));
     let row = |Change { path, .. }| {
         let at = pointer(&path);
         let name = old.field(&at).or_else(|| new.field(&at)).map_or("", |field| field.label.name);

@@ -149,3 +149,24 @@ fn a_preset_replaces_the_settings() {
     lab.wait_until("the page says that these are real times", || lab.css(".legend .eye").text().contains("真实系统"));
     lab.close();
 }
+
+#[test]
+fn a_product_shows_its_settings_under_its_own_names() {
+    let lab = Lab::open("?lang=en", PHONE);
+    lab.get("settings-open").click();
+    lab.get("product").wait();
+    set(&lab, "product", "Patroni");
+    lab.css("#product-ttl").wait();
+    set(&lab, "product-ttl", "5");
+    lab.wait_until("the value is rejected", || lab.get("product").text().contains("ttl must be from 20s"));
+    assert!(is_disabled(&lab, "apply"));
+    lab.assert_accessible("a product's settings");
+    set(&lab, "product-ttl", "1min");
+    lab.wait_until("the draft is valid", || !is_disabled(&lab, "apply"));
+    lab.get("apply").click();
+    lab.get("product").wait_gone();
+    lab.get("settings-open").click();
+    lab.css("#product-ttl").wait();
+    assert_eq!(lab.browser.eval("return document.getElementById('product-ttl').value"), "60");
+    lab.close();
+}

@@ -1,6 +1,7 @@
 //! The settings dialog. Its changes are a draft, and the run stays as it is until they are applied.
 
 mod pages;
+mod product;
 mod timings;
 
 use ha_lab_engine::scenario;
@@ -27,6 +28,10 @@ pub enum Msg {
     Document(String),
     /// Applies the defaults of the real system with this index.
     Timing(usize),
+    /// Chooses the product with this index, or none.
+    Product(Option<usize>),
+    /// Sets the product's setting with this name to a text.
+    Setting(&'static str, String),
     Apply,
     /// Runs the draft beside the current run.
     Compare,
@@ -48,6 +53,10 @@ impl Feature for Settings {
                     draft.lay(timing);
                 }
             }
+            Msg::Product(index) => {
+                draft.choose_product(index.and_then(|index| scenario::products::products().get(index)));
+            }
+            Msg::Setting(name, text) => draft.type_setting(name, text),
             Msg::Apply => {
                 let Some(mut scenario) = draft.scenario() else { return Vec::new() };
                 scenario.forget_story_of(lab.player.scenario());

@@ -1,14 +1,14 @@
 //! The settings dialog: its pages, and the problems that are not shown at a field.
 
 use ha_lab_engine::scenario::Problem;
-use ha_lab_text::{Lang, about, expected};
+use ha_lab_text::{Lang, about, expected, products};
 use ha_lab_view::form;
 use ha_lab_view::form::{Draft, Field, Page, field_of};
 use serde_json::Value;
 use web_sys::HtmlTextAreaElement;
 use yew::{Html, InputEvent, TargetCast as _, html};
 
-use super::{Msg, timings};
+use super::{Msg, product, timings};
 use crate::core::{Dialog, Effect, Lab, Link, Slots};
 use crate::widgets::added_nodes::with_note;
 use crate::widgets::button::on;
@@ -36,6 +36,7 @@ pub fn view(lab: &Lab, draft: &Draft, open_item: Option<&str>, page: Page, link:
                 }) }
             </nav>
             <div class="fields" tabindex="0" role="region" aria-label={page.name(t)}>
+                if page == Page::System && !values.is_null() { { product::view(lab, draft, link) } }
                 { fields::view(lab, &shown, (values, problems), open_item, &link.reform(Msg::Field)) }
                 if page == Page::Timings && !values.is_null() { { timings::view(lab, draft, link) } }
                 if page == Page::Document { { document(lab, draft, link) } }
@@ -47,7 +48,7 @@ pub fn view(lab: &Lab, draft: &Draft, open_item: Option<&str>, page: Page, link:
     let footer = html! {
         <div class="dialog-foot">
             <span class="grow" role="status">
-                { match (elsewhere, problems.is_empty()) {
+                { match (elsewhere, draft.is_valid()) {
                     (Some(index), _) => html! { <>
                         if let Some((other, message)) = &locations[index] {
                             <button type="button" class="text" onclick={on(&link.effects, Effect::Open(Dialog::Settings(*other)))}>
@@ -58,14 +59,17 @@ pub fn view(lab: &Lab, draft: &Draft, open_item: Option<&str>, page: Page, link:
                             <span class="wrong">{ problem_line(lab, &problems[index]) }</span>
                         }
                     </> },
-                    (None, false) => html! { <span class="wrong">{ t.invalid }</span> },
+                    (None, false) => match draft.setting_error().filter(|_| page != Page::System) {
+                        Some(error) => html! { <span class="wrong">{ products::setting_error(lab.lang, error) }</span> },
+                        None => html! { <span class="wrong">{ t.invalid }</span> },
+                    },
                     _ => html! { { t.apply_restarts } },
                 } }
             </span>
             <button type="button" onclick={on(&link.effects, Effect::CloseTopmost)}>{ t.cancel }</button>
-            <button type="button" data-testid="apply-beside" disabled={!problems.is_empty() || !draft.is_changed()}
+            <button type="button" data-testid="apply-beside" disabled={!draft.is_valid() || !draft.is_changed()}
                 title={lab.lang.compare().in_settings} onclick={on(link, Msg::Compare)}>{ lab.lang.compare().go }</button>
-            <button type="button" class="primary" data-testid="apply" disabled={!problems.is_empty()}
+            <button type="button" class="primary" data-testid="apply" disabled={!draft.is_valid()}
                 onclick={on(link, Msg::Apply)}>{ t.apply }</button>
         </div>
     };

@@ -1,0 +1,63 @@
+//! `--set` with a product's own names, and the scenario's product under `--timings`.
+
+use ha_lab_engine::scenario::products::{Product, product, products};
+use ha_lab_engine::scenario::timings::Timing;
+use ha_lab_engine::scenario::{Scenario, to_value};
+use ha_lab_text::products as text;
+use serde_json::Value as Json;
+
+use crate::error::Error;
+use crate::language::{lang, pick, tr};
+
+/// Returns the document with a preset applied. A product that it names is replaced, unless the preset covers only a part of the
+/// system. A document without one gets none, because its links and shards must stay as released.
+pub fn with_preset(document: &Json, preset: &Timing) -> Json {
+    let mut changed = preset.over(document);
+    if document.get("product").is_some() && product(&preset.name).is_some_and(|product| product.describes(&changed)) {
+        changed["product"] = preset.name.as_str().into();
+    }
+    changed
+}
+
+/// Whether the name in a `--set` is meant as a product's setting rather than as a scenario's field. With `has_product`, so is
+/// an unknown name that is not a path.
+pub fn is_setting(name: &str, has_product: bool) -> bool {
+    let all_fields = to_value(&Scenario::default());
+    let first = name.split(['.', '[']).next().unwrap_or_default();
+    let is_field = all_fields.get(first).is_some() || ["product", "words"].contains(&first);
+    !is_field && (has_product && first == name || products().iter().any(|product| product.has_setting(name)))
+}
+
+/// Applies settings of the preset's product and of the scenario's, and reports those that were adjusted on standard error.
+pub fn apply(mut document: Json, preset: Option<&Timing>, settings: &[&(String, Json)]) -> Result<Json, Error> {
+    let names = [preset.map(|preset| preset.name.as_str()), document["product"].as_str()];
+    let mut available: Vec<&Product> = names.into_iter().flatten().filter_map(product).collect();
+    available.dedup_by_key(|product| &product.name);
+    // The preset's product takes the names that it has. The last product takes the rest, and reports those that it lacks.
+    let Some(last) = available.last() else { return Err(no_product(&settings[0].0)) };
+    let owner = |name: &str| &available.iter().find(|product| product.has_setting(name)).unwrap_or(last).name;
+    for product in &available {
+        let own = settings.iter().filter(|(name, _)| *owner(name) == product.name);
+        let own: Vec<_> =
+            own.map(|(name, value)| (name, value.as_str().map_or_else(|| value.to_string(), str::to_owned))).collect();
+        let given: Vec<_> = own.iter().map(|(name, text)| (name.as_str(), text.as_str())).collect();
+        let applied =
+            product.apply(&document, &given).map_err(|error| Error::Usage(text::setting_error(lang(), &error)))?;
+        for (name, value) in &applied.adjusted {
+            eprintln!("halab: {}", text::adjusted(lang(), name, value));
+        }
+        document = applied.document;
+    }
+    Ok(document)
+}
+
+/// Returns the error for a product's setting in a scenario without a product.
+fn no_product(name: &str) -> Error {
+    let owners = products().iter().filter(|product| product.has_setting(name));
+    let options: Vec<String> = owners.map(|product| format!("--timings {}", product.name)).collect();
+    let options = options.join(pick(" or ", " 或 "));
+    Error::Usage(tr!(
+        "{name} is a product's setting, but the scenario has no product. Add {options}.",
+        "{name} 是产品的参数，但该场景没有指定产品。请加上 {options}。"
+    ))
+}

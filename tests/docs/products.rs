@@ -1,0 +1,81 @@
+//! Generates `docs/products.md` from the product tables.
+
+use std::fmt::{self, Write as _};
+
+use ha_lab_engine::scenario::products::{Product, products};
+use ha_lab_text::{Lang, products as text};
+
+const FILE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/docs/products.md");
+const COMMAND: &str = "UPDATE_GOLDEN=1 cargo test --test docs products::";
+
+const INTRODUCTION: &str = "\
+Each table lists the settings that the lab models, under the product's own names. You can use them in a \
+[scenario](scenario-format.md), with [`--set`](presets.md#--set-fieldvalue), and in the page's Settings. `halab list PRODUCT` \
+prints a table, in Chinese with `--lang zh`.
+
+- Case, spaces and punctuation in names don't matter: `election_timeout` is `election-timeout`.
+- A bare number is in the setting's unit. Times can also have their own unit, as in `500ms` or `2min`.
+- A setting that would have no effect is rejected, with the reason. So are values that violate one of the product's rules.
+- *Whole failover* means that the lab simulates the product's failover procedure. *Timings only* means that a similar procedure runs \
+with the product's timeouts. [Fidelity](fidelity.md) compares the results with measurements.
+";
+
+fn code(name: &str) -> String {
+    format!("`{name}`")
+}
+
+fn list(names: &[String]) -> String {
+    names.iter().map(|name| code(name)).collect::<Vec<_>>().join(", ")
+}
+
+fn write_product(page: &mut String, product: &Product) -> fmt::Result {
+    writeln!(page, "\n## {}\n\n{}\n", product.title, text::deployment(Lang::En, product))?;
+    writeln!(page, "| setting | unit | default | in the simulation | source |\n| --- | --- | --- | --- | --- |")?;
+    for setting in &product.settings {
+        let aliases =
+            if setting.aliases.is_empty() { String::new() } else { format!(" (or {})", list(&setting.aliases)) };
+        let needs = setting.needs.as_ref().map(|needs| format!(" Needs `{needs}`.")).unwrap_or_default();
+        let (name, help, default) = (&setting.name, &setting.help.en, setting.default_text());
+        let (unit, source) =
+            (text::unit(Lang::En, &setting.unit), text::source(Lang::En, &setting.source.en, setting.status));
+        writeln!(page, "| `{name}`{aliases} | {unit} | `{default}` | {help}{needs} | {source} |")?;
+    }
+    if !product.facts.is_empty() {
+        writeln!(page, "\n| for reference | value | source |\n| --- | --- | --- |")?;
+    }
+    for fact in &product.facts {
+        let source = text::source(Lang::En, &fact.source.en, fact.status);
+        writeln!(page, "| {} | {} | {source} |", fact.what.en, fact.value.en)?;
+    }
+    writeln!(page)?;
+    text::remarks(Lang::En, product, code)
+        .iter()
+        .try_for_each(|(label, content)| writeln!(page, "- **{label}:** {content}"))
+}
+
+fn write_page(page: &mut String) -> fmt::Result {
+    writeln!(page, "# Products\n\n<!-- Generated from assets/products; do not edit. {COMMAND} -->\n\n{INTRODUCTION}")?;
+    writeln!(page, "| product | name | also accepted | model |\n| --- | --- | --- | --- |")?;
+    for product in products() {
+        let anchor = product.title.to_lowercase().replace(['(', ')', '/'], "").replace(' ', "-");
+        let model = if product.complete { "whole failover" } else { "timings only" };
+        writeln!(
+            page,
+            "| [{}](#{anchor}) | `{}` | {} | {model} |",
+            product.title,
+            product.name,
+            list(&product.aliases)
+        )?;
+    }
+    products().iter().try_for_each(|product| write_product(page, product))
+}
+
+#[test]
+fn the_page_of_products_is_current() {
+    let mut page = String::new();
+    write_page(&mut page).unwrap();
+    if std::env::var_os("UPDATE_GOLDEN").is_some() {
+        std::fs::write(FILE, &page).unwrap();
+    }
+    assert!(std::fs::read_to_string(FILE).unwrap_or_default() == page, "{COMMAND} brings docs/products.md up to date");
+}
