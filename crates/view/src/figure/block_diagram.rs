@@ -10,9 +10,10 @@ use crate::{Point, Rect, tenths};
 
 /// Draws a block diagram, no larger than its natural size.
 pub(crate) fn block_diagram(root: Block, options: &FigureOptions) -> String {
-    let (lang, layout) = (options.lang, DiagramLayout::of(&root));
+    let lang = options.lang;
     let mut editor = Editor::new(lang);
     editor.replace(root);
+    let layout = DiagramLayout::of(&editor.root);
     let options = FigureOptions { height: options.height.min(layout.height), ..options.clone() };
     let mut svg = Svg::new(None, &options, layout.width, layout.height, lang.numbers().b_diagram);
     for wire in &layout.wires {

@@ -30,9 +30,7 @@ impl Pictures {
             if let Some(model) = step.calculator.as_ref().filter(|_| panels.contains(&Panel::Calculator)) {
                 drawn[index].push(figure::block_diagram(model.block(options.lang == Lang::Zh), &options));
             } else {
-                pending.extend(
-                    runs(lesson, index, step).into_iter().map(|run| (index, run, panels.contains(&Panel::Diagram))),
-                );
+                pending.extend(runs(step).into_iter().map(|run| (index, run, panels.contains(&Panel::Diagram))));
             }
         }
         Self { options, drawn, pending, running: None }
@@ -69,15 +67,14 @@ impl Pictures {
 }
 
 /// Returns the runs that a step shows.
-fn runs(lesson: &Lesson, index: usize, step: &Step) -> Vec<Session> {
+fn runs(step: &Step) -> Vec<Session> {
     let mut run = step.moment.session.clone();
     if let Some(beside) = &step.beside {
         let (player, now) = run.clone().resume();
         return vec![run, Session { now, ..player.carry_over((**beside).clone()).player.session() }];
     }
-    // The scenario's own title would give the answer away.
-    let [en, zh] = Lang::ALL.map(|lang| ha_lab_text::step_of(lang, index + 1, lesson.steps.len()));
-    run.scenario.title = Text { en, zh };
+    // The scenario's title would give the answer away, and an empty one is replaced by a default.
+    run.scenario.title = Text { en: " ".to_owned(), zh: String::new() };
     vec![run]
 }
 
@@ -90,7 +87,8 @@ mod tests {
     fn each_step_is_drawn_at_its_time_without_the_scenarios_title() {
         let lesson = Lesson::parse(
             r#"{"lesson": 2, "steps": [{"moment": {"scenario": "crash", "at": "5s"}}, {"moment": {"at": "12s"}},
-                {"beside": "split-brain"}, {"calculator": {"name": "Disk", "mttf_hours": 99, "mttr_hours": 1}}]}"#,
+                {"beside": "split-brain"}, {"calculator": {"needed": 1, "parallel": [
+                    {"name": "Disk", "mttf_hours": 99, "mttr_hours": 1}, {"name": "Tape", "mttf_hours": 9, "mttr_hours": 1}]}}]}"#,
         )
         .unwrap();
         let options = FigureOptions { lang: Lang::En, palette: Palette::default(), width: 640.0, height: 420.0 };
@@ -102,6 +100,6 @@ mod tests {
         let title = &lesson.steps[0].moment.session.scenario.title.en;
         assert!(pictures.of(0)[0].contains("00:05.000") && !pictures.of(0)[0].contains(title));
         assert!(pictures.of(1)[0].contains("00:12.000") && pictures.of(2)[1].contains("00:12.000"));
-        assert!(pictures.of(3)[0].contains(">Disk<"));
+        assert!(pictures.of(3)[0].contains(">Disk<") && pictures.of(3)[0].contains(">Tape<"));
     }
 }

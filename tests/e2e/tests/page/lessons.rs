@@ -195,7 +195,9 @@ fn the_students_handout_omits_the_answers() {
     lab.get("lesson-print").click();
     let handout = || lab.get("hand-out").text();
     assert!(handout().contains("What will node B do?") && !handout().contains("It decides alone"));
-    assert!(handout().contains("?lesson=who-may-write&step=2"), "{}", handout());
+    lab.wait_until("the links follow the pictures", || handout().contains("?lesson=who-may-write&step=2"));
+    assert_eq!(lab.browser.find_all(".p-cards img").len(), 5);
+    assert!(lab.get("hand-out-student").text().contains("Student number"));
     lab.get("hand-out-lecturer").click();
     lab.wait_until("the answers", || handout().contains("It decides alone"));
     lab.assert_accessible("a lesson on paper");

@@ -20,6 +20,7 @@ mod hosts;
 mod languages;
 mod layout;
 mod lesson_layout;
+mod lesson_links;
 mod lessons;
 mod links;
 mod loading;

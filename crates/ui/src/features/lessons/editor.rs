@@ -204,7 +204,8 @@ fn step_item(lab: &Lab, editor: &Editor, index: usize, step: &Step, link: &Link<
                 <p class="m-row">
                     <label>{ w.step_time }
                         <NumberField id={format!("maker-at-{index}")} label={w.step_time} lang={lab.lang} input={NumberInput::LESSON_TIME}
-                            value={time_text(step.moment.session.now.us())} on_input={link.reform(move |text| edit(Edit::At(index, text)))} />
+                            value={time_text(step.moment.session.now.us())}
+                            on_input={link.reform(move |text| edit(Edit::At(index, text)))} />
                     </label>
                 </p>
                 { field(lab, draft, Field::Text(index), if step.challenge.is_some() { w.task } else { w.text }, 2, link) }

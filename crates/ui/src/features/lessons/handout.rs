@@ -144,13 +144,13 @@ fn card(handout: &Handout, lab: &Lab, lesson: &Lesson, index: usize) -> Html {
                 if edition == Edition::Lecturer {
                     <div class="p-notes">{ paragraphs(lab, &step.notes) }</div>
                 } else {
-                    <p class="p-lines">{ w.your_notes }</p>
+                    <p class="p-lines"><span>{ w.your_notes }</span><span></span><span></span></p>
                 }
-            </div>
-            <div>
-                <>{ for handout.images[index].iter().map(|src| html! { <img src={src.clone()} alt={description.clone()} /> }) }</>
                 // Encoding the QR codes again after every slice would take longer than drawing.
                 if handout.timer.is_none() { { step_link(lab, &format!("{}{}", browser::public_url(), handout.addresses[index])) } }
+            </div>
+            <div>
+                { for handout.images[index].iter().map(|src| html! { <img src={src.clone()} alt={description.clone()} /> }) }
             </div>
         </li>
     }
@@ -164,7 +164,9 @@ fn challenge(lab: &Lab, challenge: &Challenge, edition: Edition) -> Html {
             <p>{ lab.lang.challenge().goal }</p>
             <ul>
                 { for challenge.goal.facts.iter().map(|goal| html! { <li>{ claimed(lab.lang, goal) }</li> }) }
-                if let Some(most) = challenge.machines { <li>{ format!("{}{}{} {most}", w.machine_limit, colon(lab.lang), w.at_most) }</li> }
+                if let Some(most) = challenge.machines {
+                    <li>{ format!("{}{}{} {most}", w.machine_limit, colon(lab.lang), w.at_most) }</li>
+                }
             </ul>
             if edition == Edition::Lecturer { <div class="p-notes">{ paragraphs(lab, &challenge.solution) }</div> }
         </div>

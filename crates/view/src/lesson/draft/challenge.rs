@@ -181,8 +181,8 @@ pub struct Setting {
     pub path: String,
     /// The name of its tab in the settings.
     pub tab: &'static str,
-    /// Its label.
-    pub name: &'static str,
+    /// Its label, with its path if another setting has the same label.
+    pub name: String,
     /// Whether students may change it already, by itself or as a part of another setting.
     pub is_free: bool,
 }
@@ -202,7 +202,13 @@ pub fn settings(step: &Step, lang: Lang) -> Vec<Setting> {
             parts.first().is_some_and(|root| EDITABLE.contains(root)) && document.pointer(&field.pointer).is_some();
         if is_editable && !is_in_list && settings.iter().all(|known| known.path != path) {
             let is_free = step.challenge.iter().flat_map(|challenge| &challenge.free).any(|free| contains(free, &path));
-            settings.push(Setting { path, tab: page.name(lang.texts()), name: field.label.name, is_free });
+            settings.push(Setting { path, tab: page.name(lang.texts()), name: field.label.name.to_owned(), is_free });
+        }
+    }
+    let names: Vec<String> = settings.iter().map(|setting| setting.name.clone()).collect();
+    for setting in &mut settings {
+        if names.iter().filter(|name| **name == setting.name).count() > 1 {
+            setting.name = format!("{} ({})", setting.name, setting.path);
         }
     }
     settings

@@ -113,7 +113,7 @@ fn free_settings(lab: &Lab, step: &Step, challenge: &Challenge, change: &Callbac
     let (w, all) = (lab.lang.lesson(), settings(step, lab.lang));
     let chosen = challenge.free.iter().map(|path| {
         // A file can name a group of settings, which has no label.
-        let name = all.iter().find(|setting| setting.path == *path).map_or(path.as_str(), |setting| setting.name);
+        let name = all.iter().find(|setting| setting.path == *path).map_or(path.as_str(), |setting| &setting.name);
         html! {
             <span class="m-chip" title={path.clone()}>
                 { name.to_owned() }{ remove_button(lab, name, change, ChallengeEdit::ToggleSetting(path.clone())) }
@@ -123,7 +123,8 @@ fn free_settings(lab: &Lab, step: &Step, challenge: &Challenge, change: &Callbac
     let offered: Vec<&Setting> =
         all.iter().filter(|setting| !setting.is_free && challenge.free.len() < limits::FREE).collect();
     let groups = offered.chunk_by(|a, b| a.tab == b.tab).map(|group| {
-        let option = |setting: &&Setting| html! { <option value={setting.path.clone()}>{ setting.name }</option> };
+        let option =
+            |setting: &&Setting| html! { <option value={setting.path.clone()}>{ setting.name.clone() }</option> };
         html! { <optgroup label={group[0].tab}>{ for group.iter().map(option) }</optgroup> }
     });
     let edits = offered.iter().map(|setting| ChallengeEdit::ToggleSetting(setting.path.clone())).collect();
