@@ -6,6 +6,7 @@ mod arguments;
 mod commands;
 mod evaluate;
 mod figures;
+mod homework;
 mod languages;
 mod lessons;
 mod links;

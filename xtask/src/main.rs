@@ -16,6 +16,7 @@ mod page;
 mod paths;
 mod preview;
 mod prove;
+mod scorm;
 mod serve;
 mod site;
 mod size;

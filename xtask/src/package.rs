@@ -12,7 +12,7 @@ use anyhow::{Context as _, Result, ensure};
 use crate::cmd::{Run as _, cmd, program};
 use crate::files::{self, TempDir, Tree};
 use crate::paths::{self, DIST};
-use crate::{page, system};
+use crate::{page, scorm, system};
 
 const VERSION: &str = env!("CARGO_PKG_VERSION");
 const NAME: &str = concat!("ha-lab-", env!("CARGO_PKG_VERSION"));
@@ -36,7 +36,9 @@ pub fn build_and_test() -> Result<()> {
     let out = paths::output("package");
     files::recreate(&out)?;
     package_sources(&out)?;
-    files::copy(page::single_file()?, out.join(format!("{NAME}.html")))?;
+    let single_file = page::single_file()?;
+    files::copy(&single_file, out.join(format!("{NAME}.html")))?;
+    scorm::package(&single_file, &out.join(format!("{NAME}-scorm.zip")))?;
     package_for_npm(&out)?;
     test_installations(&out)
 }

@@ -15,7 +15,7 @@ texts! {
     judge: "Test my solution", "测试我的方案";
     worst: "Show the worst run", "查看最差的一次";
     worst_explain: "The values in brackets are from the worst run.", "括号里是最差一次运行的结果。";
-    share: "To share your solution, copy this page's address.", "复制本页网址，即可分享你的方案。";
+    share: "To send your solution to a teacher, use Hand in.", "要把方案交给老师，请点击“交作业”。";
     reset: "Reset", "恢复初始设置";
     hint: "Hint", "提示";
     first_hint: "Show a hint", "查看提示";

@@ -37,11 +37,26 @@ pub fn figure(lang: Lang, figure: Metric) -> &'static str {
 
 /// Formats an assertion: "Failovers: at least 1".
 pub fn claimed(lang: Lang, condition: &Condition) -> String {
-    let (metric, expected) = match *condition {
+    let (metric, expected) = expectation(lang, condition);
+    say!(lang, "{metric}: {expected}", "{metric}：{expected}")
+}
+
+/// Formats a goal that a challenge's worst run missed: "Lost writes: 1 in the worst run (goal: 0)".
+pub fn missed(lang: Lang, verdict: &Verdict) -> String {
+    let ((metric, expected), found) = (expectation(lang, &verdict.fact), found(lang, verdict));
+    say!(
+        lang,
+        "{metric}: {found} in the worst run (goal: {expected})",
+        "{metric}：最差一次为 {found}（目标：{expected}）"
+    )
+}
+
+/// Returns the name of what a condition checks, and the value that it expects.
+fn expectation(lang: Lang, condition: &Condition) -> (&'static str, String) {
+    match *condition {
         Condition::Master(node) => (lang.texts().master, master(lang, node)),
         Condition::Within(metric, bounds) => (figure(lang, metric), within(lang, metric.measure(), bounds)),
-    };
-    say!(lang, "{metric}: {expected}", "{metric}：{expected}")
+    }
 }
 
 /// Formats the actual value that the run produced: "2".

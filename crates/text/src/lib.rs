@@ -85,6 +85,7 @@ mod fault;
 pub mod forecast;
 pub mod gist;
 pub mod guide;
+pub mod homework;
 mod invariant;
 mod labels;
 pub mod lesson;

@@ -67,7 +67,7 @@ pub struct Document {
 const MIN_PAYLOAD_LEN: usize = 30;
 
 /// Whether the text is a URL of the page, or only the `VERSION.PAYLOAD` at its end.
-fn is_link(text: &str) -> bool {
+pub fn is_link(text: &str) -> bool {
     let is_base64 = |payload: &str| payload.bytes().all(|c| c.is_ascii_alphanumeric() || b"-_".contains(&c));
     let parts = text.split_once('.').filter(|(version, _)| version.parse::<u64>().is_ok());
     text.contains("#m=")

@@ -75,6 +75,7 @@ fn decode(
     Ok(decoded.text)
 }
 
-fn gb18030(bytes: &[u8]) -> Option<String> {
+/// Decodes GB 18030, which includes GBK.
+pub fn gb18030(bytes: &[u8]) -> Option<String> {
     encoding_rs::GB18030.decode_without_bom_handling_and_without_replacement(bytes).map(Cow::into_owned)
 }

@@ -1,6 +1,6 @@
 //! Challenges, in which the reader changes a system until it meets a goal for every tested seed.
 
-use super::Assertion;
+use super::{Assertion, Variant};
 use crate::scenario::Text;
 
 /// A challenge: the step's system misses a goal, and the reader has to fix it.
@@ -16,4 +16,6 @@ pub struct Challenge {
     pub hints: Vec<Text>,
     /// The explanation of the solution, shown after success.
     pub solution: Text,
+    /// The variants, of which a student number selects one.
+    pub variants: Vec<Variant>,
 }

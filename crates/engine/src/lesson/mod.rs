@@ -35,11 +35,14 @@ mod challenge;
 mod curve;
 mod edition;
 mod forecast;
+mod hand_in;
 pub mod limits;
 mod link;
 mod markdown;
 mod panel;
 mod read;
+mod student;
+mod variant;
 mod write;
 
 pub use assertion::{Assertion, Bounds, Condition, Master, Metric, MetricUnit, ObservedValue, StepResult, Verdict};
@@ -52,8 +55,11 @@ pub use forecast::{Forecast, ForecastKind, ForecastOutcome};
 use ha_lab_sim::SimTime;
 use ha_lab_systems::ha::Part;
 use ha_lab_systems::ha::inspect::short_name;
+pub use hand_in::{HandIn, TaskName};
 pub use link::{LINK_PREFIX, LinkError, is_link};
 pub use panel::Panel;
+pub use student::Student;
+pub use variant::Variant;
 
 pub use crate::compat::lesson::*;
 use crate::scenario::{Action, Problems, Scenario, Target, Text};

@@ -8,8 +8,8 @@ use serde_json::Value;
 
 use super::assertion::{Assertion, Bounds, Condition, Master, Metric, MetricUnit};
 use super::{
-    CalculatorModel, Challenge, Choice, Forecast, ForecastKind, Lesson, Panel, Question, Step, VERSION, limits,
-    machines,
+    CalculatorModel, Challenge, Choice, Forecast, ForecastKind, Lesson, Panel, Question, Step, VERSION, Variant,
+    limits, machines,
 };
 use crate::player::Session;
 use crate::scenario::{
@@ -415,13 +415,10 @@ impl Reader {
     }
 
     fn challenge(&mut self, node: &Node, snapshot: Option<&Snapshot>) -> Option<Challenge> {
-        if !self.object(node, &["goal", "machines", "free", "hints", "solution"]) {
+        if !self.object(node, &["goal", "machines", "free", "hints", "solution", "variants"]) {
             return None;
         }
-        let goal = node.field("goal").and_then(|goal| self.assertion(&goal, snapshot));
-        if goal.as_ref().is_none_or(|goal| goal.facts.is_empty()) {
-            self.advise(node, Advice::Goal);
-        }
+        let goal = self.goal(node, snapshot);
         let machines = node.field("machines").map(|machines| {
             let number = machines.value.as_u64().filter(|number| (1..=limits::MACHINES).contains(number));
             if number.is_none() {
@@ -439,7 +436,59 @@ impl Reader {
         let hints = self.version_2_field(node, "hints").map(|_| self.items(node, "hints", limits::HINTS));
         let hints = hints.iter().flatten().map(|hint| self.translations(hint, limits::QUESTION)).collect();
         let solution = self.version_2_field(node, "solution").map(|text| self.translations(&text, limits::TEXT));
-        Some(Challenge { goal: goal?, machines, free, hints, solution: solution.unwrap_or_default() })
+        let variants = self.version_2_field(node, "variants").map(|_| self.items(node, "variants", limits::VARIANTS));
+        let variants = variants.iter().flatten().map(|variant| self.variant(variant, snapshot)).collect();
+        Some(Challenge { goal: goal?, machines, free, hints, solution: solution.unwrap_or_default(), variants })
+    }
+
+    /// Reads the goal of a challenge or of a variant.
+    fn goal(&mut self, node: &Node, snapshot: Option<&Snapshot>) -> Option<Assertion> {
+        let goal = node.field("goal").and_then(|goal| self.assertion(&goal, snapshot));
+        if goal.as_ref().is_none_or(|goal| goal.facts.is_empty()) {
+            self.advise(node, Advice::Goal);
+        }
+        goal
+    }
+
+    fn variant(&mut self, node: &Node, snapshot: Option<&Snapshot>) -> Variant {
+        let mut variant = Variant::default();
+        if !self.object(node, &["set", "goal", "replace"]) {
+            return variant;
+        }
+        variant.goal = node.field("goal").and_then(|_| self.goal(node, snapshot));
+        for (phrase, replacement) in self.changes(node, "replace") {
+            match replacement.value.as_str() {
+                Some(text) if text.chars().count() <= limits::NAME => {
+                    variant.replace.push((phrase, text.to_owned()));
+                }
+                Some(_) => self.reject(&replacement, Expected::Characters(limits::NAME)),
+                None => self.reject(&replacement, Expected::Text),
+            }
+        }
+        variant.set = self.changes(node, "set").into_iter().map(|(path, field)| (path, field.value.clone())).collect();
+        if let (Some(set), Some(snapshot)) = (node.field("set"), snapshot)
+            && let Err(problems) = variant.scenario(&snapshot.session.scenario)
+        {
+            self.report_nested(&set, problems);
+        }
+        variant
+    }
+
+    /// Reads an optional object of a variant, whose keys are paths or phrases.
+    fn changes<'a>(&mut self, variant: &Node<'a>, field: &str) -> Vec<(String, Node<'a>)> {
+        let Some(node) = variant.field(field) else { return Vec::new() };
+        let Some(fields) = node.value.as_object() else {
+            self.reject(&node, Expected::Object);
+            return Vec::new();
+        };
+        if fields.len() > limits::VARIANT_CHANGES {
+            self.reject(&node, Expected::List(Some(limits::VARIANT_CHANGES)));
+        } else if fields.keys().any(|key| key.chars().count() > limits::TITLE) {
+            self.reject(&node, Expected::Characters(limits::TITLE));
+        } else {
+            return fields.iter().map(|(key, value)| (key.clone(), Node { path: node.path.key(key), value })).collect();
+        }
+        Vec::new()
     }
 
     // ---- assertions ----------------------------------------------------------------------------------

@@ -6,7 +6,7 @@ use serde::Serialize;
 use serde_json::{Map, Value};
 
 use super::assertion::{Assertion, Condition, Master, Metric, MetricUnit};
-use super::{Challenge, Lesson, Question, Step, limits};
+use super::{Challenge, Lesson, Question, Step, Variant, limits};
 use crate::scenario::{Text, parse, presets, time_text, to_text, to_value};
 use crate::snapshot::{Snapshot, ViewState};
 
@@ -89,7 +89,7 @@ fn needs_version_2(step: &Step) -> bool {
     step.show.is_some()
         || step.select.is_some()
         || step.calculator.is_some()
-        || step.challenge.as_ref().is_some_and(has_help)
+        || step.challenge.as_ref().is_some_and(|challenge| has_help(challenge) || !challenge.variants.is_empty())
 }
 
 fn entry<'a>(step: &'a Step, previous: Option<&Snapshot>) -> StepEntry<'a> {
@@ -105,11 +105,11 @@ fn entry<'a>(step: &'a Step, previous: Option<&Snapshot>) -> StepEntry<'a> {
         notes: &step.notes,
         question: step.question.as_ref().map(question),
         claim: step.claim.as_ref().map_or(Value::Null, assertion),
-        challenge: step.challenge.as_ref().map_or(Value::Null, challenge),
+        challenge: step.challenge.as_ref().map_or(Value::Null, |task| challenge(task, &step.text)),
     }
 }
 
-fn challenge(challenge: &Challenge) -> Value {
+fn challenge(challenge: &Challenge, text: &Text) -> Value {
     let mut fields = Map::new();
     fields.insert("goal".to_owned(), assertion(&challenge.goal));
     if let Some(machines) = challenge.machines {
@@ -121,6 +121,25 @@ fn challenge(challenge: &Challenge) -> Value {
     }
     if !is_empty(&&challenge.solution) {
         fields.insert("solution".to_owned(), to_value(&challenge.solution));
+    }
+    if !challenge.variants.is_empty() {
+        let texts: Vec<&Text> = challenge.hints.iter().chain([text, &challenge.solution]).collect();
+        fields.insert("variants".to_owned(), challenge.variants.iter().map(|each| variant(each, &texts)).collect());
+    }
+    Value::Object(fields)
+}
+
+fn variant(variant: &Variant, texts: &[&Text]) -> Value {
+    let replace =
+        variant.used_in(texts).map(|(phrase, replacement)| (phrase.clone(), Value::from(replacement.as_str())));
+    let mut fields = Map::new();
+    for (name, changes) in [("set", variant.set.clone()), ("replace", replace.collect())] {
+        if !changes.is_empty() {
+            fields.insert(name.to_owned(), Value::Object(changes));
+        }
+    }
+    if let Some(goal) = &variant.goal {
+        fields.insert("goal".to_owned(), assertion(goal));
     }
     Value::Object(fields)
 }

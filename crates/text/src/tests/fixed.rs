@@ -17,6 +17,7 @@ fn fixed_texts_are_well_formed() {
         YearsTexts::ALL,
         SpacetimeTexts::ALL,
         challenge::ChallengeTexts::ALL,
+        homework::HomeworkTexts::ALL,
     ];
     let all = [
         most.concat(),

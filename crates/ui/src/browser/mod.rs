@@ -5,6 +5,7 @@ mod files;
 mod location;
 pub mod own_origin;
 pub mod pool;
+pub mod scorm;
 mod storage;
 pub mod texts;
 pub mod worker;

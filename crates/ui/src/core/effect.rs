@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use ha_lab_engine::lesson::{CalculatorModel, Lesson};
+use ha_lab_engine::lesson::{CalculatorModel, HandIn, Lesson};
 use ha_lab_engine::player::StepBy;
 use ha_lab_engine::scenario::{Action, Scenario};
 use ha_lab_engine::snapshot::{ComparedRun, Snapshot};
@@ -167,6 +167,8 @@ pub enum Event {
     LessonChosen(&'static str),
     /// The user opened a file that contains a lesson.
     LessonOpened(Rc<Lesson>),
+    /// The user opened a file that contains a hand-in. The lab already shows its run.
+    HandInOpened(Rc<HandIn>),
     /// A lesson's step shows this model in the calculator.
     ModelShown(CalculatorModel),
     /// The user wants to change the setting at this JSON pointer.

@@ -129,6 +129,8 @@ pub enum Dialog {
     /// The course, famous outages and lessons.
     Course,
     LessonEditor,
+    /// Handing in the solution to a challenge.
+    HandIn,
     /// The link and the file of a lesson.
     SendLesson,
     /// Why the lesson in the address can't be opened.

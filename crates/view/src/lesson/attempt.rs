@@ -41,7 +41,12 @@ impl Attempt {
     /// Restores an attempt. Returns `None` if the text is invalid or doesn't fit this challenge.
     pub fn from_text(step: &Step, text: &str) -> Option<Self> {
         let (1, scenario, hints): (u32, String, usize) = read_back(text).ok()? else { return None };
-        Some(Self::of(graded_scenario(step, &parse(&scenario).ok()?).ok()?, hints))
+        Some(Self { hints, ..Self::with_solution(step, &parse(&scenario).ok()?)? })
+    }
+
+    /// Starts with the settings of a solution. Returns `None` if it doesn't fit this challenge.
+    pub fn with_solution(step: &Step, solution: &Scenario) -> Option<Self> {
+        Some(Self::of(graded_scenario(step, solution).ok()?, 0))
     }
 
     /// Returns the form's document, which may be invalid.

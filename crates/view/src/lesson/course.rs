@@ -23,6 +23,9 @@ pub fn chapters() -> &'static [Chapter] {
     include!(concat!(env!("OUT_DIR"), "/chapters.rs"))
 }
 
+/// The name of the chapter that has the challenges.
+pub const CHALLENGES: &str = "8-challenges";
+
 /// The keys under which browsers store the solved steps of `8-challenges`. They were the English headings in the first
 /// release, and must not follow the headings when those change.
 const CHALLENGE_KEYS: [&str; 17] = [
@@ -47,5 +50,5 @@ const CHALLENGE_KEYS: [&str; 17] = [
 
 /// Returns the key under which a challenge is stored as solved, given its lesson's name, its step and its English heading.
 pub fn challenge_key<'a>(lesson: Option<&str>, step: usize, heading: &'a str) -> &'a str {
-    CHALLENGE_KEYS.get(step).filter(|_| lesson == Some("8-challenges")).copied().unwrap_or(heading)
+    CHALLENGE_KEYS.get(step).filter(|_| lesson == Some(CHALLENGES)).copied().unwrap_or(heading)
 }

@@ -16,6 +16,7 @@ mod explain;
 mod files;
 mod first_visit;
 mod guide;
+mod homework;
 mod hosts;
 mod languages;
 mod layout;

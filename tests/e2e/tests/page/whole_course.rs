@@ -37,7 +37,7 @@ fn answer(lab: &Lab, context: &str) {
 
 /// Advances to the next step, without waiting for the run to get there.
 fn advance(lab: &Lab, from: &str) {
-    let step = || lab.get("lesson-step").text();
+    let step = || lab.get("lesson-step").attribute("data-step").unwrap_or_default();
     let label = || lab.get("lesson-next").text();
     let before = label();
     lab.get("lesson-next").click();
@@ -48,7 +48,7 @@ fn advance(lab: &Lab, from: &str) {
         "const part = name => document.querySelector(`[data-testid='lesson-${{name}}']`);
          dispatchEvent(new Event('resize'));
          await null;
-         if (part('step').textContent.match(/\\d+/)[0] === '{from}'.match(/\\d+/)[0]) part('next').click()"
+         if (part('step').dataset.step === '{from}') part('next').click()"
     ));
     lab.wait_until(&format!("the step after {from}"), || step() != from);
 }
@@ -67,17 +67,12 @@ fn work_through(lang: &str, sample: &str, is_selected: impl Fn(&str) -> bool) {
     for name in chapters.into_iter().filter(|name| sample_or(*name == sample, is_selected(name))) {
         lab.visit(&format!("?lang={lang}&lesson={name}"));
         lab.get("lesson-step").wait();
-        let steps = lab.browser.eval("return document.querySelector(\"[data-testid='lesson-step']\").innerText");
-        let steps = steps.as_str().and_then(|text| text.rsplit(|c: char| !c.is_ascii_digit()).find_map(number));
+        let steps = lab.get("lesson-step").attribute("data-steps").as_deref().and_then(number);
         for step_number in 1..=steps.expect("a number") as u32 {
-            let step = lab.get("lesson-step").text();
+            let step = lab.get("lesson-step").attribute("data-step").unwrap_or_default();
             let context = format!("{name}, {step}");
             println!("{lang}: {context}");
-            assert_eq!(
-                number(step.trim_start_matches(|c: char| !c.is_ascii_digit())),
-                Some(f64::from(step_number)),
-                "{context}"
-            );
+            assert_eq!(number(&step), Some(f64::from(step_number)), "{context}");
             assert!(lab.get("lesson-text").text().chars().count() > 20, "{context}: the step has a text");
             answer(&lab, &context);
             if f64::from(step_number) < steps.expect("a number") {

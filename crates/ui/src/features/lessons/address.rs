@@ -62,6 +62,7 @@ impl Lessons {
         let step = browser::query("step").filter(|_| is_new).and_then(|step| step.parse::<usize>().ok());
         let step = step.map(|step| step.saturating_sub(1));
         let start = step.map_or(Start::Last, Start::Step);
+        self.homework.wanted = browser::query("challenge").filter(|_| is_new).and_then(|number| number.parse().ok());
         let Some(name) = name else {
             if is_link {
                 // As a message, it arrives after the app has left another page, which closes any dialog.

@@ -2,7 +2,8 @@
 //!
 //! Only the text scrolls, so the question and the main button stay in view.
 
-use ha_lab_engine::lesson::Question;
+use ha_lab_engine::lesson::{Question, Step};
+use ha_lab_text::homework::challenge_of;
 use ha_lab_text::step_of;
 use ha_lab_view::lesson::{Move, Playback, either};
 use yew::{Html, html};
@@ -25,7 +26,7 @@ pub fn title<'a>(lab: &Lab, playback: &'a Playback) -> &'a str {
 }
 
 pub fn view(state: &Lessons, lab: &Lab, playback: &Playback, link: &Link<Msg>) -> Html {
-    let (step, index) = (playback.step(), playback.progress.step);
+    let (step, index) = (state.challenge.as_ref().map_or(playback.step(), |open| &open.step), playback.progress.step);
     let mode = if state.counts_votes() { question::Mode::Polling } else { question::Mode::Solo };
     // A program and a question together are too high to stay in view, so the program then scrolls with the text.
     let program = Some(program::view(lab, playback, state.program.as_ref(), link));
@@ -63,6 +64,12 @@ pub fn view(state: &Lessons, lab: &Lab, playback: &Playback, link: &Link<Msg>) -
 /// Renders "Back", the position in the lesson, and the main button.
 pub fn navigation(state: &Lessons, lab: &Lab, playback: &Playback, link: &Link<Msg>) -> Html {
     let (current, steps) = (playback.progress.step, playback.lesson.steps.len());
+    // A challenge has the number that `halab judge` gives it, and no other.
+    let challenges = |steps: &[Step]| steps.iter().filter(|step| step.challenge.is_some()).count();
+    let position = match (&playback.step().challenge, &playback.lesson.steps) {
+        (Some(_), all) => challenge_of(lab.lang, challenges(&all[..=current]), challenges(all)),
+        (None, _) => step_of(lab.lang, current + 1, steps),
+    };
     let segment = |step: usize| {
         let is_done = state.course.is_done(&playback.key, step);
         html! { <i class={class_list(&[("done", is_done), ("here", step == current)])}></i> }
@@ -72,7 +79,7 @@ pub fn navigation(state: &Lessons, lab: &Lab, playback: &Playback, link: &Link<M
             { Button { test_id: "lesson-back".into(), class: "icon", icon: Some(Icon::Left), title: lab.lang.lesson().back,
                 disabled: playback.back().is_none(), ..Button::default() }.html(link, Msg::Back) }
             <div class="l-place">
-                <span data-testid="lesson-step">{ step_of(lab.lang, current + 1, steps) }</span>
+                <span data-testid="lesson-step" data-step={(current + 1).to_string()} data-steps={steps.to_string()}>{ position }</span>
                 <span class="l-steps" aria-hidden="true">{ for (0..steps).map(segment) }</span>
             </div>
             { main_button(state, lab, playback, link) }

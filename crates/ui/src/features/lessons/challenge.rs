@@ -4,11 +4,14 @@
 
 use std::collections::BTreeSet;
 
+use ha_lab_engine::lesson::{Step, Student, TaskName};
 use ha_lab_engine::scenario::Scenario;
 use ha_lab_study::judge::{GradedRun, InvalidSolution, RUNS, Submission};
 use ha_lab_study::{MergedResults, Task};
 use ha_lab_view::lesson::{Attempt, Playback, challenge_key, failure_time, is_file_address};
 
+use super::hand_in::NAME_FIELD;
+use super::homework::Homework;
 use super::{Lessons, Msg, has_reader};
 use crate::browser::pool::{Pool, PoolError, PoolMessage, PoolStatus};
 use crate::browser::{self, Storage};
@@ -28,13 +31,33 @@ pub enum ChallengeMsg {
     ShowHint,
     Grade,
     ShowWorstRun,
+    /// Switches between the system and the settings, on a phone.
+    ToggleSettings,
+    /// The student's name, as it is typed.
+    Name(String),
+    /// The student number, as it is typed.
+    Number(String),
+    /// Opens the Hand in dialog.
+    HandIn,
+    /// Closes another student's hand-in.
+    EndReview,
 }
 
 /// The challenge of the current step.
 pub struct OpenChallenge {
     /// The local storage key of the attempt.
     key: String,
+    pub task: TaskName,
+    /// The variant that the student number selects, and the one from before the Hand in dialog was opened.
+    pub variant: Option<usize>,
+    pub variant_worked_on: Option<usize>,
+    /// The step in that variant.
+    pub step: Step,
+    /// The author of the hand-in that is shown in place of the reader's own attempt. Nothing about it is stored.
+    pub author: Option<Student>,
     pub attempt: Attempt,
+    /// Whether a phone shows the settings in place of the system.
+    pub shows_settings: bool,
     /// The JSON pointer of the list item that is expanded.
     pub open_item: Option<String>,
     /// The results of the current settings, once they have been submitted.
@@ -56,6 +79,55 @@ pub struct Grading {
 }
 
 impl OpenChallenge {
+    fn new(key: String, playback: &Playback, homework: &Homework) -> Option<Self> {
+        let mut tasks = playback.lesson.challenges(playback.name.as_deref());
+        let (_, task) = tasks.find(|(step, _)| *step == playback.progress.step)?;
+        let review = homework.review_of(&task);
+        let author = review.map(|hand_in| hand_in.student.clone());
+        let variant = playback.step().variant_of(&author.clone().unwrap_or_else(|| homework.student()));
+        let step = playback.step().in_variant(variant);
+        let attempt = match review {
+            Some(hand_in) => Attempt::with_solution(&step, &hand_in.snapshot.session.scenario),
+            None => Storage::Local.get(&key).and_then(|text| Attempt::from_text(&step, &text)),
+        };
+        Some(Self {
+            key,
+            task,
+            variant,
+            variant_worked_on: variant,
+            author: author.filter(|_| attempt.is_some()),
+            attempt: attempt.unwrap_or_else(|| Attempt::new(&step)),
+            step,
+            shows_settings: false,
+            open_item: None,
+            grading: None,
+            worst_run: None,
+            wanted_focus: None,
+        })
+    }
+
+    /// Changes to the student's variant of `original`, and keeps the settings that the student has changed.
+    fn select_variant(&mut self, original: &Step, student: &Student, lab: &mut Lab) {
+        let variant = original.variant_of(student);
+        if std::mem::replace(&mut self.variant, variant) == variant {
+            return;
+        }
+        let is_changed = *self.attempt.scenario() != self.step.moment.session.scenario;
+        self.step = original.in_variant(variant);
+        match Attempt::from_text(&self.step, &self.attempt.to_text()).filter(|_| is_changed) {
+            Some(attempt) => self.attempt = attempt,
+            None => self.attempt.reset(&self.step),
+        }
+        self.settings_changed(lab);
+    }
+
+    fn settings_changed(&mut self, lab: &mut Lab) {
+        (self.grading, self.worst_run) = (None, None);
+        if !self.is_on_stage(lab) {
+            self.show(lab);
+        }
+    }
+
     /// Whether the stage shows the attempt, or its worst run.
     pub fn is_on_stage(&self, lab: &Lab) -> bool {
         let shown = lab.player.scenario();
@@ -67,8 +139,8 @@ impl OpenChallenge {
         matches!(self.grading, Some(Ok(Grading { finished: RUNS, failed: 0, .. })))
     }
 
-    fn show(&self, lab: &mut Lab, playback: &Playback) {
-        lab.resume(self.attempt.session(playback.step()));
+    fn show(&self, lab: &mut Lab) {
+        lab.resume(self.attempt.session(&self.step));
         lab.suspended = None;
     }
 }
@@ -80,27 +152,33 @@ pub fn follow_step(state: &mut Lessons, lab: &mut Lab) {
         state.challenge = None;
         return;
     };
-    let key = format!("attempt.{}.{}", playback.key, playback.progress.step);
+    // The students of a learning platform may share a computer.
+    let owner = state.homework.scorm.as_ref().map(|scorm| format!(".{}", scorm.student().number)).unwrap_or_default();
+    let key = format!("attempt.{}.{}{owner}", playback.key, playback.progress.step);
     if state.challenge.as_ref().is_some_and(|open| open.key == key) {
         return;
     }
-    let stored = Storage::Local.get(&key).and_then(|text| Attempt::from_text(playback.step(), &text));
-    let attempt = stored.unwrap_or_else(|| Attempt::new(playback.step()));
-    let open = OpenChallenge { key, attempt, open_item: None, grading: None, worst_run: None, wanted_focus: None };
+    let Some(open) = OpenChallenge::new(key, playback, &state.homework) else { return };
     if !open.is_on_stage(lab) {
-        open.show(lab, playback);
+        open.show(lab);
+    }
+    if let Some(scorm) = state.homework.scorm_for(&open.task) {
+        scorm.visit(open.task.challenge);
     }
     state.challenge = Some(open);
     lab.dirty = true;
 }
 
-/// Moves the focus after a render, and replaces the settings dialog with the challenge's own settings.
+/// Moves the focus after a render, replaces the settings dialog with the challenge's own settings, and ends a platform's session.
 pub fn on_event(state: &mut Lessons, event: &Event, lab: &Lab) {
+    if matches!(event, Event::Leaving) {
+        state.homework.leave();
+    }
     let Some(open) = &mut state.challenge else { return };
     match event {
         Event::Rendered => open.wanted_focus.take().into_iter().for_each(browser::focus),
         Event::DialogChanged if matches!(lab.dialog, Some(Dialog::Settings(_))) => {
-            open.wanted_focus = Some("challenge-settings");
+            (open.shows_settings, open.wanted_focus) = (true, Some("challenge-settings"));
             state.effects.extend([Effect::CloseDialog, Effect::Notify(lab.lang.challenge().only_these.to_owned())]);
         }
         _ => {}
@@ -109,15 +187,34 @@ pub fn on_event(state: &mut Lessons, event: &Event, lab: &Lab) {
 
 pub fn update(state: &mut Lessons, msg: ChallengeMsg, lab: &mut Lab, link: &Link<Msg>) {
     let (Some(open), Some(playback)) = (&mut state.challenge, &state.playback) else { return };
-    let step = playback.step();
     match msg {
         ChallengeMsg::Field(fields::Msg::OpenItem(pointer)) => return open.open_item = pointer,
-        ChallengeMsg::Return => return open.show(lab, playback),
+        ChallengeMsg::Return => return open.show(lab),
         ChallengeMsg::ShowWorstRun => return show_worst(open, lab),
+        ChallengeMsg::ToggleSettings => return open.shows_settings ^= true,
+        ChallengeMsg::Name(name) => {
+            state.homework.name = name;
+            return state.effects.push(state.homework.store());
+        }
+        ChallengeMsg::Number(number) => {
+            state.homework.number = number;
+            open.select_variant(playback.step(), &state.homework.student(), lab);
+            return state.effects.push(state.homework.store());
+        }
+        ChallengeMsg::HandIn => {
+            (lab.pace.playing, open.variant_worked_on, open.wanted_focus) = (false, open.variant, Some(NAME_FIELD));
+            // The stage has the notice that the link was copied.
+            open.shows_settings = false;
+            return state.effects.push(Effect::Open(Dialog::HandIn));
+        }
+        ChallengeMsg::EndReview => {
+            state.homework.end_review();
+            return state.challenge = None;
+        }
         ChallengeMsg::Grade => {
             // An animated stage would take a core from the workers.
             lab.pace.playing = false;
-            open.grading = Some(Submission::new(step, open.attempt.scenario()).map(|submission| {
+            open.grading = Some(Submission::new(&open.step, open.attempt.scenario()).map(|submission| {
                 let pool = Pool::start(Task::Judge(submission.case()), &link.reform(Msg::Worker)).map(Some);
                 Grading { submission, finished: 0, failed: 0, worst: None, pool }
             }));
@@ -126,24 +223,17 @@ pub fn update(state: &mut Lessons, msg: ChallengeMsg, lab: &mut Lab, link: &Link
             (open.attempt.hints, open.wanted_focus) = (open.attempt.hints.saturating_add(1), Some("last-hint"));
         }
         ChallengeMsg::Field(fields::Msg::Set(pointer, value)) => {
-            open.attempt.set(step, &pointer, value);
-            settings_changed(open, lab, playback);
+            open.attempt.set(&open.step, &pointer, value);
+            open.settings_changed(lab);
         }
         ChallengeMsg::Reset => {
-            open.attempt.reset(step);
+            open.attempt.reset(&open.step);
             open.wanted_focus = Some("challenge-settings");
-            settings_changed(open, lab, playback);
+            open.settings_changed(lab);
         }
     }
-    if !Storage::Local.set(&open.key, &open.attempt.to_text()) {
+    if open.author.is_none() && !Storage::Local.set(&open.key, &open.attempt.to_text()) {
         state.effects.push(Effect::StorageFailed);
-    }
-}
-
-fn settings_changed(open: &mut OpenChallenge, lab: &mut Lab, playback: &Playback) {
-    (open.grading, open.worst_run) = (None, None);
-    if !open.is_on_stage(lab) {
-        open.show(lab, playback);
     }
 }
 
@@ -166,11 +256,16 @@ pub fn on_worker_message(state: &mut Lessons, message: PoolMessage) {
         PoolStatus::Finished => grading.pool = Ok(None),
         PoolStatus::Failed(error) => grading.pool = Err(error),
     }
-    if open.has_passed() {
-        open.wanted_focus = Some("solution");
-        if state.solved.insert(name(playback)) {
-            Storage::Local.set(SOLVED_KEY, &serde_json::to_string(&state.solved).unwrap_or_default());
-        }
+    if !open.has_passed() || open.author.is_some() {
+        return;
+    }
+    open.wanted_focus = Some("solution");
+    state.solved.extend([name(playback), variant_name(playback, open.variant)]);
+    if let Some(scorm) = state.homework.scorm_for(&open.task) {
+        scorm.solve(open.task.challenge);
+    }
+    if !state.homework.is_package {
+        Storage::Local.set(SOLVED_KEY, &serde_json::to_string(&state.solved).unwrap_or_default());
     }
 }
 
@@ -179,7 +274,7 @@ fn show_worst(open: &mut OpenChallenge, lab: &mut Lab) {
     let Some(Ok(Grading { submission, worst: Some(worst), .. })) = &open.grading else { return };
     let mut session = submission.moment(worst.world).session;
     session.now = failure_time(&session.scenario, session.now);
-    open.worst_run = Some(session.scenario.clone());
+    (open.worst_run, open.shows_settings) = (Some(session.scenario.clone()), false);
     lab.resume(session);
     lab.suspended = None;
 }
@@ -202,9 +297,16 @@ fn name(playback: &Playback) -> String {
     challenge_key(playback.name.as_deref(), playback.progress.step, heading).to_owned()
 }
 
-/// Whether the current step's challenge has ever been solved in this browser.
+/// Returns the key that identifies a variant of the current step's challenge.
+fn variant_name(playback: &Playback, variant: Option<usize>) -> String {
+    variant.map_or_else(|| name(playback), |variant| format!("{}#{variant}", name(playback)))
+}
+
+/// Whether the current step's challenge has ever been solved. Solving the original doesn't reveal a variant's solution.
 pub fn is_solved(state: &Lessons, playback: &Playback) -> bool {
-    state.solved.contains(&name(playback))
+    // On a learning platform, a student has only one variant.
+    let variant = state.challenge.as_ref().and_then(|open| open.variant).filter(|_| state.homework.scorm.is_none());
+    state.solved.contains(&variant_name(playback, variant))
 }
 
 /// Whether the current step has a challenge that is still to be solved.

@@ -3,14 +3,14 @@
 use ha_lab_engine::lesson::{Challenge, Condition};
 use ha_lab_study::judge::{InvalidSolution, RUNS, machines};
 use ha_lab_text::challenge as i18n;
-use ha_lab_text::lesson::{claimed, found};
+use ha_lab_text::lesson::{claimed, missed};
 use ha_lab_view::form::field_of;
 use ha_lab_view::lesson::{Playback, either};
 use yew::{Callback, Html, html};
 
 use super::challenge::{ChallengeMsg, Grading, OpenChallenge, is_solved};
 use super::prose::with_terms;
-use super::{Lessons, Msg};
+use super::{Lessons, Msg, hand_in};
 use crate::core::{Lab, Link};
 use crate::widgets::button::Button;
 use crate::widgets::icons::Icon;
@@ -19,16 +19,23 @@ use crate::widgets::{fields, progress};
 
 const STYLE: &str = include_str!("../../../../../assets/styles/challenge.css");
 
+/// Returns the open challenge, and its goal and texts in the student's variant.
+fn current(state: &Lessons) -> Option<(&OpenChallenge, &Challenge)> {
+    let open = state.challenge.as_ref()?;
+    Some((open, open.step.challenge.as_ref()?))
+}
+
 /// Renders the hints, the solution once it has been found, and the settings.
 pub fn workspace(state: &Lessons, lab: &Lab, playback: &Playback, link: &Link<Msg>) -> Html {
-    let (Some(open), Some(challenge)) = (&state.challenge, &playback.step().challenge) else { return html! {} };
+    let Some((open, challenge)) = current(state) else { return html! {} };
     let (w, link) = (lab.lang.challenge(), link.reform(Msg::Challenge));
     let revealed = open.attempt.hints.min(challenge.hints.len());
     let has_solution = !either(lab.lang, &challenge.solution).is_empty();
     html! {
-        <div class="ch-work" aria-live="off">
+        <div class={class_list(&[("ch-work", true), ("editing", open.shows_settings)])} aria-live="off">
             <Styles css={fields::STYLES} />
             <Styles css={STYLE} />
+            { hand_in::status(&state.homework, open, lab, playback, &link) }
             <ol>{ for challenge.hints[..revealed].iter().enumerate().map(|(index, hint)| html! {
                 <li class="ch-note" id={(index + 1 == revealed).then_some("last-hint")} tabindex="-1"
                     data-testid={format!("hint-{}", index + 1)}>
@@ -36,8 +43,8 @@ pub fn workspace(state: &Lessons, lab: &Lab, playback: &Playback, link: &Link<Ms
                 </li>
             }) }</ol>
             if revealed < challenge.hints.len() && !open.has_passed() {
-                { Button { test_id: "show-hint".into(), class: "text", text: if revealed == 0 { w.first_hint } else { w.next_hint },
-                    ..Button::default() }.html(&link, ChallengeMsg::ShowHint) }
+                { Button { test_id: "show-hint".into(), class: "text",
+                    text: if revealed == 0 { w.first_hint } else { w.next_hint }, ..Button::default() }.html(&link, ChallengeMsg::ShowHint) }
             }
             if has_solution && is_solved(state, playback) {
                 <details class="ch-note ch-solution" id="solution" tabindex="-1" open={open.has_passed()} data-testid="solution">
@@ -46,13 +53,13 @@ pub fn workspace(state: &Lessons, lab: &Lab, playback: &Playback, link: &Link<Ms
                     if open.has_passed() { <p class="fine">{ w.share }</p> }
                 </details>
             }
-            { settings(open, lab, playback, &link) }
+            { settings(open, lab, &link) }
         </div>
     }
 }
 
-fn settings(open: &OpenChallenge, lab: &Lab, playback: &Playback, link: &Callback<ChallengeMsg>) -> Html {
-    let (w, step, draft) = (lab.lang.challenge(), playback.step(), open.attempt.draft());
+fn settings(open: &OpenChallenge, lab: &Lab, link: &Callback<ChallengeMsg>) -> Html {
+    let (w, step, draft) = (lab.lang.challenge(), &open.step, open.attempt.draft());
     let (groups, changes) = (open.attempt.fields(step, lab.lang), link.reform(ChallengeMsg::Field));
     let is_changed = !open.attempt.is_valid() || *open.attempt.scenario() != step.moment.session.scenario;
     // The whole system has too many settings for one list.
@@ -81,14 +88,14 @@ fn settings(open: &OpenChallenge, lab: &Lab, playback: &Playback, link: &Callbac
 
 /// Renders the goal, the verdict and the button that tests the attempt.
 pub fn task(state: &Lessons, lab: &Lab, playback: &Playback, link: &Link<Msg>) -> Html {
-    let (Some(open), Some(challenge)) = (&state.challenge, &playback.step().challenge) else { return html! {} };
+    let Some((open, challenge)) = current(state) else { return html! {} };
     let (w, link) = (lab.lang.challenge(), link.reform(Msg::Challenge));
     let grading = open.grading.as_ref().and_then(|grading| grading.as_ref().ok());
     // After an error, the user can submit again.
     let error = grading.and_then(|grading| grading.pool.as_ref().err());
     let grading = grading.filter(|_| error.is_none());
     let finished = grading.filter(|grading| grading.finished == RUNS);
-    let obstacle = obstacle(open, lab, playback);
+    let (obstacle, homework) = (obstacle(open, lab), lab.lang.homework());
     let (test_id, text, msg) = if !open.is_on_stage(lab) {
         ("challenge-return", w.back, ChallengeMsg::Return)
     } else if finished.is_some() && !open.has_passed() {
@@ -118,6 +125,13 @@ pub fn task(state: &Lessons, lab: &Lab, playback: &Playback, link: &Link<Msg>) -
                 if let Some(grading) = grading.filter(|_| finished.is_none()) {
                     { progress::bar(grading.finished, RUNS, ha_lab_text::compare::played(lab.lang, grading.finished, RUNS)) }
                 }
+                { Button { test_id: "challenge-switch".into(), class: "ch-switch",
+                    text: if open.shows_settings { homework.show_system } else { homework.show_settings }, ..Button::default() }
+                    .html(&link, ChallengeMsg::ToggleSettings) }
+                if open.author.is_none() {
+                    { Button { test_id: "hand-in".into(), class: if open.has_passed() { "primary" } else { "" }, text: homework.hand_in,
+                        disabled: !open.attempt.is_valid(), ..Button::default() }.html(&link, ChallengeMsg::HandIn) }
+                }
                 if !open.has_passed() || !open.is_on_stage(lab) {
                     { Button { test_id: test_id.into(), class: "primary", text, disabled, ..Button::default() }.html(&link, msg) }
                 }
@@ -127,13 +141,13 @@ pub fn task(state: &Lessons, lab: &Lab, playback: &Playback, link: &Link<Msg>) -
 }
 
 /// Returns why the attempt can't be graded.
-fn obstacle(open: &OpenChallenge, lab: &Lab, playback: &Playback) -> Option<String> {
+fn obstacle(open: &OpenChallenge, lab: &Lab) -> Option<String> {
     let (w, draft) = (lab.lang.challenge(), open.attempt.draft());
     if !open.is_on_stage(lab) {
         return Some(w.other_system.to_owned());
     }
     if !open.attempt.is_valid() {
-        let groups = open.attempt.fields(playback.step(), lab.lang);
+        let groups = open.attempt.fields(&open.step, lab.lang);
         let is_at_field = draft
             .problems
             .iter()
@@ -163,16 +177,13 @@ pub fn goal(lab: &Lab, challenge: &Challenge, grading: Option<&Grading>) -> Html
 /// Renders one condition of the goal. After grading, it shows the worst run's value if that run missed the condition.
 fn condition(lab: &Lab, wanted: &Condition, grading: Option<&Grading>) -> Html {
     let worst = grading.and_then(|grading| grading.worst.as_ref());
-    let missed =
+    let verdict =
         worst.and_then(|worst| worst.verdicts.iter().find(|verdict| verdict.fact == *wanted && !verdict.holds));
-    let mark = grading.map(|_| if missed.is_some() { ("no", Icon::Cross) } else { ("yes", Icon::Check) });
+    let mark = grading.map(|_| if verdict.is_some() { ("no", Icon::Cross) } else { ("yes", Icon::Check) });
     html! {
         <li class={mark.as_ref().map_or("", |(class, _)| *class)}>
             if let Some((_, icon)) = mark { { icon.html() } }
-            { claimed(lab.lang, wanted) }
-            if let Some(verdict) = missed {
-                <b title={lab.lang.challenge().worst_explain}>{ i18n::instead(lab.lang, &found(lab.lang, verdict)) }</b>
-            }
+            if let Some(verdict) = verdict { <b>{ missed(lab.lang, verdict) }</b> } else { { claimed(lab.lang, wanted) } }
         </li>
     }
 }

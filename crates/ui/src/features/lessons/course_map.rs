@@ -110,12 +110,12 @@ pub fn body(state: &Lessons, lab: &Lab, link: &Link<Msg>) -> Html {
     let list = |entries: &[Entry]| -> Html {
         entries.iter().map(|entry| row(state, lab, entry, suggested == Some(entry.name), link)).collect()
     };
-    let challenge = |Challenge { chapter, step, heading, is_solved }| {
+    let challenge = |(Challenge { chapter, step, heading, is_solved }, number): (Challenge, usize)| {
         html! {
             <li><button type="button" class={class_list(&[("done", is_solved)])} data-testid={format!("map-challenge-{}", step + 1)}
                 onclick={on(link, Msg::OpenChapter(chapter, step))}>
                 if is_solved { { Icon::Check.sized(12) }<span class="sr">{ lab.lang.challenge().solved_before }</span> }
-                { translated(lab.lang, heading) }
+                { format!("{number}. {}", translated(lab.lang, heading)) }
             </button></li>
         }
     };
@@ -128,7 +128,7 @@ pub fn body(state: &Lessons, lab: &Lab, link: &Link<Msg>) -> Html {
             </section>
             <section>
                 <h3>{ w.challenges }</h3>
-                <ul class="c-challenges" data-testid="challenges">{ for challenges(state).map(challenge) }</ul>
+                <ul class="c-challenges" data-testid="challenges">{ for challenges(state).zip(1..).map(challenge) }</ul>
                 <h3>{ w.famous }</h3><ul class="c-list" data-testid="famous">{ list(&outages) }</ul>
             </section>
         </div>

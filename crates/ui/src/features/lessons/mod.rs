@@ -13,7 +13,9 @@ mod chapter;
 mod course_map;
 mod drawing;
 mod editor;
+mod hand_in;
 mod handout;
+mod homework;
 mod mirror;
 mod page;
 mod playback;
@@ -31,7 +33,7 @@ mod update;
 
 use std::collections::BTreeSet;
 
-use ha_lab_engine::lesson::{self, Lesson, Panel};
+use ha_lab_engine::lesson::{self, HandIn, Lesson, Panel};
 use ha_lab_sim::SimTime;
 use ha_lab_view::lesson::program::Answer;
 use ha_lab_view::lesson::{Chapter, CourseProgress, PenInput, Playback, either};
@@ -75,6 +77,7 @@ pub struct Lessons {
     challenge: Option<challenge::OpenChallenge>,
     /// The keys of the challenges that were solved in this browser.
     solved: BTreeSet<String>,
+    homework: homework::Homework,
 
     /// The key of the lesson whose link is in the address bar. It is empty if that link can't be opened.
     linked: Option<String>,
@@ -186,6 +189,7 @@ impl Feature for Lessons {
         self.is_teaching = !lab.is_embedded() && Storage::Local.get(TEACHING_KEY).as_deref() == Some("1");
         self.course = course_map::load_progress();
         self.solved = challenge::load_solved();
+        self.homework = homework::load();
     }
 
     fn update(&mut self, msg: Msg, lab: &mut Lab, link: &Link<Msg>) -> Vec<Effect> {
@@ -208,7 +212,12 @@ impl Feature for Lessons {
             }
             // A link to another snapshot leaves the lesson that this tab was in.
             Event::LoadedFromLink => playback::clear_storage(),
-            Event::AddressRead => self.read_address(lab, link),
+            Event::AddressRead => {
+                self.start_package(link);
+                self.read_address(lab, link);
+                self.read_hand_in_link(lab, link);
+            }
+            Event::HandInOpened(hand_in) => self.open_hand_in(HandIn::clone(hand_in), lab, link),
             Event::LessonChosen(name) => self.handle(Msg::OpenBuiltin(name, 0), lab, link),
             Event::LessonOpened(lesson) => self.open(lab, Lesson::clone(lesson), None, 0),
             Event::Applying(effect) => self.applying.push(self.baseline(lab, effect)),
@@ -274,6 +283,7 @@ impl Feature for Lessons {
                     dialog::Content { title: w.make, description: w.make_explain, body, footer, ..Default::default() };
                 Some(content.html(lab, &link.effects, slots))
             }
+            Slot::Dialog(Dialog::HandIn) => hand_in::dialog(self, lab, link, slots),
             Slot::Dialog(Dialog::SendLesson) => Some(send::view(self.sending.as_ref()?, lab, link, slots)),
             Slot::Dialog(Dialog::LessonError) => Some(address::error_dialog(self.failure.as_ref()?, lab, link, slots)),
             _ => None,

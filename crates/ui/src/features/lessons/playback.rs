@@ -92,7 +92,7 @@ impl Lessons {
         if lab.page != Page::Lab {
             self.effects.push(Effect::Navigate(Page::Lab));
         }
-        let steps = lesson.steps.len();
+        let (steps, step) = (lesson.steps.len(), self.homework.take_wanted_step(&lesson).unwrap_or(step));
         let Some(playback) = Playback::new(lesson, name) else { return self.notify(lab.lang.lesson().empty) };
         // These belong to the previous lesson, whose program must not run in this one.
         (self.program, self.handout) = (None, None);

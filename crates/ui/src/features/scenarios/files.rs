@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use ha_lab_engine::lesson::Lesson;
+use ha_lab_engine::lesson::{HandIn, Lesson};
 use ha_lab_engine::scenario::{Problem, Problems, parse, read_as};
 use ha_lab_engine::snapshot::{ComparedRun, MAX_BYTES, Snapshot, SnapshotError, unpack};
 use ha_lab_engine::{lesson, scenario};
@@ -41,10 +41,11 @@ pub fn open(text: &str, lang: Lang) -> Result<Vec<Effect>, FileError> {
         let twin = ComparedRun::from_value(&document).map_err(invalid)?;
         // The snapshot sets the page's language.
         let lang = snapshot.shown.lang.as_deref().map_or(lang, Lang::from_tag);
-        return Ok(vec![
-            Effect::OpenSnapshot(Box::new(snapshot), twin.map(Box::new)),
-            Effect::Notify(lang.share().opened.into()),
-        ]);
+        let opened = match HandIn::from_value(&document).map_err(invalid)? {
+            Some(hand_in) => Effect::Publish(Event::HandInOpened(Rc::new(hand_in))),
+            None => Effect::Notify(lang.share().opened.into()),
+        };
+        return Ok(vec![Effect::OpenSnapshot(Box::new(snapshot), twin.map(Box::new)), opened]);
     }
     let scenario = parse(text).map_err(|problems| FileError::Scenario(problems.0))?;
     Ok(vec![Effect::Load(Box::new(scenario)), Effect::Notify(lang.texts().opened.into())])

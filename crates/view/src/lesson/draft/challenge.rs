@@ -103,6 +103,7 @@ pub(super) fn apply(step: &mut Step, edit: ChallengeEdit) {
         }
         return;
     };
+    let goal_before = challenge.goal.clone();
     let (session, goals) = (&step.moment.session, &mut challenge.goal.facts);
     match edit {
         ChallengeEdit::Toggle => step.challenge = None,
@@ -147,6 +148,10 @@ pub(super) fn apply(step: &mut Step, edit: ChallengeEdit) {
             }
         }
     }
+    // The editor doesn't show variants, whose own goals would override the edited one.
+    if let Some(challenge) = step.challenge.as_mut().filter(|challenge| challenge.goal != goal_before) {
+        challenge.variants.clear();
+    }
 }
 
 fn add(step: &mut Step) {
@@ -165,6 +170,7 @@ fn add(step: &mut Step) {
         free: Vec::new(),
         hints: Vec::new(),
         solution: Text::default(),
+        variants: Vec::new(),
     });
 }
 

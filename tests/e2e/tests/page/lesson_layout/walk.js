@@ -4,7 +4,7 @@ const get = (id) => document.querySelector(`[data-testid="${id}"]`);
 const all = (prefix) => [...document.querySelectorAll(`[data-testid^="${prefix}"]`)];
 const frame = () => new Promise(requestAnimationFrame);
 const press = (key) => document.body.dispatchEvent(new KeyboardEvent("keydown", { key, bubbles: true }));
-const position = () => get("lesson-step").textContent.match(/\d+/g).map(Number);
+const position = () => [get("lesson-step").dataset.step, get("lesson-step").dataset.steps].map(Number);
 
 async function until(condition) {
   do await frame();

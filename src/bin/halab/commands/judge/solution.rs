@@ -1,0 +1,142 @@
+//! Turns the command's arguments into solutions: one for each file, or for each link in a file.
+
+use std::path::Path;
+
+use ha_lab_engine::lesson::{HandIn, Student};
+use ha_lab_engine::scenario::{self, Scenario};
+use ha_lab_engine::snapshot::SnapshotError;
+use serde_json::Value;
+
+use super::files::{Collector, Unreadable};
+use super::{Args, links, names};
+use crate::document::{Loaded, Source, is_link};
+use crate::error::Error;
+use crate::input;
+use crate::language::pick;
+use crate::overrides::Overrides;
+use crate::preset_report::PresetReport;
+
+/// A file with this many links is a chat or a list, and not one student's.
+const MIN_CHAT_LINKS: usize = 3;
+
+/// Something that was handed in.
+pub struct Solution {
+    /// Its name in reports: the argument or the path, with a number if the file has several links.
+    pub name: String,
+    /// The parts of its path. A link in a chat has its sender as the last part, which is empty if that is unknown.
+    pub place: Vec<String>,
+    pub work: Result<Work, Failure>,
+}
+
+/// A solution that could be read.
+pub struct Work {
+    pub scenario: Scenario,
+    /// The hand-in, unless the solution is a plain scenario or snapshot.
+    pub hand_in: Option<Box<HandIn>>,
+    pub preset_report: PresetReport,
+}
+
+/// Why a solution can't be read.
+pub struct Failure {
+    /// The reason, for a cell of the table.
+    pub reason: String,
+    /// The full error, which names the file.
+    pub message: String,
+}
+
+impl Failure {
+    fn new(name: &str, reason: &str) -> Self {
+        Self { reason: reason.to_owned(), message: format!("{name}: {reason}") }
+    }
+}
+
+impl Solution {
+    /// Returns the student that the solution itself names.
+    pub fn author(&self) -> Option<&Student> {
+        let hand_in = self.work.as_ref().ok()?.hand_in.as_ref()?;
+        Some(&hand_in.student).filter(|student| **student != Student::default())
+    }
+}
+
+/// Reads all solutions, and returns them with the number of files that were ignored.
+pub fn read_all(args: &Args) -> Result<(Vec<Solution>, usize), Error> {
+    let mut solutions = Vec::new();
+    let mut on_file = |name: &str, text| solutions.extend(read_file(name, text, &args.overrides));
+    let mut collector = Collector::new(args.output.as_deref(), &mut on_file);
+    for argument in &args.solutions {
+        if argument == "-" || Path::new(argument).exists() {
+            collector.collect(argument)?;
+        } else if is_link(argument) {
+            collector.add(argument, Ok(argument.clone()));
+        } else {
+            let built_in = input::read_or_built_in(argument, scenario::MAX_BYTES).map(|(text, _)| text);
+            // A misspelt folder must not replace a table of grades with an empty one.
+            let built_in = if args.is_table() { Ok(built_in?) } else { built_in };
+            collector.add(argument, built_in.map_err(Unreadable::Argument));
+        }
+    }
+    let ignored = collector.ignored;
+    Ok((solutions, ignored))
+}
+
+fn read_file(name: &str, text: Result<String, Unreadable>, overrides: &Overrides) -> Vec<Solution> {
+    let is_argument = text.as_deref().is_ok_and(|text| text == name);
+    let place: Vec<String> =
+        if is_argument { Vec::new() } else { name.split(['/', '\\']).map(str::to_owned).collect() };
+    let found = text.and_then(|text| {
+        let is_json =
+            serde_json::from_str::<Value>(&text).is_ok_and(|json| json.get("version").or(json.get("moment")).is_some());
+        let is_yaml = matches!(name.rsplit('.').next(), Some("yaml" | "yml"));
+        Ok((if is_json || is_yaml { Vec::new() } else { links::find(&text)? }, text))
+    });
+    let only = |work| vec![Solution { name: name.to_owned(), place: place.clone(), work }];
+    let links = match found {
+        Err(why @ Unreadable::Argument(_)) => {
+            return only(Err(Failure { reason: why.reason(), message: why.reason() }));
+        }
+        Err(why) => return only(Err(Failure::new(name, &why.reason()))),
+        Ok((links, text)) if links.is_empty() => return only(load(name, text, overrides)),
+        Ok((links, _)) => links,
+    };
+    let count = links.len();
+    let solution = |(link, number): (links::Link, usize)| {
+        let (mut name, mut place) = (name.to_owned(), place.clone());
+        if count > 1 {
+            name = format!("{name} #{number}");
+            let sender = names::sender(&link.context);
+            let student = names::read(sender);
+            if count >= MIN_CHAT_LINKS || !student.number.is_empty() {
+                place.push(if student == Student::default() { "" } else { sender }.to_owned());
+            }
+        }
+        let work = link.document.map_err(|why| unopened(&name, &why)).and_then(|text| load(&name, text, overrides));
+        Solution { name, place, work }
+    };
+    links.into_iter().zip(1..).map(solution).collect()
+}
+
+fn unopened(name: &str, why: &SnapshotError) -> Failure {
+    let reason = match why {
+        SnapshotError::Newer(_) => {
+            pick("It was made by a newer release. Update halab.", "它由更新的版本生成，请升级 halab。")
+        }
+        _ => pick("The link or hand-in is incomplete or damaged.", "链接或作业文件不完整，或已损坏。"),
+    };
+    Failure::new(name, reason)
+}
+
+fn load(name: &str, text: String, overrides: &Overrides) -> Result<Work, Failure> {
+    let (json, is_json) = (serde_json::from_str(&text).unwrap_or_default(), text.trim_start().starts_with('{'));
+    let invalid = |error: Error| {
+        let reason = if is_json {
+            pick("The file is incomplete, or is not a valid solution.", "文件不完整，或不是有效的方案。")
+        } else {
+            pick("The file has no solution, and no link to one.", "文件中没有方案，也没有方案的链接。")
+        };
+        Failure { reason: reason.to_owned(), message: error.to_string() }
+    };
+    let source = Source::Text { text, name: name.to_owned() };
+    let Loaded { scenario, preset_report, .. } = source.load(overrides).map_err(invalid)?;
+    let hand_in = HandIn::from_value(&json).map_err(|why| unopened(name, &why))?;
+    Ok(Work { scenario, hand_in: hand_in.map(Box::new), preset_report })
+}
