@@ -6,7 +6,7 @@ use ha_lab_engine::scenario::timings::timings;
 use ha_lab_test_support::cli::{prints, refuses};
 use serde_json::Value;
 
-const COMMANDS: [&str; 18] = [
+const COMMANDS: [&str; 19] = [
     "run",
     "study",
     "compare",
@@ -24,6 +24,7 @@ const COMMANDS: [&str; 18] = [
     "link",
     "figure",
     "diff",
+    "mdbook",
     "completions",
 ];
 

@@ -11,6 +11,7 @@ mod languages;
 mod lessons;
 mod links;
 mod load_balancers;
+mod mdbook;
 mod overrides;
 mod products;
 mod serve;

@@ -9,7 +9,7 @@ use crate::cmd::{Run as _, cmd, program};
 use crate::e2e::{self, Browser};
 use crate::steps::{self, Stage, Step};
 use crate::wasm_runner::WasmRunner;
-use crate::{UsageError, files, package, page, paths, size, system, tools, trunk};
+use crate::{UsageError, adapters, files, package, page, paths, size, system, tools, trunk};
 
 const STEPS: &[Step] = &[
     Step { name: "fmt", description: "formatting", run: || cmd("cargo fmt --all --check").run() },
@@ -18,6 +18,8 @@ const STEPS: &[Step] = &[
     Step { name: "cross", description: "type checks for Windows and macOS", run: cross_check },
     Step { name: "oxlint", description: "JavaScript lints", run: oxlint },
     Step { name: "workflows", description: "the GitHub workflows, with actionlint", run: actionlint },
+    Step { name: "tsc", description: "JavaScript types", run: adapters::check_javascript_types },
+    Step { name: "python", description: "Python lints, formatting and types", run: adapters::check_python },
     Step { name: "licences", description: "licences and banned dependencies", run: cargo_deny },
     Step { name: "compile", description: "compiling the tests and the page", run: compile },
     Step { name: "size", description: "the page and its size", run: size::check },
@@ -40,14 +42,30 @@ const STEPS: &[Step] = &[
 
 /// The stages of `test`, each with its foreground and background steps.
 const TEST: &[(&[&str], &[&str])] = &[
-    (&["fmt", "clippy", "clippy-wasm", "cross", "oxlint", "workflows", "licences", "compile", "size"], &[]),
+    (
+        &[
+            "fmt",
+            "clippy",
+            "clippy-wasm",
+            "cross",
+            "oxlint",
+            "tsc",
+            "python",
+            "workflows",
+            "licences",
+            "compile",
+            "size",
+        ],
+        &[],
+    ),
     (&["native"], &["package", "debug", "wasm", "trunk", "tools"]),
     (&["e2e", "firefox"], &[]),
 ];
 
 const CHECK: &[&str] = &["fmt", "clippy", "clippy-wasm", "tidy", "unit", "golden"];
 
-const LINT: &[&str] = &["fmt", "clippy", "clippy-wasm", "cross", "oxlint", "workflows", "licences", "tidy"];
+const LINT: &[&str] =
+    &["fmt", "clippy", "clippy-wasm", "cross", "oxlint", "tsc", "python", "workflows", "licences", "tidy"];
 
 /// The steps that use the page in `dist/`, which the step `size` builds.
 const NEED_THE_PAGE: &[&str] = &["package", "e2e", "firefox"];
@@ -82,7 +100,7 @@ fn test_all() -> Result<()> {
     // Install these first: parallel steps can't both run apt-get, and a missing program should fail early.
     system::require_chromium()?;
     system::require_node()?;
-    system::require_python()?;
+    system::require_pip()?;
     system::require("curl", "curl")?;
     steps::run(&TEST.iter().map(|(foreground, background)| stage(foreground, background)).collect::<Result<Vec<_>>>()?)
 }
@@ -136,7 +154,7 @@ fn cross_check() -> Result<()> {
 
 /// Applies the rules in `.oxlintrc.json`.
 fn oxlint() -> Result<()> {
-    program(tools::npm_program("oxlint")?).args(["--deny-warnings", "assets"]).run()
+    program(tools::npm_program("oxlint")?).args(["--deny-warnings", "assets", "adapters"]).run()
 }
 
 fn actionlint() -> Result<()> {

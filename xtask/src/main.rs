@@ -6,11 +6,13 @@
 //! `serve`, `build`, `single-file` and `fmt` must work on Linux, macOS and Windows, so they can't rely on Unix
 //! programs. The other tasks may.
 
+mod adapters;
 mod bench;
 mod checks;
 mod cmd;
 mod e2e;
 mod files;
+mod hosts;
 mod package;
 mod page;
 mod paths;
@@ -41,8 +43,8 @@ const USAGE: &str = "\
 ./dev build [--address URL]
                          build the page into dist/; link previews need the address that it will have
 ./dev single-file        build the page as one HTML file that runs from disk, into target/single/
-./dev package            build a release: an archive, the branch 'release' and an npm package
-./dev lint               formatting, clippy, type checks for Windows and macOS, oxlint, licences, code style
+./dev package            build a release: an archive, the branch 'release', an npm package and a wheel
+./dev lint               formatting, clippy, type checks for Windows and macOS, JavaScript, Python, licences, code style
 ./dev fmt                format the code
 ./dev bench [engine|years|size|page [QUERY]]
                          measure what docs/performance.md reports

@@ -1,7 +1,7 @@
 //! `package`: builds a release for users without a checkout, in `target/package`.
 //!
 //! A release is the sources with the built page inside, as an archive and as the git branch `release`, and the page
-//! alone, as one file and as an npm package. The archive, the branch and the npm package are test-installed.
+//! alone, as one file, and with the adapters as an npm package and a wheel. All but the single file are test-installed.
 
 use std::io::{BufRead as _, BufReader};
 use std::path::Path;
@@ -12,7 +12,7 @@ use anyhow::{Context as _, Result, ensure};
 use crate::cmd::{Run as _, cmd, program};
 use crate::files::{self, TempDir, Tree};
 use crate::paths::{self, DIST};
-use crate::{page, scorm, system};
+use crate::{adapters, hosts, page, scorm, system};
 
 const VERSION: &str = env!("CARGO_PKG_VERSION");
 const NAME: &str = concat!("ha-lab-", env!("CARGO_PKG_VERSION"));
@@ -24,7 +24,7 @@ pub fn release() -> Result<()> {
     let out = paths::output("package");
     cmd("git fetch --quiet").arg(out.join("git")).arg("+release:release").run()?;
     let mut names = files::names(out)?;
-    names.retain(|name| name.starts_with(NAME));
+    names.retain(|name| name.replace('_', "-").starts_with(NAME));
     eprintln!("\ndev: in target/package: {}, and the branch 'release' of this repository", names.join(" "));
     Ok(())
 }
@@ -39,8 +39,8 @@ pub fn build_and_test() -> Result<()> {
     let single_file = page::single_file()?;
     files::copy(&single_file, out.join(format!("{NAME}.html")))?;
     scorm::package(&single_file, &out.join(format!("{NAME}-scorm.zip")))?;
-    package_for_npm(&out)?;
-    test_installations(&out)
+    adapters::npm_package(&out)?;
+    test_installations(&out, &adapters::wheel(&out)?)
 }
 
 fn package_sources(out: &Path) -> Result<()> {
@@ -87,19 +87,8 @@ fn git(repository: &Path, args: &str) -> Command {
     command
 }
 
-fn package_for_npm(out: &Path) -> Result<()> {
-    let package = out.join("npm");
-    files::copy("tools/npm", &package)?;
-    for name in [DIST, "LICENSE-APACHE", "LICENSE-MIT"] {
-        files::copy(name, package.join(name))?;
-    }
-    let manifest = package.join("package.json");
-    files::write(&manifest, files::read_text(&manifest)?.replace("\"0.0.0\"", &format!("\"{VERSION}\"")))?;
-    cmd("npm pack --silent ./npm").current_dir(out).stdin(Stdio::null()).run()
-}
-
 /// Installs each package in an empty directory, and checks that it provides the files of `dist/`.
-fn test_installations(out: &Path) -> Result<()> {
+fn test_installations(out: &Path, wheel: &Path) -> Result<()> {
     let page = files::read_tree(DIST)?;
     let temp = TempDir::new("package")?;
     let directory = temp.0.as_path();
@@ -110,7 +99,10 @@ fn test_installations(out: &Path) -> Result<()> {
         [("from-archive", &["--path", NAME]), ("from-git", &["--git", &url, "--branch", "release", "ha-lab"])];
     for (root, source) in sources {
         cargo_install(directory, root, source)?;
-        check_server(&paths::program(&directory.join(root).join("bin"), "halab"), &page)?;
+        let halab = paths::program(&directory.join(root).join("bin"), "halab");
+        check_server(&halab, &page)?;
+        let in_book = files::read_tree(hosts::build_book_with(&halab, &directory.join(root).join("book"))?)?;
+        ensure!(in_book == page, "the installed halab does not add the files of {DIST}/ to an mdBook");
     }
 
     cmd("npm install --silent --no-audit --no-fund")
@@ -119,6 +111,10 @@ fn test_installations(out: &Path) -> Result<()> {
         .run_to_stderr()?;
     let installed = files::read_tree(directory.join("node_modules/ha-lab/dist"))?;
     ensure!(installed == page, "the npm package does not contain the files of {DIST}/");
+
+    cmd("python3 -m pip install --quiet --target site-packages").arg(wheel).current_dir(directory).run_to_stderr()?;
+    let installed = files::read_tree(directory.join("site-packages/ha_lab/static/ha-lab"))?;
+    ensure!(installed == page, "the wheel does not contain the files of {DIST}/");
     Ok(())
 }
 

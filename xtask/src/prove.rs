@@ -73,8 +73,7 @@ fn native_tests(targets: &str, args: &[&str]) -> Command {
 
 /// Runs end-to-end tests, including ignored ones, with the page in real time.
 fn e2e_tests(browser: Browser, args: &[&str], env: &[(&str, &str)]) -> Result<()> {
-    e2e::tests(browser, args)?
-        .arg("--include-ignored")
+    e2e::tests(browser, &[args, &["--include-ignored"]].concat())?
         .env("HALAB_TIMES", times())
         .env("HA_LAB_FRAME_MS", "0")
         .envs(env.iter().copied())

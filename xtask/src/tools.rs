@@ -125,15 +125,20 @@ pub fn npm_package(name: &str) -> Result<PathBuf> {
 
 /// Returns the path of a program from npm. It is installed with its dependencies, such as the binary for this platform.
 pub fn npm_program(name: &str) -> Result<PathBuf> {
+    Ok(npm_project(&[name])?.join("node_modules/.bin").join(name))
+}
+
+/// Returns an npm project whose `node_modules` has these packages and their dependencies.
+pub fn npm_project(names: &[&str]) -> Result<PathBuf> {
     system::require_node()?;
-    let pin = Pin::of(name)?;
-    let directory = pin.install_once(|directory| {
-        cmd("npm install --silent --no-audit --no-fund --ignore-scripts --prefix")
-            .arg(directory)
-            .arg(format!("{name}@{}", pin.version))
-            .run_to_stderr()
-    })?;
-    Ok(directory.join("node_modules/.bin").join(name))
+    Pin::of_all(names)?.install_once(|directory| npm_install(directory).args(requirements(names, "@")?).run_to_stderr())
+}
+
+/// Returns the command that installs npm packages in the project `directory`.
+pub fn npm_install(directory: &Path) -> Command {
+    let mut install = cmd("npm install --loglevel error --no-audit --no-fund --ignore-scripts --save-exact --prefix");
+    install.arg(directory);
+    install
 }
 
 /// Returns the `PYTHONPATH` for a package from PyPI, without its dependencies. The wheel's checksum is verified.
@@ -151,16 +156,17 @@ pub fn python_package(name: &str) -> Result<PathBuf> {
     })
 }
 
-/// Returns the `PYTHONPATH` for a program from PyPI, with its dependencies.
-pub fn python_program(name: &str) -> Result<PathBuf> {
-    let pin = Pin::of(name)?;
-    pin.install_once(|directory| {
+/// Returns the `PYTHONPATH` for packages from PyPI, with their dependencies.
+pub fn python_packages(names: &[&str]) -> Result<PathBuf> {
+    Pin::of_all(names)?.install_once(|directory| {
         system::require_pip()?;
-        cmd("python3 -m pip install --quiet --target")
-            .arg(directory)
-            .arg(format!("{name}=={}", pin.version))
-            .run_to_stderr()
+        cmd("python3 -m pip install --quiet --target").arg(directory).args(requirements(names, "==")?).run_to_stderr()
     })
+}
+
+/// Returns each name with `separator` and its pinned version.
+fn requirements(names: &[&str], separator: &str) -> Result<Vec<String>> {
+    names.iter().map(|name| Ok(format!("{name}{separator}{}", Pin::of(name)?.version))).collect()
 }
 
 /// A line of `tools.txt`.
@@ -182,6 +188,12 @@ impl Pin {
             version = locked_version(name.trim_end_matches("-cli"))?;
         }
         Ok(Self { name, version, source, sha512 })
+    }
+
+    /// Returns the pin of packages that are installed together: the first, with the versions of all.
+    fn of_all(names: &[&str]) -> Result<Self> {
+        let versions = names.iter().map(|name| Ok(Self::of(name)?.version)).collect::<Result<Vec<_>>>()?;
+        Ok(Self { version: versions.join("+"), ..Self::of(names[0])? })
     }
 
     fn directory(&self) -> PathBuf {

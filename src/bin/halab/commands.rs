@@ -14,6 +14,7 @@ mod figure;
 mod judge;
 mod link;
 mod list;
+mod mdbook;
 mod merge;
 mod predict;
 mod run;
@@ -74,6 +75,7 @@ pub enum Command {
     Link(link::Args),
     Figure(figure::Args),
     Diff(diff::Args),
+    Mdbook(mdbook::Args),
     Completions(completions::Args),
 }
 
@@ -107,6 +109,7 @@ impl Command {
             Self::Link(args) => link::execute(args, out),
             Self::Figure(args) => figure::execute(args, out),
             Self::Diff(args) => diff::execute(args, out),
+            Self::Mdbook(args) => mdbook::execute(args, out),
             Self::Completions(args) => completions::execute(args, out),
         }
     }

@@ -39,6 +39,8 @@ pub enum Error {
     Trace(String),
     #[error("{0}")]
     Serve(String),
+    #[error("{0}")]
+    Book(String),
     /// Ctrl-C was pressed before there was a partial result to print.
     #[error("{0}")]
     Interrupted(String),

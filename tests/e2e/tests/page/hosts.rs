@@ -1,4 +1,4 @@
-//! The lab embedded in mdBook, Sphinx and reveal.js, as `docs/embedding.md` describes. `./dev e2e` builds the sites.
+//! The lab as a copied folder in mdBook, Sphinx and reveal.js, as `docs/site-generators.md` describes. `./dev e2e` builds the sites.
 
 use std::env;
 use std::path::PathBuf;
@@ -9,18 +9,23 @@ use ha_lab_e2e::lab::page_folder;
 use ha_lab_e2e::server::{POLICY, with_policy};
 use ha_lab_serve::{Server, folder};
 
-const LAB: &str = "document.querySelector('ha-lab')";
+pub const LAB: &str = "document.querySelector('ha-lab')";
 
 /// The host page's content security policy. The nonce is for the inline scripts of mdBook and the slides.
 const HOST_POLICY: &str = "default-src 'none'; script-src 'self' 'nonce-host'; style-src 'self'; img-src 'self' data:; \
     font-src 'self' data:; frame-src 'self'";
 
+/// Returns the folder of a built site.
+pub fn built_site(name: &str) -> PathBuf {
+    let hosts = env::var_os("HA_LAB_HOSTS").expect("./dev e2e builds the hosts and says where they are");
+    let site = PathBuf::from(hosts).join(name);
+    assert!(site.exists(), "{name} is not built");
+    site
+}
+
 /// Serves the site built from `tests/hosts/NAME`, with the host's policy and the lab's.
 fn open(name: &str) -> (Browser, Server) {
-    let hosts =
-        env::var_os("HA_LAB_HOSTS").map(PathBuf::from).expect("./dev e2e builds the hosts and says where they are");
-    assert!(hosts.join(name).join("index.html").exists(), "{name} is not built");
-    let find = folder(hosts.join(name));
+    let find = folder(built_site(name));
     let server = Server::start(0, move |request| {
         let mut body = find(request)?;
         if request.path.rsplit('.').next() == Some("html") {
@@ -40,7 +45,7 @@ fn open(name: &str) -> (Browser, Server) {
     (browser, server)
 }
 
-fn until(browser: &Browser, description: &str, code: &str) {
+pub fn until(browser: &Browser, description: &str, code: &str) {
     let start = std::time::Instant::now();
     while start.elapsed().as_secs() < 120 {
         if browser.eval(&format!("return {code}")) == true {

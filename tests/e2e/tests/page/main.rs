@@ -37,6 +37,7 @@ mod session;
 mod settings;
 mod share;
 mod simple_view;
+mod site_generators;
 mod spacetime;
 mod status;
 mod styles;

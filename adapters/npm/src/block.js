@@ -1,0 +1,69 @@
+// A fenced `ha-lab` block: its options, the check of its scenario, and its HTML.
+import { spawnSync } from 'node:child_process';
+import { readFileSync } from 'node:fs';
+
+export const LANGUAGE = 'ha-lab';
+
+/** The attributes of `<ha-lab>` that a block can set. */
+const OPTIONS = readFileSync(new URL('../options.txt', import.meta.url), 'utf8').trim().split(/\s+/);
+
+/** Matches `name`, `name=value`, `name="some value"` and `name='some value'`. */
+const OPTION = /(\S[^\s=]*)(?:=(?:"([^"]*)"|'([^']*)'|(\S*)))?/g;
+
+/**
+ * @typedef {object} Block
+ * @property {string} options The info string after the language.
+ * @property {string} yaml
+ * @property {string} file
+ * @property {number} line The line of the opening fence, counted from 1.
+ */
+
+/**
+ * Returns the attributes of a block's element. Throws if the block has a mistake.
+ * @param {Block} block
+ * @returns {Record<string, string>}
+ */
+export function attributes({ options, yaml, file, line }) {
+  const pairs = [...options.matchAll(OPTION)].map(([, name, double, single, bare]) => [name, double ?? single ?? bare ?? '']);
+  const unknown = pairs.find(([name]) => !OPTIONS.includes(name));
+  if (unknown) throw new Error(`${file}:${line}: unknown option "${unknown[0]}". The options are: ${OPTIONS.join(', ')}.`);
+  check(yaml, file, line + 1);
+  return { ...Object.fromEntries(pairs), yaml };
+}
+
+/**
+ * Returns a block as one line of HTML. Throws if the block has a mistake.
+ *
+ * The element has no slot named `source`, so the YAML is visible only where the script doesn't run.
+ * @param {Block} block
+ */
+export function html(block) {
+  const list = Object.entries(attributes(block)).map(([name, value]) => ` ${name}="${escape(value)}"`);
+  return `<div class="ha-lab"><ha-lab${list.join('')}><pre slot="source">${escape(block.yaml)}</pre></ha-lab></div>`;
+}
+
+/**
+ * Checks a scenario with `halab`, if it is installed. Otherwise the element shows any mistake to the reader.
+ * @param {string} yaml
+ * @param {string} file
+ * @param {number} line
+ */
+function check(yaml, file, line) {
+  const origin = `${file}:${line}`;
+  const { error, status, stderr } = spawnSync('halab', ['show', '-', '--origin', origin], {
+    input: yaml,
+    encoding: 'utf8',
+    stdio: ['pipe', 'ignore', 'pipe'],
+  });
+  if (status === 0 || (error && 'code' in error && error.code === 'ENOENT')) return;
+  const message = stderr?.trim() || error?.message || 'it was interrupted';
+  throw new Error(message.includes(file) ? message : `${origin}: halab could not check this block: ${message}`);
+}
+
+/**
+ * Escapes text for HTML. Braces are included, because Vue would evaluate `{{ }}`.
+ * @param {string} text
+ */
+function escape(text) {
+  return text.replace(/[&<>"'{\n]/g, (character) => `&#${character.charCodeAt(0)};`);
+}

@@ -1,0 +1,66 @@
+//! Keeps a copy of the built page among a book's sources.
+
+use std::collections::BTreeMap;
+use std::ffi::OsString;
+use std::fs;
+use std::io::{self, Read};
+use std::path::Path;
+
+use flate2::read::GzDecoder;
+use ha_lab_serve::SITE;
+
+use crate::error::Error;
+
+/// The lab's folder in a book. It isn't `ha-lab`, which may be a folder of chapters.
+pub const FOLDER: &str = "ha-lab-app";
+
+const SCRIPT: &str = "ha-lab.js";
+
+/// The contents of files by name.
+type Files = BTreeMap<OsString, Vec<u8>>;
+
+/// Makes `folder` a copy of `page`, or of the embedded page.
+pub fn update(folder: &Path, page: Option<&Path>) -> Result<(), Error> {
+    let name = |path: &Path| path.display().to_string();
+    let wanted = match page {
+        Some(page) => read(page).map_err(|error| Error::File(name(page), error))?,
+        None => embedded().map_err(|error| Error::File("the embedded page".to_owned(), error))?,
+    };
+    if !wanted.contains_key(&OsString::from(SCRIPT)) {
+        return Err(Error::Book(match page {
+            Some(page) => format!("{} is not a built page: it has no {SCRIPT}.", name(page)),
+            None => "this halab has no embedded page, because it was compiled from a checkout. \
+                Run './dev build' there, and add '--page CHECKOUT/dist' to the command in book.toml."
+                .to_owned(),
+        }));
+    }
+    replace(folder, &wanted).map_err(|error| Error::File(name(folder), error))
+}
+
+fn embedded() -> io::Result<Files> {
+    let mut files = Files::new();
+    for (name, compressed) in SITE {
+        GzDecoder::new(*compressed).read_to_end(files.entry(name.into()).or_default())?;
+    }
+    Ok(files)
+}
+
+fn read(folder: &Path) -> io::Result<Files> {
+    folder.read_dir()?.map(|entry| entry.and_then(|entry| Ok((entry.file_name(), fs::read(entry.path())?)))).collect()
+}
+
+/// Writes only what differs, because `mdbook serve` builds again whenever a source file changes.
+fn replace(folder: &Path, wanted: &Files) -> io::Result<()> {
+    fs::create_dir_all(folder)?;
+    let present = read(folder)?;
+    if !present.contains_key(&OsString::from(SCRIPT)) && present.keys().any(|name| !wanted.contains_key(name)) {
+        return Err(io::Error::other("this folder is needed for the lab, but has other files. Move them elsewhere"));
+    }
+    for name in present.keys().filter(|name| !wanted.contains_key(*name)) {
+        fs::remove_file(folder.join(name))?;
+    }
+    for (name, bytes) in wanted.iter().filter(|(name, bytes)| present.get(*name) != Some(bytes)) {
+        fs::write(folder.join(name), bytes)?;
+    }
+    Ok(())
+}

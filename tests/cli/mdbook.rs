@@ -1,0 +1,58 @@
+//! `halab mdbook`, called as mdBook calls it. The end-to-end tests build a real book.
+
+use std::fs;
+use std::io::Write;
+use std::path::{Path, PathBuf};
+use std::process::{Command, Output, Stdio};
+
+use ha_lab_test_support::cli::halab;
+use serde_json::{Value, json};
+
+/// Creates a book's folder, with a stand-in for the built page.
+fn book(name: &str) -> PathBuf {
+    let root = Path::new(env!("CARGO_TARGET_TMPDIR")).join(name);
+    drop(fs::remove_dir_all(&root));
+    fs::create_dir_all(root.join("page")).unwrap();
+    fs::write(root.join("page/ha-lab.js"), "script").unwrap();
+    root
+}
+
+fn preprocess(root: &Path, markdown: &str) -> Output {
+    let mut command = Command::new(env!("CARGO_BIN_EXE_halab"));
+    command.args(["mdbook", "--page", "page"]).current_dir(root);
+    let mut child = command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
+    let chapter = json!({ "Chapter": { "content": markdown, "source_path": "a.md", "sub_items": [] } });
+    let input = json!([{ "root": root, "config": { "book": { "src": "text" } } }, { "items": ["Separator", chapter] }]);
+    write!(child.stdin.take().unwrap(), "{input}").unwrap();
+    child.wait_with_output().unwrap()
+}
+
+#[test]
+fn only_the_html_renderer_is_supported() {
+    assert_eq!(["html", "epub"].map(|name| halab(&["mdbook", "supports", name]).status.code()), [Some(0), Some(1)]);
+}
+
+#[test]
+fn every_mistake_is_reported_with_its_line() {
+    let output = preprocess(&book("book-mistakes"), "# A\n\n```ha-lab strat=1s\ntitle: A\nscenario: crsh\n```\n");
+    let log = String::from_utf8_lossy(&output.stderr);
+    assert!(output.status.code() == Some(2) && output.stdout.is_empty(), "{log}");
+    assert!(log.contains("a.md:3: unknown option \"strat\"") && log.contains("a.md:5: "), "{log}");
+}
+
+#[test]
+fn the_copy_of_the_page_is_updated_only_where_it_differs() {
+    let root = book("book-files");
+    let (script, outdated) = (root.join("text/ha-lab-app/ha-lab.js"), root.join("text/ha-lab-app/app-1.js"));
+    let converted: Value = serde_json::from_slice(&preprocess(&root, "No lab.\n").stdout).unwrap();
+    assert_eq!(converted["items"][1]["Chapter"]["content"], "No lab.\n");
+    let modified = || script.metadata().unwrap().modified().unwrap();
+    let before = modified();
+    fs::write(&outdated, "").unwrap();
+    assert!(preprocess(&root, "").status.success());
+    assert!(modified() == before && !outdated.exists());
+
+    fs::rename(&script, root.join("text/ha-lab-app/chapter.md")).unwrap();
+    assert!(!preprocess(&root, "").status.success(), "the author's own files are not deleted");
+    assert!(root.join("text/ha-lab-app/chapter.md").exists());
+}

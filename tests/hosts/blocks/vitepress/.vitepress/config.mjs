@@ -1,0 +1,6 @@
+import { withHaLab } from 'ha-lab/vitepress';
+
+export default withHaLab({
+  title: 'A site about failover',
+  base: '/manual/',
+});
