@@ -28,11 +28,18 @@
     const tell = (what, is) => {
       seen[what] = is;
       root.toggleAttribute('data-unseen', !(seen.here && seen.slide));
+      dispatchEvent(new Event('ha-lab-wake'));
     };
     tell('here', false);
     new IntersectionObserver((all) => tell('here', all.pop().isIntersecting), { threshold: 0.25 }).observe(root);
     addEventListener('message', ({ source, data }) => {
       if (source === parent && /^slide:(start|stop)$/.test(data)) tell('slide', data === 'slide:start');
+    });
+    // Paper is white.
+    addEventListener('beforeprint', () => {
+      const { theme } = root.dataset;
+      root.dataset.theme = 'light';
+      addEventListener('afterprint', () => { root.dataset.theme = theme }, { once: true });
     });
     // Returns the focus to the host page after a click, so that the arrow keys still change slides.
     addEventListener('mouseup', () => setTimeout(() => {
@@ -115,25 +122,27 @@
     else write.call(this, name, value);
   };
 
-  // Compiles the program while it downloads. If that fails, returns its URL instead.
-  const compile = async () => {
-    const link = document.querySelector('link[as=fetch]');
-    try { return await WebAssembly.compileStreaming(fetch(link.href)) } catch { return link?.href }
+  const parsed = new Promise((done) => addEventListener('DOMContentLoaded', done));
+  const meta = (name) => document.querySelector(`meta[name=ha-lab-${name}]`)?.content;
+  // Fetches a program, and compiles its module while that downloads. If compiling fails, the script gets the module's URL.
+  const load = (name) => {
+    const script = new URL(meta(name), document.baseURI).href, module = script.replace(/\.js$/, '_bg.wasm');
+    return Promise.all([import(script), (async () => WebAssembly.compileStreaming(fetch(module)))().catch(() => module)]);
   };
-  // ./dev puts the link before this script, and Trunk puts it after.
-  const early = !plain && document.querySelector('link[as=fetch]') && compile();
-  addEventListener('DOMContentLoaded', async () => {
+  const run = async () => {
+    // ./dev names the program before this script, and Trunk after it.
+    if (plain || !meta('app') || typeof WebAssembly !== 'object') await parsed;
     if (typeof WebAssembly !== 'object') return missing('no WebAssembly');
-    const script = document.querySelector('link[rel=modulepreload]');
-    if (!script) return; // In the single-file page, the program is inline at the end.
-    if (plain) {
-      const src = document.querySelector('meta[name=ha-lab-plain]').content;
-      return document.head.append(Object.assign(document.createElement('script'), { src }));
-    }
-    const program = await import(script.href);
-    const wasm = await program.default({ module_or_path: await (early || compile()) });
+    if (!meta('app')) return; // In the single-file page, the program is inline at the end.
+    if (plain) return document.head.append(Object.assign(document.createElement('script'), { src: meta('plain') }));
+    // The offline copy has only the full program.
+    const isSmall = ['few', 'none'].includes(root.dataset.embed);
+    const [program, module] = await (isSmall ? load('embed').catch(() => load('app')) : load('app'));
+    await parsed;
+    const wasm = await program.default({ module_or_path: module });
     dispatchEvent(new CustomEvent('TrunkApplicationStarted', { detail: { wasm } }));
-  });
+  };
+  run().catch((error) => parsed.then(() => cannotLoad(error)));
 
   // Registers the service worker and the manifest once everything has loaded. Not for embedded labs.
   const settle = async () => {

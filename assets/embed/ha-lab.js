@@ -1,120 +1,255 @@
-// HA Lab in any page. See docs/embedding.md.
+// The <ha-lab> element, which shows HA Lab in a frame of any page. See docs/embedding.md.
 if (!customElements.get('ha-lab')) {
+  /** @typedef {Record<string, any>} Fields The options of a lab, or the fields of a message. */
+
   // <img name=currentScript> can shadow it.
-  const script = Reflect.get(Document.prototype, 'currentScript', document);
-  const home = new URL('.', (script ?? document.querySelector('script[src*="ha-lab.js"]')).src);
-  const make = (tag, more) => Object.assign(document.createElement(tag), more);
+  const script = /** @type {HTMLScriptElement} */ (
+    Reflect.get(Document.prototype, 'currentScript', document) ?? document.querySelector('script[src*="ha-lab.js"]'));
+  const home = new URL('.', script.src);
+  // Files have no origin that a message could name.
+  const origins = home.protocol === 'file:' ? ['null', 'file://'] : [home.origin];
+  const target = home.protocol === 'file:' ? '*' : home.origin;
   const runs = typeof WebAssembly === 'object';
+
+  const OPTIONS = ['scenario', 'seed', 'start', 'end', 'controls', 'autoplay', 'loop'];
+  const SOURCES = ['scenario', 'moment', 'yaml', 'src'];
+  // The text travels in the frame's URL, where escaping can triple it, and Firefox allows 1 MB.
+  const MAX_BYTES = 256 * 1024;
+  // The width that A4 and Letter have between their margins, in pixels.
+  const PAPER_WIDTH = 640;
+
   const styles = new CSSStyleSheet();
-  styles.replaceSync(`:host, iframe, img { display: block } a { word-break: break-all }
-    iframe { width: 100%; border: 0 } [hidden] { display: none }
+  // The frame's transition turns a change of the inherited colour or visibility into an event.
+  styles.replaceSync(`:host, iframe, img { display: block } :host([hidden]) { display: none }
+    iframe { width: 100%; border: 0; transition: color 1ms, visibility 1ms }
     slot { color: color-mix(in srgb, currentColor, currentColor) }
-    @media print { iframe { display: none } [hidden] { display: block } }`);
-  // Files have no origin.
-  const to = home.origin === 'null' ? '*' : home.origin;
-  const asked = ['scenario', 'seed', 'start', 'end', 'controls', 'autoplay', 'loop'];
+    a { word-break: break-all } pre { overflow: auto }
+    .own > :is(a, pre), .runs :is(img, pre), pre:empty, a:not([href]) { display: none }
+    @media screen { .runs > :is(slot, a) { display: none } }
+    @media print {
+      div { overflow: clip; break-inside: avoid } .own iframe { display: none } .runs a { font-size: small }
+      iframe { width: var(--width, 100%); scale: var(--scale); transform-origin: 0 0; margin-bottom: var(--saved) }
+    }`);
+
+  /** @type {<Tag extends keyof HTMLElementTagNameMap>(tag: Tag, more?: Fields) => HTMLElementTagNameMap[Tag]} */
+  const make = (tag, more) => Object.assign(document.createElement(tag), more);
+
+  /** Fetches a file. Returns its text as `yaml`, or the reason for the failure as `unread`. @param {string} src */
+  const fetchFile = async (src) => {
+    try {
+      const response = await fetch(src);
+      if (!response.ok || !response.body) return { src, unread: String(response.status) };
+      // Single-page sites answer a request for a missing file with their start page.
+      if (response.headers.get('content-type')?.startsWith('text/html')) return { src, unread: 'html' };
+      const reader = response.body.getReader(), chunks = [];
+      for (let chunk, bytes = 0; (chunk = (await reader.read()).value); chunks.push(chunk)) {
+        bytes += chunk.length;
+        if (bytes > MAX_BYTES) return reader.cancel().then(() => ({ src, unread: 'size' }));
+      }
+      return { src: null, yaml: await new Blob(chunks).text() };
+    } catch {
+      return { src, unread: 'network' };
+    }
+  };
+
+  /** Returns the address of the lab with these options. @param {Fields} fields */
+  const address = (fields) => {
+    const url = new URL('index.html', home);
+    for (const name of [...OPTIONS, 'src', 'unread']) if (fields[name] != null) url.searchParams.set(name, fields[name]);
+    if (fields.yaml != null) url.hash = String(new URLSearchParams({ yaml: fields.yaml }));
+    else if (fields.moment) url.hash = 'm=' + fields.moment.split('#m=').pop();
+    return url;
+  };
+
+  /** Removes the first line break, and the indentation of the surrounding HTML. @param {string} text */
+  const dedent = (text) => {
+    const indent = (text.match(/^[ \t]*(?=\S)/gm) ?? []).reduce((least, { length }) => Math.min(least, length), text.length);
+    return text.replace(/^[ \t]*\n/, '').split('\n').map((line) => line.slice(indent)).join('\n');
+  };
 
   customElements.define('ha-lab', class extends HTMLElement {
-    static observedAttributes = ['scenario', 'moment', 'theme', 'lang', 'height'];
+    static observedAttributes = [...SOURCES, 'height'];
+    #box = make('div');
+    #slot = make('slot');
     #link = make('a');
+    #source = make('pre');
+    /** @type {HTMLIFrameElement | undefined} */
     #frame;
+    /** Stops the listeners and observers. It exists while the element is in a document. @type {AbortController | undefined} */
+    #connection;
+    /** The commands that wait for the lab to be ready, or null once it is. @type {Fields[] | null} */
     #queue = [];
-    #timer;
-    #look;
+    /** Keeps commands in order while one of them fetches a file. */
+    #sent = Promise.resolve();
+    /** The inline text that the frame was opened with. @type {string | undefined} */
+    #yaml;
+    #look = '';
     #shown = true;
 
     constructor() {
       super();
-      this.attachShadow({ mode: 'open' }).adoptedStyleSheets = [styles];
-      this.shadowRoot.appendChild(make('slot', { hidden: runs })).append(this.#link);
+      const root = this.attachShadow({ mode: 'open' });
+      root.adoptedStyleSheets = [styles];
+      root.appendChild(this.#box).append(this.#slot, this.#source, this.#link);
+      this.#box.classList.toggle('runs', runs);
     }
 
     connectedCallback() {
-      const src = this.#point();
-      if (!runs) return;
-      const looks = this.#looks();
-      src.search += '&embed&' + new URLSearchParams({ origin, ...looks });
-      const title = this.title || (/^zh/i.test(looks.lang) ? '高可用实验室' : 'HA Lab');
-      const name = 'ha-lab-' + [...document.querySelectorAll('ha-lab')].indexOf(this);
-      this.#frame = make('iframe', { loading: 'lazy', src, title, name });
-      this.#size(420);
-      this.shadowRoot.append(this.#frame);
+      const { signal } = this.#connection = new AbortController();
+      // Themes and slides change without events of their own: through an ancestor's attributes, a media query or a transition.
+      const mutations = new MutationObserver(this.#watch), sizes = new ResizeObserver(this.#watch);
+      mutations.observe(this, { attributes: true, childList: true, characterData: true, subtree: true });
+      for (let above = this.parentElement; above; above = above.parentElement) mutations.observe(above, { attributes: true });
+      sizes.observe(this);
+      signal.onabort = () => [mutations, sizes].forEach((observer) => observer.disconnect());
+      for (const where of [window, this.#box]) {
+        for (const name of ['transitionend', 'animationend']) where.addEventListener(name, this.#watch, { signal });
+      }
+      addEventListener('message', this.#hear, { signal });
+      addEventListener('beforeprint', this.#fitPaper, { signal });
 
-      addEventListener('message', this.#hear);
-      // Themes and slides change without events.
-      this.#timer = setInterval(() => this.#watch(), 500);
+      // The parser connects the element before it has read the content.
+      const waits = document.readyState === 'loading' && !SOURCES.some((name) => this.hasAttribute(name));
+      if (waits) document.addEventListener('DOMContentLoaded', () => this.#open(), { signal });
+      else this.#open();
     }
 
     disconnectedCallback() {
-      removeEventListener('message', this.#hear);
-      clearInterval(this.#timer);
+      this.#connection?.abort();
       this.#frame?.remove();
-      this.#frame = null;
+      this.#frame = this.#connection = undefined;
       this.#queue = [];
-      this.#shown = true;
     }
 
-    attributeChangedCallback(name, _, value) {
+    /** @param {string} name @param {string | null} before @param {string | null} value */
+    attributeChangedCallback(name, before, value) {
       if (!this.#frame) return;
       if (name === 'height') this.#size();
       else if (name === 'scenario' || name === 'moment') this.load({ [name]: value });
-      else this.#watch();
+      else if (value !== before) this.#open();
     }
 
     play() { this.#ask('play') }
     pause() { this.#ask('pause') }
+    /** @param {number | string} at_s */
     seek(at_s) { this.#ask('seek', { at_s }) }
+    /** @param {string | Fields} [on] */
     kill(on) { this.#ask('kill', { on }) }
+    /** @param {string | Fields} [on] */
     restart(on) { this.#ask('restart', { on }) }
+    /** @param {string | Fields} action */
+    do(action) { this.#ask('act', { action }) }
+    /** @param {string | Fields} what */
     load(what) {
-      if (typeof what === 'string') what = { scenario: what };
-      this.#point((name) => what[name]);
-      this.#ask('load', what);
+      /** @type {Fields} */
+      const fields = typeof what !== 'string' ? what
+        : { [/^\S+\.(ya?ml|json)$/.test(what) ? 'src' : /[:\n]/.test(what) ? 'yaml' : 'scenario']: what };
+      this.#point(fields);
+      this.#ask('load', fields.src == null ? fields : fetchFile(fields.src).then((file) => ({ ...fields, ...file })));
     }
 
-    // The link for print, or if WebAssembly is off.
-    #point(get = (name) => this.getAttribute(name)) {
-      const url = new URL('index.html', home);
-      for (const name of asked) if (get(name) != null) url.searchParams.set(name, get(name));
-      if (get('moment')) url.hash = 'm=' + get('moment').split('#m=').pop();
-      this.#link.href = url;
-      this.#link.replaceChildren(make('img', { src: home + 'ha-lab.svg', alt: 'HA Lab' }), url);
-      return url;
+    #inlineYaml() {
+      const text = this.querySelector('script[type$="yaml"]')?.textContent;
+      return this.getAttribute('yaml') ?? (text == null ? undefined : dedent(text));
     }
 
-    #ask(what, more) {
-      const message = { ...more, 'ha-lab': 1, do: what };
-      if (this.#queue) this.#queue.push(message);
-      else this.#post(message);
+    // Shows what the attributes and the content ask for, in a new frame.
+    async #open() {
+      /** @type {Fields} */
+      const fields = Object.fromEntries([...OPTIONS, ...SOURCES].map((name) => [name, this.getAttribute(name)]));
+      fields.yaml = this.#yaml = this.#inlineYaml();
+      this.#point(fields);
+      if (!runs) return;
+      const looks = this.#looks();
+      const title = this.title || (/^zh/i.test(looks.lang) ? '高可用实验室' : 'HA Lab');
+      const name = 'ha-lab-' + [...document.querySelectorAll('ha-lab')].indexOf(this);
+      const frame = make('iframe', { loading: 'lazy', title, name }), before = this.#frame;
+      [this.#frame, this.#queue, this.#look, this.#shown] = [frame, this.#queue ?? [], '', true];
+      this.#size(before?.offsetHeight ?? (fields.controls === 'none' ? 360 : 560));
+      before?.remove();
+      this.#slot.before(frame);
+
+      if (fields.yaml != null) fields.src = null;
+      else if (fields.src != null) Object.assign(fields, await fetchFile(fields.src));
+      if (new Blob([fields.yaml ?? '']).size > MAX_BYTES) Object.assign(fields, { yaml: null, src: 'YAML', unread: 'size' });
+      // The lab warns of attributes that neither it nor HTML knows.
+      const isOther = (/** @type {string} */ name) =>
+        !(name in fields || name in this || /^(data-|aria-|on|(theme|height|class|tabindex|markdown)$)/.test(name));
+      const url = address(fields), unknown = this.getAttributeNames().filter(isOther).join();
+      url.search += '&embed&' + new URLSearchParams({ origin, ...looks, ...(unknown && { unknown }) });
+      frame.src = url.href;
+
+      // Printing doesn't wait for a frame to load, so a lab that is further down loads when the page is idle.
+      const loadForPrint = () => (window.requestIdleCallback ?? setTimeout)(() => {
+        if (!this.#box.matches('.own') && !Reflect.get(navigator, 'connection')?.saveData) frame.loading = 'eager';
+      });
+      if (document.readyState === 'complete') loadForPrint();
+      else addEventListener('load', loadForPrint);
     }
 
-    #post(message) { this.#frame.contentWindow.postMessage(message, to) }
+    /** Updates what is shown in print, and without WebAssembly. @param {Fields} fields */
+    #point(fields) {
+      const url = address(fields).href;
+      this.#source.textContent = fields.yaml ?? fields.src ?? '';
+      this.#link.replaceChildren(...runs ? [] : [make('img', { src: home + 'ha-lab.svg', alt: 'HA Lab' })], url);
+      if (this.#source.textContent) this.#link.removeAttribute('href');
+      else this.#link.href = url;
+    }
 
+    /** @param {string} command @param {Fields | Promise<Fields>} [fields] */
+    #ask(command, fields) {
+      this.#sent = this.#sent.then(async () => {
+        const message = { ...await fields, 'ha-lab': 1, do: command };
+        if (this.#queue) this.#queue.push(message);
+        else this.#post(message);
+      }).catch(console.error);
+    }
+
+    /** @param {Fields | string} message */
+    #post(message) { this.#frame?.contentWindow?.postMessage(message, target) }
+
+    /** @param {MessageEvent} message */
     #hear = ({ source, origin, data }) => {
-      if (source !== this.#frame.contentWindow || origin !== home.origin || data?.['ha-lab'] !== 1) return;
+      if (!source || source !== this.#frame?.contentWindow || !origins.includes(origin) || data?.['ha-lab'] !== 1) return;
       const { event, 'ha-lab': _, ...detail } = data;
       if (event === 'size') this.#size(detail.height);
-      if (event === 'ready') {
+      if (event === 'ready' || event === 'failed') {
         for (const message of this.#queue ?? []) this.#post(message);
         this.#queue = null;
+        this.#watch();
       }
       this.dispatchEvent(new CustomEvent(event, { detail }));
     };
 
+    /** @param {number} [wanted] */
     #size(wanted) {
-      const height = this.getAttribute('height') ?? wanted;
-      if (height) this.#frame.style.height = isNaN(height) ? height : height + 'px';
+      const own = this.getAttribute('height'), length = own && !isNaN(Number(own)) ? own + 'px' : own;
+      const isValid = length !== null && CSS.supports('height', length);
+      if (own !== null && !isValid) console.warn(`<ha-lab>: height="${own}" is not a length. Try height="560".`);
+      if (this.#frame && (isValid || wanted)) this.#frame.style.height = isValid ? length : wanted + 'px';
     }
+
+    // The lab can't lay itself out again during printing, so the frame keeps its size and is scaled to the paper.
+    #fitPaper = () => {
+      const { offsetWidth: width = 0, offsetHeight: height = 0 } = this.#frame ?? {}, scale = Math.min(1, PAPER_WIDTH / width);
+      this.#box.style.cssText = width ? `--width: ${width}px; --scale: ${scale}; --saved: ${height * (scale - 1)}px` : '';
+    };
 
     // Dark theme for light text. The slot's color-mix() gives sRGB.
     #looks() {
-      const { color } = getComputedStyle(this.#link.parentNode);
+      const { color } = getComputedStyle(this.#slot);
       const [r, g, b] = color.match(/-?\d[\d.e-]*/g)?.map(Number) ?? [];
       const light = r + g + b > (color.startsWith('rgb') ? 382 : 1.5);
-      return { theme: this.getAttribute('theme') ?? (light ? 'dark' : 'light'), lang: this.closest('[lang]')?.lang || navigator.language };
+      const lang = this.closest('[lang]')?.getAttribute('lang') || navigator.language;
+      return { theme: this.getAttribute('theme') ?? (light ? 'dark' : 'light'), lang };
     }
 
-    #watch() {
+    // Follows the element's content, and the page's theme, language and visibility.
+    #watch = () => {
+      const isOwn = (/** @type {Node} */ node) =>
+        node instanceof Element ? !node.matches('script, [slot]') : node instanceof Text && node.data.trim() !== '';
+      this.#box.classList.toggle('own', [...this.childNodes].some(isOwn));
+      if (this.#frame && this.#inlineYaml() !== this.#yaml) this.#open();
       if (this.#queue) return;
       const looks = this.#looks(), look = looks.theme + looks.lang;
       if (look !== this.#look) this.#ask('look', looks);
@@ -122,6 +257,6 @@ if (!customElements.get('ha-lab')) {
       const shown = this.checkVisibility?.({ opacityProperty: true, visibilityProperty: true }) ?? true;
       if (shown !== this.#shown) this.#post(shown ? 'slide:start' : 'slide:stop');
       this.#shown = shown;
-    }
+    };
   });
 }

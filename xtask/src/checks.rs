@@ -137,7 +137,7 @@ fn clippy() -> Result<()> {
 /// Lints what runs in a browser: the libraries, the page's binaries, the determinism tests and the benchmark.
 fn clippy_wasm() -> Result<()> {
     cmd("cargo clippy --locked --target wasm32-unknown-unknown
-        --lib --bin app --bin worker --example determinism --example engine -- -D warnings")
+        --lib --bin app --bin embed --bin worker --example determinism --example engine -- -D warnings")
     .run()
 }
 
@@ -197,7 +197,7 @@ fn debug_tests() -> Result<()> {
 /// `crates/study/examples/determinism.rs`.
 fn compile_wasm_tests() -> Command {
     cmd("cargo build --locked --profile page --target wasm32-unknown-unknown
-        -p ha-lab-page -p ha-lab-study --bin app --bin worker --example determinism")
+        -p ha-lab-page -p ha-lab-study --bin app --bin embed --bin worker --example determinism")
 }
 
 fn wasm_tests() -> Result<()> {

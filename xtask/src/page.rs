@@ -37,7 +37,7 @@ impl Variant {
 
     /// Compiles the modules.
     pub fn compile(self) -> Result<()> {
-        cmd("cargo build --locked --target wasm32-unknown-unknown -p ha-lab-page --bin app --bin worker")
+        cmd("cargo build --locked --target wasm32-unknown-unknown -p ha-lab-page --bins")
             .args(["--profile", self.profile])
             .env("HA_LAB_SPLIT", if self.split { "1" } else { "" })
             .run()
@@ -84,7 +84,7 @@ impl Variant {
     fn cache_key(self, modules: &Path) -> Result<String> {
         let mut hasher = DefaultHasher::new();
         self.split.hash(&mut hasher);
-        let modules = ["app.wasm", "worker.wasm"].map(|name| modules.join(name));
+        let modules = ["app.wasm", "embed.wasm", "worker.wasm"].map(|name| modules.join(name));
         for input in modules.into_iter().chain(BUILDER_INPUTS.map(PathBuf::from)) {
             if input.is_dir() {
                 files::read_tree(input)?.hash(&mut hasher);

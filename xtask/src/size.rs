@@ -14,6 +14,9 @@ use crate::{files, page, system, tools};
 /// The limit for everything that a first visit fetches before the page is ready, in compressed bytes.
 const BUDGET: usize = 204_800;
 
+/// The goal for everything that an embedded lab fetches, in compressed bytes. Missing it doesn't fail the build.
+const EMBED_GOAL: usize = 600_000;
+
 /// The WebAssembly features that rustc uses. With all features on, wasm-opt would emit code that browsers reject.
 const WASM_FEATURES: [&str; 6] =
     ["bulk-memory", "multivalue", "mutable-globals", "nontrapping-float-to-int", "reference-types", "sign-ext"];
@@ -45,7 +48,7 @@ fn check_budget(site: &Path) -> Result<()> {
 
 /// Prints a table of the files in `site`, and returns the compressed size of the first load.
 fn print_sizes(site: &Path) -> Result<usize> {
-    let mut first_load = 0;
+    let (mut first_load, mut embed) = (0, 0);
     println!("{:>10} {:>10}", "bytes", "gzip -9");
     for name in files::names(site)? {
         let file = site.join(&name);
@@ -53,6 +56,7 @@ fn print_sizes(site: &Path) -> Result<usize> {
             continue;
         }
         let (size, compressed) = (file.metadata()?.len(), cmd("gzip -9 -c").arg(&file).read_bytes()?.len());
+        embed += if is_fetched_by_embed(&name) { compressed } else { 0 };
         if is_loaded_later(&name) {
             println!("{size:>10} {compressed:>10}  {name} (later)");
         } else {
@@ -61,11 +65,20 @@ fn print_sizes(site: &Path) -> Result<usize> {
         }
     }
     println!("{:>10} {first_load:>10}  of {BUDGET} before the first machine can be killed", "");
+    if files::names(site)?.iter().any(|name| name.starts_with("embed-")) {
+        println!("{:>10} {embed:>10}  for an embedded lab, with a goal of {EMBED_GOAL}", "");
+    }
     Ok(first_load)
 }
 
+fn is_fetched_by_embed(name: &str) -> bool {
+    ["ha-lab.js", "index.html", "start-", "main-", "embed-"].iter().any(|prefix| name.starts_with(prefix))
+}
+
 fn is_loaded_later(name: &str) -> bool {
-    ["worker-", "plain-", "ha-lab.", "offline.js", "icon", "vote."].iter().any(|prefix| name.starts_with(prefix))
+    ["worker-", "embed-", "plain-", "ha-lab.", "offline.js", "icon", "vote."]
+        .iter()
+        .any(|prefix| name.starts_with(prefix))
         || ["_more.wasm", ".json", ".txt"].iter().any(|suffix| name.ends_with(suffix))
 }
 
@@ -120,7 +133,9 @@ mod tests {
         for name in ["index.html", "app-1f_bg.wasm", "app-1f.js", "start-1f.js", "main-1f.css", "new.woff2"] {
             assert!(!is_loaded_later(name), "{name}");
         }
-        for name in ["app-1f_more.wasm", "worker-1f_bg.wasm", "plain-1f.js", "5-code-1f.en.txt", "vote.css"] {
+        for name in
+            ["app-1f_more.wasm", "worker-1f_bg.wasm", "embed-1f.js", "plain-1f.js", "5-code-1f.en.txt", "vote.css"]
+        {
             assert!(is_loaded_later(name), "{name}");
         }
     }

@@ -55,6 +55,10 @@ pub enum Situation {
     Redirecting(MachineId),
     /// This node is the new master, and requests are routed to it again.
     Resuming(MachineId),
+    /// This master has no lease, and is in failsafe mode. It can't reach those standbys.
+    Failsafe(MachineId, Vec<MachineId>),
+    /// This node has stepped down from failsafe mode, and the manager still can't choose a master.
+    FailsafeEnded(MachineId),
     /// The last incident is over. Requests failed for this long in all, and this node took over, if any did.
     Recovered(Micros, Option<MachineId>),
 }
@@ -291,6 +295,30 @@ fn outcome(lang: Lang, situation: &Situation, names: &Names) -> String {
         Situation::Recovered(us, None) => {
             let time = elapsed(lang, *us);
             say!(lang, "The service is up again. Requests failed for {time}.", "服务已恢复，请求失败了 {time}。")
+        }
+        Situation::Failsafe(node, missing) if missing.is_empty() => {
+            let node = name(node);
+            say!(
+                lang,
+                "{node} can't renew its lease. It stays master in failsafe mode, because every standby answers.",
+                "{node} 无法续约，但所有备节点都有响应，因此在故障保护模式下继续担任主节点。"
+            )
+        }
+        Situation::Failsafe(node, missing) => {
+            let (node, missing) = (name(node), list(lang, names, missing));
+            say!(
+                lang,
+                "{node} can't reach {missing}. In failsafe mode, it has to step down unless every standby answers.",
+                "{node} 连不上 {missing}。在故障保护模式下，只要有备节点没有响应，它就必须退位。"
+            )
+        }
+        Situation::FailsafeEnded(node) => {
+            let node = name(node);
+            say!(
+                lang,
+                "{node} stepped down, because a standby didn't answer. Without the manager, no node can become master.",
+                "有备节点没有响应，{node} 已退位。管理器不可用，没有节点能成为主节点。"
+            )
         }
         _ => words!(lang, "All machines are running.", "所有机器都在运行。").into(),
     }

@@ -84,6 +84,11 @@ pub fn claim_left(lang: Lang, left_us: Micros, names: &Names) -> String {
     say!(lang, "{lease_word} {left}", "{lease_word} {left}")
 }
 
+/// Returns the flag of a master in failsafe mode.
+pub fn failsafe_flag(lang: Lang) -> &'static str {
+    words!(lang, "Failsafe", "故障保护")
+}
+
 /// Formats the time left without a label, for the inspector.
 pub fn time_left(lang: Lang, left_us: Micros) -> String {
     countdown(lang, left_us)

@@ -11,10 +11,7 @@ use super::{Lang, MemberActivity, Names, NodeActivity, Terminology, doing, doing
 pub fn activity(lang: Lang, activity: NodeActivity, is_overdue: bool, names: &Names) -> String {
     match activity {
         NodeActivity::Master { lease_us: None, .. } => words!(lang, "accepts writes", "负责写入").into(),
-        NodeActivity::Master { lease_us: Some(left), .. } => {
-            let left = countdown(lang, left);
-            say!(lang, "lease expires in {left}", "租约还剩 {left}")
-        }
+        NodeActivity::Master { lease_us: Some(left), .. } => lease(lang, left),
         NodeActivity::Follows { silent_us, limit_us, .. } if is_overdue => missed(lang, silent_us, limit_us),
         NodeActivity::Follows { master, .. } => {
             let master = names.name(lang, master);
@@ -26,6 +23,17 @@ pub fn activity(lang: Lang, activity: NodeActivity, is_overdue: bool, names: &Na
         NodeActivity::Alone { .. } | NodeActivity::Frozen { .. } => doing_briefly(lang, activity, names),
         _ => doing(lang, activity, names),
     }
+}
+
+/// Returns the text of a master that has a lease, whether it is running or down.
+pub fn lease(lang: Lang, left_us: Micros) -> String {
+    let left = countdown(lang, left_us);
+    say!(lang, "lease expires in {left}", "租约还剩 {left}")
+}
+
+/// Returns the text of a master in failsafe mode.
+pub fn failsafe(lang: Lang) -> &'static str {
+    words!(lang, "must reach every standby", "须连通所有备节点")
 }
 
 fn tally(lang: Lang, votes: u32, needed: u32) -> String {

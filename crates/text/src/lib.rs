@@ -77,6 +77,7 @@ pub mod cluster;
 pub mod compare;
 mod compat;
 pub mod edit;
+pub mod embed;
 mod ensemble;
 pub mod evaluate;
 mod event;

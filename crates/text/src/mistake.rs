@@ -3,6 +3,7 @@
 use ha_lab_engine::scenario::{Mistake, MistakeKind, Noun, Problem, ReadError, Wanted};
 use ha_lab_typed::yaml::ErrorKind;
 
+use super::embed::did_you_mean;
 use super::products::setting_error;
 use super::{Lang, expected, found};
 
@@ -132,7 +133,7 @@ fn unknown(lang: Lang, noun: Noun, found: &str, closest: Option<&str>, known: &[
     };
     let known = known.join(words!(lang, ", ", "、"));
     let advice = match (closest, noun) {
-        (Some(closest), _) => say!(lang, "Did you mean “{closest}”?", "是不是“{closest}”？"),
+        (Some(closest), _) => did_you_mean(lang, closest),
         (None, Noun::Action | Noun::Scenario) => say!(lang, "Examples: {known}.", "常用的有：{known}。"),
         (None, _) => say!(lang, "Use one of these: {known}.", "可用的有：{known}。"),
     };

@@ -210,7 +210,7 @@ impl Names {
     }
 
     /// Returns a target's name for use within a sentence.
-    pub(super) fn target(&self, lang: Lang, wanted: Target) -> String {
+    pub fn target(&self, lang: Lang, wanted: Target) -> String {
         let own = self.own.iter().find(|own| own.target == wanted);
         match (own, wanted) {
             (Some(own), _) => own.in_text(),

@@ -32,6 +32,19 @@ pub fn run() {
     if web_sys::window().is_none() {
         return work();
     }
+    mount::<true>();
+}
+
+/// Starts an embedded lab that has few controls or none. A binary that calls only this contains no other features.
+///
+/// # Panics
+///
+/// If the document has no element `#app`.
+pub fn run_embed() {
+    mount::<false>();
+}
+
+fn mount<const FULL: bool>() {
     // Yew overwrites a hook that is set with `std::panic::set_hook`.
     yew::set_custom_panic_hook(Box::new(|info| {
         // The application is unusable after a panic, so `assets/start.js` shows the error.
@@ -40,5 +53,5 @@ pub fn run() {
     }));
     let root = browser::by_id("app").expect("index.html has an element #app");
     root.set_inner_html("");
-    yew::Renderer::<app::App>::with_root(root).render();
+    yew::Renderer::<app::App<FULL>>::with_root(root).render();
 }

@@ -14,6 +14,7 @@ use ha_lab_text::{
 };
 
 use super::cluster::{MemberView, ShardRole, WorkerStatus, WorkerView as ClusterWorkerView};
+use super::lease::Lease;
 use super::node_state::{Health, NodeView};
 use super::pool::WorkerView;
 use super::stage_layout::Density;
@@ -159,13 +160,23 @@ impl CardFormatter<'_> {
         let line = if self.density == Density::Full { doing } else { doing_briefly };
         let log = if node.dataless { String::new() } else { format!("{} {}", text!(lang, log), node.log.last) };
         let has_address = matches!(self.world.config().router, Router::Vip) && node.answers();
+        let lease = Lease::of(self.world, node);
+        // The line of a running master's full card has the lease already.
+        let progress = match lease {
+            Some(Lease::Left(left)) if self.density != Density::Full || !node.answers() => {
+                say::claim_left(lang, left, self.names)
+            }
+            _ => self.progress(node),
+        };
         CardText {
             badge: self.not_running_badge(node.machine, node.health).unwrap_or_else(|| self.role(node)),
             line: line(lang, node.doing, self.names),
-            ends: [log, self.progress(node)],
+            ends: [log, progress],
             flags: [
                 has_address.then_some(Flag { word: "VIP", is_bad: false }),
-                warning(node.gray, text!(lang, gray)).or(warning(node.degraded, text!(lang, degraded_word))),
+                warning(node.gray, text!(lang, gray))
+                    .or(warning(lease == Some(Lease::Failsafe), say::failsafe_flag(lang)))
+                    .or(warning(node.degraded, text!(lang, degraded_word))),
             ],
         }
     }

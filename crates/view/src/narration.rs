@@ -7,13 +7,14 @@ use ha_lab_engine::player::{Player, RecordedEvent};
 use ha_lab_sim::{Event, MachineId, Micros, SimTime, Status, World};
 use ha_lab_systems::ha::cluster::registry;
 use ha_lab_systems::ha::inspect::{Role, current_master};
-use ha_lab_systems::ha::note::Note;
+use ha_lab_systems::ha::note::{Note, StepDown};
 use ha_lab_systems::ha::shape::{Decider, Masters};
 use ha_lab_systems::ha::{Ha, Impact as FaultImpact, Node};
 use ha_lab_systems::measure::{Degradation, Level, ServiceIncident, ServiceStatus};
 use ha_lab_text::caption::{Caption, Impact, Situation, Step};
 
-use super::current_routes;
+use super::lease::Lease;
+use super::{current_routes, nodes};
 
 /// The caption and the failover's progress.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -57,6 +58,8 @@ impl Narration {
         let beliefs = beliefs(world);
         let (situation, current) = if let Some(split) = recorder.split_brain_now() {
             (Situation::SplitBrain(split.nodes), None)
+        } else if let Some(situation) = failsafe(player) {
+            (situation, None)
         } else if let Some((situation, step)) = failover(player, &beliefs, incident) {
             (situation, step)
         } else if let Some(belief) = beliefs.into_iter().next() {
@@ -160,6 +163,35 @@ fn lacks_master(world: &World<Ha>) -> bool {
     let data = &world.config().layout.data;
     (0..world.config().shards())
         .any(|shard| !data.iter().any(|id| running(world, *id).is_some_and(|process| is_master(process, shard))))
+}
+
+/// Returns the master that is in failsafe mode, or the one that has left it while the manager is still down.
+fn failsafe(player: &Player) -> Option<Situation> {
+    let world = player.world();
+    world.config().cluster().filter(|cluster| cluster.workers.claim.failsafe && world.config().shards() == 1)?;
+    if let Some(master) = nodes(player).iter().find(|node| Lease::of(world, node) == Some(Lease::Failsafe)) {
+        let master = master.machine;
+        let is_missing =
+            |id: &MachineId| *id != master && (running(world, *id).is_none() || !can_communicate(world, master, *id));
+        let missing: Vec<_> = world.config().layout.data.iter().copied().filter(is_missing).collect();
+        return (current_master(world) == Some(master)).then_some(Situation::Failsafe(master, missing));
+    }
+    Quorum::of(world).filter(|quorum| quorum.is_lost() && lacks_master(world))?;
+    let mut changes = player.story().iter().rev().filter_map(|record| match record.event {
+        Event::Note {
+            machine,
+            note: note @ (Note::SteppedDown { .. } | Note::Failsafe { .. } | Note::BecameMaster { .. }),
+            ..
+        } if world.config().layout.data.contains(&machine) => Some((machine, note)),
+        _ => None,
+    });
+    match (changes.next()?, changes.next()?) {
+        (
+            (node, Note::SteppedDown { why: StepDown::StandbyUnreachable | StepDown::LeaseLost, .. }),
+            (_, Note::Failsafe { .. }),
+        ) => Some(Situation::FailsafeEnded(node)),
+        _ => None,
+    }
 }
 
 /// Returns the failover in progress and its step, or why there can't be one.

@@ -44,12 +44,33 @@ pub fn schedule_marks(upcoming: &[ScheduleEntry], scale: Scale, min_width: f64) 
     marks
 }
 
+/// Lists the machines of a mark. Three or more names that differ only in consecutive last digits become a range: "etcd1–3".
+pub fn list_names(names: &[String]) -> String {
+    let follows = |pair: &[String]| match (pair[0].as_bytes().split_last(), pair[1].as_bytes().split_last()) {
+        (Some((digit @ b'0'..=b'8', stem)), Some((next, next_stem))) => stem == next_stem && *next == digit + 1,
+        _ => false,
+    };
+    match names {
+        [first, _, .., last] if names.windows(2).all(follows) => format!("{first}–{}", &last[last.len() - 1..]),
+        _ => names.join(", "),
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use ha_lab_engine::player::Player;
     use ha_lab_engine::scenario::{Action, parse, preset};
 
     use super::*;
+
+    #[test]
+    fn consecutive_names_become_a_range() {
+        let list = |names: &str| list_names(&names.split(' ').map(str::to_owned).collect::<Vec<_>>());
+        assert_eq!(
+            ["etcd1 etcd2 etcd3", "M1 M2", "M1 M2 M4", "甲 乙 丙"].map(list),
+            ["etcd1–3", "M1, M2", "M1, M2, M4", "甲, 乙, 丙"]
+        );
+    }
 
     #[test]
     fn close_actions_share_a_mark_and_late_ones_wait_at_the_end() {

@@ -9,6 +9,7 @@ use ha_lab_systems::ha::note::Note;
 use ha_lab_systems::ha::shape::Decider;
 use ha_lab_text::{Lang, MemberActivity, Names, NodeActivity, gist};
 
+use super::lease::Lease;
 use super::node_state::{Health, NodeView};
 
 /// How many of the latest key events are searched for the current election.
@@ -72,7 +73,11 @@ impl SimpleCard {
             (None, Some((candidate, is_granted, term))) => gist::voted(lang, candidate, is_granted, term, names),
             _ if is_replaced => gist::replaced(lang).to_owned(),
             _ if node.log.strays > 0 && node.role == Some(Role::Rejoining) => gist::diverged(lang).to_owned(),
-            _ => gist::activity(lang, node.doing, is_overdue, names),
+            _ => match Lease::of(player.world(), node) {
+                Some(Lease::Left(left)) => gist::lease(lang, left),
+                Some(Lease::Failsafe) => gist::failsafe(lang).to_owned(),
+                None => gist::activity(lang, node.doing, is_overdue, names),
+            },
         };
         Self { line, has_timer, is_overdue, ballots }
     }

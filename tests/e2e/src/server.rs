@@ -8,7 +8,7 @@ use std::sync::{Arc, Mutex};
 
 use ha_lab_serve::{Body, Server, folder as files};
 
-/// The strict content security policy of `docs/embedding.md`.
+/// The strict content security policy of `docs/hosting.md`.
 pub const POLICY: &str = "default-src 'none'; script-src 'self' 'wasm-unsafe-eval'; style-src 'self'; \
     worker-src 'self' data:; connect-src 'self'; img-src 'self' data:; manifest-src 'self'";
 

@@ -3,6 +3,8 @@
 
 use anyhow::{Result, ensure};
 
+use crate::html::program_element;
+
 /// The line of wasm-bindgen's script that defines the imports. It is stable because the version is pinned.
 const IMPORTS: &str = "\"./app_bg.js\": import0,";
 
@@ -10,8 +12,8 @@ const MORE: &str = "
 // Loads the full program. The first part calls needWhole() if it needs it before it has arrived.
 const moreUrl = new URL('./NAME', import.meta.url);
 document.documentElement.dataset.part = 'first';
-// Opening a link needs the full program. Fetch it before starting, so that the page doesn't freeze later.
-const isLink = /[?&]scenario=/.test(location.search) || location.hash.startsWith('#m=');
+// A link or an embedded lab needs the full program. Fetch it before starting, so that the page doesn't freeze later.
+const isLink = /[?&](scenario=|embed)/.test(location.search) || location.hash.startsWith('#m=');
 let early = isLink && await fetch(moreUrl).then((response) => response.ok && response.arrayBuffer()).catch(() => false);
 function becomeWhole() {
     wasm.isWhole.value = 1;
@@ -55,14 +57,11 @@ pub fn with_more(script: &str, name: &str) -> Result<String> {
     Ok(script.replace(IMPORTS, &format!("{IMPORTS}\n        more: {{ needWhole }},")) + &MORE.replace("NAME", name))
 }
 
-/// Moves the module's preload to the top of the page, so that the download starts before any script runs.
-/// `assets/start.js` compiles the module while it downloads.
-pub fn with_early_program(html: &str, name: &str) -> Result<String> {
-    let preload = format!(
-        "<link rel=\"preload\" href=\"./{name}\" crossorigin=\"anonymous\" as=\"fetch\" type=\"application/wasm\">"
-    );
-    for line in [preload.as_str(), "<head>"] {
+/// Moves the element that names the program to the top of the page, where the first script finds it and starts the download.
+pub fn with_early_program(html: &str, stem: &str) -> Result<String> {
+    let element = program_element(stem);
+    for line in [element.as_str(), "<head>"] {
         ensure!(html.matches(line).count() == 1, "index.html is not what Trunk writes: no {line}");
     }
-    Ok(html.replace(&preload, "").replace("<head>", &format!("<head>\n{preload}")))
+    Ok(html.replace(&element, "").replace("<head>", &format!("<head>\n{element}")))
 }

@@ -16,7 +16,7 @@ const APP: &str = "app";
 
 const PRELOADS: &str = concat!(
     r#"<link rel="modulepreload" href="./NAME.js" crossorigin="anonymous">"#,
-    r#"<link rel="preload" href="./NAME_bg.wasm" crossorigin="anonymous" as="fetch" type="application/wasm"></head>"#,
+    r#"<link rel="preload" href="./NAME_bg.wasm" crossorigin="anonymous" as="fetch" type="application/wasm">"#,
 );
 
 pub fn build(index: &Path, programs: &Path, dist: &Path) -> Result<()> {
@@ -36,9 +36,14 @@ pub fn build(index: &Path, programs: &Path, dist: &Path) -> Result<()> {
         page = page.replacen(link, piece, 1);
     }
     if let Some(name) = program(dist)? {
-        page = page.replace("</head>", &PRELOADS.replace("NAME", &name));
+        page = page.replace("</head>", &format!("{}</head>", program_element(&name)));
     }
     Ok(fs::write(dist.join("index.html"), page)?)
+}
+
+/// Returns the element that tells `assets/start.js` the name of the main program, as `pattern_preload` in Trunk.toml does.
+pub fn program_element(stem: &str) -> String {
+    format!(r#"<meta name="ha-lab-app" content="./{stem}.js">"#)
 }
 
 /// Returns the source text of each of Trunk's elements.
@@ -55,7 +60,7 @@ fn links(text: &str) -> impl Iterator<Item = &str> {
 pub fn program(dist: &Path) -> Result<Option<String>> {
     for entry in fs::read_dir(dist)? {
         let name = entry?.file_name().to_string_lossy().into_owned();
-        // Skip the Web Worker's module.
+        // Skip the other programs.
         if let Some(stem) = name.strip_suffix("_bg.wasm").filter(|stem| stem.starts_with(APP)) {
             return Ok(Some(stem.to_owned()));
         }
@@ -114,13 +119,16 @@ fn process(link: &Link, folder: &Path, programs: &Path, dist: &Path) -> Result<S
                 dist.join("start.js"),
                 format!("import init from './{name}.js';init({{module_or_path:'./{name}_bg.wasm'}})"),
             )?;
-            let preloads = PRELOADS.trim_end_matches("</head>").replace("NAME", &name);
+            let preloads = PRELOADS.replace("NAME", &name);
             Ok(preloads + "<script type=\"module\" src=\"./start.js\"></script>")
         }
         (Some("rust"), Some("worker")) => {
             let bin = link.get("data-bin").context("no data-bin")?;
             bind(bin, programs, dist)?;
-            fs::write(dist.join(format!("{bin}_loader.js")), format!("import init from './{bin}.js';await init();"))?;
+            if link.0.contains(" data-loader-shim") {
+                let shim = format!("import init from './{bin}.js';await init();");
+                fs::write(dist.join(format!("{bin}_loader.js")), shim)?;
+            }
             Ok(String::new())
         }
         _ => bail!("tools/page does not support this kind of element"),

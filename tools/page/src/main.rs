@@ -6,7 +6,7 @@
 //! 1. [`html`] processes those elements with the same result as Trunk, so you don't have to install Trunk.
 //! 2. [`parts`] splits the program into a small first part and the full program. This needs Chromium.
 //! 3. [`plain`] adds the program as a non-module script, for pages that can load nothing else.
-//! 4. [`worker`] adds a content hash to the names of the Web Worker's files.
+//! 4. [`secondary`] adds a content hash to the names of the files of the Web Worker and the embedded lab.
 //! 5. [`texts`] does the same for the texts that are fetched on demand, and renames `.md` to `.txt`.
 //! 6. [`offline`] lists the files that the service worker caches.
 //!
@@ -23,11 +23,11 @@ mod offline;
 mod order;
 mod parts;
 mod plain;
+mod secondary;
 mod single;
 mod split;
 mod texts;
 mod visit;
-mod worker;
 
 use std::path::Path;
 use std::{env, fs};
@@ -56,9 +56,10 @@ fn main() -> Result<()> {
     if !is_whole {
         let linked = programs.join("app.wasm");
         parts::split_page(dist, &linked)?;
+        secondary::compact(dist)?;
         plain::write(dist, &linked, &texts)?;
     }
-    worker::add_hash(dist)?;
+    secondary::add_hashes(dist)?;
     texts::add_hash(&texts, dist)?;
     if is_whole { Ok(()) } else { offline::list(dist) }
 }

@@ -20,7 +20,7 @@ use anyhow::{Context as _, Result};
 
 use crate::html::{checksum, program};
 use crate::split::{self, Program};
-use crate::{coverage, glue, order, visit};
+use crate::{coverage, glue, visit};
 
 /// The program's files, whose names share a stem.
 struct Page {
@@ -51,10 +51,7 @@ pub fn split_page(folder: &Path, linked: &Path) -> Result<()> {
     let page = page.renamed(&[&first, &more, script.as_bytes()])?;
     fs::write(page.file("_bg.wasm"), first)?;
     fs::write(page.file("_more.wasm"), more)?;
-    fs::write(page.file(".js"), glue::with_more(&script, &format!("{}_more.wasm", page.stem))?)?;
-    // The Web Worker's module is not split.
-    let worker = page.folder.join("worker_bg.wasm");
-    Ok(fs::write(&worker, order::by_name(&fs::read(&worker)?)?)?)
+    Ok(fs::write(page.file(".js"), glue::with_more(&script, &format!("{}_more.wasm", page.stem))?)?)
 }
 
 impl Page {
@@ -67,12 +64,12 @@ impl Page {
         self.folder.join(format!("{}{end}", self.stem))
     }
 
-    /// Renames the files with a hash of `contents`, and moves the module's preload to the top of the page.
+    /// Renames the files with a hash of `contents`, and moves the element that names them to the top of the page.
     fn renamed(self, contents: &[&[u8]]) -> Result<Self> {
         let renamed = Self { stem: format!("app-{}", checksum(contents)), folder: self.folder.clone() };
         let html = self.folder.join("index.html");
         let text = fs::read_to_string(&html)?.replace(&self.stem, &renamed.stem);
-        fs::write(&html, glue::with_early_program(&text, &format!("{}_bg.wasm", renamed.stem))?)?;
+        fs::write(&html, glue::with_early_program(&text, &renamed.stem)?)?;
         for end in ["_bg.wasm", ".js"] {
             fs::rename(self.file(end), renamed.file(end))?;
         }

@@ -10,8 +10,8 @@ pub fn write(dist: &Path, file: &Path) -> Result<()> {
     let read = |name: &str| fs::read_to_string(dist.join(name)).with_context(|| name.to_owned());
 
     let plain = take(&mut page, "<meta name=\"ha-lab-plain\"", ">")?;
-    for other in ["<meta name=\"ha-lab-build\"", "<link rel=\"preload\"", "<link rel=\"modulepreload\""] {
-        take(&mut page, other, ">")?;
+    for other in ["build", "app", "embed"] {
+        take(&mut page, &format!("<meta name=\"ha-lab-{other}\""), ">")?;
     }
     let style = take(&mut page, "<link rel=\"stylesheet\"", "/>")?;
     let start = take(&mut page, "<script src=\"./start", "</script>")?;

@@ -5,7 +5,7 @@ use std::thread;
 use std::time::{Duration, Instant};
 
 use anyhow::{Result, ensure};
-use ha_lab_browser::{Browser, DESKTOP, FRAME, PHONE, Size};
+use ha_lab_browser::{Browser, DESKTOP, PHONE, Size};
 use ha_lab_serve::Server;
 use serde_json::json;
 
@@ -13,12 +13,11 @@ use crate::coverage::MARKS;
 
 /// The viewport, query and CPU slowdown of each visit. The code that runs depends on the viewport, and on speed: on a
 /// slow machine, frames and renders coincide that are separate on a fast one.
-const VISITS: [(Size, &str, u32); 5] = [
+const VISITS: [(Size, &str, u32); 4] = [
     (DESKTOP, "?lang=en&theme=light", 1),
     (PHONE, "?lang=zh&theme=dark", 1),
     (DESKTOP, "?lang=en&theme=light", 6),
     (DESKTOP, "?lang=en&theme=light&details=1", 1),
-    (FRAME, "?embed&lang=en&theme=light", 1),
 ];
 
 /// How long the full program takes to arrive on a slow connection. Until then, the first part runs alone.

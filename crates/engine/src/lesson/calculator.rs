@@ -97,7 +97,8 @@ fn independent_nodes(model: &Model) -> Option<Block> {
 }
 
 fn convert(model: &Model) -> Option<Block> {
-    use {Architecture as A, Input as I};
+    use Architecture as A;
+    use Input as I;
     let built = |architecture, mttf_hours: f64, mttr_hours: f64, others: &[(Input, f64)]| {
         let mut inputs = Inputs::of(architecture);
         let shared = [(I::Mttf, mttf_hours * HOUR_S), (I::Mttr, mttr_hours * HOUR_S), (I::CommonCause, 0.0)];

@@ -66,6 +66,7 @@ pub(crate) use ranges::MAX_SAFE_INTEGER;
 pub use ranges::{LENGTHS, Length, RANGES, Range, Table, range_of};
 pub use run::{Run, Skipped, trace_hash};
 pub use schedule::{Schedule, ScheduleEntry};
+pub use spelling::closest;
 pub(crate) use spelling::edit_distance;
 pub use systems::{Redundancy, Setup, SingleNode, Theory};
 pub use words::{Term, Word, Words};

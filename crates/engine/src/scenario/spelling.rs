@@ -1,5 +1,19 @@
 //! The similarity of two words, for suggesting what a misspelt name means.
 
+use ha_lab_typed::json::shorten;
+
+/// Returns the name that a misspelt, shortened or extended name probably means.
+pub fn closest<'a>(found: &str, known: &[&'a str]) -> Option<&'a str> {
+    let found = shorten(found).to_lowercase();
+    let candidates = known.iter().filter_map(|name| {
+        let lower = name.to_lowercase();
+        let (distance, shorter) = (edit_distance(&found, &lower), found.len().min(lower.len()));
+        let is_part = shorter > 3 && (lower.starts_with(&found) || found.starts_with(&lower));
+        (is_part || distance <= (shorter + 1) / 3).then_some((distance, *name))
+    });
+    candidates.min_by_key(|(distance, _)| *distance).map(|(_, name)| name)
+}
+
 /// Returns the Levenshtein distance of two words, in bytes.
 pub(crate) fn edit_distance(from: &str, to: &str) -> usize {
     let mut row: Vec<usize> = (0..=to.len()).collect();

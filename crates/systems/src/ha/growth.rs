@@ -19,9 +19,8 @@ use ha_lab_sim::{LocalTime, MachineId, System, World};
 
 use super::config::{Config, Decision, SystemKind};
 use super::inspect::current_master;
-use super::limits;
 use super::shape::{Decider, Masters};
-use super::{Durable, Ha, Node, NodeKind};
+use super::{Durable, Ha, Node, NodeKind, limits};
 
 impl Config {
     /// Returns the maximum number of data nodes, including those that are added while the system runs.

@@ -30,12 +30,11 @@ pub struct AddressBar {
 
 /// Returns the snapshot that the address requests.
 ///
-/// A request that this tab has opened before is ignored, because the saved session is newer. An embedded lab has no session.
+/// A request that this tab has opened before is ignored, because the saved session is newer.
 #[inline(never)]
-pub fn requested(is_embedded: bool) -> Option<Result<Snapshot, SnapshotError>> {
+pub fn requested() -> Option<Result<Snapshot, SnapshotError>> {
     let is_known = |key: &str, value: &str| Storage::Tab.get(key).as_deref() == Some(value);
     match request::encoded_in_address() {
-        _ if is_embedded => request::for_embed(),
         Some(encoded) => (!is_known(LAST_SNAPSHOT, &encoded)).then(|| Snapshot::from_link(&encoded)),
         None if is_known(LAST_QUERY, &browser::search()) => None,
         None => request::from_query(),
@@ -87,7 +86,7 @@ impl AddressBar {
         self.seen_hash = Some(browser::hash());
         let encoded = request::encoded_in_address();
         let from_link = encoded.as_ref() != Some(&self.snapshot) && self.open_snapshot(lab, encoded.as_deref());
-        let encoded = encoded.filter(|_| lab.twin.is_none() && !lab.is_embedded());
+        let encoded = encoded.filter(|_| lab.twin.is_none());
         if let Some(Ok(Some(twin))) = encoded.as_deref().map(ComparedRun::from_link) {
             lab.set_twin(Some(twin));
             lab.hint = false;
@@ -100,15 +99,15 @@ impl AddressBar {
         if let Some(Restored { shown, is_link }) = self.restored.take() {
             lab.restore_view_state(&shown);
             if is_link {
-                self.mark_opened(lab, encoded);
+                self.mark_opened(encoded);
                 if let Some(notice) = request::query_notice(lab.lang).filter(|_| encoded.is_none()) {
                     lab.notify(notice);
                 }
                 return true;
             }
         }
-        if let Some(requested) = requested(lab.is_embedded()) {
-            self.mark_opened(lab, encoded);
+        if let Some(requested) = requested() {
+            self.mark_opened(encoded);
             match requested {
                 Ok(snapshot) => lab.open_snapshot(snapshot),
                 Err(why) => lab.notify(ha_lab_text::no_moment(lab.lang, &why)),
@@ -117,10 +116,7 @@ impl AddressBar {
         false
     }
 
-    fn mark_opened(&mut self, lab: &Lab, encoded: Option<&str>) {
-        if lab.is_embedded() {
-            return;
-        }
+    fn mark_opened(&mut self, encoded: Option<&str>) {
         if let Some(encoded) = encoded {
             Storage::Tab.set(LAST_SNAPSHOT, encoded);
             encoded.clone_into(&mut self.snapshot);

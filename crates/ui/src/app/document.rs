@@ -66,6 +66,10 @@ impl Document {
             browser::focus_in_place(self.focused.take());
         }
         form::sync_selects();
+    }
+
+    /// Sets `data-ready`, the first time that the lab is ready.
+    pub fn report_ready(&mut self, lab: &Lab) {
         if !self.is_ready && is_ready(lab) {
             self.is_ready = true;
             mark_ready();
@@ -82,11 +86,14 @@ fn calculator_title(lang: Lang, tab: CalculatorTab) -> &'static str {
     }
 }
 
-/// Whether the first machine can be killed: the system serves, or an embedded lab is paused and waits for its reader.
+/// Whether the first machine can be killed: the system serves, or an embedded lab has reached its starting point.
 fn is_ready(lab: &Lab) -> bool {
+    if lab.is_embedded() {
+        // The second part of the program is fetched only once the first is ready.
+        return if lab.env.loaded { !lab.is_seeking() } else { browser::root().has_attribute("data-part") };
+    }
     let world = lab.player.world();
-    let waits = lab.is_embedded() && !lab.is_seeking() && !lab.pace.playing;
-    world.events() > 0 && (waits || lab.master().is_some() || !world.config().shape().has_roles())
+    world.events() > 0 && (lab.master().is_some() || !world.config().shape().has_roles())
 }
 
 /// Tells `assets/start.js`, which then fetches the second part of the program, and tests.

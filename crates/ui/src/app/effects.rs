@@ -6,7 +6,7 @@ use super::App;
 use crate::browser::{self, Storage};
 use crate::core::{Effect, Event, Lab, Page, Tab, Why};
 
-impl App {
+impl<const FULL: bool> App<FULL> {
     /// Applies an effect, and publishes the events that it causes.
     pub(super) fn apply(&mut self, effect: Effect) {
         self.publish(&Event::Applying(Box::new(effect.clone())));
@@ -20,11 +20,20 @@ impl App {
         lab.menu = lab.menu.filter(|_| effect.keeps_menu());
         match effect {
             Effect::TogglePlay => lab.pace.playing ^= true,
+            Effect::Seek(to) => lab.seek_up_to(to, self.features.seek_limit(lab)),
+            Effect::Scrub(is_held) => lab.scrubbing = is_held,
+            Effect::Act(action) => self.edit(|lab| lab.click(|lab| lab.act(action))),
+            Effect::ToggleLink(index) => self.edit(|lab| lab.click(|lab| lab.toggle_link(index))),
+            Effect::Select(machine) => lab.select(machine),
+            Effect::Notify(text) => lab.notify(text),
+            Effect::Dismiss => lab.dismiss(),
+            Effect::Publish(event) => self.publish(&event),
+            // A small frame has no controls for the other effects.
+            _ if !FULL => {}
+
             Effect::StepForward(by) => lab.step_forward(by),
             Effect::StepBack(by) => lab.step_back(by),
-            Effect::Seek(to) => lab.seek_up_to(to, self.features.seek_limit(lab)),
             Effect::SeekEnd => lab.seek(lab.player.explored()),
-            Effect::Scrub(is_held) => lab.scrubbing = is_held,
             Effect::SetSpeed(permille) => lab.pace.set_speed(permille),
             Effect::Faster => lab.pace.faster(),
             Effect::Slower => lab.pace.slower(),
@@ -33,8 +42,6 @@ impl App {
                 self.edit(|lab| lab.restart(new_seed.then(|| lab.player.other_seed(browser::random()))));
             }
 
-            Effect::Act(action) => self.edit(|lab| lab.click(|lab| lab.act(action))),
-            Effect::ToggleLink(index) => self.edit(|lab| lab.click(|lab| lab.toggle_link(index))),
             Effect::Undo => lab.undo(),
             Effect::Redo => lab.redo(),
 
@@ -59,7 +66,6 @@ impl App {
                 None => self.save(),
             },
 
-            Effect::Select(machine) => lab.select(machine),
             Effect::Highlight(event) => lab.set_highlight(event),
             Effect::Why(why) => {
                 if matches!(why, Why::Outage) {
@@ -94,8 +100,6 @@ impl App {
             }
             Effect::CloseTopmost | Effect::CloseDialog => lab.set_dialog(None),
             Effect::Navigate(page) => browser::set_hash(page.hash()),
-            Effect::Notify(text) => lab.notify(text),
-            Effect::Dismiss => lab.dismiss(),
             Effect::ToggleLanguage => {
                 lab.lang = lab.lang.other();
                 self.store("lang", self.lab.lang.tag());
@@ -114,7 +118,6 @@ impl App {
                 self.save();
                 browser::dispatch_event("ha-lab-renew");
             }
-            Effect::Publish(event) => self.publish(&event),
         }
     }
 

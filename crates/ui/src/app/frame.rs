@@ -1,11 +1,14 @@
 //! The frame loop. Every frame advances the simulation and paints the canvases. Text is rendered at most ten times a second.
+//!
+//! The loop stops when nothing moves and nothing is left to do. Any message to the app starts it again.
 
 use gloo_render::{AnimationFrame, request_animation_frame};
+use gloo_timers::callback::Timeout;
 use yew::Context;
 
 use super::{App, Msg};
 use crate::browser;
-use crate::core::{Advance, Event, Page};
+use crate::core::{Advance, Event, Lab, Page};
 
 /// The shortest time between two renders that the frame loop causes.
 const TICK_MS: f64 = 100.0;
@@ -13,32 +16,58 @@ const TICK_MS: f64 = 100.0;
 #[derive(Default)]
 pub struct FrameLoop {
     request: Option<AnimationFrame>,
+    /// Starts the stopped loop when the notice expires.
+    timeout: Option<Timeout>,
+    /// `None` if the loop had stopped.
     last_frame_ms: Option<f64>,
     last_render_ms: f64,
 }
 
 impl FrameLoop {
-    pub fn request_next(&mut self, ctx: &Context<App>) {
-        let link = ctx.link().clone();
-        self.request = Some(request_animation_frame(move |at_ms| link.send_message(Msg::Frame(at_ms))));
+    /// Requests a frame, unless one is requested already.
+    pub fn request<const FULL: bool>(&mut self, ctx: &Context<App<FULL>>) {
+        if self.request.is_none() {
+            let link = ctx.link().clone();
+            self.request = Some(request_animation_frame(move |at_ms| link.send_message(Msg::Frame(at_ms))));
+        }
+    }
+
+    #[inline(never)]
+    fn stop(&mut self, until_ms: Option<f64>) {
+        self.last_frame_ms = None;
+        self.timeout = until_ms.map(|until_ms| Timeout::new((until_ms - browser::now_ms()) as u32 + 1, browser::wake));
     }
 }
 
-impl App {
+impl<const FULL: bool> App<FULL> {
     /// Runs one frame, and returns whether the page needs to be rendered.
-    pub(super) fn frame(&mut self, at_ms: f64) -> bool {
+    pub(super) fn frame(&mut self, ctx: &Context<Self>, at_ms: f64) -> bool {
+        self.frames.request = None;
         let elapsed_ms = (at_ms - self.frames.last_frame_ms.replace(at_ms).unwrap_or(at_ms)).max(0.0);
         let is_moving = self.lab.page == Page::Lab && self.simulate(at_ms, elapsed_ms);
         let renders = self.is_tick(at_ms) && (is_moving || self.lab.dirty);
         if renders {
             self.frames.last_render_ms = at_ms;
-            self.lab.dirty = false;
         }
+        // Movement since the last render must be shown, even if this frame is the last one that moves.
+        self.lab.dirty = !renders && (is_moving || self.lab.dirty);
         self.lab.update_notice();
-        if self.lab.page == Page::Lab && self.session.is_due(&self.lab) {
+        if FULL && self.lab.page == Page::Lab && self.session.is_due(&self.lab) {
             self.save();
         }
+        if is_moving || self.has_work() {
+            self.frames.request(ctx);
+        } else {
+            self.frames.stop(self.lab.notice_expiry_ms());
+        }
         renders
+    }
+
+    /// Whether more frames are needed although the run isn't moving.
+    #[inline(never)]
+    fn has_work(&self) -> bool {
+        let lab = &self.lab;
+        lab.dirty || lab.page == Page::Lab && (self.features.is_busy(lab) || FULL && self.session.is_pending(lab))
     }
 
     fn is_tick(&self, at_ms: f64) -> bool {
@@ -60,10 +89,13 @@ impl App {
         }
         self.publish_pending();
         self.publish(&Event::Frame { played: advance == Advance::Played });
-        let is_moving = self.lab.pace.playing && is_visible || self.lab.is_seeking();
+        let moves = |lab: &Lab| lab.pace.playing && is_visible || lab.is_seeking();
+        let is_moving = moves(&self.lab);
         if self.is_tick(at_ms) {
             self.publish(&Event::Tick { at_ms, is_moving });
         }
+        // A feature may have started playback or a seek.
+        let is_moving = is_moving || moves(&self.lab);
         self.settle();
         if is_moving || self.lab.dirty {
             self.publish(&Event::Paint);

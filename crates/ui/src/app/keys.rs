@@ -12,24 +12,26 @@ use super::{App, Msg};
 use crate::browser;
 use crate::core::{Dialog, Effect, Key, Lab, MainView, Mode, Page, Shortcut, Tab};
 
-impl App {
+impl<const FULL: bool> App<FULL> {
     /// Returns the message for a key press, unless the key belongs to an input field, a dialog or the browser.
     #[inline(never)]
     pub(super) fn shortcut(&self, event: &KeyboardEvent) -> Option<Msg> {
         let lab = &self.lab;
+        // In a small frame, the keys belong to the page around it.
+        if !FULL || lab.is_small_frame() {
+            return None;
+        }
         let name = event.key();
         if name == "Escape" && lab.dialog.is_none() && lab.popover {
             return Some(Msg::Effect(Effect::CloseTopmost));
         }
         let tag = event.target().and_then(|target| target.dyn_into::<Element>().ok()).map(|element| element.tag_name());
         let tag = tag.as_deref().unwrap_or_default();
-        // In a small frame, the keys belong to the page around it.
-        let is_small_frame = lab.is_embedded() && lab.is_stage_only();
         let has_modifier = event.ctrl_key() || event.meta_key() || event.alt_key();
         // A presenter's clicker works wherever the focus is.
         let is_clicker = lab.env.mode == Mode::Presenter && name.starts_with("Page");
         let is_taken = lab.dialog.is_some() || matches!(tag, "INPUT" | "SELECT" | "TEXTAREA");
-        if is_small_frame || has_modifier || is_taken && !is_clicker {
+        if has_modifier || is_taken && !is_clicker {
             return None;
         }
         let key = Key { name, shift: event.shift_key(), on_control: !matches!(tag, "BODY" | "MAIN" | "HTML") };

@@ -4,7 +4,7 @@ use wasm_bindgen::JsCast as _;
 use web_sys::{Element, HtmlElement};
 
 use crate::browser;
-use crate::core::{Controls, EMBED_BAR_HEIGHT, Environment, Lab, Mode};
+use crate::core::{Environment, Lab, Mode};
 
 /// The media query with which `main.css` switches to a single column.
 const NARROW: &str = "(max-width: 940px)";
@@ -42,8 +42,7 @@ pub fn estimate(env: &mut Environment) {
     env.narrow = is_narrow(env.mode);
     let around = AROUND_PICTURE[usize::from(env.details)];
     env.available = match env.mode {
-        Mode::Embedded(Controls::Few) => (width, height - EMBED_BAR_HEIGHT),
-        Mode::Embedded(Controls::None) => (width, height),
+        mode if mode.is_stage_only() => (width, height),
         _ if env.narrow => (width, 0.0),
         _ => (width - around.0, height - around.1),
     };

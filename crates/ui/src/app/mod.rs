@@ -14,11 +14,11 @@ use wasm_bindgen::JsCast as _;
 use web_sys::KeyboardEvent;
 use yew::{Callback, Component, Context, Html};
 
-use crate::core::{Effect, Envelope, Event, Lab, Page, Registry};
+use crate::core::{Effect, Envelope, Event, Lab, Page, Registry, Slot};
 use crate::{browser, features};
 
-/// The application.
-pub struct App {
+/// The application. Unless it is `FULL`, it can only be a [small frame](Lab::is_small_frame), and the rest is not compiled.
+pub struct App<const FULL: bool> {
     lab: Lab,
     features: Registry,
     /// Receives the effects of views, and of work that finishes later.
@@ -34,6 +34,8 @@ pub struct App {
 pub enum Msg {
     /// An animation frame, with its time in milliseconds.
     Frame(f64),
+    /// Something needs a frame, in case the frame loop has stopped.
+    Wake,
     /// The second part of the program has loaded.
     Loaded,
     Resized,
@@ -46,13 +48,14 @@ pub enum Msg {
     Feature(Envelope),
 }
 
-impl Component for App {
+impl<const FULL: bool> Component for App<FULL> {
     type Message = Msg;
     type Properties = ();
 
     fn create(ctx: &Context<Self>) -> Self {
         listen(ctx);
-        let (lab, restored) = startup::lab();
+        let is_standalone = FULL && !browser::root().has_attribute("data-embed");
+        let (lab, restored) = if is_standalone { startup::lab() } else { (startup::embedded_lab(), None) };
         let effects = ctx.link().callback(Msg::Effect);
         let mut features = Registry::new(ctx.link().callback(Msg::Feature), effects.clone());
         features::register_first_load(&mut features, &lab);
@@ -78,8 +81,11 @@ impl Component for App {
         let mut renders = true;
         match msg {
             Msg::Frame(at_ms) => {
-                self.frames.request_next(ctx);
-                return self.frame(at_ms);
+                return self.frame(ctx, at_ms);
+            }
+            Msg::Wake => {
+                self.frames.request(ctx);
+                return false;
             }
             Msg::Key(event) => return self.shortcut(&event).is_some_and(|msg| self.update(ctx, msg)),
             Msg::Leaving => {
@@ -101,18 +107,28 @@ impl Component for App {
         }
         self.settle();
         self.lab.dirty = true;
+        self.frames.request(ctx);
         renders
     }
 
     fn view(&self, _: &Context<Self>) -> Html {
-        page::view(&self.lab, &self.effects, self.features.slots(&self.lab))
+        let slots = self.features.slots(&self.lab);
+        // An embedded lab has nothing to show before it has read its address.
+        let has_layout = FULL && (self.lab.env.loaded || !self.lab.is_embedded());
+        slots
+            .top(Slot::Page)
+            .or_else(|| has_layout.then(|| page::view(&self.lab, &self.effects, slots)))
+            .unwrap_or_default()
     }
 
     fn rendered(&mut self, ctx: &Context<Self>, is_first: bool) {
-        self.document.rendered(&self.lab);
+        if FULL {
+            self.document.rendered(&self.lab);
+        }
+        self.document.report_ready(&self.lab);
         self.publish(&Event::Rendered);
-        if is_first {
-            self.frames.request_next(ctx);
+        if is_first || self.lab.dirty {
+            self.frames.request(ctx);
         }
         // Any view can change the space around the stage, so it is measured after every render.
         let measured = Some(measure::Measurement::take(&self.lab));
@@ -123,12 +139,16 @@ impl Component for App {
     }
 }
 
-impl App {
+impl<const FULL: bool> App<FULL> {
     #[inline(never)]
     fn finish_loading(&mut self) {
         if !std::mem::replace(&mut self.lab.env.loaded, true) {
             self.lab.player.measure();
-            features::register_rest(&mut self.features, &self.lab);
+            if FULL && !self.lab.is_small_frame() {
+                features::register_rest(&mut self.features, &self.lab);
+            } else {
+                features::register_small_frame(&mut self.features, &self.lab);
+            }
             self.read_address();
         }
     }
@@ -138,13 +158,13 @@ impl App {
     fn read_address(&mut self) {
         // The next save then replaces a fragment such as `#lab` with a snapshot, even while the run is paused.
         self.session.invalidate();
-        if self.address.open(&mut self.lab) {
+        if FULL && !self.lab.is_embedded() && self.address.open(&mut self.lab) {
             self.publish(&Event::LoadedFromLink);
         }
         self.publish_pending();
         self.publish(&Event::AddressRead);
         let page = Page::from_hash(&browser::hash());
-        if page != self.lab.page {
+        if page != self.lab.page && !self.lab.is_small_frame() {
             self.lab.set_dialog(None);
             self.lab.page = page;
             self.publish(&Event::PageChanged);
@@ -179,8 +199,10 @@ impl App {
     /// Updates everything that is derived from the core's state.
     fn settle(&mut self) {
         self.lab.follow_machines();
-        self.lab.drop_stale_highlight();
-        self.lab.sync_twin();
+        if FULL {
+            self.lab.drop_stale_highlight();
+            self.lab.sync_twin();
+        }
         self.lab.refresh_plans();
         for event in self.document.sync(&self.lab) {
             self.publish(&event);
@@ -190,7 +212,7 @@ impl App {
 }
 
 /// Subscribes to the window's events.
-fn listen(ctx: &Context<App>) {
+fn listen<const FULL: bool>(ctx: &Context<App<FULL>>) {
     let link = ctx.link().clone();
     browser::listen("keydown", move |event| {
         if let Some(key) = event.dyn_into::<KeyboardEvent>().ok().filter(|key| !key.default_prevented()) {
@@ -211,6 +233,7 @@ fn listen(ctx: &Context<App>) {
         });
     };
     forward("ha-lab-whole", || Msg::Loaded);
+    forward(browser::WAKE_EVENT, || Msg::Wake);
     forward("hashchange", || Msg::AddressChanged);
     forward("resize", || Msg::Resized);
     forward("pagehide", || Msg::Leaving);

@@ -3,7 +3,7 @@
 use ha_lab_text::text;
 use yew::{Callback, Html, html};
 
-use crate::core::{Controls, Dialog, Effect, Lab, Mode, Slot, Slots};
+use crate::core::{Dialog, Effect, Lab, Slot, Slots};
 use crate::widgets::button::on;
 use crate::widgets::icons::Icon;
 use crate::widgets::styles::class_list;
@@ -12,13 +12,6 @@ use crate::widgets::text::localized;
 use crate::widgets::{dialog, header};
 
 pub fn view(lab: &Lab, effects: &Callback<Effect>, slots: Slots) -> Html {
-    slots.top(Slot::Page).unwrap_or_else(|| match lab.env.mode {
-        Mode::Embedded(controls) if lab.is_stage_only() => small_frame(lab, controls, slots),
-        _ => full(lab, effects, slots),
-    })
-}
-
-fn full(lab: &Lab, effects: &Callback<Effect>, slots: Slots) -> Html {
     html! {
         <div class={class_list(&[("app", true), ("simple", !lab.details), ("wide", !lab.has_panel())])}>
             <a class="skip" href="#stage">{ text!(lab.lang, skip_to_stage) }</a>
@@ -40,20 +33,6 @@ fn full(lab: &Lab, effects: &Callback<Effect>, slots: Slots) -> Html {
             }
             { slots.top(Slot::Footer).unwrap_or_else(|| html! { <footer class="time" aria-busy="true"></footer> }) }
             { dialog::overlays(lab, slots) }
-            <div class="sr" role="status" aria-live="polite">{ slots.top(Slot::Announcement) }</div>
-        </div>
-    }
-}
-
-fn small_frame(lab: &Lab, controls: Controls, slots: Slots) -> Html {
-    let bar = slots.top(Slot::EmbedBar);
-    html! {
-        <div class={if controls == Controls::None { "guest bare" } else { "guest" }}>
-            <header class="sr"><h1>{ localized(lab.lang, &lab.player.scenario().title) }</h1></header>
-            { slots.top(Slot::Main) }
-            if controls == Controls::Few {
-                <footer class="guest-bar" aria-busy={bar.is_none().to_string()}>{ bar }</footer>
-            }
             <div class="sr" role="status" aria-live="polite">{ slots.top(Slot::Announcement) }</div>
         </div>
     }

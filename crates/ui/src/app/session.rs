@@ -59,6 +59,11 @@ impl SavedSession {
         can_save(lab) && browser::now_ms() - self.at_ms > interval_ms && self.has_changed(lab)
     }
 
+    /// Whether a change is waiting for the interval to pass.
+    pub fn is_pending(&self, lab: &Lab) -> bool {
+        can_save(lab) && self.has_changed(lab)
+    }
+
     #[inline(never)]
     fn has_changed(&self, lab: &Lab) -> bool {
         self.version.as_deref() != Some(&version(lab))
@@ -96,10 +101,10 @@ fn can_save(lab: &Lab) -> bool {
     lab.env.loaded && !lab.is_embedded()
 }
 
-impl App {
+impl<const FULL: bool> App<FULL> {
     /// Saves the session, and updates the address bar.
     pub(super) fn save(&mut self) {
-        if can_save(&self.lab) {
+        if FULL && can_save(&self.lab) {
             self.session.save(&mut self.lab);
             self.address.replace(&self.lab);
         }

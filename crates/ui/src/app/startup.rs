@@ -10,9 +10,6 @@ use super::{address, measure, session};
 use crate::browser;
 use crate::core::{Controls, Environment, Lab, Mode};
 
-/// Where an embedded lab starts instead of zero, so that messages are in flight and there is something to measure.
-const EMBED_START: SimTime = SimTime::from_us(2_000_000);
-
 /// A run to continue.
 pub struct Start {
     /// The run at time zero, with the user's actions still ahead.
@@ -40,7 +37,6 @@ impl Start {
         let (player, to) = session.resume();
         let mut pace = Pace::new(player.scenario().view.speed_permille);
         pace.playing = false;
-        // An embedded lab doesn't stay at zero, so the hash wouldn't match.
         let hash = hash.filter(|_| to > SimTime::ZERO);
         Self { player, to, hash, pace, suspended: None, restored: Some(Restored { shown, is_link: true }) }
     }
@@ -48,37 +44,39 @@ impl Start {
 
 /// Returns the lab for this visit, and the view state that is left to restore.
 pub fn lab() -> (Lab, Option<Restored>) {
-    let root = browser::root();
-    let env = environment();
-    let is_embedded = env.mode != Mode::Standalone;
-    let lang = Lang::from_tag(&root.get_attribute("lang").unwrap_or_default());
-    let first_time = |at: SimTime| if is_embedded && at == SimTime::ZERO { EMBED_START } else { at };
-
     // `assets/start.js` sets the attribute, so that a plain visit doesn't need the code that reads links.
-    let requested = if root.has_attribute("data-moment") { address::requested(is_embedded) } else { None };
+    let requested = if browser::root().has_attribute("data-moment") { address::requested() } else { None };
     let start = match requested {
         Some(Ok(snapshot)) => Some(Start::at(snapshot)),
-        _ if is_embedded => None,
         _ => session::load(),
     };
+    let Some(Start { mut player, to, hash, pace, suspended, restored }) = start else { return (default_lab(), None) };
     // Each player seeks before the first render, so that the machines have their roles.
-    let (mut lab, restored) = if let Some(Start { mut player, to, hash, pace, suspended, restored }) = start {
-        player.seek(player.now());
-        let mut lab = Lab::new(player, pace, lang, env);
-        lab.seek_in_background(first_time(to), hash);
-        lab.suspended = suspended;
-        (lab, restored)
-    } else {
-        let scenario = Scenario::default();
-        let pace = Pace::new(scenario.view.speed_permille);
-        let mut player = Player::unmeasured(scenario);
-        player.seek(first_time(SimTime::ZERO));
-        (Lab::new(player, pace, lang, env), None)
-    };
-    if is_embedded {
-        lab.pace.playing = browser::search().contains("autoplay") && !env.reduced_motion;
-    }
+    player.seek(player.now());
+    let mut lab = Lab::new(player, pace, language(), environment());
+    lab.seek_in_background(to, hash);
+    lab.suspended = suspended;
     (lab, restored)
+}
+
+/// Returns the paused lab in which the embed feature opens what the address requests.
+#[inline(never)]
+pub fn embedded_lab() -> Lab {
+    let mut lab = default_lab();
+    lab.pace.playing = false;
+    lab
+}
+
+fn default_lab() -> Lab {
+    let scenario = Scenario::default();
+    let pace = Pace::new(scenario.view.speed_permille);
+    let mut player = Player::unmeasured(scenario);
+    player.seek(SimTime::ZERO);
+    Lab::new(player, pace, language(), environment())
+}
+
+fn language() -> Lang {
+    Lang::from_tag(&browser::root().get_attribute("lang").unwrap_or_default())
 }
 
 /// Reads the environment from the attributes that `assets/start.js` has set.

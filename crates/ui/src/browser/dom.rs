@@ -92,6 +92,14 @@ pub fn dispatch_event(name: &str) {
     }
 }
 
+/// The event that starts the frame loop if it has stopped. `assets/start.js` sends it too.
+pub const WAKE_EVENT: &str = "ha-lab-wake";
+
+/// Requests a frame from outside the app, without changing its state.
+pub fn wake() {
+    dispatch_event(WAKE_EVENT);
+}
+
 /// Returns the width and height of the viewport.
 pub fn viewport() -> (f64, f64) {
     let number = |value: Result<JsValue, JsValue>| value.ok().and_then(|value| value.as_f64()).unwrap_or_default();

@@ -67,6 +67,17 @@ pub fn close() {
 pub fn query(name: &str) -> Option<String> {
     let search = search();
     let mut fields = search.trim_start_matches('?').split('&').filter_map(|field| field.split_once('='));
-    let value = fields.find(|(key, _)| *key == name)?.1.replace('+', " ");
-    Some(js_sys::decode_uri_component(&value).map_or(value, String::from))
+    Some(decode(fields.find(|(key, _)| *key == name)?.1))
+}
+
+/// Returns the name and the decoded value of each field in a query or a fragment. A field without a value has an empty one.
+pub fn fields_of(text: &str) -> Vec<(String, String)> {
+    let fields = text.trim_start_matches(['?', '#']).split('&').filter(|field| !field.is_empty());
+    let fields = fields.map(|field| field.split_once('=').unwrap_or((field, "")));
+    fields.map(|(name, value)| (name.to_owned(), decode(value))).collect()
+}
+
+fn decode(value: &str) -> String {
+    let value = value.replace('+', " ");
+    js_sys::decode_uri_component(&value).map_or(value, String::from)
 }

@@ -51,6 +51,11 @@ pub trait Feature: Default + 'static {
         self.play_limit(lab)
     }
 
+    /// Whether the feature needs more frames although the run is paused, for example to finish a search.
+    fn is_busy(&self, _lab: &Lab) -> bool {
+        false
+    }
+
     /// Whether a message is frequent, such as a worker's progress. The page then renders at the next tick instead of at once.
     fn is_frequent(_msg: &Self::Msg) -> bool {
         false
@@ -137,8 +142,6 @@ pub enum Slot {
     TimelineMarks(Scale),
     /// A panel that a lesson's step asks for, unless it has a slot of its own.
     LessonPanel(Panel),
-    /// The bar below an embedded stage.
-    EmbedBar,
     Dialog(Dialog),
     /// The open [`Menu`](super::Menu).
     Menu,

@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use ha_lab_engine::player::{CarriedOver, Flight, Pace, Player, Session};
 use ha_lab_engine::scenario::Scenario;
-use ha_lab_sim::MachineId;
+use ha_lab_sim::{MachineId, SimTime};
 use ha_lab_systems::ha::Part;
 use ha_lab_systems::ha::inspect::current_master;
 use ha_lab_text::{Lang, Names};
@@ -39,6 +39,8 @@ pub struct Lab {
     pub events_at_last_seek: u64,
     /// Whether the user's faults leave the schedule alone, because a lesson's text and challenges rely on it.
     pub keeps_schedule: bool,
+    /// The time at which the timeline ends, until the run passes it. Without one, the timeline grows with the run.
+    pub horizon: Option<SimTime>,
     pub(super) pending_seek: Option<PendingSeek>,
     pub(super) edits: Edits,
     /// The number of data nodes, and the learners among them, for which the names and the plan were made.
@@ -131,6 +133,7 @@ impl Lab {
             scrubbing: false,
             events_at_last_seek: player.world().events(),
             keeps_schedule: false,
+            horizon: None,
             pending_seek: None,
             edits: Edits::default(),
             known_nodes: (config.layout.data.len(), config.layout.learners),

@@ -8,9 +8,6 @@ use ha_lab_view::{RouterKind, StageLayout, StageOptions, Zoom};
 
 use super::{Controls, Environment, Event, Lab, Mode};
 
-/// The height of the bar below an embedded stage. It must match `main.css`.
-pub const EMBED_BAR_HEIGHT: f64 = 48.0;
-
 impl Mode {
     /// Whether the stage fills the window, without the header, panel and timeline.
     pub fn is_stage_only(self) -> bool {
@@ -37,9 +34,9 @@ pub(super) fn plan_for(
     let config = player.world().config();
     let zoom = if env.mode == Mode::Audience {
         Zoom::FILL
-    } else if env.is_lesson && !details {
+    } else if env.is_lesson && !details || env.mode.is_stage_only() {
         Zoom::WHOLE
-    } else if env.mode.is_stage_only() || is_half || env.narrow {
+    } else if is_half || env.narrow {
         Zoom::FIT
     } else if details {
         Zoom::NONE
@@ -54,6 +51,11 @@ impl Lab {
     /// See [`Mode::is_stage_only`].
     pub fn is_stage_only(&self) -> bool {
         self.env.mode.is_stage_only()
+    }
+
+    /// Whether this is an embedded lab with few controls or none.
+    pub fn is_small_frame(&self) -> bool {
+        self.is_embedded() && self.is_stage_only()
     }
 
     /// Returns the `tabindex` of a button that selects a machine. Without the inspector, the Tab key skips it.

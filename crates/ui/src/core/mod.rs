@@ -25,7 +25,6 @@ pub use effect::{Effect, Event, Excursion};
 pub use feature::{Feature, Key, Link, Shortcut, Slot};
 pub use highlight::Why;
 pub use lab::{Environment, Lab, TermLinks};
-pub use layout::EMBED_BAR_HEIGHT;
 pub use place::{CalculatorTab, Controls, Dialog, MainView, Menu, Mode, Page, Tab};
 pub use playback::Advance;
 pub use registry::{Envelope, Registry, Slots};

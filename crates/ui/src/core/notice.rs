@@ -43,6 +43,11 @@ impl Lab {
         self.notices.text.as_ref().and(self.notices.button.as_ref())
     }
 
+    /// Returns when the notice expires on the browser's clock, if there is one that does.
+    pub fn notice_expiry_ms(&self) -> Option<f64> {
+        self.notice().map(|_| self.notices.until_ms).filter(|until_ms| until_ms.is_finite())
+    }
+
     /// Hides the notice and the hint.
     pub fn dismiss(&mut self) {
         self.notices.text = None;

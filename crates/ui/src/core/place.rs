@@ -22,7 +22,7 @@ pub enum Mode {
 pub enum Controls {
     /// The full lab.
     All,
-    /// The stage, and a bar with the availability and playback buttons.
+    /// The stage with its title and caption, the timeline, and playback buttons.
     Few,
     /// Only the stage.
     None,

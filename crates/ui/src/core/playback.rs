@@ -74,7 +74,7 @@ impl Lab {
         let was_past = self.player.now() < self.player.explored();
         self.player.seek(to);
         self.after_seek();
-        if !was_past && self.player.now() < self.player.explored() {
+        if !was_past && self.player.now() < self.player.explored() && !self.is_small_frame() {
             self.notify(self.lang.texts().in_the_past);
         }
     }

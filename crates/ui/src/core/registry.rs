@@ -78,6 +78,11 @@ impl Registry {
         self.features.iter().filter_map(|feature| feature.play_limit(lab)).min()
     }
 
+    /// Whether any feature [is busy](Feature::is_busy).
+    pub fn is_busy(&self, lab: &Lab) -> bool {
+        self.features.iter().any(|feature| feature.is_busy(lab))
+    }
+
     /// Returns the slots of the page.
     pub fn slots<'a>(&'a self, lab: &'a Lab) -> Slots<'a> {
         Slots { features: &self.features, lab, effects: &self.effects }
@@ -121,6 +126,7 @@ trait AnyFeature {
     fn shortcut(&self, key: &Key, lab: &Lab) -> Shortcut<Envelope>;
     fn play_limit(&self, lab: &Lab) -> Option<SimTime>;
     fn seek_limit(&self, lab: &Lab) -> Option<SimTime>;
+    fn is_busy(&self, lab: &Lab) -> bool;
 }
 
 struct Registered<F: Feature> {
@@ -162,5 +168,9 @@ impl<F: Feature> AnyFeature for Registered<F> {
 
     fn seek_limit(&self, lab: &Lab) -> Option<SimTime> {
         self.feature.seek_limit(lab)
+    }
+
+    fn is_busy(&self, lab: &Lab) -> bool {
+        self.feature.is_busy(lab)
     }
 }

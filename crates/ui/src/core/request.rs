@@ -25,14 +25,6 @@ pub fn from_query() -> Option<Result<Snapshot, SnapshotError>> {
     FIELDS.iter().any(|name| browser::query(name).is_some()).then(|| from_fields(browser::query))
 }
 
-/// Returns the snapshot that an embedded lab's address requests. The query can change the seed and the time of a link.
-pub fn for_embed() -> Option<Result<Snapshot, SnapshotError>> {
-    match encoded_in_address() {
-        Some(encoded) => Some(Snapshot::from_link(&encoded).map(|moment| with_overrides(moment, browser::query))),
-        None => from_query(),
-    }
-}
-
 /// Returns the snapshot for a link or a built-in scenario, or else for the default scenario. [`invalid_fields`] are ignored.
 pub fn from_fields(field: impl Fn(&str) -> Option<String>) -> Result<Snapshot, SnapshotError> {
     if let Some(encoded) = field("moment") {
@@ -75,7 +67,7 @@ pub fn start_of(seed: u64, scenario: Scenario) -> Snapshot {
 }
 
 /// Applies the seed and the time from the fields. If either differs, the snapshot's hash and highlight no longer apply.
-fn with_overrides(mut moment: Snapshot, field: impl Fn(&str) -> Option<String>) -> Snapshot {
+pub fn with_overrides(mut moment: Snapshot, field: impl Fn(&str) -> Option<String>) -> Snapshot {
     let session = &mut moment.session;
     let at = field("start").or_else(|| field("at")).and_then(|text| NumberInput::TIME.read(&text));
     let seed = field("seed").and_then(|text| NumberInput::SEED.read(&text));

@@ -36,11 +36,22 @@ pub fn register_first_load(features: &mut Registry, lab: &Lab) {
     features.add::<upgrade::UpgradeBanner>(lab);
 }
 
+/// Registers the other features of a [small frame](Lab::is_small_frame). The embed binary contains only these.
+pub fn register_small_frame(features: &mut Registry, lab: &Lab) {
+    features.add::<stage::FailedRequests>(lab);
+    features.add::<announcer::Announcer>(lab);
+    features.add::<timeline::Timeline>(lab);
+    features.add::<partition::Partition>(lab);
+    features.add::<drop_message::DropMessage>(lab);
+    features.add::<embed::Embed>(lab);
+}
+
 /// Registers all other features, once the second part of the program has loaded.
 ///
 /// The order is that of the lists on the page. In other slots, a later feature replaces the content of an earlier one.
 pub fn register_rest(features: &mut Registry, lab: &Lab) {
     features.add::<stage::StageDetails>(lab);
+    features.add::<stage::FailedRequests>(lab);
     features.add::<announcer::Announcer>(lab);
     features.add::<status::Status>(lab);
     features.add::<metrics::Metrics>(lab);

@@ -41,4 +41,8 @@ impl StageOptions {
             sides: Cuts::of(player.world()).sides(config),
         }
     }
+
+    pub(crate) fn without_partition(self) -> Self {
+        Self { sides: Vec::new(), ..self }
+    }
 }

@@ -132,8 +132,8 @@ fn run_until_error(lab: &Lab, words: &str) {
 
 #[test]
 fn programs_run_under_the_documented_policy() {
-    let docs = include_str!("../../../../docs/embedding.md");
-    assert!(docs.lines().any(|line| line == POLICY), "docs/embedding.md has another policy than the tests");
+    let docs = include_str!("../../../../docs/hosting.md");
+    assert!(docs.lines().any(|line| line == POLICY), "docs/hosting.md has another policy than the tests");
     let lab = program_under(POLICY);
     lab.get("program-run").click();
     lab.choose("speed", TENFOLD);

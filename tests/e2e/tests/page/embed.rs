@@ -10,6 +10,18 @@ use ha_lab_serve::{Body, Server, folder};
 use ha_lab_test_support::sampling::sample_every;
 use serde_json::{Value, json};
 
+const PATRONI: &str = "
+    title: Patroni with failsafe mode
+    database:
+      product: patroni
+      nodes: [postgresql0, postgresql1, postgresql2]
+      ttl: 30s
+      failsafe_mode: true
+    events:
+      - 15s: kill etcd
+      - 75s: kill postgresql2
+";
+
 /// Serves a host page, with the lab in `lab/`.
 fn host(page: &str) -> Server {
     let (page, lab) = (page.to_owned(), folder(page_folder()));
@@ -22,6 +34,7 @@ fn host(page: &str) -> Server {
             let page = fs::read_to_string(page_folder().join("index.html")).ok()?;
             Some(Body { bytes: with_policy(POLICY, &page).into_bytes().into(), is_gzip: false })
         }
+        "patroni.yaml" => Some(Body { bytes: PATRONI.as_bytes().to_vec().into(), is_gzip: false }),
         path => lab(ha_lab_serve::Request { path: path.strip_prefix("lab/")?, ..request }),
     })
     .expect("a port")
@@ -68,15 +81,28 @@ fn a_small_frame_shows_the_stage_the_availability_play_and_kill() {
         let lab = Lab::open("?embed&lang=en", Size { width, height });
         let master = lab.master();
         lab.assert_fits_the_width();
-        lab.assert_in_view(&["stage", "play", "availability", "full", &format!("kill-{master}")]);
+        lab.assert_in_view(&[
+            "stage",
+            "caption",
+            "ribbon",
+            "clock",
+            "play",
+            "availability",
+            "full",
+            &format!("kill-{master}"),
+        ]);
         let rect_of = |id: &str| format!("document.querySelector(\"[data-testid='{id}']\").getBoundingClientRect()");
-        let do_not_overlap = format!("return {}.right <= {}.left", rect_of("availability"), rect_of("full"));
+        let do_not_overlap = format!("return {}.right <= {}.left", rect_of("clock"), rect_of("availability"));
         assert!(!lab.is_playing(), "an embedded lab starts paused");
         lab.shot(&format!("embed-{width}-1"));
         lab.get(&format!("kill-{master}")).click();
         lab.wait_until("another machine is master", || lab.master_now().is_some_and(|now| now != master));
         lab.shot(&format!("embed-{width}-2"));
-        assert_eq!(lab.browser.eval(&do_not_overlap), true, "a button overlaps the availability at {width} × {height}");
+        assert_eq!(
+            lab.browser.eval(&do_not_overlap),
+            true,
+            "the clock overlaps the availability at {width} × {height}"
+        );
         lab.assert_in_view(&["stage", "play", "availability", &format!("restart-{master}")]);
         lab.assert_accessible("in a small frame");
         lab.close();
@@ -237,10 +263,14 @@ fn a_frame_plays_only_while_it_is_visible() {
 
 /// A page with `<ha-lab id=a>`, whose events are listed in `events`.
 fn element(attributes: &str) -> Server {
+    element_with(attributes, "")
+}
+
+fn element_with(attributes: &str, content: &str) -> Server {
     host(&format!(
         "<!doctype html><html lang=en><title>t</title><script src=lab/ha-lab.js></script>
-        <ha-lab id=a {attributes}></ha-lab>
-        <script>window.events = {{ ready: [], failover: [], outage: [], end: [], refused: [] }};
+        <ha-lab id=a {attributes}>{content}</ha-lab>
+        <script>window.events = {{ ready: [], failover: [], outage: [], end: [], refused: [], failed: [], size: [] }};
           for (const event in events) a.addEventListener(event, (e) => events[event].push(e.detail));
           window.inside = (css) => a.shadowRoot.querySelector('iframe').contentDocument.querySelector(css);</script>"
     ))
@@ -250,9 +280,7 @@ fn element(attributes: &str) -> Server {
 fn an_element_plays_seeks_and_loads() {
     let server = element("controls=all height=680 seed=77 start=4s");
     let browser = open_browser(&server, DESKTOP);
-    let wait_for_text = |css: &str, words: &str| {
-        until(&browser, &format!("{css} says {words}"), &format!("inside('{css}')?.textContent.includes('{words}')"));
-    };
+    let wait_for_text = |css: &str, words: &str| wait_for_text(&browser, css, words);
     assert_eq!(until(&browser, "the lab is ready", "events.ready[0]?.at_s"), 4.0);
     wait_for_text(".transport .end", "77");
     // The lab must keep answering during a seek of thirty years.
@@ -273,8 +301,88 @@ fn an_element_plays_seeks_and_loads() {
     until(&browser, "the link's view is restored", "inside('[data-testid=spacetime]') !== null");
 }
 
+fn wait_for_text(browser: &Browser, css: &str, words: &str) {
+    until(browser, &format!("{css} says {words}"), &format!("inside('{css}')?.textContent.includes('{words}')"));
+}
+
 #[test]
-fn a_bare_clip_loops_and_prints_as_a_link() {
+fn inline_yaml_plays_by_itself_in_the_small_program_and_ends_with_a_replay_button() {
+    let server = element_with("", &format!("<script type=text/yaml>{PATRONI}</script>"));
+    let browser = open_browser(&server, DESKTOP);
+    wait_for_text(&browser, ".ribbon", "postgresql2");
+    wait_for_text(&browser, "[data-testid=caption]", "failsafe mode");
+    browser.eval("a.seek('1m 58s')");
+    until(&browser, "the run has ended", "events.end.length === 1");
+    wait_for_text(&browser, "[data-testid=restart]", "Replay");
+    assert_eq!(browser.eval("return events.size.length"), 1, "the height has changed");
+    let programs = "return inside('html').ownerDocument.defaultView.performance.getEntriesByType('resource')
+        .flatMap(({ name }) => name.match(/\\w+(?=-\\w+\\.wasm)/) ?? [])";
+    assert_eq!(browser.eval(programs), json!(["embed"]));
+}
+
+#[test]
+fn a_mistake_is_shown_in_place_of_the_lab_until_a_file_is_loaded() {
+    let server = element("src=missing.yaml autoplay=false");
+    let browser = open_browser(&server, DESKTOP);
+    wait_for_text(&browser, "[role=alert]", "HTTP 404");
+    assert_eq!(browser.eval("return inside('.node')"), Value::Null);
+    for (what, error) in
+        [("'split-brian'", "split-brain"), ("{ moment: '1.q1bK' }", "incomplete"), ("'seed: 1\\nsed: 2'", "ine 2")]
+    {
+        browser.eval(&format!("a.load({what})"));
+        wait_for_text(&browser, "[role=alert]", error);
+    }
+    browser.eval("a.load('patroni.yaml'); a.kill('postgresql1'); a.do('freeze postgresql2')");
+    until(&browser, "both machines have failed", "!!inside('[data-state=down]') && !!inside('[data-state=frozen]')");
+    assert_eq!(browser.eval("return events.failed.length"), 4);
+}
+
+/// Counts the animation frames and timers that a page has asked for, and each interval as a million.
+const COUNT_CALLS: &str = "window.calls = 0;
+    for (const [name, weight] of [['requestAnimationFrame', 1], ['setTimeout', 1], ['setInterval', 1e6]]) {
+      const real = window[name].bind(window);
+      window[name] = (...given) => { calls += weight; return real(...given) };
+    }";
+
+#[test]
+fn a_lab_that_is_paused_or_out_of_view_asks_for_no_frames_or_timers() {
+    let server = host(
+        "<!doctype html><html lang=en><title>t</title><script src=lab/ha-lab.js></script>
+        <ha-lab id=a scenario=crash autoplay></ha-lab><div style='height:3000px'></div>",
+    );
+    let browser = Browser::start();
+    if browser.is_firefox() {
+        return;
+    }
+    browser.resize(DESKTOP.width, DESKTOP.height);
+    browser.chromium("Page.addScriptToEvaluateOnNewDocument", &json!({ "source": COUNT_CALLS }));
+    let calls =
+        || browser.eval("return calls + (window.a?.shadowRoot.querySelector('iframe').contentWindow.calls ?? 0)");
+    let assert_idle = |when: &str| {
+        let is_idle = |_| {
+            let before = calls();
+            std::thread::sleep(std::time::Duration::from_secs(3));
+            calls() == before
+        };
+        assert!((0..6).any(is_idle), "the lab is still working {when}");
+        assert!(calls().as_u64() < Some(1_000_000), "an interval is running {when}");
+    };
+    browser.goto(&server.url());
+    browser.eval("a.addEventListener('availability', () => { window.plays = true }); a.kill()");
+    for (stop, resume) in [("scrollTo(0, 3000)", "scrollTo(0, 0)"), ("a.pause()", "a.play()")] {
+        until(&browser, "the lab plays", "window.plays");
+        browser.eval(stop);
+        assert_idle(stop);
+        browser.eval(&format!("window.plays = false; {resume}"));
+    }
+    until(&browser, "the lab plays again", "window.plays");
+    browser.goto(&format!("{}lab/?scenario=crash&at=12s&details=1", server.url()));
+    until(&browser, "the full lab is ready", READY);
+    assert_idle("on its own page");
+}
+
+#[test]
+fn a_bare_clip_loops_and_prints_with_its_link() {
     let server = element("scenario=crash start=2s end=2.2s controls=none autoplay loop");
     let browser = open_browser(&server, DESKTOP);
     until(&browser, "the clip has ended twice", "events.end.length > 1");
@@ -283,7 +391,9 @@ fn a_bare_clip_loops_and_prints_as_a_link() {
     let visible = "['iframe', 'a'].filter(tag => a.shadowRoot.querySelector(tag).checkVisibility()).join()";
     assert_eq!(browser.eval(&format!("return {visible}")), "iframe");
     browser.emulate_print(true);
-    until(&browser, "the printout has only the link", &format!("{visible} === 'a'"));
+    until(&browser, "the printout has the lab and the link", &format!("{visible} === 'iframe,a'"));
+    browser.eval("a.append('Two masters')");
+    until(&browser, "the author's content replaces both", &format!("{visible} === ''"));
     browser.emulate_print(false);
     let link = "a.shadowRoot.querySelector('a').text";
     assert_eq!(browser.eval(&format!("return {link}.includes('?scenario=crash&start=2s')")), true);
@@ -304,9 +414,9 @@ fn without_webassembly_there_is_a_picture_and_a_link() {
 }
 
 #[test]
-fn the_script_has_at_most_5_kb() {
+fn the_script_has_at_most_16_kb() {
     let bytes = fs::read(page_folder().join("ha-lab.js")).expect("the page is built").len();
-    assert!(bytes <= 5 * 1_024, "{bytes}");
+    assert!(bytes <= 16 * 1_024, "{bytes}");
 }
 
 #[test]

@@ -9,7 +9,7 @@ use ha_lab_typed::yaml::{self, Content, Node};
 
 use super::units::{Unit, field_of};
 use crate::scenario::products::SettingError;
-use crate::scenario::{Actual, Expected, Mismatch, Problem, Problems, edit_distance};
+use crate::scenario::{Actual, Expected, Mismatch, Problem, Problems, closest};
 
 /// Why a text is not a scenario.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -227,18 +227,6 @@ impl MistakeKind {
             known: examples.iter().map(|name| (*name).to_owned()).collect(),
         }
     }
-}
-
-/// Returns the name that a misspelt, shortened or extended name probably means.
-fn closest<'a>(found: &str, known: &[&'a str]) -> Option<&'a str> {
-    let found = shorten(found).to_lowercase();
-    let candidates = known.iter().filter_map(|name| {
-        let lower = name.to_lowercase();
-        let (distance, shorter) = (edit_distance(&found, &lower), found.len().min(lower.len()));
-        let is_part = shorter > 3 && (lower.starts_with(&found) || found.starts_with(&lower));
-        (is_part || distance <= (shorter + 1) / 3).then_some((distance, *name))
-    });
-    candidates.min_by_key(|(distance, _)| *distance).map(|(_, name)| name)
 }
 
 /// Returns a value as a message quotes it.

@@ -57,6 +57,10 @@ impl Feature for Announcer {
         Vec::new()
     }
 
+    fn is_busy(&self, _: &Lab) -> bool {
+        !self.queue.is_empty()
+    }
+
     fn view(&self, slot: Slot, _: &Lab, _: &Link<Infallible>, _: Slots) -> Option<Html> {
         (slot == Slot::Announcement).then(|| self.text.clone().into())
     }

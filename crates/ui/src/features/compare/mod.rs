@@ -103,6 +103,12 @@ impl Feature for Compare {
         Vec::new()
     }
 
+    fn is_busy(&self, lab: &Lab) -> bool {
+        let Some((comparison, twin)) = self.comparison.as_ref().zip(lab.twin.as_ref()) else { return false };
+        let search = &comparison.divergence;
+        !search.is_settled() && search.now() < lab.player.explored().min(twin.lab.player.explored())
+    }
+
     fn view(&self, slot: Slot, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Option<Html> {
         let t = lab.lang.compare();
         let compared = self.comparison.as_ref().zip(lab.twin.as_ref().map(|twin| &twin.lab));

@@ -102,6 +102,10 @@ impl Feature for DropMessage {
         Vec::new()
     }
 
+    fn is_busy(&self, _: &Lab) -> bool {
+        self.shared.has_moved.get()
+    }
+
     fn view(&self, slot: Slot, lab: &Lab, _: &Link<Msg>, _: Slots) -> Option<Html> {
         if slot != Slot::PictureMarks {
             return None;
@@ -128,8 +132,10 @@ impl Shared {
         let is_touch = pointer.pointer_type() == "touch";
         match name.as_str() {
             "pointermove" => {
-                self.mouse.set((!is_touch && is_on_background(event)).then_some(point));
-                self.has_moved.set(true);
+                let mouse = (!is_touch && is_on_background(event)).then_some(point);
+                if self.mouse.replace(mouse) != mouse && !self.has_moved.replace(true) {
+                    browser::wake();
+                }
             }
             "pointerdown" if pointer.is_primary() => {
                 self.is_on_message.set(false);

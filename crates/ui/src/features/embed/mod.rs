@@ -1,35 +1,39 @@
 //! The lab inside another page, with `?embed` in its address. `docs/embedding.md` describes the address and the messages.
 //!
-//! An embedded lab stores nothing, doesn't write its address, and always starts as the embedding page requests.
+//! An embedded lab stores nothing, doesn't write its address, and shows what the embedding page requests, or else an error.
 
+mod commands;
+mod frame;
 mod host;
+mod source;
 
-use ha_lab_engine::snapshot::Snapshot;
 use ha_lab_sim::SimTime;
-use ha_lab_text::status;
+use ha_lab_view::embed;
 use ha_lab_view::number_input::NumberInput;
+use serde_json::json;
 use wasm_bindgen::JsCast as _;
-use web_sys::MessageEvent;
-use yew::{Html, MouseEvent, html};
+use web_sys::{MessageEvent, console};
+use yew::Html;
 
 use self::host::Host;
+use self::source::Source;
 use crate::browser;
-use crate::core::{Effect, Event, Feature, Lab, Link, Slot, Slots, request};
-use crate::widgets::button::Button;
-use crate::widgets::icons::Icon;
-use crate::widgets::status::badges;
+use crate::core::{Effect, Event, Feature, Key, Lab, Link, Shortcut, Slot, Slots, request};
 
 #[derive(Default)]
 pub struct Embed {
-    /// The snapshot to start from.
-    start: Option<Snapshot>,
-    /// The time at which playback pauses or loops.
+    /// The run to start from.
+    source: Option<Source>,
+    /// Why the requested run can't be shown.
+    failure: Option<String>,
+    /// The options of the same names.
     end: Option<SimTime>,
     loops: bool,
+    autoplay: Option<bool>,
     /// The embedding page, if the address names its origin.
     host: Option<Host>,
-    /// The time of the playhead at the last tick.
-    last_tick: SimTime,
+    /// The time of the playhead in the last frame.
+    last_frame: SimTime,
 }
 
 #[derive(Clone)]
@@ -48,8 +52,13 @@ impl Feature for Embed {
         if !lab.is_embedded() {
             return;
         }
+        let fields = browser::fields_of(&browser::search());
+        for warning in embed::warnings(lab.lang, &fields).into_iter().chain(request::query_notice(lab.lang)) {
+            warn(&warning);
+        }
+        let switch = |name: &str| fields.iter().find(|(key, _)| key == name).map(|(_, value)| embed::is_on(value));
+        (self.loops, self.autoplay) = (switch("loop").unwrap_or(false), switch("autoplay"));
         self.end = browser::query("end").and_then(|text| NumberInput::TIME.read(&text)).map(SimTime::from_us);
-        self.loops = browser::search().contains("loop");
         self.host = browser::query("origin").map(Host::new);
         if self.host.is_some() {
             let link = link.clone();
@@ -63,7 +72,11 @@ impl Feature for Embed {
 
     fn update(&mut self, msg: Msg, lab: &mut Lab, _: &Link<Msg>) -> Vec<Effect> {
         match msg {
-            Msg::Received(event) => host::receive(self, lab, &event),
+            Msg::Received(event) => {
+                if let Some(command) = self.host.as_ref().and_then(|host| host.command_in(&event)) {
+                    commands::submit(self, lab, command);
+                }
+            }
             Msg::Restart => self.restart(lab),
             Msg::OpenFullLab => browser::open(&lab.url()),
         }
@@ -74,102 +87,149 @@ impl Feature for Embed {
         match event {
             _ if !lab.is_embedded() => {}
             Event::AddressRead => {
-                let default = || request::start_of(lab.player.seed(), lab.player.scenario().clone());
-                self.start = Some(request::for_embed().and_then(Result::ok).unwrap_or_else(default));
+                self.open_address(lab);
                 return request::query_notice(lab.lang).map(Effect::Notify).into_iter().collect();
             }
-            Event::Tick { is_moving, .. } if *is_moving || lab.dirty => self.tick(lab),
+            Event::Frame { .. } => self.follow_playhead(lab),
+            Event::Tick { is_moving, .. } if *is_moving || lab.dirty => self.report(lab),
             _ => {}
         }
         Vec::new()
     }
 
-    fn view(&self, slot: Slot, lab: &Lab, link: &Link<Msg>, _: Slots) -> Option<Html> {
-        (slot == Slot::EmbedBar).then(|| bar(lab, link))
+    fn view(&self, slot: Slot, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Option<Html> {
+        match (slot, &self.failure) {
+            (Slot::Page, Some(why)) => Some(frame::failure(lab, why)),
+            (Slot::Page, None) if lab.is_small_frame() => Some(frame::view(self, lab, link, slots)),
+            _ => None,
+        }
+    }
+
+    fn shortcut(&self, _: &Key, _: &Lab) -> Shortcut<Msg> {
+        if self.failure.is_some() { Shortcut::Blocked } else { Shortcut::Unhandled }
     }
 
     fn play_limit(&self, lab: &Lab) -> Option<SimTime> {
-        self.end.filter(|end| lab.player.now() < *end)
+        self.end(lab).filter(|end| lab.player.now() < *end)
     }
 }
 
+fn warn(text: &str) {
+    console::warn_1(&format!("HA Lab: {text}").into());
+}
+
 impl Embed {
+    /// Returns the time at which playback pauses or loops.
+    fn end(&self, lab: &Lab) -> Option<SimTime> {
+        self.end.or_else(|| Some(self.source.as_ref()?.plays_until?.max(embed::end(&lab.player))))
+    }
+
+    fn open_address(&mut self, lab: &mut Lab) {
+        let source = match source::read(lab.lang, &source::address_field) {
+            Ok(source) => source,
+            Err(why) => return self.fail(lab, why),
+        };
+        let plays = self.autoplay.unwrap_or(source.plays_until.is_some());
+        let mut snapshot = source.snapshot.clone();
+        snapshot.shown.lang.take_if(|_| browser::query("lang").is_some());
+        if snapshot.session.now == SimTime::ZERO && source.plays_until.is_none() {
+            (snapshot.session.now, snapshot.hash) = (embed::START, None);
+        }
+        (self.source, self.failure, self.last_frame) = (Some(source), None, snapshot.session.now);
+        lab.open_snapshot(snapshot);
+        // Browsers may give no frames to a lab that is out of view, and it can still be printed.
+        lab.player.seek(lab.destination().min(embed::START));
+        lab.pace.playing = plays && !lab.env.reduced_motion;
+        self.follow_playhead(lab);
+    }
+
+    /// Shows an error in place of the lab.
+    fn fail(&mut self, lab: &mut Lab, why: String) {
+        console::error_1(&format!("HA Lab: {why}").into());
+        if let Some(host) = &self.host {
+            host.post("failed", json!({ "why": why }));
+        }
+        (self.failure, lab.pace.playing) = (Some(why), false);
+    }
+
     fn restart(&mut self, lab: &mut Lab) {
-        if let Some(start) = self.start.clone() {
-            self.load(lab, start);
+        if let Some(source) = self.source.clone() {
+            self.load(lab, source);
             lab.pace.playing = true;
         }
     }
 
-    /// Opens a snapshot and makes it the start. The language and the playback state stay as they are.
-    fn load(&mut self, lab: &mut Lab, mut snapshot: Snapshot) {
-        snapshot.shown.lang = None;
-        self.last_tick = snapshot.session.now;
-        self.start = Some(snapshot.clone());
-        let was_playing = lab.pace.playing;
+    /// Opens a run and makes it the start. The language and the playback state stay as they are.
+    fn load(&mut self, lab: &mut Lab, mut source: Source) {
+        source.snapshot.shown.lang = None;
+        let (snapshot, was_playing) = (source.snapshot.clone(), lab.pace.playing);
+        (self.source, self.failure, self.last_frame) = (Some(source), None, snapshot.session.now);
         lab.open_snapshot(snapshot);
         lab.pace.playing = was_playing;
     }
 
-    /// Pauses or loops at the end, and sends the new events to the embedding page.
-    fn tick(&mut self, lab: &mut Lab) {
-        host::run_queued(self, lab);
+    /// Sets the speed and the timeline's length, and pauses or loops at the end.
+    fn follow_playhead(&mut self, lab: &mut Lab) {
+        let (now, end) = (lab.player.now(), self.end(lab));
+        if lab.is_small_frame() {
+            let horizon = *lab.horizon.insert(end.unwrap_or_else(|| embed::end(&lab.player)));
+            if self.source.as_ref().is_some_and(|source| source.plays_until.is_some()) {
+                lab.pace.set_speed(embed::speed_permille(&lab.player, horizon));
+            }
+        }
         if lab.is_seeking() {
             return;
         }
-        let now = lab.player.now();
-        let before = std::mem::replace(&mut self.last_tick, now);
-        let end = self.end.filter(|end| lab.pace.playing && before < *end && *end <= now);
-        // The run can pass the end before this feature has loaded.
-        if let Some(end) = end.filter(|end| *end < now) {
+        let before = std::mem::replace(&mut self.last_frame, now);
+        let Some(end) = end.filter(|end| lab.pace.playing && before < *end && *end <= now) else { return };
+        // A seek can pass the end.
+        if end < now {
             lab.player.seek(end);
             lab.after_seek();
         }
         if let Some(host) = &mut self.host {
-            host.report(lab, end.is_some());
+            host.report(lab, true);
         }
         // A reader who has injected a fault wants to see its result, so the run doesn't loop.
-        let has_acted =
-            self.start.as_ref().is_some_and(|start| start.session.actions.len() < lab.player.actions().len());
-        if end.is_some() && self.loops && !has_acted {
+        let actions = self.source.as_ref().map_or(0, |source| source.snapshot.session.actions.len());
+        if self.loops && lab.player.actions().len() <= actions {
             self.restart(lab);
-        } else if end.is_some() {
-            lab.pace.playing = false;
-            lab.dirty = true;
+        } else {
+            (lab.pace.playing, lab.dirty) = (false, true);
+        }
+    }
+
+    /// Runs the commands that were waiting, and sends the new events to the embedding page.
+    fn report(&mut self, lab: &mut Lab) {
+        commands::run_queued(self, lab);
+        let Some(host) = &mut self.host else { return };
+        host.report_height(frame::preferred_height(lab));
+        if self.failure.is_none() && !lab.is_seeking() {
+            host.report(lab, false);
         }
     }
 }
 
-fn bar(lab: &Lab, link: &Link<Msg>) -> Html {
-    let t = lab.lang.texts();
-    let playing = lab.pace.playing;
-    let (icon, title) = if playing { (Icon::Pause, t.pause) } else { (Icon::Play, t.play) };
-    let recorder = lab.player.metrics_recorder();
-    let availability = recorder.run_availability(lab.player.now());
-    let writes = lab.player.metrics().writes;
-    let full = link.clone();
-    let onclick = move |event: MouseEvent| {
-        event.prevent_default();
-        full.emit(Msg::OpenFullLab);
-    };
-    html! {
-        <>
-            { Button { test_id: "play".into(), class: "primary play", icon: Some(icon), title, pressed: Some(playing), ..Button::default() }
-                .html(&link.effects, Effect::TogglePlay) }
-            { Button { test_id: "restart".into(), class: "icon", icon: Some(Icon::Restart), title: t.restart_same, ..Button::default() }
-                .html(link, Msg::Restart) }
-            <p class="guest-figure" title={status::texts(lab.lang).availability_help}>
-                <b data-testid="availability">{ status::availability(lab.lang, availability) }</b>
-                if let Some(availability) = availability { <span class="window">{ status::window(lab.lang, availability.all) }</span> }
-                if writes.lost > 0 {
-                    <span class="lost"><b>{ writes.lost }</b>{ " " }{ status::lost_writes(lab.lang, writes.lost, 0) }</span>
-                }
-                { badges(lab) }
-            </p>
-            <a class="button" data-testid="full" href={browser::page_url()} target="_blank" rel="noopener"
-                title={t.open_full} {onclick}>
-                <span>{ t.open_full }</span>{ Icon::ExternalLink.html() }
-            </a>
-        </>
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::core::{Controls, Mode};
+
+    /// Plays for 12 s of real time, and returns the time of the playhead and whether the run still plays.
+    fn play(fields: &[(&str, &str)]) -> (u64, bool) {
+        let (mut lab, mut embed) = (Lab::with_builtin("crash"), Embed::default());
+        lab.env.mode = Mode::Embedded(Controls::Few);
+        embed.load(&mut lab, source::tests::source(fields).unwrap());
+        for _ in 0..120 {
+            lab.advance(100_000, embed.play_limit(&lab));
+            embed.follow_playhead(&mut lab);
+        }
+        (lab.player.now().us() / 1_000_000, lab.pace.playing)
+    }
+
+    #[test]
+    fn yaml_stops_at_its_end_and_a_named_scenario_plays_on() {
+        assert_eq!(play(&[("yaml", r#"{ "version": 1, "until_us": 5000000 }"#)]), (5, false));
+        assert_eq!(play(&[("scenario", "crash"), ("start", "55s")]), (66, true));
     }
 }

@@ -62,6 +62,10 @@ impl Feature for Explainer {
         Vec::new()
     }
 
+    fn is_busy(&self, lab: &Lab) -> bool {
+        lab.details && self.is_expanded && self.inputs.is_none_or(|(.., is_complete)| !is_complete)
+    }
+
     fn view(&self, slot: Slot, lab: &Lab, link: &Link<Msg>, _: Slots) -> Option<Html> {
         (slot == Slot::PanelSections).then(|| card(self, lab, link))
     }

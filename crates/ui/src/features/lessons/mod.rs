@@ -243,6 +243,11 @@ impl Feature for Lessons {
         std::mem::take(&mut self.effects)
     }
 
+    fn is_busy(&self, lab: &Lab) -> bool {
+        // The audience window also mirrors what changes without a message, such as scrolling.
+        lab.env.mode == Mode::Presenter || program::is_awaited(self)
+    }
+
     fn view(&self, slot: Slot, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Option<Html> {
         let w = lab.lang.lesson();
         match slot {

@@ -198,6 +198,15 @@ pub fn poll(state: &mut Lessons, lab: &mut Lab) {
     }
 }
 
+/// Whether the program has been called and hasn't answered yet.
+pub fn is_awaited(state: &Lessons) -> bool {
+    state
+        .program
+        .as_ref()
+        .and_then(|program| program.runner.as_ref())
+        .is_some_and(|runner| runner.called_at_ms.is_some())
+}
+
 /// Applies the actions that the program has returned, and schedules the next call. An error stops the program and pauses the run.
 pub fn on_answer(state: &mut Lessons, lab: &mut Lab, answer: Answer) {
     let Some(program) = state.program.as_mut() else { return };

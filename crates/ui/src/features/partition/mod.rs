@@ -125,6 +125,10 @@ impl Feature for Partition {
         Vec::new()
     }
 
+    fn is_busy(&self, _: &Lab) -> bool {
+        self.moving_since_ms.is_some()
+    }
+
     fn view(&self, slot: Slot, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Option<Html> {
         let drag = self.drag.as_ref().filter(|drag| drag.is_on(lab));
         match slot {

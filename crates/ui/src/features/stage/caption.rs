@@ -21,18 +21,20 @@ pub fn view(lab: &Lab, effects: &Callback<Effect>) -> Html {
     html! {
         <section class="caption">
             <p class="sentence" data-testid="caption">{ unbroken(&caption.text(lab.lang, &lab.names)) }</p>
-            <div class="below">
-                if let Some(progress) = progress {
-                    { steps(lab, &progress) }
-                } else {
-                    <p data-testid="tagline" data-verbatim={(!is_introduction).then_some("")}>
-                        { if is_introduction { introduction } else { first_sentence(description) } }
-                    </p>
-                }
-                if !description.is_empty() && (lab.details || !is_introduction) {
-                    { about.html(effects, Effect::Open(Dialog::Description)) }
-                }
-            </div>
+            if !lab.is_small_frame() {
+                <div class="below">
+                    if let Some(progress) = progress {
+                        { steps(lab, &progress) }
+                    } else {
+                        <p data-testid="tagline" data-verbatim={(!is_introduction).then_some("")}>
+                            { if is_introduction { introduction } else { first_sentence(description) } }
+                        </p>
+                    }
+                    if !description.is_empty() && (lab.details || !is_introduction) {
+                        { about.html(effects, Effect::Open(Dialog::Description)) }
+                    }
+                </div>
+            }
         </section>
     }
 }

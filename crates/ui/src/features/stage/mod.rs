@@ -22,7 +22,7 @@ use ha_lab_text::{text, unbroken};
 use yew::{Callback, Html, html};
 
 use self::animation::Animation;
-use crate::core::{Dialog, Effect, Event, Feature, Lab, Link, Slot, Slots};
+use crate::core::{Controls, Dialog, Effect, Event, Feature, Lab, Link, Mode, Slot, Slots};
 use crate::widgets::dialog;
 use crate::widgets::notice::notice;
 use crate::widgets::terms::terms;
@@ -69,7 +69,7 @@ impl Feature for Stage {
 fn view(lab: &Lab, effects: &Callback<Effect>, slots: Slots) -> Html {
     html! {
         <main class="stage" id="stage" tabindex="-1" data-testid="stage" aria-label={text!(lab.lang, stage)}>
-            if !lab.is_stage_only() { { slots.top(Slot::Caption) } }
+            if !lab.is_stage_only() || lab.env.mode == Mode::Embedded(Controls::Few) { { slots.top(Slot::Caption) } }
             if lab.details {
                 <div class="above"><div class="chips">{ slots.top(Slot::Chips) }</div>{ slots.top(Slot::ViewSwitch) }</div>
             }
@@ -86,7 +86,19 @@ fn view(lab: &Lab, effects: &Callback<Effect>, slots: Slots) -> Html {
     }
 }
 
-/// What the stage gains after the first load: the chips, the legend, failed requests and the scenario's description.
+/// The labels that say why requests have failed.
+#[derive(Default)]
+pub struct FailedRequests;
+
+impl Feature for FailedRequests {
+    type Msg = Infallible;
+
+    fn view(&self, slot: Slot, lab: &Lab, _: &Link<Infallible>, _: Slots) -> Option<Html> {
+        (slot == Slot::PictureMarks).then(|| failures::view(lab))
+    }
+}
+
+/// What the stage gains after the first load: the chips, the legend and the scenario's description.
 #[derive(Default)]
 pub struct StageDetails;
 
@@ -97,7 +109,6 @@ impl Feature for StageDetails {
         match slot {
             Slot::Chips => Some(chips::chips(lab, &link.effects)),
             Slot::Legend => Some(legend::view(lab)),
-            Slot::PictureMarks => Some(failures::view(lab)),
             Slot::MachineMenu(machine) => Some(machine_menu::items(lab, machine, &link.effects)),
             Slot::Dialog(Dialog::Description) => {
                 let scenario = lab.player.scenario();

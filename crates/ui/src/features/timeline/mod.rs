@@ -55,9 +55,13 @@ impl Feature for Timeline {
 
     fn view(&self, slot: Slot, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Option<Html> {
         (slot == Slot::Footer).then(|| {
+            let styles = html! { <Styles css={include_str!("../../../../../assets/styles/timeline.css")} /> };
+            if lab.is_small_frame() {
+                return html! { <>{ styles }{ track::view(self, lab, link, slots) }</> };
+            }
             html! {
                 <footer class={class_list(&[("time", true), ("brief", !lab.details)])} aria-label={lab.lang.texts().timeline}>
-                    <Styles css={include_str!("../../../../../assets/styles/timeline.css")} />
+                    { styles }
                     // In Details, the side panel has the status.
                     if !lab.details { { slots.top(Slot::Status) } }
                     { transport::view(lab, &link.effects) }

@@ -32,7 +32,10 @@ pub fn percent(share: f64) -> String {
 pub fn view(state: &Timeline, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Html {
     let twin = lab.twin.as_ref().map(|twin| &twin.lab);
     let explored = twin.map_or(SimTime::ZERO, |twin| twin.player.explored()).max(lab.player.explored());
-    let scale = state.held_scale.unwrap_or_else(|| Scale::new(explored.max(lab.destination())));
+    let furthest = explored.max(lab.destination());
+    let horizon =
+        lab.horizon.filter(|horizon| furthest <= *horizon).map(|horizon| Scale { end_us: horizon.us().max(1) });
+    let scale = state.held_scale.or(horizon).unwrap_or_else(|| Scale::new(furthest));
     let axis = Axis { scale, width: state.width.map_or(lab.plan.width, f64::from), now: lab.player.now() };
     let mut first = chart::of(lab, state.chart);
     let second = twin.map(|twin| {
@@ -44,9 +47,12 @@ pub fn view(state: &Timeline, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Html
             </div>
         }
     });
-    let (own_marks, targets) = marks::view(lab, axis);
+    let (own_marks, mut targets) = marks::view(lab, axis);
+    // A small frame has no log in which to highlight an event.
+    targets.retain(|_| !lab.is_small_frame());
     let last_mark = targets.iter().rfind(|target| target.at <= axis.now).map(|target| target.order);
-    let onkeydown = on_key(&link.effects, scale, (lab.destination(), explored), last_mark);
+    let onkeydown =
+        on_key(&link.effects, scale, (lab.destination(), explored.max(lab.horizon.unwrap_or(explored))), last_mark);
     let (drag, release) = (on_drag(link, scale, state.held_scale.is_some()), on_release(link, targets));
     let ticks = scale.ticks(axis.width);
     let ticks = ticks.iter().map(|tick| {

@@ -1,10 +1,9 @@
 //! Tests of editing, storing and saving a draft.
 
+use ha_lab_engine::lesson::{Edition, Metric};
 use ha_lab_engine::player::Player;
 use ha_lab_engine::scenario::{Action, Scenario, Target};
 use ha_lab_sim::SimTime;
-
-use ha_lab_engine::lesson::{Edition, Metric};
 use ha_lab_study::judge::Submission;
 
 use super::*;

@@ -1,0 +1,118 @@
+//! The page of a small frame: the title and description, the stage with its caption, the timeline and the playback bar.
+
+use ha_lab_text::{clock, embed as say, status, text, times, unbroken};
+use ha_lab_view::embed::stage_height;
+use yew::{Html, MouseEvent, html};
+
+use super::{Embed, Msg};
+use crate::browser;
+use crate::core::{Controls, Effect, Lab, Link, Mode, Slot, Slots};
+use crate::widgets::button::Button;
+use crate::widgets::icons::Icon;
+use crate::widgets::status::badges;
+use crate::widgets::styles::{Styles, class_list};
+use crate::widgets::text::localized;
+
+const STYLES: &str = include_str!("../../../../../assets/styles/embed.css");
+/// The height of a frame with the full lab.
+const FULL_LAB_HEIGHT: f64 = 680.0;
+
+pub fn view(embed: &Embed, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Html {
+    let has_controls = lab.env.mode == Mode::Embedded(Controls::Few);
+    let scenario = lab.player.scenario();
+    let title = Some(localized(lab.lang, &scenario.title)).filter(|title| !title.is_empty());
+    let title = html! { <h1 data-verbatim="">{ title.unwrap_or(text!(lab.lang, own_system)) }</h1> };
+    let description = localized(lab.lang, &scenario.story);
+    html! {
+        <div class={class_list(&[("guest embed", true), ("bare", !has_controls)])}>
+            <Styles css={STYLES} />
+            if has_controls {
+                // It scrolls if the frame is too short.
+                <header class="embed-about" tabindex={(!description.is_empty()).then_some("0")}>
+                    { title }{ full_lab_link(lab, link) }
+                    if !description.is_empty() { <p data-testid="description" data-verbatim="">{ unbroken(description) }</p> }
+                </header>
+            } else {
+                <header class="sr">{ title }</header>
+            }
+            { slots.top(Slot::Main) }
+            if has_controls { <footer class="time">{ slots.top(Slot::Footer) }{ bar(embed, lab, link) }</footer> }
+            <div class="sr" role="status" aria-live="polite">{ slots.top(Slot::Announcement) }</div>
+        </div>
+    }
+}
+
+/// Renders the error that replaces the lab.
+pub fn failure(lab: &Lab, why: &str) -> Html {
+    html! {
+        <main class="embed-failure">
+            <Styles css={STYLES} />
+            <div role="alert" data-testid="embed-failure" data-verbatim="">
+                <h1>{ Icon::Alert.html() }{ say::cannot_show(lab.lang) }</h1>
+                <p>{ why.to_owned() }</p>
+            </div>
+        </main>
+    }
+}
+
+/// Returns the height that the frame needs at its current width. It doesn't change during playback.
+pub fn preferred_height(lab: &Lab) -> f64 {
+    let find = |selector| browser::document().query_selector(selector).ok().flatten();
+    if let Some(failure) = find(".embed-failure") {
+        return failure.client_height().into();
+    } else if !lab.is_small_frame() {
+        return FULL_LAB_HEIGHT;
+    }
+    let about = find(".embed-about").map(|about| about.scroll_height());
+    let fixed = [".caption", ".time"].map(|selector| find(selector).map(|element| element.client_height()));
+    let around: i32 = fixed.into_iter().chain([about]).flatten().sum();
+    (stage_height(&lab.player, &lab.names, browser::viewport().0) + f64::from(around)).ceil()
+}
+
+fn full_lab_link(lab: &Lab, link: &Link<Msg>) -> Html {
+    let (label, link) = (text!(lab.lang, open_full), link.clone());
+    let onclick = move |event: MouseEvent| {
+        event.prevent_default();
+        link.emit(Msg::OpenFullLab);
+    };
+    html! {
+        <a data-testid="full" href={browser::page_url()} target="_blank" rel="noopener" title={label} {onclick}>
+            <span>{ label }</span>{ Icon::ExternalLink.html() }
+        </a>
+    }
+}
+
+fn bar(embed: &Embed, lab: &Lab, link: &Link<Msg>) -> Html {
+    let (lang, now, playing) = (lab.lang, lab.player.now(), lab.pace.playing);
+    let is_over = !playing && embed.end(lab) == Some(now);
+    let (icon, title) = if playing { (Icon::Pause, text!(lang, pause)) } else { (Icon::Play, text!(lang, play)) };
+    let class = if is_over { "play" } else { "primary play" };
+    let play =
+        Button { test_id: "play".into(), class, icon: Some(icon), title, pressed: Some(playing), ..Button::default() };
+    let restart = Button { test_id: "restart".into(), icon: Some(Icon::Restart), ..Button::default() };
+    let restart = if is_over {
+        Button { class: "primary", text: say::replay(lang), ..restart }
+    } else {
+        Button { class: "icon", title: text!(lang, restart_same), ..restart }
+    };
+    let time = clock(now.us());
+    let availability = lab.player.metrics_recorder().run_availability(now);
+    let lost = lab.player.metrics().writes.lost;
+    html! {
+        <div class="embed-bar">
+            { play.html(&link.effects, Effect::TogglePlay) }
+            { restart.html(link, Msg::Restart) }
+            // Tenths of a second are as much as you can read during playback.
+            <span class="clock" data-testid="clock">{ time[..time.len() - 2].to_owned() }</span>
+            if playing && lab.pace.speed_permille != 1_000 {
+                <span class="speed" title={text!(lang, speed)}>{ times(lab.pace.speed_permille.into()) }</span>
+            }
+            <p class="guest-figure" title={status::texts(lang).availability_help}>
+                { badges(lab) }
+                if lost > 0 { <span class="lost"><b>{ lost }</b>{ " " }{ status::lost_writes(lang, lost, 0) }</span> }
+                <b data-testid="availability">{ status::availability(lang, availability) }</b>
+                if let Some(availability) = availability { <span class="window">{ status::window(lang, availability.all) }</span> }
+            </p>
+        </div>
+    }
+}

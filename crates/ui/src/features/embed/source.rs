@@ -1,0 +1,105 @@
+//! Reading the run that an embedded lab is asked to show, from its address or from a `load` command.
+
+use ha_lab_engine::scenario::{self, closest, presets};
+use ha_lab_engine::snapshot::{Snapshot, SnapshotError};
+use ha_lab_sim::SimTime;
+use ha_lab_text::{Lang, embed as say, no_moment, read_error};
+use ha_lab_view::embed;
+use serde_json::Value;
+
+use crate::browser;
+use crate::core::request;
+
+/// A requested run.
+#[derive(Clone)]
+pub struct Source {
+    pub snapshot: Snapshot,
+    /// For YAML or a file, which play by themselves: the time up to which they must play at least.
+    pub plays_until: Option<SimTime>,
+}
+
+/// Returns a field of the page's address. The fragment holds the long ones.
+pub fn address_field(name: &str) -> Option<String> {
+    let in_fragment = match name {
+        "moment" => request::encoded_in_address(),
+        "yaml" => browser::fields_of(&browser::hash()).into_iter().find(|(key, _)| key == name).map(|(_, text)| text),
+        _ => None,
+    };
+    in_fragment.or_else(|| browser::query(name))
+}
+
+/// Returns the run that the fields request, or the message that says why there is none.
+pub fn read(lang: Lang, field: &dyn Fn(&str) -> Option<String>) -> Result<Source, String> {
+    if let Some(src) = field("src") {
+        return Err(say::unread(lang, &src, field("unread").as_deref()));
+    }
+    let Some(text) = field("yaml") else {
+        let snapshot = request::from_fields(field).map_err(|why| explain(lang, &why))?;
+        return Ok(Source { snapshot, plays_until: None });
+    };
+    let mut snapshot = read_document(lang, &text)?;
+    // A saved run plays from its beginning.
+    let session = &mut snapshot.session;
+    let start = embed::start(&session.scenario, session.actions.iter().map(|(at, _)| *at));
+    let plays_until = Some(std::mem::replace(&mut session.now, start));
+    (snapshot.hash, snapshot.shown.event, snapshot.shown.outage) = (None, None, None);
+    Ok(Source { snapshot: request::with_overrides(snapshot, field), plays_until })
+}
+
+/// Reads a scenario as YAML or JSON, or a saved run as JSON or as a link.
+fn read_document(lang: Lang, text: &str) -> Result<Snapshot, String> {
+    let saved = if text.contains(request::SNAPSHOT_PREFIX) && !text.trim().contains(char::is_whitespace) {
+        Snapshot::from_link(text)
+    } else if serde_json::from_str::<Value>(text).is_ok_and(|document| document.get("moment").is_some()) {
+        Snapshot::from_text(text)
+    } else {
+        let scenario = scenario::read(text).map_err(|error| read_error(lang, &error))?;
+        Ok(request::start_of(scenario.seed, scenario))
+    };
+    saved.map_err(|why| explain(lang, &why))
+}
+
+fn explain(lang: Lang, why: &SnapshotError) -> String {
+    let suggestion = match why {
+        SnapshotError::Unknown(name) => closest(name, &presets().iter().map(|preset| preset.name).collect::<Vec<_>>()),
+        _ => None,
+    };
+    let message = no_moment(lang, why);
+    suggestion.map_or_else(|| message.clone(), |name| format!("{message}\n{}", say::did_you_mean(lang, name)))
+}
+
+#[cfg(test)]
+pub mod tests {
+    use ha_lab_engine::player::Player;
+    use ha_lab_engine::scenario::Scenario;
+
+    use super::*;
+
+    pub fn source(fields: &[(&str, &str)]) -> Result<Source, String> {
+        read(Lang::En, &|name| fields.iter().find(|(key, _)| *key == name).map(|(_, value)| (*value).to_owned()))
+    }
+
+    #[test]
+    fn a_mistake_is_an_error_that_names_its_cause() {
+        for (fields, cause) in [
+            (&[("scenario", "split-brian")][..], "“split-brain”?"),
+            (&[("moment", "1.q1bKzc")], "incomplete"),
+            (&[("yaml", "title: Two\nevnets: []")], "ine 2"),
+            (&[("src", "a.yaml"), ("unread", "404")], "“a.yaml” can't be loaded: the server answered with HTTP 404"),
+        ] {
+            let error = source(fields).err().unwrap();
+            assert!(error.contains(cause), "{error}");
+        }
+    }
+
+    #[test]
+    fn a_saved_run_plays_from_its_beginning_to_where_it_was_saved() {
+        let (mut player, saved_at) = (Player::new(Scenario::default()), SimTime::from_us(3_000_000));
+        player.seek(saved_at);
+        let saved = Snapshot::of(&player);
+        for text in [saved.to_text(), format!("https://example.org/#m={}\n", saved.to_link())] {
+            let Source { snapshot, plays_until } = source(&[("yaml", &text)]).unwrap();
+            assert_eq!((snapshot.session.now, plays_until), (embed::START, Some(saved_at)));
+        }
+    }
+}

@@ -1,0 +1,195 @@
+//! An embedded lab: its options, its height, and how a scenario that plays by itself starts, ends and is paced.
+
+use ha_lab_engine::player::{Player, RecordedEvent};
+use ha_lab_engine::scenario::{Scenario, closest};
+use ha_lab_sim::{Event, Micros, SimTime};
+use ha_lab_systems::ha::note::Note;
+use ha_lab_text::{Lang, Names, embed as say};
+
+use crate::{RouterKind, StageOptions, Zoom, fit_stage};
+
+/// Where an embedded lab starts instead of zero, so that messages are in flight and there is something to measure.
+pub const START: SimTime = SimTime::from_us(2_000_000);
+
+// These are real time, at the scenario's own speed.
+/// How long the run continues after its last event, if the scenario's duration doesn't cover that.
+const AFTERMATH_US: Micros = 60_000_000;
+/// How long playback stays at the scenario's own speed after a fault or a change of role, so that you can read the caption.
+const READING_US: Micros = 3_000_000;
+/// How long the whole run would take at the speed of its uneventful stretches.
+const OVERVIEW_US: Micros = 20_000_000;
+
+/// The scales of a stage. A smaller one is used if it saves a row of machines, which is at least [`ROW_HEIGHT`] high.
+const SCALES: [f64; 4] = [1.0, 0.95, 0.9, 0.85];
+const ROW_HEIGHT: f64 = 46.0;
+
+/// The options that authors write, as attributes or in the URL.
+const OPTIONS: [&str; 13] = [
+    "scenario", "yaml", "src", "moment", "seed", "start", "end", "loop", "autoplay", "controls", "theme", "lang",
+    "height",
+];
+/// The other fields of an embedded lab's URL. `<ha-lab>` lists the attributes that it doesn't know in `unknown`.
+const OTHER_FIELDS: [&str; 6] = ["embed", "origin", "at", "details", "unread", "unknown"];
+const OFF: [&str; 4] = ["false", "0", "no", "off"];
+const ON: [&str; 5] = ["", "true", "1", "yes", "on"];
+
+/// Whether the value of an option such as `autoplay` turns it on.
+pub fn is_on(value: &str) -> bool {
+    !OFF.contains(&value)
+}
+
+/// Returns a warning for each unknown option, and for each value that an option doesn't have.
+pub fn warnings(lang: Lang, fields: &[(String, String)]) -> Vec<String> {
+    let mut warnings = Vec::new();
+    for (name, value) in fields {
+        let (name, value) = (name.as_str(), value.as_str());
+        let values: &[&str] = match name {
+            "controls" => &["few", "all", "none"],
+            "theme" => &["light", "dark"],
+            "autoplay" | "loop" if value != name && is_on(value) && !ON.contains(&value) => &["true", "false"],
+            _ => &[],
+        };
+        if !values.is_empty() && !values.contains(&value) {
+            warnings.push(say::unknown_value(lang, (name, value), values, closest(value, values)));
+        }
+        let names = if name == "unknown" { value } else { name }.split(',');
+        let unknown = names.filter(|name| !OPTIONS.contains(name) && !OTHER_FIELDS.contains(name));
+        warnings.extend(unknown.map(|name| say::unknown_option(lang, name, &OPTIONS, closest(name, &OPTIONS))));
+    }
+    warnings
+}
+
+/// Converts real time to simulated time, at the scenario's own speed.
+fn simulated_us(scenario: &Scenario, real_us: Micros) -> Micros {
+    real_us / 1_000 * u64::from(scenario.view.speed_permille)
+}
+
+/// Returns where a scenario that plays by itself starts: at [`START`], or before its first event if that is earlier.
+pub fn start(scenario: &Scenario, actions: impl Iterator<Item = SimTime>) -> SimTime {
+    let scheduled = scenario.faults.scheduled.iter().map(|scheduled| scheduled.span_us().0);
+    SimTime::from_us(scheduled.chain(actions.map(SimTime::us)).map(|us| us / 2).fold(START.us(), u64::min))
+}
+
+/// Returns where a run ends: after the scenario's duration, or later if the result of an event or an action needs it.
+pub fn end(player: &Player) -> SimTime {
+    let scenario = player.scenario();
+    let aftermath_us = simulated_us(scenario, AFTERMATH_US);
+    let scheduled = scenario.faults.scheduled.iter().map(|scheduled| (scheduled.span_us().1, 0));
+    let actions = player.actions().iter().map(|(at, _)| (at.us(), aftermath_us / 2));
+    let extend = |end_us, (at_us, needed_us)| if at_us + needed_us < end_us { end_us } else { at_us + aftermath_us };
+    SimTime::from_us(scheduled.chain(actions).fold(scenario.until_us, extend))
+}
+
+/// Returns the speed of a run that plays by itself: the scenario's own just after something has happened, and faster otherwise.
+pub fn speed_permille(player: &Player, end: SimTime) -> u32 {
+    let own = player.scenario().view.speed_permille;
+    let reading_us = simulated_us(player.scenario(), READING_US);
+    let mut recent = player.story().iter().rev().take_while(|record| player.now().since(record.at) < reading_us);
+    if recent.any(changes_caption) {
+        return own;
+    }
+    own.saturating_mul(
+        u32::try_from(end.us() / simulated_us(player.scenario(), OVERVIEW_US)).unwrap_or(u32::MAX).max(1),
+    )
+}
+
+fn changes_caption(record: &RecordedEvent) -> bool {
+    match record.event {
+        Event::Note { note, .. } => matches!(
+            note,
+            Note::Suspected { .. } | Note::BecameMaster { .. } | Note::SteppedDown { .. } | Note::Failsafe { .. }
+        ),
+        Event::Fault { .. } => true,
+        _ => false,
+    }
+}
+
+/// Returns the height that a legible stage of this width needs. A partition doesn't change it, so the frame keeps its size.
+pub fn stage_height(player: &Player, names: &Names, width: f64) -> f64 {
+    let (config, options) = (player.world().config(), StageOptions::of(player, names, true).without_partition());
+    let heights = SCALES.map(|scale| {
+        let (stage, own) =
+            fit_stage(&config.layout, RouterKind::from(&config.router), (width / scale, 0.0), &options, Zoom::FIT);
+        (stage.height * own, scale)
+    });
+    let (height, scale) =
+        heights.into_iter().fold(heights[0], |best, next| if next.0 < best.0 - ROW_HEIGHT { next } else { best });
+    height * scale
+}
+
+#[cfg(test)]
+mod tests {
+    use ha_lab_engine::scenario::{Action, Scheduled, Target, parse, preset};
+
+    use super::*;
+
+    fn at(seconds: u64) -> SimTime {
+        SimTime::from_us(seconds * 1_000_000)
+    }
+
+    fn player(name: &str) -> Player {
+        Player::new(parse(preset(name).unwrap().json).unwrap())
+    }
+
+    fn warnings_for(query: &[(&str, &str)]) -> Vec<String> {
+        warnings(Lang::En, &query.iter().map(|(name, value)| ((*name).into(), (*value).into())).collect::<Vec<_>>())
+    }
+
+    #[test]
+    fn a_misspelt_option_or_value_gets_a_suggestion() {
+        for (field, suggestion) in [
+            (("senario", "crash"), "“scenario”?"),
+            (("unknown", "autopaly"), "“autoplay”?"),
+            (("controls", "non"), "“none”?"),
+            (("theme", "blue"), "light, dark"),
+            (("autoplay", "flase"), "“false”?"),
+        ] {
+            let found = warnings_for(&[field]);
+            assert!(found.len() == 1 && found[0].contains(suggestion), "{found:?}");
+        }
+        let valid =
+            [("embed", ""), ("loop", "loop"), ("autoplay", "false"), ("controls", "all"), ("scenario", "crash")];
+        assert_eq!(warnings_for(&valid), [""; 0]);
+    }
+
+    #[test]
+    fn a_run_starts_before_its_first_event_and_ends_after_its_last() {
+        let mut scenario = Scenario::default();
+        assert_eq!((start(&scenario, [].into_iter()), end(&Player::new(scenario.clone()))), (START, at(60)));
+        scenario.faults.scheduled = [2, 75].map(|seconds| Scheduled::at(at(seconds).us(), Action::Heal)).into();
+        assert_eq!((start(&scenario, [].into_iter()), end(&Player::new(scenario))), (at(1), at(135)));
+    }
+
+    #[test]
+    fn a_late_action_moves_the_end() {
+        let mut player = Player::new(Scenario::default());
+        for (seconds, node, end_s) in [(5, 1, 60), (50, 2, 110)] {
+            player.seek(at(seconds));
+            player.act(Action::MachineCrash { on: Target::Node(node) }).unwrap();
+            assert_eq!(end(&player), at(end_s));
+        }
+    }
+
+    #[test]
+    fn playback_slows_down_when_something_happens() {
+        let mut player = player("crash");
+        let speeds = [8, 11, 25].map(|seconds| {
+            player.seek(at(seconds));
+            speed_permille(&player, at(60))
+        });
+        assert_eq!(speeds, [3_000, 1_000, 3_000]);
+    }
+
+    #[test]
+    fn a_partition_does_not_change_the_height() {
+        let mut player = player("split-brain");
+        let names = Names::of(player.world().config());
+        let before = stage_height(&player, &names, 375.0);
+        player.seek(at(15));
+        assert_ne!(
+            StageOptions::of(&player, &names, true),
+            StageOptions::of(&player, &names, true).without_partition()
+        );
+        assert_eq!(stage_height(&player, &names, 375.0).to_bits(), before.to_bits());
+    }
+}
