@@ -47,7 +47,11 @@ fn write_product(page: &mut String, product: &Product) -> fmt::Result {
         let source = text::source(Lang::En, &fact.source.en, fact.status);
         writeln!(page, "| {} | {} | {source} |", fact.what.en, fact.value.en)?;
     }
-    writeln!(page)?;
+    let words = product.words.iter().map(|(term, word)| {
+        let chinese = if word.zh == word.en { String::new() } else { format!(" ({})", word.zh) };
+        format!("`{}`: {}{chinese}", term.name(), word.en)
+    });
+    writeln!(page, "\n- **[Words](vocabulary.md):** {}", words.collect::<Vec<_>>().join(", "))?;
     text::remarks(Lang::En, product, code)
         .iter()
         .try_for_each(|(label, content)| writeln!(page, "- **{label}:** {content}"))

@@ -3,7 +3,7 @@
 use std::borrow::Cow;
 use std::sync::Arc;
 
-use ha_lab_engine::scenario::{Scenario, Target};
+use ha_lab_engine::scenario::{Scenario, Setup, Target, Term};
 use ha_lab_sim::MachineId;
 use ha_lab_systems::ha::cluster::Protocol;
 use ha_lab_systems::ha::limits::SEATS;
@@ -24,6 +24,9 @@ pub struct Names {
     own: Vec<CustomName>,
     /// The words of the scenario's product and author, if it has any.
     vocabulary: Option<Arc<Vocabulary>>,
+    /// Whether "lease" is reworded to the name of the master's lock, such as Patroni's leader lock. In the simulation, every node
+    /// has a lease with the manager and the master owns a shard, so the log has to tell the lock apart from those.
+    pub(super) has_lock: bool,
     /// Whether client groups are called by their [identifiers](Self::identifier).
     uses_identifiers: bool,
     /// The number of voters in a promotion.
@@ -73,6 +76,7 @@ impl Names {
         next_node: None,
         own: Vec::new(),
         vocabulary: None,
+        has_lock: false,
         uses_identifiers: false,
         voters: 0,
         shared_storage: false,
@@ -97,7 +101,9 @@ impl Names {
             Some(CustomName { machine, target, name: named.name.clone(), is_term })
         });
         let own = own.collect();
-        Self { own, vocabulary, ..names }
+        let has_lock = matches!(scenario.system, Setup::MasterStandby(_))
+            && vocabulary.as_ref().is_some_and(|vocabulary| vocabulary.replaces(Term::Lease));
+        Self { own, vocabulary, has_lock, ..names }
     }
 
     /// Whether the scenario's product or author replaces any of the lab's terms.
@@ -123,6 +129,7 @@ impl Names {
             next_node: None,
             own: Vec::new(),
             vocabulary: None,
+            has_lock: false,
             uses_identifiers: false,
             voters: layout.voters().count(),
             shared_storage: layout.storage.is_some(),
@@ -232,7 +239,7 @@ impl Names {
 
     /// Returns these names with every machine called by its [identifier](Self::identifier), and with the lab's terms.
     pub(super) fn identifiers(&self) -> Self {
-        Self { uses_identifiers: true, vocabulary: None, ..self.clone() }
+        Self { uses_identifiers: true, vocabulary: None, has_lock: false, ..self.clone() }
     }
 
     /// Returns a machine's name in JSON output. It is the English name, except that a client group is "site 1".

@@ -49,7 +49,7 @@ pub fn note(lang: Lang, machine: MachineId, note: &Note, names: &Names) -> Strin
         Note::Canvassing { epoch, last } => election::canvassing(lang, actor, epoch, last.index, names),
         Note::Voted { candidate, epoch, why } => election::voted(lang, machine, candidate, epoch, why, names),
         Note::Decided { epoch, votes, needed, logs_read } => {
-            election::decided(lang, actor, epoch, tally(votes, needed), logs_read)
+            election::decided(lang, actor, epoch, tally(votes, needed), logs_read, names)
         }
         Note::CanvassFailed { epoch, votes, needed } => {
             election::canvass_failed(lang, actor, epoch, tally(votes, needed))

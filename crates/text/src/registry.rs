@@ -8,6 +8,11 @@ use super::{Lang, Names, duration, tree};
 /// Returns the log message for a note of `actor`.
 pub fn note(lang: Lang, actor: &str, note: &Note, names: &Names) -> String {
     let (worker, lease_word) = (|index| names.node(index), claim(lang, names));
+    if names.has_lock
+        && let Some(text) = lock(lang, actor, note, names)
+    {
+        return text;
+    }
     match *note {
         Note::Registered { worker: index, lease, sequence: Some(sequence) } => {
             let (worker, node) = (worker(index), node_name(sequence));
@@ -101,6 +106,42 @@ pub fn note(lang: Lang, actor: &str, note: &Note, names: &Names) -> String {
             tree::note(lang, actor, note, names)
         }
     }
+}
+
+/// Returns the log message for a change of the master's lock, in a system whose only shard has no name.
+fn lock(lang: Lang, actor: &str, note: &Note, names: &Names) -> Option<String> {
+    Some(match *note {
+        Note::Assigned { worker, token, .. } | Note::HandedOver { to: worker, token, .. } => {
+            let node = names.node(worker);
+            say!(
+                lang,
+                "{actor} grants the lease to {node}, with fencing token {token}.",
+                "{actor} 把租约授予 {node}，隔离令牌 {token}。"
+            )
+        }
+        Note::Spared { worker, .. } => {
+            let node = names.node(worker);
+            say!(
+                lang,
+                "{actor} keeps {node} as master: its lease has expired, but it can still reach all standbys (failsafe mode).",
+                "{actor} 让 {node} 继续担任主节点：租约已过期，但它仍能连通所有备节点（故障保护模式）。"
+            )
+        }
+        Note::Vacant { .. } => say!(
+            lang,
+            "{actor} can't grant the lease: no live node is known to have all of the data.",
+            "{actor} 无法授予租约：没有确定拥有全部数据的存活节点。"
+        ),
+        Note::Moving { to, .. } => {
+            let to = names.node(to);
+            say!(
+                lang,
+                "{actor} asks the master to hand the lease over to {to}.",
+                "{actor} 要求主节点把租约移交给 {to}。"
+            )
+        }
+        _ => return None,
+    })
 }
 
 /// Returns the log message for a change of a shard's owner.
@@ -222,7 +263,7 @@ pub fn node_name(sequence: u32) -> String {
 
 /// Returns "lease" or "session", whichever the system uses.
 pub(super) fn claim(lang: Lang, names: &Names) -> &'static str {
-    if names.sessions { words!(lang, "session", "会话") } else { words!(lang, "lease", "租约") }
+    if names.sessions || names.has_lock { words!(lang, "session", "会话") } else { words!(lang, "lease", "租约") }
 }
 
 /// Returns a shard's displayed number, which starts at 1.
@@ -299,7 +340,8 @@ pub fn timer(lang: Lang, timer: Timer, names: &Names) -> String {
         Timer::Look => words!(lang, "next lease poll", "下一次查询租约").into(),
         Timer::Lease(index) => {
             let worker = names.node(index);
-            say!(lang, "expiry of {worker}'s lease", "{worker} 的租约到期")
+            let lease_word = if names.has_lock { claim(lang, names) } else { words!(lang, "lease", "租约") };
+            say!(lang, "expiry of {worker}'s {lease_word}", "{worker} 的{lease_word}到期")
         }
         Timer::Retry => words!(lang, "next lease renewal attempt", "下一次重试续约").into(),
         Timer::Tick => words!(lang, "next session expiry check", "下一次检查会话过期").into(),

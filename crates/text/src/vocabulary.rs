@@ -30,6 +30,8 @@ pub(super) struct Vocabulary {
 #[derive(Debug, PartialEq, Eq)]
 struct Rules {
     lang: Lang,
+    /// The terms that have a word.
+    terms: Vec<Term>,
     replacements: Vec<Replacement>,
     /// Phrases that contain a replaced term, but must stay as they are.
     kept: Vec<String>,
@@ -76,6 +78,11 @@ impl Vocabulary {
         (!en.replacements.is_empty() || !zh.replacements.is_empty()).then_some(Self { en, zh })
     }
 
+    /// Whether a term has a word in either language.
+    pub(super) fn replaces(&self, term: Term) -> bool {
+        self.en.terms.contains(&term) || self.zh.terms.contains(&term)
+    }
+
     /// Whether a name needs [`LITERAL`] after it.
     #[inline(never)]
     pub(super) fn is_term(&self, name: &str) -> bool {
@@ -91,14 +98,13 @@ impl Vocabulary {
 
 impl Rules {
     fn of(scenario: &Scenario, lang: Lang) -> Self {
-        let mut rules = Self { lang, replacements: Vec::new(), kept: Vec::new() };
-        let mut replaced = Vec::new();
+        let mut rules = Self { lang, terms: Vec::new(), replacements: Vec::new(), kept: Vec::new() };
         // The author's words come first, so they override the product's.
         let of_product = scenario.product.as_deref().and_then(product).map(|product| product.words.iter());
         for (term, word) in scenario.words.iter().chain(of_product.into_iter().flatten()) {
             let has_language = !if lang == Lang::En { &word.en } else { &word.zh }.is_empty();
-            if has_language && !replaced.contains(&term) {
-                replaced.push(term);
+            if has_language && !rules.terms.contains(&term) {
+                rules.terms.push(term);
                 for spelling in spellings(term, lang, scenario) {
                     rules.add(spelling, word);
                 }

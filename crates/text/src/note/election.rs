@@ -111,9 +111,15 @@ pub(super) fn decided(
     epoch: u32,
     Tally { votes, needed, voters }: Tally,
     logs_read: u8,
+    names: &Names,
 ) -> String {
     let logs = logs_compared(lang, logs_read);
     match needed {
+        0 if names.has_lock => say!(
+            lang,
+            "the manager has made {actor} the master, with fencing token {epoch}.",
+            "集群管理器指定 {actor} 为主节点，隔离令牌 {epoch}。"
+        ),
         0 => say!(
             lang,
             "the manager has made {actor} the owner, with fencing token {epoch}.",

@@ -69,14 +69,22 @@ fn failsafe_mode_is_told_in_patronis_words() {
     check(
         &scenario,
         &PATRONI_REPLACES,
-        &["A is the primary, and master-1 and C are replicas.", "leader lock", "DCS", "主库", "从库"],
+        &[
+            "A is the primary, and master-1 and C are replicas.",
+            // Only the primary has the leader lock.
+            "C gives up its session",
+            "leader lock",
+            "DCS",
+            "主库",
+            "从库",
+        ],
     );
 }
 
 #[test]
 fn a_failover_is_told_in_patronis_words() {
     let scenario = deployment("patroni", &[], &[(15, json!("master"))]);
-    check(&scenario, &PATRONI_REPLACES, &["Primary", "Replica", "leader lock", "领导者锁"]);
+    check(&scenario, &PATRONI_REPLACES, &["Primary", "Replica", "grants the leader lock to", "把领导者锁授予"]);
 }
 
 #[test]

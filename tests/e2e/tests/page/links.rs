@@ -35,7 +35,7 @@ pub fn follow(lab: &Lab, link: &str) -> Value {
     unpacked(lab, &address(lab))
 }
 
-fn halab(arguments: &[&str]) -> String {
+pub fn halab(arguments: &[&str]) -> String {
     let halab = env::var("HALAB").expect("HALAB is the path of halab: run ./dev e2e");
     let run = Command::new(halab).args(arguments).output().expect("halab runs");
     assert!(run.status.success(), "{}", String::from_utf8_lossy(&run.stderr));

@@ -45,6 +45,7 @@ mod theory;
 mod time_travel;
 mod touch;
 mod typed;
+mod vocabulary;
 mod whole_course;
 mod why;
 mod years;

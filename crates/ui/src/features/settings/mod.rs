@@ -40,8 +40,6 @@ pub enum Msg {
 impl Feature for Settings {
     type Msg = Msg;
 
-    const IS_VERBATIM: bool = true;
-
     fn update(&mut self, msg: Msg, lab: &mut Lab, _: &Link<Msg>) -> Vec<Effect> {
         let Some(draft) = &mut self.draft else { return Vec::new() };
         match msg {

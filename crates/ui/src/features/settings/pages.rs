@@ -35,7 +35,8 @@ pub fn view(lab: &Lab, draft: &Draft, open_item: Option<&str>, page: Page, link:
                     </button>
                 }) }
             </nav>
-            <div class="fields" tabindex="0" role="region" aria-label={page.name(t)}>
+            <div class="fields" tabindex="0" role="region" aria-label={page.name(t)}
+                data-verbatim={matches!(page, Page::Timings | Page::Document).then_some("")}>
                 if page == Page::System && !values.is_null() { { product::view(lab, draft, link) } }
                 { fields::view(lab, &shown, (values, problems), open_item, &link.reform(Msg::Field)) }
                 if page == Page::Timings && !values.is_null() { { timings::view(lab, draft, link) } }
@@ -47,7 +48,7 @@ pub fn view(lab: &Lab, draft: &Draft, open_item: Option<&str>, page: Page, link:
     let elsewhere = problems.iter().position(|problem| is_elsewhere(&problem)).filter(|_| page != Page::Document);
     let footer = html! {
         <div class="dialog-foot">
-            <span class="grow" role="status">
+            <span class="grow" role="status" data-verbatim="">
                 { match (elsewhere, draft.is_valid()) {
                     (Some(index), _) => html! { <>
                         if let Some((other, message)) = &locations[index] {

@@ -17,7 +17,7 @@ pub fn view(lab: &Lab, draft: &Draft, link: &Link<Msg>) -> Html {
     let names = std::iter::once(t.no_product).chain(products().iter().map(|product| product.title.as_str()));
     let onchange = link.reform(|event: Event| Msg::Product(selected_index(&event).checked_sub(1)));
     html! {
-        <section class="product" data-testid="product">
+        <section class="product" data-testid="product" data-verbatim="">
             <div class="field">
                 <label class="label" for="product">{ t.product }</label>
                 <p class="explain">{ t.product_explain }</p>
