@@ -116,6 +116,7 @@ mod share;
 pub mod spacetime;
 pub mod status;
 mod summary;
+pub mod text_view;
 mod texts;
 mod topic;
 mod transition;
@@ -143,7 +144,7 @@ pub use lesson_texts::{
 };
 pub use mark::{fault_mark, promotion_mark};
 pub use message::{kind, message, message_between, timer, timer_among};
-pub use mistake::{mistake, read_error};
+pub use mistake::{mistake, mistake_with_line, read_error};
 pub use names::Names;
 pub use note::{note, refusal};
 pub use notice::{carried_over, moved_to_redo, no_moment, out_of_range, passed_over, redone, undone};

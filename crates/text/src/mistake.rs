@@ -9,10 +9,11 @@ use super::{Lang, expected, found};
 
 /// Returns every mistake of a text, one per line, each with its line number.
 pub fn read_error(lang: Lang, error: &ReadError) -> String {
-    error.mistakes.iter().map(|mistake| with_line(lang, mistake)).collect::<Vec<_>>().join("\n")
+    error.mistakes.iter().map(|mistake| mistake_with_line(lang, mistake)).collect::<Vec<_>>().join("\n")
 }
 
-fn with_line(lang: Lang, Mistake { line, kind, .. }: &Mistake) -> String {
+/// Returns the message for a mistake, after its line number.
+pub fn mistake_with_line(lang: Lang, Mistake { line, kind, .. }: &Mistake) -> String {
     let message = mistake(lang, kind);
     say!(lang, "Line {line}: {message}", "第 {line} 行：{message}")
 }

@@ -57,6 +57,7 @@ pub mod public_address;
 pub mod qr;
 mod quorum;
 mod scaling;
+pub mod scenario_text;
 mod schedule_form;
 pub mod schedule_marks;
 pub mod selection;

@@ -9,7 +9,9 @@ pub fn closest<'a>(found: &str, known: &[&'a str]) -> Option<&'a str> {
         let lower = name.to_lowercase();
         let (distance, shorter) = (edit_distance(&found, &lower), found.len().min(lower.len()));
         let is_part = shorter > 3 && (lower.starts_with(&found) || found.starts_with(&lower));
-        (is_part || distance <= (shorter + 1) / 3).then_some((distance, *name))
+        // Two swapped letters count as two edits, which is too many for a short name.
+        let is_swap = distance == 2 && found.len() == lower.len() && found.chars().all(|ch| lower.contains(ch));
+        (is_part || is_swap || distance <= (shorter + 1) / 3).then_some((distance, *name))
     });
     candidates.min_by_key(|(distance, _)| *distance).map(|(_, name)| name)
 }

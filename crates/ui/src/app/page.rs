@@ -28,7 +28,9 @@ pub fn view(lab: &Lab, effects: &Callback<Effect>, slots: Slots) -> Html {
             { slots.top(Slot::AboveMain) }
             { slots.top(Slot::Main) }
             // The placeholders keep the stage in its place until the second part of the program has loaded.
-            if lab.has_panel() {
+            if let Some(text) = slots.top(Slot::TextView) {
+                { text }
+            } else if lab.has_panel() {
                 { slots.top(Slot::Panel).unwrap_or_else(|| html! { <aside class="panel" aria-busy="true"></aside> }) }
             }
             { slots.top(Slot::Footer).unwrap_or_else(|| html! { <footer class="time" aria-busy="true"></footer> }) }

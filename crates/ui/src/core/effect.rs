@@ -169,6 +169,8 @@ pub enum Event {
     LessonOpened(Rc<Lesson>),
     /// The user opened a file that contains a hand-in. The lab already shows its run.
     HandInOpened(Rc<HandIn>),
+    /// The user opened a scenario in YAML. If it has mistakes, they want to correct them.
+    ScenarioTextOpened(Rc<str>),
     /// A lesson's step shows this model in the calculator.
     ModelShown(CalculatorModel),
     /// The user wants to change the setting at this JSON pointer.

@@ -126,6 +126,8 @@ pub enum Slot {
     Main,
     /// The whole side panel.
     Panel,
+    /// The scenario as text, in place of the side panel.
+    TextView,
     /// Replaces the sections of the side panel, below the metrics.
     PanelBody,
     /// List: the sections of the side panel, below the metrics.

@@ -23,6 +23,7 @@ mod share;
 mod spacetime;
 mod stage;
 mod status;
+mod text_view;
 mod timeline;
 mod upgrade;
 mod why;
@@ -66,6 +67,7 @@ pub fn register_rest(features: &mut Registry, lab: &Lab) {
     features.add::<schedule::Schedule>(lab);
     features.add::<drop_message::DropMessage>(lab);
     features.add::<settings::Settings>(lab);
+    features.add::<text_view::TextView>(lab);
     features.add::<share::Share>(lab);
     features.add::<help::Help>(lab);
     features.add::<menu::Menus>(lab);

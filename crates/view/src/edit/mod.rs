@@ -43,6 +43,21 @@ pub enum Change {
 }
 
 impl Edit {
+    /// Returns an edit that runs a typed scenario, whose events include the user's actions. It resumes just before the change takes
+    /// effect, or at the same time if that is still ahead.
+    pub fn typed(player: &Player, scenario: Scenario, lang: Lang) -> Self {
+        let old = player.as_scenario();
+        let (before, after) = (&old.faults.scheduled, &scenario.faults.scheduled);
+        let changed = before.iter().chain(after).filter(|event| !before.contains(event) || !after.contains(event));
+        let first_change = changed.map(|event| SimTime::from_us(event.span_us().0)).filter(|at| *at <= player.now());
+        let is_other_system =
+            (old.config(old.seed), &old.network) != (scenario.config(scenario.seed), &scenario.network);
+        let replayed = first_change.chain(last_fault(player).filter(|_| is_other_system)).min();
+        let now = replayed.map_or(player.now(), |at| SimTime::from_us(at.us().saturating_sub(LEAD_US)));
+        let title = lang.text_view().edit_title.to_owned();
+        Self { change: Change::Run(Box::new(Session { now, ..Session::of(scenario) })), title, notice: String::new() }
+    }
+
     /// Returns an edit that runs another scenario with the `actions` player's actions. It resumes just before the last fault that
     /// `player` has shown, so that you see the difference, or else at the same time.
     fn replay(

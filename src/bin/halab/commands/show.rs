@@ -13,7 +13,7 @@ use crate::overrides::Overrides;
 /// Print a scenario as YAML
 ///
 /// Prints only what differs from the defaults, or from the product's defaults. A link's manual actions become events. A mistake is
-/// reported on standard error as FILE:LINE: MESSAGE. See docs/scenario-format.md.
+/// reported on standard error as `FILE:LINE: MESSAGE`. See docs/scenario-format.md.
 #[derive(clap::Args)]
 pub struct Args {
     #[arg(help = SCENARIO_HELP)]

@@ -41,6 +41,7 @@ mod site_generators;
 mod spacetime;
 mod status;
 mod styles;
+mod text_view;
 mod theory;
 mod time_travel;
 mod touch;

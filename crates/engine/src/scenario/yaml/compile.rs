@@ -57,7 +57,7 @@ impl Compiler {
             };
             match known.iter().find(|(other, _)| *other == name || TIERS.contains(other) && TIERS.contains(&name)) {
                 Some((_, first)) => {
-                    self.report(entry.line, || MistakeKind::Conflict(first.key.clone(), entry.key.clone()))
+                    self.report(entry.line, || MistakeKind::Conflict(first.key.clone(), entry.key.clone()));
                 }
                 None => known.push((name, entry)),
             }

@@ -186,7 +186,7 @@ impl Line<'_> {
             for (field, value) in &shared {
                 options[*field] = value.clone();
             }
-            self.action(if self.fields.is_empty() {
+            self.action(&if self.fields.is_empty() {
                 self.verb.1.into()
             } else {
                 Value::from_iter([(self.verb.1, options)])
@@ -195,13 +195,13 @@ impl Line<'_> {
         if all.is_empty() { Err(self.usage()) } else { all.into_iter().map(action).collect() }
     }
 
-    fn action(&self, value: Value) -> Result<Action, MistakeKind> {
-        if let Some(problem) = ranges::check_action(&value).first()
+    fn action(&self, value: &Value) -> Result<Action, MistakeKind> {
+        if let Some(problem) = ranges::check_action(value).first()
             && let Expected::Number { min, max } = problem.kind.expected
         {
             return Err(MistakeKind::range(self.verb.0, self.text, &problem.path, min, max));
         }
-        json::deserialize(&value).map_err(|_| self.usage())
+        json::deserialize(value).map_err(|_| self.usage())
     }
 
     /// Reads the machines or numbers, and returns the options of each action.

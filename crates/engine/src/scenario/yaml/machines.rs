@@ -7,7 +7,7 @@ use ha_lab_systems::ha::{Layout, Part};
 
 use super::mistake::{MistakeKind, Noun, Wanted};
 use crate::scenario::products::product;
-use crate::scenario::{Class, Manager, Scenario, Setup, Target, wiring};
+use crate::scenario::{Class, Manager, Scenario, Setup, Target, Term, Words, wiring};
 
 /// The names of one scenario's machines.
 pub(super) struct Directory {
@@ -122,10 +122,10 @@ impl Directory {
     pub(super) fn unknown(&self, found: &str) -> MistakeKind {
         let mut listed: Vec<String> =
             self.defaults[..self.initial].iter().map(|(_, target)| self.name(*target)).collect();
-        for name in self.words.iter().map(|(_, target)| self.name(*target)) {
+        let groups = self.groups.iter().filter_map(|group| self.group_name(&group.machines)).map(str::to_owned);
+        for name in self.words.iter().map(|(_, target)| self.name(*target)).chain(groups) {
             listed.extend(Some(name).filter(|name| !listed.contains(name)));
         }
-        listed.extend(self.groups.iter().filter_map(|group| self.group_name(&group.machines)).map(str::to_owned));
         let listed: Vec<&str> = listed.iter().map(String::as_str).collect();
         let others = self
             .words
@@ -143,27 +143,33 @@ impl Directory {
     }
 }
 
-/// Returns the words for the roles that a scenario has.
+/// Returns the words for the roles that a scenario has: the product's, the lab's, and the author's.
 fn roles(scenario: &Scenario) -> Vec<(String, Target)> {
-    let mut words = Vec::new();
-    let mut add = |target, prefix: &str, names: &[&str]| {
-        words.extend(names.iter().map(|name| (format!("{prefix}{name}"), target)))
+    let product = scenario.product.as_deref().and_then(product).map(|product| &product.words);
+    let words_for = |wanted: Term, common: &[&str]| {
+        let of = |words: Option<&Words>| {
+            let word = words.into_iter().flat_map(Words::iter).filter(|(term, _)| *term == wanted);
+            word.flat_map(|(_, word)| [word.en.clone(), word.zh.clone()]).filter(|word| !word.is_empty()).collect()
+        };
+        [of(product), common.iter().map(|word| (*word).to_owned()).collect::<Vec<_>>(), of(Some(&scenario.words))]
+            .concat()
     };
+    let mut roles = Vec::new();
+    // A cluster's leader is its ensemble's. Elsewhere, as in Patroni, the leader is the master.
+    if matches!(scenario.system, Setup::Cluster(_)) {
+        roles.push(("leader".to_owned(), Target::Leader));
+    }
+    roles.extend(ensemble_words(scenario).iter().map(|ensemble| (format!("{ensemble} leader"), Target::Leader)));
     if scenario.shape().has_roles() {
-        // A cluster's leader is its ensemble's. Elsewhere, as in Patroni, the leader is the master.
-        let is_cluster = matches!(scenario.system, Setup::Cluster(_));
-        let masters = ["master", "primary", "owner", "主节点", "主库", "leader"];
-        let masters = &masters[..masters.len() - usize::from(is_cluster)];
-        add(Target::Master, "", masters);
-        add(Target::Standby, "", &["standby", "replica", "follower", "secondary", "slave", "备节点", "备库", "从库"]);
-        add(Target::OldMaster, "old ", &["master", "primary", "owner", "leader"]);
-        add(Target::OldMaster, "旧", &["主节点", "主库"]);
-        add(Target::Leader, "", if is_cluster { &["leader"] } else { &[] });
+        for word in words_for(Term::Master, &["master", "primary", "leader", "owner", "主节点", "主库"]) {
+            let old = format!("{}{word}", if word.is_ascii() { "old " } else { "旧" });
+            roles.extend((!roles.iter().any(|(known, _)| *known == word)).then_some((word, Target::Master)));
+            roles.push((old, Target::OldMaster));
+        }
+        let standbys = ["standby", "replica", "follower", "secondary", "slave", "备节点", "备库", "从库"];
+        roles.extend(words_for(Term::Standby, &standbys).into_iter().map(|word| (word, Target::Standby)));
     }
-    for ensemble in ensemble_words(scenario) {
-        add(Target::Leader, &format!("{ensemble} "), &["leader"]);
-    }
-    words
+    roles
 }
 
 /// Returns the words for a scenario's ensemble, if it has one.

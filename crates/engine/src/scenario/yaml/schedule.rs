@@ -14,13 +14,13 @@ use super::values::field_named;
 use crate::scenario::ranges::LONGEST;
 use crate::scenario::{Scheduled, to_value};
 
-/// How long a run goes on after its last event, unless `until` is set. It covers a failover with a 30 s lease.
+/// How long a run goes on after an event that is in its last quarter or later. It covers a failover with a 30 s lease.
 const AFTERMATH_US: u64 = 45_000_000;
 
 /// Returns the length of a run that has these events and no `until`.
 pub(super) fn implied_until_us(default_us: u64, events: &[Scheduled]) -> u64 {
-    let ends = events.iter().map(|event| event.span_us().1.saturating_add(AFTERMATH_US));
-    ends.fold(default_us, u64::max).min(LONGEST.unsigned_abs())
+    let late = events.iter().map(|event| event.span_us().1).filter(|at_us| *at_us > default_us / 4 * 3);
+    late.map(|at_us| at_us.saturating_add(AFTERMATH_US)).fold(default_us, u64::max).min(LONGEST.unsigned_abs())
 }
 
 #[derive(Clone, Copy)]
@@ -60,13 +60,19 @@ impl Compiler {
         };
         for item in items {
             let fields = names_in(&Path::of("faults.scheduled[0]"));
-            match item.entries() {
-                Some(entries) if entries.iter().any(|entry| field_named(&entry.key, fields).is_some()) => {
+            let long_form = item.get("at").and_then(Node::text).zip(item.get("do"));
+            match (item.entries(), long_form) {
+                (Some([first, _]), Some((time, action))) => self.timed(first.line, time, action, &mut schedule),
+                (Some(entries), _) if entries.iter().any(|entry| field_named(&entry.key, fields).is_some()) => {
                     let entry = self.value(key, item, &entry_path(&schedule));
                     schedule.extend(entry);
                 }
-                Some(entries) => entries.iter().for_each(|entry| self.timed(entry, &mut schedule)),
-                None => self.report(item.line, || MistakeKind::node(key, item, Wanted::Event)),
+                (Some(entries), _) => {
+                    for Entry { line, key, value, .. } in entries {
+                        self.timed(*line, key, value, &mut schedule);
+                    }
+                }
+                (None, _) => self.report(item.line, || MistakeKind::node(key, item, Wanted::Event)),
             }
         }
         self.record(&Path::of("faults.scheduled"), value.line, key, &schedule.len().to_string());
@@ -78,8 +84,8 @@ impl Compiler {
     }
 
     /// Compiles `TIME: ACTION`, or a time with a list of actions.
-    fn timed(&mut self, Entry { line, key, value, .. }: &Entry, schedule: &mut Vec<Value>) {
-        let Some(time) = self.check(*line, Time::read(key)) else { return };
+    fn timed(&mut self, line: usize, key: &str, value: &Node, schedule: &mut Vec<Value>) {
+        let Some(time) = self.check(line, Time::read(key)) else { return };
         let actions =
             if let Content::List(actions) = &value.content { &actions[..] } else { std::slice::from_ref(value) };
         for action in actions {
@@ -90,7 +96,7 @@ impl Compiler {
             let entries = self.entries(key, time, action, &entry_path(schedule));
             for entry in self.check(action.line, entries).unwrap_or_default() {
                 let path = entry_path(schedule);
-                self.record(&path, *line, "events", key);
+                self.record(&path, line, "events", key);
                 if let Some(text) = action.text() {
                     self.record(&path.key("do"), action.line, text.split_whitespace().next().unwrap_or(text), text);
                 }

@@ -62,7 +62,7 @@ fn the_same_scenario_can_be_typed_in_many_ways() {
         FAILSAFE.replace("true", "on").replace("kill etcd", "Crash the DCS").replace("- ", ""),
         FAILSAFE.replace(['[', ']'], "").replace("kill etcd", "[kill etcd1, kill M2, kill member 3]"),
         FAILSAFE.replace("kill postgresql2", "{machine_crash: {on: {node: 2}}}"),
-        FAILSAFE.replace("75s: kill postgresql2", "{at: 75s, do: kill C}"),
+        FAILSAFE.replace("15s: kill etcd", "{at: 15s, do: kill etcd}"),
         format!("```ha-lab\n{FAILSAFE}```\n"),
         format!("---\n# A comment\n{FAILSAFE}...\n"),
     ] {
@@ -205,7 +205,9 @@ fn every_built_in_scenario_is_read_back_also_with_each_product() {
             if parse(&document.to_string()).is_err() {
                 document["faults"] = json!({});
             }
-            parse(&document.to_string()).iter().for_each(|changed| _ = assert_round_trip(changed));
+            if let Ok(changed) = parse(&document.to_string()) {
+                assert_round_trip(&changed);
+            }
         }
     }
 }
@@ -225,7 +227,8 @@ fn a_typical_deployment_is_written_as_its_product_and_its_nodes() {
 
 #[test]
 fn odd_names_and_titles_are_read_back() {
-    const PIECES: &str = "no|1|null|~|a|B|M1|master|leader|etcd|for|to|disk|5x|jitter|the|:|: |#| #|-|- |,|，|：|[|]|{|}|'|\"|“|\\|*|&|!|%|@|`|?|>|\
+    const PIECES: &str = "no|1|null|~|a|B|M1|master|leader|etcd|for|to|disk|5x|jitter|the|:|: |#| #|-|- |\
+                          ,|，|：|[|]|{|}|'|\"|“|\\|*|&|!|%|@|`|?|>|\
                           ->|<<|---| |\u{3000}|\u{a0}|\n|\t|\u{7f}|\u{85}|\u{2028}|\u{feff}|\u{ffff}|库|😀|off|0.5|【";
     let pieces: Vec<&str> = PIECES.split('|').chain(["|"]).collect();
     let bases = [built_in("failsafe"), valid(FAILSAFE), built_in("split-brain"), built_in("pool-crash")];

@@ -86,6 +86,12 @@ impl<'a> Nodes<'a> {
                 _ => return Err(invalid()),
             }
         }
+        // `[db1 db2]` lacks its comma.
+        if matches!(items, [Node { content: Content::Plain(_), .. }])
+            && matches!(names[..], [(name, _)] if name.contains(' '))
+        {
+            return Err(MistakeKind::value("nodes", names[0].0, Wanted::Nodes));
+        }
         let count = names.len();
         let names = names.into_iter().zip(0..=u8::MAX).map(|((name, line), index)| (Target::Node(index), name, line));
         Ok(Self { line: node.line, count, names: names.collect() })
@@ -119,7 +125,7 @@ impl Compiler {
         };
         match (product, find("type")) {
             (Some(_), Some(kind)) => {
-                self.check(kind.line, Err(MistakeKind::Conflict("product".into(), kind.key.clone())))?
+                self.check(kind.line, Err(MistakeKind::Conflict("product".into(), kind.key.clone())))?;
             }
             (Some(product), None) => self.deploy(tier, product, nodes.as_ref())?,
             (None, kind) => self.choose_kind(tier, kind, nodes.as_ref())?,
@@ -181,11 +187,11 @@ impl Compiler {
                 Some(product) if product.setting(&entry.key).is_some() => settings.push(entry),
                 _ if is_option => options.push(entry),
                 _ if top_level_name(&entry.key).is_some() => {
-                    self.report(entry.line, || MistakeKind::Indented(shorten(&entry.key)))
+                    self.report(entry.line, || MistakeKind::Indented(shorten(&entry.key)));
                 }
                 Some(_) => settings.push(entry),
                 None => {
-                    self.report(entry.line, || unknown_option(&entry.key, &[&OWN_KEYS[..], &keys_of(fields)].concat()))
+                    self.report(entry.line, || unknown_option(&entry.key, &[&OWN_KEYS[..], &keys_of(fields)].concat()));
                 }
             }
         }

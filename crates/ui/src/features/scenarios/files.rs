@@ -1,21 +1,22 @@
-//! Opening and saving files. A file can hold a scenario, a lesson, or a snapshot as JSON or as a link.
+//! Opening and saving files. A file can hold a scenario in YAML or JSON, a lesson, or a snapshot as JSON or as a link.
 
 use std::rc::Rc;
 
 use ha_lab_engine::lesson::{HandIn, Lesson};
-use ha_lab_engine::scenario::{Problem, Problems, parse, read_as};
+use ha_lab_engine::scenario::{Problem, Problems, ReadError, parse, read_as};
 use ha_lab_engine::snapshot::{ComparedRun, MAX_BYTES, Snapshot, SnapshotError, unpack};
 use ha_lab_engine::{lesson, scenario};
-use ha_lab_text::{Lang, no_text};
+use ha_lab_text::{Lang, mistake_with_line, no_text};
 use ha_lab_typed::NoText;
 use ha_lab_view::file_name;
 use serde_json::Value;
 use web_sys::HtmlInputElement;
-use yew::{Html, TargetCast as _, html};
+use yew::{Callback, Html, TargetCast as _, html};
 
 use super::Msg;
 use crate::browser;
 use crate::core::{Effect, Event, Lab, Link, request};
+use crate::widgets::button::on;
 use crate::widgets::text::problem_item;
 
 /// Why a file can't be opened.
@@ -23,12 +24,18 @@ use crate::widgets::text::problem_item;
 pub enum FileError {
     NoText(NoText),
     Scenario(Vec<Problem>),
+    /// The mistakes, and the text.
+    Yaml(ReadError, Rc<str>),
     Lesson(Vec<Problem>),
     Snapshot(Vec<Problem>),
 }
 
 /// Returns the effects that open a file. Its kind is detected from its content.
 pub fn open(text: &str, lang: Lang) -> Result<Vec<Effect>, FileError> {
+    // A comment in YAML may contain a link.
+    if scenario::is_yaml(text) {
+        return open_yaml(text, lang);
+    }
     if is_lesson(text) {
         let lesson = Lesson::read(text).map_err(|problems| FileError::Lesson(problems.0))?;
         let notice = Effect::Notify(lang.lesson().opened.into());
@@ -47,8 +54,23 @@ pub fn open(text: &str, lang: Lang) -> Result<Vec<Effect>, FileError> {
         };
         return Ok(vec![Effect::OpenSnapshot(Box::new(snapshot), twin.map(Box::new)), opened]);
     }
+    if !scenario::is_json(text) {
+        return open_yaml(text, lang);
+    }
     let scenario = parse(text).map_err(|problems| FileError::Scenario(problems.0))?;
     Ok(vec![Effect::Load(Box::new(scenario)), Effect::Notify(lang.texts().opened.into())])
+}
+
+fn open_yaml(text: &str, lang: Lang) -> Result<Vec<Effect>, FileError> {
+    let scenario = scenario::read(text).map_err(|error| FileError::Yaml(error, text.into()))?;
+    let opened = Effect::Publish(Event::ScenarioTextOpened(text.into()));
+    Ok(vec![Effect::Load(Box::new(scenario)), opened, Effect::Notify(lang.texts().opened.into())])
+}
+
+/// Reads a file's text. The start of an oversized file is enough for the parsers to reject it.
+pub fn read(file: &web_sys::File, callback: Callback<Result<String, NoText>>) {
+    let max_bytes = scenario::MAX_BYTES.max(lesson::limits::DOCUMENT_BYTES) * 2;
+    browser::read_text(file, max_bytes, move |text| callback.emit(text));
 }
 
 /// Whether a file is meant as a lesson. Invalid JSON is judged by its first key.
@@ -77,12 +99,13 @@ fn snapshot_document(text: &str) -> Option<Result<Value, Problems>> {
 }
 
 /// Renders the problems of the last opened file.
-pub fn errors(lab: &Lab, error: Option<&FileError>) -> Html {
+pub fn errors(lab: &Lab, error: Option<&FileError>, link: &Link<Msg>) -> Html {
     let t = lab.lang.texts();
     let (title, problems) = match error {
         None => return html! {},
         Some(FileError::NoText(why)) => (no_text(lab.lang, *why), &[][..]),
         Some(FileError::Scenario(problems)) => (t.file_bad.into(), &problems[..]),
+        Some(FileError::Yaml(..)) => (t.file_bad.into(), &[][..]),
         Some(FileError::Snapshot(problems)) => (lab.lang.share().file_bad.into(), &problems[..]),
         Some(FileError::Lesson(problems)) => (lab.lang.lesson().file_bad.into(), &problems[..]),
     };
@@ -90,6 +113,14 @@ pub fn errors(lab: &Lab, error: Option<&FileError>) -> Html {
         <div class="error" role="alert" data-testid="error-box">
             <h3>{ title }</h3>
             <ul>{ for problems.iter().map(|problem| problem_item(lab, problem)) }</ul>
+            if let Some(FileError::Yaml(error, text)) = error {
+                <ul>{ for error.mistakes.iter().map(|mistake| html! { <li>{ mistake_with_line(lab.lang, mistake) }</li> }) }</ul>
+                if text.len() <= scenario::MAX_BYTES && !lab.env.is_lesson && lab.twin.is_none() {
+                    <button type="button" data-testid="file-edit" onclick={on(link, Msg::Correct(text.clone()))}>
+                        { lab.lang.text_view().open }
+                    </button>
+                }
+            }
             <p>{ t.file_bad_kept }</p>
         </div>
     }
@@ -101,11 +132,7 @@ pub fn buttons(lab: &Lab, link: &Link<Msg>) -> Html {
     let onchange = move |event: yew::Event| {
         let input: HtmlInputElement = event.target_unchecked_into();
         if let Some(file) = input.files().and_then(|files| files.get(0)) {
-            let link = link.clone();
-            // The start of an oversized file is enough for the parsers to reject it.
-            browser::read_text(&file, scenario::MAX_BYTES.max(lesson::limits::DOCUMENT_BYTES) * 2, move |text| {
-                link.emit(Msg::File(text));
-            });
+            read(&file, link.reform(Msg::File));
         }
         // Clearing the input lets the user open the same file again after editing it.
         input.set_value("");
@@ -118,7 +145,8 @@ pub fn buttons(lab: &Lab, link: &Link<Msg>) -> Html {
             <a class="button" data-testid="save" download={name}
                 href={browser::data_url("application/json", &lab.player.as_scenario().to_json())}>{ t.save_file }</a>
             <label class="file">
-                <input type="file" accept=".json,application/json" data-testid="file-input" aria-label={t.open_file} {onchange} />
+                <input type="file" accept=".yaml,.yml,.json,application/json" data-testid="file-input"
+                    aria-label={t.open_file} {onchange} />
                 <span>{ t.open_file }</span>
             </label>
         </div>
@@ -134,6 +162,8 @@ mod tests {
         let lab = Lab::with_builtin("crash");
         let effects = |text: &str| open(text, Lang::En).unwrap();
         assert!(matches!(effects(&lab.player.scenario().to_json())[0], Effect::Load(_)));
+        assert!(matches!(effects("# from #m=1.abc\nscenario: crash")[0], Effect::Load(_)));
+        assert!(matches!(open("scope: demo\nrestapi: {}", Lang::En), Err(FileError::Yaml(..))));
         assert!(matches!(effects(&lab.snapshot().to_text())[0], Effect::OpenSnapshot(_, None)));
         assert!(matches!(effects(lesson::built_in_lessons()[0].json)[2], Effect::Publish(Event::LessonOpened(_))));
     }

@@ -3,8 +3,10 @@
 mod catalog;
 mod files;
 mod next_step;
+mod transfer;
 
 use std::cell::OnceCell;
+use std::rc::Rc;
 
 use ha_lab_typed::NoText;
 use ha_lab_view::guide::{Index, search};
@@ -12,7 +14,7 @@ use yew::Html;
 
 use self::files::FileError;
 use self::next_step::Position;
-use crate::core::{Dialog, Effect, Event, Feature, Lab, Link, Slot, Slots, builtin_scenarios};
+use crate::core::{Dialog, Effect, Event, Feature, Lab, Link, Page, Slot, Slots, builtin_scenarios};
 use crate::widgets::dialog;
 
 #[derive(Default)]
@@ -23,6 +25,8 @@ pub struct Scenarios {
     index: Option<Index>,
     /// Why the last file could not be opened.
     error: Option<FileError>,
+    /// Why a dropped or pasted file could not be opened, until the dialog opens to show it.
+    pending_error: Option<FileError>,
     position: OnceCell<Position>,
 }
 
@@ -31,6 +35,10 @@ pub enum Msg {
     Search(String),
     /// The text of the file that the user chose.
     File(Result<String, NoText>),
+    /// The text of a dropped file, or pasted text.
+    Transferred(Result<String, NoText>),
+    /// Opens this YAML, which has mistakes, in the text view.
+    Correct(Rc<str>),
 }
 
 impl Feature for Scenarios {
@@ -38,12 +46,31 @@ impl Feature for Scenarios {
 
     const IS_VERBATIM: bool = true;
 
+    fn start(&mut self, lab: &Lab, link: &Link<Msg>) {
+        if !lab.is_embedded() && !lab.is_audience() {
+            transfer::listen(link);
+        }
+    }
+
     fn update(&mut self, msg: Msg, lab: &mut Lab, _: &Link<Msg>) -> Vec<Effect> {
         match msg {
             Msg::Search(query) => {
                 self.index.get_or_insert_with(|| search(builtin_scenarios()));
                 self.query = query;
             }
+            // Another page or dialog may have unsaved work.
+            Msg::Transferred(_)
+                if lab.page != Page::Lab || lab.dialog.is_some_and(|open| open != Dialog::Scenarios) => {}
+            Msg::Transferred(text) => {
+                match text.map_err(FileError::NoText).and_then(|text| files::open(&text, lab.lang)) {
+                    Ok(effects) => return effects,
+                    Err(error) => {
+                        self.pending_error = Some(error);
+                        return vec![Effect::Open(Dialog::Scenarios)];
+                    }
+                }
+            }
+            Msg::Correct(text) => return vec![Effect::CloseDialog, Effect::Publish(Event::ScenarioTextOpened(text))],
             Msg::File(text) => match text.map_err(FileError::NoText).and_then(|text| files::open(&text, lab.lang)) {
                 Ok(effects) => return effects,
                 Err(error) => self.error = Some(error),
@@ -54,7 +81,7 @@ impl Feature for Scenarios {
 
     fn on_event(&mut self, event: &Event, _: &mut Lab, _: &Link<Msg>) -> Vec<Effect> {
         match event {
-            Event::DialogChanged => (self.query, self.error) = (String::new(), None),
+            Event::DialogChanged => (self.query, self.error) = (String::new(), self.pending_error.take()),
             Event::RunReplaced => _ = self.position.take(),
             _ => {}
         }
@@ -66,7 +93,7 @@ impl Feature for Scenarios {
             Slot::NextStep => Some(next_step::view(self.position(lab), lab, &link.effects)),
             Slot::Dialog(Dialog::Scenarios) => {
                 let t = lab.lang.texts();
-                let body = catalog::view(self, lab, files::errors(lab, self.error.as_ref()), link);
+                let body = catalog::view(self, lab, files::errors(lab, self.error.as_ref(), link), link);
                 let footer = files::buttons(lab, link);
                 let content = dialog::Content {
                     title: t.choose_scenario,

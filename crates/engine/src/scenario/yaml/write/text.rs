@@ -110,7 +110,7 @@ fn is_plain(text: &str, is_nested: bool) -> bool {
     };
     is_readable(text)
         && text.parse::<f64>().is_err()
-        && (!is_nested || split_names(text).eq([text]))
+        && (!is_nested || split_names(text).eq([text]) && !text.contains(' '))
         && yaml::parse(&source, MAX_BYTES).is_ok_and(is_read_back)
 }
 

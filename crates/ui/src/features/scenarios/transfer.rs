@@ -1,0 +1,49 @@
+//! Files that are dropped on the page, and text that is pasted outside a field.
+
+use wasm_bindgen::{JsCast as _, JsValue};
+use web_sys::js_sys::{Array, Function, Reflect};
+use web_sys::{Element, Event, FileList};
+
+use super::{Msg, files};
+use crate::browser;
+use crate::core::Link;
+
+pub fn listen(link: &Link<Msg>) {
+    // Unless this event is cancelled, the browser leaves the page to show the file.
+    browser::listen("dragover", |event| {
+        let types = property(&property(&event, "dataTransfer"), "types").dyn_into::<Array>();
+        if types.is_ok_and(|types| types.includes(&"Files".into(), 0)) && !is_in(&event, "input") {
+            event.prevent_default();
+        }
+    });
+    let dropped = link.clone();
+    browser::listen("drop", move |event| {
+        let files = property(&property(&event, "dataTransfer"), "files").dyn_into::<FileList>().ok();
+        if let Some(file) =
+            files.and_then(|files| files.get(0)).filter(|_| !event.default_prevented() && !is_in(&event, "input"))
+        {
+            event.prevent_default();
+            files::read(&file, dropped.reform(Msg::Transferred));
+        }
+    });
+    let pasted = link.clone();
+    browser::listen("paste", move |event| {
+        let data = property(&event, "clipboardData");
+        let get = property(&data, "getData").dyn_into::<Function>().ok();
+        let text = get.and_then(|get| get.call1(&data, &"text/plain".into()).ok()?.as_string());
+        // Every scenario and every link has one of these characters. Other text was pasted by accident.
+        if let Some(text) = text.filter(|text| text.contains([':', '：', '#']) && !is_in(&event, "input, textarea")) {
+            pasted.emit(Msg::Transferred(Ok(text)));
+        }
+    });
+}
+
+fn property(object: &JsValue, name: &str) -> JsValue {
+    Reflect::get(object, &name.into()).unwrap_or_default()
+}
+
+/// Whether the event is meant for an element that matches the selector.
+fn is_in(event: &Event, selector: &str) -> bool {
+    let target = event.target().and_then(|target| target.dyn_into::<Element>().ok());
+    target.is_some_and(|target| target.matches(selector).unwrap_or(false))
+}

@@ -1,0 +1,158 @@
+//! The scenario as YAML, beside the stage. Typing changes the run, and changes to the run appear in the text.
+
+mod view;
+
+use gloo_timers::callback::Timeout;
+use ha_lab_view::edit::Edit;
+use ha_lab_view::file_name;
+use ha_lab_view::scenario_text::ScenarioText;
+use wasm_bindgen::JsCast as _;
+use web_sys::HtmlTextAreaElement;
+use yew::Html;
+
+use crate::browser::{self, Storage};
+use crate::core::{Effect, Event, Feature, Lab, Link, Menu, Slot, Slots};
+
+/// The pause in typing after which the text is read.
+const PAUSE_MS: u32 = 600;
+/// The storage key of the last typed text, which survives a reload.
+const TYPED: &str = "typed";
+const FIELD: &str = "scenario-text";
+const OPENER: &str = "text-open";
+
+#[derive(Default)]
+pub struct TextView {
+    is_open: bool,
+    editor: ScenarioText,
+    pause: Option<Timeout>,
+    /// Whether the panel gets the focus once it is rendered.
+    wants_focus: bool,
+}
+
+#[derive(Clone)]
+pub enum Msg {
+    Toggle,
+    Typed(String),
+    /// The user has stopped typing.
+    Paused,
+    Restore,
+    Revert,
+    SelectLine(usize),
+    Copy,
+    Save,
+}
+
+impl Feature for TextView {
+    type Msg = Msg;
+
+    const IS_VERBATIM: bool = true;
+
+    fn start(&mut self, lab: &Lab, _: &Link<Msg>) {
+        self.editor = ScenarioText::remembering(Storage::Tab.get(TYPED).filter(|_| !lab.is_embedded()));
+    }
+
+    fn update(&mut self, msg: Msg, lab: &mut Lab, link: &Link<Msg>) -> Vec<Effect> {
+        match msg {
+            Msg::Toggle if self.is_open => {
+                (self.is_open, lab.menu) = (false, None);
+                browser::focus_in_place(browser::by_id(OPENER).or_else(|| browser::by_id(&Menu::Main.opener())));
+            }
+            Msg::Toggle => self.open(lab),
+            Msg::Typed(text) => {
+                self.type_in(&text, lab);
+                let link = link.clone();
+                self.pause = Some(Timeout::new(PAUSE_MS, move || link.emit(Msg::Paused)));
+            }
+            Msg::Paused => return self.apply(lab),
+            Msg::Restore => {
+                self.editor.restore();
+                browser::focus(FIELD);
+                return self.apply(lab);
+            }
+            Msg::Revert => {
+                self.editor.revert(&lab.player.as_scenario());
+                browser::focus(FIELD);
+            }
+            Msg::SelectLine(line) => select(self.editor.span_of(line)),
+            Msg::Copy => {
+                let (copied, effects, t) =
+                    (browser::copy(self.editor.text()), link.effects.clone(), lab.lang.text_view());
+                yew::platform::spawn_local(async move {
+                    effects.emit(Effect::Notify(if copied.await { t.copied } else { t.not_copied }.into()));
+                });
+            }
+            Msg::Save => {
+                let name = file_name::of_scenario(lab.player.scenario(), lab.lang, "scenario", None, "yaml");
+                return vec![Effect::Download(name, browser::data_url("application/yaml", self.editor.text()))];
+            }
+        }
+        Vec::new()
+    }
+
+    fn on_event(&mut self, event: &Event, lab: &mut Lab, _: &Link<Msg>) -> Vec<Effect> {
+        match event {
+            Event::ScenarioTextOpened(text) => {
+                self.type_in(text, lab);
+                let effects = self.apply(lab);
+                if !self.editor.is_applied() {
+                    self.open(lab);
+                }
+                return effects;
+            }
+            // The side panel needs the same space.
+            Event::Applying(effect) => match **effect {
+                Effect::ToggleDetails => self.is_open &= lab.details,
+                Effect::Inspect(_) | Effect::ShowTab(_) | Effect::Why(_) => self.is_open = false,
+                _ => {}
+            },
+            Event::Applied | Event::RunReplaced if self.is_open => self.editor.follow(&lab.player.as_scenario()),
+            Event::Rendered if std::mem::take(&mut self.wants_focus) => {
+                // On a touch screen, the keyboard would cover the stage.
+                browser::focus(if browser::matches("(pointer: coarse)") { view::PANEL } else { FIELD });
+            }
+            _ => {}
+        }
+        Vec::new()
+    }
+
+    fn view(&self, slot: Slot, lab: &Lab, link: &Link<Msg>, _: Slots) -> Option<Html> {
+        // A lesson has its own page, and a comparison has two scenarios.
+        if lab.env.is_lesson || lab.twin.is_some() {
+            return None;
+        }
+        match slot {
+            Slot::Toolbar => Some(view::opener(self.is_open, lab, link)),
+            Slot::TextView if self.is_open => Some(view::panel(&self.editor, lab, link)),
+            _ => None,
+        }
+    }
+}
+
+impl TextView {
+    fn open(&mut self, lab: &mut Lab) {
+        (self.is_open, self.wants_focus, lab.menu) = (true, true, None);
+        self.editor.follow(&lab.player.as_scenario());
+    }
+
+    fn type_in(&mut self, text: &str, lab: &Lab) {
+        self.editor.type_in(text);
+        if !lab.is_embedded() {
+            Storage::Tab.set(TYPED, text);
+        }
+    }
+
+    fn apply(&mut self, lab: &Lab) -> Vec<Effect> {
+        let Some(scenario) = self.editor.apply(&lab.player.as_scenario()) else { return Vec::new() };
+        let speed =
+            Some(scenario.view.speed_permille).filter(|speed| *speed != lab.player.scenario().view.speed_permille);
+        let edit = Effect::Edit(Box::new(Edit::typed(&lab.player, scenario, lab.lang)));
+        std::iter::once(edit).chain(speed.map(Effect::SetSpeed)).collect()
+    }
+}
+
+fn select((start, end): (usize, usize)) {
+    if let Some(field) = browser::by_id(FIELD).and_then(|field| field.dyn_into::<HtmlTextAreaElement>().ok()) {
+        let _ = field.set_selection_range(start as u32, end as u32);
+        let _ = field.focus();
+    }
+}
