@@ -22,7 +22,8 @@
 
   // An embedded lab pauses while it isn't visible. Slide decks report the current slide by message.
   if (query.has('embed')) {
-    const wanted = query.get('controls');
+    // A lesson needs the full lab.
+    const wanted = query.has('lesson') || location.hash.startsWith('#lesson=') ? 'all' : query.get('controls');
     root.dataset.embed = ['all', 'none'].includes(wanted) ? wanted : 'few';
     const seen = { here: false, slide: true };
     const tell = (what, is) => {

@@ -12,7 +12,7 @@ if (!customElements.get('ha-lab')) {
   const runs = typeof WebAssembly === 'object';
 
   const OPTIONS = ['scenario', 'seed', 'start', 'end', 'controls', 'autoplay', 'loop'];
-  const SOURCES = ['scenario', 'moment', 'yaml', 'src'];
+  const SOURCES = ['scenario', 'moment', 'yaml', 'src', 'lesson'];
   // The text travels in the frame's URL, where escaping can triple it, and Firefox allows 1 MB.
   const MAX_BYTES = 256 * 1024;
   // The width that A4 and Letter have between their margins, in pixels.
@@ -58,6 +58,9 @@ if (!customElements.get('ha-lab')) {
     for (const name of [...OPTIONS, 'src', 'unread']) if (fields[name] != null) url.searchParams.set(name, fields[name]);
     if (fields.yaml != null) url.hash = String(new URLSearchParams({ yaml: fields.yaml }));
     else if (fields.moment) url.hash = 'm=' + fields.moment.split('#m=').pop();
+    else if (fields.lesson?.includes('#lesson=')) url.hash = 'lesson=' + fields.lesson.split('#lesson=').pop();
+    // A file is relative to this page. The lab checks that it is on the lab's own host.
+    else if (fields.lesson) url.searchParams.set('lesson', /[./]/.test(fields.lesson) ? make('a', { href: fields.lesson }).href : fields.lesson);
     return url;
   };
 

@@ -24,12 +24,12 @@ const SCALES: [f64; 4] = [1.0, 0.95, 0.9, 0.85];
 const ROW_HEIGHT: f64 = 46.0;
 
 /// The options that authors write, as attributes or in the URL.
-const OPTIONS: [&str; 13] = [
-    "scenario", "yaml", "src", "moment", "seed", "start", "end", "loop", "autoplay", "controls", "theme", "lang",
-    "height",
+const OPTIONS: [&str; 14] = [
+    "scenario", "yaml", "src", "moment", "lesson", "seed", "start", "end", "loop", "autoplay", "controls", "theme",
+    "lang", "height",
 ];
 /// The other fields of an embedded lab's URL. `<ha-lab>` lists the attributes that it doesn't know in `unknown`.
-const OTHER_FIELDS: [&str; 6] = ["embed", "origin", "at", "details", "unread", "unknown"];
+const OTHER_FIELDS: [&str; 8] = ["step", "challenge", "embed", "origin", "at", "details", "unread", "unknown"];
 const OFF: [&str; 4] = ["false", "0", "no", "off"];
 const ON: [&str; 5] = ["", "true", "1", "yes", "on"];
 

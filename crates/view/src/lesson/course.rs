@@ -52,3 +52,8 @@ const CHALLENGE_KEYS: [&str; 17] = [
 pub fn challenge_key<'a>(lesson: Option<&str>, step: usize, heading: &'a str) -> &'a str {
     CHALLENGE_KEYS.get(step).filter(|_| lesson == Some(CHALLENGES)).copied().unwrap_or(heading)
 }
+
+/// Whether a heading identifies a challenge outside the course: it is neither empty nor the key of one in the course.
+pub fn is_own_heading(heading: &str) -> bool {
+    !heading.is_empty() && !CHALLENGE_KEYS.contains(&heading)
+}

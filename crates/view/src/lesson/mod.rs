@@ -19,7 +19,7 @@ mod url;
 
 pub use answers::{Advice, Answers, MOST_HANDS};
 pub use attempt::{Attempt, failure_time};
-pub use course::{CHALLENGES, Chapter, challenge_key, chapters};
+pub use course::{CHALLENGES, Chapter, challenge_key, chapters, is_own_heading};
 pub use course_progress::CourseProgress;
 pub use draft::{ChallengeEdit, Declaration, Draft, Edit, Field, GoalLimit, Setting, settings, unused_metrics};
 pub use drawing::{Drawing, Grid, PenInput, curve_of};

@@ -58,6 +58,11 @@ fn a_file_on_the_same_host_opens_and_other_addresses_name_their_cause() {
         lab.browser.goto(&format!("{}?lang=en&{query}", server.url()));
         assert_eq!(lab.get("lesson-text").text(), "Week one");
     }
+    lab.browser.goto(&format!("{}?lang=en&embed&lesson=who-may-write", server.url()));
+    lab.wait_until("a frame keeps the run of a built-in lesson", || {
+        lab.browser.find("[data-testid=lesson-page][data-ready=true]").is_some()
+    });
+    assert!(lab.get("stage").text().contains("Virtual IP"));
     for (address, cause) in
         [("login.json", "a web page"), ("data:,1", "a file on this host"), ("week%5C1.json", "backslash")]
     {

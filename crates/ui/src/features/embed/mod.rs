@@ -86,6 +86,8 @@ impl Feature for Embed {
     fn on_event(&mut self, event: &Event, lab: &mut Lab, _: &Link<Msg>) -> Vec<Effect> {
         match event {
             _ if !lab.is_embedded() => {}
+            // A lesson has opened its own run.
+            Event::AddressRead if lab.keeps_schedule => {}
             Event::AddressRead => {
                 self.open_address(lab);
                 return request::query_notice(lab.lang).map(Effect::Notify).into_iter().collect();

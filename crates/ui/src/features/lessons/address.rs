@@ -103,7 +103,7 @@ impl Lessons {
 
     fn fail(&mut self, lab: &Lab, file: Option<String>, error: OpenError) {
         if lab.is_embedded() {
-            web_sys::console::error_1(&format!("ha-lab: {}", error.text(lab.lang)).into());
+            web_sys::console::error_1(&format!("HA Lab: {}", error.text(lab.lang)).into());
         }
         // A reload tries again.
         playback::forget_request();

@@ -8,7 +8,7 @@ use ha_lab_engine::lesson::{Step, Student, TaskName};
 use ha_lab_engine::scenario::Scenario;
 use ha_lab_study::judge::{GradedRun, InvalidSolution, RUNS, Submission};
 use ha_lab_study::{MergedResults, Task};
-use ha_lab_view::lesson::{Attempt, Playback, challenge_key, failure_time, is_file_address};
+use ha_lab_view::lesson::{Attempt, Playback, challenge_key, failure_time, is_file_address, is_own_heading};
 
 use super::hand_in::NAME_FIELD;
 use super::homework::Homework;
@@ -293,8 +293,11 @@ fn name(playback: &Playback) -> String {
     if playback.name.as_deref().is_none_or(is_file_address) {
         return format!("{}.{}", playback.key, playback.progress.step);
     }
-    let heading = playback.step().text.en.lines().next().unwrap_or_default().trim_start_matches('#').trim();
-    challenge_key(playback.name.as_deref(), playback.progress.step, heading).to_owned()
+    challenge_key(playback.name.as_deref(), playback.progress.step, heading(playback)).to_owned()
+}
+
+fn heading(playback: &Playback) -> &str {
+    playback.step().text.en.lines().next().unwrap_or_default().trim_start_matches('#').trim()
 }
 
 /// Returns the key that identifies a variant of the current step's challenge.
@@ -306,7 +309,11 @@ fn variant_name(playback: &Playback, variant: Option<usize>) -> String {
 pub fn is_solved(state: &Lessons, playback: &Playback) -> bool {
     // On a learning platform, a student has only one variant.
     let variant = state.challenge.as_ref().and_then(|open| open.variant).filter(|_| state.homework.scorm.is_none());
+    // Earlier releases stored the challenges of a file by their headings.
+    let released = Some(heading(playback))
+        .filter(|heading| playback.name.is_none() && variant.is_none() && is_own_heading(heading));
     state.solved.contains(&variant_name(playback, variant))
+        || released.is_some_and(|heading| state.solved.contains(heading))
 }
 
 /// Whether the current step has a challenge that is still to be solved.
