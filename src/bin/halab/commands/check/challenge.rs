@@ -3,10 +3,10 @@
 use ha_lab_engine::lesson::Step;
 use ha_lab_study::Progress;
 use ha_lab_study::judge::{InvalidSolution, RUNS, Submission};
-use ha_lab_text::Lang;
 use ha_lab_text::challenge::unfit;
 
 use super::lint::Finding;
+use crate::language::lang;
 
 /// The kind of these findings. They are notes, and never fail the check.
 pub const KIND: &str = "challenge";
@@ -15,9 +15,9 @@ pub const KIND: &str = "challenge";
 pub fn check(number: usize, step: &Step, progress: &Progress) -> Option<Finding> {
     let message = match Submission::new(step, &step.moment.session.scenario) {
         Ok(start) if (0..RUNS).all(|run| !progress.is_stopped() && start.world(run).holds()) => {
-            Lang::En.lesson().start_solves.to_owned()
+            lang().lesson().start_solves.to_owned()
         }
-        Err(error @ InvalidSolution::Other { .. }) => unfit(Lang::En, &error),
+        Err(error @ InvalidSolution::Other { .. }) => unfit(lang(), &error),
         _ => return None,
     };
     Some(Finding { step: Some(number), kind: KIND, message, holds: false })
