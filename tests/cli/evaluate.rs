@@ -103,7 +103,7 @@ fn invalid_input_is_rejected_with_the_reason() {
     assert!(refuses(&["evaluate"]).contains("a FILE, or --slo alone"));
     assert!(refuses(&["evaluate", "no-such.csv"]).contains("no-such.csv"));
     assert!(refuses(&["evaluate", "tests/data/pool.json"]).contains("columns"));
-    assert!(refuses(&["evaluate", "docs/pictures/lab-en.png"]).contains("Save it as CSV"));
+    assert!(refuses(&["evaluate", "docs/pictures/failover-en.gif"]).contains("Save it as CSV"));
     assert!(refuses(&["evaluate", "--slo", "100%"]).contains("a share between 0 and 100 %"));
     let list = "tests/data/incidents.csv";
     assert!(refuses(&["evaluate", list, "--from", "05/03/2024"]).contains("expected a day such as 2024-01-31"));

@@ -3,6 +3,7 @@
 
 mod advise;
 mod arguments;
+mod clips;
 mod commands;
 mod evaluate;
 mod figures;

@@ -102,6 +102,7 @@ fn test_all() -> Result<()> {
     system::require_node()?;
     system::require_pip()?;
     system::require("curl", "curl")?;
+    system::prefer_chinese_font();
     steps::run(&TEST.iter().map(|(foreground, background)| stage(foreground, background)).collect::<Result<Vec<_>>>()?)
 }
 
@@ -186,6 +187,7 @@ fn native_tests() -> Result<()> {
     // The tests run the course's example programs in both of their languages.
     system::require_node()?;
     system::require_python()?;
+    system::prefer_chinese_font();
     cargo_test("--no-fail-fast").run()
 }
 

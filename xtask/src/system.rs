@@ -99,11 +99,14 @@ pub fn require_firefox() -> Result<()> {
     if var("FIREFOX").is_some() { Ok(()) } else { require("firefox", "firefox-esr").map(drop) }
 }
 
-/// Installs a Chinese font if possible, and warns otherwise. Only screenshots need one.
+/// Installs a Chinese font if possible, and warns otherwise. Screenshots and the tests of PNG and GIF output need one. The package
+/// has Latin letters too.
 pub fn prefer_chinese_font() {
     let has_font = cmd("fc-list :lang=zh").probe().is_some_and(|fonts| !fonts.trim().is_empty());
     if !(has_font || can_install() && install("fontconfig fonts-noto-cjk")) {
-        eprintln!("dev: no Chinese font is installed (Debian: fonts-noto-cjk), so Chinese screenshots will show boxes");
+        eprintln!(
+            "dev: no Chinese font is installed (Debian: fonts-noto-cjk), so screenshots will show boxes and picture tests will fail"
+        );
     }
 }
 

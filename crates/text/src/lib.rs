@@ -73,6 +73,7 @@ pub mod caption;
 mod card;
 pub mod challenge;
 pub mod choose;
+pub mod clip;
 pub mod cluster;
 pub mod compare;
 mod compat;

@@ -1,4 +1,4 @@
-//! Texts for sharing a snapshot as a link, a QR code or an image.
+//! Texts for sharing a snapshot as a link, a QR code, an image or embed code.
 
 use super::texts::texts;
 use super::{Lang, count};
@@ -20,6 +20,14 @@ texts! {
     numbers: "Metrics", "指标";
     save_svg: "Save as SVG", "保存为 SVG";
     save_png: "Save as PNG", "保存为 PNG";
+    copy_image: "Copy image", "复制图片";
+    image_copied: "Image copied.", "图片已复制。";
+    image_saved: "The browser blocked access to the clipboard, so the image was downloaded.", "浏览器不允许写入剪贴板，图片已改为下载。";
+    image_failed: "The browser couldn't draw the image. Save it as SVG instead.", "浏览器无法绘制图片，请改为保存 SVG。";
+    copy_embed: "Copy embed code", "复制嵌入代码";
+    embed_code: "Embed code", "嵌入代码";
+    embed_copied: "Copied. Paste it into the HTML of your page.", "已复制，粘贴到网页的 HTML 中即可。";
+    embed_by_hand: "The browser blocked access to the clipboard. Select the code and copy it manually.", "浏览器不允许写入剪贴板：请选中代码后手动复制。";
     save_moment: "Save as file", "保存为文件";
     opened: "Snapshot opened.", "快照已打开。";
     file_bad: "This file is not a valid snapshot:", "该文件不是有效的快照：";

@@ -85,6 +85,27 @@ pub enum Icon {
     Person,
 }
 
+impl Icon {
+    /// Returns the SVG path to stroke and the path to fill, in a square of 16 units.
+    #[inline]
+    pub const fn paths(self) -> (&'static str, &'static str) {
+        match self {
+            Self::Crown => ("", "M1.5 4l3.5 3L8 2.5 11 7l3.5-3-1.2 9H2.7z"),
+            Self::Shield => ("M8 1.8l5 1.9v4c0 3-2.1 5-5 6.3-2.9-1.3-5-3.3-5-6.3v-4z", ""),
+            Self::Ballot => ("M8 1.5L14.5 8 8 14.5 1.5 8zM5.5 8l2 2 3-3.5", ""),
+            Self::Bolt => ("", "M9.5 1L3 9h4l-1 6 7-8.5H9z"),
+            Self::Rise => ("M8 14V3M3.5 7.2L8 2.7l4.5 4.5", ""),
+            Self::Turn => ("M2.5 8a5.5 5.5 0 0 1 9.5-3.8M13.5 8A5.5 5.5 0 0 1 4 11.8M12.2 1.5v3h-3M3.8 14.5v-3h3", ""),
+            Self::Cross => ("M3.5 3.5l9 9M12.5 3.5l-9 9", ""),
+            Self::Snow => ("M8 1.5v13M2.4 4.8l11.2 6.4M13.6 4.8L2.4 11.2M6 2.5l2 2 2-2M6 13.5l2-2 2 2", ""),
+            Self::Alert => ("M8 1.8l6.5 12h-13zM8 6.5v3.5M8 11.8v.4", ""),
+            Self::Disk => ("M2.5 4c0-2.5 11-2.5 11 0v8c0 2.5-11 2.5-11 0zM2.5 4c0 2.5 11 2.5 11 0", ""),
+            Self::Check => ("M2.5 8.5l3.5 3.5 7.5-8", ""),
+            Self::Person => ("M8 2a2.8 2.8 0 1 0 .01 0zM2.5 14c.5-6 10.5-6 11 0", ""),
+        }
+    }
+}
+
 /// A node's role or status, in one word.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Badge {

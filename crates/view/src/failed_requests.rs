@@ -14,6 +14,15 @@ const MAX_EVENTS: usize = 8_000;
 const MAX_REQUEST_EVENTS: usize = 30_000;
 /// The most failures that are followed for each client group or router.
 const MAX_FOLLOWED: usize = 6;
+/// How long a label stays after the last failure, at normal speed.
+const SHOWN_US: Micros = 700_000;
+
+/// Returns the simulated time for which a failure stays on the stage at this playback speed.
+pub fn window_us(player: &Player, speed_permille: u32) -> Micros {
+    // In slow motion, a label must last until the next probe fails.
+    let probe_us = player.world().config().clients.canary_us.unwrap_or(0);
+    (SHOWN_US * u64::from(speed_permille.min(10_000)) / 1_000).max(2 * probe_us)
+}
 
 /// Returns each machine at which a request has failed in the last `window_us`, with the latest reason. Probes count as requests.
 pub fn failed_requests(player: &Player, window_us: Micros) -> Vec<(MachineId, Failure)> {

@@ -2,9 +2,10 @@
 
 use ha_lab_engine::player::{Flight, Pace, Player};
 use ha_lab_engine::scenario::{Action, Target};
-use ha_lab_sim::SimTime;
+use ha_lab_sim::{MachineId, SimTime, World};
+use ha_lab_systems::ha::Ha;
 
-use super::{Path, Point, StageLayout, is_crowded, is_probe_message, progress};
+use super::{Path, Point, StageLayout, current_routes, is_crowded, is_probe_message, progress};
 
 /// The distance between a link and the messages that travel along it.
 pub const LANE_OFFSET: f64 = 4.0;
@@ -61,6 +62,24 @@ pub fn drop_action(player: &Player, id: u64) -> Option<Action> {
         .filter(|other| (other.from, other.to) == (message.from, message.to) && other.id < id);
     let [from, to] = [message.from, message.to].map(|machine| Target::of(player.run().layout(), machine));
     Some(Action::DropMessage { from, to, position: u16::try_from(earlier.count()).ok()? })
+}
+
+/// Returns the width of the line for a stream of messages, which grows with their rate.
+pub fn stream_width(messages_per_s: f64) -> f64 {
+    (messages_per_s.sqrt() / 3.0).clamp(2.5, 7.0)
+}
+
+/// Returns the position of a held message. Held messages queue up in their lane, in front of the cut.
+pub fn held_position((path, reversed): &(Path, bool), cut: Option<Point>, place: usize) -> Point {
+    let barrier = cut.map_or(0.5, |at| path.nearest(at));
+    let barrier = if *reversed { 1.0 - barrier } else { barrier };
+    let back = (14.0 + 12.0 * place as f64) / path.length().max(1.0);
+    path.lane((barrier - back).max(0.02), *reversed, LANE_OFFSET)
+}
+
+/// Whether the simple view draws the messages that wait for a machine. Once nothing is routed to a dead one, they would only distract.
+pub fn shows_held(world: &World<Ha>, to: MachineId) -> bool {
+    world.machine(to).status().has_process() || current_routes(world).iter().any(|(_, target)| *target == Some(to))
 }
 
 #[cfg(test)]

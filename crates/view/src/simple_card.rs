@@ -2,15 +2,19 @@
 
 use ha_lab_engine::explain::Quorum;
 use ha_lab_engine::player::Player;
-use ha_lab_sim::{Event, MachineId};
+use ha_lab_sim::{Event, MachineId, World};
+use ha_lab_systems::ha::Ha;
 use ha_lab_systems::ha::inspect::{Role, current_master};
 use ha_lab_systems::ha::message::Refusal;
 use ha_lab_systems::ha::note::Note;
+use ha_lab_systems::ha::pool::inspect::BackendStatus;
 use ha_lab_systems::ha::shape::Decider;
 use ha_lab_text::{Lang, MemberActivity, Names, NodeActivity, gist};
 
 use super::lease::Lease;
-use super::node_state::{Health, NodeView};
+use super::node_state::{Health, NodeView, countdown};
+use super::pool::WorkerView;
+use super::{CardText, ring};
 
 /// How many of the latest key events are searched for the current election.
 const ELECTION_EVENTS: usize = 200;
@@ -81,6 +85,23 @@ impl SimpleCard {
         };
         Self { line, has_timer, is_overdue, ballots }
     }
+}
+
+/// Returns the elapsed share of the timer on a machine's card. For a manager's worker, that is its lease.
+pub fn timer_elapsed(world: &World<Ha>, id: MachineId) -> f64 {
+    let machine = world.machine(id);
+    if world.config().shape().is_managed() && world.config().layout.data.contains(&id) {
+        let lease = super::cluster::claim(world, machine);
+        return lease.map_or(0.0, |(left, length)| 1.0 - (left as f64 / length.max(1) as f64).min(1.0));
+    }
+    countdown(machine)
+        .map_or(0.0, |armed| ring(machine.local(world.now()).us(), armed.set_at.us(), armed.deadline.us()).0)
+}
+
+/// Returns the line of a pool worker's simple card, given the text of its detailed card.
+pub fn worker_line(worker: &WorkerView, text: &CardText) -> String {
+    let is_serving = worker.health == Health::Up && worker.standing == BackendStatus::In;
+    if is_serving { text.ends.join(" · ") } else { text.line.clone() }
 }
 
 /// Returns the votes of a machine that is a candidate, or has won and isn't serving yet.

@@ -5,6 +5,7 @@
 
 mod advise;
 mod check;
+mod clip;
 mod compare;
 mod completions;
 mod diff;
@@ -43,6 +44,7 @@ Examples:
   halab compare crash --set clients.timeout_us=500ms
   halab evaluate incidents.csv --slo 99.9% --window 30d
   halab figure crash --at 12s --what anatomy --lang zh --theme dark --size 1280x720
+  halab clip crash --from 7s --to 22s -o failover.gif
 
 A scenario is a YAML or JSON file, the name of a built-in scenario, a link, or - for standard input. Every command that takes one also \
 takes --timings SYSTEM (the defaults of a real system) and --set FIELD=VALUE. See 'halab help COMMAND' for details.
@@ -74,6 +76,7 @@ pub enum Command {
     Check(check::Args),
     Link(link::Args),
     Figure(figure::Args),
+    Clip(clip::Args),
     Diff(diff::Args),
     Mdbook(mdbook::Args),
     Completions(completions::Args),
@@ -108,6 +111,7 @@ impl Command {
             Self::Check(args) => check::execute(args, out),
             Self::Link(args) => link::execute(args, out),
             Self::Figure(args) => figure::execute(args, out),
+            Self::Clip(args) => clip::execute(args),
             Self::Diff(args) => diff::execute(args, out),
             Self::Mdbook(args) => mdbook::execute(args, out),
             Self::Completions(args) => completions::execute(args, out),

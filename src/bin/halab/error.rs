@@ -41,6 +41,9 @@ pub enum Error {
     Serve(String),
     #[error("{0}")]
     Book(String),
+    /// A figure or a clip can't be drawn.
+    #[error("{0}")]
+    Picture(String),
     /// Ctrl-C was pressed before there was a partial result to print.
     #[error("{0}")]
     Interrupted(String),

@@ -118,3 +118,16 @@ fn copy_selection(text: &str) -> Result<JsValue, JsValue> {
 pub fn print() {
     let _ = window().print();
 }
+
+/// Calls the listener with `true` before the page is laid out for printing, and with `false` afterwards.
+pub fn on_print(listener: impl Fn(bool) + Clone + 'static) {
+    for (name, is_printing) in [("beforeprint", true), ("afterprint", false)] {
+        let listener = listener.clone();
+        super::listen(name, move |_| listener(is_printing));
+    }
+    // Some ways of printing change only the media type.
+    if let Ok(Some(query)) = window().match_media("print") {
+        let on_change = Closure::<dyn Fn()>::new(move || listener(super::matches("print")));
+        query.set_onchange(Some(on_change.into_js_value().unchecked_ref()));
+    }
+}

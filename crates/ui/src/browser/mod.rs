@@ -2,6 +2,7 @@
 
 mod dom;
 mod files;
+pub mod images;
 mod location;
 pub mod own_origin;
 pub mod pool;

@@ -18,6 +18,9 @@ pub struct Props {
     pub input: NumberInput,
     /// The current value.
     pub value: String,
+    /// What an empty field stands for.
+    #[prop_or_default]
+    pub placeholder: Option<String>,
     /// Receives the text after every edit, valid or not.
     pub on_input: Callback<String>,
 }
@@ -73,7 +76,7 @@ impl Component for NumberField {
                 <input type="text" inputmode="decimal" autocomplete="off" id={props.id.clone()}
                     data-testid={props.test_id.as_ref().unwrap_or(&props.id).clone()} aria-label={props.label.clone()}
                     aria-invalid={error_id.is_some().then_some("true")} aria-describedby={error_id.clone()}
-                    value={self.text.as_ref().unwrap_or(&props.value).clone()}
+                    value={self.text.as_ref().unwrap_or(&props.value).clone()} placeholder={props.placeholder.clone()}
                     oninput={ctx.link().callback(|event: InputEvent| Some(input_value(&event)))}
                     onfocus={|event: FocusEvent| event.target_unchecked_into::<HtmlInputElement>().select()}
                     onblur={ctx.link().callback(|_| None)} />

@@ -18,10 +18,12 @@
 mod areas;
 mod block_diagram;
 mod cards;
+pub mod clip;
 mod marks;
 mod metrics;
 mod outage;
 mod palette;
+mod simple_stage;
 mod spacetime;
 mod stage;
 mod state_machine;

@@ -8,6 +8,7 @@ pub struct Palette(BTreeMap<String, String>);
 
 /// The properties that figures use.
 const NAMES: &[&str] = &[
+    "--bg",
     "--surface",
     "--sunken",
     "--ink",

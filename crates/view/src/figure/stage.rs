@@ -10,6 +10,7 @@ use super::cards::{Body, Card, colours};
 use super::svg::{Paint, Svg, TextStyle, name_width};
 use super::{FigureOptions, caption, title_and_time};
 use crate::cluster::{ShardRole, routes};
+use crate::messages::LANE_OFFSET;
 use crate::pool::Slot;
 use crate::{
     self as view, CardFormatter, Cell, Density, Health, Hub, Link, Mark, Placement, Point, Rect, RouterKind, Shape,
@@ -20,8 +21,6 @@ use crate::{
 const HEADER_HEIGHT: f64 = 40.0;
 const FOOTER_HEIGHT: f64 = 30.0;
 const MARGIN: f64 = 18.0;
-/// The distance between a message and its wire.
-const LANE_OFFSET: f64 = 4.0;
 /// Maximum number of messages drawn.
 const MAX_MARKS: usize = 400;
 /// How long a lost message stays visible, in real time.
@@ -56,7 +55,7 @@ pub fn stage(player: &Player, options: &FigureOptions) -> String {
     }
     let shapes = scene.messages(&mut svg);
     svg.close_group();
-    legend(&shapes, Point::new(MARGIN, height - 11.0), &mut svg);
+    legend(&shapes, Point::new(MARGIN, height - 11.0), stage.width, &mut svg);
     svg.finish()
 }
 
@@ -79,7 +78,7 @@ impl Scene<'_> {
         }
     }
 
-    fn wires(&self, svg: &mut Svg) {
+    pub(super) fn wires(&self, svg: &mut Svg) {
         let world = self.player.world();
         let is_dead = |id: MachineId| !world.machine(id).status().has_process();
         let active = view::current_routes(world);
@@ -98,7 +97,7 @@ impl Scene<'_> {
             let paint = if self.is_cut(link) {
                 Paint::line("--down-line", 2.0).dashed("6 6")
             } else if is_dead(a) || b.is_some_and(is_dead) {
-                Paint::line("--wire", 2.0).dashed("2 6")
+                Paint::line(if is_used { "--accent-line" } else { "--wire" }, 2.0).dashed("2 6")
             } else if self.is_impaired(link) {
                 Paint::line("--warn-line", 2.0).dashed("10 4")
             } else if is_used {
@@ -122,7 +121,7 @@ impl Scene<'_> {
         }
     }
 
-    fn is_cut(&self, link: &Link) -> bool {
+    pub(super) fn is_cut(&self, link: &Link) -> bool {
         let network = self.player.world().network();
         !link.pairs.iter().any(|(a, b)| network.passes(*a, *b) || network.passes(*b, *a))
     }
@@ -136,7 +135,7 @@ impl Scene<'_> {
     }
 
     /// Draws a machine that isn't a data node.
-    fn helper(&self, placement: &Placement, svg: &mut Svg) {
+    pub(super) fn helper(&self, placement: &Placement, svg: &mut Svg) {
         let lang = self.options.lang;
         let health = Health::of(self.player.world().machine(placement.machine).status());
         let name = self.names.heading(lang, placement.machine);
@@ -213,7 +212,7 @@ impl Scene<'_> {
     }
 
     /// Draws the hub: the virtual IP, DNS name or service discovery, with its targets.
-    fn hub(&self, hub: &Hub, svg: &mut Svg) {
+    pub(super) fn hub(&self, hub: &Hub, svg: &mut Svg) {
         let rect = hub.rect;
         let o = self.options.lang.options();
         let name = match self.player.world().config().router {
@@ -260,8 +259,8 @@ impl Scene<'_> {
     }
 }
 
-/// Draws a two-line card: the name and badge, and a status line.
-fn small_card(rect: Rect, (name, badge, line): (&str, &str, &str), tone: Tone, svg: &mut Svg) {
+/// Draws a two-line card: the name and badge, and a status line. Returns false if the badge has taken the line's place.
+pub(super) fn small_card(rect: Rect, (name, badge, line): (&str, &str, &str), tone: Tone, svg: &mut Svg) -> bool {
     let Rect { x, y, w, h } = rect;
     let [edge, fill, _, ink] = colours(tone);
     svg.rect(rect, 8.0, Paint::fill(fill).framed(edge, 1.5));
@@ -271,7 +270,8 @@ fn small_card(rect: Rect, (name, badge, line): (&str, &str, &str), tone: Tone, s
     let (bottom, plain) = (Point::new(x + 10.0, y + h - 9.0), TextStyle::plain(12.0, "--muted"));
     if !badge.is_empty() && used + svg.width(badge, badge_style).min(56.0) > max_width {
         // The role matters more than the status line.
-        return svg.text(bottom, max_width, badge_style, badge);
+        svg.text(bottom, max_width, badge_style, badge);
+        return false;
     }
     svg.text(Point::new(x + 10.0 + used, y + 19.0), max_width - used, badge_style, badge);
     if line.starts_with('→') {
@@ -279,10 +279,12 @@ fn small_card(rect: Rect, (name, badge, line): (&str, &str, &str), tone: Tone, s
     } else {
         svg.text(bottom, max_width, plain, line);
     }
+    true
 }
 
 /// Draws a node's card.
-fn card(Card { rect, name, text, body: inside, line_has_name }: &Card, density: Density, svg: &mut Svg) {
+fn card(card: &Card, density: Density, svg: &mut Svg) {
+    let Card { rect, name, text, body: inside, line_has_name } = card;
     let Rect { x, y, w, h } = *rect;
     let tone = text.badge.tone;
     let [edge, fill, soft, ink] = colours(tone);
@@ -327,7 +329,12 @@ fn card(Card { rect, name, text, body: inside, line_has_name }: &Card, density: 
     }
     let top = bottom - if density == Density::Full { 52.0 } else { 50.0 };
     body(inside, Rect { x: left, y: top, w: max_width, h: 14.0 }, svg);
-    // Warnings go on the left, and other flags on the right.
+    flags(card, svg);
+}
+
+/// Draws the flags on a card's top edge. Warnings go on the left, and other flags on the right.
+pub(super) fn flags(Card { rect, text, .. }: &Card, svg: &mut Svg) {
+    let (left, y, max_width) = (rect.x + 11.0, rect.y, rect.w - 22.0);
     for flag in text.flags.into_iter().flatten() {
         let ink = if flag.is_bad { "--surface" } else { "--on-accent" };
         let style = TextStyle::bold(12.0, ink);
@@ -338,7 +345,7 @@ fn card(Card { rect, name, text, body: inside, line_has_name }: &Card, density: 
     }
 }
 
-fn body(body: &Body, at: Rect, svg: &mut Svg) {
+pub(super) fn body(body: &Body, at: Rect, svg: &mut Svg) {
     let mut bar = |paints: Vec<Paint>| {
         let each = (at.w + 2.0) / paints.len().max(1) as f64;
         for (index, paint) in paints.into_iter().enumerate() {
@@ -390,8 +397,8 @@ fn body(body: &Body, at: Rect, svg: &mut Svg) {
     }
 }
 
-/// Draws the legend for the shapes in `shapes`.
-fn legend(shapes: &[Shape], at: Point, svg: &mut Svg) {
+/// Draws the legend for the shapes in `shapes`, as far as it fits to the left of `right`.
+pub(super) fn legend(shapes: &[Shape], at: Point, right: f64, svg: &mut Svg) {
     let t = svg.options.lang.texts();
     let all = [
         (Shape::Dot, Tint::Request, t.legend_request),
@@ -403,6 +410,9 @@ fn legend(shapes: &[Shape], at: Point, svg: &mut Svg) {
     let mut x = at.x;
     for (shape, tint, name) in all.into_iter().filter(|(shape, ..)| shapes.contains(shape)) {
         let style = TextStyle::plain(12.5, "--muted");
+        if x + 16.0 + svg.width(name, style) > right {
+            break;
+        }
         svg.mark(Point::new(x + 6.0, at.y - 4.5), Mark { shape, tint, size: 5.0 });
         svg.text(Point::new(x + 16.0, at.y), 160.0, style, name);
         x += 34.0 + svg.width(name, style);

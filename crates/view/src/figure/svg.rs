@@ -6,7 +6,7 @@ use ha_lab_engine::player::Player;
 use ha_lab_text::{Lang, Names};
 
 use super::FigureOptions;
-use crate::{Point, Rect, fixed, tenths};
+use crate::{Icon, Point, Rect, fixed, tenths};
 
 /// Fonts that most systems have, including Chinese ones.
 const FONT: &str = "system-ui, 'Segoe UI', Roboto, 'Helvetica Neue', Arial, 'Noto Sans', 'PingFang SC', 'Microsoft YaHei', \
@@ -122,6 +122,17 @@ impl<'a> Svg<'a> {
         let _ = writeln!(self.text, "<g transform=\"translate({} {})\">", tenths(x), tenths(y));
     }
 
+    /// Opens a group whose origin is at `at`, and whose content is scaled.
+    pub(super) fn open_scaled_group(&mut self, at: Point, scale: f64) {
+        let _ = writeln!(
+            self.text,
+            "<g transform=\"translate({} {}) scale({})\">",
+            tenths(at.x),
+            tenths(at.y),
+            fixed(scale, 4)
+        );
+    }
+
     pub(super) fn close_group(&mut self) {
         self.text.push_str("</g>\n");
     }
@@ -191,6 +202,19 @@ impl<'a> Svg<'a> {
         self.paint(paint);
     }
 
+    /// Draws an icon into a square whose top left corner is at `at`.
+    pub(super) fn icon(&mut self, at: Point, size: f64, icon: Icon, colour: &'static str) {
+        let (strokes, fills) = icon.paths();
+        self.open_scaled_group(at, size / 16.0);
+        for (d, paint) in [(strokes, Paint::line(colour, 1.9)), (fills, Paint::fill(colour))] {
+            if !d.is_empty() {
+                let _ = write!(self.text, "<path d=\"{d}\" stroke-linecap=\"round\" stroke-linejoin=\"round\"");
+                self.paint(paint);
+            }
+        }
+        self.close_group();
+    }
+
     /// Draws one line of text, truncated to `max_width`. `at` is on the baseline.
     pub(super) fn text(&mut self, at: Point, max_width: f64, style: TextStyle, text: &str) {
         let text = self.names.reword(self.options.lang, text);
@@ -200,6 +224,11 @@ impl<'a> Svg<'a> {
     /// Returns the width that [`text`](Self::text) needs for a text.
     pub(super) fn width(&self, text: &str, style: TextStyle) -> f64 {
         width(&self.names.reword(self.options.lang, text), style)
+    }
+
+    /// Like [`width`](Self::width), with a margin for the widest bold fonts.
+    pub(super) fn widest(&self, text: &str, style: TextStyle) -> f64 {
+        name_width(&self.names.reword(self.options.lang, text), style)
     }
 
     fn verbatim(&mut self, at: Point, style: TextStyle, text: &str) {
@@ -233,7 +262,8 @@ impl<'a> Svg<'a> {
             return self.verbatim(at, TextStyle { size: style.size.min(fitting(name)), ..style }, name);
         }
         let middle = name.char_indices().nth(name.chars().count().div_ceil(2)).map_or(name.len(), |(index, _)| index);
-        let (first, second) = name.split_at(middle);
+        let spaces = name.match_indices(' ').map(|(index, _)| index).filter(|index| index.abs_diff(middle) <= 4);
+        let (first, second) = name.split_at(spaces.min_by_key(|index| index.abs_diff(middle)).unwrap_or(middle));
         let size = MIN_NAME_SIZE.min(fitting(first)).min(fitting(second));
         for (line, y) in [(first, at.y - 0.6 * size), (second, at.y + 0.5 * size)] {
             self.verbatim(Point::new(at.x, y), TextStyle { size, ..style }, line);
@@ -251,6 +281,17 @@ impl<'a> Svg<'a> {
         for (number, line) in self.wrapped(text, max_width, max_lines, style).iter().enumerate() {
             self.name(Point::new(at.x, at.y + number as f64 * style.size * 1.35), max_width, style, line);
         }
+    }
+
+    /// Draws text wrapped into a box. If it doesn't fit, the font gets smaller, and then it is truncated.
+    pub(super) fn paragraph(&mut self, area: Rect, mut style: TextStyle, text: &str) {
+        let max_lines = |style: TextStyle| ((area.h / (style.size * 1.35)) as usize).max(1);
+        let fits =
+            |style| self.wrapped(text, area.w, max_lines(style), style).iter().all(|line| width(line, style) <= area.w);
+        while style.size - 0.5 >= MIN_NAME_SIZE && !fits(style) {
+            style.size -= 0.5;
+        }
+        self.lines(Point::new(area.x, area.y + style.size), (area.w, max_lines(style)), style, text);
     }
 
     /// Draws text wrapped to at most `max_lines` lines. Returns the number of lines.
@@ -279,7 +320,7 @@ pub fn width(text: &str, style: TextStyle) -> f64 {
     let share = |letter: char| match letter {
         '\u{2e80}'.. => 1.0,
         'm' | 'w' | 'M' | 'W' | '%' | '→' => 0.88,
-        'i' | 'l' | 'j' | 't' | 'f' | 'r' | '.' | ',' | ':' | ';' | ' ' | '\'' | '|' | '(' | ')' => 0.36,
+        'i' | 'l' | 'j' | 't' | 'f' | 'r' | '.' | ',' | ':' | ';' | ' ' | '\u{a0}' | '\'' | '|' | '(' | ')' => 0.36,
         'A'..='Z' => 0.7,
         _ => 0.58,
     };
@@ -310,7 +351,7 @@ pub fn truncate(text: &str, max_width: f64, style: TextStyle) -> String {
 }
 
 /// Wraps text at spaces. Chinese also wraps before any Han character, but never before punctuation.
-fn wrap(text: &str, max_width: f64, max_lines: usize, style: TextStyle, lang: Lang) -> Vec<String> {
+pub(super) fn wrap(text: &str, max_width: f64, max_lines: usize, style: TextStyle, lang: Lang) -> Vec<String> {
     let mut lines = vec![String::new()];
     let mut pieces = Vec::new();
     for letter in text.chars() {

@@ -15,6 +15,8 @@ use crate::partition::Cuts;
 pub struct StageOptions {
     /// Whether the cards are those of the simple view.
     pub(crate) simple: bool,
+    /// Whether the cards leave out the row of buttons, as in a clip.
+    pub(crate) without_buttons: bool,
     /// Whether the data nodes are the members of an ensemble.
     pub(super) ensemble: bool,
     /// The width of each machine's custom name, in units of the font size.
@@ -35,6 +37,7 @@ impl StageOptions {
         };
         Self {
             simple,
+            without_buttons: false,
             ensemble: config.shape().decider == Decider::Members,
             name_widths: names.machines().map(name_width).collect(),
             zones: player.scenario().network.zones.iter().map(machines_of).collect(),

@@ -241,6 +241,9 @@ impl Grid<'_> {
             let width = compact.max(size.least).min(available(size.gap, false)).min((size.name + 40.0).max(132.0));
             (Density::Chip, (width, if simple { 112.0 } else { 128.0 }))
         };
+        if self.options.without_buttons && self.density != Density::Chip {
+            self.card.1 = 100.0;
+        }
     }
 
     fn box_height(&self, tier: Tier) -> f64 {

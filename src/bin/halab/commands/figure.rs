@@ -1,6 +1,7 @@
-//! `halab figure`: draws a point in a run as SVG.
+//! `halab figure`: draws a point in a run as SVG or PNG.
 
 use std::io::Write;
+use std::path::PathBuf;
 use std::process::ExitCode;
 
 use clap::builder::{PossibleValue, TypedValueParser};
@@ -8,16 +9,19 @@ use ha_lab_engine::player::Player;
 use ha_lab_engine::scenario::Target;
 use ha_lab_sim::{MachineId, SimTime};
 use ha_lab_text::{Lang, Names};
-use ha_lab_view::figure::{FigureKind, FigureOptions, Palette};
+use ha_lab_view::figure::{FigureKind, FigureOptions};
 
 use super::SCENARIO_HELP;
 use super::link::{open, run_to};
 use crate::error::Error;
+use crate::language::{lang, tr};
 use crate::overrides::Overrides;
+use crate::picture::{OutputFile, Theme};
+use crate::raster::Rasterizer;
 use crate::values::{self, keywords};
 
-/// The page's style sheet, which defines the colours.
-const STYLES: &str = include_str!("../../../../assets/styles/main.css");
+/// The longest side of a PNG, in pixels.
+const MAX_PNG_SIDE: u32 = 8_192;
 
 const AFTER_HELP: &str = "\
 Figures:
@@ -27,10 +31,11 @@ Figures:
   numbers    the availability, and the metrics behind it
   spacetime  the messages between the machines, around the last outage
 
-Example:
-  halab figure crash --at 12s > crash.svg";
+Examples:
+  halab figure crash --at 12s > crash.svg
+  halab figure crash --at 12s --scale 2 -o crash.png";
 
-/// Draw a point in a run as SVG, for manuals, slides and other places where the lab can't run
+/// Draw a point in a run as SVG or PNG, for manuals, slides and other places where the lab can't run
 #[derive(clap::Args)]
 #[command(after_help = AFTER_HELP)]
 pub struct Args {
@@ -48,23 +53,20 @@ pub struct Args {
     /// The node whose state machine is drawn, such as A or M2 [default: the node selected in the link, or the first node]
     #[arg(long, value_name = "NAME")]
     node: Option<String>,
-    /// Language of the labels
-    #[arg(long, value_parser = keywords([("en", Lang::En), ("zh", Lang::Zh)]), default_value = "en")]
-    lang: Lang,
     /// Colour theme
     #[arg(long, value_enum, default_value_t = Theme::Light)]
     theme: Theme,
     /// Maximum width and height in pixels, from 320x200 to 4096x4096
     #[arg(long, value_name = "WxH", value_parser = parse_size, default_value = "960x600")]
     size: (u32, u32),
+    /// Write to this .svg or .png file [default: SVG on standard output]
+    #[arg(short, long, value_name = "FILE")]
+    output: Option<PathBuf>,
+    /// Enlarge a PNG by this factor, from 1 to 4, for sharp text on dense screens
+    #[arg(long, value_name = "N", value_parser = |text: &str| values::integer(text, 1..=4), default_value = "1")]
+    scale: u64,
     #[command(flatten)]
     overrides: Overrides,
-}
-
-#[derive(Clone, Copy, PartialEq, Eq, clap::ValueEnum)]
-enum Theme {
-    Light,
-    Dark,
 }
 
 fn figures() -> impl TypedValueParser<Value = FigureKind> {
@@ -81,6 +83,20 @@ fn parse_size(text: &str) -> Result<(u32, u32), String> {
 }
 
 pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
+    let file = args.output.as_deref().map(|path| OutputFile::new(path, &["svg", "png"])).transpose()?;
+    let (is_png, scale) = (file.as_ref().is_some_and(|file| file.extension == "png"), args.scale as u32);
+    if scale > 1 && !is_png {
+        return Err(Error::Usage(tr!(
+            "--scale applies only to a PNG: add -o FILE.png.",
+            "--scale 只适用于 PNG：请加上 -o FILE.png。"
+        )));
+    }
+    if args.size.0.max(args.size.1) * scale > MAX_PNG_SIDE {
+        return Err(Error::Usage(tr!(
+            "--size times --scale: a PNG can be at most {MAX_PNG_SIDE} pixels wide and high.",
+            "--size 乘以 --scale：PNG 的宽和高最多为 {MAX_PNG_SIDE} 像素。"
+        )));
+    }
     let mut playback = open(&args.scenario, &args.overrides)?;
     playback.session.seed = args.seed.unwrap_or(playback.session.seed);
     let end = match playback.snapshot {
@@ -92,11 +108,15 @@ pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
         Ok(player) => player,
         Err(code) => return Ok(code),
     };
-    let palette = Palette::of(STYLES, args.theme == Theme::Dark);
     let (width, height) = (args.size.0.into(), args.size.1.into());
-    let options = FigureOptions { lang: args.lang, palette, width, height };
+    let options = FigureOptions { lang: lang(), palette: args.theme.palette(), width, height };
     let machine = machine(&player, args.node.as_deref(), selected)?;
-    out.write_all(args.what.draw(&player, machine, &options).as_bytes())?;
+    let svg = args.what.draw(&player, machine, &options);
+    match file {
+        Some(file) if is_png => file.write(&Rasterizer::new()?.png(&svg, scale as f32)?)?,
+        Some(file) => file.write(svg.as_bytes())?,
+        None => out.write_all(svg.as_bytes())?,
+    }
     Ok(ExitCode::SUCCESS)
 }
 

@@ -1,4 +1,4 @@
-//! Sharing a snapshot as a link, QR code, figure, printout or file, and naming machines.
+//! Sharing a snapshot as a link, QR code, embed code, figure, GIF, printout or file, and naming machines.
 
 use ha_lab_e2e::{DESKTOP, Lab};
 use serde_json::json;
@@ -37,6 +37,74 @@ fn a_snapshot_is_shared_as_a_qr_code_a_figure_and_a_printout() {
     assert_eq!(lab.browser.eval(buttons), 0);
     lab.shot("share-sheet");
     lab.browser.emulate_print(false);
+    lab.close();
+}
+
+#[test]
+fn a_stretch_of_the_run_is_saved_as_a_gif() {
+    let lab = Lab::open("?scenario=crash&at=12s&lang=en", DESKTOP);
+    lab.get("moment-open").click();
+    lab.get("figure-clip").click();
+    let expect = |text: &str| lab.wait_until(text, || lab.get("clip-status").text().contains(text));
+    expect("960 × ");
+    assert_eq!(lab.get("clip-from").attribute("placeholder").as_deref(), Some("7 s"));
+    lab.assert_accessible("the export of a GIF");
+    lab.browser.eval(SAVED);
+    lab.get("clip-save").click();
+    expect("Drawing");
+    lab.get("clip-save").click();
+    expect("960 × ");
+
+    lab.get("clip-to").type_text("1");
+    lab.get("clip-from").type_text("2");
+    expect("must end after it starts");
+    lab.get("clip-to").type_text("2.5");
+    lab.get("clip-phones").click();
+    expect("720 × ");
+    lab.get("clip-save").click();
+    expect("Saved the GIF");
+    let files = "const image = new Image(); image.src = saved[0][1]; await image.decode(); \
+                 return [saved.length, saved[0][0], image.naturalWidth]";
+    assert_eq!(lab.browser.eval_async(files), json!([1, "ha-lab-crash-clip-2.000s.gif", 720]));
+    lab.close();
+}
+
+#[test]
+fn an_image_and_embed_code_are_copied() {
+    let lab = Lab::open("?scenario=crash&at=12s&lang=en", DESKTOP);
+    lab.get("moment-open").click();
+    lab.browser.eval(SAVED);
+    lab.browser.eval(
+        "navigator.clipboard.writeText = async (text) => { window.text = text };
+         navigator.clipboard.write = async ([item]) => { window.image = await createImageBitmap(await item.getType('image/png')) };
+         window.preview = document.querySelector(\"[data-testid='figure']\")",
+    );
+    lab.wait_until("the figure has loaded", || lab.browser.eval("return preview.naturalWidth") == 960);
+    lab.get("copy-image").click();
+    lab.wait_until("the image is copied", || lab.get("image-status").text() == "Image copied.");
+    assert_eq!(lab.browser.eval("return [image.width, saved.length]"), json!([1920, 0]));
+    lab.browser.eval("navigator.clipboard.write = () => Promise.reject(new DOMException('denied'))");
+    lab.get("copy-image").click();
+    lab.wait_until("the image is downloaded instead", || lab.browser.eval("return saved.length") == 1);
+
+    lab.get("copy-embed").click();
+    lab.get("embed-code").wait();
+    let code = lab.browser.eval("return text").to_string();
+    assert!(code.contains(r#"/ha-lab.js\"></script>\n<ha-lab scenario=\"crash\" autoplay>"#), "{code}");
+    lab.assert_accessible("the embed code");
+    lab.close();
+}
+
+#[test]
+fn the_browser_prints_the_system_instead_of_the_controls() {
+    let lab = Lab::open("?scenario=crash&at=12s&lang=en", DESKTOP);
+    lab.browser.eval("dispatchEvent(new Event('beforeprint'))");
+    lab.browser.emulate_print(true);
+    lab.wait_until("the sheet is there", || lab.get("sheet").is_shown());
+    assert!(lab.get("sheet").text().contains("Proxy P1") && !lab.get("stage").is_shown());
+    lab.browser.emulate_print(false);
+    lab.browser.eval("dispatchEvent(new Event('afterprint'))");
+    lab.get("sheet").wait_gone();
     lab.close();
 }
 

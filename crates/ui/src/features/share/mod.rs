@@ -1,22 +1,25 @@
-//! Sharing the current state: as a link, a QR code, a file, a figure or a printed sheet.
+//! Sharing the current state: as a link, a QR code, embed code, a file, a figure, an animated GIF or a printed sheet.
+
+mod clip;
+mod sheet;
 
 use std::rc::Rc;
 
 use ha_lab_engine::snapshot::unpack;
-use ha_lab_text::{clock, no_code};
+use ha_lab_text::no_code;
 use ha_lab_view::figure::{FigureKind, FigureOptions, Palette, spacetime_as};
 use ha_lab_view::spacetime::Spacetime;
-use ha_lab_view::{file_name, qr};
+use ha_lab_view::{embed_code, file_name, qr};
 use wasm_bindgen::{JsCast as _, JsValue};
-use web_sys::js_sys::{Array, Function, Reflect};
-use web_sys::{HtmlCanvasElement, HtmlInputElement};
-use yew::{Callback, Html, TargetCast as _, html};
+use web_sys::{HtmlImageElement, HtmlInputElement, HtmlTextAreaElement};
+use yew::platform::spawn_local;
+use yew::{FocusEvent, Html, TargetCast as _, html};
 
-use crate::browser;
-use crate::core::{Dialog, Effect, Event, Feature, Lab, Link, Slot, Slots};
+use self::clip::ClipExport;
+use crate::browser::{self, images::Canvas};
+use crate::core::{Dialog, Effect, Event, Feature, Lab, Link, MainView, Page, Slot, Slots};
 use crate::widgets::button::Button;
 use crate::widgets::styles::Styles;
-use crate::widgets::text::localized;
 use crate::widgets::{dialog, public_address, qr_code};
 
 #[derive(Default)]
@@ -24,14 +27,29 @@ pub struct Share {
     figure: FigureKind,
     /// The part of the space-time diagram that is in view, if the diagram is open.
     diagram: Option<Rc<Spacetime>>,
+    /// The export of a GIF, while it is shown instead of the figure.
+    clip: Option<ClipExport>,
+    /// Whether the embed code has been copied, once the user has asked for it.
+    is_embed_copied: Option<bool>,
+    /// What became of the last image that the user copied or saved.
+    image_status: &'static str,
+    is_printing: bool,
 }
 
-#[derive(Clone, Copy)]
+#[derive(Clone)]
 pub enum Msg {
     Figure(FigureKind),
+    ShowClip,
+    Clip(clip::Msg),
     /// Saves the figure as a PNG file.
     Png,
+    CopyImage,
+    ImageCopied(bool),
+    CopyEmbed,
+    EmbedCopied(bool),
     Print,
+    /// The browser starts or stops printing.
+    Printing(bool),
 }
 
 impl Feature for Share {
@@ -39,12 +57,39 @@ impl Feature for Share {
 
     const IS_VERBATIM: bool = true;
 
-    fn update(&mut self, msg: Msg, lab: &mut Lab, _: &Link<Msg>) -> Vec<Effect> {
+    fn start(&mut self, _: &Lab, link: &Link<Msg>) {
+        if !cfg!(test) {
+            let link = link.clone();
+            browser::on_print(move |is_printing| link.emit(Msg::Printing(is_printing)));
+        }
+    }
+
+    fn update(&mut self, msg: Msg, lab: &mut Lab, link: &Link<Msg>) -> Vec<Effect> {
+        let (s, link) = (lab.lang.share(), link.clone());
         match msg {
-            Msg::Figure(figure) => self.figure = figure,
-            // If the browser can't paint it, the SVG file is still on offer.
-            Msg::Png => _ = save_png(&download_name(self, lab, "png")),
+            Msg::Figure(figure) => (self.figure, self.clip, self.image_status) = (figure, None, ""),
+            Msg::ShowClip => _ = self.clip.get_or_insert_with(|| ClipExport::new(lab, &link.reform(Msg::Clip))),
+            Msg::Clip(msg) => {
+                if let Some(clip) = &mut self.clip {
+                    clip.update(msg, lab, &link.reform(Msg::Clip));
+                }
+            }
+            Msg::Png => self.image_status = self.save_png(lab).map_or(s.image_failed, |()| ""),
+            Msg::CopyImage => match paint_figure().map(|canvas| canvas.copy()) {
+                Ok(copied) => spawn_local(async move { link.emit(Msg::ImageCopied(copied.await)) }),
+                Err(_) => self.image_status = s.image_failed,
+            },
+            Msg::ImageCopied(true) => self.image_status = s.image_copied,
+            Msg::ImageCopied(false) => {
+                self.image_status = self.save_png(lab).map_or(s.image_failed, |()| s.image_saved);
+            }
+            Msg::CopyEmbed => {
+                let copied = browser::copy(&embed_code(&lab.player, &browser::public_url()));
+                spawn_local(async move { link.emit(Msg::EmbedCopied(copied.await)) });
+            }
+            Msg::EmbedCopied(is_copied) => self.is_embed_copied = Some(is_copied),
             Msg::Print => return vec![Effect::Print],
+            Msg::Printing(is_printing) => self.is_printing = is_printing,
         }
         Vec::new()
     }
@@ -52,7 +97,9 @@ impl Feature for Share {
     fn on_event(&mut self, event: &Event, lab: &mut Lab, _: &Link<Msg>) -> Vec<Effect> {
         match event {
             Event::DialogChanged if lab.dialog == Some(Dialog::Share) => lab.pace.playing = false,
-            Event::DialogChanged | Event::RunReplaced | Event::MainViewChanged => self.diagram = None,
+            Event::DialogChanged | Event::RunReplaced | Event::MainViewChanged => {
+                *self = Self { figure: self.figure, ..Self::default() };
+            }
             Event::FigureChosen(figure) => self.figure = *figure,
             Event::DiagramInView(diagram) => self.diagram = Some(Rc::clone(diagram)),
             _ => {}
@@ -61,7 +108,43 @@ impl Feature for Share {
     }
 
     fn view(&self, slot: Slot, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Option<Html> {
-        (slot == Slot::Dialog(Dialog::Share)).then(|| view(self, lab, link, slots))
+        match slot {
+            Slot::Dialog(Dialog::Share) => Some(view(self, lab, link, slots)),
+            Slot::Banner if lab.dialog == Some(Dialog::Share) => Some(self.sheet(lab, self.figure)),
+            Slot::Banner if self.is_printing && lab.page == Page::Lab => {
+                let is_diagram = lab.main_view == MainView::Spacetime;
+                Some(self.sheet(lab, if is_diagram { FigureKind::Spacetime } else { FigureKind::Stage }))
+            }
+            _ => None,
+        }
+    }
+}
+
+impl Share {
+    /// Returns a figure of a run as SVG.
+    fn svg(&self, lab: &Lab, figure: FigureKind, palette: Palette) -> String {
+        let options = FigureOptions { lang: lab.lang, palette, width: SIZE.0, height: SIZE.1 };
+        // If the space-time diagram is open, the figure shows the part that is in view.
+        if let Some(shown) = self.diagram.as_ref().filter(|_| figure == FigureKind::Spacetime) {
+            return spacetime_as(&lab.player, shown, &options);
+        }
+        figure.draw(&lab.player, lab.selected, &options)
+    }
+
+    /// Renders the printed sheet, in the light theme. It has both stages of a comparison.
+    fn sheet(&self, lab: &Lab, figure: FigureKind) -> Html {
+        let palette = browser::with_light_theme(|| Palette::read(browser::style_property));
+        let twin = lab.twin.as_ref().filter(|_| figure == FigureKind::Stage).map(|twin| &twin.lab);
+        sheet::view(lab, [lab].into_iter().chain(twin).map(|run| self.svg(run, figure, palette.clone())))
+    }
+
+    fn download_name(&self, lab: &Lab, extension: &str) -> String {
+        file_name::of_scenario(lab.player.scenario(), lab.lang, self.figure.word(), Some(lab.player.now()), extension)
+    }
+
+    fn save_png(&self, lab: &Lab) -> Result<(), JsValue> {
+        browser::download(&self.download_name(lab, "png"), &paint_figure()?.png_url()?);
+        Ok(())
     }
 }
 
@@ -80,22 +163,28 @@ fn view(state: &Share, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Html {
         <>
             <Styles css={STYLES} />
             <div class="body share">
-                { link_field(lab, &url, &link.effects) }
-                { figure(state, lab, link) }
+                { link_field(state, lab, &url, link) }
+                { pictures(state, lab, link) }
                 <div class="code">{ qr_code_or_reason(lab, &url) }</div>
             </div>
-            { sheet(state, lab, &url) }
         </>
     };
-    let content =
-        dialog::Content { class: "sharing", title: s.title, description: s.explain, body, ..Default::default() };
+    let has_changes = state.clip.as_ref().is_some_and(ClipExport::is_drawing);
+    let content = dialog::Content {
+        class: "sharing",
+        title: s.title,
+        description: s.explain,
+        body,
+        has_changes,
+        ..Default::default()
+    };
     content.html(lab, &link.effects, slots)
 }
 
-/// Renders the link to the snapshot, with buttons to copy it and to save it as a file.
-fn link_field(lab: &Lab, url: &str, effects: &Callback<Effect>) -> Html {
-    let (t, s) = (lab.lang.texts(), lab.lang.share());
-    let select = |event: yew::FocusEvent| event.target_unchecked_into::<HtmlInputElement>().select();
+/// Renders the link to the snapshot, with buttons to copy it, to copy embed code and to save it as a file.
+fn link_field(state: &Share, lab: &Lab, url: &str, link: &Link<Msg>) -> Html {
+    let (t, s, effects) = (lab.lang.texts(), lab.lang.share(), &link.effects);
+    let select = |event: FocusEvent| event.target_unchecked_into::<HtmlInputElement>().select();
     let name = file_name::of_scenario(lab.player.scenario(), lab.lang, "moment", Some(lab.player.now()), "json");
     html! {
         <div class="address">
@@ -104,12 +193,17 @@ fn link_field(lab: &Lab, url: &str, effects: &Callback<Effect>) -> Html {
                     data-testid="moment" onfocus={select} />
                 { Button { test_id: "moment-copy".into(), class: "primary", text: t.link_copy, ..Button::default() }
                     .html(effects, Effect::CopyLink(url.to_owned())) }
+                { Button { test_id: "copy-embed".into(), text: s.copy_embed, ..Button::default() }.html(link, Msg::CopyEmbed) }
                 if let Ok(text) = unpack(url) {
                     <a class="button" data-testid="save-moment" download={name}
                         href={browser::data_url("application/json", &text)}>{ s.save_moment }</a>
                 }
             </div>
             if url.len() > MAX_SAFE_URL { <p data-testid="moment-long">{ t.link_long }</p> }
+            <div role="status" data-testid="embed-status">
+                if let Some(is_copied) = state.is_embed_copied { <p>{ if is_copied { s.embed_copied } else { s.embed_by_hand } }</p> }
+            </div>
+            if state.is_embed_copied.is_some() { { embed_field(lab) } }
             { public_address::view(lab, effects) }
         </div>
     }
@@ -127,90 +221,70 @@ fn qr_code_or_reason(lab: &Lab, url: &str) -> Html {
     html! { <p data-testid="no-code">{ reason }</p> }
 }
 
-/// Returns the selected figure as SVG.
-fn figure_svg(state: &Share, lab: &Lab, palette: Palette) -> String {
-    let options = FigureOptions { lang: lab.lang, palette, width: SIZE.0, height: SIZE.1 };
-    // If the space-time diagram is open, the figure shows the part that is in view.
-    if let Some(shown) = state.diagram.as_ref().filter(|_| state.figure == FigureKind::Spacetime) {
-        return spacetime_as(&lab.player, shown, &options);
+fn embed_field(lab: &Lab) -> Html {
+    let code = embed_code(&lab.player, &browser::public_url());
+    let select = |event: FocusEvent| event.target_unchecked_into::<HtmlTextAreaElement>().select();
+    html! {
+        <textarea readonly=true rows={(code.lines().count() + 1).to_string()} value={code.clone()} aria-label={lab.lang.share().embed_code}
+            data-testid="embed-code" onfocus={select} />
     }
-    state.figure.draw(&lab.player, lab.selected, &options)
 }
 
-fn download_name(state: &Share, lab: &Lab, extension: &str) -> String {
-    file_name::of_scenario(lab.player.scenario(), lab.lang, state.figure.word(), Some(lab.player.now()), extension)
+/// Renders the choice between the figures and the animation, and whichever is chosen.
+fn pictures(state: &Share, lab: &Lab, link: &Link<Msg>) -> Html {
+    let choice = |id: &str, text: &'static str, is_chosen: bool, msg: Msg| {
+        Button { test_id: format!("figure-{id}"), text, pressed: Some(is_chosen), ..Button::default() }.html(link, msg)
+    };
+    let figures = FigureKind::ALL.map(|kind| {
+        choice(kind.word(), figure_name(lab, kind), state.clip.is_none() && state.figure == kind, Msg::Figure(kind))
+    });
+    html! {
+        <div class="figures">
+            <div class="choices" role="group" aria-label={lab.lang.share().figure}>
+                { for figures }
+                { choice("clip", ha_lab_text::clip::texts(lab.lang).animation, state.clip.is_some(), Msg::ShowClip) }
+            </div>
+            if let Some(clip) = &state.clip { { clip.view(lab, &link.reform(Msg::Clip)) } } else { { figure(state, lab, link) } }
+        </div>
+    }
 }
 
-/// Renders the choice of figures, the preview and the export buttons.
-fn figure(state: &Share, lab: &Lab, link: &Link<Msg>) -> Html {
+fn figure_name(lab: &Lab, kind: FigureKind) -> &'static str {
     let s = lab.lang.share();
-    let name = |figure_kind: FigureKind| match figure_kind {
+    match kind {
         FigureKind::Stage => s.stage,
         FigureKind::Anatomy => s.anatomy,
         FigureKind::Diagram => s.diagram,
         FigureKind::Numbers => s.numbers,
         FigureKind::Spacetime => s.spacetime,
-    };
-    let choice = |figure_kind: FigureKind| {
-        let test_id = format!("figure-{}", figure_kind.word());
-        Button { test_id, text: name(figure_kind), pressed: Some(state.figure == figure_kind), ..Button::default() }
-            .html(link, Msg::Figure(figure_kind))
-    };
+    }
+}
+
+/// Renders the figure's preview and its export buttons.
+fn figure(state: &Share, lab: &Lab, link: &Link<Msg>) -> Html {
+    let s = lab.lang.share();
     let button = |test_id: &str, text: &'static str, msg: Msg| {
         Button { test_id: test_id.to_owned(), text, ..Button::default() }.html(link, msg)
     };
-    let svg = browser::data_url("image/svg+xml", &figure_svg(state, lab, Palette::read(browser::style_property)));
+    let svg = browser::data_url("image/svg+xml", &state.svg(lab, state.figure, Palette::read(browser::style_property)));
     html! {
-        <div class="figures">
-            <div class="choices" role="group" aria-label={s.figure}>{ for FigureKind::ALL.map(choice) }</div>
-            <img id={FIGURE_ID} data-testid="figure" alt={format!("{}: {}", s.figure, name(state.figure))} src={svg.clone()} />
+        <>
+            <img id={FIGURE_ID} data-testid="figure" alt={format!("{}: {}", s.figure, figure_name(lab, state.figure))} src={svg.clone()} />
             <div class="choices">
-                <a class="button" data-testid="save-svg" download={download_name(state, lab, "svg")} href={svg}>{ s.save_svg }</a>
+                { button("copy-image", s.copy_image, Msg::CopyImage) }
                 { button("save-png", s.save_png, Msg::Png) }
+                <a class="button" data-testid="save-svg" download={state.download_name(lab, "svg")} href={svg}>{ s.save_svg }</a>
                 { button("print", s.print, Msg::Print) }
+                <p class="fine" role="status" data-testid="image-status">{ state.image_status }</p>
             </div>
-        </div>
+        </>
     }
 }
 
-/// Renders the sheet that is printed instead of the page: the figure in the light theme, its description and its link.
-fn sheet(state: &Share, lab: &Lab, url: &str) -> Html {
-    let code = qr_code::for_print(url, lab.lang.share().code);
-    // A large QR code replaces the URL, which would be too long to type anyway.
-    let shows_url = url.len() <= qr::LONGEST || code.is_none();
-    let scenario = lab.player.scenario();
-    let title = localized(lab.lang, &scenario.title);
-    let title = if title.is_empty() { lab.lang.texts().own_system } else { title };
-    let svg = browser::data_url(
-        "image/svg+xml",
-        &figure_svg(state, lab, browser::with_light_theme(|| Palette::read(browser::style_property))),
-    );
-    html! {
-        <section class="sheet" aria-hidden="true" data-testid="sheet">
-            <img alt="" src={svg} />
-            <div class="about">
-                <div>
-                    <h2>{ format!("{title} · {}", clock(lab.player.now().us())) }</h2>
-                    <p class="told">{ localized(lab.lang, &scenario.story) }</p>
-                    if shows_url { <p class="where">{ url.to_owned() }</p> }
-                </div>
-                { code.unwrap_or_default() }
-            </div>
-        </section>
-    }
-}
-
-/// Paints the figure at twice its size, and downloads it as a PNG file.
-fn save_png(name: &str) -> Result<(), JsValue> {
-    let picture = browser::by_id(FIGURE_ID).ok_or(JsValue::NULL)?;
-    let size = |side: &str| Reflect::get(&picture, &side.into()).map(|size| size.as_f64().unwrap_or_default() * 2.0);
-    let (width, height) = (size("naturalWidth")?, size("naturalHeight")?);
-    let canvas: HtmlCanvasElement = browser::document().create_element("canvas")?.dyn_into()?;
-    canvas.set_width(width as u32);
-    canvas.set_height(height as u32);
-    let context = canvas.get_context("2d")?.ok_or(JsValue::NULL)?;
-    let draw: Function = Reflect::get(&context, &"drawImage".into())?.dyn_into()?;
-    draw.apply(&context, &Array::of5(&picture, &0.into(), &0.into(), &width.into(), &height.into()))?;
-    browser::download(name, &canvas.to_data_url()?);
-    Ok(())
+/// Paints the figure in the preview at twice its size.
+fn paint_figure() -> Result<Canvas, JsValue> {
+    let image: HtmlImageElement = browser::by_id(FIGURE_ID).ok_or(JsValue::NULL)?.dyn_into()?;
+    let canvas = Canvas::new(2 * image.natural_width(), 2 * image.natural_height())?;
+    canvas.draw(&image)?;
+    Ok(canvas)
 }

@@ -59,11 +59,10 @@ impl Animation {
         let is_cut = |link: &view::Link| lab.is_cut(link);
         for ((from, to), flights) in &groups {
             let cached = route(*from, *to);
-            let (path, reversed) = (&cached.0, cached.1);
             let moving: Vec<_> = flights.iter().copied().filter(|flight| !flight.held).collect();
             if let Some(per_s) = messages::stream_rate(&moving, &lab.pace, now) {
                 let tint = moving.first().map_or(Tint::Line, |flight| view::mark(flight.brief.kind).tint);
-                painter.stream(path, tint, per_s);
+                painter.stream(&cached.0, tint, per_s);
             } else {
                 for flight in moving {
                     let at = messages::position(&cached, flight, now, lab.env.reduced_motion);
@@ -74,14 +73,9 @@ impl Animation {
                     }
                 }
             }
-            for (position, flight) in
-                flights.iter().filter(|flight| flight.held && shows_held(lab, *to)).take(6).enumerate()
-            {
-                // Held messages queue up in their lane, in front of the cut.
-                let barrier = plan.cut_point(*from, *to, is_cut).map_or(0.5, |at| path.nearest(at));
-                let barrier = if reversed { 1.0 - barrier } else { barrier };
-                let back = (14.0 + 12.0 * position as f64) / path.length().max(1.0);
-                let at = path.lane((barrier - back).max(0.02), reversed, LANE_OFFSET);
+            let shows_held = || lab.details || messages::shows_held(lab.player.world(), *to);
+            for (position, flight) in flights.iter().filter(|flight| flight.held && shows_held()).take(6).enumerate() {
+                let at = messages::held_position(&cached, plan.cut_point(*from, *to, is_cut), position);
                 painter.mark(at, view::mark(flight.brief.kind), true);
             }
         }
@@ -105,41 +99,16 @@ impl Animation {
     }
 }
 
-/// Whether the messages that wait for a machine are drawn. Once nothing is routed to a dead one, they would only distract.
-fn shows_held(lab: &Lab, to: MachineId) -> bool {
-    let world = lab.player.world();
-    lab.details
-        || world.machine(to).status().has_process()
-        || view::current_routes(world).iter().any(|(_, target)| *target == Some(to))
-}
-
 /// Sets the countdown ring on each card. This writes to the DOM directly, because it changes in every frame.
 fn update_rings(lab: &Lab) {
     let world = lab.player.world();
     let layout = &world.config().layout;
-    let timer = |id: MachineId| {
-        let machine = world.machine(id);
-        view::countdown(machine)
-            .map_or(0.0, |armed| view::ring(machine.local(world.now()).us(), armed.set_at.us(), armed.deadline.us()).0)
-    };
-    let set = |id: MachineId, elapsed: f64| {
+    let members = layout.members.iter().filter(|_| world.config().shape().is_managed());
+    for id in layout.data.iter().chain(members) {
         if let Some(ring) = by_id(&lab.id(&format!("ring-{}", id.number()))) {
+            let elapsed = view::simple_card::timer_elapsed(world, *id);
             let dashes = format!("{} {}", view::tenths(elapsed * RING_LENGTH), view::tenths(RING_LENGTH));
             let _ = ring.set_attribute("stroke-dasharray", &dashes);
         }
-    };
-    let is_managed = world.config().shape().is_managed();
-    for id in &layout.data {
-        set(*id, if is_managed { lease_elapsed(lab, *id) } else { timer(*id) });
     }
-    for id in layout.members.iter().filter(|_| is_managed) {
-        set(*id, timer(*id));
-    }
-}
-
-/// Returns the share of a worker's lease that has elapsed.
-fn lease_elapsed(lab: &Lab, worker: MachineId) -> f64 {
-    let world = lab.player.world();
-    let lease = view::cluster::claim(world, world.machine(worker));
-    lease.map_or(0.0, |(left, length)| 1.0 - (left as f64 / length.max(1) as f64).min(1.0))
 }

@@ -111,7 +111,7 @@ impl Painter {
         let c = &self.context;
         c.set_stroke_style_str(self.colour(tint));
         c.set_global_alpha(0.4);
-        c.set_line_width((messages_per_s.sqrt() / 3.0).clamp(2.5, 7.0));
+        c.set_line_width(ha_lab_view::messages::stream_width(messages_per_s));
         c.begin_path();
         for (index, point) in path.points().enumerate() {
             if index == 0 {

@@ -5,7 +5,7 @@ use ha_lab_sim::Status;
 use ha_lab_systems::ha::pool::inspect::{BackendStatus, Pressure, load};
 use ha_lab_text::{pool, status};
 use ha_lab_view::pool::{Slot, WorkerView, slots, workers};
-use ha_lab_view::{Density, Health, whole};
+use ha_lab_view::{Density, Health, simple_card, whole};
 use yew::{Callback, Html, html};
 
 use super::card::{Card, action_button};
@@ -33,8 +33,8 @@ fn status_id(state: BackendStatus) -> &'static str {
 fn card(lab: &Lab, worker: &WorkerView, effects: &Callback<Effect>) -> Html {
     let (t, machine, density) = (lab.lang.texts(), worker.machine, lab.plan.density);
     let mut text = lab.card_formatter().worker(worker);
-    if !lab.details && worker.health == Health::Up && worker.standing == BackendStatus::In {
-        text.line = text.ends.join(" · ");
+    if !lab.details {
+        text.line = simple_card::worker_line(worker, &text);
     }
     let cells = slots(worker).map(|slot| {
         html! { <i class={match slot {

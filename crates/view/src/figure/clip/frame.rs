@@ -1,0 +1,208 @@
+//! One frame of a clip, laid out like the page's simple view: the caption, the failover's steps, the stage and the footer.
+
+use std::collections::BTreeSet;
+
+use ha_lab_engine::player::Player;
+use ha_lab_text::{Lang, Names, unbroken};
+
+use super::footer::{self, Timeline};
+use super::{ClipOptions, WIDTHS};
+use crate::figure::stage::{Scene, legend};
+use crate::figure::svg::{Paint, Svg, TextStyle, name_width, width, wrap};
+use crate::figure::{FigureOptions, heading};
+use crate::narration::{Narration, Progress};
+use crate::partition::Cuts;
+use crate::{Icon, Point, Rect, RouterKind, Shape, StageLayout, StageOptions, is_probe_message, mark};
+
+/// The measures of the wide or the narrow layout. A frame is laid out at `width`, and then scaled to its size in pixels.
+#[derive(Clone, Copy, Debug)]
+struct Format {
+    width: f64,
+    default_pixels: u16,
+    caption_size: f64,
+}
+
+const WIDE: Format = Format { width: 800.0, default_pixels: 960, caption_size: 20.0 };
+const NARROW: Format = Format { width: 400.0, default_pixels: 720, caption_size: 16.0 };
+/// Below this many pixels, the text of the wide layout is too small to read.
+const MIN_WIDE_PIXELS: u16 = 640;
+
+pub(super) const MARGIN: f64 = 14.0;
+const MAX_CAPTION_LINES: usize = 6;
+/// The heights of the row of steps, with the space below it, and of the legend.
+const STEPS_HEIGHT: f64 = 34.0;
+const LEGEND_HEIGHT: f64 = 22.0;
+/// What the stage gets beyond its usual height, so that messages can be followed along its wires.
+const WIRE_HEIGHT: f64 = 32.0;
+
+/// Returns the caption's text.
+pub(super) fn caption_of(narration: &Narration, lang: Lang, names: &Names) -> String {
+    unbroken(&narration.caption.text(lang, names))
+}
+
+/// Lays out the system with simple cards, and returns the scale at which it fits `width`.
+fn lay_out(player: &Player, names: &Names, width: f64, height: f64) -> (StageLayout, f64) {
+    let (config, mut options) = (player.world().config(), StageOptions::of(player, names, true));
+    options.without_buttons = true;
+    let at_height =
+        |height| StageLayout::with_options(&config.layout, RouterKind::from(&config.router), (width, height), &options);
+    let scale = width / at_height(0.0).width;
+    (at_height(height / scale), scale)
+}
+
+/// What the stage needs over a whole clip, so that all frames can have one size and one legend.
+#[derive(Clone, Debug)]
+pub(super) struct Extent {
+    format: Format,
+    height: f64,
+    /// The cuts and the number of machines at the last measurement. The layout changes only with these.
+    measured_for: (Cuts, usize),
+    shapes: BTreeSet<Shape>,
+}
+
+impl Extent {
+    pub(super) fn new(options: &ClipOptions) -> Self {
+        let is_narrow = options.for_phones || options.width.is_some_and(|pixels| pixels < MIN_WIDE_PIXELS);
+        Self {
+            format: if is_narrow { NARROW } else { WIDE },
+            height: 0.0,
+            measured_for: Default::default(),
+            shapes: BTreeSet::new(),
+        }
+    }
+
+    /// Makes space for the stage at the playhead.
+    pub(super) fn include(&mut self, player: &Player, names: &Names) {
+        let world = player.world();
+        let current = (Cuts::of(world), world.config().layout.machines());
+        if current != self.measured_for {
+            let (stage, scale) = lay_out(player, names, self.format.width, 0.0);
+            (self.height, self.measured_for) = (self.height.max(stage.height * scale + WIRE_HEIGHT), current);
+        }
+        let flights = player.flights().filter(|flight| !is_probe_message(world, flight.from, flight.to, &flight.brief));
+        self.shapes.extend(flights.map(|flight| mark(flight.brief.kind).shape));
+    }
+}
+
+/// What all frames of a clip share.
+#[derive(Clone, Debug)]
+pub(super) struct Canvas {
+    /// The language, the colors and the size in pixels.
+    pub(super) options: FigureOptions,
+    pub(super) timeline: Timeline,
+    extent: Extent,
+    /// The height above the steps.
+    caption_height: f64,
+}
+
+impl Canvas {
+    pub(super) fn new<'a>(
+        options: ClipOptions,
+        extent: Extent,
+        captions: impl Iterator<Item = &'a str>,
+        timeline: Timeline,
+    ) -> Self {
+        let (format, lang) = (extent.format, options.lang);
+        let lines = captions.map(|caption| caption_lines(caption, format, lang).len()).max().unwrap_or(1);
+        let caption_height = 16.0 + lines as f64 * line_height(format);
+        let height = caption_height + STEPS_HEIGHT + extent.height + LEGEND_HEIGHT + footer::HEIGHT;
+        let width = f64::from(options.width.unwrap_or(format.default_pixels).clamp(*WIDTHS.start(), *WIDTHS.end()));
+        let options =
+            FigureOptions { lang, palette: options.palette, width, height: (height * width / format.width).ceil() };
+        Self { options, timeline, extent, caption_height }
+    }
+
+    /// Draws the playhead of a run that plays at this speed.
+    pub(super) fn draw(&self, player: &Player, speed_permille: u32) -> String {
+        let (options, format) = (&self.options, self.extent.format);
+        let (w, h) = (format.width, options.height * format.width / options.width);
+        let names = Names::in_scenario(player.scenario(), player.world().config());
+        let narration = Narration::of(player);
+        let (title, caption) = (heading(player, options), caption_of(&narration, options.lang, &names));
+        let mut svg = Svg::new(Some(player), options, w, h, &title);
+        let footer = Rect { x: 0.0, y: h - footer::HEIGHT, w, h: footer::HEIGHT };
+        svg.rect(Rect { x: 0.0, y: 0.0, w, h: footer.y }, 0.0, Paint::fill("--bg"));
+
+        let lines = caption_lines(&caption, format, options.lang);
+        let top = (self.caption_height - lines.len() as f64 * line_height(format)) / 2.0 + 2.0;
+        for (number, line) in lines.iter().enumerate() {
+            let baseline = top + format.caption_size + number as f64 * line_height(format);
+            svg.text(Point::new(w / 2.0, baseline), w, caption_style(format), line);
+        }
+        let below = Point::new(w / 2.0, self.caption_height);
+        match &narration.progress {
+            Some(progress) => steps(&mut svg, progress, below, w - MARGIN),
+            None => svg.text(
+                Point::new(below.x, below.y + 16.0),
+                w - 2.0 * MARGIN,
+                TextStyle::plain(14.0, "--muted").centred(),
+                &title,
+            ),
+        }
+
+        let (stage, scale) = lay_out(player, &names, w, self.extent.height);
+        svg.open_scaled_group(Point::new(0.0, self.caption_height + STEPS_HEIGHT), scale);
+        Scene { player, stage: &stage, names: &names, options }.simple(&mut svg, speed_permille);
+        svg.close_group();
+        let shapes: Vec<Shape> = self.extent.shapes.iter().copied().collect();
+        legend(&shapes, Point::new(MARGIN, footer.y - 8.0), w, &mut svg);
+        footer::draw(&mut svg, footer, player, &self.timeline, speed_permille);
+        svg.finish()
+    }
+}
+
+fn caption_style(format: Format) -> TextStyle {
+    TextStyle::bold(format.caption_size, "--ink").centred()
+}
+
+fn line_height(format: Format) -> f64 {
+    1.3 * format.caption_size
+}
+
+/// Wraps a caption into as few lines as possible. They break between sentences if they can, and are of about equal length otherwise.
+fn caption_lines(caption: &str, format: Format, lang: Lang) -> Vec<String> {
+    let style = caption_style(format);
+    // Leave space for the widest bold fonts.
+    let max_width = (format.width - 2.0 * MARGIN) * width(caption, style) / name_width(caption, style).max(1.0);
+    let balanced = |text: &str| {
+        let within = |percent: u32| wrap(text, max_width * f64::from(percent) / 100.0, MAX_CAPTION_LINES, style, lang);
+        let widest = within(100);
+        let mut narrower = (55..100).step_by(5).map(within);
+        narrower.find(|lines| lines.len() == widest.len() && lines.len() < MAX_CAPTION_LINES).unwrap_or(widest)
+    };
+    let whole = balanced(caption);
+    let sentences: Vec<&str> = caption.split_inclusive(". ").flat_map(|part| part.split_inclusive('。')).collect();
+    let at_sentence =
+        |end: usize| [&sentences[..end], &sentences[end..]].map(|part| balanced(part.concat().trim_end())).concat();
+    (1..sentences.len()).map(at_sentence).find(|lines| lines.len() == whole.len()).unwrap_or(whole)
+}
+
+/// Draws the steps of a failover as a row of pills, centered below `top`. They shrink to fit `max_width`.
+fn steps(svg: &mut Svg, progress: &Progress, top: Point, max_width: f64) {
+    const CHECK_WIDTH: f64 = 14.0;
+    const GAP: f64 = 5.0;
+    let lang = svg.options.lang;
+    // A pill keeps its width when it gets its check mark.
+    let pill_width = |svg: &Svg, name: &str| svg.width(name, TextStyle::plain(13.5, "")) + CHECK_WIDTH + 16.0;
+    let total = progress.steps.iter().map(|step| pill_width(svg, step.name(lang)) + GAP).sum::<f64>() - GAP;
+    let scale = (max_width / total).min(1.0);
+    svg.open_scaled_group(Point::new(top.x - scale * total / 2.0, top.y), scale);
+    let mut x = 0.0;
+    for step in &progress.steps {
+        let (name, is_done) = (step.name(lang), progress.current.is_none_or(|current| *step < current));
+        let (fill, style) = match progress.current {
+            _ if is_done => ("--up-soft", TextStyle::plain(13.5, "--up")),
+            Some(current) if current == *step => ("--accent", TextStyle::bold(13.5, "--on-accent")),
+            _ => ("--sunken", TextStyle::plain(13.5, "--muted")),
+        };
+        let pill = Rect { x, y: 0.0, w: pill_width(svg, name), h: 23.0 };
+        svg.rect(pill, pill.h / 2.0, Paint::fill(fill));
+        if is_done {
+            svg.icon(Point::new(x + 8.0, 6.0), 11.0, Icon::Check, style.colour);
+        }
+        let middle = pill.centre().x + if is_done { CHECK_WIDTH / 2.0 } else { 0.0 };
+        svg.text(Point::new(middle, 16.3), pill.w, style.centred(), name);
+        x = pill.right() + GAP;
+    }
+    svg.close_group();
+}

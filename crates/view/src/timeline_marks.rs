@@ -1,0 +1,155 @@
+//! The timeline's marks: faults, repairs, commands and promotions, each with a label in words.
+
+use ha_lab_engine::player::RecordedEvent;
+use ha_lab_engine::scenario::ScheduleEntry;
+use ha_lab_sim::{Event, Fault, MachineId, Origin, SimTime};
+use ha_lab_systems::ha::action::{ANY, Row};
+use ha_lab_systems::ha::inspect::short_name;
+use ha_lab_systems::ha::note::Note;
+use ha_lab_systems::ha::{Ha, Impact, Layout, about};
+use ha_lab_text::{Lang, Names, action_label, fault_mark, promotion_mark};
+
+use crate::schedule_marks::list_names;
+
+const MAX_MARKS: usize = 160;
+
+/// What a mark stands for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum MarkKind {
+    /// A repair.
+    Repair,
+    /// An operator's command.
+    Order,
+    /// A frozen machine.
+    Freeze,
+    /// A cut link or a partition.
+    Cut,
+    /// Any other fault.
+    Fault,
+    /// A node became master.
+    Promotion,
+}
+
+#[derive(Clone, Copy, Debug)]
+enum What {
+    Fault(Origin, Fault<Ha>),
+    Promotion,
+    /// A scheduled command, by its name.
+    Command(&'static str),
+}
+
+/// A mark on the timeline.
+#[derive(Clone, Debug)]
+pub struct TimelineMark {
+    /// The event's time.
+    pub at: SimTime,
+    /// The event's index in the trace, or `None` if it is scheduled and hasn't been simulated yet.
+    pub order: Option<u64>,
+    /// What it stands for.
+    pub kind: MarkKind,
+    what: What,
+    /// The names of the machines that it concerns.
+    names: Vec<String>,
+}
+
+impl TimelineMark {
+    fn new(at: SimTime, order: Option<u64>, what: What, names: Vec<String>) -> Self {
+        let kind = match what {
+            What::Promotion => MarkKind::Promotion,
+            What::Command(_) => MarkKind::Order,
+            What::Fault(_, fault) => match (Impact::of(&fault), fault) {
+                (Impact::Repair, _) => MarkKind::Repair,
+                (Impact::Order, _) => MarkKind::Order,
+                (_, Fault::Freeze(_)) => MarkKind::Freeze,
+                (_, Fault::Cut(..) | Fault::Partition(_)) => MarkKind::Cut,
+                _ => MarkKind::Fault,
+            },
+        };
+        Self { at, order, kind, what, names }
+    }
+
+    /// Returns the label in words, and its short form, which only names the machines.
+    pub fn labels(&self, lang: Lang) -> [String; 2] {
+        let names = list_names(&self.names);
+        let words = match &self.what {
+            What::Fault(origin, fault) => fault_mark(lang, *origin, fault, &names),
+            What::Promotion => promotion_mark(lang, &names),
+            What::Command(name) => (*name).to_owned(),
+        };
+        [words, names]
+    }
+}
+
+/// Turns the events and scheduled actions of a run into marks.
+#[derive(Clone, Copy)]
+pub struct MarkWriter<'a> {
+    lang: Lang,
+    names: &'a Names,
+    layout: &'a Layout,
+}
+
+impl<'a> MarkWriter<'a> {
+    /// Creates a writer for a run with these names and machines.
+    pub fn new(lang: Lang, names: &'a Names, layout: &'a Layout) -> Self {
+        Self { lang, names, layout }
+    }
+
+    /// Returns the marks of the latest `events`, followed by those of the `scheduled` actions. Promotions up to `setup_ends` are
+    /// left out. Marks with the same time and kind become one, which lists all their machines.
+    pub fn marks<'r>(
+        self,
+        events: impl DoubleEndedIterator<Item = &'r RecordedEvent>,
+        setup_ends: SimTime,
+        scheduled: impl Iterator<Item = &'r ScheduleEntry>,
+    ) -> Vec<TimelineMark> {
+        let newest: Vec<_> =
+            events.rev().filter_map(|event| self.for_event(event, setup_ends)).take(MAX_MARKS).collect();
+        let mut marks: Vec<TimelineMark> = Vec::new();
+        for next in newest.into_iter().rev().chain(scheduled.take(MAX_MARKS).map(|entry| self.for_entry(entry))) {
+            match marks.iter_mut().rev().take_while(|mark| mark.at == next.at).find(|mark| mark.kind == next.kind) {
+                Some(mark) => {
+                    let new: Vec<_> = next.names.into_iter().filter(|name| !mark.names.contains(name)).collect();
+                    mark.names.extend(new);
+                }
+                None => marks.push(next),
+            }
+        }
+        marks
+    }
+
+    fn name(self, machine: MachineId) -> String {
+        if self.names.own(machine).is_some() {
+            self.names.name(self.lang, machine)
+        } else {
+            short_name(self.layout.part(machine))
+        }
+    }
+
+    fn for_event(self, record: &RecordedEvent, setup_ends: SimTime) -> Option<TimelineMark> {
+        let (what, machine) = match record.event {
+            Event::Fault { origin, fault } => (What::Fault(origin, fault), about(&fault)),
+            Event::Note { machine, note: Note::BecameMaster { .. }, .. } if record.at > setup_ends => {
+                (What::Promotion, Some(machine))
+            }
+            _ => return None,
+        };
+        Some(TimelineMark::new(
+            record.at,
+            Some(record.order),
+            what,
+            machine.into_iter().map(|machine| self.name(machine)).collect(),
+        ))
+    }
+
+    fn for_entry(self, entry: &ScheduleEntry) -> TimelineMark {
+        let mut action = entry.action.clone();
+        let Row { fault, whom, .. } = action.row(ANY, ANY);
+        let names = whom.targets().into_iter().map(|target| self.names.target(self.lang, *target)).collect();
+        let what = match fault {
+            Some(fault) => What::Fault(Origin::Schedule, fault),
+            None => What::Command(action_label(self.lang, &entry.action).name),
+        };
+        TimelineMark::new(entry.at, None, what, names)
+    }
+}
