@@ -44,7 +44,8 @@ pub fn workspace(state: &Lessons, lab: &Lab, playback: &Playback, link: &Link<Ms
             }) }</ol>
             if revealed < challenge.hints.len() && !open.has_passed() {
                 { Button { test_id: "show-hint".into(), class: "text",
-                    text: if revealed == 0 { w.first_hint } else { w.next_hint }, ..Button::default() }.html(&link, ChallengeMsg::ShowHint) }
+                    text: if revealed == 0 { w.first_hint } else { w.next_hint }, ..Button::default() }
+                    .html(&link, ChallengeMsg::ShowHint) }
             }
             if has_solution && is_solved(state, playback) {
                 <details class="ch-note ch-solution" id="solution" tabindex="-1" open={open.has_passed()} data-testid="solution">

@@ -201,7 +201,7 @@ impl<'a> Table<'a> {
             tr!("{count} {name}", "{name} {count} 人")
         });
         let mut row: [String; 10] = Default::default();
-        row[0] = pick("Total", "合计").to_owned();
+        pick("Total", "合计").clone_into(&mut row[0]);
         row[1] = tr!("Students: {students}", "共 {students} 人");
         row[3] = items(verdicts);
         row[4] = tr!("mean {mean:.1}", "平均 {mean:.1}");
