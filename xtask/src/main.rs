@@ -43,7 +43,7 @@ const USAGE: &str = "\
 ./dev build [--address URL]
                          build the page into dist/; link previews need the address that it will have
 ./dev single-file        build the page as one HTML file that runs from disk, into target/single/
-./dev package            build a release: an archive, the branch 'release', an npm package and a wheel
+./dev package            build a release: an archive, the branch 'release', an npm package, a wheel and a SCORM package
 ./dev lint               formatting, clippy, type checks for Windows and macOS, JavaScript, Python, licences, code style
 ./dev fmt                format the code
 ./dev bench [engine|years|size|page [QUERY]]

@@ -1,7 +1,8 @@
 //! `package`: builds a release for users without a checkout, in `target/package`.
 //!
 //! A release is the sources with the built page inside, as an archive and as the git branch `release`, and the page
-//! alone, as one file, and with the adapters as an npm package and a wheel. All but the single file are test-installed.
+//! alone, as one file, as a SCORM package, and with the adapters as an npm package and a wheel. The archive, the branch, the npm
+//! package and the wheel are test-installed.
 
 use std::io::{BufRead as _, BufReader};
 use std::path::Path;
