@@ -16,8 +16,8 @@ const CASES: &[(&str, &str)] = &[
     ("clients:/  timeout: soon", "Line 2: “soon” is not valid here. “timeout” needs a time such as 500ms"),
     ("clients:/  timeout:/seed: 1", "Line 2: “timeout” is incomplete. It needs a time"),
     (
-        "database:/  detection: {limit: missed}",
-        "Line 2: “missed” is incomplete. It needs indented keys below it, such as “heartbeats:”.",
+        "machines:/  clocks: [{offset: 1s}]",
+        "Line 2: “clocks” is incomplete. It needs indented keys below it, such as “on:”.",
     ),
     ("clients:/  timeout: 2s/  timeout_us: 5", "Line 3: “timeout” and “timeout_us” can't be used together."),
     ("seed: 1/until: 9999h", "Line 2: “9999h” is not valid here. “until” needs a value from 1ms to 1000h."),
@@ -39,8 +39,8 @@ const CASES: &[(&str, &str)] = &[
     ("database:/  product: patroni/  nodes: 9", "Line 3: “9” is not valid here. “nodes” needs a value from 2 to 5."),
     ("database:/  nodes:/    - db/    - DB", "Line 4: nodes: found \"DB\"; expected a name that no other machine has."),
     (
-        "database:/  decision:/    manager:/      claim:/        ttl: 1s/seed: 1",
-        "Line 5: “2s” is not valid here. “keep_alive” needs a value below 1s.",
+        "database:/  decision:/    manager:/      claim:/        ttl: 0.5s/seed: 1",
+        "Line 5: “1s” is not valid here. “keep_alive” needs a value below 500ms.",
     ),
     ("seed: 1/pool:/router: vip", "Line 3: router: found \"vip\"; expected no router"),
     ("events:/  - 15: kill A", "Line 2: 15 needs a unit, such as 15s or 15ms."),
@@ -68,7 +68,10 @@ const CASES: &[(&str, &str)] = &[
         "events:/  - 1s: promote proxy",
         "Line 2: “promote proxy” is not valid here. “promote” needs a data node such as A.",
     ),
-    ("pool:/events:/  - 1s: kill master", "Line 3: There is no machine “master”. Use one of these: A, B, C, L1,"),
+    (
+        "pool:/events:/  - 1s: kill master",
+        "Line 3: There is no machine “master”. Use one of these: A, B, C, clients1, clients2, L1,",
+    ),
     ("seed: 1/seed: 2", "Line 2: “seed” is already on line 1."),
     ("clients:/  sites: 1/\tattempts: 2", "Line 3: YAML doesn't allow a tab here."),
     ("seed: 1/title: Patroni: failsafe", "Line 2: This line has a second colon."),

@@ -56,6 +56,10 @@ impl Error {
         if let Some(below) = tab.filter(|below| *below == 0 || *error.kind() == Cause::TabInPlainScalar) {
             return Self { line: line + below, kind: ErrorKind::Tab };
         }
+        // The parser notices a missing bracket only at a later line, and as another error.
+        if let Some(line) = unclosed_bracket(text, line).filter(|_| *error.kind() != Cause::RecursionLimitExceeded) {
+            return Self { line, kind: ErrorKind::Brackets };
+        }
         let kind = match error.kind() {
             Cause::RecursionLimitExceeded => ErrorKind::TooDeep,
             Cause::TabNotAllowed
@@ -108,4 +112,11 @@ impl Error {
             _ => Self { line, kind: ErrorKind::Indentation },
         }
     }
+}
+
+/// Returns the last line up to `line` that opens a bracket, if the text has one that is never closed.
+fn unclosed_bracket(text: &str, line: usize) -> Option<usize> {
+    let is_open = |source: &str| source.matches(['[', '{']).count() > source.matches([']', '}']).count();
+    let open_lines = text.lines().zip(1..=line).filter(|(source, _)| is_open(source));
+    open_lines.last().map(|(_, line)| line).filter(|_| is_open(text))
 }

@@ -176,6 +176,7 @@ impl Line<'_> {
         let amount = self.field_among(&AMOUNTS);
         let all = self.operands(amount.is_some())?;
         match amount {
+            _ if all.is_empty() => return Err(self.usage()),
             Some(field) if !self.words.is_empty() => {
                 shared.push((field, Unit::of(field).read(self.verb.0, &join(&self.words))?.into()));
             }
@@ -192,7 +193,7 @@ impl Line<'_> {
                 Value::from_iter([(self.verb.1, options)])
             })
         };
-        if all.is_empty() { Err(self.usage()) } else { all.into_iter().map(action).collect() }
+        all.into_iter().map(action).collect()
     }
 
     fn action(&self, value: &Value) -> Result<Action, MistakeKind> {
