@@ -6,7 +6,7 @@ use ha_lab_engine::scenario::timings::timings;
 use ha_lab_test_support::cli::{prints, refuses};
 use serde_json::Value;
 
-const COMMANDS: [&str; 19] = [
+const COMMANDS: [&str; 21] = [
     "run",
     "study",
     "compare",
@@ -20,9 +20,11 @@ const COMMANDS: [&str; 19] = [
     "merge",
     "serve",
     "list",
+    "show",
     "check",
     "link",
     "figure",
+    "clip",
     "diff",
     "mdbook",
     "completions",
