@@ -5,7 +5,7 @@ use std::io::Write;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output, Stdio};
 
-use ha_lab_test_support::cli::halab;
+use ha_lab_test_support::cli::{halab, refuses};
 use serde_json::{Value, json};
 
 /// Creates a book's folder, with a stand-in for the built page.
@@ -34,10 +34,24 @@ fn only_the_html_renderer_is_supported() {
 
 #[test]
 fn every_mistake_is_reported_with_its_line() {
-    let output = preprocess(&book("book-mistakes"), "# A\n\n```ha-lab strat=1s\ntitle: A\nscenario: crsh\n```\n");
+    let output = preprocess(
+        &book("book-mistakes"),
+        "# A\n\n```ha-lab strat=1s end=soon controls=non loop title=x\ntitle: A\nscenario: crsh\n```\n",
+    );
     let log = String::from_utf8_lossy(&output.stderr);
     assert!(output.status.code() == Some(2) && output.stdout.is_empty(), "{log}");
-    assert!(log.contains("a.md:3: unknown option \"strat\"") && log.contains("a.md:5: "), "{log}");
+    for mistake in ["a.md:3: unknown option \"strat\"", "a.md:3: end: ", "a.md:3: “non” ", "a.md:5: "] {
+        assert!(log.contains(mistake), "{log}");
+    }
+    assert_eq!(log.matches("a.md:").count(), 4, "{log}");
+}
+
+/// The other adapters check their blocks with this command.
+#[test]
+fn show_checks_the_options_of_a_block() {
+    let show = |option| ["show", "crash", "--origin", "a.md:8", "--option", "loop=", "--option", option];
+    assert!(halab(&show("start=1 min")).status.success());
+    assert!(refuses(&show("start=soon")).starts_with("a.md:7: start: "));
 }
 
 #[test]

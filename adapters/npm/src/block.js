@@ -27,7 +27,7 @@ export function attributes({ options, yaml, file, line }) {
   const pairs = [...options.matchAll(OPTION)].map(([, name, double, single, bare]) => [name, double ?? single ?? bare ?? '']);
   const unknown = pairs.find(([name]) => !OPTIONS.includes(name));
   if (unknown) throw new Error(`${file}:${line}: unknown option "${unknown[0]}". The options are: ${OPTIONS.join(', ')}.`);
-  check(yaml, file, line + 1);
+  check(yaml, pairs, file, line + 1);
   return { ...Object.fromEntries(pairs), yaml };
 }
 
@@ -43,14 +43,16 @@ export function html(block) {
 }
 
 /**
- * Checks a scenario with `halab`, if it is installed. Otherwise the element shows any mistake to the reader.
+ * Checks a scenario and its options with `halab`, if it is installed. Otherwise the element shows any mistake to the reader.
  * @param {string} yaml
+ * @param {string[][]} options
  * @param {string} file
  * @param {number} line
  */
-function check(yaml, file, line) {
+function check(yaml, options, file, line) {
   const origin = `${file}:${line}`;
-  const { error, status, stderr } = spawnSync('halab', ['show', '-', '--origin', origin], {
+  const flags = options.map(([name, value]) => `--option=${name}=${value}`);
+  const { error, status, stderr } = spawnSync('halab', ['show', '-', '--origin', origin, ...flags], {
     input: yaml,
     encoding: 'utf8',
     stdio: ['pipe', 'ignore', 'pipe'],

@@ -33,7 +33,7 @@ class Block:
     yaml_line: int
 
     def mistake(self) -> str | None:
-        """Returns the block's mistake, with file and line. The scenario is checked only if `halab` is installed."""
+        """Returns the block's mistake, with file and line. Without `halab`, only the options' names are checked."""
         for name in self.options:
             if name not in OPTIONS:
                 return f'{self.file}:{self.line}: unknown option "{name}". The options are: {", ".join(OPTIONS)}.'
@@ -41,7 +41,8 @@ class Block:
         if halab is None:
             return None
         origin = f"{self.file}:{self.yaml_line}"
-        command = [halab, "show", "-", "--origin", origin]
+        flags = [f"--option={name}={value}" for name, value in self.options.items()]
+        command = [halab, "show", "-", "--origin", origin, *flags]
         result = subprocess.run(command, input=self.yaml, capture_output=True, encoding="utf-8", check=False)
         if result.returncode == 0:
             return None

@@ -8,6 +8,7 @@
 
 mod commands;
 mod document;
+mod embed_options;
 mod error;
 mod input;
 mod language;

@@ -7,6 +7,7 @@ use ha_lab_engine::scenario::{self, Scenario};
 
 use super::SCENARIO_HELP;
 use crate::document::Source;
+use crate::embed_options;
 use crate::error::{BAD_INPUT, Error, by_line};
 use crate::overrides::Overrides;
 
@@ -24,6 +25,9 @@ pub struct Args {
     /// Report mistakes as if the text started at this line of this file, such as a code block in a page
     #[arg(long, value_name = "FILE:LINE", value_parser = parse_origin)]
     origin: Option<(String, u32)>,
+    /// Also check an option of the code block, such as start=10s. A mistake is reported for the line before the origin
+    #[arg(long = "option", value_name = "NAME=VALUE", requires = "origin")]
+    options: Vec<String>,
     #[command(flatten)]
     overrides: Overrides,
 }
@@ -35,6 +39,9 @@ fn parse_origin(text: &str) -> Result<(String, u32), &'static str> {
 
 pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
     let message = match (load(args), &args.origin) {
+        (Ok(_), Some((file, line))) if let Some(mistake) = mistake_in(&args.options) => {
+            format!("{file}:{}: {mistake}", (line - 1).max(1))
+        }
         (Ok(scenario), _) => {
             write!(out, "{}", if args.json { scenario.to_json() } else { scenario::to_yaml(&scenario) })?;
             return Ok(ExitCode::SUCCESS);
@@ -46,6 +53,11 @@ pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
     };
     eprintln!("{message}");
     Ok(ExitCode::from(BAD_INPUT))
+}
+
+fn mistake_in(options: &[String]) -> Option<String> {
+    let mut pairs = options.iter().map(|option| option.split_once('=').unwrap_or((option, "")));
+    pairs.find_map(|(name, value)| embed_options::mistake(name, value))
 }
 
 fn load(args: &Args) -> Result<Scenario, Error> {

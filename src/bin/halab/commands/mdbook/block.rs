@@ -4,13 +4,13 @@ use std::fmt::Write as _;
 use std::ops::Range;
 
 use ha_lab_engine::scenario;
-use ha_lab_text::{Lang, mistake};
+use ha_lab_text::mistake;
 use pulldown_cmark::{CodeBlockKind, Event, Options, Parser, Tag};
 
-const LANGUAGE: &str = "ha-lab";
+use crate::embed_options;
+use crate::language::lang;
 
-/// The attributes of `<ha-lab>` that a block can set, one on each line.
-const OPTIONS: &str = include_str!("../../../../../adapters/options.txt");
+const LANGUAGE: &str = "ha-lab";
 
 pub struct Block<'a> {
     /// The bytes from the opening fence to the end of the closing one.
@@ -59,12 +59,11 @@ fn parse_options(text: &str) -> Vec<(String, String)> {
 impl Block<'_> {
     /// Returns the block's mistakes, each with its line in `source`, the chapter's file.
     pub fn mistakes(&self, source: &str) -> Vec<(usize, String)> {
-        let (fence, known) = (self.line(source), OPTIONS.lines().collect::<Vec<_>>());
-        let unknown = self.options.iter().filter(|(name, _)| !known.contains(&name.as_str()));
-        let in_options = unknown
-            .map(|(name, _)| (fence, format!("unknown option \"{name}\". The options are: {}.", known.join(", "))));
+        let fence = self.line(source);
+        let in_options =
+            self.options.iter().filter_map(|(name, value)| Some((fence, embed_options::mistake(name, value)?)));
         let in_yaml = scenario::read(&self.yaml).err().into_iter().flat_map(|error| error.mistakes);
-        in_options.chain(in_yaml.map(|found| (fence + found.line, mistake(Lang::En, &found.kind)))).collect()
+        in_options.chain(in_yaml.map(|found| (fence + found.line, mistake(lang(), &found.kind)))).collect()
     }
 
     /// Returns the line of the opening fence in `source`. The line in the chapter differs after an included file.
