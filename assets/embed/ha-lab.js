@@ -54,7 +54,8 @@ if (!customElements.get('ha-lab')) {
 
   /** Returns the address of the lab with these options. @param {Fields} fields */
   const address = (fields) => {
-    const url = new URL('index.html', home);
+    // `data-page` is for hosts that redirect `index.html` and lose the query.
+    const url = new URL(script.dataset.page ?? 'index.html', home);
     for (const name of [...OPTIONS, 'src', 'unread']) if (fields[name] != null) url.searchParams.set(name, fields[name]);
     if (fields.yaml != null) url.hash = String(new URLSearchParams({ yaml: fields.yaml }));
     else if (fields.moment) url.hash = 'm=' + fields.moment.split('#m=').pop();

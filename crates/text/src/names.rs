@@ -95,15 +95,26 @@ impl Names {
         let has_words = scenario.product.is_some() || !scenario.words.is_empty();
         let vocabulary = if has_words { Vocabulary::of(scenario).map(Arc::new) } else { None };
         let target = |machine| (machine, Target::of(&config.layout, machine));
-        let own = scenario.machines.names.iter().filter_map(|named| {
-            let (machine, target) = names.possible_machines().map(target).find(|(_, target)| *target == named.on)?;
-            let is_term = vocabulary.as_ref().is_some_and(|vocabulary| vocabulary.is_term(&named.name));
-            Some(CustomName { machine, target, name: named.name.clone(), is_term })
+        let chosen = scenario.machines.names.iter().map(|named| (named.on, named.name.clone()));
+        let own = chosen.chain(names.etcd_members(scenario)).filter_map(|(on, name)| {
+            let (machine, target) = names.possible_machines().map(target).find(|(_, target)| *target == on)?;
+            let is_term = vocabulary.as_ref().is_some_and(|vocabulary| vocabulary.is_term(&name));
+            Some(CustomName { machine, target, name, is_term })
         });
         let own = own.collect();
         let has_lock = matches!(scenario.system, Setup::MasterStandby(_))
             && vocabulary.as_ref().is_some_and(|vocabulary| vocabulary.replaces(Term::Lease));
         Self { own, vocabulary, has_lock, ..names }
+    }
+
+    /// Returns etcd1, etcd2 and so on for the manager of a product that uses etcd, unless the author has other names or words for it.
+    fn etcd_members(&self, scenario: &Scenario) -> Vec<(Target, String)> {
+        let (Some(_), Some((Terminology::Raft, count))) = (&scenario.product, self.manager) else { return Vec::new() };
+        let is_renamed = scenario.words.iter().any(|(term, _)| term == Term::Manager);
+        let is_free = |(on, name): &(Target, String)| {
+            !is_renamed && scenario.machines.names.iter().all(|named| named.on != *on && named.name != *name)
+        };
+        (0..count as u8).map(|index| (Target::Member(index), format!("etcd{}", index + 1))).filter(is_free).collect()
     }
 
     /// Whether the scenario's product or author replaces any of the lab's terms.

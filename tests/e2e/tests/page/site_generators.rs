@@ -38,7 +38,7 @@ impl Site {
         self.visit("Failsafe mode");
         self.wait_for(LAB, "postgresql0");
         self.browser.eval(&format!("{LAB}.seek(50); {LAB}.pause()"));
-        for word in ["failsafe", "dcs", "primary", "replica"] {
+        for word in ["primary in failsafe mode", "leader lock", "replica", "etcd1"] {
             self.wait_for(LAB, word);
         }
         let found = self.browser.eval(&format!(
