@@ -24,6 +24,7 @@ fn fixed_texts_are_well_formed() {
         most.concat(),
         [
             ShareTexts::ALL,
+            crate::public_address::AddressTexts::ALL,
             crate::clip::ClipTexts::ALL,
             LessonTexts::ALL,
             compare::CompareTexts::ALL,

@@ -1,6 +1,7 @@
 //! The audience window: the text, the stage, the step's panels and its question in large type. It has no controls.
 
 use ha_lab_engine::lesson::Panel;
+use ha_lab_text::public_address::texts as address_texts;
 use ha_lab_text::{clock, unbroken};
 use ha_lab_view::fixed;
 use ha_lab_view::lesson::{MirrorKind, Playback, either};
@@ -19,7 +20,7 @@ use crate::widgets::icons::Icon;
 use crate::widgets::styles::Styles;
 use crate::widgets::terms::terms_style;
 use crate::widgets::text::localized;
-use crate::widgets::{dialog, qr_code};
+use crate::widgets::{dialog, public_address, qr_code};
 
 const AUDIENCE_STYLE: &str = include_str!("../../../../../assets/styles/audience.css");
 /// The size of the window in which panels have the size that they have on the page.
@@ -51,7 +52,7 @@ pub fn view(state: &Lessons, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Html 
                 if panels.contains(&Panel::Status) { <div class="h-status" data-testid="panel-status">{ slots.top(Slot::Status) }</div> }
                 if is_voting {
                     <p class="h-address">
-                        { lab.lang.lesson().vote_here }
+                        { if public_address::is_reachable() { lab.lang.lesson().vote_here } else { address_texts(lab.lang).not_for_phones } }
                         <b data-testid="vote-address">{ address.split_once("//").map_or(address.as_str(), |(_, short)| short) }</b>
                     </p>
                 }

@@ -11,6 +11,7 @@ use super::{Lessons, Msg, PresentationMsg, STYLE, card, question, sync};
 use crate::core::{Effect, Lab, Link, MainView, Slots};
 use crate::widgets::button::Button;
 use crate::widgets::icons::Icon;
+use crate::widgets::public_address;
 use crate::widgets::styles::{Styles, class_list};
 
 const PRESENTER_STYLE: &str = include_str!("../../../../../assets/styles/presenter.css");
@@ -75,6 +76,7 @@ fn step_and_notes(lab: &Lab, playback: &Playback, link: &Link<Msg>) -> Html {
                     { question::view(lab, playback, question, question::Mode::Polling, link) }
                 }
                 <div class="l-seen" data-testid="lesson-text">{ with_terms(lab, &step.text, None) }</div>
+                if playback.is_asking() && step.answers() > 0 { { public_address::view(lab, &link.effects) } }
             </div>
             <div class="s-notes" tabindex="0">
                 if playback.progress.step == 0 { <p class="fine">{ w.two_windows }</p> }
