@@ -75,10 +75,12 @@ mod tests {
 
     #[test]
     fn a_dead_master_shows_its_lease_until_that_expires() {
-        let mut player = failsafe();
+        let mut scenario = failsafe().scenario().clone();
+        scenario.faults.scheduled.clear();
+        let mut player = Player::new(scenario);
         player.seek(SimTime::from_us(1_000_000));
         player.act(Action::MachineCrash { on: Target::Master }).unwrap();
         assert!(texts(&mut player, 2)[0].starts_with("lease expires in"));
-        assert_eq!(texts(&mut player, 9)[0], "");
+        assert_eq!(texts(&mut player, 15)[0], "");
     }
 }

@@ -91,16 +91,13 @@ fn load(embed: &mut Embed, lab: &mut Lab, command: &Value) -> Result<(), String>
 
 /// Reads a number of seconds, or a time with units.
 fn time(lang: Lang, at: &Value) -> Result<SimTime, String> {
-    let us = match at {
-        Value::String(text) => NumberInput::TIME
-            .read(text)
-            .ok_or_else(|| format!("at_s: {}", NumberInput::TIME.complaint(lang, text).unwrap_or_default()))?,
-        _ => {
-            let seconds = at.as_f64().filter(|seconds| (0.0..=1e9).contains(seconds));
-            (seconds.ok_or_else(|| format!("at_s: {at} is not a time from 0 to 1e9 seconds"))? * 1e6) as u64
-        }
-    };
-    Ok(SimTime::from_us(us))
+    if let Value::String(text) = at {
+        let complaint = || format!("at_s: {}", NumberInput::TIME.complaint(lang, text).unwrap_or_default());
+        return NumberInput::TIME.read(text).map(SimTime::from_us).ok_or_else(complaint);
+    }
+    let seconds = at.as_f64().filter(|seconds| (0.0..=1e9).contains(seconds));
+    let seconds = seconds.ok_or_else(|| format!("at_s: {at} is not a time from 0 to 1e9 seconds"))?;
+    Ok(SimTime::from_us((seconds * 1e6) as u64))
 }
 
 /// Returns the actions that kill or restart a target as in JSON, or the machines of a name. The default is the master.
