@@ -21,7 +21,7 @@ fn files_beside(path: &str) -> usize {
 /// Returns the size of a GIF and its number of frames.
 fn decode(path: &str) -> (u16, u16, usize) {
     let decoder = gif::Decoder::new(std::fs::File::open(path).expect("the clip")).expect("a GIF");
-    (decoder.width(), decoder.height(), decoder.into_iter().map(|frame| frame.expect("a frame")).count())
+    (decoder.width(), decoder.height(), decoder.into_iter().collect::<Result<Vec<_>, _>>().expect("frames").len())
 }
 
 #[test]
