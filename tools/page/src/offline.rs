@@ -20,7 +20,7 @@ pub fn list(dist: &Path) -> Result<()> {
     let contents = files.iter().map(|file| fs::read(dist.join(file))).collect::<Result<Vec<_>, _>>()?;
     let build = checksum(&contents.iter().map(Vec::as_slice).collect::<Vec<_>>());
     // The page is cached under its directory's URL. Pages that use the non-module script can't cache, and the last two
-    // are for embedding.
+    // are for embedding and link previews.
     let uncached = ["index.html", "offline.js", "plain-", "ha-lab.", "embed-"];
     files.retain(|file| !uncached.iter().any(|other| file.starts_with(other)));
     replace(&dist.join("index.html"), PAGE_PLACEHOLDER, &PAGE_PLACEHOLDER.replace("\"\"", &format!("\"{build}\"")))?;
