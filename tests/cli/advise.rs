@@ -26,7 +26,8 @@ fn json_has_the_replication_mode_its_fallback_and_the_double_fault() {
 #[test]
 fn a_redis_user_is_told_why_nothing_fits() {
     let text = prints(&["advise", "--has", "redis"]);
-    for part in ["No design meets", "replication         asynchronous", "double fault", "Even with WAIT", "calculator"]
+    for part in
+        ["No design meets", "replication            asynchronous", "double fault", "Even with WAIT", "calculator"]
     {
         assert!(text.contains(part), "{part}: {text}");
     }

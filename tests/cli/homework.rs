@@ -186,7 +186,7 @@ fn thirty_untidy_hand_ins_give_one_row_for_each_student() {
     }
     assert_eq!(table.0.iter().filter(|row| row[NAME] == "Sam Lee" && row[REMARKS].contains("same name")).count(), 2);
     assert_eq!(table.0.len(), 31, "{table:#?}");
-    let totals = ["Total", "Students: 30", "", "22 solved; 1 not solved; 2 other task; 5 unreadable", "mean 73.3"];
+    let totals = ["Total", "Students: 30", "", "22 solved; 1 not solved; 2 other task; 5 unreadable", "mean 88.0"];
     assert_eq!(table.0[30][..5], totals);
     assert_eq!([&table.row("张三")[NUMBER], &table.row("吴九")[NUMBER]], ["2021002", "2021021"]);
     assert!(table.row("张三")[CHANGED].ends_with("1 → 2") && table.row("张三")[REMARKS].contains("the best counts"));

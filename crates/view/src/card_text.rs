@@ -217,6 +217,10 @@ impl CardFormatter<'_> {
             Some(Role::Fencing) => badge(Icon::Bolt, text!(lang, role_fencing), Tone::Busy),
             Some(Role::Promoting) => badge(Icon::Rise, text!(lang, role_promoting), Tone::Busy),
             Some(Role::Restoring) => badge(Icon::Disk, text!(lang, role_restoring), Tone::Busy),
+            // Without a master, such as after a demotion, there is nothing to catch up with.
+            Some(Role::Rejoining) if matches!(node.doing, NodeActivity::Alone { .. }) => {
+                badge(Icon::Shield, text!(lang, standby), Tone::Warn)
+            }
             Some(Role::Rejoining) => badge(Icon::Turn, text!(lang, role_rejoining), Tone::Warn),
             _ => badge(Icon::Shield, text!(lang, standby), Tone::Standby),
         }

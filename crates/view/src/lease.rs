@@ -74,6 +74,16 @@ mod tests {
     }
 
     #[test]
+    fn the_bar_of_a_lease_drains() {
+        let mut player = failsafe();
+        let fills = [9, 11, 12].map(|seconds| {
+            player.seek(SimTime::from_us(seconds * 1_000_000));
+            crate::simple_card::timer_fill(player.world(), player.world().config().layout.data[0])
+        });
+        assert!(fills[0] > 0.5 && fills[2] < fills[1], "{fills:?}");
+    }
+
+    #[test]
     fn a_dead_master_shows_its_lease_until_that_expires() {
         let mut scenario = failsafe().scenario().clone();
         scenario.faults.scheduled.clear();

@@ -87,12 +87,12 @@ impl SimpleCard {
     }
 }
 
-/// Returns the elapsed share of the timer on a machine's card. For a manager's worker, that is its lease.
-pub fn timer_elapsed(world: &World<Ha>, id: MachineId) -> f64 {
+/// Returns the filled share of the timer on a machine's card. A timeout fills up, and the lease of a manager's worker drains.
+pub fn timer_fill(world: &World<Ha>, id: MachineId) -> f64 {
     let machine = world.machine(id);
     if world.config().shape().is_managed() && world.config().layout.data.contains(&id) {
         let lease = super::cluster::claim(world, machine);
-        return lease.map_or(0.0, |(left, length)| 1.0 - (left as f64 / length.max(1) as f64).min(1.0));
+        return lease.map_or(0.0, |(left, length)| (left as f64 / length.max(1) as f64).min(1.0));
     }
     countdown(machine)
         .map_or(0.0, |armed| ring(machine.local(world.now()).us(), armed.set_at.us(), armed.deadline.us()).0)

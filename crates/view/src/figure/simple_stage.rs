@@ -68,7 +68,7 @@ impl Scene<'_> {
                     match simple.ballots {
                         Some(votes) => Gauge::Votes(votes),
                         None if simple.has_timer => {
-                            Gauge::Timer(simple_card::timer_elapsed(world, node.machine), simple.is_overdue)
+                            Gauge::Timer(simple_card::timer_fill(world, node.machine), simple.is_overdue)
                         }
                         None => Gauge::None,
                     }

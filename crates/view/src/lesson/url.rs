@@ -14,7 +14,10 @@ pub const MAX_CHAT_LINK: usize = 2_000;
 /// Returns the query or fragment that opens an edition of a lesson. `name` is as in [`Playback::name`].
 pub fn lesson_address(lesson: &Lesson, name: Option<&str>, edition: Edition) -> String {
     let sent = lesson.edition(edition);
-    name.filter(|_| sent == *lesson).map_or_else(|| sent.to_link(), query)
+    // Phones often have English as their language, which would put English buttons around a Chinese text.
+    let is_chinese = sent.steps.iter().all(|step| step.text.en.is_empty());
+    let link = || format!("{}{}", if is_chinese { "?lang=zh" } else { "" }, sent.to_link());
+    name.filter(|_| sent == *lesson).map_or_else(link, query)
 }
 
 fn query(name: &str) -> String {

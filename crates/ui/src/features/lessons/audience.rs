@@ -37,6 +37,11 @@ pub fn view(state: &Lessons, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Html 
     // The voting page offers only numbers, so it can't answer a question that needs a drawing.
     let is_voting = playback.is_some_and(|playback| playback.is_asking() && playback.step().answers() > 0);
     let address = format!("{}?vote", browser::public_url());
+    let invitation = if public_address::is_reachable() {
+        lab.lang.lesson().vote_here
+    } else {
+        address_texts(lab.lang).not_for_phones
+    };
     html! {
         <div class="guest hall" key="hall" data-testid="hall" style={format!("--zoom:{}", fixed(zoom, 3))}
             data-step={playback.map(|playback| format!("{}/{}", playback.progress.step + 1, playback.lesson.steps.len()))}
@@ -52,7 +57,7 @@ pub fn view(state: &Lessons, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Html 
                 if panels.contains(&Panel::Status) { <div class="h-status" data-testid="panel-status">{ slots.top(Slot::Status) }</div> }
                 if is_voting {
                     <p class="h-address">
-                        { if public_address::is_reachable() { lab.lang.lesson().vote_here } else { address_texts(lab.lang).not_for_phones } }
+                        { invitation }
                         <b data-testid="vote-address">{ address.split_once("//").map_or(address.as_str(), |(_, short)| short) }</b>
                     </p>
                 }

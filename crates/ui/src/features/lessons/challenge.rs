@@ -302,17 +302,29 @@ fn heading(playback: &Playback) -> &str {
 
 /// Returns the key that identifies a variant of the current step's challenge.
 fn variant_name(playback: &Playback, variant: Option<usize>) -> String {
-    variant.map_or_else(|| name(playback), |variant| format!("{}#{variant}", name(playback)))
+    let has_variants = playback.step().challenge.as_ref().is_some_and(|challenge| !challenge.variants.is_empty());
+    match variant {
+        Some(variant) => format!("{}#{variant}", name(playback)),
+        None if has_variants => format!("{}#original", name(playback)),
+        None => name(playback),
+    }
 }
 
-/// Whether the current step's challenge has ever been solved. Solving the original doesn't reveal a variant's solution.
+/// Whether the current step's challenge has ever been solved. Each variant, and the original, counts separately.
 pub fn is_solved(state: &Lessons, playback: &Playback) -> bool {
     // On a learning platform, a student has only one variant.
-    let variant = state.challenge.as_ref().and_then(|open| open.variant).filter(|_| state.homework.scorm.is_none());
+    if state.homework.scorm.is_some() {
+        return state.solved.contains(&name(playback));
+    }
+    let variant = state.challenge.as_ref().and_then(|open| open.variant);
+    // Earlier releases had no variants, so a challenge that is solved without any is the original.
+    let prefix = format!("{}#", name(playback));
+    let is_original = variant.is_none() && !state.solved.iter().any(|key| key.starts_with(&prefix));
     // Earlier releases stored the challenges of a file by their headings.
     let released = Some(heading(playback))
         .filter(|heading| playback.name.is_none() && variant.is_none() && is_own_heading(heading));
     state.solved.contains(&variant_name(playback, variant))
+        || is_original && state.solved.contains(&name(playback))
         || released.is_some_and(|heading| state.solved.contains(heading))
 }
 

@@ -51,7 +51,7 @@ pub fn workspace(state: &Lessons, lab: &Lab, playback: &Playback, link: &Link<Ms
                 <details class="ch-note ch-solution" id="solution" tabindex="-1" open={open.has_passed()} data-testid="solution">
                     <summary>{ w.solution }</summary>
                     { with_terms(lab, &challenge.solution, None) }
-                    if open.has_passed() { <p class="fine">{ w.share }</p> }
+                    if open.has_passed() && state.homework.scorm.is_none() { <p class="fine">{ w.share }</p> }
                 </details>
             }
             { settings(open, lab, &link) }

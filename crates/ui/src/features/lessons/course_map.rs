@@ -176,7 +176,7 @@ fn row(state: &Lessons, lab: &Lab, entry: &Entry, is_suggested: bool, link: &Lin
 
 /// Renders the switch for the teachers' controls, and the button that opens the editor.
 pub fn footer(state: &Lessons, lab: &Lab, link: &Link<Msg>) -> Html {
-    if lab.is_embedded() {
+    if lab.is_embedded() || state.homework.is_package {
         return html! {};
     }
     let w = lab.lang.lesson();

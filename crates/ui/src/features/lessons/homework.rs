@@ -104,6 +104,8 @@ impl Lessons {
         self.solved =
             solved.map(|(step, [heading, _])| challenge_key(Some(CHALLENGES), step, heading).to_owned()).collect();
         let step = scorm.as_ref().map_or(0, |scorm| chapter.challenges[scorm.current() - 1].0);
+        // The teachers' editor would show the solutions.
+        self.is_teaching = false;
         (self.homework.is_package, self.homework.scorm) = (true, scorm);
         chapter::fetch(chapter, chapter::Start::Step(step), link);
     }

@@ -109,7 +109,7 @@ fn head(state: &Lessons, lab: &Lab, playback: &Playback, link: &Link<Msg>) -> Ht
             { Button { test_id: "course-open".into(), text: w.to_course, ..Button::default() }
                 .html(&link.effects, Effect::Open(Dialog::Course)) }
             <h1>{ card::title(lab, playback).to_owned() }</h1>
-            if !lab.is_embedded() {
+            if !lab.is_embedded() && !state.homework.is_package {
                 { Button { test_id: "teach".into(), class: "text quiet l-teach", text: w.for_teachers, pressed: Some(state.is_teaching),
                     ..Button::default() }.html(link, Msg::ToggleTeaching) }
             }

@@ -100,14 +100,14 @@ impl Animation {
 }
 
 /// Sets the countdown ring on each card. This writes to the DOM directly, because it changes in every frame.
-fn update_rings(lab: &Lab) {
+pub fn update_rings(lab: &Lab) {
     let world = lab.player.world();
     let layout = &world.config().layout;
     let members = layout.members.iter().filter(|_| world.config().shape().is_managed());
     for id in layout.data.iter().chain(members) {
         if let Some(ring) = by_id(&lab.id(&format!("ring-{}", id.number()))) {
-            let elapsed = view::simple_card::timer_elapsed(world, *id);
-            let dashes = format!("{} {}", view::tenths(elapsed * RING_LENGTH), view::tenths(RING_LENGTH));
+            let fill = view::simple_card::timer_fill(world, *id);
+            let dashes = format!("{} {}", view::tenths(fill * RING_LENGTH), view::tenths(RING_LENGTH));
             let _ = ring.set_attribute("stroke-dasharray", &dashes);
         }
     }

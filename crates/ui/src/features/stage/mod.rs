@@ -41,6 +41,10 @@ impl Feature for Stage {
     fn on_event(&mut self, event: &Event, lab: &mut Lab, _: &Link<Infallible>) -> Vec<Effect> {
         match event {
             Event::LayoutChanged => self.animations = Default::default(),
+            // A timer that has just appeared would stay full in a paused lab, which gets no further frame.
+            Event::Rendered if !lab.pace.playing => {
+                std::iter::once(&*lab).chain(lab.twin.as_ref().map(|twin| &twin.lab)).for_each(animation::update_rings);
+            }
             Event::Paint => {
                 let runs = std::iter::once(&*lab).chain(lab.twin.as_ref().map(|twin| &twin.lab));
                 for (run, animation) in runs.zip(&mut self.animations) {

@@ -56,7 +56,8 @@ impl ClipPlanner {
         let to = options.to.map(SimTime::us);
         let from = options.from.map_or_else(
             || match first_fault.filter(|fault| to.is_none_or(|to| *fault < to)) {
-                Some(fault) => fault.saturating_sub(simulated(LEAD_US)),
+                // At a high speed, the lead would reach back to the start, when the machines are still booting.
+                Some(fault) => fault - simulated(LEAD_US).min(LEAD_US.max(fault / 2)).min(fault),
                 None => to.unwrap_or(0).saturating_sub(simulated(PLAIN_US)),
             },
             SimTime::us,

@@ -143,11 +143,14 @@ impl<'a> Grader<'a> {
         if has_system && named.is_none_or(is_named) {
             return None;
         }
+        let is_own_lesson = named.is_some_and(|named| named.lesson.is_none()) && self.task.lesson.is_some();
+        let advice = pick(" For your own lesson, add --lesson.", "批改自编课程的挑战时，请加上 --lesson。");
+        let advice = if is_own_lesson { advice } else { "" };
         let title = named.map_or(title, |named| task(lang(), named.challenge, &localized(&named.title)));
         Some(if title.is_empty() {
-            pick("It was not made for this challenge.", "它不是为本题做的。").to_owned()
+            pick("It was not made for this challenge.", "提交的不是本题。").to_owned()
         } else {
-            tr!("It was made for “{title}”, not for this challenge.", "它做的是“{title}”，不是本题。")
+            tr!("It was made for “{title}”, not for this challenge.{advice}", "提交的是“{title}”，不是本题。{advice}")
         })
     }
 }

@@ -38,7 +38,7 @@ impl Verdict {
         match self {
             Self::Solved => pick("solved", "通过"),
             Self::NotSolved => pick("not solved", "未通过"),
-            Self::OtherTask => pick("other task", "交错题目"),
+            Self::OtherTask => pick("other task", "题目不符"),
             Self::Unreadable => pick("unreadable", "无法读取"),
         }
     }
@@ -194,7 +194,9 @@ impl<'a> Table<'a> {
     fn totals(&self) -> [String; 10] {
         let (students, ignored) = (self.entries.len(), self.ignored);
         let read: usize = self.entries.iter().map(|entry| entry.all.len()).sum();
-        let mean = self.entries.iter().map(|entry| entry.all[0].score()).sum::<u64>() as f64 / students.max(1) as f64;
+        // An unreadable row may be a stray file rather than a student.
+        let graded = || self.entries.iter().map(|entry| entry.all[0]).filter(|best| best.grade.is_ok());
+        let mean = graded().map(Graded::score).sum::<u64>() as f64 / graded().count().max(1) as f64;
         let verdicts = Verdict::ALL.into_iter().map(|verdict| {
             let (name, count) =
                 (verdict.name(), self.entries.iter().filter(|entry| entry.all[0].verdict() == verdict).count());
@@ -205,7 +207,7 @@ impl<'a> Table<'a> {
         row[1] = tr!("Students: {students}", "共 {students} 人");
         row[3] = items(verdicts);
         row[4] = tr!("mean {mean:.1}", "平均 {mean:.1}");
-        row[9] = tr!("{read} read, {ignored} ignored", "读取 {read} 份，忽略 {ignored} 个");
+        row[9] = tr!("{read} read, {ignored} ignored", "读取 {read} 份，忽略 {ignored} 个系统文件");
         row
     }
 
