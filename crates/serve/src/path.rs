@@ -7,13 +7,13 @@ pub fn requested_path(target: &str) -> String {
     if path.is_empty() || path.ends_with('/') { path + "index.html" } else { path }
 }
 
-/// Decodes `%XX`, except for a slash, which would change the path's structure.
+/// Decodes `%XX`, except for a slash or a backslash, which would change the path's structure.
 fn percent_decode(path: &str) -> String {
     let mut parts = path.split('%');
     let mut bytes = parts.next().unwrap_or_default().as_bytes().to_vec();
     for part in parts {
         let digits = part.get(..2).filter(|digits| digits.bytes().all(|digit| digit.is_ascii_hexdigit()));
-        match digits.and_then(|digits| u8::from_str_radix(digits, 16).ok()).filter(|byte| *byte != b'/') {
+        match digits.and_then(|digits| u8::from_str_radix(digits, 16).ok()).filter(|byte| !b"/\\".contains(byte)) {
             Some(byte) => bytes.extend([byte].into_iter().chain(part.bytes().skip(2))),
             None => bytes.extend([b'%'].into_iter().chain(part.bytes())),
         }
@@ -54,6 +54,6 @@ mod tests {
     fn a_target_is_decoded_except_for_its_slashes() {
         assert_eq!(requested_path("/?lang=zh"), "index.html");
         assert_eq!(requested_path("/lessons/%E7%AC%AC%201%20%E8%AF%BE.json"), "lessons/第 1 课.json");
-        assert_eq!(requested_path("/a%2Fb/100%/%+1%zz"), "a%2Fb/100%/%+1%zz");
+        assert_eq!(requested_path("/a%2Fb%5Cc/100%/%+1%zz"), "a%2Fb%5Cc/100%/%+1%zz");
     }
 }

@@ -140,7 +140,8 @@ impl ClipExport {
                 }));
             }
             (Msg::Cancel, Stage::Planned(planned)) => (planned.export, self.task) = (Export::NotStarted, None),
-            (Msg::Export(export), Stage::Planned(planned)) => planned.export = export,
+            // A frame that was being drawn during Cancel still reports its progress.
+            (Msg::Export(export), Stage::Planned(planned)) if self.task.is_some() => planned.export = export,
             _ => {}
         }
     }
