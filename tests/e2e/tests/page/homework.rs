@@ -50,6 +50,19 @@ fn a_variant_is_handed_in_from_a_phone_graded_and_opened() {
     lab.close();
 }
 
+#[test]
+fn solving_a_variant_does_not_solve_the_original() {
+    let lab = Lab::open_simple("?lang=en&lesson=8-challenges&challenge=5", DESKTOP);
+    lab.get("student-number").wait().type_text("4");
+    lab.wait_until("the variant is chosen", || lab.get("variant").text() == "Variant 1");
+    set_timeout_of_variant_1(&lab);
+    solve(&lab);
+    lab.get("solution").wait();
+    lab.get("student-number").type_text("\u{E003}");
+    lab.get("solution").wait_gone();
+    lab.close();
+}
+
 /// A SCORM 1.2 platform that keeps what was committed, and refuses calls outside a session.
 const PLATFORM: &str = "
     const data = JSON.parse(sessionStorage.platform ?? '{}');
@@ -73,6 +86,8 @@ fn the_scorm_package_reports_the_score_and_resumes() {
     let stored =
         |name: &str| lab.browser.eval(&format!("return JSON.parse(sessionStorage.platform)['cmi.core.{name}']"));
     lab.visit(&format!("{launch}&lang=en"));
+    lab.get("judge").wait();
+    assert!(!lab.get("teach").is_shown(), "the teachers' editor has the solutions");
     assert_eq!(lab.get("platform-score").wait().text(), "Your score: 0 of 100. Still to solve: 3, 5.");
     set(&lab, "-router-proxy-proxies", "2");
     solve(&lab);

@@ -23,6 +23,7 @@ fn a_lesson_written_on_the_page_opens_from_its_link_in_a_fresh_browser() {
     teacher.get("send-no-answers").click();
     teacher.assert_accessible("sending a lesson");
     let link = teacher.browser.eval("return document.querySelector('[data-testid=lesson-link]').value");
+    assert!(link.to_string().contains("/?lang=zh#lesson="), "a Chinese lesson gets Chinese buttons: {link}");
     let link = link.as_str().and_then(|link| link.find('#').map(|at| link[at..].to_owned())).expect("a link");
     teacher.close();
 
