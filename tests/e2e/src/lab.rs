@@ -70,7 +70,7 @@ impl Lab {
     pub fn start_simple(size: Size) -> Self {
         let folder = page_folder();
         let init_scripts = server::InitScripts::default();
-        let server = server::start(&folder, init_scripts.clone())
+        let server = server::start(&folder, &init_scripts)
             .unwrap_or_else(|error| panic!("no page in {} ({error}): build it with ./dev build", folder.display()));
         let browser = Browser::start();
         browser.resize(size.width, size.height);

@@ -1,10 +1,10 @@
 //! Serves the built page on a free port, as a static host would.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 use std::path::Path;
 use std::process::Command;
-use std::sync::{Arc, Mutex};
+use std::sync::{Arc, Mutex, PoisonError};
 
 use ha_lab_serve::{Body, Server, folder as files};
 
@@ -20,13 +20,24 @@ pub fn with_policy(policy: &str, page: &str) -> String {
 /// Scripts to run before the page's own. They are read each time the page is requested.
 pub type InitScripts = Arc<Mutex<Vec<String>>>;
 
-/// Serves `folder` on a free port, and inserts `init_scripts` at the start of `index.html`.
+/// Serves `folder` on a port that no earlier call has used, and inserts `init_scripts` at the start of `index.html`.
 ///
 /// # Errors
 ///
 /// If the folder has no page.
-pub fn start(folder: &Path, init_scripts: InitScripts) -> io::Result<Server> {
+pub fn start(folder: &Path, init_scripts: &InitScripts) -> io::Result<Server> {
+    // Browsers are reused, so on a recycled port a page would find an earlier test's storage.
+    static USED: Mutex<BTreeSet<String>> = Mutex::new(BTreeSet::new());
     folder.join("index.html").metadata()?;
+    loop {
+        let server = start_on_any_port(folder, Arc::clone(init_scripts))?;
+        if USED.lock().unwrap_or_else(PoisonError::into_inner).insert(server.url()) {
+            return Ok(server);
+        }
+    }
+}
+
+fn start_on_any_port(folder: &Path, init_scripts: InitScripts) -> io::Result<Server> {
     let find = files(folder.to_owned());
     Server::start(0, move |request| {
         let mut body = find(request)?;
