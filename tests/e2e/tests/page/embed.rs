@@ -34,6 +34,10 @@ fn host(page: &str) -> Server {
             let page = fs::read_to_string(page_folder().join("index.html")).ok()?;
             Some(Body { bytes: with_policy(POLICY, &page).into_bytes().into(), is_gzip: false })
         }
+        "scorm.html" => {
+            let page = fs::read_to_string(repository().join("tests/hosts/scorm/index.html")).ok()?;
+            Some(Body { bytes: page.replace("ha-lab/", "lab/").into_bytes().into(), is_gzip: false })
+        }
         "patroni.yaml" => Some(Body { bytes: PATRONI.as_bytes().to_vec().into(), is_gzip: false }),
         path => lab(ha_lab_serve::Request { path: path.strip_prefix("lab/")?, ..request }),
     })
@@ -448,6 +452,66 @@ fn only_the_named_origin_can_send_commands_and_receive_events() {
     assert_eq!(plays_on_command(), "true");
     // Discard the browser's reports of undelivered messages.
     browser.errors();
+}
+
+/// A SCORM 1.2 platform with the package in a frame. Like Moodle, it completes a finished activity that has reported no status.
+fn learning_platform(status: &str) -> Server {
+    host(&format!(
+        "<!doctype html><title>t</title><script>window.calls = []; window.lessonStatus = '{status}';
+          window.API = {{ LMSGetValue: () => lessonStatus }};
+          for (const name of ['Initialize', 'SetValue', 'Commit', 'Finish']) API['LMS' + name] = (...given) => {{
+            calls.push([name, ...given].join(' ').trim());
+            if (name === 'SetValue') lessonStatus = given[1];
+            if (name === 'Finish' && lessonStatus === 'not attempted') lessonStatus = 'completed';
+            return 'true';
+          }};
+        </script><iframe id=a src=scorm.html width=800 height=600></iframe>"
+    ))
+}
+
+const ACTIVITY: &str = "a.contentDocument.querySelector('ha-lab')";
+
+/// Leaves the activity, and returns the status that the platform has recorded.
+fn leave_the_activity(browser: &Browser) -> Value {
+    browser.eval("a.src = 'about:blank'");
+    until(browser, "the activity has finished", "calls.includes('Finish') && lessonStatus")
+}
+
+#[test]
+fn a_learning_platform_is_notified_of_completion() {
+    let server = learning_platform("not attempted");
+    let browser = open_browser(&server, DESKTOP);
+    let (incomplete, completed) =
+        ("SetValue cmi.core.lesson_status incomplete", "SetValue cmi.core.lesson_status completed");
+    assert_eq!(browser.eval("return calls"), json!(["Initialize", incomplete, "Commit"]));
+    browser.eval(&format!("const lab = {ACTIVITY}; lab.kill(); lab.seek(9); lab.pause()"));
+    until(&browser, "the activity is completed", "lessonStatus === 'completed'");
+    assert_eq!(leave_the_activity(&browser), "completed");
+    let calls = browser.eval("return calls");
+    assert_eq!(calls, json!(["Initialize", incomplete, "Commit", completed, "Commit", "Finish"]));
+}
+
+#[test]
+fn a_learning_platform_gives_no_credit_for_a_visit_and_takes_none_away() {
+    for (before, after) in [("not attempted", "incomplete"), ("completed", "completed")] {
+        let server = learning_platform(before);
+        assert_eq!(leave_the_activity(&open_browser(&server, DESKTOP)), after);
+    }
+}
+
+#[test]
+fn a_learning_platform_gives_no_credit_for_pressing_play() {
+    let server = learning_platform("not attempted");
+    let browser = open_browser(&server, DESKTOP);
+    // The refusal of the last command shows that the lab has handled those before it.
+    browser.eval(&format!(
+        "const lab = {ACTIVITY}; lab.addEventListener('refused', () => {{ window.isThere = true }});
+         lab.play(); lab.seek(60); lab.kill('nobody')"
+    ));
+    until(&browser, "a minute has passed", "window.isThere");
+    // Events of that minute are sent at the end of the frame.
+    browser.eval_async("await new Promise(done => requestAnimationFrame(() => requestAnimationFrame(done)))");
+    assert_eq!(leave_the_activity(&browser), "incomplete");
 }
 
 #[test]
