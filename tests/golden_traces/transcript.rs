@@ -146,7 +146,10 @@ impl Transcript {
                 Command::Ready(node) => format!("{} is to use {} again", n(m), n(node)),
                 other => format!("{} is told: {}", n(m), self.with_names(&format!("{other:?}"))),
             },
-            other @ (Fault::ClockJump(..) | Fault::DropMessage { .. }) => self.with_names(&format!("{other:?}")),
+            other @ (Fault::ClockJump(..)
+            | Fault::DropMessage { .. }
+            | Fault::CutBetween(..)
+            | Fault::MendBetween(..)) => self.with_names(&format!("{other:?}")),
         }
     }
 
@@ -248,6 +251,7 @@ impl Transcript {
             Note::Drained { node } => format!("has nothing under way at {} any more", n(node)),
             Note::Ready { node } => format!("uses {} again", n(node)),
             Note::ShuttingDown => "shuts down gracefully".to_owned(),
+            Note::Service(note) => self.with_names(&format!("{note:?}")),
             Note::NobodyIn => "has nobody to send requests to".to_owned(),
             Note::RetriesStopped { on: true } => "STOPS RETRYING: its budget is used up".to_owned(),
             Note::RetriesStopped { on: false } => "may retry again".to_owned(),

@@ -28,6 +28,10 @@ pub enum Domain {
     Fence = 8,
     /// (machine, process start and role): the tick phase and the timeout in ticks.
     Tick = 9,
+    /// (client, ordinal of the request): its item, and whether it calls an optional dependency.
+    Item = 10,
+    /// (item, time): when a cache entry expires.
+    Expiry = 11,
 }
 
 /// A premixed key without its ordinal, shared by all generators of one owner and domain.

@@ -92,6 +92,9 @@ impl Bounds {
                 ..ClientConfig::default()
             },
             cold_start: false,
+            service: None,
+            ingress: None,
+            placement: None,
         }
     }
 }

@@ -23,6 +23,11 @@ pub fn target(lang: Lang, target: Target) -> String {
         Target::Operator => words!(lang, "the operator", "值班人员").into(),
         Target::Balancer(index) => format!("L{}", numbered(index)),
         Target::Member(index) => format!("M{}", numbered(index)),
+        Target::LoadBalancer(index) => format!("lb-{}", numbered(index)),
+        Target::App(index) => format!("app-{}", numbered(index)),
+        Target::Cache(index) => format!("cache-{}", numbered(index)),
+        Target::Dependency => words!(lang, "the dependency", "非核心依赖").into(),
+        Target::Ingress => words!(lang, "the ingress", "流量入口").into(),
         Target::Leader => words!(lang, "the manager's leader", "集群管理器的领导者").into(),
         Target::Storage => words!(lang, "the shared storage", "共享存储").into(),
         Target::Sentinel(index) => {
@@ -70,7 +75,9 @@ pub(super) fn target_names(lang: Lang, targets: TargetsMut<'_>, names: &Names) -
             let sides: Vec<String> = groups.iter().map(side).collect();
             sides.join(words!(lang, " | ", " ｜ "))
         }
+        TargetsMut::Zone(zone) if names.has_geography() => names.zone(lang, zone),
         TargetsMut::Zone(zone) => (u32::from(zone) + 1).to_string(),
+        TargetsMut::ZoneLink(first, second) => format!("{} ↔ {}", names.zone(lang, first), names.zone(lang, second)),
         TargetsMut::Shard(shard) => super::cluster::shard(lang, shard),
         TargetsMut::Heir(None)
         | TargetsMut::Nodes
@@ -91,10 +98,12 @@ pub(super) fn amount(lang: Lang, detail: Detail<Ha>) -> String {
         Detail::Number("ppm", share) => ppm(lang, share as u32),
         Detail::Number("ppb", ppb) => format!("{}{}", sign(ppb), ppm(lang, (ppb.unsigned_abs() / 1_000) as u32)),
         Detail::Number(_, us) => format!("{}{}", sign(us), length(lang, us.unsigned_abs())),
-        Detail::Numbers([(_, latency_us), (_, jitter_us)]) => {
+        Detail::Numbers([("latency_us", latency_us), (_, jitter_us)]) => {
             format!("{} ± {}", length(lang, latency_us.into()), length(lang, jitter_us.into()))
         }
-        Detail::None | Detail::Switch(..) | Detail::Groups(_) | Detail::Command(_) => String::new(),
+        Detail::None | Detail::Numbers(_) | Detail::Switch(..) | Detail::Groups(_) | Detail::Command(_) => {
+            String::new()
+        }
     }
 }
 

@@ -18,6 +18,10 @@ labels! {
     stop: "Stop the process", "Shuts the process down gracefully (SIGTERM). A master or leader steps down first."; "正常停止进程", "让进程自行退出（SIGTERM）。主节点或领导者会先让出角色。";
     process_crash: "Kill the process", "The process dies, and the operating system closes its connections immediately."; "终止进程", "进程退出；操作系统立即关闭它的连接。";
     database_crash: "Kill only the database", "The database process dies. Its agent keeps running, and restarts it or fails over."; "只终止数据库进程", "数据库进程退出；守护进程仍在运行，会就地重启它或发起故障转移。";
+    service_crash: "Kill only the service", "nginx or HAProxy dies, and keepalived keeps running. Only a tracked script can notice."; "只终止服务进程", "nginx 或 HAProxy 退出，keepalived 仍在运行；只有检测脚本能发现。";
+    cut_zones: "Cut the zone link", "Blocks all traffic between two zones. Both keep running."; "断开可用区间链路", "两个可用区之间无法通信，但各自仍在运行。";
+    mend_zones: "Reconnect the zones", "Traffic flows between the two zones again."; "恢复可用区间链路", "两个可用区恢复通信。";
+    move_traffic: "Move the traffic", "DNS or the global balancer sends all clients to one zone, or to all zones again."; "切换流量", "让 DNS 或全局负载均衡把所有客户端切到一个可用区，或恢复到全部可用区。";
     machine_crash: "Crash the machine", "The whole machine stops suddenly. Other nodes are not notified."; "整机崩溃", "整台机器突然停止，没有任何通知。";
     power_loss: "Cut the power", "The machine stops, and writes that were not synced are lost."; "断电", "机器停止，未落盘的写入丢失。";
     restart: "Restart", "Boots the machine, or restarts its process, which recovers from disk. A frozen machine is rebooted."; "重启", "机器开机，或重新启动进程，从磁盘上的数据恢复；冻结的机器会强制重启。";
@@ -72,6 +76,10 @@ pub fn action_label(lang: Lang, action: &Action) -> &'static Label {
         Action::Stop { .. } => &labels.stop,
         Action::ProcessCrash { .. } => &labels.process_crash,
         Action::DatabaseCrash { .. } => &labels.database_crash,
+        Action::ServiceCrash { .. } => &labels.service_crash,
+        Action::CutZones { .. } => &labels.cut_zones,
+        Action::MendZones { .. } => &labels.mend_zones,
+        Action::MoveTraffic { .. } => &labels.move_traffic,
         Action::MachineCrash { .. } => &labels.machine_crash,
         Action::PowerLoss { .. } => &labels.power_loss,
         Action::Restart { .. } => &labels.restart,
@@ -136,9 +144,10 @@ pub fn choice_among(lang: Lang, action: &Action, names: &Names) -> String {
         }
         (Action::Gray { hang: false, .. }, ..) => words!(lang, "requests fail", "请求失败").into(),
         (Action::Gray { hang: true, .. }, ..) => words!(lang, "requests hang", "请求挂起").into(),
+        (Action::MoveTraffic { zone: None }, ..) => words!(lang, "all zones", "全部可用区").into(),
         _ if row.undo.as_ref() == Some(action) => words!(lang, "back to normal", "恢复正常").into(),
         (_, _, TargetsMut::Way(_, _, true)) => lang.texts().both_ways.into(),
-        (_, _, to @ (TargetsMut::Way(..) | TargetsMut::Zone(_) | TargetsMut::Shard(_))) => {
+        (_, _, to @ (TargetsMut::Way(..) | TargetsMut::Zone(_) | TargetsMut::ZoneLink(..) | TargetsMut::Shard(_))) => {
             target_names(lang, to, names)
         }
         (_, fault, _) => fault.map_or_else(String::new, |fault| amount(lang, fault.detail())),
@@ -211,6 +220,14 @@ pub(super) fn fault_clause(lang: Lang, fault: &Fault<Ha>, names: &Names) -> Stri
         Fault::DiskFull(actor, false) => {
             let actor = name(actor);
             say!(lang, "the disk on {actor} has free space again", "{actor} 的磁盘已释放空间")
+        }
+        Fault::CutBetween(a, b) => {
+            let (a, b) = (names.zone_of_set(lang, a), names.zone_of_set(lang, b));
+            say!(lang, "the link between {a} and {b} is cut", "{a} 与 {b} 之间的链路断开")
+        }
+        Fault::MendBetween(a, b) => {
+            let (a, b) = (names.zone_of_set(lang, a), names.zone_of_set(lang, b));
+            say!(lang, "the link between {a} and {b} is reconnected", "{a} 与 {b} 之间的链路恢复")
         }
         Fault::Cut(a, b) => {
             let (a, b) = (name(a), name(b));
@@ -373,6 +390,8 @@ fn command(lang: Lang, actor: &str, order: Command, names: &Names) -> String {
         Command::BecomeVoter => {
             say!(lang, "{actor} has caught up and becomes a voter", "{actor} 已追上数据，开始参与投票")
         }
+        Command::ServiceCrash => say!(lang, "the service on {actor} is killed", "终止 {actor} 的服务进程"),
+        Command::ServiceStart => say!(lang, "the service on {actor} is restarted", "重新启动 {actor} 的服务进程"),
         Command::DatabaseCrash => say!(lang, "the database process on {actor} is killed", "终止 {actor} 的数据库进程"),
         Command::FireTimer(timer) => {
             let timer = timer_name(lang, timer);
@@ -421,8 +440,8 @@ pub(super) fn fault_briefly(lang: Lang, fault: &Fault<Ha>, names: &Names) -> Str
         Fault::SlowDisk(..) => words!(lang, "slow disk", "磁盘变慢").into(),
         Fault::DiskFull(_, true) => words!(lang, "disk full", "磁盘写满").into(),
         Fault::DiskFull(_, false) => words!(lang, "disk space freed", "磁盘空间释放").into(),
-        Fault::Cut(..) => words!(lang, "link cut", "链路断开").into(),
-        Fault::Mend(..) => words!(lang, "link reconnected", "链路恢复").into(),
+        Fault::Cut(..) | Fault::CutBetween(..) => words!(lang, "link cut", "链路断开").into(),
+        Fault::Mend(..) | Fault::MendBetween(..) => words!(lang, "link reconnected", "链路恢复").into(),
         Fault::Partition(_) => words!(lang, "partition", "网络分区").into(),
         Fault::Heal => words!(lang, "network healed", "网络恢复").into(),
         Fault::Loss(_, _, 0) => words!(lang, "no extra loss", "不再丢包").into(),
@@ -471,6 +490,8 @@ fn command_briefly(lang: Lang, command: Command, names: &Names) -> String {
         Command::ForceNewCluster => words!(lang, "forced new cluster", "强制新集群").into(),
         Command::AddNode(_) => words!(lang, "added", "已添加").into(),
         Command::BecomeVoter => words!(lang, "becomes a voter", "参与投票").into(),
+        Command::ServiceCrash => words!(lang, "service killed", "服务进程崩溃").into(),
+        Command::ServiceStart => words!(lang, "service restarted", "服务进程重启").into(),
         Command::DatabaseCrash => words!(lang, "database killed", "数据库崩溃").into(),
         Command::FireTimer(_) => words!(lang, "timer fired", "定时器触发").into(),
         Command::Stop => words!(lang, "shutdown", "正常停止").into(),

@@ -119,6 +119,7 @@ pub mod status;
 mod summary;
 pub mod text_view;
 mod texts;
+pub mod tiers;
 mod topic;
 mod transition;
 mod tree;

@@ -4,7 +4,7 @@ use ha_lab_sim::MachineId;
 use ha_lab_systems::ha::Part;
 use ha_lab_systems::ha::message::{Brief, Kind, Refusal, Timer};
 
-use super::{Lang, Names, Terminology, ensemble, refusal, registry, sentinel};
+use super::{Lang, Names, Terminology, ensemble, refusal, registry, sentinel, tiers};
 
 /// Returns the short name of a message kind, for legends, filters and the log.
 pub fn kind(lang: Lang, kind: Kind) -> &'static str {
@@ -41,6 +41,9 @@ pub fn kind(lang: Lang, kind: Kind) -> &'static str {
         Kind::Decline => words!(lang, "promotion not needed", "无需升主"),
         Kind::Stopping => words!(lang, "shutdown notice", "停止通告"),
         Kind::Cooldown => words!(lang, "failover cooldown", "故障转移冷却期"),
+        Kind::Advert => words!(lang, "VRRP advertisement", "VRRP 通告"),
+        Kind::CacheUpdate => words!(lang, "cache update", "更新缓存"),
+        Kind::Miss => words!(lang, "cache miss", "缓存未命中"),
         Kind::Mount => words!(lang, "mount request", "挂载请求"),
         Kind::Mounted => words!(lang, "storage contents", "存储内容"),
         _ => sentinel::kind(lang, kind).unwrap_or_else(|| ensemble::kind(lang, kind)),
@@ -58,7 +61,7 @@ pub fn message(lang: Lang, brief: &Brief, names: &Names) -> String {
     let Brief { epoch, number, count, canary, .. } = *brief;
     let target = |number: u32| names.name(lang, MachineId::from_index(number as usize));
     let details = match brief.kind {
-        Kind::ReadRequest | Kind::WriteRequest | Kind::Done | Kind::NotMaster | Kind::Failed => {
+        Kind::ReadRequest | Kind::WriteRequest | Kind::Done | Kind::NotMaster | Kind::Failed | Kind::Miss => {
             let no = if canary {
                 say!(lang, "probe {number}", "探测 {number}")
             } else {
@@ -111,6 +114,9 @@ pub fn message(lang: Lang, brief: &Brief, names: &Names) -> String {
                 say!(lang, "{members}, epoch {epoch}", "{members}，任期 {epoch}")
             }
         }
+        Kind::Advert => say!(lang, "priority {number}", "优先级 {number}"),
+        Kind::CacheUpdate if count == 1 => say!(lang, "store item {number}", "写入条目 {number}"),
+        Kind::CacheUpdate => say!(lang, "delete item {number}", "删除条目 {number}"),
         Kind::Fence => target(number),
         Kind::FenceReply => {
             let target = target(number);
@@ -212,6 +218,8 @@ pub fn timer_among(lang: Lang, timer: Timer, names: &Names) -> String {
         Timer::Passed => words!(lang, "timeout of the oldest forwarded write", "最早转发的写请求超时").into(),
         Timer::Shutdown => words!(lang, "shutdown timeout", "停止超时").into(),
         Timer::DatabaseStart => words!(lang, "end of database startup", "数据库启动完成").into(),
+        Timer::Vrrp(timer) => tiers::vrrp_timer(lang, timer).into(),
+        Timer::ReadOnly => words!(lang, "end of read-only mode", "只读模式结束").into(),
         Timer::Tally => words!(lang, "next load sample", "下一次统计负载").into(),
         Timer::Session(_) => words!(lang, "client session setup", "客户端的会话建立").into(),
         Timer::Ttl => words!(lang, "DNS cache expiry", "DNS 缓存过期").into(),

@@ -7,6 +7,7 @@ use ha_lab_engine::scenario::{Scenario, Setup, Target, Term};
 use ha_lab_sim::MachineId;
 use ha_lab_systems::ha::cluster::Protocol;
 use ha_lab_systems::ha::limits::SEATS;
+use ha_lab_systems::ha::service::Placement;
 use ha_lab_systems::ha::shape::Decider;
 use ha_lab_systems::ha::{Config, Layout, Part};
 
@@ -22,6 +23,9 @@ pub struct Names {
     next_node: Option<u8>,
     /// The custom names from the scenario.
     own: Vec<CustomName>,
+    placement: Option<Placement>,
+    /// The zones' names, which may be empty or missing.
+    zones: Vec<String>,
     /// The words of the scenario's product and author, if it has any.
     vocabulary: Option<Arc<Vocabulary>>,
     /// Whether "lease" is reworded to the name of the master's lock, such as Patroni's leader lock. In the simulation, every node
@@ -75,6 +79,8 @@ impl Names {
         parts: Vec::new(),
         next_node: None,
         own: Vec::new(),
+        placement: None,
+        zones: Vec::new(),
         vocabulary: None,
         has_lock: false,
         uses_identifiers: false,
@@ -104,7 +110,9 @@ impl Names {
         let own = own.collect();
         let has_lock = matches!(scenario.system, Setup::MasterStandby(_))
             && vocabulary.as_ref().is_some_and(|vocabulary| vocabulary.replaces(Term::Lease));
-        Self { own, vocabulary, has_lock, ..names }
+        let zones = scenario.network.geography.iter().flat_map(|geography| &geography.zones);
+        let zones = zones.map(|zone| zone.name.clone()).collect();
+        Self { own, zones, placement: config.placement.clone(), vocabulary, has_lock, ..names }
     }
 
     /// Returns etcd1, etcd2 and so on for the manager of a product that uses etcd, unless the author has other names or words for it.
@@ -139,6 +147,8 @@ impl Names {
             parts: layout.parts().into_iter().map(|(_, part)| part).collect(),
             next_node: None,
             own: Vec::new(),
+            placement: None,
+            zones: Vec::new(),
             vocabulary: None,
             has_lock: false,
             uses_identifiers: false,
@@ -237,6 +247,25 @@ impl Names {
         }
     }
 
+    /// Whether zones are places, with names and latencies.
+    pub(super) fn has_geography(&self) -> bool {
+        self.placement.is_some()
+    }
+
+    /// Returns a zone's name: its own, or "zone 2".
+    pub fn zone(&self, lang: Lang, zone: u8) -> String {
+        let number = u32::from(zone) + 1;
+        let own = self.zones.get(usize::from(zone)).filter(|name| !name.is_empty());
+        own.cloned().unwrap_or_else(|| say!(lang, "zone {number}", "可用区 {number}"))
+    }
+
+    /// Returns the name of the zone that a bit set of machines is in, or else their names.
+    pub(super) fn zone_of_set(&self, lang: Lang, set: u32) -> String {
+        let machines = || self.possible_machines().filter(move |machine| set >> machine.index() & 1 == 1);
+        let zone = machines().find_map(|machine| self.placement.as_ref()?.zone(machine));
+        zone.map_or_else(|| self.list(lang, machines()), |zone| self.zone(lang, zone))
+    }
+
     /// Returns the default name of a client group: "Clients 2", or "Clients" if it is the only one.
     pub(super) fn clients(&self, lang: Lang, index: u8) -> String {
         if self.uses_identifiers {
@@ -329,6 +358,11 @@ impl Names {
                 say!(lang, "Sentinel {number}", "哨兵 {number}")
             }
             Part::Client(index) => self.clients(lang, index),
+            Part::LoadBalancer(index) => target(lang, Target::LoadBalancer(index)),
+            Part::App(index) => target(lang, Target::App(index)),
+            Part::Cache(index) => target(lang, Target::Cache(index)),
+            Part::Dependency => target(lang, Target::Dependency),
+            Part::Ingress => target(lang, Target::Ingress),
         }
     }
 }

@@ -14,7 +14,7 @@ pub use election::refusal;
 use ha_lab_sim::MachineId;
 use ha_lab_systems::ha::note::Note;
 
-use super::{Lang, Names, Terminology, agent, ensemble, pool, registry, sentinel};
+use super::{Lang, Names, Terminology, agent, ensemble, pool, registry, sentinel, tiers};
 
 /// Returns the log message for a note that `machine` wrote, in one or two sentences.
 pub fn note(lang: Lang, machine: MachineId, note: &Note, names: &Names) -> String {
@@ -91,6 +91,7 @@ pub fn note(lang: Lang, machine: MachineId, note: &Note, names: &Names) -> Strin
 
         Note::FailoverDeferred { why, left_us } => agent::deferred(lang, actor, why, left_us),
         Note::Agent(note) => agent::note(lang, actor, note),
+        Note::Service(note) => tiers::note(lang, actor, note, names),
         Note::Registry(note) => registry::note(lang, actor, &note, names),
         Note::Sentinel(note) => sentinel::note(lang, actor, note, names),
         Note::Repeated { .. } | Note::Outside | Note::Raft(_) | Note::Zab(_) => {

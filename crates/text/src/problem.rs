@@ -187,6 +187,16 @@ fn chinese_advice(advice: Advice) -> String {
 
 fn chinese_rule(rule: Rule) -> String {
     match rule {
+        Rule::MostMachines { most } => format!("各层机器连同客户端组合计不超过 {most} 台"),
+        Rule::MostAttempts { most } => format!("每个请求最多尝试 {most} 次：客户端、负载均衡器和应用服务器的尝试次数会相乘"),
+        Rule::ServiceNeedsData => "null，或换成有数据的系统：pool 本身已包含负载均衡器和应用服务器".into(),
+        Rule::IngressNeedsEntryPoints => "null，或换成带负载均衡器、应用服务器或代理的系统".into(),
+        Rule::NeedsTrafficManager => "ingress 为 dns 或 global_balancer 的系统".into(),
+        Rule::OnePriorityEach { count } => format!("最多 {count} 个优先级，每台运行 keepalived 的机器一个"),
+        Rule::NotAllBackups { workers } => format!("小于 {workers}：至少要有一台不是备用服务器"),
+        Rule::OneEntryPerZone { count } => format!("最多 {count} 项，与 network.zones 中的可用区一一对应"),
+        Rule::ZoneNameOfItsOwn => "与其他可用区不同的名称".into(),
+        Rule::DifferentZones => "两个不同的可用区".into(),
         Rule::Ordered => "下限不大于上限".into(),
         Rule::NeedsUndo => {
             "可以解除的故障，例如 slow、cut 或 gray；一次性的事件和命令请写在 faults.scheduled 中".into()

@@ -15,6 +15,9 @@ pub fn topic(lang: Lang, topic: Topic) -> &'static str {
         Topic::Consensus => words!(lang, "Consensus: Raft and Zab", "共识协议：Raft 与 Zab"),
         Topic::Workers => words!(lang, "Cluster managers and workers", "集群管理器与工作节点"),
         Topic::Pool => words!(lang, "Load balancing", "负载均衡"),
+        Topic::Service => words!(lang, "A whole service", "完整的服务"),
+        Topic::Overload => words!(lang, "Overload and cascading failure", "过载与级联故障"),
+        Topic::Zones => words!(lang, "Zones and disaster recovery", "可用区与容灾"),
         Topic::Published => words!(lang, "Reproducing published results", "复现论文中的实验"),
     }
 }

@@ -123,6 +123,9 @@ fn action(form: &mut Form, at: &str, targets: &Targets, is_allowed: impl Fn(&Act
         }
         Some(TargetsMut::Groups(_)) => summary.push(partition(form, &format!("{base}/groups"), targets, lang)),
         Some(TargetsMut::Zone(_)) => summary.push(zone(form, &format!("{base}/zone"), targets, lang)),
+        Some(TargetsMut::ZoneLink(..)) => {
+            summary.extend([0, 1].map(|end| zone(form, &format!("{base}/between/{end}"), targets, lang)));
+        }
         Some(TargetsMut::Shard(_)) => summary.push(shard(form, &format!("{base}/shard"), lang)),
         Some(
             TargetsMut::Nodes

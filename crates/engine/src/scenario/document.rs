@@ -10,9 +10,11 @@ use ha_lab_sim::Micros;
 use ha_lab_systems::ha::Part;
 use ha_lab_systems::ha::action::AMOUNTS;
 use ha_lab_systems::ha::config::ClientConfig as Clients;
+use ha_lab_systems::ha::ingress::Ingress;
 use ha_lab_systems::ha::options::{
     DAY, Field, HasOptions, MS, Unit, count, fields, flag, length, number, part, seconds,
 };
+use ha_lab_systems::ha::service::ServiceConfig;
 use serde::{Deserialize, Serialize};
 
 use super::action::Action;
@@ -45,8 +47,14 @@ pub struct Scenario {
     pub until_us: Micros,
     /// The architecture and its options.
     pub system: Setup,
-    /// How clients find the master.
+    /// How clients, or a service's app servers, find the master.
     pub router: Router,
+    /// The tiers between the clients and the system; `null`: none.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub service: Option<ServiceConfig>,
+    /// How clients reach the load balancers, or else the app servers or proxies; `null`: they have a list of them.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub ingress: Option<Ingress>,
     /// The clients and their workload.
     pub clients: Clients,
     /// Network latency, packet loss and zones.
@@ -207,6 +215,12 @@ pub enum Class {
     Members,
     /// The Sentinels.
     Sentinels,
+    /// The load balancers of a service.
+    LoadBalancers,
+    /// The app servers.
+    Apps,
+    /// The cache nodes.
+    Caches,
 }
 
 impl Class {
@@ -223,6 +237,9 @@ impl Class {
             Self::Balancers => matches!(part, Part::Balancer(_)),
             Self::Members => matches!(part, Part::Member(_)),
             Self::Sentinels => matches!(part, Part::Sentinel(_)),
+            Self::LoadBalancers => matches!(part, Part::LoadBalancer(_)),
+            Self::Apps => matches!(part, Part::App(_)),
+            Self::Caches => matches!(part, Part::Cache(_)),
         }
     }
 }
@@ -301,9 +318,9 @@ impl Scenario {
 
     /// Returns the settings that determine a run's behavior, excluding the seed.
     fn behavior_settings(&self) -> impl PartialEq {
-        let Self { system, router, clients, network, mut machines, faults, .. } = self.clone();
+        let Self { system, router, service, ingress, clients, network, mut machines, faults, .. } = self.clone();
         machines.names.clear();
-        (system, router, clients, network, machines, faults)
+        (system, router, service, ingress, clients, network, machines, faults)
     }
 
     /// Whether the description is that of a built-in scenario.
@@ -331,6 +348,8 @@ impl Default for Scenario {
             until_us: 60_000_000,
             system: Setup::default(),
             router: Router::default(),
+            service: None,
+            ingress: None,
             clients: Clients::default(),
             network: Network::default(),
             machines: Machines::default(),
@@ -352,6 +371,8 @@ impl HasOptions for Scenario {
         seconds("until_us", MS, LONGEST),
         part::<Setup>("system"),
         part::<Router>("router"),
+        part::<ServiceConfig>("service"),
+        part::<Ingress>("ingress"),
         part::<Clients>("clients"),
         part::<Network>("network"),
         part::<Machines>("machines"),

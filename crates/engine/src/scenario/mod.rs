@@ -12,6 +12,7 @@ mod advice;
 mod changes;
 mod compat;
 mod document;
+mod geography;
 mod omitted;
 mod options;
 mod parse;
@@ -27,6 +28,7 @@ mod schedule;
 mod schema;
 mod spelling;
 mod systems;
+mod tiers;
 pub mod timings;
 mod wiring;
 mod words;
@@ -41,6 +43,7 @@ pub use document::{
     Class, Distribution, Faults, Objective, RandomFaults, RandomKind, Recurring, Scenario, Scheduled, Text, VERSION,
     View,
 };
+pub use geography::{Geography, Zone, ZoneLink};
 use ha_lab_systems::ha::action;
 pub use ha_lab_systems::ha::action::{Action, Target};
 pub use ha_lab_systems::ha::cluster::{

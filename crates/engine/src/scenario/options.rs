@@ -10,6 +10,7 @@ use ha_lab_systems::ha::options::{
 use serde::{Deserialize, Serialize};
 
 use super::action::Target;
+use super::geography::Geography;
 
 /// How clients find the master.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -42,6 +43,9 @@ pub struct Network {
     /// Groups of machines that share a power supply and fail together on `zone_down`. List specific machines, not
     /// roles.
     pub zones: Vec<Vec<Target>>,
+    /// The zones' names, regions and latencies; `null`: zones only share their power supply.
+    #[serde(skip_serializing_if = "is_off")]
+    pub geography: Option<Geography>,
 }
 
 /// A latency, drawn uniformly for each message.
@@ -143,6 +147,7 @@ impl Default for Network {
             loss_ppm: 0,
             connection_timeout_us: 15_000_000,
             zones: Vec::new(),
+            geography: None,
         }
     }
 }
@@ -155,6 +160,7 @@ impl HasOptions for Network {
         seconds("connection_timeout_us", MS, DAY),
         length("zones", ZONES),
         length("zones[]", 32),
+        part::<Geography>("geography"),
     ];
 }
 

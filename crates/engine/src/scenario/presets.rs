@@ -32,6 +32,12 @@ pub enum Topic {
     Pool,
     /// Published measurements.
     Published,
+    /// A service with several tiers.
+    Service,
+    /// Overload and its remedies.
+    Overload,
+    /// Zones, regions and disaster recovery.
+    Zones,
 }
 
 macro_rules! presets {
@@ -132,6 +138,8 @@ pub fn presets() -> &'static [Preset] {
             "overload"
             "overload-cascade"
             "retry-budget";
+        Service:
+            "web-service";
         Published:
             "elections-lan-150-155"
             "elections-lan-150-200"

@@ -270,9 +270,45 @@ pub enum Rule {
         /// The maximum number of characters.
         most: usize,
     },
+    /// All machines together must not exceed the limit.
+    MostMachines {
+        /// The limit, including client groups.
+        most: usize,
+    },
+    /// The attempts of all tiers, multiplied, must not exceed the limit.
+    MostAttempts {
+        /// The limit.
+        most: usize,
+    },
+    /// A service's tiers need a data system behind them.
+    ServiceNeedsData,
+    /// An ingress needs load balancers, app servers or proxies behind it.
+    IngressNeedsEntryPoints,
+    /// The action requires DNS or a global balancer as the ingress.
+    NeedsTrafficManager,
+    /// At most one priority for each machine that runs keepalived.
+    OnePriorityEach {
+        /// The number of those machines.
+        count: usize,
+    },
+    /// At least one worker is not a backup server.
+    NotAllBackups {
+        /// The number of workers.
+        workers: u8,
+    },
+    /// At most one name and region for each zone.
+    OneEntryPerZone {
+        /// The number of zones.
+        count: usize,
+    },
+    /// No two zones have the same name.
+    ZoneNameOfItsOwn,
+    /// The two zones must differ.
+    DifferentZones,
 }
 
 impl fmt::Display for Rule {
+    #[expect(clippy::too_many_lines, reason = "a table with one short arm per variant")]
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match *self {
             Self::Ordered => write!(f, "the first bound not above the second"),
@@ -334,7 +370,7 @@ impl fmt::Display for Rule {
             Self::ElectionNeedsNodes => write!(f, "none, or \"zookeeper\" as system.cluster.manager: it needs znodes"),
             Self::AnyWorkerAnswers => write!(f, "false: any worker of a pool answers any request as it is"),
             Self::WeightsNeedWeighted => {
-                write!(f, "none, or \"weighted\" as system.pool.balancer.strategy: other strategies know no weights")
+                write!(f, "none, or \"weighted\" as the balancer's strategy: other strategies don't use weights")
             }
             Self::OneWeightEach { count } => write!(f, "at most {count} numbers, one for each worker"),
             Self::LogsNeedColdStart => {
@@ -373,6 +409,27 @@ impl fmt::Display for Rule {
             Self::Readable => write!(f, "a name such as db-1, without spaces around it and hidden characters"),
             Self::NameOfItsOwn => write!(f, "a name that no other machine has"),
             Self::Word { most } => write!(f, "a word of 1 to {most} visible characters, without spaces around it"),
+            Self::MostMachines { most } => {
+                write!(f, "at most {most} machines in all tiers together, including client groups")
+            }
+            Self::MostAttempts { most } => write!(
+                f,
+                "at most {most} attempts per request: those of the clients, the load balancers and the app servers multiply"
+            ),
+            Self::ServiceNeedsData => {
+                write!(f, "null, or a system that stores data: a pool already has load balancers and app servers")
+            }
+            Self::IngressNeedsEntryPoints => write!(f, "null, or a system with load balancers, app servers or proxies"),
+            Self::NeedsTrafficManager => write!(f, "a system with dns or global_balancer as its ingress"),
+            Self::OnePriorityEach { count } => {
+                write!(f, "at most {count} priorities, one for each machine with keepalived")
+            }
+            Self::NotAllBackups { workers } => {
+                write!(f, "less than {workers}: at least one server must not be a backup")
+            }
+            Self::OneEntryPerZone { count } => write!(f, "at most {count} items, one for each zone in network.zones"),
+            Self::ZoneNameOfItsOwn => write!(f, "a name that no other zone has"),
+            Self::DifferentZones => write!(f, "two different zones"),
         }
     }
 }

@@ -26,6 +26,8 @@ pub(super) struct Violation {
 pub(super) fn check(scenario: &Scenario) -> Vec<Violation> {
     let mut checker = Checker { scenario, layout: scenario.layout(), added: 0, violations: Vec::new() };
     scenario.system.options().check(&mut checker);
+    checker.tiers();
+    checker.geography();
     checker.traffic();
     checker.machine_lists();
     checker.names();
@@ -37,7 +39,7 @@ pub(super) fn check(scenario: &Scenario) -> Vec<Violation> {
 pub(crate) struct Checker<'a> {
     /// The scenario being checked.
     pub(super) scenario: &'a Scenario,
-    layout: Layout,
+    pub(super) layout: Layout,
     /// The number of data nodes, beyond those of the layout, that the field being checked may refer to.
     added: usize,
     violations: Vec<Violation>,
@@ -127,6 +129,11 @@ impl Checker<'_> {
             Target::Balancer(index) => (index, layout.balancers.len()),
             Target::Member(index) => (index, layout.members.len()),
             Target::Sentinel(index) => (index, layout.sentinels.len()),
+            Target::LoadBalancer(index) => (index, layout.service.load_balancers.len()),
+            Target::App(index) => (index, layout.service.apps.len()),
+            Target::Cache(index) => (index, layout.service.caches.len()),
+            Target::Dependency => (0, usize::from(layout.service.dependency.is_some())),
+            Target::Ingress => (0, usize::from(layout.service.ingress.is_some())),
             Target::Master | Target::Standby | Target::OldMaster if !self.scenario.shape().has_roles() => {
                 self.refuse(Rule::NoRolesInAPool, name(target), &[at, "system"]);
                 return false;
@@ -193,7 +200,16 @@ impl Checker<'_> {
         let name = written.as_str().or_else(|| written.as_object()?.keys().next().map(String::as_str));
         let name = name.expect("an action serializes to a string or an object with one key");
         let shape = self.scenario.shape();
+        let field = |field: &str| format!("{at}.{name}.{field}");
         let violated = match action {
+            Action::Gray { on, .. } | Action::Recover { on }
+                if matches!(on, Target::App(_) | Target::Cache(_) | Target::Dependency) =>
+            {
+                self.exists(*on, &field("on"));
+                return;
+            }
+            Action::Drain { on } | Action::Ready { on } if self.is_balanced_tier(*on) => return,
+            Action::MoveTraffic { .. } if self.layout.service.ingress.is_none() => Some(Rule::NeedsTrafficManager),
             Action::PoisonWrite | Action::RestoreBackup { .. } | Action::Promote { .. } | Action::Switchover { .. }
                 if !shape.stores_data =>
             {
@@ -210,7 +226,6 @@ impl Checker<'_> {
         if let Some(rule) = violated {
             return self.refuse(rule, Actual::literal(name), &[at, "system"]);
         }
-        let field = |field: &str| format!("{at}.{name}.{field}");
         match action.clone().row(ANY, ANY).whom {
             TargetsMut::Machine(on) => _ = self.exists(*on, &field("on")),
             TargetsMut::Node(on) => self.data_node(*on, &field("on")),
@@ -219,6 +234,7 @@ impl Checker<'_> {
             TargetsMut::Link((first, second)) => self.pair(*first, *second, &field("between[0]"), &field("between[1]")),
             TargetsMut::Groups(groups) => self.groups(groups, &field("groups")),
             TargetsMut::Zone(zone) => self.zone(zone, &field("zone")),
+            TargetsMut::ZoneLink(first, second) => self.zone_link((first, second), &field("between")),
             TargetsMut::Shard(shard) => self.shard(shard, at),
             TargetsMut::Heir(Some(to)) => self.data_node(*to, &field("to")),
             TargetsMut::Manager if !shape.has_ensemble() => {
@@ -235,6 +251,15 @@ impl Checker<'_> {
         if matches!(action, Action::RestoreBackup { .. }) && !self.scenario.has_backups() {
             self.refuse(Rule::NeedsBackup, Actual::literal(name), &[at, "system"]);
         }
+    }
+
+    /// Whether a target is an app server behind load balancers, or an entry point behind DNS or a global balancer.
+    fn is_balanced_tier(&self, on: Target) -> bool {
+        let service = &self.layout.service;
+        wiring::machine_of(&self.layout, on).is_some_and(|machine| {
+            !service.load_balancers.is_empty() && service.apps.contains(&machine)
+                || service.ingress.is_some() && self.layout.entry_points().contains(&machine)
+        })
     }
 
     fn data_node(&mut self, on: Target, at: &str) {
@@ -295,7 +320,7 @@ impl Checker<'_> {
         }
     }
 
-    fn zone(&mut self, zone: u8, at: &str) {
+    pub(super) fn zone(&mut self, zone: u8, at: &str) {
         let count = self.scenario.network.zones.len();
         if usize::from(zone) >= count {
             self.refuse(Rule::Exists { count }, Actual::literal(zone), &[at, "network.zones"]);

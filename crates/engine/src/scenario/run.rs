@@ -2,6 +2,7 @@
 
 mod growth;
 mod memory;
+mod tiers;
 
 use ha_lab_sim::{Fault, MachineId, Origin, SimTime, Sink, Status, TraceHash, World};
 use ha_lab_systems::ha::cluster::EnsembleConfig;
@@ -252,6 +253,9 @@ impl Run {
         if needs_data && !self.shape().stores_data {
             return Err(ActionError::Stateless);
         }
+        if let Some(faults) = self.service_faults(action)? {
+            return Ok(faults);
+        }
         let mut action = match *action {
             Action::DropMessage { from, to, position } => {
                 let fault = self.world.drop_fault(self.resolve(from)?, self.resolve(to)?, position.into());
@@ -268,8 +272,10 @@ impl Run {
         if action.row(ANY, ANY).kind == Kind::Order {
             return self.operator_commands(&action);
         }
+        let is_for_any_server = matches!(action, Action::Gray { .. } | Action::Recover { .. });
         let pairs = match action.row(ANY, ANY).whom {
             TargetsMut::Groups(groups) => return Ok(vec![self.partition(groups)?]),
+            TargetsMut::Node(on) if is_for_any_server => self.server(*on).map(|server| vec![(server, server)])?,
             targets => self.machine_pairs(targets)?,
         };
         let mut faults: Vec<_> = pairs.into_iter().filter_map(|(m, n)| action.row(m, n).fault).collect();
@@ -314,7 +320,7 @@ impl Run {
                 if both_ways { vec![(from, to), (to, from)] } else { vec![(from, to)] }
             }
             TargetsMut::Link((first, second)) => vec![pair(*first, *second)?],
-            TargetsMut::Zone(zone) => each(self.zones.get(usize::from(zone)).ok_or(ActionError::NoSuchZone(zone))?),
+            TargetsMut::Zone(zone) => each(&self.powered_by(zone)?),
             TargetsMut::Nodes => each(&layout.data),
             // ZooKeeper has no quota.
             TargetsMut::Manager => {
@@ -328,7 +334,8 @@ impl Run {
             | TargetsMut::Groups(_)
             | TargetsMut::Heir(_)
             | TargetsMut::Shard(_)
-            | TargetsMut::Schedule => {
+            | TargetsMut::Schedule
+            | TargetsMut::ZoneLink(..) => {
                 vec![(ANY, ANY)]
             }
         })
@@ -382,8 +389,8 @@ impl Run {
             // In a cluster the worker asks the manager, and the balancers follow.
             Action::Drain { on } if self.shape().is_managed() => vec![send(worker(on)?, Command::Drain(worker(on)?))],
             Action::Ready { on } if self.shape().is_managed() => vec![send(worker(on)?, Command::Ready(worker(on)?))],
-            Action::Drain { on } => self.command_balancers(Command::Drain(self.node(on)?))?,
-            Action::Ready { on } => self.command_balancers(Command::Ready(self.node(on)?))?,
+            Action::Drain { on } => self.command_each(&layout.balancers, Command::Drain(self.node(on)?))?,
+            Action::Ready { on } => self.command_each(&layout.balancers, Command::Ready(self.node(on)?))?,
             Action::Join { .. } | Action::Leave { .. } if !self.shape().is_managed() => {
                 return Err(ActionError::NoManager);
             }
@@ -468,17 +475,6 @@ impl Run {
         let has_state =
             |id: MachineId| self.world.machine(id).disk().image().member.as_ref().is_some_and(|disk| !disk.is_blank());
         self.world.config().members().iter().copied().filter(move |id| *id != survivor && has_state(*id))
-    }
-
-    /// Sends a command to every running load balancer.
-    fn command_balancers(&self, command: Command) -> Result<Vec<Fault<Ha>>, ActionError> {
-        let balancers = &self.layout().balancers;
-        if balancers.is_empty() {
-            return Err(ActionError::NoBalancer);
-        }
-        let is_running = |id: &&MachineId| self.world.machine(**id).status().has_process();
-        let commands: Vec<_> = balancers.iter().filter(is_running).map(|id| Fault::Command(*id, command)).collect();
-        if commands.is_empty() { Err(ActionError::NotRunning(Target::Balancer(0))) } else { Ok(commands) }
     }
 
     /// Builds a partition. A machine listed twice, by role and directly, goes in the first group that lists it.

@@ -13,6 +13,16 @@ use super::systems::{ProcessConfig, Surroundings};
 impl Scenario {
     /// Returns the machine layout.
     pub fn layout(&self) -> Layout {
+        self.system_layout().with_service(self.service.as_ref(), self.ingress.as_ref())
+    }
+
+    /// Whether the scenario has tiers, an ingress or zones with latencies. See [`Config::is_service`].
+    pub fn is_service(&self) -> bool {
+        self.service.is_some() || self.ingress.is_some() || self.network.geography.is_some()
+    }
+
+    /// Returns the layout of the system and its clients, without the tiers between them.
+    pub(super) fn system_layout(&self) -> Layout {
         let (proxies, dns) = match &self.router {
             _ if self.shape().has_balancers => (0, false),
             // Validation reports out-of-range counts; here they are only clamped.
@@ -34,6 +44,9 @@ impl Scenario {
             system,
             nodes,
             router: if layout.balancers.is_empty() { router(&self.router) } else { config::Router::Balancer },
+            service: self.service.clone(),
+            ingress: self.ingress.clone(),
+            placement: self.network.placement(&layout),
             layout,
             clients: config::ClientConfig {
                 reads_anywhere: self.clients.reads_anywhere || reads_anywhere,
@@ -49,7 +62,7 @@ impl Scenario {
         let parts = config.layout.parts();
         WorldSpec {
             machines: parts.iter().map(|(id, _)| self.machine(&config.layout, *id)).collect(),
-            links: parts.iter().flat_map(|from| parts.iter().map(|to| self.link(from.1, to.1))).collect(),
+            links: parts.iter().flat_map(|from| parts.iter().map(|to| self.link(&config, *from, *to))).collect(),
             connection_timeout_us: self.network.connection_timeout_us,
             config: Rc::new(config),
         }
@@ -68,10 +81,15 @@ impl Scenario {
         }
     }
 
-    fn link(&self, from: Part, to: Part) -> LinkSpec {
+    fn link(&self, config: &Config, from: (MachineId, Part), to: (MachineId, Part)) -> LinkSpec {
         let client = |part| matches!(part, Part::Client(_));
-        let latency = if client(from) || client(to) { self.network.to_clients } else { self.network.between_nodes };
-        LinkSpec { latency_lo_us: latency.lo_us, latency_hi_us: latency.hi_us, loss_ppm: self.network.loss_ppm }
+        let latency = if client(from.1) || client(to.1) { self.network.to_clients } else { self.network.between_nodes };
+        let added_us = self.network.distance_us(config.placement.as_ref(), from.0, to.0);
+        LinkSpec {
+            latency_lo_us: latency.lo_us + added_us,
+            latency_hi_us: latency.hi_us + added_us,
+            loss_ppm: self.network.loss_ppm,
+        }
     }
 }
 
@@ -89,6 +107,11 @@ pub(super) fn machine_of(layout: &Layout, target: Target) -> Option<MachineId> {
         Target::Balancer(index) => layout.balancers.get(usize::from(index)).copied(),
         Target::Member(index) => layout.members.get(usize::from(index)).copied(),
         Target::Sentinel(index) => layout.sentinels.get(usize::from(index)).copied(),
+        Target::LoadBalancer(index) => layout.service.load_balancers.get(usize::from(index)).copied(),
+        Target::App(index) => layout.service.apps.get(usize::from(index)).copied(),
+        Target::Cache(index) => layout.service.caches.get(usize::from(index)).copied(),
+        Target::Dependency => layout.service.dependency,
+        Target::Ingress => layout.service.ingress,
         Target::Master | Target::Standby | Target::OldMaster | Target::Leader => None,
     }
 }

@@ -11,4 +11,5 @@ mod master_standby;
 mod pool;
 mod products;
 mod sentinel;
+mod service;
 mod shrink;

@@ -3,6 +3,7 @@
 use serde::Serialize;
 
 use super::{MachineId, World};
+use crate::limits;
 use crate::machine::{Machine, Status};
 use crate::system::{Input, StableHash, System};
 use crate::time::Micros;
@@ -76,6 +77,10 @@ pub enum Fault<S: System> {
         /// A summary of the message.
         brief: S::Brief,
     },
+    /// Nothing passes between two sets of machines, in either direction. Bit *i* of a set is machine *i*.
+    CutBetween(u32, u32),
+    /// Restores the links between two sets of machines.
+    MendBetween(u32, u32),
 }
 
 /// The target of a fault.
@@ -137,6 +142,8 @@ impl<S: System> Fault<S> {
             Self::DropMessage { id, from, to, .. } => {
                 (20, "drop_message", Way(from, to), Detail::Number("message", id.cast_signed()))
             }
+            Self::CutBetween(a, b) => (21, "cut_zones", Network, Detail::Numbers([("first", a), ("second", b)])),
+            Self::MendBetween(a, b) => (22, "mend_zones", Network, Detail::Numbers([("first", a), ("second", b)])),
         }
     }
 
@@ -172,6 +179,17 @@ impl<S: System> Fault<S> {
         }
     }
 
+    /// Whether the fault stops all traffic from one machine to another, or in the opposite direction.
+    pub fn separates(&self, a: MachineId, b: MachineId) -> bool {
+        let group = |groups: u64, m: MachineId| groups >> (2 * m.index()) & 3;
+        match *self {
+            Self::Cut(c, d) => (a, b) == (c, d) || (a, b) == (d, c),
+            Self::Partition(groups) => group(groups, a) != group(groups, b),
+            Self::CutBetween(first, second) => links_between(first, second).any(|link| link == (a, b)),
+            _ => false,
+        }
+    }
+
     /// The two-bit groups of [`Fault::Partition`] from a function that tells each machine's group (0 to 3).
     pub fn partition(machines: usize, group: impl Fn(MachineId) -> u8) -> Self {
         let groups = (0..machines).fold(0_u64, |bits, index| {
@@ -181,6 +199,13 @@ impl<S: System> Fault<S> {
         });
         Self::Partition(groups)
     }
+}
+
+/// Returns the links between two sets of machines, in both directions.
+fn links_between(first: u32, second: u32) -> impl Iterator<Item = (MachineId, MachineId)> {
+    let members =
+        |set: u32| (0..limits::MACHINES).filter(move |index| set >> index & 1 == 1).map(MachineId::from_index);
+    members(first).flat_map(move |a| members(second).flat_map(move |b| [(a, b), (b, a)]))
 }
 
 impl<S: System> StableHash for Fault<S> {
@@ -216,6 +241,8 @@ impl<S: System> World<S> {
             Fault::ClockRate(m, ppb) => machine(m).clock.rate_ppb() != ppb,
             Fault::Cut(from, to) => !self.network.link(from, to).cut,
             Fault::Mend(from, to) => self.network.link(from, to).cut,
+            Fault::CutBetween(a, b) => links_between(a, b).any(|(from, to)| !self.network.link(from, to).cut),
+            Fault::MendBetween(a, b) => links_between(a, b).any(|(from, to)| self.network.link(from, to).cut),
             Fault::Partition(groups) => !self.network.is_partitioned_into(groups),
             Fault::Heal => !self.network.is_fully_connected(),
             Fault::Loss(a, b, ppm) => self.network.link(a, b).extra_loss_ppm != ppm,
@@ -261,6 +288,11 @@ impl<S: System> World<S> {
             Fault::DiskFull(m, full) => self.machines[m.index()].disk.set_full(full),
             Fault::Cut(from, to) => self.network.link_mut(from, to).cut = true,
             Fault::Mend(from, to) => self.network.link_mut(from, to).cut = false,
+            Fault::CutBetween(a, b) | Fault::MendBetween(a, b) => {
+                for (from, to) in links_between(a, b) {
+                    self.network.link_mut(from, to).cut = matches!(fault, Fault::CutBetween(..));
+                }
+            }
             Fault::Partition(groups) => self.network.partition(groups),
             Fault::Heal => self.network.heal(),
             Fault::Loss(a, b, ppm) => {

@@ -271,6 +271,27 @@ pub enum Action {
     },
     /// Adds an empty data node: a standby, an ensemble member or a worker. It takes the next index, and counts once it has caught up.
     AddNode,
+    /// Only the program beside keepalived dies, and keepalived keeps running. Without keepalived this is a process crash.
+    ServiceCrash {
+        /// The target machine.
+        on: Target,
+    },
+    /// Cuts every link between the machines of two zones.
+    CutZones {
+        /// The zones' indexes in `network.zones`.
+        between: (u8, u8),
+    },
+    /// Restores every link between the machines of two zones.
+    MendZones {
+        /// The zones' indexes in `network.zones`.
+        between: (u8, u8),
+    },
+    /// The operator makes DNS or the global balancer send all traffic to one zone.
+    MoveTraffic {
+        /// The zone's index in `network.zones`; `null`: to all zones again.
+        #[serde(default)]
+        zone: Option<u8>,
+    },
 }
 
 /// The maximum number of zones.
@@ -289,6 +310,9 @@ pub const AMOUNTS: &[Field] = &[
     fields("delay", &[ms("latency_us", 0, 60 * SECOND), ms("jitter_us", 0, 60 * SECOND)]),
     fields("zone_down", &[up_to("zone", 0, ZONES - 1)]),
     fields("zone_up", &[up_to("zone", 0, ZONES - 1)]),
+    fields("cut_zones", &[up_to("between[]", 0, ZONES - 1)]),
+    fields("mend_zones", &[up_to("between[]", 0, ZONES - 1)]),
+    fields("move_traffic", &[up_to("zone", 0, ZONES - 1)]),
     fields("accept_loss", &[up_to("shard", 0, limits::SHARDS as usize - 1)]),
     fields("clock_jump", &[seconds("by_us", -365 * DAY, 365 * DAY)]),
     fields("clock_rate", &[number("ppb", -500_000_000, 500_000_000, Unit::Drift)]),
@@ -333,7 +357,7 @@ pub enum Kind {
 pub enum TargetsMut<'a> {
     /// Any machine.
     Machine(&'a mut Target),
-    /// A data node.
+    /// A data node or, for gray failures and draining, a server in one of a service's tiers.
     Node(&'a mut Target),
     /// A server of an ensemble.
     Server(&'a mut Target),
@@ -361,6 +385,8 @@ pub enum TargetsMut<'a> {
     Network,
     /// The scenario's schedule.
     Schedule,
+    /// Every link between two zones.
+    ZoneLink(u8, u8),
 }
 
 impl<'a> TargetsMut<'a> {
@@ -379,7 +405,8 @@ impl<'a> TargetsMut<'a> {
             | Self::Clients
             | Self::Client
             | Self::Network
-            | Self::Schedule => Vec::new(),
+            | Self::Schedule
+            | Self::ZoneLink(..) => Vec::new(),
         }
     }
 }
@@ -405,6 +432,7 @@ impl Action {
     pub fn row(&mut self, m: MachineId, n: MachineId) -> Row<'_> {
         use TargetsMut::{
             Client, Clients, Groups, Heir, Link, Machine, Manager, Network, Node, Nodes, Server, Shard, Way, Zone,
+            ZoneLink,
         };
         let inject = |command| Fault::Command(m, command);
         match self {
@@ -414,6 +442,9 @@ impl Action {
             Self::WipeDisk { on } => one_shot(Fault::WipeDisk(m), Self::Restart { on: *on }, Machine(on)),
             Self::Stop { on } => one_shot(inject(Command::Stop), Self::Restart { on: *on }, Machine(on)),
             Self::DatabaseCrash { on } => one_shot(inject(Command::DatabaseCrash), Self::Restart { on: *on }, Node(on)),
+            Self::ServiceCrash { on } => {
+                one_shot(inject(Command::ServiceCrash), Self::Restart { on: *on }, Machine(on))
+            }
             Self::Restart { on } => repair(Fault::Restart(m), Machine(on)),
             Self::Freeze { on } => one_shot(Fault::Freeze(m), Self::Thaw { on: *on }, Machine(on)),
             Self::Thaw { on } => repair(Fault::Thaw(m), Machine(on)),
@@ -444,6 +475,13 @@ impl Action {
             }
             Self::ZoneDown { zone } => one_shot(Fault::PowerLoss(m), Self::ZoneUp { zone: *zone }, Zone(*zone)),
             Self::ZoneUp { zone } => repair(Fault::Restart(m), Zone(*zone)),
+            // The zones' machines are only known at run time.
+            Self::CutZones { between } => {
+                one_shot(Fault::CutBetween(0, 0), Self::MendZones { between: *between }, ZoneLink(between.0, between.1))
+            }
+            Self::MendZones { between } => repair(Fault::MendBetween(0, 0), ZoneLink(between.0, between.1)),
+            Self::MoveTraffic { zone: Some(zone) } => operator_command(Self::MoveTraffic { zone: None }, Zone(*zone)),
+            Self::MoveTraffic { zone: None } => operator_command(None, Network),
             Self::ClockJump { on, by_us } => {
                 let back = by_us.checked_neg().map(|by_us| Self::ClockJump { on: *on, by_us });
                 one_shot(Fault::ClockJump(m, *by_us), back, Machine(on))
@@ -544,10 +582,12 @@ impl Action {
         let Menu { on, other, node, server, heir: successor, zones, shards } = menu;
         let between = (on, other);
         let directions = [(on, other, true), (on, other, false), (other, on, false)];
+        let zone_links = || (0..zones).flat_map(|first| (first + 1..zones).map(move |second| (first, second)));
         vec![
             (Group::Machines, vec![Self::Stop { on }]),
             (Group::Machines, vec![Self::ProcessCrash { on }]),
             (Group::Machines, vec![Self::DatabaseCrash { on: node }]),
+            (Group::Machines, vec![Self::ServiceCrash { on }]),
             (Group::Machines, vec![Self::MachineCrash { on }]),
             (Group::Machines, vec![Self::PowerLoss { on }]),
             (Group::Machines, vec![Self::Restart { on }]),
@@ -562,6 +602,8 @@ impl Action {
             (Group::Network, directions.map(|(from, to, both_ways)| Self::Cut { from, to, both_ways }).into()),
             (Group::Network, directions.map(|(from, to, both_ways)| Self::Mend { from, to, both_ways }).into()),
             (Group::Network, vec![Self::Partition { groups: vec![vec![other], vec![on]] }]),
+            (Group::Network, zone_links().map(|between| Self::CutZones { between }).collect()),
+            (Group::Network, zone_links().map(|between| Self::MendZones { between }).collect()),
             (Group::Network, vec![Self::Heal]),
             (Group::Network, vec![Self::DropMessage { from: on, to: other, position: 0 }]),
             (Group::Network, [300_000, 100_000, 900_000, 0].map(|ppm| Self::Loss { between, ppm }).into()),
@@ -589,6 +631,7 @@ impl Action {
             (Group::Orders, vec![Self::Switchover { to: successor }]),
             (Group::Orders, vec![Self::Drain { on: node }]),
             (Group::Orders, vec![Self::Ready { on: node }]),
+            (Group::Orders, (0..zones).map(Some).chain([None]).map(|zone| Self::MoveTraffic { zone }).collect()),
             (Group::Orders, vec![Self::Join { on: node }]),
             (Group::Orders, vec![Self::Leave { on: node }]),
             (Group::Orders, (0..shards).map(|shard| Self::AcceptLoss { shard }).collect()),

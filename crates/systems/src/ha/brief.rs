@@ -110,6 +110,9 @@ pub enum Kind {
     Hello,
     Stopping,
     Cooldown,
+    Advert,
+    CacheUpdate,
+    Miss,
 }
 
 impl StableHash for Brief {
@@ -123,13 +126,14 @@ impl MessageBrief<Brief> for Message {
     fn brief(&self) -> Brief {
         let summary = |kind, epoch, number, count| Brief { kind, canary: false, epoch, number, count, lane: 0 };
         match self {
-            Self::Request { id, attempt, op, epoch } => {
+            Self::Request { id, attempt, op, epoch, .. } => {
                 let kind = if op.kind == OpKind::Read { Kind::ReadRequest } else { Kind::WriteRequest };
                 Brief { canary: id.canary, ..summary(kind, *epoch, id.ordinal, u32::from(*attempt)) }
             }
             Self::Response { id, attempt, answer, epoch } => {
                 let kind = match answer {
-                    Answer::Done(_) => Kind::Done,
+                    Answer::Done(_) | Answer::Fallback(..) => Kind::Done,
+                    Answer::Miss(_) => Kind::Miss,
                     Answer::NotMaster(_) => Kind::NotMaster,
                     Answer::Failed | Answer::Unknown | Answer::Refused => Kind::Failed,
                 };
@@ -173,6 +177,10 @@ impl MessageBrief<Brief> for Message {
             Self::Decline { order } => summary(Kind::Decline, 0, *order, 0),
             Self::Stopping { epoch } => summary(Kind::Stopping, *epoch, 0, 0),
             Self::Cooldown { left_us } => summary(Kind::Cooldown, 0, (left_us / 1_000) as u32, 0),
+            Self::Advert { priority } => summary(Kind::Advert, 0, (*priority).into(), 0),
+            Self::CacheUpdate { item, version } => {
+                summary(Kind::CacheUpdate, 0, (*item).into(), version.is_some().into())
+            }
             Self::Raft(message) => briefs::raft_brief(message),
             Self::Zab(message) => briefs::zab_brief(message),
             Self::Shard(shard, body) => Brief { lane: *shard, ..body.brief() },

@@ -14,8 +14,11 @@ pub use nodes::{
 };
 pub use route::{Dns, Proxy};
 
+use super::ingress::Ingress;
+use super::limits;
 use super::manager::{Agent, ClusterConfig, EnsembleConfig};
 pub use super::sentinel::{MinReplicas, Sentinels};
+use super::service::{Placement, ServiceConfig, ServiceLayout};
 pub use super::system::SystemKind;
 
 /// The complete configuration of a system.
@@ -35,6 +38,12 @@ pub struct Config {
     pub clients: ClientConfig,
     /// Whether the system starts without a master and has to elect one.
     pub cold_start: bool,
+    /// The tiers between the clients and the data system.
+    pub service: Option<ServiceConfig>,
+    /// How clients reach the first tier.
+    pub ingress: Option<Ingress>,
+    /// Where the machines are, if zones have latencies between them.
+    pub placement: Option<Placement>,
 }
 
 impl Config {
@@ -102,6 +111,21 @@ impl Config {
     pub fn shard_of(&self, key: u8) -> u8 {
         key % self.shards()
     }
+
+    /// Returns the first probe key. The last keys, one per shard, are reserved for probes.
+    pub(in crate::ha) fn first_probe_key(&self) -> u8 {
+        limits::KEYS as u8 - self.shards()
+    }
+
+    /// Returns the key under which the data system stores an item.
+    pub(in crate::ha) fn key_of_item(&self, item: u16) -> u8 {
+        (item % u16::from(self.first_probe_key())) as u8
+    }
+
+    /// Returns how many calls one caller can have in flight on one hop.
+    pub(in crate::ha) fn max_calls(&self) -> usize {
+        if self.is_service() { limits::CALLS } else { limits::REQUESTS }
+    }
 }
 
 /// The role of each machine.
@@ -134,6 +158,8 @@ pub struct Layout {
     pub added_after_epoch: Vec<u32>,
     /// Bit *i*: data node *i* was added and is still catching up, so it doesn't vote.
     pub learners: u8,
+    /// The machines in front of the data system.
+    pub service: ServiceLayout,
 }
 
 /// The role of one machine.
@@ -161,6 +187,16 @@ pub enum Part {
     Member(u8),
     /// A Sentinel, which monitors the master and its replicas and runs failovers, with its index among the Sentinels.
     Sentinel(u8),
+    /// A load balancer in front of app servers, with its index in its tier.
+    LoadBalancer(u8),
+    /// An app server, with its index in its tier.
+    App(u8),
+    /// A cache node, with its index in its tier.
+    Cache(u8),
+    /// The non-critical service that app servers call.
+    Dependency,
+    /// The DNS service or global balancer in front of all tiers.
+    Ingress,
 }
 
 impl Layout {
@@ -196,6 +232,7 @@ impl Layout {
             sentinels: Vec::new(),
             added_after_epoch: Vec::new(),
             learners: 0,
+            service: ServiceLayout::default(),
         }
     }
 
@@ -263,6 +300,11 @@ impl Layout {
         parts.extend(indexed(&self.balancers, Part::Balancer));
         parts.extend(indexed(&self.members, Part::Member));
         parts.extend(indexed(&self.sentinels, Part::Sentinel));
+        parts.extend(indexed(&self.service.load_balancers, Part::LoadBalancer));
+        parts.extend(indexed(&self.service.apps, Part::App));
+        parts.extend(indexed(&self.service.caches, Part::Cache));
+        parts.extend(self.service.dependency.map(|id| (id, Part::Dependency)));
+        parts.extend(self.service.ingress.map(|id| (id, Part::Ingress)));
         parts.extend(added);
         parts
     }

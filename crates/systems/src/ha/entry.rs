@@ -1,9 +1,10 @@
 //! Types shared by all systems: requests and answers, log entries and positions, and the in-sync set.
 
-use ha_lab_sim::MachineId;
+use ha_lab_sim::{Domain, MachineId, Rng};
 use serde::Serialize;
 
 use super::limits::KEYS;
+use super::service::FallbackKind;
 
 /// A log position: the epoch of the master that wrote the entry, and its index.
 ///
@@ -25,6 +26,14 @@ pub struct RequestId {
     pub ordinal: u32,
     /// Whether the request is a probe.
     pub canary: bool,
+}
+
+impl RequestId {
+    /// Returns a random number generator that belongs to this request. `purpose` separates several in one domain.
+    pub(in crate::ha) fn rng(self, seed: u64, domain: Domain, purpose: u8) -> Rng {
+        let owner = u64::from(self.site) | u64::from(self.canary) << 8 | u64::from(purpose) << 16;
+        Rng::keyed(seed, domain, owner, self.ordinal.into())
+    }
 }
 
 /// The operation that a request asks for.
@@ -84,6 +93,17 @@ pub enum Answer {
     Unknown,
     /// Not accepted, because the server is shutting down. Equivalent to a refused connection.
     Refused,
+    /// The cache has no valid entry. Carries the version of an expired one, if there is any.
+    Miss(Option<Pos>),
+    /// Success through a fallback, with the version read or written.
+    Fallback(FallbackKind, Pos),
+}
+
+impl Answer {
+    /// Whether the server did what it was asked. A cache miss counts.
+    pub fn is_success(self) -> bool {
+        matches!(self, Self::Done(_) | Self::Miss(_) | Self::Fallback(..))
+    }
 }
 
 /// The agreed in-sync set: only its members may be promoted.

@@ -26,12 +26,13 @@ impl Config {
     /// Returns the maximum number of data nodes, including those that are added while the system runs.
     pub fn max_nodes(&self) -> usize {
         let shape = self.shape();
-        match shape.decider {
+        let of_system = match shape.decider {
             _ if shape.masters != Masters::One => limits::POOL,
             Decider::Nobody => 1,
             Decider::Members => limits::ENSEMBLE,
             _ => limits::DATA_NODES,
-        }
+        };
+        of_system.min(self.layout.data.len() + ha_lab_sim::limits::MACHINES - self.layout.machines())
     }
 
     /// Returns the configuration of a running system with one more data node, which is the last machine.
@@ -113,6 +114,8 @@ impl Node {
             NodeKind::Holder(worker) => worker.reconfigure(config, now),
             NodeKind::Gateway(gateway) => gateway.reconfigure(config),
             NodeKind::Sentinel(sentinel) => sentinel.reconfigure(config, now),
+            NodeKind::App(app) => app.reconfigure(config),
+            NodeKind::Cache(cache) => cache.reconfigure(config),
             // These don't use the list of nodes.
             NodeKind::Dns(_) | NodeKind::Worker(_) => {}
         }

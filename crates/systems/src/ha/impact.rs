@@ -21,6 +21,12 @@ pub enum Impact {
 
 /// Looks up a fault's kind, and the fault that undoes it on the same machines.
 fn look_up(fault: &Fault<Ha>) -> Option<(Kind, Option<Fault<Ha>>)> {
+    // The table has no entries for these, whose machines are only known at run time.
+    match *fault {
+        Fault::CutBetween(first, second) => return Some((Kind::Stroke, Some(Fault::MendBetween(first, second)))),
+        Fault::MendBetween(..) | Fault::Command(_, Command::ServiceStart) => return Some((Kind::Repair, None)),
+        _ => {}
+    }
     let (m, n) = match fault.scope() {
         Scope::Machine(m) => (m, m),
         Scope::Way(m, n) => (m, n),

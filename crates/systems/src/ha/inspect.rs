@@ -2,8 +2,10 @@
 
 use ha_lab_sim::{Machine, MachineId, World};
 
+use super::client::Client;
 use super::config::Part;
 use super::gray::GrayFailure;
+use super::ingress::Keepalived;
 use super::log::Log;
 use super::manager::{LogRef, Member, MemberDisk};
 use super::master_standby::{DataNode, State};
@@ -11,6 +13,7 @@ use super::message::Timer;
 use super::note::Note;
 use super::pool::{Balancer, Worker};
 use super::sentinel::Sentinel;
+use super::service::{App, Cache};
 use super::shards;
 use super::system::{Ha, Node, NodeKind};
 
@@ -138,19 +141,41 @@ impl Node {
         self.member().and_then(Member::leads)
     }
 
-    /// Returns this process as a pool's worker, if it is one.
+    /// Returns the servers and queue of a pool's worker, an app server, a cache node or the dependency.
     pub fn worker(&self) -> Option<&Worker> {
         match &self.kind {
             NodeKind::Worker(worker) => Some(worker),
+            NodeKind::App(app) => Some(app.worker()),
+            NodeKind::Cache(cache) => Some(cache.worker()),
             _ => None,
         }
     }
 
+    /// Returns this process as a client group, if it is one.
+    pub fn client(&self) -> Option<&Client> {
+        if let NodeKind::Client(client) = &self.kind { Some(client) } else { None }
+    }
+
+    /// Returns this process as an app server, if it is one.
+    pub fn app(&self) -> Option<&App> {
+        if let NodeKind::App(app) = &self.kind { Some(app) } else { None }
+    }
+
+    /// Returns this process as a cache node, if it is one.
+    pub fn cache(&self) -> Option<&Cache> {
+        if let NodeKind::Cache(cache) = &self.kind { Some(cache) } else { None }
+    }
+
+    /// Returns keepalived, if it runs beside this process.
+    pub fn keepalived(&self) -> Option<&Keepalived> {
+        self.keepalived.as_deref()
+    }
+
     /// Whether the process has a gray failure: it looks healthy, but requests fail or hang.
     pub fn is_gray(&self) -> bool {
-        let failure = match &self.kind {
-            NodeKind::Member(member) => member.trouble(),
-            NodeKind::Worker(worker) => worker.trouble(),
+        let failure = match (self.member(), self.worker()) {
+            (Some(member), _) => member.trouble(),
+            (_, Some(worker)) => worker.trouble(),
             _ => return self.data_nodes().any(|node| node.trouble() != GrayFailure::None),
         };
         failure != GrayFailure::None
@@ -174,7 +199,7 @@ impl Node {
         }
     }
 
-    /// Returns this process as a pool's balancer, if it is one.
+    /// Returns this process as a load balancer or the ingress, if it is one.
     pub fn balancer(&self) -> Option<&Balancer> {
         match &self.kind {
             NodeKind::Balancer(balancer) => Some(balancer),
@@ -237,6 +262,7 @@ impl Note {
         match self {
             Self::Raft(note) => note.is_story(),
             Self::Zab(note) => note.is_story(),
+            Self::Service(note) => note.is_story(),
             Self::Suspected { .. }
             | Self::Canvassing { .. }
             | Self::Decided { .. }
@@ -310,5 +336,10 @@ pub fn short_name(part: Part) -> String {
         Part::Balancer(index) => format!("L{}", index + 1),
         Part::Member(index) => format!("M{}", index + 1),
         Part::Sentinel(index) => format!("Sentinel {}", index + 1),
+        Part::LoadBalancer(index) => format!("lb-{}", index + 1),
+        Part::App(index) => format!("app-{}", index + 1),
+        Part::Cache(index) => format!("cache-{}", index + 1),
+        Part::Dependency => "dependency".to_owned(),
+        Part::Ingress => "ingress".to_owned(),
     }
 }

@@ -16,7 +16,7 @@ pub const KEYS: usize = 16;
 pub const LOG_TAIL: usize = 4_096;
 /// Entries in one replication message.
 pub const BATCH: usize = 64;
-/// Requests that one client group can have in flight.
+/// Requests that one client group can have in flight, unless it calls a service.
 pub const REQUESTS: usize = 512;
 /// Heartbeat intervals remembered by the phi-accrual detector.
 pub const PHI_SAMPLES: usize = 32;
@@ -35,8 +35,22 @@ pub const FOLD_EVERY: u32 = 2_048;
 pub const SEED_ENTRIES: usize = 1_000;
 /// Maximum number of workers in a pool.
 pub const POOL: usize = 8;
-/// Maximum number of balancers in a pool.
+/// Maximum number of balancers of a cluster.
 pub const BALANCERS: usize = 2;
+/// Maximum number of load balancers of a pool or service.
+pub const LOAD_BALANCERS: usize = 6;
+/// Maximum number of app servers.
+pub const APPS: usize = 12;
+/// Maximum number of cache nodes.
+pub const CACHES: usize = 6;
+/// Maximum number of items in a service with a cache.
+pub const ITEMS: usize = 2_000;
+/// Calls that one caller in a service can have in flight on one hop.
+pub const CALLS: usize = 2_048;
+/// Maximum number of attempts that the tiers of a service can make together for one request.
+pub const ATTEMPTS: usize = 256;
+/// Maximum number of calls in a circuit breaker's window.
+pub const BREAKER_WINDOW: usize = 128;
 /// Maximum number of shards in a cluster.
 pub const SHARDS: u8 = 4;
 /// Commands from workers and balancers that can wait at one member to be applied.
@@ -48,7 +62,7 @@ pub const ZNODES: usize = 64;
 /// Components in a znode's path.
 pub const ZNODE_DEPTH: usize = 3;
 /// Maximum number of requests that a worker serves concurrently.
-pub const SERVERS: u8 = 16;
+pub const SERVERS: u8 = 200;
 /// Maximum length of a worker's queue.
 pub const QUEUE: u16 = 1_000;
 /// Requests, probes and health checks that a worker serves concurrently.

@@ -7,6 +7,7 @@ use serde::Serialize;
 
 pub use super::brief::{Brief, Kind};
 pub use super::entry::{Answer, Entry, InSync, Op, OpKind, Pos, RequestId, Snapshot};
+use super::ingress::VrrpTimer;
 use super::log::Log;
 pub use super::manager::EnsembleStatus;
 use super::manager::{Cmd, Ensemble, raft, registry, zab};
@@ -27,6 +28,8 @@ pub enum Message {
         op: Op,
         /// The newest epoch that the sender knows.
         epoch: u32,
+        /// How much longer the sender waits, if it passes its deadline on.
+        deadline_us: Option<u64>,
     },
     /// The answer to a request.
     Response {
@@ -279,6 +282,18 @@ pub enum Message {
         /// For how much longer.
         left_us: u64,
     },
+    /// A VRRP advertisement.
+    Advert {
+        /// The master's priority; 0 if it resigns.
+        priority: u8,
+    },
+    /// An app server stores or deletes a cache entry.
+    CacheUpdate {
+        /// The item.
+        item: u16,
+        /// The version to store; `None` deletes the entry.
+        version: Option<Pos>,
+    },
 }
 
 /// A timer of a process.
@@ -355,6 +370,10 @@ pub enum Timer {
     Shutdown,
     /// The database that an agent restarts is up.
     DatabaseStart,
+    /// A timer of keepalived.
+    Vrrp(VrrpTimer),
+    /// An app server leaves read-only mode.
+    ReadOnly,
 }
 
 /// An operator command, or a fault injected inside a process.
@@ -410,6 +429,10 @@ pub enum Command {
     AddNode(MachineId),
     /// To an added standby that has caught up: vote from now on.
     BecomeVoter,
+    /// The program beside keepalived dies, and keepalived keeps running.
+    ServiceCrash,
+    /// The program beside keepalived is started again.
+    ServiceStart,
 }
 
 impl StableHash for Timer {
@@ -453,6 +476,8 @@ impl StableHash for Timer {
             Self::Sentinel => (46, 0),
             Self::Shutdown => (60, 0),
             Self::DatabaseStart => (61, 0),
+            Self::Vrrp(timer) => (70, timer as u64),
+            Self::ReadOnly => (71, 0),
         };
         sink(tag << 32 | detail);
     }
@@ -483,6 +508,8 @@ impl StableHash for Command {
             }
             Self::AddNode(node) => (40, u64::from(node.number())),
             Self::BecomeVoter => (41, 0),
+            Self::ServiceCrash => (60, 0),
+            Self::ServiceStart => (61, 0),
             Self::BeAdded(EnsembleStatus { epoch, committed, members }) => {
                 sink(27 << 32 | u64::from(epoch));
                 sink(members.into());

@@ -6,6 +6,7 @@
 
 pub mod action;
 mod brief;
+mod caller;
 pub mod client;
 pub mod cluster;
 pub mod config;
@@ -17,6 +18,7 @@ pub mod fencing;
 mod gray;
 mod growth;
 mod impact;
+pub mod ingress;
 pub mod inspect;
 mod lease;
 pub mod limits;
@@ -29,9 +31,12 @@ mod node_timer;
 pub mod note;
 pub mod options;
 pub mod pool;
+pub mod protection;
 pub mod roles;
+mod route;
 pub mod router;
 pub mod sentinel;
+pub mod service;
 pub mod shape;
 pub mod shards;
 mod shutdown;

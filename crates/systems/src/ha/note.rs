@@ -9,7 +9,7 @@ use serde::Serialize;
 
 use super::manager::{raft, registry, zab};
 use super::message::{InSync, OpKind, Pos, Refusal, RequestId};
-use super::sentinel;
+use super::{sentinel, service};
 
 /// How a request ended for its client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
@@ -529,6 +529,8 @@ pub enum Note {
     Agent(AgentNote),
     /// A pool worker, balancer or proxy refuses new requests, and will exit once those in progress are finished.
     ShuttingDown,
+    /// An event in a service's tiers.
+    Service(service::Note),
 }
 
 impl Note {
@@ -538,6 +540,7 @@ impl Note {
             Self::Issued { .. } | Self::Finished { .. } | Self::Acknowledged { .. } | Self::Tries { .. } => false,
             Self::Raft(note) => note.is_story(),
             Self::Zab(note) => note.is_story(),
+            Self::Service(note) => note.is_story(),
             _ => true,
         }
     }
@@ -628,6 +631,10 @@ impl StableHash for Note {
             }
             Self::Sentinel(note) => {
                 sink(46 << 56);
+                return note.words(sink);
+            }
+            Self::Service(note) => {
+                sink(48 << 56);
                 return note.words(sink);
             }
             Self::ShortOfStandbys { on } => (47, on.into(), 0),

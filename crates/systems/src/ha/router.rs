@@ -277,7 +277,7 @@ impl Proxy {
         while self.forwarded.len() > super::limits::REQUESTS * super::limits::SITES {
             super::limits::drop_first(&mut self.forwarded);
         }
-        out.stream(self.config.layout.data[target], Message::Request { id, attempt, op, epoch });
+        out.stream(self.config.layout.data[target], Message::Request { id, attempt, op, epoch, deadline_us: None });
     }
 
     /// Returns the master for a request. Without epochs, all nodes that pass the master check are treated alike.

@@ -1,4 +1,4 @@
-//! Graceful shutdown of pool workers, balancers and proxies.
+//! Graceful shutdown of pool workers, app servers, balancers and proxies.
 //!
 //! After [`Command::Stop`] the process refuses new requests, fails health checks, finishes the requests in progress and
 //! exits. Real servers close their listening socket for this. The simulator multiplexes all requests to a peer on one
@@ -56,6 +56,7 @@ impl Shutdown {
 fn is_idle(process: &NodeKind) -> Option<bool> {
     match process {
         NodeKind::Worker(worker) => Some(worker.is_idle()),
+        NodeKind::App(app) => Some(app.worker().is_idle()),
         NodeKind::Balancer(balancer) => Some(balancer.is_idle()),
         NodeKind::Gateway(gateway) => Some(gateway.open_requests() == 0),
         NodeKind::Proxy(proxy) => Some(proxy.open_requests() == 0),

@@ -10,6 +10,7 @@ use super::client::Client;
 use super::config::{Config, Part, Router};
 use super::durable::{Durable, Write};
 use super::fencing::{Fencer, Operator};
+use super::ingress::Keepalived;
 use super::inspect::Role;
 use super::manager::{self, ClusterConfig, EnsembleConfig, Member, MemberDisk};
 use super::master_standby::{self, DataNode};
@@ -18,6 +19,7 @@ use super::note::Note;
 use super::pool::{self, Balancer, PoolConfig, Worker};
 use super::router::{Dns, Proxy};
 use super::sentinel::Sentinel;
+use super::service::{App, Cache, Hop};
 use super::shape::{Decider, Shape};
 use super::shards::{self, Gateway};
 use super::shutdown::Shutdown;
@@ -64,6 +66,7 @@ pub struct Node {
     pub kind: NodeKind,
     first: bool,
     shutdown: Shutdown,
+    pub(super) keepalived: Option<Box<Keepalived>>,
 }
 
 /// The kinds of processes.
@@ -87,9 +90,9 @@ pub enum NodeKind {
     Client(Client),
     /// Holds the data of all data nodes.
     Storage(Storage),
-    /// A worker of a pool.
+    /// A worker of a pool, or a service's dependency.
     Worker(Box<Worker>),
-    /// Spreads requests over a pool.
+    /// Spreads requests over a pool or over app servers, or is a service's ingress.
     Balancer(Box<Balancer>),
     /// A worker of a cluster, which holds shards.
     Holder(Box<shards::Worker>),
@@ -97,6 +100,10 @@ pub enum NodeKind {
     Gateway(Box<Gateway>),
     /// Monitors a master and its replicas, and runs failovers.
     Sentinel(Box<Sentinel>),
+    /// An app server.
+    App(Box<App>),
+    /// A cache node.
+    Cache(Box<Cache>),
 }
 
 impl System for Ha {
@@ -121,7 +128,9 @@ impl System for Ha {
                 SystemKind::Cluster(_) => {
                     NodeKind::Holder(Box::new(shards::Worker::new(shared, machine, index, durable)))
                 }
-                SystemKind::Pool(_) => NodeKind::Worker(Box::new(Worker::new(shared, durable))),
+                SystemKind::Pool(ref pool) => {
+                    NodeKind::Worker(Box::new(Worker::new(config, pool.worker, Hop::Backends, durable)))
+                }
             },
             Part::Member(_) => NodeKind::Member(Box::new(Member::new(shared, machine, durable))),
             Part::Sentinel(_) => NodeKind::Sentinel(Box::new(Sentinel::new(shared, machine, durable))),
@@ -130,14 +139,22 @@ impl System for Ha {
             Part::Dns => NodeKind::Dns(Dns::new(shared, durable)),
             Part::Fencer => NodeKind::Fencer(Fencer::new(shared, machine)),
             Part::Operator => NodeKind::Operator(Operator::new(shared, durable)),
-            Part::Client(site) => NodeKind::Client(Client::new(shared, site)),
+            Part::Client(site) => NodeKind::Client(Client::new(shared, machine, site)),
             Part::Storage => NodeKind::Storage(Storage::new(shared, durable)),
             Part::Balancer(_) if config.cluster().is_some() => {
                 NodeKind::Gateway(Box::new(Gateway::new(shared, machine)))
             }
-            Part::Balancer(_) => NodeKind::Balancer(Box::new(Balancer::new(shared))),
+            Part::Balancer(_) | Part::LoadBalancer(_) | Part::Ingress => {
+                NodeKind::Balancer(Box::new(Balancer::new(shared, machine)))
+            }
+            Part::App(index) => NodeKind::App(Box::new(App::new(shared, machine, index, durable))),
+            Part::Cache(index) => NodeKind::Cache(Box::new(Cache::new(shared, machine, index, durable))),
+            Part::Dependency => {
+                let options = config.service.as_ref().and_then(|service| service.dependency).unwrap_or_default();
+                NodeKind::Worker(Box::new(Worker::new(config, options.worker, Hop::Dependency, durable)))
+            }
         };
-        Node { kind, first, shutdown: Shutdown::default() }
+        Node { kind, first, shutdown: Shutdown::default(), keepalived: Keepalived::on(config, machine).map(Box::new) }
     }
 
     fn provision(config: &Rc<Config>, machine: MachineId) -> Durable {
@@ -243,7 +260,7 @@ impl Node {
             NodeKind::Storage(_) => Role::Storage,
             NodeKind::Balancer(_) | NodeKind::Gateway(_) => Role::Balancer,
             NodeKind::Holder(worker) if worker.owns().next().is_some() => Role::Owner,
-            NodeKind::Holder(_) | NodeKind::Worker(_) => Role::Worker,
+            NodeKind::Holder(_) | NodeKind::Worker(_) | NodeKind::App(_) | NodeKind::Cache(_) => Role::Worker,
         }
     }
 
@@ -270,10 +287,18 @@ impl Process<Ha> for Node {
             let Some(early) = self.early_timer(timer, out) else { return };
             input = early;
         }
-        if self.shutdown.intercepts(&self.kind, &input, out) {
+        let first = self.first;
+        if self.keepalived.as_mut().is_some_and(|keepalived| keepalived.intercepts(&input, first, out))
+            || self.shutdown.intercepts(&self.kind, &input, out)
+        {
             return;
         }
-        let first = self.first;
+        // The ingress checks only that a proxy runs.
+        if let Input::Message { from, body: Message::Check { round, .. }, .. } = input
+            && matches!(self.kind, NodeKind::Proxy(_) | NodeKind::Gateway(_))
+        {
+            return out.datagram(from, Message::CheckReply { round, master: false, epoch: 0, well: true });
+        }
         let stops_itself = matches!(self.kind, NodeKind::Member(_) | NodeKind::Data(_) | NodeKind::Holder(_));
         if matches!(input, Input::Command(Command::Stop)) && !stops_itself {
             return out.exit();
@@ -286,13 +311,15 @@ impl Process<Ha> for Node {
             NodeKind::Dns(dns) => dns.step(&input, out),
             NodeKind::Fencer(fencer) => fencer.step(&input, out),
             NodeKind::Operator(operator) => operator.step(&input, out),
-            NodeKind::Client(client) => client.step(now, input, first, out),
+            NodeKind::Client(client) => client.step(now, &input, first, out),
             NodeKind::Storage(storage) => storage.step(input, out),
             NodeKind::Worker(worker) => worker.step(now, &input, first, out),
             NodeKind::Balancer(balancer) => balancer.step(now, &input, out),
             NodeKind::Holder(worker) => worker.step(now, input, first, out),
             NodeKind::Gateway(gateway) => gateway.step(now, &input, first, out),
             NodeKind::Sentinel(sentinel) => sentinel.step(now, &input, first, rng, out),
+            NodeKind::App(app) => app.step(now, &input, first, out),
+            NodeKind::Cache(cache) => cache.step(now, &input, first, out),
         }
         self.shutdown.exit_if_idle(&self.kind, out);
     }

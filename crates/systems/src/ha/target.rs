@@ -40,6 +40,16 @@ pub enum Target {
     Leader,
     /// A Sentinel, by index.
     Sentinel(u8),
+    /// A service's load balancer, by index.
+    LoadBalancer(u8),
+    /// An app server, by index.
+    App(u8),
+    /// A cache node, by index.
+    Cache(u8),
+    /// The non-critical service that app servers call.
+    Dependency,
+    /// The DNS service or global balancer in front of all tiers.
+    Ingress,
 }
 
 impl Target {
@@ -57,6 +67,11 @@ impl Target {
             Part::Balancer(index) => Self::Balancer(index),
             Part::Member(index) => Self::Member(index),
             Part::Sentinel(index) => Self::Sentinel(index),
+            Part::LoadBalancer(index) => Self::LoadBalancer(index),
+            Part::App(index) => Self::App(index),
+            Part::Cache(index) => Self::Cache(index),
+            Part::Dependency => Self::Dependency,
+            Part::Ingress => Self::Ingress,
         }
     }
 

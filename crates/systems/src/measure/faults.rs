@@ -45,7 +45,7 @@ impl TrackedFault {
     /// Whether another fault, with its remedy, ends this one by undoing or replacing it.
     fn ends_with(&self, new: &Fault<Ha>, remedy: Option<Fault<Ha>>) -> bool {
         match (self.fault.fault, *new) {
-            (Fault::Cut(..), Fault::Heal)
+            (Fault::Cut(..) | Fault::CutBetween(..), Fault::Heal)
             | (Fault::Command(_, Command::SendPoison), Fault::Command(_, Command::Restore)) => true,
             // A machine that is told to start isn't running yet.
             _ if matches!(remedy, Some(Fault::Restart(_) | Fault::Thaw(_))) => false,
@@ -178,23 +178,16 @@ impl Faults {
 
     /// Whether a partition, or a cut in either direction, separates two machines.
     pub(super) fn separates(&self, a: MachineId, b: MachineId) -> bool {
-        let group = |groups: u64, m: MachineId| groups >> (2 * m.index()) & 3;
-        self.tracked.iter().filter(|tracked| tracked.ended.is_none()).any(|tracked| match tracked.fault.fault {
-            Fault::Cut(c, d) => (a, b) == (c, d) || (a, b) == (d, c),
-            Fault::Partition(groups) => group(groups, a) != group(groups, b),
-            _ => false,
-        })
+        self.tracked.iter().any(|tracked| tracked.ended.is_none() && tracked.fault.fault.separates(a, b))
     }
 
     /// Whether no fault affects `b` or its link to `a`, so that suspecting `b` is a false alarm.
     pub(super) fn is_unaffected(&self, a: MachineId, b: MachineId) -> bool {
-        let group = |groups: u64, m: MachineId| groups >> (2 * m.index()) & 3;
         let is_pair = |c: MachineId, d: MachineId| (a, b) == (c, d) || (a, b) == (d, c);
         !self.tracked.iter().filter(|tracked| tracked.ended.is_none()).any(|tracked| match tracked.fault.fault {
-            Fault::Cut(c, d) | Fault::Loss(c, d, _) | Fault::Delay(c, d, ..) => is_pair(c, d),
-            Fault::Partition(groups) => group(groups, a) != group(groups, b),
+            Fault::Loss(c, d, _) | Fault::Delay(c, d, ..) => is_pair(c, d),
             Fault::ClockJump(m, _) | Fault::ClockRate(m, _) => m == a || m == b,
-            fault => fault.machine() == Some(b),
+            fault => fault.separates(a, b) || fault.machine() == Some(b),
         })
     }
 }

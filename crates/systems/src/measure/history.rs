@@ -23,7 +23,6 @@ use ha_lab_sim::{MachineId, SimTime};
 use litemap::LiteMap;
 
 use super::limits;
-use crate::ha::limits::KEYS;
 use crate::ha::message::{Pos, RequestId};
 
 /// A bitmap of the writes at [`limits::PAGE_PLACES`] consecutive log indexes of one branch.
@@ -134,7 +133,7 @@ struct Acknowledgement {
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 struct PendingRequest {
     issued: SimTime,
-    /// The newest acknowledged version of its key when it was issued.
+    /// The newest acknowledged version of its item when it was issued.
     newest: Pos,
     acknowledged: Vec<Acknowledgement>,
 }
@@ -152,8 +151,8 @@ pub(super) struct History {
     lost: u64,
     /// The lost writes that were acknowledged while another node was also master.
     conflicting: u64,
-    /// Newest acknowledged version of each key.
-    newest: [Pos; KEYS],
+    /// Newest acknowledged version of each item: each key, unless there is a cache.
+    newest: Rc<Vec<Pos>>,
     pending: LiteMap<RequestId, PendingRequest>,
 }
 
@@ -283,11 +282,11 @@ impl History {
         number
     }
 
-    pub(super) fn issued(&mut self, at: SimTime, id: RequestId, key: u8) {
+    pub(super) fn issued(&mut self, at: SimTime, id: RequestId, item: u16) {
         if self.pending.len() == limits::REQUESTS {
             crate::ha::limits::drop_first(&mut self.pending);
         }
-        let newest = self.newest[usize::from(key)];
+        let newest = self.newest.get(usize::from(item)).copied().unwrap_or_default();
         self.pending.insert(id, PendingRequest { issued: at, newest, acknowledged: Vec::new() });
     }
 
@@ -337,9 +336,10 @@ impl History {
 
     /// Records that a client received a write's acknowledgement. Returns whether the write is already lost, because the
     /// surviving log changed while the acknowledgement was in flight.
-    pub(super) fn written(&mut self, id: RequestId, key: u8, version: Pos) -> bool {
-        let newest = &mut self.newest[usize::from(key)];
-        *newest = version.max(*newest);
+    pub(super) fn written(&mut self, id: RequestId, item: u16, version: Pos) -> bool {
+        let (newest, item) = (Rc::make_mut(&mut self.newest), usize::from(item));
+        newest.resize(newest.len().max(item + 1), Pos::default());
+        newest[item] = version.max(newest[item]);
         let request = self.pending.remove(&id).unwrap_or_default();
         let acknowledged = request.acknowledged.iter().rfind(|ack| ack.pos == version);
         let Some(number) = acknowledged.map(|ack| ack.branch).or_else(|| self.find(version.epoch, None)) else {

@@ -40,7 +40,7 @@ pub const PAGES: usize = 16_384;
 /// Acknowledgements remembered for one request in flight.
 pub const ACKNOWLEDGEMENTS: usize = 4;
 /// Requests in flight, over all client groups.
-pub const REQUESTS: usize = crate::ha::limits::SITES * crate::ha::limits::REQUESTS;
+pub const REQUESTS: usize = crate::ha::limits::SITES * crate::ha::limits::CALLS;
 /// How long an order to change the master can still be the cause of an outage.
 pub const ORDER_WINDOW_US: Micros = 10_000_000;
 /// Elections of one run that are kept.

@@ -28,6 +28,7 @@ use super::service::{READS, Service, StateChange, WRITES};
 use super::shard::ShardRecorder;
 use super::split_brain::{self, SplitBrain};
 use super::status::{ServiceIncident, ServiceStatus, StatusRecorder, TrafficBucket};
+use super::tiers::TierRecorder;
 use crate::ha::cluster::registry;
 use crate::ha::limits::KEYS;
 use crate::ha::message::{Command, Kind};
@@ -51,6 +52,7 @@ pub struct MetricsRecorder {
     records: Records,
     overall: Overall,
     status: StatusRecorder,
+    tiers: Option<Box<TierRecorder>>,
 }
 
 /// The archived lists of a metrics recorder. Archives of the same run share their common parts.
@@ -94,6 +96,7 @@ impl MetricsRecorder {
             records: Records::new(),
             overall: Overall::new(shards.into(), primary_kind),
             status: StatusRecorder::new(config),
+            tiers: config.is_service().then(Box::default),
             parts,
         }
     }
@@ -234,6 +237,11 @@ impl MetricsRecorder {
     /// long at first, and longer in long runs.
     pub fn traffic(&self, now: SimTime) -> Vec<TrafficBucket> {
         self.status.traffic(now)
+    }
+
+    /// Returns the traffic between the tiers, if the system is a service.
+    pub fn tiers(&self) -> Option<&TierRecorder> {
+        self.tiers.as_deref()
     }
 
     /// Returns the number of shards, which is 1 unless the system is a cluster.
@@ -407,6 +415,9 @@ impl Sink<Ha> for MetricsRecorder {
     fn event(&mut self, at: SimTime, _: u64, event: &Event<Ha>) {
         self.now = at;
         self.status.event(at, event);
+        if let Some(tiers) = &mut self.tiers {
+            tiers.event(at, event);
+        }
         match event {
             Event::Note { machine, lane, note } => self.note(at, *machine, *lane, note),
             Event::Sent { from, brief, .. } if brief.kind == Kind::Heartbeat => {

@@ -50,6 +50,9 @@
 //! #         ..ClientConfig::default()
 //! #     },
 //! #     cold_start: false,
+//! #     service: None,
+//! #     ingress: None,
+//! #     placement: None,
 //! # };
 //! // One data node and one client, which sends a write probe every 50 ms. The 3rd to the 6th fail.
 //! let client = config.layout.clients[0];
@@ -100,6 +103,7 @@ mod split_brain;
 mod status;
 #[cfg(test)]
 mod tests;
+mod tiers;
 
 pub use budget::Budget;
 pub use elections::{Election, Elections};
@@ -118,6 +122,7 @@ pub use responses::{Response, Responses};
 pub use service::{Service, State, StateChange};
 pub use split_brain::SplitBrain;
 pub use status::{Degradation, Level, ServiceIncident, ServiceStatus, TrafficBucket};
+pub use tiers::{Calls, TierCounts, TierRecorder};
 
 // Released names.
 #[doc(hidden)]

@@ -25,6 +25,7 @@ use super::responses::Responses;
 use super::service::{ClientGroups, Onset};
 use super::split_brain::NodeViews;
 use crate::ha::config::ReplicationMode;
+use crate::ha::service::Popularity;
 use crate::ha::shape::Decider;
 use crate::ha::{Config, Part};
 
@@ -68,6 +69,7 @@ pub(super) struct ShardRecorder {
     /// The shard's owner according to the manager. `None` without a manager.
     pub(super) ownership: Option<Ownership>,
     history: History,
+    popularity: Option<Popularity>,
     pub(super) open: Option<OpenOutage>,
     pub(super) closed: OutageTotals,
     /// The write counts, except for lost writes, which `history` counts.
@@ -100,6 +102,7 @@ impl ShardRecorder {
             nodes: NodeViews::new(config, shard),
             ownership: shape.is_managed().then(Ownership::default),
             history: History::default(),
+            popularity: Popularity::of(config),
             by_epoch: config.nodes.fencing.epochs
                 || !matches!(shape.decider, Decider::Standby | Decider::Operator)
                 || config.layout.storage.is_some(),

@@ -32,13 +32,17 @@ pub struct Lanes {
 fn rank(part: Part) -> u8 {
     match part {
         Part::Client(_) => 0,
-        Part::Dns => 1,
-        Part::Proxy(_) | Part::Balancer(_) => 2,
-        Part::Data(_) => 3,
-        Part::Storage => 4,
-        Part::Witness => 5,
-        Part::Sentinel(_) | Part::Member(_) => 6,
-        Part::Fencer | Part::Operator => 7,
+        Part::Ingress => 1,
+        Part::LoadBalancer(_) => 2,
+        Part::App(_) => 3,
+        Part::Dependency | Part::Cache(_) => 4,
+        Part::Dns => 5,
+        Part::Proxy(_) | Part::Balancer(_) => 6,
+        Part::Data(_) => 7,
+        Part::Storage => 8,
+        Part::Witness => 9,
+        Part::Sentinel(_) | Part::Member(_) => 10,
+        Part::Fencer | Part::Operator => 11,
     }
 }
 

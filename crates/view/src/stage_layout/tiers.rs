@@ -35,10 +35,14 @@ impl Tier {
     fn of(part: Part) -> Self {
         match part {
             Part::Client(_) => Self::Clients,
-            Part::Proxy(_) | Part::Balancer(_) | Part::Dns => Self::Routers,
+            Part::Proxy(_) | Part::Balancer(_) | Part::Dns | Part::Ingress | Part::LoadBalancer(_) | Part::App(_) => {
+                Self::Routers
+            }
             Part::Data(_) => Self::Data,
             Part::Member(_) | Part::Sentinel(_) => Self::Deciders,
-            Part::Witness | Part::Fencer | Part::Storage | Part::Operator => Self::Helpers,
+            Part::Witness | Part::Fencer | Part::Storage | Part::Operator | Part::Cache(_) | Part::Dependency => {
+                Self::Helpers
+            }
         }
     }
 }

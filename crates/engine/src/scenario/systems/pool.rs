@@ -1,7 +1,6 @@
 //! A load-balanced pool: stateless workers behind a balancer.
 
 use ha_lab_systems::ha::config::SystemKind;
-use ha_lab_systems::ha::pool::Strategy;
 use ha_lab_systems::ha::shape::Shape;
 use ha_lab_systems::ha::{self, Layout, limits};
 
@@ -16,7 +15,7 @@ impl System for Pool {
     }
 
     fn layout(&self, surroundings: Surroundings) -> Layout {
-        let balancers = usize::from(self.balancer.balancers).clamp(1, limits::BALANCERS);
+        let balancers = usize::from(self.balancer.balancers).clamp(1, limits::LOAD_BALANCERS);
         surroundings.nodes(self.nodes.into()).with_balancers(balancers)
     }
 
@@ -33,20 +32,13 @@ impl System for Pool {
     }
 
     fn check(&self, rules: &mut Checker<'_>) {
-        let at = |field: &str| format!("system.pool.balancer.{field}");
         if rules.scenario.router != Router::default() {
             rules.refuse(Rule::PoolHasItsBalancer, Actual::Router, &["router", "system"]);
         }
         if rules.scenario.clients.reads_anywhere {
             rules.refuse(Rule::AnyWorkerAnswers, Actual::literal("true"), &["clients.reads_anywhere", "system"]);
         }
-        let (weights, count) = (self.balancer.weights.len(), usize::from(self.nodes));
-        if weights > 0 && self.balancer.strategy != Strategy::Weighted {
-            rules.refuse(Rule::WeightsNeedWeighted, Actual::literal("weights"), &[&at("weights"), &at("strategy")]);
-        } else if weights > count {
-            let rule = Rule::OneWeightEach { count };
-            rules.refuse(rule, Actual::literal(weights), &[&at("weights"), "system.pool.nodes"]);
-        }
+        rules.balancer(&self.balancer, "system.pool.balancer", self.nodes, "system.pool.nodes");
     }
 
     fn redundancy(&self, clients: &Clients) -> Redundancy {
@@ -120,7 +112,7 @@ mod tests {
             error_of(&format!(r#"{{"version": 1, "system": {{"pool": {{"nodes": 2, "balancer": {balancer}}}}}}}"#))
         };
         let weights = pool(r#"{"weights": [1, 2]}"#);
-        assert!(weights.contains(r#""weighted" as system.pool.balancer.strategy"#), "{weights}");
+        assert!(weights.contains(r#""weighted" as the balancer's strategy"#), "{weights}");
         let many = pool(r#"{"strategy": "weighted", "weights": [1, 2, 3]}"#);
         assert!(many.contains("at most 2 numbers, one for each worker"), "{many}");
         assert!(

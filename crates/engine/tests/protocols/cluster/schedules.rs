@@ -177,6 +177,7 @@ pub fn fault_free(seed: u64, safety: Safety) -> Scenario {
             backoff_us: 50 * MS,
             canary_us: Some(150 * MS),
             retry_budget: None,
+            ..Clients::default()
         },
         network: Network {
             between_nodes: Latency { lo_us: MS, hi_us: max_latency_ms * MS },
@@ -184,6 +185,7 @@ pub fn fault_free(seed: u64, safety: Safety) -> Scenario {
             loss_ppm: draw.pick(&[0, 0, 3_000]),
             connection_timeout_us: 2 * S,
             zones: Vec::new(),
+            geography: None,
         },
         machines: Machines {
             boot_us: 300 * MS,

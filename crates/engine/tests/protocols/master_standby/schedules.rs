@@ -245,6 +245,7 @@ pub fn fault_free(cell: Cell, seed: u64) -> Scenario {
             backoff_us: 50 * MS,
             canary_us: Some(150 * MS),
             retry_budget: None,
+            ..Clients::default()
         },
         network: Network {
             between_nodes: Latency { lo_us: MS, hi_us: max_latency_ms * MS },
@@ -252,6 +253,7 @@ pub fn fault_free(cell: Cell, seed: u64) -> Scenario {
             loss_ppm: draw.pick(&[0, 0, 10_000]),
             connection_timeout_us: 2 * S,
             zones: Vec::new(),
+            geography: None,
         },
         machines: Machines {
             boot_us: 300 * MS,

@@ -6,8 +6,15 @@ use ha_lab_systems::ha::note::{Note, Outcome};
 
 use super::{Builder, MS, Observed, S, builder, crash, node, restart};
 
-const ANY_FAILURE: Retries =
-    Retries { most: 2, writes: false, budget: None, only_failed_connections: false, same_worker_after_us: None };
+const ANY_FAILURE: Retries = Retries {
+    most: 2,
+    writes: false,
+    budget: None,
+    only_failed_connections: false,
+    same_worker_after_us: None,
+    backoff_us: 0,
+    full_jitter: false,
+};
 const FAILED_CONNECTIONS: Retries = Retries { only_failed_connections: true, ..ANY_FAILURE };
 
 /// A pool without health checks, so that the balancer keeps sending requests to a failed worker.

@@ -4,8 +4,9 @@ use ha_lab_sim::Micros;
 use serde::{Deserialize, Serialize};
 
 use crate::ha::limits;
-use crate::ha::options::{DAY, Field, HOUR, HasOptions, MS, Unit, count, flag, ms, number, part, up_to};
+use crate::ha::options::{DAY, Field, HOUR, HasOptions, MS, Unit, count, flag, is_off, ms, number, part, up_to};
 use crate::ha::pool::RetryBudget;
+use crate::ha::protection::{Bulkhead, CallPolicy, CircuitBreaker, RateLimit};
 
 const MEAN_GAP_US: Micros = 800_000;
 const PROBE_INTERVAL_US: Micros = 50_000;
@@ -33,6 +34,41 @@ pub struct ClientConfig {
     pub canary_us: Option<Micros>,
     /// The limit on a client group's retries; `null`: no limit.
     pub retry_budget: Option<RetryBudget>,
+    /// Whether the delay is drawn between 0 and the backoff. Otherwise up to half the backoff is added to it.
+    #[serde(skip_serializing_if = "is_off")]
+    pub full_jitter: bool,
+    /// The time limit for all attempts together. It is passed on, so that a service drops requests that nobody waits for;
+    /// `null`: none.
+    #[serde(skip_serializing_if = "is_off")]
+    pub deadline_us: Option<Micros>,
+    /// Stops a client group's requests while too many fail; `null`: none.
+    #[serde(skip_serializing_if = "is_off")]
+    pub circuit_breaker: Option<CircuitBreaker>,
+    /// The limit on a client group's concurrent requests; `null`: no limit.
+    #[serde(skip_serializing_if = "is_off")]
+    pub bulkhead: Option<Bulkhead>,
+    /// The limit on a client group's requests per second; `null`: no limit.
+    #[serde(skip_serializing_if = "is_off")]
+    pub rate_limit: Option<RateLimit>,
+}
+
+impl ClientConfig {
+    /// Returns how a client group calls the service.
+    pub fn call_policy(&self) -> CallPolicy {
+        let Self { timeout_us, attempts, backoff_us, retry_budget, .. } = *self;
+        let Self { full_jitter, deadline_us, circuit_breaker, bulkhead, rate_limit, .. } = *self;
+        CallPolicy {
+            timeout_us,
+            deadline_us,
+            attempts,
+            backoff_us,
+            full_jitter,
+            retry_budget,
+            circuit_breaker,
+            bulkhead,
+            rate_limit,
+        }
+    }
 }
 
 impl Default for ClientConfig {
@@ -47,6 +83,11 @@ impl Default for ClientConfig {
             backoff_us: 500_000,
             canary_us: Some(PROBE_INTERVAL_US),
             retry_budget: None,
+            full_jitter: false,
+            deadline_us: None,
+            circuit_breaker: None,
+            bulkhead: None,
+            rate_limit: None,
         }
     }
 }
@@ -62,5 +103,10 @@ impl HasOptions for ClientConfig {
         ms("backoff_us", 0, HOUR),
         ms("canary_us", MS, HOUR).or_none(PROBE_INTERVAL_US),
         part::<RetryBudget>("retry_budget"),
+        flag("full_jitter"),
+        CallPolicy::DEADLINE,
+        part::<CircuitBreaker>("circuit_breaker"),
+        part::<Bulkhead>("bulkhead"),
+        part::<RateLimit>("rate_limit"),
     ];
 }

@@ -521,8 +521,8 @@ impl Member {
         }
         match self.config.router {
             Router::Vip => {
-                for client in &self.config.layout.clients {
-                    out.datagram(*client, Message::Announce { asked: false });
+                for caller in self.config.layout.database_callers() {
+                    out.datagram(caller, Message::Announce { asked: false });
                 }
             }
             Router::Dns { .. } => {

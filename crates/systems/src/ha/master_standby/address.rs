@@ -33,8 +33,8 @@ impl DataNode {
         match self.config.router {
             Router::Vip if master.announcements > 0 || refresh => {
                 master.announcements = master.announcements.saturating_sub(1);
-                for client in &self.config.layout.clients {
-                    out.datagram(*client, Message::Announce { asked: false });
+                for caller in self.config.layout.database_callers() {
+                    out.datagram(caller, Message::Announce { asked: false });
                 }
             }
             Router::Dns { .. } if master.round % DNS_UPDATE_BEATS == 0 => {

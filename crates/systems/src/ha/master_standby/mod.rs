@@ -246,7 +246,7 @@ impl DataNode {
         }
         match body {
             Message::Sentinel(message) => self.on_sentinel_message(now, from, message, out),
-            Message::Request { id, attempt, op, epoch } => self.request(now, from, id, attempt, op, epoch, out),
+            Message::Request { id, attempt, op, epoch, .. } => self.request(now, from, id, attempt, op, epoch, out),
             Message::Check { round, deep } => self.check(from, round, deep, out),
             Message::Stopping { epoch } => self.peer_stops(now, from, epoch, out),
             Message::Cooldown { left_us } => self.block_failover(now.after(left_us), out),
@@ -297,6 +297,8 @@ impl DataNode {
             | Message::Mount { .. }
             | Message::Decline { .. }
             | Message::Page { .. }
+            | Message::Advert { .. }
+            | Message::CacheUpdate { .. }
             | Message::Raft(_)
             | Message::Zab(_)
             | Message::Shard(..)
@@ -340,6 +342,8 @@ impl DataNode {
             | Timer::Sentinel
             | Timer::Shutdown
             | Timer::DatabaseStart
+            | Timer::Vrrp(_)
+            | Timer::ReadOnly
             | Timer::Session(_)
             | Timer::Shard(..) => {}
         }

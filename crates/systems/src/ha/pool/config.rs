@@ -9,6 +9,7 @@ use crate::ha::limits;
 use crate::ha::options::{
     Field, HOUR, HasOptions, MS, SECOND, Unit, count, flag, is_off, length, ms, number, part, seconds, up_to,
 };
+use crate::ha::protection::{Bulkhead, CallPolicy, CircuitBreaker, RateLimit};
 
 /// Options of a pool: stateless workers behind a balancer.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -67,6 +68,44 @@ pub struct BalancerConfig {
     pub timeout_us: Micros,
     /// How long a returning worker's share takes to ramp up from a tenth; 0: it gets its full share at once.
     pub slow_start_us: Micros,
+    /// The last N workers are backup servers, which get requests only while no other worker is available.
+    #[serde(skip_serializing_if = "is_off")]
+    pub backups: u8,
+    /// Whether the balancer uses only the nearest available workers: those in its own zone, else those in its region.
+    #[serde(skip_serializing_if = "is_off")]
+    pub prefer_local: bool,
+    /// The time limit for all attempts together, which is passed on to the workers; `null`: only the clients' applies.
+    #[serde(skip_serializing_if = "is_off")]
+    pub deadline_us: Option<Micros>,
+    /// Rejects all requests while too many fail; `null`: none.
+    #[serde(skip_serializing_if = "is_off")]
+    pub circuit_breaker: Option<CircuitBreaker>,
+    /// The limit on concurrent requests at each balancer (HAProxy: `maxconn` and `timeout queue`); `null`: no limit.
+    #[serde(skip_serializing_if = "is_off")]
+    pub bulkhead: Option<Bulkhead>,
+    /// The limit on requests per second at each balancer (nginx: `limit_req`); `null`: no limit.
+    #[serde(skip_serializing_if = "is_off")]
+    pub rate_limit: Option<RateLimit>,
+}
+
+impl BalancerConfig {
+    /// Returns how the balancer calls its workers.
+    pub fn call_policy(&self) -> CallPolicy {
+        let Self { timeout_us, deadline_us, circuit_breaker, bulkhead, rate_limit, .. } = *self;
+        let Retries { most, budget, backoff_us, full_jitter, .. } =
+            self.retries.unwrap_or(Retries { most: 0, budget: None, ..Retries::default() });
+        CallPolicy {
+            timeout_us,
+            deadline_us,
+            attempts: most.saturating_add(1),
+            backoff_us,
+            full_jitter,
+            retry_budget: budget,
+            circuit_breaker,
+            bulkhead,
+            rate_limit,
+        }
+    }
 }
 
 impl Default for BalancerConfig {
@@ -81,14 +120,20 @@ impl Default for BalancerConfig {
             retries: Some(Retries::default()),
             timeout_us: 1_500_000,
             slow_start_us: 0,
+            backups: 0,
+            prefer_local: false,
+            deadline_us: None,
+            circuit_breaker: None,
+            bulkhead: None,
+            rate_limit: None,
         }
     }
 }
 
 impl HasOptions for BalancerConfig {
     const OPTIONS: &'static [Field] = &[
-        up_to("balancers", 1, limits::BALANCERS),
-        length("weights", limits::POOL),
+        up_to("balancers", 1, limits::LOAD_BALANCERS),
+        length("weights", limits::APPS),
         count("weights[]", 1, 1_000),
         part::<Check>("check"),
         part::<Ejection>("ejection"),
@@ -96,6 +141,12 @@ impl HasOptions for BalancerConfig {
         part::<Retries>("retries"),
         ms("timeout_us", MS, HOUR),
         seconds("slow_start_us", 0, HOUR),
+        up_to("backups", 0, limits::APPS - 1),
+        flag("prefer_local"),
+        CallPolicy::DEADLINE,
+        part::<CircuitBreaker>("circuit_breaker"),
+        part::<Bulkhead>("bulkhead"),
+        part::<RateLimit>("rate_limit"),
     ];
 }
 
@@ -198,6 +249,12 @@ pub struct Retries {
     /// Retry on the same worker after this delay (HAProxy without `option redispatch`); `null`: on another worker, at once.
     #[serde(skip_serializing_if = "is_off")]
     pub same_worker_after_us: Option<Micros>,
+    /// Backoff before a retry on another worker. It doubles with each further retry.
+    #[serde(skip_serializing_if = "is_off")]
+    pub backoff_us: Micros,
+    /// Whether the delay is drawn between 0 and the backoff. Otherwise up to half the backoff is added to it.
+    #[serde(skip_serializing_if = "is_off")]
+    pub full_jitter: bool,
 }
 
 impl Default for Retries {
@@ -208,6 +265,8 @@ impl Default for Retries {
             budget: Some(RetryBudget::default()),
             only_failed_connections: false,
             same_worker_after_us: None,
+            backoff_us: 0,
+            full_jitter: false,
         }
     }
 }
@@ -218,6 +277,8 @@ impl HasOptions for Retries {
         flag("writes"),
         flag("only_failed_connections"),
         ms("same_worker_after_us", 0, HOUR).or_none(1_000_000),
+        ms("backoff_us", 0, HOUR),
+        flag("full_jitter"),
         part::<RetryBudget>("budget"),
     ];
 }
@@ -237,11 +298,25 @@ pub struct WorkerConfig {
     pub queue: u16,
     /// The slowdown of a worker that has just started; `null`: none.
     pub warm_up: Option<WarmUp>,
+    /// The limit on requests per second; `null`: no limit.
+    #[serde(skip_serializing_if = "is_off")]
+    pub rate_limit: Option<RateLimit>,
+    /// Load shedding: a request that has waited longer than this in the queue is rejected; `null`: it is served however late.
+    #[serde(skip_serializing_if = "is_off")]
+    pub shed_after_us: Option<Micros>,
 }
 
 impl Default for WorkerConfig {
     fn default() -> Self {
-        Self { service_us: 100_000, service: Service::Exponential, servers: 2, queue: 10, warm_up: None }
+        Self {
+            service_us: 100_000,
+            service: Service::Exponential,
+            servers: 2,
+            queue: 10,
+            warm_up: None,
+            rate_limit: None,
+            shed_after_us: None,
+        }
     }
 }
 
@@ -251,6 +326,8 @@ impl HasOptions for WorkerConfig {
         up_to("servers", 1, limits::SERVERS as usize),
         up_to("queue", 0, limits::QUEUE as usize),
         part::<WarmUp>("warm_up"),
+        part::<RateLimit>("rate_limit"),
+        ms("shed_after_us", 0, HOUR).or_none(200_000),
     ];
 }
 

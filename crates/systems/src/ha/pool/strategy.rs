@@ -111,14 +111,18 @@ impl Picker {
         least().find(|index| *index > self.last).or_else(|| least().next()).unwrap_or(candidates[0].index)
     }
 
-    /// Picks the first candidate at or after the key's position on the ring, so that removing a worker moves only its
-    /// keys.
     fn consistent_hash(&self, candidates: &[Candidate], key: u64) -> u8 {
+        let is_candidate = |worker: u8| candidates.iter().any(|candidate| candidate.index == worker);
+        self.on_ring(key, is_candidate).unwrap_or(candidates[0].index)
+    }
+
+    /// Returns the first available worker at or after the key's position on the ring, so that removing a worker moves only its
+    /// keys.
+    pub(in crate::ha) fn on_ring(&self, key: u64, is_available: impl Fn(u8) -> bool) -> Option<u8> {
         let position = hash(key ^ 0x6b65_7973_6b65_7973); // hash keys differently from ring points
         let from = self.ring.partition_point(|(point, _)| *point < position);
         let clockwise = self.ring[from..].iter().chain(&self.ring[..from]);
-        let is_candidate = |worker: u8| candidates.iter().any(|candidate| candidate.index == worker);
-        clockwise.map(|(_, worker)| *worker).find(|worker| is_candidate(*worker)).unwrap_or(candidates[0].index)
+        clockwise.map(|(_, worker)| *worker).find(|worker| is_available(*worker))
     }
 }
 

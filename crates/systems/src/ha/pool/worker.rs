@@ -1,37 +1,41 @@
-//! A pool's worker: a number of servers with a bounded queue in front of them.
+//! A worker: a number of servers with a bounded queue in front of them. App servers and cache nodes are built on it.
 //!
 //! A request is served at once if a server is free, queued if there is room, and rejected otherwise, since a fast
-//! failure is better than a late response. A request that has waited too long is still served, because the worker can't
-//! know that its client has given up. That is the work that an overloaded pool wastes.
+//! failure is better than a late response. Without load shedding or a deadline, a request that has waited too long is
+//! still served, because the worker can't know that its client has given up. That is the work that an overloaded pool wastes.
 //!
 //! Invariants: no more user requests are served concurrently than there are servers, nothing waits while a server is
 //! free, and the queue is first in, first out. Probes and deep checks use the same queue and take the same time, but
 //! occupy no queue slot and no server (see [`pool`](super)).
 
-use std::collections::VecDeque;
-use std::rc::Rc;
-
 use ha_lab_sim::{Domain, Input, LocalTime, MachineId, Micros, Outbox, Rng};
 
 use super::config::{Service, WorkerConfig};
-use crate::ha::config::{Config, SystemKind};
+use crate::ha::caller::Call;
+use crate::ha::config::Config;
 use crate::ha::durable::Durable;
 use crate::ha::gray::{Gray, GrayFailure};
-use crate::ha::limits::{CANARIES_WAITING, WORK_SLOTS};
-use crate::ha::message::{Answer, Message, Pos, RequestId, Timer};
+use crate::ha::limits::{CALLS, WORK_SLOTS};
+use crate::ha::message::{Answer, Message, Pos, Timer};
 use crate::ha::note::Note;
+use crate::ha::protection::{Admission, has_passed};
+use crate::ha::service::{Failure, Hop, Reporter};
 use crate::ha::system::Ha;
 
 /// A worker.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Worker {
-    config: Rc<Config>,
+    seed: u64,
+    options: WorkerConfig,
+    /// The hop on which the worker is called.
+    hop: Hop,
+    /// Whether requests go on to a data system.
+    has_side_effects: bool,
+    reporter: Reporter,
     gray: Gray,
-    waiting: VecDeque<Job>,
+    admission: Admission<Job>,
+    max_slots: usize,
     running: Vec<Option<Job>>,
-    /// The user requests in the queue. `busy` counts those being served.
-    queued: u16,
-    busy: u8,
     /// When the worker started. `None` once it has warmed up.
     started: Option<LocalTime>,
     /// Whether a request has been rejected, and the queue has not been half empty since.
@@ -42,69 +46,78 @@ pub struct Worker {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 struct Job {
     from: MachineId,
+    arrived: LocalTime,
     kind: JobKind,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 enum JobKind {
-    Request(RequestId, u8),
+    Request(Call),
     /// A deep check: does what a request does.
     Check(u32),
 }
 
 impl Job {
-    /// Whether the job occupies a queue slot and a server.
-    fn uses_capacity(self) -> bool {
-        matches!(self.kind, JobKind::Request(id, _) if !id.canary)
+    fn request(self) -> Option<Call> {
+        if let JobKind::Request(call) = self.kind { Some(call) } else { None }
     }
 
-    fn answer(self, succeeded: bool, out: &mut Outbox<Ha>) {
+    /// Whether the job occupies no queue slot and no server.
+    fn is_probe(self) -> bool {
+        self.request().is_none_or(|call| call.id.canary)
+    }
+
+    fn answer(self, answer: Answer, out: &mut Outbox<Ha>) {
         match self.kind {
-            JobKind::Request(id, attempt) => {
-                let answer = if succeeded { Answer::Done(Pos::default()) } else { Answer::Failed };
+            JobKind::Request(Call { id, attempt, .. }) => {
                 out.stream(self.from, Message::Response { id, attempt, answer, epoch: 0 });
             }
             JobKind::Check(round) => {
-                out.datagram(self.from, Message::CheckReply { round, master: false, epoch: 0, well: succeeded });
+                out.datagram(
+                    self.from,
+                    Message::CheckReply { round, master: false, epoch: 0, well: answer.is_success() },
+                );
             }
         }
     }
 }
 
 impl Worker {
-    pub(in crate::ha) fn new(config: Rc<Config>, durable: &Durable) -> Self {
+    pub(in crate::ha) fn new(config: &Config, options: WorkerConfig, hop: Hop, durable: &Durable) -> Self {
         Self {
-            config,
+            seed: config.seed,
+            options,
+            hop,
+            has_side_effects: config.service.is_some() && hop == Hop::Backends,
+            reporter: Reporter::new(config),
             gray: Gray::new(durable),
-            waiting: VecDeque::new(),
+            admission: Admission::new(options.servers.into(), options.queue, options.rate_limit),
+            // A probe holds its slot for as long as its calls take.
+            max_slots: if config.service.is_some() { CALLS } else { WORK_SLOTS.max(2 * usize::from(options.servers)) },
             running: Vec::new(),
-            queued: 0,
-            busy: 0,
             started: None,
             overflows: false,
         }
     }
 
-    fn options(&self) -> &WorkerConfig {
-        match &self.config.system {
-            SystemKind::Pool(pool) => &pool.worker,
-            _ => unreachable!("workers are booted in pools only"),
-        }
+    /// Returns the worker's options.
+    pub fn options(&self) -> &WorkerConfig {
+        &self.options
     }
 
     /// Returns the number of servers busy with user requests.
     pub fn busy(&self) -> u8 {
-        self.busy
+        self.admission.busy() as u8
     }
 
     /// Returns the number of queued user requests.
     pub fn queued(&self) -> u16 {
-        self.queued
+        self.admission.queued()
     }
 
     /// Whether nothing is queued or being served.
     pub(in crate::ha) fn is_idle(&self) -> bool {
-        self.waiting.is_empty() && self.running.iter().all(Option::is_none)
+        self.admission.is_empty() && self.running.iter().all(Option::is_none)
     }
 
     /// Whether the queue has overflowed, and has not been half empty since.
@@ -119,63 +132,96 @@ impl Worker {
 
     /// Returns the current service time in thousandths of the usual, which is higher during warm-up.
     pub fn cold_permille(&self, now: LocalTime) -> u32 {
-        let (Some(started), Some(warm_up)) = (self.started, self.options().warm_up) else { return 1_000 };
+        let (Some(started), Some(warm_up)) = (self.started, self.options.warm_up) else { return 1_000 };
         let left = warm_up.lasts_us.saturating_sub(now.since(started));
         let extra = u64::from(warm_up.permille.saturating_sub(1_000));
         1_000 + (extra * left / warm_up.lasts_us.max(1)) as u32
     }
 
+    /// Handles an input, and answers a request as soon as it has spent its service time.
     pub(in crate::ha) fn step(&mut self, now: LocalTime, input: &Input<Ha>, first: bool, out: &mut Outbox<Ha>) {
+        if let Some(slot) = self.advance(now, input, first, out) {
+            self.finish(now, slot, Answer::Done(Pos::default()), out);
+        }
+    }
+
+    /// Handles an input. Returns the slot of a job that has spent its service time, and keeps its server until it is finished.
+    pub(in crate::ha) fn advance(
+        &mut self,
+        now: LocalTime,
+        input: &Input<Ha>,
+        first: bool,
+        out: &mut Outbox<Ha>,
+    ) -> Option<u16> {
         match *input {
             Input::Start => {
                 // At the start of a run, workers are already warm.
-                self.started = (!first && self.options().warm_up.is_some()).then_some(now);
+                self.started = (!first && self.options.warm_up.is_some()).then_some(now);
                 self.gray.start(out);
             }
-            Input::Message { from, body: Message::Request { id, attempt, .. }, .. } => {
-                self.arrive(now, Job { from, kind: JobKind::Request(id, attempt) }, out);
+            Input::Message { from, body: Message::Request { id, attempt, op, deadline_us, .. }, .. } => {
+                let call =
+                    Call { attempt, deadline: deadline_us.map(|left_us| now.after(left_us)), ..Call::new(id, op) };
+                self.arrive(now, Job { from, arrived: now, kind: JobKind::Request(call) }, out);
             }
-            Input::Message { from, body: Message::Check { round, deep: true }, .. } => {
-                self.arrive(now, Job { from, kind: JobKind::Check(round) }, out);
+            Input::Message { from, body: Message::Check { round, deep }, .. } => {
+                let job = Job { from, arrived: now, kind: JobKind::Check(round) };
+                // A shallow check only tests that the process runs.
+                if deep { self.arrive(now, job, out) } else { job.answer(Answer::Done(Pos::default()), out) }
             }
-            // A shallow check only tests that the process runs.
-            Input::Message { from, body: Message::Check { round, deep: false }, .. } => {
-                Job { from, kind: JobKind::Check(round) }.answer(true, out);
-            }
-            Input::Timer(Timer::Work(slot)) => self.served(now, usize::from(slot), out),
+            Input::Timer(Timer::Work(slot)) => return Some(slot),
             Input::Command(command) => self.gray.command(command, out, |write, out| _ = out.persist(write)),
             _ => {}
         }
+        None
+    }
+
+    /// Returns the call that the request in a slot makes to another server. A check makes none.
+    pub(in crate::ha) fn call(&self, slot: u16) -> Option<Call> {
+        Some(Call { owner: slot, ..self.running[usize::from(slot)]?.request()? })
     }
 
     fn arrive(&mut self, now: LocalTime, job: Job, out: &mut Outbox<Ha>) {
         match self.gray.trouble {
-            GrayFailure::Fails => return job.answer(false, out),
+            GrayFailure::Fails => return job.answer(Answer::Failed, out),
             GrayFailure::Hangs => return,
             GrayFailure::None => {}
         }
-        let full = self.busy >= self.options().servers && self.queued >= self.options().queue;
-        let probes = self.waiting.len() - usize::from(self.queued);
-        if full || !job.uses_capacity() && probes >= CANARIES_WAITING {
-            if !std::mem::replace(&mut self.overflows, true) {
-                out.note(Note::QueueFull { waiting: self.queued });
-            }
-            return job.answer(false, out);
+        self.shed(now, out);
+        let Err(why) = self.admission.arrive(now, job, job.is_probe()) else { return self.serve(now, out) };
+        if why == Failure::QueueFull && !std::mem::replace(&mut self.overflows, true) {
+            out.note(Note::QueueFull { waiting: self.queued() });
         }
-        self.queued += u16::from(job.uses_capacity());
-        self.waiting.push_back(job);
-        self.serve(now, out);
+        self.reject(job, why, out);
+    }
+
+    fn reject(&self, job: Job, why: Failure, out: &mut Outbox<Ha>) {
+        if let Some(call) = job.request() {
+            self.reporter.rejected(call.id, why, out);
+        }
+        job.answer(Answer::Failed, out);
+    }
+
+    /// Rejects the jobs at the head of the queue that have waited too long.
+    fn shed(&mut self, now: LocalTime, out: &mut Outbox<Ha>) {
+        while let Some(&job) = self.admission.oldest() {
+            let why = if has_passed(job.request().and_then(|call| call.deadline), now) {
+                Failure::DeadlinePassed
+            } else if self.options.shed_after_us.is_some_and(|limit_us| now.since(job.arrived) > limit_us) {
+                Failure::Shed
+            } else {
+                return;
+            };
+            self.admission.remove(|_| true);
+            self.reject(job, why, out);
+        }
     }
 
     /// Serves from the head of the queue as long as servers are free.
     fn serve(&mut self, now: LocalTime, out: &mut Outbox<Ha>) {
-        while self.busy < self.options().servers {
-            let Some(slot) = self.free_slot() else { return };
-            let Some(job) = self.waiting.pop_front() else { return };
-            if job.uses_capacity() {
-                self.queued -= 1;
-                self.busy += 1;
-            }
+        while let Some(slot) = self.free_slot() {
+            self.shed(now, out);
+            let Some(job) = self.admission.next() else { return };
             let takes_us = self.service_time_us(now, job);
             self.running[slot] = Some(job);
             out.work(Timer::Work(slot as u16), takes_us);
@@ -187,21 +233,22 @@ impl Worker {
             return Some(slot);
         }
         // Servers need only a few slots, and probes and checks use the rest.
-        (self.running.len() < WORK_SLOTS).then(|| {
+        (self.running.len() < self.max_slots).then(|| {
             self.running.push(None);
             self.running.len() - 1
         })
     }
 
     fn service_time_us(&mut self, now: LocalTime, job: Job) -> Micros {
-        let WorkerConfig { service_us, service, .. } = *self.options();
-        let drawn = match (service, job.kind) {
-            // The service time belongs to the request, whichever worker serves it and however often it is retried.
-            (Service::Exponential, JobKind::Request(id, _)) => {
-                let request_key = u64::from(id.site) | 1 << 16 | u64::from(id.canary) << 17;
-                Rng::keyed(self.config.seed, Domain::Request, request_key, id.ordinal.into()).exponential(service_us)
+        let WorkerConfig { service_us, service, .. } = self.options;
+        let drawn = match (service, job.request()) {
+            // The service time belongs to the request, whichever worker of the tier serves it and however often it is retried.
+            (Service::Exponential, Some(Call { id, .. })) => {
+                let tier = if self.hop == Hop::Backends { 0 } else { self.hop as u64 };
+                let request_key = u64::from(id.site) | 1 << 16 | u64::from(id.canary) << 17 | tier << 18;
+                Rng::keyed(self.seed, Domain::Request, request_key, id.ordinal.into()).exponential(service_us)
             }
-            (Service::Fixed, _) | (_, JobKind::Check(_)) => service_us,
+            (Service::Fixed, _) | (_, None) => service_us,
         };
         let cold = self.cold_permille(now);
         if cold == 1_000 {
@@ -210,18 +257,21 @@ impl Worker {
         (drawn.saturating_mul(u64::from(cold)) / 1_000).max(1)
     }
 
-    fn served(&mut self, now: LocalTime, slot: usize, out: &mut Outbox<Ha>) {
-        let Some(job) = self.running.get_mut(slot).and_then(Option::take) else { return };
-        self.busy -= u8::from(job.uses_capacity());
+    /// Answers the job in a slot, and frees its server.
+    pub(in crate::ha) fn finish(&mut self, now: LocalTime, slot: u16, answer: Answer, out: &mut Outbox<Ha>) {
+        let Some(job) = self.running.get_mut(usize::from(slot)).and_then(Option::take) else { return };
+        self.admission.release(job.is_probe());
         match self.gray.trouble {
-            GrayFailure::None => job.answer(true, out),
-            GrayFailure::Fails => job.answer(false, out),
+            GrayFailure::None => job.answer(answer, out),
+            // A write may have reached the data system by now.
+            GrayFailure::Fails if self.has_side_effects => job.answer(Answer::Unknown, out),
+            GrayFailure::Fails => job.answer(Answer::Failed, out),
             GrayFailure::Hangs => {}
         }
         self.serve(now, out);
-        if self.overflows && self.queued * 2 <= self.options().queue {
+        if self.overflows && self.queued() * 2 <= self.options.queue {
             self.overflows = false;
-            out.note(Note::QueueEased { waiting: self.queued });
+            out.note(Note::QueueEased { waiting: self.queued() });
         }
     }
 }

@@ -218,7 +218,7 @@ impl Gateway {
             let oldest = self.find(|_| true);
             oldest.and_then(|key| self.remove_forwarded(key));
         }
-        out.stream(worker, Message::Request { id, attempt, op, epoch: token });
+        out.stream(worker, Message::Request { id, attempt, op, epoch: token, deadline_us: None });
     }
 
     fn timeout_us(&self) -> Micros {

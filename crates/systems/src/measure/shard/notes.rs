@@ -6,11 +6,11 @@ use super::super::promotions::Promotion;
 use super::super::records::{Failover, Records};
 use super::super::service::{READS, WRITES};
 use super::ShardRecorder;
-use crate::ha::Part;
 use crate::ha::cluster::{raft, zab};
 use crate::ha::limits::SEATS;
 use crate::ha::message::{OpKind, Pos, Refusal, RequestId};
 use crate::ha::note::{AgentNote, Note, Outcome, StepDown};
+use crate::ha::{Part, service};
 
 impl ShardRecorder {
     pub(in super::super) fn note(&mut self, at: SimTime, machine: MachineId, note: &Note, records: &mut Records) {
@@ -39,18 +39,19 @@ impl ShardRecorder {
                 self.history.acknowledged(machine, id, pos, (dual_master, stale));
             }
             Note::Routed { to, .. } | Note::Tries { node: to } => match self.parts[machine.index()] {
-                Part::Proxy(_) => self.promotions.routed_by_proxy(at, to),
+                Part::Proxy(_) | Part::App(_) => self.promotions.routed_by_proxy(at, to),
                 Part::Balancer(balancer) => self.promotions.routed_by_balancer(at, to, balancer),
                 Part::Client(site) => self.promotions.routed_by_client(at, to, site, self.groups.count()),
                 _ => {}
             },
             // A pool has no failover, so detection is when the balancer takes a worker out.
             Note::Health { up: false, .. } | Note::Ejected { .. }
-                if matches!(self.parts[machine.index()], Part::Balancer(_)) =>
+                if matches!(self.parts[machine.index()], Part::Balancer(_) | Part::LoadBalancer(_) | Part::Ingress) =>
             {
                 self.promotions.problem_detected(at);
                 self.outage_detected(at, records);
             }
+            Note::Service(service::Note::Program { up: true }) => self.faults.machine_up(at, machine, false),
             _ => {
                 if let Some(node) = self.data_index(machine) {
                     self.data_note(at, machine, node, note, records);
@@ -303,8 +304,13 @@ impl ShardRecorder {
         if id.canary {
             self.groups.detector(id.site, probe_index(kind)).issued(at, id.ordinal);
         } else if kind != OpKind::Poison {
-            self.history.issued(at, id, key);
+            self.history.issued(at, id, self.item(id, key));
         }
+    }
+
+    /// Returns what a request reads or writes. With a cache, a read is stale only if its own item has changed.
+    fn item(&self, id: RequestId, key: u8) -> u16 {
+        self.popularity.as_ref().map_or(key.into(), |popularity| popularity.item(id))
     }
 
     fn answered(&mut self, id: RequestId, kind: usize) {
@@ -345,7 +351,7 @@ impl ShardRecorder {
         }
         self.answered(id, WRITES);
         self.writes.by_stale_holders += u64::from(self.history.is_by_stale_holder(id, version));
-        if self.history.written(id, key, version) {
+        if self.history.written(id, self.item(id, key), version) {
             self.lost_now += 1;
             records.attribute_loss(self.shard, self.history.leader());
         }

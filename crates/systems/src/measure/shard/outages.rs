@@ -131,7 +131,16 @@ impl ShardRecorder {
                 is_master || self.mode != ReplicationMode::Async
             }
             Part::Witness | Part::Fencer | Part::Operator | Part::Member(_) | Part::Sentinel(_) => false,
-            Part::Proxy(_) | Part::Dns | Part::Client(_) | Part::Storage | Part::Balancer(_) => true,
+            Part::Proxy(_)
+            | Part::Dns
+            | Part::Client(_)
+            | Part::Storage
+            | Part::Balancer(_)
+            | Part::LoadBalancer(_)
+            | Part::App(_)
+            | Part::Cache(_)
+            | Part::Dependency
+            | Part::Ingress => true,
         }
     }
 

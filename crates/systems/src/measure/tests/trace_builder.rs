@@ -56,6 +56,9 @@ pub fn config(sites: usize) -> Config {
             ..ClientConfig::default()
         },
         cold_start: false,
+        service: None,
+        ingress: None,
+        placement: None,
     }
 }
 

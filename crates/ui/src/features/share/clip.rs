@@ -11,7 +11,8 @@ use ha_lab_view::figure::clip::{Clip, ClipError, ClipOptions, ClipPlanner};
 use ha_lab_view::file_name;
 use ha_lab_view::number_input::NumberInput;
 use wasm_bindgen::JsValue;
-use yew::platform::{spawn_local, time::sleep};
+use yew::platform::spawn_local;
+use yew::platform::time::sleep;
 use yew::{Callback, Html, InputEvent, html};
 
 use crate::browser::{self, images};

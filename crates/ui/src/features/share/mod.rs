@@ -16,7 +16,8 @@ use yew::platform::spawn_local;
 use yew::{FocusEvent, Html, TargetCast as _, html};
 
 use self::clip::ClipExport;
-use crate::browser::{self, images::Canvas};
+use crate::browser::images::Canvas;
+use crate::browser::{self};
 use crate::core::{Dialog, Effect, Event, Feature, Lab, Link, MainView, Page, Slot, Slots};
 use crate::widgets::button::Button;
 use crate::widgets::styles::Styles;

@@ -228,6 +228,9 @@ pub fn config(flavor: Flavor, workers: usize, spares: u8, members: usize) -> Con
             ..ClientConfig::default()
         },
         cold_start: false,
+        service: None,
+        ingress: None,
+        placement: None,
     }
 }
 

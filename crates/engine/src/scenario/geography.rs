@@ -1,0 +1,116 @@
+//! Zones as places: their names and regions, and the latencies between them.
+
+use ha_lab_sim::{MachineId, Micros};
+use ha_lab_systems::ha::Layout;
+use ha_lab_systems::ha::action::ZONES;
+use ha_lab_systems::ha::options::{Field, HasOptions, SECOND, length, ms, part, up_to};
+use ha_lab_systems::ha::service::Placement;
+use serde::{Deserialize, Serialize};
+
+use super::options::Network;
+use super::wiring::machine_of;
+
+/// Makes the zones places with latencies between them. Client groups in such a zone keep running when it fails.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(default, deny_unknown_fields)]
+#[non_exhaustive]
+pub struct Geography {
+    /// The name and region of each zone in `network.zones`. Unlisted zones are unnamed, and in the unnamed region.
+    pub zones: Vec<Zone>,
+    /// The one-way latency that is added between two zones of one region.
+    pub between_zones_us: Micros,
+    /// The one-way latency that is added between two regions.
+    pub between_regions_us: Micros,
+    /// Pairs of zones with another latency.
+    pub links: Vec<ZoneLink>,
+}
+
+impl Default for Geography {
+    fn default() -> Self {
+        Self { zones: Vec::new(), between_zones_us: 1_000, between_regions_us: 30_000, links: Vec::new() }
+    }
+}
+
+impl HasOptions for Geography {
+    const OPTIONS: &'static [Field] = &[
+        length("zones", ZONES),
+        part::<Zone>("zones[]"),
+        ms("between_zones_us", 0, 60 * SECOND),
+        ms("between_regions_us", 0, 60 * SECOND),
+        length("links", ZONES * (ZONES - 1) / 2),
+        part::<ZoneLink>("links[]"),
+    ];
+}
+
+/// The name and region of a zone.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(default, deny_unknown_fields)]
+#[non_exhaustive]
+pub struct Zone {
+    /// The zone's name; empty: it is called by its number.
+    pub name: String,
+    /// The name of its region. Zones with the same name here are in one region.
+    pub region: String,
+}
+
+impl HasOptions for Zone {
+    const OPTIONS: &'static [Field] = &[length("name", 24), length("region", 24)];
+}
+
+/// The latency between two zones.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(deny_unknown_fields)]
+#[non_exhaustive]
+pub struct ZoneLink {
+    /// The zones' indexes in `network.zones`.
+    pub between: (u8, u8),
+    /// The one-way latency that is added, in both directions.
+    pub latency_us: Micros,
+}
+
+impl HasOptions for ZoneLink {
+    const OPTIONS: &'static [Field] = &[up_to("between[]", 0, ZONES - 1), ms("latency_us", 0, 60 * SECOND)];
+}
+
+impl Geography {
+    /// Returns the name of a zone's region, which may be empty.
+    pub fn region(&self, zone: u8) -> &str {
+        self.zones.get(usize::from(zone)).map_or("", |zone| &zone.region)
+    }
+
+    /// Returns the one-way latency that is added between two zones.
+    pub fn latency_us(&self, from: u8, to: u8) -> Micros {
+        let listed = self.links.iter().find(|link| link.between == (from, to) || link.between == (to, from));
+        match listed {
+            _ if from == to => 0,
+            Some(link) => link.latency_us,
+            None if self.region(from) == self.region(to) => self.between_zones_us,
+            None => self.between_regions_us,
+        }
+    }
+}
+
+impl Network {
+    /// Returns where the machines are, if the zones are places.
+    pub(super) fn placement(&self, layout: &Layout) -> Option<Placement> {
+        let geography = self.geography.as_ref()?;
+        let mut zones = vec![None; layout.machines()];
+        for (zone, targets) in (0..=u8::MAX).zip(&self.zones) {
+            for machine in targets.iter().filter_map(|target| machine_of(layout, *target)) {
+                zones[machine.index()] = Some(zone);
+            }
+        }
+        let first_of_region = |zone| (0..zone).find(|other| geography.region(*other) == geography.region(zone));
+        let regions = (0..=u8::MAX).take(self.zones.len()).map(|zone| first_of_region(zone).unwrap_or(zone));
+        Some(Placement::new(zones, regions.collect()))
+    }
+
+    /// Returns the latency that is added between two machines because of where they are.
+    pub(super) fn distance_us(&self, placement: Option<&Placement>, from: MachineId, to: MachineId) -> Micros {
+        let between = || Some(self.geography.as_ref()?.latency_us(placement?.zone(from)?, placement?.zone(to)?));
+        between().unwrap_or(0)
+    }
+}

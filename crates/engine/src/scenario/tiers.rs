@@ -1,0 +1,95 @@
+//! Validation rules for a service's tiers, its ingress and its zones.
+
+use ha_lab_sim::limits::MACHINES;
+use ha_lab_systems::ha::limits::ATTEMPTS;
+use ha_lab_systems::ha::pool::{BalancerConfig, Strategy};
+use ha_lab_systems::ha::service::ServiceLayout;
+
+use super::options::is_readable;
+use super::problem::{Actual, Rule};
+use super::rules::Checker;
+use super::write::to_value;
+
+impl Checker<'_> {
+    pub(super) fn tiers(&mut self) {
+        let scenario = self.scenario;
+        let added: usize = ServiceLayout::counts(scenario.service.as_ref(), scenario.ingress.as_ref()).iter().sum();
+        let machines = scenario.system_layout().machines() + added;
+        if machines > MACHINES {
+            let rule = Rule::MostMachines { most: MACHINES };
+            self.refuse(rule, Actual::literal(machines), &["service", "system", "clients.sites"]);
+        }
+        if let Some(ingress) = &scenario.ingress {
+            let count = self.layout.entry_points().len();
+            if count == 0 {
+                self.refuse(Rule::IngressNeedsEntryPoints, Actual::literal("ingress"), &["ingress", "router"]);
+            } else if let Some(vrrp) = ingress.vrrp().filter(|vrrp| vrrp.priorities.len() > count) {
+                let found = Actual::Items(vrrp.priorities.len());
+                self.refuse(Rule::OnePriorityEach { count }, found, &["ingress.keepalived.priorities"]);
+            }
+        }
+        let Some(service) = &scenario.service else { return };
+        if !scenario.shape().stores_data {
+            self.refuse(Rule::ServiceNeedsData, Actual::literal("service"), &["service", "system"]);
+        }
+        let balancers = service.load_balancers.as_ref();
+        if let Some(balancers) = balancers {
+            self.balancer(balancers, "service.load_balancers", service.app.nodes, "service.app.nodes");
+        }
+        let calls = [service.cache.map(|cache| cache.call), service.dependency.map(|dependency| dependency.call)];
+        let by_app = calls.iter().flatten().fold(service.app.database.attempts, |most, call| most.max(call.attempts));
+        let by_balancer = balancers.map_or(1, |balancers| balancers.call_policy().attempts);
+        let attempts = [scenario.clients.attempts, by_balancer, by_app].map(usize::from).iter().product::<usize>();
+        if attempts > ATTEMPTS {
+            let fields = ["clients.attempts", "service.load_balancers.retries.most", "service.app.database.attempts"];
+            self.refuse(Rule::MostAttempts { most: ATTEMPTS }, Actual::literal(attempts), &fields);
+        }
+    }
+
+    /// Checks the options of load balancers at `path`, which have `workers` workers.
+    pub(super) fn balancer(&mut self, options: &BalancerConfig, path: &str, workers: u8, workers_path: &str) {
+        let at = |field: &str| format!("{path}.{field}");
+        let (weights, count) = (options.weights.len(), usize::from(workers));
+        if weights > 0 && options.strategy != Strategy::Weighted {
+            self.refuse(Rule::WeightsNeedWeighted, Actual::literal("weights"), &[&at("weights"), &at("strategy")]);
+        } else if weights > count {
+            self.refuse(Rule::OneWeightEach { count }, Actual::literal(weights), &[&at("weights"), workers_path]);
+        }
+        if options.backups >= workers.max(1) {
+            let rule = Rule::NotAllBackups { workers };
+            self.refuse(rule, Actual::literal(options.backups), &[&at("backups"), workers_path]);
+        }
+    }
+
+    pub(super) fn geography(&mut self) {
+        let network = &self.scenario.network;
+        let Some(geography) = &network.geography else { return };
+        if geography.zones.len() > network.zones.len() {
+            let (rule, found) = (Rule::OneEntryPerZone { count: network.zones.len() }, geography.zones.len());
+            self.refuse(rule, Actual::Items(found), &["network.geography.zones", "network.zones"]);
+        }
+        for (index, zone) in geography.zones.iter().enumerate() {
+            let at = |field: &str| format!("network.geography.zones[{index}].{field}");
+            for (field, name) in [("name", &zone.name), ("region", &zone.region)] {
+                if !name.is_empty() && !is_readable(name) {
+                    self.refuse(Rule::Readable, Actual::json(&to_value(name)), &[&at(field)]);
+                }
+            }
+            let mut earlier = geography.zones[..index].iter();
+            if !zone.name.is_empty() && earlier.any(|other| other.name.eq_ignore_ascii_case(&zone.name)) {
+                self.refuse(Rule::ZoneNameOfItsOwn, Actual::json(&to_value(&zone.name)), &[&at("name")]);
+            }
+        }
+        for (index, link) in geography.links.iter().enumerate() {
+            self.zone_link(link.between, &format!("network.geography.links[{index}].between"));
+        }
+    }
+
+    pub(super) fn zone_link(&mut self, (first, second): (u8, u8), at: &str) {
+        self.zone(first, &format!("{at}[0]"));
+        self.zone(second, &format!("{at}[1]"));
+        if first == second {
+            self.refuse(Rule::DifferentZones, Actual::Counts(first, second), &[at]);
+        }
+    }
+}

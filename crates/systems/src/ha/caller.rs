@@ -1,0 +1,355 @@
+//! Makes calls under a [`CallPolicy`]: sends them along a [`Route`], times them out and retries them.
+//!
+//! Client groups, app servers and cache nodes all call through this. Invariants: every call ends exactly once, and a write that
+//! ends as [`Answer::Failed`] had no effect.
+
+use std::collections::VecDeque;
+use std::rc::Rc;
+
+use ha_lab_sim::{CloseReason, Domain, Input, LocalTime, MachineId, Outbox, Rng};
+use litemap::LiteMap;
+
+use super::config::Config;
+use super::limits::CALLS;
+use super::link::{Link, confirm_refusal};
+use super::message::{Answer, Message, Op, OpKind, Pos, RequestId, Timer};
+use super::note::{Note, Outcome};
+use super::protection::{CallPolicy, Guard, has_passed};
+use super::route::Route;
+use super::service::{CallResult, Failure, Hop, Reporter};
+use super::system::Ha;
+
+/// A call to make.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub(super) struct Call {
+    pub id: RequestId,
+    pub op: Op,
+    /// The worker slot of the request that makes the call.
+    pub owner: u16,
+    /// That request's attempt number.
+    pub attempt: u8,
+    /// That request's deadline.
+    pub deadline: Option<LocalTime>,
+}
+
+impl Call {
+    /// Creates a call that no other request has caused.
+    pub fn new(id: RequestId, op: Op) -> Self {
+        Self { id, op, owner: 0, attempt: 0, deadline: None }
+    }
+}
+
+/// A call that has ended.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub(super) struct Ended {
+    pub hop: Hop,
+    pub call: Call,
+    /// A successful answer, [`Answer::Failed`] or [`Answer::Unknown`].
+    pub answer: Answer,
+}
+
+/// A request in flight.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub struct Pending {
+    /// The request's ID.
+    pub id: RequestId,
+    /// The operation.
+    pub op: Op,
+    /// The attempt number.
+    pub attempt: u8,
+    /// Where the request was sent. `None` while it waits.
+    pub target: Option<MachineId>,
+    /// Whether an earlier attempt may have taken effect.
+    pub unknown: bool,
+    call: Call,
+    deadline: Option<LocalTime>,
+    /// When the current attempt passed the guard. `None` during its backoff, and while it waits at the bulkhead.
+    started: Option<LocalTime>,
+    /// The connection's state when the request was sent.
+    link: Link,
+}
+
+/// The calls of one process on one hop.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub(super) struct Caller {
+    seed: u64,
+    hop: Hop,
+    route: Route,
+    guard: Guard,
+    reporter: Reporter,
+    max_slots: usize,
+    slots: Vec<Option<Pending>>,
+    /// The state of each connection.
+    links: LiteMap<MachineId, Link>,
+    /// Calls that have ended in this step, until the process takes them.
+    ended: VecDeque<Ended>,
+}
+
+impl Caller {
+    pub fn new(config: &Config, hop: Hop, policy: CallPolicy, route: Route) -> Self {
+        Self {
+            seed: config.seed,
+            hop,
+            route,
+            guard: Guard::new(policy, hop),
+            reporter: Reporter::new(config),
+            max_slots: config.max_calls(),
+            slots: Vec::new(),
+            links: LiteMap::new(),
+            ended: VecDeque::new(),
+        }
+    }
+
+    pub fn guard(&self) -> &Guard {
+        &self.guard
+    }
+
+    pub fn route(&self) -> &Route {
+        &self.route
+    }
+
+    /// Returns the calls in flight, each with the number of its timers.
+    pub fn slots(&self) -> impl Iterator<Item = (u16, &Pending)> {
+        (self.timer_number(0)..).zip(&self.slots).filter_map(|(number, pending)| Some((number, pending.as_ref()?)))
+    }
+
+    /// Returns the machine to which a call would go now.
+    pub fn target(&mut self, now: LocalTime, call: Call, out: &mut Outbox<Ha>) -> Option<MachineId> {
+        self.route.routing().target(now, call.id, call.op, out)
+    }
+
+    /// Returns the oldest call that has ended. A client group has none, because its calls end with a note in the trace.
+    pub fn take_ended(&mut self) -> Option<Ended> {
+        self.ended.pop_front()
+    }
+
+    pub fn reconfigure(&mut self, config: &Rc<Config>) {
+        if let Route::Data(route) = &mut self.route {
+            route.reconfigure(Rc::clone(config));
+        }
+    }
+
+    /// Returns the number of a slot's timers. Each hop has its own range, since a process can call on several.
+    fn timer_number(&self, slot: usize) -> u16 {
+        (self.hop as usize * CALLS + slot) as u16
+    }
+
+    fn slot_of(&self, timer_number: u16) -> Option<usize> {
+        timer_number.checked_sub(self.timer_number(0)).map(usize::from).filter(|slot| *slot < self.slots.len())
+    }
+
+    /// Returns the attempt number that is sent, which is unique among all attempts of the request on this hop.
+    fn sent_attempt(&self, pending: &Pending) -> u8 {
+        pending.call.attempt.wrapping_mul(self.guard.policy().attempts).wrapping_add(pending.attempt)
+    }
+
+    /// Starts a call.
+    pub fn call(&mut self, now: LocalTime, call: Call, out: &mut Outbox<Ha>) {
+        let Call { id, op, .. } = call;
+        self.guard.deposit(id.canary, out);
+        let slot = self.slots.iter().position(Option::is_none).unwrap_or(self.slots.len());
+        if slot == self.max_slots {
+            // The caller itself is overloaded.
+            self.reporter.rejected(id, Failure::BulkheadFull, out);
+            return self.deliver(call, Answer::Failed, out);
+        }
+        if slot == self.slots.len() {
+            self.slots.push(None);
+        }
+        let (deadline, link) = (self.guard.deadline(now, call.deadline), Link::default());
+        self.slots[slot] =
+            Some(Pending { id, op, attempt: 0, target: None, unknown: false, call, deadline, started: None, link });
+        self.attempt(now, slot, out);
+        self.send_admitted(now, out);
+    }
+
+    /// Handles an input if it concerns this hop.
+    pub fn step(&mut self, now: LocalTime, input: &Input<Ha>, first: bool, out: &mut Outbox<Ha>) {
+        match *input {
+            Input::Timer(Timer::Request(number)) => {
+                self.slot_of(number).into_iter().for_each(|slot| self.timed_out(now, slot, out));
+            }
+            Input::Timer(Timer::Retry(number)) => {
+                self.slot_of(number).into_iter().for_each(|slot| self.attempt(now, slot, out));
+            }
+            Input::Message { from, body: Message::Response { id, attempt, answer, epoch }, .. }
+                if self.route.routing().leads_to(from) =>
+            {
+                self.links.entry(from).or_default().responded();
+                self.route.routing().responded(now, from, epoch);
+                self.answered(now, id, attempt, answer, out);
+            }
+            Input::Opened { peer } if self.route.routing().leads_to(peer) => {
+                self.links.entry(peer).or_default().opened();
+            }
+            Input::Closed { peer, reason } if self.route.routing().leads_to(peer) => {
+                self.closed(now, peer, reason, out);
+            }
+            _ if self.route.routing().step(now, input, first, out) => self.send_unrouted(now, out),
+            _ => {}
+        }
+        self.send_admitted(now, out);
+    }
+
+    /// Begins an attempt, which first has to pass the guard.
+    fn attempt(&mut self, now: LocalTime, slot: usize, out: &mut Outbox<Ha>) {
+        let Some(Pending { id, deadline, .. }) = self.slots[slot] else { return };
+        if let Err(why) = self.guard.enter(now, slot as u16, id.canary, deadline, out) {
+            self.reject(slot, why, out);
+        } else if let Some(wait_us) = self.guard.wait_us(now, deadline) {
+            out.set_timer(Timer::Request(self.timer_number(slot)), wait_us, wait_us);
+        }
+    }
+
+    fn send_admitted(&mut self, now: LocalTime, out: &mut Outbox<Ha>) {
+        while let Some(slot) = self.guard.next() {
+            self.send(now, slot.into(), out);
+        }
+    }
+
+    /// Sends the first attempts that were waiting for a lookup.
+    fn send_unrouted(&mut self, now: LocalTime, out: &mut Outbox<Ha>) {
+        for slot in 0..self.slots.len() {
+            let is_waiting = |pending: Pending| pending.started.is_some() && pending.target.is_none();
+            if self.slots[slot].is_some_and(|pending| is_waiting(pending) && pending.attempt == 0) {
+                self.send(now, slot, out);
+            }
+        }
+    }
+
+    fn send(&mut self, now: LocalTime, slot: usize, out: &mut Outbox<Ha>) {
+        let Some(pending) = self.slots[slot] else { return };
+        let target = self.target(now, pending.call, out);
+        let link = target.map_or(Link::default(), |target| *self.links.entry(target).or_default());
+        self.slots[slot] = Some(Pending { target, link, started: Some(now), ..pending });
+        if target.is_none() && self.hop == Hop::Cache {
+            self.guard.leave(now, pending.id.canary, false, out);
+            return self.reject(slot, Failure::NoBackend, out);
+        }
+        let timeout_us = self.guard.timeout_us(now, pending.deadline);
+        out.set_timer(Timer::Request(self.timer_number(slot)), timeout_us, timeout_us);
+        let Some(target) = target else { return self.route.routing().look_up(out) };
+        let (attempt, epoch) = (self.sent_attempt(&pending), self.route.routing().epoch());
+        let deadline_us = pending.deadline.map(|_| timeout_us);
+        out.stream(target, Message::Request { id: pending.id, attempt, op: pending.op, epoch, deadline_us });
+    }
+
+    fn answered(&mut self, now: LocalTime, id: RequestId, attempt: u8, answer: Answer, out: &mut Outbox<Ha>) {
+        let is_match = |pending: &Pending| pending.id == id && self.sent_attempt(pending) == attempt;
+        let Some(slot) = self.slots.iter().position(|pending| pending.as_ref().is_some_and(is_match)) else { return };
+        let Some(Pending { op, target: Some(target), .. }) = self.slots[slot] else { return };
+        match answer {
+            Answer::Done(_) | Answer::Fallback(..) | Answer::Miss(_) => {
+                self.route.routing().succeeded(target, op, out);
+                let result = if matches!(answer, Answer::Miss(_)) { CallResult::Miss } else { CallResult::Served };
+                self.attempt_ended(now, slot, result, out);
+                self.finish(slot, answer, out);
+            }
+            Answer::NotMaster(hint) => {
+                self.route.routing().refused(now, target, hint, out);
+                self.failed(now, slot, Failure::ErrorResponse, false, out);
+            }
+            Answer::Refused => {
+                self.route.routing().refused(now, target, None, out);
+                self.failed(now, slot, Failure::Refused, false, out);
+            }
+            Answer::Failed | Answer::Unknown => {
+                self.failed(now, slot, Failure::ErrorResponse, answer == Answer::Unknown, out);
+            }
+        }
+    }
+
+    fn timed_out(&mut self, now: LocalTime, slot: usize, out: &mut Outbox<Ha>) {
+        let Some(pending) = self.slots[slot] else { return };
+        if pending.started.is_none() {
+            self.guard.abandon(slot as u16, pending.id.canary);
+            return self.reject(slot, Failure::BulkheadFull, out);
+        }
+        if let Some(target) = pending.target {
+            // If nothing has arrived on the connection since the request was sent, the peer may be dead, so later requests use a
+            // new connection.
+            let link = self.links.entry(target).or_default();
+            let is_silent = link.is_silent_since(pending.link);
+            if is_silent {
+                link.closed();
+                out.close(target);
+            }
+            self.route.routing().timed_out(now, target, pending.op, is_silent, out);
+        }
+        self.failed(now, slot, Failure::TimedOut, pending.target.is_some(), out);
+    }
+
+    fn closed(&mut self, now: LocalTime, peer: MachineId, reason: CloseReason, out: &mut Outbox<Ha>) {
+        let refused = confirm_refusal(peer, reason, out);
+        let link = self.links.entry(peer).or_default();
+        let before = *link;
+        link.closed();
+        self.route.routing().closed(now, peer, out);
+        let why = if refused { Failure::Refused } else { Failure::ConnectionLost };
+        for slot in 0..self.slots.len() {
+            if let Some(pending) = self.slots[slot].filter(|pending| pending.target == Some(peer)) {
+                self.failed(now, slot, why, !(refused && before.refusal_covers(pending.link)), out);
+            }
+        }
+    }
+
+    fn attempt_ended(&mut self, now: LocalTime, slot: usize, result: CallResult, out: &mut Outbox<Ha>) {
+        let Some(pending) = &mut self.slots[slot] else { return };
+        if let (Some(target), Some(started)) = (pending.target.take(), pending.started.take()) {
+            self.reporter.called(pending.id, target, now.since(started), result, out);
+        }
+        self.guard.leave(now, pending.id.canary, !matches!(result, CallResult::Failed(_)), out);
+    }
+
+    /// Retries a failed attempt, or ends the call.
+    fn failed(&mut self, now: LocalTime, slot: usize, why: Failure, unknown: bool, out: &mut Outbox<Ha>) {
+        self.attempt_ended(now, slot, CallResult::Failed(why), out);
+        let number = self.timer_number(slot);
+        let Some(pending) = &mut self.slots[slot] else { return };
+        pending.unknown |= unknown && pending.op.kind != OpKind::Read;
+        let Pending { id, call, .. } = *pending;
+        // A client group doesn't retry probes. Further in, they are treated like any request.
+        let is_last = id.canary && self.hop == Hop::Service || pending.attempt + 1 >= self.guard.policy().attempts;
+        if is_last || has_passed(pending.deadline, now) || !self.guard.grants_retry(id.canary, out) {
+            return self.finish(slot, Answer::Failed, out);
+        }
+        pending.attempt += 1;
+        let request_key = (self.hop as u64) << 48 | u64::from(id.site) << 32 | u64::from(id.ordinal);
+        let attempt_key = u64::from(call.attempt) << 8 | u64::from(pending.attempt);
+        let mut rng = Rng::keyed(self.seed, Domain::Attempt, request_key, attempt_key);
+        let delay_us = self.guard.backoff_us(pending.attempt, &mut rng);
+        out.cancel_timer(Timer::Request(number));
+        out.set_timer(Timer::Retry(number), delay_us, delay_us);
+    }
+
+    /// Ends a call without sending it. It is not retried, since failing fast is the purpose.
+    fn reject(&mut self, slot: usize, why: Failure, out: &mut Outbox<Ha>) {
+        if let Some(pending) = self.slots[slot] {
+            self.reporter.rejected(pending.id, why, out);
+        }
+        self.finish(slot, Answer::Failed, out);
+    }
+
+    fn finish(&mut self, slot: usize, answer: Answer, out: &mut Outbox<Ha>) {
+        let Some(Pending { call, unknown, .. }) = self.slots[slot].take() else { return };
+        out.cancel_timer(Timer::Request(self.timer_number(slot)));
+        self.deliver(call, if unknown && !answer.is_success() { Answer::Unknown } else { answer }, out);
+    }
+
+    fn deliver(&mut self, call: Call, answer: Answer, out: &mut Outbox<Ha>) {
+        if self.hop != Hop::Service {
+            return self.ended.push_back(Ended { hop: self.hop, call, answer });
+        }
+        let Call { id, op: Op { kind, key }, .. } = call;
+        let (outcome, version) = match answer {
+            Answer::Done(version) => (Outcome::Done, version),
+            Answer::Fallback(fallback, version) => {
+                self.reporter.fell_back(id, fallback, out);
+                (Outcome::Done, version)
+            }
+            Answer::Unknown => (Outcome::Unknown, Pos::default()),
+            _ => (Outcome::Failed, Pos::default()),
+        };
+        out.note(Note::Finished { id, kind, key, outcome, version });
+    }
+}

@@ -1,0 +1,176 @@
+//! Options of the ingress, shared by the scenario format and the running processes.
+
+use ha_lab_sim::Micros;
+use serde::{Deserialize, Serialize};
+
+use crate::ha::limits;
+use crate::ha::options::{DAY, Field, HOUR, HasOptions, MS, SECOND, count, flag, length, ms, part, seconds};
+use crate::ha::pool::{BalancerConfig, Check};
+
+/// How clients reach the load balancers, or else the app servers or proxies.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[serde(rename_all = "snake_case", deny_unknown_fields)]
+pub enum Ingress {
+    /// A virtual IP, which keepalived moves with VRRP.
+    Keepalived(Vrrp),
+    /// A DNS name. Clients keep an answer until its TTL is over.
+    Dns(TrafficManager),
+    /// A global balancer, which forwards every request.
+    GlobalBalancer(TrafficManager),
+}
+
+impl HasOptions for Ingress {
+    const OPTIONS: &'static [Field] =
+        &[part::<Vrrp>("keepalived"), part::<TrafficManager>("dns"), part::<TrafficManager>("global_balancer")];
+}
+
+impl Ingress {
+    /// Returns the options of DNS or the global balancer.
+    pub fn traffic_manager(&self) -> Option<TrafficManager> {
+        match self {
+            Self::Keepalived(_) => None,
+            Self::Dns(manager) | Self::GlobalBalancer(manager) => Some(*manager),
+        }
+    }
+
+    /// Returns keepalived's options.
+    pub fn vrrp(&self) -> Option<&Vrrp> {
+        if let Self::Keepalived(vrrp) = self { Some(vrrp) } else { None }
+    }
+
+    pub(in crate::ha) fn has_machine(&self) -> bool {
+        self.traffic_manager().is_some()
+    }
+}
+
+/// keepalived's VRRP instance.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[serde(default, deny_unknown_fields)]
+#[non_exhaustive]
+pub struct Vrrp {
+    /// The interval between the master's advertisements (`advert_int`).
+    pub advert_us: Micros,
+    /// Each machine's `priority`. Unlisted machines have 100, 95, 90 and so on, by their position.
+    pub priorities: Vec<u8>,
+    /// Whether a backup takes the virtual IP from a master of lower priority; `false` is `nopreempt`.
+    pub preempt: bool,
+    /// The script that checks the program beside keepalived; `null`: none, so the virtual IP stays when the program dies.
+    pub track_script: Option<TrackScript>,
+    /// Whether a master advertises once more before it yields, which makes the winner announce the virtual IP
+    /// (`vrrp_higher_prio_send_advert`).
+    pub higher_prio_send_advert: bool,
+    /// How long clients keep an ARP entry that gets no responses.
+    pub arp_timeout_us: Micros,
+}
+
+impl Default for Vrrp {
+    fn default() -> Self {
+        Self {
+            advert_us: 1_000_000,
+            priorities: Vec::new(),
+            preempt: true,
+            track_script: Some(TrackScript::default()),
+            higher_prio_send_advert: false,
+            arp_timeout_us: 30_000_000,
+        }
+    }
+}
+
+impl HasOptions for Vrrp {
+    const OPTIONS: &'static [Field] = &[
+        ms("advert_us", 10 * MS, 255 * SECOND),
+        length("priorities", limits::APPS),
+        count("priorities[]", 1, 254),
+        flag("preempt"),
+        part::<TrackScript>("track_script"),
+        flag("higher_prio_send_advert"),
+        seconds("arp_timeout_us", MS, HOUR),
+    ];
+}
+
+impl Vrrp {
+    /// Returns the configured priority of the machine at this position.
+    pub fn priority(&self, position: usize) -> u8 {
+        self.priorities.get(position).copied().unwrap_or(100 - 5 * position as u8)
+    }
+
+    /// Returns the position of the machine that is master when the run starts, among `count` machines.
+    pub(in crate::ha) fn first_master(&self, count: usize) -> usize {
+        (0..count).max_by_key(|position| self.priority(*position)).unwrap_or(0)
+    }
+}
+
+/// A tracked script (`vrrp_script`), which fails while the program beside keepalived is down.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[serde(default, deny_unknown_fields)]
+#[non_exhaustive]
+pub struct TrackScript {
+    /// The interval between two runs.
+    pub interval_us: Micros,
+    /// Consecutive failures before the script counts as failed.
+    pub fall: u8,
+    /// Consecutive successes before it counts as successful again.
+    pub rise: u8,
+    /// Added to the priority while the script succeeds if positive, and while it fails if negative; 0: a failure puts the
+    /// machine into the fault state.
+    pub weight: i16,
+}
+
+/// keepalived's defaults.
+impl Default for TrackScript {
+    fn default() -> Self {
+        Self { interval_us: 1_000_000, fall: 1, rise: 1, weight: 0 }
+    }
+}
+
+impl HasOptions for TrackScript {
+    const OPTIONS: &'static [Field] =
+        &[seconds("interval_us", MS, HOUR), count("fall", 1, 100), count("rise", 1, 100), count("weight", -253, 253)];
+}
+
+/// DNS or a global balancer.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[serde(default, deny_unknown_fields)]
+#[non_exhaustive]
+pub struct TrafficManager {
+    /// Which of the healthy machines gets a client's requests.
+    pub steering: Steering,
+    /// Health checks, which move traffic automatically; `null`: only an operator moves it.
+    pub check: Option<Check>,
+    /// The time to live of a DNS answer. A global balancer doesn't use it.
+    pub ttl_us: Micros,
+}
+
+impl Default for TrafficManager {
+    fn default() -> Self {
+        Self { steering: Steering::Nearest, check: Some(Check::default()), ttl_us: 10_000_000 }
+    }
+}
+
+impl HasOptions for TrafficManager {
+    const OPTIONS: &'static [Field] = &[part::<Check>("check"), seconds("ttl_us", MS, DAY)];
+}
+
+impl TrafficManager {
+    /// Returns the options of the balancer that does the work. It leaves retries to the clients, and uses all
+    /// machines when none is healthy, like Route 53.
+    pub(in crate::ha) fn balancer(&self, timeout_us: Micros) -> BalancerConfig {
+        BalancerConfig { check: self.check, retries: None, timeout_us, panic_permille: 1, ..BalancerConfig::default() }
+    }
+}
+
+/// Which of the healthy machines gets a client's requests. Equally good ones take turns.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum Steering {
+    /// The nearest to the client (active-active).
+    Nearest,
+    /// Those in the first region (active-standby). Within one region, those in the first zone.
+    Failover,
+}

@@ -1,0 +1,244 @@
+//! keepalived: VRRP (RFC 3768) beside a load balancer, app server or proxy, which is called the program here.
+//!
+//! The master advertises its priority. A backup that misses three advertisements becomes master, and announces the virtual IP
+//! with gratuitous ARP. Nobody votes, so two machines that can't hear each other both hold the address.
+//!
+//! A machine that doesn't hold the address drops the clients' requests silently. Clients whose ARP entry points there therefore
+//! time out until the entry expires or a master announces itself.
+
+use std::rc::Rc;
+
+use ha_lab_sim::{Input, MachineId, Micros, Outbox};
+use serde::Serialize;
+
+use super::config::Vrrp;
+use crate::ha::config::Config;
+use crate::ha::message::{Answer, Command, Message, Timer};
+use crate::ha::note::Note;
+use crate::ha::pool::crosses_threshold;
+use crate::ha::service;
+use crate::ha::system::Ha;
+
+/// The delay of the second gratuitous ARP (`vrrp_garp_master_delay`).
+const ANNOUNCE_AGAIN_US: Micros = 5_000_000;
+
+/// The state of a VRRP instance.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[serde(rename_all = "snake_case")]
+pub enum VrrpState {
+    /// Listens to the master.
+    Backup,
+    /// Holds the virtual IP.
+    Master,
+    /// Takes no part, because a tracked script without a weight fails or keepalived is stopping.
+    Fault,
+}
+
+/// A timer of keepalived.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[serde(rename_all = "snake_case")]
+pub enum VrrpTimer {
+    /// The master's next advertisement.
+    Advert,
+    /// A backup's timeout for the master.
+    MasterDown,
+    /// The next run of the tracked script.
+    Script,
+    /// The second gratuitous ARP.
+    Announce,
+}
+
+/// keepalived on one machine.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub struct Keepalived {
+    config: Rc<Config>,
+    machine: MachineId,
+    position: usize,
+    state: VrrpState,
+    is_program_up: bool,
+    is_script_good: bool,
+    /// Consecutive runs of the script that contradicted `is_script_good`.
+    contrary_results: u8,
+}
+
+impl Keepalived {
+    /// Creates keepalived, if it runs on this machine.
+    pub(in crate::ha) fn on(config: &Rc<Config>, machine: MachineId) -> Option<Self> {
+        config.ingress.as_ref()?.vrrp()?;
+        Some(Self {
+            config: Rc::clone(config),
+            machine,
+            position: config.layout.entry_points().iter().position(|id| *id == machine)?,
+            state: VrrpState::Backup,
+            is_program_up: true,
+            is_script_good: true,
+            contrary_results: 0,
+        })
+    }
+
+    /// Returns the VRRP state. A master holds the virtual IP.
+    pub fn state(&self) -> VrrpState {
+        self.state
+    }
+
+    /// Whether the program beside keepalived runs.
+    pub fn is_program_up(&self) -> bool {
+        self.is_program_up
+    }
+
+    /// Returns the priority, with the weight of the tracked script.
+    pub fn priority(&self) -> u8 {
+        let weight = self.options().track_script.map_or(0, |script| script.weight);
+        let added = if (weight > 0) == self.is_script_good { weight } else { 0 };
+        (i16::from(self.options().priority(self.position)) + added).clamp(1, 254) as u8
+    }
+
+    fn options(&self) -> &Vrrp {
+        self.config.ingress.as_ref().and_then(|ingress| ingress.vrrp()).expect("keepalived is configured")
+    }
+
+    /// Handles an input, and returns whether the program must not get it.
+    pub(in crate::ha) fn intercepts(&mut self, input: &Input<Ha>, first: bool, out: &mut Outbox<Ha>) -> bool {
+        match *input {
+            Input::Start => {
+                self.start(first, out);
+                return false;
+            }
+            Input::Command(Command::Stop) => {
+                self.resign(out);
+                out.cancel_timer(Timer::Vrrp(VrrpTimer::Script));
+                return false;
+            }
+            Input::Command(Command::ServiceCrash) => self.set_program(false, out),
+            Input::Command(Command::ServiceStart) => self.set_program(true, out),
+            Input::Timer(Timer::Vrrp(timer)) => self.timer(timer, out),
+            Input::Message { from, body: Message::Advert { priority }, .. } => self.advertised(from, priority, out),
+            Input::Message { from, body: Message::WhoHas, .. } if self.state == VrrpState::Master => {
+                out.datagram(from, Message::Announce { asked: true });
+            }
+            Input::Message { body: Message::Request { .. }, .. } if self.state != VrrpState::Master => {}
+            Input::Message { from, body: Message::Request { id, attempt, .. }, .. } if !self.is_program_up => {
+                out.stream(from, Message::Response { id, attempt, answer: Answer::Refused, epoch: 0 });
+            }
+            _ => return false,
+        }
+        true
+    }
+
+    fn start(&mut self, first: bool, out: &mut Outbox<Ha>) {
+        if let Some(script) = self.options().track_script {
+            out.set_timer(Timer::Vrrp(VrrpTimer::Script), 1, script.interval_us);
+        }
+        if first && self.options().first_master(self.config.layout.entry_points().len()) == self.position {
+            self.enter(VrrpState::Master, out);
+            // The run starts at any point between two advertisements.
+            out.set_timer(Timer::Vrrp(VrrpTimer::Advert), 1, self.options().advert_us);
+        } else {
+            self.become_backup(out);
+        }
+    }
+
+    fn timer(&mut self, timer: VrrpTimer, out: &mut Outbox<Ha>) {
+        match (timer, self.state) {
+            (VrrpTimer::Script, _) => self.run_script(out),
+            (VrrpTimer::Advert, VrrpState::Master) => self.advertise(out),
+            (VrrpTimer::Announce, VrrpState::Master) => self.announce(out),
+            (VrrpTimer::MasterDown, VrrpState::Backup) => {
+                self.enter(VrrpState::Master, out);
+                self.claim(out);
+            }
+            _ => {}
+        }
+    }
+
+    fn advertised(&mut self, from: MachineId, priority: u8, out: &mut Outbox<Ha>) {
+        match self.state {
+            VrrpState::Backup if priority == 0 => self.wait_for_master(0, out),
+            // A backup preempts by ignoring a master of lower priority.
+            VrrpState::Backup if !self.options().preempt || priority >= self.priority() => self.wait_for_master(3, out),
+            VrrpState::Backup | VrrpState::Fault => {}
+            // The higher address breaks a tie.
+            VrrpState::Master if (priority, from) > (self.priority(), self.machine) => {
+                if self.options().higher_prio_send_advert {
+                    self.advertise(out);
+                }
+                self.become_backup(out);
+            }
+            VrrpState::Master => self.claim(out),
+        }
+    }
+
+    fn run_script(&mut self, out: &mut Outbox<Ha>) {
+        let Some(script) = self.options().track_script else { return };
+        out.set_timer(Timer::Vrrp(VrrpTimer::Script), script.interval_us, script.interval_us);
+        let (is_good, contrary_results) = (&mut self.is_script_good, &mut self.contrary_results);
+        if !crosses_threshold(is_good, contrary_results, self.is_program_up, script.fall, script.rise) {
+            return;
+        }
+        match (script.weight, self.is_script_good) {
+            (0, false) => self.resign(out),
+            (0, true) => self.become_backup(out),
+            _ => self.enter(self.state, out),
+        }
+    }
+
+    fn set_program(&mut self, up: bool, out: &mut Outbox<Ha>) {
+        if std::mem::replace(&mut self.is_program_up, up) == up {
+            return;
+        }
+        out.note(Note::Service(service::Note::Program { up }));
+        if !up {
+            self.config.layout.clients.iter().for_each(|client| out.close(*client));
+        }
+    }
+
+    fn enter(&mut self, state: VrrpState, out: &mut Outbox<Ha>) {
+        self.state = state;
+        out.note(Note::Service(service::Note::Vrrp { state, priority: self.priority() }));
+    }
+
+    fn become_backup(&mut self, out: &mut Outbox<Ha>) {
+        self.enter(VrrpState::Backup, out);
+        self.wait_for_master(3, out);
+    }
+
+    /// Enters the fault state. Priority 0 tells the backups not to wait for three missed advertisements.
+    fn resign(&mut self, out: &mut Outbox<Ha>) {
+        if self.state == VrrpState::Master {
+            self.send_advert(0, out);
+        }
+        self.enter(VrrpState::Fault, out);
+    }
+
+    /// Sets the timeout for the master. The skew lets the backup with the highest priority go first.
+    fn wait_for_master(&self, adverts: u64, out: &mut Outbox<Ha>) {
+        let advert_us = self.options().advert_us;
+        let timeout_us = adverts * advert_us + (256 - u64::from(self.priority())) * advert_us / 256;
+        out.set_timer(Timer::Vrrp(VrrpTimer::MasterDown), timeout_us, timeout_us);
+    }
+
+    /// Tells the other instances and the clients that this machine holds the virtual IP.
+    fn claim(&self, out: &mut Outbox<Ha>) {
+        self.advertise(out);
+        self.announce(out);
+        out.set_timer(Timer::Vrrp(VrrpTimer::Announce), ANNOUNCE_AGAIN_US, ANNOUNCE_AGAIN_US);
+    }
+
+    fn advertise(&self, out: &mut Outbox<Ha>) {
+        self.send_advert(self.priority(), out);
+        let advert_us = self.options().advert_us;
+        out.set_timer(Timer::Vrrp(VrrpTimer::Advert), advert_us, advert_us);
+    }
+
+    fn send_advert(&self, priority: u8, out: &mut Outbox<Ha>) {
+        for peer in self.config.layout.entry_points().iter().filter(|peer| **peer != self.machine) {
+            out.datagram(*peer, Message::Advert { priority });
+        }
+    }
+
+    fn announce(&self, out: &mut Outbox<Ha>) {
+        for client in &self.config.layout.clients {
+            out.datagram(*client, Message::Announce { asked: false });
+        }
+    }
+}

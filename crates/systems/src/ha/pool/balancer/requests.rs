@@ -1,0 +1,266 @@
+//! A request's way through a balancer: admission, attempts, timeouts and retries.
+//!
+//! The balancer's guard sees each request once, however often it is retried.
+
+use ha_lab_sim::{CloseReason, LocalTime, MachineId, Outbox};
+
+use super::super::config::Retries;
+use super::super::strategy::attempt_rng;
+use super::Balancer;
+use crate::ha::caller::Call;
+use crate::ha::limits::SITES;
+use crate::ha::link::{Link, confirm_refusal};
+use crate::ha::message::{Answer, Message, OpKind, RequestId, Timer};
+use crate::ha::note::Note;
+use crate::ha::protection::has_passed;
+use crate::ha::service::{CallResult, Failure};
+use crate::ha::system::Ha;
+
+/// A request in flight.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub(super) struct Forwarded {
+    pub client: MachineId,
+    pub call: Call,
+    /// The worker of the latest attempt, or of the retry that waits for its delay.
+    at: u8,
+    /// When the latest attempt was sent. `None` while the request waits at the bulkhead or for its retry delay.
+    sent: Option<LocalTime>,
+    /// Attempts so far.
+    pub tries: u8,
+    /// Bit *i*: the request has been tried at worker *i*.
+    pub tried: u16,
+    /// Whether an attempt may have taken effect.
+    unknown: bool,
+    /// The connection's state when the request was sent.
+    link: Link,
+}
+
+impl Forwarded {
+    /// Whether the request is waiting for a response from this worker.
+    fn is_at(&self, worker: usize) -> bool {
+        self.sent.is_some() && usize::from(self.at) == worker
+    }
+
+    fn answer(&self, answer: Answer, out: &mut Outbox<Ha>) {
+        let Call { id, attempt, .. } = self.call;
+        out.stream(self.client, Message::Response { id, attempt, answer, epoch: 0 });
+    }
+}
+
+impl Balancer {
+    pub(super) fn request(&mut self, now: LocalTime, client: MachineId, call: Call, out: &mut Outbox<Ha>) {
+        self.guard.deposit(call.id.canary, out);
+        let link = Link::default();
+        let forwarded = Forwarded { client, call, at: 0, sent: None, tries: 0, tried: 0, unknown: false, link };
+        let slot = self.slots.iter().position(Option::is_none).unwrap_or(self.slots.len());
+        if slot == self.config.max_calls() * SITES {
+            return self.reject(&forwarded, Failure::QueueFull, out);
+        }
+        if let Err(why) = self.guard.enter(now, slot as u16, call.id.canary, call.deadline, out) {
+            return self.reject(&forwarded, why, out);
+        }
+        if slot == self.slots.len() {
+            self.slots.push(None);
+        }
+        self.slots[slot] = Some(forwarded);
+        if let Some(wait_us) = self.guard.wait_us(now, call.deadline) {
+            out.set_timer(Timer::Upstream(slot as u16), wait_us, wait_us);
+        }
+    }
+
+    fn reject(&self, forwarded: &Forwarded, why: Failure, out: &mut Outbox<Ha>) {
+        self.reporter.rejected(forwarded.call.id, why, out);
+        forwarded.answer(Answer::Failed, out);
+    }
+
+    /// Makes the first attempt of each request whose turn has come.
+    pub(super) fn send_admitted(&mut self, now: LocalTime, out: &mut Outbox<Ha>) {
+        while let Some(slot) = self.guard.next().map(usize::from) {
+            let picked = self.slots[slot].and_then(|forwarded| self.pick(now, &forwarded));
+            self.send(now, slot, picked, out);
+        }
+    }
+
+    /// Returns the number under which a request's latest attempt was sent. A data system must be able to tell all attempts apart.
+    fn sent_attempt(&self, Forwarded { call, tries, .. }: &Forwarded) -> u8 {
+        match self.config.service {
+            Some(_) => call.attempt.wrapping_mul(self.guard.policy().attempts).wrapping_add(tries - 1),
+            None => call.attempt,
+        }
+    }
+
+    fn send(&mut self, now: LocalTime, slot: usize, to: Option<u8>, out: &mut Outbox<Ha>) {
+        let Some(mut forwarded) = self.slots[slot] else { return };
+        let Call { id, op, deadline, .. } = forwarded.call;
+        let Some(to) = to else {
+            // No worker is available, so fail at once, as HAProxy does with a 503.
+            if !std::mem::replace(&mut self.no_worker_available, true) {
+                out.note(Note::NobodyIn);
+            }
+            self.reporter.rejected(id, Failure::NoBackend, out);
+            return self.answer(now, slot, Answer::Failed, out);
+        };
+        self.no_worker_available = false;
+        let index = usize::from(to);
+        (forwarded.at, forwarded.sent, forwarded.link) = (to, Some(now), self.backends[index].link);
+        forwarded.tries += 1;
+        forwarded.tried |= 1 << to;
+        self.slots[slot] = Some(forwarded);
+        self.backends[index].active[usize::from(id.canary)] += 1;
+        self.sending += u32::from(!id.canary);
+        let (attempt, timeout_us) = (self.sent_attempt(&forwarded), self.guard.timeout_us(now, deadline));
+        let deadline_us = deadline.map(|_| timeout_us);
+        out.stream(self.nodes[index], Message::Request { id, attempt, op, epoch: 0, deadline_us });
+        out.set_timer(Timer::Upstream(slot as u16), timeout_us, timeout_us);
+    }
+
+    pub(super) fn response(
+        &mut self,
+        now: LocalTime,
+        from: MachineId,
+        id: RequestId,
+        attempt: u8,
+        answer: Answer,
+        out: &mut Outbox<Ha>,
+    ) {
+        let Some(index) = self.index_of(from) else { return };
+        self.backends[index].link.responded();
+        let is_match = |forwarded: &Forwarded| {
+            forwarded.call.id == id && forwarded.is_at(index) && self.sent_attempt(forwarded) == attempt
+        };
+        // A response that arrives after its timeout is dropped.
+        if let Some(slot) = self.slots.iter().position(|slot| slot.as_ref().is_some_and(is_match)) {
+            let result = match answer {
+                _ if answer.is_success() => CallResult::Served,
+                Answer::Refused => CallResult::Failed(Failure::Refused),
+                _ => CallResult::Failed(Failure::ErrorResponse),
+            };
+            self.attempt_ended(now, slot, answer, result, out);
+        }
+    }
+
+    pub(super) fn timed_out(&mut self, now: LocalTime, slot: usize, out: &mut Outbox<Ha>) {
+        let Some(forwarded) = self.slots[slot] else { return };
+        if forwarded.tries == 0 {
+            self.slots[slot] = None;
+            self.guard.abandon(slot as u16, forwarded.call.id.canary);
+            return self.reject(&forwarded, Failure::BulkheadFull, out);
+        }
+        let index = usize::from(forwarded.at);
+        // If nothing has arrived on the connection since the request was sent, the worker may be dead.
+        let link = &mut self.backends[index].link;
+        if link.is_silent_since(forwarded.link) {
+            link.closed();
+            out.close(self.nodes[index]);
+        }
+        // Only a balancer that retries by the kind of failure tells a connect timeout from a response timeout.
+        let by_kind = self.options.retries.is_some_and(|retries| retries.only_failed_connections);
+        let answer = if by_kind && link.never_connected(forwarded.link) { Answer::Refused } else { Answer::Unknown };
+        self.attempt_ended(now, slot, answer, CallResult::Failed(Failure::TimedOut), out);
+    }
+
+    pub(super) fn closed(&mut self, now: LocalTime, peer: MachineId, reason: CloseReason, out: &mut Outbox<Ha>) {
+        let Some(index) = self.index_of(peer) else {
+            // A client that has disconnected needs no response.
+            return;
+        };
+        let refused = confirm_refusal(peer, reason, out);
+        let link = self.backends[index].link;
+        self.backends[index].link.closed();
+        let result = CallResult::Failed(if refused { Failure::Refused } else { Failure::ConnectionLost });
+        for slot in 0..self.slots.len() {
+            if let Some(forwarded) = self.slots[slot].filter(|forwarded| forwarded.is_at(index)) {
+                let answer =
+                    if refused && link.refusal_covers(forwarded.link) { Answer::Refused } else { Answer::Unknown };
+                self.attempt_ended(now, slot, answer, result, out);
+            }
+        }
+    }
+
+    /// Finishes an attempt by answering the client or retrying. [`Answer::Refused`] means any failed connection.
+    fn attempt_ended(&mut self, now: LocalTime, slot: usize, answer: Answer, result: CallResult, out: &mut Outbox<Ha>) {
+        let Some(forwarded) = &mut self.slots[slot] else { return };
+        let Call { id, op, .. } = forwarded.call;
+        forwarded.unknown |= answer == Answer::Unknown && op.kind != OpKind::Read;
+        let took_us = forwarded.sent.take().map_or(0, |sent| now.since(sent));
+        let forwarded = *forwarded;
+        let index = usize::from(forwarded.at);
+        self.reporter.called(id, self.nodes[index], took_us, result, out);
+        let active = &mut self.backends[index].active[usize::from(id.canary)];
+        *active = active.saturating_sub(1);
+        if !id.canary {
+            self.record_result(index, answer.is_success(), out);
+        }
+        self.check_drained(index, out);
+        match if answer.is_success() { None } else { self.retry_target(now, &forwarded, answer, out) } {
+            Some(to) => self.retry(now, slot, to, out),
+            None => self.answer(now, slot, answer, out),
+        }
+    }
+
+    fn retry(&mut self, now: LocalTime, slot: usize, to: u8, out: &mut Outbox<Ha>) {
+        let (Some(retries), Some(forwarded)) = (self.options.retries, &mut self.slots[slot]) else { return };
+        let backoff_us = || {
+            let Call { id, attempt, .. } = forwarded.call;
+            let mut rng = attempt_rng(self.config.seed, id, attempt, 1 << 7 | u32::from(forwarded.tries));
+            (retries.backoff_us > 0).then(|| self.guard.backoff_us(forwarded.tries, &mut rng))
+        };
+        let Some(delay_us) = retries.same_worker_after_us.or_else(backoff_us) else {
+            return self.send(now, slot, Some(to), out);
+        };
+        forwarded.at = to;
+        out.cancel_timer(Timer::Upstream(slot as u16));
+        out.set_timer(Timer::Retry(slot as u16), delay_us, delay_us);
+    }
+
+    /// Retries on the chosen worker even if health checks have since marked it down, like HAProxy. A draining worker is
+    /// the exception, because the operator has been told that it gets no more requests.
+    pub(super) fn retry_after_delay(&mut self, now: LocalTime, slot: usize, out: &mut Outbox<Ha>) {
+        let Some(forwarded) = self.slots[slot] else { return };
+        if has_passed(forwarded.call.deadline, now) {
+            self.reporter.rejected(forwarded.call.id, Failure::DeadlinePassed, out);
+            return self.answer(now, slot, Answer::Failed, out);
+        }
+        let is_draining = self.backends[usize::from(forwarded.at)].draining;
+        let to = if is_draining { self.pick(now, &forwarded) } else { Some(forwarded.at) };
+        self.send(now, slot, to, out);
+    }
+
+    /// Returns the worker on which to retry a failed request, if it is retried.
+    fn retry_target(
+        &mut self,
+        now: LocalTime,
+        forwarded: &Forwarded,
+        failure: Answer,
+        out: &mut Outbox<Ha>,
+    ) -> Option<u8> {
+        let Retries { most, writes, only_failed_connections, same_worker_after_us, .. } = self.options.retries?;
+        if forwarded.tries > most
+            || forwarded.unknown && !writes
+            || only_failed_connections && failure != Answer::Refused
+            || has_passed(forwarded.call.deadline, now)
+        {
+            return None;
+        }
+        let to = if same_worker_after_us.is_some() { forwarded.at } else { self.pick(now, forwarded)? };
+        let is_probe = forwarded.call.id.canary;
+        self.guard.grants_retry(is_probe, out).then(|| {
+            self.retries += u32::from(!is_probe);
+            to
+        })
+    }
+
+    fn answer(&mut self, now: LocalTime, slot: usize, answer: Answer, out: &mut Outbox<Ha>) {
+        let Some(forwarded) = self.slots[slot].take() else { return };
+        self.guard.leave(now, forwarded.call.id.canary, answer.is_success(), out);
+        let answer = match answer {
+            _ if answer.is_success() => answer,
+            _ if forwarded.unknown => Answer::Unknown,
+            // The client would take a refusal for the balancer's own, and switch balancers.
+            Answer::Refused => Answer::Failed,
+            _ => answer,
+        };
+        out.cancel_timer(Timer::Upstream(slot as u16));
+        forwarded.answer(answer, out);
+    }
+}

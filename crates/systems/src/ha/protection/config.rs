@@ -1,0 +1,151 @@
+//! Options of overload protection, shared by the scenario format and the running callers and servers.
+
+use ha_lab_sim::Micros;
+use serde::{Deserialize, Serialize};
+
+use crate::ha::limits;
+use crate::ha::options::{Field, HOUR, HasOptions, MS, Unit, count, flag, ms, number, part, seconds, up_to};
+use crate::ha::pool::RetryBudget;
+
+/// The value of a deadline when it is switched on.
+pub(in crate::ha) const DEADLINE_US: Micros = 3_000_000;
+
+/// How a caller treats the server that it calls.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[serde(default, deny_unknown_fields)]
+#[non_exhaustive]
+pub struct CallPolicy {
+    /// The timeout of one attempt.
+    pub timeout_us: Micros,
+    /// The time limit for all attempts together. It is passed on, so that servers drop requests that nobody waits for;
+    /// `null`: only a deadline from upstream applies.
+    pub deadline_us: Option<Micros>,
+    /// Attempts per call, including the first.
+    pub attempts: u8,
+    /// Backoff before the second attempt. It doubles with each further attempt.
+    pub backoff_us: Micros,
+    /// Whether the delay is drawn between 0 and the backoff. Otherwise up to half the backoff is added to it.
+    pub full_jitter: bool,
+    /// The limit on retries; `null`: no limit.
+    pub retry_budget: Option<RetryBudget>,
+    /// Stops calls to a server that keeps failing; `null`: none.
+    pub circuit_breaker: Option<CircuitBreaker>,
+    /// The limit on concurrent calls; `null`: no limit.
+    pub bulkhead: Option<Bulkhead>,
+    /// The limit on calls per second; `null`: no limit.
+    pub rate_limit: Option<RateLimit>,
+}
+
+impl CallPolicy {
+    pub(in crate::ha) const DEADLINE: Field = ms("deadline_us", MS, HOUR).or_none(DEADLINE_US);
+}
+
+impl Default for CallPolicy {
+    fn default() -> Self {
+        Self {
+            timeout_us: 2_000_000,
+            deadline_us: None,
+            attempts: 1,
+            backoff_us: 100_000,
+            full_jitter: false,
+            retry_budget: None,
+            circuit_breaker: None,
+            bulkhead: None,
+            rate_limit: None,
+        }
+    }
+}
+
+impl HasOptions for CallPolicy {
+    const OPTIONS: &'static [Field] = &[
+        ms("timeout_us", MS, HOUR),
+        Self::DEADLINE,
+        count("attempts", 1, 20),
+        ms("backoff_us", 0, HOUR),
+        flag("full_jitter"),
+        part::<RetryBudget>("retry_budget"),
+        part::<CircuitBreaker>("circuit_breaker"),
+        part::<Bulkhead>("bulkhead"),
+        part::<RateLimit>("rate_limit"),
+    ];
+}
+
+/// A circuit breaker with a count-based sliding window, as in Resilience4j.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[serde(default, deny_unknown_fields)]
+#[non_exhaustive]
+pub struct CircuitBreaker {
+    /// The breaker opens when at least this share of the calls in the window has failed (`failureRateThreshold`).
+    pub failure_permille: u32,
+    /// The number of most recent calls that count (`slidingWindowSize`).
+    pub window: u8,
+    /// The number of calls needed before the breaker can open (`minimumNumberOfCalls`).
+    pub minimum_calls: u8,
+    /// How long the breaker stays open (`waitDurationInOpenState`).
+    pub open_us: Micros,
+    /// The number of trial calls while it is half-open (`permittedNumberOfCallsInHalfOpenState`).
+    pub trial_calls: u8,
+}
+
+/// Quicker than Resilience4j, whose defaults are 100 calls, 60 s and 10 trial calls.
+impl Default for CircuitBreaker {
+    fn default() -> Self {
+        Self { failure_permille: 500, window: 10, minimum_calls: 5, open_us: 3_000_000, trial_calls: 3 }
+    }
+}
+
+impl HasOptions for CircuitBreaker {
+    const OPTIONS: &'static [Field] = &[
+        number("failure_permille", 1, 1_000, Unit::Permille),
+        up_to("window", 1, limits::BREAKER_WINDOW),
+        up_to("minimum_calls", 1, limits::BREAKER_WINDOW),
+        seconds("open_us", MS, HOUR),
+        up_to("trial_calls", 1, limits::BREAKER_WINDOW),
+    ];
+}
+
+/// A limit on concurrent calls, so that one slow server can't tie up all of the caller's workers.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[serde(default, deny_unknown_fields)]
+#[non_exhaustive]
+pub struct Bulkhead {
+    /// The maximum number of concurrent calls.
+    pub calls: u16,
+    /// How long a further call waits for its turn; 0: it is rejected at once.
+    pub wait_us: Micros,
+}
+
+impl Default for Bulkhead {
+    fn default() -> Self {
+        Self { calls: 4, wait_us: 0 }
+    }
+}
+
+impl HasOptions for Bulkhead {
+    const OPTIONS: &'static [Field] = &[up_to("calls", 1, limits::CALLS), ms("wait_us", 0, HOUR)];
+}
+
+/// A token bucket, as nginx's `limit_req` with `nodelay`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[serde(default, deny_unknown_fields)]
+#[non_exhaustive]
+pub struct RateLimit {
+    /// Requests per second, on each machine.
+    pub per_second: u32,
+    /// The number of requests that may exceed the rate. The bucket holds one token more than this.
+    pub burst: u16,
+}
+
+impl Default for RateLimit {
+    fn default() -> Self {
+        Self { per_second: 100, burst: 10 }
+    }
+}
+
+impl HasOptions for RateLimit {
+    const OPTIONS: &'static [Field] = &[count("per_second", 1, 100_000), count("burst", 0, 10_000)];
+}

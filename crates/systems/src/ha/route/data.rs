@@ -1,0 +1,282 @@
+//! The route to the data system: through a proxy or balancer, a virtual IP, DNS, or by asking the nodes or Sentinels.
+
+use std::rc::Rc;
+
+use ha_lab_sim::{Input, LocalTime, MachineId, Micros, Outbox};
+use litemap::LiteMap;
+
+use super::Routing;
+use crate::ha::config::{Config, Dns, Router, SystemKind};
+use crate::ha::message::{Message, Op, OpKind, RequestId, Timer};
+use crate::ha::note::Note;
+use crate::ha::system::Ha;
+
+/// What a client group, app server or cache node knows about where the master is.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub(in crate::ha) struct DataRoute {
+    config: Rc<Config>,
+    /// The caller's index in its tier.
+    index: u8,
+    /// The caller's timeout.
+    timeout_us: Micros,
+    /// The node to which writes go. `None` with proxies.
+    route: Option<MachineId>,
+    /// The last confirmed route: where a write last succeeded, or the master that was last announced.
+    confirmed_route: Option<MachineId>,
+    /// The newest epoch seen. It stays 0 behind a virtual IP, which carries no epoch.
+    newest_epoch: u32,
+    /// The proxy, balancer or Sentinel in use, by index.
+    proxy: usize,
+    /// Whether a DNS query, Sentinel query or ARP request is unanswered.
+    lookup_pending: bool,
+    /// The round-robin position for reads that may go to any node.
+    round_robin: u32,
+    /// Members of an ensemble at which a write timed out.
+    avoided: LiteMap<MachineId, Avoidance>,
+}
+
+/// Why a caller avoids a member of an ensemble.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+struct Avoidance {
+    /// Until this time, the caller ignores redirects of writes to the member.
+    until: LocalTime,
+    /// The member is trusted again if it leads in a newer term than this.
+    epoch: u32,
+    /// Whether the member sent no response at all.
+    silent: bool,
+}
+
+impl DataRoute {
+    pub fn new(config: Rc<Config>, machine: MachineId, index: u8, timeout_us: Micros) -> Self {
+        Self {
+            index,
+            timeout_us,
+            route: None,
+            confirmed_route: None,
+            newest_epoch: 0,
+            proxy: config.nearest(machine, config.layout.fronts(), index.into()),
+            lookup_pending: false,
+            round_robin: 0,
+            avoided: LiteMap::new(),
+            config,
+        }
+    }
+
+    /// Returns the node to which writes go, unless they go through a proxy.
+    pub fn master(&self) -> Option<MachineId> {
+        self.route
+    }
+
+    /// Returns the machine to which writes are sent.
+    pub fn next_hop(&self) -> Option<MachineId> {
+        match self.config.router {
+            Router::Proxy { .. } => Some(self.config.layout.proxies[self.proxy % self.config.layout.proxies.len()]),
+            Router::Balancer => Some(self.config.layout.balancers[self.proxy % self.config.layout.balancers.len()]),
+            Router::Vip | Router::Dns { .. } | Router::Discovery => self.route,
+        }
+    }
+
+    pub fn reconfigure(&mut self, config: Rc<Config>) {
+        self.config = config;
+    }
+
+    fn start(&mut self, first: bool, out: &mut Outbox<Ha>) {
+        let master = self.config.layout.data[0];
+        match self.config.router {
+            Router::Proxy { .. } | Router::Balancer => {}
+            Router::Dns(Dns { ttl_us }) => {
+                if first {
+                    self.set_route(master, 1, out);
+                    out.set_timer(Timer::Ttl, 1, ttl_us.max(1)); // the callers' caches have different ages
+                }
+            }
+            Router::Vip => self.set_route(master, 0, out),
+            Router::Discovery => self.set_route(master, 1, out),
+        }
+    }
+
+    fn set_route(&mut self, to: MachineId, epoch: u32, out: &mut Outbox<Ha>) {
+        self.newest_epoch = self.newest_epoch.max(epoch);
+        if self.route != Some(to) || self.confirmed_route != Some(to) {
+            (self.route, self.confirmed_route) = (Some(to), Some(to));
+            out.note(Note::Routed { to, epoch });
+        }
+    }
+
+    /// Handles an announcement of the virtual IP. The latest one wins, except for a late reply to a request that is
+    /// already resolved, whose sender was frozen.
+    fn announced(&mut self, from: MachineId, is_reply: bool, out: &mut Outbox<Ha>) {
+        if std::mem::take(&mut self.lookup_pending) || !is_reply {
+            self.set_route(from, 0, out);
+        }
+    }
+
+    /// Handles the answer of DNS or a Sentinel. Returns whether requests may have been waiting for it.
+    fn resolved(&mut self, node: MachineId, epoch: u32, out: &mut Outbox<Ha>) -> bool {
+        self.lookup_pending = false;
+        self.set_route(node, epoch, out);
+        let Router::Dns(Dns { ttl_us }) = self.config.router else {
+            out.cancel_timer(Timer::Ttl);
+            return false;
+        };
+        out.set_timer(Timer::Ttl, ttl_us, ttl_us);
+        true
+    }
+
+    /// Asks a Sentinel for the master, unless a query is already pending.
+    fn ask_sentinels(&mut self, out: &mut Outbox<Ha>) {
+        if !self.lookup_pending {
+            self.expire(out);
+        }
+    }
+
+    /// Refreshes an expired or missing cache entry. The old one stays in use until the answer arrives.
+    fn expire(&mut self, out: &mut Outbox<Ha>) {
+        let sentinels = &self.config.layout.sentinels;
+        if self.lookup_pending && !sentinels.is_empty() {
+            self.proxy += 1; // this Sentinel doesn't answer, so try the next
+        }
+        let sentinel = sentinels.get(self.proxy % sentinels.len().max(1));
+        let Some(dns) = self.config.layout.dns.or(sentinel.copied()) else { return };
+        self.lookup_pending = true;
+        out.datagram(dns, Message::DnsQuery);
+        out.set_timer(Timer::Ttl, self.timeout_us, self.timeout_us);
+    }
+
+    /// Changes the route after a failure: tries the next proxy or node, or looks up the virtual IP again.
+    fn reroute(&mut self, failed: MachineId, hint: Option<MachineId>, out: &mut Outbox<Ha>) {
+        match self.config.router {
+            Router::Proxy { .. } | Router::Balancer if self.next_hop() == Some(failed) => self.proxy += 1,
+            // Sentinels are more reliable than the nodes' hints.
+            Router::Discovery if self.route == Some(failed) && !self.config.layout.sentinels.is_empty() => {
+                self.ask_sentinels(out);
+            }
+            Router::Discovery if self.route == Some(failed) => {
+                if let Some(next) = self.next_node(failed, hint).filter(|next| *next != failed) {
+                    self.route = Some(next);
+                    out.note(Note::Tries { node: next });
+                }
+            }
+            Router::Vip if self.route == Some(failed) => {
+                self.lookup_pending = true;
+                for node in &self.config.layout.data {
+                    out.datagram(*node, Message::WhoHas);
+                }
+            }
+            _ => {}
+        }
+    }
+
+    fn targets_ensemble(&self) -> bool {
+        matches!(self.config.system, SystemKind::Ensemble(_))
+    }
+
+    /// Avoids a member of an ensemble that doesn't respond. Its followers keep redirecting to it until their election
+    /// timeouts, and twice the caller's timeout covers most of those.
+    fn avoid_member(&mut self, now: LocalTime, node: MachineId, silent: bool) {
+        if self.targets_ensemble() {
+            let until = now.after(2 * self.timeout_us);
+            let silent = silent || self.avoided.get(&node).is_some_and(|avoidance| avoidance.silent);
+            self.avoided.insert(node, Avoidance { until, epoch: self.newest_epoch, silent });
+        }
+    }
+
+    /// With discovery: returns the node to try after `failed`. A node that was just found dead is skipped even if
+    /// others still name it as master, and the caller then stays where it is.
+    fn next_node(&self, failed: MachineId, hint: Option<MachineId>) -> Option<MachineId> {
+        let data = &self.config.layout.data;
+        let is_healthy = |node: &MachineId| !self.avoided.contains_key(node);
+        if let Some(hint) = hint {
+            let is_new =
+                |node: &MachineId| self.avoided.get(node).is_none_or(|avoidance| avoidance.epoch < self.newest_epoch);
+            return Some(hint).filter(is_new);
+        }
+        let index = self.config.layout.data_index(failed).unwrap_or(0);
+        let others = || (1..data.len()).map(|step| data[(index + step) % data.len()]);
+        let is_responsive = |node: &MachineId| self.avoided.get(node).is_some_and(|avoidance| !avoidance.silent);
+        others().find(is_healthy).or_else(|| others().find(is_responsive)).or_else(|| others().next())
+    }
+}
+
+impl Routing for DataRoute {
+    fn leads_to(&self, peer: MachineId) -> bool {
+        let layout = &self.config.layout;
+        layout.service.apps.is_empty() || layout.fronts().contains(&peer) || layout.data.contains(&peer)
+    }
+
+    fn target(&mut self, _: LocalTime, _: RequestId, op: Op, _: &mut Outbox<Ha>) -> Option<MachineId> {
+        let anywhere = op.kind == OpKind::Read
+            && self.config.clients.reads_anywhere
+            && self.config.nodes.standby.serves_reads
+            && !matches!(self.config.router, Router::Proxy { .. } | Router::Balancer);
+        if anywhere {
+            let data = &self.config.layout.data;
+            let first = self.round_robin as usize + 1 + usize::from(self.index);
+            let is_responsive = |node: &MachineId| self.avoided.get(node).is_none_or(|avoidance| !avoidance.silent);
+            let steps = (0..data.len()).find(|step| is_responsive(&data[(first + step) % data.len()]));
+            self.round_robin = self.round_robin.wrapping_add(1 + steps.unwrap_or(0) as u32);
+            return Some(data[(first + steps.unwrap_or(0)) % data.len()]);
+        }
+        self.next_hop()
+    }
+
+    fn step(&mut self, _: LocalTime, input: &Input<Ha>, first: bool, out: &mut Outbox<Ha>) -> bool {
+        match *input {
+            Input::Start => self.start(first, out),
+            Input::Timer(Timer::Ttl) => self.expire(out),
+            Input::Message { from, body: Message::Announce { asked }, .. } => self.announced(from, asked, out),
+            Input::Message { body: Message::DnsAnswer { node, epoch }, .. } => return self.resolved(node, epoch, out),
+            _ => {}
+        }
+        false
+    }
+
+    fn look_up(&mut self, out: &mut Outbox<Ha>) {
+        if !self.lookup_pending && matches!(self.config.router, Router::Dns { .. }) {
+            self.expire(out);
+        }
+    }
+
+    fn epoch(&self) -> u32 {
+        self.newest_epoch
+    }
+
+    fn responded(&mut self, now: LocalTime, from: MachineId, epoch: u32) {
+        self.avoided.retain(|_, avoidance| avoidance.until > now);
+        if let Some(avoidance) = self.avoided.get_mut(&from) {
+            avoidance.silent = false;
+        }
+        if self.config.router != Router::Vip {
+            self.newest_epoch = self.newest_epoch.max(epoch);
+        }
+    }
+
+    fn succeeded(&mut self, server: MachineId, op: Op, out: &mut Outbox<Ha>) {
+        if op.kind != OpKind::Read {
+            self.avoided.remove(&server);
+            if self.route == Some(server) {
+                self.set_route(server, self.newest_epoch, out);
+            }
+        }
+    }
+
+    fn refused(&mut self, _: LocalTime, server: MachineId, hint: Option<MachineId>, out: &mut Outbox<Ha>) {
+        self.reroute(server, hint, out);
+    }
+
+    fn timed_out(&mut self, now: LocalTime, server: MachineId, op: Op, is_silent: bool, out: &mut Outbox<Ha>) {
+        // Such a read says nothing about where writes should go.
+        let is_ignored = self.targets_ensemble() && self.config.clients.reads_anywhere && op.kind == OpKind::Read;
+        if is_silent || !is_ignored {
+            self.avoid_member(now, server, is_silent);
+        }
+        if !is_ignored {
+            self.reroute(server, None, out);
+        }
+    }
+
+    fn closed(&mut self, now: LocalTime, server: MachineId, out: &mut Outbox<Ha>) {
+        self.avoid_member(now, server, true);
+        self.reroute(server, None, out);
+    }
+}

@@ -1,0 +1,122 @@
+//! The route from a client group to a service's [entry points](crate::ha::Layout::entry_points).
+//!
+//! | ingress | the group sends to |
+//! | --- | --- |
+//! | none | one load balancer until it fails, and then the next; without load balancers, each app server in turn |
+//! | keepalived | the machine in its ARP entry |
+//! | DNS | the machine in its cached answer, even if that fails |
+
+use std::rc::Rc;
+
+use ha_lab_sim::{Input, LocalTime, MachineId, Outbox};
+
+use super::Routing;
+use crate::ha::config::Config;
+use crate::ha::entry::{Op, RequestId};
+use crate::ha::ingress::Ingress;
+use crate::ha::message::{Message, Timer};
+use crate::ha::note::Note;
+use crate::ha::service;
+use crate::ha::system::Ha;
+
+/// A client group's route to a service.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub(in crate::ha) struct FrontRoute {
+    config: Rc<Config>,
+    /// The entry point in use. `None` until DNS has answered.
+    current: Option<MachineId>,
+    /// When the ARP entry was last set or confirmed by a response.
+    confirmed: LocalTime,
+    /// The round-robin positions of user requests and of probes.
+    turns: [usize; 2],
+}
+
+impl FrontRoute {
+    pub fn new(config: Rc<Config>, machine: MachineId, site: u8) -> Self {
+        let fronts = config.layout.entry_points();
+        let position = match &config.ingress {
+            Some(Ingress::Keepalived(vrrp)) => Some(vrrp.first_master(fronts.len())),
+            Some(_) => None,
+            None => Some(config.nearest(machine, fronts, site.into()) % fronts.len()),
+        };
+        let current = position.map(|position| fronts[position]);
+        Self { current, confirmed: LocalTime::default(), turns: [site.into(); 2], config }
+    }
+
+    pub fn next_hop(&self) -> Option<MachineId> {
+        self.current
+    }
+
+    fn takes_turns(&self) -> bool {
+        self.config.ingress.is_none() && self.config.layout.service.load_balancers.is_empty()
+    }
+
+    fn switch_to(&mut self, now: LocalTime, to: MachineId, out: &mut Outbox<Ha>) {
+        self.confirmed = now;
+        if self.current.replace(to) != Some(to) {
+            out.note(Note::Service(service::Note::UsesFront { to }));
+        }
+    }
+
+    /// Asks DNS, and again after the clients' timeout unless it answers. The old answer stays in use meanwhile.
+    fn query(&self, out: &mut Outbox<Ha>) {
+        if let Some(dns) = self.config.layout.service.ingress {
+            out.datagram(dns, Message::DnsQuery);
+            let timeout_us = self.config.clients.timeout_us;
+            out.set_timer(Timer::Ttl, timeout_us, timeout_us);
+        }
+    }
+}
+
+impl Routing for FrontRoute {
+    fn leads_to(&self, _: MachineId) -> bool {
+        true
+    }
+
+    fn target(&mut self, _: LocalTime, id: RequestId, _: Op, _: &mut Outbox<Ha>) -> Option<MachineId> {
+        if !self.takes_turns() {
+            return self.current;
+        }
+        let (fronts, turn) = (self.config.layout.entry_points(), &mut self.turns[usize::from(id.canary)]);
+        *turn = (*turn + 1) % fronts.len();
+        Some(fronts[*turn])
+    }
+
+    fn step(&mut self, now: LocalTime, input: &Input<Ha>, _: bool, out: &mut Outbox<Ha>) -> bool {
+        match (input, &self.config.ingress) {
+            (Input::Start, Some(Ingress::Keepalived(_))) => self.confirmed = now,
+            (Input::Start | Input::Timer(Timer::Ttl), _) => self.query(out),
+            (&Input::Message { from, body: Message::Announce { .. }, .. }, _) => self.switch_to(now, from, out),
+            (&Input::Message { body: Message::DnsAnswer { node, .. }, .. }, Some(Ingress::Dns(dns))) => {
+                // The groups' first answers have different ages.
+                out.set_timer(Timer::Ttl, if self.current.is_none() { 1 } else { dns.ttl_us }, dns.ttl_us);
+                self.switch_to(now, node, out);
+                return true;
+            }
+            _ => {}
+        }
+        false
+    }
+
+    fn responded(&mut self, now: LocalTime, from: MachineId, _: u32) {
+        if self.current == Some(from) {
+            self.confirmed = now;
+        }
+    }
+
+    fn closed(&mut self, now: LocalTime, server: MachineId, out: &mut Outbox<Ha>) {
+        let fronts = self.config.layout.entry_points();
+        match &self.config.ingress {
+            None if self.current == Some(server) && !self.takes_turns() => {
+                let position = fronts.iter().position(|front| *front == server).unwrap_or(0);
+                self.switch_to(now, fronts[(position + 1) % fronts.len()], out);
+            }
+            Some(Ingress::Keepalived(vrrp)) if now.since(self.confirmed) >= vrrp.arp_timeout_us => {
+                for front in fronts {
+                    out.datagram(*front, Message::WhoHas);
+                }
+            }
+            _ => {}
+        }
+    }
+}

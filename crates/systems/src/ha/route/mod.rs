@@ -1,0 +1,98 @@
+//! How a [`Caller`](super::caller::Caller) finds the machine to call, and how it reacts when that machine fails.
+
+mod cache;
+mod data;
+mod front;
+
+pub(in crate::ha) use cache::CacheRoute;
+pub(in crate::ha) use data::DataRoute;
+pub(in crate::ha) use front::FrontRoute;
+use ha_lab_sim::{Input, LocalTime, MachineId, Outbox};
+
+use super::entry::{Op, RequestId};
+use super::system::Ha;
+
+/// The behaviour of a route. The events that a route doesn't react to have empty defaults.
+pub(in crate::ha) trait Routing {
+    /// Whether this route leads to `peer`, so that the connection with it is the caller's.
+    fn leads_to(&self, peer: MachineId) -> bool;
+
+    /// Returns the machine to send a request to. Without one, the request waits for a lookup or its timeout.
+    fn target(&mut self, now: LocalTime, id: RequestId, op: Op, out: &mut Outbox<Ha>) -> Option<MachineId>;
+
+    /// Handles the route's own timers and messages. Returns whether a lookup that requests may be waiting for has finished.
+    fn step(&mut self, _: LocalTime, _: &Input<Ha>, _first: bool, _: &mut Outbox<Ha>) -> bool {
+        false
+    }
+
+    /// Starts a lookup for a request that has no target.
+    fn look_up(&mut self, _: &mut Outbox<Ha>) {}
+
+    /// Returns the newest epoch seen.
+    fn epoch(&self) -> u32 {
+        0
+    }
+
+    /// A response has arrived, perhaps too late for its request.
+    fn responded(&mut self, _: LocalTime, _from: MachineId, _epoch: u32) {}
+
+    /// A request has succeeded.
+    fn succeeded(&mut self, _: MachineId, _: Op, _: &mut Outbox<Ha>) {}
+
+    /// A server has refused a request, or is not the master.
+    fn refused(&mut self, now: LocalTime, server: MachineId, _hint: Option<MachineId>, out: &mut Outbox<Ha>) {
+        self.closed(now, server, out);
+    }
+
+    /// A request has timed out. `is_silent`: nothing else has arrived from the server either.
+    fn timed_out(&mut self, now: LocalTime, server: MachineId, _: Op, _is_silent: bool, out: &mut Outbox<Ha>) {
+        self.closed(now, server, out);
+    }
+
+    /// The connection to a server has been closed.
+    fn closed(&mut self, _: LocalTime, _: MachineId, _: &mut Outbox<Ha>) {}
+}
+
+/// The routes.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub(in crate::ha) enum Route {
+    /// To the data system, or to a pool.
+    Data(DataRoute),
+    /// From a client group to a service.
+    Front(FrontRoute),
+    /// To the cache node that holds the request's item.
+    Cache(CacheRoute),
+    /// Always to this machine.
+    Fixed(MachineId),
+}
+
+impl Route {
+    pub fn routing(&mut self) -> &mut dyn Routing {
+        match self {
+            Self::Data(route) => route,
+            Self::Front(route) => route,
+            Self::Cache(route) => route,
+            Self::Fixed(machine) => machine,
+        }
+    }
+
+    /// Returns the machine to which the next write is sent.
+    pub fn next_hop(&self) -> Option<MachineId> {
+        match self {
+            Self::Data(route) => route.next_hop(),
+            Self::Front(route) => route.next_hop(),
+            Self::Cache(_) => None,
+            Self::Fixed(machine) => Some(*machine),
+        }
+    }
+}
+
+impl Routing for MachineId {
+    fn leads_to(&self, peer: MachineId) -> bool {
+        *self == peer
+    }
+
+    fn target(&mut self, _: LocalTime, _: RequestId, _: Op, _: &mut Outbox<Ha>) -> Option<MachineId> {
+        Some(*self)
+    }
+}

@@ -1,0 +1,256 @@
+//! An app server: a [`Worker`] whose requests go on to call the dependency, the cache and the data system.
+//!
+//! A request first spends its service time, then calls the dependency if it needs it, and then reads or writes. It keeps its
+//! worker throughout, so any slow call reduces the capacity for all requests.
+//!
+//! Invariants: every request that has a worker waits for exactly one call, its own or the one it is coalesced with. Probes read
+//! the cache but never change it.
+
+use std::rc::Rc;
+
+use ha_lab_sim::{Domain, Input, LocalTime, MachineId, Outbox};
+use litemap::LiteMap;
+
+use super::config::ServiceConfig;
+use super::note::{Failure, FallbackKind, Hop, Note, Reporter};
+use super::popularity::Popularity;
+use crate::ha::caller::{Call, Caller, Ended};
+use crate::ha::config::Config;
+use crate::ha::durable::Durable;
+use crate::ha::message::{Answer, Message, OpKind, Pos, Timer};
+use crate::ha::pool::Worker;
+use crate::ha::protection::Guard;
+use crate::ha::route::{CacheRoute, DataRoute, Route};
+use crate::ha::system::Ha;
+
+/// An app server.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub struct App {
+    config: Rc<Config>,
+    worker: Worker,
+    database: Caller,
+    cache: Option<Caller>,
+    dependency: Option<Caller>,
+    popularity: Option<Popularity>,
+    /// The progress of each request, by its worker slot.
+    tasks: Vec<Task>,
+    /// With coalescing: the items that are being read from the data system, each with the slots that wait for that read.
+    fetching: LiteMap<u16, Vec<u16>>,
+    is_read_only: bool,
+}
+
+/// What a request has found out so far.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
+struct Task {
+    /// The version of the expired cache entry.
+    expired: Option<Pos>,
+    fallback: Option<FallbackKind>,
+}
+
+impl App {
+    pub(in crate::ha) fn new(config: Rc<Config>, machine: MachineId, index: u8, durable: &Durable) -> Self {
+        let ServiceConfig { app, cache, dependency, .. } = *options(&config);
+        let caller = |hop, policy, route| Caller::new(&config, hop, policy, route);
+        let popularity = Popularity::of(&config);
+        let database = DataRoute::new(Rc::clone(&config), machine, index, app.database.timeout_us);
+        Self {
+            worker: Worker::new(&config, app.worker, Hop::Backends, durable),
+            database: caller(Hop::Database, app.database_policy(), Route::Data(database)),
+            cache: cache.zip(popularity.clone()).map(|(cache, popularity)| {
+                caller(Hop::Cache, cache.call, Route::Cache(CacheRoute::new(&config, cache, popularity)))
+            }),
+            dependency: (dependency.zip(config.layout.service.dependency))
+                .map(|(dependency, server)| caller(Hop::Dependency, dependency.call, Route::Fixed(server))),
+            popularity,
+            tasks: Vec::new(),
+            fetching: LiteMap::new(),
+            is_read_only: false,
+            config,
+        }
+    }
+
+    /// Returns the workers and the queue.
+    pub fn worker(&self) -> &Worker {
+        &self.worker
+    }
+
+    /// Returns the overload protection of the calls on a hop, if the app server makes such calls.
+    pub fn guard(&self, hop: Hop) -> Option<&Guard> {
+        self.caller(hop).map(Caller::guard)
+    }
+
+    /// Returns the machine to which writes are sent.
+    pub fn next_hop(&self) -> Option<MachineId> {
+        self.database.route().next_hop()
+    }
+
+    /// Whether the app server is in read-only mode.
+    pub fn is_read_only(&self) -> bool {
+        self.is_read_only
+    }
+
+    fn caller(&self, hop: Hop) -> Option<&Caller> {
+        match hop {
+            Hop::Database => Some(&self.database),
+            Hop::Cache => self.cache.as_ref(),
+            Hop::Dependency => self.dependency.as_ref(),
+            Hop::Service | Hop::Backends => None,
+        }
+    }
+
+    fn callers(&mut self) -> impl Iterator<Item = &mut Caller> {
+        [Some(&mut self.database), self.cache.as_mut(), self.dependency.as_mut()].into_iter().flatten()
+    }
+
+    pub(in crate::ha) fn reconfigure(&mut self, config: Rc<Config>) {
+        self.database.reconfigure(&config);
+        self.config = config;
+    }
+
+    pub(in crate::ha) fn step(&mut self, now: LocalTime, input: &Input<Ha>, first: bool, out: &mut Outbox<Ha>) {
+        if matches!(input, Input::Timer(Timer::ReadOnly)) {
+            self.set_read_only(false, out);
+        }
+        for caller in self.callers() {
+            caller.step(now, input, first, out);
+        }
+        if let Some(slot) = self.worker.advance(now, input, first, out) {
+            self.begin(now, slot, out);
+        }
+        loop {
+            let Some(ended) = self.callers().find_map(Caller::take_ended) else { return };
+            match ended.hop {
+                Hop::Dependency => self.dependency_returned(now, ended, out),
+                Hop::Cache => self.cache_returned(now, ended, out),
+                _ if ended.call.op.kind == OpKind::Read => self.read_returned(now, ended, out),
+                _ => self.write_returned(now, ended, out),
+            }
+        }
+    }
+
+    /// Makes the first call of a request that has spent its service time.
+    fn begin(&mut self, now: LocalTime, slot: u16, out: &mut Outbox<Ha>) {
+        let Some(call) = self.worker.call(slot) else {
+            // A deep check tests only this server.
+            return self.worker.finish(now, slot, Answer::Done(Pos::default()), out);
+        };
+        if self.tasks.len() <= slot.into() {
+            self.tasks.resize(usize::from(slot) + 1, Task::default());
+        }
+        *self.task(slot) = Task::default();
+        let share_permille = options(&self.config).dependency.map_or(0, |dependency| dependency.share_permille);
+        match &mut self.dependency {
+            Some(dependency) if call.id.rng(self.config.seed, Domain::Item, 1).chance_ppm(share_permille * 1_000) => {
+                dependency.call(now, call, out);
+            }
+            _ => self.access_data(now, call, out),
+        }
+    }
+
+    fn task(&mut self, slot: u16) -> &mut Task {
+        &mut self.tasks[usize::from(slot)]
+    }
+
+    fn dependency_returned(&mut self, now: LocalTime, Ended { call, answer, .. }: Ended, out: &mut Outbox<Ha>) {
+        if !answer.is_success() {
+            if !options(&self.config).app.fallbacks.skip_dependency {
+                return self.worker.finish(now, call.owner, Answer::Failed, out);
+            }
+            self.task(call.owner).fallback = Some(FallbackKind::SkippedDependency);
+        }
+        self.access_data(now, call, out);
+    }
+
+    fn access_data(&mut self, now: LocalTime, call: Call, out: &mut Outbox<Ha>) {
+        let is_read = call.op.kind == OpKind::Read;
+        if self.is_read_only && !is_read {
+            Reporter::new(&self.config).rejected(call.id, Failure::ReadOnly, out);
+            return self.worker.finish(now, call.owner, Answer::Failed, out);
+        }
+        if self.is_read_only {
+            self.task(call.owner).fallback = Some(FallbackKind::ReadOnly);
+        }
+        self.cache.as_mut().filter(|_| is_read).unwrap_or(&mut self.database).call(now, call, out);
+    }
+
+    fn cache_returned(&mut self, now: LocalTime, Ended { call, answer, .. }: Ended, out: &mut Outbox<Ha>) {
+        match answer {
+            Answer::Done(version) => return self.succeed(now, call.owner, version, out),
+            Answer::Miss(expired) => self.task(call.owner).expired = expired,
+            _ => {}
+        }
+        if let Some(item) = self.coalesced_item(call) {
+            if let Some(waiting) = self.fetching.get_mut(&item) {
+                return waiting.push(call.owner);
+            }
+            if !call.id.canary {
+                self.fetching.insert(item, Vec::new());
+            }
+        }
+        self.database.call(now, call, out);
+    }
+
+    /// Returns a request's item, if misses are coalesced.
+    fn coalesced_item(&self, call: Call) -> Option<u16> {
+        let coalesces = options(&self.config).cache.is_some_and(|cache| cache.coalesce);
+        Some(self.popularity.as_ref().filter(|_| coalesces)?.item(call.id))
+    }
+
+    fn read_returned(&mut self, now: LocalTime, Ended { call, answer, .. }: Ended, out: &mut Outbox<Ha>) {
+        if let Answer::Done(version) = answer {
+            self.update_cache(now, call, Some(version), out);
+        }
+        let item = self.coalesced_item(call).filter(|_| !call.id.canary);
+        let waiting = item.and_then(|item| self.fetching.remove(&item)).unwrap_or_default();
+        let serves_stale = options(&self.config).app.fallbacks.stale_cache;
+        for slot in std::iter::once(call.owner).chain(waiting) {
+            match (answer, self.task(slot).expired) {
+                (Answer::Done(version), _) => self.succeed(now, slot, version, out),
+                (_, Some(version)) if serves_stale => {
+                    self.worker.finish(now, slot, Answer::Fallback(FallbackKind::StaleCache, version), out);
+                }
+                _ => self.worker.finish(now, slot, Answer::Failed, out),
+            }
+        }
+    }
+
+    fn write_returned(&mut self, now: LocalTime, Ended { call, answer, .. }: Ended, out: &mut Outbox<Ha>) {
+        if answer != Answer::Failed {
+            self.update_cache(now, call, None, out);
+        }
+        if let Answer::Done(version) = answer {
+            return self.succeed(now, call.owner, version, out);
+        }
+        if let Some(for_us) = options(&self.config).app.fallbacks.read_only_us
+            && !call.id.canary
+            && !self.is_read_only
+        {
+            self.set_read_only(true, out);
+            out.set_timer(Timer::ReadOnly, for_us, for_us);
+        }
+        self.worker.finish(now, call.owner, answer, out);
+    }
+
+    /// Stores or deletes a request's item in the cache, without waiting for a response.
+    fn update_cache(&mut self, now: LocalTime, call: Call, version: Option<Pos>, out: &mut Outbox<Ha>) {
+        if let (Some(cache), Some(popularity), false) = (&mut self.cache, &self.popularity, call.id.canary)
+            && let Some(node) = cache.target(now, call, out)
+        {
+            out.stream(node, Message::CacheUpdate { item: popularity.item(call.id), version });
+        }
+    }
+
+    fn succeed(&mut self, now: LocalTime, slot: u16, version: Pos, out: &mut Outbox<Ha>) {
+        let answer = self.task(slot).fallback.map_or(Answer::Done(version), |kind| Answer::Fallback(kind, version));
+        self.worker.finish(now, slot, answer, out);
+    }
+
+    fn set_read_only(&mut self, on: bool, out: &mut Outbox<Ha>) {
+        self.is_read_only = on;
+        out.note(crate::ha::note::Note::Service(Note::ReadOnly { on }));
+    }
+}
+
+pub(super) fn options(config: &Config) -> &ServiceConfig {
+    config.service.as_ref().expect("tiers are booted in services only")
+}

@@ -1,0 +1,235 @@
+//! Options of a service's tiers, shared by the scenario format and the running processes.
+
+use ha_lab_sim::Micros;
+use serde::{Deserialize, Serialize};
+
+use crate::ha::limits;
+use crate::ha::options::{DAY, Field, HOUR, HasOptions, MS, SECOND, Unit, flag, ms, number, part, seconds, up_to};
+use crate::ha::pool::{BalancerConfig, Service, WorkerConfig};
+use crate::ha::protection::{Bulkhead, CallPolicy, RateLimit};
+
+/// The tiers in front of the data system.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(rename = "Tiers"))]
+#[serde(default, deny_unknown_fields)]
+#[non_exhaustive]
+pub struct ServiceConfig {
+    /// The load balancers in front of the app servers; `null`: clients call the app servers in turn.
+    pub load_balancers: Option<BalancerConfig>,
+    /// The app servers.
+    pub app: AppConfig,
+    /// The look-aside cache; `null`: none.
+    pub cache: Option<CacheConfig>,
+    /// A non-critical service that the app servers call; `null`: none.
+    pub dependency: Option<DependencyConfig>,
+}
+
+impl HasOptions for ServiceConfig {
+    const OPTIONS: &'static [Field] = &[
+        part::<BalancerConfig>("load_balancers"),
+        part::<AppConfig>("app"),
+        part::<CacheConfig>("cache"),
+        part::<DependencyConfig>("dependency"),
+    ];
+}
+
+/// The app servers. A request keeps its worker until all of its calls have returned.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(rename = "App"))]
+#[serde(default, deny_unknown_fields)]
+#[non_exhaustive]
+pub struct AppConfig {
+    /// The number of app servers.
+    pub nodes: u8,
+    /// The capacity of each app server.
+    pub worker: WorkerConfig,
+    /// The size of each app server's connection pool. A request waits for a connection for as long as the database timeout.
+    pub connections: u16,
+    /// How the app servers call the data system.
+    pub database: CallPolicy,
+    /// What the app servers do when a call fails.
+    pub fallbacks: Fallbacks,
+}
+
+impl Default for AppConfig {
+    fn default() -> Self {
+        Self {
+            nodes: 3,
+            worker: WorkerConfig::default(),
+            connections: 10,
+            database: CallPolicy::default(),
+            fallbacks: Fallbacks::default(),
+        }
+    }
+}
+
+impl HasOptions for AppConfig {
+    const OPTIONS: &'static [Field] = &[
+        up_to("nodes", 1, limits::APPS),
+        part::<WorkerConfig>("worker"),
+        up_to("connections", 1, limits::SERVERS as usize),
+        part::<CallPolicy>("database"),
+        part::<Fallbacks>("fallbacks"),
+    ];
+}
+
+impl AppConfig {
+    /// Returns the policy for calls to the data system. The connection pool is its bulkhead, unless that is smaller.
+    pub fn database_policy(&self) -> CallPolicy {
+        let pool = Bulkhead { calls: self.connections, wait_us: self.database.timeout_us };
+        let smaller = self.database.bulkhead.filter(|bulkhead| bulkhead.calls <= pool.calls);
+        CallPolicy { bulkhead: smaller.or(Some(pool)), ..self.database }
+    }
+}
+
+/// What an app server does instead of failing a request.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[serde(default, deny_unknown_fields)]
+#[non_exhaustive]
+pub struct Fallbacks {
+    /// Whether a read that the data system fails is answered with an expired cache entry.
+    pub stale_cache: bool,
+    /// For how long an app server rejects writes at once after one has failed, so that reads keep their workers; `null`: never.
+    pub read_only_us: Option<Micros>,
+    /// Whether a request continues without the dependency if the call to it fails.
+    pub skip_dependency: bool,
+}
+
+impl HasOptions for Fallbacks {
+    const OPTIONS: &'static [Field] =
+        &[flag("stale_cache"), seconds("read_only_us", MS, HOUR).or_none(5_000_000), flag("skip_dependency")];
+}
+
+/// A look-aside cache: a read that misses goes to the data system and fills the cache, and a write deletes the entry.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(rename = "Cache"))]
+#[serde(default, deny_unknown_fields)]
+#[non_exhaustive]
+pub struct CacheConfig {
+    /// The number of cache nodes.
+    pub nodes: u8,
+    /// The number of distinct items that clients read and write.
+    pub items: u16,
+    /// The exponent of the items' Zipf distribution, in thousandths; 0: all are equally popular.
+    pub skew_permille: u32,
+    /// The time to live of an entry.
+    pub ttl_us: Micros,
+    /// Each entry's TTL is shortened by a random share of up to this, so that entries don't expire together.
+    pub ttl_jitter_permille: u32,
+    /// How items are assigned to nodes.
+    pub hashing: Hashing,
+    /// The cache's contents when the run starts.
+    pub start: CacheStart,
+    /// Whether an app server sends one read to the data system for all concurrent misses of an item.
+    pub coalesce: bool,
+    /// How many of its most popular items an empty node loads from the data system, one at a time, before it serves.
+    pub warm_up_items: u16,
+    /// For how long an app server leaves out a node that has failed.
+    pub eject_us: Micros,
+    /// The time that a lookup takes.
+    pub service_us: Micros,
+    /// The limit on lookups at each node; `null`: no limit.
+    pub rate_limit: Option<RateLimit>,
+    /// How the app servers call the cache. A failed call counts as a miss.
+    pub call: CallPolicy,
+}
+
+impl Default for CacheConfig {
+    fn default() -> Self {
+        Self {
+            nodes: 1,
+            items: 200,
+            skew_permille: 1_000,
+            ttl_us: 60_000_000,
+            ttl_jitter_permille: 0,
+            hashing: Hashing::Consistent,
+            start: CacheStart::Steady,
+            coalesce: false,
+            warm_up_items: 0,
+            eject_us: 5_000_000,
+            service_us: 200,
+            rate_limit: None,
+            call: CallPolicy::default(),
+        }
+    }
+}
+
+impl HasOptions for CacheConfig {
+    const OPTIONS: &'static [Field] = &[
+        up_to("nodes", 1, limits::CACHES),
+        up_to("items", 1, limits::ITEMS),
+        number("skew_permille", 0, 3_000, Unit::Milli),
+        seconds("ttl_us", MS, DAY),
+        number("ttl_jitter_permille", 0, 1_000, Unit::Permille),
+        flag("coalesce"),
+        up_to("warm_up_items", 0, limits::ITEMS),
+        seconds("eject_us", 0, HOUR),
+        ms("service_us", 1, 10 * SECOND),
+        part::<RateLimit>("rate_limit"),
+        part::<CallPolicy>("call"),
+    ];
+}
+
+impl CacheConfig {
+    /// Returns the capacity of a node, which serves one lookup at a time, like Redis.
+    pub(super) fn worker(&self) -> WorkerConfig {
+        let Self { service_us, rate_limit, .. } = *self;
+        let service = Service::Fixed;
+        WorkerConfig { service_us, service, servers: 1, queue: limits::QUEUE, rate_limit, ..WorkerConfig::default() }
+    }
+}
+
+/// How items are assigned to cache nodes.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum Hashing {
+    /// The item's number modulo the number of available nodes. Losing a node moves most items.
+    Modulo,
+    /// A hash ring. Losing a node moves only its own items.
+    Consistent,
+}
+
+/// The cache's contents when the run starts. A node that restarts is always empty.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum CacheStart {
+    /// Every item is cached, and the entries have random ages.
+    Steady,
+    /// Every item has just been loaded, so the entries expire together unless their TTLs have jitter.
+    Preloaded,
+    /// The cache is empty.
+    Cold,
+}
+
+/// A non-critical service, such as recommendations, that the app servers call before they read or write.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(rename = "Dependency"))]
+#[serde(default, deny_unknown_fields)]
+#[non_exhaustive]
+pub struct DependencyConfig {
+    /// The share of requests that call it.
+    pub share_permille: u32,
+    /// Its capacity.
+    pub worker: WorkerConfig,
+    /// How the app servers call it.
+    pub call: CallPolicy,
+}
+
+impl Default for DependencyConfig {
+    fn default() -> Self {
+        Self { share_permille: 300, worker: WorkerConfig::default(), call: CallPolicy::default() }
+    }
+}
+
+impl HasOptions for DependencyConfig {
+    const OPTIONS: &'static [Field] = &[
+        number("share_permille", 0, 1_000, Unit::Permille),
+        part::<WorkerConfig>("worker"),
+        part::<CallPolicy>("call"),
+    ];
+}

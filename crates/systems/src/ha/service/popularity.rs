@@ -1,0 +1,41 @@
+//! The item that a request reads or writes, drawn from a Zipf distribution.
+//!
+//! The item is a function of the seed and the request's ID, so every tier and the metrics recorder agree on it without its
+//! being sent. Item 0 is the most popular. The data system stores many items under each of its keys.
+
+use std::rc::Rc;
+
+use ha_lab_sim::Domain;
+
+use crate::ha::config::Config;
+use crate::ha::entry::RequestId;
+
+/// The weight of the most popular item.
+const TOP_WEIGHT: f64 = 1e12;
+
+/// The popularity of the items.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub(crate) struct Popularity {
+    seed: u64,
+    /// The sum of the weights up to each item.
+    cumulative: Rc<[u64]>,
+}
+
+impl Popularity {
+    /// Returns the popularity, if the service has a cache. Without one, items make no difference.
+    pub fn of(config: &Config) -> Option<Self> {
+        let cache = config.service.as_ref()?.cache?;
+        let skew = f64::from(cache.skew_permille) / 1_000.0;
+        let sums = (1..=cache.items).scan(0, |sum, rank| {
+            *sum += (TOP_WEIGHT / libm::pow(rank.into(), skew)) as u64;
+            Some(*sum)
+        });
+        Some(Self { seed: config.seed, cumulative: sums.collect() })
+    }
+
+    pub fn item(&self, id: RequestId) -> u16 {
+        let total = self.cumulative.last().copied().unwrap_or(1);
+        let drawn = id.rng(self.seed, Domain::Item, 0).below(total);
+        self.cumulative.partition_point(|sum| *sum <= drawn) as u16
+    }
+}

@@ -1,0 +1,166 @@
+//! The load, errors and latency of a service's tiers, as their callers see them. Probes don't count.
+//!
+//! Each retry is a call of its own, so a tier's load can exceed the clients' request rate.
+
+use ha_lab_sim::{Event, MachineId, Micros, SimTime};
+use litemap::LiteMap;
+use serde::Serialize;
+
+use crate::ha::Ha;
+use crate::ha::message::Kind;
+use crate::ha::note::Note;
+use crate::ha::service::{self, CallResult, Failure, FallbackKind};
+
+const SECOND_US: Micros = 1_000_000;
+
+/// The calls on one link, or to some machines.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
+#[non_exhaustive]
+pub struct Calls {
+    /// Calls that were sent. The other counts are of calls that have ended; a proxy doesn't report those.
+    pub sent: u64,
+    /// Calls that were answered. At a cache, these are the hits.
+    pub served: u64,
+    /// Cache misses.
+    pub misses: u64,
+    /// Calls that failed.
+    pub failed: u64,
+    /// The total response time of the calls that were answered or missed.
+    pub response_us: Micros,
+}
+
+impl Calls {
+    fn plus(self, other: Self) -> Self {
+        Self {
+            sent: self.sent + other.sent,
+            served: self.served + other.served,
+            misses: self.misses + other.misses,
+            failed: self.failed + other.failed,
+            response_us: self.response_us + other.response_us,
+        }
+    }
+
+    /// Returns the mean response time, if any call was answered.
+    pub fn mean_response_us(&self) -> Option<Micros> {
+        self.response_us.checked_div(self.served + self.misses)
+    }
+}
+
+/// What happened in a period.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct TierCounts {
+    links: LiteMap<(MachineId, MachineId), Calls>,
+    failures: LiteMap<(MachineId, Failure), u64>,
+    fallbacks: LiteMap<FallbackKind, u64>,
+}
+
+impl TierCounts {
+    /// Returns each caller and server that had calls between them.
+    pub fn links(&self) -> impl Iterator<Item = (MachineId, MachineId, Calls)> {
+        self.links.iter().map(|((from, to), calls)| (*from, *to, *calls))
+    }
+
+    /// Returns the calls to these machines.
+    pub fn calls_to(&self, servers: &[MachineId]) -> Calls {
+        self.links().filter(|(_, to, _)| servers.contains(to)).map(|link| link.2).fold(Calls::default(), Calls::plus)
+    }
+
+    /// Returns the calls that these machines made.
+    pub fn calls_from(&self, callers: &[MachineId]) -> Calls {
+        self.links().filter(|(from, ..)| callers.contains(from)).map(|link| link.2).fold(Calls::default(), Calls::plus)
+    }
+
+    /// Returns where calls failed, why, and how many. A rejection is listed at the machine that rejects, and any other failure at
+    /// the server that was called. An error response thus appears at every server that passes it on.
+    pub fn failures(&self) -> impl Iterator<Item = (MachineId, Failure, u64)> {
+        self.failures.iter().map(|((machine, why), count)| (*machine, *why, *count))
+    }
+
+    /// Returns how many of the clients' requests each fallback answered.
+    pub fn fallbacks(&self) -> impl Iterator<Item = (FallbackKind, u64)> {
+        self.fallbacks.iter().map(|(kind, count)| (*kind, *count))
+    }
+
+    fn add(&mut self, other: &Self) {
+        for (from, to, calls) in other.links() {
+            let sum = self.links.entry((from, to)).or_default();
+            *sum = sum.plus(calls);
+        }
+        for (machine, why, count) in other.failures() {
+            *self.failures.entry((machine, why)).or_default() += count;
+        }
+        for (kind, count) in other.fallbacks() {
+            *self.fallbacks.entry(kind).or_default() += count;
+        }
+    }
+
+    fn note(&mut self, machine: MachineId, note: service::Note) {
+        match note {
+            service::Note::Called { to, took_us, result } => {
+                let calls = self.links.entry((machine, to)).or_default();
+                match result {
+                    CallResult::Served => calls.served += 1,
+                    CallResult::Miss => calls.misses += 1,
+                    CallResult::Failed(why) => {
+                        calls.failed += 1;
+                        return *self.failures.entry((to, why)).or_default() += 1;
+                    }
+                }
+                calls.response_us += took_us;
+            }
+            service::Note::Rejected { why, .. } => *self.failures.entry((machine, why)).or_default() += 1,
+            service::Note::FellBack { kind } => *self.fallbacks.entry(kind).or_default() += 1,
+            _ => {}
+        }
+    }
+}
+
+/// Records the traffic between a service's tiers.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct TierRecorder {
+    /// The number of the second that `current` covers.
+    second: u64,
+    current: TierCounts,
+    previous: TierCounts,
+    /// All seconds before the current one.
+    earlier: TierCounts,
+}
+
+impl TierRecorder {
+    /// Returns the counts of the last whole second before `now`, which must not be before the last event.
+    pub fn last_second(&self, now: SimTime) -> TierCounts {
+        match (now.us() / SECOND_US).saturating_sub(self.second) {
+            0 => self.previous.clone(),
+            1 => self.current.clone(),
+            _ => TierCounts::default(),
+        }
+    }
+
+    /// Returns the counts since the start of the run.
+    pub fn total(&self) -> TierCounts {
+        let mut total = self.earlier.clone();
+        total.add(&self.current);
+        total
+    }
+
+    pub(super) fn event(&mut self, at: SimTime, event: &Event<Ha>) {
+        match event {
+            Event::Sent { from, to, brief, .. }
+                if matches!(brief.kind, Kind::ReadRequest | Kind::WriteRequest) && !brief.canary =>
+            {
+                self.counts_at(at).links.entry((*from, *to)).or_default().sent += 1;
+            }
+            Event::Note { machine, note: Note::Service(note), .. } => self.counts_at(at).note(*machine, *note),
+            _ => {}
+        }
+    }
+
+    fn counts_at(&mut self, at: SimTime) -> &mut TierCounts {
+        if at.us() / SECOND_US != self.second {
+            self.previous = self.last_second(at);
+            self.earlier.add(&std::mem::take(&mut self.current));
+            self.second = at.us() / SECOND_US;
+        }
+        &mut self.current
+    }
+}
