@@ -3,6 +3,9 @@
 use std::path::Path;
 use std::{env, fs};
 
+/// The sort keys of the chapters without a number. A name is part of an address, so chapters can't be renumbered.
+const POSITIONS: [(&str, &str); 4] = [("raft-election", "2a"), ("service", "5a"), ("overload", "5b"), ("zones", "5c")];
+
 fn main() {
     println!("cargo::rerun-if-changed=build.rs");
     let course = Path::new("../../assets/course");
@@ -10,8 +13,9 @@ fn main() {
     let files = fs::read_dir(course).into_iter().flatten().flatten();
     let mut names: Vec<String> =
         files.filter_map(|file| Some(file.file_name().to_str()?.strip_suffix(".en.md")?.to_owned())).collect();
-    // A chapter's name is part of its address, so one that was added later can't take a number.
-    names.sort_by_key(|name| if name == "raft-election" { "3".to_owned() } else { name.clone() });
+    names.sort_by_key(|name| {
+        POSITIONS.iter().find(|(own, _)| own == name).map_or(name.as_str(), |(_, key)| key).to_owned()
+    });
     let chapters: String = names.iter().map(|name| chapter(course, name)).collect();
     let list = Path::new(&env::var("OUT_DIR").expect("Cargo sets OUT_DIR")).join("chapters.rs");
     fs::write(list, format!("&[{chapters}]")).expect("the list can be written");

@@ -36,7 +36,7 @@ fn check(path: &str) -> (Option<i32>, String) {
 
 #[test]
 fn claims_numbers_links_and_translations_of_every_chapter_hold() {
-    assert!(chapters().len() >= 14, "eight chapters, the challenges and five outages");
+    assert!(chapters().len() >= 17, "eleven chapters, the challenges and five outages");
     let mut computed = 0;
     for entry in chapters() {
         let (status, output) = check(&format!("assets/course/{}", entry.en));

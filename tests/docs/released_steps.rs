@@ -45,3 +45,10 @@ fn the_election_chapter_comes_right_before_clusters() {
     let names: Vec<_> = chapters().iter().map(|chapter| chapter.name).collect();
     assert!(names.windows(2).any(|pair| pair == ["raft-election", "3-clusters"]), "{names:?}");
 }
+
+#[test]
+fn the_chapters_on_services_come_right_before_the_cloud() {
+    let names: Vec<_> = chapters().iter().map(|chapter| chapter.name).collect();
+    let expected = ["5-code", "service", "overload", "zones", "6-where-it-goes"];
+    assert!(names.windows(5).any(|run| run == expected), "{names:?}");
+}

@@ -81,7 +81,7 @@ fn progress_from_an_earlier_release_is_on_the_map() {
     );
     lab.visit("?lang=en");
     lab.get("course-open").click();
-    assert!(lab.get("chapter-8-challenges").wait().text().contains("1 of 16 solved"));
+    assert!(lab.get("chapter-8-challenges").wait().text().contains("1 of 22 solved"));
     assert_eq!(lab.get("map-challenge-4").attribute("class").as_deref(), Some("done"));
     lab.get("chapter-3-clusters").click();
     assert!(lab.get("lesson-step").wait().text().starts_with("Step 4 of"));
