@@ -1,6 +1,6 @@
 //! The names and one-sentence explanations of options and metrics.
 
-use super::{Lang, ScheduleOptions};
+use super::{Lang, ScheduleOptions, ServiceOptions};
 
 /// A name with a one-sentence explanation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -246,7 +246,7 @@ labels! {
     pool: "Load-balanced pool", "Stateless nodes behind a load balancer. Any node can serve any request, and there is no master."; "负载均衡节点池", "负载均衡器后面的无状态节点：任何一个都能响应任何请求，没有主节点。";
     nodes: "Nodes", "The number of stateless nodes, from 1 to 8."; "节点数", "无状态节点的数量，1 到 8 个。";
     balancer: "Load balancer", "Distributes requests across the nodes. It can fail too."; "负载均衡器", "把客户端的请求分给各个节点；它自己也会故障。";
-    balancers: "Load balancers", "One or two. Clients switch to the other one if theirs doesn't respond."; "负载均衡器数", "一个或两个；客户端在其中一个无响应时换用另一个。";
+    balancers: "Load balancers", "The number of load balancers, from 1 to 6. Any of them can take any request."; "负载均衡器数", "负载均衡器的数量，1 到 6 个；任何一个都能接收任何请求。";
     strategy: "Strategy", "How the load balancer picks a node for each request."; "策略", "负载均衡器如何为请求挑选节点。";
     round_robin: "Round robin", "Picks each node in turn, regardless of its load."; "轮询", "依次选择各节点，不考虑负载。";
     weighted: "Weighted round robin", "Picks nodes in turn, in proportion to their weights. Set the weights in the scenario's JSON."; "加权轮询", "按权重比例轮流选择节点；权重在场景的 JSON 中设置。";
@@ -392,7 +392,7 @@ pub fn option(lang: Lang, part: &str, field: &str) -> Option<Label> {
         .find_map(|unit| field.strip_suffix(unit))
         .unwrap_or(field);
     let find = |name: &str| {
-        let all = [Options::ALL, PoolOptions::ALL, ClusterOptions::ALL, ScheduleOptions::ALL];
+        let all = [Options::ALL, PoolOptions::ALL, ClusterOptions::ALL, ScheduleOptions::ALL, ServiceOptions::ALL];
         let (.., labels) = all
             .into_iter()
             .flatten()

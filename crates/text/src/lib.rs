@@ -113,6 +113,7 @@ mod registry;
 pub mod released_log;
 mod schedule;
 mod sentinel;
+mod service_labels;
 mod share;
 pub mod spacetime;
 pub mod status;
@@ -163,6 +164,7 @@ pub use schedule::{
     short_choice, should_be, with_own_name, within, zone_choice,
 };
 pub use sentinel::{sentinel_believes, sentinel_facts};
+pub use service_labels::ServiceOptions;
 pub use share::{ShareTexts, no_code};
 pub use spacetime::SpacetimeTexts;
 pub use summary::{AffectedClients, Data, RunSummary, Service, summary};

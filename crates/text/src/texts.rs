@@ -95,6 +95,9 @@ texts! {
     tab_replication: "Replication", "复制";
     tab_failover: "Failover", "故障转移";
     tab_balancer: "Load balancer", "负载均衡";
+    tab_apps: "App servers", "应用服务器";
+    tab_cache: "Cache", "缓存";
+    tab_dependency: "Dependency", "非核心依赖";
     tab_router: "Routing", "路由";
     tab_clients: "Clients", "客户端";
     tab_machines: "Machines and network", "机器与网络";

@@ -166,7 +166,7 @@ pub struct Change {
 pub fn changes(sides: [&Scenario; 2], lang: Lang) -> Vec<Change> {
     let documents = sides.map(to_value);
     let mut changes: Vec<(String, Change)> = Vec::new();
-    let pages = Page::ALL.into_iter().filter(|page| *page != Page::About);
+    let pages = Page::TABS.iter().copied().filter(|page| *page != Page::About);
     for page in pages {
         let fields = documents.each_ref().map(|document| form::fields(document, page, lang));
         for field in fields.iter().flatten() {

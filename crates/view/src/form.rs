@@ -20,6 +20,7 @@ use ha_lab_engine::scenario::{
     Backup, Decision, Dns, Fallback, LENGTHS, Lease, MinReplicas, Proxy, Replication, RetryBudget, Router, Setup,
     SilenceLimit, Stonith, parse_lenient, to_value,
 };
+use ha_lab_systems::ha::service::ServiceConfig;
 use ha_lab_systems::sort;
 use ha_lab_text::{self as i18n, Label, Lang, Options, Texts};
 use ha_lab_typed::json::deserialize;
@@ -32,7 +33,7 @@ use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 pub use unit::Unit;
 
-use super::{cluster_form, machines_form, pool_form, schedule_form};
+use super::{cluster_form, machines_form, pool_form, schedule_form, service_form};
 
 /// A tab of the form.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -61,10 +62,36 @@ pub enum Page {
     Timings,
     /// The scenario as JSON.
     Document,
+    /// A service's app servers.
+    Apps,
+    /// A service's cache.
+    Cache,
+    /// A service's non-critical dependency.
+    Dependency,
 }
 
 impl Page {
     /// All tabs, in order.
+    pub const TABS: &[Self] = &[
+        Self::System,
+        Self::Replication,
+        Self::Failover,
+        Self::Balancer,
+        Self::Apps,
+        Self::Cache,
+        Self::Dependency,
+        Self::Router,
+        Self::Clients,
+        Self::Machines,
+        Self::Failures,
+        Self::Schedule,
+        Self::About,
+        Self::Timings,
+        Self::Document,
+    ];
+
+    /// The tabs of a system without tiers, in order.
+    #[deprecated = "use `TABS`, which includes the tabs of a service"]
     pub const ALL: [Self; 12] = [
         Self::System,
         Self::Replication,
@@ -87,6 +114,9 @@ impl Page {
             Self::Replication => t.tab_replication,
             Self::Failover => t.tab_failover,
             Self::Balancer => t.tab_balancer,
+            Self::Apps => t.tab_apps,
+            Self::Cache => t.tab_cache,
+            Self::Dependency => t.tab_dependency,
             Self::Router => t.tab_router,
             Self::Clients => t.tab_clients,
             Self::Machines => t.tab_machines,
@@ -315,7 +345,10 @@ pub fn fields(document: &Value, page: Page, lang: Lang) -> Vec<Field> {
         Page::Replication => replication(&mut form, o),
         Page::Failover => failover(&mut form, lang),
         Page::Balancer => pool_form::fields(&mut form, lang),
-        Page::Router => router(&mut form, o),
+        Page::Apps => service_form::apps(&mut form, lang),
+        Page::Cache => service_form::cache(&mut form, lang),
+        Page::Dependency => service_form::dependency(&mut form, lang),
+        Page::Router => router(&mut form, lang),
         Page::Clients => clients(&mut form, lang),
         Page::Machines => machines_form::fields(&mut form, lang),
         Page::Failures => failures(&mut form, lang),
@@ -369,6 +402,10 @@ fn system(form: &mut Form, lang: Lang) {
     let backup = format!("{setup}/backup");
     form.unless_managed(&backup, o.backup, to_value(&Backup::default()));
     form.inner_options(&backup, ALL);
+    // A pool's nodes are app servers already.
+    if variant(&form.document["system"]) != "pool" || !form.value("/service").is_null() {
+        form.present("/service", lang.service_options().tiers, to_value(&ServiceConfig::default()));
+    }
     form.options("", Which::Only(&["seed"]));
 }
 
@@ -461,12 +498,18 @@ fn failover(form: &mut Form, lang: Lang) {
     }
 }
 
-fn router(form: &mut Form, o: &Options) {
+fn router(form: &mut Form, lang: Lang) {
     // A system with balancers has no router. Show one only if it is set, so that you can reset it.
     let has_balancers = parse_lenient(form.document).shape().has_balancers;
-    if has_balancers && form.document["router"] == to_value(&Router::default()) {
-        return;
+    if !has_balancers || form.document["router"] != to_value(&Router::default()) {
+        router_choice(form, lang.options());
     }
+    if !pool_form::has_page(form) {
+        service_form::ingress(form, lang);
+    }
+}
+
+fn router_choice(form: &mut Form, o: &Options) {
     form.choice(
         "/router",
         o.router,
@@ -485,6 +528,7 @@ fn clients(form: &mut Form, lang: Lang) {
     form.options("/clients", Which::AllBut(&["canary_us"]));
     form.present("/clients/retry_budget", lang.pool_options().client_budget, to_value(&RetryBudget::default()));
     form.inner_options("/clients/retry_budget", ALL);
+    service_form::protection(form, "/clients", lang);
     form.options("/clients", Which::Only(&["canary_us"]));
 }
 

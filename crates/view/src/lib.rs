@@ -62,6 +62,7 @@ pub mod scenario_text;
 mod schedule_form;
 pub mod schedule_marks;
 pub mod selection;
+mod service_form;
 pub mod simple_card;
 pub mod spacetime;
 mod stage_layout;

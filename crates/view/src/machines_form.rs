@@ -1,10 +1,11 @@
 //! The settings of machines and the network: names, zones, clocks, initially down machines, and random failures.
 
-use ha_lab_engine::scenario::{Class, RandomFaults, to_value};
+use ha_lab_engine::scenario::{Class, Geography, RandomFaults, Zone, to_value};
 use ha_lab_text::{Lang, about, length, zone_choice};
 use serde_json::{Value, json};
 
 use super::form::{ALL, Choice, Control, Form, Item, Unit, chosen, plain};
+use super::schedule_form;
 use super::targets::Targets;
 
 /// Adds the fields of the Machines page.
@@ -27,6 +28,7 @@ pub(super) fn fields(form: &mut Form, lang: Lang) {
     let targets = Targets::of(form.document(), lang);
     names(form, &targets, lang);
     zones(form, &targets, lang);
+    geography(form, &targets, lang);
     clocks(form, &targets, lang);
     let down = "/machines/down";
     let choices = targets.members(&targets.machines(), form.value(down));
@@ -60,8 +62,31 @@ fn zones(form: &mut Form, targets: &Targets, lang: Lang) {
     form.list(all, s.zones, json!([]), &mut |form, at, index| {
         let choices = targets.members(&targets.machines(), form.value(at));
         form.add(at, s.zone_of, Control::Set(choices, Some(all.to_owned())), true);
+        let (place, labels) = (format!("/network/geography/zones/{index}"), lang.service_options());
+        form.add(&format!("{place}/name"), labels.zone_name, Control::Text(false), true);
+        form.add(&format!("{place}/region"), labels.region, Control::Text(false), true);
         Item { title: zone_choice(lang, index + 1, &[]), ..Item::default() }
     });
+}
+
+/// Adds the latencies between zones.
+fn geography(form: &mut Form, targets: &Targets, lang: Lang) {
+    let (s, at) = (lang.service_options(), "/network/geography");
+    let zones = targets.scenario.network.zones.len();
+    if zones == 0 && form.value(at).is_null() {
+        return;
+    }
+    form.present(at, s.geography, to_value(&Geography::default()));
+    form.inner_options(at, ALL);
+    form.present("/network/geography/zones", s.zone_names, to_value(&vec![Zone::default(); zones]));
+    let links = "/network/geography/links";
+    if zones > 1 || form.value(links).get(0).is_some() {
+        form.list(links, s.zone_links, json!({ "between": [0, 1], "latency_us": 5_000 }), &mut |form, at, _| {
+            let ends = [0, 1].map(|end| schedule_form::zone(form, &format!("{at}/between/{end}"), targets, lang));
+            form.inner_options(at, ALL);
+            Item { title: ends.join(" ↔ "), folds: true, ..Item::default() }
+        });
+    }
 }
 
 fn clocks(form: &mut Form, targets: &Targets, lang: Lang) {
@@ -108,6 +133,9 @@ pub(super) fn random_failures(form: &mut Form, lang: Lang) {
             (Class::Balancers, lang.pool_options().balancers),
             (Class::Members, o.members),
             (Class::Sentinels, o.by_sentinels),
+            (Class::LoadBalancers, lang.service_options().load_balancers),
+            (Class::Apps, lang.service_options().tiers),
+            (Class::Caches, lang.service_options().cache),
         ];
         let on = format!("{at}/on");
         let is_offered = |class: Class| targets.has(class) || form.value(&on) == &to_value(&class);

@@ -1,10 +1,12 @@
-//! The settings of a pool: load balancing and worker capacity.
+//! The settings of load balancers and their workers, in a pool or a service.
 
-use ha_lab_engine::scenario::{Check, Ejection, Retries, RetryBudget, WarmUp, to_value};
-use ha_lab_text::Lang;
+use ha_lab_engine::scenario::{Balancer, Check, Ejection, Retries, RetryBudget, WarmUp, to_value};
+use ha_lab_systems::ha::limits::APPS;
+use ha_lab_text::{Label, Lang};
+use serde_json::Value;
 
-use super::cluster_form;
-use super::form::{ALL, Control, Form, Which, plain, setup};
+use super::form::{ALL, Control, Form, Unit, Which, plain};
+use super::{cluster_form, service_form};
 
 /// Adds the balancing strategy. The weighted strategy is offered only if `weights` is set.
 pub(super) fn strategy(form: &mut Form, at: &str, lang: Lang, weights: bool) {
@@ -30,17 +32,36 @@ pub(super) fn ejection(form: &mut Form, at: &str, lang: Lang) {
     form.inner_options(at, ALL);
 }
 
-/// Adds the fields of the Balancer page. Other systems than a pool have none.
+/// Whether the system is a pool or a service, which have the Balancer page.
+pub(super) fn has_page(form: &Form) -> bool {
+    form.value("/service").is_object() || form.value("/system/pool").is_object()
+}
+
+/// Adds the fields of the Balancer page.
 pub(super) fn fields(form: &mut Form, lang: Lang) {
-    let (o, p) = (lang.options(), lang.pool_options());
-    let setup = setup(form.document());
-    let balancer = format!("{setup}/balancer");
-    let at = |field: &str| format!("{balancer}/{field}");
-    form.options(&balancer, Which::Only(&["balancers"]));
+    let tier = "/service/load_balancers";
+    form.present(tier, lang.service_options().load_balancers, to_value(&Balancer::default()));
+    balancer(form, tier, "/service/app/nodes", lang);
+    balancer(form, "/system/pool/balancer", "/system/pool/nodes", lang);
+    worker(form, "/system/pool/worker", lang);
+    if has_page(form) {
+        service_form::ingress(form, lang);
+    }
+}
+
+/// Adds the fields of the load balancers at `base`. The number of their workers is at `workers`.
+fn balancer(form: &mut Form, base: &str, workers: &str, lang: Lang) {
+    let p = lang.pool_options();
+    let at = |field: &str| format!("{base}/{field}");
+    form.options(base, Which::Only(&["balancers"]));
     strategy(form, &at("strategy"), lang, true);
-    if form.document().pointer(&at("strategy")).and_then(serde_json::Value::as_str) == Some("weighted") {
-        let nodes = form.document().pointer(&format!("{setup}/nodes")).and_then(serde_json::Value::as_u64).unwrap_or(1);
-        cluster_form::list(form, &at("weights"), lang.cluster_options().weights, (nodes.min(8), 1), lang);
+    if form.value(&at("strategy")) == "weighted" {
+        let (count, label) = (form.value(workers).as_u64().unwrap_or(1), lang.cluster_options().weights);
+        if base.starts_with("/service") {
+            numbers(form, &at("weights"), label, vec![1.into(); count.min(APPS as u64) as usize]);
+        } else {
+            cluster_form::list(form, &at("weights"), label, (count.min(8), 1), lang);
+        }
     }
     form.present(&at("check"), p.check, to_value(&Check::default()));
     form.inner_options(&at("check"), ALL);
@@ -50,13 +71,27 @@ pub(super) fn fields(form: &mut Form, lang: Lang) {
     let budget = at("retries/budget");
     form.add(&budget, p.budget, Control::Present(to_value(&RetryBudget::default())), true);
     form.inner_options(&budget, ALL);
-    form.options(&balancer, Which::AllBut(&["balancers"]));
+    form.options(base, Which::AllBut(&["balancers"]));
+    service_form::protection(form, base, lang);
+}
 
-    let worker = format!("{setup}/worker");
-    let at = |field: &str| format!("{worker}/{field}");
-    form.options(&worker, Which::Only(&["service_us"]));
+/// Adds the capacity of the workers at `base`.
+pub(super) fn worker(form: &mut Form, base: &str, lang: Lang) {
+    let (o, p) = (lang.options(), lang.pool_options());
+    let at = |field: &str| format!("{base}/{field}");
+    form.options(base, Which::Only(&["service_us"]));
     form.choice(&at("service"), p.scatter, vec![plain("fixed", o.fixed), plain("exponential", o.exponential)]);
-    form.options(&worker, Which::AllBut(&["service_us"]));
+    form.options(base, Which::AllBut(&["service_us"]));
+    service_form::rate_limit(form, base, lang);
     form.present(&at("warm_up"), p.warm_up, to_value(&WarmUp::default()));
     form.inner_options(&at("warm_up"), ALL);
+}
+
+/// Adds an optional list with one number for each machine of a tier, whose machines are numbered from 1.
+pub(super) fn numbers(form: &mut Form, at: &str, label: Label, defaults: Vec<Value>) {
+    const NAMES: [&str; APPS] = ["1", "2", "3", "4", "5", "6", "7", "8", "9", "10", "11", "12"];
+    form.present(at, label, defaults.into());
+    for (index, name) in NAMES.into_iter().enumerate() {
+        form.add(&format!("{at}/{index}"), Label { name, explain: "" }, Control::Number(Unit::Count), true);
+    }
 }

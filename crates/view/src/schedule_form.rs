@@ -105,7 +105,7 @@ fn action(form: &mut Form, at: &str, targets: &Targets, is_allowed: impl Fn(&Act
     };
     match template.as_mut().map(|action| action.row(ANY, ANY).whom) {
         Some(TargetsMut::Machine(_)) => target(form, "on", s.on, &targets.all_targets()),
-        Some(TargetsMut::Node(_)) => target(form, "on", s.on, &targets.data()),
+        Some(TargetsMut::Node(_)) => target(form, "on", s.on, &targets.subjects_of(&tag)),
         Some(TargetsMut::Server(_)) => target(form, "on", s.on, &targets.servers()),
         Some(TargetsMut::Way(..)) => {
             target(form, "from", s.from, &targets.all_targets());
@@ -212,7 +212,7 @@ fn resized(groups: &[Value], count: usize, machines: &[Value]) -> Value {
 }
 
 /// Adds the choice of zone, and returns the selected zone's name.
-fn zone(form: &mut Form, at: &str, targets: &Targets, lang: Lang) -> String {
+pub(super) fn zone(form: &mut Form, at: &str, targets: &Targets, lang: Lang) -> String {
     let zones = &targets.scenario.network.zones;
     let current = form.value(at);
     let named = |(index, zone): (usize, &Vec<Target>)| Choice {
@@ -222,6 +222,9 @@ fn zone(form: &mut Form, at: &str, targets: &Targets, lang: Lang) -> String {
         contents: json!(index),
     };
     let mut choices: Vec<Choice> = zones.iter().enumerate().map(named).collect();
+    if at.ends_with("/move_traffic/zone") {
+        choices.push(Choice::new(lang.service_options().all_zones, Value::Null));
+    }
     let number = current.as_u64().map_or(0, |zone| zone as usize);
     if number >= zones.len() {
         let name = ha_lab_text::missing_choice(lang, &zone_choice(lang, number + 1, &[]));
@@ -267,9 +270,14 @@ fn kinds(current: &Value, targets: &Targets, lang: Lang) -> Vec<(Action, Choice)
     // The other end of a link defaults to the last machine that isn't `on`.
     let other = targets.machines().into_iter().rev().find(|machine| *machine != on).unwrap_or(on);
     let (node, server) = (keep(&targets.data()), keep(&targets.servers()));
-    let menu = Menu { on, other, node, server, heir: None, zones: 1, shards: 1 };
+    let menu = Menu { on, other, node, server, heir: None, zones: 2, shards: 1 };
     let is_offered = |action: &Action| match action {
         Action::ZoneDown { .. } | Action::ZoneUp { .. } => !targets.scenario.network.zones.is_empty(),
+        Action::CutZones { .. } | Action::MendZones { .. } => targets.scenario.network.zones.len() > 1,
+        Action::MoveTraffic { .. } => {
+            targets.layout.service.ingress.is_some() && !targets.scenario.network.zones.is_empty()
+        }
+        Action::Drain { .. } | Action::Ready { .. } => !targets.subjects_of("drain").is_empty(),
         Action::AddMember { .. }
         | Action::RemoveMember { .. }
         | Action::ForceNewCluster { .. }
@@ -280,7 +288,11 @@ fn kinds(current: &Value, targets: &Targets, lang: Lang) -> Vec<(Action, Choice)
         _ => is_offered(action, &targets.layout),
     };
     let entry = |(group, amounts): (Group, Vec<Action>)| {
-        let action = amounts.into_iter().next()?;
+        let mut action = amounts.into_iter().next()?;
+        let tag = variant(&to_value(&action)).to_owned();
+        if let TargetsMut::Node(on) = action.row(ANY, ANY).whom {
+            *on = keep(&targets.subjects_of(&tag));
+        }
         let contents = to_value(&action);
         let is_current = variant(&contents) == variant(current);
         let choice = Choice::new(*action_label(lang, &action), if is_current { current.clone() } else { contents });

@@ -65,6 +65,24 @@ impl Targets {
         self.all_targets().into_iter().filter(is_data).collect()
     }
 
+    /// Returns the targets of the action with this name, which acts on data nodes. Some also act on a service's servers.
+    pub(super) fn subjects_of(&self, action: &str) -> Vec<Target> {
+        let (layout, service) = (&self.layout, &self.layout.service);
+        let (mut targets, servers) = match action {
+            "gray" | "recover" => {
+                (self.data(), [&service.apps, &service.caches, service.dependency.as_slice()].concat())
+            }
+            "drain" | "ready" => {
+                let apps = if service.load_balancers.is_empty() { &[] } else { &service.apps[..] };
+                let entry_points = if service.ingress.is_some() { layout.entry_points() } else { &[] };
+                (if layout.balancers.is_empty() { Vec::new() } else { self.data() }, [apps, entry_points].concat())
+            }
+            _ => (self.data(), Vec::new()),
+        };
+        targets.extend(servers.into_iter().map(|machine| Target::of(layout, machine)));
+        targets
+    }
+
     /// Returns the targets of a membership change.
     pub(super) fn servers(&self) -> Vec<Target> {
         let is_server = |target: &Target| match self.shape.decider {

@@ -57,6 +57,7 @@ fn every_label_has_a_name_and_one_sentence_that_explains_it() {
         .chain(PoolOptions::ALL)
         .chain(ClusterOptions::ALL)
         .chain(ScheduleOptions::ALL)
+        .chain(ServiceOptions::ALL)
         .chain(Actions::ALL)
         .chain(MetricLabels::ALL)
     {

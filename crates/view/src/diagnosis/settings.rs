@@ -176,7 +176,7 @@ struct Form {
 impl Form {
     fn of(scenario: &Scenario, lang: Lang) -> Self {
         let document = Draft::of(scenario).document().clone();
-        let pages = Page::ALL.into_iter().take_while(|page| *page != Page::Failures);
+        let pages = Page::TABS.iter().copied().take_while(|page| *page != Page::Failures);
         let fields =
             pages.flat_map(|page| form::fields(&document, page, lang).into_iter().map(move |field| (page, field)));
         let asked_us = scenario.system.manager().map(|(_, _, lease)| lease.ttl_us);

@@ -9,6 +9,7 @@ use ha_lab_engine::scenario::{Problem, Scenario, add_omitted_options, normalize_
 use ha_lab_text::Lang;
 use serde_json::Value;
 
+use super::lists::follow_zones;
 use super::product::{ProductEdit, ProductField, product_of, remove_product, with_deployment};
 use super::replaced::{Replaced, replaced};
 
@@ -75,6 +76,9 @@ impl Draft {
             return;
         }
         let product = self.product().filter(|product| product.describes(&self.document));
+        if pointer == "/network/zones" {
+            follow_zones(&mut self.document, &value);
+        }
         if let Some(slot) = self.document.pointer_mut(pointer) {
             *slot = value;
             self.document = with_omitted_options(std::mem::take(&mut self.document));

@@ -1,5 +1,6 @@
 //! Edits lists and sets in the form, and finds the field at which to show an error.
 
+use ha_lab_engine::scenario::{Zone, to_value};
 use serde_json::Value;
 
 use super::{Control, Field, pointer};
@@ -57,4 +58,16 @@ pub fn field_of(fields: &[Field], path: &str) -> Option<usize> {
         .or_else(|| find(&|field| field.pointer == at))
         .or_else(|| find(&|field| encloses(&at, &field.pointer)))
         .or_else(|| find(&|field| is_container(field) && encloses(&field.pointer, &at)))
+}
+
+/// Keeps the zones' names and regions with their zones, when the list of zones is about to lose or gain an item.
+pub(super) fn follow_zones(document: &mut Value, new: &Value) {
+    let (Some(old), Some(new)) = (document["network"]["zones"].as_array(), new.as_array()) else { return };
+    let (count, changed) = (old.len(), old.iter().zip(new).take_while(|(old, new)| old == new).count());
+    let Some(Value::Array(places)) = document.pointer_mut("/network/geography/zones") else { return };
+    if new.len() < count && changed < places.len() {
+        places.remove(changed);
+    } else if new.len() > count && !places.is_empty() {
+        places.resize(new.len(), to_value(&Zone::default()));
+    }
 }

@@ -33,7 +33,7 @@ fn every_system_has_a_name() {
 
 /// Returns the fields of all tabs.
 fn all_fields(document: &Value) -> Vec<Field> {
-    Page::ALL.iter().flat_map(|page| fields(document, *page, Lang::En)).collect()
+    Page::TABS.iter().flat_map(|page| fields(document, *page, Lang::En)).collect()
 }
 
 /// Whether a field shows the leaf: directly, as a machine in a set, or as part of a choice such as `{"node": 1}`.
@@ -82,11 +82,12 @@ fn test_documents() -> impl Iterator<Item = (&'static str, Value)> {
     all.map(|(name, text)| (name, to_value(&parse(text).unwrap_or_else(|problems| panic!("{name}: {problems}")))))
 }
 
-/// JVM options apply only to ZooKeeper, and announcements only to a virtual IP.
+/// JVM options apply only to ZooKeeper, a TTL only to DNS, and announcements only to a virtual IP.
 fn is_offered(document: &Value, leaf: &str) -> bool {
     let ensembles = ["/system/cluster/manager/zookeeper", "/system/master_standby/decision/manager/ensemble/zookeeper"];
     match leaf {
         _ if leaf.starts_with("/machines/jvm") => ensembles.iter().any(|path| document.pointer(path).is_some()),
+        "/ingress/global_balancer/ttl_us" => false,
         _ if leaf.ends_with("/announce_again_us") => document["router"] == "vip",
         _ => true,
     }
@@ -176,6 +177,53 @@ fn every_option_has_a_field() {
     }
 }
 
+/// Switches on everything that is optional in a service, through the form alone.
+#[test]
+fn every_option_of_a_service_has_a_field() {
+    for ingress in 1..=3 {
+        let mut draft = Draft::of(&Scenario::default());
+        draft.set("/network/zones", json!([[{ "node": 0 }], []]));
+        let is_part_of_service = |pointer: &str| {
+            ["/service", "/ingress", "/clients", "/network/geography"].iter().any(|root| pointer.starts_with(root))
+        };
+        let next_switch = |draft: &Draft| {
+            all_fields(draft.document()).into_iter().find_map(|field| {
+                let value = draft.document().pointer(&field.pointer)?;
+                let is_off = is_part_of_service(&field.pointer) && (value.is_null() || *value == json!([]));
+                match field.control {
+                    Control::Present(on) if is_off => Some((field.pointer, on)),
+                    Control::List(Some(item)) if is_off => Some((field.pointer, json!([item]))),
+                    Control::Choice(choices) if is_off => Some((field.pointer, choices[ingress].contents.clone())),
+                    _ => None,
+                }
+            })
+        };
+        while let Some((pointer, value)) = next_switch(&draft) {
+            draft.set(&pointer, value);
+            assert_eq!(draft.problems, [], "{pointer}");
+        }
+        let scenario = draft.scenario().unwrap();
+        let dependency = scenario.service.as_ref().and_then(|service| service.dependency).unwrap();
+        assert!(scenario.ingress.is_some() && dependency.call.bulkhead.is_some());
+        let document = to_value(&scenario);
+        let mut missing = hidden(&document);
+        missing.retain(|pointer| is_offered(&document, pointer));
+        assert!(missing.is_empty(), "{missing:?}");
+        assert!(all_fields(&document).iter().all(|field| !field.label.name.is_empty()));
+    }
+}
+
+#[test]
+fn a_zone_keeps_its_name_when_another_is_removed() {
+    let mut draft = Draft::of(&Scenario::default());
+    draft.set("/network/zones", json!([[{ "node": 0 }], [{ "node": 1 }]]));
+    draft.set("/network/geography", json!({ "zones": [{ "name": "east" }, { "name": "west" }] }));
+    draft.set("/network/zones", json!([[{ "node": 1 }]]));
+    draft.set("/network/zones", json!([[{ "node": 1 }], []]));
+    let zones = draft.scenario().unwrap().network.geography.unwrap().zones;
+    assert_eq!(zones.iter().map(|zone| zone.name.as_str()).collect::<Vec<_>>(), ["west", ""]);
+}
+
 fn recurring_fault() -> Recurring {
     let action = Action::Slow { on: Target::Node(1), permille: 3_000 };
     Recurring { action, mttf_us: 1_000_000, mttr_us: 1_000_000, distribution: Distribution::Fixed }
@@ -224,7 +272,9 @@ fn problems_with(document: &Value, pointer: &str, contents: Value) -> Vec<Proble
 fn every_choice_is_valid_on_its_own() {
     let pool = Scenario { system: Setup::Pool(Pool::default()), ..Scenario::default() };
     let documents: Vec<_> = [Scenario::default(), pool].iter().map(to_value).chain(clusters()).collect();
-    for (document, page) in documents.iter().flat_map(|document| Page::ALL.map(|page| (document.clone(), page))) {
+    for (document, page) in
+        documents.iter().flat_map(|document| Page::TABS.iter().map(|page| (document.clone(), *page)))
+    {
         for field in fields(&document, page, Lang::En) {
             let contents = match field.control {
                 Control::Choice(choices) => choices.into_iter().map(|choice| choice.contents).collect(),
@@ -243,7 +293,9 @@ fn every_choice_is_valid_on_its_own() {
 fn every_choice_in_a_schedule_is_valid() {
     for (name, document) in test_documents() {
         let mut draft = document.clone();
-        draft["network"]["zones"] = json!([[{ "node": 0 }]]);
+        if draft["network"]["zones"] == json!([]) {
+            draft["network"]["zones"] = json!([[{ "node": 0 }]]);
+        }
         for field in fields(&draft, Page::Schedule, Lang::En) {
             let Control::Choice(choices) = &field.control else { continue };
             for choice in choices {
@@ -251,8 +303,10 @@ fn every_choice_in_a_schedule_is_valid() {
                 // Choosing the machine at the other end of a link is the only expected error.
                 let is_end =
                     ["/from", "/to", "/between/0", "/between/1"].iter().any(|end| field.pointer.ends_with(end));
-                let is_fine =
-                    problems.iter().all(|problem| is_end && problem.expected.to_string() == "two different machines");
+                let is_same = |problem: &Problem| {
+                    ["two different machines", "two different zones"].contains(&&*problem.expected.to_string())
+                };
+                let is_fine = problems.iter().all(|problem| is_end && is_same(problem));
                 assert!(is_fine, "{name}: {} = {}: {problems:?}", field.pointer, choice.contents);
             }
         }

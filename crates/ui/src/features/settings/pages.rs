@@ -26,7 +26,7 @@ pub fn view(lab: &Lab, draft: &Draft, open_item: Option<&str>, page: Page, link:
         <div class="body settings">
             <Styles css={STYLES} />
             <nav aria-label={t.settings}>
-                { for Page::ALL.iter().filter(|other| has_settings(draft.document(), **other, lab.lang)).map(|other| html! {
+                { for Page::TABS.iter().filter(|other| has_settings(draft.document(), **other, lab.lang)).map(|other| html! {
                     <button type="button" key={other.name(t)} data-testid={format!("page-{}", other.name(Lang::En.texts()))}
                         aria-pressed={(*other == page).to_string()}
                         onclick={on(&link.effects, Effect::Open(Dialog::Settings(*other)))}>
@@ -88,7 +88,7 @@ pub fn view(lab: &Lab, draft: &Draft, open_item: Option<&str>, page: Page, link:
 /// Returns the page and the message for each problem, or `None` for one that no field shows.
 fn locate_problems(lab: &Lab, values: &Value, problems: &[Problem]) -> Vec<Option<(Page, String)>> {
     let pages: Vec<(Page, Vec<Field>)> =
-        Page::ALL.iter().map(|page| (*page, form::fields(values, *page, lab.lang))).collect();
+        Page::TABS.iter().map(|page| (*page, form::fields(values, *page, lab.lang))).collect();
     let shown = |problem: &Problem| {
         let found = pages.iter().find_map(|(page, all)| Some((*page, &all[field_of(all, &problem.path)?])));
         found.map(|(page, field)| {
@@ -101,8 +101,7 @@ fn locate_problems(lab: &Lab, values: &Value, problems: &[Problem]) -> Vec<Optio
 
 /// Whether a page has any settings for the draft's system.
 fn has_settings(values: &Value, page: Page, lang: Lang) -> bool {
-    let depends = matches!(page, Page::Replication | Page::Failover | Page::Balancer | Page::Router);
-    !depends || !form::fields(values, page, lang).is_empty()
+    matches!(page, Page::Timings | Page::Document) || !form::fields(values, page, lang).is_empty()
 }
 
 /// Formats a problem as one line.

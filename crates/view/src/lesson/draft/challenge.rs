@@ -1,7 +1,7 @@
 //! Editing a step's challenge: its goals, and the settings that students may change.
 
 use ha_lab_engine::lesson::{Assertion, Bounds, Challenge, Condition, Metric, MetricUnit, Step, limits};
-use ha_lab_engine::scenario::{Text, parse, time_text, to_value};
+use ha_lab_engine::scenario::{Text, parse, time_text};
 use ha_lab_sim::{Micros, SimTime};
 use ha_lab_study::judge::machines;
 use ha_lab_text::Lang;
@@ -14,7 +14,7 @@ const MIN_RUN_US: Micros = 30_000_000;
 /// The longest duration of a scenario that a new challenge takes over. Students wait for 100 such runs.
 const MAX_RUN_US: Micros = 180_000_000;
 /// The parts of a scenario that can be offered to students. The faults and the seed belong to the task.
-const EDITABLE: [&str; 5] = ["system", "router", "clients", "network", "machines"];
+const EDITABLE: [&str; 7] = ["system", "router", "service", "ingress", "clients", "network", "machines"];
 
 /// A change to a step's challenge.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -195,9 +195,10 @@ pub struct Setting {
 
 /// Returns the settings of a step's system, in the order of the settings form.
 pub fn settings(step: &Step, lang: Lang) -> Vec<Setting> {
-    let document = to_value(&step.moment.session.scenario);
-    let fields = Page::ALL
-        .into_iter()
+    let document = form::Draft::of(&step.moment.session.scenario).document().clone();
+    let fields = Page::TABS
+        .iter()
+        .copied()
         .flat_map(|page| form::fields(&document, page, lang).into_iter().map(move |field| (page, field)));
     let mut settings: Vec<Setting> = Vec::new();
     for (page, field) in fields {
