@@ -140,6 +140,15 @@ pub fn presets() -> &'static [Preset] {
             "retry-budget";
         Service:
             "web-service";
+        Overload:
+            "traffic-spike"
+            "traffic-spike-limited"
+            "slow-dependency"
+            "slow-dependency-bulkhead"
+            "retry-storm"
+            "retry-storm-breaker"
+            "cache-stampede"
+            "cache-stampede-coalesced";
         Published:
             "elections-lan-150-155"
             "elections-lan-150-200"
