@@ -32,6 +32,11 @@ pub fn figure(lang: Lang, figure: Metric) -> &'static str {
         Metric::LostWrites => f.lost_writes.name,
         Metric::StaleReads => f.stale_reads.name,
         Metric::AcknowledgedWrites => words!(lang, "Acknowledged writes", "已确认的写入"),
+        Metric::Served => words!(lang, "Served in time", "及时响应率"),
+        Metric::ServedLast5s => words!(lang, "Served in the last 5 s", "最后 5 秒的及时响应率"),
+        Metric::FailedRequests => words!(lang, "Failed requests", "失败的请求"),
+        Metric::FallbackAnswers => words!(lang, "Fallback answers", "降级响应"),
+        Metric::DatabaseCalls => words!(lang, "Database calls", "数据库调用次数"),
     }
 }
 

@@ -2,7 +2,7 @@
 //!
 //! An [`Assertion`] covers the metrics that the page shows, from the start of the run to the snapshot or a later time.
 
-use ha_lab_sim::{SimTime, World};
+use ha_lab_sim::{Micros, SimTime, World};
 use ha_lab_systems::ha::Ha;
 use ha_lab_systems::ha::inspect::current_master;
 use ha_lab_systems::measure::{Metrics, MetricsRecorder, Share};
@@ -10,6 +10,9 @@ use serde::{Deserialize, Serialize};
 
 use super::{ForecastOutcome, Step};
 use crate::player::Player;
+
+/// The period that [`Metric::ServedLast5s`] covers.
+const RECENT_US: Micros = 5_000_000;
 
 /// An assertion: a set of conditions that must all hold.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -50,6 +53,16 @@ pub enum Metric {
     StaleReads,
     /// The number of writes acknowledged to clients.
     AcknowledgedWrites,
+    /// The share of probes and requests that were served within the clients' timeout, as in the timeline's chart.
+    Served,
+    /// The same in the last five seconds.
+    ServedLast5s,
+    /// The number of requests that failed or have an unknown outcome, without probes.
+    FailedRequests,
+    /// The number of requests that a service answered with a fallback.
+    FallbackAnswers,
+    /// The number of calls that were sent to a service's data nodes, without probes.
+    DatabaseCalls,
 }
 
 /// The unit of a metric.
@@ -86,7 +99,7 @@ pub enum Master {
 pub enum ObservedValue {
     /// An amount in the metric's [`MetricUnit`].
     Amount(u64),
-    /// A fraction of the time.
+    /// A fraction of the time, or of the requests.
     Share(#[serde(with = "SerializedShare")] Share),
     /// The observed master.
     Master(Master),
@@ -127,7 +140,7 @@ pub struct StepResult {
 }
 
 impl Metric {
-    /// All metrics, in serialization order.
+    /// The metrics of outages and data. [`all`](Self::all) has those of the traffic too.
     pub const ALL: [Self; 9] = [
         Self::Outages,
         Self::LongestOutage,
@@ -139,6 +152,13 @@ impl Metric {
         Self::StaleReads,
         Self::AcknowledgedWrites,
     ];
+
+    /// Returns all metrics, in serialization order.
+    pub fn all() -> impl Iterator<Item = Self> {
+        let traffic =
+            [Self::Served, Self::ServedLast5s, Self::FailedRequests, Self::FallbackAnswers, Self::DatabaseCalls];
+        Self::ALL.into_iter().chain(traffic)
+    }
 
     /// Returns the metric's field name in a lesson.
     pub fn name(self) -> &'static str {
@@ -152,6 +172,11 @@ impl Metric {
             Self::LostWrites => "lost_writes",
             Self::StaleReads => "stale_reads",
             Self::AcknowledgedWrites => "acknowledged_writes",
+            Self::Served => "served",
+            Self::ServedLast5s => "served_last_5s",
+            Self::FailedRequests => "failed_requests",
+            Self::FallbackAnswers => "fallback_answers",
+            Self::DatabaseCalls => "database_calls",
         }
     }
 
@@ -159,25 +184,40 @@ impl Metric {
     pub fn measure(self) -> MetricUnit {
         match self {
             Self::LongestOutage | Self::Downtime => MetricUnit::Time,
-            Self::Availability => MetricUnit::Share,
+            Self::Availability | Self::Served | Self::ServedLast5s => MetricUnit::Share,
             _ => MetricUnit::Count,
         }
     }
 
-    fn observe(self, metrics: &Metrics) -> ObservedValue {
-        ObservedValue::Amount(match self {
+    /// Returns the metric's value at `now`, or `None` if it isn't measured.
+    fn observe(
+        self,
+        world: &World<Ha>,
+        recorder: &MetricsRecorder,
+        metrics: &Metrics,
+        now: SimTime,
+    ) -> Option<ObservedValue> {
+        let served_after = |from_us: Micros| {
+            let buckets = recorder.traffic(now).into_iter().filter(|bucket| bucket.until.us() > from_us);
+            let (served, failed) = buckets.fold((0, 0), |sum, bucket| (sum.0 + bucket.served, sum.1 + bucket.failed));
+            Share::of(served, served + failed).map(ObservedValue::Share)
+        };
+        Some(ObservedValue::Amount(match self {
             Self::Outages => metrics.outages,
             Self::LongestOutage => metrics.achieved_recovery_us.unwrap_or(0),
             Self::Downtime => metrics.downtime_us,
-            Self::Availability => {
-                return metrics.availability.time.map_or(ObservedValue::Nothing, ObservedValue::Share);
-            }
+            Self::Availability => return metrics.availability.time.map(ObservedValue::Share),
             Self::Failovers => metrics.failovers.into(),
             Self::SplitBrains => metrics.split_brains.into(),
             Self::LostWrites => metrics.writes.lost,
             Self::StaleReads => metrics.reads.stale,
             Self::AcknowledgedWrites => metrics.writes.acked,
-        })
+            Self::Served => return served_after(0),
+            Self::ServedLast5s => return served_after(now.us().saturating_sub(RECENT_US)),
+            Self::FailedRequests => metrics.reads.failed + metrics.writes.failed + metrics.writes.unknown,
+            Self::FallbackAnswers => recorder.tiers()?.total().fallbacks().map(|(_, count)| count).sum(),
+            Self::DatabaseCalls => recorder.tiers()?.total().calls_to(&world.config().layout.data).sent,
+        }))
     }
 }
 
@@ -239,7 +279,7 @@ impl Assertion {
                     (ObservedValue::Nothing, false)
                 }
                 Condition::Within(metric, bounds) => {
-                    let found = metric.observe(&metrics);
+                    let found = metric.observe(world, recorder, &metrics, now).unwrap_or(ObservedValue::Nothing);
                     (found, bounds.contains(found))
                 }
                 Condition::Master(expected) => {

@@ -494,7 +494,7 @@ impl Reader {
     // ---- assertions ----------------------------------------------------------------------------------
 
     fn assertion(&mut self, node: &Node, snapshot: Option<&Snapshot>) -> Option<Assertion> {
-        let names = Metric::ALL.map(Metric::name);
+        let names = Metric::all().map(Metric::name);
         let known: Vec<&str> = ["until", "master"].into_iter().chain(names).collect();
         if !self.object(node, &known) {
             return None;
@@ -512,7 +512,7 @@ impl Reader {
         if let Some(field) = node.field("master") {
             assertion.facts.extend(self.master(&field, snapshot).map(Condition::Master));
         }
-        for metric in Metric::ALL {
+        for metric in Metric::all() {
             if let Some(field) = node.field(metric.name()) {
                 assertion
                     .facts

@@ -81,7 +81,8 @@ fn goal(metric: Metric, is_minimum: bool, amount: u64) -> Condition {
 
 fn default_goal(metric: Metric) -> Condition {
     match metric {
-        Metric::Availability => goal(metric, true, 950_000),
+        Metric::Availability | Metric::Served | Metric::ServedLast5s => goal(metric, true, 950_000),
+        Metric::FailedRequests | Metric::FallbackAnswers | Metric::DatabaseCalls => goal(metric, false, 100),
         Metric::AcknowledgedWrites => goal(metric, true, 100),
         Metric::LongestOutage | Metric::Downtime => goal(metric, false, 3_000_000),
         Metric::Outages | Metric::Failovers => goal(metric, false, 1),
@@ -93,7 +94,7 @@ fn default_goal(metric: Metric) -> Condition {
 pub fn unused_metrics(challenge: &Challenge) -> Vec<Metric> {
     let has =
         |metric| challenge.goal.facts.iter().any(|goal| matches!(goal, Condition::Within(used, _) if *used == metric));
-    Metric::ALL.into_iter().filter(|metric| !has(*metric)).collect()
+    Metric::all().filter(|metric| !has(*metric)).collect()
 }
 
 pub(super) fn apply(step: &mut Step, edit: ChallengeEdit) {
