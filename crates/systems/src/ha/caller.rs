@@ -81,6 +81,8 @@ pub(super) struct Caller {
     slots: Vec<Option<Pending>>,
     /// The state of each connection.
     links: LiteMap<MachineId, Link>,
+    /// For each server, when the first request with a deadline was sent to it since its last response.
+    silent_since: LiteMap<MachineId, LocalTime>,
     /// Calls that have ended in this step, until the process takes them.
     ended: VecDeque<Ended>,
 }
@@ -96,6 +98,7 @@ impl Caller {
             max_slots: config.max_calls(),
             slots: Vec::new(),
             links: LiteMap::new(),
+            silent_since: LiteMap::new(),
             ended: VecDeque::new(),
         }
     }
@@ -176,6 +179,7 @@ impl Caller {
                 if self.route.routing().leads_to(from) =>
             {
                 self.links.entry(from).or_default().responded();
+                self.silent_since.remove(&from);
                 self.route.routing().responded(now, from, epoch);
                 self.answered(now, id, attempt, answer, out);
             }
@@ -231,6 +235,9 @@ impl Caller {
         let Some(target) = target else { return self.route.routing().look_up(out) };
         let (attempt, epoch) = (self.sent_attempt(&pending), self.route.routing().epoch());
         let deadline_us = pending.deadline.map(|_| timeout_us);
+        if deadline_us.is_some() {
+            self.silent_since.entry(target).or_insert(now);
+        }
         out.stream(target, Message::Request { id: pending.id, attempt, op: pending.op, epoch, deadline_us });
     }
 
@@ -265,7 +272,13 @@ impl Caller {
             self.guard.abandon(slot as u16, pending.id.canary);
             return self.reject(slot, Failure::BulkheadFull, out);
         }
-        if let Some(target) = pending.target {
+        // An attempt that its deadline has cut short says nothing about the server, unless that has been silent for a whole timeout.
+        let is_overdue = |since: &LocalTime| now.since(*since) >= self.guard.policy().timeout_us;
+        let is_suspect = |target: &MachineId| {
+            !has_passed(pending.deadline, now) || self.silent_since.get(target).is_some_and(is_overdue)
+        };
+        if let Some(target) = pending.target.filter(is_suspect) {
+            self.silent_since.remove(&target);
             // If nothing has arrived on the connection since the request was sent, the peer may be dead, so later requests use a
             // new connection.
             let link = self.links.entry(target).or_default();
@@ -284,6 +297,7 @@ impl Caller {
         let link = self.links.entry(peer).or_default();
         let before = *link;
         link.closed();
+        self.silent_since.remove(&peer);
         self.route.routing().closed(now, peer, out);
         let why = if refused { Failure::Refused } else { Failure::ConnectionLost };
         for slot in 0..self.slots.len() {
@@ -310,7 +324,7 @@ impl Caller {
         let Pending { id, call, .. } = *pending;
         // A client group doesn't retry probes. Further in, they are treated like any request.
         let is_last = id.canary && self.hop == Hop::Service || pending.attempt + 1 >= self.guard.policy().attempts;
-        if is_last || has_passed(pending.deadline, now) || !self.guard.grants_retry(id.canary, out) {
+        if is_last {
             return self.finish(slot, Answer::Failed, out);
         }
         pending.attempt += 1;
@@ -318,6 +332,9 @@ impl Caller {
         let attempt_key = u64::from(call.attempt) << 8 | u64::from(pending.attempt);
         let mut rng = Rng::keyed(self.seed, Domain::Attempt, request_key, attempt_key);
         let delay_us = self.guard.backoff_us(pending.attempt, &mut rng);
+        if has_passed(pending.deadline, now.after(delay_us)) || !self.guard.grants_retry(id.canary, out) {
+            return self.finish(slot, Answer::Failed, out);
+        }
         out.cancel_timer(Timer::Request(number));
         out.set_timer(Timer::Retry(number), delay_us, delay_us);
     }

@@ -1,5 +1,12 @@
 //! A whole service: its tiers in front of every kind of data system.
 
+mod built_in_overload;
+mod cache;
+mod fallbacks;
+mod protection;
+mod queueing;
+mod random;
+mod small;
 mod tiers;
 
 use ha_lab_engine::scenario::{Action, Run, Scenario, parse, preset};

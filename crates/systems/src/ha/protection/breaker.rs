@@ -124,3 +124,76 @@ impl Breaker {
         *self = Self { state, since: now, ..Self::new(self.options, self.hop) };
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const OPTIONS: CircuitBreaker =
+        CircuitBreaker { failure_permille: 500, window: 6, minimum_calls: 4, open_us: 1_000, trial_calls: 2 };
+
+    /// Runs a script, and returns a letter for each of its steps: the state (`c`, `o` or `h`), or `-` for a rejected call.
+    ///
+    /// `s` and `f` are calls that succeed or fail at once. `b` begins a call, and `S`, `F` or `r` ends one with a success, a failure
+    /// or no result. `w` waits for half of the open time.
+    fn states(options: CircuitBreaker, script: &str) -> String {
+        let (mut breaker, mut now) = (Breaker::new(options, Hop::Database), LocalTime::default());
+        let out = &mut Outbox::detached();
+        let step = |step: char| {
+            if "sfb".contains(step) {
+                if !breaker.permits(now, out) {
+                    return '-';
+                }
+                breaker.acquire();
+            }
+            match step {
+                's' | 'S' => breaker.record(now, true, out),
+                'f' | 'F' => breaker.record(now, false, out),
+                'r' => breaker.release(),
+                'w' => now = now.after(options.open_us / 2),
+                _ => {}
+            }
+            match breaker.state() {
+                BreakerState::Closed => 'c',
+                BreakerState::Open => 'o',
+                BreakerState::HalfOpen => 'h',
+            }
+        };
+        script.chars().map(step).collect()
+    }
+
+    #[test]
+    fn the_breaker_follows_the_rules_of_resilience4j() {
+        for (rule, script, expected) in [
+            ("it stays closed below the minimum number of calls", "ffff", "ccco"),
+            ("a failure rate equal to the threshold opens it", "ssff", "ccco"),
+            ("a success can complete the minimum", "fffs", "ccco"),
+            ("old failures leave the window", "fsssfssfssfs", "cccccccccccc"),
+            ("old successes leave the window", "ssssssssfff", "cccccccccco"),
+            ("it rejects calls until the wait is over, and a call ends the wait", "ffffswsws", "ccco-o-oh"),
+            ("results that arrive while it is open change nothing", "bffffwFws", "ccccooooh"),
+            ("only the trial calls pass while it is half-open", "ffffwwbbbSbS", "cccooohh-h-c"),
+            ("a failed trial opens it for another whole wait", "ffffwwsfwsws", "cccooohoo-oh"),
+            ("a trial call without a result is given back", "ffffwwbbrbb", "cccooohhhh-"),
+            ("it closes with an empty window", "ffffwwssffff", "cccooohcccco"),
+        ] {
+            assert_eq!(states(OPTIONS, script), expected, "{rule}");
+        }
+        assert_eq!(
+            states(CircuitBreaker { minimum_calls: 100, ..OPTIONS }, "ffffff"),
+            "ccccco",
+            "the window caps the minimum"
+        );
+        assert_eq!(
+            states(CircuitBreaker { trial_calls: 3, ..OPTIONS }, "ffffwwfss"),
+            "cccooohhc",
+            "trials count by their rate"
+        );
+    }
+
+    #[test]
+    fn the_largest_window_holds_all_its_calls() {
+        let options = CircuitBreaker { window: 128, minimum_calls: 128, ..OPTIONS };
+        assert_eq!(states(options, &("s".repeat(200) + &"f".repeat(64))).find('o'), Some(263));
+    }
+}

@@ -36,3 +36,47 @@ impl TokenBucket {
         (self.missing, self.updated) = (self.missing_at(now) + TOKEN, now);
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use ha_lab_sim::{Domain, Rng};
+
+    use super::*;
+
+    fn admits(bucket: &mut TokenBucket, at_ms: u64) -> bool {
+        let now = LocalTime::from_us(at_ms * 1_000);
+        bucket.has_token(now).then(|| bucket.take(now)).is_some()
+    }
+
+    #[test]
+    fn a_burst_passes_at_once_and_its_slots_come_back_at_the_rate() {
+        let mut bucket = TokenBucket::new(RateLimit { per_second: 10, burst: 20 });
+        let batches = [0, 99, 101, 501, 60_000].map(|at_ms| (0..25).filter(|_| admits(&mut bucket, at_ms)).count());
+        assert_eq!(batches, [21, 0, 1, 4, 21]);
+    }
+
+    /// nginx keeps a leaky bucket instead: the excess over the rate, in thousandths of a request, at the last admission.
+    #[test]
+    fn every_decision_is_that_of_limit_req_with_nodelay() {
+        let mut rejected = 0;
+        for seed in 0..200 {
+            let mut rng = Rng::keyed(seed, Domain::Step, 0, 0);
+            let limit = RateLimit { per_second: 1 + rng.below(200) as u32, burst: rng.below(30) as u16 };
+            let (mut bucket, mut admitted, mut at_ms) = (TokenBucket::new(limit), None::<(u64, u64)>, 0);
+            for _ in 0..500 {
+                let longest_gap_ms = if rng.below(50) == 0 { 2_000 } else { 15 };
+                at_ms += rng.below(longest_gap_ms);
+                let leaked = |since_ms: u64| u64::from(limit.per_second) * (at_ms - since_ms);
+                let excess = admitted.map_or(0, |(since_ms, excess)| (excess + 1_000).saturating_sub(leaked(since_ms)));
+                let is_admitted = excess <= u64::from(limit.burst) * 1_000;
+                assert_eq!(admits(&mut bucket, at_ms), is_admitted, "seed {seed}, {at_ms} ms, {limit:?}");
+                admitted = is_admitted.then_some((at_ms, excess)).or(admitted);
+                rejected += u32::from(!is_admitted);
+            }
+        }
+        assert!(
+            (10_000..90_000).contains(&rejected),
+            "both decisions are common: {rejected} of 100,000 are rejections"
+        );
+    }
+}

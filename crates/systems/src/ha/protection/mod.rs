@@ -3,8 +3,8 @@
 //! A caller (a client group, load balancer or app server) has a [`CallPolicy`], which a [`Guard`] enforces. A server admits
 //! requests through the same `Admission` that implements a caller's bulkhead.
 //!
-//! **Probes change no state here.** A probe is rejected whenever a user request would be, but takes no token, permit or queue
-//! slot, and doesn't count for a circuit breaker.
+//! **Probes use no capacity.** A probe is rejected whenever a user request would be, but takes no token, permit or queue slot,
+//! and its result doesn't count for a circuit breaker.
 
 mod admission;
 mod breaker;

@@ -208,6 +208,9 @@ impl Balancer {
         let Some(delay_us) = retries.same_worker_after_us.or_else(backoff_us) else {
             return self.send(now, slot, Some(to), out);
         };
+        if has_passed(forwarded.call.deadline, now.after(delay_us)) {
+            return self.answer(now, slot, Answer::Failed, out);
+        }
         forwarded.at = to;
         out.cancel_timer(Timer::Upstream(slot as u16));
         out.set_timer(Timer::Retry(slot as u16), delay_us, delay_us);
