@@ -84,6 +84,11 @@ impl Rect {
         Point::new(self.right(), self.y + self.h / 2.0)
     }
 
+    /// Swaps x and y, if the condition holds.
+    pub(super) fn transposed_if(self, condition: bool) -> Self {
+        if condition { Self { x: self.y, y: self.x, w: self.h, h: self.w } } else { self }
+    }
+
     /// Whether the rectangles have the same top edge.
     pub(super) fn is_level_with(self, other: Self) -> bool {
         (self.y - other.y).abs() < 0.5

@@ -63,6 +63,7 @@ mod schedule_form;
 pub mod schedule_marks;
 pub mod selection;
 mod service_form;
+pub mod service_stage;
 pub mod simple_card;
 pub mod spacetime;
 mod stage_layout;

@@ -92,6 +92,9 @@ impl Cuts {
 
     /// Whether one link on the stage carries all the cut pairs. It is then drawn as a cut link.
     fn is_one_link(&self, config: &Config) -> bool {
+        if config.is_service() {
+            return self.pairs.len() == 1;
+        }
         let stage = StageLayout::new(&config.layout, RouterKind::from(&config.router), 1_000.0, 0.0);
         let explains = |pairs: &[(MachineId, MachineId)]| {
             self.pairs.iter().all(|&(a, b)| pairs.contains(&(a, b)) || pairs.contains(&(b, a)))

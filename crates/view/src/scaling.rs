@@ -2,7 +2,7 @@
 
 use ha_lab_systems::ha::Layout;
 
-use super::{RouterKind, StageLayout, StageOptions};
+use super::{RouterKind, StageLayout, StageOptions, service_stage};
 
 const STEP: f64 = 0.05;
 /// The height up to which a phone shows the whole picture at once.
@@ -50,6 +50,9 @@ pub fn fit_stage(
     options: &StageOptions,
     zoom: Zoom,
 ) -> (StageLayout, f64) {
+    if let Some(plan) = &options.service {
+        return service_stage::fit(layout, plan, (width, height), (zoom.least, zoom.most));
+    }
     let mut scale = zoom.most;
     loop {
         let may_shrink = height > 0.0 && scale < 1.0 + STEP / 2.0;

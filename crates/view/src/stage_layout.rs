@@ -17,6 +17,7 @@ pub(super) use self::links::Wiring;
 pub use self::options::StageOptions;
 use super::geometry::{Path, Point, Rect};
 use super::network::Network;
+use super::service_stage::{self, ServiceStage};
 
 /// How much a node's card shows.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -145,6 +146,8 @@ pub struct StageLayout {
     pub hubs: Vec<Hub>,
     /// The sides of a partition from left to right, each followed by its zones. Without a partition, only the zones.
     pub areas: Vec<Area>,
+    /// The tiers and zones of a service, which has no hubs, network or areas.
+    pub service: Option<Box<ServiceStage>>,
 }
 
 /// How far a message gets into the gap of a partition.
@@ -158,7 +161,10 @@ impl StageLayout {
 
     /// Like [`new`](Self::new), but also considers the style of the cards, names, zones and a partition.
     pub fn with_options(layout: &Layout, router: RouterKind, size: (f64, f64), options: &StageOptions) -> Self {
-        Self::build(layout, router, size, options, false)
+        match &options.service {
+            Some(plan) => service_stage::fit(layout, plan, size, (1.0, 1.0)).0,
+            None => Self::build(layout, router, size, options, false),
+        }
     }
 
     /// Lays out a system. If it `may_shrink`, gaps and cards get smaller where the height would be exceeded.
@@ -210,6 +216,9 @@ impl StageLayout {
     /// Returns the path of a message, and whether the message travels along it in reverse. A path to another side of a
     /// partition ends in the gap.
     pub fn route(&self, from: MachineId, to: MachineId) -> (Path, bool) {
+        if let Some(service) = &self.service {
+            return service.route(from, to);
+        }
         if self.are_apart(from, to) {
             return (self.path_to_gap(from, to), false);
         }

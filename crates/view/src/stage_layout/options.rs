@@ -8,6 +8,7 @@ use ha_lab_text::Names;
 
 use crate::figure::{TextStyle, width};
 use crate::partition::Cuts;
+use crate::service_stage::Plan;
 
 /// The inputs of [`StageLayout::with_options`](super::StageLayout::with_options). The default is detailed cards with
 /// short names, without zones or a partition.
@@ -25,6 +26,8 @@ pub struct StageOptions {
     pub(super) zones: Vec<Vec<MachineId>>,
     /// The machines on each side of a partition.
     pub(super) sides: Vec<Vec<MachineId>>,
+    /// The tiers and zones, if the system is a service.
+    pub(crate) service: Option<Plan>,
 }
 
 impl StageOptions {
@@ -42,6 +45,7 @@ impl StageOptions {
             name_widths: names.machines().map(name_width).collect(),
             zones: player.scenario().network.zones.iter().map(machines_of).collect(),
             sides: Cuts::of(player.world()).sides(config),
+            service: config.is_service().then(|| Plan::of(player, names)),
         }
     }
 

@@ -181,6 +181,7 @@ pub(super) fn place(
         links: Vec::new(),
         hubs: Vec::new(),
         areas: grid.areas(&stack),
+        service: None,
     };
     let mut wiring = Wiring { simple: options.simple, tap: stack.tap, anchors: Vec::new() };
     for item in &root.items {

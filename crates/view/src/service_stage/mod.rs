@@ -1,0 +1,115 @@
+//! The stage of a service: tiers as columns, and zones as boxes across them. On a phone, tiers are rows and zones are columns.
+//!
+//! A service's [`StageLayout`](crate::StageLayout) has its machines and links like any other, and a [`ServiceStage`] with the remaining boxes.
+//! Boxes never overlap or leave the stage.
+
+mod grid;
+mod placer;
+mod plan;
+mod wires;
+
+use ha_lab_sim::MachineId;
+use ha_lab_systems::ha::service::Tier;
+
+pub(crate) use self::grid::fit;
+pub(crate) use self::plan::Plan;
+use self::wires::Router;
+use crate::{Path, Rect};
+
+/// The boxes of a service's stage, besides those of its machines.
+#[derive(Clone, Debug, PartialEq)]
+#[non_exhaustive]
+pub struct ServiceStage {
+    /// Whether tiers are rows from top to bottom, instead of columns from left to right.
+    pub is_upright: bool,
+    /// The tiers that have machines, in the order in which requests pass.
+    pub columns: Vec<Column>,
+    /// The zones. Those of one region are adjacent.
+    pub zones: Vec<ZoneBox>,
+    /// A box around the zones of each region, if there are several regions.
+    pub regions: Vec<Rect>,
+    /// Each pair of zones.
+    pub zone_links: Vec<ZoneLinkBox>,
+    /// Where each column crosses each zone, and the machines in no zone.
+    pub cells: Vec<Cell>,
+    /// The boxes around machines that share their links, because separate links would be too many.
+    pub bundles: Vec<Rect>,
+    /// The load slider.
+    pub slider: Rect,
+    /// The space for the button that adds a tier.
+    pub add_tier: Rect,
+    /// The space for the button that adds a zone.
+    pub add_zone: Rect,
+    router: Router,
+}
+
+/// A tier on the stage.
+#[derive(Clone, Debug, PartialEq)]
+#[non_exhaustive]
+pub struct Column {
+    /// The tier.
+    pub tier: Tier,
+    /// Whether this is the database's second column, of the machines that take part in its failover but hold no data.
+    pub is_failover: bool,
+    /// The bounds of its heading.
+    pub heading: Rect,
+    /// Its machines.
+    pub machines: Vec<MachineId>,
+}
+
+/// A zone on the stage.
+#[derive(Clone, Debug, PartialEq)]
+#[non_exhaustive]
+pub struct ZoneBox {
+    /// Its index in `network.zones`.
+    pub zone: u8,
+    /// Its bounds. Its client groups are level with it, but outside.
+    pub rect: Rect,
+    /// The part of it that has its name and buttons.
+    pub label: Rect,
+    /// Its machines, including client groups.
+    pub machines: Vec<MachineId>,
+}
+
+/// The link between two zones.
+#[derive(Clone, Copy, Debug, PartialEq)]
+#[non_exhaustive]
+pub struct ZoneLinkBox {
+    /// The zones' indexes, the lower one first.
+    pub between: (u8, u8),
+    /// The bounds of its button.
+    pub button: Rect,
+    /// The gap between the zones, if they are adjacent.
+    pub gap: Option<Rect>,
+}
+
+/// The part of a column that lies in one zone, or in none.
+#[derive(Clone, Copy, Debug, PartialEq)]
+#[non_exhaustive]
+pub struct Cell {
+    /// The column's tier.
+    pub tier: Tier,
+    /// See [`Column::is_failover`].
+    pub is_failover: bool,
+    /// The zone. The clients have a single cell without one.
+    pub zone: Option<u8>,
+    /// Its bounds.
+    pub rect: Rect,
+    /// The space for the button that adds a machine.
+    pub add: Rect,
+}
+
+impl ServiceStage {
+    /// Returns the bounds of a tier's heading, if the service has that tier.
+    pub fn heading(&self, tier: Tier) -> Option<Rect> {
+        self.columns.iter().find(|column| column.tier == tier).map(|column| column.heading)
+    }
+
+    /// Returns the path of a message, and whether the message travels along it in reverse.
+    pub(crate) fn route(&self, from: MachineId, to: MachineId) -> (Path, bool) {
+        self.router.route(from, to)
+    }
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,221 @@
+//! Places the cards, headings and buttons of a service in its grid.
+
+use ha_lab_sim::MachineId;
+use ha_lab_systems::ha::service::Tier;
+
+use super::grid::{ADD_WIDTH, BUTTON, Grid, Span, Tracks, WIDE, run, take};
+use super::plan::ColumnPlan;
+use super::wires::{Router, Seat};
+use super::{Cell, Column, ServiceStage, ZoneBox, ZoneLinkBox};
+use crate::Rect;
+
+/// The number of machines above which the machines of a cell share their links.
+const MAX_UNBUNDLED: usize = 16;
+
+/// Returns the boxes of a stage of this width.
+pub(super) fn place(grid: &Grid, tracks: &Tracks, width: f64) -> ServiceStage {
+    let mut placer = Placer { grid, tracks, seats: Vec::new(), cells: Vec::new(), slider: Rect::default() };
+    for column in 0..grid.plan.columns.len() {
+        if column < grid.outside {
+            placer.place_outside(column);
+        } else {
+            (0..grid.rows.len()).for_each(|band| placer.place_cell(column, band));
+        }
+    }
+    placer.finish(width)
+}
+
+/// Collects the boxes of a grid.
+struct Placer<'a> {
+    grid: &'a Grid<'a>,
+    tracks: &'a Tracks,
+    seats: Vec<Seat>,
+    cells: Vec<Cell>,
+    slider: Rect,
+}
+
+impl Placer<'_> {
+    fn all_bands(&self) -> Span {
+        let bands = &self.tracks.bands;
+        Span { start: bands[0].start, length: bands[bands.len() - 1].end() - bands[0].start }
+    }
+
+    /// Returns the bounds of a card that is `depth` cards from the start of `along`.
+    fn card(&self, column: usize, along: f64, depth: usize, y: f64) -> Rect {
+        let w = self.tracks.cards[column];
+        Rect { x: along + depth as f64 * (w + self.grid.depth_gap(column)), y, w, h: self.tracks.card_across }
+    }
+
+    /// Adds a cell. Its "+" button is at `add_y`, or else in the gap after the column.
+    fn add_cell(&mut self, column: usize, zone: Option<u8>, across: Span, add_y: Option<f64>) {
+        let rect = self.tracks.columns[column].by(across);
+        let add = match add_y {
+            Some(y) => Rect::centred(rect.centre().x, y, BUTTON, BUTTON),
+            None => Rect { x: rect.right() + 4.0, y: rect.bottom() - BUTTON - 3.0, w: BUTTON, h: BUTTON },
+        };
+        let ColumnPlan { tier, is_failover, .. } = self.grid.plan.columns[column];
+        self.cells.push(Cell { tier, is_failover, zone, rect, add });
+    }
+
+    fn place_cell(&mut self, column: usize, band: usize) {
+        let (grid, m, across) = (self.grid, self.grid.measures, self.tracks.bands[band]);
+        let (plan, machines, card) = (&grid.plan.columns[column], grid.machines(column, band), self.tracks.card_across);
+        let depth = machines.len().div_ceil(grid.rows[band]);
+        let rows = machines.len().div_ceil(depth.max(1));
+        let mut spare = across.length - 2.0 * m.padding - run(rows, card, m.row_gap.0);
+        let has_room_to_add = rows == 0 || !m.is_upright && spare >= BUTTON + 2.0;
+        let for_add = if has_room_to_add { BUTTON + 2.0 } else { 0.0 };
+        let gap = m.row_gap.0 + take(&mut (spare - for_add), rows, m.row_gap.1 - m.row_gap.0);
+        spare -= (gap - m.row_gap.0) * rows.saturating_sub(1) as f64;
+        // The links to later columns pass below a column that is aside.
+        let top = across.start + m.padding + if plan.is_aside { 0.0 } else { (spare / 2.0).min(spare - for_add) };
+        let length = run(depth, self.tracks.cards[column], grid.depth_gap(column));
+        let start = self.tracks.columns[column].start + (self.tracks.columns[column].length - length) / 2.0;
+        let is_crowded = grid.plan.columns.iter().map(|other| other.machines.len()).sum::<usize>() > MAX_UNBUNDLED;
+        let is_bundled = plan.tier != Tier::Database && (depth > 1 || is_crowded && rows > 1);
+        let bundle = Rect { x: start - 3.0, y: top - 3.0, w: length + 6.0, h: run(rows, card, gap) + 6.0 };
+        for (index, machine) in machines.iter().enumerate() {
+            let card = self.card(column, start, index / rows, top + (index % rows) as f64 * (card + gap));
+            self.seats.push(Seat { machine: *machine, column, card, port: if is_bundled { bundle } else { card } });
+        }
+        let below = top + run(rows, card, gap) + 5.0;
+        let add_y = if rows == 0 { across.start + (across.length - BUTTON) / 2.0 } else { below };
+        self.add_cell(
+            column,
+            grid.plan.zones.get(band).map(|zone| zone.zone),
+            across,
+            has_room_to_add.then_some(add_y),
+        );
+    }
+
+    /// Places a column that is outside the zones. Each client group is as level with its zone as the others allow.
+    fn place_outside(&mut self, column: usize) {
+        let (grid, all, card) = (self.grid, self.all_bands(), self.tracks.card_across);
+        let (plan, (count, rows)) = (&grid.plan.columns[column], grid.outside_boxes(column));
+        let (pitch, is_upright) = (card + grid.measures.row_gap.0, grid.measures.is_upright);
+        let wanted = |machine: &MachineId| {
+            let band = grid.plan.band_of(*machine);
+            let across = band.map_or(all, |band| self.tracks.bands[band]);
+            let with_it = plan.machines.iter().filter(|other| grid.plan.band_of(**other) == band).count();
+            let middle = across.start + (across.length - run(with_it, card, pitch - card)) / 2.0;
+            if plan.is_aside { all.start } else { middle }
+        };
+        let mut boxes: Vec<(f64, Option<MachineId>)> = plan.machines.iter().map(|id| (wanted(id), Some(*id))).collect();
+        ha_lab_systems::sort::by(&mut boxes, |a, b| a.0.total_cmp(&b.0));
+        boxes.resize(count, (all.start, None));
+        let end = all.end() - if is_upright { 0.0 } else { BUTTON + 8.0 };
+        let mut free = all.start;
+        for (depth, line) in boxes.chunks(rows).enumerate() {
+            free = all.start;
+            for (index, (wanted, machine)) in line.iter().enumerate() {
+                let y = wanted.max(free).min(end - run(line.len() - index, card, pitch - card));
+                let card = self.card(column, self.tracks.columns[column].start, depth, y);
+                match machine {
+                    Some(machine) => self.seats.push(Seat { machine: *machine, column, card, port: card }),
+                    None => self.slider = card,
+                }
+                free = y + pitch;
+            }
+        }
+        self.add_cell(column, None, all, (!is_upright).then_some(free));
+    }
+
+    fn heading(&self, column: usize) -> Rect {
+        let (m, span, all) = (self.grid.measures, self.tracks.columns[column], self.all_bands());
+        if m.is_upright {
+            return Span { start: span.start - m.heading, length: m.heading - 6.0 }.by(all);
+        }
+        let spread =
+            (self.tracks.column_gap / 2.0 - 2.0).min(self.tracks.columns[0].start - 2.0 + 40.0 * column as f64);
+        Rect {
+            x: span.start - spread,
+            y: all.start - m.heading + 1.0,
+            w: span.length + 2.0 * spread,
+            h: m.heading - 4.0,
+        }
+    }
+
+    fn zone(&self, band: usize) -> ZoneBox {
+        let (m, plan, rect) =
+            (self.grid.measures, &self.grid.plan.zones[band], self.tracks.zones.by(self.tracks.bands[band]));
+        let x = if m.is_upright { rect.x } else { rect.right() - m.label };
+        let label = Rect { x, w: m.label, ..rect };
+        let [rect, label] = [rect, label].map(|rect| rect.transposed_if(m.is_upright));
+        ZoneBox { zone: plan.zone, rect, label, machines: plan.machines.clone() }
+    }
+
+    /// Returns the links between the zones. A wide stage has their buttons in the gap above the later zone.
+    fn zone_links(&self, footer: impl Fn(usize) -> Rect) -> Vec<ZoneLinkBox> {
+        let (m, zones, along) = (self.grid.measures, &self.grid.plan.zones, self.tracks.zones);
+        let pairs = (1..zones.len()).flat_map(|later| (0..later).rev().map(move |earlier| (earlier, later)));
+        let link = |(index, (earlier, later)): (usize, (usize, usize))| {
+            let gap = along.by(Span { start: self.tracks.bands[later - 1].end(), length: m.band_gap });
+            let pitch = ((gap.w - m.label) / (later - 1).max(1) as f64).min(170.0);
+            let (x, w) = match later - 1 - earlier {
+                0 => (gap.right() - m.label, m.label),
+                skipped => (gap.right() - m.label - skipped as f64 * pitch, pitch - 6.0),
+            };
+            let button = if m.is_upright { footer(index) } else { Rect { x, y: gap.y + 2.0, w, h: BUTTON } };
+            let (a, b) = (zones[earlier].zone, zones[later].zone);
+            let gap = (earlier + 1 == later).then(|| gap.transposed_if(m.is_upright));
+            ZoneLinkBox { between: (a.min(b), a.max(b)), button, gap }
+        };
+        pairs.enumerate().map(link).collect()
+    }
+
+    fn regions(&self) -> Vec<Rect> {
+        let (tracks, mut first) = (self.tracks, 0);
+        let mut regions = Vec::new();
+        for zones in self.grid.plan.zones.chunk_by(|a, b| a.region == b.region) {
+            let (start, end) = (tracks.bands[first].start, tracks.bands[first + zones.len() - 1].end());
+            let rect = Rect {
+                x: tracks.zones.start - 3.0,
+                y: start - 3.0,
+                w: tracks.zones.length + 6.0,
+                h: end - start + 6.0,
+            };
+            regions.push(rect.transposed_if(self.grid.measures.is_upright));
+            first += zones.len();
+        }
+        if regions.len() > 1 { regions } else { Vec::new() }
+    }
+
+    fn finish(self, width: f64) -> ServiceStage {
+        let (grid, is_upright) = (self.grid, self.grid.measures.is_upright);
+        let turn = |rect: Rect| rect.transposed_if(is_upright);
+        let end = self.tracks.zones.end();
+        let footer = |index: usize| {
+            let w = (width / 2.0 - 8.0).min(220.0);
+            let x = width / 2.0 + if index.is_multiple_of(2) { -w - 3.0 } else { 3.0 };
+            Rect { x, y: end + 8.0 + (index / 2) as f64 * (BUTTON + 6.0), w, h: BUTTON }
+        };
+        let corner = |row: usize| {
+            let y = self.all_bands().start - WIDE.heading + row as f64 * BUTTON;
+            Rect { x: end - ADD_WIDTH, y, w: ADD_WIDTH, h: BUTTON }
+        };
+        let [add_tier, add_zone] =
+            [0, 1].map(|index| if is_upright { footer(2 * (grid.footer_rows() - 1) + index) } else { corner(index) });
+        let column = |(index, plan): (usize, &ColumnPlan)| Column {
+            tier: plan.tier,
+            is_failover: plan.is_failover,
+            heading: turn(self.heading(index)),
+            machines: plan.machines.clone(),
+        };
+        let mut bundles: Vec<Rect> =
+            self.seats.iter().filter(|seat| seat.port != seat.card).map(|seat| turn(seat.port)).collect();
+        bundles.dedup();
+        ServiceStage {
+            is_upright,
+            columns: grid.plan.columns.iter().enumerate().map(column).collect(),
+            zones: (0..grid.plan.zones.len()).map(|band| self.zone(band)).collect(),
+            regions: self.regions(),
+            zone_links: self.zone_links(footer),
+            cells: self.cells.iter().map(|cell| Cell { rect: turn(cell.rect), add: turn(cell.add), ..*cell }).collect(),
+            bundles,
+            slider: turn(self.slider),
+            add_tier,
+            add_zone,
+            router: Router::new(self.seats, &self.cells, self.tracks.column_gap, is_upright),
+        }
+    }
+}

@@ -1,0 +1,120 @@
+//! What the layout of a service depends on: which machine is in which column and zone, and who calls whom.
+
+use ha_lab_engine::player::Player;
+use ha_lab_engine::scenario::Target;
+use ha_lab_sim::MachineId;
+use ha_lab_systems::ha::config::Router;
+use ha_lab_systems::ha::ingress::Ingress;
+use ha_lab_systems::ha::service::Tier;
+use ha_lab_systems::ha::{Config, Part};
+use ha_lab_systems::sort;
+use ha_lab_text::{Lang, Names};
+
+use crate::figure::{TextStyle, width};
+
+/// The inputs of a service's layout.
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) struct Plan {
+    pub(super) columns: Vec<ColumnPlan>,
+    /// The zones in the order in which they are drawn.
+    pub(super) zones: Vec<ZonePlan>,
+    /// The pairs of machines that are joined by a link, with the caller first.
+    pub(super) pairs: Vec<(MachineId, MachineId)>,
+}
+
+#[derive(Clone, Debug, PartialEq)]
+pub(super) struct ColumnPlan {
+    pub tier: Tier,
+    pub is_failover: bool,
+    /// Whether requests to later columns go past this one, as with a cache or DNS.
+    pub is_aside: bool,
+    pub machines: Vec<MachineId>,
+    /// The width of the longest name in any language, in units of the font size.
+    pub name_width: f64,
+}
+
+#[derive(Clone, Debug, PartialEq)]
+pub(super) struct ZonePlan {
+    pub zone: u8,
+    /// The first zone of its region.
+    pub region: u8,
+    pub machines: Vec<MachineId>,
+}
+
+impl Plan {
+    /// Returns the plan of a service at its playhead.
+    #[inline(never)]
+    pub(crate) fn of(player: &Player, names: &Names) -> Self {
+        let config = player.world().config();
+        Self { columns: columns(config, names), zones: zones(player), pairs: pairs(config) }
+    }
+
+    /// Returns the position in `zones` of a machine's zone.
+    pub(super) fn band_of(&self, machine: MachineId) -> Option<usize> {
+        self.zones.iter().position(|zone| zone.machines.contains(&machine))
+    }
+}
+
+fn columns(config: &Config, names: &Names) -> Vec<ColumnPlan> {
+    let (layout, parts) = (&config.layout, config.layout.parts());
+    let key = |part: Part| (layout.tier(part), layout.tier(part) == Tier::Database && !matches!(part, Part::Data(_)));
+    let column = |(tier, is_failover)| {
+        let machines = parts.iter().filter(|(_, part)| key(*part) == (tier, is_failover));
+        let machines: Vec<MachineId> = machines.map(|(machine, _)| *machine).collect();
+        let names = machines.iter().flat_map(|machine| Lang::ALL.map(|lang| names.heading(lang, *machine)));
+        let name_width = names.map(|name| width(&name, TextStyle::bold(1.0, ""))).fold(0.0, f64::max);
+        let is_aside = match tier {
+            Tier::Ingress => matches!(config.ingress, Some(Ingress::Dns(_))),
+            Tier::Router => matches!(config.router, Router::Dns(_)),
+            _ => matches!(tier, Tier::Cache | Tier::Dependency),
+        };
+        ColumnPlan { tier, is_failover, is_aside, machines, name_width }
+    };
+    sort::distinct(parts.iter().map(|(_, part)| key(*part))).into_iter().map(column).collect()
+}
+
+fn zones(player: &Player) -> Vec<ZonePlan> {
+    let (network, layout) = (&player.scenario().network, &player.world().config().layout);
+    let region_name = |zone| network.geography.as_ref().map(|geography| geography.region(zone));
+    let zone = |(zone, targets): (u8, &Vec<Target>)| {
+        let machines = layout.parts().into_iter().map(|(machine, _)| machine);
+        ZonePlan {
+            zone,
+            region: (0..zone).find(|other| region_name(*other) == region_name(zone)).unwrap_or(zone),
+            machines: machines.filter(|machine| targets.contains(&Target::of(layout, *machine))).collect(),
+        }
+    };
+    let mut zones: Vec<ZonePlan> = (0..=u8::MAX).zip(&network.zones).map(zone).collect();
+    sort::by_key(&mut zones, |zone| (zone.region, zone.zone));
+    zones
+}
+
+fn pairs(config: &Config) -> Vec<(MachineId, MachineId)> {
+    let (layout, service) = (&config.layout, &config.layout.service);
+    let is_forwarded = matches!(config.ingress, Some(Ingress::GlobalBalancer(_)));
+    let global_balancer = if is_forwarded { service.ingress.as_slice() } else { &[] };
+    let chain =
+        [&layout.clients, global_balancer, &service.load_balancers, &service.apps, layout.fronts(), &layout.data];
+    let chain: Vec<&[MachineId]> = chain.into_iter().filter(|tier| !tier.is_empty()).collect();
+    let database_callers = if service.apps.is_empty() { &layout.clients } else { &service.apps };
+    let helpers = [layout.witness.as_slice(), layout.storage.as_slice(), layout.deciders()].concat();
+    let asides: [(&[MachineId], &[MachineId]); 5] = [
+        (&layout.clients, if is_forwarded { &[] } else { service.ingress.as_slice() }),
+        (&service.apps, service.dependency.as_slice()),
+        (&service.apps, &service.caches),
+        (database_callers, layout.dns.as_slice()),
+        (&layout.data, &helpers),
+    ];
+    let mut pairs = Vec::new();
+    for (callers, servers) in chain.windows(2).map(|hop| (hop[0], hop[1])).chain(asides) {
+        pairs.extend(callers.iter().flat_map(|from| servers.iter().map(|to| (*from, *to))));
+    }
+    let has_vrrp = matches!(config.ingress, Some(Ingress::Keepalived(_)));
+    let vrrp_peers = if has_vrrp { layout.entry_points() } else { &[] };
+    for peers in [vrrp_peers, if layout.is_pool() { &[] } else { &layout.data }, layout.deciders()] {
+        for (index, later) in peers.iter().enumerate() {
+            pairs.extend(peers[..index].iter().map(|earlier| (*earlier, *later)));
+        }
+    }
+    pairs
+}

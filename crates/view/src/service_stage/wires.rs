@@ -1,0 +1,125 @@
+//! The paths between the machines of a service. Like the grid, they are computed with requests flowing along x.
+
+use ha_lab_sim::MachineId;
+
+use super::Cell;
+use crate::{Link, Path, Point, Rect};
+
+/// The distance that a path keeps from the boxes that it passes.
+const CLEARANCE: f64 = 4.0;
+
+/// Where a machine is, before an upright stage is transposed.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub(super) struct Seat {
+    pub machine: MachineId,
+    pub column: usize,
+    pub card: Rect,
+    /// The box at which its links to other columns end: its card, or its bundle.
+    pub port: Rect,
+}
+
+/// Finds the paths between machines.
+#[derive(Clone, Debug, PartialEq)]
+pub(super) struct Router {
+    /// The machines, ordered by ID.
+    seats: Vec<Seat>,
+    /// The "+" buttons that are in a column.
+    buttons: Vec<Rect>,
+    column_gap: f64,
+    is_upright: bool,
+}
+
+impl Router {
+    pub fn new(mut seats: Vec<Seat>, cells: &[Cell], column_gap: f64, is_upright: bool) -> Self {
+        ha_lab_systems::sort::by_key(&mut seats, |seat| seat.machine);
+        let buttons = cells.iter().filter(|cell| cell.add.overlaps(cell.rect)).map(|cell| cell.add).collect();
+        Self { seats, buttons, column_gap, is_upright }
+    }
+
+    /// Returns the bounds of a machine's card on the stage.
+    pub fn card(&self, machine: MachineId) -> Rect {
+        self.seats[machine.index()].card.transposed_if(self.is_upright)
+    }
+
+    /// Returns the first machine of a machine's bundle, or else the machine.
+    pub fn first_of_bundle(&self, machine: MachineId) -> MachineId {
+        let port = self.seats.get(machine.index()).map(|seat| seat.port);
+        self.seats.iter().find(|seat| Some(seat.port) == port).map_or(machine, |seat| seat.machine)
+    }
+
+    /// Returns one link for all pairs that have the same path.
+    pub fn links(&self, pairs: &[(MachineId, MachineId)]) -> Vec<Link> {
+        let mut links: Vec<Link> = Vec::new();
+        for &(from, to) in pairs {
+            let are_peers = self.seats[from.index()].column == self.seats[to.index()].column;
+            let (a, b) = if are_peers { (from, to) } else { (self.first_of_bundle(from), self.first_of_bundle(to)) };
+            if let Some(link) = links.iter_mut().find(|link| link.ends == (a, Some(b))) {
+                link.pairs.push((from, to));
+            } else {
+                let (name, path) = (format!("{}-{}", a.number(), b.number()), self.route(a, b).0);
+                let handle = path.at(0.5).0;
+                links.push(Link { name, ends: (a, Some(b)), pairs: vec![(from, to)], path, handle, net: false });
+            }
+        }
+        links
+    }
+
+    /// Returns the path of a message, and whether the message travels along it in reverse.
+    pub fn route(&self, from: MachineId, to: MachineId) -> (Path, bool) {
+        let (Some(a), Some(b)) = (self.seats.get(from.index()), self.seats.get(to.index())) else {
+            return (Path::line(Point::default(), Point::default()), false);
+        };
+        let is_reversed = (a.column, a.machine) > (b.column, b.machine);
+        let (a, b) = if is_reversed { (b, a) } else { (a, b) };
+        (
+            if a.column == b.column { self.between_peers(a.card, b.card) } else { self.between_columns(a, b) },
+            is_reversed,
+        )
+    }
+
+    fn between_peers(&self, a: Rect, b: Rect) -> Path {
+        if a.right() < b.x {
+            return self.bend(a.right_middle(), b.left_middle());
+        }
+        if b.right() < a.x {
+            return self.bend(a.left_middle(), b.right_middle());
+        }
+        // The ends are off the middle, where the links to other columns are.
+        let shift = (b.y - a.y).signum() * a.h / 4.0;
+        let (from, to) = (Point::new(a.right(), a.centre().y + shift), Point::new(b.right(), b.centre().y - shift));
+        let x = from.x.max(to.x) + (14.0 + 0.25 * (to.y - from.y).abs()).min(self.column_gap);
+        self.cubic([from, Point::new(x, from.y), Point::new(x, to.y), to])
+    }
+
+    /// Returns a path that passes below the boxes of the columns in between.
+    fn between_columns(&self, a: &Seat, b: &Seat) -> Path {
+        let (from, to) = (a.port.right_middle(), b.port.left_middle());
+        let between =
+            || self.seats.iter().filter(|seat| a.column < seat.column && seat.column < b.column).map(|seat| seat.port);
+        let (Some(left), Some(right)) =
+            (between().map(|port| port.x).reduce(f64::min), between().map(Rect::right).reduce(f64::max))
+        else {
+            return self.bend(from, to);
+        };
+        let mut y = from.y;
+        let obstacle = |y: f64| {
+            let lane = Rect { x: left, y: y - CLEARANCE + 0.5, w: right - left, h: 2.0 * CLEARANCE - 1.0 };
+            between().chain(self.buttons.iter().copied()).find(|other| other.overlaps(lane))
+        };
+        while let Some(other) = obstacle(y) {
+            y = other.bottom() + CLEARANCE;
+        }
+        self.bend(from, Point::new(left, y)).then(&self.bend(Point::new(right, y), to))
+    }
+
+    /// Returns an S-curve that leaves and arrives along the flow.
+    fn bend(&self, from: Point, to: Point) -> Path {
+        let x = f64::midpoint(from.x, to.x);
+        self.cubic([from, Point::new(x, from.y), Point::new(x, to.y), to])
+    }
+
+    fn cubic(&self, points: [Point; 4]) -> Path {
+        let [from, a, b, to] = points.map(|point| if self.is_upright { Point::new(point.y, point.x) } else { point });
+        Path::cubic(from, a, b, to)
+    }
+}
