@@ -49,6 +49,7 @@ labels! {
     gray: "Gray failure", "The node responds to heartbeats and shallow checks, but requests fail or hang."; "灰色故障", "节点仍响应心跳和浅层检查，但请求失败或挂起。";
     recover: "End the gray failure", "The node serves requests normally again."; "结束灰色故障", "节点重新正常处理请求。";
     bad_release: "Bad release", "Deploys a release that fails every request to all nodes, so a failover doesn't help."; "发布缺陷版本", "把有缺陷的版本发布到全部节点，所有请求都失败，故障转移也无济于事。";
+    bad_canary: "Bad canary release", "Deploys a release that fails every request to this server only. A restart doesn't help."; "灰度发布缺陷版本", "只把有缺陷的版本发布到这一台服务器，它处理的请求都会失败，重启也无济于事。";
     roll_back: "Roll back", "Rolls all nodes back to the previous release."; "回滚版本", "所有节点恢复到上一个版本。";
     poison_write: "Poison write", "Writes corrupt data. It is replicated, and every node that applies it stops serving requests."; "毒丸写入", "写入损坏的数据。它会被复制到各节点，应用了它的节点都无法继续服务。";
     restore_backup: "Restore the backup", "Restores the last good backup on the node. Later writes are lost."; "恢复备份", "节点恢复最近的完好备份；此后的写入会丢失。";
@@ -107,6 +108,7 @@ pub fn action_label(lang: Lang, action: &Action) -> &'static Label {
         Action::Gray { .. } => &labels.gray,
         Action::Recover { .. } => &labels.recover,
         Action::BadRelease => &labels.bad_release,
+        Action::BadCanary { .. } => &labels.bad_canary,
         Action::RollBack => &labels.roll_back,
         Action::PoisonWrite => &labels.poison_write,
         Action::RestoreBackup { .. } => &labels.restore_backup,

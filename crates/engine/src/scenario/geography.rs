@@ -1,6 +1,6 @@
 //! Zones as places: their names and regions, and the latencies between them.
 
-use ha_lab_sim::{MachineId, Micros};
+use ha_lab_sim::Micros;
 use ha_lab_systems::ha::Layout;
 use ha_lab_systems::ha::action::ZONES;
 use ha_lab_systems::ha::options::{Field, HasOptions, SECOND, length, ms, part, up_to};
@@ -105,12 +105,6 @@ impl Network {
         }
         let first_of_region = |zone| (0..zone).find(|other| geography.region(*other) == geography.region(zone));
         let regions = (0..=u8::MAX).take(self.zones.len()).map(|zone| first_of_region(zone).unwrap_or(zone));
-        Some(Placement::new(zones, regions.collect()))
-    }
-
-    /// Returns the latency that is added between two machines because of where they are.
-    pub(super) fn distance_us(&self, placement: Option<&Placement>, from: MachineId, to: MachineId) -> Micros {
-        let between = || Some(self.geography.as_ref()?.latency_us(placement?.zone(from)?, placement?.zone(to)?));
-        between().unwrap_or(0)
+        Some(Placement::new(zones, regions.collect(), &|from, to| geography.latency_us(from, to)))
     }
 }

@@ -149,6 +149,12 @@ pub fn presets() -> &'static [Preset] {
             "retry-storm-breaker"
             "cache-stampede"
             "cache-stampede-coalesced";
+        Zones:
+            "one-zone"
+            "two-zones"
+            "three-zones"
+            "two-cities"
+            "active-active";
         Published:
             "elections-lan-150-155"
             "elections-lan-150-200"

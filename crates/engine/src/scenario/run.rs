@@ -272,7 +272,8 @@ impl Run {
         if action.row(ANY, ANY).kind == Kind::Order {
             return self.operator_commands(&action);
         }
-        let is_for_any_server = matches!(action, Action::Gray { .. } | Action::Recover { .. });
+        let is_for_any_server =
+            matches!(action, Action::Gray { .. } | Action::BadCanary { .. } | Action::Recover { .. });
         let pairs = match action.row(ANY, ANY).whom {
             TargetsMut::Groups(groups) => return Ok(vec![self.partition(groups)?]),
             TargetsMut::Node(on) if is_for_any_server => self.server(*on).map(|server| vec![(server, server)])?,

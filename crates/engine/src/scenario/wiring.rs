@@ -84,7 +84,7 @@ impl Scenario {
     fn link(&self, config: &Config, from: (MachineId, Part), to: (MachineId, Part)) -> LinkSpec {
         let client = |part| matches!(part, Part::Client(_));
         let latency = if client(from.1) || client(to.1) { self.network.to_clients } else { self.network.between_nodes };
-        let added_us = self.network.distance_us(config.placement.as_ref(), from.0, to.0);
+        let added_us = config.placement.as_ref().and_then(|placement| placement.latency_us(from.0, to.0)).unwrap_or(0);
         LinkSpec {
             latency_lo_us: latency.lo_us + added_us,
             latency_hi_us: latency.hi_us + added_us,

@@ -292,6 +292,11 @@ pub enum Action {
         #[serde(default)]
         zone: Option<u8>,
     },
+    /// A release that fails every request is deployed to one server only, as in a canary release.
+    BadCanary {
+        /// The target app server or data node.
+        on: Target,
+    },
 }
 
 /// The maximum number of zones.
@@ -494,6 +499,7 @@ impl Action {
             }
             Self::Recover { on } => repair(inject(Command::Recover), Node(on)),
             Self::BadRelease => one_shot(inject(Command::BadRelease), Self::RollBack, Nodes),
+            Self::BadCanary { on } => one_shot(inject(Command::BadRelease), Self::Recover { on: *on }, Node(on)),
             Self::RollBack => repair(inject(Command::Recover), Nodes),
             Self::ManagerFull { full: true } => {
                 adjustable(inject(Command::NoSpace(true)), Self::ManagerFull { full: false }, Manager)
@@ -622,6 +628,7 @@ impl Action {
             (Group::Service, [false, true].map(|hang| Self::Gray { on: node, hang }).into()),
             (Group::Service, vec![Self::Recover { on: node }]),
             (Group::Service, vec![Self::BadRelease]),
+            (Group::Service, vec![Self::BadCanary { on: node }]),
             (Group::Service, vec![Self::RollBack]),
             (Group::Service, vec![Self::PoisonWrite]),
             (Group::Service, [2_000, 10_000, 100_000, 500, 0, USUAL].map(|permille| Self::Load { permille }).into()),

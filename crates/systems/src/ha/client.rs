@@ -146,7 +146,10 @@ impl Client {
         let read = rng.chance_ppm(self.config.clients.read_permille * 1000);
         let key = match &self.popularity {
             Some(popularity) => self.config.key_of_item(popularity.item(id)),
-            None => rng.below(self.config.first_probe_key().into()) as u8,
+            None => {
+                let keys = self.config.first_probe_key();
+                self.config.item_of_group(self.site, rng.below(keys.into()) as u16, keys.into()) as u8
+            }
         };
         let kind = if std::mem::take(&mut self.poison_next) {
             OpKind::Poison
@@ -160,9 +163,12 @@ impl Client {
         self.schedule_arrival(out);
     }
 
-    /// Sends one write probe and one read probe to every shard.
+    /// Sends one write probe and one read probe to every shard that the group uses.
     fn send_probes(&mut self, now: LocalTime, out: &mut Outbox<Ha>) {
         for key in (self.config.first_probe_key()..KEYS as u8).rev() {
+            if !self.config.uses_shard(self.site, self.config.shard_of(key)) {
+                continue;
+            }
             for kind in [OpKind::Write, OpKind::Read] {
                 let id = RequestId { site: self.site, ordinal: self.next_probe, canary: true };
                 self.next_probe += 1;

@@ -20,6 +20,7 @@ use super::system::Ha;
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Proxy {
     config: Rc<Config>,
+    machine: MachineId,
     backends: Vec<Backend>,
     target: Option<usize>,
     newest_epoch: u32,
@@ -55,10 +56,11 @@ pub struct Backend {
 }
 
 impl Proxy {
-    pub(super) fn new(config: Rc<Config>) -> Self {
+    pub(super) fn new(config: Rc<Config>, machine: MachineId) -> Self {
         let backends = vec![Backend::default(); config.layout.data.len()];
         Self {
             config,
+            machine,
             backends,
             target: None,
             newest_epoch: 0,
@@ -292,9 +294,10 @@ impl Proxy {
     }
 
     fn next_reader(&mut self) -> Option<usize> {
-        let up: Vec<usize> = (0..self.backends.len()).filter(|index| self.backends[*index].up).collect();
+        let mut up = (0..).zip(&self.backends).filter(|(_, backend)| backend.up).map(|(index, _)| index).collect();
+        self.config.keep_nearest(self.machine, &mut up);
         self.round_robin = self.round_robin.wrapping_add(1);
-        (!up.is_empty()).then(|| up[self.round_robin as usize % up.len()])
+        (!up.is_empty()).then(|| up[self.round_robin as usize % up.len()].into())
     }
 
     fn response(

@@ -135,7 +135,7 @@ impl System for Ha {
             Part::Member(_) => NodeKind::Member(Box::new(Member::new(shared, machine, durable))),
             Part::Sentinel(_) => NodeKind::Sentinel(Box::new(Sentinel::new(shared, machine, durable))),
             Part::Witness => NodeKind::Witness(Witness::new(shared, durable)),
-            Part::Proxy(_) => NodeKind::Proxy(Proxy::new(shared)),
+            Part::Proxy(_) => NodeKind::Proxy(Proxy::new(shared, machine)),
             Part::Dns => NodeKind::Dns(Dns::new(shared, durable)),
             Part::Fencer => NodeKind::Fencer(Fencer::new(shared, machine)),
             Part::Operator => NodeKind::Operator(Operator::new(shared, durable)),

@@ -47,6 +47,8 @@ impl TrackedFault {
         match (self.fault.fault, *new) {
             (Fault::Cut(..) | Fault::CutBetween(..), Fault::Heal)
             | (Fault::Command(_, Command::SendPoison), Fault::Command(_, Command::Restore)) => true,
+            // A zone may have gained a node since it was cut off.
+            (Fault::CutBetween(a, b), Fault::MendBetween(c, d)) => (a & c, b & d) == (a, b),
             // A machine that is told to start isn't running yet.
             _ if matches!(remedy, Some(Fault::Restart(_) | Fault::Thaw(_))) => false,
             _ => remedy.is_some() && remedy == self.remedy,

@@ -9,6 +9,7 @@ use ha_lab_sim::{MachineId, Micros, SimTime};
 use super::faults::FaultRef;
 use super::limits;
 use super::probe::{Detector, Failure, Health, Success, Transition};
+use crate::ha::Config;
 use crate::ha::limits::SITES;
 
 /// The kind of probe, as an index into pairs.
@@ -114,7 +115,8 @@ impl Tally {
 /// The detectors of all client groups, and the service state derived from them.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct ClientGroups {
-    count: usize,
+    /// Bit *i*: client group *i* uses the shard. The others don't count.
+    users: u8,
     detectors: Vec<[Detector; 2]>,
     /// Each detector's last state change, which keeps its changes in order.
     last_transition: [[SimTime; 2]; SITES],
@@ -125,11 +127,11 @@ pub(super) struct ClientGroups {
 }
 
 impl ClientGroups {
-    /// Creates the detectors. `spread` says whether reads may go to any node.
-    pub(super) fn new(count: usize, primary_kind: usize, spread: bool) -> Self {
+    pub(super) fn new(config: &Config, shard: u8, primary_kind: usize) -> Self {
+        let count = config.layout.clients.len();
         Self {
-            count,
-            detectors: vec![[Detector::new(false), Detector::new(spread)]; count],
+            users: (0..count as u8).map(|site| u8::from(config.uses_shard(site, shard)) << site).sum(),
+            detectors: vec![[Detector::new(false), Detector::new(config.clients.reads_anywhere)]; count],
             last_transition: [[SimTime::ZERO; 2]; SITES],
             transitions: Vec::new(),
             tallies: [Tally::default(); 2],
@@ -149,7 +151,11 @@ impl ClientGroups {
     }
 
     pub(super) fn count(&self) -> u32 {
-        self.count as u32
+        self.users.count_ones()
+    }
+
+    fn users(&self) -> impl Iterator<Item = usize> {
+        (0..self.detectors.len()).filter(|site| self.users >> site & 1 == 1)
     }
 
     /// Returns the next state change that a detector has found.
@@ -257,8 +263,8 @@ impl ClientGroups {
                 _ => SimTime::ZERO,
             }
         };
-        let sites = || (0..self.count).map(down_until);
-        let half_were_down = |at: &SimTime| 2 * sites().filter(|until| until >= at).count() >= self.count;
+        let sites = || self.users().map(down_until);
+        let half_were_down = |at: &SimTime| 2 * sites().filter(|until| until >= at).count() >= self.count() as usize;
         sites().filter(half_were_down).max().unwrap_or(now)
     }
 
@@ -276,9 +282,9 @@ impl ClientGroups {
     pub(super) fn health(&self, now: SimTime) -> Service {
         // Take the state of the median client group, with the worst sorted first.
         let health = |kind: usize| {
-            let mut sites: Vec<Health> = self.detectors.iter().map(|pair| pair[kind].health(now)).collect();
+            let mut sites: Vec<Health> = self.users().map(|site| self.detectors[site][kind].health(now)).collect();
             sites.sort_unstable_by(|a, b| b.cmp(a));
-            let half = sites.get(self.count.div_ceil(2).saturating_sub(1)).copied().unwrap_or(Health::Up);
+            let half = sites.get(sites.len().div_ceil(2).saturating_sub(1)).copied().unwrap_or(Health::Up);
             // If fewer than half are down, the service is only partly down.
             if sites.first() == Some(&Health::Down) && half != Health::Down { Health::PartlyDown } else { half }
         };

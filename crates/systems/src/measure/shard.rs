@@ -97,7 +97,7 @@ impl ShardRecorder {
             now: SimTime::ZERO,
             statuses: vec![None; parts.len()],
             faults: Faults::default(),
-            groups: ClientGroups::new(config.layout.clients.len(), primary_kind, config.clients.reads_anywhere),
+            groups: ClientGroups::new(config, shard, primary_kind),
             promotions: Promotions::default(),
             nodes: NodeViews::new(config, shard),
             ownership: shape.is_managed().then(Ownership::default),

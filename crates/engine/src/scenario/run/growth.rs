@@ -32,11 +32,16 @@ impl Run {
 
     #[cold]
     pub(super) fn add_node(&mut self, origin: Origin, node: MachineId, mut sink: &mut dyn Sink<Ha>) {
-        let config = Rc::new(Config::with_added_node(&self.world));
+        let (mut config, neighbour) = (Config::with_added_node(&self.world), self.neighbour_of_added_node());
+        config.placement.iter_mut().for_each(|placement| placement.add_beside(neighbour));
+        let config = Rc::new(config);
         let (first, disk) = (config.layout.data[0], Durable::of_added_node(&self.world, &config, node));
         self.world.reconfigure(config);
         let watch = &mut Watch { roles: &mut self.roles, sink: &mut sink };
-        self.world.add_machine(origin, first, disk, Command::AddNode(node), watch);
+        self.world.add_machine(origin, neighbour, disk, Command::AddNode(node), watch);
+        for cut in self.join_zone(node, neighbour) {
+            self.apply(origin, cut, &mut sink);
+        }
         let now = self.now();
         self.plan.add_random_faults(first, node, now);
         if self.layout().is_learner(node) || self.shape().decider == Decider::Members {

@@ -61,6 +61,28 @@ impl Run {
         if is_server { Ok(machine) } else { self.node(target) }
     }
 
+    /// Returns the data node whose zone and links an added node gets: a running one, in the zone with the fewest data nodes.
+    pub(super) fn neighbour_of_added_node(&self) -> MachineId {
+        let data = &self.layout().data;
+        let Some(placement) = &self.world.config().placement else { return data[0] };
+        let rank = |node: &MachineId| {
+            let in_zone = data.iter().filter(|other| placement.zone(**other) == placement.zone(*node));
+            (!self.world.machine(*node).status().has_process(), in_zone.count())
+        };
+        data.iter().copied().min_by_key(rank).unwrap_or(data[0])
+    }
+
+    /// Puts an added node into its zone. Returns the faults that extend the zone's cut links to it.
+    pub(super) fn join_zone(&mut self, node: MachineId, neighbour: MachineId) -> Vec<Fault<Ha>> {
+        let Some(own) = self.world.config().placement.as_ref().and_then(|placement| placement.zone(node)) else {
+            return Vec::new();
+        };
+        self.zones[usize::from(own)].push(node);
+        let is_cut = |machine: &MachineId| self.world.network().link(neighbour, *machine).cut;
+        let cut_off = (0..).zip(&self.zones).filter(|(_, zone)| !zone.is_empty() && zone.iter().all(is_cut));
+        cut_off.filter_map(|(zone, _)| self.between_zones((own, zone), Fault::CutBetween).ok()).flatten().collect()
+    }
+
     fn between_zones(&self, (a, b): (u8, u8), fault: fn(u32, u32) -> Fault<Ha>) -> Result<Vec<Fault<Ha>>, ActionError> {
         if a == b {
             return Err(ActionError::SameMachine);

@@ -24,6 +24,9 @@ pub struct ClientConfig {
     pub read_permille: u32,
     /// Whether reads may go to any node that serves them, not only to the master.
     pub reads_anywhere: bool,
+    /// Whether users are sharded by home region: each client group uses only the shards whose first owner is nearest to it.
+    #[serde(skip_serializing_if = "is_off")]
+    pub home_shards: bool,
     /// The timeout of one attempt.
     pub timeout_us: Micros,
     /// Attempts per request, including the first.
@@ -78,6 +81,7 @@ impl Default for ClientConfig {
             mean_gap_us: Some(MEAN_GAP_US),
             read_permille: 500,
             reads_anywhere: false,
+            home_shards: false,
             timeout_us: 2_500_000,
             attempts: 2,
             backoff_us: 500_000,
@@ -98,6 +102,7 @@ impl HasOptions for ClientConfig {
         ms("mean_gap_us", MS, DAY).or_none(MEAN_GAP_US),
         number("read_permille", 0, 1_000, Unit::Permille),
         flag("reads_anywhere"),
+        flag("home_shards"),
         ms("timeout_us", MS, HOUR),
         count("attempts", 1, 20),
         ms("backoff_us", 0, HOUR),

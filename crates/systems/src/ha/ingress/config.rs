@@ -169,7 +169,7 @@ impl TrafficManager {
 #[serde(rename_all = "snake_case")]
 #[non_exhaustive]
 pub enum Steering {
-    /// The nearest to the client (active-active).
+    /// Those with the lowest latency from the client (active-active).
     Nearest,
     /// Those in the first region (active-standby). Within one region, those in the first zone.
     Failover,

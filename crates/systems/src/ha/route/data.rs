@@ -6,6 +6,7 @@ use ha_lab_sim::{Input, LocalTime, MachineId, Micros, Outbox};
 use litemap::LiteMap;
 
 use super::Routing;
+use super::nearby::Nearby;
 use crate::ha::config::{Config, Dns, Router, SystemKind};
 use crate::ha::message::{Message, Op, OpKind, RequestId, Timer};
 use crate::ha::note::Note;
@@ -33,6 +34,8 @@ pub(in crate::ha) struct DataRoute {
     round_robin: u32,
     /// Members of an ensemble at which a write timed out.
     avoided: LiteMap<MachineId, Avoidance>,
+    /// The choice among proxies and replicas, if zones have latencies and there is a choice.
+    nearby: Option<Nearby>,
 }
 
 /// Why a caller avoids a member of an ensemble.
@@ -48,7 +51,9 @@ struct Avoidance {
 
 impl DataRoute {
     pub fn new(config: Rc<Config>, machine: MachineId, index: u8, timeout_us: Micros) -> Self {
+        let has_choice = config.layout.fronts().len() > 1 || config.clients.reads_anywhere;
         Self {
+            nearby: (config.placement.is_some() && has_choice).then(|| Nearby::new(machine)),
             index,
             timeout_us,
             route: None,
@@ -167,6 +172,12 @@ impl DataRoute {
         }
     }
 
+    fn leave_out(&mut self, server: MachineId) {
+        if let Some(nearby) = &mut self.nearby {
+            nearby.failed(server);
+        }
+    }
+
     fn targets_ensemble(&self) -> bool {
         matches!(self.config.system, SystemKind::Ensemble(_))
     }
@@ -204,12 +215,21 @@ impl Routing for DataRoute {
         layout.service.apps.is_empty() || layout.fronts().contains(&peer) || layout.data.contains(&peer)
     }
 
-    fn target(&mut self, _: LocalTime, _: RequestId, op: Op, _: &mut Outbox<Ha>) -> Option<MachineId> {
+    fn target(&mut self, now: LocalTime, _: RequestId, op: Op, out: &mut Outbox<Ha>) -> Option<MachineId> {
         let anywhere = op.kind == OpKind::Read
             && self.config.clients.reads_anywhere
             && self.config.nodes.standby.serves_reads
             && !matches!(self.config.router, Router::Proxy { .. } | Router::Balancer);
-        if anywhere {
+        if let Some(nearby) = &mut self.nearby {
+            nearby.check(now, out);
+            let layout = &self.config.layout;
+            if anywhere {
+                let position = nearby.pick(&self.config, &layout.data, self.round_robin as usize + 1);
+                self.round_robin = position as u32;
+                return Some(layout.data[position]);
+            }
+            self.proxy = nearby.pick(&self.config, layout.fronts(), self.proxy);
+        } else if anywhere {
             let data = &self.config.layout.data;
             let first = self.round_robin as usize + 1 + usize::from(self.index);
             let is_responsive = |node: &MachineId| self.avoided.get(node).is_none_or(|avoidance| !avoidance.silent);
@@ -226,6 +246,9 @@ impl Routing for DataRoute {
             Input::Timer(Timer::Ttl) => self.expire(out),
             Input::Message { from, body: Message::Announce { asked }, .. } => self.announced(from, asked, out),
             Input::Message { body: Message::DnsAnswer { node, epoch }, .. } => return self.resolved(node, epoch, out),
+            Input::Message { from, body: Message::CheckReply { well: true, .. }, .. } => {
+                self.nearby.iter_mut().for_each(|nearby| nearby.passed_check(from));
+            }
             _ => {}
         }
         false
@@ -261,10 +284,17 @@ impl Routing for DataRoute {
     }
 
     fn refused(&mut self, _: LocalTime, server: MachineId, hint: Option<MachineId>, out: &mut Outbox<Ha>) {
+        // A node that is not the master still serves reads.
+        if self.config.layout.fronts().contains(&server) {
+            self.leave_out(server);
+        }
         self.reroute(server, hint, out);
     }
 
     fn timed_out(&mut self, now: LocalTime, server: MachineId, op: Op, is_silent: bool, out: &mut Outbox<Ha>) {
+        if is_silent {
+            self.leave_out(server);
+        }
         // Such a read says nothing about where writes should go.
         let is_ignored = self.targets_ensemble() && self.config.clients.reads_anywhere && op.kind == OpKind::Read;
         if is_silent || !is_ignored {
@@ -276,6 +306,7 @@ impl Routing for DataRoute {
     }
 
     fn closed(&mut self, now: LocalTime, server: MachineId, out: &mut Outbox<Ha>) {
+        self.leave_out(server);
         self.avoid_member(now, server, true);
         self.reroute(server, None, out);
     }

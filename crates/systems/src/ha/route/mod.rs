@@ -3,6 +3,7 @@
 mod cache;
 mod data;
 mod front;
+mod nearby;
 
 pub(in crate::ha) use cache::CacheRoute;
 pub(in crate::ha) use data::DataRoute;

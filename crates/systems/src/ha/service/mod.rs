@@ -26,6 +26,6 @@ pub use cache::Cache;
 pub use config::{AppConfig, CacheConfig, CacheStart, DependencyConfig, Fallbacks, Hashing, ServiceConfig};
 pub(in crate::ha) use note::Reporter;
 pub use note::{CallResult, Failure, FallbackKind, Hop, Note};
-pub use placement::{Distance, Placement};
+pub use placement::Placement;
 pub(crate) use popularity::Popularity;
 pub use tier::{ServiceLayout, Tier};

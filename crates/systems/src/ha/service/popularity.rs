@@ -19,6 +19,8 @@ pub(crate) struct Popularity {
     seed: u64,
     /// The sum of the weights up to each item.
     cumulative: Rc<[u64]>,
+    /// With home shards: the item that each client group uses in place of each drawn one, group by group.
+    at_home: Rc<[u16]>,
 }
 
 impl Popularity {
@@ -30,12 +32,15 @@ impl Popularity {
             *sum += (TOP_WEIGHT / libm::pow(rank.into(), skew)) as u64;
             Some(*sum)
         });
-        Some(Self { seed: config.seed, cumulative: sums.collect() })
+        let groups = if config.clients.home_shards { config.layout.clients.len() as u8 } else { 0 };
+        let of_group = |site| (0..cache.items).map(move |item| config.item_of_group(site, item, cache.items));
+        Some(Self { seed: config.seed, cumulative: sums.collect(), at_home: (0..groups).flat_map(of_group).collect() })
     }
 
     pub fn item(&self, id: RequestId) -> u16 {
         let total = self.cumulative.last().copied().unwrap_or(1);
         let drawn = id.rng(self.seed, Domain::Item, 0).below(total);
-        self.cumulative.partition_point(|sum| *sum <= drawn) as u16
+        let item = self.cumulative.partition_point(|sum| *sum <= drawn);
+        self.at_home.get(usize::from(id.site) * self.cumulative.len() + item).copied().unwrap_or(item as u16)
     }
 }

@@ -80,7 +80,7 @@ impl Gateway {
     pub(in crate::ha) fn new(config: Rc<Config>, me: MachineId) -> Self {
         let registrar = Registrar::new(Rc::clone(&config), me, None);
         let routes = vec![(None, 0); usize::from(config.shards())];
-        let readers = Readers::new(&config);
+        let readers = Readers::new(&config, me);
         Self {
             config,
             registrar,

@@ -1,7 +1,7 @@
 //! How a cluster's balancer distributes the reads that any replica of a shard may answer.
 //!
 //! 1. The candidates are the replicas that the manager considers alive, without the ejected ones unless all are
-//!    ejected.
+//!    ejected. Where zones have latencies, only the nearest count.
 //! 2. One is picked with a pool's load balancing strategy. User reads and probes have separate rotations.
 //! 3. A failed read counts against its replica: an error response, a closed connection, a timeout at the balancer, or a
 //!    client's retry without a response. After too many consecutive failures the replica is ejected for a while, as in
@@ -10,7 +10,7 @@
 //! Writes and consistent reads always go to the owner, and are unaffected. There are no active health checks: the
 //! balancer learns from the manager whether a worker is alive, and ejection bridges the time until its lease expires.
 
-use ha_lab_sim::Outbox;
+use ha_lab_sim::{MachineId, Outbox};
 
 use crate::ha::config::Config;
 use crate::ha::limits::KEYS;
@@ -23,6 +23,7 @@ use crate::ha::system::Ha;
 /// A balancer's state for distributing reads over replicas.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) struct Readers {
+    balancer: MachineId,
     /// When to eject a replica that fails reads, if at all.
     ejection: Option<Ejection>,
     /// By shard: one picker for user reads, and one for probes.
@@ -34,13 +35,13 @@ pub(super) struct Readers {
 }
 
 impl Readers {
-    pub(super) fn new(config: &Config) -> Self {
+    pub(super) fn new(config: &Config, balancer: MachineId) -> Self {
         let Spread { strategy, ejection, .. } =
             config.cluster().map(|cluster| cluster.workers.spread()).unwrap_or_default();
         let workers = config.layout.data.len();
         let picker = Picker::new(strategy, workers);
         let pickers = vec![[picker.clone(), picker]; usize::from(config.shards())];
-        Self { ejection, pickers, active: vec![[0; 2]; workers], outliers: vec![Outlier::default(); workers] }
+        Self { balancer, ejection, pickers, active: vec![[0; 2]; workers], outliers: vec![Outlier::default(); workers] }
     }
     /// Makes room for workers that were added.
     pub(super) fn resize(&mut self, workers: usize) {
@@ -67,8 +68,9 @@ impl Readers {
             let active = self.active[usize::from(*worker)][0];
             Candidate { index: *worker, weight_milli: 1_000, active }
         };
-        let candidates: Vec<_> =
-            live_holders.iter().filter(|worker| all_ejected || is_available(worker)).map(candidate).collect();
+        let mut usable = live_holders.iter().filter(|worker| all_ejected || is_available(worker)).copied().collect();
+        config.keep_nearest(self.balancer, &mut usable);
+        let candidates: Vec<_> = usable.iter().map(candidate).collect();
         let key = if id.canary { u64::from(id.ordinal) % (KEYS as u64 - 1) } else { op.key.into() };
         let mut rng = attempt_rng(config.seed, id, attempt, 0);
         self.pickers[usize::from(shard)][usize::from(id.canary)].pick(&candidates, key, &mut rng)

@@ -49,12 +49,12 @@ impl Balancer {
     }
 
     /// Returns a worker's rank for a client's requests; lower is better. Backup servers come last.
-    fn rank(&self, client: MachineId, index: usize) -> (bool, u8) {
+    fn rank(&self, client: MachineId, index: usize) -> (bool, u64) {
         let node = self.nodes[index];
         let preference = match traffic_manager(&self.config, self.machine).map(|manager| manager.steering) {
-            Some(Steering::Nearest) => self.config.distance(client, node) as u8,
-            Some(Steering::Failover) => self.failover_order(node).unwrap_or(index as u8),
-            None if self.options.prefer_local => self.config.distance(self.machine, node) as u8,
+            Some(Steering::Nearest) => self.config.distance(client, node),
+            Some(Steering::Failover) => self.failover_order(node).map_or(index as u64, u64::from),
+            None if self.options.prefer_local => self.config.distance(self.machine, node),
             None => 0,
         };
         (index + usize::from(self.options.backups) >= self.nodes.len(), preference)
