@@ -81,6 +81,7 @@ impl Sink<Ha> for Transcript {
                     Origin::Hand => "hand",
                     Origin::Schedule => "plan",
                     Origin::Random => "fate",
+                    Origin::Supervisor => "supervisor",
                     Origin::Process => "dev",
                 };
                 self.line(now, &format!("[{source}]"), &self.fault(&fault));

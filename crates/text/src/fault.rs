@@ -46,8 +46,9 @@ labels! {
     zone_up: "Restore the zone", "All machines in the zone boot again."; "恢复可用区", "该可用区的所有机器重新开机。";
     clock_jump: "Clock jump", "The machine's clock jumps forward or backward."; "时钟跳变", "机器自身的时钟向前或向后跳。";
     clock_rate: "Clock drift", "The machine's clock runs fast or slow, which can make leases unsafe."; "时钟漂移", "机器的时钟走快或走慢，可能使租约失去安全性。";
+    crash_loop: "Crash loop", "The process crashes, and again whenever it starts, as with a broken configuration. Restarts don't help until you repair it."; "反复崩溃", "进程崩溃，且每次启动都再次崩溃，例如配置文件有误。修复之前，重启无济于事。";
     gray: "Gray failure", "The node responds to heartbeats and shallow checks, but requests fail or hang."; "灰色故障", "节点仍响应心跳和浅层检查，但请求失败或挂起。";
-    recover: "End the gray failure", "The node serves requests normally again."; "结束灰色故障", "节点重新正常处理请求。";
+    recover: "Repair the process", "Ends a gray failure, or removes the cause of a crash loop."; "修复进程", "结束灰色故障，或消除反复崩溃的原因。";
     bad_release: "Bad release", "Deploys a release that fails every request to all nodes, so a failover doesn't help."; "发布缺陷版本", "把有缺陷的版本发布到全部节点，所有请求都失败，故障转移也无济于事。";
     bad_canary: "Bad canary release", "Deploys a release that fails every request to this server only. A restart doesn't help."; "灰度发布缺陷版本", "只把有缺陷的版本发布到这一台服务器，它处理的请求都会失败，重启也无济于事。";
     roll_back: "Roll back", "Rolls all nodes back to the previous release."; "回滚版本", "所有节点恢复到上一个版本。";
@@ -105,6 +106,7 @@ pub fn action_label(lang: Lang, action: &Action) -> &'static Label {
         Action::ZoneUp { .. } => &labels.zone_up,
         Action::ClockJump { .. } => &labels.clock_jump,
         Action::ClockRate { .. } => &labels.clock_rate,
+        Action::CrashLoop { .. } => &labels.crash_loop,
         Action::Gray { .. } => &labels.gray,
         Action::Recover { .. } => &labels.recover,
         Action::BadRelease => &labels.bad_release,
@@ -163,6 +165,7 @@ pub fn fault(lang: Lang, origin: Origin, fault: &Fault<Ha>, names: &Names) -> St
         Origin::Hand => say!(lang, "{description} (manual).", "{description}（手动）。"),
         Origin::Schedule => say!(lang, "{description} (scheduled).", "{description}（预设）。"),
         Origin::Random => say!(lang, "{description} (random).", "{description}（随机）。"),
+        Origin::Supervisor => say!(lang, "{description} (by its supervisor).", "{description}（由进程守护程序执行）。"),
         Origin::Process => say!(lang, "{description} (by the fencing device).", "{description}（由隔离设备执行）。"),
     }
 }
@@ -392,6 +395,20 @@ fn command(lang: Lang, actor: &str, order: Command, names: &Names) -> String {
         Command::BecomeVoter => {
             say!(lang, "{actor} has caught up and becomes a voter", "{actor} 已追上数据，开始参与投票")
         }
+        Command::CrashLoop => {
+            say!(lang, "the process on {actor} starts to crash at every start", "{actor} 的进程开始反复崩溃")
+        }
+        Command::BackOff(delay_ms) => {
+            let delay = length(lang, u64::from(delay_ms) * 1_000);
+            say!(
+                lang,
+                "{actor} keeps crashing, so its next restart waits {delay}",
+                "{actor} 反复崩溃，{delay} 后才再次重启"
+            )
+        }
+        Command::GiveUp => {
+            say!(lang, "{actor} has crashed too often, and is left down", "{actor} 崩溃次数过多，不再重启")
+        }
         Command::ServiceCrash => say!(lang, "the service on {actor} is killed", "终止 {actor} 的服务进程"),
         Command::ServiceStart => say!(lang, "the service on {actor} is restarted", "重新启动 {actor} 的服务进程"),
         Command::DatabaseCrash => say!(lang, "the database process on {actor} is killed", "终止 {actor} 的数据库进程"),
@@ -492,6 +509,9 @@ fn command_briefly(lang: Lang, command: Command, names: &Names) -> String {
         Command::ForceNewCluster => words!(lang, "forced new cluster", "强制新集群").into(),
         Command::AddNode(_) => words!(lang, "added", "已添加").into(),
         Command::BecomeVoter => words!(lang, "becomes a voter", "参与投票").into(),
+        Command::CrashLoop => words!(lang, "crash loop", "反复崩溃").into(),
+        Command::BackOff(_) => words!(lang, "restart delayed", "推迟重启").into(),
+        Command::GiveUp => words!(lang, "restarts given up", "放弃重启").into(),
         Command::ServiceCrash => words!(lang, "service killed", "服务进程崩溃").into(),
         Command::ServiceStart => words!(lang, "service restarted", "服务进程重启").into(),
         Command::DatabaseCrash => words!(lang, "database killed", "数据库崩溃").into(),

@@ -213,6 +213,16 @@ labels! {
     sync_time of "machines_sync": "Disk sync time", "How long it takes to flush a write to disk (fsync)."; "落盘时间", "把写入刷到磁盘（fsync）的耗时。";
     boot_time of "boot": "Boot time", "The time from power-on until the operating system is running."; "开机时间", "从上电到操作系统运行的时间。";
     process_start of "start": "Process start time", "The time to start the process once the operating system is running."; "进程启动时间", "从操作系统运行到进程启动完成的时间。";
+    supervisor: "Supervisor", "Restarts a process that has crashed, like systemd or the kubelet. It can't help when the whole machine fails."; "进程守护", "进程崩溃后自动重启，类似 systemd 或 kubelet；对整机故障无效。";
+    restart_delay: "Restart delay", "How long the supervisor waits before a restart (RestartSec)."; "重启延迟", "重启前等待的时间（RestartSec）。";
+    has_max_restart_delay: "Exponential backoff", "The first restart is immediate. From the second on, the delay doubles each time (CrashLoopBackOff)."; "指数退避", "第一次立即重启，此后每次的延迟翻倍（CrashLoopBackOff）。";
+    max_restart_delay: "Longest restart delay", "The limit up to which the delay doubles."; "最长重启延迟", "延迟翻倍的上限。";
+    start_limit: "Start limit", "The supervisor gives up on a process that needs too many restarts."; "重启次数限制", "进程重启过于频繁时，不再重启。";
+    start_limit_starts: "Restarts", "The number of restarts allowed (StartLimitBurst)."; "重启次数", "允许的重启次数（StartLimitBurst）。";
+    start_limit_within: "Within", "The period in which restarts count (StartLimitIntervalSec)."; "统计时段", "统计重启次数的时间段（StartLimitIntervalSec）。";
+    liveness_probe: "Liveness probe", "Kills and restarts a process that is frozen, fails its requests or has a full queue."; "存活探针", "进程冻结、请求失败或队列已满时，终止并重启它。";
+    liveness_probe_period: "Probe interval", "The time between two probes (periodSeconds)."; "探测间隔", "两次探测之间的时间（periodSeconds）。";
+    liveness_probe_failures: "Failure threshold", "Consecutive failed probes before the process is killed (failureThreshold)."; "失败阈值", "连续失败多少次后终止进程（failureThreshold）。";
     latency_lo of "lo": "Minimum latency", "The minimum one-way network latency."; "最小延迟", "网络单程延迟的最小值。";
     latency_hi of "hi": "Maximum latency", "The maximum one-way network latency. Latencies are uniformly distributed."; "最大延迟", "网络单程延迟的最大值；延迟服从均匀分布。";
     between_nodes: "Between servers", "The one-way latency between two machines of the system."; "服务器之间", "系统内两台机器之间的单程延迟。";
@@ -295,6 +305,9 @@ labels! {
     shards: "Shards", "The number of shards, from 1 to 4."; "分片数", "数据分片的数量，1 到 4 个。";
     copies: "Replicas", "How many workers store each shard, including its owner."; "副本数", "每个分片由几个工作节点保存，包括归属节点。";
     balancers of "workers_balancers": "Load balancers", "One or two. They watch the registry and route each request to the owner of its shard."; "负载均衡器", "1 个或 2 个；它们监听注册表，把请求路由到分片的归属节点。";
+    min_in_sync: "Minimum in-sync replicas", "With synchronous replication, a shard rejects writes while fewer replicas are in sync, counting the owner (Kafka: min.insync.replicas). 0: no minimum."; "最少同步副本数", "同步复制时，已同步的副本（含归属节点）少于该值就拒绝写入（Kafka 的 min.insync.replicas）；0 表示不限制。";
+    unclean_election: "Unclean election", "If no in-sync replica is alive, another one takes over at once, and acknowledged writes are lost."; "允许非同步副本接管", "没有存活的同步副本时，立即由其他副本接管，已确认的写入会丢失。";
+    abrupt_stop: "Stop without handover", "A worker that is stopped keeps its shards until its lease expires (Kafka without controlled shutdown)."; "停止时不移交", "停止工作节点时不移交分片，要等租约过期（相当于 Kafka 关闭 controlled shutdown）。";
     tokens: "Fencing tokens", "Replicas and load balancers reject messages that carry an older token."; "隔离令牌", "其他副本和负载均衡器会拒绝带旧令牌的消息。";
     ttl of "claim_ttl": "Lease TTL", "A worker's lease expires after this long without a keep-alive. etcd and ZooKeeper enforce a minimum."; "租约有效期（TTL）", "超过该时间没有保活消息，工作节点的租约即过期；etcd 和 ZooKeeper 有下限。";
     keep_alive: "Keep-alive interval", "The time between a worker's keep-alives to the manager. It must be shorter than the lease TTL."; "保活间隔", "工作节点向管理器发送保活消息的间隔，必须短于租约有效期。";

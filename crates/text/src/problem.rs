@@ -196,6 +196,7 @@ fn chinese_rule(rule: Rule) -> String {
         Rule::NotAllBackups { workers } => format!("小于 {workers}：至少要有一台不是备用服务器"),
         Rule::OneEntryPerZone { count } => format!("最多 {count} 项，与 network.zones 中的可用区一一对应"),
         Rule::ZoneNameOfItsOwn => "与其他可用区不同的名称".into(),
+        Rule::EnoughCopies { copies } => format!("不超过 {copies}，即每个分片的副本数"),
         Rule::DifferentZones => "两个不同的可用区".into(),
         Rule::Ordered => "下限不大于上限".into(),
         Rule::NeedsUndo => {

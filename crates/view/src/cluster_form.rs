@@ -35,7 +35,19 @@ pub(super) fn fields(form: &mut Form, lang: Lang) {
         pool_form::strategy(form, &format!("{WORKERS}/strategy"), lang, false);
         pool_form::ejection(form, &format!("{WORKERS}/ejection"), lang);
     }
-    let placed = &["count", "spares", "shards", "copies", "balancers", "tokens", "heartbeat_us", "recovery_us"];
+    let placed = &[
+        "count",
+        "spares",
+        "shards",
+        "copies",
+        "balancers",
+        "tokens",
+        "min_in_sync",
+        "unclean_election",
+        "abrupt_stop",
+        "heartbeat_us",
+        "recovery_us",
+    ];
     form.options(WORKERS, Which::AllBut(placed));
     form.options(BASE, Which::Only(&["idempotence"]));
 }
@@ -89,7 +101,7 @@ fn ensemble(form: &mut Form, at: &str, o: &Options, c: &ClusterOptions) {
 pub(super) fn failover(form: &mut Form, lang: Lang) {
     let c = lang.cluster_options();
     form.options(&format!("{WORKERS}/claim"), ALL);
-    form.options(WORKERS, Which::Only(&["tokens"]));
+    form.options(WORKERS, Which::Only(&["tokens", "min_in_sync", "unclean_election", "abrupt_stop"]));
     // The election recipe needs ZooKeeper's znodes.
     if form.document().pointer(&format!("{BASE}/manager/zookeeper")).is_some() {
         form.choice(

@@ -1,12 +1,29 @@
 //! The settings of machines and the network: names, zones, clocks, initially down machines, and random failures.
 
-use ha_lab_engine::scenario::{Class, Geography, RandomFaults, Zone, to_value};
+use ha_lab_engine::scenario::{Class, Geography, LivenessProbe, RandomFaults, StartLimit, Supervisor, Zone, to_value};
 use ha_lab_text::{Lang, about, length, zone_choice};
 use serde_json::{Value, json};
 
 use super::form::{ALL, Choice, Control, Form, Item, Unit, chosen, plain};
 use super::schedule_form;
 use super::targets::Targets;
+
+/// Adds the fields of the supervisor.
+pub(super) fn supervisor(form: &mut Form, lang: Lang) {
+    let o = lang.options();
+    form.present("/machines/supervisor", o.supervisor, to_value(&Supervisor::default()));
+    if form.value("/machines/supervisor").is_null() {
+        return;
+    }
+    form.inner_options("/machines/supervisor", ALL);
+    for (at, label, contents) in [
+        ("/machines/supervisor/start_limit", o.start_limit, to_value(&StartLimit::default())),
+        ("/machines/supervisor/liveness_probe", o.liveness_probe, to_value(&LivenessProbe::default())),
+    ] {
+        form.present(at, label, contents);
+        form.inner_options(at, ALL);
+    }
+}
 
 /// Adds the fields of the Machines page.
 pub(super) fn fields(form: &mut Form, lang: Lang) {
@@ -25,6 +42,7 @@ pub(super) fn fields(form: &mut Form, lang: Lang) {
     {
         form.inner_options("/machines/jvm", ALL);
     }
+    supervisor(form, lang);
     let targets = Targets::of(form.document(), lang);
     names(form, &targets, lang);
     zones(form, &targets, lang);

@@ -27,6 +27,7 @@ mod schedule;
 #[cfg(test)]
 mod schema;
 mod spelling;
+mod supervisor;
 mod systems;
 mod tiers;
 pub mod timings;
@@ -71,6 +72,7 @@ pub use run::{Run, Skipped, trace_hash};
 pub use schedule::{Schedule, ScheduleEntry};
 pub use spelling::closest;
 pub(crate) use spelling::edit_distance;
+pub use supervisor::{LivenessProbe, StartLimit, Supervisor};
 pub use systems::{Redundancy, Setup, SingleNode, Theory};
 pub use words::{Term, Word, Words};
 pub use write::{to_text, to_value};

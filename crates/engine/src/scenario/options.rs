@@ -11,6 +11,7 @@ use serde::{Deserialize, Serialize};
 
 use super::action::Target;
 use super::geography::Geography;
+use super::supervisor::Supervisor;
 
 /// How clients find the master.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -79,6 +80,9 @@ pub struct Machines {
     /// Custom machine names. Other machines keep their default names, such as A.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub names: Vec<NameOf>,
+    /// What restarts a crashed process; `null`: nothing.
+    #[serde(skip_serializing_if = "is_off")]
+    pub supervisor: Option<Supervisor>,
 }
 
 /// A custom name for one machine.
@@ -184,6 +188,7 @@ impl Default for Machines {
             down: Vec::new(),
             jvm: Jvm::default(),
             names: Vec::new(),
+            supervisor: None,
         }
     }
 }
@@ -199,6 +204,7 @@ impl HasOptions for Machines {
         length("down", 32),
         length("names", 32),
         part::<NameOf>("names[]"),
+        part::<Supervisor>("supervisor"),
     ];
 }
 

@@ -6,6 +6,7 @@ use ha_lab_systems::ha::Ha;
 use super::action::Action;
 use super::document::{Distribution, RandomKind, Scenario};
 use super::schedule::Schedule;
+use super::supervisor::POLL_US;
 use super::wiring;
 
 /// A planned action that is due.
@@ -24,6 +25,8 @@ pub(super) enum Planned {
     Nothing,
     /// The operator checks on a node that was added.
     Check(Joining),
+    /// The supervisors look at their processes.
+    Supervise,
 }
 
 /// A data node that was added, and doesn't count towards a majority yet.
@@ -45,6 +48,7 @@ pub(super) struct Plan {
     streams: Vec<Stream>,
     /// Sorted by the time of the next check.
     joining: Vec<Joining>,
+    supervise_at: Option<SimTime>,
 }
 
 /// What a stream alternately applies and reverts.
@@ -97,7 +101,8 @@ impl Plan {
         for stream in &mut streams {
             stream.next = stream.next.after(stream.pause_us(seed));
         }
-        Self { seed, schedule: Schedule::new(scenario, seed), streams, joining: Vec::new() }
+        let supervise_at = scenario.machines.supervisor.map(|_| SimTime::from_us(POLL_US));
+        Self { seed, schedule: Schedule::new(scenario, seed), streams, joining: Vec::new(), supervise_at }
     }
 
     /// Makes an added machine fail at random in the same ways as `like`, from `now` on.
@@ -123,7 +128,8 @@ impl Plan {
     pub(super) fn next_at(&self) -> Option<SimTime> {
         let scheduled = self.schedule.upcoming().first().map(|entry| entry.at);
         let random = self.streams.iter().map(|stream| stream.next).min();
-        scheduled.into_iter().chain(random).chain(self.joining.first().map(|joining| joining.check_at)).min()
+        let check = self.joining.first().map(|joining| joining.check_at);
+        [scheduled, random, check, self.supervise_at].into_iter().flatten().min()
     }
 
     /// Pops the next planned action. On a tie, scheduled actions come first, then checks, then streams in order.
@@ -134,6 +140,10 @@ impl Plan {
         }
         if self.joining.first().is_some_and(|joining| joining.check_at == at) {
             return Some(Planned::Check(self.joining.remove(0)));
+        }
+        if self.supervise_at == Some(at) {
+            self.supervise_at = Some(at.after(POLL_US));
+            return Some(Planned::Supervise);
         }
         let stream = self.streams.iter_mut().find(|stream| stream.next == at)?;
         let planned = stream.take();

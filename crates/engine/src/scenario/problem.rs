@@ -305,6 +305,11 @@ pub enum Rule {
     ZoneNameOfItsOwn,
     /// The two zones must differ.
     DifferentZones,
+    /// The minimum in-sync set must not exceed the number of copies.
+    EnoughCopies {
+        /// The number of copies.
+        copies: u8,
+    },
 }
 
 impl fmt::Display for Rule {
@@ -396,6 +401,7 @@ impl fmt::Display for Rule {
             Self::EnoughWorkers { count } => {
                 write!(f, "at most {count}, for there are no more workers; or raise system.cluster.data.workers.count")
             }
+            Self::EnoughCopies { copies } => write!(f, "at most {copies}, the number of copies of each shard"),
             Self::NotShared => write!(f, "another mode: under a manager or Sentinels each node has data of its own"),
             Self::KeptAliveInTime { ttl_us } => {
                 write!(f, "less than {ttl_us}, the time after which the manager gives up on a silent node")

@@ -202,7 +202,7 @@ impl Checker<'_> {
         let shape = self.scenario.shape();
         let field = |field: &str| format!("{at}.{name}.{field}");
         let violated = match action {
-            Action::Gray { on, .. } | Action::BadCanary { on } | Action::Recover { on }
+            Action::Gray { on, .. } | Action::BadCanary { on } | Action::CrashLoop { on } | Action::Recover { on }
                 if matches!(on, Target::App(_) | Target::Cache(_) | Target::Dependency) =>
             {
                 self.exists(*on, &field("on"));

@@ -2,6 +2,7 @@
 
 mod growth;
 mod memory;
+mod supervision;
 mod tiers;
 
 use ha_lab_sim::{Fault, MachineId, Origin, SimTime, Sink, Status, TraceHash, World};
@@ -13,6 +14,7 @@ use ha_lab_systems::ha::roles::{Roles, Watch};
 use ha_lab_systems::ha::shape::Decider;
 use ha_lab_systems::ha::{Ha, Layout, Node, Shape, timer_to_fire};
 
+use self::supervision::Supervision;
 use super::action::{ANY, Action, Kind, Target, TargetsMut};
 use super::action_error::ActionError;
 use super::document::Scenario;
@@ -46,6 +48,7 @@ pub struct Run {
     roles: Roles,
     zones: Vec<Vec<MachineId>>,
     skipped: Vec<Skipped>,
+    supervision: Option<Supervision>,
 }
 
 /// A planned action that could not be applied.
@@ -68,7 +71,8 @@ impl Run {
         let find = |zone: &Vec<Target>| zone.iter().filter_map(|target| wiring::machine_of(layout, *target)).collect();
         let zones = scenario.network.zones.iter().map(find).collect();
         let roles = Roles::of(world.config());
-        Self { plan: Plan::new(scenario, seed), roles, zones, skipped: Vec::new(), world }
+        let supervision = scenario.machines.supervisor.map(Supervision::new);
+        Self { plan: Plan::new(scenario, seed), supervision, roles, zones, skipped: Vec::new(), world }
     }
 
     /// Starts every machine that is initially up.
@@ -187,6 +191,7 @@ impl Run {
                 }
             }
             Some(Planned::Check(joining)) => self.continue_joining(joining, sink),
+            Some(Planned::Supervise) => self.supervise(sink),
             Some(Planned::Nothing) | None => {}
         }
     }
@@ -212,6 +217,9 @@ impl Run {
         if let Fault::Command(_, Command::AddNode(node)) = fault {
             return self.add_node(origin, node, sink);
         }
+        if let Some(supervision) = &mut self.supervision {
+            supervision.observe(origin, &fault);
+        }
         self.world.apply(origin, &fault, &mut Watch { roles: &mut self.roles, sink });
     }
 
@@ -235,7 +243,7 @@ impl Run {
                 let machine = self.world.machine(on);
                 // Queued input may also be the cause of the problem.
                 let gray = machine.process().is_some_and(Node::is_gray) || machine.waiting() > 0;
-                gray || machine.disk().image().bad_release
+                gray || machine.disk().image().bad_release || machine.disk().image().crashes_at_start
             }
             // Skip the repair if the process was restarted in the meantime, even if it is now frozen.
             Fault::Restart(on) if origin == Origin::Random && self.world.machine(on).status().has_process() => false,
@@ -272,8 +280,10 @@ impl Run {
         if action.row(ANY, ANY).kind == Kind::Order {
             return self.operator_commands(&action);
         }
-        let is_for_any_server =
-            matches!(action, Action::Gray { .. } | Action::BadCanary { .. } | Action::Recover { .. });
+        let is_for_any_server = matches!(
+            action,
+            Action::Gray { .. } | Action::BadCanary { .. } | Action::CrashLoop { .. } | Action::Recover { .. }
+        );
         let pairs = match action.row(ANY, ANY).whom {
             TargetsMut::Groups(groups) => return Ok(vec![self.partition(groups)?]),
             TargetsMut::Node(on) if is_for_any_server => self.server(*on).map(|server| vec![(server, server)])?,

@@ -63,7 +63,9 @@ impl Walk<'_> {
         let record = &replayed.record;
         match record.event {
             Event::Fault { origin: Origin::Hand, .. } => Link::end(CauseKind::ByHand),
-            Event::Fault { origin: Origin::Schedule | Origin::Random, .. } => Link::end(CauseKind::Fault),
+            Event::Fault { origin: Origin::Schedule | Origin::Random | Origin::Supervisor, .. } => {
+                Link::end(CauseKind::Fault)
+            }
             Event::Machine { machine, status, .. } => self.machine(replayed, machine, status),
             Event::Note { machine, lane, note } => self.note_cause(replayed, (machine, lane), &note),
             Event::Sent { .. } | Event::Fault { origin: Origin::Process, .. } => {

@@ -13,3 +13,4 @@ mod products;
 mod sentinel;
 mod service;
 mod shrink;
+mod supervisor;

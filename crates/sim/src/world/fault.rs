@@ -21,6 +21,8 @@ pub enum Origin {
     Random,
     /// A process of the system, such as a fencing device.
     Process,
+    /// The supervisor of a machine's process, such as systemd.
+    Supervisor,
 }
 
 /// An injected fault or its repair.

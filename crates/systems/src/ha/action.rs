@@ -155,7 +155,7 @@ pub enum Action {
         #[serde(default)]
         hang: bool,
     },
-    /// Ends a gray failure.
+    /// Ends a gray failure or a crash loop.
     Recover {
         /// The target data node.
         on: Target,
@@ -274,6 +274,11 @@ pub enum Action {
     /// Only the program beside keepalived dies, and keepalived keeps running. Without keepalived this is a process crash.
     ServiceCrash {
         /// The target machine.
+        on: Target,
+    },
+    /// The process crashes, and again whenever it starts, as with a broken configuration. `recover` ends that.
+    CrashLoop {
+        /// The target data node, app server, cache node or dependency.
         on: Target,
     },
     /// Cuts every link between the machines of two zones.
@@ -497,6 +502,7 @@ impl Action {
             Self::Gray { on, hang } => {
                 one_shot(inject(Command::Gray { hang: *hang }), Self::Recover { on: *on }, Node(on))
             }
+            Self::CrashLoop { on } => one_shot(inject(Command::CrashLoop), Self::Recover { on: *on }, Node(on)),
             Self::Recover { on } => repair(inject(Command::Recover), Node(on)),
             Self::BadRelease => one_shot(inject(Command::BadRelease), Self::RollBack, Nodes),
             Self::BadCanary { on } => one_shot(inject(Command::BadRelease), Self::Recover { on: *on }, Node(on)),
@@ -626,6 +632,7 @@ impl Action {
                 [10_000_000, 100_000_000, -10_000_000, -100_000_000, 0].map(|ppb| Self::ClockRate { on, ppb }).into(),
             ),
             (Group::Service, [false, true].map(|hang| Self::Gray { on: node, hang }).into()),
+            (Group::Service, vec![Self::CrashLoop { on: node }]),
             (Group::Service, vec![Self::Recover { on: node }]),
             (Group::Service, vec![Self::BadRelease]),
             (Group::Service, vec![Self::BadCanary { on: node }]),

@@ -28,6 +28,8 @@ pub struct Durable {
     pub backup: Option<Rc<Snapshot>>,
     /// Whether a release that fails every request is installed.
     pub bad_release: bool,
+    /// Whether the process crashes whenever it starts.
+    pub crashes_at_start: bool,
     /// For a member of an etcd-like ensemble: whether the alarm for a full database is raised.
     pub no_space: bool,
     /// For the DNS server: the name's target and its epoch. For the operator: the last node chosen and its epoch.
@@ -74,6 +76,8 @@ pub enum Write {
         /// Whether the release fails every request.
         bad: bool,
     },
+    /// The process crashes whenever it starts.
+    CrashesAtStart,
     /// Whether the database of a member is full.
     NoSpace(bool),
     /// A backup.
@@ -118,6 +122,7 @@ impl Durable {
             Write::Provisioned => self.provisioned = true,
             Write::Outdated(outdated) => self.outdated = outdated,
             Write::Release { bad } => self.bad_release = bad,
+            Write::CrashesAtStart => self.crashes_at_start = true,
             Write::NoSpace(full) => self.no_space = full,
             Write::Backup(snapshot) => self.backup = Some(snapshot),
             Write::Name(node, epoch) => self.name = Some((node, epoch)),

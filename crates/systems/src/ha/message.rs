@@ -433,6 +433,12 @@ pub enum Command {
     ServiceCrash,
     /// The program beside keepalived is started again.
     ServiceStart,
+    /// The process crashes, now and whenever it starts, until [`Self::Recover`].
+    CrashLoop,
+    /// The supervisor waits this many milliseconds before it restarts the process.
+    BackOff(u32),
+    /// The supervisor stops restarting the process.
+    GiveUp,
 }
 
 impl StableHash for Timer {
@@ -510,6 +516,9 @@ impl StableHash for Command {
             Self::BecomeVoter => (41, 0),
             Self::ServiceCrash => (60, 0),
             Self::ServiceStart => (61, 0),
+            Self::CrashLoop => (70, 0),
+            Self::BackOff(delay_ms) => (71, delay_ms.into()),
+            Self::GiveUp => (72, 0),
             Self::BeAdded(EnsembleStatus { epoch, committed, members }) => {
                 sink(27 << 32 | u64::from(epoch));
                 sink(members.into());

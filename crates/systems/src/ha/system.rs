@@ -65,6 +65,7 @@ pub struct Node {
     /// The kind of process and its state.
     pub kind: NodeKind,
     first: bool,
+    crashes_at_start: bool,
     shutdown: Shutdown,
     pub(super) keepalived: Option<Box<Keepalived>>,
 }
@@ -154,7 +155,13 @@ impl System for Ha {
                 NodeKind::Worker(Box::new(Worker::new(config, options.worker, Hop::Dependency, durable)))
             }
         };
-        Node { kind, first, shutdown: Shutdown::default(), keepalived: Keepalived::on(config, machine).map(Box::new) }
+        Node {
+            kind,
+            first,
+            crashes_at_start: durable.crashes_at_start,
+            shutdown: Shutdown::default(),
+            keepalived: Keepalived::on(config, machine).map(Box::new),
+        }
     }
 
     fn provision(config: &Rc<Config>, machine: MachineId) -> Durable {
@@ -195,7 +202,7 @@ impl System for Ha {
         match command {
             // The release is rolled out to every disk, so a node that is down starts with it.
             Command::BadRelease => durable.bad_release = true,
-            Command::Recover => durable.bad_release = false,
+            Command::Recover => (durable.bad_release, durable.crashes_at_start) = (false, false),
             // A member that is down learns of the alarm when it returns.
             Command::NoSpace(full) => durable.no_space = *full,
             _ => {}
@@ -286,6 +293,13 @@ impl Process<Ha> for Node {
         if let Input::Command(Command::FireTimer(timer)) = input {
             let Some(early) = self.early_timer(timer, out) else { return };
             input = early;
+        }
+        if matches!(input, Input::Command(Command::CrashLoop)) {
+            out.persist(Write::CrashesAtStart);
+            return out.exit();
+        }
+        if self.crashes_at_start {
+            return out.exit();
         }
         let first = self.first;
         if self.keepalived.as_mut().is_some_and(|keepalived| keepalived.intercepts(&input, first, out))

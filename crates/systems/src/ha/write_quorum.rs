@@ -22,6 +22,8 @@ pub struct WriteQuorum {
     mode: ReplicationMode,
     fallback: Fallback,
     standbys: u8,
+    /// The smallest in-sync set with which writes are acknowledged; 0: no minimum.
+    min_in_sync: u8,
 }
 
 /// How long a write waits for an unresponsive standby before the master continues without it.
@@ -67,7 +69,18 @@ pub struct Confirmations {
 impl WriteQuorum {
     /// Returns the quorum of a master with `standbys` standbys.
     pub fn new(replication: Replication, standbys: u8) -> Self {
-        Self { mode: replication.mode, fallback: replication.fallback, standbys }
+        Self { mode: replication.mode, fallback: replication.fallback, standbys, min_in_sync: 0 }
+    }
+
+    /// Returns the quorum with a minimum size of the in-sync set, if writes wait for such a set.
+    #[must_use]
+    pub fn with_min_in_sync(self, min_in_sync: u8) -> Self {
+        Self { min_in_sync: if self.uses_in_sync_set() { min_in_sync } else { 0 }, ..self }
+    }
+
+    /// Whether an in-sync set has fewer members than the minimum.
+    pub(super) fn is_below_minimum(self, members: u8) -> bool {
+        members.count_ones() < self.min_in_sync.into()
     }
 
     /// Returns the number of standbys that a write waits for while all nodes are healthy.
@@ -81,11 +94,12 @@ impl WriteQuorum {
 
     /// Returns the number of nodes, including the master, that must be up for writes to succeed after any timeout.
     pub fn min_nodes(self) -> u8 {
-        match (self.mode, self.fallback) {
+        let of_mode = match (self.mode, self.fallback) {
             (_, Fallback::Degrade { .. }) => 1,
             (ReplicationMode::Sync, Fallback::Strict) => 1 + self.standbys.min(1),
             (_, Fallback::Strict) => 1 + self.standbys_awaited(),
-        }
+        };
+        of_mode.max(self.min_in_sync)
     }
 
     /// Returns the replication timeout, or `None` if the master never stops waiting, or never waits.
@@ -128,7 +142,8 @@ impl WriteQuorum {
                 let from = (members | state.joining) & state.standbys;
                 // Under a manager only the recorded set unblocks writes, since other nodes may be eligible until then (KIP-966).
                 let counted = if state.is_managed { state.in_sync } else { members };
-                Confirmations { from, needed: from.count_ones() as u8, is_blocked: !self.accepts_in_sync_set(counted) }
+                let is_blocked = !self.accepts_in_sync_set(counted) || self.is_below_minimum(counted);
+                Confirmations { from, needed: from.count_ones() as u8, is_blocked }
             }
         }
     }
@@ -163,7 +178,8 @@ impl Confirmations {
 impl Config {
     /// Returns the write quorum of the data nodes.
     pub fn write_quorum(&self) -> WriteQuorum {
-        WriteQuorum::new(self.nodes.replication, self.nodes.standbys)
+        let min_in_sync = self.cluster().map_or(0, |cluster| cluster.workers.min_in_sync);
+        WriteQuorum::new(self.nodes.replication, self.nodes.standbys).with_min_in_sync(min_in_sync)
     }
 
     /// Whether an agreed in-sync set is maintained.

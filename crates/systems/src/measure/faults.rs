@@ -59,7 +59,10 @@ impl TrackedFault {
     /// those on disk: a bad release, or bad data.
     fn ends_on_restart(&self, machine: MachineId, thaw: bool) -> bool {
         match (self.fault.fault, self.remedy) {
-            (Fault::Command(_, Command::BadRelease | Command::SendPoison | Command::NoSpace(_)), _) => false,
+            (
+                Fault::Command(_, Command::BadRelease | Command::CrashLoop | Command::SendPoison | Command::NoSpace(_)),
+                _,
+            ) => false,
             (_, Some(Fault::Thaw(m))) => m == machine,
             (Fault::Command(m, _), _) | (_, Some(Fault::Restart(m))) => m == machine && !thaw,
             _ => false,

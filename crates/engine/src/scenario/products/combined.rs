@@ -12,6 +12,7 @@ const PPM: u64 = 1_000_000;
 
 /// The common prefixes of the paths below.
 const NODES: &str = "system.master_standby";
+const WORKERS: &str = "system.cluster.data.workers";
 const RAFT_TIMING: &str = "system.cluster.manager.etcd.timing";
 const BALANCER: &str = "system.pool.balancer";
 
@@ -23,6 +24,7 @@ pub(super) fn write(values: &Values<'_>) -> Option<Fields> {
         "redis-sentinel" => (NODES, write_redis(values)?),
         "keepalived" => (NODES, write_keepalived(values)?),
         "haproxy" => (BALANCER, write_haproxy(values)?),
+        "kafka" => (WORKERS, write_kafka(values)?),
         "kubernetes" => (NODES, write_kubernetes(values)?),
         "mongodb" => (RAFT_TIMING, write_mongodb(values)?),
         "mha" | "orchestrator" => (NODES, write_mysql(values)?),
@@ -42,6 +44,7 @@ pub(super) fn read(product: &str, name: &str, document: &Value) -> Option<Value>
         "redis-sentinel" => read_redis(name, part(NODES)?),
         "keepalived" => read_keepalived(name, part(NODES)?),
         "haproxy" => read_haproxy(name, part(BALANCER)?),
+        "kafka" => read_kafka(name, part(WORKERS)?),
         "mongodb" => read_mongodb(name, part(RAFT_TIMING)?),
         "mha" | "orchestrator" => read_mysql(name, part(NODES)?),
         "mysql-group-replication" => read_group_replication(part(NODES)?),
@@ -222,6 +225,22 @@ fn write_kubernetes(values: &Values<'_>) -> Option<Relative> {
     let retry_period = values.number("leader-elect-retry-period")?.max(1);
     let renewals = values.number("leader-elect-lease-duration")?.div_ceil(retry_period);
     Some(vec![("detection.limit.missed.heartbeats", renewals.into())])
+}
+
+/// A minimum of one is the same as none, since the leader is always in sync.
+fn write_kafka(values: &Values<'_>) -> Option<Relative> {
+    let mode = if *values.get("acks")? == "all" { "sync" } else { "async" };
+    let minimum = Some(values.number("min.insync.replicas")?).filter(|minimum| *minimum > 1 && mode == "sync");
+    Some(vec![("replication.mode", mode.into()), ("min_in_sync", minimum.unwrap_or(0).into())])
+}
+
+fn read_kafka(name: &str, workers: &Value) -> Option<Value> {
+    match (name, workers["replication"]["mode"].as_str()?) {
+        ("acks", "sync") => Some("all".into()),
+        ("acks", "async") => Some("1".into()),
+        ("min.insync.replicas", _) => Some(number(workers, "/min_in_sync")?.max(1).into()),
+        _ => None,
+    }
 }
 
 fn write_mongodb(values: &Values<'_>) -> Option<Relative> {

@@ -70,10 +70,15 @@ impl NodeField {
 
 /// Returns the field that determines the number of nodes in a complete document.
 pub(super) fn node_field(document: &Value) -> Option<NodeField> {
-    [("system.master_standby.standbys", 1), ("system.cluster.members", 0), ("system.pool.nodes", 0)]
-        .into_iter()
-        .map(|(path, others)| NodeField { path, others })
-        .find(|field| get(document, field.path).is_some())
+    [
+        ("system.master_standby.standbys", 1),
+        ("system.cluster.data.workers.count", 0),
+        ("system.cluster.members", 0),
+        ("system.pool.nodes", 0),
+    ]
+    .into_iter()
+    .map(|(path, others)| NodeField { path, others })
+    .find(|field| get(document, field.path).is_some())
 }
 
 /// Returns the number of nodes in a complete document.

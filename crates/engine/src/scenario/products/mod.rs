@@ -56,7 +56,8 @@ const TABLES: &[&str] = &tables![
     "mha",
     "orchestrator",
     "mysql-group-replication",
-    "pacemaker-corosync"
+    "pacemaker-corosync",
+    "kafka"
 ];
 
 /// The table of one real system.

@@ -87,7 +87,8 @@ impl System for Cluster {
             DataPath::ThroughTheLog => Redundancy { nodes: self.members, needed: self.members / 2 + 1 },
             DataPath::Workers(workers) => {
                 let nodes = workers.copies.clamp(1, workers.count.max(1));
-                Redundancy { nodes, needed: WriteQuorum::new(workers.replication, nodes - 1).min_nodes() }
+                let quorum = WriteQuorum::new(workers.replication, nodes - 1).with_min_in_sync(workers.min_in_sync);
+                Redundancy { nodes, needed: quorum.min_nodes().min(nodes) }
             }
         }
     }
@@ -134,6 +135,10 @@ fn check_workers(options: &Cluster, workers: &Workers, rules: &mut Checker<'_>) 
     if workers.copies > workers.count {
         let rule = Rule::EnoughWorkers { count: workers.count };
         rules.refuse(rule, Actual::literal(workers.copies), &[&at("copies"), &at("count")]);
+    }
+    if workers.min_in_sync > workers.copies {
+        let rule = Rule::EnoughCopies { copies: workers.copies };
+        rules.refuse(rule, Actual::literal(workers.min_in_sync), &[&at("min_in_sync"), &at("copies")]);
     }
     let standbys = workers.copies.saturating_sub(1);
     match workers.replication.mode {

@@ -114,6 +114,7 @@ fn workers(draw: &mut Draw, reads: &mut Draw, safety: Safety) -> Setup {
         ejection: reads.one_in(2).then(|| Ejection { base_us: S, ..Ejection::default() }),
         timeout_us: 2_500_000,
         election: Election::None,
+        ..Workers::default()
     };
     Setup::Cluster(Cluster {
         manager: manager(draw),

@@ -4,6 +4,7 @@
 //! are compared in `tests/docs/real_systems.rs`.
 
 mod deployments;
+mod kafka;
 mod monitors;
 mod patroni;
 mod shutdown;

@@ -309,10 +309,9 @@ impl DataNode {
         self.committed.max(self.as_master().map_or(0, |master| master.base))
     }
 
-    /// Checks whether enough standbys are connected to accept writes (`min-replicas-to-write`). Runs on each heartbeat;
-    /// Redis does it once a second.
+    /// Checks whether enough standbys are connected (`min-replicas-to-write`) and in sync (`min.insync.replicas`) to accept
+    /// writes. Runs on each heartbeat; Redis does it once a second.
     pub(super) fn count_standbys(&mut self, now: LocalTime, out: &mut Outbox<Ha>) {
-        let Some(MinReplicas { to_write: min_standbys, max_lag_us }) = self.config.min_replicas() else { return };
         let has_sentinels = self.has_sentinels();
         let State::Master(master) = &mut self.state else { return };
         if master.epoch == 1 && master.round == 1 && !has_sentinels {
@@ -320,9 +319,13 @@ impl DataNode {
         }
         // A standby in a full resync doesn't count yet.
         let is_resyncing = |peer: &Peer| self.config.nodes.copy_us > 0 && peer.behind_us.is_none();
-        let is_connected = |peer: &&Peer| peer.linked && now.since(peer.heard_at) <= max_lag_us && !is_resyncing(peer);
-        let connected = master.peers.iter().filter(is_connected).count();
-        let short_of_standbys = connected < usize::from(min_standbys);
+        let are_too_few = |MinReplicas { to_write, max_lag_us }| {
+            let is_connected =
+                |peer: &&Peer| peer.linked && now.since(peer.heard_at) <= max_lag_us && !is_resyncing(peer);
+            master.peers.iter().filter(is_connected).count() < usize::from(to_write)
+        };
+        let short_of_standbys = self.config.min_replicas().is_some_and(are_too_few)
+            || self.config.write_quorum().is_below_minimum(master.in_sync.members);
         if std::mem::replace(&mut master.short_of_standbys, short_of_standbys) != short_of_standbys {
             out.note(Note::ShortOfStandbys { on: short_of_standbys });
         }

@@ -434,6 +434,7 @@ impl Worker {
             Command::Join => self.registrar.join(out),
             // The registrar has handled it.
             Command::FireTimer(_) => {}
+            Command::Stop if self.config.cluster().is_some_and(|cluster| cluster.workers.abrupt_stop) => out.exit(),
             Command::Stop => self.begin_stop(out),
             Command::Leave => {
                 let has_lease = self.registrar.claim().is_some();

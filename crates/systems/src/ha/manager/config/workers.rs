@@ -44,6 +44,17 @@ pub struct Workers {
     pub timeout_us: Micros,
     /// Whether the workers elect a coordinator, using the znodes of a ZooKeeper-like manager.
     pub election: Election,
+    /// With synchronous replication, a shard rejects writes while its in-sync set, including the owner, is smaller than this
+    /// (Kafka: `min.insync.replicas`); 0: no minimum.
+    #[serde(skip_serializing_if = "is_off")]
+    pub min_in_sync: u8,
+    /// Whether a shard without a live in-sync replica gets another owner at once, which loses acknowledged writes (Kafka:
+    /// `unclean.leader.election.enable`).
+    #[serde(skip_serializing_if = "is_off")]
+    pub unclean_election: bool,
+    /// Whether a worker that is stopped exits without handing over its shards (Kafka: `controlled.shutdown.enable=false`).
+    #[serde(skip_serializing_if = "is_off")]
+    pub abrupt_stop: bool,
 }
 
 impl Default for Workers {
@@ -67,6 +78,9 @@ impl Default for Workers {
             ejection: None,
             timeout_us: 2_500_000,
             election: Election::None,
+            min_in_sync: 0,
+            unclean_election: false,
+            abrupt_stop: false,
         }
     }
 }
@@ -109,6 +123,9 @@ impl HasOptions for Workers {
         up_to("balancers", 1, limits::BALANCERS),
         ms("timeout_us", MS, 600 * SECOND),
         part::<Ejection>("ejection"),
+        up_to("min_in_sync", 0, limits::DATA_NODES),
+        flag("unclean_election"),
+        flag("abrupt_stop"),
     ];
 }
 

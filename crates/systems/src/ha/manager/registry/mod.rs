@@ -119,6 +119,8 @@ pub struct Registry {
     max_workers: u8,
     /// Whether an added worker gets a copy of every shard, as a standby does.
     copies_to_all: bool,
+    /// Whether a replica that isn't in sync becomes owner when no other can.
+    elects_unclean: bool,
 }
 
 /// The record of a worker that the manager considers alive.
@@ -280,6 +282,7 @@ impl Registry {
         let never_promoted = never_promoted.fold(0, |bits, index| bits | bit(index as u8));
         let keeps_owner = config.agent().is_some_and(|agent| agent.primary_start_timeout_us > 0);
         let (max_workers, copies_to_all) = (config.max_nodes() as u8, config.layout.balancers.is_empty());
+        let registry = Self { elects_unclean: cluster.workers.unclean_election, ..registry };
         let registry =
             Self { durable, strict, no_failover: never_promoted, keeps_owner, max_workers, copies_to_all, ..registry };
         if matches!(cluster.manager.protocol, Protocol::Zab(_)) { registry.with_sequences() } else { registry }
@@ -323,6 +326,7 @@ impl Registry {
             position: 0,
             max_workers: workers,
             copies_to_all: false,
+            elects_unclean: false,
         }
     }
 

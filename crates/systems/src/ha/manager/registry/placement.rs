@@ -7,7 +7,7 @@
 //!    [`Registry::rank`]. A draining worker is chosen only if there is no other. If no in-sync replica is alive, the
 //!    shard waits until one returns or an operator accepts the loss, because any other replica would lack acknowledged
 //!    writes. The exception is a replica that left the set when nothing more could be acknowledged
-//!    ([`Shard::eligible`]). Without synchronous replication the set only lists replicas that once had the data, and
+//!    ([`Shard::eligible`]), or any replica with unclean election. Without synchronous replication the set only lists replicas that once had the data, and
 //!    the new owner may lack the latest writes. The most up-to-date replica, according to the keep-alives, is then
 //!    preferred. A new replica that may be empty still becomes owner only through a handover. In failsafe mode, an
 //!    owner whose lease has expired keeps the shards whose other replicas all hear it ([`RegistryCommand::Lapse`]).
@@ -91,8 +91,8 @@ impl Registry {
         (!self.is_active(worker), self.owned_by(worker), sequence, worker)
     }
 
-    fn assign(&mut self, up_to_date: MostUpToDate) {
-        for (index, up_to_date) in (0..self.shards.len()).zip(up_to_date) {
+    fn assign(&mut self, all_up_to_date: MostUpToDate) {
+        for (index, up_to_date) in (0..self.shards.len()).zip(all_up_to_date) {
             let shard = self.shards[index];
             if shard.owner.is_some() {
                 continue;
@@ -103,6 +103,8 @@ impl Registry {
                 .min_by_key(|worker| (!self.sync && up_to_date & bit(*worker) == 0, self.rank(*worker)));
             let eligible = |worker: &u8| shard.eligible & bit(*worker) != 0 && self.may_be_chosen(*worker);
             let best = best.or_else(|| self.indexes().filter(eligible).min_by_key(|worker| self.rank(*worker)));
+            let unclean = || self.heir(index as u8, all_up_to_date).filter(|worker| shard.is_held_by(*worker));
+            let best = best.or_else(|| self.elects_unclean.then(unclean).flatten());
             if let Some(worker) = best {
                 let mut set = shard.in_sync;
                 if !set.has(worker.into()) {

@@ -1,0 +1,119 @@
+//! Options of the supervisor that restarts a machine's process, such as systemd or the kubelet.
+
+use ha_lab_sim::Micros;
+use ha_lab_systems::ha::options::{Field, HOUR, HasOptions, MS, count, part, seconds};
+use serde::{Deserialize, Serialize};
+
+/// The interval at which supervisors look at their processes.
+pub(super) const POLL_US: Micros = 100_000;
+
+/// A supervisor on every machine. It restarts a process that has crashed, but not one that was stopped, and dies with its machine.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(default, deny_unknown_fields)]
+#[non_exhaustive]
+pub struct Supervisor {
+    /// The delay before a restart (systemd: `RestartSec`).
+    pub restart_delay_us: Micros,
+    /// The delay doubles with each restart up to this, until the process has run for ten minutes (Kubernetes:
+    /// `CrashLoopBackOff`); `null`: it stays the same.
+    pub max_restart_delay_us: Option<Micros>,
+    /// When the supervisor gives up; `null`: never.
+    pub start_limit: Option<StartLimit>,
+    /// Kills a process that is frozen, has a gray failure or has a full queue; `null`: none.
+    pub liveness_probe: Option<LivenessProbe>,
+}
+
+impl Supervisor {
+    /// systemd's defaults, with `Restart=on-failure`.
+    pub const SYSTEMD: Self = Self {
+        restart_delay_us: 100_000,
+        max_restart_delay_us: None,
+        start_limit: Some(StartLimit::SYSTEMD),
+        liveness_probe: None,
+    };
+
+    /// The kubelet's defaults, with a liveness probe.
+    pub const KUBERNETES: Self = Self {
+        restart_delay_us: 10_000_000,
+        max_restart_delay_us: Some(300_000_000),
+        start_limit: None,
+        liveness_probe: Some(LivenessProbe::KUBERNETES),
+    };
+
+    /// Returns the delay before a restart that follows `earlier` others. With a backoff, the first is immediate, as in Kubernetes.
+    pub(super) fn delay_us(&self, earlier: u8) -> Micros {
+        match (self.max_restart_delay_us, earlier) {
+            (None, _) => self.restart_delay_us,
+            (Some(_), 0) => 0,
+            (Some(max_us), _) => max_us.min(self.restart_delay_us << (earlier - 1).min(20)),
+        }
+    }
+}
+
+impl Default for Supervisor {
+    fn default() -> Self {
+        Self::SYSTEMD
+    }
+}
+
+impl HasOptions for Supervisor {
+    const OPTIONS: &'static [Field] = &[
+        seconds("restart_delay_us", 0, HOUR),
+        seconds("max_restart_delay_us", MS, HOUR).or_none(300_000_000),
+        part::<StartLimit>("start_limit"),
+        part::<LivenessProbe>("liveness_probe"),
+    ];
+}
+
+/// The supervisor gives up on a process that needs more restarts than this.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(default, deny_unknown_fields)]
+#[non_exhaustive]
+pub struct StartLimit {
+    /// The number of restarts (systemd: `StartLimitBurst`).
+    pub starts: u8,
+    /// The period in which they count (systemd: `StartLimitIntervalSec`).
+    pub within_us: Micros,
+}
+
+impl StartLimit {
+    const SYSTEMD: Self = Self { starts: 5, within_us: 10_000_000 };
+}
+
+impl Default for StartLimit {
+    fn default() -> Self {
+        Self::SYSTEMD
+    }
+}
+
+impl HasOptions for StartLimit {
+    const OPTIONS: &'static [Field] = &[count("starts", 1, 100), seconds("within_us", MS, HOUR)];
+}
+
+/// A liveness probe.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(default, deny_unknown_fields)]
+#[non_exhaustive]
+pub struct LivenessProbe {
+    /// The interval between two probes (`periodSeconds`).
+    pub period_us: Micros,
+    /// Consecutive failed probes before the process is killed (`failureThreshold`).
+    pub failures: u8,
+}
+
+impl LivenessProbe {
+    const KUBERNETES: Self = Self { period_us: 10_000_000, failures: 3 };
+}
+
+impl Default for LivenessProbe {
+    fn default() -> Self {
+        Self::KUBERNETES
+    }
+}
+
+impl HasOptions for LivenessProbe {
+    const OPTIONS: &'static [Field] = &[seconds("period_us", POLL_US.cast_signed(), HOUR), count("failures", 1, 100)];
+}

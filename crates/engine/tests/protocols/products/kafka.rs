@@ -1,0 +1,56 @@
+//! Kafka: what `acks`, `min.insync.replicas`, unclean election and controlled shutdown trade for each other.
+
+use ha_lab_engine::scenario::products::product;
+use serde_json::json;
+
+use super::{Setup, node};
+
+/// Three brokers with one partition, which the first leads, and 20 writes a second.
+fn kafka(settings: &[(&str, &str)]) -> Setup {
+    let kafka = product("kafka").unwrap();
+    let document = kafka.apply(&kafka.deployment(3).unwrap(), settings).unwrap().document;
+    Setup { document, faults: Vec::new() }.set("clients.mean_gap_us", 100_000).set("clients.read_permille", 0)
+}
+
+#[test]
+fn only_acks_all_keeps_the_writes_that_a_leader_has_not_replicated() {
+    for (acks, loses) in [("all", false), ("1", true)] {
+        let cut = |follower| json!({ "cut": { "from": node(0), "to": node(follower) } });
+        let setup = kafka(&[("acks", acks)]).act(10.0, &cut(1)).act(10.0, &cut(2)).at(12.0, "machine_crash", node(0));
+        for run in setup.runs(30) {
+            assert_eq!((run.metrics().writes.lost > 0, run.metrics().failovers), (loses, 1), "acks={acks}");
+        }
+    }
+}
+
+#[test]
+fn writes_stop_below_min_insync_replicas_and_resume_with_a_follower() {
+    for (minimum, stops) in [("1", false), ("2", true)] {
+        let setup = kafka(&[("min.insync.replicas", minimum)]);
+        let setup = setup.at(5.0, "stop", node(1)).at(10.0, "stop", node(2)).at(30.0, "restart", node(1));
+        let run = setup.run(60, 1);
+        let expected = if stops { 19.0..26.0 } else { 0.0..1.0 };
+        assert!(expected.contains(&run.downtime()), "minimum {minimum}: {:?}", run.outages());
+        assert_eq!(run.metrics().writes.lost, 0);
+    }
+}
+
+#[test]
+fn an_unclean_election_ends_the_outage_and_loses_writes() {
+    for unclean in [false, true] {
+        let setup = kafka(&[("unclean.leader.election.enable", &unclean.to_string())]);
+        let alone = setup.at(5.0, "stop", node(1)).at(7.0, "stop", node(2));
+        let run = alone.at(15.0, "machine_crash", node(0)).at(16.0, "restart", node(1)).run(60, 1);
+        assert_eq!((run.metrics().writes.lost > 100, run.downtime() < 15.0), (unclean, unclean), "{:?}", run.outages());
+    }
+}
+
+#[test]
+fn a_controlled_shutdown_does_not_wait_for_the_session_timeout() {
+    for (enabled, expected) in [("true", 0.0..1.0), ("false", 7.0..10.0)] {
+        for run in kafka(&[("controlled.shutdown.enable", enabled)]).at(10.0, "stop", node(0)).runs(25) {
+            assert!(expected.contains(&run.downtime()), "{enabled}: {:?}", run.outages());
+            assert_eq!(run.metrics().writes.lost, 0);
+        }
+    }
+}
