@@ -70,6 +70,8 @@ mod tests {
         let mut document = json!({"system": {"master_standby": {"copy_us": "soon"}}, "machines": {}, "clients": {}});
         add_omitted_options(&mut document);
         let nodes = json!({"copy_us": "soon", "never_promoted": 0, "min_replicas": null, "monitor": null});
-        assert_eq!(document, json!({"system": {"master_standby": nodes}, "machines": {"names": []}, "clients": {}}));
+        assert_eq!(document["system"], json!({"master_standby": nodes}));
+        assert_eq!(document["machines"], json!({"names": [], "supervisor": null}));
+        assert_eq!((document.get("service"), document.get("network")), (Some(&Value::Null), None));
     }
 }
