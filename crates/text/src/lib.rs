@@ -114,6 +114,7 @@ pub mod released_log;
 mod schedule;
 mod sentinel;
 mod service_labels;
+pub mod service_stage;
 mod share;
 pub mod spacetime;
 pub mod status;

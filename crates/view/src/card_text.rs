@@ -162,7 +162,7 @@ fn warning(applies: bool, word: &'static str) -> Option<Flag> {
 
 impl CardFormatter<'_> {
     /// Returns the badge of a machine that isn't running, or `None` if it is up.
-    fn not_running_badge(&self, machine: MachineId, health: Health) -> Option<Badge> {
+    pub(crate) fn not_running_badge(&self, machine: MachineId, health: Health) -> Option<Badge> {
         Some(match health {
             Health::Down => badge(Icon::Cross, text!(self.lang, down_word), Tone::Down),
             Health::Frozen => badge(Icon::Snow, text!(self.lang, frozen_word), Tone::Frozen),

@@ -5,7 +5,7 @@ use ha_lab_engine::scenario::{Action, Target};
 use ha_lab_sim::{MachineId, SimTime, World};
 use ha_lab_systems::ha::Ha;
 
-use super::{Path, Point, StageLayout, current_routes, is_crowded, is_probe_message, progress};
+use super::{Path, Point, StageLayout, current_routes, is_crowded, is_probe_message, progress, service_stage};
 
 /// The distance between a link and the messages that travel along it.
 pub const LANE_OFFSET: f64 = 4.0;
@@ -39,18 +39,26 @@ pub fn nearest(
     point: Point,
     radius: f64,
 ) -> Option<(Flight, Point)> {
+    let nearest = |marks: &mut dyn Iterator<Item = (Flight, Point)>| {
+        marks
+            .filter(|(_, at)| at.distance(point) <= radius)
+            .min_by(|a, b| a.1.distance(point).total_cmp(&b.1.distance(point)))
+    };
+    if plan.service.is_some() {
+        let drawn = service_stage::moving(player, plan, pace.speed_permille, reduced_motion).into_iter();
+        let in_flight = drawn.filter(|message| !message.is_lost && message.flight.arrives > player.now());
+        return nearest(&mut in_flight.map(|message| (message.flight, message.at)));
+    }
     let is_drawn =
         |flight: &&Flight| !flight.held && !is_probe_message(player.world(), flight.from, flight.to, &flight.brief);
     let mut moving: Vec<&Flight> = player.flights().filter(is_drawn).collect();
     ha_lab_systems::sort::by_key(&mut moving, |flight| (flight.from, flight.to));
     let routes = moving.chunk_by(|one, other| (one.from, one.to) == (other.from, other.to));
-    let marks = routes.filter(|flights| stream_rate(flights, pace, player.now()).is_none()).flat_map(|flights| {
+    let mut marks = routes.filter(|flights| stream_rate(flights, pace, player.now()).is_none()).flat_map(|flights| {
         let route = plan.route(flights[0].from, flights[0].to);
         flights.iter().map(move |flight| (**flight, position(&route, flight, player.now(), reduced_motion)))
     });
-    marks
-        .filter(|(_, at)| at.distance(point) <= radius)
-        .min_by(|one, other| one.1.distance(point).total_cmp(&other.1.distance(point)))
+    nearest(&mut marks)
 }
 
 /// Returns the action that drops the message with this ID, if it is moving.

@@ -32,6 +32,7 @@ fn fixed_texts_are_well_formed() {
             evaluate::EvaluateTexts::ALL,
             choose::ChooseTexts::ALL,
             partition::PartitionTexts::ALL,
+            service_stage::ServiceStageTexts::ALL,
             forecast::ForecastTexts::ALL,
         ]
         .concat(),

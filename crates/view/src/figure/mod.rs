@@ -23,6 +23,7 @@ mod marks;
 mod metrics;
 mod outage;
 mod palette;
+mod service;
 mod simple_stage;
 mod spacetime;
 mod stage;

@@ -32,6 +32,10 @@ enum Gauge {
 impl Scene<'_> {
     /// Draws the stage of a run that plays at this speed.
     pub(super) fn simple(&self, svg: &mut Svg, speed_permille: u32) {
+        if let Some(service) = &self.stage.service {
+            self.service(service, svg, speed_permille);
+            return;
+        }
         self.areas(svg);
         self.wires(svg);
         self.headings(svg);

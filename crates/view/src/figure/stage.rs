@@ -41,19 +41,10 @@ pub fn stage(player: &Player, options: &FigureOptions) -> String {
     caption(&mut svg, player, stage.width, 1.0);
     svg.open_group(0.0, HEADER_HEIGHT);
     let scene = Scene { player, stage: &stage, names: &names, options };
-    scene.areas(&mut svg);
-    scene.wires(&mut svg);
-    scene.headings(&mut svg);
-    for placement in &stage.places {
-        scene.helper(placement, &mut svg);
-    }
-    for hub in &stage.hubs {
-        scene.hub(hub, &mut svg);
-    }
-    for node_card in scene.cards() {
-        card(&node_card, stage.density, &mut svg);
-    }
-    let shapes = scene.messages(&mut svg);
+    let shapes = match &stage.service {
+        Some(service) => scene.service(service, &mut svg, player.scenario().view.speed_permille),
+        None => scene.detailed(&mut svg),
+    };
     svg.close_group();
     legend(&shapes, Point::new(MARGIN, height - 11.0), stage.width, &mut svg);
     svg.finish()
@@ -68,6 +59,23 @@ pub(super) struct Scene<'a> {
 }
 
 impl Scene<'_> {
+    /// Draws the system with detailed cards, and returns the shapes of its messages.
+    fn detailed(&self, svg: &mut Svg) -> Vec<Shape> {
+        self.areas(svg);
+        self.wires(svg);
+        self.headings(svg);
+        for placement in &self.stage.places {
+            self.helper(placement, svg);
+        }
+        for hub in &self.stage.hubs {
+            self.hub(hub, svg);
+        }
+        for node_card in self.cards() {
+            card(&node_card, self.stage.density, svg);
+        }
+        self.messages(svg)
+    }
+
     /// Returns the formatter for the cards' text.
     pub(super) fn formatter(&self) -> CardFormatter<'_> {
         CardFormatter {

@@ -1,9 +1,11 @@
 //! The stage of a service: tiers as columns, and zones as boxes across them. On a phone, tiers are rows and zones are columns.
 //!
 //! A service's [`StageLayout`](crate::StageLayout) has its machines and links like any other, and a [`ServiceStage`] with the remaining boxes.
-//! Boxes never overlap or leave the stage.
+//! Boxes never overlap or leave the stage. A [`Picture`] says what they show at the playhead, and [`moving`] where the messages are.
 
+mod flow;
 mod grid;
+mod picture;
 mod placer;
 mod plan;
 mod wires;
@@ -11,7 +13,9 @@ mod wires;
 use ha_lab_sim::MachineId;
 use ha_lab_systems::ha::service::Tier;
 
+pub use self::flow::{Moving, moving};
 pub(crate) use self::grid::fit;
+pub use self::picture::{Card, Gauge, Heading, Label, Load, Picture, Wire, WireState, Zone, ZoneLink};
 pub(crate) use self::plan::Plan;
 use self::wires::Router;
 use crate::{Path, Rect};

@@ -7,7 +7,7 @@ use ha_lab_sim::{Loss, MachineId};
 use ha_lab_text::gist;
 use ha_lab_view as view;
 use ha_lab_view::messages::{self, LANE_OFFSET};
-use ha_lab_view::{Path, Tint};
+use ha_lab_view::{Path, Tint, service_stage};
 use litemap::LiteMap;
 
 use super::painter::Painter;
@@ -39,8 +39,23 @@ impl Animation {
         self.painter.is_attached()
     }
 
+    #[inline(never)]
+    fn paint_service(&self, lab: &Lab) {
+        self.painter.clear();
+        for message in service_stage::moving(&lab.player, &lab.plan, lab.pace.speed_permille, lab.env.reduced_motion) {
+            if message.is_lost {
+                self.painter.cross(message.at, 0.0);
+            } else {
+                self.painter.mark(message.at, message.mark, false);
+            }
+        }
+    }
+
     /// Paints the messages and the countdown rings at the playhead.
     pub fn paint(&mut self, lab: &Lab) {
+        if lab.plan.service.is_some() {
+            return self.paint_service(lab);
+        }
         update_rings(lab);
         let Self { painter, routes } = self;
         painter.clear();

@@ -14,10 +14,14 @@ pub fn items(lab: &Lab, machine: MachineId, effects: &Callback<Effect>) -> Html 
     let t = lab.lang.texts();
     let health = Health::of(lab.player.world().machine(machine).status());
     let item = |test_id: &str, text| Button { test_id: test_id.to_owned(), text, ..Button::default() };
+    let has_kill_button = match lab.part(machine) {
+        Part::Data(_) | Part::Member(_) => true,
+        Part::Client(_) => false,
+        _ => lab.plan.service.is_some(),
+    };
     html! {
         <>
-            // Cards have a Kill button of their own.
-            if !matches!(lab.part(machine), Part::Data(_) | Part::Member(_)) { { kill_button(lab, machine, health, effects) } }
+            if !has_kill_button { { kill_button(lab, machine, health, effects) } }
             { freeze_button(lab, machine, health, effects) }
             { item("menu-faults", t.more_faults).html(effects, Effect::Open(Dialog::Faults(machine))) }
             { item("menu-inspect", t.inspect).html(effects, Effect::Inspect(machine)) }

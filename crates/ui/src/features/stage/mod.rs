@@ -15,6 +15,7 @@ mod node_card;
 mod painter;
 mod picture;
 mod pool;
+mod service;
 
 use std::convert::Infallible;
 
@@ -98,7 +99,8 @@ impl Feature for FailedRequests {
     type Msg = Infallible;
 
     fn view(&self, slot: Slot, lab: &Lab, _: &Link<Infallible>, _: Slots) -> Option<Html> {
-        (slot == Slot::PictureMarks).then(|| failures::view(lab))
+        // The cards of a service have their own labels.
+        (slot == Slot::PictureMarks && lab.plan.service.is_none()).then(|| failures::view(lab))
     }
 }
 

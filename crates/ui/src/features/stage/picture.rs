@@ -13,7 +13,7 @@ use yew::{Callback, Html, html};
 use super::alarms::{alarm, hint};
 use super::card::{click, faults_button, name_button};
 use super::node_card::card;
-use super::{cluster, pool};
+use super::{cluster, pool, service};
 use crate::core::{Effect, Lab, Slot, Slots};
 use crate::widgets::button::on;
 use crate::widgets::icons::Icon;
@@ -32,6 +32,9 @@ pub fn view(lab: &Lab, effects: &Callback<Effect>, slots: Slots) -> Html {
     } else {
         format!("{}height:{}px", if lab.env.narrow { "" } else { "min-" }, whole(height.ceil()))
     };
+    if lab.plan.service.is_some() {
+        return service::view(lab, size, effects, slots);
+    }
     let routes = view::current_routes(lab.player.world());
     html! {
         <div class="picture" id={lab.id("picture")} style={size}>
@@ -141,36 +144,38 @@ fn wires(lab: &Lab, routes: &Routes, effects: &Callback<Effect>) -> Html {
 
 /// Renders a button on each link that cuts or repairs it.
 fn handles(lab: &Lab, effects: &Callback<Effect>) -> Html {
-    let t = lab.lang.texts();
     // The simple view has handles only on broken links.
     let links =
         lab.plan.links.iter().enumerate().filter(|(_, link)| lab.details || lab.link_state(link) != (false, false));
-    let handles = links.map(|(index, link)| {
-        let (cut, impaired) = lab.link_state(link);
-        let name = |id| lab.names.name(lab.lang, id);
-        let other = if link.net { lab.lang.cluster_texts().net_label } else { t.clients };
-        let other = link.ends.1.map_or_else(|| other.to_owned(), name);
-        let verb = if cut || impaired { t.mend_link } else { t.cut_link };
-        let state = if cut {
-            t.link_cut
-        } else if impaired {
-            t.link_impaired
-        } else {
-            ""
-        };
-        let title = format!("{verb}: {} – {other} {state}", name(link.ends.0)).trim_end().to_owned();
-        let style = format!("left:{}px;top:{}px", whole(link.handle.x), whole(link.handle.y));
-        html! {
-            <button type="button" key={link.name.clone()} id={lab.id(&format!("link-{index}"))}
-                class={class_list(&[("handle", true), ("cut", cut), ("impaired", impaired)])} style={style}
-                data-testid={format!("link-{}", link.name)} title={title.clone()} aria-label={title}
-                data-state={if cut { "cut" } else if impaired { "impaired" } else { "up" }}
-                onclick={on(effects, Effect::ToggleLink(index))}>
-                { if cut || impaired { Icon::Chain } else { Icon::Scissors }.html() }
-            </button>
-        }
-    });
-    html! { <>{ for handles }</> }
+    html! { <>{ for links.map(|(index, _)| handle(lab, index, effects)) }</> }
+}
+
+/// Renders the button of the link with this index in the plan.
+pub fn handle(lab: &Lab, index: usize, effects: &Callback<Effect>) -> Html {
+    let (t, link) = (lab.lang.texts(), &lab.plan.links[index]);
+    let (cut, impaired) = lab.link_state(link);
+    let name = |id| lab.names.name(lab.lang, id);
+    let other = if link.net { lab.lang.cluster_texts().net_label } else { t.clients };
+    let other = link.ends.1.map_or_else(|| other.to_owned(), name);
+    let verb = if cut || impaired { t.mend_link } else { t.cut_link };
+    let state = if cut {
+        t.link_cut
+    } else if impaired {
+        t.link_impaired
+    } else {
+        ""
+    };
+    let title = format!("{verb}: {} – {other} {state}", name(link.ends.0)).trim_end().to_owned();
+    let style = format!("left:{}px;top:{}px", whole(link.handle.x), whole(link.handle.y));
+    html! {
+        <button type="button" key={link.name.clone()} id={lab.id(&format!("link-{index}"))}
+            class={class_list(&[("handle", true), ("cut", cut), ("impaired", impaired)])} style={style}
+            data-testid={format!("link-{}", link.name)} title={title.clone()} aria-label={title}
+            data-state={if cut { "cut" } else if impaired { "impaired" } else { "up" }}
+            onclick={on(effects, Effect::ToggleLink(index))}>
+            { if cut || impaired { Icon::Chain } else { Icon::Scissors }.html() }
+        </button>
+    }
 }
 
 /// Renders a machine other than a data node: clients, an ensemble member or a [`device`].

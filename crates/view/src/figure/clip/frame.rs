@@ -12,7 +12,7 @@ use crate::figure::svg::{Paint, Svg, TextStyle, name_width, width, wrap};
 use crate::figure::{FigureOptions, heading};
 use crate::narration::{Narration, Progress};
 use crate::partition::Cuts;
-use crate::{Icon, Point, Rect, RouterKind, Shape, StageLayout, StageOptions, is_probe_message, mark};
+use crate::{Icon, Point, Rect, RouterKind, Shape, StageLayout, StageOptions, Zoom, fit_stage, is_probe_message, mark};
 
 /// The measures of the wide or the narrow layout. A frame is laid out at `width`, and then scaled to its size in pixels.
 #[derive(Clone, Copy, Debug)]
@@ -34,6 +34,8 @@ const STEPS_HEIGHT: f64 = 34.0;
 const LEGEND_HEIGHT: f64 = 22.0;
 /// What the stage gets beyond its usual height, so that messages can be followed along its wires.
 const WIRE_HEIGHT: f64 = 32.0;
+/// The height of a service in the wide layout, without [`WIRE_HEIGHT`].
+const SERVICE_HEIGHT: f64 = 330.0;
 
 /// Returns the caption's text.
 pub(super) fn caption_of(narration: &Narration, lang: Lang, names: &Names) -> String {
@@ -44,6 +46,11 @@ pub(super) fn caption_of(narration: &Narration, lang: Lang, names: &Names) -> St
 fn lay_out(player: &Player, names: &Names, width: f64, height: f64) -> (StageLayout, f64) {
     let (config, mut options) = (player.world().config(), StageOptions::of(player, names, true));
     options.without_buttons = true;
+    if options.service.is_some() {
+        let limit = if width < WIDE.width { 0.0 } else { SERVICE_HEIGHT };
+        let size = (width, if height > 0.0 { height } else { limit });
+        return fit_stage(&config.layout, RouterKind::from(&config.router), size, &options, Zoom::WHOLE);
+    }
     let at_height =
         |height| StageLayout::with_options(&config.layout, RouterKind::from(&config.router), (width, height), &options);
     let scale = width / at_height(0.0).width;

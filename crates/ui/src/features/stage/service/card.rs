@@ -1,0 +1,57 @@
+//! The compact card of a machine in a service.
+
+use ha_lab_engine::scenario::{Action, Target};
+use ha_lab_systems::ha::Part;
+use ha_lab_view::service_stage::{Card, Gauge};
+use ha_lab_view::{Health, whole};
+use yew::{Callback, Html, html};
+
+use super::super::card::{ballots, click, name_button};
+use super::label;
+use crate::core::{Effect, Lab};
+use crate::widgets::button::{Button, on};
+use crate::widgets::icons::Icon;
+use crate::widgets::styles::{class_list, position_style};
+
+pub fn view(lab: &Lab, card: &Card, effects: &Callback<Effect>) -> Html {
+    let (machine, number) = (card.machine, card.machine.number());
+    let class = class_list(&[
+        ("box node s-card", true),
+        (card.tone.word(), true),
+        ("selected", lab.details && lab.selected == machine),
+    ]);
+    let gauge = match card.gauge {
+        Gauge::None => html! {},
+        Gauge::Bar(share, colour) => {
+            let style = format!("width:{}%;background:var({colour})", whole(100.0 * share.min(1.0)));
+            html! { <div class="s-gauge" aria-hidden="true"><i {style}></i></div> }
+        }
+        Gauge::Votes(votes) => ballots(votes),
+    };
+    html! {
+        <article {class} style={position_style(card.rect)} key={number} data-testid={format!("node-{number}")} data-role={card.role}
+            data-state={card.health.word()} aria-label={format!("{}: {}", card.name.text, card.line.text)}
+            title={(!card.detail.is_empty()).then(|| card.detail.clone())} onclick={on(effects, click(lab, machine))}>
+            { name_button(lab, machine, "s-who", effects, html! { <>{ label("s-name", &card.name) }</> }) }
+            { label("s-line", &card.line) }
+            { kill_button(lab, card, effects) }
+            { gauge }
+            if let Some(tag) = &card.tag { <span class="s-tag">{ tag.clone() }</span> }
+            if let Some(failure) = &card.failure {
+                <span class="s-failed" data-testid={format!("failed-{number}")}>{ failure.clone() }</span>
+            }
+        </article>
+    }
+}
+
+/// Renders Kill, or Restart if the machine is down. Clients that run have neither.
+fn kill_button(lab: &Lab, card: &Card, effects: &Callback<Effect>) -> Html {
+    let (t, on) = (lab.lang.texts(), Target::of(&lab.player.world().config().layout, card.machine));
+    let (id, class, icon, verb, action) = match card.health {
+        Health::Down => ("restart", "go", Icon::Refresh, t.restart_node, Action::Restart { on }),
+        _ if matches!(lab.part(card.machine), Part::Client(_)) => return html! {},
+        _ => ("kill", "kill", Icon::Cross, t.kill, Action::MachineCrash { on }),
+    };
+    let (test_id, title) = (format!("{id}-{}", card.machine.number()), format!("{verb}: {}", card.name.text));
+    Button { test_id, class, icon: Some(icon), title: &title, ..Button::default() }.html(effects, Effect::Act(action))
+}

@@ -1,0 +1,145 @@
+//! The stage of a service in a figure or a clip. It has the page's picture, without the buttons.
+
+use super::cards::colours;
+use super::stage::Scene;
+use super::svg::{Paint, Svg, TextStyle};
+use crate::service_stage::{Card, Gauge, Heading, Label, Load, Picture, ServiceStage, Zone, ZoneLink, moving};
+use crate::{Path, Point, Rect, Shape, Tone};
+
+impl Scene<'_> {
+    /// Draws a service that plays at this speed, and returns the shapes of its messages.
+    pub(super) fn service(&self, service: &ServiceStage, svg: &mut Svg, speed_permille: u32) -> Vec<Shape> {
+        let words = (self.names, self.options.lang);
+        let Some(picture) = Picture::of(self.player, self.stage, words, speed_permille) else { return Vec::new() };
+        for region in &service.regions {
+            svg.rect(*region, 14.0, Paint::line("--edge", 1.0).dashed("5 4"));
+        }
+        picture.zones.iter().for_each(|each| zone(each, svg));
+        for gap in picture.zone_links.iter().filter(|link| link.is_cut).filter_map(|link| link.place.gap) {
+            let (from, to) = if service.is_upright {
+                (gap.top_middle(), gap.bottom_middle())
+            } else {
+                (gap.left_middle(), gap.right_middle())
+            };
+            svg.path(&Path::line(from, to).d, Paint::line("--down-line", 2.0).dashed("6 6"));
+        }
+        for wire in &picture.wires {
+            let (_, colour, dashes) = wire.state.style();
+            svg.path(&wire.d, Paint::line(colour, wire.width).dashed(dashes));
+        }
+        for bundle in &service.bundles {
+            svg.rect(*bundle, 10.0, Paint::fill("--sunken").framed("--accent-line", 1.0));
+        }
+        let messages = moving(self.player, self.stage, speed_permille, false);
+        for message in &messages {
+            if message.is_lost { svg.cross(message.at, 4.0) } else { svg.mark(message.at, message.mark) }
+        }
+        picture.headings.iter().for_each(|each| heading(each, service.is_upright, svg));
+        picture.zone_links.iter().for_each(|each| zone_link(each, svg));
+        load(&picture.load, svg);
+        picture.cards.iter().for_each(|each| card(each, svg));
+        picture.cards.iter().for_each(|each| pills(each, svg));
+        messages.iter().map(|message| message.mark.shape).collect()
+    }
+}
+
+fn label(label: &Label, at: Point, max_width: f64, style: TextStyle, svg: &mut Svg) {
+    svg.text(at, max_width + 0.5, TextStyle { size: label.size, ..style }, &label.text);
+}
+
+fn zone(zone: &Zone, svg: &mut Svg) {
+    let [fill, edge, ink] = match zone.has_majority {
+        _ if zone.is_down => ["--down-soft", "--down-line", "--down"],
+        Some(true) => ["--up-soft", "--up", "--up"],
+        Some(false) => ["--warn-soft", "--warn-line", "--warn"],
+        None => ["--surface", "--line", "--muted"],
+    };
+    svg.rect(zone.rect, 12.0, Paint::fill(fill).framed(edge, 1.2));
+    let (x, y, max_width) = (zone.label.right() - 8.0, zone.label.y, zone.label.w - 12.0);
+    label(&zone.name, Point::new(x, y + 19.0), max_width, TextStyle::bold(0.0, "--ink").to_the_left(), svg);
+    label(&zone.note, Point::new(x, y + 34.0), max_width, TextStyle::plain(0.0, ink).to_the_left(), svg);
+}
+
+fn zone_link(link: &ZoneLink, svg: &mut Svg) {
+    let rect = link.place.button;
+    let [fill, edge, ink] =
+        if link.is_cut { ["--down-soft", "--down-line", "--down"] } else { ["--surface", "--line", "--muted"] };
+    svg.rect(rect, 12.0, Paint::fill(fill).framed(edge, 1.0));
+    label(
+        &link.label,
+        Point::new(rect.centre().x, rect.y + 16.0),
+        rect.w - 12.0,
+        TextStyle::plain(0.0, ink).centred(),
+        svg,
+    );
+}
+
+fn heading(heading: &Heading, is_upright: bool, svg: &mut Svg) {
+    let Rect { x, y, w, .. } = heading.rect;
+    let metrics = TextStyle::plain(0.0, if heading.is_failing { "--down" } else { "--muted" });
+    let (title, subtitle) = (TextStyle::bold(0.0, "--ink"), TextStyle::plain(0.0, "--accent"));
+    if is_upright {
+        let width = |label: &Label, style| svg.width(&label.text, TextStyle { size: label.size, ..style });
+        let beside = width(&heading.title, title) + 8.0;
+        let widest = (beside + width(&heading.subtitle, subtitle)).max(width(&heading.metrics, metrics));
+        svg.rect(Rect { w: (widest + 10.0).min(w), ..heading.rect }, 6.0, Paint::fill("--bg"));
+        label(&heading.title, Point::new(x + 5.0, y + 14.0), w, title, svg);
+        label(&heading.subtitle, Point::new(x + 5.0 + beside, y + 14.0), w - beside, subtitle, svg);
+        label(&heading.metrics, Point::new(x + 5.0, y + 28.0), w, metrics, svg);
+    } else {
+        for (line, style, baseline) in
+            [(&heading.title, title, 13.0), (&heading.subtitle, subtitle, 28.0), (&heading.metrics, metrics, 43.0)]
+        {
+            label(line, Point::new(x + w / 2.0, y + baseline), w, style.centred(), svg);
+        }
+    }
+}
+
+fn load(load: &Load, svg: &mut Svg) {
+    let (rect, style) = (load.rect, TextStyle::bold(12.5, "--ink").centred());
+    svg.text(Point::new(rect.centre().x, rect.y + 18.0), rect.w, style, &load.steps[load.position].1);
+}
+
+fn card(card: &Card, svg: &mut Svg) {
+    let Rect { x, y, w, h } = card.rect;
+    let [edge, fill, soft, ink] = colours(card.tone);
+    let is_alarming = matches!(card.tone, Tone::Down | Tone::Warn | Tone::Suspects);
+    let frame = Paint::fill(if is_alarming { soft } else { fill }).framed(edge, 1.3);
+    svg.rect(card.rect, 8.0, if card.tone == Tone::Down { frame.dashed("7 4") } else { frame });
+    let middle = y + h / 2.0;
+    label(&card.name, Point::new(x + 8.0, middle - 4.0), w - 14.0, TextStyle::bold(0.0, "--ink"), svg);
+    label(&card.line, Point::new(x + 8.0, middle + 10.5), w - 14.0, TextStyle::plain(0.0, ink), svg);
+    let bar = Rect { x: x + 8.0, y: y + h - 5.5, w: w - 16.0, h: 3.0 };
+    match card.gauge {
+        Gauge::None => {}
+        Gauge::Bar(share, colour) => {
+            svg.rect(bar, 1.5, Paint::fill("--line"));
+            svg.rect(Rect { w: bar.w * share.min(1.0), ..bar }, 1.5, Paint::fill(colour));
+        }
+        Gauge::Votes(votes) => {
+            let pitch = bar.w / f64::from(votes.voters.max(1));
+            for index in 0..votes.voters {
+                let paint = Paint::fill(if index < votes.votes { "--vote" } else { "--surface" }).framed("--vote", 1.0);
+                svg.rect(
+                    Rect { x: bar.x + f64::from(index) * pitch, y: bar.y - 0.5, w: pitch - 3.0, h: 4.0 },
+                    1.0,
+                    paint,
+                );
+            }
+        }
+    }
+}
+
+/// Draws the labels on a card's edges: why calls fail, and its tag.
+fn pills(card: &Card, svg: &mut Svg) {
+    let failure = (&card.failure, card.rect.y - 10.0, ["--down-soft", "--down-line", "--down"]);
+    let tag = (&card.tag, card.rect.bottom() - 7.0, ["--surface", "--edge", "--muted"]);
+    for (text, y, [fill, edge, ink]) in [failure, tag] {
+        let Some(text) = text else { continue };
+        let style = TextStyle::bold(10.0, ink).centred();
+        let w = svg.width(text, style) + 10.0;
+        let pill = Rect { x: (card.rect.right() - 4.0 - w).max(0.0), y, w, h: 14.0 };
+        svg.rect(pill, 7.0, Paint::fill(fill).framed(edge, 1.0));
+        svg.text(Point::new(pill.centre().x, y + 10.5), w, style, text);
+    }
+}

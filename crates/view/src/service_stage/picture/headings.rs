@@ -1,0 +1,193 @@
+//! The heading of a tier: its name, its main settings, and its load, errors and latency.
+
+use ha_lab_systems::ha::cluster::Protocol;
+use ha_lab_systems::ha::config::{ReplicationMode, Router, SystemKind};
+use ha_lab_systems::ha::ingress::Ingress;
+use ha_lab_systems::ha::pool::{BalancerConfig, WorkerConfig};
+use ha_lab_systems::ha::protection::CallPolicy;
+use ha_lab_systems::ha::service::Tier;
+use ha_lab_text::{length, service_stage as say, tiers};
+
+use super::{Label, Source};
+use crate::Rect;
+use crate::figure::{TextStyle, width};
+use crate::service_stage::Column;
+
+/// The heading of a column.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct Heading {
+    /// The tier's name in files and tests, or `failover`.
+    pub id: &'static str,
+    /// Its bounds.
+    pub rect: Rect,
+    /// The tier's name.
+    pub title: Label,
+    /// The main settings that fit.
+    pub subtitle: Label,
+    /// The calls of the last second, the share that failed, and their mean response time.
+    pub metrics: Label,
+    /// Whether more than 1 % of the calls failed.
+    pub is_failing: bool,
+}
+
+/// Returns the texts whose condition holds.
+fn those(texts: &[(bool, &str)]) -> Vec<String> {
+    texts.iter().filter(|(applies, _)| *applies).map(|(_, text)| (*text).to_owned()).collect()
+}
+
+impl Source<'_> {
+    pub(super) fn heading(&self, column: &Column) -> Heading {
+        let (rect, lang) = (column.heading, self.lang);
+        let (id, title) = match column.tier {
+            _ if column.is_failover => ("failover", lang.service_stage().failover),
+            tier => (tier_id(tier), tiers::tier(lang, tier)),
+        };
+        let (bold, small) = (TextStyle::bold(13.0, ""), TextStyle::plain(11.5, ""));
+        let beside_title = if self.service.is_upright { width(title, bold) + 20.0 } else { 0.0 };
+        let calls = match column.tier {
+            Tier::Clients => self.counts.calls_from(&column.machines),
+            _ => self.counts.calls_to(&column.machines),
+        };
+        let ended = calls.served + calls.misses + calls.failed;
+        let mut metrics = Vec::new();
+        if calls.sent + ended > 0 {
+            metrics.push(say::calls(lang, calls.sent));
+            metrics.extend((calls.failed > 0).then(|| say::errors(lang, calls.failed, ended)));
+            metrics.extend(calls.mean_response_us().map(|us| say::latency(lang, us)));
+        }
+        let settings = if column.is_failover { self.failover_settings() } else { self.settings(column.tier) };
+        Heading {
+            id,
+            rect,
+            title: self.label(title, rect.w, bold),
+            subtitle: self.list(&settings, rect.w - beside_title, small),
+            metrics: self.label(&metrics.join(" · "), rect.w, small),
+            is_failing: calls.failed * 100 > ended,
+        }
+    }
+
+    /// Returns a tier's main settings, the most important first.
+    fn settings(&self, tier: Tier) -> Vec<String> {
+        let (config, lang, t) = (self.world.config(), self.lang, self.lang.service_stage());
+        let (service, ttl) = (config.service.as_ref(), |us| format!("TTL {}", length(lang, us)));
+        let is_entry =
+            config.layout.entry_points().iter().any(|id| config.layout.tier(config.layout.part(*id)) == tier);
+        let keepalived = those(&[(is_entry && matches!(config.ingress, Some(Ingress::Keepalived(_))), "keepalived")]);
+        let own = match (tier, &config.system) {
+            (Tier::Clients, _) => Some(self.retry_settings(&config.clients.call_policy())),
+            (Tier::Ingress, _) => config.ingress.as_ref().and_then(|ingress| {
+                let (manager, is_dns) = (ingress.traffic_manager()?, matches!(ingress, Ingress::Dns(_)));
+                let kind = if is_dns { "DNS" } else { t.global_balancer };
+                Some(those(&[(true, kind), (is_dns, &ttl(manager.ttl_us)), (manager.check.is_none(), t.manual)]))
+            }),
+            (Tier::LoadBalancers, _) => return self.balancer_settings(config.load_balancers(), keepalived),
+            (Tier::Apps, SystemKind::Pool(pool)) => Some(self.server_settings(&pool.worker, None)),
+            (Tier::Apps, _) => {
+                service.map(|service| self.server_settings(&service.app.worker, Some(&service.app.database)))
+            }
+            (Tier::Dependency, _) => service.and_then(|service| service.dependency).map(|dependency| {
+                let call = dependency.call;
+                let bulkhead = if call.bulkhead.is_some() { t.bulkhead } else { t.no_bulkhead };
+                let timeout = say::timeout(lang, call.timeout_us);
+                those(&[(true, bulkhead), (call.circuit_breaker.is_some(), t.breaker), (true, &timeout)])
+            }),
+            (Tier::Cache, _) => service.and_then(|service| service.cache).map(|cache| {
+                those(&[
+                    (true, &ttl(cache.ttl_us)),
+                    (cache.coalesce, t.coalescing),
+                    (cache.ttl_jitter_permille > 0, t.jitter),
+                ])
+            }),
+            (Tier::Router, _) => Some(match config.router {
+                Router::Dns(dns) => vec!["DNS".to_owned(), ttl(dns.ttl_us)],
+                Router::Proxy(_) => vec![lang.options().proxy.name.to_owned()],
+                _ => vec![lang.texts().balancer.to_owned()],
+            }),
+            (Tier::Database, _) => Some(self.database_settings()),
+        };
+        [keepalived, own.unwrap_or_default()].concat()
+    }
+
+    fn retry_settings(&self, policy: &CallPolicy) -> Vec<String> {
+        let (t, retries) = (self.lang.service_stage(), policy.attempts.saturating_sub(1));
+        let backoff = match (policy.backoff_us, policy.full_jitter) {
+            (0, _) => t.no_backoff,
+            (_, true) => t.jitter,
+            (_, false) => t.backoff,
+        };
+        those(&[
+            (true, &say::retries(self.lang, retries)),
+            (policy.circuit_breaker.is_some(), t.breaker),
+            (retries > 0 && policy.retry_budget.is_some(), t.retry_budget),
+            (retries > 0, backoff),
+            (policy.rate_limit.is_some(), t.rate_limit),
+        ])
+    }
+
+    fn balancer_settings(&self, balancer: Option<&BalancerConfig>, keepalived: Vec<String>) -> Vec<String> {
+        let (Some(balancer), t) = (balancer, self.lang.service_stage()) else { return keepalived };
+        let protection =
+            those(&[(balancer.rate_limit.is_some(), t.rate_limit), (balancer.circuit_breaker.is_some(), t.breaker)]);
+        let retries = say::retries(self.lang, balancer.retries.map_or(0, |retries| retries.most));
+        [protection, keepalived, vec![retries]].concat()
+    }
+
+    fn server_settings(&self, worker: &WorkerConfig, database: Option<&CallPolicy>) -> Vec<String> {
+        let t = self.lang.service_stage();
+        let has_breaker = database.map(|policy| policy.circuit_breaker.is_some());
+        those(&[
+            (worker.rate_limit.is_some(), t.rate_limit),
+            (has_breaker == Some(true), t.breaker),
+            (worker.shed_after_us.is_some(), t.shedding),
+            (has_breaker == Some(false), t.no_breaker),
+            (true, &say::workers(self.lang, worker.servers)),
+        ])
+    }
+
+    fn ensemble_name(&self) -> Option<&'static str> {
+        self.world.config().ensemble().map(|ensemble| match ensemble.protocol {
+            Protocol::Raft(_) => "etcd",
+            Protocol::Zab(_) => "ZooKeeper",
+        })
+    }
+
+    fn database_settings(&self) -> Vec<String> {
+        let (config, o) = (self.world.config(), self.lang.options());
+        let product = self.player.scenario().product.as_deref().and_then(ha_lab_engine::scenario::products::product);
+        let kind = match config.nodes.replication.mode {
+            _ if matches!(config.system, SystemKind::Ensemble(_)) => self.ensemble_name().filter(|_| product.is_none()),
+            _ if config.layout.data.len() == 1 => Some(o.single.name),
+            _ if config.layout.storage.is_some() => Some(o.shared_storage.name),
+            ReplicationMode::Async | ReplicationMode::SharedStorage => Some(o.asynchronous.name),
+            ReplicationMode::SemiSync { .. } => Some(o.semi_sync.name),
+            ReplicationMode::Sync => Some(o.sync.name),
+        };
+        product.map(|product| product.title.as_str()).into_iter().chain(kind).map(str::to_owned).collect()
+    }
+
+    fn failover_settings(&self) -> Vec<String> {
+        let (layout, t) = (&self.world.config().layout, self.lang.texts());
+        those(&[
+            (!layout.members.is_empty(), self.ensemble_name().unwrap_or_default()),
+            (!layout.sentinels.is_empty(), "Sentinel"),
+            (layout.witness.is_some(), t.witness),
+            (layout.fencer.is_some(), "STONITH"),
+            (layout.operator.is_some(), self.lang.service_stage().manual),
+            (layout.storage.is_some(), t.storage),
+        ])
+    }
+}
+
+fn tier_id(tier: Tier) -> &'static str {
+    match tier {
+        Tier::Clients => "clients",
+        Tier::Ingress => "ingress",
+        Tier::LoadBalancers => "load_balancers",
+        Tier::Apps => "apps",
+        Tier::Dependency => "dependency",
+        Tier::Cache => "cache",
+        Tier::Router => "router",
+        Tier::Database => "database",
+    }
+}

@@ -1,0 +1,124 @@
+//! What a service's stage shows at the playhead, as texts, colors and paths. The page and the figures both draw this.
+
+mod cards;
+mod failures;
+mod headings;
+mod load;
+mod wires;
+mod zones;
+
+use ha_lab_engine::player::Player;
+use ha_lab_sim::{MachineId, World};
+use ha_lab_systems::ha::{Ha, Node};
+use ha_lab_systems::measure::TierCounts;
+use ha_lab_text::{Lang, Names};
+
+pub use self::cards::{Card, Gauge};
+pub use self::headings::Heading;
+pub use self::load::Load;
+pub(super) use self::wires::barrier;
+pub use self::wires::{Wire, WireState};
+pub use self::zones::{Zone, ZoneLink};
+use super::ServiceStage;
+use crate::figure::{TextStyle, width};
+use crate::partition::Cuts;
+use crate::{Rect, StageLayout};
+
+/// The smallest font size to which a text shrinks. A text that is still too long is truncated.
+const MIN_FONT_SIZE: f64 = 9.5;
+
+/// A service's stage at one time.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct Picture {
+    /// The heading of each column.
+    pub headings: Vec<Heading>,
+    /// The zones.
+    pub zones: Vec<Zone>,
+    /// The links between zones.
+    pub zone_links: Vec<ZoneLink>,
+    /// The links that are worth drawing.
+    pub wires: Vec<Wire>,
+    /// The card of each machine, in the order in which requests pass.
+    pub cards: Vec<Card>,
+    /// The load slider.
+    pub load: Load,
+    /// The button that ends a partition, unless it runs between zones, whose links have buttons of their own.
+    pub heal: Option<Rect>,
+}
+
+/// One line of text, in the words of the scenario's product.
+#[derive(Clone, Debug, PartialEq)]
+#[non_exhaustive]
+pub struct Label {
+    /// The text, which may be empty.
+    pub text: String,
+    /// The font size at which it fits.
+    pub size: f64,
+}
+
+impl Picture {
+    /// Returns the picture of a run that plays at this speed, or `None` if the stage is not that of a service.
+    pub fn of(
+        player: &Player,
+        stage: &StageLayout,
+        (names, lang): (&Names, Lang),
+        speed_permille: u32,
+    ) -> Option<Self> {
+        let (world, service) = (player.world(), stage.service.as_deref()?);
+        let counts = player.metrics_recorder().tiers().map(|tiers| tiers.last_second(player.now())).unwrap_or_default();
+        let sides = Cuts::of(world).sides(world.config());
+        let source = Source { player, world, stage, service, names, lang, counts, sides };
+        let zone_links = source.zone_links();
+        let is_split = !source.sides.is_empty() && !zone_links.iter().any(|link| link.is_cut);
+        let beside_clients = service.cells[0].add;
+        Some(Self {
+            headings: service.columns.iter().map(|column| source.heading(column)).collect(),
+            zones: service.zones.iter().map(|zone| source.zone(zone)).collect(),
+            wires: source.wires(&zone_links),
+            cards: source.cards(is_split, speed_permille),
+            load: source.load(),
+            heal: is_split.then(|| Rect { x: service.slider.x, w: service.slider.w, ..beside_clients }),
+            zone_links,
+        })
+    }
+}
+
+/// What a picture is read from.
+struct Source<'a> {
+    player: &'a Player,
+    world: &'a World<Ha>,
+    stage: &'a StageLayout,
+    service: &'a ServiceStage,
+    names: &'a Names,
+    lang: Lang,
+    /// The traffic of the last whole second.
+    counts: TierCounts,
+    /// The machines on each side of a partition.
+    sides: Vec<Vec<MachineId>>,
+}
+
+impl Source<'_> {
+    fn process(&self, machine: MachineId) -> Option<&Node> {
+        self.world.machine(machine).process()
+    }
+
+    /// Whether nothing passes between two machines, in either direction.
+    fn is_cut(&self, a: MachineId, b: MachineId) -> bool {
+        !self.world.network().passes(a, b) && !self.world.network().passes(b, a)
+    }
+
+    /// Returns a text in the largest font up to the style's at which it fits.
+    fn label(&self, text: &str, max_width: f64, style: TextStyle) -> Label {
+        let text = self.names.reword_early(self.lang, text).into_owned();
+        let size = (style.size * max_width / width(&text, style).max(1.0)).clamp(MIN_FONT_SIZE, style.size);
+        Label { text, size: (size * 10.0).floor() / 10.0 }
+    }
+
+    /// Joins as many of the first parts as fit, in a font that is at most a little smaller than the style's.
+    fn list(&self, parts: &[String], max_width: f64, style: TextStyle) -> Label {
+        let first = |count: usize| self.label(&parts[..count].join(" · "), max_width, style);
+        let fitting = (2..=parts.len()).rev().map(first).find(|label| label.size > MIN_FONT_SIZE + 0.4);
+        fitting.unwrap_or_else(|| first(parts.len().min(1)))
+    }
+}

@@ -1,0 +1,193 @@
+//! The links between machines, with a width that shows their measured traffic.
+
+use ha_lab_sim::MachineId;
+use ha_lab_systems::ha::protection::{Breaker, BreakerState, Guard};
+use ha_lab_systems::ha::service::{Hop, Tier};
+use ha_lab_systems::ha::{Node, Part};
+
+use super::{Source, ZoneLink};
+use crate::service_stage::ServiceStage;
+use crate::{Link, Path, Point, Rect, current_routes};
+
+/// The most idle links, and the most links within the database, that are all drawn.
+const MAX_IDLE: usize = 14;
+/// The length of the gap in a link that is cut, or whose breaker is open.
+const GAP: f64 = 22.0;
+
+/// What a link shows.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum WireState {
+    /// It carries no requests.
+    Idle,
+    /// It carries replication, heartbeats or votes.
+    Peers,
+    /// It carries requests.
+    Used,
+    /// Most of its calls fail.
+    Failing,
+    /// The caller's circuit breaker is open.
+    BreakerOpen,
+    /// The caller's circuit breaker is half-open.
+    BreakerHalfOpen,
+    /// It loses or delays messages, or works for only some of its machines.
+    Impaired,
+    /// Nothing passes.
+    Cut,
+}
+
+impl WireState {
+    /// Returns the name used in tests, the color as a CSS custom property, and the `stroke-dasharray`.
+    pub fn style(self) -> (&'static str, &'static str, &'static str) {
+        match self {
+            Self::Idle => ("idle", "--wire", ""),
+            Self::Peers => ("peers", "--edge", "2 4"),
+            Self::Used => ("used", "--accent-line", ""),
+            Self::Failing => ("failing", "--down-line", "9 4"),
+            Self::BreakerOpen => ("breaker-open", "--warn-line", ""),
+            Self::BreakerHalfOpen => ("breaker-half-open", "--warn-line", "3 4"),
+            Self::Impaired => ("impaired", "--warn-line", "10 4"),
+            Self::Cut => ("cut", "--down-line", ""),
+        }
+    }
+}
+
+/// A link as it is drawn.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct Wire {
+    /// Its index in [`StageLayout::links`](crate::StageLayout::links).
+    pub link: usize,
+    /// What it shows.
+    pub state: WireState,
+    /// The SVG path data, with a gap if it is cut or its breaker is open.
+    pub d: String,
+    /// The stroke width.
+    pub width: f64,
+    /// The position of the button that repairs it, if it is broken by itself and not by a partition.
+    pub handle: Option<Point>,
+}
+
+/// Returns the share of a path at which a cut is drawn: between two zones, or else in the middle.
+pub(in crate::service_stage) fn barrier(service: &ServiceStage, path: &Path) -> f64 {
+    let gaps = || service.zone_links.iter().filter_map(|link| link.gap);
+    let is_in_gap = |share: &f64| {
+        let at = path.at(*share).0;
+        gaps().any(|gap| gap.overlaps(Rect::centred(at.x, at.y, 0.1, 0.1)))
+    };
+    let shares = (1..60).map(|step| f64::from(step) / 60.0);
+    let inside: Vec<f64> = shares.skip_while(|share| !is_in_gap(share)).take_while(is_in_gap).collect();
+    inside.get(inside.len() / 2).copied().unwrap_or(0.5)
+}
+
+/// Returns the path data of a path with a gap at a share of its length.
+fn with_gap(path: &Path, share: f64) -> String {
+    let half = (GAP / 2.0 / path.length().max(1.0)).min(0.2);
+    let part = |from: f64, to: f64| {
+        let points: Vec<Point> = (0..=16).map(|step| path.at(from + (to - from) * f64::from(step) / 16.0).0).collect();
+        Path::through(&points).d
+    };
+    part(0.0, share - half) + &part(share + half, 1.0)
+}
+
+impl Source<'_> {
+    pub(super) fn wires(&self, zone_links: &[ZoneLink]) -> Vec<Wire> {
+        let (routes, links) = (current_routes(self.world), &self.stage.links);
+        let traffic: Vec<(WireState, u64)> = links.iter().map(|link| self.traffic(link, &routes)).collect();
+        let are_few = |wanted| traffic.iter().filter(|(state, _)| *state == wanted).count() <= MAX_IDLE;
+        let (are_few_idle, are_few_peers) = (are_few(WireState::Idle), are_few(WireState::Peers));
+        let is_partitioned = !self.sides.is_empty() || zone_links.iter().any(|link| link.is_cut);
+        let leads = |id: MachineId| self.process(id).is_some_and(|node| node.leads().or(node.masters()).is_some());
+        let wire = |(index, (link, (usual, sent))): (usize, (&Link, &(WireState, u64)))| {
+            let damage = self.damage(link);
+            let handle = damage.filter(|_| !is_partitioned).map(|_| link.handle);
+            let is_drawn = match usual {
+                WireState::Idle => are_few_idle,
+                WireState::Peers => are_few_peers || link.pairs.iter().any(|(a, b)| leads(*a) || leads(*b)),
+                _ => true,
+            };
+            let state = damage.unwrap_or(*usual);
+            let d = match state {
+                WireState::Cut if is_partitioned => with_gap(&link.path, barrier(self.service, &link.path)),
+                WireState::Cut | WireState::BreakerOpen => with_gap(&link.path, 0.5),
+                _ => link.path.d.clone(),
+            };
+            let width = if matches!(usual, WireState::Idle | WireState::Peers) {
+                1.3
+            } else {
+                1.8 + (*sent as f64).sqrt() / 2.2
+            };
+            (is_drawn || handle.is_some()).then_some(Wire { link: index, state, d, width: width.min(12.0), handle })
+        };
+        let mut wires: Vec<Wire> = links.iter().zip(&traffic).enumerate().filter_map(wire).collect();
+        ha_lab_systems::sort::by_key(&mut wires, |wire| wire.state as u8);
+        wires
+    }
+
+    fn damage(&self, link: &Link) -> Option<WireState> {
+        let network = self.world.network();
+        let works = |a, b| network.passes(a, b) && !network.link(a, b).is_impaired();
+        if link.pairs.iter().all(|(a, b)| self.is_cut(*a, *b)) {
+            return Some(WireState::Cut);
+        }
+        link.pairs.iter().any(|(a, b)| !works(*a, *b) || !works(*b, *a)).then_some(WireState::Impaired)
+    }
+
+    /// Returns the state of an intact link, and the calls that were sent on it in the last second.
+    fn traffic(&self, link: &Link, routes: &[(MachineId, Option<MachineId>)]) -> (WireState, u64) {
+        let (from, to) = link.pairs[0];
+        let tier_of =
+            |id| self.service.columns.iter().find(|column| column.machines.contains(&id)).map(|column| column.tier);
+        if tier_of(from) == tier_of(to) {
+            return (WireState::Peers, 0);
+        }
+        let (mut sent, mut answered, mut failed) = (0, 0, 0);
+        for (.., calls) in self.counts.links().filter(|(from, to, _)| link.pairs.contains(&(*from, *to))) {
+            (sent, answered, failed) =
+                (sent + calls.sent, answered + calls.served + calls.misses, failed + calls.failed);
+        }
+        let hop = match tier_of(to) {
+            Some(Tier::Cache) => Hop::Cache,
+            Some(Tier::Dependency) => Hop::Dependency,
+            _ => Hop::Database,
+        };
+        let is_route = |&(from, to): &(MachineId, MachineId)| {
+            let next = self
+                .process(from)
+                .and_then(|node| node.client().and_then(|c| c.next_hop()).or_else(|| node.app()?.next_hop()));
+            next == Some(to) || routes.contains(&(from, Some(to)))
+        };
+        // Of the links to a database, only the one in use has the breaker.
+        let is_guarded = |pair: &&(MachineId, MachineId)| {
+            sent > 0 || is_route(pair) || hop != Hop::Database || matches!(self.part(pair.0), Part::LoadBalancer(_))
+        };
+        let breakers: Vec<BreakerState> =
+            link.pairs.iter().filter(is_guarded).filter_map(|(from, _)| breaker(self.process(*from)?, hop)).collect();
+        let state = if !breakers.is_empty() && breakers.iter().all(|state| *state == BreakerState::Open) {
+            WireState::BreakerOpen
+        } else if breakers.iter().any(|state| *state != BreakerState::Closed) {
+            WireState::BreakerHalfOpen
+        } else if failed > answered {
+            WireState::Failing
+        } else if sent > 0 || self.counts.links().next().is_none() && link.pairs.iter().any(is_route) {
+            WireState::Used
+        } else {
+            WireState::Idle
+        };
+        (state, sent)
+    }
+
+    pub(super) fn part(&self, machine: MachineId) -> Part {
+        self.stage.places[machine.index()].part
+    }
+}
+
+/// Returns the state of a caller's circuit breaker. Only an app server has one for each hop.
+pub(super) fn breaker(node: &Node, hop: Hop) -> Option<BreakerState> {
+    let guard = match (node.app(), node.client()) {
+        (Some(app), _) => app.guard(hop),
+        (_, Some(client)) => Some(client.guard()),
+        _ => node.balancer().map(ha_lab_systems::ha::pool::Balancer::guard),
+    };
+    guard.and_then(Guard::breaker).map(Breaker::state)
+}
