@@ -7,3 +7,4 @@ mod products;
 mod real_systems;
 mod released_steps;
 mod teaching;
+mod zones;

@@ -36,6 +36,8 @@ pub fn figure(lang: Lang, figure: Metric) -> &'static str {
         Metric::ServedLast5s => words!(lang, "Served in the last 5 s", "最后 5 秒的及时响应率"),
         Metric::FailedRequests => words!(lang, "Failed requests", "失败的请求"),
         Metric::FallbackAnswers => words!(lang, "Fallback answers", "降级响应"),
+        Metric::LongestIncident => words!(lang, "Longest recovery time", "最长恢复时间"),
+        Metric::WriteLatency => words!(lang, "Median write latency", "写延迟中位数"),
         Metric::DatabaseCalls => words!(lang, "Database calls", "数据库调用次数"),
     }
 }

@@ -63,6 +63,10 @@ pub enum Metric {
     FallbackAnswers,
     /// The number of calls that were sent to a service's data nodes, without probes.
     DatabaseCalls,
+    /// The duration of the longest incident, from its first failure until the service was up again.
+    LongestIncident,
+    /// The median response time of acknowledged writes.
+    WriteLatency,
 }
 
 /// The unit of a metric.
@@ -157,7 +161,7 @@ impl Metric {
     pub fn all() -> impl Iterator<Item = Self> {
         let traffic =
             [Self::Served, Self::ServedLast5s, Self::FailedRequests, Self::FallbackAnswers, Self::DatabaseCalls];
-        Self::ALL.into_iter().chain(traffic)
+        Self::ALL.into_iter().chain(traffic).chain([Self::LongestIncident, Self::WriteLatency])
     }
 
     /// Returns the metric's field name in a lesson.
@@ -177,13 +181,15 @@ impl Metric {
             Self::FailedRequests => "failed_requests",
             Self::FallbackAnswers => "fallback_answers",
             Self::DatabaseCalls => "database_calls",
+            Self::LongestIncident => "longest_incident",
+            Self::WriteLatency => "write_latency",
         }
     }
 
     /// Returns the metric's unit.
     pub fn measure(self) -> MetricUnit {
         match self {
-            Self::LongestOutage | Self::Downtime => MetricUnit::Time,
+            Self::LongestOutage | Self::Downtime | Self::LongestIncident | Self::WriteLatency => MetricUnit::Time,
             Self::Availability | Self::Served | Self::ServedLast5s => MetricUnit::Share,
             _ => MetricUnit::Count,
         }
@@ -212,6 +218,11 @@ impl Metric {
             Self::LostWrites => metrics.writes.lost,
             Self::StaleReads => metrics.reads.stale,
             Self::AcknowledgedWrites => metrics.writes.acked,
+            Self::LongestIncident => {
+                recorder.status(now)?;
+                recorder.service_incidents(now).iter().map(|incident| incident.duration_us(now)).max().unwrap_or(0)
+            }
+            Self::WriteLatency => metrics.write_response?.median_us,
             Self::Served => return served_after(0),
             Self::ServedLast5s => return served_after(now.us().saturating_sub(RECENT_US)),
             Self::FailedRequests => metrics.reads.failed + metrics.writes.failed + metrics.writes.unknown,

@@ -84,7 +84,8 @@ fn default_goal(metric: Metric) -> Condition {
         Metric::Availability | Metric::Served | Metric::ServedLast5s => goal(metric, true, 950_000),
         Metric::FailedRequests | Metric::FallbackAnswers | Metric::DatabaseCalls => goal(metric, false, 100),
         Metric::AcknowledgedWrites => goal(metric, true, 100),
-        Metric::LongestOutage | Metric::Downtime => goal(metric, false, 3_000_000),
+        Metric::LongestOutage | Metric::Downtime | Metric::LongestIncident => goal(metric, false, 3_000_000),
+        Metric::WriteLatency => goal(metric, false, 100_000),
         Metric::Outages | Metric::Failovers => goal(metric, false, 1),
         Metric::SplitBrains | Metric::LostWrites | Metric::StaleReads => goal(metric, false, 0),
     }
