@@ -193,14 +193,25 @@ impl Step {
 fn machines(snapshot: &Snapshot) -> Vec<(Target, String)> {
     let scenario = &snapshot.session.scenario;
     let layout = scenario.config(snapshot.session.seed).layout.clone();
+    let service = &layout.service;
     let groups =
-        [&layout.data, &layout.members, &layout.sentinels, &layout.balancers, &layout.proxies, &layout.clients];
-    let singles = [layout.witness, layout.dns, layout.fencer, layout.operator, layout.storage];
+        [&layout.data, &layout.members, &layout.sentinels, &layout.balancers, &layout.proxies, &layout.clients]
+            .into_iter()
+            .chain([&service.load_balancers, &service.apps, &service.caches]);
+    let singles = [
+        layout.witness,
+        layout.dns,
+        layout.fencer,
+        layout.operator,
+        layout.storage,
+        service.dependency,
+        service.ingress,
+    ];
     let named = |(target, part)| {
         let custom = scenario.machines.names.iter().find(|custom| custom.on == target);
         (target, custom.map_or_else(|| short_name(part), |custom| custom.name.clone()))
     };
-    let initial = groups.into_iter().flatten().copied().chain(singles.into_iter().flatten());
+    let initial = groups.flatten().copied().chain(singles.into_iter().flatten());
     let added = layout.data.len() as u8..nodes_at(snapshot, snapshot.session.now) as u8;
     initial
         .map(|machine| (Target::of(&layout, machine), layout.part(machine)))

@@ -287,6 +287,22 @@ fn declarations_round_trip_in_version_2() {
 }
 
 #[test]
+fn a_step_about_a_service_selects_its_machines_and_asserts_its_traffic() {
+    let claim =
+        r#"{"served": {"at_least": "30%"}, "served_last_5s": {"at_most": "1%"}, "database_calls": {"at_least": 1}}"#;
+    let step = |name: &str, select: &str| {
+        format!(r#"{{"moment": {{"scenario": "{name}", "at": "18s"}}, "select": "{select}", "claim": {claim}}}"#)
+    };
+    let lesson = version_2(&[step("traffic-spike", "app-2"), step("overload", "B")].join(",")).unwrap();
+    assert_eq!(lesson.steps[0].select, Some(Target::App(1)));
+    assert_eq!(Lesson::parse(&lesson.to_json()).as_ref(), Ok(&lesson));
+    let holds =
+        |step: &Step| step.play(|| false).unwrap().verdicts.iter().map(|verdict| verdict.holds).collect::<Vec<_>>();
+    assert_eq!(holds(&lesson.steps[0]), [true; 3]);
+    assert_eq!(holds(&lesson.steps[1]), [true, false, false], "a pool has no database");
+}
+
+#[test]
 fn invalid_declarations_name_what_is_expected() {
     let error = |from: &str, to: &str| version_2(&DECLARATIONS.replace(from, to)).unwrap_err().to_string();
     assert_eq!(error("node", "nod"), r#"steps[0].show[0]: found "nod"; expected the name of a panel, probably "node""#);

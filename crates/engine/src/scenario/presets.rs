@@ -51,6 +51,7 @@ macro_rules! presets {
 }
 
 /// Returns all built-in scenarios, grouped by topic in teaching order.
+#[expect(clippy::too_many_lines, reason = "one line for each scenario")]
 pub fn presets() -> &'static [Preset] {
     const PRESETS: &[Preset] = presets![
         Failover:

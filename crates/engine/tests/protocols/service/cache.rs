@@ -1,6 +1,7 @@
 //! The cache: expiry, popularity, lost nodes and the remedies for a stampede. Lost writes and stale reads reach the clients.
 
 use ha_lab_engine::scenario::{Action, Target};
+use ha_lab_sim::LocalTime;
 use ha_lab_systems::ha::message::OpKind;
 use ha_lab_systems::ha::note::Outcome;
 use ha_lab_systems::ha::service::Note;
@@ -55,7 +56,7 @@ fn a_lost_node_moves_most_items_with_modulo_but_only_its_own_on_a_ring() {
             &json!({"nodes": 4, "items": 120, "hashing": hashing, "coalesce": true, "eject_us": 60 * SECOND}),
         );
         assert_eq!(database_calls(&mut lab, 1), 0);
-        let own = lab.node(Target::Cache(3)).cache().unwrap().entries(ha_lab_sim::LocalTime::default());
+        let own = lab.node(Target::Cache(3)).cache().unwrap().entries(LocalTime::default());
         let moved = database_calls(lab.act(&Action::ProcessCrash { on: Target::Cache(3) }), 8);
         assert_eq!(lab.failed(), 0);
         (own, moved)

@@ -240,11 +240,11 @@ fn a_servers_rate_limit_passes_its_rate_and_its_burst() {
 fn shedding_or_a_deadline_keeps_an_overloaded_server_useful() {
     // The capacity is 25 requests per second, which is half of the load.
     let worker = |shed_after_us: Option<Micros>| json!({"service_us": 40 * MS, "service": "fixed", "servers": 1, "queue": 100, "shed_after_us": shed_after_us});
-    let tiers: [(Target, fn(Value) -> Value); 2] = [
-        (Target::App(0), |worker| json!({"service": {"app": {"worker": worker}}})),
-        (Target::Dependency, |worker| json!({"service": {"dependency": {"share_permille": 1_000, "worker": worker}}})),
-    ];
-    for (server, with_worker) in tiers {
+    for server in [Target::App(0), Target::Dependency] {
+        let with_worker = |worker: Value| match server {
+            Target::App(_) => json!({"service": {"app": {"worker": worker}}}),
+            _ => json!({"service": {"dependency": {"share_permille": 1_000, "worker": worker}}}),
+        };
         let run = |shed_after_us, deadline_us: Option<Micros>| {
             let clients = json!({"clients": {"timeout_us": 500 * MS, "deadline_us": deadline_us}});
             let mut lab = small(&[with_worker(worker(shed_after_us)), clients]);

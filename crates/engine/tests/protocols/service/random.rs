@@ -5,10 +5,12 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use ha_lab_engine::scenario::{Action, Run, Scenario, Target, parse};
-use ha_lab_sim::{Domain, Event, Rng, SimTime, Sink};
+use ha_lab_sim::{Domain, Event, MachineId, Rng, SimTime, Sink};
+use ha_lab_systems::ha::client::Client;
 use ha_lab_systems::ha::manager::LogRef;
 use ha_lab_systems::ha::message::{OpKind, RequestId};
 use ha_lab_systems::ha::note::{Note, Outcome};
+use ha_lab_systems::ha::pool::Balancer;
 use ha_lab_systems::ha::protection::Guard;
 use ha_lab_systems::ha::service::Hop;
 use ha_lab_systems::ha::{Ha, Node};
@@ -235,10 +237,9 @@ impl Sink<Ha> for Outcomes {
 /// Returns the workers, queue slots and permits that user requests hold in a process.
 fn held(node: &Node) -> u16 {
     let of_app = [Hop::Database, Hop::Cache, Hop::Dependency].map(|hop| node.app()?.guard(hop));
-    let own = [node.client().map(|client| client.guard()), node.balancer().map(|balancer| balancer.guard())];
+    let own = [node.client().map(Client::guard), node.balancer().map(Balancer::guard)];
     let permits = of_app.into_iter().chain(own).flatten().map(|guard: &Guard| guard.in_flight() + guard.waiting());
-    let forwarded =
-        node.balancer().into_iter().flat_map(|balancer| balancer.backends()).map(|backend| backend.active[0]);
+    let forwarded = node.balancer().into_iter().flat_map(Balancer::backends).map(|backend| backend.active[0]);
     permits.chain(forwarded).chain(node.worker().map(|worker| u16::from(worker.busy()) + worker.queued())).sum()
 }
 
@@ -285,7 +286,7 @@ fn check(seed: u64) -> (u64, usize) {
         _ = run.act(&Action::Stop { on }, &mut ());
     }
     run.run_until(run.now().after(DRAIN_US / 2), &mut ());
-    let is_stuck = |app: &&ha_lab_sim::MachineId| run.world().machine(**app).process().is_some();
+    let is_stuck = |app: &&MachineId| run.world().machine(**app).process().is_some();
     assert_eq!(layout.service.apps.iter().find(is_stuck), None, "a probe never ended\n{}", replay());
     (outcomes.served, outcomes.failed_writes.len())
 }
