@@ -18,6 +18,7 @@ use std::ops::Range;
 
 use ha_lab_engine::scenario::{Action, Clients, Faults, Run, Scenario, Scheduled, Target};
 use ha_lab_sim::{Domain, Micros, Rng, SimTime};
+use ha_lab_systems::ha::service::CacheStart;
 use ha_lab_systems::ha::shape::{Decider, Masters};
 use ha_lab_systems::measure::MetricsRecorder;
 use serde::{Deserialize, Serialize};
@@ -44,7 +45,7 @@ pub struct Measurement {
     pub seed: u64,
     /// When the master crashed.
     pub crash_at_us: Micros,
-    /// The outage duration, or `None` if the service was still down after [`RECOVERY_TIMEOUT_US`].
+    /// The outage duration, or `None` if the service was still down after [`timeout_us`].
     pub outage_us: Option<Micros>,
 }
 
@@ -82,10 +83,18 @@ pub(super) fn without_faults(scenario: &Scenario) -> Scenario {
     let mut steady = scenario.clone();
     steady.faults = Faults::default();
     steady.system.start_warm();
+    if let Some(cache) = steady.service.as_mut().and_then(|service| service.cache.as_mut()) {
+        cache.start = CacheStart::Steady;
+    }
     if steady.clients.canary_us.is_none() {
         steady.clients.canary_us = Clients::default().canary_us;
     }
     steady
+}
+
+/// Returns how long a measurement waits for recovery. A service is slow to simulate, so its wait depends on its timeouts.
+pub fn timeout_us(scenario: &Scenario) -> Micros {
+    if scenario.is_service() { super::faults::recovery_timeout_us(scenario) } else { RECOVERY_TIMEOUT_US }
 }
 
 /// Measures one master crash. Returns `None` if the system has no failover.
@@ -107,6 +116,7 @@ pub struct Trial {
     crash_at_us: Micros,
     /// The time by which an outage will have been recorded.
     noticed_at_us: Micros,
+    timeout_us: Micros,
 }
 
 impl Trial {
@@ -120,12 +130,12 @@ impl Trial {
         // An outage is recorded once two probes in a row have been sent and have timed out.
         let Clients { timeout_us, canary_us, .. } = crash.clients;
         let noticed_at_us = crash_at_us + 2 * timeout_us + CHECK_EVERY_US.max(2 * canary_us.unwrap_or(0));
-        Some(Self { run, recorder, seed, crash_at_us, noticed_at_us })
+        Some(Self { run, recorder, seed, crash_at_us, noticed_at_us, timeout_us: self::timeout_us(&crash) })
     }
 
     /// Simulates one more second, and returns the result once it is known.
     pub fn go_on(&mut self) -> Option<Measurement> {
-        let Self { run, recorder, seed, crash_at_us, noticed_at_us } = self;
+        let Self { run, recorder, seed, crash_at_us, noticed_at_us, timeout_us } = self;
         let (seed, crash_at_us, noticed_at_us) = (*seed, *crash_at_us, *noticed_at_us);
         let now = run.now().us();
         // The first check is exactly at `noticed_at_us`, and later checks follow every second.
@@ -140,14 +150,21 @@ impl Trial {
             let total_us = since_crash().map(|incident| incident.outage_us(run.now())).sum();
             return Some(Measurement { seed, crash_at_us, outage_us: Some(total_us) });
         }
-        (until >= crash_at_us + RECOVERY_TIMEOUT_US).then_some(Measurement { seed, crash_at_us, outage_us: None })
+        (until >= crash_at_us + *timeout_us).then_some(Measurement { seed, crash_at_us, outage_us: None })
     }
 }
 
 /// The number of crashes measured for a long-term study.
 pub const RUNS: u64 = 200;
+/// The same for a service, whose runs take much longer.
+const SERVICE_RUNS: u64 = 20;
 /// The seed of the first measured crash.
 pub const FIRST_SEED: u64 = 1;
+
+/// Returns the number of crashes to measure for a long-term study of this scenario.
+pub fn runs(scenario: &Scenario) -> u64 {
+    if scenario.service.is_some() { SERVICE_RUNS } else { RUNS }
+}
 
 /// Measures one crash per seed on `threads` threads. The result is empty if the system has no failover.
 pub fn measure_all(scenario: &Scenario, seeds: Range<u64>, threads: usize) -> Vec<Measurement> {

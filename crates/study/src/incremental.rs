@@ -18,6 +18,7 @@ use ha_lab_engine::scenario::{Scenario, parse};
 
 use super::comparison::{Comparison, SeedResult};
 use super::failover::{Measurement, Trial};
+use super::faults::Batch;
 use super::job::{Job, JobResult, parse_comparison, seeds};
 
 /// The state of a job that runs incrementally.
@@ -43,6 +44,8 @@ pub enum IncrementalJob {
         /// The results so far.
         worlds: Vec<SeedResult>,
     },
+    /// Single failures, which advance one simulated second per step.
+    Faults(Box<Batch>),
 }
 
 impl IncrementalJob {
@@ -52,6 +55,11 @@ impl IncrementalJob {
             && let Ok(comparison) = parse_comparison(sides, *seed, *runs, *until_us)
         {
             return Self::Worlds { comparison: Box::new(comparison), worlds: Vec::new() };
+        }
+        if let Job::Faults { scenario, seed, faults } = &job
+            && let Ok(scenario) = parse(scenario)
+        {
+            return Self::Faults(Box::new(Batch::new(&scenario, *seed, faults.clone())));
         }
         let Job::Failovers { scenario, seed, runs } = &job else { return Self::Whole(job) };
         // Let `Job::run` report an invalid scenario.
@@ -64,6 +72,7 @@ impl IncrementalJob {
     pub fn go_on(&mut self) -> Option<JobResult> {
         match self {
             Self::Whole(job) => Some(job.clone().run()),
+            Self::Faults(batch) => batch.go_on().map(JobResult::Faults),
             Self::Worlds { comparison, worlds: results } => {
                 if results.len() as u64 == comparison.runs {
                     return Some(JobResult::Worlds(std::mem::take(results)));

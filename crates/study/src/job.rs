@@ -1,7 +1,7 @@
 //! Splits studies into jobs for Web Workers, which share no memory with the page.
 //!
-//! 1. A [`Task`] is a whole study: a long-term simulation, failover measurements, a comparison over many seeds, or the
-//!    grading of a challenge. It is split into [`Job`]s whose size doesn't depend on the workers.
+//! 1. A [`Task`] is a whole study: a long-term simulation, failover measurements, a comparison over many seeds, a search
+//!    for weak spots, or the grading of a challenge. It is split into [`Job`]s whose size doesn't depend on the workers.
 //! 2. A [`Scheduler`] hands out the jobs one at a time and accepts the [`JobResult`]s in any order.
 //! 3. Results are merged in job order and never past a gap. A partial result therefore equals that of a shorter study,
 //!    and the final result is byte-identical to an unsplit run.
@@ -22,12 +22,15 @@
 //! assert_eq!((runs.len(), runs[5].seed, scheduler.is_over()), (6, 6, true));
 //! ```
 
-use ha_lab_engine::scenario::{parse, read_back};
+use std::ops::Range;
+
+use ha_lab_engine::scenario::{Action, Scenario, parse, read_back};
 use litemap::LiteMap;
 use serde::{Deserialize, Serialize};
 
 use super::comparison::{Comparison, SeedResult};
 use super::failover::{self, Measurement};
+use super::faults::{self, Batch, FaultRun};
 use super::judge::{GradedRun, RUNS, SerializedSubmission};
 use super::years::{Diagram, DiagramStudy, DiagramTally, RareTally, Study, SystemModel, Tally};
 use super::{MAX_SEED, limits};
@@ -78,6 +81,13 @@ pub enum Task {
     },
     /// Grading of a challenge's solution, over all required seeds.
     Judge(SerializedSubmission),
+    /// Every single failure of a system.
+    Faults {
+        /// The scenario.
+        scenario: Box<Scenario>,
+        /// The seeds with which each failure is tried.
+        seeds: Range<u64>,
+    },
 }
 
 /// A self-contained part of a task.
@@ -139,6 +149,15 @@ pub enum Job {
     },
     /// Grading of a challenge's solution, for the run with this index.
     Judge(SerializedSubmission, u64),
+    /// A batch of single failures.
+    Faults {
+        /// The scenario, as a document.
+        scenario: String,
+        /// The seed of all runs.
+        seed: u64,
+        /// The faults, one for each run.
+        faults: Vec<Action>,
+    },
 }
 
 /// The result of a job.
@@ -159,6 +178,8 @@ pub enum JobResult {
     Judged(GradedRun),
     /// The job failed. Holds the reason in English, for a report.
     Refused(String),
+    /// The results of single failures, in the job's order.
+    Faults(Vec<FaultRun>),
 }
 
 /// A message from a worker.
@@ -238,6 +259,10 @@ impl Job {
                 Ok(comparison) => JobResult::Worlds(comparison.run(1)),
                 Err(refused) => refused,
             },
+            Self::Faults { scenario, seed, faults } => match parse(&scenario) {
+                Ok(scenario) => JobResult::Faults(Batch::new(&scenario, seed, faults).finish()),
+                Err(problems) => JobResult::Refused(problems.to_string()),
+            },
         }
     }
 }
@@ -278,6 +303,8 @@ pub enum MergedResults {
     Worlds(Vec<SeedResult>),
     /// A solution's grades, in run order.
     Judged(Vec<GradedRun>),
+    /// The results of single failures, in seed order.
+    Faults(Vec<FaultRun>),
 }
 
 /// The reason a [`Scheduler`] rejected a job's result.
@@ -320,6 +347,7 @@ impl Scheduler {
             // Use one seed per job, so the first result appears quickly and the workers finish together.
             Task::Worlds { runs, .. } => (*runs.min(&limits::RUNS), MergedResults::Worlds(Vec::new())),
             Task::Judge(_) => (RUNS, MergedResults::Judged(Vec::new())),
+            Task::Faults { scenario, seeds } => (faults::jobs(scenario, seeds), MergedResults::Faults(Vec::new())),
         };
         Self { task, jobs, next: 0, out_of_order: LiteMap::new(), merged: 0, sum }
     }
@@ -357,6 +385,10 @@ impl Scheduler {
                 Job::Worlds { sides: sides.clone(), seed: seed + number, runs: 1, until_us: *until_us }
             }
             Task::Judge(submission) => Job::Judge(submission.clone(), number),
+            Task::Faults { scenario, seeds } => {
+                let (seed, faults) = faults::job(scenario, seeds.start, number);
+                Job::Faults { scenario: scenario.to_json(), seed, faults }
+            }
         };
         Some((number, job))
     }
@@ -373,6 +405,7 @@ impl Scheduler {
             | (JobResult::Diagram(_), MergedResults::Diagram(_))
             | (JobResult::Failovers(_), MergedResults::Failovers(_))
             | (JobResult::Judged(_), MergedResults::Judged(_))
+            | (JobResult::Faults(_), MergedResults::Faults(_))
             | (JobResult::Worlds(_), MergedResults::Worlds(_)) => {}
             _ => return Err(RejectedResult::Other),
         }
@@ -386,6 +419,7 @@ impl Scheduler {
                 (JobResult::Failovers(runs), MergedResults::Failovers(all)) => all.extend(runs),
                 (JobResult::Worlds(results), MergedResults::Worlds(all)) => all.extend(results),
                 (JobResult::Judged(run), MergedResults::Judged(all)) => all.push(run),
+                (JobResult::Faults(runs), MergedResults::Faults(all)) => all.extend(runs),
                 _ => return Err(RejectedResult::Other),
             }
             self.merged += 1;
@@ -431,8 +465,6 @@ impl Scheduler {
 
 #[cfg(test)]
 mod tests {
-    use ha_lab_engine::scenario::Scenario;
-
     use super::super::years::{Distribution, FailoverConfig, Report, Serving, Shard, ShardResult};
     use super::*;
 

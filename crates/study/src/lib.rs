@@ -21,6 +21,7 @@ pub mod comparison;
 mod compat;
 pub mod evaluate;
 pub mod failover;
+pub mod faults;
 mod incremental;
 mod job;
 pub mod judge;

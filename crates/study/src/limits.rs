@@ -23,7 +23,7 @@ pub const HISTORY_DURING: usize = 8;
 /// The maximum number of additional failure modes of a node.
 pub const OTHER_CAUSES: usize = 8;
 /// The maximum number of dependencies in a system model.
-pub const DEPENDENCIES: usize = 4;
+pub const DEPENDENCIES: usize = 6;
 /// The maximum number of zones in a system model.
 pub const ZONES: usize = 16;
 /// The maximum number of blocks in a diagram, including those added for common-cause failures.

@@ -3,12 +3,13 @@
 //! 1. [`shape`] returns how many nodes the scenario has and needs. A cluster with workers is modeled by the replicas of
 //!    one shard. All shards are alike, so they have the same average downtime.
 //! 2. [`system_model_of`] builds the model. Nodes fail and are repaired according to the [`ReliabilityAssumptions`], and
-//!    failovers take as long as [measured](super::failover). Routers, storage and the manager can optionally fail too
-//!    ([`dependencies()`]).
+//!    failovers take as long as [measured](super::failover). Routers, storage, the manager, a service's tiers
+//!    ([`dependencies()`]) and its zones can optionally fail too.
 //! 3. [`replay`] turns the longest outage into a scenario. A plain failover is the measured run with that seed.
 //!    Otherwise nodes fail and recover in the same order, with shorter waits in between.
 
 mod dependencies;
+mod zones;
 
 pub use dependencies::{dependencies, manager};
 pub use ha_lab_engine::scenario::Redundancy as Shape;
@@ -20,7 +21,7 @@ use ha_lab_systems::ha::shape::{Decider, Masters};
 use ha_lab_systems::measure::MetricsRecorder;
 
 use super::failover::{Measurement, SHARD, crash_scenario, without_faults};
-use super::predict::agrees_in_sync;
+use super::predict::{Rates, agrees_in_sync, replicas};
 use super::years::{Distribution, EventKind, FailoverConfig, History, Serving, SystemModel};
 pub use crate::compat::projection::*;
 
@@ -43,7 +44,7 @@ pub struct ReliabilityAssumptions {
     pub mttr_us: Micros,
     /// How many nodes must be up.
     pub needed: u8,
-    /// Whether routers, storage and the manager also fail, at the same rate as nodes.
+    /// Whether routers, storage, the manager and a service's tiers also fail, at the same rate as nodes, and its zones too.
     pub all_fail: bool,
     /// The fraction of failures, in parts per million, that take down all machines of a kind (the β factor of IEC
     /// 61508-6).
@@ -63,6 +64,11 @@ impl ReliabilityAssumptions {
         let (mttf_us, mttr_us) =
             given.filter(|(mttf_us, _)| *mttf_us >= MIN_REALISTIC_MTTF_US).unwrap_or(DEFAULT_MTTF_MTTR_US);
         Self { mttf_us, mttr_us, needed: shape(scenario).needed, all_fail: true, common_cause_ppm: 0 }
+    }
+
+    /// Returns a machine's MTTF and MTTR.
+    pub fn rates(&self) -> Rates {
+        Rates { mttf_us: self.mttf_us as f64, mttr_us: self.mttr_us as f64 }
     }
 }
 
@@ -119,9 +125,11 @@ pub fn system_model_of(
     let has_leader = matches!(serving, Serving::Leader(_));
     let mut groups = if assumptions.all_fail { dependencies(scenario, &assumptions) } else { Vec::new() };
     groups.retain(|dependency| has_leader || dependency.goes_on.is_none());
+    let zones = if assumptions.all_fail { zones::modelled(scenario, &assumptions, &groups) } else { Vec::new() };
+    let zones = zones::renumber(zones, &mut groups);
     let common_cause = common_cause(&assumptions, shape.nodes);
     let nodes = SystemModel::of(shape.nodes, needed, up, repair, serving);
-    SystemModel { crews: shape.nodes, common_cause, supports: groups, ..nodes }
+    SystemModel { crews: shape.nodes, common_cause, supports: groups, zones, ..nodes }
 }
 
 /// An outage from a long-term study, as a scenario you can watch.
@@ -146,6 +154,10 @@ impl Replay {
             match scheduled.action {
                 Action::MachineCrash { on } => down.push(on),
                 Action::Restart { on } => down.retain(|other| *other != on),
+                Action::ZoneDown { zone } => down.extend(servers_in(&self.scenario, zone)),
+                Action::ZoneUp { zone } => {
+                    down.retain(|other| !servers_in(&self.scenario, zone).any(|on| on == *other))
+                }
                 _ => {}
             }
         }
@@ -162,6 +174,10 @@ impl Replay {
     }
 }
 
+fn servers_in(scenario: &Scenario, zone: u8) -> impl Iterator<Item = Target> {
+    scenario.network.zones[usize::from(zone)].iter().copied().filter(|on| !matches!(on, Target::Site(_)))
+}
+
 /// Builds a scenario that replays an outage.
 pub fn replay(scenario: &Scenario, measured: &[Measurement], history: &History) -> Replay {
     plain_failover(scenario, measured, history).unwrap_or_else(|| replay_in_order(scenario, measured, history))
@@ -173,9 +189,12 @@ fn plain_failover(scenario: &Scenario, measured: &[Measurement], history: &Histo
     let down = nodes_down_at(history, outage.from_us);
     let is_failure = |kind| matches!(kind, EventKind::Failed | EventKind::FailedUnseen);
     let during = history.events.iter().filter(|event| event.at_us > outage.from_us && is_failure(event.what)).count();
-    let is_dependency_event = |kind| matches!(kind, EventKind::SupportAway | EventKind::SupportBack);
-    let dependency_failed =
-        !history.supports_away_before.is_empty() || history.events.iter().any(|event| is_dependency_event(event.what));
+    let is_dependency_event = |kind| {
+        matches!(kind, EventKind::SupportAway | EventKind::SupportBack | EventKind::ZoneFailed | EventKind::ZoneBack)
+    };
+    let dependency_failed = !history.supports_away_before.is_empty()
+        || !history.zones_down_before.is_empty()
+        || history.events.iter().any(|event| is_dependency_event(event.what));
     if down.len() != 1 || during > 0 || dependency_failed {
         return None;
     }
@@ -192,7 +211,7 @@ fn nodes_down_at(history: &History, at_us: Micros) -> Vec<u8> {
         match event.what {
             EventKind::Failed | EventKind::FailedUnseen => down.push(event.node),
             EventKind::Repaired => down.retain(|node| *node != event.node),
-            // Models built from scenarios have no maintenance or zones, and dependencies aren't nodes.
+            // Models built from scenarios have no maintenance, and zones and dependencies aren't nodes.
             _ => {}
         }
     }
@@ -203,16 +222,20 @@ fn nodes_down_at(history: &History, at_us: Micros) -> Vec<u8> {
 fn replay_in_order(scenario: &Scenario, measured: &[Measurement], history: &History) -> Replay {
     let outage = history.outage;
     let mut replay = without_faults(scenario);
-    let groups = dependencies(scenario, &ReliabilityAssumptions::usual(scenario));
+    let usual = ReliabilityAssumptions::usual(scenario);
+    let groups = dependencies(scenario, &usual);
+    let zones = zones::modelled(scenario, &usual, &groups);
     let longest = measured.iter().filter_map(|run| run.outage_us).max().unwrap_or(WAIT_US.0);
     let wait_us = (2 * longest).clamp(WAIT_US.0, WAIT_US.1);
     // Maps model nodes to scenario nodes, initially one to one.
-    let nodes = shape(scenario).nodes;
-    let mut node_map: Vec<u8> = (0..nodes).collect();
+    let config = scenario.config(scenario.seed);
+    let indexes = replicas(scenario, &config).into_iter().filter_map(|node| config.layout.data_index(node));
+    let mut node_map: Vec<u8> = indexes.map(|index| index as u8).collect();
     let mut leader = history.leader_before;
     let (mut now_us, mut last_us, mut at) = (FIRST_US, None, None);
-    let (mut down, mut dependency_down): (Vec<u8>, bool) = (Vec::new(), false);
+    let (mut down, mut dependencies_down, mut zones_down): (Vec<u8>, u32, u32) = (Vec::new(), 0, 0);
     let steps = history.supports_away_before.iter().map(|dependency| (None, *dependency, EventKind::SupportAway));
+    let steps = steps.chain(history.zones_down_before.iter().map(|zone| (None, *zone, EventKind::ZoneFailed)));
     let steps = steps.chain(history.down_before.iter().map(|node| (None, *node, EventKind::Failed)));
     let steps = steps.chain(history.events.iter().map(|event| (Some(event.at_us), event.node, event.what)));
     for (when, node, kind) in steps {
@@ -229,7 +252,8 @@ fn replay_in_order(scenario: &Scenario, measured: &[Measurement], history: &Hist
         };
         match kind {
             EventKind::Failed | EventKind::FailedUnseen => {
-                if let Some(current) = leader {
+                // Nodes in different zones are not interchangeable.
+                if let Some(current) = leader.filter(|_| zones.is_empty()) {
                     map_leader(&replay, now_us, current, &mut node_map);
                 }
                 leader = leader.filter(|current| *current != node);
@@ -249,19 +273,27 @@ fn replay_in_order(scenario: &Scenario, measured: &[Measurement], history: &Hist
                     let fails = kind == EventKind::SupportAway;
                     schedule(&mut replay, if fails { Action::MachineCrash { on } } else { Action::Restart { on } });
                 }
-                dependency_down = kind == EventKind::SupportAway;
+                dependencies_down ^= 1 << node;
             }
-            EventKind::Found
-            | EventKind::TakenDown
-            | EventKind::Maintained
-            | EventKind::ZoneFailed
-            | EventKind::ZoneBack => {}
+            EventKind::ZoneFailed | EventKind::ZoneBack => {
+                let Some(&(zone, _)) = zones.get(usize::from(node)) else { continue };
+                schedule(
+                    &mut replay,
+                    if kind == EventKind::ZoneFailed { Action::ZoneDown { zone } } else { Action::ZoneUp { zone } },
+                );
+                zones_down ^= 1 << node;
+            }
+            EventKind::Found | EventKind::TakenDown | EventKind::Maintained => {}
         }
         if starts_outage && at.is_none() {
             at = Some(now_us.saturating_sub(BEFORE_US));
         }
         // Failures that were fully repaired before the outage didn't contribute to it.
-        if down.is_empty() && !dependency_down && when.is_some_and(|when| when < outage.from_us) {
+        if down.is_empty()
+            && dependencies_down == 0
+            && zones_down == 0
+            && when.is_some_and(|when| when < outage.from_us)
+        {
             replay.faults.scheduled.clear();
             (now_us, last_us) = (FIRST_US, None);
         }

@@ -20,6 +20,7 @@ texts! {
     failover: "Failover", "故障转移用时";
     interval: "The bar shows the 95 % confidence interval.", "横线表示 95% 置信区间。";
     model: "Model", "模型";
+    in_series: "In series", "串联部件";
     parts: "Breakdown of a failover", "故障转移耗时分解";
     parts_again: "Recovery after a repair", "修复之后恢复服务的过程";
     rests_on: "Assumptions of the prediction", "预测所依据的假设";

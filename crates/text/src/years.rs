@@ -6,6 +6,8 @@ use ha_lab_sim::Micros;
 use super::texts::texts;
 use super::{Lang, SystemRoles, count, duration, machine_choice};
 
+const HOUR_US: Micros = 3_600_000_000;
+
 texts! {
     /// The fixed texts for simulating years.
     YearsTexts;
@@ -47,7 +49,7 @@ texts! {
     failback: "Failing back", "正在回切";
     maintenance: "Maintenance", "维护";
     zone: "Zones down", "可用区故障";
-    router: "Load balancer or proxy down", "负载均衡器或代理故障";
+    router: "Load balancers, proxies or app tier down", "负载均衡器、代理或应用层故障";
     storage: "Shared storage down", "共享存储故障";
     manager: "Manager unavailable", "集群管理器不可用";
     cause: "Cause", "原因";
@@ -86,7 +88,7 @@ texts! {
     from_lab: "Estimate availability over years", "估算多年可用性";
     from_lab_explain: "Measures this system's failover time, and uses it to simulate years of failures.", "先测量该系统的故障转移耗时，再据此模拟多年的运行。";
     lab_title: "Availability over years", "推算多年可用性";
-    lab_explain: "First, the master is crashed in 200 message-level runs to measure the failover time. Then years of failures and repairs are simulated, and each failover takes one of the measured times.", "先在消息级模拟中让主节点宕机 200 次，测出故障转移耗时；再模拟多年的随机故障和修复，每次切换的耗时从测量结果中抽样。";
+    lab_explain: "First, the master is crashed in many message-level runs to measure the failover time. Then years of failures and repairs are simulated, and each failover takes one of the measured times.", "先在消息级模拟中多次让主节点宕机，测出故障转移耗时；再模拟多年的随机故障和修复，每次切换的耗时从测量结果中抽样。";
     mttf_hours: "MTTF of a machine, in hours", "单台机器的 MTTF（小时）";
     mttr_hours: "MTTR of a machine, in hours", "单台机器的 MTTR（小时）";
     needed: "Nodes required", "所需节点数";
@@ -107,6 +109,8 @@ texts! {
     shared_percent: "Common-cause failures (%)", "共因故障占比（%）";
     shared_wrong: "Enter 0 to 90.", "请输入 0 到 90。";
     all_fail: "Routers, storage and manager fail too", "路由、存储和管理器也会故障";
+    all_tiers_fail: "The other tiers and the zones fail too", "其他各层和可用区也会故障";
+    tiers_fail: "The machines of every tier crash as often as the data nodes. The network, clients and witnesses never fail.", "各层的机器与数据节点一样频繁地故障，且都是崩溃；网络、客户端和见证节点不会。";
     supports_fail: "Proxies, load balancers, shared storage and the manager’s members crash as often as the nodes. The network, clients and witnesses never fail.", "代理或负载均衡器、共享存储和管理器成员与节点一样频繁地故障，且都是崩溃；网络、客户端和见证节点不会。";
     static_stability: "While the manager has no majority, no failover is possible, but the current master keeps serving until its lease expires.", "管理器失去多数派时无法故障转移，但当前主节点会继续服务，直到租约过期。";
     one_shard: "The simulation covers one shard and its workers. All shards are alike, so they have the same mean downtime. The brief write delay after a replica fails is not included.", "这里模拟的是一个分片和持有它的工作节点。各分片情况相同，所以平均停机时间也相同；副本所在的工作节点故障时写入会短暂停顿，这一点没有计入。";
@@ -191,11 +195,26 @@ pub fn failover_cost(lang: Lang, runs: &str, median: &str, p90: &str, max: &str)
 
 /// Reports how many crashes ended without a failover.
 pub fn nobody(lang: Lang, open: u64, all: u64) -> String {
+    not_recovered(lang, open, all, HOUR_US)
+}
+
+/// Reports after how many crashes the service had not recovered within the timeout.
+pub fn not_recovered(lang: Lang, open: u64, all: u64, timeout_us: Micros) -> String {
+    let timeout = recovery_timeout(lang, timeout_us);
     say!(
         lang,
-        "In {open} of {all} crashes, no node took over within an hour, so the service waits for a repair.",
-        "{all} 次宕机中有 {open} 次在 1 小时内没有节点接管，此时服务要等到修复。"
+        "In {open} of {all} crashes, the service didn't recover within {timeout}, so it waits for a repair.",
+        "{all} 次宕机中有 {open} 次在 {timeout}内没有恢复，此时服务要等到修复。"
     )
+}
+
+/// Formats the time that a measurement waits for recovery.
+pub fn recovery_timeout(lang: Lang, us: Micros) -> String {
+    if us == HOUR_US && lang == Lang::En {
+        "an hour".into()
+    } else {
+        super::length(lang, us.next_multiple_of(1_000_000))
+    }
 }
 
 /// States the assumption that every failed node's repair starts at once.

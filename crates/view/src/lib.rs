@@ -75,6 +75,7 @@ mod targets;
 mod timeline;
 mod timeline_chart;
 pub mod timeline_marks;
+pub mod weak_spots;
 
 pub use card::{CELLS, Cell, LogView, cells, ring, window};
 pub use card_text::{Badge, CardFormatter, CardText, Flag, Icon, SLIM, Tone};

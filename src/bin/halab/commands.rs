@@ -11,6 +11,7 @@ mod completions;
 mod diff;
 mod evaluate;
 mod failover;
+mod faults;
 mod figure;
 mod judge;
 mod link;
@@ -42,6 +43,7 @@ Examples:
   halab run crash --seed 7 --until 10m
   halab study crash --runs 1000 --timings patroni
   halab compare crash --set clients.timeout_us=500ms
+  halab faults web-service
   halab evaluate incidents.csv --slo 99.9% --window 30d
   halab figure crash --at 12s --what anatomy --lang zh --theme dark --size 1280x720
   halab clip crash --from 7s --to 22s -o failover.gif
@@ -64,6 +66,7 @@ pub enum Command {
     Compare(compare::Args),
     Judge(judge::Args),
     Failover(failover::Args),
+    Faults(faults::Args),
     Theory(theory::Args),
     Predict(predict::Args),
     Evaluate(evaluate::Args),
@@ -99,6 +102,7 @@ impl Command {
             Self::Compare(args) => compare::execute(args, out),
             Self::Judge(args) => judge::execute(args, out),
             Self::Failover(args) => failover::execute(args, out),
+            Self::Faults(args) => faults::execute(args, out),
             Self::Theory(args) => theory::execute(args, out),
             Self::Predict(args) => predict::execute(args, out),
             Self::Evaluate(args) => evaluate::execute(args, out),

@@ -2,11 +2,10 @@
 
 use std::io::{self, Write};
 
+use ha_lab_engine::scenario::Scenario;
 use ha_lab_sim::Micros;
-use ha_lab_study::predict::{
-    CheckedAssumption, Model, Observed, Prediction, Rates, Series, Step, Verdict, Violation, Z_95,
-};
-use ha_lab_text as i18n;
+use ha_lab_study::predict::{CheckedAssumption, Model, Observed, Prediction, Rates, Step, Verdict, Violation, Z_95};
+use ha_lab_text::{self as i18n, Lang};
 use serde_json::{Value, json};
 
 use crate::language::{clauses, lang, pick, tr};
@@ -16,11 +15,23 @@ use crate::output::{left, right, row, widest};
 pub const DEFAULT_RATES: Rates = Rates { mttf_us: 30.0 * 86_400e6, mttr_us: 600e6 };
 
 /// Explains why `halab years` gives a different result for a scenario without random faults.
-pub const VERSUS_YEARS: &str = "Only the nodes fail here. 'halab years' has other default rates, and its proxies, storage and \
+const VERSUS_YEARS: &str = "Only the nodes fail here. 'halab years' has other default rates, and its proxies, storage and \
     manager fail too. To compare, give both the same --mttf and --mttr, and add --nodes-only there.";
 
 const VERSUS_YEARS_ZH: &str = "这里只有节点会故障。halab years 的默认故障率不同，而且代理、存储和管理器也会故障。\
     要比较两者，请使用相同的 --mttf 和 --mttr，并给 halab years 加上 --nodes-only。";
+
+/// Returns the note on which machines fail in a scenario without random faults.
+pub fn assumed_note(scenario: &Scenario, lang: Lang) -> &'static str {
+    match (scenario.is_service(), lang) {
+        (false, Lang::En) => VERSUS_YEARS,
+        (false, Lang::Zh) => VERSUS_YEARS_ZH,
+        (true, Lang::En) => {
+            "Every machine fails at these rates. To compare with 'halab years', give both the same --mttf and --mttr."
+        }
+        (true, Lang::Zh) => "所有机器都按上述故障率计算。要与 halab years 比较，请使用相同的 --mttf 和 --mttr。",
+    }
+}
 
 fn model_name(model: &Model) -> &'static str {
     match model {
@@ -42,10 +53,7 @@ pub fn to_json(prediction: &Prediction) -> Value {
         });
         entries.collect::<Vec<_>>()
     };
-    let series = prediction
-        .series
-        .iter()
-        .map(|part| json!({ "part": format!("{:?}", part.part).to_lowercase(), "unavailability": part.share.down }));
+    let series = prediction.series.iter().map(|part| json!({ "part": part.part, "unavailability": part.share.down }));
     json!({
         "model": model_name(&prediction.model),
         "by_hand": prediction.by_hand,
@@ -89,8 +97,8 @@ fn availability(down: f64) -> String {
     i18n::percent(lang(), scale as u64 - missing, scale as u64)
 }
 
-pub fn print(name: &str, prediction: &Prediction, out: &mut impl Write) -> io::Result<()> {
-    writeln!(out, "{}", tr!("{name}: {}", "{name}：{}", i18n::predict::model(lang(), &prediction.model)))?;
+pub fn print(name: &str, scenario: &Scenario, prediction: &Prediction, out: &mut impl Write) -> io::Result<()> {
+    writeln!(out, "{}", tr!("{name}: {}", "{name}：{}", i18n::series::model(lang(), &prediction.model, scenario)))?;
     let (mttf, mttr) = (time(prediction.rates.mttf_us), time(prediction.rates.mttr_us));
     let origin = if prediction.by_hand {
         pick("assumed, as nothing fails by chance", "场景没有随机故障，此为假设值")
@@ -117,15 +125,16 @@ pub fn print(name: &str, prediction: &Prediction, out: &mut impl Write) -> io::R
         pick("outages", "中断"),
         &tr!("{outages} a year, {mean} each on average", "每年 {outages} 次，平均每次 {mean}"),
     )?;
-    for part in prediction.series.iter().skip(1) {
+    for part in prediction.series.iter().skip(usize::from(!scenario.is_service())) {
         row(
             out,
             pick("in series", "串联部件"),
-            &tr!("{}: {}", "{}：{}", series_name(part.part), availability(part.share.down)),
+            &tr!("{}: {}", "{}：{}", i18n::series::name_in(lang(), part.part, scenario), availability(part.share.down)),
         )?;
     }
-    if prediction.by_hand {
-        row(out, pick("note", "说明"), pick(VERSUS_YEARS, VERSUS_YEARS_ZH))?;
+    let assumed = prediction.by_hand.then(|| assumed_note(scenario, lang()).to_owned());
+    for note in assumed.into_iter().chain(i18n::series::notes(lang(), scenario)) {
+        row(out, pick("note", "说明"), &note)?;
     }
     print_steps(pick("failover", "故障转移"), &prediction.failover, out)?;
     print_steps(pick("way back", "再次恢复"), &prediction.again, out)?;
@@ -136,15 +145,6 @@ pub fn print(name: &str, prediction: &Prediction, out: &mut impl Write) -> io::R
         row(out, pick("assumed", "假设"), &tr!("{}: {status}", "{}：{status}", label.name))?;
     }
     Ok(())
-}
-
-fn series_name(part: Series) -> &'static str {
-    match part {
-        Series::Nodes => pick("Nodes", "节点"),
-        Series::Router => pick("Router", "路由"),
-        Series::Storage => pick("Storage", "存储"),
-        Series::Manager => pick("Manager", "管理器"),
-    }
 }
 
 /// Prints the phases of a failover, each with its duration and formula.

@@ -10,6 +10,8 @@ use ha_lab_systems::ha::shape::Decider;
 use ha_lab_systems::ha::{Ha, Impact, remedy};
 use ha_lab_systems::measure::{Cause, Incident};
 
+use super::failover::Latencies;
+use super::tiers::{apps_needed, tiers};
 use super::{Model, Phase, Prediction, step};
 
 /// An assumption of a prediction.
@@ -102,7 +104,11 @@ pub(super) fn check_all(scenario: &Scenario, prediction: &Prediction) -> Vec<Che
 
 fn is_violated(scenario: &Scenario, prediction: &Prediction, assumption: Assumption) -> bool {
     let random = &scenario.faults.random;
-    let recurring = scenario.faults.recurring.iter().map(|recurring| &recurring.action);
+    // With a geography, zones that fail at random are part of the model.
+    let is_modelled =
+        |action: &Action| scenario.network.geography.is_some() && matches!(action, Action::ZoneDown { .. });
+    let recurring =
+        scenario.faults.recurring.iter().map(|recurring| &recurring.action).filter(|action| !is_modelled(action));
     let scheduled = || scenario.faults.scheduled.iter().map(|scheduled| &scheduled.action).chain(recurring.clone());
     let breaks = |action: &Action| violated_by_action(action) == Some(assumption);
     let failover_us = prediction.failover_us().unwrap_or_else(|| step::sum_us(&prediction.again));
@@ -120,13 +126,19 @@ fn is_violated(scenario: &Scenario, prediction: &Prediction, assumption: Assumpt
         Assumption::WholeNetwork => scheduled().any(breaks),
         Assumption::Capacity => {
             matches!(prediction.model, Model::KOfN { nodes, needed } if needed > 1 && needed >= nodes)
+                || scenario
+                    .service
+                    .as_ref()
+                    .is_some_and(|service| apps_needed(scenario, service) > service.app.nodes.into())
                 || scheduled().any(breaks)
         }
         // A client group sends its read and write probes together, so round-robin over two workers gives one of them
         // all the writes.
         Assumption::SingleRequests => match scenario.system.theory() {
             Theory::KOfN(pool) => pool.nodes == 2 || pool.balancer.strategy != Strategy::RoundRobin,
-            _ => false,
+            _ => scenario.service.as_ref().is_some_and(|service| {
+                service.app.nodes == 2 || tiers(scenario).iter().any(|tier| tier.is_unchecked || tier.share < 1.0)
+            }),
         },
         Assumption::RareFailures => {
             // A node is effectively down until its resync finishes.
@@ -146,7 +158,7 @@ fn is_violated(scenario: &Scenario, prediction: &Prediction, assumption: Assumpt
             _ => false,
         },
         Assumption::ClientsMove => {
-            let (timeout_us, leaderless_us) = (scenario.clients.timeout_us as f64, until_promoted_us(prediction));
+            let (timeout_us, leaderless_us) = (Latencies::of(scenario).timeout_us, until_promoted_us(prediction));
             // Standbys redirect clients to the old master until one of them is promoted. In an ensemble, clients avoid
             // a silent member for twice their timeout, counted from the first timeout. If there is no leader for longer
             // than that, most have returned to it.

@@ -45,10 +45,10 @@ impl Managed<'_> {
         election(self.manager, counts, times, traffic, scenario.network.connection_timeout_us)
     }
 
-    /// Returns the manager as a component in series, if its members fail at random. Only outages that outlast a lease
+    /// Returns the manager as a component in series, if its members fail. Only outages that outlast a lease
     /// count.
-    fn in_series(&self, scenario: &Scenario, times: &Latencies) -> Option<InSeries> {
-        let rates = Rates::of(scenario, Class::Members)?;
+    fn in_series(&self, scenario: &Scenario, times: &Latencies, nodes: Rates) -> Option<InSeries> {
+        let rates = Rates::of_others(scenario, Class::Members, nodes)?;
         let election = self.election(scenario, times);
         let (takeover_us, again_us) = (election.total_us(), election.restart_total_us());
         let succession = quorum(self.members, rates, takeover_us, again_us);
@@ -152,7 +152,7 @@ pub(super) fn leased_master(
     let steps_to_owner = |elapsed_us: f64| client_steps(scenario, pair, &times, elapsed_us, None, f64::INFINITY);
     let (succession, failover, again, unseen_us) = managed.system(scenario, rates, steps_to_owner);
     let (share, outages_per_hour) = solve_steady_state(&succession.chain());
-    let manager = managed.in_series(scenario, &Latencies::of(scenario));
+    let manager = managed.in_series(scenario, &times, rates);
     SystemPrediction {
         model: Model::Failover(succession),
         failover,
@@ -188,7 +188,7 @@ pub(super) fn shards(scenario: &Scenario, cluster: &Cluster, workers: &Workers, 
     let (holders, failover, again, unseen_us) = managed.system(scenario, rates, steps_to_owner);
     let (share, outages_per_hour) = solve_steady_state(&holders.chain());
     let shards = u32::from(workers.shards.max(1));
-    let manager = managed.in_series(scenario, &Latencies::of(scenario));
+    let manager = managed.in_series(scenario, &times, rates);
     SystemPrediction {
         model: Model::Shards { holders, shards },
         failover,

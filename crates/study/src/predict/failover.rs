@@ -40,14 +40,17 @@ pub(super) struct Latencies {
 impl Latencies {
     pub(super) fn of(scenario: &Scenario) -> Self {
         let network = &scenario.network;
-        let (nodes, clients) = (network.between_nodes, network.to_clients);
+        let (nodes, distance_us) = (network.between_nodes, mean_distance_us(scenario));
+        // In a service, the app servers are the data system's clients.
+        let app = scenario.service.as_ref().map(|service| service.app);
+        let clients = if app.is_some() { nodes } else { network.to_clients };
         Self {
-            node_us: midpoint_us(nodes.lo_us, nodes.hi_us),
-            node_range_us: (nodes.lo_us as f64, nodes.hi_us.max(nodes.lo_us) as f64),
+            node_us: midpoint_us(nodes.lo_us, nodes.hi_us) + distance_us,
+            node_range_us: (nodes.lo_us as f64 + distance_us, nodes.hi_us.max(nodes.lo_us) as f64 + distance_us),
             client_us: midpoint_us(clients.lo_us, clients.hi_us),
             sync_us: scenario.machines.sync_us,
             canary_us: scenario.clients.canary_us.unwrap_or(0) as f64,
-            timeout_us: scenario.clients.timeout_us as f64,
+            timeout_us: app.map_or(scenario.clients.timeout_us, |app| app.database.timeout_us) as f64,
             sites: u32::from(scenario.clients.sites.max(1)),
             jvm: scenario.machines.jvm,
         }
@@ -65,6 +68,16 @@ impl Latencies {
         let us = self.canary_us / 2.0;
         Part { term: Term::NextCanary { canary_us: self.canary_us as Micros }, us }
     }
+}
+
+/// Returns the mean latency that zones add between two data nodes.
+fn mean_distance_us(scenario: &Scenario) -> f64 {
+    let Some(geography) = &scenario.network.geography else { return 0.0 };
+    let config = scenario.config(scenario.seed);
+    let zones: Vec<u8> = config.layout.data.iter().filter_map(|node| config.placement.as_ref()?.zone(*node)).collect();
+    let sum_us: Micros = zones.iter().flat_map(|from| zones.iter().map(|to| geography.latency_us(*from, *to))).sum();
+    let nodes = config.layout.data.len();
+    sum_us as f64 / (nodes * (nodes - 1)).max(1) as f64
 }
 
 /// How clients reach the new master once it serves: the time until requests are routed to it (the `Redirect` phase),

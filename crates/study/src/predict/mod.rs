@@ -3,8 +3,8 @@
 //!
 //! The failover time is the sum of the configured times in each phase ([`Step`]): detection, decision, fencing,
 //! promotion, and clients reaching the new master. Together with the failure and repair rates, that gives a Markov
-//! chain ([`Succession`], or `k` of `n`), with the router in series. `docs/models.md` ("From a scenario to its model")
-//! derives each part.
+//! chain ([`Succession`], or `k` of `n`), with the router, a service's [`tiers()`] and its [`zones()`] in series.
+//! `docs/models.md` ("From a scenario to its model") derives each part.
 //!
 //! Nothing is simulated here, so a run is an independent check. [`Observed`] gives the run's confidence interval. If
 //! the prediction is outside it, a [`CheckedAssumption`] should be violated, either by the scenario or by an event
@@ -35,6 +35,8 @@ mod sentinel;
 mod step;
 #[cfg(test)]
 mod tests;
+mod tiers;
+mod zones;
 
 pub use assumption::{Assumption, CheckedAssumption, Violation};
 pub use cluster::election_us;
@@ -46,6 +48,10 @@ use ha_lab_theory::{Chain, Share, SteadyState, YEAR_HOURS};
 pub use observed::{Observed, Verdict, Z_95};
 pub use rates::Rates;
 pub use step::{Part, Phase, Step, Term};
+pub use tiers::{TierModel, routers, tiers};
+pub(crate) use tiers::{detection_us, entry_takeover_us};
+pub(crate) use zones::replicas;
+pub use zones::{ZONE_MTTF_FACTOR, ZoneModel, zones};
 
 pub use crate::compat::predict::*;
 
@@ -107,7 +113,8 @@ pub struct InSeries {
 }
 
 /// The kind of a component in series.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize)]
+#[serde(rename_all = "snake_case")]
 pub enum Series {
     /// The nodes that serve.
     Nodes,
@@ -117,6 +124,14 @@ pub enum Series {
     Storage,
     /// The manager ensemble.
     Manager,
+    /// The load balancers of a service.
+    LoadBalancers,
+    /// The app servers.
+    Apps,
+    /// The dependency that the app servers call.
+    Dependency,
+    /// The zones, each of which takes its machines down together.
+    Zones,
 }
 
 /// The analytical prediction for a scenario.
@@ -187,7 +202,7 @@ fn permanently_down(scenario: &Scenario) -> u32 {
 }
 
 impl Prediction {
-    /// Predicts a scenario. If it has no random faults, its nodes get the `assumed` rates.
+    /// Predicts a scenario. If it has no random faults, its nodes get the `assumed` rates, and in a service all machines do.
     pub fn of(scenario: &Scenario, assumed: Rates) -> Self {
         let random = Rates::of(scenario, Class::Data);
         let by_hand = random.is_none() && scenario.faults.random.is_empty();
@@ -208,9 +223,13 @@ impl Prediction {
         }
         let nodes = InSeries { part: Series::Nodes, share: system.share, outages_per_hour: system.outages_per_hour };
         let mut series = vec![nodes];
-        series.extend(rates::router(scenario));
-        series.extend(rates::storage(scenario));
+        series.extend(rates::router(scenario, rates));
+        series.extend(rates::storage(scenario, rates));
         series.extend(system.manager);
+        for tier in tiers(scenario) {
+            series.extend(Rates::of_others(scenario, tier.class(scenario), rates).map(|rates| tier.in_series(rates)));
+        }
+        series.extend(zones::all_in_series(scenario, rates, step::sum_us(&system.failover)));
         let (availability, outages_per_hour) = in_series(&series);
         let outages_per_year = outages_per_hour * YEAR_HOURS * system.model.shards();
         let mut prediction = Self {

@@ -4,7 +4,8 @@ use ha_lab_engine::scenario::{Class, Distribution, RandomFaults, RandomKind, Sce
 use ha_lab_theory::Share;
 use ha_lab_theory::models::Succession;
 
-use super::{HOUR_US, InSeries, Series, SystemPrediction, midpoint_us, solve_steady_state};
+use super::failover::Latencies;
+use super::{HOUR_US, InSeries, Series, SystemPrediction, routers, solve_steady_state};
 
 /// A billion hours, which is effectively never.
 const NEVER_US: f64 = 1e9 * HOUR_US;
@@ -32,6 +33,12 @@ impl Rates {
             down += rates.mttr_us / rates.mttf_us;
         }
         (per_us > 0.0).then(|| Self { mttf_us: 1.0 / per_us, mttr_us: down / per_us })
+    }
+
+    /// Returns the rates of a class of machines, given those of the nodes. In a service without random faults, they are the same.
+    pub(super) fn of_others(scenario: &Scenario, class: Class, nodes: Self) -> Option<Self> {
+        let is_assumed = scenario.is_service() && scenario.faults.random.is_empty();
+        if is_assumed { Some(nodes) } else { Self::of(scenario, class) }
     }
 
     /// Boot time is added to the repair time. The next failure is drawn from the end of the repair, so it can occur
@@ -79,33 +86,30 @@ impl Rates {
     }
 
     /// Returns a single machine as a component in series.
-    fn in_series(self, part: Series) -> InSeries {
+    pub(super) fn in_series(self, part: Series) -> InSeries {
         let share = self.share();
         InSeries { part, share, outages_per_hour: share.up * HOUR_US / self.mttf_us }
     }
 }
 
-/// Returns the shared storage as a component in series, if it has random faults.
-pub(super) fn storage(scenario: &Scenario) -> Option<InSeries> {
-    let rates = Rates::of(scenario, Class::Storage).filter(|_| scenario.layout().storage.is_some())?;
+/// Returns the shared storage as a component in series, if it fails.
+pub(super) fn storage(scenario: &Scenario, nodes: Rates) -> Option<InSeries> {
+    let rates = Rates::of_others(scenario, Class::Storage, nodes).filter(|_| scenario.layout().storage.is_some())?;
     Some(rates.in_series(Series::Storage))
 }
 
-/// Returns the proxies or balancers as a component in series, if they have random faults. With two, clients switch
-/// after a request times out. A DNS server is left out, because clients keep using the cached answer until it responds.
-pub(super) fn router(scenario: &Scenario) -> Option<InSeries> {
-    let class = if scenario.shape().has_balancers { Class::Balancers } else { Class::Proxies };
-    let count = scenario.layout().fronts().len() as u8;
-    let rates = Rates::of(scenario, class).filter(|_| count > 0)?;
-    if count <= 1 {
+/// Returns the proxies or balancers as a component in series, if they fail. A DNS server is left out, because clients keep
+/// using the cached answer until it responds.
+pub(super) fn router(scenario: &Scenario, nodes: Rates) -> Option<InSeries> {
+    let routers = routers(scenario)?;
+    let rates = Rates::of_others(scenario, routers.class(scenario), nodes)?;
+    if routers.machines.len() == 1 {
         return Some(rates.in_series(Series::Router));
     }
-    let clients = &scenario.clients;
-    let to_clients = midpoint_us(scenario.network.to_clients.lo_us, scenario.network.to_clients.hi_us);
     let redundant = Succession {
-        takeover_seconds: (clients.timeout_us as f64 + 4.0 * to_clients) / 1e6,
-        again_seconds: 4.0 * to_clients / 1e6,
-        ..rates.nodes(u32::from(count))
+        takeover_seconds: routers.takeover_us / 1e6,
+        again_seconds: 4.0 * Latencies::of(scenario).client_us / 1e6,
+        ..rates.nodes(routers.machines.len() as u32)
     };
     let (share, outages_per_hour) = solve_steady_state(&redundant.chain());
     Some(InSeries { part: Series::Router, share, outages_per_hour })

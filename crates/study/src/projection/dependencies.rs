@@ -1,14 +1,15 @@
 //! A service's dependencies other than its nodes, and their failure rates.
 //!
-//! Routers and shared storage are in series with the nodes. A manager isn't: without its majority there is no failover,
+//! Routers, shared storage and a service's tiers are in series with the nodes. A manager isn't: without its majority there is no failover,
 //! but the current master keeps serving until its lease expires (static stability). In failsafe mode, or if the master
 //! doesn't check its own clock, it serves indefinitely.
 
 use ha_lab_engine::scenario::{LeaseConfig, Manager, Scenario, Target};
-use ha_lab_sim::Micros;
+use ha_lab_sim::{MachineId, Micros};
+use ha_lab_systems::ha::Config;
 
 use super::{NEVER, ReliabilityAssumptions, common_cause, independent_mttf_us};
-use crate::predict::election_us;
+use crate::predict::{Series, TierModel, election_us, routers, tiers};
 use crate::years::{Dependency, DependencyKind, Distribution};
 
 /// Returns the scenario's manager, if any, with its member count and lease settings.
@@ -18,6 +19,8 @@ pub fn manager(scenario: &Scenario) -> Option<(&Manager, u8, &LeaseConfig)> {
 
 /// Returns all dependencies of the service, failing at the same rate as the nodes.
 pub fn dependencies(scenario: &Scenario, assumptions: &ReliabilityAssumptions) -> Vec<Dependency> {
+    let config = scenario.config(scenario.seed);
+    let group = |kind, machines: &[MachineId], needed| group(kind, machines, needed, &config, assumptions);
     let mut groups = Vec::new();
     if let Some((manager, members, lease)) = manager(scenario) {
         let forever = lease.failsafe || !lease.checked;
@@ -29,26 +32,39 @@ pub fn dependencies(scenario: &Scenario, assumptions: &ReliabilityAssumptions) -
         groups.push(Dependency {
             takeover: Distribution::Constant { us: takeover_us as Micros },
             goes_on: Some(if forever { NEVER } else { expiry }),
-            ..group(DependencyKind::Manager, members, members / 2 + 1, assumptions)
+            ..group(DependencyKind::Manager, &config.layout.members[..members.into()], members / 2 + 1)
         });
     }
-    let layout = scenario.layout();
-    let count = layout.fronts().len() as u8;
-    if count > 0 {
-        // With two routers, clients switch to the other after a request times out.
-        let to_clients = scenario.network.to_clients;
-        let us = scenario.clients.timeout_us + 2 * (to_clients.lo_us + to_clients.hi_us);
-        let takeover = Distribution::Constant { us: if count > 1 { us } else { 0 } };
-        groups.push(Dependency { takeover, ..group(DependencyKind::Router, count, 1, assumptions) });
-    }
-    if layout.storage.is_some() {
-        groups.push(group(DependencyKind::Storage, 1, 1, assumptions));
-    }
+    let of_tier = |tier: TierModel| {
+        let kind = match tier.part {
+            Series::LoadBalancers => DependencyKind::LoadBalancers,
+            Series::Apps => DependencyKind::Apps,
+            Series::Dependency => DependencyKind::Service,
+            _ => DependencyKind::Router,
+        };
+        let mut dependency = group(kind, &tier.machines, tier.needed);
+        dependency.takeover = Distribution::Constant { us: tier.takeover_us as Micros };
+        if tier.share < 1.0 {
+            dependency.up =
+                Distribution::Exponential { mean_us: tier.effective(assumptions.rates()).mttf_us as Micros };
+        }
+        dependency
+    };
+    groups.extend(routers(scenario).map(of_tier));
+    groups.extend(config.layout.storage.map(|storage| group(DependencyKind::Storage, &[storage], 1)));
+    groups.extend(tiers(scenario).into_iter().map(of_tier));
     groups
 }
 
-fn group(kind: DependencyKind, nodes: u8, needed: u8, assumptions: &ReliabilityAssumptions) -> Dependency {
-    let exponential = |mean_us| Distribution::Exponential { mean_us };
+fn group(
+    kind: DependencyKind,
+    machines: &[MachineId],
+    needed: u8,
+    config: &Config,
+    assumptions: &ReliabilityAssumptions,
+) -> Dependency {
+    let (exponential, nodes) = (|mean_us| Distribution::Exponential { mean_us }, machines.len() as u8);
+    let zones = config.placement.iter().flat_map(|placement| machines.iter().map(|machine| placement.zone(*machine)));
     Dependency {
         what: kind,
         nodes,
@@ -58,6 +74,7 @@ fn group(kind: DependencyKind, nodes: u8, needed: u8, assumptions: &ReliabilityA
         takeover: Distribution::Constant { us: 0 },
         common_cause: common_cause(assumptions, nodes),
         goes_on: None,
+        zones: zones.collect(),
     }
 }
 
@@ -68,5 +85,8 @@ pub(super) fn machine(scenario: &Scenario, kind: DependencyKind, index: u8) -> T
         DependencyKind::Storage => Target::Storage,
         DependencyKind::Router if scenario.shape().has_balancers => Target::Balancer(index),
         DependencyKind::Router => Target::Proxy(index),
+        DependencyKind::LoadBalancers => Target::LoadBalancer(index),
+        DependencyKind::Apps => Target::App(index),
+        DependencyKind::Service => Target::Dependency,
     }
 }

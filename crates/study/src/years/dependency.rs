@@ -1,4 +1,4 @@
-//! A system model's dependencies other than its nodes: the manager, load balancers and shared storage.
+//! A system model's dependencies other than its nodes: the manager, load balancers, app servers and shared storage.
 //!
 //! A [`Dependency`] is a separate group of machines with their own failures and repairs. It is up while enough of them
 //! are up and one leads. Without it the service is down, unless `goes_on` is set (static stability). In that case
@@ -33,6 +33,9 @@ pub struct Dependency {
     /// immediately.
     #[serde(default)]
     pub goes_on: Option<Distribution>,
+    /// Each machine's index in the model's `zones`, starting with the first machine. Unlisted machines are in no zone.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub zones: Vec<Option<u8>>,
 }
 
 /// The kind of a dependency.
@@ -45,17 +48,25 @@ pub enum DependencyKind {
     Storage,
     /// The manager that chooses the leader.
     Manager,
+    /// The load balancers in front of the app servers.
+    LoadBalancers,
+    /// The app servers.
+    Apps,
+    /// Another service that the app servers call.
+    Service,
 }
 
 impl Dependency {
-    /// Whether the machine counts and distributions are valid.
-    pub(super) fn is_possible(&self) -> bool {
+    /// Whether the machine counts and distributions are valid, in a model with this many zones.
+    pub(super) fn is_possible(&self, zones: usize) -> bool {
+        let valid_zones =
+            self.zones.len() <= self.nodes.into() && self.zones.iter().flatten().all(|zone| usize::from(*zone) < zones);
         let valid_counts = (1..=NODES).contains(&self.nodes) && (1..=self.nodes).contains(&self.needed);
         let valid_uptimes = self
             .times_to_failure()
             .all(|distribution| distribution.is_possible() && distribution.mean_us() >= SHORTEST_US);
         let durations = [Some(&self.repair), Some(&self.takeover), self.goes_on.as_ref()];
-        valid_counts && valid_uptimes && durations.into_iter().flatten().all(Distribution::is_possible)
+        valid_zones && valid_counts && valid_uptimes && durations.into_iter().flatten().all(Distribution::is_possible)
     }
 
     /// Returns the time-to-failure distributions.

@@ -151,6 +151,7 @@ pub(super) fn managed(params: &ManagedCluster) -> SystemModel {
         takeover: seconds(params.election_mean_seconds),
         common_cause: None,
         goes_on: Some(lease),
+        zones: Vec::new(),
     };
     let holders = SystemModel::of(params.copies as u8, 1, up, repair, Serving::Leader(failover));
     SystemModel { supports: vec![manager], ..holders }

@@ -80,7 +80,7 @@ pub struct Failure {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Zone {
-    /// The indexes of the zone's nodes, starting at 0.
+    /// The indexes of the zone's nodes, starting at 0. It may be empty if a dependency has a machine in the zone.
     pub nodes: Vec<u8>,
     /// The zone's time to failure.
     pub up: Distribution,
@@ -263,7 +263,7 @@ pub enum ModelError {
     /// There are too many dependencies, or one is invalid, has `goes_on` without a leader, or is combined with
     /// `rest_while_down`.
     #[error(
-        "supports: expected at most 4, each with enough machines; goes_on only where a leader serves; no rest_while_down"
+        "supports: expected at most 6, each with enough machines and existing zones; goes_on only where a leader serves; no rest_while_down"
     )]
     Supports,
     /// The load stress exponent is out of range.
@@ -296,12 +296,16 @@ impl SystemModel {
         if self.other_causes.len() > limits::OTHER_CAUSES {
             return Err(ModelError::OtherCauses);
         }
-        if self.zones.len() > limits::ZONES || !self.zones.iter().all(|zone| zone.is_valid(self.nodes)) {
+        let is_used = |index: u8| self.supports.iter().any(|dependency| dependency.zones.contains(&Some(index)));
+        let is_valid =
+            |(index, zone): (u8, &Zone)| zone.is_valid(self.nodes) || zone.nodes.is_empty() && is_used(index);
+        if self.zones.len() > limits::ZONES || !(0..).zip(&self.zones).all(is_valid) {
             return Err(ModelError::Zones);
         }
         let has_leader = matches!(self.serving, Serving::Leader(_));
-        let is_valid =
-            |dependency: &Dependency| dependency.is_possible() && (has_leader || dependency.goes_on.is_none());
+        let is_valid = |dependency: &Dependency| {
+            dependency.is_possible(self.zones.len()) && (has_leader || dependency.goes_on.is_none())
+        };
         let pauses_aging = self.rest_while_down && !self.supports.is_empty();
         if self.supports.len() > limits::DEPENDENCIES || pauses_aging || !self.supports.iter().all(is_valid) {
             return Err(ModelError::Supports);

@@ -32,7 +32,7 @@ pub enum Cause {
     Maintenance,
     /// Too few nodes were up, because zones were down.
     Zone,
-    /// The proxies or balancers were down.
+    /// The proxies, the balancers or another tier in front of the nodes was down.
     Router,
     /// The storage that all nodes share was down.
     Storage,

@@ -92,6 +92,7 @@ fn system_model(params: &Json) -> Option<SystemModel> {
             takeover: seconds("election_mean_seconds")?,
             common_cause: None,
             goes_on: seconds("lease_mean_seconds"),
+            zones: Vec::new(),
         })
     };
     let common = |times: Option<Distribution>, of_first: fn(&NodeDistributions) -> Option<Distribution>| {

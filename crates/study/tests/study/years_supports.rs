@@ -34,6 +34,7 @@ fn dependency(kind: DependencyKind, nodes: u8, needed: u8) -> Dependency {
         takeover: Distribution::Constant { us: 0 },
         common_cause: None,
         goes_on: None,
+        zones: Vec::new(),
     }
 }
 
@@ -259,8 +260,10 @@ fn invalid_dependencies_are_refused() {
     assert_eq!(model.check(), Err(ModelError::Supports));
     let leaderless = SystemModel { serving: Serving::Everybody, ..pair(vec![manager()]) };
     assert_eq!(leaderless.check(), Err(ModelError::Supports));
-    let five = pair(vec![dependency(DependencyKind::Router, 1, 1); 5]);
-    assert_eq!(five.check(), Err(ModelError::Supports));
+    let seven = pair(vec![dependency(DependencyKind::Router, 1, 1); 7]);
+    assert_eq!(seven.check(), Err(ModelError::Supports));
+    let in_no_such_zone = pair(vec![Dependency { zones: vec![Some(0)], ..manager() }]);
+    assert_eq!(in_no_such_zone.check(), Err(ModelError::Supports));
     assert!(!pair(vec![manager()]).is_markovian());
     // The same holds for a JSON document.
     let text = serde_json::to_string(&pair(vec![manager()])).unwrap();

@@ -34,6 +34,7 @@ fn fixed_texts_are_well_formed() {
             partition::PartitionTexts::ALL,
             service_stage::ServiceStageTexts::ALL,
             forecast::ForecastTexts::ALL,
+            faults::FaultTexts::ALL,
         ]
         .concat(),
     ]

@@ -2,30 +2,48 @@
 
 use ha_lab_engine::scenario::Scenario;
 use ha_lab_sim::MachineId;
-use ha_lab_study::predict::{Prediction, Rates};
+use ha_lab_study::predict::{Prediction, Rates, TierModel, ZoneModel, routers, tiers, zones};
 use ha_lab_study::projection::{ReliabilityAssumptions, manager, shape};
 use ha_lab_systems::ha::shape::Masters;
-use ha_lab_text::{Lang, Names};
-use ha_lab_theory::blocks::Block;
+use ha_lab_text::{Lang, Names, series};
+use ha_lab_theory::Share;
+use ha_lab_theory::blocks::{Block, Kind, KnownPart};
 
 const HOUR_US: f64 = 3.6e9;
 
 /// Builds the diagram of what a scenario's service depends on. With shards, that is one shard.
 ///
 /// All machines get the failure rates of a study of years. A failover is a block in series: it begins whenever the master fails, and
-/// lasts as long as predicted from the settings.
+/// lasts as long as predicted from the settings. A service's tiers come first, and its zones last.
 pub fn of_scenario(scenario: &Scenario, lang: Lang) -> Block {
     let w = lang.numbers();
     let config = scenario.config(scenario.seed);
     let (layout, names) = (&config.layout, Names::in_scenario(scenario, &config));
     let assumed = ReliabilityAssumptions::usual(scenario);
-    let rates = Rates { mttf_us: assumed.mttf_us as f64, mttr_us: assumed.mttr_us as f64 };
-    let part = |name: &str| Block::part(name, rates.mttf_us / HOUR_US, rates.mttr_us / HOUR_US);
+    let rates = assumed.rates();
+    let part = |name: &str| part_with(name, rates);
+    let outage = |name: &str, us: f64| part_with(name, Rates { mttr_us: (us / 1e3).ceil() * 1e3, ..rates });
     let parts = |machines: &[MachineId]| machines.iter().map(|id| part(&names.heading(lang, *id))).collect::<Vec<_>>();
     let group = |name: &str, needed: usize, mut blocks: Vec<Block>| {
         if blocks.len() > 1 { Some(Block::parallel(name, needed as u32, blocks)) } else { blocks.pop() }
     };
 
+    let tier = |name: &str, tier: &TierModel| {
+        let machines = match tier.machines[..] {
+            [_] if tier.is_unchecked => vec![part(name)],
+            [only] => vec![part_with(&names.heading(lang, only), tier.effective(rates))],
+            _ => parts(&tier.machines),
+        };
+        let takeover = Some(tier.takeover_us).filter(|us| *us > 0.0 && scenario.is_service());
+        let ingress = scenario.ingress.as_ref().filter(|_| layout.entry_points().contains(&tier.machines[0]));
+        [group(name, tier.needed.into(), machines), takeover.map(|us| outage(series::takeover(lang, ingress), us))]
+    };
+    let mut blocks: Vec<_> =
+        tiers(scenario).iter().flat_map(|model| tier(series::name(lang, model.part), model)).collect();
+    let routers_name = if layout.balancers.is_empty() { w.b_proxies } else { w.b_balancers };
+    blocks.extend(routers(scenario).iter().flat_map(|model| tier(routers_name, model)));
+
+    let nodes_name = if scenario.service.is_some() { w.b_database } else { w.b_nodes };
     let (nodes, needed) = (usize::from(shape(scenario).nodes), usize::from(assumed.needed));
     let data = match layout.witness {
         _ if scenario.shape().masters == Masters::EachShard => {
@@ -33,9 +51,9 @@ pub fn of_scenario(scenario: &Scenario, lang: Lang) -> Block {
         }
         // The witness can stand in for a node's vote, but not for a copy that a write needs.
         Some(witness) if needed < layout.majority() => {
-            group(w.b_nodes, layout.majority(), parts(&[&layout.data[..], &[witness]].concat()))
+            group(nodes_name, layout.majority(), parts(&[&layout.data[..], &[witness]].concat()))
         }
-        _ => group(w.b_nodes, needed, parts(&layout.data[..nodes.min(layout.data.len())])),
+        _ => group(nodes_name, needed, parts(&layout.data[..nodes.min(layout.data.len())])),
     };
     // A master in failsafe mode, or one that ignores its lease, keeps serving without the manager.
     let members =
@@ -44,14 +62,36 @@ pub fn of_scenario(scenario: &Scenario, lang: Lang) -> Block {
             group(w.b_manager, count / 2 + 1, parts(&layout.members[..count]))
         });
     let failover_us = Prediction::of(scenario, rates).failover_us().filter(|us| *us > 0.0 && nodes > needed);
-    let blocks = [
-        group(if layout.balancers.is_empty() { w.b_proxies } else { w.b_balancers }, 1, parts(layout.fronts())),
+    blocks.extend([
         data,
-        failover_us.map(|us| Block::part(w.b_failover, rates.mttf_us / HOUR_US, (us / 1e3).ceil() * 1e3 / HOUR_US)),
+        failover_us.map(|us| outage(w.b_failover, us)),
         members,
         parts(layout.storage.as_slice()).pop(),
-    ];
+    ]);
+    blocks.extend(zones(scenario, rates).iter().map(|model| zone(model, &names, lang)));
     Block::series("", blocks.into_iter().flatten().collect())
+}
+
+fn part_with(name: &str, rates: Rates) -> Block {
+    Block::part(name, rates.mttf_us / HOUR_US, rates.mttr_us / HOUR_US)
+}
+
+/// Returns a zone's block. Unless the zone is a single point of failure, it is in parallel with the rest of the service, because
+/// a diagram can't share a machine between its tier and its zone.
+fn zone(model: &ZoneModel, names: &Names, lang: Lang) -> Option<Block> {
+    let name = series::zone(lang, &names.zone(lang, model.zone));
+    let zone = part_with(&name, model.rates);
+    if model.is_single_point {
+        return Some(zone);
+    }
+    // A few digits are enough for a field that the user can edit.
+    let risk = format!("{:.3e}", model.risk).parse().ok().filter(|risk| (1e-12..1.0).contains(risk))?;
+    let rest = KnownPart { availability: Share::but(risk), mttr_hours: model.rates.mttr_us / HOUR_US };
+    Some(Block::parallel(
+        &name,
+        1,
+        vec![zone, Block { name: series::other_zones(lang).into(), kind: Kind::Known(rest) }],
+    ))
 }
 
 #[cfg(test)]

@@ -4,6 +4,7 @@ use std::io::Write;
 use std::process::ExitCode;
 
 use ha_lab_study::predict::{Prediction, Rates};
+use ha_lab_text::{Lang, series};
 use serde_json::json;
 
 use super::SCENARIO_HELP;
@@ -11,7 +12,7 @@ use crate::document::{Loaded, load};
 use crate::error::Error;
 use crate::output::{write_json, write_reworded};
 use crate::overrides::Overrides;
-use crate::prediction::{self, DEFAULT_RATES, VERSUS_YEARS};
+use crate::prediction::{self, DEFAULT_RATES};
 use crate::values;
 
 /// Predict a scenario's results from theory, without simulating it
@@ -47,10 +48,13 @@ pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
         json["engine_version"] = json!(env!("CARGO_PKG_VERSION"));
         json["scenario"] = json!(name);
         preset_report.add_to(&mut json);
-        json["note"] = json!(prediction.by_hand.then_some(VERSUS_YEARS));
+        json["note"] = json!(prediction.by_hand.then(|| prediction::assumed_note(&scenario, Lang::En)));
+        if scenario.is_service() {
+            json["service_notes"] = json!(series::notes(Lang::En, &scenario));
+        }
         write_json(out, &json)?;
     } else {
-        write_reworded(out, &scenario, |out| prediction::print(&name, &prediction, out))?;
+        write_reworded(out, &scenario, |out| prediction::print(&name, &scenario, &prediction, out))?;
         preset_report.print(out)?;
     }
     Ok(ExitCode::SUCCESS)

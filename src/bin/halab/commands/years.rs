@@ -8,7 +8,7 @@ use std::process::ExitCode;
 
 use ha_lab_engine::scenario::Scenario;
 use ha_lab_sim::Micros;
-use ha_lab_study::failover::{FIRST_SEED, RUNS, measure_with_progress};
+use ha_lab_study::failover::{self, FIRST_SEED, measure_with_progress};
 use ha_lab_study::limits;
 use ha_lab_study::projection::{ReliabilityAssumptions, shape, system_model_of};
 use ha_lab_study::years::{
@@ -30,8 +30,9 @@ use crate::{input, progress, values};
 const HEADING: &str = "Failure rates (only for a scenario)";
 
 const AFTER_HELP: &str = "\
-A scenario is first converted to a system model, which is described on standard error. Its master is crashed 200 times in the \
-message-level simulation, and the model's failovers take as long as those. A cluster with workers is modelled as one of its shards.";
+A scenario is first converted to a system model, which is described on standard error. Its master is crashed 200 times (20 in a \
+service) in the message-level simulation, and the model's failovers take as long as those. \
+A cluster with workers is modelled as one of its shards.";
 
 /// Simulate years of failures and repairs, and report availability with a confidence interval
 ///
@@ -73,7 +74,7 @@ pub struct Args {
     /// Percentage of failures that take down all machines of a kind at once
     #[arg(long = "common-cause", value_name = "PERCENT", value_parser = parse_ppm, default_value = "0", help_heading = HEADING)]
     common_cause_ppm: u32,
-    /// Only the nodes fail. Otherwise routers, storage and the manager fail as often as the nodes
+    /// Only the nodes fail. Otherwise routers, storage, the manager and a service's tiers fail as often as the nodes, and zones fail too
     #[arg(long, help_heading = HEADING)]
     nodes_only: bool,
     #[command(flatten)]
@@ -189,8 +190,9 @@ fn model_of_scenario(args: &Args, scenario: &Scenario, name: &str, threads: usiz
         ..defaults
     };
     let crashes = |count: u64| reworded(scenario, &tr!("{count} crashes of the master", "{count} 次主节点崩溃"));
-    let (measured, is_stopped) = progress::track(&crashes(RUNS), |progress| {
-        let measured = measure_with_progress(scenario, FIRST_SEED..FIRST_SEED + RUNS, threads, progress);
+    let runs = failover::runs(scenario);
+    let (measured, is_stopped) = progress::track(&crashes(runs), |progress| {
+        let measured = measure_with_progress(scenario, FIRST_SEED..FIRST_SEED + runs, threads, progress);
         (measured, progress.is_stopped())
     });
     if is_stopped {
@@ -218,15 +220,19 @@ fn model_of_scenario(args: &Args, scenario: &Scenario, name: &str, threads: usiz
         ));
     }
     if unrecovered > 0 {
+        let timeout = i18n::years::recovery_timeout(lang(), failover::timeout_us(scenario));
         note(tr!(
-            "after {unrecovered} of {} crashes the service was not back within an hour",
-            "{} 次崩溃中有 {unrecovered} 次，服务在一小时内没有恢复",
+            "after {unrecovered} of {} crashes the service was not back within {timeout}",
+            "{} 次崩溃中有 {unrecovered} 次，服务在 {timeout}内没有恢复",
             measured.len()
         ));
     }
     let model = system_model_of(scenario, &measured, assumed);
     model.check().map_err(|error| Error::SystemModel { name: name.to_owned(), problems: error.text() })?;
-    let supports = if model.supports.is_empty() {
+    if assumed.all_fail {
+        i18n::series::notes(lang(), scenario).into_iter().for_each(note);
+    }
+    let supports = if model.supports.is_empty() || scenario.is_service() {
         ""
     } else {
         pick(

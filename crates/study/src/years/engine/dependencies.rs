@@ -11,6 +11,8 @@ pub(super) struct DependencyState<'a> {
     config: &'a Dependency,
     /// Whether each machine is up, and when that changes.
     machines: Vec<(bool, Micros)>,
+    /// A bitmask of the machines in failed zones. Their own failures and repairs continue meanwhile.
+    in_failed_zone: u32,
     leader: Option<usize>,
     failover: Micros,
     common_cause_timer: Micros,
@@ -24,6 +26,7 @@ impl<'a> DependencyState<'a> {
         let initial_state = |config: &'a Dependency| Self {
             config,
             machines: vec![(true, NEVER); usize::from(config.nodes)],
+            in_failed_zone: 0,
             leader: Some(0),
             failover: NEVER,
             common_cause_timer: NEVER,
@@ -57,11 +60,15 @@ impl<'a> DependencyState<'a> {
 
     /// Whether the dependency is in its initial state: all machines up, with a leader.
     pub(super) fn is_healthy(&self) -> bool {
-        self.is_available() && self.machines.iter().all(|(up, _)| *up)
+        self.is_available() && self.up() == self.machines.len()
+    }
+
+    fn is_up(&self, machine: usize) -> bool {
+        self.machines[machine].0 && self.in_failed_zone >> machine & 1 == 0
     }
 
     fn up(&self) -> usize {
-        self.machines.iter().filter(|(up, _)| *up).count()
+        (0..self.machines.len()).filter(|machine| self.is_up(*machine)).count()
     }
 
     fn has_enough(&self) -> bool {
@@ -86,7 +93,22 @@ impl<'a> DependencyState<'a> {
             machine.0 = !machine.0;
             machine.1 = now + rng.draw(if machine.0 { &self.config.up } else { &self.config.repair });
         }
-        let lost = self.leader.is_some_and(|leader| !self.machines[leader].0);
+        self.settle((was_available, had_enough), now, rng);
+        false
+    }
+
+    /// Takes the machines in failed zones down, and brings the others back.
+    fn follow_zones(&mut self, is_zone_down: &[bool], now: Micros, rng: &mut ChunkRng) {
+        let before = (self.is_available(), self.has_enough());
+        let failed =
+            (0..).zip(&self.config.zones).filter(|(_, zone)| zone.is_some_and(|zone| is_zone_down[usize::from(zone)]));
+        self.in_failed_zone = failed.fold(0, |bits, (machine, _)| bits | 1_u32 << machine);
+        self.settle(before, now, rng);
+    }
+
+    /// Updates the leader and the timers after machines have failed or returned.
+    fn settle(&mut self, (was_available, had_enough): (bool, bool), now: Micros, rng: &mut ChunkRng) {
+        let lost = self.leader.is_some_and(|leader| !self.is_up(leader));
         if lost || !self.has_enough() {
             self.leader = None;
         }
@@ -106,13 +128,25 @@ impl<'a> DependencyState<'a> {
             (false, true) => self.grace_timer = NEVER,
             _ => {}
         }
-        false
+    }
+
+    /// Returns the cause of an outage that is due to this dependency.
+    fn cause(&self) -> Cause {
+        let working = self.machines.iter().filter(|(up, _)| *up).count();
+        match self.config.what {
+            _ if !self.has_enough() && working >= self.config.needed.into() => Cause::Zone,
+            DependencyKind::Storage => Cause::Storage,
+            DependencyKind::Manager => Cause::Manager,
+            DependencyKind::Router | DependencyKind::LoadBalancers | DependencyKind::Apps | DependencyKind::Service => {
+                Cause::Router
+            }
+        }
     }
 
     /// Makes the first running machine the leader.
     fn lead(&mut self) {
         self.failover = NEVER;
-        self.leader = self.machines.iter().position(|(up, _)| *up);
+        self.leader = (0..self.machines.len()).find(|machine| self.is_up(*machine));
     }
 }
 
@@ -141,6 +175,21 @@ impl Chunk<'_> {
             self.depose();
             self.wait_for_manager();
         } else if was_blocked && !self.is_failover_blocked() {
+            self.resume_failover();
+        }
+        self.update_dependency_timer();
+    }
+
+    /// Passes the failure or the return of a zone on to the dependencies.
+    pub(super) fn move_dependencies_with_zones(&mut self) {
+        if self.dependencies.is_empty() {
+            return;
+        }
+        let (was_blocked, is_zone_down) = (self.is_failover_blocked(), self.zones_down().collect::<Vec<_>>());
+        for dependency in &mut self.dependencies {
+            dependency.follow_zones(&is_zone_down, self.now, &mut self.rng);
+        }
+        if was_blocked && !self.is_failover_blocked() {
             self.resume_failover();
         }
         self.update_dependency_timer();
@@ -179,7 +228,7 @@ impl Chunk<'_> {
             .dependencies
             .iter()
             .find(|dependency| dependency.config.goes_on.is_none() && !dependency.is_available());
-        missing.map(|dependency| cause(dependency.config.what))
+        missing.map(DependencyState::cause)
     }
 
     /// Returns the cause if a failover is waiting for a dependency.
@@ -188,19 +237,11 @@ impl Chunk<'_> {
             .dependencies
             .iter()
             .find(|dependency| dependency.config.goes_on.is_some() && !dependency.is_available());
-        unavailable.filter(|_| self.service_timer == NEVER).map(|dependency| cause(dependency.config.what))
+        unavailable.filter(|_| self.service_timer == NEVER).map(DependencyState::cause)
     }
 
     /// Returns whether each dependency is up.
     pub(in crate::years) fn dependencies_up(&self) -> impl Iterator<Item = bool> {
         self.dependencies.iter().map(DependencyState::is_available)
-    }
-}
-
-fn cause(kind: DependencyKind) -> Cause {
-    match kind {
-        DependencyKind::Router => Cause::Router,
-        DependencyKind::Storage => Cause::Storage,
-        DependencyKind::Manager => Cause::Manager,
     }
 }

@@ -141,6 +141,7 @@ impl Chunk<'_> {
         let in_failed_zone = down.fold(0, |in_failed_zone, zone| in_failed_zone | zone.nodes);
         self.external.in_failed_zone = in_failed_zone;
         self.external.set_next();
+        self.move_dependencies_with_zones();
         let running = (0..model.nodes).filter(|node| self.nodes[usize::from(*node)] == NodeState::Up);
         let changed = running
             .filter(|node| (was_in_failed_zone ^ in_failed_zone) & (1 << node) != 0)

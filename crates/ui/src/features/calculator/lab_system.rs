@@ -1,5 +1,6 @@
 //! Shows the lab's system as a block diagram. It replaces the user's own inputs or diagram only when they ask for it.
 
+use ha_lab_text::series;
 use ha_lab_theory::blocks::Block;
 use ha_lab_view::blocks::of_scenario;
 use ha_lab_view::calculator::Calculator;
@@ -56,6 +57,12 @@ impl LabSystem {
             <div class="n-lab">
                 if self.is_shown(calculator) {
                     <p data-testid="n-is-lab">{ with_note(lab, w.b_is_lab) }</p>
+                    if lab.player.scenario().is_service() {
+                        <details data-testid="n-service-notes">
+                            <summary>{ lab.lang.years().assumed }</summary>
+                            <ul>{ for series::notes(lab.lang, lab.player.scenario()).into_iter().map(|note| html! { <li>{ note }</li> }) }</ul>
+                        </details>
+                    }
                 } else {
                     { Button { test_id: "n-from-lab".into(), text: w.b_from_lab, ..Button::default() }.html(link, Msg::ShowLabSystem) }
                 }

@@ -4,8 +4,8 @@ use std::rc::Rc;
 
 use ha_lab_sim::Micros;
 use ha_lab_study::predict::{Assumption, CheckedAssumption, Observed, Prediction, Step, Verdict, Z_95};
-use ha_lab_text::predict::{a_year, assumption, breach, conclusion, few, model, part, phase, reckoned, verdict};
-use ha_lab_text::{duration, percent};
+use ha_lab_text::predict::{a_year, assumption, breach, conclusion, few, part, phase, reckoned, verdict};
+use ha_lab_text::{duration, percent, series};
 use ha_lab_view::fixed;
 use yew::{Callback, Html, html};
 
@@ -111,7 +111,8 @@ pub fn tab(state: &Predict, lab: &Lab) -> Html {
                 <p class="fine">{ terms(lab, &reckoned(lab.lang, state.interval.every_us, REPAIR_US)) }</p>
             }
             <h3>{ p.model }</h3>
-            <p>{ terms(lab, &model(lab.lang, &prediction.model)) }</p>
+            <p>{ terms(lab, &series::model(lab.lang, &prediction.model, lab.player.scenario())) }</p>
+            if lab.player.scenario().is_service() { { components(lab, prediction) } }
             if !steps.is_empty() {
                 <h3>{ heading }</h3>
                 { phase_breakdown(lab, steps) }
@@ -119,6 +120,24 @@ pub fn tab(state: &Predict, lab: &Lab) -> Html {
             <h3>{ p.rests_on }</h3>
             { assumption_list(lab, &comparison.assumptions) }
         </div>
+    }
+}
+
+/// Renders the availability of each of a service's components, and what the formulas leave out.
+fn components(lab: &Lab, prediction: &Prediction) -> Html {
+    let (p, scenario) = (lab.lang.predict(), lab.player.scenario());
+    html! {
+        <>
+            <table data-testid="predict-series">
+                <thead><tr><th scope="col">{ p.in_series }</th><th scope="col">{ p.availability }</th></tr></thead>
+                <tbody>
+                    { for prediction.series.iter().map(|one| html! {
+                        <tr><th scope="row">{ series::name_in(lab.lang, one.part, scenario) }</th><td>{ share(lab, one.share.down) }</td></tr>
+                    }) }
+                </tbody>
+            </table>
+            { for series::notes(lab.lang, scenario).iter().map(|note| html! { <p class="fine">{ terms(lab, note) }</p> }) }
+        </>
     }
 }
 

@@ -2,7 +2,7 @@
 
 use ha_lab_engine::scenario::{Scenario, Text};
 use ha_lab_sim::Micros;
-use ha_lab_study::failover::{FIRST_SEED, Measurement, RUNS, victim};
+use ha_lab_study::failover::{FIRST_SEED, Measurement, runs, victim};
 use ha_lab_study::projection::{ReliabilityAssumptions, Shape, dependencies, replay, shape, system_model_of};
 use ha_lab_study::{MergedResults, Task};
 use ha_lab_text::{Lang, SystemRoles, years as i18n};
@@ -53,7 +53,7 @@ impl Study {
         let hours = |us: Micros| (us as f64 / HOUR_US).to_string();
         Self {
             needed: defaults.needed,
-            has_dependencies: !dependencies(&scenario, &defaults).is_empty(),
+            has_dependencies: scenario.is_service() || !dependencies(&scenario, &defaults).is_empty(),
             all_fail: defaults.all_fail,
             common_cause: "0".to_owned(),
             shape: shape(&scenario),
@@ -94,7 +94,8 @@ impl Study {
         let Some(assumptions) = self.assumptions().filter(|_| self.years.seed().is_some()) else { return };
         self.years.error = None;
         if victim(&self.scenario).is_some() && self.failovers.is_empty() {
-            let task = Task::Failovers { scenario: self.scenario.to_json(), seed: FIRST_SEED, runs: RUNS };
+            let task =
+                Task::Failovers { scenario: self.scenario.to_json(), seed: FIRST_SEED, runs: runs(&self.scenario) };
             match Pool::start(task, callback) {
                 Ok(pool) => self.failover_pool = Some(pool),
                 Err(error) => self.years.error = Some(error),

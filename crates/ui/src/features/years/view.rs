@@ -1,12 +1,12 @@
 //! The years dialog: the assumptions, the controls and the results.
 
 use ha_lab_study::Summary;
-use ha_lab_study::failover::{RUNS, victim};
+use ha_lab_study::failover::{runs, timeout_us, victim};
 use ha_lab_study::predict::agrees_in_sync;
 use ha_lab_study::projection::{Shape, manager};
 use ha_lab_systems::ha::shape::Masters;
 use ha_lab_text::calculator::not_read;
-use ha_lab_text::{count, duration, years as i18n};
+use ha_lab_text::{count, duration, series, years as i18n};
 use ha_lab_typed as typed;
 use ha_lab_typed::NumberError;
 use yew::{Event, Html, InputEvent, html};
@@ -85,7 +85,7 @@ fn inputs(study: &Study, lab: &Lab, shape: Shape, link: &Link<Msg>) -> Html {
             }
             if study.has_dependencies {
                 <div class="y-field">
-                    <label for="y-all">{ terms(lab, t.all_fail) }</label>
+                    <label for="y-all">{ terms(lab, if study.scenario.is_service() { t.all_tiers_fail } else { t.all_fail }) }</label>
                     <input id="y-all" data-testid="y-all" type="checkbox" checked={study.all_fail} disabled={study.is_running()}
                         onchange={toggle} />
                 </div>
@@ -106,8 +106,9 @@ fn inputs(study: &Study, lab: &Lab, shape: Shape, link: &Link<Msg>) -> Html {
 /// Renders the progress of the current phase.
 fn progress_bar(study: &Study, lab: &Lab) -> Html {
     let Some(pool) = &study.failover_pool else { return controls::progress(lab, &study.years) };
-    let done = (pool.scheduler().answered() * ha_lab_study::RUNS_PER_JOB).min(RUNS);
-    progress::bar(done, RUNS, i18n::measuring(lab.lang, done, RUNS))
+    let all = runs(&study.scenario);
+    let done = (pool.scheduler().answered() * ha_lab_study::RUNS_PER_JOB).min(all);
+    progress::bar(done, all, i18n::measuring(lab.lang, done, all))
 }
 
 /// Lists the assumptions behind the results.
@@ -127,7 +128,9 @@ fn assumptions(study: &Study, lab: &Lab, shape: Shape) -> Html {
             <h3>{ t.assumed }</h3>
             <ul>
                 if let Some(cost) = cost { <li data-testid="y-cost"><b>{ terms(lab, &cost) }</b></li> }
-                if unrecovered > 0 { <li>{ terms(lab, &i18n::nobody(lang, unrecovered, all)) }</li> }
+                if unrecovered > 0 {
+                    <li>{ terms(lab, &i18n::not_recovered(lang, unrecovered, all, timeout_us(&study.scenario))) }</li>
+                }
                 if study.failovers.is_empty() {
                     <li>{ terms(lab, unmeasured) }</li>
                 }
@@ -138,7 +141,8 @@ fn assumptions(study: &Study, lab: &Lab, shape: Shape) -> Html {
                 if shape.nodes > 1 && agrees_in_sync(&study.scenario) { <li>{ terms(lab, t.in_sync_note) }</li> }
                 if one_shard { <li data-testid="y-shard">{ terms(lab, t.one_shard) }</li> }
                 if study.all_fail && study.has_dependencies {
-                    <li>{ terms(lab, t.supports_fail) }</li>
+                    <li>{ terms(lab, if study.scenario.service.is_some() { t.tiers_fail } else { t.supports_fail }) }</li>
+                    { for series::notes(lang, &study.scenario).iter().map(|note| html! { <li>{ terms(lab, note) }</li> }) }
                     if manager(&study.scenario).is_some() { <li>{ terms(lab, t.static_stability) }</li> }
                 } else {
                     <li>{ terms(lab, t.nodes_only) }</li>

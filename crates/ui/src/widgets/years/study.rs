@@ -113,7 +113,10 @@ impl StudyResults {
                 self.hung_us.clone_from(&tally.hung_us);
                 &tally.whole
             }
-            MergedResults::Failovers(_) | MergedResults::Worlds(_) | MergedResults::Judged(_) => return,
+            MergedResults::Failovers(_)
+            | MergedResults::Worlds(_)
+            | MergedResults::Judged(_)
+            | MergedResults::Faults(_) => return,
         };
         if tally.years == self.tally.years {
             return;

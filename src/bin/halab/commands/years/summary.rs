@@ -164,7 +164,7 @@ fn cause_name(cause: Cause) -> &'static str {
         Cause::Failback => pick("failbacks", zh.failback),
         Cause::Maintenance => pick("maintenance", zh.maintenance),
         Cause::Zone => pick("zones", zh.zone),
-        Cause::Router => pick("routers", zh.router),
+        Cause::Router => pick("routers or tiers", zh.router),
         Cause::Storage => pick("storage", zh.storage),
         Cause::Manager => pick("manager away", zh.manager),
     }

@@ -1,0 +1,141 @@
+//! Tries several faults with one seed. They share the warm-up and the baseline, and each run ends as soon as its outcome is known.
+
+use ha_lab_engine::scenario::{Action, Scenario};
+use ha_lab_sim::{Micros, SimTime};
+
+use super::watch::{STEP_US, Totals, Watch};
+use super::window::Window;
+use super::{FaultRun, Outcome, healthy};
+use crate::failover::crash_at_us;
+
+const ALL_PPM: u32 = 1_000_000;
+/// The share of failures up to which a service counts as up, as in its status.
+const TOLERATED_PPM: u32 = 10_000;
+/// The rise in latency, beyond doubling, that may mean that a queue is filling.
+const SLOWER_US: Micros = 10_000;
+
+/// Runs of several faults with one seed. They advance one simulated second at a time, so the caller can do other work in between.
+#[derive(Debug)]
+pub struct Batch {
+    scenario: Scenario,
+    window: Window,
+    at_us: Micros,
+    /// The healthy run at the time of the fault.
+    warm: Watch,
+    /// The healthy run, continued as far as the longest run with a fault.
+    baseline: Watch,
+    /// The faults that are left, with the next one last.
+    faults: Vec<Action>,
+    current: Option<Trial>,
+    measured: Vec<FaultRun>,
+}
+
+/// A run with a fault.
+#[derive(Debug)]
+struct Trial {
+    fault: Action,
+    watch: Watch,
+    shortest_us: Micros,
+}
+
+impl Batch {
+    /// Warms the healthy system up. Faults that it can't have are left out of the results.
+    pub fn new(scenario: &Scenario, seed: u64, mut faults: Vec<Action>) -> Self {
+        let (scenario, at_us) = (Scenario { seed, ..healthy(scenario) }, crash_at_us(seed));
+        let warm = Watch::warmed_up(&scenario, seed, SimTime::from_us(at_us));
+        faults.reverse();
+        let window = Window::of(&scenario);
+        Self { scenario, window, at_us, baseline: warm.clone(), warm, faults, current: None, measured: Vec::new() }
+    }
+
+    /// Simulates one more second, and returns the results once all are known.
+    pub fn go_on(&mut self) -> Option<Vec<FaultRun>> {
+        let Some(mut trial) = self.current.take() else {
+            let Some(fault) = self.faults.pop() else { return Some(std::mem::take(&mut self.measured)) };
+            let shortest_us = self.window.shortest_us(&self.scenario, &fault);
+            self.current = self.warm.with_fault(&fault).ok().map(|watch| Trial { fault, watch, shortest_us });
+            return None;
+        };
+        trial.watch.step();
+        if self.baseline.steps() < trial.watch.steps() {
+            self.baseline.step();
+        }
+        match self.result(&trial) {
+            Some(run) => self.measured.push(run),
+            None => self.current = Some(trial),
+        }
+        None
+    }
+
+    /// Simulates all runs, and returns their results.
+    pub fn finish(mut self) -> Vec<FaultRun> {
+        loop {
+            if let Some(runs) = self.go_on() {
+                return runs;
+            }
+        }
+    }
+
+    /// Returns the result of a trial, or `None` if it has to continue.
+    fn result(&self, Trial { fault, watch, shortest_us }: &Trial) -> Option<FaultRun> {
+        let steps = watch.steps();
+        let watched_us = steps as Micros * STEP_US;
+        let usual = self.baseline.between(0, steps);
+        let excess = watch.between(0, steps).minus(usual);
+        // A baseline's failures vary, so a small excess over them is chance.
+        let is_affected = excess.failed > usual.failed / 4;
+        // After failures, wait longer: they may return when a balancer or a breaker tries the failed machine again.
+        let quiet_us = self.window.quiet_us * if is_affected { 2 } else { 1 };
+        let recent = watch.between(steps.saturating_sub(quiet_us.div_ceil(STEP_US) as usize), steps);
+        let is_up = recent.failing_ppm() <= tolerated_ppm(usual);
+        let is_slow = recent.mean_latency_us() > 2 * usual.mean_latency_us() + SLOWER_US;
+        let is_settled = is_up && !is_slow && watched_us >= quiet_us.max(*shortest_us);
+        if !is_settled && watched_us < self.window.timeout_us {
+            return None;
+        }
+        let outcome = match () {
+            () if is_up && is_affected => Outcome::Recovers,
+            () if is_up => Outcome::Unaffected,
+            () if recent.failing_ppm() > ALL_PPM - TOLERATED_PPM => Outcome::Down,
+            () if recent.writes == 0 && usual.writes > 0 => Outcome::WritesFail,
+            () => Outcome::Degraded,
+        };
+        let blamed = if outcome == Outcome::Unaffected { Totals::default() } else { excess };
+        Some(FaultRun {
+            fault: fault.clone(),
+            seed: self.scenario.seed,
+            at_us: self.at_us,
+            watched_us,
+            outcome,
+            recovery_us: (outcome == Outcome::Recovers).then(|| self.recovery_us(watch, usual)),
+            failing_ppm: recent.failing_ppm(),
+            downtime_us: blamed.downtime_us,
+            failed_requests: blamed.failed_requests,
+            lost_writes: excess.lost_writes,
+            split_brain: excess.split_brains > 0,
+            baseline_failing_ppm: usual.failing_ppm(),
+        })
+    }
+
+    /// Returns the time from the fault to the end of its incident. If too few requests failed for an incident, or if the baseline
+    /// has incidents too, returns the time to the end of the last second with more failures than the baseline.
+    fn recovery_us(&self, watch: &Watch, usual: Totals) -> Micros {
+        let ended = watch.recovered_at().filter(|ended| ended.us() > self.at_us && usual.failed == 0);
+        ended.map_or_else(
+            || {
+                let is_worse = |step: &usize| {
+                    let [with, without] = [watch, &self.baseline].map(|run| run.between(step - 1, *step));
+                    with.failed > 2 * without.failed.max(usual.failed / watch.steps() as u64)
+                };
+                (1..=watch.steps()).rfind(is_worse).unwrap_or(1) as Micros * STEP_US
+            },
+            |ended| ended.us() - self.at_us,
+        )
+    }
+}
+
+/// Returns the share of failures up to which a service is as healthy as its baseline.
+fn tolerated_ppm(baseline: Totals) -> u32 {
+    let usual_ppm = baseline.failing_ppm();
+    usual_ppm + usual_ppm.min(ALL_PPM - usual_ppm) / 2 + TOLERATED_PPM
+}

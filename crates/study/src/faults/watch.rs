@@ -1,0 +1,138 @@
+//! A run whose totals are recorded once a second, from the time of the fault.
+
+use ha_lab_engine::scenario::{Action, ActionError, Run, Scenario};
+use ha_lab_sim::{Event, Micros, SimTime, Sink};
+use ha_lab_systems::ha::Ha;
+use ha_lab_systems::ha::message::OpKind;
+use ha_lab_systems::ha::note::{Note, Outcome};
+use ha_lab_systems::measure::MetricsRecorder;
+
+/// The interval between two recordings.
+pub(super) const STEP_US: Micros = 1_000_000;
+
+/// What the clients saw in a period.
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) struct Totals {
+    /// Probes and requests that were served.
+    served: u64,
+    /// Probes and requests that failed.
+    pub(super) failed: u64,
+    /// The sum of the latencies of those served.
+    latency_us: Micros,
+    /// Writes that succeeded, including probes.
+    pub(super) writes: u64,
+    pub(super) downtime_us: Micros,
+    /// The users' requests that failed.
+    pub(super) failed_requests: u64,
+    pub(super) lost_writes: u64,
+    pub(super) split_brains: u64,
+}
+
+impl Totals {
+    /// Returns by how much each total exceeds the other's.
+    pub(super) fn minus(self, other: Self) -> Self {
+        Self {
+            served: self.served.saturating_sub(other.served),
+            failed: self.failed.saturating_sub(other.failed),
+            latency_us: self.latency_us.saturating_sub(other.latency_us),
+            writes: self.writes.saturating_sub(other.writes),
+            downtime_us: self.downtime_us.saturating_sub(other.downtime_us),
+            failed_requests: self.failed_requests.saturating_sub(other.failed_requests),
+            lost_writes: self.lost_writes.saturating_sub(other.lost_writes),
+            split_brains: self.split_brains.saturating_sub(other.split_brains),
+        }
+    }
+
+    /// Returns the share of probes and requests that failed, in parts per million.
+    pub(super) fn failing_ppm(self) -> u32 {
+        (self.failed * 1_000_000).checked_div(self.served + self.failed).unwrap_or(0) as u32
+    }
+
+    pub(super) fn mean_latency_us(self) -> Micros {
+        self.latency_us.checked_div(self.served).unwrap_or(0)
+    }
+}
+
+/// The metrics recorder, and a count of successful writes that includes probes.
+#[derive(Clone, Debug)]
+struct Recorder {
+    metrics: MetricsRecorder,
+    writes: u64,
+}
+
+impl Sink<Ha> for Recorder {
+    fn event(&mut self, at: SimTime, order: u64, event: &Event<Ha>) {
+        if let Event::Note { note: Note::Finished { kind: OpKind::Write, outcome: Outcome::Done, .. }, .. } = event {
+            self.writes += 1;
+        }
+        self.metrics.event(at, order, event);
+    }
+}
+
+/// A run and its recorded totals.
+#[derive(Clone, Debug)]
+pub(super) struct Watch {
+    run: Run,
+    recorder: Recorder,
+    /// The totals since the start of the run, at the end of the warm-up and after each step.
+    totals: Vec<Totals>,
+}
+
+impl Watch {
+    /// Runs a scenario up to `until`, which ends the warm-up.
+    pub(super) fn warmed_up(scenario: &Scenario, seed: u64, until: SimTime) -> Self {
+        let mut run = Run::new(scenario, seed);
+        let mut recorder = Recorder { metrics: MetricsRecorder::new(run.world().config()), writes: 0 };
+        run.start(&mut recorder);
+        run.run_until(until, &mut recorder);
+        let mut watch = Self { run, recorder, totals: Vec::new() };
+        watch.record();
+        watch
+    }
+
+    /// Returns a copy of the run, with the fault injected now.
+    pub(super) fn with_fault(&self, fault: &Action) -> Result<Self, ActionError> {
+        let mut copy = self.clone();
+        copy.run.act(fault, &mut copy.recorder)?;
+        Ok(copy)
+    }
+
+    pub(super) fn step(&mut self) {
+        self.run.run_until(self.run.now().after(STEP_US), &mut self.recorder);
+        self.record();
+    }
+
+    /// Returns the number of steps since the warm-up.
+    pub(super) fn steps(&self) -> usize {
+        self.totals.len() - 1
+    }
+
+    /// Returns what happened between the ends of two steps. Step 0 is the warm-up.
+    pub(super) fn between(&self, from: usize, to: usize) -> Totals {
+        self.totals[to].minus(self.totals[from])
+    }
+
+    /// Returns when the latest incident ended, if it has.
+    pub(super) fn recovered_at(&self) -> Option<SimTime> {
+        self.recorder.metrics.latest_incident(self.run.now())?.ended
+    }
+
+    fn record(&mut self) {
+        let (recorder, now) = (&self.recorder.metrics, self.run.now());
+        let metrics = recorder.metrics(now);
+        let mut totals = Totals {
+            writes: self.recorder.writes,
+            downtime_us: recorder.run_availability(now).map_or(0, |share| share.all - share.good),
+            failed_requests: metrics.writes.failed + metrics.writes.unknown + metrics.reads.failed,
+            lost_writes: metrics.writes.lost,
+            split_brains: metrics.split_brains.into(),
+            ..Totals::default()
+        };
+        for bucket in recorder.traffic(now) {
+            totals.served += bucket.served;
+            totals.failed += bucket.failed;
+            totals.latency_us += bucket.served * bucket.latency_us.unwrap_or(0);
+        }
+        self.totals.push(totals);
+    }
+}

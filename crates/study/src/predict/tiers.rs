@@ -1,0 +1,171 @@
+//! The tiers in front of a service's data system, as groups in series.
+//!
+//! | tier | needs | a failure costs |
+//! | --- | --- | --- |
+//! | the entry points: load balancers, or else app servers | one machine | the time until clients use another |
+//! | app servers behind load balancers | as many as the load keeps busy | nothing: as in a pool, only single requests fail |
+//! | the dependency | nothing if it is skipped | its share of the requests |
+//! | the cache | nothing, because a failed lookup is a miss | nothing, if the database can take the load |
+//!
+//! If nothing takes a failed machine out of rotation, each of n machines fails one nth of the requests. That is the availability of
+//! a single machine, so such a tier counts as one.
+
+use ha_lab_engine::scenario::{Check, Class, Scenario};
+use ha_lab_sim::MachineId;
+use ha_lab_systems::ha::ingress::Ingress;
+use ha_lab_systems::ha::service::ServiceConfig;
+use ha_lab_theory::Share;
+
+use super::{HOUR_US, InSeries, Rates, Series, binomial, in_series, midpoint_us};
+
+/// A tier that the service needs.
+#[derive(Clone, Debug, PartialEq)]
+#[non_exhaustive]
+pub struct TierModel {
+    /// Which tier it is.
+    pub part: Series,
+    /// The machines that count.
+    pub machines: Vec<MachineId>,
+    /// How many of them must be up.
+    pub needed: u8,
+    /// The outage when the machine in use fails and another takes over.
+    pub takeover_us: f64,
+    /// The share of requests that need the tier.
+    pub share: f64,
+    /// Whether it has several machines but counts as one, because a failed machine keeps getting its requests.
+    pub is_unchecked: bool,
+}
+
+impl TierModel {
+    /// Returns a tier that all requests need, and in which a failure costs nothing while enough machines are up.
+    pub(super) fn new(part: Series, machines: &[MachineId], needed: usize) -> Self {
+        let needed = needed.min(machines.len()) as u8;
+        Self { part, machines: machines.to_vec(), needed, takeover_us: 0.0, share: 1.0, is_unchecked: false }
+    }
+
+    /// Returns the rates at which one of its machines affects a request.
+    pub fn effective(&self, machine: Rates) -> Rates {
+        Rates { mttf_us: (machine.mttf_us + machine.mttr_us) / self.share - machine.mttr_us, ..machine }
+    }
+
+    /// Returns the tier as a component in series.
+    pub(super) fn in_series(&self, machine: Rates) -> InSeries {
+        let (rates, part) = (self.effective(machine), self.part);
+        let (machines, needed) = (self.machines.len() as u32, u32::from(self.needed));
+        let share = Share::but(fewer_than(needed, machines, rates.share()));
+        let outages_per_hour = exactly(needed, machines, rates.share()) * f64::from(needed) * HOUR_US / rates.mttf_us;
+        let takeover = (self.takeover_us > 0.0).then(|| Rates { mttr_us: self.takeover_us, ..rates }.in_series(part));
+        let parts: Vec<_> = [InSeries { part, share, outages_per_hour }].into_iter().chain(takeover).collect();
+        let (share, outages_per_hour) = in_series(&parts);
+        InSeries { part, share, outages_per_hour }
+    }
+
+    /// Returns the class whose random faults hit this tier.
+    pub(super) fn class(&self, scenario: &Scenario) -> Class {
+        match self.part {
+            Series::Nodes => Class::Data,
+            Series::Router if scenario.shape().has_balancers => Class::Balancers,
+            Series::Router => Class::Proxies,
+            Series::Storage => Class::Storage,
+            Series::Manager => Class::Members,
+            Series::LoadBalancers => Class::LoadBalancers,
+            Series::Apps => Class::Apps,
+            Series::Dependency | Series::Zones => Class::All,
+        }
+    }
+
+    /// Makes the tier the one that clients call.
+    fn called_by_clients(self, scenario: &Scenario) -> Self {
+        let manager = scenario.ingress.as_ref().and_then(Ingress::traffic_manager);
+        let takes_turns = scenario.ingress.is_none() && self.part == Series::Apps;
+        if takes_turns || manager.is_some_and(|manager| manager.check.is_none()) {
+            return self.unchecked();
+        }
+        let needed = if manager.is_some() { self.needed } else { 1 };
+        let takeover_us = if self.machines.len() > needed.into() { entry_takeover_us(scenario) } else { 0.0 };
+        Self { needed, takeover_us, ..self }
+    }
+
+    fn unchecked(self) -> Self {
+        Self { is_unchecked: self.machines.len() > 1, ..Self::new(self.part, &self.machines[..1], 1) }
+    }
+}
+
+/// Returns the probability that exactly `up` of `all` machines are up.
+fn exactly(up: u32, all: u32, machine: Share) -> f64 {
+    binomial(all, up) * machine.up.powi(up as i32) * machine.down.powi((all - up) as i32)
+}
+
+/// Returns the probability that fewer than `needed` of `all` machines are up.
+pub(super) fn fewer_than(needed: u32, all: u32, machine: Share) -> f64 {
+    if needed > all { 1.0 } else { (0..needed).map(|up| exactly(up, all, machine)).sum() }
+}
+
+/// Returns the tiers in front of the data system that a service needs, in the order in which requests pass them.
+pub fn tiers(scenario: &Scenario) -> Vec<TierModel> {
+    let Some(service) = &scenario.service else { return Vec::new() };
+    let machines = scenario.layout().service;
+    let apps = TierModel::new(Series::Apps, &machines.apps, apps_needed(scenario, service));
+    let mut tiers = match &service.load_balancers {
+        None => vec![apps.called_by_clients(scenario)],
+        Some(options) => {
+            let avoids_failed = options.check.is_some() || options.ejection.is_some() || options.retries.is_some();
+            let balancers = TierModel::new(Series::LoadBalancers, &machines.load_balancers, 1);
+            vec![balancers.called_by_clients(scenario), if avoids_failed { apps } else { apps.unchecked() }]
+        }
+    };
+    let needed =
+        service.dependency.filter(|options| options.share_permille > 0 && !service.app.fallbacks.skip_dependency);
+    tiers.extend(needed.map(|options| TierModel {
+        share: f64::from(options.share_permille) / 1e3,
+        ..TierModel::new(Series::Dependency, machines.dependency.as_slice(), 1)
+    }));
+    tiers
+}
+
+/// Returns the proxies or balancers of the data system, if it has any.
+pub fn routers(scenario: &Scenario) -> Option<TierModel> {
+    let layout = scenario.layout();
+    let routers = TierModel::new(Series::Router, layout.fronts(), 1);
+    match &scenario.service {
+        _ if routers.machines.is_empty() => None,
+        // App servers switch to the other router after a call times out.
+        Some(service) if routers.machines.len() > 1 => {
+            Some(TierModel { takeover_us: service.app.database.timeout_us as f64, ..routers })
+        }
+        Some(_) => Some(routers),
+        None => Some(routers.called_by_clients(scenario)),
+    }
+}
+
+/// Returns the number of app servers that the load keeps busy. A request holds its worker while it calls the dependency.
+pub(super) fn apps_needed(scenario: &Scenario, service: &ServiceConfig) -> usize {
+    let Some(gap_us) = scenario.clients.mean_gap_us else { return 1 };
+    let waiting_us =
+        service.dependency.map_or(0, |options| options.worker.service_us * u64::from(options.share_permille));
+    let busy_us = u64::from(scenario.clients.sites) * (service.app.worker.service_us + waiting_us / 1_000);
+    busy_us.div_ceil(gap_us.max(1) * u64::from(service.app.worker.servers.max(1))).max(1) as usize
+}
+
+/// Returns the mean time from the failure of the entry point in use until clients are served by another.
+pub(crate) fn entry_takeover_us(scenario: &Scenario) -> f64 {
+    let to_clients = scenario.network.to_clients;
+    let noticed_us = match &scenario.ingress {
+        None => scenario.clients.timeout_us as f64,
+        // VRRP waits for three advertisements and a skew (RFC 5798), from the last one, which is half an interval old.
+        Some(Ingress::Keepalived(vrrp)) => {
+            let count = scenario.layout().entry_points().len();
+            let priorities = ha_lab_systems::sort::distinct((0..count).map(|position| vrrp.priority(position)));
+            let backup = priorities[priorities.len().saturating_sub(2)..].first().copied().unwrap_or(0);
+            (2.5 + (256.0 - f64::from(backup)) / 256.0) * vrrp.advert_us as f64
+        }
+        Some(Ingress::Dns(dns)) => dns.check.map_or(0.0, detection_us) + dns.ttl_us as f64 / 2.0,
+        Some(Ingress::GlobalBalancer(balancer)) => balancer.check.map_or(0.0, detection_us),
+    };
+    noticed_us + 4.0 * midpoint_us(to_clients.lo_us, to_clients.hi_us)
+}
+
+/// Returns the mean time until health checks mark a silent machine down.
+pub(crate) fn detection_us(check: Check) -> f64 {
+    f64::from(check.fall.max(1)) * (check.interval_us + check.timeout_us) as f64 - check.interval_us as f64 / 2.0
+}

@@ -1,0 +1,143 @@
+//! The results of the search for weak spots, as a table with a summary, and as marks on the stage.
+
+use ha_lab_engine::scenario::{Action, Scenario, Text};
+use ha_lab_sim::SimTime;
+use ha_lab_study::faults::{FaultRun, Row, healthy, recovery_timeout_us, single_failures};
+use ha_lab_systems::ha::ingress::Ingress;
+use ha_lab_text::{Lang, Names, count, duration, faults as i18n};
+
+/// How long before its fault a replay opens.
+const LEAD_US: u64 = 2_000_000;
+
+/// The cells of a row: the failure, its result, the downtime, the failed requests and the lost writes.
+pub type Cells = [String; 5];
+
+/// Returns the table's headings.
+pub fn headings(lang: Lang) -> [&'static str; 5] {
+    let t = lang.faults();
+    [t.failure, t.result, t.downtime, t.failed_requests, t.lost_writes]
+}
+
+/// Returns the cells of a row, which describe its worst run. A number that doesn't apply to the system is a dash.
+pub fn cells(lang: Lang, row: &Row, scenario: &Scenario, names: &Names) -> Cells {
+    let worst = row.worst();
+    let (alike, all) = (row.runs().iter().filter(|run| run.outcome == worst.outcome).count(), row.runs().len());
+    let outcome = i18n::outcome(lang, worst);
+    let growing = |text: String, is_growing: bool| if is_growing { text + "+" } else { text };
+    let number = |applies: bool, number: u64, is_growing| {
+        if applies { growing(count(number), is_growing) } else { "–".into() }
+    };
+    let downtime = if worst.downtime_us == 0 { "0".to_owned() } else { duration(lang, worst.downtime_us) };
+    [
+        i18n::failure(lang, &worst.fault, names),
+        if alike < all { i18n::in_some_seeds(lang, &outcome, alike, all) } else { outcome },
+        growing(downtime, worst.outcome.is_lasting()),
+        number(scenario.clients.mean_gap_us.is_some(), worst.failed_requests, worst.outcome.is_lasting()),
+        number(scenario.shape().stores_data, worst.lost_writes, false),
+    ]
+}
+
+/// A machine, zone or link without which requests keep failing.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct WeakSpot<'a> {
+    /// Its worst run.
+    pub run: &'a FaultRun,
+    /// Whether it is a single point of failure. Otherwise the service stays degraded.
+    pub is_single_point: bool,
+}
+
+/// Returns each weak spot once, worst first.
+pub fn weak_spots(rows: &[Row]) -> Vec<WeakSpot<'_>> {
+    let mut spots: Vec<WeakSpot> = Vec::new();
+    for run in rows.iter().map(Row::worst).filter(|run| run.outcome.is_lasting()) {
+        if run.machine().is_none() || spots.iter().all(|spot| spot.run.machine() != run.machine()) {
+            spots.push(WeakSpot { run, is_single_point: run.outcome.is_single_point() });
+        }
+    }
+    spots
+}
+
+/// Returns the summary: the single points of failure, then what degrades the service, then a warning if it is unhealthy anyway.
+pub fn summary(lang: Lang, rows: &[Row], scenario: &Scenario, names: &Names) -> Vec<String> {
+    let spots = weak_spots(rows);
+    let faults = single_failures(scenario);
+    let subjects = |is_single_point: bool| -> Vec<String> {
+        let is_listed = |fault: &&Action| {
+            spots.iter().any(|spot| spot.is_single_point == is_single_point && spot.run.fault == **fault)
+        };
+        faults.iter().filter(is_listed).map(|fault| i18n::subject(lang, fault, names)).collect()
+    };
+    let mut lines = vec![i18n::single_points(lang, &subjects(true), rows.len() >= faults.len())];
+    lines.extend(Some(subjects(false)).filter(|list| !list.is_empty()).map(|list| i18n::degrading(lang, &list)));
+    let baseline_ppm = rows.iter().flat_map(Row::runs).map(|run| run.baseline_failing_ppm).max();
+    lines.extend(baseline_ppm.filter(|ppm| *ppm > 0).map(|ppm| i18n::baseline(lang, ppm)));
+    lines
+}
+
+/// Returns the notes on how the results are measured.
+pub fn notes(lang: Lang, scenario: &Scenario, seeds: u64) -> Vec<String> {
+    let t = lang.faults();
+    let method = i18n::method(lang, seeds, recovery_timeout_us(&healthy(scenario)));
+    let has_managed_ingress = scenario.ingress.as_ref().and_then(Ingress::traffic_manager).is_some();
+    let optional = [(has_managed_ingress, t.managed_ingress), (scenario.layout().operator.is_some(), t.operator)];
+    let optional = optional.into_iter().filter(|(applies, _)| *applies).map(|(_, note)| note.to_owned());
+    [t.definition.to_owned(), method, t.weighted.to_owned()].into_iter().chain(optional).collect()
+}
+
+/// Returns the scenario that replays a run, with its result as the description, and the time at which to open it.
+pub fn replay(run: &FaultRun, scenario: &Scenario) -> (Scenario, SimTime) {
+    let names = Names::in_scenario(scenario, &scenario.config(scenario.seed));
+    let text = |write: &dyn Fn(Lang) -> String| {
+        let [en, zh] = Lang::ALL.map(|lang| names.reword(lang, &write(lang)).into_owned());
+        Text { en, zh }
+    };
+    let title = text(&|lang| i18n::failure(lang, &run.fault, &names));
+    let story = text(&|lang| i18n::story(lang, run, &names));
+    (Scenario { title, story, ..run.scenario(scenario) }, SimTime::from_us(run.at_us.saturating_sub(LEAD_US)))
+}
+
+/// Whether two scenarios have the same weak spots, because they differ only in their faults, seeds, texts and names.
+pub fn is_same_system(first: &Scenario, second: &Scenario) -> bool {
+    let system = |scenario| {
+        let Scenario { system, router, service, ingress, clients, network, mut machines, .. } = healthy(scenario);
+        machines.names.clear();
+        (system, router, service, ingress, clients, network, machines)
+    };
+    system(first) == system(second)
+}
+
+#[cfg(test)]
+mod tests {
+    use ha_lab_engine::scenario::{Router, Target, parse, preset};
+    use ha_lab_study::Progress;
+    use ha_lab_study::faults::{Outcome, measure, rows};
+
+    use super::*;
+
+    #[test]
+    fn the_table_names_the_single_point_of_failure_once_and_its_rows_open_as_the_same_system() {
+        let scenario = parse(preset("crash").expect("built in").json).expect("valid");
+        let names = Names::in_scenario(&scenario, &scenario.config(1));
+        let rows = rows(&measure(&scenario, 1..2, 1, &Progress::default()));
+        assert_eq!(summary(Lang::En, &rows, &scenario, &names), ["1 single point of failure: P1."]);
+        assert_eq!(summary(Lang::Zh, &rows, &scenario, &names), ["1 处单点故障：P1。"]);
+        assert_eq!(summary(Lang::En, &rows[2..], &scenario, &names), ["No single point of failure so far."]);
+        let spots: Vec<_> = weak_spots(&rows).iter().map(|spot| spot.run.machine()).collect();
+        assert_eq!(spots, [Some(Target::Proxy(0))]);
+
+        let [failure, result, downtime, ..] = cells(Lang::En, &rows[0], &scenario, &names);
+        assert!(
+            failure.starts_with("P1 ") && result == "Stays down" && downtime.ends_with('+'),
+            "{failure}, {downtime}"
+        );
+        assert_eq!(rows[7].worst().outcome, Outcome::Unaffected);
+        assert_eq!(cells(Lang::En, &rows[7], &scenario, &names), ["C freezes", "No impact", "0", "0", "0"]);
+
+        let (replayed, at) = replay(rows[2].worst(), &scenario);
+        assert_eq!((replayed.validate(), at.us() + LEAD_US), (Ok(()), rows[2].worst().at_us));
+        assert!(replayed.story.en.contains(&cells(Lang::En, &rows[2], &scenario, &names)[1]));
+        assert!(is_same_system(&replayed, &scenario));
+        assert!(!is_same_system(&Scenario { router: Router::Vip, ..scenario.clone() }, &scenario));
+    }
+}
