@@ -6,12 +6,13 @@ use ha_lab_engine::scenario::timings::timings;
 use ha_lab_test_support::cli::{prints, refuses};
 use serde_json::Value;
 
-const COMMANDS: [&str; 21] = [
+const COMMANDS: [&str; 22] = [
     "run",
     "study",
     "compare",
     "judge",
     "failover",
+    "faults",
     "theory",
     "predict",
     "evaluate",

@@ -6,6 +6,7 @@ mod arguments;
 mod clips;
 mod commands;
 mod evaluate;
+mod faults;
 mod figures;
 mod homework;
 mod languages;

@@ -1,10 +1,12 @@
 //! The results of the search for weak spots, as a table with a summary, and as marks on the stage.
 
-use ha_lab_engine::scenario::{Action, Scenario, Text};
+use ha_lab_engine::scenario::{Action, Run, Scenario, Text};
 use ha_lab_sim::SimTime;
 use ha_lab_study::faults::{FaultRun, Row, healthy, recovery_timeout_us, single_failures};
 use ha_lab_systems::ha::ingress::Ingress;
 use ha_lab_text::{Lang, Names, count, duration, faults as i18n};
+
+use crate::{AreaKind, Point, StageLayout};
 
 /// How long before its fault a replay opens.
 const LEAD_US: u64 = 2_000_000;
@@ -47,6 +49,26 @@ pub struct WeakSpot<'a> {
     pub is_single_point: bool,
 }
 
+impl WeakSpot<'_> {
+    /// Returns where its badge goes: on the top edge of its card, zone or link button. `None` if the stage doesn't show it.
+    pub fn anchor(&self, run: &Run, plan: &StageLayout) -> Option<Point> {
+        let rect = match (&self.run.fault, &plan.service) {
+            (Action::ZoneDown { zone }, Some(service)) => service.zones.iter().find(|each| each.zone == *zone)?.rect,
+            (Action::ZoneDown { zone }, None) => {
+                plan.areas.iter().find(|area| area.kind == AreaKind::Zone((*zone).into()))?.rect
+            }
+            (Action::CutZones { between }, service) => {
+                service.as_ref()?.zone_links.iter().find(|link| link.between == *between)?.button
+            }
+            _ => {
+                let machine = run.resolve(self.run.machine()?).ok()?;
+                plan.places.iter().find(|place| place.machine == machine)?.rect
+            }
+        };
+        Some(Point { x: rect.x + rect.w / 2.0, y: rect.y })
+    }
+}
+
 /// Returns each weak spot once, worst first.
 pub fn weak_spots(rows: &[Row]) -> Vec<WeakSpot<'_>> {
     let mut spots: Vec<WeakSpot> = Vec::new();
@@ -82,7 +104,7 @@ pub fn notes(lang: Lang, scenario: &Scenario, seeds: u64) -> Vec<String> {
     let has_managed_ingress = scenario.ingress.as_ref().and_then(Ingress::traffic_manager).is_some();
     let optional = [(has_managed_ingress, t.managed_ingress), (scenario.layout().operator.is_some(), t.operator)];
     let optional = optional.into_iter().filter(|(applies, _)| *applies).map(|(_, note)| note.to_owned());
-    [t.definition.to_owned(), method, t.weighted.to_owned()].into_iter().chain(optional).collect()
+    [method, t.weighted.to_owned()].into_iter().chain(optional).collect()
 }
 
 /// Returns the scenario that replays a run, with its result as the description, and the time at which to open it.

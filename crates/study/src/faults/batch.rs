@@ -11,6 +11,8 @@ use crate::failover::crash_at_us;
 const ALL_PPM: u32 = 1_000_000;
 /// The share of failures up to which a service counts as up, as in its status.
 const TOLERATED_PPM: u32 = 10_000;
+/// The share of failures from which a service counts as down. Even a collapsed service answers a few requests.
+const DOWN_PPM: u32 = 950_000;
 /// The rise in latency, beyond doubling, that may mean that a queue is filling.
 const SLOWER_US: Micros = 10_000;
 
@@ -96,7 +98,7 @@ impl Batch {
         let outcome = match () {
             () if is_up && is_affected => Outcome::Recovers,
             () if is_up => Outcome::Unaffected,
-            () if recent.failing_ppm() > ALL_PPM - TOLERATED_PPM => Outcome::Down,
+            () if recent.failing_ppm() >= DOWN_PPM => Outcome::Down,
             () if recent.writes == 0 && usual.writes > 0 => Outcome::WritesFail,
             () => Outcome::Degraded,
         };

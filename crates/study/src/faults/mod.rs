@@ -57,7 +57,7 @@ pub enum Outcome {
     Degraded,
     /// All writes keep failing, but some reads succeed.
     WritesFail,
-    /// All requests keep failing.
+    /// All requests keep failing, or at least 95 % of them.
     Down,
 }
 

@@ -83,9 +83,11 @@ fn skip(scenario: &Scenario) -> Option<Skip> {
 
 /// The system of a scenario without its faults and texts, and with the probe that the measurement needs.
 fn without_faults(scenario: Scenario) -> Scenario {
-    let Scenario { system, router, mut clients, network, machines, .. } = scenario;
+    let Scenario { system, router, service, ingress, mut clients, network, machines, .. } = scenario;
+    // The prediction doesn't cover overload, so a service gets only probes.
+    clients.mean_gap_us = clients.mean_gap_us.filter(|_| service.is_none());
     clients.canary_us = clients.canary_us.or(Clients::default().canary_us);
-    Scenario { system, router, clients, network, machines, ..Scenario::default() }
+    Scenario { system, router, service, ingress, clients, network, machines, ..Scenario::default() }
 }
 
 fn built_in(name: &str) -> Scenario {

@@ -126,6 +126,8 @@ pub enum Dialog {
     Description,
     /// Simulating years of the current system.
     Years,
+    /// The results of every single failure.
+    WeakSpots,
     /// The course, famous outages and lessons.
     Course,
     LessonEditor,

@@ -26,6 +26,7 @@ mod status;
 mod text_view;
 mod timeline;
 mod upgrade;
+mod weak_spots;
 mod why;
 mod years;
 
@@ -64,6 +65,7 @@ pub fn register_rest(features: &mut Registry, lab: &Lab) {
     features.add::<faults::Faults>(lab);
     features.add::<edit::Editor>(lab);
     features.add::<partition::Partition>(lab);
+    features.add::<weak_spots::WeakSpots>(lab);
     features.add::<schedule::Schedule>(lab);
     features.add::<drop_message::DropMessage>(lab);
     features.add::<settings::Settings>(lab);

@@ -3,5 +3,6 @@
 
 mod captions;
 mod random_actions;
+mod service_availability;
 mod state_diagrams;
 mod vocabulary;

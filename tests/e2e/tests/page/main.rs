@@ -47,6 +47,7 @@ mod time_travel;
 mod touch;
 mod typed;
 mod vocabulary;
+mod weak_spots;
 mod whole_course;
 mod why;
 mod years;
