@@ -2,7 +2,7 @@
 
 use std::fmt::{self, Write as _};
 
-use ha_lab_engine::scenario::products::{Product, products};
+use ha_lab_engine::scenario::products::{Product, Setting, products};
 use ha_lab_text::{Lang, products as text};
 
 const FILE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/docs/products.md");
@@ -16,6 +16,7 @@ prints a table, in Chinese with `--lang zh`.
 - Case, spaces and punctuation in names don't matter: `election_timeout` is `election-timeout`.
 - A bare number is in the setting's unit. Times can also have their own unit, as in `500ms` or `2min`.
 - A setting that would have no effect is rejected, with the reason. So are values that violate one of the product's rules.
+- nginx and HAProxy can be the load balancers of a pool or of a [service](services.md), and keepalived its ingress.
 - *Whole failover* means that the lab simulates the product's failover procedure. *Timings only* means that a similar procedure runs \
 with the product's timeouts. [Fidelity](fidelity.md) compares the results with measurements.
 ";
@@ -28,10 +29,9 @@ fn list(names: &[String]) -> String {
     names.iter().map(|name| code(name)).collect::<Vec<_>>().join(", ")
 }
 
-fn write_product(page: &mut String, product: &Product) -> fmt::Result {
-    writeln!(page, "\n## {}\n\n{}\n", product.title, text::deployment(Lang::En, product))?;
+fn write_settings(page: &mut String, settings: &[Setting]) -> fmt::Result {
     writeln!(page, "| setting | unit | default | in the simulation | source |\n| --- | --- | --- | --- | --- |")?;
-    for setting in &product.settings {
+    for setting in settings {
         let aliases =
             if setting.aliases.is_empty() { String::new() } else { format!(" (or {})", list(&setting.aliases)) };
         let needs = setting.needs.as_ref().map(|needs| format!(" Needs `{needs}`.")).unwrap_or_default();
@@ -40,6 +40,24 @@ fn write_product(page: &mut String, product: &Product) -> fmt::Result {
             (text::unit(Lang::En, &setting.unit), text::source(Lang::En, &setting.source.en, setting.status));
         writeln!(page, "| `{name}`{aliases} | {unit} | `{default}` | {help}{needs} | {source} |")?;
     }
+    Ok(())
+}
+
+/// Writes the settings that a product has only as a tier of a service.
+fn write_tier(page: &mut String, product: &Product) -> fmt::Result {
+    let Some(tier) = product.in_service().filter(|_| !product.service_settings.is_empty()) else { return Ok(()) };
+    writeln!(
+        page,
+        "\n### {} as an ingress\n\nIn front of load balancers, it also has these settings.\n",
+        product.name
+    )?;
+    write_settings(page, &product.service_settings)?;
+    writeln!(page, "\n- **Not modelled:** {}", tier.leaves_out.en)
+}
+
+fn write_product(page: &mut String, product: &Product) -> fmt::Result {
+    writeln!(page, "\n## {}\n\n{}\n", product.title, text::deployment(Lang::En, product))?;
+    write_settings(page, &product.settings)?;
     if !product.facts.is_empty() {
         writeln!(page, "\n| for reference | value | source |\n| --- | --- | --- |")?;
     }
@@ -54,7 +72,8 @@ fn write_product(page: &mut String, product: &Product) -> fmt::Result {
     writeln!(page, "\n- **[Words](vocabulary.md):** {}", words.collect::<Vec<_>>().join(", "))?;
     text::remarks(Lang::En, product, code)
         .iter()
-        .try_for_each(|(label, content)| writeln!(page, "- **{label}:** {content}"))
+        .try_for_each(|(label, content)| writeln!(page, "- **{label}:** {content}"))?;
+    write_tier(page, product)
 }
 
 fn write_page(page: &mut String) -> fmt::Result {

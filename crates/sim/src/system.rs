@@ -141,6 +141,8 @@ pub enum Output<S: System> {
     Stream(MachineId, S::Message),
     /// Close the connection with the machine.
     Close(MachineId),
+    /// Time out the connection with the machine if its handshake or its data is unacknowledged, like `TCP_USER_TIMEOUT`.
+    TimeOutIfStalled(MachineId),
     /// Set or reset the timer to a random local duration in `lo..=hi`.
     SetTimer(S::Timer, Micros, Micros),
     /// Set the timer for background work of this duration, which takes longer on a slow machine.
@@ -226,7 +228,12 @@ impl<S: System> Outbox<S> {
                 Output::CancelTimer(timer) => Output::CancelTimer(lane.timer(timer)),
                 Output::Persist(ticket, write) => Output::Persist(ticket, lane.write(write)),
                 Output::Note(_, note) => Output::Note(lane.number(), note),
-                Output::Close(_) | Output::PowerOff(_) | Output::PowerOn(_) | Output::Exit | Output::ExitIdle => inner,
+                Output::Close(_)
+                | Output::TimeOutIfStalled(_)
+                | Output::PowerOff(_)
+                | Output::PowerOn(_)
+                | Output::Exit
+                | Output::ExitIdle => inner,
             };
         }
     }
@@ -254,6 +261,11 @@ impl<S: System> Outbox<S> {
     /// Closes the connection with `peer`.
     pub fn close(&mut self, peer: MachineId) {
         self.put(|| Output::Close(peer));
+    }
+
+    /// Times out the connection with `peer` if that machine can't be reached; see [`Output::TimeOutIfStalled`].
+    pub fn time_out_if_stalled(&mut self, peer: MachineId) {
+        self.put(|| Output::TimeOutIfStalled(peer));
     }
 
     /// Sets or resets a timer to a random local duration in `lo..=hi`.

@@ -427,6 +427,7 @@ impl<S: System> World<S> {
                 Output::Datagram(to, body) => self.send_datagram(id, to, body, sink),
                 Output::Stream(to, body) => self.send_stream(id, to, body, sink),
                 Output::Close(peer) => self.close(id, peer, sink),
+                Output::TimeOutIfStalled(peer) => self.time_out_if_stalled(id, peer),
                 Output::SetTimer(timer, lo, hi) => self.set_timer(id, timer, lo, hi),
                 Output::Work(timer, duration_us) => {
                     let duration_us = self.machines[id.index()].slowed_us(duration_us);

@@ -269,6 +269,7 @@ fn chinese_rule(rule: Rule) -> String {
         Rule::NeedsPool => "带负载均衡器的系统：在 system 中选择 pool".into(),
         Rule::ElectionNeedsNodes => "none；或把 system.cluster.manager 设为 zookeeper：选举需要 znode".into(),
         Rule::AnyWorkerAnswers => "false：节点池中任何工作节点本来就能响应任何请求".into(),
+        Rule::OnePassiveCheck => "null；或把负载均衡器的 ejection 设为 null：两者都用于摘除故障节点".into(),
         Rule::WeightsNeedWeighted => {
             "不写，或把 system.pool.balancer.strategy 设为 \"weighted\"：其他策略不使用权重".into()
         }

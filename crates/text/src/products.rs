@@ -44,7 +44,7 @@ pub fn unit(lang: Lang, unit: &Unit) -> String {
         Unit::Bytes => words!(lang, "bytes", "字节").into(),
         Unit::PerNode => words!(lang, "per node", "每个节点").into(),
         Unit::Flag => "true, false".into(),
-        Unit::OneOf(choices) => choices.join(", "),
+        Unit::OneOf(choices) | Unit::SomeOf(choices) => choices.join(", "),
         _ => String::new(),
     }
 }
@@ -167,6 +167,11 @@ fn expected(lang: Lang, unit: &Unit) -> String {
         Unit::Bytes => words!(lang, "bytes, or a size such as 16MB", "字节数，或 16MB 这样的大小").into(),
         Unit::Fraction => words!(lang, "a fraction such as 0.15", "小数，例如 0.15").into(),
         Unit::Flag => words!(lang, "true or false", " true 或 false").into(),
+        Unit::Signed => words!(lang, "a whole number such as -20", "整数，例如 -20").into(),
+        Unit::SomeOf(choices) => {
+            let choices = choices.join(words!(lang, ", ", "、"));
+            say!(lang, "one or more of: {choices}", "其中一项或多项：{choices}")
+        }
         Unit::PerNode => {
             words!(lang, "a whole number for each node, such as 3 1 1", "每个节点的整数值，例如 3 1 1").into()
         }

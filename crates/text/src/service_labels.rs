@@ -17,6 +17,19 @@ labels! {
     // Load balancers.
     load_balancers_timeout: "Upstream timeout", "The load balancer counts a request as failed if the app server doesn't respond within this time."; "上游超时", "应用服务器超过该时间没有响应，负载均衡器即视为请求失败。";
     backups: "Backup servers", "The last N servers get requests only while no other server is available."; "备用服务器数", "最后 N 台服务器只在其他服务器都不可用时才接收请求。";
+    balancer_product: "Software", "The name that the stage shows. It doesn't change the other settings."; "软件", "舞台上显示的名称，不会改变其他设置。";
+    no_balancer_product: "Generic", "No particular software."; "通用", "不指定具体的软件。";
+    nginx: "nginx", "Finds failed servers through failed requests."; "nginx", "通过失败的请求发现故障服务器。";
+    haproxy: "HAProxy", "Finds failed servers through active health checks."; "HAProxy", "通过主动健康检查发现故障服务器。";
+    passive_check: "Passive health check (nginx)", "Failed requests eject a server. After a fixed time, a single request tries it again."; "被动健康检查（nginx）", "请求失败后摘除服务器，经过固定的时间再放行一个请求去试探。";
+    max_fails: "Failures before ejection", "A server is ejected after this many failed requests (max_fails)."; "摘除前的失败次数", "请求失败达到该次数后摘除服务器（max_fails）。";
+    fail_timeout: "Time until the next trial", "The time after a server's last failure until a request tries it again (fail_timeout)."; "再次试探的间隔", "服务器最后一次失败后，经过多久再放行一个请求（fail_timeout）。";
+    connect_timeout of "balancer_connect_timeout" "load_balancers_connect_timeout": "Connect timeout", "A shorter timeout for a server whose machine is down or cut off. It doesn't affect slow responses."; "连接超时", "服务器整机宕机或断网时使用的较短超时，不影响响应慢的请求。";
+    max_connections: "Connection limit per server", "Limits concurrent requests to each server (HAProxy: maxconn; nginx: max_conns)."; "每台服务器的连接上限", "限制发往每台服务器的并发请求数（HAProxy 的 maxconn，nginx 的 max_conns）。";
+    max_connections_calls: "Concurrent requests", "The maximum number of requests in flight to one server."; "最大并发请求数", "同时发往一台服务器的请求数上限。";
+    max_connections_wait: "Queue timeout", "How long a request waits while all servers are at the limit. 0: it fails at once."; "排队超时", "所有服务器都达到上限时，请求最多等待多久；0 表示立即失败。";
+    except_error_responses: "Don't retry error responses", "A server's error response goes to the client. This is nginx's default."; "错误响应不重试", "服务器返回的错误直接交给客户端。这是 nginx 的默认行为。";
+    except_timeouts: "Don't retry timeouts", "A request that times out isn't sent to another server."; "超时不重试", "超时的请求不再发给其他服务器。";
     prefer_local: "Prefer the local zone", "Uses only the nearest available servers: those in the same zone, or else in the same region."; "就近访问", "只使用最近的可用服务器：优先同可用区，其次同地域。";
 
     // App servers.
@@ -82,10 +95,13 @@ labels! {
     by_dns: "DNS", "DNS answers with a healthy machine. Clients keep the answer until its TTL expires."; "DNS", "DNS 返回一台健康机器的地址；客户端会缓存结果，直到 TTL 过期。";
     global_balancer: "Global balancer", "A global balancer forwards every request to a healthy machine."; "全局负载均衡", "全局负载均衡器把每个请求转发给一台健康的机器。";
     advert: "Advertisement interval", "The time between the VRRP advertisements of the machine that holds the VIP (advert_int)."; "通告间隔", "持有虚拟 IP 的机器发送 VRRP 通告的间隔（advert_int）。";
+    down_adverts: "Missed advertisements", "A backup takes the VIP after missing this many advertisements (down_timer_adverts)."; "丢失通告次数", "备机连续丢失这么多次通告后接管虚拟 IP（down_timer_adverts）。";
+    preempt_delay: "Preemption delay", "How much longer a machine with a higher priority waits before it takes the VIP (preempt_delay)."; "抢占延迟", "优先级更高的机器抢占虚拟 IP 之前额外等待的时间（preempt_delay）。";
+    garp_refresh: "Repeat gratuitous ARP", "The machine that holds the VIP announces it at this interval (garp_master_refresh)."; "定期发送免费 ARP", "持有虚拟 IP 的机器按这个间隔重复宣告（garp_master_refresh）。";
     priorities: "Priorities", "The machine with the highest priority gets the VIP. By default, they are 100, 95, 90 and so on."; "优先级", "优先级最高的机器获得虚拟 IP；默认依次为 100、95、90 等。";
     preempt: "Preemption", "A machine with a higher priority takes the VIP back when it returns. Off is nopreempt."; "抢占", "优先级更高的机器恢复后会抢回虚拟 IP；关闭即 nopreempt。";
     higher_prio_send_advert: "Advertise before yielding", "Makes the winner announce the VIP again, which updates stale ARP entries (vrrp_higher_prio_send_advert)."; "让出前再通告一次", "促使获胜方重新宣告虚拟 IP，刷新过期的 ARP 表项（vrrp_higher_prio_send_advert）。";
-    arp_timeout: "ARP timeout", "How long clients keep an ARP entry that gets no responses."; "ARP 超时", "ARP 表项得不到响应时，客户端还会保留多久。";
+    arp_timeout: "ARP timeout", "How long, on average, the network trusts an ARP entry before it checks it (Linux: base_reachable_time)."; "ARP 超时", "ARP 表项平均经过多久才会重新确认（Linux 的 base_reachable_time）。";
     track_script: "Tracked script", "Checks the program beside keepalived. Without it, the VIP stays when only that program dies."; "检测脚本", "检查与 keepalived 同机的程序；没有它时，仅该程序崩溃不会触发虚拟 IP 漂移。";
     track_script_interval: "Script interval", "The time between two runs of the script."; "脚本间隔", "脚本两次运行的间隔。";
     track_script_fall: "Failures needed", "The script counts as failed after this many failed runs in a row (fall)."; "连续失败次数", "连续失败达到该次数，脚本才算失败（fall）。";

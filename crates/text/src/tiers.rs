@@ -72,7 +72,8 @@ pub(super) fn vrrp_timer(lang: Lang, timer: VrrpTimer) -> &'static str {
         VrrpTimer::Advert => words!(lang, "next VRRP advertisement", "下一次 VRRP 通告"),
         VrrpTimer::MasterDown => words!(lang, "timeout for VRRP advertisements", "VRRP 通告超时"),
         VrrpTimer::Script => words!(lang, "next run of the tracked script", "下一次运行检测脚本"),
-        VrrpTimer::Announce => words!(lang, "second gratuitous ARP", "第二次免费 ARP"),
+        VrrpTimer::Announce => words!(lang, "next gratuitous ARP", "下一次免费 ARP"),
+        VrrpTimer::ArpRequest => words!(lang, "next ARP request", "下一次 ARP 请求"),
     }
 }
 

@@ -1,11 +1,12 @@
 //! The settings of load balancers and their workers, in a pool or a service.
 
-use ha_lab_engine::scenario::{Balancer, Check, Ejection, Retries, RetryBudget, WarmUp, to_value};
+use ha_lab_engine::scenario::{Balancer, Check, Ejection, PassiveCheck, Retries, RetryBudget, WarmUp, to_value};
 use ha_lab_systems::ha::limits::APPS;
+use ha_lab_systems::ha::protection::Bulkhead;
 use ha_lab_text::{Label, Lang};
 use serde_json::Value;
 
-use super::form::{ALL, Control, Form, Unit, Which, plain};
+use super::form::{ALL, Choice, Control, Form, Unit, Which, plain};
 use super::{cluster_form, service_form};
 
 /// Adds the balancing strategy. The weighted strategy is offered only if `weights` is set.
@@ -53,6 +54,12 @@ pub(super) fn fields(form: &mut Form, lang: Lang) {
 fn balancer(form: &mut Form, base: &str, workers: &str, lang: Lang) {
     let p = lang.pool_options();
     let at = |field: &str| format!("{base}/{field}");
+    let s = lang.service_options();
+    let products =
+        vec![Choice::new(s.no_balancer_product, Value::Null), plain("nginx", s.nginx), plain("haproxy", s.haproxy)];
+    if base.starts_with("/service") {
+        form.choice(&at("product"), s.balancer_product, products);
+    }
     form.options(base, Which::Only(&["balancers"]));
     strategy(form, &at("strategy"), lang, true);
     if form.value(&at("strategy")) == "weighted" {
@@ -66,12 +73,14 @@ fn balancer(form: &mut Form, base: &str, workers: &str, lang: Lang) {
     form.present(&at("check"), p.check, to_value(&Check::default()));
     form.inner_options(&at("check"), ALL);
     ejection(form, &at("ejection"), lang);
+    service_form::optional(form, base, "passive_check", to_value(&PassiveCheck::default()), lang);
     form.present(&at("retries"), p.retries, to_value(&Retries::default()));
     form.inner_options(&at("retries"), ALL);
     let budget = at("retries/budget");
     form.add(&budget, p.budget, Control::Present(to_value(&RetryBudget::default())), true);
     form.inner_options(&budget, ALL);
     form.options(base, Which::AllBut(&["balancers"]));
+    service_form::optional(form, base, "max_connections", to_value(&Bulkhead::default()), lang);
     service_form::protection(form, base, lang);
 }
 

@@ -11,7 +11,7 @@ use super::form::{ALL, Choice, Control, Form, Which, plain, tagged, variant};
 use super::pool_form;
 
 /// Adds the switch of an optional part of the object at `at`, and the part's options.
-fn optional(form: &mut Form, at: &str, name: &str, default: Value, lang: Lang) {
+pub(super) fn optional(form: &mut Form, at: &str, name: &str, default: Value, lang: Lang) {
     let (pointer, owner) = (format!("{at}/{name}"), at.rsplit('/').next().unwrap_or_default());
     if let Some(label) = i18n::option(lang, owner, name) {
         form.present(&pointer, label, default);

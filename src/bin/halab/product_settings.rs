@@ -1,6 +1,6 @@
 //! `--set` with a product's own names, and the scenario's product under `--timings`.
 
-use ha_lab_engine::scenario::products::{Product, product, products};
+use ha_lab_engine::scenario::products::{Product, product, products, service_products};
 use ha_lab_engine::scenario::timings::Timing;
 use ha_lab_engine::scenario::{Scenario, to_value};
 use ha_lab_text::products as text;
@@ -25,14 +25,22 @@ pub fn is_setting(name: &str, has_product: bool) -> bool {
     let all_fields = to_value(&Scenario::default());
     let first = name.split(['.', '[']).next().unwrap_or_default();
     let is_field = all_fields.get(first).is_some() || ["product", "words"].contains(&first);
-    !is_field && (has_product && first == name || products().iter().any(|product| product.has_setting(name)))
+    !is_field && (has_product && first == name || products().iter().any(|product| has_setting(product, name)))
 }
 
-/// Applies settings of the preset's product and of the scenario's, and reports those that were adjusted on standard error.
+fn has_setting(product: &Product, name: &str) -> bool {
+    product.has_setting(name) || product.in_service().is_some_and(|table| table.has_setting(name))
+}
+
+/// Applies settings of the preset's product, the scenario's and its tiers', and reports those that were adjusted on standard error.
 pub fn apply(mut document: Json, preset: Option<&Timing>, settings: &[&(String, Json)]) -> Result<Json, Error> {
     let names = [preset.map(|preset| preset.name.as_str()), document["product"].as_str()];
-    let mut available: Vec<&Product> = names.into_iter().flatten().filter_map(product).collect();
+    // The load balancers come before the ingress, since both have a `weight`.
+    let tiers: Vec<&Product> = service_products(&document).into_iter().rev().collect();
+    let table = |name| tiers.iter().copied().find(|tier| tier.name == name).or_else(|| product(name));
+    let mut available: Vec<&Product> = names.into_iter().flatten().filter_map(table).collect();
     available.dedup_by_key(|product| &product.name);
+    available.extend(tiers.iter().filter(|tier| !names.contains(&Some(tier.name.as_str()))));
     // The preset's product takes the names that it has. The last product takes the rest, and reports those that it lacks.
     let Some(last) = available.last() else { return Err(no_product(&settings[0].0)) };
     let owner = |name: &str| &available.iter().find(|product| product.has_setting(name)).unwrap_or(last).name;
@@ -53,7 +61,7 @@ pub fn apply(mut document: Json, preset: Option<&Timing>, settings: &[&(String, 
 
 /// Returns the error for a product's setting in a scenario without a product.
 fn no_product(name: &str) -> Error {
-    let owners = products().iter().filter(|product| product.has_setting(name));
+    let owners = products().iter().filter(|product| has_setting(product, name));
     let options: Vec<String> = owners.map(|product| format!("--timings {}", product.name)).collect();
     let options = options.join(pick(" or ", " 或 "));
     Error::Usage(tr!(

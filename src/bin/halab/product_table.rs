@@ -8,16 +8,18 @@ use ha_lab_engine::scenario::timings::Status;
 use ha_lab_text::{Lang, about, products as text};
 use serde_json::{Value as Json, json};
 
-use crate::language::{lang, localized};
+use crate::language::{lang, localized, pick};
 
 pub fn print(product: &Product, out: &mut impl Write) -> io::Result<()> {
     let (lang, t) = (lang(), lang().products());
     let line = |label, content: &str| about(lang, label, content);
     let source = |source: &Text, status| line(t.source, &text::source(lang, &localized(source), status));
     writeln!(out, "{} ({})\n{}", product.title, product.name, text::deployment(lang, product))?;
-    for setting in &product.settings {
+    let own = product.settings.iter().map(|setting| (setting, ""));
+    let as_ingress = product.service_settings.iter().map(|setting| (setting, pick(", as an ingress", "，用作入口时")));
+    for (setting, scope) in own.chain(as_ingress) {
         let unit = Some(text::unit(lang, &setting.unit)).filter(|unit| !unit.is_empty());
-        writeln!(out, "\n{}{}", setting.name, unit.map(|unit| format!(" ({unit})")).unwrap_or_default())?;
+        writeln!(out, "\n{}{}{scope}", setting.name, unit.map(|unit| format!(" ({unit})")).unwrap_or_default())?;
         writeln!(out, "  {}\n  {}", localized(&setting.help), text::default(lang, setting))?;
         if !setting.aliases.is_empty() {
             writeln!(out, "  {}", line(t.aliases, &setting.aliases.join(", ")))?;

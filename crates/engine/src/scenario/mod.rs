@@ -56,8 +56,8 @@ pub use ha_lab_systems::ha::config::{
     MinReplicas, Proxy, Replication, ReplicationMode, Sentinels, SilenceLimit, Standby, Stonith,
 };
 pub use ha_lab_systems::ha::pool::{
-    BalancerConfig as Balancer, Check, Ejection, PoolConfig as Pool, Retries, RetryBudget, Service, Strategy, WarmUp,
-    WorkerConfig as Worker,
+    BalancerConfig as Balancer, BalancerProduct, Check, Ejection, PassiveCheck, PoolConfig as Pool, Retries,
+    RetryBudget, Service, Strategy, WarmUp, WorkerConfig as Worker,
 };
 pub use omitted::add_omitted_options;
 pub use options::{ClockOf, Latency, Machines, NameOf, Network, Router};

@@ -140,7 +140,13 @@ pub fn presets() -> &'static [Preset] {
             "overload-cascade"
             "retry-budget";
         Service:
-            "web-service";
+            "web-service"
+            "nginx-passive-check"
+            "vip-failover"
+            "vip-weight-too-small"
+            "vip-split-brain"
+            "stale-arp"
+            "stale-arp-prevented";
         Overload:
             "traffic-spike"
             "traffic-spike-limited"

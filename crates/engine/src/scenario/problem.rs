@@ -204,6 +204,8 @@ pub enum Rule {
     NeedsPool,
     /// `reads_anywhere` doesn't apply to a pool, where any worker serves any request.
     AnyWorkerAnswers,
+    /// A balancer has outlier ejection or nginx's passive check, not both.
+    OnePassiveCheck,
     /// Weights require the weighted strategy.
     WeightsNeedWeighted,
     /// At most one weight per worker.
@@ -374,6 +376,7 @@ impl fmt::Display for Rule {
             Self::NeedsPool => write!(f, "a system with a balancer: choose pool in system"),
             Self::ElectionNeedsNodes => write!(f, "none, or \"zookeeper\" as system.cluster.manager: it needs znodes"),
             Self::AnyWorkerAnswers => write!(f, "false: any worker of a pool answers any request as it is"),
+            Self::OnePassiveCheck => write!(f, "null, or null as the balancer's ejection: both eject failing workers"),
             Self::WeightsNeedWeighted => {
                 write!(f, "none, or \"weighted\" as the balancer's strategy: other strategies don't use weights")
             }

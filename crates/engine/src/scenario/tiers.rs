@@ -55,6 +55,13 @@ impl Checker<'_> {
         } else if weights > count {
             self.refuse(Rule::OneWeightEach { count }, Actual::literal(weights), &[&at("weights"), workers_path]);
         }
+        if options.passive_check.is_some() && options.ejection.is_some() {
+            self.refuse(
+                Rule::OnePassiveCheck,
+                Actual::literal("passive_check"),
+                &[&at("passive_check"), &at("ejection")],
+            );
+        }
         if options.backups >= workers.max(1) {
             let rule = Rule::NotAllBackups { workers };
             self.refuse(rule, Actual::literal(options.backups), &[&at("backups"), workers_path]);

@@ -1,8 +1,8 @@
 //! Default timings of real systems, with their sources and how far the simulator can model them.
 //!
 //! Each preset is derived from a [product table](super::products). It overlays a scenario and changes only the fields it
-//! sets. A manager preset applies to the scenario's existing ensemble, which keeps its members and whatever it manages. Values
-//! not confirmed in the system's own sources are marked.
+//! sets. A manager preset applies to the scenario's existing ensemble, which keeps its members and whatever it manages. A preset
+//! for a tier that a service has replaces that tier's options. Values not confirmed in the system's own sources are marked.
 
 use std::sync::LazyLock;
 
@@ -12,7 +12,7 @@ use serde_json::Value;
 
 use super::changes::is_other_choice;
 use super::document::Text;
-use super::products::{Product, products};
+use super::products::{Product, product, products};
 
 /// The defaults of one real system.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
@@ -92,6 +92,12 @@ impl Timing {
     /// Returns the document with this preset applied.
     pub fn over(&self, document: &Value) -> Value {
         let (mut changed, mut settings) = (document.clone(), self.settings.clone());
+        if let Some(product) = product(&self.name).filter(|product| product.tier_in(document).is_some())
+            && let Value::Object(settings) = &mut settings
+        {
+            changed = product.install(document);
+            settings.retain(|part, _| !["system", "router"].contains(&part.as_str()));
+        }
         if let Some(manager) = self.settings.pointer("/system/cluster/manager")
             && let Some((pointer, field)) = MANAGED.iter().find(|(pointer, _)| document.pointer(pointer).is_some())
             && let (Some(Value::Object(managed)), Value::Object(settings)) =
@@ -166,8 +172,13 @@ mod tests {
             assert!(!timing.values.is_empty() && !timing.leaves_out.en.is_empty() && !timing.leaves_out.zh.is_empty());
             for Sourced { what, value, source, .. } in &timing.values {
                 assert!(!source.en.is_empty() && !value.en.is_empty(), "{}: {}", timing.name, what.en);
-                for text in [what, value].into_iter().filter(|text| product.setting(&text.en).is_none()) {
-                    // Outside the name of a setting, two adjacent words indicate untranslated English.
+                let is_setting = |text: &Text| {
+                    product
+                        .setting(&what.en)
+                        .is_some_and(|setting| [setting.name.clone(), setting.default_text()].contains(&text.en))
+                };
+                for text in [what, value].into_iter().filter(|text| !is_setting(text)) {
+                    // Outside the name and the default of a setting, two adjacent words indicate untranslated English.
                     let words: Vec<&str> = text.zh.split(' ').collect();
                     let is_word = |word: &&str| word.len() > 2 && word.chars().all(|ch| ch.is_ascii_lowercase());
                     assert!(!words.windows(2).any(|pair| pair.iter().all(is_word)), "{}", text.zh);

@@ -117,7 +117,7 @@ impl Sink<Ha> for Window {
                 Output::SetTimer(timer, ..) | Output::Work(timer, _) => self.timers.insert((machine, timer), cause),
                 Output::Persist(ticket, _) => self.writes.insert((machine, ticket), cause),
                 Output::PowerOff(target) | Output::PowerOn(target) => self.power_commands.insert(target, cause),
-                Output::Close(peer) => self.closed.insert((machine, peer), cause),
+                Output::Close(peer) | Output::TimeOutIfStalled(peer) => self.closed.insert((machine, peer), cause),
                 _ => None,
             };
         }

@@ -329,6 +329,16 @@ impl<S: System> World<S> {
         }
     }
 
+    #[cold]
+    pub(super) fn time_out_if_stalled(&mut self, machine: MachineId, peer: MachineId) {
+        let pair = Pair::new(machine, peer);
+        let is_stalled = |state: &&Connection<S>| state.directions[pair.side(machine)].stalled_since.is_some();
+        if let Some(connection) = self.connections.get(pair).filter(is_stalled).map(|state| state.id) {
+            self.queue
+                .push(self.now, Scheduled::Close { connection, peer, to: machine, reason: CloseReason::TimedOut });
+        }
+    }
+
     /// Closes a machine's established connections as refused. One that still holds an undelivered response is left out:
     /// the peer would conclude that the request was never executed.
     #[cold]

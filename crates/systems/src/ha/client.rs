@@ -18,7 +18,7 @@ use super::limits::KEYS;
 use super::message::{Command, Op, OpKind, RequestId, Timer};
 use super::note::Note;
 use super::protection::Guard;
-use super::route::{DataRoute, FrontRoute, Route};
+use super::route::{ArpRoute, DataRoute, FrontRoute, Route};
 use super::service::{Hop, Popularity};
 use super::system::Ha;
 
@@ -44,6 +44,7 @@ impl Client {
         let shared = Rc::clone(&config);
         let route = match (&config.ingress, config.layout.service.ingress) {
             (Some(Ingress::GlobalBalancer(_)), Some(balancer)) => Route::Fixed(balancer),
+            (Some(Ingress::Keepalived(vrrp)), _) => Route::Arp(ArpRoute::new(shared, vrrp)),
             (None, _) if config.service.is_none() => {
                 Route::Data(DataRoute::new(shared, machine, site, config.clients.timeout_us))
             }

@@ -302,7 +302,7 @@ impl Process<Ha> for Node {
             return out.exit();
         }
         let first = self.first;
-        if self.keepalived.as_mut().is_some_and(|keepalived| keepalived.intercepts(&input, first, out))
+        if self.keepalived.as_mut().is_some_and(|keepalived| keepalived.intercepts(now, &input, first, out))
             || self.shutdown.intercepts(&self.kind, &input, out)
         {
             return;

@@ -150,11 +150,14 @@ impl Product {
     }
 
     /// Returns the settings that differ from their defaults, as a list that [`Self::apply`] accepts for a typical deployment
-    /// with as many nodes. It leaves out values that the real product rejects, so the document may differ in more than these.
+    /// with as many nodes, or after [`Self::install`].
+    /// It leaves out values that the real product rejects, so the document may differ in more than these.
     pub fn changed_settings(&self, document: &Value) -> Vec<(&str, String)> {
-        let Some(typical) = fields::nodes(&fields::complete(document)).and_then(|nodes| self.deployment(nodes)) else {
-            return Vec::new();
+        let typical = match self.tier {
+            Some(_) => Some(self.install(document)),
+            None => fields::nodes(&fields::complete(document)).and_then(|nodes| self.deployment(nodes)),
         };
+        let Some(typical) = typical else { return Vec::new() };
         let readings = self.read(document).into_iter().filter(|reading| !reading.is_default);
         let mut changed: Vec<_> = readings.map(|reading| (reading.setting.name.as_str(), reading.text)).collect();
         loop {

@@ -4,8 +4,10 @@
 
 use serde_json::{Value, json};
 
-use super::fields::{Fields, get};
+use super::fields::{Fields, POOL_BALANCER, get};
+use super::service::ProductTier;
 use super::values::Values;
+use super::{Product, balancers};
 
 const SECOND: u64 = 1_000_000;
 const PPM: u64 = 1_000_000;
@@ -14,17 +16,19 @@ const PPM: u64 = 1_000_000;
 const NODES: &str = "system.master_standby";
 const WORKERS: &str = "system.cluster.data.workers";
 const RAFT_TIMING: &str = "system.cluster.manager.etcd.timing";
-const BALANCER: &str = "system.pool.balancer";
 
 /// Returns the fields that a product's combined settings determine, or `None` if they don't apply to the scenario.
 pub(super) fn write(values: &Values<'_>) -> Option<Fields> {
+    let tier = values.product.tier.map_or(POOL_BALANCER, ProductTier::path);
     let (prefix, fields) = match values.product.name.as_str() {
         "etcd" => (RAFT_TIMING, write_etcd(values)?),
         "patroni" => (NODES, write_patroni(values)?),
         "redis-sentinel" => (NODES, write_redis(values)?),
+        "keepalived" if values.product.tier.is_some() => (tier, balancers::write_vrrp(values)?),
         "keepalived" => (NODES, write_keepalived(values)?),
-        "haproxy" => (BALANCER, write_haproxy(values)?),
         "kafka" => (WORKERS, write_kafka(values)?),
+        "haproxy" => (tier, balancers::write_haproxy(values)?),
+        "nginx" => (tier, balancers::write_nginx(values)?),
         "kubernetes" => (NODES, write_kubernetes(values)?),
         "mongodb" => (RAFT_TIMING, write_mongodb(values)?),
         "mha" | "orchestrator" => (NODES, write_mysql(values)?),
@@ -36,15 +40,18 @@ pub(super) fn write(values: &Values<'_>) -> Option<Fields> {
 }
 
 /// Reads a combined setting from a complete document.
-pub(super) fn read(product: &str, name: &str, document: &Value) -> Option<Value> {
+pub(super) fn read(product: &Product, name: &str, document: &Value) -> Option<Value> {
     let part = |prefix| get(document, prefix);
-    match product {
+    let tier = || part(product.tier.map_or(POOL_BALANCER, ProductTier::path)).filter(|options| options.is_object());
+    match product.name.as_str() {
         "etcd" => read_etcd(name, part(RAFT_TIMING)?),
         "patroni" => read_patroni(name, part(NODES)?),
         "redis-sentinel" => read_redis(name, part(NODES)?),
+        "keepalived" if product.tier.is_some() => balancers::read_vrrp(name, tier()?),
         "keepalived" => read_keepalived(name, part(NODES)?),
-        "haproxy" => read_haproxy(name, part(BALANCER)?),
         "kafka" => read_kafka(name, part(WORKERS)?),
+        "haproxy" => balancers::read_haproxy(name, tier()?),
+        "nginx" => balancers::read_nginx(name, tier()?),
         "mongodb" => read_mongodb(name, part(RAFT_TIMING)?),
         "mha" | "orchestrator" => read_mysql(name, part(NODES)?),
         "mysql-group-replication" => read_group_replication(part(NODES)?),
@@ -62,9 +69,9 @@ pub(super) fn adjust(values: &mut Values<'_>, is_given: &dyn Fn(&str) -> bool) {
 }
 
 /// Fields by their path below a prefix.
-type Relative = Vec<(&'static str, Value)>;
+pub(super) type Relative = Vec<(&'static str, Value)>;
 
-fn number(part: &Value, pointer: &str) -> Option<u64> {
+pub(super) fn number(part: &Value, pointer: &str) -> Option<u64> {
     part.pointer(pointer)?.as_u64()
 }
 
@@ -73,7 +80,7 @@ fn missed_heartbeats(nodes: &Value) -> Option<u64> {
 }
 
 /// Returns `null` for 0, which turns a setting off.
-fn unless_zero(number: u64) -> Value {
+pub(super) fn unless_zero(number: u64) -> Value {
     if number == 0 { Value::Null } else { number.into() }
 }
 
@@ -187,35 +194,6 @@ fn read_keepalived(name: &str, nodes: &Value) -> Option<Value> {
             Some(failback?.saturating_sub(master_down).saturating_sub(skew).into())
         }
         "garp_master_refresh" => Some(number(nodes, "/announce_again_us").unwrap_or(0).into()),
-        _ => None,
-    }
-}
-
-fn write_haproxy(values: &Values<'_>) -> Option<Relative> {
-    let retries = match values.number("retries")? {
-        0 => Value::Null,
-        most => json!({ "most": most, "budget": null, "writes": *values.get("retry-on")? != "conn-failure" }),
-    };
-    let mut fields = vec![("retries", retries)];
-    let Some(balance) = values.get("balance").and_then(Value::as_str) else { return Some(fields) };
-    let weights = values.get("weight").filter(|_| balance == "roundrobin").cloned().unwrap_or_else(|| json!([]));
-    let strategy = match balance {
-        "roundrobin" if weights == json!([]) => "round_robin",
-        "roundrobin" => "weighted",
-        "leastconn" => "least_connections",
-        _ => "two_choices",
-    };
-    fields.extend([("strategy", strategy.into()), ("weights", weights)]);
-    Some(fields)
-}
-
-fn read_haproxy(name: &str, balancer: &Value) -> Option<Value> {
-    match (name, balancer["strategy"].as_str()?) {
-        ("retries", _) => Some(number(balancer, "/retries/most").unwrap_or(0).into()),
-        ("balance", "round_robin" | "weighted") => Some("roundrobin".into()),
-        ("balance", "least_connections") => Some("leastconn".into()),
-        ("balance", "two_choices") => Some("random".into()),
-        ("weight", _) => Some(balancer["weights"].clone()),
         _ => None,
     }
 }

@@ -16,6 +16,8 @@ use super::super::write::to_value;
 pub(super) const CLUSTER_ENSEMBLE: &str = "system.cluster.manager";
 /// The path of the ensemble at which a master holds its lease.
 pub(super) const LEASE_ENSEMBLE: &str = "system.master_standby.decision.manager.ensemble";
+/// The path of a pool's load balancer.
+pub(super) const POOL_BALANCER: &str = "system.pool.balancer";
 
 /// Scenario fields by path, in the order in which they are written.
 pub(super) type Fields = Vec<(String, Value)>;

@@ -14,11 +14,31 @@
 //! assert!(parse(&applied.document.to_string()).is_ok());
 //! assert_eq!(patroni.changed_settings(&applied.document), [("ttl", "60s".into()), ("failsafe_mode", "true".into())]);
 //! ```
+//!
+//! # In a service
+//!
+//! A table from [`product`] describes the scenario's `system`. nginx, HAProxy and keepalived have a second table,
+//! [`Product::in_service`], for `service.load_balancers` or `ingress.keepalived`. [`Product::install`] makes that tier the
+//! product, and `apply`, `read` and `changed_settings` work as above. The load balancers store their product in their field
+//! `product`, and [`service_products`] returns the tables of a document's tiers.
+//!
+//! ```
+//! use ha_lab_engine::scenario::products::{product, service_products};
+//!
+//! let nginx = product("nginx").unwrap().in_service().unwrap();
+//! let document = nginx.install(&serde_json::json!({"version": 1, "service": {}}));
+//! let document = nginx.apply(&document, &[("max_fails", "3")]).unwrap().document;
+//! assert_eq!(document["service"]["load_balancers"]["product"], "nginx");
+//! assert_eq!(service_products(&document), [nginx]);
+//! assert_eq!(nginx.changed_settings(&document), [("max_fails", "3".into())]);
+//! ```
 
 mod apply;
+mod balancers;
 mod combined;
 mod fields;
 mod preset;
+mod service;
 mod setting;
 #[cfg(test)]
 mod tests;
@@ -31,6 +51,7 @@ use std::sync::LazyLock;
 pub use apply::{Applied, Reading, SettingError, SettingProblem};
 use serde::Deserialize;
 use serde_json::Value;
+pub use service::service_products;
 pub use setting::{Setting, Unit};
 
 use super::document::{Class, Text};
@@ -50,6 +71,7 @@ const TABLES: &[&str] = &tables![
     "redis-sentinel",
     "keepalived",
     "haproxy",
+    "nginx",
     "kubernetes",
     "hashicorp-raft",
     "mongodb",
@@ -103,6 +125,15 @@ pub struct Product {
     #[serde(default)]
     preset_keeps: Vec<String>,
     deployment: Deployment,
+    /// The settings that [`Self::in_service`] adds or replaces.
+    #[serde(default)]
+    pub service_settings: Vec<Setting>,
+    /// What the model leaves out in a service, if that differs.
+    #[serde(default)]
+    service_leaves_out: Option<Text>,
+    /// The tier of a service that this table describes; `None`: the scenario's system.
+    #[serde(skip)]
+    tier: Option<service::ProductTier>,
 }
 
 /// A typical deployment.

@@ -82,6 +82,10 @@ pub enum Unit {
     OneOf(Vec<String>),
     /// A whole number for each node, separated by commas or spaces.
     PerNode,
+    /// Some of these words, separated by spaces or commas.
+    SomeOf(Vec<String>),
+    /// A whole number that may be negative.
+    Signed,
 }
 
 impl Unit {
@@ -125,6 +129,12 @@ impl Setting {
     /// Parses a typed value and checks its limits.
     pub(super) fn read(&self, text: &str) -> Result<Value, SettingProblem> {
         let value = self.parse(text)?;
+        if self.unit == Unit::Signed {
+            let range = self.fields.first().and_then(|field| range_of(field)).expect("a signed setting has a field");
+            let is_valid = value.as_i64().is_some_and(|number| (range.min..=range.max).contains(&number));
+            let out_of_range = || SettingProblem::OutOfRange { min: range.min.to_string(), max: range.max.to_string() };
+            return is_valid.then_some(value).ok_or_else(out_of_range);
+        }
         let numbers = value.as_array().map_or(std::slice::from_ref(&value), Vec::as_slice);
         match self.limits() {
             Some((min, max)) if numbers.iter().filter_map(Value::as_u64).any(|number| number < min || number > max) => {
@@ -144,11 +154,21 @@ impl Setting {
                 .find(|choice| is_same_name(text, choice) || flag(text).is_some() && flag(text) == flag(choice))
                 .map(|choice| choice.as_str().into())
                 .ok_or_else(invalid),
+            Unit::SomeOf(choices) => {
+                let is_known = |item| choices.iter().any(|choice| is_same_name(item, choice));
+                let chosen = choices.iter().filter(|choice| items(text).any(|item| is_same_name(item, choice)));
+                let chosen: Vec<&str> = chosen.map(String::as_str).collect();
+                (!chosen.is_empty() && items(text).all(is_known)).then(|| chosen.join(" ").into()).ok_or_else(invalid)
+            }
+            Unit::Signed => {
+                let digits = text.trim().strip_prefix(['-', '−', '－']);
+                let number = i64::try_from(self.number(digits.unwrap_or(text))?).map_err(|_| invalid())?;
+                Ok(if digits.is_some() { -number } else { number }.into())
+            }
             Unit::PerNode => {
-                let items = text.split([',', '，', ' ', '[', ']']).filter(|item| !item.is_empty());
-                let mut numbers = items.map(|item| self.number(item)).collect::<Result<Vec<u64>, _>>()?;
-                // Unlisted nodes have 1, so equal lists have one form.
-                while numbers.last() == Some(&1) {
+                let mut numbers = items(text).map(|item| self.number(item)).collect::<Result<Vec<u64>, _>>()?;
+                // Unlisted nodes have weight 1, so equal lists have one form.
+                while self.default == "1" && numbers.last() == Some(&1) {
                     numbers.pop();
                 }
                 Ok(numbers.into())
@@ -217,6 +237,10 @@ impl Setting {
             None => Some(field.clone()).filter(|field| !field.is_null()),
         }
     }
+}
+
+fn items(text: &str) -> impl Iterator<Item = &str> {
+    text.split([',', '，', ' ', '[', ']']).filter(|item| !item.is_empty())
 }
 
 fn flag(text: &str) -> Option<bool> {

@@ -76,6 +76,8 @@ fn every_deployment_is_valid_and_has_the_defaults() {
 fn condition(setting: &Setting) -> Vec<(&str, &str)> {
     match setting.needs.as_deref() {
         Some("synchronous_mode ≠ off") => vec![("synchronous_mode", "on")],
+        Some("maxconn ≠ 0") => vec![("maxconn", "10")],
+        Some("limit_req ≠ 0") => vec![("limit_req", "10")],
         Some("min-replicas-to-write ≠ 0") => vec![("min-replicas-to-write", "1")],
         needs => needs.and_then(|needs| needs.split_once(" = ")).into_iter().collect(),
     }
@@ -88,6 +90,12 @@ fn other_values(reading: &Reading<'_>) -> Vec<String> {
         Unit::Flag => vec!["true".to_owned(), "false".to_owned()],
         Unit::OneOf(choices) => choices.clone(),
         Unit::PerNode => vec!["3 1 2".to_owned()],
+        Unit::SomeOf(_) => {
+            ["off", "error", "error timeout http_500 http_502 http_503 http_504 non_idempotent"].map(Into::into).into()
+        }
+        Unit::Signed => vec!["-20".to_owned(), "20".to_owned()],
+        // A single try is the same as `proxy_next_upstream off`.
+        _ if setting.name == "proxy_next_upstream_tries" => vec!["2".to_owned()],
         unit => {
             let (now, (min, max)) = (setting.read(&reading.text).unwrap().as_u64().unwrap(), setting.limits().unwrap());
             let step = unit.time().map_or(1, |(_, unit_us)| unit_us);
@@ -234,4 +242,75 @@ fn settings_follow_a_preset_into_another_system_and_leave_the_rest_alone() {
     let changed = product("haproxy").unwrap().apply(&patroni, &[("inter", "1s")]).unwrap().document;
     assert_eq!(changed, set(&patroni, "router.proxy.check_us", 1_000_000.into()));
     assert!(!etcd.describes(&patroni));
+}
+
+/// A service whose other parts have settings of the same names as its tiers' products.
+fn service() -> Value {
+    json!({ "version": 1, "router": { "proxy": {} }, "service": { "load_balancers": { "balancers": 3 } }, "ingress": { "dns": {} } })
+}
+
+#[test]
+fn every_setting_of_a_tier_changes_only_that_tier_and_reads_back_the_same() {
+    let scenario = |document: &Value| parse(&to_text(document)).unwrap_or_else(|problems| panic!("{problems}"));
+    for table in products().iter().filter_map(Product::in_service) {
+        let installed = table.install(&service());
+        assert_eq!((service_products(&installed), table.changed_settings(&installed)), (vec![table], Vec::new()));
+        assert_eq!(scenario(&installed).config(1).layout.service.load_balancers.len(), 3);
+        for setting in table.settings.iter().filter(|setting| setting.name != "on-marked-down") {
+            let start = table.apply(&installed, &condition(setting)).unwrap().document;
+            let read =
+                |document: &Value| table.read(document).into_iter().find(|reading| reading.setting == setting).unwrap();
+            for text in other_values(&read(&start)) {
+                let changed = table.apply(&start, &[(&setting.name, &text)]).unwrap().document;
+                let (before, after) = (scenario(&start), scenario(&changed));
+                assert!(
+                    before != after && (before.system, before.router) == (after.system, after.router),
+                    "{}",
+                    setting.name
+                );
+                assert_eq!(read(&changed).text, text, "{}", setting.name);
+                let listed = table.changed_settings(&changed);
+                let given: Vec<_> = listed.iter().map(|(name, text)| (*name, text.as_str())).collect();
+                assert_eq!(
+                    scenario(&table.apply(&installed, &given).unwrap().document),
+                    scenario(&changed),
+                    "{given:?}"
+                );
+            }
+        }
+    }
+}
+
+#[test]
+fn a_preset_replaces_the_tier_that_its_product_can_be() {
+    let over = |name, document: &Value| product(name).unwrap().preset().over(document);
+    let scenario = |document: &Value| parse(&to_text(document)).unwrap();
+    let haproxy = over("haproxy", &service());
+    assert_eq!(scenario(&over("haproxy", &over("nginx", &haproxy))), scenario(&haproxy), "nothing of nginx is left");
+    assert_eq!(haproxy["router"], service()["router"]);
+    let pair = set(&service(), "ingress.keepalived.advert_us", 5_000_000.into());
+    let defaults = set(&service(), "ingress.keepalived", json!({}));
+    let (changed, defaults) = (scenario(&over("keepalived", &pair)), scenario(&defaults));
+    assert_eq!((changed.ingress, changed.system), (defaults.ingress, defaults.system));
+}
+
+#[test]
+fn words_and_negative_numbers_are_read_as_people_type_them() {
+    let typed = [("proxy_next_upstream", "http_502, timeout error invalid_header")];
+    let in_effect = "error timeout http_500 http_502 http_503 http_504";
+    assert_eq!(apply("nginx", &typed).unwrap().adjusted, [("proxy_next_upstream".into(), in_effect.into())]);
+    assert!(matches!(problem("nginx", &[("proxy_next_upstream", "error timout")]), SettingProblem::Invalid(_)));
+    assert!(matches!(problem("nginx", &[("backup", "3")]), SettingProblem::Rule { .. }));
+
+    let keepalived = product("keepalived").unwrap().in_service().unwrap();
+    let weight = |text| keepalived.apply(&keepalived.install(&service()), &[("weight", text)]);
+    assert_eq!(weight("−20").unwrap().document["ingress"]["keepalived"]["track_script"]["weight"], -20);
+    assert_eq!(
+        weight("-300").unwrap_err().problem,
+        SettingProblem::OutOfRange { min: "-253".into(), max: "253".into() }
+    );
+    assert_eq!(
+        keepalived.apply(&service(), &[("advert_int", "2")]).unwrap_err().problem,
+        SettingProblem::NotApplicable
+    );
 }

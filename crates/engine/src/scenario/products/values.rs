@@ -26,11 +26,13 @@ impl<'a> Values<'a> {
     /// Reads the values from a document. A setting whose condition is not met has its default.
     pub fn read(product: &'a Product, document: &Value) -> Self {
         let document = fields::complete(document);
-        let mut values = Self { product, slots: Vec::new(), nodes: fields::nodes(&document) };
+        let apps = || Some(fields::get(&document, "service.app.nodes")?.as_u64()? as usize);
+        let nodes = if product.tier.is_some() { apps() } else { fields::nodes(&document) };
+        let mut values = Self { product, slots: Vec::new(), nodes };
         values.slots.extend(product.settings.iter().map(|setting| {
             match setting.fields.iter().find_map(|path| fields::get(&document, path)) {
                 Some(field) => setting.decode(field),
-                None => combined::read(&product.name, &setting.name, &document),
+                None => combined::read(product, &setting.name, &document),
             }
         }));
         for setting in product.settings.iter().filter(|setting| setting.needs.is_some()) {

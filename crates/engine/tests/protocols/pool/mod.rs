@@ -2,8 +2,10 @@
 
 mod balancing;
 mod health_checks;
+mod keepalived;
 mod measured;
 mod overload;
+mod products;
 mod random;
 mod retries;
 

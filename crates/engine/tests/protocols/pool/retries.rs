@@ -11,6 +11,8 @@ const ANY_FAILURE: Retries = Retries {
     writes: false,
     budget: None,
     only_failed_connections: false,
+    except_error_responses: false,
+    except_timeouts: false,
     same_worker_after_us: None,
     backoff_us: 0,
     full_jitter: false,

@@ -52,16 +52,23 @@ impl Ingress {
 pub struct Vrrp {
     /// The interval between the master's advertisements (`advert_int`).
     pub advert_us: Micros,
+    /// A backup takes over after this many missed advertisements and its skew time (`down_timer_adverts`).
+    pub down_adverts: u8,
     /// Each machine's `priority`. Unlisted machines have 100, 95, 90 and so on, by their position.
     pub priorities: Vec<u8>,
     /// Whether a backup takes the virtual IP from a master of lower priority; `false` is `nopreempt`.
     pub preempt: bool,
+    /// How long a backup tolerates a master of lower priority before it stops counting its advertisements (`preempt_delay`).
+    pub preempt_delay_us: Micros,
     /// The script that checks the program beside keepalived; `null`: none, so the virtual IP stays when the program dies.
     pub track_script: Option<TrackScript>,
     /// Whether a master advertises once more before it yields, which makes the winner announce the virtual IP
     /// (`vrrp_higher_prio_send_advert`).
     pub higher_prio_send_advert: bool,
-    /// How long clients keep an ARP entry that gets no responses.
+    /// The interval at which the master repeats its gratuitous ARP (`garp_master_refresh`); `null`: only when it takes over.
+    pub garp_refresh_us: Option<Micros>,
+    /// How long the clients' network trusts a confirmed ARP entry (Linux: `base_reachable_time`). Each period is drawn from
+    /// half to one and a half times this.
     pub arp_timeout_us: Micros,
 }
 
@@ -69,10 +76,13 @@ impl Default for Vrrp {
     fn default() -> Self {
         Self {
             advert_us: 1_000_000,
+            down_adverts: 3,
             priorities: Vec::new(),
             preempt: true,
+            preempt_delay_us: 0,
             track_script: Some(TrackScript::default()),
             higher_prio_send_advert: false,
+            garp_refresh_us: None,
             arp_timeout_us: 30_000_000,
         }
     }
@@ -81,11 +91,14 @@ impl Default for Vrrp {
 impl HasOptions for Vrrp {
     const OPTIONS: &'static [Field] = &[
         ms("advert_us", 10 * MS, 255 * SECOND),
+        count("down_adverts", 1, 100),
         length("priorities", limits::APPS),
         count("priorities[]", 1, 254),
         flag("preempt"),
+        seconds("preempt_delay_us", 0, 1_000 * SECOND),
         part::<TrackScript>("track_script"),
         flag("higher_prio_send_advert"),
+        seconds("garp_refresh_us", SECOND, DAY).or_none(5_000_000),
         seconds("arp_timeout_us", MS, HOUR),
     ];
 }

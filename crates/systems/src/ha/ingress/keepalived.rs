@@ -8,7 +8,7 @@
 
 use std::rc::Rc;
 
-use ha_lab_sim::{Input, MachineId, Micros, Outbox};
+use ha_lab_sim::{Input, LocalTime, MachineId, Micros, Outbox};
 use serde::Serialize;
 
 use super::config::Vrrp;
@@ -21,6 +21,8 @@ use crate::ha::system::Ha;
 
 /// The delay of the second gratuitous ARP (`vrrp_garp_master_delay`).
 const ANNOUNCE_AGAIN_US: Micros = 5_000_000;
+/// The longest skew time. It is fixed in VRRP version 2. Shorter advertisement intervals need version 3, which scales it.
+const MAX_SKEW_US: Micros = 1_000_000;
 
 /// The state of a VRRP instance.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
@@ -44,8 +46,10 @@ pub enum VrrpTimer {
     MasterDown,
     /// The next run of the tracked script.
     Script,
-    /// The second gratuitous ARP.
+    /// The next gratuitous ARP.
     Announce,
+    /// A client group's next ARP request for the virtual IP.
+    ArpRequest,
 }
 
 /// keepalived on one machine.
@@ -59,6 +63,8 @@ pub struct Keepalived {
     is_script_good: bool,
     /// Consecutive runs of the script that contradicted `is_script_good`.
     contrary_results: u8,
+    /// The end of a backup's `preempt_delay`, while it hears a master of lower priority.
+    preempt_at: Option<LocalTime>,
 }
 
 impl Keepalived {
@@ -73,6 +79,7 @@ impl Keepalived {
             is_program_up: true,
             is_script_good: true,
             contrary_results: 0,
+            preempt_at: None,
         })
     }
 
@@ -98,7 +105,13 @@ impl Keepalived {
     }
 
     /// Handles an input, and returns whether the program must not get it.
-    pub(in crate::ha) fn intercepts(&mut self, input: &Input<Ha>, first: bool, out: &mut Outbox<Ha>) -> bool {
+    pub(in crate::ha) fn intercepts(
+        &mut self,
+        now: LocalTime,
+        input: &Input<Ha>,
+        first: bool,
+        out: &mut Outbox<Ha>,
+    ) -> bool {
         match *input {
             Input::Start => {
                 self.start(first, out);
@@ -112,7 +125,9 @@ impl Keepalived {
             Input::Command(Command::ServiceCrash) => self.set_program(false, out),
             Input::Command(Command::ServiceStart) => self.set_program(true, out),
             Input::Timer(Timer::Vrrp(timer)) => self.timer(timer, out),
-            Input::Message { from, body: Message::Advert { priority }, .. } => self.advertised(from, priority, out),
+            Input::Message { from, body: Message::Advert { priority }, .. } => {
+                self.advertised(now, from, priority, out)
+            }
             Input::Message { from, body: Message::WhoHas, .. } if self.state == VrrpState::Master => {
                 out.datagram(from, Message::Announce { asked: true });
             }
@@ -133,6 +148,9 @@ impl Keepalived {
             self.enter(VrrpState::Master, out);
             // The run starts at any point between two advertisements.
             out.set_timer(Timer::Vrrp(VrrpTimer::Advert), 1, self.options().advert_us);
+            if let Some(refresh_us) = self.options().garp_refresh_us {
+                out.set_timer(Timer::Vrrp(VrrpTimer::Announce), 1, refresh_us);
+            }
         } else {
             self.become_backup(out);
         }
@@ -142,7 +160,12 @@ impl Keepalived {
         match (timer, self.state) {
             (VrrpTimer::Script, _) => self.run_script(out),
             (VrrpTimer::Advert, VrrpState::Master) => self.advertise(out),
-            (VrrpTimer::Announce, VrrpState::Master) => self.announce(out),
+            (VrrpTimer::Announce, VrrpState::Master) => {
+                self.announce(out);
+                if let Some(refresh_us) = self.options().garp_refresh_us {
+                    out.set_timer(Timer::Vrrp(VrrpTimer::Announce), refresh_us, refresh_us);
+                }
+            }
             (VrrpTimer::MasterDown, VrrpState::Backup) => {
                 self.enter(VrrpState::Master, out);
                 self.claim(out);
@@ -151,12 +174,17 @@ impl Keepalived {
         }
     }
 
-    fn advertised(&mut self, from: MachineId, priority: u8, out: &mut Outbox<Ha>) {
+    fn advertised(&mut self, now: LocalTime, from: MachineId, priority: u8, out: &mut Outbox<Ha>) {
         match self.state {
             VrrpState::Backup if priority == 0 => self.wait_for_master(0, out),
-            // A backup preempts by ignoring a master of lower priority.
-            VrrpState::Backup if !self.options().preempt || priority >= self.priority() => self.wait_for_master(3, out),
-            VrrpState::Backup | VrrpState::Fault => {}
+            VrrpState::Backup => {
+                // A backup preempts by ignoring the master's advertisements.
+                if !self.preempts(now, priority) {
+                    self.wait_for_master(self.options().down_adverts, out);
+                }
+            }
+            VrrpState::Fault => {}
+            VrrpState::Master if priority == 0 => self.advertise(out),
             // The higher address breaks a tie.
             VrrpState::Master if (priority, from) > (self.priority(), self.machine) => {
                 if self.options().higher_prio_send_advert {
@@ -166,6 +194,14 @@ impl Keepalived {
             }
             VrrpState::Master => self.claim(out),
         }
+    }
+
+    /// Whether a backup preempts a master of this priority now. The first such advertisement starts `preempt_delay`.
+    fn preempts(&mut self, now: LocalTime, priority: u8) -> bool {
+        let Vrrp { preempt, preempt_delay_us, .. } = *self.options();
+        let is_lower = preempt && priority < self.priority();
+        self.preempt_at = is_lower.then(|| self.preempt_at.unwrap_or(now.after(preempt_delay_us)));
+        self.preempt_at.is_some_and(|at| at <= now)
     }
 
     fn run_script(&mut self, out: &mut Outbox<Ha>) {
@@ -199,7 +235,8 @@ impl Keepalived {
 
     fn become_backup(&mut self, out: &mut Outbox<Ha>) {
         self.enter(VrrpState::Backup, out);
-        self.wait_for_master(3, out);
+        self.preempt_at = None;
+        self.wait_for_master(self.options().down_adverts, out);
     }
 
     /// Enters the fault state. Priority 0 tells the backups not to wait for three missed advertisements.
@@ -211,9 +248,10 @@ impl Keepalived {
     }
 
     /// Sets the timeout for the master. The skew lets the backup with the highest priority go first.
-    fn wait_for_master(&self, adverts: u64, out: &mut Outbox<Ha>) {
+    fn wait_for_master(&self, adverts: u8, out: &mut Outbox<Ha>) {
         let advert_us = self.options().advert_us;
-        let timeout_us = adverts * advert_us + (256 - u64::from(self.priority())) * advert_us / 256;
+        let skew_us = (256 - u64::from(self.priority())) * advert_us.min(MAX_SKEW_US) / 256;
+        let timeout_us = u64::from(adverts) * advert_us + skew_us;
         out.set_timer(Timer::Vrrp(VrrpTimer::MasterDown), timeout_us, timeout_us);
     }
 

@@ -11,11 +11,14 @@
 
 mod backends;
 mod choice;
+mod passive_check;
 mod requests;
 
+use std::collections::VecDeque;
 use std::rc::Rc;
 
 use ha_lab_sim::{Input, LocalTime, MachineId, Micros, Outbox};
+use passive_check::Fails;
 use requests::Forwarded;
 
 use super::budget::RetryTokens;
@@ -50,6 +53,8 @@ pub struct Balancer {
     /// Separate pickers for user requests and for probes.
     pickers: [Picker; 2],
     slots: Vec<Option<Forwarded>>,
+    /// The slots of the requests that wait because every worker has its maximum of connections.
+    queue: VecDeque<usize>,
     guard: Guard,
     reporter: Reporter,
     /// User requests sent to workers, including retries, in each of the last seconds. `sending` counts the current one.
@@ -76,6 +81,7 @@ pub struct Backend {
     pub active: [u16; 2],
     /// When the worker's slow start began. `None` once it gets its full share.
     warming_since: Option<LocalTime>,
+    fails: Fails,
     link: Link,
 }
 
@@ -111,6 +117,7 @@ impl Balancer {
             nodes,
             pickers: [picker.clone(), picker],
             slots: Vec::new(),
+            queue: VecDeque::new(),
             guard: Guard::new(options.call_policy(), Hop::Backends),
             reporter: Reporter::new(&config),
             options: Rc::new(options),

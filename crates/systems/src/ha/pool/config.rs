@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 use super::budget::RetryBudget;
 use crate::ha::limits;
 use crate::ha::options::{
-    Field, HOUR, HasOptions, MS, SECOND, Unit, count, flag, is_off, length, ms, number, part, seconds, up_to,
+    Field, HOUR, HasOptions, MS, SECOND, Unit, count, fields, flag, is_off, length, ms, number, part, seconds, up_to,
 };
 use crate::ha::protection::{Bulkhead, CallPolicy, CircuitBreaker, RateLimit};
 
@@ -48,6 +48,9 @@ impl PoolConfig {
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(rename = "Balancer"))]
 #[serde(default, deny_unknown_fields)]
 pub struct BalancerConfig {
+    /// The software, for labels and for its settings' names. It doesn't change the run; `null`: none in particular.
+    #[serde(skip_serializing_if = "is_off")]
+    pub product: Option<BalancerProduct>,
     /// The number of balancers. Clients switch to the other when one doesn't respond.
     pub balancers: u8,
     /// How a worker is picked.
@@ -58,6 +61,9 @@ pub struct BalancerConfig {
     pub check: Option<Check>,
     /// Passive ejection of workers that fail requests; `null`: none.
     pub ejection: Option<Ejection>,
+    /// nginx's passive health check, an alternative to `ejection`; `null`: none.
+    #[serde(skip_serializing_if = "is_off")]
+    pub passive_check: Option<PassiveCheck>,
     /// Below this share of healthy workers the balancer enters panic mode, ignores health, and uses all workers (Envoy:
     /// `healthy_panic_threshold`, 50% there); 0: never.
     #[serde(skip_serializing_if = "is_off")]
@@ -66,6 +72,13 @@ pub struct BalancerConfig {
     pub retries: Option<Retries>,
     /// The balancer's timeout for a worker's response.
     pub timeout_us: Micros,
+    /// A shorter timeout for a worker whose machine is down or cut off; `null`: only `timeout_us` applies.
+    #[serde(skip_serializing_if = "is_off")]
+    pub connect_timeout_us: Option<Micros>,
+    /// The limit on concurrent requests to each worker, and how long a request waits while all workers are at it (HAProxy:
+    /// `maxconn` and `timeout queue`; nginx: `max_conns`); `null`: no limit.
+    #[serde(skip_serializing_if = "is_off")]
+    pub max_connections: Option<Bulkhead>,
     /// How long a returning worker's share takes to ramp up from a tenth; 0: it gets its full share at once.
     pub slow_start_us: Micros,
     /// The last N workers are backup servers, which get requests only while no other worker is available.
@@ -80,7 +93,7 @@ pub struct BalancerConfig {
     /// Rejects all requests while too many fail; `null`: none.
     #[serde(skip_serializing_if = "is_off")]
     pub circuit_breaker: Option<CircuitBreaker>,
-    /// The limit on concurrent requests at each balancer (HAProxy: `maxconn` and `timeout queue`); `null`: no limit.
+    /// The limit on concurrent requests at each balancer; `null`: no limit.
     #[serde(skip_serializing_if = "is_off")]
     pub bulkhead: Option<Bulkhead>,
     /// The limit on requests per second at each balancer (nginx: `limit_req`); `null`: no limit.
@@ -111,14 +124,18 @@ impl BalancerConfig {
 impl Default for BalancerConfig {
     fn default() -> Self {
         Self {
+            product: None,
             balancers: 1,
             strategy: Strategy::RoundRobin,
             weights: Vec::new(),
             check: Some(Check::default()),
             ejection: None,
+            passive_check: None,
             panic_permille: 0,
             retries: Some(Retries::default()),
             timeout_us: 1_500_000,
+            connect_timeout_us: None,
+            max_connections: None,
             slow_start_us: 0,
             backups: 0,
             prefer_local: false,
@@ -132,14 +149,18 @@ impl Default for BalancerConfig {
 
 impl HasOptions for BalancerConfig {
     const OPTIONS: &'static [Field] = &[
+        fields("product", &[]),
         up_to("balancers", 1, limits::LOAD_BALANCERS),
         length("weights", limits::APPS),
         count("weights[]", 1, 1_000),
         part::<Check>("check"),
         part::<Ejection>("ejection"),
+        part::<PassiveCheck>("passive_check"),
         number("panic_permille", 0, 1_000, Unit::Permille),
         part::<Retries>("retries"),
         ms("timeout_us", MS, HOUR),
+        ms("connect_timeout_us", MS, HOUR).or_none(500_000),
+        part::<Bulkhead>("max_connections"),
         seconds("slow_start_us", 0, HOUR),
         up_to("backups", 0, limits::APPS - 1),
         flag("prefer_local"),
@@ -148,6 +169,28 @@ impl HasOptions for BalancerConfig {
         part::<Bulkhead>("bulkhead"),
         part::<RateLimit>("rate_limit"),
     ];
+}
+
+/// The software of a load balancer.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum BalancerProduct {
+    /// nginx.
+    Nginx,
+    /// HAProxy.
+    Haproxy,
+}
+
+impl BalancerProduct {
+    /// Returns the name for people, which is the same in every language.
+    pub fn title(self) -> &'static str {
+        match self {
+            Self::Nginx => "nginx",
+            Self::Haproxy => "HAProxy",
+        }
+    }
 }
 
 /// How a worker is picked.
@@ -231,10 +274,34 @@ impl HasOptions for Ejection {
         &[count("failures", 1, 100), seconds("base_us", MS, HOUR), number("share_permille", 0, 1_000, Unit::Permille)];
 }
 
+/// nginx's passive health check. Error responses count only if they are retried, and an only worker is never ejected.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[serde(default, deny_unknown_fields)]
+#[non_exhaustive]
+pub struct PassiveCheck {
+    /// Failed requests before a worker is ejected. The count starts again after `fail_timeout_us` without a failure.
+    pub max_fails: u8,
+    /// The time after a worker's last failure until a single request tries it. It is rounded up to the clock's next second.
+    pub fail_timeout_us: Micros,
+}
+
+/// nginx's defaults.
+impl Default for PassiveCheck {
+    fn default() -> Self {
+        Self { max_fails: 1, fail_timeout_us: 10_000_000 }
+    }
+}
+
+impl HasOptions for PassiveCheck {
+    const OPTIONS: &'static [Field] = &[count("max_fails", 1, 100), seconds("fail_timeout_us", 0, HOUR)];
+}
+
 /// Retries of failed requests.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(default, deny_unknown_fields)]
+#[expect(clippy::struct_excessive_bools, reason = "each is an option of the scenario format")]
 pub struct Retries {
     /// The maximum number of retries per request.
     pub most: u8,
@@ -246,6 +313,12 @@ pub struct Retries {
     /// a reset or a response timeout (HAProxy: `retry-on conn-failure`).
     #[serde(skip_serializing_if = "is_off")]
     pub only_failed_connections: bool,
+    /// Pass a worker's error response on to the client instead of retrying (nginx: `proxy_next_upstream` without `http_503`).
+    #[serde(skip_serializing_if = "is_off")]
+    pub except_error_responses: bool,
+    /// Don't retry after a timeout (nginx: `proxy_next_upstream` without `timeout`).
+    #[serde(skip_serializing_if = "is_off")]
+    pub except_timeouts: bool,
     /// Retry on the same worker after this delay (HAProxy without `option redispatch`); `null`: on another worker, at once.
     #[serde(skip_serializing_if = "is_off")]
     pub same_worker_after_us: Option<Micros>,
@@ -264,6 +337,8 @@ impl Default for Retries {
             writes: false,
             budget: Some(RetryBudget::default()),
             only_failed_connections: false,
+            except_error_responses: false,
+            except_timeouts: false,
             same_worker_after_us: None,
             backoff_us: 0,
             full_jitter: false,
@@ -276,6 +351,8 @@ impl HasOptions for Retries {
         up_to("most", 1, limits::POOL - 1),
         flag("writes"),
         flag("only_failed_connections"),
+        flag("except_error_responses"),
+        flag("except_timeouts"),
         ms("same_worker_after_us", 0, HOUR).or_none(1_000_000),
         ms("backoff_us", 0, HOUR),
         flag("full_jitter"),

@@ -92,6 +92,10 @@ impl Outlier {
         self.ejected
     }
 
+    pub(super) fn set_out(&mut self, is_out: bool) {
+        self.ejected = is_out;
+    }
+
     /// Returns the number of recent ejections.
     pub fn ejections(self) -> u8 {
         self.ejections

@@ -25,7 +25,10 @@ mod worker;
 
 pub use balancer::{Backend, Balancer, WINDOW};
 pub use budget::{Grant, RetryBudget, RetryTokens};
-pub use config::{BalancerConfig, Check, Ejection, PoolConfig, Retries, Service, Strategy, WarmUp, WorkerConfig};
+pub use config::{
+    BalancerConfig, BalancerProduct, Check, Ejection, PassiveCheck, PoolConfig, Retries, Service, Strategy, WarmUp,
+    WorkerConfig,
+};
 pub use health::Outlier;
 pub(in crate::ha) use health::{crosses_threshold, most_ejected};
 pub(in crate::ha) use strategy::attempt_rng;

@@ -3,7 +3,6 @@
 //! | ingress | the group sends to |
 //! | --- | --- |
 //! | none | one load balancer until it fails, and then the next; without load balancers, each app server in turn |
-//! | keepalived | the machine in its ARP entry |
 //! | DNS | the machine in its cached answer, even if that fails |
 
 use std::rc::Rc;
@@ -25,8 +24,6 @@ pub(in crate::ha) struct FrontRoute {
     config: Rc<Config>,
     /// The entry point in use. `None` until DNS has answered.
     current: Option<MachineId>,
-    /// When the ARP entry was last set or confirmed by a response.
-    confirmed: LocalTime,
     /// The round-robin positions of user requests and of probes.
     turns: [usize; 2],
 }
@@ -34,13 +31,8 @@ pub(in crate::ha) struct FrontRoute {
 impl FrontRoute {
     pub fn new(config: Rc<Config>, machine: MachineId, site: u8) -> Self {
         let fronts = config.layout.entry_points();
-        let position = match &config.ingress {
-            Some(Ingress::Keepalived(vrrp)) => Some(vrrp.first_master(fronts.len())),
-            Some(_) => None,
-            None => Some(config.nearest(machine, fronts, site.into()) % fronts.len()),
-        };
-        let current = position.map(|position| fronts[position]);
-        Self { current, confirmed: LocalTime::default(), turns: [site.into(); 2], config }
+        let nearest = || fronts[config.nearest(machine, fronts, site.into()) % fronts.len()];
+        Self { current: config.ingress.is_none().then(nearest), turns: [site.into(); 2], config }
     }
 
     pub fn next_hop(&self) -> Option<MachineId> {
@@ -51,8 +43,7 @@ impl FrontRoute {
         self.config.ingress.is_none() && self.config.layout.service.load_balancers.is_empty()
     }
 
-    fn switch_to(&mut self, now: LocalTime, to: MachineId, out: &mut Outbox<Ha>) {
-        self.confirmed = now;
+    fn switch_to(&mut self, to: MachineId, out: &mut Outbox<Ha>) {
         if self.current.replace(to) != Some(to) {
             out.note(Note::Service(service::Note::UsesFront { to }));
         }
@@ -82,15 +73,13 @@ impl Routing for FrontRoute {
         Some(fronts[*turn])
     }
 
-    fn step(&mut self, now: LocalTime, input: &Input<Ha>, _: bool, out: &mut Outbox<Ha>) -> bool {
+    fn step(&mut self, _: LocalTime, input: &Input<Ha>, _: bool, out: &mut Outbox<Ha>) -> bool {
         match (input, &self.config.ingress) {
-            (Input::Start, Some(Ingress::Keepalived(_))) => self.confirmed = now,
             (Input::Start | Input::Timer(Timer::Ttl), _) => self.query(out),
-            (&Input::Message { from, body: Message::Announce { .. }, .. }, _) => self.switch_to(now, from, out),
             (&Input::Message { body: Message::DnsAnswer { node, .. }, .. }, Some(Ingress::Dns(dns))) => {
                 // The groups' first answers have different ages.
                 out.set_timer(Timer::Ttl, if self.current.is_none() { 1 } else { dns.ttl_us }, dns.ttl_us);
-                self.switch_to(now, node, out);
+                self.switch_to(node, out);
                 return true;
             }
             _ => {}
@@ -98,25 +87,11 @@ impl Routing for FrontRoute {
         false
     }
 
-    fn responded(&mut self, now: LocalTime, from: MachineId, _: u32) {
-        if self.current == Some(from) {
-            self.confirmed = now;
-        }
-    }
-
-    fn closed(&mut self, now: LocalTime, server: MachineId, out: &mut Outbox<Ha>) {
-        let fronts = self.config.layout.entry_points();
-        match &self.config.ingress {
-            None if self.current == Some(server) && !self.takes_turns() => {
-                let position = fronts.iter().position(|front| *front == server).unwrap_or(0);
-                self.switch_to(now, fronts[(position + 1) % fronts.len()], out);
-            }
-            Some(Ingress::Keepalived(vrrp)) if now.since(self.confirmed) >= vrrp.arp_timeout_us => {
-                for front in fronts {
-                    out.datagram(*front, Message::WhoHas);
-                }
-            }
-            _ => {}
+    fn closed(&mut self, _: LocalTime, server: MachineId, out: &mut Outbox<Ha>) {
+        if self.config.ingress.is_none() && self.current == Some(server) && !self.takes_turns() {
+            let fronts = self.config.layout.entry_points();
+            let position = fronts.iter().position(|front| *front == server).unwrap_or(0);
+            self.switch_to(fronts[(position + 1) % fronts.len()], out);
         }
     }
 }

@@ -1,10 +1,12 @@
 //! How a [`Caller`](super::caller::Caller) finds the machine to call, and how it reacts when that machine fails.
 
+mod arp;
 mod cache;
 mod data;
 mod front;
 mod nearby;
 
+pub(in crate::ha) use arp::ArpRoute;
 pub(in crate::ha) use cache::CacheRoute;
 pub(in crate::ha) use data::DataRoute;
 pub(in crate::ha) use front::FrontRoute;
@@ -61,6 +63,8 @@ pub(in crate::ha) enum Route {
     Data(DataRoute),
     /// From a client group to a service.
     Front(FrontRoute),
+    /// From a client group to keepalived's virtual IP.
+    Arp(ArpRoute),
     /// To the cache node that holds the request's item.
     Cache(CacheRoute),
     /// Always to this machine.
@@ -72,6 +76,7 @@ impl Route {
         match self {
             Self::Data(route) => route,
             Self::Front(route) => route,
+            Self::Arp(route) => route,
             Self::Cache(route) => route,
             Self::Fixed(machine) => machine,
         }
@@ -82,6 +87,7 @@ impl Route {
         match self {
             Self::Data(route) => route.next_hop(),
             Self::Front(route) => route.next_hop(),
+            Self::Arp(route) => Some(route.next_hop()),
             Self::Cache(_) => None,
             Self::Fixed(machine) => Some(*machine),
         }

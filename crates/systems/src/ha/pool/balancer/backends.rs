@@ -55,7 +55,7 @@ impl Balancer {
     }
 
     pub(super) fn ejection_over(&mut self, now: LocalTime, index: usize, out: &mut Outbox<Ha>) {
-        let Some(ejection) = self.options.ejection else { return };
+        let Some(ejection) = self.options.ejection else { return self.allow_trial(now, index, out) };
         if self.backends[index].outlier.period_ended() {
             out.note(Note::Reinstated { node: self.nodes[index] });
             self.begin_slow_start(now, index);

@@ -2,9 +2,9 @@
 
 use ha_lab_sim::{Domain, LocalTime, MachineId, Rng};
 
-use super::super::config::Strategy;
+use super::super::config::{BalancerConfig, Strategy};
 use super::super::strategy::{Candidate, attempt_rng};
-use super::{Balancer, Forwarded, traffic_manager};
+use super::{Backend, Balancer, Forwarded, traffic_manager};
 use crate::ha::caller::Call;
 use crate::ha::ingress::Steering;
 use crate::ha::limits::KEYS;
@@ -36,7 +36,7 @@ impl Balancer {
             if share == 1_000 {
                 backend.warming_since = None;
             }
-            if backend.takes_requests(self.panic_mode) && tried >> index & 1 == 0 {
+            if backend.takes_requests(self.panic_mode) && !is_full(backend, options) && tried >> index & 1 == 0 {
                 let weight = options.weights.get(usize::from(index)).filter(|_| options.strategy == Strategy::Weighted);
                 let weight_milli = weight.map_or(share, |weight| weight.saturating_mul(share)).max(1);
                 candidates.push(Candidate { index, weight_milli, active: backend.active[0] });
@@ -57,7 +57,18 @@ impl Balancer {
             None if self.options.prefer_local => self.config.distance(self.machine, node),
             None => 0,
         };
-        (index + usize::from(self.options.backups) >= self.nodes.len(), preference)
+        (self.is_backup(index), preference)
+    }
+
+    fn is_backup(&self, index: usize) -> bool {
+        index + usize::from(self.options.backups) >= self.nodes.len()
+    }
+
+    /// Whether workers are available, but all have their maximum of connections. A backup server doesn't relieve the others.
+    pub(super) fn are_all_full(&self) -> bool {
+        let available = self.backends.iter().enumerate().filter(|(_, backend)| self.sends_to(backend));
+        let best = available.map(|(index, backend)| (self.is_backup(index), is_full(backend, &self.options))).min();
+        best.is_some_and(|(_, is_full)| is_full)
     }
 
     /// Returns a worker's region, or its zone if all workers are in one region.
@@ -66,4 +77,8 @@ impl Balancer {
         let region = |node: MachineId| Some(placement.region(placement.zone(node)?));
         if self.nodes.iter().all(|other| region(*other) == region(node)) { placement.zone(node) } else { region(node) }
     }
+}
+
+fn is_full(backend: &Backend, options: &BalancerConfig) -> bool {
+    options.max_connections.is_some_and(|limit| backend.active[0] >= limit.calls)
 }

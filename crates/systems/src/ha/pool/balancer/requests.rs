@@ -31,6 +31,8 @@ pub(super) struct Forwarded {
     pub tried: u16,
     /// Whether an attempt may have taken effect.
     unknown: bool,
+    /// Whether the attempt's timer is set to the connect timeout.
+    is_connecting: bool,
     /// The connection's state when the request was sent.
     link: Link,
 }
@@ -51,7 +53,17 @@ impl Balancer {
     pub(super) fn request(&mut self, now: LocalTime, client: MachineId, call: Call, out: &mut Outbox<Ha>) {
         self.guard.deposit(call.id.canary, out);
         let link = Link::default();
-        let forwarded = Forwarded { client, call, at: 0, sent: None, tries: 0, tried: 0, unknown: false, link };
+        let forwarded = Forwarded {
+            client,
+            call,
+            at: 0,
+            sent: None,
+            tries: 0,
+            tried: 0,
+            unknown: false,
+            is_connecting: false,
+            link,
+        };
         let slot = self.slots.iter().position(Option::is_none).unwrap_or(self.slots.len());
         if slot == self.config.max_calls() * SITES {
             return self.reject(&forwarded, Failure::QueueFull, out);
@@ -75,10 +87,36 @@ impl Balancer {
 
     /// Makes the first attempt of each request whose turn has come.
     pub(super) fn send_admitted(&mut self, now: LocalTime, out: &mut Outbox<Ha>) {
-        while let Some(slot) = self.guard.next().map(usize::from) {
-            let picked = self.slots[slot].and_then(|forwarded| self.pick(now, &forwarded));
-            self.send(now, slot, picked, out);
+        while let Some(&slot) = self.queue.front().filter(|_| !self.are_all_full()) {
+            self.queue.pop_front();
+            self.pick_and_send(now, slot, out);
         }
+        while let Some(slot) = self.guard.next().map(usize::from) {
+            match self.options.max_connections.filter(|limit| limit.wait_us > 0 && self.are_all_full()) {
+                Some(limit) => {
+                    self.queue.push_back(slot);
+                    out.set_timer(Timer::Upstream(slot as u16), limit.wait_us, limit.wait_us);
+                }
+                None => self.pick_and_send(now, slot, out),
+            }
+        }
+    }
+
+    fn pick_and_send(&mut self, now: LocalTime, slot: usize, out: &mut Outbox<Ha>) {
+        let Some(forwarded) = self.slots[slot] else { return };
+        if has_passed(forwarded.call.deadline, now) {
+            return self.give_up(now, slot, Failure::DeadlinePassed, out);
+        }
+        let picked = self.pick(now, &forwarded);
+        self.send(now, slot, picked, out);
+    }
+
+    /// Fails an admitted request without a further attempt.
+    fn give_up(&mut self, now: LocalTime, slot: usize, why: Failure, out: &mut Outbox<Ha>) {
+        if let Some(forwarded) = self.slots[slot] {
+            self.reporter.rejected(forwarded.call.id, why, out);
+        }
+        self.answer(now, slot, Answer::Failed, out);
     }
 
     /// Returns the number under which a request's latest attempt was sent. A data system must be able to tell all attempts apart.
@@ -93,25 +131,33 @@ impl Balancer {
         let Some(mut forwarded) = self.slots[slot] else { return };
         let Call { id, op, deadline, .. } = forwarded.call;
         let Some(to) = to else {
+            if self.are_all_full() {
+                return self.give_up(now, slot, Failure::BulkheadFull, out);
+            }
             // No worker is available, so fail at once, as HAProxy does with a 503.
             if !std::mem::replace(&mut self.no_worker_available, true) {
                 out.note(Note::NobodyIn);
             }
-            self.reporter.rejected(id, Failure::NoBackend, out);
-            return self.answer(now, slot, Answer::Failed, out);
+            return self.give_up(now, slot, Failure::NoBackend, out);
         };
         self.no_worker_available = false;
         let index = usize::from(to);
         (forwarded.at, forwarded.sent, forwarded.link) = (to, Some(now), self.backends[index].link);
         forwarded.tries += 1;
         forwarded.tried |= 1 << to;
+        let timeout_us = self.guard.timeout_us(now, deadline);
+        let connect_us = self.options.connect_timeout_us.filter(|connect_us| *connect_us < timeout_us);
+        forwarded.is_connecting = connect_us.is_some();
         self.slots[slot] = Some(forwarded);
         self.backends[index].active[usize::from(id.canary)] += 1;
         self.sending += u32::from(!id.canary);
-        let (attempt, timeout_us) = (self.sent_attempt(&forwarded), self.guard.timeout_us(now, deadline));
+        if !id.canary {
+            self.begin_trial(now, index, out);
+        }
+        let (attempt, timer_us) = (self.sent_attempt(&forwarded), connect_us.unwrap_or(timeout_us));
         let deadline_us = deadline.map(|_| timeout_us);
         out.stream(self.nodes[index], Message::Request { id, attempt, op, epoch: 0, deadline_us });
-        out.set_timer(Timer::Upstream(slot as u16), timeout_us, timeout_us);
+        out.set_timer(Timer::Upstream(slot as u16), timer_us, timer_us);
     }
 
     pub(super) fn response(
@@ -141,12 +187,23 @@ impl Balancer {
 
     pub(super) fn timed_out(&mut self, now: LocalTime, slot: usize, out: &mut Outbox<Ha>) {
         let Some(forwarded) = self.slots[slot] else { return };
+        if let Some(position) = self.queue.iter().position(|queued| *queued == slot) {
+            self.queue.remove(position);
+            return self.give_up(now, slot, Failure::BulkheadFull, out);
+        }
         if forwarded.tries == 0 {
             self.slots[slot] = None;
             self.guard.abandon(slot as u16, forwarded.call.id.canary);
             return self.reject(&forwarded, Failure::BulkheadFull, out);
         }
         let index = usize::from(forwarded.at);
+        if let Some(sent) = forwarded.sent.filter(|_| forwarded.is_connecting) {
+            // All requests share one connection. It stalls when a connection of the request's own would not open.
+            out.time_out_if_stalled(self.nodes[index]);
+            self.slots[slot] = Some(Forwarded { is_connecting: false, ..forwarded });
+            let left_us = self.guard.timeout_us(sent, forwarded.call.deadline).saturating_sub(now.since(sent));
+            return out.set_timer(Timer::Upstream(slot as u16), left_us, left_us);
+        }
         // If nothing has arrived on the connection since the request was sent, the worker may be dead.
         let link = &mut self.backends[index].link;
         if link.is_silent_since(forwarded.link) {
@@ -154,7 +211,8 @@ impl Balancer {
             out.close(self.nodes[index]);
         }
         // Only a balancer that retries by the kind of failure tells a connect timeout from a response timeout.
-        let by_kind = self.options.retries.is_some_and(|retries| retries.only_failed_connections);
+        let by_kind = self.options.retries.is_some_and(|retries| retries.only_failed_connections)
+            || self.options.connect_timeout_us.is_some();
         let answer = if by_kind && link.never_connected(forwarded.link) { Answer::Refused } else { Answer::Unknown };
         self.attempt_ended(now, slot, answer, CallResult::Failed(Failure::TimedOut), out);
     }
@@ -167,11 +225,15 @@ impl Balancer {
         let refused = confirm_refusal(peer, reason, out);
         let link = self.backends[index].link;
         self.backends[index].link.closed();
-        let result = CallResult::Failed(if refused { Failure::Refused } else { Failure::ConnectionLost });
+        let is_unreachable = reason == CloseReason::TimedOut && self.options.connect_timeout_us.is_some();
+        let lost = if is_unreachable { Failure::TimedOut } else { Failure::ConnectionLost };
+        let result = CallResult::Failed(if refused { Failure::Refused } else { lost });
         for slot in 0..self.slots.len() {
             if let Some(forwarded) = self.slots[slot].filter(|forwarded| forwarded.is_at(index)) {
-                let answer =
-                    if refused && link.refusal_covers(forwarded.link) { Answer::Refused } else { Answer::Unknown };
+                // A write on an established connection may have arrived before it stalled.
+                let had_no_effect = forwarded.call.op.kind == OpKind::Read || link.never_connected(forwarded.link);
+                let is_refused = refused && link.refusal_covers(forwarded.link) || is_unreachable && had_no_effect;
+                let answer = if is_refused { Answer::Refused } else { Answer::Unknown };
                 self.attempt_ended(now, slot, answer, result, out);
             }
         }
@@ -188,11 +250,16 @@ impl Balancer {
         self.reporter.called(id, self.nodes[index], took_us, result, out);
         let active = &mut self.backends[index].active[usize::from(id.canary)];
         *active = active.saturating_sub(1);
+        let may_retry = !answer.is_success() && self.may_retry(now, &forwarded, answer, result);
         if !id.canary {
             self.record_result(index, answer.is_success(), out);
+            // nginx counts an error response only if it goes on to another worker.
+            let has_next = may_retry && (forwarded.tried.count_ones() as usize) < self.nodes.len();
+            let is_passed_on = result == CallResult::Failed(Failure::ErrorResponse) && !has_next;
+            self.count_fail(now, index, !answer.is_success() && !is_passed_on, out);
         }
         self.check_drained(index, out);
-        match if answer.is_success() { None } else { self.retry_target(now, &forwarded, answer, out) } {
+        match if may_retry { self.retry_target(now, &forwarded, out) } else { None } {
             Some(to) => self.retry(now, slot, to, out),
             None => self.answer(now, slot, answer, out),
         }
@@ -221,30 +288,32 @@ impl Balancer {
     pub(super) fn retry_after_delay(&mut self, now: LocalTime, slot: usize, out: &mut Outbox<Ha>) {
         let Some(forwarded) = self.slots[slot] else { return };
         if has_passed(forwarded.call.deadline, now) {
-            self.reporter.rejected(forwarded.call.id, Failure::DeadlinePassed, out);
-            return self.answer(now, slot, Answer::Failed, out);
+            return self.give_up(now, slot, Failure::DeadlinePassed, out);
         }
         let is_draining = self.backends[usize::from(forwarded.at)].draining;
         let to = if is_draining { self.pick(now, &forwarded) } else { Some(forwarded.at) };
         self.send(now, slot, to, out);
     }
 
-    /// Returns the worker on which to retry a failed request, if it is retried.
-    fn retry_target(
-        &mut self,
-        now: LocalTime,
-        forwarded: &Forwarded,
-        failure: Answer,
-        out: &mut Outbox<Ha>,
-    ) -> Option<u8> {
-        let Retries { most, writes, only_failed_connections, same_worker_after_us, .. } = self.options.retries?;
-        if forwarded.tries > most
-            || forwarded.unknown && !writes
-            || only_failed_connections && failure != Answer::Refused
-            || has_passed(forwarded.call.deadline, now)
-        {
-            return None;
-        }
+    /// Whether the options allow a retry after this failure.
+    fn may_retry(&self, now: LocalTime, forwarded: &Forwarded, answer: Answer, result: CallResult) -> bool {
+        self.options.retries.is_some_and(|retries| {
+            let is_excepted = match result {
+                CallResult::Failed(Failure::ErrorResponse) => retries.except_error_responses,
+                CallResult::Failed(Failure::TimedOut) => retries.except_timeouts,
+                _ => false,
+            };
+            !is_excepted
+                && forwarded.tries <= retries.most
+                && (retries.writes || !forwarded.unknown)
+                && (!retries.only_failed_connections || answer == Answer::Refused)
+                && !has_passed(forwarded.call.deadline, now)
+        })
+    }
+
+    /// Returns the worker on which to retry a failed request, if there is one and the budget allows it.
+    fn retry_target(&mut self, now: LocalTime, forwarded: &Forwarded, out: &mut Outbox<Ha>) -> Option<u8> {
+        let Retries { same_worker_after_us, .. } = self.options.retries?;
         let to = if same_worker_after_us.is_some() { forwarded.at } else { self.pick(now, forwarded)? };
         let is_probe = forwarded.call.id.canary;
         self.guard.grants_retry(is_probe, out).then(|| {

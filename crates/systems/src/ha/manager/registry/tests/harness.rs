@@ -119,7 +119,12 @@ impl Process<TestSystem> for Actor {
                 Output::CancelTimer(timer) => out.cancel_timer(timer),
                 Output::Persist(ticket, write) => assert_eq!(out.persist(write), ticket),
                 Output::Note(_, note) => out.note(note),
-                Output::Work(..) | Output::PowerOff(_) | Output::PowerOn(_) | Output::Exit | Output::ExitIdle => {
+                Output::Work(..)
+                | Output::TimeOutIfStalled(_)
+                | Output::PowerOff(_)
+                | Output::PowerOn(_)
+                | Output::Exit
+                | Output::ExitIdle => {
                     panic!("{item:?}")
                 }
             }

@@ -1,0 +1,169 @@
+//! The [combined](super::combined) settings of HAProxy, nginx and a service's keepalived.
+
+use ha_lab_systems::ha::ingress::Vrrp;
+use ha_lab_systems::ha::limits::POOL;
+use ha_lab_systems::ha::options::HOUR;
+use serde_json::{Value, json};
+
+use super::combined::{Relative, number, unless_zero};
+use super::values::Values;
+
+/// The longest wait in a queue, which stands in for no timeout.
+const MAX_WAIT_US: u64 = HOUR.unsigned_abs();
+/// The most retries that a balancer can have, which stands in for no limit.
+const MAX_RETRIES: u64 = POOL as u64 - 1;
+/// The lab has one kind of error response, so any of these conditions means all of them.
+const ERROR_RESPONSES: &str = "http_500 http_502 http_503 http_504";
+
+/// Returns `null` for a count of 0, and these options otherwise.
+fn unless_off(count: u64, options: Value) -> Value {
+    if count == 0 { Value::Null } else { options }
+}
+
+fn number_or_zero(options: &Value, pointer: &str) -> Value {
+    number(options, pointer).unwrap_or(0).into()
+}
+
+/// Returns the fields of a strategy. Round robin becomes weighted if there are weights.
+fn strategy(values: &Values<'_>, strategy: &str) -> Relative {
+    let weights = values.get("weight").filter(|_| strategy == "round_robin").cloned().unwrap_or_else(|| json!([]));
+    let strategy = if weights == json!([]) { strategy } else { "weighted" };
+    vec![("strategy", strategy.into()), ("weights", weights)]
+}
+
+pub(super) fn write_haproxy(values: &Values<'_>) -> Option<Relative> {
+    let retries = match values.number("retries")? {
+        0 => Value::Null,
+        most => json!({ "most": most, "budget": null, "writes": *values.get("retry-on")? != "conn-failure" }),
+    };
+    let calls = values.number("maxconn")?;
+    let wait_us = values.number("timeout queue").filter(|wait_us| *wait_us > 0).unwrap_or(MAX_WAIT_US);
+    let mut fields = vec![
+        ("retries", retries),
+        ("connect_timeout_us", unless_zero(values.number("timeout connect")?)),
+        ("max_connections", unless_off(calls, json!({ "calls": calls, "wait_us": wait_us }))),
+    ];
+    match values.get("balance").and_then(Value::as_str) {
+        Some("roundrobin") => fields.extend(strategy(values, "round_robin")),
+        Some("leastconn") => fields.extend(strategy(values, "least_connections")),
+        Some(_) => fields.extend(strategy(values, "two_choices")),
+        None => {}
+    }
+    Some(fields)
+}
+
+pub(super) fn read_haproxy(name: &str, balancer: &Value) -> Option<Value> {
+    Some(match (name, balancer["strategy"].as_str()?) {
+        ("retries", _) => number_or_zero(balancer, "/retries/most"),
+        ("timeout connect", _) => number_or_zero(balancer, "/connect_timeout_us"),
+        ("maxconn", _) => number_or_zero(balancer, "/max_connections/calls"),
+        ("timeout queue", _) => (number(balancer, "/max_connections/wait_us")? % MAX_WAIT_US).into(),
+        ("balance", "round_robin" | "weighted") => "roundrobin".into(),
+        ("balance", "least_connections") => "leastconn".into(),
+        ("balance", "two_choices") => "random".into(),
+        ("weight", _) => balancer["weights"].clone(),
+        _ => return None,
+    })
+}
+
+/// nginx's balancing methods, with their strategies.
+const NGINX_METHODS: [(&str, &str); 5] = [
+    ("round_robin", "round_robin"),
+    ("least_conn", "least_connections"),
+    ("random", "random"),
+    ("random two", "two_choices"),
+    ("hash consistent", "consistent_hash"),
+];
+
+pub(super) fn write_nginx(values: &Values<'_>) -> Option<Relative> {
+    let conditions = values.get("proxy_next_upstream")?.as_str()?;
+    let most = match values.number("proxy_next_upstream_tries")? {
+        _ if conditions.contains("off") => 0,
+        0 => MAX_RETRIES,
+        tries => tries - 1,
+    };
+    let retries = json!({
+        "most": most,
+        "budget": null,
+        "writes": conditions.contains("non_idempotent"),
+        "except_error_responses": !conditions.contains("http_5"),
+        "except_timeouts": !conditions.contains("timeout"),
+        "only_failed_connections": false,
+        "same_worker_after_us": null,
+    });
+    let (max_fails, calls, rate) =
+        (values.number("max_fails")?, values.number("max_conns")?, values.number("limit_req")?);
+    let mut fields = vec![
+        ("retries", unless_off(most, retries)),
+        ("passive_check", unless_off(max_fails, json!({ "max_fails": max_fails }))),
+        ("max_connections", unless_off(calls, json!({ "calls": calls, "wait_us": 0 }))),
+        ("rate_limit", unless_off(rate, json!({ "per_second": rate }))),
+        ("connect_timeout_us", values.number("proxy_connect_timeout")?.into()),
+    ];
+    let (_, method) = NGINX_METHODS.iter().find(|(method, _)| values.get("method").is_some_and(|own| own == method))?;
+    fields.extend(strategy(values, method));
+    Some(fields)
+}
+
+pub(super) fn read_nginx(name: &str, balancer: &Value) -> Option<Value> {
+    let retries = &balancer["retries"];
+    Some(match name {
+        "proxy_next_upstream" if retries.is_null() => "off".into(),
+        "proxy_next_upstream" => {
+            let conditions = [
+                ("error", true),
+                ("timeout", retries["except_timeouts"] != true),
+                (ERROR_RESPONSES, retries["except_error_responses"] != true),
+                ("non_idempotent", retries["writes"] == true),
+            ];
+            conditions.iter().filter(|(_, is_on)| *is_on).map(|(words, _)| *words).collect::<Vec<_>>().join(" ").into()
+        }
+        "proxy_next_upstream_tries" => {
+            number(retries, "/most").filter(|most| *most < MAX_RETRIES).map_or(0, |most| most + 1).into()
+        }
+        "proxy_connect_timeout" => {
+            number(balancer, "/connect_timeout_us").or_else(|| number(balancer, "/timeout_us"))?.into()
+        }
+        "max_fails" => number_or_zero(balancer, "/passive_check/max_fails"),
+        "max_conns" => number_or_zero(balancer, "/max_connections/calls"),
+        "limit_req" => number_or_zero(balancer, "/rate_limit/per_second"),
+        "weight" => balancer["weights"].clone(),
+        "method" => {
+            let found = NGINX_METHODS.iter().find(|(_, strategy)| balancer["strategy"] == *strategy);
+            found.unwrap_or(&NGINX_METHODS[0]).0.into()
+        }
+        _ => return None,
+    })
+}
+
+/// Returns the priorities of a pair whose scenario lists none.
+fn default_priorities() -> Value {
+    json!([0, 1].map(|position| Vrrp::default().priority(position)))
+}
+
+pub(super) fn write_vrrp(values: &Values<'_>) -> Option<Relative> {
+    let priorities = values.get("priority")?;
+    Some(vec![
+        ("priorities", if *priorities == default_priorities() { json!([]) } else { priorities.clone() }),
+        ("advert_us", values.number("advert_int")?.into()),
+        ("down_adverts", values.number("down_timer_adverts")?.into()),
+        ("preempt", (!values.flag("nopreempt")?).into()),
+        ("preempt_delay_us", values.number("preempt_delay")?.into()),
+        ("track_script", if values.flag("track_script")? { json!({}) } else { Value::Null }),
+        ("garp_refresh_us", unless_zero(values.number("garp_master_refresh")?)),
+    ])
+}
+
+pub(super) fn read_vrrp(name: &str, vrrp: &Value) -> Option<Value> {
+    Some(match name {
+        "priority" if vrrp["priorities"] == json!([]) => default_priorities(),
+        "priority" => vrrp["priorities"].clone(),
+        "advert_int" => vrrp["advert_us"].clone(),
+        "down_timer_adverts" => vrrp["down_adverts"].clone(),
+        "nopreempt" => (vrrp["preempt"] == false).into(),
+        "preempt_delay" => vrrp["preempt_delay_us"].clone(),
+        "track_script" => vrrp["track_script"].is_object().into(),
+        "garp_master_refresh" => number_or_zero(vrrp, "/garp_refresh_us"),
+        _ => return None,
+    })
+}
