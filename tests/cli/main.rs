@@ -17,6 +17,7 @@ mod mdbook;
 mod overrides;
 mod products;
 mod serve;
+mod service;
 mod show;
 mod status;
 mod years;

@@ -85,6 +85,11 @@ pub fn mistake(lang: Lang, kind: &MistakeKind) -> String {
             "“{key}” is a product's setting. Add a line such as “product: {product}” above it.",
             "“{key}”是具体产品的参数。请在它上面加一行，例如“product: {product}”。"
         ),
+        MistakeKind::Elsewhere(key, places) => elsewhere(lang, key, places),
+        MistakeKind::Needs(what, example) => needs(lang, what, example),
+        MistakeKind::AlreadyInZone { machine, zone } => already_in_zone(lang, machine, zone),
+        MistakeKind::TooManyMachines { found, most } => too_many_machines(lang, *found, *most),
+        MistakeKind::TooManyAttempts { each, most } => too_many_attempts(lang, *each, *most),
         MistakeKind::Indented(key) => {
             say!(
                 lang,
@@ -113,6 +118,59 @@ pub fn mistake(lang: Lang, kind: &MistakeKind) -> String {
     }
 }
 
+fn elsewhere(lang: Lang, key: &str, places: &[String]) -> String {
+    let place = |place: &String| match place.split_once('.') {
+        Some((outer, inner)) => say!(lang, "“{inner}:” in “{outer}:”", "“{outer}:”中的“{inner}:”"),
+        None => format!("“{place}:”"),
+    };
+    let mut places: Vec<String> = places.iter().map(place).collect();
+    let last = places.pop().unwrap_or_default();
+    let others = places.join(words!(lang, ", ", "、"));
+    let places = if others.is_empty() { last } else { say!(lang, "{others} or {last}", "{others}或{last}") };
+    say!(
+        lang,
+        "“{key}” belongs below {places}. Move it there, and indent it.",
+        "“{key}”应写在{places}的下面，并且缩进。"
+    )
+}
+
+fn needs(lang: Lang, what: &str, example: &str) -> String {
+    let key = example.split(':').next().unwrap_or_default();
+    say!(
+        lang,
+        "“{what}” needs the key “{key}”. Add a line such as “{example}”.",
+        "“{what}”需要“{key}”字段。请加一行，例如“{example}”。"
+    )
+}
+
+fn already_in_zone(lang: Lang, machine: &str, zone: &str) -> String {
+    say!(
+        lang,
+        "“{machine}” is already in zone “{zone}”. List each machine only once.",
+        "“{machine}”已在可用区“{zone}”中。每台机器只能列出一次。"
+    )
+}
+
+fn too_many_machines(lang: Lang, found: usize, most: usize) -> String {
+    let excess = found.saturating_sub(most);
+    say!(
+        lang,
+        "The scenario has {found} machines, counting client groups, but the limit is {most}. Lower “nodes” by {excess} in total.",
+        "场景共有 {found} 台机器（含客户端组），上限是 {most} 台。请把各层的“nodes”一共减少 {excess}。"
+    )
+}
+
+fn too_many_attempts(lang: Lang, each: [u8; 3], most: usize) -> String {
+    let ([clients, balancers, apps], all) = (each, each.map(usize::from).iter().product::<usize>());
+    say!(
+        lang,
+        "One request could be tried {all} times: {clients} by the clients × {balancers} by the load balancers × {apps} by the app \
+         servers. The limit is {most}. Lower “attempts” or “retries”.",
+        "一个请求最多会被尝试 {all} 次：客户端 {clients} 次 × 负载均衡器 {balancers} 次 × 应用服务器 {apps} 次，\
+         上限是 {most} 次。请调低“attempts”或“retries”。"
+    )
+}
+
 fn invalid(lang: Lang, problem: &Problem) -> String {
     if lang == Lang::En {
         return format!("{problem}.");
@@ -131,6 +189,8 @@ fn unknown(lang: Lang, noun: Noun, found: &str, closest: Option<&str>, known: &[
         Noun::Machine => words!(lang, "machine", "机器"),
         Noun::Product => words!(lang, "product", "产品"),
         Noun::Scenario => words!(lang, "built-in scenario", "内置场景"),
+        Noun::Zone => words!(lang, "zone or region", "可用区或地域"),
+        Noun::LoadBalancer => words!(lang, "load balancer product", "负载均衡产品"),
     };
     let known = known.join(words!(lang, ", ", "、"));
     let advice = match (closest, noun) {
@@ -170,6 +230,16 @@ fn wanted(lang: Lang, wanted: &Wanted) -> String {
         }
         Wanted::DataNode(name) => say!(lang, "a data node such as {name}", "数据节点（如 {name}）"),
         Wanted::Member(name) => say!(lang, "a member of the ensemble, such as {name}", "集群成员（如 {name}）"),
+        Wanted::Rate => say!(lang, "a rate such as 200/s", "请求速率（如 200/s）"),
+        Wanted::WholeRate => {
+            say!(lang, "a whole number of requests per second, such as 100/s", "整数的每秒请求数（如 100/s）")
+        }
+        Wanted::Zones => say!(
+            lang,
+            "a number, names such as [east, west], or lines such as “east: [app-1, A]”",
+            "可用区数量、[east, west] 这样的名称列表，或形如“east: [app-1, A]”的行"
+        ),
+        Wanted::TwoZones => say!(lang, "two different zones", "两个不同的可用区"),
     }
 }
 

@@ -4,14 +4,14 @@
 //! settings. Only the result is validated, except that a YAML file must be valid by itself.
 
 use ha_lab_engine::scenario::timings::{Timing, set, timings};
-use ha_lab_engine::scenario::{self, Change, MAX_BYTES, Scenario, VERSION};
-use ha_lab_text::{Lang, calculator};
+use ha_lab_engine::scenario::{self, Change, MAX_BYTES, ReadError, Scenario, VERSION};
+use ha_lab_text::{Lang, calculator, mistake};
 use ha_lab_typed::{self as typed, NumberError, Quantity};
 use serde_json::Value as Json;
 
 use crate::document::Kind;
 use crate::error::Error;
-use crate::language::{pick, tr};
+use crate::language::{lang, pick, tr};
 use crate::preset_report::PresetReport;
 use crate::product_settings;
 use crate::products::ProductParser;
@@ -27,7 +27,8 @@ pub struct Overrides {
     pub preset: Option<&'static Timing>,
     /// Set a field, after --timings. Repeat it for more fields. Numbers take units: `--set clients.timeout_us=500ms`,
     /// `--set network.loss_ppm=5%`. With --timings, or if the scenario has a product, you can also use the product's own
-    /// names: `--set ttl=20s` (see 'halab list PRODUCT')
+    /// names: `--set ttl=20s` (see 'halab list PRODUCT'). A service's keys work as in YAML: `--set app.nodes=5`,
+    /// `--set load=200/s`
     #[arg(long = "set", value_name = "FIELD=VALUE", value_parser = parse_assignment, help_heading = HEADING)]
     pub fields: Vec<(String, Json)>,
 }
@@ -70,11 +71,16 @@ impl Overrides {
             Some(preset) => product_settings::with_preset(&with_defaults(&written), preset),
             None => written.clone(),
         };
-        let set_one = |document, (path, value): &(String, Json)| set(&with_defaults(&document), path, value.clone());
         let has_product = self.preset.is_some() || written.get("product").is_some() || self.sets("product");
-        let (settings, fields): (Vec<_>, Vec<_>) =
-            self.fields.iter().partition(|(name, _)| product_settings::is_setting(name, has_product));
-        let with_fields = fields.into_iter().fold(with_preset.clone(), set_one);
+        let (mut with_fields, mut settings) = (with_preset.clone(), Vec::new());
+        for assignment @ (path, value) in &self.fields {
+            let document = with_defaults(&with_fields);
+            match scenario::set_service_key(&document, path, &as_typed(value)) {
+                Some(changed) => with_fields = changed.map_err(|error| mistake_in(path, &error))?,
+                None if product_settings::is_setting(path, has_product) => settings.push(assignment),
+                None => with_fields = set(&document, path, value.clone()),
+            }
+        }
         let result = if settings.is_empty() {
             with_fields.clone()
         } else {
@@ -103,6 +109,16 @@ impl Overrides {
         let set = (!self.fields.is_empty()).then(|| "--set".to_owned());
         preset.into_iter().chain(set).collect::<Vec<_>>().join(pick(" and ", " 和 "))
     }
+}
+
+/// Returns the value of a `--set` as text.
+pub fn as_typed(value: &Json) -> String {
+    value.as_str().map_or_else(|| value.to_string(), str::to_owned)
+}
+
+fn mistake_in(path: &str, error: &ReadError) -> Error {
+    let message = mistake(lang(), &error.mistakes[0].kind);
+    Error::Usage(tr!("--set {path}: {message}", "--set {path}：{message}"))
 }
 
 /// Returns the document with all defaults written out, so that setting one option of a group keeps the others. A document

@@ -8,6 +8,7 @@ use serde_json::Value as Json;
 
 use crate::error::Error;
 use crate::language::{lang, pick, tr};
+use crate::overrides::as_typed;
 
 /// Returns the document with a preset applied. A product that it names is replaced, unless the preset covers only a part of the
 /// system. A document without one gets none, because its links and shards must stay as released.
@@ -24,7 +25,7 @@ pub fn with_preset(document: &Json, preset: &Timing) -> Json {
 pub fn is_setting(name: &str, has_product: bool) -> bool {
     let all_fields = to_value(&Scenario::default());
     let first = name.split(['.', '[']).next().unwrap_or_default();
-    let is_field = all_fields.get(first).is_some() || ["product", "words"].contains(&first);
+    let is_field = all_fields.get(first).is_some() || ["service", "ingress", "product", "words"].contains(&first);
     !is_field && (has_product && first == name || products().iter().any(|product| has_setting(product, name)))
 }
 
@@ -46,8 +47,7 @@ pub fn apply(mut document: Json, preset: Option<&Timing>, settings: &[&(String, 
     let owner = |name: &str| &available.iter().find(|product| product.has_setting(name)).unwrap_or(last).name;
     for product in &available {
         let own = settings.iter().filter(|(name, _)| *owner(name) == product.name);
-        let own: Vec<_> =
-            own.map(|(name, value)| (name, value.as_str().map_or_else(|| value.to_string(), str::to_owned))).collect();
+        let own: Vec<_> = own.map(|(name, value)| (name, as_typed(value))).collect();
         let given: Vec<_> = own.iter().map(|(name, text)| (name.as_str(), text.as_str())).collect();
         let applied =
             product.apply(&document, &given).map_err(|error| Error::Usage(text::setting_error(lang(), &error)))?;

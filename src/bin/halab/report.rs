@@ -1,6 +1,7 @@
 //! The results of a single run, as JSON. [`text`] prints them for people.
 
 pub mod text;
+mod tiers;
 
 use ha_lab_engine::scenario::{Objective, Run, Scenario};
 use ha_lab_sim::{MachineId, Micros, SimTime};
@@ -11,6 +12,7 @@ use ha_lab_systems::measure::{
 use ha_lab_text::Names;
 use serde_json::{Value, json};
 
+use self::tiers::Tiers;
 use crate::prediction::PredictedVsObserved;
 use crate::trace::fault_json;
 use crate::{objective, status};
@@ -149,7 +151,15 @@ impl Report<'_> {
             report["stale_holders"] = json!(metrics.stale_holders);
             report["writes"]["by_stale_holders"] = json!(metrics.writes.by_stale_holders);
         }
+        if let Some(tiers) = self.tiers() {
+            tiers.add_to(&mut report, self.names);
+        }
         report
+    }
+
+    /// Returns the results of a service's tiers.
+    fn tiers(&self) -> Option<Tiers> {
+        Some(Tiers::new(&self.run.world().config().layout, self.recorder.tiers()?.total(), self.until))
     }
 
     /// Adds the shard to a list entry, if there are several shards.

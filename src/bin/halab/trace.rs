@@ -167,6 +167,10 @@ pub fn fault_json(fault: &Fault<Ha>, names: &Names) -> Value {
     match fault.detail() {
         Detail::None => {}
         Detail::Number(field, number) => _ = fields.put(field, number),
+        Detail::Numbers(sets) if matches!(fault, Fault::CutBetween(..) | Fault::MendBetween(..)) => {
+            let members = |set| names.machines().filter(|m| set >> m.index() & 1 == 1).map(name).collect::<Vec<_>>();
+            fields.put("between", sets.map(|(_, set)| members(set)));
+        }
         Detail::Numbers(both) => both.into_iter().for_each(|(field, number)| _ = fields.put(field, number)),
         Detail::Switch(field, on) => _ = fields.put(field, on),
         Detail::Groups(bits) => {

@@ -77,7 +77,8 @@ pub use systems::{Redundancy, Setup, SingleNode, Theory};
 pub use words::{Term, Word, Words};
 pub use write::{to_text, to_value};
 pub use yaml::{
-    Mistake, MistakeKind, Noun, ReadError, Wanted, is_json, is_yaml, read, read_event, read_machine, to_yaml,
+    Mistake, MistakeKind, Noun, ReadError, Wanted, is_json, is_yaml, read, read_event, read_machine, set_service_key,
+    to_yaml,
 };
 
 pub use crate::compat::scenario::*;

@@ -5,16 +5,33 @@ use ha_lab_systems::ha::limits::ATTEMPTS;
 use ha_lab_systems::ha::pool::{BalancerConfig, Strategy};
 use ha_lab_systems::ha::service::ServiceLayout;
 
+use super::document::Scenario;
 use super::options::is_readable;
 use super::problem::{Actual, Rule};
 use super::rules::Checker;
 use super::write::to_value;
 
+impl Scenario {
+    /// Returns the number of machines that the options ask for, even if a world can't hold them.
+    pub(super) fn wanted_machines(&self) -> usize {
+        let added: usize = ServiceLayout::counts(self.service.as_ref(), self.ingress.as_ref()).iter().sum();
+        self.system_layout().machines() + added
+    }
+
+    /// Returns the most attempts that the clients, the load balancers and the app servers make for one call.
+    pub(super) fn attempts_by_tier(&self) -> [u8; 3] {
+        let Some(service) = &self.service else { return [self.clients.attempts, 1, 1] };
+        let calls = [service.cache.map(|cache| cache.call), service.dependency.map(|dependency| dependency.call)];
+        let by_app = calls.iter().flatten().fold(service.app.database.attempts, |most, call| most.max(call.attempts));
+        let by_balancer = service.load_balancers.as_ref().map_or(1, |balancers| balancers.call_policy().attempts);
+        [self.clients.attempts, by_balancer, by_app]
+    }
+}
+
 impl Checker<'_> {
     pub(super) fn tiers(&mut self) {
         let scenario = self.scenario;
-        let added: usize = ServiceLayout::counts(scenario.service.as_ref(), scenario.ingress.as_ref()).iter().sum();
-        let machines = scenario.system_layout().machines() + added;
+        let machines = scenario.wanted_machines();
         if machines > MACHINES {
             let rule = Rule::MostMachines { most: MACHINES };
             self.refuse(rule, Actual::literal(machines), &["service", "system", "clients.sites"]);
@@ -32,14 +49,10 @@ impl Checker<'_> {
         if !scenario.shape().stores_data {
             self.refuse(Rule::ServiceNeedsData, Actual::literal("service"), &["service", "system"]);
         }
-        let balancers = service.load_balancers.as_ref();
-        if let Some(balancers) = balancers {
+        if let Some(balancers) = &service.load_balancers {
             self.balancer(balancers, "service.load_balancers", service.app.nodes, "service.app.nodes");
         }
-        let calls = [service.cache.map(|cache| cache.call), service.dependency.map(|dependency| dependency.call)];
-        let by_app = calls.iter().flatten().fold(service.app.database.attempts, |most, call| most.max(call.attempts));
-        let by_balancer = balancers.map_or(1, |balancers| balancers.call_policy().attempts);
-        let attempts = [scenario.clients.attempts, by_balancer, by_app].map(usize::from).iter().product::<usize>();
+        let attempts = scenario.attempts_by_tier().map(usize::from).iter().product::<usize>();
         if attempts > ATTEMPTS {
             let fields = ["clients.attempts", "service.load_balancers.retries.most", "service.app.database.attempts"];
             self.refuse(Rule::MostAttempts { most: ATTEMPTS }, Actual::literal(attempts), &fields);

@@ -175,7 +175,8 @@ fn no_results() -> Error {
 
 /// Whether the text is a scenario. System models and requests have no `version` field.
 fn is_scenario(text: &str) -> bool {
-    serde_json::from_str::<Json>(text).is_ok_and(|json| json.get("version").is_some())
+    ha_lab_engine::scenario::is_yaml(text)
+        || serde_json::from_str::<Json>(text).is_ok_and(|json| json.get("version").is_some())
 }
 
 /// Converts a scenario to a system model, with failover times that are measured by crashing the master in the simulation.

@@ -82,6 +82,7 @@ impl Report<'_> {
         print_latency([metrics.write_response, metrics.read_response], out)?;
         objective::print_run(&self.scenario.objective, self.attainments(), out)?;
         self.prediction.print(out)?;
+        self.tiers().map_or(Ok(()), |tiers| tiers.print(out))?;
         self.print_incidents(out)?;
         self.print_lists(out)
     }

@@ -5,23 +5,49 @@ use ha_lab_typed::json::shorten;
 use ha_lab_typed::yaml::{Entry, Node};
 use serde_json::{Value, json};
 
-use super::config_file;
 use super::machines::Directory;
 use super::mistake::{Mistake, MistakeKind, Noun, ReadError, Wanted, summary};
-use super::schema::{names_in, nested};
-use super::tier::{self, TIERS};
+use super::schema::{Names, names_in, nested};
+use super::section::{INGRESSES, SERVICE_TIERS, places_of};
 use super::validation::Source;
-use super::values::{field_named, keys_of};
+use super::values::{field_named, is_off, keys_of};
+use super::{config_file, tier};
 use crate::scenario::timings::merge;
 use crate::scenario::{NameOf, Scenario, Target, Text, VERSION, parse, parse_lenient, preset, presets, to_value};
 
 /// The maximum number of mistakes reported at once.
 const MAX_MISTAKES: usize = 20;
 
-/// The keys that are compiled first, in this order, because they determine which machines there are and what they are called.
-const FIRST: [&str; 7] = ["scenario", "database", "pool", "system", "router", "clients", "names"];
+/// The keys that choose the system. They are compiled first, in this order.
+const SYSTEM: [&str; 3] = ["scenario", "database", "pool"];
+/// The keys that follow a service's tiers, because they too determine which machines there are and what they are called.
+const MACHINES: [&str; 9] =
+    ["system", "service", "router", "keepalived", "dns", "global_balancer", "ingress", "clients", "names"];
+/// The keys that follow those, because others refer to the names in them or override them.
+const PLACES: [&str; 4] = ["machines", "zones", "latency", "network"];
 /// The keys that only the YAML form has.
-const OWN_KEYS: [&str; 6] = ["scenario", "database", "pool", "names", "events", "description"];
+const OWN_KEYS: [&str; 5] = ["scenario", "database", "pool", "names", "events"];
+/// Those that it has for a service, besides the tiers and the ingress.
+const SERVICE_KEYS: [&str; 4] = ["zones", "latency", "load", "supervisor"];
+/// Other spellings of keys.
+const SYNONYMS: [(&str, &[&str]); 4] = [
+    ("story", &["description"]),
+    ("load_balancers", &["load_balancer", "lb"]),
+    ("app", &["apps", "app_servers"]),
+    ("latency", &["latencies"]),
+];
+/// Top-level keys that may also be written below another key: that key, the spellings there, and the top-level key.
+const NESTED: [(&str, &[&str], &str); 2] =
+    [("load_balancers", &["keepalived"], "keepalived"), ("clients", &["load", "rate"], "load")];
+
+/// A text's top-level entries, by the names of their keys.
+pub(super) struct Keys<'a>(Vec<(&'static str, &'a Entry)>);
+
+impl<'a> Keys<'a> {
+    pub(super) fn get(&self, name: &str) -> Option<&'a Entry> {
+        self.0.iter().find(|(other, _)| *other == name).map(|(_, entry)| *entry)
+    }
+}
 
 /// A document that is being built.
 pub(super) struct Compiler {
@@ -37,58 +63,100 @@ pub(super) struct Compiler {
 impl Compiler {
     /// Compiles a text. The result hasn't been validated.
     pub(super) fn of(root: &Node) -> Result<Self, ReadError> {
-        let entries = root.entries().ok_or(MistakeKind::NotAScenario)?;
         if let Some(mistake) = config_file::recognize(root) {
             return Err(mistake.into());
         }
-        let document = json!({ "version": VERSION });
-        let directory = Directory::of(&Scenario::default());
-        let mut compiler = Self { document, directory, sources: Vec::new(), mistakes: Vec::new(), base: None };
-        compiler.compile(entries);
-        if compiler.mistakes.is_empty() { Ok(compiler) } else { Err(ReadError::of(compiler.mistakes)) }
+        let mut compiler = Self::new(json!({ "version": VERSION }), None);
+        let keys = compiler.keys(root)?;
+        compiler.compile(&keys);
+        compiler.forget_outdated_story(keys.get("title").is_some(), keys.get("story").is_some());
+        compiler.without_mistakes()
     }
 
-    fn compile(&mut self, entries: &[Entry]) {
-        let mut known: Vec<(&str, &Entry)> = Vec::new();
-        for entry in entries {
+    /// Compiles a text that changes a document.
+    pub(super) fn over(document: &Value, root: &Node) -> Result<Self, ReadError> {
+        let base = parse_lenient(document);
+        let mut compiler = Self::new(document.clone(), Some(base));
+        let keys = compiler.keys(root)?;
+        compiler.compile(&keys);
+        compiler.without_mistakes()
+    }
+
+    fn new(document: Value, base: Option<Scenario>) -> Self {
+        let directory = Directory::of(&parse_lenient(&document));
+        Self { document, directory, sources: Vec::new(), mistakes: Vec::new(), base }
+    }
+
+    fn without_mistakes(self) -> Result<Self, ReadError> {
+        if self.mistakes.is_empty() {
+            return Ok(self);
+        }
+        // The machines that don't fit are missing, so their names would be reported as unknown.
+        Err(ReadError::of(self.too_many_machines().map_or(self.mistakes, |mistake| vec![mistake])))
+    }
+
+    fn keys<'a>(&mut self, root: &'a Node) -> Result<Keys<'a>, MistakeKind> {
+        let mut keys = Keys(Vec::new());
+        for entry in root.entries().ok_or(MistakeKind::NotAScenario)? {
             let Some(name) = top_level_name(&entry.key) else {
                 self.report(entry.line, || unknown_key(&entry.key));
                 continue;
             };
-            match known.iter().find(|(other, _)| *other == name || TIERS.contains(other) && TIERS.contains(&name)) {
-                Some((_, first)) => {
-                    self.report(entry.line, || MistakeKind::Conflict(first.key.clone(), entry.key.clone()));
+            let inner = entry.value.entries().unwrap_or_default().iter();
+            for new in
+                [(name, entry)].into_iter().chain(inner.filter_map(|inner| Some((nested_name(name, inner)?, inner))))
+            {
+                match keys.0.iter().find(|other| exclude_each_other(**other, new)) {
+                    Some((_, first)) => {
+                        self.report(new.1.line, || MistakeKind::Conflict(first.key.clone(), new.1.key.clone()));
+                    }
+                    None => keys.0.push(new),
                 }
-                None => known.push((name, entry)),
             }
         }
-        let find = |name: &str| known.iter().find(|(other, _)| *other == name).map(|(_, entry)| *entry);
-        let rest = known
-            .iter()
-            .map(|(name, _)| *name)
-            .filter(|name| !FIRST.contains(name) && !["machines", "events"].contains(name));
-        for name in FIRST.into_iter().chain(["machines"]).chain(rest) {
-            let Some(entry) = find(name) else { continue };
-            let has_machines = match name {
-                "scenario" => self.start_from(entry),
-                "database" | "pool" => self.tier(name, entry),
-                "names" => self.names(entry),
-                // In JSON it only selects the product's words, so here it would silently not select the product.
-                "product" if find("system").is_none() => {
-                    self.check(entry.line, Err(MistakeKind::Misplaced(entry.key.clone())))
-                }
-                _ => self.field(name, entry),
-            };
-            if has_machines.is_none() && FIRST.contains(&name) {
-                return;
+        Ok(keys)
+    }
+
+    /// Compiles the keys. It stops at a mistake that leaves the machines unknown.
+    fn compile(&mut self, keys: &Keys) -> Option<()> {
+        SYSTEM.into_iter().try_for_each(|name| self.key(name, keys))?;
+        self.start_service(keys);
+        SERVICE_TIERS.into_iter().chain(MACHINES).try_for_each(|name| self.key(name, keys))?;
+        let ordered = [&SYSTEM[..], &SERVICE_TIERS, &MACHINES, &PLACES, &["events"]].concat();
+        for name in
+            PLACES.into_iter().chain(keys.0.iter().map(|(name, _)| *name).filter(|name| !ordered.contains(name)))
+        {
+            if self.key(name, keys).is_none() && name == "zones" {
+                return None;
             }
-            self.directory = Directory::of(&self.scenario());
         }
-        if let Some(entry) = find("events") {
-            let keeps_schedule = find("faults").is_some_and(|faults| faults.value.get("scheduled").is_some());
-            self.events(entry, keeps_schedule, find("until_us").is_some());
+        if let Some(entry) = keys.get("events") {
+            let keeps_schedule = keys.get("faults").is_some_and(|faults| faults.value.get("scheduled").is_some());
+            self.events(entry, keeps_schedule, keys.get("until_us").is_some());
         }
-        self.forget_outdated_story(find("title").is_some(), find("story").is_some());
+        Some(())
+    }
+
+    /// Compiles a key, if the text has it. Returns `None` if its whole value is invalid.
+    fn key(&mut self, name: &'static str, keys: &Keys) -> Option<()> {
+        let Some(entry) = keys.get(name) else { return Some(()) };
+        let result = match name {
+            "scenario" => self.start_from(entry),
+            "database" | "pool" => self.tier(name, entry),
+            _ if SERVICE_TIERS.contains(&name) || INGRESSES.contains(&name) => self.section(name, entry),
+            "supervisor" => self.section(name, entry),
+            "names" => self.names(entry),
+            "zones" => self.zones(entry),
+            "latency" => self.latency(entry),
+            "load" => self.load(entry),
+            // In JSON it only selects the product's words, so here it would silently not select the product.
+            "product" if keys.get("system").is_none() => {
+                self.check(entry.line, Err(MistakeKind::Misplaced(entry.key.clone())))
+            }
+            _ => self.field(name, entry),
+        };
+        self.directory = Directory::of(&self.scenario());
+        result
     }
 
     /// Returns the scenario so far, with defaults for what is invalid.
@@ -109,8 +177,10 @@ impl Compiler {
             self.set(&path.key("names"), names);
             self.directory = Directory::of(&self.scenario());
         }
-        let converted = match value.entries().filter(|_| name == "machines") {
-            Some(entries) => self.fields(entries.iter().filter(|entry| entry.key != "names"), &path),
+        let is_compiled =
+            |entry: &Entry| name == "machines" && entry.key == "names" || nested_name(name, entry).is_some();
+        let converted = match value.entries().filter(|entries| entries.iter().any(is_compiled)) {
+            Some(entries) => self.fields(entries.iter().filter(|entry| !is_compiled(entry)), &path),
             None => self.value(key, value, &path)?,
         };
         self.record(&path, *line, key, summary(value));
@@ -119,6 +189,13 @@ impl Compiler {
             self.document[name] = Value::Null;
         }
         self.set(&path, converted);
+        Some(())
+    }
+
+    /// Sets the field at `path` to the value of a key.
+    pub(super) fn field_at(&mut self, path: &Path, key: &str, value: &Node) -> Option<()> {
+        let converted = self.value(key, value, path)?;
+        self.set(path, converted);
         Some(())
     }
 
@@ -158,6 +235,9 @@ impl Compiler {
 
     /// Names machines. Each name comes with its line.
     pub(super) fn rename(&mut self, key: &str, names: &[(Target, &str, usize)]) {
+        if names.is_empty() {
+            return;
+        }
         let scenario = self.scenario();
         let nodes = scenario.layout().data.len();
         let mut all = scenario.machines.names;
@@ -213,18 +293,47 @@ impl Compiler {
 
 /// Returns the JSON field or the key of the YAML form that a top-level key names.
 pub(super) fn top_level_name(key: &str) -> Option<&'static str> {
-    match field_named(key, &OWN_KEYS) {
-        Some("description") => Some("story"),
-        own => own.or_else(|| field_named(key, names_in(&Path::default()))),
-    }
+    let synonym = || SYNONYMS.iter().find(|(_, others)| field_named(key, others).is_some()).map(|(name, _)| *name);
+    let lists = [&OWN_KEYS[..], &SERVICE_TIERS, &INGRESSES, &SERVICE_KEYS, names_in(&Path::default())];
+    lists.into_iter().find_map(|names| field_named(key, names)).or_else(synonym)
+}
+
+/// Returns the top-level key that an entry below the key `outer` stands for.
+fn nested_name(outer: &str, inner: &Entry) -> Option<&'static str> {
+    let is_match =
+        |(key, spellings, _): &&(&str, Names, &str)| *key == outer && field_named(&inner.key, spellings).is_some();
+    NESTED.iter().find(is_match).map(|(.., name)| *name)
+}
+
+/// Whether a path such as `app.workers` starts with one of a service's keys.
+pub(super) fn is_service_path(path: &str) -> bool {
+    let name = path.split('.').next().and_then(top_level_name);
+    let is_service_key = |name| [&SERVICE_TIERS[..], &INGRESSES, &SERVICE_KEYS].concat().contains(&name);
+    name.is_some_and(is_service_key) || ["clients.load", "clients.rate"].contains(&path)
+}
+
+/// Whether two keys describe the same thing.
+fn exclude_each_other(first: (&str, &Entry), second: (&str, &Entry)) -> bool {
+    let is_pair = |(one, entry): (&str, &Entry), (other, other_entry): (&str, &Entry)| match one {
+        "pool" => ["database", "app", "load_balancers"].contains(&other),
+        "zones" => other == "network" && other_entry.value.get("zones").is_some(),
+        _ if is_off(&entry.value) || is_off(&other_entry.value) => false,
+        _ => INGRESSES.contains(&one) && (INGRESSES.contains(&other) || other == "ingress"),
+    };
+    first.0 == second.0 || is_pair(first, second) || is_pair(second, first)
 }
 
 fn unknown_key(key: &str) -> MistakeKind {
     if tier::has_key(key) {
         return MistakeKind::Misplaced(shorten(key));
     }
-    let all = [&OWN_KEYS[..], &keys_of(names_in(&Path::default()))].concat();
-    let listed: Vec<&str> =
-        all.iter().copied().filter(|key| !["description", "version", "product"].contains(key)).collect();
+    let places = places_of(key);
+    if !places.is_empty() {
+        return MistakeKind::Elsewhere(shorten(key), places);
+    }
+    let fields = keys_of(names_in(&Path::default()));
+    let all = [&OWN_KEYS[..], &SERVICE_TIERS, &INGRESSES, &SERVICE_KEYS, &fields, &["description"]].concat();
+    let unlisted = ["description", "version", "product", "service", "ingress"];
+    let listed: Vec<&str> = all.iter().copied().filter(|key| !unlisted.contains(key)).collect();
     MistakeKind::unknown_among(Noun::Key, key, &all, &listed)
 }

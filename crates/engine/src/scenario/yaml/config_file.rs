@@ -23,7 +23,7 @@ const FILES: [(&str, Option<&str>, &[&str]); 5] = [
 
 /// Returns the mistake to report if a document has at least two keys of another program's file.
 pub(super) fn recognize(root: &Node) -> Option<MistakeKind> {
-    if ["database", "pool", "events"].iter().any(|key| root.get(key).is_some()) {
+    if ["database", "pool", "app", "load_balancers", "events"].iter().any(|key| root.get(key).is_some()) {
         return None;
     }
     let (title, product, _) =

@@ -2,6 +2,8 @@
 //!
 //! The verb is an action's name, and the action's fields determine what follows it. A group of machines gives one action each.
 
+mod service;
+
 use ha_lab_systems::ha::action::ANY;
 use ha_lab_typed::Path;
 use ha_lab_typed::json::{self, shorten};
@@ -26,7 +28,11 @@ pub(super) const VERBS: [Verb; 6] = [
     ("hang", "gray", Some(("hang", true))),
 ];
 /// Other verbs that are understood.
-const SYNONYMS: [Verb; 7] = [
+const SYNONYMS: [Verb; 11] = [
+    ("fail", "machine_crash", None),
+    ("restore", "restart", None),
+    ("disconnect", "cut", None),
+    ("reconnect", "mend", None),
     ("crash", "machine_crash", None),
     ("start", "restart", None),
     ("pause", "freeze", None),
@@ -167,6 +173,9 @@ impl Line<'_> {
     }
 
     fn actions(&mut self) -> Result<Vec<Action>, MistakeKind> {
+        if let Some(actions) = self.service_actions()? {
+            return actions.iter().map(|action| self.action(action)).collect();
+        }
         let mut shared: Vec<(&str, Value)> = self.verb.2.iter().map(|(flag, value)| (*flag, (*value).into())).collect();
         if let Some(field) = self.field_among(&OPTIONS)
             && let Some(number) = self.take_option(without_unit(field), Unit::of(field))?

@@ -1,11 +1,16 @@
-//! The words for machines: custom names, default names, roles and groups, in that order of precedence.
+//! The words for machines: custom names, default names, roles, groups and zones, in that order of precedence.
 
+use ha_lab_systems::ha::ingress::Ingress;
 use ha_lab_systems::ha::inspect::short_name;
 use ha_lab_systems::ha::limits::SEATS;
+use ha_lab_systems::ha::pool::BalancerProduct;
+use ha_lab_systems::ha::service::Tier;
 use ha_lab_systems::ha::shape::Decider;
 use ha_lab_systems::ha::{Layout, Part};
 
 use super::mistake::{MistakeKind, Noun, Wanted};
+use super::rate::Workload;
+use super::zone_names::ZoneNames;
 use crate::scenario::products::product;
 use crate::scenario::{Class, Manager, Scenario, Setup, Target, Term, Words, wiring};
 
@@ -20,6 +25,10 @@ pub(super) struct Directory {
     /// Roles and other words for single machines, the preferred word first.
     words: Vec<(String, Target)>,
     groups: Vec<Group>,
+    pub(super) zones: ZoneNames,
+    /// The clients' usual requests, which an event's rate is relative to.
+    pub(super) workload: Workload,
+    pub(super) has_keepalived: bool,
 }
 
 /// The machines of one kind.
@@ -32,7 +41,7 @@ struct Group {
 }
 
 /// Ignores case and separators, so that `old_master` is "Old master".
-fn normalized(name: &str) -> String {
+pub(super) fn normalized(name: &str) -> String {
     name.chars().filter(|ch| !ch.is_whitespace() && !"_-".contains(*ch)).flat_map(char::to_lowercase).collect()
 }
 
@@ -52,16 +61,36 @@ impl Directory {
             (Target::Operator, &["operator"]),
             (Target::Storage, &["storage", "shared storage"]),
             (Target::Dns, &["DNS", "name server"]),
+            (Target::Dependency, &["dependency", "依赖", "非核心依赖"]),
+            (Target::Ingress, ingress_words(scenario, &layout)),
         ];
         for (target, names) in singles.into_iter().filter(|(target, _)| wiring::machine_of(&layout, *target).is_some())
         {
             words.extend(names.iter().map(|name| ((*name).to_owned(), target)));
         }
-        Self { custom, defaults, initial, words, groups: groups(scenario, &layout) }
+        Self {
+            custom,
+            defaults,
+            initial,
+            words,
+            groups: groups(scenario, &layout),
+            zones: ZoneNames::of(scenario),
+            workload: Workload::of(scenario),
+            has_keepalived: scenario.ingress.as_ref().and_then(Ingress::vrrp).is_some(),
+        }
     }
 
     /// Returns the machines that a name stands for.
     pub(super) fn find(&self, name: &str) -> Option<Vec<Target>> {
+        if self.means_machines(name) { self.machines(name) } else { self.zones.machines(name) }
+    }
+
+    /// Whether a name stands for machines rather than a zone. If it fits both, as `a` does in a zone of that name, the spelling decides.
+    pub(super) fn means_machines(&self, name: &str) -> bool {
+        self.machines(name).is_some_and(|machines| !self.zones.has(name) || self.name(machines[0]) == name)
+    }
+
+    fn machines(&self, name: &str) -> Option<Vec<Target>> {
         let (name, word) = (name.trim(), normalized(name));
         let custom = self.custom.iter().find(|(known, _)| known == name);
         let custom =
@@ -95,6 +124,10 @@ impl Directory {
         Self { custom: Vec::new(), ..self }
     }
 
+    pub(super) fn without_zones(self) -> Self {
+        Self { zones: ZoneNames::default(), ..self }
+    }
+
     /// Returns the preferred word for a machine or role.
     pub(super) fn name(&self, target: Target) -> String {
         let first =
@@ -123,7 +156,8 @@ impl Directory {
         let mut listed: Vec<String> =
             self.defaults[..self.initial].iter().map(|(_, target)| self.name(*target)).collect();
         let groups = self.groups.iter().filter_map(|group| self.group_name(&group.machines)).map(str::to_owned);
-        for name in self.words.iter().map(|(_, target)| self.name(*target)).chain(groups) {
+        let zones = self.zones.names().into_iter().map(str::to_owned);
+        for name in self.words.iter().map(|(_, target)| self.name(*target)).chain(groups).chain(zones) {
             listed.extend(Some(name).filter(|name| !listed.contains(name)));
         }
         let listed: Vec<&str> = listed.iter().map(String::as_str).collect();
@@ -133,13 +167,7 @@ impl Directory {
             .map(|(word, _)| word.as_str())
             .chain(self.groups.iter().flat_map(|group| group.plurals.clone()));
         let known: Vec<&str> = listed.iter().copied().chain(others).collect();
-        let mut mistake = MistakeKind::unknown_among(Noun::Machine, found, &known, &listed);
-        // With db1 to db3, no one of them is closest to db4. The list says more.
-        if let MistakeKind::Unknown { closest, .. } = &mut mistake {
-            let stem = |name: &str| normalized(name.trim_end_matches(|ch: char| ch.is_ascii_digit()));
-            closest.take_if(|closest| stem(closest) == stem(found) || found.chars().count() < 3);
-        }
-        mistake
+        MistakeKind::unknown_among(Noun::Machine, found, &known, &listed).without_numbered_suggestion()
     }
 }
 
@@ -185,6 +213,15 @@ fn ensemble_words(scenario: &Scenario) -> Vec<&'static str> {
     }
 }
 
+/// Returns the words for a service's DNS or global balancer. `DNS` is the database's, if that has one too.
+fn ingress_words(scenario: &Scenario, layout: &Layout) -> &'static [&'static str] {
+    match scenario.ingress {
+        Some(Ingress::Dns(_)) if layout.dns.is_none() => &["DNS", "流量入口"],
+        Some(Ingress::GlobalBalancer(_)) => &["global_balancer", "gslb", "全局负载均衡器", "流量入口"],
+        _ => &[],
+    }
+}
+
 fn groups(scenario: &Scenario, layout: &Layout) -> Vec<Group> {
     let all = |class| wiring::members(layout, class).into_iter().map(|machine| Target::of(layout, machine)).collect();
     let group = |plurals: &[&'static str], singulars: &[&'static str], machines| Group {
@@ -194,13 +231,29 @@ fn groups(scenario: &Scenario, layout: &Layout) -> Vec<Group> {
     };
     let ensemble = ensemble_words(scenario);
     let members = if scenario.shape().decider == Decider::Members { Class::Data } else { Class::Members };
+    let tier = |tier| layout.machines_of(tier).into_iter().map(|machine| Target::of(layout, machine)).collect();
+    let software = match &scenario.system {
+        Setup::Pool(pool) => pool.balancer.product,
+        _ => scenario.service.as_ref().and_then(|service| service.load_balancers.as_ref()?.product),
+    };
+    let software: Vec<&str> = software.map(BalancerProduct::title).into_iter().collect();
+    let (lbs, apps) = (["load balancer", "lb", "负载均衡器"], ["app", "app server", "应用", "应用服务器"]);
     let mut groups = vec![
+        // These come first, because a sharded database has balancers too.
+        group(&["load_balancers"], &lbs, all(Class::LoadBalancers)),
         // "node 1" is left out: it is the second node in JSON, and the first to most people.
-        group(&["nodes", "workers", "database", "pool"], &[], all(Class::Data)),
+        group(&["nodes", "workers", "database", "db", "数据库", "pool"], &[], all(Class::Data)),
         group(&[&ensemble[..], &["members"]].concat(), &[&ensemble[..], &["member"]].concat(), all(members)),
         group(&["sentinels"], &["sentinel", "哨兵"], all(Class::Sentinels)),
         group(&["proxies"], &["proxy", "代理"], all(Class::Proxies)),
         group(&["balancers", "load balancers"], &["balancer", "load balancer", "lb"], all(Class::Balancers)),
+        group(
+            &[&["balancers", "lbs"], &lbs[2..], &software].concat(),
+            &[&["balancer"], &lbs[..], &software].concat(),
+            tier(Tier::LoadBalancers),
+        ),
+        group(&[&["apps", "app servers"], &apps[..]].concat(), &apps, tier(Tier::Apps)),
+        group(&["cache", "caches", "缓存"], &["cache", "缓存"], all(Class::Caches)),
         group(
             &["clients", "客户端"],
             &["clients", "client", "site", "客户端"],

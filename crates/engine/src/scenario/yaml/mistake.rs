@@ -7,6 +7,7 @@ use ha_lab_typed::Path;
 use ha_lab_typed::json::shorten;
 use ha_lab_typed::yaml::{self, Content, Node};
 
+use super::machines::normalized;
 use super::units::{Unit, field_of};
 use crate::scenario::products::SettingError;
 use crate::scenario::{Actual, Expected, Mismatch, Problem, Problems, closest};
@@ -84,6 +85,31 @@ pub enum MistakeKind {
     Misplaced(String),
     /// This key is a setting of this product, but no product is set.
     NeedsProduct(String, String),
+    /// This key belongs below one of these keys of a service.
+    Elsewhere(String, Vec<String>),
+    /// This key or event needs a key that the text lacks. Holds an example of its line.
+    Needs(String, &'static str),
+    /// A machine is listed in a second zone.
+    AlreadyInZone {
+        /// The machine.
+        machine: String,
+        /// The name or number of its first zone.
+        zone: String,
+    },
+    /// All tiers together have too many machines.
+    TooManyMachines {
+        /// Their number, including client groups.
+        found: usize,
+        /// The limit.
+        most: usize,
+    },
+    /// The attempts of the tiers multiply to too many.
+    TooManyAttempts {
+        /// The attempts of the clients, the load balancers and the app servers.
+        each: [u8; 3],
+        /// The limit on their product.
+        most: usize,
+    },
     /// This key belongs at the top level.
     Indented(String),
     /// The action with this verb has a duration, but nothing undoes it.
@@ -113,6 +139,10 @@ pub enum Noun {
     Product,
     /// A built-in scenario.
     Scenario,
+    /// A zone or a region.
+    Zone,
+    /// The product of a load balancer.
+    LoadBalancer,
 }
 
 /// What a value should be.
@@ -158,6 +188,14 @@ pub enum Wanted {
     DataNode(String),
     /// A member of the ensemble. Holds an example.
     Member(String),
+    /// A number of requests per time.
+    Rate,
+    /// A whole number of requests per second.
+    WholeRate,
+    /// A number of zones, their names, or their machines.
+    Zones,
+    /// Two different zones.
+    TwoZones,
 }
 
 impl ReadError {
@@ -211,6 +249,23 @@ impl MistakeKind {
         // In an event, zones and shards count from 1.
         let offset = i64::from(super::event::INDEXES.contains(&field_of(path)) && found.contains(' '));
         Self::value(key, found, Wanted::Range(unit.write(min + offset), unit.write(max + offset)))
+    }
+
+    pub(super) fn needs_database(key: &str) -> Self {
+        Self::Needs(shorten(key), "database: {nodes: 2}")
+    }
+
+    pub(super) fn needs_zones(key: &str) -> Self {
+        Self::Needs(shorten(key), "zones: [east, west]")
+    }
+
+    /// Drops a suggestion that differs only in its number. With db1 to db3, none is closest to db4, and the list says more.
+    pub(super) fn without_numbered_suggestion(mut self) -> Self {
+        if let Self::Unknown { closest, found, .. } = &mut self {
+            let stem = |name: &str| normalized(name.trim_end_matches(|ch: char| ch.is_ascii_digit()));
+            closest.take_if(|closest| stem(closest) == stem(found) || found.chars().count() < 3);
+        }
+        self
     }
 
     pub(super) fn unknown(noun: Noun, found: &str, known: &[&str]) -> Self {

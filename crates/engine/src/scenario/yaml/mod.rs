@@ -3,13 +3,17 @@
 //! Invariants: every mistake has a line, a number that needs a unit is never given one by guessing, and [`read`] turns the text of
 //! [`to_yaml`] back into the same scenario. Reading uses nothing from `write`, so a program that only reads doesn't contain it.
 
+mod balancer_product;
 mod compile;
 mod config_file;
 mod event;
 mod machines;
 mod mistake;
+mod rate;
 mod schedule;
 mod schema;
+mod section;
+mod service;
 #[cfg(test)]
 mod tests;
 mod tier;
@@ -17,9 +21,12 @@ mod units;
 mod validation;
 mod values;
 mod write;
+mod zone_names;
+mod zones;
 
 use ha_lab_typed::yaml::{self, ErrorKind};
 pub use mistake::{Mistake, MistakeKind, Noun, ReadError, Wanted};
+use serde_json::Value;
 pub use write::to_yaml;
 
 use self::compile::Compiler;
@@ -68,6 +75,25 @@ pub fn is_yaml(text: &str) -> bool {
     let mut keys =
         text.trim_start_matches('\u{feff}').lines().filter_map(|line| Some(line.split_once([':', '：'])?.0.trim()));
     !is_json(text) && keys.any(|key| compile::top_level_name(key).is_some())
+}
+
+/// Returns a JSON document with one of a service's keys set as in YAML, such as `app.workers` to `4` or `load` to `200/s`.
+/// Returns `None` if the path starts with no such key. The result isn't validated.
+///
+/// ```
+/// use ha_lab_engine::scenario::{read, set_service_key, to_value};
+///
+/// let document = to_value(&read("app: 3\ndatabase: 2").unwrap());
+/// let changed = set_service_key(&document, "app.rate_limit", "100/s").unwrap().unwrap();
+/// assert_eq!(changed["service"]["app"]["worker"]["rate_limit"]["per_second"], 100);
+/// ```
+pub fn set_service_key(document: &Value, path: &str, value: &str) -> Option<Result<Value, ReadError>> {
+    compile::is_service_path(path).then(|| {
+        let keys: Vec<String> =
+            path.split('.').enumerate().map(|(depth, key)| format!("{:depth$}{key}:", "")).collect();
+        let root = yaml::parse(&format!("{} {value}", keys.join("\n")), MAX_BYTES)?;
+        Ok(Compiler::over(document, &root)?.document)
+    })
 }
 
 /// Reads one event without its time, such as `kill etcd` or `cut A B`. A group of machines gives one action for each.

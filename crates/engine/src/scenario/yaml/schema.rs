@@ -1,5 +1,7 @@
 //! What a field of the JSON format holds. The answers come from the deserializer, so a new option or action needs no entry here.
 
+use ha_lab_sim::Micros;
+use ha_lab_systems::ha::options::{FieldType, HasOptions};
 use ha_lab_typed::json::{self, DeserializeError, SchemaError, ValueType};
 use ha_lab_typed::{Path, Problem, Step};
 use serde_json::Value;
@@ -55,6 +57,17 @@ pub(super) fn names_in(path: &Path) -> Names {
 /// Whether `null` turns the field at `path` off.
 pub(super) fn is_optional(path: &Path) -> bool {
     error_of(path, Value::Null).is_none_or(|problem| matches!(problem.kind, SchemaError::MissingField(_)))
+}
+
+/// Returns the value that an optional duration gets when it is switched on.
+pub(super) fn when_on(path: &Path) -> Option<Micros> {
+    let (mut options, mut when_on) = (Scenario::OPTIONS, None);
+    for step in &path.0 {
+        let option = options.iter().find(|option| matches!(step, Step::Key(name) if name == option.name))?;
+        options = if let FieldType::Part(inner) = option.holds { inner } else { &[] };
+        when_on = option.when_on;
+    }
+    when_on
 }
 
 /// Returns a document with only this value.

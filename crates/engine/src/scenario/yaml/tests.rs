@@ -1,5 +1,7 @@
 //! Tests of reading and writing the YAML form. The messages for mistakes are tested in `ha-lab-text`.
 
+mod service;
+
 use ha_lab_sim::{Domain, Rng};
 use ha_lab_systems::ha::action::Menu;
 use ha_lab_test_support::sampling::{sample_or, seeds};
@@ -177,16 +179,23 @@ fn the_examples_in_the_manual_are_valid() {
     assert_eq!(blocks("```yaml\n").next(), Some(FAILSAFE));
     let json = blocks("```json\n").filter(|block| block.starts_with('{'));
     blocks("```yaml\n").chain(json).for_each(|example| _ = assert_round_trip(&valid(example)));
-    // The first column of the table of events.
-    let table =
-        manual.split("| event | what it does |").nth(1).unwrap().split("\n\n").next().unwrap().replace("\\|", "｜");
-    let cells = table.lines().filter_map(|row| row.split('|').nth(1));
-    let events = cells.flat_map(|cell| cell.split('`').skip(1).step_by(2));
-    let scenario = valid("database: patroni");
-    let actions =
-        events.flat_map(|event| read_event(event, &scenario).unwrap_or_else(|error| panic!("{event}: {error:?}")));
-    let documented: Vec<_> = actions.map(|action| std::mem::discriminant(&action)).collect();
-    for (_, actions) in Action::listed(Menu { zones: 1, shards: 1, ..Menu::of(Target::Master) }) {
+    // The first columns of the tables of events.
+    let mut documented = Vec::new();
+    for (heading, scenario) in [
+        ("| event | what it does |", valid("database: patroni")),
+        (
+            "| event in a service |",
+            valid("database: 3\nload_balancers: 2\ncache: on\ndependency: on\nzones: [east, west]"),
+        ),
+    ] {
+        let table = manual.split(heading).nth(1).unwrap().split("\n\n").next().unwrap().replace("\\|", "｜");
+        let cells = table.lines().filter_map(|row| row.split('|').nth(1));
+        let events = cells.flat_map(|cell| cell.split('`').skip(1).step_by(2));
+        let actions =
+            events.flat_map(|event| read_event(event, &scenario).unwrap_or_else(|error| panic!("{event}: {error:?}")));
+        documented.extend(actions.map(|action| std::mem::discriminant(&action)));
+    }
+    for (_, actions) in Action::listed(Menu { zones: 2, shards: 1, ..Menu::of(Target::Master) }) {
         assert!(documented.contains(&std::mem::discriminant(&actions[0])), "{:?} is not in the table", actions[0]);
     }
 }
@@ -196,7 +205,10 @@ fn every_built_in_scenario_is_read_back_also_with_each_product() {
     for (index, preset) in presets().iter().enumerate() {
         let scenario = valid(preset.json);
         let text = assert_round_trip(&scenario);
-        assert!(!text.contains("node:") && !text.contains("system:"), "{text}");
+        assert!(
+            ["node:", "system:", "\nservice:", "ingress:", "geography:"].iter().all(|json| !text.contains(json)),
+            "{text}"
+        );
         // The sample has a different product for each scenario.
         for product in products().iter().cycle().skip(index).take(sample_or(1, products().len())) {
             let mut document = product.preset().over(&to_value(&scenario));

@@ -7,14 +7,13 @@ use serde_json::{Value, json};
 
 use super::compile::{Compiler, top_level_name};
 use super::mistake::{MistakeKind, Noun, Wanted, summary};
+use super::rate::Rate;
 use super::schema::names_in;
 use super::units::{Unit, field_of};
 use super::values::{field_named, keys_of};
 use crate::scenario::products::{Product, product, products};
-use crate::scenario::{DataPath, Setup, Target, range_of, to_value};
+use crate::scenario::{DataPath, Setup, Target, range_of};
 
-/// The keys that describe a system. A scenario has at most one.
-pub(super) const TIERS: [&str; 2] = ["database", "pool"];
 const OWN_KEYS: [&str; 3] = ["product", "type", "nodes"];
 const DATABASES: [&str; 3] = ["master_standby", "single_node", "cluster"];
 
@@ -59,20 +58,28 @@ pub(super) fn split_names(text: &str) -> impl Iterator<Item = &str> {
 }
 
 /// The value of `nodes`.
-struct Nodes<'a> {
+pub(super) struct Nodes<'a> {
+    key: &'a str,
     line: usize,
     count: usize,
     names: Vec<(Target, &'a str, usize)>,
 }
 
 impl<'a> Nodes<'a> {
-    fn read(node: &'a Node) -> Result<Self, MistakeKind> {
-        let invalid = || MistakeKind::node("nodes", node, Wanted::Nodes);
+    /// Whether the short form of a tier is a number or a list of nodes, rather than one word.
+    pub(super) fn is_meant(node: &Node) -> bool {
+        let text = summary(node);
+        matches!(node.content, Content::List(_)) || text.parse::<f64>().is_ok() || split_names(text).count() > 1
+    }
+
+    /// Reads a number or a list of names. `machine` returns a node by its index.
+    pub(super) fn read(key: &'a str, node: &'a Node, machine: fn(u8) -> Target) -> Result<Self, MistakeKind> {
+        let invalid = || MistakeKind::node(key, node, Wanted::Nodes);
         let items = match &node.content {
             Content::List(items) => &items[..],
             _ => match Unit::Count.read("nodes", summary(node)) {
                 Ok(count) => {
-                    return Ok(Self { line: node.line, count: count.try_into().unwrap_or(0), names: Vec::new() });
+                    return Ok(Self { key, line: node.line, count: count.try_into().unwrap_or(0), names: Vec::new() });
                 }
                 Err(_) if split_names(summary(node)).count() > 1 => std::slice::from_ref(node),
                 Err(_) => return Err(invalid()),
@@ -90,16 +97,16 @@ impl<'a> Nodes<'a> {
         if matches!(items, [Node { content: Content::Plain(_), .. }])
             && matches!(names[..], [(name, _)] if name.contains(' '))
         {
-            return Err(MistakeKind::value("nodes", names[0].0, Wanted::Nodes));
+            return Err(MistakeKind::value(key, names[0].0, Wanted::Nodes));
         }
         let count = names.len();
-        let names = names.into_iter().zip(0..=u8::MAX).map(|((name, line), index)| (Target::Node(index), name, line));
-        Ok(Self { line: node.line, count, names: names.collect() })
+        let names = names.into_iter().zip(0..=u8::MAX).map(|((name, line), index)| (machine(index), name, line));
+        Ok(Self { key, line: node.line, count, names: names.collect() })
     }
 
-    fn check(&self, min: usize, max: usize) -> Result<(), MistakeKind> {
+    pub(super) fn check(&self, min: usize, max: usize) -> Result<(), MistakeKind> {
         let range =
-            || MistakeKind::value("nodes", &self.count.to_string(), Wanted::Range(min.to_string(), max.to_string()));
+            || MistakeKind::value(self.key, &self.count.to_string(), Wanted::Range(min.to_string(), max.to_string()));
         if (min..=max).contains(&self.count) { Ok(()) } else { Err(range()) }
     }
 }
@@ -110,17 +117,16 @@ impl Compiler {
         self.record(&Path::default(), *line, key, "{…}");
         let entries = value.entries().unwrap_or_default();
         let find = |name| entries.iter().find(|entry| field_named(&entry.key, &OWN_KEYS) == Some(name));
-        if matches!(value.content, Content::List(_)) {
-            return self.check(*line, Err(MistakeKind::node(key, value, Wanted::Keys("product".into()))));
-        }
-        // `database: patroni` is short for a mapping with only a product.
-        let product =
-            match find("product").map(|entry| &entry.value).or(Some(value).filter(|value| value.text().is_some())) {
-                Some(name) => Some(self.check(name.line, product_named(summary(name)))?),
-                None => None,
-            };
-        let nodes = match find("nodes") {
-            Some(entry) => Some(self.check(entry.line, Nodes::read(&entry.value))?),
+        // `database: patroni` and `database: 2` are short for a mapping with only a product, or only nodes.
+        let short_nodes = Some((key.as_str(), value)).filter(|_| Nodes::is_meant(value));
+        let short_product =
+            Some(value).filter(|_| value.text().is_some() && short_nodes.is_none() && value.flag() != Some(true));
+        let product = match find("product").map(|entry| &entry.value).or(short_product) {
+            Some(name) => Some(self.check(name.line, product_named(summary(name)))?),
+            None => None,
+        };
+        let nodes = match find("nodes").map(|entry| ("nodes", &entry.value)).or(short_nodes) {
+            Some((key, nodes)) => Some(self.check(nodes.line, Nodes::read(key, nodes, Target::Node))?),
             None => None,
         };
         match (product, find("type")) {
@@ -180,6 +186,9 @@ impl Compiler {
     fn settings(&mut self, product: Option<&Product>, entries: Vec<&Entry>, line: usize) -> Value {
         let path = options_path(kind_of(&self.scenario().system));
         let fields = names_in(&path);
+        let has_data = self.scenario().shape().stores_data;
+        let is_call_policy =
+            |key: &str| has_data && field_named(key, names_in(&Path::of("service.app.database"))).is_some();
         let (mut settings, mut options) = (Vec::new(), Vec::new());
         for entry in entries {
             let is_option = field_named(&entry.key, fields).is_some();
@@ -188,6 +197,11 @@ impl Compiler {
                 _ if is_option => options.push(entry),
                 _ if top_level_name(&entry.key).is_some() => {
                     self.report(entry.line, || MistakeKind::Indented(shorten(&entry.key)));
+                }
+                _ if is_call_policy(&entry.key) && product.is_none_or(|product| !product.has_setting(&entry.key)) => {
+                    self.report(entry.line, || {
+                        MistakeKind::Elsewhere(shorten(&entry.key), vec!["app.database".into()])
+                    });
                 }
                 Some(_) => settings.push(entry),
                 None => {
@@ -204,12 +218,17 @@ impl Compiler {
         options
     }
 
-    fn apply(&mut self, product: &Product, settings: &[&Entry]) {
-        let text = |node: &Node| match &node.content {
-            Content::List(items) => items.iter().map(summary).collect::<Vec<_>>().join(" "),
-            _ => summary(node).to_owned(),
+    pub(super) fn apply(&mut self, product: &Product, settings: &[&Entry]) {
+        let text = |Entry { key, value, .. }: &Entry| {
+            // The table counts requests per second, which nginx writes as `10r/s`.
+            let is_rate = product.setting(key).is_some_and(|setting| setting.name == "limit_req");
+            match (&value.content, Rate::read(key, summary(value)).ok().and_then(Rate::whole)) {
+                (Content::List(items), _) => items.iter().map(summary).collect::<Vec<_>>().join(" "),
+                (_, Some(per_second)) if is_rate => per_second.to_string(),
+                _ => summary(value).to_owned(),
+            }
         };
-        let texts: Vec<String> = settings.iter().map(|entry| text(&entry.value)).collect();
+        let texts: Vec<String> = settings.iter().copied().map(text).collect();
         let given: Vec<(&str, &str)> =
             settings.iter().zip(&texts).map(|(entry, text)| (&*entry.key, &**text)).collect();
         match product.apply(&self.document, &given) {
@@ -233,27 +252,40 @@ impl Compiler {
     }
 
     fn set_nodes(&mut self, nodes: &Nodes, options: &Value) -> Option<()> {
-        match node_field(&self.scenario().system) {
-            None => self.check(nodes.line, nodes.check(1, 1))?,
-            Some((field, _, others)) => {
-                let (range, others, path) = (range_of(field)?, usize::from(others), Path::of(field));
-                self.check(nodes.line, nodes.check(range.min as usize + others, range.max as usize + others))?;
-                if Path(path.0[2..].to_vec()).get(options).is_some() {
-                    self.report(nodes.line, || MistakeKind::Conflict("nodes".into(), field_of(&path).to_owned()));
-                }
-                self.set(&path, to_value(&(nodes.count as u64 - others as u64)));
-                self.record(&path, nodes.line, "nodes", &nodes.count.to_string());
-            }
+        let Some((field, _, others)) = node_field(&self.scenario().system) else {
+            self.check(nodes.line, nodes.check(1, 1))?;
+            self.rename(nodes.key, &nodes.names);
+            return Some(());
+        };
+        let path = Path::of(field);
+        if Path(path.0[2..].to_vec()).get(options).is_some() {
+            self.report(nodes.line, || MistakeKind::Conflict("nodes".into(), field_of(&path).to_owned()));
         }
-        if !nodes.names.is_empty() {
-            self.rename("nodes", &nodes.names);
-        }
+        self.set_count(&path, nodes, others.into())
+    }
+
+    /// Sets the field that counts all nodes but `others`, and names the nodes.
+    pub(super) fn set_count(&mut self, path: &Path, nodes: &Nodes, others: usize) -> Option<()> {
+        let range = range_of(&path.to_string())?;
+        self.check(nodes.line, nodes.check(range.min as usize + others, range.max as usize + others))?;
+        self.set(path, (nodes.count - others).into());
+        self.record(path, nodes.line, nodes.key, &nodes.count.to_string());
+        self.rename(nodes.key, &nodes.names);
         Some(())
     }
 }
 
 fn product_named(name: &str) -> Result<&'static Product, MistakeKind> {
     product(name).ok_or_else(|| {
+        // MySQL has no failover of its own, and the closest name would be one for PostgreSQL.
+        if name.eq_ignore_ascii_case("mysql") {
+            return MistakeKind::unknown_among(
+                Noun::Product,
+                name,
+                &[],
+                &["mha", "orchestrator", "mysql-group-replication"],
+            );
+        }
         let names: Vec<&str> = products().iter().map(|product| product.name.as_str()).collect();
         let aliases = products().iter().flat_map(|product| &product.aliases).map(String::as_str);
         MistakeKind::unknown_among(

@@ -4,6 +4,7 @@ use ha_lab_typed::json::shorten;
 use ha_lab_typed::{self as typed, Decimal, Path, Quantity, Step};
 
 use super::mistake::{MistakeKind, Wanted};
+use super::rate::Rate;
 
 /// The unit of a numeric field.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -16,6 +17,7 @@ pub(super) enum Unit {
     Factor,
     /// A plain number, in thousandths.
     Thousandths,
+    PerSecond,
 }
 
 const SUFFIXES: [(&str, Unit); 5] = [
@@ -34,6 +36,9 @@ pub(super) fn without_unit(field: &str) -> &str {
 
 /// Returns the key for a field among `fields`: its name without the unit, unless that is ambiguous.
 pub(super) fn short_key(field: &'static str, fields: &[&str]) -> &'static str {
+    if field == "per_second" {
+        return "rate";
+    }
     let is_unique = |short: &&str| fields.iter().filter(|other| without_unit(other) == *short).count() == 1;
     Some(without_unit(field)).filter(is_unique).unwrap_or(field)
 }
@@ -49,8 +54,11 @@ pub(super) fn field_of(path: &Path) -> &str {
 
 impl Unit {
     pub(super) fn of(field: &str) -> Self {
-        if matches!(field, "permille" | "speed_permille") {
-            return Self::Factor;
+        match field {
+            "permille" | "speed_permille" => return Self::Factor,
+            "skew_permille" => return Self::Thousandths,
+            "per_second" => return Self::PerSecond,
+            _ => {}
         }
         let suffix = field.rsplit('_').next();
         SUFFIXES.iter().find(|(known, _)| Some(*known) == suffix).map_or(Self::Count, |(_, unit)| *unit)
@@ -65,6 +73,7 @@ impl Unit {
         let number = match (self, bare) {
             (Self::Count, _) => typed::read(text, Quantity::Count).ok().and_then(|number| whole(number, 0)),
             (_, Some(number)) if Self::of(key) != Self::Count || number.whole() == Some(0) => whole(number, 0),
+            (Self::PerSecond, _) => Rate::read(key, text)?.whole(),
             (Self::Thousandths, number) => number.and_then(|number| whole(number, 3)),
             (_, Some(_)) => {
                 let suffixes: &[&str] = match self {
@@ -93,6 +102,7 @@ impl Unit {
             Self::Share(_) => Wanted::Percentage,
             Self::Factor => Wanted::Factor,
             Self::Thousandths => Wanted::Number,
+            Self::PerSecond => Wanted::WholeRate,
         }
     }
 
@@ -105,6 +115,7 @@ impl Unit {
             Self::Share(places) => (size, places - 2, "%"),
             Self::Factor => (size, 3, "x"),
             Self::Thousandths => (size, 3, ""),
+            Self::PerSecond => (size, 0, "/s"),
             Self::Microseconds => match size {
                 1..1_000 => (size, 0, "us"),
                 1_000..1_000_000 => (size, 3, "ms"),
@@ -138,6 +149,8 @@ mod tests {
             ("speed_permille", 10_000, "10x"),
             ("threshold_milli", 8_500, "8.5"),
             ("sites", 100, "100"),
+            ("skew_permille", 1_200, "1.2"),
+            ("per_second", 100, "100/s"),
         ] {
             let unit = Unit::of(field);
             assert_eq!((unit.write(number).as_str(), unit.read(without_unit(field), text)), (text, Ok(number)));

@@ -1,5 +1,6 @@
 //! Validates a compiled document, and traces each problem back to the line that caused it.
 
+use ha_lab_sim::limits::MACHINES;
 use ha_lab_typed::json::{self, SyntaxErrorKind};
 use ha_lab_typed::yaml::{self, Content, Node};
 use ha_lab_typed::{Cause, Path, Step};
@@ -45,7 +46,29 @@ impl Compiler {
             .map_err(|problems| ReadError::of(problems.0.into_iter().map(|problem| self.mistake(problem)).collect()))
     }
 
+    /// Returns the mistake that the machines don't fit into a world, at the largest tier.
+    pub(super) fn too_many_machines(&self) -> Option<Mistake> {
+        let found = Some(self.scenario().wanted_machines()).filter(|found| *found > MACHINES)?;
+        let counts = self.sources.iter().filter(|source| matches!(field_of(&source.path), "nodes" | "balancers"));
+        let line = counts.max_by_key(|source| source.found.parse::<usize>().ok()).map_or(1, |source| source.line);
+        Some(Mistake { line, kind: MistakeKind::TooManyMachines { found, most: MACHINES } })
+    }
+
+    /// Returns the mistake that the attempts multiply to more than `most`, at the highest number of them.
+    fn too_many_attempts(&self, most: usize) -> Mistake {
+        let counts = self.sources.iter().filter(|source| matches!(field_of(&source.path), "attempts" | "most"));
+        let line = counts.max_by_key(|source| source.found.parse::<usize>().ok()).map_or(1, |source| source.line);
+        Mistake { line, kind: MistakeKind::TooManyAttempts { each: self.scenario().attempts_by_tier(), most } }
+    }
+
     fn mistake(&self, mut problem: Problem) -> Mistake {
+        match problem.expected {
+            Expected::Rule(Rule::MostMachines { .. }) if let Some(mistake) = self.too_many_machines() => {
+                return mistake;
+            }
+            Expected::Rule(Rule::MostAttempts { most }) => return self.too_many_attempts(most),
+            _ => {}
+        }
         let path = Path::of(&problem.path);
         let written = self.sources.iter().filter(|source| source.sets(&path)).max_by_key(|source| source.path.0.len());
         // A rule can fail at a field that has its default. The cause is then the nearest field that was written.
@@ -77,6 +100,16 @@ impl Compiler {
             }
             (Expected::Rule(Rule::Exists { count: count @ 1.. }), None) => {
                 MistakeKind::range(&key, &found, &path, 0, i64::try_from(count - 1).unwrap_or_default())
+            }
+            (Expected::Rule(Rule::Exists { .. }), None) if matches!(field_of(&path), "zone" | "between") => {
+                MistakeKind::needs_zones(&found)
+            }
+            (Expected::Rule(Rule::NeedsTrafficManager), _) => MistakeKind::Needs(found.clone(), "dns: {ttl: 10s}"),
+            (Expected::Rule(Rule::IngressNeedsEntryPoints), _) => MistakeKind::Needs(key.clone(), "load_balancers: 2"),
+            (Expected::Rule(Rule::NeedsPool), _)
+                if self.scenario().service.is_some_and(|service| service.load_balancers.is_none()) =>
+            {
+                MistakeKind::Needs(found.clone(), "load_balancers: 1")
             }
             (Expected::Rule(Rule::Place | Rule::NoRolesInAPool), _) => wanted(Wanted::FixedMachine(node)),
             (Expected::Rule(Rule::DataNode), _) => wanted(Wanted::DataNode(node)),

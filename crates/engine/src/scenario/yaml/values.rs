@@ -7,15 +7,40 @@ use serde_json::{Map, Value};
 use super::compile::Compiler;
 use super::event;
 use super::mistake::{MistakeKind, Noun, Wanted, summary};
-use super::schema::{Names, Type, is_optional, names_in, type_of};
+use super::schema::{Names, Type, is_optional, names_in, type_of, when_on};
 use super::units::{Unit, field_of, short_key, without_unit};
 use crate::scenario::to_value;
+
+/// The usual terms for fields that have other names in JSON.
+pub(super) const ALIASES: [(&str, &str); 3] =
+    [("workers", "servers"), ("service_time", "service_us"), ("rate", "per_second")];
+
+/// Options that can be given as one value, and the field that it sets: `bulkhead: 4` is `bulkhead: {calls: 4}`.
+const MAIN_FIELDS: [(&str, &str); 5] = [
+    ("rate_limit", "per_second"),
+    ("bulkhead", "calls"),
+    ("max_connections", "calls"),
+    ("retries", "most"),
+    ("retry_budget", "share_permille"),
+];
+
+/// Returns the field that a single value sets in the object at `path`.
+pub(super) fn main_field(path: &Path) -> Option<&'static str> {
+    let field = MAIN_FIELDS.iter().find(|(option, _)| *option == field_of(path)).map(|(_, field)| *field);
+    field.filter(|field| names_in(path).contains(field))
+}
+
+/// Whether a value turns an optional feature off.
+pub(super) fn is_off(node: &Node) -> bool {
+    node.is_null() || node.flag() == Some(false) || node.text() == Some("none")
+}
 
 /// Returns the field that a key names, with or without its unit.
 pub(super) fn field_named(key: &str, fields: Names) -> Option<&'static str> {
     let key = key.to_lowercase().replace(['-', ' '], "_");
     let exact = fields.iter().find(|field| **field == key);
-    exact.or_else(|| fields.iter().find(|field| without_unit(field) == key)).copied()
+    let by_alias = || fields.iter().find(|field| ALIASES.contains(&(key.as_str(), field)));
+    exact.or_else(|| fields.iter().find(|field| without_unit(field) == key)).or_else(by_alias).copied()
 }
 
 /// Returns the keys for these fields.
@@ -29,9 +54,7 @@ impl Compiler {
         self.record(path, node.line, key, summary(node));
         let kind = type_of(path);
         let is_switch = !matches!(kind, Type::Flag | Type::Text | Type::Translated | Type::Machine);
-        let is_off = node.is_null() && kind != Type::Text
-            || is_switch && (node.flag() == Some(false) || node.text() == Some("none"));
-        if is_off && is_optional(path) {
+        if (node.is_null() && kind != Type::Text || is_switch && is_off(node)) && is_optional(path) {
             return Some(Value::Null);
         }
         let wrong = |wanted| Err(MistakeKind::node(key, node, wanted));
@@ -41,6 +64,11 @@ impl Compiler {
             (Type::Fields(_) | Type::Translated, Content::Map(entries), _) => Ok(self.fields(entries, path)),
             (Type::Text | Type::Translated, ..) => wrong(Wanted::Text),
             (Type::Fields(_), ..) if node.flag() == Some(true) && is_optional(path) => Ok(Map::new().into()),
+            (Type::Fields(_), _, Some("0")) if field_of(path) == "retries" => Ok(Value::Null),
+            (Type::Fields(_), _, Some(_)) if let Some(field) = main_field(path) => {
+                return Some(Value::from_iter([(field, self.value(key, node, &path.key(field))?)]));
+            }
+            (Type::Number, ..) if let Some(us) = when_on(path).filter(|_| node.flag() == Some(true)) => Ok(us.into()),
             (Type::Fields(fields), ..) => wrong(Wanted::Keys(keys_of(fields).first().map_or("", |key| key).to_owned())),
             (Type::Flag, ..) => node.flag().map_or_else(|| wrong(Wanted::Flag), |flag| Ok(flag.into())),
             (Type::Number, _, text) => {

@@ -62,9 +62,15 @@ pub(super) fn line(actions: &[Action], end: Option<(u64, Vec<Action>)>, director
     let verb = VERBS
         .iter()
         .find(|(_, action, flag)| *action == name && flag.is_none_or(|(flag, value)| options[flag] == value));
-    let mut words = vec![verb.map_or(name, |verb| verb.0).to_owned(), operands(actions, directory)];
+    let verb = if name == "service_crash" && directory.has_keepalived {
+        "kill process on"
+    } else {
+        verb.map_or(name, |verb| verb.0)
+    };
+    let mut words = vec![verb.to_owned(), operands(actions, directory)];
+    words.extend(actions.iter().flat_map(|action| zones(action, directory)));
     let number = |field: &str| Some(Unit::of(field).write(options[field].as_i64()?));
-    for field in INDEXES {
+    for field in INDEXES.into_iter().filter(|field| *field != "zone") {
         let indexes = options[field].as_array().map_or(std::slice::from_ref(&options[field]), Vec::as_slice);
         words.extend(indexes.iter().filter_map(Value::as_u64).map(|index| (index + 1).to_string()));
     }
@@ -77,12 +83,29 @@ pub(super) fn line(actions: &[Action], end: Option<(u64, Vec<Action>)>, director
     Some(words.join(" ")).filter(|line| event::parse(line, directory).is_ok_and(|read| read == event))
 }
 
+/// Returns the words for the zones of an action.
+fn zones(action: &Action, directory: &Directory) -> Vec<String> {
+    let name = |zone: u8| as_word(directory.zones.name(zone));
+    match *action {
+        Action::ZoneDown { zone } | Action::ZoneUp { zone } => vec![name(zone)],
+        Action::CutZones { between } | Action::MendZones { between } => vec![name(between.0), name(between.1)],
+        Action::MoveTraffic { zone: Some(zone) } => vec!["to".to_owned(), name(zone)],
+        Action::MoveTraffic { zone: None } => vec!["back".to_owned()],
+        _ => Vec::new(),
+    }
+}
+
+/// Puts a name in quotes if it needs them.
+fn as_word(name: String) -> String {
+    let is_word =
+        name.chars().all(|ch| ch.is_alphanumeric() || "-_.".contains(ch)) && !name.eq_ignore_ascii_case("for");
+    if is_word { name } else { format!("\"{name}\"") }
+}
+
 fn operands(actions: &[Action], directory: &Directory) -> String {
     let name = |target: &Target| {
         let name = directory.name(*target);
-        let is_word =
-            name.chars().all(|ch| ch.is_alphanumeric() || "-_.".contains(ch)) && !name.eq_ignore_ascii_case("for");
-        if is_word || !target.is_place() { name } else { format!("\"{name}\"") }
+        if target.is_place() { as_word(name) } else { name }
     };
     let list = |machines: &[Target]| {
         let names = || machines.iter().map(name).collect::<Vec<_>>().join(" ");

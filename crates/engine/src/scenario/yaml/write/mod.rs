@@ -4,11 +4,14 @@
 //! still differs is written field by field. So a short form may be approximate, and the text is exact nevertheless.
 
 mod events;
+mod service;
 mod text;
+mod zones;
 
 use ha_lab_typed::{Path, json, yaml};
 use serde_json::{Map, Value};
 
+use self::service::Sections;
 use self::text::Item;
 use super::compile::Compiler;
 use super::machines::Directory;
@@ -16,9 +19,10 @@ use super::schedule::implied_until_us;
 use super::schema::{Type, is_optional, names_in, type_of};
 use super::tier::{kind_of, node_field, options_path};
 use super::units::{Unit, field_of, short_key};
+use super::values::main_field;
 use crate::scenario::products::{Product, product};
 use crate::scenario::timings::merge;
-use crate::scenario::{DataPath, MAX_BYTES, Scenario, Setup, Target, Text, add_omitted_options, to_value};
+use crate::scenario::{DataPath, MAX_BYTES, NameOf, Scenario, Setup, Target, Text, add_omitted_options, to_value};
 
 type Entries = Vec<(String, Item)>;
 
@@ -31,14 +35,21 @@ type Entries = Vec<(String, Item)>;
 /// assert_eq!(to_yaml(&read(text).unwrap()), text);
 /// ```
 pub fn to_yaml(scenario: &Scenario) -> String {
-    let writer = Writer { directory: Directory::of(scenario) };
+    let writer = Writer { directory: Directory::of(scenario), document: to_value(scenario) };
     let product = scenario.product.as_deref().and_then(product);
-    let (tier, mut settings, names) = system(scenario, product);
-    let head = |settings: &Entries| {
-        let names = (!names.is_empty()).then(|| ("names".to_owned(), Item::Map(names.clone())));
-        [(tier.to_owned(), Item::Block(settings.clone()))].into_iter().chain(names).collect::<Entries>()
+    let mut names = &scenario.machines.names[..];
+    let (mut settings, mut sections) = (Entries::new(), Sections::default());
+    if service::is_pool_of_tiers(scenario) || system(scenario, product, &mut names, &mut settings) {
+        sections = Sections::of(scenario, &mut names);
+    }
+    let tier = if matches!(scenario.system, Setup::Pool(_)) { "pool" } else { "database" };
+    let head = |sections: &Sections, settings: &Entries| {
+        let system = (!settings.is_empty()).then(|| (tier.to_owned(), Item::Block(settings.clone())));
+        sections.entries().into_iter().chain(system).collect::<Entries>()
     };
-    let compiled = compile(&head(&settings));
+    let mut compiled = compile(&head(&sections, &settings));
+    let names = other_names(scenario, names, &mut compiled);
+    let zones = zones::write(scenario, &writer, &mut compiled);
     let base = compiled.scenario();
 
     let mut wanted =
@@ -48,8 +59,10 @@ pub fn to_yaml(scenario: &Scenario) -> String {
     if scenario.until_us != implied_until_us(base.until_us, &scenario.faults.scheduled) {
         rest["until_us"] = scenario.until_us.into();
     }
+    sections.take_options(&mut rest, &writer);
+    let load = service::take_load(scenario, &mut rest);
     let kind = kind_of(&base.system);
-    if let Some(Value::Object(options)) = options_path(kind).get(&rest) {
+    if let Some(Value::Object(options)) = options_path(kind).get(&rest).filter(|_| !settings.is_empty()) {
         let entries = writer.fields(options, &options_path(kind));
         let is_taken = |key: &str| {
             settings.iter().any(|(other, _)| other == key)
@@ -62,7 +75,7 @@ pub fn to_yaml(scenario: &Scenario) -> String {
     }
 
     let mut entries: Entries = translated("title", &scenario.title).into_iter().collect();
-    entries.extend(head(&settings));
+    entries.extend(head(&sections, &settings).into_iter().chain(names).chain(zones).chain(load));
     let rest = rest.as_object().map(|rest| writer.fields(rest, &Path::default())).unwrap_or_default();
     entries.extend(rest.into_iter().map(|(key, item)| (key, item.into_block())));
     if !scenario.faults.scheduled.is_empty() {
@@ -85,47 +98,50 @@ fn translated(key: &str, text: &Text) -> Option<(String, Item)> {
     Some((key.to_owned(), if text.en == text.zh { first } else { Item::Block(languages) }))
 }
 
-/// Returns the tier's key, its entries, and the entries of `names`.
-fn system(scenario: &Scenario, product: Option<&Product>) -> (&'static str, Entries, Entries) {
-    let (document, kind) = (to_value(scenario), kind_of(&scenario.system));
+/// Adds the entries of `database` or `pool`, and removes the names of its nodes from `names`. Returns false if they describe
+/// another system, which a scenario can have with a product's words. They then have no nodes, and `names` is emptied.
+fn system(scenario: &Scenario, product: Option<&Product>, names: &mut &[NameOf], entries: &mut Entries) -> bool {
+    let document = to_value(scenario);
     let count = node_field(&scenario.system).map_or(1, |(_, count, others)| count + others);
-    let mut entries = Entries::new();
     let mut add = |key: &str, item| entries.push((key.to_owned(), item));
-    // A scenario may have a product's words without its kind of system.
-    let is_deployment =
-        |product: &Product| product.describes(&document) && product.node_range().contains(&count.into());
-    let has_nodes = product.is_none_or(is_deployment);
     match (product, &scenario.system) {
         (Some(product), _) => add("product", Item::Word(product.name.clone())),
         (None, Setup::Cluster(cluster)) => {
-            add("type", Item::Word(kind.to_owned()));
+            add("type", Item::Word(kind_of(&scenario.system).to_owned()));
             if cluster.data == DataPath::ThroughTheLog {
                 add("data", Item::Word("through_the_log".to_owned()));
             }
         }
         _ => {}
     }
-    let mut names = &scenario.machines.names[..];
+    if product.is_some_and(|product| !product.describes(&document) || !product.node_range().contains(&count.into())) {
+        *names = &[];
+        return false;
+    }
+    add("nodes", take_nodes(names, count, Target::Node));
+    for (name, value) in product.iter().flat_map(|product| product.changed_settings(&document)) {
+        add(name, Item::Word(value));
+    }
+    true
+}
+
+/// Returns the value of `nodes`: their names if `names` starts with them, which are then removed, or else their number.
+fn take_nodes(names: &mut &[NameOf], count: u8, machine: fn(u8) -> Target) -> Item {
     match names.split_at_checked(count.into()) {
-        _ if !has_nodes => names = &[],
-        Some((nodes, others)) if nodes.iter().zip(0..).all(|(named, index)| named.on == Target::Node(index)) => {
-            add("nodes", Item::List(nodes.iter().map(|named| Item::Text(named.name.clone())).collect()));
-            names = others;
+        Some((nodes, others)) if nodes.iter().zip(0..).all(|(named, index)| named.on == machine(index)) => {
+            *names = others;
+            Item::List(nodes.iter().map(|named| Item::Text(named.name.clone())).collect())
         }
-        _ => add("nodes", Item::Word(count.to_string())),
+        _ => Item::Word(count.to_string()),
     }
-    if let Some(product) = product.filter(|_| has_nodes) {
-        for (name, value) in product.changed_settings(&document) {
-            add(name, Item::Word(value));
-        }
-    }
-    // The tier alone may not have every machine that is named.
-    let tier = if kind == "pool" { "pool" } else { "database" };
-    let known = compile(&[(tier.to_owned(), Item::Block(entries.clone()))]).directory.without_custom_names();
+}
+
+/// Returns the entry `names`, and changes `compiled` as reading it would.
+fn other_names(scenario: &Scenario, names: &[NameOf], compiled: &mut Compiler) -> Option<(String, Item)> {
+    compiled.rename("names", &names.iter().map(|named| (named.on, named.name.as_str(), 1)).collect::<Vec<_>>());
     let defaults = Directory::of(scenario).without_custom_names();
-    let names = names.iter().map(|named| (defaults.name(named.on), named));
-    let names = names.filter(|(key, named)| known.find(key) == Some(vec![named.on]));
-    (tier, entries, names.map(|(key, named)| (key, Item::Text(named.name.clone()))).collect())
+    let entries = names.iter().map(|named| (defaults.name(named.on), Item::Text(named.name.clone())));
+    (!names.is_empty()).then(|| ("names".to_owned(), Item::Map(entries.collect())))
 }
 
 /// Returns the fewest fields that turn the document `base` into the scenario.
@@ -164,6 +180,8 @@ fn prune(patch: &mut Value, path: &Path, is_enough: &dyn Fn(&Value) -> bool) {
 /// Writes JSON values with units and names.
 struct Writer {
     directory: Directory,
+    /// The whole scenario.
+    document: Value,
 }
 
 impl Writer {
@@ -195,6 +213,7 @@ impl Writer {
             (Value::Array(items), _) => {
                 Item::List(items.iter().enumerate().map(|(index, item)| self.value(item, &path.index(index))).collect())
             }
+            (Value::Object(fields), _) if let Some(main) = self.main_value(fields, path) => main,
             (Value::Object(fields), _) => match fields.iter().next() {
                 None if is_optional(path) => Item::Word("on".to_owned()),
                 Some((name, Value::Object(options))) if matches!(kind, Type::Choice(_)) && options.is_empty() => {
@@ -203,6 +222,12 @@ impl Writer {
                 _ => Item::Map(self.fields(fields, path)),
             },
         }
+    }
+
+    /// Returns the one value that stands for an option such as `rate_limit`, unless other fields of it are set.
+    fn main_value(&self, fields: &Map<String, Value>, path: &Path) -> Option<Item> {
+        let main = main_field(path).filter(|main| fields.keys().all(|field| field == main))?;
+        Some(self.value(path.key(main).get(&self.document)?, &path.key(main)))
     }
 
     /// Returns a machine's name or an action's line, if it is read back as the same.

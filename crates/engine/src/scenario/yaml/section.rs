@@ -1,0 +1,97 @@
+//! The top-level keys of a service's tiers, ingress and supervisor, and the JSON fields that their own keys stand for.
+
+use ha_lab_typed::Path;
+
+use super::schema::names_in;
+use super::units::short_key;
+use super::values::{ALIASES, field_named};
+use crate::scenario::Target;
+
+/// The keys of the tiers in front of the database, in the order in which they are compiled.
+pub(super) const SERVICE_TIERS: [&str; 4] = ["app", "load_balancers", "cache", "dependency"];
+/// The keys of the ingress. A scenario has at most one.
+pub(super) const INGRESSES: [&str; 3] = ["keepalived", "dns", "global_balancer"];
+
+/// A top-level key that describes one object of the JSON format.
+pub(super) struct Section {
+    pub(super) key: &'static str,
+    pub(super) path: Path,
+    /// The field that `nodes` sets.
+    pub(super) count: Option<&'static str>,
+    /// The inner objects whose fields are keys of the section too. If two have the same field, the first one counts.
+    pub(super) parts: &'static [&'static str],
+    /// Returns a machine by its index.
+    pub(super) machine: fn(u8) -> Target,
+}
+
+impl Section {
+    /// Returns the section of a key in [`SERVICE_TIERS`] or [`INGRESSES`], or of `supervisor`. Without a database, the tiers are a pool's.
+    pub(super) fn of(key: &'static str, is_pool: bool) -> Self {
+        let section = |path: &str, count, parts: &'static [&str], machine: fn(u8) -> Target| Self {
+            key,
+            path: Path::of(path),
+            count,
+            parts,
+            machine,
+        };
+        match (key, is_pool) {
+            ("app", true) => section("system.pool", Some("nodes"), &["worker"], Target::Node),
+            ("app", false) => section("service.app", Some("nodes"), &["worker"], Target::App),
+            ("load_balancers", true) => section("system.pool.balancer", Some("balancers"), &[], Target::Balancer),
+            ("load_balancers", false) => {
+                section("service.load_balancers", Some("balancers"), &[], Target::LoadBalancer)
+            }
+            ("cache", _) => section("service.cache", Some("nodes"), &["call"], Target::Cache),
+            ("dependency", _) => section("service.dependency", None, &["worker", "call"], |_| Target::Dependency),
+            ("supervisor", _) => section("machines.supervisor", None, &[], Target::Node),
+            _ => section(&format!("ingress.{key}"), None, &[], |_| Target::Ingress),
+        }
+    }
+
+    /// Returns the keys that are not fields.
+    pub(super) fn own_keys(&self) -> &'static [&'static str] {
+        match self.key {
+            "load_balancers" => &["product", "nodes", "keepalived"],
+            "app" | "cache" => &["nodes"],
+            "keepalived" => &[],
+            "supervisor" => &["product"],
+            _ => &["name"],
+        }
+    }
+
+    /// Returns the field that a key sets.
+    pub(super) fn field(&self, key: &str) -> Option<Path> {
+        let mut objects = [self.path.clone()].into_iter().chain(self.parts.iter().map(|part| self.path.key(part)));
+        objects.find_map(|object| Some(object.key(field_named(key, names_in(&object))?)))
+    }
+
+    /// Returns the section's options with their keys, in the order of the format.
+    pub(super) fn options(&self) -> Vec<(&'static str, Path)> {
+        let mut options = Vec::new();
+        // A pool's balancer has a section of its own.
+        let others = [self.count.unwrap_or_default(), "product", "balancer"];
+        for field in names_in(&self.path).iter().filter(|field| !others.contains(field)) {
+            let (object, fields) = if self.parts.contains(field) {
+                (self.path.key(field), names_in(&self.path.key(field)))
+            } else {
+                (self.path.clone(), std::slice::from_ref(field))
+            };
+            for field in fields {
+                let alias = ALIASES.iter().find(|(_, known)| known == field);
+                options.push((alias.map_or_else(|| short_key(field, fields), |(alias, _)| alias), object.key(field)));
+            }
+        }
+        options.retain(|(key, path)| self.field(key).as_ref() == Some(path));
+        options
+    }
+}
+
+/// Returns the places in a service where a key is valid, such as `app.database` for `circuit_breaker`.
+pub(super) fn places_of(key: &str) -> Vec<String> {
+    let inner = ["database", "fallbacks"].into_iter();
+    let inner = inner.filter(|part| field_named(key, names_in(&Path::of("service.app").key(part))).is_some());
+    let sections =
+        SERVICE_TIERS.into_iter().chain(INGRESSES).filter(|name| Section::of(name, false).field(key).is_some());
+    let zones = field_named(key, &["region", "regions"]).map(|_| "zones");
+    sections.chain(zones).map(str::to_owned).chain(inner.map(|part| format!("app.{part}"))).collect()
+}
