@@ -154,7 +154,7 @@ fn every_field_has_a_description() {
 
 #[test]
 fn every_action_is_listed() {
-    let menu = Menu { zones: 1, shards: 1, ..Menu::of(Target::Master) };
+    let menu = Menu { zones: 2, shards: 1, ..Menu::of(Target::Master) };
     let listed = Action::listed(menu).into_iter().map(|(_, amounts)| serde_json::to_value(&amounts[0]).unwrap());
     let mut listed: Vec<_> =
         listed.map(|variant| variant.as_str().map_or_else(|| key(&variant), str::to_owned)).collect();
