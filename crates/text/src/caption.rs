@@ -1,12 +1,12 @@
 //! The caption above the stage: one sentence about the system, and a short one about its clients or its data.
 
-use ha_lab_engine::explain::{Belief, Trouble};
+use ha_lab_engine::explain::{Belief, Condition, ConditionKind, Trouble};
 use ha_lab_sim::{MachineId, Micros};
 use ha_lab_systems::ha::shape::Decider;
 
 use super::explain::{describe_belief, describe_trouble, list, master_word};
 use super::status::elapsed;
-use super::{Lang, Names, Terminology, count};
+use super::{Lang, Names, Terminology, condition, count};
 
 /// The facts that a caption reports.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -18,6 +18,8 @@ pub struct Caption {
     pub impact: Impact,
     /// The number of acknowledged writes that were lost.
     pub lost: u64,
+    /// In a service: the failed zone behind the situation, or what the situation does to the tiers.
+    pub also: Option<Condition>,
 }
 
 /// What the system is doing.
@@ -61,6 +63,10 @@ pub enum Situation {
     FailsafeEnded(MachineId),
     /// The last incident is over. Requests failed for this long in all, and this node took over, if any did.
     Recovered(Micros, Option<MachineId>),
+    /// What matters most is happening in a service's tiers or zones.
+    Tiers(Condition),
+    /// The data system has a new master, but retries keep the app servers overloaded.
+    RetryStormAfterFailover,
 }
 
 /// How clients are affected.
@@ -125,12 +131,19 @@ impl Step {
 impl Caption {
     /// Creates a caption.
     pub fn new(situation: Situation, impact: Impact, lost: u64) -> Self {
-        Self { situation, impact, lost }
+        Self { situation, impact, lost, also: None }
     }
 
     /// Returns the caption's sentences.
     pub fn text(&self, lang: Lang, names: &Names) -> String {
-        let sentences = [self.situation(lang, names), self.impact(lang).to_owned(), self.data(lang, names)];
+        let also = self.also.as_ref().map(|also| condition::describe(lang, also, names)).unwrap_or_default();
+        let mut sentences = [self.situation(lang, names), also, self.impact(lang).to_owned(), self.data(lang, names)];
+        // A cause comes before its effect.
+        if self.also.as_ref().is_some_and(|also| {
+            also.kind() == ConditionKind::Zones || matches!(self.situation, Situation::Recovered(..))
+        }) {
+            sentences.swap(0, 1);
+        }
         let sentences = sentences.into_iter().filter(|sentence| !sentence.is_empty());
         sentences.map(|sentence| names.finish(lang, sentence)).collect::<Vec<_>>().join(words!(lang, " ", ""))
     }
@@ -265,6 +278,14 @@ fn transition(lang: Lang, situation: &Situation, names: &Names) -> String {
             let node = name(node);
             say!(lang, "{node} was chosen, and is becoming the {word}.", "{node} 当选，正在升为{word}。")
         }
+        Situation::Redirecting(node) if names.has_apps() => {
+            let node = name(node);
+            say!(
+                lang,
+                "{node} is the new {word}, but not all app servers reach it yet.",
+                "{node} 已是新的{word}，但应用服务器还没全部切换过来。"
+            )
+        }
         Situation::Redirecting(node) => {
             let node = name(node);
             say!(
@@ -320,6 +341,8 @@ fn outcome(lang: Lang, situation: &Situation, names: &Names) -> String {
                 "有备节点没有响应，{node} 已退位。管理器不可用，没有节点能成为主节点。"
             )
         }
+        Situation::Tiers(condition) => condition::describe(lang, condition, names),
+        Situation::RetryStormAfterFailover => condition::retry_storm_after_failover(lang).into(),
         _ => words!(lang, "All machines are running.", "所有机器都在运行。").into(),
     }
 }

@@ -115,6 +115,23 @@ pub fn when_off(lang: Lang, name: &str) -> Option<&'static str> {
         "ejection" => {
             words!(lang, "Failed requests don't take a node out of rotation.", "请求失败不会导致节点被摘除。")
         }
+        "circuit_breaker" => words!(lang, "Calls continue, however many of them fail.", "无论失败多少次，都继续调用。"),
+        "bulkhead" => words!(lang, "Slow calls can tie up every worker.", "慢调用可能占满所有工作线程。"),
+        "rate_limit" => words!(lang, "Every request is let in, even under overload.", "即使过载，也放行所有请求。"),
+        "shed_after_us" => {
+            words!(lang, "A request is served however long it has waited.", "请求无论排队多久都会被处理。")
+        }
+        "skip_dependency" => {
+            words!(lang, "A request fails if its call to the dependency does.", "对非核心依赖的调用失败，请求就失败。")
+        }
+        "stale_cache" => words!(lang, "An expired cache entry is never used.", "不再使用过期的缓存。"),
+        "coalesce" => words!(lang, "Every cache miss reads from the database.", "每次缓存未命中都会读数据库。"),
+        "cache" => words!(lang, "Every read goes to the database.", "所有读请求都直接访问数据库。"),
+        "preempt" => words!(
+            lang,
+            "The virtual IP stays where it is when a machine returns.",
+            "机器恢复后，虚拟 IP 不再漂移回去。"
+        ),
         "serves_reads" => words!(lang, "Only the master answers reads.", "只有主节点处理读请求。"),
         "min_replicas" => words!(
             lang,
@@ -214,6 +231,7 @@ pub fn measure(lang: Lang, measure: Metric) -> &'static str {
         Metric::LostWrites => t.lost,
         Metric::StaleReads => t.stale_reads,
         Metric::Unserved => t.unserved,
+        Metric::Fallbacks => words!(lang, "Fallback answers", "降级响应"),
         Metric::WriteMedian => t.write_median,
         Metric::WriteSlowest => t.write_slowest,
         Metric::ReadMedian => t.read_median,

@@ -8,7 +8,9 @@ mod forecast;
 mod next;
 mod reason;
 
-use ha_lab_engine::explain::{ActualState, Belief, Explanation, ServiceStatus, StopReason, Trouble};
+use std::ops::RangeInclusive;
+
+use ha_lab_engine::explain::{ActualState, Belief, ConditionKind, Explanation, ServiceStatus, StopReason, Trouble};
 use ha_lab_sim::{MachineId, SimTime};
 use ha_lab_systems::measure::Level;
 pub use reason::{guard, obstacle, waiting};
@@ -150,11 +152,20 @@ impl Explainer<'_> {
             ];
         };
         let (master_word, leader_name) = (self.master_word(leader), self.name(leader));
-        let mut all = vec![say!(
-            lang,
-            "{leader_name} is the {master_word}, the other nodes follow it, and clients are served.",
-            "{leader_name} 是{master_word}，其他节点都跟随它，客户端的请求正常得到响应。"
-        )];
+        let mut all = vec![if self.names.has_apps() {
+            say!(
+                lang,
+                "All tiers are running. The app servers use {leader_name}, the database's {master_word}, and clients know only the \
+                 service's address.",
+                "各层都在正常运行。应用服务器访问数据库的{master_word} {leader_name}，客户端只知道服务的地址。"
+            )
+        } else {
+            say!(
+                lang,
+                "{leader_name} is the {master_word}, the other nodes follow it, and clients are served.",
+                "{leader_name} 是{master_word}，其他节点都跟随它，客户端的请求正常得到响应。"
+            )
+        }];
         all.extend(self.lost(state.lost));
         if let Some(notice_us) = state.notice_us {
             let limit = countdown(lang, notice_us);
@@ -170,6 +181,11 @@ impl Explainer<'_> {
     /// Explains a system that has a problem or is about to change.
     fn trouble(&self, state: &Explanation, complete: bool) -> Vec<String> {
         let mut causes: Vec<String> = state.split.iter().map(|split| self.split(split.nodes)).collect();
+        let conditions = |kinds: RangeInclusive<ConditionKind>| {
+            let matching = state.conditions.iter().filter(move |condition| kinds.contains(&condition.kind()));
+            matching.map(|condition| super::condition::describe(self.lang, condition, self.names))
+        };
+        causes.extend(conditions(ConditionKind::Blocked..=ConditionKind::Blocked));
         // If several nodes are wrong about the same machine, mention only the first.
         let mut known = Vec::new();
         for belief in &state.beliefs {
@@ -187,14 +203,25 @@ impl Explainer<'_> {
                 known.push(belief.about());
             }
         }
-        let unknown = state.troubles.iter().filter_map(|trouble| self.further_problem(trouble, &known));
+        causes.extend(conditions(ConditionKind::Overload..=ConditionKind::Protection));
+        let zone = state.conditions.first().filter(|condition| condition.kind() == ConditionKind::Zones);
+        let is_covered = |trouble: &&Trouble| zone.is_some() && matches!(trouble, Trouble::Down(_) | Trouble::Apart(_));
+        let unknown = state
+            .troubles
+            .iter()
+            .filter(|trouble| !is_covered(trouble))
+            .filter_map(|trouble| self.further_problem(trouble, &known));
         causes.extend(unknown.collect::<Vec<_>>());
         causes.extend(self.lost(state.lost));
+        causes.extend(conditions(ConditionKind::Changed..=ConditionKind::Changed));
         let upcoming = self.forecast(state, complete);
         let mut all: Vec<String> = self.client_impact(state).into_iter().collect();
+        all.extend(zone.map(|zone| super::condition::describe(self.lang, zone, self.names)));
+        // A zone's failure needs a sentence about its effect more than one about the next event.
+        let upcoming = &upcoming[usize::from(zone.is_some() && !causes.is_empty() && upcoming.len() > 1)..];
         let remaining = MAX_SENTENCES - all.len() - upcoming.len().min(2);
         all.extend(causes.into_iter().take(remaining));
-        all.extend(upcoming.into_iter().take(2));
+        all.extend(upcoming.iter().take(2).cloned());
         all
     }
 
@@ -218,7 +245,8 @@ impl Explainer<'_> {
     /// Describes the service's status. During a split brain, that the service is up would mislead.
     fn client_impact(&self, state: &Explanation) -> Option<String> {
         let lang = self.lang;
-        let leader = state.leader.map(|leader| (self.name(leader), self.master_word(leader)));
+        let leader =
+            state.leader.filter(|_| !self.names.has_apps()).map(|leader| (self.name(leader), self.master_word(leader)));
         let is_answering = matches!(state.fare, ServiceStatus::Served | ServiceStatus::Unknown);
         Some(match (state.status.map(|status| (status.level, status.degradation)), leader) {
             (Some((Level::Down, _)), _) => words!(lang, "The service is down.", "服务已中断。").into(),

@@ -380,11 +380,11 @@ labels! {
     notice: "Time to impact", "The time from the fault to the first failed request."; "影响出现时间", "从故障发生到第一个请求失败。";
 
     // The phases of an outage, in order.
-    detect: "Detect", "The time until a standby suspects the master."; "检测", "从故障到备节点怀疑主节点失效的时间。";
+    detect: "Detect", "The time until a standby, a health check or VRRP notices the failure."; "检测", "从故障到备节点、健康检查或 VRRP 发现故障的时间。";
     decide: "Elect", "The time to choose the new master, including failed attempts."; "选举", "选出新主节点的时间，包括失败的尝试。";
     fence: "Fence", "The time to make sure that the old master can't write."; "隔离", "确保旧主节点不能再写入的时间。";
     promote: "Promote", "The time until the new master has replayed its log and accepts writes."; "升主", "新主节点重放日志、开始接受写入的时间。";
-    redirect: "Redirect", "The time until clients are routed to the new master."; "切流", "把客户端流量切到新主节点的时间。";
+    redirect: "Redirect", "The time until requests are routed to the machines that take over."; "切流", "把请求切到接管机器上的时间。";
     resume: "Resume", "The time until a probe succeeds again."; "恢复服务", "到探测重新成功为止的时间。";
     repair: "Repair", "The time until the fault was repaired, in an outage that no failover ended."; "修复", "没有发生故障转移时，等待故障修复的时间。";
 

@@ -77,6 +77,7 @@ pub mod clip;
 pub mod cluster;
 pub mod compare;
 mod compat;
+mod condition;
 pub mod edit;
 pub mod embed;
 mod ensemble;
@@ -123,6 +124,7 @@ pub mod status;
 mod summary;
 pub mod text_view;
 mod texts;
+pub mod tier_facts;
 pub mod tiers;
 mod topic;
 mod transition;
@@ -140,6 +142,7 @@ pub use card::{
     only, slowest, was_called,
 };
 pub use compat::*;
+pub use condition::condition;
 pub use ensemble::{MemberActivity, Terminology, progress, role, role_briefly, term_heading, variables};
 pub use event::{announcement, event, status};
 pub use fault::{Actions, action_label, choice, choice_among, fault};
@@ -148,7 +151,7 @@ pub use labels::{ClusterOptions, Label, MetricLabels, Options, PoolOptions, opti
 pub use lesson_texts::{
     LessonTexts, error_at_line, no_lesson, read_of, solved_of, start_misses, step_of, steps, unknown_node, up_next,
 };
-pub use mark::{fault_mark, promotion_mark};
+pub use mark::{breaker_mark, fault_mark, promotion_mark, traffic_mark, vip_mark, zone_mark};
 pub use message::{kind, message, message_between, timer, timer_among};
 pub use mistake::{mistake, mistake_with_line, read_error};
 pub use names::Names;

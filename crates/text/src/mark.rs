@@ -4,11 +4,37 @@ use ha_lab_sim::{Fault, Origin};
 use ha_lab_systems::ha::message::Command;
 use ha_lab_systems::ha::{Ha, Impact};
 
-use super::Lang;
+use super::{Lang, Names};
 
 /// Returns the label of a promotion: "B promoted".
 pub fn promotion_mark(lang: Lang, name: &str) -> String {
     say!(lang, "{name} promoted", "{name} 升主")
+}
+
+/// Returns the label of a machine's taking over the virtual IP: "VIP → lb-2".
+pub fn vip_mark(lang: Lang, name: &str) -> String {
+    say!(lang, "VIP → {name}", "VIP 漂移到 {name}")
+}
+
+/// Returns the label of the first circuit breaker that opens, or of the last that closes.
+pub fn breaker_mark(lang: Lang, is_open: bool) -> &'static str {
+    if is_open { words!(lang, "Breaker open", "熔断") } else { words!(lang, "Breaker closed", "熔断恢复") }
+}
+
+/// Returns the label of the ingress's moving traffic.
+pub fn traffic_mark(lang: Lang) -> &'static str {
+    words!(lang, "Traffic moved", "切换流量")
+}
+
+/// Returns the label of a zone's failure or repair, and the zone's name: "Zone 1 down".
+pub fn zone_mark(lang: Lang, zone: u8, is_down: bool, names: &Names) -> [String; 2] {
+    let zone = names.zone(lang, zone);
+    let words = if is_down {
+        say!(lang, "{zone} down", "{zone} 宕机")
+    } else {
+        say!(lang, "{zone} restored", "{zone} 恢复")
+    };
+    [words, zone].map(|text| names.finish(lang, text))
 }
 
 /// Returns the label of a fault, repair or command: "A killed". `name` names the machines that it concerns.
@@ -29,6 +55,9 @@ pub fn fault_mark(lang: Lang, origin: Origin, fault: &Fault<Ha>, name: &str) -> 
         Fault::Freeze(_) => say!(lang, "{name} frozen", "{name} 冻结"),
         Fault::Thaw(_) => say!(lang, "{name} resumed", "{name} 恢复运行"),
         Fault::Command(_, Command::Load(_)) => words!(lang, "Load changed", "负载变化").into(),
+        Fault::Command(_, Command::ServiceCrash) => say!(lang, "{name}: service killed", "{name} 服务进程崩溃"),
+        Fault::CutBetween(..) => words!(lang, "Zone link cut", "可用区间链路断开").into(),
+        Fault::MendBetween(..) => words!(lang, "Zone link repaired", "可用区间链路恢复").into(),
         Fault::Mend(..) | Fault::Loss(..) | Fault::Delay(..) if impact == Impact::Repair => {
             words!(lang, "Link repaired", "链路恢复").into()
         }

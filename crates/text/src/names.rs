@@ -259,6 +259,21 @@ impl Names {
         own.cloned().unwrap_or_else(|| say!(lang, "zone {number}", "可用区 {number}"))
     }
 
+    /// Whether app servers stand between the clients and the data system.
+    pub(super) fn has_apps(&self) -> bool {
+        self.parts.contains(&Part::App(0))
+    }
+
+    /// Returns the zone whose machines are exactly those in a bit set, if there are several. Client groups don't count.
+    pub fn whole_zone(&self, set: u32) -> Option<u8> {
+        let placement = self.placement.as_ref().filter(|_| set.count_ones() > 1)?;
+        let zone = placement.zone(MachineId::from_index(set.trailing_zeros() as usize))?;
+        let mut servers = self.machines().filter(|machine| !matches!(self.part(*machine), Some(Part::Client(_))));
+        servers
+            .all(|machine| (placement.zone(machine) == Some(zone)) == (set >> machine.index() & 1 == 1))
+            .then_some(zone)
+    }
+
     /// Returns the name of the zone that a bit set of machines is in, or else their names.
     pub(super) fn zone_of_set(&self, lang: Lang, set: u32) -> String {
         let machines = || self.possible_machines().filter(move |machine| set >> machine.index() & 1 == 1);
@@ -299,9 +314,15 @@ impl Names {
     /// Like [`finish`], but doesn't capitalize a custom name at the start, gives "Clients" a plural verb, and uses the scenario's words.
     pub(super) fn finish(&self, lang: Lang, text: String) -> String {
         let text = if self.uses_identifiers { text } else { with_plural_clients(text) };
-        let starts_with_name = lang == Lang::En && self.own.iter().any(|own| text.starts_with(&own.name));
+        let starts_with_name = lang == Lang::En && self.starts_with_name(&text);
         let text = if starts_with_name { text } else { finish(lang, text) };
         if self.has_words() { self.reword_early(lang, &text).into_owned() } else { text }
+    }
+
+    /// Whether a text starts with a name that keeps its spelling: a custom one, or one such as "app-1".
+    fn starts_with_name(&self, text: &str) -> bool {
+        let custom = self.own.iter().map(|own| own.name.as_str()).chain(self.zones.iter().map(String::as_str));
+        custom.chain(["lb-", "app-", "cache-"]).any(|name| !name.is_empty() && text.starts_with(name))
     }
 
     /// Returns a machine's name for use within a sentence: "B", "Clients 1", "the operator".
@@ -372,7 +393,7 @@ fn with_plural_clients(text: String) -> String {
     const SUBJECT: &str = "Clients ";
     const REGULAR: [&str; 9] =
         ["sends", "receives", "issues", "stops", "resumes", "loses", "freezes", "believes", "rejects"];
-    let Some(start) = text.find(SUBJECT) else { return text };
+    let Some(start) = text.find(SUBJECT).filter(|start| !text[..*start].ends_with("write from ")) else { return text };
     let rest = &text[start + SUBJECT.len()..];
     let rest = rest.strip_prefix("now ").or_else(|| rest.strip_prefix("still ")).unwrap_or(rest);
     let (at, verb) = (text.len() - rest.len(), rest.split(' ').next().unwrap_or_default());

@@ -33,6 +33,12 @@ pub fn label(lang: Lang, status: Option<ServiceStatus>, now: SimTime) -> String 
     }
 }
 
+/// Says how many answers come from a fallback: "30 % fallback".
+pub fn fallbacks(lang: Lang, share: Share) -> String {
+    let percent = (100 * share.good).div_ceil(share.all).min(100);
+    say!(lang, "{percent} % fallback", "{percent}% 降级")
+}
+
 /// Rounds the share of a degraded service to a percentage that can't be read as down or up.
 pub fn whole_percent(share: Share) -> u64 {
     ((200 * share.good + share.all) / (2 * share.all)).clamp(1, 98)
@@ -58,6 +64,7 @@ pub fn degradation(lang: Lang, degradation: Degradation) -> String {
         Degradation::ReadsOnly => words!(lang, "only reads succeed", "只能读，不能写").into(),
         Degradation::WritesOnly => words!(lang, "only writes succeed", "只能写，不能读").into(),
         Degradation::Overload => words!(lang, "the nodes are overloaded", "节点过载").into(),
+        Degradation::Limited => words!(lang, "excess requests are rejected", "超出容量的请求被拒绝").into(),
         _ => words!(lang, "some requests fail", "部分请求失败").into(),
     }
 }
@@ -158,6 +165,9 @@ texts! {
     availability: "Availability so far", "累计可用性";
     served: "served", "成功";
     failed: "failed", "失败";
+    fallback: "fallback", "降级";
+    fallback_help: "Requests that a fallback answered, such as an expired cache entry. They count as served.",
+        "由降级逻辑（如过期缓存）响应的请求，算作成功。";
 }
 
 /// Returns the fixed texts of the status and the timeline's chart.

@@ -15,9 +15,11 @@ mod problem;
 mod registry;
 mod released_log;
 mod sentinels;
+mod service;
 
 use ha_lab_engine::scenario::{Action, ActionError, Run, Scenario, Target, presets};
 use ha_lab_sim::{CloseReason, Event, Fault, Loss, MachineId, Origin, Retention, SimTime, Status, Ticket, Wire};
+use ha_lab_systems::ha::ingress::VrrpTimer;
 use ha_lab_systems::ha::message::{Brief, Command, InSync, Kind, OpKind, Pos, Refusal, RequestId, Timer};
 use ha_lab_systems::ha::note::{AgentNote, Deferral, FencedBy, Note, Outcome, Stale, StepDown};
 use ha_lab_systems::ha::{Ha, Layout};
@@ -79,7 +81,8 @@ fn check_sentence(context: &str, render: impl Fn(Lang) -> String) {
         assert!(!text.ends_with("..") && !text.ends_with("。。"), "{context}: {text}");
         if lang == Lang::En {
             assert!(
-                !text.starts_with(|c: char| c.is_ascii_lowercase()),
+                !text.starts_with(|c: char| c.is_ascii_lowercase())
+                    || ["lb-", "app-", "cache-"].iter().any(|name| text.starts_with(name)),
                 "{context} starts with a lowercase letter: {text}"
             );
         }
@@ -251,6 +254,10 @@ fn every_fault_is_a_sentence_in_both_languages() {
         Fault::Mend(m(11), a),
         Fault::partition(13, |machine| machine.number() % 3),
         Fault::Heal,
+        Fault::CutBetween(0b011, 0b100),
+        Fault::MendBetween(0b011, 0b100),
+        Fault::Command(a, Command::ServiceCrash),
+        Fault::Command(a, Command::ServiceStart),
         Fault::Command(a, Command::FireTimer(Timer::Silence)),
         Fault::Loss(a, m(1), 200_000),
         Fault::Loss(a, m(1), 0),
@@ -330,7 +337,10 @@ fn every_message_and_wire_event_is_a_sentence_in_both_languages() {
     }
 }
 
-const KINDS: [Kind; 29] = [
+const KINDS: [Kind; 32] = [
+    Kind::Advert,
+    Kind::CacheUpdate,
+    Kind::Miss,
     Kind::ReadRequest,
     Kind::WriteRequest,
     Kind::Done,
@@ -362,7 +372,12 @@ const KINDS: [Kind; 29] = [
     Kind::Promote,
 ];
 
-const TIMERS: [Timer; 30] = [
+const TIMERS: [Timer; 35] = [
+    Timer::ReadOnly,
+    Timer::Vrrp(VrrpTimer::Advert),
+    Timer::Vrrp(VrrpTimer::MasterDown),
+    Timer::Vrrp(VrrpTimer::Script),
+    Timer::Vrrp(VrrpTimer::Announce),
     Timer::Heartbeat,
     Timer::Silence,
     Timer::Canvass,
@@ -583,6 +598,15 @@ fn actions_and_action_errors_are_well_formed() {
         Action::ForceNewCluster { on: Target::Node(0) },
         Action::ManagerFull { full: true },
         Action::ManagerFull { full: false },
+        Action::ServiceCrash { on: Target::LoadBalancer(0) },
+        Action::Slow { on: Target::Dependency, permille: 50_000 },
+        Action::Gray { on: Target::App(1), hang: true },
+        Action::Freeze { on: Target::Cache(0) },
+        Action::MachineCrash { on: Target::Ingress },
+        Action::CutZones { between: (0, 1) },
+        Action::MendZones { between: (0, 1) },
+        Action::MoveTraffic { zone: Some(1) },
+        Action::MoveTraffic { zone: None },
     ];
     for case in &actions {
         for lang in Lang::ALL {

@@ -33,6 +33,10 @@ pub enum Trigger {
     QuorumLost,
     LeaderLost,
     Reconfigured,
+    TooManyFailures,
+    WaitOver,
+    TrialsFail,
+    TrialsSucceed,
 }
 
 impl Trigger {
@@ -65,6 +69,10 @@ impl Trigger {
             Self::QuorumLost => words!(lang, "quorum lost", "失去多数派"),
             Self::LeaderLost => words!(lang, "leader lost", "与领导者失联"),
             Self::Reconfigured => words!(lang, "reconfig", "成员变更"),
+            Self::TooManyFailures => words!(lang, "too many failures", "失败率过高"),
+            Self::WaitOver => words!(lang, "wait is over", "等待结束"),
+            Self::TrialsFail => words!(lang, "trial calls fail", "试探失败"),
+            Self::TrialsSucceed => words!(lang, "trial calls succeed", "试探成功"),
         }
     }
 }

@@ -92,6 +92,12 @@ pub fn fault_at(lang: Lang, at: SimTime, fault: &Fault<Ha>, names: &Names) -> St
     names.finish(lang, say!(lang, "At {at}, {fault}.", "运行到 {at}时，{fault}。"))
 }
 
+/// Names the loss of a zone that started an outage.
+pub fn zone_down_at(lang: Lang, at: SimTime, zone: u8, names: &Names) -> String {
+    let (at, zone) = (rounded_time(lang, at), names.zone(lang, zone));
+    names.finish(lang, say!(lang, "At {at}, {zone} loses power.", "运行到 {at}时，{zone} 整体断电。"))
+}
+
 /// Names the cause of an outage that no fault started.
 pub fn without_fault(lang: Lang, at: SimTime, cause: measure::Cause) -> String {
     let at = rounded_time(lang, at);
@@ -189,9 +195,26 @@ pub fn setting_name(lang: Lang, ending: &str) -> Option<&'static str> {
         "/to_clients/lo_us" => words!(lang, "Latency to clients", "客户端延迟"),
         "/clients/timeout_us" => words!(lang, "Client timeout", "客户端超时"),
         "/claim/ttl_us" => words!(lang, "Lease TTL", "租约时长（TTL）"),
-        "/dns/ttl_us" => words!(lang, "DNS TTL", "DNS 缓存时间（TTL）"),
-        "/proxy/check_us" | "/check/interval_us" => words!(lang, "Health check interval", "健康检查间隔"),
+        "/dns/ttl_us" | "/ingress/dns/ttl_us" => words!(lang, "DNS TTL", "DNS 缓存时间（TTL）"),
+        "/proxy/check_us"
+        | "/check/interval_us"
+        | "/load_balancers/check/interval_us"
+        | "/dns/check/interval_us"
+        | "/global_balancer/check/interval_us" => words!(lang, "Health check interval", "健康检查间隔"),
         "/degrade/after_us" => words!(lang, "Replication timeout", "复制等待超时"),
+        "/clients/circuit_breaker" => words!(lang, "Circuit breaker at the clients", "客户端熔断器"),
+        "/database/circuit_breaker" => words!(lang, "Circuit breaker for the database", "对数据库的熔断器"),
+        "/dependency/call/circuit_breaker" => {
+            words!(lang, "Circuit breaker for the dependency", "对非核心依赖的熔断器")
+        }
+        "/dependency/call/bulkhead" => words!(lang, "Bulkhead for the dependency", "对非核心依赖的舱壁隔离"),
+        "/dependency/call/timeout_us" => words!(lang, "Timeout for the dependency", "非核心依赖的超时"),
+        "/database/timeout_us" => words!(lang, "Database timeout", "数据库超时"),
+        "/load_balancers/rate_limit" => words!(lang, "Rate limit at the load balancers", "负载均衡器限流"),
+        "/app/worker/shed_after_us" => words!(lang, "Load shedding", "过载丢弃"),
+        "/app/nodes" => words!(lang, "App servers", "应用服务器数量"),
+        "/cache/nodes" => words!(lang, "Cache nodes", "缓存节点数量"),
+        "/circuit_breaker/open_us" => words!(lang, "Circuit breaker's wait", "熔断时长"),
         _ => return None,
     })
 }

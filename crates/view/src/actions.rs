@@ -1,11 +1,12 @@
 //! The action buttons: which faults and commands the page offers for a machine, a link or the whole system.
 
 use ha_lab_engine::scenario::{Action, Target};
-use ha_lab_sim::MachineId;
-use ha_lab_systems::ha::action::{ANY, Menu, TargetsMut};
+use ha_lab_sim::{MachineId, Status, World};
+use ha_lab_systems::ha::action::{ANY, Menu, TargetsMut, USUAL};
 use ha_lab_systems::ha::cluster::EnsembleConfig;
-use ha_lab_systems::ha::{Config, Layout};
-use ha_lab_text::{Label, Lang, Names, Terminology, action_label, choice_among};
+use ha_lab_systems::ha::ingress::Ingress;
+use ha_lab_systems::ha::{Config, Ha, Layout, Node, Part};
+use ha_lab_text::{Label, Lang, Names, Terminology, about, action_label, choice_among};
 
 /// The buttons for one kind of action.
 #[derive(Clone, Debug, PartialEq)]
@@ -31,13 +32,68 @@ pub(super) fn is_offered(action: &Action, layout: &Layout) -> bool {
         Action::PoisonWrite | Action::FireTimer { .. } => !layout.is_pool(),
         Action::Switchover { .. } => layout.data.len() > 1 && !has_balancers,
         Action::Promote { .. } => layout.data.len() > 1 && !has_balancers && !has_members,
-        Action::Drain { .. } | Action::Ready { .. } => has_balancers,
+        Action::Drain { .. } | Action::Ready { .. } => !drainable(layout).is_empty(),
+        Action::MoveTraffic { .. } => layout.service.ingress.is_some(),
         Action::Join { .. } | Action::Leave { .. } => has_balancers && has_members,
         Action::CancelScheduled { .. } | Action::RestoreScheduled { .. } => false,
         Action::AddNode => layout.data.len() > 1 || has_balancers,
         Action::AcceptLoss { .. } => has_members,
         _ => true,
     }
+}
+
+/// Returns the machines that a balancer or the ingress can drain.
+pub(super) fn drainable(layout: &Layout) -> Vec<MachineId> {
+    let service = &layout.service;
+    let groups = [
+        (service.ingress.is_some(), layout.entry_points()),
+        (!service.load_balancers.is_empty(), &service.apps),
+        (!layout.balancers.is_empty(), &layout.data),
+    ];
+    groups.into_iter().filter(|(has_balancer, _)| *has_balancer).flat_map(|(_, machines)| machines).copied().collect()
+}
+
+/// Returns the machines on which keepalived runs.
+pub(super) fn with_keepalived(config: &Config) -> &[MachineId] {
+    if config.ingress.as_ref().and_then(Ingress::vrrp).is_some() { config.layout.entry_points() } else { &[] }
+}
+
+/// Whether a machine serves requests in a service's tiers, so that it can have a gray failure.
+pub(super) fn is_tier_server(part: Part) -> bool {
+    matches!(part, Part::App(_) | Part::Cache(_) | Part::Dependency)
+}
+
+/// How much the shortcut in a machine's menu slows it down, in thousandths.
+const SLOW_PERMILLE: u32 = 50_000;
+
+/// Returns the items of a machine's menu in a service: each fault that is typical of it, or that fault's repair.
+pub fn shortcuts(world: &World<Ha>, machine: MachineId, lang: Lang) -> Vec<(String, Action)> {
+    let (layout, state) = (&world.config().layout, world.machine(machine));
+    let Some(process) = state.process().filter(|_| state.status() == Status::Up && world.config().is_service()) else {
+        return Vec::new();
+    };
+    let on = Target::of(layout, machine);
+    let mut actions = Vec::new();
+    if let Some(keepalived) = process.keepalived() {
+        actions.push(if keepalived.is_program_up() { Action::ServiceCrash { on } } else { Action::Restart { on } });
+    }
+    if is_tier_server(layout.part(machine)) {
+        actions.push(Action::Slow { on, permille: if state.slow_permille() == USUAL { SLOW_PERMILLE } else { USUAL } });
+        actions.push(if process.is_gray() { Action::Recover { on } } else { Action::Gray { on, hang: false } });
+    }
+    let mut balancers = world.machines().filter_map(|(_, other)| other.process().and_then(Node::balancer));
+    let backend = balancers
+        .find_map(|balancer| Some(balancer.backends()[balancer.nodes().iter().position(|id| *id == machine)?]));
+    actions.extend(backend.map(|backend| if backend.draining { Action::Ready { on } } else { Action::Drain { on } }));
+    let name = |action: &Action| {
+        let amount = if matches!(action, Action::Slow { .. }) {
+            choice_among(lang, action, &Names::PLAIN)
+        } else {
+            String::new()
+        };
+        about(lang, action_label(lang, action).name, &amount)
+    };
+    actions.into_iter().map(|action| (name(&action), action)).collect()
 }
 
 /// Returns the buttons for the actions of `menu` that apply to the system and pass `filter`.
@@ -59,7 +115,13 @@ fn buttons(
 pub fn on_machine(config: &Config, machine: MachineId, lang: Lang) -> Vec<ActionButton> {
     let on = Target::of(&config.layout, machine);
     let menu = Menu { heir: Some(on), shards: config.shards(), ..Menu::of(on) };
+    let part = config.layout.part(machine);
+    let has_no_disk = is_tier_server(part) || matches!(part, Part::LoadBalancer(_) | Part::Ingress);
     buttons(menu, &config.layout, (lang, &Names::PLAIN), |action, targets| match (action, targets) {
+        (Action::ServiceCrash { .. }, _) => with_keepalived(config).contains(&machine),
+        (Action::Drain { .. } | Action::Ready { .. }, _) => drainable(&config.layout).contains(&machine),
+        (Action::Gray { .. } | Action::Recover { .. }, _) if is_tier_server(part) => true,
+        (Action::WipeDisk { .. } | Action::DiskFull { .. } | Action::SlowDisk { .. }, _) if has_no_disk => false,
         (Action::RestoreBackup { .. }, _) if config.nodes.backup.is_none() => false,
         (Action::FireTimer { .. }, _) => {
             matches!(on, Target::Node(_) | Target::Member(_) | Target::Witness | Target::Sentinel(_) | Target::Operator)
@@ -88,11 +150,15 @@ pub fn on_system(layout: &Layout, zones: usize, names: &Names, lang: Lang) -> Ve
     let menu = Menu { zones: zones as u8, ..Menu::of(Target::Master) };
     let is_like_etcd =
         [Some(names.dialect), names.manager.map(|(dialect, _)| dialect)].contains(&Some(Terminology::Raft));
-    let mut buttons = buttons(menu, layout, (lang, names), |_, targets| {
+    let mut buttons = buttons(menu, layout, (lang, names), |action, targets| {
+        if matches!(action, Action::MoveTraffic { .. }) {
+            return zones > 0;
+        }
         is_like_etcd && matches!(targets, TargetsMut::Manager)
             || matches!(
                 targets,
                 TargetsMut::Zone(_)
+                    | TargetsMut::ZoneLink(..)
                     | TargetsMut::Network
                     | TargetsMut::Nodes
                     | TargetsMut::Clients
@@ -136,9 +202,9 @@ fn partitions(layout: &Layout, names: &Names, lang: Lang) -> Vec<(String, Action
                 .first()
                 .map(|client| (format!("{} | {rest}", names.name(lang, *client)), vec![Target::of(layout, *client)])),
         );
-    } else if let Some(client) = layout.clients.first() {
-        let group = vec![Target::Master, Target::of(layout, *client)];
-        let name = format!("{master} + {} | {rest}", names.name(lang, *client));
+    } else if let Some(caller) = layout.database_callers().next() {
+        let group = vec![Target::Master, Target::of(layout, caller)];
+        let name = format!("{master} + {} | {rest}", names.name(lang, caller));
         sides.push((name, group));
     }
     if layout.balancers.is_empty() {

@@ -9,11 +9,12 @@ use ha_lab_engine::player::Player;
 use ha_lab_engine::scenario::{Scenario, parse, to_value};
 use ha_lab_systems::sort;
 use ha_lab_text::compare::when_off;
+use ha_lab_text::why::setting_name;
 use ha_lab_text::{Lang, about};
 use serde_json::{Value, json};
 
 use super::diagnosis::{Diagnosis, timeouts};
-use super::form::{self, Control, Field, Page, Unit, chosen};
+use super::form::{self, Control, Draft, Field, Page, Unit, chosen};
 
 /// A scenario that differs from the current one in one setting.
 #[derive(Clone, Debug, PartialEq)]
@@ -51,10 +52,37 @@ const RANKED_SETTINGS: [&str; 22] = [
     "/pre_vote",
     "/check_quorum",
 ];
+/// The settings of a service to vary. They come before the others.
+const SERVICE_SETTINGS: [&str; 13] = [
+    "/database/circuit_breaker",
+    "/dependency/call/bulkhead",
+    "/dependency/call/circuit_breaker",
+    "/skip_dependency",
+    "/clients/circuit_breaker",
+    "/load_balancers/rate_limit",
+    "/app/worker/shed_after_us",
+    "/cache/coalesce",
+    "/stale_cache",
+    "/service/cache",
+    "/app/nodes",
+    "/keepalived/preempt",
+    "/steering",
+];
+
 /// Maximum number of alternatives.
 const MAX_ALTERNATIVES: usize = 14;
 /// The form pages that affect the system's behavior.
-const PAGES: [Page; 6] = [Page::System, Page::Replication, Page::Failover, Page::Balancer, Page::Router, Page::Clients];
+const PAGES: [Page; 9] = [
+    Page::System,
+    Page::Replication,
+    Page::Failover,
+    Page::Balancer,
+    Page::Router,
+    Page::Clients,
+    Page::Apps,
+    Page::Cache,
+    Page::Dependency,
+];
 
 /// Maximum number of alternatives for the settings behind an outage.
 const MAX_BEHIND_OUTAGE: usize = 3;
@@ -96,15 +124,19 @@ impl Suggestions {
 
 /// Returns alternatives to a scenario, most instructive first. Each changes one setting.
 pub fn alternatives(scenario: &Scenario, lang: Lang) -> Vec<Alternative> {
-    let document = to_value(scenario);
+    let is_service = scenario.is_service();
+    // A service's protection is left out of the document while it is off.
+    let document = if is_service { Draft::of(scenario).document().clone() } else { to_value(scenario) };
+    let ranked =
+        || SERVICE_SETTINGS.iter().filter(|ending| is_service && is_useful(ending, scenario)).chain(&RANKED_SETTINGS);
     let mut found: Vec<(usize, Alternative)> = Vec::new();
     for field in PAGES.into_iter().flat_map(|page| form::fields(&document, page, lang)) {
-        let Some(rank) = RANKED_SETTINGS.iter().position(|ending| field.pointer.ends_with(ending)) else { continue };
+        let Some(rank) = ranked().position(|ending| field.pointer.ends_with(ending)) else { continue };
         for (value, explain) in other_values(&field, document.pointer(&field.pointer).unwrap_or(&Value::Null), lang) {
             let mut changed = document.clone();
             let Some(slot) = changed.pointer_mut(&field.pointer) else { continue };
             *slot = value;
-            let name = about(lang, field.label.name, &value_text(&field, &changed, lang));
+            let name = about(lang, name_of(&field, lang), &value_text(&field, &changed, lang));
             // Skip invalid combinations.
             let Ok(scenario) = parse(&changed.to_string()) else { continue };
             if !found.iter().any(|(_, other)| other.scenario == scenario) {
@@ -114,6 +146,22 @@ pub fn alternatives(scenario: &Scenario, lang: Lang) -> Vec<Alternative> {
     }
     sort::by_key(&mut found, |(rank, _)| *rank);
     found.into_iter().map(|(_, alternative)| alternative).take(MAX_ALTERNATIVES).collect()
+}
+
+/// Whether a service has the tier that a fallback needs.
+fn is_useful(ending: &str, scenario: &Scenario) -> bool {
+    let service = scenario.service.as_ref();
+    match ending {
+        "/skip_dependency" => service.is_some_and(|service| service.dependency.is_some()),
+        "/stale_cache" => service.is_some_and(|service| service.cache.is_some()),
+        _ => true,
+    }
+}
+
+/// Returns a field's name. Every hop of a service has the same settings, so theirs say which hop it is.
+fn name_of(field: &Field, lang: Lang) -> &'static str {
+    let ending = SERVICE_SETTINGS.iter().find(|ending| field.pointer.ends_with(**ending));
+    ending.and_then(|ending| setting_name(lang, ending)).unwrap_or(field.label.name)
 }
 
 /// Returns the other values to try for a field, each with its explanation.
@@ -164,7 +212,8 @@ pub struct Change {
 
 /// Returns every setting in which two scenarios differ.
 pub fn changes(sides: [&Scenario; 2], lang: Lang) -> Vec<Change> {
-    let documents = sides.map(to_value);
+    let is_service = sides.iter().any(|side| side.is_service());
+    let documents = sides.map(|side| if is_service { Draft::of(side).document().clone() } else { to_value(side) });
     let mut changes: Vec<(String, Change)> = Vec::new();
     let pages = Page::TABS.iter().copied().filter(|page| *page != Page::About);
     for page in pages {
@@ -178,20 +227,22 @@ pub fn changes(sides: [&Scenario; 2], lang: Lang) -> Vec<Change> {
             let values = documents.each_ref().map(|document| value_text(field, document, lang));
             // If both chose the same variant, only its options differ, and those have their own fields.
             if values[0] != values[1] {
-                changes.push((field.pointer.clone(), Change { name: field.label.name, of: values }));
+                changes.push((field.pointer.clone(), Change { name: name_of(field, lang), of: values }));
             }
         }
     }
     changes.into_iter().map(|(_, change)| change).collect()
 }
 
-/// Returns the other scenarios in `catalog` that have the same kind of system, with their indexes.
+/// Returns the other scenarios in `catalog` that have the same kind of system, or are services too, with their indexes.
 pub fn similar_scenarios<'a>(
     scenario: &'a Scenario,
     catalog: &'a [Scenario],
 ) -> impl Iterator<Item = (usize, &'a Scenario)> {
-    let is_similar =
-        move |other: &Scenario| discriminant(&other.system) == discriminant(&scenario.system) && other != scenario;
+    let is_similar = move |other: &Scenario| {
+        let is_same_system = discriminant(&other.system) == discriminant(&scenario.system);
+        other.is_service() == scenario.is_service() && (is_same_system || scenario.is_service()) && other != scenario
+    };
     catalog.iter().enumerate().filter(move |(_, other)| is_similar(other))
 }
 

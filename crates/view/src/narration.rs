@@ -2,6 +2,8 @@
 //!
 //! Both are read from the state of the machines and from the service's status, so they hold for any settings.
 
+mod service;
+
 use ha_lab_engine::explain::{ActualState, Belief, Quorum, Trouble, beliefs, can_communicate, configuration, troubles};
 use ha_lab_engine::player::{Player, RecordedEvent};
 use ha_lab_sim::{Event, MachineId, Micros, SimTime, Status, World};
@@ -14,7 +16,7 @@ use ha_lab_systems::measure::{Degradation, Level, ServiceIncident, ServiceStatus
 use ha_lab_text::caption::{Caption, Impact, Situation, Step};
 
 use super::lease::Lease;
-use super::{current_routes, nodes};
+use super::nodes;
 
 /// The caption and the failover's progress.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -67,13 +69,16 @@ impl Narration {
         } else {
             (incident.and_then(|incident| recovery(player, incident)).unwrap_or_else(|| steady_state(world)), None)
         };
+        let (situation, also) = service::refine(player, situation, incident);
         let has_failed_over = matches!(situation, Situation::Recovered(_, Some(_)));
         let progress =
             (current.is_some() || has_failed_over).then(|| Progress { steps: steps(player, current), current });
         // Requests that a fault has broken may not have timed out yet.
         let is_early = current.is_some() || harmed_since(player, before(player, world.config().clients.timeout_us));
         let impact = if impact == Impact::Up && is_early && !has_failed_over { Impact::Unknown } else { impact };
-        Self { caption: Caption::new(situation, impact, recorder.lost()), progress }
+        let mut caption = Caption::new(situation, impact, recorder.lost());
+        caption.also = also;
+        Self { caption, progress }
     }
 }
 
@@ -254,7 +259,7 @@ fn redirection(player: &Player, master: MachineId) -> Option<(Situation, Option<
     let world = player.world();
     let is_reached =
         |(from, to): &(MachineId, Option<MachineId>)| *to == Some(master) && can_communicate(world, *from, master);
-    let is_routed = world.config().shards() > 1 || current_routes(world).iter().all(is_reached);
+    let is_routed = world.config().shards() > 1 || service::routes_to_master(world).iter().all(is_reached);
     let is_recent = events_after(player, before(player, 2 * world.config().clients.timeout_us)).any(|record| {
         matches!(record.event, Event::Note { note: Note::BecameMaster { .. } | Note::Routed { .. }, .. })
     });

@@ -104,6 +104,7 @@ fn action(form: &mut Form, at: &str, targets: &Targets, is_allowed: impl Fn(&Act
         form.add(&at, label, Control::Choice(choices), true);
     };
     match template.as_mut().map(|action| action.row(ANY, ANY).whom) {
+        Some(TargetsMut::Machine(_)) if tag == "service_crash" => target(form, "on", s.on, &targets.subjects_of(&tag)),
         Some(TargetsMut::Machine(_)) => target(form, "on", s.on, &targets.all_targets()),
         Some(TargetsMut::Node(_)) => target(form, "on", s.on, &targets.subjects_of(&tag)),
         Some(TargetsMut::Server(_)) => target(form, "on", s.on, &targets.servers()),
@@ -277,7 +278,7 @@ fn kinds(current: &Value, targets: &Targets, lang: Lang) -> Vec<(Action, Choice)
         Action::MoveTraffic { .. } => {
             targets.layout.service.ingress.is_some() && !targets.scenario.network.zones.is_empty()
         }
-        Action::Drain { .. } | Action::Ready { .. } => !targets.subjects_of("drain").is_empty(),
+        Action::ServiceCrash { .. } => !targets.subjects_of("service_crash").is_empty(),
         Action::AddMember { .. }
         | Action::RemoveMember { .. }
         | Action::ForceNewCluster { .. }
@@ -290,7 +291,9 @@ fn kinds(current: &Value, targets: &Targets, lang: Lang) -> Vec<(Action, Choice)
     let entry = |(group, amounts): (Group, Vec<Action>)| {
         let mut action = amounts.into_iter().next()?;
         let tag = variant(&to_value(&action)).to_owned();
-        if let TargetsMut::Node(on) = action.row(ANY, ANY).whom {
+        if let (TargetsMut::Node(on), _) | (TargetsMut::Machine(on), "service_crash") =
+            (action.row(ANY, ANY).whom, tag.as_str())
+        {
             *on = keep(&targets.subjects_of(&tag));
         }
         let contents = to_value(&action);

@@ -15,6 +15,7 @@ use ha_lab_systems::ha::inspect::Role;
 use ha_lab_systems::ha::note::Note;
 use ha_lab_text::Trigger;
 
+pub(crate) use self::layouts::breaker_diagram;
 pub use self::layouts::{diagram, raft_diagram, zab_diagram};
 use super::geometry::{Point, Rect};
 
@@ -49,6 +50,12 @@ pub enum State {
     Looking,
     /// Synchronizing with the leader (Zab).
     Joining,
+    /// A circuit breaker that lets calls pass.
+    Closed,
+    /// A circuit breaker that rejects calls.
+    Open,
+    /// A circuit breaker that lets trial calls pass.
+    HalfOpen,
 }
 
 impl State {
@@ -217,8 +224,8 @@ mod tests {
 
     const WIDTH: f64 = 352.0;
 
-    fn all() -> [Diagram; 3] {
-        [diagram(WIDTH), raft_diagram(WIDTH), zab_diagram(WIDTH)]
+    fn all() -> [Diagram; 4] {
+        [diagram(WIDTH), raft_diagram(WIDTH), zab_diagram(WIDTH), breaker_diagram(WIDTH)]
     }
 
     #[test]

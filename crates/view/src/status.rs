@@ -19,6 +19,13 @@ pub fn served_share(recorder: &MetricsRecorder, now: SimTime) -> Option<Share> {
     Share::of(served, served + traffic.iter().map(|bucket| bucket.failed).sum::<u64>())
 }
 
+/// Returns the share of the recent requests that a fallback answered, if there were any.
+pub fn fallback_share(recorder: &MetricsRecorder, now: SimTime) -> Option<Share> {
+    let recent = recorder.tiers()?.recent(now);
+    let fallbacks = recent.fallbacks().map(|(_, count)| count).sum();
+    Share::of(fallbacks, recent.requests().max(fallbacks)).filter(|_| fallbacks > 0)
+}
+
 /// Returns the indexes of the outages that deserve a breakdown. It leaves out the flapping after an outage: those with
 /// the same fault and no failover that are less than half as long.
 pub fn main_outages(recorder: &MetricsRecorder, now: SimTime) -> Vec<usize> {

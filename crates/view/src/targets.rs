@@ -8,6 +8,7 @@ use ha_lab_systems::ha::{Layout, Shape};
 use ha_lab_text::{Lang, SystemRoles, machine_choice, missing_choice, role_label, short_choice, with_own_name};
 use serde_json::Value;
 
+use super::actions::{drainable, is_tier_server, with_keepalived};
 use super::form::Choice;
 
 /// The maximum size of a target's JSON, in bytes.
@@ -67,18 +68,19 @@ impl Targets {
 
     /// Returns the targets of the action with this name, which acts on data nodes. Some also act on a service's servers.
     pub(super) fn subjects_of(&self, action: &str) -> Vec<Target> {
-        let (layout, service) = (&self.layout, &self.layout.service);
-        let (mut targets, servers) = match action {
-            "gray" | "recover" => {
-                (self.data(), [&service.apps, &service.caches, service.dependency.as_slice()].concat())
-            }
+        let layout = &self.layout;
+        let (mut targets, mut servers) = match action {
+            "gray" | "recover" => (
+                self.data(),
+                layout.parts().into_iter().filter(|(_, part)| is_tier_server(*part)).map(|(id, _)| id).collect(),
+            ),
             "drain" | "ready" => {
-                let apps = if service.load_balancers.is_empty() { &[] } else { &service.apps[..] };
-                let entry_points = if service.ingress.is_some() { layout.entry_points() } else { &[] };
-                (if layout.balancers.is_empty() { Vec::new() } else { self.data() }, [apps, entry_points].concat())
+                (if layout.balancers.is_empty() { Vec::new() } else { self.data() }, drainable(layout))
             }
+            "service_crash" => (Vec::new(), with_keepalived(&self.scenario.config(0)).to_vec()),
             _ => (self.data(), Vec::new()),
         };
+        servers.retain(|machine| !layout.data.contains(machine));
         targets.extend(servers.into_iter().map(|machine| Target::of(layout, machine)));
         targets
     }

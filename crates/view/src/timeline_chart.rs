@@ -36,6 +36,8 @@ struct Column {
     value: f64,
     /// The failed requests, which are stacked on the value.
     failed: f64,
+    /// The part of the value that fallbacks answered.
+    fallbacks: f64,
 }
 
 /// The chart of one run.
@@ -56,7 +58,8 @@ impl TimelineChart {
                 ChartKind::Latency => (latency_us(traffic, index), 0.0),
                 ChartKind::Availability => (bucket.availability.map_or(1.0, Share::fraction), 0.0),
             };
-            Column { from: bucket.from, until: bucket.until, value, failed }
+            let fallbacks = if kind == ChartKind::Requests { value * fallback_share(traffic, index) } else { 0.0 };
+            Column { from: bucket.from, until: bucket.until, value, failed, fallbacks }
         };
         let columns: Vec<Column> = traffic.iter().enumerate().map(column).collect();
         let heights = columns.iter().map(|column| column.value + column.failed);
@@ -90,6 +93,12 @@ impl TimelineChart {
     pub fn failed_area(&self, scale: Scale) -> Option<String> {
         let has_failures = self.columns.iter().any(|column| column.failed > 0.0);
         has_failures.then(|| self.polygon(scale, |column| column.value, |column| column.value + column.failed))
+    }
+
+    /// Returns the upper part of [`area`](Self::area) that fallbacks answered. `None` if they answered nothing.
+    pub fn fallback_area(&self, scale: Scale) -> Option<String> {
+        let has_fallbacks = self.columns.iter().any(|column| column.fallbacks > 0.0);
+        has_fallbacks.then(|| self.polygon(scale, |column| column.value - column.fallbacks, |column| column.value))
     }
 
     fn polygon(&self, scale: Scale, bottom: impl Fn(&Column) -> f64, top: impl Fn(&Column) -> f64) -> String {
@@ -144,6 +153,12 @@ fn rates(traffic: &[TrafficBucket], index: usize) -> (f64, f64) {
         .or_else(|| traffic[..index].iter().rev().find_map(failed_share))
         .unwrap_or(0.0);
     (rate * (1.0 - failed), rate * failed)
+}
+
+/// Returns the share of the answers within half a second of a bucket that came from fallbacks.
+fn fallback_share(traffic: &[TrafficBucket], index: usize) -> f64 {
+    let sum = |count: fn(&TrafficBucket) -> u64| second_around(traffic, index).0.iter().map(count).sum::<u64>();
+    sum(|bucket| bucket.fallbacks) as f64 / sum(|bucket| bucket.served).max(1) as f64
 }
 
 /// Returns a bucket's mean latency. A bucket without any results takes the latency of a neighbour.

@@ -1,13 +1,18 @@
 //! The timeline's marks: faults, repairs, commands and promotions, each with a label in words.
 
+mod service;
+
 use ha_lab_engine::player::RecordedEvent;
 use ha_lab_engine::scenario::ScheduleEntry;
 use ha_lab_sim::{Event, Fault, MachineId, Origin, SimTime};
 use ha_lab_systems::ha::action::{ANY, Row};
 use ha_lab_systems::ha::inspect::short_name;
+use ha_lab_systems::ha::message::Command;
 use ha_lab_systems::ha::note::Note;
 use ha_lab_systems::ha::{Ha, Impact, Layout, about};
-use ha_lab_text::{Lang, Names, action_label, fault_mark, promotion_mark};
+use ha_lab_text::{
+    Lang, Names, action_label, breaker_mark, fault_mark, promotion_mark, traffic_mark, vip_mark, zone_mark,
+};
 
 use crate::schedule_marks::list_names;
 
@@ -27,8 +32,10 @@ pub enum MarkKind {
     Cut,
     /// Any other fault.
     Fault,
-    /// A node became master.
+    /// A node became master, or a machine took over the virtual IP.
     Promotion,
+    /// A circuit breaker opened.
+    Breaker,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -37,6 +44,19 @@ enum What {
     Promotion,
     /// A scheduled command, by its name.
     Command(&'static str),
+    /// A machine took over the virtual IP.
+    Vip,
+    /// The first circuit breaker opened (`true`), or the last one closed.
+    Breaker(bool),
+}
+
+/// An event that gets a mark.
+#[derive(Clone, Copy, Debug)]
+struct Marked {
+    at: SimTime,
+    order: u64,
+    what: What,
+    machine: Option<MachineId>,
 }
 
 /// A mark on the timeline.
@@ -51,31 +71,42 @@ pub struct TimelineMark {
     what: What,
     /// The names of the machines that it concerns.
     names: Vec<String>,
+    /// The same machines, as a bit set.
+    machines: u32,
+    /// The labels of a mark that stands for a whole zone.
+    zone: Option<[String; 2]>,
 }
 
 impl TimelineMark {
     fn new(at: SimTime, order: Option<u64>, what: What, names: Vec<String>) -> Self {
         let kind = match what {
-            What::Promotion => MarkKind::Promotion,
+            What::Promotion | What::Vip => MarkKind::Promotion,
+            What::Breaker(true) => MarkKind::Breaker,
+            What::Breaker(false) => MarkKind::Repair,
             What::Command(_) => MarkKind::Order,
             What::Fault(_, fault) => match (Impact::of(&fault), fault) {
                 (Impact::Repair, _) => MarkKind::Repair,
                 (Impact::Order, _) => MarkKind::Order,
                 (_, Fault::Freeze(_)) => MarkKind::Freeze,
-                (_, Fault::Cut(..) | Fault::Partition(_)) => MarkKind::Cut,
+                (_, Fault::Cut(..) | Fault::CutBetween(..) | Fault::Partition(_)) => MarkKind::Cut,
                 _ => MarkKind::Fault,
             },
         };
-        Self { at, order, kind, what, names }
+        Self { at, order, kind, what, names, machines: 0, zone: None }
     }
 
     /// Returns the label in words, and its short form, which only names the machines.
     pub fn labels(&self, lang: Lang) -> [String; 2] {
+        if let Some(labels) = &self.zone {
+            return labels.clone();
+        }
         let names = list_names(&self.names);
         let words = match &self.what {
             What::Fault(origin, fault) => fault_mark(lang, *origin, fault, &names),
             What::Promotion => promotion_mark(lang, &names),
             What::Command(name) => (*name).to_owned(),
+            What::Vip => vip_mark(lang, &names),
+            What::Breaker(is_open) => breaker_mark(lang, *is_open).to_owned(),
         };
         [words, names]
     }
@@ -96,23 +127,35 @@ impl<'a> MarkWriter<'a> {
     }
 
     /// Returns the marks of the latest `events`, followed by those of the `scheduled` actions. Promotions up to `setup_ends` are
-    /// left out. Marks with the same time and kind become one, which lists all their machines.
+    /// left out. Marks with the same time and kind become one, which lists all their machines or names their zone.
     pub fn marks<'r>(
         self,
         events: impl DoubleEndedIterator<Item = &'r RecordedEvent>,
         setup_ends: SimTime,
         scheduled: impl Iterator<Item = &'r ScheduleEntry>,
     ) -> Vec<TimelineMark> {
-        let newest: Vec<_> =
-            events.rev().filter_map(|event| self.for_event(event, setup_ends)).take(MAX_MARKS).collect();
+        let (mut marked, mut tiers) = (Vec::new(), service::Marker::default());
+        for record in events {
+            marked.extend(self.what(record, setup_ends));
+            tiers.read(record, &mut marked);
+        }
+        let newest = marked[marked.len().saturating_sub(MAX_MARKS)..].iter().map(|marked| self.for_event(*marked));
         let mut marks: Vec<TimelineMark> = Vec::new();
-        for next in newest.into_iter().rev().chain(scheduled.take(MAX_MARKS).map(|entry| self.for_entry(entry))) {
+        for next in newest.chain(scheduled.take(MAX_MARKS).map(|entry| self.for_entry(entry))) {
             match marks.iter_mut().rev().take_while(|mark| mark.at == next.at).find(|mark| mark.kind == next.kind) {
                 Some(mark) => {
                     let new: Vec<_> = next.names.into_iter().filter(|name| !mark.names.contains(name)).collect();
                     mark.names.extend(new);
+                    mark.machines |= next.machines;
                 }
                 None => marks.push(next),
+            }
+        }
+        for mark in &mut marks {
+            if let What::Fault(_, fault @ (Fault::PowerLoss(_) | Fault::Restart(_))) = mark.what {
+                let is_down = matches!(fault, Fault::PowerLoss(_));
+                mark.zone =
+                    self.names.whole_zone(mark.machines).map(|zone| zone_mark(self.lang, zone, is_down, self.names));
             }
         }
         marks
@@ -126,20 +169,26 @@ impl<'a> MarkWriter<'a> {
         }
     }
 
-    fn for_event(self, record: &RecordedEvent, setup_ends: SimTime) -> Option<TimelineMark> {
+    fn what(self, record: &RecordedEvent, setup_ends: SimTime) -> Option<Marked> {
         let (what, machine) = match record.event {
+            Event::Fault { fault: Fault::Command(at, Command::Drain(_) | Command::Ready(_)), .. }
+                if self.layout.service.ingress == Some(at) =>
+            {
+                (What::Command(traffic_mark(self.lang)), None)
+            }
             Event::Fault { origin, fault } => (What::Fault(origin, fault), about(&fault)),
             Event::Note { machine, note: Note::BecameMaster { .. }, .. } if record.at > setup_ends => {
                 (What::Promotion, Some(machine))
             }
             _ => return None,
         };
-        Some(TimelineMark::new(
-            record.at,
-            Some(record.order),
-            what,
-            machine.into_iter().map(|machine| self.name(machine)).collect(),
-        ))
+        Some(Marked { at: record.at, order: record.order, what, machine })
+    }
+
+    fn for_event(self, Marked { at, order, what, machine }: Marked) -> TimelineMark {
+        let names = machine.into_iter().map(|machine| self.name(machine)).collect();
+        let machines = machine.map_or(0, |machine| 1 << machine.index());
+        TimelineMark { machines, ..TimelineMark::new(at, Some(order), what, names) }
     }
 
     fn for_entry(self, entry: &ScheduleEntry) -> TimelineMark {

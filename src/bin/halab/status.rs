@@ -19,6 +19,7 @@ pub fn status_json(status: Option<ServiceStatus>) -> Value {
         Degradation::ReadsOnly => "reads_only",
         Degradation::WritesOnly => "writes_only",
         Degradation::Overload => "overload",
+        Degradation::Limited => "limited",
         _ => "scattered",
     });
     json!({

@@ -69,7 +69,7 @@ struct Side {
 /// The outcomes of requests that haven't finished on the other side yet.
 #[derive(Clone, Debug)]
 struct Outcomes {
-    /// Whether reads count. They do only in stateless systems, where all requests are alike.
+    /// Whether reads count. They do in stateless systems, where all requests are alike, and in services, whose tiers can fail any request.
     reads: bool,
     ended: LiteMap<RequestId, (SimTime, Outcome)>,
 }
@@ -89,7 +89,8 @@ impl Sink<Ha> for Outcomes {
 impl Side {
     fn new(Session { scenario, seed, actions, .. }: Session) -> Self {
         let mut run = Run::new(&scenario, seed);
-        let outcomes = Outcomes { reads: !run.shape().stores_data, ended: LiteMap::new() };
+        let outcomes =
+            Outcomes { reads: !run.shape().stores_data || scenario.service.is_some(), ended: LiteMap::new() };
         let mut sinks = (MetricsRecorder::new(run.world().config()), outcomes);
         run.start(&mut (&mut sinks as &mut dyn Sink<Ha>));
         Self { run, sinks, actions, done: 0 }

@@ -32,6 +32,8 @@ pub enum Metric {
     ReadMedian,
     /// The 99th percentile of read latency.
     ReadSlowest,
+    /// Requests that a fallback answered.
+    Fallbacks,
 }
 
 /// The value of a metric.
@@ -61,7 +63,7 @@ impl Metric {
     fn higher_is_worse(self) -> Option<bool> {
         match self {
             Self::Availability => Some(false),
-            Self::Failovers => None,
+            Self::Failovers | Self::Fallbacks => None,
             _ => Some(true),
         }
     }
@@ -111,7 +113,7 @@ type RowSpec = (Metric, bool, fn(&Metrics) -> Option<MetricValue>);
 pub fn side_by_side(metrics: [&Metrics; 2]) -> Vec<Row> {
     let time =
         |response: Option<Response>, pick: fn(Response) -> Micros| response.map(|times| MetricValue::Time(pick(times)));
-    let specs: [RowSpec; 8] = [
+    let specs: [RowSpec; 9] = [
         (Metric::Availability, true, |run| run.availability.time.map(MetricValue::Share)),
         (Metric::Downtime, true, |run| run.availability.time.map(|_| MetricValue::Time(run.downtime_us))),
         (Metric::LongestOutage, false, |run| Some(MetricValue::Time(run.achieved_recovery_us.unwrap_or(0)))),
@@ -122,6 +124,7 @@ pub fn side_by_side(metrics: [&Metrics; 2]) -> Vec<Row> {
         (Metric::Unserved, true, |run| {
             Some(MetricValue::Count(run.writes.failed + run.writes.unknown + run.reads.failed))
         }),
+        (Metric::Fallbacks, false, |run| Some(MetricValue::Count(run.fallbacks))),
     ];
     let has_any = |values: [Option<MetricValue>; 2]| values.into_iter().flatten().any(|amount| amount.number() != 0);
     let counted =

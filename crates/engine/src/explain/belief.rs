@@ -3,6 +3,7 @@
 //! Beliefs are read directly from process state. Correct beliefs aren't reported.
 
 use ha_lab_sim::{MachineId, Micros, Status, World};
+use ha_lab_systems::ha::ingress::{Ingress, VrrpState};
 use ha_lab_systems::ha::inspect::Role;
 use ha_lab_systems::ha::master_standby::{DataNode, GrayFailure};
 use ha_lab_systems::ha::message::{NodeTimer, Timer};
@@ -335,6 +336,7 @@ fn misrouted_requests(world: &World<Ha>) -> Vec<Belief> {
     let shape = config.shape();
     // An ensemble member forwards requests to the leader.
     let must_lead = shape.masters == Masters::One && shape.decider != Decider::Members;
+    let calls_apps = !layout.service.apps.is_empty() && layout.service.load_balancers.is_empty();
     let mut mistaken = Vec::new();
     let mut check = |sender: MachineId, target: MachineId, leads: bool| {
         if let Some(state) = actual_state(world, sender, target, leads)
@@ -345,6 +347,15 @@ fn misrouted_requests(world: &World<Ha>) -> Vec<Belief> {
     };
     for (id, machine) in world.machines().filter(|(_, machine)| machine.status() == Status::Up) {
         match machine.process().map(|process| &process.kind) {
+            // Without a load balancer or an ingress, clients call each app server in turn.
+            Some(NodeKind::Client(_)) if config.ingress.is_none() && calls_apps => {
+                layout.service.apps.iter().for_each(|to| check(id, *to, false));
+            }
+            Some(NodeKind::App(app)) => {
+                if let Some(hop) = app.next_hop() {
+                    check(id, hop, must_lead && layout.data_index(hop).is_some());
+                }
+            }
             Some(NodeKind::Client(client)) => {
                 if let Some(hop) = client.next_hop() {
                     check(id, hop, must_lead && layout.data_index(hop).is_some());
@@ -354,8 +365,8 @@ fn misrouted_requests(world: &World<Ha>) -> Vec<Belief> {
             Some(NodeKind::Gateway(gateway)) => {
                 (0..config.shards()).filter_map(|shard| gateway.route(shard)).for_each(|to| check(id, to, false));
             }
-            Some(NodeKind::Balancer(balancer)) => {
-                let backends = layout.data.iter().zip(balancer.backends());
+            Some(NodeKind::Balancer(balancer)) if gets_requests(world, id) => {
+                let backends = balancer.nodes().iter().zip(balancer.backends());
                 backends.filter(|(_, backend)| balancer.sends_to(backend)).for_each(|(to, _)| check(id, *to, false));
             }
             _ => {}
@@ -369,6 +380,22 @@ fn misrouted_requests(world: &World<Ha>) -> Vec<Belief> {
     grouped(mistaken).into_iter().map(belief).collect()
 }
 
+/// Whether a balancer forwards requests. DNS doesn't, and neither does one that no client group uses behind an ingress.
+fn gets_requests(world: &World<Ha>, balancer: MachineId) -> bool {
+    let config = world.config();
+    let process = |id: MachineId| world.machine(id).process();
+    match config.ingress {
+        Some(Ingress::Keepalived(_)) => {
+            let keepalived = process(balancer).and_then(Node::keepalived);
+            keepalived.is_none_or(|keepalived| keepalived.state() == VrrpState::Master && keepalived.is_program_up())
+        }
+        Some(Ingress::Dns(_)) => {
+            config.layout.clients.iter().any(|id| process(*id).and_then(|it| it.client()?.next_hop()) == Some(balancer))
+        }
+        _ => true,
+    }
+}
+
 /// Finds nodes with a gray failure.
 fn gray_failures(world: &World<Ha>) -> Vec<Belief> {
     let gray = |id: &MachineId| {
@@ -376,13 +403,12 @@ fn gray_failures(world: &World<Ha>) -> Vec<Belief> {
         let process = machine.process().filter(|process| machine.status() == Status::Up && process.is_gray())?;
         let hangs = match &process.kind {
             NodeKind::Member(member) => member.trouble() == GrayFailure::Hangs,
-            NodeKind::Worker(worker) => worker.trouble() == GrayFailure::Hangs,
+            _ if let Some(worker) = process.worker() => worker.trouble() == GrayFailure::Hangs,
             _ => process.data_nodes().any(|node| node.trouble() == GrayFailure::Hangs),
         };
         Some(Belief::Healthy { who: *id, hangs })
     };
-    let layout = &world.config().layout;
-    layout.data.iter().chain(&layout.members).filter_map(gray).collect()
+    world.machines().filter_map(|(id, _)| gray(&id)).collect()
 }
 
 /// Maps a data node's timer to the timer of the process that hosts it.

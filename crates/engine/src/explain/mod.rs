@@ -36,6 +36,7 @@ mod pending_write;
 mod quorum;
 #[cfg(test)]
 mod tests;
+mod tiers;
 mod trouble;
 
 pub use belief::{ActualState, Belief, StopReason, beliefs};
@@ -47,12 +48,13 @@ use ha_lab_systems::ha::config::Decision;
 use ha_lab_systems::ha::inspect::{best_standby, current_master};
 use ha_lab_systems::ha::note::Note;
 use ha_lab_systems::ha::shape::Masters;
-use ha_lab_systems::measure::{self, Health, Level, SplitBrain};
+use ha_lab_systems::measure::{self, Degradation, Health, Level, MetricsRecorder, SplitBrain};
 pub use manager::{manager, member, registry, session_time_left};
 pub use obstacle::{Obstacle, Votes, why_not_master};
 pub use outlook::Outlook;
 pub use pending_write::{LagReason, PendingWrite, WriteBlocker, oldest_write, oldest_write_of};
 pub use quorum::{Quorum, can_communicate, can_vote, configuration, voters};
+pub use tiers::{Condition, ConditionKind, conditions};
 pub use trouble::{Trouble, troubles};
 
 pub use crate::compat::explain::*;
@@ -121,6 +123,8 @@ pub struct Explanation {
     pub beliefs: Vec<Belief>,
     /// Other current problems.
     pub troubles: Vec<Trouble>,
+    /// What is happening in a service's tiers and zones, most important first.
+    pub conditions: Vec<Condition>,
     /// How long the leader would have to be silent for its failure to be detected.
     pub notice_us: Option<Micros>,
     /// If there is no master, the best candidate and what blocks its promotion.
@@ -156,6 +160,7 @@ impl Explanation {
             notice_us: leader.and_then(|leader| notice_us(world, leader)),
             beliefs: beliefs(world),
             troubles: troubles(world),
+            conditions: conditions_at(player),
             obstacle: if has_roles && leader.is_none() { best_candidate() } else { None },
             write: oldest_write(world).filter(|_| !matches!(status, ServiceStatus::Served | ServiceStatus::Unknown)),
             lost: player.metrics_recorder().lost(),
@@ -173,7 +178,30 @@ impl Explanation {
             && self.split.is_none()
             && self.beliefs.is_empty()
             && self.troubles.is_empty()
+            && self.conditions.is_empty()
             && self.forecast.next.is_none()
+    }
+}
+
+/// Returns the [`conditions`] at the playhead. Overload is left out once the service is up and its queues are short.
+pub fn conditions_at(player: &Player) -> Vec<Condition> {
+    let recorder = player.metrics_recorder();
+    let Some(traffic) = recorder.tiers() else { return Vec::new() };
+    let mut found = conditions(player.world(), traffic);
+    let is_up = recorder.status(player.now()).is_some_and(|status| status.level == Level::Up);
+    if is_up && !tiers::has_queues(player.world()) {
+        found.retain(|condition| condition.kind() != ConditionKind::Overload);
+    }
+    found
+}
+
+/// Returns whether writes succeed. A service is judged by its status, because its single probes are often slow or rejected.
+fn write_health(recorder: &MetricsRecorder, now: SimTime) -> Health {
+    match recorder.tiers().and_then(|_| recorder.status(now)).map(|status| (status.level, status.degradation)) {
+        None => recorder.service(now).writes,
+        Some((Level::Up, _)) => Health::Up,
+        Some((Level::Down, _) | (_, Some(Degradation::ReadsOnly))) => Health::Down,
+        Some(_) => Health::PartlyDown,
     }
 }
 
@@ -183,7 +211,7 @@ fn service_status(player: &Player) -> ServiceStatus {
         return ServiceStatus::Unknown;
     }
     let service = recorder.service(now);
-    match service.writes {
+    match write_health(recorder, now) {
         Health::Up => ServiceStatus::Served,
         Health::Unanswered { since } => ServiceStatus::Unanswered { since },
         Health::Failing => ServiceStatus::Failing,

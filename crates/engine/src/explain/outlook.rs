@@ -7,17 +7,18 @@ use std::rc::Rc;
 
 use ha_lab_sim::{Event, Micros, Origin, SimTime, Status, World};
 use ha_lab_systems::ha::cluster::registry;
+use ha_lab_systems::ha::ingress::VrrpState;
 use ha_lab_systems::ha::inspect::Role;
 use ha_lab_systems::ha::master_standby::DataNode;
 use ha_lab_systems::ha::message::Timer;
 use ha_lab_systems::ha::note::{FencedBy, Note};
 use ha_lab_systems::ha::shards::Database;
-use ha_lab_systems::ha::{Config, Ha, sentinel};
+use ha_lab_systems::ha::{Config, Ha, sentinel, service};
 use ha_lab_systems::measure::Health;
 
 use super::belief::beliefs;
-use super::limits;
 use super::trouble::lossy_link;
+use super::{limits, write_health};
 use crate::player::{Lookahead, Player, RecordedEvent};
 
 /// The near future of a run.
@@ -62,7 +63,7 @@ impl Outlook {
             world.machines().filter_map(|(_, machine)| machine.process()?.data()?.deferral(machine.local(now)));
         let longest_wait_us = longest_wait_us.chain(deferred.map(|(_, left_us)| left_us));
         let longest_wait_us = longest_wait_us.max().unwrap_or(0).min(limits::LONGEST_TIMER_US) + limits::AFTER_TIMER_US;
-        let serves = player.metrics_recorder().service(now).writes == Health::Up;
+        let serves = write_health(player.metrics_recorder(), now) == Health::Up;
         Self {
             run: Rc::clone(world.config()),
             branch: player.branch(),
@@ -101,7 +102,7 @@ impl Outlook {
                 self.horizon = self.horizon.max(horizon_after(record, self.from));
             }
             self.processed = ahead.story().len();
-            let writes = ahead.metrics_recorder().service(self.until).writes;
+            let writes = write_health(ahead.metrics_recorder(), self.until);
             let serves = writes == Health::Up;
             self.failed_at = (writes >= Health::Failing).then_some(self.until).or(self.failed_at);
             self.partly_since = self.partly_since.or(Some(self.until)).filter(|_| writes == Health::PartlyDown);
@@ -258,6 +259,12 @@ pub(super) fn is_key_event(event: &Event<Ha>) -> bool {
             Note::Sentinel(note) => {
                 !matches!(note, sentinel::Note::MadeReplica { .. } | sentinel::Note::TriesFailover { .. })
             }
+            Note::Service(note) => matches!(
+                note,
+                service::Note::Vrrp { state: VrrpState::Master, .. }
+                    | service::Note::UsesFront { .. }
+                    | service::Note::Breaker { .. }
+            ),
             Note::Fenced { by, .. } => matches!(by, FencedBy::PowerCut | FencedBy::Lease | FencedBy::Operator),
             Note::Suspected { .. }
             | Note::NoMaster { .. }

@@ -4,6 +4,7 @@ use ha_lab_sim::{MachineId, Micros, Status, World};
 use ha_lab_systems::ha::config::Durability;
 use ha_lab_systems::ha::master_standby::{DataNode, GrayFailure, Master};
 use ha_lab_systems::ha::message::{OpKind, RequestId, Timer};
+use ha_lab_systems::ha::service::Tier;
 use ha_lab_systems::ha::{Ha, Node, NodeKind};
 
 use super::belief::{ActualState, StopReason};
@@ -65,6 +66,8 @@ pub enum WriteBlocker {
         /// The master.
         master: MachineId,
     },
+    /// The write is queued or being handled in the tiers in front of the data system.
+    InService,
 }
 
 /// The reason a replica lacks a write.
@@ -121,6 +124,12 @@ fn blocker(world: &World<Ha>, clients: MachineId, target: MachineId, id: Request
     if let Some(found) = log_blocker(world, id) {
         return found;
     }
+    let layout = &world.config().layout;
+    let call_of = |app: &MachineId| {
+        let mut calls = world.machine(*app).process()?.app()?.pending();
+        Some((*app, calls.find(|pending| pending.id == id)?.target?))
+    };
+    let (clients, target) = layout.service.apps.iter().find_map(call_of).unwrap_or((clients, target));
     // The next hop, if the target forwards requests.
     let next = match world.machine(target).process().map(|process| &process.kind) {
         Some(NodeKind::Proxy(proxy)) => proxy.target(),
@@ -140,11 +149,13 @@ fn blocker(world: &World<Ha>, clients: MachineId, target: MachineId, id: Request
     let to = next.unwrap_or(target);
     let hangs = |process: &Node| match &process.kind {
         NodeKind::Member(member) => member.trouble() == GrayFailure::Hangs,
-        NodeKind::Worker(worker) => worker.trouble() == GrayFailure::Hangs,
+        _ if let Some(worker) = process.worker() => worker.trouble() == GrayFailure::Hangs,
         _ => process.data_nodes().any(|node| node.trouble() == GrayFailure::Hangs),
     };
     if world.machine(to).process().is_some_and(hangs) {
         WriteBlocker::Hangs { node: to }
+    } else if !layout.service.apps.is_empty() && layout.tier(layout.part(to)) <= Tier::Dependency {
+        WriteBlocker::InService
     } else {
         WriteBlocker::OnItsWay { to }
     }

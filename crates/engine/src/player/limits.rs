@@ -17,6 +17,9 @@ pub const MACHINE_BYTES: usize = 6 << 10;
 /// The approximate size of a pending message or timer, including its request's state in clients, load balancers and the
 /// metrics recorder.
 pub const PENDING_BYTES: usize = 320;
+/// The approximate size of an item's slot in a cache node.
+pub(super) const CACHE_ENTRY_BYTES: usize = 24;
+
 /// The minimum span of recent events available after a seek, if the run is that old.
 pub const LOOK_BACK_US: Micros = 5_000_000;
 /// The target number of events between checks of the frame's time budget.

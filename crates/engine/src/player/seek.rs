@@ -213,7 +213,8 @@ impl Player {
     fn checkpoint(&mut self) -> Checkpoint {
         let bytes = self.run.share_and_count_memory()
             + self.run.layout().machines() * limits::MACHINE_BYTES
-            + self.run.world().pending() * limits::PENDING_BYTES;
+            + (self.run.world().pending() + self.run.queued_requests()) * limits::PENDING_BYTES
+            + self.run.cache_entries() * limits::CACHE_ENTRY_BYTES;
         Checkpoint {
             run: self.run.clone(),
             instant: self.recorder.instant.clone(),

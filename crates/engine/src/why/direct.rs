@@ -2,9 +2,10 @@
 
 use ha_lab_sim::{Event, Fault, Loss, MachineId, Origin, Retention, SimTime, Status};
 use ha_lab_systems::ha::cluster::{raft, registry, zab};
+use ha_lab_systems::ha::ingress::VrrpTimer;
 use ha_lab_systems::ha::message::Timer;
 use ha_lab_systems::ha::note::Note;
-use ha_lab_systems::ha::{Ha, Impact};
+use ha_lab_systems::ha::{Ha, Impact, service};
 
 use super::CauseKind;
 use super::walk::{Link, Walk};
@@ -36,6 +37,7 @@ impl TimerKind {
             | Timer::Ttl
             | Timer::Tally
             | Timer::Sentinel
+            | Timer::Vrrp(VrrpTimer::Advert | VrrpTimer::Script)
             | Timer::Raft(R::Heartbeat)
             | Timer::Zab(Z::HalfTick | Z::Notify)
             | Timer::Registry(G::KeepAlive | G::Tick | G::Look) => Self::Periodic,
@@ -49,6 +51,7 @@ impl TimerKind {
             | Timer::Passed
             | Timer::Shutdown
             | Timer::Session(_)
+            | Timer::Vrrp(VrrpTimer::MasterDown)
             | Timer::Raft(R::Election | R::Lease | R::Quorum | R::Transfer)
             | Timer::Zab(Z::Silence | Z::Stage)
             | Timer::Registry(G::Claim | G::Lease(_) | G::Retry) => Self::Timeout,
@@ -184,6 +187,7 @@ impl Walk<'_> {
                     | Note::Decided { .. }
                     | Note::Fenced { .. }
                     | Note::Sentinel(_)
+                    | Note::Service(service::Note::Vrrp { .. })
                     | Note::Raft(raft::Note::BecameLeader { .. })
                     | Note::Zab(zab::Note::Looking { .. } | zab::Note::Established { leading: true, .. })
             )
@@ -230,6 +234,8 @@ impl Walk<'_> {
             match fault {
                 Fault::Cut(a, b) if pair.contains(&(a, b)) => return Some(record.order),
                 Fault::Partition(groups) if group(groups, from) != group(groups, to) => return Some(record.order),
+                Fault::CutBetween(..) if fault.separates(from, to) => return Some(record.order),
+                Fault::MendBetween(a, b) if Fault::<Ha>::CutBetween(a, b).separates(from, to) => return None,
                 Fault::Mend(a, b) if (a, b) == (from, to) => return None,
                 Fault::Partition(_) | Fault::Heal => return None,
                 _ => {}

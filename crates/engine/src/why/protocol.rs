@@ -3,9 +3,10 @@
 
 use ha_lab_sim::{Event, MachineId};
 use ha_lab_systems::ha::cluster::{registry, zab};
-use ha_lab_systems::ha::message::{Brief, Kind};
+use ha_lab_systems::ha::ingress::VrrpTimer;
+use ha_lab_systems::ha::message::{Brief, Kind, Timer};
 use ha_lab_systems::ha::note::{Note, StepDown};
-use ha_lab_systems::ha::{Ha, sentinel};
+use ha_lab_systems::ha::{Ha, sentinel, service};
 
 use super::CauseKind;
 use super::direct::TimerKind;
@@ -89,10 +90,21 @@ impl Walk<'_> {
                 by(worker(from), &|note| matches!(note, Note::SwitchoverBegan { .. }))
             }
             Note::Registry(registry::Note::Registered { worker: index, .. }) => self.up(worker(index), before),
+            Note::Service(service::Note::Vrrp { .. }) if self.ran_script(replayed) => {
+                own_note(&|note| matches!(note, Note::Service(service::Note::Program { .. })))
+            }
+            // The request that finds the queue full is not what has filled it.
+            Note::QueueFull { .. } if self.config.is_service() => self.unrepaired_fault(&[], before),
             Note::Sentinel(emitted) => return self.sentinel(replayed, machine, &emitted),
             _ => None,
         };
         self.or_step(replayed, found, Vec::new())
+    }
+
+    /// Whether an event was caused by a run of keepalived's tracked script.
+    fn ran_script(&self, replayed: &Replayed) -> bool {
+        let trigger = replayed.cause.and_then(|cause| self.find(cause));
+        trigger.is_some_and(|it| matches!(it.record.event, Event::Fired { timer: Timer::Vrrp(VrrpTimer::Script), .. }))
     }
 
     fn sentinel(&self, replayed: &Replayed, machine: MachineId, emitted: &sentinel::Note) -> Link {

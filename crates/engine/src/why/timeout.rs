@@ -4,7 +4,7 @@ use ha_lab_sim::{Event, Fault, MachineId, Scope, SimTime, Status};
 use ha_lab_systems::ha::cluster::{raft, registry, zab};
 use ha_lab_systems::ha::message::{Brief, Command, Kind, NodeTimer, Timer};
 use ha_lab_systems::ha::note::{AgentNote, Note};
-use ha_lab_systems::ha::{Ha, Impact, remedy};
+use ha_lab_systems::ha::{Ha, Impact, Part, remedy, service};
 use ha_lab_systems::sort;
 
 use super::CauseKind;
@@ -18,7 +18,12 @@ impl Walk<'_> {
         let before = replayed.record.order;
         match timer {
             Timer::CheckTimeout(index) => {
-                return self.silence_cause(replayed, machine, &[layout.data[usize::from(index)]]);
+                let checked = match layout.part(machine) {
+                    Part::Ingress => layout.entry_points(),
+                    Part::LoadBalancer(_) => &layout.service.apps,
+                    _ => &layout.data,
+                };
+                return self.silence_cause(replayed, machine, &[checked[usize::from(index)]]);
             }
             Timer::Registry(registry::Timer::Lease(worker)) => {
                 return self.silence_cause(replayed, machine, &[layout.data[usize::from(worker)]]);
@@ -127,20 +132,23 @@ impl Walk<'_> {
             if matches!(delivery.record.event, Event::Lost { .. }) {
                 return Some(delivery.record.order);
             }
-            let forwarded = after.find(|replayed| match replayed.record.event {
+            // An app server makes its calls in later steps, one after another, and waits for the last.
+            let is_app = self.config.layout.service.apps.contains(&to);
+            let mut calls = after.filter(|replayed| match replayed.record.event {
                 Event::Sent { from, brief: next, .. } => {
                     from == to
-                        && replayed.cause == Some(delivery.record.order)
+                        && (replayed.cause == Some(delivery.record.order) || is_app && next.canary == brief.canary)
                         && is_request(next.kind)
                         && next.number == brief.number
                 }
                 _ => false,
             });
+            let forwarded = if is_app { calls.last() } else { calls.next() };
             let Some(forwarded) = forwarded else {
                 return self
                     .stopped(to, sent.record.at, before)
                     .or_else(|| self.unavailable_since(to, before))
-                    .or_else(|| self.unrepaired_fault(&self.config.layout.data, before));
+                    .or_else(|| self.unrepaired_fault(&[&self.config.layout.data[..], &[to]].concat(), before));
             };
             sent = *forwarded;
         }
@@ -168,6 +176,7 @@ impl Walk<'_> {
                 note,
                 Note::Health { up: false, .. }
                     | Note::NobodyIn
+                    | Note::Service(service::Note::Program { up: false })
                     | Note::ShuttingDown
                     | Note::SteppedDown { .. }
                     | Note::TurnedGray { .. }
@@ -202,7 +211,7 @@ impl Walk<'_> {
                 Event::Fault { fault, .. } if Impact::of(&fault) == Impact::Harm => {
                     let is_over = ha_lab_systems::ha::is_momentary(&fault)
                         || remedy(&fault).is_some_and(|remedy| repairs.contains(&remedy))
-                        || matches!(fault, Fault::Cut(..)) && repairs.contains(&Fault::Heal)
+                        || matches!(fault, Fault::Cut(..) | Fault::CutBetween(..)) && repairs.contains(&Fault::Heal)
                         || repaired_by_restart(&fault).is_some_and(|machine| started.contains(&machine));
                     if !is_over && concerns(&fault, machines) {
                         return Some(record.order);
@@ -250,5 +259,8 @@ fn is_request(kind: Kind) -> bool {
 /// Whether a message is client traffic, which says nothing about who is master.
 fn is_traffic(brief: &Brief) -> bool {
     brief.canary
-        || matches!(brief.kind, Kind::ReadRequest | Kind::WriteRequest | Kind::Done | Kind::NotMaster | Kind::Failed)
+        || matches!(
+            brief.kind,
+            Kind::ReadRequest | Kind::WriteRequest | Kind::Done | Kind::NotMaster | Kind::Failed | Kind::Miss
+        )
 }

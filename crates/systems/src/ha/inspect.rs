@@ -12,8 +12,9 @@ use super::master_standby::{DataNode, State};
 use super::message::Timer;
 use super::note::Note;
 use super::pool::{Balancer, Worker};
+use super::protection::Guard;
 use super::sentinel::Sentinel;
-use super::service::{App, Cache};
+use super::service::{App, Cache, Hop};
 use super::shards;
 use super::system::{Ha, Node, NodeKind};
 
@@ -169,6 +170,17 @@ impl Node {
     /// Returns keepalived, if it runs beside this process.
     pub fn keepalived(&self) -> Option<&Keepalived> {
         self.keepalived.as_deref()
+    }
+
+    /// Returns the overload protection of each hop on which this process makes calls.
+    pub fn guards(&self) -> impl Iterator<Item = (Hop, &Guard)> {
+        let guard = |hop| match hop {
+            Hop::Service => self.client().map(Client::guard),
+            Hop::Backends => self.balancer().map(Balancer::guard),
+            _ => self.app()?.guard(hop),
+        };
+        let hops = [Hop::Service, Hop::Backends, Hop::Database, Hop::Cache, Hop::Dependency];
+        hops.into_iter().filter_map(move |hop| Some((hop, guard(hop)?)))
     }
 
     /// Whether the process has a gray failure: it looks healthy, but requests fail or hang.

@@ -154,6 +154,8 @@ pub struct Metrics {
     pub split_brain_us: Micros,
     /// How often a worker acted as master of a shard that it no longer owned, according to the manager.
     pub stale_holders: u32,
+    /// Requests that a fallback answered. They count as served too.
+    pub fallbacks: u64,
     /// Writes.
     pub writes: Writes,
     /// Reads.

@@ -126,6 +126,10 @@ impl MetricsRecorder {
             (Part::Client(_), Note::Issued { key, .. } | Note::Finished { key, .. }) => {
                 self.shard_of[usize::from(*key)]
             }
+            // The tiers in front of the data system serve all shards.
+            (Part::Ingress | Part::LoadBalancer(_), _) | (_, Note::Service(_)) if note.is_story() => {
+                return self.shards.iter_mut().for_each(|recorder| recorder.note(at, machine, note, &mut self.records));
+            }
             _ => lane,
         };
         if let Some(recorder) = self.shards.get_mut(usize::from(shard)) {
@@ -393,6 +397,7 @@ impl MetricsRecorder {
             split_brains: self.records.split_brains.count(),
             split_brain_us: self.records.split_brains.split_us(now),
             stale_holders: stale_holders.sum(),
+            fallbacks: self.tiers().map_or(0, |tiers| tiers.total().fallbacks().map(|(_, count)| count).sum()),
             writes,
             reads,
             write_response,
@@ -416,7 +421,7 @@ impl Sink<Ha> for MetricsRecorder {
         self.now = at;
         self.status.event(at, event);
         if let Some(tiers) = &mut self.tiers {
-            tiers.event(at, event);
+            tiers.record(at, event);
         }
         match event {
             Event::Note { machine, lane, note } => self.note(at, *machine, *lane, note),

@@ -37,6 +37,12 @@ impl Phases {
             + self.repair_us
     }
 
+    /// Breaks down an outage that ends because requests go around a failed load balancer or app server.
+    pub(super) fn of_detour(started: SimTime, ended: SimTime, noticed: Option<SimTime>) -> Self {
+        let noticed = noticed.unwrap_or(ended).clamp(started, ended);
+        Self { detect_us: noticed.since(started), redirect_us: ended.since(noticed), ..Self::default() }
+    }
+
     /// Breaks an outage down into phases.
     ///
     /// - If a standby was promoted, its milestones give the phases.

@@ -60,6 +60,10 @@ pub(super) struct ShardRecorder {
     fences: bool,
     /// Whether Sentinels choose the master. Their choice then decides which log counts, whatever the epochs are.
     has_sentinels: bool,
+    /// Whether the system is a service, in which an outage can end because requests take another route.
+    is_service: bool,
+    /// When a client group last switched to another entry point.
+    switched_at: Option<SimTime>,
     now: SimTime,
     statuses: Vec<Option<Status>>,
     faults: Faults,
@@ -94,6 +98,8 @@ impl ShardRecorder {
             mode: config.nodes.replication.mode,
             fences: shape.decider != Decider::Members,
             has_sentinels: shape.decider == Decider::Sentinels,
+            is_service: config.is_service(),
+            switched_at: None,
             now: SimTime::ZERO,
             statuses: vec![None; parts.len()],
             faults: Faults::default(),

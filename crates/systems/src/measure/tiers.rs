@@ -2,7 +2,7 @@
 //!
 //! Each retry is a call of its own, so a tier's load can exceed the clients' request rate.
 
-use ha_lab_sim::{Event, MachineId, Micros, SimTime};
+use ha_lab_sim::{Event, MachineId, Micros, SimTime, Sink};
 use litemap::LiteMap;
 use serde::Serialize;
 
@@ -27,6 +27,8 @@ pub struct Calls {
     pub failed: u64,
     /// The total response time of the calls that were answered or missed.
     pub response_us: Micros,
+    /// The total time of the calls that failed.
+    pub failed_us: Micros,
 }
 
 impl Calls {
@@ -37,6 +39,7 @@ impl Calls {
             misses: self.misses + other.misses,
             failed: self.failed + other.failed,
             response_us: self.response_us + other.response_us,
+            failed_us: self.failed_us + other.failed_us,
         }
     }
 
@@ -52,6 +55,7 @@ pub struct TierCounts {
     links: LiteMap<(MachineId, MachineId), Calls>,
     failures: LiteMap<(MachineId, Failure), u64>,
     fallbacks: LiteMap<FallbackKind, u64>,
+    requests: u64,
 }
 
 impl TierCounts {
@@ -81,7 +85,13 @@ impl TierCounts {
         self.fallbacks.iter().map(|(kind, count)| (*kind, *count))
     }
 
+    /// Returns how many requests the clients have issued, not counting retries.
+    pub fn requests(&self) -> u64 {
+        self.requests
+    }
+
     fn add(&mut self, other: &Self) {
+        self.requests += other.requests;
         for (from, to, calls) in other.links() {
             let sum = self.links.entry((from, to)).or_default();
             *sum = sum.plus(calls);
@@ -103,6 +113,7 @@ impl TierCounts {
                     CallResult::Miss => calls.misses += 1,
                     CallResult::Failed(why) => {
                         calls.failed += 1;
+                        calls.failed_us += took_us;
                         return *self.failures.entry((to, why)).or_default() += 1;
                     }
                 }
@@ -122,16 +133,36 @@ pub struct TierRecorder {
     second: u64,
     current: TierCounts,
     previous: TierCounts,
+    before_previous: TierCounts,
     /// All seconds before the current one.
     earlier: TierCounts,
 }
 
 impl TierRecorder {
+    /// The period that [`recent`](Self::recent) covers.
+    pub const RECENT_US: Micros = 2 * SECOND_US;
+
     /// Returns the counts of the last whole second before `now`, which must not be before the last event.
     pub fn last_second(&self, now: SimTime) -> TierCounts {
         match (now.us() / SECOND_US).saturating_sub(self.second) {
             0 => self.previous.clone(),
             1 => self.current.clone(),
+            _ => TierCounts::default(),
+        }
+    }
+
+    /// Returns the counts of the last two whole seconds before `now`, which vary less than those of one.
+    pub fn recent(&self, now: SimTime) -> TierCounts {
+        let mut recent = self.second_before_last(now);
+        recent.add(&self.last_second(now));
+        recent
+    }
+
+    fn second_before_last(&self, now: SimTime) -> TierCounts {
+        match (now.us() / SECOND_US).saturating_sub(self.second) {
+            0 => self.before_previous.clone(),
+            1 => self.previous.clone(),
+            2 => self.current.clone(),
             _ => TierCounts::default(),
         }
     }
@@ -143,13 +174,14 @@ impl TierRecorder {
         total
     }
 
-    pub(super) fn event(&mut self, at: SimTime, event: &Event<Ha>) {
+    pub(super) fn record(&mut self, at: SimTime, event: &Event<Ha>) {
         match event {
             Event::Sent { from, to, brief, .. }
                 if matches!(brief.kind, Kind::ReadRequest | Kind::WriteRequest) && !brief.canary =>
             {
                 self.counts_at(at).links.entry((*from, *to)).or_default().sent += 1;
             }
+            Event::Note { note: Note::Issued { id, .. }, .. } if !id.canary => self.counts_at(at).requests += 1,
             Event::Note { machine, note: Note::Service(note), .. } => self.counts_at(at).note(*machine, *note),
             _ => {}
         }
@@ -157,10 +189,16 @@ impl TierRecorder {
 
     fn counts_at(&mut self, at: SimTime) -> &mut TierCounts {
         if at.us() / SECOND_US != self.second {
-            self.previous = self.last_second(at);
+            (self.before_previous, self.previous) = (self.second_before_last(at), self.last_second(at));
             self.earlier.add(&std::mem::take(&mut self.current));
             self.second = at.us() / SECOND_US;
         }
         &mut self.current
+    }
+}
+
+impl Sink<Ha> for TierRecorder {
+    fn event(&mut self, at: SimTime, _: u64, event: &Event<Ha>) {
+        self.record(at, event);
     }
 }

@@ -3,10 +3,11 @@
 use ha_lab_sim::{Event, MachineId, Micros, Status};
 use ha_lab_systems::ha::cluster::registry;
 use ha_lab_systems::ha::note::{FencedBy, Note, StepDown};
-use ha_lab_systems::ha::{Ha, sentinel};
+use ha_lab_systems::ha::protection::BreakerState;
+use ha_lab_systems::ha::{Ha, sentinel, service};
 
 use super::{countdown, master_word};
-use crate::{Lang, Names, Terminology, agent, event};
+use crate::{Lang, Names, Terminology, agent, event, tiers};
 
 /// Describes an upcoming key event.
 pub(super) fn key_event(lang: Lang, upcoming: &Event<Ha>, names: &Names) -> String {
@@ -174,6 +175,20 @@ fn routing(lang: Lang, actor: &str, note: &Note, names: &Names) -> Option<String
         Note::Reinstated { node } => {
             let node = name(node);
             say!(lang, "{actor} returns {node} to rotation", "{actor} 恢复向 {node} 转发请求")
+        }
+        Note::Service(service::Note::Vrrp { .. }) => say!(lang, "{actor} holds the virtual IP", "{actor} 持有虚拟 IP"),
+        Note::Service(service::Note::UsesFront { to }) => {
+            let to = name(to);
+            say!(lang, "requests from {actor} go to {to}", "{actor} 的请求改发给 {to}")
+        }
+        Note::Service(service::Note::Breaker { hop, state, .. }) => {
+            let callee = tiers::callee(lang, hop);
+            let change = match state {
+                BreakerState::Open => words!(lang, "opens", "打开"),
+                BreakerState::HalfOpen => words!(lang, "lets trial calls through", "放行试探请求"),
+                BreakerState::Closed => words!(lang, "closes", "关闭"),
+            };
+            say!(lang, "the circuit breaker from {actor} to {callee} {change}", "{actor} 对{callee}的熔断器{change}")
         }
         Note::NobodyIn => say!(lang, "{actor} has no available nodes left", "{actor} 已没有可用的节点"),
         _ => return None,

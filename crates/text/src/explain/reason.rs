@@ -246,6 +246,10 @@ pub fn waiting(lang: Lang, write: &PendingWrite, names: &Names) -> String {
             let to = name(*to);
             say!(lang, "it is in flight to or from {to}", "请求或响应正在与 {to} 之间传输")
         }
+        WriteBlocker::InService => {
+            words!(lang, "it is queued or being handled in front of the database", "请求还在数据库之前的各层排队或处理")
+                .to_owned()
+        }
         WriteBlocker::Hangs { node } => {
             let node = name(*node);
             say!(lang, "{node} has received it but does not respond", "{node} 已收到，但没有响应")

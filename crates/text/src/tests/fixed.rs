@@ -28,6 +28,7 @@ fn fixed_texts_are_well_formed() {
             crate::clip::ClipTexts::ALL,
             LessonTexts::ALL,
             compare::CompareTexts::ALL,
+            tier_facts::TierTexts::ALL,
             crate::why::WhyTexts::ALL,
             evaluate::EvaluateTexts::ALL,
             choose::ChooseTexts::ALL,

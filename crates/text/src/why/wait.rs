@@ -60,6 +60,38 @@ pub enum Wait {
     Network,
     /// The fault itself has to be repaired.
     Repair,
+    /// No machine holds the virtual IP.
+    Vrrp,
+    /// The virtual IP is on a machine whose service is down.
+    VipStuck,
+    /// The clients' ARP entry points to the wrong machine.
+    StaleArp,
+    /// DNS or the global balancer still uses a failed entry point.
+    Ingress,
+    /// Clients use a cached DNS answer.
+    DnsTtl,
+    /// All app servers are down.
+    NoApp,
+    /// Retries keep the app servers overloaded.
+    RetryStorm,
+    /// Cache misses overload the database.
+    Stampede,
+    /// Calls to the dependency tie up the workers.
+    SlowDependency,
+    /// Calls to the dependency fail.
+    Dependency,
+    /// Calls to the database tie up the workers.
+    Database,
+    /// A circuit breaker is open.
+    Breaker,
+    /// App servers reject writes.
+    ReadOnly,
+    /// A rate limit, a bulkhead or load shedding rejects requests.
+    Limited,
+    /// Requests that were in flight have to time out.
+    InFlight,
+    /// No majority is left outside a failed zone.
+    ZoneMajority,
 }
 
 impl Wait {
@@ -90,16 +122,32 @@ impl Wait {
             Self::ClientTimeout => words!(lang, "waiting for client timeouts", "等待客户端超时"),
             Self::Overload => words!(lang, "overload", "应对过载"),
             Self::Restore => words!(lang, "waiting for a restore", "等待备份恢复"),
-            Self::NoMajority => words!(lang, "waiting for a majority", "等待多数派恢复"),
+            Self::InFlight => words!(lang, "waiting for timeouts", "等待请求超时"),
+            Self::NoMajority | Self::ZoneMajority => words!(lang, "waiting for a majority", "等待多数派恢复"),
             Self::NoNode => words!(lang, "waiting for a restart", "等待节点重启"),
             Self::NoSuccessor => words!(lang, "waiting for an eligible node", "等待可接管的节点"),
             Self::NoRouter => words!(lang, "waiting for a restart", "等待入口恢复"),
             Self::NoStorage => words!(lang, "waiting for the storage", "等待存储恢复"),
             Self::Network => words!(lang, "waiting for the network", "等待网络恢复"),
+            Self::Vrrp => words!(lang, "the VRRP timeout", "等待 VRRP 超时"),
+            Self::VipStuck => words!(lang, "waiting for the virtual IP to move", "等待虚拟 IP 漂移"),
+            Self::StaleArp => words!(lang, "a stale ARP entry", "等待 ARP 缓存过期"),
+            Self::Ingress => words!(lang, "moving the traffic", "切换流量"),
+            Self::DnsTtl => words!(lang, "waiting for the DNS TTL", "等待 DNS 缓存过期"),
+            Self::NoApp => words!(lang, "waiting for a restart", "等待应用服务器恢复"),
+            Self::RetryStorm => words!(lang, "a retry storm", "重试风暴"),
+            Self::Stampede => words!(lang, "a cache stampede", "缓存失效后的回源"),
+            Self::SlowDependency => words!(lang, "waiting for the dependency", "等待非核心依赖"),
+            Self::Dependency => words!(lang, "waiting for the dependency", "等待非核心依赖恢复"),
+            Self::Database => words!(lang, "waiting for the database", "等待数据库"),
+            Self::Breaker => words!(lang, "an open circuit breaker", "熔断"),
+            Self::ReadOnly => words!(lang, "read-only mode", "只读模式"),
+            Self::Limited => words!(lang, "rejecting excess requests", "限流"),
         }
     }
 
     #[rustfmt::skip]
+    #[expect(clippy::too_many_lines, reason = "a flat table with one clause for each wait")]
     fn reason(self, lang: Lang) -> &'static str {
         match self {
             Self::Detection => words!(lang,
@@ -183,6 +231,54 @@ impl Wait {
             Self::Repair => words!(lang,
                 "failover doesn't help until the fault itself is repaired",
                 "故障本身排除之前，故障转移也无济于事"),
+            Self::Vrrp => words!(lang,
+                "a backup takes the virtual IP only when its timer for advertisements has expired",
+                "备用节点要等通告定时器超时，才会接管虚拟 IP"),
+            Self::VipStuck => words!(lang,
+                "keepalived keeps the virtual IP unless a tracked script finds the service down and lowers the priority enough",
+                "检测脚本没有发现服务退出、或优先级降得不够时，keepalived 不会让出虚拟 IP"),
+            Self::StaleArp => words!(lang,
+                "the machine that kept the virtual IP hasn't announced it again, so clients send to the other one",
+                "留住虚拟 IP 的机器没有重新发送免费 ARP，客户端仍把请求发给另一台"),
+            Self::Ingress => words!(lang,
+                "the ingress uses the failed machines until a health check or the operator takes them out",
+                "在健康检查或运维人员摘除之前，流量入口仍会使用故障机器"),
+            Self::DnsTtl => words!(lang,
+                "DNS has switched, but clients keep the old answer until its TTL expires",
+                "DNS 已切换，但客户端在 TTL 到期前仍使用旧地址"),
+            Self::NoApp => words!(lang,
+                "every app server is down",
+                "应用服务器全部宕机"),
+            Self::RetryStorm => words!(lang,
+                "the app servers work on requests that have already timed out, and each timeout brings a retry",
+                "应用服务器忙于处理已经超时的请求，而每次超时又带来一次重试"),
+            Self::Stampede => words!(lang,
+                "more reads miss the cache than the database can serve",
+                "未命中缓存的读请求太多，数据库处理不过来"),
+            Self::SlowDependency => words!(lang,
+                "each slow call keeps a worker busy, so other requests find none",
+                "每个慢调用都占着一个工作线程，其他请求无线程可用"),
+            Self::Dependency => words!(lang,
+                "a request fails when its call to the dependency does",
+                "对非核心依赖的调用一失败，整个请求就失败"),
+            Self::Database => words!(lang,
+                "calls to the database take so long that they tie up the workers and connections",
+                "数据库调用太慢，占满了工作线程和连接"),
+            Self::Breaker => words!(lang,
+                "the breaker rejects calls until its wait is over and trial calls succeed",
+                "等待结束且试探请求成功之前，熔断器会拒绝调用"),
+            Self::ReadOnly => words!(lang,
+                "after a failed write, an app server rejects writes for a while",
+                "写入失败后，应用服务器会在一段时间内拒绝写请求"),
+            Self::InFlight => words!(lang,
+                "requests that were on their way are lost, and fail when they time out",
+                "正在传输或处理的请求已丢失，要等到超时才会失败"),
+            Self::ZoneMajority => words!(lang,
+                "the remaining voters are not a majority, which takes three zones to prevent",
+                "剩下的投票节点不足多数；要避免这种情况，需要把它们分布在三个可用区"),
+            Self::Limited => words!(lang,
+                "some requests are rejected on purpose, so that the others succeed",
+                "主动拒绝一部分请求，以保证其余请求成功"),
         }
     }
 }

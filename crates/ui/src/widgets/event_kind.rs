@@ -1,8 +1,8 @@
 //! The categories of events, with their icons.
 
 use ha_lab_sim::{Event, Status};
-use ha_lab_systems::ha::Ha;
 use ha_lab_systems::ha::note::Note;
+use ha_lab_systems::ha::{Ha, service};
 use ha_lab_view::Impact;
 
 use crate::widgets::icons::Icon;
@@ -76,6 +76,7 @@ pub fn is_role_change(note: &Note) -> bool {
             | Note::SwitchoverFailed { .. }
             | Note::Restoring { .. }
             | Note::Registry(_)
+            | Note::Service(service::Note::Vrrp { .. } | service::Note::Breaker { .. })
             | Note::Raft(_)
             | Note::Zab(_)
     )

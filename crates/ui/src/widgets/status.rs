@@ -8,7 +8,7 @@ use crate::core::Lab;
 use crate::widgets::icons::Icon;
 use crate::widgets::styles::Styles;
 
-/// Renders the status at the playhead, and a second badge during a split brain.
+/// Renders the status at the playhead, and further badges for fallback answers and a split brain.
 pub fn badges(lab: &Lab) -> Html {
     let (recorder, now) = (lab.player.metrics_recorder(), lab.player.now());
     let current = recorder.status(now);
@@ -24,6 +24,11 @@ pub fn badges(lab: &Lab) -> Html {
             title={current.map(|current| status::reason(lab.lang, current))}>
             { icon.map(|icon| icon.sized(12)) }{ status::label(lab.lang, current, now) }
         </span>
+        if let Some(share) = ha_lab_view::fallback_share(recorder, now) {
+            <span class="status-badge fallbacks" data-testid={lab.id("status-fallbacks")} title={status::texts(lab.lang).fallback_help}>
+                { status::fallbacks(lab.lang, share) }
+            </span>
+        }
         if recorder.split_brain_now().is_some() {
             <span class="status-badge split" data-testid={lab.id("status-split")}>
                 { Icon::Alert.sized(12) }{ lab.lang.texts().split_brain_now }

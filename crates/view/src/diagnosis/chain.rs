@@ -1,9 +1,12 @@
 //! The chain of events of an outage, from its fault to its end.
 
+use std::mem::discriminant;
+
 use ha_lab_engine::player::{Player, RecordedEvent};
 use ha_lab_engine::why::{self, Cause, CauseKind};
 use ha_lab_sim::Event;
 use ha_lab_systems::ha::note::Note;
+use ha_lab_systems::ha::service;
 use ha_lab_systems::sort;
 
 use super::Diagnosis;
@@ -36,12 +39,17 @@ impl Diagnosis {
                         | Note::Ejected { .. }
                         | Note::Degraded { .. }
                         | Note::QueueFull { .. }
+                        | Note::Service(_)
                 )
             }
             _ => false,
         };
-        let others = events.iter().filter(is_listed).take(MAX_OTHER_EVENTS);
-        chain.extend(others.map(|record| Cause {
+        let others: Vec<&RecordedEvent> = if player.world().config().is_service() {
+            first_of_each_kind(events.iter().filter(is_listed))
+        } else {
+            events.iter().filter(is_listed).take(MAX_OTHER_EVENTS).collect()
+        };
+        chain.extend(others.into_iter().map(|record| Cause {
             at: record.at,
             order: record.order,
             event: record.event,
@@ -52,6 +60,33 @@ impl Diagnosis {
         chain.dedup_by_key(|cause| cause.order);
         chain
     }
+}
+
+/// Returns one event for each instant with faults, and the first of each kind of note. All machines of a tier report the same.
+fn first_of_each_kind<'a>(events: impl Iterator<Item = &'a RecordedEvent>) -> Vec<&'a RecordedEvent> {
+    let is_like = |first: &RecordedEvent, later: &RecordedEvent| match (first.event, later.event) {
+        (Event::Fault { .. }, Event::Fault { .. }) => first.at == later.at,
+        (Event::Note { note: Note::Service(first), .. }, Event::Note { note: Note::Service(later), .. }) => {
+            match (first, later) {
+                (service::Note::Breaker { state, .. }, service::Note::Breaker { state: other, .. }) => state == other,
+                (service::Note::Vrrp { .. } | service::Note::UsesFront { .. } | service::Note::Program { .. }, _) => {
+                    first == later
+                }
+                _ => discriminant(&first) == discriminant(&later),
+            }
+        }
+        (Event::Note { note: first, .. }, Event::Note { note: later, .. }) => {
+            discriminant(&first) == discriminant(&later)
+        }
+        _ => false,
+    };
+    let mut firsts: Vec<&RecordedEvent> = Vec::new();
+    for record in events {
+        if firsts.len() < MAX_OTHER_EVENTS && !firsts.iter().any(|first| is_like(first, record)) {
+            firsts.push(record);
+        }
+    }
+    firsts
 }
 
 fn is_probe(cause: &Cause) -> bool {

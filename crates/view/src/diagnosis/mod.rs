@@ -20,10 +20,11 @@ mod outage;
 mod settings;
 #[cfg(test)]
 mod tests;
+mod tiers;
 mod waits;
 
 use ha_lab_engine::player::Player;
-use ha_lab_sim::Micros;
+use ha_lab_sim::{Fault, Micros};
 use ha_lab_systems::measure::Cause;
 use ha_lab_text::why::{self, Wait};
 use ha_lab_text::{Lang, Names};
@@ -38,13 +39,15 @@ pub struct Diagnosis {
     outage: Outage,
     /// What the service waited for, longest first. The durations add up to the outage. Never empty.
     waits: Vec<(Wait, Micros)>,
+    /// The machines that the outage's fault hit, as a bit set.
+    hit: u32,
 }
 
 impl Diagnosis {
     /// Explains the outage with this index, or else the current or last one. Returns `None` if there has been none.
     pub fn of(player: &Player, index: Option<usize>) -> Option<Self> {
         let outage = Outage::at_playhead(player, index)?;
-        Some(Self { waits: waits::of(player, &outage), outage })
+        Some(Self { waits: waits::of(player, &outage), hit: outage.hit(player), outage })
     }
 
     /// Returns the settings behind the longest wait, the most important first.
@@ -69,6 +72,9 @@ impl Diagnosis {
     pub fn sentences(&self, settings: &[Setting], names: &Names, lang: Lang) -> [String; 3] {
         let Outage { cause, fault, started, shard, is_ongoing, .. } = self.outage;
         let cause = match fault {
+            Some((at, Fault::PowerLoss(_))) if let Some(zone) = names.whole_zone(self.hit) => {
+                why::zone_down_at(lang, at, zone, names)
+            }
             Some((at, fault)) if cause != Cause::FalseAlarm => why::fault_at(lang, at, &fault, names),
             _ => why::without_fault(lang, started, cause),
         };

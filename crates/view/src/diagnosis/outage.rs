@@ -66,6 +66,11 @@ impl Outage {
         // Some clients can go on failing long after the failover.
         let has_aftermath = incident.ended.is_none() && now.since(last_end) > player.scenario().clients.timeout_us;
         let last_fault = outages().last().map(|outage| outage.fault_at);
+        // A service under load often fails some requests for far longer than its probes show an outage.
+        let longest_us = outages().map(|outage| outage.outage_us(now)).max().unwrap_or(0);
+        if player.world().config().is_service() && 5 * longest_us < 4 * incident.duration_us(now) {
+            return Self::unrecorded(player, incident.started, incident.ended, now);
+        }
         match outages().filter(|outage| outage.open() || Some(outage.fault_at) == last_fault).max_by_key(rank) {
             Some(outage) if outage.open() || !has_aftermath => Self::of(player, recorder, outage, now),
             _ => Self::unrecorded(player, last_end, incident.ended, now),
@@ -121,6 +126,12 @@ impl Outage {
         };
         *phase += rest_us;
         Self { shard: None, cause, fault, started, until, is_ongoing: ended.is_none(), phases, promoted }
+    }
+
+    /// Returns the machines that faults hit at the time of the outage's own, as a bit set.
+    pub(super) fn hit(&self, player: &Player) -> u32 {
+        let together = self.fault.into_iter().flat_map(|(at, _)| faults(player, at, at));
+        together.filter_map(|(_, fault)| fault.machine()).fold(0, |set, machine| set | 1 << machine.index())
     }
 
     pub(super) fn length_us(&self) -> Micros {

@@ -1,6 +1,6 @@
 //! The table of the settings behind each wait, with a value that would shorten it.
 
-use ha_lab_engine::scenario::{Scenario, parse};
+use ha_lab_engine::scenario::{Router, Scenario, parse};
 use ha_lab_sim::Fault;
 use ha_lab_systems::ha::cluster::registry::ttl_us;
 use ha_lab_systems::ha::message::Command;
@@ -44,12 +44,13 @@ enum Change {
     AtLeast(u64),
     /// Raises a count to the next odd number, which tolerates one more failure.
     NextOdd,
+    Zero,
     SwitchOn,
     /// Selects the variant with this name.
     Choose(&'static str),
 }
 
-use Change::{Add, AtLeast, Choose, Halve, NextOdd, SwitchOn, Times};
+use Change::{Add, AtLeast, Choose, Halve, NextOdd, SwitchOn, Times, Zero};
 
 /// The end of a setting's JSON pointer, and its change. Settings that a system doesn't have are skipped.
 type Rule = (&'static str, Change);
@@ -149,10 +150,75 @@ fn rules(wait: Wait, outage: &Outage, Form { document, raised_ttl_us, .. }: &For
     rules
 }
 
+/// Returns the rules of the waits that only a service has, or for which it has other settings.
+fn service_rules(wait: Wait, outage: &Outage, scenario: &Scenario) -> Option<&'static [Rule]> {
+    let is_gray = matches!(outage.fault, Some((_, Fault::Command(_, Command::Gray { .. }))));
+    Some(match wait {
+        Wait::Vrrp => &[("/keepalived/advert_us", Halve)],
+        Wait::VipStuck => {
+            &[("/track_script", SwitchOn), ("/track_script/weight", Zero), ("/track_script/interval_us", Halve)]
+        }
+        Wait::StaleArp => &[("/higher_prio_send_advert", SwitchOn), ("/arp_timeout_us", Halve)],
+        Wait::Ingress => &[
+            ("/dns/check", SwitchOn),
+            ("/global_balancer/check", SwitchOn),
+            ("/dns/check/interval_us", Halve),
+            ("/global_balancer/check/interval_us", Halve),
+        ],
+        Wait::DnsTtl => &[("/ingress/dns/ttl_us", Halve)],
+        Wait::NoApp => &[("/app/nodes", Add(1)), ("/pool/nodes", Add(1))],
+        Wait::RetryStorm => &[
+            ("/database/circuit_breaker", SwitchOn),
+            ("/clients/retry_budget", SwitchOn),
+            ("/app/worker/shed_after_us", SwitchOn),
+        ],
+        Wait::Stampede => {
+            &[("/cache/coalesce", SwitchOn), ("/cache/ttl_jitter_permille", AtLeast(500)), ("/cache/nodes", Add(1))]
+        }
+        Wait::SlowDependency => &[
+            ("/dependency/call/bulkhead", SwitchOn),
+            ("/dependency/call/circuit_breaker", SwitchOn),
+            ("/dependency/call/timeout_us", Halve),
+        ],
+        Wait::Dependency => &[("/skip_dependency", SwitchOn)],
+        Wait::Database => &[("/database/circuit_breaker", SwitchOn), ("/database/timeout_us", Halve)],
+        Wait::Breaker => &[("/circuit_breaker/open_us", Halve)],
+        Wait::ReadOnly => &[("/read_only_us", Halve)],
+        Wait::Limited => &[("/rate_limit/per_second", Times(2)), ("/app/nodes", Times(2)), ("/pool/nodes", Times(2))],
+        _ if scenario.service.is_none() => return None,
+        Wait::Overload => &[
+            ("/app/nodes", Times(2)),
+            ("/load_balancers/rate_limit", SwitchOn),
+            ("/app/worker/shed_after_us", SwitchOn),
+        ],
+        Wait::HealthCheck if is_gray => {
+            &[("/load_balancers/check/deep", SwitchOn), ("/load_balancers/ejection", SwitchOn)]
+        }
+        Wait::HealthCheck => &[
+            ("/load_balancers/check", SwitchOn),
+            ("/load_balancers/check/interval_us", Halve),
+            ("/load_balancers/check/fall", Add(-1)),
+        ],
+        Wait::NoRouter
+            if outage
+                .fault
+                .and_then(|(_, fault)| fault.machine())
+                .is_some_and(|id| scenario.layout().service.load_balancers.contains(&id)) =>
+        {
+            &[("/load_balancers/balancers", Add(1))]
+        }
+        Wait::Redirection if scenario.router == Router::Discovery => &[("/database/timeout_us", Halve)],
+        _ => return None,
+    })
+}
+
 /// Returns the settings behind a wait, the most important first.
 pub(super) fn behind(wait: Wait, outage: &Outage, scenario: &Scenario, lang: Lang) -> Vec<Setting> {
     let form = Form::of(scenario, lang);
-    form.settings(&rules(wait, outage, &form))
+    match service_rules(wait, outage, scenario) {
+        Some(rules) => form.settings(rules),
+        None => form.settings(&rules(wait, outage, &form)),
+    }
 }
 
 /// Returns the timeouts that a failover of this system would wait for.
@@ -232,6 +298,7 @@ impl Change {
             (Choose(name), Control::Choice(choices)) => {
                 choices.iter().find(|choice| variant(&choice.contents) == name)?.contents.clone()
             }
+            (Zero, _) => json!(0),
             (Halve, _) => json!(value.as_u64()? / 2),
             (Times(factor), _) => json!(value.as_u64()?.checked_mul(factor)?),
             (Add(more), _) => json!(value.as_u64()?.checked_add_signed(more)?),

@@ -6,9 +6,10 @@
 
 use ha_lab_engine::explain::{can_communicate, can_vote, registry, voters};
 use ha_lab_engine::player::Player;
-use ha_lab_sim::{Event, Fault, MachineId, Micros, Origin, SimTime, Status, World};
+use ha_lab_sim::{Event, Fault, MachineId, Micros, Origin, Scope, SimTime, Status, World};
 use ha_lab_systems::ha::message::Command;
 use ha_lab_systems::ha::note::Note;
+use ha_lab_systems::ha::service::Tier;
 use ha_lab_systems::ha::shape::{Decider, Masters};
 use ha_lab_systems::ha::{Ha, Impact, Part};
 use ha_lab_systems::measure::Cause;
@@ -27,14 +28,15 @@ const STUCK_US: Micros = 2_000_000;
 const STUCK_MESSAGES: u64 = 12;
 
 /// A part of an outage: its start, its end, and what the service waited for.
-type Period = (SimTime, SimTime, Wait);
+pub(super) type Period = (SimTime, SimTime, Wait);
 
 /// Returns the waits of an outage, longest first. There is at least one.
 pub(super) fn of(player: &Player, outage: &Outage) -> Vec<(Wait, Micros)> {
     if is_fence_loop(player, outage) {
         return vec![(Wait::FenceLoop, outage.length_us())];
     }
-    let blocked = blocked_periods(player, outage);
+    let is_service = player.world().config().is_service();
+    let blocked = if is_service { super::tiers::periods(player, outage) } else { blocked_periods(player, outage) };
     let mut waits: Vec<(Wait, Micros)> = Vec::new();
     let mut add = |wait: Wait, us: Micros| match waits.iter_mut().find(|(known, _)| *known == wait) {
         Some((_, total)) => *total += us,
@@ -100,9 +102,10 @@ fn classify(player: &Player, outage: &Outage, (from, until, phase): Period) -> W
     let network = &player.scenario().network;
     let is_stuck =
         until.since(from) > STUCK_US + STUCK_MESSAGES * network.between_nodes.hi_us.max(network.to_clients.hi_us);
-    let is_partition = matches!(outage.fault, Some((_, Fault::Partition(_))));
+    let is_partition = matches!(outage.fault, Some((_, Fault::Partition(_) | Fault::CutBetween(..))));
     match phase {
         _ if shape.masters == Masters::Nobody => in_pool(player, outage, from, until),
+        _ if let Some(wait) = in_tiers(player, outage) => wait,
         Wait::Election if outage.cause == Cause::Planned => Wait::Handover,
         Wait::Election | Wait::Repair if faults(player, from, until).any(|(_, fault)| is_manual(fault)) => Wait::Manual,
         Wait::Election if shape.decider == Decider::Operator => Wait::Operator,
@@ -120,6 +123,24 @@ fn classify(player: &Player, outage: &Outage, (from, until, phase): Period) -> W
         Wait::Detection if shape.decider == Decider::Members => Wait::ElectionTimeout,
         Wait::Repair => without_failover(player, outage),
         phase => phase,
+    }
+}
+
+/// Returns what an outage waited for if its fault hit a service's tiers, and no node took over.
+fn in_tiers(player: &Player, outage: &Outage) -> Option<Wait> {
+    let (layout, (_, fault)) = (player.run().layout(), outage.fault.filter(|_| outage.promoted.is_none())?);
+    if !player.world().config().is_service()
+        || outage.hit(player).count_ones() > 1 && matches!(fault, Fault::PowerLoss(_))
+    {
+        return None;
+    }
+    let in_front = |machine| layout.tier(layout.part(machine)) <= Tier::Cache;
+    match (fault, fault.scope()) {
+        (Fault::Command(_, Command::Load(_)), _) => Some(Wait::Overload),
+        (Fault::Command(_, Command::BadRelease), _) => Some(Wait::Repair),
+        (_, Scope::Machine(machine)) => in_front(machine).then_some(Wait::InFlight),
+        (_, Scope::Way(from, to) | Scope::Link(from, to)) => (in_front(from) && in_front(to)).then_some(Wait::InFlight),
+        (_, Scope::Network) => None,
     }
 }
 
@@ -150,7 +171,7 @@ fn without_failover(player: &Player, outage: &Outage) -> Wait {
         (Fault::Command(_, Command::SendPoison), _) => Wait::Restore,
         (Fault::Command(_, Command::BadRelease), _) => Wait::Repair,
         (Fault::Cut(a, b), _) if is_node(&a) && is_node(&b) => Wait::Replica,
-        (Fault::Cut(..) | Fault::Partition(_), _) => Wait::Network,
+        (Fault::Cut(..) | Fault::CutBetween(..) | Fault::Partition(_), _) => Wait::Network,
         (_, Some(node)) if !is_master(node) && outage.promoted.is_none() => Wait::Replica,
         (
             Fault::Command(_, Command::Gray { .. }) | Fault::DiskFull(..) | Fault::SlowDisk(..) | Fault::Slow(..),
@@ -197,7 +218,7 @@ fn blocked_periods(player: &Player, outage: &Outage) -> Vec<Period> {
 }
 
 /// Returns what keeps the service down in this state, however fast it fails over.
-fn obstacle(world: &World<Ha>, outage: &Outage) -> Option<Wait> {
+pub(super) fn obstacle(world: &World<Ha>, outage: &Outage) -> Option<Wait> {
     let layout = &world.config().layout;
     let are_down = |machines: &[MachineId]| {
         !machines.is_empty() && machines.iter().all(|id| world.machine(*id).status() != Status::Up)

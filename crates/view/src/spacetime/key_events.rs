@@ -1,9 +1,11 @@
 //! Classifies key events, and places their marks on the lanes.
 
 use ha_lab_sim::{Event, MachineId, Scope, SimTime, Status};
-use ha_lab_systems::ha::Ha;
 use ha_lab_systems::ha::cluster::{raft, zab};
+use ha_lab_systems::ha::ingress::VrrpState;
 use ha_lab_systems::ha::note::Note;
+use ha_lab_systems::ha::protection::BreakerState;
+use ha_lab_systems::ha::{Ha, service};
 
 use crate::{Impact, Mark, Shape, Tint, about};
 
@@ -73,6 +75,17 @@ impl EventKind {
             Note::OperatorCalled { .. } | Note::OperatorActs { .. } | Note::SwitchoverBegan { .. } => Self::Order,
             Note::Poisoned { .. } | Note::TurnedGray { .. } | Note::DiskFailed | Note::QueueFull { .. } => Self::Fault,
             Note::Recovered | Note::Trusted { .. } => Self::Repair,
+            Note::Service(note) => match note {
+                service::Note::Vrrp { state: VrrpState::Master, .. } => Self::Election,
+                service::Note::Vrrp { state: VrrpState::Fault, .. } => Self::StepDown,
+                service::Note::Breaker { state: BreakerState::Open, .. } | service::Note::Program { up: false } => {
+                    Self::Fault
+                }
+                service::Note::Breaker { state: BreakerState::Closed, .. } | service::Note::Program { up: true } => {
+                    Self::Repair
+                }
+                _ => Self::Other,
+            },
             _ => Self::Other,
         }
     }

@@ -119,12 +119,18 @@ impl Spacetime {
     /// Creates an empty diagram of this size.
     pub fn new(player: &Player, width: f64, height: f64) -> Self {
         let axis = Axis::new(initial_range_us(player), height);
+        let mut folds = Folds::default();
+        // Hundreds of requests a second, through every tier, would hide everything else.
+        if player.world().config().is_service() {
+            folds.away[Category::Request as usize] = true;
+            folds.away[Category::Replication as usize] = true;
+        }
         Self {
             tape: MessageLog::default(),
             spells: StateHistory::default(),
             lanes: Lanes::new(&player.world().config().layout, width),
             axis,
-            folds: Folds::default(),
+            folds,
             query: Query::default(),
             finds: Vec::new(),
             rows: Rows::default(),

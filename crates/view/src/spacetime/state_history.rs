@@ -3,17 +3,18 @@
 use ha_lab_engine::player::{Player, RecordedEvent};
 use ha_lab_sim::{Event, MachineId, SimTime, Status};
 use ha_lab_systems::ha::cluster::{raft, zab};
+use ha_lab_systems::ha::ingress::VrrpState;
 use ha_lab_systems::ha::note::Note;
-use ha_lab_systems::ha::{Config, Part};
+use ha_lab_systems::ha::{Config, Part, service};
 
 use crate::Tone;
 
 /// A machine's state, as its bar shows it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum LaneState {
-    /// The master or leader, of at least one shard.
+    /// The master or leader of at least one shard, or the holder of the virtual IP.
     Leads,
-    /// A standby, a follower or a pool worker.
+    /// A standby, a follower, a pool worker, or a server in a service's tiers.
     Serves,
     /// Without a master, or changing its role.
     Seeks,
@@ -172,7 +173,9 @@ impl Lane {
             // Raft starts as a follower, and Zab reports when it starts looking for a leader.
             _ if self.is_member => LaneState::Serves,
             Part::Data(_) if has_roles && shards == 1 && !warm => LaneState::Seeks,
-            Part::Data(_) => LaneState::Serves,
+            Part::Data(_) | Part::LoadBalancer(_) | Part::App(_) | Part::Cache(_) | Part::Dependency => {
+                LaneState::Serves
+            }
             _ => LaneState::Helps,
         }
     }
@@ -190,6 +193,10 @@ impl Lane {
     fn apply_note(&mut self, shard: u8, note: &Note, shards: u8) {
         let bit = 1 << (shard % 32);
         let role = match note {
+            Note::Service(service::Note::Vrrp { state, .. }) => {
+                self.led_shards = u32::from(*state == VrrpState::Master);
+                return;
+            }
             Note::BecameMaster { .. } | Note::SwitchoverFailed { .. } => {
                 self.led_shards |= bit;
                 return;

@@ -1,4 +1,4 @@
-//! The positions of the boxes, arrows and labels of the three state diagrams.
+//! The positions of the boxes, arrows and labels of the state diagrams.
 
 use std::fmt::Write as _;
 
@@ -207,5 +207,30 @@ pub fn zab_diagram(width: f64) -> Diagram {
         &[(286.0, third), (286.0, second + HEIGHT)],
         (Trigger::Reconfigured, 291.0, third - 10.0, "start"),
     );
+    it.diagram
+}
+
+/// Returns the state diagram of a circuit breaker.
+pub(crate) fn breaker_diagram(width: f64) -> Diagram {
+    use State::{Closed, HalfOpen, Open};
+    let (top, bottom) = (16.0, 16.0 + HEIGHT);
+    let mut it = Builder::new(width, bottom + 22.0);
+    it.state(Closed, (2.0, 56.0), top);
+    it.state(Open, (156.0, 206.0), top);
+    it.state(HalfOpen, (288.0, 350.0), top);
+    it.arrow(
+        (Closed, Open),
+        &[(56.0, top + 12.0), (156.0, top + 12.0)],
+        (Trigger::TooManyFailures, 106.0, top + 7.0, "middle"),
+    );
+    it.arrow(
+        (Open, HalfOpen),
+        &[(206.0, top + 18.0), (288.0, top + 18.0)],
+        (Trigger::WaitOver, 246.0, top + 13.0, "middle"),
+    );
+    let corners = [(319.0, top), (319.0, 2.0), (181.0, 2.0), (181.0, top)];
+    it.arrow((HalfOpen, Open), &corners, (Trigger::TrialsFail, 250.0, 13.0, "middle"));
+    let corners = [(319.0, bottom), (319.0, bottom + 19.0), (29.0, bottom + 19.0), (29.0, bottom)];
+    it.arrow((HalfOpen, Closed), &corners, (Trigger::TrialsSucceed, 106.0, bottom + 14.0, "middle"));
     it.diagram
 }

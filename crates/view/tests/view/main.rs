@@ -4,5 +4,6 @@
 mod captions;
 mod random_actions;
 mod service_availability;
+mod services;
 mod state_diagrams;
 mod vocabulary;

@@ -13,6 +13,18 @@ impl Run {
         self.share_and_count_memory();
     }
 
+    /// Returns the number of requests that wait in the queues of a service's tiers. They have no timer or message of their own.
+    pub(crate) fn queued_requests(&self) -> usize {
+        let workers = self.world.machines().filter_map(|(_, machine)| machine.process()?.worker());
+        workers.filter(|_| self.world.config().is_service()).map(|worker| usize::from(worker.queued())).sum()
+    }
+
+    /// Returns the number of entries that all cache nodes together have room for.
+    pub(crate) fn cache_entries(&self) -> usize {
+        let cache = self.world.config().service.as_ref().and_then(|service| service.cache);
+        cache.map_or(0, |cache| usize::from(cache.nodes) * usize::from(cache.items))
+    }
+
     /// Like [`Self::share_memory`], but also returns the total size of the logs in bytes.
     pub(crate) fn share_and_count_memory(&mut self) -> usize {
         let mut known: Vec<Log> = Vec::new();

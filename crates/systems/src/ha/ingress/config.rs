@@ -110,7 +110,7 @@ impl Vrrp {
     }
 
     /// Returns the position of the machine that is master when the run starts, among `count` machines.
-    pub(in crate::ha) fn first_master(&self, count: usize) -> usize {
+    pub fn first_master(&self, count: usize) -> usize {
         (0..count).max_by_key(|position| self.priority(*position)).unwrap_or(0)
     }
 }

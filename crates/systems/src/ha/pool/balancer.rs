@@ -139,6 +139,11 @@ impl Balancer {
         self.nodes.iter().position(|node| *node == machine)
     }
 
+    /// Returns the balancer's options.
+    pub fn options(&self) -> &BalancerConfig {
+        &self.options
+    }
+
     /// Returns the balancer's overload protection.
     pub fn guard(&self) -> &Guard {
         &self.guard

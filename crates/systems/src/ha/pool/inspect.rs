@@ -8,9 +8,9 @@ use ha_lab_sim::{LocalTime, MachineId, Micros, SimTime, World};
 
 use super::balancer::{Balancer, WINDOW};
 use super::config::PoolConfig;
-use crate::ha::Ha;
 use crate::ha::config::SystemKind;
 use crate::ha::message::Timer;
+use crate::ha::{Ha, Node};
 
 /// A worker's status at a balancer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -85,11 +85,16 @@ pub fn balancers(world: &World<Ha>) -> impl Iterator<Item = (MachineId, &Balance
 
 /// Returns a worker's status at the first running balancer.
 pub fn standing(world: &World<Ha>, index: usize) -> BackendStatus {
-    let Some((id, balancer)) = balancers(world).next() else { return BackendStatus::Unknown };
+    balancers(world).next().map_or(BackendStatus::Unknown, |(id, _)| backend_status(world, id, index))
+}
+
+/// Returns a backend's status at the balancer on machine `id`.
+pub fn backend_status(world: &World<Ha>, id: MachineId, index: usize) -> BackendStatus {
     let machine = world.machine(id);
+    let Some(balancer) = machine.process().and_then(Node::balancer) else { return BackendStatus::Unknown };
     let now: LocalTime = machine.local(world.now());
     let backend = &balancer.backends()[index];
-    let slow_start_us = options(world).map_or(0, |options| options.balancer.slow_start_us);
+    let slow_start_us = balancer.options().slow_start_us;
     if backend.draining {
         return BackendStatus::Draining(backend.active.iter().map(|active| u32::from(*active)).sum());
     }

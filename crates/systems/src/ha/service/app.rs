@@ -14,7 +14,7 @@ use litemap::LiteMap;
 use super::config::ServiceConfig;
 use super::note::{Failure, FallbackKind, Hop, Note, Reporter};
 use super::popularity::Popularity;
-use crate::ha::caller::{Call, Caller, Ended};
+use crate::ha::caller::{Call, Caller, Ended, Pending};
 use crate::ha::config::Config;
 use crate::ha::durable::Durable;
 use crate::ha::message::{Answer, Message, OpKind, Pos, Timer};
@@ -82,6 +82,11 @@ impl App {
     /// Returns the machine to which writes are sent.
     pub fn next_hop(&self) -> Option<MachineId> {
         self.database.route().next_hop()
+    }
+
+    /// Returns the calls to the data system and the dependency that haven't ended.
+    pub fn pending(&self) -> impl Iterator<Item = &Pending> {
+        self.dependency.iter().chain([&self.database]).flat_map(|caller| caller.slots().map(|(_, pending)| pending))
     }
 
     /// Whether the app server is in read-only mode.

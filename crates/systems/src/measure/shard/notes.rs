@@ -7,6 +7,7 @@ use super::super::records::{Failover, Records};
 use super::super::service::{READS, WRITES};
 use super::ShardRecorder;
 use crate::ha::cluster::{raft, zab};
+use crate::ha::ingress::VrrpState;
 use crate::ha::limits::SEATS;
 use crate::ha::message::{OpKind, Pos, Refusal, RequestId};
 use crate::ha::note::{AgentNote, Note, Outcome, StepDown};
@@ -48,6 +49,15 @@ impl ShardRecorder {
             Note::Health { up: false, .. } | Note::Ejected { .. }
                 if matches!(self.parts[machine.index()], Part::Balancer(_) | Part::LoadBalancer(_) | Part::Ingress) =>
             {
+                self.promotions.problem_detected(at);
+                self.outage_detected(at, records);
+            }
+            Note::Service(
+                note @ (service::Note::Vrrp { state: VrrpState::Master, .. } | service::Note::UsesFront { .. }),
+            ) => {
+                if matches!(note, service::Note::UsesFront { .. }) {
+                    self.switched_at = Some(at);
+                }
                 self.promotions.problem_detected(at);
                 self.outage_detected(at, records);
             }

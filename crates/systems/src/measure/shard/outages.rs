@@ -1,5 +1,6 @@
 //! Tracks machines and faults, and the start, end and cause of the resulting outages.
 
+use std::mem::discriminant;
 use std::rc::Rc;
 
 use ha_lab_sim::{Fault, MachineId, Micros, Origin, SimTime, Status};
@@ -212,6 +213,24 @@ impl ShardRecorder {
         others.any(|other| !is_running || self.faults.separates(master, other))
     }
 
+    /// Whether requests can go around an outage's fault: it hit a tier in front of the data, it is still active at `at`, and
+    /// another machine of that tier is up and has no fault.
+    fn has_detour(&self, incident: &Incident, at: SimTime) -> bool {
+        let is_faulty = |machine| self.faults.active_since(at).any(|active| active.fault.machine() == Some(machine));
+        let can_replace = |other: usize, part: Part| {
+            discriminant(&self.parts[other]) == discriminant(&part)
+                && self.statuses[other] == Some(Status::Up)
+                && !is_faulty(MachineId::from_index(other))
+        };
+        let causes = incident.faults.iter().filter(|fault| Some(fault.at) == incident.fault_at);
+        let hit = causes.filter_map(|cause| cause.fault.machine()).filter(|machine| is_faulty(*machine));
+        self.is_service
+            && hit.map(|machine| self.parts[machine.index()]).any(|part| {
+                matches!(part, Part::LoadBalancer(_) | Part::App(_) | Part::Proxy(_) | Part::Balancer(_))
+                    && (0..self.parts.len()).any(|other| can_replace(other, part))
+            })
+    }
+
     /// Returns the breakdown of the outage in progress as if it ended at `now`. The current phase is still growing.
     pub(in super::super) fn phases_so_far(&self, now: SimTime) -> Phases {
         let Some(OpenOutage { incident, .. }) = &self.open else { return Phases::default() };
@@ -222,6 +241,9 @@ impl ShardRecorder {
             None => {
                 promotion = self.promotions.in_progress(since, now, self.fences, |node| self.machine_of(node as u8));
             }
+        }
+        if promotion.is_none() && self.has_detour(incident, now) {
+            return Phases::of_detour(incident.started, now, incident.noticed);
         }
         let is_unreachable = self.promotions.newest().is_some_and(|(master, _)| self.is_master_unreachable(master));
         Phases::of(incident.started, now, promotion.as_ref(), incident.noticed.or(is_unreachable.then_some(now)))
@@ -260,15 +282,27 @@ impl ShardRecorder {
                 (incident.cause, incident.fault_at) = (cause, fault_at);
             }
         }
-        let promotion = self.promotions.ending_outage(since, ended, by);
+        let mut promotion = self.promotions.ending_outage(since, ended, by);
+        if let Some(promotion) = &mut promotion {
+            promotion.routed = promotion.routed.max(self.switched_at.filter(|at| *at <= ended));
+        }
         incident.faults.retain(|fault| fault.at <= ended);
         incident.ended = Some(ended);
         let noticed = incident.noticed.or_else(|| self.promotions.first_suspicion(since, ended));
         incident.noticed = noticed.filter(|noticed| *noticed <= ended);
         incident.promoted = promotion.map(|promotion| (promotion.to, promotion.epoch));
-        incident.phases = Phases::of(started, ended, promotion.as_ref(), incident.noticed);
+        let took_detour = promotion.is_none() && self.has_detour(&incident, ended);
+        incident.phases = if took_detour {
+            Phases::of_detour(started, ended, incident.noticed)
+        } else {
+            Phases::of(started, ended, promotion.as_ref(), incident.noticed)
+        };
         let outage_us = ended.since(started);
-        let remedy = Remedy::of(incident.cause, promotion.as_ref());
+        let remedy = if took_detour && incident.noticed.is_some() {
+            Remedy::Failover
+        } else {
+            Remedy::of(incident.cause, promotion.as_ref())
+        };
         incident.remedy = Some(remedy);
         let totals = &mut self.closed.ended_by[remedy as usize];
         *totals = (totals.0 + 1, totals.1 + outage_us);

@@ -62,6 +62,8 @@ pub enum Degradation {
     Overload,
     /// A share of all requests, for example those that reach a broken node of a pool.
     Scattered,
+    /// A share of all requests, which a rate limit or load shedding rejects.
+    Limited,
 }
 
 /// The status of the service at one instant.

@@ -9,13 +9,14 @@
 
 use std::collections::VecDeque;
 
-use ha_lab_sim::{Event, MachineId, Micros, Origin, SimTime, Status};
+use ha_lab_sim::{Event, Fault, MachineId, Micros, Origin, SimTime, Status};
 
 use super::super::limits;
 use super::Degradation;
 use crate::ha::limits::{KEYS, SHARDS, SITES};
-use crate::ha::message::{OpKind, RequestId};
+use crate::ha::message::{Command, OpKind, RequestId};
 use crate::ha::note::{Note, Outcome};
+use crate::ha::service::{self, Failure};
 use crate::ha::{Config, Ha, Impact};
 
 /// The length of a slice.
@@ -24,6 +25,8 @@ pub(super) const SLICE_US: Micros = 100_000;
 const MIN_SLACK_US: Micros = 250_000;
 /// Consecutive failures after which a stream's next success is a recovery.
 const FAILURES_IN_OUTAGE: u32 = 3;
+/// For how long a rejection by a rate limit or by load shedding explains failures.
+const LIMITED_US: Micros = 1_500_000;
 
 // A set of streams is a `u32`, with one byte for each client group and two bits for each shard.
 const _: () = assert!(SITES <= 4 && SHARDS <= 4);
@@ -36,6 +39,8 @@ pub(super) struct Slice {
     pub(super) sent: u32,
     pub(super) served: u32,
     pub(super) failed: u32,
+    /// The served requests that a fallback answered.
+    pub(super) fallbacks: u32,
     /// The sum of the latencies of the served requests.
     pub(super) latency_us: Micros,
     pub(super) served_streams: u32,
@@ -48,6 +53,8 @@ pub(super) struct Slice {
     pub(super) injected_at: Option<SimTime>,
     /// The latest success that followed a failure in its stream.
     pub(super) recovered_at: SimTime,
+    /// Whether a service is under a fault that makes it slow rather than stops it.
+    pub(super) is_gradual: bool,
 }
 
 impl Slice {
@@ -93,8 +100,15 @@ pub(super) struct Requests {
     injected_at: Option<SimTime>,
     /// Whether that was a fault. During a planned change, requests are held on purpose.
     is_after_fault: bool,
+    is_service: bool,
+    /// Whether that was a change of a service's load or speed. Its queues then make answers late, and they come in bursts.
+    is_gradual: bool,
     /// The machines whose queue is full.
     overloaded: Vec<MachineId>,
+    /// When a rate limit or load shedding last rejected a request.
+    limited_at: Option<SimTime>,
+    /// Whether a fallback answered the request that finishes next.
+    is_fallback: bool,
 }
 
 impl Requests {
@@ -110,7 +124,11 @@ impl Requests {
             has_traffic: false,
             injected_at: None,
             is_after_fault: false,
+            is_service: config.is_service(),
+            is_gradual: false,
             overloaded: Vec::new(),
+            limited_at: None,
+            is_fallback: false,
         }
     }
 
@@ -125,7 +143,13 @@ impl Requests {
             }
             Event::Note { note: Note::Finished { id, kind, key, outcome, .. }, .. } => {
                 self.finished(at, self.stream_of(id, kind, key), id, outcome);
+                self.is_fallback = false;
             }
+            Event::Note { note: Note::Service(note), .. } => match note {
+                service::Note::FellBack { .. } => self.is_fallback = true,
+                service::Note::Rejected { why: Failure::RateLimited | Failure::Shed, .. } => self.limited_at = Some(at),
+                _ => {}
+            },
             Event::Note { machine, note: Note::QueueFull { .. }, .. } if !self.overloaded.contains(&machine) => {
                 self.overloaded.push(machine);
             }
@@ -134,7 +158,10 @@ impl Requests {
             Event::Fault { origin, ref fault } if origin != Origin::Process => {
                 let impact = Impact::of(fault);
                 if impact != Impact::Repair {
-                    (self.injected_at, self.is_after_fault) = (Some(at), impact == Impact::Harm);
+                    let slows =
+                        matches!(fault, Fault::Slow(..) | Fault::SlowDisk(..) | Fault::Command(_, Command::Load(_)));
+                    self.is_gradual = self.is_service && slows;
+                    (self.injected_at, self.is_after_fault) = (Some(at), impact == Impact::Harm && !self.is_gradual);
                 }
             }
             _ => {}
@@ -187,8 +214,10 @@ impl Requests {
         let stream = &mut self.streams[index];
         stream.usual_us = latency_us.max(stream.usual_us - stream.usual_us / 32).max(1);
         (stream.last_served, stream.failures_in_a_row) = (now, 0);
+        let is_fallback = self.is_fallback;
         let slice = self.slice_at(now);
         slice.served += 1;
+        slice.fallbacks += u32::from(is_fallback);
         slice.served_streams |= 1 << index;
         slice.latency_us += latency_us;
         slice.served_until = slice.served_until.max(request.issued);
@@ -234,7 +263,7 @@ impl Requests {
         if place > 0 && self.slices[place - 1].start == start {
             place -= 1;
         } else {
-            self.slices.insert(place, Slice { start, ..Slice::default() });
+            self.slices.insert(place, Slice { start, is_gradual: self.is_gradual, ..Slice::default() });
         }
         &mut self.slices[place]
     }
@@ -309,7 +338,11 @@ impl Requests {
 
     /// Finds the pattern in the streams that keep failing, if there are any.
     pub(super) fn degradation(&self, failing: Option<u32>) -> Degradation {
-        let scattered = if self.overloaded.is_empty() { Degradation::Scattered } else { Degradation::Overload };
+        let scattered = match self.limited_at {
+            _ if !self.overloaded.is_empty() => Degradation::Overload,
+            Some(at) if self.slice_end.since(at) <= LIMITED_US => Degradation::Limited,
+            _ => Degradation::Scattered,
+        };
         let Some(failing) = failing else { return scattered };
         let affected = |first: u32, step: u32| {
             (0..4).filter(|index| failing & first << (step * index) != 0).fold(0_u8, |set, index| set | 1 << index)

@@ -23,6 +23,8 @@ pub struct TrafficBucket {
     pub served: u64,
     /// How many failed.
     pub failed: u64,
+    /// How many of those served were answered by a fallback.
+    pub fallbacks: u64,
     /// The mean latency of those served.
     pub latency_us: Option<Micros>,
     /// The availability from the start of the run to the end of the period.
@@ -34,6 +36,7 @@ struct Counts {
     sent: u64,
     served: u64,
     failed: u64,
+    fallbacks: u64,
     latency_us: Micros,
     /// The totals of the run after the bucket's last slice.
     totals: Totals,
@@ -45,6 +48,7 @@ impl Counts {
             sent: self.sent + later.sent,
             served: self.served + later.served,
             failed: self.failed + later.failed,
+            fallbacks: self.fallbacks + later.fallbacks,
             latency_us: self.latency_us.saturating_add(later.latency_us),
             totals: later.totals,
         }
@@ -67,6 +71,7 @@ impl Series {
             sent: slice.sent.into(),
             served: slice.served.into(),
             failed: slice.failed.into(),
+            fallbacks: slice.fallbacks.into(),
             latency_us: slice.latency_us,
             totals,
         };
@@ -99,6 +104,7 @@ impl Series {
             sent: counts.sent,
             served: counts.served,
             failed: counts.failed,
+            fallbacks: counts.fallbacks,
             latency_us: counts.latency_us.checked_div(counts.served),
             availability: counts.totals.availability(),
         };

@@ -6,6 +6,8 @@
 //! - When failures begin, the service stays up for half a second (a second if earlier requests are still being
 //!   answered), to see whether a later request succeeds. If none does, it has been down since the failures began.
 //! - When successes resume, the service stays down for at most half a second, until every stream has had one.
+//!
+//! Neither applies while a service is slow or overloaded, because its successes then come in bursts.
 
 use std::collections::VecDeque;
 
@@ -114,7 +116,9 @@ impl Tracker {
             self.last_failed = self.now;
         }
         self.failing = (self.failing | slice.failed_streams) & !slice.served_streams;
-        if self.level == Level::Down && slice.served > 0 && self.first_success.is_none() {
+        if self.level == Level::Down && slice.served > 0 && slice.is_gradual {
+            self.enter(Level::Degraded, slice.start);
+        } else if self.level == Level::Down && slice.served > 0 && self.first_success.is_none() {
             self.first_success = Some(slice.start);
             self.window.clear();
         }
@@ -187,7 +191,7 @@ impl Tracker {
                 // Rejections are fast, and overtake the answers to earlier requests.
                 let is_draining = self.served_until <= began;
                 let is_sudden = is_draining || self.last_served <= onset.slice.start.after(SUDDEN_US);
-                if is_sudden && self.is_silent_for(self.quiet_us) {
+                if is_sudden && !onset.slice.is_gradual && self.is_silent_for(self.quiet_us) {
                     self.begin_incident(began, &onset, on_incident);
                     self.totals.unavailable_us = onset.unavailable_us + self.now.since(began);
                     self.enter(Level::Down, began);

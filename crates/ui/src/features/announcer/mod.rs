@@ -2,8 +2,9 @@
 
 use std::convert::Infallible;
 
+use ha_lab_engine::explain::{Condition, conditions_at};
 use ha_lab_systems::measure::Level;
-use ha_lab_text::{announcement, status};
+use ha_lab_text::{announcement, condition, status};
 use yew::Html;
 
 use crate::core::{Effect, Event, Feature, Lab, Link, Slot, Slots};
@@ -25,6 +26,8 @@ pub struct Announcer {
     next_event: u64,
     /// The status that was seen last.
     level: Option<Level>,
+    /// The conditions of a service that were seen last.
+    conditions: Vec<Condition>,
 }
 
 impl Feature for Announcer {
@@ -67,7 +70,7 @@ impl Feature for Announcer {
 }
 
 impl Announcer {
-    /// Queues the sentences for new events, and for a change in the status.
+    /// Queues the sentences for new events, for a service's most important new condition, and for a change in the status.
     fn collect(&mut self, lab: &Lab) {
         let new =
             lab.player.story().iter().rev().take_while(|recorded| recorded.order >= self.next_event).take(MAX_EVENTS);
@@ -75,6 +78,10 @@ impl Announcer {
             new.filter_map(|recorded| announcement(lab.lang, &recorded.event, &lab.names)).collect();
         self.queue.extend(sentences.into_iter().rev());
         self.next_event = lab.player.world().events();
+        let conditions = conditions_at(&lab.player);
+        let new = conditions.iter().find(|found| !self.conditions.contains(found));
+        self.queue.extend(new.map(|new| condition(lab.lang, new, &lab.names)));
+        self.conditions = conditions;
         let Some(current) = lab.player.metrics_recorder().status(lab.player.now()) else { return };
         if self.level.replace(current.level).unwrap_or(Level::Up) != current.level {
             self.queue.push(status::announcement(lab.lang, current));

@@ -1,4 +1,4 @@
-//! The dialog that offers every fault and repair, and the item in a machine's menu that fires its timer.
+//! The dialog that offers every fault and repair, and the items in a machine's menu that fire its timer or inject a typical fault.
 
 use ha_lab_engine::scenario::{Action, Target};
 use ha_lab_sim::MachineId;
@@ -69,15 +69,7 @@ impl Feature for Faults {
                 };
                 Some(button.html(&link.effects, Effect::Open(Dialog::Faults(lab.selected))))
             }
-            Slot::MachineMenu(machine) => {
-                let timer = timer_to_fire(lab.player.world().machine(machine))?;
-                let text = &ha_lab_text::by_hand::fire_timer(lab.lang, timer);
-                let action = Action::FireTimer { on: Target::of(lab.player.run().layout(), machine) };
-                Some(
-                    Button { test_id: "fire-timer".into(), text, ..Button::default() }
-                        .html(&link.effects, Effect::Act(action)),
-                )
-            }
+            Slot::MachineMenu(machine) => menu_items(lab, machine, link),
             Slot::Dialog(Dialog::Faults(machine)) => {
                 let (title, body) = (t.actions_more.trim_end_matches('…'), view(self, lab, machine, link));
                 let content = dialog::Content { title, description: t.actions_explain, body, ..Default::default() };
@@ -94,6 +86,20 @@ impl Faults {
         let layout = &lab.player.world().config().layout;
         self.other.filter(|other| lab.has_machine(*other)).or(layout.data.get(1).copied()).unwrap_or(layout.clients[0])
     }
+}
+
+fn menu_items(lab: &Lab, machine: MachineId, link: &Link<Msg>) -> Option<Html> {
+    let world = lab.player.world();
+    let fire_timer = timer_to_fire(world.machine(machine)).map(|timer| {
+        let action = Action::FireTimer { on: Target::of(lab.player.run().layout(), machine) };
+        ("fire-timer", (ha_lab_text::by_hand::fire_timer(lab.lang, timer), action))
+    });
+    let shortcuts = actions::shortcuts(world, machine, lab.lang).into_iter().map(|item| ("menu-shortcut", item));
+    let item = |(test_id, (text, action)): (&str, (String, Action))| {
+        Button { test_id: test_id.into(), text: &text, ..Button::default() }.html(&link.effects, Effect::Act(action))
+    };
+    let items: Vec<Html> = shortcuts.chain(fire_timer).map(item).collect();
+    (!items.is_empty()).then(|| html! { <>{ for items }</> })
 }
 
 fn view(state: &Faults, lab: &Lab, machine: MachineId, link: &Link<Msg>) -> Html {

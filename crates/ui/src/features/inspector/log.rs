@@ -6,7 +6,10 @@ use ha_lab_engine::player::RecordedEvent;
 use ha_lab_sim::{Event, Retention, SimTime, Status};
 use ha_lab_systems::ha::Ha;
 use ha_lab_systems::ha::note::Note;
+use ha_lab_systems::ha::service::{self, CallResult};
+use ha_lab_text::tier_facts::with_repeats;
 use ha_lab_text::{clock, event, unbroken};
+use ha_lab_view::log_folding::fold;
 use yew::{Callback, Html, Properties, component, html};
 
 use crate::core::{Effect, Lab};
@@ -27,6 +30,8 @@ pub enum Filter {
     Messages,
     /// Client requests.
     Requests,
+    /// In a service: calls that failed or were rejected, at any tier.
+    Failures,
     All,
 }
 
@@ -81,11 +86,21 @@ impl Filter {
                             note: Note::Issued { .. }
                                 | Note::Finished { .. }
                                 | Note::Acknowledged { .. }
-                                | Note::Tries { .. },
+                                | Note::Tries { .. }
+                                | Note::Service(service::Note::FellBack { .. }),
                             ..
                         }
                     )
             }
+            Self::Failures => matches!(
+                event,
+                Event::Note {
+                    note: Note::Service(
+                        service::Note::Rejected { .. } | service::Note::Called { result: CallResult::Failed(_), .. }
+                    ),
+                    ..
+                }
+            ),
             Self::All => !is_probe,
         }
     }
@@ -109,7 +124,14 @@ pub fn rows(lab: &Lab, filter: Filter, only_selected: bool) -> Rc<Vec<Row>> {
         is_highlighted: lab.highlight.event == Some(recorded.order),
         is_cause: lab.highlight.chain.iter().any(|cause| cause.order == recorded.order),
     };
-    let rows = if filter.is_story() {
+    let rows = if filter.is_story() && lab.player.world().config().is_service() {
+        let folded = fold(lab.player.story().iter().rev().filter(is_shown), lab.highlight.event, MAX_ROWS);
+        let with_count = |(recorded, more)| match (row(recorded), more) {
+            (row, 0) => row,
+            (row, more) => Row { text: with_repeats(lab.lang, &row.text, more), ..row },
+        };
+        folded.into_iter().map(with_count).collect()
+    } else if filter.is_story() {
         lab.player.story().iter().rev().filter(is_shown).take(MAX_ROWS).map(row).collect()
     } else {
         lab.player.wire().rev().take(MAX_SCANNED).filter(is_shown).take(MAX_ROWS).map(row).collect()

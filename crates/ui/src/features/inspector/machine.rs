@@ -12,16 +12,20 @@ use ha_lab_text::{
 };
 use ha_lab_view as view;
 use ha_lab_view::selection::{just_now, last_change};
+use ha_lab_view::tier_facts::MachineFacts;
 use ha_lab_view::{ArrowLabel, State, StateMachine, only_node, tenths};
 use yew::{Callback, Html, html};
 
 use super::majority::majorities;
 use super::reasons::reasons;
-use super::{cluster, pool};
+use super::{cluster, pool, service};
 use crate::core::{Effect, Lab, Why};
 use crate::widgets::button::why_button;
 use crate::widgets::styles::class_list;
 use crate::widgets::terms::terms;
+
+/// The width of a state diagram.
+pub(super) const WIDTH: f64 = 352.0;
 
 /// Returns the `textLength` for a state's name, if the name could overflow its box in a wide font.
 fn text_length(name: &str, box_width: f64) -> Option<String> {
@@ -31,9 +35,16 @@ fn text_length(name: &str, box_width: f64) -> Option<String> {
 
 /// Renders the state diagram, or nothing for a machine that has none.
 pub fn diagram(lab: &Lab) -> Html {
+    service::breakers(lab).unwrap_or_else(|| {
+        let machine = StateMachine::of(&lab.player, &lab.names, lab.selected, WIDTH);
+        machine.map_or_else(Html::default, |machine| drawing(lab, &machine, true))
+    })
+}
+
+/// Draws a state machine. The first on the page defines the arrowheads for all.
+pub(super) fn drawing(lab: &Lab, machine: &StateMachine, is_first: bool) -> Html {
     let t = lab.lang.texts();
-    let Some(machine) = StateMachine::of(&lab.player, &lab.names, lab.selected, 352.0) else { return html! {} };
-    let StateMachine { diagram, here, last, .. } = &machine;
+    let StateMachine { diagram, here, last, .. } = machine;
     let name = |state: State| machine.name(lab.lang, state);
     let state = || status(lab.lang, lab.player.world().machine(lab.selected).status());
     let label = here.map_or_else(state, name);
@@ -44,14 +55,16 @@ pub fn diagram(lab: &Lab) -> Html {
     html! {
         <svg class="machine" width="100%" viewBox={format!("0 0 352 {}", view::whole(diagram.height))} role="img"
             aria-label={format!("{}: {label}", t.state_machine)}>
-            <defs>
-                <marker id="tip" viewBox="0 0 8 8" refX="7" refY="4" markerWidth="6.5" markerHeight="6.5" orient="auto">
-                    <path d="M0 0l8 4-8 4z" />
-                </marker>
-                <marker id="taken" viewBox="0 0 8 8" refX="7" refY="4" markerWidth="4" markerHeight="4" orient="auto">
-                    <path d="M0 0l8 4-8 4z" />
-                </marker>
-            </defs>
+            if is_first {
+                <defs>
+                    <marker id="tip" viewBox="0 0 8 8" refX="7" refY="4" markerWidth="6.5" markerHeight="6.5" orient="auto">
+                        <path d="M0 0l8 4-8 4z" />
+                    </marker>
+                    <marker id="taken" viewBox="0 0 8 8" refX="7" refY="4" markerWidth="4" markerHeight="4" orient="auto">
+                        <path d="M0 0l8 4-8 4z" />
+                    </marker>
+                </defs>
+            }
             <g class={if here.is_none() { "gone" } else { "" }}>
                 { for diagram.arrows.iter().map(|arrow| html! {
                     <path d={arrow.d.clone()} marker-end="url(#tip)" />
@@ -115,7 +128,7 @@ pub fn view(lab: &Lab, effects: &Callback<Effect>) -> Html {
     let has_log = layout.data_index(lab.selected).is_some() && world.config().shape().stores_data && !lab.has_shards();
     let local = machine.local(lab.player.now());
     let yes_or_no = |is_true: bool| if is_true { t.yes } else { t.no }.to_owned();
-    let mut facts: Vec<(&str, String)> = vec![(t.status, status(lab.lang, machine.status()).to_owned())];
+    let mut facts: Vec<(&'static str, String)> = vec![(t.status, status(lab.lang, machine.status()).to_owned())];
     if let Some(process) = machine.process().filter(|process| process.epoch() > 0 && !has_revision(process)) {
         let raft = lab.names.spoken_by(lab.selected).dialect == Terminology::Raft;
         let heading = if raft { term_heading(lab.lang) } else { t.epoch_heading };
@@ -140,6 +153,8 @@ pub fn view(lab: &Lab, effects: &Callback<Effect>) -> Html {
     facts.extend(member.into_iter().flat_map(|member| variables(lab.lang, member, &lab.names)));
     let sentinel = machine.process().and_then(Node::sentinel);
     facts.extend(sentinel.into_iter().flat_map(|sentinel| sentinel_facts(lab.lang, sentinel, &lab.names)));
+    let tier = MachineFacts::of(&lab.player, lab.selected, &lab.names, lab.lang);
+    facts.extend(tier.own.iter().cloned());
     facts.extend(pool::facts(lab, lab.selected));
     facts.extend(cluster::facts(lab, lab.selected));
     facts.push((t.local_clock, clock(local.us())));
@@ -154,14 +169,21 @@ pub fn view(lab: &Lab, effects: &Callback<Effect>) -> Html {
             { diagram(lab) }
             { last_change_view(lab, effects) }
             <h3 class="sr">{ t.variables }</h3>
-            <dl class="facts">
-                { for facts.into_iter().map(|(name, value)| html! { <><dt>{ terms(lab, name) }</dt><dd>{ value }</dd></> }) }
-            </dl>
+            { fact_list(lab, &facts) }
+            { service::tables(lab, &tier) }
             { member.map_or_else(|| html! {}, |member| html! { <>{ followers(lab, member) }{ majorities(lab) }</> }) }
             { cluster::tables(lab, lab.selected, effects) }
             { timers(lab) }
             if has_log { { log_tail(lab) } }
         </div>
+    }
+}
+
+pub(super) fn fact_list(lab: &Lab, facts: &[(&'static str, String)]) -> Html {
+    html! {
+        <dl class="facts">
+            { for facts.iter().map(|(name, value)| html! { <><dt>{ terms(lab, name) }</dt><dd>{ value.clone() }</dd></> }) }
+        </dl>
     }
 }
 
@@ -190,7 +212,11 @@ fn timers(lab: &Lab) -> Html {
     let t = lab.lang.texts();
     let machine = lab.player.world().machine(lab.selected);
     let now = machine.local(lab.player.now());
-    let mut armed: Vec<_> = machine.timers().iter().filter(|armed| !is_probe_timer(armed.timer)).collect();
+    let is_busy = lab.player.world().config().is_service();
+    let is_hidden = |timer| {
+        is_probe_timer(timer) || is_busy && matches!(timer, Timer::Work(_) | Timer::Upstream(_) | Timer::Retry(_))
+    };
+    let mut armed: Vec<_> = machine.timers().iter().filter(|armed| !is_hidden(armed.timer)).collect();
     sort::by_key(&mut armed, |armed| armed.deadline);
     html! {
         <>

@@ -7,10 +7,11 @@ mod majority;
 mod messages;
 mod pool;
 mod reasons;
+mod service;
 
 use ha_lab_engine::lesson::Panel;
 use ha_lab_systems::ha::Part;
-use ha_lab_text::only;
+use ha_lab_text::{only, tier_facts};
 use yew::{Callback, Html, html};
 
 use self::log::{Filter, Log, rows};
@@ -121,20 +122,31 @@ fn view(state: &Inspector, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Html {
     }
 }
 
-const FILTERS: [Filter; 6] =
-    [Filter::Story, Filter::Faults, Filter::Roles, Filter::Messages, Filter::Requests, Filter::All];
-
 fn filters(state: &Inspector, lab: &Lab, link: &Link<Msg>) -> Html {
     let t = lab.lang.texts();
-    let names = [t.filter_story, t.filter_faults, t.filter_roles, t.filter_messages, t.filter_requests, t.filter_all];
-    let on_filter = link.clone();
-    let onchange = move |event: yew::Event| on_filter.emit(Msg::Filter(FILTERS[selected_index(&event).min(5)]));
-    let selected = FILTERS.iter().position(|filter| *filter == state.filter).unwrap_or(0);
+    let mut filters = vec![
+        (Filter::Story, t.filter_story),
+        (Filter::Faults, t.filter_faults),
+        (Filter::Roles, t.filter_roles),
+        (Filter::Messages, t.filter_messages),
+        (Filter::Requests, t.filter_requests),
+        (Filter::All, t.filter_all),
+    ];
+    if lab.player.world().config().is_service() || state.filter == Filter::Failures {
+        filters.insert(filters.len() - 1, (Filter::Failures, tier_facts::texts(lab.lang).filter_failures));
+    }
+    let (on_filter, listed) = (link.clone(), filters.clone());
+    let onchange = move |event: yew::Event| {
+        if let Some((filter, _)) = listed.get(selected_index(&event)) {
+            on_filter.emit(Msg::Filter(*filter));
+        }
+    };
+    let selected = filters.iter().position(|(filter, _)| *filter == state.filter).unwrap_or(0);
     html! {
         <>
             <select aria-label={t.filter} data-index={selected.to_string()} {onchange}>
-                { for FILTERS.iter().zip(names).map(|(filter, name)| html! {
-                    <option selected={state.filter == *filter}>{ name }</option>
+                { for filters.into_iter().map(|(filter, name)| html! {
+                    <option selected={state.filter == filter}>{ name }</option>
                 }) }
             </select>
             { Button { class: "text", text: &only(lab.lang, &lab.names.heading(lab.lang, lab.selected)), title: t.filter_node,

@@ -34,7 +34,8 @@ pub fn facts(lab: &Lab, machine: MachineId) -> Vec<(&'static str, String)> {
     let per_second = balancer.sent_lately() / WINDOW as u32;
     facts.push((t.requests_a_second, per_second.to_string()));
     facts.push((t.retries_made, balancer.retries().to_string()));
-    if let Some(tokens) = balancer.tokens() {
+    // A service lists the budget with the balancer's calls.
+    if let Some(tokens) = balancer.tokens().filter(|_| !world.config().is_service()) {
         facts.push((t.retry_tokens, tokens.left().to_string()));
     }
     facts

@@ -1,6 +1,7 @@
 //! The side panel: the metrics, the outage breakdown, and below them the sections of other features.
 
 mod outage;
+mod tiers;
 mod totals;
 mod writes;
 
@@ -45,7 +46,10 @@ impl Feature for Metrics {
                 <aside class="panel" aria-label={lab.lang.texts().figures}>
                     { terms_style() }
                     { totals::availability(lab, slots) }
-                    <div>{ totals::tiles(lab, &metrics) }{ totals::responses(lab, &metrics) }{ totals::hazards(lab, &metrics) }</div>
+                    <div>
+                        { totals::tiles(lab, &metrics) }{ totals::responses(lab, &metrics) }{ totals::hazards(lab, &metrics) }
+                        { tiers::view(lab, &metrics) }
+                    </div>
                     { outage::view(self, lab, link, slots) }
                     { slots.top(Slot::PanelBody).unwrap_or_else(|| slots.all(Slot::PanelSections)) }
                 </aside>

@@ -99,7 +99,7 @@ pub fn hazards(lab: &Lab, metrics: &Metrics) -> Html {
     let f = lab.lang.figures();
     let config = lab.player.world().config();
     let shape = config.shape();
-    let anywhere = config.clients.reads_anywhere && shape.stores_data;
+    let anywhere = config.clients.reads_anywhere && shape.stores_data || !config.layout.service.caches.is_empty();
     let repeats = !shape.is_managed() && config.ensemble().is_some_and(|ensemble| !ensemble.idempotence);
     let all = [
         (f.conflicting_writes, metrics.writes.conflicting, false),

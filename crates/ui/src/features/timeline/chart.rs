@@ -1,6 +1,7 @@
 //! The chart of one run, with its incidents and split brains, and the menu that chooses what it shows.
 
 use ha_lab_sim::SimTime;
+use ha_lab_systems::ha::service::Fallbacks;
 use ha_lab_systems::measure::{Level, ServiceIncident};
 use ha_lab_systems::sort;
 use ha_lab_text::status;
@@ -38,10 +39,17 @@ pub fn heading(kind: ChartKind, lab: &Lab, link: &Link<Msg>) -> Html {
             </select>
             if kind == ChartKind::Requests {
                 <span class="chart-key"><i class="served"></i>{ s.served }</span>
+                if has_fallbacks(lab) {
+                    <span class="chart-key" title={s.fallback_help}><i class="fallback"></i>{ s.fallback }</span>
+                }
                 <span class="chart-key"><i class="unserved"></i>{ s.failed }</span>
             }
         </div>
     }
+}
+
+fn has_fallbacks(lab: &Lab) -> bool {
+    lab.player.scenario().service.as_ref().is_some_and(|service| service.app.fallbacks != Fallbacks::default())
 }
 
 /// Returns the chart of everything that has been simulated.
@@ -72,6 +80,9 @@ pub fn view(lab: &Lab, kind: ChartKind, chart: &TimelineChart, Axis { scale, now
         <div class="track">
             <i class={if kind == ChartKind::Requests { "served" } else { "measure" }}
                 style={format!("clip-path:{}", chart.area(scale))}></i>
+            if let Some(area) = chart.fallback_area(scale) {
+                <i class="fallback" data-testid="chart-fallbacks" style={format!("clip-path:{area}")}></i>
+            }
             if let Some(area) = chart.failed_area(scale) { <i class="unserved" style={format!("clip-path:{area}")}></i> }
             { for incidents }
             { for splits }

@@ -47,6 +47,7 @@ fn look(kind: MarkKind) -> (&'static str, Icon) {
         MarkKind::Repair => ("", Icon::Refresh),
         MarkKind::Order => ("", Icon::Person),
         MarkKind::Freeze => ("fault", Icon::Snowflake),
+        MarkKind::Breaker => ("", Icon::Bolt),
         MarkKind::Cut => ("fault", Icon::Scissors),
         _ => ("fault", Icon::Cross),
     }

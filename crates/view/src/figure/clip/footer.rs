@@ -50,7 +50,7 @@ impl Timeline {
             let colour = match mark.kind {
                 MarkKind::Promotion => "--accent",
                 MarkKind::Repair | MarkKind::Order => "--muted",
-                MarkKind::Freeze | MarkKind::Cut | MarkKind::Fault => "--down",
+                MarkKind::Freeze | MarkKind::Breaker | MarkKind::Cut | MarkKind::Fault => "--down",
             };
             (mark.at, colour, mark.labels(lang))
         });

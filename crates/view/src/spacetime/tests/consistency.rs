@@ -112,6 +112,9 @@ impl Views {
         let real = Health::of(self.player.world().machine(machine).status());
         ensure(health == real, &format!("its card says {real:?}, its bar {bar:?}"))?;
         let Some(states) = StateMachine::of(&self.player, &self.names, machine, WIDTH) else { return Ok(()) };
+        if matches!(states.here, Some(State::Closed | State::Open | State::HalfOpen)) {
+            return Ok(());
+        }
         let card = nodes(&self.player).into_iter().find(|card| card.machine == machine);
         let role = card.map_or_else(|| member_view(&self.player, machine).role, |card| card.role);
         let current = states.here;

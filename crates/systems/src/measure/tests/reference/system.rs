@@ -140,6 +140,7 @@ impl<'a> System<'a> {
                 repeated: writes(|w| w.repeated),
                 by_stale_holders: writes(|w| w.by_stale_holders),
             },
+            fallbacks: 0,
             reads: Reads { served: reads(|r| r.served), failed: reads(|r| r.failed), stale: reads(|r| r.stale) },
             write_response: response(false),
             read_response: response(true),
