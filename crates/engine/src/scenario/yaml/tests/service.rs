@@ -72,7 +72,8 @@ fn a_service_is_written_as_it_was_typed() {
          app:\n  nodes: 2\n  workers: 4\n  rate_limit: 100/s\n  database: {circuit_breaker: on}\n\
          dependency:\n  name: ads\n  bulkhead: 4\n  call: {rate_limit: 5/s}\nsupervisor: kubernetes\ndatabase:\n  nodes: 1\n\
          events:\n  - 1s: kill process on lb1 for 2s\n",
-        "dns:\n  ttl: 30s\nload_balancers:\n  product: haproxy\n  nodes: 2\n  inter: 500ms\napp:\n  nodes: 4\nzones:\n  - [A, B, L1]\n  - [C, D, L2]\n",
+        "dns:\n  ttl: 30s\nload_balancers:\n  product: haproxy\n  nodes: 2\n  inter: 500ms\n\
+         app:\n  nodes: 4\nzones:\n  - [A, B, L1]\n  - [C, D, L2]\n",
         "supervisor:\n  product: systemd\n  restart_delay: 2s\ndatabase:\n  nodes: 2\n",
     ] {
         assert_eq!(assert_round_trip(&valid(text)), text);
