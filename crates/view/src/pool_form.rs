@@ -73,7 +73,10 @@ fn balancer(form: &mut Form, base: &str, workers: &str, lang: Lang) {
     form.present(&at("check"), p.check, to_value(&Check::default()));
     form.inner_options(&at("check"), ALL);
     ejection(form, &at("ejection"), lang);
-    service_form::optional(form, base, "passive_check", to_value(&PassiveCheck::default()), lang);
+    // A balancer can't have both.
+    if form.value(&at("ejection")).is_null() || form.value(&at("passive_check")).is_object() {
+        service_form::optional(form, base, "passive_check", to_value(&PassiveCheck::default()), lang);
+    }
     form.present(&at("retries"), p.retries, to_value(&Retries::default()));
     form.inner_options(&at("retries"), ALL);
     let budget = at("retries/budget");

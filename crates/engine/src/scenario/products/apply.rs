@@ -150,8 +150,8 @@ impl Product {
     }
 
     /// Returns the settings that differ from their defaults, as a list that [`Self::apply`] accepts for a typical deployment
-    /// with as many nodes, or after [`Self::install`].
-    /// It leaves out values that the real product rejects, so the document may differ in more than these.
+    /// with as many nodes, or after [`Self::install`]. It leaves out values that the real product rejects, so the document
+    /// may differ in more than these.
     pub fn changed_settings(&self, document: &Value) -> Vec<(&str, String)> {
         let typical = match self.tier {
             Some(_) => Some(self.install(document)),

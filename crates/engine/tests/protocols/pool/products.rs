@@ -38,7 +38,7 @@ impl Observed {
             match note {
                 Note::Issued { .. } => issued.push(at / MS),
                 Note::Finished { id, .. } => {
-                    slow.extend(Some(issued[id.ordinal as usize]).filter(|ms| at / MS - ms > limit_ms))
+                    slow.extend(Some(issued[id.ordinal as usize]).filter(|ms| at / MS - ms > limit_ms));
                 }
                 _ => {}
             }

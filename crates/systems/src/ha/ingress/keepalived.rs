@@ -126,7 +126,7 @@ impl Keepalived {
             Input::Command(Command::ServiceStart) => self.set_program(true, out),
             Input::Timer(Timer::Vrrp(timer)) => self.timer(timer, out),
             Input::Message { from, body: Message::Advert { priority }, .. } => {
-                self.advertised(now, from, priority, out)
+                self.advertised(now, from, priority, out);
             }
             Input::Message { from, body: Message::WhoHas, .. } if self.state == VrrpState::Master => {
                 out.datagram(from, Message::Announce { asked: true });
