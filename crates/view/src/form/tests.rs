@@ -193,7 +193,9 @@ fn every_option_of_a_service_has_a_field() {
                 match field.control {
                     Control::Present(on) if is_off => Some((field.pointer, on)),
                     Control::List(Some(item)) if is_off => Some((field.pointer, json!([item]))),
-                    Control::Choice(choices) if is_off => Some((field.pointer, choices[ingress].contents.clone())),
+                    Control::Choice(choices) if is_off => {
+                        Some((field.pointer, choices[ingress.min(choices.len() - 1)].contents.clone()))
+                    }
                     _ => None,
                 }
             })
