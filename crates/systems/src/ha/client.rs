@@ -145,12 +145,10 @@ impl Client {
         let mut rng = self.rng(id.ordinal);
         rng.word(); // the first draw was the arrival gap
         let read = rng.chance_ppm(self.config.clients.read_permille * 1000);
+        let keys = self.config.first_probe_key();
         let key = match &self.popularity {
             Some(popularity) => self.config.key_of_item(popularity.item(id)),
-            None => {
-                let keys = self.config.first_probe_key();
-                self.config.item_of_group(self.site, rng.below(keys.into()) as u16, keys.into()) as u8
-            }
+            None => self.config.item_of_group(self.site, rng.below(keys.into()) as u16, keys.into()) as u8,
         };
         let kind = if std::mem::take(&mut self.poison_next) {
             OpKind::Poison
