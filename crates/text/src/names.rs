@@ -340,7 +340,8 @@ impl Names {
     /// Returns a machine's name for use as a heading: "B", "Clients 1", "Operator".
     pub fn heading(&self, lang: Lang, machine: MachineId) -> String {
         let name = self.name(lang, machine);
-        if self.own(machine).is_some() {
+        let is_host_name = matches!(self.part(machine), Some(Part::LoadBalancer(_) | Part::App(_) | Part::Cache(_)));
+        if self.own(machine).is_some() || is_host_name {
             return name;
         }
         finish(lang, name.strip_prefix("the ").unwrap_or(&name).to_owned())

@@ -102,6 +102,10 @@ mod tests {
     fn captions_cover_no_machine_or_wire() {
         for preset in presets() {
             let scenario = parse(preset.json).unwrap();
+            // The stage of a service has headings in its corners.
+            if scenario.is_service() {
+                continue;
+            }
             let player = ha_lab_engine::player::Player::new(scenario);
             let config = player.world().config();
             let stage = StageLayout::new(&config.layout, RouterKind::from(&config.router), 896.0, 474.0);

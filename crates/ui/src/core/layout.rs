@@ -8,6 +8,10 @@ use ha_lab_view::{RouterKind, StageLayout, StageOptions, Zoom};
 
 use super::{Controls, Environment, Event, Lab, Mode};
 
+/// The scale below which a service is not legible. On a phone, it then takes the height that it needs, and scrolls.
+const LEAST_SERVICE_SCALE: f64 = 0.55;
+const PHONE_WIDTH: f64 = 600.0;
+
 impl Mode {
     /// Whether the stage fills the window, without the header, panel and timeline.
     pub fn is_stage_only(self) -> bool {
@@ -44,7 +48,14 @@ pub(super) fn plan_for(
         Zoom::SLIGHT
     };
     let options = StageOptions::of(player, names, !details);
-    view::fit_stage(&config.layout, RouterKind::from(&config.router), env.available, &options, zoom)
+    let fit = |size| view::fit_stage(&config.layout, RouterKind::from(&config.router), size, &options, zoom);
+    let is_phone = env.available.0 < PHONE_WIDTH && !is_half;
+    match fit(env.available) {
+        (plan, scale) if plan.service.is_some() && scale < LEAST_SERVICE_SCALE && is_phone => {
+            fit((env.available.0, 0.0))
+        }
+        fitted => fitted,
+    }
 }
 
 impl Lab {

@@ -14,7 +14,10 @@ impl Scene<'_> {
         for region in &service.regions {
             svg.rect(*region, 14.0, Paint::line("--edge", 1.0).dashed("5 4"));
         }
-        picture.zones.iter().for_each(|each| zone(each, svg));
+        for zone in &picture.zones {
+            let [fill, edge, _] = zone_colours(zone);
+            svg.rect(zone.rect, 12.0, Paint::fill(fill).framed(edge, 1.2));
+        }
         for gap in picture.zone_links.iter().filter(|link| link.is_cut).filter_map(|link| link.place.gap) {
             let (from, to) = if service.is_upright {
                 (gap.top_middle(), gap.bottom_middle())
@@ -35,6 +38,7 @@ impl Scene<'_> {
             if message.is_lost { svg.cross(message.at, 4.0) } else { svg.mark(message.at, message.mark) }
         }
         picture.headings.iter().for_each(|each| heading(each, service.is_upright, svg));
+        picture.zones.iter().for_each(|each| zone_label(each, svg));
         picture.zone_links.iter().for_each(|each| zone_link(each, svg));
         load(&picture.load, svg);
         picture.cards.iter().for_each(|each| card(each, svg));
@@ -47,14 +51,18 @@ fn label(label: &Label, at: Point, max_width: f64, style: TextStyle, svg: &mut S
     svg.text(at, max_width + 0.5, TextStyle { size: label.size, ..style }, &label.text);
 }
 
-fn zone(zone: &Zone, svg: &mut Svg) {
-    let [fill, edge, ink] = match zone.has_majority {
+/// Returns the colors of a zone's background, border and note.
+fn zone_colours(zone: &Zone) -> [&'static str; 3] {
+    match zone.has_majority {
         _ if zone.is_down => ["--down-soft", "--down-line", "--down"],
         Some(true) => ["--up-soft", "--up", "--up"],
         Some(false) => ["--warn-soft", "--warn-line", "--warn"],
         None => ["--surface", "--line", "--muted"],
-    };
-    svg.rect(zone.rect, 12.0, Paint::fill(fill).framed(edge, 1.2));
+    }
+}
+
+fn zone_label(zone: &Zone, svg: &mut Svg) {
+    let [.., ink] = zone_colours(zone);
     let (x, y, max_width) = (zone.label.right() - 8.0, zone.label.y, zone.label.w - 12.0);
     label(&zone.name, Point::new(x, y + 19.0), max_width, TextStyle::bold(0.0, "--ink").to_the_left(), svg);
     label(&zone.note, Point::new(x, y + 34.0), max_width, TextStyle::plain(0.0, ink).to_the_left(), svg);
@@ -79,7 +87,7 @@ fn heading(heading: &Heading, is_upright: bool, svg: &mut Svg) {
     let metrics = TextStyle::plain(0.0, if heading.is_failing { "--down" } else { "--muted" });
     let (title, subtitle) = (TextStyle::bold(0.0, "--ink"), TextStyle::plain(0.0, "--accent"));
     if is_upright {
-        let width = |label: &Label, style| svg.width(&label.text, TextStyle { size: label.size, ..style });
+        let width = |label: &Label, style| svg.widest(&label.text, TextStyle { size: label.size, ..style });
         let beside = width(&heading.title, title) + 8.0;
         let widest = (beside + width(&heading.subtitle, subtitle)).max(width(&heading.metrics, metrics));
         svg.rect(Rect { w: (widest + 10.0).min(w), ..heading.rect }, 6.0, Paint::fill("--bg"));
@@ -107,7 +115,7 @@ fn card(card: &Card, svg: &mut Svg) {
     let frame = Paint::fill(if is_alarming { soft } else { fill }).framed(edge, 1.3);
     svg.rect(card.rect, 8.0, if card.tone == Tone::Down { frame.dashed("7 4") } else { frame });
     let middle = y + h / 2.0;
-    label(&card.name, Point::new(x + 8.0, middle - 4.0), w - 14.0, TextStyle::bold(0.0, "--ink"), svg);
+    svg.name(Point::new(x + 8.0, middle - 4.0), w - 14.0, TextStyle::bold(13.0, "--ink"), &card.name.text);
     label(&card.line, Point::new(x + 8.0, middle + 10.5), w - 14.0, TextStyle::plain(0.0, ink), svg);
     let bar = Rect { x: x + 8.0, y: y + h - 5.5, w: w - 16.0, h: 3.0 };
     match card.gauge {

@@ -3,6 +3,8 @@
 //! On a LAN, messages are too fast and too many to see. So each link shows a sample of them, which start when they were sent but
 //! travel more slowly. In slow motion, all messages are drawn where they really are.
 
+use std::borrow::Cow;
+
 use ha_lab_engine::player::{Flight, Player};
 use ha_lab_sim::{Event, MachineId, Micros};
 use ha_lab_systems::ha::message::Kind;
@@ -55,7 +57,14 @@ pub fn moving(player: &Player, stage: &StageLayout, speed_permille: u32, reduced
         let Flight { from, to, sent, arrives, .. } = flight;
         let share = progress(now, sent, arrives.max(sent.after(travel_us)));
         let share = if reduced_motion { ((share * 3.0).floor().min(2.0) + 0.5) / 3.0 } else { share };
-        let (path, is_reversed) = service.route(from, to);
+        let link =
+            stage.links.iter().find(|link| link.pairs.iter().any(|pair| *pair == (from, to) || *pair == (to, from)));
+        let path = match link {
+            Some(link) => Cow::Borrowed(&link.path),
+            None if is_slow(&flight) => Cow::Owned(service.route(from, to).0),
+            None => return None,
+        };
+        let is_reversed = service.router.is_reversed(from, to);
         let stop = if !world.network().passes(from, to) {
             let at = barrier(service, &path);
             if is_reversed { 1.0 - at } else { at }
@@ -68,10 +77,10 @@ pub fn moving(player: &Player, stage: &StageLayout, speed_permille: u32, reduced
         // Requests run on their link, and everything else beside it.
         let aside = if mark.shape == Shape::Dot { 0.0 } else { LANE_OFFSET };
         let at = path.lane(share.min(stop), is_reversed, aside);
-        Moving { flight, at, mark: Mark { size: mark.size * 0.8, ..mark }, is_lost: share >= stop }
+        Some(Moving { flight, at, mark: Mark { size: mark.size * 0.8, ..mark }, is_lost: share >= stop })
     };
     let is_wanted = |flight: &Flight| !reduced_motion || mark(flight.brief.kind).shape != Shape::Dot;
-    flights.filter(is_wanted).take(MAX_MESSAGES).map(place).collect()
+    flights.filter(is_wanted).filter_map(place).take(MAX_MESSAGES).collect()
 }
 
 /// Whether a kind of message only acknowledges or checks, and would hide the others.

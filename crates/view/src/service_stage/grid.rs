@@ -256,7 +256,7 @@ impl<'a> Grid<'a> {
         let mut spare = across - before - after - self.bands_length(card_across);
         let for_clients = (self.clients_length(card_across) - self.bands_length(card_across)).max(0.0);
         let growth = take(&mut spare, self.rows.len(), for_clients + if m.is_upright { across } else { 110.0 });
-        let (mut at, mut bands) = (before + spare.min(120.0) / 2.0, Vec::new());
+        let (mut at, mut bands) = (before + spare / 2.0, Vec::new());
         for band in 0..self.rows.len() {
             bands.push(Span { start: at, length: self.least_band(band, card_across) + growth });
             at = bands[band].end() + m.band_gap;

@@ -1,7 +1,8 @@
 //! The stage of a service: tiers as columns, and zones as boxes across them. On a phone, tiers are rows and zones are columns.
 //!
-//! A service's [`StageLayout`](crate::StageLayout) has its machines and links like any other, and a [`ServiceStage`] with the remaining boxes.
-//! Boxes never overlap or leave the stage. A [`Picture`] says what they show at the playhead, and [`moving`] where the messages are.
+//! A service's [`StageLayout`](crate::StageLayout) has its machines and links like any other, and a [`ServiceStage`] with the
+//! remaining boxes. Boxes never overlap or leave the stage. A [`Picture`] says what they show at the playhead, and [`moving`]
+//! where the messages are.
 
 mod flow;
 mod grid;

@@ -156,9 +156,9 @@ impl Placer<'_> {
                 skipped => (gap.right() - m.label - skipped as f64 * pitch, pitch - 6.0),
             };
             let button = if m.is_upright { footer(index) } else { Rect { x, y: gap.y + 2.0, w, h: BUTTON } };
-            let (a, b) = (zones[earlier].zone, zones[later].zone);
+            let (one, other) = (zones[earlier].zone, zones[later].zone);
             let gap = (earlier + 1 == later).then(|| gap.transposed_if(m.is_upright));
-            ZoneLinkBox { between: (a.min(b), a.max(b)), button, gap }
+            ZoneLinkBox { between: (one.min(other), one.max(other)), button, gap }
         };
         pairs.enumerate().map(link).collect()
     }

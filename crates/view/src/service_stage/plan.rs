@@ -97,11 +97,16 @@ fn pairs(config: &Config) -> Vec<(MachineId, MachineId)> {
         [&layout.clients, global_balancer, &service.load_balancers, &service.apps, layout.fronts(), &layout.data];
     let chain: Vec<&[MachineId]> = chain.into_iter().filter(|tier| !tier.is_empty()).collect();
     let database_callers = if service.apps.is_empty() { &layout.clients } else { &service.apps };
-    let helpers = [layout.witness.as_slice(), layout.storage.as_slice(), layout.deciders()].concat();
-    let asides: [(&[MachineId], &[MachineId]); 5] = [
+    let mut helpers = layout.machines_of(Tier::Database);
+    helpers.retain(|machine| !layout.data.contains(machine));
+    let warms_up =
+        config.service.as_ref().and_then(|service| service.cache).is_some_and(|cache| cache.warm_up_items > 0);
+    let database_entry = if layout.fronts().is_empty() { &layout.data } else { layout.fronts() };
+    let asides: [(&[MachineId], &[MachineId]); 6] = [
         (&layout.clients, if is_forwarded { &[] } else { service.ingress.as_slice() }),
         (&service.apps, service.dependency.as_slice()),
         (&service.apps, &service.caches),
+        (&service.caches, if warms_up { database_entry } else { &[] }),
         (database_callers, layout.dns.as_slice()),
         (&layout.data, &helpers),
     ];

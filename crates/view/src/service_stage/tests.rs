@@ -53,7 +53,7 @@ pub(super) fn service(balancers: u8, apps: u8, caches: u8) -> Value {
 }
 
 /// Returns services with every kind of data system, each with a number of zones.
-pub(super) fn shapes() -> Vec<(Value, usize)> {
+fn shapes() -> Vec<(Value, usize)> {
     let mut shapes = vec![(service(2, 3, 1), 0), (service(2, 3, 2), 2), (service(3, 12, 6), 3), (service(6, 12, 6), 8)];
     let mut largest = service(5, 12, 6);
     largest["ingress"] = json!({"dns": {}});
@@ -77,6 +77,21 @@ pub(super) fn shapes() -> Vec<(Value, usize)> {
         }
     }
     shapes
+}
+
+/// Returns the built-in services and all [`shapes`], each with a description.
+pub(super) fn services() -> Vec<(String, Player)> {
+    let shapes =
+        shapes().into_iter().map(|(document, zones)| (format!("{document} in {zones} zones"), start(&document, zones)));
+    built_in_services().into_iter().chain(shapes).collect()
+}
+
+fn built_in_services() -> Vec<(String, Player)> {
+    let scenarios = ha_lab_engine::scenario::presets().iter().map(|preset| (preset.name, parse(preset.json).unwrap()));
+    scenarios
+        .filter(|(_, scenario)| scenario.is_service())
+        .map(|(name, scenario)| (name.to_owned(), Player::new(scenario)))
+        .collect()
 }
 
 /// A built-in scenario for each kind of system.
@@ -113,11 +128,10 @@ fn contains(outer: Rect, inner: Rect) -> bool {
 
 #[test]
 fn boxes_never_overlap_and_machines_are_in_their_zones() {
-    for (document, zones) in shapes() {
-        let player = start(&document, zones);
+    for (document, player) in services() {
         for size in [LAPTOP, LAPTOP_WITH_DETAILS, PHONE, (320.0, 0.0), (800.0, 0.0), (480.0, 300.0), (1920.0, 900.0)] {
             let (stage, scale) = lay_out(&player, size);
-            let case = format!("{document} in {zones} zones at {size:?}");
+            let case = format!("{document} at {size:?}");
             assert!(stage.width * scale <= size.0 + 0.5, "{case}");
             let boxes = boxes(&stage);
             for (index, rect) in boxes.iter().enumerate() {
@@ -154,6 +168,20 @@ fn twenty_four_machines_in_three_zones_fit_a_laptop_at_full_size() {
     let (stage, scale) = lay_out(&player, LAPTOP);
     assert_eq!(stage.places.len(), 24 + 1);
     assert!(scale >= 1.0 && stage.height <= LAPTOP.1 && !stage.service.unwrap().is_upright);
+}
+
+#[test]
+fn every_built_in_service_fits_a_laptop() {
+    for (name, player) in built_in_services() {
+        for (size, least_scale) in [(LAPTOP, 0.95), (LAPTOP_WITH_DETAILS, 0.7)] {
+            let (stage, scale) = lay_out(&player, size);
+            assert!(
+                scale >= least_scale && stage.height * scale <= size.1 + 0.5,
+                "{name} at {size:?}: {scale}, {}",
+                stage.height
+            );
+        }
+    }
 }
 
 #[test]

@@ -57,11 +57,24 @@ impl Router {
                 link.pairs.push((from, to));
             } else {
                 let (name, path) = (format!("{}-{}", a.number(), b.number()), self.route(a, b).0);
-                let handle = path.at(0.5).0;
+                let handle = path.at(self.middle(&path)).0;
                 links.push(Link { name, ends: (a, Some(b)), pairs: vec![(from, to)], path, handle, net: false });
             }
         }
         links
+    }
+
+    /// Returns the share of a path that lies in the middle of its last bend. Before that, several paths may share a lane.
+    pub fn middle(&self, path: &Path) -> f64 {
+        let along = |share: f64| if self.is_upright { path.at(share).0.y } else { path.at(share).0.x };
+        let last_gap = along(1.0) - self.column_gap / 2.0;
+        (30..60).map(|step| f64::from(step) / 60.0).find(|share| along(*share) >= last_gap).unwrap_or(0.5)
+    }
+
+    /// Whether a message travels along its path in reverse.
+    pub fn is_reversed(&self, from: MachineId, to: MachineId) -> bool {
+        let order = |machine: MachineId| (self.seats.get(machine.index()).map(|seat| seat.column), machine);
+        order(from) > order(to)
     }
 
     /// Returns the path of a message, and whether the message travels along it in reverse.
@@ -69,7 +82,7 @@ impl Router {
         let (Some(a), Some(b)) = (self.seats.get(from.index()), self.seats.get(to.index())) else {
             return (Path::line(Point::default(), Point::default()), false);
         };
-        let is_reversed = (a.column, a.machine) > (b.column, b.machine);
+        let is_reversed = self.is_reversed(from, to);
         let (a, b) = if is_reversed { (b, a) } else { (a, b) };
         (
             if a.column == b.column { self.between_peers(a.card, b.card) } else { self.between_columns(a, b) },

@@ -26,7 +26,7 @@ fn fit(player: &Player, size: (f64, f64), options: &StageOptions) -> (StageLayou
     fit_stage(&config.layout, RouterKind::from(&config.router), size, options, Zoom::FIT)
 }
 
-/// Returns one built-in scenario for each distinct set of machines.
+/// Returns one built-in scenario for each distinct set of machines. Services have a layout and tests of their own.
 fn systems() -> Vec<(&'static str, Player)> {
     let mut systems: Vec<(&str, Player)> = Vec::new();
     let key = |player: &Player| {
@@ -35,7 +35,7 @@ fn systems() -> Vec<(&'static str, Player)> {
     };
     for preset in presets() {
         let player = start(preset.json);
-        if systems.iter().all(|(_, other)| key(other) != key(&player)) {
+        if !player.world().config().is_service() && systems.iter().all(|(_, other)| key(other) != key(&player)) {
             systems.push((preset.name, player));
         }
     }
@@ -115,6 +115,9 @@ fn the_scripted_partitions_are_tidy_and_fit_a_laptop() {
     for preset in presets().iter().filter(|preset| preset.json.contains("\"partition\"") || preset.name == "async-loss")
     {
         let mut player = start(preset.json);
+        if player.world().config().is_service() {
+            continue;
+        }
         while options(&player, true).sides.is_empty() {
             assert!(player.now().us() < 60_000_000, "{} has no sides", preset.name);
             player.seek(player.now().after(1_000_000));

@@ -33,6 +33,7 @@ mod prediction_questions;
 mod projector;
 mod public_address;
 mod security;
+mod service_stage;
 mod service_state;
 mod session;
 mod settings;

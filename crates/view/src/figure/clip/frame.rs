@@ -87,7 +87,9 @@ impl Extent {
             (self.height, self.measured_for) = (self.height.max(stage.height * scale + WIRE_HEIGHT), current);
         }
         let flights = player.flights().filter(|flight| !is_probe_message(world, flight.from, flight.to, &flight.brief));
-        self.shapes.extend(flights.map(|flight| mark(flight.brief.kind).shape));
+        let shapes = flights.map(|flight| mark(flight.brief.kind).shape);
+        // A service's sample of messages has no responses.
+        self.shapes.extend(shapes.filter(|shape| *shape != Shape::Ring || !world.config().is_service()));
     }
 }
 

@@ -157,3 +157,13 @@ fn frames_use_the_words_of_a_product() {
     assert!(svg.contains("A is the primary") && svg.contains(">Replica<") && svg.contains(">&lt;Orders&gt;<"), "{svg}");
     assert!(!svg.to_lowercase().contains("master"), "{svg}");
 }
+
+#[test]
+fn a_clip_of_a_service_shows_its_tiers_and_zones() {
+    for for_phones in [false, true] {
+        let mut clip = plan(builtin("two-zones"), ClipOptions { for_phones, ..options(Some(1), Some(2)) }).unwrap();
+        let svg = clip.svg(0);
+        assert!([">App servers<", ">Database<", " req/s<"].iter().all(|text| svg.contains(text)), "{svg}");
+        assert_eq!(clip.size().1 > clip.size().0, for_phones);
+    }
+}

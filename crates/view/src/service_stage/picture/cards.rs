@@ -295,11 +295,12 @@ impl Source<'_> {
 
     fn client(&self, machine: MachineId) -> State {
         let (lang, calls) = (self.lang, self.counts.calls_from(&[machine]));
-        let ended = calls.served + calls.failed;
+        let rejected: u64 = self.counts.failures().filter(|(at, ..)| *at == machine).map(|(.., count)| count).sum();
+        let (failed, ended) = (calls.failed + rejected, calls.served + calls.failed + rejected);
         // Fallbacks are counted for all clients together.
         let fallbacks = self.counts.fallbacks().map(|(_, count)| count).sum();
-        if calls.failed * 100 > ended {
-            state(say::errors(lang, calls.failed, ended), Tone::Warn)
+        if failed * 100 > ended {
+            state(say::errors(lang, failed, ended), Tone::Warn)
         } else if fallbacks > 0 {
             let served = self.counts.calls_from(&self.world.config().layout.clients).served;
             state(say::fallbacks(lang, fallbacks, served), Tone::Busy)

@@ -1,6 +1,7 @@
 //! Why calls have just failed, at the machines that caused it.
 
 use ha_lab_sim::{Event, MachineId};
+use ha_lab_systems::ha::Node;
 use ha_lab_systems::ha::note::Note;
 use ha_lab_systems::ha::service::{self, CallResult, Failure, Tier};
 use ha_lab_text::{gist, tiers};
@@ -55,8 +56,13 @@ impl Source<'_> {
                 (_, other, _) => other?.1,
             };
             // A server that only waits for another one, or passes on its error, is not the cause.
-            let is_passed_on =
-                has_excuse[machine.index()] && !matches!(why, Failure::Refused | Failure::ConnectionLost);
+            let is_passed_on = match why {
+                Failure::Refused | Failure::ConnectionLost => false,
+                Failure::ErrorResponse if layout.tier(self.part(machine)) <= Tier::Apps => {
+                    !self.process(machine).is_some_and(Node::is_gray)
+                }
+                _ => has_excuse[machine.index()],
+            };
             (!is_passed_on).then(|| tiers::failure(self.lang, why).to_owned())
         };
         self.stage.places.iter().filter_map(|place| Some((place.machine, reason(place.machine)?))).collect()

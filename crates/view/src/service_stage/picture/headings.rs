@@ -44,7 +44,7 @@ impl Source<'_> {
             tier => (tier_id(tier), tiers::tier(lang, tier)),
         };
         let (bold, small) = (TextStyle::bold(13.0, ""), TextStyle::plain(11.5, ""));
-        let beside_title = if self.service.is_upright { width(title, bold) + 20.0 } else { 0.0 };
+        let beside_title = if self.service.is_upright { 1.15 * width(title, bold) + 20.0 } else { 0.0 };
         let calls = match column.tier {
             Tier::Clients => self.counts.calls_from(&column.machines),
             _ => self.counts.calls_to(&column.machines),
@@ -130,7 +130,8 @@ impl Source<'_> {
         let protection =
             those(&[(balancer.rate_limit.is_some(), t.rate_limit), (balancer.circuit_breaker.is_some(), t.breaker)]);
         let retries = say::retries(self.lang, balancer.retries.map_or(0, |retries| retries.most));
-        [protection, keepalived, vec![retries]].concat()
+        let product = balancer.product.iter().map(|product| product.title().to_owned()).collect();
+        [product, protection, keepalived, vec![retries]].concat()
     }
 
     fn server_settings(&self, worker: &WorkerConfig, database: Option<&CallPolicy>) -> Vec<String> {

@@ -4,6 +4,8 @@ mod cards;
 mod failures;
 mod headings;
 mod load;
+#[cfg(test)]
+mod tests;
 mod wires;
 mod zones;
 
@@ -78,7 +80,7 @@ impl Picture {
             wires: source.wires(&zone_links),
             cards: source.cards(is_split, speed_permille),
             load: source.load(),
-            heal: is_split.then(|| Rect { x: service.slider.x, w: service.slider.w, ..beside_clients }),
+            heal: is_split.then_some(Rect { x: service.slider.x, w: service.slider.w, ..beside_clients }),
             zone_links,
         })
     }

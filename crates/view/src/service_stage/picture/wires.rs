@@ -1,6 +1,8 @@
 //! The links between machines, with a width that shows their measured traffic.
 
 use ha_lab_sim::MachineId;
+use ha_lab_systems::ha::client::Client;
+use ha_lab_systems::ha::ingress::Ingress;
 use ha_lab_systems::ha::protection::{Breaker, BreakerState, Guard};
 use ha_lab_systems::ha::service::{Hop, Tier};
 use ha_lab_systems::ha::{Node, Part};
@@ -9,8 +11,10 @@ use super::{Source, ZoneLink};
 use crate::service_stage::ServiceStage;
 use crate::{Link, Path, Point, Rect, current_routes};
 
-/// The most idle links, and the most links within the database, that are all drawn.
+/// The most idle links that are drawn. If there are more, none is.
 const MAX_IDLE: usize = 14;
+/// The most links between peers that are all drawn. If there are more, only those of a master or leader are.
+const MAX_PEERS: usize = 28;
 /// The length of the gap in a link that is cut, or whose breaker is open.
 const GAP: f64 = 22.0;
 
@@ -20,7 +24,7 @@ const GAP: f64 = 22.0;
 pub enum WireState {
     /// It carries no requests.
     Idle,
-    /// It carries replication, heartbeats or votes.
+    /// It carries replication, heartbeats, votes or DNS lookups.
     Peers,
     /// It carries requests.
     Used,
@@ -68,7 +72,7 @@ pub struct Wire {
     pub handle: Option<Point>,
 }
 
-/// Returns the share of a path at which a cut is drawn: between two zones, or else in the middle.
+/// Returns the share of a path at which a cut is drawn: between two zones, or else in its last bend.
 pub(in crate::service_stage) fn barrier(service: &ServiceStage, path: &Path) -> f64 {
     let gaps = || service.zone_links.iter().filter_map(|link| link.gap);
     let is_in_gap = |share: &f64| {
@@ -77,7 +81,7 @@ pub(in crate::service_stage) fn barrier(service: &ServiceStage, path: &Path) -> 
     };
     let shares = (1..60).map(|step| f64::from(step) / 60.0);
     let inside: Vec<f64> = shares.skip_while(|share| !is_in_gap(share)).take_while(is_in_gap).collect();
-    inside.get(inside.len() / 2).copied().unwrap_or(0.5)
+    inside.get(inside.len() / 2).copied().unwrap_or_else(|| service.router.middle(path))
 }
 
 /// Returns the path data of a path with a gap at a share of its length.
@@ -94,8 +98,8 @@ impl Source<'_> {
     pub(super) fn wires(&self, zone_links: &[ZoneLink]) -> Vec<Wire> {
         let (routes, links) = (current_routes(self.world), &self.stage.links);
         let traffic: Vec<(WireState, u64)> = links.iter().map(|link| self.traffic(link, &routes)).collect();
-        let are_few = |wanted| traffic.iter().filter(|(state, _)| *state == wanted).count() <= MAX_IDLE;
-        let (are_few_idle, are_few_peers) = (are_few(WireState::Idle), are_few(WireState::Peers));
+        let count = |wanted| traffic.iter().filter(|(state, _)| *state == wanted).count();
+        let (are_few_idle, are_few_peers) = (count(WireState::Idle) <= MAX_IDLE, count(WireState::Peers) <= MAX_PEERS);
         let is_partitioned = !self.sides.is_empty() || zone_links.iter().any(|link| link.is_cut);
         let leads = |id: MachineId| self.process(id).is_some_and(|node| node.leads().or(node.masters()).is_some());
         let wire = |(index, (link, (usual, sent))): (usize, (&Link, &(WireState, u64)))| {
@@ -109,18 +113,19 @@ impl Source<'_> {
             let state = damage.unwrap_or(*usual);
             let d = match state {
                 WireState::Cut if is_partitioned => with_gap(&link.path, barrier(self.service, &link.path)),
-                WireState::Cut | WireState::BreakerOpen => with_gap(&link.path, 0.5),
+                WireState::Cut | WireState::BreakerOpen => with_gap(&link.path, self.service.router.middle(&link.path)),
                 _ => link.path.d.clone(),
             };
             let width = if matches!(usual, WireState::Idle | WireState::Peers) {
                 1.3
             } else {
-                1.8 + (*sent as f64).sqrt() / 2.2
+                1.8 + (*sent as f64).sqrt() / 2.6
             };
             (is_drawn || handle.is_some()).then_some(Wire { link: index, state, d, width: width.min(12.0), handle })
         };
         let mut wires: Vec<Wire> = links.iter().zip(&traffic).enumerate().filter_map(wire).collect();
-        ha_lab_systems::sort::by_key(&mut wires, |wire| wire.state as u8);
+        // Where links share a lane, the one that carries requests is on top.
+        ha_lab_systems::sort::by_key(&mut wires, |wire| traffic[wire.link].0 as u8);
         wires
     }
 
@@ -138,7 +143,9 @@ impl Source<'_> {
         let (from, to) = link.pairs[0];
         let tier_of =
             |id| self.service.columns.iter().find(|column| column.machines.contains(&id)).map(|column| column.tier);
-        if tier_of(from) == tier_of(to) {
+        let is_lookup = self.part(to) == Part::Dns
+            || self.part(to) == Part::Ingress && matches!(self.world.config().ingress, Some(Ingress::Dns(_)));
+        if tier_of(from) == tier_of(to) || is_lookup {
             return (WireState::Peers, 0);
         }
         let (mut sent, mut answered, mut failed) = (0, 0, 0);
@@ -154,7 +161,7 @@ impl Source<'_> {
         let is_route = |&(from, to): &(MachineId, MachineId)| {
             let next = self
                 .process(from)
-                .and_then(|node| node.client().and_then(|c| c.next_hop()).or_else(|| node.app()?.next_hop()));
+                .and_then(|node| node.client().and_then(Client::next_hop).or_else(|| node.app()?.next_hop()));
             next == Some(to) || routes.contains(&(from, Some(to)))
         };
         // Of the links to a database, only the one in use has the breaker.

@@ -134,7 +134,7 @@ impl Source<'_> {
         } else {
             let with_names = format!("{} – {} · {state}", self.zone_name(a), self.zone_name(b));
             let label = self.label(&with_names, max_width, style);
-            let with_numbers = || self.label(&format!("{} – {} · {state}", a + 1, b + 1), max_width, style);
+            let with_numbers = || self.list(&[format!("{} – {}", a + 1, b + 1), state.clone()], max_width, style);
             if label.size > super::MIN_FONT_SIZE { label } else { with_numbers() }
         };
         let names = [a, b].map(|zone| self.names.zone(lang, zone));

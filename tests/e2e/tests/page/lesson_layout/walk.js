@@ -21,8 +21,15 @@ function isVisible(element) {
 }
 
 // A pick button may cover a machine, so machines only have to be inside the stage.
+// On a phone, a service that would be too small to read scrolls in a frame on the stage.
 function isOnStage(machine) {
-  const [inner, outer] = [machine, machine.closest("main")].map((element) => element.getBoundingClientRect());
+  const scroller = innerWidth < 600 ? machine.closest(".s-frame.scrolls") : null;
+  if (scroller) return isInside(machine, machine.closest(".picture")) && isInside(scroller, machine.closest("main"));
+  return isInside(machine, machine.closest("main"));
+}
+
+function isInside(...elements) {
+  const [inner, outer] = elements.map((element) => element.getBoundingClientRect());
   return inner.left >= outer.left - 1 && inner.right <= outer.right + 1 && inner.top >= outer.top - 1 && inner.bottom <= outer.bottom + 1;
 }
 

@@ -7,7 +7,7 @@ use ha_lab_view::{Health, whole};
 use yew::{Callback, Html, html};
 
 use super::super::card::{ballots, click, name_button};
-use super::label;
+use super::{has_controls, label};
 use crate::core::{Effect, Lab};
 use crate::widgets::button::{Button, on};
 use crate::widgets::icons::Icon;
@@ -34,7 +34,7 @@ pub fn view(lab: &Lab, card: &Card, effects: &Callback<Effect>) -> Html {
             title={(!card.detail.is_empty()).then(|| card.detail.clone())} onclick={on(effects, click(lab, machine))}>
             { name_button(lab, machine, "s-who", effects, html! { <>{ label("s-name", &card.name) }</> }) }
             { label("s-line", &card.line) }
-            { kill_button(lab, card, effects) }
+            if has_controls(lab) { { kill_button(lab, card, effects) } }
             { gauge }
             if let Some(tag) = &card.tag { <span class="s-tag">{ tag.clone() }</span> }
             if let Some(failure) = &card.failure {

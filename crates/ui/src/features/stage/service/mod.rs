@@ -22,6 +22,16 @@ const STYLES: &str = include_str!("../../../../../../assets/styles/service-stage
 /// Renders the picture, which has this inline style.
 #[inline(never)]
 pub fn view(lab: &Lab, style: String, effects: &Callback<Effect>, slots: Slots) -> Html {
+    if lab.is_half() || !(lab.is_stage_only() || lab.env.is_lesson) {
+        return picture(lab, style, effects, slots);
+    }
+    // These pages don't scroll, so a picture that is too high scrolls by itself.
+    let scrolls = lab.plan.height * lab.scale > lab.env.available.1 + 1.0;
+    let style = format!("{style};margin-bottom:{}px", whole(lab.plan.height * (lab.scale - 1.0).min(0.0)));
+    html! { <div class={class_list(&[("s-frame", true), ("scrolls", scrolls)])}>{ picture(lab, style, effects, slots) }</div> }
+}
+
+fn picture(lab: &Lab, style: String, effects: &Callback<Effect>, slots: Slots) -> Html {
     let picture = Picture::of(&lab.player, &lab.plan, (&lab.names, lab.lang), lab.pace.speed_permille);
     let (Some(picture), Some(service)) = (picture, &lab.plan.service) else { return html! {} };
     let boxes = |class: &'static str, rects: &[Rect]| -> Html {
@@ -34,18 +44,21 @@ pub fn view(lab: &Lab, style: String, effects: &Callback<Effect>, slots: Slots) 
             { boxes("s-region", &service.regions) }
             { zones::boxes(&picture) }
             { slots.top(Slot::PictureGround).unwrap_or_default() }
-            <svg viewBox={format!("0 0 {} {}", whole(lab.plan.width), whole(lab.plan.height))} preserveAspectRatio="xMinYMin" aria-hidden="true">
+            <svg viewBox={format!("0 0 {} {}", whole(lab.plan.width), whole(lab.plan.height))}
+                preserveAspectRatio="xMinYMin" aria-hidden="true">
                 { for picture.wires.iter().map(|each| wire(lab, each, effects)) }
             </svg>
             <canvas id={lab.id("canvas")} aria-hidden="true"></canvas>
             { boxes("s-bundle", &service.bundles) }
             <>{ for picture.headings.iter().map(|each| heading(lab, each)) }</>
-            <LoadSlider load={picture.load.clone()} name={lab.lang.service_stage().load} enabled={has_controls(lab)} effects={effects.clone()} />
+            <LoadSlider load={picture.load.clone()} name={lab.lang.service_stage().load} enabled={has_controls(lab)}
+                effects={effects.clone()} />
             <>{ for picture.cards.iter().map(|each| card::view(lab, each, effects)) }</>
             { zones::controls(lab, &picture, effects) }
             <>{ for handles }</>
             if let Some(rect) = picture.heal.filter(|_| has_controls(lab)) {
-                <button type="button" class="s-heal go" style={position_style(rect)} data-testid="heal" title={lab.lang.partition().heal_tip}
+                <button type="button" class="s-heal go" style={position_style(rect)} data-testid="heal"
+                    title={lab.lang.partition().heal_tip}
                     onclick={on(effects, Effect::Act(Action::Heal))}>{ lab.lang.partition().heal }</button>
             }
             { slots.all(Slot::PictureMarks) }

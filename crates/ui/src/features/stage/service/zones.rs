@@ -22,7 +22,8 @@ fn state(zone: &Zone) -> &'static str {
 /// Renders the zones' boxes, and a line in each gap whose link is cut.
 pub fn boxes(picture: &Picture) -> Html {
     let zones = picture.zones.iter().map(|zone| {
-        html! { <div class="s-zone" style={position_style(zone.rect)} data-testid={format!("zone-{}", zone.index)} data-state={state(zone)}></div> }
+        let test_id = format!("zone-{}", zone.index);
+        html! { <div class="s-zone" style={position_style(zone.rect)} data-testid={test_id} data-state={state(zone)}></div> }
     });
     let cuts = picture.zone_links.iter().filter(|link| link.is_cut).filter_map(|link| link.place.gap);
     zones.chain(cuts.map(|gap| html! { <div class="s-cut" style={position_style(gap)}></div> })).collect()
@@ -49,7 +50,8 @@ fn zone(lab: &Lab, zone: &Zone, effects: &Callback<Effect>) -> Html {
     });
     let machines = lab.plan.service.iter().flat_map(|service| &service.zones).filter(|place| place.zone == zone.index);
     html! {
-        <div class="s-zone-label" style={position_style(zone.label)} data-state={state(zone)} data-testid={format!("zone-label-{}", zone.index)}>
+        <div class="s-zone-label" style={position_style(zone.label)} data-state={state(zone)}
+            data-testid={format!("zone-label-{}", zone.index)}>
             <p data-verbatim="">{ label("s-title", &zone.name) }</p>
             { label("s-note", &zone.note) }
             <span class="sr">{ lab.names.list(lab.lang, machines.flat_map(|place| place.machines.iter().copied())) }</span>

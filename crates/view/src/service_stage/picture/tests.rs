@@ -1,0 +1,180 @@
+//! Tests that the picture shows what happens in the run, and that its buttons work.
+
+use ha_lab_engine::scenario::{Action, Target, parse, preset};
+use ha_lab_sim::{Event, SimTime};
+use serde_json::json;
+
+use super::*;
+use crate::figure::{self, FigureOptions, Palette};
+use crate::service_stage::moving;
+use crate::service_stage::tests::{LAPTOP, PHONE, lay_out, service, services, start};
+use crate::{Shape, Tone};
+
+fn picture_at(player: &Player, size: (f64, f64), lang: Lang) -> Picture {
+    let names = Names::in_scenario(player.scenario(), player.world().config());
+    Picture::of(player, &lay_out(player, size).0, (&names, lang), 1_000).unwrap()
+}
+
+fn picture(player: &Player) -> Picture {
+    picture_at(player, LAPTOP, Lang::En)
+}
+
+fn wait(player: &mut Player, ms: u64) {
+    player.seek(player.now().after(ms * 1_000));
+}
+
+fn act(player: &mut Player, action: Action, then_ms: u64) {
+    player.act(action).unwrap();
+    wait(player, then_ms);
+}
+
+fn card(player: &Player, name: &str) -> Card {
+    picture(player).cards.into_iter().find(|card| card.name.text == name).unwrap()
+}
+
+#[test]
+fn the_vip_moves_and_the_traffic_follows() {
+    let mut player = start(&service(2, 3, 1), 0);
+    let widths = |player: &Player| {
+        let (links, layout) = (lay_out(player, LAPTOP).0.links, &player.world().config().layout);
+        let wires = picture(player).wires.into_iter().filter(|wire| links[wire.link].ends.0 == layout.clients[0]);
+        let mut widths: Vec<_> = wires.map(|wire| (wire.link, wire.width)).collect();
+        widths.sort_by_key(|(link, _)| *link);
+        (widths[0].1, widths[1].1)
+    };
+    wait(&mut player, 2_000);
+    assert_eq!(["lb-1", "lb-2"].map(|name| card(&player, name).line.text), ["holds the VIP", "backup"]);
+    assert!(widths(&player).0 > 2.0 * widths(&player).1);
+    act(&mut player, Action::MachineCrash { on: Target::LoadBalancer(0) }, 9_000);
+    assert_eq!(["lb-1", "lb-2"].map(|name| card(&player, name).line.text), ["Down", "holds the VIP"]);
+    assert!(widths(&player).1 > 2.0 * widths(&player).0);
+}
+
+#[test]
+fn a_failure_is_labelled_where_it_starts_and_opens_the_breakers() {
+    let mut player = Player::new(parse(preset("retry-storm-breaker").unwrap().json).unwrap());
+    wait(&mut player, 9_000);
+    assert!(picture(&player).cards.iter().all(|card| card.failure.is_none()));
+    let (mut is_labelled, mut is_open) = (false, false);
+    for _ in 0..25 {
+        wait(&mut player, 200);
+        is_labelled |= card(&player, "A").failure.is_some();
+        let has_gap = picture(&player)
+            .wires
+            .iter()
+            .any(|wire| wire.state == WireState::BreakerOpen && wire.d.matches('M').count() == 2);
+        is_open |= has_gap && card(&player, "app-1").line.text == "breaker open";
+        assert_ne!(card(&player, "lb-1").failure.as_deref(), Some("error response"), "lb-1 only passes errors on");
+    }
+    assert!(is_labelled && is_open, "{is_labelled}, {is_open}");
+}
+
+#[test]
+fn the_buttons_of_zones_undo_themselves() {
+    let etcd = json!({"system": {"cluster": {"members": 5, "data": "through_the_log"}}, "router": "discovery"});
+    let mut player = start(&etcd, 2);
+    let notes = |player: &Player| picture(player).zones.into_iter().map(|zone| zone.note.text).collect::<Vec<_>>();
+    for expected in [["3/5: majority", "2/5: no majority"], ["east", "east"]] {
+        let action = picture(&player).zone_links[0].toggle.clone().unwrap().0;
+        act(&mut player, action, 500);
+        assert_eq!(notes(&player), expected);
+        assert_eq!(picture(&player).wires.iter().any(|wire| wire.state == WireState::Cut), expected[0] != "east");
+    }
+    for expected in [["east", "down"], ["east", "east"]] {
+        let action = picture(&player).zones[1].toggle.clone().unwrap().0;
+        act(&mut player, action, 500);
+        assert_eq!(notes(&player), expected);
+    }
+}
+
+#[test]
+fn traffic_moves_to_a_zone_and_back() {
+    let mut document = service(2, 2, 1);
+    assert!(picture(&start(&document, 2)).zones[0].traffic.is_none(), "keepalived can't move traffic");
+    document["ingress"] = json!({"global_balancer": {}});
+    let mut player = start(&document, 2);
+    for drained in [1, 0] {
+        let action = picture(&player).zones[0].traffic.clone().unwrap().0;
+        act(&mut player, action, 500);
+        assert_eq!(picture(&player).cards.iter().filter(|card| card.line.text == "drained").count(), drained);
+    }
+}
+
+#[test]
+fn the_slider_shows_any_load() {
+    let mut player = start(&service(2, 2, 1), 0);
+    for (permille, rate) in [(2_000, "40 req/s"), (70, "1.4 req/s"), (0, "0 req/s")] {
+        act(&mut player, Action::Load { permille }, 10);
+        let load = picture(&player).load;
+        assert_eq!(load.steps[load.position], (permille, rate.to_owned()));
+    }
+}
+
+#[test]
+fn moving_marks_are_a_steady_sample_of_the_trace() {
+    let mut player = start(&service(2, 3, 1), 0);
+    wait(&mut player, 3_050);
+    let stage = lay_out(&player, LAPTOP).0;
+    let before = moving(&player, &stage, 1_000, false);
+    assert!(
+        [Shape::Dot, Shape::Square, Shape::Speck]
+            .iter()
+            .all(|shape| before.iter().any(|message| message.mark.shape == *shape))
+    );
+    for message in &before {
+        assert!(player.wire().any(|record| matches!(record.event, Event::Sent { id, .. } if id == message.flight.id)));
+    }
+    assert!(moving(&player, &stage, 1_000, true).iter().all(|message| message.mark.shape != Shape::Dot));
+    wait(&mut player, 50);
+    let after = moving(&player, &stage, 1_000, false);
+    for young in before.iter().filter(|message| player.now().since(message.flight.sent) < 600_000) {
+        assert!(after.iter().any(|message| message.flight.id == young.flight.id && message.at != young.at));
+    }
+}
+
+#[test]
+fn no_text_is_clipped_during_a_failure() {
+    let mut clipped = std::collections::BTreeSet::new();
+    for (_, mut player) in services() {
+        wait(&mut player, 300);
+        act(&mut player, Action::MachineCrash { on: Target::Node(0) }, 900);
+        for (size, lang) in [LAPTOP, PHONE].into_iter().flat_map(|size| Lang::ALL.map(|lang| (size, lang))) {
+            let picture = picture_at(&player, size, lang);
+            let mut check = |label: &Label, max_width: f64| {
+                if width(&label.text, TextStyle::plain(label.size, "")) > max_width {
+                    clipped.insert(format!("{} at {size:?}", label.text));
+                }
+            };
+            for card in &picture.cards {
+                check(&card.name, card.rect.w - 30.0);
+                check(&card.line, card.rect.w - 14.0);
+            }
+            for heading in &picture.headings {
+                for label in [&heading.title, &heading.subtitle, &heading.metrics] {
+                    check(label, heading.rect.w);
+                }
+            }
+            for zone in &picture.zones {
+                check(&zone.name, zone.label.w - 12.0);
+                check(&zone.note, zone.label.w - 12.0);
+            }
+            picture.zone_links.iter().for_each(|link| check(&link.label, link.place.button.w - 30.0));
+            assert!(picture.cards.iter().any(|card| card.tone == Tone::Down));
+        }
+    }
+    assert!(clipped.is_empty(), "{clipped:#?}");
+}
+
+#[test]
+fn a_figure_has_the_texts_of_the_picture() {
+    let mut player = start(&service(2, 3, 2), 2);
+    player.seek(SimTime::from_us(2_000_000));
+    act(&mut player, Action::ZoneDown { zone: 1 }, 2_000);
+    let palette = Palette::of(include_str!("../../../../../assets/styles/main.css"), false);
+    let svg = figure::stage(&player, &FigureOptions { lang: Lang::En, palette, width: 1366.0, height: 500.0 });
+    let Picture { cards, headings, zones, .. } = picture(&player);
+    let cards = cards.iter().flat_map(|card| [&card.name, &card.line]);
+    for label in cards.chain(headings.iter().map(|heading| &heading.title)).chain(zones.iter().map(|zone| &zone.note)) {
+        assert!(svg.contains(&format!(">{}<", label.text)), "{label:?}");
+    }
+}
