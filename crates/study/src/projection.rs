@@ -156,7 +156,7 @@ impl Replay {
                 Action::Restart { on } => down.retain(|other| *other != on),
                 Action::ZoneDown { zone } => down.extend(servers_in(&self.scenario, zone)),
                 Action::ZoneUp { zone } => {
-                    down.retain(|other| !servers_in(&self.scenario, zone).any(|on| on == *other))
+                    down.retain(|other| !servers_in(&self.scenario, zone).any(|on| on == *other));
                 }
                 _ => {}
             }

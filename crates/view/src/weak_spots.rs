@@ -11,6 +11,9 @@ use crate::{AreaKind, Point, StageLayout};
 /// How long before its fault a replay opens.
 const LEAD_US: u64 = 2_000_000;
 
+/// The distance from a card's left edge to the middle of its badge.
+const BADGE_INSET: f64 = 24.0;
+
 /// The cells of a row: the failure, its result, the downtime, the failed requests and the lost writes.
 pub type Cells = [String; 5];
 
@@ -65,7 +68,9 @@ impl WeakSpot<'_> {
                 plan.places.iter().find(|place| place.machine == machine)?.rect
             }
         };
-        Some(Point { x: rect.x + rect.w / 2.0, y: rect.y })
+        // The middle of a card's edge is for the labels of failed requests.
+        let inset = if self.run.machine().is_some() { BADGE_INSET } else { rect.w / 2.0 };
+        Some(Point { x: rect.x + inset, y: rect.y })
     }
 }
 

@@ -84,8 +84,8 @@ impl Batch {
         let watched_us = steps as Micros * STEP_US;
         let usual = self.baseline.between(0, steps);
         let excess = watch.between(0, steps).minus(usual);
-        // A baseline's failures vary, so a small excess over them is chance.
-        let is_affected = excess.failed > usual.failed / 4;
+        // A baseline's failures vary, so an excess within two standard deviations of their count is chance.
+        let is_affected = excess.failed > 2 * usual.failed.isqrt();
         // After failures, wait longer: they may return when a balancer or a breaker tries the failed machine again.
         let quiet_us = self.window.quiet_us * if is_affected { 2 } else { 1 };
         let recent = watch.between(steps.saturating_sub(quiet_us.div_ceil(STEP_US) as usize), steps);

@@ -124,7 +124,7 @@ fn the_window_covers_a_lease_that_expires_late() {
 fn the_zone_with_the_majority_is_a_single_point_of_failure() {
     let zones = json!([[{ "node": 0 }, { "node": 1 }], [{ "node": 2 }]]);
     let scenario = on_lan(
-        json!({ "system": { "cluster": {} }, "router": "discovery", "network": { "zones": zones, "geography": {} } }),
+        json!({ "system": { "cluster": { "data": "through_the_log" } }, "router": "discovery", "network": { "zones": zones, "geography": {} } }),
     );
     let faults = [Action::ZoneDown { zone: 0 }, Action::ZoneDown { zone: 1 }];
     assert_eq!(faults.map(|fault| try_one(&scenario, fault).outcome.is_single_point()), [true, false]);
@@ -142,7 +142,7 @@ fn a_cut_link_that_causes_a_split_brain_is_reported_although_the_service_stays_u
 fn failures_of_the_baseline_are_not_blamed_on_the_fault() {
     let scenario = on_lan(json!({
         "service": {
-            "load_balancers": { "rate_limit": { "per_second": 5 } },
+            "load_balancers": { "rate_limit": { "per_second": 8 } },
             "app": { "worker": { "service_us": 1_000 } },
         },
     }));

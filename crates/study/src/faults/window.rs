@@ -18,6 +18,7 @@ const MIN_TIMEOUT_US: Micros = 60_000_000;
 
 /// The times that decide when a run ends.
 #[derive(Clone, Copy, Debug)]
+#[expect(clippy::struct_field_names, reason = "the suffix is the unit")]
 pub(super) struct Window {
     /// The time in which a failure shows, even if the request hangs and is retried.
     pub(super) quiet_us: Micros,

@@ -93,7 +93,7 @@ impl TierModel {
 
 /// Returns the probability that exactly `up` of `all` machines are up.
 fn exactly(up: u32, all: u32, machine: Share) -> f64 {
-    binomial(all, up) * machine.up.powi(up as i32) * machine.down.powi((all - up) as i32)
+    binomial(all, up) * machine.up.powi(up.cast_signed()) * machine.down.powi((all - up).cast_signed())
 }
 
 /// Returns the probability that fewer than `needed` of `all` machines are up.

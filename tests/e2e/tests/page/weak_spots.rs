@@ -14,6 +14,7 @@ fn the_only_proxy_is_marked_and_its_row_opens_as_a_run() {
 
     lab.css("[data-testid='weak-spots-row'] button").click();
     assert_eq!(lab.get("weak-spots-result").text(), "Stays down");
+    lab.assert_in_view(&["weak-spots-back"]);
     let mark = lab.css("[data-testid='weak-spot'] span").attribute("aria-label");
     assert_eq!(mark.as_deref(), Some("P1 · Single point of failure"));
     lab.css("[data-role='proxy']:not([data-state='up'])").wait();
