@@ -123,9 +123,11 @@ fn the_window_covers_a_lease_that_expires_late() {
 #[test]
 fn the_zone_with_the_majority_is_a_single_point_of_failure() {
     let zones = json!([[{ "node": 0 }, { "node": 1 }], [{ "node": 2 }]]);
-    let scenario = on_lan(
-        json!({ "system": { "cluster": { "data": "through_the_log" } }, "router": "discovery", "network": { "zones": zones, "geography": {} } }),
-    );
+    let scenario = on_lan(json!({
+        "system": { "cluster": { "data": "through_the_log" } },
+        "router": "discovery",
+        "network": { "zones": zones, "geography": {} },
+    }));
     let faults = [Action::ZoneDown { zone: 0 }, Action::ZoneDown { zone: 1 }];
     assert_eq!(faults.map(|fault| try_one(&scenario, fault).outcome.is_single_point()), [true, false]);
 }

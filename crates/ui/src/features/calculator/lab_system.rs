@@ -60,7 +60,9 @@ impl LabSystem {
                     if lab.player.scenario().is_service() {
                         <details data-testid="n-service-notes">
                             <summary>{ lab.lang.years().assumed }</summary>
-                            <ul>{ for series::notes(lab.lang, lab.player.scenario()).into_iter().map(|note| html! { <li>{ note }</li> }) }</ul>
+                            <ul>
+                                { for series::notes(lab.lang, lab.player.scenario()).into_iter().map(|note| html! { <li>{ note }</li> }) }
+                            </ul>
                         </details>
                     }
                 } else {

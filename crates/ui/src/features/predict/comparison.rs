@@ -132,7 +132,10 @@ fn components(lab: &Lab, prediction: &Prediction) -> Html {
                 <thead><tr><th scope="col">{ p.in_series }</th><th scope="col">{ p.availability }</th></tr></thead>
                 <tbody>
                     { for prediction.series.iter().map(|one| html! {
-                        <tr><th scope="row">{ series::name_in(lab.lang, one.part, scenario) }</th><td>{ share(lab, one.share.down) }</td></tr>
+                        <tr>
+                            <th scope="row">{ series::name_in(lab.lang, one.part, scenario) }</th>
+                            <td>{ share(lab, one.share.down) }</td>
+                        </tr>
                     }) }
                 </tbody>
             </table>
