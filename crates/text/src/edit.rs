@@ -28,10 +28,10 @@ texts! {
     session_timeout: "Session timeout", "会话超时";
     check_interval: "Health check interval", "健康检查间隔";
     blank: "Start with one machine", "从一台机器开始";
-    blank_explain: "Build your own system: add standbys, then kill the master.", "自己搭建系统：添加备节点，再让主节点宕机。";
+    blank_explain: "Build your own service: add tiers, machines and zones, then break it.", "自己搭建服务：添加层、机器和可用区，再制造故障。";
     blank_title: "One machine", "一台机器";
-    blank_story: "One machine is a single point of failure. Kill it, then press + to add a standby.",
-        "只有一台机器，它就是单点故障。先让它宕机，再点击 + 添加备节点。";
+    blank_story: "One machine is a single point of failure. Press + to add a standby, a tier or a zone.",
+        "只有一台机器，它就是单点故障。点击 + 添加备节点、层或可用区。";
 }
 
 impl Lang {

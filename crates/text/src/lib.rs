@@ -67,6 +67,7 @@ macro_rules! text {
 
 mod action;
 mod agent;
+pub mod build;
 pub mod by_hand;
 pub mod calculator;
 pub mod caption;

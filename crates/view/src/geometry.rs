@@ -84,6 +84,11 @@ impl Rect {
         Point::new(self.right(), self.y + self.h / 2.0)
     }
 
+    /// Whether a point is inside.
+    pub fn contains(self, point: Point) -> bool {
+        (self.x..self.right()).contains(&point.x) && (self.y..self.bottom()).contains(&point.y)
+    }
+
     /// Swaps x and y, if the condition holds.
     pub(super) fn transposed_if(self, condition: bool) -> Self {
         if condition { Self { x: self.y, y: self.x, w: self.h, h: self.w } } else { self }

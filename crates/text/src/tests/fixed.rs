@@ -12,6 +12,7 @@ fn fixed_texts_are_well_formed() {
         ClusterTexts::ALL,
         ScheduleTexts::ALL,
         edit::EditTexts::ALL,
+        build::BuildTexts::ALL,
         text_view::TextViewTexts::ALL,
         products::ProductTexts::ALL,
         by_hand::ByHandTexts::ALL,

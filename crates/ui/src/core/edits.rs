@@ -26,6 +26,11 @@ struct Record {
 }
 
 impl Lab {
+    /// Whether the system can be edited on the stage. A lesson's text describes its own system.
+    pub fn is_editable(&self) -> bool {
+        !self.is_stage_only() && !self.is_half() && !self.env.is_lesson
+    }
+
     /// Applies an edit.
     pub fn edit(&mut self, Edit { change, title, notice, .. }: Edit) {
         let now = self.player.now();

@@ -7,7 +7,7 @@ use ha_lab_sim::{MachineId, SimTime};
 use ha_lab_view::Scale;
 use yew::{Callback, Html};
 
-use super::{Dialog, Effect, Event, Lab, Slots, Tab};
+use super::{Dialog, Effect, Event, Lab, Menu, Slots, Tab};
 
 /// A part of the application with its own state, messages and view.
 ///
@@ -145,7 +145,7 @@ pub enum Slot {
     /// A panel that a lesson's step asks for, unless it has a slot of its own.
     LessonPanel(Panel),
     Dialog(Dialog),
-    /// The open [`Menu`](super::Menu).
+    /// The open [`Menu`].
     Menu,
     /// A card above the page or the open dialog.
     Popover,
@@ -166,6 +166,8 @@ pub enum Slot {
     StageTools,
     /// List: the items in the menu that opens from a machine's name.
     MachineMenu(MachineId),
+    /// List: the items of another menu on the stage.
+    MenuItems(Menu),
     /// The main settings, above the picture.
     Chips,
     /// The buttons that change the main view.

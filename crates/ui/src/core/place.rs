@@ -1,6 +1,7 @@
 //! The parts of the application that a user can be in: pages, dialogs and tabs.
 
 use ha_lab_sim::MachineId;
+use ha_lab_systems::ha::service::Tier;
 use ha_lab_view::form;
 
 /// How this window is used.
@@ -92,12 +93,20 @@ pub enum Tab {
     Theory,
 }
 
-/// A menu of the simple view.
+/// A menu or a small panel that opens from a button.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Menu {
     /// The menu in the header.
     Main,
     Machine(MachineId),
+    /// The templates to build from.
+    Build,
+    /// The tiers that can be added.
+    AddTier,
+    /// The main settings of a tier.
+    Tier(Tier),
+    /// The name and region of the zone with this index.
+    Zone(u8),
 }
 
 impl Menu {
@@ -106,6 +115,10 @@ impl Menu {
         match self {
             Self::Main => "menu-open".to_owned(),
             Self::Machine(machine) => format!("name-{}", machine.number()),
+            Self::Build => "build-open".to_owned(),
+            Self::AddTier => "add-tier".to_owned(),
+            Self::Tier(tier) => format!("tier-{}", tier as usize),
+            Self::Zone(zone) => format!("zone-name-{}", usize::from(zone)),
         }
     }
 }

@@ -1,6 +1,7 @@
 //! The features, and their registration. A feature may use `core`, `widgets` and `browser`, but not another feature.
 
 mod announcer;
+mod builder;
 mod calculator;
 mod compare;
 mod drop_message;
@@ -64,6 +65,7 @@ pub fn register_rest(features: &mut Registry, lab: &Lab) {
     features.add::<compare::Compare>(lab);
     features.add::<faults::Faults>(lab);
     features.add::<edit::Editor>(lab);
+    features.add::<builder::Builder>(lab);
     features.add::<partition::Partition>(lab);
     features.add::<weak_spots::WeakSpots>(lab);
     features.add::<schedule::Schedule>(lab);

@@ -1,21 +1,23 @@
-//! Editing the system on the stage: adding, removing and renaming nodes, and the quick settings.
+//! Editing the system on the stage: adding, removing and renaming nodes, the quick settings, and building a service.
 //!
 //! What a running system can do is an [`Action`](ha_lab_engine::scenario::Action). Everything else is an [`Edit`] of the
 //! scenario, which is always valid.
 
+pub mod build;
 mod names;
 mod nodes;
 mod quick;
+mod renumber;
 #[cfg(test)]
 mod tests;
 
 use ha_lab_engine::player::{Player, Session};
-use ha_lab_engine::scenario::{NameOf, Scenario};
+use ha_lab_engine::scenario::{NameOf, Problem, Scenario};
 use ha_lab_sim::{Event, Micros, Origin, SimTime};
 use ha_lab_systems::ha::Impact;
-use ha_lab_text::{Lang, carried_over, edit};
+use ha_lab_text::{Lang, carried_over, edit, expected, location, should_be};
 pub use names::rename;
-pub use nodes::{Addition, add_label, add_node, blank_scenario, membership_change, remove_node};
+pub use nodes::{Addition, add_label, add_node, membership_change, remove_node};
 pub use quick::{QuickSetting, quick_settings};
 
 /// How long before a fault its replay starts.
@@ -77,6 +79,16 @@ impl Edit {
         let notice = [done, &replayed, &dropped].join(if lang == Lang::En { " " } else { "" }).trim_end().to_owned();
         Self { change: Change::Run(Box::new(Session { now, ..carried.player.session() })), title, notice }
     }
+}
+
+/// Returns a single machine without faults, to build a system from.
+pub fn blank_scenario() -> Scenario {
+    build::Template::OneMachine.scenario()
+}
+
+/// Describes a validation error in one line.
+fn problem_text(problem: &Problem, lang: Lang) -> String {
+    format!("{}: {}", location(lang, problem), should_be(lang, &expected(lang, &problem.expected)))
 }
 
 /// Returns the time of the last injected fault up to the playhead.

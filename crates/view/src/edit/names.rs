@@ -10,7 +10,7 @@ use ha_lab_text::{Lang, Names, edit};
 use super::{Change, Edit};
 
 /// The longest name that fits on a card.
-const MAX_CHARS: usize = 16;
+pub(super) const MAX_CHARS: usize = 16;
 
 /// Returns the edit that gives a machine the typed name, or its default name if nothing was typed. `None` if nothing would change.
 ///
@@ -21,7 +21,7 @@ pub fn rename(player: &Player, machine: MachineId, typed: &str, lang: Lang) -> R
     let config = player.world().config();
     let names = Names::in_scenario(player.scenario(), config);
     let default = Names::of(config).heading(lang, machine);
-    let typed = typed.split_whitespace().collect::<Vec<_>>().join(" ");
+    let typed = tidy(typed);
     let (old, new) = (names.heading(lang, machine), if typed.is_empty() { &default } else { &typed });
     if *new == old {
         return Ok(None);
@@ -53,6 +53,33 @@ pub fn rename(player: &Player, machine: MachineId, typed: &str, lang: Lang) -> R
     }
     let title = edit::renaming(lang, &old, new);
     Ok(Some(Edit { change: Change::Names(scenario.machines.names), title, notice: String::new() }))
+}
+
+/// Returns a typed name without surrounding or repeated spaces.
+pub(super) fn tidy(typed: &str) -> String {
+    typed.split_whitespace().collect::<Vec<_>>().join(" ")
+}
+
+/// Gives the first free number or letter to each machine whose default name is another machine's custom name.
+pub(super) fn keep_names_unique(scenario: &mut Scenario) {
+    name_future_nodes(scenario);
+    let layout = scenario.layout();
+    let defaults: Vec<_> =
+        layout.parts().into_iter().map(|(machine, part)| (Target::of(&layout, machine), short_name(part))).collect();
+    for (on, default) in &defaults {
+        let names = &scenario.machines.names;
+        let is_named = |on: Target| names.iter().any(|entry| entry.on == on);
+        let is_custom = |name: &str| names.iter().any(|entry| entry.name.eq_ignore_ascii_case(name));
+        if !is_named(*on) && is_custom(default) {
+            let is_default = |name: &str| defaults.iter().any(|(on, other)| !is_named(*on) && other == name);
+            let stem = default.trim_end_matches(|letter: char| letter.is_ascii_digit());
+            let mut numbered = (1..=u8::MAX).map(|number| format!("{stem}{number}"));
+            if let Some(free) = numbered.find(|name| !is_custom(name) && !is_default(name)) {
+                set_name(scenario, *on, free);
+            }
+        }
+    }
+    scenario.machines.names.retain(|entry| !defaults.contains(&(entry.on, entry.name.clone())));
 }
 
 /// Names a machine that has no custom name.

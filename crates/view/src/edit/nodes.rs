@@ -2,17 +2,17 @@
 
 use ha_lab_engine::player::{Player, Session};
 use ha_lab_engine::scenario::{
-    Action, DataPath, Fallback, MasterStandby, Replication, ReplicationMode, Scenario, Setup, SingleNode, Target, Text,
+    Action, DataPath, Fallback, MasterStandby, Replication, ReplicationMode, Scenario, Setup, SingleNode, Target,
 };
 use ha_lab_sim::MachineId;
-use ha_lab_systems::ha::action::ANY;
 use ha_lab_systems::ha::shape::{Decider, Masters};
 use ha_lab_systems::ha::{Config, Node};
 use ha_lab_text::edit::{self, Joins};
-use ha_lab_text::{Lang, Names, expected, location, should_be, unable};
+use ha_lab_text::{Lang, Names, unable};
 
-use super::Edit;
 use super::names::{name_future_nodes, set_name};
+use super::renumber::{drop_invalid_faults, forget_missing, renumber, without};
+use super::{Edit, problem_text};
 
 /// How a node is added.
 #[derive(Clone, Debug)]
@@ -21,17 +21,6 @@ pub enum Addition {
     Live(String),
     /// By running another kind of system.
     Edit(Edit),
-}
-
-/// Returns a single machine without faults, to build a system from.
-pub fn blank_scenario() -> Scenario {
-    let (en, zh) = (Lang::En.edit(), Lang::Zh.edit());
-    Scenario {
-        title: Text { en: en.blank_title.to_owned(), zh: zh.blank_title.to_owned() },
-        story: Text { en: en.blank_story.to_owned(), zh: zh.blank_story.to_owned() },
-        system: Setup::SingleNode(SingleNode::default()),
-        ..Scenario::default()
-    }
 }
 
 fn joins(config: &Config) -> Joins {
@@ -73,7 +62,7 @@ pub fn add_node(player: &Player, names: &Names, lang: Lang) -> Result<Addition, 
 }
 
 /// Returns a master with one standby. After a failover the survivor has no standby, so it must be able to write without one.
-fn pair(single: &SingleNode) -> MasterStandby {
+pub(super) fn pair(single: &SingleNode) -> MasterStandby {
     let SingleNode { durability, recovery_us, write_us, read_us, backup } = *single;
     let fallback = Fallback::Degrade { after_us: 1_000_000 };
     let replication = Replication { durability, fallback, ..Replication::default() };
@@ -113,11 +102,9 @@ pub fn remove_node(player: &Player, index: u8, names: &Names, lang: Lang) -> Res
     if !drop_addition(&mut session, usize::from(index).saturating_sub(layout.initial_nodes())) {
         shrink(&mut session.scenario.system, index);
     }
-    for actions in [&mut session.actions, &mut session.undone] {
-        actions.retain_mut(|(_, action)| renumber_action(action, index));
-    }
+    renumber(&mut session, &without(Target::Node(index)));
     let mut scenario = session.scenario.clone();
-    renumber_scenario(&mut scenario, index);
+    forget_missing(&mut scenario);
     for later in
         (index + 1..layout.data.len() as u8).filter(|later| names.own(layout.data[usize::from(*later)]).is_none())
     {
@@ -127,8 +114,7 @@ pub fn remove_node(player: &Player, index: u8, names: &Names, lang: Lang) -> Res
     drop_invalid_faults(&mut scenario);
     let name = names.node(index);
     if let Some(problem) = scenario.validate().err().and_then(|problems| problems.0.into_iter().next()) {
-        let problem = format!("{}: {}", location(lang, &problem), should_be(lang, &expected(lang, &problem.expected)));
-        return Err(edit::needed(lang, &name, &problem));
+        return Err(edit::needed(lang, &name, &problem_text(&problem, lang)));
     }
     // The old scenario tells which scheduled faults the user's cancellations refer to.
     let actions = Session { scenario: player.scenario().clone(), ..session }.resume().0;
@@ -138,7 +124,7 @@ pub fn remove_node(player: &Player, index: u8, names: &Names, lang: Lang) -> Res
 }
 
 /// Removes the `nth` action that adds a node, scheduled or manual. Returns false if there is none.
-fn drop_addition(session: &mut Session, nth: usize) -> bool {
+pub(super) fn drop_addition(session: &mut Session, nth: usize) -> bool {
     let scheduled = &mut session.scenario.faults.scheduled;
     let planned =
         scheduled.iter().enumerate().map(|(position, entry)| (entry.span_us().0, false, position, &entry.action));
@@ -158,7 +144,7 @@ fn drop_addition(session: &mut Session, nth: usize) -> bool {
 }
 
 /// Removes one initial node from a system, and lowers the numbers that depend on it.
-fn shrink(system: &mut Setup, index: u8) {
+pub(super) fn shrink(system: &mut Setup, index: u8) {
     let limit_confirmations = |replication: &mut Replication, available: u8| {
         if let ReplicationMode::SemiSync { standbys } = replication.mode {
             let standbys = standbys.min(available);
@@ -208,62 +194,6 @@ fn shrink(system: &mut Setup, index: u8) {
         Setup::Pool(pool) => {
             pool.nodes -= 1;
             remove_from(&mut pool.balancer.weights);
-        }
-    }
-}
-
-/// Adjusts a target to the removal of a node. Returns false if it is that node.
-fn renumber(target: &mut Target, removed: u8) -> bool {
-    let Target::Node(index) = target else { return true };
-    let is_kept = *index != removed;
-    *index -= u8::from(*index > removed);
-    is_kept
-}
-
-/// Adjusts an action to the removal of a node. Returns false if it can't do without that node.
-fn renumber_action(action: &mut Action, removed: u8) -> bool {
-    if let Action::Partition { groups } = action {
-        for group in &mut *groups {
-            group.retain_mut(|target| renumber(target, removed));
-        }
-        groups.retain(|group| !group.is_empty());
-        return groups.len() > 1;
-    }
-    action.row(ANY, ANY).whom.targets().into_iter().all(|target| renumber(target, removed))
-}
-
-/// Adjusts a scenario's lists of machines and its faults to the removal of a node, which may have removed the witness too.
-fn renumber_scenario(scenario: &mut Scenario, removed: u8) {
-    let layout = scenario.layout();
-    let exists = |target: Target| layout.parts().iter().any(|(machine, _)| Target::of(&layout, *machine) == target);
-    let keep = |target: &mut Target| renumber(target, removed) && exists(*target);
-    for zone in &mut scenario.network.zones {
-        zone.retain_mut(keep);
-    }
-    let Scenario { machines, faults, .. } = scenario;
-    machines.down.retain_mut(keep);
-    machines.clocks.retain_mut(|clock| keep(&mut clock.on));
-    machines.names.retain_mut(|entry| {
-        let is_kept = renumber(&mut entry.on, removed);
-        entry.added = !exists(entry.on);
-        is_kept && (!entry.added || matches!(entry.on, Target::Node(_)))
-    });
-    faults.scheduled.retain_mut(|scheduled| renumber_action(&mut scheduled.action, removed));
-    faults.recurring.retain_mut(|recurring| renumber_action(&mut recurring.action, removed));
-    faults.random.retain(|random| layout.parts().iter().any(|(_, part)| random.on.has(*part)));
-}
-
-/// Removes the faults that need a role or a machine that the system doesn't have.
-fn drop_invalid_faults(scenario: &mut Scenario) {
-    while let Err(problems) = scenario.validate() {
-        let position = |list: &str| {
-            let positions = problems.0.iter().filter_map(|problem| problem.path.strip_prefix(list)?.split_once(']'));
-            positions.filter_map(|(position, _)| position.parse().ok()).max()
-        };
-        match (position("faults.scheduled["), position("faults.recurring[")) {
-            (Some(position), _) => drop(scenario.faults.scheduled.remove(position)),
-            (_, Some(position)) => drop(scenario.faults.recurring.remove(position)),
-            _ => return,
         }
     }
 }

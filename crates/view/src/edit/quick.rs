@@ -78,10 +78,14 @@ fn candidates(scenario: &Scenario, lang: Lang) -> Vec<Candidate> {
 
 /// Returns the quick settings of a scenario.
 pub fn quick_settings(scenario: &Scenario, lang: Lang) -> Vec<QuickSetting> {
+    on_pages(scenario, &[Page::System, Page::Replication, Page::Failover, Page::Balancer, Page::Machines], lang)
+}
+
+/// Returns the quick settings among the fields of some pages.
+pub(super) fn on_pages(scenario: &Scenario, pages: &[Page], lang: Lang) -> Vec<QuickSetting> {
     let draft = Draft::of(scenario);
     let document = draft.document();
-    let pages = [Page::System, Page::Replication, Page::Failover, Page::Balancer, Page::Machines];
-    let fields: Vec<Field> = pages.into_iter().flat_map(|page| form::fields(document, page, lang)).collect();
+    let fields: Vec<Field> = pages.iter().flat_map(|page| form::fields(document, *page, lang)).collect();
     let setting = |candidate: Candidate| {
         let field = fields.iter().find(|field| field.pointer.ends_with(candidate.pointer))?;
         let current = document.pointer(&field.pointer)?;

@@ -8,9 +8,9 @@ fn a_system_built_from_one_machine_fails_over() {
     lab.get("scenario-open").click();
     lab.get("blank-system").click();
     lab.wait_until("there is one machine", || !lab.get("kill-1").is_shown());
-    lab.get("add-node").click();
+    lab.get("add-database-0").click();
     lab.get("kill-1").wait();
-    lab.get("add-node").click();
+    lab.get("add-database-0").click();
     lab.wait_until("there are two standbys", || lab.machines("[data-role='standby']").len() == 2);
     let master = lab.master();
     lab.get("kill-0").click();

@@ -4,6 +4,7 @@
 mod access;
 mod at_random;
 mod blocks;
+mod builder;
 mod by_hand;
 mod calculator;
 mod cluster;

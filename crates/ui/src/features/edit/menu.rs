@@ -44,7 +44,7 @@ pub fn items(editor: &Editor, lab: &Lab, machine: MachineId, link: &Link<Msg>) -
                 if let Some(error) = &editor.error { <p id={ERROR_ID} role="alert" data-testid={ERROR_ID}>{ error.clone() }</p> }
             </form>
             { membership }
-            if let Part::Data(index) = lab.part(machine) { { remove.html(link, Msg::Remove(index)) } }
+            if let (Part::Data(index), None) = (lab.part(machine), &lab.plan.service) { { remove.html(link, Msg::Remove(index)) } }
         </>
     }
 }

@@ -101,11 +101,14 @@ impl Feature for Editor {
     }
 
     fn view(&self, slot: Slot, lab: &Lab, link: &Link<Msg>, _: Slots) -> Option<Html> {
-        // A lesson's text describes its own system.
-        if lab.is_stage_only() || lab.is_half() || lab.env.is_lesson {
+        if !lab.is_editable() {
             return None;
         }
         match slot {
+            // A service has a "+" and a panel for each tier.
+            Slot::PictureMarks | Slot::StageTools if lab.plan.service.is_some() => {
+                (slot == Slot::PictureMarks).then(|| html! { <Styles css={STYLES} /> })
+            }
             Slot::PictureMarks => Some(html! { <><Styles css={STYLES} />{ add_beside_cards(lab, link) }</> }),
             Slot::StageTools => Some(self.tools(lab, link)),
             Slot::MachineMenu(machine) => Some(menu::items(self, lab, machine, link)),

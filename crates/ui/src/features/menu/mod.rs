@@ -1,4 +1,4 @@
-//! The menus of the simple view: the header's, and each machine's. Other features supply most of their items.
+//! The menus: the header's, each machine's, and those for building a service. Other features supply most of their items.
 
 use std::convert::Infallible;
 
@@ -39,9 +39,14 @@ impl Feature for Menus {
 
     fn view(&self, slot: Slot, lab: &Lab, link: &Link<Infallible>, slots: Slots) -> Option<Html> {
         let menu = lab.menu.filter(|_| slot == Slot::Menu)?;
+        let supplied = |label: &str| (label.to_owned(), slots.all(Slot::MenuItems(menu)));
         let (label, items) = match menu {
             Menu::Main => (lab.lang.texts().menu.to_owned(), main_items(lab, &link.effects, slots)),
             Menu::Machine(machine) => (lab.names.heading(lab.lang, machine), slots.all(Slot::MachineMenu(machine))),
+            Menu::Build => supplied(lab.lang.build().build),
+            Menu::AddTier => supplied(lab.lang.build().add_tier),
+            Menu::Tier(tier) => supplied(ha_lab_text::tiers::tier(lab.lang, tier)),
+            Menu::Zone(zone) => supplied(&lab.names.zone(lab.lang, zone)),
         };
         let close = link.effects.clone();
         // The shortcuts don't see keys that are pressed in a field.

@@ -19,6 +19,8 @@ use crate::service_stage::Column;
 pub struct Heading {
     /// The tier's name in files and tests, or `failover`.
     pub id: &'static str,
+    /// The tier.
+    pub tier: Tier,
     /// Its bounds.
     pub rect: Rect,
     /// The tier's name.
@@ -59,6 +61,7 @@ impl Source<'_> {
         let settings = if column.is_failover { self.failover_settings() } else { self.settings(column.tier) };
         Heading {
             id,
+            tier: column.tier,
             rect,
             title: self.label(title, rect.w, bold),
             subtitle: self.list(&settings, rect.w - beside_title, small),

@@ -13,7 +13,7 @@ use yew::{Callback, Html, html};
 use self::slider::LoadSlider;
 use super::alarms::alarm;
 use super::picture::handle;
-use crate::core::{Controls, Effect, Lab, Mode, Slot, Slots};
+use crate::core::{Controls, Effect, Lab, Menu, Mode, Slot, Slots};
 use crate::widgets::button::on;
 use crate::widgets::styles::{Styles, class_list, position_style};
 
@@ -50,7 +50,7 @@ fn picture(lab: &Lab, style: String, effects: &Callback<Effect>, slots: Slots) -
             </svg>
             <canvas id={lab.id("canvas")} aria-hidden="true"></canvas>
             { boxes("s-bundle", &service.bundles) }
-            <>{ for picture.headings.iter().map(|each| heading(lab, each)) }</>
+            <>{ for picture.headings.iter().map(|each| heading(lab, each, effects)) }</>
             <LoadSlider load={picture.load.clone()} name={lab.lang.service_stage().load} enabled={has_controls(lab)}
                 effects={effects.clone()} />
             <>{ for picture.cards.iter().map(|each| card::view(lab, each, effects)) }</>
@@ -88,11 +88,25 @@ fn wire(lab: &Lab, wire: &Wire, effects: &Callback<Effect>) -> Html {
     }
 }
 
-fn heading(lab: &Lab, heading: &Heading) -> Html {
+/// Renders a name on the stage. Where the system can be edited, it is a button that opens this menu.
+fn opener(lab: &Lab, (menu, test_id): (Menu, String), content: Html, effects: &Callback<Effect>) -> Html {
+    if !lab.is_editable() {
+        return html! { <p>{ content }</p> };
+    }
+    // The database has two headings, and its menu opens at the first.
+    let id = (!test_id.ends_with("failover")).then(|| menu.opener());
+    html! {
+        <button type="button" class="s-open" {id} data-testid={test_id} title={lab.lang.build().configure}
+            aria-expanded={(lab.menu == Some(menu)).to_string()} onclick={on(effects, Effect::ToggleMenu(menu))}>{ content }</button>
+    }
+}
+
+fn heading(lab: &Lab, heading: &Heading, effects: &Callback<Effect>) -> Html {
+    let name = html! { <>{ label("s-title", &heading.title) }{ label("s-subtitle", &heading.subtitle) }</> };
     html! {
         <div class={class_list(&[("s-tier", true), ("failing", heading.is_failing)])} style={position_style(heading.rect)}
             key={heading.id} data-testid={format!("tier-{}", heading.id)}>
-            <p>{ label("s-title", &heading.title) }{ label("s-subtitle", &heading.subtitle) }</p>
+            { opener(lab, (Menu::Tier(heading.tier), format!("tier-open-{}", heading.id)), name, effects) }
             <p title={metrics_tip(lab.lang)}>{ label("s-metrics", &heading.metrics) }</p>
         </div>
     }

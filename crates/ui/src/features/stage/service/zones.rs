@@ -4,8 +4,8 @@ use ha_lab_engine::scenario::Action;
 use ha_lab_view::service_stage::{Picture, Zone, ZoneLink};
 use yew::{Callback, Html, html};
 
-use super::{has_controls, label};
-use crate::core::{Effect, Lab};
+use super::{has_controls, label, opener};
+use crate::core::{Effect, Lab, Menu};
 use crate::widgets::button::{Button, on};
 use crate::widgets::icons::Icon;
 use crate::widgets::styles::{class_list, position_style};
@@ -48,11 +48,12 @@ fn zone(lab: &Lab, zone: &Zone, effects: &Callback<Effect>) -> Html {
         Button { test_id, icon: Some(Icon::Route), title, pressed, ..Button::default() }
             .html(effects, Effect::Act(action.clone()))
     });
+    let name = html! { <span data-verbatim="">{ label("s-title", &zone.name) }</span> };
     let machines = lab.plan.service.iter().flat_map(|service| &service.zones).filter(|place| place.zone == zone.index);
     html! {
         <div class="s-zone-label" style={position_style(zone.label)} data-state={state(zone)}
             data-testid={format!("zone-label-{}", zone.index)}>
-            <p data-verbatim="">{ label("s-title", &zone.name) }</p>
+            { opener(lab, (Menu::Zone(zone.index), format!("zone-open-{}", zone.index)), name, effects) }
             { label("s-note", &zone.note) }
             <span class="sr">{ lab.names.list(lab.lang, machines.flat_map(|place| place.machines.iter().copied())) }</span>
             if has_controls(lab) { <div>{ traffic }{ toggle }</div> }

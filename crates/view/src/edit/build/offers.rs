@@ -1,0 +1,315 @@
+//! The steps that the stage offers: the tiers and machines that can be added, the moves between zones, and each tier's panel.
+
+use ha_lab_engine::scenario::{Dns, Proxy, Router, Scenario, Target, to_value};
+use ha_lab_systems::ha::service::Tier;
+use ha_lab_text::{Lang, Names, build as text, tiers};
+use serde_json::Value;
+
+use super::super::quick;
+use super::super::renumber::with_index;
+use super::machines::{balancers, count};
+use super::tiers::balancer_products;
+use super::{Database, Entry, Step};
+use crate::form::{self, Field, Page};
+
+/// A step with the text of its button.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct Offer {
+    /// A name that is the same in every language, such as `nginx-keepalived`.
+    pub id: String,
+    /// The heading of the offers that belong together; may be empty.
+    pub group: String,
+    /// The label.
+    pub name: String,
+    /// A one-sentence explanation; may be empty.
+    pub explain: &'static str,
+    /// The step.
+    pub step: Step,
+}
+
+impl Offer {
+    fn new(id: &str, name: &str, explain: &'static str, step: Step) -> Self {
+        Self { id: id.to_owned(), group: String::new(), name: name.to_owned(), explain, step }
+    }
+}
+
+/// Returns the tiers that a scenario lacks.
+pub fn tiers_to_add(scenario: &Scenario, lang: Lang) -> Vec<Offer> {
+    let (t, layout) = (lang.build(), scenario.layout());
+    let lacks = |tier| layout.machines_of(tier).is_empty();
+    let mut offers = Vec::new();
+    for product in balancer_products().into_iter().filter(|_| lacks(Tier::LoadBalancers)) {
+        let entries = [
+            ("alone", t.alone, Entry::Direct),
+            ("keepalived", t.keepalived_pair, Entry::Keepalived),
+            ("dns", t.behind_dns, Entry::Dns),
+            ("global", t.behind_global_balancer, Entry::GlobalBalancer),
+        ];
+        offers.extend(entries.map(|(id, name, entry)| Offer {
+            group: ha_lab_text::about(lang, tiers::tier(lang, Tier::LoadBalancers), &product.title),
+            ..Offer::new(&format!("{}-{id}", product.name), name, "", Step::AddBalancers(product, entry))
+        }));
+    }
+    let others = [
+        ("apps", Tier::Apps, t.apps_explain),
+        ("cache", Tier::Cache, t.cache_explain),
+        ("dependency", Tier::Dependency, t.dependency_explain),
+        ("database", Tier::Database, t.database_explain),
+    ];
+    let missing = others.into_iter().filter(|(_, tier, _)| lacks(*tier));
+    offers.extend(
+        missing.map(|(id, tier, explain)| Offer::new(id, tiers::tier(lang, tier), explain, Step::AddTier(tier))),
+    );
+    offers
+}
+
+/// Returns the first machine of each kind of which a tier can have several.
+fn kinds(scenario: &Scenario, tier: Tier) -> Vec<Target> {
+    let layout = scenario.layout();
+    let targets = layout.machines_of(tier).into_iter().map(|machine| Target::of(&layout, machine));
+    targets.filter(|target| *target == with_index(*target, 0) && *target != with_index(*target, 1)).collect()
+}
+
+/// Returns the kind of machine that "+" adds to a tier. With `is_failover`, it is one that takes part in the database's failover.
+pub fn machine_to_add(scenario: &Scenario, tier: Tier, is_failover: bool) -> Option<Target> {
+    kinds(scenario, tier)
+        .into_iter()
+        .find(|kind| matches!(kind, Target::Member(_) | Target::Sentinel(_)) == is_failover)
+}
+
+/// Returns the moves of a machine to the other zones. Clients and the ingress can also be outside all zones.
+pub fn moves(scenario: &Scenario, names: &Names, target: Target, lang: Lang) -> Vec<Offer> {
+    let zones = || (0..=u8::MAX).zip(&scenario.network.zones);
+    let to = |zone: u8| {
+        let name = text::move_to(lang, &names.zone(lang, zone));
+        Offer::new(&format!("move-{zone}"), &name, "", Step::Move(target, Some(zone)))
+    };
+    let mut offers: Vec<Offer> =
+        zones().filter(|(_, zone)| !zone.contains(&target)).map(|(zone, _)| to(zone)).collect();
+    if !super::zones::belongs_in_zone(target) && zones().any(|(_, zone)| zone.contains(&target)) {
+        offers.push(Offer::new("move-out", lang.build().leave_zones, "", Step::Move(target, None)));
+    }
+    offers
+}
+
+/// One of several steps, such as the choice of a product.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct Picker {
+    /// A name that is the same in every language.
+    pub id: &'static str,
+    /// The label.
+    pub name: &'static str,
+    /// The name of each choice, and its step. The current choice has none.
+    pub choices: Vec<(String, Option<Step>)>,
+}
+
+impl Picker {
+    /// Creates a picker from names, steps and whether they are current. If none is, a generic choice comes first.
+    fn new<'a>(
+        id: &'static str,
+        name: &'static str,
+        all: impl Iterator<Item = (&'a str, Step, bool)>,
+        lang: Lang,
+    ) -> Self {
+        let mut choices: Vec<_> =
+            all.map(|(name, step, is_current)| (name.to_owned(), (!is_current).then_some(step))).collect();
+        if choices.iter().all(|(_, step)| step.is_some()) {
+            choices.insert(0, (lang.build().generic.to_owned(), None));
+        }
+        Self { id, name, choices }
+    }
+
+    /// Returns the index of the current choice.
+    pub fn selected(&self) -> usize {
+        self.choices.iter().position(|(_, step)| step.is_none()).unwrap_or(0)
+    }
+}
+
+/// The number of machines of one kind.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct Counter {
+    /// The label.
+    pub name: &'static str,
+    /// The current number.
+    pub count: u8,
+    /// The step that removes the last one.
+    pub fewer: Step,
+    /// The step that adds one.
+    pub more: Step,
+}
+
+/// The few settings of a tier that matter most.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct TierPanel {
+    /// The choices that replace a part of the tier.
+    pub pickers: Vec<Picker>,
+    /// The numbers of its machines.
+    pub counters: Vec<Counter>,
+    /// The page of the settings dialog that has the rest.
+    pub page: Page,
+    /// The JSON pointer of the tier's options.
+    base: &'static str,
+    /// The fields to show, by their pointers: relative to `base`, or else absolute.
+    shown: &'static [&'static str],
+}
+
+const SUPERVISOR: &str = "/machines/supervisor";
+
+impl TierPanel {
+    /// Returns the panel of one of a scenario's tiers.
+    pub fn of(scenario: &Scenario, tier: Tier, lang: Lang) -> Self {
+        let (t, is_pool) = (lang.build(), !scenario.shape().stores_data);
+        let (page, base) = match tier {
+            Tier::Clients => (Page::Clients, "/clients"),
+            Tier::Ingress if scenario.service.is_none() && !is_pool => (Page::Router, "/ingress"),
+            Tier::Ingress => (Page::Balancer, "/ingress"),
+            Tier::LoadBalancers if is_pool => (Page::Balancer, "/system/pool/balancer"),
+            Tier::LoadBalancers => (Page::Balancer, "/service/load_balancers"),
+            Tier::Apps if is_pool => (Page::Balancer, "/system/pool"),
+            Tier::Apps => (Page::Apps, "/service/app"),
+            Tier::Dependency => (Page::Dependency, "/service/dependency"),
+            Tier::Cache => (Page::Cache, "/service/cache"),
+            Tier::Router => (Page::Router, "/router"),
+            Tier::Database => (Page::System, "/system"),
+        };
+        let counter = |kind: Target| {
+            let name = match kind {
+                Target::Site(_) => t.client_groups,
+                Target::Member(_) => t.manager_members,
+                Target::Sentinel(_) => t.sentinels,
+                _ => t.machines,
+            };
+            let count = count(scenario, kind);
+            Counter {
+                name,
+                count,
+                fewer: Step::RemoveMachine(with_index(kind, count - 1)),
+                more: Step::AddMachine(kind, None),
+            }
+        };
+        let counters = kinds(scenario, tier).into_iter().map(counter).collect();
+        Self { pickers: pickers(scenario, tier, lang), counters, page, base, shown: main_settings(tier) }
+    }
+
+    /// Returns the panel's fields of the settings form, for a draft of the scenario.
+    pub fn fields(&self, document: &Value, lang: Lang) -> Vec<Field> {
+        let mut pages = vec![self.page, Page::Apps, Page::Balancer, Page::Machines];
+        pages.dedup();
+        let mut all: Vec<Field> = Vec::new();
+        for field in pages.into_iter().flat_map(|page| form::fields(document, page, lang)) {
+            if !all.contains(&field) {
+                all.push(field);
+            }
+        }
+        let pointers = self
+            .shown
+            .iter()
+            .map(|name| if name.starts_with('/') { (*name).to_owned() } else { format!("{}/{name}", self.base) });
+        pointers.flat_map(|pointer| all.iter().filter(move |field| field.pointer == pointer).cloned()).collect()
+    }
+}
+
+fn main_settings(tier: Tier) -> &'static [&'static str] {
+    match tier {
+        Tier::Clients => {
+            &["read_permille", "timeout_us", "attempts", "backoff_us", "full_jitter", "retry_budget", "circuit_breaker"]
+        }
+        Tier::Ingress => {
+            &["dns/steering", "dns/ttl_us", "dns/check", "global_balancer/steering", "global_balancer/check"]
+        }
+        Tier::LoadBalancers => &[
+            "/ingress/keepalived/preempt",
+            "strategy",
+            "check",
+            "timeout_us",
+            "retries",
+            "retries/most",
+            "circuit_breaker",
+            "rate_limit",
+            "rate_limit/per_second",
+        ],
+        Tier::Apps => &[
+            "worker/service_us",
+            "worker/servers",
+            "worker/queue",
+            "worker/rate_limit",
+            "worker/rate_limit/per_second",
+            "worker/shed_after_us",
+            "database/timeout_us",
+            "database/attempts",
+            "database/circuit_breaker",
+            "database/bulkhead",
+            "database/bulkhead/calls",
+            "fallbacks/read_only_us",
+            SUPERVISOR,
+        ],
+        Tier::Dependency => &[
+            "share_permille",
+            "worker/service_us",
+            "call/timeout_us",
+            "call/circuit_breaker",
+            "call/bulkhead",
+            "call/bulkhead/calls",
+            "/service/app/fallbacks/skip_dependency",
+        ],
+        Tier::Cache => &[
+            "ttl_us",
+            "ttl_jitter_permille",
+            "hashing",
+            "coalesce",
+            "warm_up_items",
+            "/service/app/fallbacks/stale_cache",
+        ],
+        Tier::Router => &["proxy/check_us", "proxy/fall", "dns/ttl_us"],
+        Tier::Database => &[SUPERVISOR],
+    }
+}
+
+fn pickers(scenario: &Scenario, tier: Tier, lang: Lang) -> Vec<Picker> {
+    let (t, o, layout) = (lang.build(), lang.options(), scenario.layout());
+    let mut pickers = Vec::new();
+    if tier == Tier::LoadBalancers {
+        let own = balancers(&mut scenario.clone()).map(|balancers| to_value(balancers)["product"].clone());
+        let current = own.as_ref().and_then(Value::as_str).or(scenario.product.as_deref());
+        let all = balancer_products().into_iter();
+        let all = all.map(|product| (product.title.as_str(), Step::Balancers(product), current == Some(&product.name)));
+        pickers.push(Picker::new("product", t.product, all, lang));
+    }
+    if tier == Tier::Database {
+        let current = Database::of(scenario);
+        let all =
+            Database::all().into_iter().map(|other| (other.name(lang), Step::Database(other), current == Some(other)));
+        pickers.push(Picker::new("product", t.product, all, lang));
+    }
+    if tier == Tier::Ingress
+        || layout.entry_points().first().is_some_and(|first| layout.tier(layout.part(*first)) == tier)
+    {
+        let all = Entry::ALL.map(|entry| (entry.label(lang).name, Step::Entry(entry), entry == Entry::of(scenario)));
+        pickers.push(Picker::new("ingress", lang.service_options().ingress.name, all.into_iter(), lang));
+    }
+    if matches!(tier, Tier::Router | Tier::Database) && !scenario.shape().has_balancers {
+        let routers = [
+            (o.discovery, Router::Discovery),
+            (o.proxy, Router::Proxy(Proxy::default())),
+            (o.vip, Router::Vip),
+            (o.dns, Router::Dns(Dns::default())),
+        ];
+        let is_current = |router: &Router| std::mem::discriminant(router) == std::mem::discriminant(&scenario.router);
+        let all = routers.map(|(label, router)| (label.name, Step::Router(router.clone()), is_current(&router)));
+        pickers.push(Picker::new("router", o.router.name, all.into_iter(), lang));
+    }
+    if tier == Tier::Database {
+        let settings = quick::on_pages(scenario, &[Page::System, Page::Replication, Page::Failover], lang);
+        pickers.extend(["first-setting", "second-setting"].into_iter().zip(settings).map(|(id, setting)| {
+            let all = setting.choices.iter().enumerate().map(|(index, (name, changed))| {
+                (name.as_str(), Step::Configure(Box::new(changed.clone())), index == setting.selected)
+            });
+            Picker::new(id, setting.name, all, lang)
+        }));
+    }
+    pickers
+}
