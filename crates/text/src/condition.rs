@@ -16,9 +16,9 @@ pub fn condition(lang: Lang, condition: &Condition, names: &Names) -> String {
 #[inline(never)]
 pub(super) fn describe(lang: Lang, condition: &Condition, names: &Names) -> String {
     match *condition {
-        Condition::ZoneDown(zone) => {
-            let zone = names.zone(lang, zone);
-            say!(lang, "{zone} is down.", "{zone} 整体宕机。")
+        Condition::ZoneDown(ref zones) => {
+            let (zones, is) = (names.zones(lang, zones), if zones.len() == 1 { "is" } else { "are" });
+            say!(lang, "{zones} {is} down.", "{zones} 整体宕机。")
         }
         Condition::ZonesCut { zones, minority } => zones_cut(lang, zones.map(|zone| names.zone(lang, zone)), minority),
         Condition::TrafficMoved(zone) => {

@@ -27,8 +27,8 @@ pub fn traffic_mark(lang: Lang) -> &'static str {
 }
 
 /// Returns the label of a zone's failure or repair, and the zone's name: "Zone 1 down".
-pub fn zone_mark(lang: Lang, zone: u8, is_down: bool, names: &Names) -> [String; 2] {
-    let zone = names.zone(lang, zone);
+pub fn zone_mark(lang: Lang, zones: &[u8], is_down: bool, names: &Names) -> [String; 2] {
+    let zone = names.zones(lang, zones);
     let words = if is_down {
         say!(lang, "{zone} down", "{zone} 宕机")
     } else {

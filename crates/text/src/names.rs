@@ -10,6 +10,7 @@ use ha_lab_systems::ha::limits::SEATS;
 use ha_lab_systems::ha::service::Placement;
 use ha_lab_systems::ha::shape::Decider;
 use ha_lab_systems::ha::{Config, Layout, Part};
+use ha_lab_systems::sort;
 
 use super::action::target;
 use super::vocabulary::{LITERAL, Vocabulary};
@@ -264,14 +265,19 @@ impl Names {
         self.parts.contains(&Part::App(0))
     }
 
-    /// Returns the zone whose machines are exactly those in a bit set, if there are several. Client groups don't count.
-    pub fn whole_zone(&self, set: u32) -> Option<u8> {
+    /// Returns the zones whose machines are exactly those in a bit set, if it has several. Client groups don't count.
+    pub fn whole_zones(&self, set: u32) -> Option<Vec<u8>> {
         let placement = self.placement.as_ref().filter(|_| set.count_ones() > 1)?;
-        let zone = placement.zone(MachineId::from_index(set.trailing_zeros() as usize))?;
-        let mut servers = self.machines().filter(|machine| !matches!(self.part(*machine), Some(Part::Client(_))));
-        servers
-            .all(|machine| (placement.zone(machine) == Some(zone)) == (set >> machine.index() & 1 == 1))
-            .then_some(zone)
+        let servers = || self.machines().filter(|machine| !matches!(self.part(*machine), Some(Part::Client(_))));
+        let is_in_set = |machine: &MachineId| set >> machine.index() & 1 == 1;
+        let zones = sort::distinct(servers().filter(is_in_set).filter_map(|machine| placement.zone(machine)));
+        let is_in_zones = |machine| placement.zone(machine).is_some_and(|zone| zones.contains(&zone));
+        (!zones.is_empty() && servers().all(|machine| is_in_set(&machine) == is_in_zones(machine))).then_some(zones)
+    }
+
+    /// Lists zones for a sentence: "zone 1 and zone 2".
+    pub(super) fn zones(&self, lang: Lang, zones: &[u8]) -> String {
+        zones.iter().map(|zone| self.zone(lang, *zone)).collect::<Vec<_>>().join(words!(lang, " and ", "、"))
     }
 
     /// Returns the name of the zone that a bit set of machines is in, or else their names.

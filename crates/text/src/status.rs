@@ -35,7 +35,7 @@ pub fn label(lang: Lang, status: Option<ServiceStatus>, now: SimTime) -> String 
 
 /// Says how many answers come from a fallback: "30 % fallback".
 pub fn fallbacks(lang: Lang, share: Share) -> String {
-    let percent = (100 * share.good).div_ceil(share.all).min(100);
+    let percent = ((200 * share.good + share.all) / (2 * share.all)).max(1);
     say!(lang, "{percent} % fallback", "{percent}% 降级")
 }
 

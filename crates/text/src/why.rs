@@ -93,9 +93,10 @@ pub fn fault_at(lang: Lang, at: SimTime, fault: &Fault<Ha>, names: &Names) -> St
 }
 
 /// Names the loss of a zone that started an outage.
-pub fn zone_down_at(lang: Lang, at: SimTime, zone: u8, names: &Names) -> String {
-    let (at, zone) = (rounded_time(lang, at), names.zone(lang, zone));
-    names.finish(lang, say!(lang, "At {at}, {zone} loses power.", "运行到 {at}时，{zone} 整体断电。"))
+pub fn zone_down_at(lang: Lang, at: SimTime, zones: &[u8], names: &Names) -> String {
+    let (at, loses) = (rounded_time(lang, at), if zones.len() == 1 { "loses" } else { "lose" });
+    let zones = names.zones(lang, zones);
+    names.finish(lang, say!(lang, "At {at}, {zones} {loses} power.", "运行到 {at}时，{zones} 整体断电。"))
 }
 
 /// Names the cause of an outage that no fault started.

@@ -1,5 +1,6 @@
 //! What the page, the figures and the command line show of a run's status, beyond what the metrics recorder returns.
 
+use ha_lab_engine::player::Player;
 use ha_lab_engine::scenario::Scenario;
 use ha_lab_sim::{Micros, SimTime};
 use ha_lab_systems::measure::{Incident, MetricsRecorder, Share};
@@ -19,11 +20,11 @@ pub fn served_share(recorder: &MetricsRecorder, now: SimTime) -> Option<Share> {
     Share::of(served, served + traffic.iter().map(|bucket| bucket.failed).sum::<u64>())
 }
 
-/// Returns the share of the recent requests that a fallback answered, if there were any.
-pub fn fallback_share(recorder: &MetricsRecorder, now: SimTime) -> Option<Share> {
-    let recent = recorder.tiers()?.recent(now);
-    let fallbacks = recent.fallbacks().map(|(_, count)| count).sum();
-    Share::of(fallbacks, recent.requests().max(fallbacks)).filter(|_| fallbacks > 0)
+/// Returns the share of the last second's answers that came from a fallback, if there were any.
+pub fn fallback_share(player: &Player) -> Option<Share> {
+    let second = player.metrics_recorder().tiers()?.last_second(player.now());
+    let fallbacks = second.fallbacks().map(|(_, count)| count).sum();
+    Share::of(fallbacks, second.calls_from(&player.run().layout().clients).served).filter(|_| fallbacks > 0)
 }
 
 /// Returns the indexes of the outages that deserve a breakdown. It leaves out the flapping after an outage: those with
@@ -54,7 +55,6 @@ pub fn default_outage(recorder: &MetricsRecorder, now: SimTime) -> usize {
 
 #[cfg(test)]
 mod tests {
-    use ha_lab_engine::player::Player;
     use ha_lab_engine::scenario::timings::timings;
     use ha_lab_engine::scenario::{parse, preset};
     use ha_lab_systems::measure::{Degradation, Level, ServiceStatus};

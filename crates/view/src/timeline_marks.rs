@@ -9,7 +9,7 @@ use ha_lab_systems::ha::action::{ANY, Row};
 use ha_lab_systems::ha::inspect::short_name;
 use ha_lab_systems::ha::message::Command;
 use ha_lab_systems::ha::note::Note;
-use ha_lab_systems::ha::{Ha, Impact, Layout, about};
+use ha_lab_systems::ha::{Ha, Impact, Layout, Part, about};
 use ha_lab_text::{
     Lang, Names, action_label, breaker_mark, fault_mark, promotion_mark, traffic_mark, vip_mark, zone_mark,
 };
@@ -154,8 +154,10 @@ impl<'a> MarkWriter<'a> {
         for mark in &mut marks {
             if let What::Fault(_, fault @ (Fault::PowerLoss(_) | Fault::Restart(_))) = mark.what {
                 let is_down = matches!(fault, Fault::PowerLoss(_));
-                mark.zone =
-                    self.names.whole_zone(mark.machines).map(|zone| zone_mark(self.lang, zone, is_down, self.names));
+                mark.zone = self
+                    .names
+                    .whole_zones(mark.machines)
+                    .map(|zones| zone_mark(self.lang, &zones, is_down, self.names));
             }
         }
         marks
@@ -164,6 +166,8 @@ impl<'a> MarkWriter<'a> {
     fn name(self, machine: MachineId) -> String {
         if self.names.own(machine).is_some() {
             self.names.name(self.lang, machine)
+        } else if matches!(self.layout.part(machine), Part::Dependency | Part::Ingress) {
+            self.names.heading(self.lang, machine)
         } else {
             short_name(self.layout.part(machine))
         }

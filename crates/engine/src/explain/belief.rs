@@ -3,7 +3,7 @@
 //! Beliefs are read directly from process state. Correct beliefs aren't reported.
 
 use ha_lab_sim::{MachineId, Micros, Status, World};
-use ha_lab_systems::ha::ingress::{Ingress, VrrpState};
+use ha_lab_systems::ha::ingress::{Ingress, Keepalived, VrrpState};
 use ha_lab_systems::ha::inspect::Role;
 use ha_lab_systems::ha::master_standby::{DataNode, GrayFailure};
 use ha_lab_systems::ha::message::{NodeTimer, Timer};
@@ -384,14 +384,14 @@ fn misrouted_requests(world: &World<Ha>) -> Vec<Belief> {
 fn gets_requests(world: &World<Ha>, balancer: MachineId) -> bool {
     let config = world.config();
     let process = |id: MachineId| world.machine(id).process();
+    let is_used =
+        config.layout.clients.iter().any(|id| process(*id).and_then(|it| it.client()?.next_hop()) == Some(balancer));
     match config.ingress {
         Some(Ingress::Keepalived(_)) => {
-            let keepalived = process(balancer).and_then(Node::keepalived);
-            keepalived.is_none_or(|keepalived| keepalived.state() == VrrpState::Master && keepalived.is_program_up())
+            let is_serving = |it: &Keepalived| it.state() == VrrpState::Master && it.is_program_up();
+            is_used && process(balancer).and_then(Node::keepalived).is_some_and(is_serving)
         }
-        Some(Ingress::Dns(_)) => {
-            config.layout.clients.iter().any(|id| process(*id).and_then(|it| it.client()?.next_hop()) == Some(balancer))
-        }
+        Some(Ingress::Dns(_)) => is_used,
         _ => true,
     }
 }

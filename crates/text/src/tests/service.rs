@@ -67,7 +67,8 @@ fn every_condition_is_a_sentence_of_its_own_in_both_languages() {
     let (first, second, apps) =
         (layout.service.load_balancers[0], layout.service.load_balancers[1], &layout.service.apps);
     let mut all = vec![
-        Condition::ZoneDown(0),
+        Condition::ZoneDown(vec![0]),
+        Condition::ZoneDown(vec![0, 1]),
         Condition::VipVacant(second),
         Condition::VipStuck(first),
         Condition::StaleArp(second, first),

@@ -92,6 +92,8 @@ pub enum Wait {
     InFlight,
     /// No majority is left outside a failed zone.
     ZoneMajority,
+    /// A whole tier was in a failed zone.
+    Zone,
 }
 
 impl Wait {
@@ -122,6 +124,7 @@ impl Wait {
             Self::ClientTimeout => words!(lang, "waiting for client timeouts", "等待客户端超时"),
             Self::Overload => words!(lang, "overload", "应对过载"),
             Self::Restore => words!(lang, "waiting for a restore", "等待备份恢复"),
+            Self::Zone => words!(lang, "waiting for the zone", "等待可用区恢复"),
             Self::InFlight => words!(lang, "waiting for timeouts", "等待请求超时"),
             Self::NoMajority | Self::ZoneMajority => words!(lang, "waiting for a majority", "等待多数派恢复"),
             Self::NoNode => words!(lang, "waiting for a restart", "等待节点重启"),
@@ -273,9 +276,12 @@ impl Wait {
             Self::InFlight => words!(lang,
                 "requests that were on their way are lost, and fail when they time out",
                 "正在传输或处理的请求已丢失，要等到超时才会失败"),
+            Self::Zone => words!(lang,
+                "every machine of a tier is in a zone that has failed",
+                "某一层的机器全部位于故障的可用区"),
             Self::ZoneMajority => words!(lang,
-                "the remaining voters are not a majority, which takes three zones to prevent",
-                "剩下的投票节点不足多数；要避免这种情况，需要把它们分布在三个可用区"),
+                "too many of the voters are in the zones that are down or cut off",
+                "宕机或失联的可用区里投票节点太多，剩下的不足多数"),
             Self::Limited => words!(lang,
                 "some requests are rejected on purpose, so that the others succeed",
                 "主动拒绝一部分请求，以保证其余请求成功"),

@@ -72,8 +72,8 @@ impl Diagnosis {
     pub fn sentences(&self, settings: &[Setting], names: &Names, lang: Lang) -> [String; 3] {
         let Outage { cause, fault, started, shard, is_ongoing, .. } = self.outage;
         let cause = match fault {
-            Some((at, Fault::PowerLoss(_))) if let Some(zone) = names.whole_zone(self.hit) => {
-                why::zone_down_at(lang, at, zone, names)
+            Some((at, Fault::PowerLoss(_))) if let Some(zones) = names.whole_zones(self.hit) => {
+                why::zone_down_at(lang, at, &zones, names)
             }
             Some((at, fault)) if cause != Cause::FalseAlarm => why::fault_at(lang, at, &fault, names),
             _ => why::without_fault(lang, started, cause),

@@ -65,8 +65,12 @@ fn sample(world: &World<Ha>, traffic: &TierRecorder, outage: &Outage) -> Sample 
     let (conditions, beliefs) = (conditions(world, traffic), beliefs(world));
     let of_kind = |kind| conditions.iter().filter(|condition| condition.kind() == kind).find_map(wait_of);
     if let Some(wait) = of_kind(ConditionKind::Blocked).or_else(|| obstacle(world, outage)) {
-        let has_lost_zone = conditions.iter().any(|condition| condition.kind() == ConditionKind::Zones);
-        return Sample::Of(if wait == Wait::NoMajority && has_lost_zone { Wait::ZoneMajority } else { wait });
+        let is_zone_down = matches!(conditions.first(), Some(Condition::ZoneDown(_)));
+        return Sample::Of(match wait {
+            Wait::NoMajority if conditions.iter().any(|it| it.kind() == ConditionKind::Zones) => Wait::ZoneMajority,
+            Wait::NoRouter | Wait::NoApp | Wait::NoNode if is_zone_down => Wait::Zone,
+            _ => wait,
+        });
     }
     let tier_of = |belief: &Belief| layout.tier(layout.part(belief.about()));
     let has_master = current_master(world).is_some_and(|master| world.machine(master).status() == Status::Up);

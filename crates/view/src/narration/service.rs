@@ -39,7 +39,6 @@ pub(super) fn refine(
             let also = zone.or(fallback).filter(|also| *also != load);
             (Situation::Tiers(load), also)
         }
-        (situation @ Situation::Recovered(..), ..) => (situation, zone.or(change)),
         // The zone's name says more than a list of its machines, or of their wrong views.
         (
             Situation::Trouble(Trouble::Down(_) | Trouble::Apart(_)) | Situation::Healthy(..) | Situation::Running,
@@ -50,7 +49,7 @@ pub(super) fn refine(
         (Situation::Mistaken(Belief::Rule { .. }), ..) if let Some(zone) = zone.clone() => {
             (Situation::Tiers(zone), None)
         }
-        (situation @ Situation::Trouble(_), ..) => (situation, zone.or(change)),
+        (situation @ (Situation::Recovered(..) | Situation::Trouble(_)), ..) => (situation, zone.or(change)),
         (Situation::Healthy(..) | Situation::Running, ..) if let Some(change) = change => {
             (Situation::Tiers(change), None)
         }

@@ -229,7 +229,7 @@ fn protection_and_fallbacks_are_reported() {
     let (recorder, now) = (player.metrics_recorder(), player.now());
     let in_chart: u64 = recorder.traffic(now).iter().map(|bucket| bucket.fallbacks).sum();
     assert!(in_chart > 0 && in_chart == player.metrics().fallbacks, "{in_chart}");
-    assert!(ha_lab_view::fallback_share(recorder, now).is_some_and(|share| (0.1..0.5).contains(&share.fraction())));
+    assert!(ha_lab_view::fallback_share(&player).is_some_and(|share| (0.1..0.5).contains(&share.fraction())));
 }
 
 #[test]

@@ -57,9 +57,10 @@ fn virtual_ip(world: &World<Ha>, vrrp: &Vrrp) -> Option<Condition> {
         fronts.iter().copied().filter(has_state)
     };
     let holders: Vec<MachineId> = in_state(VrrpState::Master).collect();
-    let Some(&holder) = holders.first() else {
+    let is_reached = |id: &MachineId| routes(world).any(|(clients, _)| can_communicate(world, clients, *id));
+    let Some(holder) = holders.iter().copied().find(is_reached) else {
         let priority = |id: &MachineId| running(world, *id).and_then(Node::keepalived).map(Keepalived::priority);
-        return in_state(VrrpState::Backup).max_by_key(priority).map(Condition::VipVacant);
+        return in_state(VrrpState::Backup).filter(is_reached).max_by_key(priority).map(Condition::VipVacant);
     };
     for (clients, front) in routes(world) {
         if holders.contains(&front) && !serves(world, front) {
@@ -70,7 +71,7 @@ fn virtual_ip(world: &World<Ha>, vrrp: &Vrrp) -> Option<Condition> {
         }
     }
     match holders.get(1) {
-        Some(other) => Some(Condition::VipHeldTwice([holder, *other])),
+        Some(other) => Some(Condition::VipHeldTwice([holders[0], *other])),
         None => (holder != fronts[vrrp.first_master(fronts.len())]).then_some(Condition::VipMoved(holder)),
     }
 }

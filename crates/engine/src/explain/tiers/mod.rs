@@ -18,8 +18,8 @@ pub(super) use load::has_queues;
 /// Something that is happening in a service.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Condition {
-    /// No machine in this zone is running.
-    ZoneDown(u8),
+    /// No machine in these zones is running.
+    ZoneDown(Vec<u8>),
     /// Two running zones can't reach each other.
     ZonesCut {
         /// The zones.
@@ -29,7 +29,7 @@ pub enum Condition {
     },
     /// No machine of this tier can serve.
     TierDown(Tier),
-    /// No running machine holds the virtual IP. This backup is waiting for its timeout.
+    /// No machine that clients can reach holds the virtual IP. This backup is waiting for its timeout.
     VipVacant(MachineId),
     /// This machine holds the virtual IP, although the program beside keepalived is down.
     VipStuck(MachineId),

@@ -21,8 +21,8 @@ pub(super) fn conditions(world: &World<Ha>) -> Vec<Condition> {
     let is_down = |machines: &[MachineId]| {
         machines.len() > 1 && machines.iter().all(|id| world.machine(*id).status() == Status::Down)
     };
-    let mut found: Vec<_> =
-        zones.iter().filter(|(_, machines)| is_down(machines)).map(|(zone, _)| Condition::ZoneDown(*zone)).collect();
+    let down: Vec<u8> = zones.iter().filter(|(_, machines)| is_down(machines)).map(|(zone, _)| *zone).collect();
+    let mut found = if down.is_empty() { Vec::new() } else { vec![Condition::ZoneDown(down)] };
     for (index, (first, here)) in zones.iter().enumerate() {
         for (second, there) in &zones[index + 1..] {
             if are_apart(world, here, there) {
