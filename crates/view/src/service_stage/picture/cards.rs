@@ -261,7 +261,7 @@ impl Source<'_> {
             }
             NodeKind::App(_) | NodeKind::Worker(_) | NodeKind::Cache(_) => match node.worker() {
                 // A short queue comes and goes too quickly to read.
-                Some(worker) if worker.queued() > worker.options().servers.into() => {
+                Some(worker) if worker.queued() > u16::from(worker.options().servers) => {
                     return state(say::queued(lang, worker.queued()), Tone::Warn);
                 }
                 _ if calls.sent == 0 => idle.to_owned(),
