@@ -273,9 +273,16 @@ mod tests {
         let agent =
             r#"{ "version": 1, "system": { "master_standby": { "decision": { "manager": { "agent": {} } } } } }"#;
         let agent = ha_lab_engine::scenario::parse(agent).expect("the scenario is valid");
-        let labels: Vec<_> =
-            [full_scenario(), cluster, agent].iter().flat_map(all).map(|button| button.label.name).collect();
-        for (_, amounts) in Action::listed(Menu { zones: 1, ..Menu::of(Target::Master) }) {
+        let [keepalived, zones] = ["vip-failover", "two-zones"].map(|name| {
+            let preset = ha_lab_engine::scenario::preset(name).expect("a built-in scenario");
+            ha_lab_engine::scenario::parse(preset.json).expect("the scenario is valid")
+        });
+        let labels: Vec<_> = [full_scenario(), cluster, agent, keepalived, zones]
+            .iter()
+            .flat_map(all)
+            .map(|button| button.label.name)
+            .collect();
+        for (_, amounts) in Action::listed(Menu { zones: 2, ..Menu::of(Target::Master) }) {
             let Some(mut action) = amounts.into_iter().next() else { continue };
             let label = action_label(Lang::En, &action).name;
             assert!(labels.contains(&label) || action.row(ANY, ANY).kind == Kind::Order, "{label}");
