@@ -21,6 +21,11 @@ impl Builder {
     }
 
     fn click(&self, id: &str) {
+        // On a phone, the timeline covers the bottom of the page.
+        self.lab.get(id).wait();
+        self.lab
+            .browser
+            .eval(&format!("document.querySelector(\"[data-testid='{id}']\").scrollIntoView({{block: 'center'}})"));
         self.lab.get(id).click();
         self.clicks.set(self.clicks.get() + 1);
     }
