@@ -5,10 +5,10 @@
 //!
 //! The workloads are five Raft servers, and one master with four standbys. Both have a one-way latency of 0.5 to 5 ms,
 //! 1 ms disk syncs, 50 ms heartbeats and 5 writes a second, with the trace hash and metrics on. Each runs without a
-//! probe, and with a probe every 50 ms. The benchmark also times seeking in sessions of 1 and 100 hours.
+//! probe, and with a probe every 50 ms. The benchmark also times a whole service, and seeking in sessions of 1 and 100 hours.
 
 use ha_lab_engine::player::Player;
-use ha_lab_engine::scenario::{Run, parse, preset};
+use ha_lab_engine::scenario::{Run, Scenario, parse, preset};
 use ha_lab_sim::{SimTime, TraceHash};
 use ha_lab_study::years::{Distribution, FailoverConfig, Serving, Study, SystemModel, Tally};
 use ha_lab_systems::measure::MetricsRecorder;
@@ -22,6 +22,9 @@ const PAIR: &str = r#"{ "master_standby": { "standbys": 4, "detection": { "heart
 
 /// The largest stage, whose frames `./dev bench page` times: five members, eight workers with four shards, a balancer.
 const LARGEST: &str = include_str!("largest-stage.json");
+
+/// keepalived, load balancers, app servers, a cache, proxies and a database, whose master crashes every two minutes.
+const FIVE_TIERS: &str = include_str!("five-tiers.json");
 
 fn scenario(system: &str) -> String {
     format!(
@@ -117,22 +120,27 @@ fn measure() {
     ] {
         let mut scenario = parse(text).unwrap_or_else(|problems| panic!("{problems}"));
         scenario.clients.canary_us = canary_us;
-        let mut speeds: Vec<f64> = (0..5)
-            .map(|seed| {
-                let mut run = Run::new(&scenario, seed);
-                let mut sinks = (TraceHash::new(seed), MetricsRecorder::new(run.world().config()));
-                let start = now_s();
-                run.start(&mut sinks);
-                run.run_until(SimTime::from_us(SIMULATED_S * 1_000_000), &mut sinks);
-                let elapsed_s = now_s() - start;
-                let (events, hash) = (run.world().events(), sinks.0.value());
-                say!("  {name}, seed {seed}: {events} events in {elapsed_s:.3} s, hash {hash:016x}");
-                SIMULATED_S as f64 / elapsed_s
-            })
-            .collect();
-        speeds.sort_by(f64::total_cmp);
-        say!("{name}: {:.0} simulated seconds a second (median of 5, {:.0} to {:.0})", speeds[2], speeds[0], speeds[4]);
+        time(name, &scenario, SIMULATED_S);
     }
+    time("five tiers at 500 requests/s", &parse(FIVE_TIERS).unwrap_or_else(|problems| panic!("{problems}")), 600);
+}
+
+fn time(name: &str, scenario: &Scenario, simulated_s: u64) {
+    let mut speeds: Vec<f64> = (0..5)
+        .map(|seed| {
+            let mut run = Run::new(scenario, seed);
+            let mut sinks = (TraceHash::new(seed), MetricsRecorder::new(run.world().config()));
+            let start = now_s();
+            run.start(&mut sinks);
+            run.run_until(SimTime::from_us(simulated_s * 1_000_000), &mut sinks);
+            let elapsed_s = now_s() - start;
+            let (events, hash) = (run.world().events(), sinks.0.value());
+            say!("  {name}, seed {seed}: {events} events in {elapsed_s:.3} s, hash {hash:016x}");
+            simulated_s as f64 / elapsed_s
+        })
+        .collect();
+    speeds.sort_by(f64::total_cmp);
+    say!("{name}: {:.0} simulated seconds a second (median of 5, {:.0} to {:.0})", speeds[2], speeds[0], speeds[4]);
 }
 
 #[cfg(not(target_arch = "wasm32"))]

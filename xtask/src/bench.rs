@@ -8,14 +8,18 @@ use crate::{UsageError, page, paths, size, system, tools};
 
 const ENGINE: &str = "cargo run --locked --quiet --release --example engine";
 
+/// The arguments that select the comparison with `simcore`, which is outside the workspace.
+pub const SIMCORE: [&str; 2] = ["--manifest-path", "benches/simcore/Cargo.toml"];
+
 pub fn run(args: &[&str]) -> Result<()> {
     match args.split_first().unwrap_or((&"all", &[])) {
-        (&"all", query) => engine().and_then(|()| years()).and_then(|()| page(query)),
+        (&"all", query) => engine().and_then(|()| core()).and_then(|()| years()).and_then(|()| page(query)),
         (&"engine", _) => engine(),
+        (&"core", _) => core(),
         (&"years", _) => years(),
         (&"size", _) => size::check(),
         (&"page", query) => page(query),
-        _ => bail!(UsageError("usage: ./dev bench [engine|years|size|page [QUERY]]".into())),
+        _ => bail!(UsageError("usage: ./dev bench [engine|core|years|size|page [QUERY]]".into())),
     }
 }
 
@@ -29,6 +33,12 @@ fn engine() -> Result<()> {
     runner.run_cargo(&mut cmd(
         "cargo test --locked --quiet --profile page --target wasm32-unknown-unknown --example engine -- --nocapture",
     ))
+}
+
+/// Compares the simulator's core with the `simcore` crate.
+fn core() -> Result<()> {
+    system::require_rust()?;
+    cmd("cargo run --locked --quiet --release").args(SIMCORE).env("CARGO_TARGET_DIR", paths::target()).run()
 }
 
 /// Simulates years of the same pair of machines with the lab and then with SimPy, each on one core.

@@ -5,6 +5,7 @@ use std::thread;
 
 use anyhow::{Result, bail};
 
+use crate::bench::SIMCORE;
 use crate::cmd::{Run as _, cmd, program};
 use crate::e2e::{self, Browser};
 use crate::steps::{self, Stage, Step};
@@ -12,7 +13,7 @@ use crate::wasm_runner::WasmRunner;
 use crate::{UsageError, adapters, files, package, page, paths, size, system, tools, trunk};
 
 const STEPS: &[Step] = &[
-    Step { name: "fmt", description: "formatting", run: || cmd("cargo fmt --all --check").run() },
+    Step { name: "fmt", description: "formatting", run: format_check },
     Step { name: "clippy", description: "clippy, native", run: clippy },
     Step { name: "clippy-wasm", description: "clippy, WebAssembly", run: clippy_wasm },
     Step { name: "cross", description: "type checks for Windows and macOS", run: cross_check },
@@ -131,8 +132,18 @@ fn list() -> String {
     STEPS.iter().map(|step| format!("  {:12} {}", step.name, step.description)).collect::<Vec<_>>().join("\n")
 }
 
+fn format_check() -> Result<()> {
+    cmd("cargo fmt --all --check").run()?;
+    cmd("cargo fmt --check").args(SIMCORE).run()
+}
+
 fn clippy() -> Result<()> {
-    cmd("cargo clippy --locked --workspace --all-targets -- -D warnings").run()
+    cmd("cargo clippy --locked --workspace --all-targets -- -D warnings").run()?;
+    cmd("cargo clippy --locked")
+        .args(SIMCORE)
+        .args(["--", "-D", "warnings"])
+        .env("CARGO_TARGET_DIR", paths::target())
+        .run()
 }
 
 /// Lints what runs in a browser: the libraries, the page's binaries, the determinism tests and the benchmark.

@@ -46,7 +46,7 @@ const USAGE: &str = "\
 ./dev package            build a release: an archive, the branch 'release', an npm package, a wheel and a SCORM package
 ./dev lint               formatting, clippy, type checks for Windows and macOS, JavaScript, Python, licences, code style
 ./dev fmt                format the code
-./dev bench [engine|years|size|page [QUERY]]
+./dev bench [engine|core|years|size|page [QUERY]]
                          measure what docs/performance.md reports
 ./dev prove [FILTER]     the long searches and the ignored tests, and the end-to-end tests in three browsers
 ./dev e2e [--firefox|--webkit] [FILTER]
@@ -98,7 +98,8 @@ fn run(args: &[&str]) -> Result<()> {
         ["lint", ..] => checks::lint(),
         ["fmt", ..] => {
             system::require_rust()?;
-            cmd("cargo fmt --all").run()
+            cmd("cargo fmt --all").run()?;
+            cmd("cargo fmt").args(bench::SIMCORE).run()
         }
         ["bench", args @ ..] => bench::run(args),
         ["prove", args @ ..] => prove::run(args),

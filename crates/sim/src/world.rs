@@ -552,7 +552,7 @@ impl<S: System> World<S> {
             Delivery::Arrives(latency) => (self.now.after(latency), false),
             Delivery::Lost => (self.now, true),
         };
-        self.emit(sink, Event::Sent { id, from, to, wire: Wire::Datagram, arrives, brief: body.brief() });
+        self.emit_inline(sink, Event::Sent { id, from, to, wire: Wire::Datagram, arrives, brief: body.brief() });
         if !passes {
             self.emit(sink, Event::Lost { id, from, to, why: Loss::Cut });
         } else if lost {
@@ -571,7 +571,7 @@ impl<S: System> World<S> {
         } else if receiver.is_full() {
             Loss::Overflow
         } else {
-            self.emit(sink, Event::Arrived { id, from, to, brief: body.brief() });
+            self.emit_inline(sink, Event::Arrived { id, from, to, brief: body.brief() });
             let input = Input::Message { from, wire: Wire::Datagram, body };
             return self.deliver(to, input, sink);
         };
