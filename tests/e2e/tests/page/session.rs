@@ -158,7 +158,7 @@ fn a_long_run_keeps_elements_and_memory_bounded() {
         variable("HA_LAB_HOURS").map_or(sample_or(0.25, 1.0), |hours| hours.parse().expect("a number of hours"));
     let scenario = variable("HA_LAB_SCENARIO").unwrap_or_else(|| "random-failures".to_owned());
     lab.get("scenario-open").click();
-    let file = ha_lab_e2e::repository().join(&scenario);
+    let file = ha_lab_e2e::lab::repository().join(&scenario);
     if file.is_file() {
         lab.get("file-input").type_text(&file.canonicalize().expect("it exists").to_string_lossy());
     } else {
