@@ -90,7 +90,7 @@ fn fixed(lang: Lang, condition: &Condition) -> Option<&'static str> {
         Condition::TierDown(Tier::LoadBalancers) => words!(lang, "No load balancer is running.", "没有一台负载均衡器在运行。"),
         Condition::TierDown(_) => words!(lang, "No app server is running.", "没有一台应用服务器在运行。"),
         Condition::SlowDependency => words!(lang,
-            "Slow calls to the dependency tie up the app servers' workers.", "非核心依赖响应缓慢，占满了应用服务器的工作线程。"),
+            "Slow calls to the dependency tie up the app servers' worker threads.", "非核心依赖响应缓慢，占满了应用服务器的工作线程。"),
         Condition::Stampede => words!(lang,
             "Cache misses overload the database: a cache stampede.", "大量请求未命中缓存，压垮了数据库。"),
         Condition::RetryStorm => words!(lang, "Retries keep the app servers overloaded.", "重试让应用服务器持续过载。"),

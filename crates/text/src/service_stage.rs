@@ -131,9 +131,9 @@ pub fn retries(lang: Lang, retries: u8) -> String {
     }
 }
 
-/// Formats the number of a server's workers: "8 workers".
+/// Formats the number of a server's worker threads: "8 threads".
 pub fn workers(lang: Lang, workers: u8) -> String {
-    let noun = if workers == 1 { "worker" } else { "workers" };
+    let noun = if workers == 1 { "thread" } else { "threads" };
     say!(lang, "{workers} {noun}", "{workers} 个工作线程")
 }
 

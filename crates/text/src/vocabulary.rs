@@ -118,7 +118,10 @@ impl Rules {
         }
         let names = scenario.machines.names.iter().map(|named| &named.name);
         let prose = [&scenario.title, &scenario.story].into_iter().flat_map(|text| [&text.en, &text.zh]);
-        let phrases = rules.replacements.iter().map(|replacement| &replacement.to).chain(names).chain(prose);
+        // An app server's worker threads are not the data system's workers.
+        let thread = "worker thread".to_owned();
+        let replaced = rules.replacements.iter().map(|replacement| &replacement.to);
+        let phrases = replaced.chain(names).chain(prose).chain([&thread]);
         rules.kept =
             phrases.filter(|phrase| !rules.is_term(phrase) && rules.apply(phrase) != **phrase).cloned().collect();
         rules

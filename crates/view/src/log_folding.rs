@@ -38,7 +38,7 @@ impl Repeating {
 }
 
 /// Returns up to `limit` rows for `events`, which are newest first. Each row has an event, and the number of similar ones that it
-/// stands for. Any event that doesn't repeat starts the folding anew, so the order of cause and effect stays visible. The event
+/// stands for. Any event that doesn't repeat starts the folding again, so the order of cause and effect stays visible. The event
 /// with the number `selected` always has its own row.
 pub fn fold<'a>(
     events: impl Iterator<Item = &'a RecordedEvent>,

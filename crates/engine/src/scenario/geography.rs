@@ -95,6 +95,7 @@ impl Geography {
 
 impl Network {
     /// Returns where the machines are, if the zones are places.
+    #[inline(never)]
     pub(super) fn placement(&self, layout: &Layout) -> Option<Placement> {
         let geography = self.geography.as_ref()?;
         let mut zones = vec![None; layout.machines()];

@@ -39,13 +39,13 @@ pub enum Condition {
     DnsUnaware(MachineId),
     /// DNS has taken this machine out, but clients still have it in a cached answer.
     DnsCached(MachineId),
-    /// Calls to the dependency tie up the app servers' workers.
+    /// Calls to the dependency tie up the app servers' worker threads.
     SlowDependency,
     /// The database can't keep up with the reads that miss the cache.
     Stampede,
     /// The app servers could serve the new requests, but not the retries as well.
     RetryStorm,
-    /// Calls to the database tie up the app servers' workers or connections.
+    /// Calls to the database tie up the app servers' worker threads or connections.
     WaitingForDatabase,
     /// More requests arrive than the app servers can serve.
     Overloaded,

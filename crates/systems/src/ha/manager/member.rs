@@ -147,6 +147,7 @@ impl Core {
 }
 
 impl Member {
+    #[inline(never)]
     pub(in crate::ha) fn new(config: Rc<Config>, me: MachineId, durable: &Durable) -> Self {
         let ensemble = config.ensemble().expect("only an ensemble has members");
         let outside = durable.member.is_none();

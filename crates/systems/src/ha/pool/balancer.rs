@@ -104,6 +104,7 @@ impl Backend {
 }
 
 impl Balancer {
+    #[inline(never)]
     pub(in crate::ha) fn new(config: Rc<Config>, machine: MachineId) -> Self {
         let options = match traffic_manager(&config, machine) {
             Some(manager) => manager.balancer(config.clients.timeout_us),

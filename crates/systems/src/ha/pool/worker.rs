@@ -83,6 +83,7 @@ impl Job {
 }
 
 impl Worker {
+    #[inline(never)]
     pub(in crate::ha) fn new(config: &Config, options: WorkerConfig, hop: Hop, durable: &Durable) -> Self {
         Self {
             seed: config.seed,

@@ -29,6 +29,7 @@ pub(in crate::ha) struct FrontRoute {
 }
 
 impl FrontRoute {
+    #[inline(never)]
     pub fn new(config: Rc<Config>, machine: MachineId, site: u8) -> Self {
         let fronts = config.layout.entry_points();
         let nearest = || fronts[config.nearest(machine, fronts, site.into()) % fronts.len()];

@@ -89,6 +89,7 @@ pub struct Sentinel {
 }
 
 impl Sentinel {
+    #[inline(never)]
     pub(super) fn new(config: Rc<Config>, me: MachineId, durable: &Durable) -> Self {
         let first = SavedConfig { epoch: 0, vote: None, master: config.layout.data[0], since: 0 };
         Self {

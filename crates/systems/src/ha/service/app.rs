@@ -48,6 +48,7 @@ struct Task {
 }
 
 impl App {
+    #[inline(never)]
     pub(in crate::ha) fn new(config: Rc<Config>, machine: MachineId, index: u8, durable: &Durable) -> Self {
         let ServiceConfig { app, cache, dependency, .. } = *options(&config);
         let caller = |hop, policy, route| Caller::new(&config, hop, policy, route);

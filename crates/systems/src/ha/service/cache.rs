@@ -40,6 +40,7 @@ struct Entry {
 }
 
 impl Cache {
+    #[inline(never)]
     pub(in crate::ha) fn new(config: Rc<Config>, machine: MachineId, index: u8, durable: &Durable) -> Self {
         let policy = options(&config).app.database;
         let (options, popularity) =

@@ -77,6 +77,7 @@ impl Lane<Ha> for ShardLane {
 }
 
 impl Gateway {
+    #[inline(never)]
     pub(in crate::ha) fn new(config: Rc<Config>, me: MachineId) -> Self {
         let registrar = Registrar::new(Rc::clone(&config), me, None);
         let routes = vec![(None, 0); usize::from(config.shards())];

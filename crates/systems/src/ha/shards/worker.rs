@@ -106,6 +106,7 @@ impl Lane<Ha> for ShardLane<'_> {
 }
 
 impl Worker {
+    #[inline(never)]
     pub(in crate::ha) fn new(config: Rc<Config>, me: MachineId, index: u8, durable: &Durable) -> Self {
         let registrar = Registrar::new(Rc::clone(&config), me, Some(index));
         let shards = usize::from(config.shards());

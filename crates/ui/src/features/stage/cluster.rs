@@ -19,6 +19,7 @@ use crate::widgets::styles::{Styles, class_list, position_style};
 const STYLES: &str = include_str!("../../../../../assets/styles/cluster.css");
 
 /// Renders the cards of all workers.
+#[inline(never)]
 pub fn cards(lab: &Lab, effects: &Callback<Effect>) -> Html {
     html! { <>{ for workers(lab.player.world()).iter().map(|worker| card(lab, worker, effects)) }</> }
 }
@@ -107,6 +108,7 @@ fn sequence(w: &'static ClusterTexts, worker: &WorkerView) -> Html {
 const TIGHT: f64 = 186.0;
 
 /// Renders the box of an ensemble member.
+#[inline(never)]
 pub fn member(lab: &Lab, at: &Placement, effects: &Callback<Effect>) -> Html {
     let t = lab.lang.texts();
     let w = lab.lang.cluster_texts();
@@ -171,6 +173,7 @@ pub fn member(lab: &Lab, at: &Placement, effects: &Callback<Effect>) -> Html {
 }
 
 /// Returns a balancer's route for each shard: "1 → A · 2 → B", or "1→A 2→B" in a narrow box.
+#[inline(never)]
 pub fn balancer_line(lab: &Lab, machine: MachineId) -> String {
     let name = |to: Option<MachineId>| to.map_or_else(|| "?".to_owned(), |to| lab.names.name(lab.lang, to));
     let routes = routes(lab.player.world(), machine);
@@ -180,6 +183,7 @@ pub fn balancer_line(lab: &Lab, machine: MachineId) -> String {
 }
 
 /// Renders the network between the workers and the manager.
+#[inline(never)]
 pub fn network(lab: &Lab) -> Html {
     let Some(network) = &lab.plan.network else { return html! {} };
     // The style sheet is mounted here, so that it applies exactly while a cluster is drawn.

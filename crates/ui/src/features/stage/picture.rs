@@ -143,6 +143,7 @@ fn wires(lab: &Lab, routes: &Routes, effects: &Callback<Effect>) -> Html {
 }
 
 /// Renders a button on each link that cuts or repairs it.
+#[inline(never)]
 fn handles(lab: &Lab, effects: &Callback<Effect>) -> Html {
     // The simple view has handles only on broken links.
     let links =
@@ -208,7 +209,6 @@ fn device(lab: &Lab, at: &Placement, target: Option<MachineId>, effects: &Callba
     let health = Health::of(world.machine(machine).status());
     let name = lab.names.heading(lab.lang, machine);
     let state = status(lab.lang, world.machine(machine).status());
-    let process = world.machine(machine).process();
     let selected = lab.details && lab.selected == machine;
     let (icon, kind, role) = match at.part {
         Part::Witness => (Icon::Eye, text!(lab.lang, witness), "witness"),
@@ -243,23 +243,7 @@ fn device(lab: &Lab, at: &Placement, target: Option<MachineId>, effects: &Callba
     } else if let Part::Proxy(_) = at.part {
         text!(lab.lang, no_target).to_owned()
     } else {
-        match process.map(|process| &process.kind) {
-            Some(NodeKind::Fencer(fencer)) => {
-                let data = &world.config().layout.data;
-                let fenced = data.iter().enumerate().filter(|(index, _)| fencer.is_at_work(*index)).map(|(_, id)| *id);
-                cuts_power(lab.lang, fenced, &lab.names)
-            }
-            Some(NodeKind::Operator(operator)) => {
-                was_called(lab.lang, operator.calls().iter().map(|call| call.node), &lab.names)
-            }
-            Some(NodeKind::Storage(storage)) => {
-                let epochs = world.config().nodes.fencing.epochs;
-                holds(lab.lang, storage.log().last_index(), epochs.then_some(storage.reserved()))
-            }
-            Some(NodeKind::Sentinel(sentinel)) => sentinel_believes(lab.lang, sentinel, &lab.names),
-            Some(NodeKind::Dns(dns)) => format!("→ {}", lab.names.name(lab.lang, dns.record().0)),
-            _ => state.to_owned(),
-        }
+        activity(lab, machine).unwrap_or_else(|| state.to_owned())
     };
     let classes = class_list(&[
         ("box small node", true),
@@ -280,7 +264,31 @@ fn device(lab: &Lab, at: &Placement, target: Option<MachineId>, effects: &Callba
     }
 }
 
+/// Says what a fencing device, operator, storage, Sentinel or DNS server is doing.
+#[inline(never)]
+fn activity(lab: &Lab, machine: MachineId) -> Option<String> {
+    let world = lab.player.world();
+        Some(match &world.machine(machine).process()?.kind {
+            NodeKind::Fencer(fencer) => {
+                let data = &world.config().layout.data;
+                let fenced = data.iter().enumerate().filter(|(index, _)| fencer.is_at_work(*index)).map(|(_, id)| *id);
+                cuts_power(lab.lang, fenced, &lab.names)
+            }
+            NodeKind::Operator(operator) => {
+                was_called(lab.lang, operator.calls().iter().map(|call| call.node), &lab.names)
+            }
+            NodeKind::Storage(storage) => {
+                let epochs = world.config().nodes.fencing.epochs;
+                holds(lab.lang, storage.log().last_index(), epochs.then_some(storage.reserved()))
+            }
+            NodeKind::Sentinel(sentinel) => sentinel_believes(lab.lang, sentinel, &lab.names),
+            NodeKind::Dns(dns) => format!("→ {}", lab.names.name(lab.lang, dns.record().0)),
+            _ => return None,
+        })
+}
+
 /// Renders the point where the clients' routes meet, such as a virtual IP.
+#[inline(never)]
 fn hub(lab: &Lab, at: &view::Hub, routes: &Routes) -> Html {
     let name = match lab.player.world().config().router {
         Router::Vip => option_name!(lab.lang, vip),

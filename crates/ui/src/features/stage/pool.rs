@@ -13,6 +13,7 @@ use crate::core::{Effect, Lab};
 use crate::widgets::icons::Icon;
 
 /// Renders the cards of all nodes.
+#[inline(never)]
 pub fn cards(lab: &Lab, effects: &Callback<Effect>) -> Html {
     html! { <>{ for workers(lab.player.world()).iter().map(|worker| card(lab, worker, effects)) }</> }
 }
@@ -72,6 +73,7 @@ fn card(lab: &Lab, worker: &WorkerView, effects: &Callback<Effect>) -> Html {
 }
 
 /// Returns the status line of a balancer, and how close the pool is to overload.
+#[inline(never)]
 pub fn balancer_line(lab: &Lab) -> (String, Pressure) {
     match load(lab.player.world()) {
         Some(now) => (pool::load(lab.lang, now), now.pressure()),

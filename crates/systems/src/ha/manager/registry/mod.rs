@@ -266,6 +266,7 @@ impl Registry {
 
     /// Returns a registry with no registered workers: the state at a cold start, and the view of a client that has just
     /// booted.
+    #[inline(never)]
     pub fn cold(config: &Config) -> Self {
         let Some(cluster) = config.cluster() else { return Self::default() };
         let sync = config.agrees_in_sync();
