@@ -43,7 +43,12 @@ fn the_stage_is_drawn_with_text_labels() {
 #[test]
 fn the_breakdown_of_the_last_outage_is_drawn() {
     let labels = texts(&prints(&["figure", "crash", "--what", "outage"]));
-    for name in ["Breakdown of the last outage", "Detect", "Elect", "The time until a standby, a health check or VRRP notices the failure."] {
+    for name in [
+        "Breakdown of the last outage",
+        "Detect",
+        "Elect",
+        "The time until a standby, a health check or VRRP notices the failure.",
+    ] {
         assert!(labels.iter().any(|text| text == name), "no {name}: {labels:?}");
     }
     let labels = texts(&prints(&["figure", "crash", "--at", "5s", "--what", "outage", "--lang", "zh"]));

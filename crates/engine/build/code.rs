@@ -49,7 +49,8 @@ fn collect(folder: &Path, files: &mut Vec<PathBuf>) {
 
 fn is_head(line: &str) -> bool {
     let line = line.trim_start();
-    let line = line.strip_prefix("pub").map_or(line, |rest| rest.split_once(' ').map_or(rest, |(_, rest)| rest));
+    let restricted = line.strip_prefix("pub(").and_then(|rest| Some(rest.split_once(") ")?.1));
+    let line = restricted.or(line.strip_prefix("pub ")).unwrap_or(line);
     line.starts_with("fn ") || line.starts_with("const fn ")
 }
 

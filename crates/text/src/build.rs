@@ -102,7 +102,7 @@ pub fn added(lang: Lang, names: &str) -> String {
 
 /// Returns the menu item that moves a machine.
 pub fn move_to(lang: Lang, zone: &str) -> String {
-    say!(lang, "Move to {zone}", "移到：{zone}")
+    say!(lang, "Move to {zone}", "移到 {zone}")
 }
 
 /// Returns the notice for a machine that was moved to a zone, or out of all zones.

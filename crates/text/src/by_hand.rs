@@ -15,7 +15,7 @@ texts! {
     cancelled: "Cancelled", "已取消";
     remove: "Remove", "移除";
     restore: "Restore", "恢复";
-    schedule_cancelled: "Your fault cancelled the scheduled ones.", "你注入了故障，其余预设故障已取消。";
+    schedule_cancelled: "Scheduled faults were cancelled.", "你注入了故障，其余预设故障已取消。";
     keep_schedule: "Bring them back", "恢复预设故障";
     drop: "Drop", "丢弃";
 }

@@ -53,6 +53,8 @@ pub enum Situation {
     Fencing(MachineId),
     /// This node was chosen, and is being promoted.
     Promoting(MachineId),
+    /// The operator has ordered this node's promotion, without an election.
+    PromotingByHand(MachineId),
     /// This node is the new master, and requests don't all reach it yet.
     Redirecting(MachineId),
     /// This node is the new master, and requests are routed to it again.
@@ -201,7 +203,7 @@ fn healthy(lang: Lang, master: MachineId, others: &[MachineId], names: &Names) -
     }
 }
 
-/// Describes the stages of a failover. It is separate so that the page's first load can leave it out.
+/// Describes a failover up to the election. It is separate so that the page's first load can leave it out.
 #[inline(never)]
 fn transition(lang: Lang, situation: &Situation, names: &Names) -> String {
     let name = |machine: &MachineId| names.name(lang, *machine);
@@ -266,6 +268,15 @@ fn transition(lang: Lang, situation: &Situation, names: &Names) -> String {
             let candidates = list(lang, names, candidates);
             say!(lang, "{candidates} are voting on a new {word}.", "{candidates} 正在投票选举新的{word}。")
         }
+        _ => takeover(lang, situation, names),
+    }
+}
+
+/// Describes the stages of a failover after the election.
+fn takeover(lang: Lang, situation: &Situation, names: &Names) -> String {
+    let name = |machine: &MachineId| names.name(lang, *machine);
+    let word = master_word(lang, names, MachineId::from_index(0));
+    match situation {
         Situation::Fencing(node) => {
             let node = name(node);
             say!(
@@ -277,6 +288,14 @@ fn transition(lang: Lang, situation: &Situation, names: &Names) -> String {
         Situation::Promoting(node) => {
             let node = name(node);
             say!(lang, "{node} was chosen, and is becoming the {word}.", "{node} 当选，正在升为{word}。")
+        }
+        Situation::PromotingByHand(node) => {
+            let node = name(node);
+            say!(
+                lang,
+                "The operator is promoting {node}, without an election.",
+                "值班人员不经选举，正在把 {node} 升为{word}。"
+            )
         }
         Situation::Redirecting(node) if names.has_apps() => {
             let node = name(node);

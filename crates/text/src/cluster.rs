@@ -202,8 +202,8 @@ pub fn no_majority(lang: Lang, decisions: MajorityDecides, up: usize, voters: us
         ),
         MajorityDecides::Promotions => say!(
             lang,
-            "{up} of {voters} voters up, {needed} needed: no failover is possible",
-            "{voters} 个投票成员中有 {up} 个在运行，需要 {needed} 个：无法故障转移"
+            "{up} of {voters} voters up, {needed} needed: no automatic failover",
+            "{voters} 个投票成员中有 {up} 个在运行，需要 {needed} 个：无法自动切换"
         ),
     }
 }

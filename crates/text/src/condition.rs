@@ -159,8 +159,8 @@ fn about_machines(lang: Lang, condition: &Condition, names: &Names) -> String {
         ),
         Condition::VipHeldTwice(_) => say!(
             lang,
-            "VRRP advertisements don't get through, so {who} both hold the virtual IP.",
-            "VRRP 通告不通，{who} 同时持有虚拟 IP。"
+            "VRRP has a split brain: {who} both hold the virtual IP.",
+            "VRRP 发生脑裂：{who} 同时持有虚拟 IP。"
         ),
         Condition::VipMoved(_) => say!(lang, "The virtual IP has moved to {who}.", "虚拟 IP 已漂移到 {who}。"),
         Condition::Starting(_) => say!(lang, "{who} {is} starting.", "{who} 正在启动。"),

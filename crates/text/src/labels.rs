@@ -220,7 +220,7 @@ labels! {
     start_limit: "Start limit", "The supervisor gives up on a process that needs too many restarts."; "重启次数限制", "进程重启过于频繁时，不再重启。";
     start_limit_starts: "Restarts", "The number of restarts allowed (StartLimitBurst)."; "重启次数", "允许的重启次数（StartLimitBurst）。";
     start_limit_within: "Within", "The period in which restarts count (StartLimitIntervalSec)."; "统计时段", "统计重启次数的时间段（StartLimitIntervalSec）。";
-    liveness_probe: "Liveness probe", "Kills and restarts a process that is frozen, fails its requests or has a full queue."; "存活探针", "进程冻结、请求失败或队列已满时，终止并重启它。";
+    liveness_probe: "Liveness probe", "Kills and restarts a process that is frozen, fails its requests or has a full queue."; "存活探测", "进程冻结、请求失败或队列已满时，终止并重启它。";
     liveness_probe_period: "Probe interval", "The time between two probes (periodSeconds)."; "探测间隔", "两次探测之间的时间（periodSeconds）。";
     liveness_probe_failures: "Failure threshold", "Consecutive failed probes before the process is killed (failureThreshold)."; "失败阈值", "连续失败多少次后终止进程（failureThreshold）。";
     latency_lo of "lo": "Minimum latency", "The minimum one-way network latency."; "最小延迟", "网络单程延迟的最小值。";

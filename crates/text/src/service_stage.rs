@@ -88,6 +88,12 @@ pub fn calls(lang: Lang, per_second: u64) -> String {
     say!(lang, "{number}/s", "{number}/秒")
 }
 
+/// Formats the clients' calls per second while they retry: "156/s with retries".
+pub fn calls_with_retries(lang: Lang, per_second: u64) -> String {
+    let calls = calls(lang, per_second);
+    say!(lang, "{calls} with retries", "{calls}（含重试）")
+}
+
 /// Formats the share of calls that failed: "12 % errors".
 pub fn errors(lang: Lang, failed: u64, all: u64) -> String {
     let share = share(lang, failed, all);

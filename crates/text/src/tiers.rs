@@ -34,7 +34,7 @@ pub fn callee(lang: Lang, hop: Hop) -> &'static str {
 /// Says in two or three words why a call failed.
 pub fn failure(lang: Lang, why: Failure) -> &'static str {
     match why {
-        Failure::TimedOut => words!(lang, "timeout", "超时"),
+        Failure::TimedOut => words!(lang, "timed out", "超时"),
         Failure::Refused => words!(lang, "connection refused", "连接被拒绝"),
         Failure::ConnectionLost => words!(lang, "connection lost", "连接中断"),
         Failure::ErrorResponse => words!(lang, "error response", "返回错误"),

@@ -25,7 +25,7 @@ texts! {
     too_few: "There are too few outages to estimate the downtime.", "中断次数太少，无法估计停机时间。";
     too_few_short: "too few to tell", "太少，无法判断";
     exactly: "Exact value from the model", "模型精确解";
-    no_model: "No model gives an exact value for this system, so it can only be simulated.", "该系统没有精确的解析模型，只能通过模拟估计。";
+    no_model: "No exact model covers every detail of this system, so it is simulated.", "没有哪个解析模型能涵盖该系统的全部细节，所以用模拟来估计。";
     inside: "The exact value is within the interval.", "精确值在区间之内。";
     outside: "The exact value is outside the interval. That happens by chance in 1 of 20 simulations.", "精确值在区间之外。由于随机性，平均每 20 次模拟会出现 1 次这种情况。";
     outages: "Outages per year", "每年中断次数";

@@ -6,9 +6,10 @@ mod service;
 
 use ha_lab_engine::explain::{ActualState, Belief, Quorum, Trouble, beliefs, can_communicate, configuration, troubles};
 use ha_lab_engine::player::{Player, RecordedEvent};
-use ha_lab_sim::{Event, MachineId, Micros, SimTime, Status, World};
+use ha_lab_sim::{Event, Fault, MachineId, Micros, SimTime, Status, World};
 use ha_lab_systems::ha::cluster::registry;
 use ha_lab_systems::ha::inspect::{Role, current_master};
+use ha_lab_systems::ha::message::Command;
 use ha_lab_systems::ha::note::{Note, StepDown};
 use ha_lab_systems::ha::shape::{Decider, Masters};
 use ha_lab_systems::ha::{Ha, Impact as FaultImpact, Node};
@@ -214,7 +215,8 @@ fn failover(
         return running(world, layout.data[0]).is_none().then(|| (Situation::NoStandby(layout.data[0]), None));
     }
     if let Some(&node) = with_role(world, &[Role::Promoting, Role::Elected]).first() {
-        return Some((Situation::Promoting(node), Some(Step::Promote)));
+        let by_hand = is_promoted_by_hand(player, node).then_some((Situation::PromotingByHand(node), None));
+        return by_hand.or(Some((Situation::Promoting(node), Some(Step::Promote))));
     }
     if let Some(&node) = with_role(world, &[Role::Fencing]).first() {
         return Some((Situation::Fencing(node), Some(Step::Fence)));
@@ -236,6 +238,21 @@ fn failover(
         undetected @ Some((_, Some(Step::Detect))) => undetected,
         campaign => no_majority.or(campaign).or(vacant),
     }
+}
+
+/// Whether the node's promotion began with a command, so that there was no detection or election.
+#[inline(never)]
+fn is_promoted_by_hand(player: &Player, node: MachineId) -> bool {
+    let is_decision = |record: &&RecordedEvent| match record.event {
+        Event::Note { machine, note: Note::Decided { .. }, .. } => machine == node,
+        _ => false,
+    };
+    let is_command = |record: &RecordedEvent| match record.event {
+        Event::Fault { fault: Fault::Command(machine, Command::Promote), .. } => machine == node,
+        _ => false,
+    };
+    let decision = player.story().iter().rfind(is_decision);
+    decision.is_some_and(|decision| player.story().iter().any(|record| record.at == decision.at && is_command(record)))
 }
 
 /// Returns the election, or the machines that haven't noticed the master's failure yet.

@@ -173,7 +173,14 @@ mod tests {
                 let is_of_one =
                     |us| recorder.incidents().iter().any(|incident| !incident.open() && incident.outage_us(at) == us);
                 let is_down = recorder.incidents().iter().any(|incident| incident.open());
-                assert_eq!(is_down, matches!(service, Service::Down(_) | Service::Back(_)), "{context}");
+                // When requests go around a failed load balancer or app server, an outage ends without a new master.
+                let is_rerouted =
+                    matches!(service, Service::Back(us) if player.scenario().is_service() && is_of_one(us));
+                assert_eq!(
+                    is_down,
+                    matches!(service, Service::Down(_) | Service::Back(_)) && !is_rerouted,
+                    "{context}"
+                );
                 let is_served = recorder.service(at).writes == Health::Up;
                 let is_true = match service {
                     Service::Unsure => true,

@@ -56,7 +56,7 @@ impl WeakSpot<'_> {
     /// Returns where its badge goes: on the top edge of its card, zone or link button. `None` if the stage doesn't show it.
     pub fn anchor(&self, run: &Run, plan: &StageLayout) -> Option<Point> {
         let rect = match (&self.run.fault, &plan.service) {
-            (Action::ZoneDown { zone }, Some(service)) => service.zones.iter().find(|each| each.zone == *zone)?.rect,
+            (Action::ZoneDown { zone }, Some(service)) => service.zones.iter().find(|each| each.zone == *zone)?.label,
             (Action::ZoneDown { zone }, None) => {
                 plan.areas.iter().find(|area| area.kind == AreaKind::Zone((*zone).into()))?.rect
             }
@@ -109,7 +109,7 @@ pub fn notes(lang: Lang, scenario: &Scenario, seeds: u64) -> Vec<String> {
     let has_managed_ingress = scenario.ingress.as_ref().and_then(Ingress::traffic_manager).is_some();
     let optional = [(has_managed_ingress, t.managed_ingress), (scenario.layout().operator.is_some(), t.operator)];
     let optional = optional.into_iter().filter(|(applies, _)| *applies).map(|(_, note)| note.to_owned());
-    [method, t.weighted.to_owned()].into_iter().chain(optional).collect()
+    std::iter::once(method).chain(optional).collect()
 }
 
 /// Returns the scenario that replays a run, with its result as the description, and the time at which to open it.

@@ -67,13 +67,13 @@ fn check_forecast(label: &str, player: &Player, outlook: &Outlook, forecast: For
     let mut checked = 0;
     for (predicted_at, served) in [(forecast.served, true), (forecast.unserved, false)] {
         let Some(time) = predicted_at.filter(|time| *time < disturbed) else { continue };
-        let serves = player_at(time).metrics_recorder().service(time).writes == Health::Up;
+        let serves = write_health(player_at(time).metrics_recorder(), time) == Health::Up;
         assert_eq!(serves, served, "{label}: writes at {} µs", time.us());
         checked += 1;
     }
     if let Some(time) = forecast.partly.filter(|time| *time < disturbed) {
         assert_eq!(
-            player_at(time).metrics_recorder().service(time).writes,
+            write_health(player_at(time).metrics_recorder(), time),
             Health::PartlyDown,
             "{label}: at {} µs",
             time.us()

@@ -106,6 +106,6 @@ impl Network {
         }
         let first_of_region = |zone| (0..zone).find(|other| geography.region(*other) == geography.region(zone));
         let regions = (0..=u8::MAX).take(self.zones.len()).map(|zone| first_of_region(zone).unwrap_or(zone));
-        Some(Placement::new(zones, regions.collect(), &|from, to| geography.latency_us(from, to)))
+        Some(Placement::new(zones, regions.collect(), |from, to| geography.latency_us(from, to)))
     }
 }

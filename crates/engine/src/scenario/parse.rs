@@ -328,7 +328,7 @@ mod tests {
         let expected = [
             "until_us: found -1; expected a whole number from 1000 to 3600000000000",
             "sead: found 3; expected no such field; known here: version, title, story, seed, until_us, system, \
-             router, clients, network, machines, faults, objective, view",
+             router, service, ingress, clients, network, machines, faults, objective, view",
             "system.master_standby.standbys: found 9; expected a whole number from 1 to 4",
             "system.master_standby.replication.mode: found \"asink\"; expected one of async, semi_sync, sync",
             "system.master_standby.replication.durability: found 1; expected one of received, synced",

@@ -114,6 +114,9 @@ impl Walk<'_> {
             }
             current = next?;
         }
+        // In a long queue every request waits for the one before it. The chain then skips to the fault that filled the queue.
+        let root = self.fallback_cause(&current).and_then(|order| self.find(order))?;
+        self.push_contributing(root.record.order, links);
         None
     }
 

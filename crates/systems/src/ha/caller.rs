@@ -15,7 +15,7 @@ use super::link::{Link, confirm_refusal};
 use super::message::{Answer, Message, Op, OpKind, Pos, RequestId, Timer};
 use super::note::{Note, Outcome};
 use super::protection::{CallPolicy, Guard, has_passed};
-use super::route::Route;
+use super::route::{Route, Routing};
 use super::service::{CallResult, Failure, Hop, Reporter};
 use super::system::Ha;
 
@@ -118,7 +118,7 @@ impl Caller {
 
     /// Returns the machine to which a call would go now.
     pub fn target(&mut self, now: LocalTime, call: Call, out: &mut Outbox<Ha>) -> Option<MachineId> {
-        self.route.routing().target(now, call.id, call.op, out)
+        self.route.target(now, call.id, call.op, out)
     }
 
     /// Returns the oldest call that has ended. A client group has none, because its calls end with a note in the trace.
@@ -176,20 +176,20 @@ impl Caller {
                 self.slot_of(number).into_iter().for_each(|slot| self.attempt(now, slot, out));
             }
             Input::Message { from, body: Message::Response { id, attempt, answer, epoch }, .. }
-                if self.route.routing().leads_to(from) =>
+                if self.route.leads_to(from) =>
             {
                 self.links.entry(from).or_default().responded();
                 self.silent_since.remove(&from);
-                self.route.routing().responded(now, from, epoch);
+                self.route.responded(now, from, epoch);
                 self.answered(now, id, attempt, answer, out);
             }
-            Input::Opened { peer } if self.route.routing().leads_to(peer) => {
+            Input::Opened { peer } if self.route.leads_to(peer) => {
                 self.links.entry(peer).or_default().opened();
             }
-            Input::Closed { peer, reason } if self.route.routing().leads_to(peer) => {
+            Input::Closed { peer, reason } if self.route.leads_to(peer) => {
                 self.closed(now, peer, reason, out);
             }
-            _ if self.route.routing().step(now, input, first, out) => self.send_unrouted(now, out),
+            _ if self.route.step(now, input, first, out) => self.send_unrouted(now, out),
             _ => {}
         }
         self.send_admitted(now, out);
@@ -232,8 +232,8 @@ impl Caller {
         }
         let timeout_us = self.guard.timeout_us(now, pending.deadline);
         out.set_timer(Timer::Request(self.timer_number(slot)), timeout_us, timeout_us);
-        let Some(target) = target else { return self.route.routing().look_up(out) };
-        let (attempt, epoch) = (self.sent_attempt(&pending), self.route.routing().epoch());
+        let Some(target) = target else { return self.route.look_up(out) };
+        let (attempt, epoch) = (self.sent_attempt(&pending), self.route.epoch());
         let deadline_us = pending.deadline.map(|_| timeout_us);
         if deadline_us.is_some() {
             self.silent_since.entry(target).or_insert(now);
@@ -247,17 +247,17 @@ impl Caller {
         let Some(Pending { op, target: Some(target), .. }) = self.slots[slot] else { return };
         match answer {
             Answer::Done(_) | Answer::Fallback(..) | Answer::Miss(_) => {
-                self.route.routing().succeeded(target, op, out);
+                self.route.succeeded(target, op, out);
                 let result = if matches!(answer, Answer::Miss(_)) { CallResult::Miss } else { CallResult::Served };
                 self.attempt_ended(now, slot, result, out);
                 self.finish(slot, answer, out);
             }
             Answer::NotMaster(hint) => {
-                self.route.routing().refused(now, target, hint, out);
+                self.route.refused(now, target, hint, out);
                 self.failed(now, slot, Failure::ErrorResponse, false, out);
             }
             Answer::Refused => {
-                self.route.routing().refused(now, target, None, out);
+                self.route.refused(now, target, None, out);
                 self.failed(now, slot, Failure::Refused, false, out);
             }
             Answer::Failed | Answer::Unknown => {
@@ -287,7 +287,7 @@ impl Caller {
                 link.closed();
                 out.close(target);
             }
-            self.route.routing().timed_out(now, target, pending.op, is_silent, out);
+            self.route.timed_out(now, target, pending.op, is_silent, out);
         }
         self.failed(now, slot, Failure::TimedOut, pending.target.is_some(), out);
     }
@@ -298,7 +298,7 @@ impl Caller {
         let before = *link;
         link.closed();
         self.silent_since.remove(&peer);
-        self.route.routing().closed(now, peer, out);
+        self.route.closed(now, peer, out);
         let why = if refused { Failure::Refused } else { Failure::ConnectionLost };
         for slot in 0..self.slots.len() {
             if let Some(pending) = self.slots[slot].filter(|pending| pending.target == Some(peer)) {

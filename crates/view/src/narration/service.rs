@@ -22,8 +22,8 @@ pub(super) fn refine(
     let first = |kind| find(&|condition| condition.kind() == kind);
     let (zone, change) = (first(ConditionKind::Zones), first(ConditionKind::Changed));
     let fallback = find(&|condition| matches!(condition, Condition::Fallback(_) | Condition::ReadOnly));
-    let load = (first(ConditionKind::Overload).or_else(|| first(ConditionKind::Protection)))
-        .or_else(|| find(&|condition| matches!(condition, Condition::VipHeldTwice(_))));
+    let held_twice = || find(&|condition| matches!(condition, Condition::VipHeldTwice(_)));
+    let load = (first(ConditionKind::Overload).or_else(|| first(ConditionKind::Protection))).or_else(held_twice);
     let is_settled = matches!(
         situation,
         Situation::Recovered(..) | Situation::Trouble(_) | Situation::Healthy(..) | Situation::Running
@@ -59,7 +59,7 @@ pub(super) fn refine(
                 find(&|condition| *condition == Condition::BreakerOpen(Hop::Database))
                     .or_else(|| find(&|condition| *condition == Condition::WaitingForDatabase))
             };
-            (situation, zone.or(fallback).or_else(effect))
+            (situation, held_twice().or(zone).or(fallback).or_else(effect))
         }
     }
 }

@@ -5,6 +5,7 @@ mod phrases;
 
 use ha_lab_engine::scenario::{Action, Scenario, Target, parse, preset, presets};
 use ha_lab_sim::{Event, Status};
+use ha_lab_systems::ha::ingress::VrrpState;
 use ha_lab_systems::ha::inspect::Role;
 use ha_lab_systems::ha::message::Kind;
 use ha_lab_systems::ha::note::{Note, StepDown};
@@ -158,7 +159,9 @@ fn bars_match_the_machines_states() {
             for machine in &diagram.lanes.machines {
                 let real = world.machine(*machine);
                 let leads = real.process().is_some_and(|process| {
-                    process.role() == Role::Leader || process.data_nodes().any(|node| node.as_master().is_some())
+                    process.keepalived().is_some_and(|keepalived| keepalived.state() == VrrpState::Master)
+                        || process.role() == Role::Leader
+                        || process.data_nodes().any(|node| node.as_master().is_some())
                 });
                 let expected = match real.status() {
                     Status::Down | Status::Crashed => LaneState::Down,

@@ -77,7 +77,9 @@ fn check_situation(player: &Player, caption: &str, context: &str) {
         }
         Situation::NoMajority { .. } => assert!(Quorum::of(world).is_some_and(Quorum::is_lost), "{context}"),
         Situation::Campaign(nodes) => assert!(nodes.iter().all(is_up), "{context}"),
-        Situation::Promoting(node) | Situation::Fencing(node) => assert!(is_up(node), "{context}"),
+        Situation::Promoting(node) | Situation::PromotingByHand(node) | Situation::Fencing(node) => {
+            assert!(is_up(node), "{context}");
+        }
         _ => {}
     }
 }

@@ -131,7 +131,7 @@ impl Report<'_> {
             let align = |column: usize| if column < 2 { left } else { right }(&cells[column], widths[column]);
             writeln!(out, "{}", (0..cells.len()).map(align).collect::<Vec<_>>().join("  "))?;
         }
-        writeln!(out, "\n{}", lang().faults().definition)?;
+        writeln!(out, "\n{}\n{}", lang().faults().definition, lang().faults().weighted)?;
         for note in weak_spots::notes(lang(), self.scenario, self.args.seeds) {
             writeln!(out, "{}", self.reword(&note))?;
         }

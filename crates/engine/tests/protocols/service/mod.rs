@@ -8,6 +8,7 @@ mod queueing;
 mod random;
 mod small;
 mod tiers;
+mod yaml;
 mod zones;
 
 use ha_lab_engine::scenario::{Action, Run, Scenario, parse, preset};

@@ -239,7 +239,7 @@ fn a_servers_rate_limit_passes_its_rate_and_its_burst() {
 #[test]
 fn shedding_or_a_deadline_keeps_an_overloaded_server_useful() {
     // The capacity is 25 requests per second, which is half of the load.
-    let worker = |shed_after_us: Option<Micros>| json!({"service_us": 40 * MS, "service": "fixed", "servers": 1, "queue": 100, "shed_after_us": shed_after_us});
+    let worker = |us: Option<Micros>| json!({"service_us": 40 * MS, "service": "fixed", "servers": 1, "queue": 100, "shed_after_us": us});
     for server in [Target::App(0), Target::Dependency] {
         let with_worker = |worker: Value| match server {
             Target::App(_) => json!({"service": {"app": {"worker": worker}}}),

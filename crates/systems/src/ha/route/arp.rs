@@ -73,10 +73,12 @@ impl Routing for ArpRoute {
         true
     }
 
+    #[inline(never)]
     fn target(&mut self, _: LocalTime, _: RequestId, _: Op, _: &mut Outbox<Ha>) -> Option<MachineId> {
         Some(self.current)
     }
 
+    #[inline(never)]
     fn step(&mut self, _: LocalTime, input: &Input<Ha>, _: bool, out: &mut Outbox<Ha>) -> bool {
         match *input {
             // The entry has any age when the run starts.

@@ -44,6 +44,7 @@ impl Routing for CacheRoute {
         self.nodes.iter().any(|(node, _)| *node == peer)
     }
 
+    #[inline(never)]
     fn target(&mut self, now: LocalTime, id: RequestId, _: Op, out: &mut Outbox<Ha>) -> Option<MachineId> {
         for (node, ejected) in &mut self.nodes {
             if ejected.take_if(|until| *until <= now).is_some() {
@@ -59,6 +60,7 @@ impl Routing for CacheRoute {
         }
     }
 
+    #[inline(never)]
     fn closed(&mut self, now: LocalTime, server: MachineId, out: &mut Outbox<Ha>) {
         let is_in_use = |(node, ejected): &&mut (MachineId, Option<LocalTime>)| *node == server && ejected.is_none();
         if let Some((_, ejected)) = self.nodes.iter_mut().find(is_in_use).filter(|_| self.options.eject_us > 0) {

@@ -65,6 +65,7 @@ impl Routing for FrontRoute {
         true
     }
 
+    #[inline(never)]
     fn target(&mut self, _: LocalTime, id: RequestId, _: Op, _: &mut Outbox<Ha>) -> Option<MachineId> {
         if !self.takes_turns() {
             return self.current;
@@ -74,6 +75,7 @@ impl Routing for FrontRoute {
         Some(fronts[*turn])
     }
 
+    #[inline(never)]
     fn step(&mut self, _: LocalTime, input: &Input<Ha>, _: bool, out: &mut Outbox<Ha>) -> bool {
         match (input, &self.config.ingress) {
             (Input::Start | Input::Timer(Timer::Ttl), _) => self.query(out),
@@ -88,6 +90,7 @@ impl Routing for FrontRoute {
         false
     }
 
+    #[inline(never)]
     fn closed(&mut self, _: LocalTime, server: MachineId, out: &mut Outbox<Ha>) {
         if self.config.ingress.is_none() && self.current == Some(server) && !self.takes_turns() {
             let fronts = self.config.layout.entry_points();

@@ -71,17 +71,62 @@ pub(in crate::ha) enum Route {
     Fixed(MachineId),
 }
 
-impl Route {
-    pub fn routing(&mut self) -> &mut dyn Routing {
-        match self {
-            Self::Data(route) => route,
-            Self::Front(route) => route,
-            Self::Arp(route) => route,
-            Self::Cache(route) => route,
-            Self::Fixed(machine) => machine,
+/// Evaluates an expression for whichever route this is.
+macro_rules! on_route {
+    ($any:expr, $route:ident => $call:expr) => {
+        match $any {
+            Route::Data($route) => $call,
+            Route::Front($route) => $call,
+            Route::Arp($route) => $call,
+            Route::Cache($route) => $call,
+            Route::Fixed($route) => $call,
         }
+    };
+}
+
+impl Routing for Route {
+    fn leads_to(&self, peer: MachineId) -> bool {
+        on_route!(self, route => route.leads_to(peer))
     }
 
+    fn target(&mut self, now: LocalTime, id: RequestId, op: Op, out: &mut Outbox<Ha>) -> Option<MachineId> {
+        on_route!(self, route => route.target(now, id, op, out))
+    }
+
+    fn step(&mut self, now: LocalTime, input: &Input<Ha>, first: bool, out: &mut Outbox<Ha>) -> bool {
+        on_route!(self, route => route.step(now, input, first, out))
+    }
+
+    fn look_up(&mut self, out: &mut Outbox<Ha>) {
+        on_route!(self, route => route.look_up(out));
+    }
+
+    fn epoch(&self) -> u32 {
+        on_route!(self, route => route.epoch())
+    }
+
+    fn responded(&mut self, now: LocalTime, from: MachineId, epoch: u32) {
+        on_route!(self, route => route.responded(now, from, epoch));
+    }
+
+    fn succeeded(&mut self, server: MachineId, op: Op, out: &mut Outbox<Ha>) {
+        on_route!(self, route => route.succeeded(server, op, out));
+    }
+
+    fn refused(&mut self, now: LocalTime, server: MachineId, hint: Option<MachineId>, out: &mut Outbox<Ha>) {
+        on_route!(self, route => route.refused(now, server, hint, out));
+    }
+
+    fn timed_out(&mut self, now: LocalTime, server: MachineId, op: Op, is_silent: bool, out: &mut Outbox<Ha>) {
+        on_route!(self, route => route.timed_out(now, server, op, is_silent, out));
+    }
+
+    fn closed(&mut self, now: LocalTime, server: MachineId, out: &mut Outbox<Ha>) {
+        on_route!(self, route => route.closed(now, server, out));
+    }
+}
+
+impl Route {
     /// Returns the machine to which the next write is sent.
     pub fn next_hop(&self) -> Option<MachineId> {
         match self {

@@ -15,7 +15,7 @@ pub struct Placement {
 
 impl Placement {
     /// Creates a placement from the zone of each machine, by ID, the region of each zone, and the latency between two zones.
-    pub fn new(zones: Vec<Option<u8>>, regions: Vec<u8>, latency_us: &dyn Fn(u8, u8) -> Micros) -> Self {
+    pub fn new(zones: Vec<Option<u8>>, regions: Vec<u8>, latency_us: impl Fn(u8, u8) -> Micros) -> Self {
         let count = regions.len() as u8;
         let latencies_us = (0..count * count).map(|cell| latency_us(cell / count, cell % count)).collect();
         Self { zones, regions, latencies_us }

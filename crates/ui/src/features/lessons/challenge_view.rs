@@ -65,6 +65,8 @@ fn settings(open: &OpenChallenge, lab: &Lab, link: &Callback<ChallengeMsg>) -> H
     let is_changed = !open.attempt.is_valid() || *open.attempt.scenario() != step.moment.session.scenario;
     // The whole system has too many settings for one list.
     let is_broad = step.challenge.iter().flat_map(|challenge| &challenge.free).any(|path| path == "system");
+    // Several tiers have options of the same name.
+    let names_groups = groups.len() > 1 && step.moment.session.scenario.service.is_some();
     let rows = groups.iter().map(|(page, shown)| {
         let rows = fields::view(lab, shown, (draft.fields(), &draft.problems), open.open_item.as_deref(), &changes);
         let name = page.name(lab.lang.texts());
@@ -72,7 +74,7 @@ fn settings(open: &OpenChallenge, lab: &Lab, link: &Callback<ChallengeMsg>) -> H
         if is_broad {
             html! { <details key={name}><summary>{ name }if has_problem { { fields::error_icon(lab) } }</summary>{ rows }</details> }
         } else {
-            html! { <div key={name}>{ rows }</div> }
+            html! { <div key={name}>if names_groups { <h3 class="ch-group">{ name }</h3> }{ rows }</div> }
         }
     });
     html! {

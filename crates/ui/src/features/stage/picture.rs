@@ -268,23 +268,21 @@ fn device(lab: &Lab, at: &Placement, target: Option<MachineId>, effects: &Callba
 #[inline(never)]
 fn activity(lab: &Lab, machine: MachineId) -> Option<String> {
     let world = lab.player.world();
-        Some(match &world.machine(machine).process()?.kind {
-            NodeKind::Fencer(fencer) => {
-                let data = &world.config().layout.data;
-                let fenced = data.iter().enumerate().filter(|(index, _)| fencer.is_at_work(*index)).map(|(_, id)| *id);
-                cuts_power(lab.lang, fenced, &lab.names)
-            }
-            NodeKind::Operator(operator) => {
-                was_called(lab.lang, operator.calls().iter().map(|call| call.node), &lab.names)
-            }
-            NodeKind::Storage(storage) => {
-                let epochs = world.config().nodes.fencing.epochs;
-                holds(lab.lang, storage.log().last_index(), epochs.then_some(storage.reserved()))
-            }
-            NodeKind::Sentinel(sentinel) => sentinel_believes(lab.lang, sentinel, &lab.names),
-            NodeKind::Dns(dns) => format!("→ {}", lab.names.name(lab.lang, dns.record().0)),
-            _ => return None,
-        })
+    Some(match &world.machine(machine).process()?.kind {
+        NodeKind::Fencer(fencer) => {
+            let data = &world.config().layout.data;
+            let fenced = data.iter().enumerate().filter(|(index, _)| fencer.is_at_work(*index)).map(|(_, id)| *id);
+            cuts_power(lab.lang, fenced, &lab.names)
+        }
+        NodeKind::Operator(operator) => was_called(lab.lang, operator.calls().iter().map(|call| call.node), &lab.names),
+        NodeKind::Storage(storage) => {
+            let epochs = world.config().nodes.fencing.epochs;
+            holds(lab.lang, storage.log().last_index(), epochs.then_some(storage.reserved()))
+        }
+        NodeKind::Sentinel(sentinel) => sentinel_believes(lab.lang, sentinel, &lab.names),
+        NodeKind::Dns(dns) => format!("→ {}", lab.names.name(lab.lang, dns.record().0)),
+        _ => return None,
+    })
 }
 
 /// Renders the point where the clients' routes meet, such as a virtual IP.

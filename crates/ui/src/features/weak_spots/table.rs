@@ -28,6 +28,7 @@ pub fn body(search: &Search, opened: Option<&Action>, lab: &Lab, link: &Link<Msg
                 { for lines.into_iter().map(|line| html! { <p>{ line }</p> }) }
             </div>
             <p class="fine">{ t.definition }</p>
+            <p class="fine">{ t.weighted }</p>
             <table class="ws-table" data-testid="weak-spots-table" aria-label={t.title}>
                 <thead><tr>{ for headings(lab.lang).map(heading) }</tr></thead>
                 <tbody>{ for search.rows.iter().map(|each| row(each, search, opened, lab, link)) }</tbody>

@@ -54,7 +54,12 @@ impl Source<'_> {
         let ended = calls.served + calls.misses + calls.failed;
         let mut metrics = Vec::new();
         if calls.sent + ended > 0 {
-            metrics.push(say::calls(lang, calls.sent));
+            let retries = column.tier == Tier::Clients && calls.failed > 0 && self.world.config().clients.attempts > 1;
+            metrics.push(if retries {
+                say::calls_with_retries(lang, calls.sent)
+            } else {
+                say::calls(lang, calls.sent)
+            });
             metrics.extend((calls.failed > 0).then(|| say::errors(lang, calls.failed, ended)));
             metrics.extend(calls.mean_response_us().map(|us| say::latency(lang, us)));
         }
@@ -65,7 +70,7 @@ impl Source<'_> {
             rect,
             title: self.label(title, rect.w, bold),
             subtitle: self.list(&settings, rect.w - beside_title, small),
-            metrics: self.label(&metrics.join(" · "), rect.w, small),
+            metrics: self.list(&metrics, rect.w, small),
             is_failing: calls.failed * 100 > ended,
         }
     }

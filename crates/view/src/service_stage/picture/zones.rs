@@ -24,7 +24,7 @@ pub struct Zone {
     pub label: Rect,
     /// Its name.
     pub name: Label,
-    /// Its state if that is unusual, such as the votes on its side of a partition, and otherwise its region.
+    /// Its state if that is unusual, such as the votes on its side of a partition, and its region if that fits too.
     pub note: Label,
     /// Whether all of its machines are down.
     pub is_down: bool,
@@ -67,12 +67,15 @@ impl Source<'_> {
             && servers.iter().all(|id| Health::of(self.world.machine(*id).status()) == Health::Down);
         let votes = self.votes(&servers).filter(|votes| votes.is_viable.is_some());
         let has_all_traffic = self.has_all_traffic(&servers);
-        let note = match &votes {
+        let state = match &votes {
             _ if is_down => lang.service_stage().zone_down,
             Some(votes) => votes.fitting(0.0),
             None if has_all_traffic == Some(true) => say::has_all_traffic(lang),
-            None => self.player.scenario().network.geography.as_ref().map_or("", |geography| geography.region(zone)),
+            None => "",
         };
+        let region = self.player.scenario().network.geography.as_ref().map_or("", |geography| geography.region(zone));
+        let notes: Vec<String> =
+            [state, region].into_iter().filter(|note| !note.is_empty()).map(str::to_owned).collect();
         let (name, max_width) = (self.names.zone(lang, zone), place.label.w - 12.0);
         let toggle = if is_down { Action::ZoneUp { zone } } else { Action::ZoneDown { zone } };
         let traffic =
@@ -82,7 +85,7 @@ impl Source<'_> {
             rect: place.rect,
             label: place.label,
             name: self.label(&self.zone_name(zone), max_width, TextStyle::bold(13.0, "")),
-            note: self.label(note, max_width, TextStyle::plain(11.5, "")),
+            note: self.list(&notes, max_width, TextStyle::plain(11.5, "")),
             is_down,
             has_majority: votes.and_then(|votes| votes.is_viable),
             toggle: (!servers.is_empty()).then(|| (toggle, say::toggle_zone(lang, &name, is_down))),

@@ -1,11 +1,9 @@
 //! Tests of a service's keys and events.
 
-use ha_lab_sim::SimTime;
-use ha_lab_systems::measure::{Level, MetricsRecorder};
 use serde_json::{Value, json};
 
 use super::{assert_round_trip, valid};
-use crate::scenario::{Run, Scenario, Setup, read_event, set_service_key, to_value};
+use crate::scenario::{Scenario, Setup, read_event, set_service_key, to_value};
 
 const ZONES: &str = "\
 global_balancer: on
@@ -38,30 +36,6 @@ events:
 
 fn field(text: &str, pointer: &str) -> Value {
     to_value(&valid(text)).pointer(pointer).cloned().unwrap_or_default()
-}
-
-#[test]
-fn a_short_file_is_up_and_recovers() {
-    for text in [
-        "load_balancers: {product: nginx, keepalived: true}\napp: 3\ncache: on\ndatabase: 3\nevents: [5s: kill master]",
-        "app: 2\ndependency:\ndatabase: patroni\nevents: [5s: stop primary]",
-        "load_balancers: haproxy\napp: [web1, web2]\nevents: [5s: kill web1]",
-        "global_balancer:\nload_balancers: 3\ndatabase: 3\nzones: [east, west, north]\nevents: [5s: fail east]",
-    ] {
-        let scenario = valid(text);
-        let (mut run, mut recorder) = (Run::new(&scenario, 1), MetricsRecorder::new(&scenario.config(1)));
-        run.start(&mut recorder);
-        for at in [4_900_000, 25_000_000].map(SimTime::from_us) {
-            run.run_until(at, &mut recorder);
-            assert_eq!(recorder.status(at).unwrap().level, Level::Up, "{at:?}: {text}");
-        }
-        assert_eq!(
-            (run.skipped().len(), recorder.failovers().len()),
-            (0, usize::from(text.contains("database"))),
-            "{text}"
-        );
-        assert_round_trip(&scenario);
-    }
 }
 
 #[test]

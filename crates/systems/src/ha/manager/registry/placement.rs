@@ -7,9 +7,10 @@
 //!    [`Registry::rank`]. A draining worker is chosen only if there is no other. If no in-sync replica is alive, the
 //!    shard waits until one returns or an operator accepts the loss, because any other replica would lack acknowledged
 //!    writes. The exception is a replica that left the set when nothing more could be acknowledged
-//!    ([`Shard::eligible`]), or any replica with unclean election. Without synchronous replication the set only lists replicas that once had the data, and
-//!    the new owner may lack the latest writes. The most up-to-date replica, according to the keep-alives, is then
-//!    preferred. A new replica that may be empty still becomes owner only through a handover. In failsafe mode, an
+//!    ([`Shard::eligible`]), or any replica with unclean election. Without synchronous replication the set only lists
+//!    replicas that once had the data, and the new owner may lack the latest writes. The most up-to-date replica,
+//!    according to the keep-alives, is then preferred.
+//!    A new replica that may be empty still becomes owner only through a handover. In failsafe mode, an
 //!    owner whose lease has expired keeps the shards whose other replicas all hear it ([`RegistryCommand::Lapse`]).
 //! 2. **Replicas are added** to shards that would have too few without the draining workers. A dead worker keeps its
 //!    replicas, so that an outage doesn't copy all data across the network. A worker that is gone for good must be
