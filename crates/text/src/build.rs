@@ -8,7 +8,7 @@ texts! {
     #[non_exhaustive]
     BuildTexts;
 
-    build: "Build your own", "自己搭建";
+    build: "Build", "自己搭建";
     start_from: "Start from", "从模板开始";
     extend: "Add to this system", "扩展当前系统";
     one_machine: "One machine", "一台机器";

@@ -132,7 +132,7 @@ fn a_search_field_has_the_focus_when_it_opens() {
 fn on_a_phone_the_questions_are_opened_one_by_one() {
     let lab = Lab::open("?lang=zh", PHONE);
     lab.get("scenario-open").click();
-    lab.css("[data-testid='question-2'] summary").click();
+    lab.css("[data-testid='question-3'] summary").click();
     lab.get("preset-async-loss").click();
     lab.get("dialog").wait_gone();
     lab.assert_fits_the_width();
