@@ -91,6 +91,7 @@ pub mod forecast;
 pub mod gist;
 pub mod guide;
 pub mod homework;
+pub mod import;
 mod invariant;
 mod labels;
 pub mod lesson;

@@ -37,6 +37,7 @@ pub mod form;
 pub mod formula;
 mod geometry;
 pub mod guide;
+pub mod import;
 mod lease;
 pub mod lesson;
 pub mod log_folding;

@@ -13,6 +13,7 @@ mod evaluate;
 mod failover;
 mod faults;
 mod figure;
+mod import;
 mod judge;
 mod link;
 mod list;
@@ -35,8 +36,8 @@ use crate::error::Error;
 use crate::language;
 
 /// The help of a `SCENARIO` argument.
-const SCENARIO_HELP: &str =
-    "A scenario file (YAML or JSON), a built-in scenario (see 'halab list'), a link, or - for standard input";
+const SCENARIO_HELP: &str = "A scenario file (YAML or JSON), a configuration file (see 'halab import'), a built-in scenario (see 'halab list'), a link, \
+    or - for standard input";
 
 const AFTER_HELP: &str = "\
 Examples:
@@ -44,6 +45,7 @@ Examples:
   halab study crash --runs 1000 --timings patroni
   halab compare crash --set clients.timeout_us=500ms
   halab faults web-service
+  halab import patroni.yml haproxy.cfg --review
   halab evaluate incidents.csv --slo 99.9% --window 30d
   halab figure crash --at 12s --what anatomy --lang zh --theme dark --size 1280x720
   halab clip crash --from 7s --to 22s -o failover.gif
@@ -76,6 +78,7 @@ pub enum Command {
     Serve(serve::Args),
     List(list::Args),
     Show(show::Args),
+    Import(import::Args),
     Check(check::Args),
     Link(link::Args),
     Figure(figure::Args),
@@ -111,6 +114,7 @@ impl Command {
             Self::Merge(args) => merge::execute(args, out),
             Self::Serve(args) => serve::execute(args, out),
             Self::List(args) => list::execute(args, out),
+            Self::Import(args) => import::execute(args, out),
             Self::Show(args) => show::execute(args, out),
             Self::Check(args) => check::execute(args, out),
             Self::Link(args) => link::execute(args, out),

@@ -12,10 +12,10 @@ use ha_lab_text as i18n;
 use serde_json::Value;
 
 use crate::error::Error;
-use crate::input;
 use crate::language::{lang, pick, tr};
 use crate::overrides::Overrides;
 use crate::preset_report::PresetReport;
+use crate::{configuration, input};
 
 /// The type of a document. Its `Display` form appears in JSON output.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -155,6 +155,8 @@ impl Source {
         } else {
             input::read_or_built_in(location, lesson::limits::DOCUMENT_BYTES)?
         };
+        let is_document = is_link(text.trim()) && !text.trim().contains('\n');
+        let text = if is_document { text } else { configuration::as_scenario(text, &name)? };
         Ok(Self::Text { text, name })
     }
 

@@ -7,6 +7,7 @@
 #![cfg(not(target_arch = "wasm32"))]
 
 mod commands;
+mod configuration;
 mod document;
 mod embed_options;
 mod error;

@@ -1,0 +1,109 @@
+//! What the files of one product say, in the names of the product's table.
+
+use ha_lab_engine::scenario::products::{self, Product};
+
+use crate::report::{Choice, CountSource, Note, Place, Unmodelled};
+use crate::template::{self, Value};
+
+/// One product's share of a system.
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) struct Part {
+    pub product: &'static Product,
+    /// The machines that run the product. For Redis these are the data nodes, the master first.
+    pub nodes: Machines,
+    /// A load balancer's backends, with backup servers last, or the Sentinels of Redis.
+    pub others: Machines,
+    /// The product that this one serves, if its files show it: the database behind a load balancer's backends, or the load
+    /// balancer that keepalived's script checks.
+    pub serves: Option<&'static Product>,
+    pub given: Vec<Given>,
+    pub unmodelled: Vec<Unmodelled>,
+    pub notes: Vec<Note>,
+    pub choice: Option<Choice>,
+}
+
+/// A group of machines.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub(crate) struct Machines {
+    /// The machines that the files mention, each with its name as written, if it has one. An address is not a name.
+    pub names: Vec<Option<String>>,
+    /// What shows that the list is complete; `None` if there may be more machines.
+    pub counted: Option<CountSource>,
+}
+
+/// A setting in a file.
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) struct Given {
+    /// The name in the product's table, or in its table for a service.
+    pub name: &'static str,
+    pub value: Value,
+    pub place: Place,
+    /// Whether the value is one that the review tries, rather than the file's.
+    pub is_changed: bool,
+}
+
+impl Part {
+    /// Creates an empty part for the product with this name.
+    pub fn new(product: &str) -> Self {
+        Self {
+            product: table(product),
+            nodes: Machines::default(),
+            others: Machines::default(),
+            serves: None,
+            given: Vec::new(),
+            unmodelled: Vec::new(),
+            notes: Vec::new(),
+            choice: None,
+        }
+    }
+
+    /// Records a setting. The text may contain a variable, and a bare number is in the table's unit. Within a file the last
+    /// value counts; between files the first does, and a difference is noted.
+    pub fn set(&mut self, name: &'static str, text: &str, place: Place) {
+        let given = Given { name, value: template::evaluate(text), place, is_changed: false };
+        match self.given.iter_mut().find(|earlier| earlier.name == name) {
+            None => self.given.push(given),
+            Some(earlier) if earlier.place.file == given.place.file || earlier.value.text().is_none() => {
+                *earlier = given;
+            }
+            Some(earlier) if given.value.text().is_some_and(|text| earlier.value.text() != Some(text)) => {
+                let (kept, ignored) = (earlier.place.clone(), given.place);
+                self.notes.push(Note::Conflict { setting: name.to_owned(), kept, ignored });
+            }
+            Some(_) => {}
+        }
+    }
+
+    /// Returns a recorded setting.
+    pub fn get(&self, name: &str) -> Option<&Given> {
+        self.given.iter().find(|given| given.name == name)
+    }
+
+    /// Records a setting that affects failover but isn't modelled. Only its first line is kept.
+    pub fn leave_out(&mut self, setting: &'static str, place: Place) {
+        if self.unmodelled.iter().all(|known| known.setting != setting) {
+            self.unmodelled.push(Unmodelled { product: self.product, setting: setting.to_owned(), place });
+        }
+    }
+
+    /// Returns the index of the section to import: the one that the user picked, or else `default`.
+    pub fn choose(&mut self, names: Vec<String>, pick: &[String], default: usize) -> usize {
+        let chosen = names.iter().position(|name| pick.contains(name)).unwrap_or(default);
+        self.choice = Some(Choice { product: self.product, names, chosen });
+        chosen
+    }
+
+    /// Changes a setting as if its line had been edited, or a line had been added.
+    pub fn replace(&mut self, name: &str, text: &str) {
+        let tables = [Some(self.product), self.product.in_service()];
+        let Some(setting) = tables.into_iter().flatten().find_map(|table| table.setting(name)) else { return };
+        let place = self.get(&setting.name).map_or(Place { file: String::new(), line: 0 }, |given| given.place.clone());
+        self.given.retain(|given| given.name != setting.name);
+        self.given.push(Given { name: &setting.name, value: Value::Literal(text.to_owned()), place, is_changed: true });
+    }
+}
+
+/// Returns the table of a product that can be imported.
+pub(crate) fn table(name: &str) -> &'static Product {
+    products::product(name).expect("every importable product has a table")
+}

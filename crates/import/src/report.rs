@@ -1,0 +1,174 @@
+//! The entries of an import's report. The enums are exhaustive, so that a new variant doesn't compile until it has its text.
+
+use std::fmt;
+use std::ops::RangeInclusive;
+
+use ha_lab_engine::scenario::products::{Product, SettingError};
+
+use crate::read::{BalancerNote, DatabaseNote};
+
+/// A line of a file. It is displayed as `patroni.yml:12`.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Place {
+    /// The file's name.
+    pub file: String,
+    /// The line, from 1.
+    pub line: usize,
+}
+
+impl fmt::Display for Place {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}:{}", self.file, self.line)
+    }
+}
+
+/// A setting that a file states.
+#[derive(Clone, Debug, PartialEq)]
+#[non_exhaustive]
+pub struct Used {
+    /// The product of the file.
+    pub product: &'static Product,
+    /// The setting's name in the product's table.
+    pub setting: String,
+    /// The value in effect, with its unit.
+    pub value: String,
+    /// Where it is stated.
+    pub place: Place,
+}
+
+/// A setting whose value didn't come from the files.
+#[derive(Clone, Debug, PartialEq)]
+#[non_exhaustive]
+pub struct Assumed {
+    /// The setting's product.
+    pub product: &'static Product,
+    /// The setting's name in the product's table.
+    pub setting: String,
+    /// The value in effect, with its unit.
+    pub value: String,
+    /// Why it was assumed.
+    pub reason: Reason,
+}
+
+/// Why a value was assumed.
+#[derive(Clone, Debug, PartialEq)]
+pub enum Reason {
+    /// No file states it, so it has the product's default.
+    NotSet,
+    /// The file has a variable with this name instead of a value, so the setting has the product's default.
+    Variable(String, Place),
+    /// The file has a variable with this name, and the value is the default that the file gives for it.
+    VariableDefault(String, Place),
+    /// The file's value is invalid or beyond the lab's limits, so the setting has the product's default.
+    Rejected {
+        /// What is wrong with the value.
+        error: Box<SettingError>,
+        /// Where it is stated.
+        place: Place,
+    },
+}
+
+impl Reason {
+    /// Returns the line that names the setting, if there is one.
+    pub fn place(&self) -> Option<&Place> {
+        match self {
+            Self::NotSet => None,
+            Self::Variable(_, place) | Self::VariableDefault(_, place) | Self::Rejected { place, .. } => Some(place),
+        }
+    }
+}
+
+/// A setting that affects failover in the real product, but not in the lab. Its value is left out, since it may be an address.
+#[derive(Clone, Debug, PartialEq)]
+#[non_exhaustive]
+pub struct Unmodelled {
+    /// The product of the file.
+    pub product: &'static Product,
+    /// The setting's name.
+    pub setting: String,
+    /// Where it is first stated.
+    pub place: Place,
+}
+
+/// The number of data nodes, or of backends if there is no database.
+#[derive(Clone, Debug, PartialEq)]
+#[non_exhaustive]
+pub struct NodeCount {
+    /// The product that has the nodes.
+    pub product: &'static Product,
+    /// The number.
+    pub count: usize,
+    /// The numbers that the lab can simulate.
+    pub range: RangeInclusive<usize>,
+    /// Where the number came from.
+    pub source: CountSource,
+}
+
+/// Where a number of nodes came from.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum CountSource {
+    /// The list of members that starts on this line.
+    Listed(Place),
+    /// Each node has a file of its own.
+    Files,
+    /// The user.
+    User,
+    /// Nothing states it, so it is that of a typical deployment. The user should be asked.
+    Assumed,
+}
+
+/// Several upstreams, backends, VRRP instances or monitored masters, of which one was imported.
+#[derive(Clone, Debug, PartialEq)]
+#[non_exhaustive]
+pub struct Choice {
+    /// The product of the file.
+    pub product: &'static Product,
+    /// The sections' names.
+    pub names: Vec<String>,
+    /// The index of the one that was imported.
+    pub chosen: usize,
+}
+
+/// A remark on an import.
+#[derive(Clone, Debug, PartialEq)]
+pub enum Note {
+    /// A setting is in effect with another value than the file's, because the product adjusts it or the lab rounds it.
+    Adjusted {
+        /// The setting's name.
+        setting: String,
+        /// The value in the file.
+        written: String,
+        /// The value in effect.
+        effective: String,
+        /// Where it is stated.
+        place: Place,
+    },
+    /// Two files give different values for a setting.
+    Conflict {
+        /// The setting's name.
+        setting: String,
+        /// The line that counts.
+        kept: Place,
+        /// The line that was ignored.
+        ignored: Place,
+    },
+    /// This line includes other files, which weren't read.
+    Include(Place),
+    /// This many machine names were replaced, because they contain an address or a variable, or can't be shown.
+    Renamed(usize),
+    /// The files need this product, but none is its configuration, so it has its defaults.
+    ProductAssumed(&'static Product),
+    /// The files don't state how many machines run this product, so there are this many.
+    CountAssumed(&'static Product, usize),
+    /// The files don't state how many backends the load balancer has, so there are this many.
+    BackendsAssumed(usize),
+    /// A keepalived node has no file, so it has this priority.
+    PriorityAssumed(u64),
+    /// The files list this many machines for this product, and the lab simulates only the second number.
+    CountReduced(&'static Product, usize, usize),
+    /// A remark on a database's files.
+    Database(DatabaseNote),
+    /// A remark on the files of a load balancer or keepalived.
+    Balancer(BalancerNote),
+}

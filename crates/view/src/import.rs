@@ -1,0 +1,50 @@
+//! The report of an import as lists and sentences, for the page, the terminal and Markdown.
+
+use ha_lab_import::{Import, Reason};
+use ha_lab_text::{Lang, import as i18n};
+
+/// A titled table.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct List {
+    /// The title.
+    pub title: &'static str,
+    /// The column headings.
+    pub headings: Vec<&'static str>,
+    /// The rows, each with one cell for each heading.
+    pub rows: Vec<Vec<String>>,
+}
+
+/// Returns the settings that were used, assumed and not modelled. Values that a file tried to set lead the assumed ones.
+pub fn lists(lang: Lang, import: &Import) -> [List; 3] {
+    let t = lang.import();
+    let used = import.used.iter();
+    let used =
+        used.map(|row| vec![row.product.title.clone(), row.setting.clone(), row.value.clone(), row.place.to_string()]);
+    let (unset, missing): (Vec<_>, Vec<_>) = import.assumed.iter().partition(|row| row.reason == Reason::NotSet);
+    let assumed = missing.into_iter().chain(unset).map(|row| {
+        vec![row.product.title.clone(), row.setting.clone(), row.value.clone(), i18n::reason(lang, &row.reason)]
+    });
+    let unmodelled = import.unmodelled.iter();
+    let unmodelled = unmodelled.map(|row| vec![row.product.title.clone(), row.setting.clone(), row.place.to_string()]);
+    [
+        List { title: t.used, headings: vec![t.product, t.setting, t.value, t.place], rows: used.collect() },
+        List { title: t.assumed, headings: vec![t.product, t.setting, t.value, t.reason], rows: assumed.collect() },
+        List { title: t.unmodelled, headings: vec![t.product, t.setting, t.place], rows: unmodelled.collect() },
+    ]
+}
+
+/// Returns what the user must not overlook: skipped files, values that are missing or unusable, and the notes.
+pub fn notes(lang: Lang, import: &Import) -> Vec<String> {
+    let skipped = import.files.iter().filter(|(_, product)| product.is_none());
+    let replaced = import.assumed.iter().filter(|row| row.reason != Reason::NotSet);
+    let skipped = skipped.map(|(file, _)| i18n::skipped(lang, file));
+    let replaced = replaced.map(|row| i18n::replaced(lang, &row.setting, &row.value, &row.reason));
+    skipped.chain(replaced).chain(import.notes.iter().map(|note| i18n::note(lang, note))).collect()
+}
+
+/// Returns the sentences on what the user can choose: the number of nodes, and which sections were imported.
+pub fn choices(lang: Lang, import: &Import) -> Vec<String> {
+    let sections = import.choices.iter().map(|choice| i18n::choice(lang, choice));
+    std::iter::once(i18n::node_count(lang, &import.nodes)).chain(sections).collect()
+}

@@ -1,0 +1,133 @@
+//! `halab import`: turns configuration files into a scenario.
+
+use std::io::{self, IsTerminal, Write};
+use std::process::ExitCode;
+
+use ha_lab_engine::scenario::{to_value, to_yaml};
+use ha_lab_import::limits::{MAX_FILE_BYTES, MAX_FILES};
+use ha_lab_import::{CountSource, File, Import, Options, Place};
+use ha_lab_text::{Lang, import as i18n};
+use ha_lab_view::import::{choices, lists, notes};
+use serde_json::{Value, json};
+
+use crate::error::Error;
+use crate::language::{lang, pick, tr};
+use crate::output::{left, widest, write_json};
+use crate::{configuration, input};
+
+/// Turn the configuration files of a real system into a scenario
+///
+/// Reads the files of Patroni, Redis Sentinel, ZooKeeper, etcd, keepalived, HAProxy and nginx, and prints one scenario in YAML. The
+/// settings that were used, assumed and not modelled are listed on standard error. Passwords and addresses are left out, and includes
+/// are not followed. See docs/importing.md.
+#[derive(clap::Args)]
+pub struct Args {
+    /// The configuration files of one system, or - for standard input
+    #[arg(value_name = "FILE", required = true, num_args = 1..=MAX_FILES)]
+    files: Vec<String>,
+    /// Number of data nodes, or of backends if there is no database [default: the number in the files]
+    #[arg(long, value_name = "N")]
+    nodes: Option<usize>,
+    /// The upstream, backend, VRRP instance or monitored master to import, where a file has several
+    #[arg(long, value_name = "NAME")]
+    pick: Vec<String>,
+    /// Print the scenario and the lists as JSON
+    #[arg(long)]
+    json: bool,
+}
+
+pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
+    let imported = read(args)?;
+    if args.json {
+        write_json(out, &to_json(&imported))?;
+    } else {
+        print_report(&imported, &mut io::stderr().lock())?;
+        write!(out, "{}", to_yaml(&imported.scenario))?;
+    }
+    Ok(ExitCode::SUCCESS)
+}
+
+fn read(args: &Args) -> Result<Import, Error> {
+    let read = |path: &String| input::read(path, MAX_FILE_BYTES).map(|(text, name)| File::new(name, text));
+    let files = args.files.iter().map(read).collect::<Result<Vec<_>, _>>()?;
+    let mut options = Options::default();
+    (options.nodes, options.pick) = (args.nodes, args.pick.clone());
+    let imported = configuration::read(&files, &options)?;
+    let can_ask = io::stdin().is_terminal() && io::stderr().is_terminal() && !args.files.iter().any(|path| path == "-");
+    if can_ask && imported.nodes.source == CountSource::Assumed { ask_for_nodes(imported) } else { Ok(imported) }
+}
+
+fn ask_for_nodes(imported: Import) -> Result<Import, Error> {
+    let (count, min, max) = (imported.nodes.count, *imported.nodes.range.start(), *imported.nodes.range.end());
+    loop {
+        eprint!(
+            "{}",
+            tr!(
+                "The files don't say how many nodes there are. How many ({min} to {max})? [{count}] ",
+                "文件中没有写明节点数量。有几个节点（{min} 到 {max}）？[{count}] "
+            )
+        );
+        let mut answer = String::new();
+        io::stdin().read_line(&mut answer)?;
+        if answer.trim().is_empty() {
+            return Ok(imported);
+        }
+        if let Some(changed) = answer.trim().parse().ok().and_then(|nodes| imported.with_nodes(nodes)) {
+            return Ok(changed);
+        }
+    }
+}
+
+fn print_report(imported: &Import, out: &mut impl Write) -> io::Result<()> {
+    for list in lists(lang(), imported) {
+        writeln!(out, "{}", list.title)?;
+        let widths: Vec<usize> =
+            (0..list.headings.len()).map(|column| widest(list.rows.iter().map(|row| &row[column]))).collect();
+        for row in &list.rows {
+            let cells: Vec<String> = row.iter().zip(&widths).map(|(cell, width)| left(cell, *width)).collect();
+            writeln!(out, "  {}", cells.join("  ").trim_end())?;
+        }
+        if list.rows.is_empty() {
+            writeln!(out, "  {}", lang().import().none)?;
+        }
+        writeln!(out)?;
+    }
+    for line in choices(lang(), imported).into_iter().chain(notes(lang(), imported)) {
+        writeln!(out, "{line}")?;
+    }
+    if imported.nodes.source == CountSource::Assumed {
+        writeln!(out, "{}", pick("Set the number of nodes with --nodes N.", "可用 --nodes N 指定节点数量。"))?;
+    }
+    if !imported.choices.is_empty() {
+        writeln!(out, "{}", pick("Import another section with --pick NAME.", "可用 --pick NAME 导入其他配置段。"))?;
+    }
+    writeln!(out)
+}
+
+fn to_json(imported: &Import) -> Value {
+    let row = |product: &str, setting: &str, place: Option<&Place>| {
+        let (file, line) = place.map(|place| (&place.file, place.line)).unzip();
+        json!({ "product": product, "setting": setting, "file": file, "line": line })
+    };
+    let used = imported.used.iter().map(|used| {
+        let mut row = row(&used.product.name, &used.setting, Some(&used.place));
+        row["value"] = used.value.as_str().into();
+        row
+    });
+    let assumed = imported.assumed.iter().map(|assumed| {
+        let mut row = row(&assumed.product.name, &assumed.setting, assumed.reason.place());
+        row["value"] = assumed.value.as_str().into();
+        row["reason"] = i18n::reason(Lang::En, &assumed.reason).into();
+        row
+    });
+    let unmodelled = imported.unmodelled.iter().map(|each| row(&each.product.name, &each.setting, Some(&each.place)));
+    json!({
+        "scenario": to_value(&imported.scenario),
+        "nodes": imported.nodes.count,
+        "nodes_assumed": imported.nodes.source == CountSource::Assumed,
+        "used": used.collect::<Vec<_>>(),
+        "assumed": assumed.collect::<Vec<_>>(),
+        "not_modelled": unmodelled.collect::<Vec<_>>(),
+        "notes": ([choices(Lang::En, imported), notes(Lang::En, imported)].concat()),
+    })
+}
