@@ -1,0 +1,12 @@
+name: etcd-1
+data-dir: /run/etcd
+listen-client-urls: http://192.0.2.1:2379
+advertise-client-urls: http://192.0.2.1:2379
+listen-peer-urls: http://192.0.2.1:2380
+initial-advertise-peer-urls: http://192.0.2.1:2380
+initial-cluster: etcd-1=http://192.0.2.1:2380,etcd-2=http://192.0.2.2:2380,etcd-3=http://192.0.2.3:2380
+enable-grpc-gateway: true
+
+heartbeat-interval: 150
+election-timeout: 1500
+pre-vote: true
