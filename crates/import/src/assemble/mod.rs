@@ -31,10 +31,13 @@ pub(crate) fn assemble(
     files: Vec<(String, Option<&'static Product>)>,
     options: &Options,
 ) -> Result<Import, ImportError> {
+    // The import keeps the parts as written, so that `Import::with` adjusts them again.
+    let mut adjusted = parts.clone();
+    adjusted.iter_mut().for_each(crate::read::adjust);
     let attempt = |without_names: bool| {
         let mut writer = Writer::default();
         writer.namer.is_off = without_names;
-        let nodes = writer.system(&parts, options)?;
+        let nodes = writer.system(&adjusted, options)?;
         Ok::<_, ImportError>((writer.scenario()?, nodes, writer))
     };
     // A name may clash with one that the lab gives to another machine.

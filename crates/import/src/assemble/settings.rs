@@ -59,6 +59,8 @@ impl Lists {
                 }
                 _ if !reading.is_active => continue,
                 (None, _) => Reason::NotSet,
+                // Line 0 of a file stands for a default that its reader supplied.
+                (Some(Given { place, .. }), _) if place.line == 0 && !place.file.is_empty() => Reason::NotSet,
                 (Some(Given { value: Value::Missing(variable), place, .. }), _) => {
                     Reason::Variable(variable.clone(), place.clone())
                 }

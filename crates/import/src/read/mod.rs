@@ -5,6 +5,7 @@ mod databases;
 
 pub use balancers::BalancerNote;
 pub use databases::DatabaseNote;
+pub(crate) use databases::adjust;
 use ha_lab_engine::scenario::products::Product;
 
 use crate::part::{Part, table};

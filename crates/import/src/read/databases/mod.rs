@@ -1,9 +1,76 @@
 //! The readers of Patroni, Redis Sentinel, ZooKeeper and etcd.
 
-use super::Reader;
+mod document;
+mod etcd;
+mod patroni;
+mod redis;
+mod syntax;
+#[cfg(test)]
+mod testing;
+mod zookeeper;
 
-pub(super) const READERS: &[Reader] = &[];
+use super::Reader;
+use crate::part::Part;
+use crate::report::{Note, Place};
+
+pub(super) const READERS: &[Reader] = &[
+    Reader { product: "patroni", score: patroni::score, read: patroni::read },
+    Reader {
+        product: "redis-sentinel",
+        score: redis::score,
+        read: |files, options| Ok(vec![redis::read(files, options)]),
+    },
+    Reader { product: "zookeeper", score: zookeeper::score, read: |files, _| Ok(vec![zookeeper::read(files)]) },
+    Reader { product: "etcd", score: etcd::score, read: |files, _| Ok(vec![etcd::read(files)]) },
+];
 
 /// A remark on a database's files.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum DatabaseNote {}
+pub enum DatabaseNote {
+    /// This setting is inside a template's condition or loop, and was read as if that applied.
+    Conditional(&'static str, Place),
+    /// A template generates settings on this line, which couldn't be read.
+    Generated(Place),
+    /// Patroni ignores this setting here, because it belongs under `bootstrap.dcs`.
+    Misplaced(&'static str, Place),
+    /// Patroni reads `bootstrap.dcs` only when it creates the cluster.
+    BootstrapOnly(Place),
+    /// Patroni uses this DCS, which is simulated as etcd.
+    OtherDcs(&'static str, Place),
+    /// Patroni has one etcd endpoint, which doesn't show the number of members.
+    OneEndpoint(Place),
+    /// No file has a `sentinel monitor` line, so the Sentinels have their defaults.
+    NoSentinel,
+    /// This line turns on Redis Cluster, which doesn't use Sentinels.
+    RedisCluster(Place),
+    /// No ZooKeeper file lists servers.
+    Standalone,
+    /// This many ZooKeeper observers were left out.
+    Observers(usize),
+    /// ZooKeeper ignores this line, because the setting's name is in the wrong case.
+    WrongCase(&'static str, Place),
+    /// A comment follows the value on this line, which the real product rejects.
+    TrailingComment(Place),
+    /// This line gives etcd a configuration file, so it ignores its flags and environment variables.
+    ConfigFile(Place),
+    /// No file sets etcd's `pre-vote`, whose default depends on the version.
+    PreVoteDefault,
+}
+
+/// Changes the settings as the product itself does when it loads them.
+pub(crate) fn adjust(part: &mut Part) {
+    match part.product.name.as_str() {
+        "patroni" => patroni::adjust(part),
+        "redis-sentinel" => redis::adjust(part),
+        _ => {}
+    }
+}
+
+/// Adds a note. Only the first few are kept, so that a file can't flood the report.
+fn note(part: &mut Part, note: DatabaseNote) {
+    const MAX_NOTES: usize = 40;
+    let note = Note::Database(note);
+    if part.notes.len() < MAX_NOTES && !part.notes.contains(&note) {
+        part.notes.push(note);
+    }
+}

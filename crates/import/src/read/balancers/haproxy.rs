@@ -1,0 +1,352 @@
+//! Reads `haproxy.cfg`. Several files are one configuration, as with several `-f` options.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use super::BalancerNote;
+use super::record::{self, FOREVER, MAX_SERVERS, Server, Values, known, note};
+use super::syntax::{self, Dialect, Statement};
+use crate::part::{Part, table};
+use crate::source::Source;
+use crate::{ImportError, Options, Problem, template};
+
+const PROXIES: [&str; 4] = ["defaults", "frontend", "backend", "listen"];
+const OTHER_SECTIONS: [&str; 12] = [
+    "global",
+    "userlist",
+    "peers",
+    "resolvers",
+    "mailers",
+    "program",
+    "cache",
+    "ring",
+    "http-errors",
+    "log-forward",
+    "fcgi-app",
+    "crt-store",
+];
+const KEYWORDS: [&str; 9] =
+    ["server", "server-template", "default-server", "bind", "balance", "timeout", "mode", "option", "default_backend"];
+const TIMEOUTS: [&str; 4] = ["timeout server", "timeout connect", "timeout check", "timeout queue"];
+const OTHER_SETTINGS: [&str; 7] =
+    ["balance", "retries", "retry-on", "option httpchk", "option redispatch", "option allbackups", "option tcp-check"];
+const UNMODELLED: [&str; 8] = [
+    "cookie",
+    "stick",
+    "option persist",
+    "option external-check",
+    "option mysql-check",
+    "option pgsql-check",
+    "option redis-check",
+    "timeout tunnel",
+];
+const CHECK_OPTIONS: [&str; 4] = ["inter", "fall", "rise", "on-marked-down"];
+const SERVER_OPTIONS: [&str; 4] = ["maxconn", "slowstart", "weight", "port"];
+const SERVER_FLAGS: [&str; 4] = ["check", "backup", "disabled", "agent-check"];
+const UNMODELLED_OPTIONS: [&str; 8] =
+    ["fastinter", "downinter", "observe", "on-error", "on-marked-up", "maxqueue", "track", "agent-check"];
+const PRIMARY_PATHS: [&str; 4] = ["/primary", "/master", "/leader", "/read-write"];
+const REPLICA_PATHS: [&str; 8] =
+    ["/replica", "/read-only", "/sync", "/async", "/synchronous", "/asynchronous", "/standby-leader", "/slave"];
+/// The databases that a backend can serve. The first is preferred.
+const DATABASES: [&str; 3] = ["patroni", "redis-sentinel", "etcd"];
+
+pub(super) fn score(source: &Source) -> usize {
+    let sections = syntax::keywords(source, &PROXIES);
+    let keywords = syntax::keywords(source, &KEYWORDS);
+    // nginx has `listen` and `server` too, and Redis has `bind` and `timeout`.
+    let is_header =
+        |line: &str| line.split_whitespace().next().is_some_and(|word| PROXIES.contains(&word)) && !line.contains(';');
+    let has_header = source.lines().any(|(_, line)| is_header(line.split('#').next().unwrap_or_default()));
+    if has_header && !keywords.is_empty() { sections.len() + keywords.len() } else { 0 }
+}
+
+/// What a section passes on to those that inherit from it.
+#[derive(Clone, Default)]
+struct Settings<'a> {
+    values: Values<'a>,
+    default_server: Values<'a>,
+    /// The role that `http-check` or `tcp-check` rules ask for.
+    checked: Option<Role>,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Role {
+    Web,
+    /// The nodes of this database that take writes.
+    Writer(&'static str),
+    Replica,
+}
+
+struct Section<'a> {
+    head: &'a Statement<'a>,
+    settings: Settings<'a>,
+    servers: Vec<Server<'a>>,
+}
+
+pub(super) fn read(sources: &[&Source], options: &Options) -> Result<Vec<Part>, ImportError> {
+    let (mut notes, mut statements) = (Vec::new(), Vec::new());
+    for source in sources {
+        statements.extend(syntax::parse(source, Dialect::Haproxy, &mut notes)?);
+    }
+    let defaults = statements.iter().filter(|statement| statement.name() == "default_backend");
+    let defaults: BTreeSet<&str> = defaults.map(|statement| statement.word(1)).collect();
+    // Two load balancers often have copies of one file.
+    let mut seen = BTreeSet::new();
+    let sections = sections(&statements);
+    let backends = sections.iter().filter(|section| section.is_backend() && seen.insert(section.head.word(1)));
+    let (databases, mut web): (Vec<_>, Vec<_>) =
+        backends.partition(|backend| matches!(backend.role(), Role::Writer(_)));
+    web.retain(|backend| databases.is_empty() || backend.role() == Role::Web);
+
+    let mut parts = Vec::new();
+    for group in [web, databases] {
+        let rank = |backend: &Section<'_>| {
+            let role = backend.role();
+            let database = DATABASES.iter().position(|name| role == Role::Writer(name));
+            let is_default = defaults.contains(backend.head.word(1)) || backend.head.name() == "listen";
+            (database, !is_default, backend.servers.len() == 1 && !backend.servers[0].statement.is_repeated)
+        };
+        let Some(default) = (0..group.len()).min_by_key(|at| rank(group[*at])) else { continue };
+        let mut part = Part::new("haproxy");
+        let names = group.iter().map(|backend| backend.head.word(1).to_owned()).collect();
+        let chosen = part.choose(names, &options.pick, default);
+        part.notes.append(&mut notes);
+        group[chosen].record(&mut part)?;
+        parts.push(part);
+    }
+    if parts.is_empty() { Err(Problem::NothingToSimulate(table("haproxy")).into()) } else { Ok(parts) }
+}
+
+/// Returns the proxy sections, each with what it inherits from its `defaults`.
+fn sections<'a>(statements: &'a [Statement<'a>]) -> Vec<Section<'a>> {
+    let is_head =
+        |statement: &Statement<'_>| PROXIES.contains(&statement.name()) || OTHER_SECTIONS.contains(&statement.name());
+    let (mut sections, mut named, mut latest) =
+        (Vec::new(), BTreeMap::<&str, Settings<'_>>::new(), Settings::default());
+    for chunk in statements.chunk_by(|_, next| !is_head(next)) {
+        let Some((head, body)) = chunk.split_first().filter(|(head, _)| PROXIES.contains(&head.name())) else {
+            continue;
+        };
+        let is_defaults = head.name() == "defaults";
+        let settings = match head.words.iter().position(|word| word == "from") {
+            Some(at) => named.get(head.word(at + 1)).cloned().unwrap_or_default(),
+            None if is_defaults => Settings::default(),
+            None => latest.clone(),
+        };
+        let mut section = Section { head, settings, servers: Vec::new() };
+        for statement in body {
+            section.add(statement);
+        }
+        if is_defaults {
+            named.insert(head.word(1), section.settings.clone());
+            latest = section.settings;
+        } else {
+            sections.push(section);
+        }
+    }
+    sections
+}
+
+/// Applies the options of a `server` or `default-server` line, from this word on.
+fn server_options<'a>(values: &mut Values<'a>, statement: &'a Statement<'a>, start: usize) {
+    let mut words = statement.rest(start).iter().map(String::as_str);
+    while let Some(word) = words.next() {
+        let lists = [&CHECK_OPTIONS[..], &SERVER_OPTIONS, &UNMODELLED_OPTIONS];
+        if let Some(flag) = known(&SERVER_FLAGS, word) {
+            values.insert(flag, ("", statement));
+        } else if let Some(name) = lists.iter().find_map(|names| known(names, word)) {
+            values.insert(name, (words.next().unwrap_or_default(), statement));
+        } else if word == "cookie" {
+            words.next();
+        } else if let Some(flag) = word.strip_prefix("no-").or((word == "enabled").then_some("disabled")) {
+            values.remove(flag);
+        }
+    }
+}
+
+/// Returns the role that a health check's line asks for.
+fn checked_role(statement: &Statement<'_>) -> Option<Role> {
+    statement.words.iter().find_map(|word| match word.split(['?', ' ']).next().unwrap_or_default() {
+        path if PRIMARY_PATHS.contains(&path) => Some(Role::Writer("patroni")),
+        path if REPLICA_PATHS.contains(&path) || word.contains("role:slave") => Some(Role::Replica),
+        _ => word.contains("role:master").then_some(Role::Writer("redis-sentinel")),
+    })
+}
+
+impl<'a> Section<'a> {
+    fn add(&mut self, statement: &'a Statement<'a>) {
+        let is_negated = statement.name() == "no";
+        let start = usize::from(is_negated);
+        let (name, argument) = match statement.word(start) {
+            "server" | "server-template" => return self.add_servers(statement),
+            "default-server" => return server_options(&mut self.settings.default_server, statement, 1),
+            "contimeout" => ("timeout connect".to_owned(), 1),
+            "srvtimeout" => ("timeout server".to_owned(), 1),
+            "redispatch" | "redisp" => ("option redispatch".to_owned(), 1),
+            word @ ("timeout" | "option") => (format!("{word} {}", statement.word(start + 1)), 2),
+            word => (word.to_owned(), 1),
+        };
+        match name.as_str() {
+            "option httpchk" => self.settings.checked = checked_role(statement),
+            "http-check" | "tcp-check" => self.settings.checked = checked_role(statement).or(self.settings.checked),
+            "enabled" => drop(self.settings.values.remove("disabled")),
+            _ => {}
+        }
+        let lists = [&TIMEOUTS[..], &OTHER_SETTINGS, &UNMODELLED, &["disabled"]];
+        let Some(name) = lists.iter().find_map(|names| known(names, &name)) else { return };
+        if is_negated {
+            self.settings.values.remove(name);
+        } else {
+            self.settings.values.insert(name, (statement.word(argument), statement));
+        }
+    }
+
+    fn add_servers(&mut self, statement: &'a Statement<'a>) {
+        let is_template = statement.name() == "server-template";
+        let mut values = self.settings.default_server.clone();
+        let address = if is_template { 3 } else { 2 };
+        values.insert("address", (statement.word(address), statement));
+        server_options(&mut values, statement, address + 1);
+        if is_template {
+            values.insert("slots", (statement.word(2), statement));
+        }
+        self.servers.push(Server { name: Some(statement.word(1).to_owned()), statement, values });
+    }
+
+    /// Returns the servers, with one for each slot of a `server-template`, and whether their number is known.
+    fn expanded(&self) -> (Vec<Server<'a>>, bool) {
+        let (mut servers, mut is_known) = (Vec::new(), true);
+        for server in self.servers.iter().take(MAX_SERVERS) {
+            let slots = server.value("slots").map(record::filled);
+            let range = slots.as_deref().and_then(|slots| {
+                let (first, last) = slots.split_once('-').unwrap_or(("1", slots));
+                Some(first.parse::<u32>().ok()?..=last.parse().ok()?)
+            });
+            is_known &= slots.is_some() == range.is_some();
+            let Some(range) = range else {
+                servers.push(server.clone());
+                continue;
+            };
+            let prefix: String = server.statement.word(1).chars().take(100).collect();
+            let slots = range.take(MAX_SERVERS.saturating_sub(servers.len()));
+            servers.extend(slots.map(|slot| Server { name: Some(format!("{prefix}{slot}")), ..server.clone() }));
+        }
+        (servers, is_known)
+    }
+
+    fn is_backend(&self) -> bool {
+        !self.servers.is_empty() && !self.settings.values.contains_key("disabled")
+    }
+
+    fn role(&self) -> Role {
+        let Some(first) = self.servers.first() else { return Role::Web };
+        let port = first.value("address").and_then(|address| address.rsplit(':').next());
+        let is_http = self.settings.values.contains_key("option httpchk");
+        match self.settings.checked {
+            Some(role) => role,
+            None if is_http
+                && first.value("port") == Some("8008")
+                && matches!(port, Some("5432" | "5433" | "6432")) =>
+            {
+                Role::Writer("patroni")
+            }
+            None if port == Some("2379") => Role::Writer("etcd"),
+            None => Role::Web,
+        }
+    }
+
+    fn record(&self, part: &mut Part) -> Result<(), ImportError> {
+        let values = &self.settings.values;
+        let (servers, is_count_known) = self.expanded();
+        let servers = record::active(part, servers, "disabled");
+        let first = servers.first().ok_or_else(|| Problem::NothingToSimulate(part.product).at(self.head.place()))?;
+        if let Role::Writer(database) = self.role() {
+            part.serves = Some(table(database));
+        }
+        let has_weights = self.record_balance(part);
+        let is_checked = |server: &Server<'_>| server.has("check") || server.has("track");
+        let mut shared = vec!["maxconn", "slowstart"];
+        if servers.iter().any(is_checked) {
+            shared.extend(CHECK_OPTIONS);
+            if let Some(unchecked) = servers.iter().find(|server| !is_checked(server)) {
+                part.leave_out("no-check", unchecked.statement.place());
+            }
+            self.record_check(part);
+        } else {
+            part.set("inter", "1h", first.statement.place());
+            note(part, BalancerNote::NoChecks(first.statement.place()));
+        }
+        record::servers(part, &servers, &shared, has_weights);
+        part.others.counted = part.others.counted.take().filter(|_| is_count_known);
+        if servers.iter().filter(|server| server.has("backup")).count() > 1 && !values.contains_key("option allbackups")
+        {
+            note(part, BalancerNote::FirstBackupOnly(self.head.place()));
+        }
+        for name in ["timeout server", "timeout connect", "timeout queue", "retries"] {
+            if let Some((text, statement)) = values.get(name) {
+                let is_unlimited = name == "timeout server" && text.trim_end_matches(char::is_alphabetic) == "0";
+                record::set(part, name, if is_unlimited { FOREVER } else { text }, statement.place());
+            }
+        }
+        if !values.contains_key("timeout server") && part.serves.is_none() {
+            note(part, BalancerNote::NoServerTimeout(self.head.place()));
+        }
+        self.record_retries(part);
+        record::leave_out(part, values, &UNMODELLED);
+        for server in &servers {
+            record::leave_out(part, &server.values, &UNMODELLED_OPTIONS);
+        }
+        Ok(())
+    }
+
+    /// Records the algorithm, and returns whether the lab applies weights to it.
+    fn record_balance(&self, part: &mut Part) -> bool {
+        let Some((text, statement)) = self.settings.values.get("balance") else {
+            if part.serves.is_none() {
+                note(part, BalancerNote::DefaultBalance(self.head.place()));
+            }
+            return false;
+        };
+        match *text {
+            "roundrobin" | "leastconn" | "random" => part.set("balance", text, statement.place()),
+            "random(2)" => part.set("balance", "random", statement.place()),
+            _ if template::has_variable(text) => part.set("balance", text, statement.place()),
+            _ if text.starts_with("random") => record::nearest(part, "balance", "random", statement.place()),
+            _ => record::nearest(part, "balance", "roundrobin", statement.place()),
+        }
+        part.get("balance").is_some_and(|given| given.value.text() == Some("roundrobin"))
+    }
+
+    fn record_check(&self, part: &mut Part) {
+        let values = &self.settings.values;
+        if let Some((text, statement)) = values.get("timeout check") {
+            record::set(part, "timeout check", text, statement.place());
+        }
+        if let Some((_, statement)) = values.get("option httpchk") {
+            part.set("option httpchk", "true", statement.place());
+        } else if let Some((_, statement)) = values.get("option tcp-check") {
+            if self.settings.checked.is_some() {
+                record::nearest(part, "option httpchk", "true", statement.place());
+            } else {
+                part.leave_out("option tcp-check", statement.place());
+            }
+        }
+    }
+
+    fn record_retries(&self, part: &mut Part) {
+        if let Some((interval, statement)) = self.settings.values.get("option redispatch") {
+            part.set("option redispatch", if *interval == "0" { "false" } else { "true" }, statement.place());
+        }
+        let Some((_, statement)) = self.settings.values.get("retry-on") else { return };
+        match statement.rest(1) {
+            [only] if only == "none" => {
+                part.given.retain(|given| given.name != "retries");
+                part.set("retries", "0", statement.place());
+            }
+            [only] if only == "conn-failure" || only == "all-retryable-errors" || template::has_variable(only) => {
+                part.set("retry-on", only, statement.place());
+            }
+            _ => record::nearest(part, "retry-on", "all-retryable-errors", statement.place()),
+        }
+    }
+}

@@ -1,0 +1,315 @@
+//! Reads `keepalived.conf`. Each file is one node, or one for each host that its `@host` conditions name.
+
+use std::cmp::Reverse;
+use std::collections::{BTreeMap, BTreeSet};
+
+use super::BalancerNote;
+use super::record::{self, known, note};
+use super::syntax::{self, Dialect, Statement};
+use crate::part::{Part, table};
+use crate::report::{CountSource, Note};
+use crate::source::Source;
+use crate::{ImportError, Options, Problem, template};
+
+const SECTIONS: [&str; 5] = ["vrrp_instance", "vrrp_script", "global_defs", "virtual_server", "vrrp_sync_group"];
+const KEYWORDS: [&str; 6] =
+    ["virtual_router_id", "virtual_ipaddress", "advert_int", "track_script", "router_id", "real_server"];
+const UNMODELLED: [&str; 14] = [
+    "virtual_server",
+    "vrrp_sync_group",
+    "track_interface",
+    "track_process",
+    "track_file",
+    "track_bfd",
+    "use_vmac",
+    "notify",
+    "notify_master",
+    "notify_backup",
+    "notify_fault",
+    "garp_master_delay",
+    "vrrp_garp_master_delay",
+    "vrrp_startup_delay",
+];
+/// The most hosts that are read from one file, so that reading takes linear time.
+const MAX_HOSTS: usize = 16;
+/// The length of the longest `$NAME=` definition that is substituted.
+const MAX_DEFINITION_BYTES: usize = 200;
+const DEFAULT_PRIORITY: u32 = 100;
+
+pub(super) fn score(source: &Source) -> usize {
+    let sections = syntax::keywords(source, &SECTIONS).len();
+    if sections > 0 && source.text.contains('{') { sections + syntax::keywords(source, &KEYWORDS).len() } else { 0 }
+}
+
+/// The configuration of one machine.
+struct Host<'a> {
+    id: Option<String>,
+    statements: Vec<Statement<'a>>,
+}
+
+/// A machine's VRRP instance.
+struct Node<'a> {
+    host: &'a Host<'a>,
+    instance: &'a Statement<'a>,
+}
+
+pub(super) fn read(sources: &[&Source], options: &Options) -> Result<Vec<Part>, ImportError> {
+    let mut part = Part::new("keepalived");
+    let mut hosts = Vec::new();
+    for source in sources {
+        hosts.extend(hosts_of(&syntax::parse(source, Dialect::Keepalived, &mut part.notes)?));
+    }
+    let mut seen = BTreeSet::new();
+    let routers: Vec<_> = hosts
+        .iter()
+        .flat_map(|host| host.all("vrrp_instance"))
+        .filter(|instance| seen.insert(router(instance)))
+        .collect();
+    if routers.is_empty() {
+        return Err(Problem::NothingToSimulate(part.product).into());
+    }
+    let mut seen = BTreeSet::new();
+    let names = routers.iter().zip(1..).map(|(instance, number): (_, usize)| match instance.word(1) {
+        name if seen.insert(name) => name.to_owned(),
+        name => format!("{name}-{number}"),
+    });
+    let chosen = router(routers[part.choose(names.collect(), &options.pick, 0)]);
+    let mut nodes = Vec::new();
+    for host in &hosts {
+        match (host.all("vrrp_instance").find(|instance| router(instance) == chosen), host.all("vrrp_instance").next())
+        {
+            (Some(instance), _) => nodes.push(Node { host, instance }),
+            (None, Some(other)) => note(&mut part, BalancerNote::OtherRouter(other.place())),
+            (None, None) => {}
+        }
+    }
+    nodes.sort_by_key(|node| (Reverse(node.priority()), node.master_state().is_none()));
+    record_nodes(&mut part, &nodes);
+    record_preemption(&mut part, &nodes);
+    // The hosts of one file share its lines, and the one with the highest priority counts.
+    let mut files = BTreeSet::new();
+    for node in nodes.iter().filter(|node| files.insert(&node.instance.source.name)) {
+        node.record_timers(&mut part);
+        node.record_script(&mut part);
+        node.record_unmodelled(&mut part);
+    }
+    Ok(vec![part])
+}
+
+/// Returns what the instances of one virtual router have in common.
+fn router<'a>(instance: &'a Statement<'_>) -> &'a str {
+    instance.child("virtual_router_id").unwrap_or(instance).word(1)
+}
+
+fn hosts_of<'a>(statements: &[Statement<'a>]) -> Vec<Host<'a>> {
+    fn conditions<'a>(statements: &'a [Statement<'_>], found: &mut BTreeSet<&'a str>) {
+        for statement in statements {
+            found.extend(condition(statement));
+            conditions(&statement.block, found);
+        }
+    }
+    let mut found = BTreeSet::new();
+    conditions(statements, &mut found);
+    let ids: BTreeSet<&str> = found.iter().map(|id| id.trim_start_matches('^')).collect();
+    let mut ids: Vec<Option<&str>> = ids.into_iter().take(MAX_HOSTS).map(Some).collect();
+    // A single named host differs from another host, which has no name.
+    if ids.len() < 2 {
+        ids.push(None);
+    }
+    let host =
+        |id: Option<&str>| Host { id: id.map(str::to_owned), statements: expand(statements, id, &mut BTreeMap::new()) };
+    ids.into_iter().map(host).collect()
+}
+
+/// Returns the host that a line is for, with `^` if it is for all others.
+fn condition<'a>(statement: &'a Statement<'_>) -> Option<&'a str> {
+    statement.name().strip_prefix('@').filter(|id| !id.contains('@'))
+}
+
+/// Returns the statements that apply to a host, with `$NAME` replaced by its definition.
+fn expand<'a>(
+    statements: &[Statement<'a>],
+    host: Option<&str>,
+    definitions: &mut BTreeMap<String, String>,
+) -> Vec<Statement<'a>> {
+    let mut expanded = Vec::new();
+    for statement in statements {
+        let condition = condition(statement);
+        if condition.is_some_and(|id| id.starts_with('^') == (Some(id.trim_start_matches('^')) == host)) {
+            continue;
+        }
+        let mut words = Vec::new();
+        for word in statement.rest(usize::from(condition.is_some())) {
+            match word.strip_prefix('$').and_then(|name| definitions.get(name.trim_matches(['{', '}']))) {
+                Some(text) => words.extend(text.split_whitespace().map(str::to_owned)),
+                None => words.push(word.clone()),
+            }
+        }
+        let line = words.join(" ");
+        if let Some((name, text)) = line.strip_prefix('$').and_then(|line| line.split_once('=')) {
+            if text.len() <= MAX_DEFINITION_BYTES {
+                definitions.insert(name.trim().to_owned(), text.to_owned());
+            }
+        } else {
+            expanded.push(Statement { words, block: expand(&statement.block, host, definitions), ..*statement });
+        }
+    }
+    expanded
+}
+
+impl<'a> Host<'a> {
+    fn all(&'a self, name: &'static str) -> impl Iterator<Item = &'a Statement<'a>> {
+        self.statements.iter().filter(move |statement| statement.name() == name)
+    }
+
+    fn global(&'a self, name: &str) -> Option<&'a Statement<'a>> {
+        self.all("global_defs").find_map(|globals| globals.child(name))
+    }
+}
+
+fn record_nodes(part: &mut Part, nodes: &[Node<'_>]) {
+    let names: Vec<Option<&str>> = nodes.iter().map(Node::name).collect();
+    // Many files keep the sample's router_id, which then names no machine.
+    let is_name = |name: &&str| *name != "LVS_DEVEL" && names.iter().filter(|other| **other == Some(name)).count() == 1;
+    part.nodes.names = names.iter().map(|name| name.filter(is_name).map(str::to_owned)).collect();
+    let peers = nodes.iter().filter_map(Node::peers).max_by_key(|(count, _)| *count);
+    part.nodes.counted = match peers {
+        Some((count, list)) if count + 1 >= nodes.len() => {
+            part.nodes.names.resize(count + 1, None);
+            Some(CountSource::Listed(list.place()))
+        }
+        _ => (nodes.len() > 1).then_some(CountSource::Files),
+    };
+    let lines: Vec<_> = nodes.iter().map(|node| node.instance.child("priority")).collect();
+    let Some(first) = lines.iter().flatten().next() else { return };
+    let texts: Vec<String> =
+        lines.iter().map(|line| line.map_or(DEFAULT_PRIORITY.to_string(), |line| line.word(1).to_owned())).collect();
+    if texts[0] == "255" {
+        let texts: Vec<&str> = texts.iter().map(|text| if text == "255" { "254" } else { text }).collect();
+        record::nearest(part, "priority", &texts.join(" "), first.place());
+    } else {
+        part.set("priority", &texts.join(" "), first.place());
+    }
+}
+
+/// Records whether the node with the highest priority takes the virtual IP back.
+fn record_preemption(part: &mut Part, nodes: &[Node<'_>]) {
+    let Some(first) = nodes.first() else { return };
+    for (at, node) in nodes.iter().enumerate() {
+        let Some(nopreempt) = node.instance.child("nopreempt") else { continue };
+        if let Some(state) = node.master_state() {
+            note(part, BalancerNote::NopreemptIgnored { nopreempt: nopreempt.place(), state: state.place() });
+        } else if first.instance.child("nopreempt").is_none() {
+            note(part, BalancerNote::NopreemptOnBackup(nopreempt.place()));
+        }
+        if at == 0 {
+            part.set("nopreempt", if node.master_state().is_some() { "false" } else { "true" }, nopreempt.place());
+        }
+    }
+    let Some(delay) = first.instance.child("preempt_delay") else { return };
+    if first.master_state().is_some() || first.host.global("vrrp_strict").is_some() {
+        part.set("preempt_delay", "0", delay.place());
+        if let Ok(seconds @ 1..) = delay.word(1).parse::<u32>() {
+            let (setting, written, effective) = ("preempt_delay".to_owned(), format!("{seconds}s"), "0s".to_owned());
+            part.notes.push(Note::Adjusted { setting, written, effective, place: delay.place() });
+        }
+    } else {
+        record::set(part, "preempt_delay", delay.word(1), delay.place());
+    }
+}
+
+impl<'a> Node<'a> {
+    fn name(&self) -> Option<&'a str> {
+        self.host.id.as_deref().or_else(|| Some(self.host.global("router_id")?.word(1)))
+    }
+
+    fn priority(&self) -> u32 {
+        self.instance
+            .child("priority")
+            .and_then(|line| record::filled(line.word(1)).parse().ok())
+            .unwrap_or(DEFAULT_PRIORITY)
+    }
+
+    fn master_state(&self) -> Option<&'a Statement<'a>> {
+        self.instance.child("state").filter(|state| state.word(1) == "MASTER")
+    }
+
+    /// Returns the number of other nodes in `unicast_peer`, unless a template generates the list.
+    fn peers(&self) -> Option<(usize, &'a Statement<'a>)> {
+        let list = self.instance.child("unicast_peer")?;
+        let own = self.instance.child("unicast_src_ip").map(|line| line.word(1));
+        let count = list.block.iter().filter(|peer| Some(peer.name()) != own).count();
+        let is_generated =
+            list.block.iter().any(|peer| peer.is_repeated || count == 1 && template::has_variable(peer.name()));
+        (count > 0 && !is_generated).then_some((count, list))
+    }
+
+    fn record_timers(&self, part: &mut Part) {
+        for name in ["advert_int", "down_timer_adverts", "garp_master_refresh"] {
+            if let Some(line) = self.instance.child(name).or_else(|| self.host.global(&format!("vrrp_{name}"))) {
+                record::set(part, name, line.word(1), line.place());
+            }
+        }
+        let name = "vrrp_higher_prio_send_advert";
+        if let Some(line) = self.instance.child("higher_prio_send_advert").or_else(|| self.host.global(name)) {
+            part.set(name, line.words.get(1).map_or("true", String::as_str), line.place());
+        }
+    }
+
+    fn record_script(&self, part: &mut Part) {
+        let lists = self.instance.block.iter().filter(|list| list.name() == "track_script");
+        let entries: Vec<_> = lists.flat_map(|list| &list.block).collect();
+        let scripts: BTreeMap<_, _> = self.host.all("vrrp_script").map(|script| (script.word(1), script)).collect();
+        let tracked = entries.iter().find_map(|entry| Some((*entry, *scripts.get(entry.name())?)));
+        let Some((entry, script)) = tracked else {
+            if let Some(entry) = entries.first() {
+                // keepalived ignores an undefined script, but an included file may define it.
+                let is_elsewhere = self.host.all("include").next().is_some() || template::has_variable(entry.name());
+                part.set("track_script", &is_elsewhere.to_string(), entry.place());
+                note(part, BalancerNote::ScriptNotDefined(entry.place()));
+            } else {
+                part.set("track_script", "false", self.instance.place());
+                if let Some(script) = scripts.values().next() {
+                    note(part, BalancerNote::ScriptNotTracked(script.place()));
+                }
+            }
+            return;
+        };
+        part.set("track_script", "true", entry.place());
+        if let Some(other) = entries.iter().find(|other| other.name() != entry.name()) {
+            part.leave_out("track_script", other.place());
+        }
+        for name in ["interval", "fall", "rise"] {
+            if let Some(line) = script.child(name) {
+                record::set(part, name, line.word(1), line.place());
+            }
+        }
+        let weight =
+            if entry.word(1) == "weight" { Some((entry, 2)) } else { script.child("weight").map(|line| (line, 1)) };
+        if let Some((line, at)) = weight {
+            part.set("weight", line.word(at), line.place());
+            if line.word(at + 1) == "reverse" {
+                part.leave_out("reverse", line.place());
+            }
+        }
+        if let Some(timeout) = script.child("timeout") {
+            part.leave_out("timeout", timeout.place());
+        }
+        let command = script.child("script").map(|line| line.rest(1).join(" ")).unwrap_or_default();
+        let serves = [command.as_str(), script.word(1)]
+            .into_iter()
+            .find_map(|text| ["nginx", "haproxy"].into_iter().find(|product| text.to_lowercase().contains(product)));
+        part.serves = part.serves.or(serves.map(table));
+    }
+
+    fn record_unmodelled(&self, part: &mut Part) {
+        let globals = self.host.all("global_defs").flat_map(|globals| &globals.block);
+        for statement in self.host.statements.iter().chain(globals).chain(&self.instance.block) {
+            if let Some(name) = known(&UNMODELLED, statement.name()) {
+                part.leave_out(name, statement.place());
+            } else if statement.name().starts_with("include") {
+                part.notes.push(Note::Include(statement.place()));
+            }
+        }
+    }
+}

@@ -1,0 +1,274 @@
+//! Reads etcd's settings from flags, environment variables and its configuration file.
+//!
+//! Flags and variables are embedded in scripts, systemd units, pods and Compose files, often inside one another. So the reader
+//! looks for them among a file's words, and doesn't parse what surrounds them.
+
+use std::cmp::Reverse;
+use std::collections::BTreeMap;
+
+use super::syntax::{self, Blocks};
+use super::{DatabaseNote, note};
+use crate::part::{Machines, Part};
+use crate::report::{CountSource, Note, Place};
+use crate::source::Source;
+use crate::template;
+
+const TIMES: [&str; 2] = ["heartbeat-interval", "election-timeout"];
+/// The settings that are true when their flag has no value.
+const SWITCHES: [&str; 3] = ["pre-vote", "strict-reconfig-check", "initial-election-tick-advance"];
+const UNMODELLED: [&str; 4] =
+    ["grpc-keepalive-interval", "grpc-keepalive-timeout", "unsafe-no-fsync", "force-new-cluster"];
+/// The settings that identify a file.
+const KEYWORDS: [&str; 7] = [
+    "initial-cluster",
+    "initial-cluster-state",
+    "initial-cluster-token",
+    "initial-advertise-peer-urls",
+    "listen-peer-urls",
+    "listen-client-urls",
+    "advertise-client-urls",
+];
+/// The maximum number of a file's variables, and the maximum length of a value with its variables filled in.
+const MAX_VARIABLES: usize = 500;
+const MAX_VALUE_BYTES: usize = 4096;
+
+/// Where a setting is stated, in order of precedence.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Origin {
+    Yaml,
+    Flag,
+    Environment,
+}
+
+struct Entry {
+    origin: Origin,
+    /// The flag's name, without its dashes.
+    name: String,
+    value: String,
+    line: usize,
+}
+
+type Variables = BTreeMap<String, String>;
+
+/// Returns the words of a file with their lines, without the punctuation of lists and continuation lines.
+fn words(source: &Source) -> Vec<(usize, String)> {
+    let mut words: Vec<(usize, String)> = Vec::new();
+    for (line, text) in
+        source.lines().filter(|(_, text)| !text.trim_start().starts_with(';') && !template::is_control_line(text))
+    {
+        let text = text.trim_end().trim_end_matches('\\').replace("\",\"", "\" \"").replace("\", ", "\" ");
+        for word in syntax::words(&text) {
+            let word = word.strip_prefix("Environment=").unwrap_or(&word).trim_matches(['[', ']']);
+            let is_member = word.contains("=http") && !word.starts_with('-') && !word.starts_with("ETCD_");
+            match words.last_mut() {
+                _ if matches!(word, "" | "-" | ">" | ">-" | "|" | "|-") => {}
+                // A member list continues after a comma.
+                Some((_, list)) if list.ends_with(',') && is_member => list.push_str(word),
+                _ => words.push((line, word.to_owned())),
+            }
+        }
+    }
+    words
+}
+
+/// Returns a file's settings, and the variables that it assigns.
+fn scan(source: &Source) -> (Vec<Entry>, Variables) {
+    let (mut entries, mut variables) = (Vec::new(), Variables::new());
+    let words = words(source);
+    let text_at = |at: usize| words.get(at).map_or("", |(_, word)| word.as_str());
+    let is_variable = |name: &str| !name.is_empty() && name.chars().all(|ch| ch.is_ascii_alphanumeric() || ch == '_');
+    let is_config = !words.iter().any(|(_, word)| word == "services:" || word == "apiVersion:");
+    for (at, (line, word)) in words.iter().enumerate() {
+        let mut word = word.as_str();
+        let mut add = |origin, name: &str, value: &str| {
+            entries.push(Entry {
+                origin,
+                name: name.to_owned(),
+                value: value.trim_end_matches([',', ';']).to_owned(),
+                line: *line,
+            });
+        };
+        // The value of a key is on its line, except for a member list.
+        let next = words.get(at + 1).filter(|(next, word)| next == line || word.contains("=http"));
+        let next = next.map_or("", |(_, word)| word.as_str());
+        let assignment = match (word.split_once('='), word.strip_suffix(':')) {
+            (Some(pair), _) => Some(pair),
+            (_, Some(name)) if name.starts_with("ETCD_") => Some((name, next)),
+            _ => (text_at(at + 1) == "value:").then(|| (word, text_at(at + 2))),
+        };
+        if let Some((name, value)) = assignment.filter(|(name, _)| is_variable(name)) {
+            if variables.len() < MAX_VARIABLES {
+                variables.insert(name.to_owned(), fill(value, &[&variables]));
+            }
+            if let Some(name) = name.strip_prefix("ETCD_").filter(|_| !value.is_empty()) {
+                add(Origin::Environment, &name.to_lowercase().replace('_', "-"), value);
+            }
+            // A variable such as ETCD_OPTS holds flags.
+            word = value;
+        }
+        if word.starts_with('-') {
+            match word.trim_start_matches('-').trim_end_matches(',') {
+                flag if SWITCHES.contains(&flag) || UNMODELLED[2..].contains(&flag) => add(Origin::Flag, flag, "true"),
+                flag => {
+                    let (name, value) = flag.split_once('=').unwrap_or((flag, text_at(at + 1)));
+                    add(Origin::Flag, name, value);
+                }
+            }
+        } else if let Some(name) = word.strip_suffix(':').filter(|_| is_config && !next.is_empty()) {
+            add(Origin::Yaml, name, next);
+        }
+    }
+    (entries, variables)
+}
+
+/// Replaces `$X`, `${X}`, `${X:-default}` and `$(X)` with the first value that the scopes have for `X`.
+fn fill(text: &str, scopes: &[&Variables]) -> String {
+    let mut pieces = text.split('$');
+    let mut filled = pieces.next().unwrap_or_default().to_owned();
+    for piece in pieces {
+        let inner = piece.strip_prefix(['{', '(']);
+        let start = inner.unwrap_or(piece);
+        let (name, rest) =
+            start.split_at(start.find(|ch: char| !ch.is_ascii_alphanumeric() && ch != '_').unwrap_or(start.len()));
+        let is_plain = rest.starts_with(['}', ')', '-']) || rest.starts_with(":-");
+        let rest = if inner.is_some() {
+            rest.split_once(['}', ')']).filter(|_| is_plain).map(|(_, rest)| rest)
+        } else {
+            Some(rest)
+        };
+        match scopes.iter().find_map(|scope| scope.get(name)).filter(|value| !value.is_empty()).zip(rest) {
+            Some((value, rest)) => filled.extend([value, rest]),
+            None => filled.extend(["$", piece]),
+        }
+        if filled.len() > MAX_VALUE_BYTES {
+            return text.to_owned();
+        }
+    }
+    filled
+}
+
+pub(super) fn score(source: &Source) -> usize {
+    let (entries, _) = scan(source);
+    let names = || entries.iter().map(|entry| &entry.name);
+    let (keywords, times) = (syntax::distinct(&KEYWORDS, names()), syntax::distinct(&TIMES, names()));
+    let has_variable = entries.iter().any(|entry| {
+        entry.origin == Origin::Environment && (TIMES.contains(&entry.name.as_str()) || entry.name == "data-dir")
+    });
+    let is_etcd_command = |word: &str| word.rsplit(['/', '=']).next() == Some("etcd");
+    let starts_etcd = source.text.lines().any(|line| {
+        (line.starts_with("ExecStart=") || times > 0 && line.contains(" -"))
+            && line.split([' ', '"']).any(is_etcd_command)
+    });
+    let is_etcd = keywords > 0 || times == 2 || has_variable || starts_etcd;
+    if is_etcd && !syntax::is_lab_file(source) { (keywords + times).max(1) } else { 0 }
+}
+
+pub(super) fn read(sources: &[&Source]) -> Part {
+    let mut part = Part::new("etcd");
+    let files: Vec<_> = sources.iter().map(|source| scan(source)).collect();
+    let mut entries: Vec<(usize, &Entry)> = files
+        .iter()
+        .enumerate()
+        .flat_map(|(file, (entries, _))| entries.iter().map(move |entry| (file, entry)))
+        .collect();
+    entries.sort_by_key(|(file, entry)| (entry.origin, *file, Reverse(entry.line)));
+    let config_file = entries.iter().find(|(_, entry)| entry.name == "config-file" && entry.origin != Origin::Yaml);
+    if let Some((file, entry)) = config_file.copied() {
+        note(&mut part, DatabaseNote::ConfigFile(sources[file].place(entry.line)));
+        entries.retain(|(_, entry)| entry.origin == Origin::Yaml);
+    }
+    let values = |name: &'static str| {
+        entries.iter().filter(move |(_, entry)| entry.name == name).map(|(file, entry)| {
+            let scopes: Vec<_> = files[*file..].iter().chain(&files[..*file]).map(|(_, variables)| variables).collect();
+            (fill(&entry.value, &scopes), sources[*file].place(entry.line))
+        })
+    };
+    for name in TIMES.into_iter().chain(SWITCHES) {
+        let Some((value, kept)) = values(name).next() else { continue };
+        part.set(name, &value, kept.clone());
+        if let Some((_, ignored)) = values(name).find(|(other, _)| *other != value && !template::has_variable(other)) {
+            part.notes.push(Note::Conflict { setting: name.to_owned(), kept, ignored });
+        }
+    }
+    for name in UNMODELLED {
+        if let Some((_, place)) = values(name).next().filter(|(value, _)| value != "false") {
+            part.leave_out(name, place);
+        }
+    }
+    if let Some((list, place)) = values("initial-cluster").next() {
+        let is_generated = sources.iter().filter(|source| source.name == place.file).any(|source| {
+            let has_loop = source
+                .lines()
+                .any(|(line, text)| line == place.line && (text.contains("{%") || text.contains("range ")));
+            has_loop || Blocks::of(source).contains(place.line + 1)
+        });
+        match members(&list, place.clone()).filter(|_| !is_generated) {
+            Some(members) => part.nodes = members,
+            None => note(&mut part, DatabaseNote::Generated(place)),
+        }
+    }
+    if part.get("pre-vote").is_none() {
+        note(&mut part, DatabaseNote::PreVoteDefault);
+    }
+    syntax::note_conditions(&mut part, sources);
+    part
+}
+
+/// Reads a list of `name=url`, in which a member with several URLs is repeated.
+fn members(list: &str, place: Place) -> Option<Machines> {
+    let list = template::evaluate(list).text().unwrap_or(list).to_owned();
+    let mut seen = std::collections::BTreeSet::new();
+    let mut names = Vec::new();
+    for member in list.split(',').filter(|member| !member.is_empty()) {
+        let (name, _) = member.split_once('=')?;
+        if seen.insert(name) {
+            names.push(Some(name.to_owned()));
+        }
+    }
+    (!names.is_empty()).then_some(Machines { names, counted: Some(CountSource::Listed(place)) })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::super::testing::{names, part, remarks, settings};
+    use super::*;
+
+    #[test]
+    fn every_form_gives_the_same_settings() {
+        for text in [
+            "etcd --initial-cluster a=http://h:1,b=http://h:2 \\\n  -election-timeout 2000 # --pre-vote\n",
+            "ETCD_INITIAL_CLUSTER=\"a=http://h:1,a=http://g:1,b=http://h:2\"\nexport ETCD_ELECTION_TIMEOUT=2000\n",
+            "initial-cluster: 'a=http://h:1,b=http://h:2'\nelection-timeout: 2000\n",
+            "Environment=\"ETCD_INITIAL_CLUSTER=a=http://h:1,b=http://h:2\"\nExecStart=/bin/etcd --election-timeout=2000\n",
+            "  - --initial-cluster=a=http://h:1,b=http://h:2\n  - name: ETCD_ELECTION_TIMEOUT\n    value: \"2000\"\n",
+            "command: [\"etcd\", \"--initial-cluster\", \"a=http://h:1,b=http://h:2\"]\nETCD_ELECTION_TIMEOUT: 2000\n",
+        ] {
+            let part = part(&[text]);
+            assert_eq!((settings(&part), names(&part)), ("election-timeout=2000@2".into(), "a b".into()), "{text}");
+            assert_eq!(remarks(&part), [DatabaseNote::PreVoteDefault]);
+        }
+    }
+
+    #[test]
+    fn a_unit_takes_its_variables_from_the_environment_file() {
+        let unit = "ExecStart=/bin/etcd --pre-vote \\\n --heartbeat-interval=${BEAT} --election-timeout $OTHER\n";
+        let part = part(&[unit, "BEAT=250\nETCD_DATA_DIR=/d\nETCD_PRE_VOTE=false\n"]);
+        assert_eq!(settings(&part), "heartbeat-interval=250@2 election-timeout=?@2 pre-vote=true@1");
+        assert!(matches!(part.notes[..], [Note::Conflict { .. }]));
+    }
+
+    #[test]
+    fn a_trailing_comma_adds_no_member() {
+        assert_eq!(names(&part(&["ETCD_INITIAL_CLUSTER=\"a=http://h:1,\"\nETCD_LISTEN_PEER_URLS=http://h:1\n"])), "a");
+    }
+
+    #[test]
+    fn a_configuration_file_disables_the_flags() {
+        let part = part(&[
+            "ExecStart=/bin/etcd --config-file x --election-timeout 9000\n",
+            "listen-peer-urls: x\npre-vote: false\n",
+        ]);
+        assert_eq!(settings(&part), "pre-vote=false@2");
+        assert!(matches!(remarks(&part)[..], [DatabaseNote::ConfigFile(_)]));
+    }
+}

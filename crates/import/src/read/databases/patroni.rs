@@ -1,0 +1,327 @@
+//! Reads Patroni's `patroni.yml`, and the output of `patronictl show-config`.
+
+use ha_lab_typed::yaml::{Content, Node};
+use ha_lab_typed::{self as typed, Quantity};
+
+use super::document::Document;
+use super::syntax::{self, Blocks, indent, key};
+use super::{DatabaseNote, note};
+use crate::part::Part;
+use crate::report::{CountSource, Note};
+use crate::source::Source;
+use crate::template::{self, Value};
+use crate::{ImportError, Options};
+
+/// The dynamic settings that are modelled.
+const SETTINGS: [&str; 9] = [
+    "ttl",
+    "loop_wait",
+    "retry_timeout",
+    "failsafe_mode",
+    "primary_start_timeout",
+    "maximum_lag_on_failover",
+    "synchronous_mode",
+    "synchronous_mode_strict",
+    "synchronous_node_count",
+];
+/// The dynamic settings that affect failover, unless they are off.
+const UNMODELLED: [&str; 7] = [
+    "primary_stop_timeout",
+    "master_stop_timeout",
+    "primary_race_backoff",
+    "maximum_lag_on_syncnode",
+    "check_timeline",
+    "standby_cluster",
+    "pause",
+];
+/// The sections that choose a DCS other than etcd, with its name.
+const OTHER_DCS: [(&str, &str); 5] = [
+    ("consul", "Consul"),
+    ("zookeeper", "ZooKeeper"),
+    ("exhibitor", "ZooKeeper"),
+    ("kubernetes", "Kubernetes"),
+    ("raft", "Raft"),
+];
+
+pub(super) fn score(source: &Source) -> usize {
+    let keys = || source.text.lines().filter_map(key);
+    let sections = syntax::distinct(&["scope", "restapi", "bootstrap", "dcs", "postgresql"], keys());
+    let own = syntax::distinct(&["restapi", "dcs", "loop_wait", "maximum_lag_on_failover", "nofailover"], keys());
+    let settings = syntax::distinct(&SETTINGS, keys());
+    let at_top = syntax::distinct(&SETTINGS, source.text.lines().filter(|line| indent(line) == 0).filter_map(key));
+    let is_patroni =
+        own > 0 && sections >= 2 || at_top >= 2 || own > 0 && settings >= 2 && keys().any(|key| key == "patroni");
+    if is_patroni && !syntax::is_lab_file(source) { sections + own + settings } else { 0 }
+}
+
+pub(super) fn read(sources: &[&Source], _: &Options) -> Result<Vec<Part>, ImportError> {
+    let mut files = Vec::new();
+    for source in sources {
+        files.push(File { source, document: Document::parse(source, &["restapi", "bootstrap", "dcs", "loop_wait"])? });
+    }
+    // The running configuration overrides the one that the cluster was created with.
+    files.sort_by_key(File::is_local);
+    let mut part = Part::new("patroni");
+    let is_running = files.first().is_some_and(|file| !file.is_local());
+    for file in &files {
+        if file.is_local() {
+            file.read_local(is_running, &mut part);
+        } else {
+            file.read_dynamic(&file.document.root, &mut part);
+        }
+        if let Some(line) = file.document.generated.first() {
+            note(&mut part, DatabaseNote::Generated(file.source.place(*line)));
+        }
+    }
+    read_nodes(&files, &mut part);
+    syntax::note_conditions(&mut part, sources);
+    Ok(vec![part])
+}
+
+struct File<'a> {
+    source: &'a Source,
+    document: Document,
+}
+
+impl File<'_> {
+    fn get(&self, path: &[&str]) -> Option<&Node> {
+        path.iter().try_fold(&self.document.root, |node, key| node.get(key))
+    }
+
+    /// Whether this is a node's file, and not the dynamic configuration.
+    fn is_local(&self) -> bool {
+        ["bootstrap", "dcs", "restapi", "scope", "name", "etcd", "etcd3"].iter().any(|key| self.get(&[key]).is_some())
+    }
+
+    fn read_dynamic(&self, section: &Node, part: &mut Part) {
+        for name in SETTINGS {
+            let old_name = || section.get("master_start_timeout").filter(|_| name == "primary_start_timeout");
+            let Some(node) = section.get(name).or_else(old_name) else { continue };
+            let Some(text) = self.document.text(node) else { continue };
+            part.set(name, &text, self.source.place(node.line));
+        }
+        for entry in section.entries().unwrap_or_default() {
+            if let Some(name) = UNMODELLED.iter().find(|name| **name == entry.key && is_on(&entry.value)) {
+                part.leave_out(name, self.source.place(entry.line));
+            }
+        }
+        // The lab models the count only in quorum mode.
+        let is_mode_on = section.get("synchronous_mode").and_then(Node::flag) == Some(true);
+        if let Some(count) = section.get("synchronous_node_count").filter(|_| is_mode_on) {
+            part.leave_out("synchronous_node_count", self.source.place(count.line));
+        }
+        self.read_postgresql(section, part);
+    }
+
+    fn read_postgresql(&self, section: &Node, part: &mut Part) {
+        let Some(postgresql) = section.get("postgresql") else { return };
+        if let Some(node) = postgresql.get("use_pg_rewind").filter(|node| is_on(node)) {
+            part.leave_out("use_pg_rewind", self.source.place(node.line));
+        }
+        for (name, default) in [("synchronous_commit", "on"), ("synchronous_standby_names", "")] {
+            let node = postgresql.get("parameters").and_then(|parameters| parameters.get(name));
+            if let Some(node) = node.filter(|node| node.text().is_some_and(|text| text != default)) {
+                part.leave_out(name, self.source.place(node.line));
+            }
+        }
+    }
+
+    fn read_local(&self, is_running: bool, part: &mut Part) {
+        // A fragment may start at `dcs`.
+        let is_fragment = ["restapi", "scope", "bootstrap"].iter().all(|key| self.get(&[key]).is_none());
+        let dcs = self.get(&["bootstrap", "dcs"]).or_else(|| self.get(&["dcs"]).filter(|_| is_fragment));
+        if let Some(dcs) = dcs.filter(|_| !is_running) {
+            self.read_dynamic(dcs, part);
+        }
+        let is_noted = part.notes.iter().any(|note| matches!(note, Note::Database(DatabaseNote::BootstrapOnly(_))));
+        if let Some(dcs) = dcs.filter(|_| !is_noted) {
+            note(part, DatabaseNote::BootstrapOnly(self.source.place(dcs.line)));
+        }
+        let wrong_places: [&[&str]; 9] = [
+            &[],
+            &["dcs"],
+            &["bootstrap"],
+            &["etcd"],
+            &["etcd3"],
+            &["postgresql"],
+            &["postgresql", "parameters"],
+            &["bootstrap", "dcs", "postgresql"],
+            &["bootstrap", "dcs", "postgresql", "parameters"],
+        ];
+        for section in wrong_places.iter().filter_map(|path| self.get(path)).filter(|section| Some(*section) != dcs) {
+            for name in SETTINGS.into_iter().chain(["master_start_timeout"]) {
+                if let Some(node) = section.get(name) {
+                    note(part, DatabaseNote::Misplaced(name, self.source.place(node.line)));
+                }
+            }
+        }
+        self.read_postgresql(&self.document.root, part);
+        for path in [["watchdog", "mode"], ["tags", "nosync"], ["tags", "failover_priority"], ["tags", "replicatefrom"]]
+        {
+            if let Some(node) = self.get(&path).filter(|node| is_on(node)) {
+                part.leave_out(if path[0] == "tags" { path[1] } else { path[0] }, self.source.place(node.line));
+            }
+        }
+        self.read_dcs(part);
+    }
+
+    fn read_dcs(&self, part: &mut Part) {
+        let Some(etcd) = self.get(&["etcd3"]).or_else(|| self.get(&["etcd"])) else {
+            let other = OTHER_DCS.iter().find_map(|(key, title)| Some((title, self.get(&[key])?)));
+            if let Some((title, node)) = other {
+                note(part, DatabaseNote::OtherDcs(title, self.source.place(node.line)));
+            }
+            return;
+        };
+        let Some(node) = ["hosts", "host", "url", "proxy"].iter().find_map(|key| etcd.get(key)) else { return };
+        let items =
+            if let Content::List(items) = &node.content { items.as_slice() } else { std::slice::from_ref(node) };
+        let hosts = items.iter().filter_map(Node::text).flat_map(|text| text.split(','));
+        let count = hosts.filter(|host| !host.trim().is_empty()).count();
+        let blocks = Blocks::of(self.source);
+        let place = self.source.place(node.line);
+        let text = items.first().and_then(|item| self.document.text(item)).unwrap_or_default();
+        if count > 1 && !items.iter().any(|item| blocks.contains(item.line) && !blocks.contains(etcd.line)) {
+            part.set("etcd_members", &count.to_string(), place);
+        } else if template::evaluate(&text).text().is_none() {
+            part.set("etcd_members", &text, place);
+        } else if count == 1
+            && !part.notes.iter().any(|note| matches!(note, Note::Database(DatabaseNote::OneEndpoint(_))))
+        {
+            note(part, DatabaseNote::OneEndpoint(place));
+        }
+    }
+
+    /// Returns the tag that keeps the node from being promoted. `nofailover` overrides `failover_priority`.
+    fn nofailover(&self) -> Option<&Node> {
+        let value = |node: &Node| Some(template::evaluate(&self.document.text(node)?).text()?.to_lowercase());
+        match self.get(&["tags", "nofailover"]) {
+            Some(tag) => matches!(value(tag)?.as_str(), "true" | "yes" | "on" | "1").then_some(tag),
+            None => self.get(&["tags", "failover_priority"]).filter(|tag| {
+                value(tag).and_then(|text| text.parse::<i64>().ok()).is_some_and(|priority| priority <= 0)
+            }),
+        }
+    }
+}
+
+fn is_on(node: &Node) -> bool {
+    node.flag() != Some(false)
+        && !node.is_null()
+        && node.content != Content::Empty
+        && !matches!(node.text(), Some("0" | "-1"))
+}
+
+fn read_nodes(files: &[File], part: &mut Part) {
+    let mut nodes: Vec<(Option<String>, &File)> = Vec::new();
+    for file in files.iter().filter(|file| file.is_local()) {
+        let name = file.get(&["name"]).and_then(|name| file.document.text(name));
+        let is_same = |(known, other): &(Option<String>, &File)| {
+            *known == name
+                && (name.as_deref().is_some_and(|name| !template::has_variable(name))
+                    || other.source.text == file.source.text)
+        };
+        if !nodes.iter().any(is_same) {
+            nodes.push((name, file));
+        }
+    }
+    nodes.sort_by_key(|(_, file)| file.nofailover().is_some());
+    let tagged: Vec<_> =
+        nodes.iter().filter_map(|(_, file)| Some(file.source.place(file.nofailover()?.line))).collect();
+    let variable = nodes.iter().find_map(|(_, file)| {
+        let tag = file.get(&["tags", "nofailover"])?;
+        let text = file.document.text(tag).filter(|text| template::evaluate(text).text().is_none())?;
+        Some((text, file.source.place(tag.line)))
+    });
+    if let Some((text, place)) = tagged.first().map(|place| (tagged.len().to_string(), place.clone())).or(variable) {
+        part.set("nofailover", &text, place);
+    }
+    part.nodes.counted = (nodes.len() > 1).then_some(CountSource::Files);
+    // A lone file's name would go to the first node, whereas its tag applies to the last.
+    if nodes.len() > 1 || tagged.is_empty() {
+        part.nodes.names = nodes.into_iter().map(|(name, _)| name).collect();
+    }
+}
+
+/// Applies the minimums, and then the rule `loop_wait + 2 × retry_timeout ≤ ttl`, as `patroni/config.py` does.
+pub(super) fn adjust(part: &mut Part) {
+    const NAMES: [&str; 3] = ["ttl", "loop_wait", "retry_timeout"];
+    let written = NAMES.map(|name| {
+        let given = part.get(name).and_then(|given| seconds(given.value.text()?));
+        given.or_else(|| seconds(&part.product.setting(name)?.default_text())).unwrap_or_default()
+    });
+    let ttl = written[0].max(20);
+    let retry_timeout = written[2].clamp(3, (ttl - 1) / 2);
+    let loop_wait = if retry_timeout < written[2] { 1 } else { written[1].clamp(1, ttl - 2 * retry_timeout) };
+    // A setting that no file states is attributed to the line that forced the change.
+    let Some(cause) = NAMES.iter().find_map(|name| part.get(name)).map(|given| given.place.clone()) else { return };
+    for ((name, written), effective) in NAMES.into_iter().zip(written).zip([ttl, loop_wait, retry_timeout]) {
+        if written == effective {
+            continue;
+        }
+        let place = part.get(name).map_or(&cause, |given| &given.place).clone();
+        let written = match part.get(name).map(|given| &given.value) {
+            Some(Value::Missing(variable)) => variable.clone(),
+            _ => format!("{written}s"),
+        };
+        let effective = format!("{effective}s");
+        match part.given.iter_mut().find(|given| given.name == name) {
+            Some(given) => given.value = Value::Literal(effective.clone()),
+            None => part.set(name, &effective, place.clone()),
+        }
+        part.notes.push(Note::Adjusted { setting: name.to_owned(), written, effective, place });
+    }
+}
+
+fn seconds(text: &str) -> Option<i64> {
+    let with_unit =
+        || i64::try_from(typed::read(text, Quantity::Time { unit_us: 1_000_000 }).ok()?.whole()? / 1_000_000).ok();
+    text.parse().ok().or_else(with_unit)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::super::testing::{names, part, remarks, settings};
+    use super::*;
+
+    #[test]
+    fn timings_are_adjusted_as_patroni_does() {
+        for ([ttl, loop_wait, retry], expected) in [
+            ([30, 10, 10], "ttl=30@1 loop_wait=10@2 retry_timeout=10@3"),
+            ([10, 0, 1], "ttl=20s@1 loop_wait=1s@2 retry_timeout=3s@3"),
+            ([25, 10, 10], "ttl=25@1 loop_wait=5s@2 retry_timeout=10@3"),
+            ([20, 10, 10], "ttl=20@1 loop_wait=1s@2 retry_timeout=9s@3"),
+        ] {
+            let mut part = part(&[&format!("ttl: {ttl}\nloop_wait: {loop_wait}\nretry_timeout: {retry}\n")]);
+            adjust(&mut part);
+            assert_eq!(settings(&part), expected);
+            assert_eq!(part.notes.len(), expected.matches("s@").count());
+        }
+    }
+
+    #[test]
+    fn a_template_with_duplicate_keys_is_read_inside_a_config_map() {
+        let part = part(&["kind: ConfigMap\ndata:\n  patroni.yml: |\n    scope: {{ scope }}\n\
+            \x20   ttl: 99\n    bootstrap:\n      dcs:\n\
+            \x20       ttl: 40\n        ttl: 50\n        loop_wait: {{ wait }}\n\
+            {% if fast %}\n        master_start_timeout: 0\n{% endif %}\n"]);
+        assert_eq!(settings(&part), "ttl=50@9 loop_wait=?@10 primary_start_timeout=0@12");
+        assert!(matches!(remarks(&part)[1..], [DatabaseNote::Misplaced("ttl", _), DatabaseNote::Conditional(..)]));
+    }
+
+    #[test]
+    fn node_files_give_the_names_and_the_running_configuration_wins() {
+        let node = |name, tag| {
+            format!(
+                "name: {name}\netcd3:\n  hosts: a:1,b:1\nbootstrap:\n  dcs:\n    ttl: 60\ntags:\n  nofailover: {tag}\n"
+            )
+        };
+        let part = part(&[&node("far", true), &node("near", false), &node("near", false), "ttl: 40\nloop_wait: 5\n"]);
+        assert_eq!(settings(&part), "ttl=40@1 loop_wait=5@2 etcd_members=2@3 nofailover=1@8");
+        assert_eq!((names(&part), part.nodes.counted), ("near far".into(), Some(CountSource::Files)));
+    }
+
+    #[test]
+    fn a_scenario_is_not_a_configuration() {
+        assert!(crate::recognize("database:\n  product: patroni\n  ttl: 30\n  loop_wait: 5\n").is_none());
+    }
+}

@@ -1,0 +1,205 @@
+//! Reads `sentinel.conf` and `redis.conf`. Directives ignore case, whereas the names of masters don't.
+
+use std::collections::BTreeSet;
+
+use super::syntax::{self, Blocks};
+use super::{DatabaseNote, note};
+use crate::Options;
+use crate::part::{Machines, Part};
+use crate::report::{CountSource, Note};
+use crate::source::Source;
+use crate::template::Value;
+
+/// The directives that identify a file, with `replica` for `slave`.
+const KEYWORDS: [&str; 15] = [
+    "replicaof",
+    "masterauth",
+    "requirepass",
+    "appendonly",
+    "appendfsync",
+    "dbfilename",
+    "protected-mode",
+    "maxmemory-policy",
+    "cluster-enabled",
+    "replica-priority",
+    "replica-read-only",
+    "repl-backlog-size",
+    "repl-timeout",
+    "min-replicas-to-write",
+    "min-replicas-max-lag",
+];
+const NODE_SETTINGS: [&str; 3] = ["min-replicas-to-write", "min-replicas-max-lag", "repl-timeout"];
+const SENTINEL_SETTINGS: [&str; 3] = ["down-after-milliseconds", "failover-timeout", "parallel-syncs"];
+/// The directives that affect failover, each with the value at which the lab behaves the same.
+const UNMODELLED: [(&str, &str); 8] = [
+    ("replica-priority", "100"),
+    ("repl-ping-replica-period", "10"),
+    ("repl-backlog-size", "1mb"),
+    ("repl-diskless-sync-delay", "5"),
+    ("replica-serve-stale-data", "yes"),
+    ("appendonly", "yes"),
+    ("client-reconfig-script", ""),
+    ("master-reboot-down-after-period", "0"),
+];
+/// The maximum number of masters to choose from.
+const MAX_MASTERS: usize = 256;
+
+struct Directive {
+    line: usize,
+    /// The master that a `sentinel` directive is about.
+    master: Option<String>,
+    /// The name in lower case, without `sentinel`, and with `replica` for `slave`.
+    name: String,
+    arguments: Vec<String>,
+}
+
+fn directives(source: &Source) -> impl Iterator<Item = Directive> {
+    source.lines().filter_map(|(line, text)| {
+        let mut words = syntax::words(text).into_iter();
+        let first = words.next()?;
+        let (name, master) =
+            if first.eq_ignore_ascii_case("sentinel") { (words.next()?, Some(words.next()?)) } else { (first, None) };
+        let arguments: Vec<String> = words.collect();
+        let name = name.to_lowercase().replace("slave", "replica");
+        (arguments.first()? != "=").then_some(Directive { line, master, name, arguments })
+    })
+}
+
+pub(super) fn score(source: &Source) -> usize {
+    let is_known = |name: &str| name == "monitor" || SENTINEL_SETTINGS.contains(&name);
+    let has_sentinel = directives(source).any(|directive| directive.master.is_some() && is_known(&directive.name));
+    let keywords = syntax::distinct(&KEYWORDS, directives(source).map(|directive| directive.name));
+    if syntax::is_lab_file(source) { 0 } else { keywords + 2 * usize::from(has_sentinel) }
+}
+
+pub(super) fn read(sources: &[&Source], options: &Options) -> Part {
+    let mut part = Part::new("redis-sentinel");
+    let files = sources.iter().map(|source| (*source, directives(source).collect::<Vec<_>>()));
+    let (sentinels, mut nodes): (Vec<_>, Vec<_>) =
+        files.partition(|(_, lines)| lines.iter().any(|line| line.master.is_some()));
+    let mut masters: Vec<String> = Vec::new();
+    for directive in sentinels.iter().flat_map(|(_, lines)| lines) {
+        let is_named = directive.name == "monitor" || SENTINEL_SETTINGS.contains(&directive.name.as_str());
+        let master = directive
+            .master
+            .clone()
+            .filter(|master| is_named && masters.len() < MAX_MASTERS && !masters.contains(master));
+        masters.extend(master);
+    }
+    let chosen = if masters.len() > 1 { part.choose(masters.clone(), &options.pick, 0) } else { 0 };
+    let mut monitoring = 0;
+    for (source, lines) in &sentinels {
+        let own: Vec<_> =
+            lines.iter().filter(|line| line.master.is_some() && line.master.as_ref() == masters.get(chosen)).collect();
+        monitoring += usize::from(own.iter().any(|line| line.name == "monitor"));
+        read_sentinel(source, &own, &mut part);
+    }
+    if monitoring == 0 {
+        note(&mut part, DatabaseNote::NoSentinel);
+    } else if monitoring > part.others.names.len() {
+        part.others =
+            Machines { names: vec![None; monitoring], counted: (monitoring > 1).then_some(CountSource::Files) };
+    }
+    // The master's file goes first, so that its values count.
+    let is_replica = |lines: &[Directive]| {
+        lines.iter().any(|line| line.name == "replicaof" && !line.arguments[0].eq_ignore_ascii_case("no"))
+    };
+    nodes.sort_by_key(|(_, lines)| is_replica(lines));
+    let replicas = nodes.iter().filter(|(_, lines)| is_replica(lines)).count();
+    if part.nodes.counted.is_none() && nodes.len() > 1 && replicas > 0 {
+        part.nodes = Machines { names: vec![None; replicas + 1], counted: Some(CountSource::Files) };
+    }
+    for (source, lines) in nodes.iter().chain(&sentinels) {
+        read_node(source, lines, &mut part);
+    }
+    syntax::note_conditions(&mut part, sources);
+    part
+}
+
+fn read_sentinel(source: &Source, lines: &[&Directive], part: &mut Part) {
+    for directive in lines {
+        if let Some(name) = SENTINEL_SETTINGS.iter().find(|name| **name == directive.name) {
+            part.set(name, &directive.arguments[0], source.place(directive.line));
+        } else if let ("monitor", [_, .., quorum]) = (directive.name.as_str(), directive.arguments.as_slice()) {
+            // With two arguments, the last is the port, unless a variable stands for both host and port.
+            if directive.arguments.len() > 2 || crate::template::has_variable(&directive.arguments[0]) {
+                part.set("quorum", quorum, source.place(directive.line));
+            }
+        }
+        leave_out(source, directive, part);
+    }
+    // Sentinel appends the machines that it has discovered, except for the master and itself.
+    let blocks = Blocks::of(source);
+    for (name, machines) in [("known-replica", &mut part.nodes), ("known-sentinel", &mut part.others)] {
+        let known = || lines.iter().filter(|directive| directive.name == name && !blocks.contains(directive.line));
+        let addresses: BTreeSet<_> =
+            known().map(|directive| (directive.arguments.first(), directive.arguments.get(1))).collect();
+        if let Some(first) = known().next().filter(|_| addresses.len() >= machines.names.len()) {
+            let counted = Some(CountSource::Listed(source.place(first.line)));
+            *machines = Machines { names: vec![None; addresses.len() + 1], counted };
+        }
+    }
+}
+
+fn read_node(source: &Source, lines: &[Directive], part: &mut Part) {
+    for directive in lines.iter().filter(|directive| directive.master.is_none()) {
+        let (value, place) = (&directive.arguments[0], source.place(directive.line));
+        if let Some(name) = NODE_SETTINGS.iter().find(|name| **name == directive.name) {
+            part.set(name, value, place);
+        } else if directive.name == "cluster-enabled" && value.eq_ignore_ascii_case("yes") {
+            note(part, DatabaseNote::RedisCluster(place));
+        }
+        leave_out(source, directive, part);
+    }
+    part.notes
+        .extend(lines.iter().find(|line| line.name == "include").map(|line| Note::Include(source.place(line.line))));
+}
+
+fn leave_out(source: &Source, directive: &Directive, part: &mut Part) {
+    let differs =
+        |(name, same): &&(&str, &str)| *name == directive.name && !directive.arguments[0].eq_ignore_ascii_case(same);
+    if let Some((name, _)) = UNMODELLED.iter().find(differs) {
+        part.leave_out(name, source.place(directive.line));
+    }
+}
+
+/// Turns off `min-replicas-to-write` if `min-replicas-max-lag` is 0, as Redis does.
+pub(super) fn adjust(part: &mut Part) {
+    if part.get("min-replicas-max-lag").and_then(|lag| lag.value.text()) != Some("0") {
+        return;
+    }
+    part.given.retain(|given| given.name != "min-replicas-max-lag");
+    let Some(given) = part.given.iter_mut().find(|given| given.name == "min-replicas-to-write") else { return };
+    if let Some(count) = given.value.text().and_then(|text| text.parse::<u32>().ok()).filter(|count| *count > 0) {
+        given.value = Value::Literal("0".into());
+        let (setting, place) = (given.name.to_owned(), given.place.clone());
+        part.notes.push(Note::Adjusted { setting, written: count.to_string(), effective: "0".into(), place });
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::super::testing::{part, remarks, settings};
+    use super::*;
+
+    #[test]
+    fn a_rewritten_file_counts_the_machines_of_the_picked_master() {
+        let text = "sentinel monitor a h 1 2\nSENTINEL monitor b h 2 1\nsentinel down-after-milliseconds a 5000\n\
+            sentinel known-slave b h 3\nsentinel known-sentinel b h 4 x\nsentinel known-sentinel b h 5 y\n";
+        assert_eq!(settings(&part(&[text])), "quorum=2@1 down-after-milliseconds=5000@3");
+        let picked = read(&[&Source::new("f", text)], &Options { pick: vec!["b".into()], ..Options::default() });
+        assert_eq!(
+            (settings(&picked), picked.nodes.names.len(), picked.others.names.len()),
+            ("quorum=1@2".into(), 2, 3)
+        );
+    }
+
+    #[test]
+    fn node_files_are_read_without_a_sentinel() {
+        let mut part = part(&["slaveof h 1\nslave-priority 0\n", "min-slaves-to-write 1\nmin-slaves-max-lag 0\n"]);
+        assert_eq!((part.nodes.names.len(), part.unmodelled[0].setting.as_str()), (2, "replica-priority"));
+        assert_eq!(remarks(&part), [DatabaseNote::NoSentinel]);
+        adjust(&mut part);
+        assert_eq!(settings(&part), "min-replicas-to-write=0@1");
+    }
+}
