@@ -6,7 +6,7 @@ use ha_lab_engine::scenario::timings::timings;
 use ha_lab_test_support::cli::{prints, refuses};
 use serde_json::Value;
 
-const COMMANDS: [&str; 22] = [
+const COMMANDS: [&str; 23] = [
     "run",
     "study",
     "compare",
@@ -22,6 +22,7 @@ const COMMANDS: [&str; 22] = [
     "serve",
     "list",
     "show",
+    "import",
     "check",
     "link",
     "figure",

@@ -9,6 +9,7 @@ mod evaluate;
 mod faults;
 mod figures;
 mod homework;
+mod import;
 mod languages;
 mod lessons;
 mod links;

@@ -12,6 +12,7 @@ mod checks;
 mod cmd;
 mod e2e;
 mod files;
+mod fuzz;
 mod hosts;
 mod package;
 mod page;
@@ -99,6 +100,7 @@ fn run(args: &[&str]) -> Result<()> {
         ["fmt", ..] => {
             system::require_rust()?;
             cmd("cargo fmt --all").run()?;
+            cmd("cargo fmt").args(fuzz::MANIFEST).run()?;
             cmd("cargo fmt").args(bench::SIMCORE).run()
         }
         ["bench", args @ ..] => bench::run(args),

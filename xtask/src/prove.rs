@@ -11,7 +11,7 @@ use anyhow::{Result, ensure};
 use crate::checks::cargo_test;
 use crate::cmd::Run as _;
 use crate::e2e::{self, Browser};
-use crate::{page, paths, system};
+use crate::{fuzz, page, paths, system};
 
 /// The name of the model checker's test binaries. Their searches run one at a time, because each takes gigabytes of memory.
 const MODEL_CHECKER: &str = "model_checking";
@@ -19,12 +19,18 @@ const MODEL_CHECKER: &str = "model_checking";
 /// The end-to-end test that uses the page at random.
 const RANDOM_INPUT: &str = "at_random";
 
+/// The filter that runs only the fuzzer.
+const FUZZ: &str = "fuzz";
+
 /// The scenarios with the most outages, the longest logs and the most requests in flight.
 const LONG_RUNS: [&str; 3] = ["random-failures", "herd-effect", "overload-cascade"];
 
 /// Runs everything. `args` go to `cargo test`, and the first of them is a filter.
 pub fn run(args: &[&str]) -> Result<()> {
     system::require_rust()?;
+    if args == [FUZZ] {
+        return fuzz::run();
+    }
     system::require_node()?;
     system::require_python()?;
     let mut failed = Vec::new();
@@ -45,6 +51,7 @@ pub fn run(args: &[&str]) -> Result<()> {
         record("random input", e2e_tests(Browser::Default, &[RANDOM_INPUT], &[]));
     }
     if args.is_empty() {
+        record(FUZZ, fuzz::run());
         for (part, browser) in [("Chromium", Browser::Default), ("Firefox", Browser::Firefox)] {
             record(part, e2e_tests(browser, &[], &[("HALAB_TIMES", "1")]));
         }

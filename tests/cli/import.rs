@@ -1,0 +1,51 @@
+//! `halab import`, and configuration files in place of a scenario.
+
+use std::path::Path;
+
+use ha_lab_test_support::cli::{json, prints, refuses};
+
+use crate::file;
+
+const PATRONI: &str = "scope: shop\nname: pg1\nrestapi: {listen: '10.1.2.3:8008'}\nbootstrap:\n  dcs:\n    ttl: 40\n    \
+    loop_wait: {{ wait }}\n    check_timeline: true\n";
+
+#[test]
+fn the_scenario_goes_to_standard_output_and_runs() {
+    let patroni = file("import-patroni.yml", PATRONI);
+    let yaml = prints(&["import", &patroni, "--nodes", "2"]);
+    assert_eq!(yaml, "title: Patroni\ndatabase:\n  product: patroni\n  nodes: [pg1, pg2]\n  ttl: 40s\n");
+    let imported = file("import-scenario.yaml", &prints(&["import", &patroni]));
+    let run = |path: &str| prints(&["run", path, "--until", "5s"]).replace(path, "");
+    assert_eq!(run(&patroni), run(&imported));
+    assert!(refuses(&["import", &patroni, "--nodes", "9"]).contains("2 to 5 nodes, not 9"));
+}
+
+#[test]
+fn the_three_lists_have_lines() {
+    let report = json(&["import", &file("import-lists.yml", PATRONI), "--json"]);
+    let line = |list: &str, setting: &str| {
+        report[list].as_array().unwrap().iter().find(|row| row["setting"] == setting).unwrap()["line"].as_u64()
+    };
+    let lines = [line("used", "ttl"), line("assumed", "loop_wait"), line("not_modelled", "check_timeline")];
+    assert_eq!(lines, [Some(6), Some(7), Some(8)]);
+    assert_eq!(line("assumed", "retry_timeout"), None);
+    assert_eq!(report["nodes_assumed"], true);
+}
+
+#[test]
+fn a_file_in_gbk_with_crlf_is_read() {
+    let path = Path::new(env!("CARGO_TARGET_TMPDIR")).join("import-gbk.conf");
+    let text = "# 负载均衡\r\nupstream app\r\n{\r\n  server a:80 fail_timeout=3; # 第一台\r\n  server b:80 fail_timeout=3;\r\n}\r\n";
+    std::fs::write(&path, encoding_rs::GBK.encode(text).0).unwrap();
+    assert!(prints(&["import", path.to_str().unwrap()]).ends_with("product: nginx\n  nodes: 2\n  fail_timeout: 3s\n"));
+}
+
+#[test]
+fn an_error_names_the_file_and_line() {
+    let broken = file("import-broken.conf", "upstream app {\n  server a:80;\n");
+    assert!(
+        refuses(&["import", &broken])
+            .contains("import-broken.conf:1: The block that starts here has no closing brace.")
+    );
+    assert!(refuses(&["import", &file("import-notes.txt", "buy milk\n")]).contains("no settings of Patroni"));
+}

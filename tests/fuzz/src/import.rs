@@ -1,0 +1,14 @@
+//! Imports any text, in which a null character separates files.
+#![no_main]
+
+#[path = "../../../crates/import/tests/import/properties.rs"]
+mod properties;
+
+use ha_lab_import::File;
+
+libfuzzer_sys::fuzz_target!(|bytes: &[u8]| {
+    let text = String::from_utf8_lossy(bytes);
+    let files: Vec<File> =
+        text.split('\0').enumerate().map(|(number, text)| File::new(number.to_string(), text)).collect();
+    properties::check(&files);
+});

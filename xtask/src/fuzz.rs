@@ -1,0 +1,34 @@
+//! Fuzzes the import of configuration files with cargo-fuzz, starting from the project's own test files.
+
+use anyhow::Result;
+
+use crate::cmd::{Run as _, program};
+use crate::{paths, tools};
+
+/// The arguments that select the fuzz target, which is outside the workspace.
+pub const MANIFEST: [&str; 2] = ["--manifest-path", "tests/fuzz/Cargo.toml"];
+
+/// Runs the fuzzer for `HALAB_FUZZ_SECONDS`, or ten minutes. An input that takes more than ten seconds counts as a failure.
+pub fn run() -> Result<()> {
+    let seconds = paths::var("HALAB_FUZZ_SECONDS").unwrap_or_else(|| "600".into());
+    let corpus = paths::target().join("fuzz-corpus");
+    std::fs::create_dir_all(&corpus)?;
+    // The code is safe Rust, so it needs no sanitizer, and therefore no nightly compiler.
+    program(tools::rust_program("cargo-fuzz")?)
+        .args([
+            "fuzz",
+            "run",
+            "--sanitizer",
+            "none",
+            "--codegen-units",
+            "16",
+            "--fuzz-dir",
+            "tests/fuzz",
+            "--target-dir",
+        ])
+        .arg(paths::target().join("fuzz"))
+        .arg("import")
+        .args([corpus, paths::root().join("crates/import/tests/files")])
+        .args(["--", "-timeout=10", &format!("-max_total_time={}", seconds.display())])
+        .run()
+}
