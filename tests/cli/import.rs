@@ -49,3 +49,17 @@ fn an_error_names_the_file_and_line() {
     );
     assert!(refuses(&["import", &file("import-notes.txt", "buy milk\n")]).contains("no settings of Patroni"));
 }
+
+#[test]
+fn the_review_names_the_line_and_links_to_both_runs() {
+    let text = "tickTime=500\nsyncLimit=10\nclientPort=2181\n";
+    let zoo = file("import-review.cfg", text);
+    let report = prints(&["import", &zoo, "--review", "--links"]);
+    assert!(report.contains("### 1. Most of the outage is ZooKeeper's tickTime × syncLimit"), "{report}");
+    assert!(report.contains(":2, set `syncLimit=2`") && report.contains("[2]: <#m="), "{report}");
+    let finding = &json(&["import", &zoo, "--review", "--json"])["review"]["findings"][0];
+    assert_eq!(finding["edits"][0]["line"], 2);
+    for side in ["before", "after"] {
+        assert!(prints(&["run", finding[side]["link"].as_str().unwrap()]).contains("in 1 incident"));
+    }
+}

@@ -22,6 +22,7 @@ mod names;
 mod part;
 mod read;
 mod report;
+pub mod review;
 mod source;
 mod template;
 

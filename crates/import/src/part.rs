@@ -20,6 +20,16 @@ pub(crate) struct Part {
     pub unmodelled: Vec<Unmodelled>,
     pub notes: Vec<Note>,
     pub choice: Option<Choice>,
+    /// The form in which the files state etcd's settings.
+    pub origin: Option<Origin>,
+}
+
+/// The forms of etcd's settings, in order of precedence.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Origin {
+    Yaml,
+    Flag,
+    Environment,
 }
 
 /// A group of machines.
@@ -54,6 +64,7 @@ impl Part {
             unmodelled: Vec::new(),
             notes: Vec::new(),
             choice: None,
+            origin: None,
         }
     }
 

@@ -61,6 +61,12 @@ impl IncrementalJob {
         {
             return Self::Faults(Box::new(Batch::new(&scenario, *seed, faults.clone())));
         }
+        if let Job::Experiment { scenario, seed, fault, follow_ups } = &job
+            && let Ok(scenario) = parse(scenario)
+        {
+            let batch = Batch::new(&scenario, *seed, vec![fault.clone()]).followed_by(follow_ups.clone());
+            return Self::Faults(Box::new(batch));
+        }
         let Job::Failovers { scenario, seed, runs } = &job else { return Self::Whole(job) };
         // Let `Job::run` report an invalid scenario.
         let Ok(scenario) = parse(scenario) else { return Self::Whole(job) };

@@ -30,7 +30,7 @@ use serde::{Deserialize, Serialize};
 
 use super::comparison::{Comparison, SeedResult};
 use super::failover::{self, Measurement};
-use super::faults::{self, Batch, FaultRun};
+use super::faults::{self, Batch, FaultRun, FollowUp};
 use super::judge::{GradedRun, RUNS, SerializedSubmission};
 use super::years::{Diagram, DiagramStudy, DiagramTally, RareTally, Study, SystemModel, Tally};
 use super::{MAX_SEED, limits};
@@ -88,6 +88,8 @@ pub enum Task {
         /// The seeds with which each failure is tried.
         seeds: Range<u64>,
     },
+    /// Jobs of the kinds [`Job::Faults`] and [`Job::Experiment`], which may have different scenarios.
+    Batches(Vec<Job>),
 }
 
 /// A self-contained part of a task.
@@ -157,6 +159,17 @@ pub enum Job {
         seed: u64,
         /// The faults, one for each run.
         faults: Vec<Action>,
+    },
+    /// One run of a fault that other actions follow.
+    Experiment {
+        /// The scenario, as a document.
+        scenario: String,
+        /// The run's seed.
+        seed: u64,
+        /// The first fault.
+        fault: Action,
+        /// The actions that follow it.
+        follow_ups: Vec<FollowUp>,
     },
 }
 
@@ -263,6 +276,12 @@ impl Job {
                 Ok(scenario) => JobResult::Faults(Batch::new(&scenario, seed, faults).finish()),
                 Err(problems) => JobResult::Refused(problems.to_string()),
             },
+            Self::Experiment { scenario, seed, fault, follow_ups } => match parse(&scenario) {
+                Ok(scenario) => {
+                    JobResult::Faults(Batch::new(&scenario, seed, vec![fault]).followed_by(follow_ups).finish())
+                }
+                Err(problems) => JobResult::Refused(problems.to_string()),
+            },
         }
     }
 }
@@ -305,6 +324,8 @@ pub enum MergedResults {
     Judged(Vec<GradedRun>),
     /// The results of single failures, in seed order.
     Faults(Vec<FaultRun>),
+    /// The runs of each job, in job order.
+    Batches(Vec<Vec<FaultRun>>),
 }
 
 /// The reason a [`Scheduler`] rejected a job's result.
@@ -348,6 +369,7 @@ impl Scheduler {
             Task::Worlds { runs, .. } => (*runs.min(&limits::RUNS), MergedResults::Worlds(Vec::new())),
             Task::Judge(_) => (RUNS, MergedResults::Judged(Vec::new())),
             Task::Faults { scenario, seeds } => (faults::jobs(scenario, seeds), MergedResults::Faults(Vec::new())),
+            Task::Batches(jobs) => (jobs.len() as u64, MergedResults::Batches(Vec::new())),
         };
         Self { task, jobs, next: 0, out_of_order: LiteMap::new(), merged: 0, sum }
     }
@@ -389,6 +411,7 @@ impl Scheduler {
                 let (seed, faults) = faults::job(scenario, seeds.start, number);
                 Job::Faults { scenario: scenario.to_json(), seed, faults }
             }
+            Task::Batches(jobs) => jobs[number as usize].clone(),
         };
         Some((number, job))
     }
@@ -405,7 +428,7 @@ impl Scheduler {
             | (JobResult::Diagram(_), MergedResults::Diagram(_))
             | (JobResult::Failovers(_), MergedResults::Failovers(_))
             | (JobResult::Judged(_), MergedResults::Judged(_))
-            | (JobResult::Faults(_), MergedResults::Faults(_))
+            | (JobResult::Faults(_), MergedResults::Faults(_) | MergedResults::Batches(_))
             | (JobResult::Worlds(_), MergedResults::Worlds(_)) => {}
             _ => return Err(RejectedResult::Other),
         }
@@ -420,6 +443,7 @@ impl Scheduler {
                 (JobResult::Worlds(results), MergedResults::Worlds(all)) => all.extend(results),
                 (JobResult::Judged(run), MergedResults::Judged(all)) => all.push(run),
                 (JobResult::Faults(runs), MergedResults::Faults(all)) => all.extend(runs),
+                (JobResult::Faults(runs), MergedResults::Batches(all)) => all.push(runs),
                 _ => return Err(RejectedResult::Other),
             }
             self.merged += 1;

@@ -112,6 +112,7 @@ pub mod predict;
 mod problem;
 pub mod products;
 pub mod public_address;
+pub mod review;
 mod registry;
 #[cfg(not(target_arch = "wasm32"))]
 pub mod released_log;

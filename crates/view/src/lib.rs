@@ -60,6 +60,7 @@ pub mod public_address;
 pub mod qr;
 mod quorum;
 mod scaling;
+pub mod review;
 pub mod scenario_text;
 mod schedule_form;
 pub mod schedule_marks;

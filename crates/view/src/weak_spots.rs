@@ -1,6 +1,8 @@
 //! The results of the search for weak spots, as a table with a summary, and as marks on the stage.
 
+use ha_lab_engine::player::Session;
 use ha_lab_engine::scenario::{Action, Run, Scenario, Text};
+use ha_lab_engine::snapshot::{Snapshot, ViewState};
 use ha_lab_sim::SimTime;
 use ha_lab_study::faults::{FaultRun, Row, healthy, recovery_timeout_us, single_failures};
 use ha_lab_systems::ha::ingress::Ingress;
@@ -9,7 +11,7 @@ use ha_lab_text::{Lang, Names, count, duration, faults as i18n};
 use crate::{AreaKind, Point, StageLayout};
 
 /// How long before its fault a replay opens.
-const LEAD_US: u64 = 2_000_000;
+pub(crate) const LEAD_US: u64 = 2_000_000;
 
 /// The distance from a card's left edge to the middle of its badge.
 const BADGE_INSET: f64 = 24.0;
@@ -122,6 +124,13 @@ pub fn replay(run: &FaultRun, scenario: &Scenario) -> (Scenario, SimTime) {
     let title = text(&|lang| i18n::failure(lang, &run.fault, &names));
     let story = text(&|lang| i18n::story(lang, run, &names));
     (Scenario { title, story, ..run.scenario(scenario) }, SimTime::from_us(run.at_us.saturating_sub(LEAD_US)))
+}
+
+/// Returns a link to the end of a replay, where the timeline and `halab run` show all that was measured. `page` may be empty.
+pub fn link(replay: Scenario, page: &str) -> String {
+    let session = Session { now: SimTime::from_us(replay.until_us), ..Session::of(replay) };
+    let page = page.split('#').next().unwrap_or_default();
+    format!("{page}#m={}", Snapshot { session, hash: None, shown: ViewState::default() }.to_link())
 }
 
 /// Whether two scenarios have the same weak spots, because they differ only in their faults, seeds, texts and names.

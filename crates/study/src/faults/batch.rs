@@ -5,7 +5,7 @@ use ha_lab_sim::{Micros, SimTime};
 
 use super::watch::{STEP_US, Totals, Watch};
 use super::window::Window;
-use super::{FaultRun, Outcome, healthy};
+use super::{FaultRun, FollowUp, Outcome, healthy};
 use crate::failover::crash_at_us;
 
 const ALL_PPM: u32 = 1_000_000;
@@ -28,6 +28,7 @@ pub struct Batch {
     baseline: Watch,
     /// The faults that are left, with the next one last.
     faults: Vec<Action>,
+    follow_ups: Vec<FollowUp>,
     current: Option<Trial>,
     measured: Vec<FaultRun>,
 }
@@ -47,17 +48,33 @@ impl Batch {
         let warm = Watch::warmed_up(&scenario, seed, SimTime::from_us(at_us));
         faults.reverse();
         let window = Window::of(&scenario);
-        Self { scenario, window, at_us, baseline: warm.clone(), warm, faults, current: None, measured: Vec::new() }
+        let (baseline, follow_ups, measured) = (warm.clone(), Vec::new(), Vec::new());
+        Self { scenario, window, at_us, baseline, warm, faults, follow_ups, current: None, measured }
+    }
+
+    /// Adds actions that follow each fault. A run in which one of them is impossible is left out of the results.
+    #[must_use]
+    pub fn followed_by(self, follow_ups: Vec<FollowUp>) -> Self {
+        Self { follow_ups, ..self }
+    }
+
+    /// Returns the time from the fault to its last follow-up.
+    fn last_action_us(&self) -> Micros {
+        self.follow_ups.iter().map(FollowUp::after_us).max().unwrap_or(0)
     }
 
     /// Simulates one more second, and returns the results once all are known.
     pub fn go_on(&mut self) -> Option<Vec<FaultRun>> {
         let Some(mut trial) = self.current.take() else {
             let Some(fault) = self.faults.pop() else { return Some(std::mem::take(&mut self.measured)) };
-            let shortest_us = self.window.shortest_us(&self.scenario, &fault);
+            let shortest_us = self.last_action_us() + self.window.shortest_us(&self.scenario, &fault);
             self.current = self.warm.with_fault(&fault).ok().map(|watch| Trial { fault, watch, shortest_us });
             return None;
         };
+        let now_us = trial.watch.steps() as Micros * STEP_US;
+        for due in self.follow_ups.iter().filter(|follow_up| follow_up.after_us() == now_us) {
+            trial.watch.act(&due.action).ok()?;
+        }
         trial.watch.step();
         if self.baseline.steps() < trial.watch.steps() {
             self.baseline.step();
@@ -92,7 +109,7 @@ impl Batch {
         let is_up = recent.failing_ppm() <= tolerated_ppm(usual);
         let is_slow = recent.mean_latency_us() > 2 * usual.mean_latency_us() + SLOWER_US;
         let is_settled = is_up && !is_slow && watched_us >= quiet_us.max(*shortest_us);
-        if !is_settled && watched_us < self.window.timeout_us {
+        if !is_settled && watched_us < self.last_action_us() + self.window.timeout_us {
             return None;
         }
         let outcome = match () {
@@ -116,6 +133,7 @@ impl Batch {
             lost_writes: excess.lost_writes,
             split_brain: excess.split_brains > 0,
             baseline_failing_ppm: usual.failing_ppm(),
+            takeovers: excess.takeovers,
         })
     }
 

@@ -34,6 +34,7 @@ use serde::{Deserialize, Serialize};
 pub use window::recovery_timeout_us;
 
 use super::failover::without_faults;
+use super::job::{Job, JobResult};
 use super::progress::Progress;
 use super::runs::{MAX_SEED, parallel_map};
 
@@ -102,6 +103,32 @@ pub struct FaultRun {
     pub split_brain: bool,
     /// The share of probes and requests that failed in the baseline, in parts per million.
     pub baseline_failing_ppm: u32,
+    /// How often a machine became the master or the holder of the virtual IP.
+    #[serde(default)]
+    pub takeovers: u64,
+}
+
+/// An action that follows a fault, such as a second fault or the repair.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+#[non_exhaustive]
+pub struct FollowUp {
+    /// The seconds since the fault.
+    pub after_s: u16,
+    /// The action.
+    pub action: Action,
+}
+
+impl FollowUp {
+    /// Creates an action that runs this many seconds after the fault.
+    pub fn new(after_s: u16, action: Action) -> Self {
+        Self { after_s, action }
+    }
+
+    /// Returns the time since the fault.
+    pub fn after_us(&self) -> Micros {
+        Micros::from(self.after_s) * watch::STEP_US
+    }
 }
 
 impl FaultRun {
@@ -222,4 +249,14 @@ pub fn measure(scenario: &Scenario, seeds: Range<u64>, threads: usize, progress:
         Batch::new(scenario, seed, faults).finish()
     };
     parallel_map(count, threads, progress, run_job).into_iter().flatten().collect()
+}
+
+/// Runs the jobs of a [`Task::Batches`](crate::Task::Batches) on `threads` threads. If cancelled, returns the results so far.
+pub fn measure_batches(jobs: &[Job], threads: usize, progress: &Progress) -> Vec<Vec<FaultRun>> {
+    progress.expect(jobs.len() as u64);
+    let run_job = |number| match jobs[number as usize].clone().run() {
+        JobResult::Faults(runs) => runs,
+        _ => Vec::new(),
+    };
+    parallel_map(jobs.len() as u64, threads, progress, run_job)
 }

@@ -2,9 +2,10 @@
 
 use ha_lab_engine::scenario::{Action, ActionError, Run, Scenario};
 use ha_lab_sim::{Event, Micros, SimTime, Sink};
-use ha_lab_systems::ha::Ha;
+use ha_lab_systems::ha::ingress::VrrpState;
 use ha_lab_systems::ha::message::OpKind;
 use ha_lab_systems::ha::note::{Note, Outcome};
+use ha_lab_systems::ha::{Ha, service};
 use ha_lab_systems::measure::MetricsRecorder;
 
 /// The interval between two recordings.
@@ -26,6 +27,7 @@ pub(super) struct Totals {
     pub(super) failed_requests: u64,
     pub(super) lost_writes: u64,
     pub(super) split_brains: u64,
+    pub(super) takeovers: u64,
 }
 
 impl Totals {
@@ -40,6 +42,7 @@ impl Totals {
             failed_requests: self.failed_requests.saturating_sub(other.failed_requests),
             lost_writes: self.lost_writes.saturating_sub(other.lost_writes),
             split_brains: self.split_brains.saturating_sub(other.split_brains),
+            takeovers: self.takeovers.saturating_sub(other.takeovers),
         }
     }
 
@@ -53,17 +56,24 @@ impl Totals {
     }
 }
 
-/// The metrics recorder, and a count of successful writes that includes probes.
+/// The metrics recorder, a count of successful writes that includes probes, and a count of takeovers.
 #[derive(Clone, Debug)]
 struct Recorder {
     metrics: MetricsRecorder,
     writes: u64,
+    takeovers: u64,
 }
 
 impl Sink<Ha> for Recorder {
     fn event(&mut self, at: SimTime, order: u64, event: &Event<Ha>) {
-        if let Event::Note { note: Note::Finished { kind: OpKind::Write, outcome: Outcome::Done, .. }, .. } = event {
-            self.writes += 1;
+        if let Event::Note { note, .. } = event {
+            match note {
+                Note::Finished { kind: OpKind::Write, outcome: Outcome::Done, .. } => self.writes += 1,
+                Note::BecameMaster { .. } | Note::Service(service::Note::Vrrp { state: VrrpState::Master, .. }) => {
+                    self.takeovers += 1;
+                }
+                _ => {}
+            }
         }
         self.metrics.event(at, order, event);
     }
@@ -82,7 +92,7 @@ impl Watch {
     /// Runs a scenario up to `until`, which ends the warm-up.
     pub(super) fn warmed_up(scenario: &Scenario, seed: u64, until: SimTime) -> Self {
         let mut run = Run::new(scenario, seed);
-        let mut recorder = Recorder { metrics: MetricsRecorder::new(run.world().config()), writes: 0 };
+        let mut recorder = Recorder { metrics: MetricsRecorder::new(run.world().config()), writes: 0, takeovers: 0 };
         run.start(&mut recorder);
         run.run_until(until, &mut recorder);
         let mut watch = Self { run, recorder, totals: Vec::new() };
@@ -93,8 +103,13 @@ impl Watch {
     /// Returns a copy of the run, with the fault injected now.
     pub(super) fn with_fault(&self, fault: &Action) -> Result<Self, ActionError> {
         let mut copy = self.clone();
-        copy.run.act(fault, &mut copy.recorder)?;
+        copy.act(fault)?;
         Ok(copy)
+    }
+
+    pub(super) fn act(&mut self, action: &Action) -> Result<(), ActionError> {
+        self.run.act(action, &mut self.recorder)?;
+        Ok(())
     }
 
     pub(super) fn step(&mut self) {
@@ -122,6 +137,7 @@ impl Watch {
         let metrics = recorder.metrics(now);
         let mut totals = Totals {
             writes: self.recorder.writes,
+            takeovers: self.recorder.takeovers,
             downtime_us: recorder.run_availability(now).map_or(0, |share| share.all - share.good),
             failed_requests: metrics.writes.failed + metrics.writes.unknown + metrics.reads.failed,
             lost_writes: metrics.writes.lost,

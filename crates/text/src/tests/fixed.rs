@@ -37,6 +37,7 @@ fn fixed_texts_are_well_formed() {
             service_stage::ServiceStageTexts::ALL,
             forecast::ForecastTexts::ALL,
             faults::FaultTexts::ALL,
+            review::ReviewTexts::ALL,
             crate::import::ImportTexts::ALL,
         ]
         .concat(),

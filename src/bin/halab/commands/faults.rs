@@ -3,10 +3,7 @@
 use std::io::{self, Write};
 use std::process::ExitCode;
 
-use ha_lab_engine::player::Session;
 use ha_lab_engine::scenario::Scenario;
-use ha_lab_engine::snapshot::{Snapshot, ViewState};
-use ha_lab_sim::SimTime;
 use ha_lab_study::faults::{self, FaultRun, MAX_SEEDS, Row, SEEDS};
 use ha_lab_text::{Names, faults as i18n};
 use ha_lab_view::weak_spots;
@@ -86,12 +83,8 @@ impl Report<'_> {
         self.names.reword(lang(), text).into_owned()
     }
 
-    /// Returns a link to the end of a run, where the timeline and `halab run` show all that was measured.
     fn link(&self, run: &FaultRun) -> String {
-        let (scenario, _) = weak_spots::replay(run, self.scenario);
-        let session = Session { now: SimTime::from_us(scenario.until_us), ..Session::of(scenario) };
-        let page = self.args.page.as_deref().and_then(|page| page.split('#').next()).unwrap_or_default();
-        format!("{page}#m={}", Snapshot { session, hash: None, shown: ViewState::default() }.to_link())
+        weak_spots::link(weak_spots::replay(run, self.scenario).0, self.args.page.as_deref().unwrap_or_default())
     }
 
     fn to_json(&self) -> Value {

@@ -1,5 +1,7 @@
 //! `halab import`: turns configuration files into a scenario.
 
+mod review;
+
 use std::io::{self, IsTerminal, Write};
 use std::process::ExitCode;
 
@@ -34,10 +36,23 @@ pub struct Args {
     /// Print the scenario and the lists as JSON
     #[arg(long)]
     json: bool,
+    #[command(flatten)]
+    report: review::Args,
 }
 
 pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
     let imported = read(args)?;
+    if args.report.review {
+        let (review, code) = review::run(&imported);
+        if args.json {
+            let mut json = to_json(&imported);
+            json["review"] = args.report.to_json(&imported, &review);
+            write_json(out, &json)?;
+        } else {
+            args.report.print(&imported, &review, out)?;
+        }
+        return Ok(code);
+    }
     if args.json {
         write_json(out, &to_json(&imported))?;
     } else {

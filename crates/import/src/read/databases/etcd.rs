@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 
 use super::syntax::{self, Blocks};
 use super::{DatabaseNote, note};
-use crate::part::{Machines, Part};
+use crate::part::{Machines, Origin, Part};
 use crate::report::{CountSource, Note, Place};
 use crate::source::Source;
 use crate::template;
@@ -31,14 +31,6 @@ const KEYWORDS: [&str; 7] = [
 /// The maximum number of a file's variables, and the maximum length of a value with its variables filled in.
 const MAX_VARIABLES: usize = 500;
 const MAX_VALUE_BYTES: usize = 4096;
-
-/// Where a setting is stated, in order of precedence.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-enum Origin {
-    Yaml,
-    Flag,
-    Environment,
-}
 
 struct Entry {
     origin: Origin,
@@ -177,6 +169,8 @@ pub(super) fn read(sources: &[&Source]) -> Part {
         note(&mut part, DatabaseNote::ConfigFile(sources[file].place(entry.line)));
         entries.retain(|(_, entry)| entry.origin == Origin::Yaml);
     }
+    let telling = entries.iter().filter(|(_, entry)| TIMES.iter().chain(&KEYWORDS).any(|name| *name == entry.name));
+    part.origin = telling.min_by_key(|(_, entry)| entry.name != "election-timeout").map(|(_, entry)| entry.origin);
     let values = |name: &'static str| {
         entries.iter().filter(move |(_, entry)| entry.name == name).map(|(file, entry)| {
             let scopes: Vec<_> = files[*file..].iter().chain(&files[..*file]).map(|(_, variables)| variables).collect();

@@ -116,7 +116,8 @@ impl StudyResults {
             MergedResults::Failovers(_)
             | MergedResults::Worlds(_)
             | MergedResults::Judged(_)
-            | MergedResults::Faults(_) => return,
+            | MergedResults::Faults(_)
+            | MergedResults::Batches(_) => return,
         };
         if tally.years == self.tally.years {
             return;

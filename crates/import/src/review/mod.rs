@@ -1,0 +1,106 @@
+//! Reviews an imported system: the table of single failures, and the changes to its files that are worth making.
+//!
+//! 1. `rules` proposes changes, each with the fault that should show its effect.
+//! 2. A [`Plan`] turns them into one study task, which tries each fault with and without the change, with the same seeds.
+//! 3. A proposal becomes a [`Finding`] only if the change helps with most seeds. Its numbers are those of one such seed.
+
+mod finding;
+mod rules;
+#[cfg(test)]
+mod tests;
+
+use std::cmp::Reverse;
+use std::ops::Range;
+
+pub use finding::{Edit, Experiment, Finding, LAG_S, Topic, WRITES_PER_SECOND};
+use ha_lab_engine::scenario::Scenario;
+use ha_lab_study::faults::{self, FaultRun, Row, SEEDS};
+use ha_lab_study::{Job, MergedResults, Progress, Scheduler, Task};
+use ha_lab_systems::sort;
+
+use crate::Import;
+
+/// The most findings in a review.
+const MAX_FINDINGS: usize = 6;
+
+/// The results of a review.
+#[derive(Clone, Debug, Default, PartialEq)]
+#[non_exhaustive]
+pub struct Review {
+    /// Every single failure, worst first.
+    pub rows: Vec<Row>,
+    /// The findings, worst first.
+    pub findings: Vec<Finding>,
+}
+
+/// The runs that a review needs.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Plan {
+    jobs: Vec<Job>,
+    /// The number of jobs for the table of single failures. They come first.
+    table_jobs: usize,
+    /// Each experiment, with the indices of its two jobs for each seed.
+    experiments: Vec<(Experiment, Vec<[usize; 2]>)>,
+}
+
+impl Plan {
+    /// Plans the review of an import, without simulating anything.
+    pub fn new(import: &Import) -> Self {
+        let seeds = import.scenario.seed..import.scenario.seed + SEEDS;
+        let mut table =
+            Scheduler::new(Task::Faults { scenario: Box::new(import.scenario.clone()), seeds: seeds.clone() });
+        let jobs: Vec<Job> = std::iter::from_fn(|| Some(table.hand_out()?.1)).collect();
+        let mut plan = Self { table_jobs: jobs.len(), jobs, experiments: Vec::new() };
+        for experiment in rules::experiments(import) {
+            plan.add(experiment, seeds.clone());
+        }
+        plan
+    }
+
+    fn add(&mut self, experiment: Experiment, seeds: Range<u64>) {
+        let pair = |seed| experiment.systems.each_ref().map(|system| self.add_job(&experiment, system, seed));
+        let pairs = seeds.map(pair).collect();
+        self.experiments.push((experiment, pairs));
+    }
+
+    /// Returns the index of a run's job. Experiments with the same fault share the run of the unchanged system.
+    fn add_job(&mut self, experiment: &Experiment, system: &Scenario, seed: u64) -> usize {
+        let (fault, follow_ups) = (experiment.fault.clone(), experiment.follow_ups.clone());
+        let job = Job::Experiment { scenario: system.to_json(), seed, fault, follow_ups };
+        self.jobs.iter().position(|known| *known == job).unwrap_or_else(|| {
+            self.jobs.push(job);
+            self.jobs.len() - 1
+        })
+    }
+
+    /// Returns the task whose results [`Self::review`] takes.
+    pub fn task(&self) -> Task {
+        Task::Batches(self.jobs.clone())
+    }
+
+    /// Returns the review. Partial results give the rows so far, and no findings.
+    pub fn review(&self, results: &MergedResults) -> Review {
+        let MergedResults::Batches(batches) = results else { return Review::default() };
+        let rows = faults::rows(&batches[..self.table_jobs.min(batches.len())].concat());
+        let findings = if batches.len() == self.jobs.len() { self.findings(batches) } else { Vec::new() };
+        Review { rows, findings }
+    }
+
+    /// Runs the task on `threads` threads, and returns the review.
+    pub fn run(&self, threads: usize, progress: &Progress) -> Review {
+        self.review(&MergedResults::Batches(faults::measure_batches(&self.jobs, threads, progress)))
+    }
+
+    fn findings(&self, batches: &[Vec<FaultRun>]) -> Vec<Finding> {
+        let runs =
+            |&[before, after]: &[usize; 2]| Some([batches[before].first()?.clone(), batches[after].first()?.clone()]);
+        let confirmed = self
+            .experiments
+            .iter()
+            .filter_map(|(experiment, pairs)| Finding::confirm(experiment, pairs.iter().filter_map(runs).collect()));
+        let mut findings: Vec<Finding> = confirmed.collect();
+        sort::by_key(&mut findings, |finding| Reverse(finding.severity()));
+        findings.truncate(MAX_FINDINGS);
+        findings
+    }
+}

@@ -1,0 +1,374 @@
+//! The changes that the review tries. A rule only proposes: the runs decide whether it becomes a finding.
+
+use ha_lab_engine::scenario::products::Product;
+use ha_lab_engine::scenario::{Action, Scenario, Target};
+use ha_lab_study::faults::FollowUp;
+use ha_lab_systems::ha::ingress::Ingress;
+use ha_lab_typed::{self as typed, Quantity};
+
+use super::finding::{Edit, Experiment, LAG_S, Topic, WRITES_PER_SECOND};
+use crate::assemble::assemble;
+use crate::part::{Origin, Part, table};
+use crate::{BalancerNote, CountSource, Import, Note, Place};
+
+/// A setting's name, a value in its table's unit, and the line that sets it in the product's own syntax.
+type Change<'a> = (&'a str, &'a str, &'a str);
+
+/// A first fault, and the actions that follow it.
+type Faults = (Action, Vec<FollowUp>);
+
+const SECOND_US: u64 = 1_000_000;
+/// How long a machine stays down, or cut off, after the others have taken over.
+const AWAY_S: u64 = 30;
+/// How far a failed script should bring the master's priority below the best backup's.
+const WEIGHT_MARGIN: u8 = 10;
+const CONNECT_TIMEOUT: Change = ("proxy_connect_timeout", "1", "proxy_connect_timeout 1s;");
+
+/// The proposals for one import.
+struct Rules<'a> {
+    import: &'a Import,
+    experiments: Vec<Experiment>,
+}
+
+pub(super) fn experiments(import: &Import) -> Vec<Experiment> {
+    let mut rules = Rules { import, experiments: Vec::new() };
+    for part in &import.parts {
+        match part.product.name.as_str() {
+            "patroni" => rules.patroni(),
+            "redis-sentinel" => rules.redis(),
+            "etcd" | "zookeeper" => rules.ensemble(part),
+            "keepalived" => rules.keepalived(),
+            _ => rules.balancer(part),
+        }
+    }
+    rules.experiments
+}
+
+impl Rules<'_> {
+    fn patroni(&mut self) {
+        let patroni = table("patroni");
+        let timeouts = [
+            ("ttl", "20", "ttl: 20"),
+            ("loop_wait", "10", "loop_wait: 10"),
+            ("retry_timeout", "5", "retry_timeout: 5"),
+        ];
+        self.lower(Topic::Timeout("ttl"), patroni, &timeouts, crash([Target::Master]));
+
+        let mut lagging = self.cut_off_master();
+        lagging.1.push(FollowUp::new(LAG_S, Action::MachineCrash { on: Target::Node(0) }));
+        self.set(Topic::AsyncReplication, patroni, &[("synchronous_mode", "on", "synchronous_mode: true")], lagging);
+
+        let members = self.import.scenario.layout().members.len();
+        let outage = crash((0..members as u8).map(Target::Member));
+        self.set(Topic::NoFailsafe, patroni, &[("failsafe_mode", "true", "failsafe_mode: true")], outage);
+
+        if let Some((better, faults)) = better_size(members, Target::Member) {
+            let dcs = if self.has("zookeeper") { "zookeeper" } else { "etcd" };
+            let edits = vec![Edit::Machines(better, self.place(patroni, "etcd_members"))];
+            let changed = self.import.with("patroni", &[("etcd_members", &better.to_string())]);
+            self.propose(Topic::EnsembleSize(members), table(dcs), edits, changed, faults);
+        }
+    }
+
+    fn redis(&mut self) {
+        let redis = table("redis-sentinel");
+        let monitor = |quorum| format!("sentinel monitor <name> <host> <port> {quorum}");
+        let sentinels = self.import.scenario.layout().sentinels.len();
+        let both = crash([Target::Sentinel(0), Target::Master]);
+        if sentinels < 3 {
+            let mut edits = vec![Edit::Machines(3, None)];
+            edits.extend(self.edit(redis, ("quorum", "2", &monitor(2))));
+            let changed = self.import.with(&redis.name, &[("sentinels", "3"), ("quorum", "2")]);
+            self.propose(Topic::FewSentinels(sentinels), redis, edits, changed, both);
+        } else if self.number(redis, "quorum") >= Some(sentinels as u64) {
+            let majority = sentinels / 2 + 1;
+            self.lower(
+                Topic::HighQuorum(sentinels),
+                redis,
+                &[("quorum", &majority.to_string(), &monitor(majority))],
+                both,
+            );
+        }
+
+        let down_after = "down-after-milliseconds";
+        let shorter = (down_after, "5000", "sentinel down-after-milliseconds <name> 5000");
+        self.lower(Topic::Timeout(down_after), redis, &[shorter], crash([Target::Master]));
+
+        if self.number(redis, "min-replicas-to-write") == Some(0) {
+            let mut isolated = self.cut_off_master();
+            isolated.1.push(repair(self.number(redis, down_after).unwrap_or(0), Action::Heal));
+            let limit = [
+                ("min-replicas-to-write", "1", "min-replicas-to-write 1"),
+                ("min-replicas-max-lag", "3", "min-replicas-max-lag 3"),
+            ];
+            self.set(Topic::IsolatedMaster, redis, &limit, isolated);
+        }
+    }
+
+    /// etcd or ZooKeeper as the system itself. As Patroni's DCS, only its size matters.
+    fn ensemble(&mut self, part: &Part) {
+        let (nodes, product) = (&self.import.nodes, part.product);
+        if nodes.product != product {
+            return;
+        }
+        if let Some((better, faults)) = better_size(nodes.count, Target::Node) {
+            self.grow(Topic::EnsembleSize(nodes.count), better, faults);
+        }
+        let faults = crash([Target::Leader]);
+        if product.name == "zookeeper" {
+            let changes = [("syncLimit", "2", "syncLimit=2"), ("tickTime", "2000", "tickTime=2000")];
+            return self.lower(Topic::Timeout("tickTime × syncLimit"), product, &changes, faults);
+        }
+        let [timeout, heartbeat] = match part.origin {
+            Some(Origin::Yaml) => ["election-timeout: 500", "heartbeat-interval: 100"],
+            Some(Origin::Environment) => ["ETCD_ELECTION_TIMEOUT=500", "ETCD_HEARTBEAT_INTERVAL=100"],
+            Some(Origin::Flag) | None => ["--election-timeout=500", "--heartbeat-interval=100"],
+        };
+        let changes = [("election-timeout", "500", timeout), ("heartbeat-interval", "100", heartbeat)];
+        self.lower(Topic::Timeout("election-timeout"), product, &changes, faults);
+    }
+
+    fn keepalived(&mut self) {
+        let (import, keepalived) = (self.import, table("keepalived"));
+        let holder = vip_holder(&import.scenario);
+        self.lower(
+            Topic::Timeout("advert_int"),
+            keepalived,
+            &[("advert_int", "0.5", "advert_int 0.5")],
+            crash([holder]),
+        );
+
+        for note in &import.notes {
+            if let Note::Balancer(BalancerNote::NopreemptIgnored { state, .. }) = note {
+                let takeover_us = 4 * self.number(keepalived, "advert_int").unwrap_or(0);
+                let faults =
+                    (Action::MachineCrash { on: holder }, vec![repair(takeover_us, Action::Restart { on: holder })]);
+                let changed = import.with("keepalived", &[("nopreempt", "true")]);
+                let edits = vec![Edit::Set(state.clone(), "state BACKUP".into())];
+                self.propose(Topic::NopreemptIgnored, keepalived, edits, changed, faults);
+            }
+        }
+
+        if import.scenario.ingress.is_some() {
+            self.tracked_script();
+        } else if let Some(import) = &with_product(import, "nginx") {
+            // keepalived alone has no program that could crash, so nginx stands in for it.
+            let mut rules = Rules { import, experiments: Vec::new() };
+            rules.tracked_script();
+            self.experiments.append(&mut rules.experiments);
+        }
+    }
+
+    fn tracked_script(&mut self) {
+        let (scenario, keepalived) = (&self.import.scenario, table("keepalived"));
+        let Some(vrrp) = scenario.ingress.as_ref().and_then(Ingress::vrrp) else { return };
+        let faults = alone(Action::ServiceCrash { on: vip_holder(scenario) });
+        let Some(script) = &vrrp.track_script else {
+            let edits = vec![
+                self.add(keepalived, "vrrp_script", "vrrp_script check { script \"/usr/bin/killall -0 <program>\" }"),
+                self.add(keepalived, "track_script", "track_script { check }"),
+            ];
+            let changed = self.import.with("keepalived", &[("track_script", "true")]);
+            return self.propose(Topic::NoTrackedScript, keepalived, edits, changed, faults);
+        };
+        let mut priorities = vrrp.priorities.clone();
+        priorities.sort_unstable();
+        let [.., second, first] = priorities[..] else { return };
+        if !vrrp.preempt {
+            self.set(Topic::WeightWithoutPreemption, keepalived, &[("weight", "0", "weight 0")], faults);
+        } else if script.weight != 0 && u64::from(script.weight.unsigned_abs()) <= u64::from(first - second) {
+            let weight = format!("-{}", (first - second).saturating_add(WEIGHT_MARGIN).min(253));
+            self.set(Topic::SmallWeight, keepalived, &[("weight", &weight, &format!("weight {weight}"))], faults);
+        }
+    }
+
+    fn balancer(&mut self, part: &Part) {
+        let (import, product) = (self.import, part.product);
+        let layout = import.scenario.layout();
+        let is_proxy = product.name == "haproxy" && part.serves.is_some();
+        let tier = if is_proxy { &layout.proxies } else { layout.entry_points() };
+        if tier.len() == 1 && !self.has("keepalived") {
+            let faults = crash([Target::of(&layout, tier[0])]);
+            self.propose(
+                Topic::LoneBalancer,
+                product,
+                vec![Edit::SecondBalancer],
+                with_product(import, "keepalived"),
+                faults,
+            );
+        }
+        let inter = ("inter", "500", "inter 500ms");
+        let has_no_checks = import.notes.iter().any(|note| matches!(note, Note::Balancer(BalancerNote::NoChecks(_))));
+        if is_proxy {
+            let faults = crash([Target::Master]);
+            return self.lower(Topic::Timeout("inter × rise"), product, &[inter, ("rise", "2", "rise 2")], faults);
+        }
+        let on = if layout.service.apps.is_empty() { Target::Node(0) } else { Target::App(0) };
+        if import.nodes.product == product && import.nodes.count == 1 {
+            return self.grow(Topic::LoneServer, 2, crash([on]));
+        }
+        if product.name == "haproxy" && has_no_checks {
+            let (edits, changed) =
+                (vec![self.add(product, "check", "check")], import.with("haproxy", &[("inter", "2000")]));
+            self.propose(Topic::NoHealthCheck, product, edits, changed, crash([on]));
+        } else if product.name == "haproxy" {
+            self.lower(Topic::Timeout("inter × fall"), product, &[inter, ("fall", "2", "fall 2")], crash([on]));
+            let refused = alone(Action::ProcessCrash { on });
+            self.set(Topic::NoRedispatch, product, &[("option redispatch", "true", "option redispatch")], refused);
+        } else if self.number(product, "max_fails") == Some(0) {
+            let changes = [("max_fails", "1", "max_fails=1"), CONNECT_TIMEOUT];
+            self.set(Topic::NoHealthCheck, product, &changes, crash([on]));
+        } else {
+            self.lower(Topic::Timeout("proxy_connect_timeout"), product, &[CONNECT_TIMEOUT], crash([on]));
+            let shorter = ("proxy_read_timeout", "5", "proxy_read_timeout 5s;");
+            self.lower(Topic::Timeout("proxy_read_timeout"), product, &[shorter], alone(Action::Freeze { on }));
+        }
+    }
+
+    /// Proposes those changes that lower a setting.
+    fn lower(&mut self, topic: Topic, product: &'static Product, changes: &[Change], faults: Faults) {
+        let lowers = |(name, value, _): &Change| self.number(product, name) > read_number(product, name, value);
+        let changes: Vec<Change> = changes.iter().copied().filter(lowers).collect();
+        self.set(topic, product, &changes, faults);
+    }
+
+    fn set(&mut self, topic: Topic, product: &'static Product, changes: &[Change], faults: Faults) {
+        let settings: Vec<_> = changes.iter().map(|(name, value, _)| (*name, *value)).collect();
+        let edits = changes.iter().filter_map(|change| self.edit(product, *change)).collect();
+        self.propose(topic, product, edits, self.import.with(&product.name, &settings), faults);
+    }
+
+    /// Proposes another number of nodes.
+    fn grow(&mut self, topic: Topic, count: usize, faults: Faults) {
+        let nodes = &self.import.nodes;
+        let place = if let CountSource::Listed(place) = &nodes.source { Some(place.clone()) } else { None };
+        self.propose(topic, nodes.product, vec![Edit::Machines(count, place)], self.import.with_nodes(count), faults);
+    }
+
+    fn propose(
+        &mut self,
+        topic: Topic,
+        product: &'static Product,
+        edits: Vec<Edit>,
+        changed: Option<Import>,
+        faults: Faults,
+    ) {
+        let Some(changed) = changed.filter(|changed| changed.scenario != self.import.scenario) else { return };
+        let mut systems = [self.import.scenario.clone(), changed.scenario];
+        if topic.counts_lost_writes() {
+            for clients in systems.iter_mut().map(|system| &mut system.clients) {
+                clients.read_permille = 500;
+                clients.mean_gap_us = Some(u64::from(clients.sites) * SECOND_US / (2 * WRITES_PER_SECOND));
+            }
+        }
+        self.experiments.push(Experiment { topic, product, edits, systems, fault: faults.0, follow_ups: faults.1 });
+    }
+
+    /// Returns the edit that makes a change, or `None` if the setting already has the value.
+    fn edit(&self, product: &Product, (name, value, line): Change) -> Option<Edit> {
+        let number = self.number(product, name);
+        if number.is_some() && number == read_number(product, name, value) {
+            return None;
+        }
+        Some(
+            self.place(product, name)
+                .map_or_else(|| self.add(product, name, line), |place| Edit::Set(place, line.into())),
+        )
+    }
+
+    /// Returns the edit that adds a setting, with the file and the section that it belongs in.
+    fn add(&self, product: &Product, name: &str, line: &str) -> Edit {
+        let mut files = self.import.files.iter().filter(|(_, of)| of.is_some_and(|of| of.name == product.name));
+        let file = match (product.name.as_str(), name) {
+            ("redis-sentinel", "quorum" | "down-after-milliseconds") => {
+                self.place(product, "quorum").map_or("sentinel.conf".into(), |place| place.file)
+            }
+            ("redis-sentinel", _) => "redis.conf".into(),
+            _ => files.next().map_or(&product.title, |(file, _)| file).clone(),
+        };
+        let section = match (product.name.as_str(), name) {
+            ("patroni", _) => Some("bootstrap.dcs"),
+            ("haproxy", "option redispatch") => Some("defaults"),
+            ("haproxy", _) => Some("server"),
+            ("nginx", "max_fails") => Some("upstream"),
+            ("nginx", _) => Some("location"),
+            ("keepalived", "vrrp_script") => None,
+            ("keepalived", "weight") => Some("vrrp_script"),
+            ("keepalived", _) => Some("vrrp_instance"),
+            _ => None,
+        };
+        Edit::Add { file, section, line: line.into() }
+    }
+
+    /// Returns the cuts of the first node's links to the other nodes and the Sentinels. Clients still reach it.
+    fn cut_off_master(&self) -> Faults {
+        let layout = self.import.scenario.layout();
+        let others = layout.data[1..].iter().chain(&layout.sentinels);
+        together(others.map(|other| Action::Cut {
+            from: Target::Node(0),
+            to: Target::of(&layout, *other),
+            both_ways: true,
+        }))
+    }
+
+    fn has(&self, product: &str) -> bool {
+        self.import.parts.iter().any(|part| part.product.name == product)
+    }
+
+    /// Returns the line that states a setting.
+    fn place(&self, product: &Product, name: &str) -> Option<Place> {
+        let part = self.import.parts.iter().find(|part| part.product.name == product.name)?;
+        Some(part.get(name)?.place.clone())
+    }
+
+    /// Returns the number in effect for a setting. A time is in microseconds.
+    fn number(&self, product: &Product, name: &str) -> Option<u64> {
+        let used = self.import.used.iter().map(|row| (row.product, &row.setting, &row.value));
+        let assumed = self.import.assumed.iter().map(|row| (row.product, &row.setting, &row.value));
+        let (.., value) = used.chain(assumed).find(|(of, setting, _)| of.name == product.name && *setting == name)?;
+        read_number(product, name, value)
+    }
+}
+
+fn read_number(product: &Product, name: &str, text: &str) -> Option<u64> {
+    let quantity =
+        product.setting(name)?.unit.time().map_or(Quantity::Count, |(_, unit_us)| Quantity::Time { unit_us });
+    typed::read(text, quantity).ok()?.whole()?.try_into().ok()
+}
+
+/// Returns the import with one more product, at its defaults.
+fn with_product(import: &Import, product: &str) -> Option<Import> {
+    let parts = import.parts.iter().cloned().chain([Part::new(product)]).collect();
+    assemble(parts, import.files.clone(), &import.options).ok()
+}
+
+/// Returns the machine that holds the virtual IP in the healthy system.
+fn vip_holder(scenario: &Scenario) -> Target {
+    let Some(vrrp) = scenario.ingress.as_ref().and_then(Ingress::vrrp) else { return Target::Node(0) };
+    let layout = scenario.layout();
+    let best = layout.entry_points().iter().zip(&vrrp.priorities).rev().max_by_key(|(_, priority)| **priority);
+    Target::of(&layout, *best.map_or(&layout.entry_points()[0], |(machine, _)| machine))
+}
+
+/// Returns the next odd size for an ensemble that is even or too small, and the fewest crashes that cost it its majority.
+fn better_size(members: usize, member: fn(u8) -> Target) -> Option<(usize, Faults)> {
+    let crashes = (0..members.div_ceil(2).max(1) as u8).map(member);
+    (members == 1 || members.is_multiple_of(2)).then(|| ((members + 1).max(3), crash(crashes)))
+}
+
+fn alone(fault: Action) -> Faults {
+    (fault, Vec::new())
+}
+
+fn crash(machines: impl IntoIterator<Item = Target>) -> Faults {
+    together(machines.into_iter().map(|on| Action::MachineCrash { on }))
+}
+
+fn together(mut faults: impl Iterator<Item = Action>) -> Faults {
+    (faults.next().expect("an experiment has a fault"), faults.map(|fault| FollowUp::new(0, fault)).collect())
+}
+
+/// Returns a repair that comes well after a takeover.
+fn repair(takeover_us: u64, action: Action) -> FollowUp {
+    FollowUp::new(u16::try_from(takeover_us / SECOND_US + AWAY_S).unwrap_or(u16::MAX), action)
+}

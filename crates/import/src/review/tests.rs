@@ -1,0 +1,147 @@
+//! Each finding appears for a file with its flaw, and not for the corrected file.
+
+use ha_lab_engine::scenario::Run;
+use ha_lab_sim::SimTime;
+use ha_lab_study::WorkerMessage;
+use ha_lab_systems::measure::MetricsRecorder;
+
+use super::*;
+use crate::{File, Options, import};
+
+const PATRONI: &str = "scope: db\nrestapi:\n  listen: 0.0.0.0:8008\netcd3:\n  hosts: e1:2379,e2:2379,e3:2379\nbootstrap:\n  dcs:\n    ttl: 30\n    \
+                       failsafe_mode: false\n    synchronous_mode: false\npostgresql:\n  data_dir: /data\n";
+const SENTINEL: &str = "sentinel monitor m r1 6379 2\nsentinel down-after-milliseconds m 8000\n\
+                        sentinel known-sentinel m s2 26379 bb\nsentinel known-sentinel m s3 26379 cc\n";
+const ZOOKEEPER: &str = "tickTime=2000\nsyncLimit=5\nclientPort=2181\nserver.1=a:2888:3888\nserver.2=b:2888:3888\n";
+const KEEPALIVED: &str = "vrrp_script up {\nscript \"killall -0 nginx\"\nweight -5\n}\nvrrp_instance VI {\nstate MASTER\n\
+                          virtual_router_id 7\npriority 100\nadvert_int 1\ntrack_script {\nup\n}\n}\n";
+const HAPROXY: &str = "defaults\n timeout connect 500ms\n timeout server 1s\nbackend web\n balance roundrobin\n \
+                       server a a:80 check inter 5s fall 3\n server b b:80 check inter 5s fall 3\n";
+const NGINX: &str = "upstream web {\nserver a;\nserver b;\n}\nserver {\nlocation / {\nproxy_pass http://web;\nproxy_connect_timeout 60s;\n}\n}\n";
+
+/// Runs only the experiments on one topic.
+fn find(files: &[&str], topic: Topic) -> Option<Finding> {
+    let files: Vec<File> = files.iter().map(|text| File::new("file", *text)).collect();
+    let imported = import(&files, &Options::default()).expect("the files are valid");
+    let mut plan = Plan::default();
+    for experiment in rules::experiments(&imported).into_iter().filter(|experiment| experiment.topic == topic) {
+        plan.add(experiment, 1..1 + SEEDS);
+    }
+    plan.run(1, &Progress::default()).findings.pop()
+}
+
+/// Checks that a file has a finding, and that a replacement removes it.
+fn check(file: &str, topic: Topic, flaw: &str, remedy: &str) -> Finding {
+    let finding = find(&[file], topic).unwrap_or_else(|| panic!("{topic:?} is not found"));
+    assert!(file.contains(flaw));
+    assert!(find(&[&file.replace(flaw, remedy)], topic).is_none(), "{topic:?} is found in the corrected file");
+    assert!(finding.scenarios().iter().all(|scenario| scenario.validate().is_ok()));
+    finding
+}
+
+/// Returns the number and the new text of the first line that a finding changes.
+fn changed_line(finding: &Finding) -> (usize, &str) {
+    let Edit::Set(place, line) = &finding.experiment.edits[0] else { panic!("{:?}", finding.experiment.edits) };
+    (place.line, line)
+}
+
+#[test]
+fn patroni() {
+    let ttl = check(PATRONI, Topic::Timeout("ttl"), "ttl: 30", "ttl: 20\n    retry_timeout: 5");
+    assert_eq!(changed_line(&ttl), (8, "ttl: 20"));
+    check(PATRONI, Topic::NoFailsafe, "failsafe_mode: false", "failsafe_mode: true");
+    let single = PATRONI.replace(",e2:2379,e3:2379", "");
+    let etcd = "name: e1\ndata-dir: /data\ninitial-cluster: e1=http://e1:2380\n";
+    assert!(find(&[&single, etcd], Topic::EnsembleSize(1)).is_some());
+    assert!(find(&[PATRONI], Topic::EnsembleSize(3)).is_none());
+}
+
+#[test]
+fn the_replay_loses_the_writes_that_the_finding_reports() {
+    let finding = check(PATRONI, Topic::AsyncReplication, "synchronous_mode: false", "synchronous_mode: true");
+    let lost = finding.scenarios().map(|scenario| {
+        let mut run = Run::new(&scenario, scenario.seed);
+        let mut recorder = MetricsRecorder::new(run.world().config());
+        run.start(&mut recorder);
+        run.run_until(SimTime::from_us(scenario.until_us), &mut recorder);
+        recorder.metrics(run.now()).writes.lost
+    });
+    assert_eq!(lost, [finding.runs[0].lost_writes, 0]);
+    assert!(lost[0].abs_diff(WRITES_PER_SECOND * u64::from(LAG_S)) < 10, "{lost:?}");
+}
+
+#[test]
+fn redis_sentinel() {
+    check(SENTINEL, Topic::Timeout("down-after-milliseconds"), "8000", "5000");
+    check(&SENTINEL.replace("6379 2", "6379 3"), Topic::HighQuorum(3), "6379 3", "6379 2");
+    let third = "sentinel known-sentinel m s3 26379 cc\n";
+    check(&SENTINEL.replace(third, ""), Topic::FewSentinels(2), "bb\n", &format!("bb\n{third}"));
+}
+
+#[test]
+fn a_redis_master_that_is_cut_off() {
+    assert!(find(&[SENTINEL], Topic::IsolatedMaster).is_some());
+    assert!(find(&[SENTINEL, "port 6379\nappendonly yes\nmin-replicas-to-write 1\n"], Topic::IsolatedMaster).is_none());
+}
+
+#[test]
+fn ensembles() {
+    let third = "b:2888:3888\nserver.3=c:2888:3888\n";
+    check(ZOOKEEPER, Topic::EnsembleSize(2), "b:2888:3888\n", third);
+    let three = ZOOKEEPER.replace("b:2888:3888\n", third);
+    check(&three, Topic::Timeout("tickTime × syncLimit"), "syncLimit=5", "syncLimit=2");
+    check(&format!("{three}server.4=d:2888:3888\n"), Topic::EnsembleSize(4), "server.4=d:2888:3888\n", "");
+    let etcd = check("ETCD_NAME=a\nETCD_ELECTION_TIMEOUT=5000\n", Topic::Timeout("election-timeout"), "5000", "500");
+    assert_eq!(changed_line(&etcd), (2, "ETCD_ELECTION_TIMEOUT=500"));
+}
+
+#[test]
+fn keepalived() {
+    let weight = check(KEEPALIVED, Topic::SmallWeight, "weight -5", "weight -20");
+    assert_eq!(changed_line(&weight), (3, "weight -20"));
+    check(KEEPALIVED, Topic::Timeout("advert_int"), "advert_int 1", "advert_int 0.5");
+    let untracked = KEEPALIVED.replace("track_script {\nup\n}\n", "");
+    check(&untracked, Topic::NoTrackedScript, "advert_int 1\n", "track_script {\nup\n}\n");
+    let backup = KEEPALIVED.replace("state MASTER", "state BACKUP\nnopreempt");
+    check(&backup, Topic::WeightWithoutPreemption, "weight -5", "weight 0");
+}
+
+#[test]
+fn nopreempt_needs_state_backup() {
+    for file in [KEEPALIVED.to_owned(), KEEPALIVED.replace("track_script {\nup\n}\n", "")] {
+        let file = file.replace("priority", "nopreempt\npriority");
+        let finding = check(&file, Topic::NopreemptIgnored, "state MASTER", "state BACKUP");
+        assert_eq!(changed_line(&finding), (6, "state BACKUP"));
+        assert_eq!(finding.runs.map(|run| run.takeovers), [2, 1]);
+    }
+}
+
+#[test]
+fn haproxy() {
+    let checks = check(HAPROXY, Topic::Timeout("inter × fall"), "inter 5s fall 3", "inter 500ms fall 2");
+    assert!(2 * checks.runs[1].downtime_us < checks.runs[0].downtime_us);
+    check(HAPROXY, Topic::NoRedispatch, "defaults\n", "defaults\n option redispatch\n");
+    check(&HAPROXY.replace(" check inter 5s fall 3", ""), Topic::NoHealthCheck, ":80", ":80 check");
+}
+
+#[test]
+fn nginx() {
+    check(NGINX, Topic::Timeout("proxy_connect_timeout"), "60s", "1s");
+    check(&NGINX.replace("server b;\n", ""), Topic::LoneServer, "server a;", "server a;\nserver b;");
+    assert!(find(&[NGINX], Topic::LoneBalancer).is_some());
+    assert!(find(&[NGINX, KEEPALIVED], Topic::LoneBalancer).is_none());
+}
+
+#[test]
+fn workers_give_the_same_review_worst_first_and_no_findings_before_the_end() {
+    let plan = Plan::new(&import(&[File::new("haproxy.cfg", HAPROXY)], &Options::default()).expect("valid"));
+    let mut scheduler = Scheduler::new(plan.task());
+    while let Some((number, job)) = scheduler.hand_out() {
+        assert!(plan.review(scheduler.sum()).findings.is_empty());
+        let WorkerMessage::Answer(result) = WorkerMessage::to(&job.to_json()) else { panic!("the job has a result") };
+        scheduler.take(number, result).expect("the result matches the job");
+    }
+    let review = plan.review(scheduler.sum());
+    assert_eq!(review, plan.run(2, &Progress::default()));
+    assert_eq!((review.findings[0].experiment.topic, review.rows.len()), (Topic::LoneBalancer, 6));
+}
