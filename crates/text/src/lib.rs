@@ -112,10 +112,10 @@ pub mod predict;
 mod problem;
 pub mod products;
 pub mod public_address;
-pub mod review;
 mod registry;
 #[cfg(not(target_arch = "wasm32"))]
 pub mod released_log;
+pub mod review;
 mod schedule;
 mod sentinel;
 pub mod series;

@@ -1,6 +1,6 @@
 //! Writes the database, with its proxy, its DCS or its Sentinels.
 
-use ha_lab_engine::scenario::products::Product;
+use ha_lab_engine::scenario::products::{Product, Setting};
 use serde_json::{Value as Json, json};
 
 use super::counts::{count, range_of};
@@ -79,7 +79,7 @@ impl Writer {
             }
         }
         part.given.retain(|given| is_modelled(given.name));
-        let table = Table::of_system(part.product, part.product.typical_nodes());
+        let table = proxy_table(part.product);
         let mut settings = Vec::new();
         for (name, value) in self.lists.apply(&part, &table, is_modelled).effective {
             let Some((_, in_table, option)) = PROXY_SETTINGS.iter().find(|(known, ..)| *known == name) else {
@@ -148,6 +148,16 @@ impl Writer {
     fn key(&mut self, name: &str) -> &mut Json {
         self.keys.entry(name).or_insert_with(|| json!({}))
     }
+}
+
+/// Returns HAProxy's table for a database's proxy, with HAProxy's own defaults.
+fn proxy_table(product: &'static Product) -> Table {
+    let default = |name: &str| product.setting(name).map(Setting::default_text);
+    // A default may be the name of another setting.
+    let defaults = PROXY_SETTINGS.map(|(name, ..)| default(name).map(|text| default(&text).unwrap_or(text)));
+    let given = PROXY_SETTINGS.iter().zip(&defaults).filter_map(|((name, ..), text)| Some((*name, text.as_deref()?)));
+    let applied = product.apply(&json!({ "version": 1 }), &given.collect::<Vec<_>>());
+    Table { product, document: applied.expect("the default scenario has a proxy").document, implied: Vec::new() }
 }
 
 fn number(part: &Part, setting: &str) -> Option<usize> {

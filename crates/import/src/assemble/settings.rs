@@ -46,7 +46,8 @@ impl Lists {
         let (applied, written, rejected) = accept(part, table);
         let product = part.product;
         let readings = table.product.read(&applied.document);
-        for given in part.given.iter().filter(|given| table.product.setting(given.name).is_none()) {
+        let applies = |name| readings.iter().any(|reading| table.product.setting(name) == Some(reading.setting));
+        for given in part.given.iter().filter(|given| !applies(given.name)) {
             self.unmodelled.push(Unmodelled { product, setting: given.name.to_owned(), place: given.place.clone() });
         }
         for reading in readings.iter().filter(|reading| is_listed(&reading.setting.name)) {

@@ -56,6 +56,12 @@ fn patroni_gets_its_nodes_and_health_checks_from_haproxy() {
 }
 
 #[test]
+fn a_setting_that_does_not_apply_to_the_system_is_listed() {
+    let pool = imported(&["backend web\n  server a 10.1.2.3:80 check on-marked-down shutdown-sessions\n"]);
+    assert_eq!(pool.unmodelled.iter().map(|each| each.setting.as_str()).collect::<Vec<_>>(), ["on-marked-down"]);
+}
+
+#[test]
 fn etcd_becomes_the_dcs_of_patroni() {
     assert_system(
         &[ETCD, PATRONI],
