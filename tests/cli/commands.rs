@@ -265,6 +265,42 @@ fn a_failover_can_be_timed_with_another_fault() {
 }
 
 #[test]
+fn a_fault_has_a_short_name() {
+    let run = |fault| {
+        json(&["failover", "crash", "--timings", "patroni", "--every", "1s", "--runs", "1", "--json", "--fault", fault])
+    };
+    for (short, long) in [("process", "process_crash"), ("machine", "machine_crash"), ("service", "database_crash")] {
+        assert_eq!(run(short), run(long));
+    }
+    assert!(refuses(&["failover", "leader-crash", "--fault", "service"]).contains("Use --fault process"));
+}
+
+#[test]
+fn a_backends_fault_affects_requests_until_the_health_checks_find_it() {
+    let pool = |name, settings| file(name, &format!("pool: {{ product: haproxy, inter: 1s, fall: 3, {settings} }}"));
+    let plain = pool("failover-pool.yaml", "retries: 0");
+    assert!((1_900..3_100).contains(&failover_ms(&[&plain])), "three checks have to fail");
+    let redispatch = pool("failover-redispatch.yaml", "redispatch: true");
+    assert_eq!(failover_ms(&[&redispatch]), 0, "a refused request goes to another backend at once");
+    assert!(failover_ms(&[&redispatch, "--fault", "freeze"]) > 3_000, "a frozen backend doesn't refuse");
+    assert!(prints(&["failover", &plain, "--runs", "1"]).contains("affected for"));
+    assert!(refuses(&["failover", &plain, "--fault", "service"]).contains("doesn't apply"));
+    assert!(refuses(&["failover", &plain, "--on", "vip"]).contains("needs keepalived"));
+}
+
+#[test]
+fn a_fault_can_hit_each_tier_of_a_service() {
+    let front = "keepalived: { priority: 100 150, interval: 2, fall: 2 }\nload_balancers: { product: nginx, nodes: 2 }\napp: { nodes: 2 }";
+    let service = file("failover-service.yaml", &format!("{front}\ndatabase: {{ product: etcd }}"));
+    let ms = |options: &[&str]| failover_ms(&[&[service.as_str(), "--every", "50ms"], options].concat());
+    assert!((900..2_500).contains(&ms(&[])), "the default is the leader");
+    assert!((2_500..3_800).contains(&ms(&["--on", "vip"])), "the backup misses three advertisements");
+    assert!((2_500..4_800).contains(&ms(&["--fault", "service"])), "the script fails twice");
+    assert_eq!(ms(&["--on", "backend"]), 0, "nginx tries the next backend");
+    assert!(refuses(&["failover", "crash", "--on", "backend"]).contains("needs a load balancer"));
+}
+
+#[test]
 fn failover_rejects_a_single_node_and_unknown_fields() {
     assert!(refuses(&["failover", "single-node"]).contains("no node that could take over"));
     assert!(refuses(&["failover", "crash", "--set", "clients.colour=3"]).contains("colour"));

@@ -7,7 +7,7 @@ use anyhow::Result;
 
 use crate::cmd::{Run as _, cmd, program};
 use crate::paths::{self, DIST};
-use crate::{files, tools};
+use crate::{fidelity, files, tools};
 
 const VERSION: &str = env!("CARGO_PKG_VERSION");
 
@@ -66,14 +66,13 @@ fn compile_javascript(package: &Path) -> Result<()> {
     program(modules.join(".bin/tsc")).current_dir(package).run_to_stderr()
 }
 
-/// Runs ruff and mypy, with the settings in `pyproject.toml`.
+/// Runs ruff and mypy, on the wheel and on `tools/fidelity`, each with the settings in its `pyproject.toml`.
 pub fn check_python() -> Result<()> {
     let packages = [&PYTHON_GENERATORS[..], &["ruff", "mypy", "types-docutils", "types-Markdown"]].concat();
-    for check in ["ruff check --no-cache", "ruff format --check --no-cache", "mypy ha_lab"] {
-        python(check, &packages)?
-            .current_dir("adapters/python")
-            .env("MYPY_CACHE_DIR", paths::target().join("mypy"))
-            .run()?;
+    for (folder, mypy) in [("adapters/python", "mypy ha_lab"), (fidelity::FOLDER, "mypy .")] {
+        for check in ["ruff check --no-cache", "ruff format --check --no-cache", mypy] {
+            python(check, &packages)?.current_dir(folder).env("MYPY_CACHE_DIR", paths::target().join("mypy")).run()?;
+        }
     }
     Ok(())
 }

@@ -11,6 +11,7 @@ mod bench;
 mod checks;
 mod cmd;
 mod e2e;
+mod fidelity;
 mod files;
 mod fuzz;
 mod hosts;
@@ -50,6 +51,8 @@ const USAGE: &str = "\
 ./dev bench [engine|core|years|size|page [QUERY]]
                          measure what docs/performance.md reports
 ./dev prove [FILTER]     the long searches and the ignored tests, and the end-to-end tests in three browsers
+./dev fidelity [--runs N] [--record] [PRODUCT...]
+                         time failovers of the real programs, and compare them with the predictions (Debian, as root)
 ./dev e2e [--firefox|--webkit] [FILTER]
                          run the end-to-end tests on the page in dist/
 ./dev shots              save screenshots of the page in dist/ to target/shots/
@@ -105,6 +108,7 @@ fn run(args: &[&str]) -> Result<()> {
         }
         ["bench", args @ ..] => bench::run(args),
         ["prove", args @ ..] => prove::run(args),
+        ["fidelity", args @ ..] => fidelity::run(args),
         ["e2e", args @ ..] => e2e::run(args),
         ["shots", args @ ..] => e2e::screenshots(args),
         [steps::SUBCOMMAND, name] => checks::run_step(name),

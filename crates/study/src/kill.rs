@@ -5,6 +5,8 @@
 //! time from the crash to the first success; after an orderly stop, the master may serve a little longer first. Writes that
 //! were sent before the fault don't count, and neither do writes to shards other than [`SHARD`], which the master owned.
 //!
+//! The fault can also hit the holder of a virtual IP or a load balancer's backend: see [`Victim`].
+//!
 //! The result doesn't depend on the metrics recorder, whose outages begin with the first failed request.
 //!
 //! ```
@@ -16,6 +18,9 @@
 //! assert!(killed.outage_us.expect("another is elected") > 1_000_000);
 //! ```
 
+mod requests;
+mod victim;
+
 use std::ops::Range;
 
 use ha_lab_engine::scenario::{Action, ActionError, Run, Scenario, Target, read_back, to_value};
@@ -26,6 +31,8 @@ use ha_lab_systems::ha::note::{Note, Outcome};
 use ha_lab_systems::ha::{Config, Ha};
 use serde_json::json;
 
+use self::requests::RequestLog;
+pub use self::victim::Victim;
 use super::failover::{SHARD, crash_at_us, victim, without_faults};
 use super::progress::Progress;
 use super::runs::{MAX_SEED, parallel_map};
@@ -59,7 +66,8 @@ pub struct FaultResult {
     pub seed: u64,
     /// When the fault was injected.
     pub at_us: Micros,
-    /// The longest time without a successful write; `None` if writes still failed after [`RECOVERY_TIMEOUT_US`].
+    /// The longest time without a successful write, or for a [`Victim::Backend`] how long some requests failed or were delayed.
+    /// `None` if that still went on after [`RECOVERY_TIMEOUT_US`].
     pub outage_us: Option<Micros>,
 }
 
@@ -144,17 +152,31 @@ pub fn faults(on: Target) -> Vec<(String, Action)> {
 
 /// Kills the master's process once. Returns `None` if the system has no master or no failover.
 pub fn measure(scenario: &Scenario, probe: Probe, seed: u64) -> Option<FaultResult> {
-    inject(scenario, &Action::ProcessCrash { on: victim(scenario)? }, probe, seed).ok()
+    inject(scenario, Victim::Master, &Action::ProcessCrash { on: victim(scenario)? }, probe, seed).ok()
 }
 
-/// Injects one of the [`faults`] for the scenario's [`victim`], and times the outage.
-fn inject(scenario: &Scenario, fault: &Action, probe: Probe, seed: u64) -> Result<FaultResult, ActionError> {
+/// Injects one of the [`faults`] for the machine with this role, and times the outage.
+fn inject(
+    scenario: &Scenario,
+    role: Victim,
+    fault: &Action,
+    probe: Probe,
+    seed: u64,
+) -> Result<FaultResult, ActionError> {
     let mut probed = without_faults(scenario);
     probed.clients.canary_us = Some(probe.every_us);
     probed.clients.timeout_us = probe.timeout_us;
     probed.clients.mean_gap_us = None;
     let at_us = crash_at_us(seed);
     let mut run = Run::new(&probed, seed);
+    if role != Victim::Master {
+        let mut log = RequestLog::default();
+        let mut sink: &mut dyn Sink<Ha> = &mut log;
+        run.start(&mut sink);
+        run.run_until(SimTime::from_us(at_us), &mut sink);
+        run.act(fault, &mut sink)?;
+        return Ok(FaultResult { seed, at_us, outage_us: log.outage_us(&mut run, role, probe.every_us) });
+    }
     let mut null_sink: &mut dyn Sink<Ha> = &mut ();
     run.start(&mut null_sink);
     run.run_until(SimTime::from_us(at_us), &mut null_sink);
@@ -180,13 +202,17 @@ pub fn measure_with_progress(
     progress: &Progress,
 ) -> Vec<FaultResult> {
     let Some(on) = victim(scenario) else { return Vec::new() };
-    inject_all(scenario, &Action::ProcessCrash { on }, probe, seeds, threads, progress).into_iter().flatten().collect()
+    inject_all(scenario, Victim::Master, &Action::ProcessCrash { on }, probe, seeds, threads, progress)
+        .into_iter()
+        .flatten()
+        .collect()
 }
 
-/// Injects one of the [`faults`] for the scenario's [`victim`] with each seed. Returns each run's outage, or the reason why
-/// the fault could not be injected.
+/// Injects one of the [`faults`] for the machine with this role, once for each seed. Returns each run's outage, or the reason
+/// why the fault could not be injected.
 pub fn inject_all(
     scenario: &Scenario,
+    role: Victim,
     fault: &Action,
     probe: Probe,
     seeds: Range<u64>,
@@ -195,5 +221,7 @@ pub fn inject_all(
 ) -> Vec<Result<FaultResult, ActionError>> {
     let count = seeds.end.saturating_sub(seeds.start);
     progress.expect(count);
-    parallel_map(count, threads, progress, |number| inject(scenario, fault, probe, (seeds.start + number) & MAX_SEED))
+    parallel_map(count, threads, progress, |number| {
+        inject(scenario, role, fault, probe, (seeds.start + number) & MAX_SEED)
+    })
 }

@@ -1,12 +1,11 @@
-//! `halab failover`: injects a fault into the master, and measures the time until a write succeeds.
+//! `halab failover`: injects a fault into one machine, and measures how long clients are affected.
 
 use std::io::Write;
 use std::process::ExitCode;
 
-use ha_lab_engine::scenario::{Action, ActionError, Scenario, Target};
+use ha_lab_engine::scenario::{Action, ActionError, Scenario};
 use ha_lab_study::Summary;
-use ha_lab_study::failover::victim;
-use ha_lab_study::kill::{FaultResult, Probe, faults, inject_all};
+use ha_lab_study::kill::{FaultResult, Probe, Victim, faults, inject_all};
 use ha_lab_text as i18n;
 use serde_json::json;
 
@@ -21,6 +20,26 @@ use crate::{progress, values};
 
 /// The default fault: `kill -9`.
 const KILL: &str = "process_crash";
+/// The faults whose `_crash` may be left out. Only `service` differs from the action with the long name.
+const SHORT_NAMES: [&str; 3] = ["process", "service", "machine"];
+
+/// The values of `--on`.
+#[derive(Clone, Copy, clap::ValueEnum)]
+enum On {
+    Master,
+    Vip,
+    Backend,
+}
+
+impl From<On> for Victim {
+    fn from(on: On) -> Self {
+        match on {
+            On::Master => Self::Master,
+            On::Vip => Self::VipHolder,
+            On::Backend => Self::Backend,
+        }
+    }
+}
 
 /// Kill the master's process in many runs, and measure how long writes fail
 ///
@@ -28,13 +47,20 @@ const KILL: &str = "process_crash";
 /// successful write, as you would measure it on a real system. The clients only attempt a new write every few milliseconds, and the
 /// scenario's own faults are left out. With several shards, only writes to the killed worker's first shard count. If the master keeps
 /// serving for a while, as it may in a graceful shutdown, the clock starts at its last successful write.
+///
+/// Without a master, the fault hits the machine that holds keepalived's virtual IP, or else a load balancer's first backend. The other
+/// backends keep serving, so the result for a backend is how long some requests fail or are delayed by more than 0.5 s.
 #[derive(clap::Args)]
 pub struct Args {
     #[arg(help = SCENARIO_HELP)]
     scenario: String,
-    /// The fault to inject: any fault of the scenario format that only needs a target, such as `stop`, `freeze` or `machine_crash`
-    #[arg(long, value_name = "ACTION", default_value = KILL)]
+    /// The fault: `process` (kill -9), `service` (only PostgreSQL under Patroni, or the program beside keepalived), `machine` (it goes
+    /// silent), `freeze` (SIGSTOP), `stop` (SIGTERM), or any other fault of the scenario format that only needs a target
+    #[arg(long, value_name = "FAULT", default_value = "process")]
     fault: String,
+    /// The machine that fails [default: the first of these that the system has]
+    #[arg(long, value_name = "ROLE", ignore_case = true)]
+    on: Option<On>,
     /// Number of runs, from 1 to 1000000
     #[arg(long, value_name = "N", value_parser = values::runs, default_value_t = 200)]
     runs: u64,
@@ -75,17 +101,86 @@ fn probe(args: &Args, scenario: &Scenario) -> Probe {
     probe
 }
 
-/// Returns the fault with this name, and the name as the scenario format spells it.
-fn fault(text: &str, on: Target) -> Result<(String, Action), Error> {
-    let (available, wanted) = (faults(on), text.to_lowercase().replace('-', "_"));
-    available.iter().find(|(name, _)| *name == wanted).cloned().ok_or_else(|| {
-        let names: Vec<&str> = available.iter().map(|(name, _)| name.as_str()).collect();
+/// Returns the roles that the fault may hit, the default first, or the reason why there is none.
+fn victims(on: Option<On>, scenario: &Scenario) -> Result<Vec<Victim>, String> {
+    let mut victims = on.map_or(Victim::ALL.to_vec(), |on| vec![on.into()]);
+    victims.retain(|victim| victim.target(scenario).is_some());
+    if !victims.is_empty() {
+        return Ok(victims);
+    }
+    let reason = match on {
+        Some(On::Vip) => pick(
+            "--on vip needs keepalived in front of load balancers or proxies.",
+            "--on vip 要求负载均衡器或代理前面有 keepalived。",
+        ),
+        Some(On::Backend) => {
+            pick("--on backend needs a load balancer with backends.", "--on backend 要求系统中有负载均衡器及其后端。")
+        }
+        _ => {
+            pick("there is no master, or no node that could take over from it.", "没有主节点，或者没有可以接管的节点。")
+        }
+    };
+    Err(reworded(scenario, reason))
+}
+
+/// Returns the victim, the fault's name as the scenario format spells it, and the fault.
+fn fault(args: &Args, scenario: &Scenario, name: &str) -> Result<(Victim, String, Action), Error> {
+    let refuse = |reason: String| Error::Usage(tr!("{name}: {reason}", "{name}：{reason}"));
+    let victims = victims(args.on, scenario).map_err(refuse)?;
+    let text = &args.fault;
+    let mut wanted = text.to_lowercase().replace('-', "_");
+    let available = |victim: Victim| victim.target(scenario).map(faults).unwrap_or_default();
+    if wanted == "service" {
+        let found = victims.iter().find_map(|victim| {
+            let crash = victim.service_crash(scenario)?;
+            available(*victim).into_iter().find(|(_, action)| *action == crash).map(|(name, _)| (*victim, name, crash))
+        });
+        return found.ok_or_else(|| {
+            refuse(tr!(
+                "--fault service doesn't apply here. It kills a program under an agent, such as PostgreSQL under Patroni, or one \
+                 that keepalived tracks, such as nginx. Use --fault process.",
+                "--fault service 在这里不适用。它只终止由代理程序管理的进程（如 Patroni 管理的 PostgreSQL），\
+                 或 keepalived 检测的进程（如 nginx）。请改用 --fault process。"
+            ))
+        });
+    }
+    if SHORT_NAMES.contains(&wanted.as_str()) {
+        wanted += "_crash";
+    }
+    let available = available(victims[0]);
+    let found = available.iter().find(|(name, _)| *name == wanted).cloned();
+    found.map(|(name, action)| (victims[0], name, action)).ok_or_else(|| {
+        let names: Vec<&str> = available.iter().map(|(name, _)| name.as_str()).chain(SHORT_NAMES).collect();
         Error::Usage(tr!(
             "--fault: found '{text}'; expected one of {}.",
             "--fault：实际为“{text}”；应为以下之一：{}。",
             names.join(", ")
         ))
     })
+}
+
+/// Returns what was done in the runs, and the label of their result.
+fn headings(victim: Victim, fault: &str, count: usize, scenario: &Scenario) -> (String, &'static str) {
+    match victim {
+        Victim::VipHolder => (
+            tr!(
+                "{count} runs with {fault} on the holder of the virtual IP",
+                "对持有虚拟 IP 的机器注入 {fault} 故障 {count} 次"
+            ),
+            pick("until a reply", "请求恢复耗时"),
+        ),
+        Victim::Backend => (
+            tr!("{count} runs with {fault} on one backend", "对一台后端注入 {fault} 故障 {count} 次"),
+            pick("affected for", "请求受影响时长"),
+        ),
+        _ => {
+            let what = match fault {
+                KILL => tr!("{count} kills of the master's process", "杀死主节点进程 {count} 次"),
+                other => tr!("{count} runs with {other} on the master", "对主节点注入 {other} 故障 {count} 次"),
+            };
+            (reworded(scenario, &what), pick("until a write", "写入恢复耗时"))
+        }
+    }
 }
 
 /// Returns the runs in which the fault could be injected, and reports the others.
@@ -111,17 +206,10 @@ pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
     let probe = probe(args, &scenario);
     let first_seed = args.seed.unwrap_or(scenario.seed);
     let cores = progress::cores();
-    let Some(on) = victim(&scenario) else {
-        let reason = pick(
-            "there is no master, or no node that could take over from it.",
-            "没有主节点，或者没有可以接管的节点。",
-        );
-        return Err(Error::Usage(tr!("{name}: {}", "{name}：{}", reworded(&scenario, reason))));
-    };
-    let (fault_name, fault) = fault(&args.fault, on)?;
+    let (victim, fault_name, fault) = fault(args, &scenario, &name)?;
     let kills = |runs: u64| tr!("{runs} kills", "{runs} 次故障注入");
     let (runs, is_stopped) = progress::track(&kills(args.runs), |progress| {
-        let runs = inject_all(&scenario, &fault, probe, first_seed..first_seed + args.runs, cores, progress);
+        let runs = inject_all(&scenario, victim, &fault, probe, first_seed..first_seed + args.runs, cores, progress);
         (runs, progress.is_stopped())
     });
     let code = if is_stopped { progress::finish(runs.len() as u64, args.runs, kills) } else { ExitCode::SUCCESS };
@@ -142,6 +230,7 @@ pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
             "engine_version": env!("CARGO_PKG_VERSION"),
             "scenario": name,
             "fault": fault_name,
+            "on": victim.target(&scenario),
             "seed": first_seed,
             "runs": killed.iter().map(|run| json!({
                 "seed": run.seed,
@@ -153,12 +242,7 @@ pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
         preset_report.add_to(&mut json);
         write_json(out, &json)?;
     } else {
-        let count = killed.len();
-        let what = match fault_name.as_str() {
-            KILL => tr!("{count} kills of the master's process", "杀死主节点进程 {count} 次"),
-            other => tr!("{count} runs with {other} on the master", "对主节点注入 {other} 故障 {count} 次"),
-        };
-        let what = reworded(&scenario, &what);
+        let (what, label) = headings(victim, &fault_name, killed.len(), &scenario);
         writeln!(
             out,
             "{}",
@@ -168,7 +252,7 @@ pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
         if open > 0 {
             row(out, pick("never back", "未恢复"), &tr!("{open}, not counted below", "{open} 次，未计入下面的统计"))?;
         }
-        print_summary(pick("until a write", "写入恢复耗时"), summary.as_ref(), out)?;
+        print_summary(label, summary.as_ref(), out)?;
         preset_report.print(out)?;
     }
     Ok(code)

@@ -1,0 +1,46 @@
+//! Chooses the machine that gets the fault.
+
+use ha_lab_engine::scenario::{Action, Scenario, Target};
+
+use crate::failover;
+
+/// The role of the machine that gets the fault.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Victim {
+    /// The master or leader.
+    Master,
+    /// The machine to which keepalived gives the virtual IP.
+    VipHolder,
+    /// The first backend of a load balancer.
+    Backend,
+}
+
+impl Victim {
+    /// All roles. The first that a system has is its default.
+    pub const ALL: [Self; 3] = [Self::Master, Self::VipHolder, Self::Backend];
+
+    /// Returns the machine with this role, or `None` if the system has none.
+    pub fn target(self, scenario: &Scenario) -> Option<Target> {
+        let layout = scenario.layout();
+        match self {
+            Self::Master => failover::victim(scenario),
+            Self::VipHolder => {
+                let (vrrp, machines) = (scenario.ingress.as_ref()?.vrrp()?, layout.entry_points());
+                Some(Target::of(&layout, *machines.get(vrrp.first_master(machines.len()))?))
+            }
+            Self::Backend if layout.is_pool() => Some(Target::Node(0)),
+            Self::Backend => (!layout.service.load_balancers.is_empty()).then_some(Target::App(0)),
+        }
+    }
+
+    /// Returns the fault that kills only the program under an agent or beside keepalived, or `None` if this machine has neither.
+    pub fn service_crash(self, scenario: &Scenario) -> Option<Action> {
+        let on = self.target(scenario)?;
+        match self {
+            Self::Master => scenario.config(0).agent().map(|_| Action::DatabaseCrash { on }),
+            Self::VipHolder => Some(Action::ServiceCrash { on }),
+            Self::Backend => None,
+        }
+    }
+}

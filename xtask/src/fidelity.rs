@@ -1,0 +1,25 @@
+//! `./dev fidelity`: compares `halab`'s predictions with the real programs, by running `tools/fidelity`.
+
+use anyhow::Result;
+
+use crate::cmd::{Run as _, cmd};
+use crate::{paths, system};
+
+/// The folder of the Python program.
+pub const FOLDER: &str = "tools/fidelity";
+
+/// Checks the arguments and the machine before it builds `halab`, and then measures.
+pub fn run(args: &[&str]) -> Result<()> {
+    system::require_python()?;
+    let measure = || {
+        let mut command = cmd(&format!("python3 -B {FOLDER}/main.py"));
+        command.args(args).env("HALAB", paths::program(&paths::target().join("checked"), "halab"));
+        command
+    };
+    measure().arg("--check").run()?;
+    if args.iter().any(|arg| matches!(*arg, "--help" | "-h" | "--check")) {
+        return Ok(());
+    }
+    cmd("cargo build --locked --profile checked --bin halab").run()?;
+    measure().run()
+}
