@@ -277,12 +277,15 @@ fn a_fault_has_a_short_name() {
 
 #[test]
 fn a_backends_fault_affects_requests_until_the_health_checks_find_it() {
+    let file = |name, text: &str| file(name, text).display().to_string();
     let pool = |name, settings| file(name, &format!("pool: {{ product: haproxy, inter: 1s, fall: 3, {settings} }}"));
     let plain = pool("failover-pool.yaml", "retries: 0");
     assert!((1_900..3_100).contains(&failover_ms(&[&plain])), "three checks have to fail");
     let redispatch = pool("failover-redispatch.yaml", "redispatch: true");
     assert_eq!(failover_ms(&[&redispatch]), 0, "a refused request goes to another backend at once");
     assert!(failover_ms(&[&redispatch, "--fault", "freeze"]) > 3_000, "a frozen backend doesn't refuse");
+    let nginx = file("failover-nginx.yaml", "pool: { product: nginx, proxy_read_timeout: 1s }");
+    assert!((900..1_500).contains(&failover_ms(&[&nginx, "--fault", "freeze"])), "the first timeout ejects it");
     assert!(prints(&["failover", &plain, "--runs", "1"]).contains("affected for"));
     assert!(refuses(&["failover", &plain, "--fault", "service"]).contains("doesn't apply"));
     assert!(refuses(&["failover", &plain, "--on", "vip"]).contains("needs keepalived"));
@@ -291,7 +294,8 @@ fn a_backends_fault_affects_requests_until_the_health_checks_find_it() {
 #[test]
 fn a_fault_can_hit_each_tier_of_a_service() {
     let front = "keepalived: { priority: 100 150, interval: 2, fall: 2 }\nload_balancers: { product: nginx, nodes: 2 }\napp: { nodes: 2 }";
-    let service = file("failover-service.yaml", &format!("{front}\ndatabase: {{ product: etcd }}"));
+    let service =
+        file("failover-service.yaml", &format!("{front}\ndatabase: {{ product: etcd }}")).display().to_string();
     let ms = |options: &[&str]| failover_ms(&[&[service.as_str(), "--every", "50ms"], options].concat());
     assert!((900..2_500).contains(&ms(&[])), "the default is the leader");
     assert!((2_500..3_800).contains(&ms(&["--on", "vip"])), "the backup misses three advertisements");

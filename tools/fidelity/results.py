@@ -13,7 +13,7 @@ from experiment import Experiment
 from network import CONFIGS
 
 DATA = CONFIGS.with_name("imported")
-SIMULATED_RUNS = 200
+SIMULATED_RUNS = 100
 HEADER = "| system | fault | runs | measured | 95 % interval | predicted | error |\n" + "| --- " * 7 + "|"
 
 

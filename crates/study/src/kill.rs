@@ -166,7 +166,10 @@ fn inject(
     let mut probed = without_faults(scenario);
     probed.clients.canary_us = Some(probe.every_us);
     probed.clients.timeout_us = probe.timeout_us;
-    probed.clients.mean_gap_us = None;
+    // Passive health checks count only the users' requests, so a backend's fault needs the scenario's own traffic.
+    if role != Victim::Backend {
+        probed.clients.mean_gap_us = None;
+    }
     let at_us = crash_at_us(seed);
     let mut run = Run::new(&probed, seed);
     if role != Victim::Master {

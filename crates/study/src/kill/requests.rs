@@ -1,4 +1,4 @@
-//! Times the fault of a machine that holds no data, from the clients' requests alone.
+//! Times the fault of a machine that holds no data, from the clients' probe requests alone.
 //!
 //! A request is *affected* if it fails, or takes [`SLOW_US`] longer than any before the fault. The incident is over after
 //! [`QUIET_US`] without an affected request. Later ones don't count, such as nginx's single trial after each `fail_timeout`.
@@ -17,7 +17,7 @@ const QUIET_US: Micros = 1_000_000;
 /// With infrequent probes, the quiet time is this many intervals, so that every backend gets some.
 const QUIET_PROBES: u64 = 50;
 
-/// Follows the clients' requests, before and after the fault.
+/// Follows the probes, before and after the fault.
 #[derive(Default)]
 pub(super) struct RequestLog {
     /// When each unfinished request was sent, by its client group and ordinal.
@@ -70,10 +70,10 @@ impl Sink<Ha> for RequestLog {
     fn event(&mut self, at: SimTime, _: u64, event: &Event<Ha>) {
         let Event::Note { note, .. } = event else { return };
         match *note {
-            Note::Issued { id, .. } => {
+            Note::Issued { id, .. } if id.canary => {
                 self.pending.insert((id.site, id.ordinal), at.us());
             }
-            Note::Finished { id, outcome, .. } => {
+            Note::Finished { id, outcome, .. } if id.canary => {
                 if let Some(sent_us) = self.pending.remove(&(id.site, id.ordinal)) {
                     self.finished(sent_us, at.us(), outcome == Outcome::Done);
                 }

@@ -49,7 +49,8 @@ impl From<On> for Victim {
 /// serving for a while, as it may in a graceful shutdown, the clock starts at its last successful write.
 ///
 /// Without a master, the fault hits the machine that holds keepalived's virtual IP, or else a load balancer's first backend. The other
-/// backends keep serving, so the result for a backend is how long some requests fail or are delayed by more than 0.5 s.
+/// backends keep serving, so the result for a backend is how long some requests fail or are delayed by more than 0.5 s. The scenario's
+/// own traffic continues in that case, because passive health checks depend on it.
 #[derive(clap::Args)]
 pub struct Args {
     #[arg(help = SCENARIO_HELP)]
