@@ -1,5 +1,6 @@
 //! Texts for the review of an imported configuration.
 
+use ha_lab_engine::scenario::Action;
 use ha_lab_import::review::{Edit, Finding, LAG_S, Topic, WRITES_PER_SECOND};
 use ha_lab_study::faults::FaultRun;
 
@@ -17,7 +18,9 @@ texts! {
     before: "As configured", "当前配置";
     after: "With the change", "修改之后";
     watch: "Watch the run", "观看运行";
-    method: "Each finding compares two simulated runs with the same fault and seed. It is listed only if the change helps with most seeds.", "每个问题都对比两次模拟运行，二者的故障和随机种子相同。只有修改在多数种子下都有效，才会列出。";
+    method: "Each finding compares two simulated runs with the same fault and seed. \
+             It is listed only if the change helps with most seeds.",
+            "每个问题都对比两次模拟运行，二者的故障和随机种子相同。只有修改在多数种子下都有效，才会列出。";
 }
 
 impl Lang {
@@ -41,6 +44,11 @@ pub fn title(lang: Lang, finding: &Finding) -> String {
     let ([before, after], product) = (&finding.runs, product(finding));
     let lost = count(before.lost_writes);
     match finding.experiment.topic {
+        Topic::Timeout(timeout) if matches!(finding.experiment.fault, Action::Freeze { .. }) => say!(
+            lang,
+            "Requests to a frozen server wait for {product}'s {timeout}",
+            "发往冻结服务器的请求要等到 {product} 的 {timeout} 超时"
+        ),
         Topic::Timeout(timeout) if 2 * after.downtime_us < before.downtime_us => {
             say!(lang, "Most of the outage is {product}'s {timeout}", "停机时间主要花在 {product} 的 {timeout} 上")
         }
@@ -52,8 +60,8 @@ pub fn title(lang: Lang, finding: &Finding) -> String {
         }
         Topic::IsolatedMaster => say!(
             lang,
-            "A master that is cut off keeps accepting writes, and loses about {lost}",
-            "主节点被隔离后仍接受写入，会丢失约 {lost} 条"
+            "Asynchronous replication loses about {lost} writes when the master is cut off",
+            "主节点被隔离时，异步复制会丢失约 {lost} 条写入"
         ),
         Topic::NoFailsafe => say!(
             lang,
@@ -134,14 +142,15 @@ pub fn experiment(lang: Lang, finding: &Finding, names: &Names) -> String {
     match experiment.topic {
         Topic::AsyncReplication => say!(
             lang,
-            "The primary crashes while its replicas are {LAG_S} s behind. The lab assumes this lag, and {WRITES_PER_SECOND} writes a second.",
+            "The primary crashes while its replicas are {LAG_S} s behind. \
+             The lab assumes this lag, and {WRITES_PER_SECOND} writes a second.",
             "从库落后 {LAG_S} 秒时主库宕机。这一延迟和每秒 {WRITES_PER_SECOND} 次写入都是实验的假设。"
         ),
         Topic::IsolatedMaster => say!(
             lang,
-            "For {seconds} s, the master can reach its clients, but no replica or Sentinel. Replication is asynchronous, so it \
-             still acknowledges writes. The lab assumes {WRITES_PER_SECOND} writes a second.",
-            "主节点与从节点、哨兵断开 {seconds} 秒，但客户端仍能访问它。由于是异步复制，它会照常确认写入。实验假设每秒 {WRITES_PER_SECOND} 次写入。"
+            "For {seconds} s, the master can reach its clients, but no replica or Sentinel. It keeps \
+             acknowledging writes. The lab assumes {WRITES_PER_SECOND} writes a second.",
+            "主节点与从节点、哨兵断开 {seconds} 秒，但客户端仍能访问它。它会照常确认写入。实验假设每秒 {WRITES_PER_SECOND} 次写入。"
         ),
         Topic::NoFailsafe => say!(
             lang,
@@ -157,13 +166,28 @@ pub fn experiment(lang: Lang, finding: &Finding, names: &Names) -> String {
         Topic::NopreemptIgnored => {
             say!(lang, "{subject} crashes, and restarts {seconds} s later.", "{subject} 宕机，{seconds} 秒后重启。")
         }
+        Topic::SmallWeight | Topic::WeightWithoutPreemption | Topic::NoTrackedScript => say!(
+            lang,
+            "The load balancer's process on {subject} crashes, and keepalived keeps running.",
+            "{subject} 上的负载均衡进程崩溃，keepalived 仍在运行。"
+        ),
+        Topic::NoRedispatch => say!(
+            lang,
+            "The process on {subject} crashes, so connections to it are refused.",
+            "{subject} 上的进程崩溃，连接被拒绝。"
+        ),
+        Topic::LoneBalancer => {
+            say!(lang, "The load balancer's machine, {subject}, crashes.", "负载均衡器所在的机器 {subject} 宕机。")
+        }
         _ => say!(lang, "{failure}.", "{failure}。"),
     }
 }
 
 /// Says what happened in one of a finding's runs.
 pub fn result(lang: Lang, finding: &Finding, run: &FaultRun) -> String {
-    let (outcome, downtime) = (faults::outcome(lang, run), duration(lang, run.downtime_us));
+    let outcome = faults::outcome(lang, run);
+    let downtime =
+        if run.downtime_us == 0 { words!(lang, "0 s", "0 秒").into() } else { duration(lang, run.downtime_us) };
     let (lost, moves) = (count(run.lost_writes), run.takeovers);
     if finding.experiment.topic.counts_lost_writes() {
         say!(
@@ -188,7 +212,16 @@ pub fn result(lang: Lang, finding: &Finding, run: &FaultRun) -> String {
 pub fn edit(lang: Lang, finding: &Finding, edit: &Edit) -> (String, Option<String>) {
     let product = product(finding);
     match edit {
-        Edit::Set(place, line) => (say!(lang, "In {place}, set", "将 {place} 的设置改为"), Some(line.clone())),
+        Edit::Set(place, line) => {
+            let text = match (finding.experiment.product.name.as_str(), finding.experiment.topic) {
+                ("haproxy", Topic::Timeout(_)) => {
+                    say!(lang, "In {place}, for every server, set", "在 {place} 处，将每台服务器都改为")
+                }
+                ("haproxy" | "nginx" | "patroni", _) => say!(lang, "In {place}, set", "将 {place} 的设置改为"),
+                _ => say!(lang, "In {place}, and on the other nodes too, set", "将 {place} 及其他节点的设置改为"),
+            };
+            (text, Some(line.clone()))
+        }
         Edit::Add { file, section, line } => {
             let text = match section {
                 None => say!(lang, "In {file}, add", "在 {file} 中添加"),
@@ -207,14 +240,14 @@ pub fn edit(lang: Lang, finding: &Finding, edit: &Edit) -> (String, Option<Strin
                 Topic::LoneServer => say!(lang, "Run {machines} servers", "部署 {machines} 台服务器"),
                 _ => say!(lang, "Run {machines} members", "部署 {machines} 个成员"),
             };
-            let listed = |place| say!(lang, "{text}, and list them at {place}", "{text}，并在 {place} 处列出");
-            (place.as_ref().map_or_else(|| text.clone(), listed), None)
+            let listed = |place| say!(lang, "{text}, and list them at {place}.", "{text}，并在 {place} 处列出。");
+            (place.as_ref().map_or_else(|| say!(lang, "{text}.", "{text}。"), listed), None)
         }
         Edit::SecondBalancer => (
             say!(
                 lang,
-                "Run a second {product}, and share a VIP between the two with keepalived",
-                "再部署一台 {product}，用 keepalived 让两台共用一个 VIP"
+                "Run a second {product}, and share a VIP between the two with keepalived.",
+                "再部署一台 {product}，用 keepalived 让两台共用一个 VIP。"
             ),
             None,
         ),

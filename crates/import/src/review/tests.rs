@@ -8,7 +8,8 @@ use ha_lab_systems::measure::MetricsRecorder;
 use super::*;
 use crate::{File, Options, import};
 
-const PATRONI: &str = "scope: db\nrestapi:\n  listen: 0.0.0.0:8008\netcd3:\n  hosts: e1:2379,e2:2379,e3:2379\nbootstrap:\n  dcs:\n    ttl: 30\n    \
+const PATRONI: &str = "scope: db\nrestapi:\n  listen: 0.0.0.0:8008\netcd3:\n  hosts: e1:2379,e2:2379,e3:2379\n\
+                       bootstrap:\n  dcs:\n    ttl: 30\n    \
                        failsafe_mode: false\n    synchronous_mode: false\npostgresql:\n  data_dir: /data\n";
 const SENTINEL: &str = "sentinel monitor m r1 6379 2\nsentinel down-after-milliseconds m 8000\n\
                         sentinel known-sentinel m s2 26379 bb\nsentinel known-sentinel m s3 26379 cc\n";
@@ -17,7 +18,8 @@ const KEEPALIVED: &str = "vrrp_script up {\nscript \"killall -0 nginx\"\nweight 
                           virtual_router_id 7\npriority 100\nadvert_int 1\ntrack_script {\nup\n}\n}\n";
 const HAPROXY: &str = "defaults\n timeout connect 500ms\n timeout server 1s\nbackend web\n balance roundrobin\n \
                        server a a:80 check inter 5s fall 3\n server b b:80 check inter 5s fall 3\n";
-const NGINX: &str = "upstream web {\nserver a;\nserver b;\n}\nserver {\nlocation / {\nproxy_pass http://web;\nproxy_connect_timeout 60s;\n}\n}\n";
+const NGINX: &str = "upstream web {\nserver a;\nserver b;\n}\nserver {\nlocation / {\n\
+                     proxy_pass http://web;\nproxy_connect_timeout 60s;\n}\n}\n";
 
 /// Runs only the experiments on one topic.
 fn find(files: &[&str], topic: Topic) -> Option<Finding> {

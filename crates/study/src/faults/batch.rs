@@ -58,16 +58,19 @@ impl Batch {
         Self { follow_ups, ..self }
     }
 
-    /// Returns the time from the fault to its last follow-up.
-    fn last_action_us(&self) -> Micros {
-        self.follow_ups.iter().map(FollowUp::after_us).max().unwrap_or(0)
+    /// Returns how much longer a run lasts because of its follow-ups.
+    fn extension_us(&self) -> Micros {
+        // A restarted machine boots and rejoins before it can take over, without any request failing meanwhile.
+        let rejoin_us =
+            |action: &Action| if matches!(action, Action::Restart { .. }) { self.window.timeout_us / 2 } else { 0 };
+        self.follow_ups.iter().map(|next| next.after_us() + rejoin_us(&next.action)).max().unwrap_or(0)
     }
 
     /// Simulates one more second, and returns the results once all are known.
     pub fn go_on(&mut self) -> Option<Vec<FaultRun>> {
         let Some(mut trial) = self.current.take() else {
             let Some(fault) = self.faults.pop() else { return Some(std::mem::take(&mut self.measured)) };
-            let shortest_us = self.last_action_us() + self.window.shortest_us(&self.scenario, &fault);
+            let shortest_us = self.extension_us() + self.window.shortest_us(&self.scenario, &fault);
             self.current = self.warm.with_fault(&fault).ok().map(|watch| Trial { fault, watch, shortest_us });
             return None;
         };
@@ -109,7 +112,7 @@ impl Batch {
         let is_up = recent.failing_ppm() <= tolerated_ppm(usual);
         let is_slow = recent.mean_latency_us() > 2 * usual.mean_latency_us() + SLOWER_US;
         let is_settled = is_up && !is_slow && watched_us >= quiet_us.max(*shortest_us);
-        if !is_settled && watched_us < self.last_action_us() + self.window.timeout_us {
+        if !is_settled && watched_us < self.extension_us() + self.window.timeout_us {
             return None;
         }
         let outcome = match () {
