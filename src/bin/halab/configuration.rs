@@ -10,7 +10,7 @@ use crate::language::{lang, tr};
 
 /// Imports files, with an error in the user's language.
 pub fn read(files: &[File], options: &Options) -> Result<Import, Error> {
-    import(files, options).map_err(|error| Error::Usage(i18n::error(lang(), &error)))
+    import(files, options).map_err(|error| Error::Import(i18n::error(lang(), &error)))
 }
 
 /// Returns the scenario in YAML if the text is a configuration file, and otherwise the text itself.

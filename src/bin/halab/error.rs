@@ -41,6 +41,9 @@ pub enum Error {
     Serve(String),
     #[error("{0}")]
     Book(String),
+    /// Configuration files can't be imported.
+    #[error("{0}")]
+    Import(String),
     /// A figure or a clip can't be drawn.
     #[error("{0}")]
     Picture(String),

@@ -7,10 +7,10 @@ use super::counts::{count, range_of};
 use super::roles::Roles;
 use super::settings::{Settings, Table};
 use super::{Writer, block};
-use crate::ImportError;
 use crate::names::is_usable;
 use crate::part::{Machines, Part, table};
 use crate::report::{CountSource, NodeCount, Note};
+use crate::{DatabaseNote, ImportError};
 
 /// The settings of HAProxy that a database's proxy has: each with its name in Patroni's table, and its option of `router.proxy`.
 const PROXY_SETTINGS: [(&str, &str, &str); 5] = [
@@ -108,6 +108,7 @@ impl Writer {
                 patroni.given.retain(|given| given.name != "etcd_members");
                 patroni.set("etcd_members", &members.count.to_string(), place.clone());
             }
+            patroni.notes.retain(|note| !matches!(note, Note::Database(DatabaseNote::OneEndpoint(_))));
             self.name_others(&dcs.nodes, number(patroni, "etcd_members").unwrap_or(0).min(members.count), "M", "etcd");
         }
         if dcs.product != table("etcd") {

@@ -78,12 +78,17 @@ fn problem(lang: Lang, problem: &Problem) -> String {
             say!(lang, "This directive doesn't end with a semicolon.", "这条指令末尾缺少分号。")
         }
         Problem::Yaml(kind) => mistake::syntax(lang, kind),
+        Problem::NothingToSimulate(product) if !product.is_load_balancer() => say!(
+            lang,
+            "There is no vrrp_instance to simulate. If it is in an included file, add that file.",
+            "配置里没有可模拟的 vrrp_instance。如果它在被包含的文件里，请一并导入。"
+        ),
         Problem::NothingToSimulate(product) => {
             let title = &product.title;
             say!(
                 lang,
-                "This {title} configuration has no backends or VRRP instance to simulate. If they are in an included file, add that file.",
-                "这份 {title} 配置里没有可模拟的后端或 VRRP 实例。如果它们在被包含的文件里，请一并导入。"
+                "This {title} configuration has no backends to simulate. If they are in an included file, add that file.",
+                "这份 {title} 配置里没有可模拟的后端。如果它们在被包含的文件里，请一并导入。"
             )
         }
         Problem::NoSuchSection(name, known) if known.is_empty() => {
