@@ -92,6 +92,7 @@ pub mod gist;
 pub mod guide;
 pub mod homework;
 pub mod import;
+pub mod import_dialog;
 mod invariant;
 mod labels;
 pub mod lesson;

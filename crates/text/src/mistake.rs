@@ -33,6 +33,11 @@ pub fn mistake(lang: Lang, kind: &MistakeKind) -> String {
             "This is not a scenario. Start with a line such as “database: patroni”.",
             "这不是场景描述。可以从“database: patroni”这样的一行开始写。"
         ),
+        MistakeKind::ConfigFile { title, product: Some("patroni" | "etcd") } => say!(
+            lang,
+            "This looks like {title}'s own configuration file, not a scenario. To import it, drop it on the page or run “halab import”.",
+            "这像是 {title} 自己的配置文件，不是场景。要导入它，请把文件拖到页面上，或运行“halab import”。"
+        ),
         MistakeKind::ConfigFile { title, product: Some(product) } => say!(
             lang,
             "This looks like {title}'s own configuration file, not a scenario. Write “database:”, indent “product: {product}” below \

@@ -14,6 +14,7 @@ fn fixed_texts_are_well_formed() {
         edit::EditTexts::ALL,
         build::BuildTexts::ALL,
         text_view::TextViewTexts::ALL,
+        import_dialog::ImportDialogTexts::ALL,
         products::ProductTexts::ALL,
         by_hand::ByHandTexts::ALL,
         YearsTexts::ALL,

@@ -1,6 +1,6 @@
 //! Applying effects.
 
-use ha_lab_engine::scenario::{parse, presets};
+use ha_lab_engine::scenario::{Scenario, parse, presets};
 
 use super::App;
 use crate::browser::{self, Storage};
@@ -46,6 +46,7 @@ impl<const FULL: bool> App<FULL> {
             Effect::Redo => lab.redo(),
 
             Effect::Load(scenario) => self.navigate(|lab| lab.load(*scenario)),
+            Effect::LoadUndoably(scenario, title) => self.load_undoably(*scenario, title),
             Effect::LoadBuiltin(index) => {
                 if let Some(scenario) = presets().get(index).and_then(|builtin| parse(builtin.json).ok()) {
                     self.navigate(|lab| lab.load(scenario));
@@ -141,6 +142,15 @@ impl<const FULL: bool> App<FULL> {
         if self.lab.page != Page::Lab {
             browser::set_hash(Page::Lab.hash());
         }
+    }
+
+    #[inline(never)]
+    fn load_undoably(&mut self, scenario: Scenario, title: &str) {
+        let dialog = self.lab.dialog;
+        self.navigate(|lab| {
+            lab.dialog = dialog;
+            lab.load_undoably(scenario, title);
+        });
     }
 
     fn store(&mut self, name: &str, value: &str) {

@@ -4,9 +4,21 @@ use ha_lab_typed::{Found, NoText, table_text_of, text_of};
 use js_sys::Uint8Array;
 use wasm_bindgen::closure::Closure;
 use wasm_bindgen::{JsCast as _, JsValue};
-use web_sys::{FileReader, HtmlElement, TextDecoder, TextDecoderOptions};
+use web_sys::{FileList, FileReader, HtmlElement, HtmlInputElement, TextDecoder, TextDecoderOptions};
 
 use super::{document, window};
+
+/// Returns the files of a list.
+pub fn files_of(list: &FileList) -> Vec<web_sys::File> {
+    (0..list.length()).filter_map(|index| list.get(index)).collect()
+}
+
+/// Returns the files that the user chose, and clears the input so that they can open the same file again after editing it.
+pub fn take_files(input: &HtmlInputElement) -> Vec<web_sys::File> {
+    let files = input.files().as_ref().map(files_of).unwrap_or_default();
+    input.set_value("");
+    files
+}
 
 /// Reads at most `max_bytes` of a file, and passes the decoded text to the callback.
 pub fn read_text(file: &web_sys::File, max_bytes: usize, callback: impl FnOnce(Result<String, NoText>) + 'static) {

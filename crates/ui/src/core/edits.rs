@@ -1,6 +1,7 @@
 //! Edits of the scenario on the stage, with undo and redo, and following the machines that a run adds.
 
-use ha_lab_engine::scenario::Action;
+use ha_lab_engine::player::Session;
+use ha_lab_engine::scenario::{Action, Scenario};
 use ha_lab_sim::SimTime;
 use ha_lab_text::{self as i18n, Names};
 use ha_lab_view::edit::{Change, Edit};
@@ -15,6 +16,16 @@ const MAX_EDITS: usize = 50;
 pub(super) struct Edits {
     done: Vec<Record>,
     undone: Vec<Record>,
+}
+
+impl Edits {
+    fn push(&mut self, record: Record) {
+        self.undone.clear();
+        if self.done.len() == MAX_EDITS {
+            self.done.remove(0);
+        }
+        self.done.push(record);
+    }
 }
 
 struct Record {
@@ -37,14 +48,19 @@ impl Lab {
         let record = self.apply_change(change, title);
         // A replay is there to be watched.
         self.pace.playing |= self.destination() < now;
-        self.edits.undone.clear();
-        if self.edits.done.len() == MAX_EDITS {
-            self.edits.done.remove(0);
-        }
-        self.edits.done.push(record);
+        self.edits.push(record);
         if !notice.is_empty() {
             self.notify(notice);
         }
+    }
+
+    /// Starts a scenario, and records that as an edit.
+    pub fn load_undoably(&mut self, scenario: Scenario, title: &str) {
+        let previous = Session { now: self.destination(), ..self.player.session() };
+        let mut edits = std::mem::take(&mut self.edits);
+        self.load(scenario);
+        edits.push(Record { inverse: Change::Run(Box::new(previous)), title: title.to_owned(), after: None });
+        self.edits = edits;
     }
 
     fn apply_change(&mut self, change: Change, title: String) -> Record {
@@ -56,7 +72,7 @@ impl Lab {
                 Change::Names(previous)
             }
             Change::Run(session) => {
-                let previous = ha_lab_engine::player::Session { now: self.destination(), ..self.player.session() };
+                let previous = Session { now: self.destination(), ..self.player.session() };
                 let (pace, edits) = (self.pace.clone(), std::mem::take(&mut self.edits));
                 self.resume(*session);
                 (self.pace, self.edits) = (pace, edits);

@@ -43,6 +43,8 @@ pub enum Effect {
 
     /// Starts a scenario.
     Load(Box<Scenario>),
+    /// Starts a scenario in a way that can be undone, and leaves the dialog open. The text names the step for undo and redo.
+    LoadUndoably(Box<Scenario>, &'static str),
     /// Starts the built-in scenario with this index.
     LoadBuiltin(usize),
     /// Restarts with changed settings, and keeps the user's actions.
@@ -171,6 +173,10 @@ pub enum Event {
     HandInOpened(Rc<HandIn>),
     /// The user opened a scenario in YAML. If it has mistakes, they want to correct them.
     ScenarioTextOpened(Rc<str>),
+    /// The user dropped or chose files that may be a product's configuration.
+    ConfigurationOpened(Rc<[web_sys::File]>),
+    /// The user pasted a product's configuration.
+    ConfigurationPasted(Rc<str>),
     /// A lesson's step shows this model in the calculator.
     ModelShown(CalculatorModel),
     /// The user wants to change the setting at this JSON pointer.

@@ -43,6 +43,8 @@ pub struct Lab {
     pub horizon: Option<SimTime>,
     pub(super) pending_seek: Option<PendingSeek>,
     pub(super) edits: Edits,
+    /// The edits of the suspended run.
+    pub(super) suspended_edits: Edits,
     /// The number of data nodes, and the learners among them, for which the names and the plan were made.
     pub(super) known_nodes: (usize, u8),
     /// Whether this is the lab of a [`Twin`].
@@ -136,6 +138,7 @@ impl Lab {
             horizon: None,
             pending_seek: None,
             edits: Edits::default(),
+            suspended_edits: Edits::default(),
             known_nodes: (config.layout.data.len(), config.layout.learners),
             is_twin: false,
             selected: config.layout.data[0],
@@ -190,7 +193,10 @@ impl Lab {
 
     /// Opens another run. After several excursions in a row, the run from before the first one is kept.
     pub fn start_excursion(&mut self, Excursion { scenario, at, outage }: Excursion) {
-        self.suspended.get_or_insert_with(|| Box::new(self.player.session()));
+        if self.suspended.is_none() {
+            self.suspended = Some(Box::new(self.player.session()));
+            self.suspended_edits = std::mem::take(&mut self.edits);
+        }
         self.replace_run(Player::new(scenario));
         self.pace.playing = false;
         self.player.seek(at);
@@ -202,6 +208,7 @@ impl Lab {
     pub fn end_excursion(&mut self) {
         if let Some(session) = self.suspended.take() {
             self.resume(*session);
+            self.edits = std::mem::take(&mut self.suspended_edits);
             self.notify(self.lang.years().is_back);
         }
     }

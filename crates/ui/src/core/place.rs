@@ -141,6 +141,8 @@ pub enum Dialog {
     Years,
     /// The results of every single failure.
     WeakSpots,
+    /// Configuration files, and their review.
+    Import,
     /// The course, famous outages and lessons.
     Course,
     LessonEditor,

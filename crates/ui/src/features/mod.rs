@@ -11,6 +11,7 @@ mod explain;
 mod faults;
 mod glossary;
 mod help;
+mod import;
 mod inspector;
 mod lessons;
 mod menu;
@@ -73,6 +74,7 @@ pub fn register_rest(features: &mut Registry, lab: &Lab) {
     features.add::<settings::Settings>(lab);
     features.add::<text_view::TextView>(lab);
     features.add::<share::Share>(lab);
+    features.add::<import::Importer>(lab);
     features.add::<help::Help>(lab);
     features.add::<menu::Menus>(lab);
     features.add::<spacetime::Diagram>(lab);

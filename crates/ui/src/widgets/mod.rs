@@ -19,4 +19,5 @@ pub mod status;
 pub mod styles;
 pub mod terms;
 pub mod text;
+pub mod weak_spots;
 pub mod years;

@@ -146,6 +146,13 @@ fn check_accessibility(theme: &str, language: &str) {
     }
     lab.browser.resize(PHONE.width, PHONE.height);
     lab.assert_accessible(&format!("{theme}, {language}, on a phone"));
+    lab.get("scenario-open").click();
+    lab.get("picker-import").click();
+    lab.get("import-example").wait();
+    lab.assert_accessible(&format!("{theme}, {language}, the import without files"));
+    lab.get("import-example").click();
+    crate::import::wait_for_review(&lab);
+    lab.assert_accessible(&format!("{theme}, {language}, the review"));
     lab.close();
 }
 

@@ -57,6 +57,15 @@ fn a_phone_is_wide_enough() {
         lab.get(&format!("kill-{master}")).click();
         lab.wait_until("a standby is promoted", || lab.master_now().is_some_and(|now| now != master));
         lab.assert_fits_the_width();
+        lab.get("scenario-open").click();
+        lab.get("picker-import").click();
+        lab.get("import-example").click();
+        lab.get("weak-spots-row").wait();
+        lab.assert_in_view(&["import-run", "import-save", "close"]);
+        let overflow = lab
+            .browser
+            .eval("const body = document.querySelector('dialog > .body'); return body.scrollWidth - body.clientWidth");
+        assert_eq!(overflow, 0, "the review scrolls sideways");
         lab.close();
     }
 }

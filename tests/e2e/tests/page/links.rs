@@ -19,7 +19,7 @@ pub fn packed(browser: &Browser, snapshot: &Value) -> String {
 }
 
 /// Decodes the snapshot in a link.
-fn unpacked(lab: &Lab, link: &str) -> Value {
+pub fn unpacked(lab: &Lab, link: &str) -> Value {
     let Some((_, payload)) = link.split_once("#m=1.") else { return Value::Null };
     lab.browser.eval_async(&format!(
         "const bytes = new Blob([Uint8Array.from(atob('{}'), letter => letter.charCodeAt())]);

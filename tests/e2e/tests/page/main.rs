@@ -19,6 +19,7 @@ mod first_visit;
 mod guide;
 mod homework;
 mod hosts;
+mod import;
 mod languages;
 mod layout;
 mod lesson_layout;

@@ -1,7 +1,7 @@
 //! The course map, with the reader's progress, and what the last step of a lesson leads to.
 
 use ha_lab_text::{Lang, read_of, solved_of, up_next};
-use ha_lab_view::lesson::{Chapter, CourseProgress, Playback, challenge_key, chapters, either};
+use ha_lab_view::lesson::{CHALLENGES, Chapter, CourseProgress, Playback, challenge_key, chapters, either};
 use yew::{Html, html};
 
 use super::{Lessons, Msg, builtin};
@@ -71,6 +71,10 @@ pub fn ending(state: &Lessons, lab: &Lab, playback: &Playback, link: &Link<Msg>)
     let button = |test_id: &str, text| Button { test_id: test_id.to_owned(), text, ..Button::default() };
     html! {
         <div class="l-ending" data-testid="lesson-ending">
+            if playback.name.as_deref() == Some(CHALLENGES) {
+                { Button { class: "primary", ..button("ending-import", lab.lang.import_dialog().open) }
+                    .html(&link.effects, Effect::Open(Dialog::Import)) }
+            }
             <p>{ next.map_or_else(|| w.the_end.to_owned(), |next| up_next(lab.lang, translated(lab.lang, next.title))) }</p>
             if let Some(Challenge { chapter, step, .. }) = challenge {
                 { button("ending-challenge", w.try_challenge).html(link, Msg::OpenChapter(chapter, step)) }

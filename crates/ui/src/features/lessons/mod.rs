@@ -220,7 +220,13 @@ impl Feature for Lessons {
             Event::HandInOpened(hand_in) => self.open_hand_in(HandIn::clone(hand_in), lab, link),
             Event::LessonChosen(name) => self.handle(Msg::OpenBuiltin(name, 0), lab, link),
             Event::LessonOpened(lesson) => self.open(lab, Lesson::clone(lesson), None, 0),
-            Event::Applying(effect) => self.applying.push(self.baseline(lab, effect)),
+            Event::Applying(effect) => {
+                // The user's own system needs the lab's page, and the lesson's text doesn't describe it.
+                if matches!(**effect, Effect::LoadUndoably(..)) && lab.env.is_lesson {
+                    self.close(lab);
+                }
+                self.applying.push(self.baseline(lab, effect));
+            }
             Event::Applied => {
                 if let Some(baseline) = self.applying.pop().flatten() {
                     self.send_changes(lab, baseline);

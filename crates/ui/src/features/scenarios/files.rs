@@ -10,13 +10,12 @@ use ha_lab_text::{Lang, mistake_with_line, no_text};
 use ha_lab_typed::NoText;
 use ha_lab_view::file_name;
 use serde_json::Value;
-use web_sys::HtmlInputElement;
 use yew::{Callback, Html, TargetCast as _, html};
 
 use super::Msg;
 use crate::browser;
-use crate::core::{Effect, Event, Lab, Link, request};
-use crate::widgets::button::on;
+use crate::core::{Dialog, Effect, Event, Lab, Link, request};
+use crate::widgets::button::{Button, on};
 use crate::widgets::text::problem_item;
 
 /// Why a file can't be opened.
@@ -128,15 +127,7 @@ pub fn errors(lab: &Lab, error: Option<&FileError>, link: &Link<Msg>) -> Html {
 
 pub fn buttons(lab: &Lab, link: &Link<Msg>) -> Html {
     let t = lab.lang.texts();
-    let link = link.clone();
-    let onchange = move |event: yew::Event| {
-        let input: HtmlInputElement = event.target_unchecked_into();
-        if let Some(file) = input.files().and_then(|files| files.get(0)) {
-            read(&file, link.reform(Msg::File));
-        }
-        // Clearing the input lets the user open the same file again after editing it.
-        input.set_value("");
-    };
+    let onchange = link.reform(|event: yew::Event| Msg::Files(browser::take_files(&event.target_unchecked_into())));
     let kind = format!("scenario-seed-{}", lab.player.seed());
     let name = file_name::of_scenario(lab.player.scenario(), lab.lang, &kind, None, "json");
     html! {
@@ -145,10 +136,11 @@ pub fn buttons(lab: &Lab, link: &Link<Msg>) -> Html {
             <a class="button" data-testid="save" download={name}
                 href={browser::data_url("application/json", &lab.player.as_scenario().to_json())}>{ t.save_file }</a>
             <label class="file">
-                <input type="file" accept=".yaml,.yml,.json,application/json" data-testid="file-input"
-                    aria-label={t.open_file} {onchange} />
+                <input type="file" multiple=true data-testid="file-input" aria-label={t.open_file} {onchange} />
                 <span>{ t.open_file }</span>
             </label>
+            { Button { test_id: "picker-import".into(), text: lab.lang.import_dialog().open, ..Button::default() }
+                .html(&link.effects, Effect::Open(Dialog::Import)) }
         </div>
     }
 }

@@ -8,6 +8,7 @@ mod transfer;
 use std::cell::OnceCell;
 use std::rc::Rc;
 
+use ha_lab_import::recognize;
 use ha_lab_typed::NoText;
 use ha_lab_view::guide::{Index, search};
 use yew::Html;
@@ -33,10 +34,11 @@ pub struct Scenarios {
 #[derive(Clone)]
 pub enum Msg {
     Search(String),
-    /// The text of the file that the user chose.
-    File(Result<String, NoText>),
-    /// The text of a dropped file, or pasted text.
-    Transferred(Result<String, NoText>),
+    /// The user dropped or chose these files.
+    Files(Vec<web_sys::File>),
+    /// A single file has been read.
+    Read(web_sys::File, Result<String, NoText>),
+    Pasted(String),
     /// Opens this YAML, which has mistakes, in the text view.
     Correct(Rc<str>),
 }
@@ -52,29 +54,33 @@ impl Feature for Scenarios {
         }
     }
 
-    fn update(&mut self, msg: Msg, lab: &mut Lab, _: &Link<Msg>) -> Vec<Effect> {
+    fn update(&mut self, msg: Msg, lab: &mut Lab, link: &Link<Msg>) -> Vec<Effect> {
+        let is_importing = lab.dialog == Some(Dialog::Import);
+        let import = |event| vec![Effect::Publish(event)];
         match msg {
             Msg::Search(query) => {
                 self.index.get_or_insert_with(|| search(builtin_scenarios()));
                 self.query = query;
             }
-            // Another page or dialog may have unsaved work.
-            Msg::Transferred(_)
-                if lab.page != Page::Lab || lab.dialog.is_some_and(|open| open != Dialog::Scenarios) => {}
-            Msg::Transferred(text) => {
-                match text.map_err(FileError::NoText).and_then(|text| files::open(&text, lab.lang)) {
-                    Ok(effects) => return effects,
-                    Err(error) => {
-                        self.pending_error = Some(error);
-                        return vec![Effect::Open(Dialog::Scenarios)];
-                    }
+            Msg::Files(files) => match &files[..] {
+                [] => {}
+                [file] if !is_importing => {
+                    let read = file.clone();
+                    files::read(file, link.reform(move |text| Msg::Read(read.clone(), text)));
                 }
-            }
-            Msg::Correct(text) => return vec![Effect::CloseDialog, Effect::Publish(Event::ScenarioTextOpened(text))],
-            Msg::File(text) => match text.map_err(FileError::NoText).and_then(|text| files::open(&text, lab.lang)) {
-                Ok(effects) => return effects,
-                Err(error) => self.error = Some(error),
+                _ => return import(Event::ConfigurationOpened(files.into())),
             },
+            Msg::Read(file, Ok(text)) if recognize(&text).is_some() => {
+                return import(Event::ConfigurationOpened([file].into()));
+            }
+            Msg::Read(_, text) => return self.open(text, lab),
+            Msg::Pasted(text) if is_importing || recognize(&text).is_some() => {
+                return import(Event::ConfigurationPasted(text.into()));
+            }
+            // Every scenario and every link has one of these characters. Other text was pasted by accident.
+            Msg::Pasted(text) if text.contains([':', '：', '#']) => return self.open(Ok(text), lab),
+            Msg::Pasted(_) => {}
+            Msg::Correct(text) => return vec![Effect::CloseDialog, Effect::Publish(Event::ScenarioTextOpened(text))],
         }
         Vec::new()
     }
@@ -110,6 +116,26 @@ impl Feature for Scenarios {
 }
 
 impl Scenarios {
+    /// Opens a scenario, a lesson or a snapshot, or shows in the dialog why that isn't possible.
+    fn open(&mut self, text: Result<String, NoText>, lab: &Lab) -> Vec<Effect> {
+        let is_open = lab.dialog == Some(Dialog::Scenarios);
+        // Another page or dialog may have unsaved work.
+        if !is_open && (lab.page != Page::Lab || lab.dialog.is_some()) {
+            return Vec::new();
+        }
+        match text.map_err(FileError::NoText).and_then(|text| files::open(&text, lab.lang)) {
+            Ok(effects) => effects,
+            Err(error) if is_open => {
+                self.error = Some(error);
+                Vec::new()
+            }
+            Err(error) => {
+                self.pending_error = Some(error);
+                vec![Effect::Open(Dialog::Scenarios)]
+            }
+        }
+    }
+
     fn position(&self, lab: &Lab) -> &Position {
         self.position.get_or_init(|| Position::find(lab.player.scenario()))
     }

@@ -4,7 +4,7 @@ use wasm_bindgen::{JsCast as _, JsValue};
 use web_sys::js_sys::{Array, Function, Reflect};
 use web_sys::{Element, Event, FileList};
 
-use super::{Msg, files};
+use super::Msg;
 use crate::browser;
 use crate::core::Link;
 
@@ -18,12 +18,11 @@ pub fn listen(link: &Link<Msg>) {
     });
     let dropped = link.clone();
     browser::listen("drop", move |event| {
-        let files = property(&property(&event, "dataTransfer"), "files").dyn_into::<FileList>().ok();
-        if let Some(file) =
-            files.and_then(|files| files.get(0)).filter(|_| !event.default_prevented() && !is_in(&event, "input"))
-        {
+        let files = property(&property(&event, "dataTransfer"), "files").dyn_into::<FileList>();
+        let files = files.as_ref().map(browser::files_of).unwrap_or_default();
+        if !files.is_empty() && !event.default_prevented() && !is_in(&event, "input") {
             event.prevent_default();
-            files::read(&file, dropped.reform(Msg::Transferred));
+            dropped.emit(Msg::Files(files));
         }
     });
     let pasted = link.clone();
@@ -31,9 +30,8 @@ pub fn listen(link: &Link<Msg>) {
         let data = property(&event, "clipboardData");
         let get = property(&data, "getData").dyn_into::<Function>().ok();
         let text = get.and_then(|get| get.call1(&data, &"text/plain".into()).ok()?.as_string());
-        // Every scenario and every link has one of these characters. Other text was pasted by accident.
-        if let Some(text) = text.filter(|text| text.contains([':', '：', '#']) && !is_in(&event, "input, textarea")) {
-            pasted.emit(Msg::Transferred(Ok(text)));
+        if let Some(text) = text.filter(|text| !text.trim().is_empty() && !is_in(&event, "input, textarea")) {
+            pasted.emit(Msg::Pasted(text));
         }
     });
 }

@@ -32,7 +32,8 @@ pub struct TextView {
 #[derive(Clone)]
 pub enum Msg {
     Toggle,
-    Typed(String),
+    /// The field's whole text, and the part that was just inserted.
+    Typed(String, Option<String>),
     /// The user has stopped typing.
     Paused,
     Restore,
@@ -58,7 +59,11 @@ impl Feature for TextView {
                 browser::focus_in_place(browser::by_id(OPENER).or_else(|| browser::by_id(&Menu::Main.opener())));
             }
             Msg::Toggle => self.open(lab),
-            Msg::Typed(text) => {
+            Msg::Typed(text, inserted) => {
+                // A product's configuration has passwords, so it must not become the stored draft.
+                if let Some(configuration) = configuration_in(&text, inserted.as_deref()) {
+                    return vec![Effect::Publish(Event::ConfigurationPasted(configuration.into()))];
+                }
                 self.type_in(&text, lab);
                 let link = link.clone();
                 self.pause = Some(Timeout::new(PAUSE_MS, move || link.emit(Msg::Paused)));
@@ -148,6 +153,12 @@ impl TextView {
         let edit = Effect::Edit(Box::new(Edit::typed(&lab.player, scenario, lab.lang)));
         std::iter::once(edit).chain(speed.map(Effect::SetSpeed)).collect()
     }
+}
+
+/// Returns the inserted part or the whole text, if that is a product's configuration and the text is not a valid scenario.
+fn configuration_in<'a>(text: &'a str, inserted: Option<&'a str>) -> Option<&'a str> {
+    let is_scenario = || ha_lab_engine::scenario::read(text).is_ok();
+    inserted.into_iter().chain([text]).find(|part| ha_lab_import::recognize(part).is_some()).filter(|_| !is_scenario())
 }
 
 fn select((start, end): (usize, usize)) {

@@ -59,8 +59,9 @@ fn field(editor: &ScenarioText, link: &Link<Msg>) -> Html {
     let lines = editor.text().split('\n').zip(1..=MAX_LINES).map(|(text, line)| {
         html! { <div class={mistakes.iter().any(|mistake| mistake.line == line).then_some("mistaken")}><span>{ text }</span></div> }
     });
-    let oninput =
-        link.reform(|event: InputEvent| Msg::Typed(event.target_unchecked_into::<HtmlTextAreaElement>().value()));
+    let oninput = link.reform(|event: InputEvent| {
+        Msg::Typed(event.target_unchecked_into::<HtmlTextAreaElement>().value(), event.data())
+    });
     html! {
         <div class="text-view-field">
             <div class="text-view-lines" aria-hidden="true">{ for lines }</div>

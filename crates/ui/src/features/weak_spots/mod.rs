@@ -3,23 +3,19 @@
 //! The search continues while the dialog is closed, and its results last until the system changes. A row opens as an excursion.
 
 mod marks;
-mod search;
-mod table;
+mod view;
 
 use ha_lab_engine::scenario::{Action, Scenario};
 use ha_lab_view::weak_spots;
 use yew::{Html, html};
 
-use self::search::Search;
 use crate::browser::pool::PoolMessage;
 use crate::core::{Dialog, Effect, Event, Excursion, Feature, Lab, Link, Slot, Slots};
 use crate::widgets::added_nodes::with_note;
 use crate::widgets::button::Button;
 use crate::widgets::dialog;
 use crate::widgets::icons::Icon;
-use crate::widgets::styles::Styles;
-
-const STYLES: &str = include_str!("../../../../../assets/styles/weak-spots.css");
+use crate::widgets::weak_spots::{Search, styles, way_back};
 
 #[derive(Default)]
 pub struct WeakSpots {
@@ -95,13 +91,11 @@ impl Feature for WeakSpots {
                 self.way_back(lab, link).or_else(|| Some(button("quiet", Some(Icon::Alert)).html(&link.effects, open)))
             }
             Slot::Toolbar if !is_on_stage => Some(button("", None).html(&link.effects, open)),
-            Slot::PictureMarks => {
-                Some(html! { <><Styles css={STYLES} />{ marks::view(self.search.as_ref()?, lab) }</> })
-            }
+            Slot::PictureMarks => Some(html! { <>{ styles() }{ marks::view(self.search.as_ref()?, lab) }</> }),
             Slot::Dialog(Dialog::WeakSpots) => {
                 let search = self.search.as_ref()?;
                 let opened = self.opened.as_ref().map(|(fault, _)| fault);
-                let (body, footer) = (table::body(search, opened, lab, link), table::footer(search, lab, link));
+                let (body, footer) = (view::body(search, opened, lab, link), view::footer(search, lab, link));
                 let description = &with_note(lab, t.explain);
                 let content = dialog::Content {
                     class: "ws-dialog",
@@ -128,12 +122,7 @@ impl WeakSpots {
         let (fault, scenario) = self.opened.as_ref().filter(|_| self.is_replaying)?;
         let search = self.search.as_ref()?;
         let run = search.row(fault)?.runs().iter().find(|run| run.seed == scenario.seed)?;
-        let (test_id, text) = ("weak-spots-back".into(), lab.lang.faults().back);
-        Some(html! {
-            <p class="ws-back">
-                { Button { test_id, class: "primary", icon: Some(Icon::Left), text, ..Button::default() }.html(link, Msg::Back) }
-                <span data-testid="weak-spots-result">{ ha_lab_text::faults::outcome(lab.lang, run) }</span>
-            </p>
-        })
+        let result = ha_lab_text::faults::outcome(lab.lang, run);
+        Some(way_back("weak-spots", lab.lang.faults().back, result, link, Msg::Back))
     }
 }

@@ -25,6 +25,11 @@ pub struct Search {
 impl Search {
     pub fn start(scenario: &Scenario, callback: &Callback<PoolMessage>) -> Self {
         let task = Task::Faults { scenario: Box::new(scenario.clone()), seeds: scenario.seed..scenario.seed + SEEDS };
+        Self::within(task, scenario, callback)
+    }
+
+    /// Starts a task that includes the search for this scenario. Pass its messages to [`Self::handle_with`].
+    pub fn within(task: Task, scenario: &Scenario, callback: &Callback<PoolMessage>) -> Self {
         let pool = Pool::start(task, callback);
         Self {
             scenario: scenario.clone(),
@@ -43,11 +48,17 @@ impl Search {
 
     /// Handles a worker's message.
     pub fn handle(&mut self, message: PoolMessage) {
+        self.handle_with(
+            message,
+            |results| if let MergedResults::Faults(runs) = results { rows(runs) } else { Vec::new() },
+        );
+    }
+
+    /// Handles a worker's message, and takes the rows from the task's results so far.
+    pub fn handle_with(&mut self, message: PoolMessage, rows_of: impl FnOnce(&MergedResults) -> Vec<Row>) {
         let Some(pool) = &mut self.pool else { return };
         let status = pool.handle(message);
-        if let MergedResults::Faults(runs) = pool.scheduler().sum() {
-            self.rows = rows(runs);
-        }
+        self.rows = rows_of(pool.scheduler().sum());
         match status {
             PoolStatus::Unchanged | PoolStatus::Progressed => {}
             PoolStatus::Finished => self.pool = None,
@@ -57,6 +68,11 @@ impl Search {
 
     pub fn is_running(&self) -> bool {
         self.pool.is_some()
+    }
+
+    /// Returns the number of jobs that are done and the number of all jobs, while the search is running.
+    pub fn jobs(&self) -> Option<(u64, u64)> {
+        self.pool.as_ref().map(|pool| (pool.scheduler().answered(), pool.scheduler().jobs()))
     }
 
     /// Returns the number of runs that are done.

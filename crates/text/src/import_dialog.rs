@@ -1,0 +1,77 @@
+//! The page's dialog for importing configuration files.
+
+use super::Lang;
+use super::texts::texts;
+
+texts! {
+    /// The fixed texts of the dialog for importing.
+    ImportDialogTexts;
+
+    open: "Import your configuration", "导入你的配置";
+    title: "Your configuration", "你的配置";
+    private: "Your files never leave this browser. Passwords and addresses are not saved or put into links.",
+        "文件不会离开浏览器，密码和地址不会被保存，也不会写入链接。";
+    drop_here: "Drop your configuration files here", "把配置文件拖到这里";
+    add_yours: "Add your configuration files", "添加你的配置文件";
+    products: "Patroni, Redis Sentinel, ZooKeeper, etcd, keepalived, HAProxy or nginx. Several files make one system.",
+        "支持 Patroni、Redis Sentinel、ZooKeeper、etcd、keepalived、HAProxy 和 nginx，多个文件会组合成一个系统。";
+    choose: "Open files", "打开文件";
+    add: "Add files", "添加文件";
+    paste: "Paste text", "粘贴文本";
+    paste_label: "The content of one configuration file", "一个配置文件的内容";
+    add_pasted: "Add this text", "添加这段文本";
+    pasted: "pasted text", "粘贴的文本";
+    example: "Try an example", "试用示例";
+    is_example: "This is an example. Your own files will replace it.", "这是示例，添加你自己的文件后会替换它。";
+    files: "Files", "文件";
+    skipped: "not recognized", "未识别";
+    failed: "These files can't be imported", "无法导入这些文件";
+    kept: "The lab's system is unchanged. Remove the file and add a corrected one, or add the file that is missing.",
+        "实验室中的系统没有改变。请移除该文件并添加改正后的版本，或补上缺少的文件。";
+    refused: "Not added", "未能添加";
+    ask_nodes: "Your files don't say how many nodes there are. How many do you have?", "文件中没有写明节点数量。你有几个节点？";
+    nodes: "Number of nodes", "节点数量";
+    searching: "Simulating failures…", "正在模拟各种故障……";
+    incomplete: "The review is not finished.", "评审尚未完成。";
+    failures: "What happens when each part fails", "每个部分故障时会怎样";
+    settings: "How your files were read", "文件的解析结果";
+    run: "Go to the lab", "进入实验室";
+    print: "Print", "打印";
+    save: "Save as Markdown", "保存为 Markdown";
+    back: "Back to the review", "返回配置评审";
+    undo_title: "Importing", "导入配置";
+}
+
+impl Lang {
+    /// Returns the fixed texts of the dialog for importing.
+    pub fn import_dialog(self) -> &'static ImportDialogTexts {
+        match self {
+            Self::En => &ImportDialogTexts::EN,
+            Self::Zh => &ImportDialogTexts::ZH,
+        }
+    }
+}
+
+/// Puts a label, such as a file's name, before a text.
+pub fn labelled(lang: Lang, label: &str, text: &str) -> String {
+    say!(lang, "{label}: {text}", "{label}：{text}")
+}
+
+/// Returns a list's title with the number of its rows.
+pub fn counted(lang: Lang, title: &str, count: usize) -> String {
+    say!(lang, "{title} ({count})", "{title}（{count}）")
+}
+
+/// Returns the label of the button that removes a file.
+pub fn remove(lang: Lang, name: &str) -> String {
+    say!(lang, "Remove {name}", "移除 {name}")
+}
+
+/// Asks which of a file's upstreams, backends, VRRP instances or monitored masters to import.
+pub fn ask_section(lang: Lang, product: &str) -> String {
+    say!(
+        lang,
+        "Which part of the {product} configuration do you want to simulate?",
+        "要模拟 {product} 配置中的哪一部分？"
+    )
+}

@@ -1,0 +1,130 @@
+//! The files of an import. They are kept only in memory.
+
+use ha_lab_import::limits::{MAX_FILE_BYTES, MAX_FILES};
+use ha_lab_import::{File, ImportError, Problem, recognize};
+use ha_lab_text::{Lang, import, import_dialog, no_text};
+use ha_lab_typed::NoText;
+use yew::Callback;
+
+use crate::browser;
+
+/// A file's name, and its text.
+pub type Read = (String, Result<String, NoText>);
+
+/// The files that the user can try without having any.
+pub const EXAMPLE: [(&str, &str); 2] = [
+    ("patroni.yml", include_str!("../../../../../examples/import/patroni.yml")),
+    ("haproxy.cfg", include_str!("../../../../../examples/import/haproxy.cfg")),
+];
+
+/// Why a file was not added.
+pub enum Refusal {
+    Limit(ImportError),
+    NoText(String, NoText),
+}
+
+impl Refusal {
+    pub fn text(&self, lang: Lang) -> String {
+        match self {
+            Self::Limit(error) => import::error(lang, error),
+            Self::NoText(name, why) => import_dialog::labelled(lang, name, &no_text(lang, *why)),
+        }
+    }
+}
+
+#[derive(Default)]
+pub struct Files {
+    pub list: Vec<File>,
+    /// The title of each file's product. An import that fails doesn't report them.
+    pub products: Vec<Option<&'static str>>,
+    /// The files of the last addition that were left out.
+    pub refused: Vec<Refusal>,
+}
+
+impl Files {
+    /// Reads the files that are within the limits, and passes them all to the callback at once.
+    pub fn read(&mut self, files: &[web_sys::File], done: Callback<Vec<Read>>) {
+        if self.list.len() + files.len() > MAX_FILES {
+            self.refuse(Problem::TooManyFiles);
+            return done.emit(Vec::new());
+        }
+        let (large, small): (Vec<_>, Vec<_>) =
+            files.iter().cloned().partition(|file| file.size() > MAX_FILE_BYTES as f64);
+        for file in large {
+            self.refuse(Problem::TooLarge(file.name()));
+        }
+        read_each(small.into_iter(), Vec::new(), done);
+    }
+
+    /// Adds a file, unless the same one is already there. Each node may have a file of the same name, so those are numbered.
+    pub fn add(&mut self, (name, text): Read) {
+        match text {
+            Err(why) => self.refused.push(Refusal::NoText(name, why)),
+            Ok(text) if text.len() > MAX_FILE_BYTES => self.refuse(Problem::TooLarge(name)),
+            Ok(text) if self.list.iter().any(|file| file.name == name && file.text == text) => {}
+            Ok(_) if self.list.len() == MAX_FILES => self.refuse(Problem::TooManyFiles),
+            Ok(text) => {
+                let numbered = (2..=MAX_FILES).map(|number| format!("{name} ({number})"));
+                let is_free = |name: &String| self.list.iter().all(|file| file.name != *name);
+                let free = std::iter::once(name.clone()).chain(numbered).find(is_free).unwrap_or_default();
+                self.products.push(recognize(&text).map(|product| product.title.as_str()));
+                self.list.push(File::new(free, text));
+            }
+        }
+    }
+
+    pub fn remove(&mut self, index: usize) {
+        self.refused.clear();
+        if index < self.list.len() {
+            self.list.remove(index);
+            self.products.remove(index);
+        }
+    }
+
+    pub fn is_example(&self) -> bool {
+        self.list.iter().map(|file| (file.name.as_str(), file.text.as_str())).eq(EXAMPLE)
+    }
+
+    fn refuse(&mut self, problem: Problem) {
+        self.refused.push(Refusal::Limit(problem.into()));
+    }
+}
+
+/// Reads one file after another, which keeps their order.
+fn read_each(mut files: std::vec::IntoIter<web_sys::File>, mut texts: Vec<Read>, done: Callback<Vec<Read>>) {
+    let Some(file) = files.next() else { return done.emit(texts) };
+    let name = file.name();
+    browser::read_text(&file, MAX_FILE_BYTES + 1, move |text| {
+        texts.push((name, text));
+        read_each(files, texts, done);
+    });
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn names(files: &Files) -> Vec<&str> {
+        files.list.iter().map(|file| file.name.as_str()).collect()
+    }
+
+    #[test]
+    fn files_of_the_same_name_are_numbered_and_a_repeated_file_is_added_once() {
+        let mut files = Files::default();
+        for text in ["one", "two", "one"] {
+            files.add(("keepalived.conf".into(), Ok(text.into())));
+        }
+        assert_eq!(names(&files), ["keepalived.conf", "keepalived.conf (2)"]);
+    }
+
+    #[test]
+    fn a_refused_file_is_named_and_the_others_stay() {
+        let mut files = Files::default();
+        files.add(("a.conf".into(), Ok("one".into())));
+        files.add(("photo.png".into(), Err(NoText::Picture)));
+        files.add(("dump.sql".into(), Ok("x".repeat(MAX_FILE_BYTES + 1))));
+        assert_eq!(names(&files), ["a.conf"]);
+        let texts: Vec<_> = files.refused.iter().map(|refusal| refusal.text(Lang::En)).collect();
+        assert!(texts[0].contains("photo.png") && texts[1].contains("dump.sql"), "{texts:?}");
+    }
+}

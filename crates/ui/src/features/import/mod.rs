@@ -1,0 +1,287 @@
+//! Importing configuration files: the lab runs their system, and a dialog shows its review.
+//!
+//! Invariant: the files' text stays in this feature's memory. Only the scenario reaches the lab, and so storage and links.
+
+mod files;
+mod input;
+mod report;
+mod review;
+mod view;
+
+use ha_lab_engine::scenario::Scenario;
+use ha_lab_import::{CountSource, ImportError, Options, import};
+use ha_lab_view::{file_name, weak_spots};
+use yew::Html;
+
+use self::files::{EXAMPLE, Files, Read};
+use self::review::{Reviewed, Run};
+use crate::browser;
+use crate::browser::pool::PoolMessage;
+use crate::core::{Dialog, Effect, Event, Feature, Lab, Link, Page, Slot, Slots};
+use crate::widgets::button::Button;
+use crate::widgets::icons::Icon;
+use crate::widgets::weak_spots::{OPENED, way_back};
+
+#[derive(Default)]
+pub struct Importer {
+    files: Files,
+    options: Options,
+    /// The system of the files, or why they have none. `None` without files.
+    outcome: Option<Result<Reviewed, ImportError>>,
+    /// The text in the box for pasting, while that is open.
+    pasted: Option<String>,
+    shown: Shown,
+    /// Whether the lab is returning from another page, which closes the dialog.
+    is_returning: bool,
+    /// The id of the element that gets the focus once it is rendered.
+    focus: Option<&'static str>,
+}
+
+/// What the lab runs.
+#[derive(Clone, Copy, Default, PartialEq, Eq)]
+enum Shown {
+    #[default]
+    Other,
+    /// The imported system.
+    System,
+    /// The run that was opened last from the review.
+    Replay,
+}
+
+#[derive(Clone)]
+pub enum Msg {
+    Chosen(Vec<web_sys::File>),
+    Read(Vec<Read>),
+    Example,
+    Remove(usize),
+    TogglePasting,
+    Typed(String),
+    AddPasted,
+    Nodes(usize),
+    /// Imports this section for the choice with this index.
+    Pick(usize, String),
+    /// Closes the dialog, with the imported system running.
+    Run,
+    Open(Run),
+    /// Returns from a run to the review.
+    Back,
+    /// Starts the review again, after its workers have failed.
+    Retry,
+    Save,
+    Worker(PoolMessage),
+}
+
+impl Feature for Importer {
+    type Msg = Msg;
+
+    const IS_VERBATIM: bool = true;
+
+    fn update(&mut self, msg: Msg, lab: &mut Lab, link: &Link<Msg>) -> Vec<Effect> {
+        match msg {
+            Msg::Chosen(files) => {
+                self.begin_adding(lab);
+                self.files.read(&files, link.reform(Msg::Read));
+            }
+            Msg::Read(files) => return self.add(files, lab, link),
+            Msg::Example => {
+                self.begin_adding(lab);
+                return self.add(EXAMPLE.map(|(name, text)| (name.into(), Ok(text.into()))).into(), lab, link);
+            }
+            Msg::Remove(index) => {
+                self.files.remove(index);
+                return self.files_changed(lab, link);
+            }
+            Msg::TogglePasting => {
+                self.pasted = self.pasted.is_none().then(String::new);
+                self.focus = Some(input::PASTE_BOX);
+            }
+            Msg::Typed(text) => self.pasted = Some(text),
+            Msg::AddPasted => {
+                let text = self.pasted.take().unwrap_or_default();
+                return self.add_pasted(text, lab, link);
+            }
+            Msg::Nodes(count) => {
+                self.options.nodes = Some(count);
+                return self.import(lab, link);
+            }
+            Msg::Pick(index, name) => {
+                if let Some(Ok(Reviewed { import, .. })) = &self.outcome {
+                    self.options.pick.retain(|picked| !import.choices[index].names.contains(picked));
+                }
+                self.options.pick.push(name);
+                return self.import(lab, link);
+            }
+            Msg::Back => {
+                self.focus = Some(OPENED);
+                return vec![Effect::EndExcursion, Effect::Dismiss, Effect::TogglePlay, Effect::Open(Dialog::Import)];
+            }
+            Msg::Retry => return self.import(lab, link),
+            Msg::Run => {
+                let load = self.reviewed().filter(|_| self.shown != Shown::System);
+                let load = load.map(|reviewed| load_effect(&reviewed.import.scenario, lab));
+                lab.pace.playing = true;
+                return load.into_iter().chain([Effect::CloseDialog]).collect();
+            }
+            Msg::Open(run) => {
+                let excursion = self.reviewed_mut().and_then(|reviewed| reviewed.open(run));
+                return excursion
+                    .map_or_else(Vec::new, |run| vec![Effect::StartExcursion(Box::new(run)), Effect::TogglePlay]);
+            }
+            Msg::Save => return self.reviewed().map(|reviewed| download(reviewed, lab)).into_iter().collect(),
+            Msg::Worker(message) => {
+                if let Some(reviewed) = self.reviewed_mut() {
+                    reviewed.handle(message);
+                }
+            }
+        }
+        Vec::new()
+    }
+
+    fn on_event(&mut self, event: &Event, lab: &mut Lab, link: &Link<Msg>) -> Vec<Effect> {
+        let has_unsaved_work = matches!(lab.dialog, Some(Dialog::Settings(_) | Dialog::LessonEditor | Dialog::HandIn));
+        match event {
+            Event::ConfigurationOpened(files) if !has_unsaved_work => {
+                return self.update(Msg::Chosen(files.to_vec()), lab, link);
+            }
+            Event::ConfigurationPasted(text) if !has_unsaved_work => {
+                return self.add_pasted(text.to_string(), lab, link);
+            }
+            Event::PageChanged if std::mem::take(&mut self.is_returning) => return vec![Effect::Open(Dialog::Import)],
+            Event::RunReplaced => {
+                let scenario = lab.player.scenario();
+                self.shown = match self.reviewed() {
+                    Some(reviewed) if reviewed.is_replay(scenario) => Shown::Replay,
+                    Some(reviewed) if weak_spots::is_same_system(&reviewed.import.scenario, scenario) => Shown::System,
+                    _ => Shown::Other,
+                };
+            }
+            Event::Rendered => self.focus.take().into_iter().for_each(browser::focus),
+            _ => {}
+        }
+        Vec::new()
+    }
+
+    fn view(&self, slot: Slot, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Option<Html> {
+        let t = lab.lang.import_dialog();
+        let open = |button: Button| button.html(&link.effects, Effect::Open(Dialog::Import));
+        match slot {
+            Slot::Dialog(Dialog::Import) => Some(view::dialog(self, lab, link, slots)),
+            Slot::Banner if lab.dialog == Some(Dialog::Import) => Some(report::printed(self.reviewed()?, lab)),
+            // Under Details, the toolbar is in the header, which has no room for it.
+            Slot::Toolbar if !lab.details => {
+                Some(open(Button { test_id: "import-open".into(), text: t.open, ..Button::default() }))
+            }
+            Slot::StageTools if lab.is_editable() => match self.shown {
+                Shown::Other => None,
+                Shown::System => {
+                    let (text, icon) = (lab.lang.review().title, Some(Icon::Book));
+                    Some(open(Button { test_id: "import-review".into(), text, icon, ..Button::default() }))
+                }
+                Shown::Replay => Some(way_back("import", t.back, self.reviewed()?.result(lab.lang)?, link, Msg::Back)),
+            },
+            _ => None,
+        }
+    }
+
+    fn is_frequent(msg: &Msg) -> bool {
+        matches!(msg, Msg::Worker(_))
+    }
+}
+
+impl Importer {
+    fn reviewed(&self) -> Option<&Reviewed> {
+        self.outcome.as_ref()?.as_ref().ok()
+    }
+
+    fn reviewed_mut(&mut self) -> Option<&mut Reviewed> {
+        self.outcome.as_mut()?.as_mut().ok()
+    }
+
+    /// Prepares for more files. They join those in the open dialog, unless those are the example.
+    fn begin_adding(&mut self, lab: &Lab) {
+        self.files.refused.clear();
+        if lab.dialog != Some(Dialog::Import) || self.files.is_example() {
+            (self.files, self.options) = Default::default();
+        }
+    }
+
+    fn add_pasted(&mut self, text: String, lab: &Lab, link: &Link<Msg>) -> Vec<Effect> {
+        self.begin_adding(lab);
+        self.add(vec![(lab.lang.import_dialog().pasted.to_owned(), Ok(text))], lab, link)
+    }
+
+    fn add(&mut self, files: Vec<Read>, lab: &Lab, link: &Link<Msg>) -> Vec<Effect> {
+        for file in files {
+            self.files.add(file);
+        }
+        std::iter::once(Effect::Open(Dialog::Import)).chain(self.files_changed(lab, link)).collect()
+    }
+
+    /// Imports the files, without those of the user's answers that they have made obsolete.
+    fn files_changed(&mut self, lab: &Lab, link: &Link<Msg>) -> Vec<Effect> {
+        let files = &self.files.list;
+        if self.options != Options::default() {
+            if import(files, &Options::default()).is_ok_and(|plain| plain.nodes.source != CountSource::Assumed) {
+                self.options.nodes = None;
+            }
+            if import(files, &self.options).is_err() {
+                self.options = Options::default();
+            }
+        }
+        // The control that was used may be gone, and the result starts at the top.
+        self.focus = Some(view::TOP);
+        self.import(lab, link)
+    }
+
+    /// Imports the files, starts their review, and has the lab run their system.
+    fn import(&mut self, lab: &Lab, link: &Link<Msg>) -> Vec<Effect> {
+        let imported = (!self.files.list.is_empty()).then(|| import(&self.files.list, &self.options));
+        self.outcome = imported.map(|imported| Ok(Reviewed::start(imported?, &link.reform(Msg::Worker))));
+        self.shown = Shown::Other;
+        let load = self.reviewed().map(|reviewed| load_effect(&reviewed.import.scenario, lab));
+        self.is_returning = load.is_some() && lab.page != Page::Lab;
+        load.into_iter().collect()
+    }
+}
+
+fn load_effect(scenario: &Scenario, lab: &Lab) -> Effect {
+    Effect::LoadUndoably(Box::new(scenario.clone()), lab.lang.import_dialog().undo_title)
+}
+
+/// Returns the effect that saves the review as Markdown.
+fn download(reviewed: &Reviewed, lab: &Lab) -> Effect {
+    let markdown =
+        ha_lab_view::review::markdown(lab.lang, &reviewed.import, &reviewed.review, Some(&browser::public_url()));
+    let name = file_name::of_scenario(&reviewed.import.scenario, lab.lang, "review", None, "md");
+    Effect::Download(name, browser::data_url("text/markdown", &markdown))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_example_states_its_nodes_and_their_names() {
+        let files = EXAMPLE.map(|(name, text)| ha_lab_import::File::new(name, text));
+        let imported = import(&files, &Options::default()).expect("the example is valid");
+        assert!(matches!(imported.nodes.source, CountSource::Listed(_)));
+        assert!(imported.scenario.to_json().contains("pg-west"));
+    }
+
+    #[test]
+    fn loading_an_import_can_be_undone_even_after_an_excursion() {
+        let mut lab = Lab::with_builtin("crash");
+        let (before, imported) =
+            (lab.player.scenario().clone(), Lab::with_builtin("failsafe").player.scenario().clone());
+        lab.load_undoably(imported.clone(), "Importing");
+        lab.start_excursion(crate::core::Excursion {
+            scenario: Scenario::default(),
+            at: ha_lab_sim::SimTime::ZERO,
+            outage: None,
+        });
+        lab.undo();
+        assert_eq!(*lab.player.scenario(), imported);
+        lab.undo();
+        assert_eq!(*lab.player.scenario(), before);
+    }
+}
