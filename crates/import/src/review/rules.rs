@@ -64,7 +64,8 @@ impl Rules<'_> {
 
         if let Some((better, faults)) = better_size(members, Target::Member) {
             let dcs = if self.has("zookeeper") { "zookeeper" } else { "etcd" };
-            let edits = vec![Edit::Machines(better, self.place(patroni, "etcd_members"))];
+            let listed = self.import.used.iter().find(|row| row.setting == "etcd_members");
+            let edits = vec![Edit::Machines(better, listed.map(|row| row.place.clone()))];
             let changed = self.import.with("patroni", &[("etcd_members", &better.to_string())]);
             self.propose(Topic::EnsembleSize(members), table(dcs), edits, changed, faults);
         }

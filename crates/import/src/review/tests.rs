@@ -54,7 +54,8 @@ fn patroni() {
     check(PATRONI, Topic::NoFailsafe, "failsafe_mode: false", "failsafe_mode: true");
     let single = PATRONI.replace(",e2:2379,e3:2379", "");
     let etcd = "name: e1\ndata-dir: /data\ninitial-cluster: e1=http://e1:2380\n";
-    assert!(find(&[&single, etcd], Topic::EnsembleSize(1)).is_some());
+    let finding = find(&[&single, etcd], Topic::EnsembleSize(1)).expect("one member is too few");
+    assert!(matches!(&finding.experiment.edits[..], [Edit::Machines(3, Some(place))] if place.line == 3));
     assert!(find(&[PATRONI], Topic::EnsembleSize(3)).is_none());
 }
 
