@@ -74,6 +74,8 @@ fn longest_expiry_us(config: &Config) -> Micros {
 /// Returns the time until clients and load balancers avoid a failed machine.
 fn rerouting_us(scenario: &Scenario, config: &Config) -> Micros {
     let checks_us = config.load_balancers().and_then(|balancers| balancers.check).map_or(0.0, detection_us);
+    // No run lasts long enough for such slow checks, so waiting for them would only cost time.
+    let checks_us = if checks_us > RECOVERY_TIMEOUT_US as f64 { 0.0 } else { checks_us };
     (entry_takeover_us(scenario) + checks_us) as Micros
 }
 
