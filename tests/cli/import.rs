@@ -6,6 +6,10 @@ use ha_lab_test_support::cli::{prints, refuses};
 
 use crate::file;
 
+fn json(arguments: &[&str]) -> serde_json::Value {
+    serde_json::from_str(&prints(arguments)).expect("JSON")
+}
+
 const PATRONI: &str = "scope: shop\nname: pg1\nrestapi: {listen: '10.1.2.3:8008'}\nbootstrap:\n  dcs:\n    ttl: 40\n    \
     loop_wait: {{ wait }}\n    check_timeline: true\n";
 

@@ -3,6 +3,7 @@
 
 mod built_in_lessons;
 mod course;
+mod imported_systems;
 mod products;
 mod real_systems;
 mod released_steps;

@@ -15,9 +15,9 @@ CONFIGS = ROOT / "tests/measured/configs"
 PATH = "/usr/sbin:/usr/bin:/sbin:/bin"
 CLONE_NEWNET = 0x4000_0000
 
-# All processes are stopped first, so that none reacts to another's death: keepalived's child would resign gracefully.
+# A machine's processes are stopped first, so that none reacts to the others: keepalived's child would resign.
 KILL = (signal.SIGSTOP, signal.SIGKILL)
-SIGNALS = {"freeze": (signal.SIGSTOP,), "stop": (signal.SIGTERM,)}
+SIGNALS = {"service": (signal.SIGKILL,), "freeze": (signal.SIGSTOP,), "stop": (signal.SIGTERM,)}
 
 # A machine's first process. It reaps orphans, and exits when its input closes, however this program ends.
 # The kernel then kills the machine's other processes and frees its namespaces.

@@ -23,6 +23,20 @@ def files(experiment: Experiment) -> list[str]:
     ]
 
 
+def options(experiment: Experiment) -> str:
+    """Returns the options of `halab failover` that describe the client, which no configuration file does."""
+    every = f"--every {experiment.every_ms}ms"
+    if not experiment.is_pool:
+        return every
+    # nginx finds a failed backend sooner under more traffic, so the lab gets the real rate and fast backends.
+    load = (
+        "clients.sites=1",
+        f"clients.mean_gap_us={1000 * experiment.every_ms}",
+        "system.pool.worker.service_us=1000",
+    )
+    return " --set ".join((every, *load))
+
+
 def predict_ms(experiment: Experiment, fault: str) -> float:
     """Returns the median of `halab import FILES | halab failover -`."""
 
@@ -30,8 +44,8 @@ def predict_ms(experiment: Experiment, fault: str) -> float:
         command = [os.environ["HALAB"], *arguments]
         return subprocess.run(command, cwd=CONFIGS, input=text, capture_output=True, text=True, check=True).stdout
 
-    options = f"--fault {fault} --every {experiment.every_ms}ms --runs {SIMULATED_RUNS} --seed 1 --json"
-    report = json.loads(halab("failover", "-", *options.split(), text=halab("import", *files(experiment))))
+    arguments = f"--fault {fault} {options(experiment)} --runs {SIMULATED_RUNS} --seed 1 --json"
+    report = json.loads(halab("failover", "-", *arguments.split(), text=halab("import", *files(experiment))))
     return statistics.median(
         math.inf if run["outage_us"] is None else run["outage_us"] / 1000 for run in report["runs"]
     )
@@ -74,6 +88,7 @@ def record(experiment: Experiment, outages: dict[str, list[int]], load: float) -
         "load_average": round(load, 1),
         "files": files(experiment),
         "every_ms": experiment.every_ms,
+        "options": options(experiment),
         "outages_ms": outages,
     }
 

@@ -1,0 +1,118 @@
+//! Imports the configuration files that the real programs ran with, and checks the table of results in `docs/fidelity.md`.
+//!
+//! `./dev fidelity --record` writes the files in `tests/measured/imported`, and prints that table.
+
+use std::collections::BTreeMap;
+use std::fs;
+use std::path::{Path, PathBuf};
+
+use ha_lab_test_support::{cli, sampling};
+use serde::Deserialize;
+use serde_json::Value;
+
+/// The goal for the error of a predicted median.
+const GOAL: f64 = 0.1;
+/// The systems and faults that miss the goal. The manual gives the cause of each.
+const MISSES: [(&str, &str); 6] = [
+    ("etcd", "machine"),
+    ("zookeeper", "process"),
+    ("zookeeper", "stop"),
+    ("redis-sentinel", "stop"),
+    ("patroni", "machine"),
+    ("patroni", "stop"),
+];
+
+/// The measurements of one system.
+#[derive(Deserialize)]
+struct Measured {
+    /// The paths below `tests/measured/configs`.
+    files: Vec<String>,
+    /// The interval between the client's writes.
+    every_ms: u32,
+    /// The options of `halab failover` that describe the client.
+    options: String,
+    outages_ms: BTreeMap<String, Vec<f64>>,
+}
+
+/// A row of the table, with its medians in milliseconds.
+struct Row {
+    system: &'static str,
+    fault: &'static str,
+    runs: usize,
+    measured: f64,
+    predicted: f64,
+}
+
+fn table() -> Vec<Row> {
+    let lines = include_str!("../../docs/fidelity.md").lines();
+    let rows = lines.skip_while(|line| !line.starts_with("| system | fault | runs |")).skip(2);
+    let row = |line: &'static str| {
+        let cells: Vec<_> = line.split('|').map(str::trim).collect();
+        let ms = |column: usize| cells[column].parse().expect("a number");
+        let runs = cells[3].parse().expect("a count");
+        Row { system: cells[1], fault: cells[2], runs, measured: ms(4), predicted: ms(6) }
+    };
+    rows.take_while(|line| line.starts_with('|')).map(row).collect()
+}
+
+fn folder(name: &str) -> PathBuf {
+    Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/measured").join(name)
+}
+
+fn measurements() -> BTreeMap<String, Measured> {
+    let read = |path: PathBuf| {
+        let measured = serde_json::from_str(&fs::read_to_string(&path).expect("a readable file")).expect("JSON");
+        (path.file_stem().expect("a name").to_string_lossy().into_owned(), measured)
+    };
+    fs::read_dir(folder("imported")).expect("a folder").map(|file| read(file.expect("a file").path())).collect()
+}
+
+fn median(times: &[f64]) -> f64 {
+    let mut times = times.to_vec();
+    times.sort_unstable_by(f64::total_cmp);
+    f64::midpoint(times[(times.len() - 1) / 2], times[times.len() / 2])
+}
+
+/// Runs `halab import` and `halab failover`, and returns each run's outage in milliseconds.
+fn predict(row: &Row, measured: &Measured, runs: usize) -> Vec<f64> {
+    let files: Vec<_> = measured.files.iter().map(|file| folder("configs").join(file).display().to_string()).collect();
+    let import: Vec<_> = ["import"].into_iter().chain(files.iter().map(String::as_str)).collect();
+    let path = format!("{}/imported-{}-{}.yaml", env!("CARGO_TARGET_TMPDIR"), row.system, row.fault);
+    fs::write(&path, cli::prints(&import)).expect("a writable folder");
+    let options = format!("--fault {} {} --runs {runs} --seed 1 --json", row.fault, measured.options);
+    let failover: Vec<_> = ["failover", &path].into_iter().chain(options.split(' ')).collect();
+    let report: Value = serde_json::from_str(&cli::prints(&failover)).expect("JSON");
+    let outage_ms = |run: &Value| run["outage_us"].as_f64().expect("the system recovers") / 1_000.0;
+    report["runs"].as_array().expect("a list of runs").iter().map(outage_ms).collect()
+}
+
+#[test]
+fn the_table_has_every_measurement_and_only_the_known_misses() {
+    let (table, measurements) = (table(), measurements());
+    assert_eq!(table.len(), measurements.values().map(|measured| measured.outages_ms.len()).sum::<usize>());
+    let mut misses = Vec::new();
+    for Row { system, fault, runs, measured, predicted } in table {
+        let (times, every_ms) = (&measurements[system].outages_ms[fault], f64::from(measurements[system].every_ms));
+        assert!(runs == times.len() && (measured - median(times)).abs() <= 0.5, "{system}, {fault}: update the table");
+        // The client can't resolve less than its own interval.
+        if (predicted - measured).abs() > every_ms.max(GOAL * measured) {
+            misses.push((system, fault));
+        }
+    }
+    assert_eq!(misses, MISSES);
+}
+
+/// At full size, the medians must be those of the table. Otherwise a small sample of one fault per system has to fit them.
+#[test]
+fn the_imported_files_give_the_predictions_in_the_table() {
+    let (measurements, runs) = (measurements(), sampling::sample_or(20, 100));
+    let is_sampled = |row: &Row| sampling::is_full_size() || row.fault == "machine" || row.system == "stack";
+    sampling::on_all_cores(table().into_iter().filter(is_sampled), |row| {
+        let times = predict(&row, &measurements[row.system], runs);
+        let below = times.iter().filter(|time| **time < row.predicted - 1.0).count();
+        let above = times.iter().filter(|time| **time > row.predicted + 1.0).count();
+        // By chance, more than 16 of 20 runs are on one side of the median in 3 of 1,000 samples.
+        let most = sampling::sample_or(16, runs / 2);
+        assert!(below.max(above) <= most, "{}, {}: the median is {:.0} ms", row.system, row.fault, median(&times));
+    });
+}
