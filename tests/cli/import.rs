@@ -26,8 +26,7 @@ fn the_scenario_goes_to_standard_output_and_runs() {
 
 #[test]
 fn the_three_lists_have_lines() {
-    let report = prints(&["import", &file("import-lists.yml", PATRONI), "--json"]);
-    let report: serde_json::Value = serde_json::from_str(&report).unwrap();
+    let report = json(&["import", &file("import-lists.yml", PATRONI), "--json"]);
     let line = |list: &str, setting: &str| {
         report[list].as_array().unwrap().iter().find(|row| row["setting"] == setting).unwrap()["line"].as_u64()
     };
