@@ -38,7 +38,7 @@ texts! {
     run: "Go to the lab", "进入实验室";
     print: "Print", "打印";
     save: "Save as Markdown", "保存为 Markdown";
-    back: "Back to the review", "返回配置评审";
+    back: "Back to your configuration", "返回你的配置";
     undo_title: "Importing", "导入配置";
 }
 

@@ -15,12 +15,12 @@ texts! {
     system: "System", "系统";
     findings: "Findings", "发现的问题";
     none: "None of the changes that the review tried made a clear difference.", "评审尝试的各项修改都没有带来明显改善。";
-    before: "As configured", "当前配置";
+    before: "As imported", "导入的配置（含默认值）";
     after: "With the change", "修改之后";
     watch: "Watch the run", "观看运行";
     method: "Each finding compares two simulated runs with the same fault and seed. \
-             It is listed only if the change helps with most seeds.",
-            "每个问题都对比两次模拟运行，二者的故障和随机种子相同。只有修改在多数种子下都有效，才会列出。";
+             It is listed only if the change helps with most seeds. The table of weak spots shows the worst seed instead.",
+            "每个问题都对比两次模拟运行，二者的故障和随机种子相同。只有修改在多数种子下都有效，才会列出。薄弱环节表显示的则是最差的种子。";
 }
 
 impl Lang {
@@ -149,8 +149,8 @@ pub fn experiment(lang: Lang, finding: &Finding, names: &Names) -> String {
         Topic::IsolatedMaster => say!(
             lang,
             "For {seconds} s, the master can reach its clients, but no replica or Sentinel. It keeps \
-             acknowledging writes. The lab assumes {WRITES_PER_SECOND} writes a second.",
-            "主节点与从节点、哨兵断开 {seconds} 秒，但客户端仍能访问它。它会照常确认写入。实验假设每秒 {WRITES_PER_SECOND} 次写入。"
+             acknowledging writes until it is demoted, some seconds after that. The lab assumes {WRITES_PER_SECOND} writes a second.",
+            "主节点与从节点、哨兵断开 {seconds} 秒，但客户端仍能访问它。它会照常确认写入，直到网络恢复几秒后被降级。实验假设每秒 {WRITES_PER_SECOND} 次写入。"
         ),
         Topic::NoFailsafe => say!(
             lang,
@@ -179,7 +179,7 @@ pub fn experiment(lang: Lang, finding: &Finding, names: &Names) -> String {
         Topic::LoneBalancer => {
             say!(lang, "The load balancer's machine, {subject}, crashes.", "负载均衡器所在的机器 {subject} 宕机。")
         }
-        _ => say!(lang, "{failure}.", "{failure}。"),
+        _ => say!(lang, "Fault: {failure}.", "故障：{failure}。"),
     }
 }
 
