@@ -65,9 +65,10 @@ fn dropped_files_run_with_their_own_names_and_a_finding_opens_as_a_run() {
     lab.wait_until("a replica is promoted", || lab.master_now().is_some_and(|now| now != primary));
 
     lab.get("moment-open").click();
-    let shared = lab.browser.eval("return document.querySelector('[data-testid=moment]').value");
-    for link in [shared.as_str().expect("a link").to_owned(), lab.url()] {
-        let snapshot = crate::links::unpacked(&lab, &link).to_string();
+    lab.get("moment").wait();
+    for link in ["document.querySelector('[data-testid=moment]').value", "location.href"] {
+        let link = lab.browser.eval(&format!("return {link}"));
+        let snapshot = crate::links::unpacked(&lab, link.as_str().expect("a link")).to_string();
         assert!(snapshot.contains("pg-north"), "{snapshot}");
         assert_no_secret("a link", &snapshot);
     }
