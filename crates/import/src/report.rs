@@ -159,6 +159,8 @@ pub enum Note {
     Renamed(usize),
     /// The files need this product, but none is its configuration, so it has its defaults.
     ProductAssumed(&'static Product),
+    /// Patroni has no HAProxy among the files, so it has the one of its sample configuration.
+    ProxyAssumed,
     /// The files don't state how many machines run this product, so there are this many.
     CountAssumed(&'static Product, usize),
     /// The files don't state how many backends the load balancer has, so there are this many.

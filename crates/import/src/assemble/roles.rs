@@ -57,6 +57,7 @@ impl Roles {
                 _ => roles.balancer = Some(assume(checked.unwrap_or("nginx"))),
             }
         }
+        notes.extend((has_patroni && roles.proxy.is_none()).then_some(Note::ProxyAssumed));
         Ok(roles)
     }
 

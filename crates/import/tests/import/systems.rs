@@ -116,6 +116,12 @@ fn the_number_of_nodes_comes_from_the_user_a_file_or_the_default() {
 }
 
 #[test]
+fn an_assumed_proxy_is_noted() {
+    assert!(imported(&[PATRONI]).notes.contains(&Note::ProxyAssumed));
+    assert!(!imported(&[PATRONI, PROXY]).notes.contains(&Note::ProxyAssumed));
+}
+
+#[test]
 fn a_missing_or_invalid_value_is_listed_with_the_default_that_was_taken() {
     for (value, is_variable) in [("{{ lock_ttl }}", true), ("soon", false)] {
         let imported = imported(&[&PATRONI.replace("ttl: 40", &format!("ttl: {value}"))]);

@@ -215,6 +215,11 @@ pub fn note(lang: Lang, note: &Note) -> String {
                 "已按默认配置补上 {title}。如果有它的配置文件，请一并导入。"
             )
         }
+        Note::ProxyAssumed => say!(
+            lang,
+            "No file says how clients find the primary, so the HAProxy of Patroni's sample configuration is assumed.",
+            "文件中没有说明客户端如何找到主库，因此假定使用 Patroni 示例配置中的 HAProxy。"
+        ),
         Note::CountAssumed(product, count) => {
             let title = &product.title;
             say!(
