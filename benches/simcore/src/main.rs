@@ -2,6 +2,7 @@
 //!
 //! Both run the same model: five nodes, each of which sends a heartbeat to all others every 50 ms, with delays of 0.5 to 5 ms.
 //! The lab also hashes its trace, which `simcore` doesn't have. The runs alternate, so that both see the same machine.
+#![expect(clippy::disallowed_types, reason = "a benchmark measures the host's time")]
 
 mod on_lab;
 mod on_simcore;
