@@ -60,7 +60,10 @@ fn the_review_names_the_line_and_links_to_both_runs() {
     let zoo = file("import-review.cfg", text);
     let report = prints(&["import", &zoo, "--review", "--links"]);
     assert!(report.contains("### 1. Most of the outage is ZooKeeper's tickTime × syncLimit"), "{report}");
-    assert!(report.contains(":2, set `syncLimit=2`") && report.contains("[2]: <#m="), "{report}");
+    assert!(
+        report.contains(":2, and on the other nodes too, set `syncLimit=2`") && report.contains("[2]: <#m="),
+        "{report}"
+    );
     let finding = &json(&["import", &zoo, "--review", "--json"])["review"]["findings"][0];
     assert_eq!(finding["edits"][0]["line"], 2);
     for side in ["before", "after"] {

@@ -20,6 +20,8 @@ mod error;
 pub mod limits;
 mod names;
 mod part;
+#[doc(hidden)]
+pub mod properties;
 mod read;
 mod report;
 pub mod review;

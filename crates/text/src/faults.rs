@@ -112,7 +112,7 @@ pub fn degrading(lang: Lang, subjects: &[String]) -> String {
         [_] => say!(lang, "Some requests keep failing without {list}.", "{list} 故障后，部分请求会持续失败。"),
         _ => say!(
             lang,
-            "Some requests keep failing without any one of {list}.",
+            "Some requests keep failing if any one of these is lost: {list}.",
             "{list} 中任意一个故障后，部分请求会持续失败。"
         ),
     };

@@ -95,7 +95,7 @@ pub fn title(lang: Lang, finding: &Finding) -> String {
             "The quorum needs all {all} Sentinels, so losing one prevents a failover",
             "quorum 要求 {all} 个哨兵全部同意，失去一个就无法故障转移"
         ),
-        Topic::SmallWeight => say!(
+        Topic::SmallWeight(_) => say!(
             lang,
             "The tracked script's weight is too small to move the VIP",
             "检测脚本的 weight 太小，VIP 不会漂移"
@@ -166,7 +166,13 @@ pub fn experiment(lang: Lang, finding: &Finding, names: &Names) -> String {
         Topic::NopreemptIgnored => {
             say!(lang, "{subject} crashes, and restarts {seconds} s later.", "{subject} 宕机，{seconds} 秒后重启。")
         }
-        Topic::SmallWeight | Topic::WeightWithoutPreemption | Topic::NoTrackedScript => say!(
+        Topic::SmallWeight(gap) => say!(
+            lang,
+            "The load balancer's process on {subject} crashes, and keepalived keeps running. \
+             Its priority is {gap} above the best backup's, so the weight has to be more than that.",
+            "{subject} 上的负载均衡进程崩溃，keepalived 仍在运行。它的优先级比最高的备节点高 {gap}，weight 的绝对值必须大于这个差值。"
+        ),
+        Topic::WeightWithoutPreemption | Topic::NoTrackedScript => say!(
             lang,
             "The load balancer's process on {subject} crashes, and keepalived keeps running.",
             "{subject} 上的负载均衡进程崩溃，keepalived 仍在运行。"
@@ -222,6 +228,14 @@ pub fn edit(lang: Lang, finding: &Finding, edit: &Edit) -> (String, Option<Strin
             };
             (text, Some(line.clone()))
         }
+        Edit::Variable(variable, place, line) => (
+            say!(
+                lang,
+                "Change the variable {variable}, so that {place} has",
+                "修改变量 {variable}，使 {place} 的设置变为"
+            ),
+            Some(line.clone()),
+        ),
         Edit::Add { file, section, line } => {
             let text = match section {
                 None => say!(lang, "In {file}, add", "在 {file} 中添加"),

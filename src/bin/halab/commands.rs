@@ -36,8 +36,8 @@ use crate::error::Error;
 use crate::language;
 
 /// The help of a `SCENARIO` argument.
-const SCENARIO_HELP: &str = "A scenario file (YAML or JSON), a configuration file (see 'halab import'), a built-in scenario (see 'halab list'), a link, \
-    or - for standard input";
+const SCENARIO_HELP: &str = "A scenario file (YAML or JSON), a configuration file (see 'halab import'), \
+    a built-in scenario (see 'halab list'), a link, or - for standard input";
 
 const AFTER_HELP: &str = "\
 Examples:

@@ -32,8 +32,8 @@ pub enum Topic {
     HighQuorum(usize),
     /// A Redis master accepts writes while it is cut off from its replicas.
     IsolatedMaster,
-    /// The tracked script's weight doesn't bring the master's priority below a backup's.
-    SmallWeight,
+    /// The tracked script's weight doesn't make up for this gap between the master's priority and the best backup's.
+    SmallWeight(u8),
     /// The tracked script only changes the priority, which moves nothing without preemption.
     WeightWithoutPreemption,
     /// keepalived doesn't check the load balancer.
@@ -55,6 +55,8 @@ pub enum Topic {
 pub enum Edit {
     /// Write this setting on a line, in place of the value there.
     Set(Place, String),
+    /// Change the variable with this name, which supplies the value on a line, so that the line has this setting.
+    Variable(String, Place, String),
     /// Add a setting that the files don't have.
     Add {
         /// The file to add it to.

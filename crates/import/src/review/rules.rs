@@ -8,8 +8,9 @@ use ha_lab_typed::{self as typed, Quantity};
 
 use super::finding::{Edit, Experiment, LAG_S, Topic, WRITES_PER_SECOND};
 use crate::assemble::assemble;
-use crate::part::{Origin, Part, table};
-use crate::{BalancerNote, CountSource, Import, Note, Place};
+use crate::part::{Given, Origin, Part, table};
+use crate::template::Value;
+use crate::{BalancerNote, CountSource, Import, Note};
 
 /// A setting's name, a value in its table's unit, and the line that sets it in the product's own syntax.
 type Change<'a> = (&'a str, &'a str, &'a str);
@@ -35,7 +36,7 @@ pub(super) fn experiments(import: &Import) -> Vec<Experiment> {
     for part in &import.parts {
         match part.product.name.as_str() {
             "patroni" => rules.patroni(),
-            "redis-sentinel" => rules.redis(),
+            "redis-sentinel" => rules.redis(part),
             "etcd" | "zookeeper" => rules.ensemble(part),
             "keepalived" => rules.keepalived(),
             _ => rules.balancer(part),
@@ -71,9 +72,10 @@ impl Rules<'_> {
         }
     }
 
-    fn redis(&mut self) {
-        let redis = table("redis-sentinel");
-        let monitor = |quorum| format!("sentinel monitor <name> <host> <port> {quorum}");
+    fn redis(&mut self, part: &Part) {
+        let redis = part.product;
+        let master = part.choice.as_ref().map_or("<name>", |choice| &choice.names[choice.chosen]);
+        let monitor = |quorum| format!("sentinel monitor {master} <host> <port> {quorum}");
         let sentinels = self.import.scenario.layout().sentinels.len();
         let both = crash([Target::Sentinel(0), Target::Master]);
         if sentinels < 3 {
@@ -92,8 +94,8 @@ impl Rules<'_> {
         }
 
         let down_after = "down-after-milliseconds";
-        let shorter = (down_after, "5000", "sentinel down-after-milliseconds <name> 5000");
-        self.lower(Topic::Timeout(down_after), redis, &[shorter], crash([Target::Master]));
+        let line = format!("sentinel {down_after} {master} 5000");
+        self.lower(Topic::Timeout(down_after), redis, &[(down_after, "5000", &line)], crash([Target::Master]));
 
         if self.number(redis, "min-replicas-to-write") == Some(0) {
             let mut isolated = self.cut_off_master();
@@ -179,7 +181,12 @@ impl Rules<'_> {
             self.set(Topic::WeightWithoutPreemption, keepalived, &[("weight", "0", "weight 0")], faults);
         } else if script.weight != 0 && u64::from(script.weight.unsigned_abs()) <= u64::from(first - second) {
             let weight = format!("-{}", (first - second).saturating_add(WEIGHT_MARGIN).min(253));
-            self.set(Topic::SmallWeight, keepalived, &[("weight", &weight, &format!("weight {weight}"))], faults);
+            self.set(
+                Topic::SmallWeight(first - second),
+                keepalived,
+                &[("weight", &weight, &format!("weight {weight}"))],
+                faults,
+            );
         }
     }
 
@@ -271,10 +278,13 @@ impl Rules<'_> {
         if number.is_some() && number == read_number(product, name, value) {
             return None;
         }
-        Some(
-            self.place(product, name)
-                .map_or_else(|| self.add(product, name, line), |place| Edit::Set(place, line.into())),
-        )
+        let Some(given) = self.given(product, name) else { return Some(self.add(product, name, line)) };
+        Some(match &given.value {
+            Value::Literal(_) => Edit::Set(given.place.clone(), line.into()),
+            Value::Missing(variable) | Value::Default { variable, .. } => {
+                Edit::Variable(variable.clone(), given.place.clone(), line.into())
+            }
+        })
     }
 
     /// Returns the edit that adds a setting, with the file and the section that it belongs in.
@@ -282,7 +292,7 @@ impl Rules<'_> {
         let mut files = self.import.files.iter().filter(|(_, of)| of.is_some_and(|of| of.name == product.name));
         let file = match (product.name.as_str(), name) {
             ("redis-sentinel", "quorum" | "down-after-milliseconds") => {
-                self.place(product, "quorum").map_or("sentinel.conf".into(), |place| place.file)
+                self.given(product, "quorum").map_or("sentinel.conf".into(), |given| given.place.file.clone())
             }
             ("redis-sentinel", _) => "redis.conf".into(),
             _ => files.next().map_or(&product.title, |(file, _)| file).clone(),
@@ -316,10 +326,9 @@ impl Rules<'_> {
         self.import.parts.iter().any(|part| part.product.name == product)
     }
 
-    /// Returns the line that states a setting.
-    fn place(&self, product: &Product, name: &str) -> Option<Place> {
-        let part = self.import.parts.iter().find(|part| part.product.name == product.name)?;
-        Some(part.get(name)?.place.clone())
+    /// Returns a setting as the files state it.
+    fn given(&self, product: &Product, name: &str) -> Option<&Given> {
+        self.import.parts.iter().find(|part| part.product.name == product.name)?.get(name)
     }
 
     /// Returns the number in effect for a setting. A time is in microseconds.

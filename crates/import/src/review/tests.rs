@@ -60,6 +60,13 @@ fn patroni() {
 }
 
 #[test]
+fn a_value_from_a_variable_is_changed_in_the_variable() {
+    let finding = find(&[&PATRONI.replace("ttl: 30", "ttl: ${TTL:-40}")], Topic::Timeout("ttl")).expect("40 s is long");
+    let edit = &finding.experiment.edits[0];
+    assert!(matches!(edit, Edit::Variable(name, place, _) if name == "TTL" && place.line == 8), "{edit:?}");
+}
+
+#[test]
 fn the_replay_loses_the_writes_that_the_finding_reports() {
     let finding = check(PATRONI, Topic::AsyncReplication, "synchronous_mode: false", "synchronous_mode: true");
     let lost = finding.scenarios().map(|scenario| {
@@ -75,7 +82,8 @@ fn the_replay_loses_the_writes_that_the_finding_reports() {
 
 #[test]
 fn redis_sentinel() {
-    check(SENTINEL, Topic::Timeout("down-after-milliseconds"), "8000", "5000");
+    let timeout = check(SENTINEL, Topic::Timeout("down-after-milliseconds"), "8000", "5000");
+    assert_eq!(changed_line(&timeout), (2, "sentinel down-after-milliseconds m 5000"));
     check(&SENTINEL.replace("6379 2", "6379 3"), Topic::HighQuorum(3), "6379 3", "6379 2");
     let third = "sentinel known-sentinel m s3 26379 cc\n";
     check(&SENTINEL.replace(third, ""), Topic::FewSentinels(2), "bb\n", &format!("bb\n{third}"));
@@ -100,7 +108,7 @@ fn ensembles() {
 
 #[test]
 fn keepalived() {
-    let weight = check(KEEPALIVED, Topic::SmallWeight, "weight -5", "weight -20");
+    let weight = check(KEEPALIVED, Topic::SmallWeight(10), "weight -5", "weight -20");
     assert_eq!(changed_line(&weight), (3, "weight -20"));
     check(KEEPALIVED, Topic::Timeout("advert_int"), "advert_int 1", "advert_int 0.5");
     let untracked = KEEPALIVED.replace("track_script {\nup\n}\n", "");
@@ -128,7 +136,26 @@ fn haproxy() {
 }
 
 #[test]
+fn haproxy_as_the_proxy_of_patroni() {
+    let proxy = |checks: &str| {
+        format!(
+            "listen db\n option httpchk GET /primary\n default-server {checks} on-marked-down shutdown-sessions\n \
+             server a a:5432 check port 8008\n server b b:5432 check port 8008\n"
+        )
+    };
+    assert!(find(&[PATRONI, &proxy("inter 10s rise 4")], Topic::Timeout("inter × rise")).is_some());
+    assert!(find(&[PATRONI, &proxy("inter 500ms rise 2")], Topic::Timeout("inter × rise")).is_none());
+}
+
+#[test]
 fn nginx() {
+    check(
+        &NGINX.replace("server a;\nserver b;", "server a max_fails=0;\nserver b max_fails=0;"),
+        Topic::NoHealthCheck,
+        "=0",
+        "=1",
+    );
+    check(NGINX, Topic::Timeout("proxy_read_timeout"), "60s;", "60s;\nproxy_read_timeout 5s;");
     check(NGINX, Topic::Timeout("proxy_connect_timeout"), "60s", "1s");
     check(&NGINX.replace("server b;\n", ""), Topic::LoneServer, "server a;", "server a;\nserver b;");
     assert!(find(&[NGINX], Topic::LoneBalancer).is_some());

@@ -1,6 +1,5 @@
 //! Tests of whole imports: files in, scenario and report out.
 #![cfg(not(target_arch = "wasm32"))]
 
-mod properties;
 mod random;
 mod systems;

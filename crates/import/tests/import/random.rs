@@ -3,11 +3,10 @@
 use std::path::Path;
 
 use ha_lab_engine::scenario::to_yaml;
+use ha_lab_import::properties::check;
 use ha_lab_import::{File, recognize};
 use ha_lab_sim::{Domain, Rng};
 use ha_lab_test_support::sampling::{sample_or, seeds};
-
-use crate::properties::check;
 
 const SCRAPS: [&str; 20] = [
     "{",

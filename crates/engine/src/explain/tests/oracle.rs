@@ -68,8 +68,14 @@ pub fn check(world: &World<Ha>, belief: &Belief) -> Result<(), String> {
             }
         }
         Belief::Ask { who: believer, whom: subject, reality: state } => {
+            let tiers = &world.config().layout.service;
+            let calls_apps =
+                !tiers.apps.is_empty() && tiers.load_balancers.is_empty() && world.config().ingress.is_none();
             let sends_to_target = |id: MachineId| match process(id).map(|process| &process.kind) {
+                // With nothing in front of the app servers, a client calls each in turn.
+                Some(NodeKind::Client(_)) if calls_apps => tiers.apps.contains(subject),
                 Some(NodeKind::Client(client)) => client.next_hop() == Some(*subject),
+                Some(NodeKind::App(app)) => app.next_hop() == Some(*subject),
                 Some(NodeKind::Proxy(proxy)) => proxy.target() == Some(*subject),
                 Some(NodeKind::Gateway(gateway)) => (0..8).any(|shard| gateway.route(shard) == Some(*subject)),
                 Some(NodeKind::Balancer(_)) => true,

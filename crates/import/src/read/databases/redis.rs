@@ -86,7 +86,7 @@ pub(super) fn read(sources: &[&Source], options: &Options) -> Part {
             .filter(|master| is_named && masters.len() < MAX_MASTERS && !masters.contains(master));
         masters.extend(master);
     }
-    let chosen = if masters.len() > 1 { part.choose(masters.clone(), &options.pick, 0) } else { 0 };
+    let chosen = if masters.is_empty() { 0 } else { part.choose(masters.clone(), &options.pick, 0) };
     let mut monitoring = 0;
     for (source, lines) in &sentinels {
         let own: Vec<_> =

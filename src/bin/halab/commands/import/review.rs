@@ -72,7 +72,7 @@ impl Args {
         let card = card(ha_lab_text::Lang::En, finding);
         let edit = |(edit, (instruction, text)): (&Edit, &(String, Option<String>))| {
             let place = match edit {
-                Edit::Set(place, _) | Edit::Machines(_, Some(place)) => Some(place),
+                Edit::Set(place, _) | Edit::Variable(_, place, _) | Edit::Machines(_, Some(place)) => Some(place),
                 _ => None,
             };
             let (file, line) = place.map(|place| (&place.file, place.line)).unzip();

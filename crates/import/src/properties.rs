@@ -1,9 +1,14 @@
-//! What holds for any input. The fuzzer in `tests/fuzz` checks it too.
+//! What holds for any input. It is public only so that the property tests and the fuzzer in `tests/fuzz` can share it.
 
 use ha_lab_engine::scenario::{read, to_yaml};
-use ha_lab_import::{File, Import, Options, import};
 
-/// Imports the files, and checks the result. Panics if a property is violated.
+use crate::{File, Import, Options, import};
+
+/// Imports the files, and checks the result.
+///
+/// # Panics
+///
+/// Panics if a property is violated.
 pub fn check(files: &[File]) -> Option<Import> {
     let imported = import(files, &Options::default()).ok()?;
     let yaml = to_yaml(&imported.scenario);

@@ -1,10 +1,7 @@
 //! Imports any text, in which a null character separates files.
 #![no_main]
 
-#[path = "../../../crates/import/tests/import/properties.rs"]
-mod properties;
-
-use ha_lab_import::File;
+use ha_lab_import::{File, properties};
 
 libfuzzer_sys::fuzz_target!(|bytes: &[u8]| {
     let text = String::from_utf8_lossy(bytes);
