@@ -74,7 +74,7 @@ fn the_buttons_of_zones_undo_themselves() {
     let etcd = json!({"system": {"cluster": {"members": 5, "data": "through_the_log"}}, "router": "discovery"});
     let mut player = start(&etcd, 2);
     let notes = |player: &Player| picture(player).zones.into_iter().map(|zone| zone.note.text).collect::<Vec<_>>();
-    for expected in [["3/5: majority", "2/5: no majority"], ["east", "east"]] {
+    for expected in [["3/5: majority · east", "2/5: no majority"], ["east", "east"]] {
         let action = picture(&player).zone_links[0].toggle.clone().unwrap().0;
         act(&mut player, action, 500);
         assert_eq!(notes(&player), expected);
