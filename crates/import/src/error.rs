@@ -47,6 +47,10 @@ pub enum Problem {
     Unrelated(&'static Product, &'static Product),
     /// The lab can't simulate the product with this many machines, but only with a number in this range.
     Count(&'static Product, usize, RangeInclusive<usize>),
+    /// The user's number of Sentinels is outside this range.
+    SentinelCount(usize, RangeInclusive<usize>),
+    /// The user gave a number of Sentinels, but the system isn't Redis.
+    NoSentinels,
     /// The settings give a scenario that the lab can't run, such as one with too many machines.
     Scenario(ReadError),
 }

@@ -4,7 +4,7 @@
 //! 2. `assemble` applies the parts to the product tables, and joins them into one system.
 //!
 //! Invariants: the only text that gets from a file into the scenario is a machine name that has no address in it. Every
-//! setting of the scenario is listed as used or as assumed. Nothing but the given files is read.
+//! setting of a product is listed as used or as assumed. Nothing but the given files is read.
 //!
 //! ```
 //! use ha_lab_import::{File, Options, import};
@@ -60,6 +60,8 @@ impl File {
 pub struct Options {
     /// The number of data nodes, or of backends if there is no database. It overrides the files.
     pub nodes: Option<usize>,
+    /// The number of Redis Sentinels. It overrides the files.
+    pub sentinels: Option<usize>,
     /// The names of the upstreams, backends, VRRP instances or monitored masters to import, where a file has several.
     pub pick: Vec<String>,
 }
@@ -74,6 +76,8 @@ pub struct Import {
     pub files: Vec<(String, Option<&'static Product>)>,
     /// The number of nodes, and its source.
     pub nodes: NodeCount,
+    /// The number of Sentinels, if the system is Redis.
+    pub sentinels: Option<NodeCount>,
     /// The sections that [`Options::pick`] can choose from.
     pub choices: Vec<Choice>,
     /// The settings that the files state.

@@ -30,6 +30,8 @@ texts! {
         "实验室中的系统没有改变。请移除该文件并添加改正后的版本，或补上缺少的文件。";
     refused: "Not added", "未能添加";
     ask_nodes: "Your files don't say how many nodes there are. How many do you have?", "文件中没有写明节点数量。你有几个节点？";
+    ask_redis_nodes: "How many Redis servers do you have, counting the master?", "你有几个 Redis 节点（含主节点）？";
+    ask_sentinels: "How many Sentinels do you have?", "你有几个哨兵？";
     nodes: "Number of nodes", "节点数量";
     searching: "Simulating failures…", "正在模拟各种故障……";
     incomplete: "The review is not finished.", "评审尚未完成。";

@@ -43,8 +43,9 @@ pub fn notes(lang: Lang, import: &Import) -> Vec<String> {
     skipped.chain(replaced).chain(import.notes.iter().map(|note| i18n::note(lang, note))).collect()
 }
 
-/// Returns the sentences on what the user can choose: the number of nodes, and which sections were imported.
+/// Returns the sentences on what the user can choose: the numbers of machines, and which sections were imported.
 pub fn choices(lang: Lang, import: &Import) -> Vec<String> {
     let sections = import.choices.iter().map(|choice| i18n::choice(lang, choice));
-    std::iter::once(i18n::node_count(lang, &import.nodes)).chain(sections).collect()
+    let sentinels = import.sentinels.as_ref().map(|sentinels| i18n::sentinel_count(lang, sentinels));
+    std::iter::once(i18n::node_count(lang, &import.nodes)).chain(sentinels).chain(sections).collect()
 }

@@ -10,7 +10,7 @@ use super::{Writer, block};
 use crate::names::is_usable;
 use crate::part::{Machines, Part, table};
 use crate::report::{CountSource, NodeCount, Note};
-use crate::{DatabaseNote, ImportError};
+use crate::{DatabaseNote, ImportError, Options, Problem};
 
 /// The settings of HAProxy that a database's proxy has: each with its name in Patroni's table, and its option of `router.proxy`.
 const PROXY_SETTINGS: [(&str, &str, &str); 5] = [
@@ -26,15 +26,10 @@ const SENTINELS: &str = "system.master_standby.decision.sentinels.count";
 const DCS_MEMBERS: &str = "system.master_standby.decision.manager.members";
 
 impl Writer {
-    pub(super) fn database(
-        &mut self,
-        part: &Part,
-        roles: &Roles,
-        by_user: Option<usize>,
-    ) -> Result<NodeCount, ImportError> {
+    pub(super) fn database(&mut self, part: &Part, roles: &Roles, options: &Options) -> Result<NodeCount, ImportError> {
         let (product, mut part) = (part.product, part.clone());
         let mut machines = merge(&part.nodes, roles.proxy.as_ref().map(|proxy| &proxy.others));
-        let count = count(product, product.node_range(), &machines, by_user, &mut self.lists.notes)?;
+        let count = count(product, product.node_range(), &machines, options.nodes, &mut self.lists.notes)?;
         // The table's `nofailover` refers to the last nodes.
         machines.names.resize(count.count, None);
         for name in part.nodes.names.iter().rev().take(number(&part, "nofailover").unwrap_or(0)).rev() {
@@ -58,9 +53,12 @@ impl Writer {
             ensemble = self.dcs(dcs, &mut part)?;
         }
         if product.setting("sentinels").is_some() {
-            table.implied.push(("sentinels".into(), self.sentinels(&mut part).to_string()));
+            let sentinels = self.sentinels(&part, options.sentinels)?;
+            table.implied.push(("sentinels".into(), sentinels.count.to_string()));
+            self.sentinels = Some(sentinels);
         }
-        let is_listed = |name: &str| roles.proxy.is_none() || !name.starts_with("haproxy_");
+        // The number of Sentinels is reported beside the number of nodes.
+        let is_listed = |name: &str| name != "sentinels" && (roles.proxy.is_none() || !name.starts_with("haproxy_"));
         let mut block = block(product, nodes, self.lists.apply(&part, &table, is_listed).written);
         if let Some(ensemble) = ensemble {
             block["decision"]["manager"]["ensemble"] = ensemble;
@@ -121,22 +119,23 @@ impl Writer {
         Ok(accepted.document.pointer("/system/cluster/manager").cloned())
     }
 
-    /// Returns the number of Sentinels, and records it as a setting if the files list them.
-    fn sentinels(&mut self, redis: &mut Part) -> usize {
-        let (listed, most) = (redis.others.names.len(), *range_of(SENTINELS).end());
-        if redis.others.counted.is_none() || listed == 0 {
-            let typical = redis.product.setting("sentinels").and_then(|setting| setting.default_text().parse().ok());
-            return typical.max(number(redis, "quorum")).unwrap_or(0).max(listed).min(most);
-        }
-        let place = match &redis.others.counted {
-            Some(CountSource::Listed(place)) => Some(place.clone()),
-            _ => redis.get("quorum").map(|given| given.place.clone()),
+    /// Returns the user's number of Sentinels, or else the one in the files, or else a typical one that reaches the quorum.
+    fn sentinels(&mut self, redis: &Part, by_user: Option<usize>) -> Result<NodeCount, ImportError> {
+        let (product, listed, range) = (redis.product, redis.others.names.len(), range_of(SENTINELS));
+        let most = *range.end();
+        let (count, source) = match (by_user, &redis.others.counted) {
+            (Some(count), _) if !range.contains(&count) => return Err(Problem::SentinelCount(count, range).into()),
+            (Some(count), _) => (count, CountSource::User),
+            (None, Some(source)) if listed > 0 => {
+                self.lists.notes.extend((listed > most).then_some(Note::CountReduced(product, listed, most)));
+                (listed, source.clone())
+            }
+            (None, _) => {
+                let typical = product.setting("sentinels").and_then(|setting| setting.default_text().parse().ok());
+                (typical.max(number(redis, "quorum")).unwrap_or(0).max(listed), CountSource::Assumed)
+            }
         };
-        if let Some(place) = place.filter(|_| redis.get("sentinels").is_none()) {
-            redis.set("sentinels", &listed.min(most).to_string(), place);
-        }
-        self.lists.notes.extend((listed > most).then_some(Note::CountReduced(redis.product, listed, most)));
-        listed.min(most)
+        Ok(NodeCount { product, count: count.min(most), range, source })
     }
 
     /// Names the machines whose default names are `prefix` and a number.

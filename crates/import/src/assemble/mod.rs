@@ -24,6 +24,7 @@ struct Writer {
     keys: Map<String, Json>,
     lists: Lists,
     namer: Namer,
+    sentinels: Option<NodeCount>,
 }
 
 pub(crate) fn assemble(
@@ -41,11 +42,23 @@ pub(crate) fn assemble(
         Ok::<_, ImportError>((writer.scenario()?, nodes, writer))
     };
     // A name may clash with one that the lab gives to another machine.
-    let (scenario, nodes, Writer { lists, namer, .. }) = attempt(false).or_else(|_| attempt(true))?;
+    let (scenario, nodes, Writer { lists, namer, sentinels, .. }) = attempt(false).or_else(|_| attempt(true))?;
     let Lists { used, assumed, unmodelled, mut notes } = lists;
     notes.extend((namer.replaced > 0).then_some(Note::Renamed(namer.replaced)));
     let choices = parts.iter().filter_map(|part| part.choice.clone()).filter(|choice| choice.names.len() > 1).collect();
-    Ok(Import { scenario, files, nodes, choices, used, assumed, unmodelled, notes, parts, options: options.clone() })
+    Ok(Import {
+        scenario,
+        files,
+        nodes,
+        sentinels,
+        choices,
+        used,
+        assumed,
+        unmodelled,
+        notes,
+        parts,
+        options: options.clone(),
+    })
 }
 
 impl Writer {
@@ -54,8 +67,10 @@ impl Writer {
         let roles = Roles::of(parts, &mut self.lists.notes)?;
         self.keys.insert("title".into(), roles.title().into());
         let front = self.front(&roles, options.nodes.filter(|_| roles.database.is_none()))?;
-        let data =
-            roles.database.as_ref().map(|database| self.database(database, &roles, options.nodes)).transpose()?;
+        let data = roles.database.as_ref().map(|database| self.database(database, &roles, options)).transpose()?;
+        if options.sentinels.is_some() && self.sentinels.is_none() {
+            return Err(Problem::NoSentinels.into());
+        }
         Ok(data.or(front).expect("a system has a database, backends or keepalived nodes"))
     }
 

@@ -43,6 +43,19 @@ fn assert_system(texts: &[&str], yaml: &str) {
 }
 
 #[test]
+fn the_user_can_give_the_number_of_sentinels() {
+    let with = |text: &str, count: usize| {
+        let mut options = Options::default();
+        options.sentinels = Some(count);
+        import(&files(&[text]), &options).map_err(|error| error.problem)
+    };
+    assert_eq!(imported(&[SENTINEL]).sentinels.map(|each| (each.count, each.source)), Some((3, CountSource::Assumed)));
+    assert_eq!(with(SENTINEL, 2).unwrap().scenario.layout().sentinels.len(), 2);
+    assert!(matches!(with(SENTINEL, 99), Err(Problem::SentinelCount(99, _))));
+    assert!(matches!(with(PATRONI, 2), Err(Problem::NoSentinels)));
+}
+
+#[test]
 fn patroni_gets_its_nodes_and_health_checks_from_haproxy() {
     // HAProxy's own defaults apply, not those of Patroni's sample.
     assert_system(

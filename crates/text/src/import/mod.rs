@@ -118,6 +118,21 @@ fn problem(lang: Lang, problem: &Problem) -> String {
                 "本实验室模拟的 {title} 可以有 {min} 到 {max} 个节点，不能是 {count} 个。"
             )
         }
+        Problem::SentinelCount(count, range) => {
+            let (min, max) = (range.start(), range.end());
+            say!(
+                lang,
+                "The lab simulates {min} to {max} Sentinels, not {count}.",
+                "本实验室可以模拟 {min} 到 {max} 个哨兵，不能是 {count} 个。"
+            )
+        }
+        Problem::NoSentinels => {
+            say!(
+                lang,
+                "This system has no Sentinels, because no file is for Redis.",
+                "没有 Redis 的配置文件，所以这个系统没有哨兵。"
+            )
+        }
         Problem::Scenario(error) => {
             let cause = error.mistakes.first().map(|first| mistake(lang, &first.kind)).unwrap_or_default();
             say!(lang, "The lab can't run this system. {cause}", "本实验室无法运行这个系统。{cause}")
@@ -150,7 +165,17 @@ pub fn node_count(lang: Lang, nodes: &NodeCount) -> String {
     } else {
         say!(lang, "Nodes: {count}", "节点数量：{count}")
     };
-    match &nodes.source {
+    with_source(lang, &subject, &nodes.source)
+}
+
+/// Says how many Sentinels there are, and where the number came from.
+pub fn sentinel_count(lang: Lang, sentinels: &NodeCount) -> String {
+    let count = sentinels.count;
+    with_source(lang, &say!(lang, "Sentinels: {count}", "哨兵数量：{count}"), &sentinels.source)
+}
+
+fn with_source(lang: Lang, subject: &str, source: &CountSource) -> String {
+    match source {
         CountSource::Listed(place) => say!(lang, "{subject}, as listed at {place}.", "{subject}，见 {place}。"),
         CountSource::Files => say!(lang, "{subject}, one for each file.", "{subject}，每个文件对应一个。"),
         CountSource::User => say!(lang, "{subject}, as you chose.", "{subject}，由你指定。"),

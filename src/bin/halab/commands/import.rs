@@ -30,6 +30,9 @@ pub struct Args {
     /// Number of data nodes, or of backends if there is no database [default: the number in the files]
     #[arg(long, value_name = "N")]
     nodes: Option<usize>,
+    /// Number of Redis Sentinels [default: the number in the files]
+    #[arg(long, value_name = "N")]
+    sentinels: Option<usize>,
     /// The upstream, backend, VRRP instance or monitored master to import, where a file has several
     #[arg(long, value_name = "NAME")]
     pick: Vec<String>,
@@ -66,7 +69,7 @@ fn read(args: &Args) -> Result<Import, Error> {
     let read = |path: &String| input::read(path, MAX_FILE_BYTES).map(|(text, name)| File::new(name, text));
     let files = args.files.iter().map(read).collect::<Result<Vec<_>, _>>()?;
     let mut options = Options::default();
-    (options.nodes, options.pick) = (args.nodes, args.pick.clone());
+    (options.nodes, options.sentinels, options.pick) = (args.nodes, args.sentinels, args.pick.clone());
     let imported = configuration::read(&files, &options)?;
     let can_ask = io::stdin().is_terminal() && io::stderr().is_terminal() && !args.files.iter().any(|path| path == "-");
     if can_ask && imported.nodes.source == CountSource::Assumed { ask_for_nodes(imported) } else { Ok(imported) }
@@ -113,6 +116,13 @@ fn print_report(imported: &Import, out: &mut impl Write) -> io::Result<()> {
     if imported.nodes.source == CountSource::Assumed {
         writeln!(out, "{}", pick("Set the number of nodes with --nodes N.", "可用 --nodes N 指定节点数量。"))?;
     }
+    if imported.sentinels.as_ref().is_some_and(|sentinels| sentinels.source == CountSource::Assumed) {
+        writeln!(
+            out,
+            "{}",
+            pick("Set the number of Sentinels with --sentinels N.", "可用 --sentinels N 指定哨兵数量。")
+        )?;
+    }
     if !imported.choices.is_empty() {
         writeln!(out, "{}", pick("Import another section with --pick NAME.", "可用 --pick NAME 导入其他配置段。"))?;
     }
@@ -140,6 +150,7 @@ fn to_json(imported: &Import) -> Value {
         "scenario": to_value(&imported.scenario),
         "nodes": imported.nodes.count,
         "nodes_assumed": imported.nodes.source == CountSource::Assumed,
+        "sentinels": imported.sentinels.as_ref().map(|sentinels| sentinels.count),
         "used": used.collect::<Vec<_>>(),
         "assumed": assumed.collect::<Vec<_>>(),
         "not_modelled": unmodelled.collect::<Vec<_>>(),

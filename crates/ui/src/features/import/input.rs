@@ -2,7 +2,7 @@
 
 use std::ops::RangeInclusive;
 
-use ha_lab_import::{Choice, CountSource, Import};
+use ha_lab_import::{Choice, CountSource, Import, NodeCount};
 use ha_lab_text::{import, import_dialog};
 use web_sys::HtmlTextAreaElement;
 use yew::{Callback, Event, Html, InputEvent, TargetCast as _, html};
@@ -16,6 +16,7 @@ use crate::widgets::icons::Icon;
 use crate::widgets::styles::class_list;
 
 pub const PASTE_BOX: &str = "import-text";
+pub const NODES: &str = "import-nodes";
 
 /// Renders the invitation to add the first files.
 pub fn invitation(state: &Importer, lab: &Lab, link: &Link<Msg>) -> Html {
@@ -99,7 +100,7 @@ pub fn paste_box(text: &str, lab: &Lab, link: &Link<Msg>) -> Html {
     }
 }
 
-/// Renders the choice of sections, and of the number of nodes.
+/// Renders the choice of sections, and of the numbers of machines.
 pub fn questions(imported: &Import, lab: &Lab, link: &Link<Msg>) -> Html {
     let section = |(index, choice): (usize, &Choice)| {
         let names = choice.names.clone();
@@ -107,31 +108,41 @@ pub fn questions(imported: &Import, lab: &Lab, link: &Link<Msg>) -> Html {
         let label = import_dialog::ask_section(lab.lang, &choice.product.title);
         question("import-pick", label, true, &choice.names, choice.chosen, &pick)
     };
-    let nodes = &imported.nodes;
-    let is_open = nodes.source == CountSource::Assumed;
-    let label =
-        if is_open { lab.lang.import_dialog().ask_nodes.to_owned() } else { import::node_count(lab.lang, nodes) };
+    let t = lab.lang.import_dialog();
+    let count = |test_id, machines: &NodeCount, question: &str, statement: String, choose: Callback<usize>| {
+        let is_open = machines.source == CountSource::Assumed;
+        let label = if is_open { question.to_owned() } else { statement };
+        number(test_id, label, is_open, &machines.range, Some(machines.count), &choose)
+    };
+    let (nodes, ask_nodes) =
+        (&imported.nodes, if imported.sentinels.is_some() { t.ask_redis_nodes } else { t.ask_nodes });
+    let sentinels = imported.sentinels.as_ref().map(|sentinels| {
+        let statement = import::sentinel_count(lab.lang, sentinels);
+        count("import-sentinels", sentinels, t.ask_sentinels, statement, link.reform(Msg::Sentinels))
+    });
     html! {
         <>
             { for imported.choices.iter().enumerate().map(section) }
-            { node_count(label, is_open, &nodes.range, Some(nodes.count), link) }
+            { count(NODES, nodes, ask_nodes, import::node_count(lab.lang, nodes), link.reform(Msg::Nodes)) }
+            { for sentinels }
         </>
     }
 }
 
-/// Renders the choice of the number of nodes. Without a `count`, none is chosen.
-pub fn node_count(
+/// Renders the choice of a number of machines. Without a `count`, none is chosen.
+pub fn number(
+    test_id: &'static str,
     label: String,
     is_open: bool,
     range: &RangeInclusive<usize>,
     count: Option<usize>,
-    link: &Link<Msg>,
+    choose: &Callback<usize>,
 ) -> Html {
     let (first, blanks) = (*range.start(), usize::from(count.is_none()));
     let options: Vec<_> =
         std::iter::repeat_n(String::new(), blanks).chain(range.clone().map(|count| count.to_string())).collect();
-    let choose = link.reform(move |index: usize| Msg::Nodes(first + index.saturating_sub(blanks)));
-    question("import-nodes", label, is_open, &options, count.map_or(0, |count| count.saturating_sub(first)), &choose)
+    let choose = choose.reform(move |index: usize| first + index.saturating_sub(blanks));
+    question(test_id, label, is_open, &options, count.map_or(0, |count| count.saturating_sub(first)), &choose)
 }
 
 /// Renders a list to choose from. It stands out if the files leave the question open.

@@ -9,7 +9,7 @@ mod review;
 mod view;
 
 use ha_lab_engine::scenario::Scenario;
-use ha_lab_import::{CountSource, ImportError, Options, import};
+use ha_lab_import::{CountSource, ImportError, NodeCount, Options, import};
 use ha_lab_view::{file_name, weak_spots};
 use yew::Html;
 
@@ -58,6 +58,7 @@ pub enum Msg {
     Typed(String),
     AddPasted,
     Nodes(usize),
+    Sentinels(usize),
     /// Imports this section for the choice with this index.
     Pick(usize, String),
     /// Closes the dialog, with the imported system running.
@@ -102,6 +103,10 @@ impl Feature for Importer {
             }
             Msg::Nodes(count) => {
                 self.options.nodes = Some(count);
+                return self.import(lab, link);
+            }
+            Msg::Sentinels(count) => {
+                self.options.sentinels = Some(count);
                 return self.import(lab, link);
             }
             Msg::Pick(index, name) => {
@@ -221,8 +226,10 @@ impl Importer {
     fn files_changed(&mut self, lab: &Lab, link: &Link<Msg>) -> Vec<Effect> {
         let files = &self.files.list;
         if self.options != Options::default() {
-            if import(files, &Options::default()).is_ok_and(|plain| plain.nodes.source != CountSource::Assumed) {
-                self.options.nodes = None;
+            if let Ok(plain) = import(files, &Options::default()) {
+                let is_open = |machines: &NodeCount| machines.source == CountSource::Assumed;
+                self.options.nodes.take_if(|_| !is_open(&plain.nodes));
+                self.options.sentinels.take_if(|_| !plain.sentinels.as_ref().is_some_and(is_open));
             }
             if import(files, &self.options).is_err() {
                 self.options = Options::default();

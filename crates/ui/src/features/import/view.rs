@@ -60,7 +60,9 @@ fn failure(error: &ImportError, lab: &Lab, link: &Link<Msg>) -> Html {
                 <p>{ import::error(lab.lang, error) }</p>
                 <p>{ t.kept }</p>
             </div>
-            if let Problem::Count(_, _, range) = &error.problem { { input::node_count(t.nodes.to_owned(), true, range, None, link) } }
+            if let Problem::Count(_, _, range) = &error.problem {
+                { input::number(input::NODES, t.nodes.to_owned(), true, range, None, &link.reform(Msg::Nodes)) }
+            }
         </>
     }
 }
