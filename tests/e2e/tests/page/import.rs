@@ -109,3 +109,15 @@ fn a_configuration_in_the_text_view_is_imported_without_a_draft_and_can_be_undon
     lab.wait_until("the previous scenario is back", || !lab.css("#picture").text().contains("pg-north"));
     lab.close();
 }
+
+#[test]
+fn the_number_of_sentinels_is_asked_for_and_changes_the_review() {
+    let lab = Lab::open_simple("?lang=en", DESKTOP);
+    drop_files(&lab, &[("sentinel.conf", "sentinel monitor m r1 6379 2\nsentinel down-after-milliseconds m 3000\n")]);
+    let finds_too_few = || lab.get("dialog").text().contains("Two Sentinels can't fail over");
+    wait_for_review(&lab);
+    assert!(!finds_too_few());
+    lab.choose("import-sentinels", 1);
+    lab.wait_until("the review finds that two are too few", finds_too_few);
+    lab.close();
+}

@@ -19,7 +19,7 @@ pub fn view(lab: &Lab, effects: &Callback<Effect>) -> Html {
         text!(lab.lang, hint_add)
     } else if lab.player.scenario().is_service() {
         text!(lab.lang, tagline_service)
-    } else if lab.player.world().config().is_pool() {
+    } else if lab.player.world().config().layout.is_pool() {
         text!(lab.lang, tagline_pool)
     } else {
         text!(lab.lang, tagline)
