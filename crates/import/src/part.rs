@@ -22,6 +22,8 @@ pub(crate) struct Part {
     pub choice: Option<Choice>,
     /// The form in which the files state etcd's settings.
     pub origin: Option<Origin>,
+    /// The module that passes on nginx's requests, such as `proxy`, `fastcgi` or `stream`.
+    pub module: Option<&'static str>,
 }
 
 /// The forms of etcd's settings, in order of precedence.
@@ -65,6 +67,7 @@ impl Part {
             notes: Vec::new(),
             choice: None,
             origin: None,
+            module: None,
         }
     }
 

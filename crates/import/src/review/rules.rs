@@ -23,7 +23,6 @@ const SECOND_US: u64 = 1_000_000;
 const AWAY_S: u64 = 30;
 /// How far a failed script should bring the master's priority below the best backup's.
 const WEIGHT_MARGIN: u8 = 10;
-const CONNECT_TIMEOUT: Change = ("proxy_connect_timeout", "1", "proxy_connect_timeout 1s;");
 
 /// The proposals for one import.
 struct Rules<'a> {
@@ -223,13 +222,23 @@ impl Rules<'_> {
             self.lower(Topic::Timeout("inter × fall"), product, &[inter, ("fall", "2", "fall 2")], crash([on]));
             let refused = alone(Action::ProcessCrash { on });
             self.set(Topic::NoRedispatch, product, &[("option redispatch", "true", "option redispatch")], refused);
-        } else if self.number(product, "max_fails") == Some(0) {
-            let changes = [("max_fails", "1", "max_fails=1"), CONNECT_TIMEOUT];
-            self.set(Topic::NoHealthCheck, product, &changes, crash([on]));
         } else {
-            self.lower(Topic::Timeout("proxy_connect_timeout"), product, &[CONNECT_TIMEOUT], crash([on]));
-            let shorter = ("proxy_read_timeout", "5", "proxy_read_timeout 5s;");
-            self.lower(Topic::Timeout("proxy_read_timeout"), product, &[shorter], alone(Action::Freeze { on }));
+            self.nginx(part, on);
+        }
+    }
+
+    fn nginx(&mut self, part: &Part, on: Target) {
+        let (product, is_stream) = (part.product, part.module == Some("stream"));
+        let module = part.module.filter(|_| !is_stream).unwrap_or("proxy");
+        let lines = [format!("{module}_connect_timeout 1s;"), format!("{module}_read_timeout 5s;")];
+        let (connect, read) = (("proxy_connect_timeout", "1", &*lines[0]), ("proxy_read_timeout", "5", &*lines[1]));
+        if self.number(product, "max_fails") == Some(0) {
+            return self.set(Topic::NoHealthCheck, product, &[("max_fails", "1", "max_fails=1"), connect], crash([on]));
+        }
+        self.lower(Topic::Timeout(connect.0), product, &[connect], crash([on]));
+        // `stream` has no read timeout, only one for idle connections.
+        if !is_stream {
+            self.lower(Topic::Timeout(read.0), product, &[read], alone(Action::Freeze { on }));
         }
     }
 
@@ -302,6 +311,7 @@ impl Rules<'_> {
             ("haproxy", "option redispatch") => Some("defaults"),
             ("haproxy", _) => Some("server"),
             ("nginx", "max_fails") => Some("upstream"),
+            ("nginx", _) if self.import.parts.iter().any(|part| part.module == Some("stream")) => Some("stream"),
             ("nginx", _) => Some("location"),
             ("keepalived", "vrrp_script") => None,
             ("keepalived", "weight") => Some("vrrp_script"),

@@ -110,7 +110,7 @@ fn ensembles() {
 fn keepalived() {
     let weight = check(KEEPALIVED, Topic::SmallWeight(10), "weight -5", "weight -20");
     assert_eq!(changed_line(&weight), (3, "weight -20"));
-    check(KEEPALIVED, Topic::Timeout("advert_int"), "advert_int 1", "advert_int 0.5");
+    check(KEEPALIVED, Topic::Timeout("advert_int"), "advert_int 1", "version 3\nadvert_int 0.5");
     let untracked = KEEPALIVED.replace("track_script {\nup\n}\n", "");
     check(&untracked, Topic::NoTrackedScript, "advert_int 1\n", "track_script {\nup\n}\n");
     let backup = KEEPALIVED.replace("state MASTER", "state BACKUP\nnopreempt");
@@ -158,6 +158,9 @@ fn nginx() {
     check(NGINX, Topic::Timeout("proxy_read_timeout"), "60s;", "60s;\nproxy_read_timeout 5s;");
     check(NGINX, Topic::Timeout("proxy_connect_timeout"), "60s", "1s");
     check(&NGINX.replace("server b;\n", ""), Topic::LoneServer, "server a;", "server a;\nserver b;");
+    let fastcgi =
+        find(&[&NGINX.replace("proxy_", "fastcgi_")], Topic::Timeout("proxy_connect_timeout")).expect("60 s is long");
+    assert_eq!(changed_line(&fastcgi), (8, "fastcgi_connect_timeout 1s;"));
     assert!(find(&[NGINX], Topic::LoneBalancer).is_some());
     assert!(find(&[NGINX, KEEPALIVED], Topic::LoneBalancer).is_none());
 }

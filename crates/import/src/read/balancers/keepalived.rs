@@ -35,6 +35,8 @@ const MAX_HOSTS: usize = 16;
 /// The length of the longest `$NAME=` definition that is substituted.
 const MAX_DEFINITION_BYTES: usize = 200;
 const DEFAULT_PRIORITY: u32 = 100;
+/// The priority of the machine that owns the address.
+const OWNER_PRIORITY: u32 = 255;
 
 pub(super) fn score(source: &Source) -> usize {
     let sections = syntax::keywords(source, &SECTIONS).len();
@@ -182,8 +184,10 @@ fn record_nodes(part: &mut Part, nodes: &[Node<'_>]) {
     };
     let lines: Vec<_> = nodes.iter().map(|node| node.instance.child("priority")).collect();
     let Some(first) = lines.iter().flatten().next() else { return };
-    let texts: Vec<String> =
-        lines.iter().map(|line| line.map_or(DEFAULT_PRIORITY.to_string(), |line| line.word(1).to_owned())).collect();
+    let text = |(node, line): (&Node<'_>, &Option<&Statement<'_>>)| {
+        line.map_or_else(|| node.priority().to_string(), |line| line.word(1).to_owned())
+    };
+    let texts: Vec<String> = nodes.iter().zip(&lines).map(text).collect();
     if texts[0] == "255" {
         let texts: Vec<&str> = texts.iter().map(|text| if text == "255" { "254" } else { text }).collect();
         record::nearest(part, "priority", &texts.join(" "), first.place());
@@ -207,15 +211,31 @@ fn record_preemption(part: &mut Part, nodes: &[Node<'_>]) {
         }
     }
     let Some(delay) = first.instance.child("preempt_delay") else { return };
-    if first.master_state().is_some() || first.host.global("vrrp_strict").is_some() {
-        part.set("preempt_delay", "0", delay.place());
-        if let Ok(seconds @ 1..) = delay.word(1).parse::<u32>() {
-            let (setting, written, effective) = ("preempt_delay".to_owned(), format!("{seconds}s"), "0s".to_owned());
-            part.notes.push(Note::Adjusted { setting, written, effective, place: delay.place() });
-        }
+    if first.master_state().is_some() || first.is_strict() {
+        record_adjusted(part, "preempt_delay", delay, "0");
     } else {
         record::set(part, "preempt_delay", delay.word(1), delay.place());
     }
+}
+
+/// Records the value that keepalived uses in place of the one on a line. The rules are those of `vrrp_complete_instance`.
+fn record_adjusted(part: &mut Part, name: &'static str, line: &Statement<'_>, effective: &str) {
+    record::set(part, name, effective, line.place());
+    let written = value(line);
+    let is_plain = written.parse::<f64>().is_ok() || is_on(written);
+    if is_plain && written != effective {
+        let (setting, written, effective) = (name.to_owned(), written.to_owned(), effective.to_owned());
+        part.notes.push(Note::Adjusted { setting, written, effective, place: line.place() });
+    }
+}
+
+/// Returns a line's value. A switch without one is on.
+fn value<'a>(line: &'a Statement<'_>) -> &'a str {
+    line.words.get(1).map_or("true", String::as_str)
+}
+
+fn is_on(value: &str) -> bool {
+    matches!(value, "true" | "on" | "yes")
 }
 
 impl<'a> Node<'a> {
@@ -224,14 +244,32 @@ impl<'a> Node<'a> {
     }
 
     fn priority(&self) -> u32 {
-        self.instance
-            .child("priority")
-            .and_then(|line| record::filled(line.word(1)).parse().ok())
-            .unwrap_or(DEFAULT_PRIORITY)
+        match self.instance.child("priority") {
+            Some(line) => record::filled(line.word(1)).parse().unwrap_or(DEFAULT_PRIORITY),
+            None if self.instance.child("state").is_some_and(|state| state.word(1) == "MASTER") => OWNER_PRIORITY,
+            None => DEFAULT_PRIORITY,
+        }
     }
 
+    /// Returns the line with `state MASTER`, if that is in effect. In strict mode, only the owner starts as master.
     fn master_state(&self) -> Option<&'a Statement<'a>> {
-        self.instance.child("state").filter(|state| state.word(1) == "MASTER")
+        let is_allowed = !self.is_strict() || self.priority() == OWNER_PRIORITY;
+        self.instance.child("state").filter(|state| state.word(1) == "MASTER" && is_allowed)
+    }
+
+    fn is_strict(&self) -> bool {
+        self.instance
+            .child("strict_mode")
+            .or_else(|| self.host.global("vrrp_strict"))
+            .is_some_and(|line| is_on(value(line)))
+    }
+
+    /// Whether the instance speaks VRRP version 2, which is the default for IPv4 addresses.
+    fn is_version_2(&self) -> bool {
+        let addresses = self.instance.child("virtual_ipaddress").map_or(&[][..], |list| &list.block);
+        let is_ipv6 = addresses.iter().any(|address| address.name().contains(':'));
+        let version = self.instance.child("version").or_else(|| self.host.global("vrrp_version"));
+        !is_ipv6 && version.is_none_or(|line| line.word(1) == "2")
     }
 
     /// Returns the number of other nodes in `unicast_peer`, unless a template generates the list.
@@ -246,13 +284,24 @@ impl<'a> Node<'a> {
 
     fn record_timers(&self, part: &mut Part) {
         for name in ["advert_int", "down_timer_adverts", "garp_master_refresh"] {
-            if let Some(line) = self.instance.child(name).or_else(|| self.host.global(&format!("vrrp_{name}"))) {
-                record::set(part, name, line.word(1), line.place());
+            let Some(line) = self.instance.child(name).or_else(|| self.host.global(&format!("vrrp_{name}"))) else {
+                continue;
+            };
+            match (name, line.word(1).parse::<f64>()) {
+                ("advert_int", Ok(seconds)) if self.is_version_2() && seconds.fract() > 0.0 => {
+                    record_adjusted(part, name, line, &seconds.round().max(1.0).to_string());
+                }
+                ("down_timer_adverts", _) if self.is_strict() => record_adjusted(part, name, line, "3"),
+                _ => record::set(part, name, line.word(1), line.place()),
             }
         }
         let name = "vrrp_higher_prio_send_advert";
         if let Some(line) = self.instance.child("higher_prio_send_advert").or_else(|| self.host.global(name)) {
-            part.set(name, line.words.get(1).map_or("true", String::as_str), line.place());
+            if self.is_strict() {
+                record_adjusted(part, name, line, "false");
+            } else {
+                part.set(name, value(line), line.place());
+            }
         }
     }
 

@@ -163,6 +163,7 @@ pub(super) fn read(sources: &[&Source], options: &Options) -> Result<Vec<Part>, 
         Some(pass)
     };
     let (scope, module) = pass.map_or((&http, "proxy"), |pass| (&pass.scope, pass.module));
+    part.module = Some(if scope.is_stream { "stream" } else { module });
     record_scope(&mut part, scope, module);
     if let Some(limit) = scope.directives.get(&("", "limit_req")) {
         record_limit(&mut part, limit, &all.zones);

@@ -45,6 +45,29 @@ fn keepalived_nodes_are_ordered_by_priority() {
 }
 
 #[test]
+fn keepalived_adjusts_settings_to_the_version_and_to_strict_mode() {
+    let read = |globals: &str, lines: &str| {
+        read(&[&format!("global_defs {{\n{globals}\n}}\nvrrp_instance VI {{\n{lines}\n}}")])
+    };
+    let adjustments = |part: &Part| part.notes.iter().filter(|note| matches!(note, Note::Adjusted { .. })).count();
+    for (globals, lines, expected) in [
+        ("", "advert_int 0.2", ("1.000000s", 1)),
+        ("", "advert_int 1.5", ("2.000000s", 1)),
+        ("vrrp_version 3", "advert_int 0.2", ("0.2", 0)),
+        ("", "advert_int 0.2\nvirtual_ipaddress {\n2001:db8::1\n}", ("0.2", 0)),
+    ] {
+        let part = read(globals, lines);
+        assert_eq!((value(&part, "advert_int").0, adjustments(&part)), expected, "{globals} {lines}");
+    }
+    let lines = "state MASTER\npriority 100\nnopreempt\ndown_timer_adverts 5\nhigher_prio_send_advert";
+    let values = |part: &Part| {
+        ["nopreempt", "down_timer_adverts", "vrrp_higher_prio_send_advert"].map(|name| value(part, name).0.to_owned())
+    };
+    assert_eq!(values(&read("vrrp_strict", lines)), ["true", "3", "false"]);
+    assert_eq!(values(&read("vrrp_strict", &format!("{lines}\nstrict_mode off"))), ["false", "5", "true"]);
+}
+
+#[test]
 fn one_keepalived_file_can_describe_several_hosts() {
     let part = read(&["$LOW=80\nvrrp_instance VI {\n@one priority 120\n@^one priority $LOW\n}"]);
     assert_eq!([value(&part, "priority").0, value(&part, "track_script").0], ["120 80", "false"]);
