@@ -306,7 +306,7 @@ labels! {
     copies: "Replicas", "How many workers store each shard, including its owner."; "副本数", "每个分片由几个工作节点保存，包括归属节点。";
     balancers of "workers_balancers": "Load balancers", "One or two. They watch the registry and route each request to the owner of its shard."; "负载均衡器", "1 个或 2 个；它们监听注册表，把请求路由到分片的归属节点。";
     min_in_sync: "Minimum in-sync replicas", "With synchronous replication, a shard rejects writes while fewer replicas are in sync, counting the owner (Kafka: min.insync.replicas). 0: no minimum."; "最少同步副本数", "同步复制时，已同步的副本（含归属节点）少于该值就拒绝写入（Kafka 的 min.insync.replicas）；0 表示不限制。";
-    unclean_election: "Unclean election", "If no in-sync replica is alive, another one takes over at once, and acknowledged writes are lost."; "允许非同步副本接管", "没有存活的同步副本时，立即由其他副本接管，已确认的写入会丢失。";
+    unclean_election: "Unclean election", "If no in-sync replica is alive, another one takes over at once, and acknowledged writes are lost."; "Unclean 选举", "没有存活的同步副本时，立即由其他副本接管，已确认的写入会丢失。";
     abrupt_stop: "Stop without handover", "A worker that is stopped keeps its shards until its lease expires (Kafka without controlled shutdown)."; "停止时不移交", "停止工作节点时不移交分片，要等租约过期（相当于 Kafka 关闭 controlled shutdown）。";
     tokens: "Fencing tokens", "Replicas and load balancers reject messages that carry an older token."; "隔离令牌", "其他副本和负载均衡器会拒绝带旧令牌的消息。";
     ttl of "claim_ttl": "Lease TTL", "A worker's lease expires after this long without a keep-alive. etcd and ZooKeeper enforce a minimum."; "租约有效期（TTL）", "超过该时间没有保活消息，工作节点的租约即过期；etcd 和 ZooKeeper 有下限。";

@@ -80,7 +80,7 @@ fn the_buttons_of_zones_undo_themselves() {
         assert_eq!(notes(&player), expected);
         assert_eq!(picture(&player).wires.iter().any(|wire| wire.state == WireState::Cut), expected[0] != "east");
     }
-    for expected in [["east", "down"], ["east", "east"]] {
+    for expected in [["east", "down · east"], ["east", "east"]] {
         let action = picture(&player).zones[1].toggle.clone().unwrap().0;
         act(&mut player, action, 500);
         assert_eq!(notes(&player), expected);
