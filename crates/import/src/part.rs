@@ -100,6 +100,14 @@ impl Part {
         }
     }
 
+    /// Notes a line that includes other files. Only the first few are kept, so that a file can't flood the report.
+    pub fn note_include(&mut self, place: Place) {
+        const MAX_NOTES: usize = 40;
+        if self.notes.len() < MAX_NOTES {
+            self.notes.push(Note::Include(place));
+        }
+    }
+
     /// Returns the index of the section to import: the one that the user picked, or else `default`.
     pub fn choose(&mut self, names: Vec<String>, pick: &[String], default: usize) -> usize {
         let chosen = names.iter().position(|name| pick.contains(name)).unwrap_or(default);

@@ -39,12 +39,13 @@ impl Value {
 pub(crate) fn expression_len(text: &str) -> Option<usize> {
     let (open, close) = EXPRESSIONS.iter().find(|(open, _)| text.starts_with(open))?;
     let inner = &text[open.len()..];
-    let end = inner.char_indices().take(MAX_EXPRESSION_CHARS).take_while(|(_, ch)| *ch != '\n');
-    end.map(|(at, _)| at).find(|at| inner[*at..].starts_with(close)).map(|at| open.len() + at + close.len())
+    let inner = &inner[..inner.floor_char_boundary(MAX_EXPRESSION_BYTES)];
+    let (end, _) = inner.match_indices(close.chars().next()?).find(|(at, _)| inner[*at..].starts_with(close))?;
+    (!inner[..end].contains('\n')).then_some(open.len() + end + close.len())
 }
 
 /// The length at which the search for the end of an expression gives up, so that reading takes linear time.
-const MAX_EXPRESSION_CHARS: usize = 300;
+const MAX_EXPRESSION_BYTES: usize = 400;
 
 /// Whether a line only controls a template, as `{% for host in hosts %}`, `{{- end }}` and `<% end %>` do.
 pub(crate) fn is_control_line(line: &str) -> bool {

@@ -121,19 +121,19 @@ impl Writer {
 
     /// Returns the user's number of Sentinels, or else the one in the files, or else a typical one that reaches the quorum.
     fn sentinels(&mut self, redis: &Part, by_user: Option<usize>) -> Result<NodeCount, ImportError> {
-        let (product, listed, range) = (redis.product, redis.others.names.len(), range_of(SENTINELS));
-        let most = *range.end();
+        let (product, listed, most) = (redis.product, redis.others.names.len(), *range_of(SENTINELS).end());
+        let default = |name| product.setting(name).and_then(|setting| setting.default_text().parse::<usize>().ok());
+        let quorum = number(redis, "quorum").or(default("quorum")).unwrap_or(1).clamp(1, most);
+        let is_listed = redis.others.counted.is_some() && listed > 0;
+        let range = if is_listed { quorum.min(listed) } else { quorum }..=most;
         let (count, source) = match (by_user, &redis.others.counted) {
             (Some(count), _) if !range.contains(&count) => return Err(Problem::SentinelCount(count, range).into()),
             (Some(count), _) => (count, CountSource::User),
-            (None, Some(source)) if listed > 0 => {
+            (None, Some(source)) if is_listed => {
                 self.lists.notes.extend((listed > most).then_some(Note::CountReduced(product, listed, most)));
                 (listed, source.clone())
             }
-            (None, _) => {
-                let typical = product.setting("sentinels").and_then(|setting| setting.default_text().parse().ok());
-                (typical.max(number(redis, "quorum")).unwrap_or(0).max(listed), CountSource::Assumed)
-            }
+            (None, _) => (default("sentinels").unwrap_or(0).max(quorum).max(listed), CountSource::Assumed),
         };
         Ok(NodeCount { product, count: count.min(most), range, source })
     }

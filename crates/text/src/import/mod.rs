@@ -122,8 +122,8 @@ fn problem(lang: Lang, problem: &Problem) -> String {
             let (min, max) = (range.start(), range.end());
             say!(
                 lang,
-                "The lab simulates {min} to {max} Sentinels, not {count}.",
-                "本实验室可以模拟 {min} 到 {max} 个哨兵，不能是 {count} 个。"
+                "With this quorum, the lab simulates {min} to {max} Sentinels, not {count}.",
+                "在这个 quorum 下，本实验室可以模拟 {min} 到 {max} 个哨兵，不能是 {count} 个。"
             )
         }
         Problem::NoSentinels => {

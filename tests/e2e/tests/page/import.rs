@@ -117,7 +117,7 @@ fn the_number_of_sentinels_is_asked_for_and_changes_the_review() {
     let finds_too_few = || lab.get("dialog").text().contains("Two Sentinels can't fail over");
     wait_for_review(&lab);
     assert!(!finds_too_few());
-    lab.choose("import-sentinels", 1);
+    lab.choose("import-sentinels", 0);
     lab.wait_until("the review finds that two are too few", finds_too_few);
     lab.close();
 }

@@ -357,7 +357,7 @@ impl<'a> Node<'a> {
             if let Some(name) = known(&UNMODELLED, statement.name()) {
                 part.leave_out(name, statement.place());
             } else if statement.name().starts_with("include") {
-                part.notes.push(Note::Include(statement.place()));
+                part.note_include(statement.place());
             }
         }
     }

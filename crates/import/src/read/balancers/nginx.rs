@@ -5,7 +5,6 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::record::{self, MAX_SERVERS, Server, Values, known};
 use super::syntax::{self, Dialect, Statement};
 use crate::part::{Part, table};
-use crate::report::Note;
 use crate::source::Source;
 use crate::{ImportError, Options, Problem, template};
 
@@ -133,7 +132,9 @@ pub(super) fn read(sources: &[&Source], options: &Options) -> Result<Vec<Part>, 
     for file in &files {
         all.collect(file, &http, true);
     }
-    part.notes.extend(all.includes.iter().map(|include| Note::Include(include.place())));
+    for include in &all.includes {
+        part.note_include(include.place());
+    }
 
     // An upstream has the settings of `location /`, or else of the first place that uses it.
     let mut passes = BTreeMap::new();
