@@ -184,10 +184,10 @@ fn record_nodes(part: &mut Part, nodes: &[Node<'_>]) {
     };
     let lines: Vec<_> = nodes.iter().map(|node| node.instance.child("priority")).collect();
     let Some(first) = lines.iter().flatten().next() else { return };
-    let text = |(node, line): (&Node<'_>, &Option<&Statement<'_>>)| {
+    let text = |(node, line): (&Node<'_>, Option<&Statement<'_>>)| {
         line.map_or_else(|| node.priority().to_string(), |line| line.word(1).to_owned())
     };
-    let texts: Vec<String> = nodes.iter().zip(&lines).map(text).collect();
+    let texts: Vec<String> = nodes.iter().zip(lines.iter().copied()).map(text).collect();
     if texts[0] == "255" {
         let texts: Vec<&str> = texts.iter().map(|text| if text == "255" { "254" } else { text }).collect();
         record::nearest(part, "priority", &texts.join(" "), first.place());
