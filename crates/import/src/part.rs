@@ -100,11 +100,11 @@ impl Part {
         }
     }
 
-    /// Notes a line that includes other files. Only the first few are kept, so that a file can't flood the report.
-    pub fn note_include(&mut self, place: Place) {
+    /// Adds a note on a line. Only the first few are kept, so that a file can't flood the report.
+    pub fn note(&mut self, note: Note) {
         const MAX_NOTES: usize = 40;
-        if self.notes.len() < MAX_NOTES {
-            self.notes.push(Note::Include(place));
+        if self.notes.len() < MAX_NOTES && !self.notes.contains(&note) {
+            self.notes.push(note);
         }
     }
 

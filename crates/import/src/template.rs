@@ -39,8 +39,7 @@ impl Value {
 pub(crate) fn expression_len(text: &str) -> Option<usize> {
     let (open, close) = EXPRESSIONS.iter().find(|(open, _)| text.starts_with(open))?;
     let inner = &text[open.len()..];
-    let inner = &inner[..inner.floor_char_boundary(MAX_EXPRESSION_BYTES)];
-    let (end, _) = inner.match_indices(close.chars().next()?).find(|(at, _)| inner[*at..].starts_with(close))?;
+    let end = inner[..inner.floor_char_boundary(MAX_EXPRESSION_BYTES)].find(close)?;
     (!inner[..end].contains('\n')).then_some(open.len() + end + close.len())
 }
 

@@ -52,7 +52,7 @@ fn the_user_can_give_the_number_of_sentinels() {
     assert_eq!(imported(&[SENTINEL]).sentinels.map(|each| (each.count, each.source)), Some((3, CountSource::Assumed)));
     assert_eq!(with(SENTINEL, 2).unwrap().scenario.layout().sentinels.len(), 2);
     for count in [1, 99] {
-        assert!(matches!(with(SENTINEL, count), Err(Problem::SentinelCount(..))), "{count}");
+        assert!(matches!(with(SENTINEL, count), Err(Problem::SentinelCount(given, _)) if given == count), "{count}");
     }
     assert!(matches!(with(PATRONI, 2), Err(Problem::NoSentinels)));
 }

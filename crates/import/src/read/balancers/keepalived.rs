@@ -357,7 +357,7 @@ impl<'a> Node<'a> {
             if let Some(name) = known(&UNMODELLED, statement.name()) {
                 part.leave_out(name, statement.place());
             } else if statement.name().starts_with("include") {
-                part.note_include(statement.place());
+                part.note(Note::Include(statement.place()));
             }
         }
     }

@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::record::{self, MAX_SERVERS, Server, Values, known};
 use super::syntax::{self, Dialect, Statement};
 use crate::part::{Part, table};
+use crate::report::Note;
 use crate::source::Source;
 use crate::{ImportError, Options, Problem, template};
 
@@ -133,7 +134,7 @@ pub(super) fn read(sources: &[&Source], options: &Options) -> Result<Vec<Part>, 
         all.collect(file, &http, true);
     }
     for include in &all.includes {
-        part.note_include(include.place());
+        part.note(Note::Include(include.place()));
     }
 
     // An upstream has the settings of `location /`, or else of the first place that uses it.

@@ -66,11 +66,6 @@ pub(crate) fn adjust(part: &mut Part) {
     }
 }
 
-/// Adds a note. Only the first few are kept, so that a file can't flood the report.
 fn note(part: &mut Part, note: DatabaseNote) {
-    const MAX_NOTES: usize = 40;
-    let note = Note::Database(note);
-    if part.notes.len() < MAX_NOTES && !part.notes.contains(&note) {
-        part.notes.push(note);
-    }
+    part.note(Note::Database(note));
 }
