@@ -153,8 +153,8 @@ pub fn timeout(lang: Lang, us: Micros) -> String {
 pub fn metrics_tip(lang: Lang) -> &'static str {
     words!(
         lang,
-        "In the last second: calls including retries, the share that failed, and the mean response time",
-        "最近一秒的调用次数（含重试）、失败比例和平均响应时间"
+        "Calls per second including retries, the share that failed, and the mean response time, averaged over up to 20 s while they are steady",
+        "每秒调用次数（含重试）、失败比例和平均响应时间；流量平稳时取最近至多 20 秒的平均值"
     )
 }
 

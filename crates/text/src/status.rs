@@ -4,7 +4,7 @@ use ha_lab_sim::{Micros, SimTime};
 use ha_lab_systems::measure::{Degradation, Level, ServiceIncident, ServiceStatus, Share};
 
 use super::texts::texts;
-use super::{Lang, duration, percent_number};
+use super::{Lang, count, duration, percent_number};
 
 const SECOND: Micros = 1_000_000;
 
@@ -132,6 +132,13 @@ pub fn numbered_incident(lang: Lang, which: &ServiceIncident) -> String {
     say!(lang, "Incident {number}: {what}", "第 {number} 次故障：{what}")
 }
 
+/// Says how many requests succeeded only after the client timeout: "12 answered late".
+#[doc(hidden)]
+pub fn late(lang: Lang, requests: u64) -> String {
+    let number = count(requests);
+    say!(lang, "{number} answered late", "{number} 个请求超时后才成功")
+}
+
 /// Returns the words that follow the number of lost writes: "writes lost", or "conflicting writes lost".
 pub fn lost_writes(lang: Lang, lost: u64, conflicting: u64) -> String {
     let writes = if lost == 1 { "write" } else { "writes" };
@@ -147,24 +154,28 @@ texts! {
     #[non_exhaustive]
     StatusTexts;
 
-    availability_help: "The share of this run in which the service was up. Degraded time counts by the share of requests that failed.",
-        "本次运行中服务正常的时间占比。部分可用的时间按失败请求的比例计入。";
+    availability_help: "The share of requests that succeeded within the client timeout, averaged over the time of this run.",
+        "在客户端超时之前成功的请求占比，按本次运行的时间取平均。";
     downtime_help: "The time for which the service was down, plus degraded time by the share of requests that failed.",
         "服务中断的时间，加上部分可用的时间（按失败请求的比例折算）。";
-    by_requests_help: "The share of probes and requests that were answered within the client timeout.",
-        "在客户端超时之前成功返回的探测和请求的占比。";
+    by_requests_help: "The share of all requests that succeeded within the client timeout. Below 40 requests a second, probes count too.",
+        "在客户端超时之前成功的请求占全部请求的比例。每秒请求少于 40 个时，探测也计入。";
     incidents: "Incidents", "故障次数";
     incidents_help: "One fault and its aftermath count as one incident, however often the status changes.",
         "一个故障及其后续影响算作一次，无论状态变化多少次。";
     chart: "Chart", "图表";
     requests: "Requests per second", "每秒请求数";
-    requests_help: "Probes and requests together. An answer after the client timeout counts as failed.",
-        "探测和请求合并统计。超过客户端超时才返回的算作失败。";
+    requests_help: "The users' requests, at the time when they were first sent. An answer after the client timeout counts as failed.",
+        "用户的请求，按首次发出的时间统计。超过客户端超时才返回的算作失败。";
+    probes: "Probes", "探测";
     latency: "Latency", "延迟";
-    latency_help: "The mean latency of the probes and requests that succeeded.", "成功的探测和请求的平均延迟。";
+    latency_help: "The mean latency of the requests that succeeded.", "成功请求的平均延迟。";
     availability: "Availability so far", "累计可用性";
     served: "served", "成功";
     failed: "failed", "失败";
+    pending: "pending", "等待响应";
+    pending_help: "Requests without an outcome yet. They turn into served or failed when they end or time out.",
+        "还没有结果的请求。结束或超时后会变为成功或失败。";
     fallback: "fallback", "降级";
     fallback_help: "Requests that a fallback answered, such as an expired cache entry. They count as served.",
         "由降级逻辑（如过期缓存）响应的请求，算作成功。";

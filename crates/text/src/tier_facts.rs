@@ -13,7 +13,7 @@ texts! {
     /// The fixed texts about a service's machines and tiers.
     #[non_exhaustive]
     TierTexts;
-    tiers: "Tiers, in the last second", "各层（最近 1 秒）";
+    tiers: "Tiers, right now", "各层的当前状况";
     tiers_help: "As the callers see it. Each retry counts as a call, and probes don't count.", "从调用方看到的数据。每次重试都算一次调用，不含探测。";
     calls: "Calls", "调用次数";
     errors: "Errors", "错误率";

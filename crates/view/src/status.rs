@@ -13,9 +13,9 @@ pub fn shows_nines(scenario: &Scenario, now: SimTime) -> bool {
     !scenario.faults.random.is_empty() && now.us() >= LONG_RUN_US
 }
 
-/// Returns the share of all probes and requests that were answered within the client timeout.
+/// Returns the share of all requests that succeeded within the client timeout. Under a light load, probes count too.
 pub fn served_share(recorder: &MetricsRecorder, now: SimTime) -> Option<Share> {
-    let traffic = recorder.traffic(now);
+    let traffic = recorder.expected_traffic(now);
     let served = traffic.iter().map(|bucket| bucket.served).sum();
     Share::of(served, served + traffic.iter().map(|bucket| bucket.failed).sum::<u64>())
 }

@@ -7,7 +7,7 @@ use ha_lab_systems::ha::ingress::Ingress;
 use ha_lab_systems::ha::pool::inspect::backend_status;
 use ha_lab_systems::ha::protection::Guard;
 use ha_lab_systems::ha::service::{Hop, Tier};
-use ha_lab_systems::measure::Calls;
+use ha_lab_systems::measure::{Calls, TierCounts};
 use ha_lab_text::{Lang, Names, count, duration, pool, ppm, status, tier_facts as words, tiers};
 
 /// A variable's name and value.
@@ -48,11 +48,15 @@ impl MachineFacts {
     }
 }
 
+/// Returns the calls per second that `select` picks at the playhead, and their sum over the period of that rate.
+pub(crate) fn steady_calls(player: &Player, select: &dyn Fn(&TierCounts) -> Calls) -> (u64, Calls) {
+    player.metrics_recorder().tiers().map(|tiers| tiers.steady_calls(player.now(), select)).unwrap_or_default()
+}
+
 fn own_facts(player: &Player, machine: MachineId, process: &Node, names: &Names, lang: Lang) -> Vec<Fact> {
     let (t, world) = (words::texts(lang), player.world());
     let yes_or_no = |is_true: bool| if is_true { lang.texts().yes } else { lang.texts().no }.to_owned();
-    let calls = player.metrics_recorder().tiers().map(|tiers| tiers.last_second(player.now()).calls_to(&[machine]));
-    let calls = calls.unwrap_or_default();
+    let (rate, calls) = steady_calls(player, &|counts| counts.calls_to(&[machine]));
     let mut facts = Vec::new();
     if let Some(keepalived) = process.keepalived() {
         let program = if keepalived.is_program_up() { Status::Up } else { Status::Crashed };
@@ -62,7 +66,7 @@ fn own_facts(player: &Player, machine: MachineId, process: &Node, names: &Names,
     }
     // A pool's machines have facts of their own.
     if !world.config().layout.is_pool() && (process.worker().is_some() || process.balancer().is_some()) {
-        facts.push((t.calls_per_second, count(calls.sent)));
+        facts.push((t.calls_per_second, count(rate)));
         if let Some(worker) = process.worker() {
             facts.push((t.workers, format!("{} / {}", worker.busy(), worker.options().servers)));
             facts.push((t.queue, format!("{} / {}", worker.queued(), worker.options().queue)));
@@ -105,13 +109,13 @@ fn hit_rate(calls: Calls, lang: Lang) -> String {
     percent(calls.served, calls.served + calls.misses, lang)
 }
 
-/// One tier's load, errors and latency in the last whole second, as its callers see them.
+/// One tier's current load, errors and latency, as its callers see them.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct TierRow {
     /// The tier's name, for a cache with its hit rate.
     pub name: String,
-    /// The number of calls, the share that failed, and the mean latency of the others.
+    /// The calls per second, the share that failed, and the mean latency of the others.
     pub values: [String; 3],
     /// Whether any call failed.
     pub has_errors: bool,
@@ -119,9 +123,9 @@ pub struct TierRow {
 
 /// Returns a row for each tier that requests pass through. There are none outside services.
 pub fn tier_rows(player: &Player, lang: Lang) -> Vec<TierRow> {
-    let Some(counts) = player.metrics_recorder().tiers().map(|tiers| tiers.last_second(player.now())) else {
+    if player.metrics_recorder().tiers().is_none() {
         return Vec::new();
-    };
+    }
     let (config, layout) = (player.world().config(), player.run().layout());
     let row = |tier: Tier| {
         let machines = match tier {
@@ -131,7 +135,8 @@ pub fn tier_rows(player: &Player, lang: Lang) -> Vec<TierRow> {
             Tier::Database if !layout.fronts().is_empty() => layout.fronts().to_vec(),
             _ => layout.machines_of(tier),
         };
-        let (calls, name) = (counts.calls_to(&machines), tiers::tier(lang, tier));
+        let ((rate, calls), name) =
+            (steady_calls(player, &|counts| counts.calls_to(&machines)), tiers::tier(lang, tier));
         let latency = calls.mean_response_us().map_or_else(|| "–".to_owned(), |us| duration(lang, us));
         (!machines.is_empty()).then(|| TierRow {
             name: if tier == Tier::Cache {
@@ -139,11 +144,7 @@ pub fn tier_rows(player: &Player, lang: Lang) -> Vec<TierRow> {
             } else {
                 name.to_owned()
             },
-            values: [
-                count(calls.sent),
-                percent(calls.failed, calls.served + calls.misses + calls.failed, lang),
-                latency,
-            ],
+            values: [count(rate), percent(calls.failed, calls.served + calls.misses + calls.failed, lang), latency],
             has_errors: calls.failed > 0,
         })
     };

@@ -14,7 +14,7 @@ const SECOND: Micros = 1_000_000;
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum ChartKind {
-    /// Served and failed probes and requests per second.
+    /// The users' requests per second, split into served, failed and pending.
     #[default]
     Requests,
     /// The mean latency of those served.
@@ -36,8 +36,16 @@ struct Column {
     value: f64,
     /// The failed requests, which are stacked on the value.
     failed: f64,
+    /// The pending requests, which are stacked on the failed ones.
+    pending: f64,
     /// The part of the value that fallbacks answered.
     fallbacks: f64,
+}
+
+impl Column {
+    fn height(&self) -> f64 {
+        self.value + self.failed + self.pending
+    }
 }
 
 /// The chart of one run.
@@ -47,22 +55,27 @@ pub struct TimelineChart {
     columns: Vec<Column>,
     /// The values at the bottom and at the top.
     range: (f64, f64),
+    /// Whether the values are shares of the probes, because users have sent no requests.
+    has_only_probes: bool,
 }
 
 impl TimelineChart {
     /// Creates the chart of a run's traffic.
     pub fn new(kind: ChartKind, traffic: &[TrafficBucket]) -> Self {
+        let has_only_probes = kind == ChartKind::Requests && traffic.iter().all(|bucket| bucket.requests == 0);
+        let (rates, outcomes) = (request_rates(traffic), outcome_shares(traffic));
         let column = |(index, bucket): (usize, &TrafficBucket)| {
-            let (value, failed) = match kind {
-                ChartKind::Requests => rates(traffic, index),
-                ChartKind::Latency => (latency_us(traffic, index), 0.0),
-                ChartKind::Availability => (bucket.availability.map_or(1.0, Share::fraction), 0.0),
+            let [value, failed, pending] = match kind {
+                ChartKind::Requests if has_only_probes => outcomes[index],
+                ChartKind::Requests => outcomes[index].map(|share| share * rates[index]),
+                ChartKind::Latency => [latency_us(traffic, index), 0.0, 0.0],
+                ChartKind::Availability => [bucket.availability.map_or(1.0, Share::fraction), 0.0, 0.0],
             };
             let fallbacks = if kind == ChartKind::Requests { value * fallback_share(traffic, index) } else { 0.0 };
-            Column { from: bucket.from, until: bucket.until, value, failed, fallbacks }
+            Column { from: bucket.from, until: bucket.until, value, failed, pending, fallbacks }
         };
         let columns: Vec<Column> = traffic.iter().enumerate().map(column).collect();
-        let heights = columns.iter().map(|column| column.value + column.failed);
+        let heights = columns.iter().map(Column::height);
         let range = if kind == ChartKind::Availability {
             let lowest = heights.fold(1.0, f64::min);
             (
@@ -72,10 +85,12 @@ impl TimelineChart {
                     .unwrap_or(0.0),
                 1.0,
             )
+        } else if has_only_probes {
+            (0.0, 1.0)
         } else {
             (0.0, round_up(heights.fold(0.0, f64::max)))
         };
-        Self { kind, columns, range }
+        Self { kind, columns, range, has_only_probes }
     }
 
     /// Gives two charts the same vertical scale, so that they can be compared.
@@ -93,6 +108,13 @@ impl TimelineChart {
     pub fn failed_area(&self, scale: Scale) -> Option<String> {
         let has_failures = self.columns.iter().any(|column| column.failed > 0.0);
         has_failures.then(|| self.polygon(scale, |column| column.value, |column| column.value + column.failed))
+    }
+
+    /// Returns the area of the requests without an outcome, which lies on top of the failed ones. `None` if there are none.
+    #[doc(hidden)]
+    pub fn pending_area(&self, scale: Scale) -> Option<String> {
+        let has_pending = self.columns.iter().any(|column| column.pending > 0.0);
+        has_pending.then(|| self.polygon(scale, |column| column.value + column.failed, Column::height))
     }
 
     /// Returns the upper part of [`area`](Self::area) that fallbacks answered. `None` if they answered nothing.
@@ -122,11 +144,11 @@ impl TimelineChart {
     /// Returns the labels of the top and, unless it is 0, of the bottom. There are none without data.
     pub fn axis_labels(&self, lang: Lang) -> [Option<String>; 2] {
         let label = |value: f64| match self.kind {
-            ChartKind::Requests => count(value.round() as u64),
+            ChartKind::Requests if !self.has_only_probes => count(value.round() as u64),
             ChartKind::Latency => length(lang, value.round() as u64),
-            ChartKind::Availability => ppm(lang, (value * 1e6).round() as u32),
+            _ => ppm(lang, (value * 1e6).round() as u32),
         };
-        let has_data = self.columns.iter().any(|column| column.value + column.failed > 0.0);
+        let has_data = self.columns.iter().any(|column| column.height() > 0.0);
         [self.range.1, self.range.0].map(|value| (has_data && value > 0.0).then(|| label(value)))
     }
 }
@@ -138,21 +160,27 @@ fn second_around(traffic: &[TrafficBucket], index: usize) -> (&[TrafficBucket], 
     (&traffic[first..traffic.len().min(index + reach + 1)], index - first)
 }
 
-/// Returns the requests sent per second, split into served and failed. The rate is averaged over a second, but the split
-/// is the bucket's own, so that an outage has sharp edges. A bucket without results takes its worst neighbour's split.
-fn rates(traffic: &[TrafficBucket], index: usize) -> (f64, f64) {
-    let (second, own) = second_around(traffic, index);
-    let total: u64 = second.iter().map(|bucket| bucket.sent).sum();
-    let us: Micros = second.iter().map(|bucket| bucket.until.since(bucket.from)).sum();
-    let rate = total as f64 * SECOND as f64 / us.max(1) as f64;
-    let failed_share = |bucket: &TrafficBucket| {
-        (bucket.served + bucket.failed > 0).then(|| bucket.failed as f64 / (bucket.served + bucket.failed) as f64)
-    };
-    let failed = failed_share(&second[own])
-        .or_else(|| second.iter().filter_map(failed_share).reduce(f64::max))
-        .or_else(|| traffic[..index].iter().rev().find_map(failed_share))
-        .unwrap_or(0.0);
-    (rate * (1.0 - failed), rate * failed)
+/// Returns the users' requests per second for each bucket: the mean since the load was changed, until it is changed again.
+/// Requests arrive at random, so the rate of a single second would not agree with the load.
+fn request_rates(traffic: &[TrafficBucket]) -> Vec<f64> {
+    let rates = traffic.chunk_by(|_, next| !next.changes_load).flat_map(|steady| {
+        let requests: u64 = steady.iter().map(|bucket| bucket.requests).sum();
+        let us = steady[steady.len() - 1].until.since(steady[0].from);
+        std::iter::repeat_n(requests as f64 * SECOND as f64 / us.max(1) as f64, steady.len())
+    });
+    rates.collect()
+}
+
+/// Returns the shares of each bucket's requests that were served, have failed and are pending. An empty bucket keeps the
+/// previous shares.
+pub(crate) fn outcome_shares(traffic: &[TrafficBucket]) -> Vec<[f64; 3]> {
+    let shares = traffic.iter().scan([0.0; 3], |shares, bucket| {
+        if bucket.sent > 0 {
+            *shares = [bucket.served, bucket.failed, bucket.pending].map(|count| count as f64 / bucket.sent as f64);
+        }
+        Some(*shares)
+    });
+    shares.collect()
 }
 
 /// Returns the share of the answers within half a second of a bucket that came from fallbacks.

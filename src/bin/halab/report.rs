@@ -111,6 +111,7 @@ impl Report<'_> {
             },
             "status": status::status_json(self.recorder.status(self.until)),
             "run_availability": share(self.recorder.run_availability(self.until)),
+            "late_requests": self.recorder.late_requests(),
             "service_incidents": status::incidents_json(self.recorder, self.until),
             "nines": metrics.nines(),
             "downtime_us": metrics.downtime_us,

@@ -27,6 +27,7 @@ pub fn status_json(status: Option<ServiceStatus>) -> Value {
         "since_us": status.since.us(),
         "share": status.share.fraction(),
         "degradation": degradation,
+        "provisional": status.is_provisional,
     })
 }
 
@@ -55,8 +56,9 @@ pub fn print(
 ) -> io::Result<()> {
     let current = recorder.status(now);
     let label = status::label(lang(), current, now).to_lowercase();
-    let reason =
-        current.filter(|current| current.level == Level::Degraded).map(|current| status::reason(lang(), current));
+    let reason = current
+        .filter(|current| current.level == Level::Degraded || current.is_provisional)
+        .map(|current| status::reason(lang(), current));
     let split = recorder.split_brain_now().map(|_| tr!("split brain", "脑裂"));
     row(out, pick("status", "状态"), &clauses([label].into_iter().chain(reason).chain(split)))?;
     let heading = pick("availability", "可用性");
@@ -67,11 +69,14 @@ pub fn print(
     let nines = nines.map_or(String::new(), |nines| tr!(" ({})", "（{}）", i18n::nines(lang(), Some(nines))));
     let (share, length) = (status::availability(lang(), Some(availability)), i18n::length(lang(), availability.all));
     let served = status::availability(lang(), ha_lab_view::served_share(recorder, now));
+    let has_probes = recorder.traffic(now).iter().any(|bucket| bucket.sent > bucket.requests);
+    let counted = if has_probes { pick("probes and requests", "探测和请求") } else { pick("requests", "请求") };
     let text = tr!(
-        "{share} over {length}{nines}; {served} of the probes and requests",
-        "{length}内为 {share}{nines}；探测和请求的成功率为 {served}"
+        "{share} over {length}{nines}; {served} of the {counted}",
+        "{length}内为 {share}{nines}；{counted}的成功率为 {served}"
     );
-    row(out, heading, &text)?;
+    let late = Some(recorder.late_requests()).filter(|late| *late > 0).map(|late| status::late(lang(), late));
+    row(out, heading, &clauses([text].into_iter().chain(late)))?;
     let incidents = recorder.latest_incident(now).map_or(0, |incident| incident.number);
     let by = metrics.mttr_by;
     let means = [

@@ -203,8 +203,10 @@ impl Metric {
         metrics: &Metrics,
         now: SimTime,
     ) -> Option<ObservedValue> {
-        let served_after = |from_us: Micros| {
-            let buckets = recorder.traffic(now).into_iter().filter(|bucket| bucket.until.us() > from_us);
+        let served_in_last = |us: Micros| {
+            let traffic = recorder.expected_traffic(now);
+            let end = traffic.iter().rfind(|bucket| bucket.sent > 0)?.until;
+            let buckets = traffic.iter().filter(|bucket| end.since(bucket.until) < us);
             let (served, failed) = buckets.fold((0, 0), |sum, bucket| (sum.0 + bucket.served, sum.1 + bucket.failed));
             Share::of(served, served + failed).map(ObservedValue::Share)
         };
@@ -223,8 +225,8 @@ impl Metric {
                 recorder.service_incidents(now).iter().map(|incident| incident.duration_us(now)).max().unwrap_or(0)
             }
             Self::WriteLatency => metrics.write_response?.median_us,
-            Self::Served => return served_after(0),
-            Self::ServedLast5s => return served_after(now.us().saturating_sub(RECENT_US)),
+            Self::Served => return served_in_last(Micros::MAX),
+            Self::ServedLast5s => return served_in_last(RECENT_US),
             Self::FailedRequests => metrics.reads.failed + metrics.writes.failed + metrics.writes.unknown,
             Self::FallbackAnswers => recorder.tiers()?.total().fallbacks().map(|(_, count)| count).sum(),
             Self::DatabaseCalls => recorder.tiers()?.total().calls_to(&world.config().layout.data).sent,

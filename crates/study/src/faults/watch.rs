@@ -144,7 +144,7 @@ impl Watch {
             split_brains: metrics.split_brains.into(),
             ..Totals::default()
         };
-        for bucket in recorder.traffic(now) {
+        for bucket in recorder.expected_traffic(now) {
             totals.served += bucket.served;
             totals.failed += bucket.failed;
             totals.latency_us += bucket.served * bucket.latency_us.unwrap_or(0);

@@ -19,8 +19,8 @@ pub const SPLIT_BRAINS: usize = 2_048;
 pub const TIMELINE: usize = 8_192;
 /// Buckets of the traffic series.
 pub(super) const TRAFFIC_BUCKETS: usize = 320;
-/// How long an overdue request that counts as failed can still be corrected by its answer.
-pub(super) const CORRECTION_US: Micros = 60_000_000;
+/// Seconds over which a tier's rates are averaged.
+pub(super) const STEADY_SECONDS: usize = 20;
 /// Promotions whose milestones are remembered until an outage ends.
 pub const PROMOTIONS: usize = 32;
 /// Suspicions that are remembered until an outage ends.

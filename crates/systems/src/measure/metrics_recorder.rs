@@ -215,8 +215,8 @@ impl MetricsRecorder {
         self.status.status(now)
     }
 
-    /// Returns the availability from the start of the run to `now`, in microseconds of measured time. Degraded time
-    /// counts by the share of probes and requests that failed.
+    /// Returns the availability from the start of the run to `now`, in microseconds of measured time: the mean
+    /// share of requests that succeeded within the client timeout, by the time at which they were sent.
     pub fn run_availability(&self, now: SimTime) -> Option<Share> {
         self.status.availability(now)
     }
@@ -237,10 +237,23 @@ impl MetricsRecorder {
         self.incidents().iter().map(Rc::as_ref).enumerate().filter(move |(_, outage)| incident.includes(outage))
     }
 
-    /// Returns the served and failed probes and requests from the start of the run to `now`. The buckets are 200 ms
+    /// Returns the served, failed and pending requests from the start of the run to `now`. The buckets are 200 ms
     /// long at first, and longer in long runs.
     pub fn traffic(&self, now: SimTime) -> Vec<TrafficBucket> {
         self.status.traffic(now)
+    }
+
+    /// Like [`traffic`](Self::traffic), but with the status's guess for pending requests, and without the latest ones,
+    /// for which it is too early to guess. Use it for shares, since timeouts are known later than other outcomes.
+    #[doc(hidden)]
+    pub fn expected_traffic(&self, now: SimTime) -> Vec<TrafficBucket> {
+        self.status.expected_traffic(now)
+    }
+
+    /// Returns how many of the users' requests succeeded only after the client timeout. They count as failed.
+    #[doc(hidden)]
+    pub fn late_requests(&self) -> u64 {
+        self.status.late_requests()
     }
 
     /// Returns the traffic between the tiers, if the system is a service.

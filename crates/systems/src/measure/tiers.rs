@@ -2,12 +2,16 @@
 //!
 //! Each retry is a call of its own, so a tier's load can exceed the clients' request rate.
 
-use ha_lab_sim::{Event, MachineId, Micros, SimTime, Sink};
+use std::collections::VecDeque;
+use std::rc::Rc;
+
+use ha_lab_sim::{Event, Fault, MachineId, Micros, SimTime, Sink};
 use litemap::LiteMap;
 use serde::Serialize;
 
+use super::limits;
 use crate::ha::Ha;
-use crate::ha::message::Kind;
+use crate::ha::message::{Command, Kind};
 use crate::ha::note::Note;
 use crate::ha::service::{self, CallResult, Failure, FallbackKind};
 
@@ -132,8 +136,10 @@ pub struct TierRecorder {
     /// The number of the second that `current` covers.
     second: u64,
     current: TierCounts,
-    previous: TierCounts,
-    before_previous: TierCounts,
+    /// The seconds before the current one, the latest first.
+    previous: VecDeque<Rc<TierCounts>>,
+    /// The number of the first whole second since the users' load was changed.
+    steady_from: u64,
     /// All seconds before the current one.
     earlier: TierCounts,
 }
@@ -144,26 +150,41 @@ impl TierRecorder {
 
     /// Returns the counts of the last whole second before `now`, which must not be before the last event.
     pub fn last_second(&self, now: SimTime) -> TierCounts {
-        match (now.us() / SECOND_US).saturating_sub(self.second) {
-            0 => self.previous.clone(),
-            1 => self.current.clone(),
-            _ => TierCounts::default(),
-        }
+        self.second_before(now, 1).cloned().unwrap_or_default()
     }
 
     /// Returns the counts of the last two whole seconds before `now`, which vary less than those of one.
     pub fn recent(&self, now: SimTime) -> TierCounts {
-        let mut recent = self.second_before_last(now);
+        let mut recent = self.second_before(now, 2).cloned().unwrap_or_default();
         recent.add(&self.last_second(now));
         recent
     }
 
-    fn second_before_last(&self, now: SimTime) -> TierCounts {
-        match (now.us() / SECOND_US).saturating_sub(self.second) {
-            0 => self.before_previous.clone(),
-            1 => self.previous.clone(),
-            2 => self.current.clone(),
-            _ => TierCounts::default(),
+    /// Returns the calls per second that `select` picks, and their sum, over the latest seconds in which they were steady.
+    ///
+    /// Requests arrive at random, so one second of a load of 150/s can have 174. The period ends at a change of the load,
+    /// and at a second whose calls or failures differ by more than three standard deviations, so changes show at once.
+    #[doc(hidden)]
+    pub fn steady_calls(&self, now: SimTime, select: &dyn Fn(&TierCounts) -> Calls) -> (u64, Calls) {
+        let calls = |age: u64| self.second_before(now, age).map(select).unwrap_or_default();
+        let longest = (now.us() / SECOND_US).saturating_sub(self.steady_from).min(limits::STEADY_SECONDS as u64);
+        let (mut sum, mut seconds) = (calls(1), 1);
+        while seconds < longest {
+            let older = calls(seconds + 1);
+            let agrees = |one: u64, all: u64| (one * seconds).abs_diff(all).pow(2) <= 9 * seconds * (one + all);
+            if !agrees(older.sent, sum.sent) || !agrees(older.failed, sum.failed) {
+                break;
+            }
+            (sum, seconds) = (sum.plus(older), seconds + 1);
+        }
+        ((sum.sent + seconds / 2) / seconds, sum)
+    }
+
+    /// Returns the counts of the second that is `age` before the one of `now`, if they are known.
+    fn second_before(&self, now: SimTime, age: u64) -> Option<&TierCounts> {
+        match age.checked_sub((now.us() / SECOND_US).saturating_sub(self.second))? {
+            0 => Some(&self.current),
+            age => self.previous.get(age as usize - 1).map(Rc::as_ref),
         }
     }
 
@@ -183,14 +204,20 @@ impl TierRecorder {
             }
             Event::Note { note: Note::Issued { id, .. }, .. } if !id.canary => self.counts_at(at).requests += 1,
             Event::Note { machine, note: Note::Service(note), .. } => self.counts_at(at).note(*machine, *note),
+            Event::Fault { fault: Fault::Command(_, Command::Load(_)), .. } => {
+                self.steady_from = at.us().div_ceil(SECOND_US);
+            }
             _ => {}
         }
     }
 
     fn counts_at(&mut self, at: SimTime) -> &mut TierCounts {
         if at.us() / SECOND_US != self.second {
-            (self.before_previous, self.previous) = (self.second_before_last(at), self.last_second(at));
-            self.earlier.add(&std::mem::take(&mut self.current));
+            self.earlier.add(&self.current);
+            for _ in 0..(at.us() / SECOND_US - self.second).min(limits::STEADY_SECONDS as u64 + 1) {
+                self.previous.push_front(Rc::new(std::mem::take(&mut self.current)));
+            }
+            self.previous.truncate(limits::STEADY_SECONDS);
             self.second = at.us() / SECOND_US;
         }
         &mut self.current

@@ -1,23 +1,29 @@
 //! The status of the service as its clients see it: up, degraded or down. Availability, incidents and the traffic chart
 //! are derived from the same counts, so they agree with it.
 //!
-//! 1. `requests` counts every probe and request once, as served or failed, in slices of 100 ms.
+//! 1. `requests` counts every request once, in the `slice` of 100 ms in which it was sent.
 //! 2. `tracker` turns the slices into the status, the availability and the incidents.
 //! 3. `series` merges them into a bounded list of buckets.
 //!
-//! A slice can change until the client timeout has passed, because an overdue request may still be answered. Only older
-//! slices are fed to the stored tracker. A query feeds the remaining ones to a copy.
+//! Only slices whose requests have all ended are fed to the stored tracker, so it is exact. A query feeds the remaining
+//! ones to a copy, with the guesses of `stream` for their pending requests.
 
+mod degradation;
 mod requests;
 mod series;
+mod slice;
+mod stream;
 mod tracker;
+mod window;
 
 use ha_lab_sim::{Event, Micros, SimTime};
 
+use self::degradation::Symptoms;
 use self::requests::Requests;
 use self::series::Series;
 pub use self::series::TrafficBucket;
-use self::tracker::Tracker;
+use self::slice::Slice;
+use self::tracker::{Totals, Tracker};
 use super::capped::Capped;
 use super::incident::Incident;
 use super::limits;
@@ -27,7 +33,7 @@ use crate::ha::{Config, Ha};
 /// The three statuses, from best to worst.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Level {
-    /// At least 99 % of the probes and requests succeed.
+    /// At least 99 % of the requests succeed.
     Up,
     /// Some succeed.
     Degraded,
@@ -74,7 +80,7 @@ pub struct ServiceStatus {
     pub level: Level,
     /// When the service entered this level.
     pub since: SimTime,
-    /// The share of probes and requests that succeeded in the last second.
+    /// The share of the latest requests that succeeded, usually those of one second.
     pub share: Share,
     /// Which requests fail. `None` unless the service is degraded.
     pub degradation: Option<Degradation>,
@@ -118,6 +124,7 @@ impl ServiceIncident {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct StatusRecorder {
     requests: Requests,
+    symptoms: Symptoms,
     /// The state after all slices that can no longer change.
     tracker: Tracker,
     series: Series,
@@ -129,6 +136,7 @@ impl StatusRecorder {
     pub(super) fn new(config: &Config) -> Self {
         Self {
             requests: Requests::new(config),
+            symptoms: Symptoms::new(config),
             tracker: Tracker::new(&config.clients),
             series: Series::new(),
             incidents: Capped::new(limits::INCIDENTS),
@@ -141,6 +149,7 @@ impl StatusRecorder {
             self.next_slice(at);
         }
         self.requests.event(at, event);
+        self.symptoms.event(at, event);
     }
 
     fn next_slice(&mut self, now: SimTime) {
@@ -152,54 +161,84 @@ impl StatusRecorder {
     }
 
     /// Returns the tracker at `now`, or `None` if no request has been sent. `on_incident` gets each incident that a
-    /// later one follows, and `series` gets the recent slices.
+    /// later one follows, and `on_slice` each slice that was still open, with the totals after it.
     fn tracker_at(
         &self,
         now: SimTime,
         on_incident: &mut dyn FnMut(ServiceIncident),
-        mut series: Option<&mut Series>,
+        on_slice: &mut dyn FnMut(&Slice, Totals),
     ) -> Option<Tracker> {
         let mut tracker = self.requests.has_traffic().then(|| self.tracker.clone())?;
-        for slice in self.requests.recent_slices(now) {
-            tracker.add(slice, on_incident);
-            if let Some(series) = &mut series {
-                series.add(slice, tracker.totals());
+        let mut is_complete = true;
+        for slice in &self.requests.guessed_slices(now) {
+            // The fast outcomes alone would give a wrong share. But they do show that an outage is over.
+            is_complete &= slice.pending() == 0;
+            if is_complete || tracker.is_down() {
+                tracker.add(slice, on_incident);
+            } else {
+                tracker.extrapolate(slice.end());
             }
+            on_slice(slice, tracker.totals());
         }
-        tracker.advance(now, on_incident);
+        if is_complete {
+            tracker.advance(Slice::start_of(now), on_incident);
+        }
+        tracker.extrapolate(now);
         Some(tracker)
     }
 
     pub(super) fn status(&self, now: SimTime) -> Option<ServiceStatus> {
-        let tracker = self.tracker_at(now, &mut |_| (), None)?;
+        let tracker = self.tracker_at(now, &mut |_| (), &mut |_, _| ())?;
         let (level, since) = tracker.level()?;
         Some(ServiceStatus {
             level,
             since,
             share: tracker.share(),
-            degradation: (level == Level::Degraded).then(|| self.requests.degradation(tracker.failing_streams())),
+            degradation: (level == Level::Degraded).then(|| self.symptoms.degradation(now, tracker.failing_streams())),
             is_provisional: level != Level::Up && !self.requests.has_failed_since(since),
         })
     }
 
     pub(super) fn availability(&self, now: SimTime) -> Option<Share> {
-        self.tracker_at(now, &mut |_| (), None)?.totals().availability()
+        self.tracker_at(now, &mut |_| (), &mut |_, _| ())?.totals().availability()
     }
 
     pub(super) fn all_incidents(&self, now: SimTime) -> Vec<ServiceIncident> {
         let mut incidents = self.incidents.to_vec();
-        let tracker = self.tracker_at(now, &mut |incident| incidents.push(incident), None);
+        let tracker = self.tracker_at(now, &mut |incident| incidents.push(incident), &mut |_, _| ());
         incidents.extend(tracker.and_then(|tracker| tracker.latest_incident()));
         incidents
     }
 
     pub(super) fn latest_incident(&self, now: SimTime) -> Option<ServiceIncident> {
-        self.tracker_at(now, &mut |_| (), None)?.latest_incident()
+        self.tracker_at(now, &mut |_| (), &mut |_, _| ())?.latest_incident()
     }
 
     pub(super) fn traffic(&self, now: SimTime) -> Vec<TrafficBucket> {
+        let mut known = self.requests.open_slices(now).into_iter();
+        self.buckets(now, &mut |_| known.next())
+    }
+
+    pub(super) fn expected_traffic(&self, now: SimTime) -> Vec<TrafficBucket> {
+        let mut is_complete = true;
+        self.buckets(now, &mut |guessed| {
+            is_complete &= guessed.pending() == 0;
+            is_complete.then_some(*guessed)
+        })
+    }
+
+    /// Returns the buckets up to `now`. `counts_of` gets each open slice with its guesses, and returns what to count.
+    fn buckets(&self, now: SimTime, counts_of: &mut dyn FnMut(&Slice) -> Option<Slice>) -> Vec<TrafficBucket> {
         let mut series = self.series.clone();
-        let tracker = self.tracker_at(now, &mut |_| (), Some(&mut series));
+        let tracker = self.tracker_at(now, &mut |_| (), &mut |guessed, totals| {
+            if let Some(slice) = counts_of(guessed) {
+                series.add(&slice, totals);
+            }
+        });
         tracker.map_or_else(Vec::new, |tracker| series.buckets(now, tracker.totals()))
+    }
+
+    pub(super) fn late_requests(&self) -> u64 {
+        self.requests.late()
     }
 }

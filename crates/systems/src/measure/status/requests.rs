@@ -1,133 +1,78 @@
-//! Counts every probe and request once, as served or failed, in slices of 100 ms.
+//! Counts every request once, in the slice in which it was first sent.
 //!
-//! A request counts when it finishes, or as failed when the client timeout has passed since it was first sent. Waiting
-//! for the timeout alone would show "up" for seconds while every request hangs. So a request that is *overdue* (it has
-//! taken 1.5 times as long as usual) counts as failed at once, if there is other evidence of trouble: its stream has
-//! gone silent after a fault, or has just had a real failure. If it is then answered in time, the count is corrected.
-//!
-//! A *stream* is the reads or the writes of one client group to one shard.
+//! A request is served if it succeeds within one client timeout, on whichever attempt. It has failed as soon as it ends
+//! otherwise, or that time has passed. Until then it is pending. The stored counts never contain a guess.
 
 use std::collections::VecDeque;
 
 use ha_lab_sim::{Event, Fault, MachineId, Micros, Origin, SimTime, Status};
 
-use super::super::limits;
-use super::Degradation;
+use super::slice::{Request, SLICE_US, Slice};
+use super::stream::{Guess, Stream};
 use crate::ha::limits::{KEYS, SHARDS, SITES};
 use crate::ha::message::{Command, OpKind, RequestId};
 use crate::ha::note::{Note, Outcome};
-use crate::ha::service::{self, Failure};
-use crate::ha::{Config, Ha, Impact};
+use crate::ha::{Config, Ha, Impact, service};
 
-/// The length of a slice.
-pub(super) const SLICE_US: Micros = 100_000;
-/// The minimum delay beyond the usual latency before a request is overdue. It covers one TCP retransmission.
-const MIN_SLACK_US: Micros = 250_000;
-/// Consecutive failures after which a stream's next success is a recovery.
-const FAILURES_IN_OUTAGE: u32 = 3;
-/// For how long a rejection by a rate limit or by load shedding explains failures.
-const LIMITED_US: Micros = 1_500_000;
+/// The users' requests per second from which probes don't count. Probes are never retried and half of them are writes,
+/// so they would distort a share that the requests can give alone.
+const DENSE_LOAD: u64 = 40;
+/// For how long after the client timeout a failure is a reason to expect more.
+const TROUBLE_US: Micros = 1_000_000;
+const OPEN: &str = "a slice with a request in flight is open";
 
 // A set of streams is a `u32`, with one byte for each client group and two bits for each shard.
 const _: () = assert!(SITES <= 4 && SHARDS <= 4);
-const WRITE_STREAMS: u32 = 0x5555_5555;
 
-/// The probes and requests counted in 100 ms.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(super) struct Slice {
-    pub(super) start: SimTime,
-    pub(super) sent: u32,
-    pub(super) served: u32,
-    pub(super) failed: u32,
-    /// The served requests that a fallback answered.
-    pub(super) fallbacks: u32,
-    /// The sum of the latencies of the served requests.
-    pub(super) latency_us: Micros,
-    pub(super) served_streams: u32,
-    pub(super) failed_streams: u32,
-    /// When the newest served request was sent.
-    pub(super) served_until: SimTime,
-    /// When the earliest failed request was sent, but not before the latest fault.
-    pub(super) failing_since: SimTime,
-    /// The latest fault or operator command before the failures.
-    pub(super) injected_at: Option<SimTime>,
-    /// The latest success that followed a failure in its stream.
-    pub(super) recovered_at: SimTime,
-    /// Whether a service is under a fault that makes it slow rather than stops it.
-    pub(super) is_gradual: bool,
-}
-
-impl Slice {
-    pub(super) fn end(&self) -> SimTime {
-        self.start.after(SLICE_US)
-    }
-}
-
+/// A client group.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-struct InFlight {
-    id: RequestId,
-    issued: SimTime,
-}
-
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-struct Stream {
-    /// The requests in flight that haven't been counted, oldest first.
-    waiting: VecDeque<InFlight>,
-    /// The requests in flight that count as failed, with the time at which they do.
-    overdue: VecDeque<(InFlight, SimTime)>,
-    /// The usual latency: the recent maximum, which decays with each success. It is 0 until the first success.
-    usual_us: Micros,
-    last_served: SimTime,
-    last_failed: SimTime,
-    /// The latest failure that can't be corrected.
-    last_confirmed: Option<SimTime>,
-    failures_in_a_row: u32,
+struct Group {
+    machine: MachineId,
+    load_permille: u32,
+    /// The number of its first request since it last stopped. `None` until it has sent one.
+    first_request: Option<u32>,
 }
 
 /// The requests in flight, and the slices that can still change.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Requests {
     timeout_us: Micros,
+    mean_gap_us: Option<Micros>,
     shard_of: [u8; KEYS],
-    shards: u8,
-    clients: Vec<MachineId>,
+    groups: Vec<Group>,
     streams: Vec<Stream>,
-    /// The slices in which anything was counted, oldest first.
+    /// The slices in which anything was sent, from the oldest one with a request in flight. The client timeout bounds them.
     slices: VecDeque<Slice>,
     slice_end: SimTime,
     has_traffic: bool,
+    /// The users' requests that succeeded after the client timeout.
+    late: u64,
+    /// When a request that counts last failed.
+    failed_at: Option<SimTime>,
     /// The latest fault or operator command.
     injected_at: Option<SimTime>,
-    /// Whether that was a fault. During a planned change, requests are held on purpose.
-    is_after_fault: bool,
-    is_service: bool,
-    /// Whether that was a change of a service's load or speed. Its queues then make answers late, and they come in bursts.
-    is_gradual: bool,
-    /// The machines whose queue is full.
-    overloaded: Vec<MachineId>,
-    /// When a rate limit or load shedding last rejected a request.
-    limited_at: Option<SimTime>,
+    /// Whether that can make requests hang. Load and slow machines only delay them, and so does a planned change.
+    can_hang: bool,
     /// Whether a fallback answered the request that finishes next.
     is_fallback: bool,
 }
 
 impl Requests {
     pub(super) fn new(config: &Config) -> Self {
+        let group = |machine: &MachineId| Group { machine: *machine, load_permille: 1_000, first_request: None };
         Self {
             timeout_us: config.clients.timeout_us,
+            mean_gap_us: config.clients.mean_gap_us,
             shard_of: std::array::from_fn(|key| config.shard_of(key as u8)),
-            shards: config.shards(),
-            clients: config.layout.clients.clone(),
+            groups: config.layout.clients.iter().map(group).collect(),
             streams: vec![Stream::default(); 8 * config.layout.clients.len()],
             slices: VecDeque::new(),
             slice_end: SimTime::from_us(SLICE_US),
             has_traffic: false,
+            late: 0,
+            failed_at: None,
             injected_at: None,
-            is_after_fault: false,
-            is_service: config.is_service(),
-            is_gradual: false,
-            overloaded: Vec::new(),
-            limited_at: None,
+            can_hang: false,
             is_fallback: false,
         }
     }
@@ -136,34 +81,15 @@ impl Requests {
     pub(super) fn event(&mut self, at: SimTime, event: &Event<Ha>) {
         match *event {
             Event::Note { note: Note::Issued { id, kind, key }, .. } => {
-                self.has_traffic = true;
-                self.slice_at(at).sent += 1;
-                let stream = self.stream_of(id, kind, key);
-                self.streams[stream].waiting.push_back(InFlight { id, issued: at });
+                self.sent(at, self.stream_of(id, kind, key), id)
             }
             Event::Note { note: Note::Finished { id, kind, key, outcome, .. }, .. } => {
                 self.finished(at, self.stream_of(id, kind, key), id, outcome);
                 self.is_fallback = false;
             }
-            Event::Note { note: Note::Service(note), .. } => match note {
-                service::Note::FellBack { .. } => self.is_fallback = true,
-                service::Note::Rejected { why: Failure::RateLimited | Failure::Shed, .. } => self.limited_at = Some(at),
-                _ => {}
-            },
-            Event::Note { machine, note: Note::QueueFull { .. }, .. } if !self.overloaded.contains(&machine) => {
-                self.overloaded.push(machine);
-            }
-            Event::Note { machine, note: Note::QueueEased { .. }, .. } => self.overloaded.retain(|m| *m != machine),
-            Event::Machine { machine, status, .. } if status != Status::Up => self.stopped(machine),
-            Event::Fault { origin, ref fault } if origin != Origin::Process => {
-                let impact = Impact::of(fault);
-                if impact != Impact::Repair {
-                    let slows =
-                        matches!(fault, Fault::Slow(..) | Fault::SlowDisk(..) | Fault::Command(_, Command::Load(_)));
-                    self.is_gradual = self.is_service && slows;
-                    (self.injected_at, self.is_after_fault) = (Some(at), impact == Impact::Harm && !self.is_gradual);
-                }
-            }
+            Event::Note { note: Note::Service(service::Note::FellBack { .. }), .. } => self.is_fallback = true,
+            Event::Machine { machine, status, .. } => self.machine_changed(at, machine, status),
+            Event::Fault { origin, ref fault } if origin != Origin::Process => self.injected(at, fault),
             _ => {}
         }
     }
@@ -172,106 +98,98 @@ impl Requests {
         usize::from(8 * id.site + 2 * self.shard_of[usize::from(key)] + u8::from(kind == OpKind::Read))
     }
 
-    /// Handles a machine that has stopped. A stopped client group's requests say nothing about the service.
-    fn stopped(&mut self, machine: MachineId) {
-        self.overloaded.retain(|other| *other != machine);
-        if let Some(group) = self.clients.iter().position(|client| *client == machine) {
-            self.streams[8 * group..8 * (group + 1)].fill(Stream::default());
+    fn is_load_dense(&self) -> bool {
+        let permille: u64 = self.groups.iter().map(|group| u64::from(group.load_permille)).sum();
+        // The gap is rounded to microseconds.
+        self.mean_gap_us.is_some_and(|gap_us| permille * 1_000 >= DENSE_LOAD * (gap_us - 1))
+    }
+
+    fn sent(&mut self, now: SimTime, index: usize, id: RequestId) {
+        let counts = !id.canary || !self.is_load_dense();
+        let stream = &mut self.streams[index];
+        let overdue_at = now.after(stream.overdue_after_us().map_or(self.timeout_us, |us| us.min(self.timeout_us)));
+        let (ordinal, injected_at) = (id.ordinal, self.injected_at);
+        stream.push(id, Request { ordinal, stream: 1 << index, counts, sent: now, overdue_at, injected_at });
+        if !id.canary {
+            self.groups[usize::from(id.site)].first_request.get_or_insert(ordinal);
         }
+        self.has_traffic = true;
+        let slice = self.current_slice(now);
+        slice.sent += u32::from(counts);
+        slice.requests += u32::from(!id.canary);
     }
 
     fn finished(&mut self, now: SimTime, index: usize, id: RequestId, outcome: Outcome) {
-        let stream = &mut self.streams[index];
-        let waiting = stream.waiting.iter().position(|request| request.id == id);
-        let (request, counted_at) = if let Some(request) = waiting.and_then(|place| stream.waiting.remove(place)) {
-            (request, None)
-        } else {
-            let overdue = stream.overdue.iter().position(|(request, _)| request.id == id);
-            let Some((request, at)) = overdue.and_then(|place| stream.overdue.remove(place)) else { return };
-            (request, Some(at))
-        };
-        if outcome == Outcome::Done && now.since(request.issued) <= self.timeout_us {
-            if counted_at.is_none_or(|at| self.retract_failure(at)) {
-                self.count_success(now, index, request);
+        match self.streams[index].take(id) {
+            Some(request) if outcome == Outcome::Done && now.since(request.sent) <= self.timeout_us => {
+                return self.count_success(now, index, &request);
             }
-        } else {
-            stream.last_confirmed = Some(now);
-            if counted_at.is_none() {
-                self.count_failure(now, index, request);
+            Some(request) => self.count_failure(now, index, &request),
+            None => {}
+        }
+        let is_counted = self.groups[usize::from(id.site)].first_request.is_some_and(|first| first <= id.ordinal);
+        self.late += u64::from(outcome == Outcome::Done && !id.canary && is_counted);
+    }
+
+    fn count_success(&mut self, now: SimTime, index: usize, request: &Request) {
+        let has_recovered = self.streams[index].served(now, request);
+        let slice = slice_of(&mut self.slices, request).expect(OPEN);
+        slice.serve(request, now.since(request.sent), self.is_fallback);
+        if has_recovered {
+            // A request that had to wait for the recovery was still served in time, so the outage ended when it was sent.
+            slice.recovered_at = slice.recovered_at.max(if now <= request.overdue_at { now } else { request.sent });
+        }
+    }
+
+    fn count_failure(&mut self, now: SimTime, index: usize, request: &Request) {
+        self.streams[index].failed(request);
+        if request.counts {
+            self.failed_at = Some(now);
+        }
+        slice_of(&mut self.slices, request).expect(OPEN).fail(request);
+    }
+
+    /// Leaves out the requests of a client group that stops, because they say nothing about the service.
+    fn machine_changed(&mut self, now: SimTime, machine: MachineId, status: Status) {
+        let Some(index) = self.groups.iter().position(|group| group.machine == machine) else { return };
+        self.current_slice(now).changes_load = true;
+        if status == Status::Up {
+            return;
+        }
+        let group = &mut self.groups[index];
+        group.first_request = None;
+        if !status.has_process() {
+            group.load_permille = 1_000;
+        }
+        for stream in &mut self.streams[8 * index..8 * (index + 1)] {
+            for request in std::mem::take(stream).in_flight().filter(|request| request.counts) {
+                slice_of(&mut self.slices, request).expect(OPEN).sent -= 1;
             }
         }
     }
 
-    fn count_success(&mut self, now: SimTime, index: usize, request: InFlight) {
-        let latency_us = now.since(request.issued);
-        let Stream { failures_in_a_row, last_failed, .. } = self.streams[index];
-        if failures_in_a_row >= FAILURES_IN_OUTAGE {
-            // Older requests that still hang belong to the outage, and must not degrade the service after it.
-            while self.streams[index].waiting.front().is_some_and(|older| older.issued < request.issued) {
-                self.count_oldest_as_failed(last_failed, index);
-            }
+    fn injected(&mut self, now: SimTime, fault: &Fault<Ha>) {
+        if let Fault::Command(machine, Command::Load(permille)) = *fault
+            && let Some(group) = self.groups.iter_mut().find(|group| group.machine == machine)
+        {
+            group.load_permille = permille;
+            self.current_slice(now).changes_load = true;
         }
-        let stream = &mut self.streams[index];
-        stream.usual_us = latency_us.max(stream.usual_us - stream.usual_us / 32).max(1);
-        (stream.last_served, stream.failures_in_a_row) = (now, 0);
-        let is_fallback = self.is_fallback;
-        let slice = self.slice_at(now);
-        slice.served += 1;
-        slice.fallbacks += u32::from(is_fallback);
-        slice.served_streams |= 1 << index;
-        slice.latency_us += latency_us;
-        slice.served_until = slice.served_until.max(request.issued);
-        if failures_in_a_row > 0 {
-            slice.recovered_at = now;
+        let impact = Impact::of(fault);
+        if impact != Impact::Repair {
+            let slows = matches!(fault, Fault::Slow(..) | Fault::SlowDisk(..) | Fault::Command(_, Command::Load(_)));
+            let hangs_already = self.can_hang && self.in_flight().any(|request| request.overdue_at <= now);
+            (self.injected_at, self.can_hang) = (Some(now), hangs_already || impact == Impact::Harm && !slows);
+            self.streams.iter_mut().for_each(|stream| stream.hit(now));
         }
     }
 
-    fn count_failure(&mut self, at: SimTime, index: usize, request: InFlight) {
-        let stream = &mut self.streams[index];
-        stream.last_failed = stream.last_failed.max(at);
-        stream.failures_in_a_row = stream.failures_in_a_row.saturating_add(1);
-        let injected_at = self.injected_at.filter(|injected_at| *injected_at <= at);
-        let since = injected_at.map_or(request.issued, |injected_at| injected_at.max(request.issued)).min(at);
-        let slice = self.slice_at(at);
-        slice.failing_since = if slice.failed == 0 { since } else { slice.failing_since.min(since) };
-        slice.failed += 1;
-        slice.failed_streams |= 1 << index;
-        slice.injected_at = slice.injected_at.max(injected_at);
-    }
-
-    fn count_oldest_as_failed(&mut self, at: SimTime, index: usize) {
-        let at = at.max(self.oldest_open_slice());
-        let Some(request) = self.streams[index].waiting.pop_front() else { return };
-        self.streams[index].overdue.push_back((request, at));
-        self.count_failure(at, index, request);
-    }
-
-    /// Takes back a failure that was counted at `at`. Returns `false` if that slice is already final.
-    fn retract_failure(&mut self, at: SimTime) -> bool {
-        let Some(slice) = self.slices.iter_mut().rfind(|slice| slice.start <= at) else { return false };
-        slice.failed -= 1;
-        if slice.failed == 0 {
-            slice.failed_streams = 0;
+    fn current_slice(&mut self, now: SimTime) -> &mut Slice {
+        let start = Slice::start_of(now);
+        if self.slices.back().is_none_or(|last| last.start < start) {
+            self.slices.push_back(Slice { start, ..Slice::default() });
         }
-        true
-    }
-
-    /// Returns the slice that contains `at`, and creates it if necessary.
-    fn slice_at(&mut self, at: SimTime) -> &mut Slice {
-        let start = SimTime::from_us(at.us() - at.us() % SLICE_US);
-        let mut place = self.slices.iter().rposition(|slice| slice.start <= start).map_or(0, |place| place + 1);
-        if place > 0 && self.slices[place - 1].start == start {
-            place -= 1;
-        } else {
-            self.slices.insert(place, Slice { start, is_gradual: self.is_gradual, ..Slice::default() });
-        }
-        &mut self.slices[place]
-    }
-
-    /// Returns the start of the oldest slice that can still change.
-    fn oldest_open_slice(&self) -> SimTime {
-        let open_us = self.timeout_us.min(limits::CORRECTION_US).next_multiple_of(SLICE_US) + 2 * SLICE_US;
-        SimTime::from_us(self.slice_end.us().saturating_sub(open_us))
+        self.slices.back_mut().expect("there is a slice")
     }
 
     #[inline]
@@ -279,85 +197,71 @@ impl Requests {
         now >= self.slice_end
     }
 
-    /// Counts the requests that have timed out or become overdue, and starts the slice that contains `now`.
+    /// Counts the requests that have timed out, and starts the slice that contains `now`.
     pub(super) fn next_slice(&mut self, now: SimTime) {
-        let slice_start = SimTime::from_us(self.slice_end.us() - SLICE_US);
         for index in 0..self.streams.len() {
-            self.count_late_requests(slice_start, now, index);
-        }
-        self.slice_end = SimTime::from_us(now.us() - now.us() % SLICE_US + SLICE_US);
-    }
-
-    fn count_late_requests(&mut self, slice_start: SimTime, now: SimTime, index: usize) {
-        let timeout_us = self.timeout_us;
-        while let Some(oldest) = self.streams[index].waiting.front() {
-            let stream = &self.streams[index];
-            let slack_us = (stream.usual_us / 2).max(MIN_SLACK_US);
-            let limit_us = stream.usual_us + slack_us;
-            let is_silent = self.is_after_fault
-                && now.since(stream.last_served) > slack_us
-                && (stream.failures_in_a_row > 0
-                    || stream.waiting.get(1).is_some_and(|next| now.since(next.issued) > limit_us));
-            // A slow request may just be in a retry, which a probe never is.
-            let has_just_failed =
-                oldest.id.canary && stream.last_confirmed.is_some_and(|at| now.since(at) <= timeout_us);
-            let is_suspect = stream.usual_us > 0 && (is_silent || has_just_failed);
-            let deadline = oldest.issued.after(if is_suspect { limit_us.min(timeout_us) } else { timeout_us });
-            if deadline >= now {
-                break;
+            while let Some(request) = self.streams[index].take_timed_out(now, self.timeout_us) {
+                self.count_failure(now, index, &request);
             }
-            // A silent stream's failures must come after its last success.
-            let at = if is_silent { deadline.max(slice_start) } else { deadline };
-            self.count_oldest_as_failed(at, index);
         }
-        let stream = &mut self.streams[index];
-        while stream.overdue.pop_front_if(|(request, _)| now.since(request.issued) > timeout_us).is_some() {
-            stream.last_confirmed = Some(now);
-        }
+        self.slice_end = Slice::start_of(now).after(SLICE_US);
     }
 
-    /// Removes and returns the oldest slice, if it can no longer change.
+    /// Removes and returns the oldest slice, if all its requests and probes have ended. Call it after `next_slice`.
     pub(super) fn take_final_slice(&mut self) -> Option<Slice> {
-        let oldest_open = self.oldest_open_slice();
-        self.slices.pop_front_if(|slice| slice.start < oldest_open)
+        let open_from = self.streams.iter().filter_map(Stream::oldest).min().unwrap_or(self.slice_end);
+        self.slices.pop_front_if(|slice| slice.end() <= open_from && slice.end() < self.slice_end)
     }
 
-    /// Returns the slices that have ended by `now`, but can still change.
-    pub(super) fn recent_slices(&self, now: SimTime) -> impl Iterator<Item = &Slice> {
-        self.slices.iter().take_while(move |slice| slice.end() <= now)
+    /// Returns the slices that have ended by `now` but aren't final, with the outcomes that are known.
+    pub(super) fn open_slices(&self, now: SimTime) -> VecDeque<Slice> {
+        let mut slices: VecDeque<Slice> = self.slices.iter().take_while(|slice| slice.end() <= now).copied().collect();
+        for request in self.in_flight().filter(|request| self.has_timed_out(now, request)) {
+            slice_of(&mut slices, request).into_iter().for_each(|slice| slice.fail(request));
+        }
+        slices
+    }
+
+    /// Like [`open_slices`](Self::open_slices), but only those requests are pending for which it is too early to guess.
+    pub(super) fn guessed_slices(&self, now: SimTime) -> VecDeque<Slice> {
+        let has_just_failed = self.failed_at.is_some_and(|at| now.since(at) <= self.timeout_us + TROUBLE_US);
+        // One slow request may be chance.
+        let are_several_overdue = || self.in_flight().filter(|request| request.overdue_at <= now).nth(1).is_some();
+        let has_trouble = has_just_failed || self.can_hang && are_several_overdue();
+        let mut slices = self.open_slices(now);
+        for (request, guess) in self.streams.iter().flat_map(|stream| stream.guesses(now, has_trouble)) {
+            match (slice_of(&mut slices, request).filter(|_| !self.has_timed_out(now, request)), guess) {
+                (Some(slice), Guess::Fails) => slice.fail(request),
+                (Some(slice), Guess::Succeeds) => slice.serve(request, now.since(request.sent), false),
+                _ => {}
+            }
+        }
+        slices
+    }
+
+    fn in_flight(&self) -> impl Iterator<Item = &Request> {
+        self.streams.iter().flat_map(Stream::in_flight)
+    }
+
+    fn has_timed_out(&self, now: SimTime, request: &Request) -> bool {
+        now.since(request.sent) > self.timeout_us
     }
 
     pub(super) fn has_traffic(&self) -> bool {
         self.has_traffic
     }
 
-    /// Whether any request has failed for certain at or after `since`.
-    pub(super) fn has_failed_since(&self, since: SimTime) -> bool {
-        self.streams.iter().any(|stream| stream.last_confirmed >= Some(since))
+    pub(super) fn late(&self) -> u64 {
+        self.late
     }
 
-    /// Finds the pattern in the streams that keep failing, if there are any.
-    pub(super) fn degradation(&self, failing: Option<u32>) -> Degradation {
-        let scattered = match self.limited_at {
-            _ if !self.overloaded.is_empty() => Degradation::Overload,
-            Some(at) if self.slice_end.since(at) <= LIMITED_US => Degradation::Limited,
-            _ => Degradation::Scattered,
-        };
-        let Some(failing) = failing else { return scattered };
-        let affected = |first: u32, step: u32| {
-            (0..4).filter(|index| failing & first << (step * index) != 0).fold(0_u8, |set, index| set | 1 << index)
-        };
-        let (groups, shards) = (affected(0xff, 8), affected(0x0303_0303, 2));
-        if (groups.count_ones() as usize) < self.clients.len() {
-            Degradation::ClientGroups(groups)
-        } else if shards.count_ones() < self.shards.into() {
-            Degradation::Shards(shards)
-        } else if failing & !WRITE_STREAMS == 0 {
-            Degradation::ReadsOnly
-        } else if failing & WRITE_STREAMS == 0 {
-            Degradation::WritesOnly
-        } else {
-            scattered
-        }
+    /// Whether any request has failed for certain at or after `since`.
+    pub(super) fn has_failed_since(&self, since: SimTime) -> bool {
+        self.failed_at >= Some(since)
     }
+}
+
+fn slice_of<'a>(slices: &'a mut VecDeque<Slice>, request: &Request) -> Option<&'a mut Slice> {
+    let index = slices.binary_search_by_key(&Slice::start_of(request.sent), |slice| slice.start).ok()?;
+    slices.get_mut(index)
 }

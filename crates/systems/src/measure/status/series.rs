@@ -6,10 +6,10 @@ use ha_lab_sim::{Micros, SimTime};
 
 use super::super::limits;
 use super::super::metrics::Share;
-use super::requests::{SLICE_US, Slice};
+use super::slice::{SLICE_US, Slice};
 use super::tracker::Totals;
 
-/// The probes and requests of one period.
+/// The requests that were first sent in one period. While users send fewer than 40 a second, probes count as requests.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct TrafficBucket {
@@ -17,12 +17,19 @@ pub struct TrafficBucket {
     pub from: SimTime,
     /// The end of the period.
     pub until: SimTime,
-    /// How many were sent. Their results may fall into a later period.
+    /// How many were sent.
     pub sent: u64,
-    /// How many were served.
+    /// How many succeeded within the client timeout.
     pub served: u64,
     /// How many failed.
     pub failed: u64,
+    /// How many have no outcome yet.
+    pub pending: u64,
+    /// How many the users sent, without any probes.
+    pub requests: u64,
+    /// Whether the users' request rate was changed in the period.
+    #[doc(hidden)]
+    pub changes_load: bool,
     /// How many of those served were answered by a fallback.
     pub fallbacks: u64,
     /// The mean latency of those served.
@@ -33,6 +40,8 @@ pub struct TrafficBucket {
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 struct Counts {
+    requests: u64,
+    changes_load: bool,
     sent: u64,
     served: u64,
     failed: u64,
@@ -45,6 +54,8 @@ struct Counts {
 impl Counts {
     fn then(self, later: Self) -> Self {
         Self {
+            requests: self.requests + later.requests,
+            changes_load: self.changes_load || later.changes_load,
             sent: self.sent + later.sent,
             served: self.served + later.served,
             failed: self.failed + later.failed,
@@ -68,6 +79,8 @@ impl Series {
 
     pub(super) fn add(&mut self, slice: &Slice, totals: Totals) {
         let counts = Counts {
+            requests: slice.requests.into(),
+            changes_load: slice.changes_load,
             sent: slice.sent.into(),
             served: slice.served.into(),
             failed: slice.failed.into(),
@@ -104,6 +117,9 @@ impl Series {
             sent: counts.sent,
             served: counts.served,
             failed: counts.failed,
+            pending: counts.sent - counts.served - counts.failed,
+            requests: counts.requests,
+            changes_load: counts.changes_load,
             fallbacks: counts.fallbacks,
             latency_us: counts.latency_us.checked_div(counts.served),
             availability: counts.totals.availability(),

@@ -1,29 +1,31 @@
 //! Turns slices of counted requests into the status, the availability and the incidents.
 //!
-//! The status follows the share of successes in the last second. Taken literally, that would pass through "degraded" at
-//! both ends of every outage, so there are two exceptions:
+//! The availability is the mean of the slices' shares, and the status follows the share in the `window`. Taken literally,
+//! every outage would begin and end as "degraded", so a change waits for the next slices, and is then dated back:
 //!
-//! - When failures begin, the service stays up for half a second (a second if earlier requests are still being
-//!   answered), to see whether a later request succeeds. If none does, it has been down since the failures began.
-//! - When successes resume, the service stays down for at most half a second, until every stream has had one.
+//! - When failures begin, the service stays up until it is clear whether anything still succeeds.
+//! - When successes resume, it stays down until it is clear whether anything still fails.
 //!
-//! Neither applies while a service is slow or overloaded, because its successes then come in bursts.
-
-use std::collections::VecDeque;
+//! An outage that begins and ends at once is timed as its users see it: from the fault to the first answer. That is later
+//! than the times of sending by one latency, which shows only in a system that is slowed down.
 
 use ha_lab_sim::{Micros, SimTime};
 
 use super::super::metrics::Share;
-use super::requests::{SLICE_US, Slice};
+use super::degradation::failing_streams;
+use super::slice::{SLICE_US, Slice};
+use super::window::{WINDOW_US, Window};
 use super::{Level, ServiceIncident};
 use crate::ha::config::ClientConfig;
 
-/// The period over which the share of successes is measured, unless requests are too rare for it.
-const WINDOW_US: Micros = 1_000_000;
-/// How long a change of status waits for more evidence.
-const SETTLE_US: Micros = 500_000;
-/// The time within which the last answers arrive when the service stops at once.
+/// The available time that the beginning or the end of an outage may contain. More than that is a degradation.
+const EDGE_US: Micros = 250_000;
+/// The time without a success after which a service that was up is down.
 const SUDDEN_US: Micros = 200_000;
+/// The failures in a row that it takes for a service to be down.
+const FAILURES_IN_OUTAGE: u32 = 4;
+/// The most by which the timing of a sudden outage may change the unavailable time.
+const MAX_SHIFT_US: i64 = 1_000_000;
 /// Failures that resume within this time, without another fault or command, belong to the same incident.
 const AFTERMATH_US: Micros = 30_000_000;
 
@@ -36,123 +38,127 @@ pub(super) struct Totals {
 
 impl Totals {
     pub(super) fn availability(self) -> Option<Share> {
-        Share::of(self.measured_us.saturating_sub(self.unavailable_us), self.measured_us)
+        Share::of(self.available_us(), self.measured_us)
+    }
+
+    fn available_us(self) -> Micros {
+        self.measured_us.saturating_sub(self.unavailable_us)
     }
 }
 
-/// The first failures while the service is still up.
+/// A change that waits for evidence: the first failures while the service is up, or the first successes while it is down.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-struct Onset {
+struct Edge {
     slice: Slice,
-    /// The unavailable time before them.
-    unavailable_us: Micros,
+    /// The totals before the slice.
+    totals: Totals,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Tracker {
-    window_us: Micros,
-    /// The time without a success after which a sudden stop counts as down.
-    quiet_us: Micros,
-    /// The time without any result after which the status is not measured.
+    /// The time without any request after which the status is not measured.
     stale_us: Micros,
-    /// The slices of the last window that had results.
-    window: VecDeque<Slice>,
+    window: Window,
     now: SimTime,
     totals: Totals,
+    /// The share of the latest slice with outcomes. Empty slices keep it.
+    last_share: Share,
     level: Level,
     since: SimTime,
     /// The ends of the last slices with a success and with a failure.
     last_served: SimTime,
     last_failed: SimTime,
-    /// When the newest served request was sent.
-    served_until: SimTime,
+    /// The failures since the last slice with a success.
+    failures_in_a_row: u32,
     /// The streams that kept failing, as of the last failure. `None` if failures and successes were mixed.
     pattern: Option<u32>,
-    /// The streams whose latest result is a failure.
+    /// The streams whose latest outcome is a failure.
     failing: u32,
-    onset: Option<Onset>,
-    /// The first success while the service is down.
-    first_success: Option<SimTime>,
+    edge: Option<Edge>,
+    /// When the latest stream recovered, since the first success in an outage.
+    recovered_at: SimTime,
+    /// The unavailable time before the current outage, if that began at once.
+    before_outage_us: Option<Micros>,
     /// The latest incident, with the unavailable time before it.
     incident: Option<(ServiceIncident, Micros)>,
 }
 
 impl Tracker {
     pub(super) fn new(clients: &ClientConfig) -> Self {
-        // The longest gap to expect between two results of a working service.
+        // The longest gap to expect between two requests.
         let gap_us = clients.canary_us.or(clients.mean_gap_us.map(|mean_us| 2 * mean_us)).unwrap_or(0);
         Self {
-            window_us: WINDOW_US.max(gap_us),
-            quiet_us: SUDDEN_US.max(gap_us),
             stale_us: clients.timeout_us + WINDOW_US + 8 * gap_us,
-            window: VecDeque::new(),
+            window: Window::default(),
             now: SimTime::ZERO,
             totals: Totals::default(),
+            last_share: Share { good: 1, all: 1 },
             level: Level::Up,
             since: SimTime::ZERO,
             last_served: SimTime::ZERO,
             last_failed: SimTime::ZERO,
-            served_until: SimTime::ZERO,
+            failures_in_a_row: 0,
             pattern: None,
             failing: 0,
-            onset: None,
-            first_success: None,
+            edge: None,
+            recovered_at: SimTime::ZERO,
+            before_outage_us: None,
             incident: None,
         }
     }
 
     /// Adds the next slice. `on_incident` gets the latest incident when another one begins.
     pub(super) fn add(&mut self, slice: &Slice, on_incident: &mut dyn FnMut(ServiceIncident)) {
+        self.failing = (self.failing | slice.failed_streams) & !slice.served_streams;
+        self.recovered_at = self.recovered_at.max(slice.recovered_at);
+        let Some(share) = slice.share() else { return };
         self.advance(slice.start, on_incident);
-        let Some(share) = Share::of(slice.served.into(), u64::from(slice.served + slice.failed)) else { return };
-        let unavailable_us = self.totals.unavailable_us;
-        self.measure(SLICE_US, share);
-        self.now = slice.end();
+        let edge = Edge { slice: *slice, totals: self.totals };
+        self.measure(slice.end(), share);
+        self.last_share = share;
+        self.failures_in_a_row = self.failures_in_a_row.saturating_add(slice.failed);
         if slice.served > 0 {
-            self.last_served = self.now;
-            self.served_until = self.served_until.max(slice.served_until);
+            (self.last_served, self.failures_in_a_row) = (self.now, 0);
         }
+        if self.level == Level::Down && self.edge.is_none() && slice.served > 0 {
+            (self.edge, self.window) = (Some(edge), Window::default());
+        }
+        self.window.push(slice, (self.level == Level::Degraded && self.failing != 0).then_some(self.since));
         if slice.failed > 0 {
             self.last_failed = self.now;
-        }
-        self.failing = (self.failing | slice.failed_streams) & !slice.served_streams;
-        if self.level == Level::Down && slice.served > 0 && slice.is_gradual {
-            self.enter(Level::Degraded, slice.start);
-        } else if self.level == Level::Down && slice.served > 0 && self.first_success.is_none() {
-            self.first_success = Some(slice.start);
-            self.window.clear();
-        }
-        self.window.push_back(*slice);
-        while self.window.pop_front_if(|oldest| self.now.since(oldest.start) > self.window_us).is_some() {}
-        if slice.failed > 0 {
-            self.pattern = self.find_pattern();
-        }
-        if self.level == Level::Up && self.onset.is_none() && slice.failed > 0 && !self.is_window_good() {
-            self.onset = Some(Onset { slice: *slice, unavailable_us });
-        }
-        if self.level == Level::Down && self.failing == 0 {
-            let recovered = slice.recovered_at.max(slice.start);
-            self.totals.unavailable_us -= self.now.since(recovered);
-            self.window.clear();
-            self.enter(Level::Up, recovered);
+            self.pattern = failing_streams(self.window.slices());
+            if self.level == Level::Up && self.edge.is_none() && !self.window.is_good() {
+                self.edge = Some(edge);
+            }
         }
         self.decide(on_incident);
     }
 
-    /// Lets time pass without results. The last status continues until it is stale.
+    /// Lets time pass in which nothing was sent.
     pub(super) fn advance(&mut self, to: SimTime, on_incident: &mut dyn FnMut(ServiceIncident)) {
-        if to <= self.now {
-            return;
+        if to > self.now {
+            self.measure(to.min(self.stale_at()), self.last_share);
+            self.decide(on_incident);
+            self.skip_to(to);
         }
-        let stale_at = self.stale_at();
-        let until = to.min(stale_at).max(self.now);
-        self.measure(until.since(self.now), self.window_share());
-        self.now = until;
-        self.decide(on_incident);
-        if to > stale_at {
-            self.enter(Level::Up, until);
-            self.window.clear();
-            (self.now, self.since, self.failing) = (to, to, 0);
+    }
+
+    /// Lets time pass for which no outcomes are known yet, and assumes that the status continues.
+    pub(super) fn extrapolate(&mut self, to: SimTime) {
+        let share = match self.level {
+            Level::Up if self.edge.is_none() => Share { good: 1, all: 1 },
+            Level::Down => Share { good: 0, all: 1 },
+            _ => self.window.share(),
+        };
+        self.measure(to.min(self.stale_at()), share);
+        self.skip_to(to);
+    }
+
+    /// Skips the rest of a long time without requests, which is not measured.
+    fn skip_to(&mut self, at: SimTime) {
+        if at > self.now {
+            self.enter(Level::Up, self.now);
+            (self.now, self.since, self.failing, self.window) = (at, at, 0, Window::default());
         }
     }
 
@@ -160,82 +166,83 @@ impl Tracker {
         self.last_served.max(self.last_failed).after(self.stale_us)
     }
 
-    fn measure(&mut self, us: Micros, share: Share) {
+    fn measure(&mut self, until: SimTime, share: Share) {
+        let us = until.since(self.now);
+        self.now = self.now.after(us);
         self.totals.measured_us += us;
-        self.totals.unavailable_us +=
-            if self.level == Level::Down { us } else { us * (share.all - share.good) / share.all };
+        self.totals.unavailable_us += us * (share.all - share.good) / share.all;
     }
 
-    fn window_share(&self) -> Share {
-        let add =
-            |(good, all), slice: &Slice| (good + u64::from(slice.served), all + u64::from(slice.served + slice.failed));
-        let (good, all) = self.window.iter().fold((0, 0), add);
-        Share::of(good, all).unwrap_or(Share { good: 1, all: 1 })
-    }
-
-    fn is_window_good(&self) -> bool {
-        let Share { good, all } = self.window_share();
-        100 * good >= 99 * all
-    }
-
-    /// Whether requests have failed since the last success, and that was at least `us` ago.
+    /// Whether nothing has succeeded for `us`, and that is unlikely to be chance.
     fn is_silent_for(&self, us: Micros) -> bool {
-        self.last_failed > self.last_served && self.now.since(self.last_served) >= us
+        let has_failed = self.failures_in_a_row >= FAILURES_IN_OUTAGE || self.window.share().good == 0;
+        has_failed && self.now.since(self.last_served) >= us
+    }
+
+    /// Whether failures and successes have been mixed for too long to be the edge of an outage.
+    fn is_mixed(&self, edge: &Edge) -> bool {
+        self.totals.available_us() > edge.totals.available_us() + EDGE_US
+            || self.now.since(edge.slice.start) > WINDOW_US
     }
 
     /// Changes the level if the evidence up to now requires it.
     fn decide(&mut self, on_incident: &mut dyn FnMut(ServiceIncident)) {
-        match (self.level, self.onset, self.first_success) {
-            (Level::Up, Some(onset), _) => {
-                let began = onset.slice.failing_since.max(self.since);
-                // Rejections are fast, and overtake the answers to earlier requests.
-                let is_draining = self.served_until <= began;
-                let is_sudden = is_draining || self.last_served <= onset.slice.start.after(SUDDEN_US);
-                if is_sudden && !onset.slice.is_gradual && self.is_silent_for(self.quiet_us) {
-                    self.begin_incident(began, &onset, on_incident);
-                    self.totals.unavailable_us = onset.unavailable_us + self.now.since(began);
-                    self.enter(Level::Down, began);
-                } else if self.is_window_good() {
-                    self.onset = None;
-                } else if self.now.since(onset.slice.start) >= if is_draining { WINDOW_US } else { SETTLE_US } {
-                    self.begin_incident(began, &onset, on_incident);
-                    self.enter(Level::Degraded, began);
-                }
+        match (self.level, self.edge) {
+            (Level::Up, Some(edge)) if self.is_silent_for(SUDDEN_US) => {
+                self.begin_incident(Level::Down, &edge, on_incident);
+                self.before_outage_us = Some(edge.totals.unavailable_us);
             }
-            (Level::Degraded, ..) if self.is_window_good() => self.enter(Level::Up, self.last_failed),
-            (Level::Degraded, ..) if self.window_share().good == 0 => self.enter(Level::Down, self.last_served),
-            (Level::Down, _, Some(first)) if self.now.since(first) >= SETTLE_US => {
-                self.enter(if self.is_window_good() { Level::Up } else { Level::Degraded }, self.now);
+            (Level::Up, Some(_)) if self.window.is_good() => self.edge = None,
+            (Level::Up, Some(edge)) if self.is_mixed(&edge) => self.begin_incident(Level::Degraded, &edge, on_incident),
+            (Level::Degraded, _) if self.window.is_good() => self.enter(Level::Up, self.last_failed),
+            (Level::Degraded, _) if self.is_silent_for(WINDOW_US) => self.enter(Level::Down, self.last_served),
+            (Level::Down, Some(edge)) => {
+                let is_clean = self.last_served > self.last_failed;
+                if is_clean && self.failing == 0 || self.is_mixed(&edge) && self.window.is_good() {
+                    let first_clean = SimTime::from_us(self.last_failed.us().saturating_sub(SLICE_US));
+                    self.window = Window::default();
+                    self.enter(Level::Up, self.recovered_at.max(edge.slice.start).max(first_clean));
+                } else if self.is_mixed(&edge) {
+                    self.enter(Level::Degraded, edge.slice.recovered_at.max(edge.slice.start));
+                }
             }
             _ => {}
         }
     }
 
     /// Begins an incident, or continues the latest one if the failures are its aftermath.
-    fn begin_incident(&mut self, started: SimTime, onset: &Onset, on_incident: &mut dyn FnMut(ServiceIncident)) {
+    fn begin_incident(&mut self, level: Level, edge: &Edge, on_incident: &mut dyn FnMut(ServiceIncident)) {
+        let started = edge.slice.failing_since.max(self.since);
         let latest = self.incident.map(|(incident, _)| incident);
-        let is_aftermath =
-            |ended: SimTime| onset.slice.injected_at < Some(ended) && started.since(ended) < AFTERMATH_US;
-        if latest.and_then(|latest| latest.ended).is_some_and(is_aftermath) {
-            return;
+        let is_aftermath = |ended: SimTime| edge.slice.injected_at < Some(ended) && started.since(ended) < AFTERMATH_US;
+        if !latest.and_then(|latest| latest.ended).is_some_and(is_aftermath) {
+            let incident = ServiceIncident {
+                number: latest.map_or(1, |latest| latest.number + 1),
+                started,
+                ended: None,
+                worst: Level::Degraded,
+                down_us: 0,
+                degraded_us: 0,
+                unavailable_us: 0,
+            };
+            self.incident = Some((incident, edge.totals.unavailable_us));
+            if let Some(latest) = latest {
+                on_incident(latest);
+            }
         }
-        let incident = ServiceIncident {
-            number: latest.map_or(1, |latest| latest.number + 1),
-            started,
-            ended: None,
-            worst: Level::Degraded,
-            down_us: 0,
-            degraded_us: 0,
-            unavailable_us: 0,
-        };
-        self.incident = Some((incident, onset.unavailable_us));
-        if let Some(latest) = latest {
-            on_incident(latest);
-        }
+        self.enter(level, started);
     }
 
     fn enter(&mut self, level: Level, at: SimTime) {
         let at = at.max(self.since);
+        // What follows a degraded end is already counted by its share.
+        if level == Level::Up {
+            self.totals.unavailable_us = self.unavailable_until(at);
+        } else if let Some(edge) = self.edge.filter(|_| self.level == Level::Down) {
+            let shift_us = self.shift_us(edge.totals.unavailable_us, at);
+            self.totals.unavailable_us = self.totals.unavailable_us.saturating_add_signed(shift_us);
+        }
+        self.before_outage_us = None;
         if (self.level, level) != (Level::Up, Level::Up) {
             let updated = self.incident_until(at);
             if let (Some((incident, _)), Some(updated)) = (&mut self.incident, updated) {
@@ -243,7 +250,19 @@ impl Tracker {
                 *incident = ServiceIncident { ended, worst: updated.worst.max(level), ..updated };
             }
         }
-        (self.level, self.since, self.onset, self.first_success) = (level, at, None, None);
+        (self.level, self.since, self.edge) = (level, at, None);
+    }
+
+    /// Returns what to add to the unavailable time by times of sending, so that a sudden outage counts up to `end`.
+    fn shift_us(&self, unavailable_us: Micros, end: SimTime) -> i64 {
+        let Some(before_us) = self.before_outage_us else { return 0 };
+        ((before_us + end.since(self.since)).cast_signed() - unavailable_us.cast_signed())
+            .clamp(-MAX_SHIFT_US, MAX_SHIFT_US)
+    }
+
+    /// Returns the unavailable time, if the current level lasts until `end`.
+    fn unavailable_until(&self, end: SimTime) -> Micros {
+        self.totals.unavailable_us.saturating_add_signed(self.shift_us(self.totals.unavailable_us, end))
     }
 
     /// Returns the latest incident, including the time at the current level up to `at`.
@@ -254,7 +273,7 @@ impl Tracker {
             Level::Degraded => incident.degraded_us += at.since(self.since),
             Level::Down => incident.down_us += at.since(self.since),
         }
-        incident.unavailable_us = self.totals.unavailable_us.saturating_sub(unavailable_before_us);
+        incident.unavailable_us = self.unavailable_until(at).saturating_sub(unavailable_before_us);
         Some(incident)
     }
 
@@ -262,45 +281,36 @@ impl Tracker {
         self.incident_until(self.now)
     }
 
-    /// Returns the level and when it began, or `None` if there are no recent results.
+    pub(super) fn is_down(&self) -> bool {
+        self.level == Level::Down
+    }
+
+    /// Returns the level and when it began, or `None` if no requests have been sent lately.
     pub(super) fn level(&self) -> Option<(Level, SimTime)> {
         (self.now <= self.stale_at()).then_some((self.level, self.since))
     }
 
     /// Returns the share of successes that goes with the level.
     pub(super) fn share(&self) -> Share {
-        let share = self.window_share();
+        let share = self.window.share();
         match self.level {
             Level::Down => Share { good: 0, ..share },
-            Level::Up if self.onset.is_some() => Share { good: share.all, ..share },
+            Level::Up if self.edge.is_some() => Share { good: share.all, ..share },
             _ => share,
         }
     }
 
     /// Returns the totals. Failures whose level is still undecided don't count yet.
     pub(super) fn totals(&self) -> Totals {
-        let unavailable_us = self.onset.map_or(self.totals.unavailable_us, |onset| onset.unavailable_us);
+        let unavailable_us = match self.edge {
+            Some(edge) if self.level == Level::Up => edge.totals.unavailable_us,
+            _ => self.unavailable_until(self.now),
+        };
         Totals { unavailable_us, ..self.totals }
     }
 
     /// Returns the streams that keep failing, or `None` if failures and successes are mixed.
     pub(super) fn failing_streams(&self) -> Option<u32> {
         self.pattern
-    }
-
-    /// Returns the streams with failures in the window, if some failed in three slices and none failed again after a
-    /// success.
-    fn find_pattern(&self) -> Option<u32> {
-        let (mut once, mut twice, mut thrice, mut recovered) = (0, 0, 0, 0);
-        for slice in &self.window {
-            if recovered & slice.failed_streams != 0 {
-                return None;
-            }
-            recovered |= once & slice.served_streams;
-            thrice |= twice & slice.failed_streams;
-            twice |= once & slice.failed_streams;
-            once |= slice.failed_streams;
-        }
-        (thrice != 0).then_some(once)
     }
 }

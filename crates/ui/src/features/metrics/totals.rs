@@ -21,6 +21,9 @@ pub fn availability(lab: &Lab, slots: Slots) -> Html {
                 if let Some(share) = view::served_share(recorder, now) {
                     <span title={s.by_requests_help}>{ f.by_requests.name }<b>{ status::availability(lab.lang, Some(share)) }</b></span>
                 }
+                if recorder.late_requests() > 0 {
+                    <span title={s.requests_help} data-testid="late">{ status::late(lab.lang, recorder.late_requests()) }</span>
+                }
                 if let Some(which) = degradation {
                     <span class="open" data-testid="degradation">{ status::degradation(lab.lang, which) }</span>
                 }

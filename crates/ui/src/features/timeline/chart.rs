@@ -19,7 +19,9 @@ const MAX_SPANS: usize = 200;
 /// Renders the menu and the key of the chart, and in the simple view also the clock.
 pub fn heading(kind: ChartKind, lab: &Lab, link: &Link<Msg>) -> Html {
     let s = status::texts(lab.lang);
+    let has_only_probes = lab.player.world().config().clients.mean_gap_us.is_none();
     let texts = |kind| match kind {
+        ChartKind::Requests if has_only_probes => (s.probes, s.requests_help),
         ChartKind::Requests => (s.requests, s.requests_help),
         ChartKind::Latency => (s.latency, s.latency_help),
         _ => (s.availability, s.availability_help),
@@ -43,6 +45,7 @@ pub fn heading(kind: ChartKind, lab: &Lab, link: &Link<Msg>) -> Html {
                     <span class="chart-key" title={s.fallback_help}><i class="fallback"></i>{ s.fallback }</span>
                 }
                 <span class="chart-key"><i class="unserved"></i>{ s.failed }</span>
+                <span class="chart-key" title={s.pending_help}><i class="pending"></i>{ s.pending }</span>
             }
         </div>
     }
@@ -84,6 +87,9 @@ pub fn view(lab: &Lab, kind: ChartKind, chart: &TimelineChart, Axis { scale, now
                 <i class="fallback" data-testid="chart-fallbacks" style={format!("clip-path:{area}")}></i>
             }
             if let Some(area) = chart.failed_area(scale) { <i class="unserved" style={format!("clip-path:{area}")}></i> }
+            if let Some(area) = chart.pending_area(scale) {
+                <i class="pending" data-testid="chart-pending" style={format!("clip-path:{area}")}></i>
+            }
             { for incidents }
             { for splits }
             if now < explored { <i class="after" style={span(now, None)}></i> }

@@ -4,18 +4,17 @@ use std::fmt::Write as _;
 
 use ha_lab_engine::player::Player;
 use ha_lab_sim::{Micros, SimTime};
-use ha_lab_systems::measure::Level;
+use ha_lab_systems::measure::{Level, TrafficBucket};
 use ha_lab_text::{Lang, Names, clip as say, clock, count, length, status};
 
 use super::frame::MARGIN;
 use crate::figure::svg::{Paint, Svg, TextStyle, width};
+use crate::timeline_chart::outcome_shares;
 use crate::timeline_marks::{MarkKind, MarkWriter};
 use crate::{Icon, Point, Rect, place_labels, tenths};
 
 /// The height of the footer.
 pub(super) const HEIGHT: f64 = 102.0;
-/// The number of columns in the timeline.
-const COLUMNS: usize = 400;
 /// The width of the clock with the speed beside it.
 const CLOCK_WIDTH: f64 = 150.0;
 /// The intervals between ticks, in milliseconds.
@@ -24,24 +23,18 @@ const TICKS_MS: [u64; 23] = [
     1_200_000, 3_600_000, 7_200_000, 10_800_000,
 ];
 
-/// The service's status and the marks over a clip's stretch.
+/// The marks and the chart of a clip's stretch.
 #[derive(Clone, Debug)]
 pub(super) struct Timeline {
     from: SimTime,
     to: SimTime,
-    /// The start of each column, and the lowest share of requests that succeed in it.
-    columns: Vec<(SimTime, Option<f64>)>,
     /// Each mark's time, color, and full and short label.
     marks: Vec<(SimTime, &'static str, [String; 2])>,
 }
 
 impl Timeline {
-    /// Creates the timeline of these samples, which must not be empty. The player must have reached the last one.
-    pub(super) fn new(player: &Player, samples: &[(SimTime, Option<f64>)], lang: Lang) -> Self {
-        let (from, to) = (samples[0].0, samples[samples.len() - 1].0);
-        let columns = samples.chunks(samples.len().div_ceil(COLUMNS));
-        let columns =
-            columns.map(|column| (column[0].0, column.iter().filter_map(|(_, share)| *share).reduce(f64::min)));
+    /// Creates the timeline of a stretch, whose end the player must have reached.
+    pub(super) fn new(player: &Player, (from, to): (SimTime, SimTime), lang: Lang) -> Self {
         let config = player.world().config();
         let names = Names::in_scenario(player.scenario(), config);
         let events = player.story().iter().filter(|record| (from..=to).contains(&record.at));
@@ -54,7 +47,7 @@ impl Timeline {
             };
             (mark.at, colour, mark.labels(lang))
         });
-        Self { from, to, columns: columns.collect(), marks: marks.collect() }
+        Self { from, to, marks: marks.collect() }
     }
 
     pub(super) fn stretch(&self) -> (SimTime, SimTime) {
@@ -69,21 +62,26 @@ impl Timeline {
         track.x + track.w * at.since(self.from) as f64 / self.length_us() as f64
     }
 
-    /// Draws the shares of served and failed requests up to `now`, one on top of the other.
-    fn chart(&self, svg: &mut Svg, track: Rect, now: SimTime) {
+    /// Draws the shares of served, failed and pending requests, one on top of the other.
+    fn chart(&self, svg: &mut Svg, track: Rect, traffic: &[TrafficBucket]) {
         svg.rect(track, 0.0, Paint::fill("--sunken"));
-        let (mut served, mut failed) = (String::new(), String::new());
-        let ends = self.columns.iter().skip(1).map(|(at, _)| *at).chain([self.to]);
-        for ((start, share), end) in self.columns.iter().zip(ends).take_while(|((start, _), _)| *start < now) {
-            let Some(share) = share else { continue };
-            let [left, right, split] =
-                [self.x(track, *start), self.x(track, end.min(now)), track.bottom() - track.h * share].map(tenths);
-            let _ = write!(served, "M{left} {split}H{right}V{}H{left}z", tenths(track.bottom()));
-            let _ = write!(failed, "M{left} {split}H{right}V{}H{left}z", tenths(track.y));
+        let mut paths = [const { String::new() }; 3];
+        for (bucket, shares) in
+            traffic.iter().zip(outcome_shares(traffic)).filter(|(bucket, _)| bucket.until > self.from)
+        {
+            let [left, right] = [bucket.from, bucket.until].map(|at| tenths(self.x(track, at.min(self.to))));
+            let mut bottom = track.bottom();
+            for (path, share) in paths.iter_mut().zip(shares).filter(|(_, share)| *share > 0.0) {
+                let top = bottom - track.h * share;
+                let _ = write!(path, "M{left} {}H{right}V{}H{left}z", tenths(top), tenths(bottom));
+                bottom = top;
+            }
         }
-        // The two differ in lightness as well as in hue, for color-blind readers.
-        svg.faded(0.45, |svg| svg.path(&served, Paint::fill("--up")));
-        svg.path(&failed, Paint::fill("--down-line"));
+        let [served, failed, pending] = &paths;
+        // They differ in lightness as well as in hue, for color-blind readers.
+        svg.faded(0.45, |svg| svg.path(served, Paint::fill("--up")));
+        svg.path(failed, Paint::fill("--down-line"));
+        svg.faded(0.3, |svg| svg.path(pending, Paint::fill("--muted")));
     }
 
     fn ticks(&self, svg: &mut Svg, track: Rect) {
@@ -138,7 +136,7 @@ pub(super) fn draw(svg: &mut Svg, area: Rect, player: &Player, timeline: &Timeli
     }
 
     let track = Rect { x: MARGIN, y: area.y + 56.0, w: area.w - 2.0 * MARGIN, h: 22.0 };
-    timeline.chart(svg, track, now);
+    timeline.chart(svg, track, &player.metrics_recorder().traffic(now));
     timeline.ticks(svg, track);
     timeline.marks(svg, track, now);
     let x = timeline.x(track, now);

@@ -39,7 +39,7 @@ pub struct ClipPlanner {
     last_fault: SimTime,
     step_us: Micros,
     /// The time of each sample, and the share of requests that succeed then.
-    samples: Vec<(SimTime, Option<f64>)>,
+    samples: Vec<SimTime>,
     spans: Vec<Span>,
     extent: Extent,
 }
@@ -83,7 +83,7 @@ impl ClipPlanner {
 
     /// Plays on until the plan is complete or `should_stop` returns true. Returns whether there is more to do.
     pub fn advance(&mut self, mut should_stop: impl FnMut() -> bool) -> Result<bool, ClipError> {
-        while self.samples.last().is_none_or(|(at, _)| *at < self.to) {
+        while self.samples.last().is_none_or(|at| *at < self.to) {
             let at = self.to.min(self.from.after(self.samples.len() as u64 * self.step_us));
             if at <= self.player.explored() {
                 self.player.seek(at);
@@ -93,7 +93,7 @@ impl ClipPlanner {
             if self.player.now() == at {
                 self.sample()?;
             } else if self.player.violation().is_some_and(|violation| violation.because.is_none()) {
-                self.to = self.samples.last().ok_or(ClipError::RunStops(self.player.now()))?.0;
+                self.to = *self.samples.last().ok_or(ClipError::RunStops(self.player.now()))?;
             }
             if should_stop() {
                 return Ok(true);
@@ -114,18 +114,18 @@ impl ClipPlanner {
         let caption = caption_of(&Narration::of(player), self.options.lang, &names);
         if self.spans.last().is_none_or(|span| span.caption != caption) {
             match self.samples.last() {
-                Some((last, _)) if self.options.to.is_none() && self.spans.len() == DEFAULT_CAPTIONS => {
+                Some(last) if self.options.to.is_none() && self.spans.len() == DEFAULT_CAPTIONS => {
                     self.to = *last;
                     return Ok(());
                 }
-                Some((last, _)) if self.spans.len() == MAX_CAPTIONS => return Err(ClipError::TooManyCaptions(*last)),
+                Some(last) if self.spans.len() == MAX_CAPTIONS => return Err(ClipError::TooManyCaptions(*last)),
                 _ => self.spans.push(Span { caption, times: Vec::new() }),
             }
         }
         if let Some(span) = self.spans.last_mut() {
             span.times.push(now);
         }
-        self.samples.push((now, player.metrics_recorder().status(now).map(|status| status.share.fraction())));
+        self.samples.push(now);
         self.extent.include(player, &names);
         Ok(())
     }
@@ -137,11 +137,12 @@ impl ClipPlanner {
         if self.options.to.is_none() {
             let end = last.times[0].max(self.last_fault).after(TAIL_US * u64::from(recommended) / 1_000);
             last.times.retain(|at| *at <= end);
-            self.samples.retain(|(at, _)| *at <= end);
+            self.samples.retain(|at| *at <= end);
         }
         let speed = self.options.speed_permille.map_or(Speed::Recommended(recommended), Speed::Requested);
         let frames = pacing::frames(&self.spans, self.step_us, speed);
-        let timeline = Timeline::new(&self.player, &self.samples, self.options.lang);
+        let timeline =
+            Timeline::new(&self.player, (self.samples[0], self.samples[self.samples.len() - 1]), self.options.lang);
         let canvas =
             Canvas::new(self.options, self.extent, self.spans.iter().map(|span| span.caption.as_str()), timeline);
         Clip { player: self.player, frames, canvas }

@@ -265,7 +265,7 @@ impl Source<'_> {
                     return state(say::queued(lang, worker.queued()), Tone::Warn);
                 }
                 _ if calls.sent == 0 => idle.to_owned(),
-                _ => say::rate(lang, calls.sent),
+                _ => say::rate(lang, self.steady_calls(&|counts| counts.calls_to(&[machine])).0.max(1)),
             },
             NodeKind::Proxy(proxy) => match proxy.target() {
                 Some(to) => towards(to),

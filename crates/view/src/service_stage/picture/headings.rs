@@ -27,7 +27,7 @@ pub struct Heading {
     pub title: Label,
     /// The main settings that fit.
     pub subtitle: Label,
-    /// The calls of the last second, the share that failed, and their mean response time.
+    /// The calls per second, the share that failed, and their mean response time.
     pub metrics: Label,
     /// Whether more than 1 % of the calls failed.
     pub is_failing: bool,
@@ -47,19 +47,15 @@ impl Source<'_> {
         };
         let (bold, small) = (TextStyle::bold(13.0, ""), TextStyle::plain(11.5, ""));
         let beside_title = if self.service.is_upright { 1.15 * width(title, bold) + 20.0 } else { 0.0 };
-        let calls = match column.tier {
-            Tier::Clients => self.counts.calls_from(&column.machines),
-            _ => self.counts.calls_to(&column.machines),
-        };
+        let (rate, calls) = self.steady_calls(&|counts| match column.tier {
+            Tier::Clients => counts.calls_from(&column.machines),
+            _ => counts.calls_to(&column.machines),
+        });
         let ended = calls.served + calls.misses + calls.failed;
         let mut metrics = Vec::new();
         if calls.sent + ended > 0 {
             let retries = column.tier == Tier::Clients && calls.failed > 0 && self.world.config().clients.attempts > 1;
-            metrics.push(if retries {
-                say::calls_with_retries(lang, calls.sent)
-            } else {
-                say::calls(lang, calls.sent)
-            });
+            metrics.push(if retries { say::calls_with_retries(lang, rate) } else { say::calls(lang, rate) });
             metrics.extend((calls.failed > 0).then(|| say::errors(lang, calls.failed, ended)));
             metrics.extend(calls.mean_response_us().map(|us| say::latency(lang, us)));
         }

@@ -12,7 +12,7 @@ mod zones;
 use ha_lab_engine::player::Player;
 use ha_lab_sim::{MachineId, World};
 use ha_lab_systems::ha::{Ha, Node};
-use ha_lab_systems::measure::TierCounts;
+use ha_lab_systems::measure::{Calls, TierCounts};
 use ha_lab_text::{Lang, Names};
 
 pub use self::cards::{Card, Gauge};
@@ -103,6 +103,11 @@ struct Source<'a> {
 impl Source<'_> {
     fn process(&self, machine: MachineId) -> Option<&Node> {
         self.world.machine(machine).process()
+    }
+
+    /// Returns the calls per second that `select` picks, and their sum over the period of that rate.
+    fn steady_calls(&self, select: &dyn Fn(&TierCounts) -> Calls) -> (u64, Calls) {
+        crate::tier_facts::steady_calls(self.player, select)
     }
 
     /// Whether nothing passes between two machines, in either direction.

@@ -1,0 +1,116 @@
+//! The requests in flight of one stream, and the guess about how they will end.
+//!
+//! A *stream* is the reads or the writes of one client group to one shard.
+
+use std::collections::VecDeque;
+
+use ha_lab_sim::{Micros, SimTime};
+
+use super::slice::Request;
+use crate::ha::message::RequestId;
+
+/// The minimum delay beyond the usual latency before a request is overdue. It covers one TCP retransmission.
+const MIN_SLACK_US: Micros = 250_000;
+
+/// What a request in flight is expected to do.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Guess {
+    /// It hasn't taken longer than usual yet.
+    TooEarly,
+    Succeeds,
+    Fails,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(super) struct Stream {
+    /// The users' requests and the probes in flight. They are numbered separately, and each list is in order.
+    in_flight: [VecDeque<Request>; 2],
+    /// The usual latency: the recent maximum, which decays with each success. It is 0 until the first success.
+    usual_us: Micros,
+    /// When the latest success arrived.
+    answered_at: SimTime,
+    /// When the newest served request and the newest failed request were sent.
+    served_until: SimTime,
+    failed_until: SimTime,
+}
+
+impl Stream {
+    pub(super) fn in_flight(&self) -> impl Iterator<Item = &Request> {
+        self.in_flight.iter().flatten()
+    }
+
+    /// Returns when the oldest request in flight was sent.
+    pub(super) fn oldest(&self) -> Option<SimTime> {
+        self.in_flight.iter().filter_map(|list| Some(list.front()?.sent)).min()
+    }
+
+    fn slack_us(&self) -> Micros {
+        (self.usual_us / 2).max(MIN_SLACK_US)
+    }
+
+    /// Returns the latency beyond which a request is overdue, if the usual one is known.
+    pub(super) fn overdue_after_us(&self) -> Option<Micros> {
+        (self.usual_us > 0).then(|| self.usual_us + self.slack_us())
+    }
+
+    pub(super) fn push(&mut self, id: RequestId, request: Request) {
+        self.in_flight[usize::from(id.canary)].push_back(request);
+    }
+
+    pub(super) fn take(&mut self, id: RequestId) -> Option<Request> {
+        let list = &mut self.in_flight[usize::from(id.canary)];
+        list.remove(list.binary_search_by_key(&id.ordinal, |request| request.ordinal).ok()?)
+    }
+
+    /// Removes a request that was sent more than `timeout_us` before `now`, if there is one.
+    pub(super) fn take_timed_out(&mut self, now: SimTime, timeout_us: Micros) -> Option<Request> {
+        self.in_flight.iter_mut().find_map(|list| list.pop_front_if(|request| now.since(request.sent) > timeout_us))
+    }
+
+    /// Attributes the requests that were doing well until now to a fault.
+    pub(super) fn hit(&mut self, now: SimTime) {
+        for request in self.in_flight.iter_mut().flatten() {
+            if now <= request.overdue_at && request.injected_at < Some(request.sent) {
+                request.injected_at = Some(now);
+            }
+        }
+    }
+
+    pub(super) fn failed(&mut self, request: &Request) {
+        self.failed_until = self.failed_until.max(request.sent);
+    }
+
+    /// Records a success, and returns whether it is the first after failures.
+    pub(super) fn served(&mut self, now: SimTime, request: &Request) -> bool {
+        let unserved = self.served_until..request.sent;
+        let mut has_recovered = self.served_until < self.failed_until && self.failed_until < request.sent;
+        if self.is_silent(now) && self.in_flight().any(|old| unserved.contains(&old.sent) && old.overdue_at < now) {
+            has_recovered = true;
+            // The older requests belong to the outage, so the status must not wait for them.
+            for old in self.in_flight.iter_mut().flatten().filter(|old| old.sent < request.sent) {
+                old.overdue_at = old.overdue_at.min(now);
+            }
+        }
+        self.usual_us = now.since(request.sent).max(self.usual_us - self.usual_us / 32).max(1);
+        (self.answered_at, self.served_until) = (now, self.served_until.max(request.sent));
+        has_recovered
+    }
+
+    fn is_silent(&self, now: SimTime) -> bool {
+        now.since(self.answered_at) > self.slack_us()
+    }
+
+    /// Guesses the outcome of each request in flight. `has_trouble` says whether there is reason to expect failures.
+    ///
+    /// A request that is merely in a long queue is not overtaken by later ones, and its stream still gets answers.
+    pub(super) fn guesses(&self, now: SimTime, has_trouble: bool) -> impl Iterator<Item = (&Request, Guess)> {
+        let is_waiting = |request: &Request| request.overdue_at <= now && request.sent >= self.served_until;
+        let hangs = has_trouble && self.is_silent(now) && self.in_flight().any(is_waiting);
+        self.in_flight().map(move |request| match request {
+            _ if hangs => (request, Guess::Fails),
+            _ if now < request.overdue_at => (request, Guess::TooEarly),
+            _ if has_trouble && request.sent < self.served_until => (request, Guess::Fails),
+            _ => (request, Guess::Succeeds),
+        })
+    }
+}

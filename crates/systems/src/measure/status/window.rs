@@ -1,0 +1,56 @@
+//! The latest slices, whose share of successes decides the status.
+
+use std::collections::VecDeque;
+
+use ha_lab_sim::{Micros, SimTime};
+
+use super::super::metrics::Share;
+use super::slice::Slice;
+
+/// The usual length of the window.
+pub(super) const WINDOW_US: Micros = 1_000_000;
+/// The length to which it grows if that is needed to tell 99 % from less.
+const LONGEST_US: Micros = 5_000_000;
+/// The outcomes that it then needs.
+const MIN_OUTCOMES: u64 = 20;
+/// The failures that it then needs, while a stream keeps failing.
+const MIN_FAILURES: u64 = 5;
+
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(super) struct Window {
+    slices: VecDeque<Slice>,
+    served: u64,
+    failed: u64,
+}
+
+impl Window {
+    /// Adds a slice. If the service is degraded and a stream keeps failing, `failing_since` says since when.
+    pub(super) fn push(&mut self, slice: &Slice, failing_since: Option<SimTime>) {
+        self.slices.push_back(*slice);
+        self.served += u64::from(slice.served);
+        self.failed += u64::from(slice.failed);
+        while let Some(oldest) = self.slices.front() {
+            let (served, failed) = (self.served - u64::from(oldest.served), self.failed - u64::from(oldest.failed));
+            let is_rare = failed < MIN_FAILURES && failing_since.is_some_and(|since| oldest.end() > since);
+            let length_us = if served + failed < MIN_OUTCOMES || is_rare { LONGEST_US } else { WINDOW_US };
+            if slice.end().since(oldest.start) <= length_us {
+                break;
+            }
+            (self.served, self.failed) = (served, failed);
+            self.slices.pop_front();
+        }
+    }
+
+    pub(super) fn slices(&self) -> impl Iterator<Item = &Slice> {
+        self.slices.iter()
+    }
+
+    pub(super) fn share(&self) -> Share {
+        Share::of(self.served, self.served + self.failed).unwrap_or(Share { good: 1, all: 1 })
+    }
+
+    /// Whether at least 99 % succeeded.
+    pub(super) fn is_good(&self) -> bool {
+        self.served >= 99 * self.failed
+    }
+}
