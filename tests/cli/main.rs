@@ -21,6 +21,7 @@ mod serve;
 mod service;
 mod show;
 mod status;
+mod verdicts;
 mod years;
 
 use std::path::Path;

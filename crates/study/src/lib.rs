@@ -32,6 +32,8 @@ mod progress;
 pub mod projection;
 mod runs;
 mod summary;
+#[doc(hidden)]
+pub mod virtual_ip;
 pub mod years;
 
 pub use incremental::IncrementalJob;

@@ -14,7 +14,7 @@ mod zones;
 pub use dependencies::{dependencies, manager};
 pub use ha_lab_engine::scenario::Redundancy as Shape;
 use ha_lab_engine::scenario::{Action, Class, Run, Scenario, Scheduled, Target};
-use ha_lab_sim::{Micros, SimTime, Sink};
+use ha_lab_sim::{MachineId, Micros, SimTime, Sink};
 use ha_lab_systems::ha::Ha;
 use ha_lab_systems::ha::inspect::current_master;
 use ha_lab_systems::ha::shape::{Decider, Masters};
@@ -44,7 +44,7 @@ pub struct ReliabilityAssumptions {
     pub mttr_us: Micros,
     /// How many nodes must be up.
     pub needed: u8,
-    /// Whether routers, storage, the manager and a service's tiers also fail, at the same rate as nodes, and its zones too.
+    /// Whether routers, storage, the witness, the manager and a service's tiers also fail, at the same rate as nodes, and its zones too.
     pub all_fail: bool,
     /// The fraction of failures, in parts per million, that take down all machines of a kind (the β factor of IEC
     /// 61508-6).
@@ -92,6 +92,16 @@ pub fn shape(scenario: &Scenario) -> Shape {
     scenario.system.redundancy(&scenario.clients)
 }
 
+/// Returns the witness, if it fails and its vote can stand in for a node's. The service then needs a majority of the nodes and
+/// the witness. It can't stand in for a copy that a write needs.
+#[doc(hidden)]
+pub fn voting_witness(scenario: &Scenario, assumptions: &ReliabilityAssumptions) -> Option<MachineId> {
+    let layout = scenario.layout();
+    let counts_votes = usize::from(shape(scenario).nodes) == layout.data.len()
+        && usize::from(assumptions.needed) + 1 == layout.majority();
+    layout.witness.filter(|_| assumptions.all_fail && counts_votes)
+}
+
 /// Builds a scenario's system model with the measured failover times. `measured` is empty if there is no failover.
 pub fn system_model_of(
     scenario: &Scenario,
@@ -128,8 +138,10 @@ pub fn system_model_of(
     let zones = if assumptions.all_fail { zones::modelled(scenario, &assumptions, &groups) } else { Vec::new() };
     let zones = zones::renumber(zones, &mut groups);
     let common_cause = common_cause(&assumptions, shape.nodes);
-    let nodes = SystemModel::of(shape.nodes, needed, up, repair, serving);
-    SystemModel { crews: shape.nodes, common_cause, supports: groups, zones, ..nodes }
+    // The witness is the last node, and a majority always has an earlier one to lead.
+    let witnesses = u8::from(voting_witness(scenario, &assumptions).is_some());
+    let nodes = SystemModel::of(shape.nodes + witnesses, needed + witnesses, up, repair, serving);
+    SystemModel { crews: nodes.nodes, common_cause, supports: groups, zones, ..nodes }
 }
 
 /// An outage from a long-term study, as a scenario you can watch.
@@ -253,15 +265,17 @@ fn replay_in_order(scenario: &Scenario, measured: &[Measurement], history: &Hist
         match kind {
             EventKind::Failed | EventKind::FailedUnseen => {
                 // Nodes in different zones are not interchangeable.
-                if let Some(current) = leader.filter(|_| zones.is_empty()) {
+                if let Some(current) =
+                    leader.filter(|current| zones.is_empty() && usize::from(*current) < node_map.len())
+                {
                     map_leader(&replay, now_us, current, &mut node_map);
                 }
                 leader = leader.filter(|current| *current != node);
-                schedule(&mut replay, Action::MachineCrash { on: Target::Node(node_map[usize::from(node)]) });
+                schedule(&mut replay, Action::MachineCrash { on: target(&node_map, node) });
                 down.push(node);
             }
             EventKind::Repaired => {
-                schedule(&mut replay, Action::Restart { on: Target::Node(node_map[usize::from(node)]) });
+                schedule(&mut replay, Action::Restart { on: target(&node_map, node) });
                 down.retain(|other| *other != node);
             }
             EventKind::Leads => leader = Some(node),
@@ -300,6 +314,11 @@ fn replay_in_order(scenario: &Scenario, measured: &[Measurement], history: &Hist
     }
     replay.until_us = replay.until_us.max(now_us + wait_us);
     Replay { scenario: replay, at: SimTime::from_us(at.unwrap_or(FIRST_US - BEFORE_US)), is_measured: false }
+}
+
+/// Returns the scenario's machine for a node of the model. The one after the data nodes is the witness.
+fn target(node_map: &[u8], node: u8) -> Target {
+    node_map.get(usize::from(node)).map_or(Target::Witness, |index| Target::Node(*index))
 }
 
 /// Swaps entries in `node_map` so that the model's leader maps to the scenario's leader at `at_us`.

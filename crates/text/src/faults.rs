@@ -77,15 +77,34 @@ pub fn failure(lang: Lang, fault: &Action, names: &Names) -> String {
 pub fn outcome(lang: Lang, run: &FaultRun) -> String {
     let (after, percent) = (duration(lang, run.recovery_us.unwrap_or(0)), (run.failing_ppm + 5_000) / 10_000);
     let text = match run.outcome {
-        Outcome::Unaffected if run.split_brain => return words!(lang, "Split brain", "脑裂").into(),
-        Outcome::Unaffected if run.lost_writes > 0 => return words!(lang, "Loses writes", "丢失写入").into(),
+        Outcome::Unaffected if run.master_split_brain => words!(lang, "Split brain", "脑裂").into(),
+        Outcome::Unaffected if run.lost_writes > 0 => words!(lang, "Loses writes", "丢失写入").into(),
+        Outcome::Unaffected if run.vip_split_brain => words!(lang, "Stays up", "服务不受影响").into(),
         Outcome::Unaffected => words!(lang, "No impact", "没有影响").into(),
         Outcome::Recovers => say!(lang, "Recovers after {after}", "{after}后自动恢复"),
         Outcome::Degraded => say!(lang, "Stays degraded: {percent} % fail", "持续部分失败：{percent}%"),
         Outcome::WritesFail => words!(lang, "All writes keep failing", "写入持续全部失败").into(),
+        Outcome::Inconclusive => {
+            words!(lang, "No verdict: fails without it too", "无法判断：没有该故障时也不可用").into()
+        }
         _ => words!(lang, "Stays down", "持续不可用").into(),
     };
-    if run.split_brain { say!(lang, "{text}, with a split brain", "{text}，且发生脑裂") } else { text }
+    match (run.master_split_brain, run.vip_split_brain) {
+        (false, true) => say!(
+            lang,
+            "{text}, with a split brain: two machines hold the virtual IP",
+            "{text}，但发生脑裂：两台机器同时持有虚拟 IP"
+        ),
+        (true, true) => say!(
+            lang,
+            "{text}, with two masters and two holders of the virtual IP",
+            "{text}，且出现两个主节点，两台机器同时持有虚拟 IP"
+        ),
+        (true, false) if run.outcome != Outcome::Unaffected => {
+            say!(lang, "{text}, with a split brain", "{text}，且发生脑裂")
+        }
+        _ => text,
+    }
 }
 
 /// Says that only some seeds had an outcome.
@@ -117,6 +136,16 @@ pub fn degrading(lang: Lang, subjects: &[String]) -> String {
         ),
     };
     super::names::finish(lang, text)
+}
+
+/// Says that there is no verdict, because the service is down without a fault.
+pub fn no_verdict(lang: Lang, failing_ppm: u32) -> String {
+    let share = ppm(lang, failing_ppm.next_multiple_of(1_000));
+    say!(
+        lang,
+        "No verdict: the service is down without any fault, and up to {share} of probes and requests fail. Fix that first.",
+        "无法判断：即使没有任何故障，服务也不可用，多达 {share} 的探测和请求失败。请先解决这个问题。"
+    )
 }
 
 /// Warns that requests fail even without a fault.
@@ -159,6 +188,13 @@ pub fn stopped(lang: Lang, done: u64, all: u64) -> String {
 pub fn story(lang: Lang, run: &FaultRun, names: &Names) -> String {
     let (failure, outcome) = (failure(lang, &run.fault, names), outcome(lang, run));
     let [at, watched, downtime] = [run.at_us, run.watched_us, run.downtime_us].map(|us| duration(lang, us));
+    if run.outcome == Outcome::Inconclusive {
+        return say!(
+            lang,
+            "{failure} at {at}, and is not repaired. {outcome}.",
+            "第 {at}：{failure}，且不做修复。{outcome}。"
+        );
+    }
     let (failed, lost) = (count(run.failed_requests), count(run.lost_writes));
     say!(
         lang,

@@ -370,6 +370,7 @@ labels! {
     mttr: "MTTR", "Mean time to repair: the average duration of the outages that have ended."; "MTTR", "平均修复时间：已结束的中断的平均时长。";
     mttr_failover: "MTTR (failovers)", "Mean time to repair, counting only outages that ended with a failover. Repairs and planned changes are excluded."; "MTTR（故障转移）", "只统计由故障转移结束的中断的平均时长，不含维修和计划切换。";
     mttr_repair: "MTTR (repairs)", "Mean time to repair, counting only outages that lasted until the fault was repaired."; "MTTR（维修）", "只统计没有节点接管、直到故障修复才结束的中断的平均时长。";
+    mttr_rerouting: "MTTR (rerouting)", "Mean time to repair, counting only outages that ended when requests were routed around a failed machine."; "MTTR（流量切换）", "只统计因请求绕开故障机器而结束的中断的平均时长。";
     mttr_planned: "MTTR (planned)", "The average duration of outages caused by planned changes."; "MTTR（计划内）", "计划内切换造成的中断平均持续多久。";
     mtbf: "MTBF", "Mean time between failures: MTTF + MTTR. Many sources use MTBF to mean MTTF."; "平均故障间隔（MTBF）", "MTTF + MTTR。不少资料所说的 MTBF 其实是 MTTF。";
     mttd: "MTTD", "Mean time to detect: the average time from a fault until it is suspected."; "平均发现时间（MTTD）", "从故障发生到被检测到的平均时长。";

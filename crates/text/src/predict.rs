@@ -347,9 +347,9 @@ pub fn assumption(lang: Lang, assumption: Assumption) -> Label {
         ),
         Assumption::Capacity => label!(
             "There is enough capacity",
-            "If the remaining nodes can't carry the load, they fail too.",
+            "A tier that can't carry the load, with all its machines or without one, fails requests that the model counts as served.",
             "容量充足",
-            "其余节点扛不住负载时，也会跟着中断。"
+            "某一层在机器齐全或少一台时扛不住负载，请求就会失败，而模型仍把它们算作成功。"
         ),
         Assumption::SingleRequests => label!(
             "A dead worker fails only isolated requests",
@@ -463,8 +463,8 @@ pub fn reckoned(lang: Lang, mttf_us: Micros, mttr_us: Micros) -> String {
     let (every, repair) = (length(lang, mttf_us), length(lang, mttr_us));
     say!(
         lang,
-        "Assumes that each node fails every {every} and is repaired in {repair}.",
-        "按每个节点每 {every}故障一次、{repair}修复计算。"
+        "Assumes that each machine fails every {every} and is repaired in {repair}, as the calculator does.",
+        "按每台机器每 {every}故障一次、{repair}修复计算，与计算器相同。"
     )
 }
 

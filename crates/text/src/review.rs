@@ -15,6 +15,7 @@ texts! {
     system: "System", "系统";
     findings: "Findings", "发现的问题";
     none: "None of the changes that the review tried made a clear difference.", "评审尝试的各项修改都没有带来明显改善。";
+    no_verdict: "The review can't tell whether a change helps, because the service is down without any fault.", "即使没有任何故障，服务也不可用，因此评审无法判断修改是否有效。";
     before: "As imported", "导入的配置（含默认值）";
     after: "With the change", "修改之后";
     watch: "Watch the run", "观看运行";

@@ -1,13 +1,13 @@
 //! Texts for a service as components in series: their names, and what the formulas leave out.
 
-use ha_lab_engine::scenario::Scenario;
-use ha_lab_study::predict::{Model, Series, ZONE_MTTF_FACTOR, routers, tiers};
+use ha_lab_engine::scenario::{Scenario, Theory};
+use ha_lab_study::predict::{Model, Series, Utilization, ZONE_MTTF_FACTOR, overloaded, routers, tiers};
 use ha_lab_systems::ha::ingress::Ingress;
 use ha_lab_systems::ha::service::Tier;
 
 use super::names::finish;
 use super::tiers::tier;
-use super::{Lang, ppm};
+use super::{Lang, count, ppm};
 
 /// Returns the name of a component in series.
 pub fn name(lang: Lang, part: Series) -> &'static str {
@@ -19,6 +19,7 @@ pub fn name(lang: Lang, part: Series) -> &'static str {
         Series::LoadBalancers => tier(lang, Tier::LoadBalancers),
         Series::Apps => tier(lang, Tier::Apps),
         Series::Dependency => tier(lang, Tier::Dependency),
+        Series::Cache => tier(lang, Tier::Cache),
         Series::Zones => words!(lang, "Zones", "可用区"),
     }
 }
@@ -46,6 +47,38 @@ pub fn takeover(lang: Lang, ingress: Option<&Ingress>) -> &'static str {
     }
 }
 
+/// Names the block for the requests that too few app servers reject.
+pub fn shortage(lang: Lang) -> &'static str {
+    words!(lang, "Too few app servers", "应用服务器容量不足")
+}
+
+/// Formats a tier's utilization in whole percent.
+pub fn utilization(lang: Lang, tier: Utilization) -> String {
+    let percent = count((tier.share * 100.0).round() as u64);
+    say!(lang, "{percent} %", "{percent}%")
+}
+
+/// Names the tier that is overloaded while all machines are up, if there is one.
+pub fn overload(lang: Lang, scenario: &Scenario) -> Option<String> {
+    let tier = overloaded(scenario)?;
+    let (name, share) = (name_in(lang, tier.part, scenario), utilization(lang, tier));
+    Some(say!(
+        lang,
+        "{name}: the load is {share} of the capacity, even with all machines up.",
+        "{name}：即使所有机器都正常，负载也达到容量的 {share}。"
+    ))
+}
+
+/// Warns that the formulas don't apply to a system that is overloaded without any failure.
+pub fn overload_warning(lang: Lang, scenario: &Scenario) -> Option<String> {
+    let overload = overload(lang, scenario)?;
+    Some(say!(
+        lang,
+        "{overload} The calculated availability assumes enough capacity, so it doesn't apply.",
+        "{overload}算出的可用性以容量充足为前提，因此并不适用。"
+    ))
+}
+
 /// Names the block for a zone.
 pub fn zone(lang: Lang, zone: &str) -> String {
     finish(
@@ -63,11 +96,47 @@ pub fn other_zones(lang: Lang) -> &'static str {
     words!(lang, "The other zones", "其余可用区")
 }
 
-/// Returns what the formulas assume about a service, and what they leave out. There are no notes for other scenarios.
+/// Returns what the formulas assume about a system, and what they leave out.
 pub fn notes(lang: Lang, scenario: &Scenario) -> Vec<String> {
     let mut notes = Vec::new();
     let service = scenario.service.as_ref();
-    if service.is_some_and(|service| service.cache.is_some()) {
+    let tiers = tiers(scenario);
+    notes.extend(overload_warning(lang, scenario));
+    match scenario.system.theory() {
+        Theory::Failover(pair) if pair.never_promoted > 0 => notes.push(say!(
+            lang,
+            "A standby that is never promoted counts only toward the quorums that it is part of.",
+            "不参与故障转移的备节点只计入它所在的法定人数，不能接替主节点。"
+        )),
+        Theory::KOfN(_) if scenario.system.redundancy(&scenario.clients).needed > 1 => notes.push(say!(
+            lang,
+            "While too few workers are up to carry the load, the pool counts as down, although they may still serve a part of it.",
+            "正常的工作节点不足以承载负载时，整段时间都算作停机，尽管它们可能仍能处理一部分请求。"
+        )),
+        _ => {}
+    }
+    for apps in tiers.iter().filter(|tier| tier.part == Series::Apps) {
+        if apps.busy > 0.0 {
+            notes.push(say!(
+                lang,
+                "While too few app servers are up, downtime counts by the share of the load that they can't carry.",
+                "正常的应用服务器不够时，停机时间按它们无法承载的负载比例折算。"
+            ));
+        } else if apps.needed > 1 {
+            notes.push(say!(
+                lang,
+                "While too few app servers are up, the service counts as down, because the overload is assumed to fail all requests.",
+                "正常的应用服务器不够时，假定过载会让全部请求失败，整段时间都算作停机。"
+            ));
+        }
+    }
+    if tiers.iter().any(|tier| tier.part == Series::Cache) {
+        notes.push(say!(
+            lang,
+            "The cache is in series, because the database can't take the load without it.",
+            "没有缓存，数据库就无法承载负载，因此缓存是串联部件。"
+        ));
+    } else if service.is_some_and(|service| service.cache.is_some()) {
         notes.push(say!(
             lang,
             "The cache is left out: without it, reads go to the database. Reads that it answers while the database is down \
@@ -91,7 +160,7 @@ pub fn notes(lang: Lang, scenario: &Scenario) -> Vec<String> {
             )
         });
     }
-    for unchecked in tiers(scenario).into_iter().chain(routers(scenario)).filter(|tier| tier.is_unchecked) {
+    for unchecked in tiers.into_iter().chain(routers(scenario)).filter(|tier| tier.is_unchecked) {
         let tier = name(lang, unchecked.part);
         notes.push(say!(
             lang,
@@ -118,9 +187,9 @@ pub fn notes(lang: Lang, scenario: &Scenario) -> Vec<String> {
     if service.is_some() {
         notes.push(say!(
             lang,
-            "The formulas don't cover overload, such as a retry storm or a cache stampede, or the requests that fail until a dead \
+            "The formulas use the mean load. They don't cover a retry storm, a cache stampede, or the requests that fail until a dead \
              app server is detected. To see those, find the weak spots.",
-            "公式不涵盖重试风暴、缓存击穿等过载问题，也不计入应用服务器故障被发现之前失败的请求。要看到这些，请查找薄弱环节。"
+            "公式只按平均负载计算，不涵盖重试风暴和缓存击穿，也不计入应用服务器故障被发现之前失败的请求。要看到这些，请查找薄弱环节。"
         ));
     }
     notes

@@ -90,7 +90,7 @@ fn service_in(incident: &Incident, now: SimTime, is_served: bool) -> Service {
         (None, _) => Service::Down(us),
         (Some(Remedy::Planned), master) => Service::HandedOver(master, us),
         (Some(Remedy::Failover), Some(master)) => Service::TakenOver(master, us),
-        (Some(Remedy::Failover), None) => Service::Back(us),
+        (Some(Remedy::Failover | Remedy::Rerouting), _) => Service::Back(us),
         _ => Service::Mended(us),
     }
 }

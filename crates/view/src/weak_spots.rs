@@ -4,9 +4,9 @@ use ha_lab_engine::player::Session;
 use ha_lab_engine::scenario::{Action, Run, Scenario, Text};
 use ha_lab_engine::snapshot::{Snapshot, ViewState};
 use ha_lab_sim::SimTime;
-use ha_lab_study::faults::{FaultRun, Row, healthy, recovery_timeout_us, single_failures};
+use ha_lab_study::faults::{FaultRun, Outcome, Row, has_verdict, healthy, recovery_timeout_us, single_failures};
 use ha_lab_systems::ha::ingress::Ingress;
-use ha_lab_text::{Lang, Names, count, duration, faults as i18n};
+use ha_lab_text::{Lang, Names, count, duration, faults as i18n, series};
 
 use crate::{AreaKind, Point, StageLayout};
 
@@ -25,20 +25,21 @@ pub fn headings(lang: Lang) -> [&'static str; 5] {
     [t.failure, t.result, t.downtime, t.failed_requests, t.lost_writes]
 }
 
-/// Returns the cells of a row, which describe its worst run. A number that doesn't apply to the system is a dash.
+/// Returns the cells of a row, which describe its worst run. A number that doesn't apply, or isn't known, is a dash.
 pub fn cells(lang: Lang, row: &Row, scenario: &Scenario, names: &Names) -> Cells {
     let worst = row.worst();
     let (alike, all) = (row.runs().iter().filter(|run| run.outcome == worst.outcome).count(), row.runs().len());
     let outcome = i18n::outcome(lang, worst);
     let growing = |text: String, is_growing: bool| if is_growing { text + "+" } else { text };
+    let is_known = worst.outcome != Outcome::Inconclusive;
     let number = |applies: bool, number: u64, is_growing| {
-        if applies { growing(count(number), is_growing) } else { "–".into() }
+        if applies && is_known { growing(count(number), is_growing) } else { "–".into() }
     };
     let downtime = if worst.downtime_us == 0 { "0".to_owned() } else { duration(lang, worst.downtime_us) };
     [
         i18n::failure(lang, &worst.fault, names),
         if alike < all { i18n::in_some_seeds(lang, &outcome, alike, all) } else { outcome },
-        growing(downtime, worst.outcome.is_lasting()),
+        if is_known { growing(downtime, worst.outcome.is_lasting()) } else { "–".into() },
         number(scenario.clients.mean_gap_us.is_some(), worst.failed_requests, worst.outcome.is_lasting()),
         number(scenario.shape().stores_data, worst.lost_writes, false),
     ]
@@ -88,6 +89,7 @@ pub fn weak_spots(rows: &[Row]) -> Vec<WeakSpot<'_>> {
 }
 
 /// Returns the summary: the single points of failure, then what degrades the service, then a warning if it is unhealthy anyway.
+/// If it is down without a fault, the summary begins with that, and doesn't say that there is no single point of failure.
 pub fn summary(lang: Lang, rows: &[Row], scenario: &Scenario, names: &Names) -> Vec<String> {
     let spots = weak_spots(rows);
     let faults = single_failures(scenario);
@@ -97,11 +99,27 @@ pub fn summary(lang: Lang, rows: &[Row], scenario: &Scenario, names: &Names) -> 
         };
         faults.iter().filter(is_listed).map(|fault| i18n::subject(lang, fault, names)).collect()
     };
-    let mut lines = vec![i18n::single_points(lang, &subjects(true), rows.len() >= faults.len())];
+    let baseline_ppm = rows.iter().flat_map(Row::runs).map(|run| run.baseline_failing_ppm).max().unwrap_or(0);
+    let (has_verdict, single_points) = (has_verdict(rows), subjects(true));
+    let mut lines = Vec::new();
+    if !has_verdict {
+        lines.push(i18n::no_verdict(lang, baseline_ppm));
+    }
+    if has_verdict || !single_points.is_empty() {
+        lines.push(i18n::single_points(lang, &single_points, rows.len() >= faults.len()));
+    }
     lines.extend(Some(subjects(false)).filter(|list| !list.is_empty()).map(|list| i18n::degrading(lang, &list)));
-    let baseline_ppm = rows.iter().flat_map(Row::runs).map(|run| run.baseline_failing_ppm).max();
-    lines.extend(baseline_ppm.filter(|ppm| *ppm > 0).map(|ppm| i18n::baseline(lang, ppm)));
+    if has_verdict && baseline_ppm > 0 {
+        lines.push(i18n::baseline(lang, baseline_ppm));
+    }
+    lines.extend(series::overload(lang, scenario));
     lines
+}
+
+/// Returns the JSON name of what the summary rests on: `simulated`, or `none` if the service is down without a fault.
+#[doc(hidden)]
+pub fn verdict_name(rows: &[Row]) -> &'static str {
+    if has_verdict(rows) { "simulated" } else { "none" }
 }
 
 /// Returns the notes on how the results are measured.
@@ -147,7 +165,7 @@ pub fn is_same_system(first: &Scenario, second: &Scenario) -> bool {
 mod tests {
     use ha_lab_engine::scenario::{Router, Target, parse, preset};
     use ha_lab_study::Progress;
-    use ha_lab_study::faults::{Outcome, measure, rows};
+    use ha_lab_study::faults::{measure, rows};
 
     use super::*;
 

@@ -4,32 +4,59 @@ use std::io::{self, Write};
 
 use ha_lab_engine::scenario::Scenario;
 use ha_lab_sim::Micros;
-use ha_lab_study::predict::{CheckedAssumption, Model, Observed, Prediction, Rates, Step, Verdict, Violation, Z_95};
+use ha_lab_study::predict::{
+    CheckedAssumption, Model, Observed, Prediction, Rates, Step, Verdict, Violation, Z_95, utilization,
+};
+use ha_lab_study::projection::ReliabilityAssumptions;
 use ha_lab_text::{self as i18n, Lang};
 use serde_json::{Value, json};
 
-use crate::language::{clauses, lang, pick, tr};
+use crate::language::{clauses, items, lang, pick, tr};
 use crate::output::{left, right, row, widest};
 
 /// The failure rates of a node in a scenario without random faults: an MTTF of 30 days and an MTTR of 10 minutes.
 pub const DEFAULT_RATES: Rates = Rates { mttf_us: 30.0 * 86_400e6, mttr_us: 600e6 };
 
-/// Explains why `halab years` gives a different result for a scenario without random faults.
-const VERSUS_YEARS: &str = "Only the nodes fail here. 'halab years' has other default rates, and its proxies, storage and \
-    manager fail too. To compare, give both the same --mttf and --mttr, and add --nodes-only there.";
+/// The utilization of the busiest tier from which it is worth a line.
+const MIN_SHOWN_UTILIZATION: f64 = 0.01;
 
-const VERSUS_YEARS_ZH: &str = "这里只有节点会故障。halab years 的默认故障率不同，而且代理、存储和管理器也会故障。\
-    要比较两者，请使用相同的 --mttf 和 --mttr，并给 halab years 加上 --nodes-only。";
+/// Returns the options that give `halab predict` these rates and failing machines.
+pub fn predict_flags(rates: Rates, all_fail: bool) -> String {
+    rate_flags(rates) + if all_fail { " --all-fail" } else { " --nodes-only" }
+}
 
-/// Returns the note on which machines fail in a scenario without random faults.
-pub fn assumed_note(scenario: &Scenario, lang: Lang) -> &'static str {
-    match (scenario.is_service(), lang) {
-        (false, Lang::En) => VERSUS_YEARS,
-        (false, Lang::Zh) => VERSUS_YEARS_ZH,
-        (true, Lang::En) => {
-            "Every machine fails at these rates. To compare with 'halab years', give both the same --mttf and --mttr."
-        }
-        (true, Lang::Zh) => "所有机器都按上述故障率计算。要与 halab years 比较，请使用相同的 --mttf 和 --mttr。",
+fn rate_flags(rates: Rates) -> String {
+    let time = |us: f64| {
+        let us = us.round() as Micros;
+        let units = [(3_600_000_000, "h"), (60_000_000, "m"), (1_000_000, "s")];
+        let (unit_us, unit) =
+            units.into_iter().find(|(unit_us, _)| us.is_multiple_of(*unit_us)).unwrap_or((1_000, "ms"));
+        format!("{}{unit}", us / unit_us)
+    };
+    format!("--mttf {} --mttr {}", time(rates.mttf_us), time(rates.mttr_us))
+}
+
+/// Says which machines fail in a scenario without random faults, and which options make the other tools agree.
+pub fn assumed_note(scenario: &Scenario, rates: Rates, all_fail: bool, lang: Lang) -> String {
+    let usual = ReliabilityAssumptions::usual(scenario);
+    let years = rate_flags(rates) + if all_fail { "" } else { " --nodes-only" };
+    let page = predict_flags(usual.rates(), usual.all_fail);
+    let failing = match (all_fail, lang) {
+        (true, Lang::En) => "Every machine that requests need fails at these rates.",
+        (true, Lang::Zh) => "请求所依赖的每台机器都按上述故障率计算。",
+        (false, Lang::En) => "Only the nodes fail here.",
+        (false, Lang::Zh) => "这里只有节点会故障。",
+    };
+    match (rates == usual.rates() && all_fail == usual.all_fail, lang) {
+        (true, Lang::En) => format!("{failing} The page and 'halab years' assume the same."),
+        (true, Lang::Zh) => format!("{failing}页面和 halab years 的假设与此相同。"),
+        (false, Lang::En) => format!(
+            "{failing} 'halab years' assumes the same with '{years}'. For the assumptions of the page, and the defaults of \
+             'halab years', use '{page}' here."
+        ),
+        (false, Lang::Zh) => format!(
+            "{failing}给 halab years 加上 {years}，它的假设就与此相同。要使用页面的假设（也是 halab years 的默认值），请在这里使用 {page}。"
+        ),
     }
 }
 
@@ -97,7 +124,13 @@ fn availability(down: f64) -> String {
     i18n::percent(lang(), scale as u64 - missing, scale as u64)
 }
 
-pub fn print(name: &str, scenario: &Scenario, prediction: &Prediction, out: &mut impl Write) -> io::Result<()> {
+pub fn print(
+    name: &str,
+    scenario: &Scenario,
+    prediction: &Prediction,
+    all_fail: bool,
+    out: &mut impl Write,
+) -> io::Result<()> {
     writeln!(out, "{}", tr!("{name}: {}", "{name}：{}", i18n::series::model(lang(), &prediction.model, scenario)))?;
     let (mttf, mttr) = (time(prediction.rates.mttf_us), time(prediction.rates.mttr_us));
     let origin = if prediction.by_hand {
@@ -118,6 +151,10 @@ pub fn print(name: &str, scenario: &Scenario, prediction: &Prediction, out: &mut
         time(prediction.downtime_us_per_year()),
     );
     row(out, pick("availability", "可用性"), &text)?;
+    let overload = i18n::series::overload_warning(lang(), scenario);
+    if let Some(overload) = &overload {
+        row(out, pick("warning", "警告"), overload)?;
+    }
     let outages = i18n::predict::few(prediction.outages_per_year);
     let mean = prediction.outage_us().map_or("–".to_owned(), time);
     row(
@@ -132,8 +169,16 @@ pub fn print(name: &str, scenario: &Scenario, prediction: &Prediction, out: &mut
             &tr!("{}: {}", "{}：{}", i18n::series::name_in(lang(), part.part, scenario), availability(part.share.down)),
         )?;
     }
-    let assumed = prediction.by_hand.then(|| assumed_note(scenario, lang()).to_owned());
-    for note in assumed.into_iter().chain(i18n::series::notes(lang(), scenario)) {
+    let tiers = utilization(scenario);
+    if tiers.iter().any(|tier| tier.share >= MIN_SHOWN_UTILIZATION) {
+        let name = |part| i18n::series::name_in(lang(), part, scenario);
+        let tiers =
+            tiers.iter().map(|tier| format!("{} {}", name(tier.part), i18n::series::utilization(lang(), *tier)));
+        row(out, pick("utilization", "容量使用率"), &items(tiers))?;
+    }
+    let assumed = prediction.by_hand.then(|| assumed_note(scenario, prediction.rates, all_fail, lang()));
+    let notes = i18n::series::notes(lang(), scenario).into_iter().filter(|note| Some(note) != overload.as_ref());
+    for note in assumed.into_iter().chain(notes) {
         row(out, pick("note", "说明"), &note)?;
     }
     print_steps(pick("failover", "故障转移"), &prediction.failover, out)?;

@@ -2,9 +2,11 @@
 
 pub mod text;
 mod tiers;
+mod virtual_ip;
 
 use ha_lab_engine::scenario::{Objective, Run, Scenario};
 use ha_lab_sim::{MachineId, Micros, SimTime};
+use ha_lab_study::virtual_ip::VipRecorder;
 use ha_lab_systems::measure::{
     Attainments, Cause, Failover, Incident, Metrics, MetricsRecorder, Phases, Reads, Remedy, Response, Share,
     SplitBrain, Writes,
@@ -28,6 +30,7 @@ pub struct Report<'a> {
     pub hash: u64,
     pub events: u64,
     pub recorder: &'a MetricsRecorder,
+    pub virtual_ip: Option<&'a VipRecorder>,
     pub prediction: &'a PredictedVsObserved,
 }
 
@@ -60,6 +63,7 @@ pub fn remedy(remedy: Remedy) -> &'static str {
         Remedy::Failover => "failover",
         Remedy::Planned => "planned",
         Remedy::Repair => "repair",
+        Remedy::Rerouting => "rerouting",
     }
 }
 
@@ -132,6 +136,7 @@ impl Report<'_> {
                 "failover": metrics.mttr_by.failover_us,
                 "planned": metrics.mttr_by.planned_us,
                 "repair": metrics.mttr_by.repair_us,
+                "rerouting": metrics.mttr_by.rerouting_us,
             },
             "mttd_us": metrics.mttd_us,
             "achieved_recovery_us": metrics.achieved_recovery_us,
@@ -150,6 +155,9 @@ impl Report<'_> {
             report["any_down_us"] = json!(metrics.any_down_us);
             report["stale_holders"] = json!(metrics.stale_holders);
             report["writes"]["by_stale_holders"] = json!(metrics.writes.by_stale_holders);
+        }
+        if let Some(virtual_ip) = self.virtual_ip_json() {
+            report["virtual_ip"] = virtual_ip;
         }
         if let Some(tiers) = self.tiers() {
             tiers.add_to(&mut report, self.names);

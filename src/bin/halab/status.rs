@@ -77,6 +77,7 @@ pub fn print(
     let means = [
         (pick("time to failure", "无故障时间"), availability.good.checked_div(incidents)),
         (pick("failover", "故障转移耗时"), by.failover_us),
+        (pick("rerouting", "流量切换耗时"), by.rerouting_us),
         (pick("planned change", "计划变更耗时"), by.planned_us),
         (pick("repair", "修复耗时"), by.repair_us),
     ];

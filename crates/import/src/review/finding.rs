@@ -3,7 +3,7 @@
 use ha_lab_engine::scenario::products::Product;
 use ha_lab_engine::scenario::{Action, Scenario, Scheduled};
 use ha_lab_sim::Micros;
-use ha_lab_study::faults::{FaultRun, FollowUp, SEEDS};
+use ha_lab_study::faults::{FaultRun, FollowUp, Outcome, SEEDS};
 use ha_lab_systems::sort;
 
 use crate::Place;
@@ -118,8 +118,9 @@ impl Topic {
     /// Whether two runs show both the problem and its remedy.
     fn is_shown_by(self, [before, after]: &[FaultRun; 2]) -> bool {
         let (harm, rest) = (self.harm(before), self.harm(after));
-        let recovers = !after.outcome.is_lasting();
+        let recovers = after.outcome.ends_up();
         match self {
+            _ if [before, after].iter().any(|run| run.outcome == Outcome::Inconclusive) => false,
             Self::AsyncReplication | Self::IsolatedMaster | Self::NopreemptIgnored => harm > 0 && 2 * rest <= harm,
             Self::Timeout(_) | Self::NoRedispatch | Self::NoHealthCheck => {
                 recovers && harm.saturating_sub(rest) >= NOTICEABLE_US.max(harm / 5)

@@ -8,11 +8,14 @@ use super::window::Window;
 use super::{FaultRun, FollowUp, Outcome, healthy};
 use crate::failover::crash_at_us;
 
-const ALL_PPM: u32 = 1_000_000;
 /// The share of failures up to which a service counts as up, as in its status.
 const TOLERATED_PPM: u32 = 10_000;
 /// The share of failures from which a service counts as down. Even a collapsed service answers a few requests.
 const DOWN_PPM: u32 = 950_000;
+/// The share of failures from which a baseline is too unhealthy to show what a fault does.
+const UNHEALTHY_PPM: u32 = 500_000;
+/// The most by which the share of failures may exceed the baseline's by chance.
+const MAX_CHANCE_PPM: u32 = 100_000;
 /// The rise in latency, beyond doubling, that may mean that a queue is filling.
 const SLOWER_US: Micros = 10_000;
 
@@ -108,21 +111,31 @@ impl Batch {
         let is_affected = excess.failed > 2 * usual.failed.isqrt();
         // After failures, wait longer: they may return when a balancer or a breaker tries the failed machine again.
         let quiet_us = self.window.quiet_us * if is_affected { 2 } else { 1 };
-        let recent = watch.between(steps.saturating_sub(quiet_us.div_ceil(STEP_US) as usize), steps);
-        let is_up = recent.failing_ppm() <= tolerated_ppm(usual);
+        let recent_from = steps.saturating_sub(quiet_us.div_ceil(STEP_US) as usize);
+        let [recent, usual_recent] = [watch, &self.baseline].map(|run| run.between(recent_from, steps));
+        let writes_fail = recent.writes == 0 && usual.writes > 0;
+        let is_up = recent.failing_ppm() <= tolerated_ppm(usual) && !(writes_fail && self.is_unhealthy(recent));
         let is_slow = recent.mean_latency_us() > 2 * usual.mean_latency_us() + SLOWER_US;
-        let is_settled = is_up && !is_slow && watched_us >= quiet_us.max(*shortest_us);
+        let is_inconclusive = self.is_unhealthy(usual) || self.is_unhealthy(usual_recent);
+        let is_settled = if is_inconclusive {
+            // The baseline may only be in a failover of its own, after a false alarm.
+            usual.failing_ppm() >= DOWN_PPM && watched_us >= self.window.failover_us()
+        } else {
+            is_up && !is_slow && watched_us >= quiet_us.max(*shortest_us)
+        };
         if !is_settled && watched_us < self.extension_us() + self.window.timeout_us {
             return None;
         }
         let outcome = match () {
+            () if is_inconclusive => Outcome::Inconclusive,
             () if is_up && is_affected => Outcome::Recovers,
             () if is_up => Outcome::Unaffected,
             () if recent.failing_ppm() >= DOWN_PPM => Outcome::Down,
-            () if recent.writes == 0 && usual.writes > 0 => Outcome::WritesFail,
+            () if writes_fail => Outcome::WritesFail,
             () => Outcome::Degraded,
         };
-        let blamed = if outcome == Outcome::Unaffected { Totals::default() } else { excess };
+        let blamed = if outcome == Outcome::Unaffected || is_inconclusive { Totals::default() } else { excess };
+        let (master_split_brain, vip_split_brain) = (excess.split_brains > 0, excess.vip_split_us > 0);
         Some(FaultRun {
             fault: fault.clone(),
             seed: self.scenario.seed,
@@ -134,10 +147,19 @@ impl Batch {
             downtime_us: blamed.downtime_us,
             failed_requests: blamed.failed_requests,
             lost_writes: excess.lost_writes,
-            split_brain: excess.split_brains > 0,
-            baseline_failing_ppm: usual.failing_ppm(),
+            split_brain: master_split_brain || vip_split_brain,
+            master_split_brain,
+            vip_split_brain,
+            baseline_failing_ppm: usual.failing_ppm().max(if is_inconclusive { usual_recent.failing_ppm() } else { 0 }),
             takeovers: excess.takeovers,
         })
+    }
+
+    /// Whether so much of a baseline failed in a period that a fault could hardly make it worse.
+    fn is_unhealthy(&self, baseline: Totals) -> bool {
+        let clients = &self.scenario.clients;
+        let sends_writes = clients.canary_us.is_some() && clients.read_permille < 1_000;
+        baseline.failing_ppm() >= UNHEALTHY_PPM || sends_writes && baseline.writes == 0 && baseline.failed > 0
     }
 
     /// Returns the time from the fault to the end of its incident. If too few requests failed for an incident, or if the baseline
@@ -160,5 +182,5 @@ impl Batch {
 /// Returns the share of failures up to which a service is as healthy as its baseline.
 fn tolerated_ppm(baseline: Totals) -> u32 {
     let usual_ppm = baseline.failing_ppm();
-    usual_ppm + usual_ppm.min(ALL_PPM - usual_ppm) / 2 + TOLERATED_PPM
+    usual_ppm + (usual_ppm / 2).min(MAX_CHANCE_PPM) + TOLERATED_PPM
 }

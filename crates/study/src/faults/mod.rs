@@ -2,7 +2,8 @@
 //!
 //! 1. [`healthy`] removes the scenario's own faults, and [`single_failures`] lists the faults to try.
 //! 2. Each fault is injected in a run of its own, once per seed, and is never repaired. The run is compared with a *baseline*, the
-//!    same run without the fault, so failures that would happen anyway are not blamed on it.
+//!    same run without the fault, so failures that would happen anyway are not blamed on it. If the baseline is down itself, the
+//!    run is [inconclusive](Outcome::Inconclusive).
 //! 3. [`rows`] groups the runs by fault, worst first. [`FaultRun::scenario`] replays any of them exactly.
 //!
 //! ```
@@ -45,7 +46,7 @@ pub const MAX_SEEDS: u64 = 1_000;
 /// The number of faults that share one warm-up and one baseline.
 const FAULTS_PER_JOB: usize = 8;
 
-/// What a fault does to the service, from best to worst.
+/// What a fault does to the service, from best to worst, or that the run can't tell.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 #[non_exhaustive]
@@ -60,17 +61,24 @@ pub enum Outcome {
     WritesFail,
     /// All requests keep failing, or at least 95 % of them.
     Down,
+    /// The run says nothing about the fault, because half of the requests, or all writes, fail without it too.
+    Inconclusive,
 }
 
 impl Outcome {
     /// Whether requests keep failing until the fault is repaired.
     pub fn is_lasting(self) -> bool {
-        self >= Self::Degraded
+        self == Self::Degraded || self.is_single_point()
+    }
+
+    /// Whether the service is up at the end, without a repair.
+    pub fn ends_up(self) -> bool {
+        self <= Self::Recovers
     }
 
     /// Whether what failed is a single point of failure: it stops all requests, or all writes, until it is repaired.
     pub fn is_single_point(self) -> bool {
-        self >= Self::WritesFail
+        matches!(self, Self::WritesFail | Self::Down)
     }
 }
 
@@ -99,8 +107,14 @@ pub struct FaultRun {
     pub failed_requests: u64,
     /// The acknowledged writes that were lost.
     pub lost_writes: u64,
-    /// Whether two masters could acknowledge conflicting writes.
+    /// Whether there was a split brain of either kind.
     pub split_brain: bool,
+    /// Whether two masters could acknowledge conflicting writes.
+    #[serde(default)]
+    pub master_split_brain: bool,
+    /// Whether two machines held keepalived's virtual IP.
+    #[serde(default)]
+    pub vip_split_brain: bool,
     /// The share of probes and requests that failed in the baseline, in parts per million.
     pub baseline_failing_ppm: u32,
     /// How often a machine became the master or the holder of the virtual IP.
@@ -144,10 +158,11 @@ impl FaultRun {
         replay
     }
 
-    /// Returns the sort key: a lasting outage is worst, then lost data, then downtime.
+    /// Returns the sort key: a lasting outage is worst, then a run that may hide one, then lost data, then downtime.
     fn severity(&self) -> impl Ord + use<> {
         let lasting = self.outcome.is_lasting().then_some(self.outcome);
-        (lasting, self.split_brain, self.lost_writes, self.downtime_us, self.failed_requests, self.outcome)
+        let data = (self.master_split_brain, self.lost_writes, self.vip_split_brain);
+        (lasting, self.outcome == Outcome::Inconclusive, data, self.downtime_us, self.failed_requests, self.outcome)
     }
 }
 
@@ -180,6 +195,11 @@ pub fn rows(runs: &[FaultRun]) -> Vec<Row> {
     }
     sort::by_key(&mut rows, |row| Reverse(row.worst().severity()));
     rows
+}
+
+/// Whether the rows allow a verdict on the whole system, which they don't if any of them is inconclusive.
+pub fn has_verdict(rows: &[Row]) -> bool {
+    rows.iter().all(|row| row.worst().outcome != Outcome::Inconclusive)
 }
 
 /// Returns the scenario in steady state: no faults, every machine up, and probes enabled.

@@ -8,6 +8,8 @@ use ha_lab_systems::ha::note::{Note, Outcome};
 use ha_lab_systems::ha::{Ha, service};
 use ha_lab_systems::measure::MetricsRecorder;
 
+use crate::virtual_ip::VipRecorder;
+
 /// The interval between two recordings.
 pub(super) const STEP_US: Micros = 1_000_000;
 
@@ -27,6 +29,8 @@ pub(super) struct Totals {
     pub(super) failed_requests: u64,
     pub(super) lost_writes: u64,
     pub(super) split_brains: u64,
+    /// The time in which two machines held the virtual IP.
+    pub(super) vip_split_us: Micros,
     pub(super) takeovers: u64,
 }
 
@@ -42,6 +46,7 @@ impl Totals {
             failed_requests: self.failed_requests.saturating_sub(other.failed_requests),
             lost_writes: self.lost_writes.saturating_sub(other.lost_writes),
             split_brains: self.split_brains.saturating_sub(other.split_brains),
+            vip_split_us: self.vip_split_us.saturating_sub(other.vip_split_us),
             takeovers: self.takeovers.saturating_sub(other.takeovers),
         }
     }
@@ -56,10 +61,11 @@ impl Totals {
     }
 }
 
-/// The metrics recorder, a count of successful writes that includes probes, and a count of takeovers.
+/// The recorders, a count of successful writes that includes probes, and a count of takeovers.
 #[derive(Clone, Debug)]
 struct Recorder {
     metrics: MetricsRecorder,
+    virtual_ip: Option<VipRecorder>,
     writes: u64,
     takeovers: u64,
 }
@@ -74,6 +80,9 @@ impl Sink<Ha> for Recorder {
                 }
                 _ => {}
             }
+        }
+        if let Some(virtual_ip) = &mut self.virtual_ip {
+            virtual_ip.event(at, order, event);
         }
         self.metrics.event(at, order, event);
     }
@@ -92,7 +101,8 @@ impl Watch {
     /// Runs a scenario up to `until`, which ends the warm-up.
     pub(super) fn warmed_up(scenario: &Scenario, seed: u64, until: SimTime) -> Self {
         let mut run = Run::new(scenario, seed);
-        let mut recorder = Recorder { metrics: MetricsRecorder::new(run.world().config()), writes: 0, takeovers: 0 };
+        let (metrics, virtual_ip) = (MetricsRecorder::new(run.world().config()), VipRecorder::of(scenario));
+        let mut recorder = Recorder { metrics, virtual_ip, writes: 0, takeovers: 0 };
         run.start(&mut recorder);
         run.run_until(until, &mut recorder);
         let mut watch = Self { run, recorder, totals: Vec::new() };
@@ -142,6 +152,7 @@ impl Watch {
             failed_requests: metrics.writes.failed + metrics.writes.unknown + metrics.reads.failed,
             lost_writes: metrics.writes.lost,
             split_brains: metrics.split_brains.into(),
+            vip_split_us: self.recorder.virtual_ip.as_ref().map_or(0, |vip| vip.split_brain_us(now)),
             ..Totals::default()
         };
         for bucket in recorder.traffic(now) {

@@ -9,7 +9,7 @@ use ha_lab_systems::ha::{Config, Part};
 
 use super::machine_of;
 use crate::failover::RECOVERY_TIMEOUT_US;
-use crate::predict::{Prediction, Rates, Step, detection_us, entry_takeover_us};
+use crate::predict::{Prediction, Rates, Series, Step, detection_us, entry_takeover_us, overloaded};
 
 /// The range of the time for which a service has to be up to count as healthy.
 const QUIET_US: (Micros, Micros) = (5_000_000, 300_000_000);
@@ -18,7 +18,6 @@ const MIN_TIMEOUT_US: Micros = 60_000_000;
 
 /// The times that decide when a run ends.
 #[derive(Clone, Copy, Debug)]
-#[expect(clippy::struct_field_names, reason = "the suffix is the unit")]
 pub(super) struct Window {
     /// The time in which a failure shows, even if the request hangs and is retried.
     pub(super) quiet_us: Micros,
@@ -26,6 +25,8 @@ pub(super) struct Window {
     delay_us: Micros,
     /// How long to wait for a recovery.
     pub(super) timeout_us: Micros,
+    /// Whether the database is overloaded. Its backlog can take long to fail the first request.
+    has_backlog: bool,
 }
 
 impl Window {
@@ -40,11 +41,21 @@ impl Window {
         let recovery_us = delay_us + rerouting_us(scenario, &config) + longest_pause_us(&config);
         let timeout_us = 2 * (recovery_us + quiet_us) + scenario.network.connection_timeout_us;
         let timeout_us = timeout_us.clamp(MIN_TIMEOUT_US, RECOVERY_TIMEOUT_US);
-        Self { quiet_us, delay_us: delay_us.min(RECOVERY_TIMEOUT_US / 2), timeout_us }
+        let has_backlog =
+            scenario.shape().stores_data && overloaded(scenario).is_some_and(|tier| tier.part == Series::Nodes);
+        Self { quiet_us, delay_us: delay_us.min(RECOVERY_TIMEOUT_US / 2), timeout_us, has_backlog }
+    }
+
+    /// Returns the time in which a failover of the data system ends, and its end shows.
+    pub(super) fn failover_us(self) -> Micros {
+        self.delay_us + self.quiet_us
     }
 
     /// Returns the time before which a run with this fault can't end.
     pub(super) fn shortest_us(self, scenario: &Scenario, fault: &Action) -> Micros {
+        if self.has_backlog {
+            return self.timeout_us;
+        }
         let layout = scenario.layout();
         let is_in_front = |(id, part): &(_, Part)| {
             machine_of(fault) == Some(Target::of(&layout, *id)) && layout.tier(*part) < Tier::Database

@@ -10,8 +10,9 @@ use ha_lab_systems::ha::shape::Decider;
 use ha_lab_systems::ha::{Ha, Impact, remedy};
 use ha_lab_systems::measure::{Cause, Incident};
 
+use super::capacity::Load;
 use super::failover::Latencies;
-use super::tiers::{apps_needed, tiers};
+use super::tiers::tiers;
 use super::{Model, Phase, Prediction, step};
 
 /// An assumption of a prediction.
@@ -126,10 +127,7 @@ fn is_violated(scenario: &Scenario, prediction: &Prediction, assumption: Assumpt
         Assumption::WholeNetwork => scheduled().any(breaks),
         Assumption::Capacity => {
             matches!(prediction.model, Model::KOfN { nodes, needed } if needed > 1 && needed >= nodes)
-                || scenario
-                    .service
-                    .as_ref()
-                    .is_some_and(|service| apps_needed(scenario, service) > service.app.nodes.into())
+                || Load::of(scenario).exceeds_capacity()
                 || scheduled().any(breaks)
         }
         // A client group sends its read and write probes together, so round-robin over two workers gives one of them
@@ -171,11 +169,7 @@ fn is_violated(scenario: &Scenario, prediction: &Prediction, assumption: Assumpt
                     _ => false,
                 }
         }
-        // If some standbys are never promoted automatically, there may be no candidate left.
-        Assumption::Automatic => {
-            let waits = matches!(scenario.system.theory(), Theory::Failover(pair) if pair.never_promoted > 0);
-            waits || scenario.shape().decider == Decider::Operator
-        }
+        Assumption::Automatic => scenario.shape().decider == Decider::Operator,
         Assumption::FineProbe => {
             let interval_us = scenario.clients.canary_us.unwrap_or(u64::MAX) as f64;
             interval_us * MIN_PROBES_PER_OUTAGE > prediction.outage_us().unwrap_or(f64::INFINITY)

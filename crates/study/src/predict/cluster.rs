@@ -5,15 +5,14 @@
 //! expires, so a manager outage that outlasts the lease takes the service down. The manager is therefore in series,
 //! counting only those outages.
 
-use ha_lab_engine::scenario::{
-    Class, Cluster, LeaseConfig, Manager, ManagerLease, MasterStandby, Replication, Scenario, Workers,
-};
-use ha_lab_systems::ha::WriteQuorum;
+use ha_lab_engine::scenario::{Class, Cluster, LeaseConfig, Manager, ManagerLease, MasterStandby, Scenario, Workers};
 use ha_lab_systems::ha::cluster::registry;
 use ha_lab_theory::models::Succession;
 
 use super::election::{Election, election, quorum};
-use super::failover::{Latencies, client_steps, detection_timeout, probe_latency_us, stall, write};
+use super::failover::{
+    Latencies, client_steps, detection_timeout, probe_latency_us, solve_with_helpers, stall, write, write_nodes,
+};
 use super::heartbeat_age::LeaderTraffic;
 use super::step::{Part, Phase, Step, Term, steps, sum_us, syncs, trips};
 use super::{HOUR_US, InSeries, Model, Rates, Series, SystemPrediction, agrees_in_sync, solve_steady_state};
@@ -32,7 +31,6 @@ struct Managed<'a> {
     members: u32,
     lease: &'a LeaseConfig,
     nodes: u32,
-    replication: &'a Replication,
     recovery_us: u64,
     start_up_us: u64,
 }
@@ -46,9 +44,15 @@ impl Managed<'_> {
     }
 
     /// Returns the manager as a component in series, if its members fail. Only outages that outlast a lease
-    /// count.
-    fn in_series(&self, scenario: &Scenario, times: &Latencies, nodes: Rates) -> Option<InSeries> {
-        let rates = Rates::of_others(scenario, Class::Members, nodes)?;
+    /// count, or those in which the master fails if it keeps serving without its lease.
+    fn in_series(
+        &self,
+        scenario: &Scenario,
+        times: &Latencies,
+        nodes: Rates,
+        assumed: Option<Rates>,
+    ) -> Option<InSeries> {
+        let rates = Rates::of_others(scenario, Class::Members, assumed)?;
         let election = self.election(scenario, times);
         let (takeover_us, again_us) = (election.total_us(), election.restart_total_us());
         let succession = quorum(self.members, rates, takeover_us, again_us);
@@ -59,7 +63,11 @@ impl Managed<'_> {
         // Without a majority, this many members are repaired in parallel.
         let missing = f64::from(self.members - self.members / 2);
         let outage_us = rates.mttr_us / missing;
-        let outlasts = libm::exp(-(self.lease.ttl_us as f64) / outage_us);
+        let outlasts = if self.lease.checked && !self.lease.failsafe {
+            libm::exp(-(self.lease.ttl_us as f64) / outage_us)
+        } else {
+            outage_us / (outage_us + nodes.mttf_us)
+        };
         let share = ha_lab_theory::Share::but((no_majority * outlasts).min(1.0));
         Some(InSeries { part: Series::Manager, share, outages_per_hour: share.down / outage_us * HOUR_US })
     }
@@ -113,12 +121,12 @@ impl Managed<'_> {
         let again = steps([registers, decide, promote, redirect, resume]);
         let unseen_us = times.unseen_us(probe_latency_us(scenario, &times, 2.0 * node));
         let measured = |us: f64| SystemPrediction::observed_seconds(us, unseen_us);
-        let write_quorum = WriteQuorum::new(*self.replication, self.nodes.saturating_sub(1) as u8);
+        let config = scenario.config(scenario.seed);
         // The master drops a silent standby from the in-sync set itself, usually long before its lease expires.
-        let (limit_us, _) = detection_timeout(scenario, &scenario.config(scenario.seed).nodes.detection, &times);
-        let stall = stall(write_quorum, ttl_us.min(limit_us as u64) as f64, &times);
+        let (limit_us, _) = detection_timeout(scenario, &config.nodes.detection, &times);
+        let stall = stall(config.write_quorum(), ttl_us.min(limit_us as u64) as f64, &times);
         let succession = Succession {
-            write: write_quorum.min_nodes().into(),
+            write: write_nodes(&config),
             in_sync: agrees_in_sync(scenario),
             takeover_seconds: measured(sum_us(&failover)),
             again_seconds: measured(sum_us(&again)),
@@ -136,14 +144,14 @@ pub(super) fn leased_master(
     pair: &MasterStandby,
     lease: &ManagerLease,
     rates: Rates,
+    others: Option<Rates>,
 ) -> SystemPrediction {
-    let MasterStandby { standbys, replication, standby, recovery_us, .. } = pair;
+    let MasterStandby { standbys, standby, recovery_us, .. } = pair;
     let managed = Managed {
         manager: &lease.ensemble,
         members: u32::from(lease.members.0.max(1)),
         lease: &lease.claim,
         nodes: u32::from(*standbys) + 1,
-        replication,
         recovery_us: *recovery_us,
         start_up_us: standby.start_up_us,
     };
@@ -151,8 +159,8 @@ pub(super) fn leased_master(
     // An expired lease removes its holder from the in-sync set, so writes don't wait for the old master.
     let steps_to_owner = |elapsed_us: f64| client_steps(scenario, pair, &times, elapsed_us, None, f64::INFINITY);
     let (succession, failover, again, unseen_us) = managed.system(scenario, rates, steps_to_owner);
-    let (share, outages_per_hour) = solve_steady_state(&succession.chain());
-    let manager = managed.in_series(scenario, &times, rates);
+    let (succession, share, outages_per_hour) = solve_with_helpers(pair, &succession, None);
+    let manager = managed.in_series(scenario, &times, rates, others);
     SystemPrediction {
         model: Model::Failover(succession),
         failover,
@@ -166,14 +174,19 @@ pub(super) fn leased_master(
 
 /// Predicts a sharded cluster. Each shard is as available as its replicas. The system's availability is the mean over
 /// the shards, and its outages are those of all shards.
-pub(super) fn shards(scenario: &Scenario, cluster: &Cluster, workers: &Workers, rates: Rates) -> SystemPrediction {
+pub(super) fn shards(
+    scenario: &Scenario,
+    cluster: &Cluster,
+    workers: &Workers,
+    rates: Rates,
+    others: Option<Rates>,
+) -> SystemPrediction {
     let Cluster { manager, members, write_us, .. } = cluster;
     let managed = Managed {
         manager,
         members: u32::from((*members).max(1)),
         lease: &workers.claim,
         nodes: u32::from(workers.copies.clamp(1, workers.count.max(1))),
-        replication: &workers.replication,
         recovery_us: workers.recovery_us,
         start_up_us: 0,
     };
@@ -188,7 +201,7 @@ pub(super) fn shards(scenario: &Scenario, cluster: &Cluster, workers: &Workers, 
     let (holders, failover, again, unseen_us) = managed.system(scenario, rates, steps_to_owner);
     let (share, outages_per_hour) = solve_steady_state(&holders.chain());
     let shards = u32::from(workers.shards.max(1));
-    let manager = managed.in_series(scenario, &times, rates);
+    let manager = managed.in_series(scenario, &times, rates, others);
     SystemPrediction {
         model: Model::Shards { holders, shards },
         failover,

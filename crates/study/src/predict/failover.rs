@@ -10,11 +10,13 @@ use ha_lab_engine::scenario::{
 };
 use ha_lab_sim::{LocalTime, Micros};
 use ha_lab_systems::ha::shape::Decider;
-use ha_lab_systems::ha::{Detector, ReplicationTimeout, WriteQuorum};
+use ha_lab_systems::ha::{Config, Detector, ReplicationTimeout, WriteQuorum};
+use ha_lab_theory::Share;
 use ha_lab_theory::models::Succession;
 
 use super::step::{Part, Phase, Step, Term, steps, sum_us, syncs, trips};
-use super::{Model, Rates, SystemPrediction, agrees_in_sync, midpoint_us, sentinel, solve_steady_state};
+use super::tiers::exactly;
+use super::{HOUR_US, Model, Rates, SystemPrediction, agrees_in_sync, midpoint_us, sentinel, solve_steady_state};
 
 /// The latencies and intervals that many steps use.
 #[derive(Clone, Copy)]
@@ -299,6 +301,16 @@ fn write_quorum(pair: &MasterStandby) -> WriteQuorum {
     WriteQuorum::new(pair.replication, pair.standbys)
 }
 
+/// Whether only the standbys that may be promoted can confirm a write.
+fn waits_for_candidates(pair: &MasterStandby) -> bool {
+    matches!(pair.replication.mode, ReplicationMode::SemiSync { .. })
+}
+
+/// Returns the number of nodes, including the master, that must be up for writes.
+pub(super) fn write_nodes(config: &Config) -> u32 {
+    config.write_quorum().min_nodes().max(1 + config.min_replicas().map_or(0, |min| min.to_write)).into()
+}
+
 /// Returns the replication timeout, given the failure detector's timeout.
 fn timeout_us(timeout: ReplicationTimeout, detector_us: f64) -> f64 {
     match timeout {
@@ -318,7 +330,8 @@ fn first_write_stall_us(pair: &MasterStandby, limit_us: f64) -> Option<Micros> {
     if pair.fencing.stonith.is_some_and(|stonith| stonith.exclude_fenced) {
         return None;
     }
-    let timeout = write_quorum(pair).stall_with(pair.standbys.saturating_sub(1))?;
+    let ignored = if waits_for_candidates(pair) { pair.never_promoted } else { 0 };
+    let timeout = write_quorum(pair).stall_with(pair.standbys.saturating_sub(1 + ignored))?;
     Some(timeout_us(timeout, limit_us) as Micros)
 }
 
@@ -365,7 +378,12 @@ pub(super) fn client_steps(
 }
 
 /// Predicts a master with standbys.
-pub(super) fn master_standby(scenario: &Scenario, pair: &MasterStandby, rates: Rates) -> SystemPrediction {
+pub(super) fn master_standby(
+    scenario: &Scenario,
+    pair: &MasterStandby,
+    rates: Rates,
+    others: Option<Rates>,
+) -> SystemPrediction {
     let times = Latencies::of(scenario);
     let nodes = u32::from(pair.standbys) + 1;
     let (limit_us, detection) = detection_timeout(scenario, &pair.detection, &times);
@@ -396,8 +414,7 @@ pub(super) fn master_standby(scenario: &Scenario, pair: &MasterStandby, rates: R
     // acknowledged.
     let proxied = if matches!(scenario.router, Router::Proxy(_)) { times.node_us } else { 0.0 };
     let rejoin_us = catch_up_us + times.client_us + proxied;
-    let min_replicas = pair.min_replicas.map_or(0, |min| u32::from(min.to_write));
-    let write = u32::from(write_quorum(pair).min_nodes()).max(1 + min_replicas);
+    let write = write_nodes(&scenario.config(scenario.seed));
     // Removing a standby from the in-sync set needs a majority.
     let needs_majority = write_quorum(pair).uses_in_sync_set() && pair.decision == Decision::Majority;
     let write = if needs_majority { write.max(choose) } else { write };
@@ -413,7 +430,9 @@ pub(super) fn master_standby(scenario: &Scenario, pair: &MasterStandby, rates: R
         stall: stall(write_quorum(pair), limit_us, &times),
         ..rates.nodes(nodes)
     };
-    let (share, outages_per_hour) = with_witness(scenario, &succession);
+    let votes = scenario.shape().decider == Decider::Majority && has_witness(nodes);
+    let witness = Rates::of_others(scenario, Class::Witness, others).filter(|_| votes);
+    let (succession, share, outages_per_hour) = solve_with_helpers(pair, &succession, witness);
     let model = Model::Failover(succession);
     SystemPrediction { model, failover, again: recovery_steps, unseen_us, share, outages_per_hour, manager: None }
 }
@@ -432,20 +451,46 @@ fn has_witness(nodes: u32) -> bool {
     nodes.is_multiple_of(2)
 }
 
-/// Solves the chain. If the witness can fail too, returns the weighted mean of the results with and without it.
-fn with_witness(scenario: &Scenario, succession: &Succession) -> (ha_lab_theory::Share, f64) {
-    let with = solve_steady_state(&succession.chain());
-    let votes = scenario.shape().decider == Decider::Majority;
-    let Some(witness) = Rates::of(scenario, Class::Witness).filter(|_| votes && has_witness(succession.nodes)) else {
-        return with;
+/// Solves the chain of the nodes that may become master, and returns its model with all other machines up.
+///
+/// `all` describes all data nodes. The witness and the standbys that are never promoted only help to reach its quorums, so the
+/// result is the mean over how many of them are up.
+pub(super) fn solve_with_helpers(
+    pair: &MasterStandby,
+    all: &Succession,
+    witness: Option<Rates>,
+) -> (Succession, Share, f64) {
+    let helpers = u32::from(pair.never_promoted.min(pair.standbys));
+    let nodes = all.nodes - helpers;
+    let min_candidates = if waits_for_candidates(pair) { write_quorum(pair).min_nodes().into() } else { 1 };
+    let with = |up: u32, missing_votes: u32| Succession {
+        nodes,
+        choose: (all.choose + missing_votes).saturating_sub(up).max(1),
+        write: all.write.saturating_sub(up).max(min_candidates),
+        stall: all
+            .stall
+            .map(|(below, seconds)| (below.saturating_sub(if waits_for_candidates(pair) { 0 } else { up }), seconds)),
+        ..all.clone()
     };
-    let share = witness.share();
-    let without = solve_steady_state(
-        &Succession { choose: (succession.choose + 1).min(succession.nodes), ..succession.clone() }.chain(),
-    );
-    let mix = |a: f64, b: f64| share.up * a + share.down * b;
-    let mixed = ha_lab_theory::Share { up: mix(with.0.up, without.0.up), down: mix(with.0.down, without.0.down) };
-    (mixed, mix(with.1, without.1))
+    let node = Rates { mttf_us: all.mttf_hours * HOUR_US, mttr_us: all.mttr_hours * HOUR_US }.share();
+    let witness = witness.map_or(Share { up: 1.0, down: 0.0 }, Rates::share);
+    let (mut share, mut outages_per_hour) = (Share::default(), 0.0);
+    for up in 0..=helpers {
+        for (missing_votes, chance) in
+            [(0, witness.up), (1, witness.down)].into_iter().filter(|(_, chance)| *chance > 0.0)
+        {
+            let (model, weight) = (with(up, missing_votes), chance * exactly(up, helpers, node));
+            let (one, per_hour) = if model.write > nodes || model.steps_down && model.choose > nodes {
+                // The outage ends with the repair of any helper.
+                (Share { up: 0.0, down: 1.0 }, f64::from(helpers - up + missing_votes) / all.mttr_hours)
+            } else {
+                solve_steady_state(&Succession { choose: model.choose.min(nodes), ..model }.chain())
+            };
+            share = Share { up: share.up + weight * one.up, down: share.down + weight * one.down };
+            outages_per_hour += weight * per_hour;
+        }
+    }
+    (with(helpers, 0), share, outages_per_hour)
 }
 
 /// Returns how long writes stall when a standby fails, in seconds, and the number of nodes below which they do. `None` if the

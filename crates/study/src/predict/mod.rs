@@ -23,6 +23,7 @@
 //! ```
 
 mod assumption;
+mod capacity;
 mod cluster;
 mod election;
 mod failover;
@@ -39,6 +40,7 @@ mod tiers;
 mod zones;
 
 pub use assumption::{Assumption, CheckedAssumption, Violation};
+pub use capacity::{Utilization, overloaded, utilization};
 pub use cluster::election_us;
 use ha_lab_engine::scenario::{Action, Class, Decision, Scenario, Target, Theory};
 use ha_lab_sim::Micros;
@@ -54,6 +56,7 @@ pub(crate) use zones::replicas;
 pub use zones::{ZONE_MTTF_FACTOR, ZoneModel, zones};
 
 pub use crate::compat::predict::*;
+use crate::projection::ReliabilityAssumptions;
 
 /// The microseconds in an hour.
 pub(super) const HOUR_US: f64 = 3_600e6;
@@ -132,6 +135,8 @@ pub enum Series {
     Dependency,
     /// The zones, each of which takes its machines down together.
     Zones,
+    /// The cache, if the database can't take the load without it.
+    Cache,
 }
 
 /// The analytical prediction for a scenario.
@@ -189,12 +194,13 @@ impl SystemPrediction {
     }
 }
 
-/// How many data nodes are down at the start and are never restarted by the scenario.
+/// How many nodes that may become master are down at the start and are never restarted by the scenario.
 fn permanently_down(scenario: &Scenario) -> u32 {
+    let config = scenario.config(scenario.seed);
     let is_restarted =
         |on: Target| scenario.faults.scheduled.iter().any(|scheduled| scheduled.action == Action::Restart { on });
     let has_data = |on: Target| match on {
-        Target::Node(_) => true,
+        Target::Node(index) => config.is_candidate(index.into()),
         Target::Member(_) => scenario.shape().decider == Decider::Members,
         _ => false,
     };
@@ -204,18 +210,31 @@ fn permanently_down(scenario: &Scenario) -> u32 {
 impl Prediction {
     /// Predicts a scenario. If it has no random faults, its nodes get the `assumed` rates, and in a service all machines do.
     pub fn of(scenario: &Scenario, assumed: Rates) -> Self {
+        Self::assuming(scenario, assumed, scenario.is_service())
+    }
+
+    /// Predicts a scenario with the rates and the failing machines that the calculator and simulated years have by default.
+    pub fn usual(scenario: &Scenario) -> Self {
+        let usual = ReliabilityAssumptions::usual(scenario);
+        Self::assuming(scenario, usual.rates(), usual.all_fail)
+    }
+
+    /// Predicts a scenario. If it has no random faults, its nodes get the `assumed` rates, and with `all_fail` so do the routers,
+    /// the storage, the witness, the manager and a service's tiers, and its zones fail too.
+    pub fn assuming(scenario: &Scenario, assumed: Rates, all_fail: bool) -> Self {
         let random = Rates::of(scenario, Class::Data);
         let by_hand = random.is_none() && scenario.faults.random.is_empty();
         // If only other machines have random faults, the nodes never fail.
         let rates = random.unwrap_or(if by_hand { assumed } else { Rates::NEVER });
+        let others = (by_hand && all_fail).then_some(assumed);
         let mut system = match scenario.system.theory() {
             Theory::Single(single) => failover::single(scenario, single, rates),
             Theory::Failover(pair) => match &pair.decision {
-                Decision::Manager(lease) => cluster::leased_master(scenario, pair, lease, rates),
-                _ => failover::master_standby(scenario, pair, rates),
+                Decision::Manager(lease) => cluster::leased_master(scenario, pair, lease, rates, others),
+                _ => failover::master_standby(scenario, pair, rates, others),
             },
             Theory::Quorum(cluster) => election::ensemble(scenario, cluster, rates),
-            Theory::Shards(cluster, workers) => cluster::shards(scenario, cluster, workers, rates),
+            Theory::Shards(cluster, workers) => cluster::shards(scenario, cluster, workers, rates, others),
             Theory::KOfN(pool) => pool::pool(scenario, pool, rates),
         };
         if by_hand {
@@ -223,13 +242,13 @@ impl Prediction {
         }
         let nodes = InSeries { part: Series::Nodes, share: system.share, outages_per_hour: system.outages_per_hour };
         let mut series = vec![nodes];
-        series.extend(rates::router(scenario, rates));
-        series.extend(rates::storage(scenario, rates));
+        series.extend(rates::router(scenario, others));
+        series.extend(rates::storage(scenario, others));
         series.extend(system.manager);
         for tier in tiers(scenario) {
-            series.extend(Rates::of_others(scenario, tier.class(scenario), rates).map(|rates| tier.in_series(rates)));
+            series.extend(Rates::of_others(scenario, tier.class(scenario), others).map(|rates| tier.in_series(rates)));
         }
-        series.extend(zones::all_in_series(scenario, rates, step::sum_us(&system.failover)));
+        series.extend(zones::all_in_series(scenario, others, step::sum_us(&system.failover)));
         let (availability, outages_per_hour) = in_series(&series);
         let outages_per_year = outages_per_hour * YEAR_HOURS * system.model.shards();
         let mut prediction = Self {
@@ -270,7 +289,7 @@ impl Prediction {
 }
 
 /// Whether only members of an agreed in-sync set may lead, so that a node that missed writes waits for one of them.
-/// This never applies to standbys that decide alone.
+/// This never applies to standbys that decide alone, or under Sentinels.
 pub fn agrees_in_sync(scenario: &Scenario) -> bool {
     scenario.config(scenario.seed).promotes_only_in_sync()
 }

@@ -35,10 +35,9 @@ impl Rates {
         (per_us > 0.0).then(|| Self { mttf_us: 1.0 / per_us, mttr_us: down / per_us })
     }
 
-    /// Returns the rates of a class of machines, given those of the nodes. In a service without random faults, they are the same.
-    pub(super) fn of_others(scenario: &Scenario, class: Class, nodes: Self) -> Option<Self> {
-        let is_assumed = scenario.is_service() && scenario.faults.random.is_empty();
-        if is_assumed { Some(nodes) } else { Self::of(scenario, class) }
+    /// Returns the rates of a class of machines other than the nodes: the `assumed` ones, or else those of its random faults.
+    pub(super) fn of_others(scenario: &Scenario, class: Class, assumed: Option<Self>) -> Option<Self> {
+        assumed.or_else(|| Self::of(scenario, class))
     }
 
     /// Boot time is added to the repair time. The next failure is drawn from the end of the repair, so it can occur
@@ -67,6 +66,12 @@ impl Rates {
         Share::of_times(self.mttf_us, self.mttr_us)
     }
 
+    /// Returns the rates of a part that has this MTTR and is down for this share of the time, or `None` if that is negligible.
+    pub(crate) fn with_unavailability(self, down: f64) -> Option<Self> {
+        let mttf_us = self.mttr_us * (1.0 - down) / down;
+        (down > 0.0 && mttf_us < NEVER_US).then_some(Self { mttf_us, ..self })
+    }
+
     /// Returns a base model of `nodes` nodes, in which any node can lead and write alone and failover is instant.
     pub(super) fn nodes(self, nodes: u32) -> Succession {
         Succession {
@@ -93,16 +98,16 @@ impl Rates {
 }
 
 /// Returns the shared storage as a component in series, if it fails.
-pub(super) fn storage(scenario: &Scenario, nodes: Rates) -> Option<InSeries> {
-    let rates = Rates::of_others(scenario, Class::Storage, nodes).filter(|_| scenario.layout().storage.is_some())?;
+pub(super) fn storage(scenario: &Scenario, assumed: Option<Rates>) -> Option<InSeries> {
+    let rates = Rates::of_others(scenario, Class::Storage, assumed).filter(|_| scenario.layout().storage.is_some())?;
     Some(rates.in_series(Series::Storage))
 }
 
 /// Returns the proxies or balancers as a component in series, if they fail. A DNS server is left out, because clients keep
 /// using the cached answer until it responds.
-pub(super) fn router(scenario: &Scenario, nodes: Rates) -> Option<InSeries> {
+pub(super) fn router(scenario: &Scenario, assumed: Option<Rates>) -> Option<InSeries> {
     let routers = routers(scenario)?;
-    let rates = Rates::of_others(scenario, routers.class(scenario), nodes)?;
+    let rates = Rates::of_others(scenario, routers.class(scenario), assumed)?;
     if routers.machines.len() == 1 {
         return Some(rates.in_series(Series::Router));
     }

@@ -3,9 +3,9 @@
 //! | tier | needs | a failure costs |
 //! | --- | --- | --- |
 //! | the entry points: load balancers, or else app servers | one machine | the time until clients use another |
-//! | app servers behind load balancers | as many as the load keeps busy | nothing: as in a pool, only single requests fail |
+//! | app servers behind load balancers | one, or as many as the load keeps busy if they collapse under overload | the share of the load that the rest can't carry |
 //! | the dependency | nothing if it is skipped | its share of the requests |
-//! | the cache | nothing, because a failed lookup is a miss | nothing, if the database can take the load |
+//! | the cache | nothing if the database can take the load without it, and otherwise one node | nothing while enough are up |
 //!
 //! If nothing takes a failed machine out of rotation, each of n machines fails one nth of the requests. That is the availability of
 //! a single machine, so such a tier counts as one.
@@ -13,9 +13,9 @@
 use ha_lab_engine::scenario::{Check, Class, Scenario};
 use ha_lab_sim::MachineId;
 use ha_lab_systems::ha::ingress::Ingress;
-use ha_lab_systems::ha::service::ServiceConfig;
 use ha_lab_theory::Share;
 
+use super::capacity::Load;
 use super::{HOUR_US, InSeries, Rates, Series, binomial, in_series, midpoint_us};
 
 /// A tier that the service needs.
@@ -34,18 +34,31 @@ pub struct TierModel {
     pub share: f64,
     /// Whether it has several machines but counts as one, because a failed machine keeps getting its requests.
     pub is_unchecked: bool,
+    /// How many machines the load keeps busy, if fewer reject the excess and serve the rest. Otherwise 0.
+    pub busy: f64,
 }
 
 impl TierModel {
     /// Returns a tier that all requests need, and in which a failure costs nothing while enough machines are up.
     pub(super) fn new(part: Series, machines: &[MachineId], needed: usize) -> Self {
         let needed = needed.min(machines.len()) as u8;
-        Self { part, machines: machines.to_vec(), needed, takeover_us: 0.0, share: 1.0, is_unchecked: false }
+        Self { part, machines: machines.to_vec(), needed, takeover_us: 0.0, share: 1.0, is_unchecked: false, busy: 0.0 }
     }
 
     /// Returns the rates at which one of its machines affects a request.
     pub fn effective(&self, machine: Rates) -> Rates {
         Rates { mttf_us: (machine.mttf_us + machine.mttr_us) / self.share - machine.mttr_us, ..machine }
+    }
+
+    /// Returns the mean share of requests that are rejected because too few of `machines` machines are up, although some are.
+    pub(crate) fn shortage(&self, machines: u32, machine: Share) -> f64 {
+        let short = (u32::from(self.needed)..=machines).filter(|up| f64::from(*up) < self.busy);
+        short.map(|up| exactly(up, machines, machine) * (1.0 - f64::from(up) / self.busy)).sum()
+    }
+
+    /// Returns the rates of a single part whose downtime equals the tier's rejected requests, if there are any.
+    pub fn shortage_rates(&self, machine: Rates) -> Option<Rates> {
+        machine.with_unavailability(self.shortage(self.machines.len() as u32, machine.share()))
     }
 
     /// Returns the tier as a component in series.
@@ -55,7 +68,9 @@ impl TierModel {
         let share = Share::but(fewer_than(needed, machines, rates.share()));
         let outages_per_hour = exactly(needed, machines, rates.share()) * f64::from(needed) * HOUR_US / rates.mttf_us;
         let takeover = (self.takeover_us > 0.0).then(|| Rates { mttr_us: self.takeover_us, ..rates }.in_series(part));
-        let parts: Vec<_> = [InSeries { part, share, outages_per_hour }].into_iter().chain(takeover).collect();
+        let shortage = self.shortage_rates(rates).map(|rates| rates.in_series(part));
+        let parts: Vec<_> =
+            [InSeries { part, share, outages_per_hour }].into_iter().chain(takeover).chain(shortage).collect();
         let (share, outages_per_hour) = in_series(&parts);
         InSeries { part, share, outages_per_hour }
     }
@@ -70,6 +85,7 @@ impl TierModel {
             Series::Manager => Class::Members,
             Series::LoadBalancers => Class::LoadBalancers,
             Series::Apps => Class::Apps,
+            Series::Cache => Class::Caches,
             Series::Dependency | Series::Zones => Class::All,
         }
     }
@@ -81,9 +97,9 @@ impl TierModel {
         if takes_turns || manager.is_some_and(|manager| manager.check.is_none()) {
             return self.unchecked();
         }
-        let needed = if manager.is_some() { self.needed } else { 1 };
+        let (needed, busy) = if manager.is_some() { (self.needed, self.busy) } else { (1, 0.0) };
         let takeover_us = if self.machines.len() > needed.into() { entry_takeover_us(scenario) } else { 0.0 };
-        Self { needed, takeover_us, ..self }
+        Self { needed, takeover_us, busy, ..self }
     }
 
     fn unchecked(self) -> Self {
@@ -92,7 +108,7 @@ impl TierModel {
 }
 
 /// Returns the probability that exactly `up` of `all` machines are up.
-fn exactly(up: u32, all: u32, machine: Share) -> f64 {
+pub(super) fn exactly(up: u32, all: u32, machine: Share) -> f64 {
     binomial(all, up) * machine.up.powi(up.cast_signed()) * machine.down.powi((all - up).cast_signed())
 }
 
@@ -105,11 +121,20 @@ pub(super) fn fewer_than(needed: u32, all: u32, machine: Share) -> f64 {
 pub fn tiers(scenario: &Scenario) -> Vec<TierModel> {
     let Some(service) = &scenario.service else { return Vec::new() };
     let machines = scenario.layout().service;
-    let apps = TierModel::new(Series::Apps, &machines.apps, apps_needed(scenario, service));
+    let load = Load::of(scenario);
+    let busy = load.busy_apps(service);
+    let apps = if busy > 1.0 && busy < machines.apps.len() as f64 && load.apps_shed_excess(service) {
+        TierModel { busy, ..TierModel::new(Series::Apps, &machines.apps, 1) }
+    } else {
+        TierModel::new(Series::Apps, &machines.apps, (libm::ceil(busy) as usize).max(1))
+    };
     let mut tiers = match &service.load_balancers {
         None => vec![apps.called_by_clients(scenario)],
         Some(options) => {
-            let avoids_failed = options.check.is_some() || options.ejection.is_some() || options.retries.is_some();
+            let avoids_failed = options.check.is_some()
+                || options.ejection.is_some()
+                || options.passive_check.is_some()
+                || options.retries.is_some();
             let balancers = TierModel::new(Series::LoadBalancers, &machines.load_balancers, 1);
             vec![balancers.called_by_clients(scenario), if avoids_failed { apps } else { apps.unchecked() }]
         }
@@ -120,6 +145,8 @@ pub fn tiers(scenario: &Scenario) -> Vec<TierModel> {
         share: f64::from(options.share_permille) / 1e3,
         ..TierModel::new(Series::Dependency, machines.dependency.as_slice(), 1)
     }));
+    let caches = load.caches_needed();
+    tiers.extend((caches > 0).then(|| TierModel::new(Series::Cache, &machines.caches, caches)));
     tiers
 }
 
@@ -136,15 +163,6 @@ pub fn routers(scenario: &Scenario) -> Option<TierModel> {
         Some(_) => Some(routers),
         None => Some(routers.called_by_clients(scenario)),
     }
-}
-
-/// Returns the number of app servers that the load keeps busy. A request holds its worker while it calls the dependency.
-pub(super) fn apps_needed(scenario: &Scenario, service: &ServiceConfig) -> usize {
-    let Some(gap_us) = scenario.clients.mean_gap_us else { return 1 };
-    let waiting_us =
-        service.dependency.map_or(0, |options| options.worker.service_us * u64::from(options.share_permille));
-    let busy_us = u64::from(scenario.clients.sites) * (service.app.worker.service_us + waiting_us / 1_000);
-    busy_us.div_ceil(gap_us.max(1) * u64::from(service.app.worker.servers.max(1))).max(1) as usize
 }
 
 /// Returns the mean time from the failure of the entry point in use until clients are served by another.

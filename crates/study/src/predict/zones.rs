@@ -26,7 +26,7 @@ pub struct ZoneModel {
     pub rates: Rates,
     /// Whether the service is down without this zone, even if all other machines are up.
     pub is_single_point: bool,
-    /// The probability that the service is down while this zone is, beyond what it would be anyway.
+    /// The share of requests that fail while this zone is down, beyond what it would be anyway.
     pub risk: f64,
     /// The mean duration of the failover that the zone's failure causes.
     takeover_us: f64,
@@ -89,9 +89,8 @@ impl Groups {
     fn down_without(&self, zones: u32, machines_fail: bool) -> f64 {
         let down = |group: &TierModel, machine: Share| {
             let left = group.machines.len() as u32 - self.count_in(zones, &group.machines);
-            Share::but(
-                group.share * fewer_than(group.needed.into(), left, if machines_fail { machine } else { ALWAYS_UP }),
-            )
+            let machine = if machines_fail { machine } else { ALWAYS_UP };
+            Share::but(group.share * (fewer_than(group.needed.into(), left, machine) + group.shortage(left, machine)))
         };
         let may_lose_master = self.count_in(zones, &self.candidates) > 0;
         let for_failover = self.for_failover.iter().filter(|_| may_lose_master).map(|group| down(group, ALWAYS_UP));
@@ -161,15 +160,15 @@ fn assumed(machine: Rates) -> Rates {
 }
 
 /// Returns all zones as one component in series, if any can fail. A zone that the scenario takes down repeatedly has those rates.
-pub(super) fn all_in_series(scenario: &Scenario, node: Rates, failover_us: f64) -> Option<InSeries> {
+pub(super) fn all_in_series(scenario: &Scenario, machine: Option<Rates>, failover_us: f64) -> Option<InSeries> {
     let zone_rates = |zone| {
         let given = scenario.faults.recurring.iter().find(|recurring| recurring.action == Action::ZoneDown { zone });
         let startup_us = scenario.machines.boot_us + scenario.machines.start_us;
         let given =
             given.map(|given| Rates { mttf_us: given.mttf_us as f64, mttr_us: (given.mttr_us + startup_us) as f64 });
-        given.or_else(|| scenario.faults.random.is_empty().then(|| assumed(node)))
+        given.or(machine.map(assumed))
     };
-    let models = models(scenario, &|class| Rates::of_others(scenario, class, node), &zone_rates, failover_us);
+    let models = models(scenario, &|class| Rates::of_others(scenario, class, machine), &zone_rates, failover_us);
     let part = |model: &ZoneModel| {
         let (down, per_us) = (model.rates.share().down, 1.0 / (model.rates.mttf_us + model.rates.mttr_us));
         let outages = if model.takeover_us > 0.0 { 1.0 } else { model.risk };

@@ -9,8 +9,8 @@ use ha_lab_sim::{MachineId, Micros};
 use ha_lab_systems::ha::Config;
 
 use super::{NEVER, ReliabilityAssumptions, common_cause, independent_mttf_us};
-use crate::predict::{Series, TierModel, election_us, routers, tiers};
-use crate::years::{Dependency, DependencyKind, Distribution};
+use crate::predict::{Series, TierModel, election_us, routers, tiers, zones};
+use crate::years::{Dependency, DependencyKind, Distribution, YEAR_US};
 
 /// Returns the scenario's manager, if any, with its member count and lease settings.
 pub fn manager(scenario: &Scenario) -> Option<(&Manager, u8, &LeaseConfig)> {
@@ -39,6 +39,7 @@ pub fn dependencies(scenario: &Scenario, assumptions: &ReliabilityAssumptions) -
         let kind = match tier.part {
             Series::LoadBalancers => DependencyKind::LoadBalancers,
             Series::Apps => DependencyKind::Apps,
+            Series::Cache => DependencyKind::Cache,
             Series::Dependency => DependencyKind::Service,
             _ => DependencyKind::Router,
         };
@@ -52,8 +53,34 @@ pub fn dependencies(scenario: &Scenario, assumptions: &ReliabilityAssumptions) -
     };
     groups.extend(routers(scenario).map(of_tier));
     groups.extend(config.layout.storage.map(|storage| group(DependencyKind::Storage, &[storage], 1)));
-    groups.extend(tiers(scenario).into_iter().map(of_tier));
+    let tiers = tiers(scenario);
+    let shortages: Vec<_> = tiers.iter().filter_map(|tier| shortage(scenario, tier, &config, assumptions)).collect();
+    groups.extend(tiers.into_iter().map(of_tier));
+    groups.extend(shortages);
     groups
+}
+
+/// Returns a single machine whose downtime equals the requests that too few app servers reject. Simulated years know only up and down.
+fn shortage(
+    scenario: &Scenario,
+    tier: &TierModel,
+    config: &Config,
+    assumptions: &ReliabilityAssumptions,
+) -> Option<Dependency> {
+    let (rates, all) = (assumptions.rates(), tier.machines.len() as u32);
+    let usual = tier.shortage(all, rates.share());
+    let by_zones = zones(scenario, rates).into_iter().filter(|model| !model.is_single_point).map(|model| {
+        let is_inside =
+            |id: &&MachineId| config.placement.as_ref().and_then(|places| places.zone(**id)) == Some(model.zone);
+        let left = all - tier.machines.iter().filter(is_inside).count() as u32;
+        model.rates.share().down * (tier.shortage(left, rates.share()) - usual)
+    });
+    let mttf_us = rates.with_unavailability(usual + by_zones.sum::<f64>())?.mttf_us as Micros;
+    (mttf_us < 1_000 * YEAR_US).then(|| Dependency {
+        up: Distribution::Exponential { mean_us: mttf_us },
+        zones: Vec::new(),
+        ..group(DependencyKind::Apps, &tier.machines[..1], 1, config, assumptions)
+    })
 }
 
 fn group(
@@ -87,6 +114,7 @@ pub(super) fn machine(scenario: &Scenario, kind: DependencyKind, index: u8) -> T
         DependencyKind::Router => Target::Proxy(index),
         DependencyKind::LoadBalancers => Target::LoadBalancer(index),
         DependencyKind::Apps => Target::App(index),
+        DependencyKind::Cache => Target::Cache(index),
         DependencyKind::Service => Target::Dependency,
     }
 }

@@ -3,20 +3,21 @@
 use ha_lab_engine::scenario::Scenario;
 use ha_lab_sim::Micros;
 
-use super::ReliabilityAssumptions;
+use super::{ReliabilityAssumptions, voting_witness};
 use crate::predict::{ZoneModel, replicas, zones};
 use crate::years::{Dependency, Distribution, YEAR_US, Zone};
 
 /// Returns the zones that hold a node or a machine of a dependency, with their indexes in the scenario.
 ///
-/// The model has no witnesses or Sentinels, so a zone that is a single point of failure is given all nodes.
+/// The model has no Sentinels, so a zone that is a single point of failure is given all nodes.
 pub(super) fn modelled(
     scenario: &Scenario,
     assumptions: &ReliabilityAssumptions,
     dependencies: &[Dependency],
 ) -> Vec<(u8, Zone)> {
     let config = scenario.config(scenario.seed);
-    let replicas = replicas(scenario, &config);
+    let mut replicas = replicas(scenario, &config);
+    replicas.extend(voting_witness(scenario, assumptions));
     let exponential = |us: f64| Distribution::Exponential { mean_us: (us as Micros).min(1_000 * YEAR_US) };
     let modelled = |ZoneModel { zone, rates, is_single_point, .. }| {
         let is_inside =

@@ -54,6 +54,8 @@ pub enum DependencyKind {
     Apps,
     /// Another service that the app servers call.
     Service,
+    /// The cache, if the database can't take the load without it.
+    Cache,
 }
 
 impl Dependency {

@@ -187,11 +187,10 @@ impl Config {
         self.write_quorum().uses_in_sync_set()
     }
 
-    /// Whether only members of the in-sync set are promoted. A standby that decides alone asks no one who could enforce that.
-    ///
-    /// Known limitation: this is also true under Sentinels, although they ignore the in-sync set.
+    /// Whether only members of the in-sync set are promoted. A standby that decides alone asks no one who could enforce that,
+    /// and Sentinels ignore the set.
     pub fn promotes_only_in_sync(&self) -> bool {
-        self.agrees_in_sync() && self.shape().decider != Decider::Standby
+        self.agrees_in_sync() && !matches!(self.shape().decider, Decider::Standby | Decider::Sentinels)
     }
 
     /// Whether the writes that a degraded master acknowledges survive everything but the loss of its disk: they are on that disk,

@@ -24,16 +24,22 @@ pub enum Cause {
 /// What ended an outage. The durations of different kinds are unrelated, so they are never averaged together.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Remedy {
-    /// An unplanned failover to another node.
+    /// An unplanned failover to another node, or a move of the virtual IP.
     Failover,
     /// The completion of a planned change.
     Planned,
     /// The fault or overload ended, and no node took over except perhaps the old master.
     Repair,
+    /// Requests went around a failed load balancer, app server or proxy, and no machine changed its role.
+    Rerouting,
 }
 
 impl Remedy {
     /// All variants, in order.
+    pub const KINDS: [Self; 4] = [Self::Failover, Self::Planned, Self::Repair, Self::Rerouting];
+
+    #[doc(hidden)]
+    #[deprecated = "use `KINDS`, which includes `Rerouting`"]
     pub const ALL: [Self; 3] = [Self::Failover, Self::Planned, Self::Repair];
 
     pub(super) fn of(cause: Cause, promotion: Option<&Promotion>) -> Self {

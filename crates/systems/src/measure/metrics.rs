@@ -115,6 +115,8 @@ pub struct MeansByRemedy {
     pub planned_us: Option<Micros>,
     /// Outages ended by a repair, without another node taking over.
     pub repair_us: Option<Micros>,
+    /// Outages that ended because requests went around a failed machine.
+    pub rerouting_us: Option<Micros>,
 }
 
 /// All metrics at one instant. An outage in progress counts up to that instant.

@@ -364,11 +364,11 @@ impl MetricsRecorder {
         let Writes { acked, failed, unknown, .. } = writes;
         let Reads { served, failed: unserved, .. } = reads;
         let longest_us = self.shards.iter().map(|recorder| recorder.longest_us(now)).max();
-        let ended_by = [0, 1, 2].map(|remedy: usize| {
+        let ended_by = [0, 1, 2, 3].map(|remedy: usize| {
             let totals = |recorder: &ShardRecorder| recorder.closed.ended_by[remedy];
             (self.sum(|recorder| totals(recorder).0), self.sum(|recorder| totals(recorder).1))
         });
-        let [failover_us, planned_us, repair_us] = ended_by.map(|(count, us)| mean(us, count));
+        let [failover_us, planned_us, repair_us, rerouting_us] = ended_by.map(|(count, us)| mean(us, count));
         let [write_response, read_response] = self.responses().map(|histogram| histogram.figures());
         let stale_holders =
             self.shards.iter().filter_map(|recorder| recorder.ownership).map(|ownership| ownership.episodes());
@@ -387,7 +387,7 @@ impl MetricsRecorder {
             outages,
             mttf_us: mean(all_us.saturating_sub(down_us), outages),
             mttr_us: mean(ended_by.iter().map(|(_, us)| us).sum(), ended_by.iter().map(|(count, _)| count).sum()),
-            mttr_by: MeansByRemedy { failover_us, planned_us, repair_us },
+            mttr_by: MeansByRemedy { failover_us, planned_us, repair_us, rerouting_us },
             mttd_us: mean(
                 self.sum(|recorder| recorder.closed.detect_us),
                 self.sum(|recorder| recorder.closed.detected),

@@ -32,8 +32,8 @@ use crate::ha::{Config, Part};
 /// Totals of the outages that have ended.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) struct OutageTotals {
-    /// Count and total duration by what ended the outage, in the order of [`Remedy::ALL`].
-    pub(super) ended_by: [(u64, Micros); 3],
+    /// Count and total duration by what ended the outage, in the order of [`Remedy::KINDS`].
+    pub(super) ended_by: [(u64, Micros); 4],
     pub(super) longest_us: Micros,
     pub(super) detected: u64,
     pub(super) detect_us: Micros,
@@ -64,6 +64,8 @@ pub(super) struct ShardRecorder {
     is_service: bool,
     /// When a client group last switched to another entry point.
     switched_at: Option<SimTime>,
+    /// When a machine last took the virtual IP.
+    vip_taken_at: Option<SimTime>,
     now: SimTime,
     statuses: Vec<Option<Status>>,
     faults: Faults,
@@ -100,6 +102,7 @@ impl ShardRecorder {
             has_sentinels: shape.decider == Decider::Sentinels,
             is_service: config.is_service(),
             switched_at: None,
+            vip_taken_at: None,
             now: SimTime::ZERO,
             statuses: vec![None; parts.len()],
             faults: Faults::default(),

@@ -3,13 +3,15 @@
 use ha_lab_engine::scenario::Scenario;
 use ha_lab_sim::MachineId;
 use ha_lab_study::predict::{Prediction, Rates, TierModel, ZoneModel, routers, tiers, zones};
-use ha_lab_study::projection::{ReliabilityAssumptions, manager, shape};
+use ha_lab_study::projection::{ReliabilityAssumptions, manager, shape, voting_witness};
 use ha_lab_systems::ha::shape::Masters;
 use ha_lab_text::{Lang, Names, series};
-use ha_lab_theory::Share;
 use ha_lab_theory::blocks::{Block, Kind, KnownPart};
+use ha_lab_theory::{Share, YEAR_HOURS};
 
 const HOUR_US: f64 = 3.6e9;
+/// A shortage that is rarer than once in a thousand years gets no block.
+const MAX_MTTF_US: f64 = 1_000.0 * YEAR_HOURS * HOUR_US;
 
 /// Builds the diagram of what a scenario's service depends on. With shards, that is one shard.
 ///
@@ -36,7 +38,15 @@ pub fn of_scenario(scenario: &Scenario, lang: Lang) -> Block {
         };
         let takeover = Some(tier.takeover_us).filter(|us| *us > 0.0 && scenario.is_service());
         let ingress = scenario.ingress.as_ref().filter(|_| layout.entry_points().contains(&tier.machines[0]));
-        [group(name, tier.needed.into(), machines), takeover.map(|us| outage(series::takeover(lang, ingress), us))]
+        [
+            group(name, tier.needed.into(), machines),
+            takeover.map(|us| outage(series::takeover(lang, ingress), us)),
+            // Whole hours are enough for a field that the user can edit.
+            tier.shortage_rates(rates)
+                .map(|rates| Rates { mttf_us: (rates.mttf_us / HOUR_US).ceil() * HOUR_US, ..rates })
+                .filter(|rates| rates.mttf_us <= MAX_MTTF_US)
+                .map(|rates| part_with(series::shortage(lang), rates)),
+        ]
     };
     let mut blocks: Vec<_> =
         tiers(scenario).iter().flat_map(|model| tier(series::name(lang, model.part), model)).collect();
@@ -45,14 +55,11 @@ pub fn of_scenario(scenario: &Scenario, lang: Lang) -> Block {
 
     let nodes_name = if scenario.service.is_some() { w.b_database } else { w.b_nodes };
     let (nodes, needed) = (usize::from(shape(scenario).nodes), usize::from(assumed.needed));
-    let data = match layout.witness {
+    let data = match voting_witness(scenario, &assumed) {
         _ if scenario.shape().masters == Masters::EachShard => {
             group(w.b_shard, needed, (1..=nodes).map(|number| part(&format!("{} {number}", w.b_replica))).collect())
         }
-        // The witness can stand in for a node's vote, but not for a copy that a write needs.
-        Some(witness) if needed < layout.majority() => {
-            group(nodes_name, layout.majority(), parts(&[&layout.data[..], &[witness]].concat()))
-        }
+        Some(witness) => group(nodes_name, layout.majority(), parts(&[&layout.data[..], &[witness]].concat())),
         _ => group(nodes_name, needed, parts(&layout.data[..nodes.min(layout.data.len())])),
     };
     // A master in failsafe mode, or one that ignores its lease, keeps serving without the manager.

@@ -90,6 +90,7 @@ fn rows(player: &Player, metrics: &Metrics, options: &FigureOptions) -> Vec<(Lab
         Some(plain(Label { name: s.incidents, explain: s.incidents_help }, incidents)),
         shape.has_roles().then(|| plain(f.failovers, metrics.failovers.into())),
         time(f.mttr_failover, by.failover_us),
+        time(f.mttr_rerouting, by.rerouting_us),
         time(f.mttr_repair, by.repair_us),
         time(f.mttr_planned, by.planned_us),
         time(f.mttf, recorder.run_availability(now).and_then(|share| share.good.checked_div(incidents))),

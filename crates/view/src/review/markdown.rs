@@ -6,7 +6,7 @@ use ha_lab_import::review::{Finding, Review};
 use ha_lab_study::faults::{Row, SEEDS};
 use ha_lab_text::{Lang, review as i18n};
 
-use super::{card, names, replays};
+use super::{card, names, no_findings, replays};
 use crate::{import, weak_spots};
 
 /// A report that is being written.
@@ -27,7 +27,7 @@ pub fn markdown(lang: Lang, imported: &Import, review: &Review, page: Option<&st
     report.list(notes.iter().map(|note| escape(note)));
 
     report.heading(2, t.findings);
-    report.paragraph(if review.findings.is_empty() { t.none } else { t.method });
+    report.paragraph(if review.findings.is_empty() { no_findings(lang, review) } else { t.method });
     for (number, finding) in (1..).zip(&review.findings) {
         report.finding(number, finding);
     }

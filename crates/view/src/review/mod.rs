@@ -3,8 +3,9 @@
 mod markdown;
 
 use ha_lab_engine::scenario::{Scenario, Text};
-use ha_lab_import::review::Finding;
+use ha_lab_import::review::{Finding, Review};
 use ha_lab_sim::SimTime;
+use ha_lab_study::faults::has_verdict;
 use ha_lab_text::{Lang, Names, review as i18n};
 pub use markdown::markdown;
 
@@ -38,6 +39,12 @@ pub struct Outcome {
 
 fn names(scenario: &Scenario) -> Names {
     Names::in_scenario(scenario, &scenario.config(scenario.seed))
+}
+
+/// Says why a finished review has no findings.
+#[doc(hidden)]
+pub fn no_findings(lang: Lang, review: &Review) -> &'static str {
+    if has_verdict(&review.rows) { lang.review().none } else { lang.review().no_verdict }
 }
 
 /// Returns the texts of a finding.

@@ -1,6 +1,6 @@
 //! Checks the calculator's block diagram of a service against the message-level simulation, the prediction and simulated years.
 
-use ha_lab_engine::scenario::{Run, Scenario, parse};
+use ha_lab_engine::scenario::{Run, Scenario, parse, preset};
 use ha_lab_sim::SimTime;
 use ha_lab_study::failover::measure_all;
 use ha_lab_study::predict::{Observed, Prediction, Series};
@@ -75,12 +75,29 @@ fn the_diagram_has_the_tiers_that_requests_need() {
         "half of the requests need a machine that is down 1 % of the time: {added}"
     );
 
-    let busy = service(|document| document["clients"]["mean_gap_us"] = json!(1_000));
-    assert_eq!(structure(&busy)[2], "App servers 1/2");
-    let busier = service(|document| document["clients"] = json!({ "sites": 3, "mean_gap_us": 1_000 }));
-    assert_eq!(structure(&busier)[2], "App servers 2/2", "three busy workers need both servers");
+    let loaded = |sites: u8, has_deep_checks: bool| {
+        service(|document| {
+            document["system"]["single_node"] = json!({ "read_us": 0 });
+            document["clients"] = json!({ "sites": sites, "mean_gap_us": 1_000, "read_permille": 1_000 });
+            document["service"]["load_balancers"]["check"] = json!({ "deep": has_deep_checks });
+        })
+    };
+    assert_eq!(structure(&loaded(1, true))[2], "App servers 1/2");
+    assert_eq!(structure(&loaded(2, true))[2], "App servers 2/2", "three busy workers need both servers");
+    assert_eq!(structure(&loaded(2, false))[2..4], ["App servers 1/2", "Too few app servers 1/1"]);
+    let (diagram, predicted) = (calculated(&loaded(2, false)), Prediction::usual(&loaded(2, false)).availability.down);
+    assert!((diagram / predicted - 1.0).abs() < 0.02, "{diagram} and {predicted}");
     let manual = service(|document| document["ingress"] = json!({ "dns": { "check": null } }));
     assert_eq!(structure(&manual)[0], "Load balancers 1/1", "nothing moves the traffic");
+}
+
+#[test]
+fn the_page_predicts_what_its_calculator_shows() {
+    for name in ["crash", "two-proxies", "split-brain-prevented", "web-service"] {
+        let scenario = parse(preset(name).expect("built in").json).expect("valid");
+        let (diagram, predicted) = (calculated(&scenario), Prediction::usual(&scenario).availability.down);
+        assert!((diagram / predicted - 1.0).abs() < 0.1, "{name}: {diagram} and {predicted}");
+    }
 }
 
 #[test]

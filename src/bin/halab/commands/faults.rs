@@ -98,7 +98,7 @@ impl Report<'_> {
                 "subject": subject(worst),
                 "description": self.reword(&i18n::failure(lang(), &worst.fault, &self.names)),
                 "single_point_of_failure": worst.outcome.is_single_point(),
-                "recovers": !worst.outcome.is_lasting(),
+                "recovers": worst.outcome.ends_up(),
                 "worst": worst,
                 "link": self.link(worst),
                 "runs": row.runs(),
@@ -108,6 +108,7 @@ impl Report<'_> {
             "engine_version": env!("CARGO_PKG_VERSION"),
             "seeds": self.args.seeds,
             "recovery_timeout_us": faults::recovery_timeout_us(&faults::healthy(self.scenario)),
+            "verdict": weak_spots::verdict_name(&self.rows),
             "single_points_of_failure": single_points.collect::<Vec<_>>(),
             "failures": self.rows.iter().map(row).collect::<Vec<_>>(),
         })

@@ -3,13 +3,14 @@
 use std::io::Write;
 use std::process::ExitCode;
 
-use ha_lab_study::predict::{Prediction, Rates};
+use ha_lab_study::predict::{Prediction, Rates, utilization};
 use ha_lab_text::{Lang, series};
 use serde_json::json;
 
 use super::SCENARIO_HELP;
 use crate::document::{Loaded, load};
 use crate::error::Error;
+use crate::language::tr;
 use crate::output::{write_json, write_reworded};
 use crate::overrides::Overrides;
 use crate::prediction::{self, DEFAULT_RATES};
@@ -29,6 +30,13 @@ pub struct Args {
     /// Mean time to repair a node, if the scenario has no random faults [default: 10m]
     #[arg(long = "mttr", value_name = "TIME", value_parser = values::mean_us)]
     mttr_us: Option<u64>,
+    /// If the scenario has no random faults: routers, storage, the witness, the manager and a service's tiers fail as often as the
+    /// nodes, and zones fail too, as on the page [default in a service]
+    #[arg(long)]
+    all_fail: bool,
+    /// If the scenario has no random faults: only the nodes fail [default outside a service]
+    #[arg(long, conflicts_with = "all_fail")]
+    nodes_only: bool,
     /// Print the prediction as JSON
     #[arg(long)]
     json: bool,
@@ -42,19 +50,30 @@ pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
         mttf_us: args.mttf_us.map_or(DEFAULT_RATES.mttf_us, |us| us as f64),
         mttr_us: args.mttr_us.map_or(DEFAULT_RATES.mttr_us, |us| us as f64),
     };
-    let prediction = Prediction::of(&scenario, rates);
+    let all_fail = args.all_fail || scenario.is_service() && !args.nodes_only;
+    let prediction = Prediction::assuming(&scenario, rates, all_fail);
+    if !prediction.by_hand && (args.mttf_us.or(args.mttr_us).is_some() || args.all_fail || args.nodes_only) {
+        let warning = tr!(
+            "{name} has random faults, which are used instead of --mttf, --mttr, --all-fail and --nodes-only",
+            "{name} 自带随机故障，预测以它为准，不使用 --mttf、--mttr、--all-fail 和 --nodes-only"
+        );
+        eprintln!("halab: {warning}");
+    }
     if args.json {
         let mut json = prediction::to_json(&prediction);
         json["engine_version"] = json!(env!("CARGO_PKG_VERSION"));
         json["scenario"] = json!(name);
         preset_report.add_to(&mut json);
-        json["note"] = json!(prediction.by_hand.then(|| prediction::assumed_note(&scenario, Lang::En)));
+        json["note"] =
+            json!(prediction.by_hand.then(|| prediction::assumed_note(&scenario, rates, all_fail, Lang::En)));
+        json["all_fail"] = json!(prediction.by_hand.then_some(all_fail));
+        json["utilization"] = json!(utilization(&scenario));
         if scenario.is_service() {
             json["service_notes"] = json!(series::notes(Lang::En, &scenario));
         }
         write_json(out, &json)?;
     } else {
-        write_reworded(out, &scenario, |out| prediction::print(&name, &scenario, &prediction, out))?;
+        write_reworded(out, &scenario, |out| prediction::print(&name, &scenario, &prediction, all_fail, out))?;
         preset_report.print(out)?;
     }
     Ok(ExitCode::SUCCESS)

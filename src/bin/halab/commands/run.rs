@@ -9,6 +9,7 @@ use ha_lab_engine::scenario::{Action, Run};
 use ha_lab_sim::{Event, Micros, SimTime, Sink, TraceHash};
 use ha_lab_study::Progress;
 use ha_lab_study::predict::{Observed, Prediction};
+use ha_lab_study::virtual_ip::VipRecorder;
 use ha_lab_systems::ha::Ha;
 use ha_lab_systems::measure::MetricsRecorder;
 use ha_lab_text::{self as i18n, Names};
@@ -51,6 +52,7 @@ pub struct Args {
 struct Sinks {
     hash: TraceHash,
     recorder: MetricsRecorder,
+    virtual_ip: Option<VipRecorder>,
     trace: Option<trace::Writer>,
     events: u64,
 }
@@ -59,6 +61,9 @@ impl Sink<Ha> for Sinks {
     fn event(&mut self, at: SimTime, order: u64, event: &Event<Ha>) {
         self.hash.event(at, order, event);
         self.recorder.event(at, order, event);
+        if let Some(virtual_ip) = &mut self.virtual_ip {
+            virtual_ip.event(at, order, event);
+        }
         self.events += 1;
         if let Some(trace) = &mut self.trace {
             trace.event(at, order, event);
@@ -92,11 +97,12 @@ pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
         }
     };
     let recorder = MetricsRecorder::new(run.world().config());
-    let mut sinks = Sinks { hash: TraceHash::new(seed), recorder, trace, events: 0 };
+    let mut sinks =
+        Sinks { hash: TraceHash::new(seed), recorder, virtual_ip: VipRecorder::of(&scenario), trace, events: 0 };
     run.start(&mut sinks);
     let label = i18n::length(lang(), until.us());
     let reached = progress::track(&label, |progress| advance(&mut run, until, &session.actions, &mut sinks, progress));
-    let Sinks { hash, recorder, trace, events } = sinks;
+    let Sinks { hash, recorder, virtual_ip, trace, events } = sinks;
     trace.map_or(Ok(()), trace::Writer::finish).map_err(|error| match &args.trace {
         Some(path) if !traces_to_stdout => Error::File(path.display().to_string(), error),
         _ => Error::Output(error),
@@ -127,6 +133,7 @@ pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
         hash: hash.value(),
         events,
         recorder,
+        virtual_ip: virtual_ip.as_ref(),
         prediction: &prediction,
     };
     if args.json {

@@ -25,7 +25,7 @@ use crate::output::{reworded, write_json};
 use crate::overrides::Overrides;
 use crate::preset_report::PresetReport;
 use crate::problems::Localized;
-use crate::{input, progress, values};
+use crate::{input, prediction, progress, values};
 
 const HEADING: &str = "Failure rates (only for a scenario)";
 
@@ -74,7 +74,7 @@ pub struct Args {
     /// Percentage of failures that take down all machines of a kind at once
     #[arg(long = "common-cause", value_name = "PERCENT", value_parser = parse_ppm, default_value = "0", help_heading = HEADING)]
     common_cause_ppm: u32,
-    /// Only the nodes fail. Otherwise routers, storage, the manager and a service's tiers fail as often as the nodes, and zones fail too
+    /// Only the nodes fail. Otherwise routers, storage, the witness, the manager and a service's tiers fail as often as the nodes, and zones fail too
     #[arg(long, help_heading = HEADING)]
     nodes_only: bool,
     #[command(flatten)]
@@ -233,18 +233,25 @@ fn model_of_scenario(args: &Args, scenario: &Scenario, name: &str, threads: usiz
     if assumed.all_fail {
         i18n::series::notes(lang(), scenario).into_iter().for_each(note);
     }
-    let supports = if model.supports.is_empty() || scenario.is_service() {
-        ""
-    } else {
-        pick(
-            " Here the proxies, storage and manager fail too, unless --nodes-only.",
-            "除非加上 --nodes-only，这里的代理、存储和管理器也会故障。",
+    note(if assumed.all_fail {
+        tr!(
+            "any routers, storage, witness, manager and tiers fail as often as the nodes, unless --nodes-only",
+            "除非加上 --nodes-only，系统中的路由、存储、见证节点、管理器和各层机器都与节点一样频繁地故障"
         )
-    };
-    note(tr!(
-        "to compare with 'halab predict', which has other defaults, give both the same --mttf and --mttr.{supports}",
-        "halab predict 的默认值不同；要比较两者，请使用相同的 --mttf 和 --mttr。{supports}"
-    ));
+    } else {
+        tr!("only the nodes fail", "只有节点会故障")
+    });
+    let flags = prediction::predict_flags(assumed.rates(), assumed.all_fail);
+    note(if !scenario.faults.random.is_empty() {
+        tr!("'halab predict' uses the scenario's random faults instead", "halab predict 使用的则是场景自带的随机故障")
+    } else if assumed.common_cause_ppm > 0 {
+        tr!(
+            "'halab predict' has no common causes, and otherwise assumes the same with '{flags}'",
+            "halab predict 不考虑共因故障；加上 {flags} 后，其余假设与此相同"
+        )
+    } else {
+        tr!("'halab predict' assumes the same with '{flags}'", "给 halab predict 加上 {flags}，它的假设就与此相同")
+    });
     Ok(model)
 }
 

@@ -45,7 +45,7 @@ pub fn print_latency(responses: [Option<Response>; 2], out: &mut impl Write) -> 
     row(out, pick("answers", "延迟"), &tr!("writes {writes}; reads {reads}", "写入：{writes}；读取：{reads}"))
 }
 
-fn clock(at: SimTime) -> String {
+pub(super) fn clock(at: SimTime) -> String {
     i18n::clock_fine(at.us())
 }
 
@@ -84,10 +84,11 @@ impl Report<'_> {
         self.prediction.print(out)?;
         self.tiers().map_or(Ok(()), |tiers| tiers.print(out))?;
         self.print_incidents(out)?;
+        self.print_virtual_ip(out)?;
         self.print_lists(out)
     }
 
-    fn name_of(&self, machine: MachineId) -> String {
+    pub(super) fn name_of(&self, machine: MachineId) -> String {
         self.names.name(lang(), machine)
     }
 

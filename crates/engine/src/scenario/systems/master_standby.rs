@@ -88,9 +88,20 @@ impl System for MasterStandby {
 
     fn redundancy(&self, _: &Clients) -> Redundancy {
         let nodes = self.standbys + 1;
-        let min_replicas = self.min_replicas.map_or(1, |min| min.to_write + 1);
+        let of_sentinels =
+            if let Decision::Sentinels(sentinels) = &self.decision { sentinels.min_replicas } else { None };
+        let min_replicas = of_sentinels.or(self.min_replicas).map_or(1, |min| min.to_write + 1);
         let copies = WriteQuorum::new(self.replication, self.standbys).min_nodes();
-        Redundancy { nodes, needed: votes(self, nodes).max(copies).max(min_replicas).min(nodes) }
+        let needed = votes(self, nodes).max(copies).max(min_replicas).min(nodes);
+        // Only a node that may be promoted can be master, or confirm a semi-synchronous write. The rule with fewer spares decides.
+        let candidates = nodes - self.never_promoted.min(self.standbys);
+        let confirming =
+            if matches!(self.replication.mode, ReplicationMode::SemiSync { .. }) { copies.min(candidates) } else { 1 };
+        if candidates - confirming < nodes - needed {
+            Redundancy { nodes: candidates, needed: confirming }
+        } else {
+            Redundancy { nodes, needed }
+        }
     }
 
     fn theory(&self) -> Theory<'_> {

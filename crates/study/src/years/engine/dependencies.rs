@@ -137,9 +137,11 @@ impl<'a> DependencyState<'a> {
             _ if !self.has_enough() && working >= self.config.needed.into() => Cause::Zone,
             DependencyKind::Storage => Cause::Storage,
             DependencyKind::Manager => Cause::Manager,
-            DependencyKind::Router | DependencyKind::LoadBalancers | DependencyKind::Apps | DependencyKind::Service => {
-                Cause::Router
-            }
+            DependencyKind::Router
+            | DependencyKind::LoadBalancers
+            | DependencyKind::Apps
+            | DependencyKind::Service
+            | DependencyKind::Cache => Cause::Router,
         }
     }
 

@@ -57,6 +57,8 @@ impl ShardRecorder {
             ) => {
                 if matches!(note, service::Note::UsesFront { .. }) {
                     self.switched_at = Some(at);
+                } else {
+                    self.vip_taken_at = Some(at);
                 }
                 self.promotions.problem_detected(at);
                 self.outage_detected(at, records);

@@ -298,8 +298,8 @@ impl ShardRecorder {
             Phases::of(started, ended, promotion.as_ref(), incident.noticed)
         };
         let outage_us = ended.since(started);
-        let remedy = if took_detour && incident.noticed.is_some() {
-            Remedy::Failover
+        let remedy = if took_detour && incident.cause != Cause::Planned {
+            if self.vip_taken_at.is_some_and(|at| at > since) { Remedy::Failover } else { Remedy::Rerouting }
         } else {
             Remedy::of(incident.cause, promotion.as_ref())
         };

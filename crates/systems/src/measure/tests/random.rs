@@ -54,7 +54,8 @@ fn check_sums(recorder: &MetricsRecorder, now: SimTime, seed: u64) {
         }
     }
     let by = metrics.mttr_by;
-    for (remedy, mean) in Remedy::ALL.into_iter().zip([by.failover_us, by.planned_us, by.repair_us]) {
+    for (remedy, mean) in Remedy::KINDS.into_iter().zip([by.failover_us, by.planned_us, by.repair_us, by.rerouting_us])
+    {
         let matching = recorder.incidents().iter().filter(|incident| incident.remedy == Some(remedy));
         let lengths: Vec<u64> = matching.map(|incident| incident.outage_us(now)).collect();
         assert_eq!(mean, lengths.iter().sum::<u64>().checked_div(lengths.len() as u64), "seed {seed}: {remedy:?}");

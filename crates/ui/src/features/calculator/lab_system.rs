@@ -57,6 +57,9 @@ impl LabSystem {
             <div class="n-lab">
                 if self.is_shown(calculator) {
                     <p data-testid="n-is-lab">{ with_note(lab, w.b_is_lab) }</p>
+                    if let Some(overload) = series::overload_warning(lab.lang, lab.player.scenario()) {
+                        <p data-testid="n-overload">{ overload }</p>
+                    }
                     if lab.player.scenario().is_service() {
                         <details data-testid="n-service-notes">
                             <summary>{ lab.lang.years().assumed }</summary>

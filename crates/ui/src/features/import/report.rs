@@ -72,7 +72,7 @@ fn results(reviewed: &Reviewed, lab: &Lab, open: Option<&Callback<Run>>) -> Html
                 if reviewed.search.is_running() {
                     <p class="fine">{ t.searching }</p>
                 } else if findings.is_empty() && reviewed.is_done() {
-                    <p>{ lab.lang.review().none }</p>
+                    <p>{ ha_lab_view::review::no_findings(lab.lang, &reviewed.review) }</p>
                 }
             </div>
             <h3>{ t.failures }</h3>

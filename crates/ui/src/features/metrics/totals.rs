@@ -49,14 +49,16 @@ pub fn tiles(lab: &Lab, metrics: &Metrics) -> Html {
         tile(f.failovers, count(metrics.failovers.into()), false)
     };
     let fourth = tile(f.lost_writes, count(lost), lost > 0);
-    // The mean covers one kind of outage: failovers if there were any, otherwise repairs, otherwise planned outages.
+    // The mean covers one kind of outage: the first of these that there was.
     let by = metrics.mttr_by;
-    let mean = match (by.failover_us, by.repair_us, by.planned_us) {
-        (Some(us), ..) => tile(f.mttr_failover, time(Some(us)), false),
-        (None, Some(us), _) => tile(f.mttr_repair, time(Some(us)), false),
-        (None, None, Some(us)) => tile(f.mttr_planned, time(Some(us)), false),
-        (None, None, None) => tile(f.mttr, time(None), false),
-    };
+    let means = [
+        (f.mttr_failover, by.failover_us),
+        (f.mttr_rerouting, by.rerouting_us),
+        (f.mttr_repair, by.repair_us),
+        (f.mttr_planned, by.planned_us),
+    ];
+    let (label, mean_us) = means.into_iter().find(|(_, us)| us.is_some()).unwrap_or((f.mttr, None));
+    let mean = tile(label, time(mean_us), false);
     if !lab.player.world().config().shape().has_roles() {
         // A pool has no failovers and stores no data.
         let w = lab.lang.cluster_texts();

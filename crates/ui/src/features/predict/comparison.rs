@@ -9,7 +9,7 @@ use ha_lab_text::{duration, percent, series};
 use ha_lab_view::fixed;
 use yew::{Callback, Html, html};
 
-use super::{Predict, REPAIR_US};
+use super::Predict;
 use crate::core::{Effect, Lab, Tab};
 use crate::widgets::button::on;
 use crate::widgets::icons::Icon;
@@ -100,19 +100,23 @@ pub fn tab(state: &Predict, lab: &Lab) -> Html {
     let prediction = &comparison.prediction;
     let steps = if prediction.failover.is_empty() { &prediction.again } else { &prediction.failover };
     let heading = if prediction.failover.is_empty() { p.parts_again } else { p.parts };
+    let scenario = lab.player.scenario();
+    let (overload, notes) = (series::overload_warning(lab.lang, scenario), series::notes(lab.lang, scenario));
     html! {
         <div class="p-tab" data-testid="theory">
+            if let Some(overload) = &overload { <p class="p-said" data-testid="overload">{ terms(lab, overload) }</p> }
             { table(lab, &comparison) }
             { interval_chart(lab, &comparison) }
             <p class="p-said" data-testid="conclusion">
                 { terms(lab, &conclusion(lab.lang, comparison.verdict, comparison.observed.outages, comparison.reason())) }
             </p>
             if prediction.by_hand {
-                <p class="fine">{ terms(lab, &reckoned(lab.lang, state.interval.every_us, REPAIR_US)) }</p>
+                <p class="fine">{ terms(lab, &reckoned(lab.lang, prediction.rates.mttf_us as Micros, prediction.rates.mttr_us as Micros)) }</p>
             }
             <h3>{ p.model }</h3>
             <p>{ terms(lab, &series::model(lab.lang, &prediction.model, lab.player.scenario())) }</p>
-            if lab.player.scenario().is_service() { { components(lab, prediction) } }
+            if prediction.series.len() > 1 { { components(lab, prediction) } }
+            { for notes.iter().filter(|note| Some(*note) != overload.as_ref()).map(|note| html! { <p class="fine">{ terms(lab, note) }</p> }) }
             if !steps.is_empty() {
                 <h3>{ heading }</h3>
                 { phase_breakdown(lab, steps) }
@@ -123,24 +127,21 @@ pub fn tab(state: &Predict, lab: &Lab) -> Html {
     }
 }
 
-/// Renders the availability of each of a service's components, and what the formulas leave out.
+/// Renders the availability of each component in series.
 fn components(lab: &Lab, prediction: &Prediction) -> Html {
     let (p, scenario) = (lab.lang.predict(), lab.player.scenario());
     html! {
-        <>
-            <table data-testid="predict-series">
-                <thead><tr><th scope="col">{ p.in_series }</th><th scope="col">{ p.availability }</th></tr></thead>
-                <tbody>
-                    { for prediction.series.iter().map(|one| html! {
-                        <tr>
-                            <th scope="row">{ series::name_in(lab.lang, one.part, scenario) }</th>
-                            <td>{ share(lab, one.share.down) }</td>
-                        </tr>
-                    }) }
-                </tbody>
-            </table>
-            { for series::notes(lab.lang, scenario).iter().map(|note| html! { <p class="fine">{ terms(lab, note) }</p> }) }
-        </>
+        <table data-testid="predict-series">
+            <thead><tr><th scope="col">{ p.in_series }</th><th scope="col">{ p.availability }</th></tr></thead>
+            <tbody>
+                { for prediction.series.iter().map(|one| html! {
+                    <tr>
+                        <th scope="row">{ series::name_in(lab.lang, one.part, scenario) }</th>
+                        <td>{ share(lab, one.share.down) }</td>
+                    </tr>
+                }) }
+            </tbody>
+        </table>
     }
 }
 

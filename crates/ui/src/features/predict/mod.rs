@@ -6,8 +6,7 @@ mod projection;
 use std::cell::OnceCell;
 use std::rc::Rc;
 
-use ha_lab_sim::Micros;
-use ha_lab_study::predict::{Prediction, Rates};
+use ha_lab_study::predict::Prediction;
 use ha_lab_view::OutageInterval;
 use yew::{Html, html};
 
@@ -15,17 +14,14 @@ use crate::browser::Storage;
 use crate::core::{Effect, Event, Feature, Lab, Link, Slot, Slots, Tab};
 use crate::widgets::added_nodes::note;
 
-/// The assumed repair time for scenarios without random failures.
-const REPAIR_US: Micros = 600_000_000;
-
 /// The storage key of the interval between outages.
 const INTERVAL: &str = "once";
 
 #[derive(Default)]
 pub struct Predict {
-    /// How often an outage is assumed to happen.
+    /// How often the outage in the breakdown is assumed to happen.
     interval: OutageInterval,
-    /// The prediction for the current scenario and interval. It is cached, because the panel renders ten times a second.
+    /// The prediction for the current scenario. It is cached, because the panel renders ten times a second.
     prediction: OnceCell<Rc<Prediction>>,
 }
 
@@ -50,7 +46,6 @@ impl Feature for Predict {
             Msg::Interval(text) => self.interval.typed(text),
             Msg::Unit(index) => self.interval.measured_in(index),
         }
-        self.prediction.take();
         self.interval.kept().map(|text| Effect::Store(INTERVAL, text)).into_iter().collect()
     }
 
@@ -78,7 +73,6 @@ impl Feature for Predict {
 
 impl Predict {
     fn prediction(&self, lab: &Lab) -> Rc<Prediction> {
-        let assumed = Rates { mttf_us: self.interval.every_us as f64, mttr_us: REPAIR_US as f64 };
-        Rc::clone(self.prediction.get_or_init(|| Rc::new(Prediction::of(lab.player.scenario(), assumed))))
+        Rc::clone(self.prediction.get_or_init(|| Rc::new(Prediction::usual(lab.player.scenario()))))
     }
 }

@@ -3,7 +3,9 @@
 use ha_lab_engine::scenario::{Scenario, Text};
 use ha_lab_sim::Micros;
 use ha_lab_study::failover::{FIRST_SEED, Measurement, runs, victim};
-use ha_lab_study::projection::{ReliabilityAssumptions, Shape, dependencies, replay, shape, system_model_of};
+use ha_lab_study::projection::{
+    ReliabilityAssumptions, Shape, dependencies, replay, shape, system_model_of, voting_witness,
+};
 use ha_lab_study::{MergedResults, Task};
 use ha_lab_text::{Lang, SystemRoles, years as i18n};
 use ha_lab_typed as typed;
@@ -53,7 +55,9 @@ impl Study {
         let hours = |us: Micros| (us as f64 / HOUR_US).to_string();
         Self {
             needed: defaults.needed,
-            has_dependencies: scenario.is_service() || !dependencies(&scenario, &defaults).is_empty(),
+            has_dependencies: scenario.is_service()
+                || voting_witness(&scenario, &defaults).is_some()
+                || !dependencies(&scenario, &defaults).is_empty(),
             all_fail: defaults.all_fail,
             common_cause: "0".to_owned(),
             shape: shape(&scenario),

@@ -53,10 +53,10 @@ impl Table<'_> {
         let worst = row.worst();
         let [failure, result, downtime, failed, lost] =
             cells(lab.lang, row, &self.search.scenario, self.names).map(|cell| self.reword(lab, &cell));
-        let loses_data = worst.split_brain || worst.lost_writes > 0;
+        let loses_data = worst.master_split_brain || worst.lost_writes > 0;
         let is_opened = self.opened == Some(&worst.fault);
         let class = class_list(&[
-            ("harmless", worst.outcome == Outcome::Unaffected && !loses_data),
+            ("harmless", worst.outcome == Outcome::Unaffected && !loses_data && !worst.split_brain),
             ("loses", loses_data),
             ("opened", is_opened),
         ]);

@@ -63,6 +63,7 @@ impl Args {
             json!({ "description": replay.title.en, "worst": row.worst(), "link": weak_spots::link(replay, self.page()) })
         };
         json!({
+            "verdict": weak_spots::verdict_name(&review.rows),
             "findings": review.findings.iter().map(|finding| self.finding(finding)).collect::<Vec<_>>(),
             "failures": review.rows.iter().map(failure).collect::<Vec<_>>(),
         })
