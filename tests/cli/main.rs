@@ -6,6 +6,7 @@ mod arguments;
 mod clips;
 mod commands;
 mod evaluate;
+mod events;
 mod faults;
 mod figures;
 mod homework;

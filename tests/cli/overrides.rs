@@ -200,6 +200,39 @@ fn set_takes_units() {
 }
 
 #[test]
+fn set_reads_keys_and_units_as_yaml_does() {
+    const BASE: &str = "database: {product: patroni, nodes: 3}\nevents: [10s: load 2x]\n";
+    let read = |text: &str, sets: &[&str]| {
+        prints(&[&["show", "--json", &super::file("set-as-yaml.yaml", text)], sets].concat())
+    };
+    let with = |line: &str| format!("{BASE}{line}");
+    for (assignment, yaml) in [
+        ("faults.scheduled[0].do.load.permille=5X", BASE.replace("2x", "5X")),
+        ("faults.scheduled[0].do.load.permille=５ｘ", BASE.replace("2x", "5x")),
+        ("faults.scheduled[0].do.load.permille=5倍", BASE.replace("2x", "5x")),
+        ("faults.scheduled[0].at=12s", BASE.replace("10s", "12s")),
+        ("faults.scheduled[0].do=kill postgres on B", BASE.replace("load 2x", "database_crash B")),
+        ("events=[10s: kill etcd]", BASE.replace("load 2x", "kill etcd")),
+        // In JSON, the leader is the manager's.
+        (r#"faults.scheduled[0].do={"stop": {"on": "leader"}}"#, BASE.replace("load 2x", "stop etcd leader")),
+        ("clients.timeout=500ms", with("clients: {timeout: 500ms}")),
+        ("clients={retries: 3, read: 5%}", with("clients: {attempts: 4, read: 5%}")),
+        ("clients.canary_us=off", with("clients: {canary: off}")),
+        ("until=30s", with("until: 30s")),
+        ("router=dns", with("router: dns")),
+        ("title=A: b # c", with("title: 'A: b # c'")),
+        ("names.P1=haproxy-1", with("names: {P1: haproxy-1}")),
+        ("database.ttl=40", BASE.replace("3}", "3, ttl: 40}")),
+        ("database.nodes=4", BASE.replace('3', "4")),
+    ] {
+        assert_eq!(read(BASE, &["--set", assignment]), read(&yaml, &[]), "{assignment}");
+    }
+    assert!(refuses(&["run", "crash", "--set", "clients.timeout=500"]).contains("500 needs a unit"));
+    let compared = json(&["compare", "crash", "--runs", "1", "--set", "until=20s"]);
+    assert_eq!(compared["until_us"], 20_000_000);
+}
+
+#[test]
 fn a_second_set_keeps_the_first() {
     let sets = ["--set", "system.pool.nodes=5", "--set", "system.pool.balancer.panic_permille=50%"];
     let pool = scenario(&[&[&*file("empty", &json!({"version": 1}))], &sets[..]].concat());

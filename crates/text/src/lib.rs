@@ -134,6 +134,7 @@ mod topic;
 mod transition;
 mod tree;
 mod vocabulary;
+mod warning;
 pub mod why;
 pub mod years;
 
@@ -181,6 +182,8 @@ pub use summary::{AffectedClients, Data, RunSummary, Service, summary};
 pub use texts::{ClusterTexts, Texts};
 pub use topic::topic;
 pub use transition::Trigger;
+#[doc(hidden)]
+pub use warning::{warning, warning_with_line};
 pub use years::YearsTexts;
 
 /// A language of the page.

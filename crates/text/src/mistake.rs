@@ -1,6 +1,6 @@
 //! The mistakes in a scenario's text. Each message says what is wrong and how to correct it.
 
-use ha_lab_engine::scenario::{Mistake, MistakeKind, Noun, Problem, ReadError, Wanted};
+use ha_lab_engine::scenario::{Mistake, MistakeKind, Noun, Problem, ReadError, Unsupported, Wanted};
 use ha_lab_typed::yaml::ErrorKind;
 
 use super::embed::did_you_mean;
@@ -107,11 +107,11 @@ pub fn mistake(lang: Lang, kind: &MistakeKind) -> String {
             "“{verb}” can't be undone, so it has no duration. Remove “for” and its time.",
             "“{verb}”无法撤销，因此没有持续时间。请删除“for”及其后的时间。"
         ),
-        MistakeKind::DurationOfRole(name) => say!(
+        MistakeKind::DurationOfRole(example) => say!(
             lang,
-            "A role can move to another machine before the fault ends. With “for”, name the machine, such as {name}. Or end the \
-             fault in an event of its own, such as “restart old primary”.",
-            "故障结束之前，角色可能已经转移到别的机器。使用“for”时请写机器名，例如 {name}；或者另写一个事件来恢复，例如“restart old primary”。"
+            "A role can move to another machine before the fault ends. With “for”, name the machine, as in “{example}”. Or end \
+             the fault in an event of its own.",
+            "故障结束之前，角色可能已经转移到别的机器。使用“for”时请写机器名，例如“{example}”；或者另写一个事件来恢复。"
         ),
         MistakeKind::DurationWithoutTime => say!(
             lang,
@@ -120,6 +120,60 @@ pub fn mistake(lang: Lang, kind: &MistakeKind) -> String {
         ),
         MistakeKind::Setting(error) => setting_error(lang, error),
         MistakeKind::Invalid(problem) => invalid(lang, problem),
+        MistakeKind::Unsupported(reason) => unsupported(lang, reason),
+    }
+}
+
+fn unsupported(lang: Lang, reason: &Unsupported) -> String {
+    match reason {
+        Unsupported::Program { program, machine } => say!(
+            lang,
+            "The lab doesn't model “{program}” as a program of its own on {machine}.",
+            "本实验室没有把“{program}”模拟为 {machine} 上的独立进程。"
+        ),
+        Unsupported::AgentCrash => say!(
+            lang,
+            "The lab doesn't model Patroni dying while PostgreSQL keeps running. “stop patroni on” shuts it down gracefully.",
+            "本实验室没有模拟 Patroni 崩溃而 PostgreSQL 继续运行的情况。“stop patroni on”表示正常关闭。"
+        ),
+        Unsupported::StopUnderAgent => say!(
+            lang,
+            "The lab doesn't model stopping the database gracefully while Patroni keeps running.",
+            "本实验室没有模拟 Patroni 继续运行时正常关闭数据库的情况。"
+        ),
+        Unsupported::KafkaWithZookeeper => say!(
+            lang,
+            "The lab doesn't model Kafka with ZooKeeper. It uses KRaft: write “controller1” for one controller, or “controllers” \
+             for the whole quorum.",
+            "本实验室没有模拟基于 ZooKeeper 的 Kafka，而是使用 KRaft。单个控制器写“controller1”，全部控制器写“controllers”。"
+        ),
+        Unsupported::SyncStandby => say!(
+            lang,
+            "No standby is synchronous in this scenario. Write “standby”, or turn on synchronous replication.",
+            "该场景中没有同步备节点。请写“standby”，或开启同步复制。"
+        ),
+        Unsupported::NoJitter => say!(
+            lang,
+            "The lab doesn't model a backoff without jitter. With “full_jitter: false”, it adds up to half the backoff.",
+            "本实验室没有模拟不带抖动的退避。“full_jitter: false”表示最多再加上退避时间的一半。"
+        ),
+        Unsupported::Unplug(rest) => say!(
+            lang,
+            "“unplug” could mean either cable. Write “isolate {rest}” for the network, or “power off {rest}” for the power.",
+            "“unplug”可能指网线，也可能指电源。断网请写“isolate {rest}”，断电请写“power off {rest}”。"
+        ),
+        Unsupported::ReconnectOne => say!(
+            lang,
+            "“reconnect” needs both ends of a link. To end an isolation, write “heal”, which restores every link.",
+            "“reconnect”需要写出链路的两端。要结束隔离，请写“heal”，它会恢复所有链路。"
+        ),
+        Unsupported::SyncTime { usual, most } => say!(
+            lang,
+            "A disk sync usually takes {usual} here, and “slow_disk” can stretch it to at most {most}. For more, raise the usual \
+             time with a line such as “machines: {{sync: 10ms}}”.",
+            "该场景中一次刷盘通常需要 {usual}，“slow_disk”最多只能把它延长到 {most}。如需更长，请调高通常的耗时，\
+             例如加一行“machines: {{sync: 10ms}}”。"
+        ),
     }
 }
 

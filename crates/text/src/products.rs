@@ -101,6 +101,15 @@ pub fn adjusted(lang: Lang, name: &str, value: &str) -> String {
 
 /// Returns the message for a rejected setting. It names the setting, and says how to fix it.
 pub fn setting_error(lang: Lang, error: &SettingError) -> String {
+    let problem = setting_problem(lang, error);
+    match &error.hint {
+        Some(hint) if lang == Lang::En => format!("{problem} {}", hint.en),
+        Some(hint) => problem + &hint.zh,
+        None => problem,
+    }
+}
+
+fn setting_problem(lang: Lang, error: &SettingError) -> String {
     let SettingError { product, name, found, .. } = error;
     match &error.problem {
         SettingProblem::Unknown { closest: Some(closest), .. } => say!(

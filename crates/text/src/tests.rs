@@ -10,6 +10,7 @@ mod forecast;
 mod guide;
 mod log;
 mod mistake;
+mod ordinary_lines;
 mod predict;
 mod problem;
 mod registry;

@@ -16,6 +16,12 @@
 //! assert_eq!(readings, ["1500", "1.5"]);
 //! ```
 
+mod stored;
+
+pub use stored::{AmountError, Bare, Stored};
+
+use crate::half_width;
+
 /// Maximum input length, in characters.
 const MAX_CHARS: usize = 64;
 /// Maximum significant digits.
@@ -191,8 +197,7 @@ pub fn read(text: &str, quantity: Quantity) -> Result<Decimal, NumberError> {
 
 /// Normalises look-alike characters: full-width forms, spaces, apostrophes, minus signs and the Chinese full stop.
 fn normalize(ch: char) -> char {
-    match ch {
-        '\u{ff01}'..='\u{ff5e}' => char::from_u32(ch as u32 - 0xfee0).unwrap_or(ch),
+    match half_width(ch) {
         '。' => '.',
         '’' | '‘' | 'ʼ' | '_' => '\'',
         '−' | '–' => '-',

@@ -73,11 +73,7 @@ fn is_host(host: &str) -> bool {
 
 /// Undoes what a Chinese input method does to the characters of a URL.
 fn to_half_width(letter: char) -> char {
-    match letter {
-        '。' => '.',
-        '！'..='～' => char::from_u32(u32::from(letter) - 0xFEE0).unwrap_or(letter),
-        _ => letter,
-    }
+    if letter == '。' { '.' } else { ha_lab_typed::half_width(letter) }
 }
 
 #[cfg(test)]

@@ -146,7 +146,13 @@ pub enum Source {
 }
 
 impl Source {
+    /// Reads the input, and prints the warnings about a scenario's lines on standard error.
     pub fn read(location: &str) -> Result<Self, Error> {
+        Self::read_at(location, None)
+    }
+
+    /// Like [`Self::read`], but `origin` may give the file and the line where the text starts.
+    pub fn read_at(location: &str, origin: Option<(&str, usize)>) -> Result<Self, Error> {
         if Path::new(location).extension().is_some_and(|extension| extension == "md") {
             return Ok(Self::Markdown(location.to_owned()));
         }
@@ -157,6 +163,13 @@ impl Source {
         };
         let is_document = is_link(text.trim()) && !text.trim().contains('\n');
         let text = if is_document { text } else { configuration::as_scenario(text, &name)? };
+        if scenario::is_yaml(&text) {
+            let (file, first) = origin.unwrap_or((&name, 1));
+            for found in scenario::read_with_warnings(&text).map(|(_, warnings)| warnings).unwrap_or_default() {
+                let (line, message) = (first + found.line - 1, i18n::warning(lang(), &found.kind));
+                eprintln!("{file}:{line}: {}", tr!("warning: {message}", "警告：{message}"));
+            }
+        }
         Ok(Self::Text { text, name })
     }
 

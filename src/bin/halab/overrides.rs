@@ -3,10 +3,10 @@
 //! The order is always the same: the file, the preset, each `--set` of a field, and then those of a product's
 //! settings. Only the result is validated, except that a YAML file must be valid by itself.
 
-use ha_lab_engine::scenario::timings::{Timing, set, timings};
-use ha_lab_engine::scenario::{self, Change, MAX_BYTES, ReadError, Scenario, VERSION};
-use ha_lab_text::{Lang, calculator, mistake};
-use ha_lab_typed::{self as typed, NumberError, Quantity};
+use ha_lab_engine::scenario::timings::{Timing, timings};
+use ha_lab_engine::scenario::{self, Change, MAX_BYTES, Scenario, SetError, VERSION};
+use ha_lab_text::{calculator, mistake, warning};
+use ha_lab_typed::{AmountError, NumberError, Stored};
 use serde_json::Value as Json;
 
 use crate::document::Kind;
@@ -25,25 +25,23 @@ pub struct Overrides {
     /// preset doesn't model
     #[arg(long = "timings", value_name = "SYSTEM", value_parser = presets(), help_heading = HEADING)]
     pub preset: Option<&'static Timing>,
-    /// Set a field, after --timings. Repeat it for more fields. Numbers take units: `--set clients.timeout_us=500ms`,
-    /// `--set network.loss_ppm=5%`. With --timings, or if the scenario has a product, you can also use the product's own
-    /// names: `--set ttl=20s` (see 'halab list PRODUCT'). A service's keys work as in YAML: `--set app.nodes=5`,
-    /// `--set load=200/s`
+    /// Set a field, after --timings. Repeat it for more fields. Keys and units work as in YAML, with dots for the
+    /// indentation: `--set clients.timeout=500ms`, `--set network.loss=5%`, `--set app.nodes=5`, `--set load=200/s`. With
+    /// --timings, or if the scenario has a product, you can also use the product's own names: `--set ttl=20s` (see
+    /// 'halab list PRODUCT')
     #[arg(long = "set", value_name = "FIELD=VALUE", value_parser = parse_assignment, help_heading = HEADING)]
-    pub fields: Vec<(String, Json)>,
+    pub fields: Vec<(String, String)>,
 }
 
 fn presets() -> ProductParser<&'static Timing> {
     ProductParser(timings().iter().map(|timing| (timing.name.as_str(), timing)).collect())
 }
 
-/// Parses `FIELD=VALUE` and converts units. A value that isn't JSON is a string.
-fn parse_assignment(text: &str) -> Result<(String, Json), String> {
+/// Splits `FIELD=VALUE`.
+fn parse_assignment(text: &str) -> Result<(String, String), String> {
     let parts = text.split_once('=').filter(|(path, _)| !path.is_empty());
     let (path, value) = parts.ok_or("expected FIELD=VALUE, such as network.loss_ppm=100")?;
-    let (path, mut value) = (path.trim(), serde_json::from_str(value).unwrap_or_else(|_| value.trim().into()));
-    convert_units(path, &mut value)?;
-    Ok((path.to_owned(), value))
+    Ok((path.trim().to_owned(), value.to_owned()))
 }
 
 impl Overrides {
@@ -53,7 +51,7 @@ impl Overrides {
 
     /// Whether `--set` names this field.
     pub fn sets(&self, path: &str) -> bool {
-        self.fields.iter().any(|(set, _)| set == path)
+        self.fields.iter().any(|(keys, _)| scenario::field_path(keys).is_some_and(|set| set.to_string() == path))
     }
 
     /// Parses a scenario with the overrides applied. `name` is for error messages.
@@ -73,13 +71,17 @@ impl Overrides {
         };
         let has_product = self.preset.is_some() || written.get("product").is_some() || self.sets("product");
         let (mut with_fields, mut settings) = (with_preset.clone(), Vec::new());
-        for assignment @ (path, value) in &self.fields {
-            let document = with_defaults(&with_fields);
-            match scenario::set_service_key(&document, path, &as_typed(value)) {
-                Some(changed) => with_fields = changed.map_err(|error| mistake_in(path, &error))?,
-                None if product_settings::is_setting(path, has_product) => settings.push(assignment),
-                None => with_fields = set(&document, path, value.clone()),
+        for (keys, value) in &self.fields {
+            if let Some(name) = product_settings::name_in(keys, &with_fields, self.preset, has_product) {
+                settings.push((name, scenario::unquoted(value)));
+                continue;
             }
+            let (changed, warnings) = scenario::set_key(&with_defaults(&with_fields), keys, value)
+                .map_err(|error| set_error(keys, &error))?;
+            for found in warnings {
+                eprintln!("halab: {}", about_set(keys, &warning(lang(), &found.kind)));
+            }
+            with_fields = changed;
         }
         let result = if settings.is_empty() {
             with_fields.clone()
@@ -111,14 +113,34 @@ impl Overrides {
     }
 }
 
-/// Returns the value of a `--set` as text.
-pub fn as_typed(value: &Json) -> String {
-    value.as_str().map_or_else(|| value.to_string(), str::to_owned)
+fn about_set(keys: &str, message: &str) -> String {
+    tr!("--set {keys}: {message}", "--set {keys}：{message}")
 }
 
-fn mistake_in(path: &str, error: &ReadError) -> Error {
-    let message = mistake(lang(), &error.mistakes[0].kind);
-    Error::Usage(tr!("--set {path}: {message}", "--set {path}：{message}"))
+fn set_error(keys: &str, error: &SetError) -> Error {
+    Error::Usage(match error {
+        SetError::Yaml(error) => about_set(keys, &mistake(lang(), &error.mistakes[0].kind)),
+        SetError::Amount { path, found, stored, error } => about_set(path, &amount_error(found, *stored, error)),
+    })
+}
+
+fn amount_error(found: &str, stored: Stored, error: &AmountError) -> String {
+    let examples = if stored == Stored::Microseconds {
+        pick("a time such as 500ms or 30s", "时间（如 500ms、30s）")
+    } else {
+        pick("a percentage such as 5% or a factor such as 2x", "百分比（如 5%）、倍数（如 2x）")
+    };
+    match error {
+        AmountError::Number(error @ NumberError::Ambiguous { .. }) => calculator::not_read(lang(), error),
+        AmountError::NotWhole => tr!(
+            "'{found}' is not a whole number in the field's own unit, or is too large.",
+            "“{found}”换算成该字段的单位后不是整数，或者数值过大。"
+        ),
+        _ => tr!(
+            "found '{found}'; expected {examples}, or a whole number in the field's own unit.",
+            "不能写“{found}”，应为{examples}或以该字段的单位计的整数。"
+        ),
+    }
 }
 
 /// Returns the document with all defaults written out, so that setting one option of a group keeps the others. A document
@@ -127,68 +149,5 @@ fn with_defaults(document: &Json) -> Json {
     match scenario::read_as::<Scenario>(&document.to_string(), MAX_BYTES) {
         Ok(scenario) if document["version"] == VERSION => scenario::to_value(&scenario),
         _ => document.clone(),
-    }
-}
-
-/// The unit of a field, which is the end of its name.
-#[derive(Clone, Copy)]
-enum Unit {
-    Microseconds,
-    /// A fraction with this many decimal places: 3 for per mille, 6 for ppm.
-    Parts(i32),
-}
-
-impl Unit {
-    const SUFFIXES: [(&str, Self); 5] = [
-        ("_us", Self::Microseconds),
-        ("_permille", Self::Parts(3)),
-        ("_milli", Self::Parts(3)),
-        ("_ppm", Self::Parts(6)),
-        ("_ppb", Self::Parts(9)),
-    ];
-
-    fn of(path: &str) -> Option<Self> {
-        // The items of a list have the list's unit, and some fields are named by their unit alone.
-        let name = format!("_{}", path.rsplit('.').next()?.split('[').next()?);
-        Self::SUFFIXES.into_iter().find(|(suffix, _)| name.ends_with(suffix)).map(|(_, unit)| unit)
-    }
-
-    /// Converts `500ms`, `5%` or `2x` to the field's unit. A number without a unit is in that unit already.
-    fn read(self, text: &str) -> Result<i64, String> {
-        let (wanted, places, examples) = match self {
-            Self::Microseconds => (Quantity::Time { unit_us: 1 }, 0, "a time such as 500ms or 30s"),
-            Self::Parts(places) => {
-                let examples = "a percentage such as 5% or a factor such as 2x";
-                if text.ends_with(['%', '％', '‰']) || text.ends_with("ppm") {
-                    (Quantity::Share, places, examples)
-                } else {
-                    (Quantity::Number, if text.ends_with(['x', '×']) { places } else { 0 }, examples)
-                }
-            }
-        };
-        let invalid = || format!("found '{text}'; expected {examples}, or a whole number in the field's own unit.");
-        let number = typed::read(text, wanted).map_err(|error| match error {
-            NumberError::Ambiguous { .. } => calculator::not_read(Lang::En, &error),
-            _ => invalid(),
-        })?;
-        let whole = number.shifted(places).whole().and_then(|whole| i64::try_from(whole).ok());
-        whole.ok_or_else(|| format!("'{text}' is not a whole number in the field's own unit, or is too large."))
-    }
-}
-
-/// Replaces every string in a field that has a unit by its number, also inside lists and objects.
-fn convert_units(path: &str, value: &mut Json) -> Result<(), String> {
-    match value {
-        Json::String(text) => {
-            if let Some(unit) = Unit::of(path) {
-                *value = unit.read(text).map_err(|message| format!("{path}: {message}"))?.into();
-            }
-            Ok(())
-        }
-        Json::Array(items) => items.iter_mut().try_for_each(|item| convert_units(path, item)),
-        Json::Object(fields) => {
-            fields.iter_mut().try_for_each(|(name, field)| convert_units(&format!("{path}.{name}"), field))
-        }
-        _ => Ok(()),
     }
 }

@@ -1,14 +1,13 @@
 //! `--set` with a product's own names, and the scenario's product under `--timings`.
 
+use ha_lab_engine::scenario::is_top_level_key;
 use ha_lab_engine::scenario::products::{Product, product, products, service_products};
 use ha_lab_engine::scenario::timings::Timing;
-use ha_lab_engine::scenario::{Scenario, to_value};
 use ha_lab_text::products as text;
 use serde_json::Value as Json;
 
 use crate::error::Error;
 use crate::language::{lang, pick, tr};
-use crate::overrides::as_typed;
 
 /// Returns the document with a preset applied. A product that it names is replaced, unless the preset covers only a part of the
 /// system. A document without one gets none, because its links and shards must stay as released.
@@ -20,13 +19,22 @@ pub fn with_preset(document: &Json, preset: &Timing) -> Json {
     changed
 }
 
-/// Whether the name in a `--set` is meant as a product's setting rather than as a scenario's field. With `has_product`, so is
-/// an unknown name that is not a path.
-pub fn is_setting(name: &str, has_product: bool) -> bool {
-    let all_fields = to_value(&Scenario::default());
-    let first = name.split(['.', '[']).next().unwrap_or_default();
-    let is_field = all_fields.get(first).is_some() || ["service", "ingress", "product", "words"].contains(&first);
-    !is_field && (has_product && first == name || products().iter().any(|product| has_setting(product, name)))
+/// Returns the product's setting that the key of a `--set` is meant as, or `None` for a scenario's own key. With `has_product`, an
+/// unknown name that is not a path is meant as a setting.
+pub fn name_in<'a>(keys: &'a str, document: &Json, preset: Option<&Timing>, has_product: bool) -> Option<&'a str> {
+    // In YAML, the settings are below these keys.
+    if let Some(name) = ["database.", "pool."].iter().find_map(|tier| keys.strip_prefix(tier)) {
+        let names = [preset.map(|preset| preset.name.as_str()), document["product"].as_str()];
+        return names
+            .into_iter()
+            .flatten()
+            .filter_map(product)
+            .any(|product| product.has_setting(name))
+            .then_some(name);
+    }
+    let first = keys.split(['.', '[']).next().unwrap_or_default();
+    let is_setting = has_product && first == keys || products().iter().any(|product| has_setting(product, keys));
+    (is_setting && !is_top_level_key(first)).then_some(keys)
 }
 
 fn has_setting(product: &Product, name: &str) -> bool {
@@ -34,7 +42,7 @@ fn has_setting(product: &Product, name: &str) -> bool {
 }
 
 /// Applies settings of the preset's product, the scenario's and its tiers', and reports those that were adjusted on standard error.
-pub fn apply(mut document: Json, preset: Option<&Timing>, settings: &[&(String, Json)]) -> Result<Json, Error> {
+pub fn apply(mut document: Json, preset: Option<&Timing>, settings: &[(&str, String)]) -> Result<Json, Error> {
     let names = [preset.map(|preset| preset.name.as_str()), document["product"].as_str()];
     // The load balancers come before the ingress, since both have a `weight`.
     let tiers: Vec<&Product> = service_products(&document).into_iter().rev().collect();
@@ -43,12 +51,11 @@ pub fn apply(mut document: Json, preset: Option<&Timing>, settings: &[&(String, 
     available.dedup_by_key(|product| &product.name);
     available.extend(tiers.iter().filter(|tier| !names.contains(&Some(tier.name.as_str()))));
     // The preset's product takes the names that it has. The last product takes the rest, and reports those that it lacks.
-    let Some(last) = available.last() else { return Err(no_product(&settings[0].0)) };
+    let Some(last) = available.last() else { return Err(no_product(settings[0].0)) };
     let owner = |name: &str| &available.iter().find(|product| product.has_setting(name)).unwrap_or(last).name;
     for product in &available {
         let own = settings.iter().filter(|(name, _)| *owner(name) == product.name);
-        let own: Vec<_> = own.map(|(name, value)| (name, as_typed(value))).collect();
-        let given: Vec<_> = own.iter().map(|(name, text)| (name.as_str(), text.as_str())).collect();
+        let given: Vec<_> = own.map(|(name, text)| (*name, text.as_str())).collect();
         let applied =
             product.apply(&document, &given).map_err(|error| Error::Usage(text::setting_error(lang(), &error)))?;
         for (name, value) in &applied.adjusted {

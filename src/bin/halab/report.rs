@@ -1,9 +1,10 @@
 //! The results of a single run, as JSON. [`text`] prints them for people.
 
+mod applied;
 pub mod text;
 mod tiers;
 
-use ha_lab_engine::scenario::{Objective, Run, Scenario};
+use ha_lab_engine::scenario::{AppliedAction, Objective, Run, Scenario};
 use ha_lab_sim::{MachineId, Micros, SimTime};
 use ha_lab_systems::measure::{
     Attainments, Cause, Failover, Incident, Metrics, MetricsRecorder, Phases, Reads, Remedy, Response, Share,
@@ -22,6 +23,7 @@ pub struct Report<'a> {
     pub name: &'a str,
     pub scenario: &'a Scenario,
     pub run: &'a Run,
+    pub applied: &'a [AppliedAction],
     pub names: &'a Names,
     pub seed: u64,
     pub until: SimTime,
@@ -145,6 +147,7 @@ impl Report<'_> {
                 "why": skipped.why.to_string(),
             })).collect::<Vec<_>>(),
         });
+        report["applied"] = self.applied_json();
         if self.run.shape().is_managed() {
             report["shards"] = json!(self.recorder.shards());
             report["any_down_us"] = json!(metrics.any_down_us);

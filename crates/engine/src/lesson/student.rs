@@ -1,5 +1,6 @@
 //! A student's name and number, normalized so that different ways of typing them compare equal.
 
+use ha_lab_typed::half_width;
 use serde::{Deserialize, Serialize};
 
 use super::limits;
@@ -47,14 +48,6 @@ fn is_visible(ch: char) -> bool {
     !(ch.is_whitespace()
         || ch.is_control()
         || matches!(ch, '\u{200b}' | '\u{200e}' | '\u{200f}' | '\u{202a}'..='\u{202e}' | '\u{2060}'..='\u{2069}' | '\u{feff}'))
-}
-
-/// Converts the full-width digits and letters of Chinese input methods to ASCII.
-fn half_width(ch: char) -> char {
-    match ch {
-        '！'..='～' => char::from_u32(u32::from(ch) - u32::from('！') + u32::from('!')).unwrap_or(ch),
-        _ => ch,
-    }
 }
 
 #[cfg(test)]

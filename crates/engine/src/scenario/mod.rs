@@ -68,6 +68,8 @@ pub(crate) use problem::MAX_PROBLEMS;
 pub use problem::{Actual, Expected, Mismatch, Rule};
 pub(crate) use ranges::MAX_SAFE_INTEGER;
 pub use ranges::{LENGTHS, Length, RANGES, Range, Table, range_of};
+#[doc(hidden)]
+pub use run::AppliedAction;
 pub use run::{Run, Skipped, trace_hash};
 pub use schedule::{Schedule, ScheduleEntry};
 pub use spelling::closest;
@@ -79,6 +81,11 @@ pub use write::{to_text, to_value};
 pub use yaml::{
     Mistake, MistakeKind, Noun, ReadError, Wanted, is_json, is_yaml, read, read_event, read_machine, set_service_key,
     to_yaml,
+};
+
+#[doc(hidden)]
+pub use yaml::{
+    SetError, Unsupported, Warning, WarningKind, field_path, is_top_level_key, read_with_warnings, set_key, unquoted,
 };
 
 pub use crate::compat::scenario::*;

@@ -1,5 +1,6 @@
 //! A run: a simulated world and its fault plan.
 
+mod applied;
 mod growth;
 mod memory;
 mod supervision;
@@ -14,6 +15,7 @@ use ha_lab_systems::ha::roles::{Roles, Watch};
 use ha_lab_systems::ha::shape::Decider;
 use ha_lab_systems::ha::{Ha, Layout, Node, Shape, timer_to_fire};
 
+pub use self::applied::AppliedAction;
 use self::supervision::Supervision;
 use super::action::{ANY, Action, Kind, Target, TargetsMut};
 use super::action_error::ActionError;

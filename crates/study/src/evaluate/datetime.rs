@@ -280,8 +280,7 @@ fn tokens(text: &str) -> Option<Vec<Token>> {
 
 /// Converts to lowercase, and maps full-width and variant characters to their common form.
 fn normalize(ch: char) -> char {
-    match ch {
-        '\u{ff01}'..='\u{ff5e}' => char::from_u32(ch as u32 - 0xfee0).unwrap_or(ch).to_ascii_lowercase(),
+    match ha_lab_typed::half_width(ch) {
         '−' | '–' => '-',
         '時' => '时',
         '點' => '点',

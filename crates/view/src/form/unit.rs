@@ -3,7 +3,7 @@
 use ha_lab_systems::ha::options;
 use ha_lab_text::calculator::not_read;
 use ha_lab_text::{Lang, Texts, number_between};
-use ha_lab_typed::{self as typed, NumberError, Quantity};
+use ha_lab_typed::{self as typed, AmountError, Bare, NumberError, Stored};
 use serde_json::{Value, json};
 
 /// The unit of a number field.
@@ -89,10 +89,7 @@ impl Unit {
 
     /// Parses typed text into a stored value. Invalid text is returned as a string, so that validation reports it.
     pub fn read(self, text: &str) -> Value {
-        let (quantity, decimals) = quantity(self);
-        // The stored value must be an integer: 1.5 ms is valid, but 1.5 standbys is not.
-        let number = typed::read(text, quantity).ok().and_then(|number| number.shifted(decimals).whole());
-        number.and_then(|number| i64::try_from(number).ok()).map_or_else(|| json!(text), |number| json!(number))
+        self.amount(text).map_or_else(|_| json!(text), |number| json!(number))
     }
 
     /// Returns how the text was interpreted, unless that is obvious from the text.
@@ -103,20 +100,21 @@ impl Unit {
 
     /// Explains why the text is not a number, if it is ambiguous, incomplete or has an invalid unit.
     pub fn not_read(self, text: &str, lang: Lang) -> Option<String> {
-        let error = typed::read(text, quantity(self).0).err()?;
+        let Err(AmountError::Number(error)) = self.amount(text) else { return None };
         (!matches!(error, NumberError::Empty | NumberError::NoNumber { .. })).then(|| not_read(lang, &error))
     }
-}
 
-/// Returns the quantity to parse, and the decimal shift that converts it to the stored unit.
-fn quantity(unit: Unit) -> (Quantity, i32) {
-    match unit {
-        Unit::Count => (Quantity::Count, 0),
-        Unit::Ms | Unit::Seconds => (Quantity::Time { unit_us: unit.scale() }, 0),
-        Unit::Ppm => (Quantity::Share, 6),
-        Unit::Availability => (Quantity::Availability, 6),
-        Unit::Permille => (Quantity::Share, 3),
-        Unit::Milli | Unit::Times => (Quantity::Number, 3),
-        Unit::Drift => (Quantity::Number, 6),
+    fn amount(self, text: &str) -> Result<i64, AmountError> {
+        let shown = Bare::Steps(self.scale());
+        let (stored, bare) = match self {
+            Self::Count => (Stored::Count, shown),
+            Self::Ms | Self::Seconds => (Stored::Microseconds, shown),
+            Self::Ppm => (Stored::Parts(6), Bare::Percent),
+            Self::Availability => (Stored::Parts(6), Bare::Availability),
+            Self::Permille => (Stored::Parts(3), Bare::Percent),
+            Self::Milli | Self::Times => (Stored::Parts(3), shown),
+            Self::Drift => (Stored::Parts(9), shown),
+        };
+        stored.read(text, bare)
     }
 }

@@ -101,10 +101,7 @@ fn is_han(letter: char) -> bool {
 
 /// Converts text to lowercase half-width characters, and replaces everything but letters and digits with spaces.
 fn normalize(text: &str) -> String {
-    let narrow = text.chars().map(|letter| match letter {
-        '\u{ff01}'..='\u{ff5e}' => char::from_u32(letter as u32 - 0xfee0).unwrap_or(letter),
-        _ => letter,
-    });
+    let narrow = text.chars().map(ha_lab_typed::half_width);
     narrow.flat_map(char::to_lowercase).map(|letter| if letter.is_alphanumeric() { letter } else { ' ' }).collect()
 }
 

@@ -6,7 +6,7 @@ mod patch;
 #[cfg(test)]
 mod tests;
 
-use ha_lab_engine::scenario::{ReadError, Scenario, Text, parse, preset, read, to_yaml};
+use ha_lab_engine::scenario::{ReadError, Scenario, Text, Warning, parse, preset, read, read_with_warnings, to_yaml};
 use ha_lab_engine::snapshot::base_preset;
 
 /// A scenario that shows the most common forms.
@@ -36,6 +36,8 @@ pub struct ScenarioText {
     typed: Option<String>,
     /// Whether the lab has changed since the text was last applied.
     is_outdated: bool,
+    /// The lines that had a second meaning when the text was last applied.
+    warnings: Vec<Warning>,
 }
 
 #[derive(Clone, Debug, Default)]
@@ -78,6 +80,12 @@ impl ScenarioText {
         }
     }
 
+    /// Returns the lines that have a second meaning, unless the text has mistakes.
+    #[doc(hidden)]
+    pub fn warnings(&self) -> &[Warning] {
+        if self.error().is_some() { &[] } else { &self.warnings }
+    }
+
     /// Whether the text is what the lab runs.
     pub fn is_applied(&self) -> bool {
         matches!(self.state, State::Applied)
@@ -113,7 +121,9 @@ impl ScenarioText {
         if !matches!(self.state, State::Typing(_)) {
             return None;
         }
-        let scenario = read(&self.text).map_err(|error| self.state = State::Invalid(error)).ok()?;
+        let (scenario, warnings) =
+            read_with_warnings(&self.text).map_err(|error| self.state = State::Invalid(error)).ok()?;
+        self.warnings = warnings;
         (self.state, self.is_outdated, self.scenario) = (State::Applied, false, Some(described(&scenario)));
         (self.scenario != Some(described(running))).then_some(scenario)
     }
@@ -135,6 +145,7 @@ impl ScenarioText {
                     (None, Some(old)) => patch::update(&self.text, &old, &new),
                     (None, None) => to_yaml(&new),
                 };
+                self.warnings = read_with_warnings(&self.text).map(|(_, warnings)| warnings).unwrap_or_default();
             }
         }
         self.scenario = Some(new);

@@ -103,3 +103,17 @@ fn a_typed_change_is_replayed_from_just_before_it_takes_effect() {
     assert_eq!(resumes_at_s("events: [5s: freeze C, 8s: kill B]"), 7);
     assert_eq!(resumes_at_s("router: vip\nevents: [5s: freeze C]"), 4);
 }
+
+#[test]
+fn a_warning_lasts_as_long_as_its_line() {
+    let lines = |editor: &ScenarioText| editor.warnings().iter().map(|warning| warning.line).collect::<Vec<_>>();
+    let (mut editor, running) = applied();
+    editor.type_in("database: kafka\nevents:\n  - 15s: kill leader\n");
+    let kafka = editor.apply(&running).unwrap();
+    editor.follow(&kafka);
+    assert_eq!(lines(&editor), [3]);
+    editor.follow(&Scenario { seed: 9, ..kafka });
+    assert_eq!(lines(&editor), [4], "the seed's line comes before it:\n{}", editor.text());
+    editor.follow(&read("database: kafka").unwrap());
+    assert!(editor.warnings().is_empty());
+}

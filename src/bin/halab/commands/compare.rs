@@ -16,7 +16,7 @@ use crate::document::{Loaded, Source};
 use crate::error::Error;
 use crate::language::{lang, pick, tr};
 use crate::output::{left, right, widest, write_json, write_reworded};
-use crate::overrides::{Overrides, as_typed};
+use crate::overrides::Overrides;
 use crate::{progress, values};
 
 const AFTER_HELP: &str = "--set changes only B, and --timings applies to both. With one scenario and no --set, A runs as written and B \
@@ -61,7 +61,9 @@ fn load_both(args: &Args) -> Result<[Loaded; 2], Error> {
         let loaded = source.load(overrides)?;
         let mut name = vec![loaded.name];
         name.extend(overrides.preset.map(|preset| format!("--timings {}", preset.name)));
-        name.extend(overrides.fields.iter().map(|(path, value)| format!("{path}={}", as_typed(value))));
+        name.extend(
+            overrides.fields.iter().map(|(path, value)| format!("{path}={}", ha_lab_engine::scenario::unquoted(value))),
+        );
         Ok::<_, Error>(Loaded { name: name.join(" "), ..loaded })
     };
     Ok([load(&first, &overrides_a)?, load(second.as_ref().unwrap_or(&first), &args.overrides)?])

@@ -5,8 +5,8 @@ use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
-use ha_lab_engine::scenario::{Action, Run};
-use ha_lab_sim::{Event, Micros, SimTime, Sink, TraceHash};
+use ha_lab_engine::scenario::{Action, AppliedAction, Run};
+use ha_lab_sim::{Event, Micros, Origin, SimTime, Sink, TraceHash};
 use ha_lab_study::Progress;
 use ha_lab_study::predict::{Observed, Prediction};
 use ha_lab_systems::ha::Ha;
@@ -95,7 +95,8 @@ pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
     let mut sinks = Sinks { hash: TraceHash::new(seed), recorder, trace, events: 0 };
     run.start(&mut sinks);
     let label = i18n::length(lang(), until.us());
-    let reached = progress::track(&label, |progress| advance(&mut run, until, &session.actions, &mut sinks, progress));
+    let (reached, applied) =
+        progress::track(&label, |progress| advance(&mut run, until, &session.actions, &mut sinks, progress));
     let Sinks { hash, recorder, trace, events } = sinks;
     trace.map_or(Ok(()), trace::Writer::finish).map_err(|error| match &args.trace {
         Some(path) if !traces_to_stdout => Error::File(path.display().to_string(), error),
@@ -121,6 +122,7 @@ pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
         name: &name,
         scenario: &scenario,
         run: &run,
+        applied: &applied,
         names: &names,
         seed,
         until,
@@ -144,30 +146,31 @@ pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
 }
 
 /// Advances the run one second at a time and replays the manual actions. Returns the time reached, which is before `until` if the
-/// run was interrupted.
+/// run was interrupted, and the actions that were applied.
 fn advance(
     run: &mut Run,
     until: SimTime,
     actions: &[(SimTime, Action)],
     sinks: &mut Sinks,
     progress: &Progress,
-) -> SimTime {
+) -> (SimTime, Vec<AppliedAction>) {
     const STEP_US: Micros = 1_000_000;
     progress.expect(until.us());
-    let mut reached = SimTime::ZERO;
+    let (mut reached, mut applied) = (SimTime::ZERO, Vec::new());
     let mut actions = actions.iter().peekable();
     loop {
         while let Some((at, action)) = actions.next_if(|(at, _)| *at <= reached) {
-            run.run_until(*at, sinks);
+            run.run_and_list(*at, sinks, &mut applied);
+            let hit = run.would_hit(Origin::Hand, action);
             // As on the page, an action that isn't possible in this run is skipped.
-            let _ = run.act(action, sinks);
+            applied.extend(run.act(action, sinks).ok().and(hit));
         }
-        run.run_until(reached, sinks);
+        run.run_and_list(reached, sinks, &mut applied);
         progress.reach(reached.us());
         // For example, `head` has closed the pipe.
         let cannot_write = sinks.trace.as_ref().is_some_and(trace::Writer::has_failed);
         if reached >= until || progress.is_stopped() || cannot_write {
-            return reached;
+            return (reached, applied);
         }
         reached = until.min(reached.after(STEP_US));
     }

@@ -61,7 +61,8 @@ fn mistake_in(options: &[String]) -> Option<String> {
 }
 
 fn load(args: &Args) -> Result<Scenario, Error> {
-    let source = Source::read(&args.scenario)?;
+    let origin = args.origin.as_ref().map(|(file, line)| (file.as_str(), *line as usize));
+    let source = Source::read_at(&args.scenario, origin)?;
     // Unlike the other commands, this one reports the mistakes of JSON by line too.
     if let Some((text, name)) = source.scenario_text().filter(|_| args.overrides.is_empty()) {
         return scenario::read(text).map_err(|error| Error::Yaml { name: name.to_owned(), error });

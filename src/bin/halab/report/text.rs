@@ -83,6 +83,7 @@ impl Report<'_> {
         objective::print_run(&self.scenario.objective, self.attainments(), out)?;
         self.prediction.print(out)?;
         self.tiers().map_or(Ok(()), |tiers| tiers.print(out))?;
+        self.print_applied(out)?;
         self.print_incidents(out)?;
         self.print_lists(out)
     }

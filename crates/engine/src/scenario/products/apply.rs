@@ -4,9 +4,10 @@ use ha_lab_typed::NumberError;
 use ha_lab_typed::json::shorten;
 use serde_json::Value;
 
+use super::super::document::Text;
 use super::super::spelling::edit_distance;
 use super::values::{Values, mentions};
-use super::{Product, Setting, Unit, combined, fields, letters};
+use super::{Product, Setting, Unit, combined, fields, is_same_name, letters};
 
 /// A document with settings applied.
 #[derive(Clone, Debug, PartialEq)]
@@ -46,6 +47,8 @@ pub struct SettingError {
     pub found: String,
     /// Why it was rejected.
     pub problem: SettingProblem,
+    /// What to write instead, or what the lab does instead.
+    pub hint: Option<Text>,
 }
 
 /// Why a setting was rejected. The enum is exhaustive, so that a new variant doesn't compile until it has its text.
@@ -94,12 +97,16 @@ impl Product {
     pub fn apply(&self, document: &Value, given: &[(&str, &str)]) -> Result<Applied, Box<SettingError>> {
         let error = |index: usize, problem| {
             let (name, found) = given[index];
+            let has_hint =
+                matches!(problem, SettingProblem::NotModelled | SettingProblem::Invalid(_) | SettingProblem::Needs(_));
+            let hint = self.hints.iter().find(|(known, _)| has_hint && is_same_name(name, known));
             Box::new(SettingError {
                 index,
                 product: self.title.clone(),
                 name: shorten(name),
                 found: shorten(found),
                 problem,
+                hint: hint.map(|(_, hint)| hint.clone()),
             })
         };
         let before = Values::read(self, document);

@@ -66,6 +66,10 @@ pub(super) fn adjust(values: &mut Values<'_>, is_given: &dyn Fn(&str) -> bool) {
         adjust_patroni_timeouts(values, is_given);
         adjust_patroni_node_count(values);
     }
+    // With `acks = 1` there is no ISR here, so a request for unclean elections is already met.
+    if values.product.name == "kafka" && values.get("acks").is_some_and(|acks| acks == "1") {
+        values.set("unclean.leader.election.enable", Some(false.into()));
+    }
 }
 
 /// Fields by their path below a prefix.

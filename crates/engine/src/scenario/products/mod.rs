@@ -113,6 +113,9 @@ pub struct Product {
     pub not_modelled: Vec<String>,
     /// What the model leaves out, in prose.
     pub leaves_out: Text,
+    /// What to write instead, or what the lab does instead, for the settings that are often refused.
+    #[serde(default)]
+    hints: BTreeMap<String, Text>,
     /// Names for groups of machines, such as `dcs`.
     #[serde(default)]
     groups: BTreeMap<String, Class>,

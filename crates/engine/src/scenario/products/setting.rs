@@ -2,7 +2,9 @@
 //!
 //! A parsed value is JSON. Times are in microseconds, and fractions in parts per million.
 
-use ha_lab_typed::{self as typed, NumberError, Quantity};
+use std::collections::BTreeMap;
+
+use ha_lab_typed::{AmountError, Bare, NumberError, Stored};
 use serde::Deserialize;
 use serde_json::Value;
 
@@ -43,6 +45,9 @@ pub struct Setting {
     /// What the fields hold for each choice, or for `false` and `true`.
     #[serde(default)]
     stored: Vec<Value>,
+    /// Other spellings of choices, such as `-1` for `all`.
+    #[serde(default)]
+    synonyms: BTreeMap<String, String>,
     /// What the setting does in the simulation.
     pub help: Text,
     /// The source of the default.
@@ -146,6 +151,7 @@ impl Setting {
 
     fn parse(&self, text: &str) -> Result<Value, SettingProblem> {
         let invalid = || SettingProblem::Invalid(self.unit.clone());
+        let text = self.synonyms.get(text.trim()).map_or(text, String::as_str);
         match &self.unit {
             Unit::Flag => flag(text).map(Value::from).ok_or_else(invalid),
             // YAML users write `true` for a choice such as `on`.
@@ -180,17 +186,17 @@ impl Setting {
     fn number(&self, text: &str) -> Result<u64, SettingProblem> {
         let invalid = || SettingProblem::Invalid(self.unit.clone());
         let number = match (&self.unit, self.unit.time()) {
-            (_, Some((_, unit_us))) => typed::read(text, Quantity::Time { unit_us }).map(Some),
-            (Unit::Fraction, _) => typed::read(text, Quantity::Number).map(|number| Some(number.shifted(6))),
+            (_, Some((_, unit_us))) => Stored::Microseconds.read(text, Bare::Steps(unit_us)),
+            (Unit::Fraction, _) => Stored::Parts(6).read(text, Bare::Steps(1_000_000)),
             (Unit::Bytes, _) => {
                 let (digits, factor) = split_size(text);
-                typed::read(digits, Quantity::Count).map(|number| number.times(factor))
+                Stored::Count.read(digits, Bare::Steps(factor))
             }
-            _ => typed::read(text, Quantity::Count).map(Some),
+            _ => Stored::Count.read(text, Bare::Steps(1)),
         };
         match number {
-            Ok(number) => number.and_then(|number| u64::try_from(number.whole()?).ok()).ok_or_else(invalid),
-            Err(error @ NumberError::Ambiguous { .. }) => Err(SettingProblem::Ambiguous(error)),
+            Ok(number) => u64::try_from(number).map_err(|_| invalid()),
+            Err(AmountError::Number(error @ NumberError::Ambiguous { .. })) => Err(SettingProblem::Ambiguous(error)),
             Err(_) => Err(invalid()),
         }
     }

@@ -2,7 +2,7 @@
 
 use ha_lab_typed::Path;
 use ha_lab_typed::json::shorten;
-use ha_lab_typed::yaml::{Entry, Node};
+use ha_lab_typed::yaml::{Content, Entry, Node};
 use serde_json::{Value, json};
 
 use super::machines::Directory;
@@ -11,11 +11,12 @@ use super::schema::{Names, names_in, nested};
 use super::section::{INGRESSES, SERVICE_TIERS, places_of};
 use super::validation::Source;
 use super::values::{field_named, is_off, keys_of};
+use super::warning::{Warning, WarningKind};
 use super::{config_file, tier};
 use crate::scenario::timings::merge;
 use crate::scenario::{NameOf, Scenario, Target, Text, VERSION, parse, parse_lenient, preset, presets, to_value};
 
-/// The maximum number of mistakes reported at once.
+/// The maximum number of mistakes, or of warnings, reported at once.
 const MAX_MISTAKES: usize = 20;
 
 /// The keys that choose the system. They are compiled first, in this order.
@@ -56,6 +57,7 @@ pub(super) struct Compiler {
     pub(super) directory: Directory,
     pub(super) sources: Vec<Source>,
     mistakes: Vec<Mistake>,
+    pub(super) warnings: Vec<Warning>,
     /// The built-in scenario that the document starts from.
     pub(super) base: Option<Scenario>,
 }
@@ -79,15 +81,16 @@ impl Compiler {
         let mut compiler = Self::new(document.clone(), Some(base));
         let keys = compiler.keys(root)?;
         compiler.compile(&keys);
+        compiler.free_default_names();
         compiler.without_mistakes()
     }
 
-    fn new(document: Value, base: Option<Scenario>) -> Self {
+    pub(super) fn new(document: Value, base: Option<Scenario>) -> Self {
         let directory = Directory::of(&parse_lenient(&document));
-        Self { document, directory, sources: Vec::new(), mistakes: Vec::new(), base }
+        Self { document, directory, sources: Vec::new(), mistakes: Vec::new(), warnings: Vec::new(), base }
     }
 
-    fn without_mistakes(self) -> Result<Self, ReadError> {
+    pub(super) fn without_mistakes(self) -> Result<Self, ReadError> {
         if self.mistakes.is_empty() {
             return Ok(self);
         }
@@ -149,6 +152,7 @@ impl Compiler {
             "zones" => self.zones(entry),
             "latency" => self.latency(entry),
             "load" => self.load(entry),
+            "clients" if matches!(entry.value.content, Content::List(_)) => self.client_groups(entry),
             // In JSON it only selects the product's words, so here it would silently not select the product.
             "product" if keys.get("system").is_none() => {
                 self.check(entry.line, Err(MistakeKind::Misplaced(entry.key.clone())))
@@ -222,11 +226,12 @@ impl Compiler {
     fn names(&mut self, Entry { line, key, value, .. }: &Entry) -> Option<()> {
         let entries =
             self.check(*line, value.entries().ok_or_else(|| MistakeKind::node(key, value, Wanted::Keys("P1".into()))))?;
-        let directory = Directory::of(&self.scenario()).without_custom_names();
+        self.directory = Directory::of(&self.scenario()).without_custom_names();
         let mut names = Vec::new();
         for Entry { line, key, value, .. } in entries {
             let name = value.text().ok_or_else(|| MistakeKind::node(key, value, Wanted::Text));
-            let named = directory.one("names", key).and_then(|on| Ok((on, name?, *line)));
+            let named = self.directory.one("names", key).and_then(|on| Ok((on, name?, *line)));
+            self.warn_of_names(*line);
             names.extend(self.check(*line, named));
         }
         self.rename(key, &names);
@@ -277,6 +282,20 @@ impl Compiler {
     pub(super) fn report(&mut self, line: usize, kind: impl FnOnce() -> MistakeKind) {
         if !self.is_full() {
             self.mistakes.push(Mistake { line, kind: kind() });
+        }
+    }
+
+    pub(super) fn warn(&mut self, line: usize, kind: WarningKind) {
+        let warning = Warning { line, kind };
+        if self.warnings.len() < MAX_MISTAKES && !self.warnings.contains(&warning) {
+            self.warnings.insert(self.warnings.partition_point(|other| other.line <= line), warning);
+        }
+    }
+
+    /// Warns of the names with a second meaning that were just looked up for this line.
+    pub(super) fn warn_of_names(&mut self, line: usize) {
+        for kind in self.directory.take_warnings() {
+            self.warn(line, kind);
         }
     }
 

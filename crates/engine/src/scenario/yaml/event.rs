@@ -2,6 +2,8 @@
 //!
 //! The verb is an action's name, and the action's fields determine what follows it. A group of machines gives one action each.
 
+mod phrases;
+mod program;
 mod service;
 
 use ha_lab_systems::ha::action::ANY;
@@ -9,11 +11,12 @@ use ha_lab_typed::Path;
 use ha_lab_typed::json::{self, shorten};
 use serde_json::{Value, json};
 
+pub(super) use self::program::Programs;
 use super::machines::Directory;
 use super::mistake::{MistakeKind, Noun, Wanted};
 use super::schema::{Names, names_in};
 use super::units::{Unit, without_unit};
-use crate::scenario::{Action, Expected, Target, ranges, to_value};
+use crate::scenario::{Action, Expected, Target, edit_distance, ranges, to_value};
 
 /// A verb, its action, and a flag of the action that it sets.
 pub(super) type Verb = (&'static str, &'static str, Option<(&'static str, bool)>);
@@ -28,7 +31,7 @@ pub(super) const VERBS: [Verb; 6] = [
     ("hang", "gray", Some(("hang", true))),
 ];
 /// Other verbs that are understood.
-const SYNONYMS: [Verb; 11] = [
+const SYNONYMS: &[Verb] = &[
     ("fail", "machine_crash", None),
     ("restore", "restart", None),
     ("disconnect", "cut", None),
@@ -40,6 +43,21 @@ const SYNONYMS: [Verb; 11] = [
     ("wipe", "wipe_disk", None),
     ("rollback", "roll_back", None),
     (ISOLATE, "partition", None),
+    ("power_off", "power_loss", None),
+    ("poweroff", "power_loss", None),
+    ("power_on", "restart", None),
+    ("shutdown", "stop", None),
+    ("shut_down", "stop", None),
+    ("unfreeze", "thaw", None),
+    ("unpause", "thaw", None),
+    ("switch_over", "switchover", None),
+    // `phrases` checks the form of these.
+    ("failover", "switchover", None),
+    ("fail_over", "switchover", None),
+    ("stepdown", "switchover", None),
+    ("step_down", "switchover", None),
+    ("reboot", "stop", None),
+    ("unplug", "partition", None),
 ];
 const ISOLATE: &str = "isolate";
 
@@ -70,24 +88,31 @@ pub(super) fn action_path() -> Path {
     Path::of("faults.scheduled[0].do")
 }
 
+fn fields_of(verb: Verb) -> Names {
+    names_in(&action_path().key(verb.1))
+}
+
 /// Parses an event without its time.
 pub(super) fn parse(text: &str, directory: &Directory) -> Result<Event, MistakeKind> {
     let mut words = if text.len() <= MAX_BYTES { split(text) } else { Vec::new() };
     let verb = take_verb(&mut words).ok_or_else(|| unknown_verb(words.first().map_or(text, |word| &word.text)))?;
-    let mut line = Line { text, verb, fields: names_in(&action_path().key(verb.1)), words, directory };
+    let mut line = Line { text, verb, fields: fields_of(verb), words, roles: Vec::new(), directory };
     let duration = line.take_option("for", Unit::Microseconds)?;
+    line.take_signal();
+    line.take_program()?;
+    line.rephrase(duration.is_some())?;
     let actions = line.actions()?;
     let Some(duration) = duration else { return Ok(Event { actions, end: None }) };
     let duration = u64::try_from(duration).map_err(|_| line.usage())?;
     let undone = actions.iter().map(|action| action.undo().ok_or_else(|| MistakeKind::NoUndo(verb.0.to_owned())));
     let mut undone = undone.collect::<Result<Vec<Action>, _>>()?;
     if undone.iter_mut().any(|action| action.row(ANY, ANY).whom.targets().iter().any(|target| !target.is_place())) {
-        return Err(MistakeKind::DurationOfRole(directory.name(Target::Node(0))));
+        return Err(MistakeKind::DurationOfRole(line.without_roles()));
     }
     Ok(Event { actions, end: Some((duration, undone)) })
 }
 
-#[derive(Default)]
+#[derive(Clone, Default)]
 struct Word {
     text: String,
     is_quoted: bool,
@@ -133,7 +158,10 @@ fn join(words: &[Word]) -> String {
 }
 
 fn verbs() -> impl Iterator<Item = Verb> {
-    VERBS.into_iter().chain(names_in(&action_path()).iter().map(|name| (*name, *name, None))).chain(SYNONYMS)
+    VERBS
+        .into_iter()
+        .chain(names_in(&action_path()).iter().map(|name| (*name, *name, None)))
+        .chain(SYNONYMS.iter().copied())
 }
 
 /// Removes the verb, which may have spaces or hyphens for its underscores.
@@ -148,8 +176,15 @@ fn take_verb(words: &mut Vec<Word>) -> Option<Verb> {
 
 fn unknown_verb(found: &str) -> MistakeKind {
     const COMMON: [&str; 9] = ["kill", "stop", "restart", "freeze", "slow", "cut", "partition", "heal", "switchover"];
-    let all: Vec<&str> = verbs().map(|verb| verb.0).collect();
-    MistakeKind::unknown_among(Noun::Action, found, &all, &COMMON)
+    // Only a slip of the fingers is corrected. `failback` and `fill` are close to `fail` and `kill`, but mean less harm.
+    let typed = shorten(found).to_lowercase();
+    let is_slip = |verb: &&str| {
+        let distance = edit_distance(&typed, verb);
+        let is_swap = distance == 2 && verb.chars().all(|ch| typed.matches(ch).count() == verb.matches(ch).count());
+        typed.chars().next() == verb.chars().next() && (distance <= (verb.len() / 4).max(1) || is_swap)
+    };
+    let near: Vec<&str> = verbs().map(|verb| verb.0).filter(is_slip).collect();
+    MistakeKind::unknown_among(Noun::Action, found, &near, &COMMON)
 }
 
 /// What follows the verb.
@@ -160,6 +195,8 @@ struct Line<'a> {
     fields: Names,
     /// The words that haven't been read.
     words: Vec<Word>,
+    /// The roles that have been read, each as it was typed.
+    roles: Vec<(String, Target)>,
     directory: &'a Directory,
 }
 
@@ -187,7 +224,9 @@ impl Line<'_> {
         match amount {
             _ if all.is_empty() => return Err(self.usage()),
             Some(field) if !self.words.is_empty() => {
-                shared.push((field, Unit::of(field).read(self.verb.0, &join(&self.words))?.into()));
+                let text = join(&self.words);
+                let amount = self.sync_permille(&text).unwrap_or_else(|| Unit::of(field).read(self.verb.0, &text));
+                shared.push((field, amount?.into()));
             }
             None if self.words.is_empty() => {}
             _ => return Err(self.usage()),
@@ -259,7 +298,10 @@ impl Line<'_> {
                 (1..=longest).rev().find_map(|count| Some((count, self.directory.find(&join(&self.words[..count]))?)));
             let word = &self.words[0];
             if let Some((count, machines)) = found {
-                self.words.drain(..count);
+                let typed = join(&self.words.drain(..count).collect::<Vec<_>>());
+                let role = machines.first().filter(|target| !target.is_place()).map(|role| (typed, *role));
+                let role = role.filter(|role| !self.roles.contains(role));
+                self.roles.extend(role);
                 names.push(machines);
             } else if FILLERS.iter().any(|filler| word.is(filler)) {
                 self.words.remove(0);
@@ -273,6 +315,14 @@ impl Line<'_> {
             }
         }
         Ok(names)
+    }
+
+    /// Like [`Self::names`], but leaves the words on the line.
+    fn peek_names(&mut self) -> Result<Vec<Vec<Target>>, MistakeKind> {
+        let words = self.words.clone();
+        let names = self.names(false);
+        self.words = words;
+        names
     }
 
     fn groups(&mut self) -> Result<Vec<Vec<Target>>, MistakeKind> {

@@ -1,5 +1,8 @@
 //! The words for machines: custom names, default names, roles, groups and zones, in that order of precedence.
 
+use std::cell::RefCell;
+
+use ha_lab_sim::limits::MACHINES;
 use ha_lab_systems::ha::ingress::Ingress;
 use ha_lab_systems::ha::inspect::short_name;
 use ha_lab_systems::ha::limits::SEATS;
@@ -8,11 +11,19 @@ use ha_lab_systems::ha::service::Tier;
 use ha_lab_systems::ha::shape::Decider;
 use ha_lab_systems::ha::{Layout, Part};
 
-use super::mistake::{MistakeKind, Noun, Wanted};
+use super::event::Programs;
+use super::mistake::{MistakeKind, Noun, Unsupported, Wanted};
 use super::rate::Workload;
+use super::warning::WarningKind;
 use super::zone_names::ZoneNames;
 use crate::scenario::products::product;
-use crate::scenario::{Class, Manager, Scenario, Setup, Target, Term, Words, wiring};
+use crate::scenario::{Class, Manager, ReplicationMode, Scenario, Setup, Target, Term, Words, wiring};
+
+/// The words for a standby that confirms writes.
+const SYNC_STANDBYS: [&str; 5] =
+    ["sync standby", "sync replica", "synchronous standby", "synchronous replica", "同步备库"];
+/// The numbered names that messages list, besides the default names.
+const NUMBERED: [&str; 4] = ["lb-", "app-", "broker", "controller"];
 
 /// The names of one scenario's machines.
 pub(super) struct Directory {
@@ -28,7 +39,12 @@ pub(super) struct Directory {
     pub(super) zones: ZoneNames,
     /// The clients' usual requests, which an event's rate is relative to.
     pub(super) workload: Workload,
-    pub(super) has_keepalived: bool,
+    /// The usual time of a disk sync, which an event's time is relative to.
+    pub(super) sync_us: u64,
+    pub(super) programs: Programs,
+    is_kafka: bool,
+    /// The second meanings of the names that were found since [`Self::take_warnings`].
+    warnings: RefCell<Vec<WarningKind>>,
 }
 
 /// The machines of one kind.
@@ -76,13 +92,56 @@ impl Directory {
             groups: groups(scenario, &layout),
             zones: ZoneNames::of(scenario),
             workload: Workload::of(scenario),
-            has_keepalived: scenario.ingress.as_ref().and_then(Ingress::vrrp).is_some(),
+            sync_us: scenario.machines.sync_us,
+            programs: Programs::of(scenario, &layout),
+            is_kafka: is_kafka(scenario),
+            warnings: RefCell::default(),
         }
     }
 
     /// Returns the machines that a name stands for.
     pub(super) fn find(&self, name: &str) -> Option<Vec<Target>> {
-        if self.means_machines(name) { self.machines(name) } else { self.zones.machines(name) }
+        if !self.means_machines(name) {
+            return self.zones.machines(name);
+        }
+        let machines = self.machines(name)?;
+        if let Some(warning) = self.second_meaning(name, machines[0]) {
+            let mut warnings = self.warnings.borrow_mut();
+            if !warnings.contains(&warning) {
+                warnings.push(warning);
+            }
+        }
+        Some(machines)
+    }
+
+    /// Returns what else a name that was read as `target` could mean.
+    fn second_meaning(&self, name: &str, target: Target) -> Option<WarningKind> {
+        let word = normalized(name);
+        match target {
+            _ if self.custom_named(name).is_some() => None,
+            Target::Master if self.is_kafka && word == "leader" => Some(WarningKind::PartitionLeader),
+            Target::Site(index) if word == short_s(index) => Some(WarningKind::Clients(index + 1)),
+            Target::Sentinel(index) if word == short_s(index) && self.has(Target::Site(index)) => {
+                Some(WarningKind::Sentinel(index + 1))
+            }
+            _ => None,
+        }
+    }
+
+    pub(super) fn take_warnings(&self) -> Vec<WarningKind> {
+        self.warnings.take()
+    }
+
+    fn has(&self, machine: Target) -> bool {
+        self.defaults.iter().any(|(_, known)| *known == machine)
+    }
+
+    fn custom_named(&self, name: &str) -> Option<Target> {
+        let name = name.trim();
+        let exact = self.custom.iter().find(|(known, _)| known == name);
+        let custom =
+            exact.or_else(|| self.custom.iter().find(|(known, _)| known.to_lowercase() == name.to_lowercase()));
+        custom.map(|(_, target)| *target)
     }
 
     /// Whether a name stands for machines rather than a zone. If it fits both, as `a` does in a zone of that name, the spelling decides.
@@ -91,14 +150,15 @@ impl Directory {
     }
 
     fn machines(&self, name: &str) -> Option<Vec<Target>> {
-        let (name, word) = (name.trim(), normalized(name));
-        let custom = self.custom.iter().find(|(known, _)| known == name);
-        let custom =
-            custom.or_else(|| self.custom.iter().find(|(known, _)| known.to_lowercase() == name.to_lowercase()));
-        let single =
-            custom.or_else(|| self.defaults.iter().chain(&self.words).find(|(known, _)| normalized(known) == word));
-        if let Some((_, target)) = single {
-            return Some(vec![*target]);
+        let word = normalized(name);
+        // Redis's manual calls the Sentinels S1, S2 and so on, which are also the default names of the client groups.
+        let sentinel = || {
+            let mut machines = self.defaults.iter().map(|(_, target)| *target);
+            machines.find(|target| matches!(target, Target::Sentinel(index) if word == short_s(*index)))
+        };
+        let default = || self.defaults.iter().chain(&self.words).find(|(known, _)| normalized(known) == word);
+        if let Some(target) = self.custom_named(name).or_else(sentinel).or_else(|| Some(default()?.1)) {
+            return Some(vec![target]);
         }
         let (stem, number) = word.split_at(word.trim_end_matches(|ch: char| ch.is_ascii_digit()).len());
         self.groups.iter().find_map(|Group { plurals, singulars, machines }| {
@@ -140,6 +200,26 @@ impl Directory {
         word.or_else(|| first(&self.defaults)).unwrap_or_default()
     }
 
+    /// Returns a word for a machine other than its default name, such as `proxy1` for P1. Data nodes have none.
+    pub(super) fn long_name(&self, target: Target) -> Option<String> {
+        let numbered = self.groups.iter().find_map(|group| {
+            let index = group.machines.iter().position(|machine| *machine == target)?;
+            Some(format!("{}{}", group.singulars.first()?, index + 1))
+        });
+        let word = || self.words.iter().find(|(_, known)| *known == target).map(|(word, _)| word.clone());
+        numbered.or_else(word).filter(|_| !matches!(target, Target::Node(_)))
+    }
+
+    /// Returns the machine that has a role at the start, or the target itself if it is a machine.
+    pub(super) fn first_holder(&self, target: Target) -> Target {
+        match target {
+            Target::Leader if self.has(Target::Member(0)) => Target::Member(0),
+            Target::Master | Target::OldMaster | Target::Leader => Target::Node(0),
+            Target::Standby => Target::Node(1),
+            machine => machine,
+        }
+    }
+
     /// Returns the preferred word for a group of exactly these machines.
     pub(super) fn group_name(&self, machines: &[Target]) -> Option<&'static str> {
         self.groups.iter().find(|group| group.machines == machines && machines.len() > 1).map(|group| group.plurals[0])
@@ -153,11 +233,28 @@ impl Directory {
     }
 
     pub(super) fn unknown(&self, found: &str) -> MistakeKind {
+        let word = normalized(found);
+        let stem = word.trim_end_matches(|ch: char| ch.is_ascii_digit());
+        if self.is_kafka && matches!(stem, "zookeeper" | "zk") {
+            return Unsupported::KafkaWithZookeeper.into();
+        }
+        // Without quotes, a name ends at the first word that is unknown.
+        if matches!(stem, "sync" | "synchronous") || SYNC_STANDBYS.iter().any(|known| normalized(known) == word) {
+            let has = |name: &str| self.words.iter().any(|(known, _)| known == name);
+            if has("standby") && !has(SYNC_STANDBYS[0]) {
+                return Unsupported::SyncStandby.into();
+            }
+        }
         let mut listed: Vec<String> =
             self.defaults[..self.initial].iter().map(|(_, target)| self.name(*target)).collect();
         let groups = self.groups.iter().filter_map(|group| self.group_name(&group.machines)).map(str::to_owned);
         let zones = self.zones.names().into_iter().map(str::to_owned);
-        for name in self.words.iter().map(|(_, target)| self.name(*target)).chain(groups).chain(zones) {
+        let numbered = NUMBERED.iter().flat_map(|prefix| {
+            (1..=MACHINES)
+                .map(move |number| format!("{prefix}{number}"))
+                .take_while(|name| self.machines(name).is_some())
+        });
+        for name in self.words.iter().map(|(_, target)| self.name(*target)).chain(numbered).chain(groups).chain(zones) {
             listed.extend(Some(name).filter(|name| !listed.contains(name)));
         }
         let listed: Vec<&str> = listed.iter().map(String::as_str).collect();
@@ -167,8 +264,23 @@ impl Directory {
             .map(|(word, _)| word.as_str())
             .chain(self.groups.iter().flat_map(|group| group.plurals.clone()));
         let known: Vec<&str> = listed.iter().copied().chain(others).collect();
-        MistakeKind::unknown_among(Noun::Machine, found, &known, &listed).without_numbered_suggestion()
+        let is_group =
+            |name: &str| self.machines(name).or_else(|| self.zones.machines(name)).is_some_and(|all| all.len() > 1);
+        MistakeKind::unknown_among(Noun::Machine, found, &known, &listed)
+            .without_numbered_suggestion()
+            .without_larger_suggestion(is_group)
     }
+}
+
+/// Returns the normalized name `S1` for the index 0.
+fn short_s(index: u8) -> String {
+    format!("s{}", index + 1)
+}
+
+/// Whether the scenario's brokers and controllers are Kafka's.
+fn is_kafka(scenario: &Scenario) -> bool {
+    let is_named = scenario.product.as_deref().and_then(product).is_some_and(|product| product.name == "kafka");
+    is_named && matches!(scenario.system, Setup::Cluster(_)) && scenario.shape().is_managed()
 }
 
 /// Returns the words for the roles that a scenario has: the product's, the lab's, and the author's.
@@ -183,8 +295,16 @@ fn roles(scenario: &Scenario) -> Vec<(String, Target)> {
             .concat()
     };
     let mut roles = Vec::new();
-    // A cluster's leader is its ensemble's. Elsewhere, as in Patroni, the leader is the master.
-    if matches!(scenario.system, Setup::Cluster(_)) {
+    // A cluster's leader is its ensemble's. Elsewhere, as in Kafka and Patroni, the leader is the master.
+    if is_kafka(scenario) {
+        let words = [
+            ("partition leader", Target::Master),
+            ("old partition leader", Target::OldMaster),
+            ("active controller", Target::Leader),
+            ("controller", Target::Leader),
+        ];
+        roles.extend(words.map(|(word, target)| (word.to_owned(), target)));
+    } else if matches!(scenario.system, Setup::Cluster(_)) {
         roles.push(("leader".to_owned(), Target::Leader));
     }
     roles.extend(ensemble_words(scenario).iter().map(|ensemble| (format!("{ensemble} leader"), Target::Leader)));
@@ -197,11 +317,17 @@ fn roles(scenario: &Scenario) -> Vec<(String, Target)> {
         let standbys = ["standby", "replica", "follower", "secondary", "slave", "备节点", "备库", "从库"];
         roles.extend(words_for(Term::Standby, &standbys).into_iter().map(|word| (word, Target::Standby)));
     }
+    // The most advanced standby is one that has confirmed the last write.
+    if let Setup::MasterStandby(options) = &scenario.system
+        && matches!(options.replication.mode, ReplicationMode::Sync | ReplicationMode::SemiSync { .. })
+    {
+        roles.extend(SYNC_STANDBYS.map(|word| (word.to_owned(), Target::Standby)));
+    }
     roles
 }
 
 /// Returns the words for a scenario's ensemble, if it has one.
-fn ensemble_words(scenario: &Scenario) -> Vec<&'static str> {
+pub(super) fn ensemble_words(scenario: &Scenario) -> Vec<&'static str> {
     let manager = match &scenario.system {
         Setup::Cluster(cluster) => Some(&cluster.manager),
         other => other.manager().map(|(manager, ..)| manager),
@@ -260,6 +386,13 @@ fn groups(scenario: &Scenario, layout: &Layout) -> Vec<Group> {
             (0..layout.clients.len() as u8).map(Target::Site).collect(),
         ),
     ];
+    if is_kafka(scenario) {
+        let own = [
+            group(&["brokers"], &["broker"], all(Class::Data)),
+            group(&["controllers"], &["controller"], all(members)),
+        ];
+        groups.splice(..0, own);
+    }
     let product = scenario.product.as_deref().and_then(product);
     groups.extend(
         product.iter().flat_map(|product| product.groups()).map(|(name, class)| group(&[name], &[name], all(class))),

@@ -114,7 +114,7 @@ pub enum MistakeKind {
     Indented(String),
     /// The action with this verb has a duration, but nothing undoes it.
     NoUndo(String),
-    /// An action on a role has a duration. Holds the name of a machine, as an example.
+    /// An action on a role has a duration. Holds the event with a machine in place of the role, as an example.
     DurationOfRole(String),
     /// An action has a duration, but no fixed start.
     DurationWithoutTime,
@@ -122,6 +122,48 @@ pub enum MistakeKind {
     Setting(Box<SettingError>),
     /// The compiled scenario, or a JSON document, is invalid.
     Invalid(Box<Problem>),
+    /// The line is an ordinary one, but the lab can't run it.
+    Unsupported(Unsupported),
+}
+
+/// Why the lab can't run an ordinary line.
+#[doc(hidden)]
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Unsupported {
+    /// The machine doesn't run this program as a process of its own.
+    Program {
+        /// The program.
+        program: String,
+        /// The machine.
+        machine: String,
+    },
+    /// The agent can't die without its database.
+    AgentCrash,
+    /// The database can't be stopped without its agent.
+    StopUnderAgent,
+    /// Kafka has no ZooKeeper.
+    KafkaWithZookeeper,
+    /// Replication is asynchronous.
+    SyncStandby,
+    /// A backoff always has some jitter.
+    NoJitter,
+    /// `unplug` could mean the network or the power. Holds what follows the verb.
+    Unplug(String),
+    /// `reconnect` has one machine, but only all links can be restored together.
+    ReconnectOne,
+    /// A disk can't be slowed down to this time.
+    SyncTime {
+        /// The usual time of a sync.
+        usual: String,
+        /// The longest.
+        most: String,
+    },
+}
+
+impl From<Unsupported> for MistakeKind {
+    fn from(reason: Unsupported) -> Self {
+        Self::Unsupported(reason)
+    }
 }
 
 /// What a name stands for.
@@ -248,6 +290,7 @@ impl MistakeKind {
         let unit = Unit::of(field_of(path));
         // In an event, zones and shards count from 1.
         let offset = i64::from(super::event::INDEXES.contains(&field_of(path)) && found.contains(' '));
+        let offset = offset - i64::from(super::values::counts_retries(key, path));
         Self::value(key, found, Wanted::Range(unit.write(min + offset), unit.write(max + offset)))
     }
 
@@ -264,6 +307,19 @@ impl MistakeKind {
         if let Self::Unknown { closest, found, .. } = &mut self {
             let stem = |name: &str| normalized(name.trim_end_matches(|ch: char| ch.is_ascii_digit()));
             closest.take_if(|closest| stem(closest) == stem(found) || found.chars().count() < 3);
+        }
+        self
+    }
+
+    /// Drops the suggestion of a group, unless the name is a misspelling of it. `broker` and `etcd-a` mean one machine, not all.
+    pub(super) fn without_larger_suggestion(mut self, is_group: impl Fn(&str) -> bool) -> Self {
+        if let Self::Unknown { closest, found, .. } = &mut self {
+            let found = normalized(found);
+            closest.take_if(|closest| {
+                let is_singular = closest.ends_with('s') && !found.ends_with('s');
+                let is_numbered = found.ends_with(|ch: char| ch.is_ascii_digit());
+                is_group(closest) && (is_singular || is_numbered || found.starts_with(&normalized(closest)))
+            });
         }
         self
     }

@@ -3,10 +3,12 @@
 //! Invariants: every mistake has a line, a number that needs a unit is never given one by guessing, and [`read`] turns the text of
 //! [`to_yaml`] back into the same scenario. Reading uses nothing from `write`, so a program that only reads doesn't contain it.
 
+mod assignment;
 mod balancer_product;
 mod compile;
 mod config_file;
 mod event;
+mod machine_lists;
 mod machines;
 mod mistake;
 mod rate;
@@ -20,13 +22,16 @@ mod tier;
 mod units;
 mod validation;
 mod values;
+mod warning;
 mod write;
 mod zone_names;
 mod zones;
 
+pub use assignment::{SetError, field_path, is_top_level_key, set_key, unquoted};
 use ha_lab_typed::yaml::{self, ErrorKind};
-pub use mistake::{Mistake, MistakeKind, Noun, ReadError, Wanted};
+pub use mistake::{Mistake, MistakeKind, Noun, ReadError, Unsupported, Wanted};
 use serde_json::Value;
+pub use warning::{Warning, WarningKind};
 pub use write::to_yaml;
 
 use self::compile::Compiler;
@@ -49,8 +54,17 @@ use super::{Action, MAX_BYTES, Scenario, Target, parse};
 ///
 /// Returns the mistakes, each with its line.
 pub fn read(text: &str) -> Result<Scenario, ReadError> {
+    read_with_warnings(text).map(|(scenario, _)| scenario)
+}
+
+/// Like [`read`], but also returns the lines that have a second meaning, in the order of the text.
+///
+/// # Errors
+///
+/// Returns the mistakes, each with its line.
+pub fn read_with_warnings(text: &str) -> Result<(Scenario, Vec<Warning>), ReadError> {
     if is_json(text) {
-        return parse(text).map_err(|problems| validation::in_json(text, problems));
+        return Ok((parse(text).map_err(|problems| validation::in_json(text, problems))?, Vec::new()));
     }
     let read_yaml = |text: &str| Compiler::of(&yaml::parse(text, MAX_BYTES)?)?.finish();
     read_yaml(text).or_else(|error| {
@@ -88,12 +102,7 @@ pub fn is_yaml(text: &str) -> bool {
 /// assert_eq!(changed["service"]["app"]["worker"]["rate_limit"]["per_second"], 100);
 /// ```
 pub fn set_service_key(document: &Value, path: &str, value: &str) -> Option<Result<Value, ReadError>> {
-    compile::is_service_path(path).then(|| {
-        let keys: Vec<String> =
-            path.split('.').enumerate().map(|(depth, key)| format!("{:depth$}{key}:", "")).collect();
-        let root = yaml::parse(&format!("{} {value}", keys.join("\n")), MAX_BYTES)?;
-        Ok(Compiler::over(document, &root)?.document)
-    })
+    compile::is_service_path(path).then(|| Ok(assignment::set_own_key(document, path, value)?.document))
 }
 
 /// Reads one event without its time, such as `kill etcd` or `cut A B`. A group of machines gives one action for each.

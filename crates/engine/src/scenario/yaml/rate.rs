@@ -4,7 +4,7 @@ use std::fmt;
 
 use ha_lab_sim::Micros;
 use ha_lab_typed::json::shorten;
-use ha_lab_typed::{self as typed, Quantity};
+use ha_lab_typed::{self as typed, Quantity, half_width};
 
 use super::mistake::{MistakeKind, Wanted};
 use super::units::Unit;
@@ -20,7 +20,7 @@ pub(super) struct Rate(u64);
 impl Rate {
     /// Converts a text such as `200/s`, `10r/s`, `1.5k qps` or `600次/分钟`.
     pub(super) fn read(key: &str, text: &str) -> Result<Self, MistakeKind> {
-        let compact: String = text.to_lowercase().replace('／', "/").split_whitespace().collect();
+        let compact: String = text.to_lowercase().chars().filter(|ch| !ch.is_whitespace()).map(half_width).collect();
         let compact = compact.strip_prefix("每秒").map_or_else(|| compact.clone(), |rest| format!("{rest}/s"));
         let unit = compact.trim_start_matches(|ch: char| ch.is_numeric() || ".,_".contains(ch));
         let digits = &compact[..compact.len() - unit.len()];

@@ -94,6 +94,7 @@ impl Compiler {
                 return;
             }
             let entries = self.entries(key, time, action, &entry_path(schedule));
+            self.warn_of_names(action.line);
             for entry in self.check(action.line, entries).unwrap_or_default() {
                 let path = entry_path(schedule);
                 self.record(&path, line, "events", key);

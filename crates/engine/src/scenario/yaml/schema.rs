@@ -56,7 +56,12 @@ pub(super) fn names_in(path: &Path) -> Names {
 
 /// Whether `null` turns the field at `path` off.
 pub(super) fn is_optional(path: &Path) -> bool {
-    error_of(path, Value::Null).is_none_or(|problem| matches!(problem.kind, SchemaError::MissingField(_)))
+    accepts(path, Value::Null)
+}
+
+/// Whether a value has the type of the field at `path`. An object may be incomplete.
+pub(super) fn accepts(path: &Path, value: Value) -> bool {
+    error_of(path, value).is_none_or(|problem| matches!(problem.kind, SchemaError::MissingField(_)))
 }
 
 /// Returns the value that an optional duration gets when it is switched on.

@@ -140,7 +140,8 @@ impl Compiler {
                 self.check(name.line, name.text().ok_or_else(|| MistakeKind::node("name", name, Wanted::Text)))?;
             self.rename(key, &[((section.machine)(0), text, name.line)]);
         }
-        self.options(&section, entries.iter().filter(|entry| own(entry).is_none()).collect());
+        let options = entries.iter().filter(|entry| own(entry).is_none());
+        self.options(&section, options.flat_map(|entry| script_settings(name, entry)).collect());
         Some(())
     }
 
@@ -191,6 +192,18 @@ impl Compiler {
         self.set(&Path::of("clients.mean_gap_us"), workload.gap_us_for(rate).into());
         Some(())
     }
+}
+
+/// Returns the settings in keepalived's block for its script, which mean what they mean outside it. Returns any other entry as it
+/// is, and also a `track_script` whose times have their units, because that is the JSON field.
+fn script_settings<'a>(section: &str, entry: &'a Entry) -> &'a [Entry] {
+    let has_bare_interval =
+        entry.value.get("interval").is_some_and(|interval| summary(interval).parse::<f32>().is_ok());
+    let is_block = match field_named(&entry.key, &["vrrp_script", "track_script"]) {
+        Some("track_script") => has_bare_interval,
+        name => name.is_some(),
+    };
+    entry.value.entries().filter(|_| section == "keepalived" && is_block).unwrap_or(std::slice::from_ref(entry))
 }
 
 /// The supervisors whose defaults can be chosen by name.

@@ -6,12 +6,14 @@ use ha_lab_typed::yaml::{Content, Entry, Node};
 use serde_json::{Value, json};
 
 use super::compile::{Compiler, top_level_name};
+use super::machine_lists::with_lab_keys;
 use super::mistake::{MistakeKind, Noun, Wanted, summary};
 use super::rate::Rate;
 use super::schema::names_in;
 use super::units::{Unit, field_of};
 use super::values::{field_named, keys_of};
-use crate::scenario::products::{Product, product, products};
+use super::warning::WarningKind;
+use crate::scenario::products::{Product, Setting, product, products};
 use crate::scenario::{DataPath, Setup, Target, range_of};
 
 const OWN_KEYS: [&str; 3] = ["product", "type", "nodes"];
@@ -61,8 +63,8 @@ pub(super) fn split_names(text: &str) -> impl Iterator<Item = &str> {
 pub(super) struct Nodes<'a> {
     key: &'a str,
     line: usize,
-    count: usize,
-    names: Vec<(Target, &'a str, usize)>,
+    pub(super) count: usize,
+    pub(super) names: Vec<(Target, &'a str, usize)>,
 }
 
 impl<'a> Nodes<'a> {
@@ -116,15 +118,21 @@ impl Compiler {
     pub(super) fn tier(&mut self, tier: &str, Entry { line, key, value, .. }: &Entry) -> Option<()> {
         self.record(&Path::default(), *line, key, "{…}");
         let entries = value.entries().unwrap_or_default();
-        let find = |name| entries.iter().find(|entry| field_named(&entry.key, &OWN_KEYS) == Some(name));
         // `database: patroni` and `database: 2` are short for a mapping with only a product, or only nodes.
         let short_nodes = Some((key.as_str(), value)).filter(|_| Nodes::is_meant(value));
         let short_product =
             Some(value).filter(|_| value.text().is_some() && short_nodes.is_none() && value.flag() != Some(true));
-        let product = match find("product").map(|entry| &entry.value).or(short_product) {
+        let product = match own_entry(entries, "product").map(|entry| &entry.value).or(short_product) {
             Some(name) => Some(self.check(name.line, product_named(summary(name)))?),
             None => None,
         };
+        let entries = with_lab_keys(entries, product);
+        let find = |name| own_entry(&entries, name);
+        if let Some(second) = entries.iter().filter(|entry| field_named(&entry.key, &["nodes"]).is_some()).nth(1)
+            && product.is_some_and(|product| product.name == "kafka")
+        {
+            return self.check(second.line, Err(MistakeKind::Conflict("nodes".into(), "brokers".into())));
+        }
         let nodes = match find("nodes").map(|entry| ("nodes", &entry.value)).or(short_nodes) {
             Some((key, nodes)) => Some(self.check(nodes.line, Nodes::read(key, nodes, Target::Node))?),
             None => None,
@@ -136,8 +144,16 @@ impl Compiler {
             (Some(product), None) => self.deploy(tier, product, nodes.as_ref())?,
             (None, kind) => self.choose_kind(tier, kind, nodes.as_ref())?,
         }
-        let others: Vec<&Entry> = entries.iter().filter(|entry| field_named(&entry.key, &OWN_KEYS).is_none()).collect();
-        let options = self.settings(product, others, *line);
+        let mut others: Vec<Entry> =
+            entries.iter().filter(|entry| field_named(&entry.key, &OWN_KEYS).is_none()).cloned().collect();
+        // The nodes' names come first, so that the writer finds them together.
+        if let Some(nodes) = &nodes {
+            self.rename(nodes.key, &nodes.names);
+        }
+        if let Some(product) = product {
+            self.count_names(&mut others, product, nodes.as_ref());
+        }
+        let options = self.settings(product, others.iter().collect(), *line);
         if let Some(nodes) = nodes {
             self.set_nodes(&nodes, &options)?;
         }
@@ -243,6 +259,13 @@ impl Compiler {
             }
         }
         for (index, entry) in settings.iter().enumerate() {
+            let is_unclean = |setting: &Setting| setting.name == "unclean.leader.election.enable";
+            if product.setting(&entry.key).is_some_and(is_unclean)
+                && entry.value.flag() == Some(false)
+                && product.read(&self.document).iter().any(|reading| is_unclean(reading.setting) && !reading.is_active)
+            {
+                self.warn(entry.line, WarningKind::AlwaysUnclean);
+            }
             if let Some(first) =
                 settings[..index].iter().find(|first| product.setting(&first.key) == product.setting(&entry.key))
             {
@@ -275,6 +298,10 @@ impl Compiler {
     }
 }
 
+fn own_entry<'a>(entries: &'a [Entry], name: &str) -> Option<&'a Entry> {
+    entries.iter().find(|entry| field_named(&entry.key, &OWN_KEYS) == Some(name))
+}
+
 fn product_named(name: &str) -> Result<&'static Product, MistakeKind> {
     product(name).ok_or_else(|| {
         // MySQL has no failover of its own, and the closest name would be one for PostgreSQL.
@@ -283,7 +310,7 @@ fn product_named(name: &str) -> Result<&'static Product, MistakeKind> {
                 Noun::Product,
                 name,
                 &[],
-                &["mha", "orchestrator", "mysql-group-replication"],
+                &["mha", "orchestrator", "mysql-group-replication", "keepalived"],
             );
         }
         let names: Vec<&str> = products().iter().map(|product| product.name.as_str()).collect();

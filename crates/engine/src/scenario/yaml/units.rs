@@ -1,7 +1,7 @@
 //! Numbers with units. A field's name ends in its unit, as in `timeout_us`; in YAML the value carries it, as in `timeout: 2s`.
 
 use ha_lab_typed::json::shorten;
-use ha_lab_typed::{self as typed, Decimal, Path, Quantity, Step};
+use ha_lab_typed::{AmountError, Bare, Path, Step, Stored};
 
 use super::mistake::{MistakeKind, Wanted};
 use super::rate::Rate;
@@ -66,33 +66,35 @@ impl Unit {
 
     /// Converts a text such as `500ms`, `5%` or `2x`. A number without a unit is refused, unless it is 0 or `key` names the unit.
     pub(super) fn read(self, key: &str, text: &str) -> Result<i64, MistakeKind> {
-        let whole = |number: Decimal, places: u32| i64::try_from(number.shifted(places.cast_signed()).whole()?).ok();
-        let is_factor = text.ends_with(['x', 'X', '×', '倍']);
-        let bare = typed::read(text, Quantity::Number).ok().filter(|_| !is_factor);
-        let places = if let Self::Share(places) = self { places } else { 3 };
-        let number = match (self, bare) {
-            (Self::Count, _) => typed::read(text, Quantity::Count).ok().and_then(|number| whole(number, 0)),
-            (_, Some(number)) if Self::of(key) != Self::Count || number.whole() == Some(0) => whole(number, 0),
-            (Self::PerSecond, _) => Rate::read(key, text)?.whole(),
-            (Self::Thousandths, number) => number.and_then(|number| whole(number, 3)),
-            (_, Some(_)) => {
+        let bare = match self {
+            _ if Self::of(key) != Self::Count => Bare::Steps(1),
+            Self::Thousandths => Bare::Steps(1_000),
+            _ => Bare::Refused,
+        };
+        let invalid = || MistakeKind::value(key, text, self.wanted());
+        match self.stored().read(text, bare) {
+            Ok(number) if self != Self::PerSecond || number == 0 || bare != Bare::Refused => Ok(number),
+            _ if self == Self::PerSecond => Rate::read(key, text)?.whole().ok_or_else(invalid),
+            Err(AmountError::NoUnit) => {
                 let suffixes: &[&str] = match self {
                     Self::Microseconds => &["s", "ms"],
                     Self::Factor => &["x", "%"],
                     _ => &["%"],
                 };
                 let readings = suffixes.iter().map(|suffix| format!("{}{suffix}", shorten(text))).collect();
-                return Err(MistakeKind::NoUnit { found: shorten(text), readings });
+                Err(MistakeKind::NoUnit { found: shorten(text), readings })
             }
-            (Self::Microseconds, None) => {
-                typed::read(text, Quantity::Duration).ok().and_then(|number| whole(number, 0))
-            }
-            (_, None) => {
-                let quantity = if is_factor { Quantity::Number } else { Quantity::Share };
-                typed::read(text, quantity).ok().and_then(|number| whole(number, places))
-            }
-        };
-        number.ok_or_else(|| MistakeKind::value(key, text, self.wanted()))
+            _ => Err(invalid()),
+        }
+    }
+
+    pub(super) fn stored(self) -> Stored {
+        match self {
+            Self::Count | Self::PerSecond => Stored::Count,
+            Self::Microseconds => Stored::Microseconds,
+            Self::Share(places) => Stored::Parts(places),
+            Self::Factor | Self::Thousandths => Stored::Parts(3),
+        }
     }
 
     pub(super) fn wanted(self) -> Wanted {

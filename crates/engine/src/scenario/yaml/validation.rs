@@ -9,6 +9,7 @@ use super::compile::Compiler;
 use super::mistake::{Mistake, MistakeKind, ReadError, Wanted};
 use super::schema::{Type, type_of};
 use super::units::{Unit, field_of, without_unit};
+use super::warning::Warning;
 use crate::scenario::{Actual, Expected, MAX_BYTES, Problem, Problems, Rule, Scenario, Target, parse};
 
 /// Where a field of the document comes from.
@@ -40,10 +41,12 @@ impl Source {
 }
 
 impl Compiler {
-    /// Returns the scenario if it is valid.
-    pub(super) fn finish(self) -> Result<Scenario, ReadError> {
-        parse(&self.document.to_string())
-            .map_err(|problems| ReadError::of(problems.0.into_iter().map(|problem| self.mistake(problem)).collect()))
+    /// Returns the scenario and its warnings, if it is valid.
+    pub(super) fn finish(mut self) -> Result<(Scenario, Vec<Warning>), ReadError> {
+        self.free_default_names();
+        let scenario = parse(&self.document.to_string())
+            .map_err(|problems| ReadError::of(problems.0.into_iter().map(|problem| self.mistake(problem)).collect()))?;
+        Ok((scenario, self.warnings))
     }
 
     /// Returns the mistake that the machines don't fit into a world, at the largest tier.

@@ -6,7 +6,8 @@ use serde_json::{Map, Value};
 
 use super::compile::Compiler;
 use super::event;
-use super::mistake::{MistakeKind, Noun, Wanted, summary};
+use super::machines::normalized;
+use super::mistake::{MistakeKind, Noun, Unsupported, Wanted, summary};
 use super::schema::{Names, Type, is_optional, names_in, type_of, when_on};
 use super::units::{Unit, field_of, short_key, without_unit};
 use crate::scenario::to_value;
@@ -14,6 +15,19 @@ use crate::scenario::to_value;
 /// The usual terms for fields that have other names in JSON.
 pub(super) const ALIASES: [(&str, &str); 3] =
     [("workers", "servers"), ("service_time", "service_us"), ("rate", "per_second")];
+
+/// Other names that are read but never written, without their separators. Those of the circuit breaker are Resilience4j's.
+const OTHER_NAMES: [(&str, &str); 8] = [
+    ("retries", "attempts"),
+    ("maxattempts", "attempts"),
+    ("jitter", "full_jitter"),
+    (FAILURE_RATE, "failure_permille"),
+    ("slidingwindowsize", "window"),
+    ("minimumnumberofcalls", "minimum_calls"),
+    ("waitdurationinopenstate", "open_us"),
+    ("permittednumberofcallsinhalfopenstate", "trial_calls"),
+];
+const FAILURE_RATE: &str = "failureratethreshold";
 
 /// Options that can be given as one value, and the field that it sets: `bulkhead: 4` is `bulkhead: {calls: 4}`.
 const MAIN_FIELDS: [(&str, &str); 5] = [
@@ -40,7 +54,22 @@ pub(super) fn field_named(key: &str, fields: Names) -> Option<&'static str> {
     let key = key.to_lowercase().replace(['-', ' '], "_");
     let exact = fields.iter().find(|field| **field == key);
     let by_alias = || fields.iter().find(|field| ALIASES.contains(&(key.as_str(), field)));
-    exact.or_else(|| fields.iter().find(|field| without_unit(field) == key)).or_else(by_alias).copied()
+    let by_other_name = || fields.iter().find(|field| OTHER_NAMES.contains(&(normalized(&key).as_str(), field)));
+    let short = || fields.iter().find(|field| without_unit(field) == key);
+    exact.or_else(short).or_else(by_alias).or_else(by_other_name).copied()
+}
+
+/// Whether a key counts retries, and its field the attempts, which include the first one.
+pub(super) fn counts_retries(key: &str, path: &Path) -> bool {
+    field_of(path) == "attempts" && key.eq_ignore_ascii_case("retries")
+}
+
+/// Reads the number for the field at `path`.
+fn number(key: &str, text: &str, path: &Path) -> Result<i64, MistakeKind> {
+    // Resilience4j takes a percentage from 1 to 100, without its sign.
+    let is_percent = normalized(key) == FAILURE_RATE && text.parse::<f32>().is_ok_and(|percent| percent >= 1.0);
+    let number = Unit::of(field_of(path)).read(key, &format!("{text}{}", if is_percent { "%" } else { "" }))?;
+    Ok(number.saturating_add(counts_retries(key, path).into()))
 }
 
 /// Returns the keys for these fields.
@@ -70,10 +99,9 @@ impl Compiler {
             }
             (Type::Number, ..) if let Some(us) = when_on(path).filter(|_| node.flag() == Some(true)) => Ok(us.into()),
             (Type::Fields(fields), ..) => wrong(Wanted::Keys(keys_of(fields).first().map_or("", |key| key).to_owned())),
+            (Type::Flag, ..) if key.eq_ignore_ascii_case("jitter") && is_off(node) => Err(Unsupported::NoJitter.into()),
             (Type::Flag, ..) => node.flag().map_or_else(|| wrong(Wanted::Flag), |flag| Ok(flag.into())),
-            (Type::Number, _, text) => {
-                Unit::of(field_of(path)).read(key, text.unwrap_or(summary(node))).map(Value::from)
-            }
+            (Type::Number, ..) => number(key, summary(node), path).map(Value::from),
             (Type::List, Content::List(items), _) => Ok(self.items(key, items, path)),
             (Type::List, Content::Empty, _) => Ok(Value::Array(Vec::new())),
             (Type::List, _, Some(_)) if type_of(&path.index(0)) == Type::Machine => {
@@ -90,6 +118,7 @@ impl Compiler {
             (Type::Choice(_) | Type::Machine | Type::Action, ..) => return self.choice(key, node, path),
             (Type::Nothing, ..) => Ok(Value::Null),
         };
+        self.warn_of_names(node.line);
         self.check(node.line, result)
     }
 
@@ -118,6 +147,7 @@ impl Compiler {
         for item in items {
             match item.text().filter(|_| holds_machines).and_then(|name| self.directory.find(name)) {
                 Some(machines) => {
+                    self.warn_of_names(item.line);
                     for machine in machines {
                         self.record(&path.index(list.len()), item.line, key, summary(item));
                         list.push(to_value(&machine));

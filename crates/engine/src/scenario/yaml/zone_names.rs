@@ -101,6 +101,9 @@ impl ZoneNames {
         let zones: Vec<String> = self.all().into_iter().map(|zone| self.name(zone)).collect();
         let regions = self.names().into_iter().filter(|name| !zones.iter().any(|zone| zone == name));
         let known: Vec<&str> = zones.iter().map(String::as_str).chain(regions).collect();
-        MistakeKind::unknown(Noun::Zone, found, &known).without_numbered_suggestion()
+        let is_region = |name: &str| self.find(name, Scope::ZoneOrRegion).is_some_and(|zones| zones.len() > 1);
+        MistakeKind::unknown(Noun::Zone, found, &known)
+            .without_numbered_suggestion()
+            .without_larger_suggestion(is_region)
     }
 }

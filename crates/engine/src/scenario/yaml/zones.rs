@@ -15,6 +15,7 @@ use super::mistake::{MistakeKind, Noun, Wanted, summary};
 use super::tier::split_names;
 use super::units::Unit;
 use super::values::{field_named, is_off};
+use super::warning::WarningKind;
 use super::zone_names::Scope;
 use crate::scenario::{Target, Zone, ZoneLink, to_value};
 
@@ -52,7 +53,7 @@ impl Compiler {
         let described = written.iter().rposition(|zone| zone.zone.is_some()).map_or(0, |last| last + 1);
         let zones: Vec<Zone> = written[..described].iter().map(|zone| zone.zone.clone().unwrap_or_default()).collect();
         let has_lists = written.iter().any(|zone| zone.machines.is_some());
-        let machines = if has_lists { self.place(&written) } else { self.spread(written.len()) };
+        let machines = if has_lists { self.place(&written) } else { self.spread(written.len(), *line) };
         self.set(&Path::of("network.zones"), to_value(&machines));
         self.set(&Path::of("network.geography"), json!({ "zones": to_value(&zones), "links": [] }));
         Some(())
@@ -148,17 +149,24 @@ impl Compiler {
             Some(machines) => Ok(vec![machines]),
             None => split_names(text).map(|name| find(name).ok_or_else(|| self.directory.unknown(name))).collect(),
         };
+        self.warn_of_names(item.line);
         self.check(item.line, found).unwrap_or_default().concat()
     }
 
     /// Returns zones in which the machines of each kind take turns. The witness counts as the next data node.
-    fn spread(&self, count: usize) -> Vec<Vec<Target>> {
+    fn spread(&mut self, count: usize, line: usize) -> Vec<Vec<Target>> {
         let layout = self.scenario().layout();
+        // Clients prefer their own zone, so an uneven spread would send the zones unequal loads.
+        let has_clients = layout.clients.len().is_multiple_of(count);
+        if !has_clients {
+            self.warn(line, WarningKind::ClientsOutsideZones);
+        }
         let mut zones = vec![Vec::new(); count];
         let mut placed = Vec::new();
         for (machine, part) in layout.parts() {
             let position = match part {
                 Part::Ingress | Part::Operator => continue,
+                Part::Client(_) if !has_clients => continue,
                 Part::Witness => layout.data.len(),
                 _ => placed.iter().filter(|kind| **kind == discriminant(&part)).count(),
             };

@@ -99,7 +99,7 @@ impl Feature for TextView {
             Event::ScenarioTextOpened(text) => {
                 self.type_in(text, lab);
                 let effects = self.apply(lab);
-                if !self.editor.is_applied() {
+                if !self.editor.is_applied() || !self.editor.warnings().is_empty() {
                     self.open(lab);
                 }
                 return effects;

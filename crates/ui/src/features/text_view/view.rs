@@ -1,6 +1,6 @@
-//! Renders the text view: the text with line numbers, its mistakes, and examples.
+//! Renders the text view: the text with line numbers, its mistakes and warnings, and examples.
 
-use ha_lab_text::mistake_with_line;
+use ha_lab_text::{mistake_with_line, warning_with_line};
 use ha_lab_view::scenario_text::{EXAMPLE, ScenarioText};
 use web_sys::HtmlTextAreaElement;
 use yew::{Html, InputEvent, TargetCast as _, html};
@@ -57,7 +57,9 @@ pub fn panel(editor: &ScenarioText, lab: &Lab, link: &Link<Msg>) -> Html {
 fn field(editor: &ScenarioText, link: &Link<Msg>) -> Html {
     let mistakes = editor.error().map_or(&[][..], |error| &error.mistakes);
     let lines = editor.text().split('\n').zip(1..=MAX_LINES).map(|(text, line)| {
-        html! { <div class={mistakes.iter().any(|mistake| mistake.line == line).then_some("mistaken")}><span>{ text }</span></div> }
+        let mistaken = mistakes.iter().any(|mistake| mistake.line == line).then_some("mistaken");
+        let ambiguous = editor.warnings().iter().any(|warning| warning.line == line).then_some("ambiguous");
+        html! { <div class={mistaken.or(ambiguous)}><span>{ text }</span></div> }
     });
     let oninput = link.reform(|event: InputEvent| {
         Msg::Typed(event.target_unchecked_into::<HtmlTextAreaElement>().value(), event.data())
@@ -78,8 +80,12 @@ fn status(editor: &ScenarioText, lab: &Lab, link: &Link<Msg>) -> Html {
         Button { test_id: test_id.to_owned(), text, ..Button::default() }.html(link, msg)
     };
     let Some(error) = editor.error() else {
+        let warnings = editor.warnings().iter().map(|warning| {
+            html! { <li>{ button("text-warning", &warning_with_line(lab.lang, warning), Msg::SelectLine(warning.line)) }</li> }
+        });
         return html! {
             <>
+                if !editor.warnings().is_empty() { <ul class="ambiguous">{ for warnings }</ul> }
                 <p>{ t.applied }</p>
                 if editor.can_restore() { { button("text-restore", t.restore, Msg::Restore) } }
             </>

@@ -1,5 +1,5 @@
-//! The events of a service that don't follow from an action's fields: `kill east`, `cut east west`, `move traffic to west`,
-//! `kill nginx on lb-1` and `load 200/s`.
+//! The events of a service that don't follow from an action's fields: `kill east`, `cut east west`, `move traffic to west`
+//! and `load 200/s`.
 
 use ha_lab_typed::json::shorten;
 use serde_json::{Value, json};
@@ -9,13 +9,9 @@ use super::super::rate::Rate;
 use super::super::zone_names::Scope;
 use super::{FILLERS, ISOLATE, Line, MAX_WORDS, join};
 
-/// The words for the program that runs beside keepalived.
-const PROGRAMS: [&str; 5] = ["nginx", "haproxy", "process", "service", "进程"];
-
 impl Line<'_> {
     /// Returns the line's actions as JSON, or `None` if the line has the usual form.
     pub(super) fn service_actions(&mut self) -> Result<Option<Vec<Value>>, MistakeKind> {
-        self.take_program()?;
         let (action, scope) = match self.verb.1 {
             "load" => return self.load(),
             "move_traffic" => return self.move_traffic().map(Some),
@@ -51,23 +47,6 @@ impl Line<'_> {
             });
         }
         Ok(Some(options.into_iter().map(|options| json!({ action: options })).collect()))
-    }
-
-    /// Removes `nginx on` from `kill nginx on lb-1`, and limits the action to that program.
-    fn take_program(&mut self) -> Result<(), MistakeKind> {
-        if !matches!(&self.words[..], [program, on, ..] if on.is("on") && PROGRAMS.iter().any(|known| program.is(known)))
-        {
-            return Ok(());
-        }
-        self.words.drain(..2);
-        match self.verb.1 {
-            "machine_crash" | "process_crash" => self.verb.1 = "service_crash",
-            // A graceful stop would end keepalived too.
-            "stop" if self.directory.has_keepalived => self.verb.1 = "service_crash",
-            "stop" | "restart" => {}
-            _ => return Err(self.usage()),
-        }
-        Ok(())
     }
 
     /// Returns the zones of each name, or `None` if the line names machines.

@@ -62,7 +62,7 @@ pub(super) fn line(actions: &[Action], end: Option<(u64, Vec<Action>)>, director
     let verb = VERBS
         .iter()
         .find(|(_, action, flag)| *action == name && flag.is_none_or(|(flag, value)| options[flag] == value));
-    let verb = if name == "service_crash" && directory.has_keepalived {
+    let verb = if name == "service_crash" && directory.programs.has_keepalived() {
         "kill process on"
     } else {
         verb.map_or(name, |verb| verb.0)

@@ -1,0 +1,76 @@
+//! The verbs of everyday speech that mean an action only in some forms: `failover to B`, `stepdown`, `disconnect A`, `reboot A`.
+
+use ha_lab_typed::json::shorten;
+
+use super::super::mistake::{MistakeKind, Unsupported};
+use super::super::units::Unit;
+use super::{ISOLATE, Line, join};
+use crate::scenario::{Target, range_of};
+
+impl Line<'_> {
+    /// Brings the line into its action's usual form, or refuses it if that would be a guess.
+    pub(super) fn rephrase(&mut self, has_duration: bool) -> Result<(), MistakeKind> {
+        let rest = join(&self.words);
+        let write_it_like = |example: String| Err(MistakeKind::Usage { found: shorten(self.text), example });
+        let verb = self.verb.0;
+        match verb {
+            // In `failover A`, A could be the old master or the new one.
+            "failover" | "fail_over" if !rest.is_empty() && !self.words.iter().any(|word| word.is("to")) => {
+                return write_it_like(format!("failover to {}", self.directory.name(Target::Node(1))));
+            }
+            "stepdown" | "step_down" => {
+                let is_master = |found: Vec<Target>| matches!(found[..], [role @ (Target::Master | Target::Leader)] if self.directory.programs.is_data(role));
+                if !rest.is_empty() && !self.directory.find(&rest).is_some_and(is_master) {
+                    return write_it_like("stepdown".to_owned());
+                }
+                self.words.clear();
+            }
+            "disconnect" if self.is_one_name() => {
+                self.verb = (ISOLATE, "partition", None);
+                self.fields = super::fields_of(self.verb);
+            }
+            "reconnect" if self.is_one_name() && self.directory.means_machines(&rest) => {
+                return Err(Unsupported::ReconnectOne.into());
+            }
+            // `restart` leaves a running machine alone, and the lab can't know how long this one is away.
+            "reboot" if !has_duration => {
+                self.peek_names()?;
+                return Err(MistakeKind::Usage {
+                    found: shorten(self.text),
+                    example: format!("{} for 10s", self.without_roles()),
+                });
+            }
+            "unplug" => return Err(Unsupported::Unplug(shorten(&rest)).into()),
+            _ => {}
+        }
+        Ok(())
+    }
+
+    fn is_one_name(&mut self) -> bool {
+        self.peek_names().is_ok_and(|names| names.len() == 1) && !self.words.iter().any(|word| word.is(super::ARROW))
+    }
+
+    /// Returns the line with each role that was read replaced by the machine that has it at the start.
+    pub(super) fn without_roles(&self) -> String {
+        let mut text = self.text.split_whitespace().collect::<Vec<_>>().join(" ");
+        for (typed, role) in &self.roles {
+            let name = self.directory.name(self.directory.first_holder(*role));
+            text = text.replacen(typed, &if name.contains(' ') { format!("\"{name}\"") } else { name }, 1);
+        }
+        text
+    }
+
+    /// Converts the time of `slow_disk A 2s` to a multiple of the usual sync time. Returns `None` for any other amount.
+    pub(super) fn sync_permille(&self, text: &str) -> Option<Result<i64, MistakeKind>> {
+        let us = Unit::Microseconds.read(self.verb.0, text).ok().filter(|us| self.verb.1 == "slow_disk" && *us > 0)?;
+        let usual_us = self.directory.sync_us;
+        let most_us =
+            usual_us.saturating_mul(range_of("faults.scheduled[].do.slow_disk.permille")?.max.unsigned_abs()) / 1_000;
+        let time = |us: u64| Unit::Microseconds.write(us.cast_signed());
+        Some(if us.unsigned_abs() <= most_us {
+            Ok(((us.unsigned_abs() * 1_000 + usual_us / 2) / usual_us).cast_signed())
+        } else {
+            Err(Unsupported::SyncTime { usual: time(usual_us), most: time(most_us) }.into())
+        })
+    }
+}

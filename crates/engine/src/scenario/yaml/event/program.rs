@@ -1,0 +1,132 @@
+//! Events that name a program or a signal: `kill postgres on A`, `stop keepalived on lb-1`, `kill -9 master`.
+//!
+//! Invariant: a program that the machine doesn't run on its own is refused, rather than read as the whole machine.
+
+use ha_lab_systems::ha::Layout;
+use ha_lab_systems::ha::ingress::Ingress;
+use ha_lab_systems::ha::shape::Decider;
+
+use super::super::machines::ensemble_words;
+use super::super::mistake::{MistakeKind, Unsupported};
+use super::Line;
+use crate::scenario::products::product;
+use crate::scenario::{Decision, Scenario, Setup, Target};
+
+/// The words for whatever program a machine runs, besides keepalived.
+const ANY_PROGRAM: [&str; 5] = ["nginx", "haproxy", "process", "service", "进程"];
+/// The words for the program on a data node, and the products that have it. Without a product, all of them work.
+const DATABASES: [(&[&str], &[&str]); 5] = [
+    (&["postgres", "postgresql", "pg"], &["patroni"]),
+    (&["mysql", "mysqld", "mariadb"], &["mha", "orchestrator", "mysql-group-replication"]),
+    (&["redis", "redis-server"], &["redis-sentinel"]),
+    (&["mongod", "mongodb", "mongo"], &["mongodb"]),
+    (&["kafka"], &["kafka"]),
+];
+const ANY_DATABASE: [&str; 3] = ["database", "db", "数据库"];
+/// The signals that `kill` takes, by number on Linux and by name, and their actions.
+const SIGNALS: [(&str, &str, &str); 4] =
+    [("9", "kill", "process_crash"), ("15", "term", "stop"), ("19", "stop", "freeze"), ("18", "cont", "thaw")];
+
+/// What the machines of one scenario run.
+pub(in super::super) struct Programs {
+    product: Option<&'static str>,
+    /// The machines that run keepalived as a service's ingress.
+    keepalived: Vec<Target>,
+    has_agent: bool,
+    ensemble: Vec<&'static str>,
+    members_hold_data: bool,
+}
+
+impl Programs {
+    pub(in super::super) fn of(scenario: &Scenario, layout: &Layout) -> Self {
+        let has_keepalived = scenario.ingress.as_ref().and_then(Ingress::vrrp).is_some();
+        let keepalived = layout.entry_points().iter().filter(|_| has_keepalived);
+        Self {
+            product: scenario.product.as_deref().and_then(product).map(|product| product.name.as_str()),
+            keepalived: keepalived.map(|machine| Target::of(layout, *machine)).collect(),
+            has_agent: matches!(&scenario.system, Setup::MasterStandby(options)
+                if matches!(&options.decision, Decision::Manager(manager) if manager.agent.is_some())),
+            ensemble: ensemble_words(scenario),
+            members_hold_data: scenario.shape().decider == Decider::Members,
+        }
+    }
+
+    pub(in super::super) fn has_keepalived(&self) -> bool {
+        !self.keepalived.is_empty()
+    }
+
+    /// Whether a target is a data node, by name or by role.
+    pub(super) fn is_data(&self, target: Target) -> bool {
+        matches!(target, Target::Node(_) | Target::Master | Target::Standby | Target::OldMaster)
+            || target == Target::Leader && self.members_hold_data
+    }
+
+    fn runs(&self, program: &str, target: Target) -> bool {
+        let is_data = self.is_data(target);
+        let is_member = matches!(target, Target::Member(_) | Target::Leader) || is_data && self.members_hold_data;
+        let is_database = |(words, products): &(&[&str], &[&str])| {
+            (words.contains(&program) || ANY_DATABASE.contains(&program))
+                && self.product.is_none_or(|product| products.contains(&product))
+        };
+        match program {
+            "keepalived" => self.keepalived.contains(&target) || is_data && self.product == Some("keepalived"),
+            "patroni" => is_data && self.has_agent,
+            "sentinel" | "redis-sentinel" => matches!(target, Target::Sentinel(_)),
+            "redis" | "redis-server" | "memcached" if matches!(target, Target::Cache(_)) => true,
+            "kafka" if is_member => self.product == Some("kafka"),
+            _ if self.ensemble.contains(&program) => is_member,
+            _ => is_data && DATABASES.iter().any(is_database),
+        }
+    }
+}
+
+impl Line<'_> {
+    /// Removes `-9` from `kill -9 A`, and chooses the signal's action.
+    pub(super) fn take_signal(&mut self) {
+        let Some(word) = self.words.first().filter(|word| self.verb.0 == "kill" && !word.is_quoted) else { return };
+        let typed = word.text.to_lowercase();
+        let Some(signal) = typed.strip_prefix('-').map(|name| name.strip_prefix("sig").unwrap_or(name)) else { return };
+        if let Some((.., action)) = SIGNALS.iter().find(|(number, name, _)| [number, name].contains(&&signal))
+            && self.words.len() > 1
+            && self.directory.find(&word.text).is_none()
+        {
+            self.verb.1 = action;
+            self.words.remove(0);
+        }
+    }
+
+    /// Removes `nginx on` from `kill nginx on lb-1`, and limits the action to that program.
+    pub(super) fn take_program(&mut self) -> Result<(), MistakeKind> {
+        let programs = &self.directory.programs;
+        let program = match &self.words[..] {
+            [program, on, ..] if on.is("on") && !program.is_quoted => program.text.to_lowercase(),
+            _ => return Ok(()),
+        };
+        let is_any = ANY_PROGRAM.contains(&&*program);
+        if !is_any && self.directory.find("on").is_some() {
+            return Ok(());
+        }
+        self.words.drain(..2);
+        let mut is_under_agent = false;
+        if !is_any {
+            let machines = self.peek_names()?.concat();
+            if let Some(machine) = machines.iter().find(|machine| !programs.runs(&program, **machine)) {
+                let (program, machine) = (ha_lab_typed::json::shorten(&program), self.directory.name(*machine));
+                return Err(Unsupported::Program { program, machine }.into());
+            }
+            is_under_agent = programs.has_agent && machines.iter().any(|machine| programs.is_data(*machine));
+        }
+        self.verb.1 = match self.verb.1 {
+            "machine_crash" | "process_crash" if is_any => "service_crash",
+            "machine_crash" | "process_crash" if program == "patroni" => return Err(Unsupported::AgentCrash.into()),
+            "machine_crash" | "process_crash" if is_under_agent => "database_crash",
+            "machine_crash" | "process_crash" => "process_crash",
+            // A graceful stop would end keepalived too.
+            "stop" if is_any && programs.has_keepalived() => "service_crash",
+            "stop" if is_under_agent && program != "patroni" => return Err(Unsupported::StopUnderAgent.into()),
+            action @ ("stop" | "restart") => action,
+            _ => return Err(self.usage()),
+        };
+        Ok(())
+    }
+}

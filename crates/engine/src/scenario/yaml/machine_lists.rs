@@ -1,0 +1,89 @@
+//! Lists of names where the format has a number: `sentinels: [S1, S2]`, `clients: [C1, C2]` and `nofailover: [n4]`. Also the
+//! default names that such names displace.
+
+use ha_lab_systems::ha::Part;
+use ha_lab_systems::ha::inspect::short_name;
+use ha_lab_typed::Path;
+use ha_lab_typed::yaml::{Content, Entry};
+
+use super::compile::Compiler;
+use super::machines::{Directory, normalized};
+use super::mistake::summary;
+use super::tier::Nodes;
+use crate::scenario::Target;
+use crate::scenario::products::Product;
+
+/// Returns a tier's entries, with Kafka's words for the numbers of its machines replaced by the lab's.
+pub(super) fn with_lab_keys(entries: &[Entry], product: Option<&Product>) -> Vec<Entry> {
+    let mut entries = entries.to_vec();
+    for entry in entries.iter_mut().filter(|_| product.is_some_and(|product| product.name == "kafka")) {
+        match &*normalized(&entry.key) {
+            "brokers" => "nodes".clone_into(&mut entry.key),
+            "controllers" => "members".clone_into(&mut entry.key),
+            _ => {}
+        }
+    }
+    entries
+}
+
+impl Compiler {
+    /// Replaces each list of names among a product's entries by their number, and names the machines.
+    pub(super) fn count_names(&mut self, entries: &mut [Entry], product: &Product, nodes: Option<&Nodes>) {
+        for entry in entries {
+            let key = product.setting(&entry.key).map_or(&*entry.key, |setting| &setting.name);
+            let count = match key {
+                "sentinels" => self.name_machines(entry, Target::Sentinel),
+                "etcd_members" => self.name_machines(entry, Target::Member),
+                "members" if product.name == "kafka" => self.name_machines(entry, Target::Member),
+                "nofailover" => last_nodes(entry, nodes, product.typical_nodes()),
+                _ => None,
+            };
+            if let Some(count) = count {
+                entry.value.content = Content::Plain(count.to_string());
+            }
+        }
+    }
+
+    fn name_machines(&mut self, Entry { key, value, .. }: &Entry, machine: fn(u8) -> Target) -> Option<usize> {
+        let machines = Nodes::read(key, value, machine).ok().filter(|machines| !machines.names.is_empty())?;
+        self.rename(key, &machines.names);
+        Some(machines.count)
+    }
+
+    /// Compiles a list of client groups.
+    pub(super) fn client_groups(&mut self, Entry { line, key, value, .. }: &Entry) -> Option<()> {
+        let groups = self.check(*line, Nodes::read(key, value, Target::Site))?;
+        self.set_count(&Path::of("clients.sites"), &groups, 0)
+    }
+
+    /// Renames each machine whose default name the author has given to another: with a node `p1`, the proxy becomes `proxy1`.
+    pub(super) fn free_default_names(&mut self) {
+        let scenario = self.scenario();
+        let (names, layout) = (&scenario.machines.names, scenario.layout());
+        for (machine, part) in layout.parts() {
+            let (on, default) = (Target::of(&layout, machine), short_name(part));
+            let is_displaced = names.iter().all(|named| named.on != on)
+                && names.iter().any(|named| named.name.eq_ignore_ascii_case(&default));
+            let is_free = |name: &String| !names.iter().any(|named| named.name.eq_ignore_ascii_case(name));
+            if is_displaced && let Some(name) = Directory::of(&scenario).long_name(on).filter(is_free) {
+                self.rename("names", &[(on, &name, 1)]);
+            }
+        }
+    }
+}
+
+/// Returns the number of names in an entry, if they are those of the last nodes.
+fn last_nodes(entry: &Entry, nodes: Option<&Nodes>, typical: usize) -> Option<usize> {
+    let listed = match Nodes::read(&entry.key, &entry.value, Target::Node) {
+        Ok(listed) if listed.names.is_empty() => return None,
+        Ok(listed) => listed.names.iter().map(|(_, name, _)| *name).collect(),
+        Err(_) => vec![summary(&entry.value)],
+    };
+    let count = nodes.map_or(typical, |nodes| nodes.count);
+    let is_listed = |index: usize| {
+        let custom = nodes.and_then(|nodes| nodes.names.get(index)).map(|(_, name, _)| (*name).to_owned());
+        let name = custom.unwrap_or_else(|| short_name(Part::Data(index as u8)));
+        listed.iter().any(|listed| listed.eq_ignore_ascii_case(&name))
+    };
+    (count.checked_sub(listed.len())?..count).all(is_listed).then_some(listed.len())
+}

@@ -1,0 +1,26 @@
+//! The lines of a valid text that have a second meaning. `ha_lab_text::warning` words them.
+
+/// A line that was read in one of two ways.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Warning {
+    /// The line, from 1.
+    pub line: usize,
+    /// How it was read.
+    pub kind: WarningKind,
+}
+
+/// How a line was read. The enum is exhaustive, so that a new variant doesn't compile until it has its text.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum WarningKind {
+    /// `S1`, with this number, is a Sentinel as in Redis's manual, and not a client group.
+    Sentinel(u8),
+    /// `S1`, with this number, is a client group, because there is no such Sentinel.
+    Clients(u8),
+    /// Kafka's `leader` is the partition's, and not the active controller.
+    PartitionLeader,
+    /// The client groups are in no zone, because not every zone would get as many as the others.
+    ClientsOutsideZones,
+    /// `unclean.leader.election.enable: false` has no effect with `acks: 1`.
+    AlwaysUnclean,
+}

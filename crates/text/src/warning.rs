@@ -1,0 +1,47 @@
+//! The warnings about a scenario's text. Each says how a line was read, and how to write its other meaning.
+
+use ha_lab_engine::scenario::{Warning, WarningKind};
+
+use super::Lang;
+
+/// Returns the message for a warning, after its line number.
+pub fn warning_with_line(lang: Lang, Warning { line, kind, .. }: &Warning) -> String {
+    let message = warning(lang, kind);
+    say!(lang, "Line {line}: {message}", "第 {line} 行：{message}")
+}
+
+/// Returns the message for a warning, without its line number.
+pub fn warning(lang: Lang, kind: &WarningKind) -> String {
+    match kind {
+        WarningKind::Sentinel(number) => say!(
+            lang,
+            "“S{number}” is read as a Sentinel, not as a client group. Write “sentinel{number}” or “clients{number}” to say which.",
+            "“S{number}”已按哨兵理解，而不是客户端组。写成“sentinel{number}”或“clients{number}”可以消除歧义。"
+        ),
+        WarningKind::Clients(number) => say!(
+            lang,
+            "“S{number}” is read as a client group, because no Sentinel or server has that name. If you mean the clients, write \
+             “clients{number}”.",
+            "没有名为“S{number}”的哨兵或服务器，已按客户端组理解。如果指的就是客户端，请写“clients{number}”。"
+        ),
+        WarningKind::PartitionLeader => say!(
+            lang,
+            "“leader” is read as the broker that leads the partition, not as the controller. Write “partition leader” or “active \
+             controller” to say which.",
+            "“leader”已按分区 leader 所在的 broker 理解，而不是控制器。写成“partition leader”或“active controller”可以消除歧义。"
+        ),
+        WarningKind::ClientsOutsideZones => say!(
+            lang,
+            "The clients are in no zone, like users on the internet, so they are equally near to all zones. To put them into a \
+             zone, list the machines of each zone, as in “east: [A, clients1]”.",
+            "客户端不在任何可用区中，就像互联网上的用户一样，到各可用区的距离相同。要把客户端放进某个可用区，\
+             请列出各可用区的机器，例如“east: [A, clients1]”。"
+        ),
+        WarningKind::AlwaysUnclean => say!(
+            lang,
+            "With “acks: 1”, the lab has no ISR and always allows an unclean election, although this line forbids it. With \
+             “acks: all”, the line takes effect.",
+            "“acks: 1”时本实验室不维护 ISR，总是允许 unclean 选举，这一行不会生效。“acks: all”时它才生效。"
+        ),
+    }
+}

@@ -1,0 +1,50 @@
+//! What each of a run's events hit, as text and as JSON.
+
+use std::io::{self, Write};
+
+use ha_lab_engine::scenario::AppliedAction;
+use ha_lab_systems::ha::action::ANY;
+use ha_lab_text as i18n;
+use serde_json::{Value, json};
+
+use super::Report;
+use crate::language::{lang, pick, tr};
+use crate::output::row;
+
+impl Report<'_> {
+    pub(super) fn applied_json(&self) -> Value {
+        let entry = |applied: &AppliedAction| {
+            json!({
+                "at_us": applied.at.us(),
+                "origin": applied.origin,
+                "action": applied.action,
+                "machines": applied.machines.iter().map(|machine| self.machine(*machine)).collect::<Vec<_>>(),
+            })
+        };
+        self.applied.iter().map(entry).collect()
+    }
+
+    pub(super) fn print_applied(&self, out: &mut impl Write) -> io::Result<()> {
+        if !self.applied.is_empty() {
+            writeln!(out)?;
+        }
+        for applied in self.applied {
+            let at = i18n::clock_fine(applied.at.us());
+            let (action, remark) = (i18n::action_among(lang(), &applied.resolved, self.names), self.remark(applied));
+            let remark = if remark.is_empty() { remark } else { tr!(" ({remark})", "（{remark}）") };
+            row(out, pick("event", "事件"), &format!("{at} {action}{remark}"))?;
+        }
+        Ok(())
+    }
+
+    /// Returns the roles that an action was written with, or its machines if it names none.
+    fn remark(&self, applied: &AppliedAction) -> String {
+        let mut written = applied.action.clone();
+        let targets = written.row(ANY, ANY).whom.targets();
+        if targets.is_empty() {
+            return self.names.list(lang(), applied.machines.iter().copied());
+        }
+        let roles = targets.iter().filter(|target| !target.is_place()).map(|role| self.names.target(lang(), **role));
+        roles.collect::<Vec<_>>().join(pick(", ", "、"))
+    }
+}
