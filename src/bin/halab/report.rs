@@ -1,10 +1,11 @@
 //! The results of a single run, as JSON. [`text`] prints them for people.
 
+mod applied;
 pub mod text;
 mod tiers;
 mod virtual_ip;
 
-use ha_lab_engine::scenario::{Objective, Run, Scenario};
+use ha_lab_engine::scenario::{AppliedAction, Objective, Run, Scenario};
 use ha_lab_sim::{MachineId, Micros, SimTime};
 use ha_lab_study::virtual_ip::VipRecorder;
 use ha_lab_systems::measure::{
@@ -24,6 +25,7 @@ pub struct Report<'a> {
     pub name: &'a str,
     pub scenario: &'a Scenario,
     pub run: &'a Run,
+    pub applied: &'a [AppliedAction],
     pub names: &'a Names,
     pub seed: u64,
     pub until: SimTime,
@@ -151,6 +153,7 @@ impl Report<'_> {
                 "why": skipped.why.to_string(),
             })).collect::<Vec<_>>(),
         });
+        report["applied"] = self.applied_json();
         if self.run.shape().is_managed() {
             report["shards"] = json!(self.recorder.shards());
             report["any_down_us"] = json!(metrics.any_down_us);
