@@ -105,11 +105,12 @@ impl Requests {
     }
 
     fn sent(&mut self, now: SimTime, index: usize, id: RequestId) {
-        let counts = !id.canary || !self.is_load_dense();
+        let is_sparse = !self.is_load_dense();
+        let counts = !id.canary || is_sparse;
         let stream = &mut self.streams[index];
         let overdue_at = now.after(stream.overdue_after_us().map_or(self.timeout_us, |us| us.min(self.timeout_us)));
         let (ordinal, injected_at) = (id.ordinal, self.injected_at);
-        stream.push(id, Request { ordinal, stream: 1 << index, counts, sent: now, overdue_at, injected_at });
+        stream.push(id, Request { ordinal, stream: 1 << index, counts, is_sparse, sent: now, overdue_at, injected_at });
         if !id.canary {
             self.groups[usize::from(id.site)].first_request.get_or_insert(ordinal);
         }
@@ -136,8 +137,9 @@ impl Requests {
         let slice = slice_of(&mut self.slices, request).expect(OPEN);
         slice.serve(request, now.since(request.sent), self.is_fallback);
         if has_recovered {
-            // A request that had to wait for the recovery was still served in time, so the outage ended when it was sent.
-            slice.recovered_at = slice.recovered_at.max(if now <= request.overdue_at { now } else { request.sent });
+            // Under a dense load, the availability must stay the share of requests that were served, however long they waited.
+            let is_prompt = request.is_sparse || now <= request.overdue_at;
+            slice.recovered_at = slice.recovered_at.max(if is_prompt { now } else { request.sent });
         }
     }
 

@@ -15,6 +15,8 @@ pub(super) struct Request {
     pub(super) stream: u32,
     /// Whether it counts in the share. A probe that doesn't still shows which streams fail.
     pub(super) counts: bool,
+    /// Whether it was sent under a load that is light enough for probes to count.
+    pub(super) is_sparse: bool,
     pub(super) sent: SimTime,
     /// From when it has taken longer than usual.
     pub(super) overdue_at: SimTime,
@@ -32,6 +34,8 @@ pub(super) struct Slice {
     pub(super) sent: u32,
     pub(super) served: u32,
     pub(super) failed: u32,
+    /// The served requests that were overdue, under a light load.
+    pub(super) held: u32,
     /// The served requests that a fallback answered.
     pub(super) fallbacks: u32,
     /// The sum of the latencies of the served requests.
@@ -71,6 +75,7 @@ impl Slice {
         self.served_streams |= request.stream;
         if request.counts {
             self.served += 1;
+            self.held += u32::from(request.is_sparse && request.sent.after(latency_us) > request.overdue_at);
             self.fallbacks += u32::from(is_fallback);
             self.latency_us += latency_us;
         }

@@ -7,7 +7,8 @@
 //! - When successes resume, it stays down until it is clear whether anything still fails.
 //!
 //! An outage that begins and ends at once is timed as its users see it: from the fault to the first answer. That is later
-//! than the times of sending by one latency, which shows only in a system that is slowed down.
+//! than the times of sending by one latency, which shows only in a system that is slowed down. Under a light load, requests
+//! that were held until the recovery don't shorten an outage, so that it agrees with its breakdown.
 
 use ha_lab_sim::{Micros, SimTime};
 
@@ -111,6 +112,8 @@ impl Tracker {
     pub(super) fn add(&mut self, slice: &Slice, on_incident: &mut dyn FnMut(ServiceIncident)) {
         self.failing = (self.failing | slice.failed_streams) & !slice.served_streams;
         self.recovered_at = self.recovered_at.max(slice.recovered_at);
+        let held = if self.level == Level::Down { slice.held } else { 0 };
+        let slice = &Slice { served: slice.served - held, ..*slice };
         let Some(share) = slice.share() else { return };
         self.advance(slice.start, on_incident);
         let edge = Edge { slice: *slice, totals: self.totals };
