@@ -297,6 +297,7 @@ fn apply_overrides(session: Session, name: &str, overrides: &Overrides) -> Resul
 /// Parses a snapshot, given as a link or as JSON.
 fn parse_snapshot(text: &str) -> Result<Snapshot, scenario::Problems> {
     let quoted = |text: &str| {
+        let text = ha_lab_typed::secrets::mask_secrets(text);
         let short: String = text.trim().chars().take(40).filter(|c| !c.is_control()).collect();
         if short.len() < text.trim().len() { format!("\"{short}…\"") } else { format!("\"{short}\"") }
     };

@@ -4,6 +4,7 @@
 //! default applies, and retries until the document parses.
 
 use ha_lab_typed::json::{self, DeserializeError, ParseError, SchemaError, ValueType};
+use ha_lab_typed::secrets::mask_secrets;
 use ha_lab_typed::{Path, Problem, Step};
 use serde::de::DeserializeOwned;
 use serde_json::Value;
@@ -84,7 +85,9 @@ fn parse_with_duplicate(text: &str, max_bytes: usize) -> Result<(Value, Option<P
         ParseError::TooLarge { max_bytes } => Mismatch::at(path, Actual::LargerFile, Expected::Bytes(max_bytes)),
         ParseError::DuplicateField => Mismatch::at(path, Actual::Duplicate, Expected::Once),
         ParseError::Syntax(error) => {
-            let line = error.line_in(text).trim();
+            // The lines above may be what marks this one as a secret.
+            let masked = mask_secrets(text);
+            let line = error.line_in(&masked).trim();
             let actual = if line.is_empty() { Actual::Blank } else { Actual::Literal(json::shorten(line)) };
             Mismatch::at(path, actual, Expected::Syntax(error))
         }

@@ -5,7 +5,8 @@
 use std::fmt;
 
 use ha_lab_typed::json::{self, SyntaxError};
-use ha_lab_typed::{Path, Problem};
+use ha_lab_typed::secrets::{MASK, is_secret_name};
+use ha_lab_typed::{Path, Problem, Step};
 use serde_json::Value;
 
 use super::advice::Advice;
@@ -80,8 +81,12 @@ impl Actual {
 }
 
 impl Mismatch {
-    /// Returns the problem that the field at `path` contains `actual` instead of `expected`.
+    /// Returns the problem that the field at `path` contains `actual` instead of `expected`. A password is masked.
     pub fn at(path: Path, actual: Actual, expected: Expected) -> Problem<Self> {
+        let actual = match (actual, path.0.last()) {
+            (Actual::Literal(_), Some(Step::Key(key))) if is_secret_name(key) => Actual::literal(MASK),
+            (actual, _) => actual,
+        };
         Problem { path, kind: Self { actual, expected } }
     }
 }

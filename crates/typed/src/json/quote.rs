@@ -2,17 +2,19 @@
 
 use serde_json::Value;
 
+use crate::secrets::mask_secrets;
+
 /// The maximum length of a quoted value, in characters.
 const MAX_QUOTED: usize = 60;
 
-/// Returns a value as JSON, shortened to fit a line.
+/// Returns a value as JSON, without passwords and shortened to fit a line.
 pub fn quote(value: &Value) -> String {
     shorten(&value.to_string())
 }
 
-/// Shortens a text to fit a line.
+/// Masks the passwords in a text, and shortens it to fit a line.
 pub fn shorten(text: &str) -> String {
-    truncate(text, MAX_QUOTED)
+    truncate(&mask_secrets(text), MAX_QUOTED)
 }
 
 /// Truncates a text to `max` characters and replaces control characters, which a terminal would interpret.

@@ -28,8 +28,9 @@ const SURE: [&str; 16] = [
     "口令",
 ];
 
-const LIKELY: [&str; 11] = [
+const LIKELY: [&str; 12] = [
     "pass",
+    "pw",
     "pwd",
     "secret",
     "token",
