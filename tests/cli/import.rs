@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use ha_lab_test_support::cli::{prints, refuses};
+use ha_lab_test_support::cli::{halab, prints, refuses};
 
 use crate::file;
 
@@ -68,5 +68,63 @@ fn the_review_names_the_line_and_links_to_both_runs() {
     assert_eq!(finding["edits"][0]["line"], 2);
     for side in ["before", "after"] {
         assert!(prints(&["run", finding[side]["link"].as_str().unwrap()]).contains("in 1 incident"));
+    }
+}
+
+#[test]
+fn a_finding_names_the_machine_whose_process_crashes() {
+    let text =
+        "frontend in\n bind :80\n default_backend web\nbackend web\n server web1 a:80 check\n server web2 b:80 check\n";
+    let haproxy = file("import-redispatch.cfg", text);
+    assert!(prints(&["import", &haproxy, "--review"]).contains("The process on web1 crashes"));
+    let chinese = prints(&["import", &haproxy, "--review", "--lang", "zh"]);
+    assert!(chinese.contains("web1 上的进程崩溃") && !chinese.contains("终止进程"), "{chinese}");
+}
+
+/// Returns all that a command prints.
+fn printed(arguments: &[&str]) -> String {
+    let output = halab(arguments);
+    String::from_utf8([output.stdout, output.stderr].concat()).unwrap()
+}
+
+#[test]
+fn no_terminal_escape_in_a_name_is_printed() {
+    let backend = |name| format!("backend {name}\x1b[2J\u{9b}1m\n server a a:80 check\n server b b:80 check\n");
+    let haproxy = file("import-escapes.cfg", &(backend("one") + &backend("two")));
+    assert!(printed(&["import", &haproxy]).contains("\\u001b[2J"));
+    for arguments in [
+        &["import", &haproxy][..],
+        &["import", &haproxy, "--json"],
+        &["import", &haproxy, "--pick", "three"],
+        &["run", &haproxy, "--until", "1s"],
+        &["import", "missing\x1b[2J.cfg"],
+        &["judge", "1", "missing\x1b[2J.json"],
+    ] {
+        let text = printed(arguments);
+        assert!(!text.is_empty() && !text.contains(['\x1b', '\u{9b}']), "{arguments:?}: {text:?}");
+    }
+}
+
+#[test]
+fn no_message_quotes_a_password_whether_or_not_the_product_is_known() {
+    for text in [
+        r#"{"scope": "shop", "postgresql": {"authentication": {"superuser": {"password": "S3CRET"}}}}"#,
+        r#"{"user": "app", "password": "S3CRET"}"#,
+        r#"{"version": 1, "database": "postgres://app:S3CRET@db/shop"}"#,
+        "{\n\"name\": \"DB_PASSWORD\",\n\"value\": \"S3CRET\" \"a\"}",
+        r#"["MYSQL_ROOT_PASSWORD=S3CRET"]"#,
+        "[client]\npassword = S3CRET\n",
+        "[client] password=S3CRET\n",
+        "DB_PASSWORD=S3CRET\nTZ=UTC\n",
+        "database: mysql://app:S3CRET@db/shop\n",
+        "database:\n  password: S3CRET\n",
+        "port 6379\nrequirepass S3CRET\nreplicaof a 6379\n",
+        "backend web\n stats auth admin:S3CRET\n server a a:80 check\n server b b:80 check\n",
+    ] {
+        let path = file("import-password.txt", text);
+        for command in ["show", "link", "check", "import", "evaluate"] {
+            let output = printed(&[command, &path]);
+            assert!(!output.is_empty() && !output.contains("S3CRET"), "{command} {text}: {output}");
+        }
     }
 }

@@ -47,7 +47,10 @@ impl Lang {
 /// Names the machine, zone or link that a single failure hits.
 pub fn subject(lang: Lang, fault: &Action, names: &Names) -> String {
     match *fault {
-        Action::MachineCrash { on } | Action::Freeze { on } | Action::ServiceCrash { on } => names.target(lang, on),
+        Action::MachineCrash { on }
+        | Action::Freeze { on }
+        | Action::ServiceCrash { on }
+        | Action::ProcessCrash { on } => names.target(lang, on),
         Action::ZoneDown { zone } => names.zone(lang, zone),
         Action::CutZones { between } => {
             let (first, second) = (names.zone(lang, between.0), names.zone(lang, between.1));
@@ -63,7 +66,9 @@ pub fn failure(lang: Lang, fault: &Action, names: &Names) -> String {
     let text = match fault {
         Action::MachineCrash { .. } => say!(lang, "{subject} crashes", "{subject} 宕机"),
         Action::Freeze { .. } => say!(lang, "{subject} freezes", "{subject} 冻结"),
-        Action::ServiceCrash { .. } => say!(lang, "the process on {subject} crashes", "{subject} 上的服务进程崩溃"),
+        Action::ServiceCrash { .. } | Action::ProcessCrash { .. } => {
+            say!(lang, "the process on {subject} crashes", "{subject} 上的服务进程崩溃")
+        }
         Action::ZoneDown { .. } => say!(lang, "{subject} loses power", "{subject} 断电"),
         Action::CutZones { .. } => say!(lang, "{subject} is cut", "{subject} 中断"),
         _ => subject.clone(),

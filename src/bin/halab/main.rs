@@ -6,6 +6,9 @@
 #![cfg_attr(target_arch = "wasm32", no_main)]
 #![cfg(not(target_arch = "wasm32"))]
 
+#[macro_use]
+mod terminal;
+
 mod commands;
 mod configuration;
 mod document;
@@ -49,7 +52,7 @@ fn main() -> ExitCode {
 }
 
 fn run() -> Result<ExitCode, Error> {
-    let mut out = io::stdout().lock();
+    let mut out = terminal::stdout();
     let code = match Command::from_command_line() {
         Ok(command) => command.execute(&mut out)?,
         Err(usage) if usage.use_stderr() => {

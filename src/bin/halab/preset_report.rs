@@ -80,7 +80,7 @@ impl PresetReport {
 
     /// Prints the report to standard error, for commands whose standard output is read by programs.
     pub fn print_to_stderr(&self) -> io::Result<()> {
-        self.print(&mut io::stderr())
+        self.print(&mut crate::terminal::stderr())
     }
 }
 

@@ -67,7 +67,7 @@ pub fn finish(done: u64, total: u64, label: impl Fn(u64) -> String) -> ExitCode 
 fn draw(line: &str) {
     let mut terminal = io::stderr().lock();
     // A failure to show progress must not fail the job.
-    let _ = write!(terminal, "\r\x1b[K{line}").and_then(|()| terminal.flush());
+    let _ = write!(terminal, "\r\x1b[K{}", crate::terminal::escaped(line)).and_then(|()| terminal.flush());
 }
 
 fn line(label: &str, progress: &Progress, elapsed: Duration) -> String {

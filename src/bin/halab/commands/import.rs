@@ -59,7 +59,7 @@ pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
     if args.json {
         write_json(out, &to_json(&imported))?;
     } else {
-        print_report(&imported, &mut io::stderr().lock())?;
+        print_report(&imported, &mut crate::terminal::stderr())?;
         write!(out, "{}", to_yaml(&imported.scenario))?;
     }
     Ok(ExitCode::SUCCESS)

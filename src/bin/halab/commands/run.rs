@@ -1,7 +1,7 @@
 //! `halab run`: runs one scenario with one seed.
 
 use std::fs::File;
-use std::io::{self, Write};
+use std::io::Write;
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
@@ -85,7 +85,7 @@ pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
     let names = Names::of(run.world().config());
     let trace = match &args.trace {
         None => None,
-        Some(_) if traces_to_stdout => Some(trace::Writer::new(Box::new(io::stdout()), names)),
+        Some(_) if traces_to_stdout => Some(trace::Writer::new(Box::new(crate::terminal::stdout()), names)),
         Some(path) => {
             let file = File::create(path).map_err(|error| Error::File(path.display().to_string(), error))?;
             Some(trace::Writer::new(Box::new(file), names))
@@ -134,7 +134,7 @@ pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
         preset_report.add_to(&mut json);
         write_json(out, &json)?;
     } else if traces_to_stdout {
-        write_reworded(&mut io::stderr(), &scenario, |out| report.print(out))?;
+        write_reworded(&mut crate::terminal::stderr(), &scenario, |out| report.print(out))?;
         preset_report.print_to_stderr()?;
     } else {
         write_reworded(out, &scenario, |out| report.print(out))?;
