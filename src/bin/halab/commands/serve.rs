@@ -60,7 +60,8 @@ pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
     let site = open_site(args)?;
     let listener = listen(args.host, args.port)?;
     let port = listener.local_addr()?.port();
-    http::spawn(listener, site, http::LIMITS).map_err(|error| Error::Serve(format!("Cannot serve: {error}.")))?;
+    http::spawn(listener, site.into(), http::LIMITS)
+        .map_err(|error| Error::Serve(format!("Cannot serve: {error}.")))?;
 
     let hosts = reachable_at(args.host, machine_addresses);
     let urls: Vec<_> = hosts.iter().map(|host| format!("http://{}/", SocketAddr::new(*host, port))).collect();

@@ -2,7 +2,6 @@
 
 use std::collections::BTreeMap;
 use std::convert::Infallible;
-use std::future::ready;
 use std::net::{self, IpAddr};
 use std::sync::Arc;
 use std::time::Duration;
@@ -18,7 +17,7 @@ use hyper::{Method, Request, Response, StatusCode};
 use hyper_util::rt::{TokioIo, TokioTimer};
 use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::Semaphore;
-use tokio::{runtime, time};
+use tokio::{runtime, task, time};
 
 use super::site::Site;
 
@@ -47,11 +46,13 @@ pub const LIMITS: Limits = Limits {
 };
 
 /// Serves the site on a background thread, until the process ends.
-pub fn spawn(listener: net::TcpListener, site: Site, limits: Limits) -> io::Result<()> {
-    let runtime = runtime::Builder::new_current_thread().enable_all().build()?;
+pub fn spawn(listener: net::TcpListener, site: Arc<Site>, limits: Limits) -> io::Result<()> {
+    // Every connection may be waiting for a file.
+    let runtime =
+        runtime::Builder::new_current_thread().max_blocking_threads(limits.connections).enable_all().build()?;
     listener.set_nonblocking(true)?;
     let listener = runtime.block_on(async { TcpListener::from_std(listener) })?;
-    thread::spawn(move || runtime.block_on(accept(listener, Arc::new(site), limits)));
+    thread::spawn(move || runtime.block_on(accept(listener, site, limits)));
     Ok(())
 }
 
@@ -74,9 +75,9 @@ async fn accept(listener: TcpListener, site: Arc<Site>, limits: Limits) {
     }
 }
 
-async fn serve_connection(stream: TcpStream, site: &Site, limits: Limits) {
+async fn serve_connection(stream: TcpStream, site: &Arc<Site>, limits: Limits) {
     let _ = stream.set_nodelay(true);
-    let service = service_fn(|request| ready(Ok::<_, Infallible>(respond(site, &request))));
+    let service = service_fn(|request| async { Ok::<_, Infallible>(respond(Arc::clone(site), request).await) });
     let connection = http1::Builder::new()
         .timer(TokioTimer::new())
         .header_read_timeout(limits.request_timeout)
@@ -87,7 +88,7 @@ async fn serve_connection(stream: TcpStream, site: &Site, limits: Limits) {
     let _ = time::timeout(limits.connection_timeout, connection).await;
 }
 
-fn respond(site: &Site, request: &Request<Incoming>) -> Response<Full<Bytes>> {
+async fn respond(site: Arc<Site>, request: Request<Incoming>) -> Response<Full<Bytes>> {
     if ![Method::GET, Method::HEAD].contains(request.method()) {
         let mut response = refusal(StatusCode::METHOD_NOT_ALLOWED, "This server is read-only.\n");
         response.headers_mut().insert(header::ALLOW, HeaderValue::from_static("GET, HEAD"));
@@ -95,10 +96,14 @@ fn respond(site: &Site, request: &Request<Incoming>) -> Response<Full<Bytes>> {
     }
     let path = requested_path(request.uri().path());
     let encodings = request.headers().get(header::ACCEPT_ENCODING).and_then(|value| value.to_str().ok());
-    let is_gzip = encodings.is_some_and(|encodings| encodings.contains("gzip"));
-    let Some(body) = site.get(&path, is_gzip) else {
+    let accepts_gzip = encodings.is_some_and(|encodings| encodings.contains("gzip"));
+    // Reading and compressing a file must not hold up the one thread that serves all connections.
+    let wanted = path.clone();
+    let Ok(Some(content)) = task::spawn_blocking(move || site.get(&wanted)).await else {
         return refusal(StatusCode::NOT_FOUND, "There is no such file.\n");
     };
+    let gzip = content.gzip.filter(|_| accepts_gzip);
+    let (is_gzip, body) = (gzip.is_some(), gzip.unwrap_or(content.plain));
     let headers = [
         (header::CONTENT_TYPE, content_type(&path)),
         (header::CACHE_CONTROL, cache_control(&path)),
@@ -124,14 +129,23 @@ mod tests {
     use std::net::{Ipv4Addr, SocketAddr, TcpStream};
     use std::path::Path;
 
+    use super::super::site::Content;
     use super::*;
 
     const REQUEST: &str = "GET /Trunk.toml HTTP/1.1\r\nConnection: close\r\n\r\n";
 
+    fn site() -> Arc<Site> {
+        Arc::new(Site::new(Some(Path::new(env!("CARGO_MANIFEST_DIR"))), None).unwrap())
+    }
+
     fn start(limits: Limits) -> SocketAddr {
+        start_with(site(), limits)
+    }
+
+    fn start_with(site: Arc<Site>, limits: Limits) -> SocketAddr {
         let listener = net::TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).unwrap();
         let address = listener.local_addr().unwrap();
-        spawn(listener, Site::new(Some(Path::new(env!("CARGO_MANIFEST_DIR"))), None).unwrap(), limits).unwrap();
+        spawn(listener, site, limits).unwrap();
         address
     }
 
@@ -169,6 +183,20 @@ mod tests {
         assert_eq!(exchange(address, REQUEST), "");
         second.write_all(REQUEST.as_bytes()).unwrap();
         assert!(io::read_to_string(second).unwrap().starts_with("HTTP/1.1 200 OK"));
+    }
+
+    #[test]
+    fn a_file_that_is_being_loaded_holds_up_only_its_own_requests() {
+        let (site, file) = (site(), Path::new(env!("CARGO_MANIFEST_DIR")).join("Cargo.toml").canonicalize().unwrap());
+        let address = start_with(Arc::clone(&site), LIMITS);
+        let mut waiting = TcpStream::connect(address).unwrap();
+        site.cached(&file, file.metadata().unwrap().modified().ok(), || {
+            waiting.write_all(b"GET /Cargo.toml HTTP/1.1\r\nAccept-Encoding: gzip\r\nConnection: close\r\n\r\n")?;
+            assert!(exchange(address, REQUEST).starts_with("HTTP/1.1 200 OK"));
+            Ok(Content { plain: "loaded once".into(), gzip: None })
+        });
+        let response = io::read_to_string(waiting).unwrap();
+        assert!(response.ends_with("loaded once") && !response.contains("content-encoding"), "{response}");
     }
 
     #[test]

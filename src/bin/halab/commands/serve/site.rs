@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use std::fs;
 use std::io::{self, Read as _, Write as _};
 use std::path::{Path, PathBuf};
-use std::sync::{Mutex, PoisonError};
+use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 use std::time::SystemTime;
 
 use flate2::Compression;
@@ -18,6 +18,8 @@ use hyper::body::Bytes;
 
 /// The largest file that is served.
 const MAX_FILE_BYTES: u64 = 64 << 20;
+/// The largest file that is compressed. Larger ones are videos or archives, which would take seconds and not shrink.
+const MAX_COMPRESSED_BYTES: usize = 32 << 20;
 /// The size at which the cache is emptied.
 const MAX_CACHE_BYTES: usize = 256 << 20;
 /// The path below which the lessons are served.
@@ -28,14 +30,20 @@ pub struct Site {
     page: Option<PathBuf>,
     lessons: Option<PathBuf>,
     /// The files that were served, so that a whole class shares one copy of each.
-    cache: Mutex<BTreeMap<PathBuf, Cached>>,
+    cache: Mutex<BTreeMap<PathBuf, Arc<Cached>>>,
 }
 
-#[derive(Clone)]
 struct Cached {
     modified: Option<SystemTime>,
-    plain: Bytes,
-    gzip: Bytes,
+    /// Only the requests for this file wait while it is loaded. `None` if that failed.
+    content: OnceLock<Option<Content>>,
+}
+
+/// The content of a file.
+#[derive(Clone)]
+pub struct Content {
+    pub plain: Bytes,
+    pub gzip: Option<Bytes>,
 }
 
 impl Site {
@@ -44,17 +52,16 @@ impl Site {
         Ok(Self { page: page?, lessons: lessons?, cache: Mutex::default() })
     }
 
-    /// Returns the content of a file, compressed if `is_gzip`.
-    pub fn get(&self, path: &str, is_gzip: bool) -> Option<Bytes> {
-        let file = match (self.lessons.as_ref().zip(path.strip_prefix(LESSONS)), &self.page) {
+    /// Returns the content of a file. Blocks while the file is read and compressed.
+    pub fn get(&self, path: &str) -> Option<Content> {
+        match (self.lessons.as_ref().zip(path.strip_prefix(LESSONS)), &self.page) {
             (Some((folder, name)), _) => self.read(folder, name),
             (None, Some(folder)) => self.read(folder, path),
             (None, None) => self.embedded(path),
-        }?;
-        Some(if is_gzip { file.gzip } else { file.plain })
+        }
     }
 
-    fn read(&self, folder: &Path, path: &str) -> Option<Cached> {
+    fn read(&self, folder: &Path, path: &str) -> Option<Content> {
         if path.split('/').any(|name| name.is_empty() || name.starts_with('.') || name.contains(['\\', ':'])) {
             return None;
         }
@@ -62,38 +69,49 @@ impl Site {
         let metadata = file.metadata().ok().filter(|it| it.is_file() && it.len() <= MAX_FILE_BYTES)?;
         self.cached(&file, metadata.modified().ok(), || {
             let plain = fs::read(&file)?;
+            if plain.len() > MAX_COMPRESSED_BYTES {
+                return Ok(Content { plain: plain.into(), gzip: None });
+            }
             let mut encoder = GzEncoder::new(Vec::new(), Compression::default());
             encoder.write_all(&plain)?;
-            Ok((plain.into(), encoder.finish()?.into()))
+            Ok(Content { plain: plain.into(), gzip: Some(encoder.finish()?.into()) })
         })
     }
 
-    fn embedded(&self, path: &str) -> Option<Cached> {
+    fn embedded(&self, path: &str) -> Option<Content> {
         let (name, gzip) = SITE.iter().find(|(name, _)| *name == path)?;
         self.cached(Path::new(name), None, || {
             let mut plain = Vec::new();
             GzDecoder::new(*gzip).read_to_end(&mut plain)?;
-            Ok((plain.into(), Bytes::from_static(gzip)))
+            Ok(Content { plain: plain.into(), gzip: Some(Bytes::from_static(gzip)) })
         })
     }
 
-    /// Returns a file from the cache. If it is missing or outdated, `load` returns its plain and compressed content.
-    fn cached(
+    /// Returns a file from the cache, or from `load` if it is missing or outdated.
+    pub(super) fn cached(
         &self,
         file: &Path,
         modified: Option<SystemTime>,
-        load: impl FnOnce() -> io::Result<(Bytes, Bytes)>,
-    ) -> Option<Cached> {
+        load: impl FnOnce() -> io::Result<Content>,
+    ) -> Option<Content> {
+        self.entry(file, modified).content.get_or_init(|| load().ok()).clone()
+    }
+
+    fn entry(&self, file: &Path, modified: Option<SystemTime>) -> Arc<Cached> {
         let mut cache = self.cache.lock().unwrap_or_else(PoisonError::into_inner);
-        if let Some(cached) = cache.get(file).filter(|cached| cached.modified == modified) {
-            return Some(cached.clone());
+        let is_valid =
+            |cached: &&Arc<Cached>| cached.modified == modified && !matches!(cached.content.get(), Some(None));
+        if let Some(cached) = cache.get(file).filter(is_valid) {
+            return Arc::clone(cached);
         }
-        if cache.values().map(|cached| cached.plain.len() + cached.gzip.len()).sum::<usize>() > MAX_CACHE_BYTES {
+        let loaded = cache.values().filter_map(|cached| cached.content.get()?.as_ref());
+        if loaded.map(|file| file.plain.len() + file.gzip.as_ref().map_or(0, Bytes::len)).sum::<usize>()
+            > MAX_CACHE_BYTES
+        {
             cache.clear();
         }
-        let (plain, gzip) = load().ok()?;
-        let cached = Cached { modified, plain, gzip };
-        cache.insert(file.to_owned(), cached.clone());
-        Some(cached)
+        let cached = Arc::new(Cached { modified, content: OnceLock::new() });
+        cache.insert(file.to_owned(), Arc::clone(&cached));
+        cached
     }
 }
