@@ -285,3 +285,72 @@ fn what_exceeds_a_limit_gets_a_row() {
     }
     assert_eq!(table.0.len(), 6, "{table:#?}");
 }
+
+#[test]
+fn every_link_in_a_chat_is_in_a_row() {
+    let (class, lesson) = (Folder::new("chat"), Lesson::parse(OWN_LESSON).unwrap().to_link());
+    let link = |name, number| url(&proxies(name, number, 2));
+    class.put("chat-20261226.txt", format!("Ada: {}\nBob: https://example.org/lab/{lesson}\n", link("Ada", "2021001")));
+    let address = "https://example.org/lab/?lesson=8-challenges&challenge=3";
+    class.put("群聊.txt", gbk(&format!("2021003 张三：{address}\n2021004 李四：https://example.org/lab/#m=1\n")));
+    class.put("export.json", json!({ "version": 2, "messages": [link("Eve", "2021005")] }).to_string());
+    class.put("2021006-Grace.eml", format!("{}\n\n> Solve {address}\n", link("Grace", "2021006")));
+    class.put("2021007.txt", format!("# From {address}\napp: 3\n"));
+    let table = class.table("3", &[]);
+    assert!(["Ada", "Eve", "Grace"].iter().all(|student| table.row(student)[VERDICT] == "solved"), "{table:#?}");
+    assert!(
+        ["Bob", "张三"].iter().all(|student| table.row(student)[REASON].contains("link to a lesson")),
+        "{table:#?}"
+    );
+    assert!(table.row("李四")[REASON].contains("incomplete"));
+    assert_eq!([&table.row("2021007")[VERDICT], &table.0.last().unwrap()[NAME]], ["other task", "Students: 7"]);
+}
+
+#[test]
+fn a_class_list_is_listed_but_is_not_a_student() {
+    let class = Folder::new("list");
+    class.put("ada.json", proxies("Ada", "2021001", 2).to_json());
+    class.put("class.csv", "Number,Name\n2021001,Ada\n2021002,Bob\n2021003,Eve\n");
+    class.put("软件2101班名单.xls", b"\xd0\xcf\x11\xe0");
+    let table = class.table("3", &[]);
+    let verdicts: Vec<_> = table.0.iter().map(|row| row[VERDICT].as_str()).collect();
+    assert_eq!(verdicts[..3], ["solved", "class list", "class list"]);
+    assert_eq!(
+        [&table.0[1][REMARKS], &table.0[3][NAME]],
+        ["No row has these student numbers: 2021002; 2021003.", "Students: 1"]
+    );
+    assert!(prints(&["judge", "3", class.path(), "--runs", "2"]).contains("class.csv: This looks like a class list"));
+    let damaged = proxies("Bob", "2021002", 2).to_json();
+    class.put("bob.json", &damaged[..damaged.len() - 5]);
+    assert_eq!(class.table("3", &[]).row("bob")[VERDICT], "unreadable");
+}
+
+const OWN_LESSON: &str = r#"{ "lesson": 1, "steps": [{ "text": { "en": "Lose nothing" }, "moment": { "scenario": "async-loss" },
+    "challenge": { "goal": { "until": "20s", "lost_writes": 0 }, "free": ["system.master_standby.replication"] } }] }"#;
+
+#[test]
+fn hand_ins_for_another_lesson_point_to_the_flag() {
+    let class = Folder::new("no-flag");
+    let mut own = hand_in(&Lesson::parse(OWN_LESSON).unwrap(), 1, ("Ada", "2021001"), ("seed", json!(1)));
+    class.put("ada.json", own.to_json());
+    (own.task.lesson, own.student) = (Some("lessons/week-1.json".into()), Student::new("Bob", "2021002"));
+    class.put("bob.json", own.to_json());
+    let table = class.table("1", &[]);
+    assert!(["Ada", "Bob"].iter().all(|student| table.row(student)[REASON].contains("add --lesson")), "{table:#?}");
+    let output = halab(&["judge", "1", class.path(), "--csv", "--runs", "1"]);
+    assert!(String::from_utf8_lossy(&output.stderr).contains("add --lesson"), "{output:?}");
+    assert!(refuses(&["judge", "99", class.path()]).contains("add --lesson"));
+}
+
+#[test]
+fn gbk_names_that_are_also_valid_utf_8_are_read_as_chinese() {
+    let (class, run) = (Folder::new("gbk"), proxies("", "", 2).snapshot.to_text());
+    class.put("a.zip", gbk_zip("2024001-郑伟.json", run.as_bytes()));
+    class.put("b.zip", gbk_zip("2024003-谢强.json", run.as_bytes()));
+    class.put("c.zip", zip(&[("2024004-Ян.json", run.as_bytes())]));
+    let table = class.table("3", &[]);
+    assert_eq!(
+        ["2024001", "2024003", "2024004"].map(|number| table.row(number)[NAME].as_str()),
+        ["郑伟", "谢强", "Ян"]
+    );
+}

@@ -1,8 +1,10 @@
 //! `halab judge`: tests solutions to a challenge with many seeds, and grades a class.
 
+mod class_list;
 mod files;
 mod grade;
 mod links;
+mod name_encoding;
 mod names;
 mod report;
 mod solution;
@@ -18,11 +20,11 @@ use ha_lab_engine::lesson::{Lesson, Student};
 use ha_lab_study::judge::RUNS;
 use serde_json::json;
 
-use self::grade::{Grade, Grader};
+use self::grade::{Grade, Grader, lesson_advice};
 use self::table::{Graded, Table};
 use crate::document::{Content, open};
 use crate::error::Error;
-use crate::language::tr;
+use crate::language::{pick, tr};
 use crate::output::write_json;
 use crate::overrides::Overrides;
 use crate::{progress, values};
@@ -32,6 +34,9 @@ const COURSE: [&str; 2] = [
     include_str!("../../../../assets/course/8-challenges.en.md"),
     include_str!("../../../../assets/course/8-challenges.zh.md"),
 ];
+
+/// The name by which hand-ins refer to [`COURSE`].
+const COURSE_NAME: &str = "8-challenges";
 
 const AFTER_HELP: &str = "\
 Examples:
@@ -103,18 +108,21 @@ fn lesson(location: Option<&str>) -> Result<Lesson, Error> {
 pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
     let lesson = lesson(args.lesson.as_deref())?;
     let Some(number) = args.challenge else { return report::list(&lesson, args.json, out) };
-    let Some((step, task)) = lesson.challenges(None).find(|(_, task)| task.challenge == number) else {
+    let course = args.lesson.is_none().then_some(COURSE_NAME);
+    let Some((step, task)) = lesson.challenges(course).find(|(_, task)| task.challenge == number) else {
         let count = lesson.challenges(None).count();
+        let advice = course.map(|_| format!("{}{}", pick(" ", ""), lesson_advice())).unwrap_or_default();
         return Err(Error::Usage(tr!(
-            "There is no challenge {number}; they are numbered from 1 to {count}.",
-            "没有第 {number} 题，题号是 1 到 {count}。"
+            "There is no challenge {number}; they are numbered from 1 to {count}.{advice}",
+            "没有第 {number} 题，题号是 1 到 {count}。{advice}"
         )));
     };
-    let (solutions, ignored) = solution::read_all(args)?;
+    let collection = solution::read_all(args)?;
+    let (solutions, ignored) = (&collection.solutions, collection.ignored);
     if solutions.is_empty() {
         eprintln!("halab: {}", tr!("found no solutions", "没有找到任何方案"));
     }
-    let rows = students::group(&solutions);
+    let rows = students::group(solutions);
     let (mut grader, mut graded) = (Grader::new(&lesson.steps[step], &task, args.runs), Vec::new());
     for (index, solution) in solutions.iter().enumerate() {
         let row = rows.iter().find(|row| row.solutions.contains(&index));
@@ -127,9 +135,28 @@ pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
         }
         graded.push(result);
     }
+    let lists: Vec<_> = collection.class_lists.iter().map(|(name, _)| name).collect();
     if args.json {
         let reports: Vec<_> = graded.iter().map(report::json).collect();
-        write_json(out, &json!({ "challenge": number, "solutions": reports, "ignored": ignored }))?;
+        write_json(
+            out,
+            &json!({ "challenge": number, "solutions": reports, "class_lists": lists, "ignored": ignored }),
+        )?;
+    } else if !args.is_table() {
+        for name in lists {
+            writeln!(out, "{}", tr!("{name}: {}", "{name}：{}", report::class_list_reason()))?;
+        }
+    }
+    let grades: Vec<_> = graded.iter().flat_map(|graded| &graded.grade).collect();
+    if course.is_some() && !grades.is_empty() && grades.iter().all(|grade| grade.other_task.is_some()) {
+        let advice = lesson_advice();
+        eprintln!(
+            "halab: {}",
+            tr!(
+                "No solution was made for challenge {number} of the course. {advice}",
+                "没有一份方案是内置课程第 {number} 题的。{advice}"
+            )
+        );
     }
     // A table that lacks some students could be taken for a complete one, so none is written.
     if graded.len() < solutions.len() {
@@ -138,7 +165,7 @@ pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
         }));
     }
     if args.is_table() {
-        return write_table(&Table::new(&rows, &graded, ignored), args, out);
+        return write_table(&Table::new(&rows, &graded, &collection), args, out);
     }
     if ignored > 0 && !args.json {
         eprintln!(
@@ -146,8 +173,9 @@ pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
             tr!("system files and repeated folders ignored: {ignored}", "忽略了 {ignored} 个系统文件或重复的文件夹")
         );
     }
+    let is_only_lists = graded.is_empty() && !collection.class_lists.is_empty();
     let is_solved = |graded: &Graded| graded.grade.as_ref().is_ok_and(Grade::meets_goal);
-    Ok(ExitCode::from(u8::from(!graded.iter().all(is_solved))))
+    Ok(ExitCode::from(u8::from(is_only_lists || !graded.iter().all(is_solved))))
 }
 
 fn write_table(table: &Table, args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {

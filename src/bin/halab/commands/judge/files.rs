@@ -11,7 +11,8 @@ use std::path::{Path, PathBuf};
 use ha_lab_typed::{NoText, text_of};
 use zip::ZipArchive;
 
-use super::links::markup_text;
+use super::links::{has_link, markup_text};
+use super::name_encoding;
 use crate::error::Error;
 use crate::input::gb18030;
 use crate::language::{pick, tr};
@@ -27,6 +28,8 @@ const MAX_TEXT_BYTES: u64 = 8 << 20;
 const MAX_INNER_ARCHIVE_BYTES: u64 = 128 << 20;
 const MAX_UNPACKED_BYTES: u128 = 2 << 30;
 const MAX_TOTAL_BYTES: u64 = 8 << 30;
+/// The flag of an archive's entry that declares its name to be UTF-8 (APPNOTE 4.4.4).
+const UTF_8_FLAG: u16 = 1 << 11;
 
 /// Why a file has no text.
 #[derive(Debug)]
@@ -118,7 +121,7 @@ impl<'a> Collector<'a> {
     }
 
     fn path(&mut self, path: &Path, depth: usize) -> Result<(), Error> {
-        let name = path.to_string_lossy();
+        let name = name_encoding::of_path(path);
         let is_system = depth > 0 && path.file_name().is_some_and(|name| is_system_file(&name.to_string_lossy()));
         let canonical = path.canonicalize().ok();
         if is_system || depth > 0 && canonical.as_ref().is_some_and(|path| self.seen.contains(path)) {
@@ -144,7 +147,7 @@ impl<'a> Collector<'a> {
     }
 
     fn folder(&mut self, path: &Path, depth: usize) -> Result<(), Error> {
-        let name = path.to_string_lossy();
+        let name = name_encoding::of_path(path);
         let list = |entries: fs::ReadDir| entries.take(MAX_FILES + 1).map(|entry| Ok(entry?.path())).collect();
         let mut entries: Vec<PathBuf> = match fs::read_dir(path).and_then(list) {
             Ok(entries) => entries,
@@ -193,9 +196,7 @@ impl<'a> Collector<'a> {
         {
             return self.found(name, Err(Unreadable::TooLarge));
         }
-        let entry = |index| Some((entry_name(archive.by_index_data(index).ok()?.name_raw()), index));
-        let mut entries: Vec<(String, usize)> = (0..archive.len()).filter_map(entry).collect();
-        entries.sort_unstable();
+        let mut entries = entries(&archive);
         // Word, Excel and their OpenDocument counterparts.
         if entries.iter().any(|(entry, _)| entry == "[Content_Types].xml" || entry == "META-INF/manifest.xml") {
             let text = self.office_text(&mut archive, &entries);
@@ -252,17 +253,26 @@ fn is_system_file(name: &str) -> bool {
         || ["._", "~$", ".~lock."].iter().any(|prefix| name.starts_with(prefix))
 }
 
-/// Decodes a name in an archive. Chinese versions of Windows write GBK without saying so, and some tools write backslashes.
-fn entry_name(bytes: &[u8]) -> String {
-    let decoded = String::from_utf8(bytes.to_vec()).ok().or_else(|| gb18030(bytes));
-    decoded.unwrap_or_else(|| String::from_utf8_lossy(bytes).into_owned()).replace('\\', "/")
+/// Returns the name and the index of each entry, sorted by name.
+fn entries(archive: &ZipArchive<impl Read + Seek>) -> Vec<(String, usize)> {
+    let raw = |index| {
+        let entry = archive.by_index_data(index).ok()?;
+        Some((entry.name_raw().to_vec(), entry.flags().as_u16() & UTF_8_FLAG != 0, index))
+    };
+    let raw: Vec<_> = (0..archive.len()).filter_map(raw).collect();
+    let is_gbk = name_encoding::are_gbk(raw.iter().filter(|(_, is_utf_8, _)| !is_utf_8).map(|(name, ..)| &name[..]));
+    // Some tools write backslashes.
+    let decode = |name, is_utf_8: bool| name_encoding::decode(name, is_gbk && !is_utf_8).replace('\\', "/");
+    let mut entries: Vec<_> = raw.iter().map(|(name, is_utf_8, index)| (decode(name, *is_utf_8), *index)).collect();
+    entries.sort_unstable();
+    entries
 }
 
 fn decode(bytes: &[u8]) -> Result<String, Unreadable> {
     let text = match text_of(bytes, gb18030) {
         Ok(found) => found.text,
         // A link is ASCII, so it survives any other encoding of the text around it.
-        Err(NoText::Unknown { .. }) if bytes.windows(3).any(|window| window == b"#m=") => {
+        Err(NoText::Unknown { .. }) if has_link(&String::from_utf8_lossy(bytes)) => {
             String::from_utf8_lossy(bytes).into_owned()
         }
         Err(why) => return Err(Unreadable::NoText(why)),

@@ -140,12 +140,13 @@ impl<'a> Grader<'a> {
             named.challenge == self.task.challenge
                 || named.title == self.task.title && !localized(&named.title).is_empty()
         };
-        if has_system && named.is_none_or(is_named) {
+        // Only the course's task has a lesson. A teacher's own challenge may start from the same system, and have the same number.
+        let is_own_lesson = self.task.lesson.is_some()
+            && named.is_some_and(|named| named.lesson != self.task.lesson && named.title != self.task.title);
+        if has_system && named.is_none_or(is_named) && !is_own_lesson {
             return None;
         }
-        let is_own_lesson = named.is_some_and(|named| named.lesson.is_none()) && self.task.lesson.is_some();
-        let advice = pick(" For your own lesson, add --lesson.", "批改自编课程的挑战时，请加上 --lesson。");
-        let advice = if is_own_lesson { advice } else { "" };
+        let advice = if is_own_lesson { format!("{}{}", pick(" ", ""), lesson_advice()) } else { String::new() };
         let title = named.map_or(title, |named| task(lang(), named.challenge, &localized(&named.title)));
         Some(if title.is_empty() {
             pick("It was not made for this challenge.", "提交的不是本题。").to_owned()
@@ -153,6 +154,10 @@ impl<'a> Grader<'a> {
             tr!("It was made for “{title}”, not for this challenge.{advice}", "提交的是“{title}”，不是本题。{advice}")
         })
     }
+}
+
+pub fn lesson_advice() -> &'static str {
+    pick("For your own lesson, add --lesson FILE.", "批改自编课程的挑战时，请加上 --lesson 文件。")
 }
 
 /// Returns the number of a challenge's variants.

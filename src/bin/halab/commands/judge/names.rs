@@ -2,21 +2,25 @@
 
 use ha_lab_engine::lesson::Student;
 
+use super::links::has_link;
+
 /// The minimum number of digits in a student number.
 const MIN_DIGITS: usize = 5;
 /// What follows `NAME_PARTICIPANT` in the names that Moodle gives to downloaded submissions.
 const MOODLE: &str = "_assignsubmission_";
 /// Words in file names that aren't a part of anyone's name.
-const COMMON_WORDS: [&str; 15] = [
+const COMMON_WORDS: [&str; 17] = [
     "answer",
     "answers",
     "challenge",
+    "chat",
     "copy",
     "final",
     "homework",
     "hw",
     "img",
     "link",
+    "log",
     "onlinetext",
     "screenshot",
     "solution",
@@ -24,8 +28,22 @@ const COMMON_WORDS: [&str; 15] = [
     "task",
     "untitled",
 ];
-const COMMON_CHINESE: [&str; 12] =
-    ["新建文本文档", "微信图片", "屏幕截图", "截图", "作业", "答案", "链接", "副本", "挑战", "附件", "学号", "姓名"];
+const COMMON_CHINESE: [&str; 14] = [
+    "新建文本文档",
+    "聊天记录",
+    "群聊",
+    "微信图片",
+    "屏幕截图",
+    "截图",
+    "作业",
+    "答案",
+    "链接",
+    "副本",
+    "挑战",
+    "附件",
+    "学号",
+    "姓名",
+];
 
 /// Returns the number by which Moodle identifies the participant who submitted a file or folder.
 pub fn participant(part: &str) -> Option<&str> {
@@ -59,7 +77,7 @@ pub fn read(part: &str) -> Student {
 pub fn sender([line, previous]: &[String; 2]) -> &str {
     let has_number = |text: &str| !read(text).number.is_empty();
     let has_time = previous.as_bytes().windows(3).any(|window| matches!(window, [b'0'..=b'9', b':', b'0'..=b'9']));
-    let is_header = !previous.contains("#m=") && (line.is_empty() || has_time || has_number(previous));
+    let is_header = !has_link(previous) && (line.is_empty() || has_time || has_number(previous));
     if is_header && !has_number(line) { previous } else { line }
 }
 
@@ -87,7 +105,7 @@ fn words(text: &str) -> Vec<String> {
     words
 }
 
-fn is_number(word: &str) -> bool {
+pub fn is_number(word: &str) -> bool {
     word.chars().filter(|ch| ch.is_numeric()).count() >= MIN_DIGITS
 }
 

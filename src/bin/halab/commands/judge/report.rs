@@ -53,6 +53,10 @@ fn warnings<'a>(graded: &'a Graded) -> Vec<&'a String> {
     graded.grade.iter().flat_map(|grade| grade.other_task.iter().chain(&grade.other_variant)).collect()
 }
 
+pub fn class_list_reason() -> String {
+    tr!("This looks like a class list, so it doesn't count as a student.", "这看起来是学生名单，不计入人数。")
+}
+
 pub fn print(graded: &Graded, out: &mut impl Write) -> io::Result<()> {
     let name = &graded.solution.name;
     match runs(graded) {

@@ -1,5 +1,6 @@
 //! Turns the command's arguments into solutions: one for each file, or for each link in a file.
 
+use std::collections::BTreeSet;
 use std::path::Path;
 
 use ha_lab_engine::lesson::{HandIn, Student};
@@ -8,7 +9,8 @@ use ha_lab_engine::snapshot::SnapshotError;
 use serde_json::Value;
 
 use super::files::{Collector, Unreadable};
-use super::{Args, links, names};
+use super::links::{self, Link, NoSnapshot};
+use super::{Args, class_list, names};
 use crate::document::{Loaded, Source, is_link};
 use crate::error::Error;
 use crate::input;
@@ -58,10 +60,20 @@ impl Solution {
     }
 }
 
-/// Reads all solutions, and returns them with the number of files that were ignored.
-pub fn read_all(args: &Args) -> Result<(Vec<Solution>, usize), Error> {
-    let mut solutions = Vec::new();
-    let mut on_file = |name: &str, text| solutions.extend(read_file(name, text, &args.overrides));
+/// Everything that the arguments hold.
+#[derive(Default)]
+pub struct Collection {
+    pub solutions: Vec<Solution>,
+    /// The name of each class list, and the student numbers in it.
+    pub class_lists: Vec<(String, BTreeSet<String>)>,
+    /// The number of system files and repeated folders.
+    pub ignored: usize,
+}
+
+/// Reads all arguments.
+pub fn read_all(args: &Args) -> Result<Collection, Error> {
+    let mut all = Collection::default();
+    let mut on_file = |name: &str, text| all.add(name, text, &args.overrides);
     let mut collector = Collector::new(args.output.as_deref(), &mut on_file);
     for argument in &args.solutions {
         if argument == "-" || Path::new(argument).exists() {
@@ -76,40 +88,73 @@ pub fn read_all(args: &Args) -> Result<(Vec<Solution>, usize), Error> {
         }
     }
     let ignored = collector.ignored;
-    Ok((solutions, ignored))
+    Ok(Collection { ignored, ..all })
 }
 
-fn read_file(name: &str, text: Result<String, Unreadable>, overrides: &Overrides) -> Vec<Solution> {
-    let is_argument = text.as_deref().is_ok_and(|text| text == name);
-    let place: Vec<String> =
-        if is_argument { Vec::new() } else { name.split(['/', '\\']).map(str::to_owned).collect() };
-    let found = text.and_then(|text| {
-        let is_json =
-            serde_json::from_str::<Value>(&text).is_ok_and(|json| json.get("version").or(json.get("moment")).is_some());
-        let is_yaml = matches!(name.rsplit('.').next(), Some("yaml" | "yml"));
-        Ok((if is_json || is_yaml { Vec::new() } else { links::find(&text)? }, text))
-    });
-    let only = |work| vec![Solution { name: name.to_owned(), place: place.clone(), work }];
-    let links = match found {
-        Err(why @ Unreadable::Argument(_)) => {
-            return only(Err(Failure { reason: why.reason(), message: why.reason() }));
+impl Collection {
+    fn add(&mut self, name: &str, text: Result<String, Unreadable>, overrides: &Overrides) {
+        let is_argument = text.as_deref().is_ok_and(|text| text == name);
+        let place: Vec<String> =
+            if is_argument { Vec::new() } else { name.split(['/', '\\']).map(str::to_owned).collect() };
+        let work = match &text {
+            Err(why @ Unreadable::Argument(_)) => Err(Failure { reason: why.reason(), message: why.reason() }),
+            Err(why) => Err(Failure::new(name, &why.reason())),
+            Ok(text) => match links::find(text) {
+                Err(why) => Err(Failure::new(name, &why.reason())),
+                Ok(links) => match as_document(name, text, &links, overrides) {
+                    Some(work) => work,
+                    None => return self.solutions.extend(read_links(name, &place, links, overrides)),
+                },
+            },
+        };
+        let may_be_list = work.is_err() && !matches!(text, Err(Unreadable::Argument(_) | Unreadable::EmptyFolder));
+        match may_be_list.then(|| class_list::read(&place, text.as_deref().unwrap_or_default())).flatten() {
+            Some(numbers) => self.class_lists.push((name.to_owned(), numbers)),
+            None => self.solutions.push(Solution { name: name.to_owned(), place, work }),
         }
-        Err(why) => return only(Err(Failure::new(name, &why.reason()))),
-        Ok((links, text)) if links.is_empty() => return only(load(name, text, overrides)),
-        Ok((links, _)) => links,
-    };
-    let count = links.len();
-    let solution = |(link, number): (links::Link, usize)| {
-        let (mut name, mut place) = (name.to_owned(), place.clone());
+    }
+}
+
+/// Reads a text as one document. Returns `None` if its links are what was handed in.
+fn as_document(name: &str, text: &str, links: &[Link], overrides: &Overrides) -> Option<Result<Work, Failure>> {
+    let is_json =
+        serde_json::from_str::<Value>(text).is_ok_and(|json| json.get("version").or(json.get("moment")).is_some());
+    let is_yaml = matches!(name.rsplit('.').next(), Some("yaml" | "yml"));
+    // A scenario may quote a link, but a chat's export may have a version too.
+    let may_be_document = is_json || is_yaml || !links.iter().any(is_snapshot);
+    may_be_document.then(|| load(name, text.to_owned(), overrides)).filter(|work| work.is_ok() || links.is_empty())
+}
+
+fn is_snapshot(link: &Link) -> bool {
+    !matches!(link.document, Err(NoSnapshot::OtherLink))
+}
+
+/// Returns a solution for each link in a file.
+fn read_links(name: &str, place: &[String], links: Vec<Link>, overrides: &Overrides) -> Vec<Solution> {
+    let (count, is_chat) = (links.len(), links.iter().filter(|link| is_snapshot(link)).count() >= MIN_CHAT_LINKS);
+    let solution = |(link, number): (Link, usize)| {
+        let (mut name, mut place) = (name.to_owned(), place.to_vec());
         if count > 1 {
             name = format!("{name} #{number}");
             let sender = names::sender(&link.context);
             let student = names::read(sender);
-            if count >= MIN_CHAT_LINKS || !student.number.is_empty() {
-                place.push(if student == Student::default() { "" } else { sender }.to_owned());
+            let is_named = student != Student::default();
+            // A wrong link must not disappear in the row of whoever sent the right one.
+            if is_chat || !student.number.is_empty() || is_named && !is_snapshot(&link) {
+                place.push(if is_named { sender } else { "" }.to_owned());
             }
         }
-        let work = link.document.map_err(|why| unopened(&name, &why)).and_then(|text| load(&name, text, overrides));
+        let work = match link.document {
+            Ok(text) => load(&name, text, overrides),
+            Err(NoSnapshot::Unopened(why)) => Err(unopened(&name, &why)),
+            Err(NoSnapshot::OtherLink) => Err(Failure::new(
+                &name,
+                pick(
+                    "This is the link to a lesson or a scenario, not a hand-in. Ask for the link from “Hand in”.",
+                    "这是课程或场景的链接，不是作业。请让学生发送“交作业”生成的链接。",
+                ),
+            )),
+        };
         Solution { name, place, work }
     };
     links.into_iter().zip(1..).map(solution).collect()

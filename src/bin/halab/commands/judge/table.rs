@@ -1,6 +1,7 @@
 //! The table of grades: one row for each student, and a row of totals.
 
 use std::cmp::Reverse;
+use std::collections::BTreeSet;
 
 use ha_lab_engine::lesson::Student;
 use ha_lab_engine::scenario::{Scenario, changes, to_value};
@@ -9,7 +10,8 @@ use ha_lab_text::lesson::missed;
 use ha_lab_view::compare;
 
 use super::grade::Grade;
-use super::solution::{Failure, Solution};
+use super::report::class_list_reason;
+use super::solution::{Collection, Failure, Solution};
 use super::students::{Row, is_same_name};
 use crate::language::{lang, pick, tr};
 
@@ -100,25 +102,25 @@ struct Entry<'a> {
 /// The grades of a class.
 pub struct Table<'a> {
     entries: Vec<Entry<'a>>,
-    ignored: usize,
+    collection: &'a Collection,
 }
 
 impl<'a> Table<'a> {
-    /// Creates the table. `graded` has an item for each solution, and `ignored` is the number of system files.
-    pub fn new(rows: &'a [Row], graded: &'a [Graded<'a>], ignored: usize) -> Self {
+    /// Creates the table. `graded` has an item for each solution of the collection.
+    pub fn new(rows: &'a [Row], graded: &'a [Graded<'a>], collection: &'a Collection) -> Self {
         let entry = |row: &'a Row| {
             let mut all: Vec<&Graded> = row.solutions.iter().map(|index| &graded[*index]).collect();
             all.sort_by_key(|graded| (graded.verdict(), Reverse(graded.score())));
             Entry { row, all }
         };
-        Self { entries: rows.iter().map(entry).collect(), ignored }
+        Self { entries: rows.iter().map(entry).collect(), collection }
     }
 
     pub fn is_all_solved(&self) -> bool {
         self.entries.iter().all(|entry| entry.all[0].verdict() == Verdict::Solved)
     }
 
-    /// Returns the header, the students and the totals.
+    /// Returns the header, the students, the class lists and the totals.
     pub fn rows(&self) -> Vec<[String; 10]> {
         let header = pick(
             [
@@ -136,7 +138,24 @@ impl<'a> Table<'a> {
             ["学号", "姓名", "题组", "结果", "得分", "修改的设置", "原因", "与谁相同", "备注", "文件"],
         );
         let students = self.entries.iter().map(|entry| self.student(entry));
-        std::iter::once(header.map(str::to_owned)).chain(students).chain([self.totals()]).collect()
+        let lists = self.collection.class_lists.iter().map(|(name, numbers)| self.class_list(name, numbers));
+        std::iter::once(header.map(str::to_owned)).chain(students).chain(lists).chain([self.totals()]).collect()
+    }
+
+    fn class_list(&self, name: &str, numbers: &BTreeSet<String>) -> [String; 10] {
+        let has_row = |number: &&String| {
+            let number = Student::new("", number).number;
+            self.entries.iter().any(|entry| entry.row.who.student.number == number)
+        };
+        let missing = items(numbers.iter().filter(|number| !has_row(number)).cloned());
+        let mut row: [String; 10] = Default::default();
+        row[3] = tr!("class list", "名单");
+        row[6] = class_list_reason();
+        if !missing.is_empty() {
+            row[8] = tr!("No row has these student numbers: {missing}.", "表中没有这些学号：{missing}。");
+        }
+        name.clone_into(&mut row[9]);
+        row
     }
 
     fn student(&self, entry: &Entry) -> [String; 10] {
@@ -192,8 +211,8 @@ impl<'a> Table<'a> {
     }
 
     fn totals(&self) -> [String; 10] {
-        let (students, ignored) = (self.entries.len(), self.ignored);
-        let read: usize = self.entries.iter().map(|entry| entry.all.len()).sum();
+        let (students, ignored) = (self.entries.len(), self.collection.ignored);
+        let read = self.collection.solutions.len() + self.collection.class_lists.len();
         // An unreadable row may be a stray file rather than a student.
         let graded = || self.entries.iter().map(|entry| entry.all[0]).filter(|best| best.grade.is_ok());
         let mean = graded().map(Graded::score).sum::<u64>() as f64 / graded().count().max(1) as f64;
