@@ -413,6 +413,11 @@ pub fn remark(lang: Lang, remark: &Remark) -> String {
         .into(),
         RemarkKind::EndsFirst => words!(lang, "it ends before it starts.", "恢复时间早于开始时间。").into(),
         RemarkKind::Outside => words!(lang, "it is outside the period.", "不在统计时间内。").into(),
+        RemarkKind::Overlaps { with } if remark.record.is_some() => say!(
+            lang,
+            "it overlaps record {with}, and the overlap is counted once.",
+            "与第 {with} 条记录重叠，重叠时间只计一次。"
+        ),
         RemarkKind::Overlaps { with } => {
             say!(
                 lang,
@@ -421,7 +426,10 @@ pub fn remark(lang: Lang, remark: &Remark) -> String {
             )
         }
     };
-    say!(lang, "Line {line}: {why}", "第 {line} 行：{why}")
+    match remark.record {
+        Some(record) => say!(lang, "Record {record} (line {line}): {why}", "第 {record} 条记录（第 {line} 行）：{why}"),
+        None => say!(lang, "Line {line}: {why}", "第 {line} 行：{why}"),
+    }
 }
 
 /// Describes an improvement that would have reduced the downtime.
@@ -506,6 +514,7 @@ pub fn assumptions(lang: Lang, found: &Evaluation) -> Vec<(&'static str, String)
     let mut all = vec![("period", Some(period_assumption(lang, found)))];
     all.extend(format_assumptions(lang, found));
     all.extend(time_zone_assumptions(lang, found));
+    all.extend(state_assumptions(lang, found));
     all.extend(row_assumptions(lang, found));
     all.into_iter().filter_map(|(key, sentence)| Some((key, sentence?))).collect()
 }
@@ -611,6 +620,42 @@ fn time_zone_assumptions(lang: Lang, found: &Evaluation) -> Vec<Assumption> {
     ]
 }
 
+fn state_assumptions(lang: Lang, found: &Evaluation) -> Vec<Assumption> {
+    let assumed = &found.assumptions;
+    let kuma = words!(
+        lang,
+        "The rows are read as Uptime Kuma's checks: status 1 is up, 0 and 2 (pending) are down, and 3 is maintenance.",
+        "已按 Uptime Kuma 的检测记录读取：状态 1 为正常，0 和 2（重试中）为中断，3 为维护。"
+    );
+    let unknown = |rows| {
+        let time = nonzero(assumed.unknown_s as usize).map(|_| length(lang, assumed.unknown_s));
+        let time = time.map(|time| say!(lang, ", {time} in all", "，共 {time}")).unwrap_or_default();
+        say!(
+            lang,
+            "Rows with an unknown state, not counted as outages: {rows}{time}.",
+            "有 {rows} 行的状态未知{time}，不计为中断。"
+        )
+    };
+    let unrecognized = |_| {
+        let states = quoted(lang, &assumed.unrecognized_states);
+        say!(lang, "Unrecognised states count as downtime: {states}.", "无法识别的状态按中断计：{states}。")
+    };
+    let unused = |index: usize| {
+        let column = column(lang, index, &found.layout.headers[index]);
+        say!(
+            lang,
+            "Every row counts as an outage, whatever {column} says. If 1 means up there, choose it as the state column.",
+            "每一行都按中断计，未使用{column}。如果其中的 1 表示正常，请把它指定为状态列。"
+        )
+    };
+    vec![
+        ("uptime_kuma", when(assumed.is_uptime_kuma, kuma)),
+        ("unknown_rows", nonzero(assumed.unknown_rows).map(unknown)),
+        ("unrecognized_states", nonzero(assumed.unrecognized_states.len()).map(unrecognized)),
+        ("unused_status", assumed.unused_status.map(unused)),
+    ]
+}
+
 fn row_assumptions(lang: Lang, found: &Evaluation) -> Vec<Assumption> {
     let assumed = &found.assumptions;
     vec![
@@ -659,6 +704,17 @@ fn row_assumptions(lang: Lang, found: &Evaluation) -> Vec<Assumption> {
                     "有 {rows} 行只有日期，按当天 0 点开始或 24 点结束计。"
                 )
             }),
+        ),
+        (
+            "same_day_rows",
+            when(
+                assumed.same_day_rows > 0,
+                words!(
+                    lang,
+                    "Rows with the same date and no time of day are added up. If they were simultaneous, the downtime was shorter.",
+                    "日期相同且没有具体时间的行，时长按累加计算。如果它们是同时发生的，实际停机时间会更短。"
+                ),
+            ),
         ),
         (
             "conflicting_rows",

@@ -262,7 +262,7 @@ impl Name {
             return None;
         }
         let is_amount = self.unit().is_some() && !self.has("day") || self.has("time") && self.words.len() > 1;
-        let is_plain = self.unrelated(&[RESOLVED, "resolution down offline total lost"]) == 0;
+        let is_plain = self.unrelated(&[RESOLVED, "resolution down offline total lost daily"]) == 0;
         let weak = Rank { tier: 3, unrelated: 0, is_unqualified: !self.has(IMPACT) };
         self.with(DURATION, 0).or((is_amount && is_plain).then_some(weak))
     }
@@ -295,6 +295,11 @@ impl Name {
     /// Whether a cell such as `1:20` is a duration in this column, and not a time of day.
     pub fn is_duration(&self) -> bool {
         self.has("uptime") || self.rank(Column::Length).is_some_and(|rank| rank.tier == 0)
+    }
+
+    /// Whether "yes" in this column means that a check succeeded.
+    pub fn is_success(&self) -> bool {
+        self.only("up online available healthy alive reachable success successful ok", 0).is_some() && !self.has(TIME)
     }
 
     /// Whether "yes" in this column means unplanned.

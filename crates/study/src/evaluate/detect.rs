@@ -8,8 +8,8 @@ use ha_lab_typed::NumberError;
 
 use super::column::{Column, Name, Rank};
 use super::sheet::Row;
-use super::values::{self, State};
-use super::{EvaluationError, Query, datetime, duration};
+use super::state::{State, kuma_status};
+use super::{EvaluationError, Query, datetime, duration, values};
 
 /// The number of non-empty cells per column that decide what it holds.
 const SAMPLE: usize = 100;
@@ -27,6 +27,10 @@ pub struct Roles {
     pub is_complete: bool,
     /// The first role that the user has to assign, and the candidates.
     pub ambiguous: Option<(Column, Vec<usize>)>,
+    /// Whether the state column has the codes of Uptime Kuma.
+    pub is_kuma: bool,
+    /// A status column that is not used, because nothing says what its codes mean.
+    pub unused_status: Option<usize>,
 }
 
 /// Assigns the roles. Fails only if the user named a column that doesn't exist.
@@ -44,11 +48,13 @@ pub fn roles(headers: &[String], rows: &[&Row], query: &Query) -> Result<Roles, 
     if detector.has(Column::Length) {
         detector.disabled.extend([Column::End, Column::EndDate]);
     }
+    detector.checks(kuma_status(headers));
     detector.times_by_name();
     detector.times_by_content();
     detector.state();
     detector.last_resort();
     detector.details();
+    detector.note_unused_status();
     let is_complete = detector.has_start() && detector.has_extent();
     let mut roles = Roles { is_complete, ..detector.roles };
     roles.alternatives.retain(|(_, index)| roles.columns.iter().all(|(_, used)| used != index));
@@ -224,6 +230,44 @@ impl<'a> Detector<'a> {
         })
     }
 
+    /// Recognizes a log with a row for each check. Its durations and ends are those of the checks, not of outages.
+    fn checks(&mut self, kuma_status: Option<usize>) {
+        let has_codes = |column: &&Profile| column.sample.iter().all(|cell| State::of_kuma(cell).is_some());
+        let kuma = kuma_status.map(|index| &self.profiles[index]).filter(has_codes);
+        let flags =
+            self.unassigned(|column| column.name.is_success() && column.is_boolean() && !column.sample.is_empty());
+        let has_failure =
+            |column: &&Profile| self.rows.iter().any(|row| values::boolean(row.get(column.index)) == Some(false));
+        let Some(column) = kuma.or_else(|| flags.into_iter().find(has_failure)) else { return };
+        // Beside a start and an end, "Success" may be about the repair.
+        if kuma.is_none() && !self.ranked(Column::End, |column| column.times.is_some()).is_empty() {
+            return;
+        }
+        self.assign(Column::State, column.index);
+        if self.get(Column::State).is_none_or(|state| state.index != column.index) {
+            return;
+        }
+        self.disabled.extend([Column::End, Column::EndDate, Column::Length]);
+        self.roles.is_kuma = kuma.is_some();
+        if kuma.is_some()
+            && self.rows.iter().any(|row| State::of_kuma(row.get(column.index)) == Some(State::Maintenance))
+        {
+            self.assign(Column::Planned, column.index);
+        }
+    }
+
+    /// Notes a status that is a number or a flag. To Nagios, 0 is up; to Uptime Kuma, it is down; in a ticket, it may be "open".
+    fn note_unused_status(&mut self) {
+        let is_status = |column: &Profile| {
+            let mut cells = self.rows.iter().map(|row| row.get(column.index)).filter(|cell| !cell.is_empty());
+            let varies = cells.next().is_some_and(|first| cells.any(|cell| cell != first));
+            let is_named = column.name.rank(Column::State).is_some() || column.name.is_success();
+            is_named && (column.is_number || column.is_boolean()) && varies
+        };
+        let unused = self.unassigned(is_status).first().map(|column| column.index);
+        self.roles.unused_status = unused.filter(|_| self.is_open(Column::State));
+    }
+
     fn times_by_name(&mut self) {
         self.timestamp(Column::End, Column::EndDate);
         self.timestamp(Column::Start, Column::Date);
@@ -315,8 +359,8 @@ impl<'a> Detector<'a> {
         let extents: Vec<_> = [Column::End, Column::Length].iter().filter_map(|role| self.get(*role)).collect();
         let is_state = |column: &Profile| {
             let rows = || self.rows.iter().map(|row| (row, row.get(column.index)));
-            let with = |state| rows().filter(move |(_, cell)| values::state(cell) == Some(state));
-            let is_known = |cell: &&&str| values::state(cell).is_some() || values::is_maintenance(cell);
+            let with = |state| rows().filter(move |(_, cell)| State::named(cell) == Some(state));
+            let is_known = |cell: &&&str| State::named(cell).is_some();
             if 2 * column.sample.iter().filter(is_known).count() <= column.sample.len() {
                 return false;
             }
@@ -327,7 +371,10 @@ impl<'a> Detector<'a> {
             // If only the Up rows have an end, "Up" is the current status of a resolved incident. So is a column of nothing but "OK".
             let is_over = |row: &Row| extents.iter().any(|extent| !values::is_blank(row.get(extent.index)));
             if has_down {
-                with(State::Down).any(|(row, _)| is_over(row)) && (has_up || with(State::Paused).next().is_some())
+                // A severity or a cause can be unknown too, and the incident is an outage all the same.
+                let has_unknown = column.name.rank(Column::State).is_some() && with(State::Unknown).next().is_some();
+                with(State::Down).any(|(row, _)| is_over(row))
+                    && (has_up || has_unknown || with(State::Paused).next().is_some())
             } else {
                 rows().any(|(_, cell)| cell.eq_ignore_ascii_case("up"))
             }

@@ -31,6 +31,46 @@ fn json_records_are_found_at_any_depth_and_keep_their_lines() {
     assert_eq!(evaluate(FIRST, &Query::default()).unwrap().down_s, 2_400);
 }
 
+fn of_service(text: &str, service: Option<&str>) -> Evaluation {
+    evaluate(text, &Query { service: service.map(str::to_owned), ..Query::default() }).unwrap()
+}
+
+#[test]
+fn in_one_line_of_json_a_remark_has_the_position_of_its_record() {
+    let found = of_service(&format!(r#"[{SECOND}, {FIRST}, {FIRST}, {{"started_at": "2025-06-15T10:00:00Z"}}]"#), None);
+    let remarks: Vec<_> = found.remarks.into_iter().map(|remark| (remark.record, remark.why)).collect();
+    assert_eq!(remarks, [(Some(3), RemarkKind::Overlaps { with: 2 }), (Some(4), RemarkKind::Open)]);
+}
+
+#[test]
+fn downtime_in_a_nested_array_is_counted_for_each_system() {
+    let heroku = r#"[{"date": "2025-04-09T08:00:00Z", "downtime": []},
+        {"date": "2025-04-02T10:00:00Z", "downtime": [{"system": "Apps", "minutes": 40}, {"system": "Data", "minutes": 5}]},
+        {"date": "2025-04-20T22:00:00Z", "downtime": [{"system": "Data", "severity": "red", "minutes": 15}]}]"#;
+    let all = of_service(heroku, None);
+    assert_eq!((all.outages.len(), all.down_s, all.assumptions.zero_rows, all.remarks), (2, 55 * 60, 1, vec![]));
+    assert_eq!(of_service(heroku, Some("Data")).down_s, 20 * 60);
+    let by_service = format!(r#"[{{"service": "Shop", "outages": [{SECOND}]}}, {{"service": "Blog", "outages": []}}]"#);
+    assert_eq!(of_service(&by_service, Some("Shop")).down_s, 600);
+    let with_steps = SECOND.replace("null", r#"[{"step": "restart", "minutes": 2}]"#);
+    assert_eq!(of_service(&format!("[{with_steps}]"), None).down_s, 600);
+}
+
+#[test]
+fn upptimes_minutes_by_day_are_counted_and_its_response_times_are_not() {
+    let site = |name, days| {
+        format!(r#"{{"name": "{name}", "status": "up", "time": 120, "timeDay": 90, "dailyMinutesDown": {{{days}}}}}"#)
+    };
+    let (shop, blog) = (site("Shop", r#""2025-02-03": 16, "2025-02-19": 28"#), site("Blog", ""));
+    let summary = format!("[{blog}, {shop}]");
+    assert_eq!((of_service(&summary, None).outages.len(), of_service(&summary, None).down_s), (2, 44 * 60));
+    assert_eq!(of_service(&summary, Some("Blog")).down_s, 0);
+    let summary = format!("[{}, {shop}]", site("Mail", r#""2025-02-03": 4, "2025-02-19": 1440"#));
+    let all = of_service(&summary, None);
+    assert_eq!((all.down_s, all.assumptions.same_day_rows), ((16 + 4 + 1_440) * 60, 2), "a day has at most 24 hours");
+    assert_eq!(of_service(&summary, Some("Shop")).outages[1].from, parse_timestamp("2025-02-19", false).unwrap());
+}
+
 #[test]
 fn broken_or_ambiguous_json_is_refused() {
     let refused = |text: &str| evaluate(text, &Query::default()).unwrap_err();

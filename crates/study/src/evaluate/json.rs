@@ -7,17 +7,36 @@ use std::{fmt, io};
 
 use serde::de::{DeserializeSeed, Deserializer, MapAccess, SeqAccess, Visitor};
 
-use super::EvaluationError;
 use super::sheet::{Row, Sheet};
+use super::{EvaluationError, nested};
 use crate::limits;
 
 /// Longer keys are cut, because every nested column repeats them.
 const LONGEST_KEY: usize = 100;
+/// Enough rows to tell that a list has too many.
+pub const MAX_ROWS: usize = 2 * limits::INCIDENTS;
 
-enum Node {
+pub enum Node {
     Scalar(String),
     Array(Vec<Node>),
     Object { line: u64, fields: Vec<(String, Node)> },
+}
+
+impl Node {
+    /// The line on which an object begins.
+    pub fn line(&self) -> Option<u64> {
+        if let Self::Object { line, .. } = self { Some(*line) } else { None }
+    }
+
+    /// The fields of an object. Other nodes have none.
+    pub fn fields(&self) -> &[(String, Self)] {
+        if let Self::Object { fields, .. } = self { fields } else { &[] }
+    }
+
+    /// The value of a field.
+    pub fn get(&self, key: &str) -> Option<&Self> {
+        self.fields().iter().find(|(known, _)| known == key).map(|(_, value)| value)
+    }
 }
 
 /// Whether a text begins like JSON. `[Start],[End]` is a CSV header.
@@ -61,24 +80,36 @@ fn find_arrays(path: &str, node: &Node, sheets: &mut Vec<Sheet>) {
     }
 }
 
-fn join(path: &str, key: &str) -> String {
+pub fn join(path: &str, key: &str) -> String {
     path.chars().chain((!path.is_empty()).then_some('.')).chain(key.chars()).take(LONGEST_KEY).collect()
 }
 
 fn sheet(name: &str, records: &[Node]) -> Sheet {
     let mut sheet = Sheet { name: name.to_owned(), ..Sheet::default() };
     let mut keys = Vec::new();
-    for record in records {
-        if let Node::Object { line, .. } = record {
-            let mut row = Row::new(*line);
+    let rows = nested::rows(records, &mut keys).unwrap_or_else(|| {
+        let row = |(record, position): (&Node, u64)| {
+            let mut row = Row::new(record.line()?);
             flatten("", record, &mut keys, &mut row);
-            sheet.push(row);
+            row.record = Some(position);
+            Some(row)
+        };
+        let mut rows: Vec<Row> = records.iter().zip(1..).filter_map(row).take(MAX_ROWS).collect();
+        if rows.windows(2).all(|pair| pair[0].line < pair[1].line) {
+            for row in &mut rows {
+                row.record = None;
+            }
         }
+        rows
+    });
+    for row in rows {
+        sheet.push(row);
     }
     Sheet { keys: Some(keys), ..sheet }
 }
 
-fn flatten(path: &str, node: &Node, keys: &mut Vec<String>, row: &mut Row) {
+/// Adds the values in a node to a row, and their new column names to `keys`.
+pub fn flatten(path: &str, node: &Node, keys: &mut Vec<String>, row: &mut Row) {
     let text = match node {
         Node::Object { fields, .. } => {
             return fields.iter().for_each(|(key, value)| flatten(&join(path, key), value, keys, row));
@@ -86,15 +117,20 @@ fn flatten(path: &str, node: &Node, keys: &mut Vec<String>, row: &mut Row) {
         Node::Array(items) => items.iter().filter_map(label).collect::<Vec<_>>().join(", "),
         Node::Scalar(text) => text.clone(),
     };
+    set(path, &text, keys, row);
+}
+
+/// Sets the cell in the column with this name, which is added to `keys` if it is new.
+pub fn set(path: &str, text: &str, keys: &mut Vec<String>, row: &mut Row) {
     let index = keys.iter().position(|key| key == path).unwrap_or(keys.len());
     if index == keys.len() && index < limits::INCIDENT_COLUMNS {
         keys.push(path.to_owned());
     }
-    row.set(index, &text);
+    row.set(index, text);
 }
 
 /// The text of an array item. Status pages list the affected components as objects with a name.
-fn label(node: &Node) -> Option<&str> {
+pub fn label(node: &Node) -> Option<&str> {
     match node {
         Node::Scalar(text) => Some(text),
         Node::Object { fields, .. } => label(&fields.iter().find(|(key, _)| key == "name" || key == "title")?.1),

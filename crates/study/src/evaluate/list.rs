@@ -1,22 +1,24 @@
 //! Turns rows into incidents. A row that can't be counted gets a remark with its line.
 
 use ha_lab_systems::sort;
+use ha_lab_typed::secrets::mask_secrets;
 use ha_lab_typed::{self as typed, NumberError, Quantity};
 
 use super::calendar::{Calendar, Near, Record, Time};
 use super::column::{Column, Name};
 use super::datetime::{DAY_S, DateOrder};
 use super::duration::{self, Unit};
-use super::sheet::Row;
+use super::state::State;
 use super::table::{Layout, Table};
-use super::values::{self, State};
-use super::{EvaluationError, Query};
+use super::{EvaluationError, Query, values};
 
 /// An incident. Times are seconds since 1970, on the list's clock.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Incident {
     /// The line in the file.
     pub line: u64,
+    /// The position in a JSON array, if the line doesn't identify the row.
+    pub record: Option<u64>,
     /// The start time.
     pub from: i64,
     /// The end time.
@@ -33,6 +35,13 @@ pub struct Incident {
     pub noticed: Option<i64>,
     /// What users reported.
     pub users: Option<Users>,
+}
+
+impl Incident {
+    /// A remark about its row.
+    pub fn remark(&self, why: RemarkKind) -> Remark {
+        Remark { line: self.line, record: self.record, why }
+    }
 }
 
 /// What users reported about an incident.
@@ -73,7 +82,7 @@ pub enum RemarkKind {
     Outside,
     /// The incident overlaps another, and the shared downtime counts once.
     Overlaps {
-        /// The line of the other incident.
+        /// The line of the other incident, or its position if the remark has a [`Remark::record`].
         with: u64,
     },
     /// The duration cannot be read.
@@ -104,6 +113,8 @@ impl RemarkKind {
 pub struct Remark {
     /// The line in the file.
     pub line: u64,
+    /// The position in its JSON array, from 1, if the line doesn't identify the row.
+    pub record: Option<u64>,
     /// The reason for the warning.
     pub why: RemarkKind,
 }
@@ -138,6 +149,18 @@ pub struct Assumptions {
     pub conflicting_rows: usize,
     /// The number of services that were evaluated as one system, or 0.
     pub merged_services: usize,
+    /// The number of rows skipped because their state is unknown.
+    pub unknown_rows: usize,
+    /// The seconds that those rows cover.
+    pub unknown_s: i64,
+    /// The states that were not recognized, and were counted as downtime.
+    pub unrecognized_states: Vec<String>,
+    /// The index of a status column that was not used, because nothing says what its codes mean.
+    pub unused_status: Option<usize>,
+    /// Whether the rows were read as Uptime Kuma's heartbeats.
+    pub is_uptime_kuma: bool,
+    /// The number of incidents without a time of day that were placed after another one on the same date.
+    pub same_day_rows: usize,
 }
 
 /// A parsed incident list.
@@ -161,7 +184,7 @@ pub struct List {
 
 /// The beginning of a cell, for quoting in a message.
 pub fn truncate(text: &str) -> String {
-    text.chars().take(40).collect()
+    mask_secrets(text).chars().take(40).collect()
 }
 
 /// Reads all rows. The result has at least one incident.
@@ -181,18 +204,25 @@ pub fn read(table: &Table, query: &Query) -> Result<List, EvaluationError> {
         planned_flag: planned_flag(table),
         until: query.until,
         last: starts.iter().flatten().map(|start| start.at).max().unwrap_or(i64::MIN),
-        assumptions: Assumptions { is_event_log, summary_rows: table.summary_rows, ..calendar.assumptions() },
+        assumptions: Assumptions {
+            is_event_log,
+            summary_rows: table.summary_rows,
+            unrecognized_states: unrecognized_states(table),
+            unused_status: table.unused_status,
+            is_uptime_kuma: table.is_kuma,
+            ..calendar.assumptions()
+        },
     };
     let events = if is_event_log { pair_events(table, &starts) } else { vec![Event::Alone; starts.len()] };
     let (mut incidents, mut remarks) = (Vec::new(), Vec::new());
     for ((record, start), event) in calendar.records.iter().zip(starts).zip(events) {
-        let line = record.row.line;
+        let about_row = |why| Remark { line: record.row.line, record: record.row.record, why };
         match start.and_then(|start| reader.incident(record, start, event)) {
             Ok((incident, remark)) => {
                 incidents.push(incident);
-                remarks.extend(remark.map(|why| Remark { line, why }));
+                remarks.extend(remark.map(about_row));
             }
-            Err(why) => remarks.push(Remark { line, why }),
+            Err(why) => remarks.push(about_row(why)),
         }
     }
     let Reader { assumptions, unit, .. } = reader;
@@ -200,16 +230,10 @@ pub fn read(table: &Table, query: &Query) -> Result<List, EvaluationError> {
     if assumptions.up_rows == incidents.len()
         || !remarks.is_empty() && incidents.iter().all(|incident| incident.from == incident.to)
     {
-        remarks.extend(
-            incidents
-                .iter()
-                .take(assumptions.up_rows)
-                .map(|incident| Remark { line: incident.line, why: RemarkKind::NotDown }),
-        );
+        remarks.extend(incidents.iter().take(assumptions.up_rows).map(|incident| incident.remark(RemarkKind::NotDown)));
         return Err(EvaluationError::Nothing { remarks });
     }
     sort::by_key(&mut incidents, |incident| (incident.from, incident.line));
-    serialize_date_only(&mut incidents);
     Ok(List {
         incidents,
         remarks,
@@ -219,6 +243,11 @@ pub fn read(table: &Table, query: &Query) -> Result<List, EvaluationError> {
         layout: table.layout.clone(),
         assumptions,
     })
+}
+
+fn unrecognized_states(table: &Table) -> Vec<String> {
+    let rows = table.rows.iter().filter(|row| table.state(row).is_none());
+    sort::distinct(rows.map(|row| truncate(table.cell(row, Column::State))))
 }
 
 /// Whether a row has an end or a duration.
@@ -260,49 +289,33 @@ fn infer_unit(table: &Table, calendar: &Calendar) -> Option<Unit> {
 enum Event {
     /// Nothing.
     Alone,
-    /// The outage that begins with this row ends at this time.
+    /// The state that begins with this row ends at this time.
     EndsAt(i64),
-    /// The service was already down.
+    /// The service was already in this state.
     Repeats,
 }
 
-/// Pairs each Down row of an event log with the next Up row of the same service.
+/// Ends each row of an event log at the next row of the same service that has another state.
 fn pair_events(table: &Table, starts: &[Result<Time, RemarkKind>]) -> Vec<Event> {
     let log =
         table.rows.iter().zip(starts).enumerate().filter_map(|(index, (row, start))| {
             Some((table.cell(row, Column::Service), start.as_ref().ok()?.at, index))
         });
     let mut events = vec![Event::Alone; starts.len()];
-    let mut down: Option<(&str, usize)> = None;
+    let mut current: Option<(&str, State, usize)> = None;
     for (service, at, index) in sort::distinct(log) {
-        let open = down.filter(|(known, _)| *known == service);
-        match (is_up(table, table.rows[index]), open) {
-            (true, Some((_, first))) => (events[first], down) = (Event::EndsAt(at), None),
-            (true, None) => {}
-            (false, Some(_)) => events[index] = Event::Repeats,
-            (false, None) => down = Some((service, index)),
+        let state = table.state(table.rows[index]).unwrap_or(State::Down);
+        match current.filter(|(known, ..)| *known == service) {
+            Some((_, same, _)) if same == state => events[index] = Event::Repeats,
+            before => {
+                if let Some((.., first)) = before {
+                    events[first] = Event::EndsAt(at);
+                }
+                current = Some((service, state, index));
+            }
         }
     }
     events
-}
-
-/// Whether a row records something other than downtime.
-fn is_up(table: &Table, row: &Row) -> bool {
-    let cell = table.cell(row, Column::State);
-    // Monitors that log a number write 1 for up and 0 for down.
-    matches!(values::state(cell), Some(State::Up | State::Paused)) || values::boolean(cell) == Some(true)
-}
-
-/// Places incidents that have the same date and no time of day one after another, so that they don't overlap.
-fn serialize_date_only(incidents: &mut [Incident]) {
-    for index in 1..incidents.len() {
-        let (before, current) = incidents.split_at_mut(index);
-        let (before, current) = (&before[index - 1], &mut current[0]);
-        if current.is_day_only && before.to > current.from && before.from / DAY_S == current.from / DAY_S {
-            let shift_s = before.to - current.from;
-            (current.from, current.to) = (current.from + shift_s, current.to + shift_s);
-        }
-    }
 }
 
 struct Reader<'a> {
@@ -329,9 +342,15 @@ impl Reader<'_> {
         event: Event,
     ) -> Result<(Incident, Option<RemarkKind>), RemarkKind> {
         let (table, row, from) = (self.table, record.row, start.at);
+        let state = table.state(row);
         let (to, remark) = match event {
-            _ if is_up(table, row) => {
+            _ if matches!(state, Some(State::Up | State::Paused)) => {
                 self.assumptions.up_rows += 1;
+                (from, None)
+            }
+            _ if state == Some(State::Unknown) => {
+                self.assumptions.unknown_rows += 1;
+                self.assumptions.unknown_s += self.unknown_s(record, from, event);
                 (from, None)
             }
             Event::Repeats => (from, None),
@@ -342,16 +361,30 @@ impl Reader<'_> {
         let noticed = self.calendar.time(record, Column::Noticed, Near::Around(from)).ok().flatten();
         let incident = Incident {
             line: row.line,
+            record: row.record,
             from,
             to,
             is_day_only: start.is_date_only,
             cause: table.cell(row, Column::Cause).to_owned(),
             service: table.cell(row, Column::Service).to_owned(),
-            is_planned: self.is_planned(table.cell(row, Column::Planned)),
+            is_planned: self.is_planned(table.cell(row, Column::Planned))
+                || table.is_kuma && table.has(Column::Planned) && state == Some(State::Maintenance),
             noticed: noticed.map(|time| time.at),
             users: self.users(record, from),
         };
         Ok((incident, remark))
+    }
+
+    /// How long the state of a row was unknown, as far as the list says.
+    fn unknown_s(&self, record: &Record, from: i64, event: Event) -> i64 {
+        let length = || self.parse_duration(self.table.cell(record.row, Column::Length)).unwrap_or(0);
+        match event {
+            Event::Repeats => 0,
+            Event::EndsAt(to) => to - from,
+            Event::Alone => {
+                self.calendar.end(record, from).ok().flatten().map_or_else(length, |end| (end.at - from).max(0))
+            }
+        }
     }
 
     fn end(&mut self, record: &Record, start: Time) -> Result<(i64, Option<RemarkKind>), RemarkKind> {

@@ -172,9 +172,14 @@ impl Evaluation {
             None if services.len() > 1 => assumptions.merged_services = services.len(),
             _ => {}
         }
+        // Rows without downtime only show that the system was being monitored.
+        let (mut down, others): (Vec<_>, Vec<_>) =
+            incidents.into_iter().partition(|row| row.from < row.to && is_selected(row));
+        assumptions.same_day_rows = serialize_date_only(&mut down);
+        let all = || down.iter().chain(&others);
         // The last second that a row covers. An outage that ends at midnight doesn't reach into the next month.
-        let last = incidents.iter().map(|incident| (incident.to - 1).max(incident.from)).max().unwrap_or_default();
-        let first = incidents[0].from;
+        let last = all().map(|incident| (incident.to - 1).max(incident.from)).max().unwrap_or_default();
+        let first = all().map(|incident| incident.from).min().unwrap_or_default();
         let period = Period {
             from: query.from.unwrap_or_else(|| month_of(first.div_euclid(DAY_S), false) * DAY_S),
             until: query.until.unwrap_or_else(|| month_of(last.div_euclid(DAY_S), true) * DAY_S),
@@ -184,46 +189,17 @@ impl Evaluation {
             return Err(EvaluationError::Period);
         }
         let mut inside = Vec::new();
-        // Rows without downtime only show that the system was being monitored.
-        for mut incident in incidents.into_iter().filter(|row| row.from < row.to && is_selected(row)) {
+        for mut incident in down {
             (incident.from, incident.to) = (incident.from.max(period.from), incident.to.min(period.until));
             if incident.from < incident.to {
                 inside.push(incident);
             } else {
-                remarks.push(Remark { line: incident.line, why: RemarkKind::Outside });
+                remarks.push(incident.remark(RemarkKind::Outside));
             }
         }
         let (planned, counted): (Vec<_>, Vec<_>) = inside.into_iter().partition(|incident| incident.is_planned);
-        let mut causes: Vec<(String, i64)> = Vec::new();
-        let mut outages: Vec<Outage> = Vec::new();
-        for incident in &counted {
-            // Overlapping downtime is attributed to the incident that began first.
-            let mut own_s = incident.to - incident.from;
-            match outages.last_mut().filter(|last| incident.from < last.to) {
-                Some(last) => {
-                    own_s = (incident.to - last.to).max(0);
-                    last.to = last.to.max(incident.to);
-                    remarks.push(Remark { line: incident.line, why: RemarkKind::Overlaps { with: last.line } });
-                }
-                None => outages.push(Outage {
-                    line: incident.line,
-                    from: incident.from,
-                    to: incident.to,
-                    cause: incident.cause.clone(),
-                    alert: None,
-                }),
-            }
-            match causes.iter().position(|(cause, _)| cause.eq_ignore_ascii_case(&incident.cause)) {
-                Some(index) => causes[index].1 += own_s,
-                None if causes.len() < limits::CAUSES => causes.push((incident.cause.clone(), own_s)),
-                None => {}
-            }
-        }
-        sort::by_key(&mut causes, |(_, down_s)| -down_s);
-        if causes.iter().all(|(cause, _)| cause.is_empty()) {
-            causes.clear();
-        }
-        sort::by_key(&mut remarks, |remark| remark.line);
+        let (mut outages, causes) = merge(&counted, &mut remarks);
+        sort::by_key(&mut remarks, |remark| (remark.line, remark.record));
 
         let times = Outages(outages.iter().map(|outage| (outage.from, outage.to)).collect());
         let alerts = Alert::usual(&query.budget);
@@ -265,6 +241,63 @@ impl Evaluation {
     pub fn lost(&self) -> usize {
         self.remarks.iter().filter(|remark| remark.why.is_lost()).count()
     }
+}
+
+/// Places incidents that have the same date and no time of day one after another, and returns how many it moved.
+///
+/// Those of different services may have been simultaneous, so together they fill at most their day.
+fn serialize_date_only(incidents: &mut [Incident]) -> usize {
+    let mut moved = 0;
+    for day in incidents.chunk_by_mut(|one, next| one.from / DAY_S == next.from / DAY_S) {
+        let is_one_service = day.iter().all(|incident| incident.service == day[0].service);
+        let mut end = day[0].to;
+        for incident in day[1..].iter_mut().filter(|incident| incident.is_day_only) {
+            let room_s = if is_one_service { i64::MAX } else { DAY_S - (incident.to - incident.from) };
+            let shift_s = (end - incident.from).min(room_s).max(0);
+            (incident.from, incident.to) = (incident.from + shift_s, incident.to + shift_s);
+            end = end.max(incident.to);
+            moved += usize::from(shift_s > 0);
+        }
+    }
+    sort::by_key(incidents, |incident| incident.from);
+    moved
+}
+
+/// Merges overlapping incidents. Returns the outages, and the downtime by cause.
+fn merge(counted: &[Incident], remarks: &mut Vec<Remark>) -> (Vec<Outage>, Vec<(String, i64)>) {
+    let mut causes: Vec<(String, i64)> = Vec::new();
+    let mut outages: Vec<Outage> = Vec::new();
+    // The record or the line with which the last outage began.
+    let mut first = 0;
+    for incident in counted {
+        // Overlapping downtime is attributed to the incident that began first.
+        let mut own_s = incident.to - incident.from;
+        match outages.last_mut().filter(|last| incident.from < last.to) {
+            Some(last) => {
+                own_s = (incident.to - last.to).max(0);
+                last.to = last.to.max(incident.to);
+                // The systems that one incident affects overlap by nature.
+                if incident.record != Some(first) {
+                    remarks.push(incident.remark(RemarkKind::Overlaps { with: first }));
+                }
+            }
+            None => {
+                first = incident.record.unwrap_or(incident.line);
+                let Incident { line, from, to, .. } = *incident;
+                outages.push(Outage { line, from, to, cause: incident.cause.clone(), alert: None });
+            }
+        }
+        match causes.iter().position(|(cause, _)| cause.eq_ignore_ascii_case(&incident.cause)) {
+            Some(index) => causes[index].1 += own_s,
+            None if causes.len() < limits::CAUSES => causes.push((incident.cause.clone(), own_s)),
+            None => {}
+        }
+    }
+    sort::by_key(&mut causes, |(_, down_s)| -down_s);
+    if causes.iter().all(|(cause, _)| cause.is_empty()) {
+        causes.clear();
+    }
+    (outages, causes)
 }
 
 /// The services of all incidents in alphabetical order. Names that differ only in case are one service.

@@ -123,7 +123,49 @@ fn in_an_event_log_an_outage_lasts_until_the_next_up_row() {
          2025-06-14 10:00,b,down",
     );
     assert_eq!(outages(&log), [(at("2025-06-13 10:00"), 10)]);
-    assert_eq!(log.remarks, [Remark { line: 6, why: RemarkKind::Open }]);
+    assert_eq!(log.remarks, [Remark { line: 6, record: None, why: RemarkKind::Open }]);
+}
+
+#[test]
+fn time_in_an_unknown_state_is_reported_and_is_not_downtime() {
+    let rows = "down;2025-03-04 10:00;2025-03-04 10:12\nunknown;2025-03-04 10:12;2025-03-04 12:12";
+    for list in [
+        format!("Status;From;To\nup;2025-03-01 00:00;2025-03-04 10:00\n{rows}"),
+        format!("Status;From;To\n{rows}"),
+        "状态,时间,时长\n正常,2025-03-04 09:00,60\n故障,2025-03-04 10:00,12\n未知,2025-03-04 10:12,120".into(),
+        "time,status\n2025-03-04 10:00,down\n2025-03-04 10:12,No data\n2025-03-04 12:12,up".into(),
+        "time,status\n2025-03-04 10:00,down\n2025-03-04 10:12,\n2025-03-04 12:12,up".into(),
+    ] {
+        let found = found(&list);
+        assert_eq!(
+            (found.down_s, found.assumptions.unknown_rows, found.assumptions.unknown_s),
+            (720, 1, 7_200),
+            "{list}"
+        );
+    }
+    assert_eq!(found(&format!("Severity;From;To\n{}", rows.replace("down", "critical"))).down_s, 7_920);
+    let slow = found("Status,Start,Minutes\nup,2025-03-04 09:00,60\ndown,2025-03-04 10:00,12\nslow,2025-03-04 10:12,3");
+    assert_eq!((slow.down_s, &slow.assumptions.unrecognized_states[..]), (900, &["slow".to_owned()][..]));
+}
+
+#[test]
+fn in_a_log_of_checks_a_duration_is_not_an_outage() {
+    let log = |header: &str, statuses: &str| {
+        let row = |(status, minute)| format!("\n1,{status},,2025-03-04 10:{minute:02}:00.100,40,60");
+        header.to_owned() + &statuses.chars().zip(0..).map(row).collect::<String>()
+    };
+    let kuma = found(&log("monitor_id,status,msg,time,ping,duration", "1200113301"));
+    assert_eq!(outages(&kuma), [(at("2025-03-04 10:01"), 3), (at("2025-03-04 10:08"), 1)]);
+    assert_eq!((kuma.planned, kuma.assumptions.is_uptime_kuma), ((1, 120), true));
+    assert_eq!(found(&log("monitor,success,note,time,code,duration", "1100011")).down_s, 180);
+    // Whether 0 is up or down depends on the monitor.
+    assert_eq!(found(&log("monitor,status,note,time,code,duration", "1100011")).assumptions.unused_status, Some(1));
+}
+
+#[test]
+fn an_outage_that_follows_maintenance_in_an_event_log_is_not_planned() {
+    let log = found("time,status\n2025-03-04 10:00,maintenance\n2025-03-04 11:00,down\n2025-03-04 11:05,up");
+    assert_eq!((log.down_s, log.planned), (300, (1, 3_600)));
 }
 
 #[test]
@@ -207,7 +249,7 @@ fn time_zones_are_applied() {
         assert_eq!(outages(&found(list)), [(at(start), 30)], "{list}");
     }
     let list = "start,end\n2025-06-13 10:00 IST,2025-06-13 05:00 UTC";
-    let remarks = vec![Remark { line: 2, why: RemarkKind::UnknownZone { found: "IST".into() } }];
+    let remarks = vec![Remark { line: 2, record: None, why: RemarkKind::UnknownZone { found: "IST".into() } }];
     assert_eq!(refused(list), EvaluationError::Nothing { remarks });
     assert_eq!(read(list, &Query { utc_offset_s: parse_offset("+05:30"), ..Query::default() }).down_s, 1_800);
     assert!(found("start,minutes\n2025-06-13T10:00Z,5\n2025-06-14 10:00,5").mixes_zones);

@@ -12,6 +12,8 @@ pub const HEADER_ROWS: usize = 30;
 pub struct Row {
     /// The line on which the row begins, from 1.
     pub line: u64,
+    /// The position of its record in a JSON array, from 1, if the line doesn't identify it.
+    pub record: Option<u64>,
     /// The non-empty cells by column index. Sparse, so memory is proportional to the input.
     cells: LiteMap<usize, String>,
 }
@@ -19,7 +21,7 @@ pub struct Row {
 impl Row {
     /// An empty row.
     pub fn new(line: u64) -> Self {
-        Self { line, cells: LiteMap::new() }
+        Self { line, record: None, cells: LiteMap::new() }
     }
 
     /// Sets a cell. Line breaks and other runs of white space become one space.

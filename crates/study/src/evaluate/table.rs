@@ -6,6 +6,7 @@ use super::column::{Column, Name};
 use super::detect::{self, Roles};
 use super::duration::Unit;
 use super::sheet::{HEADER_ROWS, Row, Sheet};
+use super::state::State;
 use super::{EvaluationError, Query, datetime, values};
 use crate::limits;
 
@@ -42,6 +43,10 @@ pub struct Table<'a> {
     pub summary_rows: usize,
     /// The year in the title or the sheet name, if there is exactly one.
     pub year: Option<u32>,
+    /// Whether the rows are Uptime Kuma's heartbeats.
+    pub is_kuma: bool,
+    /// The index of a status column that is not used, because nothing says what its codes mean.
+    pub unused_status: Option<usize>,
     /// Whether the roles are enough to compute outages.
     is_complete: bool,
     /// A role that the user has to assign, and the candidates.
@@ -67,7 +72,7 @@ impl<'a> Table<'a> {
         // An incident whose extent is "Total" has a date.
         let is_summary = |row: &&Row| row.cells().next().is_some_and(values::is_summary) && !has_date(row);
         let (summaries, rows): (Vec<_>, Vec<_>) = below.iter().filter(|row| !is_decoration(row)).partition(is_summary);
-        let Roles { columns, alternatives, is_guessed, is_complete, ambiguous } =
+        let Roles { columns, alternatives, is_guessed, is_complete, ambiguous, is_kuma, unused_status } =
             detect::roles(&headers, &rows, query)?;
         let titles = above.iter().rev().skip(1).flat_map(Row::cells).chain([sheet.name.as_str()]);
         Ok(Self {
@@ -75,6 +80,8 @@ impl<'a> Table<'a> {
             rows,
             summary_rows: summaries.len(),
             year: only_year(titles),
+            is_kuma,
+            unused_status,
             is_complete,
             ambiguous,
         })
@@ -107,6 +114,12 @@ impl<'a> Table<'a> {
     /// The name of the column with this role, or an empty string.
     pub fn header(&self, role: Column) -> &str {
         self.layout.index(role).map_or("", |index| &self.layout.headers[index])
+    }
+
+    /// What a row records. `None` if its state is not a known one.
+    pub fn state(&self, row: &Row) -> Option<State> {
+        let Some(index) = self.layout.index(Column::State) else { return Some(State::Down) };
+        self.is_kuma.then(|| State::of_kuma(row.get(index))).flatten().or_else(|| State::of_cell(row.get(index)))
     }
 
     /// The cell with this role. Placeholders such as "n/a" are empty.

@@ -1,4 +1,4 @@
-//! Cells that hold words: states, maintenance flags, reporters and service names.
+//! Cells that hold words: maintenance flags, reporters and service names.
 
 use super::column::is_in;
 
@@ -15,7 +15,8 @@ pub fn is_summary(text: &str) -> bool {
         .is_some_and(|word| is_in("total totals subtotal grand sum summe average 合计 总计 小计 平均", word))
 }
 
-fn words(text: &str) -> Vec<String> {
+/// The words of a cell, in lowercase.
+pub fn words(text: &str) -> Vec<String> {
     let words = text.split(|ch: char| !ch.is_alphanumeric() && !"✓✔".contains(ch));
     words.filter(|word| !word.is_empty()).map(str::to_lowercase).collect()
 }
@@ -45,28 +46,6 @@ pub fn is_maintenance(text: &str) -> bool {
 /// Whether a cell says that maintenance was planned. "Maintenance" alone could also be a cause or a team.
 pub fn is_explicitly_planned(text: &str) -> bool {
     is_maintenance(text) && !is_in("maintenance 维护", &text.to_lowercase())
-}
-
-/// What a row of an uptime monitor's log records.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum State {
-    /// The service was up.
-    Up,
-    /// The service was down.
-    Down,
-    /// The monitor was paused or starting.
-    Paused,
-}
-
-/// The state that a cell names.
-pub fn state(text: &str) -> Option<State> {
-    let text = words(text).join("_");
-    let up = "up ok online operational available healthy connected uptime 正常 在线 可用";
-    let down = "down offline outage unavailable unreachable unhealthy disconnected downtime fail failed error critical \
-        degraded degraded_performance partial_outage major_outage 宕机 故障 离线 中断 异常 不可用";
-    [(up, State::Up), (down, State::Down), ("paused started resumed unmonitored 暂停", State::Paused)]
-        .into_iter()
-        .find_map(|(names, state)| is_in(names, &text).then_some(state))
 }
 
 /// Whether a cell says that users noticed first (true) or that monitoring did (false).

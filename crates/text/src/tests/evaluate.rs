@@ -23,7 +23,7 @@ fn every_error_in_a_list_is_a_sentence_in_both_languages() {
             readings: vec![(DateOrder::DayFirst, 19_787), (DateOrder::MonthFirst, 19_846)],
         },
         EvaluationError::MixedDates,
-        EvaluationError::Nothing { remarks: vec![Remark { line: 2, why: unread() }] },
+        EvaluationError::Nothing { remarks: vec![Remark { line: 2, record: None, why: unread() }] },
         EvaluationError::Period,
         EvaluationError::InvalidJson { line: 3, column: 7 },
         EvaluationError::InvalidWorkbook,
@@ -54,8 +54,10 @@ fn every_error_in_a_list_is_a_sentence_in_both_languages() {
         RemarkKind::NotDown,
     ];
     for why in reasons {
-        let remark = Remark { line: 7, why };
-        check_sentence(&format!("{remark:?}"), |lang| evaluate::remark(lang, &remark));
+        for record in [None, Some(4)] {
+            let remark = Remark { line: 7, record, why: why.clone() };
+            check_sentence(&format!("{remark:?}"), |lang| evaluate::remark(lang, &remark));
+        }
     }
 }
 

@@ -250,7 +250,7 @@ fn to_json(evaluation: &Evaluation, budget: &Budget) -> Json {
         })),
         "planned": { "count": evaluation.planned.0, "s": evaluation.planned.1 },
         "remarks": evaluation.remarks.iter().map(|remark| json!({
-            "line": remark.line, "said": say::remark(lang(), remark), "left_out": remark.why.is_lost(),
+            "line": remark.line, "record": remark.record, "said": say::remark(lang(), remark), "left_out": remark.why.is_lost(),
         })).collect::<Vec<_>>(),
     })
 }
