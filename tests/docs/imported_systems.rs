@@ -55,6 +55,27 @@ fn table() -> Vec<Row> {
     rows.take_while(|line| line.starts_with('|')).map(row).collect()
 }
 
+/// Returns the rows whose options include a load, with their predictions from the files alone.
+fn without_load() -> Vec<Row> {
+    let lines = include_str!("../../docs/fidelity.md").lines();
+    let rows =
+        lines.skip_while(|line| !line.starts_with("| system | fault | measured | from the files alone |")).skip(2);
+    let row = |line: &'static str| {
+        let cells: Vec<_> = line.split('|').map(str::trim).collect();
+        let loaded = table().into_iter().find(|row| [row.system, row.fault] == cells[1..3]).expect("a measured row");
+        assert_eq!(cells[3], loaded.measured.to_string(), "{line}");
+        Row { predicted: cells[4].parse().expect("a number"), ..loaded }
+    };
+    rows.take_while(|line| line.starts_with('|')).map(row).collect()
+}
+
+impl Row {
+    fn meets_goal(&self, measured: &Measured) -> bool {
+        // The client can't resolve less than its own interval.
+        (self.predicted - self.measured).abs() <= f64::from(measured.every_ms).max(GOAL * self.measured)
+    }
+}
+
 fn folder(name: &str) -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/measured").join(name)
 }
@@ -77,7 +98,14 @@ fn median(times: &[f64]) -> f64 {
 fn predict(row: &Row, measured: &Measured, runs: usize) -> Vec<f64> {
     let files: Vec<_> = measured.files.iter().map(|file| folder("configs").join(file).display().to_string()).collect();
     let import: Vec<_> = ["import"].into_iter().chain(files.iter().map(String::as_str)).collect();
-    let path = format!("{}/imported-{}-{}.yaml", env!("CARGO_TARGET_TMPDIR"), row.system, row.fault);
+    // Two tests predict the same system and fault at once.
+    let path = format!(
+        "{}/imported-{}-{}-{}.yaml",
+        env!("CARGO_TARGET_TMPDIR"),
+        row.system,
+        row.fault,
+        measured.options.len()
+    );
     fs::write(&path, cli::prints(&import)).expect("a writable folder");
     let options = format!("--fault {} {} --runs {runs} --seed 1 --json", row.fault, measured.options);
     let failover: Vec<_> = ["failover", &path].into_iter().chain(options.split(' ')).collect();
@@ -91,11 +119,11 @@ fn the_table_has_every_measurement_and_only_the_known_misses() {
     let (table, measurements) = (table(), measurements());
     assert_eq!(table.len(), measurements.values().map(|measured| measured.outages_ms.len()).sum::<usize>());
     let mut misses = Vec::new();
-    for Row { system, fault, runs, measured, predicted } in table {
-        let (times, every_ms) = (&measurements[system].outages_ms[fault], f64::from(measurements[system].every_ms));
+    for row in table {
+        let Row { system, fault, runs, measured, .. } = row;
+        let times = &measurements[system].outages_ms[fault];
         assert!(runs == times.len() && (measured - median(times)).abs() <= 0.5, "{system}, {fault}: update the table");
-        // The client can't resolve less than its own interval.
-        if (predicted - measured).abs() > every_ms.max(GOAL * measured) {
+        if !row.meets_goal(&measurements[system]) {
             misses.push((system, fault));
         }
     }
@@ -105,9 +133,32 @@ fn the_table_has_every_measurement_and_only_the_known_misses() {
 /// At full size, the medians must be those of the table. Otherwise a small sample of one fault per system has to fit them.
 #[test]
 fn the_imported_files_give_the_predictions_in_the_table() {
-    let (measurements, runs) = (measurements(), sampling::sample_or(20, 100));
+    check_predictions(table(), &measurements());
+}
+
+#[test]
+fn the_readme_counts_what_the_files_alone_predict() {
+    let mut measurements = measurements();
+    let (loaded, mut rows): (Vec<_>, Vec<_>) =
+        table().into_iter().partition(|row| measurements[row.system].options.contains("--set"));
+    assert!(
+        loaded.iter().map(|row| (row.system, row.fault)).eq(without_load().iter().map(|row| (row.system, row.fault)))
+    );
+    rows.extend(without_load());
+    let (met, all) = (rows.iter().filter(|row| row.meets_goal(&measurements[row.system])).count(), rows.len());
+    assert!(include_str!("../../README.md").contains(&format!("[{met} of {all} combinations]")), "{met} of {all}");
+    assert!(include_str!("../../README.zh-CN.md").contains(&format!("[{all} 种组合中有 {met} 种]")));
+    assert!(include_str!("../../docs/fidelity.md").contains(&format!("alone), {met} of the {all} rows")));
+    for measured in measurements.values_mut() {
+        measured.options = format!("--every {}ms", measured.every_ms);
+    }
+    check_predictions(without_load(), &measurements);
+}
+
+fn check_predictions(rows: Vec<Row>, measurements: &BTreeMap<String, Measured>) {
+    let runs = sampling::sample_or(20, 100);
     let is_sampled = |row: &Row| sampling::is_full_size() || row.fault == "machine" || row.system == "stack";
-    sampling::on_all_cores(table().into_iter().filter(is_sampled), |row| {
+    sampling::on_all_cores(rows.into_iter().filter(is_sampled), |row| {
         let times = predict(&row, &measurements[row.system], runs);
         let below = times.iter().filter(|time| **time < row.predicted - 1.0).count();
         let above = times.iter().filter(|time| **time > row.predicted + 1.0).count();
