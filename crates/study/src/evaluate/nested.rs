@@ -18,6 +18,8 @@ const MAX_FIELDS: usize = limits::INCIDENT_COLUMNS;
 const MAX_REPEATED_BYTES: usize = 8 * limits::INCIDENT_BYTES;
 /// Longer names of services are cut, because every day's row repeats them.
 const MAX_NAME_CHARS: usize = 200;
+/// Upptime's field. It is known by name, because it has no dates in it if no site was ever down.
+const UPPTIME_DAYS: &str = "dailyMinutesDown";
 
 /// How a field holds downtime.
 enum Shape {
@@ -34,6 +36,9 @@ pub fn rows(records: &[Node], keys: &mut Vec<String>) -> Option<Vec<Row>> {
     // An incident that says how long it lasted is counted once, whatever else it lists.
     if !matches!(shape, Shape::Days) && records.iter().any(has_own_extent) {
         return None;
+    }
+    if matches!(shape, Shape::Days) {
+        keys.extend(["service".to_owned(), "date".to_owned(), join("", field)]);
     }
     let first_day = records.iter().find_map(|record| record.get(field)?.fields().first());
     let (mut rows, mut spare_bytes) = (Vec::new(), MAX_REPEATED_BYTES);
@@ -52,7 +57,7 @@ pub fn rows(records: &[Node], keys: &mut Vec<String>) -> Option<Vec<Row>> {
             rows.extend(days.chain(no_downtime).take(room).map(|(day, length)| {
                 let mut row = shared.clone();
                 set("date", day, keys, &mut row);
-                set(field, length, keys, &mut row);
+                set(&join("", field), length, keys, &mut row);
                 row
             }));
             continue;
@@ -91,6 +96,9 @@ fn items(node: &Node) -> Option<&[Node]> {
 fn shape(key: &str, value: &Node) -> Option<Shape> {
     if let Some((first, Node::Scalar(_))) = value.fields().first() {
         return (is_date(first) && Name::new(key).rank(Column::Length).is_some()).then_some(Shape::Days);
+    }
+    if key == UPPTIME_DAYS {
+        return Some(Shape::Days);
     }
     let item = items(value)?.first()?;
     let start = scalars(item).find(|(key, text)| Name::new(key).rank(Column::Start).is_some() && is_date(text));
