@@ -9,6 +9,8 @@ pub mod json;
 mod number;
 mod path;
 mod problem;
+#[doc(hidden)]
+pub mod secrets;
 pub mod yaml;
 
 #[doc(hidden)]
