@@ -56,12 +56,11 @@ impl Files {
         read_each(small.into_iter(), Vec::new(), done);
     }
 
-    /// Adds a file, unless the same one is already there. Each node may have a file of the same name, so those are numbered.
+    /// Adds a file. Each machine may have one with the same name and even the same text, so those are numbered.
     pub fn add(&mut self, (name, text): Read) {
         match text {
             Err(why) => self.refused.push(Refusal::NoText(name, why)),
             Ok(text) if text.len() > MAX_FILE_BYTES => self.refuse(Problem::TooLarge(name)),
-            Ok(text) if self.list.iter().any(|file| file.name == name && file.text == text) => {}
             Ok(_) if self.list.len() == MAX_FILES => self.refuse(Problem::TooManyFiles),
             Ok(text) => {
                 let numbered = (2..=MAX_FILES).map(|number| format!("{name} ({number})"));
@@ -109,12 +108,35 @@ mod tests {
     }
 
     #[test]
-    fn files_of_the_same_name_are_numbered_and_a_repeated_file_is_added_once() {
+    fn files_of_the_same_name_are_numbered() {
         let mut files = Files::default();
         for text in ["one", "two", "one"] {
             files.add(("keepalived.conf".into(), Ok(text.into())));
         }
-        assert_eq!(names(&files), ["keepalived.conf", "keepalived.conf (2)"]);
+        assert_eq!(names(&files), ["keepalived.conf", "keepalived.conf (2)", "keepalived.conf (3)"]);
+    }
+
+    #[test]
+    fn identical_files_count_as_one_sentinel_each() {
+        let mut files = Files::default();
+        for _ in 0..2 {
+            files.add(("sentinel.conf".into(), Ok("sentinel monitor m r1 6379 2\n".into())));
+        }
+        let sentinels =
+            ha_lab_import::import(&files.list, &ha_lab_import::Options::default()).unwrap().sentinels.unwrap();
+        assert!(sentinels.count == 2 && sentinels.source != ha_lab_import::CountSource::Assumed, "{sentinels:?}");
+    }
+
+    #[test]
+    fn a_file_that_names_its_machines_adds_none_when_it_is_dropped_again() {
+        let mut files = Files::default();
+        let scenarios = [(); 2].map(|()| {
+            for (name, text) in EXAMPLE {
+                files.add((name.into(), Ok(text.into())));
+            }
+            ha_lab_import::import(&files.list, &ha_lab_import::Options::default()).unwrap().scenario
+        });
+        assert_eq!(scenarios[0], scenarios[1]);
     }
 
     #[test]
