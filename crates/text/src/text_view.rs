@@ -23,6 +23,7 @@ texts! {
         "输入这段文本之后，实验室有了改动。文本改正后会覆盖这些改动。";
     revert: "Show the running scenario", "显示正在运行的场景";
     restore: "Restore what I typed", "恢复我输入的文本";
+    masked: "Passwords in the pasted text were replaced with •••.", "粘贴内容中的密码已替换为 •••。";
     examples: "Examples", "示例";
     edit_title: "Editing the text", "编辑文本";
 }

@@ -54,6 +54,8 @@ pub mod number_input;
 mod objective;
 mod outage_interval;
 pub mod partition;
+#[doc(hidden)]
+pub mod pasted;
 pub mod pool;
 mod pool_form;
 pub mod public_address;

@@ -2,6 +2,7 @@
 //!
 //! Invariant: typed text is never lost. Text that hasn't been applied is not replaced, and the last typed text can be restored.
 
+mod draft;
 mod patch;
 #[cfg(test)]
 mod tests;
@@ -36,6 +37,8 @@ pub struct ScenarioText {
     typed: Option<String>,
     /// Whether the lab has changed since the text was last applied.
     is_outdated: bool,
+    /// Whether something was pasted or opened since the text was last a valid scenario.
+    has_paste: bool,
 }
 
 #[derive(Clone, Debug, Default)]
@@ -96,7 +99,9 @@ impl ScenarioText {
 
     /// Replaces the text. [`Self::apply`] reads it.
     pub fn type_in(&mut self, text: &str) {
-        self.text = text.replace("\r\n", "\n");
+        let text = text.replace("\r\n", "\n");
+        self.has_paste |= draft::is_paste(&self.text, &text);
+        self.text = text;
         self.typed = Some(self.text.clone());
         self.state = State::Typing(self.error().cloned());
     }
@@ -143,6 +148,7 @@ impl ScenarioText {
     /// Replaces a text that has mistakes with that of the lab's scenario. [`Self::restore`] brings it back.
     pub fn revert(&mut self, running: &Scenario) {
         (self.state, self.is_outdated, self.scenario) = (State::Applied, false, None);
+        self.has_paste = false;
         self.follow(running);
     }
 

@@ -1,6 +1,7 @@
 //! The text view, and scenarios in YAML that are pasted or dropped.
 
 use ha_lab_e2e::{DESKTOP, Lab};
+use serde_json::json;
 
 fn text(lab: &Lab) -> String {
     let value = lab.browser.eval("return document.querySelector('#scenario-text').value");
@@ -41,5 +42,43 @@ fn a_scenario_can_be_pasted_or_dropped() {
     lab.get("file-edit").click();
     lab.get("text-mistake").wait();
     assert_eq!(text(&lab), "title: Dropped\nevnets:");
+    lab.close();
+}
+
+const COMPOSE: &str = "services:\n  db:\n    image: postgres:16\n    environment:\n      POSTGRES_PASSWORD: hunter2\n";
+
+fn assert_no_password_is_stored(lab: &Lab) {
+    let all = lab.browser.eval("return JSON.stringify([{...localStorage}, {...sessionStorage}, location.href])");
+    assert!(!all.as_str().expect("a text").contains("hunter2"), "{all}");
+}
+
+#[test]
+fn a_pasted_compose_file_is_not_stored() {
+    let lab = Lab::open_simple("?lang=en", DESKTOP);
+    lab.get("menu-open").click();
+    lab.get("text-open").click();
+    lab.get("scenario-text").wait();
+    lab.browser.eval(&format!(
+        "const field = document.querySelector('#scenario-text'), data = {};
+         field.value += data;
+         field.dispatchEvent(new InputEvent('input', {{data, inputType: 'insertFromPaste', bubbles: true}}))",
+        json!(COMPOSE)
+    ));
+    lab.get("text-mistake").wait();
+    assert!(text(&lab).contains("POSTGRES_PASSWORD: •••"), "{}", text(&lab));
+    assert_no_password_is_stored(&lab);
+    lab.get("text-revert").click();
+    lab.visit("?lang=en");
+    assert_no_password_is_stored(&lab);
+    lab.close();
+}
+
+#[test]
+fn a_configuration_that_an_older_release_stored_is_purged() {
+    let lab = Lab::open_simple("?lang=en", DESKTOP);
+    lab.browser.eval(&format!("sessionStorage['ha-lab.typed'] = {}", json!(COMPOSE)));
+    lab.visit("?lang=en");
+    lab.wait_until("the text is gone", || lab.browser.eval("return 'ha-lab.typed' in sessionStorage") == false);
+    assert_no_password_is_stored(&lab);
     lab.close();
 }

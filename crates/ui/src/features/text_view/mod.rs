@@ -1,5 +1,7 @@
 //! The scenario as YAML, beside the stage. Typing changes the run, and changes to the run appear in the text.
 
+#[cfg(test)]
+mod tests;
 mod view;
 
 use gloo_timers::callback::Timeout;
@@ -15,7 +17,7 @@ use crate::core::{Effect, Event, Feature, Lab, Link, Menu, Slot, Slots};
 
 /// The pause in typing after which the text is read.
 const PAUSE_MS: u32 = 600;
-/// The storage key of the last typed text, which survives a reload.
+/// The storage key of the [draft](ScenarioText::draft), which survives a reload.
 const TYPED: &str = "typed";
 const FIELD: &str = "scenario-text";
 const OPENER: &str = "text-open";
@@ -49,7 +51,16 @@ impl Feature for TextView {
     const IS_VERBATIM: bool = true;
 
     fn start(&mut self, lab: &Lab, _: &Link<Msg>) {
-        self.editor = ScenarioText::remembering(Storage::Tab.get(TYPED).filter(|_| !lab.is_embedded()));
+        let Some(stored) = Storage::Tab.get(TYPED).filter(|_| !lab.is_embedded()) else { return };
+        let draft = ScenarioText::purged(&stored);
+        if draft.as_ref() != Some(&stored) {
+            // If the storage is full, the old text must still go.
+            Storage::Tab.remove(TYPED);
+            if let Some(draft) = &draft {
+                Storage::Tab.set(TYPED, draft);
+            }
+        }
+        self.editor = ScenarioText::remembering(draft);
     }
 
     fn update(&mut self, msg: Msg, lab: &mut Lab, link: &Link<Msg>) -> Vec<Effect> {
@@ -60,7 +71,6 @@ impl Feature for TextView {
             }
             Msg::Toggle => self.open(lab),
             Msg::Typed(text, inserted) => {
-                // A product's configuration has passwords, so it must not become the stored draft.
                 if let Some(configuration) = configuration_in(&text, inserted.as_deref()) {
                     return vec![Effect::Publish(Event::ConfigurationPasted(configuration.into()))];
                 }
@@ -139,10 +149,16 @@ impl TextView {
         self.editor.follow(&lab.player.as_scenario());
     }
 
-    fn type_in(&mut self, text: &str, lab: &Lab) {
-        self.editor.type_in(text);
-        if !lab.is_embedded() {
-            Storage::Tab.set(TYPED, text);
+    fn type_in(&mut self, text: &str, lab: &mut Lab) {
+        let masked = ScenarioText::without_pasted_secrets(self.editor.text(), text);
+        if masked.is_some() {
+            lab.notify(lab.lang.text_view().masked);
+        }
+        self.editor.type_in(masked.as_deref().unwrap_or(text));
+        if !lab.is_embedded()
+            && let Some(draft) = self.editor.draft()
+        {
+            Storage::Tab.set(TYPED, &draft);
         }
     }
 
