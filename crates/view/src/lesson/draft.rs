@@ -4,6 +4,7 @@
 //! correct answer, is still stored in the browser. It just can't be saved as a file.
 
 mod challenge;
+mod first_goal;
 mod stored;
 
 pub use challenge::{ChallengeEdit, GoalLimit, Setting, settings, unused_metrics};

@@ -6,6 +6,7 @@ use ha_lab_sim::{Micros, SimTime};
 use ha_lab_study::judge::machines;
 use ha_lab_text::Lang;
 
+use super::first_goal;
 use crate::form::{self, Page};
 use crate::number_input::NumberInput;
 
@@ -174,6 +175,9 @@ fn add(step: &mut Step) {
         solution: Text::default(),
         variants: Vec::new(),
     });
+    if let (Some(limit_us), Some(challenge)) = (first_goal::outage_limit_us(step), &mut step.challenge) {
+        challenge.goal.facts = vec![goal(Metric::LongestOutage, false, limit_us)];
+    }
 }
 
 /// Whether a path is another one, or leads to something inside it.
