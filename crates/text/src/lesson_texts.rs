@@ -178,6 +178,12 @@ texts! {
     with_answers: "With answers and notes", "教师版（含答案与备注）";
     back_to_lab: "Back to the lesson", "返回课程";
     scan: "Scan or type:", "扫码或输入网址：";
+    answers_dropped: "This lesson has been revised. Questions whose choices have changed are asked again.",
+        "课程已更新，选项有变动的题目需要重新作答。";
+    open_lesson: "Open this lesson", "打开本课程";
+    open_run: "Open this step's run", "打开这一步的场景";
+    codes_open_runs: "This lesson is too long for a QR code, so each code opens only its step's run. For codes that open the lesson, put its file next to the lab, open it with ?lesson=FILE, and print from there.",
+        "课程太长，放不进二维码，所以每个二维码只能打开对应步骤的场景。如需用二维码打开课程，请把课程文件放到实验室所在的网站上，用 ?lesson=文件名 打开后再打印。";
     link: "Open this step", "打开这一步";
     answer: "Answer", "答案";
     your_notes: "Your notes", "笔记";

@@ -6,6 +6,7 @@ mod course;
 mod course_progress;
 mod draft;
 mod drawing;
+mod handout_links;
 mod markdown;
 mod missing;
 mod pictures;
@@ -25,6 +26,8 @@ pub use draft::{ChallengeEdit, Declaration, Draft, Edit, Field, GoalLimit, Setti
 pub use drawing::{Drawing, Grid, PenInput, curve_of};
 use ha_lab_engine::scenario::Text;
 use ha_lab_text::Lang;
+#[doc(hidden)]
+pub use handout_links::{Codes, HandoutLinks};
 pub use markdown::{Line, Span, lines};
 pub use missing::MissingPart;
 pub use pictures::Pictures;

@@ -1,11 +1,11 @@
 //! The printable handout: a card for each step, with its picture and its link. The lecturer's edition includes the answers.
 
 use gloo_timers::callback::Timeout;
-use ha_lab_engine::lesson::{Challenge, ForecastOutcome, Lesson, Question, Step};
+use ha_lab_engine::lesson::{self, Challenge, ForecastOutcome, Lesson, Question, Step};
 use ha_lab_text::lesson::claimed;
 use ha_lab_text::{Lang, clock, step_of};
 use ha_lab_view::figure::{FigureOptions, Palette};
-use ha_lab_view::lesson::{Pictures, Playback, address, number};
+use ha_lab_view::lesson::{Codes, HandoutLinks, Pictures, Playback, number};
 use yew::{AttrValue, Html, html};
 
 use super::card::title;
@@ -40,8 +40,7 @@ const SLICE_MS: f64 = 40.0;
 /// The data of a handout that is too expensive to compute on every render.
 pub struct Handout {
     edition: Edition,
-    /// The query or fragment of each step.
-    addresses: Vec<String>,
+    links: HandoutLinks,
     /// The outcome of each step's prediction. They are simulated when the lecturer's edition is first shown.
     outcomes: Vec<Option<ForecastOutcome>>,
     pictures: Pictures,
@@ -58,7 +57,7 @@ impl Handout {
         let options = FigureOptions { lang, palette, width: PICTURE_SIZE.0, height: PICTURE_SIZE.1 };
         let mut handout = Self {
             edition: Edition::Students,
-            addresses: (0..steps).map(|step| address(playback, step)).collect(),
+            links: links(playback, Edition::Students),
             outcomes: Vec::new(),
             pictures: Pictures::new(&playback.lesson, options),
             images: vec![Vec::new(); steps],
@@ -69,7 +68,9 @@ impl Handout {
     }
 
     pub fn choose(&mut self, edition: Edition, playback: &Playback) {
-        self.edition = edition;
+        if std::mem::replace(&mut self.edition, edition) != edition {
+            self.links = links(playback, edition);
+        }
         if edition == Edition::Lecturer && self.outcomes.is_empty() {
             let outcome = |step: &Step| step.forecast().and_then(|_| step.play(|| false)?.came);
             self.outcomes = playback.lesson.steps.iter().map(outcome).collect();
@@ -89,6 +90,12 @@ impl Handout {
     }
 }
 
+/// Returns the links of an edition. Those on the students' handout don't give the answers away either.
+fn links(playback: &Playback, edition: Edition) -> HandoutLinks {
+    let sent = if edition == Edition::Students { lesson::Edition::WithoutAnswers } else { lesson::Edition::Students };
+    HandoutLinks::new(playback, sent)
+}
+
 /// Renders the handout below a toolbar.
 pub fn view(handout: &Handout, lab: &Lab, playback: &Playback, link: &Link<Msg>) -> Html {
     let (w, edition, lesson) = (lab.lang.lesson(), handout.edition, &playback.lesson);
@@ -96,7 +103,8 @@ pub fn view(handout: &Handout, lab: &Lab, playback: &Playback, link: &Link<Msg>)
         Button { test_id: test_id.to_owned(), class: "text", text, pressed: Some(edition == to), ..Button::default() }
             .html(link, Msg::ShowHandout(Some(to)))
     };
-    let is_drawing = handout.timer.is_some();
+    let (is_drawing, base) = (handout.timer.is_some(), browser::public_url());
+    let codes = handout.links.codes(&base);
     html! {
         <main class="paper" data-testid="hand-out">
             <Styles css={STYLE} />
@@ -111,6 +119,7 @@ pub fn view(handout: &Handout, lab: &Lab, playback: &Playback, link: &Link<Msg>)
                         text: if is_drawing { w.preparing_pictures } else { w.print }, ..Button::default() }.html(link, Msg::Print) }
                 </nav>
                 { public_address::view(lab, &link.effects) }
+                if codes == Codes::Runs { <p class="p-warning" data-testid="hand-out-too-long">{ w.codes_open_runs }</p> }
             </div>
             <h1>{ title(lab, playback).to_owned() }</h1>
             if edition == Edition::Lecturer {
@@ -118,16 +127,21 @@ pub fn view(handout: &Handout, lab: &Lab, playback: &Playback, link: &Link<Msg>)
             } else {
                 <p class="p-student" data-testid="hand-out-student"><span>{ w.student_name }</span><span>{ w.student_number }</span></p>
             }
-            <ol class="p-cards">{ for (0..lesson.steps.len()).map(|index| card(handout, lab, lesson, index)) }</ol>
+            if let Some(url) = handout.links.lesson(&base).filter(|_| codes == Codes::Lesson && !is_drawing) {
+                { printed_link(lab, &url, w.open_lesson, true) }
+            }
+            <ol class="p-cards">{ for (0..lesson.steps.len()).map(|index| card(handout, lab, lesson, index, &base)) }</ol>
         </main>
     }
 }
 
-fn card(handout: &Handout, lab: &Lab, lesson: &Lesson, index: usize) -> Html {
+fn card(handout: &Handout, lab: &Lab, lesson: &Lesson, index: usize, base: &str) -> Html {
     let (w, edition, step) = (lab.lang.lesson(), handout.edition, &lesson.steps[index]);
     let heading = step_of(lab.lang, index + 1, lesson.steps.len());
     let outcome = handout.outcomes.get(index).and_then(Option::as_ref).filter(|_| edition == Edition::Lecturer);
     let description = format!("{heading}, {}", clock(step.moment.session.now.us()));
+    let codes = handout.links.codes(base);
+    let label = if codes == Codes::Runs { w.open_run } else { w.link };
     html! {
         <li key={index}>
             <div>
@@ -147,7 +161,7 @@ fn card(handout: &Handout, lab: &Lab, lesson: &Lesson, index: usize) -> Html {
                     <p class="p-lines"><span>{ w.your_notes }</span><span></span><span></span></p>
                 }
                 // Encoding the QR codes again after every slice would take longer than drawing.
-                if handout.timer.is_none() { { step_link(lab, &format!("{}{}", browser::public_url(), handout.addresses[index])) } }
+                if handout.timer.is_none() { { printed_link(lab, &handout.links.step(base, index), label, codes != Codes::Lesson) } }
             </div>
             <div>
                 { for handout.images[index].iter().map(|src| html! { <img src={src.clone()} alt={description.clone()} /> }) }
@@ -217,18 +231,17 @@ fn prediction(lab: &Lab, step: &Step, question: &Question, outcome: Option<&Fore
     }
 }
 
-/// Renders the link to a step, as a QR code and as text.
-fn step_link(lab: &Lab, address: &str) -> Html {
-    let w = lab.lang.lesson();
+/// Renders a link as text, and perhaps as a QR code. Without the code, it is of no use on paper.
+fn printed_link(lab: &Lab, address: &str, label: &str, has_code: bool) -> Html {
     // A URL that is too long to type is shown as a short label, for those who read the handout on a screen.
     let text = if address.len() > MAX_PRINTED_URL {
-        w.link
+        label
     } else {
         address.split_once("//").map_or(address, |(_, short)| short)
     };
     html! {
-        <p class="p-way">
-            { qr_code::for_print(address, lab.lang.share().code).unwrap_or_default() }
+        <p class={class_list(&[("p-way", true), ("p-no-code", !has_code)])}>
+            if has_code { { qr_code::for_print(address, lab.lang.share().code).unwrap_or_default() } }
             <a href={address.to_owned()} target="_blank" rel="noopener">{ text.to_owned() }</a>
         </p>
     }
