@@ -107,6 +107,8 @@ mod note;
 mod notice;
 mod number;
 mod outage;
+#[doc(hidden)]
+pub mod own_systems;
 pub mod partition;
 pub mod pool;
 pub mod predict;

@@ -46,6 +46,11 @@ impl AddressBar {
         Self { restored, ..Self::default() }
     }
 
+    /// Whether the page was loaded from a link, until [`Self::open`] has been called.
+    pub fn is_from_link(&self) -> bool {
+        self.restored.as_ref().is_some_and(|restored| restored.is_link)
+    }
+
     /// Forgets the cached origin, after the scenario has changed.
     pub fn forget_origin(&mut self) {
         self.origin = None;
@@ -109,7 +114,7 @@ impl AddressBar {
         if let Some(requested) = requested() {
             self.mark_opened(encoded);
             match requested {
-                Ok(snapshot) => lab.open_snapshot(snapshot),
+                Ok(snapshot) => lab.open_shared(snapshot),
                 Err(why) => lab.notify(ha_lab_text::no_moment(lab.lang, &why)),
             }
         }

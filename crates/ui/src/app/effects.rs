@@ -45,17 +45,17 @@ impl<const FULL: bool> App<FULL> {
             Effect::Undo => lab.undo(),
             Effect::Redo => lab.redo(),
 
-            Effect::Load(scenario) => self.navigate(|lab| lab.load(*scenario)),
+            Effect::Load(scenario) => self.navigate(|lab| lab.open_scenario(*scenario)),
             Effect::LoadUndoably(scenario, title) => self.load_undoably(*scenario, title),
             Effect::LoadBuiltin(index) => {
                 if let Some(scenario) = presets().get(index).and_then(|builtin| parse(builtin.json).ok()) {
-                    self.navigate(|lab| lab.load(scenario));
+                    self.navigate(|lab| lab.open_scenario(scenario));
                 }
             }
             Effect::Reconfigure(scenario) => self.navigate(|lab| lab.reconfigure(*scenario)),
             Effect::Edit(edit) => self.edit(|lab| lab.edit(*edit)),
             Effect::OpenSnapshot(snapshot, twin) => self.navigate(|lab| {
-                lab.open_snapshot(*snapshot);
+                lab.open_shared(*snapshot);
                 lab.set_twin(twin.map(|twin| *twin));
             }),
             Effect::StartExcursion(excursion) => self.navigate(|lab| lab.start_excursion(*excursion)),

@@ -146,6 +146,7 @@ impl<const FULL: bool> App<FULL> {
             self.lab.player.measure();
             if FULL && !self.lab.is_small_frame() {
                 features::register_rest(&mut self.features, &self.lab);
+                session::restore_replaced(&mut self.lab, self.address.is_from_link());
             } else {
                 features::register_small_frame(&mut self.features, &self.lab);
             }

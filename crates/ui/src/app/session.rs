@@ -15,6 +15,7 @@ use crate::core::Lab;
 // The storage keys.
 const SESSION: &str = "session";
 const SUSPENDED: &str = "left";
+const BEFORE_LESSON: &str = "before-lesson";
 const PACE: &str = "pace";
 const VIEW_STATE: &str = "shown";
 /// The user's choice after a panic: `1` to go back to just before it, `0` to start over.
@@ -80,12 +81,12 @@ impl SavedSession {
     fn save(&mut self, lab: &mut Lab) {
         self.at_ms = browser::now_ms();
         self.version = Some(Box::new(version(lab)));
-        let session = Session { now: lab.destination(), ..lab.player.session() };
         let Pace { playing, speed_permille, slow_at_faults, .. } = lab.pace;
         let values = [
-            (SESSION, session.to_json()),
+            (SESSION, lab.session().to_json()),
             (PACE, format!("{} {speed_permille} {}", u8::from(playing), u8::from(slow_at_faults))),
             (SUSPENDED, lab.suspended.as_ref().map_or_else(String::new, |session| session.to_json())),
+            (BEFORE_LESSON, lab.before_lesson().map_or_else(String::new, Session::to_json)),
             (VIEW_STATE, to_value(&lab.view_state()).to_string()),
         ];
         if !values.iter().all(|(key, value)| Storage::Tab.set(key, value)) {
@@ -145,10 +146,29 @@ fn parse(text: &str) -> Option<Start> {
         to = SimTime::from_us(to.us().saturating_sub(BEFORE_PANIC_US));
         pace.playing = false;
     }
-    let suspended = Storage::Tab.get(SUSPENDED).and_then(|text| Session::from_json(&text).ok()).map(Box::new);
+    let suspended = stored(SUSPENDED).map(Box::new);
     // The view may be what caused the panic.
     let restored = view_state().filter(|_| after_panic.is_none()).map(|shown| Restored { shown, is_link: false });
     Some(Start { player, to, hash: None, pace, suspended, restored })
+}
+
+fn stored(key: &str) -> Option<Session> {
+    Session::from_json(&Storage::Tab.get(key)?).ok()
+}
+
+/// Restores the way back to the user's run, if a lesson had replaced it before the page was loaded, or a link has now.
+#[inline(never)]
+pub fn restore_replaced(lab: &mut Lab, is_from_link: bool) {
+    if lab.is_embedded() {
+        return;
+    }
+    if is_from_link {
+        if let Some(previous) = [BEFORE_LESSON, SUSPENDED, SESSION].into_iter().find_map(stored) {
+            lab.opened_after(previous);
+        }
+    } else if let Some(previous) = stored(BEFORE_LESSON) {
+        lab.restore_before_lesson(previous);
+    }
 }
 
 /// Returns the saved view state. An address without a fragment opens the stage, and a language in the query has priority.
@@ -159,7 +179,7 @@ fn view_state() -> Option<ViewState> {
 }
 
 fn clear() {
-    for key in [SESSION, PACE, SUSPENDED, VIEW_STATE] {
+    for key in [SESSION, PACE, SUSPENDED, BEFORE_LESSON, VIEW_STATE] {
         Storage::Tab.remove(key);
     }
 }
@@ -167,4 +187,29 @@ fn clear() {
 fn numbers(text: &str) -> Option<[u32; 3]> {
     let numbers: Result<Vec<u32>, _> = text.split(' ').map(str::parse).collect();
     numbers.ok()?.try_into().ok()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_system_from_before_a_lesson_survives_a_reload_and_a_link() {
+        for is_from_link in [false, true] {
+            let mut lab = Lab::with_own_service();
+            let own = lab.player.scenario().clone();
+            lab.begin_lesson();
+            lab.resume(Lab::with_builtin("crash").session());
+            SavedSession::default().save(&mut lab);
+
+            let mut reloaded = Lab::with_builtin("crash");
+            restore_replaced(&mut reloaded, is_from_link);
+            if is_from_link {
+                reloaded.undo();
+            } else {
+                reloaded.leave_lesson();
+            }
+            assert_eq!(*reloaded.player.scenario(), own);
+        }
+    }
 }

@@ -119,6 +119,17 @@ pub fn now_ms() -> f64 {
     if cfg!(test) { 0.0 } else { window().performance().map_or(0.0, |performance| performance.now()) }
 }
 
+/// Returns the time since 1970, in milliseconds. In unit tests, time stands still.
+pub fn unix_ms() -> u64 {
+    if cfg!(test) { 0 } else { js_sys::Date::now() as u64 }
+}
+
+/// Formats a time since 1970 in the user's time zone, for the language with this tag.
+pub fn date_text(unix_ms: u64, lang: &str) -> String {
+    let options = js_sys::JSON::parse(r#"{"dateStyle": "medium", "timeStyle": "short"}"#).unwrap_or_default();
+    js_sys::Date::new(&(unix_ms as f64).into()).to_locale_string(lang, &options).into()
+}
+
 /// Like [`listen`], but the listener runs before those of any element, and can keep the event from them.
 pub fn intercept(name: &str, listener: impl FnMut(web_sys::Event) + 'static) {
     let closure = wasm_bindgen::closure::Closure::<dyn FnMut(web_sys::Event)>::new(listener);

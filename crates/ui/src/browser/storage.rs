@@ -41,21 +41,30 @@ impl Storage {
 /// Unit tests run without a browser. Each test's thread has its own stores, in memory.
 #[cfg(test)]
 mod in_memory {
-    use std::cell::RefCell;
+    use std::cell::{Cell, RefCell};
     use std::collections::BTreeMap;
 
     use super::Storage;
 
     thread_local! {
         static VALUES: RefCell<BTreeMap<(Storage, String), String>> = RefCell::default();
+        static IS_FULL: Cell<bool> = const { Cell::new(false) };
     }
 
     impl Storage {
+        /// Makes both stores refuse every value, or accept them again.
+        pub fn set_full(is_full: bool) {
+            IS_FULL.set(is_full);
+        }
+
         pub fn get(self, name: &str) -> Option<String> {
             VALUES.with_borrow(|values| values.get(&(self, name.to_owned())).cloned())
         }
 
         pub fn set(self, name: &str, value: &str) -> bool {
+            if IS_FULL.get() {
+                return false;
+            }
             VALUES.with_borrow_mut(|values| values.insert((self, name.to_owned()), value.to_owned()));
             true
         }

@@ -2,7 +2,9 @@
 
 use std::sync::OnceLock;
 
-use ha_lab_engine::scenario::{Scenario, parse, presets};
+use ha_lab_engine::player::Session;
+use ha_lab_engine::scenario::{Scenario, parse, preset, presets};
+use ha_lab_engine::snapshot::base_preset;
 
 /// Returns all built-in scenarios, in the order of [`presets`].
 pub fn builtin_scenarios() -> &'static [Scenario] {
@@ -13,4 +15,11 @@ pub fn builtin_scenarios() -> &'static [Scenario] {
 /// Returns the index of the built-in scenario with this name.
 pub fn builtin_index(name: &str) -> Option<usize> {
     presets().iter().position(|preset| preset.name == name)
+}
+
+/// Whether a session is the default scenario or a built-in one, without changes or actions.
+pub fn is_builtin(Session { scenario, actions, .. }: &Session) -> bool {
+    // Parsing all built-in scenarios would delay a frame.
+    let base = || base_preset(scenario).and_then(preset).and_then(|preset| parse(preset.json).ok());
+    actions.is_empty() && (*scenario == Scenario::default() || base().as_ref() == Some(scenario))
 }

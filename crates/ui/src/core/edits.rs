@@ -1,7 +1,7 @@
 //! Edits of the scenario on the stage, with undo and redo, and following the machines that a run adds.
 
 use ha_lab_engine::player::Session;
-use ha_lab_engine::scenario::{Action, Scenario};
+use ha_lab_engine::scenario::Action;
 use ha_lab_sim::SimTime;
 use ha_lab_text::{self as i18n, Names};
 use ha_lab_view::edit::{Change, Edit};
@@ -16,6 +16,8 @@ const MAX_EDITS: usize = 50;
 pub(super) struct Edits {
     done: Vec<Record>,
     undone: Vec<Record>,
+    /// The number of actions that the run had when a lesson left it behind. They aren't the user's work.
+    pub actions_of_lesson: Option<usize>,
 }
 
 impl Edits {
@@ -32,6 +34,8 @@ struct Record {
     /// The change that reverts the edit, or repeats it.
     inverse: Change,
     title: String,
+    /// See [`Edit::starts_over`].
+    starts_over: bool,
     /// The user's last action at that time. Later actions are undone before the edit.
     after: Option<(SimTime, Action)>,
 }
@@ -43,9 +47,10 @@ impl Lab {
     }
 
     /// Applies an edit.
-    pub fn edit(&mut self, Edit { change, title, notice, .. }: Edit) {
+    pub fn edit(&mut self, Edit { change, title, notice, starts_over, .. }: Edit) {
         let now = self.player.now();
-        let record = self.apply_change(change, title);
+        let record = self.apply_change(change, title, starts_over);
+        self.events.extend(starts_over.then_some(Event::SystemChanged(None)));
         // A replay is there to be watched.
         self.pace.playing |= self.destination() < now;
         self.edits.push(record);
@@ -54,16 +59,14 @@ impl Lab {
         }
     }
 
-    /// Starts a scenario, and records that as an edit.
-    pub fn load_undoably(&mut self, scenario: Scenario, title: &str) {
-        let previous = Session { now: self.destination(), ..self.player.session() };
-        let mut edits = std::mem::take(&mut self.edits);
-        self.load(scenario);
-        edits.push(Record { inverse: Change::Run(Box::new(previous)), title: title.to_owned(), after: None });
-        self.edits = edits;
+    /// Records as an edit that the current run has replaced another one.
+    pub(super) fn record_replaced(&mut self, previous: Session, title: &str, starts_over: bool) {
+        let (inverse, after) = (Change::Run(Box::new(previous)), self.player.actions().last().cloned());
+        self.edits.push(Record { inverse, title: title.to_owned(), starts_over, after });
     }
 
-    fn apply_change(&mut self, change: Change, title: String) -> Record {
+    fn apply_change(&mut self, change: Change, title: String, starts_over: bool) -> Record {
+        let changed = (!starts_over).then(|| Event::SystemChanged(Some(Box::new(self.player.scenario().clone()))));
         let inverse = match change {
             Change::Names(names) => {
                 let previous = self.player.rename(names);
@@ -72,14 +75,20 @@ impl Lab {
                 Change::Names(previous)
             }
             Change::Run(session) => {
-                let previous = Session { now: self.destination(), ..self.player.session() };
+                let previous = self.session();
                 let (pace, edits) = (self.pace.clone(), std::mem::take(&mut self.edits));
                 self.resume(*session);
+                // Another system has its own speed.
+                let speed_permille = self.pace.speed_permille;
                 (self.pace, self.edits) = (pace, edits);
+                if starts_over {
+                    self.pace.set_speed(speed_permille);
+                }
                 Change::Run(Box::new(previous))
             }
         };
-        Record { inverse, title, after: self.player.actions().last().cloned() }
+        self.events.extend(changed);
+        Record { inverse, title, starts_over, after: self.player.actions().last().cloned() }
     }
 
     pub(super) fn has_edits(&self) -> bool {
@@ -92,7 +101,7 @@ impl Lab {
         let Some(record) = self.edits.done.pop_if(|record| last.is_none() || last == record.after.as_ref()) else {
             return false;
         };
-        let record = self.apply_change(record.inverse, record.title);
+        let record = self.apply_change(record.inverse, record.title, record.starts_over);
         self.notify(i18n::undone(self.lang, &record.title));
         self.edits.undone.push(record);
         true
@@ -110,7 +119,7 @@ impl Lab {
     pub(super) fn redo_edit(&mut self) -> bool {
         let is_next = self.next_is_edit();
         let Some(record) = self.edits.undone.pop_if(|_| is_next) else { return false };
-        let record = self.apply_change(record.inverse, record.title);
+        let record = self.apply_change(record.inverse, record.title, record.starts_over);
         self.notify(i18n::redone(self.lang, &record.title));
         self.edits.done.push(record);
         true

@@ -41,9 +41,9 @@ pub enum Effect {
     Undo,
     Redo,
 
-    /// Starts a scenario.
+    /// Starts a scenario. Like every effect that replaces the user's work, it can be undone.
     Load(Box<Scenario>),
-    /// Starts a scenario in a way that can be undone, and leaves the dialog open. The text names the step for undo and redo.
+    /// Starts an imported scenario, and leaves the dialog open. The text names the step for undo and redo.
     LoadUndoably(Box<Scenario>, &'static str),
     /// Starts the built-in scenario with this index.
     LoadBuiltin(usize),
@@ -142,6 +142,8 @@ pub enum Event {
     /// The playhead jumped.
     Seeked,
     RunReplaced,
+    /// The user has built, imported or changed the lab's system. Holds its earlier scenario, unless the system is new.
+    SystemChanged(Option<Box<Scenario>>),
     /// A machine got another name.
     Renamed,
     /// A comparison started, ended or got another second run.

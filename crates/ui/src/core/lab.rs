@@ -19,6 +19,7 @@ use super::highlight::Highlight;
 use super::layout::{PlanInputs, plan_for};
 use super::notice::Notices;
 use super::playback::PendingSeek;
+use super::replace::SetAside;
 use super::{Dialog, Event, Excursion, MainView, Menu, Mode, Page, Tab, Twin};
 
 /// The run, the selection and the layout.
@@ -45,6 +46,8 @@ pub struct Lab {
     pub(super) edits: Edits,
     /// The edits of the suspended run.
     pub(super) suspended_edits: Edits,
+    /// The user's run, while a lesson has replaced it.
+    pub(super) before_lesson: Option<Box<SetAside>>,
     /// The number of data nodes, and the learners among them, for which the names and the plan were made.
     pub(super) known_nodes: (usize, u8),
     /// Whether this is the lab of a [`Twin`].
@@ -139,6 +142,7 @@ impl Lab {
             pending_seek: None,
             edits: Edits::default(),
             suspended_edits: Edits::default(),
+            before_lesson: None,
             known_nodes: (config.layout.data.len(), config.layout.learners),
             is_twin: false,
             selected: config.layout.data[0],
@@ -167,8 +171,8 @@ impl Lab {
         }
     }
 
-    /// Starts a scenario.
-    pub fn load(&mut self, scenario: Scenario) {
+    /// Starts a scenario, and forgets the current run.
+    pub(super) fn load(&mut self, scenario: Scenario) {
         self.replace_run(Player::new(scenario));
         self.suspended = None;
     }
@@ -176,8 +180,7 @@ impl Lab {
     /// Restarts with changed settings, and repeats those of the user's actions that still apply.
     pub fn reconfigure(&mut self, scenario: Scenario) {
         let CarriedOver { player, kept, dropped } = self.player.carry_over(scenario);
-        self.replace_run(player);
-        self.suspended = None;
+        self.change_settings(|lab| lab.replace_run(player));
         if kept + dropped.len() > 0 {
             self.notify(ha_lab_text::carried_over(self.lang, kept, &dropped));
         }
@@ -337,5 +340,15 @@ impl Lab {
         let scenario = super::builtin_scenarios()[super::builtin_index(name).expect("a built-in scenario")].clone();
         let env = Environment { available: (982.0, 551.0), loaded: true, details: true, ..Environment::default() };
         Self::new(Player::new(scenario), Pace::new(1_000), Lang::En, env)
+    }
+
+    /// Returns a lab in which the user has built a service: a template, and another zone.
+    pub fn with_own_service() -> Self {
+        use view::edit::build::{Step, Template};
+        let mut lab = Self::with_builtin("crash");
+        lab.edit(view::edit::Edit::start_from(Template::WebService.scenario(), lab.lang));
+        lab.edit(Step::AddZone.edit(&lab.player, lab.lang).expect("the template has room for a zone"));
+        lab.advance(0, None);
+        lab
     }
 }

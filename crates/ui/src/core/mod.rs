@@ -13,6 +13,7 @@ mod notice;
 mod place;
 mod playback;
 mod registry;
+mod replace;
 pub mod request;
 mod reword;
 mod snapshot;
@@ -20,7 +21,7 @@ mod snapshot;
 mod tests;
 mod twin;
 
-pub use builtin::{builtin_index, builtin_scenarios};
+pub use builtin::{builtin_index, builtin_scenarios, is_builtin};
 pub use effect::{Effect, Event, Excursion};
 pub use feature::{Feature, Key, Link, Shortcut, Slot};
 pub use highlight::Why;

@@ -32,7 +32,7 @@ impl Lab {
     }
 
     /// Shows a notice with a button, for twice as long.
-    pub(super) fn notify_with_button(&mut self, text: &str, label: &'static str, effect: Effect) {
+    pub fn notify_with_button(&mut self, text: &str, label: &'static str, effect: Effect) {
         self.notify(text);
         self.notices.button = Some((label, effect));
         self.notices.until_ms += NOTICE_MS;

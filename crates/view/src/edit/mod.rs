@@ -12,7 +12,7 @@ mod renumber;
 mod tests;
 
 use ha_lab_engine::player::{Player, Session};
-use ha_lab_engine::scenario::{NameOf, Problem, Scenario};
+use ha_lab_engine::scenario::{NameOf, Problem, Scenario, to_yaml};
 use ha_lab_sim::{Event, Micros, Origin, SimTime};
 use ha_lab_systems::ha::Impact;
 use ha_lab_text::{Lang, carried_over, edit, expected, location, should_be};
@@ -33,6 +33,9 @@ pub struct Edit {
     pub title: String,
     /// The notice to show; may be empty.
     pub notice: String,
+    /// Whether the edit starts another system, instead of changing the current one.
+    #[doc(hidden)]
+    pub starts_over: bool,
 }
 
 /// What an [`Edit`] replaces.
@@ -57,7 +60,9 @@ impl Edit {
         let replayed = first_change.chain(last_fault(player).filter(|_| is_other_system)).min();
         let now = replayed.map_or(player.now(), |at| SimTime::from_us(at.us().saturating_sub(LEAD_US)));
         let title = lang.text_view().edit_title.to_owned();
-        Self { change: Change::Run(Box::new(Session { now, ..Session::of(scenario) })), title, notice: String::new() }
+        let starts_over = is_rewritten(player.scenario(), &scenario);
+        let change = Change::Run(Box::new(Session { now, ..Session::of(scenario) }));
+        Self { change, title, notice: String::new(), starts_over }
     }
 
     /// Returns an edit that runs another scenario with the `actions` player's actions. It resumes just before the last fault that
@@ -77,13 +82,26 @@ impl Edit {
         let replayed = edit::replayed(lang, fault_at.is_some(), fault_at.and_then(|at| outage_us(player, at)));
         let dropped = carried_over(lang, 0, &carried.dropped);
         let notice = [done, &replayed, &dropped].join(if lang == Lang::En { " " } else { "" }).trim_end().to_owned();
-        Self { change: Change::Run(Box::new(Session { now, ..carried.player.session() })), title, notice }
+        Self {
+            change: Change::Run(Box::new(Session { now, ..carried.player.session() })),
+            title,
+            notice,
+            starts_over: false,
+        }
     }
 }
 
 /// Returns a single machine without faults, to build a system from.
 pub fn blank_scenario() -> Scenario {
     build::Template::OneMachine.scenario()
+}
+
+/// Whether a typed scenario was written over the old one: several lines of the old one's text are gone, and at least a third.
+fn is_rewritten(old: &Scenario, new: &Scenario) -> bool {
+    const SEVERAL: usize = 3;
+    let (old, new) = (to_yaml(old), to_yaml(new));
+    let gone = old.lines().filter(|line| !new.lines().any(|kept| kept == *line)).count();
+    gone >= SEVERAL.max(old.lines().count().div_ceil(3))
 }
 
 /// Describes a validation error in one line.

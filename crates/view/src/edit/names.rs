@@ -52,7 +52,7 @@ pub fn rename(player: &Player, machine: MachineId, typed: &str, lang: Lang) -> R
         return Err(lang.edit().invisible_name.to_owned());
     }
     let title = edit::renaming(lang, &old, new);
-    Ok(Some(Edit { change: Change::Names(scenario.machines.names), title, notice: String::new() }))
+    Ok(Some(Edit { change: Change::Names(scenario.machines.names), title, notice: String::new(), starts_over: false }))
 }
 
 /// Returns a typed name without surrounding or repeated spaces.

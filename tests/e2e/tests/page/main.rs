@@ -29,6 +29,7 @@ mod links;
 mod loading;
 mod machines;
 mod offline;
+mod own_systems;
 mod partition;
 mod pool;
 mod prediction_questions;

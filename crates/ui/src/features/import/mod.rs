@@ -31,6 +31,8 @@ pub struct Importer {
     /// The text in the box for pasting, while that is open.
     pasted: Option<String>,
     shown: Shown,
+    /// The scenario that represents this import among the user's systems.
+    listed: Option<Box<Scenario>>,
     /// Whether the lab is returning from another page, which closes the dialog.
     is_returning: bool,
     /// The id of the element that gets the focus once it is rendered.
@@ -206,7 +208,7 @@ impl Importer {
     fn begin_adding(&mut self, lab: &Lab) {
         self.files.refused.clear();
         if lab.dialog != Some(Dialog::Import) || self.files.is_example() {
-            (self.files, self.options) = Default::default();
+            (self.files, self.options, self.listed) = Default::default();
         }
     }
 
@@ -247,7 +249,10 @@ impl Importer {
         self.shown = Shown::Other;
         let load = self.reviewed().map(|reviewed| load_effect(&reviewed.import.scenario, lab));
         self.is_returning = load.is_some() && lab.page != Page::Lab;
-        load.into_iter().collect()
+        let own = self.reviewed().filter(|_| !self.files.is_example());
+        let own = own.map(|reviewed| Box::new(reviewed.import.scenario.clone()));
+        let changed = own.map(|scenario| Effect::Publish(Event::SystemChanged(self.listed.replace(scenario))));
+        load.into_iter().chain(changed).collect()
     }
 }
 

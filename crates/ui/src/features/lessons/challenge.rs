@@ -10,6 +10,7 @@ use ha_lab_study::judge::{GradedRun, InvalidSolution, RUNS, Submission};
 use ha_lab_study::{MergedResults, Task};
 use ha_lab_view::lesson::{Attempt, Playback, challenge_key, failure_time, is_file_address, is_own_heading};
 
+use super::editor::unsolved::task_key;
 use super::hand_in::NAME_FIELD;
 use super::homework::Homework;
 use super::{Lessons, Msg, has_reader};
@@ -261,6 +262,7 @@ pub fn on_worker_message(state: &mut Lessons, message: PoolMessage) {
     }
     open.wanted_focus = Some("solution");
     state.solved.extend([name(playback), variant_name(playback, open.variant)]);
+    state.solved.extend(task_key(playback.step()).filter(|_| playback.name.is_none()));
     if let Some(scorm) = state.homework.scorm_for(&open.task) {
         scorm.solve(open.task.challenge);
     }

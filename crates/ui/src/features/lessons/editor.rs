@@ -4,6 +4,7 @@ mod challenge;
 mod declarations;
 mod start_check;
 mod state;
+pub mod unsolved;
 
 use ha_lab_engine::lesson::{ForecastKind, Question, Step, limits};
 use ha_lab_engine::scenario::time_text;
@@ -45,6 +46,7 @@ pub fn view(editor: &Editor, lab: &Lab, link: &Link<Msg>) -> (Html, Html) {
             <ol class="m-steps" data-testid="maker-steps">
                 { for steps.iter().enumerate().map(|(index, step)| step_item(lab, editor, index, step, link)) }
             </ol>
+            { unsolved::view(&editor.unsolved, "m-check m-solved", lab) }
             if steps.is_empty() { <p class="m-empty">{ w.nothing_yet }</p> }
             { field(lab, draft, Field::About, w.about, 2, link) }
         </div>

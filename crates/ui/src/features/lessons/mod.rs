@@ -26,6 +26,7 @@ mod projector;
 mod prose;
 mod question;
 mod send;
+mod stored_progress;
 mod sync;
 #[cfg(test)]
 mod tests;
@@ -223,7 +224,7 @@ impl Feature for Lessons {
             Event::Applying(effect) => {
                 // The user's own system needs the lab's page, and the lesson's text doesn't describe it.
                 if matches!(**effect, Effect::LoadUndoably(..)) && lab.env.is_lesson {
-                    self.close(lab);
+                    self.leave(lab);
                 }
                 self.applying.push(self.baseline(lab, effect));
             }

@@ -5,7 +5,7 @@ use ha_lab_engine::snapshot::{ComparedRun, Snapshot};
 use ha_lab_sim::SimTime;
 use ha_lab_view::lesson::{Move, Operation, Playback, Progress, is_file_address};
 
-use super::{Lessons, Msg, address, builtin, chapter, course_map, prediction, sync};
+use super::{Lessons, Msg, address, builtin, chapter, course_map, prediction, stored_progress, sync};
 use crate::browser::Storage;
 use crate::core::{Effect, Lab, Link, Page};
 
@@ -13,8 +13,6 @@ use crate::core::{Effect, Lab, Link, Page};
 const LESSON_KEY: &str = "lesson";
 /// The tab storage key of the progress.
 const PROGRESS_KEY: &str = "lesson-at";
-/// The version of the stored progress. Answers are indexes, so it must change when a built-in lesson's choices are reordered.
-const PROGRESS_VERSION: u64 = 2;
 /// The tab storage key of the last query string that requested a lesson.
 const REQUEST_KEY: &str = "lesson-asked";
 /// Marks a stored lesson as a name. JSON starts with a brace instead.
@@ -47,14 +45,18 @@ impl Lessons {
             Some(name) => (builtin::find(name), Some(name.to_owned())),
             None => (Lesson::parse(&stored).ok(), None),
         };
-        let progress = Storage::Tab.get(PROGRESS_KEY).and_then(|stored| read_progress(&stored, name.is_some()));
+        let stored = Storage::Tab.get(PROGRESS_KEY).and_then(|stored| stored_progress::read(&stored, name.as_deref()));
+        let (progress, dropped) = stored.unwrap_or_default();
+        if dropped > 0 {
+            self.notify(lab.lang.lesson().answers_dropped);
+        }
         if let Some(chapter) = name.as_deref().and_then(chapter::find) {
-            return chapter::fetch(chapter, chapter::Start::Restored(progress.unwrap_or_default()), link);
+            return chapter::fetch(chapter, chapter::Start::Restored(progress), link);
         }
         if let Some(file) = name.as_ref().filter(|name| is_file_address(name)) {
-            return address::fetch(file.clone(), address::Start::Restored(progress.unwrap_or_default()), link);
+            return address::fetch(file.clone(), address::Start::Restored(progress), link);
         }
-        self.resume_at(lab, lesson.and_then(|lesson| Playback::new(lesson, name)), progress.unwrap_or_default());
+        self.resume_at(lab, lesson.and_then(|lesson| Playback::new(lesson, name)), progress);
     }
 
     /// Continues a lesson from the given progress.
@@ -96,6 +98,9 @@ impl Lessons {
         let Some(playback) = Playback::new(lesson, name) else { return self.notify(lab.lang.lesson().empty) };
         // These belong to the previous lesson, whose program must not run in this one.
         (self.program, self.handout) = (None, None);
+        if self.playback.is_none() {
+            lab.begin_lesson();
+        }
         self.set_playback(lab, Some(playback));
         self.go_to(lab, Move::Show(step.min(steps - 1)));
         self.store_lesson();
@@ -111,8 +116,19 @@ impl Lessons {
         self.effects.extend((!is_stored).then_some(Effect::StorageFailed));
     }
 
+    /// Closes the lesson, and returns to the user's system if it has replaced one.
+    pub(super) fn leave(&mut self, lab: &mut Lab) {
+        if self.playback.take().is_some() {
+            lab.leave_lesson();
+        }
+        self.close(lab);
+    }
+
     /// Closes the lesson, and keeps the run.
     pub(super) fn close(&mut self, lab: &mut Lab) {
+        if self.playback.is_some() {
+            lab.end_lesson();
+        }
         self.set_playback(lab, None);
         self.store_lesson();
         self.send_state(lab);
@@ -165,7 +181,7 @@ impl Lessons {
     pub(super) fn store_progress(&mut self) {
         if let Some(playback) = self.playback.as_ref() {
             self.course = course_map::record_progress(playback);
-            Storage::Tab.set(PROGRESS_KEY, &write_progress(&playback.progress));
+            Storage::Tab.set(PROGRESS_KEY, &stored_progress::write(&playback.progress));
         }
     }
 
@@ -216,22 +232,6 @@ impl Lessons {
         let playback = self.playback.as_ref();
         playback.map(|playback| playback.progress.clone()).unwrap_or_default()
     }
-}
-
-/// Returns the progress as it is stored.
-pub(super) fn write_progress(progress: &Progress) -> String {
-    let mut stored = serde_json::to_value(progress).unwrap_or_default();
-    stored["version"] = PROGRESS_VERSION.into();
-    stored.to_string()
-}
-
-/// Parses stored progress. A built-in lesson keeps only the step if the answers are from another version.
-pub(super) fn read_progress(stored: &str, is_builtin: bool) -> Option<Progress> {
-    let mut progress: Progress = serde_json::from_str(stored).ok()?;
-    if is_builtin && serde_json::from_str::<serde_json::Value>(stored).ok()?["version"] != PROGRESS_VERSION {
-        progress.answers.clear();
-    }
-    Some(progress)
 }
 
 /// Returns the time at which playback pauses: when a pending prediction gets its outcome, or else at the next step.

@@ -1,5 +1,7 @@
 //! The dialog for sending a lesson: the choice of an edition, its link with a QR code, and its file.
 
+use std::collections::BTreeSet;
+
 use ha_lab_engine::lesson::{Edition, Lesson};
 use ha_lab_text::lesson_link;
 use ha_lab_view::file_name;
@@ -8,6 +10,7 @@ use web_sys::HtmlInputElement;
 use yew::{Html, TargetCast as _, html};
 
 use super::Msg;
+use super::editor::unsolved;
 use crate::browser;
 use crate::core::{Dialog, Effect, Lab, Link, Slots};
 use crate::widgets::button::Button;
@@ -25,13 +28,16 @@ pub struct Sending {
     edition: Edition,
     /// The edition's query or fragment, which is too expensive to compute on every render.
     address: String,
+    /// The steps whose challenges haven't been solved in this browser, unless the lesson is public.
+    pub unsolved: Vec<usize>,
 }
 
 impl Sending {
-    pub fn new(lesson: Lesson, name: Option<String>, is_draft: bool) -> Self {
+    pub fn new(lesson: Lesson, name: Option<String>, is_draft: bool, solved: &BTreeSet<String>) -> Self {
         // A lesson that has a name is public anyway, and its link is short.
         let edition = if name.is_some() { Edition::Teacher } else { Edition::Students };
-        Self { address: lesson_address(&lesson, name.as_deref(), edition), lesson, name, is_draft, edition }
+        let unsolved = if name.is_some() { Vec::new() } else { unsolved::steps(&lesson, solved) };
+        Self { address: lesson_address(&lesson, name.as_deref(), edition), lesson, name, is_draft, edition, unsolved }
     }
 
     pub fn choose(&mut self, edition: Edition) {
@@ -77,6 +83,7 @@ pub fn view(sending: &Sending, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Htm
                         .html(link, Msg::SaveEdition) }
                 </div>
                 <div role="status">
+                    { unsolved::view(&sending.unsolved, "l-long", lab) }
                     if is_long { <p class="l-long" data-testid="lesson-link-long">{ lesson_link::too_long(lab.lang, url.len()) }</p> }
                     // The page's own notice is behind the dialog.
                     if let Some(notice) = lab.notice() { <p class="fine">{ notice.to_owned() }</p> }

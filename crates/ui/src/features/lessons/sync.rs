@@ -343,7 +343,13 @@ impl Lessons {
         if let Some(peer) = self.peer.as_mut() {
             peer.awaits_state = false;
         }
+        if self.playback.is_none() && state.lesson.is_some() {
+            lab.begin_lesson();
+        }
         lab.resume(snapshot.session);
+        if self.playback.is_some() && state.lesson.is_none() {
+            lab.end_lesson();
+        }
         set_speed(lab, state.speed);
         let lesson = state.lesson.and_then(|(json, name)| Playback::new(Lesson::parse(&json).ok()?, name));
         self.set_playback(lab, lesson.map(|playback| playback.at(state.progress)));

@@ -188,12 +188,105 @@ fn an_added_node_can_be_predicted_and_selected() {
 }
 
 #[test]
-fn answers_without_a_version_are_dropped_only_for_built_in_lessons() {
+fn answers_without_a_version_are_migrated_only_for_built_in_lessons() {
     let mut progress = ha_lab_view::lesson::Progress { step: 2, ..Default::default() };
     progress.answers.insert(1, ha_lab_view::lesson::Answers::new(3));
-    let old = serde_json::to_string(&progress).unwrap();
-    let migrated = playback::read_progress(&old, true).unwrap();
-    assert_eq!((migrated.step, migrated.answers.len()), (2, 0));
-    assert_eq!(playback::read_progress(&old, false).as_ref(), Some(&progress));
-    assert_eq!(playback::read_progress(&playback::write_progress(&progress), true), Some(progress));
+    let (old, name) = (serde_json::to_string(&progress).unwrap(), Some("first-ten-minutes"));
+    let (migrated, _) = stored_progress::read(&old, name).unwrap();
+    assert_eq!((migrated.step, migrated.answers.len()), (2, 0), "that step had no question");
+    assert_eq!(stored_progress::read(&old, None), Some((progress.clone(), 0)));
+    assert_eq!(stored_progress::read(&stored_progress::write(&progress), name), Some((progress, 0)));
+}
+
+#[test]
+fn a_tab_of_the_release_at_bf3ef34_keeps_its_answers_and_says_which_it_cannot() {
+    let answer = |chosen, votes| {
+        format!(r#"{{"chosen":{chosen},"votes":[{votes}],"revealed":false,"drawn":null,"stands":false,"came":null}}"#)
+    };
+    let answers = format!(r#""2":{},"4":{},"8":{}"#, answer(0, "[0,0,0]"), answer(0, "[0,0]"), answer(1, "[0,0]"));
+    Storage::Tab.set("lesson", "=first-ten-minutes");
+    Storage::Tab.set("lesson-at", &format!(r#"{{"step":8,"on_the_way":false,"answers":{{{answers}}}}}"#));
+    let mut lab = Lab::with_builtin("crash");
+    let mut lessons = started(&lab);
+    lessons.restore(&mut lab, &Link::noop());
+    let playback = lessons.playback.as_ref().unwrap();
+    let chosen = playback.progress.answers.iter().map(|(step, answers)| {
+        &*playback.lesson.steps[*step].question.as_ref().unwrap().choices[answers.chosen.unwrap()].text.en
+    });
+    // These were "All of them" and "They are lost, and nobody is told". Step 2 asks another question now.
+    assert_eq!(chosen.collect::<Vec<_>>(), ["All of them, merged", "They are lost without an error"]);
+    assert!(matches!(&lessons.effects[..], [Effect::Notify(text)] if text == lab.lang.lesson().answers_dropped));
+}
+
+#[test]
+fn leaving_a_lesson_brings_the_users_system_back_with_its_history() {
+    let mut lab = Lab::with_own_service();
+    let own = lab.player.scenario().clone();
+    let mut lessons = opened(r#"{"moment": {"scenario": "split-brain"}}"#, &mut lab);
+    lessons.update(Msg::OpenBuiltin("first-ten-minutes", 0), &mut lab, &Link::noop());
+    let of_lesson = lab.player.scenario().clone();
+    lessons.update(Msg::Close, &mut lab, &Link::noop());
+    assert_eq!((lab.player.scenario(), lab.notice()), (&own, Some(lab.lang.own_systems().is_back)));
+    lab.redo();
+    assert_eq!(*lab.player.scenario(), of_lesson);
+    lab.undo();
+    lab.undo();
+    assert_eq!(lab.player.scenario().network.zones.len() + 1, own.network.zones.len());
+}
+
+#[test]
+fn a_lessons_run_stays_if_the_user_had_no_work() {
+    let mut lab = Lab::with_builtin("crash");
+    for seed in [7, 8] {
+        let steps = format!(r#"{{"moment": {{"scenario": {{"version": 1, "seed": {seed}}}}}}}"#);
+        opened(&steps, &mut lab).update(Msg::Close, &mut lab, &Link::noop());
+        assert_eq!((lab.player.seed(), lab.can_undo()), (seed, false));
+    }
+}
+
+#[test]
+fn a_scenario_that_was_opened_during_a_lesson_stays_and_undo_returns_to_the_users_system() {
+    let mut lab = Lab::with_own_service();
+    let (own, other) = (lab.player.scenario().clone(), Lab::with_builtin("failsafe").player.scenario().clone());
+    let mut lessons = opened(r#"{"moment": {"scenario": "split-brain"}}"#, &mut lab);
+    lab.open_scenario(other.clone());
+    lessons.update(Msg::Close, &mut lab, &Link::noop());
+    assert_eq!(*lab.player.scenario(), other);
+    lab.undo();
+    assert_eq!(*lab.player.scenario(), own);
+}
+
+#[test]
+fn sending_warns_of_a_challenge_until_its_author_has_solved_that_very_task() {
+    use ha_lab_view::lesson::{ChallengeEdit, Edit, Field};
+    let steps = r#"{"moment": {"scenario": "crash"}},
+        {"challenge": {"goal": {"until": "30s", "longest_outage": {"at_most": "3s"}}, "free": ["system"]}}"#;
+    let mut lab = Lab::with_builtin("crash");
+    let mut lessons = opened(steps, &mut lab);
+    let mut unsolved = |lessons: &mut Lessons, edit| {
+        let mut draft = Draft::of(lessons.playback.as_ref().unwrap().lesson.clone());
+        draft.edit(edit);
+        lessons.editor.draft = draft;
+        lessons.update(Msg::Editor(EditorMsg::Send), &mut lab, &Link::noop());
+        assert_eq!(lessons.editor.unsolved, lessons.sending.as_ref().unwrap().unsolved);
+        lessons.editor.unsolved.clone()
+    };
+    let reword = || Edit::Type(Field::Text(1), ha_lab_text::Lang::En, "Make it faster.".into());
+    assert_eq!(unsolved(&mut lessons, reword()), [1]);
+    lessons.solved.extend(editor::unsolved::task_key(&lessons.playback.as_ref().unwrap().lesson.steps[1]));
+    assert!(unsolved(&mut lessons, reword()).is_empty());
+    assert_eq!(unsolved(&mut lessons, Edit::Challenge(1, ChallengeEdit::Limit(0, "1s".into()))), [1]);
+}
+
+#[test]
+fn a_configuration_that_is_pasted_into_a_step_is_stored_without_its_passwords() {
+    use ha_lab_view::lesson::{Edit, Field};
+    let mut lab = Lab::with_builtin("crash");
+    let mut lessons = started(&lab);
+    let paste = Edit::Type(Field::Text(0), lab.lang, "port 6379\nrequirepass hunter2\n".into());
+    for msg in [EditorMsg::AddStep, EditorMsg::Edit(paste)] {
+        lessons.update(Msg::Editor(msg), &mut lab, &Link::noop());
+    }
+    lessons.on_event(&Event::Leaving, &mut lab, &Link::noop());
+    assert!(Storage::Local.get(DRAFT_KEY).unwrap().contains("requirepass •••"));
 }

@@ -28,7 +28,7 @@ impl Lessons {
                 self.is_teaching ^= true;
                 self.effects.push(Effect::Store(TEACHING_KEY, u8::from(self.is_teaching).to_string()));
             }
-            Msg::Close => self.close(lab),
+            Msg::Close => self.leave(lab),
 
             Msg::EditProgram(text) => program::edit(self, text),
             Msg::RunProgram => program::run(self, lab, link),
@@ -42,7 +42,8 @@ impl Lessons {
 
             Msg::Send => {
                 if let Some(playback) = &self.playback {
-                    self.sending = Some(Sending::new(playback.lesson.clone(), playback.name.clone(), false));
+                    self.sending =
+                        Some(Sending::new(playback.lesson.clone(), playback.name.clone(), false, &self.solved));
                     self.effects.push(Effect::Open(Dialog::SendLesson));
                 }
             }

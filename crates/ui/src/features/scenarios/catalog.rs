@@ -7,7 +7,7 @@ use ha_lab_view::guide::{CatalogEntry, catalog_entry, minutes as minutes_of, que
 use yew::{Callback, Html, InputEvent, html};
 
 use super::next_step::Position;
-use super::{Msg, Scenarios};
+use super::{Msg, Scenarios, own_systems};
 use crate::core::{Dialog, Effect, Lab, Link, builtin_index, builtin_scenarios};
 use crate::widgets::button::on;
 use crate::widgets::dialog;
@@ -33,7 +33,12 @@ pub fn view(state: &Scenarios, lab: &Lab, errors: Html, link: &Link<Msg>) -> Htm
             </div>
             <div class="body w-ways" data-testid="scenarios">
                 { errors }
-                if has_query { { search_results(state, lab, effects) } } else { { groups(state.position(lab), lab, effects) } }
+                if has_query {
+                    { search_results(state, lab, effects) }
+                } else {
+                    { own_systems::view(&state.own, lab, &link.reform(Msg::Own)) }
+                    { groups(state.position(lab), lab, effects) }
+                }
             </div>
         </>
     }

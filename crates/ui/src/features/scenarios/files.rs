@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use ha_lab_engine::lesson::{HandIn, Lesson};
-use ha_lab_engine::scenario::{Problem, Problems, ReadError, parse, read_as};
+use ha_lab_engine::scenario::{Problem, Problems, ReadError, Scenario, parse, read_as};
 use ha_lab_engine::snapshot::{ComparedRun, MAX_BYTES, Snapshot, SnapshotError, unpack};
 use ha_lab_engine::{lesson, scenario};
 use ha_lab_text::{Lang, mistake_with_line, no_text};
@@ -57,13 +57,18 @@ pub fn open(text: &str, lang: Lang) -> Result<Vec<Effect>, FileError> {
         return open_yaml(text, lang);
     }
     let scenario = parse(text).map_err(|problems| FileError::Scenario(problems.0))?;
-    Ok(vec![Effect::Load(Box::new(scenario)), Effect::Notify(lang.texts().opened.into())])
+    Ok(load(scenario, lang))
 }
 
 fn open_yaml(text: &str, lang: Lang) -> Result<Vec<Effect>, FileError> {
     let scenario = scenario::read(text).map_err(|error| FileError::Yaml(error, text.into()))?;
     let opened = Effect::Publish(Event::ScenarioTextOpened(text.into()));
-    Ok(vec![Effect::Load(Box::new(scenario)), opened, Effect::Notify(lang.texts().opened.into())])
+    Ok([load(scenario, lang), vec![opened]].concat())
+}
+
+fn load(scenario: Scenario, lang: Lang) -> Vec<Effect> {
+    let is_own = Effect::Publish(Event::SystemChanged(None));
+    vec![Effect::Load(Box::new(scenario)), is_own, Effect::Notify(lang.texts().opened.into())]
 }
 
 /// Reads a file's text. The start of an oversized file is enough for the parsers to reject it.

@@ -1,8 +1,9 @@
-//! Choosing what to run: the dialog with the built-in scenarios and files, and the suggestion of what to open next.
+//! Choosing what to run: the dialog with built-in scenarios, own systems and files, and the suggestion of what to open next.
 
 mod catalog;
 mod files;
 mod next_step;
+mod own_systems;
 mod transfer;
 
 use std::cell::OnceCell;
@@ -15,6 +16,7 @@ use yew::Html;
 
 use self::files::FileError;
 use self::next_step::Position;
+use self::own_systems::OwnSystems;
 use crate::core::{Dialog, Effect, Event, Feature, Lab, Link, Page, Slot, Slots, builtin_scenarios};
 use crate::widgets::dialog;
 
@@ -29,6 +31,7 @@ pub struct Scenarios {
     /// Why a dropped or pasted file could not be opened, until the dialog opens to show it.
     pending_error: Option<FileError>,
     position: OnceCell<Position>,
+    own: OwnSystems,
 }
 
 #[derive(Clone)]
@@ -41,6 +44,7 @@ pub enum Msg {
     Pasted(String),
     /// Opens this YAML, which has mistakes, in the text view.
     Correct(Rc<str>),
+    Own(own_systems::Msg),
 }
 
 impl Feature for Scenarios {
@@ -80,12 +84,14 @@ impl Feature for Scenarios {
             // Every scenario and every link has one of these characters. Other text was pasted by accident.
             Msg::Pasted(text) if text.contains([':', '：', '#']) => return self.open(Ok(text), lab),
             Msg::Pasted(_) => {}
+            Msg::Own(msg) => return self.own.update(msg),
             Msg::Correct(text) => return vec![Effect::CloseDialog, Effect::Publish(Event::ScenarioTextOpened(text))],
         }
         Vec::new()
     }
 
-    fn on_event(&mut self, event: &Event, _: &mut Lab, _: &Link<Msg>) -> Vec<Effect> {
+    fn on_event(&mut self, event: &Event, lab: &mut Lab, _: &Link<Msg>) -> Vec<Effect> {
+        self.own.on_event(event, lab);
         match event {
             Event::DialogChanged => (self.query, self.error) = (String::new(), self.pending_error.take()),
             Event::RunReplaced => _ = self.position.take(),

@@ -65,7 +65,7 @@ impl Edit {
     pub fn start_from(scenario: Scenario, lang: Lang) -> Self {
         let name = if lang == Lang::Zh { &scenario.title.zh } else { &scenario.title.en };
         let title = ha_lab_text::about(lang, lang.build().start_from, name);
-        Self { change: Change::Run(Box::new(Session::of(scenario))), title, notice: String::new() }
+        Self { change: Change::Run(Box::new(Session::of(scenario))), title, notice: String::new(), starts_over: true }
     }
 }
 

@@ -1,11 +1,14 @@
 //! The editor's state, and its messages. The stored draft is never replaced without the user's consent.
 
 use ha_lab_engine::scenario::Problem;
+use ha_lab_text::Lang;
 use ha_lab_view::lesson::{Draft, Edit, MissingPart};
+use ha_lab_view::pasted;
 
 use super::super::send::Sending;
 use super::super::{Lessons, Msg};
 use super::start_check::StartCheck;
+use super::unsolved;
 use crate::browser::pool::PoolMessage;
 use crate::browser::{self, Storage};
 use crate::core::{Dialog, Effect, Lab, Link};
@@ -26,6 +29,8 @@ pub struct Editor {
     pub missing: Vec<MissingPart>,
     pub problems: Vec<Problem>,
     pub start_check: StartCheck,
+    /// The steps whose challenges the author hasn't solved.
+    pub unsolved: Vec<usize>,
     /// Whether the alert gets the focus once it is rendered.
     pub focuses_alert: bool,
     /// The text in storage when this tab last read or wrote it.
@@ -111,6 +116,7 @@ impl Lessons {
         }
         // Serializing a long lesson is too slow for every key press.
         let can_wait = matches!(msg, EditorMsg::Edit(_)) && browser::now_ms() - editor.stored_at_ms < STORE_INTERVAL_MS;
+        let changes_tasks = !matches!(msg, EditorMsg::Edit(Edit::Type(..)));
         match msg {
             EditorMsg::CheckStart => return editor.start_check.run(link),
             EditorMsg::Worker(message) => return editor.start_check.on_worker_message(message),
@@ -122,7 +128,13 @@ impl Lessons {
                 editor.is_dirty = true;
                 self.effects.push(Effect::Open(Dialog::LessonEditor));
             }
-            EditorMsg::Edit(edit) => {
+            EditorMsg::Edit(mut edit) => {
+                if let Edit::Type(field, lang, text) = &mut edit
+                    && let Some(before) = editor.draft.text(*field)
+                    && let Some(masked) = pasted::masked(if *lang == Lang::En { &before.en } else { &before.zh }, text)
+                {
+                    *text = masked;
+                }
                 editor.draft.edit(edit);
                 (editor.missing, editor.problems, editor.is_dirty) = (Vec::new(), Vec::new(), true);
             }
@@ -140,7 +152,7 @@ impl Lessons {
                 self.effects.push(Effect::Download(editor.draft.file_name(), url));
             }
             EditorMsg::Send if editor.validate() => {
-                self.sending = Some(Sending::new(editor.draft.finished(), None, true));
+                self.sending = Some(Sending::new(editor.draft.finished(), None, true, &self.solved));
                 self.effects.push(Effect::Open(Dialog::SendLesson));
             }
             EditorMsg::Save | EditorMsg::Send => {}
@@ -163,6 +175,9 @@ impl Lessons {
             }
         }
         self.editor.start_check.schedule(&self.editor.draft, link);
+        if changes_tasks {
+            self.editor.unsolved = unsolved::steps(&self.editor.draft.lesson, &self.solved);
+        }
         if !can_wait {
             self.effects.extend(self.editor.flush());
         }
@@ -174,6 +189,7 @@ impl Lessons {
         if lab.dialog == Some(Dialog::LessonEditor) {
             editor.refresh();
             editor.start_check.schedule(&editor.draft, link);
+            editor.unsolved = unsolved::steps(&editor.draft.lesson, &self.solved);
         } else {
             (editor.replacement, editor.start_check) = (None, StartCheck::default());
             self.effects.extend(editor.flush());

@@ -1,0 +1,140 @@
+//! "Your systems": what the user has built, changed, imported or opened from a file, listed in the scenario menu.
+//!
+//! An embedded lab neither reads nor writes the list, because its page chooses what it runs.
+
+mod store;
+#[cfg(test)]
+mod tests;
+mod view;
+
+use ha_lab_engine::player::Session;
+use ha_lab_engine::scenario::{Action, Scenario};
+use ha_lab_sim::SimTime;
+use ha_lab_systems::ha::Part;
+use ha_lab_text::own_systems::evicted;
+use ha_lab_text::{Lang, Names};
+use ha_lab_view::file_name;
+use ha_lab_view::lesson::either;
+
+use self::store::{Loss, MAX_SYSTEMS, Store, System};
+pub use self::view::view;
+use crate::browser;
+use crate::core::{Dialog, Effect, Event, Lab, is_builtin, request};
+
+#[derive(Default)]
+pub struct OwnSystems {
+    store: Store,
+    /// The list as it was when the dialog opened, so that no row moves under the pointer.
+    rows: Vec<Row>,
+    /// What the user still has to be told.
+    loss: Option<Loss>,
+    /// The number of added nodes before the effect that is being applied, if that can change it.
+    added_before: Option<usize>,
+}
+
+struct Row {
+    system: System,
+    name: String,
+    /// The names of its machines.
+    machines: String,
+    is_stored: bool,
+    is_removed: bool,
+}
+
+/// A message about the row with this index.
+#[derive(Clone, Copy)]
+pub enum Msg {
+    Open(usize),
+    /// Removes the system, or puts it back.
+    ToggleRemoved(usize),
+}
+
+impl OwnSystems {
+    pub fn update(&mut self, msg: Msg) -> Vec<Effect> {
+        let (Msg::Open(index) | Msg::ToggleRemoved(index)) = msg;
+        let Some(row) = self.rows.get_mut(index) else { return Vec::new() };
+        let session = &row.system.session;
+        match msg {
+            Msg::Open(_) => {
+                let mut snapshot = request::start_of(session.seed, session.scenario.clone());
+                snapshot.session.actions.clone_from(&session.actions);
+                return vec![Effect::OpenSnapshot(Box::new(snapshot), None), Effect::TogglePlay];
+            }
+            Msg::ToggleRemoved(_) if row.is_removed => {
+                self.loss = self.store.add(row.system.clone(), None);
+                (row.is_removed, row.is_stored) = (false, !matches!(self.loss, Some(Loss::NotStored(_))));
+            }
+            Msg::ToggleRemoved(_) if self.store.remove(&session.scenario) => row.is_removed = true,
+            Msg::ToggleRemoved(_) => return vec![Effect::StorageFailed],
+        }
+        Vec::new()
+    }
+
+    pub fn on_event(&mut self, event: &Event, lab: &mut Lab) {
+        match event {
+            _ if lab.is_embedded() => {}
+            Event::SystemChanged(earlier) => self.save(lab, earlier.as_deref()),
+            Event::Applying(effect) if matches!(**effect, Effect::Act(_) | Effect::Undo | Effect::Redo) => {
+                self.added_before = (!lab.env.is_lesson).then(|| added_nodes(lab));
+            }
+            Event::RunReplaced => self.added_before = None,
+            Event::Applied if self.added_before.take().is_some_and(|before| before != added_nodes(lab)) => {
+                self.save(lab, None);
+            }
+            Event::DialogChanged if lab.dialog == Some(Dialog::Scenarios) => {
+                self.rows =
+                    self.store.list().map(|(system, is_stored)| Row::new(system, is_stored, lab.lang)).collect();
+            }
+            // Any earlier, the notice would be behind a dialog, or be replaced by that of the change itself.
+            Event::Frame { .. } if lab.dialog.is_none() => self.report_loss(lab),
+            _ => {}
+        }
+    }
+
+    fn save(&mut self, lab: &Lab, earlier: Option<&Scenario>) {
+        let actions = vec![(SimTime::ZERO, Action::AddNode); added_nodes(lab)];
+        let session = Session { seed: lab.player.seed(), actions, ..Session::of(lab.player.scenario().clone()) };
+        if !is_builtin(&session) {
+            let loss = self.store.add(System { session, changed_ms: browser::unix_ms() }, earlier);
+            self.loss = loss.or(self.loss.take());
+        }
+    }
+
+    /// Shows a notice about the pending loss, with a button that saves the system as a file.
+    fn report_loss(&mut self, lab: &mut Lab) {
+        let t = lab.lang.own_systems();
+        let (text, scenario) = match self.loss.take() {
+            None => return,
+            Some(Loss::NotStored(system)) => (t.cannot_store.to_owned(), system.session.resume().0.as_scenario()),
+            Some(Loss::Evicted(system)) => {
+                let text = evicted(lab.lang, name(&system, lab.lang), MAX_SYSTEMS);
+                (text, system.session.resume().0.as_scenario())
+            }
+        };
+        let file = file_name::of_scenario(&scenario, lab.lang, "scenario", None, "json");
+        let download = Effect::Download(file, browser::data_url("application/json", &scenario.to_json()));
+        lab.notify_with_button(&text, t.save, download);
+        lab.dirty = true;
+    }
+}
+
+impl Row {
+    fn new(system: &System, is_stored: bool, lang: Lang) -> Self {
+        let scenario = &system.session.scenario;
+        let mut names = Names::in_scenario(scenario, &scenario.config(system.session.seed));
+        system.session.actions.iter().for_each(|_| names.add_node());
+        let is_server = |machine: &_| !matches!(names.part(*machine), Some(Part::Client(_) | Part::Operator));
+        let machines = names.list(lang, names.machines().filter(is_server));
+        Self { system: system.clone(), name: name(system, lang).to_owned(), machines, is_stored, is_removed: false }
+    }
+}
+
+fn name(system: &System, lang: Lang) -> &str {
+    let title = either(lang, &system.session.scenario.title);
+    if title.is_empty() { lang.texts().own_system } else { title }
+}
+
+/// Returns how many nodes the user has added to the running system.
+fn added_nodes(lab: &Lab) -> usize {
+    lab.player.actions().iter().filter(|(_, action)| *action == Action::AddNode).count()
+}
