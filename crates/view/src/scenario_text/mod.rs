@@ -2,6 +2,7 @@
 //!
 //! Invariant: typed text is never lost. Text that hasn't been applied is not replaced, and the last typed text can be restored.
 
+mod draft;
 mod patch;
 #[cfg(test)]
 mod tests;
@@ -38,6 +39,8 @@ pub struct ScenarioText {
     is_outdated: bool,
     /// The lines that had a second meaning when the text was last applied.
     warnings: Vec<Warning>,
+    /// Whether something was pasted or opened since the text was last a valid scenario.
+    has_paste: bool,
 }
 
 #[derive(Clone, Debug, Default)]
@@ -104,7 +107,9 @@ impl ScenarioText {
 
     /// Replaces the text. [`Self::apply`] reads it.
     pub fn type_in(&mut self, text: &str) {
-        self.text = text.replace("\r\n", "\n");
+        let text = text.replace("\r\n", "\n");
+        self.has_paste |= draft::is_paste(&self.text, &text);
+        self.text = text;
         self.typed = Some(self.text.clone());
         self.state = State::Typing(self.error().cloned());
     }
@@ -154,6 +159,7 @@ impl ScenarioText {
     /// Replaces a text that has mistakes with that of the lab's scenario. [`Self::restore`] brings it back.
     pub fn revert(&mut self, running: &Scenario) {
         (self.state, self.is_outdated, self.scenario) = (State::Applied, false, None);
+        self.has_paste = false;
         self.follow(running);
     }
 
