@@ -5,8 +5,7 @@ use ha_lab_sim::{MachineId, Micros};
 use ha_lab_systems::ha::shape::Decider;
 
 use super::explain::{describe_belief, describe_trouble, list, master_word};
-use super::status::elapsed;
-use super::{Lang, Names, Terminology, condition, count};
+use super::{Lang, Names, Terminology, condition, count, duration};
 
 /// The facts that a caption reports.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -20,6 +19,9 @@ pub struct Caption {
     pub lost: u64,
     /// In a service: the failed zone behind the situation, or what the situation does to the tiers.
     pub also: Option<Condition>,
+    /// Whether some of the lost writes were lost before the incident that the caption describes.
+    #[doc(hidden)]
+    pub has_earlier_loss: bool,
 }
 
 /// What the system is doing.
@@ -69,6 +71,8 @@ pub enum Situation {
     Tiers(Condition),
     /// The data system has a new master, but retries keep the app servers overloaded.
     RetryStormAfterFailover,
+    /// Enough voters are up, but no side of a partition has a majority of them.
+    NoSideHasMajority,
 }
 
 /// How clients are affected.
@@ -133,7 +137,7 @@ impl Step {
 impl Caption {
     /// Creates a caption.
     pub fn new(situation: Situation, impact: Impact, lost: u64) -> Self {
-        Self { situation, impact, lost, also: None }
+        Self { situation, impact, lost, also: None, has_earlier_loss: false }
     }
 
     /// Returns the caption's sentences.
@@ -176,6 +180,14 @@ impl Caption {
         match (self.lost, &self.situation) {
             (0, Situation::Recovered(_, Some(_))) if !names.stateless => {
                 words!(lang, "No acknowledged write was lost.", "已确认的写入没有丢失。").into()
+            }
+            (1.., Situation::Recovered(..)) if self.has_earlier_loss => {
+                let writes = if self.lost == 1 { "write was" } else { "writes were" };
+                say!(
+                    lang,
+                    "In the whole run, {lost} acknowledged {writes} lost.",
+                    "整个运行中共有 {lost} 条已确认的写入丢失。"
+                )
             }
             (1, Situation::Recovered(..) | Situation::Healthy(..) | Situation::Running) => {
                 words!(lang, "One acknowledged write was lost.", "有 1 条已确认的写入丢失。").into()
@@ -229,6 +241,11 @@ fn transition(lang: Lang, situation: &Situation, names: &Names) -> String {
             lang,
             "With {up} of {voters} voters up, no majority can elect a {word}.",
             "{voters} 个投票成员只剩 {up} 个，凑不够多数派，选不出{word}。"
+        ),
+        Situation::NoSideHasMajority => say!(
+            lang,
+            "The network is partitioned, and no side has a majority to elect a {word}.",
+            "网络发生分区，哪一边都凑不够多数派，选不出{word}。"
         ),
         Situation::Vacant(Decider::Operator) => {
             say!(
@@ -329,11 +346,11 @@ fn outcome(lang: Lang, situation: &Situation, names: &Names) -> String {
     let name = |machine: &MachineId| names.name(lang, *machine);
     match situation {
         Situation::Recovered(us, Some(node)) => {
-            let (node, time) = (name(node), elapsed(lang, *us));
+            let (node, time) = (name(node), duration(lang, *us));
             say!(lang, "{node} took over. Requests failed for {time}.", "{node} 已接管，请求失败了 {time}。")
         }
         Situation::Recovered(us, None) => {
-            let time = elapsed(lang, *us);
+            let time = duration(lang, *us);
             say!(lang, "The service is up again. Requests failed for {time}.", "服务已恢复，请求失败了 {time}。")
         }
         Situation::Failsafe(node, missing) if missing.is_empty() => {

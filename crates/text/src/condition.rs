@@ -21,6 +21,16 @@ pub(super) fn describe(lang: Lang, condition: &Condition, names: &Names) -> Stri
             say!(lang, "{zones} {is} down.", "{zones} 整体宕机。")
         }
         Condition::ZonesCut { zones, minority } => zones_cut(lang, zones.map(|zone| names.zone(lang, zone)), minority),
+        Condition::ZonesCutOff { ref zones, is_minority } => {
+            let (is, has) = if zones.len() == 1 { ("is", "has") } else { ("are", "have") };
+            let zones = names.zones(lang, zones);
+            let cut = say!(lang, "{zones} {is} cut off from the other zones", "{zones} 与其他可用区断开");
+            if is_minority {
+                say!(lang, "{cut}, and {has} no majority.", "{cut}，凑不够多数派。")
+            } else {
+                say!(lang, "{cut}.", "{cut}。")
+            }
+        }
         Condition::TrafficMoved(zone) => {
             let zone = names.zone(lang, zone);
             say!(lang, "All traffic is directed to {zone}.", "流量已全部切到 {zone}。")

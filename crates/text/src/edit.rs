@@ -142,7 +142,7 @@ pub fn changed(lang: Lang, setting: &str, from: &str, to: &str) -> String {
 
 /// Says that an edit has restarted the run. `outage_us` is how long the last fault's outage lasted before the edit.
 pub fn replayed(lang: Lang, has_fault: bool, outage_us: Option<Micros>) -> String {
-    match outage_us.map(|us| super::unbroken(&super::status::elapsed(lang, us))) {
+    match outage_us.map(|us| super::unbroken(&super::duration(lang, us))) {
         Some(outage) => say!(
             lang,
             "Replaying the same fault. Last time, requests failed for {outage}.",

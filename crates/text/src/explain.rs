@@ -205,7 +205,9 @@ impl Explainer<'_> {
         }
         causes.extend(conditions(ConditionKind::Overload..=ConditionKind::Protection));
         let zone = state.conditions.first().filter(|condition| condition.kind() == ConditionKind::Zones);
-        let is_covered = |trouble: &&Trouble| zone.is_some() && matches!(trouble, Trouble::Down(_) | Trouble::Apart(_));
+        let is_covered = |trouble: &&Trouble| {
+            zone.is_some() && matches!(trouble, Trouble::Down(_) | Trouble::Apart(_) | Trouble::CutOff(_))
+        };
         let unknown = state
             .troubles
             .iter()
@@ -458,6 +460,10 @@ impl Explainer<'_> {
             Trouble::Apart(_) => return None,
             _ if unmentioned.is_empty() => return None,
             Trouble::Down(_) => say!(lang, "{subject} {is} down.", "{subject} 已宕机。"),
+            Trouble::CutOff(_) => {
+                let is = if is_one { "is" } else { "are" };
+                say!(lang, "{all_names} {is} cut off from the other nodes.", "{all_names} 与其他节点之间的网络不通。")
+            }
             Trouble::Frozen(_) => say!(lang, "{subject} {is} frozen.", "{subject} 已冻结。"),
             Trouble::Poisoned(_) => say!(
                 lang,

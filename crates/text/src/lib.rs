@@ -66,6 +66,8 @@ macro_rules! text {
 }
 
 mod action;
+#[doc(hidden)]
+pub mod advice;
 mod agent;
 pub mod build;
 pub mod by_hand;

@@ -7,6 +7,7 @@ use ha_lab_systems::ha::note::Note;
 use ha_lab_systems::measure;
 
 pub use self::wait::Wait;
+use super::explain::master_word;
 use super::fault::fault_clause;
 use super::texts::texts;
 use super::{Lang, Names, Terminology, about, clock, cluster, duration, event, on_axis};
@@ -150,6 +151,50 @@ pub fn longest(
             "{outage}共 {total}，最长的阶段是{name}（{part}）：{reason}。"
         ),
     }
+}
+
+/// Returns the sentence that follows [`longest`] if the outage's incident has another length.
+#[doc(hidden)]
+pub fn in_incident(lang: Lang, us: Micros, is_ongoing: bool) -> String {
+    let (time, failed) = (duration(lang, us), if is_ongoing { "have failed" } else { "failed" });
+    say!(lang, " Over this incident, requests {failed} for {time}.", "在这次故障中，请求累计失败了 {time}。")
+}
+
+/// Returns the title of the dialog that explains a split brain.
+#[doc(hidden)]
+pub fn split_brain_title(lang: Lang) -> &'static str {
+    words!(lang, "Why this split brain?", "这次脑裂的原因")
+}
+
+/// Says how a split brain came about, and how long it lasts.
+#[doc(hidden)]
+pub fn split_brain(lang: Lang, split: &measure::SplitBrain, length_us: Micros, names: &Names) -> String {
+    let ([old, new], word) = (split.nodes.map(|id| names.name(lang, id)), master_word(lang, names, split.nodes[0]));
+    let (from, length) = (rounded_time(lang, split.from), duration(lang, length_us));
+    let text = if split.until.is_none() {
+        say!(
+            lang,
+            "{new} became {word}, but nothing stops {old}. Since {from}, both can acknowledge writes, for {length} so far.",
+            "{new} 已成为{word}，但 {old} 没有被隔离。从 {from}起，两者都能确认写入，已持续 {length}。"
+        )
+    } else {
+        say!(
+            lang,
+            "{new} became {word}, but nothing stopped {old}. From {from}, both could acknowledge writes for {length}.",
+            "{new} 成为{word}后，{old} 没有被隔离。从 {from}起，两者都能确认写入，共 {length}。"
+        )
+    };
+    names.finish(lang, text)
+}
+
+/// Says that the lab knows no setting against a split brain in this system.
+#[doc(hidden)]
+pub fn no_setting_prevents(lang: Lang) -> &'static str {
+    words!(
+        lang,
+        "The lab has no further setting against it in this system.",
+        "在这个系统中，实验室没有其他可以防止脑裂的设置。"
+    )
 }
 
 /// Names up to two settings behind a phase, each with its value.

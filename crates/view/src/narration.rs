@@ -16,8 +16,10 @@ use ha_lab_systems::ha::{Ha, Impact as FaultImpact, Node};
 use ha_lab_systems::measure::{Degradation, Level, ServiceIncident, ServiceStatus};
 use ha_lab_text::caption::{Caption, Impact, Situation, Step};
 
+use super::incident::{failing_us, main_incident};
 use super::lease::Lease;
 use super::nodes;
+use super::quorum::lacks_majority;
 
 /// The caption and the failover's progress.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -57,7 +59,7 @@ impl Narration {
     #[inline(never)]
     pub fn of(player: &Player) -> Self {
         let (world, recorder) = (player.world(), player.metrics_recorder());
-        let (impact, incident) = (impact(recorder.status(player.now())), recorder.latest_incident(player.now()));
+        let (impact, incident) = (impact(recorder.status(player.now())), main_incident(player));
         let beliefs = beliefs(world);
         let (situation, current) = if let Some(split) = recorder.split_brain_now() {
             (Situation::SplitBrain(split.nodes), None)
@@ -79,6 +81,9 @@ impl Narration {
         let impact = if impact == Impact::Up && is_early && !has_failed_over { Impact::Unknown } else { impact };
         let mut caption = Caption::new(situation, impact, recorder.lost());
         caption.also = also;
+        caption.has_earlier_loss = incident.is_some_and(|incident| {
+            recorder.failovers().iter().any(|failover| failover.at < incident.started && failover.lost > 0)
+        });
         Self { caption, progress }
     }
 }
@@ -222,18 +227,20 @@ fn failover(
         return Some((Situation::Fencing(node), Some(Step::Fence)));
     }
     let open = incident.filter(|incident| incident.ended.is_none());
-    if !lacks_master(world) {
-        // A master that is running may be cut off, or may be new.
-        return match promoted_after(player, open?.started) {
-            Some(master) => redirection(player, master),
-            None => before_promotion(world, beliefs),
-        };
+    let has_master = !lacks_master(world);
+    // A master that is running may be cut off, or may be new.
+    if has_master && let Some(master) = new_master(player, open?.started) {
+        return redirection(player, master);
     }
-    let no_majority = Quorum::of(world).filter(|quorum| quorum.is_lost());
-    let no_majority =
-        no_majority.map(|Quorum { voters, up }| (Situation::NoMajority { up, voters }, Some(Step::Elect)));
+    let no_majority = match Quorum::of(world) {
+        Some(quorum @ Quorum { voters, up }) if quorum.is_lost() => {
+            (!has_master).then_some(Situation::NoMajority { up, voters })
+        }
+        _ => lacks_majority(world).then_some(Situation::NoSideHasMajority),
+    };
+    let no_majority = no_majority.map(|situation| (situation, Some(Step::Elect)));
     let is_all_down = layout.data.iter().all(|id| running(world, *id).is_none());
-    let vacant = (!is_all_down).then_some((Situation::Vacant(shape.decider), Some(Step::Elect)));
+    let vacant = (!has_master && !is_all_down).then_some((Situation::Vacant(shape.decider), Some(Step::Elect)));
     match before_promotion(world, beliefs) {
         undetected @ Some((_, Some(Step::Detect))) => undetected,
         campaign => no_majority.or(campaign).or(vacant),
@@ -284,20 +291,32 @@ fn redirection(player: &Player, master: MachineId) -> Option<(Situation, Option<
     (!is_routed || is_recent).then_some((situation, Some(Step::Redirect)))
 }
 
-/// Returns the data node that was promoted last, after a time.
-fn promoted_after(player: &Player, at: SimTime) -> Option<MachineId> {
-    let data = &player.world().config().layout.data;
-    events_after(player, at).find_map(|record| match record.event {
-        Event::Note { machine, note: Note::BecameMaster { .. }, .. } if data.contains(&machine) => Some(machine),
+/// Returns the data node that was promoted last, after a time, unless a later fault has cut it off. The failover is then over, and
+/// the next one may have begun.
+fn new_master(player: &Player, at: SimTime) -> Option<MachineId> {
+    let world = player.world();
+    let data = &world.config().layout.data;
+    let (promoted_at, master) = events_after(player, at).find_map(|record| match record.event {
+        Event::Note { machine, note: Note::BecameMaster { .. }, .. } if data.contains(&machine) => {
+            Some((record.at, machine))
+        }
         _ => None,
-    })
+    })?;
+    let is_cut_off = || {
+        let reaches = |id: &MachineId| running(world, *id).is_none() || can_communicate(world, *id, master);
+        let senders = service::routes_to_master(world);
+        lacks_majority(world) || !data.iter().all(reaches) || !senders.iter().all(|(sender, _)| reaches(sender))
+    };
+    (!harmed_since(player, promoted_at) || !is_cut_off()).then_some(master)
 }
 
-/// Returns the outcome of the last incident, until the next fault.
+/// Returns the outcome of the last incident, until the next fault or switchover.
 fn recovery(player: &Player, incident: ServiceIncident) -> Option<Situation> {
-    incident.ended.filter(|ended| !harmed_since(player, *ended))?;
+    let ended = incident.ended.filter(|ended| !harmed_since(player, *ended))?;
     let failover = player.metrics_recorder().failovers().last().filter(|failover| failover.at >= incident.started);
-    Some(Situation::Recovered(incident.down_us + incident.degraded_us, failover.map(|failover| failover.to)))
+    // A later switchover has nothing to do with the incident's duration.
+    let is_over = failover.is_some_and(|failover| failover.planned && failover.at > ended);
+    (!is_over).then(|| Situation::Recovered(failing_us(&incident), failover.map(|failover| failover.to)))
 }
 
 fn steady_state(world: &World<Ha>) -> Situation {

@@ -62,6 +62,15 @@ pub fn can_communicate(world: &World<Ha>, first: MachineId, second: MachineId) -
     is_running(world, first) && is_running(world, second) && passes(first, second) && passes(second, first)
 }
 
+/// Returns the smaller side, if three or more machines or zones fall into two sides that are entirely apart.
+pub(super) fn cut_off<T>(all: &[T], are_apart: impl Fn(&T, &T) -> bool) -> Option<Vec<&T>> {
+    let (first, rest) = all.split_first().filter(|_| all.len() > 2)?;
+    let (there, mut here): (Vec<&T>, Vec<&T>) = rest.iter().partition(|other| are_apart(first, other));
+    here.insert(0, first);
+    let is_clean = !there.is_empty() && here.iter().all(|one| there.iter().all(|other| are_apart(one, other)));
+    is_clean.then_some(if here.len() <= there.len() { here } else { there })
+}
+
 /// Returns the ensemble's membership according to its leader, or else the newest committed one.
 pub fn configuration(world: &World<Ha>) -> Option<Vec<MachineId>> {
     if let Some(leader) = manager(world) {

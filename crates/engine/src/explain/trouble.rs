@@ -6,7 +6,7 @@ use ha_lab_systems::ha::pool::inspect::{Load, Pressure, load};
 use ha_lab_systems::ha::shards::Database;
 use ha_lab_systems::ha::{Ha, Node, NodeKind};
 
-use super::quorum::can_communicate;
+use super::quorum::{can_communicate, cut_off};
 
 /// A problem that doesn't involve a false belief.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -33,6 +33,8 @@ pub enum Trouble {
     Delayed([MachineId; 2]),
     /// These machines' databases are down, while their agents are running.
     DatabaseDown(Vec<MachineId>),
+    /// These running data nodes can't reach any of the others, of which there are several.
+    CutOff(Vec<MachineId>),
 }
 
 /// Returns all current problems, most severe first.
@@ -62,7 +64,9 @@ pub fn troubles(world: &World<Ha>) -> Vec<Trouble> {
     // Workers in a pool don't talk to each other.
     let running = matching(&|id| layout.data.contains(&id) && status(id) == Status::Up && !layout.is_pool());
     let mut pairs = running.iter().flat_map(|first| running.iter().map(|second| [*first, *second]));
-    found.extend(pairs.find(|[first, second]| !can_communicate(world, *first, *second)).map(Trouble::Apart));
+    let are_apart = |first: &MachineId, second: &MachineId| !can_communicate(world, *first, *second);
+    let side = cut_off(&running, are_apart).map(|side| Trouble::CutOff(side.into_iter().copied().collect()));
+    found.extend(side.or_else(|| pairs.find(|[first, second]| are_apart(first, second)).map(Trouble::Apart)));
     found.extend(load(world).filter(|load| load.pressure() == Pressure::Over).map(Trouble::Load));
     found.extend(lossy_link(world).map(Trouble::Lossy));
     found.extend(first_link(world, |link| link.extra_us > 0).map(Trouble::Delayed));
@@ -87,6 +91,7 @@ impl Trouble {
         match self {
             Self::Down(machines)
             | Self::DatabaseDown(machines)
+            | Self::CutOff(machines)
             | Self::Frozen(machines)
             | Self::Poisoned(machines)
             | Self::DiskFull(machines)

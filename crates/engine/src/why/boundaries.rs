@@ -22,14 +22,18 @@ pub fn outage_ended(player: &Player, outage: &Incident) -> Option<u64> {
     first(player, ended, ended, |config, event| is_probe_result(config, event, outage.shard, true))
 }
 
-/// Returns the number of the event that started a split brain: the last one involving either node at that instant.
+/// Returns the number of the event that started a split brain: the last one involving either node at that instant. If there is
+/// none, a third node has started it, for example a standby that lets the old master acknowledge writes again.
 pub fn split_brain_began(player: &Player, split: &SplitBrain) -> Option<u64> {
     let concerns = |event: &Event<Ha>| event.machine().is_some_and(|machine| split.nodes.contains(&machine));
     let key_events = player.story().iter().chain(player.story_ahead()).rev();
-    let mut same_instant =
+    let same_instant =
         key_events.skip_while(|record| record.at > split.from).take_while(|record| record.at == split.from);
-    let record = same_instant.find(|record| concerns(&record.event)).map(|record| record.order);
-    record.or_else(|| first(player, split.from, split.from, |_, event| concerns(event)))
+    let record = same_instant.clone().find(|record| concerns(&record.event)).map(|record| record.order);
+    record
+        .or_else(|| first(player, split.from, split.from, |_, event| concerns(event)))
+        .or_else(|| same_instant.map(|record| record.order).next())
+        .or_else(|| first(player, split.from, split.from, |_, _| true))
 }
 
 fn is_probe_result(config: &Config, event: &Event<Ha>, shard: u8, served: bool) -> bool {

@@ -91,6 +91,7 @@ fn every_condition_is_a_sentence_of_its_own_in_both_languages() {
     ];
     let minorities = [[false, false], [true, false], [false, true], [true, true]];
     all.extend(minorities.map(|minority| Condition::ZonesCut { zones: [0, 1], minority }));
+    all.extend([false, true].map(|is_minority| Condition::ZonesCutOff { zones: vec![0], is_minority }));
     all.extend([Tier::Ingress, Tier::LoadBalancers, Tier::Apps].map(Condition::TierDown));
     all.extend(
         [Tier::Clients, Tier::LoadBalancers, Tier::Apps, Tier::Dependency, Tier::Cache].map(Condition::RateLimited),

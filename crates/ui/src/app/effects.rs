@@ -69,7 +69,7 @@ impl<const FULL: bool> App<FULL> {
 
             Effect::Highlight(event) => lab.set_highlight(event),
             Effect::Why(why) => {
-                if matches!(why, Why::Outage) {
+                if matches!(why, Why::Outage | Why::SplitBrain) {
                     self.document.opening_dialog(lab);
                 }
                 lab.ask_why(why);

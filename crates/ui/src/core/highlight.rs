@@ -2,7 +2,7 @@
 
 use ha_lab_engine::snapshot::ViewState;
 use ha_lab_engine::why;
-use ha_lab_engine::why::{Cause, split_brain_began};
+use ha_lab_engine::why::Cause;
 use ha_lab_systems::ha::Part;
 use ha_lab_view::spacetime::Location;
 
@@ -44,7 +44,7 @@ pub enum Why {
     Event(u64),
     /// Explains the chosen outage, or else the current or last one, in a dialog.
     Outage,
-    /// Lists the causes of the current split brain.
+    /// Explains the current or last split brain, in the same dialog.
     SplitBrain,
 }
 
@@ -59,22 +59,21 @@ impl Lab {
     }
 
     pub fn ask_why(&mut self, why: Why) {
-        let recorder = self.player.metrics_recorder();
-        let event = match why {
-            Why::Toggle => return self.highlight.expanded ^= true,
+        match why {
+            Why::Toggle => self.highlight.expanded ^= true,
             Why::Follow(event) => {
                 if let Some(cause) = self.highlight.chain.iter().find(|cause| cause.order == event).copied() {
                     self.go_to_cause(&cause);
                 }
-                return;
             }
-            Why::Event(event) => Some(event),
-            Why::Outage => return self.set_dialog(Some(Dialog::Why)),
-            Why::SplitBrain => recorder.split_brain_now().and_then(|split| split_brain_began(&self.player, &split)),
-        };
-        if event.is_some() {
-            self.set_highlight(event);
-            (self.highlight.expanded, self.tab) = (true, Tab::Log);
+            Why::Event(event) => {
+                self.set_highlight(Some(event));
+                (self.highlight.expanded, self.tab) = (true, Tab::Log);
+            }
+            Why::Outage | Why::SplitBrain => {
+                self.explains_split_brain = matches!(why, Why::SplitBrain);
+                self.set_dialog(Some(Dialog::Why));
+            }
         }
     }
 

@@ -2,6 +2,7 @@
 
 use std::rc::Rc;
 
+use ha_lab_engine::lesson::Step;
 use ha_lab_engine::player::{CarriedOver, Flight, Pace, Player, Session};
 use ha_lab_engine::scenario::Scenario;
 use ha_lab_sim::{MachineId, SimTime};
@@ -54,6 +55,10 @@ pub struct Lab {
     pub highlight: Highlight,
     /// The index of the outage in the breakdown, if the user chose one.
     pub outage: Option<usize>,
+    /// Whether "Why?" was last asked about a split brain, and not about an outage.
+    pub explains_split_brain: bool,
+    /// The challenge that was on the stage then. It limits what "Why?" suggests.
+    pub challenge: Option<Box<Step>>,
 
     pub env: Environment,
     pub lang: Lang,
@@ -144,6 +149,8 @@ impl Lab {
             selected: config.layout.data[0],
             highlight: Highlight::default(),
             outage: None,
+            explains_split_brain: false,
+            challenge: None,
             env,
             lang,
             plan,

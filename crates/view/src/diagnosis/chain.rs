@@ -18,17 +18,20 @@ const MAX_OTHER_EVENTS: usize = 12;
 
 impl Diagnosis {
     /// Returns the events that decided the outage, oldest first: its faults and repairs, the causes of its failover, and the changes of
-    /// route. Probes are left out, because they only measure the outage.
+    /// route. Probes are left out, because they only measure the outage. For a split brain, the events end where it began.
     pub fn chain(&self, player: &Player) -> Vec<Cause> {
         let outage = &self.outage;
-        let events =
-            key_events(player, outage.fault.map_or(outage.started, |(at, _)| at.min(outage.started)), outage.until);
+        let until = self.split_brain.map_or(outage.until, |split| split.from);
+        let events = key_events(player, outage.fault.map_or(outage.started, |(at, _)| at.min(outage.started)), until);
         let is_kind = |record: &RecordedEvent, kind| EventKind::of(record.at, &record.event) == Some(kind);
         let promotion = events
             .iter()
             .rfind(|record| is_kind(record, EventKind::Promotion) && record.event.machine() == outage.promoted);
         let last = promotion.or_else(|| events.iter().rfind(|record| is_kind(record, EventKind::Election)));
         let mut chain = last.map(|record| why::chain(player, record.order)).unwrap_or_default();
+        if let Some(began) = self.split_brain.and_then(|split| why::split_brain_began(player, &split)) {
+            chain.extend(why::chain(player, began));
+        }
         let is_listed = |record: &&RecordedEvent| match record.event {
             Event::Fault { .. } => true,
             Event::Note { note, .. } => {

@@ -1,4 +1,5 @@
-//! Explains an outage: its cause, what the service waited for and for how long, and the settings behind each wait.
+//! Explains an outage: its cause, what the service waited for and for how long, and the settings behind each wait. A split brain
+//! has a cause and settings too.
 //!
 //! "Why?" and "What if" both use it. It replays the past, so the playhead doesn't move.
 //!
@@ -15,6 +16,8 @@
 //! assert_eq!(diagnosis.settings(&player, Lang::En)[0].pointer, "/router/dns/ttl_us");
 //! ```
 
+mod advice;
+mod allowed;
 mod chain;
 mod outage;
 mod settings;
@@ -23,47 +26,96 @@ mod tests;
 mod tiers;
 mod waits;
 
+use ha_lab_engine::lesson::Step;
 use ha_lab_engine::player::Player;
 use ha_lab_sim::{Fault, Micros};
-use ha_lab_systems::measure::Cause;
+use ha_lab_systems::measure::{Cause, SplitBrain};
 use ha_lab_text::why::{self, Wait};
-use ha_lab_text::{Lang, Names};
+use ha_lab_text::{Lang, Names, duration};
 
-pub(crate) use self::outage::Outage;
+#[doc(hidden)]
+pub use self::advice::{Advice, AdviceSearch, Offer, RunResult};
+pub(crate) use self::outage::{Outage, faults, key_events};
 pub use self::settings::Setting;
 pub(crate) use self::settings::timeouts;
+use self::settings::{Form, MAX_SETTINGS};
 
-/// The explanation of one outage.
+/// The explanation of one outage, or of one split brain.
 #[derive(Clone, Debug)]
 pub struct Diagnosis {
     outage: Outage,
-    /// What the service waited for, longest first. The durations add up to the outage. Never empty.
+    /// What the service waited for, longest first. The durations add up to the outage. Empty only for a split brain.
     waits: Vec<(Wait, Micros)>,
     /// The machines that the outage's fault hit, as a bit set.
     hit: u32,
+    /// The split brain that is explained. `outage` then has its times and its fault.
+    split_brain: Option<SplitBrain>,
 }
 
 impl Diagnosis {
     /// Explains the outage with this index, or else the current or last one. Returns `None` if there has been none.
     pub fn of(player: &Player, index: Option<usize>) -> Option<Self> {
         let outage = Outage::at_playhead(player, index)?;
-        Some(Self { waits: waits::of(player, &outage), hit: outage.hit(player), outage })
+        Some(Self { waits: waits::of(player, &outage), hit: outage.hit(player), outage, split_brain: None })
+    }
+
+    /// Explains the current or last split brain. Returns `None` if there has been none.
+    #[doc(hidden)]
+    pub fn of_split_brain(player: &Player) -> Option<Self> {
+        let recorder = player.metrics_recorder();
+        let split = recorder.split_brain_now().or(recorder.split_brains().last().copied())?;
+        let outage = Outage::of_split_brain(player, &split);
+        Some(Self { waits: Vec::new(), hit: outage.hit(player), outage, split_brain: Some(split) })
     }
 
     /// Returns the settings behind the longest wait, the most important first.
     pub fn settings(&self, player: &Player, lang: Lang) -> Vec<Setting> {
-        self.settings_for(self.waits[0].0, player, lang)
+        self.settings_in(player, None, lang)
     }
 
-    fn settings_for(&self, wait: Wait, player: &Player, lang: Lang) -> Vec<Setting> {
-        settings::behind(wait, &self.outage, player.scenario(), lang)
+    /// Like [`Self::settings`], but in a `challenge` only those whose change it allows.
+    #[doc(hidden)]
+    pub fn settings_in(&self, player: &Player, challenge: Option<&Step>, lang: Lang) -> Vec<Setting> {
+        let form = Form::of(player.scenario(), challenge, lang);
+        form.settings(&self.rules(&form)[0]).take(MAX_SETTINGS).collect()
+    }
+
+    /// Returns the rules of each wait, or else those of a split brain.
+    fn rules(&self, form: &Form) -> Vec<Vec<settings::Rule>> {
+        match self.split_brain {
+            Some(_) => vec![settings::SPLIT_BRAIN.to_vec()],
+            None => self.waits.iter().map(|(wait, _)| form.rules(*wait, &self.outage)).collect(),
+        }
+    }
+
+    /// Returns at most so many changes that might help, those for the longest wait first, and that wait's first two in one.
+    fn candidates(
+        &self,
+        player: &Player,
+        challenge: Option<&Step>,
+        lang: Lang,
+        most: usize,
+    ) -> (Vec<Setting>, Option<Setting>) {
+        let form = Form::of(player.scenario(), challenge, lang);
+        let (rules, mut found) = (self.rules(&form), Vec::<Setting>::new());
+        for setting in rules.iter().flat_map(|rules| form.settings(rules)) {
+            if found.iter().all(|known| known.alternative.scenario != setting.alternative.scenario) {
+                found.push(setting);
+            }
+            if found.len() == most {
+                break;
+            }
+        }
+        (found, form.first_two_together(&rules[0]))
     }
 
     /// Returns the settings behind all waits, those of the longest first. Each comes with its wait's part of the outage, as a text.
     pub(crate) fn ranked_settings(&self, player: &Player, lang: Lang) -> Vec<(Setting, String)> {
+        let form = Form::of(player.scenario(), None, lang);
         let each = |(wait, us): &(Wait, Micros)| {
             let share = why::share(lang, *wait, *us, self.outage.length_us());
-            self.settings_for(*wait, player, lang).into_iter().map(move |setting| (setting, share.clone()))
+            let rules = form.rules(*wait, &self.outage);
+            form.settings(&rules).take(MAX_SETTINGS).map(|setting| (setting, share.clone())).collect::<Vec<_>>()
         };
         self.waits.iter().flat_map(each).collect()
     }
@@ -71,6 +123,7 @@ impl Diagnosis {
     /// Returns three sentences: the cause, the longest phase, and its `settings`.
     pub fn sentences(&self, settings: &[Setting], names: &Names, lang: Lang) -> [String; 3] {
         let Outage { cause, fault, started, shard, is_ongoing, .. } = self.outage;
+        let length_us = self.outage.length_us();
         let cause = match fault {
             Some((at, Fault::PowerLoss(_))) if let Some(zones) = names.whole_zones(self.hit) => {
                 why::zone_down_at(lang, at, &zones, names)
@@ -79,10 +132,16 @@ impl Diagnosis {
             _ => why::without_fault(lang, started, cause),
         };
         let named: Vec<_> = settings.iter().map(|setting| (setting.name, setting.value.as_str())).collect();
-        [
-            cause,
-            why::longest(lang, self.waits[0], self.outage.length_us(), is_ongoing, shard),
-            why::settings(lang, &named),
-        ]
+        if let Some(split) = &self.split_brain {
+            let settings =
+                if named.is_empty() { why::no_setting_prevents(lang).into() } else { why::settings(lang, &named) };
+            return [cause, why::split_brain(lang, split, length_us, names), settings];
+        }
+        let mut longest = why::longest(lang, self.waits[0], length_us, is_ongoing, shard);
+        // The outage may be one of several in its incident, or concern only the probes of one shard.
+        if let Some(us) = self.outage.incident_us.filter(|us| duration(lang, *us) != duration(lang, length_us)) {
+            longest += &why::in_incident(lang, us, is_ongoing);
+        }
+        [cause, longest, why::settings(lang, &named)]
     }
 }

@@ -9,12 +9,16 @@ use ha_lab_sim::{Event, Fault, MachineId, Micros, Origin, SimTime, Status, World
 use ha_lab_systems::ha::action::USUAL;
 use ha_lab_systems::ha::note::Note;
 use ha_lab_systems::ha::{Ha, Impact};
-use ha_lab_systems::measure::{Cause, Incident, MetricsRecorder, Phases, ServiceIncident};
+use ha_lab_systems::measure::{Cause, Incident, MetricsRecorder, Phases, ServiceIncident, SplitBrain};
+
+use crate::incident::{failing_us, main_incident};
 
 /// How long before a planned outage its command may have been given.
 const COMMAND_US: Micros = 5_000_000;
 /// The precision with which the lengths of outages are compared.
 const SAME_LENGTH_US: Micros = 1_000_000;
+/// The precision of the length of an ongoing outage.
+const PENDING_US: Micros = 100_000;
 
 /// The facts of an outage.
 #[derive(Clone, Copy, Debug)]
@@ -31,6 +35,8 @@ pub(crate) struct Outage {
     pub(super) phases: Phases,
     /// The node that became master.
     pub(super) promoted: Option<MachineId>,
+    /// How long requests failed in the incident that the outage is part of. The caption gives the same number.
+    pub(super) incident_us: Option<Micros>,
 }
 
 impl Outage {
@@ -38,13 +44,47 @@ impl Outage {
     pub(super) fn at_playhead(player: &Player, index: Option<usize>) -> Option<Self> {
         let (recorder, now) = (player.metrics_recorder(), player.now());
         let latest = recorder.latest_incident(now);
+        let is_new = |outage: &Incident, ended: SimTime| {
+            ended <= outage.started && (outage.open() || outage.cause != Cause::Fault || outage.fault_at >= Some(ended))
+        };
         // A short switchover can be an outage without being an incident, if clients only wait.
         let is_later = |outage: &&Rc<Incident>| {
-            latest.is_none_or(|latest| latest.ended.is_some_and(|ended| ended <= outage.started))
+            latest.is_none_or(|latest| latest.ended.is_some_and(|ended| is_new(outage, ended)))
         };
-        match index.and_then(|index| recorder.incidents().get(index)).or(recorder.incidents().last().filter(is_later)) {
-            Some(outage) => Some(Self::of(player, recorder, outage, now)),
-            None => Some(Self::of_incident(player, recorder, latest?, now)),
+        let chosen = index.and_then(|index| recorder.incidents().get(index));
+        let (outage, incident) = if let Some(outage) = chosen.or(recorder.incidents().last().filter(is_later)) {
+            let incident = recorder.service_incidents(now).into_iter().find(|incident| incident.includes(outage));
+            (Self::of(player, recorder, outage, now), incident)
+        } else {
+            let incident = main_incident(player)?;
+            (Self::of_incident(player, recorder, incident, now), Some(incident))
+        };
+        // While both are still counting, they differ by the requests that are pending.
+        let is_settled = |incident: &ServiceIncident| incident.ended.is_some() && !outage.is_ongoing;
+        let differs = |incident: &ServiceIncident| failing_us(incident).abs_diff(outage.length_us()) >= PENDING_US;
+        let incident = incident.filter(|incident| is_settled(incident) || differs(incident));
+        Some(Self { incident_us: incident.as_ref().map(failing_us), ..outage })
+    }
+
+    /// Returns the times of a split brain, and the fault or command that made the old master lose touch with the others.
+    pub(super) fn of_split_brain(player: &Player, split: &SplitBrain) -> Self {
+        let is_promotion = |record: &&RecordedEvent| match record.event {
+            Event::Note { machine, note: Note::BecameMaster { .. }, .. } => machine == split.nodes[1],
+            _ => false,
+        };
+        let promotion = key_events(player, SimTime::ZERO, split.from).iter().rfind(is_promotion);
+        let fault = faults(player, SimTime::ZERO, promotion.map_or(split.from, |record| record.at))
+            .rfind(|(_, fault)| Impact::of(fault) != Impact::Repair);
+        Self {
+            shard: None,
+            cause: if fault.is_some() { Cause::Fault } else { Cause::FalseAlarm },
+            fault,
+            started: split.from,
+            until: split.until.unwrap_or(player.now()),
+            is_ongoing: split.until.is_none(),
+            phases: Phases::default(),
+            promoted: Some(split.nodes[1]),
+            incident_us: None,
         }
     }
 
@@ -95,6 +135,7 @@ impl Outage {
             is_ongoing: incident.open(),
             phases: recorder.phases(incident, until),
             promoted: incident.promoted.map(|(node, _)| node),
+            incident_us: None,
         }
     }
 
@@ -125,7 +166,17 @@ impl Outage {
             _ => &mut phases.repair_us,
         };
         *phase += rest_us;
-        Self { shard: None, cause, fault, started, until, is_ongoing: ended.is_none(), phases, promoted }
+        Self {
+            shard: None,
+            cause,
+            fault,
+            started,
+            until,
+            is_ongoing: ended.is_none(),
+            phases,
+            promoted,
+            incident_us: None,
+        }
     }
 
     /// Returns the machines that faults hit at the time of the outage's own, as a bit set.
@@ -188,13 +239,13 @@ pub(super) fn master_at(player: &Player, shard: u8, at: SimTime) -> Option<Machi
 }
 
 /// Returns the key events in a time range, up to the playhead.
-pub(super) fn key_events(player: &Player, from: SimTime, until: SimTime) -> &[RecordedEvent] {
+pub(crate) fn key_events(player: &Player, from: SimTime, until: SimTime) -> &[RecordedEvent] {
     let events = &player.story()[player.story().partition_point(|record| record.at < from)..];
     &events[..events.partition_point(|record| record.at <= until)]
 }
 
 /// Returns the faults, repairs and commands in a time range, except those of the fencing device.
-pub(super) fn faults(
+pub(crate) fn faults(
     player: &Player,
     from: SimTime,
     until: SimTime,

@@ -1,20 +1,22 @@
 //! The table of the settings behind each wait, with a value that would shorten it.
 
+use ha_lab_engine::lesson::Step;
 use ha_lab_engine::scenario::{Router, Scenario, parse};
 use ha_lab_sim::Fault;
 use ha_lab_systems::ha::cluster::registry::ttl_us;
 use ha_lab_systems::ha::message::Command;
 use ha_lab_systems::measure::Cause;
 use ha_lab_text::why::{self, Wait};
-use ha_lab_text::{Lang, about, length};
+use ha_lab_text::{Lang, about, advice, length};
 use serde_json::{Value, json};
 
-use super::Outage;
+use super::{Outage, allowed};
 use crate::compare::{Alternative, value_text};
 use crate::form::{self, Control, Draft, Field, Page, Unit, variant};
 
-/// The maximum number of settings for one wait.
-const MAX_SETTINGS: usize = 2;
+/// The maximum number of settings that are named for one wait.
+pub(super) const MAX_SETTINGS: usize = 2;
+const SECOND_US: u64 = 1_000_000;
 
 /// A setting that an outage depends on.
 #[derive(Clone, Debug, PartialEq)]
@@ -28,14 +30,17 @@ pub struct Setting {
     pub page: Page,
     /// Its JSON pointer.
     pub pointer: String,
-    /// The scenario with a value that should shorten the outage.
+    /// The scenario with a value that may shorten the outage. It hasn't been simulated.
     pub alternative: Alternative,
 }
 
 /// How to change a setting.
 #[derive(Clone, Copy)]
-enum Change {
+pub(super) enum Change {
     Halve,
+    CutByQuarter,
+    /// Lowers a timeout to the client timeout divided by this number, which leaves time for a retry.
+    WithinClientTimeout(u64),
     /// Multiplies a number.
     Times(u64),
     /// Adds to a count.
@@ -46,14 +51,17 @@ enum Change {
     NextOdd,
     Zero,
     SwitchOn,
+    SwitchOff,
     /// Selects the variant with this name.
     Choose(&'static str),
 }
 
-use Change::{Add, AtLeast, Choose, Halve, NextOdd, SwitchOn, Times, Zero};
+use Change::{
+    Add, AtLeast, Choose, CutByQuarter, Halve, NextOdd, SwitchOff, SwitchOn, Times, WithinClientTimeout, Zero,
+};
 
 /// The end of a setting's JSON pointer, and its change. Settings that a system doesn't have are skipped.
-type Rule = (&'static str, Change);
+pub(super) type Rule = (&'static str, Change);
 
 /// The timeouts of the data nodes, and of the Sentinels that watch them.
 const DETECTION: &[Rule] = &[
@@ -73,6 +81,16 @@ const LEASE: &[Rule] = &[("/claim/ttl_us", Halve)];
 const NODE_LATENCY: Rule = ("/between_nodes/lo_us", Halve);
 const MORE_NODES: &[Rule] =
     &[("/workers/copies", Add(1)), ("/master_standby/standbys", Add(1)), ("/pool/nodes", Add(1))];
+
+/// The settings that keep an old master from acknowledging writes, or a second master from being chosen.
+pub(super) const SPLIT_BRAIN: &[Rule] = &[
+    ("/fencing/epochs", SwitchOn),
+    ("/replication/mode", Choose("semi_sync")),
+    ("/min_replicas", SwitchOn),
+    ("/fencing/lease", SwitchOn),
+    ("/decision", Choose("majority")),
+    ("/fencing/stonith", SwitchOn),
+];
 
 /// Pairs of settings that are the ends of one range, and are changed together.
 const RANGES: [(&str, &str); 3] =
@@ -99,8 +117,16 @@ fn rules(wait: Wait, outage: &Outage, Form { document, raised_ttl_us, .. }: &For
             ("/ejection/failures", Halve),
             ("/balancer/ejection", SwitchOn),
             ("/check/interval_us", Halve),
+            ("/retries/except_error_responses", SwitchOff),
         ],
-        Wait::HealthCheck => &[("/balancer/check", SwitchOn), ("/check/interval_us", Halve), ("/check/fall", Add(-1))],
+        Wait::HealthCheck => &[
+            ("/balancer/check", SwitchOn),
+            ("/check/interval_us", Halve),
+            ("/check/fall", Add(-1)),
+            ("/balancer/connect_timeout_us", WithinClientTimeout(10)),
+            ("/balancer/retries", SwitchOn),
+            ("/balancer/timeout_us", WithinClientTimeout(2)),
+        ],
         Wait::Election => &[
             ("/alone/canvass_us", Halve),
             ("/claim/poll_us", Halve),
@@ -191,13 +217,18 @@ fn service_rules(wait: Wait, outage: &Outage, scenario: &Scenario) -> Option<&'s
             ("/load_balancers/rate_limit", SwitchOn),
             ("/app/worker/shed_after_us", SwitchOn),
         ],
-        Wait::HealthCheck if is_gray => {
-            &[("/load_balancers/check/deep", SwitchOn), ("/load_balancers/ejection", SwitchOn)]
-        }
+        Wait::HealthCheck if is_gray => &[
+            ("/load_balancers/check/deep", SwitchOn),
+            ("/load_balancers/ejection", SwitchOn),
+            ("/retries/except_error_responses", SwitchOff),
+        ],
         Wait::HealthCheck => &[
             ("/load_balancers/check", SwitchOn),
             ("/load_balancers/check/interval_us", Halve),
             ("/load_balancers/check/fall", Add(-1)),
+            ("/load_balancers/connect_timeout_us", WithinClientTimeout(10)),
+            ("/load_balancers/retries", SwitchOn),
+            ("/load_balancers/timeout_us", WithinClientTimeout(2)),
         ],
         Wait::NoRouter
             if outage
@@ -212,35 +243,30 @@ fn service_rules(wait: Wait, outage: &Outage, scenario: &Scenario) -> Option<&'s
     })
 }
 
-/// Returns the settings behind a wait, the most important first.
-pub(super) fn behind(wait: Wait, outage: &Outage, scenario: &Scenario, lang: Lang) -> Vec<Setting> {
-    let form = Form::of(scenario, lang);
-    match service_rules(wait, outage, scenario) {
-        Some(rules) => form.settings(rules),
-        None => form.settings(&rules(wait, outage, &form)),
-    }
-}
-
 /// Returns the timeouts that a failover of this system would wait for.
 pub(crate) fn timeouts(scenario: &Scenario, lang: Lang) -> Vec<Setting> {
-    let form = Form::of(scenario, lang);
+    let form = Form::of(scenario, None, lang);
     let groups: [&[Rule]; 2] = [LEASE, ELECTION_TIMEOUT];
     let own: [&[Rule]; 3] = [DETECTION, &[("/lease/length_us", Halve)], &[("/check/interval_us", Halve)]];
     let groups = if scenario.shape().has_ensemble() { &groups[..] } else { &own[..] };
-    groups.iter().filter_map(|rules| form.settings(rules).into_iter().next()).collect()
+    groups.iter().filter_map(|rules| form.settings(rules).next()).collect()
 }
 
 /// A scenario's document, with the fields of all pages.
-struct Form {
+pub(super) struct Form<'a> {
+    scenario: &'a Scenario,
+    /// The challenge that limits the changes.
+    challenge: Option<&'a Step>,
     document: Value,
     fields: Vec<(Page, Field)>,
+    has_products: bool,
     /// The lease that the manager grants, if it is longer than the one asked for.
     raised_ttl_us: Option<u64>,
     lang: Lang,
 }
 
-impl Form {
-    fn of(scenario: &Scenario, lang: Lang) -> Self {
+impl<'a> Form<'a> {
+    pub(super) fn of(scenario: &'a Scenario, challenge: Option<&'a Step>, lang: Lang) -> Self {
         let document = Draft::of(scenario).document().clone();
         let pages = Page::TABS.iter().copied().take_while(|page| *page != Page::Failures);
         let fields =
@@ -248,26 +274,57 @@ impl Form {
         let asked_us = scenario.system.manager().map(|(_, _, lease)| lease.ttl_us);
         let raised_ttl_us =
             asked_us.and_then(|asked_us| Some(ttl_us(&scenario.config(scenario.seed))).filter(|us| *us > asked_us));
-        Self { fields: fields.collect(), document, raised_ttl_us, lang }
+        let has_products = !allowed::products_of(&document).is_empty();
+        Self { scenario, challenge, fields: fields.collect(), document, has_products, raised_ttl_us, lang }
     }
 
-    fn settings(&self, rules: &[Rule]) -> Vec<Setting> {
-        rules.iter().filter_map(|rule| self.setting(*rule)).take(MAX_SETTINGS).collect()
+    /// Returns the rules of a wait, the most important first.
+    pub(super) fn rules(&self, wait: Wait, outage: &Outage) -> Vec<Rule> {
+        service_rules(wait, outage, self.scenario).map_or_else(|| rules(wait, outage, self), <[Rule]>::to_vec)
     }
 
-    /// Returns `None` if the system has no such setting, or if the change does nothing or is invalid.
+    /// Returns the setting of each rule that applies.
+    pub(super) fn settings(&self, rules: &[Rule]) -> impl Iterator<Item = Setting> {
+        rules.iter().filter_map(|&(ending, change)| {
+            // A product's rules may leave room for a smaller step.
+            let is_halved = self.has_products && matches!(change, Halve);
+            self.setting((ending, change)).or_else(|| is_halved.then(|| self.setting((ending, CutByQuarter)))?)
+        })
+    }
+
+    /// Returns the first setting of these rules, with an alternative that changes the second one too. A higher rate limit, for
+    /// example, helps only with more capacity.
+    pub(super) fn first_two_together(&self, rules: &[Rule]) -> Option<Setting> {
+        let (index, first) = (0..rules.len()).find_map(|at| Some((at, self.settings(&rules[at..=at]).next()?)))?;
+        let changed = Form::of(&first.alternative.scenario, self.challenge, self.lang);
+        let second = changed.settings(&rules[index + 1..]).next()?.alternative;
+        let name = advice::both(self.lang, &first.alternative.name, &second.name);
+        Some(Setting { alternative: Alternative { name, ..second }, ..first })
+    }
+
+    /// Returns `None` if the system has no such setting, or if the change does nothing, is invalid or isn't allowed.
     fn setting(&self, (ending, change): Rule) -> Option<Setting> {
         let (page, field) = self.fields.iter().find(|(_, field)| field.pointer.ends_with(ending))?;
         let upper = RANGES.iter().find_map(|(lo, hi)| Some(format!("{}{hi}", field.pointer.strip_suffix(lo)?)));
         let mut changed = self.document.clone();
         for pointer in std::iter::once(&field.pointer).chain(&upper) {
             let slot = changed.pointer_mut(pointer)?;
-            *slot = change.apply(slot, &field.control)?;
+            let value = change.apply(slot, &field.control, self.scenario.clients.timeout_us)?;
+            // Many settings of products take only whole seconds.
+            let seconds = |value: &Value| value.as_u64().filter(|us| pointer.ends_with("_us") && *us >= SECOND_US);
+            *slot = match seconds(slot).zip(seconds(&value)) {
+                Some((old, new)) if self.has_products && old.is_multiple_of(SECOND_US) => json!(new - new % SECOND_US),
+                _ => value,
+            };
         }
         if changed == self.document {
             return None;
         }
-        let scenario = parse(&changed.to_string()).ok()?;
+        let changed = allowed::by_products(&self.document, changed, &field.pointer, change.lowers())?;
+        let scenario = parse(&changed.to_string()).ok().filter(|scenario| scenario != self.scenario)?;
+        if self.challenge.is_some_and(|step| !allowed::by_challenge(step, &scenario)) {
+            return None;
+        }
         let name = why::setting_name(self.lang, ending).unwrap_or(field.label.name);
         let [value, new_value] =
             [&self.document, &changed].map(|document| self.value(field, upper.as_deref(), document));
@@ -291,20 +348,27 @@ impl Form {
 }
 
 impl Change {
-    fn apply(self, value: &Value, control: &Control) -> Option<Value> {
+    fn lowers(self) -> bool {
+        matches!(self, Halve | CutByQuarter | WithinClientTimeout(_) | Zero | Add(..0))
+    }
+
+    fn apply(self, value: &Value, control: &Control, client_timeout_us: u64) -> Option<Value> {
         Some(match (self, control) {
             (SwitchOn, Control::Flag) => json!(true),
+            (SwitchOff, Control::Flag) if value == true => json!(false),
             (SwitchOn, Control::Present(contents)) if value.is_null() => contents.clone(),
             (Choose(name), Control::Choice(choices)) => {
                 choices.iter().find(|choice| variant(&choice.contents) == name)?.contents.clone()
             }
             (Zero, _) => json!(0),
             (Halve, _) => json!(value.as_u64()? / 2),
+            (CutByQuarter, _) => json!(value.as_u64()? / 4 * 3),
+            (WithinClientTimeout(parts), _) => json!(value.as_u64()?.min(client_timeout_us / parts)),
             (Times(factor), _) => json!(value.as_u64()?.checked_mul(factor)?),
             (Add(more), _) => json!(value.as_u64()?.checked_add_signed(more)?),
             (AtLeast(least), _) => json!(value.as_u64()?.max(least)),
             (NextOdd, _) => json!((value.as_u64()? + 1) | 1),
-            (SwitchOn | Choose(_), _) => return None,
+            (SwitchOn | SwitchOff | Choose(_), _) => return None,
         })
     }
 }

@@ -4,7 +4,7 @@
 //! majority, and each has other settings. So each phase is classified by its events, and a period in which no failover could
 //! succeed overrides the phases.
 
-use ha_lab_engine::explain::{can_communicate, can_vote, registry, voters};
+use ha_lab_engine::explain::registry;
 use ha_lab_engine::player::Player;
 use ha_lab_sim::{Event, Fault, MachineId, Micros, Origin, Scope, SimTime, Status, World};
 use ha_lab_systems::ha::message::Command;
@@ -17,6 +17,7 @@ use ha_lab_systems::sort;
 use ha_lab_text::why::Wait;
 
 use super::outage::{Outage, faults, key_events, master_at};
+use crate::quorum::lacks_majority;
 
 /// The maximum number of times at which the machines and the network are inspected.
 const MAX_SAMPLES: usize = 64;
@@ -226,12 +227,6 @@ pub(super) fn obstacle(world: &World<Ha>, outage: &Outage) -> Option<Wait> {
     let holders = outage.shard.and_then(|shard| Some(registry(world)?.shard(shard)?.holders)).unwrap_or(u8::MAX);
     let has_copy = |id: &MachineId| matches!(layout.part(*id), Part::Data(index) if holders >> index & 1 == 1);
     let copies: Vec<MachineId> = layout.data.iter().copied().filter(has_copy).collect();
-    let has_majority = |voters: Vec<MachineId>| {
-        let reached = |one: MachineId| {
-            voters.iter().filter(|id| can_vote(world, **id) && can_communicate(world, one, **id)).count()
-        };
-        voters.iter().any(|one| reached(*one) > voters.len() / 2)
-    };
     if are_down(layout.fronts()) {
         Some(Wait::NoRouter)
     } else if are_down(layout.storage.as_slice()) {
@@ -239,6 +234,6 @@ pub(super) fn obstacle(world: &World<Ha>, outage: &Outage) -> Option<Wait> {
     } else if are_down(&copies) {
         Some(Wait::NoNode)
     } else {
-        voters(world).is_some_and(|voters| !has_majority(voters)).then_some(Wait::NoMajority)
+        lacks_majority(world).then_some(Wait::NoMajority)
     }
 }

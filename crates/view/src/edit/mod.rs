@@ -102,7 +102,7 @@ fn last_fault(player: &Player) -> Option<SimTime> {
 
 /// Returns the length of the outage that followed the fault at this time, if it has ended.
 fn outage_us(player: &Player, fault_at: SimTime) -> Option<Micros> {
-    let incident = player.metrics_recorder().latest_incident(player.now())?;
-    Some(incident.down_us + incident.degraded_us)
+    let incident = crate::incident::main_incident(player)?;
+    Some(crate::incident::failing_us(&incident))
         .filter(|us| *us > 0 && incident.ended.is_some_and(|ended| ended > fault_at))
 }

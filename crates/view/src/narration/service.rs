@@ -10,6 +10,7 @@ use ha_lab_text::caption::Situation;
 
 use super::running;
 use crate::current_routes;
+use crate::incident::part_of;
 
 /// Returns the situation that matters most, and a condition that goes with it. Other systems than services keep their situation.
 pub(super) fn refine(
@@ -41,7 +42,9 @@ pub(super) fn refine(
         }
         // The zone's name says more than a list of its machines, or of their wrong views.
         (
-            Situation::Trouble(Trouble::Down(_) | Trouble::Apart(_)) | Situation::Healthy(..) | Situation::Running,
+            Situation::Trouble(Trouble::Down(_) | Trouble::Apart(_) | Trouble::CutOff(_))
+            | Situation::Healthy(..)
+            | Situation::Running,
             ..,
         ) if let Some(zone) = zone.clone() => {
             (Situation::Tiers(zone), find(&|condition| matches!(condition, Condition::TrafficMoved(_))))
@@ -49,7 +52,13 @@ pub(super) fn refine(
         (Situation::Mistaken(Belief::Rule { .. }), ..) if let Some(zone) = zone.clone() => {
             (Situation::Tiers(zone), None)
         }
-        (situation @ (Situation::Recovered(..) | Situation::Trouble(_)), ..) => (situation, zone.or(change)),
+        // The condition is read as the cause of the duration that follows it.
+        (situation @ Situation::Recovered(..), ..) => {
+            let mut lasting =
+                conditions.iter().filter(|it| matches!(it.kind(), ConditionKind::Zones | ConditionKind::Changed));
+            (situation, lasting.find_map(|condition| part_of(player, &incident?, condition)))
+        }
+        (situation @ Situation::Trouble(_), ..) => (situation, zone.or(change)),
         (Situation::Healthy(..) | Situation::Running, ..) if let Some(change) = change => {
             (Situation::Tiers(change), None)
         }

@@ -66,8 +66,11 @@ fn check_situation(player: &Player, caption: &str, context: &str) {
             assert!(is_up(master) && standbys.iter().all(is_up) && progress.is_none(), "{context}");
         }
         Situation::Recovered(us, successor) => {
-            let incident = recorder.latest_incident(player.now()).expect("an incident");
-            assert_eq!(incident.down_us + incident.degraded_us, *us, "{context}");
+            let incidents = recorder.service_incidents(player.now());
+            let lengths: Vec<_> = incidents.iter().map(|incident| incident.down_us + incident.degraded_us).collect();
+            let last_us = *lengths.last().expect("an incident");
+            // A late blip doesn't replace the outage of its fault.
+            assert!(last_us == *us || 2 * last_us < *us && lengths.contains(us), "{context}");
             assert!(successor.is_none() || metrics.failovers + metrics.switchovers > 0, "{context}");
             assert_eq!(
                 caption.contains("acknowledged write") && !caption.contains("No ack"),

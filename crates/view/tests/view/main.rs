@@ -1,7 +1,9 @@
 //! Property tests of the view, over random actions in the built-in scenarios.
 #![cfg(not(target_arch = "wasm32"))]
 
+mod advice;
 mod captions;
+mod incidents;
 mod random_actions;
 mod service_availability;
 mod services;

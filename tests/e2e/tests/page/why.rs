@@ -93,6 +93,9 @@ fn why_names_the_phase_and_the_setting_of_an_outage_without_moving_the_playhead(
         ["A crashes", "redirecting clients", "DNS TTL (30 s)"].iter().all(|part| answer.contains(part)),
         "{answer}"
     );
+    // The buttons move while the suggestions arrive.
+    lab.get("why-simulating").wait_gone();
+    assert!(lab.get("why-advice").text().contains("Availability"));
     lab.get("why-chain").click();
     lab.get("why-events").wait();
     lab.assert_accessible("the explanation of an outage");
@@ -103,5 +106,17 @@ fn why_names_the_phase_and_the_setting_of_an_outage_without_moving_the_playhead(
     lab.get("why-outage").click();
     lab.get("why-what-if").click();
     assert!(lab.css("[data-testid='run-2'] h2").text().contains("15"));
+    lab.close();
+}
+
+#[test]
+fn why_explains_a_split_brain_and_offers_a_change_that_prevents_it() {
+    let lab = Lab::open_simple("?lang=en&scenario=split-brain&at=20s", DESKTOP);
+    lab.wait_until("the start time is reached", || lab.clock() >= 20.0);
+    lab.get("why-status").click();
+    assert!(lab.get("why-answer").text().contains("both can acknowledge writes"));
+    lab.get("why-simulating").wait_gone();
+    assert!(lab.get("why-advice").text().contains("split brain"));
+    lab.assert_accessible("the explanation of a split brain");
     lab.close();
 }

@@ -77,6 +77,13 @@ pub enum Condition {
     CacheLost(Vec<MachineId>),
     /// keepalived runs on this machine, but the program beside it is down.
     ProgramDown(MachineId),
+    /// These running zones can't reach any of the others, of which there are several.
+    ZonesCutOff {
+        /// The zones.
+        zones: Vec<u8>,
+        /// Whether they have running voters that can't reach a majority.
+        is_minority: bool,
+    },
 }
 
 /// The kinds of condition, most important first.
@@ -98,7 +105,7 @@ impl Condition {
     /// Returns the condition's kind.
     pub fn kind(&self) -> ConditionKind {
         match self {
-            Self::ZoneDown(_) | Self::ZonesCut { .. } => ConditionKind::Zones,
+            Self::ZoneDown(_) | Self::ZonesCut { .. } | Self::ZonesCutOff { .. } => ConditionKind::Zones,
             Self::TierDown(_)
             | Self::VipVacant(_)
             | Self::VipStuck(_)

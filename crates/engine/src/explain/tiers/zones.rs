@@ -5,7 +5,7 @@ use ha_lab_systems::ha::Ha;
 use ha_lab_systems::sort;
 
 use super::Condition;
-use crate::explain::quorum::{can_communicate, can_vote, is_running, voters};
+use crate::explain::quorum::{can_communicate, can_vote, cut_off, is_running, voters};
 
 pub(super) fn conditions(world: &World<Ha>) -> Vec<Condition> {
     let config = world.config();
@@ -23,6 +23,14 @@ pub(super) fn conditions(world: &World<Ha>) -> Vec<Condition> {
     };
     let down: Vec<u8> = zones.iter().filter(|(_, machines)| is_down(machines)).map(|(zone, _)| *zone).collect();
     let mut found = if down.is_empty() { Vec::new() } else { vec![Condition::ZoneDown(down)] };
+    let running: Vec<_> =
+        zones.iter().filter(|(_, machines)| machines.iter().any(|id| is_running(world, *id))).collect();
+    if let Some(side) = cut_off(&running, |here, there| are_apart(world, &here.1, &there.1)) {
+        let machines: Vec<MachineId> = side.iter().flat_map(|zone| zone.1.iter().copied()).collect();
+        let zones = side.iter().map(|zone| zone.0).collect();
+        found.push(Condition::ZonesCutOff { zones, is_minority: is_minority(world, &machines) });
+        return found;
+    }
     for (index, (first, here)) in zones.iter().enumerate() {
         for (second, there) in &zones[index + 1..] {
             if are_apart(world, here, there) {

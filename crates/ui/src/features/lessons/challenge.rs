@@ -169,8 +169,13 @@ pub fn follow_step(state: &mut Lessons, lab: &mut Lab) {
     lab.dirty = true;
 }
 
-/// Moves the focus after a render, replaces the settings dialog with the challenge's own settings, and ends a platform's session.
-pub fn on_event(state: &mut Lessons, event: &Event, lab: &Lab) {
+/// Moves the focus after a render, limits the settings dialog and "Why?" to the challenge's own settings, and ends a platform's
+/// session.
+pub fn on_event(state: &mut Lessons, event: &Event, lab: &mut Lab) {
+    if matches!(event, Event::Applying(effect) if matches!(**effect, Effect::Why(_))) {
+        let on_stage = state.challenge.as_ref().filter(|open| open.is_on_stage(lab));
+        lab.challenge = on_stage.map(|open| Box::new(open.step.clone()));
+    }
     if matches!(event, Event::Leaving) {
         state.homework.leave();
     }

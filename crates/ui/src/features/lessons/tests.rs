@@ -164,6 +164,19 @@ fn seeking_ahead_stops_at_an_open_question_and_at_the_next_step() {
 }
 
 #[test]
+fn why_is_limited_to_a_challenge_only_while_its_system_is_on_the_stage() {
+    let mut lab = Lab::with_builtin("crash");
+    let challenge = r#""challenge": {"goal": {"until": "60s", "lost_writes": 0}, "free": ["router"]}"#;
+    let mut lessons = opened(&format!(r#"{{"moment": {{"scenario": "async-loss"}}, {challenge}}}"#), &mut lab);
+    let asking = Event::Applying(Box::new(Effect::Why(crate::core::Why::Outage)));
+    lessons.on_event(&asking, &mut lab, &Link::noop());
+    assert!(lab.challenge.is_some());
+    lab.load(ha_lab_engine::scenario::Scenario::default());
+    lessons.on_event(&asking, &mut lab, &Link::noop());
+    assert!(lab.challenge.is_none());
+}
+
+#[test]
 fn details_is_closed_during_a_lesson_and_returns_after_it() {
     let mut lab = Lab::with_builtin("crash");
     let mut lessons = opened(r#"{"moment": {"scenario": "crash", "at": "2s"}}"#, &mut lab);

@@ -34,7 +34,7 @@ pub fn alarm(lab: &Lab, effects: &Callback<Effect>) -> Html {
     } else {
         html! { { text } }
     };
-    let has_why_button = lab.env.loaded && recorder.split_brain_now().is_some();
+    let has_why_button = lab.env.loaded && !lab.is_small_frame() && recorder.split_brain_now().is_some();
     let style = lab.plan.gaps().next().map(|gap| format!("--gap:{}px", whole(gap.centre().x)));
     html! {
         <p {class} {style} role="status">

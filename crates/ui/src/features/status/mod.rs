@@ -81,7 +81,10 @@ fn why(lab: &Lab, effects: &Callback<Effect>) -> Option<Html> {
     let why = if recorder.split_brain_now().is_some() {
         Why::SplitBrain
     } else {
-        recorder.latest_incident(now).map(|_| Why::Outage)?
+        recorder
+            .latest_incident(now)
+            .map(|_| Why::Outage)
+            .or(recorder.split_brains().last().map(|_| Why::SplitBrain))?
     };
     // Details has the button in the outage breakdown.
     (!lab.details).then(|| why_button(lab, effects, "why-status", why))

@@ -1,0 +1,299 @@
+//! Simulates the changes that might help with an outage or a split brain, and keeps those that do.
+//!
+//! Each change runs from the start, with the same seed and actions, and for as long as the unchanged run: to the playhead, or until
+//! the trouble is over. The result doesn't depend on how the work is sliced.
+
+use std::collections::VecDeque;
+
+use ha_lab_engine::lesson::Step;
+use ha_lab_engine::player::{Player, Session};
+use ha_lab_sim::{Micros, SimTime};
+use ha_lab_systems::measure::{Level, Share};
+use ha_lab_text::{Lang, advice as say};
+
+use super::{Diagnosis, Setting};
+
+/// The maximum number of events in the unchanged run. A changed run may have twice as many, because it can have more machines.
+const MAX_EVENTS: u64 = 2_000_000;
+/// The maximum numbers of changes that are simulated, and that are offered.
+const MAX_CANDIDATES: usize = 8;
+const MAX_OFFERS: usize = 3;
+/// How far beyond the playhead an ongoing outage is followed, unless the scenario is longer.
+const LOOK_AHEAD_US: Micros = 60_000_000;
+/// How long the runs go on after the outage, in addition to one client timeout.
+const TAIL_US: Micros = 3_000_000;
+/// The time between two checks of the limits.
+const STEP_US: Micros = 1_000_000;
+/// A gain of less than one part in so many is noise, because any change shifts when heartbeats and health checks are due.
+const NOISE_PARTS: u64 = 10;
+
+/// The changes that were simulated and help.
+#[derive(Clone, Debug, Default, PartialEq)]
+#[non_exhaustive]
+pub struct Advice {
+    /// The changes that help, those for the longest phase first.
+    pub offers: Vec<Offer>,
+    /// The end of the simulated runs, which all start at time zero.
+    pub until: SimTime,
+    /// The number of changes that were simulated to that end.
+    pub simulated: usize,
+    /// Whether a run stopped before that end, so that a change that helps may have been missed.
+    pub is_incomplete: bool,
+}
+
+/// A change that helps.
+#[derive(Clone, Debug, PartialEq)]
+#[non_exhaustive]
+pub struct Offer {
+    /// The setting, with the changed scenario.
+    pub setting: Setting,
+    /// The result of the unchanged run.
+    pub before: RunResult,
+    /// The result with the change.
+    pub after: RunResult,
+}
+
+/// The metrics of a run, from its start to [`Advice::until`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct RunResult {
+    /// The availability, as the status shows it.
+    pub availability: Option<Share>,
+    /// The number of acknowledged writes that were lost.
+    pub lost_writes: u64,
+    /// The time with a split brain.
+    pub split_brain_us: Micros,
+}
+
+impl Advice {
+    /// Returns the advice on the current or last outage, or `None` if there has been none. It simulates everything at once.
+    pub fn of(player: &Player, lang: Lang) -> Option<Self> {
+        Some(AdviceSearch::new(player, &Diagnosis::of(player, None)?, None, lang).finish())
+    }
+
+    /// Returns the sentence that introduces the offers, or says why there are none. It is `None` if there was nothing to try.
+    pub fn verdict(&self, lang: Lang) -> Option<String> {
+        match self.simulated {
+            _ if !self.offers.is_empty() => Some(say::simulated_until(lang, self.until.us())),
+            _ if self.is_incomplete => Some(say::limit_reached(lang, MAX_EVENTS)),
+            0 => None,
+            simulated => Some(say::none_helps(lang, simulated)),
+        }
+    }
+}
+
+impl Offer {
+    /// Describes what the change did in the simulation.
+    pub fn gain(&self, lang: Lang) -> String {
+        let both = [self.before, self.after];
+        let (lost, split_us) = (both.map(|run| run.lost_writes), both.map(|run| run.split_brain_us));
+        say::gain(lang, both.map(|run| run.availability), split_us, lost)
+    }
+}
+
+/// Works out the [`Advice`], in as many steps as the caller wants.
+#[derive(Debug)]
+pub struct AdviceSearch {
+    /// The unchanged run, at the playhead.
+    session: Session,
+    is_split_brain: bool,
+    /// The start of the trouble, and its end unless it is ongoing.
+    started: SimTime,
+    ended: Option<SimTime>,
+    /// The changes that are still to be simulated. Two settings together come last, and are tried only if nothing else helps.
+    candidates: VecDeque<Setting>,
+    combined: Option<Setting>,
+    baseline: Option<Measured>,
+    /// The run in progress, or `None` when the search is over.
+    trial: Option<Trial>,
+    advice: Advice,
+}
+
+/// A run in progress.
+#[derive(Debug)]
+struct Trial {
+    /// The change, or `None` for the unchanged run.
+    setting: Option<Setting>,
+    player: Player,
+    /// The time of the next check.
+    next: SimTime,
+    /// The harm up to the start of the trouble, and up to the end of its tail.
+    harm_before_us: Option<Micros>,
+    harm_after_us: Option<Micros>,
+    /// The last check at which the trouble went on.
+    last_trouble: SimTime,
+}
+
+/// A finished run. Its *harm* is the unavailable time, or the time with a split brain if that is what is explained.
+#[derive(Clone, Copy, Debug)]
+struct Measured {
+    result: RunResult,
+    harm_us: Micros,
+    harm_in_trouble_us: Micros,
+}
+
+impl AdviceSearch {
+    /// Prepares the search, without simulating. In a `challenge`, it tries only the changes that the challenge allows.
+    pub fn new(player: &Player, diagnosis: &Diagnosis, challenge: Option<&Step>, lang: Lang) -> Self {
+        let (candidates, combined) = diagnosis.candidates(player, challenge, lang, MAX_CANDIDATES - 1);
+        let (session, outage) = (Session { undone: Vec::new(), ..player.session() }, &diagnosis.outage);
+        Self {
+            trial: (!candidates.is_empty()).then(|| Trial::new(session.clone(), None)),
+            session,
+            is_split_brain: diagnosis.split_brain.is_some(),
+            started: outage.started,
+            ended: (!outage.is_ongoing).then_some(outage.until),
+            candidates: candidates.into(),
+            combined,
+            baseline: None,
+            advice: Advice::default(),
+        }
+    }
+
+    /// Returns the advice so far. Offers are only ever added.
+    pub fn advice(&self) -> &Advice {
+        &self.advice
+    }
+
+    /// Whether the advice is final.
+    pub fn is_done(&self) -> bool {
+        self.trial.is_none()
+    }
+
+    /// Simulates the rest, and returns the advice.
+    pub fn finish(mut self) -> Advice {
+        self.advance(|| false);
+        self.advice
+    }
+
+    /// Simulates until the advice is final or `should_stop` returns true.
+    pub fn advance(&mut self, mut should_stop: impl FnMut() -> bool) {
+        while let Some(mut trial) = self.trial.take() {
+            trial.player.play(trial.next, &mut should_stop);
+            self.trial = if trial.player.violation().is_some_and(|violation| violation.because.is_none()) {
+                self.give_up()
+            } else if trial.player.now() < trial.next {
+                Some(trial)
+            } else {
+                self.check(trial)
+            };
+            if should_stop() {
+                return;
+            }
+        }
+    }
+
+    fn tail_us(&self) -> Micros {
+        TAIL_US + self.session.scenario.clients.timeout_us
+    }
+
+    /// Looks at a run that has reached its next check, and returns the run to go on with.
+    fn check(&mut self, mut trial: Trial) -> Option<Trial> {
+        let (now, events) = (trial.player.now(), trial.player.world().events());
+        let settled = self.ended.map(|ended| ended.after(self.tail_us()));
+        if now == self.started {
+            trial.harm_before_us = Some(self.harm_us(result(&trial.player)));
+        }
+        if Some(now) == settled {
+            trial.harm_after_us = Some(self.harm_us(result(&trial.player)));
+        }
+        let end = match self.baseline {
+            Some(_) if now >= self.advice.until => return self.conclude(trial),
+            Some(_) if events > 2 * MAX_EVENTS => return self.give_up(),
+            Some(_) => self.advice.until,
+            None if self.has_seen_enough(&mut trial) => return self.conclude(trial),
+            None if events <= MAX_EVENTS => self.session.now,
+            None if now >= self.ended.unwrap_or(self.session.now) => return self.conclude(trial),
+            None => return self.give_up(),
+        };
+        let step = SimTime::from_us((now.us() + 1).next_multiple_of(STEP_US));
+        trial.next = [self.started, end].into_iter().chain(settled).filter(|at| *at > now).fold(step, SimTime::min);
+        Some(trial)
+    }
+
+    /// Whether the unchanged run has reached the playhead, and the trouble is over or has been followed as far as it will be.
+    fn has_seen_enough(&self, trial: &mut Trial) -> bool {
+        let (recorder, now, playhead) = (trial.player.metrics_recorder(), trial.player.now(), self.session.now);
+        if now < playhead {
+            return false;
+        }
+        let goes_on = if self.is_split_brain {
+            recorder.split_brain_now().is_some()
+        } else {
+            recorder.status(now).is_some_and(|status| status.level != Level::Up)
+        };
+        if goes_on || now == playhead {
+            trial.last_trouble = now;
+        }
+        let is_over = now >= self.ended.unwrap_or(trial.last_trouble).after(self.tail_us());
+        let last = playhead.after(LOOK_AHEAD_US).max(SimTime::from_us(self.session.scenario.until_us));
+        is_over && (now == playhead || now.us().is_multiple_of(STEP_US)) || now >= last
+    }
+
+    fn harm_us(&self, result: RunResult) -> Micros {
+        if self.is_split_brain {
+            result.split_brain_us
+        } else {
+            result.availability.map_or(0, |share| share.all - share.good)
+        }
+    }
+
+    /// Records a finished run, and starts the next.
+    fn conclude(&mut self, trial: Trial) -> Option<Trial> {
+        let result = result(&trial.player);
+        let harm_us = self.harm_us(result);
+        let harm_in_trouble_us =
+            trial.harm_after_us.unwrap_or(harm_us).saturating_sub(trial.harm_before_us.unwrap_or(0));
+        let measured = Measured { result, harm_us, harm_in_trouble_us };
+        if let (Some(baseline), Some(setting)) = (self.baseline, trial.setting) {
+            self.advice.simulated += 1;
+            if measured.is_better_than(&baseline) {
+                self.advice.offers.push(Offer { setting, before: baseline.result, after: result });
+            }
+        } else {
+            (self.baseline, self.advice.until) = (Some(measured), trial.player.now());
+        }
+        self.next_trial()
+    }
+
+    fn give_up(&mut self) -> Option<Trial> {
+        self.advice.is_incomplete = true;
+        self.baseline.and_then(|_| self.next_trial())
+    }
+
+    fn next_trial(&mut self) -> Option<Trial> {
+        let offers = self.advice.offers.len();
+        let setting = self.candidates.pop_front().or_else(|| self.combined.take().filter(|_| offers == 0));
+        let setting = setting.filter(|_| offers < MAX_OFFERS)?;
+        let session = Session { scenario: setting.alternative.scenario.clone(), ..self.session.clone() };
+        Some(Trial::new(session, Some(setting)))
+    }
+}
+
+impl Trial {
+    fn new(session: Session, setting: Option<Setting>) -> Self {
+        let (player, next) = (session.resume().0, SimTime::ZERO);
+        Self { setting, player, next, harm_before_us: None, harm_after_us: None, last_trouble: next }
+    }
+}
+
+impl Measured {
+    /// Whether this run has clearly less harm, both in the trouble and in all, and no more lost writes or split brain.
+    fn is_better_than(&self, baseline: &Self) -> bool {
+        let gain_us = (baseline.harm_in_trouble_us.saturating_sub(self.harm_in_trouble_us))
+            .min(baseline.harm_us.saturating_sub(self.harm_us));
+        gain_us * NOISE_PARTS > baseline.harm_in_trouble_us
+            && self.result.availability.is_some() == baseline.result.availability.is_some()
+            && self.result.lost_writes <= baseline.result.lost_writes
+            && self.result.split_brain_us <= baseline.result.split_brain_us
+    }
+}
+
+fn result(player: &Player) -> RunResult {
+    let metrics = player.metrics();
+    RunResult {
+        availability: player.metrics_recorder().run_availability(player.now()),
+        lost_writes: metrics.writes.lost,
+        split_brain_us: metrics.split_brain_us,
+    }
+}
