@@ -3,7 +3,7 @@
 use ha_lab_engine::lesson::{Lesson, Step};
 use ha_lab_engine::player::Player;
 use ha_lab_engine::scenario::products::{products, service_products};
-use ha_lab_engine::scenario::{Action, Scenario, Target, parse, preset, to_value, yaml};
+use ha_lab_engine::scenario::{Action, Scenario, Target, parse, preset, read, to_value};
 use ha_lab_engine::why::split_brain_began;
 use ha_lab_sim::SimTime;
 use ha_lab_study::judge::{Submission, graded_scenario};
@@ -26,7 +26,7 @@ fn built_in(name: &str, seconds: u64) -> Player {
 }
 
 fn written(text: &str, seconds: u64) -> Player {
-    played(yaml::read(text).unwrap_or_else(|error| panic!("{error:?}")), at(seconds))
+    played(read(text).unwrap_or_else(|error| panic!("{error:?}")), at(seconds))
 }
 
 fn advice(player: &Player) -> Advice {

@@ -1,7 +1,7 @@
 //! A caption describes one incident, and "Why?" gives the same numbers.
 
 use ha_lab_engine::player::Player;
-use ha_lab_engine::scenario::{Action, Scenario, Target, parse, preset, presets, yaml};
+use ha_lab_engine::scenario::{Action, Scenario, Target, parse, preset, presets, read, read_event};
 use ha_lab_sim::SimTime;
 use ha_lab_text::caption::{Situation, Step};
 use ha_lab_text::{Lang, Names, duration};
@@ -13,7 +13,7 @@ fn at(ms: u64) -> SimTime {
 }
 
 fn written(text: &str) -> Player {
-    Player::new(yaml::read(text).unwrap_or_else(|error| panic!("{error:?}")))
+    Player::new(read(text).unwrap_or_else(|error| panic!("{error:?}")))
 }
 
 fn names(player: &Player) -> Names {
@@ -64,7 +64,7 @@ fn a_partition_around_the_recovery_ends_the_redirect_step() {
         for alone in ["B", "C"] {
             let mut player = crashed.clone();
             player.seek(at(promoted_ms + after_ms));
-            for action in yaml::read_event(&format!("isolate {alone}"), player.scenario()).expect("an event") {
+            for action in read_event(&format!("isolate {alone}"), player.scenario()).expect("an event") {
                 player.act(action).expect("it applies");
             }
             let caption = caption_at(&mut player, promoted_ms + after_ms + 10_000);
