@@ -46,7 +46,7 @@ events:
   - 11s: kill app-3",
     );
     let first = caption_at(&mut player, 10_900);
-    assert!(first.starts_with("The virtual IP has moved to lb-2.") && first.contains(&lengths(&player)[0]), "{first}");
+    assert!(first.starts_with("The virtual IP has moved to L2.") && first.contains(&lengths(&player)[0]), "{first}");
     let second = caption_at(&mut player, 30_000);
     assert!(second.starts_with("app-3 is out of rotation.") && second.contains(&lengths(&player)[1]), "{second}");
     assert!(why(&player).contains("app-3") && why(&player).contains(&lengths(&player)[1]), "{}", why(&player));
