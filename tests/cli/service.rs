@@ -75,3 +75,14 @@ fn the_other_commands_take_a_service() {
     assert!(prints(&["years", &shop, "--years", "1"]).contains("availability"));
     assert!(prints(&["study", &shop, "--runs", "2"]).contains("reads"));
 }
+
+#[test]
+fn a_run_names_the_limit_of_the_simulator_that_it_has_reached() {
+    let yaml = "database: 1\nrouter: discovery\nload: 1000/s\nclients: {sites: 1, timeout: 60s}\nevents: [1s: hang A]";
+    let waiting = file("waiting.yaml", yaml);
+    let reached = &run(&[&waiting, "--until", "10s"])["limits_reached"][0];
+    assert_eq!((&reached["limit"], &reached["value"]), (&json!("client_requests"), &json!(8_192)));
+    let text = prints(&["run", &waiting, "--until", "10s"]);
+    assert!(text.contains("reached the simulator's limit of 8,192 requests in flight at 00:0"), "{text}");
+    assert_eq!(run(&[&waiting, "--until", "5s"])["limits_reached"], json!([]));
+}

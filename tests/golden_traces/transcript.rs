@@ -251,6 +251,7 @@ impl Transcript {
             Note::Draining { node } => format!("drains {}", n(node)),
             Note::Drained { node } => format!("has nothing under way at {} any more", n(node)),
             Note::Ready { node } => format!("uses {} again", n(node)),
+            Note::LimitReached(limit) => format!("reaches the limit {limit:?}"),
             Note::ShuttingDown => "shuts down gracefully".to_owned(),
             Note::Service(note) => self.with_names(&format!("{note:?}")),
             Note::NobodyIn => "has nobody to send requests to".to_owned(),

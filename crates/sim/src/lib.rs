@@ -40,6 +40,7 @@ mod queue;
 mod rng;
 mod system;
 mod time;
+mod timers;
 mod trace;
 mod wide;
 mod world;

@@ -10,6 +10,7 @@ use super::queue::Position;
 use super::rng::{Domain, KeyPrefix};
 use super::system::{Input, Output, SourceLocation, System};
 use super::time::{Clock, LocalTime, Micros, SimTime};
+use super::timers::Timers;
 use super::world::MachineId;
 
 /// A machine as the scenario describes it.
@@ -110,7 +111,7 @@ pub struct Machine<S: System> {
     pub(super) process: Option<S::Process>,
     pub(super) clock: Clock,
     pub(super) disk: Disk<S>,
-    pub(super) timers: Vec<ArmedTimer<S::Timer>>,
+    pub(super) timers: Timers<S::Timer>,
     pub(super) inbox: VecDeque<InboxItem<S>>,
     /// The number of messages (probes) spending their service time in parallel before they enter the inbox.
     pub(super) parallel_messages: u32,
@@ -135,7 +136,7 @@ impl<S: System> Machine<S> {
             process: None,
             clock: Clock::new(spec.clock_offset_us, spec.clock_rate_ppb),
             disk: Disk::new(durable, spec.sync_us),
-            timers: Vec::new(),
+            timers: Timers::new(),
             inbox: VecDeque::new(),
             parallel_messages: 0,
             held: None,
@@ -166,7 +167,7 @@ impl<S: System> Machine<S> {
 
     /// Returns the active timers.
     pub fn timers(&self) -> &[ArmedTimer<S::Timer>] {
-        &self.timers
+        self.timers.as_slice()
     }
 
     /// Returns the local time at a simulated instant.
@@ -215,7 +216,12 @@ impl<S: System> Machine<S> {
 
     /// Whether the inbox is full.
     pub(super) fn is_full(&self) -> bool {
-        self.inbox.len() + self.parallel_messages as usize >= limits::INBOX
+        self.inbox_room() == 0
+    }
+
+    /// Returns how many more messages the inbox takes.
+    pub(super) fn inbox_room(&self) -> usize {
+        limits::INBOX.saturating_sub(self.inbox.len() + self.parallel_messages as usize)
     }
 
     /// Whether it can take a step now.
@@ -226,7 +232,7 @@ impl<S: System> Machine<S> {
     /// Discards all volatile state.
     pub(super) fn clear_volatile_state(&mut self) {
         self.process = None;
-        self.timers.clear();
+        self.timers = Timers::new();
         self.inbox.clear();
         self.parallel_messages = 0;
         self.held = None;

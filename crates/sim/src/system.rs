@@ -8,6 +8,7 @@ use serde::Serialize;
 
 use super::connection::CloseReason;
 use super::disk::Ticket;
+use super::limits::Buffer;
 use super::rng::Rng;
 use super::time::{LocalTime, Micros};
 use super::world::MachineId;
@@ -64,6 +65,15 @@ pub trait System: Copy + Eq + Hash + Debug + 'static {
     }
     /// Returns the operating system's reply to a datagram for a stopped process. Most datagrams are dropped silently.
     fn refusal(_: &Self::Message) -> Option<Self::Message> {
+        None
+    }
+    /// Returns the note that records the overflow of one of the simulator's buffers, which a real machine may not have had.
+    fn overflow(_: Buffer) -> Option<Self::Note> {
+        None
+    }
+    /// Returns how long a machine's process waits for a connection to open, if it sets that itself. The operating system
+    /// doesn't give up earlier.
+    fn connect_timeout_us(_: &Self::Config, _: MachineId) -> Option<Micros> {
         None
     }
     /// Whether a note is a key event (kept for the session) rather than low-level detail.

@@ -10,7 +10,7 @@ pub use fault::{Detail, Fault, Origin, Scope};
 use serde::Serialize;
 
 use super::connection::{CloseReason, Connections, EndState, Pair, Segment};
-use super::limits;
+use super::limits::{self, Buffer};
 use super::machine::{ArmedTimer, HeldEffects, InboxItem, Machine, MachineSpec, Status};
 use super::network::{Delivery, LinkSpec, Network};
 use super::queue::{Position, Queue};
@@ -338,6 +338,13 @@ impl<S: System> World<S> {
         self.order += 1;
     }
 
+    #[cold]
+    fn note_overflow(&mut self, machine: MachineId, buffer: Buffer, sink: &mut impl Sink<S>) {
+        if let Some(note) = S::overflow(buffer) {
+            self.emit(sink, Event::Note { machine, lane: 0, note });
+        }
+    }
+
     // ---- steps -------------------------------------------------------------------------------------
 
     /// Delivers an input caused by the last event, or queues it if the machine is busy.
@@ -376,8 +383,8 @@ impl<S: System> World<S> {
             InboxItem::Input(input, cause) => self.step(id, input, cause, sink),
             InboxItem::Timer(timer, generation) => {
                 let machine = &mut self.machines[id.index()];
-                let armed = machine.timers.iter().position(|t| t.timer == timer && t.generation == generation);
-                let Some(position) = armed else { return };
+                let is_current = |position: &usize| machine.timers()[*position].generation == generation;
+                let Some(position) = machine.timers.position(timer).filter(is_current) else { return };
                 machine.timers.swap_remove(position);
                 self.emit(sink, Event::Fired { machine: id, timer });
                 self.step(id, Input::Timer(timer), self.last_event(), sink);
@@ -438,6 +445,9 @@ impl<S: System> World<S> {
                     if self.machines[id.index()].disk.accept(ticket, write) {
                         self.begin_sync(id);
                     } else {
+                        if !self.machines[id.index()].disk.is_full() {
+                            self.note_overflow(id, Buffer::Disk, sink);
+                        }
                         self.machines[id.index()].inbox.push_back(InboxItem::Input(Input::WriteFailed(ticket), cause));
                     }
                 }
@@ -475,7 +485,7 @@ impl<S: System> World<S> {
         let set_at = machine.clock.local(self.now);
         let deadline = set_at.after(wait);
         let due = self.queue.reserve(machine.clock.sim(deadline).max(self.now));
-        let existing = machine.timers.iter_mut().find(|existing| existing.timer == timer);
+        let existing = machine.timers.get_mut(timer);
         // Most timers are reset long before they expire, so the existing queue entry is reused.
         let entry = existing.as_ref().and_then(|existing| existing.entry).filter(|entry| *entry < due);
         let armed = ArmedTimer { timer, set_at, deadline, generation, due, entry: entry.or(Some(due)) };
@@ -490,15 +500,15 @@ impl<S: System> World<S> {
 
     fn cancel_timer(&mut self, id: MachineId, timer: S::Timer) {
         let timers = &mut self.machines[id.index()].timers;
-        let Some(position) = timers.iter().position(|armed| armed.timer == timer) else { return };
+        let Some(position) = timers.position(timer) else { return };
         if let Some(entry) = timers.remove(position).entry {
             self.queue.remove(entry);
         }
     }
 
     fn timer_expires(&mut self, id: MachineId, timer: S::Timer, position: Position, sink: &mut impl Sink<S>) {
-        let mut timers = self.machines[id.index()].timers.iter_mut();
-        let Some(armed) = timers.find(|armed| armed.timer == timer && armed.entry == Some(position)) else { return };
+        let armed = self.machines[id.index()].timers.get_mut(timer);
+        let Some(armed) = armed.filter(|armed| armed.entry == Some(position)) else { return };
         if armed.due > position {
             armed.entry = Some(armed.due);
             return self.queue.push_at(armed.due, Scheduled::Timer { machine: id, timer });
@@ -512,7 +522,7 @@ impl<S: System> World<S> {
     /// Requeues a machine's timers after its clock has jumped or changed rate.
     fn reschedule_timers(&mut self, id: MachineId) {
         let machine = &mut self.machines[id.index()];
-        for armed in &mut machine.timers {
+        for armed in machine.timers.as_mut_slice() {
             armed.generation = machine.timers_set;
             machine.timers_set += 1;
             armed.due = self.queue.reserve(machine.clock.sim(armed.deadline).max(self.now));
@@ -569,6 +579,10 @@ impl<S: System> World<S> {
         } else if !receiver.status.has_process() {
             Loss::Down
         } else if receiver.is_full() {
+            // A frozen machine reads nothing, so a real one drops datagrams too.
+            if receiver.status == Status::Up {
+                self.note_overflow(to, Buffer::Inbox, sink);
+            }
             Loss::Overflow
         } else {
             self.emit_inline(sink, Event::Arrived { id, from, to, brief: body.brief() });

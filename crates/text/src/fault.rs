@@ -123,7 +123,7 @@ pub fn action_label(lang: Lang, action: &Action) -> &'static Label {
         Action::Leave { .. } => &labels.leave,
         Action::AcceptLoss { .. } => &labels.accept_loss,
         Action::AddMember { .. } => &labels.add_member,
-        Action::AddNode => &labels.add_node,
+        Action::AddNode | Action::AddNodeBeside { .. } => &labels.add_node,
         Action::RemoveMember { .. } => &labels.remove_member,
         Action::ManagerFull { full: true } => &labels.manager_full,
         Action::ManagerFull { full: false } => &labels.manager_room,

@@ -90,6 +90,7 @@ pub fn note(lang: Lang, machine: MachineId, note: &Note, names: &Names) -> Strin
         Note::Restoring { pos, takes_us } => storage::restoring(lang, actor, pos.index, takes_us),
 
         Note::FailoverDeferred { why, left_us } => agent::deferred(lang, actor, why, left_us),
+        Note::LimitReached(limit) => crate::limit::note(lang, actor, limit),
         Note::Agent(note) => agent::note(lang, actor, note),
         Note::Service(note) => tiers::note(lang, actor, note, names),
         Note::Registry(note) => registry::note(lang, actor, &note, names),

@@ -160,6 +160,7 @@ fn single_notes() -> Vec<Note> {
         Note::Ready { node: m(1) },
         Note::NobodyIn,
         Note::ShuttingDown,
+        Note::LimitReached(ha_lab_systems::ha::limits::Limit::ClientRequests),
         Note::RetriesStopped { on: true },
         Note::RetriesStopped { on: false },
         Note::QueueFull { waiting: 0 },

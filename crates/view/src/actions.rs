@@ -35,7 +35,7 @@ pub(super) fn is_offered(action: &Action, layout: &Layout) -> bool {
         Action::Drain { .. } | Action::Ready { .. } => !drainable(layout).is_empty(),
         Action::MoveTraffic { .. } => layout.service.ingress.is_some(),
         Action::Join { .. } | Action::Leave { .. } => has_balancers && has_members,
-        Action::CancelScheduled { .. } | Action::RestoreScheduled { .. } => false,
+        Action::CancelScheduled { .. } | Action::RestoreScheduled { .. } | Action::AddNodeBeside { .. } => false,
         Action::AddNode => layout.data.len() > 1 || has_balancers,
         Action::AcceptLoss { .. } => has_members,
         _ => true,

@@ -29,7 +29,10 @@ pub fn headings(lang: Lang) -> [&'static str; 5] {
 pub fn cells(lang: Lang, row: &Row, scenario: &Scenario, names: &Names) -> Cells {
     let worst = row.worst();
     let (alike, all) = (row.runs().iter().filter(|run| run.outcome == worst.outcome).count(), row.runs().len());
-    let outcome = i18n::outcome(lang, worst);
+    let mut outcome = i18n::outcome(lang, worst);
+    if row.runs().iter().any(|run| run.limit_reached.is_some()) {
+        outcome = ha_lab_text::limit::marked(lang, &outcome);
+    }
     let growing = |text: String, is_growing: bool| if is_growing { text + "+" } else { text };
     let is_known = worst.outcome != Outcome::Inconclusive;
     let number = |applies: bool, number: u64, is_growing| {
@@ -113,6 +116,8 @@ pub fn summary(lang: Lang, rows: &[Row], scenario: &Scenario, names: &Names) -> 
         lines.push(i18n::baseline(lang, baseline_ppm));
     }
     lines.extend(series::overload(lang, scenario));
+    let limit = rows.iter().flat_map(Row::runs).find_map(|run| run.limit_reached);
+    lines.extend(limit.map(|limit| ha_lab_text::limit::in_some_runs(lang, limit)));
     lines
 }
 
@@ -168,6 +173,17 @@ mod tests {
     use ha_lab_study::faults::{measure, rows};
 
     use super::*;
+
+    #[test]
+    fn a_row_whose_run_reached_a_limit_of_the_simulator_is_marked() {
+        let yaml = "database: 1\nrouter: discovery\nload: 1000/s\nclients: {sites: 1, timeout: 6s, attempts: 1}";
+        let scenario = ha_lab_engine::scenario::read(yaml).expect("valid");
+        let names = Names::in_scenario(&scenario, &scenario.config(1));
+        let crash = vec![Action::MachineCrash { on: Target::Node(0) }];
+        let rows = rows(&ha_lab_study::faults::Batch::new(&scenario, 1, crash).finish());
+        assert_eq!(cells(Lang::En, &rows[0], &scenario, &names)[1], "Stays down (simulator limit)");
+        assert!(summary(Lang::En, &rows, &scenario, &names).iter().any(|line| line.contains("limit of 4,096 unsent")));
+    }
 
     #[test]
     fn the_table_names_the_single_point_of_failure_once_and_its_rows_open_as_the_same_system() {

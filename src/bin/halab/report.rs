@@ -154,6 +154,16 @@ impl Report<'_> {
             })).collect::<Vec<_>>(),
         });
         report["applied"] = self.applied_json();
+        let limits = self.recorder.reached_limits().iter().map(|reached| {
+            json!({
+                "limit": reached.limit,
+                "value": reached.limit.value(),
+                "machine": self.machine(reached.machine),
+                "at_us": reached.at.us(),
+                "count": reached.count,
+            })
+        });
+        report["limits_reached"] = limits.collect();
         if self.run.shape().is_managed() {
             report["shards"] = json!(self.recorder.shards());
             report["any_down_us"] = json!(metrics.any_down_us);

@@ -10,8 +10,8 @@ pub const APPEND_ENTRIES: u32 = 1_024;
 pub const INFLIGHT: u32 = 512;
 /// Maximum uncommitted entries before a leader refuses proposals.
 pub const UNCOMMITTED: u32 = 8_192;
-/// Maximum pending reads at one server.
-pub const READS: usize = 1_024;
+/// Maximum pending reads at one server. A leader also has those of its followers, so this is well above what each accepts.
+pub const READS: usize = 32_768;
 /// Maximum replies waiting for one server's disk. Further replies are dropped, as if lost.
 pub const PROMISES: usize = 8_192;
 /// Rounds in which a new server must catch up (Ongaro §4.2.1 proposes ten).

@@ -62,7 +62,7 @@ pub use student::Student;
 pub use variant::Variant;
 
 pub use crate::compat::lesson::*;
-use crate::scenario::{Action, Problems, Scenario, Target, Text};
+use crate::scenario::{Problems, Scenario, Target, Text};
 use crate::snapshot::Snapshot;
 
 /// The highest format version that can be read. A lesson is written in the lowest version that can hold it.
@@ -226,7 +226,7 @@ fn nodes_at(snapshot: &Snapshot, at: SimTime) -> usize {
     let config = session.scenario.config(session.seed);
     let scheduled = session.scenario.faults.scheduled.iter().map(|entry| (entry.span_us().0, &entry.action));
     let manual = session.actions.iter().map(|(at, action)| (at.us(), action));
-    let added = scheduled.chain(manual).filter(|(at_us, action)| *at_us <= at.us() && **action == Action::AddNode);
+    let added = scheduled.chain(manual).filter(|(at_us, action)| *at_us <= at.us() && action.adds_node());
     let initial = config.layout.data.len();
     initial + added.take(config.max_nodes().saturating_sub(initial)).count()
 }

@@ -149,8 +149,8 @@ impl Player {
         std::mem::swap(self, &mut other);
         self.undone = other.undone;
         for (at, action) in other.actions.into_iter().rev() {
-            if action == Action::AddNode {
-                self.actions.push((SimTime::ZERO, action));
+            if action.adds_node() {
+                self.actions.push((SimTime::ZERO, Action::AddNode));
             } else {
                 self.undone.push((at, action));
             }

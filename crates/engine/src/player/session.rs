@@ -54,8 +54,8 @@ fn read(document: &Value, list: &'static str) -> Result<Vec<(SimTime, Action)>, 
     // An action may refer to a node that another list or chunk adds.
     let lists = [&document["scenario"]["faults"]["scheduled"], &document["actions"], &document["undone"]];
     let all = lists.into_iter().filter_map(Value::as_array).flatten();
-    let additions =
-        vec![json!({ "at_us": 0, "do": "add_node" }); all.filter(|item| item["do"] == "add_node").take(SEATS).count()];
+    let adds_node = |item: &&Value| item["do"] == "add_node" || item["do"].get("add_node_beside").is_some();
+    let additions = vec![json!({ "at_us": 0, "do": "add_node" }); all.filter(adds_node).take(SEATS).count()];
     let chunk_len = max_scheduled() - additions.len();
     for (number, chunk) in items.chunks(chunk_len).enumerate() {
         scenario["faults"] = json!({ "scheduled": ([chunk, &additions].concat()) });
@@ -155,7 +155,7 @@ impl Player {
         let user_actions = self.actions.iter().chain(&self.undone).map(|(_, action)| action);
         let all = user_actions.chain(scheduled.iter().map(|scheduled| &scheduled.action));
         let can_grow = scenario.config(seed).max_nodes() > 1;
-        let added = all.filter(|action| can_grow && **action == Action::AddNode).take(SEATS).count();
+        let added = all.filter(|action| can_grow && action.adds_node()).take(SEATS).count();
         let mut dropped = Vec::new();
         let mut keep_valid = |actions: &[(SimTime, Action)]| -> Vec<(SimTime, Action)> {
             let mut kept = Vec::with_capacity(actions.len());

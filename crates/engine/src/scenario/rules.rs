@@ -162,8 +162,7 @@ impl Checker<'_> {
     }
 
     fn faults(&mut self) {
-        self.added =
-            self.scenario.faults.scheduled.iter().filter(|scheduled| scheduled.action == Action::AddNode).count();
+        self.added = self.scenario.faults.scheduled.iter().filter(|scheduled| scheduled.action.adds_node()).count();
         for (index, scheduled) in self.scenario.faults.scheduled.iter().enumerate() {
             let at = format!("faults.scheduled[{index}]");
             self.time(scheduled, &at);
@@ -219,7 +218,9 @@ impl Checker<'_> {
                 Some(Rule::NeedsPool)
             }
             Action::Join { .. } | Action::Leave { .. } if !shape.is_managed() => Some(Rule::NeedsManager),
-            Action::AddNode if shape.stores_data && shape.decider == Decider::Nobody => Some(Rule::NeedsStandby),
+            _ if action.adds_node() && shape.stores_data && shape.decider == Decider::Nobody => {
+                Some(Rule::NeedsStandby)
+            }
             Action::Switchover { to: None } if self.layout.data.len() < 2 => Some(Rule::NeedsStandby),
             _ => None,
         };

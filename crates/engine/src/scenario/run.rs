@@ -216,9 +216,6 @@ impl Run {
     }
 
     fn apply(&mut self, origin: Origin, fault: Fault<Ha>, sink: &mut impl Sink<Ha>) {
-        if let Fault::Command(_, Command::AddNode(node)) = fault {
-            return self.add_node(origin, node, sink);
-        }
         if let Some(supervision) = &mut self.supervision {
             supervision.observe(origin, &fault);
         }
@@ -228,7 +225,13 @@ impl Run {
     /// Resolves the action's targets and applies it.
     fn execute(&mut self, origin: Origin, action: &Action, sink: &mut impl Sink<Ha>) -> Result<(), ActionError> {
         for fault in self.faults_that_change(origin, action)? {
-            self.apply(origin, fault, sink);
+            match fault {
+                Fault::Command(_, Command::AddNode(node)) => {
+                    let beside = if let Action::AddNodeBeside { on } = *action { Some(self.node(on)?) } else { None };
+                    self.add_node(origin, node, beside, sink);
+                }
+                _ => self.apply(origin, fault, sink),
+            }
         }
         self.plan.schedule.apply(action);
         Ok(())
@@ -408,6 +411,7 @@ impl Run {
                 return Err(ActionError::NoManager);
             }
             Action::AddNode => vec![self.node_addition()?],
+            Action::AddNodeBeside { on } => vec![self.node(on).and_then(|_| self.node_addition())?],
             Action::Join { on } => vec![send(worker(on)?, Command::Join)],
             Action::Leave { on } => vec![send(worker(on)?, Command::Leave)],
             Action::AcceptLoss { shard } => vec![send(self.leader_accepting_loss(shard)?, Command::AcceptLoss(shard))],

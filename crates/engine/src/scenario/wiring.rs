@@ -2,7 +2,9 @@
 
 use std::rc::Rc;
 
-use ha_lab_sim::{LinkSpec, MachineId, MachineSpec, WorldSpec};
+use ha_lab_sim::{LinkSpec, MachineId, MachineSpec, Micros, WorldSpec};
+use ha_lab_systems::ha::pool::BalancerProduct;
+use ha_lab_systems::ha::service::Placement;
 use ha_lab_systems::ha::{Config, Ha, Layout, Part, config, limits};
 
 use super::action::Target;
@@ -37,8 +39,13 @@ impl Scenario {
     /// Returns the configuration shared by all processes.
     pub fn config(&self, seed: u64) -> Config {
         let layout = self.layout();
-        let ProcessConfig { system, nodes, cold_start, reads_anywhere } =
+        let ProcessConfig { mut system, nodes, cold_start, reads_anywhere } =
             self.system.options().process_config(&layout, self.machines.jvm);
+        // A pool's product is its load balancer.
+        if let (config::SystemKind::Pool(pool), Some("nginx")) = (&mut system, self.product.as_deref()) {
+            pool.balancer.product.get_or_insert(BalancerProduct::Nginx);
+        }
+        let placement = self.network.placement(&layout);
         Config {
             seed,
             system,
@@ -46,7 +53,8 @@ impl Scenario {
             router: if layout.balancers.is_empty() { router(&self.router) } else { config::Router::Balancer },
             service: self.service.clone(),
             ingress: self.ingress.clone(),
-            placement: self.network.placement(&layout),
+            vote_round_trip_us: self.vote_round_trip_us(&layout, placement.as_ref()),
+            placement,
             layout,
             clients: config::ClientConfig {
                 reads_anywhere: self.clients.reads_anywhere || reads_anywhere,
@@ -54,6 +62,13 @@ impl Scenario {
             },
             cold_start,
         }
+    }
+
+    /// Returns [`Config::vote_round_trip_us`]. A disk write may have to wait for the one before it.
+    fn vote_round_trip_us(&self, layout: &Layout, placement: Option<&Placement>) -> Micros {
+        let pairs = layout.data.iter().flat_map(|candidate| layout.voters().map(move |voter| (*candidate, voter)));
+        let added_us = pairs.filter_map(|(candidate, voter)| placement?.latency_us(candidate, voter)).max();
+        2 * (self.network.between_nodes.hi_us + added_us.unwrap_or(0) + self.machines.sync_us)
     }
 
     /// Returns the specification of the scenario's world.

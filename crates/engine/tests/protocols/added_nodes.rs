@@ -1,7 +1,7 @@
 //! Adding a data node while the system runs.
 
 use ha_lab_engine::player::{Player, Session};
-use ha_lab_engine::scenario::{Action, ActionError, Scenario, Scheduled, Target, parse, preset};
+use ha_lab_engine::scenario::{Action, ActionError, Scenario, Scheduled, Target, parse, preset, read, to_yaml};
 use ha_lab_sim::{MachineId, SimTime};
 use ha_lab_systems::ha::Node;
 use ha_lab_systems::measure::Health;
@@ -170,4 +170,32 @@ fn the_number_of_nodes_is_limited() {
         player.seek(SimTime::from_us(50 * S));
         assert!(player.run().layout().data.len() == max && takes_writes(&player), "{name}");
     }
+}
+
+#[test]
+fn a_standby_joins_the_side_of_the_node_beside_which_it_is_added() {
+    for split in ["partition A | B C P1 clients", "cut A B"] {
+        let cuts = if split.starts_with("cut") { ", 1s: cut A C, 1s: cut A P1" } else { "" };
+        let scenario = read(&format!("events: [1s: {split}{cuts}, 9s: add_node_beside C]")).unwrap();
+        assert_eq!(read(&to_yaml(&scenario)).unwrap(), scenario);
+        let mut player = Player::new(scenario);
+        wait(&mut player, 20);
+        let [a, b, _, d] = player.run().layout().data[..] else { panic!("no node was added") };
+        assert!(!player.world().network().passes(a, d) && player.world().network().passes(b, d), "{split}");
+        assert_eq!(process(&player, d).data().unwrap().voter().master, Some(b), "{split}");
+        assert_eq!(player.metrics().split_brains, 0, "{split}");
+        player.act(Action::Heal).unwrap();
+        assert!(player.world().network().passes(a, d));
+    }
+}
+
+#[test]
+fn a_node_that_was_added_beside_another_survives_saving_and_a_restart() {
+    let mut player = running("crash");
+    player.act(Action::AddNodeBeside { on: Target::Node(2) }).unwrap();
+    player.act(Action::AddNodeBeside { on: Target::Node(3) }).unwrap();
+    kill(&mut player, Target::Node(4));
+    assert_eq!(Session::from_json(&player.session().to_json()).unwrap(), player.session());
+    player.restart(None);
+    assert_eq!(player.run().layout().data.len(), 5);
 }

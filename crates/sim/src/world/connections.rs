@@ -72,6 +72,7 @@ impl<S: System> World<S> {
             return self.emit(sink, Event::Held { id, from, to });
         }
         // A connection never drops a segment from the middle of the stream, so an overflow resets it.
+        self.note_overflow(from, limits::Buffer::Connection, sink);
         self.emit(sink, Event::Lost { id, from, to, why: Loss::Overflow });
         self.send_close(connection, from, to, CloseReason::Reset);
         self.discard_end(pair, side, sink);
@@ -107,7 +108,7 @@ impl<S: System> World<S> {
     fn send_syn(&mut self, pair: Pair, side: usize) {
         let (from, to) = (pair.machine(side), pair.machine(1 - side));
         let state = self.connections.get(pair).expect("the connecting side has a connection");
-        let (connection, deadline) = (state.id, state.opened_at.after(self.connection_timeout_us));
+        let (connection, deadline) = (state.id, state.opened_at.after(self.stall_timeout_us(from)));
         match self.segment_latency(from, to) {
             Some(duration_us) if self.now.after(duration_us) < deadline => {
                 self.queue.push(self.now.after(duration_us), Scheduled::Syn { connection, from, to });
@@ -171,7 +172,8 @@ impl<S: System> World<S> {
     /// Retransmits the segments held in one direction, or keeps holding them.
     ///
     /// All go together with the first. Segments sent after a lost one have already reached the receiver's buffer, or the first
-    /// acknowledgement reveals their loss (RFC 2018), so they need no timeout of their own.
+    /// acknowledgement reveals their loss (RFC 2018), so they need no timeout of their own. Segments for which the receiver's inbox
+    /// has no room stay with the sender, as with TCP's receive window.
     fn send_held(&mut self, pair: Pair, side: usize, sink: &mut impl Sink<S>) {
         let (from, to) = (pair.machine(side), pair.machine(1 - side));
         let Some(connection) = self.connections.get(pair).filter(|state| state.ends[side] == EndState::Open) else {
@@ -183,17 +185,20 @@ impl<S: System> World<S> {
         }
         let mut first_latency_us =
             if self.machines[to.index()].status.has_os() { self.segment_latency(from, to) } else { None };
+        let timeout_us = self.stall_timeout_us(from);
         let direction = &mut self.connections.get_mut(pair).expect("the connection exists").directions[side];
         if first_latency_us.is_none() {
-            let timed_out =
-                direction.stalled_since.is_some_and(|since| self.now.since(since) >= self.connection_timeout_us);
-            if timed_out {
+            if direction.stalled_since.is_some_and(|since| self.now.since(since) >= timeout_us) {
                 return self.close_end(id, to, from, CloseReason::TimedOut, sink);
             }
             return self.schedule_retransmit(pair, side);
         }
         direction.reset_backoff();
-        for segment in std::mem::take(&mut direction.held) {
+        let window = self.machines[to.index()].inbox_room().min(direction.held.len());
+        let stays_stalled = window < direction.held.len();
+        let sent: VecDeque<_> =
+            if stays_stalled { direction.held.drain(..window).collect() } else { std::mem::take(&mut direction.held) };
+        for segment in sent {
             let duration_us = first_latency_us.take().or_else(|| self.segment_latency(from, to)).unwrap_or(0);
             let direction = &mut self.connections.get_mut(pair).expect("the connection exists").directions[side];
             let arrives = self.now.after(duration_us).max(direction.last_arrival);
@@ -201,6 +206,14 @@ impl<S: System> World<S> {
             self.emit(sink, Event::Resent { id: segment.id, from, to, arrives });
             self.queue.push(arrives, Scheduled::Segment { connection: id, from, to, segment });
         }
+        if stays_stalled {
+            self.schedule_retransmit(pair, side);
+        }
+    }
+
+    /// Returns the time after which a machine gives up a stalled connection.
+    fn stall_timeout_us(&self, machine: MachineId) -> Micros {
+        self.connection_timeout_us.max(S::connect_timeout_us(&self.config, machine).unwrap_or(0))
     }
 
     /// Returns the latency of a segment sent now, or `None` if it is lost or would exceed the connection timeout.
@@ -212,13 +225,14 @@ impl<S: System> World<S> {
     #[cold]
     pub(super) fn schedule_retransmit(&mut self, pair: Pair, side: usize) {
         let (from, to) = (pair.machine(side), pair.machine(1 - side));
+        let timeout_us = self.stall_timeout_us(from);
         let state = self.connections.get_mut(pair).expect("a retransmission belongs to a connection");
         let connection = state.id;
         let direction = &mut state.directions[side];
         let since = *direction.stalled_since.get_or_insert(self.now);
         let pause_us = direction.backoff_us;
         direction.backoff_us = (pause_us * 2).min(limits::RETRANSMIT_MAX_US);
-        let retry_at = self.now.after(pause_us).min(since.after(self.connection_timeout_us));
+        let retry_at = self.now.after(pause_us).min(since.after(timeout_us));
         // Wait for the segments in flight, so that they keep their order.
         let retry_at = retry_at.max(direction.last_arrival).max(self.now);
         self.queue.push(retry_at, Scheduled::Retransmit { connection, from, to });
@@ -311,7 +325,7 @@ impl<S: System> World<S> {
         let Some(since) = connection.directions[side].stalled_since else { return };
         match connection.ends[side] {
             EndState::Open => self.send_held(pair, side, sink),
-            EndState::Opening if self.now.since(since) < self.connection_timeout_us => self.send_syn(pair, side),
+            EndState::Opening if self.now.since(since) < self.stall_timeout_us(from) => self.send_syn(pair, side),
             EndState::Opening => self.close_end(id, to, from, CloseReason::TimedOut, sink),
             EndState::Closed => {}
         }

@@ -152,6 +152,7 @@ impl Batch {
             vip_split_brain,
             baseline_failing_ppm: usual.failing_ppm().max(if is_inconclusive { usual_recent.failing_ppm() } else { 0 }),
             takeovers: excess.takeovers,
+            limit_reached: watch.limit_reached(),
         })
     }
 

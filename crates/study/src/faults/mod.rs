@@ -120,6 +120,9 @@ pub struct FaultRun {
     /// How often a machine became the master or the holder of the virtual IP.
     #[serde(default)]
     pub takeovers: u64,
+    /// The first limit of the simulator that the run reached. If there is one, a real system's result may differ.
+    #[serde(default)]
+    pub limit_reached: Option<ha_lab_systems::ha::limits::Limit>,
 }
 
 /// An action that follows a fault, such as a second fault or the repair.

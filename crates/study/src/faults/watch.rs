@@ -3,6 +3,7 @@
 use ha_lab_engine::scenario::{Action, ActionError, Run, Scenario};
 use ha_lab_sim::{Event, Micros, SimTime, Sink};
 use ha_lab_systems::ha::ingress::VrrpState;
+use ha_lab_systems::ha::limits::Limit;
 use ha_lab_systems::ha::message::OpKind;
 use ha_lab_systems::ha::note::{Note, Outcome};
 use ha_lab_systems::ha::{Ha, service};
@@ -140,6 +141,11 @@ impl Watch {
     /// Returns when the latest incident ended, if it has.
     pub(super) fn recovered_at(&self) -> Option<SimTime> {
         self.recorder.metrics.latest_incident(self.run.now())?.ended
+    }
+
+    /// Returns the first limit of the simulator that the run has reached.
+    pub(super) fn limit_reached(&self) -> Option<Limit> {
+        self.recorder.metrics.reached_limits().first().map(|reached| reached.limit)
     }
 
     fn record(&mut self) {

@@ -302,6 +302,11 @@ pub enum Action {
         /// The target app server or data node.
         on: Target,
     },
+    /// Adds an empty data node like `add_node`, in the zone of another data node and on its side of a partition.
+    AddNodeBeside {
+        /// The other data node.
+        on: Target,
+    },
 }
 
 /// The maximum number of zones.
@@ -524,7 +529,9 @@ impl Action {
             Self::CancelScheduled { .. } | Self::RestoreScheduled { .. } => {
                 operator_command(None, TargetsMut::Schedule)
             }
-            Self::Promote { on } | Self::Ready { on } | Self::Join { on } => operator_command(None, Node(on)),
+            Self::Promote { on } | Self::Ready { on } | Self::Join { on } | Self::AddNodeBeside { on } => {
+                operator_command(None, Node(on))
+            }
             Self::AddNode => operator_command(None, Nodes),
             Self::Switchover { to } => operator_command(None, Heir(to)),
             Self::Drain { on } => operator_command(Self::Ready { on: *on }, Node(on)),
@@ -533,6 +540,11 @@ impl Action {
             Self::AddMember { on } | Self::ForceNewCluster { on } => operator_command(None, Server(on)),
             Self::RemoveMember { on } => operator_command(Self::AddMember { on: *on }, Server(on)),
         }
+    }
+
+    /// Whether the action adds a data node.
+    pub fn adds_node(&self) -> bool {
+        matches!(self, Self::AddNode | Self::AddNodeBeside { .. })
     }
 
     /// Returns the action that undoes this one on the same machines. `None` for irreversible actions, commands and
@@ -650,6 +662,7 @@ impl Action {
             (Group::Orders, vec![Self::Leave { on: node }]),
             (Group::Orders, (0..shards).map(|shard| Self::AcceptLoss { shard }).collect()),
             (Group::Orders, vec![Self::AddNode]),
+            (Group::Orders, vec![Self::AddNodeBeside { on: node }]),
             (Group::Orders, vec![Self::AddMember { on: server }]),
             (Group::Orders, vec![Self::RemoveMember { on: server }]),
             (Group::Orders, vec![Self::ForceNewCluster { on: server }]),

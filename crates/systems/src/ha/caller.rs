@@ -10,13 +10,14 @@ use ha_lab_sim::{CloseReason, Domain, Input, LocalTime, MachineId, Outbox, Rng};
 use litemap::LiteMap;
 
 use super::config::Config;
-use super::limits::CALLS;
+use super::limits::{CALLS, Limit};
 use super::link::{Link, confirm_refusal};
 use super::message::{Answer, Message, Op, OpKind, Pos, RequestId, Timer};
 use super::note::{Note, Outcome};
 use super::protection::{CallPolicy, Guard, has_passed};
 use super::route::{Route, Routing};
 use super::service::{CallResult, Failure, Hop, Reporter};
+use super::slots::Slots;
 use super::system::Ha;
 
 /// A call to make.
@@ -77,8 +78,7 @@ pub(super) struct Caller {
     route: Route,
     guard: Guard,
     reporter: Reporter,
-    max_slots: usize,
-    slots: Vec<Option<Pending>>,
+    slots: Slots<Pending>,
     /// The state of each connection.
     links: LiteMap<MachineId, Link>,
     /// For each server, when the first request with a deadline was sent to it since its last response.
@@ -95,8 +95,7 @@ impl Caller {
             route,
             guard: Guard::new(policy, hop),
             reporter: Reporter::new(config),
-            max_slots: config.max_calls(),
-            slots: Vec::new(),
+            slots: Slots::new(),
             links: LiteMap::new(),
             silent_since: LiteMap::new(),
             ended: VecDeque::new(),
@@ -113,7 +112,7 @@ impl Caller {
 
     /// Returns the calls in flight, each with the number of its timers.
     pub fn slots(&self) -> impl Iterator<Item = (u16, &Pending)> {
-        (self.timer_number(0)..).zip(&self.slots).filter_map(|(number, pending)| Some((number, pending.as_ref()?)))
+        self.slots.iter().map(|(slot, pending)| (self.timer_number(slot), pending))
     }
 
     /// Returns the machine to which a call would go now.
@@ -132,13 +131,14 @@ impl Caller {
         }
     }
 
-    /// Returns the number of a slot's timers. Each hop has its own range, since a process can call on several.
+    /// Returns the number of a slot's timers. Each hop has its own range, since a process can call on several. A
+    /// client group has only one, so it can exceed that range.
     fn timer_number(&self, slot: usize) -> u16 {
         (self.hop as usize * CALLS + slot) as u16
     }
 
     fn slot_of(&self, timer_number: u16) -> Option<usize> {
-        timer_number.checked_sub(self.timer_number(0)).map(usize::from).filter(|slot| *slot < self.slots.len())
+        timer_number.checked_sub(self.timer_number(0)).map(usize::from).filter(|slot| *slot < self.slots.end())
     }
 
     /// Returns the attempt number that is sent, which is unique among all attempts of the request on this hop.
@@ -150,18 +150,16 @@ impl Caller {
     pub fn call(&mut self, now: LocalTime, call: Call, out: &mut Outbox<Ha>) {
         let Call { id, op, .. } = call;
         self.guard.deposit(id.canary, out);
-        let slot = self.slots.iter().position(Option::is_none).unwrap_or(self.slots.len());
-        if slot == self.max_slots {
-            // The caller itself is overloaded.
+        let slot = self.slots.free();
+        let limit = if self.hop == Hop::Service { Limit::ClientRequests } else { Limit::Calls };
+        if slot == limit.value() {
+            out.note(Note::LimitReached(limit));
             self.reporter.rejected(id, Failure::BulkheadFull, out);
             return self.deliver(call, Answer::Failed, out);
         }
-        if slot == self.slots.len() {
-            self.slots.push(None);
-        }
         let (deadline, link) = (self.guard.deadline(now, call.deadline), Link::default());
-        self.slots[slot] =
-            Some(Pending { id, op, attempt: 0, target: None, unknown: false, call, deadline, started: None, link });
+        let pending = Pending { id, op, attempt: 0, target: None, unknown: false, call, deadline, started: None, link };
+        self.slots.insert(slot, id, pending);
         self.attempt(now, slot, out);
         self.send_admitted(now, out);
     }
@@ -197,7 +195,7 @@ impl Caller {
 
     /// Begins an attempt, which first has to pass the guard.
     fn attempt(&mut self, now: LocalTime, slot: usize, out: &mut Outbox<Ha>) {
-        let Some(Pending { id, deadline, .. }) = self.slots[slot] else { return };
+        let Some(Pending { id, deadline, .. }) = self.slots.get(slot).copied() else { return };
         if let Err(why) = self.guard.enter(now, slot as u16, id.canary, deadline, out) {
             self.reject(slot, why, out);
         } else if let Some(wait_us) = self.guard.wait_us(now, deadline) {
@@ -213,19 +211,19 @@ impl Caller {
 
     /// Sends the first attempts that were waiting for a lookup.
     fn send_unrouted(&mut self, now: LocalTime, out: &mut Outbox<Ha>) {
-        for slot in 0..self.slots.len() {
+        for slot in 0..self.slots.end() {
             let is_waiting = |pending: Pending| pending.started.is_some() && pending.target.is_none();
-            if self.slots[slot].is_some_and(|pending| is_waiting(pending) && pending.attempt == 0) {
+            if self.slots.get(slot).copied().is_some_and(|pending| is_waiting(pending) && pending.attempt == 0) {
                 self.send(now, slot, out);
             }
         }
     }
 
     fn send(&mut self, now: LocalTime, slot: usize, out: &mut Outbox<Ha>) {
-        let Some(pending) = self.slots[slot] else { return };
+        let Some(pending) = self.slots.get(slot).copied() else { return };
         let target = self.target(now, pending.call, out);
         let link = target.map_or(Link::default(), |target| *self.links.entry(target).or_default());
-        self.slots[slot] = Some(Pending { target, link, started: Some(now), ..pending });
+        self.slots[slot] = Pending { target, link, started: Some(now), ..pending };
         if target.is_none() && self.hop == Hop::Cache {
             self.guard.leave(now, pending.id.canary, false, out);
             return self.reject(slot, Failure::NoBackend, out);
@@ -242,9 +240,8 @@ impl Caller {
     }
 
     fn answered(&mut self, now: LocalTime, id: RequestId, attempt: u8, answer: Answer, out: &mut Outbox<Ha>) {
-        let is_match = |pending: &Pending| pending.id == id && self.sent_attempt(pending) == attempt;
-        let Some(slot) = self.slots.iter().position(|pending| pending.as_ref().is_some_and(is_match)) else { return };
-        let Some(Pending { op, target: Some(target), .. }) = self.slots[slot] else { return };
+        let Some(slot) = self.slots.find(id, |pending| self.sent_attempt(pending) == attempt) else { return };
+        let Some(Pending { op, target: Some(target), .. }) = self.slots.get(slot).copied() else { return };
         match answer {
             Answer::Done(_) | Answer::Fallback(..) | Answer::Miss(_) => {
                 self.route.succeeded(target, op, out);
@@ -267,7 +264,7 @@ impl Caller {
     }
 
     fn timed_out(&mut self, now: LocalTime, slot: usize, out: &mut Outbox<Ha>) {
-        let Some(pending) = self.slots[slot] else { return };
+        let Some(pending) = self.slots.get(slot).copied() else { return };
         if pending.started.is_none() {
             self.guard.abandon(slot as u16, pending.id.canary);
             return self.reject(slot, Failure::BulkheadFull, out);
@@ -300,15 +297,15 @@ impl Caller {
         self.silent_since.remove(&peer);
         self.route.closed(now, peer, out);
         let why = if refused { Failure::Refused } else { Failure::ConnectionLost };
-        for slot in 0..self.slots.len() {
-            if let Some(pending) = self.slots[slot].filter(|pending| pending.target == Some(peer)) {
+        for slot in 0..self.slots.end() {
+            if let Some(pending) = self.slots.get(slot).copied().filter(|pending| pending.target == Some(peer)) {
                 self.failed(now, slot, why, !(refused && before.refusal_covers(pending.link)), out);
             }
         }
     }
 
     fn attempt_ended(&mut self, now: LocalTime, slot: usize, result: CallResult, out: &mut Outbox<Ha>) {
-        let Some(pending) = &mut self.slots[slot] else { return };
+        let Some(pending) = self.slots.get_mut(slot) else { return };
         if let (Some(target), Some(started)) = (pending.target.take(), pending.started.take()) {
             self.reporter.called(pending.id, target, now.since(started), result, out);
         }
@@ -319,7 +316,7 @@ impl Caller {
     fn failed(&mut self, now: LocalTime, slot: usize, why: Failure, unknown: bool, out: &mut Outbox<Ha>) {
         self.attempt_ended(now, slot, CallResult::Failed(why), out);
         let number = self.timer_number(slot);
-        let Some(pending) = &mut self.slots[slot] else { return };
+        let Some(pending) = self.slots.get_mut(slot) else { return };
         pending.unknown |= unknown && pending.op.kind != OpKind::Read;
         let Pending { id, call, .. } = *pending;
         // A client group doesn't retry probes. Further in, they are treated like any request.
@@ -341,14 +338,14 @@ impl Caller {
 
     /// Ends a call without sending it. It is not retried, since failing fast is the purpose.
     fn reject(&mut self, slot: usize, why: Failure, out: &mut Outbox<Ha>) {
-        if let Some(pending) = self.slots[slot] {
+        if let Some(pending) = self.slots.get(slot).copied() {
             self.reporter.rejected(pending.id, why, out);
         }
         self.finish(slot, Answer::Failed, out);
     }
 
     fn finish(&mut self, slot: usize, answer: Answer, out: &mut Outbox<Ha>) {
-        let Some(Pending { call, unknown, .. }) = self.slots[slot].take() else { return };
+        let Some(Pending { call, unknown, .. }) = self.slots.remove(slot) else { return };
         out.cancel_timer(Timer::Request(self.timer_number(slot)));
         self.deliver(call, if unknown && !answer.is_success() { Answer::Unknown } else { answer }, out);
     }

@@ -44,6 +44,8 @@ pub struct Config {
     pub ingress: Option<Ingress>,
     /// Where the machines are, if zones have latencies between them.
     pub placement: Option<Placement>,
+    /// The longest time that a vote takes without a fault: the round trip between two voters, and the voter's disk write.
+    pub vote_round_trip_us: ha_lab_sim::Micros,
 }
 
 impl Config {
@@ -120,11 +122,6 @@ impl Config {
     /// Returns the key under which the data system stores an item.
     pub(in crate::ha) fn key_of_item(&self, item: u16) -> u8 {
         (item % u16::from(self.first_probe_key())) as u8
-    }
-
-    /// Returns how many calls one caller can have in flight on one hop.
-    pub(in crate::ha) fn max_calls(&self) -> usize {
-        if self.is_service() { limits::CALLS } else { limits::REQUESTS }
     }
 }
 

@@ -1,6 +1,10 @@
 //! Every limit of the high-availability systems in one place.
+//!
+//! Validation enforces those on a scenario. One that a run can reach, and that changes its result, is a [`Limit`].
 
 pub use ha_lab_consensus::zab::limits::{ENSEMBLE, FOLD_TRANSACTIONS, HISTORY_BATCH, OUTSTANDING, WAITING_SYNCS};
+use ha_lab_sim::limits::{Buffer, DISK_QUEUE, INBOX, LANE};
+use serde::{Deserialize, Serialize};
 
 /// Maximum number of data nodes: one master and four standbys.
 pub const DATA_NODES: usize = 5;
@@ -16,12 +20,16 @@ pub const KEYS: usize = 16;
 pub const LOG_TAIL: usize = 4_096;
 /// Entries in one replication message.
 pub const BATCH: usize = 64;
-/// Requests that one client group can have in flight, unless it calls a service.
-pub const REQUESTS: usize = 512;
+/// Requests that one client group can have in flight, including probes.
+pub const REQUESTS: usize = 8_192;
+/// Requests that one load balancer or proxy can have in flight.
+pub(crate) const FORWARDED: usize = REQUESTS * SITES;
 /// Heartbeat intervals remembered by the phi-accrual detector.
 pub const PHI_SAMPLES: usize = 32;
-/// Heartbeats whose sending time a lease holder remembers.
+/// Heartbeats whose sending time a lease holder remembers, however old they are.
 pub const LEASE_ROUNDS: usize = 16;
+/// Heartbeats whose sending time a lease holder remembers while a reply could still renew the lease.
+const LIVE_LEASE_ROUNDS: usize = 1_024;
 /// Client requests that wait at a master for their acknowledgement.
 pub const UNACKNOWLEDGED: usize = 4_096;
 /// Heartbeats between two announcements of where the master is (keepalived calls it `vrrp_garp_master_refresh`).
@@ -45,7 +53,7 @@ pub const APPS: usize = 12;
 pub const CACHES: usize = 6;
 /// Maximum number of items in a service with a cache.
 pub const ITEMS: usize = 2_000;
-/// Calls that one caller in a service can have in flight on one hop.
+/// Calls that one app server or cache node can have in flight on one hop.
 pub const CALLS: usize = 2_048;
 /// Maximum number of attempts that the tiers of a service can make together for one request.
 pub const ATTEMPTS: usize = 256;
@@ -66,11 +74,66 @@ pub const SERVERS: u8 = 200;
 /// Maximum length of a worker's queue.
 pub const QUEUE: u16 = 1_000;
 /// Requests, probes and health checks that a worker serves concurrently.
-pub const WORK_SLOTS: usize = 128;
+pub const WORK_SLOTS: usize = CALLS;
 /// Probes and health checks that can wait at a worker.
 pub const CANARIES_WAITING: usize = 2_000;
 /// Maximum multiplier of a worker's ejection time: from Envoy's base of 30 s up to its maximum of 300 s.
 pub const EJECTIONS: u8 = 10;
+
+/// A limit of the simulator that a run can reach. A real system doesn't have it, so the results may differ from then on.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum Limit {
+    /// The requests in flight at a client group. Further ones fail.
+    ClientRequests,
+    /// The requests in flight at a load balancer or proxy. Further ones fail, or replace an older one.
+    ForwardedRequests,
+    /// The requests and probes that a server works on. Further ones wait, and further calls fail.
+    Calls,
+    /// The probes and health checks in a queue. Further ones fail.
+    WaitingProbes,
+    /// The requests that wait at a data node for replication. Further ones fail.
+    UnacknowledgedRequests,
+    /// The writes of a client group that an ensemble remembers. The retry of an older one is not recognised.
+    RememberedWrites,
+    /// The inputs that wait at a running machine. Further datagrams are lost.
+    Inbox,
+    /// The messages that wait to be sent on a connection. One more resets it.
+    ConnectionBuffer,
+    /// The writes that wait for a disk. Further ones fail.
+    DiskQueue,
+}
+
+impl Limit {
+    /// Returns the number that the limit allows.
+    pub fn value(self) -> usize {
+        match self {
+            Self::ClientRequests => REQUESTS,
+            Self::ForwardedRequests => FORWARDED,
+            Self::Calls => CALLS,
+            Self::WaitingProbes => CANARIES_WAITING,
+            Self::UnacknowledgedRequests => UNACKNOWLEDGED,
+            Self::RememberedWrites => REMEMBERED,
+            Self::Inbox => INBOX,
+            Self::ConnectionBuffer => LANE,
+            Self::DiskQueue => DISK_QUEUE,
+        }
+    }
+
+    pub(super) fn of_buffer(buffer: Buffer) -> Self {
+        match buffer {
+            Buffer::Connection => Self::ConnectionBuffer,
+            Buffer::Disk => Self::DiskQueue,
+            _ => Self::Inbox,
+        }
+    }
+}
+
+/// Whether a lease holder that remembers this many heartbeats forgets the oldest.
+pub(super) fn forgets_lease_round(rounds: usize, is_oldest_expired: bool) -> bool {
+    rounds > if is_oldest_expired { LEASE_ROUNDS } else { LIVE_LEASE_ROUNDS }
+}
 
 /// Makes room in a full map by removing its first entry.
 pub fn drop_first<K: Ord + Copy, V>(full: &mut litemap::LiteMap<K, V>) {

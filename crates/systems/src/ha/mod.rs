@@ -40,6 +40,7 @@ pub mod service;
 pub mod shape;
 pub mod shards;
 mod shutdown;
+mod slots;
 pub mod storage;
 mod system;
 mod target;

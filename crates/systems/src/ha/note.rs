@@ -7,6 +7,7 @@
 use ha_lab_sim::{MachineId, Micros, StableHash};
 use serde::Serialize;
 
+use super::limits::Limit;
 use super::manager::{raft, registry, zab};
 use super::message::{InSync, OpKind, Pos, Refusal, RequestId};
 use super::{sentinel, service};
@@ -531,13 +532,19 @@ pub enum Note {
     ShuttingDown,
     /// An event in a service's tiers.
     Service(service::Note),
+    /// The machine has run into a limit of the simulator. There is a note for each request, message or write that it affects.
+    LimitReached(Limit),
 }
 
 impl Note {
     /// Whether the note belongs in the run's summary, rather than being a detail.
     pub fn is_story(&self) -> bool {
         match self {
-            Self::Issued { .. } | Self::Finished { .. } | Self::Acknowledged { .. } | Self::Tries { .. } => false,
+            Self::Issued { .. }
+            | Self::Finished { .. }
+            | Self::Acknowledged { .. }
+            | Self::Tries { .. }
+            | Self::LimitReached(_) => false,
             Self::Raft(note) => note.is_story(),
             Self::Zab(note) => note.is_story(),
             Self::Service(note) => note.is_story(),
@@ -652,6 +659,7 @@ impl StableHash for Note {
             Self::QueueEased { waiting } => (68, waiting.into(), 0),
             Self::MasterStopped { master } => (100, id(master), 0),
             Self::FailoverDeferred { why, left_us } => (101, why as u64, left_us),
+            Self::LimitReached(limit) => (103, limit as u64, 0),
             Self::Agent(AgentNote::Crashed) => (102, 0, 0),
             Self::Agent(AgentNote::Restarting { takes_us }) => (102, 1, takes_us),
             Self::Agent(AgentNote::Started) => (102, 2, 0),

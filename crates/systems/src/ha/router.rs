@@ -276,7 +276,8 @@ impl Proxy {
             return out.stream(from, Message::Response { id, attempt, answer: Answer::Failed, epoch });
         };
         self.forwarded.insert((id, attempt), (from, target));
-        while self.forwarded.len() > super::limits::REQUESTS * super::limits::SITES {
+        if self.forwarded.len() > super::limits::FORWARDED {
+            out.note(Note::LimitReached(super::limits::Limit::ForwardedRequests));
             super::limits::drop_first(&mut self.forwarded);
         }
         out.stream(self.config.layout.data[target], Message::Request { id, attempt, op, epoch, deadline_us: None });

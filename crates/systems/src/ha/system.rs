@@ -4,6 +4,7 @@
 
 use std::rc::Rc;
 
+use ha_lab_sim::limits::Buffer;
 use ha_lab_sim::{Input, LocalTime, MachineId, Micros, Outbox, Process, Rng, System};
 
 use super::client::Client;
@@ -12,6 +13,7 @@ use super::durable::{Durable, Write};
 use super::fencing::{Fencer, Operator};
 use super::ingress::Keepalived;
 use super::inspect::Role;
+use super::limits::Limit;
 use super::manager::{self, ClusterConfig, EnsembleConfig, Member, MemberDisk};
 use super::master_standby::{self, DataNode};
 use super::message::{Brief, Command, Entry, InSync, Message, OpKind, Timer};
@@ -236,6 +238,15 @@ impl System for Ha {
             Message::Check { round, .. } => Some(Message::CheckReply { round, master: false, epoch: 0, well: false }),
             _ => None,
         }
+    }
+
+    fn overflow(buffer: Buffer) -> Option<Note> {
+        Some(Note::LimitReached(Limit::of_buffer(buffer)))
+    }
+
+    fn connect_timeout_us(config: &Rc<Config>, machine: MachineId) -> Option<Micros> {
+        let timeout_us = config.load_balancers()?.connect_timeout_us;
+        timeout_us.filter(|_| matches!(config.layout.part(machine), Part::Balancer(_) | Part::LoadBalancer(_)))
     }
 
     fn is_story(note: &Note) -> bool {

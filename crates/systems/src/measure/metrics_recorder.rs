@@ -22,6 +22,7 @@ use super::nodes::NodeTally;
 use super::overall::{AffectedShards, Overall};
 use super::phases::Phases;
 use super::probe::Health;
+use super::reached_limits::{self, ReachedLimit};
 use super::records::{self, Failover, Records};
 use super::responses::Responses;
 use super::service::{READS, Service, StateChange, WRITES};
@@ -50,6 +51,7 @@ pub struct MetricsRecorder {
     /// One for each shard.
     shards: Vec<ShardRecorder>,
     records: Records,
+    reached_limits: Vec<ReachedLimit>,
     overall: Overall,
     status: StatusRecorder,
     tiers: Option<Box<TierRecorder>>,
@@ -94,6 +96,7 @@ impl MetricsRecorder {
             nodes: vec![NodeTally::default(); parts.len()],
             shards: (0..shards).map(|shard| ShardRecorder::new(config, &parts, shard, primary_kind)).collect(),
             records: Records::new(),
+            reached_limits: Vec::new(),
             overall: Overall::new(shards.into(), primary_kind),
             status: StatusRecorder::new(config),
             tiers: config.is_service().then(Box::default),
@@ -120,6 +123,9 @@ impl MetricsRecorder {
 
     fn note(&mut self, at: SimTime, machine: MachineId, lane: u8, note: &Note) {
         let shard = match (self.parts[machine.index()], note) {
+            (_, Note::LimitReached(limit)) => {
+                return reached_limits::record(&mut self.reached_limits, at, machine, *limit);
+            }
             (Part::Member(_), Note::Registry(note)) => return self.on_registry_note(at, machine, note),
             (Part::Member(_), _) => return,
             (Part::Sentinel(_), note) => return self.on_sentinel_note(at, machine, note),
@@ -274,6 +280,11 @@ impl MetricsRecorder {
     /// Returns an outage's breakdown, up to `now` if it still lasts.
     pub fn phases(&self, incident: &Incident, now: SimTime) -> Phases {
         if incident.open() { self.shards[usize::from(incident.shard)].phases_so_far(now) } else { incident.phases }
+    }
+
+    /// Returns the limits of the simulator that the run has reached, earliest first.
+    pub fn reached_limits(&self) -> &[ReachedLimit] {
+        &self.reached_limits
     }
 
     /// Returns every change of a shard's master, oldest first.

@@ -53,6 +53,7 @@
 //! #     service: None,
 //! #     ingress: None,
 //! #     placement: None,
+//! #     vote_round_trip_us: 0,
 //! # };
 //! // One data node and one client, which sends a write probe every 50 ms. The 3rd to the 6th fail.
 //! let client = config.layout.clients[0];
@@ -94,6 +95,7 @@ mod ownership;
 mod phases;
 mod probe;
 mod promotions;
+mod reached_limits;
 pub mod recorder;
 mod records;
 mod responses;
@@ -117,6 +119,7 @@ pub use nodes::NodeMetrics;
 pub use objective::{Attainment, Attainments};
 pub use phases::Phases;
 pub use probe::Health;
+pub use reached_limits::ReachedLimit;
 pub use records::Failover;
 pub use responses::{Response, Responses};
 pub use service::{Service, State, StateChange};

@@ -1,13 +1,12 @@
 //! The note for views that use the scenario's system, which lacks the nodes that the user has added.
 
-use ha_lab_engine::scenario::Action;
 use ha_lab_text::Lang;
 
 use crate::core::Lab;
 
 /// Returns the note, if the user has added a node.
 pub fn note(lab: &Lab) -> Option<&'static str> {
-    lab.player.actions().iter().any(|(_, action)| *action == Action::AddNode).then(|| lab.lang.edit().without_added)
+    lab.player.actions().iter().any(|(_, action)| action.adds_node()).then(|| lab.lang.edit().without_added)
 }
 
 /// Returns a text followed by the [`note`].

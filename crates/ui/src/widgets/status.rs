@@ -1,14 +1,14 @@
 //! The badge that says whether the service is up, degraded or down.
 
 use ha_lab_systems::measure::Level;
-use ha_lab_text::status;
+use ha_lab_text::{limit, status};
 use yew::{Html, html};
 
 use crate::core::Lab;
 use crate::widgets::icons::Icon;
 use crate::widgets::styles::Styles;
 
-/// Renders the status at the playhead, and further badges for fallback answers and a split brain.
+/// Renders the status at the playhead, and further badges for fallback answers, a limit of the simulator and a split brain.
 pub fn badges(lab: &Lab) -> Html {
     let (recorder, now) = (lab.player.metrics_recorder(), lab.player.now());
     let current = recorder.status(now);
@@ -27,6 +27,11 @@ pub fn badges(lab: &Lab) -> Html {
         if let Some(share) = ha_lab_view::fallback_share(&lab.player) {
             <span class="status-badge fallbacks" data-testid={lab.id("status-fallbacks")} title={status::texts(lab.lang).fallback_help}>
                 { status::fallbacks(lab.lang, share) }
+            </span>
+        }
+        if let Some(reached) = recorder.reached_limits().first() {
+            <span class="status-badge limit" data-testid={lab.id("status-limit")} title={limit::reached(lab.lang, reached, &lab.names)}>
+                { Icon::Alert.sized(12) }{ limit::label(lab.lang) }
             </span>
         }
         if recorder.split_brain_now().is_some() {

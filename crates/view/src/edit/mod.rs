@@ -17,7 +17,7 @@ use ha_lab_sim::{Event, Micros, Origin, SimTime};
 use ha_lab_systems::ha::Impact;
 use ha_lab_text::{Lang, carried_over, edit, expected, location, should_be};
 pub use names::rename;
-pub use nodes::{Addition, add_label, add_node, membership_change, remove_node};
+pub use nodes::{Addition, add_action, add_label, add_node, membership_change, remove_node};
 pub use quick::{QuickSetting, quick_settings};
 
 /// How long before a fault its replay starts.

@@ -13,11 +13,12 @@ use ha_lab_text::{Lang, Names, unable};
 use super::names::{name_future_nodes, set_name};
 use super::renumber::{drop_invalid_faults, forget_missing, renumber, without};
 use super::{Edit, problem_text};
+use crate::partition::Cuts;
 
 /// How a node is added.
 #[derive(Clone, Debug)]
 pub enum Addition {
-    /// By [`Action::AddNode`], while the system runs. The text is the notice.
+    /// By [`Action::AddNode`] or [`Action::AddNodeBeside`], while the system runs. The text is the notice.
     Live(String),
     /// By running another kind of system.
     Edit(Edit),
@@ -43,6 +44,16 @@ pub fn add_label(config: &Config, lang: Lang) -> &'static str {
         Joins::Worker => t.add_worker,
         _ => t.add_node,
     }
+}
+
+/// Returns the action of the button that adds a node. The button is beside the last data node, so in a partition the new node
+/// joins that node's side.
+#[doc(hidden)]
+pub fn add_action(player: &Player) -> Action {
+    let config = player.world().config();
+    let is_partitioned = !Cuts::of(player.world()).sides(config).is_empty();
+    let on = Target::Node(config.layout.data.len() as u8 - 1);
+    if is_partitioned { Action::AddNodeBeside { on } } else { Action::AddNode }
 }
 
 /// Returns how to add a node to the system.
@@ -131,7 +142,7 @@ pub(super) fn drop_addition(session: &mut Session, nth: usize) -> bool {
     let manual = session.actions.iter().enumerate().map(|(position, (at, action))| (at.us(), true, position, action));
     let mut additions: Vec<_> = planned
         .chain(manual)
-        .filter(|(at, .., action)| **action == Action::AddNode && *at <= session.now.us())
+        .filter(|(at, .., action)| action.adds_node() && *at <= session.now.us())
         .map(|(at, is_manual, position, _)| (at, is_manual, position))
         .collect();
     ha_lab_systems::sort::by_key(&mut additions, |addition| *addition);

@@ -67,6 +67,9 @@ impl Report<'_> {
             self.hash
         );
         writeln!(out, "{run}\n")?;
+        for reached in self.recorder.reached_limits() {
+            row(out, pick("warning", "警告"), &i18n::limit::reached(lang(), reached, self.names))?;
+        }
         status::print(self.recorder, self.scenario, &metrics, self.until, out)?;
         let writes = metrics.writes;
         print_writes(&writes, out)?;

@@ -30,9 +30,17 @@ impl Run {
         Ok(Fault::Command(node, Command::AddNode(node)))
     }
 
+    /// Adds a data node. It is in the first group of a partition, unless it is `beside` a node in another.
     #[cold]
-    pub(super) fn add_node(&mut self, origin: Origin, node: MachineId, mut sink: &mut dyn Sink<Ha>) {
-        let (mut config, neighbour) = (Config::with_added_node(&self.world), self.neighbour_of_added_node());
+    pub(super) fn add_node(
+        &mut self,
+        origin: Origin,
+        node: MachineId,
+        beside: Option<MachineId>,
+        mut sink: &mut dyn Sink<Ha>,
+    ) {
+        let mut config = Config::with_added_node(&self.world);
+        let neighbour = beside.unwrap_or_else(|| self.neighbour_of_added_node());
         config.placement.iter_mut().for_each(|placement| placement.add_beside(neighbour));
         let config = Rc::new(config);
         let (first, disk) = (config.layout.data[0], Durable::of_added_node(&self.world, &config, node));
@@ -42,11 +50,25 @@ impl Run {
         for cut in self.join_zone(node, neighbour) {
             self.apply(origin, cut, &mut sink);
         }
+        for cut in beside.map(|beside| self.join_side(node, beside)).unwrap_or_default() {
+            if self.world.would_change(&cut) {
+                self.apply(origin, cut, &mut sink);
+            }
+        }
         let now = self.now();
         self.plan.add_random_faults(first, node, now);
         if self.layout().is_learner(node) || self.shape().decider == Decider::Members {
             self.plan.check_later(Joining { node, origin, check_at: now.after(CHECK_US), ask_at: now });
         }
+    }
+
+    /// Returns the faults that cut an added node off from the machines that the node beside it is cut off from.
+    fn join_side(&self, node: MachineId, beside: MachineId) -> Vec<Fault<Ha>> {
+        let network = self.world.network();
+        let is_cut = |other: &MachineId| network.link(beside, *other).cut && network.link(*other, beside).cut;
+        let cut_off = (0..node.index()).map(MachineId::from_index).filter(is_cut);
+        let partition = Fault::partition(node.index() + 1, |id| network.group(if id == node { beside } else { id }));
+        cut_off.flat_map(|other| [Fault::Cut(node, other), Fault::Cut(other, node)]).chain([partition]).collect()
     }
 
     /// Takes the next step for a node that is joining, and plans another check unless it counts now.

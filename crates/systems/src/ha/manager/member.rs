@@ -51,7 +51,7 @@ use super::service::{Cmd, State};
 use crate::ha::config::{Config, Router};
 use crate::ha::durable::{Durable, Write};
 use crate::ha::gray::{Gray, GrayFailure};
-use crate::ha::limits::UNACKNOWLEDGED;
+use crate::ha::limits::{Limit, UNACKNOWLEDGED};
 use crate::ha::message::{Answer, Command, EnsembleStatus, Message, Op, OpKind, Pos, RequestId, Timer};
 use crate::ha::note::{Note, StepDown};
 use crate::ha::system::Ha;
@@ -420,8 +420,10 @@ impl Member {
             // The request is handled again once the session is open.
         } else if op.kind == OpKind::Read {
             self.read(now, request, out);
-        } else if self.no_space || self.writes.len() >= UNACKNOWLEDGED {
+        } else if self.no_space {
             self.answer(request, Answer::Failed, out);
+        } else if self.writes.len() >= UNACKNOWLEDGED {
+            self.reject_at_limit(request, out);
         } else {
             let cmd = Cmd::Write { request: Some(id), op };
             match self.core {
@@ -440,7 +442,7 @@ impl Member {
             };
         }
         if self.reads.len() >= UNACKNOWLEDGED {
-            return self.answer(request, Answer::Failed, out);
+            return self.reject_at_limit(request, out);
         }
         let number = self.next_read;
         self.next_read += 1;
@@ -485,6 +487,9 @@ impl Member {
         };
         let is_idempotent = self.options().idempotence;
         let poisoned = self.state.poisoned;
+        if self.leadership.is_some() && request.is_some_and(|id| self.state.may_have_forgotten(id)) {
+            out.note(Note::LimitReached(Limit::RememberedWrites));
+        }
         let applied = Rc::make_mut(&mut self.state).apply(pos, request, op, is_idempotent);
         if self.state.poisoned && !poisoned {
             out.note(Note::Poisoned { pos });
@@ -494,6 +499,12 @@ impl Member {
             out.note(Note::Repeated { id, first, pos, twice });
         }
         applied.version
+    }
+
+    /// Fails a request because too many others are waiting.
+    fn reject_at_limit(&self, request: ClientRequest, out: &mut Outbox<Ha>) {
+        out.note(Note::LimitReached(Limit::UnacknowledgedRequests));
+        self.answer(request, Answer::Failed, out);
     }
 
     /// Acknowledges a committed write to its client.

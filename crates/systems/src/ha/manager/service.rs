@@ -159,6 +159,12 @@ impl State {
         self.versions[usize::from(key)]
     }
 
+    /// Whether a request is older than all that are remembered, so that it may have been applied before.
+    pub(super) fn may_have_forgotten(&self, id: RequestId) -> bool {
+        let site = self.seen.get(usize::from(id.site)).filter(|site| !id.canary && site.len() == REMEMBERED);
+        site.and_then(|site| site.first()).is_some_and(|(oldest, _)| id.ordinal < *oldest)
+    }
+
     fn remember(&mut self, id: RequestId, pos: Pos) {
         let Some(site) = self.seen.get_mut(usize::from(id.site)) else { return };
         site.insert(id.ordinal, pos);

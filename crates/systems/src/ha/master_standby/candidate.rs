@@ -107,15 +107,31 @@ impl DataNode {
         for voter in self.other_voters() {
             out.datagram(voter, Message::Canvass { epoch, last, handover, pre });
         }
-        let heartbeat_us = self.config.nodes.detection.heartbeat_us;
+        let round_us = self.election_round_us();
         let (lo, hi) = match self.config.nodes.decision {
             Decision::Alone { canvass_us } => (canvass_us, canvass_us),
             Decision::Majority | Decision::Operator { .. } | Decision::Manager(_) | Decision::Sentinels(_) => {
-                (heartbeat_us, heartbeat_us + heartbeat_us / 2)
+                (round_us, round_us + round_us / 2)
             }
         };
         out.set_timer(Timer::Canvass, lo, hi);
         self.end_election_if_complete(out);
+    }
+
+    /// Returns how long a round of an election waits for votes: one heartbeat interval, unless a vote takes longer. Once a fault
+    /// has made votes late, it waits for the whole failure detection timeout, as in Raft.
+    fn election_round_us(&self) -> Micros {
+        let usual_us = self.config.nodes.detection.heartbeat_us.max(self.config.vote_round_trip_us);
+        if self.votes_are_late { self.silence_limit_us().max(2 * usual_us) } else { usual_us }
+    }
+
+    /// Whether a reply belongs to a round of the current election that has timed out.
+    fn is_late(&self, reply: VoteReply) -> bool {
+        match &self.state {
+            State::Standby => self.voter.suspects && self.voter.chosen.is_none(),
+            State::Candidate(candidate) => candidate.pre && reply.epoch < candidate.epoch,
+            _ => false,
+        }
     }
 
     /// Nodes that fence each other track membership, and don't wait for one that has left (Corosync forms a new membership
@@ -189,6 +205,7 @@ impl DataNode {
     }
 
     pub(super) fn on_vote_reply(&mut self, now: LocalTime, from: MachineId, reply: VoteReply, out: &mut Outbox<Ha>) {
+        self.votes_are_late |= self.config.votes() && reply.why == Refusal::None && self.is_late(reply);
         let own_last = self.log.last();
         let State::Candidate(candidate) = &mut self.state else { return };
         if candidate.epoch != reply.epoch || candidate.pre != reply.pre || self.config.layout.is_learner(from) {

@@ -5,7 +5,7 @@ use std::collections::VecDeque;
 use ha_lab_sim::{LocalTime, MachineId, Micros, Outbox};
 
 use super::super::durable::Write;
-use super::super::limits::LEASE_ROUNDS;
+use super::super::limits::forgets_lease_round;
 use super::super::message::{Answer, Entry, InSync, Message, Op, OpKind, Timer};
 use super::super::note::{Note, StepDown};
 use super::super::system::Ha;
@@ -157,6 +157,7 @@ impl DataNode {
         self.end_resync(out);
         self.matched = base.index;
         self.waits_for_all = false;
+        self.votes_are_late = false;
         let lease = self.config.nodes.fencing.lease;
         self.state = State::Master(Box::new(Master {
             epoch,
@@ -212,7 +213,7 @@ impl DataNode {
     /// Sends a heartbeat and runs the master's periodic checks.
     pub(super) fn heartbeat_timer(&mut self, now: LocalTime, out: &mut Outbox<Ha>) {
         let fence_each_other = self.config.duels();
-        let leased = self.config.nodes.fencing.lease.is_some();
+        let lease = self.config.nodes.fencing.lease;
         let round = match &mut self.state {
             State::Master(master) => &mut master.round,
             State::Restoring(_, round) => round,
@@ -227,11 +228,11 @@ impl DataNode {
         let heartbeat_us = self.config.nodes.detection.heartbeat_us;
         out.set_timer(Timer::Heartbeat, heartbeat_us, heartbeat_us);
         let State::Master(master) = &mut self.state else { return };
-        if leased {
-            if master.rounds.len() == LEASE_ROUNDS {
+        if let Some(lease) = lease {
+            master.rounds.push_back((round, now, 1 << self.me.index()));
+            if forgets_lease_round(master.rounds.len(), now.since(master.rounds[0].1) >= lease.length_us) {
                 master.rounds.pop_front();
             }
-            master.rounds.push_back((round, now, 1 << self.me.index()));
         }
         if round > 0 {
             self.announce(out);

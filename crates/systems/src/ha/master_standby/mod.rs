@@ -109,6 +109,8 @@ pub struct DataNode {
     rebuild: Rebuild,
     /// Whether this node has just booted, and must hear from all others before it decides alone.
     waits_for_all: bool,
+    /// Whether a vote has arrived after its round had timed out, since there last was a master.
+    votes_are_late: bool,
     /// Consecutive heartbeats that reported entries this node lacks, with none of them arriving.
     starved_beats: u8,
     backup: Option<Rc<Snapshot>>,
@@ -158,6 +160,7 @@ impl DataNode {
             caught_up: false,
             rebuild: if durable.outdated { Rebuild::Needed } else { Rebuild::None },
             waits_for_all: false,
+            votes_are_late: false,
             starved_beats: 0,
             backup: durable.backup.clone(),
             gray: Gray::new(durable),

@@ -5,7 +5,7 @@ use std::rc::Rc;
 use ha_lab_sim::{LocalTime, MachineId, Outbox};
 
 use super::super::durable::Write;
-use super::super::limits::UNACKNOWLEDGED;
+use super::super::limits::{Limit, UNACKNOWLEDGED};
 use super::super::message::{Answer, Message, Op, OpKind, RequestId, Timer};
 use super::super::note::{Note, StepDown};
 use super::super::system::Ha;
@@ -74,12 +74,16 @@ impl DataNode {
             return Some(Answer::NotMaster(None));
         }
         if op.kind == OpKind::Read {
-            return self.read(WaitingRead { key: op.key, id, attempt, from });
+            return self.read(WaitingRead { key: op.key, id, attempt, from }, out);
         }
         if master.switching_to.is_some() || self.stopping {
             return Some(Answer::NotMaster(None));
         }
-        if self.cannot_write() || master.short_of_standbys || master.waiting.len() >= UNACKNOWLEDGED {
+        if self.cannot_write() || master.short_of_standbys {
+            return Some(Answer::Failed);
+        }
+        if master.waiting.len() >= UNACKNOWLEDGED {
+            out.note(Note::LimitReached(Limit::UnacknowledgedRequests));
             return Some(Answer::Failed);
         }
         if attempt > 0 && self.is_managed() && self.on_client_retry(from, id, attempt, out) {
@@ -92,13 +96,14 @@ impl DataNode {
     /// Serves a read. A new master doesn't know which inherited writes are committed. If the replication mode
     /// guarantees that a value once read is never lost, reads of those writes wait for the master's first own entry, as
     /// in Raft (Ongaro §6.4). Asynchronous replication gives no such guarantee, so the master returns what it has.
-    fn read(&mut self, read: WaitingRead) -> Option<Answer> {
+    fn read(&mut self, read: WaitingRead, out: &mut Outbox<Ha>) -> Option<Answer> {
         let version = self.log.version(read.key, self.acknowledged());
         let is_synchronous = self.config.nodes.replication.mode != ReplicationMode::Async && self.storage().is_none();
         let committed = self.committed;
         match &mut self.state {
             State::Master(master) if is_synchronous && !master.degraded && version.index > committed => {
                 if master.reads.len() >= UNACKNOWLEDGED {
+                    out.note(Note::LimitReached(Limit::UnacknowledgedRequests));
                     return Some(Answer::Failed);
                 }
                 master.reads.push(read);

@@ -126,6 +126,7 @@ impl DataNode {
     pub(super) fn heard_from_master(&mut self, now: LocalTime, master: MachineId, epoch: u32, out: &mut Outbox<Ha>) {
         self.state = State::Standby;
         self.waits_for_all = false; // a serving master has already heard from all nodes
+        self.votes_are_late = false;
         self.unmount();
         for timer in [Timer::Fence, Timer::LeaseWait, Timer::Recovery, Timer::Heartbeat] {
             out.cancel_timer(timer);

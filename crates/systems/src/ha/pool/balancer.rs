@@ -6,7 +6,7 @@
 //! not ejected and not draining. A worker that has just returned gets less than its share for a while (slow start).
 //!
 //! Invariants: a request is in flight at one worker at a time and, unless retries stay on the same worker, is tried at
-//! most once on each. Every request is answered, if only by a timeout. Retries stay within the budget, and ejections
+//! most once on each. Every request is answered, if only by a timeout, unless its client has left. Retries stay within the budget, and ejections
 //! within their limit.
 
 mod backends;
@@ -32,6 +32,7 @@ use crate::ha::link::Link;
 use crate::ha::message::{Command, Message, Timer};
 use crate::ha::protection::Guard;
 use crate::ha::service::{Hop, Reporter};
+use crate::ha::slots::Slots;
 use crate::ha::system::Ha;
 
 /// The load is measured over this many seconds.
@@ -52,7 +53,7 @@ pub struct Balancer {
     backends: Vec<Backend>,
     /// Separate pickers for user requests and for probes.
     pickers: [Picker; 2],
-    slots: Vec<Option<Forwarded>>,
+    slots: Slots<Forwarded>,
     /// The slots of the requests that wait because every worker has its maximum of connections.
     queue: VecDeque<usize>,
     guard: Guard,
@@ -117,7 +118,7 @@ impl Balancer {
             backends: vec![Backend::default(); nodes.len()],
             nodes,
             pickers: [picker.clone(), picker],
-            slots: Vec::new(),
+            slots: Slots::new(),
             queue: VecDeque::new(),
             guard: Guard::new(options.call_policy(), Hop::Backends),
             reporter: Reporter::new(&config),
@@ -182,7 +183,7 @@ impl Balancer {
 
     /// Whether every request has been answered.
     pub(in crate::ha) fn is_idle(&self) -> bool {
-        self.slots.iter().all(Option::is_none)
+        self.slots.is_empty()
     }
 
     pub(in crate::ha) fn reconfigure(&mut self, config: Rc<Config>, now: LocalTime) {

@@ -48,7 +48,7 @@ impl PoolConfig {
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(rename = "Balancer"))]
 #[serde(default, deny_unknown_fields)]
 pub struct BalancerConfig {
-    /// The software, for labels and for its settings' names. It doesn't change the run; `null`: none in particular.
+    /// The software, for labels and for its settings' names. nginx also drops a request whose client has left; `null`: none in particular.
     #[serde(skip_serializing_if = "is_off")]
     pub product: Option<BalancerProduct>,
     /// The number of balancers. Clients switch to the other when one doesn't respond.

@@ -15,7 +15,7 @@ use crate::ha::caller::Call;
 use crate::ha::config::Config;
 use crate::ha::durable::Durable;
 use crate::ha::gray::{Gray, GrayFailure};
-use crate::ha::limits::{CALLS, WORK_SLOTS};
+use crate::ha::limits::{Limit, WORK_SLOTS};
 use crate::ha::message::{Answer, Message, Pos, Timer};
 use crate::ha::note::Note;
 use crate::ha::protection::{Admission, has_passed};
@@ -34,7 +34,6 @@ pub struct Worker {
     reporter: Reporter,
     gray: Gray,
     admission: Admission<Job>,
-    max_slots: usize,
     running: Vec<Option<Job>>,
     /// When the worker started. `None` once it has warmed up.
     started: Option<LocalTime>,
@@ -93,8 +92,6 @@ impl Worker {
             reporter: Reporter::new(config),
             gray: Gray::new(durable),
             admission: Admission::new(options.servers.into(), options.queue, options.rate_limit),
-            // A probe holds its slot for as long as its calls take.
-            max_slots: if config.service.is_some() { CALLS } else { WORK_SLOTS.max(2 * usize::from(options.servers)) },
             running: Vec::new(),
             started: None,
             overflows: false,
@@ -189,7 +186,7 @@ impl Worker {
             GrayFailure::None => {}
         }
         self.shed(now, out);
-        let Err(why) = self.admission.arrive(now, job, job.is_probe()) else { return self.serve(now, out) };
+        let Err(why) = self.admission.arrive(now, job, job.is_probe(), out) else { return self.serve(now, out) };
         if why == Failure::QueueFull && !std::mem::replace(&mut self.overflows, true) {
             out.note(Note::QueueFull { waiting: self.queued() });
         }
@@ -227,6 +224,9 @@ impl Worker {
             self.running[slot] = Some(job);
             out.work(Timer::Work(slot as u16), takes_us);
         }
+        if !self.admission.is_empty() && self.busy() < self.options.servers {
+            out.note(Note::LimitReached(Limit::Calls));
+        }
     }
 
     fn free_slot(&mut self) -> Option<usize> {
@@ -234,7 +234,7 @@ impl Worker {
             return Some(slot);
         }
         // Servers need only a few slots, and probes and checks use the rest.
-        (self.running.len() < self.max_slots).then(|| {
+        (self.running.len() < WORK_SLOTS).then(|| {
             self.running.push(None);
             self.running.len() - 1
         })

@@ -4,12 +4,14 @@
 
 use std::collections::VecDeque;
 
-use ha_lab_sim::LocalTime;
+use ha_lab_sim::{LocalTime, Outbox};
 
 use super::config::RateLimit;
 use super::limiter::TokenBucket;
-use crate::ha::limits::CANARIES_WAITING;
+use crate::ha::limits::{CANARIES_WAITING, Limit};
+use crate::ha::note::Note;
 use crate::ha::service::Failure;
+use crate::ha::system::Ha;
 
 /// The jobs that wait for their turn, and the number of those that have it.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -43,7 +45,7 @@ impl<J> Admission<J> {
     }
 
     /// Queues a job, which [`next`](Self::next) returns when it is its turn.
-    pub fn arrive(&mut self, now: LocalTime, job: J, is_probe: bool) -> Result<(), Failure> {
+    pub fn arrive(&mut self, now: LocalTime, job: J, is_probe: bool, out: &mut Outbox<Ha>) -> Result<(), Failure> {
         if let Some(limiter) = &mut self.limiter {
             if !limiter.has_token(now) {
                 return Err(Failure::RateLimited);
@@ -52,8 +54,11 @@ impl<J> Admission<J> {
                 limiter.take(now);
             }
         }
-        let is_full = self.busy >= self.capacity && self.queued >= self.queue;
-        if is_full || is_probe && self.waiting.len() - usize::from(self.queued) >= CANARIES_WAITING {
+        if self.busy >= self.capacity && self.queued >= self.queue {
+            return Err(Failure::QueueFull);
+        }
+        if is_probe && self.waiting.len() - usize::from(self.queued) >= CANARIES_WAITING {
+            out.note(Note::LimitReached(Limit::WaitingProbes));
             return Err(Failure::QueueFull);
         }
         self.queued += u16::from(!is_probe);

@@ -117,7 +117,7 @@ impl Guard {
             return Err(Failure::BreakerOpen);
         }
         let at_bulkhead = |why| if why == Failure::QueueFull { Failure::BulkheadFull } else { why };
-        self.admission.arrive(now, slot, is_probe).map_err(at_bulkhead)?;
+        self.admission.arrive(now, slot, is_probe, out).map_err(at_bulkhead)?;
         if let Some(breaker) = self.breaker.as_mut().filter(|_| !is_probe) {
             breaker.acquire();
         }

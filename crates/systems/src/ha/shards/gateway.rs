@@ -18,7 +18,7 @@ use litemap::LiteMap;
 
 use super::read_balancing::Readers;
 use crate::ha::config::Config;
-use crate::ha::limits::{REQUESTS, SITES};
+use crate::ha::limits::{FORWARDED, Limit};
 use crate::ha::link::confirm_refusal;
 use crate::ha::manager::registry::{Registrar, Registry};
 use crate::ha::message::{Answer, Message, Op, OpKind, RequestId, Timer};
@@ -215,7 +215,8 @@ impl Gateway {
         self.forwarded.insert((id, attempt), Forwarded { client: from, worker, shard, spread: anywhere });
         self.deadlines.push_back((self.now.after(self.timeout_us()), (id, attempt)));
         self.readers.sent(self.index(worker), id.canary);
-        while self.forwarded.len() > REQUESTS * SITES {
+        if self.forwarded.len() > FORWARDED {
+            out.note(Note::LimitReached(Limit::ForwardedRequests));
             let oldest = self.find(|_| true);
             oldest.and_then(|key| self.remove_forwarded(key));
         }

@@ -4,7 +4,6 @@ mod menu;
 
 use std::cell::OnceCell;
 
-use ha_lab_engine::scenario::Action;
 use ha_lab_sim::MachineId;
 use ha_lab_view::Rect;
 use ha_lab_view::edit::{self, Addition, Edit, QuickSetting};
@@ -53,9 +52,9 @@ impl Feature for Editor {
             Msg::Add => match edit::add_node(&lab.player, &lab.names, lab.lang) {
                 // An action in the past has a notice of its own.
                 Ok(Addition::Live(_)) if lab.player.actions_done() < lab.player.actions().len() => {
-                    vec![Effect::Act(Action::AddNode)]
+                    vec![Effect::Act(edit::add_action(&lab.player))]
                 }
-                Ok(Addition::Live(notice)) => vec![Effect::Act(Action::AddNode), Effect::Notify(notice)],
+                Ok(Addition::Live(notice)) => vec![Effect::Act(edit::add_action(&lab.player)), Effect::Notify(notice)],
                 Ok(Addition::Edit(edit)) => vec![apply(edit)],
                 Err(why) => vec![Effect::Notify(why)],
             },
@@ -179,7 +178,7 @@ fn add_beside_cards(lab: &Lab, link: &Link<Msg>) -> Option<Html> {
 
 #[cfg(test)]
 mod tests {
-    use ha_lab_engine::scenario::Target;
+    use ha_lab_engine::scenario::{Action, Target};
     use ha_lab_sim::SimTime;
 
     use super::*;
@@ -205,6 +204,16 @@ mod tests {
         lab.selected = lab.player.run().layout().data[3];
         lab.seek(SimTime::from_us(1_000_000));
         assert_eq!((lab.plan.places.len(), lab.selected.index()), (before, 0));
+    }
+
+    #[test]
+    fn in_a_partition_a_node_joins_the_side_of_the_button() {
+        let (mut editor, mut lab) = (Editor::default(), Lab::with_builtin("crash"));
+        let others = vec![Target::Node(1), Target::Node(2), Target::Proxy(0), Target::Site(0), Target::Site(1)];
+        lab.act(Action::Partition { groups: vec![vec![Target::Node(0)], others] });
+        send(&mut editor, &mut lab, Msg::Add);
+        let (network, data) = (lab.player.world().network(), &lab.player.run().layout().data);
+        assert_eq!([0, 1, 2].map(|other| network.passes(data[other], data[3])), [false, true, true]);
     }
 
     #[test]

@@ -34,7 +34,7 @@ impl Member {
     /// Tracks a write that this member cannot propose. `sent` says whether it has been forwarded to a leader.
     pub(super) fn track_forwarded(&mut self, now: LocalTime, request: ClientRequest, sent: bool, out: &mut Outbox<Ha>) {
         if self.forwarded.len() >= UNACKNOWLEDGED {
-            return self.answer(request, Answer::Failed, out);
+            return self.reject_at_limit(request, out);
         }
         if self.forwarded.is_empty() {
             let request_timeout_us = request_timeout_us(&self.raft_config());

@@ -27,7 +27,7 @@ use ha_lab_sim::{Input, LocalTime, MachineId, Outbox};
 
 use super::{Message, Note, Outcome, Registry, RegistryCommand, Revision, ShardReports, Timer, ttl_us};
 use crate::ha::config::Config;
-use crate::ha::limits::LEASE_ROUNDS;
+use crate::ha::limits::forgets_lease_round;
 use crate::ha::manager::tree::{Path, ReadKind};
 use crate::ha::message::{self, Message as HaMessage};
 use crate::ha::note;
@@ -325,7 +325,7 @@ impl Registrar {
         let round = self.next_round;
         self.next_round = round.wrapping_add(1);
         self.rounds.push_back((round, claim.map(|(_, lease)| lease), self.now));
-        if self.rounds.len() > LEASE_ROUNDS {
+        if forgets_lease_round(self.rounds.len(), self.now.since(self.rounds[0].2) >= ttl_us(&self.config)) {
             self.rounds.pop_front();
         }
         self.session.silent = self.session.silent.saturating_add(1);

@@ -2,13 +2,13 @@
 //!
 //! The balancer's guard sees each request once, however often it is retried.
 
-use ha_lab_sim::{CloseReason, LocalTime, MachineId, Outbox};
+use ha_lab_sim::{CloseReason, LocalTime, MachineId, Micros, Outbox};
 
-use super::super::config::Retries;
+use super::super::config::{BalancerProduct, Retries};
 use super::super::strategy::attempt_rng;
 use super::Balancer;
 use crate::ha::caller::Call;
-use crate::ha::limits::SITES;
+use crate::ha::limits::{FORWARDED, Limit};
 use crate::ha::link::{Link, confirm_refusal};
 use crate::ha::message::{Answer, Message, OpKind, RequestId, Timer};
 use crate::ha::note::Note;
@@ -33,6 +33,12 @@ pub(super) struct Forwarded {
     unknown: bool,
     /// Whether the attempt's timer is set to the connect timeout.
     is_connecting: bool,
+    /// The answer with which the attempt ends at its connect timeout, since its connection has timed out.
+    unreachable: Option<Answer>,
+    /// When the client gives up and closes its connection, if the balancer reacts to that.
+    client_leaves: Option<LocalTime>,
+    /// Whether the attempt's timer is set to that time, because it comes before the timeout.
+    outlasts_client: bool,
     /// The connection's state when the request was sent.
     link: Link,
 }
@@ -53,6 +59,8 @@ impl Balancer {
     pub(super) fn request(&mut self, now: LocalTime, client: MachineId, call: Call, out: &mut Outbox<Ha>) {
         self.guard.deposit(call.id.canary, out);
         let link = Link::default();
+        // A request has no connection of its own here, so the client's timeout stands in for its closing.
+        let is_nginx = self.options.product == Some(BalancerProduct::Nginx);
         let forwarded = Forwarded {
             client,
             call,
@@ -62,19 +70,20 @@ impl Balancer {
             tried: 0,
             unknown: false,
             is_connecting: false,
+            unreachable: None,
+            client_leaves: is_nginx.then(|| now.after(self.config.clients.timeout_us)),
+            outlasts_client: false,
             link,
         };
-        let slot = self.slots.iter().position(Option::is_none).unwrap_or(self.slots.len());
-        if slot == self.config.max_calls() * SITES {
+        let slot = self.slots.free();
+        if slot == FORWARDED {
+            out.note(Note::LimitReached(Limit::ForwardedRequests));
             return self.reject(&forwarded, Failure::QueueFull, out);
         }
         if let Err(why) = self.guard.enter(now, slot as u16, call.id.canary, call.deadline, out) {
             return self.reject(&forwarded, why, out);
         }
-        if slot == self.slots.len() {
-            self.slots.push(None);
-        }
-        self.slots[slot] = Some(forwarded);
+        self.slots.insert(slot, call.id, forwarded);
         if let Some(wait_us) = self.guard.wait_us(now, call.deadline) {
             out.set_timer(Timer::Upstream(slot as u16), wait_us, wait_us);
         }
@@ -103,7 +112,7 @@ impl Balancer {
     }
 
     fn pick_and_send(&mut self, now: LocalTime, slot: usize, out: &mut Outbox<Ha>) {
-        let Some(forwarded) = self.slots[slot] else { return };
+        let Some(forwarded) = self.slots.get(slot).copied() else { return };
         if has_passed(forwarded.call.deadline, now) {
             return self.give_up(now, slot, Failure::DeadlinePassed, out);
         }
@@ -113,7 +122,7 @@ impl Balancer {
 
     /// Fails an admitted request without a further attempt.
     fn give_up(&mut self, now: LocalTime, slot: usize, why: Failure, out: &mut Outbox<Ha>) {
-        if let Some(forwarded) = self.slots[slot] {
+        if let Some(forwarded) = self.slots.get(slot).copied() {
             self.reporter.rejected(forwarded.call.id, why, out);
         }
         self.answer(now, slot, Answer::Failed, out);
@@ -128,7 +137,7 @@ impl Balancer {
     }
 
     fn send(&mut self, now: LocalTime, slot: usize, to: Option<u8>, out: &mut Outbox<Ha>) {
-        let Some(mut forwarded) = self.slots[slot] else { return };
+        let Some(mut forwarded) = self.slots.get(slot).copied() else { return };
         let Call { id, op, deadline, .. } = forwarded.call;
         let Some(to) = to else {
             if self.are_all_full() {
@@ -148,7 +157,7 @@ impl Balancer {
         let timeout_us = self.guard.timeout_us(now, deadline);
         let connect_us = self.options.connect_timeout_us.filter(|connect_us| *connect_us < timeout_us);
         forwarded.is_connecting = connect_us.is_some();
-        self.slots[slot] = Some(forwarded);
+        self.slots[slot] = forwarded;
         self.backends[index].active[usize::from(id.canary)] += 1;
         self.sending += u32::from(!id.canary);
         if !id.canary {
@@ -157,7 +166,14 @@ impl Balancer {
         let (attempt, timer_us) = (self.sent_attempt(&forwarded), connect_us.unwrap_or(timeout_us));
         let deadline_us = deadline.map(|_| timeout_us);
         out.stream(self.nodes[index], Message::Request { id, attempt, op, epoch: 0, deadline_us });
-        out.set_timer(Timer::Upstream(slot as u16), timer_us, timer_us);
+        self.set_attempt_timer(now, slot, timer_us, out);
+    }
+
+    fn set_attempt_timer(&mut self, now: LocalTime, slot: usize, timeout_us: Micros, out: &mut Outbox<Ha>) {
+        let Some(forwarded) = self.slots.get_mut(slot) else { return };
+        let wait_us = forwarded.client_leaves.map_or(timeout_us, |leaves| leaves.since(now).min(timeout_us));
+        forwarded.outlasts_client = wait_us < timeout_us;
+        out.set_timer(Timer::Upstream(slot as u16), wait_us, wait_us);
     }
 
     pub(super) fn response(
@@ -171,11 +187,9 @@ impl Balancer {
     ) {
         let Some(index) = self.index_of(from) else { return };
         self.backends[index].link.responded();
-        let is_match = |forwarded: &Forwarded| {
-            forwarded.call.id == id && forwarded.is_at(index) && self.sent_attempt(forwarded) == attempt
-        };
+        let is_match = |forwarded: &Forwarded| forwarded.is_at(index) && self.sent_attempt(forwarded) == attempt;
         // A response that arrives after its timeout is dropped.
-        if let Some(slot) = self.slots.iter().position(|slot| slot.as_ref().is_some_and(is_match)) {
+        if let Some(slot) = self.slots.find(id, is_match) {
             let result = match answer {
                 _ if answer.is_success() => CallResult::Served,
                 Answer::Refused => CallResult::Failed(Failure::Refused),
@@ -186,23 +200,26 @@ impl Balancer {
     }
 
     pub(super) fn timed_out(&mut self, now: LocalTime, slot: usize, out: &mut Outbox<Ha>) {
-        let Some(forwarded) = self.slots[slot] else { return };
+        let Some(forwarded) = self.slots.get(slot).copied() else { return };
         if let Some(position) = self.queue.iter().position(|queued| *queued == slot) {
             self.queue.remove(position);
             return self.give_up(now, slot, Failure::BulkheadFull, out);
         }
         if forwarded.tries == 0 {
-            self.slots[slot] = None;
+            self.slots.remove(slot);
             self.guard.abandon(slot as u16, forwarded.call.id.canary);
             return self.reject(&forwarded, Failure::BulkheadFull, out);
         }
         let index = usize::from(forwarded.at);
-        if let Some(sent) = forwarded.sent.filter(|_| forwarded.is_connecting) {
+        if let Some(answer) = forwarded.unreachable.filter(|_| !forwarded.outlasts_client) {
+            return self.attempt_ended(now, slot, answer, CallResult::Failed(Failure::TimedOut), out);
+        }
+        if let Some(sent) = forwarded.sent.filter(|_| forwarded.is_connecting && !forwarded.outlasts_client) {
             // All requests share one connection. It stalls when a connection of the request's own would not open.
             out.time_out_if_stalled(self.nodes[index]);
-            self.slots[slot] = Some(Forwarded { is_connecting: false, ..forwarded });
+            self.slots[slot] = Forwarded { is_connecting: false, ..forwarded };
             let left_us = self.guard.timeout_us(sent, forwarded.call.deadline).saturating_sub(now.since(sent));
-            return out.set_timer(Timer::Upstream(slot as u16), left_us, left_us);
+            return self.set_attempt_timer(now, slot, left_us, out);
         }
         // If nothing has arrived on the connection since the request was sent, the worker may be dead.
         let link = &mut self.backends[index].link;
@@ -210,11 +227,35 @@ impl Balancer {
             link.closed();
             out.close(self.nodes[index]);
         }
+        if forwarded.outlasts_client {
+            return self.client_left(now, slot, out);
+        }
         // Only a balancer that retries by the kind of failure tells a connect timeout from a response timeout.
         let by_kind = self.options.retries.is_some_and(|retries| retries.only_failed_connections)
             || self.options.connect_timeout_us.is_some();
         let answer = if by_kind && link.never_connected(forwarded.link) { Answer::Refused } else { Answer::Unknown };
         self.attempt_ended(now, slot, answer, CallResult::Failed(Failure::TimedOut), out);
+    }
+
+    /// Drops a request whose client has given up, as nginx does (`proxy_ignore_client_abort off`). The request is not retried, and
+    /// `ngx_http_upstream_finalize_request` doesn't count it as a failure of the worker.
+    fn client_left(&mut self, now: LocalTime, slot: usize, out: &mut Outbox<Ha>) {
+        let Some(forwarded) = self.slots.remove(slot) else { return };
+        let (id, index) = (forwarded.call.id, usize::from(forwarded.at));
+        self.release_worker(now, &forwarded, CallResult::Failed(Failure::TimedOut), out);
+        if !id.canary {
+            self.count_fail(now, index, false, out);
+        }
+        self.check_drained(index, out);
+        self.guard.leave(now, id.canary, false, out);
+    }
+
+    /// Reports the end of an attempt, which is then no longer in flight at its worker.
+    fn release_worker(&mut self, now: LocalTime, forwarded: &Forwarded, result: CallResult, out: &mut Outbox<Ha>) {
+        let (id, index) = (forwarded.call.id, usize::from(forwarded.at));
+        self.reporter.called(id, self.nodes[index], forwarded.sent.map_or(0, |sent| now.since(sent)), result, out);
+        let active = &mut self.backends[index].active[usize::from(id.canary)];
+        *active = active.saturating_sub(1);
     }
 
     pub(super) fn closed(&mut self, now: LocalTime, peer: MachineId, reason: CloseReason, out: &mut Outbox<Ha>) {
@@ -225,31 +266,35 @@ impl Balancer {
         let refused = confirm_refusal(peer, reason, out);
         let link = self.backends[index].link;
         self.backends[index].link.closed();
-        let is_unreachable = reason == CloseReason::TimedOut && self.options.connect_timeout_us.is_some();
+        let connect_us = self.options.connect_timeout_us.filter(|_| reason == CloseReason::TimedOut);
+        let is_unreachable = connect_us.is_some();
         let lost = if is_unreachable { Failure::TimedOut } else { Failure::ConnectionLost };
         let result = CallResult::Failed(if refused { Failure::Refused } else { lost });
-        for slot in 0..self.slots.len() {
-            if let Some(forwarded) = self.slots[slot].filter(|forwarded| forwarded.is_at(index)) {
+        for slot in 0..self.slots.end() {
+            if let Some(forwarded) = self.slots.get(slot).copied().filter(|forwarded| forwarded.is_at(index)) {
                 // A write on an established connection may have arrived before it stalled.
                 let had_no_effect = forwarded.call.op.kind == OpKind::Read || link.never_connected(forwarded.link);
                 let is_refused = refused && link.refusal_covers(forwarded.link) || is_unreachable && had_no_effect;
                 let answer = if is_refused { Answer::Refused } else { Answer::Unknown };
-                self.attempt_ended(now, slot, answer, result, out);
+                let answer = forwarded.unreachable.unwrap_or(answer);
+                // The shared connection times out with its oldest request. On its own, a later one would still be connecting.
+                if forwarded.sent.zip(connect_us).is_some_and(|(sent, connect_us)| now.since(sent) < connect_us) {
+                    self.slots[slot] = Forwarded { unreachable: Some(answer), ..forwarded };
+                } else {
+                    self.attempt_ended(now, slot, answer, result, out);
+                }
             }
         }
     }
 
     /// Finishes an attempt by answering the client or retrying. [`Answer::Refused`] means any failed connection.
     fn attempt_ended(&mut self, now: LocalTime, slot: usize, answer: Answer, result: CallResult, out: &mut Outbox<Ha>) {
-        let Some(forwarded) = &mut self.slots[slot] else { return };
+        let Some(forwarded) = self.slots.get_mut(slot) else { return };
         let Call { id, op, .. } = forwarded.call;
         forwarded.unknown |= answer == Answer::Unknown && op.kind != OpKind::Read;
-        let took_us = forwarded.sent.take().map_or(0, |sent| now.since(sent));
-        let forwarded = *forwarded;
+        let forwarded = std::mem::replace(forwarded, Forwarded { sent: None, unreachable: None, ..*forwarded });
         let index = usize::from(forwarded.at);
-        self.reporter.called(id, self.nodes[index], took_us, result, out);
-        let active = &mut self.backends[index].active[usize::from(id.canary)];
-        *active = active.saturating_sub(1);
+        self.release_worker(now, &forwarded, result, out);
         let may_retry = !answer.is_success() && self.may_retry(now, &forwarded, answer, result);
         if !id.canary {
             self.record_result(index, answer.is_success(), out);
@@ -266,7 +311,7 @@ impl Balancer {
     }
 
     fn retry(&mut self, now: LocalTime, slot: usize, to: u8, out: &mut Outbox<Ha>) {
-        let (Some(retries), Some(forwarded)) = (self.options.retries, &mut self.slots[slot]) else { return };
+        let (Some(retries), Some(forwarded)) = (self.options.retries, self.slots.get_mut(slot)) else { return };
         let backoff_us = || {
             let Call { id, attempt, .. } = forwarded.call;
             let mut rng = attempt_rng(self.config.seed, id, attempt, 1 << 7 | u32::from(forwarded.tries));
@@ -286,7 +331,7 @@ impl Balancer {
     /// Retries on the chosen worker even if health checks have since marked it down, like HAProxy. A draining worker is
     /// the exception, because the operator has been told that it gets no more requests.
     pub(super) fn retry_after_delay(&mut self, now: LocalTime, slot: usize, out: &mut Outbox<Ha>) {
-        let Some(forwarded) = self.slots[slot] else { return };
+        let Some(forwarded) = self.slots.get(slot).copied() else { return };
         if has_passed(forwarded.call.deadline, now) {
             return self.give_up(now, slot, Failure::DeadlinePassed, out);
         }
@@ -323,7 +368,7 @@ impl Balancer {
     }
 
     fn answer(&mut self, now: LocalTime, slot: usize, answer: Answer, out: &mut Outbox<Ha>) {
-        let Some(forwarded) = self.slots[slot].take() else { return };
+        let Some(forwarded) = self.slots.remove(slot) else { return };
         self.guard.leave(now, forwarded.call.id.canary, answer.is_success(), out);
         let answer = match answer {
             _ if answer.is_success() => answer,

@@ -136,5 +136,5 @@ fn name(system: &System, lang: Lang) -> &str {
 
 /// Returns how many nodes the user has added to the running system.
 fn added_nodes(lab: &Lab) -> usize {
-    lab.player.actions().iter().filter(|(_, action)| *action == Action::AddNode).count()
+    lab.player.actions().iter().filter(|(_, action)| action.adds_node()).count()
 }

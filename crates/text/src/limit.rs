@@ -1,0 +1,58 @@
+//! Texts about the limits of the simulator that a run reaches.
+
+use ha_lab_systems::ha::limits::Limit;
+use ha_lab_systems::measure::ReachedLimit;
+
+use super::{Lang, Names, clock_fine, count};
+
+/// Returns the label of a result that a limit may have changed.
+pub fn label(lang: Lang) -> &'static str {
+    words!(lang, "Simulator limit", "达到模拟器上限")
+}
+
+/// Describes what a limit allows: "8,192 requests in flight".
+fn allowed(lang: Lang, limit: Limit) -> String {
+    let what = match limit {
+        Limit::WaitingProbes => words!(lang, "queued probes", "个排队的探测请求"),
+        Limit::UnacknowledgedRequests => words!(lang, "requests waiting for replication", "个等待复制的请求"),
+        Limit::RememberedWrites => words!(lang, "writes remembered to detect duplicates", "条用于去重的写入记录"),
+        Limit::Inbox => words!(lang, "unread messages", "条未处理的消息"),
+        Limit::ConnectionBuffer => words!(lang, "unsent messages on a connection", "条在同一连接上等待发送的消息"),
+        Limit::DiskQueue => words!(lang, "queued disk writes", "次排队的磁盘写入"),
+        _ => words!(lang, "requests in flight", "个并发请求"),
+    };
+    format!("{} {what}", count(limit.value() as u64))
+}
+
+/// Returns the log message for a machine that runs into a limit.
+pub(super) fn note(lang: Lang, actor: &str, limit: Limit) -> String {
+    let allowed = allowed(lang, limit);
+    say!(lang, "{actor} reaches the simulator's limit of {allowed}.", "{actor} 达到模拟器的上限：{allowed}。")
+}
+
+/// Says which limit a run has reached, and what that means for its results.
+#[inline(never)]
+pub fn reached(lang: Lang, reached: &ReachedLimit, names: &Names) -> String {
+    let (at, actor) = (clock_fine(reached.at.us()), names.name(lang, reached.machine));
+    let allowed = allowed(lang, reached.limit);
+    say!(
+        lang,
+        "{actor} reached the simulator's limit of {allowed} at {at}. From then on, the results may differ from a real system's.",
+        "{actor} 在 {at} 达到模拟器的上限：{allowed}。此后的结果可能与真实系统不同。"
+    )
+}
+
+/// Marks the result of a weak-spots row whose run has reached a limit.
+pub fn marked(lang: Lang, result: &str) -> String {
+    say!(lang, "{result} (simulator limit)", "{result}（达到模拟器上限）")
+}
+
+/// Explains that mark.
+pub fn in_some_runs(lang: Lang, limit: Limit) -> String {
+    let allowed = allowed(lang, limit);
+    say!(
+        lang,
+        "Some runs reached the simulator's limit of {allowed}. The marked results may differ from a real system's.",
+        "部分运行达到了模拟器的上限：{allowed}。带标记的结果可能与真实系统不同。"
+    )
+}
