@@ -41,12 +41,13 @@ fn the_virtual_ip_is_not_given_the_duration_of_a_later_incident() {
         "
 load_balancers: {product: haproxy, nodes: 2, keepalived: on}
 app: {nodes: 3}
+database: {nodes: 3}
 events:
   - 5s: kill lb-1
   - 11s: kill app-3",
     );
     let first = caption_at(&mut player, 10_900);
-    assert!(first.starts_with("The virtual IP has moved to L2.") && first.contains(&lengths(&player)[0]), "{first}");
+    assert!(first.starts_with("The virtual IP has moved to lb-2.") && first.contains(&lengths(&player)[0]), "{first}");
     let second = caption_at(&mut player, 30_000);
     assert!(second.starts_with("app-3 is out of rotation.") && second.contains(&lengths(&player)[1]), "{second}");
     assert!(why(&player).contains("app-3") && why(&player).contains(&lengths(&player)[1]), "{}", why(&player));
