@@ -272,20 +272,17 @@ fn merge(counted: &[Incident], remarks: &mut Vec<Remark>) -> (Vec<Outage>, Vec<(
     for incident in counted {
         // Overlapping downtime is attributed to the incident that began first.
         let mut own_s = incident.to - incident.from;
-        match outages.last_mut().filter(|last| incident.from < last.to) {
-            Some(last) => {
-                own_s = (incident.to - last.to).max(0);
-                last.to = last.to.max(incident.to);
-                // The systems that one incident affects overlap by nature.
-                if incident.record != Some(first) {
-                    remarks.push(incident.remark(RemarkKind::Overlaps { with: first }));
-                }
+        if let Some(last) = outages.last_mut().filter(|last| incident.from < last.to) {
+            own_s = (incident.to - last.to).max(0);
+            last.to = last.to.max(incident.to);
+            // The systems that one incident affects overlap by nature.
+            if incident.record != Some(first) {
+                remarks.push(incident.remark(RemarkKind::Overlaps { with: first }));
             }
-            None => {
-                first = incident.record.unwrap_or(incident.line);
-                let Incident { line, from, to, .. } = *incident;
-                outages.push(Outage { line, from, to, cause: incident.cause.clone(), alert: None });
-            }
+        } else {
+            first = incident.record.unwrap_or(incident.line);
+            let Incident { line, from, to, .. } = *incident;
+            outages.push(Outage { line, from, to, cause: incident.cause.clone(), alert: None });
         }
         match causes.iter().position(|(cause, _)| cause.eq_ignore_ascii_case(&incident.cause)) {
             Some(index) => causes[index].1 += own_s,

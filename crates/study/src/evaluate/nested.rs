@@ -102,18 +102,14 @@ fn shape(key: &str, value: &Node) -> Option<Shape> {
     }
     let item = items(value)?.first()?;
     let start = scalars(item).find(|(key, text)| Name::new(key).rank(Column::Start).is_some() && is_date(text));
-    match start {
+    if let Some((key, _)) = start {
         // A list with a mere `time`, such as a monitor's log or an incident's updates, has more than outages in it.
-        Some((key, _)) => {
-            (Name::new(key).rank(Column::Start)?.tier <= 1 && has_own_extent(item)).then_some(Shape::Incidents)
-        }
-        None => {
-            let is_length = |(name, text): &(&str, &str)| {
-                text.starts_with(char::is_numeric) && Name::new(name).rank(Column::Length).is_some()
-            };
-            scalars(item).find(is_length).map(|(name, _)| Shape::Durations(join(key, name)))
-        }
+        return (Name::new(key).rank(Column::Start)?.tier <= 1 && has_own_extent(item)).then_some(Shape::Incidents);
     }
+    let is_length = |(name, text): &(&str, &str)| {
+        text.starts_with(char::is_numeric) && Name::new(name).rank(Column::Length).is_some()
+    };
+    scalars(item).find(is_length).map(|(name, _)| Shape::Durations(join(key, name)))
 }
 
 /// The fields of an object that have a plain value.

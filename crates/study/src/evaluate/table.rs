@@ -98,7 +98,9 @@ impl<'a> Table<'a> {
             let candidates = candidates.iter().map(|index| (*index, self.layout.headers[*index].clone())).collect();
             return Err(EvaluationError::AmbiguousColumn { role: *role, candidates });
         }
-        if !self.is_complete {
+        // Without rows, the roles are guesses from names alone.
+        let is_empty_list = self.rows.is_empty() && !self.layout.columns.is_empty();
+        if !self.is_complete && !is_empty_list {
             return Err(EvaluationError::NoColumns {
                 known: self.layout.columns.iter().map(|(role, _)| *role).collect(),
             });

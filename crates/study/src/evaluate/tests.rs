@@ -195,6 +195,7 @@ fn the_confidence_interval_covers_the_true_value_for_skewed_lengths() {
                 let text = String::new;
                 list.incidents.push(Incident {
                     line: 0,
+                    record: None,
                     from,
                     to,
                     is_day_only: false,

@@ -73,7 +73,7 @@ pub struct Collection {
 /// Reads all arguments.
 pub fn read_all(args: &Args) -> Result<Collection, Error> {
     let mut all = Collection::default();
-    let mut on_file = |name: &str, text| all.add(name, text, &args.overrides);
+    let mut on_file = |name: &str, text| all.add(name, &text, &args.overrides);
     let mut collector = Collector::new(args.output.as_deref(), &mut on_file);
     for argument in &args.solutions {
         if argument == "-" || Path::new(argument).exists() {
@@ -92,11 +92,11 @@ pub fn read_all(args: &Args) -> Result<Collection, Error> {
 }
 
 impl Collection {
-    fn add(&mut self, name: &str, text: Result<String, Unreadable>, overrides: &Overrides) {
+    fn add(&mut self, name: &str, text: &Result<String, Unreadable>, overrides: &Overrides) {
         let is_argument = text.as_deref().is_ok_and(|text| text == name);
         let place: Vec<String> =
             if is_argument { Vec::new() } else { name.split(['/', '\\']).map(str::to_owned).collect() };
-        let work = match &text {
+        let work = match text {
             Err(why @ Unreadable::Argument(_)) => Err(Failure { reason: why.reason(), message: why.reason() }),
             Err(why) => Err(Failure::new(name, &why.reason())),
             Ok(text) => match links::find(text) {
