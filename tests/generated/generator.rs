@@ -1,0 +1,228 @@
+//! Generates a valid scenario from a seed: a system, its tiers, its clients, its zones, and then its faults.
+//!
+//! Consecutive seeds take the systems in turn, so even a small sample has them all. A setting or an event that makes the
+//! scenario invalid is left out.
+
+use std::collections::BTreeSet;
+
+use ha_lab_engine::scenario::Scenario;
+use ha_lab_engine::scenario::products::products;
+use ha_lab_sim::{Domain, Rng};
+use ha_lab_systems::ha::Part;
+use ha_lab_systems::ha::inspect::short_name;
+
+use crate::description::{Description, EVENT};
+use crate::options::{
+    APP_CALLS, APPS, CACHE, Choice, DATABASES, DEPENDENCY, ENVIRONMENT, EVENTS, INGRESSES, LAN, LOAD_BALANCERS,
+    RANDOM_FAULTS, ROUTERS,
+};
+
+const ZONES: [&str; 3] = ["east", "north", "west"];
+
+/// Returns the scenario of a seed.
+pub fn generate(seed: u64) -> Description {
+    let mut generator = Generator::new(seed);
+    generator.system(seed);
+    generator.faults();
+    generator.description
+}
+
+/// Returns the scenario of a seed without its faults.
+pub fn generate_healthy(seed: u64) -> Description {
+    let mut generator = Generator::new(seed);
+    generator.system(seed);
+    generator.description
+}
+
+/// Returns each machine with the name that events use for it.
+pub fn machines(scenario: &Scenario) -> Vec<(Part, String)> {
+    let name = |part| match part {
+        Part::Client(index) => format!("clients{}", index + 1),
+        Part::Sentinel(index) => format!("sentinel{}", index + 1),
+        _ => short_name(part),
+    };
+    scenario.layout().parts().into_iter().map(|(_, part)| (part, name(part))).collect()
+}
+
+struct Generator {
+    rng: Rng,
+    /// The scenario so far, which is always valid.
+    description: Description,
+    until_s: u64,
+    zones: &'static [&'static str],
+}
+
+impl Generator {
+    fn new(seed: u64) -> Self {
+        let mut rng = Rng::keyed(seed, Domain::Schedule, u64::MAX, 0);
+        let until_s = rng.between(18, 32);
+        let mut description = Description::default();
+        description.set("seed", seed);
+        description.set("until", format!("{until_s}s"));
+        Self { rng, description, until_s, zones: &[] }
+    }
+
+    fn chance(&mut self, percent: u64) -> bool {
+        self.rng.below(100) < percent
+    }
+
+    fn pick<T: Clone>(&mut self, items: &[T]) -> T {
+        items[self.rng.below(items.len() as u64) as usize].clone()
+    }
+
+    /// Adds settings if the scenario stays valid, and returns whether it did.
+    fn add(&mut self, settings: &[(String, String)]) -> bool {
+        let mut changed = self.description.clone();
+        for (path, value) in settings {
+            changed.set(path, value);
+        }
+        let is_valid = changed.scenario().is_ok();
+        if is_valid {
+            self.description = changed;
+        }
+        is_valid
+    }
+
+    /// Draws the settings of a table, and adds as many as fit together.
+    fn draw(&mut self, prefix: &str, choices: &[Choice]) {
+        let (mut required, mut optional) = (Vec::new(), Vec::new());
+        for (percent, path, values) in choices {
+            if self.chance(*percent) {
+                let value = self.pick(&values.split(" | ").collect::<Vec<_>>());
+                if *percent == 100 { &mut required } else { &mut optional }
+                    .push((format!("{prefix}{path}"), value.to_owned()));
+            }
+        }
+        if !self.add(&[&required[..], &optional].concat()) && self.add(&required) {
+            for setting in optional {
+                self.add(&[setting]);
+            }
+        }
+    }
+
+    fn scenario(&self) -> Scenario {
+        self.description.scenario().expect("only valid settings were added")
+    }
+
+    fn system(&mut self, seed: u64) {
+        // A pool takes two turns with each load balancer, because it has no other way into the sample.
+        let turn = seed as usize % (DATABASES.len() + 2 * LOAD_BALANCERS.len());
+        let database = DATABASES.get(turn);
+        if let Some(database) = database {
+            self.draw("database/", database);
+            self.draw("", ROUTERS);
+        }
+        if database.is_none() || self.chance(45) {
+            if database.is_none() || self.chance(75) {
+                let balancers =
+                    database.map_or(LOAD_BALANCERS[turn % LOAD_BALANCERS.len()], |_| self.pick(LOAD_BALANCERS));
+                self.draw("load_balancers/", balancers);
+            }
+            self.draw("", APPS);
+            for (percent, tier) in [(100, APP_CALLS), (40, CACHE), (30, DEPENDENCY)] {
+                if database.is_some() && self.chance(percent) {
+                    self.draw("", tier);
+                }
+            }
+            let ingress = self.pick(INGRESSES);
+            self.draw("", ingress);
+        } else if self.chance(60) {
+            self.draw("", LAN);
+        }
+        self.draw("", ENVIRONMENT);
+        if self.chance(30) {
+            self.zones();
+        }
+    }
+
+    /// Spreads the machines over zones: evenly, or at random with some left out.
+    fn zones(&mut self) {
+        let zones = &ZONES[..self.pick(&[2, 3])];
+        let mut settings = Vec::new();
+        if self.chance(50) {
+            settings.push(("zones".to_owned(), format!("[{}]", zones.join(", "))));
+        } else {
+            let mut members = vec![Vec::new(); zones.len() + 1];
+            for (_, name) in machines(&self.scenario()) {
+                members[self.rng.below(zones.len() as u64 + 1) as usize].push(name);
+            }
+            for (zone, members) in zones.iter().zip(members) {
+                settings.push((format!("zones/{zone}/machines"), format!("[{}]", members.join(", "))));
+                settings.push((format!("zones/{zone}/region"), self.pick(&["us", "us", "eu"]).to_owned()));
+            }
+        }
+        if self.add(&settings) {
+            self.zones = zones;
+            self.draw("", &[(30, "latency/between_zones", "3ms | 20ms")]);
+        }
+    }
+
+    fn faults(&mut self) {
+        let machines = machines(&self.scenario());
+        let mut at_ms: Vec<u64> =
+            (0..self.pick(&[1, 1, 2, 2, 3, 4])).map(|_| self.rng.between(2_000, self.until_s * 700)).collect();
+        at_ms.sort_unstable();
+        for at_ms in at_ms {
+            loop {
+                let template = self.pick(EVENTS);
+                let words: Vec<_> = template.split(' ').map(|word| self.fill(word, &machines)).collect();
+                if self.add(&[(EVENT.to_owned(), format!("{at_ms}ms: {}", words.join(" ").trim_end()))]) {
+                    break;
+                }
+            }
+        }
+        self.draw("", RANDOM_FAULTS);
+    }
+
+    /// Returns a word of an event's template, with a name or a duration in place of a placeholder.
+    fn fill(&mut self, word: &str, machines: &[(Part, String)]) -> String {
+        let names = |is_wanted: fn(&Part) -> bool| -> Vec<&str> {
+            machines.iter().filter(|(part, _)| is_wanted(part)).map(|(_, name)| name.as_str()).collect()
+        };
+        let choices = match word {
+            "MACHINE" => names(|_| true),
+            "SERVER" => names(|part| !matches!(part, Part::Client(_) | Part::Operator)),
+            "NODE" => names(|part| matches!(part, Part::Data(_))),
+            "ZONE" if !self.zones.is_empty() => self.zones.to_vec(),
+            "FOR" => vec!["", "", "for 700ms", "for 3s", "for 8s"],
+            _ => vec![word],
+        };
+        self.pick(&choices).to_owned()
+    }
+}
+
+/// The generator leaves out what is invalid, so a misspelt option would otherwise go unnoticed.
+#[test]
+fn every_product_option_and_event_is_generated() {
+    let tables = [ROUTERS, APPS, APP_CALLS, CACHE, DEPENDENCY, ENVIRONMENT, LAN, RANDOM_FAULTS];
+    let tables = tables.iter().chain(INGRESSES).map(|table| ("", *table));
+    let tables = tables
+        .chain(DATABASES.iter().map(|table| ("database/", *table)))
+        .chain(LOAD_BALANCERS.iter().map(|table| ("load_balancers/", *table)));
+    let mut settings = BTreeSet::new();
+    for (prefix, table) in tables {
+        for (_, path, values) in table {
+            settings.extend(values.split(" | ").map(|value| (format!("{prefix}{path}"), value.to_owned())));
+        }
+    }
+    let is_listed = |name: &str| settings.iter().any(|(path, value)| path.ends_with("/product") && value == name);
+    let unlisted: Vec<_> = products().iter().map(|product| &product.name).filter(|name| !is_listed(name)).collect();
+    assert!(unlisted.is_empty(), "add these products to options.rs: {unlisted:?}");
+
+    let mut events: BTreeSet<_> = EVENTS.iter().collect();
+    let is_from = |template: &str, event: &str| {
+        let mut words = event.split(' ').skip(1);
+        let is_placeholder = |word: &str| word.len() > 1 && word.chars().all(|letter| letter.is_ascii_uppercase());
+        template.split(' ').all(|word| words.next() == Some(word) || is_placeholder(word))
+    };
+    for seed in 0..2_000 {
+        for setting in generate(seed).settings {
+            events.retain(|template| setting.0 != EVENT || !is_from(template, &setting.1));
+            settings.remove(&setting);
+        }
+        if settings.is_empty() && events.is_empty() {
+            return;
+        }
+    }
+    panic!("never generated: {settings:?} {events:?}");
+}

@@ -1,0 +1,20 @@
+//! Generates scenarios from seeds, and checks their results against a naive calculation, against other tools, and against
+//! each other.
+//!
+//! A failing scenario is shrunk and printed as YAML. `HALAB_SEED=7` tries only that seed, and `--nocapture` shows to how many
+//! scenarios each rule applied. Every test has "generated" in its name, so that `./dev prove generated` selects them.
+#![cfg(not(target_arch = "wasm32"))]
+
+mod advice;
+mod capacity;
+mod captions;
+mod command_line;
+mod description;
+mod generator;
+mod naive;
+mod options;
+mod predictions;
+mod search;
+mod status;
+mod weak_spots;
+mod yaml;

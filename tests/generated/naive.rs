@@ -1,0 +1,191 @@
+//! Availability by its definition in `docs/figures.md`, from a plain list of every request in the trace.
+//!
+//! It shares no code with the metrics recorder. It keeps everything, and computes its results afterwards, so it never has
+//! to guess.
+
+use std::collections::BTreeMap;
+use std::ops::Range;
+
+use ha_lab_engine::scenario::{Run, Scenario};
+use ha_lab_sim::{Event, MachineId, Micros, SimTime, Sink, Status};
+use ha_lab_systems::ha::Ha;
+use ha_lab_systems::ha::message::OpKind;
+use ha_lab_systems::ha::note::{Note, Outcome};
+
+pub const SECOND: Micros = 1_000_000;
+const SLICE_US: Micros = 100_000;
+
+/// A probe or a user's request.
+#[derive(Clone, Copy, Debug)]
+pub struct Request {
+    pub sent_us: Micros,
+    pub is_probe: bool,
+    pub is_read: bool,
+    /// When the client finished it, after all attempts, and whether it succeeded.
+    pub end: Option<(Micros, bool)>,
+    /// When its client machine stopped, if it was in flight then.
+    abandoned_us: Option<Micros>,
+}
+
+/// What is known about a request at some time.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Fate {
+    Good,
+    Bad,
+    Pending,
+    /// Its client stopped before it had an outcome.
+    LeftOut,
+}
+
+/// The number of requests with each fate.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Counts {
+    pub good: u64,
+    pub bad: u64,
+    pub pending: u64,
+}
+
+impl Counts {
+    /// Returns the share of good requests among those with an outcome.
+    pub fn share(self) -> Option<f64> {
+        (self.good + self.bad > 0).then(|| self.good as f64 / (self.good + self.bad) as f64)
+    }
+
+    pub fn sent(self) -> u64 {
+        self.good + self.bad + self.pending
+    }
+}
+
+/// The time that counts against availability.
+#[derive(Clone, Copy, Debug)]
+pub struct Downtime {
+    pub us: f64,
+    /// How far an exact result may differ, because it places the edges of a complete outage within their slices.
+    pub slack_us: f64,
+}
+
+/// The requests and faults of a run.
+pub struct Log {
+    pub timeout_us: Micros,
+    /// In the order of sending.
+    pub requests: Vec<Request>,
+    /// The times of all faults and repairs.
+    pub faults_us: Vec<Micros>,
+    /// Whether a client machine has stopped, and with it a part of the load.
+    pub has_stopped_client: bool,
+    clients: Vec<MachineId>,
+    /// The indexes of the requests in flight.
+    in_flight: BTreeMap<(MachineId, bool, u32), usize>,
+}
+
+impl Sink<Ha> for Log {
+    fn event(&mut self, at: SimTime, _: u64, event: &Event<Ha>) {
+        match *event {
+            Event::Note { machine, note: Note::Issued { id, kind, .. }, .. } => {
+                self.in_flight.insert((machine, id.canary, id.ordinal), self.requests.len());
+                let (is_probe, is_read) = (id.canary, kind == OpKind::Read);
+                self.requests.push(Request { sent_us: at.us(), is_probe, is_read, end: None, abandoned_us: None });
+            }
+            Event::Note { machine, note: Note::Finished { id, outcome, .. }, .. } => {
+                if let Some(index) = self.in_flight.remove(&(machine, id.canary, id.ordinal)) {
+                    self.requests[index].end = Some((at.us(), outcome == Outcome::Done));
+                }
+            }
+            Event::Machine { machine, status, .. } if status != Status::Up && self.clients.contains(&machine) => {
+                self.has_stopped_client = true;
+                for (_, index) in self.in_flight.iter().filter(|((client, ..), _)| *client == machine) {
+                    self.requests[*index].abandoned_us.get_or_insert(at.us());
+                }
+            }
+            Event::Fault { .. } => self.faults_us.push(at.us()),
+            _ => {}
+        }
+    }
+}
+
+impl Log {
+    pub fn new(scenario: &Scenario) -> Self {
+        Self {
+            timeout_us: scenario.clients.timeout_us,
+            requests: Vec::new(),
+            faults_us: Vec::new(),
+            has_stopped_client: false,
+            clients: scenario.layout().clients,
+            in_flight: BTreeMap::new(),
+        }
+    }
+
+    /// Runs a scenario until every request that was sent before its end has an outcome.
+    pub fn of(scenario: &Scenario) -> Self {
+        let (mut run, mut log) = (Run::new(scenario, scenario.seed), Self::new(scenario));
+        let until = SimTime::from_us(scenario.until_us + log.timeout_us + 1);
+        let mut sink: &mut dyn Sink<Ha> = &mut log;
+        run.start(&mut sink);
+        run.run_until(until, &mut sink);
+        log
+    }
+
+    /// Returns what is known about a request at `now_us`.
+    pub fn fate(&self, request: &Request, now_us: Micros) -> Fate {
+        let deadline_us = request.sent_us + self.timeout_us;
+        let has_happened = |at_us: Micros| at_us <= deadline_us.min(now_us);
+        match request.end {
+            _ if request.abandoned_us.is_some_and(has_happened) => Fate::LeftOut,
+            Some((at_us, true)) if has_happened(at_us) => Fate::Good,
+            Some((at_us, false)) if has_happened(at_us) => Fate::Bad,
+            _ if now_us > deadline_us => Fate::Bad,
+            _ => Fate::Pending,
+        }
+    }
+
+    /// Whether a request was bad in the end.
+    pub fn is_bad(&self, request: &Request) -> bool {
+        self.fate(request, Micros::MAX) == Fate::Bad
+    }
+
+    /// Returns the requests that were sent in a period.
+    pub fn sent_in(&self, period: Range<Micros>) -> &[Request] {
+        let index = |us| self.requests.partition_point(|request| request.sent_us < us);
+        &self.requests[index(period.start)..index(period.end.max(period.start))]
+    }
+
+    /// Counts some of the requests that were sent in a period, as they are known at `now_us`.
+    pub fn count_at(&self, period: Range<Micros>, now_us: Micros, is_counted: fn(&Request) -> bool) -> Counts {
+        let mut counts = Counts::default();
+        for request in self.sent_in(period).iter().filter(|request| is_counted(request)) {
+            match self.fate(request, now_us) {
+                Fate::Good => counts.good += 1,
+                Fate::Bad => counts.bad += 1,
+                Fate::Pending => counts.pending += 1,
+                Fate::LeftOut => {}
+            }
+        }
+        counts
+    }
+
+    /// Counts the probes and requests that were sent in a period, by their final outcome.
+    pub fn count(&self, period: Range<Micros>) -> Counts {
+        self.count_at(period, Micros::MAX, |_| true)
+    }
+
+    /// Returns the downtime from the start of the run: the sum of each slice's length times its bad share.
+    pub fn downtime(&self, until_us: Micros) -> Downtime {
+        let mut downtime = Downtime { us: 0.0, slack_us: 0.0 };
+        let (mut share, mut share_from_us) = (1.0, 0);
+        // An edge just after the end may be placed just before it.
+        for from_us in (0..).step_by(SLICE_US as usize) {
+            let next = self.count(from_us..from_us + SLICE_US).share();
+            if let Some(next) = next {
+                if (next == 0.0) != (share == 0.0) {
+                    downtime.slack_us += (from_us - share_from_us).max(SLICE_US) as f64;
+                }
+                (share, share_from_us) = (next, from_us);
+            }
+            downtime.us += (1.0 - share) * until_us.saturating_sub(from_us).min(SLICE_US) as f64;
+            if from_us >= until_us && (next.is_some() || self.sent_in(from_us..Micros::MAX).is_empty()) {
+                break;
+            }
+        }
+        downtime
+    }
+}

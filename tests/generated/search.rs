@@ -1,0 +1,116 @@
+//! Runs a check on many generated scenarios, counts how often each rule applied and failed, and shrinks the failures.
+
+use std::collections::BTreeMap;
+use std::fmt::Write as _;
+use std::panic::{AssertUnwindSafe, catch_unwind};
+use std::path::{Path, PathBuf};
+use std::sync::Mutex;
+
+use ha_lab_engine::scenario::Scenario;
+use ha_lab_test_support::sampling::{on_all_cores, seeds};
+
+use crate::description::Description;
+
+/// The most scenarios that are tried to shrink one failure.
+const MAX_SHRINK_ATTEMPTS: usize = 150;
+
+/// A check of one scenario. It reads its premises from the scenario, so that it also holds for a shrunk one.
+pub type Check = fn(&Description, &Scenario, &mut Findings);
+
+/// The rules that applied to one scenario, each with its first violation.
+#[derive(Default)]
+pub struct Findings(BTreeMap<&'static str, Option<String>>);
+
+impl Findings {
+    /// Records that a rule applies, and the details if it doesn't hold.
+    pub fn require(&mut self, rule: &'static str, holds: bool, details: impl FnOnce() -> String) {
+        let violation = self.0.entry(rule).or_default();
+        if !holds {
+            violation.get_or_insert_with(details);
+        }
+    }
+
+    fn of(description: &Description, check: Check) -> Self {
+        let mut findings = Self::default();
+        if let Ok(scenario) = description.scenario() {
+            let result = catch_unwind(AssertUnwindSafe(|| check(description, &scenario, &mut findings)));
+            findings.require(NO_PANIC, result.is_ok(), || "see the message above".to_owned());
+        }
+        findings
+    }
+}
+
+const NO_PANIC: &str = "nothing panics";
+
+/// Checks the scenarios of `count` seeds, and panics with a shrunk scenario for each rule that failed.
+///
+/// `rules` have to apply to at least one scenario, so that a premise can't switch a rule off unnoticed.
+pub fn search(count: u64, generate: fn(u64) -> Description, check: Check, rules: &[&str]) {
+    let seeds = seeds(count);
+    let results = Mutex::new(BTreeMap::<&str, (u64, BTreeMap<u64, String>)>::new());
+    on_all_cores(seeds.clone(), |seed| {
+        for (rule, violation) in Findings::of(&generate(seed), check).0 {
+            let mut results = results.lock().expect("the lock is not poisoned");
+            let (applied, violations) = results.entry(rule).or_default();
+            *applied += 1;
+            violations.extend(violation.map(|details| (seed, details)));
+        }
+    });
+    let results = results.into_inner().expect("the lock is not poisoned");
+    let mut report = String::new();
+    for (rule, (applied, violations)) in &results {
+        println!("{rule}: failed in {} of {applied} scenarios", violations.len());
+        for (seed, details) in violations {
+            println!("  seed {seed}: {details}");
+        }
+    }
+    for (rule, (_, violations)) in &results {
+        if let Some((seed, details)) = violations.first_key_value() {
+            let (small, details) = shrink(generate(*seed), details.clone(), check, rule);
+            let path = save(&small, &rule.replace(|letter: char| !letter.is_ascii_alphanumeric(), "-"));
+            let _ =
+                writeln!(report, "\n{rule}: {details}\nHALAB_SEED={seed}, or: halab run {}\n\n{small}", path.display());
+        }
+    }
+    assert!(report.is_empty(), "{report}");
+    let unused: Vec<_> = rules.iter().filter(|rule| !results.contains_key(**rule)).collect();
+    assert!(unused.is_empty() || seeds.count() == 1, "these rules applied to no scenario: {unused:?}");
+}
+
+/// Simplifies a scenario for as long as it violates the rule. Returns it with the details of its violation.
+fn shrink(mut best: Description, mut details: String, check: Check, rule: &str) -> (Description, String) {
+    // After a success, the search continues at the same position, because the steps before it have just failed.
+    let (mut position, mut failures_in_a_row) = (0, 0);
+    for _ in 0..MAX_SHRINK_ATTEMPTS {
+        let mut candidates = best.simpler();
+        if failures_in_a_row >= candidates.len() {
+            break;
+        }
+        position %= candidates.len();
+        let candidate = candidates.swap_remove(position);
+        match Findings::of(&candidate, check).0.remove(rule).flatten() {
+            Some(violation) => (best, details, failures_in_a_row) = (candidate, violation, 0),
+            None => (position, failures_in_a_row) = (position + 1, failures_in_a_row + 1),
+        }
+    }
+    (best, details)
+}
+
+/// Writes a scenario to a file in the directory for test files.
+pub fn save(description: &Description, name: &str) -> PathBuf {
+    let path = Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("generated-{name}.yaml"));
+    std::fs::write(&path, description.to_string()).expect("the directory for test files can be written");
+    path
+}
+
+#[test]
+fn a_generated_failure_shrinks_to_its_cause() {
+    const RULE: &str = "there is no cache";
+    let check: Check = |_, scenario, findings| {
+        findings.require(RULE, scenario.layout().service.caches.is_empty(), String::new);
+    };
+    let has_cache = |description: &Description| Findings::of(description, check).0[RULE].is_some();
+    let large = (0..200).map(crate::generator::generate).find(has_cache).expect("a scenario with a cache");
+    let (small, _) = shrink(large.clone(), String::new(), check, RULE);
+    assert!(has_cache(&small) && small.settings.len() <= 4 && large.settings.len() > 10, "{large}\n{small}");
+}

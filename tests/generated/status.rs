@@ -1,0 +1,118 @@
+//! Compares the recorder's availability, status and chart with the naive calculation.
+
+use ha_lab_engine::scenario::{Action, Run, Scenario};
+use ha_lab_sim::{Micros, SimTime, Sink};
+use ha_lab_systems::ha::Ha;
+use ha_lab_systems::measure::{Level, MetricsRecorder, ServiceStatus, Share, TrafficBucket};
+
+use crate::description::Description;
+use crate::generator::generate;
+use crate::naive::{Counts, Log, SECOND};
+use crate::search::{Findings, search};
+
+/// The time between two looks at the status. It doesn't divide the usual intervals.
+const STEP_US: usize = 370_000;
+/// How long the share has to be steady, besides the client timeout, before the status is checked.
+const STEADY_US: Micros = 2 * SECOND;
+
+const AVAILABILITY: &str = "availability is the mean of the share";
+const TWO_POINTS: &str = "availability is within two points of the share of good requests";
+const CHART: &str = "the chart counts each request when it was sent";
+const UP: &str = "the status is up while all requests are good";
+const DOWN: &str = "the status is down while all requests are bad";
+const DEGRADED: &str = "the status is degraded while some requests are bad";
+
+#[test]
+fn generated_runs_match_a_naive_calculation() {
+    search(104, generate, check, &[AVAILABILITY, TWO_POINTS, CHART, UP, DOWN, DEGRADED]);
+}
+
+fn check(_: &Description, scenario: &Scenario, findings: &mut Findings) {
+    let mut run = Run::new(scenario, scenario.seed);
+    let mut sinks = (MetricsRecorder::new(run.world().config()), Log::new(scenario));
+    run.start(&mut (&mut sinks as &mut dyn Sink<Ha>));
+    let mut statuses = Vec::new();
+    for now_us in (0..scenario.until_us).step_by(STEP_US).chain([scenario.until_us]) {
+        run.run_until(SimTime::from_us(now_us), &mut (&mut sinks as &mut dyn Sink<Ha>));
+        statuses.push((now_us, sinks.0.status(run.now())));
+    }
+    let (recorder, mut log) = sinks;
+    let traffic = recorder.traffic(run.now());
+    // Only the naive calculation learns how the last requests end.
+    run.run_until(run.now().after(log.timeout_us + 1), &mut (&mut log as &mut dyn Sink<Ha>));
+
+    for (now_us, status) in statuses {
+        check_status(&log, now_us, status, findings);
+    }
+    check_chart(&log, &traffic, scenario.until_us, findings);
+    let settled = traffic.iter().filter(|bucket| bucket.until.us() + log.timeout_us < scenario.until_us);
+    let availabilities: Vec<_> = settled.filter_map(|bucket| Some((bucket.until.us(), bucket.availability?))).collect();
+    for (until_us, availability) in availabilities.iter().rev().step_by(10) {
+        let (naive, downtime_us) = (log.downtime(*until_us), (1.0 - availability.fraction()) * *until_us as f64);
+        findings.require(AVAILABILITY, (downtime_us - naive.us).abs() <= naive.slack_us + 1_000.0, || {
+            format!("at {until_us} µs the downtime is {downtime_us:.0} µs, but {naive:.0?} by the trace")
+        });
+    }
+    if let Some((until_us, availability)) = availabilities.last() {
+        check_share_of_requests(scenario, &log, *until_us, *availability, findings);
+    }
+}
+
+/// Checks the status at a time, if the requests before it had a steady share.
+fn check_status(log: &Log, now_us: Micros, status: Option<ServiceStatus>, findings: &mut Findings) {
+    let Some(from_us) = now_us.checked_sub(log.timeout_us + STEADY_US) else { return };
+    if log.count(from_us..from_us + STEADY_US).share().is_none() {
+        return;
+    }
+    let (all, level) = (log.count(from_us..now_us + 1), status.map(|status| status.level));
+    let details = || format!("at {now_us} µs it is {status:?}, after {all:?} since {from_us} µs");
+    if all.bad == 0 {
+        // So that a crash shows within a second, the status may take the requests that a fault delays for failures.
+        let is_after_fault = log.faults_us.iter().any(|at_us| (from_us..=now_us).contains(at_us));
+        let is_guess = is_after_fault && status.is_some_and(|status| status.is_provisional);
+        findings.require(UP, level == Some(Level::Up) || is_guess, details);
+    } else if all.good == 0 {
+        findings.require(DOWN, level == Some(Level::Down), details);
+    } else {
+        let seconds = (from_us..=now_us - SECOND).step_by(100_000).map(|from_us| log.count(from_us..from_us + SECOND));
+        let shares: Option<Vec<f64>> = seconds.map(|second| second.share().filter(|_| second.sent() >= 20)).collect();
+        let (lowest, highest) =
+            shares.iter().flatten().fold((1.0, 0.0), |(lo, hi), share| (share.min(lo), share.max(hi)));
+        if shares.is_some() && lowest >= 0.1 && highest <= 0.9 {
+            let is_near = |status: ServiceStatus| (lowest - 0.1..=highest + 0.1).contains(&status.share.fraction());
+            findings.require(DEGRADED, level == Some(Level::Degraded) && status.is_some_and(is_near), || {
+                format!("{}; each second's share was {lowest:.2} to {highest:.2}", details())
+            });
+        }
+    }
+}
+
+fn check_chart(log: &Log, traffic: &[TrafficBucket], now_us: Micros, findings: &mut Findings) {
+    for bucket in traffic.iter().filter(|bucket| bucket.until.us() + log.timeout_us < now_us) {
+        let naive = log.count_at(bucket.from.us()..bucket.until.us(), now_us, |_| true);
+        let shown = Counts { good: bucket.served, bad: bucket.failed, pending: 0 };
+        findings.require(CHART, shown == naive && bucket.sent == naive.sent(), || format!("{bucket:?}, but {naive:?}"));
+    }
+}
+
+/// Compares the availability with the share of all requests that were good, if the load is steady and 40/s or more.
+fn check_share_of_requests(
+    scenario: &Scenario,
+    log: &Log,
+    until_us: Micros,
+    availability: Share,
+    findings: &mut Findings,
+) {
+    let rate = scenario.clients.mean_gap_us.map_or(0, |gap_us| u64::from(scenario.clients.sites) * SECOND / gap_us);
+    let changes_load = scenario.faults.scheduled.iter().any(|event| matches!(event.action, Action::Load { .. }));
+    if rate < 40 || changes_load || log.has_stopped_client {
+        return;
+    }
+    let all = log.count(0..until_us);
+    let Some(share) = all.share() else { return };
+    // Requests arrive at random, so an outage catches more or fewer of them by chance.
+    let chance = 3.0 * (share * (1.0 - share) / all.sent() as f64).sqrt();
+    findings.require(TWO_POINTS, (availability.fraction() - share).abs() <= chance.max(0.02), || {
+        format!("at {until_us} µs it is {:.3}, but {share:.3} were good: {all:?}", availability.fraction())
+    });
+}
