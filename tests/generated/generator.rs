@@ -5,8 +5,8 @@
 
 use std::collections::BTreeSet;
 
-use ha_lab_engine::scenario::Scenario;
 use ha_lab_engine::scenario::products::products;
+use ha_lab_engine::scenario::{Scenario, read};
 use ha_lab_sim::{Domain, Rng};
 use ha_lab_systems::ha::Part;
 use ha_lab_systems::ha::inspect::short_name;
@@ -193,36 +193,43 @@ impl Generator {
 
 /// The generator leaves out what is invalid, so a misspelt option would otherwise go unnoticed.
 #[test]
-fn every_product_option_and_event_is_generated() {
+fn every_product_option_and_event_can_be_generated() {
+    let service = [("load_balancers/nodes", "2"), ("app/nodes", "3"), ("database/standby/serves_reads", "true")];
     let tables = [ROUTERS, APPS, APP_CALLS, CACHE, DEPENDENCY, ENVIRONMENT, LAN, RANDOM_FAULTS];
-    let tables = tables.iter().chain(INGRESSES).map(|table| ("", *table));
-    let tables = tables
-        .chain(DATABASES.iter().map(|table| ("database/", *table)))
-        .chain(LOAD_BALANCERS.iter().map(|table| ("load_balancers/", *table)));
-    let mut settings = BTreeSet::new();
-    for (prefix, table) in tables {
-        for (_, path, values) in table {
-            settings.extend(values.split(" | ").map(|value| (format!("{prefix}{path}"), value.to_owned())));
+    let tables = (tables.iter().chain(INGRESSES).map(|table| ("", *table, &service[..])))
+        .chain(DATABASES.iter().map(|table| ("database/", *table, &[][..])))
+        .chain(LOAD_BALANCERS.iter().map(|table| ("load_balancers/", *table, &[][..])));
+    let mut unlisted: BTreeSet<&str> = products().iter().map(|product| product.name.as_str()).collect();
+    let mut mistakes = Vec::new();
+    for (prefix, table, context) in tables {
+        for (path, value) in table.iter().flat_map(|(_, path, values)| values.split(" | ").map(move |value| (path, value))) {
+            let mut description = Description::default();
+            description.set(&format!("{prefix}{path}"), value);
+            for (_, path, values) in table.iter().filter(|(percent, ..)| *percent == 100) {
+                description.set(&format!("{prefix}{path}"), values.rsplit(" | ").next().unwrap_or(values));
+            }
+            for (path, value) in context {
+                description.set(path, value);
+            }
+            mistakes.extend(description.scenario().err().map(|error| format!("{description}{error:?}")));
+            unlisted.retain(|name| *path != "product" || *name != value);
         }
     }
-    let is_listed = |name: &str| settings.iter().any(|(path, value)| path.ends_with("/product") && value == name);
-    let unlisted: Vec<_> = products().iter().map(|product| &product.name).filter(|name| !is_listed(name)).collect();
+    let systems = [
+        "load_balancers: {product: nginx, keepalived: true}\ndatabase: {backup: on}\n",
+        "dns: true\napp: 2\ndatabase: patroni\nzones: [east, west]\n",
+    ];
+    for template in EVENTS {
+        let fill = |server| {
+            let names = [("SERVER", server), ("SERVER", "B"), ("NODE", "A"), ("MACHINE", "C"), ("MACHINE", "B")];
+            let others = [("ZONE", "east"), ("ZONE", "west"), ("FOR", "for 1s")];
+            names.iter().chain(&others).fold((*template).to_owned(), |event, (word, name)| event.replacen(word, name, 1))
+        };
+        let is_valid = |event: String| systems.iter().any(|system| read(&format!("{system}events:\n- 5s: {event}")).is_ok());
+        if !["A", "lb-1"].map(fill).into_iter().any(is_valid) {
+            mistakes.push((*template).to_owned());
+        }
+    }
+    assert!(mistakes.is_empty(), "{}", mistakes.join("\n\n"));
     assert!(unlisted.is_empty(), "add these products to options.rs: {unlisted:?}");
-
-    let mut events: BTreeSet<_> = EVENTS.iter().collect();
-    let is_from = |template: &str, event: &str| {
-        let mut words = event.split(' ').skip(1);
-        let is_placeholder = |word: &str| word.len() > 1 && word.chars().all(|letter| letter.is_ascii_uppercase());
-        template.split(' ').all(|word| words.next() == Some(word) || is_placeholder(word))
-    };
-    for seed in 0..2_000 {
-        for setting in generate(seed).settings {
-            events.retain(|template| setting.0 != EVENT || !is_from(template, &setting.1));
-            settings.remove(&setting);
-        }
-        if settings.is_empty() && events.is_empty() {
-            return;
-        }
-    }
-    panic!("never generated: {settings:?} {events:?}");
 }
