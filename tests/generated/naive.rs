@@ -7,19 +7,25 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 
 use ha_lab_engine::scenario::{Run, Scenario};
-use ha_lab_sim::{Event, MachineId, Micros, SimTime, Sink, Status};
+use ha_lab_sim::{Event, Fault, MachineId, Micros, SimTime, Sink, Status};
 use ha_lab_systems::ha::Ha;
-use ha_lab_systems::ha::message::OpKind;
+use ha_lab_systems::ha::message::{Command, OpKind};
 use ha_lab_systems::ha::note::{Note, Outcome};
 
 pub const SECOND: Micros = 1_000_000;
 const SLICE_US: Micros = 100_000;
+/// The users' requests per second from which probes no longer count.
+const RATE_WITHOUT_PROBES: u64 = 40;
+/// How much it may change an outage that it counts from its fault to the first answer, and not by the times of sending.
+const OUTAGE_SLACK_US: f64 = 1e6;
 
 /// A probe or a user's request.
 #[derive(Clone, Copy, Debug)]
 pub struct Request {
     pub sent_us: Micros,
     pub is_probe: bool,
+    /// Whether it counts for the share, which a probe does only at a low load.
+    pub is_counted: bool,
     pub is_read: bool,
     /// When the client finished it, after all attempts, and whether it succeeded.
     pub end: Option<(Micros, bool)>,
@@ -60,7 +66,7 @@ impl Counts {
 #[derive(Clone, Copy, Debug)]
 pub struct Downtime {
     pub us: f64,
-    /// How far an exact result may differ, because it places the edges of a complete outage within their slices.
+    /// How far an exact result may differ, because it places the edges of a complete outage more precisely.
     pub slack_us: f64,
 }
 
@@ -74,6 +80,8 @@ pub struct Log {
     /// Whether a client machine has stopped, and with it a part of the load.
     pub has_stopped_client: bool,
     clients: Vec<MachineId>,
+    mean_gap_us: Option<Micros>,
+    load_permille: u64,
     /// The indexes of the requests in flight.
     in_flight: BTreeMap<(MachineId, bool, u32), usize>,
 }
@@ -84,7 +92,8 @@ impl Sink<Ha> for Log {
             Event::Note { machine, note: Note::Issued { id, kind, .. }, .. } => {
                 self.in_flight.insert((machine, id.canary, id.ordinal), self.requests.len());
                 let (is_probe, is_read) = (id.canary, kind == OpKind::Read);
-                self.requests.push(Request { sent_us: at.us(), is_probe, is_read, end: None, abandoned_us: None });
+                let is_counted = !is_probe || self.rate() < RATE_WITHOUT_PROBES;
+                self.requests.push(Request { sent_us: at.us(), is_probe, is_counted, is_read, end: None, abandoned_us: None });
             }
             Event::Note { machine, note: Note::Finished { id, outcome, .. }, .. } => {
                 if let Some(index) = self.in_flight.remove(&(machine, id.canary, id.ordinal)) {
@@ -97,7 +106,12 @@ impl Sink<Ha> for Log {
                     self.requests[*index].abandoned_us.get_or_insert(at.us());
                 }
             }
-            Event::Fault { .. } => self.faults_us.push(at.us()),
+            Event::Fault { fault, .. } => {
+                self.faults_us.push(at.us());
+                if let Fault::Command(_, Command::Load(permille)) = fault {
+                    self.load_permille = permille.into();
+                }
+            }
             _ => {}
         }
     }
@@ -111,6 +125,8 @@ impl Log {
             faults_us: Vec::new(),
             has_stopped_client: false,
             clients: scenario.layout().clients,
+            mean_gap_us: scenario.clients.mean_gap_us,
+            load_permille: 1000,
             in_flight: BTreeMap::new(),
         }
     }
@@ -123,6 +139,11 @@ impl Log {
         run.start(&mut sink);
         run.run_until(until, &mut sink);
         log
+    }
+
+    /// Returns the requests per second that all users together are set to send now.
+    pub fn rate(&self) -> u64 {
+        self.mean_gap_us.map_or(0, |gap_us| self.clients.len() as u64 * self.load_permille * 1000 / gap_us)
     }
 
     /// Returns what is known about a request at `now_us`.
@@ -163,21 +184,26 @@ impl Log {
         counts
     }
 
-    /// Counts the probes and requests that were sent in a period, by their final outcome.
+    /// Counts what makes up a period's share, by the final outcomes.
     pub fn count(&self, period: Range<Micros>) -> Counts {
-        self.count_at(period, Micros::MAX, |_| true)
+        self.count_at(period, Micros::MAX, |request| request.is_counted)
     }
 
     /// Returns the downtime from the start of the run: the sum of each slice's length times its bad share.
     pub fn downtime(&self, until_us: Micros) -> Downtime {
         let mut downtime = Downtime { us: 0.0, slack_us: 0.0 };
-        let (mut share, mut share_from_us) = (1.0, 0);
+        let (mut share, mut share_from_us, mut explained_faults) = (1.0, 0, 0);
         // An edge just after the end may be placed just before it.
         for from_us in (0..).step_by(SLICE_US as usize) {
             let next = self.count(from_us..from_us + SLICE_US).share();
             if let Some(next) = next {
                 if (next == 0.0) != (share == 0.0) {
                     downtime.slack_us += (from_us - share_from_us).max(SLICE_US) as f64;
+                }
+                let faults = self.faults_us.partition_point(|at_us| *at_us < from_us + self.timeout_us);
+                if next == 0.0 && share > 0.0 && faults > explained_faults {
+                    downtime.slack_us += OUTAGE_SLACK_US;
+                    explained_faults = faults;
                 }
                 (share, share_from_us) = (next, from_us);
             }

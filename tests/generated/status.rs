@@ -70,7 +70,8 @@ fn check_status(log: &Log, now_us: Micros, status: Option<ServiceStatus>, findin
         // So that a crash shows within a second, the status may take the requests that a fault delays for failures.
         let is_after_fault = log.faults_us.iter().any(|at_us| (from_us..=now_us).contains(at_us));
         let is_guess = is_after_fault && status.is_some_and(|status| status.is_provisional);
-        findings.require(UP, level == Some(Level::Up) || is_guess, details);
+        let is_unmeasured = status.is_none() && log.sent_in(now_us - SECOND..now_us).is_empty();
+        findings.require(UP, level == Some(Level::Up) || is_guess || is_unmeasured, details);
     } else if all.good == 0 {
         findings.require(DOWN, level == Some(Level::Down), details);
     } else {
@@ -88,14 +89,19 @@ fn check_status(log: &Log, now_us: Micros, status: Option<ServiceStatus>, findin
 }
 
 fn check_chart(log: &Log, traffic: &[TrafficBucket], now_us: Micros, findings: &mut Findings) {
-    for bucket in traffic.iter().filter(|bucket| bucket.until.us() + log.timeout_us < now_us) {
-        let naive = log.count_at(bucket.from.us()..bucket.until.us(), now_us, |_| true);
-        let shown = Counts { good: bucket.served, bad: bucket.failed, pending: 0 };
-        findings.require(CHART, shown == naive && bucket.sent == naive.sent(), || format!("{bucket:?}, but {naive:?}"));
+    // What is sent in the very last microsecond has no period of its own.
+    for bucket in traffic.iter().filter(|bucket| bucket.until.us() < now_us) {
+        let period = bucket.from.us()..bucket.until.us();
+        let naive = log.count_at(period.clone(), now_us, |request| request.is_counted);
+        let requests = log.count_at(period, now_us, |request| !request.is_probe).sent();
+        let shown = Counts { good: bucket.served, bad: bucket.failed, pending: bucket.pending };
+        findings.require(CHART, (shown, bucket.sent, bucket.requests) == (naive, naive.sent(), requests), || {
+            format!("{bucket:?}, but {naive:?} and {requests} requests")
+        });
     }
 }
 
-/// Compares the availability with the share of all requests that were good, if the load is steady and 40/s or more.
+/// Compares the availability with the share of the users' requests that were good, if the load is steady and 40/s or more.
 fn check_share_of_requests(
     scenario: &Scenario,
     log: &Log,
@@ -103,12 +109,11 @@ fn check_share_of_requests(
     availability: Share,
     findings: &mut Findings,
 ) {
-    let rate = scenario.clients.mean_gap_us.map_or(0, |gap_us| u64::from(scenario.clients.sites) * SECOND / gap_us);
     let changes_load = scenario.faults.scheduled.iter().any(|event| matches!(event.action, Action::Load { .. }));
-    if rate < 40 || changes_load || log.has_stopped_client {
+    if log.rate() < 40 || changes_load || log.has_stopped_client {
         return;
     }
-    let all = log.count(0..until_us);
+    let all = log.count_at(0..until_us, Micros::MAX, |request| !request.is_probe);
     let Some(share) = all.share() else { return };
     // Requests arrive at random, so an outage catches more or fewer of them by chance.
     let chance = 3.0 * (share * (1.0 - share) / all.sent() as f64).sqrt();
