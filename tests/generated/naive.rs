@@ -26,6 +26,8 @@ pub struct Request {
     pub is_probe: bool,
     /// Whether it counts for the share, which a probe does only at a low load.
     pub is_counted: bool,
+    /// Whether the load was so low that probes counted.
+    is_light_load: bool,
     pub is_read: bool,
     /// When the client finished it, after all attempts, and whether it succeeded.
     pub end: Option<(Micros, bool)>,
@@ -92,8 +94,17 @@ impl Sink<Ha> for Log {
             Event::Note { machine, note: Note::Issued { id, kind, .. }, .. } => {
                 self.in_flight.insert((machine, id.canary, id.ordinal), self.requests.len());
                 let (is_probe, is_read) = (id.canary, kind == OpKind::Read);
-                let is_counted = !is_probe || self.rate() < RATE_WITHOUT_PROBES;
-                self.requests.push(Request { sent_us: at.us(), is_probe, is_counted, is_read, end: None, abandoned_us: None });
+                let is_light_load = self.rate() < RATE_WITHOUT_PROBES;
+                let is_counted = !is_probe || is_light_load;
+                self.requests.push(Request {
+                    sent_us: at.us(),
+                    is_probe,
+                    is_counted,
+                    is_light_load,
+                    is_read,
+                    end: None,
+                    abandoned_us: None,
+                });
             }
             Event::Note { machine, note: Note::Finished { id, outcome, .. }, .. } => {
                 if let Some(index) = self.in_flight.remove(&(machine, id.canary, id.ordinal)) {
@@ -189,6 +200,12 @@ impl Log {
         self.count_at(period, Micros::MAX, |request| request.is_counted)
     }
 
+    /// Returns how long the first good requests after an outage waited. Under a light load, it lasts until they are answered.
+    fn held_us(&self, period: Range<Micros>) -> Micros {
+        let good = self.sent_in(period).iter().filter(|request| request.is_light_load && !self.is_bad(request));
+        good.filter_map(|request| Some(request.end?.0 - request.sent_us)).max().unwrap_or(0)
+    }
+
     /// Returns the downtime from the start of the run: the sum of each slice's length times its bad share.
     pub fn downtime(&self, until_us: Micros) -> Downtime {
         let mut downtime = Downtime { us: 0.0, slack_us: 0.0 };
@@ -199,6 +216,9 @@ impl Log {
             if let Some(next) = next {
                 if (next == 0.0) != (share == 0.0) {
                     downtime.slack_us += (from_us - share_from_us).max(SLICE_US) as f64;
+                }
+                if share == 0.0 && next > 0.0 {
+                    downtime.slack_us += self.held_us(from_us..from_us + SLICE_US) as f64;
                 }
                 let faults = self.faults_us.partition_point(|at_us| *at_us < from_us + self.timeout_us);
                 if next == 0.0 && share > 0.0 && faults > explained_faults {

@@ -91,7 +91,7 @@ impl<T: Copy + Eq + StableHash> Timers<T> {
     }
 }
 
-fn hash(timer: impl StableHash) -> u32 {
+fn hash(timer: impl StableHash + Copy) -> u32 {
     let mut hash = 0_u64;
     timer.words(&mut |word| hash = (hash ^ word).wrapping_mul(0x9e37_79b9_7f4a_7c15));
     (hash >> 32) as u32

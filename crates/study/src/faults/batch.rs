@@ -114,7 +114,7 @@ impl Batch {
         let recent_from = steps.saturating_sub(quiet_us.div_ceil(STEP_US) as usize);
         let [recent, usual_recent] = [watch, &self.baseline].map(|run| run.between(recent_from, steps));
         let writes_fail = recent.writes == 0 && usual.writes > 0;
-        let is_up = recent.failing_ppm() <= tolerated_ppm(usual) && !(writes_fail && self.is_unhealthy(recent));
+        let is_up = recent.failing_ppm() <= tolerated_ppm(usual) && !(writes_fail && self.probes_writes());
         let is_slow = recent.mean_latency_us() > 2 * usual.mean_latency_us() + SLOWER_US;
         let is_inconclusive = self.is_unhealthy(usual) || self.is_unhealthy(usual_recent);
         let is_settled = if is_inconclusive {
@@ -158,9 +158,12 @@ impl Batch {
 
     /// Whether so much of a baseline failed in a period that a fault could hardly make it worse.
     fn is_unhealthy(&self, baseline: Totals) -> bool {
-        let clients = &self.scenario.clients;
-        let sends_writes = clients.canary_us.is_some() && clients.read_permille < 1_000;
-        baseline.failing_ppm() >= UNHEALTHY_PPM || sends_writes && baseline.writes == 0 && baseline.failed > 0
+        baseline.failing_ppm() >= UNHEALTHY_PPM || self.probes_writes() && baseline.writes == 0 && baseline.failed > 0
+    }
+
+    /// Whether users write, and probes show whether they can, however rare their writes are.
+    fn probes_writes(&self) -> bool {
+        self.scenario.clients.canary_us.is_some() && self.scenario.clients.read_permille < 1_000
     }
 
     /// Returns the time from the fault to the end of its incident. If too few requests failed for an incident, or if the baseline

@@ -81,7 +81,7 @@ impl Requests {
     pub(super) fn event(&mut self, at: SimTime, event: &Event<Ha>) {
         match *event {
             Event::Note { note: Note::Issued { id, kind, key }, .. } => {
-                self.sent(at, self.stream_of(id, kind, key), id)
+                self.sent(at, self.stream_of(id, kind, key), id);
             }
             Event::Note { note: Note::Finished { id, kind, key, outcome, .. }, .. } => {
                 self.finished(at, self.stream_of(id, kind, key), id, outcome);
@@ -219,7 +219,9 @@ impl Requests {
     pub(super) fn open_slices(&self, now: SimTime) -> VecDeque<Slice> {
         let mut slices: VecDeque<Slice> = self.slices.iter().take_while(|slice| slice.end() <= now).copied().collect();
         for request in self.in_flight().filter(|request| self.has_timed_out(now, request)) {
-            slice_of(&mut slices, request).into_iter().for_each(|slice| slice.fail(request));
+            if let Some(slice) = slice_of(&mut slices, request) {
+                slice.fail(request);
+            }
         }
         slices
     }
