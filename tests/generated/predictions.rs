@@ -1,10 +1,10 @@
 //! Compares the predicted failover with simulated crashes of the master, where all premises of the prediction hold.
 
-use ha_lab_engine::scenario::Scenario;
+use ha_lab_engine::scenario::{Scenario, read};
 use ha_lab_sim::Micros;
 use ha_lab_study::failover::{CRASH_BETWEEN_US, Trial, victim};
 use ha_lab_study::faults::healthy;
-use ha_lab_study::predict::{Prediction, Rates};
+use ha_lab_study::predict::{Assumption, Prediction, Rates};
 
 use crate::description::Description;
 use crate::generator::generate_healthy;
@@ -69,4 +69,24 @@ fn check(_: &Description, scenario: &Scenario, findings: &mut Findings) {
 fn crash(scenario: &Scenario, seed: u64, limit_us: Micros) -> Option<Micros> {
     let mut trial = Trial::new(scenario, seed).expect("the system has a master");
     (0..(CRASH_BETWEEN_US.1 + limit_us) / SECOND).find_map(|_| trial.go_on())?.outage_us
+}
+
+#[test]
+fn a_generated_outage_that_nginx_prolongs_breaks_a_premise() {
+    let scenario = |max_fails: u32| {
+        let database =
+            "database: {decision: {manager: {claim: {ttl: 4s}}}}\nrouter: {proxy: {shutdown_sessions: true}}";
+        read(&format!("{database}\nload_balancers: {{product: nginx, proxy_read_timeout: 1s, max_fails: {max_fails}}}"))
+            .unwrap()
+    };
+    let is_broken = |scenario: &Scenario| {
+        let premises = Prediction::of(scenario, Rates::NEVER).premises;
+        premises
+            .iter()
+            .any(|premise| premise.assumption == Assumption::NoLingeringRejection && premise.broken.is_some())
+    };
+    let (ejecting, not_ejecting) = (scenario(1), scenario(0));
+    assert!(crash(&ejecting, 4, 40 * SECOND) > Some(10 * SECOND), "the outage lasts for fail_timeout");
+    assert!(crash(&not_ejecting, 4, 40 * SECOND).is_some_and(|us| us < 8 * SECOND));
+    assert!(is_broken(&ejecting) && !is_broken(&not_ejecting));
 }

@@ -393,6 +393,12 @@ pub fn assumption(lang: Lang, assumption: Assumption) -> Label {
             "不替换健康的主节点",
             "误报或计划内操作造成的中断，不是由故障引起的。"
         ),
+        Assumption::NoLingeringRejection => label!(
+            "Requests succeed as soon as the new master serves",
+            "A circuit breaker, the read-only mode or a passive health check can keep rejecting them after the failover.",
+            "新主节点就绪后请求立即恢复",
+            "故障转移完成后，熔断器、只读模式或被动健康检查可能仍在拒绝请求。"
+        ),
         Assumption::SamePatience => label!(
             "All standbys have the same timeout",
             "Each standby learns its own timeout. One that requests votes before the others suspect the master is refused, and has to retry.",

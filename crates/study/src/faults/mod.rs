@@ -32,6 +32,7 @@ use ha_lab_sim::Micros;
 use ha_lab_systems::ha::Part;
 use ha_lab_systems::sort;
 use serde::{Deserialize, Serialize};
+pub(crate) use window::longest_pause_us;
 pub use window::recovery_timeout_us;
 
 use super::failover::without_faults;

@@ -91,7 +91,7 @@ fn rerouting_us(scenario: &Scenario, config: &Config) -> Micros {
 }
 
 /// Returns the longest time for which a circuit breaker or the read-only mode rejects requests after the cause is gone.
-fn longest_pause_us(config: &Config) -> Micros {
+pub(crate) fn longest_pause_us(config: &Config) -> Micros {
     let service = config.service.as_ref();
     let policies: [Option<CallPolicy>; 3] = [
         Some(config.clients.call_policy()),

@@ -14,6 +14,7 @@ use super::capacity::Load;
 use super::failover::Latencies;
 use super::tiers::tiers;
 use super::{Model, Phase, Prediction, step};
+use crate::faults::longest_pause_us;
 
 /// An assumption of a prediction.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -49,6 +50,9 @@ pub enum Assumption {
     /// All standbys have the same timeout. With phi accrual each learns its own, and one that requests votes before the
     /// others suspect the master is refused.
     SamePatience,
+    /// Requests succeed as soon as the new master serves: no breaker, read-only mode or passive health check keeps rejecting
+    /// them. A prediction lists it only where it is violated.
+    NoLingeringRejection,
 }
 
 /// What violates an assumption.
@@ -70,7 +74,7 @@ pub struct CheckedAssumption {
 }
 
 impl Assumption {
-    /// All assumptions, most important first.
+    /// The assumptions that every prediction lists, most important first.
     pub const ALL: [Self; 15] = [
         Self::Chance,
         Self::Independent,
@@ -100,7 +104,9 @@ const MIN_PROBES_PER_OUTAGE: f64 = 5.0;
 /// Checks every assumption against the scenario's configuration.
 pub(super) fn check_all(scenario: &Scenario, prediction: &Prediction) -> Vec<CheckedAssumption> {
     let breaks = |assumption| is_violated(scenario, prediction, assumption).then_some(Violation::Configured);
-    Assumption::ALL.into_iter().map(|assumption| CheckedAssumption { assumption, broken: breaks(assumption) }).collect()
+    let lingering = Some(Assumption::NoLingeringRejection).filter(|assumption| breaks(*assumption).is_some());
+    let assumptions = Assumption::ALL.into_iter().chain(lingering);
+    assumptions.map(|assumption| CheckedAssumption { assumption, broken: breaks(assumption) }).collect()
 }
 
 fn is_violated(scenario: &Scenario, prediction: &Prediction, assumption: Assumption) -> bool {
@@ -176,6 +182,7 @@ fn is_violated(scenario: &Scenario, prediction: &Prediction, assumption: Assumpt
         }
         Assumption::NoFalseAlarm => scheduled()
             .any(|action| matches!(action, Action::Switchover { .. } | Action::Promote { .. } | Action::Drain { .. })),
+        Assumption::NoLingeringRejection => prediction.failover_us().is_some() && keeps_rejecting(scenario),
         Assumption::NoLoss => scenario.network.loss_ppm > 0,
         Assumption::SamePatience => match scenario.system.theory() {
             Theory::Failover(MasterStandby { decision: Decision::Majority, detection, standbys, .. }) => {
@@ -184,6 +191,16 @@ fn is_violated(scenario: &Scenario, prediction: &Prediction, assumption: Assumpt
             _ => false,
         },
     }
+}
+
+/// Whether the failures during a failover make a caller reject requests for a fixed time, which may outlast the failover.
+fn keeps_rejecting(scenario: &Scenario) -> bool {
+    // Every app server fails while the database is down, so a passive check ejects them all. An only server is never ejected.
+    let ejects_all = scenario.service.as_ref().is_some_and(|service| {
+        service.app.nodes > 1
+            && service.load_balancers.as_ref().is_some_and(|balancers| balancers.passive_check.is_some())
+    });
+    ejects_all || longest_pause_us(&scenario.config(scenario.seed)) > 0
 }
 
 /// Returns the number of machines that can fail together.
