@@ -202,7 +202,9 @@ fn every_product_option_and_event_can_be_generated() {
     let mut unlisted: BTreeSet<&str> = products().iter().map(|product| product.name.as_str()).collect();
     let mut mistakes = Vec::new();
     for (prefix, table, context) in tables {
-        for (path, value) in table.iter().flat_map(|(_, path, values)| values.split(" | ").map(move |value| (path, value))) {
+        for (path, value) in
+            table.iter().flat_map(|(_, path, values)| values.split(" | ").map(move |value| (path, value)))
+        {
             let mut description = Description::default();
             description.set(&format!("{prefix}{path}"), value);
             for (_, path, values) in table.iter().filter(|(percent, ..)| *percent == 100) {
@@ -223,9 +225,13 @@ fn every_product_option_and_event_can_be_generated() {
         let fill = |server| {
             let names = [("SERVER", server), ("SERVER", "B"), ("NODE", "A"), ("MACHINE", "C"), ("MACHINE", "B")];
             let others = [("ZONE", "east"), ("ZONE", "west"), ("FOR", "for 1s")];
-            names.iter().chain(&others).fold((*template).to_owned(), |event, (word, name)| event.replacen(word, name, 1))
+            names
+                .iter()
+                .chain(&others)
+                .fold((*template).to_owned(), |event, (word, name)| event.replacen(word, name, 1))
         };
-        let is_valid = |event: String| systems.iter().any(|system| read(&format!("{system}events:\n- 5s: {event}")).is_ok());
+        let is_valid =
+            |event: String| systems.iter().any(|system| read(&format!("{system}events:\n- 5s: {event}")).is_ok());
         if !["A", "lb-1"].map(fill).into_iter().any(is_valid) {
             mistakes.push((*template).to_owned());
         }

@@ -93,7 +93,14 @@ impl Sink<Ha> for Log {
                 self.in_flight.insert((machine, id.canary, id.ordinal), self.requests.len());
                 let (is_probe, is_read) = (id.canary, kind == OpKind::Read);
                 let is_counted = !is_probe || self.rate() < RATE_WITHOUT_PROBES;
-                self.requests.push(Request { sent_us: at.us(), is_probe, is_counted, is_read, end: None, abandoned_us: None });
+                self.requests.push(Request {
+                    sent_us: at.us(),
+                    is_probe,
+                    is_counted,
+                    is_read,
+                    end: None,
+                    abandoned_us: None,
+                });
             }
             Event::Note { machine, note: Note::Finished { id, outcome, .. }, .. } => {
                 if let Some(index) = self.in_flight.remove(&(machine, id.canary, id.ordinal)) {
