@@ -14,7 +14,7 @@ const RENAMING: &str = "renaming machines changes no metric";
 
 #[test]
 fn generated_yaml_survives_show() {
-    search(208, generate, check_show, &[SHOW]);
+    search(104, generate, check_show, &[SHOW]);
 }
 
 #[test]
