@@ -171,7 +171,7 @@ fn why_is_limited_to_a_challenge_only_while_its_system_is_on_the_stage() {
     let asking = Event::Applying(Box::new(Effect::Why(crate::core::Why::Outage)));
     lessons.on_event(&asking, &mut lab, &Link::noop());
     assert!(lab.challenge.is_some());
-    lab.load(ha_lab_engine::scenario::Scenario::default());
+    lab.open_scenario(ha_lab_engine::scenario::Scenario::default());
     lessons.on_event(&asking, &mut lab, &Link::noop());
     assert!(lab.challenge.is_none());
 }
