@@ -88,9 +88,10 @@ fn shrink(mut best: Description, mut details: String, check: Check, rule: &str) 
         }
         position %= candidates.len();
         let candidate = candidates.swap_remove(position);
-        match Findings::of(&candidate, check).0.remove(rule).flatten() {
-            Some(violation) => (best, details, failures_in_a_row) = (candidate, violation, 0),
-            None => (position, failures_in_a_row) = (position + 1, failures_in_a_row + 1),
+        if let Some(violation) = Findings::of(&candidate, check).0.remove(rule).flatten() {
+            (best, details, failures_in_a_row) = (candidate, violation, 0);
+        } else {
+            (position, failures_in_a_row) = (position + 1, failures_in_a_row + 1);
         }
     }
     (best, details)

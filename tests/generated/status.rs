@@ -17,6 +17,7 @@ const STEADY_US: Micros = 2 * SECOND;
 
 const AVAILABILITY: &str = "availability is the mean of the share";
 const TWO_POINTS: &str = "availability is within two points of the share of good requests";
+const BURSTS: &str = "availability is within five points where the mean of the share misses two";
 const CHART: &str = "the chart counts each request when it was sent";
 const UP: &str = "the status is up while all requests are good";
 const DOWN: &str = "the status is down while all requests are bad";
@@ -93,7 +94,7 @@ fn check_chart(log: &Log, traffic: &[TrafficBucket], now_us: Micros, findings: &
     for bucket in traffic.iter().filter(|bucket| bucket.until.us() < now_us) {
         let period = bucket.from.us()..bucket.until.us();
         let naive = log.count_at(period.clone(), now_us, |request| request.is_counted);
-        let requests = log.count_at(period, now_us, |request| !request.is_probe).sent();
+        let requests = log.sent_in(period).iter().filter(|request| !request.is_probe).count() as u64;
         let shown = Counts { good: bucket.served, bad: bucket.failed, pending: bucket.pending };
         findings.require(CHART, (shown, bucket.sent, bucket.requests) == (naive, naive.sent(), requests), || {
             format!("{bucket:?}, but {naive:?} and {requests} requests")
@@ -117,6 +118,12 @@ fn check_share_of_requests(
     let Some(share) = all.share() else { return };
     // Requests arrive at random, so an outage catches more or fewer of them by chance.
     let chance = 3.0 * (share * (1.0 - share) / all.sent() as f64).sqrt();
+    // The mean of the share weighs all slices alike, so it is higher by definition if the busy ones fail more.
+    let by_definition = 1.0 - log.downtime(until_us).us / until_us as f64 - share;
+    if by_definition > chance.max(0.02) {
+        return findings
+            .require(BURSTS, availability.fraction() - share <= 0.05, || format!("{availability:?}, {all:?}"));
+    }
     findings.require(TWO_POINTS, (availability.fraction() - share).abs() <= chance.max(0.02), || {
         format!("at {until_us} µs it is {:.3}, but {share:.3} were good: {all:?}", availability.fraction())
     });

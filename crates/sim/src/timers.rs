@@ -137,7 +137,8 @@ mod tests {
                     expected.insert(id);
                 }
                 (Some(position), false) => {
-                    let removed = if id % 2 == 0 { timers.remove(position) } else { timers.swap_remove(position) };
+                    let removed =
+                        if id.is_multiple_of(2) { timers.remove(position) } else { timers.swap_remove(position) };
                     assert!(expected.remove(&removed.timer.0));
                 }
                 _ => {}

@@ -305,6 +305,7 @@ pub fn part(lang: Lang, part: &Part) -> String {
 }
 
 /// Returns an assumption's name, and the consequence if it doesn't hold.
+#[expect(clippy::too_many_lines, reason = "a table with one arm for each assumption")]
 pub fn assumption(lang: Lang, assumption: Assumption) -> Label {
     macro_rules! label {
         ($en:literal, $en_explain:literal, $zh:literal, $zh_explain:literal) => {

@@ -108,7 +108,12 @@ fn convert_units(path: &str, value: &mut Value) -> Result<(), SetError> {
         Value::String(text) => {
             let stored = Unit::of(field_of(&Path::of(path))).stored();
             if stored != Stored::Count {
-                let invalid = |error| SetError::Amount { path: path.to_owned(), found: text.clone(), stored, error: Box::new(error) };
+                let invalid = |error| SetError::Amount {
+                    path: path.to_owned(),
+                    found: text.clone(),
+                    stored,
+                    error: Box::new(error),
+                };
                 *value = stored.read(text, Bare::Steps(1)).map_err(invalid)?.into();
             }
             Ok(())

@@ -200,7 +200,7 @@ impl StatusRecorder {
     }
 
     pub(super) fn availability(&self, now: SimTime) -> Option<Share> {
-        self.tracker_at(now, &mut |_| (), &mut |_, _| ())?.totals().availability()
+        self.tracker_at(now, &mut |_| (), &mut |_, _| ())?.decided_totals().availability()
     }
 
     pub(super) fn all_incidents(&self, now: SimTime) -> Vec<ServiceIncident> {
@@ -235,7 +235,7 @@ impl StatusRecorder {
                 series.add(&slice, totals);
             }
         });
-        tracker.map_or_else(Vec::new, |tracker| series.buckets(now, tracker.totals()))
+        tracker.map_or_else(Vec::new, |tracker| series.buckets(now, tracker.decided_totals()))
     }
 
     pub(super) fn late_requests(&self) -> u64 {

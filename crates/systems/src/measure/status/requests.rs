@@ -18,7 +18,7 @@ use crate::ha::{Config, Ha, Impact, service};
 /// so they would distort a share that the requests can give alone.
 const DENSE_LOAD: u64 = 40;
 /// For how long after the client timeout a failure is a reason to expect more.
-const TROUBLE_US: Micros = 1_000_000;
+const TROUBLE_US: Micros = 500_000;
 const OPEN: &str = "a slice with a request in flight is open";
 
 // A set of streams is a `u32`, with one byte for each client group and two bits for each shard.
@@ -116,6 +116,7 @@ impl Requests {
         }
         self.has_traffic = true;
         let slice = self.current_slice(now);
+        slice.is_sparse = is_sparse;
         slice.sent += u32::from(counts);
         slice.requests += u32::from(!id.canary);
     }

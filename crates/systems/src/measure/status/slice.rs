@@ -48,6 +48,8 @@ pub(super) struct Slice {
     pub(super) injected_at: Option<SimTime>,
     /// When the latest stream that had been failing was served again.
     pub(super) recovered_at: SimTime,
+    /// Whether the load was light enough for probes to count.
+    pub(super) is_sparse: bool,
     /// Whether the users' request rate was changed.
     pub(super) changes_load: bool,
 }

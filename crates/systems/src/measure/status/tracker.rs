@@ -25,8 +25,8 @@ const EDGE_US: Micros = 250_000;
 const SUDDEN_US: Micros = 200_000;
 /// The failures in a row that it takes for a service to be down.
 const FAILURES_IN_OUTAGE: u32 = 4;
-/// The most by which the timing of a sudden outage may change the unavailable time.
-const MAX_SHIFT_US: i64 = 1_000_000;
+/// The most by which the timing of a sudden outage may change the unavailable time under a light load.
+const MAX_SHIFT_US: Micros = 1_000_000;
 /// Failures that resume within this time, without another fault or command, belong to the same incident.
 const AFTERMATH_US: Micros = 30_000_000;
 
@@ -64,6 +64,8 @@ pub(super) struct Tracker {
     totals: Totals,
     /// The share of the latest slice with outcomes. Empty slices keep it.
     last_share: Share,
+    /// Whether the load was light in that slice.
+    is_sparse: bool,
     level: Level,
     since: SimTime,
     /// The ends of the last slices with a success and with a failure.
@@ -94,6 +96,7 @@ impl Tracker {
             now: SimTime::ZERO,
             totals: Totals::default(),
             last_share: Share { good: 1, all: 1 },
+            is_sparse: true,
             level: Level::Up,
             since: SimTime::ZERO,
             last_served: SimTime::ZERO,
@@ -118,7 +121,7 @@ impl Tracker {
         self.advance(slice.start, on_incident);
         let edge = Edge { slice: *slice, totals: self.totals };
         self.measure(slice.end(), share);
-        self.last_share = share;
+        (self.last_share, self.is_sparse) = (share, slice.is_sparse);
         self.failures_in_a_row = self.failures_in_a_row.saturating_add(slice.failed);
         if slice.served > 0 {
             (self.last_served, self.failures_in_a_row) = (self.now, 0);
@@ -259,8 +262,8 @@ impl Tracker {
     /// Returns what to add to the unavailable time by times of sending, so that a sudden outage counts up to `end`.
     fn shift_us(&self, unavailable_us: Micros, end: SimTime) -> i64 {
         let Some(before_us) = self.before_outage_us else { return 0 };
-        ((before_us + end.since(self.since)).cast_signed() - unavailable_us.cast_signed())
-            .clamp(-MAX_SHIFT_US, MAX_SHIFT_US)
+        let most_us = if self.is_sparse { MAX_SHIFT_US } else { EDGE_US }.cast_signed();
+        ((before_us + end.since(self.since)).cast_signed() - unavailable_us.cast_signed()).clamp(-most_us, most_us)
     }
 
     /// Returns the unavailable time, if the current level lasts until `end`.
@@ -303,13 +306,18 @@ impl Tracker {
         }
     }
 
-    /// Returns the totals. Failures whose level is still undecided don't count yet.
     pub(super) fn totals(&self) -> Totals {
-        let unavailable_us = match self.edge {
-            Some(edge) if self.level == Level::Up => edge.totals.unavailable_us,
-            _ => self.unavailable_until(self.now),
-        };
-        Totals { unavailable_us, ..self.totals }
+        Totals { unavailable_us: self.unavailable_until(self.now), ..self.totals }
+    }
+
+    /// Returns the totals that go with the level: failures whose level is still undecided don't count yet.
+    pub(super) fn decided_totals(&self) -> Totals {
+        match self.edge {
+            Some(edge) if self.level == Level::Up => {
+                Totals { unavailable_us: edge.totals.unavailable_us, ..self.totals }
+            }
+            _ => self.totals(),
+        }
     }
 
     /// Returns the streams that keep failing, or `None` if failures and successes are mixed.
