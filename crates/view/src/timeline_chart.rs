@@ -260,19 +260,33 @@ mod tests {
     #[test]
     fn an_outage_is_one_block_of_failed_requests() {
         let chart = crash(ChartKind::Requests);
-        // Two client groups send 40 probes a second each, and a few requests.
-        let is_healthy = |column: &Column| column.failed == 0.0 && (78.0..92.0).contains(&column.value);
-        assert!(between(&chart, 2_000, 9_500).chain(between(&chart, 16_500, 19_000)).all(is_healthy), "{chart:?}");
-        assert!(between(&chart, 10_600, 15_200).all(|column| column.value == 0.0 && column.failed > 0.0), "{chart:?}");
+        // Users send 2.5 requests a second. The probes decide the split, but don't count in the rate.
+        let is_healthy = |column: &Column| column.failed == 0.0 && (1.8..3.2).contains(&column.value);
+        assert!(between(&chart, 2_000, 9_000).chain(between(&chart, 15_600, 18_800)).all(is_healthy), "{chart:?}");
+        assert!(between(&chart, 10_000, 13_000).all(|column| column.value == 0.0 && column.failed > 0.0), "{chart:?}");
+        assert!(between(&chart, 19_800, 20_000).all(|column| column.pending == column.height()), "{chart:?}");
         assert!(chart.columns.iter().all(|column| column.value + column.failed < chart.range.1));
         assert!(chart.failed_area(Scale::new(SimTime::ZERO)).is_some_and(|area| area.starts_with("polygon(0.00% ")));
     }
 
     #[test]
+    fn the_height_is_the_load_of_the_slider() {
+        let yaml = "app: 3\ndatabase: 1\nload: 50/s\nevents: [20s: load 3x]\n";
+        let mut player = Player::new(ha_lab_engine::scenario::yaml::read(yaml).unwrap());
+        let now = player.play(SimTime::from_us(40 * SECOND), || false);
+        let chart = TimelineChart::new(ChartKind::Requests, &player.metrics_recorder().traffic(now));
+        assert!(between(&chart, 0, 20_000).all(|column| (46.0..54.0).contains(&column.height())), "{chart:?}");
+        assert!(between(&chart, 20_000, 40_000).all(|column| (143.0..157.0).contains(&column.height())), "{chart:?}");
+        let clients = &player.run().layout().clients;
+        let (rate, _) = crate::tier_facts::steady_calls(&player, &|counts| counts.calls_from(clients));
+        assert!((143..157).contains(&rate), "{rate}");
+    }
+
+    #[test]
     fn latency_and_availability_follow_the_outage() {
         let latency = crash(ChartKind::Latency);
-        assert!(between(&latency, 2_000, 9_500).all(|column| (6e5..9.2e5).contains(&column.value)), "{latency:?}");
-        assert!(between(&latency, 11_000, 14_000).all(|column| column.value == 0.0));
+        assert!(between(&latency, 2_000, 9_000).all(|column| (6e5..9.2e5).contains(&column.value)), "{latency:?}");
+        assert!(between(&latency, 10_000, 13_000).all(|column| column.value == 0.0));
         let availability = crash(ChartKind::Availability);
         assert!((availability.columns.last().unwrap().value - 0.714).abs() < 0.001);
         assert_eq!(availability.axis_labels(Lang::En), [Some("100 %".into()), Some("50 %".into())]);

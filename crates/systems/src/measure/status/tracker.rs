@@ -55,6 +55,13 @@ struct Edge {
     totals: Totals,
 }
 
+impl Edge {
+    /// Returns when the first success after an outage counts.
+    fn first_answer(&self) -> SimTime {
+        self.slice.recovered_at.max(self.slice.start)
+    }
+}
+
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Tracker {
     /// The time without any request after which the status is not measured.
@@ -187,8 +194,8 @@ impl Tracker {
 
     /// Whether failures and successes have been mixed for too long to be the edge of an outage.
     fn is_mixed(&self, edge: &Edge) -> bool {
-        self.totals.available_us() > edge.totals.available_us() + EDGE_US
-            || self.now.since(edge.slice.start) > WINDOW_US
+        let began = if self.level == Level::Down { edge.first_answer() } else { edge.slice.start };
+        self.totals.available_us() > edge.totals.available_us() + EDGE_US || self.now.since(began) > WINDOW_US
     }
 
     /// Changes the level if the evidence up to now requires it.
@@ -209,7 +216,7 @@ impl Tracker {
                     self.window = Window::default();
                     self.enter(Level::Up, self.recovered_at.max(edge.slice.start).max(first_clean));
                 } else if self.is_mixed(&edge) {
-                    self.enter(Level::Degraded, edge.slice.recovered_at.max(edge.slice.start));
+                    self.enter(Level::Degraded, edge.first_answer());
                 }
             }
             _ => {}
