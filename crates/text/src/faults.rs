@@ -29,7 +29,7 @@ texts! {
     degrades: "Weak spot: some requests keep failing without it", "薄弱环节：故障后部分请求持续失败";
     degrades_short: "Weak", "薄弱";
     definition: "A single point of failure (SPOF) is a machine, zone or link whose failure alone stops all requests, or all writes, until it is repaired.", "单点故障是指：某台机器、某个可用区或某条链路单独故障，就会让全部请求或全部写入失败，直到修复为止。";
-    weighted: "Downtime counts degraded time by the share of probes and requests that failed. Failed requests are those of users, after all retries.", "部分失败的时段按探测和请求的失败比例折算为停机时间。失败请求只统计重试之后仍然失败的用户请求。";
+    weighted: "Downtime counts degraded time by the share of the requests that failed. Failed requests are those of users, after all retries.", "部分失败的时段按请求的失败比例折算为停机时间。失败请求只统计重试之后仍然失败的用户请求。";
     managed_ingress: "DNS and the global balancer are treated as managed services with their own redundancy, so they are not failed.", "DNS 和全局负载均衡器视为自带冗余的托管服务，不对其注入故障。";
     operator: "The operator is part of this system, so a manual failover counts as a recovery.", "值班人员是该系统的一部分，因此人工故障转移也算作恢复。";
 }
@@ -148,8 +148,8 @@ pub fn no_verdict(lang: Lang, failing_ppm: u32) -> String {
     let share = ppm(lang, failing_ppm.next_multiple_of(1_000));
     say!(
         lang,
-        "No verdict: the service is down without any fault, and up to {share} of probes and requests fail. Fix that first.",
-        "无法判断：即使没有任何故障，服务也不可用，多达 {share} 的探测和请求失败。请先解决这个问题。"
+        "No verdict: the service is down without any fault, and up to {share} of the requests fail. Fix that first.",
+        "无法判断：即使没有任何故障，服务也不可用，多达 {share} 的请求失败。请先解决这个问题。"
     )
 }
 
@@ -158,8 +158,8 @@ pub fn baseline(lang: Lang, failing_ppm: u32) -> String {
     let share = ppm(lang, failing_ppm.next_multiple_of(1_000));
     say!(
         lang,
-        "Even without a fault, up to {share} of probes and requests fail. These failures are subtracted.",
-        "即使没有故障，也有多达 {share} 的探测和请求失败；这部分已从结果中扣除。"
+        "Even without a fault, up to {share} of the requests fail. These failures are subtracted.",
+        "即使没有故障，也有多达 {share} 的请求失败；这部分已从结果中扣除。"
     )
 }
 

@@ -139,7 +139,7 @@ fn read_links(name: &str, place: &[String], links: Vec<Link>, overrides: &Overri
             let sender = names::sender(&link.context);
             let student = names::read(sender);
             let is_named = student != Student::default();
-            // A wrong link must not disappear in the row of whoever sent the right one.
+            // A wrong link must not disappear in the row of the student who sent the right one.
             if is_chat || !student.number.is_empty() || is_named && !is_snapshot(&link) {
                 place.push(if is_named { sender } else { "" }.to_owned());
             }
