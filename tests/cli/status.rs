@@ -85,3 +85,12 @@ fn a_success_after_the_timeout_is_reported_as_late() {
     let text = prints(&["run", "crash", "--until", "20s"]);
     assert!(late > 0 && text.contains(&format!("; {late} answered late")), "{text}");
 }
+
+#[test]
+fn late_answers_miss_the_availability_objective() {
+    let yaml = "load_balancers: {nodes: 1, check: off, timeout: 2s}\napp: 3\ndatabase: 1\n\
+        clients: {timeout: 1s, attempts: 8, backoff: 0, read: 100%, canary: off}\nuntil: 30s\nevents:\n  - 5s: kill app-1\n";
+    let run = run("late.yaml", yaml);
+    assert!(number(&run["run_availability"]) < 0.8 && number(&run["late_requests"]) > 200.0, "{run}");
+    assert_eq!(run["objective"]["results"]["availability"], "missed");
+}

@@ -272,7 +272,7 @@ mod tests {
     #[test]
     fn the_height_is_the_load_of_the_slider() {
         let yaml = "app: 3\ndatabase: 1\nload: 50/s\nevents: [20s: load 3x]\n";
-        let mut player = Player::new(ha_lab_engine::scenario::yaml::read(yaml).unwrap());
+        let mut player = Player::new(ha_lab_engine::scenario::read(yaml).unwrap());
         let now = player.play(SimTime::from_us(40 * SECOND), || false);
         let chart = TimelineChart::new(ChartKind::Requests, &player.metrics_recorder().traffic(now));
         assert!(between(&chart, 0, 20_000).all(|column| (46.0..54.0).contains(&column.height())), "{chart:?}");

@@ -4,7 +4,7 @@ use std::io::{self, Write};
 
 use ha_lab_engine::scenario::Scenario;
 use ha_lab_sim::SimTime;
-use ha_lab_systems::measure::{Degradation, Level, Metrics, MetricsRecorder, ServiceStatus};
+use ha_lab_systems::measure::{Degradation, Level, Metrics, MetricsRecorder, ServiceStatus, TrafficBucket};
 use ha_lab_text::{self as i18n, status};
 use serde_json::{Value, json};
 
@@ -76,7 +76,11 @@ pub fn print(
         "{length}内为 {share}{nines}；{counted}的成功率为 {served}"
     );
     let late = Some(recorder.late_requests()).filter(|late| *late > 0).map(|late| status::late(lang(), late));
-    row(out, heading, &clauses([text].into_iter().chain(late)))?;
+    let failed = |traffic: Vec<TrafficBucket>| traffic.iter().map(|bucket| bucket.failed).sum::<u64>();
+    let guessed = failed(recorder.expected_traffic(now)).saturating_sub(failed(recorder.traffic(now)));
+    let guessed = (guessed > 0)
+        .then(|| tr!("{guessed} overdue at the end count as failed", "结束时逾期未响应的 {guessed} 个按失败计"));
+    row(out, heading, &clauses([text].into_iter().chain(late).chain(guessed)))?;
     let incidents = recorder.latest_incident(now).map_or(0, |incident| incident.number);
     let by = metrics.mttr_by;
     let means = [

@@ -48,7 +48,8 @@ impl MetricsRecorder {
                 u128::from(good) * 1_000_000 < u128::from(all) * u128::from(availability_ppm)
             })
         };
-        let (probed, requests_missed) = (availability.time.is_some(), misses(availability.requests));
+        let probed = availability.time.is_some();
+        let requests_missed = misses(availability.requests) || misses(self.run_availability(now));
         // The length of an open outage is not known yet, nor what its failover will lose.
         let recovered = !self.incidents().iter().any(|incident| incident.open());
         // The probe needs two failures in a row, so it cannot time a failure of one worker out of three.

@@ -53,6 +53,8 @@ pub(super) struct Requests {
     injected_at: Option<SimTime>,
     /// Whether that can make requests hang. Load and slow machines only delay them, and so does a planned change.
     can_hang: bool,
+    /// The longest time that an overdue request has taken to succeed since then.
+    longest_wait_us: Micros,
     /// Whether a fallback answered the request that finishes next.
     is_fallback: bool,
 }
@@ -73,6 +75,7 @@ impl Requests {
             failed_at: None,
             injected_at: None,
             can_hang: false,
+            longest_wait_us: 0,
             is_fallback: false,
         }
     }
@@ -135,6 +138,9 @@ impl Requests {
 
     fn count_success(&mut self, now: SimTime, index: usize, request: &Request) {
         let has_recovered = self.streams[index].served(now, request);
+        if now > request.overdue_at {
+            self.longest_wait_us = self.longest_wait_us.max(now.since(request.sent));
+        }
         let slice = slice_of(&mut self.slices, request).expect(OPEN);
         slice.serve(request, now.since(request.sent), self.is_fallback);
         if has_recovered {
@@ -183,6 +189,7 @@ impl Requests {
             let slows = matches!(fault, Fault::Slow(..) | Fault::SlowDisk(..) | Fault::Command(_, Command::Load(_)));
             let hangs_already = self.can_hang && self.in_flight().any(|request| request.overdue_at <= now);
             (self.injected_at, self.can_hang) = (Some(now), hangs_already || impact == Impact::Harm && !slows);
+            self.longest_wait_us = 0;
             self.streams.iter_mut().for_each(|stream| stream.hit(now));
         }
     }
@@ -232,9 +239,13 @@ impl Requests {
         let has_just_failed = self.failed_at.is_some_and(|at| now.since(at) <= self.timeout_us + TROUBLE_US);
         // One slow request may be chance.
         let are_several_overdue = || self.in_flight().filter(|request| request.overdue_at <= now).nth(1).is_some();
-        let has_trouble = has_just_failed || self.can_hang && are_several_overdue();
+        let suspect_after_us = if has_just_failed {
+            Some(0)
+        } else {
+            (self.can_hang && are_several_overdue()).then_some(self.longest_wait_us * 3 / 2)
+        };
         let mut slices = self.open_slices(now);
-        for (request, guess) in self.streams.iter().flat_map(|stream| stream.guesses(now, has_trouble)) {
+        for (request, guess) in self.streams.iter().flat_map(|stream| stream.guesses(now, suspect_after_us)) {
             match (slice_of(&mut slices, request).filter(|_| !self.has_timed_out(now, request)), guess) {
                 (Some(slice), Guess::Fails) => slice.fail(request),
                 (Some(slice), Guess::Succeeds) => slice.serve(request, now.since(request.sent), false),

@@ -100,16 +100,23 @@ impl Stream {
         now.since(self.answered_at) > self.slack_us()
     }
 
-    /// Guesses the outcome of each request in flight. `has_trouble` says whether there is reason to expect failures.
+    /// Guesses the outcome of each request in flight. `suspect_after_us` is the wait beyond which an overdue one may have
+    /// failed, if there is any reason to expect failures.
     ///
     /// A request that is merely in a long queue is not overtaken by later ones, and its stream still gets answers.
-    pub(super) fn guesses(&self, now: SimTime, has_trouble: bool) -> impl Iterator<Item = (&Request, Guess)> {
-        let is_waiting = |request: &Request| request.overdue_at <= now && request.sent >= self.served_until;
-        let hangs = has_trouble && self.is_silent(now) && self.in_flight().any(is_waiting);
+    pub(super) fn guesses(
+        &self,
+        now: SimTime,
+        suspect_after_us: Option<Micros>,
+    ) -> impl Iterator<Item = (&Request, Guess)> {
+        let is_suspect = move |request: &Request| {
+            request.overdue_at <= now && suspect_after_us.is_some_and(|us| now.since(request.sent) > us)
+        };
+        let hangs = self.is_silent(now) && self.in_flight().any(|old| is_suspect(old) && old.sent >= self.served_until);
         self.in_flight().map(move |request| match request {
             _ if hangs => (request, Guess::Fails),
             _ if now < request.overdue_at => (request, Guess::TooEarly),
-            _ if has_trouble && request.sent < self.served_until => (request, Guess::Fails),
+            _ if is_suspect(request) && request.sent < self.served_until => (request, Guess::Fails),
             _ => (request, Guess::Succeeds),
         })
     }

@@ -21,6 +21,8 @@ use crate::ha::config::ClientConfig;
 
 /// The available time that the beginning or the end of an outage may contain. More than that is a degradation.
 const EDGE_US: Micros = 250_000;
+/// How long the end of an outage waits for all streams under a light load. Slow answers then make the shares misleading.
+const SETTLE_US: Micros = 500_000;
 /// The time without a success after which a service that was up is down.
 const SUDDEN_US: Micros = 200_000;
 /// The failures in a row that it takes for a service to be down.
@@ -53,13 +55,8 @@ struct Edge {
     slice: Slice,
     /// The totals before the slice.
     totals: Totals,
-}
-
-impl Edge {
-    /// Returns when the first success after an outage counts.
-    fn first_answer(&self) -> SimTime {
-        self.slice.recovered_at.max(self.slice.start)
-    }
+    /// When the slice began, or if that is later, when the first answer after an outage arrived.
+    at: SimTime,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -126,7 +123,7 @@ impl Tracker {
         let slice = &Slice { served: slice.served - held, ..*slice };
         let Some(share) = slice.share() else { return };
         self.advance(slice.start, on_incident);
-        let edge = Edge { slice: *slice, totals: self.totals };
+        let edge = Edge { slice: *slice, totals: self.totals, at: slice.start };
         self.measure(slice.end(), share);
         (self.last_share, self.is_sparse) = (share, slice.is_sparse);
         self.failures_in_a_row = self.failures_in_a_row.saturating_add(slice.failed);
@@ -134,7 +131,7 @@ impl Tracker {
             (self.last_served, self.failures_in_a_row) = (self.now, 0);
         }
         if self.level == Level::Down && self.edge.is_none() && slice.served > 0 {
-            (self.edge, self.window) = (Some(edge), Window::default());
+            (self.edge, self.window) = (Some(Edge { at: edge.at.max(self.recovered_at), ..edge }), Window::default());
         }
         self.window.push(slice, (self.level == Level::Degraded && self.failing != 0).then_some(self.since));
         if slice.failed > 0 {
@@ -194,8 +191,10 @@ impl Tracker {
 
     /// Whether failures and successes have been mixed for too long to be the edge of an outage.
     fn is_mixed(&self, edge: &Edge) -> bool {
-        let began = if self.level == Level::Down { edge.first_answer() } else { edge.slice.start };
-        self.totals.available_us() > edge.totals.available_us() + EDGE_US || self.now.since(began) > WINDOW_US
+        if self.level == Level::Down && self.is_sparse {
+            return self.now.since(edge.at) > SETTLE_US;
+        }
+        self.totals.available_us() > edge.totals.available_us() + EDGE_US || self.now.since(edge.at) > WINDOW_US
     }
 
     /// Changes the level if the evidence up to now requires it.
@@ -214,9 +213,9 @@ impl Tracker {
                 if is_clean && self.failing == 0 || self.is_mixed(&edge) && self.window.is_good() {
                     let first_clean = SimTime::from_us(self.last_failed.us().saturating_sub(SLICE_US));
                     self.window = Window::default();
-                    self.enter(Level::Up, self.recovered_at.max(edge.slice.start).max(first_clean));
+                    self.enter(Level::Up, self.recovered_at.max(edge.at).max(first_clean));
                 } else if self.is_mixed(&edge) {
-                    self.enter(Level::Degraded, edge.first_answer());
+                    self.enter(Level::Degraded, edge.at);
                 }
             }
             _ => {}
