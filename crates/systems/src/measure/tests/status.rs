@@ -98,3 +98,18 @@ fn a_long_run_has_a_bounded_series_with_exact_counts() {
     assert_eq!(counts, (290 * 40, 10 * 40));
     assert_eq!(traffic.last().map(|last| (last.until, last.availability)), Some((end, recorder.run_availability(end))));
 }
+
+#[test]
+fn a_request_is_pending_where_it_was_sent_until_it_times_out() {
+    let mut trace = TraceBuilder::new(config(1));
+    trace.probes(0, 0, 2_000, Outcome::Done);
+    trace.probes(0, 2_000, 2_200, Outcome::Unknown);
+    trace.probes(0, 2_200, 5_000, Outcome::Done);
+    let counts_at = |now: u64| {
+        let traffic = trace.recorder_at(now).traffic(ms(now));
+        let bucket = traffic.iter().find(|bucket| bucket.from == ms(2_000)).expect("a bucket");
+        [bucket.served, bucket.failed, bucket.pending, bucket.requests]
+    };
+    assert_eq!([counts_at(2_900), counts_at(4_000)], [[0, 0, 8, 0], [0, 8, 0, 0]]);
+    assert_eq!(trace.recorder().run_availability(ms(5_000)), Share::of(4_800_000, 5_000_000));
+}
