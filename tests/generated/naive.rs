@@ -18,6 +18,8 @@ const SLICE_US: Micros = 100_000;
 const RATE_WITHOUT_PROBES: u64 = 40;
 /// How much it may change an outage that it counts from its fault to the first answer, and not by the times of sending.
 const OUTAGE_SLACK_US: f64 = 1e6;
+/// How much the wait for the first answer may add to an outage once probes no longer count.
+const DENSE_SHIFT_US: Micros = 250_000;
 
 /// A probe or a user's request.
 #[derive(Clone, Copy, Debug)]
@@ -200,10 +202,13 @@ impl Log {
         self.count_at(period, Micros::MAX, |request| request.is_counted)
     }
 
-    /// Returns how long the first good requests after an outage waited. Under a light load, it lasts until they are answered.
+    /// Returns how much longer an outage may count, because it lasts until its first good requests are answered.
     fn held_us(&self, period: Range<Micros>) -> Micros {
-        let good = self.sent_in(period).iter().filter(|request| request.is_light_load && !self.is_bad(request));
-        good.filter_map(|request| Some(request.end?.0 - request.sent_us)).max().unwrap_or(0)
+        let waited_us = |request: &Request| {
+            let us = request.end?.0 - request.sent_us;
+            Some(if request.is_light_load { us } else { us.min(DENSE_SHIFT_US) })
+        };
+        self.sent_in(period).iter().filter(|request| !self.is_bad(request)).filter_map(waited_us).max().unwrap_or(0)
     }
 
     /// Returns the downtime from the start of the run: the sum of each slice's length times its bad share.

@@ -160,7 +160,6 @@ pub const LOAD_BALANCERS: &[&[Choice]] = &[
         (40, "redispatch", "true"),
         (40, "balance", "roundrobin | leastconn"),
         (30, "timeout connect", "300ms"),
-        (20, "on-marked-down", "shutdown-sessions"),
         (10, "maxconn", "4"),
     ],
 ];

@@ -48,8 +48,10 @@ fn check(_: &Description, scenario: &Scenario, findings: &mut Findings) {
     check_chart(&log, &traffic, scenario.until_us, findings);
     let settled = traffic.iter().filter(|bucket| bucket.until.us() + log.timeout_us < scenario.until_us);
     let availabilities: Vec<_> = settled.filter_map(|bucket| Some((bucket.until.us(), bucket.availability?))).collect();
-    for (until_us, availability) in availabilities.iter().rev().step_by(10) {
-        let (naive, downtime_us) = (log.downtime(*until_us), (1.0 - availability.fraction()) * *until_us as f64);
+    for (_, availability) in availabilities.iter().rev().step_by(10) {
+        // A period's availability ends with its last request.
+        let until_us = availability.all;
+        let (naive, downtime_us) = (log.downtime(until_us), (availability.all - availability.good) as f64);
         findings.require(AVAILABILITY, (downtime_us - naive.us).abs() <= naive.slack_us + 1_000.0, || {
             format!("at {until_us} µs the downtime is {downtime_us:.0} µs, but {naive:.0?} by the trace")
         });

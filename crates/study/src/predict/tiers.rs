@@ -3,7 +3,7 @@
 //! | tier | needs | a failure costs |
 //! | --- | --- | --- |
 //! | the entry points: load balancers, or else app servers | one machine | the time until clients use another |
-//! | app servers behind load balancers | one, or as many as the load keeps busy if they collapse under overload | the share of the load that the rest can't carry |
+//! | app servers behind load balancers | one, or all that the load needs if overload collapses them | the share that the rest can't carry |
 //! | the dependency | nothing if it is skipped | its share of the requests |
 //! | the cache | nothing if the database can take the load without it, and otherwise one node | nothing while enough are up |
 //!

@@ -1,3 +1,5 @@
+//! Tests of finding and masking secrets.
+
 use super::*;
 
 /// Texts in which `§` stands for a secret.

@@ -74,7 +74,8 @@ pub struct Args {
     /// Percentage of failures that take down all machines of a kind at once
     #[arg(long = "common-cause", value_name = "PERCENT", value_parser = parse_ppm, default_value = "0", help_heading = HEADING)]
     common_cause_ppm: u32,
-    /// Only the nodes fail. Otherwise routers, storage, the witness, the manager and a service's tiers fail as often as the nodes, and zones fail too
+    /// Only the nodes fail. Otherwise routers, storage, the witness, the manager and a service's tiers fail as often as the nodes,
+    /// and zones fail too
     #[arg(long, help_heading = HEADING)]
     nodes_only: bool,
     #[command(flatten)]

@@ -6,8 +6,8 @@
 //! not ejected and not draining. A worker that has just returned gets less than its share for a while (slow start).
 //!
 //! Invariants: a request is in flight at one worker at a time and, unless retries stay on the same worker, is tried at
-//! most once on each. Every request is answered, if only by a timeout, unless its client has left. Retries stay within the budget, and ejections
-//! within their limit.
+//! most once on each. Every request is answered, if only by a timeout, unless its client has left. Retries stay within the
+//! budget, and ejections within their limit.
 
 mod backends;
 mod choice;

@@ -34,7 +34,7 @@ pub struct TrafficBucket {
     pub fallbacks: u64,
     /// The mean latency of those served.
     pub latency_us: Option<Micros>,
-    /// The availability from the start of the run to the end of the period.
+    /// The availability from the start of the run to the period's last request, or for the last period, to the query.
     pub availability: Option<Share>,
 }
 

@@ -111,12 +111,15 @@ pub fn tab(state: &Predict, lab: &Lab) -> Html {
                 { terms(lab, &conclusion(lab.lang, comparison.verdict, comparison.observed.outages, comparison.reason())) }
             </p>
             if prediction.by_hand {
-                <p class="fine">{ terms(lab, &reckoned(lab.lang, prediction.rates.mttf_us as Micros, prediction.rates.mttr_us as Micros)) }</p>
+                <p class="fine">
+                    { terms(lab, &reckoned(lab.lang, prediction.rates.mttf_us as Micros, prediction.rates.mttr_us as Micros)) }
+                </p>
             }
             <h3>{ p.model }</h3>
             <p>{ terms(lab, &series::model(lab.lang, &prediction.model, lab.player.scenario())) }</p>
             if prediction.series.len() > 1 { { components(lab, prediction) } }
-            { for notes.iter().filter(|note| Some(*note) != overload.as_ref()).map(|note| html! { <p class="fine">{ terms(lab, note) }</p> }) }
+            { for notes.iter().filter(|note| Some(*note) != overload.as_ref())
+                .map(|note| html! { <p class="fine">{ terms(lab, note) }</p> }) }
             if !steps.is_empty() {
                 <h3>{ heading }</h3>
                 { phase_breakdown(lab, steps) }

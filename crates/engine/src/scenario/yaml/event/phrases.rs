@@ -19,7 +19,10 @@ impl Line<'_> {
                 return write_it_like(format!("failover to {}", self.directory.name(Target::Node(1))));
             }
             "stepdown" | "step_down" => {
-                let is_master = |found: Vec<Target>| matches!(found[..], [role @ (Target::Master | Target::Leader)] if self.directory.programs.is_data(role));
+                let is_master = |found: Vec<Target>| match found[..] {
+                    [role @ (Target::Master | Target::Leader)] => self.directory.programs.is_data(role),
+                    _ => false,
+                };
                 if !rest.is_empty() && !self.directory.find(&rest).is_some_and(is_master) {
                     return write_it_like("stepdown".to_owned());
                 }
