@@ -183,7 +183,7 @@ texts! {
     open_lesson: "Open this lesson", "打开本课程";
     open_run: "Open this step's run", "打开这一步的场景";
     codes_open_runs: "This lesson is too long for a QR code, so each code opens only its step's run. For codes that open the lesson, put its file next to the lab, open it with ?lesson=FILE, and print from there.",
-        "课程太长，放不进二维码，所以每个二维码只能打开对应步骤的场景。如需用二维码打开课程，请把课程文件放到实验室所在的网站上，用 ?lesson=文件名 打开后再打印。";
+        "课程太长，放不进二维码，所以每个二维码只能打开对应步骤的场景。如需用二维码打开课程，请把课程文件放到实验室所在的网站上，用 ?lesson= 加文件名打开后再打印。";
     link: "Open this step", "打开这一步";
     answer: "Answer", "答案";
     your_notes: "Your notes", "笔记";

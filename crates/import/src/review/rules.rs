@@ -278,6 +278,12 @@ impl Rules<'_> {
                 clients.mean_gap_us = Some(u64::from(clients.sites) * SECOND_US / (2 * WRITES_PER_SECOND));
             }
         }
+        if topic == Topic::Timeout("proxy_read_timeout") {
+            // nginx drops a request whose client has given up, so its own timeout matters only if clients wait longer.
+            for clients in systems.iter_mut().map(|system| &mut system.clients) {
+                clients.timeout_us = clients.timeout_us.max(10 * SECOND_US);
+            }
+        }
         self.experiments.push(Experiment { topic, product, edits, systems, fault: faults.0, follow_ups: faults.1 });
     }
 
