@@ -87,7 +87,7 @@ mod tests {
     #[test]
     fn a_crash_is_down_within_a_second_and_as_long_as_its_outage() {
         let mut player = builtin("crash");
-        assert_eq!(changes(&mut player, 20_000), [(50, Level::Up), (10_800, Level::Down), (15_800, Level::Up)]);
+        assert_eq!(changes(&mut player, 20_000), [(50, Level::Up), (10_800, Level::Down), (15_750, Level::Up)]);
         let (recorder, now) = (player.metrics_recorder(), player.now());
         let [incident] = recorder.service_incidents(now)[..] else { panic!("one incident") };
         let outage = &recorder.incidents()[0];

@@ -8,7 +8,7 @@ use std::collections::VecDeque;
 use ha_lab_sim::{Event, Fault, MachineId, Micros, Origin, SimTime, Status};
 
 use super::slice::{Request, SLICE_US, Slice};
-use super::stream::{Guess, Stream};
+use super::stream::{Guess, Stream, Trouble};
 use crate::ha::limits::{KEYS, SHARDS, SITES};
 use crate::ha::message::{Command, OpKind, RequestId};
 use crate::ha::note::{Note, Outcome};
@@ -239,13 +239,13 @@ impl Requests {
         let has_just_failed = self.failed_at.is_some_and(|at| now.since(at) <= self.timeout_us + TROUBLE_US);
         // One slow request may be chance.
         let are_several_overdue = || self.in_flight().filter(|request| request.overdue_at <= now).nth(1).is_some();
-        let suspect_after_us = if has_just_failed {
-            Some(0)
-        } else {
-            (self.can_hang && are_several_overdue()).then_some(self.longest_wait_us * 3 / 2)
+        let trouble = match () {
+            () if has_just_failed => Trouble::Failures,
+            () if self.can_hang && are_several_overdue() => Trouble::Fault { longest_wait_us: self.longest_wait_us },
+            () => Trouble::None,
         };
         let mut slices = self.open_slices(now);
-        for (request, guess) in self.streams.iter().flat_map(|stream| stream.guesses(now, suspect_after_us)) {
+        for (request, guess) in self.streams.iter().flat_map(|stream| stream.guesses(now, trouble)) {
             match (slice_of(&mut slices, request).filter(|_| !self.has_timed_out(now, request)), guess) {
                 (Some(slice), Guess::Fails) => slice.fail(request),
                 (Some(slice), Guess::Succeeds) => slice.serve(request, now.since(request.sent), false),

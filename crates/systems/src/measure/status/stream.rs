@@ -21,6 +21,18 @@ pub(super) enum Guess {
     Fails,
 }
 
+/// The reason to expect that overdue requests fail.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Trouble {
+    None,
+    /// Requests have failed lately.
+    Failures,
+    /// Nothing has failed, but there was a fault. Since then, an overdue request has succeeded after this wait.
+    Fault {
+        longest_wait_us: Micros,
+    },
+}
+
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct Stream {
     /// The users' requests and the probes in flight. They are numbered separately, and each list is in order.
@@ -100,23 +112,25 @@ impl Stream {
         now.since(self.answered_at) > self.slack_us()
     }
 
-    /// Guesses the outcome of each request in flight. `suspect_after_us` is the wait beyond which an overdue one may have
-    /// failed, if there is any reason to expect failures.
+    /// Guesses the outcome of each request in flight.
     ///
     /// A request that is merely in a long queue is not overtaken by later ones, and its stream still gets answers.
-    pub(super) fn guesses(
-        &self,
-        now: SimTime,
-        suspect_after_us: Option<Micros>,
-    ) -> impl Iterator<Item = (&Request, Guess)> {
-        let is_suspect = move |request: &Request| {
-            request.overdue_at <= now && suspect_after_us.is_some_and(|us| now.since(request.sent) > us)
+    pub(super) fn guesses(&self, now: SimTime, trouble: Trouble) -> impl Iterator<Item = (&Request, Guess)> {
+        let is_suspect = move |request: &Request, overdue_times: u64| match trouble {
+            Trouble::None => false,
+            Trouble::Failures => request.overdue_at <= now,
+            Trouble::Fault { longest_wait_us } => {
+                let overdue_us = overdue_times * request.overdue_at.since(request.sent);
+                now.since(request.sent) >= overdue_us.max(longest_wait_us * 3 / 2)
+            }
         };
-        let hangs = self.is_silent(now) && self.in_flight().any(|old| is_suspect(old) && old.sent >= self.served_until);
+        let hangs =
+            self.is_silent(now) && self.in_flight().any(|old| is_suspect(old, 1) && old.sent >= self.served_until);
         self.in_flight().map(move |request| match request {
             _ if hangs => (request, Guess::Fails),
             _ if now < request.overdue_at => (request, Guess::TooEarly),
-            _ if is_suspect(request) && request.sent < self.served_until => (request, Guess::Fails),
+            // While others are answered, it takes longer to tell a lost request from the tail of the latency.
+            _ if is_suspect(request, 2) && request.sent < self.served_until => (request, Guess::Fails),
             _ => (request, Guess::Succeeds),
         })
     }
