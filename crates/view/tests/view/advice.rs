@@ -102,7 +102,7 @@ fn it_says_so_when_nothing_helps() {
 
 #[test]
 fn an_outage_beyond_the_limit_gets_no_suggestion() {
-    let text = "app: {nodes: 3, service_time: 1ms}\nload: 1000/s\nevents:\n  - 200s: kill app-1";
+    let text = "app: {nodes: 3, service_time: 1ms}\nload: 1000/s\nevents: [200s: kill app-1, 200s: kill app-2, 200s: kill app-3]";
     let advice = advice(&written(text, 202));
     assert!(advice.offers.is_empty() && advice.simulated == 0 && advice.is_incomplete, "{:?}", advice.until);
     assert!(advice.verdict(Lang::En).expect("a verdict").contains("limit"));

@@ -95,14 +95,9 @@ impl Stream {
     /// Records a success, and returns whether it is the first after failures.
     pub(super) fn served(&mut self, now: SimTime, request: &Request) -> bool {
         let unserved = self.served_until..request.sent;
-        let mut has_recovered = self.served_until < self.failed_until && self.failed_until < request.sent;
-        if self.is_silent(now) && self.in_flight().any(|old| unserved.contains(&old.sent) && old.overdue_at < now) {
-            has_recovered = true;
-            // The older requests belong to the outage, so the status must not wait for them.
-            for old in self.in_flight.iter_mut().flatten().filter(|old| old.sent < request.sent) {
-                old.overdue_at = old.overdue_at.min(now);
-            }
-        }
+        let has_failed = self.served_until < self.failed_until && self.failed_until < request.sent;
+        let has_hung = || self.in_flight().any(|old| unserved.contains(&old.sent) && old.overdue_at < now);
+        let has_recovered = has_failed || self.is_silent(now) && has_hung();
         self.usual_us = now.since(request.sent).max(self.usual_us - self.usual_us / 32).max(1);
         (self.answered_at, self.served_until) = (now, self.served_until.max(request.sent));
         has_recovered

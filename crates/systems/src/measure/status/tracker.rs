@@ -206,7 +206,7 @@ impl Tracker {
             }
             (Level::Up, Some(_)) if self.window.is_good() => self.edge = None,
             (Level::Up, Some(edge)) if self.is_mixed(&edge) => self.begin_incident(Level::Degraded, &edge, on_incident),
-            (Level::Degraded, _) if self.window.is_good() => self.enter(Level::Up, self.last_failed),
+            (Level::Degraded, _) if self.window.is_good() => self.enter(Level::Up, self.end_of_failures()),
             (Level::Degraded, _) if self.is_silent_for(WINDOW_US) => self.enter(Level::Down, self.last_served),
             (Level::Down, Some(edge)) => {
                 let is_clean = self.last_served > self.last_failed;
@@ -220,6 +220,14 @@ impl Tracker {
             }
             _ => {}
         }
+    }
+
+    /// Returns when a degradation ended. It lasts at least as long as it cost, even if the requests were all sent before its fault.
+    fn end_of_failures(&self) -> SimTime {
+        let uncovered_us = self
+            .incident_until(self.since)
+            .map_or(0, |incident| incident.unavailable_us.saturating_sub(incident.down_us + incident.degraded_us));
+        self.since.after(uncovered_us).min(self.now).max(self.last_failed)
     }
 
     /// Begins an incident, or continues the latest one if the failures are its aftermath.
