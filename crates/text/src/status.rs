@@ -164,7 +164,7 @@ texts! {
     incidents_help: "One fault and its aftermath count as one incident, however often the status changes.",
         "一个故障及其后续影响算作一次，无论状态变化多少次。";
     chart: "Chart", "图表";
-    requests: "Requests per second", "每秒请求数";
+    requests: "Requests/s", "每秒请求数";
     requests_help: "The users' requests, at the time when they were first sent. An answer after the client timeout counts as failed.",
         "用户的请求，按首次发出的时间统计。超过客户端超时才返回的算作失败。";
     probes: "Probes", "探测";
