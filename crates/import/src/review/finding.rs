@@ -125,6 +125,8 @@ impl Topic {
             Self::Timeout(_) | Self::NoRedispatch | Self::NoHealthCheck => {
                 recovers && harm.saturating_sub(rest) >= NOTICEABLE_US.max(harm / 5)
             }
+            // A second server helps even if the balancer's timeouts keep it from ejecting the first.
+            Self::LoneServer => before.outcome.is_lasting() && after.outcome < before.outcome,
             _ => recovers && before.outcome.is_lasting(),
         }
     }

@@ -111,22 +111,24 @@ impl Stream {
     ///
     /// A request that is merely in a long queue is not overtaken by later ones, and its stream still gets answers.
     pub(super) fn guesses(&self, now: SimTime, trouble: Trouble) -> impl Iterator<Item = (&Request, Guess)> {
-        let is_suspect = move |request: &Request, overdue_times: u64| match trouble {
+        let is_suspect = move |request: &Request| match trouble {
             Trouble::None => false,
             Trouble::Failures => request.overdue_at <= now,
             Trouble::Fault { longest_wait_us } => {
-                let overdue_us = overdue_times * request.overdue_at.since(request.sent);
-                now.since(request.sent) >= overdue_us.max(longest_wait_us * 3 / 2)
+                request.overdue_at <= now && now.since(request.sent) > longest_wait_us * 3 / 2
             }
         };
-        let hangs =
-            self.is_silent(now) && self.in_flight().any(|old| is_suspect(old, 1) && old.sent >= self.served_until);
-        self.in_flight().map(move |request| match request {
-            _ if hangs => (request, Guess::Fails),
-            _ if now < request.overdue_at => (request, Guess::TooEarly),
-            // While others are answered, it takes longer to tell a lost request from the tail of the latency.
-            _ if is_suspect(request, 2) && request.sent < self.served_until => (request, Guess::Fails),
-            _ => (request, Guess::Succeeds),
+        let hangs = self.is_silent(now) && self.in_flight().any(|old| is_suspect(old) && old.sent >= self.served_until);
+        self.in_flight().map(move |request| {
+            let guess = match () {
+                () if hangs => Guess::Fails,
+                () if now < request.overdue_at => Guess::TooEarly,
+                () if !is_suspect(request) || request.sent >= self.served_until => Guess::Succeeds,
+                // While others are answered, it takes longer to tell a lost request from the tail of the latency.
+                () if now.since(request.overdue_at) < request.overdue_at.since(request.sent) => Guess::TooEarly,
+                () => Guess::Fails,
+            };
+            (request, guess)
         })
     }
 }
