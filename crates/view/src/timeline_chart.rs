@@ -264,7 +264,10 @@ mod tests {
         let is_healthy = |column: &Column| column.failed == 0.0 && (1.8..3.2).contains(&column.value);
         assert!(between(&chart, 2_000, 9_000).chain(between(&chart, 15_600, 18_800)).all(is_healthy), "{chart:?}");
         assert!(between(&chart, 10_000, 13_000).all(|column| column.value == 0.0 && column.failed > 0.0), "{chart:?}");
-        assert!(between(&chart, 19_800, 20_000).all(|column| column.pending == column.height()), "{chart:?}");
+        assert!(
+            between(&chart, 19_800, 20_000).all(|column| column.pending > 0.0 && column.value + column.failed == 0.0),
+            "{chart:?}"
+        );
         assert!(chart.columns.iter().all(|column| column.value + column.failed < chart.range.1));
         assert!(chart.failed_area(Scale::new(SimTime::ZERO)).is_some_and(|area| area.starts_with("polygon(0.00% ")));
     }
