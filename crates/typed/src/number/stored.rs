@@ -31,7 +31,7 @@ pub enum Bare {
 /// Why a text is not an amount for a field.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum AmountError {
-    /// It is no number, or has a wrong unit.
+    /// It is not a number, or has a wrong unit.
     Number(NumberError),
     /// It needs a unit.
     NoUnit,

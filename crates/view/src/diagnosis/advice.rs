@@ -24,7 +24,7 @@ const LOOK_AHEAD_US: Micros = 60_000_000;
 const TAIL_US: Micros = 3_000_000;
 /// The time between two checks of the limits.
 const STEP_US: Micros = 1_000_000;
-/// A gain of less than one part in so many is noise, because any change shifts when heartbeats and health checks are due.
+/// A gain of less than one part in this many is noise, because any change shifts when heartbeats and health checks are due.
 const NOISE_PARTS: u64 = 10;
 
 /// The changes that were simulated and help.

@@ -88,7 +88,7 @@ impl Diagnosis {
         }
     }
 
-    /// Returns at most so many changes that might help, those for the longest wait first, and that wait's first two in one.
+    /// Returns a limited number of changes that might help, those for the longest wait first, and that wait's first two in one.
     fn candidates(
         &self,
         player: &Player,
