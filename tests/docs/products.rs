@@ -6,7 +6,7 @@ use ha_lab_engine::scenario::products::{Product, Setting, products};
 use ha_lab_text::{Lang, products as text};
 
 const FILE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/docs/products.md");
-const COMMAND: &str = "UPDATE_GOLDEN=1 cargo test --test docs products::";
+const COMMAND: &str = "HALAB_UPDATE=1 cargo test --test docs products::";
 
 const INTRODUCTION: &str = "\
 Each table lists the settings that the lab models, under the product's own names. You can use them in a \
@@ -97,7 +97,7 @@ fn write_page(page: &mut String) -> fmt::Result {
 fn the_page_of_products_is_current() {
     let mut page = String::new();
     write_page(&mut page).unwrap();
-    if std::env::var_os("UPDATE_GOLDEN").is_some() {
+    if ha_lab_test_support::is_updating() {
         std::fs::write(FILE, &page).unwrap();
     }
     assert!(std::fs::read_to_string(FILE).unwrap_or_default() == page, "{COMMAND} brings docs/products.md up to date");

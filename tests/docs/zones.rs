@@ -1,4 +1,4 @@
-//! Measures the designs for zones and regions, for the table in `docs/zones.md`. `UPDATE_GOLDEN=1` rewrites it.
+//! Measures the designs for zones and regions, for the table in `docs/zones.md`. `HALAB_UPDATE=1` rewrites it.
 
 use std::fs;
 
@@ -69,10 +69,10 @@ fn the_table_of_designs_is_up_to_date() {
     let start = written.find("--- |\n").unwrap() + "--- |\n".len();
     let end = start + written[start..].find("\nEach result").unwrap();
     let measured = ROWS.map(row).concat();
-    if std::env::var_os("UPDATE_GOLDEN").is_some() {
+    if ha_lab_test_support::is_updating() {
         return fs::write(DOCUMENT, [&written[..start], &measured, &written[end..]].concat()).unwrap();
     }
-    assert_eq!(written[start..end], measured, "UPDATE_GOLDEN=1 rewrites it");
+    assert_eq!(written[start..end], measured, "HALAB_UPDATE=1 rewrites it");
 }
 
 #[test]

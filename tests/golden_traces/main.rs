@@ -1,6 +1,6 @@
 //! Golden traces: each built-in scenario's trace is compared with a readable transcript in `tests/golden`.
 //!
-//! `UPDATE_GOLDEN=1 cargo test --test golden_traces` rewrites the transcripts and the hashes.
+//! `HALAB_UPDATE=1 cargo test --test golden_traces` rewrites the transcripts and the hashes.
 
 mod transcript;
 
@@ -23,7 +23,7 @@ fn golden(name: &str) -> PathBuf {
 }
 
 fn update() -> bool {
-    std::env::var_os("UPDATE_GOLDEN").is_some()
+    ha_lab_test_support::is_updating()
 }
 
 fn scenario(preset: &Preset) -> Scenario {
@@ -75,7 +75,7 @@ fn every_built_in_scenario_matches_its_golden_trace() {
         let at = |text: &str| text.lines().nth(line).unwrap_or("(nothing)").to_owned();
         changed.push(format!("{} line {}:\n  was {}\n  is  {}", preset.name, line + 1, at(&expected), at(&actual)));
     }
-    assert!(changed.is_empty(), "UPDATE_GOLDEN=1 rewrites them\n{}", changed.join("\n"));
+    assert!(changed.is_empty(), "HALAB_UPDATE=1 rewrites them\n{}", changed.join("\n"));
 }
 
 /// `crates/study/examples/determinism.rs` checks these hashes in every build and in the browser.
@@ -92,5 +92,5 @@ fn the_golden_hashes_are_up_to_date() {
     if update() {
         std::fs::write(golden("hashes.json"), &text).expect("writable");
     }
-    assert_eq!(std::fs::read_to_string(golden("hashes.json")).unwrap_or_default(), text, "UPDATE_GOLDEN=1 writes it");
+    assert_eq!(std::fs::read_to_string(golden("hashes.json")).unwrap_or_default(), text, "HALAB_UPDATE=1 writes it");
 }

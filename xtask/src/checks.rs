@@ -8,15 +8,14 @@ use anyhow::{Result, bail};
 use crate::bench::SIMCORE;
 use crate::cmd::{Run as _, cmd, program};
 use crate::e2e::{self, Browser};
-use crate::steps::{self, Stage, Step};
-use crate::wasm_runner::WasmRunner;
-use crate::{UsageError, adapters, files, package, page, paths, size, system, tools, trunk};
+use crate::page::{self, Variant};
+use crate::steps::{self, OnFailure, Step};
+use crate::{UsageError, adapters, files, paths, prove, size, system, tools};
 
 const STEPS: &[Step] = &[
     Step { name: "fmt", description: "formatting", run: format_check },
     Step { name: "clippy", description: "clippy, native", run: clippy },
     Step { name: "clippy-wasm", description: "clippy, WebAssembly", run: clippy_wasm },
-    Step { name: "cross", description: "type checks for Windows and macOS", run: cross_check },
     Step { name: "oxlint", description: "JavaScript lints", run: oxlint },
     Step { name: "workflows", description: "the GitHub workflows, with actionlint", run: actionlint },
     Step { name: "tsc", description: "JavaScript types", run: adapters::check_javascript_types },
@@ -32,35 +31,25 @@ const STEPS: &[Step] = &[
         description: "golden traces (part of native)",
         run: || cargo_test("--test golden_traces").run(),
     },
-    Step { name: "package", description: "installation without a checkout", run: package::build_and_test },
-    Step { name: "debug", description: "the same results in a debug build", run: debug_tests },
-    Step { name: "wasm", description: "the same results in Chromium", run: wasm_tests },
-    Step { name: "trunk", description: "the same page from Trunk", run: trunk::check },
     Step { name: "tools", description: "tests of the build tools", run: tool_tests },
     Step { name: "e2e", description: "end-to-end tests in Chromium", run: || e2e::tests(Browser::Default, &[])?.run() },
-    Step { name: "firefox", description: "end-to-end tests in Firefox", run: firefox_tests },
 ];
 
-/// The stages of `test`, each with its foreground and background steps.
-const TEST: &[(&[&str], &[&str])] = &[
-    (
-        &[
-            "fmt",
-            "clippy",
-            "clippy-wasm",
-            "cross",
-            "oxlint",
-            "tsc",
-            "python",
-            "workflows",
-            "licences",
-            "compile",
-            "size",
-        ],
-        &[],
-    ),
-    (&["native"], &["package", "debug", "wasm", "trunk", "tools"]),
-    (&["e2e", "firefox"], &[]),
+/// The steps of `test`. The cheap ones come first.
+const TEST: &[&str] = &[
+    "fmt",
+    "oxlint",
+    "tsc",
+    "python",
+    "workflows",
+    "clippy",
+    "clippy-wasm",
+    "licences",
+    "compile",
+    "size",
+    "native",
+    "tools",
+    "e2e",
 ];
 
 const CHECK: &[&str] = &["fmt", "clippy", "clippy-wasm", "tidy", "unit", "golden"];
@@ -69,14 +58,14 @@ const LINT: &[&str] =
     &["fmt", "clippy", "clippy-wasm", "cross", "oxlint", "tsc", "python", "workflows", "licences", "tidy"];
 
 /// The steps that use the page in `dist/`, which the step `size` builds.
-const NEED_THE_PAGE: &[&str] = &["package", "e2e", "firefox"];
+const NEED_THE_PAGE: &[&str] = &["e2e"];
 
-/// Runs all checks, or only the steps in `names`, in that order.
+/// Runs the usual checks, or only the steps in `names`, in that order. The parts of `prove` can be named too.
 pub fn test(names: &[&str]) -> Result<()> {
     match names {
         [] => test_all(),
         ["--list"] => {
-            println!("{}", list());
+            println!("{}", steps::list(STEPS));
             Ok(())
         }
         _ => run_in_order(names),
@@ -98,38 +87,28 @@ pub fn run_step(name: &str) -> Result<()> {
 
 fn test_all() -> Result<()> {
     system::require_rust()?;
-    // Install these first: parallel steps can't both run apt-get, and a missing program should fail early.
+    // A missing program should fail early.
     system::require_chromium()?;
     system::require_node()?;
     system::require_pip()?;
-    system::require("curl", "curl")?;
     system::prefer_chinese_font();
-    steps::run(&TEST.iter().map(|(foreground, background)| stage(foreground, background)).collect::<Result<Vec<_>>>()?)
+    run_in_order(TEST)
 }
 
 fn run_in_order(names: &[&str]) -> Result<()> {
-    let stage = stage(names, &[])?;
+    let steps = names.iter().map(|name| find(name)).collect::<Result<Vec<_>>>()?;
     system::require_rust()?;
     if names.iter().take_while(|name| **name != "size").any(|name| NEED_THE_PAGE.contains(name)) {
         page::build()?;
     }
-    steps::run(&[stage])
-}
-
-fn stage(foreground: &[&str], background: &[&str]) -> Result<Stage<'static>> {
-    let find_all = |names: &[&str]| names.iter().map(|name| find(name)).collect::<Result<_>>();
-    Ok(Stage { foreground: find_all(foreground)?, background: find_all(background)? })
+    steps::run(&steps, OnFailure::Stop)
 }
 
 fn find(name: &str) -> Result<&'static Step> {
-    match STEPS.iter().find(|step| step.name == name) {
+    match STEPS.iter().chain(prove::parts()).find(|step| step.name == name) {
         Some(step) => Ok(step),
-        None => bail!(UsageError(format!("unknown step '{name}'. The steps are:\n{}", list()))),
+        None => bail!(UsageError(format!("unknown step '{name}'. The steps are:\n{}", steps::list(STEPS)))),
     }
-}
-
-fn list() -> String {
-    STEPS.iter().map(|step| format!("  {:12} {}", step.name, step.description)).collect::<Vec<_>>().join("\n")
 }
 
 fn format_check() -> Result<()> {
@@ -158,17 +137,6 @@ fn clippy_wasm() -> Result<()> {
     .run()
 }
 
-/// Type-checks the libraries and binaries that run natively. To keep this cheap, it leaves out the tests, which may
-/// need Linux, and the UI, which ships only as WebAssembly.
-fn cross_check() -> Result<()> {
-    let mut check = cmd("cargo check --locked --workspace --exclude ha-lab-ui");
-    for target in ["x86_64-pc-windows-gnu", "aarch64-apple-darwin"] {
-        system::require_target(target)?;
-        check.args(["--target", target]);
-    }
-    check.run()
-}
-
 /// Applies the rules in `.oxlintrc.json`.
 fn oxlint() -> Result<()> {
     program(tools::npm_program("oxlint")?).args(["--deny-warnings", "assets", "adapters"]).run()
@@ -187,9 +155,10 @@ fn cargo_deny() -> Result<()> {
 
 /// Runs the native and the WebAssembly build in parallel, because each leaves a core idle for minutes.
 fn compile() -> Result<()> {
+    system::require_target(system::WASM)?;
     thread::scope(|scope| {
         // If this fails, the steps that need it report why.
-        scope.spawn(|| compile_wasm_tests().probe());
+        scope.spawn(|| Variant::RELEASE.compile_command().probe());
         cargo_test("--no-run").run()
     })
 }
@@ -207,30 +176,8 @@ fn native_tests() -> Result<()> {
     cargo_test("--no-fail-fast").run()
 }
 
-fn debug_tests() -> Result<()> {
-    cmd("cargo test --locked --profile quick --example determinism").run()
-}
-
-/// Builds the browser tests together with the page, with which they share nearly all code; see
-/// `crates/study/examples/determinism.rs`.
-fn compile_wasm_tests() -> Command {
-    cmd("cargo build --locked --profile page --target wasm32-unknown-unknown
-        -p ha-lab-page -p ha-lab-study --bin app --bin embed --bin worker --example determinism")
-}
-
-fn wasm_tests() -> Result<()> {
-    let runner = WasmRunner::install()?;
-    compile_wasm_tests().run()?;
-    runner.run_module(&paths::wasm("page").join("examples/determinism.wasm"))
-}
-
 fn tool_tests() -> Result<()> {
     cmd("cargo test --locked --profile quick -p xtask -p ha-lab-browser -p").arg(page::BUILDER).run()
-}
-
-/// Runs the tests of what differs most between browsers: files, keyboard and focus, tabs, and touch.
-fn firefox_tests() -> Result<()> {
-    e2e::tests(Browser::Firefox, &["typed::", "touch::", "session::each_tab", "access::space"])?.run()
 }
 
 #[cfg(test)]
@@ -239,12 +186,18 @@ mod tests {
 
     #[test]
     fn test_runs_every_step_once_except_the_parts_of_native() {
-        let mut scheduled: Vec<&str> = TEST.iter().flat_map(|(first, second)| [*first, *second].concat()).collect();
+        let mut scheduled: Vec<&str> = TEST.to_vec();
         scheduled.extend(["unit", "tidy", "golden"]);
         let mut all: Vec<&str> = STEPS.iter().map(|step| step.name).collect();
         scheduled.sort_unstable();
         all.sort_unstable();
         assert_eq!(scheduled, all);
+    }
+
+    #[test]
+    fn steps_and_parts_have_different_names() {
+        let names: Vec<&str> = STEPS.iter().chain(prove::parts()).map(|step| step.name).collect();
+        assert_eq!(names.iter().collect::<std::collections::BTreeSet<_>>().len(), names.len(), "{names:?}");
     }
 
     #[test]

@@ -22,9 +22,12 @@ pub const WEBKIT_TESTS: [&str; 9] = [
     "calculator::",
 ];
 
+/// The tests of what differs most between browsers: files, keyboard and focus, tabs, and touch.
+pub const FIREFOX_TESTS: [&str; 4] = ["typed::", "touch::", "session::each_tab", "access::space"];
+
 #[derive(Clone, Copy)]
 pub enum Browser {
-    /// The browser that `HA_LAB_BROWSER` names, or else Chromium.
+    /// The browser that `HALAB_BROWSER` names, or else Chromium.
     Default,
     Firefox,
     WebKit,
@@ -52,24 +55,24 @@ pub fn tests(browser: Browser, args: &[&str]) -> Result<Command> {
     ensure!(Path::new(DIST).join("index.html").exists(), "there is no page to test.\n  Build it with:  ./dev build");
     let mut tests = cmd("cargo test --locked --profile checked -p ha-lab-e2e -- --test-threads 3");
     tests.args(args);
-    if matches!(browser, Browser::Firefox) || var("HA_LAB_BROWSER").is_some_and(|name| name == "firefox") {
+    if matches!(browser, Browser::Firefox) || var("HALAB_BROWSER").is_some_and(|name| name == "firefox") {
         system::require_firefox()?;
-        tests.env("HA_LAB_BROWSER", "firefox");
+        tests.env("HALAB_BROWSER", "firefox");
     } else if matches!(browser, Browser::WebKit) {
         system::require("WebKitWebDriver", "webkit2gtk-driver")?;
         system::require("Xvfb", "xvfb")?;
-        tests.env("HA_LAB_BROWSER", "webkit");
+        tests.env("HALAB_BROWSER", "webkit");
     } else {
         system::require_chromium()?;
         tests.envs(system::fastest_chromium().map(|path| ("CHROME", path)));
     }
-    tests.env("HA_LAB_AXE", tools::npm_package("axe-core")?.join("axe.min.js"));
+    tests.env("HALAB_AXE", tools::npm_package("axe-core")?.join("axe.min.js"));
     // Naming a test enables the features of the dev-dependencies, so Cargo reuses what it compiled for the native tests.
     cmd("cargo build --locked --profile checked --bin halab --test tidy").run()?;
     let halab = paths::program(&paths::target().join("checked"), "halab");
-    tests.env("HA_LAB_HOSTS", hosts::build(args, &halab)?).env("HALAB", halab);
-    tests.env("HA_LAB_SINGLE", page::single_file()?);
+    tests.env("HALAB_HOSTS", hosts::build(args, &halab)?).env("HALAB", halab);
+    tests.env("HALAB_SINGLE", page::single_file()?);
     // See tools/browser/src/pace.rs.
-    tests.env("HA_LAB_FRAME_MS", var("HA_LAB_FRAME_MS").unwrap_or_else(|| "70".into()));
+    tests.env("HALAB_FRAME_MS", var("HALAB_FRAME_MS").unwrap_or_else(|| "70".into()));
     Ok(tests)
 }

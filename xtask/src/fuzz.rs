@@ -8,9 +8,9 @@ use crate::{paths, tools};
 /// The arguments that select the fuzz target, which is outside the workspace.
 pub const MANIFEST: [&str; 2] = ["--manifest-path", "tests/fuzz/Cargo.toml"];
 
-/// Runs the fuzzer for `HALAB_FUZZ_SECONDS`, or ten minutes. An input that takes more than ten seconds counts as a failure.
-pub fn run() -> Result<()> {
-    let seconds = paths::var("HALAB_FUZZ_SECONDS").unwrap_or_else(|| "600".into());
+/// Runs the fuzzer for `HALAB_FUZZ_SECONDS`, or else `seconds`. An input that takes more than ten seconds is a failure.
+pub fn run(seconds: u32) -> Result<()> {
+    let seconds = paths::var("HALAB_FUZZ_SECONDS").unwrap_or_else(|| seconds.to_string().into());
     let corpus = paths::target().join("fuzz-corpus");
     std::fs::create_dir_all(&corpus)?;
     // The code is safe Rust, so it needs no sanitizer, and therefore no nightly compiler.

@@ -16,7 +16,7 @@ use crate::files::{self, TempDir};
 use crate::paths::{self, DIST};
 use crate::{system, tools};
 
-/// The tests of the sites that have a copy of the lab's folder instead of an adapter.
+/// The tests of the sites that have a copy of the lab's folder instead of an adapter. They are marked `#[ignore]`.
 const COPIED_FOLDER_TESTS: [&str; 3] =
     ["hosts::in_a_book_of_mdbook", "hosts::in_a_manual_of_sphinx", "hosts::in_a_talk_with_reveal_js"];
 
@@ -30,8 +30,6 @@ struct Site {
     /// The folders of the pages and of the built site.
     pages: &'static str,
     output: &'static str,
-    /// Whether its test is marked `#[ignore]`.
-    is_slow: bool,
 }
 
 enum Generator {
@@ -43,41 +41,26 @@ enum Generator {
 }
 
 const SITES: [Site; 6] = [
-    Site { name: "mdbook", generator: Generator::MdBook, pages: "src", output: "book", is_slow: false },
-    Site {
-        name: "mkdocs",
-        generator: Generator::Python("mkdocs build --quiet"),
-        pages: "docs",
-        output: "site",
-        is_slow: false,
-    },
+    Site { name: "mdbook", generator: Generator::MdBook, pages: "src", output: "book" },
+    Site { name: "mkdocs", generator: Generator::Python("mkdocs build --quiet"), pages: "docs", output: "site" },
     Site {
         name: "sphinx",
         generator: Generator::Python("sphinx --quiet --fresh-env --fail-on-warning source build"),
         pages: "source",
         output: "build",
-        is_slow: false,
     },
-    Site {
-        name: "vitepress",
-        generator: Generator::Npm(&["vitepress"]),
-        pages: ".",
-        output: ".vitepress/dist",
-        is_slow: false,
-    },
+    Site { name: "vitepress", generator: Generator::Npm(&["vitepress"]), pages: ".", output: ".vitepress/dist" },
     Site {
         name: "vuepress",
         generator: Generator::Npm(&["vuepress", "@vuepress/bundler-vite", "@vuepress/theme-default", "sass-embedded"]),
         pages: ".",
         output: ".vuepress/dist",
-        is_slow: true,
     },
     Site {
         name: "docusaurus",
         generator: Generator::Npm(&["@docusaurus/core", "@docusaurus/preset-classic", "react", "react-dom"]),
         pages: "docs",
         output: "build",
-        is_slow: true,
     },
 ];
 
@@ -85,7 +68,7 @@ const SITES: [Site; 6] = [
 pub fn build(args: &[&str], halab: &Path) -> Result<PathBuf> {
     let out = paths::output("hosts");
     files::recreate(&out)?;
-    if COPIED_FOLDER_TESTS.iter().any(|test| may_run(test, args)) {
+    if runs_ignored(args) && COPIED_FOLDER_TESTS.iter().any(|test| may_run(test, args)) {
         build_with_copied_folders(&out)?;
     }
     let sites: Vec<_> = SITES.iter().filter(|site| site.is_needed(args)).collect();
@@ -108,6 +91,10 @@ pub fn build_book_with(halab: &Path, directory: &Path) -> Result<PathBuf> {
     files::write(directory.join("src/mistake.md"), "")?;
     program(tools::rust_program("mdbook")?).arg("build").arg(directory).env("PATH", search_path(Some(halab))?).run()?;
     Ok(directory.join("book/ha-lab-app"))
+}
+
+fn runs_ignored(args: &[&str]) -> bool {
+    args.iter().any(|arg| arg.ends_with("-ignored"))
 }
 
 fn may_run(test: &str, args: &[&str]) -> bool {
@@ -140,8 +127,9 @@ impl Site {
         format!("site_generators::blocks_in_{}", self.name)
     }
 
+    /// Whether its test may run. All tests but that of mdBook are marked `#[ignore]`.
     fn is_needed(&self, args: &[&str]) -> bool {
-        may_run(&self.test(), args) && (!self.is_slow || args.iter().any(|arg| arg.ends_with("-ignored")))
+        may_run(&self.test(), args) && (matches!(self.generator, Generator::MdBook) || runs_ignored(args))
     }
 
     fn copy_to(&self, directory: &Path) -> Result<()> {
@@ -221,9 +209,9 @@ mod tests {
     fn a_site_is_built_only_if_its_test_may_run() {
         let needed =
             |args: &[&str]| SITES.iter().filter(|site| site.is_needed(args)).map(|site| site.name).collect::<Vec<_>>();
-        assert_eq!(needed(&[]), ["mdbook", "mkdocs", "sphinx", "vitepress"]);
+        assert_eq!(needed(&[]), ["mdbook"]);
         assert_eq!(needed(&["--include-ignored"]).len(), SITES.len());
-        assert_eq!(needed(&["touch::", "sphinx"]), ["sphinx"]);
+        assert_eq!(needed(&["touch::", "sphinx", "--include-ignored"]), ["sphinx"]);
         assert_eq!(needed(&["docusaurus", "--ignored"]), ["docusaurus"]);
         assert!(needed(&["a_long_run", "--nocapture", "--include-ignored"]).is_empty());
     }

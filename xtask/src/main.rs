@@ -41,7 +41,7 @@ const USAGE: &str = "\
 ./dev serve [--port N]   print a local address, then build the page and serve it there
 ./dev serve --watch      the same, and rebuild and reload the page on every change
 ./dev check              the quick checks: formatting, clippy, unit tests, code style, golden traces
-./dev test [STEP...]     all checks, as in CI, or only the named steps ('./dev test --list' lists them)
+./dev test [STEP...]     the checks for every change, as in CI, or only the named steps ('./dev test --list' lists them)
 ./dev build [--address URL]
                          build the page into dist/; link previews need the address that it will have
 ./dev single-file        build the page as one HTML file that runs from disk, into target/single/
@@ -50,7 +50,9 @@ const USAGE: &str = "\
 ./dev fmt                format the code
 ./dev bench [engine|core|years|size|page [QUERY]]
                          measure what docs/performance.md reports
-./dev prove [FILTER]     the long searches and the ignored tests, and the end-to-end tests in three browsers
+./dev prove [PART...]    the other checks: packages, sites, browsers, large samples ('./dev prove --list' lists them)
+./dev prove --long       soak tests and the largest searches, which take hours
+./dev prove FILTER       the native tests whose names contain FILTER, with 40 times as many seeds
 ./dev fidelity [--runs N] [--record] [PRODUCT...]
                          time failovers of the real programs, and compare them with the predictions (Debian, as root)
 ./dev e2e [--firefox|--webkit] [FILTER]

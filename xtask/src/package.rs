@@ -133,7 +133,7 @@ fn cargo_install(directory: &Path, root: &str, source: &[&str]) -> Result<()> {
         .current_dir(directory)
         .env("CARGO_TARGET_DIR", target)
         .envs([("CARGO_INCREMENTAL", "0"), ("CARGO_PROFILE_DEV_OPT_LEVEL", "0"), ("CARGO_PROFILE_DEV_DEBUG", "false")])
-        .env_remove("HA_LAB_SPLIT")
+        .env_remove("HALAB_SPLIT")
         .run()
 }
 

@@ -37,11 +37,14 @@ impl Variant {
 
     /// Compiles the modules.
     pub fn compile(self) -> Result<()> {
-        cmd("cargo build --locked --target wasm32-unknown-unknown -p ha-lab-page --bins")
-            .args(["--profile", self.profile])
-            .env("HA_LAB_SPLIT", if self.split { "1" } else { "" })
-            .run()
-            .map_err(|error| anyhow!("the page could not be compiled: {error:#}"))
+        self.compile_command().run().map_err(|error| anyhow!("the page could not be compiled: {error:#}"))
+    }
+
+    /// Returns the command that compiles the modules.
+    pub fn compile_command(self) -> Command {
+        let mut build = cmd("cargo build --locked --target wasm32-unknown-unknown -p ha-lab-page --bins");
+        build.args(["--profile", self.profile]).env("HALAB_SPLIT", if self.split { "1" } else { "" });
+        build
     }
 
     /// Assembles the site from the compiled modules, and returns its directory.

@@ -1,90 +1,195 @@
-//! `prove`: runs the tests that take too long for `test`, and the random tests with many more seeds.
+//! `prove`: the checks that take too long for `test`, or that a change seldom breaks.
 //!
-//! All parts run even if one fails, because a run takes hours.
+//! All parts run even if one fails.
 
 use std::collections::BTreeSet;
-use std::ffi::OsString;
 use std::process::Command;
 
 use anyhow::{Result, ensure};
 
 use crate::checks::cargo_test;
-use crate::cmd::Run as _;
+use crate::cmd::{Run as _, cmd};
 use crate::e2e::{self, Browser};
-use crate::{fuzz, page, paths, system};
+use crate::steps::{self, OnFailure, Step};
+use crate::wasm_runner::WasmRunner;
+use crate::{fuzz, package, page, paths, size, system, trunk};
 
-/// The name of the model checker's test binaries. Their searches run one at a time, because each takes gigabytes of memory.
+const PARTS: &[Step] = &[
+    Step { name: "cross", description: "type checks for Windows and macOS", run: cross_check },
+    Step {
+        name: "samples",
+        description: "native tests at full size",
+        run: || searches(1, &["--", "--skip", GENERATED]),
+    },
+    Step { name: GENERATED, description: "thousands of generated scenarios", run: generated_scenarios },
+    Step { name: "models", description: "a Raft model check with a proposal", run: || model_checks(&[PROPOSAL]) },
+    Step {
+        name: "debug",
+        description: "the same results in a debug build",
+        run: || cmd("cargo test --locked --profile quick --example determinism").run(),
+    },
+    Step { name: "wasm", description: "the same results in Chromium", run: wasm_tests },
+    Step {
+        name: "wasm-opt",
+        description: "the page's size after wasm-opt",
+        run: || with_page(size::check_with_wasm_opt),
+    },
+    Step { name: "trunk", description: "the same page from Trunk", run: trunk::check },
+    Step {
+        name: "package",
+        description: "installation without a checkout",
+        run: || with_page(package::build_and_test),
+    },
+    Step {
+        name: "chromium",
+        description: "the slow end-to-end tests, and the other sites",
+        run: || with_page(|| e2e::tests(Browser::Default, &["--ignored"])?.run()),
+    },
+    Step {
+        name: "firefox",
+        description: "what differs most between browsers, in Firefox",
+        run: || with_page(|| e2e::tests(Browser::Firefox, &e2e::FIREFOX_TESTS)?.run()),
+    },
+    Step {
+        name: "webkit",
+        description: "the main end-to-end tests in WebKit",
+        run: || with_page(|| e2e::tests(Browser::WebKit, &e2e::WEBKIT_TESTS)?.run()),
+    },
+    Step { name: "fuzz", description: "fuzzing the import of configurations", run: || fuzz::run(120) },
+];
+
+const LONG_PARTS: &[Step] = &[
+    Step { name: "seeds", description: "native tests with 40 times as many seeds", run: || searches(MANY, &["--"]) },
+    Step { name: "all-models", description: "all model checks", run: || model_checks(&[]) },
+    Step { name: RANDOM_INPUT, description: "using the page at random, with many seeds", run: random_input },
+    Step {
+        name: "all-chromium",
+        description: "all end-to-end tests at full size and in real time",
+        run: || with_page(|| in_real_time(Browser::Default, 1, &[])?.run()),
+    },
+    Step {
+        name: "all-firefox",
+        description: "the same in Firefox",
+        run: || with_page(|| in_real_time(Browser::Firefox, 1, &[])?.run()),
+    },
+    Step { name: "soak", description: "200 simulated hours of three scenarios on the page", run: soak_tests },
+    Step { name: "long-fuzz", description: "fuzzing for half an hour", run: || fuzz::run(1_800) },
+];
+
+/// The factor by which the largest searches multiply their number of seeds.
+const MANY: u32 = 40;
+
+/// The name of the model checker's test binaries.
 const MODEL_CHECKER: &str = "model_checking";
+
+/// The only model check of Raft in which an entry is committed.
+const PROPOSAL: &str = "two_terms_and_a_proposal";
+
+/// The test binary of the generated scenarios. The names of its tests contain the same word.
+const GENERATED: &str = "generated";
 
 /// The end-to-end test that uses the page at random.
 const RANDOM_INPUT: &str = "at_random";
 
-/// The filter that runs only the fuzzer.
-const FUZZ: &str = "fuzz";
-
 /// The scenarios with the most outages, the longest logs and the most requests in flight.
 const LONG_RUNS: [&str; 3] = ["random-failures", "herd-effect", "overload-cascade"];
 
-/// Runs everything. `args` go to `cargo test`, and the first of them is a filter.
+/// Returns all parts, including those of `--long`.
+pub fn parts() -> impl Iterator<Item = &'static Step> {
+    PARTS.iter().chain(LONG_PARTS)
+}
+
+/// Runs the parts in `args`. If they aren't names of parts, they go to `cargo test`, and the first is a filter.
 pub fn run(args: &[&str]) -> Result<()> {
+    if args == ["--list"] {
+        println!("{}\n\nWith --long:\n{}", steps::list(PARTS), steps::list(LONG_PARTS));
+        return Ok(());
+    }
     system::require_rust()?;
-    if args == [FUZZ] {
-        return fuzz::run();
-    }
-    system::require_node()?;
-    system::require_python()?;
-    let mut failed = Vec::new();
-    let mut record = |part: &str, result: Result<()>| {
-        if let Err(error) = result {
-            eprintln!("\ndev: {error:#}");
-            failed.push(part.to_owned());
-        }
+    let selected: Option<Vec<&Step>> = match args {
+        [] => Some(PARTS.iter().collect()),
+        ["--long"] => Some(LONG_PARTS.iter().collect()),
+        names => names.iter().map(|name| parts().find(|part| part.name == *name)).collect(),
     };
-
-    let mut binaries = test_binaries()?;
-    ensure!(binaries.remove(MODEL_CHECKER), "the test binary '{MODEL_CHECKER}' is missing");
-    let targets = binaries.iter().fold("--lib".to_owned(), |targets, name| targets + " --test " + name);
-    record("native tests", native_tests(&targets, args).run());
-
-    if args.first().is_none_or(|filter| RANDOM_INPUT.contains(filter)) {
-        page::build()?;
-        record("random input", e2e_tests(Browser::Default, &[RANDOM_INPUT], &[]));
+    match selected {
+        Some(parts) => steps::run(&parts, OnFailure::Continue),
+        None => searches(MANY, &[args, &["--", "--nocapture"]].concat()).and(model_checks(args)),
     }
-    if args.is_empty() {
-        record(FUZZ, fuzz::run());
-        for (part, browser) in [("Chromium", Browser::Default), ("Firefox", Browser::Firefox)] {
-            record(part, e2e_tests(browser, &[], &[("HALAB_TIMES", "1")]));
-        }
-        record("WebKit", e2e::tests(Browser::WebKit, &e2e::WEBKIT_TESTS).and_then(|mut tests| tests.run()));
-        for scenario in LONG_RUNS {
-            let env = [("HA_LAB_HOURS", "200"), ("HA_LAB_SCENARIO", scenario)];
-            record(scenario, e2e_tests(Browser::Default, &["a_long_run", "--nocapture"], &env));
-        }
-    }
-
-    record("model checker", native_tests(&format!("--test {MODEL_CHECKER}"), args).args(["--test-threads", "1"]).run());
-    ensure!(failed.is_empty(), "these parts failed: {}", failed.join(", "));
-    Ok(())
 }
 
-/// Returns the factor by which random tests multiply their number of seeds.
-fn times() -> OsString {
-    paths::var("HALAB_TIMES").unwrap_or_else(|| "40".into())
+fn with_page(check: impl FnOnce() -> Result<()>) -> Result<()> {
+    page::build()?;
+    check()
 }
 
-fn native_tests(targets: &str, args: &[&str]) -> Command {
-    let mut tests = cargo_test(&format!("--no-fail-fast {targets}"));
-    tests.args(args).args(["--", "--nocapture", "--include-ignored"]).env("HALAB_TIMES", times());
+/// Makes random tests try `times` as many seeds, unless the user has chosen a factor.
+fn with_seeds(mut tests: Command, times: u32) -> Command {
+    tests.env("HALAB_TIMES", paths::var("HALAB_TIMES").unwrap_or_else(|| times.to_string().into()));
     tests
 }
 
-/// Runs end-to-end tests, including ignored ones, with the page in real time.
-fn e2e_tests(browser: Browser, args: &[&str], env: &[(&str, &str)]) -> Result<()> {
-    e2e::tests(browser, &[args, &["--include-ignored"]].concat())?
-        .env("HALAB_TIMES", times())
-        .env("HA_LAB_FRAME_MS", "0")
-        .envs(env.iter().copied())
+/// Type-checks the libraries and binaries that run natively. To keep this cheap, it leaves out the tests, which may
+/// need Linux, and the UI, which ships only as WebAssembly.
+fn cross_check() -> Result<()> {
+    let mut check = cmd("cargo check --locked --workspace --exclude ha-lab-ui");
+    for target in ["x86_64-pc-windows-gnu", "aarch64-apple-darwin"] {
+        system::require_target(target)?;
+        check.args(["--target", target]);
+    }
+    check.run()
+}
+
+/// Runs the native tests except the model checks, including ignored ones. `args` go to Cargo, and must contain `--`.
+fn searches(times: u32, args: &[&str]) -> Result<()> {
+    system::require_node()?;
+    system::require_python()?;
+    system::prefer_chinese_font();
+    let mut binaries = test_binaries()?;
+    ensure!(binaries.remove(MODEL_CHECKER), "the test binary '{MODEL_CHECKER}' is missing");
+    let targets = binaries.iter().fold("--no-fail-fast --lib".to_owned(), |targets, name| targets + " --test " + name);
+    with_seeds(cargo_test(&targets), times).args(args).arg("--include-ignored").run()
+}
+
+fn generated_scenarios() -> Result<()> {
+    with_seeds(cargo_test(&format!("--test {GENERATED} -- --nocapture")), 20).run()
+}
+
+/// Runs model checks one at a time, because each takes gigabytes of memory.
+fn model_checks(args: &[&str]) -> Result<()> {
+    cargo_test(&format!("--no-fail-fast --test {MODEL_CHECKER}"))
+        .args(args)
+        .args(["--", "--nocapture", "--include-ignored", "--test-threads", "1"])
         .run()
+}
+
+/// Builds the browser tests together with the page, with which they share nearly all code; see
+/// `crates/study/examples/determinism.rs`.
+fn wasm_tests() -> Result<()> {
+    system::require_target(system::WASM)?;
+    let runner = WasmRunner::install()?;
+    cmd("cargo build --locked --profile page --target wasm32-unknown-unknown
+        -p ha-lab-page -p ha-lab-study --bin app --bin embed --bin worker --example determinism")
+    .run()?;
+    runner.run_module(&paths::wasm("page").join("examples/determinism.wasm"))
+}
+
+fn random_input() -> Result<()> {
+    with_page(|| in_real_time(Browser::Default, MANY, &[RANDOM_INPUT])?.run())
+}
+
+fn soak_tests() -> Result<()> {
+    page::build()?;
+    LONG_RUNS.iter().try_for_each(|scenario| {
+        let mut test = in_real_time(Browser::Default, 1, &["a_long_run", "--nocapture"])?;
+        test.env("HALAB_HOURS", "200").env("HALAB_SCENARIO", scenario).run()
+    })
+}
+
+/// Returns the command for end-to-end tests, including ignored ones, with the page in real time.
+fn in_real_time(browser: Browser, times: u32, args: &[&str]) -> Result<Command> {
+    let mut tests = with_seeds(e2e::tests(browser, &[args, &["--include-ignored"]].concat())?, times);
+    tests.env("HALAB_FRAME_MS", "0");
+    Ok(tests)
 }
 
 /// Compiles the native tests, and returns the names of the integration tests. Cargo can't exclude one by name.

@@ -30,13 +30,17 @@ pub fn report() -> Result<()> {
     print_sizes(Path::new(DIST)).map(drop)
 }
 
-/// Builds the page, and checks its first load against the budget, both as it ships and after wasm-opt.
+/// Builds the page, and checks its first load against the budget.
 pub fn check() -> Result<()> {
     system::require("gzip", "gzip")?;
     page::build()?;
     check_budget(Path::new(DIST))?;
-    check_for_local_paths()?;
-    println!("\nwith wasm-opt:");
+    check_for_local_paths()
+}
+
+/// Checks that the first load of the page in `dist/` also meets the budget after wasm-opt.
+pub fn check_with_wasm_opt() -> Result<()> {
+    system::require("gzip", "gzip")?;
     check_budget(&first_load_with_wasm_opt()?)
 }
 

@@ -1,15 +1,14 @@
 //! Runs a list of checks, and reports their times and the number of tests.
 //!
-//! Each step runs in a child process of xtask, so that everything it prints can be captured.
+//! Each step runs in a child process of xtask, so that its tests can be counted from its output.
 
-use std::io::{self, BufRead as _, BufReader, Write};
+use std::env;
+use std::io::{self, BufRead as _, BufReader};
 use std::path::Path;
 use std::process::{Command, Stdio};
-use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Instant;
-use std::{env, thread};
 
-use anyhow::Result;
+use anyhow::{Result, bail};
 
 use crate::cmd::Failed;
 
@@ -24,55 +23,49 @@ pub struct Step {
     pub run: fn() -> Result<()>,
 }
 
-/// Steps that run in order, while others that would leave a core idle run in the background.
-pub struct Stage<'a> {
-    pub foreground: Vec<&'a Step>,
-    /// These also run in order. Their output is printed at the end of the stage.
-    pub background: Vec<&'a Step>,
+/// What happens to the remaining steps when one fails.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum OnFailure {
+    Stop,
+    Continue,
 }
 
-/// Runs the stages in order, and stops at the first step that fails.
-pub fn run(stages: &[Stage]) -> Result<()> {
+/// Runs the steps in order.
+pub fn run(steps: &[&Step], on_failure: OnFailure) -> Result<()> {
     let (xtask, start) = (env::current_exe()?, Instant::now());
     let mut outcomes = Vec::new();
-    for stage in stages {
-        let (has_failed, mut buffer) = (AtomicBool::new(false), Vec::new());
-        let (foreground, background) = thread::scope(|scope| {
-            let background = scope.spawn(|| run_in_order(&xtask, &stage.background, &mut buffer, &has_failed));
-            let foreground = run_in_order(&xtask, &stage.foreground, &mut io::stdout(), &has_failed);
-            has_failed.store(foreground.is_err(), Ordering::Relaxed);
-            (foreground, background.join().expect("running a step does not panic"))
-        });
-        // If the foreground has failed, its output should be the last on the screen.
-        outcomes.extend(foreground?);
-        io::stdout().write_all(&buffer)?;
-        outcomes.extend(background?.into_iter().map(|outcome| Outcome { in_background: true, ..outcome }));
+    for step in steps {
+        let (start, mut tests) = (Instant::now(), TestCounts::default());
+        let has_passed = match run_one(&xtask, step, &mut tests) {
+            Err(error) if on_failure == OnFailure::Stop => return Err(error),
+            result => result.is_ok(),
+        };
+        outcomes.push(Outcome { step, seconds: start.elapsed().as_secs(), has_passed, tests });
     }
     print_summary(&outcomes, start.elapsed().as_secs());
+    let failed: Vec<_> =
+        outcomes.iter().filter(|outcome| !outcome.has_passed).map(|outcome| outcome.step.name).collect();
+    if !failed.is_empty() {
+        bail!("these parts failed: {}", failed.join(", "));
+    }
     Ok(())
 }
 
-/// The result of a step that has passed.
+/// Returns the names and descriptions of the steps, one per line.
+pub fn list(steps: &[Step]) -> String {
+    steps.iter().map(|step| format!("  {:14} {}", step.name, step.description)).collect::<Vec<_>>().join("\n")
+}
+
+/// The result of a step.
 struct Outcome<'a> {
     step: &'a Step,
     seconds: u64,
-    in_background: bool,
+    has_passed: bool,
     tests: TestCounts,
 }
 
-fn run_in_order<'a>(
-    xtask: &Path,
-    steps: &[&'a Step],
-    output: &mut impl Write,
-    is_cancelled: &AtomicBool,
-) -> Result<Vec<Outcome<'a>>> {
-    let steps = steps.iter().take_while(|_| !is_cancelled.load(Ordering::Relaxed));
-    steps.map(|step| run_one(xtask, step, output)).collect()
-}
-
-fn run_one<'a>(xtask: &Path, step: &'a Step, output: &mut impl Write) -> Result<Outcome<'a>> {
-    writeln!(output, "\n== {}: {}", step.name, step.description)?;
-    let start = Instant::now();
+fn run_one(xtask: &Path, step: &Step, tests: &mut TestCounts) -> Result<()> {
+    println!("\n== {}: {}", step.name, step.description);
     let (reader, writer) = io::pipe()?;
     let mut child = Command::new(xtask)
         .args([SUBCOMMAND, step.name])
@@ -80,22 +73,20 @@ fn run_one<'a>(xtask: &Path, step: &'a Step, output: &mut impl Write) -> Result<
         .stdout(writer.try_clone()?)
         .stderr(writer)
         .spawn()?;
-    let mut tests = TestCounts::default();
     for line in BufReader::new(reader).split(b'\n') {
         let line = line?;
         let line = String::from_utf8_lossy(&line);
-        writeln!(output, "{line}")?;
+        println!("{line}");
         tests.add_line(&line);
     }
-    Failed::check(&format!("./dev test {}", step.name), child.wait()?)?;
-    Ok(Outcome { step, seconds: start.elapsed().as_secs(), in_background: false, tests })
+    Failed::check(&format!("./dev test {}", step.name), child.wait()?)
 }
 
 fn print_summary(outcomes: &[Outcome], total_seconds: u64) {
     println!();
-    for Outcome { step, seconds, in_background, .. } in outcomes {
-        let note = if *in_background { " (in the background)" } else { "" };
-        println!("{seconds:5} s  {:12} {}{note}", step.name, step.description);
+    for Outcome { step, seconds, has_passed, .. } in outcomes {
+        let note = if *has_passed { "" } else { " (FAILED)" };
+        println!("{seconds:5} s  {:14} {}{note}", step.name, step.description);
     }
     println!("{total_seconds:5} s  in total\n");
     let sum = |count: fn(&TestCounts) -> u64| outcomes.iter().map(|outcome| count(&outcome.tests)).sum::<u64>();

@@ -15,7 +15,7 @@ fn logarithms_have_the_same_bits() {
     assert_eq!(libm::log(3.0).to_bits(), 0x3ff1_93ea_7aad_030a);
 }
 
-/// Runs every built-in scenario for thirty simulated seconds. `UPDATE_GOLDEN=1 cargo test --test golden_traces` updates the
+/// Runs every built-in scenario for thirty simulated seconds. `HALAB_UPDATE=1 cargo test --test golden_traces` updates the
 /// hashes.
 #[test]
 fn every_built_in_scenario_has_the_same_trace() {

@@ -1,7 +1,7 @@
 //! Checks a page against WCAG 2.2 AA with axe-core.
 
 use std::fmt::Write;
-use std::{env, fs};
+use std::fs;
 
 use ha_lab_browser::Browser;
 
@@ -9,9 +9,9 @@ use ha_lab_browser::Browser;
 ///
 /// # Panics
 ///
-/// If axe-core is missing. `./dev e2e` installs it and sets `HA_LAB_AXE` to its path.
+/// If axe-core is missing. `./dev e2e` installs it and sets `HALAB_AXE` to its path.
 pub fn violations(browser: &Browser) -> String {
-    let path = env::var("HA_LAB_AXE").expect("HA_LAB_AXE names axe.min.js: run ./dev e2e");
+    let path = ha_lab_browser::variable("HALAB_AXE").expect("HALAB_AXE names axe.min.js: run ./dev e2e");
     let axe = fs::read_to_string(&path).unwrap_or_else(|error| panic!("{path}: {error}"));
     if browser.eval("return !window.axe") == true {
         browser.eval(&format!("{{ {axe} }}"));

@@ -7,7 +7,7 @@
 
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
-use std::{env, fs, thread};
+use std::{fs, thread};
 
 use ha_lab_browser::{Browser, COLLECT_ERRORS, Handle, Kind, Size, pace};
 use ha_lab_serve::Server;
@@ -385,9 +385,9 @@ pub fn repository() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("../..")
 }
 
-/// Returns the directory of the built page: `dist/`, or `HA_LAB_DIST` if it is set.
+/// Returns the directory of the built page: `dist/`, or `HALAB_DIST` if it is set.
 pub fn page_folder() -> PathBuf {
-    env::var_os("HA_LAB_DIST").map_or_else(|| repository().join("dist"), PathBuf::from)
+    ha_lab_browser::variable("HALAB_DIST").map_or_else(|| repository().join("dist"), PathBuf::from)
 }
 
 #[cfg(test)]

@@ -10,3 +10,9 @@ pub mod linearizability;
 #[cfg(feature = "checkers")]
 pub mod model;
 pub mod sampling;
+
+/// Whether tests rewrite the files that they generate, instead of comparing them. `HALAB_UPDATE` is the switch, and the others
+/// are its released names.
+pub fn is_updating() -> bool {
+    ["HALAB_UPDATE", "UPDATE_GOLDEN", "BLESS"].iter().any(|name| std::env::var_os(name).is_some())
+}

@@ -48,23 +48,23 @@ enum Transport {
 }
 
 impl Driver {
-    /// Starts the browser that `HA_LAB_BROWSER` names: `chromium`, `firefox` or `webkit`.
+    /// Starts the browser that `HALAB_BROWSER` names: `chromium`, `firefox` or `webkit`.
     ///
     /// # Panics
     ///
     /// If the browser does not start, or the name is unknown.
     pub(crate) fn start() -> Self {
-        match env::var("HA_LAB_BROWSER").as_deref() {
-            Err(_) | Ok("chromium") => {
+        match crate::variable("HALAB_BROWSER").as_deref() {
+            None | Some("chromium") => {
                 let program = env::var("CHROMEDRIVER").unwrap_or_else(|_| "chromedriver".into());
                 let driver = Process::listening(&program, &["--port=0"], chromium::port).expect(NO_BROWSER);
                 Self::over_http(Kind::Chromium, driver, &chromium::capabilities())
             }
-            Ok("webkit") => {
+            Some("webkit") => {
                 let driver = Process::listening("sh", &["-c", webkit::START, "WebKitWebDriver"], webkit::port);
                 Self::over_http(Kind::WebKit, driver.expect(NO_BROWSER), &webkit::capabilities())
             }
-            Ok("firefox") => {
+            Some("firefox") => {
                 let program = env::var("FIREFOX").unwrap_or_else(|_| "firefox".into());
                 let start = ["-c", firefox::START, &program, &firefox::settings()];
                 let (process, port) = Process::listening("sh", &start, firefox::port).expect(NO_BROWSER);
@@ -74,7 +74,7 @@ impl Driver {
                 firefox::prepare(&driver).expect("Firefox can be driven");
                 driver
             }
-            Ok(other) => panic!("HA_LAB_BROWSER is chromium, firefox or webkit, not '{other}'"),
+            Some(other) => panic!("HALAB_BROWSER is chromium, firefox or webkit, not '{other}'"),
         }
     }
 

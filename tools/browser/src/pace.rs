@@ -1,10 +1,10 @@
 //! Controls the frame rate and the clock of the page under test.
 //!
-//! Without a GPU, a running page keeps a core busy. `HA_LAB_FRAME_MS` delays each frame by that many milliseconds, and
-//! makes the page's clock skip ahead while a test waits. `HA_LAB_LAG_MS` makes the delays random, to provoke races.
+//! Without a GPU, a running page keeps a core busy. `HALAB_FRAME_MS` delays each frame by that many milliseconds, and
+//! makes the page's clock skip ahead while a test waits. `HALAB_LAG_MS` makes the delays random, to provoke races.
 
+use std::thread;
 use std::time::{Duration, Instant};
-use std::{env, thread};
 
 use serde_json::json;
 
@@ -19,14 +19,14 @@ const SKIP_MS: u32 = 160;
 /// Returns the script to run before the page's own scripts, or `None` if the page should run in real time.
 pub fn script() -> Option<String> {
     let frames = include_str!("frames.js");
-    let lagging = milliseconds("HA_LAB_LAG_MS");
+    let lagging = milliseconds("HALAB_LAG_MS");
     let lagging = lagging.map(|lag| format!("const LAG_MS = {lag};\n{frames}{}", include_str!("lag.js")));
-    lagging.or_else(|| milliseconds("HA_LAB_FRAME_MS").map(|pause| format!("const pause = () => {pause};\n{frames}")))
+    lagging.or_else(|| milliseconds("HALAB_FRAME_MS").map(|pause| format!("const pause = () => {pause};\n{frames}")))
 }
 
 /// Returns the value of an environment variable, unless it is unset or 0.
 fn milliseconds(name: &str) -> Option<u32> {
-    let value = env::var(name).ok()?.parse().unwrap_or_else(|_| panic!("{name} is a number of milliseconds"));
+    let value = crate::variable(name)?.parse().unwrap_or_else(|_| panic!("{name} is a number of milliseconds"));
     (value > 0).then_some(value)
 }
 

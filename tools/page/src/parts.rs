@@ -13,8 +13,8 @@
 //!
 //! Coverage affects only speed: every call reaches its function, whatever was recorded.
 
+use std::fs;
 use std::path::{Path, PathBuf};
-use std::{env, fs};
 
 use anyhow::{Context as _, Result};
 
@@ -44,7 +44,7 @@ pub fn split_page(folder: &Path, linked: &Path) -> Result<()> {
     fs::remove_dir_all(&instrumented)?;
 
     let program = Program { bytes: &module, reached: &reached? };
-    if let Some(file) = env::var_os("HA_LAB_SPLIT_LIST") {
+    if let Some(file) = ha_lab_browser::variable("HALAB_SPLIT_LIST") {
         fs::write(file, split::largest(program)?)?;
     }
     let (first, more) = split::in_two(program, &fs::read(linked)?)?;

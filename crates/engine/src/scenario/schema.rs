@@ -124,13 +124,13 @@ fn walk(value: &Value, at: &str, visit: &mut impl FnMut(&str, &Value)) {
 fn the_documented_schema_matches_the_types() {
     let mut generated = serde_json::to_string_pretty(&schema()).unwrap();
     generated.push('\n');
-    if std::env::var_os("BLESS").is_some() {
+    if ha_lab_test_support::is_updating() {
         std::fs::write(FILE, &generated).unwrap();
     }
     let checked_in = std::fs::read_to_string(FILE).unwrap_or_default();
     assert!(
         checked_in == generated,
-        "docs/scenario.schema.json is out of date; regenerate it with BLESS=1 cargo test --lib schema"
+        "docs/scenario.schema.json is out of date; regenerate it with HALAB_UPDATE=1 cargo test --lib schema"
     );
 }
 

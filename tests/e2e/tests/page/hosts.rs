@@ -1,6 +1,5 @@
 //! The lab as a copied folder in mdBook, Sphinx and reveal.js, as `docs/site-generators.md` describes. `./dev e2e` builds the sites.
 
-use std::env;
 use std::path::PathBuf;
 
 use ha_lab_browser::{Browser, key};
@@ -17,7 +16,7 @@ const HOST_POLICY: &str = "default-src 'none'; script-src 'self' 'nonce-host'; s
 
 /// Returns the folder of a built site.
 pub fn built_site(name: &str) -> PathBuf {
-    let hosts = env::var_os("HA_LAB_HOSTS").expect("./dev e2e builds the hosts and says where they are");
+    let hosts = ha_lab_browser::variable("HALAB_HOSTS").expect("./dev e2e builds the hosts and says where they are");
     let site = PathBuf::from(hosts).join(name);
     assert!(site.exists(), "{name} is not built");
     site
@@ -97,16 +96,19 @@ fn the_page_ships_no_markdown() {
 }
 
 #[test]
+#[ignore = "builds a site: ./dev prove runs it"]
 fn in_a_book_of_mdbook() {
     assert_failover_works("mdbook/book", "master.html");
 }
 
 #[test]
+#[ignore = "builds a site: ./dev prove runs it"]
 fn in_a_manual_of_sphinx() {
     assert_failover_works("sphinx/book", "");
 }
 
 #[test]
+#[ignore = "builds a site: ./dev prove runs it"]
 fn in_a_talk_with_reveal_js() {
     let (browser, server) = open("reveal");
     browser.goto(&server.url());

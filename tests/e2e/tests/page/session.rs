@@ -1,5 +1,6 @@
 //! The session: reloads, separate tabs, storage failures and long runs.
 
+use ha_lab_browser::variable;
 use ha_lab_e2e::{DESKTOP, Lab};
 use ha_lab_test_support::sampling::sample_or;
 use serde_json::{Value, json};
@@ -138,7 +139,7 @@ fn new_seeds_differ_after_days_and_with_a_coarse_clock() {
     lab.close();
 }
 
-/// `HA_LAB_HOURS` and `HA_LAB_SCENARIO` set the simulated time and the scenario. The test also prints the speed.
+/// `HALAB_HOURS` and `HALAB_SCENARIO` set the simulated time and the scenario. The test also prints the speed.
 #[test]
 fn a_long_run_keeps_elements_and_memory_bounded() {
     let lab = Lab::start(DESKTOP);
@@ -153,10 +154,9 @@ fn a_long_run_keeps_elements_and_memory_bounded() {
          }",
     );
     lab.visit("?lang=en");
-    let variable = |name: &str| std::env::var(name).ok();
     let hours: f64 =
-        variable("HA_LAB_HOURS").map_or(sample_or(0.25, 1.0), |hours| hours.parse().expect("a number of hours"));
-    let scenario = variable("HA_LAB_SCENARIO").unwrap_or_else(|| "random-failures".to_owned());
+        variable("HALAB_HOURS").map_or(sample_or(0.25, 1.0), |hours| hours.parse().expect("a number of hours"));
+    let scenario = variable("HALAB_SCENARIO").unwrap_or_else(|| "random-failures".to_owned());
     lab.get("scenario-open").click();
     let file = ha_lab_e2e::lab::repository().join(&scenario);
     if file.is_file() {

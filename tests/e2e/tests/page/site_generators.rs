@@ -100,6 +100,7 @@ fn text_of(element: &str) -> String {
 }
 
 #[test]
+#[ignore = "builds a site: ./dev prove runs it"]
 fn blocks_in_sphinx() {
     let site = Site::open("sphinx");
     site.assert_blocks_work();
@@ -107,6 +108,7 @@ fn blocks_in_sphinx() {
 }
 
 #[test]
+#[ignore = "builds a site: ./dev prove runs it"]
 fn blocks_in_vitepress() {
     let site = Site::open("vitepress");
     site.assert_blocks_work();
@@ -114,6 +116,7 @@ fn blocks_in_vitepress() {
 }
 
 #[test]
+#[ignore = "builds a site: ./dev prove runs it"]
 fn blocks_in_mkdocs() {
     Site::open("mkdocs").assert_blocks_work();
 }
@@ -129,13 +132,13 @@ fn blocks_in_mdbook() {
 }
 
 #[test]
-#[ignore = "the site takes long to install and build"]
+#[ignore = "builds a site: ./dev prove runs it"]
 fn blocks_in_vuepress() {
     Site::open("vuepress").assert_blocks_work();
 }
 
 #[test]
-#[ignore = "the site takes long to install and build"]
+#[ignore = "builds a site: ./dev prove runs it"]
 fn blocks_in_docusaurus() {
     Site::open("docusaurus").assert_blocks_work();
 }

@@ -1,7 +1,7 @@
 //! Generates and checks `docs/guarantees.md`. Each "no" is a property over random fault schedules. Each "yes" is a seed
 //! that must keep showing the failure.
 //!
-//! `UPDATE_GOLDEN=1 cargo test --profile checked --test protocols guarantees::` searches for the missing seeds, and
+//! `HALAB_UPDATE=1 cargo test --profile checked --test protocols guarantees::` searches for the missing seeds, and
 //! rewrites the seeds and the document. `HALAB_TIMES=40` searches 40 times as long, and `HALAB_CELLS=Majority/` selects
 //! cells by name.
 
@@ -104,7 +104,7 @@ fn known_seeds() -> Seeds {
 }
 
 fn update() -> bool {
-    std::env::var_os("UPDATE_GOLDEN").is_some()
+    ha_lab_test_support::is_updating()
 }
 
 /// Whether `HALAB_CELLS` selects this cell.
@@ -163,7 +163,7 @@ fn every_yes_reproduces_and_the_document_is_up_to_date() {
         std::fs::write(DOCUMENT, document).expect("writable");
         return;
     }
-    let hint = "UPDATE_GOLDEN=1 cargo test --profile checked --test protocols guarantees:: brings it up to date";
+    let hint = "HALAB_UPDATE=1 cargo test --profile checked --test protocols guarantees:: brings it up to date";
     assert!(stale.is_empty(), "these seeds don't show their failure: {stale:?}; {hint}");
     assert!(
         std::fs::read_to_string(DOCUMENT).unwrap_or_default() == document,
@@ -205,7 +205,7 @@ fn write_scenario() {
 const HEAD: &str = "\
 # What can go wrong in which architecture
 
-<!-- Generated; do not edit. UPDATE_GOLDEN=1 cargo test --profile checked --test protocols guarantees:: -->
+<!-- Generated; do not edit. HALAB_UPDATE=1 cargo test --profile checked --test protocols guarantees:: -->
 
 The tables answer two questions for every combination of replication, decision, fencing and router:
 
