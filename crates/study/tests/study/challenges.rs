@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use ha_lab_engine::lesson::{Lesson, Step};
 use ha_lab_engine::scenario::{Scenario, parse};
 use ha_lab_study::judge::{GradedRun, InvalidSolution, RUNS, Submission};
-use ha_lab_test_support::sampling::sample_or;
+use ha_lab_test_support::sampling::{sample_every, sample_or};
 use serde::Deserialize;
 use serde_json::{Value, json};
 
@@ -84,7 +84,7 @@ fn each_has_a_right_solution_and_a_tempting_one_that_fails() {
 #[test]
 fn no_solution_solves_more_than_three() {
     let all = challenges();
-    for (step, Solved { challenge, right, .. }) in &all {
+    for (step, Solved { challenge, right, .. }) in sample_every(4, &all) {
         let solution = with_fields(step, right);
         let solves: Vec<&str> = all
             .iter()

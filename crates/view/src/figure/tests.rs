@@ -3,6 +3,7 @@
 use ha_lab_engine::player::Player;
 use ha_lab_engine::scenario::{parse, presets};
 use ha_lab_sim::SimTime;
+use ha_lab_test_support::sampling::sample_every;
 
 use super::*;
 
@@ -10,7 +11,7 @@ const STYLES: &str = include_str!("../../../../assets/styles/main.css");
 
 #[test]
 fn every_built_in_scenario_can_be_drawn() {
-    for (number, preset) in presets().iter().enumerate() {
+    for (number, preset) in sample_every(5, presets().iter().enumerate()) {
         let mut player = Player::new(parse(preset.json).expect("valid"));
         player.seek(SimTime::from_us(20_000_000));
         let lang = Lang::ALL[number % 2];

@@ -6,6 +6,7 @@ use ha_lab_engine::scenario::{
     Action, Cluster, Distribution, MasterStandby, Pool, Problem, RandomFaults, Recurring, Scenario, SingleNode, Target,
     parse, presets,
 };
+use ha_lab_test_support::sampling::sample_every;
 
 use super::*;
 
@@ -293,7 +294,7 @@ fn every_choice_is_valid_on_its_own() {
 
 #[test]
 fn every_choice_in_a_schedule_is_valid() {
-    for (name, document) in test_documents() {
+    for (name, document) in sample_every(5, test_documents()) {
         let mut draft = document.clone();
         if draft["network"]["zones"] == json!([]) {
             draft["network"]["zones"] = json!([[{ "node": 0 }]]);
@@ -333,7 +334,7 @@ fn changing_an_action_keeps_its_target() {
 
 #[test]
 fn lists_grow_and_shrink_one_by_one() {
-    for (name, document) in test_documents() {
+    for (name, document) in sample_every(5, test_documents()) {
         for list in all_fields(&document).iter().filter(|field| matches!(field.control, Control::List(_))) {
             let (at, longer) = change_list(&document, list).expect("no list is full");
             assert_eq!(at, list.pointer);

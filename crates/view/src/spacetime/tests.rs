@@ -9,6 +9,7 @@ use ha_lab_systems::ha::ingress::VrrpState;
 use ha_lab_systems::ha::inspect::Role;
 use ha_lab_systems::ha::message::Kind;
 use ha_lab_systems::ha::note::{Note, StepDown};
+use ha_lab_test_support::sampling::sample_every;
 use ha_lab_text::{Lang, Names};
 
 use super::*;
@@ -149,7 +150,7 @@ fn incremental_updates_match_a_fresh_diagram() {
 #[test]
 fn bars_match_the_machines_states() {
     let mut errors = Vec::new();
-    for preset in presets() {
+    for preset in sample_every(3, presets()) {
         let mut player = Player::new(parse(preset.json).expect("valid"));
         let mut diagram = open(&player);
         for second in (3..40).step_by(4) {

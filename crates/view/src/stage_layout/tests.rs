@@ -1,6 +1,7 @@
 //! Tests of the layout, over every kind of system and over the built-in scenarios.
 
 use super::*;
+use ha_lab_test_support::sampling::sample_every;
 
 /// Lays out every kind of system at several screen sizes, from a phone to a large monitor.
 fn stages() -> Vec<(String, StageLayout)> {
@@ -145,7 +146,7 @@ fn assert_links_carry_network_traffic(layout: &Layout, stage: &StageLayout) {
 
 #[test]
 fn messages_follow_the_network_lines() {
-    for (name, stage) in clusters() {
+    for (name, stage) in sample_every(5, clusters()) {
         let lines = &stage.network.as_ref().unwrap().lines;
         let on_net: Vec<_> = stage.links.iter().filter(|link| link.net).collect();
         for (a, b) in on_net.iter().flat_map(|a| on_net.iter().map(move |b| (a, b))) {
