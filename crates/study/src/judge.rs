@@ -28,6 +28,7 @@ use ha_lab_engine::scenario::timings::set;
 use ha_lab_engine::scenario::{Problems, Scenario, add_omitted_options, parse, to_text, to_value};
 use ha_lab_engine::snapshot::{Snapshot, ViewState};
 use ha_lab_sim::{Micros, SimTime};
+use ha_lab_systems::ha::limits::Limit;
 use ha_lab_systems::ha::{Config, Part};
 use serde::{Deserialize, Serialize};
 
@@ -71,6 +72,9 @@ pub struct GradedRun {
     pub world: u64,
     /// The result for each condition of the goal.
     pub verdicts: Vec<Verdict>,
+    /// The first limit of the simulator that the run reached. If there is one, a real system's result may differ.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub limit_reached: Option<Limit>,
 }
 
 /// The reason a solution is rejected without being run.
@@ -144,7 +148,11 @@ impl Submission {
     /// Simulates and grades the run with this index.
     pub fn world(&self, run_index: u64) -> GradedRun {
         let (run, recorder) = simulate(&self.scenario(run_index), self.until);
-        GradedRun { world: run_index, verdicts: self.goal.judge_run(run.world(), &recorder, self.until) }
+        GradedRun {
+            world: run_index,
+            verdicts: self.goal.judge_run(run.world(), &recorder, self.until),
+            limit_reached: recorder.reached_limits().first().map(|reached| reached.limit),
+        }
     }
 
     /// Grades the first `runs` runs on `threads` threads, or fewer if cancelled.

@@ -26,6 +26,7 @@ use std::ops::Range;
 use ha_lab_engine::scenario::{Action, ActionError, Run, Scenario, Target, read_back, to_value};
 use ha_lab_sim::{Event, MachineId, Micros, SimTime, Sink};
 use ha_lab_systems::ha::action::Menu;
+use ha_lab_systems::ha::limits::Limit;
 use ha_lab_systems::ha::message::OpKind;
 use ha_lab_systems::ha::note::{Note, Outcome};
 use ha_lab_systems::ha::{Config, Ha};
@@ -69,6 +70,20 @@ pub struct FaultResult {
     /// The longest time without a successful write, or for a [`Victim::Backend`] how long some requests failed or were delayed.
     /// `None` if that still went on after [`RECOVERY_TIMEOUT_US`].
     pub outage_us: Option<Micros>,
+    /// The first limit of the simulator that the run reached. If there is one, a real system's result may differ.
+    pub limit_reached: Option<Limit>,
+}
+
+/// Records the first limit of the simulator that a run reaches.
+#[derive(Default)]
+struct FirstLimit(Option<Limit>);
+
+impl Sink<Ha> for FirstLimit {
+    fn event(&mut self, _: SimTime, _: u64, event: &Event<Ha>) {
+        if let Event::Note { note: Note::LimitReached(limit), .. } = event {
+            self.0.get_or_insert(*limit);
+        }
+    }
 }
 
 /// Finds the longest gap between successful writes, from the fault until the failover is over.
@@ -172,23 +187,26 @@ fn inject(
     }
     let at_us = crash_at_us(seed);
     let mut run = Run::new(&probed, seed);
+    let mut limit = FirstLimit::default();
     if role != Victim::Master {
         let mut log = RequestLog::default();
-        let mut sink: &mut dyn Sink<Ha> = &mut log;
+        let mut sink: &mut dyn Sink<Ha> = &mut (&mut log, &mut limit);
         run.start(&mut sink);
         run.run_until(SimTime::from_us(at_us), &mut sink);
         run.act(fault, &mut sink)?;
-        return Ok(FaultResult { seed, at_us, outage_us: log.outage_us(&mut run, role, probe.every_us) });
+        let outage_us = log.outage_us(&mut run, role, probe.every_us, &mut limit);
+        return Ok(FaultResult { seed, at_us, outage_us, limit_reached: limit.0 });
     }
-    let mut null_sink: &mut dyn Sink<Ha> = &mut ();
-    run.start(&mut null_sink);
-    run.run_until(SimTime::from_us(at_us), &mut null_sink);
+    let mut sink: &mut dyn Sink<Ha> = &mut limit;
+    run.start(&mut sink);
+    run.run_until(SimTime::from_us(at_us), &mut sink);
     let mut stopwatch = Stopwatch::new(&run, run.resolve(victim(scenario).unwrap_or(Target::Master))?);
-    run.act(fault, &mut null_sink)?;
+    run.act(fault, &mut sink)?;
     while !stopwatch.is_over && run.now().us() < at_us + RECOVERY_TIMEOUT_US {
-        run.run_until(run.now().after(CHECK_EVERY_US), &mut (&mut stopwatch as &mut dyn Sink<Ha>));
+        let mut sink: &mut dyn Sink<Ha> = &mut (&mut stopwatch, &mut limit);
+        run.run_until(run.now().after(CHECK_EVERY_US), &mut sink);
     }
-    Ok(FaultResult { seed, at_us, outage_us: stopwatch.outage_us(run.now()) })
+    Ok(FaultResult { seed, at_us, outage_us: stopwatch.outage_us(run.now()), limit_reached: limit.0 })
 }
 
 /// Kills the master's process once for each seed. The result is empty if the system has no master or no failover.

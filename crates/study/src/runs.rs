@@ -4,6 +4,7 @@ use std::convert::Infallible;
 
 use ha_lab_engine::scenario::{Objective, Run, Scenario};
 use ha_lab_sim::{Micros, SimTime, TraceHash};
+use ha_lab_systems::ha::limits::Limit;
 use ha_lab_systems::measure::{
     Attainments, Elections, Incident, Metrics, MetricsRecorder, Phases, Reads, Remedy, Responses, Writes,
 };
@@ -58,6 +59,8 @@ pub struct RunResult {
     pub responses: [Responses; 2],
     /// The trace hash.
     pub trace_hash: u64,
+    /// The first limit of the simulator that the run reached. If there is one, a real system's result may differ.
+    pub limit_reached: Option<Limit>,
 }
 
 impl Study {
@@ -96,6 +99,7 @@ impl Study {
             attainments: recorder.attainments(self.until, availability_ppm, rto_us, rpo_writes),
             responses: recorder.responses(),
             trace_hash: hash.value(),
+            limit_reached: recorder.reached_limits().first().map(|reached| reached.limit),
         }
     }
 }

@@ -1,6 +1,7 @@
 //! What "Why?" says about the changes that it has simulated.
 
 use ha_lab_sim::Micros;
+use ha_lab_systems::ha::limits::Limit;
 use ha_lab_systems::measure::Share;
 
 use super::{Lang, count, duration, status};
@@ -41,6 +42,28 @@ pub fn limit_reached(lang: Lang, events: u64) -> String {
         lang,
         "No change is suggested, because the simulation that checks them stopped early. Its limit is {events} events.",
         "用于验证修改的模拟提前停止（上限为 {events} 个事件），因此不给出建议。"
+    )
+}
+
+/// Says that no change is suggested, because a run has reached a limit of the simulator.
+#[doc(hidden)]
+pub fn none_verified(lang: Lang, limit: Limit) -> String {
+    let allowed = super::limit::allowed(lang, limit);
+    say!(
+        lang,
+        "No change is suggested. A run that checks the changes reached the simulator's limit of {allowed}.",
+        "没有可建议的修改。用于验证修改的运行达到了模拟器的上限：{allowed}。"
+    )
+}
+
+/// Introduces the changes that help, after others have reached a limit of the simulator.
+#[doc(hidden)]
+pub fn some_verified(lang: Lang, limit: Limit, until_us: Micros) -> String {
+    let (allowed, introduction) = (super::limit::allowed(lang, limit), simulated_until(lang, until_us));
+    say!(
+        lang,
+        "Changes that reached the simulator's limit of {allowed} are left out. {introduction}",
+        "达到模拟器上限（{allowed}）的修改未列出。{introduction}"
     )
 }
 

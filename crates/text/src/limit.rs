@@ -11,7 +11,7 @@ pub fn label(lang: Lang) -> &'static str {
 }
 
 /// Describes what a limit allows: "8,192 requests in flight".
-fn allowed(lang: Lang, limit: Limit) -> String {
+pub(super) fn allowed(lang: Lang, limit: Limit) -> String {
     let what = match limit {
         Limit::WaitingProbes => words!(lang, "queued probes", "个排队的探测请求"),
         Limit::UnacknowledgedRequests => words!(lang, "requests waiting for replication", "个等待复制的请求"),
@@ -54,5 +54,16 @@ pub fn in_some_runs(lang: Lang, limit: Limit) -> String {
         lang,
         "Some runs reached the simulator's limit of {allowed}. The marked results may differ from a real system's.",
         "部分运行达到了模拟器的上限：{allowed}。带标记的结果可能与真实系统不同。"
+    )
+}
+
+/// Says how many of the runs behind a result have reached a limit.
+#[doc(hidden)]
+pub fn in_runs(lang: Lang, limit: Limit, reached: u64, runs: u64) -> String {
+    let (allowed, reached, runs) = (allowed(lang, limit), count(reached), count(runs));
+    say!(
+        lang,
+        "{reached} of {runs} runs reached the simulator's limit of {allowed}. Their results may differ from a real system's.",
+        "{runs} 次运行中有 {reached} 次达到了模拟器的上限：{allowed}。这些运行的结果可能与真实系统不同。"
     )
 }

@@ -16,6 +16,7 @@ mod embed_options;
 mod error;
 mod input;
 mod language;
+mod limits;
 mod objective;
 mod output;
 mod overrides;

@@ -10,7 +10,7 @@ use ha_lab_sim::{Event, Micros, SimTime, Sink};
 use ha_lab_systems::ha::Ha;
 use ha_lab_systems::ha::note::{Note, Outcome};
 
-use super::{CHECK_EVERY_US, RECOVERY_TIMEOUT_US, Victim};
+use super::{CHECK_EVERY_US, FirstLimit, RECOVERY_TIMEOUT_US, Victim};
 
 const SLOW_US: Micros = 500_000;
 const QUIET_US: Micros = 1_000_000;
@@ -33,12 +33,13 @@ pub(super) struct RequestLog {
 impl RequestLog {
     /// Continues a run whose fault has just been injected. Returns how long a backend's requests were affected, or for another
     /// victim the longest time without a successful request. Returns `None` if the incident doesn't end.
-    pub fn outage_us(mut self, run: &mut Run, victim: Victim, every_us: Micros) -> Option<Micros> {
+    pub fn outage_us(mut self, run: &mut Run, victim: Victim, every_us: Micros, limit: &mut FirstLimit) -> Option<Micros> {
         let start_us = run.now().us();
         (self.fault_at_us, self.last_affected_us, self.last_success_us) = (Some(start_us), start_us, start_us);
         let quiet_us = QUIET_US.max(QUIET_PROBES * every_us);
         while run.now().us() < start_us + RECOVERY_TIMEOUT_US {
-            run.run_until(run.now().after(CHECK_EVERY_US), &mut (&mut self as &mut dyn Sink<Ha>));
+            let mut sink: &mut dyn Sink<Ha> = &mut (&mut self, &mut *limit);
+            run.run_until(run.now().after(CHECK_EVERY_US), &mut sink);
             let oldest_us = self.pending.values().copied().filter(|sent_us| *sent_us >= start_us).min();
             if oldest_us.unwrap_or(run.now().us()) > self.last_affected_us + quiet_us {
                 let affected_us = self.last_affected_us - start_us;

@@ -2,12 +2,15 @@
 //!
 //! Each change runs from the start, with the same seed and actions, and for as long as the unchanged run: to the playhead, or until
 //! the trouble is over. The result doesn't depend on how the work is sliced.
+//!
+//! A run that reaches a limit of the simulator is discarded. If that is the unchanged run, nothing is offered.
 
 use std::collections::VecDeque;
 
 use ha_lab_engine::lesson::Step;
 use ha_lab_engine::player::{Player, Session};
 use ha_lab_sim::{Micros, SimTime};
+use ha_lab_systems::ha::limits::Limit;
 use ha_lab_systems::measure::{Level, Share};
 use ha_lab_text::{Lang, advice as say};
 
@@ -39,6 +42,8 @@ pub struct Advice {
     pub simulated: usize,
     /// Whether a run stopped before that end, so that a change that helps may have been missed.
     pub is_incomplete: bool,
+    /// The first limit of the simulator that stopped a run.
+    pub limit_reached: Option<Limit>,
 }
 
 /// A change that helps.
@@ -73,6 +78,11 @@ impl Advice {
 
     /// Returns the sentence that introduces the offers, or says why there are none. It is `None` if there was nothing to try.
     pub fn verdict(&self, lang: Lang) -> Option<String> {
+        match self.limit_reached {
+            Some(limit) if self.offers.is_empty() => return Some(say::none_verified(lang, limit)),
+            Some(limit) => return Some(say::some_verified(lang, limit, self.until.us())),
+            None => {}
+        }
         match self.simulated {
             _ if !self.offers.is_empty() => Some(say::simulated_until(lang, self.until.us())),
             _ if self.is_incomplete => Some(say::limit_reached(lang, MAX_EVENTS)),
@@ -189,6 +199,10 @@ impl AdviceSearch {
 
     /// Looks at a run that has reached its next check, and returns the run to go on with.
     fn check(&mut self, mut trial: Trial) -> Option<Trial> {
+        if let Some(reached) = trial.player.metrics_recorder().reached_limits().first() {
+            self.advice.limit_reached.get_or_insert(reached.limit);
+            return self.give_up();
+        }
         let (now, events) = (trial.player.now(), trial.player.world().events());
         let settled = self.ended.map(|ended| ended.after(self.tail_us()));
         if now == self.started {

@@ -29,9 +29,9 @@ mod waits;
 use ha_lab_engine::lesson::Step;
 use ha_lab_engine::player::Player;
 use ha_lab_sim::{Fault, Micros};
-use ha_lab_systems::measure::{Cause, SplitBrain};
+use ha_lab_systems::measure::{Cause, ReachedLimit, SplitBrain};
 use ha_lab_text::why::{self, Wait};
-use ha_lab_text::{Lang, Names, duration};
+use ha_lab_text::{Lang, Names, duration, limit};
 
 #[doc(hidden)]
 pub use self::advice::{Advice, AdviceSearch, Offer, RunResult};
@@ -50,13 +50,16 @@ pub struct Diagnosis {
     hit: u32,
     /// The split brain that is explained. `outage` then has its times and its fault.
     split_brain: Option<SplitBrain>,
+    /// The first limit of the simulator that the run has reached.
+    limit: Option<ReachedLimit>,
 }
 
 impl Diagnosis {
     /// Explains the outage with this index, or else the current or last one. Returns `None` if there has been none.
     pub fn of(player: &Player, index: Option<usize>) -> Option<Self> {
         let outage = Outage::at_playhead(player, index)?;
-        Some(Self { waits: waits::of(player, &outage), hit: outage.hit(player), outage, split_brain: None })
+        let limit = player.metrics_recorder().reached_limits().first().copied();
+        Some(Self { waits: waits::of(player, &outage), hit: outage.hit(player), outage, split_brain: None, limit })
     }
 
     /// Explains the current or last split brain. Returns `None` if there has been none.
@@ -65,7 +68,14 @@ impl Diagnosis {
         let recorder = player.metrics_recorder();
         let split = recorder.split_brain_now().or(recorder.split_brains().last().copied())?;
         let outage = Outage::of_split_brain(player, &split);
-        Some(Self { waits: Vec::new(), hit: outage.hit(player), outage, split_brain: Some(split) })
+        let limit = recorder.reached_limits().first().copied();
+        Some(Self { waits: Vec::new(), hit: outage.hit(player), outage, split_brain: Some(split), limit })
+    }
+
+    /// Returns a warning if the run has reached a limit of the simulator, which may be the real cause.
+    #[doc(hidden)]
+    pub fn limit_warning(&self, names: &Names, lang: Lang) -> Option<String> {
+        self.limit.map(|reached| limit::reached(lang, &reached, names))
     }
 
     /// Returns the settings behind the longest wait, the most important first.

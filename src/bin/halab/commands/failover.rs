@@ -7,13 +7,14 @@ use ha_lab_engine::scenario::{Action, ActionError, Scenario};
 use ha_lab_study::Summary;
 use ha_lab_study::kill::{FaultResult, Probe, Victim, faults, inject_all};
 use ha_lab_text as i18n;
-use serde_json::json;
+use serde_json::{Value, json};
 
 use super::SCENARIO_HELP;
 use super::study::{print_summary, summary_json};
 use crate::document::{Loaded, load};
 use crate::error::Error;
 use crate::language::{lang, pick, tr};
+use crate::limits::{LimitReport, with_limit};
 use crate::output::{reworded, row, write_json};
 use crate::overrides::Overrides;
 use crate::{progress, values};
@@ -202,6 +203,10 @@ fn injected(runs: &[Result<FaultResult, ActionError>], name: &str, fault: &str) 
     Ok(killed)
 }
 
+fn run_json(run: &FaultResult) -> Value {
+    with_limit(json!({ "seed": run.seed, "killed_at_us": run.at_us, "outage_us": run.outage_us }), run.limit_reached)
+}
+
 pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
     let Loaded { scenario, name, preset_report } = load(&args.scenario, &args.overrides)?;
     let probe = probe(args, &scenario);
@@ -219,12 +224,14 @@ pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
     }
     let killed = injected(&runs, &name, &fault_name)?;
     let summary = Summary::of(killed.iter().filter_map(|run| run.outage_us));
+    let limits = LimitReport::of(killed.iter().map(|run| run.limit_reached));
     if args.csv {
         writeln!(out, "run,outage_ms")?;
         for (run, killed) in killed.iter().enumerate() {
             let ms = killed.outage_us.map_or(String::new(), |us| format!("{}.{:03}", us / 1_000, us % 1_000));
             writeln!(out, "{run},{ms}")?;
         }
+        limits.print(&mut crate::terminal::stderr())?;
         preset_report.print_to_stderr()?;
     } else if args.json {
         let mut json = json!({
@@ -233,13 +240,10 @@ pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
             "fault": fault_name,
             "on": victim.target(&scenario),
             "seed": first_seed,
-            "runs": killed.iter().map(|run| json!({
-                "seed": run.seed,
-                "killed_at_us": run.at_us,
-                "outage_us": run.outage_us,
-            })).collect::<Vec<_>>(),
+            "runs": killed.iter().map(run_json).collect::<Vec<_>>(),
             "summary": summary.as_ref().map(summary_json),
         });
+        limits.add_to(&mut json);
         preset_report.add_to(&mut json);
         write_json(out, &json)?;
     } else {
@@ -249,6 +253,7 @@ pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
             "{}",
             tr!("{name}: {what}, seeds {first_seed} and following", "{name}：{what}，种子从 {first_seed} 起")
         )?;
+        limits.print(out)?;
         let open = killed.iter().filter(|run| run.outage_us.is_none()).count();
         if open > 0 {
             row(out, pick("never back", "未恢复"), &tr!("{open}, not counted below", "{open} 次，未计入下面的统计"))?;

@@ -14,6 +14,7 @@ use super::SCENARIO_HELP;
 use crate::document::{Loaded, load};
 use crate::error::Error;
 use crate::language::{items, lang, pick, tr};
+use crate::limits::{LimitReport, with_limit};
 use crate::output::{row, write_json};
 use crate::overrides::Overrides;
 use crate::report::text::{print_latency, print_reads, print_writes};
@@ -84,6 +85,7 @@ pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
                 "response_us": { "writes": latency_json(responses[0]), "reads": latency_json(responses[1]) },
             },
         });
+        limits(&runs).add_to(&mut json);
         preset_report.add_to(&mut json);
         write_json(out, &json)?;
     } else {
@@ -109,8 +111,12 @@ fn responses(runs: &[RunResult]) -> [Option<Response>; 2] {
     [0, 1].map(|kind| runs.iter().map(|run| &run.responses[kind]).fold(Responses::default(), Responses::plus).figures())
 }
 
+fn limits(runs: &[RunResult]) -> LimitReport {
+    LimitReport::of(runs.iter().map(|run| run.limit_reached))
+}
+
 fn run_json(run: &RunResult, objective: &Objective) -> Value {
-    json!({
+    let json = json!({
         "seed": run.seed,
         "outages_us": run.outages.iter().map(|outage| outage.length_us).collect::<Vec<_>>(),
         "ended_by": run.outages.iter().map(|outage| remedy(outage.remedy)).collect::<Vec<_>>(),
@@ -125,7 +131,8 @@ fn run_json(run: &RunResult, objective: &Objective) -> Value {
         "reads": reads_json(&run.reads),
         "objective": objective::run_json(objective, run.attainments),
         "trace_hash": format!("{:016x}", run.trace_hash),
-    })
+    });
+    with_limit(json, run.limit_reached)
 }
 
 fn phases_json(phases: &Phases) -> Value {
@@ -169,6 +176,7 @@ fn print(
         ),
     };
     writeln!(out, "{heading}")?;
+    limits(runs).print(out)?;
     let sum = |count: fn(&RunResult) -> u64| runs.iter().map(count).sum::<u64>();
     let writes = Writes {
         acked: sum(|run| run.writes.acked),

@@ -163,6 +163,9 @@ impl Answer {
         html! {
             <>
                 { for sentences.iter().map(|sentence| html! { <p>{ terms(lab, &unbroken(sentence)) }</p> }) }
+                if let Some(warning) = self.diagnosis.limit_warning(&lab.names, lab.lang) {
+                    <p data-testid="why-limit"><b>{ warning }</b></p>
+                }
                 if can_change { { self.advice(lab, link) } }
                 <div class="why-actions">
                     if can_change && self.setting().is_some() {

@@ -12,6 +12,7 @@ use ha_lab_view::form::pointer;
 
 use super::solution::Work;
 use crate::language::{lang, localized, pick, tr};
+use crate::limits::LimitReport;
 use crate::progress;
 
 /// The result of a solution that could be read.
@@ -35,6 +36,7 @@ pub struct Runs {
     pub count: u64,
     pub failed: u64,
     pub worst: Option<WorstRun>,
+    pub limits: LimitReport,
 }
 
 /// The run that missed the goal by the most.
@@ -47,6 +49,11 @@ impl Grade {
     /// Whether the solution met the goal in every run.
     pub fn meets_goal(&self) -> bool {
         self.runs.as_ref().is_ok_and(|runs| runs.failed == 0)
+    }
+
+    /// Returns a warning for each limit of the simulator that the runs have reached.
+    pub fn limit_warnings(&self) -> impl Iterator<Item = String> {
+        self.runs.iter().flat_map(|runs| runs.limits.warnings())
     }
 
     /// Returns the percentage of the runs that met the goal, rounded down. Work for another task scores 0, and so does an
@@ -180,10 +187,11 @@ fn simulate(name: &str, submission: &Submission, count: u64) -> Option<Runs> {
     if (runs.len() as u64) < count {
         return None;
     }
+    let limits = LimitReport::of(runs.iter().map(|run| run.limit_reached));
     let failed: Vec<GradedRun> = runs.into_iter().filter(|run| !run.holds()).collect();
     let worst = failed.iter().max_by_key(|run| (run.miss(), std::cmp::Reverse(run.world))).map(|run| WorstRun {
         link: submission.moment(run.world).to_link(),
         missed: run.verdicts.iter().filter(|verdict| !verdict.holds).copied().collect(),
     });
-    Some(Runs { count, failed: failed.len() as u64, worst })
+    Some(Runs { count, failed: failed.len() as u64, worst, limits })
 }

@@ -64,7 +64,7 @@ pub fn print(graded: &Graded, out: &mut impl Write) -> io::Result<()> {
         Ok(Runs { count, worst: None, .. }) => {
             writeln!(out, "{}", tr!("{name}: solved, in all {count} runs", "{name}：通过，{count} 次运行全部达标"))?;
         }
-        Ok(Runs { count, failed, worst: Some(worst) }) => {
+        Ok(Runs { count, failed, worst: Some(worst), .. }) => {
             let verdict = tr!(
                 "{name}: not solved, it fails in {failed} of {count} runs. In the worst:",
                 "{name}：未通过，{count} 次运行中有 {failed} 次未达标。最差的一次："
@@ -77,7 +77,8 @@ pub fn print(graded: &Graded, out: &mut impl Write) -> io::Result<()> {
         let variant = variant(lang(), number);
         writeln!(out, "  {}", tr!("Handed in by {author}. {variant}.", "提交人：{author}，{variant}。"))?;
     }
-    for warning in warnings(graded) {
+    let limits = graded.grade.iter().flat_map(Grade::limit_warnings);
+    for warning in warnings(graded).into_iter().cloned().chain(limits) {
         writeln!(out, "  {}", tr!("Warning: {warning}", "警告：{warning}"))?;
     }
     graded.solution.work.iter().try_for_each(|work| work.preset_report.print_for(name, out))
@@ -90,7 +91,7 @@ pub fn json(graded: &Graded) -> Json {
         Ok(Runs { count, worst: None, .. }) => {
             json!({ "solution": name, "solved": true, "worlds": count, "failed": 0 })
         }
-        Ok(Runs { count, failed, worst: Some(worst) }) => json!({
+        Ok(Runs { count, failed, worst: Some(worst), .. }) => json!({
             "solution": name, "solved": false, "worlds": count, "failed": failed, "missed": missed(worst), "worst": worst.link,
         }),
     };
@@ -99,6 +100,9 @@ pub fn json(graded: &Graded) -> Json {
     report["student"] = json!(graded.solution.author());
     report["variant"] = json!(grade.and_then(|grade| grade.variant));
     report["warnings"] = json!(warnings(graded));
+    if let Ok(runs) = runs(graded) {
+        runs.limits.add_to(&mut report);
+    }
     if let Ok(work) = &graded.solution.work {
         work.preset_report.add_to(&mut report);
     }

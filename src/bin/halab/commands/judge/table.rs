@@ -204,6 +204,7 @@ impl<'a> Table<'a> {
         sentences([
             other_author.map(|author| tr!("A hand-in names {author}.", "作业中填写的是{author}。")),
             entry.all[0].for_this_task().and_then(|grade| grade.other_variant.clone()),
+            entry.all[0].for_this_task().and_then(|grade| grade.limit_warnings().next()),
             (count > 1).then(|| tr!("{count} files or links; the best counts.", "共 {count} 份，按最好的一份评分。")),
             has_namesake.then(|| pick("Another row has the same name.", "另有一行姓名相同。").to_owned()),
             (!who.is_typed).then(|| from_path.to_owned()),
