@@ -13,6 +13,7 @@ mod homework;
 mod import;
 mod languages;
 mod lessons;
+mod limits;
 mod links;
 mod load_balancers;
 mod mdbook;

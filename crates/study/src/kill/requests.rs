@@ -33,7 +33,13 @@ pub(super) struct RequestLog {
 impl RequestLog {
     /// Continues a run whose fault has just been injected. Returns how long a backend's requests were affected, or for another
     /// victim the longest time without a successful request. Returns `None` if the incident doesn't end.
-    pub fn outage_us(mut self, run: &mut Run, victim: Victim, every_us: Micros, limit: &mut FirstLimit) -> Option<Micros> {
+    pub fn outage_us(
+        mut self,
+        run: &mut Run,
+        victim: Victim,
+        every_us: Micros,
+        limit: &mut FirstLimit,
+    ) -> Option<Micros> {
         let start_us = run.now().us();
         (self.fault_at_us, self.last_affected_us, self.last_success_us) = (Some(start_us), start_us, start_us);
         let quiet_us = QUIET_US.max(QUIET_PROBES * every_us);

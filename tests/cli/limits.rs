@@ -1,0 +1,63 @@
+//! `halab study`, `failover` and `judge` say when their runs reach a limit of the simulator.
+
+use ha_lab_test_support::cli::{halab, prints};
+use serde_json::{Value, json};
+
+use crate::file;
+
+/// 4,096 writes have piled up on the connection to the dead node after less than 5 s.
+const PILING_UP: &str =
+    "database: 1\nrouter: discovery\nload: 1000/s\nclients: {sites: 1, timeout: 5s, read: 0%}\nevents: [1s: kill A]";
+const WARNING: &str = "1 of 1 runs reached the simulator's limit of 4,096 unsent messages";
+
+/// Returns the standard output, whatever the exit status.
+fn output(command: &[&str], options: &[&str]) -> String {
+    String::from_utf8(halab(&[command, options].concat()).stdout).expect("UTF-8")
+}
+
+fn report(command: &[&str], options: &[&str]) -> Value {
+    serde_json::from_str(&output(&[command, &["--json"]].concat(), options)).expect("JSON")
+}
+
+fn reached_once() -> Value {
+    json!([{ "limit": "connection_buffer", "value": 4_096, "runs": 1 }])
+}
+
+#[test]
+fn a_study_counts_the_runs_that_reach_a_limit() {
+    let path = file("piling-up.yaml", PILING_UP);
+    let study = ["study", path.as_str(), "--runs", "1"];
+    let reached = report(&study, &["--until", "6s"]);
+    assert_eq!(reached["limits_reached"], reached_once());
+    assert_eq!(reached["runs"][0]["limit_reached"], "connection_buffer");
+    assert!(output(&study, &["--until", "6s"]).contains(WARNING));
+    assert!(output(&study, &["--until", "6s", "--lang", "zh"]).contains("1 次运行中有 1 次达到了模拟器的上限"));
+    let early = report(&study, &["--until", "2s"]);
+    assert!(early.get("limits_reached").is_none() && early["runs"][0].get("limit_reached").is_none());
+}
+
+#[test]
+fn a_failover_time_that_a_limit_has_cut_short_says_so() {
+    // The full connection is reset, so the client looks for the new master long before its timeout.
+    let path = file("long-timeout.yaml", "database: 3\nrouter: discovery\nclients: {sites: 1}");
+    let failover = ["failover", path.as_str(), "--runs", "1", "--fault", "machine"];
+    let options = ["--every", "1ms", "--timeout", "60s"];
+    let reached = report(&failover, &options);
+    assert_eq!(reached["limits_reached"], reached_once());
+    assert_eq!(reached["runs"][0]["limit_reached"], "connection_buffer");
+    assert!(output(&failover, &options).contains(WARNING));
+    assert!(!prints(&failover).contains("simulator"));
+}
+
+#[test]
+fn a_grade_names_the_limit_that_its_runs_have_reached() {
+    let challenge = json!({ "goal": { "until": "8s", "lost_writes": 0 }, "free": ["router"] });
+    let lesson =
+        json!({ "lesson": 3, "steps": [{ "moment": { "scenario": PILING_UP, "at": "0s" }, "challenge": challenge }] });
+    let (lesson, solution) =
+        (file("piling-up-lesson.json", &lesson.to_string()), file("piling-up-solution.yaml", PILING_UP));
+    let judge = ["judge", "1", solution.as_str(), "--lesson", lesson.as_str(), "--runs", "1"];
+    assert_eq!(report(&judge, &[])["solutions"][0]["limits_reached"], reached_once());
+    assert!(output(&judge, &[]).contains(WARNING));
+    assert!(output(&judge, &["--csv"]).contains(WARNING));
+}
