@@ -67,6 +67,20 @@ impl Lang {
     }
 }
 
+/// Says that the listed changes are not advice, and whether a challenge limits them.
+#[doc(hidden)]
+pub fn experiments(lang: Lang, is_restricted: bool) -> String {
+    let note = words!(
+        lang,
+        "These changes are untested experiments, and may make things worse. For changes that help, use “Why?” on an outage.",
+        "以下改动只是实验，尚未经过模拟，结果也可能更差。要查看有效的修改，请点击中断旁的“为什么？”。"
+    );
+    if !is_restricted {
+        return note.to_owned();
+    }
+    say!(lang, "{note} Only what this challenge allows is listed.", "{note}这里只列出本挑战允许的改动。")
+}
+
 /// Names a run by its position: "Run 1" or "Run 2".
 pub fn run(lang: Lang, index: usize) -> String {
     let number = index + 1;

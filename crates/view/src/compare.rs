@@ -5,15 +5,16 @@
 
 use std::mem::discriminant;
 
+use ha_lab_engine::lesson::Step;
 use ha_lab_engine::player::Player;
 use ha_lab_engine::scenario::{Scenario, parse, to_value};
 use ha_lab_systems::sort;
-use ha_lab_text::compare::when_off;
+use ha_lab_text::compare::{experiments, when_off};
 use ha_lab_text::why::setting_name;
 use ha_lab_text::{Lang, about};
 use serde_json::{Value, json};
 
-use super::diagnosis::{Diagnosis, timeouts};
+use super::diagnosis::{Diagnosis, allowed, timeouts};
 use super::form::{self, Control, Draft, Field, Page, Unit, chosen};
 
 /// A scenario that differs from the current one in one setting.
@@ -87,33 +88,49 @@ const PAGES: [Page; 9] = [
 /// Maximum number of alternatives for the settings behind an outage.
 const MAX_BEHIND_OUTAGE: usize = 3;
 
-/// The changes that "What if" offers for a run.
+/// The changes that "What if" offers for a run. They are experiments, which haven't been simulated and may not help.
 #[derive(Clone, Debug, Default, PartialEq)]
 #[non_exhaustive]
 pub struct Suggestions {
     /// Changes of the settings that caused most of the outage. Each comes with a text that says how much.
     pub behind_outage: Vec<(Alternative, String)>,
-    /// The timeouts that are not among those, followed by the [`alternatives`].
+    /// The timeouts that are not among those, followed by the [`alternatives`] that the products and the challenge allow.
     pub others: Vec<Alternative>,
+    /// Whether a challenge limits the changes.
+    is_restricted: bool,
 }
 
 impl Suggestions {
     /// Returns the suggestions for the outage with this index, or else for the current or last one.
     pub fn of(player: &Player, outage: Option<usize>, lang: Lang) -> Self {
-        let ranked = Diagnosis::of(player, outage).map(|diagnosis| diagnosis.ranked_settings(player, lang));
-        let mut found = Self::default();
+        Self::in_challenge(player, outage, None, lang)
+    }
+
+    /// Like [`Self::of`], but if the run is an attempt at the `challenge`, only the changes that it allows.
+    #[doc(hidden)]
+    pub fn in_challenge(player: &Player, outage: Option<usize>, challenge: Option<&Step>, lang: Lang) -> Self {
+        let scenario = player.scenario();
+        let challenge = challenge.filter(|step| allowed::is_attempt(step, scenario));
+        let ranked = Diagnosis::of(player, outage).map(|diagnosis| diagnosis.ranked_settings(player, challenge, lang));
+        let mut found = Self { is_restricted: challenge.is_some(), ..Self::default() };
         for (setting, share) in ranked.into_iter().flatten() {
             if found.behind_outage.len() < MAX_BEHIND_OUTAGE && !found.has(&setting.alternative) {
                 found.behind_outage.push((setting.alternative, share));
             }
         }
-        let timeouts = timeouts(player.scenario(), lang).into_iter().map(|setting| setting.alternative);
-        for alternative in timeouts.chain(alternatives(player.scenario(), lang)) {
+        let timeouts = timeouts(scenario, challenge, lang).into_iter().map(|setting| setting.alternative);
+        for alternative in timeouts.chain(allowed_alternatives(scenario, challenge, lang)) {
             if !found.has(&alternative) {
                 found.others.push(alternative);
             }
         }
         found
+    }
+
+    /// Returns the text above the changes, which says that they aren't advice.
+    #[doc(hidden)]
+    pub fn note(&self, lang: Lang) -> String {
+        experiments(lang, self.is_restricted)
     }
 
     fn has(&self, alternative: &Alternative) -> bool {
@@ -124,6 +141,26 @@ impl Suggestions {
 
 /// Returns alternatives to a scenario, most instructive first. Each changes one setting.
 pub fn alternatives(scenario: &Scenario, lang: Lang) -> Vec<Alternative> {
+    alternatives_by(scenario, lang, &|_, changed, _| parse(&changed.to_string()).ok())
+}
+
+/// Like [`alternatives`], but only those that the scenario's products and the challenge allow.
+fn allowed_alternatives(scenario: &Scenario, challenge: Option<&Step>, lang: Lang) -> Vec<Alternative> {
+    alternatives_by(scenario, lang, &|before, changed, field| {
+        let wanted = value_text(field, &changed, lang);
+        // A product's nearest setting may give another value than the one that the card names.
+        let changed = allowed::by_products(before, changed, &field.pointer, false)
+            .filter(|changed| value_text(field, changed, lang) == wanted)?;
+        parse(&changed.to_string()).ok().filter(|changed| allowed::is_allowed(scenario, changed, challenge))
+    })
+}
+
+/// Returns the alternatives for which `build` returns a scenario. It gets the document before and after the change of a field.
+fn alternatives_by(
+    scenario: &Scenario,
+    lang: Lang,
+    build: &dyn Fn(&Value, Value, &Field) -> Option<Scenario>,
+) -> Vec<Alternative> {
     let is_service = scenario.is_service();
     // A service's protection is left out of the document while it is off.
     let document = if is_service { Draft::of(scenario).document().clone() } else { to_value(scenario) };
@@ -137,8 +174,7 @@ pub fn alternatives(scenario: &Scenario, lang: Lang) -> Vec<Alternative> {
             let Some(slot) = changed.pointer_mut(&field.pointer) else { continue };
             *slot = value;
             let name = about(lang, name_of(&field, lang), &value_text(&field, &changed, lang));
-            // Skip invalid combinations.
-            let Ok(scenario) = parse(&changed.to_string()) else { continue };
+            let Some(scenario) = build(&document, changed, &field) else { continue };
             if !found.iter().any(|(_, other)| other.scenario == scenario) {
                 found.push((rank, Alternative { name, explain, scenario }));
             }

@@ -34,7 +34,7 @@ pub(super) fn products_of(document: &Value) -> Vec<(&'static Product, Option<&'s
 ///
 /// A value beyond a setting's limits becomes the lower limit if the change `lowers` it, or else the upper one. Returns `None` if the
 /// change violates a rule of the product, or if the product has no such setting.
-pub(super) fn by_products(before: &Value, changed: Value, pointer: &str, lowers: bool) -> Option<Value> {
+pub(crate) fn by_products(before: &Value, changed: Value, pointer: &str, lowers: bool) -> Option<Value> {
     let is_outside = OUTSIDE_PRODUCTS.iter().any(|ending| pointer.ends_with(ending));
     for (product, scope) in products_of(before) {
         let (old, new) = (product.read(before), product.read(&changed));
@@ -62,9 +62,17 @@ pub(super) fn by_products(before: &Value, changed: Value, pointer: &str, lowers:
     Some(changed)
 }
 
-/// Whether a scenario differs from a challenge's own only in the free settings, and hasn't too many machines.
-pub(super) fn by_challenge(step: &Step, scenario: &Scenario) -> bool {
+/// Whether the product can have the changed scenario's number of nodes, and the challenge allows its settings and machines.
+pub(crate) fn is_allowed(before: &Scenario, changed: &Scenario, challenge: Option<&Step>) -> bool {
+    let nodes = |scenario: &Scenario| scenario.layout().data.len();
+    let fits = |product: &Product| nodes(changed) == nodes(before) || product.node_range().contains(&nodes(changed));
+    before.product.as_deref().and_then(products::product).is_none_or(fits)
+        && challenge.is_none_or(|step| is_attempt(step, changed) && Submission::new(step, changed).is_ok())
+}
+
+/// Whether a scenario differs from a challenge's own only in the free settings.
+pub(crate) fn is_attempt(step: &Step, scenario: &Scenario) -> bool {
     // Each graded run has its own seed and fault times.
     let is_same = |graded| Scenario { seed: scenario.seed, faults: scenario.faults.clone(), ..graded } == *scenario;
-    graded_scenario(step, scenario).is_ok_and(is_same) && Submission::new(step, scenario).is_ok()
+    graded_scenario(step, scenario).is_ok_and(is_same)
 }

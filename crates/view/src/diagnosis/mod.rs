@@ -17,7 +17,7 @@
 //! ```
 
 mod advice;
-mod allowed;
+pub(crate) mod allowed;
 mod chain;
 mod outage;
 mod settings;
@@ -120,8 +120,13 @@ impl Diagnosis {
     }
 
     /// Returns the settings behind all waits, those of the longest first. Each comes with its wait's part of the outage, as a text.
-    pub(crate) fn ranked_settings(&self, player: &Player, lang: Lang) -> Vec<(Setting, String)> {
-        let form = Form::of(player.scenario(), None, lang);
+    pub(crate) fn ranked_settings(
+        &self,
+        player: &Player,
+        challenge: Option<&Step>,
+        lang: Lang,
+    ) -> Vec<(Setting, String)> {
+        let form = Form::of(player.scenario(), challenge, lang);
         let each = |(wait, us): &(Wait, Micros)| {
             let share = why::share(lang, *wait, *us, self.outage.length_us());
             let rules = form.rules(*wait, &self.outage);

@@ -244,8 +244,8 @@ fn service_rules(wait: Wait, outage: &Outage, scenario: &Scenario) -> Option<&'s
 }
 
 /// Returns the timeouts that a failover of this system would wait for.
-pub(crate) fn timeouts(scenario: &Scenario, lang: Lang) -> Vec<Setting> {
-    let form = Form::of(scenario, None, lang);
+pub(crate) fn timeouts(scenario: &Scenario, challenge: Option<&Step>, lang: Lang) -> Vec<Setting> {
+    let form = Form::of(scenario, challenge, lang);
     let groups: [&[Rule]; 2] = [LEASE, ELECTION_TIMEOUT];
     let own: [&[Rule]; 3] = [DETECTION, &[("/lease/length_us", Halve)], &[("/check/interval_us", Halve)]];
     let groups = if scenario.shape().has_ensemble() { &groups[..] } else { &own[..] };
@@ -322,7 +322,7 @@ impl<'a> Form<'a> {
         }
         let changed = allowed::by_products(&self.document, changed, &field.pointer, change.lowers())?;
         let scenario = parse(&changed.to_string()).ok().filter(|scenario| scenario != self.scenario)?;
-        if self.challenge.is_some_and(|step| !allowed::by_challenge(step, &scenario)) {
+        if !allowed::is_allowed(self.scenario, &scenario, self.challenge) {
             return None;
         }
         let name = why::setting_name(self.lang, ending).unwrap_or(field.label.name);

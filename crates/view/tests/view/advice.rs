@@ -1,4 +1,4 @@
-//! "Why?" offers only changes that help, and that the product and the challenge allow.
+//! "Why?" offers only changes that help, and that the product and the challenge allow. "What if" keeps to the same rules.
 
 use ha_lab_engine::lesson::{Lesson, Step};
 use ha_lab_engine::player::Player;
@@ -8,6 +8,7 @@ use ha_lab_engine::why::split_brain_began;
 use ha_lab_sim::SimTime;
 use ha_lab_study::judge::{Submission, graded_scenario};
 use ha_lab_text::{Lang, Names};
+use ha_lab_view::compare::Suggestions;
 use ha_lab_view::diagnosis::{Advice, AdviceSearch, Diagnosis, Offer};
 use ha_lab_view::lesson::failure_time;
 
@@ -106,6 +107,23 @@ fn an_outage_beyond_the_limit_gets_no_suggestion() {
     let advice = advice(&written(text, 202));
     assert!(advice.offers.is_empty() && advice.simulated == 0 && advice.is_incomplete, "{:?}", advice.until);
     assert!(advice.verdict(Lang::En).expect("a verdict").contains("limit"));
+}
+
+#[test]
+fn a_run_that_reaches_a_limit_of_the_simulator_verifies_nothing() {
+    // 4,096 writes have piled up on the connection to the dead node after less than 5 s.
+    let text = "database: 1\nrouter: discovery\nload: 1000/s\nclients: {sites: 1, timeout: 5s, read: 0%}\nevents: [1s: kill A]";
+    let player = written(text, 8);
+    let advice = advice(&player);
+    assert!(advice.offers.is_empty() && advice.is_incomplete && advice.limit_reached.is_some(), "{:?}", names(&advice));
+    let diagnosis = Diagnosis::of(&player, None).expect("an outage");
+    let machines = Names::in_scenario(player.scenario(), player.world().config());
+    for (lang, limit) in [(Lang::En, "limit of 4,096 unsent messages"), (Lang::Zh, "模拟器的上限")] {
+        assert!(advice.verdict(lang).expect("a verdict").contains(limit));
+        assert!(diagnosis.limit_warning(&machines, lang).expect("a warning").contains(limit));
+    }
+    let ordinary = Diagnosis::of(&built_in("crash", 12), None).expect("an outage");
+    assert_eq!(ordinary.limit_warning(&machines, Lang::En), None);
 }
 
 const PATRONI_BEHIND_NGINX: &str = "
@@ -211,4 +229,40 @@ events:
     assert!(split.from >= at(15) && split_brain_began(&player, &split).is_some());
     let chain = Diagnosis::of_split_brain(&player).expect("a split brain").chain(&player);
     assert_eq!(chain.last().map(|cause| cause.at), Some(split.from));
+}
+
+fn cards(suggestions: &Suggestions) -> Vec<&str> {
+    let behind_outage = suggestions.behind_outage.iter().map(|(alternative, _)| alternative);
+    behind_outage.chain(&suggestions.others).map(|alternative| alternative.name.as_str()).collect()
+}
+
+#[test]
+fn what_if_keeps_to_a_products_settings_and_sizes() {
+    let of = |text: &str| Suggestions::of(&written(text, 0), None, Lang::En);
+    let (generic, patroni) = (of("database: 3"), of("database: patroni"));
+    let elects = |suggestions: &Suggestions| cards(suggestions).iter().any(|name| name.starts_with("Election: "));
+    assert!(elects(&generic) && !elects(&patroni), "{:?}", cards(&patroni));
+    assert!(patroni.others.iter().any(|other| other.scenario.layout().data.len() == 5), "{:?}", cards(&patroni));
+    let pair = of("database: pacemaker-corosync");
+    assert!(pair.others.iter().all(|other| other.scenario.layout().data.len() == 2), "{:?}", cards(&pair));
+}
+
+#[test]
+fn what_if_lists_experiments_and_only_those_that_the_challenge_allows() {
+    let lesson = r#"{"lesson": 1, "steps": [{
+        "moment": {"scenario": "async-loss", "at": "0s"},
+        "challenge": {"goal": {"until": "60s", "lost_writes": 0}, "free": ["system.master_standby.replication"]}
+    }]}"#;
+    let step = Lesson::parse(lesson).expect("a lesson").steps.remove(0);
+    let of = |player: &Player| Suggestions::in_challenge(player, None, Some(&step), Lang::En);
+    let allowed = of(&played(step.moment.session.scenario.clone(), at(28)));
+    assert!(cards(&allowed).contains(&"Replication: Synchronous"), "{:?}", cards(&allowed));
+    for card in allowed.behind_outage.iter().map(|(alternative, _)| alternative).chain(&allowed.others) {
+        assert_eq!(graded_scenario(&step, &card.scenario).as_ref(), Ok(&card.scenario), "{}", card.name);
+    }
+    assert!(allowed.note(Lang::En).contains("untested experiments") && allowed.note(Lang::Zh).contains("本挑战"));
+
+    let other_system = built_in("leader-crash", 0);
+    assert_eq!(of(&other_system), Suggestions::of(&other_system, None, Lang::En));
+    assert!(!of(&other_system).note(Lang::En).contains("challenge"));
 }

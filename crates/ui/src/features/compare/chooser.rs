@@ -11,7 +11,7 @@ use crate::widgets::form::selected_index;
 use crate::widgets::styles::Styles;
 use crate::widgets::text::localized;
 
-/// Renders the suggested changes, starting with the settings behind the outage.
+/// Renders the changes to try, starting with the settings behind the outage.
 pub fn body(suggestions: &Suggestions, lab: &Lab, effects: &Callback<Effect>) -> Html {
     let t = lab.lang.compare();
     let Suggestions { behind_outage, others, .. } = suggestions;
@@ -25,6 +25,7 @@ pub fn body(suggestions: &Suggestions, lab: &Lab, effects: &Callback<Effect>) ->
     };
     html! {
         <div class="body" tabindex="0">
+            <p class="w-experiments" data-testid="what-if-note">{ suggestions.note(lab.lang) }</p>
             if !behind_outage.is_empty() {
                 <h3>{ t.behind_outage }</h3>
                 <div class="cards" data-testid="behind-outage">

@@ -91,7 +91,8 @@ impl Feature for Compare {
     fn on_event(&mut self, event: &Event, lab: &mut Lab, _: &Link<Msg>) -> Vec<Effect> {
         match (event, &mut self.comparison, &lab.twin) {
             (Event::DialogChanged, ..) if lab.dialog == Some(Dialog::WhatIf) => {
-                self.suggestions = Suggestions::of(&lab.player, lab.outage, lab.lang);
+                self.suggestions =
+                    Suggestions::in_challenge(&lab.player, lab.outage, lab.challenge.as_deref(), lab.lang);
             }
             (Event::TwinChanged, _, twin) => self.comparison = twin.as_ref().map(|twin| Comparison::new(lab, twin)),
             (Event::LanguageChanged, Some(comparison), Some(twin)) => {
