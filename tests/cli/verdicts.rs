@@ -118,6 +118,36 @@ fn a_shortage_is_no_failover_and_is_predicted_by_the_share_that_fails() {
     assert_near(number(&prediction["downtime_us_per_year"]), 1.4 * 3_600e6, 0.1);
 }
 
+/// Each worker serves 20 requests a second, so two of them carry 80 % of the load.
+const SHORT_POOL: &str = "pool: {nodes: 3}\nload: 50/s\nclients: {attempts: 1}\n";
+
+#[test]
+fn a_pools_shortage_is_also_predicted_by_the_share_that_is_served() {
+    let path = file("short-pool.yaml", SHORT_POOL);
+    let prediction = report(&["predict", &path]);
+    let (down, unserved) = (number(&prediction["unavailability"]), number(&prediction["served"]["unavailability"]));
+    assert_near(down, 3.0 * MACHINE_DOWN, 0.02);
+    assert_near(unserved, 3.0 * MACHINE_DOWN * 0.2, 0.05);
+    assert!(prints(&["predict", &path]).contains("served share"));
+    let one_down = file("pool-without-one.yaml", &format!("{SHORT_POOL}machines: {{down: [A]}}\nuntil: 120s"));
+    assert_near(number(&report(&["run", &one_down])["run_availability"]), 1.0 - unserved / down, 0.05);
+}
+
+#[test]
+fn a_pool_has_no_served_share_if_overload_costs_more_than_the_excess() {
+    let cases = [
+        ("nodes: 3", "nodes: 3, worker: {queue: 50}"),
+        ("nodes: 3", "nodes: 3, worker: {queue: 0}"),
+        ("nodes: 3", "nodes: 3, balancer: {check: {deep: true}}"),
+        ("attempts: 1", "attempts: 2"),
+        ("50/s", "70/s"),
+    ];
+    for (from, to) in cases {
+        let path = file("collapsing-pool.yaml", &SHORT_POOL.replace(from, to));
+        assert_eq!(report(&["predict", &path]).get("served"), None, "{to}");
+    }
+}
+
 #[test]
 fn an_overloaded_tier_breaks_the_capacity_premise() {
     let path = file("overloaded-database.yaml", OVERLOADED);

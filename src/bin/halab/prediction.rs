@@ -8,6 +8,7 @@ use ha_lab_study::predict::{
     CheckedAssumption, Model, Observed, Prediction, Rates, Step, Verdict, Violation, Z_95, utilization,
 };
 use ha_lab_study::projection::ReliabilityAssumptions;
+use ha_lab_study::years::YEAR_US;
 use ha_lab_text::{self as i18n, Lang};
 use serde_json::{Value, json};
 
@@ -100,6 +101,16 @@ pub fn to_json(prediction: &Prediction) -> Value {
     })
 }
 
+/// Returns a pool's availability by the share of the load that is served, if the model can tell.
+pub fn served_json(prediction: &Prediction, scenario: &Scenario) -> Option<Value> {
+    let share = prediction.served_share(scenario)?;
+    Some(json!({
+        "availability": share.up,
+        "unavailability": share.down,
+        "downtime_us_per_year": share.down * YEAR_US as f64,
+    }))
+}
+
 /// Returns the model's assumptions, each with what violates it.
 fn assumptions_json(assumptions: &[CheckedAssumption]) -> Value {
     let entries = assumptions.iter().map(|checked| {
@@ -151,6 +162,15 @@ pub fn print(
         time(prediction.downtime_us_per_year()),
     );
     row(out, pick("availability", "可用性"), &text)?;
+    if let Some(served) = prediction.served_share(scenario) {
+        let text = tr!(
+            "{}, or {} of downtime a year, if a shortage counts only by the load that the workers can't carry",
+            "{}，相当于每年停机 {}（容量不足时，只计工作节点无法承载的那部分负载）",
+            availability(served.down),
+            time(served.down * YEAR_US as f64),
+        );
+        row(out, pick("served share", "请求成功率"), &text)?;
+    }
     let overload = i18n::series::overload_warning(lang(), scenario);
     if let Some(overload) = &overload {
         row(out, pick("warning", "警告"), overload)?;

@@ -1,13 +1,22 @@
 //! Predictions for a pool, which needs enough workers and its balancer. There is no failover: a dead worker fails
 //! single requests until it is detected, and that is not an outage.
+//!
+//! The model counts a shortage of workers as an outage. [`Prediction::served_share`] counts only the load that they can't carry.
 
-use ha_lab_engine::scenario::{Pool, Scenario};
+use ha_lab_engine::scenario::{Pool, Scenario, Theory};
 use ha_lab_sim::Micros;
-use ha_lab_theory::Chain;
+use ha_lab_systems::ha::pool::{BalancerConfig, Strategy};
+use ha_lab_theory::{Chain, Share};
 
 use super::failover::Latencies;
 use super::step::{Part, Phase, Step, Term, steps, sum_us, trips};
-use super::{HOUR_US, Model, Rates, SystemPrediction, solve_steady_state};
+use super::tiers::exactly;
+use super::{HOUR_US, InSeries, Model, Prediction, Rates, Series, SystemPrediction, in_series, solve_steady_state};
+
+/// With a shorter queue, random arrivals leave an overloaded worker idle too often for it to serve at its capacity.
+const MIN_QUEUE: f64 = 10.0;
+/// The standard deviations by which a request's time in a full queue has to stay below the timeouts.
+const DEVIATIONS: f64 = 3.0;
 
 /// Predicts a pool behind its balancer.
 pub(super) fn pool(scenario: &Scenario, pool: &Pool, rates: Rates) -> SystemPrediction {
@@ -50,8 +59,99 @@ pub(super) fn pool(scenario: &Scenario, pool: &Pool, rates: Rates) -> SystemPred
 
 /// Returns the number of workers that the load needs.
 fn needed(scenario: &Scenario, pool: &Pool) -> u32 {
-    let Some(gap_us) = scenario.clients.mean_gap_us.filter(|gap| *gap > 0) else { return 1 };
+    libm::ceil(busy(scenario, pool) - 1e-9).max(1.0) as u32
+}
+
+/// Returns the number of workers that the load keeps busy.
+fn busy(scenario: &Scenario, pool: &Pool) -> f64 {
+    let Some(gap_us) = scenario.clients.mean_gap_us.filter(|gap| *gap > 0) else { return 0.0 };
     let demand_per_us = f64::from(scenario.clients.sites.max(1)) / gap_us as f64;
     let capacity_per_us = f64::from(pool.worker.servers.max(1)) / pool.worker.service_us.max(1) as f64;
-    libm::ceil(demand_per_us / capacity_per_us - 1e-9).max(1.0) as u32
+    demand_per_us / capacity_per_us
+}
+
+impl Prediction {
+    /// Returns a pool's availability if a shortage of workers counts by the share of the load that they can't carry.
+    ///
+    /// Returns `None` for other systems, if one worker is enough or all are too few, or if overload may cost more than the excess.
+    #[doc(hidden)]
+    pub fn served_share(&self, scenario: &Scenario) -> Option<Share> {
+        let (Theory::KOfN(pool), &Model::KOfN { nodes, needed }) = (scenario.system.theory(), &self.model) else {
+            return None;
+        };
+        let busy = busy(scenario, pool);
+        if needed < 2
+            || busy >= f64::from(nodes)
+            || !rejects_only_excess(scenario, pool)
+            || !answers_in_time(scenario, pool)
+        {
+            return None;
+        }
+        let served: f64 = (1..needed).map(|up| exactly(up, nodes, self.rates.share()) * f64::from(up) / busy).sum();
+        let adjusted = |part: &InSeries| match part.part {
+            Series::Nodes => InSeries { share: Share::but((part.share.down - served).max(0.0)), ..*part },
+            _ => *part,
+        };
+        Some(in_series(&self.series.iter().map(adjusted).collect::<Vec<_>>()).0)
+    }
+}
+
+/// Whether the load is spread evenly over the workers that are up, and nothing but their queues rejects requests.
+fn rejects_only_excess(scenario: &Scenario, pool: &Pool) -> bool {
+    let BalancerConfig {
+        product,
+        balancers,
+        strategy,
+        check,
+        retries,
+        timeout_us,
+        connect_timeout_us,
+        slow_start_us,
+        ..
+    } = pool.balancer;
+    // Any other option may react to the errors, or keep requests from an idle worker.
+    let plain = BalancerConfig {
+        product,
+        balancers,
+        strategy,
+        check,
+        retries,
+        timeout_us,
+        connect_timeout_us,
+        slow_start_us,
+        ..BalancerConfig::default()
+    };
+    let clients = &scenario.clients;
+    pool.balancer == plain
+        && strategy != Strategy::ConsistentHash
+        && check.is_some_and(|check| !check.deep)
+        && pool.worker.rate_limit.is_none()
+        && clients.circuit_breaker.is_none()
+        && clients.bulkhead.is_none()
+        && clients.rate_limit.is_none()
+}
+
+/// Whether the queues keep overloaded workers busy, and a request that gets into one on its last attempt is answered in time.
+fn answers_in_time(scenario: &Scenario, pool: &Pool) -> bool {
+    let (times, clients, worker) = (Latencies::of(scenario), &scenario.clients, &pool.worker);
+    let (servers, service_us) = (f64::from(worker.servers.max(1)), worker.service_us.max(1) as f64);
+    let before_shedding = worker.shed_after_us.map_or(f64::INFINITY, |us| us as f64 * servers / service_us);
+    let queue = f64::from(worker.queue).min(before_shedding);
+    // The wait is the sum of `queue` exponential times, each with the mean `service_us / servers`.
+    let deviation_us = service_us * libm::sqrt(queue / (servers * servers) + 1.0);
+    let call_us = 2.0 * times.node_us + service_us * (queue / servers + 1.0) + DEVIATIONS * deviation_us;
+    let by_balancer_us = pool.balancer.retries.map_or(0.0, |retries| {
+        let backoff_us = retries.backoff_us.max(retries.same_worker_after_us.unwrap_or(0));
+        retries_us(retries.most, 2.0 * times.node_us, backoff_us)
+    });
+    let path_us = 2.0 * times.client_us + by_balancer_us;
+    let by_client_us =
+        retries_us(clients.attempts.saturating_sub(1), path_us + 2.0 * times.node_us, clients.backoff_us);
+    let allowed_us = clients.deadline_us.unwrap_or(Micros::MAX).min(clients.timeout_us) as f64;
+    queue >= MIN_QUEUE && call_us < pool.balancer.timeout_us as f64 && by_client_us + path_us + call_us < allowed_us
+}
+
+/// Returns the longest time for rejected attempts and their backoffs, which double and have up to 50 % of jitter.
+fn retries_us(retries: u8, rejection_us: f64, backoff_us: Micros) -> f64 {
+    f64::from(retries) * rejection_us + 1.5 * backoff_us as f64 * (libm::exp2(retries.into()) - 1.0)
 }

@@ -68,6 +68,9 @@ pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
             json!(prediction.by_hand.then(|| prediction::assumed_note(&scenario, rates, all_fail, Lang::En)));
         json["all_fail"] = json!(prediction.by_hand.then_some(all_fail));
         json["utilization"] = json!(utilization(&scenario));
+        if let Some(served) = prediction::served_json(&prediction, &scenario) {
+            json["served"] = served;
+        }
         if scenario.is_service() {
             json["service_notes"] = json!(series::notes(Lang::En, &scenario));
         }
