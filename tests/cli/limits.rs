@@ -1,4 +1,4 @@
-//! `halab study`, `failover` and `judge` say when their runs reach a limit of the simulator.
+//! `halab study`, `failover`, `compare` and `judge` say when their runs reach a limit of the simulator.
 
 use ha_lab_test_support::cli::{halab, prints};
 use serde_json::{Value, json};
@@ -60,4 +60,15 @@ fn a_grade_names_the_limit_that_its_runs_have_reached() {
     assert_eq!(report(&judge, &[])["solutions"][0]["limits_reached"], reached_once());
     assert!(output(&judge, &[]).contains(WARNING));
     assert!(output(&judge, &["--csv"]).contains(WARNING));
+}
+
+#[test]
+fn a_comparison_names_the_side_that_reaches_a_limit() {
+    let path = file("piling-up-compared.yaml", PILING_UP);
+    let compare = ["compare", path.as_str(), "crash", "--runs", "1", "--until", "8s"];
+    let reached = report(&compare, &[]);
+    assert_eq!(reached["limits_reached"], reached_once());
+    assert_eq!(reached["worlds"][0]["a"]["limit_reached"], "connection_buffer");
+    assert_eq!(reached["worlds"][0]["b"].get("limit_reached"), None);
+    assert!(output(&compare, &[]).contains("1 of 2 runs reached"));
 }

@@ -20,6 +20,7 @@
 
 use ha_lab_engine::scenario::{Run, Scenario, Scheduled};
 use ha_lab_sim::{Domain, Micros, Rng, SimTime};
+use ha_lab_systems::ha::limits::Limit;
 use ha_lab_systems::measure::{MetricsRecorder, Response};
 use serde::{Deserialize, Serialize};
 
@@ -67,6 +68,9 @@ pub struct SideResult {
     pub write_response_us: Option<[Micros; 2]>,
     /// The median and 99th percentile read latency.
     pub read_response_us: Option<[Micros; 2]>,
+    /// The first limit of the simulator that the run reached. If there is one, a real system's result may differ.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub limit_reached: Option<Limit>,
 }
 
 /// The results of both scenarios with one seed.
@@ -186,6 +190,7 @@ fn measure(scenario: &Scenario, until_us: Micros) -> SideResult {
         response_us: write_response_us.or(read_response_us),
         write_response_us,
         read_response_us,
+        limit_reached: recorder.reached_limits().first().map(|reached| reached.limit),
     }
 }
 

@@ -67,3 +67,11 @@ pub fn in_runs(lang: Lang, limit: Limit, reached: u64, runs: u64) -> String {
         "{runs} 次运行中有 {reached} 次达到了模拟器的上限：{allowed}。这些运行的结果可能与真实系统不同。"
     )
 }
+
+/// Like [`in_runs`], for the first limit that any run has reached. `limits` has one entry for each run.
+#[doc(hidden)]
+pub fn first_in_runs(lang: Lang, limits: &[Option<Limit>]) -> Option<String> {
+    let first = *limits.iter().flatten().next()?;
+    let reached = limits.iter().filter(|limit| **limit == Some(first)).count();
+    Some(in_runs(lang, first, reached as u64, limits.len() as u64))
+}

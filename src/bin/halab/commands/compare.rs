@@ -15,6 +15,7 @@ use serde_json::{Value as Json, json};
 use crate::document::{Loaded, Source};
 use crate::error::Error;
 use crate::language::{lang, pick, tr};
+use crate::limits::{LimitReport, with_limit};
 use crate::output::{left, right, widest, write_json, write_reworded};
 use crate::overrides::Overrides;
 use crate::{progress, values};
@@ -97,8 +98,10 @@ pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
     if results.is_empty() {
         return Ok(code);
     }
+    let limits = LimitReport::of(results.iter().flat_map(|result| &result.sides).map(|side| side.limit_reached));
     if args.json {
         let mut json = to_json(&study, &names, first, &results);
+        limits.add_to(&mut json);
         if args.overrides.preset.is_some() {
             json["timings"] = json!({ "a": preset_reports[0].json(), "b": preset_reports[1].json() });
         }
@@ -108,6 +111,7 @@ pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
             writeln!(out, "{}  {name}", say::run(lang(), index))?;
         }
         write_reworded(out, &study.sides[0], |out| print(&study, first, &results, out))?;
+        limits.print(out)?;
         preset_reports[0].print_for(&run_name(0), out)?;
         preset_reports[1].print_for(&run_name(1), out)?;
     }
@@ -165,7 +169,7 @@ fn difference_json(event: Option<KeyEvent>, scenario: &Scenario) -> Json {
 
 fn side_json(side: &SideResult) -> Json {
     let response = |us: Option<[u64; 2]>| us.map(|[median, p99]| json!({ "median": median, "p99": p99 }));
-    json!({
+    let json = json!({
         "downtime_us": side.downtime_us,
         "longest_outage_us": side.longest_outage_us,
         "open": side.open,
@@ -174,7 +178,8 @@ fn side_json(side: &SideResult) -> Json {
         "response_us": response(side.response_us),
         "write_response_us": response(side.write_response_us),
         "read_response_us": response(side.read_response_us),
-    })
+    });
+    with_limit(json, side.limit_reached)
 }
 
 fn to_json(study: &Comparison, names: &[String; 2], first: Option<Divergence>, results: &[SeedResult]) -> Json {

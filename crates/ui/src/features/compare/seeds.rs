@@ -88,6 +88,7 @@ const METRICS: [(Metric, ReadMetric); 7] = [
 pub fn view(runs: &SeedRuns, lab: &Lab, link: &Link<Msg>) -> Html {
     let t = lab.lang.compare();
     let done = runs.results.len() as u64;
+    let limits: Vec<_> = runs.results.iter().flat_map(|result| &result.sides).map(|side| side.limit_reached).collect();
     html! {
         <section class="w-worlds" data-testid="worlds">
             <h2 title={t.worlds_explain}>{ t.worlds }</h2>
@@ -102,6 +103,7 @@ pub fn view(runs: &SeedRuns, lab: &Lab, link: &Link<Msg>) -> Html {
                     onclick={on(link, Msg::StartSeeds)}>{ t.play_worlds }</button>
             }
             if let Some(error) = &runs.error { { progress::error(lab, error) } }
+            if let Some(warning) = ha_lab_text::limit::first_in_runs(lab.lang, &limits) { <p class="fine">{ warning }</p> }
             if done > 0 { { for METRICS.iter().filter_map(|(metric, read)| distribution(lab, &runs.results, *metric, *read)) } }
         </section>
     }
