@@ -2,7 +2,8 @@
 //! each other.
 //!
 //! A failing scenario is shrunk and printed as YAML. `HALAB_SEED=7` tries only that seed, and `--nocapture` shows to how many
-//! scenarios each rule applied. Every test has "generated" in its name, so that `./dev prove generated` selects them.
+//! scenarios each rule applied. Every test has "generated" in its name, so that `./dev prove samples` can leave them
+//! to `./dev prove generated`.
 #![cfg(not(target_arch = "wasm32"))]
 
 mod advice;

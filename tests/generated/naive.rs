@@ -19,7 +19,7 @@ const RATE_WITHOUT_PROBES: u64 = 40;
 /// How much it may change an outage that it counts from its fault to the first answer, and not by the times of sending.
 const OUTAGE_SLACK_US: f64 = 1e6;
 /// How much the wait for the first answer may add to an outage once probes no longer count.
-const DENSE_SHIFT_US: Micros = 250_000;
+const DENSE_SHIFT_US: Micros = SLICE_US;
 
 /// A probe or a user's request.
 #[derive(Clone, Copy, Debug)]
@@ -72,6 +72,8 @@ pub struct Downtime {
     pub us: f64,
     /// How far an exact result may differ, because it places the edges of a complete outage more precisely.
     pub slack_us: f64,
+    /// How much it can fall and rise if the degraded ones among the seconds with a high load count as one slice each.
+    pub pooling_us: (f64, f64),
 }
 
 /// The requests and faults of a run.
@@ -83,9 +85,9 @@ pub struct Log {
     pub faults_us: Vec<Micros>,
     /// Whether a client machine has stopped, and with it a part of the load.
     pub has_stopped_client: bool,
-    clients: Vec<MachineId>,
+    /// Each client machine with its load, and whether it is up.
+    clients: BTreeMap<MachineId, (u64, bool)>,
     mean_gap_us: Option<Micros>,
-    load_permille: u64,
     /// The indexes of the requests in flight.
     in_flight: BTreeMap<(MachineId, bool, u32), usize>,
 }
@@ -113,7 +115,15 @@ impl Sink<Ha> for Log {
                     self.requests[index].end = Some((at.us(), outcome == Outcome::Done));
                 }
             }
-            Event::Machine { machine, status, .. } if status != Status::Up && self.clients.contains(&machine) => {
+            Event::Machine { machine, status, .. } => {
+                let Some((load_permille, is_up)) = self.clients.get_mut(&machine) else { return };
+                *is_up = status == Status::Up;
+                if *is_up {
+                    return;
+                }
+                if !status.has_process() {
+                    *load_permille = 1000;
+                }
                 self.has_stopped_client = true;
                 for (_, index) in self.in_flight.iter().filter(|((client, ..), _)| *client == machine) {
                     self.requests[*index].abandoned_us.get_or_insert(at.us());
@@ -121,8 +131,8 @@ impl Sink<Ha> for Log {
             }
             Event::Fault { fault, .. } => {
                 self.faults_us.push(at.us());
-                if let Fault::Command(_, Command::Load(permille)) = fault {
-                    self.load_permille = permille.into();
+                if let Fault::Command(machine, Command::Load(permille)) = fault {
+                    self.clients.entry(machine).and_modify(|(load_permille, _)| *load_permille = permille.into());
                 }
             }
             _ => {}
@@ -137,9 +147,8 @@ impl Log {
             requests: Vec::new(),
             faults_us: Vec::new(),
             has_stopped_client: false,
-            clients: scenario.layout().clients,
+            clients: scenario.layout().clients.into_iter().map(|machine| (machine, (1000, true))).collect(),
             mean_gap_us: scenario.clients.mean_gap_us,
-            load_permille: 1000,
             in_flight: BTreeMap::new(),
         }
     }
@@ -156,7 +165,8 @@ impl Log {
 
     /// Returns the requests per second that all users together are set to send now.
     pub fn rate(&self) -> u64 {
-        self.mean_gap_us.map_or(0, |gap_us| self.clients.len() as u64 * self.load_permille * 1000 / gap_us)
+        let permille: u64 = self.clients.values().filter(|(_, is_up)| *is_up).map(|(permille, _)| permille).sum();
+        self.mean_gap_us.map_or(0, |gap_us| permille * 1000 / gap_us)
     }
 
     /// Returns what is known about a request at `now_us`.
@@ -202,6 +212,12 @@ impl Log {
         self.count_at(period, Micros::MAX, |request| request.is_counted)
     }
 
+    /// Whether no good answer arrived in a period.
+    pub fn is_silent(&self, period: Range<Micros>) -> bool {
+        let candidates = self.sent_in(period.start.saturating_sub(self.timeout_us)..period.end);
+        !candidates.iter().any(|request| matches!(request.end, Some((at_us, true)) if period.contains(&at_us)))
+    }
+
     /// Returns how much longer an outage may count, because it lasts until its first good requests are answered.
     fn held_us(&self, period: Range<Micros>) -> Micros {
         let waited_us = |request: &Request| {
@@ -213,7 +229,8 @@ impl Log {
 
     /// Returns the downtime from the start of the run: the sum of each slice's length times its bad share.
     pub fn downtime(&self, until_us: Micros) -> Downtime {
-        let mut downtime = Downtime { us: 0.0, slack_us: 0.0 };
+        let mut downtime = Downtime { us: 0.0, slack_us: 0.0, pooling_us: (0.0, 0.0) };
+        let mut before_second_us = 0.0;
         let (mut share, mut share_from_us, mut explained_faults) = (1.0, 0, 0);
         // An edge just after the end may be placed just before it.
         for from_us in (0..).step_by(SLICE_US as usize) {
@@ -227,12 +244,24 @@ impl Log {
                 }
                 let faults = self.faults_us.partition_point(|at_us| *at_us < from_us + self.timeout_us);
                 if next == 0.0 && share > 0.0 && faults > explained_faults {
-                    downtime.slack_us += OUTAGE_SLACK_US;
+                    let is_light = self.sent_in(from_us..Micros::MAX).iter().any(|request| request.is_light_load);
+                    downtime.slack_us += if is_light { OUTAGE_SLACK_US } else { DENSE_SHIFT_US as f64 };
                     explained_faults = faults;
                 }
                 (share, share_from_us) = (next, from_us);
             }
             downtime.us += (1.0 - share) * until_us.saturating_sub(from_us).min(SLICE_US) as f64;
+            let end_us = from_us + SLICE_US;
+            if end_us.is_multiple_of(SECOND) && end_us <= until_us {
+                let second = end_us - SECOND..end_us;
+                let is_dense = self.sent_in(second.clone()).iter().all(|request| !request.is_light_load);
+                if let Some(pooled) = self.count(second).share().filter(|_| is_dense) {
+                    let change_us = (1.0 - pooled) * SECOND as f64 - (downtime.us - before_second_us);
+                    downtime.pooling_us.0 += change_us.min(0.0);
+                    downtime.pooling_us.1 += change_us.max(0.0);
+                }
+                before_second_us = downtime.us;
+            }
             if from_us >= until_us && (next.is_some() || self.sent_in(from_us..Micros::MAX).is_empty()) {
                 break;
             }

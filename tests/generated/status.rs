@@ -15,17 +15,31 @@ const STEP_US: usize = 370_000;
 /// How long the share has to be steady, besides the client timeout, before the status is checked.
 const STEADY_US: Micros = 2 * SECOND;
 
+/// The longest window of the status, and the outcomes with which it stays shorter.
+const LONGEST_WINDOW_US: Micros = 5 * SECOND;
+const ENOUGH_OUTCOMES: u64 = 20;
+/// The least delay after which the status may take a request for lost.
+const OVERDUE_US: Micros = 250_000;
+
 const AVAILABILITY: &str = "availability is the mean of the share";
 const TWO_POINTS: &str = "availability is within two points of the share of good requests";
-const BURSTS: &str = "availability is within five points where the mean of the share misses two";
 const CHART: &str = "the chart counts each request when it was sent";
 const UP: &str = "the status is up while all requests are good";
 const DOWN: &str = "the status is down while all requests are bad";
+const NOT_UP: &str = "the status is not up while some requests are bad";
 const DEGRADED: &str = "the status is degraded while some requests are bad";
 
 #[test]
 fn generated_runs_match_a_naive_calculation() {
-    search(104, generate, check, &[AVAILABILITY, TWO_POINTS, CHART, UP, DOWN, DEGRADED]);
+    search(104, generate, check, &[AVAILABILITY, TWO_POINTS, CHART, UP, DOWN, NOT_UP, DEGRADED]);
+}
+
+/// The seeds have a rate limit, a flapping circuit breaker, latencies near the timeout, a client group that dies, and rare
+/// failures at a high load.
+#[test]
+fn generated_runs_with_rare_features_match_a_naive_calculation() {
+    const SEEDS: [u64; 6] = [509, 1_902, 243, 809, 876, 664];
+    search(SEEDS.len() as u64, |index| generate(SEEDS[index as usize % SEEDS.len()]), check, &[TWO_POINTS, NOT_UP]);
 }
 
 fn check(_: &Description, scenario: &Scenario, findings: &mut Findings) {
@@ -48,11 +62,17 @@ fn check(_: &Description, scenario: &Scenario, findings: &mut Findings) {
     check_chart(&log, &traffic, scenario.until_us, findings);
     let settled = traffic.iter().filter(|bucket| bucket.until.us() + log.timeout_us < scenario.until_us);
     let availabilities: Vec<_> = settled.filter_map(|bucket| Some((bucket.until.us(), bucket.availability?))).collect();
-    for (_, availability) in availabilities.iter().rev().step_by(10) {
+    // A long pause in the requests is not measured, so the measured time is then no longer the time on the clock.
+    let has_pause = log.requests.windows(2).any(|pair| pair[1].sent_us - pair[0].sent_us > log.timeout_us + SECOND);
+    let is_whole =
+        |(end_us, availability): &&(Micros, Share)| !has_pause || log.sent_in(availability.all..*end_us).is_empty();
+    for (_, availability) in availabilities.iter().filter(is_whole).rev().step_by(10) {
         // A period's availability ends with its last request.
         let until_us = availability.all;
         let (naive, downtime_us) = (log.downtime(until_us), (availability.all - availability.good) as f64);
-        findings.require(AVAILABILITY, (downtime_us - naive.us).abs() <= naive.slack_us + 1_000.0, || {
+        let slack_us = naive.slack_us + 1_000.0;
+        let range_us = naive.pooling_us.0 - slack_us..=naive.pooling_us.1 + slack_us;
+        findings.require(AVAILABILITY, range_us.contains(&(downtime_us - naive.us)), || {
             format!("at {until_us} µs the downtime is {downtime_us:.0} µs, but {naive:.0?} by the trace")
         });
     }
@@ -70,25 +90,55 @@ fn check_status(log: &Log, now_us: Micros, status: Option<ServiceStatus>, findin
     let (all, level) = (log.count(from_us..now_us + 1), status.map(|status| status.level));
     let details = || format!("at {now_us} µs it is {status:?}, after {all:?} since {from_us} µs");
     if all.bad == 0 {
-        // So that a crash shows within a second, the status may take the requests that a fault delays for failures.
-        let is_after_fault = log.faults_us.iter().any(|at_us| (from_us..=now_us).contains(at_us));
-        let is_guess = is_after_fault && status.is_some_and(|status| status.is_provisional);
-        let is_unmeasured = status.is_none() && log.sent_in(now_us - SECOND..now_us).is_empty();
-        findings.require(UP, level == Some(Level::Up) || is_guess || is_unmeasured, details);
+        if has_clean_window(log, from_us, now_us) {
+            // So that a crash shows within a second, the status may take the requests that a fault delays for failures.
+            let is_after_fault = log.faults_us.iter().any(|at_us| {
+                (from_us..=now_us).contains(at_us) || *at_us < from_us && log.is_silent(now_us - OVERDUE_US..now_us)
+            });
+            let is_guess = is_after_fault && status.is_some_and(|status| status.is_provisional);
+            let is_unmeasured = status.is_none() && log.sent_in(now_us - SECOND..now_us).is_empty();
+            findings.require(UP, level == Some(Level::Up) || is_guess || is_unmeasured, details);
+        }
     } else if all.good == 0 {
         findings.require(DOWN, level == Some(Level::Down), details);
-    } else {
-        let seconds = (from_us..=now_us - SECOND).step_by(100_000).map(|from_us| log.count(from_us..from_us + SECOND));
-        let shares: Option<Vec<f64>> = seconds.map(|second| second.share().filter(|_| second.sent() >= 20)).collect();
-        let (lowest, highest) =
-            shares.iter().flatten().fold((1.0, 0.0), |(lo, hi), share| (share.min(lo), share.max(hi)));
-        if shares.is_some() && lowest >= 0.1 && highest <= 0.9 {
+    } else if let Some((lowest, highest)) = partial_shares(log, from_us, now_us) {
+        findings.require(NOT_UP, level > Some(Level::Up), details);
+        if lowest >= 0.1 {
             let is_near = |status: ServiceStatus| (lowest - 0.1..=highest + 0.1).contains(&status.share.fraction());
             findings.require(DEGRADED, level == Some(Level::Degraded) && status.is_some_and(is_near), || {
                 format!("{}; each second's share was {lowest:.2} to {highest:.2}", details())
             });
         }
     }
+}
+
+/// Whether the window of the status has no bad request, given that there is none since `from_us`.
+///
+/// The window is longer if requests are few, or if probes show that some kind of request still fails.
+fn has_clean_window(log: &Log, from_us: Micros, now_us: Micros) -> bool {
+    let are_enough = log.count(from_us..from_us + STEADY_US).good >= ENOUGH_OUTCOMES;
+    let last_us = log.sent_in(0..from_us + STEADY_US).last().map_or(0, |request| request.sent_us);
+    are_enough && !log.sent_in(from_us..now_us).iter().any(|request| log.is_bad(request))
+        || log.count(last_us.saturating_sub(LONGEST_WINDOW_US)..now_us).bad == 0
+}
+
+/// Returns the lowest and the highest share of any second in a period, if it stays between 10 % and 90 %.
+///
+/// For the lowest share, a request that is still in flight is bad, because nobody can tell yet.
+fn partial_shares(log: &Log, from_us: Micros, now_us: Micros) -> Option<(f64, f64)> {
+    let (mut lowest, mut highest) = (1.0_f64, 0.0_f64);
+    for start_us in (from_us..=now_us - SECOND).step_by(100_000) {
+        let (middle_us, end_us) = (start_us + SECOND / 2, start_us + SECOND);
+        let second = log.count(start_us..end_us);
+        // A short outage also gives some seconds a partial share.
+        let has_pause = log.count(start_us..middle_us).bad == 0 || log.count(middle_us..end_us).bad == 0;
+        let share = second
+            .share()
+            .filter(|share| (0.1..=0.9).contains(share) && second.sent() >= ENOUGH_OUTCOMES && !has_pause)?;
+        let known = log.count_at(start_us..end_us, now_us, |request| request.is_counted);
+        (lowest, highest) = (lowest.min(known.good as f64 / known.sent() as f64), highest.max(share));
+    }
+    Some((lowest, highest))
 }
 
 fn check_chart(log: &Log, traffic: &[TrafficBucket], now_us: Micros, findings: &mut Findings) {
@@ -118,14 +168,9 @@ fn check_share_of_requests(
     }
     let all = log.count_at(0..until_us, Micros::MAX, |request| !request.is_probe);
     let Some(share) = all.share() else { return };
-    // Requests arrive at random, so an outage catches more or fewer of them by chance.
-    let chance = 3.0 * (share * (1.0 - share) / all.sent() as f64).sqrt();
-    // The mean of the share weighs all slices alike, so it is higher by definition if the busy ones fail more.
-    let by_definition = 1.0 - log.downtime(until_us).us / until_us as f64 - share;
-    if by_definition > chance.max(0.02) {
-        return findings
-            .require(BURSTS, availability.fraction() - share <= 0.05, || format!("{availability:?}, {all:?}"));
-    }
+    // Requests arrive at random, so an outage catches more or fewer of them by chance. Among thousands of scenarios, three
+    // standard errors are exceeded too often.
+    let chance = 4.0 * (share * (1.0 - share) / all.sent() as f64).sqrt();
     findings.require(TWO_POINTS, (availability.fraction() - share).abs() <= chance.max(0.02), || {
         format!("at {until_us} µs it is {:.3}, but {share:.3} were good: {all:?}", availability.fraction())
     });

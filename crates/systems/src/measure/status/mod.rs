@@ -10,6 +10,7 @@
 
 mod degradation;
 mod requests;
+mod second;
 mod series;
 mod slice;
 mod stream;
@@ -171,9 +172,10 @@ impl StatusRecorder {
         let mut tracker = self.requests.has_traffic().then(|| self.tracker.clone())?;
         let mut is_complete = true;
         for slice in &self.requests.guessed_slices(now) {
-            // The fast outcomes alone would give a wrong share. But they do show that an outage is over.
+            // The fast outcomes alone would give a wrong share. But they do show that an outage is over,
+            // where requests are too few to wait for a complete slice.
             is_complete &= slice.pending() == 0;
-            if is_complete || tracker.is_down() {
+            if is_complete || tracker.is_down() && (slice.is_sparse || slice.pending() == 0) {
                 tracker.add(slice, on_incident);
             } else {
                 tracker.extrapolate(slice.end());

@@ -28,6 +28,7 @@ const _: () = assert!(SITES <= 4 && SHARDS <= 4);
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 struct Group {
     machine: MachineId,
+    is_up: bool,
     load_permille: u32,
     /// The number of its first request since it last stopped. `None` until it has sent one.
     first_request: Option<u32>,
@@ -61,7 +62,8 @@ pub(super) struct Requests {
 
 impl Requests {
     pub(super) fn new(config: &Config) -> Self {
-        let group = |machine: &MachineId| Group { machine: *machine, load_permille: 1_000, first_request: None };
+        let group =
+            |machine: &MachineId| Group { machine: *machine, is_up: true, load_permille: 1_000, first_request: None };
         Self {
             timeout_us: config.clients.timeout_us,
             mean_gap_us: config.clients.mean_gap_us,
@@ -102,7 +104,8 @@ impl Requests {
     }
 
     fn is_load_dense(&self) -> bool {
-        let permille: u64 = self.groups.iter().map(|group| u64::from(group.load_permille)).sum();
+        let permille: u64 =
+            self.groups.iter().filter(|group| group.is_up).map(|group| u64::from(group.load_permille)).sum();
         // The gap is rounded to microseconds.
         self.mean_gap_us.is_some_and(|gap_us| permille * 1_000 >= DENSE_LOAD * (gap_us - 1))
     }
@@ -162,10 +165,11 @@ impl Requests {
     fn machine_changed(&mut self, now: SimTime, machine: MachineId, status: Status) {
         let Some(index) = self.groups.iter().position(|group| group.machine == machine) else { return };
         self.current_slice(now).changes_load = true;
-        if status == Status::Up {
+        let group = &mut self.groups[index];
+        group.is_up = status == Status::Up;
+        if group.is_up {
             return;
         }
-        let group = &mut self.groups[index];
         group.first_request = None;
         if !status.has_process() {
             group.load_permille = 1_000;

@@ -8,12 +8,14 @@
 //!
 //! An outage that begins and ends at once is timed as its users see it: from the fault to the first answer. That is later
 //! than the times of sending by one latency, which shows only in a system that is slowed down. Under a light load, requests
-//! that were held until the recovery don't shorten an outage, so that it agrees with its breakdown.
+//! that were held until the recovery don't shorten an outage, so that it agrees with its breakdown. Under a dense load, the
+//! availability has to stay the share of requests served, so this timing changes it by at most one slice for each incident.
 
 use ha_lab_sim::{Micros, SimTime};
 
 use super::super::metrics::Share;
 use super::degradation::failing_streams;
+use super::second::Second;
 use super::slice::{SLICE_US, Slice};
 use super::window::{WINDOW_US, Window};
 use super::{Level, ServiceIncident};
@@ -21,7 +23,8 @@ use crate::ha::config::ClientConfig;
 
 /// The available time that the beginning or the end of an outage may contain. More than that is a degradation.
 const EDGE_US: Micros = 250_000;
-/// How long the end of an outage waits for all streams under a light load. Slow answers then make the shares misleading.
+/// How long the end of an outage waits for all streams. Under a light load nothing else limits it, because slow answers
+/// make the shares misleading.
 const SETTLE_US: Micros = 500_000;
 /// The time without a success after which a service that was up is down.
 const SUDDEN_US: Micros = 200_000;
@@ -66,6 +69,8 @@ pub(super) struct Tracker {
     window: Window,
     now: SimTime,
     totals: Totals,
+    /// The second that contains `now`.
+    second: Second,
     /// The share of the latest slice with outcomes. Empty slices keep it.
     last_share: Share,
     /// Whether the load was light in that slice.
@@ -99,6 +104,7 @@ impl Tracker {
             window: Window::default(),
             now: SimTime::ZERO,
             totals: Totals::default(),
+            second: Second::default(),
             last_share: Share { good: 1, all: 1 },
             is_sparse: true,
             level: Level::Up,
@@ -124,6 +130,7 @@ impl Tracker {
         let Some(share) = slice.share() else { return };
         self.advance(slice.start, on_incident);
         let edge = Edge { slice: *slice, totals: self.totals, at: slice.start };
+        self.second.add(slice);
         self.measure(slice.end(), share);
         (self.last_share, self.is_sparse) = (share, slice.is_sparse);
         self.failures_in_a_row = self.failures_in_a_row.saturating_add(slice.failed);
@@ -169,6 +176,7 @@ impl Tracker {
         if at > self.now {
             self.enter(Level::Up, self.now);
             (self.now, self.since, self.failing, self.window) = (at, at, 0, Window::default());
+            self.second = Second::containing(at);
         }
     }
 
@@ -177,10 +185,27 @@ impl Tracker {
     }
 
     fn measure(&mut self, until: SimTime, share: Share) {
+        let end = self.second.end();
+        if until < end {
+            return self.measure_in_second(until, share);
+        }
+        self.measure_in_second(end, share);
+        if self.level == Level::Degraded && self.since <= self.second.start {
+            self.totals.unavailable_us = self.totals.unavailable_us.saturating_add_signed(self.second.correction_us());
+        }
+        let next = Second::containing(until);
+        self.measure_in_second(next.start, share);
+        self.second = next;
+        self.measure_in_second(until, share);
+    }
+
+    fn measure_in_second(&mut self, until: SimTime, share: Share) {
         let us = until.since(self.now);
+        let unavailable_us = us * (share.all - share.good) / share.all;
         self.now = self.now.after(us);
         self.totals.measured_us += us;
-        self.totals.unavailable_us += us * (share.all - share.good) / share.all;
+        self.totals.unavailable_us += unavailable_us;
+        self.second.add_unavailable(unavailable_us);
     }
 
     /// Whether nothing has succeeded for `us`, and that is unlikely to be chance.
@@ -191,18 +216,23 @@ impl Tracker {
 
     /// Whether failures and successes have been mixed for too long to be the edge of an outage.
     fn is_mixed(&self, edge: &Edge) -> bool {
-        if self.level == Level::Down && self.is_sparse {
-            return self.now.since(edge.at) > SETTLE_US;
+        let is_served = self.totals.available_us() > edge.totals.available_us() + EDGE_US;
+        match self.level {
+            Level::Down => self.now.since(edge.at) > SETTLE_US || is_served && !self.is_sparse,
+            _ => self.now.since(edge.at) > WINDOW_US || is_served,
         }
-        self.totals.available_us() > edge.totals.available_us() + EDGE_US || self.now.since(edge.at) > WINDOW_US
     }
 
     /// Changes the level if the evidence up to now requires it.
     fn decide(&mut self, on_incident: &mut dyn FnMut(ServiceIncident)) {
         match (self.level, self.edge) {
+            (Level::Up, Some(edge)) if self.is_relapse(&edge) => {
+                self.begin_incident(Level::Degraded, &edge, on_incident)
+            }
             (Level::Up, Some(edge)) if self.is_silent_for(SUDDEN_US) => {
+                let is_timed = self.is_sparse || !self.is_aftermath(&edge);
                 self.begin_incident(Level::Down, &edge, on_incident);
-                self.before_outage_us = Some(edge.totals.unavailable_us);
+                self.before_outage_us = is_timed.then_some(edge.totals.unavailable_us);
             }
             (Level::Up, Some(_)) if self.window.is_good() => self.edge = None,
             (Level::Up, Some(edge)) if self.is_mixed(&edge) => self.begin_incident(Level::Degraded, &edge, on_incident),
@@ -230,12 +260,24 @@ impl Tracker {
         self.since.after(uncovered_us).min(self.now).max(self.last_failed)
     }
 
+    /// Whether failures resume under a dense load just after a recovery, which was then only a run of luck.
+    fn is_relapse(&self, edge: &Edge) -> bool {
+        !self.is_sparse && self.is_aftermath(edge) && edge.at.since(self.since) < WINDOW_US
+    }
+
+    /// Whether failures belong to the latest incident.
+    fn is_aftermath(&self, edge: &Edge) -> bool {
+        let ended = self.incident.and_then(|(latest, _)| latest.ended);
+        ended.is_some_and(|ended| {
+            edge.slice.injected_at < Some(ended) && edge.slice.failing_since.since(ended) < AFTERMATH_US
+        })
+    }
+
     /// Begins an incident, or continues the latest one if the failures are its aftermath.
     fn begin_incident(&mut self, level: Level, edge: &Edge, on_incident: &mut dyn FnMut(ServiceIncident)) {
         let started = edge.slice.failing_since.max(self.since);
         let latest = self.incident.map(|(incident, _)| incident);
-        let is_aftermath = |ended: SimTime| edge.slice.injected_at < Some(ended) && started.since(ended) < AFTERMATH_US;
-        if !latest.and_then(|latest| latest.ended).is_some_and(is_aftermath) {
+        if !self.is_aftermath(edge) {
             let incident = ServiceIncident {
                 number: latest.map_or(1, |latest| latest.number + 1),
                 started,
@@ -276,7 +318,7 @@ impl Tracker {
     /// Returns what to add to the unavailable time by times of sending, so that a sudden outage counts up to `end`.
     fn shift_us(&self, unavailable_us: Micros, end: SimTime) -> i64 {
         let Some(before_us) = self.before_outage_us else { return 0 };
-        let most_us = if self.is_sparse { MAX_SHIFT_US } else { EDGE_US }.cast_signed();
+        let most_us = if self.is_sparse { MAX_SHIFT_US } else { SLICE_US }.cast_signed();
         ((before_us + end.since(self.since)).cast_signed() - unavailable_us.cast_signed()).clamp(-most_us, most_us)
     }
 

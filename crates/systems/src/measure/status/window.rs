@@ -31,7 +31,9 @@ impl Window {
         self.failed += u64::from(slice.failed);
         while let Some(oldest) = self.slices.front() {
             let (served, failed) = (self.served - u64::from(oldest.served), self.failed - u64::from(oldest.failed));
-            let is_rare = failed < MIN_FAILURES && failing_since.is_some_and(|since| oldest.end() > since);
+            let is_rare = failed < MIN_FAILURES
+                && served < 99 * MIN_FAILURES
+                && failing_since.is_some_and(|since| oldest.end() > since);
             let length_us = if served + failed < MIN_OUTCOMES || is_rare { LONGEST_US } else { WINDOW_US };
             if slice.end().since(oldest.start) <= length_us {
                 break;
