@@ -10,6 +10,7 @@ use std::path::PathBuf;
 
 use ha_lab_engine::scenario::{Preset, Run, Scenario, parse, presets, trace_hash};
 use ha_lab_sim::SimTime;
+use ha_lab_test_support::is_updating;
 use transcript::Transcript;
 
 /// The simulated time covered by the hashes that every build must reproduce.
@@ -20,10 +21,6 @@ const TRANSCRIBED_US: u64 = 600_000_000;
 
 fn golden(name: &str) -> PathBuf {
     PathBuf::from(concat!(env!("CARGO_MANIFEST_DIR"), "/tests/golden")).join(name)
-}
-
-fn update() -> bool {
-    ha_lab_test_support::is_updating()
 }
 
 fn scenario(preset: &Preset) -> Scenario {
@@ -67,7 +64,7 @@ fn every_built_in_scenario_matches_its_golden_trace() {
         if actual == expected {
             continue;
         }
-        if update() {
+        if is_updating() {
             std::fs::write(&path, actual).expect("writable");
             continue;
         }
@@ -89,7 +86,7 @@ fn the_golden_hashes_are_up_to_date() {
         })
         .collect();
     let text = serde_json::to_string_pretty(&hashes).expect("plain data") + "\n";
-    if update() {
+    if is_updating() {
         std::fs::write(golden("hashes.json"), &text).expect("writable");
     }
     assert_eq!(std::fs::read_to_string(golden("hashes.json")).unwrap_or_default(), text, "HALAB_UPDATE=1 writes it");

@@ -9,6 +9,7 @@ use std::collections::BTreeMap;
 use std::fmt::Write;
 
 use ha_lab_engine::scenario::Scenario;
+use ha_lab_test_support::is_updating;
 use ha_lab_test_support::sampling::{on_all_cores, sample_or, seeds, times};
 
 use super::schedules::{
@@ -103,10 +104,6 @@ fn known_seeds() -> Seeds {
     serde_json::from_str(&text).expect("a map of cells to questions to seeds")
 }
 
-fn update() -> bool {
-    ha_lab_test_support::is_updating()
-}
-
 /// Whether `HALAB_CELLS` selects this cell.
 fn is_wanted(cell: Cell) -> bool {
     std::env::var("HALAB_CELLS").map_or(true, |part| key(cell).contains(&part))
@@ -151,14 +148,14 @@ fn every_yes_reproduces_and_the_document_is_up_to_date() {
         found.retain(|name, _| {
             QUESTIONS.iter().any(|q| format!("{q:?}") == *name && never(*cell, *q).is_none() && !missing.contains(q))
         });
-        if update() && is_wanted(*cell) && !missing.is_empty() {
+        if is_updating() && is_wanted(*cell) && !missing.is_empty() {
             search(*cell, number as u64, &missing, found);
             eprintln!("{} {found:?}", key(*cell));
         }
     }
     seeds.retain(|_, found| !found.is_empty());
     let document = document(&seeds);
-    if update() {
+    if is_updating() {
         std::fs::write(SEEDS, serde_json::to_string_pretty(&seeds).expect("plain data") + "\n").expect("writable");
         std::fs::write(DOCUMENT, document).expect("writable");
         return;
