@@ -69,7 +69,9 @@ fn one_of_two_sentinels_cannot_fail_over() {
 fn kafkas_leader_is_the_partitions() {
     let (report, errors) = run("kafka-leader.yaml", "database: kafka\nevents:\n  - 15s: kill leader\n");
     assert_eq!((hits(&report), &report["failovers"][0]["from"]), (json!([[15_000_000, ["A"]]]), &json!("A")));
-    assert!(errors.contains("“partition leader” or “active controller”"), "{errors}");
+    for words in ["“partition leader” or “active controller”", "“Master”", "etcd1"] {
+        assert!(errors.contains(words), "{errors}");
+    }
     let shown = halab(&[
         "show",
         &file("kafka-leader.yaml", "database: kafka\nevents: [1s: kill leader]"),

@@ -26,9 +26,10 @@ pub fn warning(lang: Lang, kind: &WarningKind) -> String {
         ),
         WarningKind::PartitionLeader => say!(
             lang,
-            "“leader” is read as the broker that leads the partition, not as the controller. Write “partition leader” or “active \
-             controller” to say which.",
-            "“leader”已按分区 leader 所在的 broker 理解，而不是控制器。写成“partition leader”或“active controller”可以消除歧义。"
+            "“leader” is read as the broker that leads the partition, which the lab labels “Master”, not as a controller (by default \
+             etcd1, etcd2 and so on). Write “partition leader” or “active controller” to say which.",
+            "“leader”已按分区 leader 所在的 broker（图中标为“主节点”）理解，而不是控制器（默认名为 etcd1、etcd2 等）。\
+             写成“partition leader”或“active controller”可以消除歧义。"
         ),
         WarningKind::ClientsOutsideZones => say!(
             lang,
