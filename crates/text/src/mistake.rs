@@ -115,8 +115,8 @@ pub fn mistake(lang: Lang, kind: &MistakeKind) -> String {
         ),
         MistakeKind::DurationWithoutTime => say!(
             lang,
-            "“for” needs a fixed start time. End the fault in an event of its own.",
-            "“for”需要确定的开始时间。请另写一个事件来结束故障。"
+            "“for” and “reboot” need a fixed start time. End the fault in an event of its own.",
+            "“for”和“reboot”需要确定的开始时间。请另写一个事件来结束故障。"
         ),
         MistakeKind::Setting(error) => setting_error(lang, error),
         MistakeKind::Invalid(problem) => invalid(lang, problem),
@@ -159,8 +159,8 @@ fn unsupported(lang: Lang, reason: &Unsupported) -> String {
         ),
         Unsupported::Unplug(rest) => say!(
             lang,
-            "“unplug” could mean either cable. Write “isolate {rest}” for the network, or “power off {rest}” for the power.",
-            "“unplug”可能指网线，也可能指电源。断网请写“isolate {rest}”，断电请写“power off {rest}”。"
+            "“unplug” takes one name. Write “isolate {rest}” for the network, “power off {rest}” for the power, or “cut” for one link.",
+            "“unplug”只接受一个名称。断网请写“isolate {rest}”，断电请写“power off {rest}”，断开一条链路请用“cut”。"
         ),
         Unsupported::ReconnectOne => say!(
             lang,

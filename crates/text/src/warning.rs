@@ -44,5 +44,23 @@ pub fn warning(lang: Lang, kind: &WarningKind) -> String {
              “acks: all”, the line takes effect.",
             "“acks: 1”时本实验室不维护 ISR，总是允许 unclean 选举，这一行不会生效。“acks: all”时它才生效。"
         ),
+        WarningKind::FirstHolder { role, machine } => say!(
+            lang,
+            "“{role}” is read as {machine}, which has that role at the start, so that the fault ends on the same machine. It hits \
+             {machine} even if the role has moved. Write the machine's name to say which.",
+            "为了在同一台机器上结束故障，“{role}”已按开始时担任该角色的 {machine} 理解；即使角色已经转移，故障仍发生在 {machine} 上。\
+             写出机器名可以消除歧义。"
+        ),
+        WarningKind::Unplug(name) => say!(
+            lang,
+            "“unplug” is read as the network cable, not as the power cable. Write “isolate {name}” or “power off {name}” to say which.",
+            "“unplug”已按拔网线理解，而不是断电。写成“isolate {name}”或“power off {name}”可以消除歧义。"
+        ),
+        WarningKind::RebootTime(time) => say!(
+            lang,
+            "“reboot” has no duration, so it is read with “for {time}”: a graceful stop, and a restart {time} later. Add “for” to set \
+             the time.",
+            "“reboot”没有写时长，已按“for {time}”理解：正常关闭，{time} 后再启动。可以用“for”指定时长。"
+        ),
     }
 }

@@ -60,9 +60,9 @@ const CASES: &[(&str, &str)] = &[
         "Line 2: “loss A B 200%” is not valid here. “loss” needs a value from 0% to 100%.",
     ),
     ("events:/  - 1s: freeze A for 5", "Line 2: 5 needs a unit"),
-    ("events:/  - 1s: kill master for 5s", "Line 2: A role can move to another machine"),
+    ("events:/  - 1s: kill standby for 5s", "Line 2: A role can move to another machine"),
     ("events:/  - 1s: heal for 5s", "Line 2: “heal” can't be undone"),
-    ("events:/  - 1s-2s: kill A for 5s", "Line 2: “for” needs a fixed start time."),
+    ("events:/  - 1s-2s: kill A for 5s", "Line 2: “for” and “reboot” need a fixed start time."),
     ("events:/  - 9s-2s: kill A", "Line 2: events: found 9s > 2s; expected the first bound not above the second."),
     (
         "events:/  - 1s: promote proxy",

@@ -120,13 +120,12 @@ fn an_ordinary_key_is_the_same_as_the_labs_own() {
 #[test]
 fn a_refused_event_names_one_that_works() {
     for (system, typed, named) in [
-        (ZOOKEEPER, "reboot leader", "reboot A for 10s"),
-        (ZOOKEEPER, "stop leader for 5s", "stop A for 5s"),
-        ("database: etcd", "stop leader for 5s", "stop A for 5s"),
-        (MYSQL, "freeze master for 30s", "freeze server1 for 30s"),
+        (MYSQL, "reboot standby", "reboot server2 for 30s"),
+        (MYSQL, "freeze standby for 30s", "freeze server2 for 30s"),
+        (KAFKA, "stop master for 5s", "stop A for 5s"),
         (PATRONI, "cut standby etcd leader for 5s", "cut p2 M1 for 5s"),
-        (PATRONI, "unplug A", "isolate A"),
-        (PATRONI, "unplug A", "power off A"),
+        (PATRONI, "unplug A B", "isolate A B"),
+        (PATRONI, "unplug A B", "power off A B"),
         (PATRONI, "failover p1", "failover to p2"),
         (PATRONI, "stepdown p2", "stepdown"),
         (PATRONI, "reconnect p1", "heal"),
@@ -239,6 +238,19 @@ fn a_line_with_two_meanings_is_read_as_in_the_manual_with_a_warning() {
             "Line 3: “S2” is read as a client",
         ),
         (with_event(KAFKA, "kill leader"), with_event(KAFKA, "kill master"), "Line 3: “leader” is read as the broker"),
+        (with_event(PATRONI, "unplug A"), with_event(PATRONI, "isolate A"), "Line 3: “unplug” is read as the network"),
+        (with_event(ZONES, "unplug west"), with_event(ZONES, "isolate west"), "Line 4: “unplug” is read as the network"),
+        (
+            with_event(REDIS, "reboot B"),
+            with_event(REDIS, "stop B for 30s"),
+            "Line 3: “reboot” has no duration, so it is read with “for 30s”",
+        ),
+        (
+            with_event(MYSQL, "freeze master for 30s"),
+            with_event(MYSQL, "freeze server1 for 30s"),
+            "Line 3: “master” is read as server1,",
+        ),
+        (with_event(ZOOKEEPER, "stop leader for 5s"), with_event(ZOOKEEPER, "stop A for 5s"), "Line 3: “leader” is read as A,"),
         ("database: 3\nzones: 3".into(), by_hand.into(), "Line 2: The clients are in no zone"),
         (format!("{kafka}\n  unclean.leader.election.enable: false"), kafka.into(), "Line 4: With “acks: 1”"),
     ] {
@@ -258,4 +270,28 @@ fn a_line_with_two_meanings_is_read_as_in_the_manual_with_a_warning() {
     ] {
         assert_eq!(read_with_warnings(&unambiguous).unwrap().1, [], "{unambiguous}");
     }
+}
+
+#[test]
+fn a_role_has_a_duration_only_while_its_machine_is_known() {
+    let (scenario, warnings) = read_with_warnings(&with_event(ZOOKEEPER, "reboot leader")).unwrap();
+    assert_eq!((scenario, warnings.len()), (valid(&with_event(ZOOKEEPER, "stop A for 30s")), 2));
+    let freeze = with_event("database: 3", "freeze master for 5s");
+    valid(&format!("{freeze}  - 12s: kill B"));
+    for text in [
+        format!("{freeze}  - 5s: switchover"),
+        format!("{freeze}  - 5s-20s: kill A"),
+        format!("{freeze}  - 60s: freeze master for 5s"),
+        format!("{freeze}machines: {{down: A}}"),
+        format!("{freeze}faults: {{recurring: [{{do: kill A, mttf: 1m, mttr: 5s}}]}}"),
+        with_event("database: 3", "cut master A for 5s"),
+    ] {
+        assert!(message(&text).contains("A role can move"), "{text}");
+    }
+}
+
+#[test]
+fn a_role_in_two_events_is_not_written_with_a_duration() {
+    let scenario = valid("events:\n  - 5s: freeze master\n  - 6s: thaw master");
+    assert_eq!(read_with_warnings(&to_yaml(&scenario)), Ok((scenario, Vec::new())));
 }

@@ -81,6 +81,8 @@ pub(super) struct Event {
     pub(super) actions: Vec<Action>,
     /// After `for`: the duration, and the actions that end the fault.
     pub(super) end: Option<(u64, Vec<Action>)>,
+    /// The line with the machine's name, if a role was read as the machine that has it at the start. No event may precede it.
+    pub(super) without_roles: Option<String>,
 }
 
 /// Returns the path of any action.
@@ -100,16 +102,26 @@ pub(super) fn parse(text: &str, directory: &Directory) -> Result<Event, MistakeK
     let duration = line.take_option("for", Unit::Microseconds)?;
     line.take_signal();
     line.take_program()?;
-    line.rephrase(duration.is_some())?;
-    let actions = line.actions()?;
-    let Some(duration) = duration else { return Ok(Event { actions, end: None }) };
+    let assumed = line.rephrase(duration.is_some())?;
+    let mut actions = line.actions()?;
+    let Some(duration) = duration.or(assumed) else { return Ok(Event { actions, end: None, without_roles: None }) };
     let duration = u64::try_from(duration).map_err(|_| line.usage())?;
     let undone = actions.iter().map(|action| action.undo().ok_or_else(|| MistakeKind::NoUndo(verb.0.to_owned())));
     let mut undone = undone.collect::<Result<Vec<Action>, _>>()?;
-    if undone.iter_mut().any(|action| action.row(ANY, ANY).whom.targets().iter().any(|target| !target.is_place())) {
-        return Err(MistakeKind::DurationOfRole(line.without_roles()));
+    let mut without_roles = None;
+    if targets(&mut undone).iter().any(|target| !target.is_place()) {
+        let ending = assumed.map(|us| format!(" for {}", Unit::Microseconds.write(us)));
+        let example = line.without_roles() + &ending.unwrap_or_default();
+        if !line.name_first_master(&mut actions, &mut undone) {
+            return Err(MistakeKind::DurationOfRole(example));
+        }
+        without_roles = Some(example);
     }
-    Ok(Event { actions, end: Some((duration, undone)) })
+    Ok(Event { actions, end: Some((duration, undone)), without_roles })
+}
+
+fn targets(actions: &mut [Action]) -> Vec<&mut Target> {
+    actions.iter_mut().flat_map(|action| action.row(ANY, ANY).whom.targets()).collect()
 }
 
 #[derive(Clone, Default)]

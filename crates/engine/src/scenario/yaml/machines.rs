@@ -42,8 +42,10 @@ pub(super) struct Directory {
     /// The usual time of a disk sync, which an event's time is relative to.
     pub(super) sync_us: u64,
     pub(super) programs: Programs,
+    /// Whether the first data node is the master until the first scheduled event.
+    pub(super) has_known_master: bool,
     is_kafka: bool,
-    /// The second meanings of the names that were found since [`Self::take_warnings`].
+    /// The second meanings of the names and events that were read since [`Self::take_warnings`].
     warnings: RefCell<Vec<WarningKind>>,
 }
 
@@ -94,6 +96,7 @@ impl Directory {
             workload: Workload::of(scenario),
             sync_us: scenario.machines.sync_us,
             programs: Programs::of(scenario, &layout),
+            has_known_master: has_known_master(scenario),
             is_kafka: is_kafka(scenario),
             warnings: RefCell::default(),
         }
@@ -106,10 +109,7 @@ impl Directory {
         }
         let machines = self.machines(name)?;
         if let Some(warning) = self.second_meaning(name, machines[0]) {
-            let mut warnings = self.warnings.borrow_mut();
-            if !warnings.contains(&warning) {
-                warnings.push(warning);
-            }
+            self.warn(warning);
         }
         Some(machines)
     }
@@ -125,6 +125,13 @@ impl Directory {
                 Some(WarningKind::Sentinel(index + 1))
             }
             _ => None,
+        }
+    }
+
+    pub(super) fn warn(&self, warning: WarningKind) {
+        let mut warnings = self.warnings.borrow_mut();
+        if !warnings.contains(&warning) {
+            warnings.push(warning);
         }
     }
 
@@ -275,6 +282,17 @@ impl Directory {
 /// Returns the normalized name `S1` for the index 0.
 fn short_s(index: u8) -> String {
     format!("s{}", index + 1)
+}
+
+fn has_known_master(scenario: &Scenario) -> bool {
+    let starts_as_master = match &scenario.system {
+        Setup::MasterStandby(options) => !options.cold_start,
+        // A manager places the shards of its workers.
+        Setup::Cluster(cluster) => !cluster.cold_start && !scenario.shape().is_managed(),
+        _ => false,
+    };
+    let faults = &scenario.faults;
+    starts_as_master && scenario.machines.down.is_empty() && faults.random.is_empty() && faults.recurring.is_empty()
 }
 
 /// Whether the scenario's brokers and controllers are Kafka's.

@@ -147,7 +147,7 @@ pub enum Unsupported {
     SyncStandby,
     /// A backoff always has some jitter.
     NoJitter,
-    /// `unplug` could mean the network or the power. Holds what follows the verb.
+    /// `unplug` doesn't have exactly one name, so it could also mean a link. Holds what follows the verb.
     Unplug(String),
     /// `reconnect` has one machine, but only all links can be restored together.
     ReconnectOne,

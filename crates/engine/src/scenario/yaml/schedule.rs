@@ -48,11 +48,26 @@ impl Time {
     }
 }
 
+/// The events that were compiled so far.
+struct Schedule {
+    entries: Vec<Value>,
+    /// The events that read a role as the machine that has it at the start.
+    first_holders: Vec<FirstHolder>,
+}
+
+struct FirstHolder {
+    line: usize,
+    /// The index of the event's first entry.
+    index: usize,
+    /// The event with the machine's name.
+    example: String,
+}
+
 impl Compiler {
     /// Compiles the events. They replace the document's schedule, unless `keeps_schedule`.
     pub(super) fn events(&mut self, Entry { key, value, .. }: &Entry, keeps_schedule: bool, has_until: bool) {
         let earlier = self.document["faults"]["scheduled"].as_array().filter(|_| keeps_schedule);
-        let mut schedule = earlier.cloned().unwrap_or_default();
+        let mut schedule = Schedule { entries: earlier.cloned().unwrap_or_default(), first_holders: Vec::new() };
         let items = match &value.content {
             Content::List(items) => &items[..],
             Content::Empty => &[],
@@ -64,8 +79,8 @@ impl Compiler {
             match (item.entries(), long_form) {
                 (Some([first, _]), Some((time, action))) => self.timed(first.line, time, action, &mut schedule),
                 (Some(entries), _) if entries.iter().any(|entry| field_named(&entry.key, fields).is_some()) => {
-                    let entry = self.value(key, item, &entry_path(&schedule));
-                    schedule.extend(entry);
+                    let entry = self.value(key, item, &entry_path(&schedule.entries));
+                    schedule.entries.extend(entry);
                 }
                 (Some(entries), _) => {
                     for Entry { line, key, value, .. } in entries {
@@ -75,44 +90,57 @@ impl Compiler {
                 (None, _) => self.report(item.line, || MistakeKind::node(key, item, Wanted::Event)),
             }
         }
-        self.record(&Path::of("faults.scheduled"), value.line, key, &schedule.len().to_string());
-        self.set(&Path::of("faults.scheduled"), schedule.into());
+        self.record(&Path::of("faults.scheduled"), value.line, key, &schedule.entries.len().to_string());
+        self.set(&Path::of("faults.scheduled"), schedule.entries.into());
+        for first_holder in schedule.first_holders {
+            self.check_first_holder(first_holder);
+        }
         if !has_until {
             let scenario = self.scenario();
             self.document["until_us"] = implied_until_us(scenario.until_us, &scenario.faults.scheduled).into();
         }
     }
 
+    /// Reports an event that follows another one, which may have moved the role.
+    fn check_first_holder(&mut self, FirstHolder { line, index, example }: FirstHolder) {
+        let events = self.scenario().faults.scheduled;
+        let first = events.iter().enumerate().min_by_key(|(_, event)| event.span_us().0);
+        if first.is_some_and(|(first, _)| first != index) {
+            self.report(line, || MistakeKind::DurationOfRole(example));
+        }
+    }
+
     /// Compiles `TIME: ACTION`, or a time with a list of actions.
-    fn timed(&mut self, line: usize, key: &str, value: &Node, schedule: &mut Vec<Value>) {
+    fn timed(&mut self, line: usize, key: &str, value: &Node, schedule: &mut Schedule) {
         let Some(time) = self.check(line, Time::read(key)) else { return };
         let actions =
             if let Content::List(actions) = &value.content { &actions[..] } else { std::slice::from_ref(value) };
         for action in actions {
             // Validation reports a schedule that is too long.
-            if schedule.len() > SCHEDULED || self.is_full() {
+            if schedule.entries.len() > SCHEDULED || self.is_full() {
                 return;
             }
-            let entries = self.entries(key, time, action, &entry_path(schedule));
+            let entries = self.entries(key, time, action, schedule);
             self.warn_of_names(action.line);
             for entry in self.check(action.line, entries).unwrap_or_default() {
-                let path = entry_path(schedule);
+                let path = entry_path(&schedule.entries);
                 self.record(&path, line, "events", key);
                 if let Some(text) = action.text() {
                     self.record(&path.key("do"), action.line, text.split_whitespace().next().unwrap_or(text), text);
                 }
-                schedule.push(entry);
+                schedule.entries.push(entry);
             }
         }
     }
 
     /// Returns the schedule's entries for one action.
-    fn entries(&mut self, key: &str, time: Time, action: &Node, path: &Path) -> Result<Vec<Value>, MistakeKind> {
+    fn entries(&mut self, key: &str, time: Time, action: &Node, schedule: &mut Schedule) -> Result<Vec<Value>, MistakeKind> {
         if action.content == Content::Empty {
             return Err(MistakeKind::node(key, action, Wanted::OneAction));
         }
         let Some(text) = action.text() else {
-            return Ok(self.value(key, action, &path.key("do")).iter().map(|action| time.entry(action)).collect());
+            let path = entry_path(&schedule.entries).key("do");
+            return Ok(self.value(key, action, &path).iter().map(|action| time.entry(action)).collect());
         };
         let event = event::parse(text, &self.directory)?;
         let mut entries: Vec<Value> = event.actions.iter().map(|action| time.entry(&to_value(action))).collect();
@@ -120,6 +148,9 @@ impl Compiler {
             let Time::At(at_us) = time else { return Err(MistakeKind::DurationWithoutTime) };
             let end = Time::At(at_us.saturating_add_unsigned(duration_us));
             entries.extend(actions.iter().map(|action| end.entry(&to_value(action))));
+        }
+        if let Some(example) = event.without_roles {
+            schedule.first_holders.push(FirstHolder { line: action.line, index: schedule.entries.len(), example });
         }
         Ok(entries)
     }

@@ -23,4 +23,15 @@ pub enum WarningKind {
     ClientsOutsideZones,
     /// `unclean.leader.election.enable: false` has no effect with `acks: 1`.
     AlwaysUnclean,
+    /// A role with `for` is the machine that has it at the start.
+    FirstHolder {
+        /// The role, as it was typed.
+        role: String,
+        /// The machine.
+        machine: String,
+    },
+    /// `unplug`, followed by this name, pulls the network cable and not the power cable.
+    Unplug(String),
+    /// `reboot` has no `for`, and takes this time.
+    RebootTime(String),
 }

@@ -4,12 +4,16 @@ use ha_lab_typed::json::shorten;
 
 use super::super::mistake::{MistakeKind, Unsupported};
 use super::super::units::Unit;
-use super::{ISOLATE, Line, join};
-use crate::scenario::{Target, range_of};
+use super::super::warning::WarningKind;
+use super::{ISOLATE, Line, join, targets};
+use crate::scenario::{Action, Target, range_of};
+
+/// How long `reboot` stops a machine, unless the line has `for`.
+const REBOOT_US: i64 = 30_000_000;
 
 impl Line<'_> {
-    /// Brings the line into its action's usual form, or refuses it if that would be a guess.
-    pub(super) fn rephrase(&mut self, has_duration: bool) -> Result<(), MistakeKind> {
+    /// Brings the line into its action's usual form, or refuses it if that would be a guess. Returns the duration, if one is assumed.
+    pub(super) fn rephrase(&mut self, has_duration: bool) -> Result<Option<i64>, MistakeKind> {
         let rest = join(&self.words);
         let write_it_like = |example: String| Err(MistakeKind::Usage { found: shorten(self.text), example });
         let verb = self.verb.0;
@@ -35,18 +39,40 @@ impl Line<'_> {
             "reconnect" if self.is_one_name() && self.directory.means_machines(&rest) => {
                 return Err(Unsupported::ReconnectOne.into());
             }
-            // `restart` leaves a running machine alone, and the lab can't know how long this one is away.
+            // `restart` leaves a running machine alone, so a reboot is a stop that ends.
             "reboot" if !has_duration => {
-                self.peek_names()?;
-                return Err(MistakeKind::Usage {
-                    found: shorten(self.text),
-                    example: format!("{} for 10s", self.without_roles()),
-                });
+                self.directory.warn(WarningKind::RebootTime(Unit::Microseconds.write(REBOOT_US)));
+                return Ok(Some(REBOOT_US));
             }
-            "unplug" => return Err(Unsupported::Unplug(shorten(&rest)).into()),
+            // Of the two cables, the network's does less harm: the machine keeps its unsynced writes.
+            "unplug" => {
+                self.peek_names()?;
+                if !self.is_one_name() || self.words.iter().any(|word| word.is("|")) {
+                    return Err(Unsupported::Unplug(shorten(&rest)).into());
+                }
+                self.verb.0 = ISOLATE;
+                self.directory.warn(WarningKind::Unplug(shorten(&rest)));
+            }
             _ => {}
         }
-        Ok(())
+        Ok(None)
+    }
+
+    /// Replaces the master in a fault and in its end by the first master. Returns false if the line's machines can't be known.
+    pub(super) fn name_first_master(&self, actions: &mut [Action], undone: &mut [Action]) -> bool {
+        const FIRST: Target = Target::Node(0);
+        let directory = self.directory;
+        let is_master = |role: Target| matches!(role, Target::Master | Target::Leader) && directory.programs.is_data(role);
+        let [(typed, role)] = &self.roles[..] else { return false };
+        // In `cut master A`, A can't be meant as the master.
+        if !directory.has_known_master || !is_master(*role) || targets(actions).iter().any(|target| **target == FIRST) {
+            return false;
+        }
+        for target in targets(actions).into_iter().chain(targets(undone)).filter(|target| **target == *role) {
+            *target = FIRST;
+        }
+        directory.warn(WarningKind::FirstHolder { role: shorten(typed), machine: directory.name(FIRST) });
+        true
     }
 
     fn is_one_name(&mut self) -> bool {

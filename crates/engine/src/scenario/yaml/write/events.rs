@@ -79,7 +79,7 @@ pub(super) fn line(actions: &[Action], end: Option<(u64, Vec<Action>)>, director
     words.extend(options.filter_map(|field| Some(format!("{} {}", without_unit(field), number(field)?))));
     words.extend(end.iter().map(|(us, _)| format!("for {}", Unit::Microseconds.write(us.cast_signed()))));
     words.retain(|word| !word.is_empty());
-    let event = Event { actions: actions.to_vec(), end };
+    let event = Event { actions: actions.to_vec(), end, without_roles: None };
     Some(words.join(" ")).filter(|line| event::parse(line, directory).is_ok_and(|read| read == event))
 }
 
