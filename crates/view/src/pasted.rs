@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use ha_lab_typed::secrets::mask_secrets;
+use ha_lab_typed::secrets::{MASK, mask_secrets};
 
 /// Returns the range of `after` that an edit of `before` has inserted.
 pub fn inserted(before: &str, after: &str) -> Range<usize> {
@@ -29,9 +29,38 @@ pub fn masked(before: &str, after: &str) -> Option<String> {
     (masked != after).then_some(masked)
 }
 
+/// Returns a stored text with its secrets masked, for when it isn't known which lines were pasted. Sentences stay as they are.
+///
+/// No line grows, so the text stays within its field's limit.
+pub(crate) fn masked_except_prose(text: &str) -> String {
+    let is_one_line = !text.trim().contains('\n');
+    let line = |(line, masked): (&str, &str)| {
+        let hides_words = line[inserted(masked, line)].contains(|ch: char| ch == ' ' || !ch.is_ascii());
+        let is_sentence = line.trim_end().ends_with(['.', '?', '!', '。', '？', '！'])
+            && !line.starts_with(|ch: char| ch.is_lowercase() || ch.is_whitespace());
+        if hides_words && (is_one_line || is_sentence) && !line.contains(['=', '{', '"', '@']) {
+            line.to_owned()
+        } else if masked.chars().count() > line.chars().count() {
+            masked.replace(MASK, "•")
+        } else {
+            masked.to_owned()
+        }
+    };
+    text.split_inclusive('\n').zip(mask_secrets(text).split_inclusive('\n')).map(line).collect()
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_stored_text_keeps_its_sentences_and_never_grows() {
+        for prose in ["Password: who needs it", "Don't share the password: it opens the database.\n密码：不要告诉别人。\n"] {
+            assert_eq!(masked_except_prose(prose), prose);
+        }
+        assert_eq!(masked_except_prose("postgres://app:hunter2@db/shop"), "postgres://app:•••@db/shop");
+        assert_eq!(masked_except_prose("password: correct horse\nrequirepass x\n"), "password: •••\nrequirepass •\n");
+    }
 
     #[test]
     fn only_pasted_lines_are_masked() {

@@ -191,6 +191,9 @@ impl Feature for Lessons {
         self.course = course_map::load_progress();
         self.solved = challenge::load_solved();
         self.homework = homework::load();
+        if !lab.is_embedded() {
+            Editor::purge_storage();
+        }
     }
 
     fn update(&mut self, msg: Msg, lab: &mut Lab, link: &Link<Msg>) -> Vec<Effect> {

@@ -302,4 +302,10 @@ fn a_configuration_that_is_pasted_into_a_step_is_stored_without_its_passwords() 
     }
     lessons.on_event(&Event::Leaving, &mut lab, &Link::noop());
     assert!(Storage::Local.get(DRAFT_KEY).unwrap().contains("requirepass •••"));
+
+    // An earlier release would have stored the password.
+    let stored = Storage::Local.get(DRAFT_KEY).unwrap();
+    Storage::Local.set(DRAFT_KEY, &stored.replace("•••", "hunter2").replace(r#","is_masked":true"#, ""));
+    started(&lab);
+    assert!(Storage::Local.get(DRAFT_KEY).unwrap().contains("requirepass •••"));
 }

@@ -1,12 +1,13 @@
 //! The form in which the browser stores a draft, which may be incomplete.
 
 use ha_lab_engine::lesson::{Assertion, Bounds, Choice, Condition, Forecast, ForecastKind, Lesson, Metric, Question};
-use ha_lab_engine::scenario::Text;
+use ha_lab_engine::scenario::{Text, read_back};
 use ha_lab_sim::SimTime;
 use ha_lab_text::Lang;
 use serde::{Deserialize, Serialize};
 
-use super::Draft;
+use super::{Draft, texts};
+use crate::pasted;
 
 /// The stored form of a question, which may be incomplete.
 #[derive(Serialize, Deserialize)]
@@ -29,6 +30,9 @@ struct StoredDraft {
     /// The tag of the only language.
     #[serde(default)]
     language: Option<String>,
+    /// Whether the secrets in pasted text have been masked. Earlier releases stored every text as it was.
+    #[serde(default)]
+    is_masked: bool,
 }
 
 impl Draft {
@@ -48,13 +52,47 @@ impl Draft {
             (until.map(SimTime::us), facts)
         });
         let (goals, language) = (goals.collect(), self.language.map(|lang| lang.tag().to_owned()));
-        serde_json::to_string(&StoredDraft { lesson: lesson.to_json(), questions, goals, language })
+        serde_json::to_string(&StoredDraft { lesson: lesson.to_json(), questions, goals, language, is_masked: true })
             .expect("texts can be written")
     }
 
-    /// Parses a stored draft. Returns `None` if it is invalid.
+    /// Parses a stored draft. Returns `None` if it is invalid. The secrets in a draft of an earlier release are masked.
     pub fn from_text(text: &str) -> Option<Self> {
-        let StoredDraft { lesson, questions, goals, language } = ha_lab_engine::scenario::read_back(text).ok()?;
+        let stored: StoredDraft = read_back(text).ok()?;
+        let is_masked = stored.is_masked;
+        let mut draft = Self::from_stored(stored)?;
+        if !is_masked {
+            draft.mask_secrets();
+        }
+        Some(draft)
+    }
+
+    /// Returns what replaces a stored draft, if an earlier release has stored it with secrets.
+    #[doc(hidden)]
+    pub fn purged(text: &str) -> Option<String> {
+        let mut draft = Self::from_stored(read_back(text).ok().filter(|stored: &StoredDraft| !stored.is_masked)?)?;
+        draft.mask_secrets().then(|| draft.to_text())
+    }
+
+    /// Masks the secrets in the texts of the lesson and of its scenarios. Returns whether there were any.
+    fn mask_secrets(&mut self) -> bool {
+        let mut has_secrets = false;
+        let mut mask = |text: &mut Text| {
+            let masked = Text { en: pasted::masked_except_prose(&text.en), zh: pasted::masked_except_prose(&text.zh) };
+            has_secrets |= masked != *text;
+            *text = masked;
+        };
+        texts(&mut self.lesson).into_iter().for_each(&mut mask);
+        for step in &mut self.lesson.steps {
+            for scenario in step.beside.as_deref_mut().into_iter().chain([&mut step.moment.session.scenario]) {
+                mask(&mut scenario.title);
+                mask(&mut scenario.story);
+            }
+        }
+        has_secrets
+    }
+
+    fn from_stored(StoredDraft { lesson, questions, goals, language, .. }: StoredDraft) -> Option<Self> {
         let mut lesson = Lesson::parse(&lesson).ok()?;
         for (step, question) in lesson.steps.iter_mut().zip(questions) {
             step.question = question.map(|StoredQuestion { ask, choices, forecast }| {

@@ -221,3 +221,23 @@ fn a_released_draft_opens() {
     let draft = Draft::from_text(stored).unwrap();
     assert_eq!((draft.text(Field::Ask(0)).map(|ask| &*ask.en), draft.language), (Some("Who?"), None));
 }
+
+#[test]
+fn a_draft_of_an_earlier_release_loses_only_its_passwords() {
+    let with = |password: &str| {
+        let (mut draft, configuration) = (draft(), format!("port 6379\nrequirepass {password}\n"));
+        draft.edit(Edit::Asks(1));
+        draft.edit(Edit::Language(Some(Lang::En)));
+        draft.edit(Edit::Type(Field::Title, Lang::En, text("Password: who needs it?")));
+        draft.edit(Edit::Type(Field::Text(0), Lang::Zh, configuration.clone()));
+        draft.edit(Edit::Type(Field::Choice(1, 0), Lang::En, configuration.clone()));
+        draft.lesson.steps[0].moment.session.scenario.story.en = configuration;
+        draft.to_text()
+    };
+    let earlier = |stored: String| stored.replace(r#","is_masked":true"#, "");
+    let (old, masked) = (earlier(with("hunter2")), Draft::from_text(&with("•••")).unwrap());
+    assert_eq!(Draft::from_text(&old).as_ref(), Some(&masked));
+    assert_eq!(Draft::purged(&old), Some(masked.to_text()));
+    assert_eq!(Draft::purged(&earlier(draft().to_text())), None);
+    assert_eq!(Draft::purged(&with("example")), None, "what you type in this release stays");
+}

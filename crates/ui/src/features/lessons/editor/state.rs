@@ -64,6 +64,13 @@ pub enum EditorMsg {
 }
 
 impl Editor {
+    /// Masks the secrets in a draft that an earlier release has stored.
+    pub fn purge_storage() {
+        if let Some(masked) = Storage::Local.get(DRAFT_KEY).as_deref().and_then(Draft::purged) {
+            Storage::Local.set(DRAFT_KEY, &masked);
+        }
+    }
+
     /// Reads the stored draft if another tab has changed it, so that this tab doesn't overwrite it with an older one.
     pub fn refresh(&mut self) {
         let stored = Storage::Local.get(DRAFT_KEY);
