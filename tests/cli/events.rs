@@ -92,3 +92,15 @@ fn zones_by_number_share_the_load() {
     assert!(report["availability"]["requests"].as_f64().unwrap() >= 0.99, "{}", report["availability"]);
     assert!(errors.contains(":5: warning: The clients are in no zone"), "{errors}");
 }
+
+#[test]
+fn a_lesson_warns_of_the_lines_in_its_scenarios() {
+    let yaml = "database: 3\nzones: 3";
+    let json = json!({"lesson": 1, "steps": [{"moment": {"scenario": "crash"}, "beside": yaml}]}).to_string();
+    let markdown = format!("# Zones\n\n## Three\n\n```ha-lab\n{yaml}\n```\n\nEach has a node.\n");
+    for (name, text, field) in [("warning.json", json, "beside"), ("warning.en.md", markdown, "moment.scenario")] {
+        let errors = String::from_utf8(halab(&["check", &file(name, &text)]).stderr).expect("text");
+        let expected = format!("{name}: warning: steps[0].{field}: Line 2: The clients are in no zone");
+        assert_eq!(errors.matches(&expected).count(), 1, "{errors}");
+    }
+}

@@ -46,6 +46,14 @@ fn every_mistake_is_reported_with_its_line() {
     assert_eq!(log.matches("a.md:").count(), 4, "{log}");
 }
 
+#[test]
+fn a_warning_has_its_line_and_does_not_fail_the_build() {
+    let output = preprocess(&book("book-warning"), "# A\n\n```ha-lab\ndatabase: 3\nzones: 3\n```\n");
+    let log = String::from_utf8_lossy(&output.stderr);
+    assert!(output.status.success() && log.contains("a.md:5: warning: The clients are in no zone"), "{log}");
+    assert!(serde_json::from_slice::<Value>(&output.stdout).is_ok());
+}
+
 /// The other adapters check their blocks with this command.
 #[test]
 fn show_checks_the_options_of_a_block() {

@@ -44,6 +44,7 @@ export function html(block) {
 
 /**
  * Checks a scenario and its options with `halab`, if it is installed. Otherwise the element shows any mistake to the reader.
+ * Warnings go to standard error, and don't fail the build.
  * @param {string} yaml
  * @param {string[][]} options
  * @param {string} file
@@ -57,6 +58,7 @@ function check(yaml, options, file, line) {
     encoding: 'utf8',
     stdio: ['pipe', 'ignore', 'pipe'],
   });
+  if (status === 0 && stderr) process.stderr.write(stderr);
   if (status === 0 || (error && 'code' in error && error.code === 'ENOENT')) return;
   const message = stderr?.trim() || error?.message || 'it was interrupted';
   throw new Error(message.includes(file) ? message : `${origin}: halab could not check this block: ${message}`);

@@ -3,6 +3,7 @@
 import re
 import shutil
 import subprocess
+import sys
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -33,7 +34,10 @@ class Block:
     yaml_line: int
 
     def mistake(self) -> str | None:
-        """Returns the block's mistake, with file and line. Without `halab`, only the options' names are checked."""
+        """Returns the block's mistake, with file and line. Without `halab`, only the options' names are checked.
+
+        Warnings go to standard error. In the generator's log, they would fail a strict build.
+        """
         for name in self.options:
             if name not in OPTIONS:
                 return f'{self.file}:{self.line}: unknown option "{name}". The options are: {", ".join(OPTIONS)}.'
@@ -45,6 +49,7 @@ class Block:
         command = [halab, "show", "-", "--origin", origin, *flags]
         result = subprocess.run(command, input=self.yaml, capture_output=True, encoding="utf-8", check=False)
         if result.returncode == 0:
+            sys.stderr.write(result.stderr)
             return None
         message = result.stderr.strip()
         return message if self.file in message else f"{origin}: halab could not check this block: {message}"

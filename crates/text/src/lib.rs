@@ -188,7 +188,7 @@ pub use texts::{ClusterTexts, Texts};
 pub use topic::topic;
 pub use transition::Trigger;
 #[doc(hidden)]
-pub use warning::{warning, warning_with_line};
+pub use warning::{lesson_warnings, warning, warning_with_line};
 pub use years::YearsTexts;
 
 /// A language of the page.

@@ -1,8 +1,15 @@
 //! The warnings about a scenario's text. Each says how a line was read, and how to write its other meaning.
 
+use ha_lab_engine::lesson::ScenarioWarnings;
 use ha_lab_engine::scenario::{Warning, WarningKind};
 
 use super::Lang;
+
+/// Returns the messages about a scenario in a lesson, each after its path and line number.
+pub fn lesson_warnings(lang: Lang, ScenarioWarnings { path, warnings, .. }: &ScenarioWarnings) -> Vec<String> {
+    let messages = warnings.iter().map(|warning| warning_with_line(lang, warning));
+    messages.map(|message| say!(lang, "{path}: {message}", "{path}：{message}")).collect()
+}
 
 /// Returns the message for a warning, after its line number.
 pub fn warning_with_line(lang: Lang, Warning { line, kind, .. }: &Warning) -> String {

@@ -3,7 +3,7 @@
 use std::fmt;
 use std::path::Path;
 
-use ha_lab_engine::lesson::{self, Lesson};
+use ha_lab_engine::lesson::{self, Lesson, ScenarioWarnings};
 use ha_lab_engine::player::{CarriedOver, Player, Session};
 use ha_lab_engine::scenario::{self, Expected, Scenario, Target};
 use ha_lab_engine::snapshot::{self, Snapshot};
@@ -119,6 +119,7 @@ fn open_markdown(location: &str) -> Result<Document, Error> {
         String::new()
     };
     let (en, zh) = if is_chinese { (&other, &this) } else { (&this, &other) };
+    warn_of_lesson(&name, &ScenarioWarnings::in_markdown(en, zh));
     match Lesson::from_prose(en, zh) {
         Ok(lesson) => Ok(Document {
             content: Content::Lesson(lesson),
@@ -127,6 +128,17 @@ fn open_markdown(location: &str) -> Result<Document, Error> {
             preset_report: PresetReport::default(),
         }),
         Err(problems) => Err(Error::Document { name, kind: Kind::Lesson, problems: worded(problems) }),
+    }
+}
+
+/// Prints a warning on standard error. `place` is a file, or a file and a line.
+pub fn warn(place: &str, message: &str) {
+    eprintln!("{place}: {}", tr!("warning: {message}", "警告：{message}"));
+}
+
+fn warn_of_lesson(file: &str, scenarios: &[ScenarioWarnings]) {
+    for message in scenarios.iter().flat_map(|found| i18n::lesson_warnings(lang(), found)) {
+        warn(file, &message);
     }
 }
 
@@ -166,9 +178,10 @@ impl Source {
         if scenario::is_yaml(&text) {
             let (file, first) = origin.unwrap_or((&name, 1));
             for found in scenario::read_with_warnings(&text).map(|(_, warnings)| warnings).unwrap_or_default() {
-                let (line, message) = (first + found.line - 1, i18n::warning(lang(), &found.kind));
-                eprintln!("{file}:{line}: {}", tr!("warning: {message}", "警告：{message}"));
+                warn(&format!("{file}:{}", first + found.line - 1), &i18n::warning(lang(), &found.kind));
             }
+        } else if kind_of(&text) == Kind::Lesson {
+            warn_of_lesson(&name, &ScenarioWarnings::in_json(&text));
         }
         Ok(Self::Text { text, name })
     }

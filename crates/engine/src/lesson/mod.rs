@@ -43,6 +43,7 @@ mod panel;
 mod read;
 mod student;
 mod variant;
+mod warning;
 mod write;
 
 pub use assertion::{Assertion, Bounds, Condition, Master, Metric, MetricUnit, ObservedValue, StepResult, Verdict};
@@ -60,6 +61,8 @@ pub use link::{LINK_PREFIX, LinkError, is_link};
 pub use panel::Panel;
 pub use student::Student;
 pub use variant::Variant;
+#[doc(hidden)]
+pub use warning::ScenarioWarnings;
 
 pub use crate::compat::lesson::*;
 use crate::scenario::{Problems, Scenario, Target, Text};

@@ -171,6 +171,8 @@ pub enum Event {
     LessonChosen(&'static str),
     /// The user opened a file that contains a lesson.
     LessonOpened(Rc<Lesson>),
+    /// The JSON or the link of that file. It has the lesson's scenarios as the author wrote them.
+    LessonTextOpened(Rc<str>),
     /// The user opened a file that contains a hand-in. The lab already shows its run.
     HandInOpened(Rc<HandIn>),
     /// The user opened a scenario in YAML. If it has mistakes, they want to correct them.

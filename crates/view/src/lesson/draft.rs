@@ -9,12 +9,12 @@ mod stored;
 
 pub use challenge::{ChallengeEdit, GoalLimit, Setting, settings, unused_metrics};
 use ha_lab_engine::lesson::{
-    CalculatorModel, Challenge, Choice, Edition, Forecast, ForecastKind, Lesson, Panel, Question, Step, limits,
+    CalculatorModel, Challenge, Choice, Edition, Forecast, ForecastKind, Lesson, Panel, Question, ScenarioWarnings, Step, limits,
 };
 use ha_lab_engine::scenario::{Problem, Target, Text};
 use ha_lab_engine::snapshot::{Snapshot, ViewState};
 use ha_lab_sim::SimTime;
-use ha_lab_text::Lang;
+use ha_lab_text::{Lang, lesson_warnings};
 
 use crate::file_name;
 use crate::number_input::NumberInput;
@@ -395,6 +395,18 @@ impl Draft {
     /// Returns the errors that the lesson parser would report.
     pub fn problems(&self) -> Vec<Problem> {
         Lesson::parse(&self.finished().to_json()).err().map_or_else(Vec::new, |problems| problems.0)
+    }
+
+    /// Returns the messages about those of a file's scenarios that the draft uses.
+    #[doc(hidden)]
+    pub fn warnings(&self, lang: Lang, of_file: &[ScenarioWarnings]) -> Vec<String> {
+        let is_used = |found: &&ScenarioWarnings| {
+            let is_in = |step: &Step| {
+                step.moment.session.scenario == found.scenario || step.beside.as_deref() == Some(&found.scenario)
+            };
+            self.lesson.steps.iter().any(is_in)
+        };
+        of_file.iter().filter(is_used).flat_map(|found| lesson_warnings(lang, found)).collect()
     }
 
     /// Returns the file name to save the lesson under.

@@ -14,6 +14,7 @@ use std::process::ExitCode;
 use serde_json::Value;
 
 use self::lab_files::FOLDER;
+use crate::document::warn;
 use crate::error::Error;
 
 /// Turn ha-lab blocks in an mdBook into labs
@@ -70,9 +71,14 @@ fn convert_chapters(value: &mut Value, sources: &Path, mistakes: &mut Vec<String
 /// Returns a chapter's Markdown with its blocks as HTML, and with the element's script if it needs it.
 fn convert(markdown: &str, file: &Path, mistakes: &mut Vec<String>) -> String {
     let blocks = block::find(markdown);
-    for (line, message) in blocks.iter().flat_map(|block| block.mistakes(&fs::read_to_string(file).unwrap_or_default()))
-    {
-        mistakes.push(format!("{}:{line}: {message}", file.display()));
+    for block in &blocks {
+        let source = fs::read_to_string(file).unwrap_or_default();
+        for (line, message) in block.mistakes(&source) {
+            mistakes.push(format!("{}:{line}: {message}", file.display()));
+        }
+        for (line, message) in block.warnings(&source) {
+            warn(&format!("{}:{line}", file.display()), &message);
+        }
     }
     let mut converted = markdown.to_owned();
     for block in blocks.iter().rev() {

@@ -84,6 +84,9 @@ fn load(embed: &mut Embed, lab: &mut Lab, command: &Value) -> Result<(), String>
         host.queue.clear();
     }
     let source = source::read(lab.lang, &field).inspect_err(|why| embed.fail(lab, why.clone()))?;
+    for warning in &source.warnings {
+        warn(warning);
+    }
     lab.pace.playing |= source.plays_until.is_some() && embed.autoplay != Some(false) && !lab.env.reduced_motion;
     embed.load(lab, source);
     Ok(())

@@ -131,6 +131,9 @@ impl Embed {
             Ok(source) => source,
             Err(why) => return self.fail(lab, why),
         };
+        for warning in &source.warnings {
+            warn(warning);
+        }
         let plays = self.autoplay.unwrap_or(source.plays_until.is_some());
         let mut snapshot = source.snapshot.clone();
         snapshot.shown.lang.take_if(|_| browser::query("lang").is_some());

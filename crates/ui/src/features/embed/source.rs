@@ -1,9 +1,9 @@
 //! Reading the run that an embedded lab is asked to show, from its address or from a `load` command.
 
-use ha_lab_engine::scenario::{self, closest, presets};
+use ha_lab_engine::scenario::{self, Warning, closest, presets};
 use ha_lab_engine::snapshot::{Snapshot, SnapshotError};
 use ha_lab_sim::SimTime;
-use ha_lab_text::{Lang, embed as say, no_moment, read_error};
+use ha_lab_text::{Lang, embed as say, no_moment, read_error, warning_with_line};
 use ha_lab_view::embed;
 use serde_json::Value;
 
@@ -16,6 +16,8 @@ pub struct Source {
     pub snapshot: Snapshot,
     /// For YAML or a file, which play by themselves: the time up to which they must play at least.
     pub plays_until: Option<SimTime>,
+    /// The messages about the lines that have a second meaning. They are for the author, so they go to the console.
+    pub warnings: Vec<String>,
 }
 
 /// Returns a field of the page's address. The fragment holds the long ones.
@@ -35,28 +37,29 @@ pub fn read(lang: Lang, field: &dyn Fn(&str) -> Option<String>) -> Result<Source
     }
     let Some(text) = field("yaml") else {
         let snapshot = request::from_fields(field).map_err(|why| explain(lang, &why))?;
-        return Ok(Source { snapshot, plays_until: None });
+        return Ok(Source { snapshot, plays_until: None, warnings: Vec::new() });
     };
-    let mut snapshot = read_document(lang, &text)?;
+    let (mut snapshot, warnings) = read_document(lang, &text)?;
+    let warnings = warnings.iter().map(|warning| warning_with_line(lang, warning)).collect();
     // A saved run plays from its beginning.
     let session = &mut snapshot.session;
     let start = embed::start(&session.scenario, session.actions.iter().map(|(at, _)| *at));
     let plays_until = Some(std::mem::replace(&mut session.now, start));
     (snapshot.hash, snapshot.shown.event, snapshot.shown.outage) = (None, None, None);
-    Ok(Source { snapshot: request::with_overrides(snapshot, field), plays_until })
+    Ok(Source { snapshot: request::with_overrides(snapshot, field), plays_until, warnings })
 }
 
 /// Reads a scenario as YAML or JSON, or a saved run as JSON or as a link.
-fn read_document(lang: Lang, text: &str) -> Result<Snapshot, String> {
+fn read_document(lang: Lang, text: &str) -> Result<(Snapshot, Vec<Warning>), String> {
     let saved = if text.contains(request::SNAPSHOT_PREFIX) && !text.trim().contains(char::is_whitespace) {
         Snapshot::from_link(text)
     } else if serde_json::from_str::<Value>(text).is_ok_and(|document| document.get("moment").is_some()) {
         Snapshot::from_text(text)
     } else {
-        let scenario = scenario::read(text).map_err(|error| read_error(lang, &error))?;
-        Ok(request::start_of(scenario.seed, scenario))
+        let (scenario, warnings) = scenario::read_with_warnings(text).map_err(|error| read_error(lang, &error))?;
+        return Ok((request::start_of(scenario.seed, scenario), warnings));
     };
-    saved.map_err(|why| explain(lang, &why))
+    saved.map(|snapshot| (snapshot, Vec::new())).map_err(|why| explain(lang, &why))
 }
 
 fn explain(lang: Lang, why: &SnapshotError) -> String {
@@ -93,12 +96,18 @@ pub mod tests {
     }
 
     #[test]
+    fn a_line_with_two_meanings_opens_with_a_warning() {
+        let warnings = source(&[("yaml", "database: 3\nzones: 3")]).unwrap().warnings;
+        assert!(warnings.len() == 1 && warnings[0].starts_with("Line 2: The clients are in no zone"), "{warnings:?}");
+    }
+
+    #[test]
     fn a_saved_run_plays_from_its_beginning_to_where_it_was_saved() {
         let (mut player, saved_at) = (Player::new(Scenario::default()), SimTime::from_us(3_000_000));
         player.seek(saved_at);
         let saved = Snapshot::of(&player);
         for text in [saved.to_text(), format!("https://example.org/#m={}\n", saved.to_link())] {
-            let Source { snapshot, plays_until } = source(&[("yaml", &text)]).unwrap();
+            let Source { snapshot, plays_until, .. } = source(&[("yaml", &text)]).unwrap();
             assert_eq!((snapshot.session.now, plays_until), (embed::START, Some(saved_at)));
         }
     }

@@ -41,6 +41,7 @@ pub fn view(editor: &Editor, lab: &Lab, link: &Link<Msg>) -> (Html, Html) {
             <Styles css={STYLE} />
             <Styles css={EDITOR_STYLE} />
             { if editor.replacement.is_some() { confirmation(lab, link) } else { problems(editor, lab) } }
+            { for draft.warnings(lab.lang, &editor.warnings).into_iter().map(|text| html! { <p class="m-check">{ text }</p> }) }
             { language_selector(lab, draft, link) }
             { field(lab, draft, Field::Title, w.title, 1, link) }
             <ol class="m-steps" data-testid="maker-steps">

@@ -224,6 +224,7 @@ impl Feature for Lessons {
             Event::HandInOpened(hand_in) => self.open_hand_in(HandIn::clone(hand_in), lab, link),
             Event::LessonChosen(name) => self.handle(Msg::OpenBuiltin(name, 0), lab, link),
             Event::LessonOpened(lesson) => self.open(lab, Lesson::clone(lesson), None, 0),
+            Event::LessonTextOpened(text) => self.editor.read_warnings(text),
             Event::Applying(effect) => {
                 // The user's own system needs the lab's page, and the lesson's text doesn't describe it.
                 if matches!(**effect, Effect::LoadUndoably(..)) && lab.env.is_lesson {

@@ -38,7 +38,8 @@ pub fn open(text: &str, lang: Lang) -> Result<Vec<Effect>, FileError> {
     if is_lesson(text) {
         let lesson = Lesson::read(text).map_err(|problems| FileError::Lesson(problems.0))?;
         let notice = Effect::Notify(lang.lesson().opened.into());
-        return Ok(vec![Effect::CloseDialog, notice, Effect::Publish(Event::LessonOpened(Rc::new(lesson)))]);
+        let events = [Event::LessonOpened(Rc::new(lesson)), Event::LessonTextOpened(text.into())];
+        return Ok([Effect::CloseDialog, notice].into_iter().chain(events.map(Effect::Publish)).collect());
     }
     if let Some(document) = snapshot_document(text) {
         let document = document.map_err(|problems| FileError::Snapshot(problems.0))?;

@@ -241,3 +241,13 @@ fn a_draft_of_an_earlier_release_loses_only_its_passwords() {
     assert_eq!(Draft::purged(&earlier(draft().to_text())), None);
     assert_eq!(Draft::purged(&with("example")), None, "what you type in this release stays");
 }
+
+#[test]
+fn a_files_warning_is_shown_while_the_draft_has_its_scenario() {
+    let json = r#"{"lesson": 1, "steps": [{"moment": {"scenario": "crash"}}, {"moment": {"scenario": "database: 3\nzones: 3"}}]}"#;
+    let (mut draft, of_file) = (Draft::of(Lesson::parse(json).unwrap()), ScenarioWarnings::in_json(json));
+    let shown = draft.warnings(Lang::En, &of_file);
+    assert!(shown.len() == 1 && shown[0].starts_with("steps[1].moment.scenario: Line 2: The clients"), "{shown:?}");
+    draft.edit(Edit::Drop(1));
+    assert_eq!(draft.warnings(Lang::En, &of_file), [""; 0]);
+}

@@ -4,7 +4,7 @@ use std::fmt::Write as _;
 use std::ops::Range;
 
 use ha_lab_engine::scenario;
-use ha_lab_text::mistake;
+use ha_lab_text::{mistake, warning};
 use pulldown_cmark::{CodeBlockKind, Event, Options, Parser, Tag};
 
 use crate::embed_options;
@@ -64,6 +64,12 @@ impl Block<'_> {
             self.options.iter().filter_map(|(name, value)| Some((fence, embed_options::mistake(name, value)?)));
         let in_yaml = scenario::read(&self.yaml).err().into_iter().flat_map(|error| error.mistakes);
         in_options.chain(in_yaml.map(|found| (fence + found.line, mistake(lang(), &found.kind)))).collect()
+    }
+
+    /// Returns the warnings about the block's scenario, each with its line in `source`.
+    pub fn warnings(&self, source: &str) -> Vec<(usize, String)> {
+        let warnings = scenario::read_with_warnings(&self.yaml).map(|(_, warnings)| warnings).unwrap_or_default();
+        warnings.iter().map(|found| (self.line(source) + found.line, warning(lang(), &found.kind))).collect()
     }
 
     /// Returns the line of the opening fence in `source`. The line in the chapter differs after an included file.

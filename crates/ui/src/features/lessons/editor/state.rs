@@ -1,5 +1,6 @@
 //! The editor's state, and its messages. The stored draft is never replaced without the user's consent.
 
+use ha_lab_engine::lesson::ScenarioWarnings;
 use ha_lab_engine::scenario::Problem;
 use ha_lab_text::Lang;
 use ha_lab_view::lesson::{Draft, Edit, MissingPart};
@@ -33,6 +34,8 @@ pub struct Editor {
     pub unsolved: Vec<usize>,
     /// Whether the alert gets the focus once it is rendered.
     pub focuses_alert: bool,
+    /// The warnings about the lesson file that was opened last.
+    pub warnings: Vec<ScenarioWarnings>,
     /// The text in storage when this tab last read or wrote it.
     stored: Option<String>,
     /// Whether the draft has changed since then.
@@ -69,6 +72,10 @@ impl Editor {
         if let Some(masked) = Storage::Local.get(DRAFT_KEY).as_deref().and_then(Draft::purged) {
             Storage::Local.set(DRAFT_KEY, &masked);
         }
+    }
+
+    pub fn read_warnings(&mut self, json: &str) {
+        self.warnings = ScenarioWarnings::in_json(json);
     }
 
     /// Reads the stored draft if another tab has changed it, so that this tab doesn't overwrite it with an older one.
