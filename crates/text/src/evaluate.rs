@@ -525,7 +525,14 @@ type Assumption = (&'static str, Option<String>);
 fn period_assumption(lang: Lang, found: &Evaluation) -> String {
     let period = found.period;
     let (from, until) = (day(period.from.div_euclid(DAY_S)), day((period.until - 1).div_euclid(DAY_S)));
-    if period.is_assumed {
+    if period.is_assumed && found.assumptions.has_every_check {
+        let time = length(lang, period.until - period.from);
+        say!(
+            lang,
+            "The period is {from} to {until}, {time} in all. Unless you set it, it runs from the first check to the last.",
+            "统计时间为 {from} 至 {until}，共 {time}。未指定时，从第一次检测算到最后一次检测。"
+        )
+    } else if period.is_assumed {
         say!(
             lang,
             "The period is {from} to {until}: whole months around the incidents. Set it if you monitored for longer, because months without an outage count too.",

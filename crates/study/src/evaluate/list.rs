@@ -159,6 +159,8 @@ pub struct Assumptions {
     pub unused_status: Option<usize>,
     /// Whether the rows were read as Uptime Kuma's heartbeats.
     pub is_uptime_kuma: bool,
+    /// Whether they include the checks that changed nothing, so that they show when monitoring began and ended.
+    pub has_every_check: bool,
     /// The number of incidents without a time of day that were placed after another one on the same date.
     pub same_day_rows: usize,
 }
@@ -214,6 +216,8 @@ pub fn read(table: &Table, query: &Query) -> Result<List, EvaluationError> {
         },
     };
     let events = if is_event_log { pair_events(table, &starts) } else { vec![Event::Alone; starts.len()] };
+    let repeats = events.iter().filter(|event| **event == Event::Repeats).count();
+    reader.assumptions.has_every_check = table.is_kuma && 2 * repeats > events.len();
     let (mut incidents, mut remarks) = (Vec::new(), Vec::new());
     for ((record, start), event) in calendar.records.iter().zip(starts).zip(events) {
         let about_row = |why| Remark { line: record.row.line, record: record.row.record, why };

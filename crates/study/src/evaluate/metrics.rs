@@ -21,7 +21,7 @@ pub struct Period {
     pub from: i64,
     /// The end, in seconds since 1970.
     pub until: i64,
-    /// Whether the user left an end of the period open, so that it was extended to a whole month.
+    /// Whether the user left an end of the period open, so that it is that of a whole month, or of a monitor's checks.
     pub is_assumed: bool,
 }
 
@@ -176,13 +176,17 @@ impl Evaluation {
         let (mut down, others): (Vec<_>, Vec<_>) =
             incidents.into_iter().partition(|row| row.from < row.to && is_selected(row));
         assumptions.same_day_rows = serialize_date_only(&mut down);
-        let all = || down.iter().chain(&others);
+        // A monitor's checks say when it ran. The rest of the month would count as uptime.
+        let has_every_check = assumptions.has_every_check;
+        let all = || down.iter().chain(&others).filter(|row| !has_every_check || is_selected(row));
         // The last second that a row covers. An outage that ends at midnight doesn't reach into the next month.
         let last = all().map(|incident| (incident.to - 1).max(incident.from)).max().unwrap_or_default();
         let first = all().map(|incident| incident.from).min().unwrap_or_default();
+        let month = |at: i64, is_end| month_of(at.div_euclid(DAY_S), is_end) * DAY_S;
+        let (from, until) = if has_every_check { (first, last + 1) } else { (month(first, false), month(last, true)) };
         let period = Period {
-            from: query.from.unwrap_or_else(|| month_of(first.div_euclid(DAY_S), false) * DAY_S),
-            until: query.until.unwrap_or_else(|| month_of(last.div_euclid(DAY_S), true) * DAY_S),
+            from: query.from.unwrap_or(from),
+            until: query.until.unwrap_or(until),
             is_assumed: query.from.is_none() || query.until.is_none(),
         };
         if period.until <= period.from {

@@ -54,9 +54,9 @@ pub use crate::compat::evaluate::*;
 pub struct Query {
     /// The objective and its window.
     pub budget: Budget,
-    /// The start of the period, in seconds since 1970. Defaults to the start of the month of the first incident.
+    /// The start of the period, in seconds since 1970. Defaults to the start of the month of the first incident, or the first check.
     pub from: Option<i64>,
-    /// The end of the period. Defaults to the end of the month of the last incident.
+    /// The end of the period. Defaults to the end of the month of the last incident, or the last check.
     pub until: Option<i64>,
     /// The date order, if the user gave one.
     pub order: Option<DateOrder>,

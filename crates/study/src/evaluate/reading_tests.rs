@@ -163,6 +163,21 @@ fn in_a_log_of_checks_a_duration_is_not_an_outage() {
 }
 
 #[test]
+fn kumas_checks_give_the_period_but_its_changes_alone_do_not() {
+    let table = |minutes: &[i64]| {
+        let row = |minute: &i64| {
+            let (status, time) = (i64::from(!(10..16).contains(minute)), format!("2025-03-04 10:{minute:02}:00"));
+            format!("\n{minute},0,1,{status},,{time}.100,40,0,0,{time}.140,0")
+        };
+        let header = "id,important,monitor_id,status,msg,time,ping,duration,down_count,end_time,retries";
+        found(&(header.to_owned() + &minutes.iter().map(row).collect::<String>()))
+    };
+    let (checks, changes) = (table(&(0..60).collect::<Vec<_>>()), table(&[0, 10, 16]));
+    assert_eq!((checks.period.from, checks.period.until), (at("2025-03-04 10:00"), at("2025-03-04 10:59") + 1));
+    assert_eq!((checks.down_s, changes.down_s, changes.period.from), (360, 360, at("2025-03-01 00:00")));
+}
+
+#[test]
 fn an_outage_that_follows_maintenance_in_an_event_log_is_not_planned() {
     let log = found("time,status\n2025-03-04 10:00,maintenance\n2025-03-04 11:00,down\n2025-03-04 11:05,up");
     assert_eq!((log.down_s, log.planned), (300, (1, 3_600)));
