@@ -55,7 +55,9 @@ mod tests {
 
     #[test]
     fn a_stored_text_keeps_its_sentences_and_never_grows() {
-        for prose in ["Password: who needs it", "Don't share the password: it opens the database.\n密码：不要告诉别人。\n"] {
+        for prose in
+            ["Password: who needs it", "Don't share the password: it opens the database.\n密码：不要告诉别人。\n"]
+        {
             assert_eq!(masked_except_prose(prose), prose);
         }
         assert_eq!(masked_except_prose("postgres://app:hunter2@db/shop"), "postgres://app:•••@db/shop");

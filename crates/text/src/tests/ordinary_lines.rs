@@ -239,7 +239,11 @@ fn a_line_with_two_meanings_is_read_as_in_the_manual_with_a_warning() {
         ),
         (with_event(KAFKA, "kill leader"), with_event(KAFKA, "kill master"), "Line 3: “leader” is read as the broker"),
         (with_event(PATRONI, "unplug A"), with_event(PATRONI, "isolate A"), "Line 3: “unplug” is read as the network"),
-        (with_event(ZONES, "unplug west"), with_event(ZONES, "isolate west"), "Line 4: “unplug” is read as the network"),
+        (
+            with_event(ZONES, "unplug west"),
+            with_event(ZONES, "isolate west"),
+            "Line 4: “unplug” is read as the network",
+        ),
         (
             with_event(REDIS, "reboot B"),
             with_event(REDIS, "stop B for 30s"),
@@ -250,7 +254,11 @@ fn a_line_with_two_meanings_is_read_as_in_the_manual_with_a_warning() {
             with_event(MYSQL, "freeze server1 for 30s"),
             "Line 3: “master” is read as server1,",
         ),
-        (with_event(ZOOKEEPER, "stop leader for 5s"), with_event(ZOOKEEPER, "stop A for 5s"), "Line 3: “leader” is read as A,"),
+        (
+            with_event(ZOOKEEPER, "stop leader for 5s"),
+            with_event(ZOOKEEPER, "stop A for 5s"),
+            "Line 3: “leader” is read as A,",
+        ),
         ("database: 3\nzones: 3".into(), by_hand.into(), "Line 2: The clients are in no zone"),
         (format!("{kafka}\n  unclean.leader.election.enable: false"), kafka.into(), "Line 4: With “acks: 1”"),
     ] {

@@ -9,7 +9,8 @@ mod stored;
 
 pub use challenge::{ChallengeEdit, GoalLimit, Setting, settings, unused_metrics};
 use ha_lab_engine::lesson::{
-    CalculatorModel, Challenge, Choice, Edition, Forecast, ForecastKind, Lesson, Panel, Question, ScenarioWarnings, Step, limits,
+    CalculatorModel, Challenge, Choice, Edition, Forecast, ForecastKind, Lesson, Panel, Question, ScenarioWarnings,
+    Step, limits,
 };
 use ha_lab_engine::scenario::{Problem, Target, Text};
 use ha_lab_engine::snapshot::{Snapshot, ViewState};

@@ -341,12 +341,9 @@ fn print_totals(name: &str, evaluation: &Evaluation, budget: &Budget, out: &mut 
         rows => tr!("; rows left out: {rows}, see below", "；有 {rows} 行未计入，见下文"),
     };
     let (outages, down) = (evaluation.outages.len(), say::length(lang(), evaluation.down_s));
-    let outages = if outages == 1 { tr!("1 outage", "1 次中断") } else { tr!("{outages} outages", "{outages} 次中断") };
-    writeln!(
-        out,
-        "{}",
-        tr!("{name}: {outages}, {down} down{left_out}", "{name}：{outages}，共停机 {down}{left_out}")
-    )?;
+    let outages =
+        if outages == 1 { tr!("1 outage", "1 次中断") } else { tr!("{outages} outages", "{outages} 次中断") };
+    writeln!(out, "{}", tr!("{name}: {outages}, {down} down{left_out}", "{name}：{outages}，共停机 {down}{left_out}"))?;
     let (availability, interval) = (say::percent(lang(), evaluation.availability), say::interval(lang(), evaluation));
     row(
         out,

@@ -134,7 +134,13 @@ impl Compiler {
     }
 
     /// Returns the schedule's entries for one action.
-    fn entries(&mut self, key: &str, time: Time, action: &Node, schedule: &mut Schedule) -> Result<Vec<Value>, MistakeKind> {
+    fn entries(
+        &mut self,
+        key: &str,
+        time: Time,
+        action: &Node,
+        schedule: &mut Schedule,
+    ) -> Result<Vec<Value>, MistakeKind> {
         if action.content == Content::Empty {
             return Err(MistakeKind::node(key, action, Wanted::OneAction));
         }

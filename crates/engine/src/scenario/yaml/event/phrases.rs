@@ -62,7 +62,8 @@ impl Line<'_> {
     pub(super) fn name_first_master(&self, actions: &mut [Action], undone: &mut [Action]) -> bool {
         const FIRST: Target = Target::Node(0);
         let directory = self.directory;
-        let is_master = |role: Target| matches!(role, Target::Master | Target::Leader) && directory.programs.is_data(role);
+        let is_master =
+            |role: Target| matches!(role, Target::Master | Target::Leader) && directory.programs.is_data(role);
         let [(typed, role)] = &self.roles[..] else { return false };
         // In `cut master A`, A can't be meant as the master.
         if !directory.has_known_master || !is_master(*role) || targets(actions).iter().any(|target| **target == FIRST) {
