@@ -1,8 +1,15 @@
 //! The warnings about a scenario's text. Each says how a line was read, and how to write its other meaning.
 
+use ha_lab_engine::lesson::ScenarioWarnings;
 use ha_lab_engine::scenario::{Warning, WarningKind};
 
 use super::Lang;
+
+/// Returns the messages about a scenario in a lesson, each after its path and line number.
+pub fn lesson_warnings(lang: Lang, ScenarioWarnings { path, warnings, .. }: &ScenarioWarnings) -> Vec<String> {
+    let messages = warnings.iter().map(|warning| warning_with_line(lang, warning));
+    messages.map(|message| say!(lang, "{path}: {message}", "{path}：{message}")).collect()
+}
 
 /// Returns the message for a warning, after its line number.
 pub fn warning_with_line(lang: Lang, Warning { line, kind, .. }: &Warning) -> String {
@@ -26,9 +33,10 @@ pub fn warning(lang: Lang, kind: &WarningKind) -> String {
         ),
         WarningKind::PartitionLeader => say!(
             lang,
-            "“leader” is read as the broker that leads the partition, not as the controller. Write “partition leader” or “active \
-             controller” to say which.",
-            "“leader”已按分区 leader 所在的 broker 理解，而不是控制器。写成“partition leader”或“active controller”可以消除歧义。"
+            "“leader” is read as the broker that leads the partition, which the lab labels “Master”, not as a controller (by default \
+             etcd1, etcd2 and so on). Write “partition leader” or “active controller” to say which.",
+            "“leader”已按分区 leader 所在的 broker（图中标为“主节点”）理解，而不是控制器（默认名为 etcd1、etcd2 等）。\
+             写成“partition leader”或“active controller”可以消除歧义。"
         ),
         WarningKind::ClientsOutsideZones => say!(
             lang,
@@ -42,6 +50,24 @@ pub fn warning(lang: Lang, kind: &WarningKind) -> String {
             "With “acks: 1”, the lab has no ISR and always allows an unclean election, although this line forbids it. With \
              “acks: all”, the line takes effect.",
             "“acks: 1”时本实验室不维护 ISR，总是允许 unclean 选举，这一行不会生效。“acks: all”时它才生效。"
+        ),
+        WarningKind::FirstHolder { role, machine } => say!(
+            lang,
+            "“{role}” is read as {machine}, which has that role at the start, so that the fault ends on the same machine. It hits \
+             {machine} even if the role has moved. Write the machine's name to say which.",
+            "为了在同一台机器上结束故障，“{role}”已按开始时担任该角色的 {machine} 理解；即使角色已经转移，故障仍发生在 {machine} 上。\
+             写出机器名可以消除歧义。"
+        ),
+        WarningKind::Unplug(name) => say!(
+            lang,
+            "“unplug” is read as the network cable, not as the power cable. Write “isolate {name}” or “power off {name}” to say which.",
+            "“unplug”已按拔网线理解，而不是断电。写成“isolate {name}”或“power off {name}”可以消除歧义。"
+        ),
+        WarningKind::RebootTime(time) => say!(
+            lang,
+            "“reboot” has no duration, so it is read with “for {time}”: a graceful stop, and a restart {time} later. Add “for” to set \
+             the time.",
+            "“reboot”没有写时长，已按“for {time}”理解：正常关闭，{time} 后再启动。可以用“for”指定时长。"
         ),
     }
 }
