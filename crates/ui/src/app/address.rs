@@ -71,14 +71,14 @@ impl AddressBar {
     }
 
     fn write(&mut self, lab: &Lab, is_new_entry: bool) {
-        if lab.page != Page::Lab || lab.is_embedded() {
+        if lab.page() != Page::Lab || lab.is_embedded() {
             return;
         }
         // A lesson's link stays in the address bar, so that a bookmark or "open in browser" leads to the lesson.
         if !is_new_entry && browser::hash().starts_with(LINK_PREFIX) {
             return;
         }
-        let encoded = lab.encode_snapshot(self.origin.get_or_insert_with(|| PresetDiff::of(lab.player.scenario())));
+        let encoded = lab.encode_snapshot(self.origin.get_or_insert_with(|| PresetDiff::of(lab.player().scenario())));
         if encoded.len() <= MAX_LENGTH && browser::write_address(&format!("{SNAPSHOT_PREFIX}{encoded}"), is_new_entry) {
             Storage::Tab.set(LAST_SNAPSHOT, &encoded);
             self.snapshot = encoded;
@@ -91,10 +91,10 @@ impl AddressBar {
         self.seen_hash = Some(browser::hash());
         let encoded = request::encoded_in_address();
         let from_link = encoded.as_ref() != Some(&self.snapshot) && self.open_snapshot(lab, encoded.as_deref());
-        let encoded = encoded.filter(|_| lab.twin.is_none());
+        let encoded = encoded.filter(|_| lab.twin().is_none());
         if let Some(Ok(Some(twin))) = encoded.as_deref().map(ComparedRun::from_link) {
             lab.set_twin(Some(twin));
-            lab.hint = false;
+            lab.hide_hint();
         }
         from_link
     }
@@ -105,7 +105,7 @@ impl AddressBar {
             lab.restore_view_state(&shown);
             if is_link {
                 self.mark_opened(encoded);
-                if let Some(notice) = request::query_notice(lab.lang).filter(|_| encoded.is_none()) {
+                if let Some(notice) = request::query_notice(lab.lang()).filter(|_| encoded.is_none()) {
                     lab.notify(notice);
                 }
                 return true;
@@ -115,7 +115,7 @@ impl AddressBar {
             self.mark_opened(encoded);
             match requested {
                 Ok(snapshot) => lab.open_shared(snapshot),
-                Err(why) => lab.notify(ha_lab_text::no_moment(lab.lang, &why)),
+                Err(why) => lab.notify(ha_lab_text::no_moment(lab.lang(), &why)),
             }
         }
         false

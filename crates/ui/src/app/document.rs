@@ -25,18 +25,18 @@ impl Document {
             // This runs as soon as the DOM is built. Yew calls `rendered` later, after the browser has painted.
             yew::platform::spawn_local(async { mark_ready() });
         }
-        Self { lang: lab.lang, dark: lab.env.dark, title: "", is_ready, focused: None }
+        Self { lang: lab.lang(), dark: lab.env().dark, title: "", is_ready, focused: None }
     }
 
     /// Copies the language and the theme to `<html>`, and returns an event for each that has changed.
     pub fn sync(&mut self, lab: &Lab) -> Vec<Event> {
         let mut events = Vec::new();
-        if std::mem::replace(&mut self.lang, lab.lang) != lab.lang {
-            let _ = browser::root().set_attribute("lang", lab.lang.tag());
+        if std::mem::replace(&mut self.lang, lab.lang()) != lab.lang() {
+            let _ = browser::root().set_attribute("lang", lab.lang().tag());
             events.push(Event::LanguageChanged);
         }
-        if std::mem::replace(&mut self.dark, lab.env.dark) != lab.env.dark {
-            let _ = browser::root().set_attribute("data-theme", lab.env.theme());
+        if std::mem::replace(&mut self.dark, lab.env().dark) != lab.env().dark {
+            let _ = browser::root().set_attribute("data-theme", lab.env().theme());
             events.push(Event::LayoutChanged);
         }
         events
@@ -44,7 +44,7 @@ impl Document {
 
     /// Remembers the focus before a dialog opens.
     pub fn opening_dialog(&mut self, lab: &Lab) {
-        if lab.dialog.is_none() {
+        if lab.dialog().is_none() {
             self.focused = browser::document().active_element();
         }
         // On a slow machine `rendered` comes late, and an Escape before that would be lost.
@@ -52,14 +52,14 @@ impl Document {
     }
 
     pub fn rendered(&mut self, lab: &Lab) {
-        let title = match lab.page {
-            Page::Lab => text!(lab.lang, page_title),
-            Page::Calculator(tab) => calculator_title(lab.lang, tab),
+        let title = match lab.page() {
+            Page::Lab => text!(lab.lang(), page_title),
+            Page::Calculator(tab) => calculator_title(lab.lang(), tab),
         };
         if std::mem::replace(&mut self.title, title) != title {
             browser::document().set_title(title);
         }
-        if lab.dialog.is_some() {
+        if lab.dialog().is_some() {
             dialog::show_modal();
         } else if self.focused.is_some() {
             // Only now, because nothing behind a modal dialog can take the focus.
@@ -90,9 +90,9 @@ fn calculator_title(lang: Lang, tab: CalculatorTab) -> &'static str {
 fn is_ready(lab: &Lab) -> bool {
     if lab.is_embedded() {
         // The second part of the program is fetched only once the first is ready.
-        return if lab.env.loaded { !lab.is_seeking() } else { browser::root().has_attribute("data-part") };
+        return if lab.env().loaded { !lab.is_seeking() } else { browser::root().has_attribute("data-part") };
     }
-    let world = lab.player.world();
+    let world = lab.player().world();
     world.events() > 0 && (lab.master().is_some() || !world.config().shape().has_roles())
 }
 

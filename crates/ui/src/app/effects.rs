@@ -4,7 +4,7 @@ use ha_lab_engine::scenario::{Scenario, parse, presets};
 
 use super::App;
 use crate::browser::{self, Storage};
-use crate::core::{Effect, Event, Lab, Page, Tab, Why};
+use crate::core::{Dialog, Effect, Event, Lab, Page, Why};
 
 impl<const FULL: bool> App<FULL> {
     /// Applies an effect, and publishes the events that it causes.
@@ -17,11 +17,13 @@ impl<const FULL: bool> App<FULL> {
 
     fn execute(&mut self, effect: Effect) {
         let lab = &mut self.lab;
-        lab.menu = lab.menu.filter(|_| effect.keeps_menu());
+        if !effect.keeps_menu() {
+            lab.close_menu();
+        }
         match effect {
-            Effect::TogglePlay => lab.pace.playing ^= true,
+            Effect::TogglePlay => lab.set_playing(!lab.pace().playing),
             Effect::Seek(to) => lab.seek_up_to(to, self.features.seek_limit(lab)),
-            Effect::Scrub(is_held) => lab.scrubbing = is_held,
+            Effect::Scrub(is_held) => lab.hold_playback(is_held),
             Effect::Act(action) => self.edit(|lab| lab.click(|lab| lab.act(action))),
             Effect::ToggleLink(index) => self.edit(|lab| lab.click(|lab| lab.toggle_link(index))),
             Effect::Select(machine) => lab.select(machine),
@@ -33,13 +35,13 @@ impl<const FULL: bool> App<FULL> {
 
             Effect::StepForward(by) => lab.step_forward(by),
             Effect::StepBack(by) => lab.step_back(by),
-            Effect::SeekEnd => lab.seek(lab.player.explored()),
-            Effect::SetSpeed(permille) => lab.pace.set_speed(permille),
-            Effect::Faster => lab.pace.faster(),
-            Effect::Slower => lab.pace.slower(),
-            Effect::ToggleSlowAtFaults => lab.pace.slow_at_faults ^= true,
+            Effect::SeekEnd => lab.seek(lab.player().explored()),
+            Effect::SetSpeed(permille) => lab.set_speed(permille),
+            Effect::Faster => lab.speed_up(),
+            Effect::Slower => lab.slow_down(),
+            Effect::ToggleSlowAtFaults => lab.toggle_slow_at_faults(),
             Effect::Restart { new_seed } => {
-                self.edit(|lab| lab.restart(new_seed.then(|| lab.player.other_seed(browser::random()))));
+                self.edit(|lab| lab.restart(new_seed.then(|| lab.player().other_seed(browser::random()))));
             }
 
             Effect::Undo => lab.undo(),
@@ -74,40 +76,34 @@ impl<const FULL: bool> App<FULL> {
                 }
                 lab.ask_why(why);
             }
-            Effect::Inspect(machine) => {
-                lab.set_details(true);
-                (lab.selected, lab.tab) = (machine, Tab::Node);
-            }
+            Effect::Inspect(machine) => lab.inspect(machine),
             Effect::ToggleDetails => {
-                lab.set_details(!lab.details);
-                if !lab.env.is_lesson {
-                    self.store("details", if self.lab.details { "1" } else { "0" });
+                lab.set_details(!lab.details());
+                if !lab.env().is_lesson {
+                    self.store("details", if self.lab.details() { "1" } else { "0" });
                 }
             }
-            Effect::ToggleMenu(menu) => lab.menu = (lab.menu != Some(menu) && lab.env.loaded).then_some(menu),
-            Effect::ShowTab(tab) => {
-                lab.set_details(true);
-                lab.tab = tab;
-            }
+            Effect::ToggleMenu(menu) => lab.toggle_menu(menu),
+            Effect::ShowTab(tab) => lab.show_tab(tab),
             Effect::ShowMainView(view) => lab.set_main_view(view),
 
             Effect::Open(dialog) => {
                 self.document.opening_dialog(lab);
                 lab.set_dialog(Some(dialog));
             }
-            Effect::CloseTopmost if lab.popover => {
-                lab.popover = false;
+            Effect::CloseTopmost if lab.popover() => {
+                lab.close_popover();
                 self.publish(&Event::PopoverClosed);
             }
             Effect::CloseTopmost | Effect::CloseDialog => lab.set_dialog(None),
             Effect::Navigate(page) => browser::set_hash(page.hash()),
             Effect::ToggleLanguage => {
-                lab.lang = lab.lang.other();
-                self.store("lang", self.lab.lang.tag());
+                lab.switch_language(lab.lang().other());
+                self.store("lang", self.lab.lang().tag());
             }
             Effect::ToggleTheme => {
-                lab.env.dark ^= true;
-                self.store("theme", self.lab.env.theme());
+                lab.switch_theme(!lab.env().dark);
+                self.store("theme", self.lab.env().theme());
             }
 
             Effect::CopyLink(link) => self.copy_link(&link),
@@ -131,26 +127,27 @@ impl<const FULL: bool> App<FULL> {
     }
 
     /// Shows another run, with a new entry in the browser's history. The back button returns to the current one.
-    #[inline(never)]
     fn navigate(&mut self, change: impl FnOnce(&mut Lab)) {
-        self.lab.set_dialog(None);
+        self.navigate_with_dialog(None, change);
+    }
+
+    /// Like [`Self::navigate`], with this dialog open afterwards.
+    #[inline(never)]
+    fn navigate_with_dialog(&mut self, dialog: Option<Dialog>, change: impl FnOnce(&mut Lab)) {
+        self.lab.set_dialog(dialog);
         self.address.replace(&self.lab);
         change(&mut self.lab);
         self.publish_pending();
         self.address.push(&self.lab);
         self.save();
-        if self.lab.page != Page::Lab {
+        if self.lab.page() != Page::Lab {
             browser::set_hash(Page::Lab.hash());
         }
     }
 
     #[inline(never)]
     fn load_undoably(&mut self, scenario: Scenario, title: &str) {
-        let dialog = self.lab.dialog;
-        self.navigate(|lab| {
-            lab.dialog = dialog;
-            lab.load_undoably(scenario, title);
-        });
+        self.navigate_with_dialog(self.lab.dialog(), |lab| lab.load_undoably(scenario, title));
     }
 
     fn store(&mut self, name: &str, value: &str) {
@@ -160,7 +157,7 @@ impl<const FULL: bool> App<FULL> {
     }
 
     fn copy_link(&self, link: &str) {
-        let (copied, effects, t) = (browser::copy(link), self.effects.clone(), self.lab.lang.texts());
+        let (copied, effects, t) = (browser::copy(link), self.effects.clone(), self.lab.lang().texts());
         yew::platform::spawn_local(async move {
             effects.emit(Effect::Notify(if copied.await { t.link_copied } else { t.link_by_hand }.into()));
         });

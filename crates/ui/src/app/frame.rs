@@ -44,15 +44,17 @@ impl<const FULL: bool> App<FULL> {
     pub(super) fn frame(&mut self, ctx: &Context<Self>, at_ms: f64) -> bool {
         self.frames.request = None;
         let elapsed_ms = (at_ms - self.frames.last_frame_ms.replace(at_ms).unwrap_or(at_ms)).max(0.0);
-        let is_moving = self.lab.page == Page::Lab && self.simulate(at_ms, elapsed_ms);
-        let renders = self.is_tick(at_ms) && (is_moving || self.lab.dirty);
+        let is_moving = self.lab.page() == Page::Lab && self.simulate(at_ms, elapsed_ms);
+        let renders = self.is_tick(at_ms) && (is_moving || self.lab.dirty());
         if renders {
             self.frames.last_render_ms = at_ms;
+            self.lab.mark_rendered();
+        } else if is_moving {
+            // Movement since the last render must be shown, even if this frame is the last one that moves.
+            self.lab.request_render();
         }
-        // Movement since the last render must be shown, even if this frame is the last one that moves.
-        self.lab.dirty = !renders && (is_moving || self.lab.dirty);
         self.lab.update_notice();
-        if FULL && self.lab.page == Page::Lab && self.session.is_due(&self.lab) {
+        if FULL && self.lab.page() == Page::Lab && self.session.is_due(&self.lab) {
             self.save();
         }
         if is_moving || self.has_work() {
@@ -67,7 +69,7 @@ impl<const FULL: bool> App<FULL> {
     #[inline(never)]
     fn has_work(&self) -> bool {
         let lab = &self.lab;
-        lab.dirty || lab.page == Page::Lab && (self.features.is_busy(lab) || FULL && self.session.is_pending(lab))
+        lab.dirty() || lab.page() == Page::Lab && (self.features.is_busy(lab) || FULL && self.session.is_pending(lab))
     }
 
     fn is_tick(&self, at_ms: f64) -> bool {
@@ -89,7 +91,7 @@ impl<const FULL: bool> App<FULL> {
         }
         self.publish_pending();
         self.publish(&Event::Frame { played: advance == Advance::Played });
-        let moves = |lab: &Lab| lab.pace.playing && is_visible || lab.is_seeking();
+        let moves = |lab: &Lab| lab.pace().playing && is_visible || lab.is_seeking();
         let is_moving = moves(&self.lab);
         if self.is_tick(at_ms) {
             self.publish(&Event::Tick { at_ms, is_moving });
@@ -97,7 +99,7 @@ impl<const FULL: bool> App<FULL> {
         // A feature may have started playback or a seek.
         let is_moving = is_moving || moves(&self.lab);
         self.settle();
-        if is_moving || self.lab.dirty {
+        if is_moving || self.lab.dirty() {
             self.publish(&Event::Paint);
         }
         is_moving

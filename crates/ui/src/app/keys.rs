@@ -22,15 +22,15 @@ impl<const FULL: bool> App<FULL> {
             return None;
         }
         let name = event.key();
-        if name == "Escape" && lab.dialog.is_none() && lab.popover {
+        if name == "Escape" && lab.dialog().is_none() && lab.popover() {
             return Some(Msg::Effect(Effect::CloseTopmost));
         }
         let tag = event.target().and_then(|target| target.dyn_into::<Element>().ok()).map(|element| element.tag_name());
         let tag = tag.as_deref().unwrap_or_default();
         let has_modifier = event.ctrl_key() || event.meta_key() || event.alt_key();
         // A presenter's clicker works wherever the focus is.
-        let is_clicker = lab.env.mode == Mode::Presenter && name.starts_with("Page");
-        let is_taken = lab.dialog.is_some() || matches!(tag, "INPUT" | "SELECT" | "TEXTAREA");
+        let is_clicker = lab.env().mode == Mode::Presenter && name.starts_with("Page");
+        let is_taken = lab.dialog().is_some() || matches!(tag, "INPUT" | "SELECT" | "TEXTAREA");
         if has_modifier || is_taken && !is_clicker {
             return None;
         }
@@ -43,8 +43,8 @@ impl<const FULL: bool> App<FULL> {
         match key.name.as_str() {
             // Space presses a button that was reached with Tab. After a click, the stage has the focus.
             " " if matches!(tag, "BUTTON" | "SUMMARY") => None,
-            "c" if lab.page == Page::Lab && !lab.details => Some(Msg::Effect(Effect::ToggleDetails)),
-            "c" if lab.page == Page::Lab => {
+            "c" if lab.page() == Page::Lab && !lab.details() => Some(Msg::Effect(Effect::ToggleDetails)),
+            "c" if lab.page() == Page::Lab => {
                 browser::focus("link-0");
                 None
             }
@@ -55,19 +55,19 @@ impl<const FULL: bool> App<FULL> {
 
 fn effect(key: &Key, lab: &Lab) -> Option<Effect> {
     Some(match key.name.as_str() {
-        "v" => Effect::Navigate(if lab.page == Page::Lab { Page::CALCULATOR } else { Page::Lab }),
+        "v" => Effect::Navigate(if lab.page() == Page::Lab { Page::CALCULATOR } else { Page::Lab }),
         "l" => Effect::ToggleLanguage,
         "t" => Effect::ToggleTheme,
         "?" => Effect::Open(Dialog::Help),
-        _ if lab.page == Page::Lab => return lab_effect(key, lab),
+        _ if lab.page() == Page::Lab => return lab_effect(key, lab),
         _ => return None,
     })
 }
 
 fn lab_effect(key: &Key, lab: &Lab) -> Option<Effect> {
-    let world = lab.player.world();
-    let on = Target::of(&world.config().layout, lab.selected);
-    let status = world.machine(lab.selected).status();
+    let world = lab.player().world();
+    let on = Target::of(&world.config().layout, lab.selected());
+    let status = world.machine(lab.selected()).status();
     let step = if key.shift { StepBy::Story } else { StepBy::Event };
     Some(match key.name.as_str() {
         " " | "p" => Effect::TogglePlay,
@@ -85,8 +85,8 @@ fn lab_effect(key: &Key, lab: &Lab) -> Option<Effect> {
         "k" => Effect::Act(Action::Restart { on }),
         "f" if status == Status::Frozen => Effect::Act(Action::Thaw { on }),
         "f" => Effect::Act(Action::Freeze { on }),
-        "m" => Effect::Open(Dialog::Faults(lab.selected)),
-        "n" => Effect::ShowTab(match lab.tab {
+        "m" => Effect::Open(Dialog::Faults(lab.selected())),
+        "n" => Effect::ShowTab(match lab.tab() {
             Tab::Log => Tab::Node,
             Tab::Node => Tab::Messages,
             Tab::Messages => Tab::Theory,
@@ -97,15 +97,15 @@ fn lab_effect(key: &Key, lab: &Lab) -> Option<Effect> {
         "i" if !lab.is_stage_only() => Effect::ToggleDetails,
         "g" => Effect::ToggleSlowAtFaults,
         "y" => Effect::Open(Dialog::Share),
-        "d" if !lab.is_stage_only() => Effect::ShowMainView(match lab.main_view {
+        "d" if !lab.is_stage_only() => Effect::ShowMainView(match lab.main_view() {
             MainView::Stage => MainView::Spacetime,
             MainView::Spacetime => MainView::Stage,
         }),
-        "Escape" if lab.highlight.event.is_some() => Effect::Highlight(None),
+        "Escape" if lab.highlight().event.is_some() => Effect::Highlight(None),
         "Escape" => Effect::Dismiss,
         digit => {
             let number = digit.parse::<usize>().ok().filter(|number| (1..=9).contains(number))?;
-            let mut nodes = lab.plan.places.iter().filter(|place| matches!(place.part, Part::Data(_)));
+            let mut nodes = lab.plan().places.iter().filter(|place| matches!(place.part, Part::Data(_)));
             Effect::Select(nodes.nth(number - 1)?.machine)
         }
     })
@@ -122,7 +122,7 @@ mod tests {
     #[test]
     fn k_kills_the_selected_machine_and_then_restarts_it() {
         let mut lab = Lab::with_builtin("crash");
-        lab.player.seek(SimTime::from_us(1_000_000));
+        lab.seek_silently(SimTime::from_us(1_000_000));
         let Some(Effect::Act(kill @ Action::MachineCrash { .. })) = press("k", &lab) else {
             panic!("expected a crash")
         };
@@ -133,7 +133,7 @@ mod tests {
     #[test]
     fn the_calculator_has_no_playback_keys() {
         let mut lab = Lab::with_builtin("crash");
-        lab.page = Page::CALCULATOR;
+        lab.show_page(Page::CALCULATOR);
         assert!(press(" ", &lab).is_none());
         assert!(matches!(press("v", &lab), Some(Effect::Navigate(Page::Lab))));
     }

@@ -27,12 +27,12 @@ impl Measurement {
         let picture = browser::by_id("picture");
         let boxes = [picture.clone(), picture.as_ref().and_then(|picture| picture.parent_element())];
         let top = |run: &Lab| Some(browser::by_id(&run.id("picture"))?.dyn_ref::<HtmlElement>()?.offset_top());
-        let heights = (!lab.env.narrow || lab.env.is_lesson).then(|| {
+        let heights = (!lab.env().narrow || lab.env().is_lesson).then(|| {
             let [own, parent] = boxes.each_ref().map(|element| element.as_ref().map(Element::client_height));
-            [own, parent, top(lab), lab.twin.as_ref().and_then(|twin| top(&twin.lab))]
+            [own, parent, top(lab), lab.twin().and_then(|twin| top(&twin.lab))]
         });
         let widths = boxes.map(|element| element.as_ref().map(Element::client_width));
-        Self { mode: lab.env.mode, picture, widths, heights }
+        Self { mode: lab.env().mode, picture, widths, heights }
     }
 }
 
@@ -50,25 +50,16 @@ pub fn estimate(env: &mut Environment) {
 
 /// Measures the space, and lays out the system of each run. Without a picture on the page, the last size still applies.
 pub fn fit(lab: &mut Lab) {
-    let (narrow, is_lesson) = (is_narrow(lab.env.mode), lab.env.is_lesson);
-    let fit_one = |lab: &mut Lab| {
-        (lab.env.narrow, lab.env.is_lesson) = (narrow, is_lesson);
+    let narrow = is_narrow(lab.env().mode);
+    lab.resize(narrow, |lab| {
         let id = lab.id("picture");
-        let available = if narrow && !is_lesson {
+        if narrow && !lab.env().is_lesson {
             // Only the width matters. Measuring the free size would shorten the page, and so hide its scrollbar.
             (browser::by_id(&id).map_or(0.0, |picture| picture.get_bounding_client_rect().width().round()), 0.0)
         } else {
             browser::free_size_of(&id)
-        };
-        if available.0 >= 1.0 {
-            lab.env.available = available;
         }
-        lab.update_plan();
-    };
-    if let Some(twin) = &mut lab.twin {
-        fit_one(&mut twin.lab);
-    }
-    fit_one(lab);
+    });
 }
 
 fn is_narrow(mode: Mode) -> bool {

@@ -95,7 +95,7 @@ impl<const FULL: bool> Component for App<FULL> {
             }
             Msg::Loaded => self.finish_loading(),
             Msg::Resized => measure::fit(&mut self.lab),
-            Msg::AddressChanged if self.lab.env.loaded => self.read_address(),
+            Msg::AddressChanged if self.lab.env().loaded => self.read_address(),
             Msg::AddressChanged => {}
             Msg::Effect(effect) => self.apply(effect),
             Msg::Feature(envelope) => {
@@ -106,7 +106,7 @@ impl<const FULL: bool> Component for App<FULL> {
             }
         }
         self.settle();
-        self.lab.dirty = true;
+        self.lab.request_render();
         self.frames.request(ctx);
         renders
     }
@@ -114,7 +114,7 @@ impl<const FULL: bool> Component for App<FULL> {
     fn view(&self, _: &Context<Self>) -> Html {
         let slots = self.features.slots(&self.lab);
         // An embedded lab has nothing to show before it has read its address.
-        let has_layout = FULL && (self.lab.env.loaded || !self.lab.is_embedded());
+        let has_layout = FULL && (self.lab.env().loaded || !self.lab.is_embedded());
         slots
             .top(Slot::Page)
             .or_else(|| has_layout.then(|| page::view(&self.lab, &self.effects, slots)))
@@ -127,7 +127,7 @@ impl<const FULL: bool> Component for App<FULL> {
         }
         self.document.report_ready(&self.lab);
         self.publish(&Event::Rendered);
-        if is_first || self.lab.dirty {
+        if is_first || self.lab.dirty() {
             self.frames.request(ctx);
         }
         // Any view can change the space around the stage, so it is measured after every render.
@@ -142,8 +142,8 @@ impl<const FULL: bool> Component for App<FULL> {
 impl<const FULL: bool> App<FULL> {
     #[inline(never)]
     fn finish_loading(&mut self) {
-        if !std::mem::replace(&mut self.lab.env.loaded, true) {
-            self.lab.player.measure();
+        if !self.lab.env().loaded {
+            self.lab.finish_loading();
             if FULL && !self.lab.is_small_frame() {
                 features::register_rest(&mut self.features, &self.lab);
                 session::restore_replaced(&mut self.lab, self.address.is_from_link());
@@ -165,9 +165,8 @@ impl<const FULL: bool> App<FULL> {
         self.publish_pending();
         self.publish(&Event::AddressRead);
         let page = Page::from_hash(&browser::hash());
-        if page != self.lab.page && !self.lab.is_small_frame() {
-            self.lab.set_dialog(None);
-            self.lab.page = page;
+        if page != self.lab.page() && !self.lab.is_small_frame() {
+            self.lab.show_page(page);
             self.publish(&Event::PageChanged);
         }
     }

@@ -13,15 +13,15 @@ use crate::widgets::{dialog, header};
 
 pub fn view(lab: &Lab, effects: &Callback<Effect>, slots: Slots) -> Html {
     html! {
-        <div class={class_list(&[("app", true), ("simple", !lab.details), ("wide", !lab.has_panel())])}>
-            <a class="skip" href="#stage">{ text!(lab.lang, skip_to_stage) }</a>
+        <div class={class_list(&[("app", true), ("simple", !lab.details()), ("wide", !lab.has_panel())])}>
+            <a class="skip" href="#stage">{ text!(lab.lang(), skip_to_stage) }</a>
             <header class="head">
-                { header::brand(lab.lang) }
-                if lab.env.loaded { { header::nav(lab, effects) } }
+                { header::brand(lab.lang()) }
+                if lab.env().loaded { { header::nav(lab, effects) } }
                 <div class="scenario">{ slots.top(Slot::Title).unwrap_or_else(|| title(lab, effects)) }</div>
-                if lab.env.loaded {
+                if lab.env().loaded {
                     { terms_style() }
-                    if lab.details { <div class="main-tools">{ slots.all(Slot::Toolbar) }</div> }
+                    if lab.details() { <div class="main-tools">{ slots.all(Slot::Toolbar) }</div> }
                     { header::preferences(lab, effects) }
                 }
             </header>
@@ -42,11 +42,11 @@ pub fn view(lab: &Lab, effects: &Callback<Effect>, slots: Slots) -> Html {
 
 /// Renders the scenario's title, which opens the list of scenarios.
 fn title(lab: &Lab, effects: &Callback<Effect>) -> Html {
-    let title = localized(lab.lang, &lab.player.scenario().title);
-    let title = if title.is_empty() { text!(lab.lang, own_system) } else { title };
+    let title = localized(lab.lang(), &lab.player().scenario().title);
+    let title = if title.is_empty() { text!(lab.lang(), own_system) } else { title };
     html! {
         <h1>
-            <button type="button" data-testid="scenario-open" title={text!(lab.lang, choose_scenario)} disabled={!lab.env.loaded}
+            <button type="button" data-testid="scenario-open" title={text!(lab.lang(), choose_scenario)} disabled={!lab.env().loaded}
                 onclick={on(effects, Effect::Open(Dialog::Scenarios))}><span>{ title }</span>{ Icon::Down.sized(12) }</button>
         </h1>
     }

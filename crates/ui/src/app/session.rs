@@ -32,7 +32,7 @@ const SAVE_PAUSED_MS: f64 = 400.0;
 type Version = (SimTime, u32, usize, bool, ViewState);
 
 fn version(lab: &Lab) -> Version {
-    (lab.player.now(), lab.player.branch(), lab.player.actions().len(), lab.pace.playing, lab.view_state())
+    (lab.player().now(), lab.player().branch(), lab.player().actions().len(), lab.pace().playing, lab.view_state())
 }
 
 /// What was saved last, and when.
@@ -56,7 +56,7 @@ impl SavedSession {
 
     /// Whether the interval has passed and something has changed.
     pub fn is_due(&self, lab: &Lab) -> bool {
-        let interval_ms = if lab.pace.playing { SAVE_PLAYING_MS } else { SAVE_PAUSED_MS };
+        let interval_ms = if lab.pace().playing { SAVE_PLAYING_MS } else { SAVE_PAUSED_MS };
         can_save(lab) && browser::now_ms() - self.at_ms > interval_ms && self.has_changed(lab)
     }
 
@@ -73,7 +73,7 @@ impl SavedSession {
     /// Tells the user, the first time, that the browser refuses to store data.
     pub fn report_failure(&mut self, lab: &mut Lab) {
         if !std::mem::replace(&mut self.has_reported_failure, true) {
-            lab.notify(lab.lang.texts().cannot_store);
+            lab.notify(lab.lang().texts().cannot_store);
         }
     }
 
@@ -81,11 +81,11 @@ impl SavedSession {
     fn save(&mut self, lab: &mut Lab) {
         self.at_ms = browser::now_ms();
         self.version = Some(Box::new(version(lab)));
-        let Pace { playing, speed_permille, slow_at_faults, .. } = lab.pace;
+        let Pace { playing, speed_permille, slow_at_faults, .. } = *lab.pace();
         let values = [
             (SESSION, lab.session().to_json()),
             (PACE, format!("{} {speed_permille} {}", u8::from(playing), u8::from(slow_at_faults))),
-            (SUSPENDED, lab.suspended.as_ref().map_or_else(String::new, |session| session.to_json())),
+            (SUSPENDED, lab.suspended().map_or_else(String::new, Session::to_json)),
             (BEFORE_LESSON, lab.before_lesson().map_or_else(String::new, Session::to_json)),
             (VIEW_STATE, to_value(&lab.view_state()).to_string()),
         ];
@@ -99,7 +99,7 @@ impl SavedSession {
 
 /// The code that saves is in the second part of the program. The session is saved soon after that has loaded.
 fn can_save(lab: &Lab) -> bool {
-    lab.env.loaded && !lab.is_embedded()
+    lab.env().loaded && !lab.is_embedded()
 }
 
 impl<const FULL: bool> App<FULL> {
@@ -197,7 +197,7 @@ mod tests {
     fn the_system_from_before_a_lesson_survives_a_reload_and_a_link() {
         for is_from_link in [false, true] {
             let mut lab = Lab::with_own_service();
-            let own = lab.player.scenario().clone();
+            let own = lab.player().scenario().clone();
             lab.begin_lesson();
             lab.resume(Lab::with_builtin("crash").session());
             SavedSession::default().save(&mut lab);
@@ -209,7 +209,7 @@ mod tests {
             } else {
                 reloaded.leave_lesson();
             }
-            assert_eq!(*reloaded.player.scenario(), own);
+            assert_eq!(*reloaded.player().scenario(), own);
         }
     }
 }

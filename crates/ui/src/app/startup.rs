@@ -55,7 +55,7 @@ pub fn lab() -> (Lab, Option<Restored>) {
     player.seek(player.now());
     let mut lab = Lab::new(player, pace, language(), environment());
     lab.seek_in_background(to, hash);
-    lab.suspended = suspended;
+    lab.restore_suspended(suspended);
     (lab, restored)
 }
 
@@ -63,7 +63,7 @@ pub fn lab() -> (Lab, Option<Restored>) {
 #[inline(never)]
 pub fn embedded_lab() -> Lab {
     let mut lab = default_lab();
-    lab.pace.playing = false;
+    lab.pause();
     lab
 }
 

@@ -11,7 +11,7 @@ use super::{Dialog, Effect, Event, Lab, Menu, Slots, Tab};
 
 /// A part of the application with its own state, messages and view.
 ///
-/// A feature reads the [`Lab`], and may control its player. For anything else outside itself, it returns [`Effect`]s.
+/// A feature reads the [`Lab`], and changes it through its methods. For anything else outside itself, it returns [`Effect`]s.
 pub trait Feature: Default + 'static {
     /// The messages that the feature's view sends to it. Use [`Infallible`](std::convert::Infallible) if there are none.
     type Msg: 'static;
@@ -28,7 +28,7 @@ pub trait Feature: Default + 'static {
         Vec::new()
     }
 
-    /// Reacts to an event. Set [`Lab::dirty`] if this changes the view.
+    /// Reacts to an event. Call [`Lab::request_render`] if this changes the view.
     fn on_event(&mut self, _event: &Event, _lab: &mut Lab, _link: &Link<Self::Msg>) -> Vec<Effect> {
         Vec::new()
     }

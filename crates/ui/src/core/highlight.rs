@@ -1,5 +1,6 @@
 //! The highlighted event and its causes, which the log, the stage and the timeline all mark.
 
+use ha_lab_engine::lesson::Step;
 use ha_lab_engine::snapshot::ViewState;
 use ha_lab_engine::why;
 use ha_lab_engine::why::Cause;
@@ -75,6 +76,11 @@ impl Lab {
                 self.set_dialog(Some(Dialog::Why));
             }
         }
+    }
+
+    /// Limits what "Why?" suggests to the settings that a challenge allows, or removes the limit.
+    pub fn limit_advice_to(&mut self, challenge: Option<&Step>) {
+        self.challenge = challenge.map(|step| Box::new(step.clone()));
     }
 
     /// Clears the highlight if the run has branched, because the event is then no longer in the trace.

@@ -24,25 +24,19 @@ use super::replace::SetAside;
 use super::{Dialog, Event, Excursion, MainView, Menu, Mode, Page, Tab, Twin};
 
 /// The run, the selection and the layout.
+///
+/// Only `core` can access the fields. `getters.rs` describes those that other modules can read.
 pub struct Lab {
-    /// The simulation: its scenario, machines, trace and metrics.
-    pub player: Player,
-    /// Whether the run is playing, and how fast.
-    pub pace: Pace,
-    /// The names of the run's machines.
-    pub names: Names,
-    /// The second run of a comparison.
-    pub twin: Option<Box<Twin>>,
-    /// The run to return to after an [`Excursion`].
-    pub suspended: Option<Box<Session>>,
+    pub(super) player: Player,
+    pub(super) pace: Pace,
+    pub(super) names: Names,
+    pub(super) twin: Option<Box<Twin>>,
+    pub(super) suspended: Option<Box<Session>>,
     /// Whether the playhead is being dragged, which holds playback.
-    pub scrubbing: bool,
-    /// The length of the trace when the playhead last jumped. The user has watched the later events happen.
-    pub events_at_last_seek: u64,
-    /// Whether the user's faults leave the schedule alone, because a lesson's text and challenges rely on it.
-    pub keeps_schedule: bool,
-    /// The time at which the timeline ends, until the run passes it. Without one, the timeline grows with the run.
-    pub horizon: Option<SimTime>,
+    pub(super) scrubbing: bool,
+    pub(super) events_at_last_seek: u64,
+    pub(super) keeps_schedule: bool,
+    pub(super) horizon: Option<SimTime>,
     pub(super) pending_seek: Option<PendingSeek>,
     pub(super) edits: Edits,
     /// The edits of the suspended run.
@@ -54,43 +48,31 @@ pub struct Lab {
     /// Whether this is the lab of a [`Twin`].
     pub(super) is_twin: bool,
 
-    pub selected: MachineId,
-    pub highlight: Highlight,
-    /// The index of the outage in the breakdown, if the user chose one.
-    pub outage: Option<usize>,
-    /// Whether "Why?" was last asked about a split brain, and not about an outage.
-    pub explains_split_brain: bool,
-    /// The challenge that was on the stage then. It limits what "Why?" suggests.
-    pub challenge: Option<Box<Step>>,
+    pub(super) selected: MachineId,
+    pub(super) highlight: Highlight,
+    pub(super) outage: Option<usize>,
+    pub(super) explains_split_brain: bool,
+    pub(super) challenge: Option<Box<Step>>,
 
-    pub env: Environment,
-    pub lang: Lang,
-    /// The layout of the drawn system.
-    pub plan: StageLayout,
-    /// The factor by which the plan is scaled on the screen.
-    pub scale: f64,
+    pub(super) env: Environment,
+    pub(super) lang: Lang,
+    pub(super) plan: StageLayout,
+    pub(super) scale: f64,
     pub(super) planned_for: PlanInputs,
-    pub page: Page,
-    /// Whether the instrument panel is shown, instead of the simple view.
-    pub details: bool,
-    /// Whether simple cards show their logs, which detailed cards always do.
-    pub shows_logs: bool,
-    pub main_view: MainView,
-    pub tab: Tab,
-    pub dialog: Option<Dialog>,
-    pub menu: Option<Menu>,
-    /// Whether a popover is open above the page or the dialog.
-    pub popover: bool,
-    /// Whether the first visit's hint is shown.
-    pub hint: bool,
-    /// Whether scheduled faults are hidden, because they would give away what a lesson is about to ask.
-    pub hides_schedule: bool,
-    /// The glossary, once it has been fetched.
-    pub terms: Option<TermLinks>,
+    pub(super) page: Page,
+    pub(super) details: bool,
+    pub(super) shows_logs: bool,
+    pub(super) main_view: MainView,
+    pub(super) tab: Tab,
+    pub(super) dialog: Option<Dialog>,
+    pub(super) menu: Option<Menu>,
+    pub(super) popover: bool,
+    pub(super) hint: bool,
+    pub(super) hides_schedule: bool,
+    pub(super) terms: Option<TermLinks>,
     pub(super) notices: Notices,
 
-    /// Whether something has changed since the page was last painted and rendered.
-    pub dirty: bool,
+    pub(super) dirty: bool,
     /// Events that the app has yet to publish.
     pub(super) events: Vec<Event>,
 }
@@ -201,6 +183,12 @@ impl Lab {
         self.seek_in_background(to, None);
     }
 
+    /// Like [`Self::resume`], and forgets the run from before an excursion.
+    pub fn open_session(&mut self, session: Session) {
+        self.resume(session);
+        self.suspended = None;
+    }
+
     /// Opens another run. After several excursions in a row, the run from before the first one is kept.
     pub fn start_excursion(&mut self, Excursion { scenario, at, outage }: Excursion) {
         if self.suspended.is_none() {
@@ -209,8 +197,7 @@ impl Lab {
         }
         self.replace_run(Player::new(scenario));
         self.pace.playing = false;
-        self.player.seek(at);
-        self.after_seek();
+        self.jump_to(at);
         self.outage = outage;
     }
 
@@ -221,6 +208,17 @@ impl Lab {
             self.edits = std::mem::take(&mut self.suspended_edits);
             self.notify(self.lang.years().is_back);
         }
+    }
+
+    /// Sets the run that the excursion returns to, after a reload.
+    pub fn restore_suspended(&mut self, session: Option<Box<Session>>) {
+        self.suspended = session;
+    }
+
+    /// Notes that the second part of the program has loaded, and replays the run with metrics.
+    pub fn finish_loading(&mut self) {
+        self.env.loaded = true;
+        self.player.measure();
     }
 
     pub(super) fn replace_run(&mut self, player: Player) {
@@ -247,46 +245,14 @@ impl Lab {
         self.set_twin(None);
     }
 
-    /// Opens or closes Details. Closing it also resets what only Details can show.
-    pub fn set_details(&mut self, details: bool) {
-        self.details = details && !self.is_stage_only();
-        if !details {
-            self.tab = Tab::Log;
-            self.highlight.clear();
-            self.set_main_view(MainView::Stage);
-        }
-        self.update_plan();
+    /// Has the page painted in the next frame, and rendered at the next tick.
+    pub fn request_render(&mut self) {
+        self.dirty = true;
     }
 
-    /// Whether the page has a side panel. A comparison always needs it for its results, and a presenter for the notes.
-    pub fn has_panel(&self) -> bool {
-        self.details || self.twin.is_some() || self.env.mode == Mode::Presenter
-    }
-
-    /// Selects a machine. Under Details, the inspector shows it in place of the log.
-    ///
-    /// A node that is added after the playhead can't be selected.
-    pub fn select(&mut self, machine: MachineId) {
-        if !self.has_machine(machine) {
-            return;
-        }
-        self.selected = machine;
-        if self.details && self.tab == Tab::Log {
-            self.tab = Tab::Node;
-        }
-    }
-
-    /// Opens a dialog, or closes the open one.
-    pub fn set_dialog(&mut self, dialog: Option<Dialog>) {
-        (self.dialog, self.popover) = (dialog, false);
-        self.events.push(Event::DialogChanged);
-    }
-
-    pub fn set_main_view(&mut self, view: MainView) {
-        if self.main_view != view {
-            self.main_view = view;
-            self.events.push(Event::MainViewChanged);
-        }
+    /// Notes that the page is rendered with all changes so far.
+    pub fn mark_rendered(&mut self) {
+        self.dirty = false;
     }
 
     /// Returns the events since the last call.
@@ -332,6 +298,12 @@ impl Lab {
         self.outage
             .filter(|index| *index < recorder.incidents().len())
             .unwrap_or_else(|| view::default_outage(recorder, self.player.now()))
+    }
+
+    /// Shows an outage in the breakdown. Choosing the one that would be shown anyway makes the breakdown follow the run again.
+    pub fn choose_outage(&mut self, index: usize) {
+        self.outage = None;
+        self.outage = (index != self.shown_outage()).then_some(index);
     }
 
     /// Whether a message belongs to a probe. Such messages are not drawn.

@@ -74,8 +74,25 @@ impl Lab {
         self.is_stage_only().then_some("-1")
     }
 
+    /// Lays out each run for the space that `measure` returns for it. If that has no width, the last size still applies.
+    pub fn resize(&mut self, narrow: bool, measure: impl Fn(&Self) -> (f64, f64)) {
+        let is_lesson = self.env.is_lesson;
+        let resize_one = |lab: &mut Self| {
+            (lab.env.narrow, lab.env.is_lesson) = (narrow, is_lesson);
+            let available = measure(lab);
+            if available.0 >= 1.0 {
+                lab.env.available = available;
+            }
+            lab.update_plan();
+        };
+        if let Some(twin) = &mut self.twin {
+            resize_one(&mut twin.lab);
+        }
+        resize_one(self);
+    }
+
     /// Lays the system out again, for the current [`Environment`].
-    pub fn update_plan(&mut self) {
+    pub(super) fn update_plan(&mut self) {
         (self.plan, self.scale) = plan_for(&self.player, &self.names, &self.env, self.details, self.is_half());
         self.planned_for = self.plan_inputs();
         self.events.push(Event::LayoutChanged);

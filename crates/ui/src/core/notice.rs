@@ -54,6 +54,11 @@ impl Lab {
         self.hint = false;
     }
 
+    /// Hides the first visit's hint.
+    pub fn hide_hint(&mut self) {
+        self.hint = false;
+    }
+
     /// Reports a new invariant violation, and hides a notice that has expired.
     pub fn update_notice(&mut self) {
         if self.player.violation() != self.notices.violation {

@@ -34,7 +34,59 @@ pub enum Advance {
     Arrived,
 }
 
+/// A change that another window has made to its copy of the run.
+pub enum Replay {
+    Seek(SimTime),
+    StepForward(StepBy),
+    StepBack(StepBy),
+    Act(Vec<Action>),
+    Undo,
+    Redo,
+    /// Restarts with this seed.
+    Restart(u64),
+}
+
 impl Lab {
+    pub fn play(&mut self) {
+        self.pace.playing = true;
+    }
+
+    pub fn pause(&mut self) {
+        self.pace.playing = false;
+    }
+
+    /// Plays or pauses.
+    pub fn set_playing(&mut self, is_playing: bool) {
+        self.pace.playing = is_playing;
+    }
+
+    /// Holds playback without pausing it while the user drags the playhead or presses a message, or releases it.
+    pub fn hold_playback(&mut self, is_held: bool) {
+        self.scrubbing = is_held;
+    }
+
+    /// Sets the speed, in thousandths of real time.
+    pub fn set_speed(&mut self, permille: u32) {
+        self.pace.set_speed(permille);
+    }
+
+    pub fn speed_up(&mut self) {
+        self.pace.faster();
+    }
+
+    pub fn slow_down(&mut self) {
+        self.pace.slower();
+    }
+
+    pub fn toggle_slow_at_faults(&mut self) {
+        self.pace.slow_at_faults ^= true;
+    }
+
+    /// Ends the timeline at this time, until the run passes it.
+    pub fn end_timeline_at(&mut self, horizon: SimTime) {
+        self.horizon = Some(horizon);
+    }
+
     /// Continues a pending seek, or plays `elapsed_us` of real time, but not past `limit`.
     pub fn advance(&mut self, elapsed_us: u64, limit: Option<SimTime>) -> Advance {
         let budget_ms = if self.is_seeking() { SEEK_BUDGET_MS } else { PLAY_BUDGET_MS };
@@ -72,11 +124,21 @@ impl Lab {
     /// Seeks within the time that has been simulated. Entering the past shows a notice that explains it.
     pub fn seek(&mut self, to: SimTime) {
         let was_past = self.player.now() < self.player.explored();
-        self.player.seek(to);
-        self.after_seek();
+        self.jump_to(to);
         if !was_past && self.player.now() < self.player.explored() && !self.is_small_frame() {
             self.notify(self.lang.texts().in_the_past);
         }
+    }
+
+    /// Seeks without a notice.
+    pub fn jump_to(&mut self, to: SimTime) {
+        self.player.seek(to);
+        self.after_seek();
+    }
+
+    /// Moves only the playhead: features get no event, and a pending seek continues.
+    pub fn seek_silently(&mut self, to: SimTime) {
+        self.player.seek(to);
     }
 
     /// Seeks to `to`, but doesn't simulate past `limit`.
@@ -88,8 +150,7 @@ impl Lab {
 
     /// Seeks to any time. The part that has not been simulated yet is simulated over the next frames.
     pub fn seek_far(&mut self, to: SimTime) {
-        self.player.seek(to.min(self.player.explored()));
-        self.after_seek();
+        self.jump_to(to.min(self.player.explored()));
         if self.player.now() < to {
             self.seek_in_background(to, None);
         }
@@ -117,7 +178,7 @@ impl Lab {
     }
 
     /// Resets what depends on the playhead. Call it after moving the player directly.
-    pub fn after_seek(&mut self) {
+    pub(super) fn after_seek(&mut self) {
         self.follow_machines();
         self.pending_seek = None;
         self.events_at_last_seek = self.player.world().events();
@@ -178,6 +239,25 @@ impl Lab {
         self.pace.ease(self.player.now());
     }
 
+    /// Repeats another window's change. It shows no notice, and neither plays nor pauses.
+    pub fn replay(&mut self, change: Replay) {
+        match change {
+            Replay::Seek(to) => self.player.seek(to),
+            Replay::StepForward(by) => _ = self.player.step_forward(by),
+            Replay::StepBack(by) => _ = self.player.step_back(by),
+            Replay::Act(actions) => {
+                for action in actions {
+                    // An action that fails here also failed in the other window. If it didn't, the trace hashes will differ.
+                    let _ = self.player.act(action);
+                }
+            }
+            Replay::Undo => self.undo_actions(),
+            Replay::Redo => self.redo_actions(),
+            Replay::Restart(seed) => _ = self.player.restart(Some(seed)),
+        }
+        self.after_seek();
+    }
+
     pub fn can_undo(&self) -> bool {
         self.player.can_undo()
             || self.has_edits()
@@ -219,12 +299,12 @@ impl Lab {
     }
 
     /// Undoes the last action, and the others from the same click.
-    pub fn undo_actions(&mut self) {
+    pub(super) fn undo_actions(&mut self) {
         while self.player.undo() && self.is_within_click() {}
     }
 
     /// Redoes the next action, and the others from the same click.
-    pub fn redo_actions(&mut self) {
+    pub(super) fn redo_actions(&mut self) {
         while self.player.redo() && self.is_within_click() {}
     }
 

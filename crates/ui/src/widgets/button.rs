@@ -54,16 +54,16 @@ pub fn on<M: Clone + 'static>(callback: &Callback<M>, msg: M) -> Callback<MouseE
 
 /// Returns a "Why?" button.
 pub fn why_button(lab: &Lab, effects: &Callback<Effect>, test_id: &str, why: Why) -> Html {
-    let text = ha_lab_text::why::why(lab.lang);
+    let text = ha_lab_text::why::why(lab.lang());
     Button { class: "text", test_id: test_id.to_owned(), text, ..Button::default() }.html(effects, Effect::Why(why))
 }
 
 /// Returns a button that starts a built-in scenario.
 pub fn scenario_button(lab: &Lab, name: &str, effects: &Callback<Effect>) -> Html {
     let Some(index) = builtin_index(name) else { return html! {} };
-    let title = localized(lab.lang, &builtin_scenarios()[index].title).to_owned();
+    let title = localized(lab.lang(), &builtin_scenarios()[index].title).to_owned();
     html! {
-        <button type="button" class="w-watch" data-verbatim="" data-testid={format!("watch-{name}")} title={lab.lang.guide().watch}
+        <button type="button" class="w-watch" data-verbatim="" data-testid={format!("watch-{name}")} title={lab.lang().guide().watch}
             onclick={on(effects, Effect::LoadBuiltin(index))}>{ Icon::Play.sized(12) }{ title }</button>
     }
 }

@@ -26,7 +26,7 @@ const BOTTOM: f64 = 38.0;
 impl Frame {
     /// Returns the frame for the current screen. It is narrower on a phone, so that the text keeps its size.
     pub fn of(lab: &Lab) -> Self {
-        Self { width: if lab.env.narrow { 330.0 } else { 420.0 }, height: 232.0 }
+        Self { width: if lab.env().narrow { 330.0 } else { 420.0 }, height: 232.0 }
     }
 
     /// Returns the left and right edges of the plot area.
@@ -145,12 +145,12 @@ pub fn bar_chart(title: String, width: f64, bars: &[Bar], texts: &[(String, Stri
 
 /// Returns the header for a column of percentages, which are fractions in the CSV file.
 pub fn share_header(lab: &Lab, name: &str) -> Cell {
-    Cell::new(name, &i18n::as_fraction(lab.lang, name))
+    Cell::new(name, &i18n::as_fraction(lab.lang(), name))
 }
 
 /// Returns the header for a column of durations, which are seconds in the CSV file.
 pub fn time_header(lab: &Lab, name: &str) -> Cell {
-    Cell::new(name, &i18n::in_seconds(lab.lang, name))
+    Cell::new(name, &i18n::in_seconds(lab.lang(), name))
 }
 
 /// The maximum number of rows in a table. The CSV file has all rows.
@@ -162,13 +162,13 @@ pub fn download_name(lab: &Lab, model: Option<&str>, kind: &str, extension: &str
         // The article's pair has its own inputs.
         Some(_) if kind == "article" => file_name::of_model("article", "pair", extension),
         Some(model) => file_name::of_model(model, kind, extension),
-        None => file_name::of_scenario(lab.player.scenario(), lab.lang, kind, None, extension),
+        None => file_name::of_scenario(lab.player().scenario(), lab.lang(), kind, None, extension),
     }
 }
 
 /// Renders a chart's data table and its CSV link.
 pub fn table(lab: &Lab, model: Option<&str>, name: &str, headers: &[Cell], rows: &[Vec<Cell>]) -> Html {
-    let w = lab.lang.numbers();
+    let w = lab.lang().numbers();
     let plain = |cells: &[Cell]| cells.iter().map(|cell| cell.plain.clone()).collect::<Vec<_>>();
     let file = csv(&plain(headers), &rows.iter().map(|row| plain(row)).collect::<Vec<_>>());
     let stride = rows.len().div_ceil(MAX_ROWS).max(1);

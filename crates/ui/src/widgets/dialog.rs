@@ -46,7 +46,7 @@ impl Content<'_> {
             class: "quiet icon",
             test_id: "close".into(),
             icon: Some(Icon::Cross),
-            title: lab.lang.texts().close,
+            title: lab.lang().texts().close,
             ..Button::default()
         };
         html! {
@@ -65,7 +65,7 @@ impl Content<'_> {
 
 /// Returns the open dialog, if there is one.
 pub fn current(lab: &Lab, slots: Slots) -> Option<Html> {
-    slots.top(Slot::Dialog(lab.dialog?))
+    slots.top(Slot::Dialog(lab.dialog()?))
 }
 
 /// Returns everything that lies above a page. While a dialog is open, the popover is inside it.
@@ -74,7 +74,7 @@ pub fn overlays(lab: &Lab, slots: Slots) -> Html {
         <>
             { slots.top(Slot::Menu) }
             { current(lab, slots) }
-            if lab.dialog.is_none() { { slots.top(Slot::Popover) } }
+            if lab.dialog().is_none() { { slots.top(Slot::Popover) } }
             { slots.top(Slot::Banner) }
         </>
     }

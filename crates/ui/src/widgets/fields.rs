@@ -30,7 +30,7 @@ pub enum Msg {
 
 /// Renders an error icon, with a label for screen readers.
 pub fn error_icon(lab: &Lab) -> Html {
-    html! { <span class="wrong mark">{ Icon::Alert.html() }<span class="sr">{ lab.lang.schedule_texts().is_wrong }</span></span> }
+    html! { <span class="wrong mark">{ Icon::Alert.html() }<span class="sr">{ lab.lang().schedule_texts().is_wrong }</span></span> }
 }
 
 /// The context for rendering the fields of a page.
@@ -73,9 +73,9 @@ pub fn view(
 fn valid_values(lab: &Lab, problem: &Problem, field: &Field) -> String {
     match (&problem.expected, &field.control) {
         (Expected::Number { min, max }, Control::Number(unit)) if *unit != Unit::Count => {
-            unit.between((*min, *max), lab.lang)
+            unit.between((*min, *max), lab.lang())
         }
-        (other, _) => expected(lab.lang, other),
+        (other, _) => expected(lab.lang(), other),
     }
 }
 
@@ -84,7 +84,7 @@ pub fn advice(lab: &Lab, problem: &Problem, field: &Field) -> Result<String, Str
     let typed = serde_json::from_str::<String>(&problem.found).ok();
     match (&field.control, typed) {
         (Control::Number(unit), Some(text)) => {
-            unit.not_read(&text, lab.lang).map_or_else(|| Ok(valid_values(lab, problem, field)), Err)
+            unit.not_read(&text, lab.lang()).map_or_else(|| Ok(valid_values(lab, problem, field)), Err)
         }
         _ => Ok(valid_values(lab, problem, field)),
     }
@@ -133,7 +133,7 @@ impl Form<'_> {
     /// Renders a list item: its summary line, and its fields if it is expanded or one of them is invalid.
     fn entry(&self, index: usize, item: &Item, inner: usize) -> Html {
         let field = &self.fields[index];
-        let (t, id) = (self.lab.lang.schedule_texts(), id_of(field));
+        let (t, id) = (self.lab.lang().schedule_texts(), id_of(field));
         let fields = index + 1..=index + inner;
         let has_problem = fields.clone().any(|index| self.problem(index).is_some());
         let is_open = !item.folds || has_problem || self.open_item == Some(&field.pointer);
@@ -168,7 +168,7 @@ impl Form<'_> {
                         <h3 {id} tabindex="-1">{ lead }{ title }</h3>
                     }
                     <button type="button" class="quiet icon" title={t.remove} data-testid={format!("remove{}", field.pointer)}
-                        aria-label={about(self.lab.lang, t.remove, &item.title)} onclick={remove}>{ Icon::Cross.html() }</button>
+                        aria-label={about(self.lab.lang(), t.remove, &item.title)} onclick={remove}>{ Icon::Cross.html() }</button>
                 </div>
                 if is_open { <div class="entry-fields" id={body}>{ for fields.map(|index| self.row(index)) }</div> }
             </section>
@@ -177,7 +177,7 @@ impl Form<'_> {
 
     fn row(&self, index: usize) -> Html {
         let field = &self.fields[index];
-        let lang = self.lab.lang;
+        let lang = self.lab.lang();
         let value = self.draft.pointer(&field.pointer).cloned().unwrap_or_default();
         let id = id_of(field);
         let problem = self.problem(index);
@@ -214,7 +214,7 @@ impl Form<'_> {
     }
 
     fn control(&self, field: &Field, value: &Value, id: &str, is_invalid: bool) -> Html {
-        let t = self.lab.lang.texts();
+        let t = self.lab.lang().texts();
         let link = self.link.clone();
         let pointer = field.pointer.clone();
         let id = id.to_owned();
@@ -296,7 +296,7 @@ impl Form<'_> {
 
     /// Renders the button that appends an item to a list and expands it.
     fn add(&self, field: &Field) -> Html {
-        let t = self.lab.lang.schedule_texts();
+        let t = self.lab.lang().schedule_texts();
         let (link, changed) = (self.link.clone(), change_list(self.draft, field));
         let id = format!("add{}", field.pointer.replace('/', "-"));
         let disabled = changed.is_none();
@@ -307,7 +307,7 @@ impl Form<'_> {
             link.emit(Msg::Set(at, list));
             link.emit(Msg::OpenItem(Some(item)));
         };
-        let name = about(self.lab.lang, t.add, field.label.name);
+        let name = about(self.lab.lang(), t.add, field.label.name);
         html! {
             <button type="button" {id} data-testid={format!("add{}", field.pointer)} {disabled} aria-label={name} {onclick}>
                 { t.add }

@@ -21,24 +21,24 @@ pub fn brand(lang: Lang) -> Html {
 
 /// Renders the links to the lab, the calculator and the course.
 pub fn nav(lab: &Lab, effects: &Callback<Effect>) -> Html {
-    let w = lab.lang.numbers();
+    let w = lab.lang().numbers();
     let link = |to: &'static str, name: &'static str, test_id: &'static str, is_current: bool| {
         html! { <a href={to} data-testid={test_id} aria-current={is_current.then_some("page")}>{ name }</a> }
     };
     html! {
         <nav class="views" aria-label={w.views}>
-            { link(Page::Lab.hash(), w.lab, "view-lab", lab.page == Page::Lab) }
+            { link(Page::Lab.hash(), w.lab, "view-lab", lab.page() == Page::Lab) }
             <button type="button" class="quiet" data-testid="course-open" onclick={on(effects, Effect::Open(Dialog::Course))}>
-                { lab.lang.lesson().to_course }
+                { lab.lang().lesson().to_course }
             </button>
-            { link(Page::CALCULATOR.hash(), w.numbers, "view-numbers", lab.page != Page::Lab) }
+            { link(Page::CALCULATOR.hash(), w.numbers, "view-numbers", lab.page() != Page::Lab) }
         </nav>
     }
 }
 
 /// Renders the buttons at the end of the header. In the simple view and in lessons, the theme and help are in a menu.
 pub fn preferences(lab: &Lab, effects: &Callback<Effect>) -> Html {
-    let t = lab.lang.texts();
+    let t = lab.lang().texts();
     let tool = |test_id: &str, icon, title| Button {
         test_id: test_id.to_owned(),
         class: "quiet icon",
@@ -46,24 +46,24 @@ pub fn preferences(lab: &Lab, effects: &Callback<Effect>) -> Html {
         title,
         ..Button::default()
     };
-    let is_lab = lab.page == Page::Lab;
+    let is_lab = lab.page() == Page::Lab;
     html! {
         <div class="tools">
             if is_lab {
-                { Button { test_id: "details".into(), class: "text", text: t.details, title: t.details_explain, pressed: Some(lab.details),
-                    ..Button::default() }.html(effects, Effect::ToggleDetails) }
+                { Button { test_id: "details".into(), class: "text", text: t.details, title: t.details_explain,
+                    pressed: Some(lab.details()), ..Button::default() }.html(effects, Effect::ToggleDetails) }
                 { Button { test_id: "moment-open".into(), class: "to-share", icon: Some(Icon::Chain), text: t.share, title: t.link_open,
                     ..Button::default() }.html(effects, Effect::Open(Dialog::Share)) }
             }
             <button type="button" class="quiet" data-testid="lang" title={t.switch_language}
-                lang={lab.lang.other().tag()} onclick={on(effects, Effect::ToggleLanguage)}>{ t.other_language }</button>
-            if is_lab && (!lab.details || lab.env.is_lesson) {
+                lang={lab.lang().other().tag()} onclick={on(effects, Effect::ToggleLanguage)}>{ t.other_language }</button>
+            if is_lab && (!lab.details() || lab.env().is_lesson) {
                 <button type="button" class="quiet icon" id={Menu::Main.opener()} data-testid="menu-open" title={t.menu} aria-label={t.menu}
-                    aria-expanded={(lab.menu == Some(Menu::Main)).to_string()} onclick={on(effects, Effect::ToggleMenu(Menu::Main))}>
+                    aria-expanded={(lab.menu() == Some(Menu::Main)).to_string()} onclick={on(effects, Effect::ToggleMenu(Menu::Main))}>
                     { Icon::Menu.html() }
                 </button>
             } else {
-                { tool("theme", Icon::Theme, if lab.env.dark { t.to_light } else { t.to_dark }).html(effects, Effect::ToggleTheme) }
+                { tool("theme", Icon::Theme, if lab.env().dark { t.to_light } else { t.to_dark }).html(effects, Effect::ToggleTheme) }
                 { tool("help", Icon::Question, t.help).html(effects, Effect::Open(Dialog::Help)) }
             }
         </div>

@@ -15,7 +15,7 @@ pub fn notice(lab: &Lab, effects: &Callback<Effect>) -> Html {
                 if let Some((text, effect)) = lab.notice_button() {
                     { Button { test_id: "notice-action".into(), text, ..Button::default() }.html(effects, effect.clone()) }
                 }
-                { Button { text: text!(lab.lang, dismiss), ..Button::default() }.html(effects, Effect::Dismiss) }
+                { Button { text: text!(lab.lang(), dismiss), ..Button::default() }.html(effects, Effect::Dismiss) }
             </div>
         },
         None => html! {},

@@ -17,7 +17,7 @@ pub fn bar(done: u64, total: u64, label: String) -> Html {
 
 /// Returns the message for a task that has failed.
 pub fn error(lab: &Lab, error: &PoolError) -> Html {
-    let t = lab.lang.years();
+    let t = lab.lang().years();
     let (label, detail) = match error {
         PoolError::NotStarted => (t.no_worker, None),
         PoolError::Internal(reason) => (t.broke, Some(reason)),

@@ -20,7 +20,7 @@ pub fn view(lab: &Lab, effects: &Callback<Effect>) -> Html {
     let (address, is_editable) = (browser::public_url(), !lab.is_embedded());
     html! {
         if is_set || public_address::reach(&address) != Reach::Everyone {
-            <PublicAddress lang={lab.lang} {address} {is_set} {is_editable} effects={effects.clone()} />
+            <PublicAddress lang={lab.lang()} {address} {is_set} {is_editable} effects={effects.clone()} />
         }
     }
 }

@@ -10,7 +10,7 @@ use crate::widgets::styles::Styles;
 
 /// Renders the status at the playhead, and further badges for fallback answers, a limit of the simulator and a split brain.
 pub fn badges(lab: &Lab) -> Html {
-    let (recorder, now) = (lab.player.metrics_recorder(), lab.player.now());
+    let (recorder, now) = (lab.player().metrics_recorder(), lab.player().now());
     let current = recorder.status(now);
     let level = current.map(|current| current.level);
     let icon = level.map(|level| match level {
@@ -21,22 +21,22 @@ pub fn badges(lab: &Lab) -> Html {
     html! { <>
         <Styles css={include_str!("../../../../assets/styles/status.css")} />
         <span class="status-badge" data-testid={lab.id("status")} data-status={level.map(Level::name)}
-            title={current.map(|current| status::reason(lab.lang, current))}>
-            { icon.map(|icon| icon.sized(12)) }{ status::label(lab.lang, current, now) }
+            title={current.map(|current| status::reason(lab.lang(), current))}>
+            { icon.map(|icon| icon.sized(12)) }{ status::label(lab.lang(), current, now) }
         </span>
-        if let Some(share) = ha_lab_view::fallback_share(&lab.player) {
-            <span class="status-badge fallbacks" data-testid={lab.id("status-fallbacks")} title={status::texts(lab.lang).fallback_help}>
-                { status::fallbacks(lab.lang, share) }
+        if let Some(share) = ha_lab_view::fallback_share(lab.player()) {
+            <span class="status-badge fallbacks" data-testid={lab.id("status-fallbacks")} title={status::texts(lab.lang()).fallback_help}>
+                { status::fallbacks(lab.lang(), share) }
             </span>
         }
         if let Some(reached) = recorder.reached_limits().first() {
-            <span class="status-badge limit" data-testid={lab.id("status-limit")} title={limit::reached(lab.lang, reached, &lab.names)}>
-                { Icon::Alert.sized(12) }{ limit::label(lab.lang) }
+            <span class="status-badge limit" data-testid={lab.id("status-limit")} title={limit::reached(lab.lang(), reached, lab.names())}>
+                { Icon::Alert.sized(12) }{ limit::label(lab.lang()) }
             </span>
         }
         if recorder.split_brain_now().is_some() {
             <span class="status-badge split" data-testid={lab.id("status-split")}>
-                { Icon::Alert.sized(12) }{ lab.lang.texts().split_brain_now }
+                { Icon::Alert.sized(12) }{ lab.lang().texts().split_brain_now }
             </span>
         }
     </> }

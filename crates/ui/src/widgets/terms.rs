@@ -16,10 +16,10 @@ pub fn terms_style() -> Html {
 
 /// Renders a text with its glossary terms linked.
 pub fn terms(lab: &Lab, text: &str) -> Html {
-    let Some(TermLinks { glossary, explain, .. }) = lab.terms.as_ref().filter(|_| !lab.is_audience()) else {
+    let Some(TermLinks { glossary, explain, .. }) = lab.terms().filter(|_| !lab.is_audience()) else {
         return html! { { text.to_owned() } };
     };
-    let marks = glossary.marks(lab.lang, text);
+    let marks = glossary.marks(lab.lang(), text);
     if marks.is_empty() {
         return html! { { text.to_owned() } };
     }

@@ -32,12 +32,12 @@ pub fn comma(lang: Lang) -> &'static str {
 
 /// Renders a problem as a list item: its path, the value that was found, and what was expected.
 pub fn problem_item(lab: &Lab, problem: &Problem) -> Html {
-    let t = lab.lang.texts();
+    let t = lab.lang().texts();
     html! {
         <li data-verbatim=""><dl>
-            if !problem.path.is_empty() { <dt>{ t.problem_path }</dt><dd><code>{ location(lab.lang, problem) }</code></dd> }
-            if !problem.found.is_empty() { <dt>{ t.problem_found }</dt><dd><code>{ found(lab.lang, problem) }</code></dd> }
-            <dt>{ t.problem_expected }</dt><dd>{ expected(lab.lang, &problem.expected) }</dd>
+            if !problem.path.is_empty() { <dt>{ t.problem_path }</dt><dd><code>{ location(lab.lang(), problem) }</code></dd> }
+            if !problem.found.is_empty() { <dt>{ t.problem_found }</dt><dd><code>{ found(lab.lang(), problem) }</code></dd> }
+            <dt>{ t.problem_expected }</dt><dd>{ expected(lab.lang(), &problem.expected) }</dd>
         </dl></li>
     }
 }

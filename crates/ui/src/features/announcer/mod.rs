@@ -35,14 +35,14 @@ impl Feature for Announcer {
 
     fn start(&mut self, lab: &Lab, _: &Link<Infallible>) {
         // The user may have killed a machine before this feature loaded.
-        self.next_event = lab.events_at_last_seek;
+        self.next_event = lab.events_at_last_seek();
     }
 
     fn on_event(&mut self, event: &Event, lab: &mut Lab, _: &Link<Infallible>) -> Vec<Effect> {
         match event {
             Event::RunReplaced => self.next_event = 0,
             Event::Seeked => {
-                self.next_event = lab.player.world().events();
+                self.next_event = lab.player().world().events();
                 self.queue.clear();
             }
             Event::Paint => self.collect(lab),
@@ -52,7 +52,7 @@ impl Feature for Announcer {
                     self.announced_ms = *at_ms;
                     self.text = self.queue[self.queue.len().saturating_sub(MAX_SENTENCES)..].join(" ");
                     self.queue.clear();
-                    lab.dirty = true;
+                    lab.request_render();
                 }
             }
             _ => {}
@@ -73,18 +73,18 @@ impl Announcer {
     /// Queues the sentences for new events, for a service's most important new condition, and for a change in the status.
     fn collect(&mut self, lab: &Lab) {
         let new =
-            lab.player.story().iter().rev().take_while(|recorded| recorded.order >= self.next_event).take(MAX_EVENTS);
+            lab.player().story().iter().rev().take_while(|recorded| recorded.order >= self.next_event).take(MAX_EVENTS);
         let sentences: Vec<_> =
-            new.filter_map(|recorded| announcement(lab.lang, &recorded.event, &lab.names)).collect();
+            new.filter_map(|recorded| announcement(lab.lang(), &recorded.event, lab.names())).collect();
         self.queue.extend(sentences.into_iter().rev());
-        self.next_event = lab.player.world().events();
-        let conditions = conditions_at(&lab.player);
+        self.next_event = lab.player().world().events();
+        let conditions = conditions_at(lab.player());
         let new = conditions.iter().find(|found| !self.conditions.contains(found));
-        self.queue.extend(new.map(|new| condition(lab.lang, new, &lab.names)));
+        self.queue.extend(new.map(|new| condition(lab.lang(), new, lab.names())));
         self.conditions = conditions;
-        let Some(current) = lab.player.metrics_recorder().status(lab.player.now()) else { return };
+        let Some(current) = lab.player().metrics_recorder().status(lab.player().now()) else { return };
         if self.level.replace(current.level).unwrap_or(Level::Up) != current.level {
-            self.queue.push(status::announcement(lab.lang, current));
+            self.queue.push(status::announcement(lab.lang(), current));
         }
     }
 }

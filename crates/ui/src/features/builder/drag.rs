@@ -93,11 +93,11 @@ impl Drag {
 
     /// Follows the pointer, and returns the move when a card is dropped in another zone.
     pub fn update(&mut self, pointer: Pointer, lab: &Lab) -> Option<Step> {
-        let in_plan = |at: Point| Point::new(at.x * lab.plan.width, at.y * lab.plan.height);
+        let in_plan = |at: Point| Point::new(at.x * lab.plan().width, at.y * lab.plan().height);
         match pointer {
             Pointer::Down(at) => {
                 let at = in_plan(at);
-                let card = lab.plan.places.iter().find(|place| place.rect.contains(at));
+                let card = lab.plan().places.iter().find(|place| place.rect.contains(at));
                 self.grip = card.map(|card| Grip { machine: card.machine, from: at, to: at });
                 self.is_held.set(self.grip.is_some());
             }
@@ -109,8 +109,8 @@ impl Drag {
             Pointer::Up => {
                 let moved = self.moved();
                 self.cancel();
-                let (grip, stage) = (moved?, lab.plan.service.as_deref()?);
-                let target = Target::of(lab.player.run().layout(), grip.machine);
+                let (grip, stage) = (moved?, lab.plan().service.as_deref()?);
+                let target = Target::of(lab.player().run().layout(), grip.machine);
                 return Some(Step::Move(target, Some(grip.destination(stage)?.zone)));
             }
             Pointer::Cancel => self.cancel(),
@@ -127,14 +127,14 @@ impl Drag {
         if stage.zones.len() < 2 {
             return html! {};
         }
-        let whole = Rect { x: 0.0, y: 0.0, w: lab.plan.width, h: lab.plan.height };
+        let whole = Rect { x: 0.0, y: 0.0, w: lab.plan().width, h: lab.plan().height };
         let preview = self.moved().map(|grip| {
-            let card = lab.plan.rect(grip.machine);
+            let card = lab.plan().rect(grip.machine);
             let copy = Rect { x: card.x + grip.to.x - grip.from.x, y: card.y + grip.to.y - grip.from.y, ..card };
             html! {
                 <>
                     if let Some(zone) = grip.destination(stage) { <div class="drop-zone" style={position_style(zone.rect)}></div> }
-                    <div class="dragged" style={position_style(copy)}>{ lab.names.heading(lab.lang, grip.machine) }</div>
+                    <div class="dragged" style={position_style(copy)}>{ lab.names().heading(lab.lang(), grip.machine) }</div>
                 </>
             }
         });

@@ -32,8 +32,8 @@ struct Addition {
 
 impl Additions {
     pub fn of(lab: &Lab) -> Self {
-        let (scenario, refusal) = (lab.player.scenario(), |step: Step| step.refusal(&lab.player, lab.lang));
-        let columns = lab.plan.service.iter().flat_map(|stage| &stage.columns);
+        let (scenario, refusal) = (lab.player().scenario(), |step: Step| step.refusal(lab.player(), lab.lang()));
+        let columns = lab.plan().service.iter().flat_map(|stage| &stage.columns);
         let machines = columns.filter_map(|column| {
             let kind = machine_to_add(scenario, column.tier, column.is_failover)?;
             Some(Addition {
@@ -44,18 +44,20 @@ impl Additions {
         });
         Self {
             machines: machines.collect(),
-            lacks_tier: !tiers_to_add(scenario, lab.lang).is_empty(),
+            lacks_tier: !tiers_to_add(scenario, lab.lang()).is_empty(),
             zone_refusal: refusal(Step::AddZone),
         }
     }
 }
 
 pub fn view(lab: &Lab, stage: &ServiceStage, additions: &Additions, link: &Link<Msg>) -> Html {
-    let t = lab.lang.build();
+    let t = lab.lang().build();
     let add_machine = |cell: &Cell| {
         let addition = additions.machines.iter().find(|addition| addition.column == (cell.tier, cell.is_failover))?;
-        let what = if cell.is_failover { addition_name(lab, addition.kind) } else { tiers::tier(lab.lang, cell.tier) };
-        let label = text::add_machine(lab.lang, what, cell.zone.map(|zone| lab.names.zone(lab.lang, zone)).as_deref());
+        let what =
+            if cell.is_failover { addition_name(lab, addition.kind) } else { tiers::tier(lab.lang(), cell.tier) };
+        let label =
+            text::add_machine(lab.lang(), what, cell.zone.map(|zone| lab.names().zone(lab.lang(), zone)).as_deref());
         let column = if cell.is_failover { "failover".to_owned() } else { format!("{:?}", cell.tier).to_lowercase() };
         let test_id = cell.zone.map_or_else(|| format!("add-{column}"), |zone| format!("add-{column}-{zone}"));
         let button = Plus { test_id, rect: cell.add, label, text: "", refusal: addition.refusal.as_deref() };
@@ -72,7 +74,7 @@ pub fn view(lab: &Lab, stage: &ServiceStage, additions: &Additions, link: &Link<
         <div class="build-marks">
             if additions.lacks_tier {
                 <button type="button" class="plus worded" id={Menu::AddTier.opener()} data-testid="add-tier" aria-label={t.add_tier}
-                    style={position_style(stage.add_tier)} aria-expanded={(lab.menu == Some(Menu::AddTier)).to_string()}
+                    style={position_style(stage.add_tier)} aria-expanded={(lab.menu() == Some(Menu::AddTier)).to_string()}
                     onclick={on(&link.effects, Effect::ToggleMenu(Menu::AddTier))}>{ Icon::Plus.sized(12) }{ t.tier }</button>
             }
             <>{ add_zone.html(Step::AddZone, link) }</>
@@ -82,7 +84,7 @@ pub fn view(lab: &Lab, stage: &ServiceStage, additions: &Additions, link: &Link<
 }
 
 fn addition_name(lab: &Lab, kind: Target) -> &'static str {
-    let options = lab.lang.options();
+    let options = lab.lang().options();
     if matches!(kind, Target::Sentinel(_)) { options.by_sentinels.name } else { options.members.name }
 }
 

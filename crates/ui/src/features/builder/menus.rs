@@ -16,8 +16,8 @@ use crate::widgets::text::localized;
 pub fn opener(lab: &Lab, link: &Link<Msg>) -> Html {
     html! {
         <button type="button" class="build-open" id={Menu::Build.opener()} data-testid="build-open"
-            aria-expanded={(lab.menu == Some(Menu::Build)).to_string()} onclick={on(&link.effects, Effect::ToggleMenu(Menu::Build))}>
-            { Icon::Plus.sized(14) }{ lab.lang.build().build }
+            aria-expanded={(lab.menu() == Some(Menu::Build)).to_string()} onclick={on(&link.effects, Effect::ToggleMenu(Menu::Build))}>
+            { Icon::Plus.sized(14) }{ lab.lang().build().build }
         </button>
     }
 }
@@ -37,14 +37,14 @@ fn item(test_id: String, name: &str, explain: &'static str, msg: Msg, link: &Lin
 
 /// Renders the templates. A system that is no service has no "+" for tiers and zones on its stage, so they are here too.
 pub fn start(lab: &Lab, link: &Link<Msg>) -> Html {
-    let t = lab.lang.build();
+    let t = lab.lang().build();
     let template = |(index, template): (usize, &Template)| {
-        let label = template.label(lab.lang);
+        let label = template.label(lab.lang());
         item(format!("template-{index}"), label.name, label.explain, Msg::Start(*template), link)
     };
     let services = builtin_scenarios().iter().enumerate().filter(|(_, scenario)| scenario.is_service());
     let services = services.map(|(index, scenario)| {
-        item(format!("built-in-{index}"), localized(lab.lang, &scenario.title), "", Msg::StartBuiltin(index), link)
+        item(format!("built-in-{index}"), localized(lab.lang(), &scenario.title), "", Msg::StartBuiltin(index), link)
     });
     let fold = |test_id: &'static str, name: &'static str, items: Html| {
         html! { <details ontoggle={link.reform(|_| Msg::Resized)}><summary data-testid={test_id}>{ name }</summary>{ items }</details> }
@@ -54,7 +54,7 @@ pub fn start(lab: &Lab, link: &Link<Msg>) -> Html {
             <h2>{ t.start_from }</h2>
             { for Template::ALL.iter().enumerate().map(template) }
             { fold("built-in-services", t.built_in_services, services.collect()) }
-            if lab.plan.service.is_none() {
+            if lab.plan().service.is_none() {
                 <hr />
                 <h2>{ t.extend }</h2>
                 { fold("extend-tier", t.add_tier, tier_offers(lab, link)) }
@@ -70,7 +70,7 @@ pub fn tiers(lab: &Lab, link: &Link<Msg>) -> Html {
 }
 
 fn tier_offers(lab: &Lab, link: &Link<Msg>) -> Html {
-    let offers = tiers_to_add(lab.player.scenario(), lab.lang);
+    let offers = tiers_to_add(lab.player().scenario(), lab.lang());
     let button = |offer: &Offer| {
         item(format!("offer-{}", offer.id), &offer.name, offer.explain, Msg::Take(offer.step.clone()), link)
     };
@@ -85,15 +85,15 @@ fn tier_offers(lab: &Lab, link: &Link<Msg>) -> Html {
 
 /// Renders the items that move a machine to another zone, and remove it.
 pub fn machine(lab: &Lab, machine: MachineId, link: &Link<Msg>) -> Html {
-    let target = Target::of(lab.player.run().layout(), machine);
+    let target = Target::of(lab.player().run().layout(), machine);
     let item = |id: &str, text: &str, step| {
         Button { test_id: format!("menu-{id}"), text, ..Button::default() }.html(link, Msg::Take(step))
     };
-    let moves = moves(lab.player.scenario(), &lab.names, target, lab.lang);
+    let moves = moves(lab.player().scenario(), lab.names(), target, lab.lang());
     html! {
         <>
             { for moves.into_iter().map(|offer| item(&offer.id, &offer.name, offer.step)) }
-            { item("remove", lab.lang.build().remove, Step::RemoveMachine(target)) }
+            { item("remove", lab.lang().build().remove, Step::RemoveMachine(target)) }
         </>
     }
 }
@@ -107,8 +107,8 @@ pub struct ZoneForm {
 
 /// Renders the form that names a zone and its region, and the button that removes it.
 pub fn zone(lab: &Lab, zone: u8, typed: Option<&ZoneForm>, link: &Link<Msg>) -> Html {
-    let t = lab.lang.build();
-    let geography = lab.player.scenario().network.geography.as_ref();
+    let t = lab.lang().build();
+    let geography = lab.player().scenario().network.geography.as_ref();
     let places = geography.map_or(&[][..], |geography| &geography.zones);
     let saved =
         places.get(usize::from(zone)).map(|place| ZoneForm { name: place.name.clone(), region: place.region.clone() });
@@ -138,7 +138,7 @@ pub fn zone(lab: &Lab, zone: u8, typed: Option<&ZoneForm>, link: &Link<Msg>) -> 
             <form class="zone-form" data-verbatim="" {onsubmit}>
                 <label>{ t.zone_name }
                     <input type="text" data-testid="zone-name" autocomplete="off" spellcheck="false" value={form.name}
-                        placeholder={lab.names.zone(lab.lang, zone)} oninput={on_name} />
+                        placeholder={lab.names().zone(lab.lang(), zone)} oninput={on_name} />
                 </label>
                 <label>{ t.region }
                     <input type="text" data-testid="zone-region" autocomplete="off" spellcheck="false" list="regions" value={form.region}

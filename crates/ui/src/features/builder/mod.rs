@@ -70,7 +70,7 @@ impl Feature for Builder {
             Msg::StartBuiltin(index) => return start_from(builtin_scenarios()[index].clone(), lab),
             Msg::Field(fields::Msg::Set(pointer, value)) => {
                 if let Some(panel) = self.panel.get_mut() {
-                    panel.set(&pointer, value, lab.lang);
+                    panel.set(&pointer, value, lab.lang());
                 }
             }
             Msg::Field(fields::Msg::OpenItem(_)) | Msg::Resized => {}
@@ -105,7 +105,7 @@ impl Feature for Builder {
         if !lab.is_editable() {
             return None;
         }
-        let stage = lab.plan.service.as_deref();
+        let stage = lab.plan().service.as_deref();
         Some(match slot {
             Slot::StageTools => html! { <><Styles css={STYLES} />{ menus::opener(lab, link) }</> },
             Slot::PictureMarks => {
@@ -114,7 +114,7 @@ impl Feature for Builder {
             }
             Slot::MachineMenu(machine) if stage.is_some() => self.with_refusal(&menus::machine(lab, machine, link)),
             Slot::InspectorTab(Tab::Node) if stage.is_some() => {
-                html! { <div class="node-edits">{ menus::machine(lab, lab.selected, link) }</div> }
+                html! { <div class="node-edits">{ menus::machine(lab, lab.selected(), link) }</div> }
             }
             Slot::MenuItems(Menu::Build) => self.with_refusal(&menus::start(lab, link)),
             Slot::MenuItems(Menu::AddTier) => self.with_refusal(&menus::tiers(lab, link)),
@@ -131,14 +131,14 @@ impl Feature for Builder {
 
 impl Builder {
     fn take(&mut self, step: &Step, lab: &Lab, keeps_menu: bool) -> Vec<Effect> {
-        match step.edit(&lab.player, lab.lang) {
+        match step.edit(lab.player(), lab.lang()) {
             Ok(edit) => {
                 // An edit closes the menu, so it is opened again, unless its tier is gone.
                 let has_tier = |menu: &Menu| matches!(menu, Menu::Tier(tier) if edit.leaves(*tier));
-                let reopen = lab.menu.filter(|menu| keeps_menu && has_tier(menu)).map(Effect::ToggleMenu);
+                let reopen = lab.menu().filter(|menu| keeps_menu && has_tier(menu)).map(Effect::ToggleMenu);
                 [Effect::Edit(Box::new(edit))].into_iter().chain(reopen).collect()
             }
-            Err(why) if lab.menu.is_some() => {
+            Err(why) if lab.menu().is_some() => {
                 self.refusal = Some(why);
                 Vec::new()
             }
@@ -154,6 +154,6 @@ impl Builder {
 /// Replaces the system by an edit, so that undo brings the old one back.
 fn start_from(scenario: Scenario, lab: &mut Lab) -> Vec<Effect> {
     let speed = scenario.view.speed_permille;
-    lab.pace.playing = true;
-    vec![Effect::Edit(Box::new(Edit::start_from(scenario, lab.lang))), Effect::SetSpeed(speed)]
+    lab.play();
+    vec![Effect::Edit(Box::new(Edit::start_from(scenario, lab.lang()))), Effect::SetSpeed(speed)]
 }

@@ -28,11 +28,11 @@ pub struct Panel {
 impl Panel {
     pub fn of(lab: &Lab, tier: Tier) -> Self {
         let (contents, draft) =
-            (TierPanel::of(lab.player.scenario(), tier, lab.lang), Draft::of(lab.player.scenario()));
-        let refusal = |step: &Step| step.refusal(&lab.player, lab.lang);
+            (TierPanel::of(lab.player().scenario(), tier, lab.lang()), Draft::of(lab.player().scenario()));
+        let refusal = |step: &Step| step.refusal(lab.player(), lab.lang());
         Self {
             tier,
-            fields: contents.fields(draft.document(), lab.lang),
+            fields: contents.fields(draft.document(), lab.lang()),
             limits: contents.counters.iter().map(|counter| [&counter.fewer, &counter.more].map(refusal)).collect(),
             can_remove: refusal(&Step::RemoveTier(tier)).is_none(),
             contents,
@@ -48,11 +48,11 @@ impl Panel {
 
     /// Returns the step that applies the draft, if it is valid and differs from the running scenario.
     pub fn step(&self, lab: &Lab) -> Option<Step> {
-        self.draft.scenario().filter(|scenario| scenario != lab.player.scenario()).map(Box::new).map(Step::Configure)
+        self.draft.scenario().filter(|scenario| scenario != lab.player().scenario()).map(Box::new).map(Step::Configure)
     }
 
     pub fn view(&self, lab: &Lab, refusal: Option<&str>, link: &Link<Msg>) -> Html {
-        let (t, lang, problems) = (lab.lang.build(), lab.lang, &self.draft.problems);
+        let (t, lang, problems) = (lab.lang().build(), lab.lang(), &self.draft.problems);
         let on_field = link.reform(Msg::Field);
         let field = |(index, field): (usize, &Field)| {
             let own: Vec<_> = problems
@@ -119,10 +119,10 @@ fn select(picker: &Picker, link: &Link<Msg>) -> Html {
 }
 
 fn stepper(lab: &Lab, (index, counter): (usize, &Counter), limits: &[Option<String>; 2], link: &Link<Msg>) -> Html {
-    let t = lab.lang.build();
+    let t = lab.lang().build();
     let button = |id: &str, sign: &'static str, name: &'static str, step: &Step, refusal: &Option<String>| {
         html! {
-            <button type="button" data-testid={format!("{id}-{index}")} aria-label={about(lab.lang, counter.name, name)}
+            <button type="button" data-testid={format!("{id}-{index}")} aria-label={about(lab.lang(), counter.name, name)}
                 title={refusal.clone().unwrap_or_else(|| name.to_owned())} aria-disabled={refusal.as_ref().map(|_| "true")}
                 onclick={on(link, Msg::Adjust(step.clone()))}>{ sign }</button>
         }

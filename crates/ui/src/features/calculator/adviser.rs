@@ -160,7 +160,7 @@ pub fn view(calculator: &Calculator, adviser: &Adviser, lab: &Lab, link: &Link<M
 }
 
 fn questions(calculator: &Calculator, lab: &Lab, requirements: &Requirements, link: &Link<Msg>) -> Html {
-    let (lang, t, w) = (lab.lang, lab.lang.choose(), lab.lang.numbers());
+    let (lang, t, w) = (lab.lang(), lab.lang().choose(), lab.lang().numbers());
     let select = |question: Question, id: &'static str, name: &'static str, all: Vec<String>, current: usize| {
         let link = link.clone();
         let onchange =
@@ -200,14 +200,14 @@ fn questions(calculator: &Calculator, lab: &Lab, requirements: &Requirements, li
 }
 
 fn recommendation_view(adviser: &Adviser, lab: &Lab, requirements: &Requirements, link: &Link<Msg>) -> Html {
-    let t = lab.lang.choose();
+    let t = lab.lang().choose();
     let is_stale = adviser.recommendation.as_ref().is_some_and(|(simulated, _)| simulated != requirements);
     html! {
         <section id="n-result" tabindex="-1" class="c-result">
             <h2>{ t.title }</h2>
             <p class="fine">{ terms(lab, t.explain) }</p>
             if let Some((_, jobs, impacts)) = &adviser.running {
-                { progress::bar(impacts.len() as u64, jobs.len() as u64, i18n::played(lab.lang, impacts.len(), jobs.len())) }
+                { progress::bar(impacts.len() as u64, jobs.len() as u64, i18n::played(lab.lang(), impacts.len(), jobs.len())) }
             } else {
                 <p><button type="button" class="primary" data-testid="c-play"
                     onclick={on(link, Msg::Adviser(AdviserMsg::Start))}>{ t.play }</button></p>
@@ -230,7 +230,7 @@ fn recommendation_view(adviser: &Adviser, lab: &Lab, requirements: &Requirements
 
 /// Renders a design with its results.
 fn design_card(lab: &Lab, verdict: &Verdict, requirements: &Requirements, link: &Link<Msg>) -> Html {
-    let (lang, t) = (lab.lang, lab.lang.choose());
+    let (lang, t) = (lab.lang(), lab.lang().choose());
     let note = i18n::note(lang, verdict.design, requirements);
     let loses_in = verdict.double_fault.filter(|(_, impact)| impact.lost > 0).map(|(fault, _)| fault);
     html! {
@@ -263,7 +263,7 @@ fn design_card(lab: &Lab, verdict: &Verdict, requirements: &Requirements, link: 
 }
 
 fn sizings_card(adviser: &Adviser, lab: &Lab) -> Html {
-    let (lang, t) = (lab.lang, lab.lang.choose());
+    let (lang, t) = (lab.lang(), lab.lang().choose());
     html! {
         <section class="n-card wide" data-testid="c-backwards">
             <h2>{ t.backwards }</h2>
@@ -282,7 +282,7 @@ fn sizings_card(adviser: &Adviser, lab: &Lab) -> Html {
 }
 
 fn all_designs(lab: &Lab, recommendation: &Recommendation) -> Html {
-    let (lang, t) = (lab.lang, lab.lang.choose());
+    let (lang, t) = (lab.lang(), lab.lang().choose());
     let cell = |impact: Option<FaultImpact>| impact.map_or_else(|| "–".to_owned(), |impact| i18n::seen(lang, impact));
     let double_fault = |verdict: &Verdict| {
         verdict.double_fault.map_or_else(|| "–".to_owned(), |(_, impact)| i18n::double_fault(lang, impact))

@@ -18,7 +18,7 @@ use crate::widgets::text::colon;
 
 /// Formats a share with a percent sign.
 pub fn percent(lab: &Lab, share: Share) -> String {
-    format!("{}{}", i18n::percent(share), lab.lang.texts().percent_sign)
+    format!("{}{}", i18n::percent(share), lab.lang().texts().percent_sign)
 }
 
 /// Returns a table cell that shows a percentage, and exports the fraction at full precision.
@@ -28,14 +28,14 @@ fn availability(lab: &Lab, share: Share) -> Cell {
 
 /// Returns the text that screen readers announce when the result changes.
 pub fn announcement(calculator: &Calculator, lab: &Lab) -> String {
-    let w = lab.lang.numbers();
-    if let Some(error) = calculator.board().and_then(|editor| editor.says(lab.lang)) {
+    let w = lab.lang().numbers();
+    if let Some(error) = calculator.board().and_then(|editor| editor.says(lab.lang())) {
         return error;
     }
     if !calculator.is_good() {
         return w.last_good.into();
     }
-    format!("{}{}{}", w.availability, colon(lab.lang), percent(lab, calculator.said().availability))
+    format!("{}{}{}", w.availability, colon(lab.lang()), percent(lab, calculator.said().availability))
 }
 
 /// Renders a value with its label.
@@ -45,7 +45,7 @@ pub fn tile(lab: &Lab, name: &str, value: String, test_id: &'static str) -> Html
 
 /// Renders the main result.
 pub fn result(calculator: &Calculator, lab: &Lab) -> Html {
-    let (lang, w) = (lab.lang, lab.lang.numbers());
+    let (lang, w) = (lab.lang(), lab.lang().numbers());
     let answer = calculator.said();
     let tile = |name: String, value: String, test_id: &'static str| tile(lab, &name, value, test_id);
     let number = i18n::percent(answer.availability);
@@ -94,7 +94,7 @@ pub fn result(calculator: &Calculator, lab: &Lab) -> Html {
 
 /// Renders each cause's share of the downtime.
 pub fn causes(calculator: &Calculator, lab: &Lab) -> Html {
-    let (lang, w) = (lab.lang, lab.lang.numbers());
+    let (lang, w) = (lab.lang(), lab.lang().numbers());
     let frame = Frame::of(lab);
     let downs: Vec<_> = calculator.answer.causes.iter().map(|(_, down)| *down).collect();
     let bars = bars(&downs, frame.width, BAR_ROW);
@@ -141,7 +141,7 @@ pub fn causes(calculator: &Calculator, lab: &Lab) -> Html {
 
 /// Renders the availability as a function of one input.
 pub fn sweep(calculator: &Calculator, lab: &Lab, link: &Link<Msg>) -> Html {
-    let (lang, w) = (lab.lang, lab.lang.numbers());
+    let (lang, w) = (lab.lang(), lab.lang().numbers());
     let inputs = calculator.shown.architecture.inputs();
     let swept = if inputs.contains(&calculator.moved) { calculator.moved } else { inputs[0] };
     let basis = calculator.shown.basis;
@@ -228,7 +228,7 @@ pub fn sweep(calculator: &Calculator, lab: &Lab, link: &Link<Msg>) -> Html {
 
 /// Renders the availability as a function of the number of nodes.
 pub fn nodes(calculator: &Calculator, lab: &Lab) -> Html {
-    let (lang, w) = (lab.lang, lab.lang.numbers());
+    let (lang, w) = (lab.lang(), lab.lang().numbers());
     let series = curves::over_nodes(&calculator.shown);
     if series.is_empty() {
         return html! {};
@@ -286,7 +286,7 @@ pub fn nodes(calculator: &Calculator, lab: &Lab) -> Html {
 
 /// Renders the error budget of an objective.
 pub fn budget(calculator: &Calculator, lab: &Lab, link: &Link<Msg>) -> Html {
-    let (lang, w) = (lab.lang, lab.lang.numbers());
+    let (lang, w) = (lab.lang(), lab.lang().numbers());
     let (budget, availability) = (&calculator.budget, calculator.said().availability);
     let burn = budget.burn(availability);
     let label = |name: &'static str| Label { name, explain: w.budget_explain };
@@ -318,7 +318,7 @@ pub fn budget(calculator: &Calculator, lab: &Lab, link: &Link<Msg>) -> Html {
 
 /// Compares the article's formula with the exact result.
 pub fn article(calculator: &Calculator, lab: &Lab, link: &Link<Msg>) -> Html {
-    let (lang, w) = (lab.lang, lab.lang.numbers());
+    let (lang, w) = (lab.lang(), lab.lang().numbers());
     let row: &Row = &calculator.article;
     let (formula, exact) = curves::article(row);
     let frame = Frame::of(lab);

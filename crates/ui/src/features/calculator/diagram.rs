@@ -32,7 +32,7 @@ fn number(value: f64) -> String {
 
 /// Renders the diagram with its edit buttons.
 pub fn card(editor: &Editor, lab: &Lab, link: &Link<Msg>) -> Html {
-    let (lang, w) = (lab.lang, lab.lang.numbers());
+    let (lang, w) = (lab.lang(), lab.lang().numbers());
     html! {
         <section class="n-card wide b-card" data-testid="b-diagram">
             <div class="n-title"><h2>{ w.b_diagram }</h2>{ history(editor, lab, link) }</div>
@@ -46,7 +46,7 @@ pub fn card(editor: &Editor, lab: &Lab, link: &Link<Msg>) -> Html {
 
 /// Renders the diagram alone.
 pub fn picture(editor: &Editor, lab: &Lab, link: &Link<Msg>) -> Html {
-    let w = lab.lang.numbers();
+    let w = lab.lang().numbers();
     let layout = DiagramLayout::of(&editor.root);
     let DiagramLayout { width, height, .. } = layout;
     let on_key = link.clone();
@@ -108,7 +108,7 @@ pub fn picture(editor: &Editor, lab: &Lab, link: &Link<Msg>) -> Html {
 
 /// Renders the undo and redo buttons.
 fn history(editor: &Editor, lab: &Lab, link: &Link<Msg>) -> Html {
-    let w = lab.lang.numbers();
+    let w = lab.lang().numbers();
     let (undo, redo) = editor.can_undo();
     html! {
         <div class="b-acts">
@@ -120,7 +120,7 @@ fn history(editor: &Editor, lab: &Lab, link: &Link<Msg>) -> Html {
 
 /// Renders a part, or the frame of a group.
 fn block(editor: &Editor, lab: &Lab, shape: &Shape, link: &Link<Msg>) -> Html {
-    let (lang, w) = (lab.lang, lab.lang.numbers());
+    let (lang, w) = (lab.lang(), lab.lang().numbers());
     let Some(block) = editor.root.at(&shape.spot) else { return html! {} };
     let Rect { x, y, w: width, h: height } = shape.rect;
     // The results belong to the last valid diagram, so they are hidden while the edited one differs.

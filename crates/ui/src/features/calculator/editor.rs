@@ -117,7 +117,7 @@ pub fn button(name: &'static str, test_id: &'static str, is_enabled: bool, msg: 
 
 /// Renders the buttons that edit the selected block.
 pub fn edit_buttons(editor: &Editor, lab: &Lab, link: &Link<Msg>) -> Html {
-    let w = lab.lang.numbers();
+    let w = lab.lang().numbers();
     let all = [
         (w.b_after, "b-after", Edit::After(editor.fresh_name(w.b_new))),
         (w.b_beside, "b-beside", Edit::Beside),
@@ -137,7 +137,7 @@ pub fn edit_buttons(editor: &Editor, lab: &Lab, link: &Link<Msg>) -> Html {
 
 /// Renders the selected block's fields, and the file controls.
 pub fn fields(calculator: &Calculator, editor: &Editor, lab: &Lab, link: &Link<Msg>) -> Html {
-    let (lang, w) = (lab.lang, lab.lang.numbers());
+    let (lang, w) = (lab.lang(), lab.lang().numbers());
     let on_escape = link.clone();
     let onkeydown = move |event: KeyboardEvent| {
         if event.key() == "Escape" {
@@ -182,7 +182,7 @@ pub fn label(lang: Lang, editor: &Editor, field: Field) -> Label {
 }
 
 fn name_input(lab: &Lab, value: &str, link: &Link<Msg>) -> Html {
-    let w = lab.lang.numbers();
+    let w = lab.lang().numbers();
     let link = link.clone();
     let oninput = move |event: InputEvent| link.emit(Msg::Editor(EditorMsg::Edit(Edit::Rename(input_value(&event)))));
     html! {
@@ -196,7 +196,7 @@ fn name_input(lab: &Lab, value: &str, link: &Link<Msg>) -> Html {
 
 /// Renders the selector for a part's kind, or for whether a group needs all of its blocks.
 fn kind_selector(editor: &Editor, lab: &Lab, kind: &Kind, link: &Link<Msg>) -> Html {
-    let (lang, w) = (lab.lang, lab.lang.numbers());
+    let (lang, w) = (lab.lang(), lab.lang().numbers());
     let (names, edits, current_index): (Vec<&'static str>, Vec<Edit>, usize) = if let Some(current) = editor.is() {
         let kinds = Editor::kinds();
         let names = kinds.iter().map(|kind| match kind {
@@ -238,7 +238,7 @@ fn kind_selector(editor: &Editor, lab: &Lab, kind: &Kind, link: &Link<Msg>) -> H
 
 /// Renders the controls to save, open and reset the diagram, and the errors in the last opened file.
 fn file_controls(editor: &Editor, lab: &Lab, link: &Link<Msg>) -> Html {
-    let (lang, w) = (lab.lang, lab.lang.numbers());
+    let (lang, w) = (lab.lang(), lab.lang().numbers());
     let on_open = link.clone();
     let onchange = move |event: Event| {
         let input: HtmlInputElement = event.target_unchecked_into();

@@ -87,8 +87,8 @@ pub fn update(form: &mut Form, calculator: &mut Calculator, msg: EvaluateMsg, la
 /// Returns the text that screen readers announce when the result changes.
 pub fn announcement(form: &Form, lab: &Lab) -> String {
     form.found().map_or_else(String::new, |evaluation| {
-        let colon = colon(lab.lang);
-        format!("{}{colon}{}", lab.lang.evaluate().availability, i18n::percent(lab.lang, evaluation.availability))
+        let colon = colon(lab.lang());
+        format!("{}{colon}{}", lab.lang().evaluate().availability, i18n::percent(lab.lang(), evaluation.availability))
     })
 }
 
@@ -116,7 +116,7 @@ pub fn view(calculator: &Calculator, form: &Form, lab: &Lab, link: &Link<Msg>) -
 }
 
 fn inputs(calculator: &Calculator, form: &Form, lab: &Lab, link: &Link<Msg>) -> Html {
-    let (lang, t, w) = (lab.lang, lab.lang.evaluate(), lab.lang.numbers());
+    let (lang, t, w) = (lab.lang(), lab.lang().evaluate(), lab.lang().numbers());
     let write = link.clone();
     let oninput = move |event: InputEvent| {
         let area: HtmlTextAreaElement = event.target_unchecked_into();
@@ -175,7 +175,7 @@ fn inputs(calculator: &Calculator, form: &Form, lab: &Lab, link: &Link<Msg>) -> 
 }
 
 fn date_field(form: &Form, lab: &Lab, field: DateField, link: &Link<Msg>) -> Html {
-    let t = lab.lang.evaluate();
+    let t = lab.lang().evaluate();
     let (id, name) = if field == DateField::From { ("e-from", t.from) } else { ("e-until", t.until) };
     let error = form.is_wrong(field).then_some(t.day_wrong);
     let input = overrides::TextField { id, name, hint: t.day_hint, text: &form.days[field as usize], error };
@@ -183,7 +183,7 @@ fn date_field(form: &Form, lab: &Lab, field: DateField, link: &Link<Msg>) -> Htm
 }
 
 fn services(form: &Form, lab: &Lab, link: &Link<Msg>) -> Html {
-    let t = lab.lang.evaluate();
+    let t = lab.lang().evaluate();
     let services = form.found().map_or(&[][..], |evaluation| &evaluation.services);
     if services.len() < 2 {
         return html! {};
@@ -194,7 +194,7 @@ fn services(form: &Form, lab: &Lab, link: &Link<Msg>) -> Html {
 }
 
 fn introduction(lab: &Lab, link: &Link<Msg>) -> Html {
-    let t = lab.lang.evaluate();
+    let t = lab.lang().evaluate();
     html! {
         <section class="n-card e-first" id="n-result" tabindex="-1">
             <h2>{ t.title }</h2>
@@ -209,7 +209,7 @@ fn introduction(lab: &Lab, link: &Link<Msg>) -> Html {
 
 /// Renders why there is no result. If the list is ambiguous, each interpretation gets a button.
 fn error_card(lab: &Lab, error: &EvaluationError, link: &Link<Msg>) -> Html {
-    let (lang, t) = (lab.lang, lab.lang.evaluate());
+    let (lang, t) = (lab.lang(), lab.lang().evaluate());
     let readings = if let EvaluationError::Dates { readings, .. } = error { &readings[..] } else { &[] };
     let choices: Vec<_> = match error {
         EvaluationError::AmbiguousColumn { role, candidates } => candidates
@@ -249,7 +249,7 @@ fn error_card(lab: &Lab, error: &EvaluationError, link: &Link<Msg>) -> Html {
 }
 
 fn results(calculator: &Calculator, lab: &Lab, evaluation: &Evaluation, link: &Link<Msg>) -> Html {
-    let (lang, t) = (lab.lang, lab.lang.evaluate());
+    let (lang, t) = (lab.lang(), lab.lang().evaluate());
     let tile = |name: &'static str, value: String, detail: String, test_id: &'static str| {
         html! {
             <div>
@@ -309,15 +309,15 @@ fn remarks(lab: &Lab, evaluation: &Evaluation) -> Html {
     }
     html! {
         <details class="e-remarks" open={evaluation.lost() > 0} data-testid="e-remarks">
-            <summary>{ lab.lang.evaluate().left_out }{ " (" }{ evaluation.remarks.len() }{ ")" }</summary>
-            <ul>{ for evaluation.remarks.iter().take(MAX_SHOWN).map(|item| html! { <li>{ i18n::remark(lab.lang, item) }</li> }) }</ul>
+            <summary>{ lab.lang().evaluate().left_out }{ " (" }{ evaluation.remarks.len() }{ ")" }</summary>
+            <ul>{ for evaluation.remarks.iter().take(MAX_SHOWN).map(|item| html! { <li>{ i18n::remark(lab.lang(), item) }</li> }) }</ul>
         </details>
     }
 }
 
 /// Lists the columns and assumptions that were used. They are always visible, because a wrong one changes every result.
 fn assumptions(lab: &Lab, evaluation: &Evaluation) -> Html {
-    let (lang, t) = (lab.lang, lab.lang.evaluate());
+    let (lang, t) = (lab.lang(), lab.lang().evaluate());
     html! {
         <div class="e-used" data-testid="e-used">
             <h3>{ t.columns_used }</h3>
@@ -331,7 +331,7 @@ fn assumptions(lab: &Lab, evaluation: &Evaluation) -> Html {
 }
 
 fn improvements(lab: &Lab, evaluation: &Evaluation) -> Html {
-    let (lang, t) = (lab.lang, lab.lang.evaluate());
+    let (lang, t) = (lab.lang(), lab.lang().evaluate());
     html! {
         <section class="n-card" data-testid="e-help">
             <h2>{ t.help }</h2>
@@ -347,7 +347,7 @@ fn improvements(lab: &Lab, evaluation: &Evaluation) -> Html {
 }
 
 fn suggested_scenarios(lab: &Lab, evaluation: &Evaluation, link: &Link<Msg>) -> Html {
-    let t = lab.lang.evaluate();
+    let t = lab.lang().evaluate();
     html! {
         <section class="n-card" data-testid="e-tests">
             <h2>{ t.tests }</h2>
@@ -366,7 +366,7 @@ fn suggested_scenarios(lab: &Lab, evaluation: &Evaluation, link: &Link<Msg>) -> 
 
 /// Renders the error budget and, if there is an evaluation, how much of it was spent.
 fn budget(lab: &Lab, allowed_s: f64, evaluation: Option<&Evaluation>) -> Html {
-    let (lang, t) = (lab.lang, lab.lang.evaluate());
+    let (lang, t) = (lab.lang(), lab.lang().evaluate());
     let row = |name: &'static str, seconds: i64, test_id: &'static str| {
         let class = if seconds as f64 > allowed_s { "bad" } else { "good" };
         html! { <div {class}><dt>{ name }</dt><dd data-testid={test_id}>{ i18n::of_budget(lang, seconds, allowed_s) }</dd></div> }
@@ -387,7 +387,7 @@ fn budget(lab: &Lab, allowed_s: f64, evaluation: Option<&Evaluation>) -> Html {
 
 fn causes(lab: &Lab, evaluation: &Evaluation) -> Html {
     const MAX_SHOWN: usize = 8;
-    let (lang, t) = (lab.lang, lab.lang.evaluate());
+    let (lang, t) = (lab.lang(), lab.lang().evaluate());
     if evaluation.causes.is_empty() || evaluation.down_s == 0 {
         return html! {};
     }
@@ -409,7 +409,7 @@ fn causes(lab: &Lab, evaluation: &Evaluation) -> Html {
 
 /// Renders the objective's burn-rate alerts and, if there is an evaluation, how many outages each would have caught.
 fn alerts(calculator: &Calculator, lab: &Lab, alerts: &[Alert], evaluation: Option<&Evaluation>) -> Html {
-    let (lang, t) = (lab.lang, lab.lang.evaluate());
+    let (lang, t) = (lab.lang(), lab.lang().evaluate());
     let headers = [t.windows, t.burn, t.spends, t.after].into_iter().chain(evaluation.map(|_| t.caught));
     let caught_by = |evaluation: &Evaluation, index: Option<usize>| {
         let all = evaluation.outages.len();
@@ -455,7 +455,7 @@ fn alerts(calculator: &Calculator, lab: &Lab, alerts: &[Alert], evaluation: Opti
 
 /// Renders all outages as a table with a CSV download.
 fn outages(calculator: &Calculator, lab: &Lab, evaluation: &Evaluation) -> Html {
-    let (lang, t) = (lab.lang, lab.lang.evaluate());
+    let (lang, t) = (lab.lang(), lab.lang().evaluate());
     let headers = [t.line, t.began, t.lasted, t.cause, t.alert].map(Cell::from);
     let rows: Vec<_> = evaluation
         .outages
@@ -480,7 +480,7 @@ fn outages(calculator: &Calculator, lab: &Lab, evaluation: &Evaluation) -> Html 
 
 /// Renders the users' reports, the premises of the confidence interval, and the button that opens the first tab.
 fn closing_cards(lab: &Lab, evaluation: &Evaluation, link: &Link<Msg>) -> Html {
-    let (lang, t) = (lab.lang, lab.lang.evaluate());
+    let (lang, t) = (lab.lang(), lab.lang().evaluate());
     html! {
         <>
             if let Some(reports) = &evaluation.felt {

@@ -15,7 +15,7 @@ use crate::widgets::text::colon;
 
 /// Renders the architecture selector, and the inputs of the selected architecture. `lab_system` goes below the selector.
 pub fn inputs(calculator: &Calculator, lab_system: Html, lab: &Lab, link: &Link<Msg>) -> Html {
-    let (lang, w) = (lab.lang, lab.lang.numbers());
+    let (lang, w) = (lab.lang(), lab.lang().numbers());
     let current = calculator.inputs.architecture;
     let editor = calculator.board();
     let index = Architecture::ALL.iter().position(|item| *item == current && editor.is_none());
@@ -64,7 +64,7 @@ pub fn inputs(calculator: &Calculator, lab_system: Html, lab: &Lab, link: &Link<
 
 /// Renders a labelled field, with a slider if `has_slider` is set.
 pub fn row(calculator: &Calculator, lab: &Lab, field: Field, label: Label, has_slider: bool, link: &Link<Msg>) -> Html {
-    let (lang, w) = (lab.lang, lab.lang.numbers());
+    let (lang, w) = (lab.lang(), lab.lang().numbers());
     let entry = calculator.entry(field);
     let id = format!("n-{}", field.name());
     let problem = entry.wrong.as_ref().map(|error| wrong(lang, error, field.amount()));

@@ -51,7 +51,7 @@ impl Feature for LessonCalculator {
             Msg::Slide(field, step) => calculator.slide(field, step),
             Msg::Unit(field, unit) => calculator.measure(field, unit),
             Msg::Editor(msg @ (EditorMsg::Select(_) | EditorMsg::MoveSelection(_))) => {
-                editor::update(calculator, msg, lab.lang);
+                editor::update(calculator, msg, lab.lang());
             }
             _ => {}
         }
@@ -61,9 +61,9 @@ impl Feature for LessonCalculator {
     fn on_event(&mut self, event: &Event, lab: &mut Lab, _: &Link<Msg>) -> Vec<Effect> {
         match (event, &self.shown) {
             (Event::ModelShown(model), _) | (Event::LanguageChanged, Some((model, _))) => {
-                self.show(model.clone(), lab.lang);
+                self.show(model.clone(), lab.lang());
             }
-            (Event::Rendered, Some((_, calculator))) if lab.env.is_lesson => {
+            (Event::Rendered, Some((_, calculator))) if lab.env().is_lesson => {
                 calculator.board().into_iter().for_each(diagram::reveal_selection);
             }
             _ => {}
@@ -73,7 +73,7 @@ impl Feature for LessonCalculator {
 
     fn view(&self, slot: Slot, lab: &Lab, link: &Link<Msg>, _: Slots) -> Option<Html> {
         let (_, calculator) = self.shown.as_ref().filter(|_| slot == Slot::LessonPanel(Panel::Calculator))?;
-        let (editor, answer, lang) = (calculator.board()?, calculator.said(), lab.lang);
+        let (editor, answer, lang) = (calculator.board()?, calculator.said(), lab.lang());
         let downtime = i18n::time(lang, answer.downtime_s(Period::Year));
         let classes = [("l-model", true), ("single", editor.root.count() <= 2)];
         Some(html! {

@@ -31,7 +31,7 @@ impl LabSystem {
         if self.is_shown(calculator) {
             self.show(calculator, lab);
         } else if !self.is_edited && editor::has_stored() {
-            editor::open(calculator, lab.lang);
+            editor::open(calculator, lab.lang());
         } else if !self.is_edited {
             self.show(calculator, lab);
         }
@@ -39,9 +39,9 @@ impl LabSystem {
 
     /// Shows the lab's system. If that replaces a diagram of the user's, they can undo it.
     pub fn show(&mut self, calculator: &mut Calculator, lab: &Lab) {
-        let root = of_scenario(lab.player.scenario(), lab.lang);
+        let root = of_scenario(lab.player().scenario(), lab.lang());
         let (was_shown, has_own) = (self.is_shown(calculator), calculator.has_board() || editor::has_stored());
-        editor::open(calculator, lab.lang);
+        editor::open(calculator, lab.lang());
         match calculator.board_mut().filter(|editor| editor.root != root) {
             Some(editor) if has_own && !was_shown => editor.replace(root.clone()),
             Some(editor) => editor.start_with(root.clone()),
@@ -52,19 +52,20 @@ impl LabSystem {
 
     /// Renders a note on where the diagram comes from, or the button that shows it.
     pub fn view(&self, calculator: &Calculator, lab: &Lab, link: &Link<Msg>) -> Html {
-        let w = lab.lang.numbers();
+        let w = lab.lang().numbers();
         html! {
             <div class="n-lab">
                 if self.is_shown(calculator) {
                     <p data-testid="n-is-lab">{ with_note(lab, w.b_is_lab) }</p>
-                    if let Some(overload) = series::overload_warning(lab.lang, lab.player.scenario()) {
+                    if let Some(overload) = series::overload_warning(lab.lang(), lab.player().scenario()) {
                         <p data-testid="n-overload">{ overload }</p>
                     }
-                    if lab.player.scenario().is_service() {
+                    if lab.player().scenario().is_service() {
                         <details data-testid="n-service-notes">
-                            <summary>{ lab.lang.years().assumed }</summary>
+                            <summary>{ lab.lang().years().assumed }</summary>
                             <ul>
-                                { for series::notes(lab.lang, lab.player.scenario()).into_iter().map(|note| html! { <li>{ note }</li> }) }
+                                { for series::notes(lab.lang(), lab.player().scenario()).into_iter()
+                                    .map(|note| html! { <li>{ note }</li> }) }
                             </ul>
                         </details>
                     }

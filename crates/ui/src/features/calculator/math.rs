@@ -13,7 +13,7 @@ use crate::core::Lab;
 
 /// Renders the formula of an architecture.
 pub fn card(calculator: &Calculator, lab: &Lab) -> Html {
-    let (lang, w) = (lab.lang, lab.lang.numbers());
+    let (lang, w) = (lab.lang(), lab.lang().numbers());
     let lines = formula(&calculator.shown, &calculator.answer);
     let relative_error = calculator
         .answer
@@ -61,7 +61,7 @@ pub fn card(calculator: &Calculator, lab: &Lab) -> Html {
 
 /// Renders the formula of a block diagram.
 pub fn of_diagram(editor: &Editor, lab: &Lab) -> Html {
-    let w = lab.lang.numbers();
+    let w = lab.lang().numbers();
     html! {
         <section class="n-card n-formula" data-testid="n-formula">
             <h2>{ w.formula }</h2>

@@ -91,10 +91,10 @@ impl Feature for CalculatorPage {
             Msg::Slide(field, step) => calculator.slide(field, step),
             Msg::Unit(field, unit) => calculator.measure(field, unit),
             Msg::Sweep(input) => calculator.moved = input,
-            Msg::ShowDiagram => editor::open(calculator, lab.lang),
+            Msg::ShowDiagram => editor::open(calculator, lab.lang()),
             Msg::ShowLabSystem => state.lab_system.show(calculator, lab),
-            Msg::Editor(edit) => editor::update(calculator, edit, lab.lang),
-            Msg::Evaluate(msg) => return evaluate::update(&mut state.evaluation, calculator, msg, lab.lang),
+            Msg::Editor(edit) => editor::update(calculator, edit, lab.lang()),
+            Msg::Evaluate(msg) => return evaluate::update(&mut state.evaluation, calculator, msg, lab.lang()),
             Msg::Adviser(msg) => return state.adviser.update(calculator, msg, link),
             Msg::Years(msg) => {
                 years::update(&mut state.years, calculator, msg, link);
@@ -104,7 +104,7 @@ impl Feature for CalculatorPage {
         if let Some(editor) = calculator.board() {
             editor::store(editor, state.lab_system.is_shown(calculator));
         }
-        state.recompute(lab.page);
+        state.recompute(lab.page());
         Vec::new()
     }
 
@@ -118,21 +118,21 @@ impl Feature for CalculatorPage {
             _ => {}
         }
         match (event, self.state.as_mut().and_then(|state| state.calculator.board_mut())) {
-            (Event::LanguageChanged, Some(editor)) => editor.speak(lab.lang),
-            (Event::Rendered, Some(editor)) if lab.page != Page::Lab => diagram::reveal_selection(editor),
+            (Event::LanguageChanged, Some(editor)) => editor.speak(lab.lang()),
+            (Event::Rendered, Some(editor)) if lab.page() != Page::Lab => diagram::reveal_selection(editor),
             _ => {}
         }
         Vec::new()
     }
 
     fn view(&self, slot: Slot, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Option<Html> {
-        let (Slot::Page, Page::Calculator(tab)) = (slot, lab.page) else { return None };
+        let (Slot::Page, Page::Calculator(tab)) = (slot, lab.page()) else { return None };
         Some(page::view(self.state.as_ref()?, tab, lab, link, slots))
     }
 
     fn shortcut(&self, key: &Key, lab: &Lab) -> Shortcut<Msg> {
-        let has_diagram =
-            lab.page == Page::CALCULATOR && self.state.as_ref().is_some_and(|state| state.calculator.board().is_some());
+        let has_diagram = lab.page() == Page::CALCULATOR
+            && self.state.as_ref().is_some_and(|state| state.calculator.board().is_some());
         match key.name.as_str() {
             "u" if has_diagram => Shortcut::Send(Msg::Editor(EditorMsg::Undo)),
             "U" if has_diagram => Shortcut::Send(Msg::Editor(EditorMsg::Redo)),
@@ -148,24 +148,24 @@ impl Feature for CalculatorPage {
 impl CalculatorPage {
     fn change_page(&mut self, lab: &Lab) {
         // A page that is loaded with the calculator's address shows the default architecture, as links to it expect.
-        let is_from_lab = !std::mem::replace(&mut self.is_open, lab.page != Page::Lab) && self.addresses_read > 1;
+        let is_from_lab = !std::mem::replace(&mut self.is_open, lab.page() != Page::Lab) && self.addresses_read > 1;
         if !self.is_open {
             return;
         }
         let state = self.state.get_or_insert_with(State::new);
         let calculator = &mut state.calculator;
         if std::mem::take(&mut state.is_diagram_hidden) {
-            calculator.compose(lab.lang);
+            calculator.compose(lab.lang());
         }
         if is_from_lab {
             state.lab_system.arrive(calculator, lab);
         }
         // The adviser needs the MTTF and MTTR of a node, and not those of the selected block.
-        if lab.page == Page::Calculator(CalculatorTab::Choose) && calculator.board().is_some() {
+        if lab.page() == Page::Calculator(CalculatorTab::Choose) && calculator.board().is_some() {
             calculator.choose(calculator.inputs.architecture);
             state.is_diagram_hidden = true;
         }
-        state.recompute(lab.page);
+        state.recompute(lab.page());
     }
 }
 

@@ -12,7 +12,7 @@ use crate::widgets::form::{input_value, selected_index};
 
 /// Renders the controls. They expand when the list can't be read without them.
 pub fn view(form: &Form, lab: &Lab, link: &Link<Msg>) -> Html {
-    let (lang, t) = (lab.lang, lab.lang.evaluate());
+    let (lang, t) = (lab.lang(), lab.lang().evaluate());
     if form.layout.is_none() && form.sheets.is_empty() {
         return html! {};
     }
@@ -66,7 +66,7 @@ pub fn view(form: &Form, lab: &Lab, link: &Link<Msg>) -> Html {
 }
 
 fn column(lab: &Lab, layout: &Layout, role: Column, link: &Link<Msg>) -> Html {
-    let lang = lab.lang;
+    let lang = lab.lang();
     let name = |(index, header): (usize, &String)| {
         if header.is_empty() { i18n::column(lang, index, header) } else { i18n::shorten(header, 60) }
     };

@@ -14,11 +14,11 @@ use crate::widgets::{dialog, header};
 const TABS_STYLE: &str = include_str!("../../../../../assets/styles/advice.css");
 
 fn tabs(lab: &Lab, current: CalculatorTab) -> Html {
-    let t = lab.lang.evaluate();
+    let t = lab.lang().evaluate();
     let name = |tab: CalculatorTab| match tab {
         CalculatorTab::Compute => t.compute,
         CalculatorTab::Evaluate => t.nav,
-        CalculatorTab::Choose => lab.lang.choose().nav,
+        CalculatorTab::Choose => lab.lang().choose().nav,
     };
     html! {
         <nav class="views n-parts" aria-label={t.ways}>
@@ -33,7 +33,7 @@ fn tabs(lab: &Lab, current: CalculatorTab) -> Html {
 /// Renders the whole page.
 pub fn view(state: &State, tab: CalculatorTab, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Html {
     let State { calculator, lab_system, evaluation, adviser, years, .. } = state;
-    let w = lab.lang.numbers();
+    let w = lab.lang().numbers();
     let skip = |event: MouseEvent| {
         // Following the link would change the fragment, which selects the page.
         event.prevent_default();
@@ -45,7 +45,7 @@ pub fn view(state: &State, tab: CalculatorTab, lab: &Lab, link: &Link<Msg>, slot
             { terms_style() }
             <a class="skip" href="#n-result" onclick={skip}>{ w.skip }</a>
             <header class="head">
-                { header::brand(lab.lang) }
+                { header::brand(lab.lang()) }
                 { header::nav(lab, &link.effects) }
                 <h1 class="grow">{ w.title }</h1>
                 { tabs(lab, tab) }

@@ -21,7 +21,7 @@ use crate::widgets::text::colon;
 const MIN_PROBABILITY: f64 = 1e-5;
 
 fn share_text(lab: &Lab, share: f64) -> String {
-    i18n::share(lab.lang, share, 3)
+    i18n::share(lab.lang(), share, 3)
 }
 
 /// Formats a number for the CSV file. An unknown value (NaN) is left empty.
@@ -30,21 +30,21 @@ fn csv_number(value: f64) -> String {
 }
 
 fn yearly_downtime(lab: &Lab, down: f64) -> String {
-    i18n::time(lab.lang, down * Period::Year.seconds())
+    i18n::time(lab.lang(), down * Period::Year.seconds())
 }
 
 /// Formats the system's availability, which is exactly 100 % if nothing can fail.
 fn system_availability(lab: &Lab, share: Share) -> String {
-    if share.down > 0.0 { percent(lab, share) } else { format!("100{}", lab.lang.texts().percent_sign) }
+    if share.down > 0.0 { percent(lab, share) } else { format!("100{}", lab.lang().texts().percent_sign) }
 }
 
 fn name(editor: &Editor, lab: &Lab, ranked: &RankedBlock) -> String {
-    editor.shown.at(&ranked.spot).map_or_else(String::new, |block| i18n::block(lab.lang, block))
+    editor.shown.at(&ranked.spot).map_or_else(String::new, |block| i18n::block(lab.lang(), block))
 }
 
 /// Renders the weakest block, and the gain from improving it.
 pub fn improvement(editor: &Editor, lab: &Lab) -> Html {
-    let (lang, w) = (lab.lang, lab.lang.numbers());
+    let (lang, w) = (lab.lang(), lab.lang().numbers());
     let weakest = &editor.answer.blocks[editor.answer.weakest];
     let down = editor.answer.availability.down;
     let cost = yearly_downtime(lab, weakest.of_downtime * down);
@@ -77,7 +77,7 @@ pub fn improvement(editor: &Editor, lab: &Lab) -> Html {
 
 /// Renders the system's lifetime without repair, if it can be computed.
 pub fn without_repair(editor: &Editor, lab: &Lab) -> Html {
-    let (lang, w) = (lab.lang, lab.lang.numbers());
+    let (lang, w) = (lab.lang(), lab.lang().numbers());
     let Some(lifetime) = editor.shown.unrepaired() else { return html! {} };
     let mean = i18n::time(lang, lifetime.mean_hours() * 3_600.0);
     let after = |days: f64| {
@@ -103,7 +103,7 @@ pub fn without_repair(editor: &Editor, lab: &Lab) -> Html {
 
 /// Renders the table of all blocks.
 pub fn card(editor: &Editor, lab: &Lab) -> Html {
-    let (lang, w) = (lab.lang, lab.lang.numbers());
+    let (lang, w) = (lab.lang(), lab.lang().numbers());
     let headers =
         [w.b_block, w.availability_short, w.outages, w.b_of_downtime, w.b_of_outages, w.b_importance, w.b_without];
     let blocks = editor.answer.blocks.iter().enumerate().skip(1);

@@ -14,7 +14,7 @@ struct Opened {
 impl Opened {
     fn at(tab: CalculatorTab) -> Self {
         let (mut page, mut lab) = (CalculatorPage::default(), Lab::with_builtin("crash"));
-        lab.page = Page::Calculator(tab);
+        lab.show_page(Page::Calculator(tab));
         page.on_event(&Event::PageChanged, &mut lab, &Link::noop());
         Self { page, lab }
     }
@@ -57,7 +57,7 @@ fn an_edited_diagram_is_restored_on_the_next_visit() {
     first.send(Msg::Editor(EditorMsg::Edit(Edit::Rename("Edge".into()))));
 
     let mut second = Opened::at(CalculatorTab::Compute);
-    second.lab.lang = Lang::Zh;
+    second.lab.switch_language(Lang::Zh);
     second.send(Msg::ShowDiagram);
     assert_eq!(second.state().calculator.board().unwrap().root.at(&[0]).unwrap().name, "Edge");
 }
@@ -67,7 +67,7 @@ fn visit(opened: &mut Opened, page: Page) {
     for _ in 0..2 {
         opened.page.on_event(&Event::AddressRead, &mut opened.lab, &Link::noop());
     }
-    opened.lab.page = page;
+    opened.lab.show_page(page);
     opened.page.on_event(&Event::PageChanged, &mut opened.lab, &Link::noop());
 }
 
@@ -79,7 +79,7 @@ fn the_calculator_follows_the_lab_until_its_diagram_is_edited() {
         opened.lab = Lab::with_builtin(name);
         visit(opened, Page::Lab);
         visit(opened, Page::CALCULATOR);
-        ha_lab_view::blocks::of_scenario(opened.lab.player.scenario(), Lang::En)
+        ha_lab_view::blocks::of_scenario(opened.lab.player().scenario(), Lang::En)
     };
     for name in ["crash", "majority-loss"] {
         let system = return_from(&mut opened, name);

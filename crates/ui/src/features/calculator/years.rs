@@ -37,7 +37,7 @@ fn subject_of(calculator: &Calculator) -> Result<Subject, UnsupportedBlock> {
 
 /// Explains why the model can't be simulated, and names the block if there is one.
 fn unsupported_text(calculator: &Calculator, lab: &Lab, unsupported: &UnsupportedBlock) -> String {
-    let t = lab.lang.years();
+    let t = lab.lang().years();
     let why = match unsupported.why {
         UnsupportedReason::Nodes => t.not_many,
         UnsupportedReason::Coverage => t.not_fine,
@@ -46,13 +46,13 @@ fn unsupported_text(calculator: &Calculator, lab: &Lab, unsupported: &Unsupporte
         UnsupportedReason::Other => t.refused,
     };
     match calculator.board().and_then(|editor| editor.shown.at(&unsupported.spot)) {
-        Some(block) => calculator::refused(lab.lang, &calculator::block(lab.lang, block), why),
+        Some(block) => calculator::refused(lab.lang(), &calculator::block(lab.lang(), block), why),
         None => why.into(),
     }
 }
 
 pub fn view(calculator: &Calculator, years: &Years, lab: &Lab, link: &Link<Msg>) -> Html {
-    let t = lab.lang.years();
+    let t = lab.lang().years();
     let subject = subject_of(calculator);
     // The results are stale if the inputs describe another model, or one that can't be simulated.
     let is_stale = years

@@ -13,7 +13,7 @@ use crate::widgets::text::localized;
 
 /// Renders the suggested changes, starting with the settings behind the outage.
 pub fn body(suggestions: &Suggestions, lab: &Lab, effects: &Callback<Effect>) -> Html {
-    let t = lab.lang.compare();
+    let t = lab.lang().compare();
     let Suggestions { behind_outage, others, .. } = suggestions;
     let card = |index: usize, alternative: &Alternative, text: &str| {
         html! {
@@ -41,9 +41,9 @@ pub fn body(suggestions: &Suggestions, lab: &Lab, effects: &Callback<Effect>) ->
 
 /// Renders a button for the other settings, and a list of the built-in scenarios with the same system.
 pub fn footer(lab: &Lab, effects: &Callback<Effect>) -> Html {
-    let t = lab.lang.compare();
+    let t = lab.lang().compare();
     let (indexes, similar): (Vec<usize>, Vec<_>) =
-        similar_scenarios(lab.player.scenario(), builtin_scenarios()).unzip();
+        similar_scenarios(lab.player().scenario(), builtin_scenarios()).unzip();
     let on_pick = effects.clone();
     let onchange = move |event: Event| {
         // The first option is a placeholder.
@@ -60,7 +60,7 @@ pub fn footer(lab: &Lab, effects: &Callback<Effect>) -> Html {
             if !similar.is_empty() {
                 <select data-testid="what-if-ready" data-index="0" aria-label={t.ready} title={t.ready_explain} {onchange}>
                     <option selected={true}>{ t.ready }{ "…" }</option>
-                    { for similar.iter().map(|other| html! { <option data-verbatim="">{ localized(lab.lang, &other.title) }</option> }) }
+                    { for similar.iter().map(|other| html! { <option data-verbatim="">{ localized(lab.lang(), &other.title) }</option> }) }
                 </select>
             }
         </div>

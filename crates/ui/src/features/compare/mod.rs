@@ -53,7 +53,7 @@ struct Comparison {
 type Version = (u64, u32, usize, usize);
 
 fn version(lab: &Lab, twin: &Twin) -> Version {
-    (lab.player.seed(), lab.player.branch(), lab.player.actions().len(), twin.own_actions().len())
+    (lab.player().seed(), lab.player().branch(), lab.player().actions().len(), twin.own_actions().len())
 }
 
 #[derive(Clone)]
@@ -70,17 +70,17 @@ impl Feature for Compare {
     type Msg = Msg;
 
     fn update(&mut self, msg: Msg, lab: &mut Lab, link: &Link<Msg>) -> Vec<Effect> {
-        let (Some(comparison), Some(twin)) = (&mut self.comparison, &lab.twin) else { return Vec::new() };
+        let (Some(comparison), Some(twin)) = (&mut self.comparison, lab.twin()) else { return Vec::new() };
         match msg {
             Msg::ShowDivergence => {
                 let Some(first) = comparison.divergence.first() else { return Vec::new() };
-                lab.pace.playing = false;
+                lab.pause();
                 return vec![Effect::Seek(SimTime::from_us(first.at.us().saturating_sub(LEAD_IN_US)))];
             }
             Msg::StartSeeds => {
+                comparison.seeds.start([lab.player(), twin.lab.player()], link);
                 // Two moving stages would use as much of the processor as the workers.
-                lab.pace.playing = false;
-                comparison.seeds.start([&lab.player, &twin.lab.player], link);
+                lab.pause();
             }
             Msg::StopSeeds => comparison.seeds.stop(),
             Msg::Worker(message) => comparison.seeds.handle(message),
@@ -89,29 +89,34 @@ impl Feature for Compare {
     }
 
     fn on_event(&mut self, event: &Event, lab: &mut Lab, _: &Link<Msg>) -> Vec<Effect> {
-        match (event, &mut self.comparison, &lab.twin) {
-            (Event::DialogChanged, ..) if lab.dialog == Some(Dialog::WhatIf) => {
-                self.suggestions = Suggestions::of(&lab.player, lab.outage, lab.lang);
+        match (event, &mut self.comparison, lab.twin()) {
+            (Event::DialogChanged, ..) if lab.dialog() == Some(Dialog::WhatIf) => {
+                self.suggestions = Suggestions::of(lab.player(), lab.outage(), lab.lang());
             }
-            (Event::TwinChanged, _, twin) => self.comparison = twin.as_ref().map(|twin| Comparison::new(lab, twin)),
+            (Event::TwinChanged, _, twin) => self.comparison = twin.map(|twin| Comparison::new(lab, twin)),
             (Event::LanguageChanged, Some(comparison), Some(twin)) => {
                 comparison.headings = stages::headings([lab, &twin.lab]);
             }
-            (Event::Frame { .. }, Some(comparison), Some(twin)) => lab.dirty |= comparison.advance(lab, twin),
+            (Event::Frame { .. }, Some(comparison), Some(twin)) => {
+                let has_changed = comparison.advance(lab, twin);
+                if has_changed {
+                    lab.request_render();
+                }
+            }
             _ => {}
         }
         Vec::new()
     }
 
     fn is_busy(&self, lab: &Lab) -> bool {
-        let Some((comparison, twin)) = self.comparison.as_ref().zip(lab.twin.as_ref()) else { return false };
+        let Some((comparison, twin)) = self.comparison.as_ref().zip(lab.twin()) else { return false };
         let search = &comparison.divergence;
-        !search.is_settled() && search.now() < lab.player.explored().min(twin.lab.player.explored())
+        !search.is_settled() && search.now() < lab.player().explored().min(twin.lab.player().explored())
     }
 
     fn view(&self, slot: Slot, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Option<Html> {
-        let t = lab.lang.compare();
-        let compared = self.comparison.as_ref().zip(lab.twin.as_ref().map(|twin| &twin.lab));
+        let t = lab.lang().compare();
+        let compared = self.comparison.as_ref().zip(lab.twin().map(|twin| &twin.lab));
         match (slot, compared) {
             (Slot::Toolbar, _) => {
                 let button = Button { test_id: "what-if".into(), text: t.open, ..Button::default() };
@@ -141,10 +146,10 @@ impl Feature for Compare {
 
 impl Comparison {
     fn new(lab: &Lab, twin: &Twin) -> Self {
-        let second = Session { seed: lab.player.seed(), ..twin.lab.player.session() };
+        let second = Session { seed: lab.player().seed(), ..twin.lab.player().session() };
         Self {
             version: version(lab, twin),
-            divergence: DivergenceSearch::new([lab.player.session(), second]),
+            divergence: DivergenceSearch::new([lab.player().session(), second]),
             seeds: SeedRuns::default(),
             headings: stages::headings([lab, &twin.lab]),
         }
@@ -159,12 +164,13 @@ impl Comparison {
             *self = Self::new(lab, twin);
         }
         let deadline_ms = browser::now_ms() + SEARCH_BUDGET_MS;
-        self.divergence.look(lab.player.explored().min(twin.lab.player.explored()), || browser::now_ms() > deadline_ms);
+        self.divergence
+            .look(lab.player().explored().min(twin.lab.player().explored()), || browser::now_ms() > deadline_ms);
         result(self) != before
     }
 
     /// Whether the search for the first difference has yet to reach the playhead.
     fn is_behind(&self, lab: &Lab) -> bool {
-        self.divergence.now().after(SEARCH_LAG_US) < lab.player.now()
+        self.divergence.now().after(SEARCH_LAG_US) < lab.player().now()
     }
 }

@@ -13,8 +13,8 @@ use crate::widgets::styles::Styles;
 use crate::widgets::terms::terms;
 
 pub fn view(state: &Comparison, lab: &Lab, twin: &Lab, link: &Link<Msg>) -> Html {
-    let t = lab.lang.compare();
-    let rows = side_by_side([lab, twin].map(|run| run.player.metrics()).each_ref());
+    let t = lab.lang().compare();
+    let rows = side_by_side([lab, twin].map(|run| run.player().metrics()).each_ref());
     html! {
         <aside class="panel w-panel" tabindex="0" aria-label={t.panel}>
             // The stages include these styles too, but the space-time diagram may replace the stages.
@@ -27,14 +27,14 @@ pub fn view(state: &Comparison, lab: &Lab, twin: &Lab, link: &Link<Msg>) -> Html
 }
 
 fn divergence(state: &Comparison, rows: &[Row], lab: &Lab, twin: &Lab, link: &Link<Msg>) -> Html {
-    let t = lab.lang.compare();
+    let t = lab.lang().compare();
     let Some(first) = state.divergence.first() else {
         let differing: Vec<_> = rows.iter().filter(|row| is_significant(row)).map(|row| row.measure).collect();
         let text = match &differing[..] {
             _ if state.is_behind(lab) => t.searching.to_owned(),
             [] if rows.iter().all(|row| row.of[0] == row.of[1]) => t.none_yet.to_owned(),
             [] => t.only_noise.to_owned(),
-            metrics => i18n::only_metrics(lab.lang, metrics),
+            metrics => i18n::only_metrics(lab.lang(), metrics),
         };
         return html! { <section data-testid="first-difference"><h2>{ t.first }</h2><p>{ text }</p></section> };
     };
@@ -45,20 +45,20 @@ fn divergence(state: &Comparison, rows: &[Row], lab: &Lab, twin: &Lab, link: &Li
                 <button type="button" class="small-text" data-testid="to-difference"
                     onclick={on(link, Msg::ShowDivergence)}>{ t.show }</button>
             </h2>
-            <p>{ terms(lab, &i18n::difference(lab.lang, &first, [&lab.names, &twin.names])) }</p>
+            <p>{ terms(lab, &i18n::difference(lab.lang(), &first, [lab.names(), twin.names()])) }</p>
         </section>
     }
 }
 
 fn metrics_table(lab: &Lab, rows: &[Row]) -> Html {
-    let t = lab.lang.compare();
+    let t = lab.lang().compare();
     html! {
         <table class="w-figures" data-testid="w-figures">
             <thead><tr>
                 <th scope="col">{ t.figure }</th>
                 { for (0..2).map(|index| html! {
                     <th scope="col"><span class="w-number" aria-hidden="true">{ index + 1 }</span>
-                        <span class="sr">{ i18n::run(lab.lang, index) }</span></th>
+                        <span class="sr">{ i18n::run(lab.lang(), index) }</span></th>
                 }) }
                 <th scope="col">{ t.difference }</th>
             </tr></thead>
@@ -68,8 +68,8 @@ fn metrics_table(lab: &Lab, rows: &[Row]) -> Html {
 }
 
 fn metric_row(lab: &Lab, row: &Row) -> Html {
-    let t = lab.lang.compare();
-    let cell = |index: usize| row.of[index].map_or_else(|| "–".to_owned(), |amount| i18n::amount(lab.lang, amount));
+    let t = lab.lang().compare();
+    let cell = |index: usize| row.of[index].map_or_else(|| "–".to_owned(), |amount| i18n::amount(lab.lang(), amount));
     let is_noise = row.better().is_some() && !is_significant(row);
     let (class, sign) = match row.better().filter(|_| !is_noise) {
         Some(0) => ("worse", Some((Icon::Cross, t.worse))),
@@ -77,12 +77,12 @@ fn metric_row(lab: &Lab, row: &Row) -> Html {
         None => ("equal", None),
     };
     html! {
-        <tr key={i18n::measure(lab.lang, row.measure)}>
-            <th scope="row">{ terms(lab, i18n::measure(lab.lang, row.measure)) }</th>
+        <tr key={i18n::measure(lab.lang(), row.measure)}>
+            <th scope="row">{ terms(lab, i18n::measure(lab.lang(), row.measure)) }</th>
             <td>{ cell(0) }</td>
             <td>{ cell(1) }</td>
             <td {class} title={sign.map(|(_, label)| label).or(is_noise.then_some(t.noise))}>
-                { row.difference().map(|by| i18n::by(lab.lang, by)) }
+                { row.difference().map(|by| i18n::by(lab.lang(), by)) }
                 if let Some((icon, label)) = sign { { icon.sized(11) }<span class="sr">{ label }</span> }
                 if is_noise { <span aria-hidden="true">{ " ≈" }</span><span class="sr">{ t.noise }</span> }
             </td>

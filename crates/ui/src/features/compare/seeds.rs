@@ -86,14 +86,14 @@ const METRICS: [(Metric, ReadMetric); 7] = [
 
 /// Renders the start button or the progress, and the results so far.
 pub fn view(runs: &SeedRuns, lab: &Lab, link: &Link<Msg>) -> Html {
-    let t = lab.lang.compare();
+    let t = lab.lang().compare();
     let done = runs.results.len() as u64;
     html! {
         <section class="w-worlds" data-testid="worlds">
             <h2 title={t.worlds_explain}>{ t.worlds }</h2>
             if runs.pool.is_some() {
                 <div class="w-progress">
-                    { progress::bar(done, RUNS, i18n::played(lab.lang, done, RUNS)) }
+                    { progress::bar(done, RUNS, i18n::played(lab.lang(), done, RUNS)) }
                     <button type="button" data-testid="worlds-stop" onclick={on(link, Msg::StopSeeds)}>{ t.stop }</button>
                 </div>
             } else if done < RUNS {
@@ -113,8 +113,9 @@ fn distribution(lab: &Lab, results: &[SeedResult], metric: Metric, read: ReadMet
         [0, 1].map(|side: usize| -> Vec<u64> { results.iter().filter_map(|item| read(&item.sides[side])).collect() });
     let histogram = histogram([&samples[0], &samples[1]], BINS).filter(|histogram| histogram.range.1 > 0)?;
     let is_time = !matches!(metric, Metric::LostWrites | Metric::Unserved);
-    let format_value =
-        |value: u64| i18n::amount(lab.lang, if is_time { MetricValue::Time(value) } else { MetricValue::Count(value) });
+    let format_value = |value: u64| {
+        i18n::amount(lab.lang(), if is_time { MetricValue::Time(value) } else { MetricValue::Count(value) })
+    };
     let pairs: Vec<_> =
         results.iter().filter_map(|result| read(&result.sides[0]).zip(read(&result.sides[1]))).collect();
     let row = |side: usize| {
@@ -128,9 +129,9 @@ fn distribution(lab: &Lab, results: &[SeedResult], metric: Metric, read: ReadMet
                         html! { <i style={format!("height:{}%", fixed(share * 100.0, 1))}></i> }
                     }) }
                 </div>
-                <span class="sr">{ i18n::run(lab.lang, side) }</span>
+                <span class="sr">{ i18n::run(lab.lang(), side) }</span>
                 if let Some(range) = range {
-                    <b title={i18n::tenths(lab.lang, &format_value(range.tenth), &format_value(range.ninth))}>
+                    <b title={i18n::tenths(lab.lang(), &format_value(range.tenth), &format_value(range.ninth))}>
                         { format_value(range.median) }
                     </b>
                 }
@@ -138,10 +139,10 @@ fn distribution(lab: &Lab, results: &[SeedResult], metric: Metric, read: ReadMet
         }
     };
     Some(html! {
-        <div class="w-spread" key={i18n::measure(lab.lang, metric)} data-testid={format!("spread-{metric:?}")}>
+        <div class="w-spread" key={i18n::measure(lab.lang(), metric)} data-testid={format!("spread-{metric:?}")}>
             <h3>
-                <span>{ terms(lab, i18n::measure(lab.lang, metric)) }</span>
-                <span class="w-verdict">{ noise::verdict(lab.lang, &pairs) }</span>
+                <span>{ terms(lab, i18n::measure(lab.lang(), metric)) }</span>
+                <span class="w-verdict">{ noise::verdict(lab.lang(), &pairs) }</span>
             </h3>
             { row(0) }
             { row(1) }

@@ -23,38 +23,38 @@ pub fn view(state: &Comparison, lab: &Lab, twin: &Lab, effects: &Callback<Effect
     let stages = columns.enumerate().map(|(index, ((run, run_effects), heading))| {
         let slots = slots.for_run(run, run_effects);
         html! {
-            <section class="x-run" key={index} data-testid={format!("run-{}", index + 1)} aria-label={i18n::run(lab.lang, index)}>
+            <section class="x-run" key={index} data-testid={format!("run-{}", index + 1)} aria-label={i18n::run(lab.lang(), index)}>
                 <header>
                     <b class="w-number" aria-hidden="true">{ index + 1 }</b>
                     <h2 title={heading.clone()}>{ heading }</h2>
                     <button type="button" class="small-text" data-testid={format!("keep-{}", index + 1)}
-                        onclick={on(effects, Effect::KeepRun(index))}>{ lab.lang.compare().keep }</button>
+                        onclick={on(effects, Effect::KeepRun(index))}>{ lab.lang().compare().keep }</button>
                 </header>
                 <p class="w-tale" data-testid={format!("tale-{}", index + 1)}>{ terms(lab, &summary_text(run)) }</p>
-                if lab.env.narrow { { slots.top(Slot::Alarm) } }
+                if lab.env().narrow { { slots.top(Slot::Alarm) } }
                 { slots.top(Slot::Picture) }
             </section>
         }
     });
     html! {
-        <main class="stage w-stage" id="stage" tabindex="-1" data-testid="stage" aria-label={lab.lang.texts().stage}>
+        <main class="stage w-stage" id="stage" tabindex="-1" data-testid="stage" aria-label={lab.lang().texts().stage}>
             <Styles css={STYLE} />
             <div class="x-runs">{ for stages }</div>
             { notice(lab, effects) }
-            <ul class="legend" aria-label={lab.lang.texts().legend}>{ slots.top(Slot::Legend) }</ul>
+            <ul class="legend" aria-label={lab.lang().texts().legend}>{ slots.top(Slot::Legend) }</ul>
         </main>
     }
 }
 
 /// Returns the summary of a run so far.
 fn summary_text(run: &Lab) -> String {
-    Narration::of(&run.player).caption.text(run.lang, &run.names)
+    Narration::of(run.player()).caption.text(run.lang(), run.names())
 }
 
 /// Returns a short heading for each run: the scenarios' titles if they differ, and otherwise the changed settings.
 pub fn headings(runs: [&Lab; 2]) -> [String; 2] {
-    let lang = runs[0].lang;
-    let scenarios = runs.map(|run| run.player.scenario());
+    let lang = runs[0].lang();
+    let scenarios = runs.map(|run| run.player().scenario());
     let titles = scenarios.map(|scenario| localized(lang, &scenario.title).to_owned());
     if titles[0] != titles[1] && titles.iter().all(|title| !title.is_empty()) {
         return titles;
@@ -71,7 +71,7 @@ pub fn headings(runs: [&Lab; 2]) -> [String; 2] {
 
 /// Renders the mark for the divergence on the timeline.
 pub fn divergence_mark(lab: &Lab, left: String) -> Html {
-    let title = lab.lang.compare().first;
+    let title = lab.lang().compare().first;
     html! {
         <span class="w-parting" style={left} {title} data-testid="parting">
             { Icon::Alert.sized(12) }<span class="sr">{ title }</span>

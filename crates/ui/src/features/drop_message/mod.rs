@@ -61,7 +61,7 @@ impl Feature for DropMessage {
     type Msg = Msg;
 
     fn start(&mut self, lab: &Lab, link: &Link<Msg>) {
-        if matches!(lab.env.mode, Mode::Audience | Mode::Embedded(Controls::None)) {
+        if matches!(lab.env().mode, Mode::Audience | Mode::Embedded(Controls::None)) {
             return;
         }
         for name in ["pointermove", "pointerdown", "pointerup", "pointercancel", "click"] {
@@ -75,15 +75,15 @@ impl Feature for DropMessage {
             Msg::Press(point, is_touch) => {
                 self.pressed = hit(lab, point, is_touch).map(|hit| (hit, point));
                 self.shared.is_on_message.set(self.pressed.is_some());
-                lab.scrubbing = self.pressed.is_some();
+                lab.hold_playback(self.pressed.is_some());
                 Vec::new()
             }
             Msg::Release(point) => {
                 let Some((hit, start)) = self.pressed.take() else { return Vec::new() };
-                lab.scrubbing = false;
+                lab.hold_playback(false);
                 let is_click = point.is_some_and(|point| point.distance(start) <= DRAG_DISTANCE);
-                let run = lab.twin.as_ref().filter(|_| hit.is_on_twin).map_or(&*lab, |twin| &twin.lab);
-                messages::drop_action(&run.player, hit.flight.id)
+                let run = lab.twin().filter(|_| hit.is_on_twin).map_or(&*lab, |twin| &twin.lab);
+                messages::drop_action(run.player(), hit.flight.id)
                     .filter(|_| is_click)
                     .map(Effect::Act)
                     .into_iter()
@@ -94,10 +94,12 @@ impl Feature for DropMessage {
 
     fn on_event(&mut self, event: &Event, lab: &mut Lab, _: &Link<Msg>) -> Vec<Effect> {
         if let Event::Tick { is_moving, .. } = event
-            && (self.shared.has_moved.take() || *is_moving || lab.dirty)
+            && (self.shared.has_moved.take() || *is_moving || lab.dirty())
         {
             let hovered = self.shared.mouse.get().and_then(|point| hit(lab, point, false));
-            lab.dirty |= std::mem::replace(&mut self.hovered, hovered) != hovered;
+            if std::mem::replace(&mut self.hovered, hovered) != hovered {
+                lab.request_render();
+            }
         }
         Vec::new()
     }
@@ -110,10 +112,10 @@ impl Feature for DropMessage {
         if slot != Slot::PictureMarks {
             return None;
         }
-        let is_twin = lab.is_half() && lab.twin.is_none();
+        let is_twin = lab.is_half() && lab.twin().is_none();
         let shown = self.pressed.map(|(hit, _)| hit).or(self.hovered).filter(|hit| hit.is_on_twin == is_twin);
         // The ring is rendered less often than the canvas is painted, so it would trail a moving message.
-        let is_still = !lab.pace.playing || self.pressed.is_some();
+        let is_still = !lab.pace().playing || self.pressed.is_some();
         Some(html! { <><Styles css={STYLES} />{ shown.map(|hit| ring(lab, &hit, is_still)) }</> })
     }
 }
@@ -158,29 +160,30 @@ fn is_on_background(event: &web_sys::Event) -> bool {
 /// Returns the message at a position in the window, on either stage.
 fn hit(lab: &Lab, point: Point, is_touch: bool) -> Option<Hit> {
     // While messages move, a large radius would take the clicks that are meant for their link.
-    let radius = match (is_touch, lab.pace.playing) {
+    let radius = match (is_touch, lab.pace().playing) {
         (true, false) => 24.0,
         (false, true) => 11.0,
         _ => 17.0,
     };
-    let runs = std::iter::once((lab, false)).chain(lab.twin.as_ref().map(|twin| (&twin.lab, true)));
+    let runs = std::iter::once((lab, false)).chain(lab.twin().map(|twin| (&twin.lab, true)));
     runs.into_iter().find_map(|(run, is_on_twin)| {
         let bounds = browser::by_id(&run.id("canvas"))?.get_bounding_client_rect();
-        let (x_scale, y_scale) = (run.plan.width / bounds.width().max(1.0), run.plan.height / bounds.height().max(1.0));
+        let (x_scale, y_scale) =
+            (run.plan().width / bounds.width().max(1.0), run.plan().height / bounds.height().max(1.0));
         let point = Point::new((point.x - bounds.left()) * x_scale, (point.y - bounds.top()) * y_scale);
-        let motion = (&run.pace, run.env.reduced_motion);
-        let (flight, at) = messages::nearest(&run.player, &run.plan, motion, point, radius * x_scale)?;
+        let motion = (run.pace(), run.env().reduced_motion);
+        let (flight, at) = messages::nearest(run.player(), run.plan(), motion, point, radius * x_scale)?;
         Some(Hit { flight, at, is_on_twin })
     })
 }
 
 /// Renders a ring around the message, with a label that says what a click does.
 fn ring(lab: &Lab, Hit { flight, at, .. }: &Hit, is_still: bool) -> Html {
-    let (x, y) = (at.x / lab.plan.width, at.y / lab.plan.height);
+    let (x, y) = (at.x / lab.plan().width, at.y / lab.plan().height);
     let style = format!("left:{}%;top:{}%;--x:{}", fixed(x * 100.0, 2), fixed(y * 100.0, 2), fixed(x, 3));
     html! {
         <div class={class_list(&[("message-ring", true), ("still", is_still)])} {style} data-testid="message-ring" aria-hidden="true">
-            if is_still { <span>{ drop_message(lab.lang, &flight.brief, (flight.from, flight.to), &lab.names) }</span> }
+            if is_still { <span>{ drop_message(lab.lang(), &flight.brief, (flight.from, flight.to), lab.names()) }</span> }
         </div>
     }
 }

@@ -15,9 +15,9 @@ use crate::widgets::form::input_value;
 const ERROR_ID: &str = "name-error";
 
 pub fn items(editor: &Editor, lab: &Lab, machine: MachineId, link: &Link<Msg>) -> Html {
-    let t = lab.lang.edit();
-    let membership = membership_change(&lab.player, machine).map(|action| {
-        let label = action_label(lab.lang, &action);
+    let t = lab.lang().edit();
+    let membership = membership_change(lab.player(), machine).map(|action| {
+        let label = action_label(lab.lang(), &action);
         let text = match action {
             Action::RemoveMember { .. } => t.leave_ensemble,
             Action::AddMember { .. } => t.join_ensemble,
@@ -32,7 +32,7 @@ pub fn items(editor: &Editor, lab: &Lab, machine: MachineId, link: &Link<Msg>) -
         event.prevent_default();
         Msg::Rename(machine)
     });
-    let value = editor.typed.clone().unwrap_or_else(|| lab.names.heading(lab.lang, machine));
+    let value = editor.typed.clone().unwrap_or_else(|| lab.names().heading(lab.lang(), machine));
     let is_invalid = editor.error.is_some();
     html! {
         <>
@@ -44,7 +44,7 @@ pub fn items(editor: &Editor, lab: &Lab, machine: MachineId, link: &Link<Msg>) -
                 if let Some(error) = &editor.error { <p id={ERROR_ID} role="alert" data-testid={ERROR_ID}>{ error.clone() }</p> }
             </form>
             { membership }
-            if let (Part::Data(index), None) = (lab.part(machine), &lab.plan.service) { { remove.html(link, Msg::Remove(index)) } }
+            if let (Part::Data(index), None) = (lab.part(machine), &lab.plan().service) { { remove.html(link, Msg::Remove(index)) } }
         </>
     }
 }

@@ -49,35 +49,35 @@ impl Feature for Editor {
     fn update(&mut self, msg: Msg, lab: &mut Lab, _: &Link<Msg>) -> Vec<Effect> {
         let apply = |edit: Edit| Effect::Edit(Box::new(edit));
         match msg {
-            Msg::Add => match edit::add_node(&lab.player, &lab.names, lab.lang) {
+            Msg::Add => match edit::add_node(lab.player(), lab.names(), lab.lang()) {
                 // An action in the past has a notice of its own.
-                Ok(Addition::Live(_)) if lab.player.actions_done() < lab.player.actions().len() => {
-                    vec![Effect::Act(edit::add_action(&lab.player))]
+                Ok(Addition::Live(_)) if lab.player().actions_done() < lab.player().actions().len() => {
+                    vec![Effect::Act(edit::add_action(lab.player()))]
                 }
-                Ok(Addition::Live(notice)) => vec![Effect::Act(edit::add_action(&lab.player)), Effect::Notify(notice)],
+                Ok(Addition::Live(notice)) => vec![Effect::Act(edit::add_action(lab.player())), Effect::Notify(notice)],
                 Ok(Addition::Edit(edit)) => vec![apply(edit)],
                 Err(why) => vec![Effect::Notify(why)],
             },
             Msg::Remove(index) => {
-                vec![edit::remove_node(&lab.player, index, &lab.names, lab.lang).map_or_else(Effect::Notify, apply)]
+                vec![edit::remove_node(lab.player(), index, lab.names(), lab.lang()).map_or_else(Effect::Notify, apply)]
             }
             Msg::Type(text) => {
                 (self.typed, self.error) = (Some(text), None);
                 Vec::new()
             }
             Msg::Rename(machine) => {
-                match self.typed.as_deref().map(|typed| edit::rename(&lab.player, machine, typed, lab.lang)) {
+                match self.typed.as_deref().map(|typed| edit::rename(lab.player(), machine, typed, lab.lang())) {
                     Some(Ok(Some(edit))) => vec![apply(edit)],
                     Some(Err(why)) => {
                         self.error = Some(why);
                         Vec::new()
                     }
-                    None | Some(Ok(None)) => lab.menu.map(Effect::ToggleMenu).into_iter().collect(),
+                    None | Some(Ok(None)) => lab.menu().map(Effect::ToggleMenu).into_iter().collect(),
                 }
             }
             Msg::Select(setting, value) => {
                 let edit =
-                    self.settings(lab).get(setting).and_then(|setting| setting.select(value, &lab.player, lab.lang));
+                    self.settings(lab).get(setting).and_then(|setting| setting.select(value, lab.player(), lab.lang()));
                 edit.map(apply).into_iter().collect()
             }
         }
@@ -93,7 +93,7 @@ impl Feature for Editor {
             }
             event => matches!(event, Event::RunReplaced | Event::Renamed),
         };
-        if self.selected.replace(lab.selected) != Some(lab.selected) || resets_name {
+        if self.selected.replace(lab.selected()) != Some(lab.selected()) || resets_name {
             (self.typed, self.error) = (None, None);
         }
         Vec::new()
@@ -105,14 +105,14 @@ impl Feature for Editor {
         }
         match slot {
             // A service has a "+" and a panel for each tier.
-            Slot::PictureMarks | Slot::StageTools if lab.plan.service.is_some() => {
+            Slot::PictureMarks | Slot::StageTools if lab.plan().service.is_some() => {
                 (slot == Slot::PictureMarks).then(|| html! { <Styles css={STYLES} /> })
             }
             Slot::PictureMarks => Some(html! { <><Styles css={STYLES} />{ add_beside_cards(lab, link) }</> }),
             Slot::StageTools => Some(self.tools(lab, link)),
             Slot::MachineMenu(machine) => Some(menu::items(self, lab, machine, link)),
             Slot::InspectorTab(Tab::Node) => Some(html! {
-                <div class="node-edits"><Styles css={STYLES} />{ menu::items(self, lab, lab.selected, link) }</div>
+                <div class="node-edits"><Styles css={STYLES} />{ menu::items(self, lab, lab.selected(), link) }</div>
             }),
             _ => None,
         }
@@ -121,15 +121,15 @@ impl Feature for Editor {
 
 impl Editor {
     fn settings(&self, lab: &Lab) -> &[QuickSetting] {
-        self.settings.get_or_init(|| edit::quick_settings(lab.player.scenario(), lab.lang))
+        self.settings.get_or_init(|| edit::quick_settings(lab.player().scenario(), lab.lang()))
     }
 
     /// Renders the quick settings, which Details has as chips, and the add button if the picture has no space for it.
     fn tools(&self, lab: &Lab, link: &Link<Msg>) -> Html {
-        let text = edit::add_label(lab.player.world().config(), lab.lang);
+        let text = edit::add_label(lab.player().world().config(), lab.lang());
         let add =
             Button { test_id: "add-node".into(), class: "text", icon: Some(Icon::Plus), text, ..Button::default() };
-        let settings = if lab.details { &[] } else { self.settings(lab) };
+        let settings = if lab.details() { &[] } else { self.settings(lab) };
         html! {
             <>
                 { for settings.iter().enumerate().map(|(index, setting)| quick_setting(index, setting, link)) }
@@ -157,17 +157,17 @@ fn quick_setting(index: usize, setting: &QuickSetting, link: &Link<Msg>) -> Html
 /// Returns the place of the add button to the right of the last data node, if it is free.
 fn space_beside_cards(lab: &Lab) -> Option<Rect> {
     let (size, gap) = ADD_BUTTON;
-    let last = *lab.player.run().layout().data.last()?;
-    let card = lab.plan.rect(last);
+    let last = *lab.player().run().layout().data.last()?;
+    let card = lab.plan().rect(last);
     let rect = Rect { x: card.right() + gap, y: card.y + (card.h - size) / 2.0, w: size, h: size };
     let overlaps = |other: Rect| {
         other.x < rect.right() && rect.x < other.right() && other.y < rect.bottom() && rect.y < other.bottom()
     };
-    (rect.right() <= lab.plan.width && !lab.plan.places.iter().any(|place| overlaps(place.rect))).then_some(rect)
+    (rect.right() <= lab.plan().width && !lab.plan().places.iter().any(|place| overlaps(place.rect))).then_some(rect)
 }
 
 fn add_beside_cards(lab: &Lab, link: &Link<Msg>) -> Option<Html> {
-    let label = edit::add_label(lab.player.world().config(), lab.lang);
+    let label = edit::add_label(lab.player().world().config(), lab.lang());
     space_beside_cards(lab).map(|rect| {
         html! {
             <button type="button" class="add-node" data-testid="add-node" style={position_style(rect)} title={label} aria-label={label}
@@ -197,13 +197,13 @@ mod tests {
     #[test]
     fn a_node_is_drawn_only_after_it_was_added() {
         let (mut editor, mut lab) = (Editor::default(), Lab::with_builtin("crash"));
-        let before = lab.plan.places.len();
-        lab.player.seek(SimTime::from_us(2_000_000));
+        let before = lab.plan().places.len();
+        lab.seek_silently(SimTime::from_us(2_000_000));
         send(&mut editor, &mut lab, Msg::Add);
-        assert_eq!(lab.plan.places.len(), before + 1);
-        lab.selected = lab.player.run().layout().data[3];
+        assert_eq!(lab.plan().places.len(), before + 1);
+        lab.select_on_stage(lab.player().run().layout().data[3]);
         lab.seek(SimTime::from_us(1_000_000));
-        assert_eq!((lab.plan.places.len(), lab.selected.index()), (before, 0));
+        assert_eq!((lab.plan().places.len(), lab.selected().index()), (before, 0));
     }
 
     #[test]
@@ -212,14 +212,14 @@ mod tests {
         let others = vec![Target::Node(1), Target::Node(2), Target::Proxy(0), Target::Site(0), Target::Site(1)];
         lab.act(Action::Partition { groups: vec![vec![Target::Node(0)], others] });
         send(&mut editor, &mut lab, Msg::Add);
-        let (network, data) = (lab.player.world().network(), &lab.player.run().layout().data);
+        let (network, data) = (lab.player().world().network(), &lab.player().run().layout().data);
         assert_eq!([0, 1, 2].map(|other| network.passes(data[other], data[3])), [false, true, true]);
     }
 
     #[test]
     fn edits_and_actions_are_undone_and_redone_in_order() {
         let (mut editor, mut lab) = (Editor::default(), Lab::with_builtin("crash"));
-        let state = |lab: &Lab| (lab.player.scenario().clone(), lab.player.actions().to_vec());
+        let state = |lab: &Lab| (lab.player().scenario().clone(), lab.player().actions().to_vec());
         let mut states = vec![state(&lab)];
         send(&mut editor, &mut lab, Msg::Add);
         states.push(state(&lab));

@@ -41,7 +41,7 @@ pub fn submit(embed: &mut Embed, lab: &mut Lab, command: Value) {
         warn(&format!("{}: {why}", command["do"]));
         host.post("refused", json!({ "do": command["do"], "why": why }));
     }
-    lab.dirty = true;
+    lab.request_render();
 }
 
 fn execute(embed: &mut Embed, lab: &mut Lab, command: &Value) -> Result<(), String> {
@@ -50,18 +50,18 @@ fn execute(embed: &mut Embed, lab: &mut Lab, command: &Value) -> Result<(), Stri
         return Err(why.clone());
     }
     match name {
-        "play" => lab.pace.playing = true,
-        "pause" => lab.pace.playing = false,
-        "seek" => lab.seek_far(time(lab.lang, &command["at_s"])?),
+        "play" => lab.play(),
+        "pause" => lab.pause(),
+        "seek" => lab.seek_far(time(lab.lang(), &command["at_s"])?),
         "kill" | "restart" => act(lab, machine_actions(lab, name, &command["on"])?)?,
         "act" => act(lab, actions(lab, &command["action"])?)?,
         "load" => load(embed, lab, command)?,
         "look" => {
             if let Some(theme) = command["theme"].as_str() {
-                lab.env.dark = theme == "dark";
+                lab.switch_theme(theme == "dark");
             }
             if let Some(lang) = command["lang"].as_str() {
-                lab.lang = Lang::from_tag(lang);
+                lab.switch_language(Lang::from_tag(lang));
             }
         }
         other => return Err(format!("there is no command '{other}'")),
@@ -77,14 +77,16 @@ fn load(embed: &mut Embed, lab: &mut Lab, command: &Value) -> Result<(), String>
         Value::Number(number) if number.is_f64() => number.as_f64().map(|number| format!("{number:.6}")),
         other => Some(other.to_string()),
     };
-    if let Some((name, why)) = request::invalid_fields(lab.lang, field).next() {
+    if let Some((name, why)) = request::invalid_fields(lab.lang(), field).next() {
         return Err(format!("{name}: {why}"));
     }
     if let Some(host) = &mut embed.host {
         host.queue.clear();
     }
-    let source = source::read(lab.lang, &field).inspect_err(|why| embed.fail(lab, why.clone()))?;
-    lab.pace.playing |= source.plays_until.is_some() && embed.autoplay != Some(false) && !lab.env.reduced_motion;
+    let source = source::read(lab.lang(), &field).inspect_err(|why| embed.fail(lab, why.clone()))?;
+    if source.plays_until.is_some() && embed.autoplay != Some(false) && !lab.env().reduced_motion {
+        lab.play();
+    }
     embed.load(lab, source);
     Ok(())
 }
@@ -120,14 +122,14 @@ fn actions(lab: &Lab, action: &Value) -> Result<Vec<Action>, String> {
 }
 
 fn event(lab: &Lab, text: &str) -> Result<Vec<Action>, String> {
-    read_event(text, lab.player.scenario()).map_err(|error| read_error(lab.lang, &error))
+    read_event(text, lab.player().scenario()).map_err(|error| read_error(lab.lang(), &error))
 }
 
 /// Applies the actions that are possible. It fails only if none is, because a group may have a machine that is down already.
 fn act(lab: &mut Lab, actions: Vec<Action>) -> Result<(), String> {
     let mut results = Vec::new();
     for action in actions {
-        let result = lab.player.can(&action).map(drop).map_err(|why| unable_among(lab.lang, &why, &lab.names));
+        let result = lab.player().can(&action).map(drop).map_err(|why| unable_among(lab.lang(), &why, lab.names()));
         results.push(result.map(|()| lab.act(action)));
     }
     results.into_iter().reduce(|first, next| first.or_else(|why| next.map_err(|_| why))).unwrap_or(Ok(()))
@@ -156,7 +158,7 @@ mod tests {
         ] {
             assert_eq!(run(&mut lab, &command), Ok(()), "{command}");
         }
-        let actions = lab.player.actions();
+        let actions = lab.player().actions();
         assert_eq!(actions[0], (SimTime::from_us(1_500_000), Action::MachineCrash { on: Target::Node(1) }));
         assert_eq!(actions.len(), 5);
     }

@@ -18,11 +18,11 @@ const STYLES: &str = include_str!("../../../../../assets/styles/embed.css");
 const FULL_LAB_HEIGHT: f64 = 680.0;
 
 pub fn view(embed: &Embed, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Html {
-    let has_controls = lab.env.mode == Mode::Embedded(Controls::Few);
-    let scenario = lab.player.scenario();
-    let title = Some(localized(lab.lang, &scenario.title)).filter(|title| !title.is_empty());
-    let title = html! { <h1 data-verbatim="">{ title.unwrap_or(text!(lab.lang, own_system)) }</h1> };
-    let description = localized(lab.lang, &scenario.story);
+    let has_controls = lab.env().mode == Mode::Embedded(Controls::Few);
+    let scenario = lab.player().scenario();
+    let title = Some(localized(lab.lang(), &scenario.title)).filter(|title| !title.is_empty());
+    let title = html! { <h1 data-verbatim="">{ title.unwrap_or(text!(lab.lang(), own_system)) }</h1> };
+    let description = localized(lab.lang(), &scenario.story);
     html! {
         <div class={class_list(&[("guest embed", true), ("bare", !has_controls)])}>
             <Styles css={STYLES} />
@@ -48,7 +48,7 @@ pub fn failure(lab: &Lab, why: &str) -> Html {
         <main class="embed-failure">
             <Styles css={STYLES} />
             <div role="alert" data-testid="embed-failure" data-verbatim="">
-                <h1>{ Icon::Alert.html() }{ say::cannot_show(lab.lang) }</h1>
+                <h1>{ Icon::Alert.html() }{ say::cannot_show(lab.lang()) }</h1>
                 <p>{ why.to_owned() }</p>
             </div>
         </main>
@@ -66,11 +66,11 @@ pub fn preferred_height(lab: &Lab) -> f64 {
     let about = find(".embed-about").map(|about| about.scroll_height());
     let fixed = [".caption", ".time"].map(|selector| find(selector).map(|element| element.client_height()));
     let around: i32 = fixed.into_iter().chain([about]).flatten().sum();
-    (stage_height(&lab.player, &lab.names, browser::viewport().0) + f64::from(around)).ceil()
+    (stage_height(lab.player(), lab.names(), browser::viewport().0) + f64::from(around)).ceil()
 }
 
 fn full_lab_link(lab: &Lab, link: &Link<Msg>) -> Html {
-    let (label, link) = (text!(lab.lang, open_full), link.clone());
+    let (label, link) = (text!(lab.lang(), open_full), link.clone());
     let onclick = move |event: MouseEvent| {
         event.prevent_default();
         link.emit(Msg::OpenFullLab);
@@ -83,7 +83,7 @@ fn full_lab_link(lab: &Lab, link: &Link<Msg>) -> Html {
 }
 
 fn bar(embed: &Embed, lab: &Lab, link: &Link<Msg>) -> Html {
-    let (lang, now, playing) = (lab.lang, lab.player.now(), lab.pace.playing);
+    let (lang, now, playing) = (lab.lang(), lab.player().now(), lab.pace().playing);
     let is_over = !playing && embed.end(lab) == Some(now);
     let (icon, title) = if playing { (Icon::Pause, text!(lang, pause)) } else { (Icon::Play, text!(lang, play)) };
     let class = if is_over { "play" } else { "primary play" };
@@ -96,16 +96,16 @@ fn bar(embed: &Embed, lab: &Lab, link: &Link<Msg>) -> Html {
         Button { class: "icon", title: text!(lang, restart_same), ..restart }
     };
     let time = clock(now.us());
-    let availability = lab.player.metrics_recorder().run_availability(now);
-    let lost = lab.player.metrics().writes.lost;
+    let availability = lab.player().metrics_recorder().run_availability(now);
+    let lost = lab.player().metrics().writes.lost;
     html! {
         <div class="embed-bar">
             { play.html(&link.effects, Effect::TogglePlay) }
             { restart.html(link, Msg::Restart) }
             // Tenths of a second are as much as you can read during playback.
             <span class="clock" data-testid="clock">{ time[..time.len() - 2].to_owned() }</span>
-            if playing && lab.pace.speed_permille != 1_000 {
-                <span class="speed" title={text!(lang, speed)}>{ times(lab.pace.speed_permille.into()) }</span>
+            if playing && lab.pace().speed_permille != 1_000 {
+                <span class="speed" title={text!(lang, speed)}>{ times(lab.pace().speed_permille.into()) }</span>
             }
             <p class="guest-figure" title={status::texts(lang).availability_help}>
                 { badges(lab) }

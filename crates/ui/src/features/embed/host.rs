@@ -87,12 +87,12 @@ impl Host {
 
     /// Posts the events since the last call. After a seek backwards, events are posted again when they happen again.
     pub fn report(&mut self, lab: &Lab, is_over: bool) {
-        let (now, recorder) = (lab.player.now(), lab.player.metrics_recorder());
+        let (now, recorder) = (lab.player().now(), lab.player().metrics_recorder());
         if !std::mem::replace(&mut self.has_sent_ready, true) {
             self.post("ready", json!({ "at_s": seconds(now) }));
         }
         for failover in recorder.failovers().iter().skip(self.failovers) {
-            let layout = &lab.player.world().config().layout;
+            let layout = &lab.player().world().config().layout;
             let to = to_value(&Target::of(layout, failover.to));
             let name = short_name(layout.part(failover.to));
             let at_s = seconds(failover.at);
@@ -123,7 +123,7 @@ impl Host {
     }
 
     fn report_status(&mut self, lab: &Lab) {
-        let (now, recorder) = (lab.player.now(), lab.player.metrics_recorder());
+        let (now, recorder) = (lab.player().now(), lab.player().metrics_recorder());
         let status = recorder.status(now);
         let level = status.map_or("not_measured", |status| status.level.name());
         let degraded = status.filter(|status| status.level == Level::Degraded);

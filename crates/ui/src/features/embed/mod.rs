@@ -53,7 +53,7 @@ impl Feature for Embed {
             return;
         }
         let fields = browser::fields_of(&browser::search());
-        for warning in embed::warnings(lab.lang, &fields).into_iter().chain(request::query_notice(lab.lang)) {
+        for warning in embed::warnings(lab.lang(), &fields).into_iter().chain(request::query_notice(lab.lang())) {
             warn(&warning);
         }
         let switch = |name: &str| fields.iter().find(|(key, _)| key == name).map(|(_, value)| embed::is_on(value));
@@ -87,13 +87,13 @@ impl Feature for Embed {
         match event {
             _ if !lab.is_embedded() => {}
             // A lesson has opened its own run.
-            Event::AddressRead if lab.keeps_schedule => {}
+            Event::AddressRead if lab.keeps_schedule() => {}
             Event::AddressRead => {
                 self.open_address(lab);
-                return request::query_notice(lab.lang).map(Effect::Notify).into_iter().collect();
+                return request::query_notice(lab.lang()).map(Effect::Notify).into_iter().collect();
             }
             Event::Frame { .. } => self.follow_playhead(lab),
-            Event::Tick { is_moving, .. } if *is_moving || lab.dirty => self.report(lab),
+            Event::Tick { is_moving, .. } if *is_moving || lab.dirty() => self.report(lab),
             _ => {}
         }
         Vec::new()
@@ -112,7 +112,7 @@ impl Feature for Embed {
     }
 
     fn play_limit(&self, lab: &Lab) -> Option<SimTime> {
-        self.end(lab).filter(|end| lab.player.now() < *end)
+        self.end(lab).filter(|end| lab.player().now() < *end)
     }
 }
 
@@ -123,11 +123,11 @@ fn warn(text: &str) {
 impl Embed {
     /// Returns the time at which playback pauses or loops.
     fn end(&self, lab: &Lab) -> Option<SimTime> {
-        self.end.or_else(|| Some(self.source.as_ref()?.plays_until?.max(embed::end(&lab.player))))
+        self.end.or_else(|| Some(self.source.as_ref()?.plays_until?.max(embed::end(lab.player()))))
     }
 
     fn open_address(&mut self, lab: &mut Lab) {
-        let source = match source::read(lab.lang, &source::address_field) {
+        let source = match source::read(lab.lang(), &source::address_field) {
             Ok(source) => source,
             Err(why) => return self.fail(lab, why),
         };
@@ -140,8 +140,8 @@ impl Embed {
         (self.source, self.failure, self.last_frame) = (Some(source), None, snapshot.session.now);
         lab.open_snapshot(snapshot);
         // Browsers may give no frames to a lab that is out of view, and it can still be printed.
-        lab.player.seek(lab.destination().min(embed::START));
-        lab.pace.playing = plays && !lab.env.reduced_motion;
+        lab.seek_silently(lab.destination().min(embed::START));
+        lab.set_playing(plays && !lab.env().reduced_motion);
         self.follow_playhead(lab);
     }
 
@@ -151,53 +151,55 @@ impl Embed {
         if let Some(host) = &self.host {
             host.post("failed", json!({ "why": why }));
         }
-        (self.failure, lab.pace.playing) = (Some(why), false);
+        self.failure = Some(why);
+        lab.pause();
     }
 
     fn restart(&mut self, lab: &mut Lab) {
         if let Some(source) = self.source.clone() {
             self.load(lab, source);
-            lab.pace.playing = true;
+            lab.play();
         }
     }
 
     /// Opens a run and makes it the start. The language and the playback state stay as they are.
     fn load(&mut self, lab: &mut Lab, mut source: Source) {
         source.snapshot.shown.lang = None;
-        let (snapshot, was_playing) = (source.snapshot.clone(), lab.pace.playing);
+        let (snapshot, was_playing) = (source.snapshot.clone(), lab.pace().playing);
         (self.source, self.failure, self.last_frame) = (Some(source), None, snapshot.session.now);
         lab.open_snapshot(snapshot);
-        lab.pace.playing = was_playing;
+        lab.set_playing(was_playing);
     }
 
     /// Sets the speed and the timeline's length, and pauses or loops at the end.
     fn follow_playhead(&mut self, lab: &mut Lab) {
-        let (now, end) = (lab.player.now(), self.end(lab));
+        let (now, end) = (lab.player().now(), self.end(lab));
         if lab.is_small_frame() {
-            let horizon = *lab.horizon.insert(end.unwrap_or_else(|| embed::end(&lab.player)));
+            let horizon = end.unwrap_or_else(|| embed::end(lab.player()));
+            lab.end_timeline_at(horizon);
             if self.source.as_ref().is_some_and(|source| source.plays_until.is_some()) {
-                lab.pace.set_speed(embed::speed_permille(&lab.player, horizon));
+                lab.set_speed(embed::speed_permille(lab.player(), horizon));
             }
         }
         if lab.is_seeking() {
             return;
         }
         let before = std::mem::replace(&mut self.last_frame, now);
-        let Some(end) = end.filter(|end| lab.pace.playing && before < *end && *end <= now) else { return };
+        let Some(end) = end.filter(|end| lab.pace().playing && before < *end && *end <= now) else { return };
         // A seek can pass the end.
         if end < now {
-            lab.player.seek(end);
-            lab.after_seek();
+            lab.jump_to(end);
         }
         if let Some(host) = &mut self.host {
             host.report(lab, true);
         }
         // A reader who has injected a fault wants to see its result, so the run doesn't loop.
         let actions = self.source.as_ref().map_or(0, |source| source.snapshot.session.actions.len());
-        if self.loops && lab.player.actions().len() <= actions {
+        if self.loops && lab.player().actions().len() <= actions {
             self.restart(lab);
         } else {
-            (lab.pace.playing, lab.dirty) = (false, true);
+            lab.pause();
+            lab.request_render();
         }
     }
 
@@ -220,13 +222,13 @@ mod tests {
     /// Plays for 12 s of real time, and returns the time of the playhead and whether the run still plays.
     fn play(fields: &[(&str, &str)]) -> (u64, bool) {
         let (mut lab, mut embed) = (Lab::with_builtin("crash"), Embed::default());
-        lab.env.mode = Mode::Embedded(Controls::Few);
+        lab.switch_mode(Mode::Embedded(Controls::Few));
         embed.load(&mut lab, source::tests::source(fields).unwrap());
         for _ in 0..120 {
             lab.advance(100_000, embed.play_limit(&lab));
             embed.follow_playhead(&mut lab);
         }
-        (lab.player.now().us() / 1_000_000, lab.pace.playing)
+        (lab.player().now().us() / 1_000_000, lab.pace().playing)
     }
 
     #[test]

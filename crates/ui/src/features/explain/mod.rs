@@ -53,17 +53,18 @@ impl Feature for Explainer {
 
     fn on_event(&mut self, event: &Event, lab: &mut Lab, _: &Link<Msg>) -> Vec<Effect> {
         if let Event::Tick { at_ms, is_moving } = *event
-            && lab.details
+            && lab.details()
             && !lab.is_seeking()
             && self.is_expanded
+            && self.refresh(at_ms, lab.player(), lab.names(), lab.lang(), is_moving)
         {
-            lab.dirty |= self.refresh(at_ms, &lab.player, &lab.names, lab.lang, is_moving);
+            lab.request_render();
         }
         Vec::new()
     }
 
     fn is_busy(&self, lab: &Lab) -> bool {
-        lab.details && self.is_expanded && self.inputs.is_none_or(|(.., is_complete)| !is_complete)
+        lab.details() && self.is_expanded && self.inputs.is_none_or(|(.., is_complete)| !is_complete)
     }
 
     fn view(&self, slot: Slot, lab: &Lab, link: &Link<Msg>, _: Slots) -> Option<Html> {
@@ -94,7 +95,7 @@ impl Explainer {
 }
 
 fn card(state: &Explainer, lab: &Lab, link: &Link<Msg>) -> Html {
-    let t = lab.lang.explain();
+    let t = lab.lang().explain();
     let is_open = state.is_expanded;
     let fold = if is_open { Icon::Down } else { Icon::Right };
     html! {

@@ -46,11 +46,11 @@ impl Feature for Faults {
     }
 
     fn on_event(&mut self, event: &Event, lab: &mut Lab, _: &Link<Msg>) -> Vec<Effect> {
-        match (event, lab.dialog) {
+        match (event, lab.dialog()) {
             (Event::RunReplaced, _) => self.other = None,
             // A link needs two different ends.
             (Event::DialogChanged, Some(Dialog::Faults(machine))) if machine == self.other(lab) => {
-                self.other = lab.player.world().config().layout.data.iter().copied().find(|other| *other != machine);
+                self.other = lab.player().world().config().layout.data.iter().copied().find(|other| *other != machine);
             }
             _ => {}
         }
@@ -58,7 +58,7 @@ impl Feature for Faults {
     }
 
     fn view(&self, slot: Slot, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Option<Html> {
-        let t = lab.lang.texts();
+        let t = lab.lang().texts();
         match slot {
             Slot::Toolbar => {
                 let button = Button {
@@ -67,7 +67,7 @@ impl Feature for Faults {
                     text: t.actions_more,
                     ..Button::default()
                 };
-                Some(button.html(&link.effects, Effect::Open(Dialog::Faults(lab.selected))))
+                Some(button.html(&link.effects, Effect::Open(Dialog::Faults(lab.selected()))))
             }
             Slot::MachineMenu(machine) => menu_items(lab, machine, link),
             Slot::Dialog(Dialog::Faults(machine)) => {
@@ -83,18 +83,18 @@ impl Feature for Faults {
 impl Faults {
     /// Returns the other end for network faults. The default is the second node, or the clients if there is only one.
     fn other(&self, lab: &Lab) -> MachineId {
-        let layout = &lab.player.world().config().layout;
+        let layout = &lab.player().world().config().layout;
         self.other.filter(|other| lab.has_machine(*other)).or(layout.data.get(1).copied()).unwrap_or(layout.clients[0])
     }
 }
 
 fn menu_items(lab: &Lab, machine: MachineId, link: &Link<Msg>) -> Option<Html> {
-    let world = lab.player.world();
+    let world = lab.player().world();
     let fire_timer = timer_to_fire(world.machine(machine)).map(|timer| {
-        let action = Action::FireTimer { on: Target::of(lab.player.run().layout(), machine) };
-        ("fire-timer", (ha_lab_text::by_hand::fire_timer(lab.lang, timer), action))
+        let action = Action::FireTimer { on: Target::of(lab.player().run().layout(), machine) };
+        ("fire-timer", (ha_lab_text::by_hand::fire_timer(lab.lang(), timer), action))
     });
-    let shortcuts = actions::shortcuts(world, machine, lab.lang).into_iter().map(|item| ("menu-shortcut", item));
+    let shortcuts = actions::shortcuts(world, machine, lab.lang()).into_iter().map(|item| ("menu-shortcut", item));
     let item = |(test_id, (text, action)): (&str, (String, Action))| {
         Button { test_id: test_id.into(), text: &text, ..Button::default() }.html(&link.effects, Effect::Act(action))
     };
@@ -103,9 +103,9 @@ fn menu_items(lab: &Lab, machine: MachineId, link: &Link<Msg>) -> Option<Html> {
 }
 
 fn view(state: &Faults, lab: &Lab, machine: MachineId, link: &Link<Msg>) -> Html {
-    let t = lab.lang.texts();
+    let t = lab.lang().texts();
     let other = state.other(lab);
-    let config = lab.player.world().config().clone();
+    let config = lab.player().world().config().clone();
     let layout = &config.layout;
     let machines: Vec<_> = layout.parts().into_iter().map(|(id, _)| id).collect();
     let pick = |label: &'static str,
@@ -125,34 +125,34 @@ fn view(state: &Faults, lab: &Lab, machine: MachineId, link: &Link<Msg>) -> Html
             <label>{ label }
                 <select {onchange} data-testid={test_id} aria-label={(label.is_empty()).then_some(t.to)} data-index={position.to_string()}>
                     { for choices.iter().map(|id| html! {
-                        <option selected={*id == selected}>{ lab.names.heading(lab.lang, *id) }</option>
+                        <option selected={*id == selected}>{ lab.names().heading(lab.lang(), *id) }</option>
                     }) }
                 </select>
             </label>
         }
     };
     let others: Vec<_> = machines.iter().copied().filter(|id| *id != machine).collect();
-    let name = lab.names.name(lab.lang, machine);
+    let name = lab.names().name(lab.lang(), machine);
     let list = |buttons: Vec<ActionButton>| {
         html! { <div class="acts-list">{ for buttons.iter().map(|button| action_row(state, lab, button, link)) }</div> }
     };
     html! {
         <div class="body">
             <h3 class="section">{ pick(t.act_on, machine, machines, Msg::Target, "act-on") }</h3>
-            { list(actions::on_machine(lab.player.world().config(), machine, lab.lang)) }
+            { list(actions::on_machine(lab.player().world().config(), machine, lab.lang())) }
             <h3 class="section">
-                { t.actions_network }{ colon(lab.lang) }{ name }{ " –" }
+                { t.actions_network }{ colon(lab.lang()) }{ name }{ " –" }
                 { pick("", other, others, Msg::Other, "act-other") }
             </h3>
-            { list(actions::between(layout, machine, other, &lab.names, lab.lang)) }
+            { list(actions::between(layout, machine, other, lab.names(), lab.lang())) }
             <h3 class="section">{ t.actions_system }</h3>
-            { list(actions::on_system(layout, lab.player.scenario().network.zones.len(), &lab.names, lab.lang)) }
+            { list(actions::on_system(layout, lab.player().scenario().network.zones.len(), lab.names(), lab.lang())) }
         </div>
     }
 }
 
 fn action_row(state: &Faults, lab: &Lab, button: &ActionButton, link: &Link<Msg>) -> Html {
-    let t = lab.lang.texts();
+    let t = lab.lang().texts();
     let name = button.label.name;
     let index = state.amounts.get(name).copied().unwrap_or(0).min(button.amounts.len().saturating_sub(1));
     let action = button.amounts[index].1.clone();
@@ -167,7 +167,7 @@ fn action_row(state: &Faults, lab: &Lab, button: &ActionButton, link: &Link<Msg>
             </select>
         }
     });
-    let refusal = lab.player.can(&action).err().map(|why| ha_lab_text::unable_among(lab.lang, &why, &lab.names));
+    let refusal = lab.player().can(&action).err().map(|why| ha_lab_text::unable_among(lab.lang(), &why, lab.names()));
     let disabled = refusal.is_some();
     let on_click = link.clone();
     let onclick = move |_| {

@@ -59,8 +59,8 @@ pub fn view(state: &Glossary, lab: &Lab, link: &Link<Msg>) -> Html {
     let Some((open, term)) = found.and_then(|(open, glossary)| Some((open, glossary.terms.get(open.term)?))) else {
         return html! {};
     };
-    let w = lab.lang.guide();
-    let name = localized(lab.lang, &term.name);
+    let w = lab.lang().guide();
+    let name = localized(lab.lang(), &term.name);
     let close = on(&link.effects, Effect::CloseTopmost);
     html! {
         <>
@@ -71,7 +71,7 @@ pub fn view(state: &Glossary, lab: &Lab, link: &Link<Msg>) -> Html {
                 { about(lab, term) }
                 <div class="w-foot">
                     { scenario_button(lab, &term.scenario, &link.effects) }
-                    if lab.dialog != Some(Dialog::Glossary) {
+                    if lab.dialog() != Some(Dialog::Glossary) {
                         { Button { test_id: "word-all".into(), class: "quiet small-text", text: w.all_words, ..Button::default() }
                             .html(&link.effects, Effect::Open(Dialog::Glossary)) }
                     }
@@ -89,7 +89,7 @@ pub fn about(lab: &Lab, term: &Term) -> Html {
             <p>{ definition(lab, term) }</p>
             if !term.picture.is_empty() { { picture(&term.picture) } }
             if !called.is_empty() {
-                <dl class="w-called" aria-label={lab.lang.guide().called}>
+                <dl class="w-called" aria-label={lab.lang().guide().called}>
                     { for called.into_iter().map(|(system, name)| html! { <div><dt>{ system }</dt><dd>{ name.clone() }</dd></div> }) }
                 </dl>
             }
@@ -99,8 +99,8 @@ pub fn about(lab: &Lab, term: &Term) -> Html {
 
 /// Renders a term's definition. Other terms in it are linked, except in the list of all terms.
 fn definition(lab: &Lab, term: &Term) -> Html {
-    let text = ha_lab_text::unbroken(localized(lab.lang, &term.text));
-    if lab.dialog == Some(Dialog::Glossary) {
+    let text = ha_lab_text::unbroken(localized(lab.lang(), &term.text));
+    if lab.dialog() == Some(Dialog::Glossary) {
         html! { { text } }
     } else {
         terms(lab, &text)

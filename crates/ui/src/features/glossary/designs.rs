@@ -58,7 +58,7 @@ fn schedule_next(link: &Link<Msg>) {
 
 /// Renders the dialog's body.
 pub fn body(state: &Glossary, lab: &Lab, effects: &Callback<Effect>) -> Html {
-    let w = lab.lang.guide();
+    let w = lab.lang().guide();
     let runs = match &state.designs.runs {
         Some(Fetched::Loaded(runs)) => runs,
         Some(Fetched::Failed) => return html! { <div class="body"><p role="alert">{ w.no_texts }</p></div> },
@@ -72,8 +72,8 @@ pub fn body(state: &Glossary, lab: &Lab, effects: &Callback<Effect>) -> Html {
             <dl class="w-four">
                 { for terms.map(|term| html! {
                     <div>
-                        <dt>{ localized(lab.lang, &term.name).to_owned() }</dt>
-                        <dd>{ localized(lab.lang, &term.text).to_owned() }</dd>
+                        <dt>{ localized(lab.lang(), &term.name).to_owned() }</dt>
+                        <dd>{ localized(lab.lang(), &term.text).to_owned() }</dd>
                     </div>
                 }) }
             </dl>
@@ -84,20 +84,26 @@ pub fn body(state: &Glossary, lab: &Lab, effects: &Callback<Effect>) -> Html {
 
 /// Renders one run: what it demonstrates, and its results once it has been simulated.
 fn row(lab: &Lab, demo: &Demo, result: Option<&DemoResult>, effects: &Callback<Effect>) -> Html {
-    let w = lab.lang.guide();
+    let w = lab.lang().guide();
     html! {
         <li key={demo.scenario.clone()} data-testid={format!("run-{}", demo.scenario)}>
-            <div class="w-run">{ scenario_button(lab, &demo.scenario, effects) }<p>{ localized(lab.lang, &demo.shows).to_owned() }</p></div>
+            <div class="w-run">
+                { scenario_button(lab, &demo.scenario, effects) }<p>{ localized(lab.lang(), &demo.shows).to_owned() }</p>
+            </div>
             if let Some(result) = result {
                 <div class="w-seen">
                     { strip(lab, result) }
                     <p>
                         { w.interruption }{ " " }
                         <b data-testid="downtime">
-                            { if result.downtime_us == 0 { w.no_interruption.to_owned() } else { duration(lab.lang, result.downtime_us) } }
+                            { if result.downtime_us == 0 {
+                                w.no_interruption.to_owned()
+                            } else {
+                                duration(lab.lang(), result.downtime_us)
+                            } }
                         </b>
                     </p>
-                    <p>{ w.failed }{ " " }<b>{ failed_of(lab.lang, result.failed, result.requests) }</b></p>
+                    <p>{ w.failed }{ " " }<b>{ failed_of(lab.lang(), result.failed, result.requests) }</b></p>
                 </div>
             } else {
                 <p class="w-seen" role="status">{ w.playing }</p>
@@ -109,7 +115,7 @@ fn row(lab: &Lab, demo: &Demo, result: Option<&DemoResult>, effects: &Callback<E
 /// Renders a small timeline with the run's outages.
 fn strip(lab: &Lab, result: &DemoResult) -> Html {
     let share = |us: u64| fixed(100.0 * us as f64 / result.until_us.max(1) as f64, 2);
-    let label = format!("{}, {}", length(lab.lang, result.until_us), down_for(lab.lang, result.downtime_us));
+    let label = format!("{}, {}", length(lab.lang(), result.until_us), down_for(lab.lang(), result.downtime_us));
     html! {
         <div class="w-strip" role="img" aria-label={label}>
             { for result.down.iter().map(|(from, to)| html! {

@@ -16,7 +16,7 @@ use crate::widgets::text::localized;
 
 /// Renders the dialog's body.
 pub fn body(state: &super::Glossary, lab: &Lab, link: &Link<Msg>) -> Html {
-    let w = lab.lang.guide();
+    let w = lab.lang().guide();
     let glossary = match &state.terms {
         Fetched::Loaded(glossary) => glossary,
         Fetched::Loading => return html! { <div class="body"><p role="status">{ w.loading }</p></div> },
@@ -42,7 +42,7 @@ pub fn body(state: &super::Glossary, lab: &Lab, link: &Link<Msg>) -> Html {
                     let term = &glossary.terms[index];
                     html! {
                         <section key={index}>
-                            <h3>{ localized(lab.lang, &term.name).to_owned() }</h3>
+                            <h3>{ localized(lab.lang(), &term.name).to_owned() }</h3>
                             { about(lab, term) }
                             { scenario_button(lab, &term.scenario, &link.effects) }
                         </section>
@@ -57,8 +57,8 @@ pub fn body(state: &super::Glossary, lab: &Lab, link: &Link<Msg>) -> Html {
 fn sorted_matches(lab: &Lab, glossary: &Glossary, query: &str) -> Vec<usize> {
     let mut found = glossary.find(query);
     if query.trim().is_empty() {
-        let name = |index: &usize| localized(lab.lang, &glossary.terms[*index].name);
-        found.sort_by(|a, b| compare(name(a), name(b), lab.lang.tag()));
+        let name = |index: &usize| localized(lab.lang(), &glossary.terms[*index].name);
+        found.sort_by(|a, b| compare(name(a), name(b), lab.lang().tag()));
     }
     found
 }

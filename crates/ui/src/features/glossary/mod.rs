@@ -75,7 +75,7 @@ impl Feature for Glossary {
             Msg::Fetched(text) => {
                 let glossary = text.and_then(|text| guide::Glossary::parse(&text).ok()).map(Rc::new);
                 let explain = link.reform(|(term, element, by_key)| Msg::Explain(term, element, by_key));
-                lab.terms = glossary.clone().map(|glossary| TermLinks { glossary, explain, render: terms });
+                lab.link_terms(glossary.clone().map(|glossary| TermLinks { glossary, explain, render: terms }));
                 self.terms = glossary.map_or(Fetched::Failed, Fetched::Loaded);
             }
             Msg::Retry => {
@@ -85,7 +85,7 @@ impl Feature for Glossary {
             Msg::Explain(term, element, by_key) => {
                 // A term inside the card replaces the card's content, and the card stays in its place.
                 self.open.get_or_insert_with(|| card::OpenCard::new(term, element, by_key)).term = term;
-                lab.popover = true;
+                lab.open_popover();
                 gloo_timers::callback::Timeout::new(0, || browser::focus_in_place(browser::by_id("word"))).forget();
             }
             Msg::Search(query) => self.query = query,
@@ -105,10 +105,10 @@ impl Feature for Glossary {
             Event::DialogChanged => {
                 self.open = None;
                 self.query.clear();
-                if matches!(lab.dialog, Some(Dialog::Glossary | Dialog::Designs)) && self.terms.get().is_none() {
+                if matches!(lab.dialog(), Some(Dialog::Glossary | Dialog::Designs)) && self.terms.get().is_none() {
                     fetch(link);
                 }
-                if lab.dialog == Some(Dialog::Designs) {
+                if lab.dialog() == Some(Dialog::Designs) {
                     self.designs.fetch(link);
                 }
             }
@@ -118,7 +118,7 @@ impl Feature for Glossary {
     }
 
     fn view(&self, slot: Slot, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Option<Html> {
-        let w = lab.lang.guide();
+        let w = lab.lang().guide();
         let (title, description, body) = match slot {
             Slot::Popover => return self.open.is_some().then(|| card::view(self, lab, link)),
             Slot::Dialog(Dialog::Glossary) => (w.words, w.words_explain, list::body(self, lab, link)),

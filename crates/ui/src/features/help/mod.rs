@@ -17,7 +17,7 @@ impl Feature for Help {
 
     fn view(&self, slot: Slot, lab: &Lab, link: &Link<Infallible>, slots: Slots) -> Option<Html> {
         (slot == Slot::Dialog(Dialog::Help)).then(|| {
-            let (title, body) = (lab.lang.texts().help_title, help(lab, &link.effects));
+            let (title, body) = (lab.lang().texts().help_title, help(lab, &link.effects));
             dialog::Content { class: "slim", title, body, ..Default::default() }.html(lab, &link.effects, slots)
         })
     }
@@ -57,8 +57,8 @@ const KEYS: [(&str, Description); 26] = [
 ];
 
 fn help(lab: &Lab, effects: &Callback<Effect>) -> Html {
-    let t = lab.lang.texts();
-    let w = lab.lang.guide();
+    let t = lab.lang().texts();
+    let w = lab.lang().guide();
     html! {
         <div class="body" tabindex="0">
             <p>{ t.help_what }</p>

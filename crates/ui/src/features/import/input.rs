@@ -20,8 +20,8 @@ pub const NODES: &str = "import-nodes";
 
 /// Renders the invitation to add the first files.
 pub fn invitation(state: &Importer, lab: &Lab, link: &Link<Msg>) -> Html {
-    let t = lab.lang.import_dialog();
-    let can_drop = !lab.env.narrow && !lab.is_embedded();
+    let t = lab.lang().import_dialog();
+    let can_drop = !lab.env().narrow && !lab.is_embedded();
     html! {
         <div class="im-invitation">
             <h3>{ if can_drop { t.drop_here } else { t.add_yours } }</h3>
@@ -36,9 +36,9 @@ pub fn invitation(state: &Importer, lab: &Lab, link: &Link<Msg>) -> Html {
 
 /// Renders the files with their products, and the buttons that add more.
 pub fn files(state: &Importer, lab: &Lab, link: &Link<Msg>) -> Html {
-    let t = lab.lang.import_dialog();
+    let t = lab.lang().import_dialog();
     let item = |(index, (file, product)): (usize, (&ha_lab_import::File, Option<&'static str>))| {
-        let title = &import_dialog::remove(lab.lang, &file.name);
+        let title = &import_dialog::remove(lab.lang(), &file.name);
         let remove = Button {
             test_id: "import-remove".into(),
             class: "quiet icon",
@@ -67,7 +67,7 @@ pub fn files(state: &Importer, lab: &Lab, link: &Link<Msg>) -> Html {
 
 fn ways_to_add(state: &Importer, label: &'static str, lab: &Lab, link: &Link<Msg>) -> Html {
     let onchange = link.reform(|event: Event| Msg::Chosen(browser::take_files(&event.target_unchecked_into())));
-    let (text, pressed) = (lab.lang.import_dialog().paste, Some(state.pasted.is_some()));
+    let (text, pressed) = (lab.lang().import_dialog().paste, Some(state.pasted.is_some()));
     html! {
         <>
             <label class="file">
@@ -80,7 +80,7 @@ fn ways_to_add(state: &Importer, label: &'static str, lab: &Lab, link: &Link<Msg
 
 /// Renders the box for pasting. Spell checking is off, because some browsers send the text to a server for that.
 pub fn paste_box(text: &str, lab: &Lab, link: &Link<Msg>) -> Html {
-    let t = lab.lang.import_dialog();
+    let t = lab.lang().import_dialog();
     let oninput =
         link.reform(|event: InputEvent| Msg::Typed(event.target_unchecked_into::<HtmlTextAreaElement>().value()));
     let add = Button {
@@ -105,10 +105,10 @@ pub fn questions(imported: &Import, lab: &Lab, link: &Link<Msg>) -> Html {
     let section = |(index, choice): (usize, &Choice)| {
         let names = choice.names.clone();
         let pick = link.reform(move |chosen: usize| Msg::Pick(index, names[chosen].clone()));
-        let label = import_dialog::ask_section(lab.lang, &choice.product.title);
+        let label = import_dialog::ask_section(lab.lang(), &choice.product.title);
         question("import-pick", label, true, &choice.names, choice.chosen, &pick)
     };
-    let t = lab.lang.import_dialog();
+    let t = lab.lang().import_dialog();
     let count = |test_id, machines: &NodeCount, question: &str, statement: String, choose: Callback<usize>| {
         let is_open = machines.source == CountSource::Assumed;
         let label = if is_open { question.to_owned() } else { statement };
@@ -117,13 +117,13 @@ pub fn questions(imported: &Import, lab: &Lab, link: &Link<Msg>) -> Html {
     let (nodes, ask_nodes) =
         (&imported.nodes, if imported.sentinels.is_some() { t.ask_redis_nodes } else { t.ask_nodes });
     let sentinels = imported.sentinels.as_ref().map(|sentinels| {
-        let statement = import::sentinel_count(lab.lang, sentinels);
+        let statement = import::sentinel_count(lab.lang(), sentinels);
         count("import-sentinels", sentinels, t.ask_sentinels, statement, link.reform(Msg::Sentinels))
     });
     html! {
         <>
             { for imported.choices.iter().enumerate().map(section) }
-            { count(NODES, nodes, ask_nodes, import::node_count(lab.lang, nodes), link.reform(Msg::Nodes)) }
+            { count(NODES, nodes, ask_nodes, import::node_count(lab.lang(), nodes), link.reform(Msg::Nodes)) }
             { for sentinels }
         </>
     }

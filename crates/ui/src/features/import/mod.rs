@@ -126,7 +126,7 @@ impl Feature for Importer {
             Msg::Run => {
                 let load = self.reviewed().filter(|_| self.shown != Shown::System);
                 let load = load.map(|reviewed| load_effect(&reviewed.import.scenario, lab));
-                lab.pace.playing = true;
+                lab.play();
                 return load.into_iter().chain([Effect::CloseDialog]).collect();
             }
             Msg::Open(run) => {
@@ -145,7 +145,8 @@ impl Feature for Importer {
     }
 
     fn on_event(&mut self, event: &Event, lab: &mut Lab, link: &Link<Msg>) -> Vec<Effect> {
-        let has_unsaved_work = matches!(lab.dialog, Some(Dialog::Settings(_) | Dialog::LessonEditor | Dialog::HandIn));
+        let has_unsaved_work =
+            matches!(lab.dialog(), Some(Dialog::Settings(_) | Dialog::LessonEditor | Dialog::HandIn));
         match event {
             Event::ConfigurationOpened(files) if !has_unsaved_work => {
                 return self.update(Msg::Chosen(files.to_vec()), lab, link);
@@ -155,7 +156,7 @@ impl Feature for Importer {
             }
             Event::PageChanged if std::mem::take(&mut self.is_returning) => return vec![Effect::Open(Dialog::Import)],
             Event::RunReplaced => {
-                let scenario = lab.player.scenario();
+                let scenario = lab.player().scenario();
                 self.shown = match self.reviewed() {
                     Some(reviewed) if reviewed.is_replay(scenario) => Shown::Replay,
                     Some(reviewed) if weak_spots::is_same_system(&reviewed.import.scenario, scenario) => Shown::System,
@@ -169,22 +170,24 @@ impl Feature for Importer {
     }
 
     fn view(&self, slot: Slot, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Option<Html> {
-        let t = lab.lang.import_dialog();
+        let t = lab.lang().import_dialog();
         let open = |button: Button| button.html(&link.effects, Effect::Open(Dialog::Import));
         match slot {
             Slot::Dialog(Dialog::Import) => Some(view::dialog(self, lab, link, slots)),
-            Slot::Banner if lab.dialog == Some(Dialog::Import) => Some(report::printed(self.reviewed()?, lab)),
+            Slot::Banner if lab.dialog() == Some(Dialog::Import) => Some(report::printed(self.reviewed()?, lab)),
             // Under Details, the toolbar is in the header, which has no room for it.
-            Slot::Toolbar if !lab.details => {
+            Slot::Toolbar if !lab.details() => {
                 Some(open(Button { test_id: "import-open".into(), text: t.open, ..Button::default() }))
             }
             Slot::StageTools if lab.is_editable() => match self.shown {
                 Shown::Other => None,
                 Shown::System => {
-                    let (text, icon) = (lab.lang.review().title, Some(Icon::Book));
+                    let (text, icon) = (lab.lang().review().title, Some(Icon::Book));
                     Some(open(Button { test_id: "import-review".into(), text, icon, ..Button::default() }))
                 }
-                Shown::Replay => Some(way_back("import", t.back, self.reviewed()?.result(lab.lang)?, link, Msg::Back)),
+                Shown::Replay => {
+                    Some(way_back("import", t.back, self.reviewed()?.result(lab.lang())?, link, Msg::Back))
+                }
             },
             _ => None,
         }
@@ -207,14 +210,14 @@ impl Importer {
     /// Prepares for more files. They join those in the open dialog, unless those are the example.
     fn begin_adding(&mut self, lab: &Lab) {
         self.files.refused.clear();
-        if lab.dialog != Some(Dialog::Import) || self.files.is_example() {
+        if lab.dialog() != Some(Dialog::Import) || self.files.is_example() {
             (self.files, self.options, self.listed) = Default::default();
         }
     }
 
     fn add_pasted(&mut self, text: String, lab: &Lab, link: &Link<Msg>) -> Vec<Effect> {
         self.begin_adding(lab);
-        self.add(vec![(lab.lang.import_dialog().pasted.to_owned(), Ok(text))], lab, link)
+        self.add(vec![(lab.lang().import_dialog().pasted.to_owned(), Ok(text))], lab, link)
     }
 
     fn add(&mut self, files: Vec<Read>, lab: &Lab, link: &Link<Msg>) -> Vec<Effect> {
@@ -248,7 +251,7 @@ impl Importer {
         self.outcome = imported.map(|imported| Ok(Reviewed::start(imported?, &link.reform(Msg::Worker))));
         self.shown = Shown::Other;
         let load = self.reviewed().map(|reviewed| load_effect(&reviewed.import.scenario, lab));
-        self.is_returning = load.is_some() && lab.page != Page::Lab;
+        self.is_returning = load.is_some() && lab.page() != Page::Lab;
         let own = self.reviewed().filter(|_| !self.files.is_example());
         let own = own.map(|reviewed| Box::new(reviewed.import.scenario.clone()));
         let changed = own.map(|scenario| Effect::Publish(Event::SystemChanged(self.listed.replace(scenario))));
@@ -257,14 +260,14 @@ impl Importer {
 }
 
 fn load_effect(scenario: &Scenario, lab: &Lab) -> Effect {
-    Effect::LoadUndoably(Box::new(scenario.clone()), lab.lang.import_dialog().undo_title)
+    Effect::LoadUndoably(Box::new(scenario.clone()), lab.lang().import_dialog().undo_title)
 }
 
 /// Returns the effect that saves the review as Markdown.
 fn download(reviewed: &Reviewed, lab: &Lab) -> Effect {
     let markdown =
-        ha_lab_view::review::markdown(lab.lang, &reviewed.import, &reviewed.review, Some(&browser::public_url()));
-    let name = file_name::of_scenario(&reviewed.import.scenario, lab.lang, "review", None, "md");
+        ha_lab_view::review::markdown(lab.lang(), &reviewed.import, &reviewed.review, Some(&browser::public_url()));
+    let name = file_name::of_scenario(&reviewed.import.scenario, lab.lang(), "review", None, "md");
     Effect::Download(name, browser::data_url("text/markdown", &markdown))
 }
 
@@ -284,7 +287,7 @@ mod tests {
     fn loading_an_import_can_be_undone_even_after_an_excursion() {
         let mut lab = Lab::with_builtin("crash");
         let (before, imported) =
-            (lab.player.scenario().clone(), Lab::with_builtin("failsafe").player.scenario().clone());
+            (lab.player().scenario().clone(), Lab::with_builtin("failsafe").player().scenario().clone());
         lab.load_undoably(imported.clone(), "Importing");
         lab.start_excursion(crate::core::Excursion {
             scenario: Scenario::default(),
@@ -292,8 +295,8 @@ mod tests {
             outage: None,
         });
         lab.undo();
-        assert_eq!(*lab.player.scenario(), imported);
+        assert_eq!(*lab.player().scenario(), imported);
         lab.undo();
-        assert_eq!(*lab.player.scenario(), before);
+        assert_eq!(*lab.player().scenario(), before);
     }
 }

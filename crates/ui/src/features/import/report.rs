@@ -18,14 +18,14 @@ use crate::widgets::weak_spots::OPENED;
 pub fn interactive(reviewed: &Reviewed, lab: &Lab, open: &Callback<Run>) -> Html {
     let folded = |title: String, content: Html| html! { <details><summary>{ title }</summary>{ content }</details> };
     let list = |list: &List| {
-        folded(ha_lab_text::import_dialog::counted(lab.lang, list.title, list.rows.len()), table(list, lab))
+        folded(ha_lab_text::import_dialog::counted(lab.lang(), list.title, list.rows.len()), table(list, lab))
     };
     html! {
         <>
             { results(reviewed, lab, Some(open)) }
-            <h3>{ lab.lang.import_dialog().settings }</h3>
-            <div data-testid="import-lists">{ for lists(lab.lang, &reviewed.import).iter().map(list) }</div>
-            { folded(lab.lang.faults().method.to_owned(), method(reviewed, lab)) }
+            <h3>{ lab.lang().import_dialog().settings }</h3>
+            <div data-testid="import-lists">{ for lists(lab.lang(), &reviewed.import).iter().map(list) }</div>
+            { folded(lab.lang().faults().method.to_owned(), method(reviewed, lab)) }
         </>
     }
 }
@@ -34,17 +34,17 @@ pub fn interactive(reviewed: &Reviewed, lab: &Lab, open: &Callback<Run>) -> Html
 pub fn printed(reviewed: &Reviewed, lab: &Lab) -> Html {
     let import = &reviewed.import;
     let file = |(name, product): &(String, Option<&ha_lab_engine::scenario::products::Product>)| {
-        labelled(lab.lang, name, product.map_or(lab.lang.import_dialog().skipped, |product| &product.title))
+        labelled(lab.lang(), name, product.map_or(lab.lang().import_dialog().skipped, |product| &product.title))
     };
-    let facts = import.files.iter().map(file).chain(choices(lab.lang, import));
+    let facts = import.files.iter().map(file).chain(choices(lab.lang(), import));
     html! {
         <section class="im-report im-review" aria-hidden="true" data-testid="import-report">
-            <h2>{ labelled(lab.lang, lab.lang.review().title, localized(lab.lang, &import.scenario.title)) }</h2>
+            <h2>{ labelled(lab.lang(), lab.lang().review().title, localized(lab.lang(), &import.scenario.title)) }</h2>
             <ul>{ for facts.map(|fact| html! { <li>{ fact }</li> }) }</ul>
-            if !reviewed.is_done() { <p><b>{ lab.lang.import_dialog().incomplete }</b></p> }
+            if !reviewed.is_done() { <p><b>{ lab.lang().import_dialog().incomplete }</b></p> }
             { results(reviewed, lab, None) }
-            { for lists(lab.lang, import).iter().map(|list| html! { <><h3>{ list.title }</h3>{ table(list, lab) }</> }) }
-            <h3>{ lab.lang.faults().method }</h3>
+            { for lists(lab.lang(), import).iter().map(|list| html! { <><h3>{ list.title }</h3>{ table(list, lab) }</> }) }
+            <h3>{ lab.lang().faults().method }</h3>
             { method(reviewed, lab) }
         </section>
     }
@@ -52,27 +52,27 @@ pub fn printed(reviewed: &Reviewed, lab: &Lab) -> Html {
 
 /// Renders the notes, the findings and the table of failures. Without `open`, the findings have no buttons.
 fn results(reviewed: &Reviewed, lab: &Lab, open: Option<&Callback<Run>>) -> Html {
-    let (t, notes) = (lab.lang.import_dialog(), notes(lab.lang, &reviewed.import));
+    let (t, notes) = (lab.lang().import_dialog(), notes(lab.lang(), &reviewed.import));
     let (findings, table) = (&reviewed.review.findings, reviewed.table(open));
     let finding = |(index, each)| {
         let is_opened =
             open.is_some() && matches!(reviewed.opened(), Some(Run::Finding { index: opened, .. }) if *opened == index);
-        finding(card(lab.lang, each), index, is_opened, lab, open)
+        finding(card(lab.lang(), each), index, is_opened, lab, open)
     };
     html! {
         <>
             if !notes.is_empty() {
-                <ul class="im-notes" aria-label={lab.lang.import().notes} data-testid="import-notes">
+                <ul class="im-notes" aria-label={lab.lang().import().notes} data-testid="import-notes">
                     { for notes.into_iter().map(|note| html! { <li>{ note }</li> }) }
                 </ul>
             }
-            <h3>{ lab.lang.review().findings }</h3>
+            <h3>{ lab.lang().review().findings }</h3>
             <div>
                 { for findings.iter().enumerate().map(finding) }
                 if reviewed.search.is_running() {
                     <p class="fine">{ t.searching }</p>
                 } else if findings.is_empty() && reviewed.is_done() {
-                    <p>{ ha_lab_view::review::no_findings(lab.lang, &reviewed.review) }</p>
+                    <p>{ ha_lab_view::review::no_findings(lab.lang(), &reviewed.review) }</p>
                 }
             </div>
             <h3>{ t.failures }</h3>
@@ -88,8 +88,8 @@ fn finding(card: Card, index: usize, is_opened: bool, lab: &Lab, open: Option<&C
     };
     let run = |side: usize| {
         let outcome = &card.runs[side];
-        let text = lab.lang.review().watch;
-        let title = &labelled(lab.lang, outcome.label, text);
+        let text = lab.lang().review().watch;
+        let title = &labelled(lab.lang(), outcome.label, text);
         let test_id = ["finding-watch", "finding-watch-changed"][side].into();
         let watch = Button { test_id, icon: Some(Icon::Play), text, title, ..Button::default() };
         html! {
@@ -115,7 +115,7 @@ fn finding(card: Card, index: usize, is_opened: bool, lab: &Lab, open: Option<&C
 
 fn table(list: &List, lab: &Lab) -> Html {
     if list.rows.is_empty() {
-        return html! { <p class="fine">{ lab.lang.import().none }</p> };
+        return html! { <p class="fine">{ lab.lang().import().none }</p> };
     }
     let row =
         |cells: &Vec<String>| html! { <tr>{ for cells.iter().map(|cell| html! { <td>{ cell.clone() }</td> }) }</tr> };
@@ -128,12 +128,12 @@ fn table(list: &List, lab: &Lab) -> Html {
 }
 
 fn method(reviewed: &Reviewed, lab: &Lab) -> Html {
-    let t = lab.lang.faults();
+    let t = lab.lang().faults();
     html! {
         <>
             { for [t.explain, t.definition, t.weighted].map(|text| html! { <p class="fine">{ text }</p> }) }
             { reviewed.table(None).method(lab) }
-            <p class="fine">{ lab.lang.review().method }</p>
+            <p class="fine">{ lab.lang().review().method }</p>
         </>
     }
 }

@@ -16,7 +16,7 @@ const STYLES: &str = include_str!("../../../../../assets/styles/import.css");
 pub const TOP: &str = "import-top";
 
 pub fn dialog(state: &Importer, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Html {
-    let (t, reviewed) = (lab.lang.import_dialog(), state.reviewed());
+    let (t, reviewed) = (lab.lang().import_dialog(), state.reviewed());
     let refused = &state.files.refused;
     let body = html! {
         <div class="body im-review" tabindex="0">
@@ -29,7 +29,7 @@ pub fn dialog(state: &Importer, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Ht
             if !refused.is_empty() {
                 <div class="error" role="alert" data-testid="import-refused">
                     <h3>{ t.refused }</h3>
-                    { for refused.iter().map(|refusal| html! { <p>{ refusal.text(lab.lang) }</p> }) }
+                    { for refused.iter().map(|refusal| html! { <p>{ refusal.text(lab.lang()) }</p> }) }
                 </div>
             }
             if let Some(Err(error)) = &state.outcome { { failure(error, lab, link) } }
@@ -52,12 +52,12 @@ pub fn dialog(state: &Importer, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Ht
 }
 
 fn failure(error: &ImportError, lab: &Lab, link: &Link<Msg>) -> Html {
-    let t = lab.lang.import_dialog();
+    let t = lab.lang().import_dialog();
     html! {
         <>
             <div class="error" role="alert" data-testid="import-error">
                 <h3>{ t.failed }</h3>
-                <p>{ import::error(lab.lang, error) }</p>
+                <p>{ import::error(lab.lang(), error) }</p>
                 <p>{ t.kept }</p>
             </div>
             if let Problem::Count(_, _, range) = &error.problem {
@@ -68,7 +68,7 @@ fn failure(error: &ImportError, lab: &Lab, link: &Link<Msg>) -> Html {
 }
 
 fn footer(reviewed: &Reviewed, lab: &Lab, link: &Link<Msg>) -> Html {
-    let (t, is_done) = (lab.lang.import_dialog(), reviewed.is_done());
+    let (t, is_done) = (lab.lang().import_dialog(), reviewed.is_done());
     let button = |test_id: &str, text| Button { test_id: test_id.to_owned(), text, ..Button::default() };
     let jobs = reviewed.search.jobs();
     let state = match jobs {
@@ -84,7 +84,7 @@ fn footer(reviewed: &Reviewed, lab: &Lab, link: &Link<Msg>) -> Html {
                 if let Some((done, all)) = jobs {
                     <progress max={all.to_string()} value={done.to_string()} aria-label={t.searching}></progress>
                 } else if !is_done {
-                    { button("import-retry", lab.lang.faults().again).html(link, Msg::Retry) }
+                    { button("import-retry", lab.lang().faults().again).html(link, Msg::Retry) }
                 }
             </span>
             { Button { class: "primary", ..button("import-run", t.run) }.html(link, Msg::Run) }

@@ -16,13 +16,13 @@ use crate::widgets::terms::terms;
 
 /// Returns the variables of a cluster's worker, member or balancer, as names and values.
 pub fn facts(lab: &Lab, machine: MachineId) -> Vec<(&'static str, String)> {
-    let t = lab.lang.texts();
-    let w = lab.lang.cluster_texts();
-    let world = lab.player.world();
+    let t = lab.lang().texts();
+    let w = lab.lang().cluster_texts();
+    let world = lab.player().world();
     let Some(process) = world.machine(machine).process() else { return Vec::new() };
-    let name = |machine| lab.names.name(lab.lang, machine);
+    let name = |machine| lab.names().name(lab.lang(), machine);
     let mut facts = Vec::new();
-    if let Some(member) = process.member().filter(|_| lab.names.manager.is_some()) {
+    if let Some(member) = process.member().filter(|_| lab.names().manager.is_some()) {
         facts.push((w.registry_revision, member.registry().revision().to_string()));
     }
     let registrar = process.holder().map(Worker::registrar).or(process.gateway().map(Gateway::registrar));
@@ -36,7 +36,7 @@ pub fn facts(lab: &Lab, machine: MachineId) -> Vec<(&'static str, String)> {
         let lease = registrar.claim();
         facts.push((w.claim_number, lease.map_or_else(|| t.none.to_owned(), |(lease, _)| lease.to_string())));
         if let Some((left, _)) = claim(world, world.machine(machine)) {
-            facts.push((w.claim_left, i18n::time_left(lab.lang, left)));
+            facts.push((w.claim_left, i18n::time_left(lab.lang(), left)));
         }
         let index = world.config().layout.data_index(machine).unwrap_or_default() as u8;
         if let Some(sequence) = registrar.map().worker(index).and_then(|entry| entry.sequence) {
@@ -48,7 +48,7 @@ pub fn facts(lab: &Lab, machine: MachineId) -> Vec<(&'static str, String)> {
             facts.push((w.coordinator, leads.or(waits).unwrap_or_else(|| t.none.to_owned())));
         }
         if let Some(left) = session_time_left(world, index) {
-            facts.push((w.manager_waits, i18n::time_left(lab.lang, left)));
+            facts.push((w.manager_waits, i18n::time_left(lab.lang(), left)));
         }
     }
     facts
@@ -56,7 +56,7 @@ pub fn facts(lab: &Lab, machine: MachineId) -> Vec<(&'static str, String)> {
 
 /// Renders the tables of a cluster's worker, member or balancer.
 pub fn tables(lab: &Lab, machine: MachineId, effects: &Callback<Effect>) -> Html {
-    let Some(process) = lab.player.world().machine(machine).process() else { return html! {} };
+    let Some(process) = lab.player().world().machine(machine).process() else { return html! {} };
     if let Some(worker) = process.holder() {
         return html! { <>if lab.has_shards() { { shard_table(lab, worker, machine) } } { ownerless(lab, effects) }</> };
     }
@@ -64,7 +64,7 @@ pub fn tables(lab: &Lab, machine: MachineId, effects: &Callback<Effect>) -> Html
         return html! { <>{ route_table(lab, machine) } { ownerless(lab, effects) }</> };
     }
     match process.member() {
-        Some(member) if lab.names.manager.is_some() => {
+        Some(member) if lab.names().manager.is_some() => {
             html! { <>{ registry_tables(lab, member) } { ownerless(lab, effects) }</> }
         }
         _ => html! {},
@@ -73,16 +73,16 @@ pub fn tables(lab: &Lab, machine: MachineId, effects: &Callback<Effect>) -> Html
 
 /// Renders each shard that has no owner, with the reason and a button to accept the data loss.
 fn ownerless(lab: &Lab, effects: &Callback<Effect>) -> Html {
-    let Some(registry) = view::cluster::registry(lab.player.world()) else { return html! {} };
-    let w = lab.lang.cluster_texts();
+    let Some(registry) = view::cluster::registry(lab.player().world()) else { return html! {} };
+    let w = lab.lang().cluster_texts();
     let item = |(shard, entry): (u8, &Shard)| {
         let action = Action::AcceptLoss { shard };
-        let title = format!("{}: {}", lab.lang.actions().accept_loss.explain, i18n::shard(lab.lang, shard));
+        let title = format!("{}: {}", lab.lang().actions().accept_loss.explain, i18n::shard(lab.lang(), shard));
         let test_id = format!("accept-shard-{}", shard + 1);
         let button = Button { test_id, class: "kill", text: w.accept_loss, title: &title, ..Button::default() };
         html! {
             <div class="ownerless" key={shard}>
-                <p class="fine">{ i18n::why_without_owner(lab.lang, shard, entry.is_lost()) }</p>
+                <p class="fine">{ i18n::why_without_owner(lab.lang(), shard, entry.is_lost()) }</p>
                 { button.html(effects, Effect::Act(action)) }
             </div>
         }
@@ -105,10 +105,10 @@ fn table(lab: &Lab, title: &'static str, headers: &[&'static str], rows: impl It
 
 /// Renders the state of a worker's copy of each shard.
 fn shard_table(lab: &Lab, worker: &Worker, machine: MachineId) -> Html {
-    let t = lab.lang.texts();
-    let w = lab.lang.cluster_texts();
-    let card = workers(lab.player.world()).into_iter().find(|worker| worker.machine == machine);
-    let sync = lab.player.world().config().agrees_in_sync();
+    let t = lab.lang().texts();
+    let w = lab.lang().cluster_texts();
+    let card = workers(lab.player().world()).into_iter().find(|worker| worker.machine == machine);
+    let sync = lab.player().world().config().agrees_in_sync();
     let row = |shard: &ShardView| {
         let node = worker.node(shard.shard)?;
         let mut row = vec![
@@ -118,7 +118,7 @@ fn shard_table(lab: &Lab, worker: &Worker, machine: MachineId) -> Html {
             format!("{}/{}", node.committed(), node.log_end().index),
         ];
         if sync {
-            row.push(lab.names.members(lab.lang, node.voter().in_sync.members));
+            row.push(lab.names().members(lab.lang(), node.voter().in_sync.members));
         }
         Some(row)
     };
@@ -129,31 +129,31 @@ fn shard_table(lab: &Lab, worker: &Worker, machine: MachineId) -> Html {
 
 /// Renders a balancer's route for each shard.
 fn route_table(lab: &Lab, machine: MachineId) -> Html {
-    let w = lab.lang.cluster_texts();
-    let name = |to: Option<MachineId>| to.map_or_else(|| w.no_route.to_owned(), |to| lab.names.name(lab.lang, to));
-    let routes = routes(lab.player.world(), machine);
+    let w = lab.lang().cluster_texts();
+    let name = |to: Option<MachineId>| to.map_or_else(|| w.no_route.to_owned(), |to| lab.names().name(lab.lang(), to));
+    let routes = routes(lab.player().world(), machine);
     let rows = (1_u32..).zip(routes).map(|(shard, (_, to))| vec![shard.to_string(), name(to)]);
     table(lab, w.shards, &[w.shard, w.owner], rows)
 }
 
 /// Renders a member's registry: the shards, the workers and any znodes.
 fn registry_tables(lab: &Lab, member: &Member) -> Html {
-    let t = lab.lang.texts();
-    let w = lab.lang.cluster_texts();
-    let world = lab.player.world();
+    let t = lab.lang().texts();
+    let w = lab.lang().cluster_texts();
+    let world = lab.player().world();
     let registry: &Registry = member.registry();
     let leads = member.serves_as_leader().is_some();
-    let name = |worker: u8| lab.names.node(worker);
+    let name = |worker: u8| lab.names().node(worker);
     let shards = (1_u32..).zip(registry.shards()).map(|(number, shard)| {
         let owner = shard.owner.map_or_else(|| t.none.to_owned(), name);
         let owner = shard.successor.map_or(owner.clone(), |to| format!("{owner} → {}", name(to)));
-        let holders = lab.names.members(lab.lang, shard.holders);
-        let in_sync = lab.names.members(lab.lang, shard.in_sync.members);
+        let holders = lab.names().members(lab.lang(), shard.holders);
+        let in_sync = lab.names().members(lab.lang(), shard.in_sync.members);
         vec![number.to_string(), owner, shard.token.to_string(), holders, in_sync]
     });
     let left = |worker: u8| session_time_left(world, worker).filter(|_| leads);
     let workers = registry.workers().map(|(worker, entry)| {
-        let left = left(worker).map_or_else(|| "–".to_owned(), |left| i18n::time_left(lab.lang, left));
+        let left = left(worker).map_or_else(|| "–".to_owned(), |left| i18n::time_left(lab.lang(), left));
         let state = if entry.draining { w.draining_word } else { "" };
         vec![name(worker), entry.lease.to_string(), left, state.to_owned()]
     });

@@ -56,7 +56,7 @@ fn is_noise(lab: &Lab, filter: Filter, recorded: &RecordedEvent) -> bool {
     match recorded.event {
         Event::Machine { status: Status::Up, .. } => recorded.at == SimTime::ZERO,
         Event::Sent { from, to, brief, .. } | Event::Arrived { from, to, brief, .. } => {
-            filter != Filter::All && ha_lab_view::is_probe_message(lab.player.world(), from, to, &brief)
+            filter != Filter::All && ha_lab_view::is_probe_message(lab.player().world(), from, to, &brief)
         }
         _ => false,
     }
@@ -114,27 +114,27 @@ impl Filter {
 pub fn rows(lab: &Lab, filter: Filter, only_selected: bool) -> Rc<Vec<Row>> {
     let is_shown = |recorded: &&RecordedEvent| {
         let passes = filter.accepts(&recorded.event) && !is_noise(lab, filter, recorded);
-        passes && (!only_selected || recorded.event.machine() == Some(lab.selected))
+        passes && (!only_selected || recorded.event.machine() == Some(lab.selected()))
     };
     let row = |recorded: &RecordedEvent| Row {
         order: recorded.order,
         at: recorded.at,
-        text: unbroken(&lab.names.reword(lab.lang, &event(lab.lang, &recorded.event, &lab.names))),
+        text: unbroken(&lab.names().reword(lab.lang(), &event(lab.lang(), &recorded.event, lab.names()))),
         kind: EventKind::of(&recorded.event),
-        is_highlighted: lab.highlight.event == Some(recorded.order),
-        is_cause: lab.highlight.chain.iter().any(|cause| cause.order == recorded.order),
+        is_highlighted: lab.highlight().event == Some(recorded.order),
+        is_cause: lab.highlight().chain.iter().any(|cause| cause.order == recorded.order),
     };
-    let rows = if filter.is_story() && lab.player.world().config().is_service() {
-        let folded = fold(lab.player.story().iter().rev().filter(is_shown), lab.highlight.event, MAX_ROWS);
+    let rows = if filter.is_story() && lab.player().world().config().is_service() {
+        let folded = fold(lab.player().story().iter().rev().filter(is_shown), lab.highlight().event, MAX_ROWS);
         let with_count = |(recorded, more)| match (row(recorded), more) {
             (row, 0) => row,
-            (row, more) => Row { text: with_repeats(lab.lang, &row.text, more), ..row },
+            (row, more) => Row { text: with_repeats(lab.lang(), &row.text, more), ..row },
         };
         folded.into_iter().map(with_count).collect()
     } else if filter.is_story() {
-        lab.player.story().iter().rev().filter(is_shown).take(MAX_ROWS).map(row).collect()
+        lab.player().story().iter().rev().filter(is_shown).take(MAX_ROWS).map(row).collect()
     } else {
-        lab.player.wire().rev().take(MAX_SCANNED).filter(is_shown).take(MAX_ROWS).map(row).collect()
+        lab.player().wire().rev().take(MAX_SCANNED).filter(is_shown).take(MAX_ROWS).map(row).collect()
     };
     Rc::new(rows)
 }

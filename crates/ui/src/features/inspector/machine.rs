@@ -36,21 +36,21 @@ fn text_length(name: &str, box_width: f64) -> Option<String> {
 /// Renders the state diagram, or nothing for a machine that has none.
 pub fn diagram(lab: &Lab) -> Html {
     service::breakers(lab).unwrap_or_else(|| {
-        let machine = StateMachine::of(&lab.player, &lab.names, lab.selected, WIDTH);
+        let machine = StateMachine::of(lab.player(), lab.names(), lab.selected(), WIDTH);
         machine.map_or_else(Html::default, |machine| drawing(lab, &machine, true))
     })
 }
 
 /// Draws a state machine. The first on the page defines the arrowheads for all.
 pub(super) fn drawing(lab: &Lab, machine: &StateMachine, is_first: bool) -> Html {
-    let t = lab.lang.texts();
+    let t = lab.lang().texts();
     let StateMachine { diagram, here, last, .. } = machine;
-    let name = |state: State| machine.name(lab.lang, state);
-    let state = || status(lab.lang, lab.player.world().machine(lab.selected).status());
+    let name = |state: State| machine.name(lab.lang(), state);
+    let state = || status(lab.lang(), lab.player().world().machine(lab.selected()).status());
     let label = here.map_or_else(state, name);
-    let event =
-        just_now(&lab.player, lab.highlight.event).filter(|recorded| recorded.event.machine() == Some(lab.selected));
-    let step = event.and_then(|recorded| machine.step_of(&lab.player, recorded));
+    let event = just_now(lab.player(), lab.highlight().event)
+        .filter(|recorded| recorded.event.machine() == Some(lab.selected()));
+    let step = event.and_then(|recorded| machine.step_of(lab.player(), recorded));
     let (is_highlighted, last) = (step.is_some(), step.or(*last));
     html! {
         <svg class="machine" width="100%" viewBox={format!("0 0 352 {}", view::whole(diagram.height))} role="img"
@@ -80,7 +80,7 @@ pub(super) fn drawing(lab: &Lab, machine: &StateMachine, is_first: bool) -> Html
                     let style = format!("font-size:{}px;text-anchor:{};fill:var({colour})", tenths(ArrowLabel::SIZE), label.anchor);
                     html! {
                         <text x={tenths(label.at.x).to_string()} y={tenths(label.at.y).to_string()} {style}>
-                            { label.trigger.label(lab.lang) }
+                            { label.trigger.label(lab.lang()) }
                         </text>
                     }
                 }) }
@@ -99,19 +99,20 @@ pub(super) fn drawing(lab: &Lab, machine: &StateMachine, is_first: bool) -> Html
 
 /// Renders the selected machine's last state change, with its time, its reasons and a "Why?" button.
 fn last_change_view(lab: &Lab, effects: &Callback<Effect>) -> Html {
-    let Some(recorded) = last_change(&lab.player, lab.selected, lab.highlight.event) else {
+    let Some(recorded) = last_change(lab.player(), lab.selected(), lab.highlight().event) else {
         return reasons(lab, None, None);
     };
     // A machine records the source location of its latest transition only.
-    let is_newest = last_change(&lab.player, lab.selected, None).is_some_and(|newest| newest.order == recorded.order);
-    let code = lab.player.world().machine(lab.selected).turned_at().filter(|_| is_newest);
-    let t = lab.lang.texts();
+    let is_newest =
+        last_change(lab.player(), lab.selected(), None).is_some_and(|newest| newest.order == recorded.order);
+    let code = lab.player().world().machine(lab.selected()).turned_at().filter(|_| is_newest);
+    let t = lab.lang().texts();
     let note = if let Event::Note { note, .. } = &recorded.event { Some(note) } else { None };
     html! {
         <>
             <p class="why">
                 <b>{ t.last_change }{ " " }{ clock(recorded.at.us()) }</b>{ " " }
-                { terms(lab, &event(lab.lang, &recorded.event, &lab.names)) }{ " " }
+                { terms(lab, &event(lab.lang(), &recorded.event, lab.names())) }{ " " }
                 { why_button(lab, effects, "why-changed", Why::Event(recorded.order)) }
             </p>
             { reasons(lab, note, note.and(code)) }
@@ -120,43 +121,44 @@ fn last_change_view(lab: &Lab, effects: &Callback<Effect>) -> Html {
 }
 
 pub fn view(lab: &Lab, effects: &Callback<Effect>) -> Html {
-    let t = lab.lang.texts();
-    let world = lab.player.world();
-    let machine = world.machine(lab.selected);
+    let t = lab.lang().texts();
+    let world = lab.player().world();
+    let machine = world.machine(lab.selected());
     let data = machine.process().filter(|_| !lab.has_shards()).and_then(only_node);
     let layout = &world.config().layout;
-    let has_log = layout.data_index(lab.selected).is_some() && world.config().shape().stores_data && !lab.has_shards();
-    let local = machine.local(lab.player.now());
+    let has_log =
+        layout.data_index(lab.selected()).is_some() && world.config().shape().stores_data && !lab.has_shards();
+    let local = machine.local(lab.player().now());
     let yes_or_no = |is_true: bool| if is_true { t.yes } else { t.no }.to_owned();
-    let mut facts: Vec<(&'static str, String)> = vec![(t.status, status(lab.lang, machine.status()).to_owned())];
+    let mut facts: Vec<(&'static str, String)> = vec![(t.status, status(lab.lang(), machine.status()).to_owned())];
     if let Some(process) = machine.process().filter(|process| process.epoch() > 0 && !has_revision(process)) {
-        let raft = lab.names.spoken_by(lab.selected).dialect == Terminology::Raft;
-        let heading = if raft { term_heading(lab.lang) } else { t.epoch_heading };
+        let raft = lab.names().spoken_by(lab.selected()).dialect == Terminology::Raft;
+        let heading = if raft { term_heading(lab.lang()) } else { t.epoch_heading };
         facts.push((heading, process.epoch().to_string()));
     }
     if let Some(data) = data {
         let master_name =
-            data.voter().master.map_or_else(|| t.none.to_owned(), |master| lab.names.name(lab.lang, master));
+            data.voter().master.map_or_else(|| t.none.to_owned(), |master| lab.names().name(lab.lang(), master));
         facts.push((t.knows_master, master_name));
         facts.push((t.takes_writes, yes_or_no(data.as_master().is_some_and(|master| master.switching_to.is_none()))));
         facts.push((t.log_end, data.log_end().index.to_string()));
         facts.push((t.committed, data.committed().to_string()));
         facts.push((t.synced_to, data.synced_index().to_string()));
         if world.config().agrees_in_sync() {
-            facts.push((t.in_sync, lab.names.members(lab.lang, data.voter().in_sync.members)));
+            facts.push((t.in_sync, lab.names().members(lab.lang(), data.voter().in_sync.members)));
         }
         if let Some(until) = data.as_master().and_then(|master| master.lease_until) {
-            facts.push((t.lease_left, duration(lab.lang, until.since(local))));
+            facts.push((t.lease_left, duration(lab.lang(), until.since(local))));
         }
     }
     let member = machine.process().and_then(Node::member);
-    facts.extend(member.into_iter().flat_map(|member| variables(lab.lang, member, &lab.names)));
+    facts.extend(member.into_iter().flat_map(|member| variables(lab.lang(), member, lab.names())));
     let sentinel = machine.process().and_then(Node::sentinel);
-    facts.extend(sentinel.into_iter().flat_map(|sentinel| sentinel_facts(lab.lang, sentinel, &lab.names)));
-    let tier = MachineFacts::of(&lab.player, lab.selected, &lab.names, lab.lang);
+    facts.extend(sentinel.into_iter().flat_map(|sentinel| sentinel_facts(lab.lang(), sentinel, lab.names())));
+    let tier = MachineFacts::of(lab.player(), lab.selected(), lab.names(), lab.lang());
     facts.extend(tier.own.iter().cloned());
-    facts.extend(pool::facts(lab, lab.selected));
-    facts.extend(cluster::facts(lab, lab.selected));
+    facts.extend(pool::facts(lab, lab.selected()));
+    facts.extend(cluster::facts(lab, lab.selected()));
     facts.push((t.local_clock, clock(local.us())));
     if machine.waiting() > 0 {
         facts.push((t.waiting_inputs, machine.waiting().to_string()));
@@ -172,7 +174,7 @@ pub fn view(lab: &Lab, effects: &Callback<Effect>) -> Html {
             { fact_list(lab, &facts) }
             { service::tables(lab, &tier) }
             { member.map_or_else(|| html! {}, |member| html! { <>{ followers(lab, member) }{ majorities(lab) }</> }) }
-            { cluster::tables(lab, lab.selected, effects) }
+            { cluster::tables(lab, lab.selected(), effects) }
             { timers(lab) }
             if has_log { { log_tail(lab) } }
         </div>
@@ -194,13 +196,13 @@ fn has_revision(process: &Node) -> bool {
 
 /// Renders the progress of the followers, as their leader sees it.
 fn followers(lab: &Lab, member: &Member) -> Html {
-    let rows = progress(lab.lang, member, &lab.names);
+    let rows = progress(lab.lang(), member, lab.names());
     if rows.is_empty() {
         return html! {};
     }
     html! {
         <>
-            <h2 class="sub">{ role(lab.lang, Role::Follower) }</h2>
+            <h2 class="sub">{ role(lab.lang(), Role::Follower) }</h2>
             <table class="table"><tbody>
                 { for rows.into_iter().map(|(name, position)| html! { <tr><td>{ name }</td><td>{ position }</td></tr> }) }
             </tbody></table>
@@ -209,10 +211,10 @@ fn followers(lab: &Lab, member: &Member) -> Html {
 }
 
 fn timers(lab: &Lab) -> Html {
-    let t = lab.lang.texts();
-    let machine = lab.player.world().machine(lab.selected);
-    let now = machine.local(lab.player.now());
-    let is_busy = lab.player.world().config().is_service();
+    let t = lab.lang().texts();
+    let machine = lab.player().world().machine(lab.selected());
+    let now = machine.local(lab.player().now());
+    let is_busy = lab.player().world().config().is_service();
     let is_hidden = |timer| {
         is_probe_timer(timer) || is_busy && matches!(timer, Timer::Work(_) | Timer::Upstream(_) | Timer::Retry(_))
     };
@@ -227,8 +229,8 @@ fn timers(lab: &Lab) -> Html {
                 <table class="table"><tbody>
                     { for armed.iter().take(8).map(|armed| html! {
                         <tr>
-                            <td>{ timer_among(lab.lang, armed.timer, &lab.names) }</td>
-                            <td class="right">{ duration(lab.lang, armed.deadline.since(now)) }</td>
+                            <td>{ timer_among(lab.lang(), armed.timer, lab.names()) }</td>
+                            <td class="right">{ duration(lab.lang(), armed.deadline.since(now)) }</td>
                         </tr>
                     }) }
                 </tbody></table>
@@ -243,8 +245,8 @@ fn is_probe_timer(timer: Timer) -> bool {
 }
 
 fn log_tail(lab: &Lab) -> Html {
-    let t = lab.lang.texts();
-    let machine = lab.player.world().machine(lab.selected);
+    let t = lab.lang().texts();
+    let machine = lab.player().world().machine(lab.selected());
     let process = machine.process();
     let data = process.and_then(only_node).map(DataNode::committed);
     let log = log_of(machine);
@@ -257,7 +259,7 @@ fn log_tail(lab: &Lab) -> Html {
             (Some(id), _) => format!("{} {} = {} {}", t.entry_key, entry.op.key, client_name(lab, id.site), id.ordinal),
         };
         let state = if pos.index <= committed { t.acknowledged } else { t.unacknowledged };
-        let epoch_label = if lab.names.dialect == Terminology::Raft { term_heading(lab.lang) } else { t.epoch };
+        let epoch_label = if lab.names().dialect == Terminology::Raft { term_heading(lab.lang()) } else { t.epoch };
         let epoch = format!("{epoch_label} {}", pos.epoch);
         html! { <tr><td>{ pos.index }</td><td>{ epoch }</td><td>{ content }</td><td class="right">{ state }</td></tr> }
     });
@@ -270,6 +272,6 @@ fn log_tail(lab: &Lab) -> Html {
 }
 
 fn client_name(lab: &Lab, site: u8) -> String {
-    let sites = &lab.player.world().config().layout.clients;
-    sites.get(usize::from(site)).map_or_else(String::new, |id| lab.names.name(lab.lang, *id))
+    let sites = &lab.player().world().config().layout.clients;
+    sites.get(usize::from(site)).map_or_else(String::new, |id| lab.names().name(lab.lang(), *id))
 }

@@ -12,8 +12,8 @@ const MAX_MEMBERS: usize = 7;
 
 /// Renders the table, or nothing if the system has no quorum.
 pub fn majorities(lab: &Lab) -> Html {
-    let Some(quorum) = Quorum::of(lab.player.world()) else { return html! {} };
-    let w = lab.lang.guide();
+    let Some(quorum) = Quorum::of(lab.player().world()) else { return html! {} };
+    let w = lab.lang().guide();
     let spare = quorum.up.checked_sub(quorum.needed());
     let line = |name: &'static str, number: fn(usize) -> usize| {
         html! {
@@ -32,7 +32,7 @@ pub fn majorities(lab: &Lab) -> Html {
                 { line(w.majority, |voters| Quorum { voters, up: voters }.needed()) }
                 { line(w.may_fail, |voters| survives(voters).0) }
             </tbody></table>
-            <p class="fine" role="status">{ now_up(lab.lang, quorum.up, quorum.voters, spare) }</p>
+            <p class="fine" role="status">{ now_up(lab.lang(), quorum.up, quorum.voters, spare) }</p>
         </div>
     }
 }

@@ -12,14 +12,14 @@ use crate::widgets::button::Button;
 
 /// Renders the selected machine's messages in flight, and those that recently arrived or were lost.
 pub fn view(lab: &Lab, link: &Link<Msg>) -> Html {
-    let t = lab.lang.texts();
-    let selected = lab.selected;
-    let now = lab.player.now();
+    let t = lab.lang().texts();
+    let selected = lab.selected();
+    let now = lab.player().now();
     let other = |from: MachineId, to: MachineId| {
         if from == selected {
-            format!("→ {}", lab.names.name(lab.lang, to))
+            format!("→ {}", lab.names().name(lab.lang(), to))
         } else {
-            format!("← {}", lab.names.name(lab.lang, from))
+            format!("← {}", lab.names().name(lab.lang(), from))
         }
     };
     let is_involved = |from: MachineId, to: MachineId| from == selected || to == selected;
@@ -27,7 +27,7 @@ pub fn view(lab: &Lab, link: &Link<Msg>) -> Html {
         html! { <tr {key}><td class="nowrap">{ first }</td><td class="nowrap">{ second }</td><td>{ third }</td></tr> }
     };
     let in_flight = lab
-        .player
+        .player()
         .flights()
         .rev()
         .filter(|flight| is_involved(flight.from, flight.to) && !lab.is_probe(flight))
@@ -36,39 +36,39 @@ pub fn view(lab: &Lab, link: &Link<Msg>) -> Html {
         let when = if flight.held {
             t.never_arrives.to_owned()
         } else {
-            format!("{} {}", t.arrives_in, duration(lab.lang, flight.arrives.since(now)))
+            format!("{} {}", t.arrives_in, duration(lab.lang(), flight.arrives.since(now)))
         };
         let ends = (flight.from, flight.to);
-        let (text, title) = (lab.lang.by_hand().drop, &drop_message(lab.lang, &flight.brief, ends, &lab.names));
+        let (text, title) = (lab.lang().by_hand().drop, &drop_message(lab.lang(), &flight.brief, ends, lab.names()));
         let drop = Button { test_id: "drop-message".into(), text, title, ..Button::default() };
         html! {
             <tr key={flight.id}>
                 <td class="nowrap">{ other(flight.from, flight.to) }</td>
                 <td class="nowrap">if !flight.held { { drop.html(link, Msg::DropMessage(flight.id)) }{ " " } }{ when }</td>
-                <td>{ message_between(lab.lang, &flight.brief, ends, &lab.names) }</td>
+                <td>{ message_between(lab.lang(), &flight.brief, ends, lab.names()) }</td>
             </tr>
         }
     });
-    let recent = lab.player.wire().rev().take(8_000).filter_map(|recorded| {
+    let recent = lab.player().wire().rev().take(8_000).filter_map(|recorded| {
         let when = clock(recorded.at.us());
         match recorded.event {
             Event::Arrived { from, to, brief, .. }
-                if is_involved(from, to) && !view::is_probe_message(lab.player.world(), from, to, &brief) =>
+                if is_involved(from, to) && !view::is_probe_message(lab.player().world(), from, to, &brief) =>
             {
                 Some(row(
                     recorded.order,
                     when,
                     other(from, to),
-                    message_between(lab.lang, &brief, (from, to), &lab.names),
+                    message_between(lab.lang(), &brief, (from, to), lab.names()),
                 ))
             }
             Event::Lost { from, to, .. } if is_involved(from, to) => {
-                Some(row(recorded.order, when, other(from, to), event(lab.lang, &recorded.event, &lab.names)))
+                Some(row(recorded.order, when, other(from, to), event(lab.lang(), &recorded.event, lab.names())))
             }
             _ => None,
         }
     });
-    let down = lab.player.world().machine(selected).status() == Status::Down;
+    let down = lab.player().world().machine(selected).status() == Status::Down;
     html! {
         <div id="messages" tabindex="-1" data-testid="messages">
             <h2>{ t.on_the_way }</h2>

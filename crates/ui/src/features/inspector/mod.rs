@@ -47,7 +47,7 @@ impl Feature for Inspector {
             Msg::DropMessage(id) => {
                 // The button is about to disappear, and the next Tab should lead to the next message.
                 crate::browser::focus("messages");
-                return ha_lab_view::messages::drop_action(&lab.player, id).map(Effect::Act).into_iter().collect();
+                return ha_lab_view::messages::drop_action(lab.player(), id).map(Effect::Act).into_iter().collect();
             }
             Msg::Filter(filter) => self.filter = filter,
             Msg::ToggleOnlySelected => self.only_selected ^= true,
@@ -57,7 +57,7 @@ impl Feature for Inspector {
     }
 
     fn view(&self, slot: Slot, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Option<Html> {
-        let t = lab.lang.texts();
+        let t = lab.lang().texts();
         match slot {
             Slot::PanelSections => Some(view(self, lab, link, slots)),
             Slot::LessonPanel(Panel::Log) => Some(html! {
@@ -69,27 +69,28 @@ impl Feature for Inspector {
     }
 
     fn shortcut(&self, key: &Key, lab: &Lab) -> Shortcut<Msg> {
-        if key.name == "N" && lab.page == Page::Lab { Shortcut::Send(Msg::ToggleTall) } else { Shortcut::Unhandled }
+        if key.name == "N" && lab.page() == Page::Lab { Shortcut::Send(Msg::ToggleTall) } else { Shortcut::Unhandled }
     }
 }
 
 fn view(state: &Inspector, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Html {
-    let t = lab.lang.texts();
-    let name = lab.names.heading(lab.lang, lab.selected);
-    let tab = |tab, name: &str, test_id| tab_button(&link.effects, Effect::ShowTab(tab), name, lab.tab == tab, test_id);
-    let node = match lab.part(lab.selected) {
+    let t = lab.lang().texts();
+    let name = lab.names().heading(lab.lang(), lab.selected());
+    let tab =
+        |tab, name: &str, test_id| tab_button(&link.effects, Effect::ShowTab(tab), name, lab.tab() == tab, test_id);
+    let node = match lab.part(lab.selected()) {
         Part::Data(_) if lab.has_shards() => {
-            format!("{} {name}", lab.lang.cluster_texts().worker)
+            format!("{} {name}", lab.lang().cluster_texts().worker)
         }
         Part::Data(_) => format!("{} {name}", t.node),
-        Part::Member(_) => format!("{} {name}", lab.lang.cluster_texts().member),
+        Part::Member(_) => format!("{} {name}", lab.lang().cluster_texts().member),
         _ => name,
     };
-    let tab_name = match lab.tab {
+    let tab_name = match lab.tab() {
         Tab::Log => t.log_heading.to_owned(),
         Tab::Node => node.clone(),
         Tab::Messages => t.messages.to_owned(),
-        Tab::Theory => lab.lang.predict().tab.to_owned(),
+        Tab::Theory => lab.lang().predict().tab.to_owned(),
     };
     html! {
         <section class={class_list(&[("inspector", true), ("tall", state.is_tall)])} aria-label={t.inspector}>
@@ -97,15 +98,15 @@ fn view(state: &Inspector, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Html {
                 { tab(Tab::Log, t.log_heading, "tab-log") }
                 { tab(Tab::Node, &node, "tab-node") }
                 { tab(Tab::Messages, t.messages, "tab-messages") }
-                { tab(Tab::Theory, lab.lang.predict().tab, "tab-theory") }
+                { tab(Tab::Theory, lab.lang().predict().tab, "tab-theory") }
                 <span class="end">
-                    if lab.tab == Tab::Log { { filters(state, lab, link) } }
+                    if lab.tab() == Tab::Log { { filters(state, lab, link) } }
                     { Button { test_id: "tall".into(), class: "raise", icon: Some(if state.is_tall { Icon::Down } else { Icon::Up }),
                         title: t.more_room, pressed: Some(state.is_tall), ..Button::default() }.html(link, Msg::ToggleTall) }
                 </span>
             </div>
             <div class="tab" tabindex="0" role="region" aria-label={tab_name}>
-                { match lab.tab {
+                { match lab.tab() {
                     Tab::Log => html! {
                         <div data-testid="log">
                             { slots.all(Slot::InspectorTab(Tab::Log)) }
@@ -123,7 +124,7 @@ fn view(state: &Inspector, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Html {
 }
 
 fn filters(state: &Inspector, lab: &Lab, link: &Link<Msg>) -> Html {
-    let t = lab.lang.texts();
+    let t = lab.lang().texts();
     let mut filters = vec![
         (Filter::Story, t.filter_story),
         (Filter::Faults, t.filter_faults),
@@ -132,8 +133,8 @@ fn filters(state: &Inspector, lab: &Lab, link: &Link<Msg>) -> Html {
         (Filter::Requests, t.filter_requests),
         (Filter::All, t.filter_all),
     ];
-    if lab.player.world().config().is_service() || state.filter == Filter::Failures {
-        filters.insert(filters.len() - 1, (Filter::Failures, tier_facts::texts(lab.lang).filter_failures));
+    if lab.player().world().config().is_service() || state.filter == Filter::Failures {
+        filters.insert(filters.len() - 1, (Filter::Failures, tier_facts::texts(lab.lang()).filter_failures));
     }
     let (on_filter, listed) = (link.clone(), filters.clone());
     let onchange = move |event: yew::Event| {
@@ -149,7 +150,7 @@ fn filters(state: &Inspector, lab: &Lab, link: &Link<Msg>) -> Html {
                     <option selected={state.filter == filter}>{ name }</option>
                 }) }
             </select>
-            { Button { class: "text", text: &only(lab.lang, &lab.names.heading(lab.lang, lab.selected)), title: t.filter_node,
+            { Button { class: "text", text: &only(lab.lang(), &lab.names().heading(lab.lang(), lab.selected())), title: t.filter_node,
                 pressed: Some(state.only_selected), ..Button::default() }.html(link, Msg::ToggleOnlySelected) }
         </>
     }

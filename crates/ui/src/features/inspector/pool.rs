@@ -11,23 +11,23 @@ use crate::widgets::labels::strategy_name;
 
 /// Returns the variables of a node or a balancer, as names and values.
 pub fn facts(lab: &Lab, machine: MachineId) -> Vec<(&'static str, String)> {
-    let t = lab.lang.texts();
-    let world = lab.player.world();
+    let t = lab.lang().texts();
+    let world = lab.player().world();
     if let Some(worker) = workers(world).iter().find(|worker| worker.machine == machine) {
         return vec![
             (t.busy_servers, format!("{} / {}", worker.busy, worker.servers)),
             (t.waiting_requests, format!("{} / {}", worker.queued, worker.queue)),
-            (t.as_balancer_sees_it, pool::standing(lab.lang, worker.standing)),
+            (t.as_balancer_sees_it, pool::standing(lab.lang(), worker.standing)),
         ];
     }
     let Some((_, balancer)) = balancers(world).find(|(id, _)| *id == machine) else { return Vec::new() };
-    let p = lab.lang.pool_options();
+    let p = lab.lang().pool_options();
     let mut facts = Vec::new();
     if let Some(options) = options(world) {
         facts.push((p.strategy.name, strategy_name(p, options.balancer.strategy).to_owned()));
     }
     if let Some(Load { permille, one_less_permille, .. }) = load(world) {
-        let percent = |permille: u32| ha_lab_text::ppm(lab.lang, permille.div_ceil(10) * 10_000);
+        let percent = |permille: u32| ha_lab_text::ppm(lab.lang(), permille.div_ceil(10) * 10_000);
         facts.push((t.utilisation, percent(permille)));
         facts.push((t.one_node_less, one_less_permille.map_or_else(|| t.none.to_owned(), percent)));
     }

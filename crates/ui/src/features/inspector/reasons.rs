@@ -15,14 +15,15 @@ const CODE_STYLES: &str = include_str!("../../../../../assets/styles/code.css");
 
 /// Renders the reasons. `last` and `code` are the note and the source location of the machine's last transition.
 pub fn reasons(lab: &Lab, last: Option<&Note>, code: Option<sim::SourceLocation>) -> Html {
-    let t = lab.lang.explain();
-    let world = lab.player.world();
-    let machine = lab.selected;
-    let condition = last.and_then(|note| guard(lab.lang, machine, note, world.config(), &lab.names.spoken_by(machine)));
+    let t = lab.lang().explain();
+    let world = lab.player().world();
+    let machine = lab.selected();
+    let condition =
+        last.and_then(|note| guard(lab.lang(), machine, note, world.config(), &lab.names().spoken_by(machine)));
     let obstacle =
-        why_not_master(world, machine).map(|why| obstacle(lab.lang, machine, &why, &lab.names.spoken_by(machine)));
-    let waits = oldest_write_of(world, &[machine]).map(|write| waiting(lab.lang, &write, &lab.names));
-    let is_pair = lab.names.spoken_by(machine).dialect == Terminology::Pair;
+        why_not_master(world, machine).map(|why| obstacle(lab.lang(), machine, &why, &lab.names().spoken_by(machine)));
+    let waits = oldest_write_of(world, &[machine]).map(|write| waiting(lab.lang(), &write, lab.names()));
+    let is_pair = lab.names().spoken_by(machine).dialect == Terminology::Pair;
     let question = if is_pair { t.why_not_master } else { t.why_not_leader };
     html! {
         <>

@@ -10,16 +10,16 @@ use crate::core::Lab;
 
 /// Renders each circuit breaker of the selected machine as a state machine. Returns `None` if it has none.
 pub fn breakers(lab: &Lab) -> Option<Html> {
-    let machine = lab.player.world().machine(lab.selected);
+    let machine = lab.player().world().machine(lab.selected());
     let breakers = machine.process()?.guards().filter_map(|(hop, guard)| Some((hop, guard.breaker()?)));
     let sections = breakers.enumerate().map(|(index, (hop, breaker))| {
-        let states = StateMachine::of_breaker(&lab.player, lab.selected, hop, breaker, WIDTH);
-        let open_for_us = breaker.open_for_us(machine.local(lab.player.now()));
+        let states = StateMachine::of_breaker(lab.player(), lab.selected(), hop, breaker, WIDTH);
+        let open_for_us = breaker.open_for_us(machine.local(lab.player().now()));
         html! {
             <div data-testid="breaker">
-                <h2 class="sub">{ breaker_heading(lab.lang, hop) }</h2>
+                <h2 class="sub">{ breaker_heading(lab.lang(), hop) }</h2>
                 { drawing(lab, &states, index == 0) }
-                <p class="fine">{ breaker_activity(lab.lang, breaker, open_for_us) }</p>
+                <p class="fine">{ breaker_activity(lab.lang(), breaker, open_for_us) }</p>
             </div>
         }
     });
@@ -28,13 +28,13 @@ pub fn breakers(lab: &Lab) -> Option<Html> {
 }
 
 pub fn tables(lab: &Lab, facts: &MachineFacts) -> Html {
-    let t = texts(lab.lang);
+    let t = texts(lab.lang());
     html! {
         <>
             if !facts.backends.is_empty() {
                 <table class="table" data-testid="backends">
                     <thead><tr>
-                        <th scope="col">{ t.backends }</th><th scope="col">{ lab.lang.texts().status }</th>
+                        <th scope="col">{ t.backends }</th><th scope="col">{ lab.lang().texts().status }</th>
                         <th scope="col">{ t.in_flight }</th>
                     </tr></thead>
                     <tbody>

@@ -88,7 +88,7 @@ impl Lessons {
                 return self.fail(lab, file, error);
             }
         };
-        let Some(loaded) = loaded else { return self.notify(lab.lang.lesson().empty) };
+        let Some(loaded) = loaded else { return self.notify(lab.lang().lesson().empty) };
         let key = loaded.key.clone();
         let is_playing =
             self.playback.as_ref().is_some_and(|playing| playing.key == key && playing.lesson == loaded.lesson);
@@ -103,7 +103,7 @@ impl Lessons {
 
     fn fail(&mut self, lab: &Lab, file: Option<String>, error: OpenError) {
         if lab.is_embedded() {
-            web_sys::console::error_1(&format!("HA Lab: {}", error.text(lab.lang)).into());
+            web_sys::console::error_1(&format!("HA Lab: {}", error.text(lab.lang())).into());
         }
         // A reload tries again.
         playback::forget_request();
@@ -148,11 +148,11 @@ pub fn error_dialog(Failure { file, error }: &Failure, lab: &Lab, link: &Link<Ms
         <div class="body">
             <div class="error" role="alert" data-testid="lesson-error">
                 if let Some(file) = file { <p><code>{ file.chars().take(MAX_SHOWN_CHARS).collect::<String>() }</code></p> }
-                <p>{ error.text(lab.lang) }</p>
+                <p>{ error.text(lab.lang()) }</p>
                 if !error.problems().is_empty() { <ul>{ for error.problems().iter().map(|problem| problem_item(lab, problem)) }</ul> }
             </div>
         </div>
     };
-    let content = dialog::Content { class: "slim", title: lab.lang.lesson().cannot_open, body, ..Default::default() };
+    let content = dialog::Content { class: "slim", title: lab.lang().lesson().cannot_open, body, ..Default::default() };
     content.html(lab, &link.effects, slots)
 }

@@ -38,9 +38,9 @@ pub fn view(state: &Lessons, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Html 
     let is_voting = playback.is_some_and(|playback| playback.is_asking() && playback.step().answers() > 0);
     let address = format!("{}?vote", browser::public_url());
     let invitation = if public_address::is_reachable() {
-        lab.lang.lesson().vote_here
+        lab.lang().lesson().vote_here
     } else {
-        address_texts(lab.lang).not_for_phones
+        address_texts(lab.lang()).not_for_phones
     };
     html! {
         <div class="guest hall" key="hall" data-testid="hall" style={format!("--zoom:{}", fixed(zoom, 3))}
@@ -51,7 +51,7 @@ pub fn view(state: &Lessons, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Html 
             <Styles css={PAGE_STYLE} />
             { terms_style() }
             <Styles css={AUDIENCE_STYLE} />
-            <h1 class="sr">{ localized(lab.lang, &lab.player.scenario().title).to_owned() }</h1>
+            <h1 class="sr">{ localized(lab.lang(), &lab.player().scenario().title).to_owned() }</h1>
             <header class="h-text" id="hall-text" aria-live={playback.map(|_| "polite")}>{ caption(lab, playback) }</header>
             <footer class="h-foot">
                 if panels.contains(&Panel::Status) { <div class="h-status" data-testid="panel-status">{ slots.top(Slot::Status) }</div> }
@@ -61,10 +61,10 @@ pub fn view(state: &Lessons, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Html 
                         <b data-testid="vote-address">{ address.split_once("//").map_or(address.as_str(), |(_, short)| short) }</b>
                     </p>
                 }
-                <p class="h-clock" data-testid="clock">{ clock(lab.player.now().us()) }</p>
+                <p class="h-clock" data-testid="clock">{ clock(lab.player().now().us()) }</p>
                 <div class="h-corner" data-testid="hash" data-hash={sync::trace_hash(lab)}>
                     { Button { test_id: "present-end".into(), class: "quiet icon", icon: Some(Icon::Cross),
-                        title: lab.lang.lesson().end_present, ..Button::default() }.html(link, Msg::Presentation(PresentationMsg::End)) }
+                        title: lab.lang().lesson().end_present, ..Button::default() }.html(link, Msg::Presentation(PresentationMsg::End)) }
                 </div>
             </footer>
             <div class="h-scene">
@@ -87,13 +87,13 @@ pub fn view(state: &Lessons, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Html 
 fn caption(lab: &Lab, playback: Option<&Playback>) -> Html {
     match playback {
         Some(playback)
-            if playback.step().question.is_some() || !either(lab.lang, &playback.step().text).trim().is_empty() =>
+            if playback.step().question.is_some() || !either(lab.lang(), &playback.step().text).trim().is_empty() =>
         {
             let text = with_terms(lab, &playback.step().text, program::original(playback).as_deref());
             html! { <div data-testid="lesson-text">{ text }</div> }
         }
         _ => {
-            let caption = Narration::of(&lab.player).caption.text(lab.lang, &lab.names);
+            let caption = Narration::of(lab.player()).caption.text(lab.lang(), lab.names());
             html! { <p class="h-caption" data-testid="hall-tale">{ unbroken(&caption) }</p> }
         }
     }
@@ -112,7 +112,7 @@ fn below_stage(lab: &Lab, playback: Option<&Playback>, panels: &[Panel], slots: 
     });
     html! {
         <div class="h-panels">
-            if lab.highlight.event.is_some() { <div class="l-panel h-causes">{ slots.all(Slot::InspectorTab(Tab::Log)) }</div> }
+            if lab.highlight().event.is_some() { <div class="l-panel h-causes">{ slots.all(Slot::InspectorTab(Tab::Log)) }</div> }
             if let Some(program) = playback.and_then(program::original) { <pre class="l-panel h-code"><code>{ program }</code></pre> }
             { for shown }
         </div>
@@ -126,11 +126,11 @@ fn task(lab: &Lab, playback: &Playback, voting_address: Option<&String>, link: &
         <aside class="h-side">
             <div class="h-task" id="hall-task">
                 if let Some(challenge) = &step.challenge {
-                    <div data-testid="challenge"><b>{ lab.lang.challenge().goal }</b>{ challenge_view::goal(lab, challenge, None) }</div>
+                    <div data-testid="challenge"><b>{ lab.lang().challenge().goal }</b>{ challenge_view::goal(lab, challenge, None) }</div>
                 }
                 if let Some(asked) = &step.question { { question::view(lab, playback, asked, question::Mode::Audience, link) } }
             </div>
-            <div class="h-phones">{ voting_address.and_then(|address| qr_code::view(address, lab.lang.share().code)) }</div>
+            <div class="h-phones">{ voting_address.and_then(|address| qr_code::view(address, lab.lang().share().code)) }</div>
         </aside>
     })
 }

@@ -20,9 +20,9 @@ use crate::widgets::styles::class_list;
 
 /// Returns the lesson's title.
 pub fn title<'a>(lab: &Lab, playback: &'a Playback) -> &'a str {
-    Some(either(lab.lang, &playback.lesson.title))
+    Some(either(lab.lang(), &playback.lesson.title))
         .filter(|title| !title.is_empty())
-        .unwrap_or(lab.lang.lesson().untitled)
+        .unwrap_or(lab.lang().lesson().untitled)
 }
 
 pub fn view(state: &Lessons, lab: &Lab, playback: &Playback, link: &Link<Msg>) -> Html {
@@ -31,7 +31,7 @@ pub fn view(state: &Lessons, lab: &Lab, playback: &Playback, link: &Link<Msg>) -
     // A program and a question together are too high to stay in view, so the program then scrolls with the text.
     let program = Some(program::view(lab, playback, state.program.as_ref(), link));
     let (scrolled_program, program) = if step.question.is_some() { (program, None) } else { (None, program) };
-    let notes = either(lab.lang, &step.notes);
+    let notes = either(lab.lang(), &step.notes);
     html! {
         <section class="lesson l-card" data-testid="lesson" aria-label={title(lab, playback).to_owned()}>
             if state.is_teaching { { teaching_tools(state, lab, playback, link) } }
@@ -43,7 +43,7 @@ pub fn view(state: &Lessons, lab: &Lab, playback: &Playback, link: &Link<Msg>) -
                     { challenge_view::workspace(state, lab, playback, link) }
                     if state.is_teaching && !notes.is_empty() {
                         <details class="l-aside" data-testid="notes">
-                            <summary>{ lab.lang.lesson().notes }</summary>{ paragraphs(lab, &step.notes) }
+                            <summary>{ lab.lang().lesson().notes }</summary>{ paragraphs(lab, &step.notes) }
                         </details>
                     }
                 </div>
@@ -67,8 +67,8 @@ pub fn navigation(state: &Lessons, lab: &Lab, playback: &Playback, link: &Link<M
     // A challenge has the number that `halab judge` gives it, and no other.
     let challenges = |steps: &[Step]| steps.iter().filter(|step| step.challenge.is_some()).count();
     let position = match (&playback.step().challenge, &playback.lesson.steps) {
-        (Some(_), all) => challenge_of(lab.lang, challenges(&all[..=current]), challenges(all)),
-        (None, _) => step_of(lab.lang, current + 1, steps),
+        (Some(_), all) => challenge_of(lab.lang(), challenges(&all[..=current]), challenges(all)),
+        (None, _) => step_of(lab.lang(), current + 1, steps),
     };
     let segment = |step: usize| {
         let is_done = state.course.is_done(&playback.key, step);
@@ -76,7 +76,7 @@ pub fn navigation(state: &Lessons, lab: &Lab, playback: &Playback, link: &Link<M
     };
     html! {
         <div class="l-bar">
-            { Button { test_id: "lesson-back".into(), class: "icon", icon: Some(Icon::Left), title: lab.lang.lesson().back,
+            { Button { test_id: "lesson-back".into(), class: "icon", icon: Some(Icon::Left), title: lab.lang().lesson().back,
                 disabled: playback.back().is_none(), ..Button::default() }.html(link, Msg::Back) }
             <div class="l-place">
                 <span data-testid="lesson-step" data-step={(current + 1).to_string()} data-steps={steps.to_string()}>{ position }</span>
@@ -88,7 +88,7 @@ pub fn navigation(state: &Lessons, lab: &Lab, playback: &Playback, link: &Link<M
 }
 
 fn main_button(state: &Lessons, lab: &Lab, playback: &Playback, link: &Link<Msg>) -> Html {
-    let w = lab.lang.lesson();
+    let w = lab.lang().lesson();
     let button = |text, is_primary: bool| Button {
         test_id: "lesson-next".into(),
         class: if is_primary { "l-main primary" } else { "l-main" },
@@ -101,10 +101,10 @@ fn main_button(state: &Lessons, lab: &Lab, playback: &Playback, link: &Link<Msg>
     let is_open = playback.step().question.as_ref().is_some_and(Question::is_open);
     match playback.next() {
         _ if playback.awaited().is_some() || playback.progress.on_the_way => next(w.skip, true),
-        _ if playback.has_drawing() => next(lab.lang.forecast().done, true),
+        _ if playback.has_drawing() => next(lab.lang().forecast().done, true),
         _ if playback.is_asking() && state.has_audience() && !is_open => next(w.reveal, true),
         Some(_) if state.challenge.is_some() && playback.ahead().is_some_and(|step| step.challenge.is_some()) => {
-            next(lab.lang.challenge().next, !challenge::is_pending(state, playback))
+            next(lab.lang().challenge().next, !challenge::is_pending(state, playback))
         }
         None => match course_map::next_chapter(playback) {
             Some(chapter) => button(w.next_chapter, true).html(link, Msg::OpenChapter(chapter, 0)),
@@ -118,7 +118,7 @@ fn main_button(state: &Lessons, lab: &Lab, playback: &Playback, link: &Link<Msg>
 
 /// Renders the buttons to present, send, print and edit the lesson, and to count votes.
 fn teaching_tools(state: &Lessons, lab: &Lab, playback: &Playback, link: &Link<Msg>) -> Html {
-    let w = lab.lang.lesson();
+    let w = lab.lang().lesson();
     let tool = |test_id: &str, text, title, msg| {
         Button { test_id: test_id.to_owned(), class: "small-text", text, title, ..Button::default() }.html(link, msg)
     };

@@ -131,7 +131,7 @@ impl OpenChallenge {
 
     /// Whether the stage shows the attempt, or its worst run.
     pub fn is_on_stage(&self, lab: &Lab) -> bool {
-        let shown = lab.player.scenario();
+        let shown = lab.player().scenario();
         shown == self.attempt.scenario() || Some(shown) == self.worst_run.as_ref()
     }
 
@@ -141,8 +141,7 @@ impl OpenChallenge {
     }
 
     fn show(&self, lab: &mut Lab) {
-        lab.resume(self.attempt.session(&self.step));
-        lab.suspended = None;
+        lab.open_session(self.attempt.session(&self.step));
     }
 }
 
@@ -167,7 +166,7 @@ pub fn follow_step(state: &mut Lessons, lab: &mut Lab) {
         scorm.visit(open.task.challenge);
     }
     state.challenge = Some(open);
-    lab.dirty = true;
+    lab.request_render();
 }
 
 /// Moves the focus after a render, limits the settings dialog and "Why?" to the challenge's own settings, and ends a platform's
@@ -175,7 +174,7 @@ pub fn follow_step(state: &mut Lessons, lab: &mut Lab) {
 pub fn on_event(state: &mut Lessons, event: &Event, lab: &mut Lab) {
     if matches!(event, Event::Applying(effect) if matches!(**effect, Effect::Why(_))) {
         let on_stage = state.challenge.as_ref().filter(|open| open.is_on_stage(lab));
-        lab.challenge = on_stage.map(|open| Box::new(open.step.clone()));
+        lab.limit_advice_to(on_stage.map(|open| &open.step));
     }
     if matches!(event, Event::Leaving) {
         state.homework.leave();
@@ -183,9 +182,9 @@ pub fn on_event(state: &mut Lessons, event: &Event, lab: &mut Lab) {
     let Some(open) = &mut state.challenge else { return };
     match event {
         Event::Rendered => open.wanted_focus.take().into_iter().for_each(browser::focus),
-        Event::DialogChanged if matches!(lab.dialog, Some(Dialog::Settings(_))) => {
+        Event::DialogChanged if matches!(lab.dialog(), Some(Dialog::Settings(_))) => {
             (open.shows_settings, open.wanted_focus) = (true, Some("challenge-settings"));
-            state.effects.extend([Effect::CloseDialog, Effect::Notify(lab.lang.challenge().only_these.to_owned())]);
+            state.effects.extend([Effect::CloseDialog, Effect::Notify(lab.lang().challenge().only_these.to_owned())]);
         }
         _ => {}
     }
@@ -208,7 +207,8 @@ pub fn update(state: &mut Lessons, msg: ChallengeMsg, lab: &mut Lab, link: &Link
             return state.effects.push(state.homework.store());
         }
         ChallengeMsg::HandIn => {
-            (lab.pace.playing, open.variant_worked_on, open.wanted_focus) = (false, open.variant, Some(NAME_FIELD));
+            lab.pause();
+            (open.variant_worked_on, open.wanted_focus) = (open.variant, Some(NAME_FIELD));
             // The stage has the notice that the link was copied.
             open.shows_settings = false;
             return state.effects.push(Effect::Open(Dialog::HandIn));
@@ -219,7 +219,7 @@ pub fn update(state: &mut Lessons, msg: ChallengeMsg, lab: &mut Lab, link: &Link
         }
         ChallengeMsg::Grade => {
             // An animated stage would take a core from the workers.
-            lab.pace.playing = false;
+            lab.pause();
             open.grading = Some(Submission::new(&open.step, open.attempt.scenario()).map(|submission| {
                 let pool = Pool::start(Task::Judge(submission.case()), &link.reform(Msg::Worker)).map(Some);
                 Grading { submission, finished: 0, failed: 0, worst: None, pool }
@@ -282,8 +282,7 @@ fn show_worst(open: &mut OpenChallenge, lab: &mut Lab) {
     let mut session = submission.moment(worst.world).session;
     session.now = failure_time(&session.scenario, session.now);
     (open.worst_run, open.shows_settings) = (Some(session.scenario.clone()), false);
-    lab.resume(session);
-    lab.suspended = None;
+    lab.open_session(session);
 }
 
 /// Loads the keys of the challenges that were solved in this browser.

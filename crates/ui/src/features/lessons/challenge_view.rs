@@ -28,9 +28,9 @@ fn current(state: &Lessons) -> Option<(&OpenChallenge, &Challenge)> {
 /// Renders the hints, the solution once it has been found, and the settings.
 pub fn workspace(state: &Lessons, lab: &Lab, playback: &Playback, link: &Link<Msg>) -> Html {
     let Some((open, challenge)) = current(state) else { return html! {} };
-    let (w, link) = (lab.lang.challenge(), link.reform(Msg::Challenge));
+    let (w, link) = (lab.lang().challenge(), link.reform(Msg::Challenge));
     let revealed = open.attempt.hints.min(challenge.hints.len());
-    let has_solution = !either(lab.lang, &challenge.solution).is_empty();
+    let has_solution = !either(lab.lang(), &challenge.solution).is_empty();
     html! {
         <div class={class_list(&[("ch-work", true), ("editing", open.shows_settings)])} aria-live="off">
             <Styles css={fields::STYLES} />
@@ -60,8 +60,8 @@ pub fn workspace(state: &Lessons, lab: &Lab, playback: &Playback, link: &Link<Ms
 }
 
 fn settings(open: &OpenChallenge, lab: &Lab, link: &Callback<ChallengeMsg>) -> Html {
-    let (w, step, draft) = (lab.lang.challenge(), &open.step, open.attempt.draft());
-    let (groups, changes) = (open.attempt.fields(step, lab.lang), link.reform(ChallengeMsg::Field));
+    let (w, step, draft) = (lab.lang().challenge(), &open.step, open.attempt.draft());
+    let (groups, changes) = (open.attempt.fields(step, lab.lang()), link.reform(ChallengeMsg::Field));
     let is_changed = !open.attempt.is_valid() || *open.attempt.scenario() != step.moment.session.scenario;
     // The whole system has too many settings for one list.
     let is_broad = step.challenge.iter().flat_map(|challenge| &challenge.free).any(|path| path == "system");
@@ -69,7 +69,7 @@ fn settings(open: &OpenChallenge, lab: &Lab, link: &Callback<ChallengeMsg>) -> H
     let names_groups = groups.len() > 1 && step.moment.session.scenario.service.is_some();
     let rows = groups.iter().map(|(page, shown)| {
         let rows = fields::view(lab, shown, (draft.fields(), &draft.problems), open.open_item.as_deref(), &changes);
-        let name = page.name(lab.lang.texts());
+        let name = page.name(lab.lang().texts());
         let has_problem = draft.problems.iter().any(|problem| field_of(shown, &problem.path).is_some());
         if is_broad {
             html! { <details key={name}><summary>{ name }if has_problem { { fields::error_icon(lab) } }</summary>{ rows }</details> }
@@ -92,13 +92,13 @@ fn settings(open: &OpenChallenge, lab: &Lab, link: &Callback<ChallengeMsg>) -> H
 /// Renders the goal, the verdict and the button that tests the attempt.
 pub fn task(state: &Lessons, lab: &Lab, playback: &Playback, link: &Link<Msg>) -> Html {
     let Some((open, challenge)) = current(state) else { return html! {} };
-    let (w, link) = (lab.lang.challenge(), link.reform(Msg::Challenge));
+    let (w, link) = (lab.lang().challenge(), link.reform(Msg::Challenge));
     let grading = open.grading.as_ref().and_then(|grading| grading.as_ref().ok());
     // After an error, the user can submit again.
     let error = grading.and_then(|grading| grading.pool.as_ref().err());
     let grading = grading.filter(|_| error.is_none());
     let finished = grading.filter(|grading| grading.finished == RUNS);
-    let (obstacle, homework) = (obstacle(open, lab), lab.lang.homework());
+    let (obstacle, homework) = (obstacle(open, lab), lab.lang().homework());
     let (test_id, text, msg) = if !open.is_on_stage(lab) {
         ("challenge-return", w.back, ChallengeMsg::Return)
     } else if finished.is_some() && !open.has_passed() {
@@ -122,11 +122,11 @@ pub fn task(state: &Lessons, lab: &Lab, playback: &Playback, link: &Link<Msg>) -
                     if let Some(obstacle) = obstacle {
                         <p class="ch-unfit" data-testid="unfit">{ obstacle }</p>
                     } else {
-                        <p data-testid="judged">{ finished.map(|grading| i18n::judged(lab.lang, grading.failed, RUNS)) }</p>
+                        <p data-testid="judged">{ finished.map(|grading| i18n::judged(lab.lang(), grading.failed, RUNS)) }</p>
                     }
                 </div>
                 if let Some(grading) = grading.filter(|_| finished.is_none()) {
-                    { progress::bar(grading.finished, RUNS, ha_lab_text::compare::played(lab.lang, grading.finished, RUNS)) }
+                    { progress::bar(grading.finished, RUNS, ha_lab_text::compare::played(lab.lang(), grading.finished, RUNS)) }
                 }
                 { Button { test_id: "challenge-switch".into(), class: "ch-switch",
                     text: if open.shows_settings { homework.show_system } else { homework.show_settings }, ..Button::default() }
@@ -145,32 +145,32 @@ pub fn task(state: &Lessons, lab: &Lab, playback: &Playback, link: &Link<Msg>) -
 
 /// Returns why the attempt can't be graded.
 fn obstacle(open: &OpenChallenge, lab: &Lab) -> Option<String> {
-    let (w, draft) = (lab.lang.challenge(), open.attempt.draft());
+    let (w, draft) = (lab.lang().challenge(), open.attempt.draft());
     if !open.is_on_stage(lab) {
         return Some(w.other_system.to_owned());
     }
     if !open.attempt.is_valid() {
-        let groups = open.attempt.fields(&open.step, lab.lang);
+        let groups = open.attempt.fields(&open.step, lab.lang());
         let is_at_field = draft
             .problems
             .iter()
             .any(|problem| groups.iter().any(|(_, shown)| field_of(shown, &problem.path).is_some()));
         let elsewhere = InvalidSolution::Invalid(ha_lab_engine::scenario::Problems(draft.problems.clone()));
-        return Some(if is_at_field { w.invalid.to_owned() } else { i18n::unfit(lab.lang, &elsewhere) });
+        return Some(if is_at_field { w.invalid.to_owned() } else { i18n::unfit(lab.lang(), &elsewhere) });
     }
-    Some(i18n::unfit(lab.lang, open.grading.as_ref()?.as_ref().err()?))
+    Some(i18n::unfit(lab.lang(), open.grading.as_ref()?.as_ref().err()?))
 }
 
 /// Renders the conditions of the goal, with the results if grading has finished.
 pub fn goal(lab: &Lab, challenge: &Challenge, grading: Option<&Grading>) -> Html {
-    let count = machines(lab.player.world().config());
+    let count = machines(lab.player().world().config());
     html! {
         <ul>
             { for challenge.goal.facts.iter().map(|wanted| condition(lab, wanted, grading)) }
             if let Some(limit) = challenge.machines {
                 <li class={(count > limit).then_some("no")}>
                     if count > limit { { Icon::Cross.html() } }
-                    { i18n::machines(lab.lang, limit, count) }
+                    { i18n::machines(lab.lang(), limit, count) }
                 </li>
             }
         </ul>
@@ -186,7 +186,7 @@ fn condition(lab: &Lab, wanted: &Condition, grading: Option<&Grading>) -> Html {
     html! {
         <li class={mark.as_ref().map_or("", |(class, _)| *class)}>
             if let Some((_, icon)) = mark { { icon.html() } }
-            if let Some(verdict) = verdict { <b>{ missed(lab.lang, verdict) }</b> } else { { claimed(lab.lang, wanted) } }
+            if let Some(verdict) = verdict { <b>{ missed(lab.lang(), verdict) }</b> } else { { claimed(lab.lang(), wanted) } }
         </li>
     }
 }

@@ -49,6 +49,6 @@ pub fn on_fetched(state: &mut Lessons, lab: &mut Lab, Fetched { chapter, start, 
             state.open(lab, lesson, name, step);
         }
         (Some(lesson), Start::Restored(progress)) => state.resume_at(lab, Playback::new(lesson, name), progress),
-        (None, _) => state.notify(lab.lang.lesson().not_fetched),
+        (None, _) => state.notify(lab.lang().lesson().not_fetched),
     }
 }

@@ -65,17 +65,17 @@ fn challenges(state: &Lessons) -> impl Iterator<Item = Challenge> {
 
 /// Renders where the reader can go from the last step, besides the main button.
 pub fn ending(state: &Lessons, lab: &Lab, playback: &Playback, link: &Link<Msg>) -> Html {
-    let (w, next) = (lab.lang.lesson(), next_chapter(playback));
+    let (w, next) = (lab.lang().lesson(), next_chapter(playback));
     let challenge =
         challenges(state).find(|challenge| !challenge.is_solved).filter(|_| playback.step().challenge.is_none());
     let button = |test_id: &str, text| Button { test_id: test_id.to_owned(), text, ..Button::default() };
     html! {
         <div class="l-ending" data-testid="lesson-ending">
             if playback.name.as_deref() == Some(CHALLENGES) {
-                { Button { class: "primary", ..button("ending-import", lab.lang.import_dialog().open) }
+                { Button { class: "primary", ..button("ending-import", lab.lang().import_dialog().open) }
                     .html(&link.effects, Effect::Open(Dialog::Import)) }
             }
-            <p>{ next.map_or_else(|| w.the_end.to_owned(), |next| up_next(lab.lang, translated(lab.lang, next.title))) }</p>
+            <p>{ next.map_or_else(|| w.the_end.to_owned(), |next| up_next(lab.lang(), translated(lab.lang(), next.title))) }</p>
             if let Some(Challenge { chapter, step, .. }) = challenge {
                 { button("ending-challenge", w.try_challenge).html(link, Msg::OpenChapter(chapter, step)) }
             }
@@ -94,17 +94,17 @@ struct Entry<'a> {
 
 /// Renders the body of the course dialog.
 pub fn body(state: &Lessons, lab: &Lab, link: &Link<Msg>) -> Html {
-    let w = lab.lang.lesson();
+    let w = lab.lang().lesson();
     let built_in = builtin::summaries().iter().map(|(name, title, steps)| Entry {
         name,
-        title: either(lab.lang, title),
+        title: either(lab.lang(), title),
         steps: *steps,
         chapter: None,
     });
     let (introduction, lectures): (Vec<_>, Vec<_>) = built_in.partition(|entry| entry.name == INTRODUCTION);
     let entries = chapters().iter().map(|chapter| Entry {
         name: chapter.name,
-        title: translated(lab.lang, chapter.title),
+        title: translated(lab.lang(), chapter.title),
         steps: chapter.steps,
         chapter: Some(chapter),
     });
@@ -118,8 +118,8 @@ pub fn body(state: &Lessons, lab: &Lab, link: &Link<Msg>) -> Html {
         html! {
             <li><button type="button" class={class_list(&[("done", is_solved)])} data-testid={format!("map-challenge-{}", step + 1)}
                 onclick={on(link, Msg::OpenChapter(chapter, step))}>
-                if is_solved { { Icon::Check.sized(12) }<span class="sr">{ lab.lang.challenge().solved_before }</span> }
-                { format!("{number}. {}", translated(lab.lang, heading)) }
+                if is_solved { { Icon::Check.sized(12) }<span class="sr">{ lab.lang().challenge().solved_before }</span> }
+                { format!("{number}. {}", translated(lab.lang(), heading)) }
             </button></li>
         }
     };
@@ -151,11 +151,11 @@ fn progress(state: &Lessons, entry: &Entry) -> (Vec<bool>, bool) {
 }
 
 fn row(state: &Lessons, lab: &Lab, entry: &Entry, is_suggested: bool, link: &Link<Msg>) -> Html {
-    let w = lab.lang.lesson();
+    let w = lab.lang().lesson();
     let (done, is_complete) = progress(state, entry);
     let count = done.iter().filter(|is_done| **is_done).count();
     let has_challenges = entry.chapter.is_some_and(|chapter| !chapter.challenges.is_empty());
-    let label = if has_challenges { solved_of } else { read_of }(lab.lang, count, done.len());
+    let label = if has_challenges { solved_of } else { read_of }(lab.lang(), count, done.len());
     let step = state.course.resume_at(entry.name, entry.steps);
     let (kind, open) = match entry.chapter {
         Some(chapter) => ("chapter", Msg::OpenChapter(chapter, step)),
@@ -183,7 +183,7 @@ pub fn footer(state: &Lessons, lab: &Lab, link: &Link<Msg>) -> Html {
     if lab.is_embedded() || state.homework.is_package {
         return html! {};
     }
-    let w = lab.lang.lesson();
+    let w = lab.lang().lesson();
     html! {
         <div class="dialog-foot">
             { Button { test_id: "map-teach".into(), class: "text", text: w.for_teachers, pressed: Some(state.is_teaching),

@@ -31,7 +31,7 @@ pub fn grid(step: &Step) -> Option<Grid> {
 
 /// Returns the availability at the time of the question, in thousandths. The drawn line starts there.
 pub fn start_height(lab: &Lab, grid: &Grid) -> u16 {
-    grid.real(lab.player.metrics_recorder(), lab.player.now())
+    grid.real(lab.player().metrics_recorder(), lab.player().now())
         .steps
         .first()
         .map_or(FULL_PERMILLE, |(_, height)| *height)
@@ -111,14 +111,14 @@ pub fn for_print(lang: Lang, step: &Step, outcome: Option<&ForecastOutcome>) -> 
 /// Renders the chart with the predicted and the actual curve.
 pub fn view(lab: &Lab, step: &Step, answers: &Answers, mode: Mode, link: &Link<Msg>) -> Html {
     let Some(grid) = grid(step) else { return html! {} };
-    let f = lab.lang.forecast();
+    let f = lab.lang().forecast();
     let can_draw = mode != Mode::Audience && !answers.stands;
     let drawn = answers.drawn.as_ref();
     // The actual curve grows with the run until the outcome is recorded, and is fixed from then on.
-    let live = || grid.real(lab.player.metrics_recorder(), lab.player.now());
+    let live = || grid.real(lab.player().metrics_recorder(), lab.player().now());
     let actual = match curve_of(answers.came.as_ref()) {
         Some(curve) => Some(curve.clone()),
-        None if answers.stands && *lab.player.scenario() == step.moment.session.scenario => Some(live()),
+        None if answers.stands && *lab.player().scenario() == step.moment.session.scenario => Some(live()),
         None => None,
     };
     let (left, top, width, height) = PLOT_AREA;
@@ -127,7 +127,7 @@ pub fn view(lab: &Lab, step: &Step, answers: &Answers, mode: Mode, link: &Link<M
     let lines = html! {
         <svg viewBox={view_box()} aria-hidden="true">
             { area }
-            { axes(lab.lang, &grid) }
+            { axes(lab.lang(), &grid) }
             if let Some(drawn) = drawn {
                 <path class={class_list(&[("yours", true), ("done", answers.stands)])} d={path(&drawn.curve(&grid), &grid, 0.006)} />
                 if can_draw { { pen_marker(drawn, &grid) } }
@@ -174,7 +174,7 @@ fn pen_marker(drawn: &Drawing, grid: &Grid) -> Html {
 
 /// Renders the element that turns mouse, touch and keyboard events into pen input.
 fn input_surface(lab: &Lab, drawn: Option<&Drawing>, grid: &Grid, link: &Link<Msg>) -> Html {
-    let f = lab.lang.forecast();
+    let f = lab.lang().forecast();
     let on_move = link.clone();
     let onpointer = move |event: PointerEvent| {
         let Some(field) = browser::by_id(SURFACE_ID) else { return };
@@ -223,7 +223,7 @@ fn input_surface(lab: &Lab, drawn: Option<&Drawing>, grid: &Grid, link: &Link<Ms
     );
     html! {
         <div id={SURFACE_ID} class="l-field" data-testid="curve-field" {style} role="slider" tabindex="0" aria-label={f.draw}
-            aria-valuemin="0" aria-valuemax="100" aria-valuenow={percent.to_string()} aria-valuetext={i18n::pen(lab.lang, after, percent)}
+            aria-valuemin="0" aria-valuemax="100" aria-valuenow={percent.to_string()} aria-valuetext={i18n::pen(lab.lang(), after, percent)}
             onpointerdown={onpointer.clone()} onpointermove={onpointer} onpointerup={onpointerup.clone()} onpointercancel={onpointerup}
             {onkeydown}></div>
     }
@@ -231,7 +231,7 @@ fn input_surface(lab: &Lab, drawn: Option<&Drawing>, grid: &Grid, link: &Link<Ms
 
 /// Renders number inputs as an alternative to drawing. If the outage has already started, only its end is asked for.
 fn number_inputs(lab: &Lab, drawn: Option<&Drawing>, grid: &Grid, link: &Link<Msg>) -> Html {
-    let f = lab.lang.forecast();
+    let f = lab.lang().forecast();
     let outage = drawn.and_then(|drawn| drawn.outage(grid));
     let seconds =
         |us: Option<Micros>| us.map(|us| fixed(us as f64 / 1e6, 1).to_string().trim_end_matches(".0").to_owned());
@@ -239,7 +239,7 @@ fn number_inputs(lab: &Lab, drawn: Option<&Drawing>, grid: &Grid, link: &Link<Ms
     let field = |entry: NumberInput, id: &str, label: &str, value: Option<String>, pen: fn(String) -> PenInput| {
         let on_input = link.reform(move |text| Msg::Question(QuestionMsg::Draw(pen(text))));
         html! {
-            <NumberField id={id.to_owned()} label={label.to_owned()} lang={lab.lang} input={entry} {on_input}
+            <NumberField id={id.to_owned()} label={label.to_owned()} lang={lab.lang()} input={entry} {on_input}
                 value={value.unwrap_or_default()} />
         }
     };
@@ -269,9 +269,9 @@ pub fn outcome_text(lab: &Lab, step: &Step, answers: &Answers) -> Html {
     let sentences: Vec<String> = match &answers.drawn {
         Some(drawn) => {
             let differences = actual.differs_from(&drawn.curve(&grid), grid.step_us);
-            differences.into_iter().map(|difference| i18n::difference(lab.lang, difference)).collect()
+            differences.into_iter().map(|difference| i18n::difference(lab.lang(), difference)).collect()
         }
-        None => vec![i18n::real(lab.lang, actual.dip())],
+        None => vec![i18n::real(lab.lang(), actual.dip())],
     };
-    html! { <p><b>{ unbroken(&sentences.join(if lab.lang == Lang::En { " " } else { "" })) }</b></p> }
+    html! { <p><b>{ unbroken(&sentences.join(if lab.lang() == Lang::En { " " } else { "" })) }</b></p> }
 }

@@ -33,7 +33,7 @@ const EDITOR_STYLE: &str = include_str!("../../../../../assets/styles/lesson-edi
 
 /// Renders the dialog's body and footer.
 pub fn view(editor: &Editor, lab: &Lab, link: &Link<Msg>) -> (Html, Html) {
-    let w = lab.lang.lesson();
+    let w = lab.lang().lesson();
     let draft = &editor.draft;
     let steps = &draft.lesson.steps;
     let body = html! {
@@ -71,7 +71,7 @@ pub fn view(editor: &Editor, lab: &Lab, link: &Link<Msg>) -> (Html, Html) {
 
 /// Renders the question whether to replace the draft.
 fn confirmation(lab: &Lab, link: &Link<Msg>) -> Html {
-    let w = lab.lang.lesson();
+    let w = lab.lang().lesson();
     let button = |test_id: &str, text, class, answer| {
         Button { test_id: test_id.to_owned(), text, class, ..Button::default() }
             .html(link, Msg::Editor(EditorMsg::Replace(answer)))
@@ -86,7 +86,7 @@ fn confirmation(lab: &Lab, link: &Link<Msg>) -> Html {
 }
 
 fn language_selector(lab: &Lab, draft: &Draft, link: &Link<Msg>) -> Html {
-    let w = lab.lang.lesson();
+    let w = lab.lang().lesson();
     let options = [(None, w.both_languages), (Some(Lang::En), w.en), (Some(Lang::Zh), w.zh)];
     let selected = options.iter().position(|(language, _)| *language == draft.language).unwrap_or_default();
     let onchange = link.reform(move |event: yew::Event| {
@@ -111,11 +111,11 @@ fn problems(editor: &Editor, lab: &Lab) -> Html {
     let parts = &editor.missing;
     html! {
         <div class="error" role="alert" id={ALERT_ID} tabindex="-1" data-testid="maker-missing">
-            <h3>{ lab.lang.lesson().missing }</h3>
+            <h3>{ lab.lang().lesson().missing }</h3>
             if parts.is_empty() {
                 <ul>{ for editor.problems.iter().map(|problem| problem_item(lab, problem)) }</ul>
             } else {
-                <ul class="m-gaps">{ for parts.iter().map(|part| html! { <li>{ part.text(lab.lang) }</li> }) }</ul>
+                <ul class="m-gaps">{ for parts.iter().map(|part| html! { <li>{ part.text(lab.lang()) }</li> }) }</ul>
             }
         </div>
     }
@@ -123,7 +123,7 @@ fn problems(editor: &Editor, lab: &Lab) -> Html {
 
 /// Renders the inputs for a text in the lesson's languages, with the page's language first.
 fn field(lab: &Lab, draft: &Draft, field: Field, label: &'static str, rows: u32, link: &Link<Msg>) -> Html {
-    let w = lab.lang.lesson();
+    let w = lab.lang().lesson();
     let Some(text) = draft.text(field) else { return html! {} };
     let input = |lang: Lang| {
         let (name, value) = match lang {
@@ -138,7 +138,7 @@ fn field(lab: &Lab, draft: &Draft, field: Field, label: &'static str, rows: u32,
         }
     };
     let languages =
-        [lab.lang, lab.lang.other()].into_iter().filter(|lang| draft.language.is_none_or(|only| only == *lang));
+        [lab.lang(), lab.lang().other()].into_iter().filter(|lang| draft.language.is_none_or(|only| only == *lang));
     html! {
         <div class="m-field"><span>{ label }</span><div>{ for languages.map(input) }</div></div>
     }
@@ -167,11 +167,11 @@ fn test_id(field: Field, lang: Lang) -> String {
 
 /// Renders a step in the list, with its fields if it is expanded.
 fn step_item(lab: &Lab, editor: &Editor, index: usize, step: &Step, link: &Link<Msg>) -> Html {
-    let (w, draft) = (lab.lang.lesson(), &editor.draft);
-    let (is_open, lang) = (draft.open == Some(index), draft.language.unwrap_or(lab.lang));
+    let (w, draft) = (lab.lang().lesson(), &editor.draft);
+    let (is_open, lang) = (draft.open == Some(index), draft.language.unwrap_or(lab.lang()));
     let excerpt = [&step.text, &step.notes].map(|text| either(lang, text)).into_iter().find(|text| !text.is_empty());
     let question_text = step.question.as_ref().map(|question| either(lang, &question.ask));
-    let title = localized(lab.lang, &step.moment.session.scenario.title);
+    let title = localized(lab.lang(), &step.moment.session.scenario.title);
     let excerpt = excerpt
         .or(question_text)
         .filter(|excerpt| !excerpt.is_empty())
@@ -205,7 +205,7 @@ fn step_item(lab: &Lab, editor: &Editor, index: usize, step: &Step, link: &Link<
             if is_open {
                 <p class="m-row">
                     <label>{ w.step_time }
-                        <NumberField id={format!("maker-at-{index}")} label={w.step_time} lang={lab.lang} input={NumberInput::LESSON_TIME}
+                        <NumberField id={format!("maker-at-{index}")} label={w.step_time} lang={lab.lang()} input={NumberInput::LESSON_TIME}
                             value={time_text(step.moment.session.now.us())}
                             on_input={link.reform(move |text| edit(Edit::At(index, text)))} />
                     </label>
@@ -230,7 +230,7 @@ fn step_item(lab: &Lab, editor: &Editor, index: usize, step: &Step, link: &Link<
 
 /// Renders the fields of a step's question.
 fn question_fields(lab: &Lab, draft: &Draft, index: usize, question: &Question, link: &Link<Msg>) -> Html {
-    let w = lab.lang.lesson();
+    let w = lab.lang().lesson();
     if question.forecast.is_some() {
         return html! {
             <div class="m-asks">
@@ -272,7 +272,7 @@ fn question_fields(lab: &Lab, draft: &Draft, index: usize, question: &Question, 
 
 /// Renders the selector for the kind of question and, for a prediction, the time until its outcome.
 fn kind_selector(lab: &Lab, draft: &Draft, index: usize, question: &Question, link: &Link<Msg>) -> Html {
-    let f = lab.lang.forecast();
+    let f = lab.lang().forecast();
     let kinds =
         [None, Some(ForecastKind::Master), Some(ForecastKind::MasterOrNobody), Some(ForecastKind::Availability)];
     let names = [f.by_choice, f.by_master, f.by_master_or_nobody, f.by_drawing];
@@ -294,7 +294,7 @@ fn kind_selector(lab: &Lab, draft: &Draft, index: usize, question: &Question, li
             </label>
             if let Some(forecast) = &question.forecast {
                 <label>{ f.after }
-                    <NumberField id={format!("maker-after-{index}")} label={f.after.to_owned()} lang={lab.lang} {on_input}
+                    <NumberField id={format!("maker-after-{index}")} label={f.after.to_owned()} lang={lab.lang()} {on_input}
                         input={NumberInput::WAIT} value={((forecast.until.since(now) / 10_000) as f64 / 1e2).to_string()} />
                 </label>
             }

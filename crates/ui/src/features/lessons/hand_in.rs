@@ -25,7 +25,7 @@ pub fn status(
     playback: &Playback,
     link: &Callback<ChallengeMsg>,
 ) -> Html {
-    let (lang, w) = (lab.lang, lab.lang.homework());
+    let (lang, w) = (lab.lang(), lab.lang().homework());
     let has_variants = playback.step().challenge.as_ref().is_some_and(|challenge| !challenge.variants.is_empty());
     let variant = has_variants.then(|| i18n::variant(lang, open.variant));
     if let Some(author) = &open.author {
@@ -76,23 +76,23 @@ fn field(id: &'static str, label: &'static str, value: &str, is_fixed: bool, cha
 pub const NAME_FIELD: &str = "hand-in-name";
 
 pub fn dialog(state: &Lessons, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Option<Html> {
-    let (open, homework, w) = (state.challenge.as_ref()?, &state.homework, lab.lang.homework());
+    let (open, homework, w) = (state.challenge.as_ref()?, &state.homework, lab.lang().homework());
     let (student, is_fixed) = (homework.student(), homework.scorm.is_some());
     let (name, number) = if is_fixed { (&student.name, &student.number) } else { (&homework.name, &homework.number) };
-    let task = i18n::task(lab.lang, open.task.challenge, either(lab.lang, &open.task.title));
+    let task = i18n::task(lab.lang(), open.task.challenge, either(lab.lang(), &open.task.title));
     let verdict = match &open.grading {
         _ if open.variant != open.variant_worked_on => html! { <span class="wrong">{ w.variant_changed }</span> },
         Some(Ok(grading)) if grading.finished == RUNS => {
-            ha_lab_text::challenge::judged(lab.lang, grading.failed, RUNS).into()
+            ha_lab_text::challenge::judged(lab.lang(), grading.failed, RUNS).into()
         }
-        Some(Err(why)) => ha_lab_text::challenge::unfit(lab.lang, why).into(),
+        Some(Err(why)) => ha_lab_text::challenge::unfit(lab.lang(), why).into(),
         _ => w.untested.into(),
     };
     let hand_in = HandIn::new(student.clone(), open.task.clone(), open.variant, open.attempt.session(&open.step));
     let changed = |msg: fn(String) -> ChallengeMsg| link.reform(move |text| Msg::Challenge(msg(text)));
     let body = html! {
         <div class="body ch-hand-in">
-            <p><b>{ task }</b>if open.variant.is_some() { { format!(" · {}", i18n::variant(lab.lang, open.variant)) } }</p>
+            <p><b>{ task }</b>if open.variant.is_some() { { format!(" · {}", i18n::variant(lab.lang(), open.variant)) } }</p>
             <div class="ch-student">
                 { field(NAME_FIELD, w.name, name, is_fixed, changed(ChallengeMsg::Name)) }
                 { field("hand-in-number", w.number, number, is_fixed, changed(ChallengeMsg::Number)) }
@@ -108,7 +108,7 @@ pub fn dialog(state: &Lessons, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Opt
 
 /// Renders the file and the link.
 fn delivery(hand_in: &HandIn, lab: &Lab, link: &Link<Msg>) -> Html {
-    let (w, url) = (lab.lang.homework(), format!("{}{SNAPSHOT_PREFIX}{}", browser::public_url(), hand_in.to_link()));
+    let (w, url) = (lab.lang().homework(), format!("{}{SNAPSHOT_PREFIX}{}", browser::public_url(), hand_in.to_link()));
     let select = |event: FocusEvent| event.target_unchecked_into::<HtmlInputElement>().select();
     let download = Effect::Download(hand_in.file_name(), browser::data_url("application/json", &hand_in.to_json()));
     html! {
@@ -120,7 +120,7 @@ fn delivery(hand_in: &HandIn, lab: &Lab, link: &Link<Msg>) -> Html {
             </div>
             <div class="link">
                 <input type="text" readonly=true value={url.clone()} aria-label={w.link} data-testid="hand-in-link" onfocus={select} />
-                { Button { test_id: "hand-in-copy".into(), text: lab.lang.texts().link_copy, ..Button::default() }
+                { Button { test_id: "hand-in-copy".into(), text: lab.lang().texts().link_copy, ..Button::default() }
                     .html(&link.effects, Effect::CopyLink(url)) }
             </div>
             { public_address::view(lab, &link.effects) }

@@ -98,7 +98,7 @@ fn links(playback: &Playback, edition: Edition) -> HandoutLinks {
 
 /// Renders the handout below a toolbar.
 pub fn view(handout: &Handout, lab: &Lab, playback: &Playback, link: &Link<Msg>) -> Html {
-    let (w, edition, lesson) = (lab.lang.lesson(), handout.edition, &playback.lesson);
+    let (w, edition, lesson) = (lab.lang().lesson(), handout.edition, &playback.lesson);
     let choose = |test_id: &str, text, to| {
         Button { test_id: test_id.to_owned(), class: "text", text, pressed: Some(edition == to), ..Button::default() }
             .html(link, Msg::ShowHandout(Some(to)))
@@ -136,8 +136,8 @@ pub fn view(handout: &Handout, lab: &Lab, playback: &Playback, link: &Link<Msg>)
 }
 
 fn card(handout: &Handout, lab: &Lab, lesson: &Lesson, index: usize, base: &str) -> Html {
-    let (w, edition, step) = (lab.lang.lesson(), handout.edition, &lesson.steps[index]);
-    let heading = step_of(lab.lang, index + 1, lesson.steps.len());
+    let (w, edition, step) = (lab.lang().lesson(), handout.edition, &lesson.steps[index]);
+    let heading = step_of(lab.lang(), index + 1, lesson.steps.len());
     let outcome = handout.outcomes.get(index).and_then(Option::as_ref).filter(|_| edition == Edition::Lecturer);
     let description = format!("{heading}, {}", clock(step.moment.session.now.us()));
     let codes = handout.links.codes(base);
@@ -172,14 +172,14 @@ fn card(handout: &Handout, lab: &Lab, lesson: &Lesson, index: usize, base: &str)
 
 /// Renders a challenge's goals. The lecturer's edition adds its solution.
 fn challenge(lab: &Lab, challenge: &Challenge, edition: Edition) -> Html {
-    let w = lab.lang.lesson();
+    let w = lab.lang().lesson();
     html! {
         <div class="p-ask">
-            <p>{ lab.lang.challenge().goal }</p>
+            <p>{ lab.lang().challenge().goal }</p>
             <ul>
-                { for challenge.goal.facts.iter().map(|goal| html! { <li>{ claimed(lab.lang, goal) }</li> }) }
+                { for challenge.goal.facts.iter().map(|goal| html! { <li>{ claimed(lab.lang(), goal) }</li> }) }
                 if let Some(most) = challenge.machines {
-                    <li>{ format!("{}{}{} {most}", w.machine_limit, colon(lab.lang), w.at_most) }</li>
+                    <li>{ format!("{}{}{} {most}", w.machine_limit, colon(lab.lang()), w.at_most) }</li>
                 }
             </ul>
             if edition == Edition::Lecturer { <div class="p-notes">{ paragraphs(lab, &challenge.solution) }</div> }
@@ -199,7 +199,7 @@ fn multiple_choice(lab: &Lab, question: &Question, edition: Edition) -> Html {
                     <div>
                         <p>{ inline(lab, &choice.text) }</p>
                         if with_answers {
-                            if choice.right { <strong>{ lab.lang.lesson().right }</strong> }
+                            if choice.right { <strong>{ lab.lang().lesson().right }</strong> }
                             { paragraphs(lab, &choice.why) }
                         }
                     </div>
@@ -216,13 +216,13 @@ fn prediction(lab: &Lab, step: &Step, question: &Question, outcome: Option<&Fore
     html! {
         <div class="p-ask">
             { paragraphs(lab, &question.ask) }
-            { drawing::for_print(lab.lang, step, outcome).unwrap_or_default() }
-            <ul>{ for prediction::candidates(lab.lang, step).into_iter().enumerate().map(|(index, name)| html! {
+            { drawing::for_print(lab.lang(), step, outcome).unwrap_or_default() }
+            <ul>{ for prediction::candidates(lab.lang(), step).into_iter().enumerate().map(|(index, name)| html! {
                 <li class={class_list(&[("yes", right == Some(index))])} key={index}>
                     <b>{ number(index).to_string() }</b>
                     <div>
                         <p>{ name }</p>
-                        if right == Some(index) { <strong>{ lab.lang.lesson().right }</strong> }
+                        if right == Some(index) { <strong>{ lab.lang().lesson().right }</strong> }
                     </div>
                 </li>
             }) }</ul>
@@ -241,7 +241,7 @@ fn printed_link(lab: &Lab, address: &str, label: &str, has_code: bool) -> Html {
     };
     html! {
         <p class={class_list(&[("p-way", true), ("p-no-code", !has_code)])}>
-            if has_code { { qr_code::for_print(address, lab.lang.share().code).unwrap_or_default() } }
+            if has_code { { qr_code::for_print(address, lab.lang().share().code).unwrap_or_default() } }
             <a href={address.to_owned()} target="_blank" rel="noopener">{ text.to_owned() }</a>
         </p>
     }

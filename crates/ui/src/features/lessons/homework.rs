@@ -139,8 +139,8 @@ impl Lessons {
             (None, None) if is_file_address(&name) => address::fetch(name, address::Start::Step(0), link),
             (None, None) => {
                 self.homework.wanted = None;
-                let task = i18n::task(lab.lang, task.challenge, either(lab.lang, &task.title));
-                self.notify(i18n::hand_in_of(lab.lang, &student, &task));
+                let task = i18n::task(lab.lang(), task.challenge, either(lab.lang(), &task.title));
+                self.notify(i18n::hand_in_of(lab.lang(), &student, &task));
             }
         }
     }

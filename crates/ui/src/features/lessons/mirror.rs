@@ -28,14 +28,14 @@ const SCROLL: &str = "data-scroll";
 
 /// Copies the topmost thing that the presenter has open.
 pub fn capture(lab: &Lab) -> Option<Mirror> {
-    let (kind, selector) = match lab.dialog {
+    let (kind, selector) = match lab.dialog() {
         // These have the notes and the answers, or only lead elsewhere.
         Some(Dialog::LessonEditor | Dialog::SendLesson | Dialog::Course | Dialog::Scenarios | Dialog::Help) => {
             return None;
         }
-        _ if lab.popover => (MirrorKind::Dialog, "#word"),
+        _ if lab.popover() => (MirrorKind::Dialog, "#word"),
         Some(_) => (MirrorKind::Dialog, "#dialog"),
-        None if lab.page != Page::Lab => (MirrorKind::Page, ".on-numbers"),
+        None if lab.page() != Page::Lab => (MirrorKind::Page, ".on-numbers"),
         None => (MirrorKind::Model, ".l-model"),
     };
     let root = browser::document().query_selector(selector).ok()??;

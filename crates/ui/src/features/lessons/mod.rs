@@ -206,7 +206,7 @@ impl Feature for Lessons {
         match event {
             _ if is_small_frame(lab) => {}
             Event::Frame { played } => {
-                if *played && self.pause_at.is_some_and(|pause_at| pause_at <= lab.player.now()) {
+                if *played && self.pause_at.is_some_and(|pause_at| pause_at <= lab.player().now()) {
                     self.on_pause_reached(lab);
                 }
                 program::poll(self, lab);
@@ -223,7 +223,7 @@ impl Feature for Lessons {
             Event::LessonOpened(lesson) => self.open(lab, Lesson::clone(lesson), None, 0),
             Event::Applying(effect) => {
                 // The user's own system needs the lab's page, and the lesson's text doesn't describe it.
-                if matches!(**effect, Effect::LoadUndoably(..)) && lab.env.is_lesson {
+                if matches!(**effect, Effect::LoadUndoably(..)) && lab.env().is_lesson {
                     self.leave(lab);
                 }
                 self.applying.push(self.baseline(lab, effect));
@@ -235,7 +235,7 @@ impl Feature for Lessons {
             }
             Event::Leaving => self.effects.extend(self.editor.flush()),
             Event::DialogChanged => {
-                self.failure.take_if(|_| lab.dialog != Some(Dialog::LessonError));
+                self.failure.take_if(|_| lab.dialog() != Some(Dialog::LessonError));
                 self.follow_editor_dialog(lab, link);
             }
             Event::Rendered if std::mem::take(&mut self.editor.focuses_alert) => browser::focus(editor::ALERT_ID),
@@ -252,26 +252,26 @@ impl Feature for Lessons {
 
     fn is_busy(&self, lab: &Lab) -> bool {
         // The audience window also mirrors what changes without a message, such as scrolling.
-        lab.env.mode == Mode::Presenter || program::is_awaited(self)
+        lab.env().mode == Mode::Presenter || program::is_awaited(self)
     }
 
     fn view(&self, slot: Slot, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Option<Html> {
-        let w = lab.lang.lesson();
+        let w = lab.lang().lesson();
         match slot {
             Slot::Page => match &self.handout {
                 Some(handout) => Some(handout::view(handout, lab, self.playback.as_ref()?, link)),
-                None if lab.env.is_lesson => Some(page::view(self, lab, self.playback.as_ref()?, link, slots)),
+                None if lab.env().is_lesson => Some(page::view(self, lab, self.playback.as_ref()?, link, slots)),
                 None => lab.is_audience().then(|| audience::view(self, lab, link, slots)),
             },
             Slot::OutageFooter if lab.is_audience() => Some(Html::default()),
             _ if self.suppresses(slot, lab) => Some(Html::default()),
             Slot::Title => self.title(lab).map(|title| html! { <h1 title="">{ title }</h1> }),
             Slot::AboveMain if is_above_stage(lab) => self.presenter_column(lab, link),
-            Slot::Main if lab.env.mode == Mode::Presenter => presenter::calculator(self, lab, link, slots),
-            Slot::StageTools if lab.env.mode == Mode::Presenter => Some(presenter::panel_switches(self, lab, link)),
+            Slot::Main if lab.env().mode == Mode::Presenter => presenter::calculator(self, lab, link, slots),
+            Slot::StageTools if lab.env().mode == Mode::Presenter => Some(presenter::panel_switches(self, lab, link)),
             // A comparison's results would replace the notes.
-            Slot::Panel if lab.twin.is_some() && self.playback.is_some() && !is_above_stage(lab) => {
-                let label = lab.lang.compare().panel;
+            Slot::Panel if lab.twin().is_some() && self.playback.is_some() && !is_above_stage(lab) => {
+                let label = lab.lang().compare().panel;
                 Some(
                     html! { <aside class="panel l-two" aria-label={label}>{ self.presenter_column(lab, link)? }</aside> },
                 )
@@ -310,7 +310,7 @@ impl Feature for Lessons {
         let has_arrows = !key.on_control && !key.shift;
         match key.name.as_str() {
             "b" | "B" | "." if self.peer.is_some() => Shortcut::Send(Msg::Presentation(PresentationMsg::ToggleBlank)),
-            _ if lab.page != Page::Lab => Shortcut::Unhandled,
+            _ if lab.page() != Page::Lab => Shortcut::Unhandled,
             "a" if !lab.is_audience() && !lab.is_embedded() => Shortcut::Send(Msg::Editor(EditorMsg::AddStep)),
             _ if self.playback.is_none() => Shortcut::Unhandled,
             "PageDown" => Shortcut::Send(Msg::Next),
@@ -333,7 +333,7 @@ impl Feature for Lessons {
         let is_running = self.program.as_ref().and_then(program::Program::next_call).is_some();
         let is_asking =
             self.playback.as_ref().is_some_and(|playback| playback.is_asking() && !playback.progress.on_the_way);
-        if is_running || is_asking { Some(lab.player.explored()) } else { self.pause_at }
+        if is_running || is_asking { Some(lab.player().explored()) } else { self.pause_at }
     }
 
     fn is_frequent(msg: &Msg) -> bool {
@@ -348,12 +348,12 @@ fn is_small_frame(lab: &Lab) -> bool {
 
 /// Whether a single reader uses this window, which is not a part of a presentation.
 fn has_reader(lab: &Lab) -> bool {
-    matches!(lab.env.mode, Mode::Standalone | Mode::Embedded(_))
+    matches!(lab.env().mode, Mode::Standalone | Mode::Embedded(_))
 }
 
 /// Whether the presenter's column is above the stage, in a single column, rather than in the side panel.
 fn is_above_stage(lab: &Lab) -> bool {
-    lab.env.narrow && !browser::matches(SHORT_SCREEN)
+    lab.env().narrow && !browser::matches(SHORT_SCREEN)
 }
 
 impl Lessons {
@@ -368,19 +368,19 @@ impl Lessons {
 
     /// Returns the choice that a number key picks, while a single reader has a question.
     fn choice_for_key(&self, key: &str, lab: &Lab) -> Option<usize> {
-        let step = self.playback.as_ref().filter(|_| lab.env.is_lesson && !self.counts_votes())?.step();
+        let step = self.playback.as_ref().filter(|_| lab.env().is_lesson && !self.counts_votes())?.step();
         key.parse::<usize>().ok()?.checked_sub(1).filter(|choice| *choice < step.answers())
     }
 
     /// Returns the presenter's column, in the presenter's window.
     fn presenter_column(&self, lab: &Lab, link: &Link<Msg>) -> Option<Html> {
-        (lab.env.mode == Mode::Presenter).then(|| presenter::view(self, lab, link))
+        (lab.env().mode == Mode::Presenter).then(|| presenter::view(self, lab, link))
     }
 
     /// Returns the lesson's title while the run is the lesson's. The scenario's own title would give the answer away.
     fn title(&self, lab: &Lab) -> Option<&str> {
         let playback = self.playback.as_ref()?;
-        let is_lesson_run = playback.step().moment.session.scenario == *lab.player.scenario();
-        Some(either(lab.lang, &playback.lesson.title)).filter(|title| is_lesson_run && !title.is_empty())
+        let is_lesson_run = playback.step().moment.session.scenario == *lab.player().scenario();
+        Some(either(lab.lang(), &playback.lesson.title)).filter(|title| is_lesson_run && !title.is_empty())
     }
 }

@@ -9,7 +9,7 @@ use ha_lab_view::lesson::Playback;
 use yew::{Html, html};
 
 use super::{Lessons, Msg, STYLE, card, challenge, has_reader};
-use crate::core::{Dialog, Effect, Event, Lab, Link, MainView, Mode, Page, Slot, Slots};
+use crate::core::{Dialog, Effect, Event, Lab, LessonLayout, Link, MainView, Mode, Page, Slot, Slots};
 use crate::widgets::button::Button;
 use crate::widgets::icons::Icon;
 use crate::widgets::notice::notice;
@@ -22,38 +22,37 @@ pub const PAGE_STYLE: &str = include_str!("../../../../../assets/styles/lesson-p
 impl Lessons {
     /// Tells the lab what the lesson hides, and applies a step's declarations once its run is ready.
     pub(super) fn apply_step(&mut self, lab: &mut Lab) {
-        let is_lesson = self.playback.is_some() && has_reader(lab) && lab.page == Page::Lab;
-        if std::mem::replace(&mut lab.env.is_lesson, is_lesson) != is_lesson {
-            lab.update_plan();
-        }
-        challenge::follow_step(self, lab);
-        let playback = self.playback.as_ref().filter(|_| lab.env.mode != Mode::Presenter);
-        lab.hides_schedule = playback.is_some_and(|playback| playback.step().challenge.is_none());
+        let step = self.playback.as_ref().map(Playback::step);
         // Lost writes show in the machines' logs. Lessons without declarations were written for cards that have them.
         let needs_logs = |step: &Step| step.show.as_ref().is_none_or(|show| show.contains(&Panel::Writes));
-        lab.shows_logs = self.playback.as_ref().map(Playback::step).is_some_and(needs_logs);
+        lab.apply_lesson_layout(LessonLayout {
+            is_lesson: step.is_some() && has_reader(lab) && lab.page() == Page::Lab,
+            hides_schedule: lab.env().mode != Mode::Presenter && step.is_some_and(|step| step.challenge.is_none()),
+            shows_logs: step.is_some_and(needs_logs),
+        });
+        challenge::follow_step(self, lab);
         let Some(playback) = self.playback.as_ref().filter(|_| !lab.is_seeking()) else { return };
         // Closing Details resets the main view.
-        let current = (playback.progress.step, lab.details);
+        let current = (playback.progress.step, lab.details());
         if self.applied_step.replace(current) == Some(current) {
             return;
         }
         let step = playback.step();
-        if let Some(machine) = step.select.and_then(|target| lab.player.run().resolve(target).ok()) {
-            lab.selected = machine;
+        if let Some(machine) = step.select.and_then(|target| lab.player().run().resolve(target).ok()) {
+            lab.select_on_stage(machine);
         }
         let has_diagram = step.panels().contains(&Panel::Diagram);
         lab.set_main_view(if has_diagram { MainView::Spacetime } else { MainView::Stage });
         self.effects.extend(step.calculator.clone().map(|model| Effect::Publish(Event::ModelShown(model))));
-        lab.dirty = true;
+        lab.request_render();
     }
 
     /// Whether the lesson's page leaves a slot empty: other narrators, predictions, and a status that the step doesn't declare.
     pub(super) fn suppresses(&self, slot: Slot, lab: &Lab) -> bool {
-        let Some(playback) = self.playback.as_ref().filter(|_| lab.env.is_lesson) else { return false };
+        let Some(playback) = self.playback.as_ref().filter(|_| lab.env().is_lesson) else { return false };
         match slot {
-            Slot::Caption | Slot::OutageFooter => !lab.details || playback.is_asking(),
-            Slot::Status => !lab.details && !playback.step().panels().contains(&Panel::Status),
+            Slot::Caption | Slot::OutageFooter => !lab.details() || playback.is_asking(),
+            Slot::Status => !lab.details() && !playback.step().panels().contains(&Panel::Status),
             _ => false,
         }
     }
@@ -62,12 +61,12 @@ impl Lessons {
 pub fn view(state: &Lessons, lab: &Lab, playback: &Playback, link: &Link<Msg>, slots: Slots) -> Html {
     let step = playback.step();
     let panels = step.panels();
-    let has_footer = lab.details || panels.contains(&Panel::Timeline);
+    let has_footer = lab.details() || panels.contains(&Panel::Timeline);
     let below_stage = panels.iter().filter_map(|&panel| {
         let content = match panel {
             // The footer has the status, and the side panel has the others.
             Panel::Status if !has_footer => slots.top(Slot::Status),
-            _ if lab.details => None,
+            _ if lab.details() => None,
             Panel::Outage | Panel::Writes | Panel::Metrics | Panel::Log | Panel::Node => {
                 slots.top(Slot::LessonPanel(panel))
             }
@@ -78,7 +77,7 @@ pub fn view(state: &Lessons, lab: &Lab, playback: &Playback, link: &Link<Msg>, s
     // Without playback controls, an action would have no visible effect.
     let is_read_only = !has_footer && step.challenge.is_none();
     let classes =
-        [("l-page", true), ("read-only", is_read_only), ("detailed", lab.details), ("two", lab.twin.is_some())];
+        [("l-page", true), ("read-only", is_read_only), ("detailed", lab.details()), ("two", lab.twin().is_some())];
     html! {
         <div class={class_list(&classes)} data-testid="lesson-page"
             data-show={step.show.iter().flatten().map(|panel| panel.name()).collect::<Vec<_>>().join(" ")}
@@ -86,7 +85,7 @@ pub fn view(state: &Lessons, lab: &Lab, playback: &Playback, link: &Link<Msg>, s
             <Styles css={STYLE} />
             <Styles css={PAGE_STYLE} />
             { terms_style() }
-            <a class="skip" href="#stage">{ text!(lab.lang, skip_to_stage) }</a>
+            <a class="skip" href="#stage">{ text!(lab.lang(), skip_to_stage) }</a>
             { head(state, lab, playback, link) }
             <div class="l-scene">
                 { main_view(lab, &panels, link, slots) }
@@ -94,7 +93,7 @@ pub fn view(state: &Lessons, lab: &Lab, playback: &Playback, link: &Link<Msg>, s
                 if has_footer { <div class="l-footer" data-testid="panel-timeline">{ slots.top(Slot::Footer) }</div> }
             </div>
             { card::view(state, lab, playback, link) }
-            if lab.details { { slots.top(Slot::Panel) } }
+            if lab.details() { { slots.top(Slot::Panel) } }
             { dialog::overlays(lab, slots) }
             <div class="sr" role="status" aria-live="polite">{ slots.top(Slot::Announcement) }</div>
         </div>
@@ -102,10 +101,10 @@ pub fn view(state: &Lessons, lab: &Lab, playback: &Playback, link: &Link<Msg>, s
 }
 
 fn head(state: &Lessons, lab: &Lab, playback: &Playback, link: &Link<Msg>) -> Html {
-    let w = lab.lang.lesson();
+    let w = lab.lang().lesson();
     html! {
         <header class="head">
-            { header::brand(lab.lang) }
+            { header::brand(lab.lang()) }
             { Button { test_id: "course-open".into(), text: w.to_course, ..Button::default() }
                 .html(&link.effects, Effect::Open(Dialog::Course)) }
             <h1>{ card::title(lab, playback).to_owned() }</h1>
@@ -123,18 +122,18 @@ fn head(state: &Lessons, lab: &Lab, playback: &Playback, link: &Link<Msg>) -> Ht
 /// Renders the stage, or what takes its place.
 pub fn main_view(lab: &Lab, panels: &[Panel], link: &Link<Msg>, slots: Slots) -> Html {
     let calculator = panels.contains(&Panel::Calculator).then(|| slots.top(Slot::LessonPanel(Panel::Calculator)));
-    if let Some(calculator) = calculator.flatten().filter(|_| !lab.details) {
+    if let Some(calculator) = calculator.flatten().filter(|_| !lab.details()) {
         return html! {
             <main class="stage" id="stage" tabindex="-1" key="calculator" data-testid="panel-calculator"
-                aria-label={panel_name(lab.lang, Panel::Calculator)}>{ calculator }{ notice(lab, &link.effects) }</main>
+                aria-label={panel_name(lab.lang(), Panel::Calculator)}>{ calculator }{ notice(lab, &link.effects) }</main>
         };
     }
-    if lab.details || lab.twin.is_some() || lab.main_view == MainView::Spacetime {
+    if lab.details() || lab.twin().is_some() || lab.main_view() == MainView::Spacetime {
         return slots.top(Slot::Main).unwrap_or_default();
     }
     html! {
-        <main class="stage" id="stage" tabindex="-1" key="picture" data-testid="stage" aria-label={text!(lab.lang, stage)}>
-            if lab.env.narrow { { slots.top(Slot::Alarm) } }
+        <main class="stage" id="stage" tabindex="-1" key="picture" data-testid="stage" aria-label={text!(lab.lang(), stage)}>
+            if lab.env().narrow { { slots.top(Slot::Alarm) } }
             { slots.top(Slot::Picture) }
             { notice(lab, &link.effects) }
         </main>
@@ -143,10 +142,10 @@ pub fn main_view(lab: &Lab, panels: &[Panel], link: &Link<Msg>, slots: Slots) ->
 
 /// Renders a panel below the stage, with its name if its content doesn't say what it is.
 pub fn framed(lab: &Lab, panel: Panel, content: Html) -> Html {
-    let name = panel_name(lab.lang, panel);
+    let name = panel_name(lab.lang(), panel);
     let heading = match panel {
         Panel::Log => Some(name.to_owned()),
-        Panel::Node => Some(format!("{name} · {}", lab.names.heading(lab.lang, lab.selected))),
+        Panel::Node => Some(format!("{name} · {}", lab.names().heading(lab.lang(), lab.selected()))),
         _ => None,
     };
     html! {

@@ -48,7 +48,7 @@ impl Lessons {
         let stored = Storage::Tab.get(PROGRESS_KEY).and_then(|stored| stored_progress::read(&stored, name.as_deref()));
         let (progress, dropped) = stored.unwrap_or_default();
         if dropped > 0 {
-            self.notify(lab.lang.lesson().answers_dropped);
+            self.notify(lab.lang().lesson().answers_dropped);
         }
         if let Some(chapter) = name.as_deref().and_then(chapter::find) {
             return chapter::fetch(chapter, chapter::Start::Restored(progress), link);
@@ -62,14 +62,13 @@ impl Lessons {
     /// Continues a lesson from the given progress.
     pub(super) fn resume_at(&mut self, lab: &mut Lab, playback: Option<Playback>, progress: Progress) {
         self.set_playback(lab, playback.map(|playback| playback.at(progress)));
-        lab.dirty = true;
+        lab.request_render();
     }
 
     /// Sets the current lesson without changing the run. The caller loads the step's snapshot, if necessary.
     pub(super) fn set_playback(&mut self, lab: &mut Lab, playback: Option<Playback>) {
         self.pause_at = playback.as_ref().and_then(pause_time);
-        lab.hint &= playback.is_none();
-        lab.keeps_schedule = playback.is_some();
+        lab.set_lesson_playing(playback.is_some());
         (self.playback, self.applied_step) = (playback, None);
         self.update_details(lab);
     }
@@ -78,24 +77,24 @@ impl Lessons {
     fn update_details(&mut self, lab: &mut Lab) {
         let details = match (&self.playback, self.details_before) {
             (Some(_), None) => {
-                self.details_before = Some(lab.details);
-                lab.details && self.keeps_details
+                self.details_before = Some(lab.details());
+                lab.details() && self.keeps_details
             }
             (Some(_), Some(_)) => return,
-            (None, _) => self.details_before.take().unwrap_or(lab.details),
+            (None, _) => self.details_before.take().unwrap_or(lab.details()),
         };
-        if details != lab.details {
+        if details != lab.details() {
             lab.set_details(details);
         }
     }
 
     /// Starts a lesson at a step.
     pub(super) fn open(&mut self, lab: &mut Lab, lesson: Lesson, name: Option<String>, step: usize) {
-        if lab.page != Page::Lab {
+        if lab.page() != Page::Lab {
             self.effects.push(Effect::Navigate(Page::Lab));
         }
         let (steps, step) = (lesson.steps.len(), self.homework.take_wanted_step(&lesson).unwrap_or(step));
-        let Some(playback) = Playback::new(lesson, name) else { return self.notify(lab.lang.lesson().empty) };
+        let Some(playback) = Playback::new(lesson, name) else { return self.notify(lab.lang().lesson().empty) };
         // These belong to the previous lesson, whose program must not run in this one.
         (self.program, self.handout) = (None, None);
         if self.playback.is_none() {
@@ -158,20 +157,22 @@ impl Lessons {
         match (to, next) {
             (Move::Play(_), Some(next)) => self.play_to(lab, before, next),
             // The timeline shows how far the run has been simulated, which would give the answer away.
-            (Move::Show(_), _) if is_asking && lab.player.explored() > current.session.now => restart_at(lab, current),
+            (Move::Show(_), _) if is_asking && lab.player().explored() > current.session.now => {
+                restart_at(lab, current)
+            }
             (Move::Show(_), _) => show_snapshot(lab, current),
             _ => {}
         }
         self.show_comparison(lab);
         self.store_progress();
-        lab.dirty = true;
+        lab.request_render();
     }
 
     /// Starts the comparison that the current step specifies, and ends any other.
     pub(super) fn show_comparison(&self, lab: &mut Lab) {
         let Some(playback) = self.playback.as_ref() else { return };
         let wanted = playback.step().beside.as_deref();
-        if wanted != lab.twin.as_ref().map(|twin| twin.lab.player.scenario()) {
+        if wanted != lab.twin().map(|twin| twin.lab.player().scenario()) {
             let wanted = wanted.map(|scenario| ComparedRun { scenario: scenario.clone(), only: Vec::new() });
             lab.set_twin(wanted);
         }
@@ -188,37 +189,37 @@ impl Lessons {
     /// Whether the run has already played past the next step, so that playing to it would repeat what the user has seen.
     fn has_passed_next_step(&self, lab: &Lab) -> bool {
         let next = self.playback.as_ref().and_then(Playback::ahead);
-        next.is_some_and(|step| lab.player.now() >= step.moment.session.now && is_current_run(lab, &step.moment))
+        next.is_some_and(|step| lab.player().now() >= step.moment.session.now && is_current_run(lab, &step.moment))
     }
 
     /// Plays to a later snapshot of the same run. If the user has left that run or passed the snapshot, it restarts at `before`.
     fn play_to(&mut self, lab: &mut Lab, before: SimTime, next: Snapshot) {
         let pause_at = next.session.now;
-        if !is_current_run(lab, &next) || lab.player.now() >= pause_at {
+        if !is_current_run(lab, &next) || lab.player().now() >= pause_at {
             let mut session = next.session;
             session.now = before;
             lab.resume(session);
         }
         self.pause_at = Some(pause_at);
-        lab.pace.playing = true;
+        lab.play();
     }
 
     /// Plays from a snapshot to `until`, and restores the snapshot first if the lab has moved away from it.
     pub(super) fn play_from(&mut self, lab: &mut Lab, snapshot: Snapshot, until: SimTime) {
-        if lab.is_seeking() || lab.player.now() != snapshot.session.now || !is_current_run(lab, &snapshot) {
+        if lab.is_seeking() || lab.player().now() != snapshot.session.now || !is_current_run(lab, &snapshot) {
             show_snapshot(lab, snapshot);
             self.show_comparison(lab);
         }
         self.pause_at = Some(until);
-        lab.pace.playing = true;
-        lab.dirty = true;
+        lab.play();
+        lab.request_render();
     }
 
     /// Pauses, and then records the outcome of a pending prediction or advances to the next step.
     pub(super) fn on_pause_reached(&mut self, lab: &mut Lab) {
         self.pause_at = None;
-        lab.pace.playing = false;
-        lab.dirty = true;
+        lab.pause();
+        lab.request_render();
         if !prediction::record_outcome(self, lab)
             && let Some(playback) = self.playback.as_mut()
         {
@@ -253,18 +254,17 @@ pub fn clear_storage() {
 fn is_current_run(lab: &Lab, snapshot: &Snapshot) -> bool {
     let session = &snapshot.session;
     !lab.is_seeking()
-        && lab.player.seed() == session.seed
-        && lab.player.actions() == session.actions
-        && *lab.player.scenario() == session.scenario
+        && lab.player().seed() == session.seed
+        && lab.player().actions() == session.actions
+        && *lab.player().scenario() == session.scenario
 }
 
 /// Shows a snapshot, paused.
 fn show_snapshot(lab: &mut Lab, snapshot: Snapshot) {
     let to = snapshot.session.now;
-    if is_current_run(lab, &snapshot) && to <= lab.player.explored() {
-        lab.pace.playing = false;
-        lab.player.seek(to);
-        lab.after_seek();
+    if is_current_run(lab, &snapshot) && to <= lab.player().explored() {
+        lab.pause();
+        lab.jump_to(to);
         lab.restore_view_state(&snapshot.shown);
     } else {
         restart_at(lab, snapshot);
@@ -273,7 +273,6 @@ fn show_snapshot(lab: &mut Lab, snapshot: Snapshot) {
 
 /// Simulates a snapshot's run from its start, and pauses at the snapshot.
 fn restart_at(lab: &mut Lab, snapshot: Snapshot) {
-    lab.resume(snapshot.session);
-    lab.suspended = None;
+    lab.open_session(snapshot.session);
     lab.restore_view_state(&snapshot.shown);
 }

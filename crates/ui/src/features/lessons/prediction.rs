@@ -64,13 +64,13 @@ pub fn handle_next(state: &mut Lessons, lab: &mut Lab) -> bool {
     if let Some(until) = playback.awaited() {
         let mut session = playback.step().moment.session.clone();
         // Keep the actions that the user has taken since the question.
-        if *lab.player.scenario() == session.scenario {
-            session = lab.player.session();
+        if *lab.player().scenario() == session.scenario {
+            session = lab.player().session();
         }
         session.now = until;
         lab.resume(session);
         state.pause_at = Some(until);
-        lab.pace.playing = true;
+        lab.play();
         state.send_state(lab);
         return true;
     }
@@ -87,14 +87,14 @@ pub fn record_outcome(state: &mut Lessons, lab: &mut Lab) -> bool {
     let Some(until) = playback.awaited() else { return false };
     let step = playback.step();
     // The user has opened another scenario, whose run can't answer this question.
-    if *lab.player.scenario() != step.moment.session.scenario {
+    if *lab.player().scenario() != step.moment.session.scenario {
         return true;
     }
     let (now, forecast) = (step.moment.session.now, step.forecast().cloned());
-    if lab.player.now() > until {
-        lab.player.seek(until);
+    if lab.player().now() > until {
+        lab.seek_silently(until);
     }
-    let outcome = forecast.map(|forecast| forecast.came(now, &lab.player));
+    let outcome = forecast.map(|forecast| forecast.came(now, lab.player()));
     if let Some(answers) = state.playback.as_mut().and_then(Playback::answers) {
         answers.came = outcome;
     }
@@ -134,7 +134,7 @@ pub fn view(
     mode: Mode,
     link: &Link<Msg>,
 ) -> Html {
-    let (w, f) = (lab.lang.lesson(), lab.lang.forecast());
+    let (w, f) = (lab.lang().lesson(), lab.lang().forecast());
     let step = playback.step();
     let empty = Answers::new(step.answers());
     let answers = playback.progress.answers.get(&playback.progress.step).unwrap_or(&empty);
@@ -181,7 +181,7 @@ pub fn view(
 
 /// Renders the machines to choose from: as buttons for a single reader, and as a list otherwise.
 fn machines(lab: &Lab, step: &Step, answers: &Answers, mode: Mode, link: &Link<Msg>) -> Html {
-    let names = candidates(lab.lang, step);
+    let names = candidates(lab.lang(), step);
     let right = right_choice(answers.came.as_ref(), step);
     if mode != Mode::Solo {
         let choices = names.into_iter().enumerate().map(|(index, name)| {
@@ -215,7 +215,7 @@ fn outcome_text(lab: &Lab, step: &Step, answers: &Answers) -> Html {
         _ => None,
     };
     let predicted = answers.chosen.map(name);
-    html! { <p><b>{ i18n::who(lab.lang, predicted.as_ref().map(Option::as_deref), actual.as_deref()) }</b></p> }
+    html! { <p><b>{ i18n::who(lab.lang(), predicted.as_ref().map(Option::as_deref), actual.as_deref()) }</b></p> }
 }
 
 /// Covers each candidate on the stage with a button. After submission, and for the audience, it marks only the chosen machine.
@@ -223,26 +223,26 @@ pub fn stage_overlay(state: &Lessons, lab: &Lab, link: &Link<Msg>) -> Html {
     let playback = state.playback.as_ref();
     let Some((playback, step)) = playback.map(|playback| (playback, playback.step())) else { return html! {} };
     let picks_machine = step.forecast().is_some_and(|forecast| forecast.of != ForecastKind::Availability);
-    if !picks_machine || playback.progress.on_the_way || *lab.player.scenario() != step.moment.session.scenario {
+    if !picks_machine || playback.progress.on_the_way || *lab.player().scenario() != step.moment.session.scenario {
         return html! {};
     }
     let answers = playback.progress.answers.get(&playback.progress.step);
     let is_submitted = answers.is_some_and(|answers| answers.stands);
     let chosen = answers.and_then(|answers| answers.chosen);
-    let data = &lab.player.world().config().layout.data;
+    let data = &lab.player().world().config().layout.data;
     // A node that the reader has added is not a choice.
     let data = &data[..data.len().min(step.nodes())];
     if is_submitted || lab.is_audience() {
         let Some(machine) = chosen.and_then(|chosen| data.get(chosen)) else { return html! {} };
         return html! {
-            <div class="l-chosen" data-testid="chosen" style={position_style(lab.plan.rect(*machine))}>
-                <span>{ lab.lang.forecast().chosen }</span>
+            <div class="l-chosen" data-testid="chosen" style={position_style(lab.plan().rect(*machine))}>
+                <span>{ lab.lang().forecast().chosen }</span>
             </div>
         };
     }
     let last = data.len() - 1;
     let button = |(index, machine): (usize, &MachineId)| {
-        let name = lab.names.heading(lab.lang, *machine);
+        let name = lab.names().heading(lab.lang(), *machine);
         let id = |index: usize| format!("pick-{index}");
         let onkeydown = move |event: KeyboardEvent| {
             let to = match event.key().as_str() {
@@ -256,9 +256,9 @@ pub fn stage_overlay(state: &Lessons, lab: &Lab, link: &Link<Msg>) -> Html {
         };
         html! {
             <button type="button" class="l-pick" key={index} id={id(index)} data-testid={id(index)}
-                style={position_style(lab.plan.rect(*machine))}
-                aria-label={i18n::pick(lab.lang, &name)} {onkeydown} onclick={on(link, Msg::Question(QuestionMsg::Choose(index)))}>
-                <span>{ i18n::pick(lab.lang, &name) }</span>
+                style={position_style(lab.plan().rect(*machine))}
+                aria-label={i18n::pick(lab.lang(), &name)} {onkeydown} onclick={on(link, Msg::Question(QuestionMsg::Choose(index)))}>
+                <span>{ i18n::pick(lab.lang(), &name) }</span>
             </button>
         }
     };

@@ -18,7 +18,7 @@ const PRESENTER_STYLE: &str = include_str!("../../../../../assets/styles/present
 
 /// Renders the column. Without a lesson, it has only the clocks and the status.
 pub fn view(state: &Lessons, lab: &Lab, link: &Link<Msg>) -> Html {
-    let w = lab.lang.lesson();
+    let w = lab.lang().lesson();
     html! {
         <section class="lesson speaker" data-testid="speaker" aria-label={w.speaker_title}>
             <Styles css={STYLE} />
@@ -39,19 +39,19 @@ pub fn calculator(state: &Lessons, lab: &Lab, link: &Link<Msg>, slots: Slots) ->
     let has_model = state.playback.as_ref()?.step().calculator.is_some() && state.applied_step.is_some();
     (has_model
         && panels.contains(&Panel::Calculator)
-        && !lab.details
-        && lab.twin.is_none()
-        && lab.main_view == MainView::Stage)
+        && !lab.details()
+        && lab.twin().is_none()
+        && lab.main_view() == MainView::Stage)
         .then(|| html! { <><Styles css={PAGE_STYLE} />{ main_view(lab, &panels, link, slots) }</> })
 }
 
 /// Renders the buttons that switch the audience's panels on and off.
 pub fn panel_switches(state: &Lessons, lab: &Lab, link: &Link<Msg>) -> Html {
-    let (label, shown) = (lab.lang.lesson().on_projector, state.projected_panels());
+    let (label, shown) = (lab.lang().lesson().on_projector, state.projected_panels());
     let button = |panel: Panel| Button {
         test_id: format!("project-{}", panel.name()),
         class: "small-text text",
-        text: panel_name(lab.lang, panel),
+        text: panel_name(lab.lang(), panel),
         pressed: Some(shown.contains(&panel)),
         ..Button::default()
     };
@@ -66,9 +66,9 @@ pub fn panel_switches(state: &Lessons, lab: &Lab, link: &Link<Msg>) -> Html {
 
 /// Renders the current step, its notes and a preview of the next step. The notes have their own space, so a vote can't push them away.
 fn step_and_notes(lab: &Lab, playback: &Playback, link: &Link<Msg>) -> Html {
-    let w = lab.lang.lesson();
+    let w = lab.lang().lesson();
     let step = playback.step();
-    let notes = either(lab.lang, &step.notes);
+    let notes = either(lab.lang(), &step.notes);
     html! {
         <div class="s-step" key={playback.progress.step}>
             <div class="l-text" tabindex="0">
@@ -101,7 +101,7 @@ fn step_and_notes(lab: &Lab, playback: &Playback, link: &Link<Msg>) -> Html {
 
 /// Renders the time of day and the elapsed time.
 fn clocks(state: &Lessons, lab: &Lab, link: &Link<Msg>) -> Html {
-    let w = lab.lang.lesson();
+    let w = lab.lang().lesson();
     let now = js_sys::Date::new_0();
     let started_at_ms = state.peer.as_ref().map_or(now.get_time(), |peer| peer.started_at_ms);
     let elapsed_s = ((now.get_time() - started_at_ms).max(0.0) / 1_000.0) as u64;
@@ -125,7 +125,7 @@ fn clocks(state: &Lessons, lab: &Lab, link: &Link<Msg>) -> Html {
 
 /// Renders whether the audience window is in sync.
 fn audience_status(state: &Lessons, lab: &Lab, link: &Link<Msg>) -> Html {
-    let w = lab.lang.lesson();
+    let w = lab.lang().lesson();
     let audience = state.peer.as_ref().and_then(|peer| peer.last_heartbeat());
     let hash = sync::trace_hash(lab);
     let is_in_sync = audience.is_some_and(|audience| hash.as_ref() == Some(&audience.hash));

@@ -60,7 +60,7 @@ pub fn original(playback: &Playback) -> Option<String> {
 
 /// Renders the program's editor, if the step has a program.
 pub fn view(lab: &Lab, playback: &Playback, program: Option<&Program>, link: &Link<Msg>) -> Html {
-    let w = lab.lang.lesson();
+    let w = lab.lang().lesson();
     let Some(original) = original(playback) else { return html! {} };
     let program = program.filter(|program| program.step == playback.progress.step);
     let source = program.map_or_else(|| original.clone(), |program| program.source.clone());
@@ -112,7 +112,7 @@ pub fn view(lab: &Lab, playback: &Playback, program: Option<&Program>, link: &Li
 
 /// Renders the list of the functions that a program can use.
 fn functions(lab: &Lab) -> Html {
-    let w = lab.lang.lesson();
+    let w = lab.lang().lesson();
     let functions = [
         ("look(silence, now)", w.program_look),
         ("promote('B')", w.program_promote),
@@ -147,12 +147,11 @@ pub fn run(state: &mut Lessons, lab: &mut Lab, link: &Link<Msg>) {
     let Some(source) = source.or_else(|| original(playback)) else { return };
     let next = snapshot.session.now;
     let runner = spawn(&script(&source), next, link);
-    let error = runner.is_none().then(|| lab.lang.lesson().program_not_allowed.to_owned());
+    let error = runner.is_none().then(|| lab.lang().lesson().program_not_allowed.to_owned());
     state.program = Some(Program { step, source, runner, error, error_line: None, output: Vec::new() });
-    lab.resume(snapshot.session);
-    lab.suspended = None;
-    lab.pace.playing = true;
-    lab.dirty = true;
+    lab.open_session(snapshot.session);
+    lab.play();
+    lab.request_render();
 }
 
 fn spawn(script: &str, next: SimTime, link: &Link<Msg>) -> Option<Runner> {
@@ -177,22 +176,22 @@ fn spawn(script: &str, next: SimTime, link: &Link<Msg>) -> Option<Runner> {
 
 /// Calls the program if a call is due, and terminates it if a call has timed out.
 pub fn poll(state: &mut Lessons, lab: &mut Lab) {
-    let now = lab.player.now();
-    let (lang, is_seeking) = (lab.lang, lab.is_seeking());
+    let now = lab.player().now();
+    let (lang, is_seeking) = (lab.lang(), lab.is_seeking());
     let Some(program) = state.program.as_mut() else { return };
     let Some(runner) = program.runner.as_mut() else { return };
     match runner.called_at_ms {
         _ if is_seeking => {}
         None if now == runner.next => {
             runner.called_at_ms = Some(browser::now_ms());
-            let _ = runner.worker.post_message(&JsValue::from_str(&report(&lab.player)));
+            let _ = runner.worker.post_message(&JsValue::from_str(&report(lab.player())));
         }
         // The user has moved the playhead, and the program can't follow.
         None if now > runner.next || runner.next.since(now) > EVERY_US => program.runner = None,
         Some(since) if browser::now_ms() - since > TIMEOUT_MS => {
             program.runner = None;
             program.error = Some(lang.lesson().program_silent.to_owned());
-            lab.dirty = true;
+            lab.request_render();
         }
         _ => {}
     }
@@ -213,24 +212,24 @@ pub fn on_answer(state: &mut Lessons, lab: &mut Lab, answer: Answer) {
     let Some(runner) = program.runner.as_mut() else { return };
     runner.called_at_ms = None;
     runner.next = runner.next.after(EVERY_US);
-    let actions = answer.actions(&lab.player);
-    answer.append_output(lab.player.now(), &mut program.output);
-    let name_error = answer.name_error(&lab.player, lab.lang);
+    let actions = answer.actions(lab.player());
+    answer.append_output(lab.player().now(), &mut program.output);
+    let name_error = answer.name_error(lab.player(), lab.lang());
     if let Some(error) = answer.error.or(name_error) {
         program.runner = None;
         // A missing closing brace is reported in the wrapper, after the reader's last line.
         program.error_line = answer.line.map(|line| line.min(program.source.lines().count().max(1) as u32));
         program.error = Some(match program.error_line {
-            _ if error.is_empty() => lab.lang.lesson().program_not_allowed.to_owned(),
-            Some(line) => error_at_line(lab.lang, line, error.trim_start_matches("Uncaught ")),
+            _ if error.is_empty() => lab.lang().lesson().program_not_allowed.to_owned(),
+            Some(line) => error_at_line(lab.lang(), line, error.trim_start_matches("Uncaught ")),
             None => error,
         });
-        lab.pace.playing = false;
+        lab.pause();
     }
     for action in actions {
         lab.act(action);
     }
-    lab.dirty = true;
+    lab.request_render();
 }
 
 impl Program {

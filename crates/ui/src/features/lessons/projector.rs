@@ -7,7 +7,7 @@ use ha_lab_view::lesson::{Mirror, Playback, Projection, SyncMessage};
 
 use super::{Lessons, audience, mirror, prediction, question};
 use crate::browser;
-use crate::core::{Effect, Event, Lab, MainView, Mode};
+use crate::core::{Effect, Event, Lab, MainView, Mode, Why};
 
 /// The minimum time between two copies of the presenter's dialog.
 const CAPTURE_INTERVAL_MS: f64 = 250.0;
@@ -33,7 +33,7 @@ impl Lessons {
     }
 
     pub(super) fn update_projector(&mut self, event: &Event, lab: &Lab) {
-        match (event, lab.env.mode) {
+        match (event, lab.env().mode) {
             (Event::Rendered, Mode::Audience) => audience::fit(),
             (Event::Rendered | Event::Frame { .. }, Mode::Presenter) => self.project(lab),
             _ => {}
@@ -44,9 +44,9 @@ impl Lessons {
     pub(super) fn project(&mut self, lab: &Lab) {
         let sent = &self.projector.projection;
         let mut projection = if sent.step == self.step_index() { sent.clone() } else { Projection::default() };
-        (projection.step, projection.selected) = (self.step_index(), lab.selected.index());
-        (projection.is_diagram, projection.outage) = (lab.main_view == MainView::Spacetime, lab.outage);
-        (projection.event, projection.shows_causes) = (lab.highlight.event, lab.highlight.expanded);
+        (projection.step, projection.selected) = (self.step_index(), lab.selected().index());
+        (projection.is_diagram, projection.outage) = (lab.main_view() == MainView::Spacetime, lab.outage());
+        (projection.event, projection.shows_causes) = (lab.highlight().event, lab.highlight().expanded);
         if projection != *sent {
             self.projector.projection = projection;
             self.send_projection();
@@ -68,16 +68,18 @@ impl Lessons {
     /// Shows the views that the presenter has opened. A window that is seeking catches up at the next heartbeat.
     pub(super) fn apply_projection(&mut self, lab: &mut Lab, projection: Projection) {
         if projection.step == self.step_index() && !lab.is_seeking() {
-            if projection.selected < lab.player.world().config().layout.machines() {
-                lab.selected = MachineId::from_index(projection.selected);
+            if projection.selected < lab.player().world().config().layout.machines() {
+                lab.select_on_stage(MachineId::from_index(projection.selected));
             }
             lab.set_main_view(if projection.is_diagram { MainView::Spacetime } else { MainView::Stage });
             let Projection { event, shows_causes: why, outage, .. } = projection;
-            if (event, outage) != (lab.highlight.event, lab.outage) {
+            if (event, outage) != (lab.highlight().event, lab.outage()) {
                 lab.set_highlight(None);
                 lab.restore_view_state(&ViewState { event, why, outage, ..ViewState::default() });
             }
-            lab.highlight.expanded = why;
+            if lab.highlight().expanded != why {
+                lab.ask_why(Why::Toggle);
+            }
         }
         self.projector.projection = projection;
     }
@@ -107,7 +109,7 @@ impl Lessons {
             playback.progress.answers.get(&playback.progress.step).is_some_and(|answers| answers.revealed);
         if self.projector.is_blank {
             self.toggle_blank();
-        } else if lab.dialog.is_some() || lab.popover {
+        } else if lab.dialog().is_some() || lab.popover() {
             self.effects.push(Effect::CloseTopmost);
         } else if !has_answer || is_moving {
             return false;

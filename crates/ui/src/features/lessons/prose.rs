@@ -11,7 +11,7 @@ use crate::widgets::text::localized;
 
 /// Renders a text as one line without links, so that it can be the label of a choice.
 pub fn inline(lab: &Lab, text: &Text) -> Html {
-    let spans = lines(either(lab.lang, text)).into_iter().filter_map(|line| match line {
+    let spans = lines(either(lab.lang(), text)).into_iter().filter_map(|line| match line {
         Line::Words(spans) => Some(spans),
         Line::Heading(_) | Line::Code(_) | Line::Table(_) => None,
     });
@@ -26,12 +26,12 @@ pub fn inline(lab: &Lab, text: &Text) -> Html {
 /// Renders a text as paragraphs.
 pub fn paragraphs(lab: &Lab, text: &Text) -> Html {
     let lang = fallback(lab, text);
-    html! { <>{ for lines(either(lab.lang, text)).into_iter().map(|line| render_line(line, lang, &|text| html! { { text } })) }</> }
+    html! { <>{ for lines(either(lab.lang(), text)).into_iter().map(|line| render_line(line, lang, &|text| html! { { text } })) }</> }
 }
 
 /// Renders a text as paragraphs with glossary terms. It omits the code block of `program`, which has its own editor.
 pub fn with_terms(lab: &Lab, text: &Text, program: Option<&str>) -> Html {
-    let lines = lines(either(lab.lang, text)).into_iter();
+    let lines = lines(either(lab.lang(), text)).into_iter();
     let lines = lines
         .filter(|line| !matches!(line, Line::Code(code) if program.is_some_and(|program| code.starts_with(program))));
     html! { <>{ for lines.map(|line| render_line(line, fallback(lab, text), &|text| terms(lab, &text))) }</> }
@@ -39,7 +39,7 @@ pub fn with_terms(lab: &Lab, text: &Text, program: Option<&str>) -> Html {
 
 /// Returns the tag of a text's language if it is not the page's, so that screen readers pronounce it correctly.
 fn fallback(lab: &Lab, text: &Text) -> Option<&'static str> {
-    localized(lab.lang, text).trim().is_empty().then(|| lab.lang.other().tag())
+    localized(lab.lang(), text).trim().is_empty().then(|| lab.lang().other().tag())
 }
 
 fn render_line(line: Line, lang: Option<&'static str>, render_text: &impl Fn(String) -> Html) -> Html {

@@ -40,7 +40,7 @@ pub fn view(lab: &Lab, playback: &Playback, question: &Question, mode: Mode, lin
     if let Some(forecast) = &question.forecast {
         return prediction::view(lab, playback, question, forecast, mode, link);
     }
-    let w = lab.lang.lesson();
+    let w = lab.lang().lesson();
     let empty = Answers::new(question.choices.len());
     let answers = playback.progress.answers.get(&playback.progress.step).unwrap_or(&empty);
     let (is_open, has_chosen) = (question.is_open(), mode == Mode::Solo && answers.chosen.is_some());
@@ -92,7 +92,7 @@ pub fn choice_item(
     mode: Mode,
     link: &Link<Msg>,
 ) -> Html {
-    let w = lab.lang.lesson();
+    let w = lab.lang().lesson();
     let is_chosen = mode == Mode::Solo && answers.chosen == Some(index);
     let is_marked = is_answered && (choice.right || is_chosen);
     // A single reader gets the explanation of their own choice, and can pick the others to read theirs.
@@ -149,7 +149,7 @@ fn votes_input(lab: &Lab, index: usize, answers: &Answers, link: &Link<Msg>) -> 
     html! {
         <span class="l-count" {onkeydown}>
             <NumberField id={format!("hands-{index}")} test_id={format!("hands-{}", letter(index))}
-                label={format!("{} {}", lab.lang.lesson().hands, number(index))} lang={lab.lang} input={NumberInput::HANDS} {on_input}
+                label={format!("{} {}", lab.lang().lesson().hands, number(index))} lang={lab.lang()} input={NumberInput::HANDS} {on_input}
                 value={if value == 0 { String::new() } else { value.to_string() }} />
         </span>
     }
@@ -157,7 +157,7 @@ fn votes_input(lab: &Lab, index: usize, answers: &Answers, link: &Link<Msg>) -> 
 
 /// Renders a choice's share of the votes, with a bar for each round.
 fn vote_bars(lab: &Lab, index: usize, answers: &Answers) -> Html {
-    let w = lab.lang.lesson();
+    let w = lab.lang().lesson();
     let rounds = (0..answers.votes.len()).filter(|round| answers.has_hands(*round));
     html! {
         <>{ for rounds.map(|round| {

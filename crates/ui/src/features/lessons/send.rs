@@ -52,7 +52,7 @@ impl Sending {
 }
 
 pub fn view(sending: &Sending, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Html {
-    let w = lab.lang.lesson();
+    let w = lab.lang().lesson();
     let url = format!("{}{}", browser::public_url(), sending.address);
     let is_long = url.len() > MAX_CHAT_LINK;
     let choice = |test_id: &'static str, edition, name: &'static str, explanation: &'static str| {
@@ -77,21 +77,21 @@ pub fn view(sending: &Sending, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Htm
                 <div class="link">
                     <input type="text" readonly=true value={url.clone()} aria-label={w.lesson_link} data-testid="lesson-link"
                         onfocus={|event: yew::FocusEvent| event.target_unchecked_into::<HtmlInputElement>().select()} />
-                    { Button { test_id: "lesson-link-copy".into(), class: primary(!is_long), text: lab.lang.texts().link_copy,
+                    { Button { test_id: "lesson-link-copy".into(), class: primary(!is_long), text: lab.lang().texts().link_copy,
                         ..Button::default() }.html(&link.effects, Effect::CopyLink(url.clone())) }
                     { Button { test_id: "send-file".into(), class: primary(is_long), text: w.save, ..Button::default() }
                         .html(link, Msg::SaveEdition) }
                 </div>
                 <div role="status">
                     { unsolved::view(&sending.unsolved, "l-long", lab) }
-                    if is_long { <p class="l-long" data-testid="lesson-link-long">{ lesson_link::too_long(lab.lang, url.len()) }</p> }
+                    if is_long { <p class="l-long" data-testid="lesson-link-long">{ lesson_link::too_long(lab.lang(), url.len()) }</p> }
                     // The page's own notice is behind the dialog.
                     if let Some(notice) = lab.notice() { <p class="fine">{ notice.to_owned() }</p> }
                 </div>
                 { public_address::view(lab, &link.effects) }
             </div>
-            { qr_code::view(&url, lab.lang.share().code)
-                .unwrap_or_else(|| html! { <p class="fine l-no-code" data-testid="no-code">{ lesson_link::no_code(lab.lang) }</p> }) }
+            { qr_code::view(&url, lab.lang().share().code)
+                .unwrap_or_else(|| html! { <p class="fine l-no-code" data-testid="no-code">{ lesson_link::no_code(lab.lang()) }</p> }) }
         </div>
     };
     let footer = html! {

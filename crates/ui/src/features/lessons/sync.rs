@@ -21,7 +21,7 @@ use super::projector::Projector;
 use super::{Lessons, Msg, PresentationMsg};
 use crate::browser;
 use crate::browser::Storage;
-use crate::core::{Effect, Lab, Link, Mode};
+use crate::core::{Effect, Lab, Link, Mode, Replay, Twin};
 
 /// The role of a window.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -126,9 +126,9 @@ impl Lessons {
     fn open_other_window(&self, lab: &Lab) -> bool {
         let Some(peer) = self.peer.as_ref() else { return true };
         let role = if peer.role == Role::Audience { "speaker" } else { "hall" };
-        let theme = lab.env.theme();
+        let theme = lab.env().theme();
         let page = browser::page_url();
-        let address = format!("{page}?{role}={}&lang={}&theme={theme}", peer.name, lab.lang.tag());
+        let address = format!("{page}?{role}={}&lang={}&theme={theme}", peer.name, lab.lang().tag());
         browser::open_popup(&address, &format!("ha-lab-{role}"))
     }
 
@@ -151,14 +151,14 @@ impl Lessons {
         }
         let mut peer = Peer::join(role, name, link);
         if let Some(peer) = peer.as_mut().filter(|_| role == Role::Audience) {
-            peer.had_details = lab.details;
+            peer.had_details = lab.details();
             lab.set_details(false);
         }
         if peer.is_none() {
-            self.notify(lab.lang.lesson().no_channel);
+            self.notify(lab.lang().lesson().no_channel);
         }
         if peer.is_some() {
-            lab.env.mode = if role == Role::Audience { Mode::Audience } else { Mode::Presenter };
+            lab.switch_mode(if role == Role::Audience { Mode::Audience } else { Mode::Presenter });
         }
         self.peer = peer;
     }
@@ -172,14 +172,14 @@ impl Lessons {
         peer.awaits_state = false;
         if !self.open_other_window(lab) {
             self.leave_presentation(lab);
-            self.notify(lab.lang.lesson().blocked);
+            self.notify(lab.lang().lesson().blocked);
         }
     }
 
     /// Reopens the audience window.
     pub(super) fn reopen_audience(&mut self, lab: &Lab) {
         if !self.open_other_window(lab) {
-            self.notify(lab.lang.lesson().blocked);
+            self.notify(lab.lang().lesson().blocked);
         }
     }
 
@@ -199,7 +199,7 @@ impl Lessons {
     /// Returns this window to standalone mode. The presenter window also closes, which browsers allow because a script opened it.
     fn leave_presentation(&mut self, lab: &mut Lab) {
         Storage::Tab.remove(CHANNEL_KEY);
-        lab.env.mode = Mode::Standalone;
+        lab.switch_mode(Mode::Standalone);
         self.projector = Projector::default();
         let peer = self.peer.take();
         if peer.as_ref().is_some_and(|peer| peer.had_details) {
@@ -232,9 +232,9 @@ impl Lessons {
         }
         // A snapshot can't represent a position between two events of the same microsecond.
         if !lab.is_seeking() {
-            lab.player.seek(lab.player.now());
+            lab.seek_silently(lab.player().now());
         }
-        let mut snapshot = Snapshot::of(&lab.player);
+        let mut snapshot = Snapshot::of(lab.player());
         snapshot.session.now = lab.destination();
         let playback = self.playback.as_ref();
         let lesson = playback.map(|playback| (playback.lesson.to_json(), playback.name.clone()));
@@ -263,7 +263,7 @@ impl Lessons {
             Effect::Act(_) | Effect::ToggleLink(_) => EffectKind::Act,
             _ => EffectKind::Other,
         };
-        let (actions_done, scenario) = (lab.player.actions_done(), lab.player.scenario().clone());
+        let (actions_done, scenario) = (lab.player().actions_done(), lab.player().scenario().clone());
         Some(Baseline {
             from: position(lab),
             speed: speed(lab),
@@ -277,20 +277,20 @@ impl Lessons {
     /// Sends what an effect has changed to the other window.
     pub(super) fn send_changes(&self, lab: &mut Lab, baseline: Baseline) {
         let Baseline { from, speed: old_speed, actions_done, scenario, beside, kind } = baseline;
-        if scenario != *lab.player.scenario() || beside != compared_run(lab) {
+        if scenario != *lab.player().scenario() || beside != compared_run(lab) {
             return self.send_state(lab);
         }
         let operation = match kind {
             EffectKind::Step(by, forward) => Operation::Step { story: by == StepBy::Story, forward },
             EffectKind::Undo => Operation::Undo,
             EffectKind::Redo => Operation::Redo,
-            EffectKind::Restart => Operation::Restart(lab.player.seed()),
+            EffectKind::Restart => Operation::Restart(lab.player().seed()),
             EffectKind::Act => {
-                let new = lab.player.actions().get(actions_done..).unwrap_or_default();
+                let new = lab.player().actions().get(actions_done..).unwrap_or_default();
                 Operation::Act(new.iter().map(|(_, action)| action.clone()).collect())
             }
             EffectKind::Other if position(lab) == from && speed(lab) == old_speed => return,
-            EffectKind::Other => Operation::Go(lab.player.now().us()),
+            EffectKind::Other => Operation::Go(lab.player().now().us()),
         };
         self.send_operation(lab, from, operation);
     }
@@ -322,7 +322,7 @@ impl Lessons {
                 // A window that is seeking skips the operation. The next heartbeat detects the difference.
                 if !lab.is_seeking() || matches!(operation, Operation::Lesson(_)) {
                     if !lab.is_seeking() && position(lab) != from {
-                        lab.player.seek(SimTime::from_us(from.at_us));
+                        lab.seek_silently(SimTime::from_us(from.at_us));
                     }
                     self.apply_operation(lab, operation);
                     set_speed(lab, speed);
@@ -359,31 +359,26 @@ impl Lessons {
     }
 
     fn apply_operation(&mut self, lab: &mut Lab, operation: Operation) {
-        match operation {
-            Operation::Go(to) => lab.player.seek(SimTime::from_us(to)),
+        let change = match operation {
+            Operation::Go(to) => Replay::Seek(SimTime::from_us(to)),
             Operation::Step { story, forward } => {
                 let by = if story { StepBy::Story } else { StepBy::Event };
-                let _ = if forward { lab.player.step_forward(by) } else { lab.player.step_back(by) };
+                if forward { Replay::StepForward(by) } else { Replay::StepBack(by) }
             }
-            Operation::Act(actions) => {
-                for action in actions {
-                    // An action that fails here also failed in the other window. If it didn't, the trace hashes will differ.
-                    let _ = lab.player.act(action);
-                }
-            }
-            Operation::Undo => lab.undo_actions(),
-            Operation::Redo => lab.redo_actions(),
-            Operation::Restart(seed) => _ = lab.player.restart(Some(seed)),
+            Operation::Act(actions) => Replay::Act(actions),
+            Operation::Undo => Replay::Undo,
+            Operation::Redo => Replay::Redo,
+            Operation::Restart(seed) => Replay::Restart(seed),
             Operation::Lesson(to) => return self.go_to(lab, to),
-        }
-        lab.after_seek();
+        };
+        lab.replay(change);
     }
 
     fn heartbeat(&self, lab: &Lab) -> Heartbeat {
         Heartbeat {
-            at_us: lab.player.now().us(),
-            hash: format!("{:016x}", lab.player.hash()),
-            actions: lab.player.actions_done(),
+            at_us: lab.player().now().us(),
+            hash: format!("{:016x}", lab.player().hash()),
+            actions: lab.player().actions_done(),
             speed: speed(lab),
             step: self.progress().step,
             is_on_its_way: lab.is_seeking(),
@@ -399,7 +394,7 @@ impl Lessons {
                 peer.send(&SyncMessage::Hello);
             }
         }
-        if lab.env.mode == Mode::Presenter {
+        if lab.env().mode == Mode::Presenter {
             // A hidden window gets no frames.
             self.project(lab);
             self.send_projection();
@@ -420,7 +415,7 @@ impl Lessons {
             Some(Correction::Go(to)) => self.send_operation(lab, position(lab), Operation::Go(to.us())),
             Some(Correction::Whole) => {
                 self.send_state(lab);
-                self.notify(lab.lang.lesson().mended);
+                self.notify(lab.lang().lesson().mended);
             }
             None => {}
         }
@@ -429,15 +424,15 @@ impl Lessons {
 
 /// Returns the position of the playhead.
 pub fn position(lab: &Lab) -> Position {
-    Position { at_us: lab.player.now().us(), events: lab.player.world().events() }
+    Position { at_us: lab.player().now().us(), events: lab.player().world().events() }
 }
 
 fn compared_run(lab: &Lab) -> Option<ComparedRun> {
-    lab.twin.as_ref().map(|twin| twin.snapshot())
+    lab.twin().map(Twin::snapshot)
 }
 
 fn speed(lab: &Lab) -> Speed {
-    let pace = &lab.pace;
+    let pace = lab.pace();
     Speed { playing: pace.playing, permille: pace.speed_permille, slow_at_faults: pace.slow_at_faults }
 }
 
@@ -462,14 +457,16 @@ enum EffectKind {
 }
 
 fn set_speed(lab: &mut Lab, speed: Speed) {
-    lab.pace.playing = speed.playing;
-    lab.pace.slow_at_faults = speed.slow_at_faults;
-    if lab.pace.speed_permille != speed.permille {
-        lab.pace.set_speed(speed.permille);
+    lab.set_playing(speed.playing);
+    if lab.pace().slow_at_faults != speed.slow_at_faults {
+        lab.toggle_slow_at_faults();
+    }
+    if lab.pace().speed_permille != speed.permille {
+        lab.set_speed(speed.permille);
     }
 }
 
 /// Returns the hash of the trace while playback is paused. The windows are in sync if they have the same.
 pub fn trace_hash(lab: &Lab) -> Option<String> {
-    (!lab.pace.playing && !lab.is_seeking()).then(|| format!("{:016x}", lab.player.hash()))
+    (!lab.pace().playing && !lab.is_seeking()).then(|| format!("{:016x}", lab.player().hash()))
 }

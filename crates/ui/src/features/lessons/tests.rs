@@ -22,7 +22,7 @@ fn a_lesson_shows_its_first_step_and_continues_after_a_reload() {
     let mut lessons = started(&lab);
     let effects = lessons.on_event(&Event::LessonChosen("first-ten-minutes"), &mut lab, &Link::noop());
     assert!(matches!(effects[..], [Effect::CloseDialog]));
-    assert_eq!(*lab.player.scenario(), lessons.playback.as_ref().unwrap().step().moment.session.scenario);
+    assert_eq!(*lab.player().scenario(), lessons.playback.as_ref().unwrap().step().moment.session.scenario);
 
     // The first "Next" may only start playing towards the next step. The second one then skips there.
     lessons.update(Msg::Next, &mut lab, &Link::noop());
@@ -41,7 +41,7 @@ fn adding_a_step_opens_the_editor_and_stores_the_draft() {
     let effects = lessons.update(Msg::Editor(EditorMsg::AddStep), &mut lab, &Link::noop());
     assert!(matches!(effects[..], [Effect::Open(Dialog::LessonEditor)]), "{effects:?}");
     assert_eq!(stored_steps(), 1);
-    assert!(!lab.pace.playing);
+    assert!(!lab.pace().playing);
 }
 
 fn stored_steps() -> usize {
@@ -100,10 +100,10 @@ fn only_a_chapter_has_a_program() {
 fn an_embedded_lab_plays_lessons_only_with_all_controls() {
     for (controls, plays) in [(Controls::All, true), (Controls::Few, false)] {
         let mut lab = Lab::with_builtin("crash");
-        lab.env.mode = Mode::Embedded(controls);
+        lab.switch_mode(Mode::Embedded(controls));
         let mut lessons = started(&lab);
         lessons.update(Msg::OpenBuiltin("first-ten-minutes", 0), &mut lab, &Link::noop());
-        assert_eq!((lessons.playback.is_some(), lab.env.is_lesson), (plays, plays));
+        assert_eq!((lessons.playback.is_some(), lab.env().is_lesson), (plays, plays));
     }
 }
 
@@ -128,12 +128,12 @@ fn a_step_gets_its_selection_and_its_view_and_the_next_step_does_not() {
     let mut lab = Lab::with_builtin("crash");
     let steps = r#"{"moment": {"scenario": "crash", "at": "2s"}, "show": ["diagram"], "select": "C"}, {"show": []}"#;
     let mut lessons = opened(steps, &mut lab);
-    assert_eq!((lab.selected, lab.main_view), (lab.player.world().config().layout.data[2], MainView::Spacetime));
+    assert_eq!((lab.selected(), lab.main_view()), (lab.player().world().config().layout.data[2], MainView::Spacetime));
     lessons.update(Msg::Next, &mut lab, &Link::noop());
-    assert_eq!(lab.main_view, MainView::Stage);
-    assert!(lab.env.is_lesson && lab.hides_schedule);
+    assert_eq!(lab.main_view(), MainView::Stage);
+    assert!(lab.env().is_lesson && lab.hides_schedule());
     lessons.update(Msg::Close, &mut lab, &Link::noop());
-    assert!(!lab.env.is_lesson && !lab.hides_schedule);
+    assert!(!lab.env().is_lesson && !lab.hides_schedule());
 }
 
 #[test]
@@ -146,7 +146,7 @@ fn going_back_to_an_open_question_forgets_the_future_and_a_number_key_answers_it
         lessons.update(msg, &mut lab, &Link::noop());
         finish_seeking(&mut lessons, &mut lab);
     }
-    assert_eq!((step(&lessons), lab.player.explored().us()), (0, 9_000_000));
+    assert_eq!((step(&lessons), lab.player().explored().us()), (0, 9_000_000));
     assert_eq!(["0", "2", "4"].map(|key| lessons.choice_for_key(key, &lab)), [None, Some(1), None]);
 }
 
@@ -170,34 +170,34 @@ fn why_is_limited_to_a_challenge_only_while_its_system_is_on_the_stage() {
     let mut lessons = opened(&format!(r#"{{"moment": {{"scenario": "async-loss"}}, {challenge}}}"#), &mut lab);
     let asking = Event::Applying(Box::new(Effect::Why(crate::core::Why::Outage)));
     lessons.on_event(&asking, &mut lab, &Link::noop());
-    assert!(lab.challenge.is_some());
+    assert!(lab.challenge().is_some());
     lab.open_scenario(ha_lab_engine::scenario::Scenario::default());
     lessons.on_event(&asking, &mut lab, &Link::noop());
-    assert!(lab.challenge.is_none());
+    assert!(lab.challenge().is_none());
 }
 
 #[test]
 fn details_is_closed_during_a_lesson_and_returns_after_it() {
     let mut lab = Lab::with_builtin("crash");
     let mut lessons = opened(r#"{"moment": {"scenario": "crash", "at": "2s"}}"#, &mut lab);
-    assert!(!lab.details);
+    assert!(!lab.details());
     lessons.update(Msg::Close, &mut lab, &Link::noop());
-    assert!(lab.details);
+    assert!(lab.details());
 }
 
 #[test]
 fn an_added_node_can_be_predicted_and_selected() {
     let mut lab = Lab::with_builtin("crash");
     lab.act(ha_lab_engine::scenario::Action::AddNode);
-    let scenario = lab.player.as_scenario().to_json();
+    let scenario = lab.player().as_scenario().to_json();
     let steps = format!(
         r#"{{"moment": {{"scenario": {scenario}, "at": "9s"}}, "select": "D",
         "question": {{"ask": {{"en": "Who?"}}, "forecast": "master"}}}},
         {{"moment": {{"at": "20s"}}}}"#
     );
     let lessons = opened(&steps, &mut lab);
-    assert_eq!(prediction::candidates(lab.lang, lessons.playback.as_ref().unwrap().step()).len(), 4);
-    assert_eq!(lab.selected, lab.player.run().layout().data[3]);
+    assert_eq!(prediction::candidates(lab.lang(), lessons.playback.as_ref().unwrap().step()).len(), 4);
+    assert_eq!(lab.selected(), lab.player().run().layout().data[3]);
 }
 
 #[test]
@@ -228,23 +228,23 @@ fn a_tab_of_the_release_at_bf3ef34_keeps_its_answers_and_says_which_it_cannot() 
     });
     // These were "All of them" and "They are lost, and nobody is told". Step 2 asks another question now.
     assert_eq!(chosen.collect::<Vec<_>>(), ["All of them, merged", "They are lost without an error"]);
-    assert!(matches!(&lessons.effects[..], [Effect::Notify(text)] if text == lab.lang.lesson().answers_dropped));
+    assert!(matches!(&lessons.effects[..], [Effect::Notify(text)] if text == lab.lang().lesson().answers_dropped));
 }
 
 #[test]
 fn leaving_a_lesson_brings_the_users_system_back_with_its_history() {
     let mut lab = Lab::with_own_service();
-    let own = lab.player.scenario().clone();
+    let own = lab.player().scenario().clone();
     let mut lessons = opened(r#"{"moment": {"scenario": "split-brain"}}"#, &mut lab);
     lessons.update(Msg::OpenBuiltin("first-ten-minutes", 0), &mut lab, &Link::noop());
-    let of_lesson = lab.player.scenario().clone();
+    let of_lesson = lab.player().scenario().clone();
     lessons.update(Msg::Close, &mut lab, &Link::noop());
-    assert_eq!((lab.player.scenario(), lab.notice()), (&own, Some(lab.lang.own_systems().is_back)));
+    assert_eq!((lab.player().scenario(), lab.notice()), (&own, Some(lab.lang().own_systems().is_back)));
     lab.redo();
-    assert_eq!(*lab.player.scenario(), of_lesson);
+    assert_eq!(*lab.player().scenario(), of_lesson);
     lab.undo();
     lab.undo();
-    assert_eq!(lab.player.scenario().network.zones.len() + 1, own.network.zones.len());
+    assert_eq!(lab.player().scenario().network.zones.len() + 1, own.network.zones.len());
 }
 
 #[test]
@@ -253,20 +253,20 @@ fn a_lessons_run_stays_if_the_user_had_no_work() {
     for seed in [7, 8] {
         let steps = format!(r#"{{"moment": {{"scenario": {{"version": 1, "seed": {seed}}}}}}}"#);
         opened(&steps, &mut lab).update(Msg::Close, &mut lab, &Link::noop());
-        assert_eq!((lab.player.seed(), lab.can_undo()), (seed, false));
+        assert_eq!((lab.player().seed(), lab.can_undo()), (seed, false));
     }
 }
 
 #[test]
 fn a_scenario_that_was_opened_during_a_lesson_stays_and_undo_returns_to_the_users_system() {
     let mut lab = Lab::with_own_service();
-    let (own, other) = (lab.player.scenario().clone(), Lab::with_builtin("failsafe").player.scenario().clone());
+    let (own, other) = (lab.player().scenario().clone(), Lab::with_builtin("failsafe").player().scenario().clone());
     let mut lessons = opened(r#"{"moment": {"scenario": "split-brain"}}"#, &mut lab);
     lab.open_scenario(other.clone());
     lessons.update(Msg::Close, &mut lab, &Link::noop());
-    assert_eq!(*lab.player.scenario(), other);
+    assert_eq!(*lab.player().scenario(), other);
     lab.undo();
-    assert_eq!(*lab.player.scenario(), own);
+    assert_eq!(*lab.player().scenario(), own);
 }
 
 #[test]
@@ -296,7 +296,7 @@ fn a_configuration_that_is_pasted_into_a_step_is_stored_without_its_passwords() 
     use ha_lab_view::lesson::{Edit, Field};
     let mut lab = Lab::with_builtin("crash");
     let mut lessons = started(&lab);
-    let paste = Edit::Type(Field::Text(0), lab.lang, "port 6379\nrequirepass hunter2\n".into());
+    let paste = Edit::Type(Field::Text(0), lab.lang(), "port 6379\nrequirepass hunter2\n".into());
     for msg in [EditorMsg::AddStep, EditorMsg::Edit(paste)] {
         lessons.update(Msg::Editor(msg), &mut lab, &Link::noop());
     }

@@ -57,9 +57,9 @@ impl Lessons {
     }
 
     fn show_handout(&mut self, edition: Option<Edition>, lab: &mut Lab, link: &Link<Msg>) {
-        lab.pace.playing = false;
+        lab.pause();
         let Some((edition, playback)) = edition.zip(self.playback.as_ref()) else { return self.handout = None };
-        self.handout.get_or_insert_with(|| Handout::new(playback, lab.lang, link)).choose(edition, playback);
+        self.handout.get_or_insert_with(|| Handout::new(playback, lab.lang(), link)).choose(edition, playback);
     }
 
     fn update_question(&mut self, msg: QuestionMsg, lab: &mut Lab) {

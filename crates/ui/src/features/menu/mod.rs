@@ -27,8 +27,8 @@ impl Feature for Menus {
 
     fn on_event(&mut self, event: &Event, lab: &mut Lab, _: &Link<Infallible>) -> Vec<Effect> {
         if matches!(event, Event::Rendered) {
-            lab.menu.map(place);
-            match (std::mem::replace(&mut self.shown, lab.menu), lab.menu) {
+            lab.menu().map(place);
+            match (std::mem::replace(&mut self.shown, lab.menu()), lab.menu()) {
                 (before, Some(menu)) if before != Some(menu) => browser::focus_in_place(browser::by_id(ID)),
                 (Some(closed), None) if has_lost_focus() => browser::focus_in_place(browser::by_id(&closed.opener())),
                 _ => {}
@@ -38,15 +38,15 @@ impl Feature for Menus {
     }
 
     fn view(&self, slot: Slot, lab: &Lab, link: &Link<Infallible>, slots: Slots) -> Option<Html> {
-        let menu = lab.menu.filter(|_| slot == Slot::Menu)?;
+        let menu = lab.menu().filter(|_| slot == Slot::Menu)?;
         let supplied = |label: &str| (label.to_owned(), slots.all(Slot::MenuItems(menu)));
         let (label, items) = match menu {
-            Menu::Main => (lab.lang.texts().menu.to_owned(), main_items(lab, &link.effects, slots)),
-            Menu::Machine(machine) => (lab.names.heading(lab.lang, machine), slots.all(Slot::MachineMenu(machine))),
-            Menu::Build => supplied(lab.lang.build().build),
-            Menu::AddTier => supplied(lab.lang.build().add_tier),
-            Menu::Tier(tier) => supplied(ha_lab_text::tiers::tier(lab.lang, tier)),
-            Menu::Zone(zone) => supplied(&lab.names.zone(lab.lang, zone)),
+            Menu::Main => (lab.lang().texts().menu.to_owned(), main_items(lab, &link.effects, slots)),
+            Menu::Machine(machine) => (lab.names().heading(lab.lang(), machine), slots.all(Slot::MachineMenu(machine))),
+            Menu::Build => supplied(lab.lang().build().build),
+            Menu::AddTier => supplied(lab.lang().build().add_tier),
+            Menu::Tier(tier) => supplied(ha_lab_text::tiers::tier(lab.lang(), tier)),
+            Menu::Zone(zone) => supplied(&lab.names().zone(lab.lang(), zone)),
         };
         let close = link.effects.clone();
         // The shortcuts don't see keys that are pressed in a field.
@@ -67,7 +67,7 @@ impl Feature for Menus {
 }
 
 fn main_items(lab: &Lab, effects: &Callback<Effect>, slots: Slots) -> Html {
-    let t = lab.lang.texts();
+    let t = lab.lang().texts();
     let item = |test_id: &str, text, effect| {
         Button { test_id: test_id.to_owned(), text, ..Button::default() }.html(effects, effect)
     };
@@ -75,8 +75,8 @@ fn main_items(lab: &Lab, effects: &Callback<Effect>, slots: Slots) -> Html {
         <>
             { slots.all(Slot::Toolbar) }
             <hr />
-            { item("words-open", lab.lang.guide().words, Effect::Open(Dialog::Glossary)) }
-            { item("theme", if lab.env.dark { t.to_light } else { t.to_dark }, Effect::ToggleTheme) }
+            { item("words-open", lab.lang().guide().words, Effect::Open(Dialog::Glossary)) }
+            { item("theme", if lab.env().dark { t.to_light } else { t.to_dark }, Effect::ToggleTheme) }
             { item("help", t.help, Effect::Open(Dialog::Help)) }
         </>
     }

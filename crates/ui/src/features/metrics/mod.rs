@@ -29,8 +29,8 @@ impl Feature for Metrics {
 
     fn update(&mut self, msg: Msg, lab: &mut Lab, _: &Link<Msg>) -> Vec<Effect> {
         match msg {
-            Msg::EarlierOutage => show_outage(lab, outage::neighbours(lab).0),
-            Msg::LaterOutage => show_outage(lab, outage::neighbours(lab).1),
+            Msg::EarlierOutage => outage::neighbours(lab).0.into_iter().for_each(|index| lab.choose_outage(index)),
+            Msg::LaterOutage => outage::neighbours(lab).1.into_iter().for_each(|index| lab.choose_outage(index)),
             Msg::ToggleComparison => self.compares_outages ^= true,
         }
         Vec::new()
@@ -41,9 +41,9 @@ impl Feature for Metrics {
             return self.lesson_panel(panel, lab, link, slots);
         }
         (slot == Slot::Panel).then(|| {
-            let metrics = lab.player.metrics_recorder().metrics(lab.player.now());
+            let metrics = lab.player().metrics_recorder().metrics(lab.player().now());
             html! {
-                <aside class="panel" aria-label={lab.lang.texts().figures}>
+                <aside class="panel" aria-label={lab.lang().texts().figures}>
                     { terms_style() }
                     { totals::availability(lab, slots) }
                     <div>
@@ -60,10 +60,10 @@ impl Feature for Metrics {
 
 impl Metrics {
     fn lesson_panel(&self, panel: Panel, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Option<Html> {
-        let metrics = || lab.player.metrics();
+        let metrics = || lab.player().metrics();
         match panel {
             Panel::Outage => {
-                let has_outage = !lab.player.metrics_recorder().incidents().is_empty();
+                let has_outage = !lab.player().metrics_recorder().incidents().is_empty();
                 has_outage.then(|| outage::view(self, lab, link, slots))
             }
             Panel::Writes => Some(writes::view(lab, &metrics())),
@@ -73,11 +73,4 @@ impl Metrics {
             _ => None,
         }
     }
-}
-
-/// Shows an outage in the breakdown. Choosing the one that would be shown anyway makes the breakdown follow the run again.
-fn show_outage(lab: &mut Lab, index: Option<usize>) {
-    let Some(index) = index else { return };
-    lab.outage = None;
-    lab.outage = (index != lab.shown_outage()).then_some(index);
 }

@@ -19,7 +19,7 @@ const BAR_WIDTH: f64 = 352.0;
 
 /// Returns the id, label and duration of each phase, in order.
 fn phases(lab: &Lab, phases: &Phases) -> [(&'static str, Label, Micros); 7] {
-    let f = lab.lang.figures();
+    let f = lab.lang().figures();
     [
         ("detect", f.detect, phases.detect_us),
         ("decide", f.decide, phases.decide_us),
@@ -32,12 +32,12 @@ fn phases(lab: &Lab, phases: &Phases) -> [(&'static str, Label, Micros); 7] {
 }
 
 pub fn view(state: &Metrics, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Html {
-    let t = lab.lang.texts();
-    let incidents = lab.player.metrics_recorder().incidents();
+    let t = lab.lang().texts();
+    let incidents = lab.player().metrics_recorder().incidents();
     if !incidents.is_empty() {
         return breakdown(state, lab, lab.shown_outage(), link, slots);
     }
-    let latest = lab.player.metrics_recorder().latest_incident(lab.player.now());
+    let latest = lab.player().metrics_recorder().latest_incident(lab.player().now());
     html! {
         <section class="outage" data-testid="incident-card">
             <h2>{ t.last_outage }</h2>
@@ -50,28 +50,28 @@ pub fn view(state: &Metrics, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Html 
 
 /// Returns the indexes of the main outages before and after the one in the breakdown.
 pub fn neighbours(lab: &Lab) -> (Option<usize>, Option<usize>) {
-    let (main, shown) = (view::main_outages(lab.player.metrics_recorder(), lab.player.now()), lab.shown_outage());
+    let (main, shown) = (view::main_outages(lab.player().metrics_recorder(), lab.player().now()), lab.shown_outage());
     (main.iter().copied().rfind(|index| *index < shown), main.iter().copied().find(|index| *index > shown))
 }
 
 fn incident_line(lab: &Lab, incident: Option<ServiceIncident>) -> Option<Html> {
-    let text = status::numbered_incident(lab.lang, &incident?);
-    Some(html! { <p class="fine" data-testid="incident" title={status::texts(lab.lang).incidents_help}>{ text }</p> })
+    let text = status::numbered_incident(lab.lang(), &incident?);
+    Some(html! { <p class="fine" data-testid="incident" title={status::texts(lab.lang()).incidents_help}>{ text }</p> })
 }
 
 /// Renders an outage with its phases.
 fn breakdown(state: &Metrics, lab: &Lab, index: usize, link: &Link<Msg>, slots: Slots) -> Html {
-    let (t, f) = (lab.lang.texts(), lab.lang.figures());
-    let incidents = lab.player.metrics_recorder().incidents();
-    let main = view::main_outages(lab.player.metrics_recorder(), lab.player.now());
+    let (t, f) = (lab.lang().texts(), lab.lang().figures());
+    let incidents = lab.player().metrics_recorder().incidents();
+    let main = view::main_outages(lab.player().metrics_recorder(), lab.player().now());
     let (earlier, later) = neighbours(lab);
     // The recorder drops the oldest outages if there are very many, but still counts them.
-    let dropped = (lab.player.metrics().outages as usize).saturating_sub(incidents.len());
+    let dropped = (lab.player().metrics().outages as usize).saturating_sub(incidents.len());
     let position = format!("{}/{}", dropped + main.partition_point(|main| *main <= index), dropped + main.len());
     let incident = &incidents[index];
-    let until = lab.player.metrics_recorder().counted_until(incident, lab.player.now());
-    let phases = phases(lab, &lab.player.metrics_recorder().phases(incident, until));
-    let shown = parts(lab.lang, &phases.map(|(_, _, us)| us));
+    let until = lab.player().metrics_recorder().counted_until(incident, lab.player().now());
+    let phases = phases(lab, &lab.player().metrics_recorder().phases(incident, until));
+    let shown = parts(lab.lang(), &phases.map(|(_, _, us)| us));
     let bar = view::parts(&phases.map(|(_, _, us)| us), BAR_WIDTH);
     let pager = (earlier.is_some() || later.is_some()).then(|| {
         let button = |icon, title, msg, disabled| {
@@ -88,12 +88,12 @@ fn breakdown(state: &Metrics, lab: &Lab, index: usize, link: &Link<Msg>, slots: 
         }
     });
     // An incident that was only this outage needs no line of its own.
-    let all = lab.player.metrics_recorder().service_incidents(lab.player.now());
+    let all = lab.player().metrics_recorder().service_incidents(lab.player().now());
     let whole = all.into_iter().rfind(|whole| whole.includes(incident)).filter(|whole| whole.degraded_us > 0);
-    let cause = cause(lab.lang, incident.cause);
+    let cause = cause(lab.lang(), incident.cause);
     let title = if incident.open() { t.this_outage } else { t.latest_outage };
     // The shard's name says more than the title, and there is no room for both.
-    let shard = lab.has_shards().then(|| ha_lab_text::cluster::shard(lab.lang, incident.shard));
+    let shard = lab.has_shards().then(|| ha_lab_text::cluster::shard(lab.lang(), incident.shard));
     let heading = match shard {
         Some(shard) => html! { <span data-testid="incident-shard" title={title}>{ shard }</span> },
         // The pager already shows which outage this is.
@@ -103,7 +103,7 @@ fn breakdown(state: &Metrics, lab: &Lab, index: usize, link: &Link<Msg>, slots: 
     html! {
         <section class={class_list(&[("outage", true), ("open", incident.open())])} data-testid="incident-card">
             <h2>
-                <span>{ heading }{ colon(lab.lang) }</span><b>{ shown[0].clone() }</b>
+                <span>{ heading }{ colon(lab.lang()) }</span><b>{ shown[0].clone() }</b>
                 <span class="cause" title={cause.explain}>{ cause.name }</span>
                 { why_button(lab, &link.effects, "why-outage", Why::Outage) }
                 { pager }
@@ -126,7 +126,7 @@ fn breakdown(state: &Metrics, lab: &Lab, index: usize, link: &Link<Msg>, slots: 
                     </li>
                 }) }
                 if let Some(us) = incident.notice_us().filter(|us| *us > 0) {
-                    <li class="before" title={f.notice.explain}>{ f.notice.name }<b>{ duration(lab.lang, us) }</b></li>
+                    <li class="before" title={f.notice.explain}>{ f.notice.name }<b>{ duration(lab.lang(), us) }</b></li>
                 }
             </ul>
             { incident_line(lab, whole) }
@@ -140,7 +140,7 @@ const MAX_COMPARED: usize = 4;
 
 /// Renders an outage below the earlier ones, on one time scale. Each phase starts at the same position in all rows.
 fn comparison(lab: &Lab, index: usize) -> Html {
-    let (recorder, now) = (lab.player.metrics_recorder(), lab.player.now());
+    let (recorder, now) = (lab.player().metrics_recorder(), lab.player().now());
     let mut indexes = view::main_outages(recorder, now);
     indexes.retain(|earlier| *earlier < index);
     indexes.push(index);
@@ -153,7 +153,7 @@ fn comparison(lab: &Lab, index: usize) -> Html {
     let lengths: Vec<_> = named.iter().map(|phases| phases.map(|(_, _, us)| us)).collect();
     let rows = shown.iter().zip(&named).zip(view::aligned(&lengths)).map(|((outage, phases), bar)| {
         // Several shards can go down at the same time.
-        let shard = lab.has_shards().then(|| ha_lab_text::cluster::shard(lab.lang, outage.shard) + " · ");
+        let shard = lab.has_shards().then(|| ha_lab_text::cluster::shard(lab.lang(), outage.shard) + " · ");
         html! {
             <li key={format!("{}-{}", outage.started.us(), outage.shard)}>
                 <time>{ shard }{ clock(outage.started.us()) }</time>
@@ -161,12 +161,12 @@ fn comparison(lab: &Lab, index: usize) -> Html {
                     { for bar.iter().map(|part| {
                         let (_, label, us) = phases[part.phase];
                         let [from, share] = [part.from, part.share].map(|share| view::fixed(share * 100.0, 2));
-                        let text = format!("{} {}", label.name, duration(lab.lang, us));
+                        let text = format!("{} {}", label.name, duration(lab.lang(), us));
                         let style = format!("--c:var(--p{});left:{from}%;width:{share}%", part.phase);
                         html! { <i key={part.phase} {style} title={text.clone()}><span class="sr">{ text }</span></i> }
                     }) }
                 </span>
-                <b>{ duration(lab.lang, outage.outage_us(recorder.counted_until(outage, now))) }</b>
+                <b>{ duration(lab.lang(), outage.outage_us(recorder.counted_until(outage, now))) }</b>
             </li>
         }
     });
@@ -175,7 +175,7 @@ fn comparison(lab: &Lab, index: usize) -> Html {
 
 /// Renders the monthly error budget, and how much of it is used.
 fn budget(lab: &Lab) -> Html {
-    let f = lab.lang.figures();
-    let text = view::objective(lab.lang, &lab.player);
+    let f = lab.lang().figures();
+    let text = view::objective(lab.lang(), lab.player());
     html! { <p class="fine" title={f.budget.explain}>{ terms(lab, &text) }</p> }
 }

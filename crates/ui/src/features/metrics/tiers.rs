@@ -11,10 +11,10 @@ use crate::widgets::styles::Styles;
 const STYLES: &str = include_str!("../../../../../assets/styles/tier-table.css");
 
 pub fn view(lab: &Lab, metrics: &Metrics) -> Html {
-    let t = tier_facts::texts(lab.lang);
-    let Some(traffic) = lab.player.metrics_recorder().tiers() else { return html! {} };
+    let t = tier_facts::texts(lab.lang());
+    let Some(traffic) = lab.player().metrics_recorder().tiers() else { return html! {} };
     let total = traffic.total();
-    let kinds = total.fallbacks().map(|(kind, _)| html! { <span>{ tiers::fallback(lab.lang, kind) }</span> });
+    let kinds = total.fallbacks().map(|(kind, _)| html! { <span>{ tiers::fallback(lab.lang(), kind) }</span> });
     html! {
         <>
             <Styles css={STYLES} />
@@ -23,7 +23,7 @@ pub fn view(lab: &Lab, metrics: &Metrics) -> Html {
                     { for [t.tiers, t.calls, t.errors, t.latency].map(|heading| html! { <th scope="col">{ heading }</th> }) }
                 </tr></thead>
                 <tbody>
-                    { for tier_rows(&lab.player, lab.lang).into_iter().map(|row| {
+                    { for tier_rows(lab.player(), lab.lang()).into_iter().map(|row| {
                         let [calls, errors, latency] = row.values;
                         html! {
                             <tr>
@@ -35,7 +35,7 @@ pub fn view(lab: &Lab, metrics: &Metrics) -> Html {
                 </tbody>
             </table>
             if metrics.fallbacks > 0 {
-                <p class="service" data-testid="fallbacks" title={status::texts(lab.lang).fallback_help}>
+                <p class="service" data-testid="fallbacks" title={status::texts(lab.lang()).fallback_help}>
                     <span>{ t.fallbacks }<b>{ count(metrics.fallbacks) }</b></span>{ for kinds }
                 </p>
             }

@@ -10,8 +10,8 @@ use crate::core::{Lab, Slot, Slots};
 use crate::widgets::terms::terms;
 
 pub fn availability(lab: &Lab, slots: Slots) -> Html {
-    let (f, s) = (lab.lang.figures(), status::texts(lab.lang));
-    let (recorder, now) = (lab.player.metrics_recorder(), lab.player.now());
+    let (f, s) = (lab.lang().figures(), status::texts(lab.lang()));
+    let (recorder, now) = (lab.player().metrics_recorder(), lab.player().now());
     let degradation = recorder.status(now).and_then(|status| status.degradation);
     html! {
         <section>
@@ -19,13 +19,13 @@ pub fn availability(lab: &Lab, slots: Slots) -> Html {
             { slots.top(Slot::Status) }
             <p class="service">
                 if let Some(share) = view::served_share(recorder, now) {
-                    <span title={s.by_requests_help}>{ f.by_requests.name }<b>{ status::availability(lab.lang, Some(share)) }</b></span>
+                    <span title={s.by_requests_help}>{ f.by_requests.name }<b>{ status::availability(lab.lang(), Some(share)) }</b></span>
                 }
                 if recorder.late_requests() > 0 {
-                    <span title={s.requests_help} data-testid="late">{ status::late(lab.lang, recorder.late_requests()) }</span>
+                    <span title={s.requests_help} data-testid="late">{ status::late(lab.lang(), recorder.late_requests()) }</span>
                 }
                 if let Some(which) = degradation {
-                    <span class="open" data-testid="degradation">{ status::degradation(lab.lang, which) }</span>
+                    <span class="open" data-testid="degradation">{ status::degradation(lab.lang(), which) }</span>
                 }
             </p>
         </section>
@@ -33,15 +33,15 @@ pub fn availability(lab: &Lab, slots: Slots) -> Html {
 }
 
 pub fn tiles(lab: &Lab, metrics: &Metrics) -> Html {
-    let f = lab.lang.figures();
+    let f = lab.lang().figures();
     let tile = |label: Label, value: String, bad: bool| {
         let name = terms(lab, short_name(label.name));
         html! { <div class={if bad { "bad" } else { "" }} title={label.explain}><dt>{ name }</dt><dd>{ value }</dd></div> }
     };
-    let time = |us: Option<Micros>| us.map_or_else(|| "–".to_owned(), |us| duration(lab.lang, us));
-    let (recorder, now, s) = (lab.player.metrics_recorder(), lab.player.now(), status::texts(lab.lang));
+    let time = |us: Option<Micros>| us.map_or_else(|| "–".to_owned(), |us| duration(lab.lang(), us));
+    let (recorder, now, s) = (lab.player().metrics_recorder(), lab.player().now(), status::texts(lab.lang()));
     let downtime = match recorder.run_availability(now).map(|share| share.all - share.good) {
-        Some(0) => length(lab.lang, 0),
+        Some(0) => length(lab.lang(), 0),
         us => time(us),
     };
     let downtime = tile(Label { explain: s.downtime_help, ..f.downtime }, downtime, false);
@@ -62,9 +62,9 @@ pub fn tiles(lab: &Lab, metrics: &Metrics) -> Html {
     ];
     let (label, mean_us) = means.into_iter().find(|(_, us)| us.is_some()).unwrap_or((f.mttr, None));
     let mean = tile(label, time(mean_us), false);
-    if !lab.player.world().config().shape().has_roles() {
+    if !lab.player().world().config().shape().has_roles() {
         // A pool has no failovers and stores no data.
-        let w = lab.lang.cluster_texts();
+        let w = lab.lang().cluster_texts();
         let plain = |name: &'static str, value: u64, bad: bool| tile(Label { name, explain: name }, count(value), bad);
         let incidents = recorder.latest_incident(now).map_or(0, |incident| incident.number);
         let failed = metrics.writes.failed + metrics.writes.unknown + metrics.reads.failed;
@@ -89,20 +89,22 @@ pub fn tiles(lab: &Lab, metrics: &Metrics) -> Html {
 
 /// Renders the response times, which show the cost of safer replication.
 pub fn responses(lab: &Lab, metrics: &Metrics) -> Html {
-    let f = lab.lang.figures();
+    let f = lab.lang().figures();
     let shown = [(f.write_response, metrics.write_response), (f.read_response, metrics.read_response)];
     let shown = shown.into_iter().filter_map(|(label, response)| {
         let Response { median_us, p99_us } = response?;
-        let median = duration(lab.lang, median_us);
-        Some(html! { <span title={label.explain}>{ label.name }<b>{ median }</b>{ slowest(lab.lang, p99_us) }</span> })
+        let median = duration(lab.lang(), median_us);
+        Some(
+            html! { <span title={label.explain}>{ label.name }<b>{ median }</b>{ slowest(lab.lang(), p99_us) }</span> },
+        )
     });
     html! { <p class="service" data-testid="responses">{ for shown }</p> }
 }
 
 /// Renders the consistency anomalies that have occurred, or that the configuration allows.
 pub fn hazards(lab: &Lab, metrics: &Metrics) -> Html {
-    let f = lab.lang.figures();
-    let config = lab.player.world().config();
+    let f = lab.lang().figures();
+    let config = lab.player().world().config();
     let shape = config.shape();
     let anywhere = config.clients.reads_anywhere && shape.stores_data || !config.layout.service.caches.is_empty();
     let repeats = !shape.is_managed() && config.ensemble().is_some_and(|ensemble| !ensemble.idempotence);

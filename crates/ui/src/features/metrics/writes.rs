@@ -8,8 +8,8 @@ use crate::core::Lab;
 use crate::widgets::terms::terms;
 
 pub fn view(lab: &Lab, metrics: &Metrics) -> Html {
-    let f = lab.lang.figures();
-    let acknowledged = ha_lab_text::lesson::figure(lab.lang, ha_lab_engine::lesson::Metric::AcknowledgedWrites);
+    let f = lab.lang().figures();
+    let acknowledged = ha_lab_text::lesson::figure(lab.lang(), ha_lab_engine::lesson::Metric::AcknowledgedWrites);
     let tile = |label: Label, value: u64, is_harm: bool| {
         html! {
             <div class={(is_harm && value > 0).then_some("bad")} title={label.explain}>

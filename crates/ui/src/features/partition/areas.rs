@@ -21,14 +21,14 @@ pub fn tone(heading: &Heading) -> &'static str {
 /// Renders something for each area, given its heading, its classes and its test id.
 fn each(lab: &Lab, render: impl Fn(&Area, &Heading, String, String) -> Html) -> Html {
     let one = |area: &Area| {
-        let heading = Heading::of(lab.player.world(), area, lab.lang);
+        let heading = Heading::of(lab.player().world(), area, lab.lang());
         let (kind, index) = match area.kind {
             AreaKind::Side(index) => ("side", index),
             AreaKind::Zone(index) => ("zone", index),
         };
         render(area, &heading, format!("of-{kind} {}", tone(&heading)), format!("{kind}-{}", index + 1))
     };
-    lab.plan.areas.iter().map(one).collect()
+    lab.plan().areas.iter().map(one).collect()
 }
 
 /// Renders the tinted boxes.
@@ -41,7 +41,7 @@ pub fn boxes(lab: &Lab) -> Html {
 /// Renders the headings. For screen readers, each also lists the machines in its box.
 pub fn headings(lab: &Lab) -> Html {
     each(lab, |area, heading, class, test_id| {
-        let machines = lab.names.list(lab.lang, area.machines.iter().copied());
+        let machines = lab.names().list(lab.lang(), area.machines.iter().copied());
         html! {
             <p class={format!("area-heading {class}")} style={position_style(Rect { h: 24.0, ..area.rect })}>
                 <b data-testid={format!("{test_id}-heading")}>{ heading.fitting(area.rect.w) }</b>
@@ -53,8 +53,8 @@ pub fn headings(lab: &Lab) -> Html {
 
 /// Renders the button in the first gap that ends the partition.
 pub fn heal_button(lab: &Lab, effects: &Callback<Effect>) -> Html {
-    let Some(gap) = lab.plan.gaps().next() else { return html! {} };
-    let t = lab.lang.partition();
+    let Some(gap) = lab.plan().gaps().next() else { return html! {} };
+    let t = lab.lang().partition();
     let class = if gap.w < 60.0 { "heal go lowered" } else { "heal go" };
     let style = format!("left:{}px;top:{}px", whole(gap.centre().x), whole(gap.y));
     html! {

@@ -14,10 +14,10 @@ use crate::widgets::icons::Icon;
 
 /// Renders the dialog.
 pub fn view(sides: &[Vec<MachineId>; 2], lab: &Lab, link: &Link<Msg>, slots: Slots) -> Html {
-    let t = lab.lang.partition();
+    let t = lab.lang().partition();
     let rows = sides[0].len().max(sides[1].len());
     let boxes = sides.iter().enumerate().map(|(index, side)| {
-        let heading = Heading::of_side(lab.player.world(), index, side, lab.lang);
+        let heading = Heading::of_side(lab.player().world(), index, side, lab.lang());
         html! {
             <p class={format!("choice-side of-side {}", tone(&heading))} role="status"
                 style={format!("grid-area:1/{}/{}", index + 1, rows + 3)} data-testid={format!("split-side-{}", index + 1)}>
@@ -26,18 +26,18 @@ pub fn view(sides: &[Vec<MachineId>; 2], lab: &Lab, link: &Link<Msg>, slots: Slo
         }
     });
     // A button changes only its place in the grid, so it keeps the focus.
-    let buttons = lab.names.machines().map(|machine| {
+    let buttons = lab.names().machines().map(|machine| {
         let side = usize::from(sides[1].contains(&machine));
         let row = sides[side].iter().take_while(|other| **other != machine).count();
-        let name = lab.names.heading(lab.lang, machine);
+        let name = lab.names().heading(lab.lang(), machine);
         html! {
             <button type="button" style={format!("grid-area:{}/{}", row + 2, side + 1)}
                 data-testid={format!("split-move-{}", machine.number())}
-                aria-label={move_to(lab.lang, &name, (side + 1, 2 - side))} onclick={on(link, Msg::Move(machine))}>
+                aria-label={move_to(lab.lang(), &name, (side + 1, 2 - side))} onclick={on(link, Msg::Move(machine))}>
                 { (side == 1).then(|| Icon::Left.sized(14)) }
                 if lab.master() == Some(machine) { { Icon::Crown.sized(14) } }
                 <span>{ name.clone() }</span>
-                if !lab.player.world().machine(machine).status().has_process() { <small>{ lab.lang.texts().down_word }</small> }
+                if !lab.player().world().machine(machine).status().has_process() { <small>{ lab.lang().texts().down_word }</small> }
                 { (side == 0).then(|| Icon::Right.sized(14)) }
             </button>
         }

@@ -44,12 +44,12 @@ impl Drag {
         if !self.is_line() {
             return html! {};
         }
-        let (plan, Self { from, to, .. }) = (&lab.plan, self);
+        let (plan, Self { from, to, .. }) = (lab.plan(), self);
         let reach = (plan.width + plan.height) / from.distance(*to);
         let beyond = |by: f64| format!("{} {}", whole(to.x + (to.x - from.x) * by), whole(to.y + (to.y - from.y) * by));
         let sides = split_by_line(plan, *from, *to);
         let marks = sides.iter().flatten().enumerate().map(|(index, side)| {
-            let heading = Heading::of_side(lab.player.world(), index, side, lab.lang);
+            let heading = Heading::of_side(lab.player().world(), index, side, lab.lang());
             let class = format!("split-mark of-side {}", tone(&heading));
             // The label goes on a data node, whose card has the most space.
             let labelled = side.iter().position(|id| matches!(lab.part(*id), Part::Data(_))).unwrap_or(0);
@@ -75,7 +75,7 @@ impl Drag {
 
 /// Renders the element behind the links and cards on which a line can start.
 pub fn surface(lab: &Lab, is_dragging: bool, link: &Link<Msg>) -> Html {
-    let (id, plan_width) = (lab.id(SURFACE), lab.plan.width);
+    let (id, plan_width) = (lab.id(SURFACE), lab.plan().width);
     let on = |handle: fn(&PointerEvent, &Element, Point) -> Option<Msg>| {
         let (id, link) = (id.clone(), link.clone());
         Callback::from(move |event: PointerEvent| {

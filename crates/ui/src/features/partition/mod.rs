@@ -51,33 +51,33 @@ pub enum Msg {
 impl Partition {
     /// Returns the two sides that the dialog shows.
     fn chosen(&self, lab: &Lab) -> [Vec<MachineId>; 2] {
-        let side = |is_first| lab.names.machines().filter(|id| self.first_side.contains(id) == is_first).collect();
+        let side = |is_first| lab.names().machines().filter(|id| self.first_side.contains(id) == is_first).collect();
         [true, false].map(side)
     }
 
     /// Returns the effects of a line that has been drawn.
     fn cut_along(drag: &Drag, lab: &Lab) -> Vec<Effect> {
-        let twin = lab.twin.as_ref().map(|twin| &twin.lab);
+        let twin = lab.twin().map(|twin| &twin.lab);
         let (run, other) = match twin {
             Some(twin) if drag.is_on(twin) => (twin, Some(lab)),
             _ => (lab, twin),
         };
-        match split_by_line(&run.plan, drag.from, drag.to) {
+        match split_by_line(run.plan(), drag.from, drag.to) {
             Some(sides) => vec![split(run, &sides, other)],
-            None => vec![Effect::Notify(lab.lang.partition().missed.into())],
+            None => vec![Effect::Notify(lab.lang().partition().missed.into())],
         }
     }
 }
 
 /// Returns the effect that partitions a run, and the other run of a comparison with it.
 fn split(run: &Lab, sides: &[Vec<MachineId>; 2], other: Option<&Lab>) -> Effect {
-    let other = other.map(|other| &other.player.world().config().layout);
-    Effect::Act(split_action(&run.player.world().config().layout, sides, other))
+    let other = other.map(|other| &other.player().world().config().layout);
+    Effect::Act(split_action(&run.player().world().config().layout, sides, other))
 }
 
 /// Whether the user of this window may inject faults.
 fn has_controls(lab: &Lab) -> bool {
-    !matches!(lab.env.mode, Mode::Audience | Mode::Embedded(Controls::None))
+    !matches!(lab.env().mode, Mode::Audience | Mode::Embedded(Controls::None))
 }
 
 impl Feature for Partition {
@@ -86,14 +86,14 @@ impl Feature for Partition {
     fn update(&mut self, msg: Msg, lab: &mut Lab, _: &Link<Msg>) -> Vec<Effect> {
         match msg {
             Msg::Choose => {
-                let current = lab.plan.sides().next().map(|side| side.machines.clone());
-                self.first_side = current.unwrap_or_else(|| suggestion(lab.player.world()));
+                let current = lab.plan().sides().next().map(|side| side.machines.clone());
+                self.first_side = current.unwrap_or_else(|| suggestion(lab.player().world()));
                 return vec![Effect::Open(Dialog::Split)];
             }
             Msg::Move(machine) if self.first_side.contains(&machine) => self.first_side.retain(|id| *id != machine),
             Msg::Move(machine) => self.first_side.push(machine),
             Msg::Split => {
-                let twin = lab.twin.as_ref().map(|twin| &twin.lab);
+                let twin = lab.twin().map(|twin| &twin.lab);
                 return vec![Effect::CloseDialog, split(lab, &self.chosen(lab), twin)];
             }
             Msg::Press(drag) => self.drag = Some(drag),
@@ -110,15 +110,16 @@ impl Feature for Partition {
     fn on_event(&mut self, event: &Event, lab: &mut Lab, _: &Link<Msg>) -> Vec<Effect> {
         match event {
             Event::LayoutChanged => {
-                let runs = std::iter::once(&*lab).chain(lab.twin.as_ref().map(|twin| &twin.lab));
-                let sides: Vec<_> = runs.flat_map(|run| run.plan.sides()).map(|side| side.machines.clone()).collect();
+                let runs = std::iter::once(&*lab).chain(lab.twin().map(|twin| &twin.lab));
+                let sides: Vec<_> = runs.flat_map(|run| run.plan().sides()).map(|side| side.machines.clone()).collect();
                 if sides != self.sides {
                     (self.sides, self.moving_since_ms) = (sides, Some(browser::now_ms()));
                 }
             }
             Event::RunReplaced => (self.drag, self.sides) = (None, Vec::new()),
-            Event::Tick { .. } => {
-                lab.dirty |= self.moving_since_ms.take_if(|since| browser::now_ms() - *since > MOVE_MS).is_some();
+            Event::Tick { .. } if self.moving_since_ms.is_some_and(|since| browser::now_ms() - since > MOVE_MS) => {
+                self.moving_since_ms = None;
+                lab.request_render();
             }
             _ => {}
         }
@@ -150,7 +151,7 @@ impl Feature for Partition {
                 </>
             }),
             Slot::StageTools => {
-                let t = lab.lang.partition();
+                let t = lab.lang().partition();
                 let (test_id, icon) = ("split-open".into(), Some(Icon::Scissors));
                 let button =
                     Button { test_id, class: "quiet", icon, text: t.split, title: t.split_tip, ..Button::default() };
@@ -175,15 +176,15 @@ mod tests {
     #[test]
     fn the_suggested_split_isolates_the_master_until_it_is_undone() {
         let (mut lab, mut feature, link) = (Lab::with_builtin("crash"), Partition::default(), Link::noop());
-        lab.player.seek(SimTime::from_us(1_000_000));
+        lab.seek_silently(SimTime::from_us(1_000_000));
         feature.update(Msg::Choose, &mut lab, &link);
         let Some(Effect::Act(action)) = feature.update(Msg::Split, &mut lab, &link).pop() else { panic!("no action") };
         lab.act(action);
         lab.refresh_plans();
-        let sides: Vec<usize> = lab.plan.sides().map(|side| side.machines.len()).collect();
+        let sides: Vec<usize> = lab.plan().sides().map(|side| side.machines.len()).collect();
         assert_eq!(sides, [1, 5]);
         lab.undo();
         lab.refresh_plans();
-        assert_eq!(lab.plan.sides().count(), 0);
+        assert_eq!(lab.plan().sides().count(), 0);
     }
 }

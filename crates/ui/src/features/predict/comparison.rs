@@ -32,11 +32,12 @@ struct Comparison {
 
 impl Comparison {
     fn of(state: &Predict, lab: &Lab) -> Self {
-        let now = lab.player.now();
+        let now = lab.player().now();
         let prediction = state.prediction(lab);
-        let observed = Observed::of(lab.player.metrics_recorder(), now);
+        let observed = Observed::of(lab.player().metrics_recorder(), now);
         let verdict = observed.verdict(&prediction, Z_95);
-        let assumptions = prediction.premises_after(lab.player.metrics_recorder().incidents().iter().map(|one| &**one));
+        let assumptions =
+            prediction.premises_after(lab.player().metrics_recorder().incidents().iter().map(|one| &**one));
         Self { prediction, observed, verdict, assumptions }
     }
 
@@ -49,11 +50,11 @@ impl Comparison {
 /// Formats the availability for the unavailability `down`.
 fn share(lab: &Lab, down: f64) -> String {
     let missing = (down * DENOMINATOR).round().clamp(0.0, DENOMINATOR) as u64;
-    percent(lab.lang, DENOMINATOR as u64 - missing, DENOMINATOR as u64)
+    percent(lab.lang(), DENOMINATOR as u64 - missing, DENOMINATOR as u64)
 }
 
 fn time(lab: &Lab, us: Option<f64>) -> String {
-    us.map_or_else(|| "–".to_owned(), |us| duration(lab.lang, us.round() as Micros))
+    us.map_or_else(|| "–".to_owned(), |us| duration(lab.lang(), us.round() as Micros))
 }
 
 fn verdict_badge(lab: &Lab, outcome: Verdict) -> Html {
@@ -62,12 +63,12 @@ fn verdict_badge(lab: &Lab, outcome: Verdict) -> Html {
         Verdict::Parts => (Icon::Alert, "bad"),
         Verdict::TooFew | Verdict::ByHand => (Icon::Question, "open"),
     };
-    html! { <span class={format!("p-mark {class}")}>{ icon.sized(12) }{ verdict(lab.lang, outcome) }</span> }
+    html! { <span class={format!("p-mark {class}")}>{ icon.sized(12) }{ verdict(lab.lang(), outcome) }</span> }
 }
 
 /// Renders the panel's row: the prediction, the observation and the verdict.
 pub fn row(state: &Predict, lab: &Lab, effects: &Callback<Effect>) -> Html {
-    let p = lab.lang.predict();
+    let p = lab.lang().predict();
     let comparison = Comparison::of(state, lab);
     let Comparison { prediction, observed, verdict, .. } = &comparison;
     // Without random failures there is no availability to compare, but a failover still has a duration.
@@ -83,7 +84,7 @@ pub fn row(state: &Predict, lab: &Lab, effects: &Callback<Effect>) -> Html {
         <>
             <Styles css={STYLES} />
             <button type="button" class="p-row" data-testid="predict-row" title={p.compare}
-                aria-pressed={(lab.tab == Tab::Theory).to_string()} onclick={on(effects, Effect::ShowTab(Tab::Theory))}>
+                aria-pressed={(lab.tab() == Tab::Theory).to_string()} onclick={on(effects, Effect::ShowTab(Tab::Theory))}>
                 if *verdict == Verdict::ByHand { <span class="p-what">{ metric }</span> }
                 <span>{ p.predicted }<b data-testid="predicted">{ predicted }</b></span>
                 <span>{ p.observed }<b data-testid="observed">{ measured }</b></span>
@@ -95,28 +96,28 @@ pub fn row(state: &Predict, lab: &Lab, effects: &Callback<Effect>) -> Html {
 
 /// Renders the inspector's tab.
 pub fn tab(state: &Predict, lab: &Lab) -> Html {
-    let p = lab.lang.predict();
+    let p = lab.lang().predict();
     let comparison = Comparison::of(state, lab);
     let prediction = &comparison.prediction;
     let steps = if prediction.failover.is_empty() { &prediction.again } else { &prediction.failover };
     let heading = if prediction.failover.is_empty() { p.parts_again } else { p.parts };
-    let scenario = lab.player.scenario();
-    let (overload, notes) = (series::overload_warning(lab.lang, scenario), series::notes(lab.lang, scenario));
+    let scenario = lab.player().scenario();
+    let (overload, notes) = (series::overload_warning(lab.lang(), scenario), series::notes(lab.lang(), scenario));
     html! {
         <div class="p-tab" data-testid="theory">
             if let Some(overload) = &overload { <p class="p-said" data-testid="overload">{ terms(lab, overload) }</p> }
             { table(lab, &comparison) }
             { interval_chart(lab, &comparison) }
             <p class="p-said" data-testid="conclusion">
-                { terms(lab, &conclusion(lab.lang, comparison.verdict, comparison.observed.outages, comparison.reason())) }
+                { terms(lab, &conclusion(lab.lang(), comparison.verdict, comparison.observed.outages, comparison.reason())) }
             </p>
             if prediction.by_hand {
                 <p class="fine">
-                    { terms(lab, &reckoned(lab.lang, prediction.rates.mttf_us as Micros, prediction.rates.mttr_us as Micros)) }
+                    { terms(lab, &reckoned(lab.lang(), prediction.rates.mttf_us as Micros, prediction.rates.mttr_us as Micros)) }
                 </p>
             }
             <h3>{ p.model }</h3>
-            <p>{ terms(lab, &series::model(lab.lang, &prediction.model, lab.player.scenario())) }</p>
+            <p>{ terms(lab, &series::model(lab.lang(), &prediction.model, lab.player().scenario())) }</p>
             if prediction.series.len() > 1 { { components(lab, prediction) } }
             { for notes.iter().filter(|note| Some(*note) != overload.as_ref())
                 .map(|note| html! { <p class="fine">{ terms(lab, note) }</p> }) }
@@ -132,14 +133,14 @@ pub fn tab(state: &Predict, lab: &Lab) -> Html {
 
 /// Renders the availability of each component in series.
 fn components(lab: &Lab, prediction: &Prediction) -> Html {
-    let (p, scenario) = (lab.lang.predict(), lab.player.scenario());
+    let (p, scenario) = (lab.lang().predict(), lab.player().scenario());
     html! {
         <table data-testid="predict-series">
             <thead><tr><th scope="col">{ p.in_series }</th><th scope="col">{ p.availability }</th></tr></thead>
             <tbody>
                 { for prediction.series.iter().map(|one| html! {
                     <tr>
-                        <th scope="row">{ series::name_in(lab.lang, one.part, scenario) }</th>
+                        <th scope="row">{ series::name_in(lab.lang(), one.part, scenario) }</th>
                         <td>{ share(lab, one.share.down) }</td>
                     </tr>
                 }) }
@@ -149,7 +150,7 @@ fn components(lab: &Lab, prediction: &Prediction) -> Html {
 }
 
 fn table(lab: &Lab, comparison: &Comparison) -> Html {
-    let p = lab.lang.predict();
+    let p = lab.lang().predict();
     let Comparison { prediction, observed, .. } = comparison;
     let has_random_outages = !prediction.by_hand && observed.outages > 0;
     let observed_share = has_random_outages.then(|| share(lab, observed.unavailability));
@@ -167,7 +168,7 @@ fn table(lab: &Lab, comparison: &Comparison) -> Html {
                 { row(
                     p.outages_a_year,
                     few(prediction.outages_per_year),
-                    observed_per_year.map_or_else(|| "–".into(), |(low, high)| a_year(lab.lang, low, high)),
+                    observed_per_year.map_or_else(|| "–".into(), |(low, high)| a_year(lab.lang(), low, high)),
                 ) }
             </tbody>
         </table>
@@ -176,7 +177,7 @@ fn table(lab: &Lab, comparison: &Comparison) -> Html {
 
 /// Renders the confidence interval of the observed availability as a bar, with a mark for the prediction.
 fn interval_chart(lab: &Lab, comparison: &Comparison) -> Html {
-    let p = lab.lang.predict();
+    let p = lab.lang().predict();
     let Some((low, high)) = comparison.observed.interval(Z_95).filter(|_| !comparison.prediction.by_hand) else {
         return html! {};
     };
@@ -212,18 +213,18 @@ fn phase_breakdown(lab: &Lab, steps: &[Step]) -> Html {
             <div class="phases" aria-hidden="true">
                 { for steps.iter().map(|step| {
                     let style = format!("--c:var(--p{});flex:{}", place(step), fixed(step.us() / all.max(1.0), 4));
-                    html! { <i style={style} title={phase(lab.lang, step.phase).name}></i> }
+                    html! { <i style={style} title={phase(lab.lang(), step.phase).name}></i> }
                 }) }
             </div>
             <dl class="p-steps">
                 { for steps.iter().map(|step| html! {
                     <div style={format!("--c:var(--p{})", place(step))}>
-                        <dt title={phase(lab.lang, step.phase).explain}>
-                            <span>{ terms(lab, phase(lab.lang, step.phase).name) }</span>
+                        <dt title={phase(lab.lang(), step.phase).explain}>
+                            <span>{ terms(lab, phase(lab.lang(), step.phase).name) }</span>
                             <b>{ time(lab, Some(step.us())) }</b>
                         </dt>
                         { for step.parts.iter().map(|one| html! {
-                            <dd><span>{ terms(lab, &part(lab.lang, one)) }</span><b>{ time(lab, Some(one.us)) }</b></dd>
+                            <dd><span>{ terms(lab, &part(lab.lang(), one)) }</span><b>{ time(lab, Some(one.us)) }</b></dd>
                         }) }
                     </div>
                 }) }
@@ -239,7 +240,7 @@ fn assumption_list(lab: &Lab, assumptions: &[CheckedAssumption]) -> Html {
     html! {
         <ul class="p-premises">
             { for broken.into_iter().chain(holding).map(|checked| {
-                let label = assumption(lab.lang, checked.assumption);
+                let label = assumption(lab.lang(), checked.assumption);
                 let (icon, class) = if checked.broken.is_some() { (Icon::Alert, "bad") } else { (Icon::Check, "ok") };
                 html! {
                     <li title={label.explain}>
@@ -248,7 +249,7 @@ fn assumption_list(lab: &Lab, assumptions: &[CheckedAssumption]) -> Html {
                             { terms(lab, label.name) }
                             if checked.broken.is_some() { <small>{ terms(lab, label.explain) }</small> }
                         </span>
-                        <em class={class}>{ breach(lab.lang, checked.broken) }</em>
+                        <em class={class}>{ breach(lab.lang(), checked.broken) }</em>
                     </li>
                 }
             }) }

@@ -63,7 +63,7 @@ impl Feature for Predict {
                 <>if let Some(note) = note(lab) { <p class="fine">{ note }</p> }{ comparison::tab(self, lab) }</>
             }),
             Slot::OutageFooter => {
-                let outage = lab.player.metrics_recorder().incidents().get(lab.shown_outage())?;
+                let outage = lab.player().metrics_recorder().incidents().get(lab.shown_outage())?;
                 Some(projection::view(lab, &self.interval, outage, link))
             }
             _ => None,
@@ -73,6 +73,6 @@ impl Feature for Predict {
 
 impl Predict {
     fn prediction(&self, lab: &Lab) -> Rc<Prediction> {
-        Rc::clone(self.prediction.get_or_init(|| Rc::new(Prediction::usual(lab.player.scenario()))))
+        Rc::clone(self.prediction.get_or_init(|| Rc::new(Prediction::usual(lab.player().scenario()))))
     }
 }

@@ -15,8 +15,8 @@ use crate::widgets::form::{input_value, selected_index};
 ///
 /// An ongoing outage counts with its duration so far, so that the field doesn't disappear while the user types in it.
 pub fn view(lab: &Lab, interval: &OutageInterval, incident: &Incident, link: &Link<Msg>) -> Html {
-    let (t, p) = (lab.lang.texts(), lab.lang.predict());
-    let outage_us = incident.outage_us(lab.player.metrics_recorder().counted_until(incident, lab.player.now()));
+    let (t, p) = (lab.lang().texts(), lab.lang().predict());
+    let outage_us = incident.outage_us(lab.player().metrics_recorder().counted_until(incident, lab.player().now()));
     let year_us: u128 = 365 * 86_400_000_000;
     let yearly_us = year_us * u128::from(outage_us) / u128::from(interval.every_us + outage_us).max(1);
     let nines = view::nines_of(outage_us, interval.every_us);
@@ -40,9 +40,9 @@ pub fn view(lab: &Lab, interval: &OutageInterval, incident: &Incident, link: &Li
                     <option selected={*unit == interval.unit}>{ name }</option>
                 }) }
             </select>
-            <b data-testid="in-a-year">{ cost(lab.lang, u64::try_from(yearly_us).unwrap_or(u64::MAX), nines) }</b>
+            <b data-testid="in-a-year">{ cost(lab.lang(), u64::try_from(yearly_us).unwrap_or(u64::MAX), nines) }</b>
             if interval.wrong {
-                <p class="wrong" id="once-wrong" data-testid="once-wrong" role="alert">{ once_wrong(lab.lang) }{ " " }{ p.still }</p>
+                <p class="wrong" id="once-wrong" data-testid="once-wrong" role="alert">{ once_wrong(lab.lang()) }{ " " }{ p.still }</p>
             }
         </div>
     }

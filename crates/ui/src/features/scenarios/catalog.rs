@@ -20,7 +20,7 @@ const MAX_RESULTS: usize = 12;
 
 /// Renders the dialog's body. `errors` lists the problems of the last opened file.
 pub fn view(state: &Scenarios, lab: &Lab, errors: Html, link: &Link<Msg>) -> Html {
-    let w = lab.lang.guide();
+    let w = lab.lang().guide();
     let effects = &link.effects;
     let on_search = link.clone();
     let oninput = move |event: InputEvent| on_search.emit(Msg::Search(input_value(&event)));
@@ -46,7 +46,7 @@ pub fn view(state: &Scenarios, lab: &Lab, errors: Html, link: &Link<Msg>) -> Htm
 
 /// Renders the best matches, with their descriptions to help the user choose.
 fn search_results(state: &Scenarios, lab: &Lab, effects: &Callback<Effect>) -> Html {
-    let w = lab.lang.guide();
+    let w = lab.lang().guide();
     let found = state.index.as_ref().map(|index| index.find(&state.query)).unwrap_or_default();
     html! {
         <>
@@ -59,7 +59,7 @@ fn search_results(state: &Scenarios, lab: &Lab, effects: &Callback<Effect>) -> H
 }
 
 fn groups(current: &Position, lab: &Lab, effects: &Callback<Effect>) -> Html {
-    let w = lab.lang.guide();
+    let w = lab.lang().guide();
     let next = current.next.as_ref().map(|(index, _)| *index);
     let current_name = current.index.map(|index| presets()[index].name);
     html! {
@@ -74,9 +74,9 @@ fn groups(current: &Position, lab: &Lab, effects: &Callback<Effect>) -> Html {
                 let indices = question.scenarios.iter().filter_map(|entry| builtin_index(&entry.name));
                 html! {
                     // On a phone, only the current group is expanded, because the whole list would be too long.
-                    <details key={number} open={!lab.env.narrow || is_current} data-testid={format!("question-{number}")}>
+                    <details key={number} open={!lab.env().narrow || is_current} data-testid={format!("question-{number}")}>
                         <summary>
-                            <h3>{ localized(lab.lang, &question.ask).to_owned() }</h3>
+                            <h3>{ localized(lab.lang(), &question.ask).to_owned() }</h3>
                             <span>{ question.scenarios.len() }</span>
                         </summary>
                         <div class="cards">
@@ -92,7 +92,7 @@ fn groups(current: &Position, lab: &Lab, effects: &Callback<Effect>) -> Html {
 
 /// Renders the button that starts a blank system.
 fn blank(lab: &Lab, effects: &Callback<Effect>) -> Html {
-    let t = lab.lang.edit();
+    let t = lab.lang().edit();
     html! {
         <button type="button" data-testid="blank-system" onclick={on(effects, Effect::Load(Box::new(blank_scenario())))}>
             <b>{ t.blank }</b><span>{ t.blank_explain }</span>
@@ -102,7 +102,7 @@ fn blank(lab: &Lab, effects: &Callback<Effect>) -> Html {
 
 /// Renders the button that opens the comparison of five designs.
 fn compare(lab: &Lab, effects: &Callback<Effect>) -> Html {
-    let w = lab.lang.guide();
+    let w = lab.lang().guide();
     html! {
         <button type="button" class="w-compare" data-testid="runs-open" title={w.runs_explain}
             onclick={on(effects, Effect::Open(Dialog::Designs))}>
@@ -116,12 +116,12 @@ fn card(lab: &Lab, index: usize, shows_description: bool, effects: &Callback<Eff
     let (Some(preset), Some(scenario)) = (presets().get(index), builtin_scenarios().get(index)) else {
         return html! {};
     };
-    let description = localized(lab.lang, &scenario.story);
+    let description = localized(lab.lang(), &scenario.story);
     html! {
         <button type="button" key={preset.name} data-testid={format!("preset-{}", preset.name)}
             title={(!shows_description).then(|| description.to_owned())}
-            aria-current={(scenario == lab.player.scenario()).then_some("true")} onclick={on(effects, Effect::LoadBuiltin(index))}>
-            <b>{ localized(lab.lang, &scenario.title).to_owned() }</b>
+            aria-current={(scenario == lab.player().scenario()).then_some("true")} onclick={on(effects, Effect::LoadBuiltin(index))}>
+            <b>{ localized(lab.lang(), &scenario.title).to_owned() }</b>
             if shows_description { <span>{ description.to_owned() }</span> }
             { catalog_entry(preset.name).map_or_else(|| html! {}, |entry| facts(lab, entry, scenario)) }
         </button>
@@ -135,7 +135,7 @@ fn facts(lab: &Lab, entry: &CatalogEntry, scenario: &Scenario) -> Html {
             <i class="w-level" aria-hidden="true">
                 { for (1..=3).map(|step| html! { <i class={if step <= entry.level { "on" } else { "" }}></i> }) }
             </i>
-            { level(lab.lang, entry.level) }{ " · " }{ minutes(lab.lang, minutes_of(scenario)) }
+            { level(lab.lang(), entry.level) }{ " · " }{ minutes(lab.lang(), minutes_of(scenario)) }
         </span>
     }
 }

@@ -104,24 +104,24 @@ fn snapshot_document(text: &str) -> Option<Result<Value, Problems>> {
 
 /// Renders the problems of the last opened file.
 pub fn errors(lab: &Lab, error: Option<&FileError>, link: &Link<Msg>) -> Html {
-    let t = lab.lang.texts();
+    let t = lab.lang().texts();
     let (title, problems) = match error {
         None => return html! {},
-        Some(FileError::NoText(why)) => (no_text(lab.lang, *why), &[][..]),
+        Some(FileError::NoText(why)) => (no_text(lab.lang(), *why), &[][..]),
         Some(FileError::Scenario(problems)) => (t.file_bad.into(), &problems[..]),
         Some(FileError::Yaml(..)) => (t.file_bad.into(), &[][..]),
-        Some(FileError::Snapshot(problems)) => (lab.lang.share().file_bad.into(), &problems[..]),
-        Some(FileError::Lesson(problems)) => (lab.lang.lesson().file_bad.into(), &problems[..]),
+        Some(FileError::Snapshot(problems)) => (lab.lang().share().file_bad.into(), &problems[..]),
+        Some(FileError::Lesson(problems)) => (lab.lang().lesson().file_bad.into(), &problems[..]),
     };
     html! {
         <div class="error" role="alert" data-testid="error-box">
             <h3>{ title }</h3>
             <ul>{ for problems.iter().map(|problem| problem_item(lab, problem)) }</ul>
             if let Some(FileError::Yaml(error, text)) = error {
-                <ul>{ for error.mistakes.iter().map(|mistake| html! { <li>{ mistake_with_line(lab.lang, mistake) }</li> }) }</ul>
-                if text.len() <= scenario::MAX_BYTES && !lab.env.is_lesson && lab.twin.is_none() {
+                <ul>{ for error.mistakes.iter().map(|mistake| html! { <li>{ mistake_with_line(lab.lang(), mistake) }</li> }) }</ul>
+                if text.len() <= scenario::MAX_BYTES && !lab.env().is_lesson && lab.twin().is_none() {
                     <button type="button" data-testid="file-edit" onclick={on(link, Msg::Correct(text.clone()))}>
-                        { lab.lang.text_view().open }
+                        { lab.lang().text_view().open }
                     </button>
                 }
             }
@@ -131,20 +131,20 @@ pub fn errors(lab: &Lab, error: Option<&FileError>, link: &Link<Msg>) -> Html {
 }
 
 pub fn buttons(lab: &Lab, link: &Link<Msg>) -> Html {
-    let t = lab.lang.texts();
+    let t = lab.lang().texts();
     let onchange = link.reform(|event: yew::Event| Msg::Files(browser::take_files(&event.target_unchecked_into())));
-    let kind = format!("scenario-seed-{}", lab.player.seed());
-    let name = file_name::of_scenario(lab.player.scenario(), lab.lang, &kind, None, "json");
+    let kind = format!("scenario-seed-{}", lab.player().seed());
+    let name = file_name::of_scenario(lab.player().scenario(), lab.lang(), &kind, None, "json");
     html! {
         <div class="dialog-foot">
             <span class="grow">{ t.save_explain }</span>
             <a class="button" data-testid="save" download={name}
-                href={browser::data_url("application/json", &lab.player.as_scenario().to_json())}>{ t.save_file }</a>
+                href={browser::data_url("application/json", &lab.player().as_scenario().to_json())}>{ t.save_file }</a>
             <label class="file">
                 <input type="file" multiple=true data-testid="file-input" aria-label={t.open_file} {onchange} />
                 <span>{ t.open_file }</span>
             </label>
-            { Button { test_id: "picker-import".into(), text: lab.lang.import_dialog().open, ..Button::default() }
+            { Button { test_id: "picker-import".into(), text: lab.lang().import_dialog().open, ..Button::default() }
                 .html(&link.effects, Effect::Open(Dialog::Import)) }
         </div>
     }
@@ -158,7 +158,7 @@ mod tests {
     fn the_kind_of_a_file_is_detected_from_its_content() {
         let lab = Lab::with_builtin("crash");
         let effects = |text: &str| open(text, Lang::En).unwrap();
-        assert!(matches!(effects(&lab.player.scenario().to_json())[0], Effect::Load(_)));
+        assert!(matches!(effects(&lab.player().scenario().to_json())[0], Effect::Load(_)));
         assert!(matches!(effects("# from #m=1.abc\nscenario: crash")[0], Effect::Load(_)));
         assert!(matches!(open("scope: demo\nrestapi: {}", Lang::En), Err(FileError::Yaml(..))));
         assert!(matches!(effects(&lab.snapshot().to_text())[0], Effect::OpenSnapshot(_, None)));

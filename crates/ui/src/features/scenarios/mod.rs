@@ -59,7 +59,7 @@ impl Feature for Scenarios {
     }
 
     fn update(&mut self, msg: Msg, lab: &mut Lab, link: &Link<Msg>) -> Vec<Effect> {
-        let is_importing = lab.dialog == Some(Dialog::Import);
+        let is_importing = lab.dialog() == Some(Dialog::Import);
         let import = |event| vec![Effect::Publish(event)];
         match msg {
             Msg::Search(query) => {
@@ -104,7 +104,7 @@ impl Feature for Scenarios {
         match slot {
             Slot::NextStep => Some(next_step::view(self.position(lab), lab, &link.effects)),
             Slot::Dialog(Dialog::Scenarios) => {
-                let t = lab.lang.texts();
+                let t = lab.lang().texts();
                 let body = catalog::view(self, lab, files::errors(lab, self.error.as_ref(), link), link);
                 let footer = files::buttons(lab, link);
                 let content = dialog::Content {
@@ -124,12 +124,12 @@ impl Feature for Scenarios {
 impl Scenarios {
     /// Opens a scenario, a lesson or a snapshot, or shows in the dialog why that isn't possible.
     fn open(&mut self, text: Result<String, NoText>, lab: &Lab) -> Vec<Effect> {
-        let is_open = lab.dialog == Some(Dialog::Scenarios);
+        let is_open = lab.dialog() == Some(Dialog::Scenarios);
         // Another page or dialog may have unsaved work.
-        if !is_open && (lab.page != Page::Lab || lab.dialog.is_some()) {
+        if !is_open && (lab.page() != Page::Lab || lab.dialog().is_some()) {
             return Vec::new();
         }
-        match text.map_err(FileError::NoText).and_then(|text| files::open(&text, lab.lang)) {
+        match text.map_err(FileError::NoText).and_then(|text| files::open(&text, lab.lang())) {
             Ok(effects) => effects,
             Err(error) if is_open => {
                 self.error = Some(error);
@@ -143,6 +143,6 @@ impl Scenarios {
     }
 
     fn position(&self, lab: &Lab) -> &Position {
-        self.position.get_or_init(|| Position::find(lab.player.scenario()))
+        self.position.get_or_init(|| Position::find(lab.player().scenario()))
     }
 }

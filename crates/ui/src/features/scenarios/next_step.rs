@@ -35,14 +35,14 @@ impl Position {
 
 /// Renders the suggestion, if there is one.
 pub fn view(position: &Position, lab: &Lab, effects: &Callback<Effect>) -> Html {
-    let w = lab.lang.guide();
+    let w = lab.lang().guide();
     if lab.is_embedded() || lab.is_seeking() {
         return html! {};
     }
-    let scenario = lab.player.scenario();
+    let scenario = lab.player().scenario();
     // A changed setting clears the description.
     if scenario.faults.scheduled.is_empty() && (lab.is_default_scenario() || scenario.story.en.is_empty()) {
-        let recorder = lab.player.metrics_recorder();
+        let recorder = lab.player().metrics_recorder();
         let is_over = recorder.incidents().last().is_some_and(|last| !last.open() && last.promoted.is_some());
         if !is_over {
             return html! {};
@@ -57,11 +57,11 @@ pub fn view(position: &Position, lab: &Lab, effects: &Callback<Effect>) -> Html 
             </aside>
         };
     }
-    if lab.player.now().us() < scenario.until_us {
+    if lab.player().now().us() < scenario.until_us {
         return html! {};
     }
     let Some((next, title)) = &position.next else { return html! {} };
-    let (next, title) = (*next, localized(lab.lang, title).to_owned());
+    let (next, title) = (*next, localized(lab.lang(), title).to_owned());
     html! {
         <aside class="w-on" data-testid="way-on">
             <span>{ w.next }</span>

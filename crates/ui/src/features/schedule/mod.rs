@@ -58,14 +58,15 @@ impl Feature for Schedule {
             Msg::Toggle(index) => {
                 self.open.set(Some(index));
                 // Otherwise the fault could happen while the user is reading about it.
-                self.has_paused |= std::mem::take(&mut lab.pace.playing);
+                self.has_paused |= lab.pace().playing;
+                lab.pause();
             }
             Msg::Close(refocuses) => self.close(lab, refocuses),
             Msg::Switch(index, is_alone) => {
                 if is_alone {
                     self.close(lab, true);
                 }
-                let schedule = lab.player.run().schedule();
+                let schedule = lab.player().run().schedule();
                 let entry = schedule.upcoming().iter().find(|entry| entry.index == index);
                 let action = entry
                     .map(|entry| if entry.is_cancelled { schedule.restore(index) } else { schedule.cancel(index) });
@@ -80,15 +81,18 @@ impl Feature for Schedule {
             && self.open.take().is_some()
         {
             self.has_paused = false;
-            lab.dirty = true;
+            lab.request_render();
         }
         Vec::new()
     }
 
     fn view(&self, slot: Slot, lab: &Lab, link: &Link<Msg>, _: Slots) -> Option<Html> {
-        let (Slot::TimelineMarks(scale), false) = (slot, lab.hides_schedule) else { return None };
-        let marks =
-            schedule_marks(lab.player.run().schedule().upcoming(), scale, if lab.env.narrow { 0.12 } else { 0.045 });
+        let (Slot::TimelineMarks(scale), false) = (slot, lab.hides_schedule()) else { return None };
+        let marks = schedule_marks(
+            lab.player().run().schedule().upcoming(),
+            scale,
+            if lab.env().narrow { 0.12 } else { 0.045 },
+        );
         (!marks.is_empty()).then(|| {
             html! { <><Styles css={STYLES} /><>{ for marks.iter().map(|mark| self.mark(lab, mark, link)) }</></> }
         })
@@ -108,7 +112,7 @@ fn mark_id(index: u16) -> String {
 }
 
 fn describe(lab: &Lab, entry: &ScheduleEntry) -> String {
-    scheduled_at(lab.lang, entry.at.us(), &action_among(lab.lang, &entry.action, &lab.names))
+    scheduled_at(lab.lang(), entry.at.us(), &action_among(lab.lang(), &entry.action, lab.names()))
 }
 
 impl Schedule {
@@ -116,11 +120,13 @@ impl Schedule {
         if let Some(index) = self.open.take().filter(|_| refocuses) {
             browser::focus(&mark_id(index));
         }
-        lab.pace.playing |= std::mem::take(&mut self.has_paused);
+        if std::mem::take(&mut self.has_paused) {
+            lab.play();
+        }
     }
 
     fn mark(&self, lab: &Lab, mark: &ScheduleMark, link: &Link<Msg>) -> Html {
-        let t = lab.lang.by_hand();
+        let t = lab.lang().by_hand();
         let (index, main) = (mark.entries[0].index, mark.main_entry());
         let is_open = self.open.get() == Some(index);
         let impact = main.action.impact();
@@ -130,10 +136,10 @@ impl Schedule {
             Impact::Order => Icon::Person,
         };
         let others = mark.entries.iter().filter(|entry| entry.is_cancelled == main.is_cancelled).count() - 1;
-        let more = if others > 0 { and_more(lab.lang, others) } else { String::new() };
-        let label = action_among(lab.lang, &main.action, &lab.names) + &more;
+        let more = if others > 0 { and_more(lab.lang(), others) } else { String::new() };
+        let label = action_among(lab.lang(), &main.action, lab.names()) + &more;
         let state = if main.is_cancelled { t.cancelled } else { t.scheduled };
-        let title = format!("{state}{}{}{more}", colon(lab.lang), describe(lab, main));
+        let title = format!("{state}{}{}{more}", colon(lab.lang()), describe(lab, main));
         let class = class_list(&[
             ("scheduled", true),
             ("fault", impact == Impact::Harm),
@@ -162,9 +168,9 @@ impl Schedule {
 }
 
 fn row(lab: &Lab, mark: &ScheduleMark, entry: &ScheduleEntry, link: &Link<Msg>) -> Html {
-    let t = lab.lang.by_hand();
+    let t = lab.lang().by_hand();
     let (description, text) = (describe(lab, entry), if entry.is_cancelled { t.restore } else { t.remove });
-    let title = &format!("{text}{}{description}", colon(lab.lang));
+    let title = &format!("{text}{}{description}", colon(lab.lang()));
     let button = Button { test_id: format!("switch-scheduled-{}", entry.index), text, title, ..Button::default() };
     html! {
         <li key={entry.index} class={class_list(&[("off", entry.is_cancelled)])}>

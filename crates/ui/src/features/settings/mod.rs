@@ -57,7 +57,7 @@ impl Feature for Settings {
             Msg::Setting(name, text) => draft.type_setting(name, text),
             Msg::Apply => {
                 let Some(mut scenario) = draft.scenario() else { return Vec::new() };
-                scenario.forget_story_of(lab.player.scenario());
+                scenario.forget_story_of(lab.player().scenario());
                 return vec![Effect::Reconfigure(Box::new(scenario))];
             }
             Msg::Compare => return draft.scenario().map(Box::new).map(Effect::Compare).into_iter().collect(),
@@ -66,9 +66,9 @@ impl Feature for Settings {
     }
 
     fn on_event(&mut self, event: &Event, lab: &mut Lab, _: &Link<Msg>) -> Vec<Effect> {
-        match (event, lab.dialog) {
+        match (event, lab.dialog()) {
             (Event::DialogChanged, Some(Dialog::Settings(_))) => {
-                self.draft.get_or_insert_with(|| Draft::of(lab.player.scenario()));
+                self.draft.get_or_insert_with(|| Draft::of(lab.player().scenario()));
             }
             (Event::SettingChosen(pointer), _) => self.wanted = Some(pointer.clone()),
             (Event::Rendered, _) => self.wanted.take().iter().for_each(|pointer| fields::focus(pointer)),
@@ -82,7 +82,7 @@ impl Feature for Settings {
         match slot {
             Slot::Toolbar => {
                 let button =
-                    Button { test_id: "settings-open".into(), text: lab.lang.texts().settings, ..Button::default() };
+                    Button { test_id: "settings-open".into(), text: lab.lang().texts().settings, ..Button::default() };
                 Some(button.html(&link.effects, Effect::Open(Dialog::Settings(Page::System))))
             }
             Slot::Dialog(Dialog::Settings(page)) => {

@@ -18,15 +18,15 @@ use crate::widgets::styles::Styles;
 use crate::widgets::text::colon;
 
 pub fn view(lab: &Lab, draft: &Draft, open_item: Option<&str>, page: Page, link: &Link<Msg>, slots: Slots) -> Html {
-    let t = lab.lang.texts();
+    let t = lab.lang().texts();
     let (values, problems) = (draft.fields(), &draft.problems);
-    let shown = form::fields(values, page, lab.lang);
+    let shown = form::fields(values, page, lab.lang());
     let locations = if problems.is_empty() { Vec::new() } else { locate_problems(lab, values, problems) };
     let body = html! {
         <div class="body settings">
             <Styles css={STYLES} />
             <nav aria-label={t.settings}>
-                { for Page::TABS.iter().filter(|other| has_settings(draft.document(), **other, lab.lang)).map(|other| html! {
+                { for Page::TABS.iter().filter(|other| has_settings(draft.document(), **other, lab.lang())).map(|other| html! {
                     <button type="button" key={other.name(t)} data-testid={format!("page-{}", other.name(Lang::En.texts()))}
                         aria-pressed={(*other == page).to_string()}
                         onclick={on(&link.effects, Effect::Open(Dialog::Settings(*other)))}>
@@ -61,7 +61,7 @@ pub fn view(lab: &Lab, draft: &Draft, open_item: Option<&str>, page: Page, link:
                         }
                     </> },
                     (None, false) => match draft.setting_error().filter(|_| page != Page::System) {
-                        Some(error) => html! { <span class="wrong">{ products::setting_error(lab.lang, error) }</span> },
+                        Some(error) => html! { <span class="wrong">{ products::setting_error(lab.lang(), error) }</span> },
                         None => html! { <span class="wrong">{ t.invalid }</span> },
                     },
                     _ => html! { { t.apply_restarts } },
@@ -69,7 +69,7 @@ pub fn view(lab: &Lab, draft: &Draft, open_item: Option<&str>, page: Page, link:
             </span>
             <button type="button" onclick={on(&link.effects, Effect::CloseTopmost)}>{ t.cancel }</button>
             <button type="button" data-testid="apply-beside" disabled={!draft.is_valid() || !draft.is_changed()}
-                title={lab.lang.compare().in_settings} onclick={on(link, Msg::Compare)}>{ lab.lang.compare().go }</button>
+                title={lab.lang().compare().in_settings} onclick={on(link, Msg::Compare)}>{ lab.lang().compare().go }</button>
             <button type="button" class="primary" data-testid="apply" disabled={!draft.is_valid()}
                 onclick={on(link, Msg::Apply)}>{ t.apply }</button>
         </div>
@@ -88,12 +88,12 @@ pub fn view(lab: &Lab, draft: &Draft, open_item: Option<&str>, page: Page, link:
 /// Returns the page and the message for each problem, or `None` for one that no field shows.
 fn locate_problems(lab: &Lab, values: &Value, problems: &[Problem]) -> Vec<Option<(Page, String)>> {
     let pages: Vec<(Page, Vec<Field>)> =
-        Page::TABS.iter().map(|page| (*page, form::fields(values, *page, lab.lang))).collect();
+        Page::TABS.iter().map(|page| (*page, form::fields(values, *page, lab.lang()))).collect();
     let shown = |problem: &Problem| {
         let found = pages.iter().find_map(|(page, all)| Some((*page, &all[field_of(all, &problem.path)?])));
         found.map(|(page, field)| {
             let advice = fields::advice(lab, problem, field).unwrap_or_else(|message| message);
-            (page, about(lab.lang, field.label.name, &advice))
+            (page, about(lab.lang(), field.label.name, &advice))
         })
     };
     problems.iter().map(shown).collect()
@@ -106,12 +106,12 @@ fn has_settings(values: &Value, page: Page, lang: Lang) -> bool {
 
 /// Formats a problem as one line.
 fn problem_line(lab: &Lab, problem: &Problem) -> String {
-    format!("{}{}{}", problem.path, colon(lab.lang), expected(lab.lang, &problem.expected))
+    format!("{}{}{}", problem.path, colon(lab.lang()), expected(lab.lang(), &problem.expected))
 }
 
 /// Renders the editor for the draft's JSON.
 fn document(lab: &Lab, draft: &Draft, link: &Link<Msg>) -> Html {
-    let t = lab.lang.texts();
+    let t = lab.lang().texts();
     let link = link.clone();
     let oninput = move |event: InputEvent| {
         let area: HtmlTextAreaElement = event.target_unchecked_into();

@@ -11,7 +11,7 @@ use crate::widgets::form::{input_value, selected_index};
 use crate::widgets::text::localized;
 
 pub fn view(lab: &Lab, draft: &Draft, link: &Link<Msg>) -> Html {
-    let (t, product) = (lab.lang.products(), draft.product());
+    let (t, product) = (lab.lang().products(), draft.product());
     let selected = products().iter().position(|other| product.is_some_and(|product| product.name == other.name));
     let selected = selected.map_or(0, |index| index + 1);
     let names = std::iter::once(t.no_product).chain(products().iter().map(|product| product.title.as_str()));
@@ -26,8 +26,8 @@ pub fn view(lab: &Lab, draft: &Draft, link: &Link<Msg>) -> Html {
                 </div>
             </div>
             if let Some(product) = product {
-                <div>{ for draft.product_fields(lab.lang).iter().map(|field| row(lab, field, link)) }</div>
-                <p class="fine"><b>{ lab.lang.texts().timing_leaves_out }</b>{ " " }{ localized(lab.lang, &product.leaves_out) }</p>
+                <div>{ for draft.product_fields(lab.lang()).iter().map(|field| row(lab, field, link)) }</div>
+                <p class="fine"><b>{ lab.lang().texts().timing_leaves_out }</b>{ " " }{ localized(lab.lang(), &product.leaves_out) }</p>
                 <h3>{ t.lab_settings }</h3>
             }
         </section>
@@ -45,8 +45,8 @@ fn row(lab: &Lab, field: &ProductField, link: &Link<Msg>) -> Html {
         <div class="field" key={id.clone()}>
             <label class="label" for={id.clone()}><code>{ setting.name.as_str() }</code></label>
             <p class="explain" id={format!("{id}-help")}>
-                { localized(lab.lang, &setting.help) }
-                <em title={localized(lab.lang, &setting.source).to_owned()}>{ text::default(lab.lang, setting) }</em>
+                { localized(lab.lang(), &setting.help) }
+                <em title={localized(lab.lang(), &setting.source).to_owned()}>{ text::default(lab.lang(), setting) }</em>
             </p>
             <div class="input">{ control(lab, field, &id, link) }</div>
             <div class="message" id={format!("{id}-message")} aria-live="polite">
@@ -84,7 +84,7 @@ fn control(lab: &Lab, field: &ProductField, id: &str, link: &Link<Msg>) -> Html 
                 <>
                     <input type="text" autocomplete="off" class="number" {id} value={field.text.clone()}
                         aria-invalid={invalid} aria-describedby={described} {oninput} />
-                    <span class="unit">{ text::unit(lab.lang, unit) }</span>
+                    <span class="unit">{ text::unit(lab.lang(), unit) }</span>
                 </>
             }
         }

@@ -11,7 +11,7 @@ use crate::widgets::text::localized;
 
 /// Renders all presets, and marks those that the draft already matches.
 pub fn view(lab: &Lab, draft: &Draft, link: &Link<Msg>) -> Html {
-    let t = lab.lang.texts();
+    let t = lab.lang().texts();
     let cards = timings().iter().enumerate().map(|(index, timing)| {
         let in_use = timing.over(draft.document()) == *draft.document();
         html! {
@@ -23,9 +23,9 @@ pub fn view(lab: &Lab, draft: &Draft, link: &Link<Msg>) -> Html {
                         { t.timing_use }
                     </button>
                 </div>
-                <div aria-live="polite">{ replaced(lab, &draft.replaced_by(timing, lab.lang)) }</div>
+                <div aria-live="polite">{ replaced(lab, &draft.replaced_by(timing, lab.lang())) }</div>
                 <table class="table"><tbody>{ for timing.values.iter().map(|entry| row(lab, entry)) }</tbody></table>
-                <p class="fine"><b>{ t.timing_leaves_out }</b>{ " " }{ localized(lab.lang, &timing.leaves_out).to_owned() }</p>
+                <p class="fine"><b>{ t.timing_leaves_out }</b>{ " " }{ localized(lab.lang(), &timing.leaves_out).to_owned() }</p>
             </section>
         }
     });
@@ -37,7 +37,7 @@ fn replaced(lab: &Lab, rows: &[Replaced]) -> Html {
     if rows.is_empty() {
         return html! {};
     }
-    let t = lab.lang.texts();
+    let t = lab.lang().texts();
     let rows = rows.iter().map(|row| {
         html! {
             <tr>
@@ -58,7 +58,7 @@ fn replaced(lab: &Lab, rows: &[Replaced]) -> Html {
 }
 
 fn row(lab: &Lab, entry: &Sourced) -> Html {
-    let t = lab.lang.texts();
+    let t = lab.lang().texts();
     let (mark, class) = match entry.status {
         Status::Verified => (t.timing_verified, "fine"),
         Status::Secondary => (t.timing_secondary, "fine wrong"),
@@ -66,10 +66,10 @@ fn row(lab: &Lab, entry: &Sourced) -> Html {
     };
     html! {
         <tr>
-            <td>{ localized(lab.lang, &entry.what).to_owned() }</td>
-            <td>{ localized(lab.lang, &entry.value).to_owned() }</td>
+            <td>{ localized(lab.lang(), &entry.what).to_owned() }</td>
+            <td>{ localized(lab.lang(), &entry.value).to_owned() }</td>
             <td class={class} title={format!("{}: {}", t.timing_source, mark)}>
-                { localized(lab.lang, &entry.source).to_owned() }
+                { localized(lab.lang(), &entry.source).to_owned() }
                 if entry.status != Status::Verified { <b>{ " · " }{ mark }</b> }
             </td>
         </tr>

@@ -132,7 +132,7 @@ impl ClipExport {
                 planned.export = Export::Drawing(0);
                 let (clip, link) = (planned.clip.clone(), link.clone());
                 let name =
-                    file_name::of_scenario(lab.player.scenario(), lab.lang, "clip", Some(clip.stretch().0), "gif");
+                    file_name::of_scenario(lab.player().scenario(), lab.lang(), "clip", Some(clip.stretch().0), "gif");
                 self.task = Some(Task::start(|is_cancelled| async move {
                     let outcome = save(clip, &name, &is_cancelled, &link).await;
                     if !is_cancelled.get() {
@@ -158,9 +158,9 @@ impl ClipExport {
             }
         };
         let [Some(from), Some(to)] = self.times.each_ref().map(read) else { return self.stage = Stage::Invalid };
-        let mut options = ClipOptions::new(lab.lang, Palette::read(browser::style_property));
+        let mut options = ClipOptions::new(lab.lang(), Palette::read(browser::style_property));
         (options.from, options.to, options.for_phones) = (from, to, self.for_phones);
-        self.stage = match ClipPlanner::new(lab.player.clone(), options) {
+        self.stage = match ClipPlanner::new(lab.player().clone(), options) {
             Ok(planner) => {
                 self.task = Some(Task::start(|is_cancelled| plan(planner, is_cancelled, link.clone())));
                 Stage::Planning
@@ -170,22 +170,23 @@ impl ClipExport {
     }
 
     pub fn view(&self, lab: &Lab, link: &Callback<Msg>) -> Html {
-        let t = say::texts(lab.lang);
+        let t = say::texts(lab.lang());
         let planned = if let Stage::Planned(planned) = &self.stage { Some(&**planned) } else { None };
         let defaults = planned.map(|planned| <[SimTime; 2]>::from(planned.clip.stretch()));
         let field = |which: usize, id: &'static str, label: &'static str| {
-            let placeholder = defaults.map(|times| length(lab.lang, times[which].us() / 100_000 * 100_000));
+            let placeholder = defaults.map(|times| length(lab.lang(), times[which].us() / 100_000 * 100_000));
             html! {
                 <div class="clip-time">
                     <label for={id}>{ label }</label>
-                    <NumberField id={id} label={label} lang={lab.lang} input={NumberInput::TIME} value={self.times[which].clone()}
+                    <NumberField id={id} label={label} lang={lab.lang()} input={NumberInput::TIME} value={self.times[which].clone()}
                         {placeholder} on_input={link.reform(move |text| Msg::Time(which, text))} />
                 </div>
             }
         };
         let (status, is_wrong) = self.status(lab);
         // One button has both roles, so that it keeps the focus.
-        let (text, msg) = if self.is_drawing() { (lab.lang.texts().cancel, Msg::Cancel) } else { (t.save, Msg::Save) };
+        let (text, msg) =
+            if self.is_drawing() { (lab.lang().texts().cancel, Msg::Cancel) } else { (t.save, Msg::Save) };
         let class = if self.is_drawing() { "" } else { "primary" };
         let button =
             Button { test_id: "clip-save".into(), class, text, disabled: planned.is_none(), ..Button::default() };
@@ -221,15 +222,15 @@ impl ClipExport {
 
     /// Returns the line beside the button, and whether it reports a problem.
     fn status(&self, lab: &Lab) -> (String, bool) {
-        let t = say::texts(lab.lang);
+        let t = say::texts(lab.lang());
         match &self.stage {
             Stage::Invalid => (String::new(), false),
             Stage::Planning => (t.planning.into(), false),
-            Stage::Refused(error) => (error.text(lab.lang), true),
+            Stage::Refused(error) => (error.text(lab.lang()), true),
             Stage::Planned(planned) => match planned.export {
-                Export::NotStarted => (planned.clip.summary(lab.lang), false),
+                Export::NotStarted => (planned.clip.summary(lab.lang()), false),
                 Export::Drawing(_) => (t.drawing.into(), false),
-                Export::Saved(bytes) => (say::saved(lab.lang, bytes), false),
+                Export::Saved(bytes) => (say::saved(lab.lang(), bytes), false),
                 Export::Failed => (t.not_drawn.into(), true),
             },
         }

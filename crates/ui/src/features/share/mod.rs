@@ -66,7 +66,7 @@ impl Feature for Share {
     }
 
     fn update(&mut self, msg: Msg, lab: &mut Lab, link: &Link<Msg>) -> Vec<Effect> {
-        let (s, link) = (lab.lang.share(), link.clone());
+        let (s, link) = (lab.lang().share(), link.clone());
         match msg {
             Msg::Figure(figure) => (self.figure, self.clip, self.image_status) = (figure, None, ""),
             Msg::ShowClip => _ = self.clip.get_or_insert_with(|| ClipExport::new(lab, &link.reform(Msg::Clip))),
@@ -85,7 +85,7 @@ impl Feature for Share {
                 self.image_status = self.save_png(lab).map_or(s.image_failed, |()| s.image_saved);
             }
             Msg::CopyEmbed => {
-                let copied = browser::copy(&embed_code(&lab.player, &browser::public_url()));
+                let copied = browser::copy(&embed_code(lab.player(), &browser::public_url()));
                 spawn_local(async move { link.emit(Msg::EmbedCopied(copied.await)) });
             }
             Msg::EmbedCopied(is_copied) => self.is_embed_copied = Some(is_copied),
@@ -97,7 +97,7 @@ impl Feature for Share {
 
     fn on_event(&mut self, event: &Event, lab: &mut Lab, _: &Link<Msg>) -> Vec<Effect> {
         match event {
-            Event::DialogChanged if lab.dialog == Some(Dialog::Share) => lab.pace.playing = false,
+            Event::DialogChanged if lab.dialog() == Some(Dialog::Share) => lab.pause(),
             Event::DialogChanged | Event::RunReplaced | Event::MainViewChanged => {
                 *self = Self { figure: self.figure, ..Self::default() };
             }
@@ -111,9 +111,9 @@ impl Feature for Share {
     fn view(&self, slot: Slot, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Option<Html> {
         match slot {
             Slot::Dialog(Dialog::Share) => Some(view(self, lab, link, slots)),
-            Slot::Banner if lab.dialog == Some(Dialog::Share) => Some(self.sheet(lab, self.figure)),
-            Slot::Banner if self.is_printing && lab.page == Page::Lab => {
-                let is_diagram = lab.main_view == MainView::Spacetime;
+            Slot::Banner if lab.dialog() == Some(Dialog::Share) => Some(self.sheet(lab, self.figure)),
+            Slot::Banner if self.is_printing && lab.page() == Page::Lab => {
+                let is_diagram = lab.main_view() == MainView::Spacetime;
                 Some(self.sheet(lab, if is_diagram { FigureKind::Spacetime } else { FigureKind::Stage }))
             }
             _ => None,
@@ -124,23 +124,29 @@ impl Feature for Share {
 impl Share {
     /// Returns a figure of a run as SVG.
     fn svg(&self, lab: &Lab, figure: FigureKind, palette: Palette) -> String {
-        let options = FigureOptions { lang: lab.lang, palette, width: SIZE.0, height: SIZE.1 };
+        let options = FigureOptions { lang: lab.lang(), palette, width: SIZE.0, height: SIZE.1 };
         // If the space-time diagram is open, the figure shows the part that is in view.
         if let Some(shown) = self.diagram.as_ref().filter(|_| figure == FigureKind::Spacetime) {
-            return spacetime_as(&lab.player, shown, &options);
+            return spacetime_as(lab.player(), shown, &options);
         }
-        figure.draw(&lab.player, lab.selected, &options)
+        figure.draw(lab.player(), lab.selected(), &options)
     }
 
     /// Renders the printed sheet, in the light theme. It has both stages of a comparison.
     fn sheet(&self, lab: &Lab, figure: FigureKind) -> Html {
         let palette = browser::with_light_theme(|| Palette::read(browser::style_property));
-        let twin = lab.twin.as_ref().filter(|_| figure == FigureKind::Stage).map(|twin| &twin.lab);
+        let twin = lab.twin().filter(|_| figure == FigureKind::Stage).map(|twin| &twin.lab);
         sheet::view(lab, [lab].into_iter().chain(twin).map(|run| self.svg(run, figure, palette.clone())))
     }
 
     fn download_name(&self, lab: &Lab, extension: &str) -> String {
-        file_name::of_scenario(lab.player.scenario(), lab.lang, self.figure.word(), Some(lab.player.now()), extension)
+        file_name::of_scenario(
+            lab.player().scenario(),
+            lab.lang(),
+            self.figure.word(),
+            Some(lab.player().now()),
+            extension,
+        )
     }
 
     fn save_png(&self, lab: &Lab) -> Result<(), JsValue> {
@@ -158,7 +164,7 @@ const SIZE: (f64, f64) = (960.0, 600.0);
 const FIGURE_ID: &str = "figure";
 
 fn view(state: &Share, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Html {
-    let s = lab.lang.share();
+    let s = lab.lang().share();
     let url = lab.url();
     let body = html! {
         <>
@@ -184,9 +190,9 @@ fn view(state: &Share, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Html {
 
 /// Renders the link to the snapshot, with buttons to copy it, to copy embed code and to save it as a file.
 fn link_field(state: &Share, lab: &Lab, url: &str, link: &Link<Msg>) -> Html {
-    let (t, s, effects) = (lab.lang.texts(), lab.lang.share(), &link.effects);
+    let (t, s, effects) = (lab.lang().texts(), lab.lang().share(), &link.effects);
     let select = |event: FocusEvent| event.target_unchecked_into::<HtmlInputElement>().select();
-    let name = file_name::of_scenario(lab.player.scenario(), lab.lang, "moment", Some(lab.player.now()), "json");
+    let name = file_name::of_scenario(lab.player().scenario(), lab.lang(), "moment", Some(lab.player().now()), "json");
     html! {
         <div class="address">
             <div class="link">
@@ -212,22 +218,22 @@ fn link_field(state: &Share, lab: &Lab, url: &str, link: &Link<Msg>) -> Html {
 
 /// Renders the link's QR code, or the reason why there is none.
 fn qr_code_or_reason(lab: &Lab, url: &str) -> Html {
-    let s = lab.lang.share();
+    let s = lab.lang().share();
     if let Some(code) = qr_code::view(url, s.code) {
         return html! { <>{ code }<p class="fine">{ s.code_explain }</p></> };
     }
     let max_length = qr::LONGEST_ON_PAPER;
     let reason =
-        if url.len() <= max_length { s.code_on_paper.to_owned() } else { no_code(lab.lang, url.len(), max_length) };
+        if url.len() <= max_length { s.code_on_paper.to_owned() } else { no_code(lab.lang(), url.len(), max_length) };
     html! { <p data-testid="no-code">{ reason }</p> }
 }
 
 fn embed_field(lab: &Lab) -> Html {
-    let code = embed_code(&lab.player, &browser::public_url());
+    let code = embed_code(lab.player(), &browser::public_url());
     let select = |event: FocusEvent| event.target_unchecked_into::<HtmlTextAreaElement>().select();
     html! {
-        <textarea readonly=true rows={(code.lines().count() + 1).to_string()} value={code.clone()} aria-label={lab.lang.share().embed_code}
-            data-testid="embed-code" onfocus={select} />
+        <textarea readonly=true rows={(code.lines().count() + 1).to_string()} value={code.clone()}
+            aria-label={lab.lang().share().embed_code} data-testid="embed-code" onfocus={select} />
     }
 }
 
@@ -241,9 +247,9 @@ fn pictures(state: &Share, lab: &Lab, link: &Link<Msg>) -> Html {
     });
     html! {
         <div class="figures">
-            <div class="choices" role="group" aria-label={lab.lang.share().figure}>
+            <div class="choices" role="group" aria-label={lab.lang().share().figure}>
                 { for figures }
-                { choice("clip", ha_lab_text::clip::texts(lab.lang).animation, state.clip.is_some(), Msg::ShowClip) }
+                { choice("clip", ha_lab_text::clip::texts(lab.lang()).animation, state.clip.is_some(), Msg::ShowClip) }
             </div>
             if let Some(clip) = &state.clip { { clip.view(lab, &link.reform(Msg::Clip)) } } else { { figure(state, lab, link) } }
         </div>
@@ -251,7 +257,7 @@ fn pictures(state: &Share, lab: &Lab, link: &Link<Msg>) -> Html {
 }
 
 fn figure_name(lab: &Lab, kind: FigureKind) -> &'static str {
-    let s = lab.lang.share();
+    let s = lab.lang().share();
     match kind {
         FigureKind::Stage => s.stage,
         FigureKind::Anatomy => s.anatomy,
@@ -263,7 +269,7 @@ fn figure_name(lab: &Lab, kind: FigureKind) -> &'static str {
 
 /// Renders the figure's preview and its export buttons.
 fn figure(state: &Share, lab: &Lab, link: &Link<Msg>) -> Html {
-    let s = lab.lang.share();
+    let s = lab.lang().share();
     let button = |test_id: &str, text: &'static str, msg: Msg| {
         Button { test_id: test_id.to_owned(), text, ..Button::default() }.html(link, msg)
     };

@@ -40,27 +40,36 @@ impl Feature for Diagram {
 
     fn on_event(&mut self, event: &Event, lab: &mut Lab, _: &Link<Msg>) -> Vec<Effect> {
         match (event, &mut self.state) {
-            (Event::MainViewChanged, _) => self.state = (lab.main_view == MainView::Spacetime).then(|| State::new(lab)),
+            (Event::MainViewChanged, _) => {
+                self.state = (lab.main_view() == MainView::Spacetime).then(|| State::new(lab));
+            }
             (Event::Paint, Some(state)) => {
                 let was_stale = state.is_stale;
                 state.paint(lab);
                 // The controls depend on what the diagram has opened on.
-                lab.dirty |= was_stale;
+                if was_stale {
+                    lab.request_render();
+                }
             }
             (Event::RunReplaced, Some(state)) => state.is_stale = true,
             (Event::Seeked, Some(state)) => state.model.axis.follows = true,
             // Pressing play leaves an old outage for the playhead.
             (Event::Frame { .. }, Some(state)) if !state.is_stale => {
                 state.model.axis.follows |=
-                    !std::mem::replace(&mut state.was_playing, lab.pace.playing) && lab.pace.playing;
+                    !std::mem::replace(&mut state.was_playing, lab.pace().playing) && lab.pace().playing;
             }
             (Event::LayoutChanged, Some(state)) => state.canvas = None,
             // A notice or a longer legend takes space from the canvas. In a scaled picture, clicks would miss.
-            (Event::Rendered, Some(state)) => lab.dirty |= state.canvas.take_if(|canvas| !canvas.fits()).is_some(),
+            (Event::Rendered, Some(state)) => {
+                let has_changed = state.canvas.take_if(|canvas| !canvas.fits()).is_some();
+                if has_changed {
+                    lab.request_render();
+                }
+            }
             _ => {}
         }
         // The share dialog exports the part of the diagram that is in view.
-        let is_shared = lab.dialog == Some(Dialog::Share) && matches!(event, Event::DialogChanged | Event::Paint);
+        let is_shared = lab.dialog() == Some(Dialog::Share) && matches!(event, Event::DialogChanged | Event::Paint);
         let shared = self.state.as_ref().filter(|state| is_shared && !state.is_stale);
         shared.map(|state| Effect::Publish(Event::DiagramInView(Rc::new(state.model.clone())))).into_iter().collect()
     }
@@ -138,21 +147,21 @@ struct State {
 /// Scrolls to an event, and selects it.
 fn select_event(lab: &Lab, model: &mut Spacetime, order: Option<u64>) -> Vec<Effect> {
     let Some(event) = order else { return Vec::new() };
-    model.go_to(&lab.player, event);
+    model.go_to(lab.player(), event);
     vec![Effect::Highlight(order)]
 }
 
 impl State {
     fn new(lab: &Lab) -> Self {
         Self {
-            model: Spacetime::new(&lab.player, lab.plan.width, INITIAL_HEIGHT),
+            model: Spacetime::new(lab.player(), lab.plan().width, INITIAL_HEIGHT),
             canvas: None,
             pointers: Pointers::default(),
             search: SearchInput::default(),
             stats: RenderStats::default(),
             is_stale: true,
             // A lesson that plays wants its viewers to watch the playhead.
-            was_playing: !lab.env.is_lesson && !lab.is_audience(),
+            was_playing: !lab.env().is_lesson && !lab.is_audience(),
         }
     }
 
@@ -161,7 +170,7 @@ impl State {
         match msg {
             Msg::Pointer(input) => return self.on_pointer(lab, input).into_iter().collect(),
             Msg::Zoom(factor, y) => {
-                let playhead = model.axis.y(model.head(&lab.player));
+                let playhead = model.axis.y(model.head(lab.player()));
                 // Buttons and keys zoom around the playhead if it is visible.
                 let middle =
                     if (0.0..=model.axis.height).contains(&playhead) { playhead } else { model.axis.height / 2.0 };
@@ -175,11 +184,11 @@ impl State {
             }
             Msg::Follow => {
                 model.axis.follows = true;
-                let playhead = model.head(&lab.player);
+                let playhead = model.head(lab.player());
                 model.axis.show(playhead);
             }
-            Msg::Spacing(spacing) => model.space(&lab.player, spacing),
-            Msg::KeyMessages(true) => model.show_key_messages(&lab.player),
+            Msg::Spacing(spacing) => model.space(lab.player(), spacing),
+            Msg::KeyMessages(true) => model.show_key_messages(lab.player()),
             Msg::KeyMessages(false) => model.show_all_messages(),
             Msg::ToggleCategory(category) => {
                 let is_hidden = &mut model.folds.away[category as usize];
@@ -188,14 +197,14 @@ impl State {
             }
             Msg::Resimulate => {
                 let (_, until) = model.in_sight();
-                lab.pace.playing = false;
+                lab.pause();
                 return vec![Effect::Seek(until)];
             }
             Msg::Step(forward) => {
-                return select_event(lab, model, model.step(&lab.player, lab.highlight.event, forward));
+                return select_event(lab, model, model.step(lab.player(), lab.highlight().event, forward));
             }
             Msg::FollowMessage(forward) => {
-                let other_end = lab.highlight.event.and_then(|order| model.other_end(&lab.player, order, forward));
+                let other_end = lab.highlight().event.and_then(|order| model.other_end(lab.player(), order, forward));
                 return select_event(lab, model, other_end);
             }
             Msg::SearchText(text) => self.search = SearchInput { text, open: true, highlighted: 0 },
@@ -220,17 +229,19 @@ impl State {
                 if index < suggestions.len() {
                     let accepted = suggestions.swap_remove(index);
                     self.search = SearchInput { open: !accepted.whole, ..SearchInput::default() };
-                    self.model.ask(&lab.player, accepted.query);
+                    self.model.ask(lab.player(), accepted.query);
                 }
             }
             Msg::RemoveLastFilter => {
                 if let Some(last) = model.query.pieces().last() {
                     let query = model.query.without(*last);
-                    model.ask(&lab.player, query);
+                    model.ask(lab.player(), query);
                 }
             }
-            Msg::SetQuery(query) => model.ask(&lab.player, query),
-            Msg::StepMatch(forward) => return select_event(lab, model, model.next_find(lab.highlight.event, forward)),
+            Msg::SetQuery(query) => model.ask(lab.player(), query),
+            Msg::StepMatch(forward) => {
+                return select_event(lab, model, model.next_find(lab.highlight().event, forward));
+            }
             Msg::Export => {
                 return vec![Effect::Publish(Event::FigureChosen(FigureKind::Spacetime)), Effect::Open(Dialog::Share)];
             }
@@ -242,7 +253,7 @@ impl State {
         let end = self.model.end();
         self.model.axis.pan(px, end);
         // Stop following the playhead once the user has scrolled it out of view.
-        self.model.axis.follows = self.model.axis.sees(self.model.head(&lab.player));
+        self.model.axis.follows = self.model.axis.sees(self.model.head(lab.player()));
     }
 
     fn on_pointer(&mut self, lab: &mut Lab, input: PointerInput) -> Option<Effect> {
@@ -261,7 +272,7 @@ impl State {
             }
             Gesture::Click(x, y) => {
                 self.show_tooltip(lab, None);
-                match self.model.hit(&lab.player, Point::new(x, y)) {
+                match self.model.hit(lab.player(), Point::new(x, y)) {
                     Some(Hit::Event(order)) => return Some(Effect::Highlight(Some(order))),
                     Some(Hit::Fold(from, to)) => self.model.folds.open.push((from, to)),
                     None => return Some(Effect::Highlight(None)),
@@ -274,13 +285,13 @@ impl State {
     /// Shows a tooltip for what is at this point, or hides it.
     fn show_tooltip(&self, lab: &Lab, at: Option<Point>) {
         let Some(tip) = browser::by_id("st-tip") else { return };
-        let hit = at.and_then(|at| Some((at, self.model.hit(&lab.player, at)?)));
+        let hit = at.and_then(|at| Some((at, self.model.hit(lab.player(), at)?)));
         let text = hit.and_then(|(at, hit)| Some((at, self.tooltip_text(lab, hit)?)));
         let Some((at, text)) = text else {
             let _ = tip.set_attribute("hidden", "");
             return;
         };
-        tip.set_text_content(Some(&lab.names.reword(lab.lang, &text)));
+        tip.set_text_content(Some(&lab.names().reword(lab.lang(), &text)));
         let (width, height) = (self.model.lanes.width, self.model.axis.height);
         let horizontal = if at.x > width / 2.0 { ("right", width - at.x + 12.0) } else { ("left", at.x + 14.0) };
         let vertical = if at.y > height / 2.0 {
@@ -297,8 +308,8 @@ impl State {
     fn tooltip_text(&self, lab: &Lab, hit: Hit) -> Option<String> {
         match hit {
             Hit::Event(order) => {
-                let recorded = self.model.tape.event(&lab.player, order)?;
-                let text = ha_lab_text::event(lab.lang, &recorded.event, &lab.names);
+                let recorded = self.model.tape.event(lab.player(), order)?;
+                let text = ha_lab_text::event(lab.lang(), &recorded.event, lab.names());
                 Some(format!("{} {text}", clock(recorded.at.us())))
             }
             Hit::Fold(from, to) => Some(self.renderer(lab, &[]).fold(from, to)),
@@ -308,10 +319,10 @@ impl State {
     fn renderer<'a>(&'a self, lab: &'a Lab, lit: &'a [u64]) -> Renderer<'a> {
         Renderer {
             it: &self.model,
-            player: &lab.player,
-            names: &lab.names,
-            lang: lab.lang,
-            chosen: lab.highlight.event,
+            player: lab.player(),
+            names: lab.names(),
+            lang: lab.lang(),
+            chosen: lab.highlight().event,
             lit,
         }
     }
@@ -324,22 +335,22 @@ impl State {
         let (width, height) = canvas.size;
         if self.is_stale {
             self.is_stale = lab.is_seeking();
-            self.model = Spacetime::new(&lab.player, width, height);
+            self.model = Spacetime::new(lab.player(), width, height);
             // A selected event is at the playhead, which the diagram follows.
-            if !self.is_stale && lab.highlight.event.is_none() {
-                self.model.show_key_messages(&lab.player);
+            if !self.is_stale && lab.highlight().event.is_none() {
+                self.model.show_key_messages(lab.player());
             }
         }
         let (old_width, old_height) = (self.model.lanes.width, self.model.axis.height);
         if (old_width - width).abs() > 0.5 || (old_height - height).abs() > 0.5 {
-            self.model.resize(&lab.player, width, height);
+            self.model.resize(lab.player(), width, height);
         }
-        self.model.follow(&lab.player);
-        if !self.is_stale && self.model.recall(&lab.player) {
-            self.model.follow(&lab.player);
+        self.model.follow(lab.player());
+        if !self.is_stale && self.model.recall(lab.player()) {
+            self.model.follow(lab.player());
         }
         canvas.clear();
-        let lit: Vec<u64> = lab.highlight.chain.iter().map(|cause| cause.order).collect();
+        let lit: Vec<u64> = lab.highlight().chain.iter().map(|cause| cause.order).collect();
         self.stats = self.renderer(lab, &lit).draw(&mut canvas);
         self.canvas = Some(canvas);
     }

@@ -26,15 +26,15 @@ pub struct SearchInput {
 
 /// Returns the suggestions for the current text.
 pub fn suggestions(state: &State, lab: &Lab) -> Vec<Suggestion> {
-    state.model.suggest(&state.search.text, &lab.player, lab.lang, &lab.names)
+    state.model.suggest(&state.search.text, lab.player(), lab.lang(), lab.names())
 }
 
 /// Renders the query's filters, the input, and the navigation between matches.
 pub fn view(state: &State, lab: &Lab, link: &Link<Msg>) -> Html {
-    let t = lab.lang.spacetime();
+    let t = lab.lang().spacetime();
     let model = &state.model;
     let filters = model.query.pieces().into_iter().map(|filter| {
-        let text = piece(lab.lang, filter, &lab.player, &lab.names);
+        let text = piece(lab.lang(), filter, lab.player(), lab.names());
         let title = format!("{}: {text}", t.remove);
         html! {
             <button type="button" class="st-part" data-testid="st-part" title={title.clone()} aria-label={title}
@@ -53,7 +53,7 @@ pub fn view(state: &State, lab: &Lab, link: &Link<Msg>) -> Html {
 }
 
 fn field(state: &State, lab: &Lab, link: &Link<Msg>) -> Html {
-    let t = lab.lang.spacetime();
+    let t = lab.lang().spacetime();
     let SearchInput { text, open, highlighted } = &state.search;
     let all = if *open { suggestions(state, lab) } else { Vec::new() };
     let send = |msg: fn(String) -> Msg| {
@@ -109,10 +109,10 @@ fn field(state: &State, lab: &Lab, link: &Link<Msg>) -> Html {
 
 /// Renders the number of matches, and the buttons for the previous and the next one.
 fn match_navigation(state: &State, lab: &Lab, link: &Link<Msg>) -> Html {
-    let t = lab.lang.spacetime();
+    let t = lab.lang().spacetime();
     let all = &state.model.finds;
-    let position = lab.highlight.event.and_then(|order| all.binary_search(&order).ok()).map(|index| index + 1);
-    let text = if all.is_empty() { t.nothing.to_owned() } else { finds(lab.lang, position, all.len()) };
+    let position = lab.highlight().event.and_then(|order| all.binary_search(&order).ok()).map(|index| index + 1);
+    let text = if all.is_empty() { t.nothing.to_owned() } else { finds(lab.lang(), position, all.len()) };
     let button = |test_id: &str, icon, title, msg| {
         Button {
             test_id: test_id.into(),

@@ -23,9 +23,9 @@ const STEP: f64 = 0.5;
 
 /// Renders the switch between the stage and the diagram.
 pub fn switch(lab: &Lab, link: &Link<Msg>) -> Html {
-    let t = lab.lang.spacetime();
+    let t = lab.lang().spacetime();
     let button = |test_id: &str, text, view: MainView| {
-        let pressed = Some(lab.main_view == view);
+        let pressed = Some(lab.main_view() == view);
         Button { test_id: test_id.into(), text, pressed, ..Button::default() }
             .html(&link.effects, Effect::ShowMainView(view))
     };
@@ -39,7 +39,7 @@ pub fn switch(lab: &Lab, link: &Link<Msg>) -> Html {
 
 /// Renders the diagram in the main area.
 pub fn view(state: &State, lab: &Lab, link: &Link<Msg>) -> Html {
-    let t = lab.lang.spacetime();
+    let t = lab.lang().spacetime();
     html! {
         <main class="stage spacetime" id="stage" tabindex="-1" data-testid="stage" aria-label={t.title} key="spacetime">
             <Styles css={STYLE} />
@@ -63,7 +63,7 @@ pub fn view(state: &State, lab: &Lab, link: &Link<Msg>) -> Html {
 }
 
 fn tools(state: &State, lab: &Lab, link: &Link<Msg>) -> Html {
-    let t = lab.lang.spacetime();
+    let t = lab.lang().spacetime();
     let axis = &state.model.axis;
     let tool = |test_id: &str, icon, title, msg| {
         Button { test_id: test_id.into(), class: "quiet icon", icon: Some(icon), title, ..Button::default() }
@@ -73,7 +73,7 @@ fn tools(state: &State, lab: &Lab, link: &Link<Msg>) -> Html {
         let pressed = Some(axis.spacing == spacing);
         Button { test_id: test_id.into(), text, title, pressed, ..Button::default() }.html(link, Msg::Spacing(spacing))
     };
-    let is_playhead_hidden = !axis.sees(state.model.head(&lab.player));
+    let is_playhead_hidden = !axis.sees(state.model.head(lab.player()));
     html! {
         <div class="st-tools">
             <div class="st-switch" role="group">
@@ -96,18 +96,18 @@ fn tools(state: &State, lab: &Lab, link: &Link<Msg>) -> Html {
 
 /// Renders the canvas below the lane headers. Clicking a header selects its machine.
 fn picture(state: &State, lab: &Lab, link: &Link<Msg>) -> Html {
-    let t = lab.lang.spacetime();
+    let t = lab.lang().spacetime();
     let lanes = &state.model.lanes;
     let headers = lanes.machines.iter().map(|machine| {
-        let lane_state = state.model.spells.at(*machine, lab.player.now());
+        let lane_state = state.model.spells.at(*machine, lab.player().now());
         let colour = lane_state.map_or("--wire", |lane_state| colour(lane_state.tone()));
         let style = format!(
             "left:{}px;width:{}px;--c:var({colour})",
             whole(lanes.x(*machine) - lanes.pitch / 2.0 + 1.0),
             whole(lanes.pitch - 2.0)
         );
-        let name = lab.names.heading(lab.lang, *machine);
-        let selected = lab.selected == *machine;
+        let name = lab.names().heading(lab.lang(), *machine);
+        let selected = lab.selected() == *machine;
         html! {
             <button type="button" {style} key={machine.number()} class={class_list(&[("lane", true), ("selected", selected)])}
                 data-testid={format!("lane-{}", machine.number())} aria-pressed={selected.to_string()} title={name.clone()}
@@ -115,7 +115,7 @@ fn picture(state: &State, lab: &Lab, link: &Link<Msg>) -> Html {
         }
     });
     let (from, until) = state.model.in_sight();
-    let label = format!("{}: {}", t.title, in_sight(lab.lang, from, until, state.stats.shown));
+    let label = format!("{}: {}", t.title, in_sight(lab.lang(), from, until, state.stats.shown));
     html! {
         <div class="st-scroll">
             <div class="st-lanes" style={format!("min-width:{}px", whole(min_width(state)))}>
@@ -166,13 +166,13 @@ fn key_handler(state: &State, link: &Link<Msg>) -> impl Fn(KeyboardEvent) + 'sta
 
 /// Renders the selected event with its text from the log.
 fn selected_event(state: &State, lab: &Lab) -> Html {
-    let recorded = lab.highlight.event.and_then(|order| state.model.tape.event(&lab.player, order));
+    let recorded = lab.highlight().event.and_then(|order| state.model.tape.event(lab.player(), order));
     html! {
         <p class="st-said" role="status" data-testid="st-said">
             if let Some(recorded) = recorded {
-                <time>{ clock(recorded.at.us()) }</time>{ " " }{ event(lab.lang, &recorded.event, &lab.names) }
+                <time>{ clock(recorded.at.us()) }</time>{ " " }{ event(lab.lang(), &recorded.event, lab.names()) }
             } else {
-                <span>{ lab.lang.spacetime().read }</span>
+                <span>{ lab.lang().spacetime().read }</span>
             }
         </p>
     }
@@ -181,7 +181,7 @@ fn selected_event(state: &State, lab: &Lab) -> Html {
 /// Renders the switch for the key messages, and a toggle for each category of messages with the number of hidden
 /// messages in the visible range.
 fn legend(state: &State, lab: &Lab, link: &Link<Msg>) -> Html {
-    let t = lab.lang.spacetime();
+    let t = lab.lang().spacetime();
     let has = |category: Category| {
         state.model.folds.away[category as usize]
             || state.model.tape.messages().any(|message| message.family == category)
@@ -193,7 +193,7 @@ fn legend(state: &State, lab: &Lab, link: &Link<Msg>) -> Html {
         html! {
             <li><button type="button" {class} aria-pressed={is_shown.to_string()} title={t.fold_explain}
                 data-testid={format!("fold-{}", category_name(category))} onclick={on(link, Msg::ToggleCategory(category))}>
-                { family(lab.lang, category) }
+                { family(lab.lang(), category) }
                 if folded > 0 { <span>{ folded }</span> }
             </button></li>
         }
@@ -205,7 +205,7 @@ fn legend(state: &State, lab: &Lab, link: &Link<Msg>) -> Html {
     };
     html! {
         <ul class="legend" aria-label={t.legend}>
-            if is_focused || Spacetime::has_outage(&lab.player) {
+            if is_focused || Spacetime::has_outage(lab.player()) {
                 <li class="st-switch">
                     { scope("st-key", t.key_messages, t.key_messages_explain, true) }
                     { scope("st-all", t.all_messages, "", false) }

@@ -15,27 +15,27 @@ use crate::widgets::terms::terms;
 
 /// Renders the warning of a split brain, two masters, a lost majority or an overloaded pool.
 pub fn alarm(lab: &Lab, effects: &Callback<Effect>) -> Html {
-    if !lab.player.world().config().shape().has_roles() {
+    if !lab.player().world().config().shape().has_roles() {
         return pool::alarm(lab);
     }
-    let recorder = lab.player.metrics_recorder();
+    let recorder = lab.player().metrics_recorder();
     let (class, text) = if recorder.split_brains().last().is_some_and(|split| split.until.is_none()) {
-        ("alarm split", text!(lab.lang, split_brain_now))
+        ("alarm split", text!(lab.lang(), split_brain_now))
     } else if recorder.dual_master() {
-        let is_pair = lab.names.dialect == Terminology::Pair;
-        ("alarm", if is_pair { text!(lab.lang, dual_master) } else { text!(lab.lang, two_leaders) })
-    } else if lab.env.loaded {
+        let is_pair = lab.names().dialect == Terminology::Pair;
+        ("alarm", if is_pair { text!(lab.lang(), dual_master) } else { text!(lab.lang(), two_leaders) })
+    } else if lab.env().loaded {
         return no_majority(lab);
     } else {
         return html! {};
     };
-    let text = if lab.env.loaded {
+    let text = if lab.env().loaded {
         terms(lab, text)
     } else {
         html! { { text } }
     };
-    let has_why_button = lab.env.loaded && !lab.is_small_frame() && recorder.split_brain_now().is_some();
-    let style = lab.plan.gaps().next().map(|gap| format!("--gap:{}px", whole(gap.centre().x)));
+    let has_why_button = lab.env().loaded && !lab.is_small_frame() && recorder.split_brain_now().is_some();
+    let style = lab.plan().gaps().next().map(|gap| format!("--gap:{}px", whole(gap.centre().x)));
     html! {
         <p {class} {style} role="status">
             { Icon::Alert.html() }{ text }
@@ -46,28 +46,28 @@ pub fn alarm(lab: &Lab, effects: &Callback<Effect>) -> Html {
 
 /// Renders the warning that a lost majority blocks progress, although some machines are up.
 fn no_majority(lab: &Lab) -> Html {
-    let world = lab.player.world();
+    let world = lab.player().world();
     let Some(quorum) = Quorum::of(world).filter(|quorum| quorum.is_lost()) else { return html! {} };
     let of = match world.config().shape().decider {
         Decider::Members => MajorityDecides::Everything,
         Decider::Manager => MajorityDecides::Owners,
         _ => MajorityDecides::Promotions,
     };
-    let text = ha_lab_text::cluster::no_majority(lab.lang, of, quorum.up, quorum.voters);
+    let text = ha_lab_text::cluster::no_majority(lab.lang(), of, quorum.up, quorum.voters);
     // The warning goes in the free space beside the last client.
-    let clients = lab.plan.places.iter().filter(|place| matches!(place.part, Part::Client(_)));
-    let free_width = lab.plan.width - clients.map(|place| place.rect.right()).fold(0.0, f64::max) - 32.0;
-    let style = (!lab.env.narrow).then(|| format!("max-width:{}px", whole(free_width.clamp(130.0, 300.0))));
+    let clients = lab.plan().places.iter().filter(|place| matches!(place.part, Part::Client(_)));
+    let free_width = lab.plan().width - clients.map(|place| place.rect.right()).fold(0.0, f64::max) - 32.0;
+    let style = (!lab.env().narrow).then(|| format!("max-width:{}px", whole(free_width.clamp(130.0, 300.0))));
     html! { <p class="alarm pressure" {style} role="status" data-testid="no-majority">{ Icon::Alert.html() }{ text }</p> }
 }
 
 /// Renders the first visit's hint, at the master's kill button.
 pub fn hint(lab: &Lab) -> Html {
-    let Some(master) = lab.master().filter(|_| lab.hint) else { return html! {} };
-    let rect = lab.plan.rect(master);
+    let Some(master) = lab.master().filter(|_| lab.hint()) else { return html! {} };
+    let rect = lab.plan().rect(master);
     html! {
         <p class="hint" role="note" style={format!("left:{}px;top:{}px", whole(rect.x + 22.0), whole(rect.bottom()))} key="hint">
-            { text!(lab.lang, hint_kill) }
+            { text!(lab.lang(), hint_kill) }
         </p>
     }
 }

@@ -30,7 +30,7 @@ impl Animation {
     /// Returns the animation for a run's canvas, if that is on the page.
     pub fn attach(lab: &Lab) -> Option<Self> {
         let mut painter = Painter::new(&lab.id("canvas"))?;
-        painter.resize(lab.plan.width, lab.plan.height);
+        painter.resize(lab.plan().width, lab.plan().height);
         Some(Self { painter, routes: LiteMap::new() })
     }
 
@@ -42,7 +42,9 @@ impl Animation {
     #[inline(never)]
     fn paint_service(&self, lab: &Lab) {
         self.painter.clear();
-        for message in service_stage::moving(&lab.player, &lab.plan, lab.pace.speed_permille, lab.env.reduced_motion) {
+        for message in
+            service_stage::moving(lab.player(), lab.plan(), lab.pace().speed_permille, lab.env().reduced_motion)
+        {
             if message.is_lost {
                 self.painter.cross(message.at, 0.0);
             } else {
@@ -53,21 +55,21 @@ impl Animation {
 
     /// Paints the messages and the countdown rings at the playhead.
     pub fn paint(&mut self, lab: &Lab) {
-        if lab.plan.service.is_some() {
+        if lab.plan().service.is_some() {
             return self.paint_service(lab);
         }
         update_rings(lab);
         let Self { painter, routes } = self;
         painter.clear();
-        let now = lab.player.now();
-        let speed = u64::from(lab.pace.speed_now(now));
-        let plan = &lab.plan;
+        let now = lab.player().now();
+        let speed = u64::from(lab.pace().speed_now(now));
+        let plan = lab.plan();
 
         let mut route = |from: MachineId, to: MachineId| -> Rc<(Path, bool)> {
             Rc::clone(routes.entry((from.number(), to.number())).or_insert_with(|| Rc::new(plan.route(from, to))))
         };
         let mut groups: LiteMap<(MachineId, MachineId), Vec<&Flight>> = LiteMap::new();
-        for flight in lab.player.flights().filter(|flight| !lab.is_probe(flight)) {
+        for flight in lab.player().flights().filter(|flight| !lab.is_probe(flight)) {
             groups.entry((flight.from, flight.to)).or_default().push(flight);
         }
 
@@ -75,27 +77,27 @@ impl Animation {
         for ((from, to), flights) in &groups {
             let cached = route(*from, *to);
             let moving: Vec<_> = flights.iter().copied().filter(|flight| !flight.held).collect();
-            if let Some(per_s) = messages::stream_rate(&moving, &lab.pace, now) {
+            if let Some(per_s) = messages::stream_rate(&moving, lab.pace(), now) {
                 let tint = moving.first().map_or(Tint::Line, |flight| view::mark(flight.brief.kind).tint);
                 painter.stream(&cached.0, tint, per_s);
             } else {
                 for flight in moving {
-                    let at = messages::position(&cached, flight, now, lab.env.reduced_motion);
+                    let at = messages::position(&cached, flight, now, lab.env().reduced_motion);
                     let mark = view::mark(flight.brief.kind);
                     painter.mark(at, mark, false);
-                    if let Some(label) = gist::vote_label(lab.lang, flight.brief.kind) {
+                    if let Some(label) = gist::vote_label(lab.lang(), flight.brief.kind) {
                         painter.label(at, label, mark.tint);
                     }
                 }
             }
-            let shows_held = || lab.details || messages::shows_held(lab.player.world(), *to);
+            let shows_held = || lab.details() || messages::shows_held(lab.player().world(), *to);
             for (position, flight) in flights.iter().filter(|flight| flight.held && shows_held()).take(6).enumerate() {
                 let at = messages::held_position(&cached, plan.cut_point(*from, *to, is_cut), position);
                 painter.mark(at, view::mark(flight.brief.kind), true);
             }
         }
         let lasting_us = CROSS_MS * speed as f64;
-        for lost in lab.player.losses().filter(|lost| !lab.is_probe(&lost.flight)) {
+        for lost in lab.player().losses().filter(|lost| !lab.is_probe(&lost.flight)) {
             let age = now.since(lost.at) as f64 / lasting_us.max(1.0);
             if age >= 1.0 {
                 continue;
@@ -116,7 +118,7 @@ impl Animation {
 
 /// Sets the countdown ring on each card. This writes to the DOM directly, because it changes in every frame.
 pub fn update_rings(lab: &Lab) {
-    let world = lab.player.world();
+    let world = lab.player().world();
     let layout = &world.config().layout;
     let members = layout.members.iter().filter(|_| world.config().shape().is_managed());
     for id in layout.data.iter().chain(members) {

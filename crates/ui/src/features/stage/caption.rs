@@ -11,24 +11,24 @@ use crate::widgets::text::localized;
 
 pub fn view(lab: &Lab, effects: &Callback<Effect>) -> Html {
     let Narration { caption, progress, .. } =
-        if lab.env.loaded { Narration::of(&lab.player) } else { Narration::outline(&lab.player) };
-    let description = localized(lab.lang, &lab.player.scenario().story);
+        if lab.env().loaded { Narration::of(lab.player()) } else { Narration::outline(lab.player()) };
+    let description = localized(lab.lang(), &lab.player().scenario().story);
     let is_introduction = lab.is_default_scenario() || description.is_empty();
-    let is_blank = description.is_empty() && lab.player.world().config().layout.data.len() == 1;
+    let is_blank = description.is_empty() && lab.player().world().config().layout.data.len() == 1;
     let introduction = if is_blank {
-        text!(lab.lang, hint_add)
-    } else if lab.player.scenario().is_service() {
-        text!(lab.lang, tagline_service)
-    } else if lab.player.world().config().layout.is_pool() {
-        text!(lab.lang, tagline_pool)
+        text!(lab.lang(), hint_add)
+    } else if lab.player().scenario().is_service() {
+        text!(lab.lang(), tagline_service)
+    } else if lab.player().world().config().layout.is_pool() {
+        text!(lab.lang(), tagline_pool)
     } else {
-        text!(lab.lang, tagline)
+        text!(lab.lang(), tagline)
     };
     let about =
-        Button { test_id: "story".into(), class: "quiet", text: text!(lab.lang, read_story), ..Button::default() };
+        Button { test_id: "story".into(), class: "quiet", text: text!(lab.lang(), read_story), ..Button::default() };
     html! {
         <section class="caption">
-            <p class="sentence" data-testid="caption">{ unbroken(&caption.text(lab.lang, &lab.names)) }</p>
+            <p class="sentence" data-testid="caption">{ unbroken(&caption.text(lab.lang(), lab.names())) }</p>
             if !lab.is_small_frame() {
                 <div class="below">
                     if let Some(progress) = progress {
@@ -38,7 +38,7 @@ pub fn view(lab: &Lab, effects: &Callback<Effect>) -> Html {
                             { if is_introduction { introduction } else { first_sentence(description) } }
                         </p>
                     }
-                    if !description.is_empty() && (lab.details || !is_introduction) {
+                    if !description.is_empty() && (lab.details() || !is_introduction) {
                         { about.html(effects, Effect::Open(Dialog::Description)) }
                     }
                 </div>
@@ -53,11 +53,11 @@ fn steps(lab: &Lab, progress: &Progress) -> Html {
         html! {
             <li class={is_done.then_some("done")} aria-current={(progress.current == Some(*step)).then_some("step")}>
                 if is_done { { Icon::Check.sized(11) } }
-                { step.name(lab.lang) }
+                { step.name(lab.lang()) }
             </li>
         }
     });
-    html! { <ol class="steps" data-testid="steps" aria-label={text!(lab.lang, failover_steps)}>{ for steps }</ol> }
+    html! { <ol class="steps" data-testid="steps" aria-label={text!(lab.lang(), failover_steps)}>{ for steps }</ol> }
 }
 
 fn first_sentence(text: &str) -> &str {

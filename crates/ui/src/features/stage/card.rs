@@ -43,14 +43,14 @@ impl Card {
     pub fn html(self, lab: &Lab, effects: &Callback<Effect>) -> Html {
         let Self { machine, health, density, role, standing, .. } = self;
         let CardText { badge: role_badge, line, ends: [left, right], flags: card_flags } = self.text;
-        let (name, rect) = (lab.names.heading(lab.lang, machine), lab.plan.rect(machine));
+        let (name, rect) = (lab.names().heading(lab.lang(), machine), lab.plan().rect(machine));
         let width = name_width(&name);
         let classes = class_list(&[
             ("box node card", true),
             (role_badge.tone.word(), true),
             (self.class, true),
-            ("plain", !lab.details),
-            ("selected", lab.details && lab.selected == machine),
+            ("plain", !lab.details()),
+            ("selected", lab.details() && lab.selected() == machine),
             ("compact", density == Density::Compact),
             ("chipped", density == Density::Chip),
             ("long", width > 2.0 && width * 15.0 + BESIDE_NAME > rect.w),
@@ -61,19 +61,19 @@ impl Card {
                 aria-label={format!("{name}: {}", role_badge.word)} onclick={on(effects, click(lab, machine))}>
                 <div class="top">
                     { name_button(lab, machine, "name", effects, html! { <>
-                        if lab.details && self.has_ring { { ring(lab, machine) } }
+                        if lab.details() && self.has_ring { { ring(lab, machine) } }
                         <span>{ name.clone() }</span>
                     </> }) }
-                    if lab.details { { self.tags } }
+                    if lab.details() { { self.tags } }
                     { badge(role_badge, 12) }
                 </div>
                 <p class="line">{ unbroken(&line) }</p>
                 { self.bar }
-                if lab.details { <div class="ends"><span>{ left }</span><span>{ right }</span></div> }
+                if lab.details() { <div class="ends"><span>{ left }</span><span>{ right }</span></div> }
                 <div class="acts">
                     { kill_button(lab, machine, health, effects) }
                     { self.button }
-                    if lab.details && lab.env.loaded && self.has_faults_button { { faults_button(lab, machine, "menu", effects) } }
+                    if lab.details() && lab.env().loaded && self.has_faults_button { { faults_button(lab, machine, "menu", effects) } }
                 </div>
                 { flags(card_flags) }
             </article>
@@ -83,7 +83,7 @@ impl Card {
 
 /// Returns the effect of a click on a machine: Details shows it in the inspector, and the simple view opens its menu.
 pub fn click(lab: &Lab, machine: MachineId) -> Effect {
-    if lab.details || lab.is_stage_only() || lab.is_half() {
+    if lab.details() || lab.is_stage_only() || lab.is_half() {
         Effect::Select(machine)
     } else {
         Effect::ToggleMenu(Menu::Machine(machine))
@@ -100,8 +100,8 @@ pub fn name_button(
 ) -> Html {
     let effect = click(lab, machine);
     let opens_menu = matches!(effect, Effect::ToggleMenu(_));
-    let pressed = (!opens_menu).then(|| (lab.selected == machine).to_string());
-    let expanded = opens_menu.then(|| (lab.menu == Some(Menu::Machine(machine))).to_string());
+    let pressed = (!opens_menu).then(|| (lab.selected() == machine).to_string());
+    let expanded = opens_menu.then(|| (lab.menu() == Some(Menu::Machine(machine))).to_string());
     html! {
         <button type="button" {class} id={lab.id(&Menu::Machine(machine).opener())} tabindex={lab.tab_index()} aria-pressed={pressed}
             aria-expanded={expanded} onclick={on(effects, effect)}>{ content }</button>
@@ -116,8 +116,8 @@ pub fn action_button(
     action: impl FnOnce(Target) -> Action,
     effects: &Callback<Effect>,
 ) -> Html {
-    let title = format!("{text}: {}", lab.names.heading(lab.lang, machine));
-    let target = Target::of(&lab.player.world().config().layout, machine);
+    let title = format!("{text}: {}", lab.names().heading(lab.lang(), machine));
+    let target = Target::of(&lab.player().world().config().layout, machine);
     Button { test_id: format!("{id}-{}", machine.number()), class, text, title: &title, ..Button::default() }
         .html(effects, Effect::Act(action(target)))
 }
@@ -128,19 +128,25 @@ pub fn kill_button(lab: &Lab, machine: MachineId, health: Health, effects: &Call
         action_button(
             lab,
             machine,
-            ("restart", "go", text!(lab.lang, restart_node)),
+            ("restart", "go", text!(lab.lang(), restart_node)),
             |on| Action::Restart { on },
             effects,
         )
     } else {
-        action_button(lab, machine, ("kill", "kill", text!(lab.lang, kill)), |on| Action::MachineCrash { on }, effects)
+        action_button(
+            lab,
+            machine,
+            ("kill", "kill", text!(lab.lang(), kill)),
+            |on| Action::MachineCrash { on },
+            effects,
+        )
     }
 }
 
 /// Renders the button that opens a machine's faults.
 #[inline(never)]
 pub fn faults_button(lab: &Lab, machine: MachineId, class: &'static str, effects: &Callback<Effect>) -> Html {
-    let title = format!("{}: {}", text!(lab.lang, more_about), lab.names.heading(lab.lang, machine));
+    let title = format!("{}: {}", text!(lab.lang(), more_about), lab.names().heading(lab.lang(), machine));
     Button { class, icon: Some(Icon::More), title: &title, ..Button::default() }
         .html(effects, Effect::Open(Dialog::Faults(machine)))
 }

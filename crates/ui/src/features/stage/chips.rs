@@ -17,8 +17,8 @@ use crate::widgets::labels::strategy_name;
 
 /// Renders the main settings as chips. A click on one opens its settings page.
 pub fn chips(lab: &Lab, effects: &Callback<Effect>) -> Html {
-    let (t, lang) = (lab.lang.texts(), lab.lang);
-    let config = lab.player.world().config();
+    let (t, lang) = (lab.lang().texts(), lab.lang());
+    let config = lab.player().world().config();
     let shape = config.shape();
     match (shape.masters, config.ensemble()) {
         (Masters::Nobody, _) => return pool_chips(lab, effects),
@@ -69,7 +69,7 @@ pub fn chips(lab: &Lab, effects: &Callback<Effect>) -> Html {
 
 /// Renders an ensemble's protocol, size and read level. The router would need a second row, and the stage shows it anyway.
 fn ensemble_chips(lab: &Lab, ensemble: &EnsembleConfig, effects: &Callback<Effect>) -> Html {
-    let o = lab.lang.options();
+    let o = lab.lang().options();
     let protocol = match ensemble.protocol {
         Protocol::Raft(_) => o.etcd.name,
         Protocol::Zab(_) => o.zookeeper.name,
@@ -97,9 +97,9 @@ fn chip(effects: &Callback<Effect>, name: &'static str, value: &str, page: form:
 }
 
 fn pool_chips(lab: &Lab, effects: &Callback<Effect>) -> Html {
-    let Some(options) = options(lab.player.world()) else { return html! {} };
-    let p = lab.lang.pool_options();
-    let t = lab.lang.texts();
+    let Some(options) = options(lab.player().world()) else { return html! {} };
+    let p = lab.lang().pool_options();
+    let t = lab.lang().texts();
     let balancer = &options.balancer;
     let checks = match balancer.check {
         None => t.none,
@@ -107,7 +107,7 @@ fn pool_chips(lab: &Lab, effects: &Callback<Effect>) -> Html {
         Some(_) => t.yes,
     };
     let yes_or_none = |is_on: bool| if is_on { t.yes } else { t.none };
-    let client_budget = lab.player.world().config().clients.retry_budget;
+    let client_budget = lab.player().world().config().clients.retry_budget;
     let budget = client_budget.or(balancer.retries.and_then(|retries| retries.budget));
     let page = form::Page::Balancer;
     html! {
@@ -121,8 +121,8 @@ fn pool_chips(lab: &Lab, effects: &Callback<Effect>) -> Html {
 }
 
 fn cluster_chips(lab: &Lab, effects: &Callback<Effect>) -> Html {
-    let config = lab.player.world().config();
-    let (o, c) = (lab.lang.options(), lab.lang.cluster_options());
+    let config = lab.player().world().config();
+    let (o, c) = (lab.lang().options(), lab.lang().cluster_options());
     let Some(cluster) = config.cluster() else { return html! {} };
     let protocol = match cluster.manager.protocol {
         Protocol::Raft(_) => o.etcd.name,
@@ -137,7 +137,7 @@ fn cluster_chips(lab: &Lab, effects: &Callback<Effect>) -> Html {
         <>
             { chip(effects, "", protocol, form::Page::System) }
             { members_chip(lab, effects) }
-            { chip(effects, c.shards.name, &i18n::cut(lab.lang, cluster.workers.shards, cluster.workers.copies), form::Page::System) }
+            { chip(effects, c.shards.name, &i18n::cut(lab.lang(), cluster.workers.shards, cluster.workers.copies), form::Page::System) }
             { chip(effects, o.replication.name, replication, form::Page::Replication) }
         </>
     }
@@ -145,15 +145,15 @@ fn cluster_chips(lab: &Lab, effects: &Callback<Effect>) -> Html {
 
 /// Renders the size of the ensemble, and how many failures it tolerates.
 fn members_chip(lab: &Lab, effects: &Callback<Effect>) -> Html {
-    let members = Quorum::of(lab.player.world()).map_or(0, |quorum| quorum.voters);
+    let members = Quorum::of(lab.player().world()).map_or(0, |quorum| quorum.voters);
     let (losses, even) = survives(members);
     let class = if even { "chip even" } else { "chip" };
     let page = if has_lease(lab) { form::Page::Failover } else { form::Page::System };
     html! {
-        <button type="button" {class} title={i18n::survives(lab.lang, members, losses, even)}
+        <button type="button" {class} title={i18n::survives(lab.lang(), members, losses, even)}
             onclick={on(effects, Effect::Open(Dialog::Settings(page)))}>
-            { lab.lang.options().members.name }
-            <b>{ i18n::survives_briefly(lab.lang, members, losses) }</b>
+            { lab.lang().options().members.name }
+            <b>{ i18n::survives_briefly(lab.lang(), members, losses) }</b>
             if even { { Icon::Alert.sized(12) } }
         </button>
     }
@@ -161,6 +161,6 @@ fn members_chip(lab: &Lab, effects: &Callback<Effect>) -> Html {
 
 /// Whether the system has one master, which holds a lease from the manager.
 fn has_lease(lab: &Lab) -> bool {
-    let shape = lab.player.world().config().shape();
+    let shape = lab.player().world().config().shape();
     shape.is_managed() && shape.masters == Masters::One
 }

@@ -21,7 +21,7 @@ const STYLES: &str = include_str!("../../../../../assets/styles/cluster.css");
 /// Renders the cards of all workers.
 #[inline(never)]
 pub fn cards(lab: &Lab, effects: &Callback<Effect>) -> Html {
-    html! { <>{ for workers(lab.player.world()).iter().map(|worker| card(lab, worker, effects)) }</> }
+    html! { <>{ for workers(lab.player().world()).iter().map(|worker| card(lab, worker, effects)) }</> }
 }
 
 /// Returns the value of `data-standing`, which the browser tests read.
@@ -38,12 +38,12 @@ fn status_id(status: WorkerStatus) -> &'static str {
 }
 
 fn shard_list(lab: &Lab, shards: &[ShardView]) -> Html {
-    let w = lab.lang.cluster_texts();
+    let w = lab.lang().cluster_texts();
     html! {
         <ul class="shards">
             { for shards.iter().map(|shard| {
                 let (class, wording) = shard_role(w, shard.hold);
-                let title = format!("{}: {wording}", i18n::shard(lab.lang, shard.shard));
+                let title = format!("{}: {wording}", i18n::shard(lab.lang(), shard.shard));
                 html! {
                     <li key={shard.shard} class={class} title={title.clone()} data-shard={(shard.shard + 1).to_string()}>
                         <span aria-hidden="true">{ shard.shard + 1 }</span><span class="sr">{ title }</span>
@@ -55,8 +55,8 @@ fn shard_list(lab: &Lab, shards: &[ShardView]) -> Html {
 }
 
 fn card(lab: &Lab, worker: &WorkerView, effects: &Callback<Effect>) -> Html {
-    let (t, w, machine) = (lab.lang.texts(), lab.lang.cluster_texts(), worker.machine);
-    let is_small = lab.plan.density == Density::Chip;
+    let (t, w, machine) = (lab.lang().texts(), lab.lang().cluster_texts(), worker.machine);
+    let is_small = lab.plan().density == Density::Chip;
     let button = if worker.standing == WorkerStatus::Spare {
         action_button(lab, machine, ("join", "go", w.join), |on| Action::Join { on }, effects)
     } else if is_small {
@@ -65,7 +65,7 @@ fn card(lab: &Lab, worker: &WorkerView, effects: &Callback<Effect>) -> Html {
         action_button(lab, machine, ("accept", "kill", w.accept_loss), |_| Action::AcceptLoss { shard }, effects)
     } else if worker.leaving {
         action_button(lab, machine, ("ready", "go", t.undrain), |on| Action::Ready { on }, effects)
-    } else if lab.details && worker.health == Health::Up {
+    } else if lab.details() && worker.health == Health::Up {
         action_button(lab, machine, ("drain", "", t.drain), |on| Action::Drain { on }, effects)
     } else {
         html! {}
@@ -110,23 +110,24 @@ const TIGHT: f64 = 186.0;
 /// Renders the box of an ensemble member.
 #[inline(never)]
 pub fn member(lab: &Lab, at: &Placement, effects: &Callback<Effect>) -> Html {
-    let t = lab.lang.texts();
-    let w = lab.lang.cluster_texts();
+    let t = lab.lang().texts();
+    let w = lab.lang().cluster_texts();
     let machine = at.machine;
     let number = machine.number();
-    let view = member_view(&lab.player, machine);
-    let name = lab.names.heading(lab.lang, machine);
-    let wording = lab.names.spoken_by(machine);
+    let view = member_view(lab.player(), machine);
+    let name = lab.names().heading(lab.lang(), machine);
+    let wording = lab.names().spoken_by(machine);
     let CardText { badge: role_badge, line, .. } = lab.card_formatter().member(machine, &view, at.rect.w);
     let title = if view.health == Health::Up {
-        let numbers = i18n::member_numbers(lab.lang, (view.term, view.committed, view.last), &wording);
-        format!("{} · {numbers}", doing(lab.lang, view.doing, &wording))
+        let numbers = i18n::member_numbers(lab.lang(), (view.term, view.committed, view.last), &wording);
+        format!("{} · {numbers}", doing(lab.lang(), view.doing, &wording))
     } else {
-        doing(lab.lang, view.doing, &wording)
+        doing(lab.lang(), view.doing, &wording)
     };
-    let line = if lab.details || view.health != Health::Up { line } else { gist::term(lab.lang, view.term, &wording) };
-    let votes = simple_card::ballots(&lab.player, machine, view.doing);
-    let selected = lab.details && lab.selected == machine;
+    let line =
+        if lab.details() || view.health != Health::Up { line } else { gist::term(lab.lang(), view.term, &wording) };
+    let votes = simple_card::ballots(lab.player(), machine, view.doing);
+    let selected = lab.details() && lab.selected() == machine;
     let classes = class_list(&[
         ("box small node member", true),
         (role_badge.tone.word(), true),
@@ -135,7 +136,7 @@ pub fn member(lab: &Lab, at: &Placement, effects: &Callback<Effect>) -> Html {
         ("tight", at.rect.w < TIGHT),
         ("slim", at.rect.w < SLIM),
     ]);
-    let target = Target::of(&lab.player.world().config().layout, machine);
+    let target = Target::of(&lab.player().world().config().layout, machine);
     let kill = if view.health == Health::Down {
         let title = format!("{}: {name}", t.restart_node);
         Button {
@@ -175,9 +176,9 @@ pub fn member(lab: &Lab, at: &Placement, effects: &Callback<Effect>) -> Html {
 /// Returns a balancer's route for each shard: "1 → A · 2 → B", or "1→A 2→B" in a narrow box.
 #[inline(never)]
 pub fn balancer_line(lab: &Lab, machine: MachineId) -> String {
-    let name = |to: Option<MachineId>| to.map_or_else(|| "?".to_owned(), |to| lab.names.name(lab.lang, to));
-    let routes = routes(lab.player.world(), machine);
-    let (arrow, separator) = if lab.plan.rect(machine).w < 200.0 { ("→", " ") } else { (" → ", " · ") };
+    let name = |to: Option<MachineId>| to.map_or_else(|| "?".to_owned(), |to| lab.names().name(lab.lang(), to));
+    let routes = routes(lab.player().world(), machine);
+    let (arrow, separator) = if lab.plan().rect(machine).w < 200.0 { ("→", " ") } else { (" → ", " · ") };
     let routes: Vec<String> = (1..).zip(routes).map(|(shard, (_, to))| format!("{shard}{arrow}{}", name(to))).collect();
     routes.join(separator)
 }
@@ -185,7 +186,7 @@ pub fn balancer_line(lab: &Lab, machine: MachineId) -> String {
 /// Renders the network between the workers and the manager.
 #[inline(never)]
 pub fn network(lab: &Lab) -> Html {
-    let Some(network) = &lab.plan.network else { return html! {} };
+    let Some(network) = &lab.plan().network else { return html! {} };
     // The style sheet is mounted here, so that it applies exactly while a cluster is drawn.
     let lines = network.lines.iter().map(|line| html! { <path class="wire" d={line.d.clone()} /> });
     html! { <><Styles css={STYLES} /><g class="net">{ for lines }</g></> }

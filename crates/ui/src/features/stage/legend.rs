@@ -7,33 +7,33 @@ use crate::widgets::terms::terms;
 
 /// Renders the meaning of the main message symbols. Details adds the others, and says whether the timings are slowed down.
 pub fn view(lab: &Lab) -> Html {
-    let t = lab.lang.texts();
+    let t = lab.lang().texts();
     let item = |shape: Html, name: &'static str| {
-        let name = if lab.details { terms(lab, name) } else { name.into() };
+        let name = if lab.details() { terms(lab, name) } else { name.into() };
         html! { <li><svg width="14" height="14" viewBox="-7 -7 14 14" aria-hidden="true">{ shape }</svg>{ name }</li> }
     };
-    let scenario = lab.player.scenario();
+    let scenario = lab.player().scenario();
     let times = if scenario.view.eye_times { t.eye_times_short } else { t.real_times };
-    let config = lab.player.world().config();
+    let config = lab.player().world().config();
     let several = config.layout.data.len() > 1 && config.shape().has_roles();
     let managed = config.shape().is_managed();
-    let w = lab.lang.cluster_texts();
+    let w = lab.lang().cluster_texts();
     html! {
         <>
             { item(html! { <circle r="5" fill="var(--req)" /> }, t.legend_request) }
-            if lab.details {
+            if lab.details() {
                 { item(html! { <circle r="4.2" fill="none" stroke="var(--req)" stroke-width="2" /> }, t.legend_answer) }
             }
             if several {
                 { item(html! { <rect x="-5" y="-5" width="10" height="10" fill="var(--repl)" /> }, t.legend_replication) }
-                if lab.details { { item(html! { <path d="M0-6.500L6.500 0 0 6.500-6.500 0z" fill="var(--vote)" /> }, t.legend_vote) } }
+                if lab.details() { { item(html! { <path d="M0-6.500L6.500 0 0 6.500-6.500 0z" fill="var(--vote)" /> }, t.legend_vote) } }
                 { item(html! { <circle r="3.2" fill="var(--heartbeat)" /> }, t.legend_heartbeat) }
             }
             if managed {
                 { item(html! { <circle r="3.4" fill="none" stroke="var(--vote)" stroke-width="1.6" /> }, w.legend_keep_alive) }
                 { item(html! { <rect x="-5" y="-5" width="10" height="10" fill="var(--accent)" /> }, w.legend_registry) }
             }
-            if lab.details {
+            if lab.details() {
                 { item(html! { <path d="M-4-4l8 8M4-4l-8 8" stroke="var(--down-line)" stroke-width="2.2" /> }, t.legend_lost) }
                 <li class="eye">{ times }</li>
             }

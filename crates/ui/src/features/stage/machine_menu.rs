@@ -11,13 +11,13 @@ use crate::core::{Dialog, Effect, Lab};
 use crate::widgets::button::Button;
 
 pub fn items(lab: &Lab, machine: MachineId, effects: &Callback<Effect>) -> Html {
-    let t = lab.lang.texts();
-    let health = Health::of(lab.player.world().machine(machine).status());
+    let t = lab.lang().texts();
+    let health = Health::of(lab.player().world().machine(machine).status());
     let item = |test_id: &str, text| Button { test_id: test_id.to_owned(), text, ..Button::default() };
     let has_kill_button = match lab.part(machine) {
         Part::Data(_) | Part::Member(_) => true,
         Part::Client(_) => false,
-        _ => lab.plan.service.is_some(),
+        _ => lab.plan().service.is_some(),
     };
     html! {
         <>

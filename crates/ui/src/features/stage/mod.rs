@@ -43,11 +43,11 @@ impl Feature for Stage {
         match event {
             Event::LayoutChanged => self.animations = Default::default(),
             // A timer that has just appeared would stay full in a paused lab, which gets no further frame.
-            Event::Rendered if !lab.pace.playing => {
-                std::iter::once(&*lab).chain(lab.twin.as_ref().map(|twin| &twin.lab)).for_each(animation::update_rings);
+            Event::Rendered if !lab.pace().playing => {
+                std::iter::once(&*lab).chain(lab.twin().map(|twin| &twin.lab)).for_each(animation::update_rings);
             }
             Event::Paint => {
-                let runs = std::iter::once(&*lab).chain(lab.twin.as_ref().map(|twin| &twin.lab));
+                let runs = std::iter::once(&*lab).chain(lab.twin().map(|twin| &twin.lab));
                 for (run, animation) in runs.zip(&mut self.animations) {
                     *animation = animation.take().filter(Animation::is_attached).or_else(|| Animation::attach(run));
                     if let Some(animation) = animation {
@@ -73,9 +73,9 @@ impl Feature for Stage {
 
 fn view(lab: &Lab, effects: &Callback<Effect>, slots: Slots) -> Html {
     html! {
-        <main class="stage" id="stage" tabindex="-1" data-testid="stage" aria-label={text!(lab.lang, stage)}>
-            if !lab.is_stage_only() || lab.env.mode == Mode::Embedded(Controls::Few) { { slots.top(Slot::Caption) } }
-            if lab.details {
+        <main class="stage" id="stage" tabindex="-1" data-testid="stage" aria-label={text!(lab.lang(), stage)}>
+            if !lab.is_stage_only() || lab.env().mode == Mode::Embedded(Controls::Few) { { slots.top(Slot::Caption) } }
+            if lab.details() {
                 <div class="above"><div class="chips">{ slots.top(Slot::Chips) }</div>{ slots.top(Slot::ViewSwitch) }</div>
             }
             <div class="notices">{ notice(lab, effects) }</div>
@@ -84,7 +84,7 @@ fn view(lab: &Lab, effects: &Callback<Effect>, slots: Slots) -> Html {
                 <div class="stage-tools">
                     { slots.all(Slot::StageTools) }
                     { slots.top(Slot::NextStep) }
-                    <ul class="legend" aria-label={text!(lab.lang, legend)}>{ slots.top(Slot::Legend) }</ul>
+                    <ul class="legend" aria-label={text!(lab.lang(), legend)}>{ slots.top(Slot::Legend) }</ul>
                 </div>
             }
         </main>
@@ -100,7 +100,7 @@ impl Feature for FailedRequests {
 
     fn view(&self, slot: Slot, lab: &Lab, _: &Link<Infallible>, _: Slots) -> Option<Html> {
         // The cards of a service have their own labels.
-        (slot == Slot::PictureMarks && lab.plan.service.is_none()).then(|| failures::view(lab))
+        (slot == Slot::PictureMarks && lab.plan().service.is_none()).then(|| failures::view(lab))
     }
 }
 
@@ -117,11 +117,11 @@ impl Feature for StageDetails {
             Slot::Legend => Some(legend::view(lab)),
             Slot::MachineMenu(machine) => Some(machine_menu::items(lab, machine, &link.effects)),
             Slot::Dialog(Dialog::Description) => {
-                let scenario = lab.player.scenario();
-                let description = terms(lab, &unbroken(localized(lab.lang, &scenario.story)));
+                let scenario = lab.player().scenario();
+                let description = terms(lab, &unbroken(localized(lab.lang(), &scenario.story)));
                 let body =
                     html! { <div class="body description" tabindex="0" data-verbatim=""><p>{ description }</p></div> };
-                let title = localized(lab.lang, &scenario.title);
+                let title = localized(lab.lang(), &scenario.title);
                 let content = dialog::Content { class: "slim", title, body, ..Default::default() };
                 Some(content.html(lab, &link.effects, slots))
             }

@@ -32,30 +32,30 @@ pub fn freeze_button(lab: &Lab, machine: MachineId, health: Health, effects: &Ca
     match health {
         Health::Down | Health::Starting => html! {},
         Health::Frozen => {
-            action_button(lab, machine, ("thaw", "go", text!(lab.lang, thaw)), |on| Action::Thaw { on }, effects)
+            action_button(lab, machine, ("thaw", "go", text!(lab.lang(), thaw)), |on| Action::Thaw { on }, effects)
         }
         Health::Up => {
-            action_button(lab, machine, ("freeze", "", text!(lab.lang, freeze)), |on| Action::Freeze { on }, effects)
+            action_button(lab, machine, ("freeze", "", text!(lab.lang(), freeze)), |on| Action::Freeze { on }, effects)
         }
     }
 }
 
 /// Renders the card. `window` holds the log entries to show, if the cards show logs.
 pub fn card(lab: &Lab, node: &NodeView, window: Option<&[u32]>, effects: &Callback<Effect>) -> Html {
-    let (machine, density) = (node.machine, lab.plan.density);
+    let (machine, density) = (node.machine, lab.plan().density);
     let mut text = lab.card_formatter().node(node);
-    let simple = SimpleCard::of(&lab.player, node, lab.lang, &lab.names);
+    let simple = SimpleCard::of(lab.player(), node, lab.lang(), lab.names());
     let bar = match (simple.ballots, window) {
         // A lesson that is about the logs needs them during an election too.
-        (Some(votes), _) if !lab.shows_logs => ballots(votes),
+        (Some(votes), _) if !lab.shows_logs() => ballots(votes),
         (_, Some(window)) => log_bar(node, window),
-        (_, None) if simple.has_timer && !lab.details => timer_bar(lab, machine),
+        (_, None) if simple.has_timer && !lab.details() => timer_bar(lab, machine),
         (_, None) => html! { <div class="bar"></div> },
     };
-    if !lab.details {
+    if !lab.details() {
         text.line = simple.line;
     }
-    let has_freeze = lab.env.loaded && density != Density::Chip && (lab.details || node.health == Health::Frozen);
+    let has_freeze = lab.env().loaded && density != Density::Chip && (lab.details() || node.health == Health::Frozen);
     let card = Card {
         machine,
         health: node.health,

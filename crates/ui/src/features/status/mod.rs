@@ -22,7 +22,7 @@ impl Feature for Status {
     type Msg = Infallible;
 
     fn view(&self, slot: Slot, lab: &Lab, link: &Link<Infallible>, _: Slots) -> Option<Html> {
-        (slot == Slot::Status).then(|| match &lab.twin {
+        (slot == Slot::Status).then(|| match lab.twin() {
             None => html! { <div class="run-status">{ summary(lab, why(lab, &link.effects)) }</div> },
             Some(twin) => html! {
                 <ol class="run-statuses">
@@ -35,8 +35,8 @@ impl Feature for Status {
 }
 
 fn summary(lab: &Lab, why: Option<Html>) -> Html {
-    let (t, f) = (lab.lang.texts(), lab.lang.figures());
-    let (recorder, now) = (lab.player.metrics_recorder(), lab.player.now());
+    let (t, f) = (lab.lang().texts(), lab.lang().figures());
+    let (recorder, now) = (lab.player().metrics_recorder(), lab.player().now());
     let availability = recorder.run_availability(now);
     let writes = recorder.metrics(now).writes;
     let is_split = recorder.split_brain_now().is_some();
@@ -48,20 +48,20 @@ fn summary(lab: &Lab, why: Option<Html>) -> Html {
             }
             { why }
         </p>
-        <p class={class_list(&[("big", true), ("split", is_split)])} title={status::texts(lab.lang).availability_help}>
+        <p class={class_list(&[("big", true), ("split", is_split)])} title={status::texts(lab.lang()).availability_help}>
             <b class="number" data-testid={lab.id("availability")}>
                 { status::availability_number(availability) }
                 if availability.is_some() { <small>{ t.percent_sign }</small> }
             </b>
-            if let Some(availability) = availability { <span>{ status::window(lab.lang, availability.all) }</span> }
+            if let Some(availability) = availability { <span>{ status::window(lab.lang(), availability.all) }</span> }
         </p>
         if writes.lost > 0 {
             <p class="big lost" data-testid={lab.id("status-lost")} title={f.lost_writes.explain}>
                 <b class="number">{ count(writes.lost) }</b>
-                <span>{ status::lost_writes(lab.lang, writes.lost, writes.conflicting) }</span>
+                <span>{ status::lost_writes(lab.lang(), writes.lost, writes.conflicting) }</span>
             </p>
         }
-        if let Some(availability) = availability.filter(|_| lab.details && view::shows_nines(lab.player.scenario(), now)) {
+        if let Some(availability) = availability.filter(|_| lab.details() && view::shows_nines(lab.player().scenario(), now)) {
             { nine_boxes(lab, availability.nines()) }
         }
     </> }
@@ -69,7 +69,7 @@ fn summary(lab: &Lab, why: Option<Html>) -> Html {
 
 /// Whether the service counts as up only because a fault's effect hasn't reached the clients yet.
 fn awaits_effect(lab: &Lab) -> bool {
-    let (recorder, now) = (lab.player.metrics_recorder(), lab.player.now());
+    let (recorder, now) = (lab.player().metrics_recorder(), lab.player().now());
     let Some(up) = recorder.status(now).filter(|status| status.level == Level::Up) else { return false };
     let has_just_recovered = up.since.us() > 0 && now.since(up.since) < RECOVERY_US;
     !has_just_recovered && (recorder.is_unsure() || recorder.service(now).writes >= Health::Failing)
@@ -77,7 +77,7 @@ fn awaits_effect(lab: &Lab) -> bool {
 
 /// Returns the "Why?" button, if there is a split brain or an incident to explain.
 fn why(lab: &Lab, effects: &Callback<Effect>) -> Option<Html> {
-    let (recorder, now) = (lab.player.metrics_recorder(), lab.player.now());
+    let (recorder, now) = (lab.player().metrics_recorder(), lab.player().now());
     let why = if recorder.split_brain_now().is_some() {
         Why::SplitBrain
     } else {
@@ -87,16 +87,16 @@ fn why(lab: &Lab, effects: &Callback<Effect>) -> Option<Html> {
             .or(recorder.split_brains().last().map(|_| Why::SplitBrain))?
     };
     // Details has the button in the outage breakdown.
-    (!lab.details).then(|| why_button(lab, effects, "why-status", why))
+    (!lab.details()).then(|| why_button(lab, effects, "why-status", why))
 }
 
 /// Renders the nines as boxes that fill up.
 fn nine_boxes(lab: &Lab, reached: Option<f64>) -> Html {
-    let label = lab.lang.figures().nines;
+    let label = lab.lang().figures().nines;
     let boxes = view::nine_boxes(reached).map(|nine| {
         let fill = format!("--fill:{}%", view::whole(nine.fill * 100.0));
         html! { <i class={if nine.fill >= 1.0 { "nine on" } else { "nine" }} style={fill}>{ "9" }</i> }
     });
-    let text = if reached.is_some() { nines(lab.lang, reached) } else { label.name.to_owned() };
+    let text = if reached.is_some() { nines(lab.lang(), reached) } else { label.name.to_owned() };
     html! { <span class="nines" role="img" aria-label={text} title={label.explain}>{ for boxes }</span> }
 }

@@ -66,7 +66,8 @@ impl Feature for TextView {
     fn update(&mut self, msg: Msg, lab: &mut Lab, link: &Link<Msg>) -> Vec<Effect> {
         match msg {
             Msg::Toggle if self.is_open => {
-                (self.is_open, lab.menu) = (false, None);
+                self.is_open = false;
+                lab.close_menu();
                 browser::focus_in_place(browser::by_id(OPENER).or_else(|| browser::by_id(&Menu::Main.opener())));
             }
             Msg::Toggle => self.open(lab),
@@ -85,19 +86,19 @@ impl Feature for TextView {
                 return self.apply(lab);
             }
             Msg::Revert => {
-                self.editor.revert(&lab.player.as_scenario());
+                self.editor.revert(&lab.player().as_scenario());
                 browser::focus(FIELD);
             }
             Msg::SelectLine(line) => select(self.editor.span_of(line)),
             Msg::Copy => {
                 let (copied, effects, t) =
-                    (browser::copy(self.editor.text()), link.effects.clone(), lab.lang.text_view());
+                    (browser::copy(self.editor.text()), link.effects.clone(), lab.lang().text_view());
                 yew::platform::spawn_local(async move {
                     effects.emit(Effect::Notify(if copied.await { t.copied } else { t.not_copied }.into()));
                 });
             }
             Msg::Save => {
-                let name = file_name::of_scenario(lab.player.scenario(), lab.lang, "scenario", None, "yaml");
+                let name = file_name::of_scenario(lab.player().scenario(), lab.lang(), "scenario", None, "yaml");
                 return vec![Effect::Download(name, browser::data_url("application/yaml", self.editor.text()))];
             }
         }
@@ -116,11 +117,11 @@ impl Feature for TextView {
             }
             // The side panel needs the same space.
             Event::Applying(effect) => match **effect {
-                Effect::ToggleDetails => self.is_open &= lab.details,
+                Effect::ToggleDetails => self.is_open &= lab.details(),
                 Effect::Inspect(_) | Effect::ShowTab(_) | Effect::Why(_) => self.is_open = false,
                 _ => {}
             },
-            Event::Applied | Event::RunReplaced if self.is_open => self.editor.follow(&lab.player.as_scenario()),
+            Event::Applied | Event::RunReplaced if self.is_open => self.editor.follow(&lab.player().as_scenario()),
             Event::Rendered if std::mem::take(&mut self.wants_focus) => {
                 // On a touch screen, the keyboard would cover the stage.
                 browser::focus(if browser::matches("(pointer: coarse)") { view::PANEL } else { FIELD });
@@ -132,7 +133,7 @@ impl Feature for TextView {
 
     fn view(&self, slot: Slot, lab: &Lab, link: &Link<Msg>, _: Slots) -> Option<Html> {
         // A lesson has its own page, and a comparison has two scenarios.
-        if lab.env.is_lesson || lab.twin.is_some() {
+        if lab.env().is_lesson || lab.twin().is_some() {
             return None;
         }
         match slot {
@@ -145,14 +146,15 @@ impl Feature for TextView {
 
 impl TextView {
     fn open(&mut self, lab: &mut Lab) {
-        (self.is_open, self.wants_focus, lab.menu) = (true, true, None);
-        self.editor.follow(&lab.player.as_scenario());
+        (self.is_open, self.wants_focus) = (true, true);
+        lab.close_menu();
+        self.editor.follow(&lab.player().as_scenario());
     }
 
     fn type_in(&mut self, text: &str, lab: &mut Lab) {
         let masked = ScenarioText::without_pasted_secrets(self.editor.text(), text);
         if masked.is_some() {
-            lab.notify(lab.lang.text_view().masked);
+            lab.notify(lab.lang().text_view().masked);
         }
         self.editor.type_in(masked.as_deref().unwrap_or(text));
         if !lab.is_embedded()
@@ -163,10 +165,10 @@ impl TextView {
     }
 
     fn apply(&mut self, lab: &Lab) -> Vec<Effect> {
-        let Some(scenario) = self.editor.apply(&lab.player.as_scenario()) else { return Vec::new() };
+        let Some(scenario) = self.editor.apply(&lab.player().as_scenario()) else { return Vec::new() };
         let speed =
-            Some(scenario.view.speed_permille).filter(|speed| *speed != lab.player.scenario().view.speed_permille);
-        let edit = Effect::Edit(Box::new(Edit::typed(&lab.player, scenario, lab.lang)));
+            Some(scenario.view.speed_permille).filter(|speed| *speed != lab.player().scenario().view.speed_permille);
+        let edit = Effect::Edit(Box::new(Edit::typed(lab.player(), scenario, lab.lang())));
         std::iter::once(edit).chain(speed.map(Effect::SetSpeed)).collect()
     }
 }

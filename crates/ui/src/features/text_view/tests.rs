@@ -32,7 +32,7 @@ fn a_pasted_or_opened_configuration_is_never_stored() {
         let mut view = opened(&mut lab);
         paste(&mut view, configuration, &mut lab);
         assert_eq!(stored(), "");
-        view.editor.revert(&lab.player.as_scenario());
+        view.editor.revert(&lab.player().as_scenario());
         view.editor.restore();
         paste(&mut view, "", &mut lab);
         assert_eq!(stored(), "");
@@ -66,7 +66,7 @@ fn a_configuration_in_the_description_reaches_neither_the_session_nor_a_link() {
     let mut view = opened(&mut lab);
     view.type_in("story: |\n  ", &mut lab);
     paste(&mut view, &COMPOSE.replace('\n', "\n  "), &mut lab);
-    assert_eq!(lab.notice(), Some(lab.lang.text_view().masked));
+    assert_eq!(lab.notice(), Some(lab.lang().text_view().masked));
     let Some(Effect::Edit(edit)) = view.apply(&lab).into_iter().next() else { panic!("the text is valid") };
     lab.edit(*edit);
     for text in [lab.session().to_json(), lab.snapshot().to_text(), stored()] {

@@ -17,17 +17,17 @@ pub const PANEL: &str = "text-view";
 const MAX_LINES: usize = 1_000;
 
 pub fn opener(is_open: bool, lab: &Lab, link: &Link<Msg>) -> Html {
-    let t = lab.lang.text_view();
+    let t = lab.lang().text_view();
     // The header has less room than the menu.
-    let label = if lab.details { t.open_briefly } else { t.open };
+    let label = if lab.details() { t.open_briefly } else { t.open };
     html! {
-        <button type="button" class={lab.details.then_some("text")} id={lab.details.then_some(OPENER)} data-testid={OPENER} title={t.title}
-            aria-pressed={is_open.to_string()} onclick={on(link, Msg::Toggle)}>{ label }</button>
+        <button type="button" class={lab.details().then_some("text")} id={lab.details().then_some(OPENER)} data-testid={OPENER}
+            title={t.title} aria-pressed={is_open.to_string()} onclick={on(link, Msg::Toggle)}>{ label }</button>
     }
 }
 
 pub fn panel(editor: &ScenarioText, lab: &Lab, link: &Link<Msg>) -> Html {
-    let t = lab.lang.text_view();
+    let t = lab.lang().text_view();
     let button = |test_id: &str, text| Button { test_id: test_id.to_owned(), text, ..Button::default() };
     let close = Button { class: "quiet icon", icon: Some(Icon::Cross), title: t.close, ..button("text-close", "") };
     html! {
@@ -75,13 +75,13 @@ fn field(editor: &ScenarioText, link: &Link<Msg>) -> Html {
 }
 
 fn status(editor: &ScenarioText, lab: &Lab, link: &Link<Msg>) -> Html {
-    let t = lab.lang.text_view();
+    let t = lab.lang().text_view();
     let button = |test_id: &str, text: &str, msg| {
         Button { test_id: test_id.to_owned(), text, ..Button::default() }.html(link, msg)
     };
     let Some(error) = editor.error() else {
         let warnings = editor.warnings().iter().map(|warning| {
-            html! { <li>{ button("text-warning", &warning_with_line(lab.lang, warning), Msg::SelectLine(warning.line)) }</li> }
+            html! { <li>{ button("text-warning", &warning_with_line(lab.lang(), warning), Msg::SelectLine(warning.line)) }</li> }
         });
         return html! {
             <>
@@ -92,7 +92,7 @@ fn status(editor: &ScenarioText, lab: &Lab, link: &Link<Msg>) -> Html {
         };
     };
     let mistakes = error.mistakes.iter().map(|mistake| {
-        html! { <li>{ button("text-mistake", &mistake_with_line(lab.lang, mistake), Msg::SelectLine(mistake.line)) }</li> }
+        html! { <li>{ button("text-mistake", &mistake_with_line(lab.lang(), mistake), Msg::SelectLine(mistake.line)) }</li> }
     });
     html! {
         <>

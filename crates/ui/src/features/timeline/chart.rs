@@ -18,8 +18,8 @@ const MAX_SPANS: usize = 200;
 
 /// Renders the menu and the key of the chart, and in the simple view also the clock.
 pub fn heading(kind: ChartKind, lab: &Lab, link: &Link<Msg>) -> Html {
-    let s = status::texts(lab.lang);
-    let has_only_probes = lab.player.world().config().clients.mean_gap_us.is_none();
+    let s = status::texts(lab.lang());
+    let has_only_probes = lab.player().world().config().clients.mean_gap_us.is_none();
     let texts = |kind| match kind {
         ChartKind::Requests if has_only_probes => (s.probes, s.requests_help),
         ChartKind::Requests => (s.requests, s.requests_help),
@@ -35,7 +35,7 @@ pub fn heading(kind: ChartKind, lab: &Lab, link: &Link<Msg>) -> Html {
     };
     html! {
         <div class="chart-head">
-            if !lab.details { { transport::clock_view(lab) }{ transport::speed_note(lab) } }
+            if !lab.details() { { transport::clock_view(lab) }{ transport::speed_note(lab) } }
             <select data-testid="chart-kind" aria-label={s.chart} title={texts(kind).1} data-index={index.to_string()} {onchange}>
                 { for ChartKind::ALL.iter().map(|option| html! { <option selected={*option == kind}>{ texts(*option).0 }</option> }) }
             </select>
@@ -52,16 +52,16 @@ pub fn heading(kind: ChartKind, lab: &Lab, link: &Link<Msg>) -> Html {
 }
 
 fn has_fallbacks(lab: &Lab) -> bool {
-    lab.player.scenario().service.as_ref().is_some_and(|service| service.app.fallbacks != Fallbacks::default())
+    lab.player().scenario().service.as_ref().is_some_and(|service| service.app.fallbacks != Fallbacks::default())
 }
 
 /// Returns the chart of everything that has been simulated.
 pub fn of(lab: &Lab, kind: ChartKind) -> TimelineChart {
-    TimelineChart::new(kind, &lab.player.explored_metrics_recorder().traffic(lab.player.explored()))
+    TimelineChart::new(kind, &lab.player().explored_metrics_recorder().traffic(lab.player().explored()))
 }
 
 pub fn view(lab: &Lab, kind: ChartKind, chart: &TimelineChart, Axis { scale, now, .. }: Axis) -> Html {
-    let (recorder, explored) = (lab.player.explored_metrics_recorder(), lab.player.explored());
+    let (recorder, explored) = (lab.player().explored_metrics_recorder(), lab.player().explored());
     let span = |from: SimTime, until: Option<SimTime>| {
         let (from, until) = (scale.share(from), scale.share(until.unwrap_or(explored)));
         format!("left:{};width:{}", percent(from), percent(until - from))
@@ -71,14 +71,14 @@ pub fn view(lab: &Lab, kind: ChartKind, chart: &TimelineChart, Axis { scale, now
         let class = if incident.worst == Level::Down { "incident down" } else { "incident" };
         html! { <i {class} style={span(incident.started, incident.ended)} title={incident_title(lab, incident)}></i> }
     });
-    let split_brain = lab.lang.texts().split_brain_now;
+    let split_brain = lab.lang().texts().split_brain_now;
     let splits = recorder.split_brains().iter().rev().take(MAX_SPANS).map(|split| {
         // The label of a faded band would have too little contrast.
         let label = (split.until.unwrap_or(explored) <= now).then_some(split_brain);
         let class = if split.from > now { "split ahead" } else { "split" };
         html! { <i {class} style={span(split.from, split.until)} title={split_brain}>{ label }</i> }
     });
-    let [top, bottom] = chart.axis_labels(lab.lang);
+    let [top, bottom] = chart.axis_labels(lab.lang());
     html! {
         <div class="track">
             <i class={if kind == ChartKind::Requests { "served" } else { "measure" }}
@@ -101,12 +101,12 @@ pub fn view(lab: &Lab, kind: ChartKind, chart: &TimelineChart, Axis { scale, now
 
 /// Describes an incident, and lists the shards that had an outage in it.
 fn incident_title(lab: &Lab, incident: &ServiceIncident) -> String {
-    let mut title = status::numbered_incident(lab.lang, incident);
+    let mut title = status::numbered_incident(lab.lang(), incident);
     if lab.has_shards() {
-        let outages = lab.player.explored_metrics_recorder().outages_of(*incident);
+        let outages = lab.player().explored_metrics_recorder().outages_of(*incident);
         let shards = sort::distinct(outages.map(|(_, outage)| outage.shard));
         if !shards.is_empty() {
-            title = format!("{title} · {}", ha_lab_text::cluster::shards(lab.lang, &shards));
+            title = format!("{title} · {}", ha_lab_text::cluster::shards(lab.lang(), &shards));
         }
     }
     title

@@ -25,14 +25,14 @@ pub struct ClickTarget {
 
 /// Returns the marks of everything that has been simulated.
 fn marks(lab: &Lab, scale: Scale) -> Vec<TimelineMark> {
-    let player = &lab.player;
+    let player = lab.player();
     // A small frame has no space for the election with which a system starts.
     let setup_ends = if lab.is_small_frame() { embed::START } else { SimTime::ZERO };
     // Only a small frame marks the actions that haven't been simulated yet, because the full lab has buttons for them.
     let is_ahead = |entry: &&ScheduleEntry| {
         lab.is_small_frame() && !entry.is_cancelled && entry.at > player.explored() && entry.at.us() <= scale.end_us
     };
-    let writer = MarkWriter::new(lab.lang, &lab.names, &player.world().config().layout);
+    let writer = MarkWriter::new(lab.lang(), lab.names(), &player.world().config().layout);
     writer.marks(
         player.story().iter().chain(player.story_ahead()),
         setup_ends,
@@ -61,7 +61,7 @@ fn label_width(text: &str) -> f64 {
 /// Renders the marks of one run, and returns their click targets.
 pub fn view(lab: &Lab, Axis { scale, width, .. }: Axis) -> (Html, Vec<ClickTarget>) {
     let marks = marks(lab, scale);
-    let texts: Vec<_> = marks.iter().map(|mark| mark.labels(lab.lang)).collect();
+    let texts: Vec<_> = marks.iter().map(|mark| mark.labels(lab.lang())).collect();
     let x = |mark: &TimelineMark| scale.share(mark.at) * width;
     let sizes =
         marks.iter().zip(&texts).map(|(mark, [words, names])| (x(mark), [label_width(words), label_width(names)]));

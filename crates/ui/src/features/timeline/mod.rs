@@ -47,7 +47,8 @@ impl Feature for Timeline {
         if matches!(event, Event::Rendered) {
             let width = browser::by_id(track::ID).map(|track| track.client_width()).filter(|width| *width > 0);
             if width.is_some() && width != self.width {
-                (self.width, lab.dirty) = (width, true);
+                self.width = width;
+                lab.request_render();
             }
         }
         Vec::new()
@@ -60,10 +61,10 @@ impl Feature for Timeline {
                 return html! { <>{ styles }{ track::view(self, lab, link, slots) }</> };
             }
             html! {
-                <footer class={class_list(&[("time", true), ("brief", !lab.details)])} aria-label={lab.lang.texts().timeline}>
+                <footer class={class_list(&[("time", true), ("brief", !lab.details())])} aria-label={lab.lang().texts().timeline}>
                     { styles }
                     // In Details, the side panel has the status.
-                    if !lab.details { { slots.top(Slot::Status) } }
+                    if !lab.details() { { slots.top(Slot::Status) } }
                     { transport::view(lab, &link.effects) }
                     { chart::heading(self.chart, lab, link) }
                     { track::view(self, lab, link, slots) }

@@ -30,13 +30,13 @@ pub fn percent(share: f64) -> String {
 }
 
 pub fn view(state: &Timeline, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Html {
-    let twin = lab.twin.as_ref().map(|twin| &twin.lab);
-    let explored = twin.map_or(SimTime::ZERO, |twin| twin.player.explored()).max(lab.player.explored());
+    let twin = lab.twin().map(|twin| &twin.lab);
+    let explored = twin.map_or(SimTime::ZERO, |twin| twin.player().explored()).max(lab.player().explored());
     let furthest = explored.max(lab.destination());
     let horizon =
-        lab.horizon.filter(|horizon| furthest <= *horizon).map(|horizon| Scale { end_us: horizon.us().max(1) });
+        lab.horizon().filter(|horizon| furthest <= *horizon).map(|horizon| Scale { end_us: horizon.us().max(1) });
     let scale = state.held_scale.or(horizon).unwrap_or_else(|| Scale::new(furthest));
-    let axis = Axis { scale, width: state.width.map_or(lab.plan.width, f64::from), now: lab.player.now() };
+    let axis = Axis { scale, width: state.width.map_or(lab.plan().width, f64::from), now: lab.player().now() };
     let mut first = chart::of(lab, state.chart);
     let second = twin.map(|twin| {
         let mut second = chart::of(twin, state.chart);
@@ -52,16 +52,16 @@ pub fn view(state: &Timeline, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Html
     targets.retain(|_| !lab.is_small_frame());
     let last_mark = targets.iter().rfind(|target| target.at <= axis.now).map(|target| target.order);
     let onkeydown =
-        on_key(&link.effects, scale, (lab.destination(), explored.max(lab.horizon.unwrap_or(explored))), last_mark);
+        on_key(&link.effects, scale, (lab.destination(), explored.max(lab.horizon().unwrap_or(explored))), last_mark);
     let (drag, release) = (on_drag(link, scale, state.held_scale.is_some()), on_release(link, targets));
     let ticks = scale.ticks(axis.width);
     let ticks = ticks.iter().map(|tick| {
         let class = class_list(&[("tick", true), ("first", tick.at_us == 0), ("last", tick.at_us == scale.end_us)]);
-        html! { <span {class} style={format!("left:{}", percent(tick.share))}>{ on_axis(lab.lang, tick.at_us) }</span> }
+        html! { <span {class} style={format!("left:{}", percent(tick.share))}>{ on_axis(lab.lang(), tick.at_us) }</span> }
     });
     html! {
         <div class={class_list(&[("ribbon", true), ("two", twin.is_some())])}>
-            <div id={ID} data-testid="ribbon" role="slider" tabindex="0" aria-label={lab.lang.texts().playhead} aria-valuemin="0"
+            <div id={ID} data-testid="ribbon" role="slider" tabindex="0" aria-label={lab.lang().texts().playhead} aria-valuemin="0"
                 aria-valuemax={(scale.end_us / 1_000).to_string()} aria-valuenow={(axis.now.us() / 1_000).to_string()}
                 aria-valuetext={clock(axis.now.us())}
                 onpointerdown={drag.clone()} onpointermove={drag} onpointerup={release.clone()} onpointercancel={release} {onkeydown}>

@@ -12,8 +12,8 @@ use crate::widgets::form::selected_index;
 use crate::widgets::icons::Icon;
 
 pub fn view(lab: &Lab, effects: &Callback<Effect>) -> Html {
-    let t = lab.lang.texts();
-    let playing = lab.pace.playing;
+    let t = lab.lang().texts();
+    let playing = lab.pace().playing;
     let icon_button = |test_id: &str, icon, title, disabled, effect| {
         Button { test_id: test_id.to_owned(), class: "icon", icon: Some(icon), title, disabled, ..Button::default() }
             .html(effects, effect)
@@ -22,7 +22,7 @@ pub fn view(lab: &Lab, effects: &Callback<Effect>) -> Html {
         let (test_id, disabled) = (test_id.to_owned(), !is_possible);
         let button = Button { class: "text undo", test_id, icon: Some(icon), text, disabled, ..Button::default() };
         // The simple view shows only the buttons that would do something.
-        (lab.details || is_possible).then(|| button.html(effects, effect))
+        (lab.details() || is_possible).then(|| button.html(effects, effect))
     };
     let (icon, title) = if playing { (Icon::Pause, t.pause) } else { (Icon::Play, t.play) };
     let play = Button {
@@ -37,11 +37,11 @@ pub fn view(lab: &Lab, effects: &Callback<Effect>) -> Html {
     let restart = icon_button("restart", Icon::Restart, t.restart_same, false, Effect::Restart { new_seed: false });
     let undo = history_button("undo", Icon::Undo, t.undo, lab.can_undo(), Effect::Undo);
     let redo = history_button("redo", Icon::Redo, t.redo, lab.can_redo(), Effect::Redo);
-    if !lab.details {
+    if !lab.details() {
         return html! { <div class="transport">{ play }{ restart }{ speed_menu(lab, effects) }{ undo }{ redo }</div> };
     }
-    let past = lab.player.now() < lab.player.explored();
-    let is_at_start = lab.player.now() == SimTime::ZERO;
+    let past = lab.player().now() < lab.player().explored();
+    let is_at_start = lab.player().now() == SimTime::ZERO;
     html! {
         <div class="transport">
             { restart }
@@ -54,7 +54,7 @@ pub fn view(lab: &Lab, effects: &Callback<Effect>) -> Html {
             { speed_menu(lab, effects) }
             { speed_note(lab) }
             { Button { class: "text slow", test_id: "slow-at-faults".into(), icon: Some(Icon::Snail), text: t.slow_at_faults,
-                pressed: Some(lab.pace.slow_at_faults), ..Button::default() }
+                pressed: Some(lab.pace().slow_at_faults), ..Button::default() }
                 .html(effects, Effect::ToggleSlowAtFaults) }
             <span class="sep"></span>
             { undo }
@@ -64,7 +64,7 @@ pub fn view(lab: &Lab, effects: &Callback<Effect>) -> Html {
                     { Button { class: "text", test_id: "to-end".into(), text: t.back_to_now, ..Button::default() }
                         .html(effects, Effect::SeekEnd) }
                 }
-                <span>{ format!("{} {}", t.seed, lab.player.seed()) }</span>
+                <span>{ format!("{} {}", t.seed, lab.player().seed()) }</span>
                 if !past { <span class="wide">{ "· " }{ t.drag_hint }</span> }
             </span>
         </div>
@@ -72,13 +72,13 @@ pub fn view(lab: &Lab, effects: &Callback<Effect>) -> Html {
 }
 
 pub fn clock_view(lab: &Lab) -> Html {
-    let now = clock(lab.player.now().us());
+    let now = clock(lab.player().now().us());
     let (coarse, fine) = now.split_at(now.len() - 3);
     html! { <span class="clock" data-testid="clock">{ coarse.to_owned() }<small>{ fine.to_owned() }</small></span> }
 }
 
 fn speed_menu(lab: &Lab, effects: &Callback<Effect>) -> Html {
-    let (t, speed) = (lab.lang.texts(), lab.pace.speed_permille);
+    let (t, speed) = (lab.lang().texts(), lab.pace().speed_permille);
     let mut speeds: Vec<u32> = SPEEDS.to_vec();
     if !speeds.contains(&speed) {
         speeds.push(speed);
@@ -94,7 +94,7 @@ fn speed_menu(lab: &Lab, effects: &Callback<Effect>) -> Html {
     };
     html! {
         <label>
-            if lab.details { <span>{ t.speed }</span> }
+            if lab.details() { <span>{ t.speed }</span> }
             <select data-testid="speed" aria-label={t.speed} title={t.speed} data-index={selected.to_string()} {onchange}>
                 { for options.iter().map(|option| html! { <option selected={*option == speed}>{ times((*option).into()) }</option> }) }
             </select>
@@ -104,16 +104,16 @@ fn speed_menu(lab: &Lab, effects: &Callback<Effect>) -> Html {
 
 /// Renders the actual speed, if it differs from the chosen one.
 pub fn speed_note(lab: &Lab) -> Option<Html> {
-    let (t, now) = (lab.lang.texts(), lab.player.now());
+    let (t, now) = (lab.lang().texts(), lab.player().now());
     // Above 10×, the fractions of the measured speed are noise.
     let rounded = |reached: u32| {
         let step = if reached > 10_000 { 1_000 } else { 100 };
         if reached > step { reached / step * step } else { reached }
     };
-    let (label, speed) = if lab.pace.playing && lab.pace.is_calm(now) {
-        (t.slowed_to, lab.pace.speed_now(now))
+    let (label, speed) = if lab.pace().playing && lab.pace().is_calm(now) {
+        (t.slowed_to, lab.pace().speed_now(now))
     } else {
-        (t.reaches, rounded(lab.pace.reached_permille()?))
+        (t.reaches, rounded(lab.pace().reached_permille()?))
     };
     Some(html! { <span class="note">{ label }{ " " }{ times(speed.into()) }</span> })
 }

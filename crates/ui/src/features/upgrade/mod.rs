@@ -37,7 +37,7 @@ impl Feature for UpgradeBanner {
 
 #[inline(never)]
 fn banner(lab: &Lab, link: &Link<Msg>) -> Html {
-    let t = lab.lang.texts();
+    let t = lab.lang().texts();
     html! {
         <div class="notice renewal" role="status" data-testid="renewal">
             <span>{ t.new_version }</span>

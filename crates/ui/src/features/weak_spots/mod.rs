@@ -43,13 +43,13 @@ impl Feature for WeakSpots {
 
     fn update(&mut self, msg: Msg, lab: &mut Lab, link: &Link<Msg>) -> Vec<Effect> {
         match (msg, &mut self.search) {
-            (Msg::Start, search) => *search = Some(Search::start(lab.player.scenario(), &link.reform(Msg::Worker))),
+            (Msg::Start, search) => *search = Some(Search::start(lab.player().scenario(), &link.reform(Msg::Worker))),
             (Msg::Back, _) => return vec![Effect::EndExcursion, Effect::Dismiss, Effect::Open(Dialog::WeakSpots)],
             (Msg::Stop, Some(search)) => search.stop(),
             (Msg::Worker(message), Some(search)) => search.handle(message),
             (Msg::Open(fault), Some(search)) => {
                 let Some(row) = search.row(&fault) else { return Vec::new() };
-                let (scenario, at) = weak_spots::replay(row.worst(), lab.player.scenario());
+                let (scenario, at) = weak_spots::replay(row.worst(), lab.player().scenario());
                 self.opened = Some((fault, scenario.clone()));
                 return vec![
                     Effect::StartExcursion(Box::new(Excursion { scenario, at, outage: None })),
@@ -63,11 +63,11 @@ impl Feature for WeakSpots {
 
     fn on_event(&mut self, event: &Event, lab: &mut Lab, link: &Link<Msg>) -> Vec<Effect> {
         match event {
-            Event::DialogChanged if lab.dialog == Some(Dialog::WeakSpots) && self.search.is_none() => {
+            Event::DialogChanged if lab.dialog() == Some(Dialog::WeakSpots) && self.search.is_none() => {
                 return self.update(Msg::Start, lab, link);
             }
             Event::RunReplaced => {
-                let scenario = lab.player.scenario();
+                let scenario = lab.player().scenario();
                 self.search.take_if(|search| !weak_spots::is_same_system(&search.scenario, scenario));
                 self.is_replaying = self.opened.as_ref().is_some_and(|(_, opened)| opened == scenario);
             }
@@ -78,11 +78,11 @@ impl Feature for WeakSpots {
 
     fn view(&self, slot: Slot, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Option<Html> {
         // A lesson or a comparison has its own subject.
-        if lab.is_stage_only() || lab.is_half() || lab.twin.is_some() || lab.env.is_lesson {
+        if lab.is_stage_only() || lab.is_half() || lab.twin().is_some() || lab.env().is_lesson {
             return None;
         }
-        let t = lab.lang.faults();
-        let is_on_stage = lab.details || self.search.is_some() || lab.plan.service.is_some();
+        let t = lab.lang().faults();
+        let is_on_stage = lab.details() || self.search.is_some() || lab.plan().service.is_some();
         let button =
             |class, icon| Button { test_id: "weak-spots".into(), class, icon, text: t.find, ..Button::default() };
         let open = Effect::Open(Dialog::WeakSpots);
@@ -122,7 +122,7 @@ impl WeakSpots {
         let (fault, scenario) = self.opened.as_ref().filter(|_| self.is_replaying)?;
         let search = self.search.as_ref()?;
         let run = search.row(fault)?.runs().iter().find(|run| run.seed == scenario.seed)?;
-        let result = ha_lab_text::faults::outcome(lab.lang, run);
-        Some(way_back("weak-spots", lab.lang.faults().back, result, link, Msg::Back))
+        let result = ha_lab_text::faults::outcome(lab.lang(), run);
+        Some(way_back("weak-spots", lab.lang().faults().back, result, link, Msg::Back))
     }
 }

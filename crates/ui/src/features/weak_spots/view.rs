@@ -12,8 +12,8 @@ use crate::widgets::weak_spots::{Search, Table, styles};
 
 /// Renders the dialog's body. `opened` is the fault of the row that was opened last.
 pub fn body(search: &Search, opened: Option<&Action>, lab: &Lab, link: &Link<Msg>) -> Html {
-    let t = lab.lang.faults();
-    let table = Table { search, names: &lab.names, opened, open: link.reform(Msg::Open) };
+    let t = lab.lang().faults();
+    let table = Table { search, names: lab.names(), opened, open: link.reform(Msg::Open) };
     html! {
         <div class="body" tabindex="0">
             { styles() }
@@ -30,10 +30,10 @@ pub fn body(search: &Search, opened: Option<&Action>, lab: &Lab, link: &Link<Msg
 
 /// Renders the dialog's footer: the progress, and the button that stops or restarts the search.
 pub fn footer(search: &Search, lab: &Lab, link: &Link<Msg>) -> Html {
-    let (t, done, is_running) = (lab.lang.faults(), search.done(), search.is_running());
+    let (t, done, is_running) = (lab.lang().faults(), search.done(), search.is_running());
     let (state, text) = match (is_running, search.is_stopped) {
-        (true, _) => ("running", i18n::progress(lab.lang, done, search.runs)),
-        (false, true) => ("stopped", i18n::stopped(lab.lang, done, search.runs)),
+        (true, _) => ("running", i18n::progress(lab.lang(), done, search.runs)),
+        (false, true) => ("stopped", i18n::stopped(lab.lang(), done, search.runs)),
         (false, false) => ("done", t.choose.to_owned()),
     };
     let (label, msg) = if is_running { (t.stop, Msg::Stop) } else { (t.again, Msg::Start) };

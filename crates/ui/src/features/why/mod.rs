@@ -33,7 +33,7 @@ impl Feature for Causes {
 
     fn on_event(&mut self, event: &Event, lab: &mut Lab, _: &Link<Infallible>) -> Vec<Effect> {
         if matches!(event, Event::Rendered) {
-            let explained = lab.highlight.chain.first().map(|cause| cause.order);
+            let explained = lab.highlight().chain.first().map(|cause| cause.order);
             if std::mem::replace(&mut self.rendered, explained) != explained {
                 scroll_into_view();
             }
@@ -42,7 +42,7 @@ impl Feature for Causes {
     }
 
     fn view(&self, slot: Slot, lab: &Lab, link: &Link<Infallible>, _: Slots) -> Option<Html> {
-        lab.highlight.event?;
+        lab.highlight().event?;
         match slot {
             Slot::InspectorTab(Tab::Log) => Some(view(lab, &link.effects)),
             Slot::PictureMarks => Some(on_stage(lab)),
@@ -66,18 +66,18 @@ fn scroll_into_view() {
 
 /// Renders the highlighted event and its causes.
 fn view(lab: &Lab, effects: &Callback<Effect>) -> Html {
-    let Some(first) = lab.highlight.event.and(lab.highlight.chain.first()) else { return html! {} };
-    let causes = lab.highlight.chain.iter().skip(1);
+    let Some(first) = lab.highlight().event.and(lab.highlight().chain.first()) else { return html! {} };
+    let causes = lab.highlight().chain.iter().skip(1);
     html! {
-        <section class="because" id="because" aria-label={why(lab.lang)} data-testid="because">
+        <section class="because" id="because" aria-label={why(lab.lang())} data-testid="because">
             <p>
                 { row(lab, first, None, effects) }
-                { Button { class: "text", test_id: "why".into(), text: why(lab.lang), pressed: Some(lab.highlight.expanded),
+                { Button { class: "text", test_id: "why".into(), text: why(lab.lang()), pressed: Some(lab.highlight().expanded),
                     ..Button::default() }.html(effects, Effect::Why(Why::Toggle)) }
-                { Button { class: "quiet icon", test_id: "let-go".into(), icon: Some(Icon::Cross), title: let_go(lab.lang),
+                { Button { class: "quiet icon", test_id: "let-go".into(), icon: Some(Icon::Cross), title: let_go(lab.lang()),
                     ..Button::default() }.html(effects, Effect::Highlight(None)) }
             </p>
-            if lab.highlight.expanded {
+            if lab.highlight().expanded {
                 <ol class="log">
                     { for causes.map(|cause| {
                         let kind = EventKind::of(&cause.event);
@@ -93,10 +93,10 @@ fn view(lab: &Lab, effects: &Callback<Effect>) -> Html {
 
 /// Renders one cause. The whole row is clickable, but only the time is a `<button>`, because a button can't contain term links.
 fn row(lab: &Lab, cause: &Cause, icon: Option<Icon>, effects: &Callback<Effect>) -> Html {
-    let (time, text) = (clock(cause.at.us()), unbroken(&ha_lab_text::why::link(lab.lang, cause, &lab.names)));
+    let (time, text) = (clock(cause.at.us()), unbroken(&ha_lab_text::why::link(lab.lang(), cause, lab.names())));
     let label = format!("{time} {text}");
     html! {
-        <span class="led" aria-current={(lab.highlight.event == Some(cause.order)).then_some("true")}
+        <span class="led" aria-current={(lab.highlight().event == Some(cause.order)).then_some("true")}
             onclick={on(effects, Effect::Why(Why::Follow(cause.order)))}>
             <button type="button" aria-label={label}><time>{ time }</time></button>
             { icon.map(|icon| icon.sized(12)) }
@@ -108,11 +108,13 @@ fn row(lab: &Lab, cause: &Cause, icon: Option<Icon>, effects: &Callback<Effect>)
 /// Outlines the machines and message routes of the chain, while the playhead is at the highlighted event. The event's own are
 /// emphasized.
 fn on_stage(lab: &Lab) -> Html {
-    let Some(highlighted) = lab.highlight.current().filter(|link| link.at == lab.player.now()) else { return html! {} };
-    let is_drawn = |machine: &MachineId| lab.plan.places.iter().any(|place| place.machine == *machine);
+    let Some(highlighted) = lab.highlight().current().filter(|link| link.at == lab.player().now()) else {
+        return html! {};
+    };
+    let is_drawn = |machine: &MachineId| lab.plan().places.iter().any(|place| place.machine == *machine);
     let mut outlined: Vec<MachineId> = Vec::new();
     let mut routes: Vec<(MachineId, MachineId)> = Vec::new();
-    let chain = std::iter::once(highlighted).chain(lab.highlight.chain.iter());
+    let chain = std::iter::once(highlighted).chain(lab.highlight().chain.iter());
     let marks = chain.enumerate().flat_map(|(index, cause)| {
         let class = if index == 0 { "here" } else { "" };
         let place = place(&cause.event);
@@ -123,25 +125,25 @@ fn on_stage(lab: &Lab) -> Html {
         };
         // A network-wide event marks every machine, but only if it is the highlighted one. Otherwise it would hide the rest of the
         // chain.
-        let all = lab.plan.places.iter().map(|drawn| drawn.machine).filter(|_| index == 0 && place == Location::All);
+        let all = lab.plan().places.iter().map(|drawn| drawn.machine).filter(|_| index == 0 && place == Location::All);
         let (one, other) = (one.filter(is_drawn), other.filter(is_drawn));
         let route = one.zip(other).filter(|(a, b)| !routes.contains(&(*a, *b)) && !routes.contains(&(*b, *a)));
         routes.extend(route);
-        let route = route.map(|(from, to)| html! { <path {class} d={lab.plan.route(from, to).0.d} /> });
+        let route = route.map(|(from, to)| html! { <path {class} d={lab.plan().route(from, to).0.d} /> });
         let new = one.into_iter().chain(other).chain(all).filter(|machine| {
             let is_new = !outlined.contains(machine);
             outlined.extend(is_new.then_some(*machine));
             is_new
         });
         let boxes = new.map(|machine| {
-            let rect = lab.plan.rect(machine);
+            let rect = lab.plan().rect(machine);
             let [x, y] = [rect.x, rect.y].map(|edge| tenths(edge - 7.0).to_string());
             let [w, h] = [rect.w, rect.h].map(|side| tenths(side + 14.0).to_string());
             html! { <rect {class} {x} {y} width={w} height={h} rx="14" data-machine={machine.number().to_string()} /> }
         });
         route.into_iter().chain(boxes).collect::<Vec<_>>()
     });
-    let size = format!("0 0 {} {}", whole(lab.plan.width), whole(lab.plan.height));
+    let size = format!("0 0 {} {}", whole(lab.plan().width), whole(lab.plan().height));
     html! { <svg class="chosen" viewBox={size} data-testid="chosen" aria-hidden="true">{ for marks }</svg> }
 }
 
@@ -150,8 +152,8 @@ fn on_stage(lab: &Lab) -> Html {
 fn on_timeline(lab: &Lab, scale: Scale) -> Html {
     html! { <>
         <Styles css={STYLES} />
-        { for lab.highlight.chain.iter().map(|cause| {
-            let class = if Some(cause.order) == lab.highlight.event { "link chosen" } else { "link" };
+        { for lab.highlight().chain.iter().map(|cause| {
+            let class = if Some(cause.order) == lab.highlight().event { "link chosen" } else { "link" };
             html! { <i {class} style={format!("left:{}%", fixed(scale.share(cause.at) * 100.0, 3))}></i> }
         }) }
     </> }

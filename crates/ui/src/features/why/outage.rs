@@ -62,7 +62,7 @@ impl Feature for OutageAnswer {
                 ]
             }
             Msg::ToggleChain => {
-                answer.chain = answer.chain.is_none().then(|| answer.diagnosis.chain(&lab.player));
+                answer.chain = answer.chain.is_none().then(|| answer.diagnosis.chain(lab.player()));
                 Vec::new()
             }
             Msg::ShowEvent(order) => vec![Effect::CloseDialog, Effect::Why(Why::Event(order))],
@@ -73,15 +73,20 @@ impl Feature for OutageAnswer {
     }
 
     fn on_event(&mut self, event: &Event, lab: &mut Lab, _: &Link<Msg>) -> Vec<Effect> {
-        if matches!(event, Event::DialogChanged) && lab.dialog == Some(Dialog::Why) {
-            self.was_playing |= std::mem::take(&mut lab.pace.playing);
+        if matches!(event, Event::DialogChanged) && lab.dialog() == Some(Dialog::Why) {
+            self.was_playing |= lab.pace().playing;
+            lab.pause();
             self.answer = Answer::of(lab);
         } else if matches!(event, Event::DialogChanged) {
-            lab.pace.playing |= std::mem::take(self).was_playing;
+            if std::mem::take(self).was_playing {
+                lab.play();
+            }
         } else if let (Event::Frame { .. }, true, Some(answer)) = (event, self.is_busy(lab), &mut self.answer) {
             let (offers, deadline_ms) = (answer.search.advice().offers.len(), browser::now_ms() + SEARCH_BUDGET_MS);
             answer.search.advance(|| browser::now_ms() > deadline_ms);
-            lab.dirty |= answer.search.is_done() || answer.search.advice().offers.len() > offers;
+            if answer.search.is_done() || answer.search.advice().offers.len() > offers {
+                lab.request_render();
+            }
         }
         Vec::new()
     }
@@ -91,7 +96,7 @@ impl Feature for OutageAnswer {
     }
 
     fn view(&self, slot: Slot, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Option<Html> {
-        let t = lab.lang.why();
+        let t = lab.lang().why();
         (slot == Slot::Dialog(Dialog::Why)).then(|| {
             let body = html! {
                 <div class="body why-answer" tabindex="0" data-testid="why-answer">
@@ -99,7 +104,7 @@ impl Feature for OutageAnswer {
                     if let Some(answer) = &self.answer { { answer.view(lab, link) } } else { <p>{ t.no_outage }</p> }
                 </div>
             };
-            let title = if lab.explains_split_brain { split_brain_title(lab.lang) } else { t.title };
+            let title = if lab.explains_split_brain() { split_brain_title(lab.lang()) } else { t.title };
             dialog::Content { class: "slim", title, body, ..Default::default() }.html(lab, &link.effects, slots)
         })
     }
@@ -107,11 +112,11 @@ impl Feature for OutageAnswer {
 
 impl Answer {
     fn of(lab: &Lab) -> Option<Self> {
-        let (player, challenge, lang) = (&lab.player, lab.challenge.as_deref(), lab.lang);
-        let diagnosis = if lab.explains_split_brain {
+        let (player, challenge, lang) = (lab.player(), lab.challenge(), lab.lang());
+        let diagnosis = if lab.explains_split_brain() {
             Diagnosis::of_split_brain(player)?
         } else {
-            Diagnosis::of(player, lab.outage)?
+            Diagnosis::of(player, lab.outage())?
         };
         let settings = diagnosis.settings_in(player, challenge, lang);
         Some(Self {
@@ -130,16 +135,16 @@ impl Answer {
     /// Renders the changes that have been found to help, or says why there are none.
     fn advice(&self, lab: &Lab, link: &Link<Msg>) -> Html {
         let (found, is_done) = (self.search.advice(), self.search.is_done());
-        let verdict = found.verdict(lab.lang).filter(|_| is_done || !found.offers.is_empty());
+        let verdict = found.verdict(lab.lang()).filter(|_| is_done || !found.offers.is_empty());
         let offers = found.offers.iter().enumerate().map(|(index, offer)| {
             let alternative = &offer.setting.alternative;
             let (test_id, class) =
                 if index == 0 { ("why-what-if".into(), "primary") } else { (format!("why-what-if-{index}"), "") };
             html! {
                 <p class="why-offer">
-                    { Button { test_id, class, text: &what_if(lab.lang, &alternative.name), ..Button::default() }
+                    { Button { test_id, class, text: &what_if(lab.lang(), &alternative.name), ..Button::default() }
                         .html(&link.effects, Effect::Compare(Box::new(alternative.scenario.clone()))) }
-                    <span>{ unbroken(&offer.gain(lab.lang)) }</span>
+                    <span>{ unbroken(&offer.gain(lab.lang())) }</span>
                 </p>
             }
         });
@@ -147,16 +152,16 @@ impl Answer {
             <div class="why-advice" data-testid="why-advice" aria-live="polite">
                 if let Some(verdict) = verdict { <p>{ unbroken(&verdict) }</p> }
                 { for offers }
-                if !is_done { <p data-testid="why-simulating">{ advice::simulating(lab.lang) }</p> }
+                if !is_done { <p data-testid="why-simulating">{ advice::simulating(lab.lang()) }</p> }
             </div>
         }
     }
 
     fn view(&self, lab: &Lab, link: &Link<Msg>) -> Html {
-        let t = lab.lang.why();
-        let mut sentences = self.diagnosis.sentences(&self.settings, &lab.names, lab.lang);
+        let t = lab.lang().why();
+        let mut sentences = self.diagnosis.sentences(&self.settings, lab.names(), lab.lang());
         if self.is_restricted {
-            sentences[2] = advice::not_in_challenge(lab.lang).into();
+            sentences[2] = advice::not_in_challenge(lab.lang()).into();
         }
         // Only a lab of its own can start a comparison or change its settings.
         let can_change = !lab.is_stage_only();
@@ -180,7 +185,7 @@ impl Answer {
                             <li key={cause.order}>
                                 <button type="button" class="quiet" onclick={on(link, Msg::ShowEvent(cause.order))}>
                                     <time>{ clock(cause.at.us()) }</time>
-                                    <span>{ unbroken(&describe(lab.lang, cause, &lab.names)) }</span>
+                                    <span>{ unbroken(&describe(lab.lang(), cause, lab.names())) }</span>
                                 </button>
                             </li>
                         }) }
@@ -199,7 +204,7 @@ mod tests {
 
     fn asked(name: &str, seconds: u64, why: Why) -> (OutageAnswer, Lab) {
         let (mut feature, mut lab) = (OutageAnswer::default(), Lab::with_builtin(name));
-        lab.player.seek(SimTime::from_us(seconds * 1_000_000));
+        lab.seek_silently(SimTime::from_us(seconds * 1_000_000));
         lab.ask_why(why);
         feature.on_event(&Event::DialogChanged, &mut lab, &Link::noop());
         (feature, lab)
@@ -213,11 +218,11 @@ mod tests {
     fn a_change_is_offered_only_after_frames_have_simulated_it() {
         for (name, seconds, why) in [("dns-long-ttl", 40, Why::Outage), ("split-brain", 20, Why::SplitBrain)] {
             let (mut feature, mut lab) = asked(name, seconds, why);
-            assert!(lab.dialog == Some(Dialog::Why) && feature.is_busy(&lab) && offers(&feature) == 0, "{name}");
-            lab.dirty = false;
+            assert!(lab.dialog() == Some(Dialog::Why) && feature.is_busy(&lab) && offers(&feature) == 0, "{name}");
+            lab.mark_rendered();
             feature.on_event(&Event::Frame { played: false }, &mut lab, &Link::noop());
-            assert!(lab.dirty && !feature.is_busy(&lab) && offers(&feature) > 0, "{name}");
-            assert_eq!(lab.player.now().us(), seconds * 1_000_000);
+            assert!(lab.dirty() && !feature.is_busy(&lab) && offers(&feature) > 0, "{name}");
+            assert_eq!(lab.player().now().us(), seconds * 1_000_000);
         }
     }
 

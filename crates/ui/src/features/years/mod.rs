@@ -66,8 +66,8 @@ impl Feature for YearsDialog {
 
     fn on_event(&mut self, event: &Event, lab: &mut Lab, _: &Link<Msg>) -> Vec<Effect> {
         if matches!(event, Event::DialogChanged) {
-            let scenario = lab.player.scenario();
-            match (lab.dialog, &mut self.study) {
+            let scenario = lab.player().scenario();
+            match (lab.dialog(), &mut self.study) {
                 (Some(Dialog::Years), study) if study.as_ref().is_none_or(|study| study.scenario != *scenario) => {
                     *study = Some(Study::new(scenario.clone()));
                 }
@@ -82,7 +82,7 @@ impl Feature for YearsDialog {
         match slot {
             Slot::PanelSections => Some(buttons(lab, &link.effects)),
             Slot::Dialog(Dialog::Years) => {
-                let (t, body) = (lab.lang.years(), view::body(self.study.as_ref()?, lab, link));
+                let (t, body) = (lab.lang().years(), view::body(self.study.as_ref()?, lab, link));
                 let description = &with_note(lab, t.lab_explain);
                 let content = dialog::Content { title: t.lab_title, description, body, ..Default::default() };
                 Some(content.html(lab, &link.effects, slots))
@@ -98,10 +98,10 @@ impl Feature for YearsDialog {
 
 /// Renders the side panel's buttons that open the dialog and return from a replayed outage.
 fn buttons(lab: &Lab, effects: &Callback<Effect>) -> Html {
-    let t = lab.lang.years();
+    let t = lab.lang().years();
     html! {
         <p class="door">
-            if lab.suspended.is_some() {
+            if lab.suspended().is_some() {
                 { Button { test_id: "y-back".into(), class: "go", text: t.back, ..Button::default() }
                     .html(effects, Effect::EndExcursion) }
             }

@@ -24,7 +24,7 @@ use crate::widgets::years::{controls, results};
 
 /// Renders the dialog's body.
 pub fn body(study: &Study, lab: &Lab, link: &Link<Msg>) -> Html {
-    let t = lab.lang.years();
+    let t = lab.lang().years();
     let shape = study.shape;
     let can_start = study.assumptions().is_some();
     html! {
@@ -49,9 +49,9 @@ pub fn body(study: &Study, lab: &Lab, link: &Link<Msg>) -> Html {
 }
 
 fn inputs(study: &Study, lab: &Lab, shape: Shape, link: &Link<Msg>) -> Html {
-    let t = lab.lang.years();
+    let t = lab.lang().years();
     let parse_error = |text: &str| match typed::read(text, HOURS) {
-        Err(reason @ (NumberError::Ambiguous { .. } | NumberError::Unfinished)) => Some(not_read(lab.lang, &reason)),
+        Err(reason @ (NumberError::Ambiguous { .. } | NumberError::Unfinished)) => Some(not_read(lab.lang(), &reason)),
         _ => None,
     };
     let field = |id: &'static str,
@@ -95,7 +95,7 @@ fn inputs(study: &Study, lab: &Lab, shape: Shape, link: &Link<Msg>) -> Html {
                 <select id="y-needed" data-testid="y-needed" data-index={(study.needed - 1).to_string()} {onchange}
                     disabled={study.is_running()}>
                     { for (1..=shape.nodes).map(|needed| html! {
-                        <option selected={needed == study.needed}>{ i18n::of(lab.lang, needed, shape.nodes) }</option>
+                        <option selected={needed == study.needed}>{ i18n::of(lab.lang(), needed, shape.nodes) }</option>
                     }) }
                 </select>
             </div>
@@ -108,12 +108,12 @@ fn progress_bar(study: &Study, lab: &Lab) -> Html {
     let Some(pool) = &study.failover_pool else { return controls::progress(lab, &study.years) };
     let all = runs(&study.scenario);
     let done = (pool.scheduler().answered() * ha_lab_study::RUNS_PER_JOB).min(all);
-    progress::bar(done, all, i18n::measuring(lab.lang, done, all))
+    progress::bar(done, all, i18n::measuring(lab.lang(), done, all))
 }
 
 /// Lists the assumptions behind the results.
 fn assumptions(study: &Study, lab: &Lab, shape: Shape) -> Html {
-    let (lang, t) = (lab.lang, lab.lang.years());
+    let (lang, t) = (lab.lang(), lab.lang().years());
     let all = study.failovers.len() as u64;
     let unrecovered = study.failovers.iter().filter(|run| run.outage_us.is_none()).count() as u64;
     let summary = Summary::of(study.failovers.iter().filter_map(|run| run.outage_us));

@@ -25,7 +25,7 @@ pub struct Table<'a> {
 impl Table<'_> {
     /// Renders the sentences that name the weak spots.
     pub fn summary(&self, lab: &Lab) -> Html {
-        let lines = summary(lab.lang, &self.search.rows, &self.search.scenario, self.names);
+        let lines = summary(lab.lang(), &self.search.rows, &self.search.scenario, self.names);
         html! {
             <div class="ws-summary" role="status" data-testid="weak-spots-summary" data-verbatim="">
                 { for lines.iter().map(|line| html! { <p>{ self.reword(lab, line) }</p> }) }
@@ -36,8 +36,8 @@ impl Table<'_> {
     pub fn rows(&self, lab: &Lab) -> Html {
         let heading = |text: &'static str| html! { <th scope="col">{ text }</th> };
         html! {
-            <table class="ws-table" data-testid="weak-spots-table" aria-label={lab.lang.faults().title} data-verbatim="">
-                <thead><tr>{ for headings(lab.lang).map(heading) }</tr></thead>
+            <table class="ws-table" data-testid="weak-spots-table" aria-label={lab.lang().faults().title} data-verbatim="">
+                <thead><tr>{ for headings(lab.lang()).map(heading) }</tr></thead>
                 <tbody>{ for self.search.rows.iter().map(|row| self.row(row, lab)) }</tbody>
             </table>
         }
@@ -45,14 +45,14 @@ impl Table<'_> {
 
     /// Renders the notes on how the results are measured.
     pub fn method(&self, lab: &Lab) -> Html {
-        let notes = &self.search.notes[usize::from(lab.lang != Lang::ALL[0])];
+        let notes = &self.search.notes[usize::from(lab.lang() != Lang::ALL[0])];
         notes.iter().map(|note| html! { <p class="fine" data-verbatim="">{ self.reword(lab, note) }</p> }).collect()
     }
 
     fn row(&self, row: &Row, lab: &Lab) -> Html {
         let worst = row.worst();
         let [failure, result, downtime, failed, lost] =
-            cells(lab.lang, row, &self.search.scenario, self.names).map(|cell| self.reword(lab, &cell));
+            cells(lab.lang(), row, &self.search.scenario, self.names).map(|cell| self.reword(lab, &cell));
         let loses_data = worst.master_split_brain || worst.lost_writes > 0;
         let is_opened = self.opened == Some(&worst.fault);
         let class = class_list(&[
@@ -80,6 +80,6 @@ impl Table<'_> {
     }
 
     fn reword(&self, lab: &Lab, text: &str) -> String {
-        self.names.reword(lab.lang, text).into_owned()
+        self.names.reword(lab.lang(), text).into_owned()
     }
 }

@@ -21,7 +21,7 @@ type Row = (String, f64, f64);
 
 /// Renders the chart and its data table.
 pub fn attribution(lab: &Lab, model: Option<&str>, source: &DiagramSource, report: &StudyReport) -> Html {
-    let (lang, t) = (lab.lang, lab.lang.years());
+    let (lang, t) = (lab.lang(), lab.lang().years());
     let StudyReport::Diagram(report) = report else { return html! {} };
     let rows = match source {
         DiagramSource::Architecture(nodes, common) => vec![
@@ -81,7 +81,7 @@ fn push_rows(
     rows: &mut Vec<Row>,
 ) {
     let exact = answer.blocks.get(indices.0).map_or(0.0, |ranked| ranked.of_downtime);
-    rows.push((calculator::block(lab.lang, block), report.of_downtime(indices.1), exact));
+    rows.push((calculator::block(lab.lang(), block), report.of_downtime(indices.1), exact));
     indices.0 += 1;
     if block.blocks().is_empty() {
         indices.1 += diagram.count();

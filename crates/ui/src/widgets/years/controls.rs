@@ -17,7 +17,7 @@ pub fn controls(
     state: Html,
     callback: &Callback<YearsMsg>,
 ) -> Html {
-    let t = lab.lang.years();
+    let t = lab.lang().years();
     let on_count = callback.clone();
     let onchange = move |event: Event| on_count.emit(YearsMsg::Count(selected_index(&event)));
     let seed = callback.clone();
@@ -51,7 +51,7 @@ pub fn controls(
 
 /// Renders a progress bar while the study runs, and the number of simulated years afterwards.
 pub fn progress(lab: &Lab, years: &Years) -> Html {
-    let lang = lab.lang;
+    let lang = lab.lang();
     let Some(results) = &years.results else { return html! {} };
     let Some(pool) = &years.pool else {
         if years.error.is_some() {

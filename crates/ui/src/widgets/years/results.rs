@@ -52,11 +52,11 @@ pub fn view(lab: &Lab, model: Option<&str>, results: &StudyResults, is_running: 
 
 /// Formats a duration in seconds, or "none" for zero.
 fn time(lab: &Lab, seconds: f64) -> String {
-    if seconds > 0.0 { calculator::time(lab.lang, seconds) } else { lab.lang.years().none.into() }
+    if seconds > 0.0 { calculator::time(lab.lang(), seconds) } else { lab.lang().years().none.into() }
 }
 
 fn metrics(lab: &Lab, results: &StudyResults, report: &StudyReport) -> Html {
-    let (lang, t) = (lab.lang, lab.lang.years());
+    let (lang, t) = (lab.lang(), lab.lang().years());
     let sign = lang.texts().percent_sign;
     let (estimate, tally) = (report.estimate(), &results.tally);
     let error = estimate.standard_error.unwrap_or_default();
@@ -111,7 +111,7 @@ fn metrics(lab: &Lab, results: &StudyResults, report: &StudyReport) -> Html {
 
 /// Renders the histogram of downtime per year.
 fn distribution(lab: &Lab, model: Option<&str>, results: &StudyResults, report: &StudyReport) -> Html {
-    let (lang, t) = (lab.lang, lab.lang.years());
+    let (lang, t) = (lab.lang(), lab.lang().years());
     let tally = &results.tally;
     let total_years = tally.years.max(1) as f64;
     let zero_share = tally.years_without_downtime() as f64 / total_years;
@@ -174,7 +174,7 @@ fn distribution(lab: &Lab, model: Option<&str>, results: &StudyResults, report: 
                         </>
                     }
                 }) }
-                { for round_times(first, last, if lab.env.narrow { 4 } else { 5 }).into_iter().map(|tick| {
+                { for round_times(first, last, if lab.env().narrow { 4 } else { 5 }).into_iter().map(|tick| {
                     let at = tenths(x.at(tick)).to_string();
                     html! {
                         <>
@@ -252,7 +252,7 @@ fn round_times(from: f64, to: f64, max: usize) -> Vec<f64> {
 /// Renders how the confidence interval narrows as more years are simulated.
 fn convergence_chart(lab: &Lab, model: Option<&str>, results: &StudyResults, report: &StudyReport) -> Html {
     let convergence = &results.convergence;
-    let t = lab.lang.years();
+    let t = lab.lang().years();
     let frame = Frame::of(lab);
     let (width, height) = (frame.width, frame.height - 34.0);
     let ((left, right), (top, bottom)) = (frame.x_range(), (frame.y_range().0, frame.y_range().1 - 34.0));
@@ -264,7 +264,7 @@ fn convergence_chart(lab: &Lab, model: Option<&str>, results: &StudyResults, rep
     let margin = (high - low) * 0.06;
     let y = Scale::new(Kind::Linear, low - margin, high + margin, (bottom, top));
     let y_ticks = y.ticks(4);
-    let mut x_ticks = x.ticks(if lab.env.narrow { 3 } else { 5 });
+    let mut x_ticks = x.ticks(if lab.env().narrow { 3 } else { 5 });
     x_ticks.retain(|tick| *tick > 0.0);
     let at = |value: fn(&Checkpoint) -> f64| -> Vec<(f64, f64)> {
         convergence.iter().map(|checkpoint| (x.at(checkpoint.years as f64), y.at(value(checkpoint)))).collect()
@@ -284,7 +284,7 @@ fn convergence_chart(lab: &Lab, model: Option<&str>, results: &StudyResults, rep
             <h3>{ t.narrowing }</h3>
             <p class="fine">{ terms(lab, t.narrowing_explain) }</p>
             <svg class="n-chart" viewBox={format!("0 0 {width} {height}")} role="img" aria-label={t.narrowing} data-testid="y-narrowing">
-                { for y_ticks.iter().zip(labels(&y_ticks, |tick, more| calculator::share(lab.lang, tick, 3 + more))).map(|(tick, label)| {
+                { for y_ticks.iter().zip(labels(&y_ticks, |tick, more| calculator::share(lab.lang(), tick, 3 + more))).map(|(tick, label)| {
                     let at = tenths(y.at(*tick)).to_string();
                     html! {
                         <>
@@ -313,7 +313,7 @@ fn convergence_chart(lab: &Lab, model: Option<&str>, results: &StudyResults, rep
 
 /// Renders the downtime by cause.
 fn causes(lab: &Lab, model: Option<&str>, results: &StudyResults, report: &StudyReport) -> Html {
-    let (lang, t) = (lab.lang, lab.lang.years());
+    let (lang, t) = (lab.lang(), lab.lang().years());
     let shares = report.causes();
     // If a diagram has a single cause, its chart of blocks already shows the same.
     if shares.len() <= usize::from(matches!(results.subject, Subject::Diagram(..))) {
@@ -369,7 +369,7 @@ fn causes(lab: &Lab, model: Option<&str>, results: &StudyResults, report: &Study
 
 /// Renders the link to the results as JSON, in the command line's format.
 fn json_link(lab: &Lab, model: Option<&str>, report: &StudyReport) -> Html {
-    let t = lab.lang.years();
+    let t = lab.lang().years();
     // The tooltip refers to the command line, which can't simulate diagrams.
     let explain = matches!(report, StudyReport::SystemModel(_)).then_some(t.figures_file_explain);
     let json = serde_json::to_string_pretty(&report.to_json()).unwrap_or_default() + "\n";

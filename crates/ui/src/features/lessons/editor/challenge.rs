@@ -18,7 +18,7 @@ use crate::widgets::number_field::NumberField;
 
 pub fn view(lab: &Lab, editor: &Editor, index: usize, step: &Step, link: &Link<Msg>) -> Html {
     let Some(challenge) = &step.challenge else { return html! {} };
-    let w = lab.lang.lesson();
+    let w = lab.lang().lesson();
     let change = link.reform(move |change| edit(Edit::Challenge(index, change)));
     let until = time_text(challenge.goal.until.unwrap_or(step.moment.session.now).us());
     html! {
@@ -29,7 +29,7 @@ pub fn view(lab: &Lab, editor: &Editor, index: usize, step: &Step, link: &Link<M
                 if let Some(most) = challenge.machines {
                     <p class="m-row">
                         <label>{ format!("{} {}", w.machine_limit, w.at_most) }
-                            <NumberField id="maker-machines" label={format!("{} {}", w.machine_limit, w.at_most)} lang={lab.lang}
+                            <NumberField id="maker-machines" label={format!("{} {}", w.machine_limit, w.at_most)} lang={lab.lang()}
                                 input={NumberInput::MACHINES} value={most.to_string()} on_input={change.reform(ChallengeEdit::Machines)} />
                         </label>
                         { remove_button(lab, w.machine_limit, &change, ChallengeEdit::ToggleMachines) }
@@ -38,7 +38,7 @@ pub fn view(lab: &Lab, editor: &Editor, index: usize, step: &Step, link: &Link<M
                 <p class="m-row">
                     { goal_selector(lab, challenge, &change) }
                     <label>{ w.judged_until }
-                        <NumberField id="maker-until" label={w.judged_until} lang={lab.lang} input={NumberInput::LESSON_TIME}
+                        <NumberField id="maker-until" label={w.judged_until} lang={lab.lang()} input={NumberInput::LESSON_TIME}
                             value={until} on_input={change.reform(ChallengeEdit::Until)} />
                     </label>
                 </p>
@@ -51,25 +51,25 @@ pub fn view(lab: &Lab, editor: &Editor, index: usize, step: &Step, link: &Link<M
 }
 
 fn remove_button(lab: &Lab, name: &str, change: &Callback<ChallengeEdit>, edit: ChallengeEdit) -> Html {
-    let title = format!("{} {name}", lab.lang.lesson().drop);
+    let title = format!("{} {name}", lab.lang().lesson().drop);
     Button { class: "quiet icon", icon: Some(Icon::Cross), title: &title, ..Button::default() }.html(change, edit)
 }
 
 fn goal_row(lab: &Lab, row: usize, goal: &Condition, change: &Callback<ChallengeEdit>) -> Html {
-    let w = lab.lang.lesson();
+    let w = lab.lang().lesson();
     let content = match GoalLimit::of(goal) {
         Some(GoalLimit { metric, is_minimum, value, input, .. }) => {
-            let label = format!("{} {}", figure(lab.lang, metric), if is_minimum { w.at_least } else { w.at_most });
+            let label = format!("{} {}", figure(lab.lang(), metric), if is_minimum { w.at_least } else { w.at_most });
             html! {
                 <label>{ label.clone() }
-                    <NumberField id={format!("maker-goal-{}", metric.name())} {label} lang={lab.lang} {input} {value}
+                    <NumberField id={format!("maker-goal-{}", metric.name())} {label} lang={lab.lang()} {input} {value}
                         on_input={change.reform(move |text| ChallengeEdit::Limit(row, text))} />
                 </label>
             }
         }
-        None => html! { <span>{ claimed(lab.lang, goal) }</span> },
+        None => html! { <span>{ claimed(lab.lang(), goal) }</span> },
     };
-    html! { <p class="m-row">{ content }{ remove_button(lab, &claimed(lab.lang, goal), change, ChallengeEdit::DropGoal(row)) }</p> }
+    html! { <p class="m-row">{ content }{ remove_button(lab, &claimed(lab.lang(), goal), change, ChallengeEdit::DropGoal(row)) }</p> }
 }
 
 /// Renders a selector that makes the chosen edit, and returns to its prompt. `options` has an option for each edit.
@@ -95,9 +95,10 @@ fn adder(
 }
 
 fn goal_selector(lab: &Lab, challenge: &Challenge, change: &Callback<ChallengeEdit>) -> Html {
-    let w = lab.lang.lesson();
-    let metrics =
-        unused_metrics(challenge).into_iter().map(|metric| (figure(lab.lang, metric), ChallengeEdit::AddGoal(metric)));
+    let w = lab.lang().lesson();
+    let metrics = unused_metrics(challenge)
+        .into_iter()
+        .map(|metric| (figure(lab.lang(), metric), ChallengeEdit::AddGoal(metric)));
     let machines = challenge.machines.is_none().then_some((w.machine_limit, ChallengeEdit::ToggleMachines));
     let (names, edits): (Vec<_>, Vec<_>) = metrics.chain(machines).unzip();
     adder(
@@ -110,7 +111,7 @@ fn goal_selector(lab: &Lab, challenge: &Challenge, change: &Callback<ChallengeEd
 }
 
 fn free_settings(lab: &Lab, step: &Step, challenge: &Challenge, change: &Callback<ChallengeEdit>) -> Html {
-    let (w, all) = (lab.lang.lesson(), settings(step, lab.lang));
+    let (w, all) = (lab.lang().lesson(), settings(step, lab.lang()));
     let chosen = challenge.free.iter().map(|path| {
         // A file can name a group of settings, which has no label.
         let name = all.iter().find(|setting| setting.path == *path).map_or(path.as_str(), |setting| &setting.name);
@@ -137,7 +138,7 @@ fn free_settings(lab: &Lab, step: &Step, challenge: &Challenge, change: &Callbac
 }
 
 fn help_fields(lab: &Lab, draft: &Draft, index: usize, challenge: &Challenge, link: &Link<Msg>) -> Html {
-    let w = lab.lang.lesson();
+    let w = lab.lang().lesson();
     let button = |text, disabled, declaration| {
         Button { class: "small-text", text, disabled, ..Button::default() }
             .html(link, edit(Edit::Declare(index, declaration)))

@@ -12,13 +12,13 @@ use crate::widgets::form::selected_index;
 use crate::widgets::text::problem_item;
 
 pub fn view(lab: &Lab, draft: &Draft, index: usize, step: &Step, link: &Link<Msg>) -> Html {
-    let w = lab.lang.lesson();
+    let w = lab.lang().lesson();
     let declare = link.reform(move |declaration| edit(Edit::Declare(index, declaration)));
     let shown = step.panels();
     let checkbox = |&panel: &Panel| {
         html! {
             <label><input type="checkbox" checked={shown.contains(&panel)} data-testid={format!("maker-show-{index}-{}", panel.name())}
-                onchange={declare.reform(move |_| Declaration::Toggle(panel))} />{ panel_name(lab.lang, panel) }</label>
+                onchange={declare.reform(move |_| Declaration::Toggle(panel))} />{ panel_name(lab.lang(), panel) }</label>
         }
     };
     html! {
@@ -44,9 +44,9 @@ fn machine_selector(lab: &Lab, index: usize, step: &Step, declare: &Callback<Dec
     let onchange = declare.reform(move |event: yew::Event| {
         Declaration::Select(selected_index(&event).checked_sub(1).and_then(|position| targets.get(position).copied()))
     });
-    let names = std::iter::once(lab.lang.texts().none.to_owned()).chain(names);
+    let names = std::iter::once(lab.lang().texts().none.to_owned()).chain(names);
     html! {
-        <label>{ lab.lang.lesson().selected_machine }
+        <label>{ lab.lang().lesson().selected_machine }
             <select data-testid={format!("maker-select-{index}")} data-index={selected.to_string()} {onchange}>
                 { for names.enumerate().map(|(option, name)| html! { <option selected={option == selected}>{ name }</option> }) }
             </select>
@@ -59,7 +59,7 @@ fn model_field(lab: &Lab, draft: &Draft, index: usize, declare: &Callback<Declar
     let (value, problems) = draft.model();
     html! {
         <>
-            <label class="m-field m-model">{ lab.lang.lesson().model }
+            <label class="m-field m-model">{ lab.lang().lesson().model }
                 <textarea rows="2" spellcheck="false" placeholder={EXAMPLE} {value} data-testid={format!("maker-model-{index}")}
                     oninput={declare.reform(|event| Declaration::Model(text_of(&event)))} />
             </label>

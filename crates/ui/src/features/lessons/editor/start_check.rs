@@ -83,7 +83,7 @@ impl StartCheck {
     }
 
     pub fn view(&self, lab: &Lab) -> Html {
-        let (lang, w) = (lab.lang, lab.lang.lesson());
+        let (lang, w) = (lab.lang(), lab.lang().lesson());
         let content = match (&self.state, &self.submission) {
             (_, Some(Err(error))) => html! { <p>{ unfit(lang, error) }</p> },
             (State::Idle, _) => html! {},

@@ -121,9 +121,9 @@ impl Lessons {
             EditorMsg::CheckStart => return editor.start_check.run(link),
             EditorMsg::Worker(message) => return editor.start_check.on_worker_message(message),
             EditorMsg::AddStep => {
-                lab.pace.playing = false;
+                lab.pause();
                 if !editor.draft.add(lab.snapshot()) {
-                    return self.notify(lab.lang.lesson().full);
+                    return self.notify(lab.lang().lesson().full);
                 }
                 editor.is_dirty = true;
                 self.effects.push(Effect::Open(Dialog::LessonEditor));
@@ -186,7 +186,7 @@ impl Lessons {
     /// Prepares the editor when its dialog opens, and stores the draft when it closes.
     pub(in super::super) fn follow_editor_dialog(&mut self, lab: &Lab, link: &Link<Msg>) {
         let editor = &mut self.editor;
-        if lab.dialog == Some(Dialog::LessonEditor) {
+        if lab.dialog() == Some(Dialog::LessonEditor) {
             editor.refresh();
             editor.start_check.schedule(&editor.draft, link);
             editor.unsolved = unsolved::steps(&editor.draft.lesson, &self.solved);

@@ -25,6 +25,6 @@ pub fn steps(lesson: &Lesson, solved: &BTreeSet<String>) -> Vec<usize> {
 }
 
 pub fn view(steps: &[usize], class: &'static str, lab: &Lab) -> Html {
-    let warning = |step: &usize| html! { <p {class} data-testid="challenge-unsolved">{ lesson_link::unsolved(lab.lang, step + 1) }</p> };
+    let warning = |step: &usize| html! { <p {class} data-testid="challenge-unsolved">{ lesson_link::unsolved(lab.lang(), step + 1) }</p> };
     steps.iter().map(warning).collect()
 }

@@ -75,25 +75,25 @@ impl OwnSystems {
             _ if lab.is_embedded() => {}
             Event::SystemChanged(earlier) => self.save(lab, earlier.as_deref()),
             Event::Applying(effect) if matches!(**effect, Effect::Act(_) | Effect::Undo | Effect::Redo) => {
-                self.added_before = (!lab.env.is_lesson).then(|| added_nodes(lab));
+                self.added_before = (!lab.env().is_lesson).then(|| added_nodes(lab));
             }
             Event::RunReplaced => self.added_before = None,
             Event::Applied if self.added_before.take().is_some_and(|before| before != added_nodes(lab)) => {
                 self.save(lab, None);
             }
-            Event::DialogChanged if lab.dialog == Some(Dialog::Scenarios) => {
+            Event::DialogChanged if lab.dialog() == Some(Dialog::Scenarios) => {
                 self.rows =
-                    self.store.list().map(|(system, is_stored)| Row::new(system, is_stored, lab.lang)).collect();
+                    self.store.list().map(|(system, is_stored)| Row::new(system, is_stored, lab.lang())).collect();
             }
             // Any earlier, the notice would be behind a dialog, or be replaced by that of the change itself.
-            Event::Frame { .. } if lab.dialog.is_none() => self.report_loss(lab),
+            Event::Frame { .. } if lab.dialog().is_none() => self.report_loss(lab),
             _ => {}
         }
     }
 
     fn save(&mut self, lab: &Lab, earlier: Option<&Scenario>) {
         let actions = vec![(SimTime::ZERO, Action::AddNode); added_nodes(lab)];
-        let session = Session { seed: lab.player.seed(), actions, ..Session::of(lab.player.scenario().clone()) };
+        let session = Session { seed: lab.player().seed(), actions, ..Session::of(lab.player().scenario().clone()) };
         if !is_builtin(&session) {
             let loss = self.store.add(System { session, changed_ms: browser::unix_ms() }, earlier);
             self.loss = loss.or(self.loss.take());
@@ -102,19 +102,19 @@ impl OwnSystems {
 
     /// Shows a notice about the pending loss, with a button that saves the system as a file.
     fn report_loss(&mut self, lab: &mut Lab) {
-        let t = lab.lang.own_systems();
+        let t = lab.lang().own_systems();
         let (text, scenario) = match self.loss.take() {
             None => return,
             Some(Loss::NotStored(system)) => (t.cannot_store.to_owned(), system.session.resume().0.as_scenario()),
             Some(Loss::Evicted(system)) => {
-                let text = evicted(lab.lang, name(&system, lab.lang), MAX_SYSTEMS);
+                let text = evicted(lab.lang(), name(&system, lab.lang()), MAX_SYSTEMS);
                 (text, system.session.resume().0.as_scenario())
             }
         };
-        let file = file_name::of_scenario(&scenario, lab.lang, "scenario", None, "json");
+        let file = file_name::of_scenario(&scenario, lab.lang(), "scenario", None, "json");
         let download = Effect::Download(file, browser::data_url("application/json", &scenario.to_json()));
         lab.notify_with_button(&text, t.save, download);
-        lab.dirty = true;
+        lab.request_render();
     }
 }
 
@@ -136,5 +136,5 @@ fn name(system: &System, lang: Lang) -> &str {
 
 /// Returns how many nodes the user has added to the running system.
 fn added_nodes(lab: &Lab) -> usize {
-    lab.player.actions().iter().filter(|(_, action)| action.adds_node()).count()
+    lab.player().actions().iter().filter(|(_, action)| action.adds_node()).count()
 }

@@ -53,7 +53,7 @@ impl Tab {
     }
 
     fn take(&mut self, step: &Step) {
-        self.apply(Effect::Edit(Box::new(step.edit(&self.lab.player, Lang::En).unwrap())));
+        self.apply(Effect::Edit(Box::new(step.edit(self.lab.player(), Lang::En).unwrap())));
     }
 
     fn paste(&mut self, title: &str) {
@@ -62,9 +62,10 @@ impl Tab {
 
     /// Opens the menu, and returns its systems.
     fn listed(&mut self) -> Vec<Scenario> {
-        self.lab.dialog = Some(Dialog::Scenarios);
+        self.lab.set_dialog(Some(Dialog::Scenarios));
         self.publish(&Event::DialogChanged);
-        self.lab.dialog = None;
+        self.lab.set_dialog(None);
+        self.lab.take_events();
         self.menu.own.rows.iter().map(|row| row.system.session.scenario.clone()).collect()
     }
 
@@ -73,7 +74,7 @@ impl Tab {
     }
 
     fn scenario(&self) -> Scenario {
-        self.lab.player.scenario().clone()
+        self.lab.player().scenario().clone()
     }
 }
 
@@ -112,7 +113,7 @@ fn added_nodes_belong_to_the_system_and_faults_do_not() {
     assert_eq!(later.listed().len(), 1);
     assert!(later.menu.own.rows[0].machines.contains('D'), "{}", later.menu.own.rows[0].machines);
     later.send(MenuMsg::Own(Msg::Open(0)));
-    assert_eq!(later.lab.player.actions(), [(SimTime::ZERO, Action::AddNode)]);
+    assert_eq!(later.lab.player().actions(), [(SimTime::ZERO, Action::AddNode)]);
 }
 
 #[test]
@@ -120,7 +121,7 @@ fn typing_changes_a_system_and_pasting_another_over_it_keeps_both() {
     let mut tab = Tab::new();
     tab.start(Template::WebService);
     let mut typed = |text: &str| {
-        tab.apply(Effect::Edit(Box::new(Edit::typed(&tab.lab.player, read(text).unwrap(), Lang::En))));
+        tab.apply(Effect::Edit(Box::new(Edit::typed(tab.lab.player(), read(text).unwrap(), Lang::En))));
         tab.listed().len()
     };
     let text = ha_lab_engine::scenario::to_yaml(&Template::WebService.scenario());
@@ -187,7 +188,7 @@ fn an_embedded_lab_neither_writes_nor_shows_the_list() {
     Tab::new().paste("Mine");
     let stored = Storage::Local.get(KEY);
     let mut embedded = Tab::new();
-    embedded.lab.env.mode = Mode::Embedded(Controls::All);
+    embedded.lab.switch_mode(Mode::Embedded(Controls::All));
     embedded.start(Template::WebService);
     assert_eq!((embedded.listed(), Storage::Local.get(KEY)), (vec![], stored));
 }

@@ -13,7 +13,7 @@ use crate::widgets::icons::Icon;
 const UNFOLDED: usize = 4;
 
 pub fn view(state: &OwnSystems, lab: &Lab, link: &Callback<Msg>) -> Html {
-    let (t, rows) = (lab.lang.own_systems(), &state.rows);
+    let (t, rows) = (lab.lang().own_systems(), &state.rows);
     if rows.is_empty() {
         return html! {};
     }
@@ -33,13 +33,13 @@ pub fn view(state: &OwnSystems, lab: &Lab, link: &Callback<Msg>) -> Html {
 }
 
 fn card(index: usize, row: &Row, lab: &Lab, link: &Callback<Msg>) -> Html {
-    let t = lab.lang.own_systems();
+    let t = lab.lang().own_systems();
     let state = match row {
         Row { is_removed: true, .. } => t.removed.to_owned(),
         Row { is_stored: false, .. } => t.not_stored.to_owned(),
-        _ => browser::date_text(row.system.changed_ms, lab.lang.tag()),
+        _ => browser::date_text(row.system.changed_ms, lab.lang().tag()),
     };
-    let title = &import_dialog::remove(lab.lang, &row.name);
+    let title = &import_dialog::remove(lab.lang(), &row.name);
     // One button does both, so that it keeps the focus.
     let toggle = Button { test_id: format!("own-system-remove-{index}"), class: "w-remove quiet", ..Button::default() };
     let toggle = if row.is_removed {
@@ -47,7 +47,7 @@ fn card(index: usize, row: &Row, lab: &Lab, link: &Callback<Msg>) -> Html {
     } else {
         Button { icon: Some(Icon::Cross), title, ..toggle }
     };
-    let is_current = row.system.session.scenario == *lab.player.scenario();
+    let is_current = row.system.session.scenario == *lab.player().scenario();
     html! {
         <div key={index}>
             <button type="button" data-testid={format!("own-system-{index}")} disabled={row.is_removed}

@@ -18,7 +18,7 @@ pub fn view(lab: &Lab, card: &Card, effects: &Callback<Effect>) -> Html {
     let class = class_list(&[
         ("box node s-card", true),
         (card.tone.word(), true),
-        ("selected", lab.details && lab.selected == machine),
+        ("selected", lab.details() && lab.selected() == machine),
     ]);
     let gauge = match card.gauge {
         Gauge::None => html! {},
@@ -46,7 +46,7 @@ pub fn view(lab: &Lab, card: &Card, effects: &Callback<Effect>) -> Html {
 
 /// Renders Kill, or Restart if the machine is down. Clients that run have neither.
 fn kill_button(lab: &Lab, card: &Card, effects: &Callback<Effect>) -> Html {
-    let (t, on) = (lab.lang.texts(), Target::of(&lab.player.world().config().layout, card.machine));
+    let (t, on) = (lab.lang().texts(), Target::of(&lab.player().world().config().layout, card.machine));
     let (id, class, icon, verb, action) = match card.health {
         Health::Down => ("restart", "go", Icon::Refresh, t.restart_node, Action::Restart { on }),
         _ if matches!(lab.part(card.machine), Part::Client(_)) => return html! {},

@@ -22,18 +22,18 @@ const STYLES: &str = include_str!("../../../../../../assets/styles/service-stage
 /// Renders the picture, which has this inline style.
 #[inline(never)]
 pub fn view(lab: &Lab, style: String, effects: &Callback<Effect>, slots: Slots) -> Html {
-    if lab.is_half() || !(lab.is_stage_only() || lab.env.is_lesson) {
+    if lab.is_half() || !(lab.is_stage_only() || lab.env().is_lesson) {
         return picture(lab, style, effects, slots);
     }
     // These pages don't scroll, so a picture that is too high scrolls by itself.
-    let scrolls = lab.plan.height * lab.scale > lab.env.available.1 + 1.0;
-    let style = format!("{style};margin-bottom:{}px", whole(lab.plan.height * (lab.scale - 1.0).min(0.0)));
+    let scrolls = lab.plan().height * lab.scale() > lab.env().available.1 + 1.0;
+    let style = format!("{style};margin-bottom:{}px", whole(lab.plan().height * (lab.scale() - 1.0).min(0.0)));
     html! { <div class={class_list(&[("s-frame", true), ("scrolls", scrolls)])}>{ picture(lab, style, effects, slots) }</div> }
 }
 
 fn picture(lab: &Lab, style: String, effects: &Callback<Effect>, slots: Slots) -> Html {
-    let picture = Picture::of(&lab.player, &lab.plan, (&lab.names, lab.lang), lab.pace.speed_permille);
-    let (Some(picture), Some(service)) = (picture, &lab.plan.service) else { return html! {} };
+    let picture = Picture::of(lab.player(), lab.plan(), (lab.names(), lab.lang()), lab.pace().speed_permille);
+    let (Some(picture), Some(service)) = (picture, &lab.plan().service) else { return html! {} };
     let boxes = |class: &'static str, rects: &[Rect]| -> Html {
         rects.iter().map(|rect| html! { <div {class} style={position_style(*rect)}></div> }).collect()
     };
@@ -44,32 +44,32 @@ fn picture(lab: &Lab, style: String, effects: &Callback<Effect>, slots: Slots) -
             { boxes("s-region", &service.regions) }
             { zones::boxes(&picture) }
             { slots.top(Slot::PictureGround).unwrap_or_default() }
-            <svg viewBox={format!("0 0 {} {}", whole(lab.plan.width), whole(lab.plan.height))}
+            <svg viewBox={format!("0 0 {} {}", whole(lab.plan().width), whole(lab.plan().height))}
                 preserveAspectRatio="xMinYMin" aria-hidden="true">
                 { for picture.wires.iter().map(|each| wire(lab, each, effects)) }
             </svg>
             <canvas id={lab.id("canvas")} aria-hidden="true"></canvas>
             { boxes("s-bundle", &service.bundles) }
             <>{ for picture.headings.iter().map(|each| heading(lab, each, effects)) }</>
-            <LoadSlider load={picture.load.clone()} name={lab.lang.service_stage().load} enabled={has_controls(lab)}
+            <LoadSlider load={picture.load.clone()} name={lab.lang().service_stage().load} enabled={has_controls(lab)}
                 effects={effects.clone()} />
             <>{ for picture.cards.iter().map(|each| card::view(lab, each, effects)) }</>
             { zones::controls(lab, &picture, effects) }
             <>{ for handles }</>
             if let Some(rect) = picture.heal.filter(|_| has_controls(lab)) {
                 <button type="button" class="s-heal go" style={position_style(rect)} data-testid="heal"
-                    title={lab.lang.partition().heal_tip}
-                    onclick={on(effects, Effect::Act(Action::Heal))}>{ lab.lang.partition().heal }</button>
+                    title={lab.lang().partition().heal_tip}
+                    onclick={on(effects, Effect::Act(Action::Heal))}>{ lab.lang().partition().heal }</button>
             }
             { slots.all(Slot::PictureMarks) }
-            if !lab.env.narrow { { alarm(lab, effects) } }
+            if !lab.env().narrow { { alarm(lab, effects) } }
         </div>
     }
 }
 
 /// Whether the user of this window may inject faults.
 fn has_controls(lab: &Lab) -> bool {
-    !matches!(lab.env.mode, Mode::Audience | Mode::Embedded(Controls::None))
+    !matches!(lab.env().mode, Mode::Audience | Mode::Embedded(Controls::None))
 }
 
 /// Renders a text at the size at which it fits.
@@ -78,7 +78,7 @@ fn label(class: &'static str, label: &Label) -> Html {
 }
 
 fn wire(lab: &Lab, wire: &Wire, effects: &Callback<Effect>) -> Html {
-    let (link, (state, colour, dashes)) = (&lab.plan.links[wire.link], wire.state.style());
+    let (link, (state, colour, dashes)) = (&lab.plan().links[wire.link], wire.state.style());
     html! {
         <g key={link.name.clone()} data-testid={format!("wire-{}", link.name)} data-state={state}>
             <path class="s-wire" d={wire.d.clone()} stroke={format!("var({colour})")} stroke-width={tenths(wire.width).to_string()}
@@ -96,8 +96,8 @@ fn opener(lab: &Lab, (menu, test_id): (Menu, String), content: Html, effects: &C
     // The database has two headings, and its menu opens at the first.
     let id = (!test_id.ends_with("failover")).then(|| menu.opener());
     html! {
-        <button type="button" class="s-open" {id} data-testid={test_id} title={lab.lang.build().configure}
-            aria-expanded={(lab.menu == Some(menu)).to_string()} onclick={on(effects, Effect::ToggleMenu(menu))}>{ content }</button>
+        <button type="button" class="s-open" {id} data-testid={test_id} title={lab.lang().build().configure}
+            aria-expanded={(lab.menu() == Some(menu)).to_string()} onclick={on(effects, Effect::ToggleMenu(menu))}>{ content }</button>
     }
 }
 
@@ -107,7 +107,7 @@ fn heading(lab: &Lab, heading: &Heading, effects: &Callback<Effect>) -> Html {
         <div class={class_list(&[("s-tier", true), ("failing", heading.is_failing)])} style={position_style(heading.rect)}
             key={heading.id} data-testid={format!("tier-{}", heading.id)}>
             { opener(lab, (Menu::Tier(heading.tier), format!("tier-open-{}", heading.id)), name, effects) }
-            <p title={metrics_tip(lab.lang)}>{ label("s-metrics", &heading.metrics) }</p>
+            <p title={metrics_tip(lab.lang())}>{ label("s-metrics", &heading.metrics) }</p>
         </div>
     }
 }

@@ -36,7 +36,7 @@ pub fn controls(lab: &Lab, picture: &Picture, effects: &Callback<Effect>) -> Htm
 }
 
 fn zone(lab: &Lab, zone: &Zone, effects: &Callback<Effect>) -> Html {
-    let t = lab.lang.service_stage();
+    let t = lab.lang().service_stage();
     let toggle = zone.toggle.as_ref().map(|(action, title)| {
         let (class, text) = if zone.is_down { ("go", t.restore) } else { ("kill", t.fail) };
         Button { test_id: format!("zone-down-{}", zone.index), class, text, title, ..Button::default() }
@@ -49,13 +49,14 @@ fn zone(lab: &Lab, zone: &Zone, effects: &Callback<Effect>) -> Html {
             .html(effects, Effect::Act(action.clone()))
     });
     let name = html! { <span data-verbatim="">{ label("s-title", &zone.name) }</span> };
-    let machines = lab.plan.service.iter().flat_map(|service| &service.zones).filter(|place| place.zone == zone.index);
+    let machines =
+        lab.plan().service.iter().flat_map(|service| &service.zones).filter(|place| place.zone == zone.index);
     html! {
         <div class="s-zone-label" style={position_style(zone.label)} data-state={state(zone)}
             data-testid={format!("zone-label-{}", zone.index)}>
             { opener(lab, (Menu::Zone(zone.index), format!("zone-open-{}", zone.index)), name, effects) }
             { label("s-note", &zone.note) }
-            <span class="sr">{ lab.names.list(lab.lang, machines.flat_map(|place| place.machines.iter().copied())) }</span>
+            <span class="sr">{ lab.names().list(lab.lang(), machines.flat_map(|place| place.machines.iter().copied())) }</span>
             if has_controls(lab) { <div>{ traffic }{ toggle }</div> }
         </div>
     }

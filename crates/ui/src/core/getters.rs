@@ -1,0 +1,148 @@
+//! Read access to the lab's state.
+
+use ha_lab_engine::lesson::Step;
+use ha_lab_engine::player::{Pace, Player, Session};
+use ha_lab_sim::{MachineId, SimTime};
+use ha_lab_text::{Lang, Names};
+use ha_lab_view::StageLayout;
+
+use super::highlight::Highlight;
+use super::{Dialog, Environment, Lab, MainView, Menu, Page, Tab, TermLinks, Twin};
+
+impl Lab {
+    /// The simulation: its scenario, machines, trace and metrics.
+    pub fn player(&self) -> &Player {
+        &self.player
+    }
+
+    /// Whether the run is playing, and how fast.
+    pub fn pace(&self) -> &Pace {
+        &self.pace
+    }
+
+    /// The names of the run's machines.
+    pub fn names(&self) -> &Names {
+        &self.names
+    }
+
+    /// The second run of a comparison.
+    pub fn twin(&self) -> Option<&Twin> {
+        self.twin.as_deref()
+    }
+
+    /// The run to return to after an [`Excursion`](super::Excursion).
+    pub fn suspended(&self) -> Option<&Session> {
+        self.suspended.as_deref()
+    }
+
+    /// The length of the trace when the playhead last jumped. The user has watched the later events happen.
+    pub fn events_at_last_seek(&self) -> u64 {
+        self.events_at_last_seek
+    }
+
+    /// Whether the user's faults leave the schedule alone, because a lesson's text and challenges rely on it.
+    pub fn keeps_schedule(&self) -> bool {
+        self.keeps_schedule
+    }
+
+    /// The time at which the timeline ends, until the run passes it. Without one, the timeline grows with the run.
+    pub fn horizon(&self) -> Option<SimTime> {
+        self.horizon
+    }
+
+    pub fn selected(&self) -> MachineId {
+        self.selected
+    }
+
+    pub fn highlight(&self) -> &Highlight {
+        &self.highlight
+    }
+
+    /// The index of the outage in the breakdown, if the user chose one.
+    pub fn outage(&self) -> Option<usize> {
+        self.outage
+    }
+
+    /// Whether "Why?" was last asked about a split brain, and not about an outage.
+    pub fn explains_split_brain(&self) -> bool {
+        self.explains_split_brain
+    }
+
+    /// The challenge that was on the stage then. It limits what "Why?" suggests.
+    pub fn challenge(&self) -> Option<&Step> {
+        self.challenge.as_deref()
+    }
+
+    pub fn env(&self) -> &Environment {
+        &self.env
+    }
+
+    pub fn lang(&self) -> Lang {
+        self.lang
+    }
+
+    /// The layout of the drawn system.
+    pub fn plan(&self) -> &StageLayout {
+        &self.plan
+    }
+
+    /// The factor by which the plan is scaled on the screen.
+    pub fn scale(&self) -> f64 {
+        self.scale
+    }
+
+    pub fn page(&self) -> Page {
+        self.page
+    }
+
+    /// Whether the instrument panel is shown, instead of the simple view.
+    pub fn details(&self) -> bool {
+        self.details
+    }
+
+    /// Whether simple cards show their logs, which detailed cards always do.
+    pub fn shows_logs(&self) -> bool {
+        self.shows_logs
+    }
+
+    pub fn main_view(&self) -> MainView {
+        self.main_view
+    }
+
+    pub fn tab(&self) -> Tab {
+        self.tab
+    }
+
+    pub fn dialog(&self) -> Option<Dialog> {
+        self.dialog
+    }
+
+    pub fn menu(&self) -> Option<Menu> {
+        self.menu
+    }
+
+    /// Whether a popover is open above the page or the dialog.
+    pub fn popover(&self) -> bool {
+        self.popover
+    }
+
+    /// Whether the first visit's hint is shown.
+    pub fn hint(&self) -> bool {
+        self.hint
+    }
+
+    /// Whether scheduled faults are hidden, because they would give away what a lesson is about to ask.
+    pub fn hides_schedule(&self) -> bool {
+        self.hides_schedule
+    }
+
+    /// The glossary, once it has been fetched.
+    pub fn terms(&self) -> Option<&TermLinks> {
+        self.terms.as_ref()
+    }
+
+    /// Whether something has changed since the page was last painted and rendered.
+    pub fn dirty(&self) -> bool {
+        self.dirty
+    }
+}

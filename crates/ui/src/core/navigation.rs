@@ -1,0 +1,133 @@
+//! Changing what the page shows around the run: Details, the selection, dialogs, menus, the language and the theme.
+
+use ha_lab_sim::MachineId;
+use ha_lab_text::Lang;
+
+use super::{Dialog, Event, Lab, MainView, Menu, Mode, Page, Tab, TermLinks};
+
+/// How the page differs while a lesson is playing.
+#[derive(Clone, Copy)]
+pub struct LessonLayout {
+    /// See [`Environment::is_lesson`](super::Environment::is_lesson).
+    pub is_lesson: bool,
+    /// See [`Lab::hides_schedule`].
+    pub hides_schedule: bool,
+    /// See [`Lab::shows_logs`].
+    pub shows_logs: bool,
+}
+
+impl Lab {
+    /// Goes to another page, and closes the dialog.
+    pub fn show_page(&mut self, page: Page) {
+        self.set_dialog(None);
+        self.page = page;
+    }
+
+    /// Opens or closes Details. Closing it also resets what only Details can show.
+    pub fn set_details(&mut self, details: bool) {
+        self.details = details && !self.is_stage_only();
+        if !details {
+            self.tab = Tab::Log;
+            self.highlight.clear();
+            self.set_main_view(MainView::Stage);
+        }
+        self.update_plan();
+    }
+
+    /// Whether the page has a side panel. A comparison always needs it for its results, and a presenter for the notes.
+    pub fn has_panel(&self) -> bool {
+        self.details || self.twin.is_some() || self.env.mode == Mode::Presenter
+    }
+
+    /// Selects a machine. Under Details, the inspector shows it in place of the log.
+    ///
+    /// A node that is added after the playhead can't be selected.
+    pub fn select(&mut self, machine: MachineId) {
+        if !self.has_machine(machine) {
+            return;
+        }
+        self.selected = machine;
+        if self.details && self.tab == Tab::Log {
+            self.tab = Tab::Node;
+        }
+    }
+
+    /// Selects a machine, and leaves the inspector's tab as it is.
+    pub fn select_on_stage(&mut self, machine: MachineId) {
+        self.selected = machine;
+    }
+
+    /// Opens Details, with this machine in the inspector.
+    pub fn inspect(&mut self, machine: MachineId) {
+        self.show_tab(Tab::Node);
+        self.selected = machine;
+    }
+
+    /// Opens Details, with this tab of the inspector.
+    pub fn show_tab(&mut self, tab: Tab) {
+        self.set_details(true);
+        self.tab = tab;
+    }
+
+    /// Opens a dialog, or closes the open one.
+    pub fn set_dialog(&mut self, dialog: Option<Dialog>) {
+        (self.dialog, self.popover) = (dialog, false);
+        self.events.push(Event::DialogChanged);
+    }
+
+    pub fn set_main_view(&mut self, view: MainView) {
+        if self.main_view != view {
+            self.main_view = view;
+            self.events.push(Event::MainViewChanged);
+        }
+    }
+
+    /// Opens a menu, or closes it if it is open. Menus need the second part of the program.
+    pub fn toggle_menu(&mut self, menu: Menu) {
+        self.menu = (self.menu != Some(menu) && self.env.loaded).then_some(menu);
+    }
+
+    pub fn close_menu(&mut self) {
+        self.menu = None;
+    }
+
+    pub fn open_popover(&mut self) {
+        self.popover = true;
+    }
+
+    pub fn close_popover(&mut self) {
+        self.popover = false;
+    }
+
+    pub fn switch_language(&mut self, lang: Lang) {
+        self.lang = lang;
+    }
+
+    pub fn switch_theme(&mut self, is_dark: bool) {
+        self.env.dark = is_dark;
+    }
+
+    /// Gives the window another role, for example when a presentation starts.
+    pub fn switch_mode(&mut self, mode: Mode) {
+        self.env.mode = mode;
+    }
+
+    /// Links the glossary's terms in texts from now on, or stops linking them.
+    pub fn link_terms(&mut self, terms: Option<TermLinks>) {
+        self.terms = terms;
+    }
+
+    /// Notes whether a lesson is playing. A lesson hides the hint, and [keeps the schedule](Self::keeps_schedule).
+    pub fn set_lesson_playing(&mut self, is_playing: bool) {
+        self.hint &= !is_playing;
+        self.keeps_schedule = is_playing;
+    }
+
+    /// Adapts the page to a lesson's step, or to the lack of one.
+    pub fn apply_lesson_layout(&mut self, LessonLayout { is_lesson, hides_schedule, shows_logs }: LessonLayout) {
+        (self.hides_schedule, self.shows_logs) = (hides_schedule, shows_logs);
+        if std::mem::replace(&mut self.env.is_lesson, is_lesson) != is_lesson {
+            self.update_plan();
+        }
+    }
+}
