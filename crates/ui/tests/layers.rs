@@ -7,6 +7,10 @@ use std::path::{Path, PathBuf};
 /// The top-level modules, from the lowest to the highest.
 const LAYERS: [&str; 5] = ["browser", "core", "widgets", "features", "app"];
 
+/// The parts of `features::lessons`, and the other parts that each may use.
+const LESSON_PARTS: [(&str, &[&str]); 4] =
+    [("player", &[]), ("editor", &["player"]), ("presenter", &["player"]), ("homework", &["player"])];
+
 #[test]
 fn no_module_uses_a_higher_layer_or_another_feature() {
     let src = Path::new(env!("CARGO_MANIFEST_DIR")).join("src");
@@ -21,7 +25,8 @@ fn no_module_uses_a_higher_layer_or_another_feature() {
             }
         }
     }
-    assert!(violations.is_empty(), "use a slot, an event or an effect instead:\n{}", violations.join("\n"));
+    let fix = "use a slot, an event or an effect instead, or connect the parts of `lessons` in its `mod.rs`";
+    assert!(violations.is_empty(), "{fix}:\n{}", violations.join("\n"));
 }
 
 #[test]
@@ -37,18 +42,45 @@ fn the_check_finds_every_way_to_write_an_import() {
     assert!(forbidden_imports(&stage, "use super::alarms; use crate::{core::Lab, widgets};").is_empty());
 }
 
-/// Returns the paths in a module's code that lead to a higher layer or to another feature.
+#[test]
+fn a_part_of_lessons_may_use_only_itself_and_the_player() {
+    let (card, form) = (["features", "lessons", "player", "card"], ["features", "lessons", "editor", "form"]);
+    assert_eq!(forbidden_imports(&card, "use super::super::editor::Editor;"), ["features::lessons::editor::Editor"]);
+    assert_eq!(
+        forbidden_imports(&form, "use crate::features::lessons::{Msg, homework, player};"),
+        ["features::lessons::Msg", "features::lessons::homework"]
+    );
+    assert!(forbidden_imports(&form, "use super::Msg; use crate::features::lessons::player::STYLE;").is_empty());
+    assert!(forbidden_imports(&["features", "lessons", "toolbar"], "use super::{Msg, editor, presenter};").is_empty());
+}
+
+#[test]
+fn every_folder_of_lessons_is_a_listed_part() {
+    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("src/features/lessons");
+    for path in fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().path()).filter(|path| path.is_dir()) {
+        assert!(LESSON_PARTS.iter().any(|(part, _)| path.ends_with(part)), "add {} to LESSON_PARTS", path.display());
+    }
+}
+
+/// Returns the paths in a module's code that lead to a higher layer, to another feature, or to a forbidden part of `lessons`.
 fn forbidden_imports(module: &[&str], code: &str) -> Vec<String> {
     let rank = |name: &str| LAYERS.iter().position(|layer| *layer == name);
     let is_forbidden = |path: &Vec<&str>| {
         let is_other_feature =
             module[0] == "features" && module.len() > 1 && path[0] == "features" && path.get(1) != module.get(1);
-        rank(path[0]) > rank(module[0]) || is_other_feature
+        rank(path[0]) > rank(module[0]) || is_other_feature || is_forbidden_in_lessons(module, path)
     };
     // Inside an inline test module, `super` means the file itself.
     let code = code.split("#[cfg(test)]\nmod tests {").next().unwrap();
     let lines: Vec<_> = code.lines().filter(|line| !line.trim_start().starts_with("//")).collect();
     paths(module, &lines.join("\n")).into_iter().filter(is_forbidden).map(|path| path.join("::")).collect()
+}
+
+/// Whether `module` is in a part of `lessons`, and `path` leads to the feature's root or to a part that it may not use.
+fn is_forbidden_in_lessons(module: &[&str], path: &[&str]) -> bool {
+    let (["features", "lessons", part, ..], ["features", "lessons", rest @ ..]) = (module, path) else { return false };
+    let Some((_, allowed)) = LESSON_PARTS.iter().find(|(name, _)| name == part) else { return false };
+    rest.first().is_none_or(|used| used != part && !allowed.iter().any(|name| name == used))
 }
 
 /// Returns the paths that start with `crate` or `super`, from the crate's root. A group in braces gives one for each member.

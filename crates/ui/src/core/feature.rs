@@ -68,6 +68,13 @@ pub struct Link<M> {
     pub effects: Callback<Effect>,
 }
 
+impl<M: 'static> Link<M> {
+    /// Returns the link for a part of the feature. `wrap` turns that part's messages into the feature's.
+    pub fn map<N: 'static>(&self, wrap: fn(N) -> M) -> Link<N> {
+        Link { messages: self.messages.reform(wrap), effects: self.effects.clone() }
+    }
+}
+
 impl<M> Deref for Link<M> {
     type Target = Callback<M>;
 

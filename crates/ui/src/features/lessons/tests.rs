@@ -1,9 +1,12 @@
 //! Tests of playing and editing a lesson.
 
-use ha_lab_view::lesson::Draft;
+use ha_lab_engine::lesson::Lesson;
+use ha_lab_view::lesson::{Draft, Playback};
 
 use super::editor::DRAFT_KEY;
+use super::player::stored_progress;
 use super::*;
+use crate::browser::Storage;
 use crate::core::{Controls, MainView};
 
 fn started(lab: &Lab) -> Lessons {
@@ -13,7 +16,7 @@ fn started(lab: &Lab) -> Lessons {
 }
 
 fn step(lessons: &Lessons) -> usize {
-    lessons.playback.as_ref().unwrap().progress.step
+    lessons.player.playback().unwrap().progress.step
 }
 
 #[test]
@@ -22,15 +25,15 @@ fn a_lesson_shows_its_first_step_and_continues_after_a_reload() {
     let mut lessons = started(&lab);
     let effects = lessons.on_event(&Event::LessonChosen("first-ten-minutes"), &mut lab, &Link::noop());
     assert!(matches!(effects[..], [Effect::CloseDialog]));
-    assert_eq!(*lab.player().scenario(), lessons.playback.as_ref().unwrap().step().moment.session.scenario);
+    assert_eq!(*lab.player().scenario(), lessons.player.playback().unwrap().step().moment.session.scenario);
 
     // The first "Next" may only start playing towards the next step. The second one then skips there.
-    lessons.update(Msg::Next, &mut lab, &Link::noop());
-    lessons.update(Msg::Next, &mut lab, &Link::noop());
+    lessons.update(Msg::Player(player::Msg::Next), &mut lab, &Link::noop());
+    lessons.update(Msg::Player(player::Msg::Next), &mut lab, &Link::noop());
     assert!(step(&lessons) > 0);
 
     let mut reloaded = started(&lab);
-    reloaded.restore(&mut lab, &Link::noop());
+    reloaded.player.restore(&mut lab, &Link::noop());
     assert_eq!(step(&reloaded), step(&lessons));
 }
 
@@ -38,7 +41,7 @@ fn a_lesson_shows_its_first_step_and_continues_after_a_reload() {
 fn adding_a_step_opens_the_editor_and_stores_the_draft() {
     let mut lab = Lab::with_builtin("crash");
     let mut lessons = started(&lab);
-    let effects = lessons.update(Msg::Editor(EditorMsg::AddStep), &mut lab, &Link::noop());
+    let effects = lessons.update(Msg::Editor(editor::Msg::Draft(DraftMsg::AddStep)), &mut lab, &Link::noop());
     assert!(matches!(effects[..], [Effect::Open(Dialog::LessonEditor)]), "{effects:?}");
     assert_eq!(stored_steps(), 1);
     assert!(!lab.pace().playing);
@@ -53,23 +56,23 @@ fn neither_another_lesson_nor_another_tab_overwrites_the_draft() {
     let mut lab = Lab::with_builtin("crash");
     let (mut first, mut second) = (started(&lab), opened(r#"{"moment": {"scenario": "crash"}}"#, &mut lab));
     let mut send = |tab: &mut Lessons, msg| {
-        tab.update(Msg::Editor(msg), &mut lab, &Link::noop());
+        tab.update(Msg::Editor(editor::Msg::Draft(msg)), &mut lab, &Link::noop());
         stored_steps()
     };
     assert_eq!(
         [
-            send(&mut first, EditorMsg::AddStep),
-            send(&mut second, EditorMsg::AddStep),
-            send(&mut first, EditorMsg::AddStep)
+            send(&mut first, DraftMsg::AddStep),
+            send(&mut second, DraftMsg::AddStep),
+            send(&mut first, DraftMsg::AddStep)
         ],
         [1, 2, 3]
     );
     let messages = [
-        EditorMsg::EditCurrent,
-        EditorMsg::Replace(false),
-        EditorMsg::Clear,
-        EditorMsg::EditCurrent,
-        EditorMsg::Replace(true),
+        DraftMsg::EditCurrent,
+        DraftMsg::Replace(false),
+        DraftMsg::Clear,
+        DraftMsg::EditCurrent,
+        DraftMsg::Replace(true),
     ];
     assert_eq!(messages.map(|msg| send(&mut second, msg)), [3, 3, 3, 3, 1]);
 }
@@ -78,9 +81,12 @@ fn neither_another_lesson_nor_another_tab_overwrites_the_draft() {
 fn lessons_with_the_same_title_have_their_own_progress() {
     let mut lab = Lab::with_builtin("crash");
     let mut first = opened(r#"{"moment": {"scenario": "crash"}}, {}"#, &mut lab);
-    first.update(Msg::Next, &mut lab, &Link::noop());
+    first.update(Msg::Player(player::Msg::Next), &mut lab, &Link::noop());
     let second = opened(r#"{"moment": {"scenario": "split-brain"}}, {}"#, &mut lab);
-    assert_eq!([&first, &second].map(|lessons| second.course.last(&lessons.playback.as_ref().unwrap().key)), [1, 0]);
+    assert_eq!(
+        [&first, &second].map(|lessons| second.player.course().last(&lessons.player.playback().unwrap().key)),
+        [1, 0]
+    );
 }
 
 #[test]
@@ -102,8 +108,8 @@ fn an_embedded_lab_plays_lessons_only_with_all_controls() {
         let mut lab = Lab::with_builtin("crash");
         lab.switch_mode(Mode::Embedded(controls));
         let mut lessons = started(&lab);
-        lessons.update(Msg::OpenBuiltin("first-ten-minutes", 0), &mut lab, &Link::noop());
-        assert_eq!((lessons.playback.is_some(), lab.env().is_lesson), (plays, plays));
+        lessons.update(Msg::Player(player::Msg::OpenBuiltin("first-ten-minutes", 0)), &mut lab, &Link::noop());
+        assert_eq!((lessons.player.playback().is_some(), lab.env().is_lesson), (plays, plays));
     }
 }
 
@@ -129,10 +135,10 @@ fn a_step_gets_its_selection_and_its_view_and_the_next_step_does_not() {
     let steps = r#"{"moment": {"scenario": "crash", "at": "2s"}, "show": ["diagram"], "select": "C"}, {"show": []}"#;
     let mut lessons = opened(steps, &mut lab);
     assert_eq!((lab.selected(), lab.main_view()), (lab.player().world().config().layout.data[2], MainView::Spacetime));
-    lessons.update(Msg::Next, &mut lab, &Link::noop());
+    lessons.update(Msg::Player(player::Msg::Next), &mut lab, &Link::noop());
     assert_eq!(lab.main_view(), MainView::Stage);
     assert!(lab.env().is_lesson && lab.hides_schedule());
-    lessons.update(Msg::Close, &mut lab, &Link::noop());
+    lessons.update(Msg::Player(player::Msg::Close), &mut lab, &Link::noop());
     assert!(!lab.env().is_lesson && !lab.hides_schedule());
 }
 
@@ -142,12 +148,12 @@ fn going_back_to_an_open_question_forgets_the_future_and_a_number_key_answers_it
     let steps = r#"{"moment": {"scenario": "crash", "at": "9s"}, "question": {"ask": {"en": "Who?"}, "forecast": "master"}},
         {"moment": {"at": "20s"}}"#;
     let mut lessons = opened(steps, &mut lab);
-    for msg in [Msg::Next, Msg::Next, Msg::Back] {
+    for msg in [Msg::Player(player::Msg::Next), Msg::Player(player::Msg::Next), Msg::Player(player::Msg::Back)] {
         lessons.update(msg, &mut lab, &Link::noop());
         finish_seeking(&mut lessons, &mut lab);
     }
     assert_eq!((step(&lessons), lab.player().explored().us()), (0, 9_000_000));
-    assert_eq!(["0", "2", "4"].map(|key| lessons.choice_for_key(key, &lab)), [None, Some(1), None]);
+    assert_eq!(["0", "2", "4"].map(|key| lessons.player.choice_for_key(key, &lab)), [None, Some(1), None]);
 }
 
 #[test]
@@ -159,7 +165,7 @@ fn seeking_ahead_stops_at_an_open_question_and_at_the_next_step() {
     for expected_us in [9_000_000, 20_000_000] {
         lab.seek_up_to(SimTime::from_us(30_000_000), lessons.seek_limit(&lab));
         assert_eq!(lab.destination().us(), expected_us);
-        lessons.update(Msg::Next, &mut lab, &Link::noop());
+        lessons.update(Msg::Player(player::Msg::Next), &mut lab, &Link::noop());
     }
 }
 
@@ -181,7 +187,7 @@ fn details_is_closed_during_a_lesson_and_returns_after_it() {
     let mut lab = Lab::with_builtin("crash");
     let mut lessons = opened(r#"{"moment": {"scenario": "crash", "at": "2s"}}"#, &mut lab);
     assert!(!lab.details());
-    lessons.update(Msg::Close, &mut lab, &Link::noop());
+    lessons.update(Msg::Player(player::Msg::Close), &mut lab, &Link::noop());
     assert!(lab.details());
 }
 
@@ -196,7 +202,7 @@ fn an_added_node_can_be_predicted_and_selected() {
         {{"moment": {{"at": "20s"}}}}"#
     );
     let lessons = opened(&steps, &mut lab);
-    assert_eq!(prediction::candidates(lab.lang(), lessons.playback.as_ref().unwrap().step()).len(), 4);
+    assert_eq!(prediction::candidates(lab.lang(), lessons.player.playback().unwrap().step()).len(), 4);
     assert_eq!(lab.selected(), lab.player().run().layout().data[3]);
 }
 
@@ -221,14 +227,16 @@ fn a_tab_of_the_release_at_bf3ef34_keeps_its_answers_and_says_which_it_cannot() 
     Storage::Tab.set("lesson-at", &format!(r#"{{"step":8,"on_the_way":false,"answers":{{{answers}}}}}"#));
     let mut lab = Lab::with_builtin("crash");
     let mut lessons = started(&lab);
-    lessons.restore(&mut lab, &Link::noop());
-    let playback = lessons.playback.as_ref().unwrap();
+    lessons.player.restore(&mut lab, &Link::noop());
+    let playback = lessons.player.playback().unwrap();
     let chosen = playback.progress.answers.iter().map(|(step, answers)| {
         &*playback.lesson.steps[*step].question.as_ref().unwrap().choices[answers.chosen.unwrap()].text.en
     });
     // These were "All of them" and "They are lost, and nobody is told". Step 2 asks another question now.
     assert_eq!(chosen.collect::<Vec<_>>(), ["All of them, merged", "They are lost without an error"]);
-    assert!(matches!(&lessons.effects[..], [Effect::Notify(text)] if text == lab.lang().lesson().answers_dropped));
+    assert!(
+        matches!(&lessons.player.take_effects()[..], [Effect::Notify(text)] if text == lab.lang().lesson().answers_dropped)
+    );
 }
 
 #[test]
@@ -236,9 +244,9 @@ fn leaving_a_lesson_brings_the_users_system_back_with_its_history() {
     let mut lab = Lab::with_own_service();
     let own = lab.player().scenario().clone();
     let mut lessons = opened(r#"{"moment": {"scenario": "split-brain"}}"#, &mut lab);
-    lessons.update(Msg::OpenBuiltin("first-ten-minutes", 0), &mut lab, &Link::noop());
+    lessons.update(Msg::Player(player::Msg::OpenBuiltin("first-ten-minutes", 0)), &mut lab, &Link::noop());
     let of_lesson = lab.player().scenario().clone();
-    lessons.update(Msg::Close, &mut lab, &Link::noop());
+    lessons.update(Msg::Player(player::Msg::Close), &mut lab, &Link::noop());
     assert_eq!((lab.player().scenario(), lab.notice()), (&own, Some(lab.lang().own_systems().is_back)));
     lab.redo();
     assert_eq!(*lab.player().scenario(), of_lesson);
@@ -252,7 +260,7 @@ fn a_lessons_run_stays_if_the_user_had_no_work() {
     let mut lab = Lab::with_builtin("crash");
     for seed in [7, 8] {
         let steps = format!(r#"{{"moment": {{"scenario": {{"version": 1, "seed": {seed}}}}}}}"#);
-        opened(&steps, &mut lab).update(Msg::Close, &mut lab, &Link::noop());
+        opened(&steps, &mut lab).update(Msg::Player(player::Msg::Close), &mut lab, &Link::noop());
         assert_eq!((lab.player().seed(), lab.can_undo()), (seed, false));
     }
 }
@@ -263,7 +271,7 @@ fn a_scenario_that_was_opened_during_a_lesson_stays_and_undo_returns_to_the_user
     let (own, other) = (lab.player().scenario().clone(), Lab::with_builtin("failsafe").player().scenario().clone());
     let mut lessons = opened(r#"{"moment": {"scenario": "split-brain"}}"#, &mut lab);
     lab.open_scenario(other.clone());
-    lessons.update(Msg::Close, &mut lab, &Link::noop());
+    lessons.update(Msg::Player(player::Msg::Close), &mut lab, &Link::noop());
     assert_eq!(*lab.player().scenario(), other);
     lab.undo();
     assert_eq!(*lab.player().scenario(), own);
@@ -277,16 +285,17 @@ fn sending_warns_of_a_challenge_until_its_author_has_solved_that_very_task() {
     let mut lab = Lab::with_builtin("crash");
     let mut lessons = opened(steps, &mut lab);
     let mut unsolved = |lessons: &mut Lessons, edit| {
-        let mut draft = Draft::of(lessons.playback.as_ref().unwrap().lesson.clone());
+        let mut draft = Draft::of(lessons.player.playback().unwrap().lesson.clone());
         draft.edit(edit);
         lessons.editor.draft = draft;
-        lessons.update(Msg::Editor(EditorMsg::Send), &mut lab, &Link::noop());
-        assert_eq!(lessons.editor.unsolved, lessons.sending.as_ref().unwrap().unsolved);
+        lessons.update(Msg::Editor(editor::Msg::Draft(DraftMsg::Send)), &mut lab, &Link::noop());
+        assert_eq!(lessons.editor.unsolved, lessons.editor.sending.as_ref().unwrap().unsolved);
         lessons.editor.unsolved.clone()
     };
     let reword = || Edit::Type(Field::Text(1), ha_lab_text::Lang::En, "Make it faster.".into());
     assert_eq!(unsolved(&mut lessons, reword()), [1]);
-    lessons.solved.extend(editor::unsolved::task_key(&lessons.playback.as_ref().unwrap().lesson.steps[1]));
+    let key = player::solved::task_key(&lessons.player.playback().unwrap().lesson.steps[1]);
+    lessons.player.mark_solved(key);
     assert!(unsolved(&mut lessons, reword()).is_empty());
     assert_eq!(unsolved(&mut lessons, Edit::Challenge(1, ChallengeEdit::Limit(0, "1s".into()))), [1]);
 }
@@ -297,8 +306,8 @@ fn a_configuration_that_is_pasted_into_a_step_is_stored_without_its_passwords() 
     let mut lab = Lab::with_builtin("crash");
     let mut lessons = started(&lab);
     let paste = Edit::Type(Field::Text(0), lab.lang(), "port 6379\nrequirepass hunter2\n".into());
-    for msg in [EditorMsg::AddStep, EditorMsg::Edit(paste)] {
-        lessons.update(Msg::Editor(msg), &mut lab, &Link::noop());
+    for msg in [DraftMsg::AddStep, DraftMsg::Edit(paste)] {
+        lessons.update(Msg::Editor(editor::Msg::Draft(msg)), &mut lab, &Link::noop());
     }
     lessons.on_event(&Event::Leaving, &mut lab, &Link::noop());
     assert!(Storage::Local.get(DRAFT_KEY).unwrap().contains("requirepass •••"));

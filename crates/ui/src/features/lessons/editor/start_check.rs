@@ -10,8 +10,7 @@ use ha_lab_text::start_misses;
 use ha_lab_view::lesson::Draft;
 use yew::{Html, html};
 
-use super::super::Msg;
-use super::EditorMsg;
+use super::{DraftMsg, Msg};
 use crate::browser::pool::{Pool, PoolError, PoolMessage, PoolStatus};
 use crate::core::{Lab, Link};
 use crate::widgets::progress;
@@ -53,7 +52,7 @@ impl StartCheck {
         let submission = submission(draft);
         if submission != self.submission {
             let link = link.clone();
-            let start = move || link.emit(Msg::Editor(EditorMsg::CheckStart));
+            let start = move || link.emit(Msg::Draft(DraftMsg::CheckStart));
             self.state = if matches!(submission, Some(Ok(_))) {
                 State::Waiting { _timer: Timeout::new(DELAY_MS, start) }
             } else {
@@ -65,7 +64,7 @@ impl StartCheck {
 
     pub fn run(&mut self, link: &Link<Msg>) {
         if let Some(Ok(submission)) = &self.submission {
-            let messages = link.reform(|message| Msg::Editor(EditorMsg::Worker(message)));
+            let messages = link.reform(|message| Msg::Draft(DraftMsg::Worker(message)));
             let pool = Pool::start(Task::Judge(submission.case()), &messages);
             self.state = pool.map_or_else(State::Failed, |pool| State::Running(Box::new(pool)));
         }

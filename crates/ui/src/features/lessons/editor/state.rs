@@ -1,17 +1,18 @@
-//! The editor's state, and its messages. The stored draft is never replaced without the user's consent.
+//! The editor's state, and the messages that change its draft. The stored draft is never replaced without the user's consent.
 
 use ha_lab_engine::scenario::Problem;
 use ha_lab_text::Lang;
 use ha_lab_view::lesson::{Draft, Edit, MissingPart};
 use ha_lab_view::pasted;
 
-use super::super::send::Sending;
-use super::super::{Lessons, Msg};
+use super::handout::Handout;
+use super::send::Sending;
 use super::start_check::StartCheck;
-use super::unsolved;
+use super::{Msg, unsolved};
 use crate::browser::pool::PoolMessage;
 use crate::browser::{self, Storage};
 use crate::core::{Dialog, Effect, Lab, Link};
+use crate::features::lessons::player::LessonPlayer;
 
 /// The local storage key of the draft. Writing a lesson may take days.
 pub const DRAFT_KEY: &str = "lesson-draft";
@@ -33,6 +34,10 @@ pub struct Editor {
     pub unsolved: Vec<usize>,
     /// Whether the alert gets the focus once it is rendered.
     pub focuses_alert: bool,
+    /// The lesson in the Send dialog.
+    pub sending: Option<Sending>,
+    /// The handout, while it replaces the page.
+    pub handout: Option<Handout>,
     /// The text in storage when this tab last read or wrote it.
     stored: Option<String>,
     /// Whether the draft has changed since then.
@@ -41,7 +46,7 @@ pub struct Editor {
 }
 
 #[derive(Clone)]
-pub enum EditorMsg {
+pub enum DraftMsg {
     /// Adds the current snapshot to the draft, as a step.
     AddStep,
     Edit(Edit),
@@ -106,93 +111,96 @@ impl Editor {
             (self.replacement, self.focuses_alert) = (Some(draft), true);
         }
     }
-}
 
-impl Lessons {
-    pub(in super::super) fn update_editor(&mut self, msg: EditorMsg, lab: &mut Lab, link: &Link<Msg>) {
-        let editor = &mut self.editor;
-        if !matches!(msg, EditorMsg::CheckStart | EditorMsg::Worker(_)) {
-            editor.refresh();
+    pub(super) fn update_draft(
+        &mut self,
+        msg: DraftMsg,
+        player: &mut LessonPlayer,
+        lab: &mut Lab,
+        link: &Link<Msg>,
+        effects: &mut Vec<Effect>,
+    ) {
+        if !matches!(msg, DraftMsg::CheckStart | DraftMsg::Worker(_)) {
+            self.refresh();
         }
         // Serializing a long lesson is too slow for every key press.
-        let can_wait = matches!(msg, EditorMsg::Edit(_)) && browser::now_ms() - editor.stored_at_ms < STORE_INTERVAL_MS;
-        let changes_tasks = !matches!(msg, EditorMsg::Edit(Edit::Type(..)));
+        let can_wait = matches!(msg, DraftMsg::Edit(_)) && browser::now_ms() - self.stored_at_ms < STORE_INTERVAL_MS;
+        let changes_tasks = !matches!(msg, DraftMsg::Edit(Edit::Type(..)));
         match msg {
-            EditorMsg::CheckStart => return editor.start_check.run(link),
-            EditorMsg::Worker(message) => return editor.start_check.on_worker_message(message),
-            EditorMsg::AddStep => {
+            DraftMsg::CheckStart => return self.start_check.run(link),
+            DraftMsg::Worker(message) => return self.start_check.on_worker_message(message),
+            DraftMsg::AddStep => {
                 lab.pause();
-                if !editor.draft.add(lab.snapshot()) {
-                    return self.notify(lab.lang().lesson().full);
+                if !self.draft.add(lab.snapshot()) {
+                    return effects.push(Effect::Notify(lab.lang().lesson().full.into()));
                 }
-                editor.is_dirty = true;
-                self.effects.push(Effect::Open(Dialog::LessonEditor));
+                self.is_dirty = true;
+                effects.push(Effect::Open(Dialog::LessonEditor));
             }
-            EditorMsg::Edit(mut edit) => {
+            DraftMsg::Edit(mut edit) => {
                 if let Edit::Type(field, lang, text) = &mut edit
-                    && let Some(before) = editor.draft.text(*field)
+                    && let Some(before) = self.draft.text(*field)
                     && let Some(masked) = pasted::masked(if *lang == Lang::En { &before.en } else { &before.zh }, text)
                 {
                     *text = masked;
                 }
-                editor.draft.edit(edit);
-                (editor.missing, editor.problems, editor.is_dirty) = (Vec::new(), Vec::new(), true);
+                self.draft.edit(edit);
+                (self.missing, self.problems, self.is_dirty) = (Vec::new(), Vec::new(), true);
             }
-            EditorMsg::Preview => {
+            DraftMsg::Preview => {
                 // An unfinished question can be previewed, but a challenge can't be graded without its goals and settings.
-                let has_challenge = editor.draft.lesson.steps.iter().any(|step| step.challenge.is_some());
-                if !has_challenge || editor.validate() {
-                    let (lesson, step) = (editor.draft.finished(), editor.draft.open.unwrap_or_default());
-                    self.effects.push(Effect::CloseDialog);
-                    self.open(lab, lesson, None, step);
+                let has_challenge = self.draft.lesson.steps.iter().any(|step| step.challenge.is_some());
+                if !has_challenge || self.validate() {
+                    let (lesson, step) = (self.draft.finished(), self.draft.open.unwrap_or_default());
+                    effects.push(Effect::CloseDialog);
+                    player.open(lab, lesson, None, step);
                 }
             }
-            EditorMsg::Save if editor.validate() => {
-                let url = browser::data_url("application/json", &editor.draft.finished().to_json());
-                self.effects.push(Effect::Download(editor.draft.file_name(), url));
+            DraftMsg::Save if self.validate() => {
+                let url = browser::data_url("application/json", &self.draft.finished().to_json());
+                effects.push(Effect::Download(self.draft.file_name(), url));
             }
-            EditorMsg::Send if editor.validate() => {
-                self.sending = Some(Sending::new(editor.draft.finished(), None, true, &self.solved));
-                self.effects.push(Effect::Open(Dialog::SendLesson));
+            DraftMsg::Send if self.validate() => {
+                self.sending = Some(Sending::new(self.draft.finished(), None, true, player.solved()));
+                effects.push(Effect::Open(Dialog::SendLesson));
             }
-            EditorMsg::Save | EditorMsg::Send => {}
-            EditorMsg::EditCurrent => {
-                let Some(playback) = &self.playback else { return };
+            DraftMsg::Save | DraftMsg::Send => {}
+            DraftMsg::EditCurrent => {
+                let Some(playback) = player.playback() else { return };
                 let mut draft = Draft::of(playback.lesson.clone());
                 draft.open = Some(playback.progress.step);
-                editor.replace(draft);
-                self.effects.push(Effect::Open(Dialog::LessonEditor));
+                self.replace(draft);
+                effects.push(Effect::Open(Dialog::LessonEditor));
             }
-            EditorMsg::Clear => {
+            DraftMsg::Clear => {
                 let mut empty = Draft::default();
-                empty.language = editor.draft.language;
-                editor.replace(empty);
+                empty.language = self.draft.language;
+                self.replace(empty);
             }
-            EditorMsg::Replace(is_confirmed) => {
-                if let Some(draft) = editor.replacement.take().filter(|_| is_confirmed) {
-                    (editor.draft, editor.is_dirty) = (draft, true);
+            DraftMsg::Replace(is_confirmed) => {
+                if let Some(draft) = self.replacement.take().filter(|_| is_confirmed) {
+                    (self.draft, self.is_dirty) = (draft, true);
                 }
             }
         }
-        self.editor.start_check.schedule(&self.editor.draft, link);
+        self.start_check.schedule(&self.draft, link);
         if changes_tasks {
-            self.editor.unsolved = unsolved::steps(&self.editor.draft.lesson, &self.solved);
+            self.unsolved = unsolved::steps(&self.draft.lesson, player.solved());
         }
         if !can_wait {
-            self.effects.extend(self.editor.flush());
+            effects.extend(self.flush());
         }
     }
 
     /// Prepares the editor when its dialog opens, and stores the draft when it closes.
-    pub(in super::super) fn follow_editor_dialog(&mut self, lab: &Lab, link: &Link<Msg>) {
-        let editor = &mut self.editor;
+    pub fn follow_dialog(&mut self, player: &LessonPlayer, lab: &Lab, link: &Link<Msg>, effects: &mut Vec<Effect>) {
         if lab.dialog() == Some(Dialog::LessonEditor) {
-            editor.refresh();
-            editor.start_check.schedule(&editor.draft, link);
-            editor.unsolved = unsolved::steps(&editor.draft.lesson, &self.solved);
+            self.refresh();
+            self.start_check.schedule(&self.draft, link);
+            self.unsolved = unsolved::steps(&self.draft.lesson, player.solved());
         } else {
-            (editor.replacement, editor.start_check) = (None, StartCheck::default());
-            self.effects.extend(editor.flush());
+            (self.replacement, self.start_check) = (None, StartCheck::default());
+            effects.extend(self.flush());
         }
     }
 }

@@ -2,21 +2,12 @@
 
 use std::collections::BTreeSet;
 
-use ha_lab_engine::lesson::{Challenge, Lesson, Step};
-use ha_lab_engine::scenario::Text;
+use ha_lab_engine::lesson::{Lesson, Step};
 use ha_lab_text::lesson_link;
 use yew::{Html, html};
 
-use crate::core::{Lab, request};
-
-/// Returns the key under which a step's task is stored as solved. It depends on what is graded, and not on any text.
-pub fn task_key(step: &Step) -> Option<String> {
-    let challenge = Challenge { hints: Vec::new(), solution: Text::default(), ..step.challenge.clone()? };
-    let session = &step.moment.session;
-    let start = request::start_of(session.seed, session.scenario.clone());
-    let task = Lesson { steps: vec![Step { challenge: Some(challenge), ..Step::of(start) }], ..Lesson::default() };
-    Some(format!("task.{:016x}", task.fingerprint()))
-}
+use crate::core::Lab;
+use crate::features::lessons::player::solved::task_key;
 
 /// Returns the indexes of the steps whose challenges aren't among the `solved` ones.
 pub fn steps(lesson: &Lesson, solved: &BTreeSet<String>) -> Vec<usize> {

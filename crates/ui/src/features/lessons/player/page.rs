@@ -6,9 +6,9 @@ use ha_lab_engine::lesson::{Panel, Step};
 use ha_lab_text::lesson::panel_name;
 use ha_lab_text::text;
 use ha_lab_view::lesson::Playback;
-use yew::{Html, html};
+use yew::{Callback, Html, html};
 
-use super::{Lessons, Msg, STYLE, card, challenge, has_reader};
+use super::{LessonPlayer, Msg, STYLE, card, has_reader};
 use crate::core::{Dialog, Effect, Event, Lab, LessonLayout, Link, MainView, Mode, Page, Slot, Slots};
 use crate::widgets::button::Button;
 use crate::widgets::icons::Icon;
@@ -17,11 +17,11 @@ use crate::widgets::styles::{Styles, class_list};
 use crate::widgets::terms::terms_style;
 use crate::widgets::{dialog, header};
 
-pub const PAGE_STYLE: &str = include_str!("../../../../../assets/styles/lesson-page.css");
+pub const PAGE_STYLE: &str = include_str!("../../../../../../assets/styles/lesson-page.css");
 
-impl Lessons {
-    /// Tells the lab what the lesson hides, and applies a step's declarations once its run is ready.
-    pub(super) fn apply_step(&mut self, lab: &mut Lab) {
+impl LessonPlayer {
+    /// Tells the lab what the lesson hides.
+    pub fn apply_layout(&self, lab: &mut Lab) {
         let step = self.playback.as_ref().map(Playback::step);
         // Lost writes show in the machines' logs. Lessons without declarations were written for cards that have them.
         let needs_logs = |step: &Step| step.show.as_ref().is_none_or(|show| show.contains(&Panel::Writes));
@@ -30,7 +30,10 @@ impl Lessons {
             hides_schedule: lab.env().mode != Mode::Presenter && step.is_some_and(|step| step.challenge.is_none()),
             shows_logs: step.is_some_and(needs_logs),
         });
-        challenge::follow_step(self, lab);
+    }
+
+    /// Applies a step's declarations once its run is ready.
+    pub fn apply_step(&mut self, lab: &mut Lab) {
         let Some(playback) = self.playback.as_ref().filter(|_| !lab.is_seeking()) else { return };
         // Closing Details resets the main view.
         let current = (playback.progress.step, lab.details());
@@ -48,7 +51,7 @@ impl Lessons {
     }
 
     /// Whether the lesson's page leaves a slot empty: other narrators, predictions, and a status that the step doesn't declare.
-    pub(super) fn suppresses(&self, slot: Slot, lab: &Lab) -> bool {
+    pub fn suppresses(&self, slot: Slot, lab: &Lab) -> bool {
         let Some(playback) = self.playback.as_ref().filter(|_| lab.env().is_lesson) else { return false };
         match slot {
             Slot::Caption | Slot::OutageFooter => !lab.details() || playback.is_asking(),
@@ -58,7 +61,14 @@ impl Lessons {
     }
 }
 
-pub fn view(state: &Lessons, lab: &Lab, playback: &Playback, link: &Link<Msg>, slots: Slots) -> Html {
+pub fn view(
+    state: &LessonPlayer,
+    lab: &Lab,
+    playback: &Playback,
+    extras: card::Extras,
+    link: &Link<Msg>,
+    slots: Slots,
+) -> Html {
     let step = playback.step();
     let panels = step.panels();
     let has_footer = lab.details() || panels.contains(&Panel::Timeline);
@@ -88,11 +98,11 @@ pub fn view(state: &Lessons, lab: &Lab, playback: &Playback, link: &Link<Msg>, s
             <a class="skip" href="#stage">{ text!(lab.lang(), skip_to_stage) }</a>
             { head(state, lab, playback, link) }
             <div class="l-scene">
-                { main_view(lab, &panels, link, slots) }
+                { main_view(lab, &panels, &link.effects, slots) }
                 <div class="l-panels">{ for below_stage }</div>
                 if has_footer { <div class="l-footer" data-testid="panel-timeline">{ slots.top(Slot::Footer) }</div> }
             </div>
-            { card::view(state, lab, playback, link) }
+            { card::view(state, lab, playback, extras, link) }
             if lab.details() { { slots.top(Slot::Panel) } }
             { dialog::overlays(lab, slots) }
             <div class="sr" role="status" aria-live="polite">{ slots.top(Slot::Announcement) }</div>
@@ -100,7 +110,7 @@ pub fn view(state: &Lessons, lab: &Lab, playback: &Playback, link: &Link<Msg>, s
     }
 }
 
-fn head(state: &Lessons, lab: &Lab, playback: &Playback, link: &Link<Msg>) -> Html {
+fn head(state: &LessonPlayer, lab: &Lab, playback: &Playback, link: &Link<Msg>) -> Html {
     let w = lab.lang().lesson();
     html! {
         <header class="head">
@@ -108,7 +118,7 @@ fn head(state: &Lessons, lab: &Lab, playback: &Playback, link: &Link<Msg>) -> Ht
             { Button { test_id: "course-open".into(), text: w.to_course, ..Button::default() }
                 .html(&link.effects, Effect::Open(Dialog::Course)) }
             <h1>{ card::title(lab, playback).to_owned() }</h1>
-            if !lab.is_embedded() && !state.homework.is_package {
+            if !lab.is_embedded() && !state.is_package {
                 { Button { test_id: "teach".into(), class: "text quiet l-teach", text: w.for_teachers, pressed: Some(state.is_teaching),
                     ..Button::default() }.html(link, Msg::ToggleTeaching) }
             }
@@ -120,12 +130,12 @@ fn head(state: &Lessons, lab: &Lab, playback: &Playback, link: &Link<Msg>) -> Ht
 }
 
 /// Renders the stage, or what takes its place.
-pub fn main_view(lab: &Lab, panels: &[Panel], link: &Link<Msg>, slots: Slots) -> Html {
+pub fn main_view(lab: &Lab, panels: &[Panel], effects: &Callback<Effect>, slots: Slots) -> Html {
     let calculator = panels.contains(&Panel::Calculator).then(|| slots.top(Slot::LessonPanel(Panel::Calculator)));
     if let Some(calculator) = calculator.flatten().filter(|_| !lab.details()) {
         return html! {
             <main class="stage" id="stage" tabindex="-1" key="calculator" data-testid="panel-calculator"
-                aria-label={panel_name(lab.lang(), Panel::Calculator)}>{ calculator }{ notice(lab, &link.effects) }</main>
+                aria-label={panel_name(lab.lang(), Panel::Calculator)}>{ calculator }{ notice(lab, effects) }</main>
         };
     }
     if lab.details() || lab.twin().is_some() || lab.main_view() == MainView::Spacetime {
@@ -135,7 +145,7 @@ pub fn main_view(lab: &Lab, panels: &[Panel], link: &Link<Msg>, slots: Slots) ->
         <main class="stage" id="stage" tabindex="-1" key="picture" data-testid="stage" aria-label={text!(lab.lang(), stage)}>
             if lab.env().narrow { { slots.top(Slot::Alarm) } }
             { slots.top(Slot::Picture) }
-            { notice(lab, &link.effects) }
+            { notice(lab, effects) }
         </main>
     }
 }

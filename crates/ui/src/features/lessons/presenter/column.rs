@@ -3,21 +3,28 @@
 use ha_lab_engine::lesson::Panel;
 use ha_lab_text::lesson::panel_name;
 use ha_lab_view::lesson::{Playback, Projection, either};
-use yew::{Html, html};
+use yew::{Callback, Html, html};
 
-use super::page::{PAGE_STYLE, main_view};
-use super::prose::{paragraphs, with_terms};
-use super::{Lessons, Msg, PresentationMsg, STYLE, card, question, sync};
+use super::{Msg, Presenter, sync};
 use crate::core::{Effect, Lab, Link, MainView, Slots};
+use crate::features::lessons::player::page::{PAGE_STYLE, main_view};
+use crate::features::lessons::player::prose::{paragraphs, with_terms};
+use crate::features::lessons::player::{self, LessonPlayer, STYLE, card, question};
 use crate::widgets::button::Button;
 use crate::widgets::icons::Icon;
 use crate::widgets::public_address;
 use crate::widgets::styles::{Styles, class_list};
 
-const PRESENTER_STYLE: &str = include_str!("../../../../../assets/styles/presenter.css");
+const PRESENTER_STYLE: &str = include_str!("../../../../../../assets/styles/presenter.css");
 
 /// Renders the column. Without a lesson, it has only the clocks and the status.
-pub fn view(state: &Lessons, lab: &Lab, link: &Link<Msg>) -> Html {
+pub fn view(
+    state: &Presenter,
+    player: &LessonPlayer,
+    lab: &Lab,
+    link: &Link<Msg>,
+    player_link: &Link<player::Msg>,
+) -> Html {
     let w = lab.lang().lesson();
     html! {
         <section class="lesson speaker" data-testid="speaker" aria-label={w.speaker_title}>
@@ -25,29 +32,29 @@ pub fn view(state: &Lessons, lab: &Lab, link: &Link<Msg>) -> Html {
             <Styles css={PRESENTER_STYLE} />
             { clocks(state, lab, link) }
             { audience_status(state, lab, link) }
-            if let Some(playback) = &state.playback {
-                { card::navigation(state, lab, playback, link) }
-                { step_and_notes(lab, playback, link) }
+            if let Some(playback) = player.playback() {
+                { card::navigation(player, lab, playback, None, player_link) }
+                { step_and_notes(lab, playback, player_link) }
             }
         </section>
     }
 }
 
 /// Renders the step's calculator in place of the stage, if it has one.
-pub fn calculator(state: &Lessons, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Option<Html> {
-    let panels = state.playback.as_ref()?.step().panels();
-    let has_model = state.playback.as_ref()?.step().calculator.is_some() && state.applied_step.is_some();
+pub fn calculator(player: &LessonPlayer, lab: &Lab, effects: &Callback<Effect>, slots: Slots) -> Option<Html> {
+    let panels = player.playback()?.step().panels();
+    let has_model = player.playback()?.step().calculator.is_some() && player.is_step_applied();
     (has_model
         && panels.contains(&Panel::Calculator)
         && !lab.details()
         && lab.twin().is_none()
         && lab.main_view() == MainView::Stage)
-        .then(|| html! { <><Styles css={PAGE_STYLE} />{ main_view(lab, &panels, link, slots) }</> })
+        .then(|| html! { <><Styles css={PAGE_STYLE} />{ main_view(lab, &panels, effects, slots) }</> })
 }
 
 /// Renders the buttons that switch the audience's panels on and off.
-pub fn panel_switches(state: &Lessons, lab: &Lab, link: &Link<Msg>) -> Html {
-    let (label, shown) = (lab.lang().lesson().on_projector, state.projected_panels());
+pub fn panel_switches(state: &Presenter, player: &LessonPlayer, lab: &Lab, link: &Link<Msg>) -> Html {
+    let (label, shown) = (lab.lang().lesson().on_projector, state.projected_panels(player));
     let button = |panel: Panel| Button {
         test_id: format!("project-{}", panel.name()),
         class: "small-text text",
@@ -58,14 +65,14 @@ pub fn panel_switches(state: &Lessons, lab: &Lab, link: &Link<Msg>) -> Html {
     html! {
         <div class="s-panels" role="group" aria-label={label}>
             { label }
-            { for Projection::OPTIONAL.map(|panel| button(panel).html(link, Msg::Presentation(PresentationMsg::TogglePanel(panel)))) }
+            { for Projection::OPTIONAL.map(|panel| button(panel).html(link, Msg::TogglePanel(panel))) }
             { Button { pressed: None, ..button(Panel::Diagram) }.html(&link.effects, Effect::ShowMainView(MainView::Spacetime)) }
         </div>
     }
 }
 
 /// Renders the current step, its notes and a preview of the next step. The notes have their own space, so a vote can't push them away.
-fn step_and_notes(lab: &Lab, playback: &Playback, link: &Link<Msg>) -> Html {
+fn step_and_notes(lab: &Lab, playback: &Playback, link: &Link<player::Msg>) -> Html {
     let w = lab.lang().lesson();
     let step = playback.step();
     let notes = either(lab.lang(), &step.notes);
@@ -100,7 +107,7 @@ fn step_and_notes(lab: &Lab, playback: &Playback, link: &Link<Msg>) -> Html {
 }
 
 /// Renders the time of day and the elapsed time.
-fn clocks(state: &Lessons, lab: &Lab, link: &Link<Msg>) -> Html {
+fn clocks(state: &Presenter, lab: &Lab, link: &Link<Msg>) -> Html {
     let w = lab.lang().lesson();
     let now = js_sys::Date::new_0();
     let started_at_ms = state.peer.as_ref().map_or(now.get_time(), |peer| peer.started_at_ms);
@@ -116,15 +123,15 @@ fn clocks(state: &Lessons, lab: &Lab, link: &Link<Msg>) -> Html {
             <p>{ w.now }<b data-testid="wall-clock">{ format!("{:02}:{:02}", now.get_hours(), now.get_minutes()) }</b></p>
             <p>{ w.since }<b data-testid="elapsed">{ elapsed }</b></p>
             { Button { test_id: "from-zero".into(), class: "quiet small-text", text: w.from_zero, ..Button::default() }
-                .html(link, Msg::Presentation(PresentationMsg::ResetTimer)) }
+                .html(link, Msg::ResetTimer) }
             { Button { test_id: "blank-toggle".into(), class: "text small-text", text: w.blank, title: w.blank_explain,
-                pressed: Some(state.projector.is_blank), ..Button::default() }.html(link, Msg::Presentation(PresentationMsg::ToggleBlank)) }
+                pressed: Some(state.projector.is_blank), ..Button::default() }.html(link, Msg::ToggleBlank) }
         </div>
     }
 }
 
 /// Renders whether the audience window is in sync.
-fn audience_status(state: &Lessons, lab: &Lab, link: &Link<Msg>) -> Html {
+fn audience_status(state: &Presenter, lab: &Lab, link: &Link<Msg>) -> Html {
     let w = lab.lang().lesson();
     let audience = state.peer.as_ref().and_then(|peer| peer.last_heartbeat());
     let hash = sync::trace_hash(lab);
@@ -141,10 +148,10 @@ fn audience_status(state: &Lessons, lab: &Lab, link: &Link<Msg>) -> Html {
             <span role="status" title={w.sync_explain} data-testid="hash" data-hash={hash}>{ status }</span>
             if audience.is_none() {
                 { Button { test_id: "hall-open".into(), text: w.hall_open, ..Button::default() }
-                    .html(link, Msg::Presentation(PresentationMsg::ReopenAudience)) }
+                    .html(link, Msg::ReopenAudience) }
             }
             { Button { test_id: "present-end".into(), class: "quiet icon", icon: Some(Icon::Cross), title: w.end_present,
-                ..Button::default() }.html(link, Msg::Presentation(PresentationMsg::End)) }
+                ..Button::default() }.html(link, Msg::End) }
         </div>
     }
 }

@@ -129,7 +129,7 @@ mod tests {
     fn every_released_answer_stays_right_or_wrong_or_is_counted_as_dropped() {
         let (mut kept, mut all) = (0, 0);
         let mut current = playback("first-lecture");
-        for line in include_str!("../../../../../tests/data/released-questions.txt").lines().skip(1) {
+        for line in include_str!("../../../../../../tests/data/released-questions.txt").lines().skip(1) {
             let [name, step, choices] = line.split(' ').collect::<Vec<_>>()[..] else { panic!("{line}") };
             let step: usize = step.parse().unwrap();
             if current.key != name {

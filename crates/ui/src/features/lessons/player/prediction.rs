@@ -12,7 +12,7 @@ use yew::{Html, KeyboardEvent, html};
 
 use super::prose::paragraphs;
 use super::question::{Mode, badge, choice_item};
-use super::{Lessons, Msg, QuestionMsg, drawing, question};
+use super::{Change, LessonPlayer, Msg, QuestionMsg, drawing, question};
 use crate::browser;
 use crate::core::{Lab, Link};
 use crate::widgets::button::{Button, on};
@@ -20,7 +20,7 @@ use crate::widgets::icons::Icon;
 use crate::widgets::styles::{class_list, position_style};
 
 /// Picks a choice. If the question is a prediction, this also submits it.
-pub fn choose(state: &mut Lessons, lab: &mut Lab, choice: usize) {
+pub(super) fn choose(state: &mut LessonPlayer, lab: &mut Lab, choice: usize) {
     let is_prediction = state.playback.as_mut().is_some_and(|playback| playback.step().forecast().is_some());
     let is_submitted = state.playback.as_mut().and_then(Playback::answers).is_some_and(|answers| answers.stands);
     if !is_submitted {
@@ -32,7 +32,7 @@ pub fn choose(state: &mut Lessons, lab: &mut Lab, choice: usize) {
 }
 
 /// Applies pen input. The other window gets the line when the pen is lifted.
-pub fn draw(state: &mut Lessons, lab: &Lab, pen: PenInput) {
+pub(super) fn draw(state: &mut LessonPlayer, lab: &Lab, pen: PenInput) {
     let is_done = !matches!(pen, PenInput::Down(..) | PenInput::Drag(..));
     let Some(playback) = state.playback.as_mut() else { return };
     let Some(grid) = drawing::grid(playback.step()) else { return };
@@ -47,7 +47,7 @@ pub fn draw(state: &mut Lessons, lab: &Lab, pen: PenInput) {
 }
 
 /// Submits the prediction, and plays from the step's snapshot until the outcome is known.
-pub fn submit(state: &mut Lessons, lab: &mut Lab) {
+pub(super) fn submit(state: &mut LessonPlayer, lab: &mut Lab) {
     let Some(playback) = state.playback.as_mut() else { return };
     let snapshot = playback.step().moment.clone();
     let Some(answers) = playback.answers() else { return };
@@ -55,11 +55,11 @@ pub fn submit(state: &mut Lessons, lab: &mut Lab) {
     let Some(until) = playback.awaited() else { return };
     state.play_from(lab, snapshot, until);
     state.store_progress();
-    state.send_state(lab);
+    state.changes.push(Change::Replaced);
 }
 
 /// Handles "Next" during a prediction: skips to a pending outcome, or submits a drawing. Returns false if there is neither.
-pub fn handle_next(state: &mut Lessons, lab: &mut Lab) -> bool {
+pub(super) fn handle_next(state: &mut LessonPlayer, lab: &mut Lab) -> bool {
     let Some(playback) = state.playback.as_mut() else { return false };
     if let Some(until) = playback.awaited() {
         let mut session = playback.step().moment.session.clone();
@@ -71,7 +71,7 @@ pub fn handle_next(state: &mut Lessons, lab: &mut Lab) -> bool {
         lab.resume(session);
         state.pause_at = Some(until);
         lab.play();
-        state.send_state(lab);
+        state.changes.push(Change::Replaced);
         return true;
     }
     let has_drawn = playback.has_drawing();
@@ -82,7 +82,7 @@ pub fn handle_next(state: &mut Lessons, lab: &mut Lab) -> bool {
 }
 
 /// Records the outcome of the pending prediction. Returns false if none is pending.
-pub fn record_outcome(state: &mut Lessons, lab: &mut Lab) -> bool {
+pub(super) fn record_outcome(state: &mut LessonPlayer, lab: &mut Lab) -> bool {
     let Some(playback) = state.playback.as_ref() else { return false };
     let Some(until) = playback.awaited() else { return false };
     let step = playback.step();
@@ -219,7 +219,7 @@ fn outcome_text(lab: &Lab, step: &Step, answers: &Answers) -> Html {
 }
 
 /// Covers each candidate on the stage with a button. After submission, and for the audience, it marks only the chosen machine.
-pub fn stage_overlay(state: &Lessons, lab: &Lab, link: &Link<Msg>) -> Html {
+pub fn stage_overlay(state: &LessonPlayer, lab: &Lab, link: &Link<Msg>) -> Html {
     let playback = state.playback.as_ref();
     let Some((playback, step)) = playback.map(|playback| (playback, playback.step())) else { return html! {} };
     let picks_machine = step.forecast().is_some_and(|forecast| forecast.of != ForecastKind::Availability);

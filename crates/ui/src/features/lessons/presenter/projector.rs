@@ -1,13 +1,14 @@
-//! What the projector shows besides the run: the presenter's panels and dialogs, a blank screen, and the clicker's steps.
+//! What the projector shows besides the run: the presenter's panels and dialogs, or a blank screen.
 
 use ha_lab_engine::lesson::Panel;
 use ha_lab_engine::snapshot::ViewState;
 use ha_lab_sim::MachineId;
 use ha_lab_view::lesson::{Mirror, Playback, Projection, SyncMessage};
 
-use super::{Lessons, audience, mirror, prediction, question};
+use super::{Presenter, audience, mirror};
 use crate::browser;
-use crate::core::{Effect, Event, Lab, MainView, Mode, Why};
+use crate::core::{Event, Lab, MainView, Mode, Why};
+use crate::features::lessons::player::LessonPlayer;
 
 /// The minimum time between two copies of the presenter's dialog.
 const CAPTURE_INTERVAL_MS: f64 = 250.0;
@@ -21,30 +22,31 @@ pub struct Projector {
     captured_at_ms: f64,
 }
 
-impl Lessons {
+impl Presenter {
     /// Returns the panels that the audience sees.
-    pub(super) fn projected_panels(&self) -> Vec<Panel> {
-        let (projection, step) = (&self.projector.projection, self.playback.as_ref().map(Playback::step));
-        if projection.step == self.step_index() { projection.panels(step) } else { Projection::default().panels(step) }
+    pub(super) fn projected_panels(&self, player: &LessonPlayer) -> Vec<Panel> {
+        let (projection, step) = (&self.projector.projection, player.playback().map(Playback::step));
+        if projection.step == player.step_index() {
+            projection.panels(step)
+        } else {
+            Projection::default().panels(step)
+        }
     }
 
-    pub(super) fn step_index(&self) -> usize {
-        self.playback.as_ref().map_or(0, |playback| playback.progress.step)
-    }
-
-    pub(super) fn update_projector(&mut self, event: &Event, lab: &Lab) {
+    /// Keeps the audience window up to date after a frame or a render.
+    pub fn update_projector(&mut self, event: &Event, player: &LessonPlayer, lab: &Lab) {
         match (event, lab.env().mode) {
             (Event::Rendered, Mode::Audience) => audience::fit(),
-            (Event::Rendered | Event::Frame { .. }, Mode::Presenter) => self.project(lab),
+            (Event::Rendered | Event::Frame { .. }, Mode::Presenter) => self.project(player, lab),
             _ => {}
         }
     }
 
     /// Sends the audience window what has changed in the presenter's view.
-    pub(super) fn project(&mut self, lab: &Lab) {
+    pub(super) fn project(&mut self, player: &LessonPlayer, lab: &Lab) {
         let sent = &self.projector.projection;
-        let mut projection = if sent.step == self.step_index() { sent.clone() } else { Projection::default() };
-        (projection.step, projection.selected) = (self.step_index(), lab.selected().index());
+        let mut projection = if sent.step == player.step_index() { sent.clone() } else { Projection::default() };
+        (projection.step, projection.selected) = (player.step_index(), lab.selected().index());
         (projection.is_diagram, projection.outage) = (lab.main_view() == MainView::Spacetime, lab.outage());
         (projection.event, projection.shows_causes) = (lab.highlight().event, lab.highlight().expanded);
         if projection != *sent {
@@ -66,8 +68,8 @@ impl Lessons {
     }
 
     /// Shows the views that the presenter has opened. A window that is seeking catches up at the next heartbeat.
-    pub(super) fn apply_projection(&mut self, lab: &mut Lab, projection: Projection) {
-        if projection.step == self.step_index() && !lab.is_seeking() {
+    pub(super) fn apply_projection(&mut self, player: &LessonPlayer, lab: &mut Lab, projection: Projection) {
+        if projection.step == player.step_index() && !lab.is_seeking() {
             if projection.selected < lab.player().world().config().layout.machines() {
                 lab.select_on_stage(MachineId::from_index(projection.selected));
             }
@@ -89,37 +91,8 @@ impl Lessons {
         self.send_projection();
     }
 
-    pub(super) fn toggle_blank(&mut self) {
+    pub fn toggle_blank(&mut self) {
         self.projector.is_blank = self.peer.is_some() && !self.projector.is_blank;
         self.send(&SyncMessage::Blank(self.projector.is_blank));
-    }
-
-    /// Whether questions are put to an audience, so that "Next" reveals the answer instead of skipping it.
-    pub(super) fn has_audience(&self) -> bool {
-        self.peer.is_some() || self.counts_votes()
-    }
-
-    /// Handles "Next" or "Back" in front of an audience. Returns false if it should move to another step.
-    pub(super) fn click(&mut self, lab: &mut Lab, is_forward: bool) -> bool {
-        let Some(playback) = self.playback.as_ref().filter(|_| self.has_audience()) else { return false };
-        let (is_prediction, is_moving) = (playback.step().forecast().is_some(), playback.progress.on_the_way);
-        let has_answer = playback.step().question.as_ref().is_some_and(|question| !question.is_open());
-        let is_asking = playback.is_asking();
-        let is_revealed =
-            playback.progress.answers.get(&playback.progress.step).is_some_and(|answers| answers.revealed);
-        if self.projector.is_blank {
-            self.toggle_blank();
-        } else if lab.dialog().is_some() || lab.popover() {
-            self.effects.push(Effect::CloseTopmost);
-        } else if !has_answer || is_moving {
-            return false;
-        } else if is_forward && is_asking && is_prediction {
-            prediction::submit(self, lab);
-        } else if is_forward && is_asking || !is_forward && is_revealed {
-            question::update_answers(self, lab, |answers| answers.revealed = is_forward);
-        } else {
-            return false;
-        }
-        true
     }
 }

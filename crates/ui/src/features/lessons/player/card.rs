@@ -8,15 +8,30 @@ use ha_lab_text::step_of;
 use ha_lab_view::lesson::{Move, Playback, either};
 use yew::{Html, html};
 
-use super::handout::Edition;
 use super::prose::{paragraphs, with_terms};
-use super::{
-    EditorMsg, Lessons, Msg, PresentationMsg, QuestionMsg, challenge, challenge_view, course_map, program, question,
-};
+use super::{LessonPlayer, Msg, course_map, program, question};
 use crate::core::{Dialog, Effect, Lab, Link};
 use crate::widgets::button::Button;
 use crate::widgets::icons::Icon;
 use crate::widgets::styles::class_list;
+
+/// What the other parts of `lessons` add to the card.
+pub struct Extras<'a> {
+    /// The teachers' controls.
+    pub tools: Option<Html>,
+    pub challenge: Option<ChallengeView<'a>>,
+}
+
+/// The challenge that the reader is working on.
+pub struct ChallengeView<'a> {
+    /// The step in the reader's variant.
+    pub step: &'a Step,
+    /// The content that scrolls with the text.
+    pub workspace: Html,
+    /// The content that stays in view.
+    pub task: Html,
+    pub is_solved: bool,
+}
 
 /// Returns the lesson's title.
 pub fn title<'a>(lab: &Lab, playback: &'a Playback) -> &'a str {
@@ -25,8 +40,9 @@ pub fn title<'a>(lab: &Lab, playback: &'a Playback) -> &'a str {
         .unwrap_or(lab.lang().lesson().untitled)
 }
 
-pub fn view(state: &Lessons, lab: &Lab, playback: &Playback, link: &Link<Msg>) -> Html {
-    let (step, index) = (state.challenge.as_ref().map_or(playback.step(), |open| &open.step), playback.progress.step);
+pub fn view(state: &LessonPlayer, lab: &Lab, playback: &Playback, extras: Extras, link: &Link<Msg>) -> Html {
+    let (tools, challenge) = (extras.tools, extras.challenge.as_ref());
+    let (step, index) = (challenge.map_or(playback.step(), |open| open.step), playback.progress.step);
     let mode = if state.counts_votes() { question::Mode::Polling } else { question::Mode::Solo };
     // A program and a question together are too high to stay in view, so the program then scrolls with the text.
     let program = Some(program::view(lab, playback, state.program.as_ref(), link));
@@ -34,13 +50,13 @@ pub fn view(state: &Lessons, lab: &Lab, playback: &Playback, link: &Link<Msg>) -
     let notes = either(lab.lang(), &step.notes);
     html! {
         <section class="lesson l-card" data-testid="lesson" aria-label={title(lab, playback).to_owned()}>
-            if state.is_teaching { { teaching_tools(state, lab, playback, link) } }
+            if let Some(tools) = tools { { tools } }
             // The live region must outlast the steps, and the key resets the scroll position for each.
             <div class="l-reading" aria-live="polite">
                 <div class="l-text" tabindex="0" key={index}>
                     <div data-testid="lesson-text">{ with_terms(lab, &step.text, program::original(playback).as_deref()) }</div>
                     { scrolled_program }
-                    { challenge_view::workspace(state, lab, playback, link) }
+                    { challenge.map(|open| open.workspace.clone()).unwrap_or_default() }
                     if state.is_teaching && !notes.is_empty() {
                         <details class="l-aside" data-testid="notes">
                             <summary>{ lab.lang().lesson().notes }</summary>{ paragraphs(lab, &step.notes) }
@@ -50,19 +66,25 @@ pub fn view(state: &Lessons, lab: &Lab, playback: &Playback, link: &Link<Msg>) -
             </div>
             <div class="l-task" data-testid="lesson-task">
                 { program }
-                { challenge_view::task(state, lab, playback, link) }
+                { challenge.map(|open| open.task.clone()).unwrap_or_default() }
                 if let Some(question) = &step.question { { question::view(lab, playback, question, mode, link) } }
             </div>
-            if playback.ahead().is_none() && !playback.is_asking() && !challenge::is_pending(state, playback) {
+            if playback.ahead().is_none() && !playback.is_asking() && challenge.is_none_or(|open| open.is_solved) {
                 { course_map::ending(state, lab, playback, link) }
             }
-            { navigation(state, lab, playback, link) }
+            { navigation(state, lab, playback, challenge, link) }
         </section>
     }
 }
 
 /// Renders "Back", the position in the lesson, and the main button.
-pub fn navigation(state: &Lessons, lab: &Lab, playback: &Playback, link: &Link<Msg>) -> Html {
+pub fn navigation(
+    state: &LessonPlayer,
+    lab: &Lab,
+    playback: &Playback,
+    challenge: Option<&ChallengeView>,
+    link: &Link<Msg>,
+) -> Html {
     let (current, steps) = (playback.progress.step, playback.lesson.steps.len());
     // A challenge has the number that `halab judge` gives it, and no other.
     let challenges = |steps: &[Step]| steps.iter().filter(|step| step.challenge.is_some()).count();
@@ -82,12 +104,18 @@ pub fn navigation(state: &Lessons, lab: &Lab, playback: &Playback, link: &Link<M
                 <span data-testid="lesson-step" data-step={(current + 1).to_string()} data-steps={steps.to_string()}>{ position }</span>
                 <span class="l-steps" aria-hidden="true">{ for (0..steps).map(segment) }</span>
             </div>
-            { main_button(state, lab, playback, link) }
+            { main_button(state, lab, playback, challenge, link) }
         </div>
     }
 }
 
-fn main_button(state: &Lessons, lab: &Lab, playback: &Playback, link: &Link<Msg>) -> Html {
+fn main_button(
+    state: &LessonPlayer,
+    lab: &Lab,
+    playback: &Playback,
+    challenge: Option<&ChallengeView>,
+    link: &Link<Msg>,
+) -> Html {
     let w = lab.lang().lesson();
     let button = |text, is_primary: bool| Button {
         test_id: "lesson-next".into(),
@@ -102,9 +130,9 @@ fn main_button(state: &Lessons, lab: &Lab, playback: &Playback, link: &Link<Msg>
     match playback.next() {
         _ if playback.awaited().is_some() || playback.progress.on_the_way => next(w.skip, true),
         _ if playback.has_drawing() => next(lab.lang().forecast().done, true),
-        _ if playback.is_asking() && state.has_audience() && !is_open => next(w.reveal, true),
-        Some(_) if state.challenge.is_some() && playback.ahead().is_some_and(|step| step.challenge.is_some()) => {
-            next(lab.lang().challenge().next, !challenge::is_pending(state, playback))
+        _ if playback.is_asking() && state.has_audience(lab) && !is_open => next(w.reveal, true),
+        Some(_) if challenge.is_some() && playback.ahead().is_some_and(|step| step.challenge.is_some()) => {
+            next(lab.lang().challenge().next, challenge.is_some_and(|open| open.is_solved))
         }
         None => match course_map::next_chapter(playback) {
             Some(chapter) => button(w.next_chapter, true).html(link, Msg::OpenChapter(chapter, 0)),
@@ -113,25 +141,5 @@ fn main_button(state: &Lessons, lab: &Lab, playback: &Playback, link: &Link<Msg>
         Some(_) if playback.is_asking() => next(w.skip_question, false),
         Some(Move::Play(_)) => next(w.play_on, true),
         Some(_) => next(w.next, true),
-    }
-}
-
-/// Renders the buttons to present, send, print and edit the lesson, and to count votes.
-fn teaching_tools(state: &Lessons, lab: &Lab, playback: &Playback, link: &Link<Msg>) -> Html {
-    let w = lab.lang().lesson();
-    let tool = |test_id: &str, text, title, msg| {
-        Button { test_id: test_id.to_owned(), class: "small-text", text, title, ..Button::default() }.html(link, msg)
-    };
-    html! {
-        <div class="l-tools" role="group" aria-label={w.for_teachers}>
-            { tool("lesson-present", w.present, "", Msg::Presentation(PresentationMsg::Start)) }
-            { tool("lesson-send", w.send, w.send_title, Msg::Send) }
-            { tool("lesson-print", w.print, "", Msg::ShowHandout(Some(Edition::Students))) }
-            { tool("lesson-edit", w.edit_short, w.edit, Msg::Editor(EditorMsg::EditCurrent)) }
-            if playback.step().question.is_some() {
-                { Button { test_id: "lesson-count".into(), class: "small-text text", text: w.count_hands,
-                    pressed: Some(state.is_polling), ..Button::default() }.html(link, Msg::Question(QuestionMsg::TogglePolling)) }
-            }
-        </div>
     }
 }

@@ -2,25 +2,21 @@
 //!
 //! The stage always shows the scenario that is graded. If the user opens another one, grading is unavailable until they return.
 
-use std::collections::BTreeSet;
-
 use ha_lab_engine::lesson::{Step, Student, TaskName};
 use ha_lab_engine::scenario::Scenario;
 use ha_lab_study::judge::{GradedRun, InvalidSolution, RUNS, Submission};
 use ha_lab_study::{MergedResults, Task};
 use ha_lab_view::lesson::{Attempt, Playback, challenge_key, failure_time, is_file_address, is_own_heading};
 
-use super::editor::unsolved::task_key;
 use super::hand_in::NAME_FIELD;
-use super::homework::Homework;
-use super::{Lessons, Msg, has_reader};
+use super::session::StudentSession;
+use super::{Homework, Msg};
 use crate::browser::pool::{Pool, PoolError, PoolMessage, PoolStatus};
 use crate::browser::{self, Storage};
 use crate::core::{Dialog, Effect, Event, Lab, Link};
+use crate::features::lessons::player::solved::task_key;
+use crate::features::lessons::player::{LessonPlayer, has_reader};
 use crate::widgets::fields;
-
-/// The local storage key of the solved challenges.
-const SOLVED_KEY: &str = "solved";
 
 #[derive(Clone)]
 pub enum ChallengeMsg {
@@ -80,12 +76,12 @@ pub struct Grading {
 }
 
 impl OpenChallenge {
-    fn new(key: String, playback: &Playback, homework: &Homework) -> Option<Self> {
+    fn new(key: String, playback: &Playback, session: &StudentSession) -> Option<Self> {
         let mut tasks = playback.lesson.challenges(playback.name.as_deref());
         let (_, task) = tasks.find(|(step, _)| *step == playback.progress.step)?;
-        let review = homework.review_of(&task);
+        let review = session.review_of(&task);
         let author = review.map(|hand_in| hand_in.student.clone());
-        let variant = playback.step().variant_of(&author.clone().unwrap_or_else(|| homework.student()));
+        let variant = playback.step().variant_of(&author.clone().unwrap_or_else(|| session.student()));
         let step = playback.step().in_variant(variant);
         let attempt = match review {
             Some(hand_in) => Attempt::with_solution(&step, &hand_in.snapshot.session.scenario),
@@ -146,23 +142,23 @@ impl OpenChallenge {
 }
 
 /// Opens the current step's challenge with the stored attempt, unless it is open already.
-pub fn follow_step(state: &mut Lessons, lab: &mut Lab) {
+pub fn follow_step(state: &mut Homework, player: &LessonPlayer, lab: &mut Lab) {
     let has_challenge = |playback: &&Playback| playback.step().challenge.is_some() && !playback.progress.on_the_way;
-    let Some(playback) = state.playback.as_ref().filter(has_challenge).filter(|_| has_reader(lab)) else {
+    let Some(playback) = player.playback().filter(has_challenge).filter(|_| has_reader(lab)) else {
         state.challenge = None;
         return;
     };
     // The students of a learning platform may share a computer.
-    let owner = state.homework.scorm.as_ref().map(|scorm| format!(".{}", scorm.student().number)).unwrap_or_default();
+    let owner = state.session.scorm.as_ref().map(|scorm| format!(".{}", scorm.student().number)).unwrap_or_default();
     let key = format!("attempt.{}.{}{owner}", playback.key, playback.progress.step);
     if state.challenge.as_ref().is_some_and(|open| open.key == key) {
         return;
     }
-    let Some(open) = OpenChallenge::new(key, playback, &state.homework) else { return };
+    let Some(open) = OpenChallenge::new(key, playback, &state.session) else { return };
     if !open.is_on_stage(lab) {
         open.show(lab);
     }
-    if let Some(scorm) = state.homework.scorm_for(&open.task) {
+    if let Some(scorm) = state.session.scorm_for(&open.task) {
         scorm.visit(open.task.challenge);
     }
     state.challenge = Some(open);
@@ -171,50 +167,57 @@ pub fn follow_step(state: &mut Lessons, lab: &mut Lab) {
 
 /// Moves the focus after a render, limits the settings dialog and "Why?" to the challenge's own settings, and ends a platform's
 /// session.
-pub fn on_event(state: &mut Lessons, event: &Event, lab: &mut Lab) {
+pub fn on_event(state: &mut Homework, event: &Event, lab: &mut Lab, effects: &mut Vec<Effect>) {
     if matches!(event, Event::Applying(effect) if matches!(**effect, Effect::Why(_))) {
         let on_stage = state.challenge.as_ref().filter(|open| open.is_on_stage(lab));
         lab.limit_advice_to(on_stage.map(|open| &open.step));
     }
     if matches!(event, Event::Leaving) {
-        state.homework.leave();
+        state.session.leave();
     }
     let Some(open) = &mut state.challenge else { return };
     match event {
         Event::Rendered => open.wanted_focus.take().into_iter().for_each(browser::focus),
         Event::DialogChanged if matches!(lab.dialog(), Some(Dialog::Settings(_))) => {
             (open.shows_settings, open.wanted_focus) = (true, Some("challenge-settings"));
-            state.effects.extend([Effect::CloseDialog, Effect::Notify(lab.lang().challenge().only_these.to_owned())]);
+            effects.extend([Effect::CloseDialog, Effect::Notify(lab.lang().challenge().only_these.to_owned())]);
         }
         _ => {}
     }
 }
 
-pub fn update(state: &mut Lessons, msg: ChallengeMsg, lab: &mut Lab, link: &Link<Msg>) {
-    let (Some(open), Some(playback)) = (&mut state.challenge, &state.playback) else { return };
+pub fn update(
+    state: &mut Homework,
+    msg: ChallengeMsg,
+    player: &LessonPlayer,
+    lab: &mut Lab,
+    link: &Link<Msg>,
+    effects: &mut Vec<Effect>,
+) {
+    let (Some(open), Some(playback)) = (&mut state.challenge, player.playback()) else { return };
     match msg {
         ChallengeMsg::Field(fields::Msg::OpenItem(pointer)) => return open.open_item = pointer,
         ChallengeMsg::Return => return open.show(lab),
         ChallengeMsg::ShowWorstRun => return show_worst(open, lab),
         ChallengeMsg::ToggleSettings => return open.shows_settings ^= true,
         ChallengeMsg::Name(name) => {
-            state.homework.name = name;
-            return state.effects.push(state.homework.store());
+            state.session.name = name;
+            return effects.push(state.session.store());
         }
         ChallengeMsg::Number(number) => {
-            state.homework.number = number;
-            open.select_variant(playback.step(), &state.homework.student(), lab);
-            return state.effects.push(state.homework.store());
+            state.session.number = number;
+            open.select_variant(playback.step(), &state.session.student(), lab);
+            return effects.push(state.session.store());
         }
         ChallengeMsg::HandIn => {
             lab.pause();
             (open.variant_worked_on, open.wanted_focus) = (open.variant, Some(NAME_FIELD));
             // The stage has the notice that the link was copied.
             open.shows_settings = false;
-            return state.effects.push(Effect::Open(Dialog::HandIn));
+            return effects.push(Effect::Open(Dialog::HandIn));
         }
         ChallengeMsg::EndReview => {
-            state.homework.end_review();
+            state.session.end_review();
             return state.challenge = None;
         }
         ChallengeMsg::Grade => {
@@ -239,13 +242,13 @@ pub fn update(state: &mut Lessons, msg: ChallengeMsg, lab: &mut Lab, link: &Link
         }
     }
     if open.author.is_none() && !Storage::Local.set(&open.key, &open.attempt.to_text()) {
-        state.effects.push(Effect::StorageFailed);
+        effects.push(Effect::StorageFailed);
     }
 }
 
 /// Handles a worker's message.
-pub fn on_worker_message(state: &mut Lessons, message: PoolMessage) {
-    let (Some(open), Some(playback)) = (&mut state.challenge, &state.playback) else { return };
+pub fn on_worker_message(state: &mut Homework, player: &mut LessonPlayer, message: PoolMessage) {
+    let (Some(open), Some(playback)) = (&mut state.challenge, player.playback()) else { return };
     let Some(Ok(grading)) = &mut open.grading else { return };
     let Ok(Some(pool)) = &mut grading.pool else { return };
     let status = pool.handle(message);
@@ -266,14 +269,12 @@ pub fn on_worker_message(state: &mut Lessons, message: PoolMessage) {
         return;
     }
     open.wanted_focus = Some("solution");
-    state.solved.extend([name(playback), variant_name(playback, open.variant)]);
-    state.solved.extend(task_key(playback.step()).filter(|_| playback.name.is_none()));
-    if let Some(scorm) = state.homework.scorm_for(&open.task) {
+    let keys = [name(playback), variant_name(playback, open.variant)];
+    let task = task_key(playback.step()).filter(|_| playback.name.is_none());
+    if let Some(scorm) = state.session.scorm_for(&open.task) {
         scorm.solve(open.task.challenge);
     }
-    if !state.homework.is_package {
-        Storage::Local.set(SOLVED_KEY, &serde_json::to_string(&state.solved).unwrap_or_default());
-    }
+    player.mark_solved(keys.into_iter().chain(task));
 }
 
 /// Shows the worst run at its outage, paused.
@@ -283,14 +284,6 @@ fn show_worst(open: &mut OpenChallenge, lab: &mut Lab) {
     session.now = failure_time(&session.scenario, session.now);
     (open.worst_run, open.shows_settings) = (Some(session.scenario.clone()), false);
     lab.open_session(session);
-}
-
-/// Loads the keys of the challenges that were solved in this browser.
-pub fn load_solved() -> BTreeSet<String> {
-    Storage::Local
-        .get(SOLVED_KEY)
-        .and_then(|stored| ha_lab_engine::scenario::read_back(&stored).ok())
-        .unwrap_or_default()
 }
 
 /// Returns the key that identifies the current step's challenge.
@@ -317,24 +310,19 @@ fn variant_name(playback: &Playback, variant: Option<usize>) -> String {
 }
 
 /// Whether the current step's challenge has ever been solved. Each variant, and the original, counts separately.
-pub fn is_solved(state: &Lessons, playback: &Playback) -> bool {
+pub fn is_solved(state: &Homework, player: &LessonPlayer, playback: &Playback) -> bool {
     // On a learning platform, a student has only one variant.
-    if state.homework.scorm.is_some() {
-        return state.solved.contains(&name(playback));
+    if state.session.scorm.is_some() {
+        return player.solved().contains(&name(playback));
     }
     let variant = state.challenge.as_ref().and_then(|open| open.variant);
     // Earlier releases had no variants, so a challenge that is solved without any is the original.
     let prefix = format!("{}#", name(playback));
-    let is_original = variant.is_none() && !state.solved.iter().any(|key| key.starts_with(&prefix));
+    let is_original = variant.is_none() && !player.solved().iter().any(|key| key.starts_with(&prefix));
     // Earlier releases stored the challenges of a file by their headings.
     let released = Some(heading(playback))
         .filter(|heading| playback.name.is_none() && variant.is_none() && is_own_heading(heading));
-    state.solved.contains(&variant_name(playback, variant))
-        || is_original && state.solved.contains(&name(playback))
-        || released.is_some_and(|heading| state.solved.contains(heading))
-}
-
-/// Whether the current step has a challenge that is still to be solved.
-pub fn is_pending(state: &Lessons, playback: &Playback) -> bool {
-    state.challenge.is_some() && !is_solved(state, playback)
+    player.solved().contains(&variant_name(playback, variant))
+        || is_original && player.solved().contains(&name(playback))
+        || released.is_some_and(|heading| player.solved().contains(heading))
 }

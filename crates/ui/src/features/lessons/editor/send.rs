@@ -9,15 +9,14 @@ use ha_lab_view::lesson::{MAX_CHAT_LINK, lesson_address};
 use web_sys::HtmlInputElement;
 use yew::{Html, TargetCast as _, html};
 
-use super::Msg;
-use super::editor::unsolved;
+use super::{Msg, unsolved};
 use crate::browser;
 use crate::core::{Dialog, Effect, Lab, Link, Slots};
 use crate::widgets::button::Button;
 use crate::widgets::styles::Styles;
 use crate::widgets::{dialog, public_address, qr_code};
 
-const SEND_STYLE: &str = include_str!("../../../../../assets/styles/lesson-send.css");
+const SEND_STYLE: &str = include_str!("../../../../../../assets/styles/lesson-send.css");
 
 /// The lesson that is being sent.
 pub struct Sending {

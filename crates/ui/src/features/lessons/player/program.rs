@@ -12,13 +12,13 @@ use wasm_bindgen::{JsCast as _, JsValue};
 use web_sys::{ErrorEvent, Event, MessageEvent, Worker};
 use yew::{Html, InputEvent, TargetCast as _, html};
 
-use super::{Lessons, Msg, chapter};
+use super::{LessonPlayer, Msg, chapter};
 use crate::browser;
 use crate::core::{Lab, Link};
 use crate::widgets::button::Button;
 use crate::widgets::styles::Styles;
 
-const STYLE: &str = include_str!("../../../../../assets/styles/program.css");
+const STYLE: &str = include_str!("../../../../../../assets/styles/program.css");
 
 /// The real time after which a program that doesn't answer is terminated.
 const TIMEOUT_MS: f64 = 2_000.0;
@@ -130,7 +130,7 @@ fn functions(lab: &Lab) -> Html {
 }
 
 /// Replaces the program's source, and stops it if it is running.
-pub fn edit(state: &mut Lessons, text: String) {
+pub(super) fn edit(state: &mut LessonPlayer, text: String) {
     let Some(playback) = &state.playback else { return };
     let step = playback.progress.step;
     // The output stays, because the reader may be editing in response to it.
@@ -140,7 +140,7 @@ pub fn edit(state: &mut Lessons, text: String) {
 }
 
 /// Restarts the run from the step's snapshot, with the program as the operator.
-pub fn run(state: &mut Lessons, lab: &mut Lab, link: &Link<Msg>) {
+pub(super) fn run(state: &mut LessonPlayer, lab: &mut Lab, link: &Link<Msg>) {
     let Some(playback) = &state.playback else { return };
     let (step, snapshot) = (playback.progress.step, playback.step().moment.clone());
     let source = state.program.take().filter(|program| program.step == step).map(|program| program.source);
@@ -175,7 +175,7 @@ fn spawn(script: &str, next: SimTime, link: &Link<Msg>) -> Option<Runner> {
 }
 
 /// Calls the program if a call is due, and terminates it if a call has timed out.
-pub fn poll(state: &mut Lessons, lab: &mut Lab) {
+pub(super) fn poll(state: &mut LessonPlayer, lab: &mut Lab) {
     let now = lab.player().now();
     let (lang, is_seeking) = (lab.lang(), lab.is_seeking());
     let Some(program) = state.program.as_mut() else { return };
@@ -198,7 +198,7 @@ pub fn poll(state: &mut Lessons, lab: &mut Lab) {
 }
 
 /// Whether the program has been called and hasn't answered yet.
-pub fn is_awaited(state: &Lessons) -> bool {
+pub fn is_awaited(state: &LessonPlayer) -> bool {
     state
         .program
         .as_ref()
@@ -207,7 +207,7 @@ pub fn is_awaited(state: &Lessons) -> bool {
 }
 
 /// Applies the actions that the program has returned, and schedules the next call. An error stops the program and pauses the run.
-pub fn on_answer(state: &mut Lessons, lab: &mut Lab, answer: Answer) {
+pub(super) fn on_answer(state: &mut LessonPlayer, lab: &mut Lab, answer: Answer) {
     let Some(program) = state.program.as_mut() else { return };
     let Some(runner) = program.runner.as_mut() else { return };
     runner.called_at_ms = None;

@@ -3,7 +3,7 @@
 use ha_lab_engine::lesson::Lesson;
 use ha_lab_view::lesson::{Chapter, Playback, Progress, chapters};
 
-use super::{Lessons, Msg};
+use super::{LessonPlayer, Msg};
 use crate::browser::texts;
 use crate::core::{Effect, Lab, Link};
 
@@ -41,7 +41,7 @@ pub fn fetch(chapter: &'static Chapter, start: Start, link: &Link<Msg>) {
 }
 
 /// Opens a fetched chapter, or reports that it couldn't be loaded.
-pub fn on_fetched(state: &mut Lessons, lab: &mut Lab, Fetched { chapter, start, texts }: Fetched) {
+pub(super) fn on_fetched(state: &mut LessonPlayer, lab: &mut Lab, Fetched { chapter, start, texts }: Fetched) {
     let name = Some(chapter.name.to_owned());
     match (texts.and_then(|(en, zh)| Lesson::from_prose(&en, &zh).ok()), start) {
         (Some(lesson), Start::Step(step)) => {

@@ -1,12 +1,13 @@
 //! Opening the lesson that the page's address asks for: a link, a built-in lesson, or a file on the same host.
 
+use std::collections::BTreeSet;
 use std::rc::Rc;
 
 use ha_lab_engine::lesson::{LINK_PREFIX, Lesson, limits};
-use ha_lab_view::lesson::{OpenError, Playback, Progress, check_file_address, is_file_address, read_file};
+use ha_lab_view::lesson::{Chapter, OpenError, Playback, Progress, check_file_address, is_file_address, read_file};
 use yew::{Html, html};
 
-use super::{Lessons, Msg, builtin, chapter, playback};
+use super::{LessonPlayer, Msg, builtin, chapter, playback};
 use crate::browser;
 use crate::browser::own_origin::{self, FetchError};
 use crate::core::{Dialog, Effect, Lab, Link, Page, Slots};
@@ -33,17 +34,26 @@ pub struct Loaded {
     lesson: Result<Rc<Lesson>, OpenError>,
 }
 
+/// What the address asks for.
+pub struct Request {
+    /// The fragment, which may be a lesson's link.
+    hash: String,
+    /// The name or the file address of the lesson to open.
+    name: Option<String>,
+    /// Whether this tab has yet to open the request.
+    is_new: bool,
+}
+
 /// A lesson that couldn't be opened.
 pub struct Failure {
     file: Option<String>,
     error: OpenError,
 }
 
-impl Lessons {
-    /// Opens the lesson in the address. The first time, it also restores this tab's lesson and presentation.
-    pub(super) fn read_address(&mut self, lab: &mut Lab, link: &Link<Msg>) {
+impl LessonPlayer {
+    /// Returns what the address asks for. The first time, it also restores this tab's lesson.
+    pub fn read_address(&mut self, is_first: bool, lab: &mut Lab, link: &Link<Msg>) -> Request {
         self.keeps_details = browser::query("details").as_deref() == Some("1");
-        let is_first = !std::mem::replace(&mut self.has_started, true);
         let (hash, name) = (browser::hash(), browser::query("lesson"));
         let is_link = hash.starts_with(LINK_PREFIX);
         self.linked = None;
@@ -52,31 +62,66 @@ impl Lessons {
             && (is_link || name.is_some())
             && (lab.is_embedded() || playback::record_request(&browser::search()));
         let name = name.filter(|_| is_new && !is_link);
-        if is_first && !lab.is_embedded() {
-            // A lesson with a name may have to be fetched, and would then replace the link's.
-            if name.is_none() && !(is_link && playback::has_stored_name()) {
-                self.restore(lab, link);
-            }
-            self.restore_presentation(lab, link);
+        // A lesson with a name may have to be fetched, and would then replace the link's.
+        if is_first && !lab.is_embedded() && name.is_none() && !(is_link && playback::has_stored_name()) {
+            self.restore(lab, link);
         }
+        Request { hash, name, is_new }
+    }
+
+    /// Opens the lesson that the address asks for, if there is one.
+    pub fn open_request(&mut self, Request { hash, name, is_new }: Request, lab: &mut Lab, link: &Link<Msg>) {
         let step = browser::query("step").filter(|_| is_new).and_then(|step| step.parse::<usize>().ok());
         let step = step.map(|step| step.saturating_sub(1));
         let start = step.map_or(Start::Last, Start::Step);
-        self.homework.wanted = browser::query("challenge").filter(|_| is_new).and_then(|number| number.parse().ok());
+        self.wanted_challenge = browser::query("challenge").filter(|_| is_new).and_then(|number| number.parse().ok());
         let Some(name) = name else {
-            if is_link {
+            if hash.starts_with(LINK_PREFIX) {
                 // As a message, it arrives after the app has left another page, which closes any dialog.
                 let lesson = Lesson::from_link(&hash).map(Rc::new).map_err(OpenError::Link);
                 link.emit(Msg::Loaded(Loaded { file: None, start, lesson }));
             }
             return;
         };
-        match (builtin::find(&name), chapter::find(&name)) {
-            (Some(lesson), _) => self.open(lab, lesson, Some(name), step.unwrap_or(0)),
-            (None, Some(chapter)) => chapter::fetch(chapter, chapter::Start::Step(step.unwrap_or(0)), link),
-            (None, None) if is_file_address(&name) => fetch(name, start, link),
-            (None, None) => self.fail(lab, None, OpenError::Unknown(name)),
+        if let Err(name) = self.open_by_name(name, start, lab, link) {
+            self.fail(lab, None, OpenError::Unknown(name));
         }
+    }
+
+    /// Opens a built-in lesson, a chapter or a file. Returns the name if it is none of them.
+    fn open_by_name(&mut self, name: String, start: Start, lab: &mut Lab, link: &Link<Msg>) -> Result<(), String> {
+        let step = if let Start::Step(step) = start { step } else { 0 };
+        match (builtin::find(&name), chapter::find(&name)) {
+            (Some(lesson), _) => self.open(lab, lesson, Some(name), step),
+            (None, Some(chapter)) => chapter::fetch(chapter, chapter::Start::Step(step), link),
+            (None, None) if is_file_address(&name) => fetch(name, start, link),
+            (None, None) => return Err(name),
+        }
+        Ok(())
+    }
+
+    /// Opens the lesson with this name or file address, at the challenge with this number. Returns false if there is no such lesson.
+    pub fn open_challenge(&mut self, name: String, number: usize, lab: &mut Lab, link: &Link<Msg>) -> bool {
+        self.wanted_challenge = Some(number);
+        let is_known = self.open_by_name(name, Start::Step(0), lab, link).is_ok();
+        self.wanted_challenge.take_if(|_| !is_known);
+        is_known
+    }
+
+    /// Opens a chapter as a SCORM package, with the challenges that the learning platform counts as solved.
+    pub fn start_package(
+        &mut self,
+        chapter: &'static Chapter,
+        step: usize,
+        solved: BTreeSet<String>,
+        link: &Link<Msg>,
+    ) {
+        // Students share computers, so nothing that this browser has stored counts.
+        playback::clear_storage();
+        (self.is_package, self.solved) = (true, solved);
+        // The teachers' editor would show the solutions.
+        self.is_teaching = false;
+        chapter::fetch(chapter, chapter::Start::Step(step), link);
     }
 
     pub(super) fn on_loaded(&mut self, lab: &mut Lab, Loaded { file, start, lesson }: Loaded) {
@@ -111,8 +156,13 @@ impl Lessons {
         self.effects.push(Effect::Open(Dialog::LessonError));
     }
 
+    /// Renders the dialog that says why a lesson can't be opened.
+    pub fn error_dialog(&self, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Option<Html> {
+        self.failure.as_ref().map(|failure| failure_dialog(failure, lab, link, slots))
+    }
+
     /// Takes a lesson's link out of the address bar, once neither the lesson nor its error is shown.
-    pub(super) fn release_address(&mut self) {
+    pub fn release_address(&mut self) {
         let playing = self.playback.as_ref().map(|playback| &playback.key);
         if self.failure.is_none() && self.linked.take_if(|linked| Some(&*linked) != playing).is_some() {
             self.effects.push(Effect::Navigate(Page::Lab));
@@ -141,8 +191,7 @@ async fn load(address: &str) -> Result<Lesson, OpenError> {
     read_file(&browser::file_text(&bytes, MAX_BYTES).map_err(OpenError::NoText)?)
 }
 
-/// Renders the dialog that says why a lesson can't be opened.
-pub fn error_dialog(Failure { file, error }: &Failure, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Html {
+fn failure_dialog(Failure { file, error }: &Failure, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Html {
     const MAX_SHOWN_CHARS: usize = 120;
     let body = html! {
         <div class="body">

@@ -6,7 +6,7 @@ use ha_lab_view::number_input::NumberInput;
 use yew::{Html, html};
 
 use super::prose::{inline, paragraphs};
-use super::{Lessons, Msg, PresentationMsg, QuestionMsg, prediction, sync};
+use super::{LessonPlayer, Msg, QuestionMsg, position, prediction};
 use crate::browser;
 use crate::core::{Lab, Link};
 use crate::widgets::button::{Button, on};
@@ -26,13 +26,13 @@ pub enum Mode {
 }
 
 /// Changes the answers to the current step in both windows.
-pub fn update_answers(state: &mut Lessons, lab: &Lab, change: impl FnOnce(&mut Answers)) {
+pub(super) fn update_answers(state: &mut LessonPlayer, lab: &Lab, change: impl FnOnce(&mut Answers)) {
     let playback = state.playback.as_mut();
     let Some(answers) = playback.and_then(Playback::answers) else { return };
     change(answers);
     state.store_progress();
-    let position = sync::position(lab);
-    state.send_operation(lab, position, Operation::Go(position.at_us));
+    let position = position(lab);
+    state.report_operation(lab, position, Operation::Go(position.at_us));
 }
 
 /// Renders a question with its choices.
@@ -140,7 +140,7 @@ fn votes_input(lab: &Lab, index: usize, answers: &Answers, link: &Link<Msg>) -> 
             _ if event.ctrl_key() || event.meta_key() || event.alt_key() => return,
             "PageDown" => Msg::Next,
             "PageUp" => Msg::Back,
-            "b" | "B" | "." => Msg::Presentation(PresentationMsg::ToggleBlank),
+            "b" | "B" | "." => Msg::Blank,
             _ => return,
         };
         event.prevent_default();

@@ -5,7 +5,7 @@ use ha_lab_engine::snapshot::{ComparedRun, Snapshot};
 use ha_lab_sim::SimTime;
 use ha_lab_view::lesson::{Move, Operation, Playback, Progress, is_file_address};
 
-use super::{Lessons, Msg, address, builtin, chapter, course_map, prediction, stored_progress, sync};
+use super::{Change, LessonPlayer, Msg, address, builtin, chapter, course_map, position, prediction, stored_progress};
 use crate::browser::Storage;
 use crate::core::{Effect, Lab, Link, Page};
 
@@ -37,9 +37,9 @@ pub fn has_stored_name() -> bool {
     Storage::Tab.get(LESSON_KEY).is_some_and(|stored| stored.starts_with(NAME_PREFIX))
 }
 
-impl Lessons {
+impl LessonPlayer {
     /// Restores the lesson that was playing in this tab before the reload.
-    pub(super) fn restore(&mut self, lab: &mut Lab, link: &Link<Msg>) {
+    pub fn restore(&mut self, lab: &mut Lab, link: &Link<Msg>) {
         let Some(stored) = Storage::Tab.get(LESSON_KEY) else { return };
         let (lesson, name) = match stored.strip_prefix(NAME_PREFIX) {
             Some(name) => (builtin::find(name), Some(name.to_owned())),
@@ -66,7 +66,7 @@ impl Lessons {
     }
 
     /// Sets the current lesson without changing the run. The caller loads the step's snapshot, if necessary.
-    pub(super) fn set_playback(&mut self, lab: &mut Lab, playback: Option<Playback>) {
+    fn set_playback(&mut self, lab: &mut Lab, playback: Option<Playback>) {
         self.pause_at = playback.as_ref().and_then(pause_time);
         lab.set_lesson_playing(playback.is_some());
         (self.playback, self.applied_step) = (playback, None);
@@ -89,25 +89,47 @@ impl Lessons {
     }
 
     /// Starts a lesson at a step.
-    pub(super) fn open(&mut self, lab: &mut Lab, lesson: Lesson, name: Option<String>, step: usize) {
+    pub fn open(&mut self, lab: &mut Lab, lesson: Lesson, name: Option<String>, step: usize) {
         if lab.page() != Page::Lab {
             self.effects.push(Effect::Navigate(Page::Lab));
         }
-        let (steps, step) = (lesson.steps.len(), self.homework.take_wanted_step(&lesson).unwrap_or(step));
+        let (steps, step) = (lesson.steps.len(), self.take_wanted_step(&lesson).unwrap_or(step));
         let Some(playback) = Playback::new(lesson, name) else { return self.notify(lab.lang().lesson().empty) };
-        // These belong to the previous lesson, whose program must not run in this one.
-        (self.program, self.handout) = (None, None);
+        // The previous lesson's program must not run in this one.
+        self.program = None;
+        self.changes.push(Change::Opened);
         if self.playback.is_none() {
             lab.begin_lesson();
         }
         self.set_playback(lab, Some(playback));
         self.go_to(lab, Move::Show(step.min(steps - 1)));
         self.store_lesson();
-        self.send_state(lab);
+        self.changes.push(Change::Replaced);
+    }
+
+    /// Returns the step of the challenge that a lesson is to open at, once.
+    fn take_wanted_step(&mut self, lesson: &Lesson) -> Option<usize> {
+        let number = self.wanted_challenge.take()?;
+        lesson.challenges(None).find(|(_, task)| task.challenge == number).map(|(step, _)| step)
+    }
+
+    /// Takes over another window's lesson, without changing the run.
+    pub fn adopt_lesson(&mut self, lab: &mut Lab, playback: Option<Playback>) {
+        self.set_playback(lab, playback);
+        self.store_lesson();
+    }
+
+    /// Takes over another window's step and answers, without changing the run.
+    pub fn adopt_progress(&mut self, lab: &mut Lab, progress: Progress) {
+        // Applying the same step again would close what the presenter has opened.
+        let (playback, applied_step) = (self.playback.take(), self.applied_step);
+        self.set_playback(lab, playback.map(|playback| playback.at(progress)));
+        self.applied_step = applied_step;
+        self.store_progress();
     }
 
     /// Stores the lesson and its progress for a reload, or removes them if no lesson is playing.
-    pub(super) fn store_lesson(&mut self) {
+    fn store_lesson(&mut self) {
         let Some(playback) = self.playback.as_ref() else { return clear_storage() };
         let reference = playback.name.as_ref().map(|name| format!("{NAME_PREFIX}{name}"));
         let is_stored = Storage::Tab.set(LESSON_KEY, &reference.unwrap_or_else(|| playback.lesson.to_json()));
@@ -124,24 +146,24 @@ impl Lessons {
     }
 
     /// Closes the lesson, and keeps the run.
-    pub(super) fn close(&mut self, lab: &mut Lab) {
+    pub fn close(&mut self, lab: &mut Lab) {
         if self.playback.is_some() {
             lab.end_lesson();
         }
         self.set_playback(lab, None);
         self.store_lesson();
-        self.send_state(lab);
+        self.changes.push(Change::Replaced);
     }
 
     /// Goes to a step in both windows.
-    pub(super) fn go_to_and_sync(&mut self, lab: &mut Lab, to: Move) {
-        let from = sync::position(lab);
+    pub fn go_to_and_sync(&mut self, lab: &mut Lab, to: Move) {
+        let from = position(lab);
         self.go_to(lab, to);
-        self.send_operation(lab, from, Operation::Lesson(to));
+        self.report_operation(lab, from, Operation::Lesson(to));
     }
 
     /// Goes to a step in this window.
-    pub(super) fn go_to(&mut self, lab: &mut Lab, to: Move) {
+    pub fn go_to(&mut self, lab: &mut Lab, to: Move) {
         let to = match to {
             Move::Play(step) if self.has_passed_next_step(lab) => Move::Show(step),
             to => to,
@@ -150,7 +172,8 @@ impl Lessons {
         // If the user has left the run, playback resumes from this time.
         let before = playback.step().moment.session.now;
         playback.make(to);
-        (self.applied_step, self.challenge) = (None, None);
+        self.applied_step = None;
+        self.changes.push(Change::Moved);
         let is_asking = playback.is_asking();
         let (current, next) = (playback.step().moment.clone(), playback.ahead().map(|step| step.moment.clone()));
         self.pause_at = None;
@@ -158,7 +181,7 @@ impl Lessons {
             (Move::Play(_), Some(next)) => self.play_to(lab, before, next),
             // The timeline shows how far the run has been simulated, which would give the answer away.
             (Move::Show(_), _) if is_asking && lab.player().explored() > current.session.now => {
-                restart_at(lab, current)
+                restart_at(lab, current);
             }
             (Move::Show(_), _) => show_snapshot(lab, current),
             _ => {}
@@ -229,7 +252,7 @@ impl Lessons {
     }
 
     /// Returns the progress, or the default if no lesson is playing.
-    pub(super) fn progress(&self) -> Progress {
+    pub fn progress(&self) -> Progress {
         let playback = self.playback.as_ref();
         playback.map(|playback| playback.progress.clone()).unwrap_or_default()
     }

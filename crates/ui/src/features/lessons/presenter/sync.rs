@@ -18,10 +18,11 @@ use web_sys::js_sys::{Array, Date, Function, Reflect};
 use web_sys::{EventTarget, MessageEvent};
 
 use super::projector::Projector;
-use super::{Lessons, Msg, PresentationMsg};
+use super::{Msg, Presenter};
 use crate::browser;
 use crate::browser::Storage;
 use crate::core::{Effect, Lab, Link, Mode, Replay, Twin};
+use crate::features::lessons::player::{LessonPlayer, position, speed};
 
 /// The role of a window.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -75,15 +76,14 @@ impl Peer {
         let messages = link.clone();
         let on_message = Closure::<dyn FnMut(MessageEvent)>::new(move |event: MessageEvent| {
             if let Some(text) = event.data().as_string() {
-                messages.emit(Msg::Presentation(PresentationMsg::Received(text)));
+                messages.emit(Msg::Received(text));
             }
         });
         channel
             .add_event_listener_with_callback("message", on_message.as_ref().unchecked_ref::<JsValue>().unchecked_ref())
             .ok()?;
         let messages = link.clone();
-        let heartbeats =
-            Interval::new(HEARTBEAT_MS, move || messages.emit(Msg::Presentation(PresentationMsg::Heartbeat)));
+        let heartbeats = Interval::new(HEARTBEAT_MS, move || messages.emit(Msg::Heartbeat));
         let started = Storage::Tab.get(STARTED_KEY).and_then(|stored| stored.parse().ok());
         let started_at_ms = started.unwrap_or_else(Date::now);
         Storage::Tab.set(STARTED_KEY, &started_at_ms.to_string());
@@ -121,7 +121,7 @@ impl Peer {
     }
 }
 
-impl Lessons {
+impl Presenter {
     /// Opens the window for the other role, with the same language and theme. Returns false if the browser blocks the popup.
     fn open_other_window(&self, lab: &Lab) -> bool {
         let Some(peer) = self.peer.as_ref() else { return true };
@@ -133,7 +133,7 @@ impl Lessons {
     }
 
     /// Joins a presentation if the address or tab storage names one.
-    pub(super) fn restore_presentation(&mut self, lab: &mut Lab, link: &Link<Msg>) {
+    pub fn restore(&mut self, lab: &mut Lab, link: &Link<Msg>, effects: &mut Vec<Effect>) {
         let presenter = browser::query("speaker").map(|name| (Role::Presenter, name));
         let audience =
             || browser::query("hall").or_else(|| Storage::Tab.get(CHANNEL_KEY)).map(|name| (Role::Audience, name));
@@ -142,10 +142,10 @@ impl Lessons {
             // A popup inherits a copy of its opener's tab storage.
             Storage::Tab.remove(CHANNEL_KEY);
         }
-        self.join_presentation(lab, role, name, link);
+        self.join(lab, role, name, link, effects);
     }
 
-    fn join_presentation(&mut self, lab: &mut Lab, role: Role, name: String, link: &Link<Msg>) {
+    fn join(&mut self, lab: &mut Lab, role: Role, name: String, link: &Link<Msg>, effects: &mut Vec<Effect>) {
         if role == Role::Audience {
             Storage::Tab.set(CHANNEL_KEY, &name);
         }
@@ -155,7 +155,7 @@ impl Lessons {
             lab.set_details(false);
         }
         if peer.is_none() {
-            self.notify(lab.lang().lesson().no_channel);
+            effects.push(Effect::Notify(lab.lang().lesson().no_channel.into()));
         }
         if peer.is_some() {
             lab.switch_mode(if role == Role::Audience { Mode::Audience } else { Mode::Presenter });
@@ -164,29 +164,29 @@ impl Lessons {
     }
 
     /// Opens the presenter window, and makes this window the audience's.
-    pub(super) fn start_presentation(&mut self, lab: &mut Lab, link: &Link<Msg>) {
+    pub(super) fn start(&mut self, lab: &mut Lab, link: &Link<Msg>, effects: &mut Vec<Effect>) {
         Storage::Tab.remove(STARTED_KEY);
-        self.join_presentation(lab, Role::Audience, format!("{:x}", (browser::random() * 1e15) as u64), link);
+        self.join(lab, Role::Audience, format!("{:x}", (browser::random() * 1e15) as u64), link, effects);
         let Some(peer) = self.peer.as_mut() else { return };
         // This window has the state, and the new one will request it.
         peer.awaits_state = false;
         if !self.open_other_window(lab) {
-            self.leave_presentation(lab);
-            self.notify(lab.lang().lesson().blocked);
+            self.leave(lab);
+            effects.push(Effect::Notify(lab.lang().lesson().blocked.into()));
         }
     }
 
     /// Reopens the audience window.
-    pub(super) fn reopen_audience(&mut self, lab: &Lab) {
+    pub(super) fn reopen_audience(&self, lab: &Lab, effects: &mut Vec<Effect>) {
         if !self.open_other_window(lab) {
-            self.notify(lab.lang().lesson().blocked);
+            effects.push(Effect::Notify(lab.lang().lesson().blocked.into()));
         }
     }
 
     /// Ends the presentation in both windows.
-    pub(super) fn end_presentation(&mut self, lab: &mut Lab) {
+    pub(super) fn end(&mut self, lab: &mut Lab) {
         self.send(&SyncMessage::Bye);
-        self.leave_presentation(lab);
+        self.leave(lab);
     }
 
     /// Sends a message to the other window, if there is one.
@@ -197,7 +197,7 @@ impl Lessons {
     }
 
     /// Returns this window to standalone mode. The presenter window also closes, which browsers allow because a script opened it.
-    fn leave_presentation(&mut self, lab: &mut Lab) {
+    fn leave(&mut self, lab: &mut Lab) {
         Storage::Tab.remove(CHANNEL_KEY);
         lab.switch_mode(Mode::Standalone);
         self.projector = Projector::default();
@@ -219,14 +219,14 @@ impl Lessons {
     }
 
     /// Sends an operation that this window has performed to the other window.
-    pub(super) fn send_operation(&self, lab: &Lab, from: Position, operation: Operation) {
+    fn send_operation(&self, player: &LessonPlayer, lab: &Lab, from: Position, operation: Operation) {
         if let Some(peer) = self.peer.as_ref() {
-            peer.send(&SyncMessage::Did { from, operation, speed: speed(lab), progress: self.progress() });
+            peer.send(&player.operation_message(lab, from, operation));
         }
     }
 
     /// Sends the full state to the other window.
-    pub(super) fn send_state(&self, lab: &mut Lab) {
+    pub(super) fn send_state(&self, player: &LessonPlayer, lab: &mut Lab) {
         if self.peer.is_none() {
             return;
         }
@@ -236,11 +236,11 @@ impl Lessons {
         }
         let mut snapshot = Snapshot::of(lab.player());
         snapshot.session.now = lab.destination();
-        let playback = self.playback.as_ref();
+        let playback = player.playback();
         let lesson = playback.map(|playback| (playback.lesson.to_json(), playback.name.clone()));
         let (beside, actions) = compared_run(lab).map(|run| (run.scenario.to_json(), run.only)).unzip();
         let beside_actions = actions.into_iter().flatten().map(|(at, action)| (at.us(), action)).collect();
-        let (moment, progress) = (snapshot.to_text(), self.progress());
+        let (moment, progress) = (snapshot.to_text(), player.progress());
         self.send(&SyncMessage::Whole(Box::new(SyncState {
             moment,
             speed: speed(lab),
@@ -275,10 +275,10 @@ impl Lessons {
     }
 
     /// Sends what an effect has changed to the other window.
-    pub(super) fn send_changes(&self, lab: &mut Lab, baseline: Baseline) {
+    pub(super) fn send_changes(&self, player: &LessonPlayer, lab: &mut Lab, baseline: Baseline) {
         let Baseline { from, speed: old_speed, actions_done, scenario, beside, kind } = baseline;
         if scenario != *lab.player().scenario() || beside != compared_run(lab) {
-            return self.send_state(lab);
+            return self.send_state(player, lab);
         }
         let operation = match kind {
             EffectKind::Step(by, forward) => Operation::Step { story: by == StepBy::Story, forward },
@@ -292,11 +292,11 @@ impl Lessons {
             EffectKind::Other if position(lab) == from && speed(lab) == old_speed => return,
             EffectKind::Other => Operation::Go(lab.player().now().us()),
         };
-        self.send_operation(lab, from, operation);
+        self.send_operation(player, lab, from, operation);
     }
 
     /// Handles a message from the other window.
-    pub(super) fn receive(&mut self, lab: &mut Lab, text: &str) {
+    pub(super) fn receive(&mut self, player: &mut LessonPlayer, lab: &mut Lab, text: &str, effects: &mut Vec<Effect>) {
         let Some(message) = SyncMessage::from_text(text) else { return };
         match message {
             SyncMessage::Hello => {
@@ -304,7 +304,7 @@ impl Lessons {
                 let has_state =
                     self.peer.as_ref().is_some_and(|peer| !peer.awaits_state || peer.role == Role::Audience);
                 if has_state {
-                    self.send_state(lab);
+                    self.send_state(player, lab);
                     self.send(&SyncMessage::Blank(self.projector.is_blank));
                 }
                 if lab.is_audience() {
@@ -313,52 +313,47 @@ impl Lessons {
                     self.send(&SyncMessage::Mirror(self.projector.mirror.clone()));
                 }
             }
-            SyncMessage::Project(projection) if lab.is_audience() => self.apply_projection(lab, projection),
+            SyncMessage::Project(projection) if lab.is_audience() => self.apply_projection(player, lab, projection),
             SyncMessage::Mirror(mirror) if lab.is_audience() => self.projector.mirror = mirror,
             SyncMessage::Project(_) | SyncMessage::Mirror(_) => {}
             SyncMessage::Blank(is_blank) => self.projector.is_blank = is_blank,
-            SyncMessage::Whole(state) => self.apply_state(lab, *state),
+            SyncMessage::Whole(state) => self.apply_state(player, lab, *state),
             SyncMessage::Did { from, operation, speed, progress } => {
                 // A window that is seeking skips the operation. The next heartbeat detects the difference.
                 if !lab.is_seeking() || matches!(operation, Operation::Lesson(_)) {
                     if !lab.is_seeking() && position(lab) != from {
                         lab.seek_silently(SimTime::from_us(from.at_us));
                     }
-                    self.apply_operation(lab, operation);
+                    Self::apply_operation(player, lab, operation);
                     set_speed(lab, speed);
                 }
-                // Applying the same step again would close what the presenter has opened.
-                let (playback, applied_step) = (self.playback.take(), self.applied_step);
-                self.set_playback(lab, playback.map(|playback| playback.at(progress)));
-                self.applied_step = applied_step;
-                self.store_progress();
+                player.adopt_progress(lab, progress);
             }
-            SyncMessage::Beat(heartbeat) => self.receive_heartbeat(lab, heartbeat),
-            SyncMessage::Bye => self.leave_presentation(lab),
+            SyncMessage::Beat(heartbeat) => self.receive_heartbeat(player, lab, heartbeat, effects),
+            SyncMessage::Bye => self.leave(lab),
         }
     }
 
-    fn apply_state(&mut self, lab: &mut Lab, state: SyncState) {
+    fn apply_state(&mut self, player: &mut LessonPlayer, lab: &mut Lab, state: SyncState) {
         let Ok(snapshot) = Snapshot::from_text(&state.moment) else { return };
         if let Some(peer) = self.peer.as_mut() {
             peer.awaits_state = false;
         }
-        if self.playback.is_none() && state.lesson.is_some() {
+        if player.playback().is_none() && state.lesson.is_some() {
             lab.begin_lesson();
         }
         lab.resume(snapshot.session);
-        if self.playback.is_some() && state.lesson.is_none() {
+        if player.playback().is_some() && state.lesson.is_none() {
             lab.end_lesson();
         }
         set_speed(lab, state.speed);
         let lesson = state.lesson.and_then(|(json, name)| Playback::new(Lesson::parse(&json).ok()?, name));
-        self.set_playback(lab, lesson.map(|playback| playback.at(state.progress)));
+        player.adopt_lesson(lab, lesson.map(|playback| playback.at(state.progress)));
         let only = state.beside_actions.into_iter().map(|(at, action)| (SimTime::from_us(at), action)).collect();
         lab.set_twin(state.beside.and_then(|json| parse(&json).ok()).map(|scenario| ComparedRun { scenario, only }));
-        self.store_lesson();
     }
 
-    fn apply_operation(&mut self, lab: &mut Lab, operation: Operation) {
+    fn apply_operation(player: &mut LessonPlayer, lab: &mut Lab, operation: Operation) {
         let change = match operation {
             Operation::Go(to) => Replay::Seek(SimTime::from_us(to)),
             Operation::Step { story, forward } => {
@@ -369,25 +364,25 @@ impl Lessons {
             Operation::Undo => Replay::Undo,
             Operation::Redo => Replay::Redo,
             Operation::Restart(seed) => Replay::Restart(seed),
-            Operation::Lesson(to) => return self.go_to(lab, to),
+            Operation::Lesson(to) => return player.go_to(lab, to),
         };
         lab.replay(change);
     }
 
-    fn heartbeat(&self, lab: &Lab) -> Heartbeat {
+    fn heartbeat(player: &LessonPlayer, lab: &Lab) -> Heartbeat {
         Heartbeat {
             at_us: lab.player().now().us(),
             hash: format!("{:016x}", lab.player().hash()),
             actions: lab.player().actions_done(),
             speed: speed(lab),
-            step: self.progress().step,
+            step: player.step_index(),
             is_on_its_way: lab.is_seeking(),
         }
     }
 
     /// Sends a heartbeat, and requests the state again if the other window hasn't responded.
-    pub(super) fn send_heartbeat(&mut self, lab: &Lab) {
-        let heartbeat = self.heartbeat(lab);
+    pub(super) fn send_heartbeat(&mut self, player: &LessonPlayer, lab: &Lab) {
+        let heartbeat = Self::heartbeat(player, lab);
         if let Some(peer) = self.peer.as_mut() {
             peer.send(&SyncMessage::Beat(heartbeat));
             if peer.awaits_state && peer.last_heartbeat().is_none() {
@@ -396,14 +391,20 @@ impl Lessons {
         }
         if lab.env().mode == Mode::Presenter {
             // A hidden window gets no frames.
-            self.project(lab);
+            self.project(player, lab);
             self.send_projection();
         }
     }
 
     /// Records the other window's heartbeat. The presenter window also corrects the audience window if they have diverged.
-    fn receive_heartbeat(&mut self, lab: &mut Lab, theirs: Heartbeat) {
-        let mine = self.heartbeat(lab);
+    fn receive_heartbeat(
+        &mut self,
+        player: &LessonPlayer,
+        lab: &mut Lab,
+        theirs: Heartbeat,
+        effects: &mut Vec<Effect>,
+    ) {
+        let mine = Self::heartbeat(player, lab);
         let Some(peer) = self.peer.as_mut() else { return };
         let correction = if peer.role == Role::Presenter && !peer.awaits_state {
             peer.monitor.compare(&mine, &theirs)
@@ -412,28 +413,18 @@ impl Lessons {
         };
         peer.received = Some((theirs, browser::now_ms()));
         match correction {
-            Some(Correction::Go(to)) => self.send_operation(lab, position(lab), Operation::Go(to.us())),
+            Some(Correction::Go(to)) => self.send_operation(player, lab, position(lab), Operation::Go(to.us())),
             Some(Correction::Whole) => {
-                self.send_state(lab);
-                self.notify(lab.lang().lesson().mended);
+                self.send_state(player, lab);
+                effects.push(Effect::Notify(lab.lang().lesson().mended.into()));
             }
             None => {}
         }
     }
 }
 
-/// Returns the position of the playhead.
-pub fn position(lab: &Lab) -> Position {
-    Position { at_us: lab.player().now().us(), events: lab.player().world().events() }
-}
-
 fn compared_run(lab: &Lab) -> Option<ComparedRun> {
     lab.twin().map(Twin::snapshot)
-}
-
-fn speed(lab: &Lab) -> Speed {
-    let pace = lab.pace();
-    Speed { playing: pace.playing, permille: pace.speed_permille, slow_at_faults: pace.slow_at_faults }
 }
 
 /// The state before an effect is applied.

@@ -1,32 +1,49 @@
 //! A challenge in the lesson's card. Its hints and settings scroll with the text, and its goal and verdict stay in view.
 
-use ha_lab_engine::lesson::{Challenge, Condition};
-use ha_lab_study::judge::{InvalidSolution, RUNS, machines};
+use ha_lab_engine::lesson::Challenge;
+use ha_lab_study::judge::{InvalidSolution, RUNS};
 use ha_lab_text::challenge as i18n;
-use ha_lab_text::lesson::{claimed, missed};
 use ha_lab_view::form::field_of;
 use ha_lab_view::lesson::{Playback, either};
 use yew::{Callback, Html, html};
 
-use super::challenge::{ChallengeMsg, Grading, OpenChallenge, is_solved};
-use super::prose::with_terms;
-use super::{Lessons, Msg, hand_in};
+use super::challenge::{ChallengeMsg, OpenChallenge, is_solved};
+use super::{Homework, Msg, hand_in};
 use crate::core::{Lab, Link};
+use crate::features::lessons::player::card::ChallengeView;
+use crate::features::lessons::player::prose::with_terms;
+use crate::features::lessons::player::{LessonPlayer, goal};
 use crate::widgets::button::Button;
 use crate::widgets::icons::Icon;
 use crate::widgets::styles::{Styles, class_list};
 use crate::widgets::{fields, progress};
 
-const STYLE: &str = include_str!("../../../../../assets/styles/challenge.css");
+const STYLE: &str = include_str!("../../../../../../assets/styles/challenge.css");
 
 /// Returns the open challenge, and its goal and texts in the student's variant.
-fn current(state: &Lessons) -> Option<(&OpenChallenge, &Challenge)> {
+fn current(state: &Homework) -> Option<(&OpenChallenge, &Challenge)> {
     let open = state.challenge.as_ref()?;
     Some((open, open.step.challenge.as_ref()?))
 }
 
+/// Renders the open challenge for the lesson's card.
+pub fn for_card<'a>(
+    state: &'a Homework,
+    player: &LessonPlayer,
+    lab: &Lab,
+    link: &Link<Msg>,
+) -> Option<ChallengeView<'a>> {
+    let (open, playback) = (state.challenge.as_ref()?, player.playback()?);
+    Some(ChallengeView {
+        step: &open.step,
+        workspace: workspace(state, player, lab, playback, link),
+        task: task(state, player, lab, playback, link),
+        is_solved: is_solved(state, player, playback),
+    })
+}
+
 /// Renders the hints, the solution once it has been found, and the settings.
-pub fn workspace(state: &Lessons, lab: &Lab, playback: &Playback, link: &Link<Msg>) -> Html {
+fn workspace(state: &Homework, player: &LessonPlayer, lab: &Lab, playback: &Playback, link: &Link<Msg>) -> Html {
     let Some((open, challenge)) = current(state) else { return html! {} };
     let (w, link) = (lab.lang().challenge(), link.reform(Msg::Challenge));
     let revealed = open.attempt.hints.min(challenge.hints.len());
@@ -35,7 +52,7 @@ pub fn workspace(state: &Lessons, lab: &Lab, playback: &Playback, link: &Link<Ms
         <div class={class_list(&[("ch-work", true), ("editing", open.shows_settings)])} aria-live="off">
             <Styles css={fields::STYLES} />
             <Styles css={STYLE} />
-            { hand_in::status(&state.homework, open, lab, playback, &link) }
+            { hand_in::status(&state.session, player.is_package(), open, lab, playback, &link) }
             <ol>{ for challenge.hints[..revealed].iter().enumerate().map(|(index, hint)| html! {
                 <li class="ch-note" id={(index + 1 == revealed).then_some("last-hint")} tabindex="-1"
                     data-testid={format!("hint-{}", index + 1)}>
@@ -47,11 +64,11 @@ pub fn workspace(state: &Lessons, lab: &Lab, playback: &Playback, link: &Link<Ms
                     text: if revealed == 0 { w.first_hint } else { w.next_hint }, ..Button::default() }
                     .html(&link, ChallengeMsg::ShowHint) }
             }
-            if has_solution && is_solved(state, playback) {
+            if has_solution && is_solved(state, player, playback) {
                 <details class="ch-note ch-solution" id="solution" tabindex="-1" open={open.has_passed()} data-testid="solution">
                     <summary>{ w.solution }</summary>
                     { with_terms(lab, &challenge.solution, None) }
-                    if open.has_passed() && state.homework.scorm.is_none() { <p class="fine">{ w.share }</p> }
+                    if open.has_passed() && state.session.scorm.is_none() { <p class="fine">{ w.share }</p> }
                 </details>
             }
             { settings(open, lab, &link) }
@@ -90,7 +107,7 @@ fn settings(open: &OpenChallenge, lab: &Lab, link: &Callback<ChallengeMsg>) -> H
 }
 
 /// Renders the goal, the verdict and the button that tests the attempt.
-pub fn task(state: &Lessons, lab: &Lab, playback: &Playback, link: &Link<Msg>) -> Html {
+fn task(state: &Homework, player: &LessonPlayer, lab: &Lab, playback: &Playback, link: &Link<Msg>) -> Html {
     let Some((open, challenge)) = current(state) else { return html! {} };
     let (w, link) = (lab.lang().challenge(), link.reform(Msg::Challenge));
     let grading = open.grading.as_ref().and_then(|grading| grading.as_ref().ok());
@@ -98,6 +115,7 @@ pub fn task(state: &Lessons, lab: &Lab, playback: &Playback, link: &Link<Msg>) -
     let error = grading.and_then(|grading| grading.pool.as_ref().err());
     let grading = grading.filter(|_| error.is_none());
     let finished = grading.filter(|grading| grading.finished == RUNS);
+    let verdicts = finished.map(|grading| grading.worst.as_ref().map_or(&[][..], |worst| worst.verdicts.as_slice()));
     let (obstacle, homework) = (obstacle(open, lab), lab.lang().homework());
     let (test_id, text, msg) = if !open.is_on_stage(lab) {
         ("challenge-return", w.back, ChallengeMsg::Return)
@@ -112,9 +130,9 @@ pub fn task(state: &Lessons, lab: &Lab, playback: &Playback, link: &Link<Msg>) -
             <div class="ch-goal" role="group" aria-label={w.goal} data-testid="challenge">
                 <h3>
                     { w.goal }
-                    if is_solved(state, playback) { <span class="ch-solved">{ Icon::Check.html() }{ w.solved_before }</span> }
+                    if is_solved(state, player, playback) { <span class="ch-solved">{ Icon::Check.html() }{ w.solved_before }</span> }
                 </h3>
-                { goal(lab, challenge, finished) }
+                { goal::view(lab, challenge, verdicts) }
             </div>
             if let Some(error) = error { { progress::error(lab, error) } }
             <div class="ch-judge">
@@ -159,34 +177,4 @@ fn obstacle(open: &OpenChallenge, lab: &Lab) -> Option<String> {
         return Some(if is_at_field { w.invalid.to_owned() } else { i18n::unfit(lab.lang(), &elsewhere) });
     }
     Some(i18n::unfit(lab.lang(), open.grading.as_ref()?.as_ref().err()?))
-}
-
-/// Renders the conditions of the goal, with the results if grading has finished.
-pub fn goal(lab: &Lab, challenge: &Challenge, grading: Option<&Grading>) -> Html {
-    let count = machines(lab.player().world().config());
-    html! {
-        <ul>
-            { for challenge.goal.facts.iter().map(|wanted| condition(lab, wanted, grading)) }
-            if let Some(limit) = challenge.machines {
-                <li class={(count > limit).then_some("no")}>
-                    if count > limit { { Icon::Cross.html() } }
-                    { i18n::machines(lab.lang(), limit, count) }
-                </li>
-            }
-        </ul>
-    }
-}
-
-/// Renders one condition of the goal. After grading, it shows the worst run's value if that run missed the condition.
-fn condition(lab: &Lab, wanted: &Condition, grading: Option<&Grading>) -> Html {
-    let worst = grading.and_then(|grading| grading.worst.as_ref());
-    let verdict =
-        worst.and_then(|worst| worst.verdicts.iter().find(|verdict| verdict.fact == *wanted && !verdict.holds));
-    let mark = grading.map(|_| if verdict.is_some() { ("no", Icon::Cross) } else { ("yes", Icon::Check) });
-    html! {
-        <li class={mark.as_ref().map_or("", |(class, _)| *class)}>
-            if let Some((_, icon)) = mark { { icon.html() } }
-            if let Some(verdict) = verdict { <b>{ missed(lab.lang(), verdict) }</b> } else { { claimed(lab.lang(), wanted) } }
-        </li>
-    }
 }

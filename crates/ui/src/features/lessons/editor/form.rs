@@ -1,10 +1,7 @@
-//! The lesson editor: a list of steps, each with a snapshot, a text and an optional question or challenge.
+//! The editor's form: a list of steps, each with a snapshot, a text and an optional question or challenge.
 
 mod challenge;
 mod declarations;
-mod start_check;
-mod state;
-pub mod unsolved;
 
 use ha_lab_engine::lesson::{ForecastKind, Question, Step, limits};
 use ha_lab_engine::scenario::time_text;
@@ -16,12 +13,11 @@ use wasm_bindgen::JsCast as _;
 use web_sys::HtmlTextAreaElement;
 use yew::{Html, InputEvent, html};
 
-#[cfg(test)]
-pub use self::state::DRAFT_KEY;
-pub use self::state::{ALERT_ID, Editor, EditorMsg};
-use super::question::badge;
-use super::{Msg, STYLE};
+use super::state::ALERT_ID;
+use super::{DraftMsg, Editor, Msg, unsolved};
 use crate::core::{Lab, Link};
+use crate::features::lessons::player::STYLE;
+use crate::features::lessons::player::question::badge;
 use crate::widgets::button::{Button, on};
 use crate::widgets::form::selected_index;
 use crate::widgets::icons::Icon;
@@ -29,7 +25,7 @@ use crate::widgets::number_field::NumberField;
 use crate::widgets::styles::{Styles, class_list};
 use crate::widgets::text::{localized, problem_item};
 
-const EDITOR_STYLE: &str = include_str!("../../../../../assets/styles/lesson-editor.css");
+const EDITOR_STYLE: &str = include_str!("../../../../../../assets/styles/lesson-editor.css");
 
 /// Renders the dialog's body and footer.
 pub fn view(editor: &Editor, lab: &Lab, link: &Link<Msg>) -> (Html, Html) {
@@ -52,18 +48,18 @@ pub fn view(editor: &Editor, lab: &Lab, link: &Link<Msg>) -> (Html, Html) {
         </div>
     };
     let button = |test_id: &str, text, class, disabled, msg| {
-        Button { test_id: test_id.to_owned(), class, text, disabled, ..Button::default() }.html(link, Msg::Editor(msg))
+        Button { test_id: test_id.to_owned(), class, text, disabled, ..Button::default() }.html(link, Msg::Draft(msg))
     };
     let is_empty = steps.is_empty();
     let footer = html! {
         <div class="dialog-foot">
-            { button("lesson-add", w.add, "", false, EditorMsg::AddStep) }
-            if draft.has_dropped() { { button("maker-put-back", w.put_back, "quiet", false, EditorMsg::Edit(Edit::PutBack)) } }
+            { button("lesson-add", w.add, "", false, DraftMsg::AddStep) }
+            if draft.has_dropped() { { button("maker-put-back", w.put_back, "quiet", false, DraftMsg::Edit(Edit::PutBack)) } }
             <span class="grow"></span>
-            { button("maker-fresh", w.fresh, "quiet", is_empty, EditorMsg::Clear) }
-            { button("maker-try", w.try_it, "", is_empty, EditorMsg::Preview) }
-            { button("maker-save", w.save, "", is_empty, EditorMsg::Save) }
-            { button("maker-send", w.send, "primary", is_empty, EditorMsg::Send) }
+            { button("maker-fresh", w.fresh, "quiet", is_empty, DraftMsg::Clear) }
+            { button("maker-try", w.try_it, "", is_empty, DraftMsg::Preview) }
+            { button("maker-save", w.save, "", is_empty, DraftMsg::Save) }
+            { button("maker-send", w.send, "primary", is_empty, DraftMsg::Send) }
         </div>
     };
     (body, footer)
@@ -74,7 +70,7 @@ fn confirmation(lab: &Lab, link: &Link<Msg>) -> Html {
     let w = lab.lang().lesson();
     let button = |test_id: &str, text, class, answer| {
         Button { test_id: test_id.to_owned(), text, class, ..Button::default() }
-            .html(link, Msg::Editor(EditorMsg::Replace(answer)))
+            .html(link, Msg::Draft(DraftMsg::Replace(answer)))
     };
     html! {
         <div class="m-confirm" role="alert" id={ALERT_ID} tabindex="-1">
@@ -303,5 +299,5 @@ fn kind_selector(lab: &Lab, draft: &Draft, index: usize, question: &Question, li
 }
 
 fn edit(edit: Edit) -> Msg {
-    Msg::Editor(EditorMsg::Edit(edit))
+    Msg::Draft(DraftMsg::Edit(edit))
 }

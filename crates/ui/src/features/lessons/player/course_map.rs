@@ -4,14 +4,15 @@ use ha_lab_text::{Lang, read_of, solved_of, up_next};
 use ha_lab_view::lesson::{CHALLENGES, Chapter, CourseProgress, Playback, challenge_key, chapters, either};
 use yew::{Html, html};
 
-use super::{Lessons, Msg, builtin};
+use super::{LessonPlayer, Msg, builtin};
 use crate::browser::Storage;
-use crate::core::{Dialog, Effect, Lab, Link};
+use crate::core::{Dialog, Effect, Lab, Link, Slots};
 use crate::widgets::button::{Button, on};
+use crate::widgets::dialog;
 use crate::widgets::icons::Icon;
 use crate::widgets::styles::{Styles, class_list};
 
-const MAP_STYLE: &str = include_str!("../../../../../assets/styles/course-map.css");
+const MAP_STYLE: &str = include_str!("../../../../../../assets/styles/course-map.css");
 /// The local storage key of the progress.
 const PROGRESS_KEY: &str = "course-progress";
 /// The local storage key of version 1 of the progress, which is only read.
@@ -54,7 +55,7 @@ struct Challenge {
     is_solved: bool,
 }
 
-fn challenges(state: &Lessons) -> impl Iterator<Item = Challenge> {
+fn challenges(state: &LessonPlayer) -> impl Iterator<Item = Challenge> {
     chapters().iter().flat_map(move |chapter| {
         chapter.challenges.iter().map(move |&(step, heading)| {
             let is_solved = state.solved.contains(challenge_key(Some(chapter.name), step, heading[0]));
@@ -64,7 +65,7 @@ fn challenges(state: &Lessons) -> impl Iterator<Item = Challenge> {
 }
 
 /// Renders where the reader can go from the last step, besides the main button.
-pub fn ending(state: &Lessons, lab: &Lab, playback: &Playback, link: &Link<Msg>) -> Html {
+pub fn ending(state: &LessonPlayer, lab: &Lab, playback: &Playback, link: &Link<Msg>) -> Html {
     let (w, next) = (lab.lang().lesson(), next_chapter(playback));
     let challenge =
         challenges(state).find(|challenge| !challenge.is_solved).filter(|_| playback.step().challenge.is_none());
@@ -92,8 +93,15 @@ struct Entry<'a> {
     chapter: Option<&'static Chapter>,
 }
 
-/// Renders the body of the course dialog.
-pub fn body(state: &Lessons, lab: &Lab, link: &Link<Msg>) -> Html {
+/// Renders the course dialog.
+pub fn view(state: &LessonPlayer, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Html {
+    let (w, body, footer) = (lab.lang().lesson(), body(state, lab, link), footer(state, lab, link));
+    let content =
+        dialog::Content { title: w.course_map, description: w.course_explain, body, footer, ..Default::default() };
+    content.html(lab, &link.effects, slots)
+}
+
+fn body(state: &LessonPlayer, lab: &Lab, link: &Link<Msg>) -> Html {
     let w = lab.lang().lesson();
     let built_in = builtin::summaries().iter().map(|(name, title, steps)| Entry {
         name,
@@ -140,7 +148,7 @@ pub fn body(state: &Lessons, lab: &Lab, link: &Link<Msg>) -> Html {
 }
 
 /// Returns whether each of a lesson's steps is done, or each of its challenges solved, and whether all are.
-fn progress(state: &Lessons, entry: &Entry) -> (Vec<bool>, bool) {
+fn progress(state: &LessonPlayer, entry: &Entry) -> (Vec<bool>, bool) {
     let own = challenges(state).filter(|challenge| challenge.chapter.name == entry.name);
     let mut done: Vec<bool> = own.map(|challenge| challenge.is_solved).collect();
     if done.is_empty() {
@@ -150,7 +158,7 @@ fn progress(state: &Lessons, entry: &Entry) -> (Vec<bool>, bool) {
     (done, is_complete)
 }
 
-fn row(state: &Lessons, lab: &Lab, entry: &Entry, is_suggested: bool, link: &Link<Msg>) -> Html {
+fn row(state: &LessonPlayer, lab: &Lab, entry: &Entry, is_suggested: bool, link: &Link<Msg>) -> Html {
     let w = lab.lang().lesson();
     let (done, is_complete) = progress(state, entry);
     let count = done.iter().filter(|is_done| **is_done).count();
@@ -179,8 +187,8 @@ fn row(state: &Lessons, lab: &Lab, entry: &Entry, is_suggested: bool, link: &Lin
 }
 
 /// Renders the switch for the teachers' controls, and the button that opens the editor.
-pub fn footer(state: &Lessons, lab: &Lab, link: &Link<Msg>) -> Html {
-    if lab.is_embedded() || state.homework.is_package {
+fn footer(state: &LessonPlayer, lab: &Lab, link: &Link<Msg>) -> Html {
+    if lab.is_embedded() || state.is_package {
         return html! {};
     }
     let w = lab.lang().lesson();

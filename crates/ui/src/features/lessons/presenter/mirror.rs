@@ -18,9 +18,9 @@ use crate::widgets::styles::Styles;
 const SHEETS: [&str; 5] = [
     CHART_STYLE,
     fields::STYLES,
-    include_str!("../../../../../assets/styles/advice.css"),
-    include_str!("../../../../../assets/styles/share.css"),
-    include_str!("../../../../../assets/styles/why.css"),
+    include_str!("../../../../../../assets/styles/advice.css"),
+    include_str!("../../../../../../assets/styles/share.css"),
+    include_str!("../../../../../../assets/styles/why.css"),
 ];
 const MAX_TOKENS: usize = 20_000;
 /// The attribute that holds how far an element is scrolled, in thousandths.

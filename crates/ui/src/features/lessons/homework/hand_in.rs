@@ -8,8 +8,8 @@ use web_sys::HtmlInputElement;
 use yew::{Callback, FocusEvent, Html, InputEvent, TargetCast as _, html};
 
 use super::challenge::{ChallengeMsg, OpenChallenge};
-use super::homework::Homework;
-use super::{Lessons, Msg};
+use super::session::StudentSession;
+use super::{Homework, Msg};
 use crate::browser;
 use crate::core::request::SNAPSHOT_PREFIX;
 use crate::core::{Effect, Lab, Link, Slots};
@@ -18,8 +18,9 @@ use crate::widgets::form::input_value;
 use crate::widgets::{dialog, public_address};
 
 /// Renders the row below a challenge's text. `link` takes the challenge's messages.
-pub fn status(
-    homework: &Homework,
+pub(super) fn status(
+    session: &StudentSession,
+    is_package: bool,
     open: &OpenChallenge,
     lab: &Lab,
     playback: &Playback,
@@ -37,10 +38,10 @@ pub fn status(
             </div>
         };
     }
-    let scorm = homework.scorm.as_ref();
+    let scorm = session.scorm.as_ref();
     html! {
         <>
-            if homework.is_package {
+            if is_package {
                 <div class="ch-homework" role="status" data-testid="platform-score">
                     if let Some(scorm) = scorm.filter(|scorm| scorm.is_saved()) {
                         <p>{ i18n::platform_score(lang, scorm.score(), &scorm.unsolved()) }</p>
@@ -52,7 +53,7 @@ pub fn status(
             }
             if let Some(variant) = variant.filter(|_| scorm.is_none()) {
                 <div class="ch-homework">
-                    { field("student-number", w.number, &homework.number, false, link.reform(ChallengeMsg::Number)) }
+                    { field("student-number", w.number, &session.number, false, link.reform(ChallengeMsg::Number)) }
                     <b role="status" data-testid="variant">{ variant }</b>
                     if open.variant.is_none() { <p class="fine">{ w.number_first }</p> }
                 </div>
@@ -75,10 +76,10 @@ fn field(id: &'static str, label: &'static str, value: &str, is_fixed: bool, cha
 /// The id of the dialog's first field.
 pub const NAME_FIELD: &str = "hand-in-name";
 
-pub fn dialog(state: &Lessons, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Option<Html> {
-    let (open, homework, w) = (state.challenge.as_ref()?, &state.homework, lab.lang().homework());
-    let (student, is_fixed) = (homework.student(), homework.scorm.is_some());
-    let (name, number) = if is_fixed { (&student.name, &student.number) } else { (&homework.name, &homework.number) };
+pub fn dialog(state: &Homework, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Option<Html> {
+    let (open, session, w) = (state.challenge.as_ref()?, &state.session, lab.lang().homework());
+    let (student, is_fixed) = (session.student(), session.scorm.is_some());
+    let (name, number) = if is_fixed { (&student.name, &student.number) } else { (&session.name, &session.number) };
     let task = i18n::task(lab.lang(), open.task.challenge, either(lab.lang(), &open.task.title));
     let verdict = match &open.grading {
         _ if open.variant != open.variant_worked_on => html! { <span class="wrong">{ w.variant_changed }</span> },

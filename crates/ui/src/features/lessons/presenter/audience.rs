@@ -10,11 +10,12 @@ use wasm_bindgen::JsCast as _;
 use web_sys::HtmlElement;
 use yew::{Html, html};
 
-use super::page::{PAGE_STYLE, framed, main_view};
-use super::prose::with_terms;
-use super::{Lessons, Msg, PresentationMsg, STYLE, challenge_view, mirror, program, question, sync};
+use super::{Msg, Presenter, mirror, sync};
 use crate::browser;
 use crate::core::{Lab, Link, Slot, Slots, Tab};
+use crate::features::lessons::player::page::{PAGE_STYLE, framed, main_view};
+use crate::features::lessons::player::prose::with_terms;
+use crate::features::lessons::player::{self, LessonPlayer, STYLE, goal, program, question};
 use crate::widgets::button::Button;
 use crate::widgets::icons::Icon;
 use crate::widgets::styles::Styles;
@@ -22,13 +23,20 @@ use crate::widgets::terms::terms_style;
 use crate::widgets::text::localized;
 use crate::widgets::{dialog, public_address, qr_code};
 
-const AUDIENCE_STYLE: &str = include_str!("../../../../../assets/styles/audience.css");
+const AUDIENCE_STYLE: &str = include_str!("../../../../../../assets/styles/audience.css");
 /// The size of the window in which panels have the size that they have on the page.
 const UNZOOMED: (f64, f64) = (900.0, 675.0);
 
-/// Renders the whole page.
-pub fn view(state: &Lessons, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Html {
-    let (playback, panels) = (state.playback.as_ref(), state.projected_panels());
+/// Renders the whole page. `player_link` takes the messages of the question.
+pub fn view(
+    state: &Presenter,
+    player: &LessonPlayer,
+    lab: &Lab,
+    link: &Link<Msg>,
+    player_link: &Link<player::Msg>,
+    slots: Slots,
+) -> Html {
+    let (playback, panels) = (player.playback(), state.projected_panels(player));
     let (width, height) = browser::viewport();
     let zoom = (width / UNZOOMED.0).min(height / UNZOOMED.1).max(0.5);
     let mirror = state.projector.mirror.as_ref();
@@ -46,7 +54,7 @@ pub fn view(state: &Lessons, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Html 
         <div class="guest hall" key="hall" data-testid="hall" style={format!("--zoom:{}", fixed(zoom, 3))}
             data-step={playback.map(|playback| format!("{}/{}", playback.progress.step + 1, playback.lesson.steps.len()))}
             data-show={panels.iter().map(|panel| panel.name()).collect::<Vec<_>>().join(" ")}
-            data-ready={(state.applied_step.is_some() && !lab.is_seeking()).to_string()}>
+            data-ready={(player.is_step_applied() && !lab.is_seeking()).to_string()}>
             <Styles css={STYLE} />
             <Styles css={PAGE_STYLE} />
             { terms_style() }
@@ -64,18 +72,18 @@ pub fn view(state: &Lessons, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Html 
                 <p class="h-clock" data-testid="clock">{ clock(lab.player().now().us()) }</p>
                 <div class="h-corner" data-testid="hash" data-hash={sync::trace_hash(lab)}>
                     { Button { test_id: "present-end".into(), class: "quiet icon", icon: Some(Icon::Cross),
-                        title: lab.lang().lesson().end_present, ..Button::default() }.html(link, Msg::Presentation(PresentationMsg::End)) }
+                        title: lab.lang().lesson().end_present, ..Button::default() }.html(link, Msg::End) }
                 </div>
             </footer>
             <div class="h-scene">
                 if let Some(model) = model.filter(|_| panels.contains(&Panel::Calculator)) {
                     <main class="stage" data-testid="panel-calculator">{ mirror::view(model) }</main>
                 } else {
-                    { main_view(lab, &panels, link, slots) }
+                    { main_view(lab, &panels, &link.effects, slots) }
                 }
                 { below_stage(lab, playback, &panels, slots) }
             </div>
-            { playback.and_then(|playback| task(lab, playback, is_voting.then_some(&address), link)).unwrap_or_default() }
+            { playback.and_then(|playback| task(lab, playback, is_voting.then_some(&address), player_link)).unwrap_or_default() }
             { overlay.map(mirror::view).unwrap_or_default() }
             if state.projector.is_blank { <div class="h-blank" data-testid="blank"></div> }
             { dialog::current(lab, slots).unwrap_or_default() }
@@ -120,13 +128,13 @@ fn below_stage(lab: &Lab, playback: Option<&Playback>, panels: &[Panel], slots: 
 }
 
 /// Renders the question or the challenge's goal. The QR code gets only the space that they leave.
-fn task(lab: &Lab, playback: &Playback, voting_address: Option<&String>, link: &Link<Msg>) -> Option<Html> {
+fn task(lab: &Lab, playback: &Playback, voting_address: Option<&String>, link: &Link<player::Msg>) -> Option<Html> {
     let step = playback.step();
     (step.question.is_some() || step.challenge.is_some()).then(|| html! {
         <aside class="h-side">
             <div class="h-task" id="hall-task">
                 if let Some(challenge) = &step.challenge {
-                    <div data-testid="challenge"><b>{ lab.lang().challenge().goal }</b>{ challenge_view::goal(lab, challenge, None) }</div>
+                    <div data-testid="challenge"><b>{ lab.lang().challenge().goal }</b>{ goal::view(lab, challenge, None) }</div>
                 }
                 if let Some(asked) = &step.question { { question::view(lab, playback, asked, question::Mode::Audience, link) } }
             </div>

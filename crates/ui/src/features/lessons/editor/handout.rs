@@ -8,17 +8,18 @@ use ha_lab_view::figure::{FigureOptions, Palette};
 use ha_lab_view::lesson::{Codes, HandoutLinks, Pictures, Playback, number};
 use yew::{AttrValue, Html, html};
 
-use super::card::title;
-use super::prose::{inline, paragraphs};
-use super::{Msg, STYLE, drawing, prediction};
+use super::Msg;
 use crate::browser;
 use crate::core::{Lab, Link};
+use crate::features::lessons::player::card::title;
+use crate::features::lessons::player::prose::{inline, paragraphs};
+use crate::features::lessons::player::{STYLE, drawing, prediction};
 use crate::widgets::button::Button;
 use crate::widgets::styles::{Styles, class_list};
 use crate::widgets::text::colon;
 use crate::widgets::{public_address, qr_code};
 
-const HANDOUT_STYLE: &str = include_str!("../../../../../assets/styles/handout.css");
+const HANDOUT_STYLE: &str = include_str!("../../../../../../assets/styles/handout.css");
 
 /// Who the handout is for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -1,0 +1,105 @@
+//! Writing a lesson, and giving it to students as a link, a file or a printed handout.
+
+mod form;
+mod handout;
+mod send;
+mod start_check;
+mod state;
+mod unsolved;
+
+use ha_lab_engine::lesson;
+use yew::Html;
+
+pub use self::handout::Edition;
+use self::handout::Handout;
+use self::send::Sending;
+#[cfg(test)]
+pub use self::state::DRAFT_KEY;
+pub use self::state::{DraftMsg, Editor};
+use super::player::{Change, LessonPlayer};
+use crate::browser;
+use crate::core::{Dialog, Effect, Lab, Link, Slots};
+use crate::widgets::dialog;
+
+#[derive(Clone)]
+pub enum Msg {
+    Draft(DraftMsg),
+
+    /// Shows this edition of the handout, or returns to the lab.
+    ShowHandout(Option<Edition>),
+    DrawPictures,
+    Print,
+
+    /// Opens the dialog with the link to the lesson that is playing.
+    Send,
+    ChooseEdition(lesson::Edition),
+    /// Saves the chosen edition as a file.
+    SaveEdition,
+}
+
+impl Editor {
+    pub fn update(
+        &mut self,
+        msg: Msg,
+        player: &mut LessonPlayer,
+        lab: &mut Lab,
+        link: &Link<Msg>,
+        effects: &mut Vec<Effect>,
+    ) {
+        match msg {
+            Msg::Draft(msg) => self.update_draft(msg, player, lab, link, effects),
+
+            Msg::ShowHandout(edition) => self.show_handout(edition, player, lab, link),
+            Msg::DrawPictures => self.handout.iter_mut().for_each(|handout| handout.draw(link)),
+            Msg::Print => effects.push(Effect::Print),
+
+            Msg::Send => {
+                if let Some(playback) = player.playback() {
+                    self.sending =
+                        Some(Sending::new(playback.lesson.clone(), playback.name.clone(), false, player.solved()));
+                    effects.push(Effect::Open(Dialog::SendLesson));
+                }
+            }
+            Msg::ChooseEdition(edition) => self.sending.iter_mut().for_each(|sending| sending.choose(edition)),
+            Msg::SaveEdition => effects.extend(self.sending.as_ref().map(Sending::download)),
+        }
+    }
+
+    fn show_handout(&mut self, edition: Option<Edition>, player: &LessonPlayer, lab: &mut Lab, link: &Link<Msg>) {
+        lab.pause();
+        let Some((edition, playback)) = edition.zip(player.playback()) else { return self.handout = None };
+        self.handout.get_or_insert_with(|| Handout::new(playback, lab.lang(), link)).choose(edition, playback);
+    }
+
+    /// Closes the handout when the player opens another lesson.
+    pub fn on_change(&mut self, change: &Change) {
+        if matches!(change, Change::Opened) {
+            self.handout = None;
+        }
+    }
+
+    /// Gives the focus to an alert that has just been rendered.
+    pub fn focus_alert(&mut self) {
+        if std::mem::take(&mut self.focuses_alert) {
+            browser::focus(state::ALERT_ID);
+        }
+    }
+
+    /// Renders the handout, if it is open.
+    pub fn handout_page(&self, player: &LessonPlayer, lab: &Lab, link: &Link<Msg>) -> Option<Html> {
+        Some(handout::view(self.handout.as_ref()?, lab, player.playback()?, link))
+    }
+
+    /// Renders the dialog with the draft.
+    pub fn draft_dialog(&self, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Html {
+        let (w, (body, footer)) = (lab.lang().lesson(), form::view(self, lab, link));
+        let content =
+            dialog::Content { title: w.make, description: w.make_explain, body, footer, ..Default::default() };
+        content.html(lab, &link.effects, slots)
+    }
+
+    /// Renders the dialog for sending a lesson.
+    pub fn send_dialog(&self, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Option<Html> {
+        Some(send::view(self.sending.as_ref()?, lab, link, slots))
+    }
+}

@@ -1,0 +1,225 @@
+//! Playing a lesson: opening it, its steps and questions, the reader's program, and the course map.
+//!
+//! The other parts of `lessons` use the player, and it uses none of them. They learn what it has done from its [`Change`]s.
+
+mod address;
+mod builtin;
+pub mod card;
+mod change;
+pub mod chapter;
+pub mod course_map;
+pub mod drawing;
+pub mod goal;
+pub mod page;
+mod playback;
+pub mod prediction;
+pub mod program;
+pub mod prose;
+pub mod question;
+pub mod solved;
+pub mod stored_progress;
+mod update;
+
+use std::collections::BTreeSet;
+
+use ha_lab_sim::SimTime;
+use ha_lab_view::lesson::program::Answer;
+use ha_lab_view::lesson::{Chapter, CourseProgress, PenInput, Playback, either};
+
+pub use self::change::{Change, position, speed};
+use crate::browser::Storage;
+use crate::core::{Effect, Key, Lab, Mode};
+
+pub const STYLE: &str = include_str!("../../../../../../assets/styles/lesson.css");
+
+/// The local storage key that turns on the teachers' controls.
+const TEACHING_KEY: &str = "teaching";
+
+/// The lesson that is playing, and the reader's progress in the course.
+#[derive(Default)]
+pub struct LessonPlayer {
+    /// The lesson that is playing.
+    playback: Option<Playback>,
+    /// The time at which playback pauses.
+    pause_at: Option<SimTime>,
+    /// The step whose declarations have been applied to the lab, and whether Details was open then.
+    applied_step: Option<(usize, bool)>,
+    /// Whether Details was open before the lesson, while one is playing.
+    details_before: Option<bool>,
+    /// Whether the address asks for Details, which a lesson then leaves open.
+    keeps_details: bool,
+    course: CourseProgress,
+    /// Whether the teachers' controls are shown.
+    is_teaching: bool,
+    /// Whether questions are answered by a show of hands, even without a presenter window.
+    is_polling: bool,
+    program: Option<program::Program>,
+    /// The keys of the challenges that were solved in this browser.
+    solved: BTreeSet<String>,
+    /// The number of the challenge at which the next lesson opens.
+    wanted_challenge: Option<usize>,
+    /// Whether the page runs as a SCORM package.
+    is_package: bool,
+
+    /// The key of the lesson whose link is in the address bar. It is empty if that link can't be opened.
+    linked: Option<String>,
+    /// Why the lesson in the address can't be opened, while that is shown.
+    failure: Option<address::Failure>,
+
+    /// The changes and the effects that have yet to be taken.
+    changes: Vec<Change>,
+    effects: Vec<Effect>,
+}
+
+#[derive(Clone)]
+pub enum Msg {
+    /// Opens the built-in lesson with this name, at this step.
+    OpenBuiltin(&'static str, usize),
+    /// Fetches a chapter, and opens it at this step.
+    OpenChapter(&'static Chapter, usize),
+    ChapterFetched(chapter::Fetched),
+    /// A lesson from a link or from a file on the host.
+    Loaded(address::Loaded),
+    Next,
+    Back,
+    /// The clicker's key for a blank screen was pressed in a field. It has an effect only in a presentation.
+    Blank,
+    /// Shows or hides the teachers' controls.
+    ToggleTeaching,
+    /// Closes the lesson.
+    Close,
+
+    /// The source of the reader's program.
+    EditProgram(String),
+    RunProgram,
+    /// The result of a call of the program.
+    ProgramAnswered(Answer),
+
+    Question(QuestionMsg),
+}
+
+#[derive(Clone)]
+pub enum QuestionMsg {
+    /// Picks the choice with this index.
+    Choose(usize),
+    Draw(PenInput),
+    /// Submits a prediction, and plays to its outcome.
+    Submit,
+    /// Returns to the start of the step, to answer again.
+    Retry,
+    /// Switches between a single reader and a show of hands.
+    TogglePolling,
+    /// The text of the field for a choice's votes.
+    Votes(usize, String),
+    /// Starts a second round of voting.
+    VoteAgain,
+    /// Shows or hides the right answer.
+    ToggleReveal,
+}
+
+/// Whether a single reader uses this window, which is not a part of a presentation.
+pub fn has_reader(lab: &Lab) -> bool {
+    matches!(lab.env().mode, Mode::Standalone | Mode::Embedded(_))
+}
+
+impl LessonPlayer {
+    /// Returns a player with what the browser has stored.
+    pub fn load(lab: &Lab) -> Self {
+        Self {
+            is_teaching: !lab.is_embedded() && Storage::Local.get(TEACHING_KEY).as_deref() == Some("1"),
+            course: course_map::load_progress(),
+            solved: solved::load(),
+            ..Self::default()
+        }
+    }
+
+    /// Returns the lesson that is playing.
+    pub fn playback(&self) -> Option<&Playback> {
+        self.playback.as_ref()
+    }
+
+    /// Returns the index of the current step, or 0 if no lesson is playing.
+    pub fn step_index(&self) -> usize {
+        self.playback.as_ref().map_or(0, |playback| playback.progress.step)
+    }
+
+    #[cfg(test)]
+    pub fn course(&self) -> &CourseProgress {
+        &self.course
+    }
+
+    /// Whether the current step's declarations have been applied to the lab.
+    pub fn is_step_applied(&self) -> bool {
+        self.applied_step.is_some()
+    }
+
+    /// Whether the teachers' controls are shown.
+    pub fn is_teaching(&self) -> bool {
+        self.is_teaching
+    }
+
+    /// Whether the page runs as a SCORM package.
+    pub fn is_package(&self) -> bool {
+        self.is_package
+    }
+
+    /// Whether a question in this window is answered by a show of hands.
+    pub fn counts_votes(&self) -> bool {
+        self.is_teaching && self.is_polling
+    }
+
+    /// Whether questions are put to an audience, so that "Next" reveals the answer instead of skipping it.
+    pub fn has_audience(&self, lab: &Lab) -> bool {
+        !has_reader(lab) || self.counts_votes()
+    }
+
+    /// Returns the effects since the last call.
+    pub fn take_effects(&mut self) -> Vec<Effect> {
+        std::mem::take(&mut self.effects)
+    }
+
+    fn notify(&mut self, text: impl Into<String>) {
+        self.effects.push(Effect::Notify(text.into()));
+    }
+
+    /// Returns the message for a key, while a lesson is playing.
+    pub fn shortcut(&self, key: &Key, lab: &Lab) -> Option<Msg> {
+        // The arrow keys belong to the lesson unless a control has the focus.
+        let has_arrows = !key.on_control && !key.shift;
+        match key.name.as_str() {
+            _ if self.playback.is_none() => None,
+            "PageDown" => Some(Msg::Next),
+            "PageUp" => Some(Msg::Back),
+            "ArrowRight" | "ArrowDown" if has_arrows => Some(Msg::Next),
+            "ArrowLeft" | "ArrowUp" if has_arrows => Some(Msg::Back),
+            name => self.choice_for_key(name, lab).map(|choice| Msg::Question(QuestionMsg::Choose(choice))),
+        }
+    }
+
+    /// Returns the choice that a number key picks, while a single reader has a question.
+    pub fn choice_for_key(&self, key: &str, lab: &Lab) -> Option<usize> {
+        let step = self.playback.as_ref().filter(|_| lab.env().is_lesson && !self.counts_votes())?.step();
+        key.parse::<usize>().ok()?.checked_sub(1).filter(|choice| *choice < step.answers())
+    }
+
+    /// See [`Feature::play_limit`](crate::core::Feature::play_limit).
+    pub fn play_limit(&self) -> Option<SimTime> {
+        self.pause_at.into_iter().chain(self.program.as_ref().and_then(program::Program::next_call)).min()
+    }
+
+    /// See [`Feature::seek_limit`](crate::core::Feature::seek_limit).
+    pub fn seek_limit(&self, lab: &Lab) -> Option<SimTime> {
+        // Seeking ahead would give an open question's answer away, and skip the calls of a running program.
+        let is_running = self.program.as_ref().and_then(program::Program::next_call).is_some();
+        let is_asking =
+            self.playback.as_ref().is_some_and(|playback| playback.is_asking() && !playback.progress.on_the_way);
+        if is_running || is_asking { Some(lab.player().explored()) } else { self.pause_at }
+    }
+
+    /// Returns the lesson's title while the run is the lesson's. The scenario's own title would give the answer away.
+    pub fn title(&self, lab: &Lab) -> Option<&str> {
+        let playback = self.playback.as_ref()?;
+        let is_lesson_run = playback.step().moment.session.scenario == *lab.player().scenario();
+        Some(either(lab.lang(), &playback.lesson.title)).filter(|title| is_lesson_run && !title.is_empty())
+    }
+}

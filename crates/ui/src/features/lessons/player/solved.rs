@@ -1,0 +1,45 @@
+//! The challenges that were solved in this browser.
+
+use std::collections::BTreeSet;
+
+use ha_lab_engine::lesson::{Challenge, Lesson, Step};
+use ha_lab_engine::scenario::Text;
+
+use super::LessonPlayer;
+use crate::browser::Storage;
+use crate::core::request;
+
+/// The local storage key of the solved challenges.
+const SOLVED_KEY: &str = "solved";
+
+/// Loads the keys of the challenges that were solved in this browser.
+pub(super) fn load() -> BTreeSet<String> {
+    Storage::Local
+        .get(SOLVED_KEY)
+        .and_then(|stored| ha_lab_engine::scenario::read_back(&stored).ok())
+        .unwrap_or_default()
+}
+
+/// Returns the key under which a step's task is stored as solved. It depends on what is graded, and not on any text.
+pub fn task_key(step: &Step) -> Option<String> {
+    let challenge = Challenge { hints: Vec::new(), solution: Text::default(), ..step.challenge.clone()? };
+    let session = &step.moment.session;
+    let start = request::start_of(session.seed, session.scenario.clone());
+    let task = Lesson { steps: vec![Step { challenge: Some(challenge), ..Step::of(start) }], ..Lesson::default() };
+    Some(format!("task.{:016x}", task.fingerprint()))
+}
+
+impl LessonPlayer {
+    /// Returns the keys of the solved challenges.
+    pub fn solved(&self) -> &BTreeSet<String> {
+        &self.solved
+    }
+
+    /// Adds the keys of a solved challenge. A SCORM package doesn't store them, because students share computers.
+    pub fn mark_solved(&mut self, keys: impl IntoIterator<Item = String>) {
+        self.solved.extend(keys);
+        if !self.is_package {
+            Storage::Local.set(SOLVED_KEY, &serde_json::to_string(&self.solved).unwrap_or_default());
+        }
+    }
+}

@@ -1,0 +1,121 @@
+//! Handles the player's messages, and the app's events.
+
+use ha_lab_engine::lesson::Lesson;
+use ha_lab_view::lesson::{Answers, Move, Playback};
+
+use super::{LessonPlayer, Msg, QuestionMsg, TEACHING_KEY, builtin, chapter, playback, prediction, program, question};
+use crate::core::{Dialog, Effect, Event, Lab, Link};
+
+impl LessonPlayer {
+    pub fn update(&mut self, msg: Msg, lab: &mut Lab, link: &Link<Msg>) {
+        match msg {
+            Msg::OpenBuiltin(name, step) => self.open_builtin(lab, name, step),
+            Msg::OpenChapter(chapter, step) => chapter::fetch(chapter, chapter::Start::Step(step), link),
+            Msg::ChapterFetched(fetched) => chapter::on_fetched(self, lab, fetched),
+            Msg::Loaded(loaded) => self.on_loaded(lab, loaded),
+            Msg::Next => self.next_step(lab),
+            Msg::Back => self.previous_step(lab),
+            Msg::Blank => {}
+            Msg::ToggleTeaching => {
+                self.is_teaching ^= true;
+                self.effects.push(Effect::Store(TEACHING_KEY, u8::from(self.is_teaching).to_string()));
+            }
+            Msg::Close => self.leave(lab),
+
+            Msg::EditProgram(text) => program::edit(self, text),
+            Msg::RunProgram => program::run(self, lab, link),
+            Msg::ProgramAnswered(answer) => program::on_answer(self, lab, answer),
+
+            Msg::Question(msg) => self.update_question(msg, lab),
+        }
+    }
+
+    pub fn on_event(&mut self, event: &Event, lab: &mut Lab) {
+        match event {
+            Event::Frame { played } => {
+                if *played && self.pause_at.is_some_and(|pause_at| pause_at <= lab.player().now()) {
+                    self.on_pause_reached(lab);
+                }
+                program::poll(self, lab);
+            }
+            // A link to another snapshot leaves the lesson that this tab was in.
+            Event::LoadedFromLink => playback::clear_storage(),
+            Event::LessonChosen(name) => self.open_builtin(lab, name, 0),
+            Event::LessonOpened(lesson) => self.open(lab, Lesson::clone(lesson), None, 0),
+            // The user's own system needs the lab's page, and the lesson's text doesn't describe it.
+            Event::Applying(effect) if matches!(**effect, Effect::LoadUndoably(..)) && lab.env().is_lesson => {
+                self.leave(lab);
+            }
+            Event::DialogChanged if lab.dialog() != Some(Dialog::LessonError) => self.failure = None,
+            // Another run has another selection.
+            Event::RunReplaced => self.applied_step = None,
+            _ => {}
+        }
+    }
+
+    fn open_builtin(&mut self, lab: &mut Lab, name: &str, step: usize) {
+        if let Some(lesson) = builtin::find(name) {
+            self.effects.push(Effect::CloseDialog);
+            self.open(lab, lesson, Some(name.to_owned()), step);
+        }
+    }
+
+    fn update_question(&mut self, msg: QuestionMsg, lab: &mut Lab) {
+        match msg {
+            QuestionMsg::Choose(choice) => prediction::choose(self, lab, choice),
+            QuestionMsg::Draw(pen) => prediction::draw(self, lab, pen),
+            QuestionMsg::Submit => prediction::submit(self, lab),
+            QuestionMsg::Retry => {
+                if let Some(step) = self.playback.as_ref().map(|playback| playback.progress.step) {
+                    self.go_to_and_sync(lab, Move::Show(step));
+                }
+            }
+            QuestionMsg::TogglePolling => self.is_polling ^= true,
+            QuestionMsg::Votes(choice, text) => {
+                question::update_answers(self, lab, |answers| answers.count(choice, &text));
+            }
+            QuestionMsg::VoteAgain => question::update_answers(self, lab, Answers::vote_again),
+            QuestionMsg::ToggleReveal => question::update_answers(self, lab, |answers| answers.revealed ^= true),
+        }
+    }
+
+    /// Goes to the next step, unless a prediction has to be resolved first.
+    fn next_step(&mut self, lab: &mut Lab) {
+        if !self.click(lab, true)
+            && !prediction::handle_next(self, lab)
+            && let Some(to) = self.playback.as_ref().and_then(Playback::next)
+        {
+            self.go_to_and_sync(lab, to);
+        }
+    }
+
+    fn previous_step(&mut self, lab: &mut Lab) {
+        if !self.click(lab, false)
+            && let Some(to) = self.playback.as_ref().and_then(Playback::back)
+        {
+            self.go_to_and_sync(lab, to);
+        }
+    }
+
+    /// Handles "Next" or "Back" in front of an audience. Returns false if it should move to another step.
+    fn click(&mut self, lab: &mut Lab, is_forward: bool) -> bool {
+        let Some(playback) = self.playback.as_ref().filter(|_| self.has_audience(lab)) else { return false };
+        let (is_prediction, is_moving) = (playback.step().forecast().is_some(), playback.progress.on_the_way);
+        let has_answer = playback.step().question.as_ref().is_some_and(|question| !question.is_open());
+        let is_asking = playback.is_asking();
+        let is_revealed =
+            playback.progress.answers.get(&playback.progress.step).is_some_and(|answers| answers.revealed);
+        if lab.dialog().is_some() || lab.popover() {
+            self.effects.push(Effect::CloseTopmost);
+        } else if !has_answer || is_moving {
+            return false;
+        } else if is_forward && is_asking && is_prediction {
+            prediction::submit(self, lab);
+        } else if is_forward && is_asking || !is_forward && is_revealed {
+            question::update_answers(self, lab, |answers| answers.revealed = is_forward);
+        } else {
+            return false;
+        }
+        true
+    }
+}
