@@ -1,0 +1,304 @@
+//! The editor's form: a list of steps, each with a snapshot, a text and an optional question or challenge.
+
+mod challenge;
+mod declarations;
+
+use ha_lab_engine::lesson::{ForecastKind, Question, Step, limits};
+use ha_lab_engine::scenario::time_text;
+use ha_lab_sim::SimTime;
+use ha_lab_text::{Lang, clock};
+use ha_lab_view::lesson::{ChallengeEdit, Draft, Edit, Field, either};
+use ha_lab_view::number_input::NumberInput;
+use wasm_bindgen::JsCast as _;
+use web_sys::HtmlTextAreaElement;
+use yew::{Html, InputEvent, html};
+
+use super::state::ALERT_ID;
+use super::{DraftMsg, Editor, Msg, unsolved};
+use crate::core::{Lab, Link};
+use crate::features::lessons::player::STYLE;
+use crate::features::lessons::player::question::badge;
+use crate::widgets::button::{Button, on};
+use crate::widgets::form::selected_index;
+use crate::widgets::icons::Icon;
+use crate::widgets::number_field::NumberField;
+use crate::widgets::styles::{Styles, class_list};
+use crate::widgets::text::{localized, problem_item};
+
+const EDITOR_STYLE: &str = include_str!("../../../../../../assets/styles/lesson-editor.css");
+
+/// Renders the dialog's body and footer.
+pub fn view(editor: &Editor, lab: &Lab, link: &Link<Msg>) -> (Html, Html) {
+    let w = lab.lang().lesson();
+    let draft = &editor.draft;
+    let steps = &draft.lesson.steps;
+    let body = html! {
+        <div class="body maker">
+            <Styles css={STYLE} />
+            <Styles css={EDITOR_STYLE} />
+            { if editor.replacement.is_some() { confirmation(lab, link) } else { problems(editor, lab) } }
+            { for draft.warnings(lab.lang(), &editor.warnings).into_iter().map(|text| html! { <p class="m-check">{ text }</p> }) }
+            { language_selector(lab, draft, link) }
+            { field(lab, draft, Field::Title, w.title, 1, link) }
+            <ol class="m-steps" data-testid="maker-steps">
+                { for steps.iter().enumerate().map(|(index, step)| step_item(lab, editor, index, step, link)) }
+            </ol>
+            { unsolved::view(&editor.unsolved, "m-check m-solved", lab) }
+            if steps.is_empty() { <p class="m-empty">{ w.nothing_yet }</p> }
+            { field(lab, draft, Field::About, w.about, 2, link) }
+        </div>
+    };
+    let button = |test_id: &str, text, class, disabled, msg| {
+        Button { test_id: test_id.to_owned(), class, text, disabled, ..Button::default() }.html(link, Msg::Draft(msg))
+    };
+    let is_empty = steps.is_empty();
+    let footer = html! {
+        <div class="dialog-foot">
+            { button("lesson-add", w.add, "", false, DraftMsg::AddStep) }
+            if draft.has_dropped() { { button("maker-put-back", w.put_back, "quiet", false, DraftMsg::Edit(Edit::PutBack)) } }
+            <span class="grow"></span>
+            { button("maker-fresh", w.fresh, "quiet", is_empty, DraftMsg::Clear) }
+            { button("maker-try", w.try_it, "", is_empty, DraftMsg::Preview) }
+            { button("maker-save", w.save, "", is_empty, DraftMsg::Save) }
+            { button("maker-send", w.send, "primary", is_empty, DraftMsg::Send) }
+        </div>
+    };
+    (body, footer)
+}
+
+/// Renders the question whether to replace the draft.
+fn confirmation(lab: &Lab, link: &Link<Msg>) -> Html {
+    let w = lab.lang().lesson();
+    let button = |test_id: &str, text, class, answer| {
+        Button { test_id: test_id.to_owned(), text, class, ..Button::default() }
+            .html(link, Msg::Draft(DraftMsg::Replace(answer)))
+    };
+    html! {
+        <div class="m-confirm" role="alert" id={ALERT_ID} tabindex="-1">
+            <p>{ w.replace_draft }</p>
+            { button("maker-keep", w.keep_draft, "primary", false) }
+            { button("maker-replace", w.replace, "", true) }
+        </div>
+    }
+}
+
+fn language_selector(lab: &Lab, draft: &Draft, link: &Link<Msg>) -> Html {
+    let w = lab.lang().lesson();
+    let options = [(None, w.both_languages), (Some(Lang::En), w.en), (Some(Lang::Zh), w.zh)];
+    let selected = options.iter().position(|(language, _)| *language == draft.language).unwrap_or_default();
+    let onchange = link.reform(move |event: yew::Event| {
+        edit(Edit::Language(options.get(selected_index(&event)).and_then(|(language, _)| *language)))
+    });
+    html! {
+        <p class="m-row">
+            <label>{ w.language }
+                <select data-testid="maker-language" data-index={selected.to_string()} {onchange}>
+                    { for options.iter().enumerate().map(|(i, (_, name))| html! { <option selected={i == selected}>{ *name }</option> }) }
+                </select>
+            </label>
+        </p>
+    }
+}
+
+/// Renders the problems that prevented saving or sending.
+fn problems(editor: &Editor, lab: &Lab) -> Html {
+    if editor.missing.is_empty() && editor.problems.is_empty() {
+        return html! {};
+    }
+    let parts = &editor.missing;
+    html! {
+        <div class="error" role="alert" id={ALERT_ID} tabindex="-1" data-testid="maker-missing">
+            <h3>{ lab.lang().lesson().missing }</h3>
+            if parts.is_empty() {
+                <ul>{ for editor.problems.iter().map(|problem| problem_item(lab, problem)) }</ul>
+            } else {
+                <ul class="m-gaps">{ for parts.iter().map(|part| html! { <li>{ part.text(lab.lang()) }</li> }) }</ul>
+            }
+        </div>
+    }
+}
+
+/// Renders the inputs for a text in the lesson's languages, with the page's language first.
+fn field(lab: &Lab, draft: &Draft, field: Field, label: &'static str, rows: u32, link: &Link<Msg>) -> Html {
+    let w = lab.lang().lesson();
+    let Some(text) = draft.text(field) else { return html! {} };
+    let input = |lang: Lang| {
+        let (name, value) = match lang {
+            Lang::En => (w.en, &text.en),
+            Lang::Zh => (w.zh, &text.zh),
+        };
+        let oninput = link.reform(move |event| edit(Edit::Type(field, lang, text_of(&event))));
+        html! {
+            <textarea rows={rows.to_string()} lang={lang.tag()} aria-label={format!("{label} ({name})")}
+                placeholder={draft.language.is_none().then_some(name)}
+                maxlength={field.longest().to_string()} value={value.clone()} data-testid={test_id(field, lang)} {oninput} />
+        }
+    };
+    let languages =
+        [lab.lang(), lab.lang().other()].into_iter().filter(|lang| draft.language.is_none_or(|only| only == *lang));
+    html! {
+        <div class="m-field"><span>{ label }</span><div>{ for languages.map(input) }</div></div>
+    }
+}
+
+/// Returns the content of the text area that the user typed in.
+fn text_of(event: &InputEvent) -> String {
+    let area = event.target().and_then(|target| target.dyn_into::<HtmlTextAreaElement>().ok());
+    area.map(|area| area.value()).unwrap_or_default()
+}
+
+fn test_id(field: Field, lang: Lang) -> String {
+    let lang = if lang == Lang::En { "en" } else { "zh" };
+    match field {
+        Field::Title => format!("maker-title-{lang}"),
+        Field::About => format!("maker-about-{lang}"),
+        Field::Text(index) => format!("maker-text-{index}-{lang}"),
+        Field::Notes(index) => format!("maker-notes-{index}-{lang}"),
+        Field::Ask(index) => format!("maker-ask-{index}-{lang}"),
+        Field::Choice(index, choice) => format!("maker-choice-{index}-{choice}-{lang}"),
+        Field::Why(index, choice) => format!("maker-why-{index}-{choice}-{lang}"),
+        Field::Hint(index, hint) => format!("maker-hint-{index}-{hint}-{lang}"),
+        Field::Solution(index) => format!("maker-solution-{index}-{lang}"),
+    }
+}
+
+/// Renders a step in the list, with its fields if it is expanded.
+fn step_item(lab: &Lab, editor: &Editor, index: usize, step: &Step, link: &Link<Msg>) -> Html {
+    let (w, draft) = (lab.lang().lesson(), &editor.draft);
+    let (is_open, lang) = (draft.open == Some(index), draft.language.unwrap_or(lab.lang()));
+    let excerpt = [&step.text, &step.notes].map(|text| either(lang, text)).into_iter().find(|text| !text.is_empty());
+    let question_text = step.question.as_ref().map(|question| either(lang, &question.ask));
+    let title = localized(lab.lang(), &step.moment.session.scenario.title);
+    let excerpt = excerpt
+        .or(question_text)
+        .filter(|excerpt| !excerpt.is_empty())
+        .unwrap_or(title)
+        .trim_start_matches("## ")
+        .to_owned();
+    let plays_on = index.checked_sub(1).is_some_and(|before| step.is_ahead_of(&draft.lesson.steps[before]));
+    let tool = |test_id: &str, icon, title, disabled, change| {
+        Button {
+            test_id: format!("{test_id}-{index}"),
+            class: "quiet icon",
+            icon: Some(icon),
+            title,
+            disabled,
+            ..Button::default()
+        }
+        .html(link, edit(change))
+    };
+    html! {
+        <li key={index} class={class_list(&[("open", is_open)])}>
+            <div class="m-row">
+                <button type="button" class="quiet m-what" aria-expanded={is_open.to_string()} data-testid={format!("maker-step-{index}")}
+                    onclick={on(link, edit(Edit::Open(index)))}>
+                    <b>{ index + 1 }</b><time>{ clock(step.moment.session.now.us()) }</time><span>{ excerpt }</span>
+                    if plays_on { <em>{ w.pause_point }</em> }
+                </button>
+                { tool("maker-up", Icon::Up, w.up, index == 0, Edit::Move(index, false)) }
+                { tool("maker-down", Icon::Down, w.down, index + 1 == draft.lesson.steps.len(), Edit::Move(index, true)) }
+                { tool("maker-drop", Icon::Cross, w.drop, false, Edit::Drop(index)) }
+            </div>
+            if is_open {
+                <p class="m-row">
+                    <label>{ w.step_time }
+                        <NumberField id={format!("maker-at-{index}")} label={w.step_time} lang={lab.lang()} input={NumberInput::LESSON_TIME}
+                            value={time_text(step.moment.session.now.us())}
+                            on_input={link.reform(move |text| edit(Edit::At(index, text)))} />
+                    </label>
+                </p>
+                { field(lab, draft, Field::Text(index), if step.challenge.is_some() { w.task } else { w.text }, 2, link) }
+                { field(lab, draft, Field::Notes(index), w.notes, 2, link) }
+                { declarations::view(lab, draft, index, step, link) }
+                if let Some(question) = &step.question { { question_fields(lab, draft, index, question, link) } }
+                { challenge::view(lab, editor, index, step, link) }
+                <p class="m-row m-add">
+                    { Button { test_id: format!("maker-asks-{index}"), class: "small-text",
+                        text: if step.question.is_some() { w.no_question } else { w.ask }, ..Button::default() }
+                        .html(link, edit(Edit::Asks(index))) }
+                    { Button { test_id: format!("maker-challenge-{index}"), class: "small-text",
+                        text: if step.challenge.is_some() { w.drop_challenge } else { w.add_challenge }, ..Button::default() }
+                        .html(link, edit(Edit::Challenge(index, ChallengeEdit::Toggle))) }
+                </p>
+            }
+        </li>
+    }
+}
+
+/// Renders the fields of a step's question.
+fn question_fields(lab: &Lab, draft: &Draft, index: usize, question: &Question, link: &Link<Msg>) -> Html {
+    let w = lab.lang().lesson();
+    if question.forecast.is_some() {
+        return html! {
+            <div class="m-asks">
+                { kind_selector(lab, draft, index, question, link) }
+                { field(lab, draft, Field::Ask(index), w.question, 1, link) }
+                { field(lab, draft, Field::Why(index, 0), w.why, 1, link) }
+            </div>
+        };
+    }
+    let choices = question.choices.iter().enumerate().map(|(choice_index, choice)| {
+        let on_toggle = link.clone();
+        html! {
+            <li key={choice_index}>
+                <div class="m-row">
+                    { badge(choice_index) }
+                    <label><input type="checkbox" checked={choice.right} data-testid={format!("maker-right-{index}-{choice_index}")}
+                        onchange={move |_| on_toggle.emit(edit(Edit::Right(index, choice_index)))} />{ w.is_right }</label>
+                    <span class="grow"></span>
+                    { Button { class: "quiet icon", icon: Some(Icon::Cross), title: w.drop_choice,
+                        disabled: question.choices.len() <= limits::CHOICES.0,
+                        ..Button::default() }.html(link, edit(Edit::DropChoice(index, choice_index))) }
+                </div>
+                { field(lab, draft, Field::Choice(index, choice_index), w.choice, 1, link) }
+                { field(lab, draft, Field::Why(index, choice_index), w.why, 1, link) }
+            </li>
+        }
+    });
+    html! {
+        <div class="m-asks">
+            { kind_selector(lab, draft, index, question, link) }
+            { field(lab, draft, Field::Ask(index), w.question, 1, link) }
+            <ol>{ for choices }</ol>
+            { Button { test_id: format!("maker-more-{index}"), class: "small-text", text: w.more_choices,
+                disabled: question.choices.len() >= limits::CHOICES.1,
+                ..Button::default() }.html(link, edit(Edit::MoreChoices(index))) }
+        </div>
+    }
+}
+
+/// Renders the selector for the kind of question and, for a prediction, the time until its outcome.
+fn kind_selector(lab: &Lab, draft: &Draft, index: usize, question: &Question, link: &Link<Msg>) -> Html {
+    let f = lab.lang().forecast();
+    let kinds =
+        [None, Some(ForecastKind::Master), Some(ForecastKind::MasterOrNobody), Some(ForecastKind::Availability)];
+    let names = [f.by_choice, f.by_master, f.by_master_or_nobody, f.by_drawing];
+    let of = question.forecast.as_ref().map(|forecast| forecast.of);
+    let selected = kinds.iter().position(|kind| *kind == of).unwrap_or_default();
+    let now = draft.lesson.steps.get(index).map_or(SimTime::ZERO, |step| step.moment.session.now);
+    let on_select = link.clone();
+    let onchange = move |event: yew::Event| {
+        let of = kinds.get(selected_index(&event)).copied().flatten();
+        on_select.emit(edit(Edit::Foresee(index, of)));
+    };
+    let on_input = link.reform(move |text| edit(Edit::After(index, text)));
+    html! {
+        <p class="m-row">
+            <label>{ f.kind }
+                <select data-testid={format!("maker-kind-{index}")} data-index={selected.to_string()} {onchange}>
+                    { for names.iter().enumerate().map(|(i, name)| html! { <option selected={i == selected}>{ *name }</option> }) }
+                </select>
+            </label>
+            if let Some(forecast) = &question.forecast {
+                <label>{ f.after }
+                    <NumberField id={format!("maker-after-{index}")} label={f.after.to_owned()} lang={lab.lang()} {on_input}
+                        input={NumberInput::WAIT} value={((forecast.until.since(now) / 10_000) as f64 / 1e2).to_string()} />
+                </label>
+            }
+        </p>
+    }
+}
+
+fn edit(edit: Edit) -> Msg {
+    Msg::Draft(DraftMsg::Edit(edit))
+}

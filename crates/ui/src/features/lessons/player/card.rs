@@ -1,0 +1,145 @@
+//! The lesson's card: the step's text, its question or challenge, and the navigation.
+//!
+//! Only the text scrolls, so the question and the main button stay in view.
+
+use ha_lab_engine::lesson::{Question, Step};
+use ha_lab_text::homework::challenge_of;
+use ha_lab_text::step_of;
+use ha_lab_view::lesson::{Move, Playback, either};
+use yew::{Html, html};
+
+use super::prose::{paragraphs, with_terms};
+use super::{LessonPlayer, Msg, course_map, program, question};
+use crate::core::{Dialog, Effect, Lab, Link};
+use crate::widgets::button::Button;
+use crate::widgets::icons::Icon;
+use crate::widgets::styles::class_list;
+
+/// What the other parts of `lessons` add to the card.
+pub struct Extras<'a> {
+    /// The teachers' controls.
+    pub tools: Option<Html>,
+    pub challenge: Option<ChallengeView<'a>>,
+}
+
+/// The challenge that the reader is working on.
+pub struct ChallengeView<'a> {
+    /// The step in the reader's variant.
+    pub step: &'a Step,
+    /// The content that scrolls with the text.
+    pub workspace: Html,
+    /// The content that stays in view.
+    pub task: Html,
+    pub is_solved: bool,
+}
+
+/// Returns the lesson's title.
+pub fn title<'a>(lab: &Lab, playback: &'a Playback) -> &'a str {
+    Some(either(lab.lang(), &playback.lesson.title))
+        .filter(|title| !title.is_empty())
+        .unwrap_or(lab.lang().lesson().untitled)
+}
+
+pub fn view(state: &LessonPlayer, lab: &Lab, playback: &Playback, extras: Extras, link: &Link<Msg>) -> Html {
+    let (tools, challenge) = (extras.tools, extras.challenge.as_ref());
+    let (step, index) = (challenge.map_or(playback.step(), |open| open.step), playback.progress.step);
+    let mode = if state.counts_votes() { question::Mode::Polling } else { question::Mode::Solo };
+    // A program and a question together are too high to stay in view, so the program then scrolls with the text.
+    let program = Some(program::view(lab, playback, state.program.as_ref(), link));
+    let (scrolled_program, program) = if step.question.is_some() { (program, None) } else { (None, program) };
+    let notes = either(lab.lang(), &step.notes);
+    html! {
+        <section class="lesson l-card" data-testid="lesson" aria-label={title(lab, playback).to_owned()}>
+            if let Some(tools) = tools { { tools } }
+            // The live region must outlast the steps, and the key resets the scroll position for each.
+            <div class="l-reading" aria-live="polite">
+                <div class="l-text" tabindex="0" key={index}>
+                    <div data-testid="lesson-text">{ with_terms(lab, &step.text, program::original(playback).as_deref()) }</div>
+                    { scrolled_program }
+                    { challenge.map(|open| open.workspace.clone()).unwrap_or_default() }
+                    if state.is_teaching && !notes.is_empty() {
+                        <details class="l-aside" data-testid="notes">
+                            <summary>{ lab.lang().lesson().notes }</summary>{ paragraphs(lab, &step.notes) }
+                        </details>
+                    }
+                </div>
+            </div>
+            <div class="l-task" data-testid="lesson-task">
+                { program }
+                { challenge.map(|open| open.task.clone()).unwrap_or_default() }
+                if let Some(question) = &step.question { { question::view(lab, playback, question, mode, link) } }
+            </div>
+            if playback.ahead().is_none() && !playback.is_asking() && challenge.is_none_or(|open| open.is_solved) {
+                { course_map::ending(state, lab, playback, link) }
+            }
+            { navigation(state, lab, playback, challenge, link) }
+        </section>
+    }
+}
+
+/// Renders "Back", the position in the lesson, and the main button.
+pub fn navigation(
+    state: &LessonPlayer,
+    lab: &Lab,
+    playback: &Playback,
+    challenge: Option<&ChallengeView>,
+    link: &Link<Msg>,
+) -> Html {
+    let (current, steps) = (playback.progress.step, playback.lesson.steps.len());
+    // A challenge has the number that `halab judge` gives it, and no other.
+    let challenges = |steps: &[Step]| steps.iter().filter(|step| step.challenge.is_some()).count();
+    let position = match (&playback.step().challenge, &playback.lesson.steps) {
+        (Some(_), all) => challenge_of(lab.lang(), challenges(&all[..=current]), challenges(all)),
+        (None, _) => step_of(lab.lang(), current + 1, steps),
+    };
+    let segment = |step: usize| {
+        let is_done = state.course.is_done(&playback.key, step);
+        html! { <i class={class_list(&[("done", is_done), ("here", step == current)])}></i> }
+    };
+    html! {
+        <div class="l-bar">
+            { Button { test_id: "lesson-back".into(), class: "icon", icon: Some(Icon::Left), title: lab.lang().lesson().back,
+                disabled: playback.back().is_none(), ..Button::default() }.html(link, Msg::Back) }
+            <div class="l-place">
+                <span data-testid="lesson-step" data-step={(current + 1).to_string()} data-steps={steps.to_string()}>{ position }</span>
+                <span class="l-steps" aria-hidden="true">{ for (0..steps).map(segment) }</span>
+            </div>
+            { main_button(state, lab, playback, challenge, link) }
+        </div>
+    }
+}
+
+fn main_button(
+    state: &LessonPlayer,
+    lab: &Lab,
+    playback: &Playback,
+    challenge: Option<&ChallengeView>,
+    link: &Link<Msg>,
+) -> Html {
+    let w = lab.lang().lesson();
+    let button = |text, is_primary: bool| Button {
+        test_id: "lesson-next".into(),
+        class: if is_primary { "l-main primary" } else { "l-main" },
+        icon: Some(Icon::Right),
+        text,
+        ..Button::default()
+    };
+    let next = |text, is_primary| button(text, is_primary).html(link, Msg::Next);
+    // A question without an answer has nothing to reveal.
+    let is_open = playback.step().question.as_ref().is_some_and(Question::is_open);
+    match playback.next() {
+        _ if playback.awaited().is_some() || playback.progress.on_the_way => next(w.skip, true),
+        _ if playback.has_drawing() => next(lab.lang().forecast().done, true),
+        _ if playback.is_asking() && state.has_audience(lab) && !is_open => next(w.reveal, true),
+        Some(_) if challenge.is_some() && playback.ahead().is_some_and(|step| step.challenge.is_some()) => {
+            next(lab.lang().challenge().next, challenge.is_some_and(|open| open.is_solved))
+        }
+        None => match course_map::next_chapter(playback) {
+            Some(chapter) => button(w.next_chapter, true).html(link, Msg::OpenChapter(chapter, 0)),
+            None => button(w.course_map, true).html(&link.effects, Effect::Open(Dialog::Course)),
+        },
+        Some(_) if playback.is_asking() => next(w.skip_question, false),
+        Some(Move::Play(_)) => next(w.play_on, true),
+        Some(_) => next(w.next, true),
+    }
+}

@@ -1,0 +1,54 @@
+//! Fetching the chapters of the course and the famous outages on demand.
+
+use ha_lab_engine::lesson::Lesson;
+use ha_lab_view::lesson::{Chapter, Playback, Progress, chapters};
+
+use super::{LessonPlayer, Msg};
+use crate::browser::texts;
+use crate::core::{Effect, Lab, Link};
+
+/// Where a chapter starts once it has been fetched.
+#[derive(Clone)]
+pub enum Start {
+    /// Shows the step with this index.
+    Step(usize),
+    /// Continues after a reload, with the stored answers. The run has already been restored.
+    Restored(Progress),
+}
+
+/// The result of fetching a chapter.
+#[derive(Clone)]
+pub struct Fetched {
+    chapter: &'static Chapter,
+    start: Start,
+    /// The English and the Chinese text, or `None` if either request failed.
+    texts: Option<(String, String)>,
+}
+
+/// Returns the chapter with this name.
+pub fn find(name: &str) -> Option<&'static Chapter> {
+    chapters().iter().find(|chapter| chapter.name == name.trim())
+}
+
+/// Fetches a chapter in both languages, and then sends [`Msg::ChapterFetched`].
+pub fn fetch(chapter: &'static Chapter, start: Start, link: &Link<Msg>) {
+    let link = link.clone();
+    let reply = move |texts| link.emit(Msg::ChapterFetched(Fetched { chapter, start: start.clone(), texts }));
+    texts::load(chapter.en, move |en| match en {
+        Some(en) => texts::load(chapter.zh, move |zh| reply(zh.map(|zh| (en, zh)))),
+        None => reply(None),
+    });
+}
+
+/// Opens a fetched chapter, or reports that it couldn't be loaded.
+pub(super) fn on_fetched(state: &mut LessonPlayer, lab: &mut Lab, Fetched { chapter, start, texts }: Fetched) {
+    let name = Some(chapter.name.to_owned());
+    match (texts.and_then(|(en, zh)| Lesson::from_prose(&en, &zh).ok()), start) {
+        (Some(lesson), Start::Step(step)) => {
+            state.effects.push(Effect::CloseDialog);
+            state.open(lab, lesson, name, step);
+        }
+        (Some(lesson), Start::Restored(progress)) => state.resume_at(lab, Playback::new(lesson, name), progress),
+        (None, _) => state.notify(lab.lang().lesson().not_fetched),
+    }
+}

@@ -1,0 +1,71 @@
+//! Renders a lesson's text: paragraphs, headings, code and tables.
+
+use ha_lab_engine::scenario::Text;
+use ha_lab_text::unbroken;
+use ha_lab_view::lesson::{Line, Span, either, lines};
+use yew::{Html, html};
+
+use crate::core::Lab;
+use crate::widgets::terms::terms;
+use crate::widgets::text::localized;
+
+/// Renders a text as one line without links, so that it can be the label of a choice.
+pub fn inline(lab: &Lab, text: &Text) -> Html {
+    let spans = lines(either(lab.lang(), text)).into_iter().filter_map(|line| match line {
+        Line::Words(spans) => Some(spans),
+        Line::Heading(_) | Line::Code(_) | Line::Table(_) => None,
+    });
+    let spans = spans.flatten().map(|span| match span {
+        Span::Plain(text) | Span::Link(text, _) => html! { { unbroken(text) } },
+        Span::Strong(text) => html! { <strong>{ unbroken(text) }</strong> },
+        Span::Code(text) => html! { <code>{ text.to_owned() }</code> },
+    });
+    html! { <>{ for spans }</> }
+}
+
+/// Renders a text as paragraphs.
+pub fn paragraphs(lab: &Lab, text: &Text) -> Html {
+    let lang = fallback(lab, text);
+    html! { <>{ for lines(either(lab.lang(), text)).into_iter().map(|line| render_line(line, lang, &|text| html! { { text } })) }</> }
+}
+
+/// Renders a text as paragraphs with glossary terms. It omits the code block of `program`, which has its own editor.
+pub fn with_terms(lab: &Lab, text: &Text, program: Option<&str>) -> Html {
+    let lines = lines(either(lab.lang(), text)).into_iter();
+    let lines = lines
+        .filter(|line| !matches!(line, Line::Code(code) if program.is_some_and(|program| code.starts_with(program))));
+    html! { <>{ for lines.map(|line| render_line(line, fallback(lab, text), &|text| terms(lab, &text))) }</> }
+}
+
+/// Returns the tag of a text's language if it is not the page's, so that screen readers pronounce it correctly.
+fn fallback(lab: &Lab, text: &Text) -> Option<&'static str> {
+    localized(lab.lang(), text).trim().is_empty().then(|| lab.lang().other().tag())
+}
+
+fn render_line(line: Line, lang: Option<&'static str>, render_text: &impl Fn(String) -> Html) -> Html {
+    let render_spans = |spans: &[Span]| -> Html { spans.iter().map(|span| render_span(*span, render_text)).collect() };
+    match line {
+        Line::Heading(title) => html! { <h3 aria-level="2" {lang}>{ title.to_owned() }</h3> },
+        Line::Code(code) => html! { <pre tabindex="0"><code>{ code }</code></pre> },
+        Line::Words(spans) => html! { <p {lang}>{ render_spans(&spans) }</p> },
+        Line::Table(rows) => html! {
+            <table class="table l-table" data-testid="lesson-table">
+                <thead><tr>{ for rows[0].iter().map(|cell| html! { <th scope="col">{ render_spans(cell) }</th> }) }</tr></thead>
+                <tbody>{ for rows[1..].iter().map(|row| html! {
+                    <tr>{ for row.iter().map(|cell| html! { <td>{ render_spans(cell) }</td> }) }</tr>
+                }) }</tbody>
+            </table>
+        },
+    }
+}
+
+fn render_span(span: Span, render_text: &impl Fn(String) -> Html) -> Html {
+    match span {
+        Span::Plain(text) => render_text(unbroken(text)),
+        Span::Strong(text) => html! { <strong>{ render_text(unbroken(text)) }</strong> },
+        Span::Code(text) => html! { <code>{ text.to_owned() }</code> },
+        Span::Link(text, url) => {
+            html! { <a href={url.to_owned()} target="_blank" rel="noopener">{ text.to_owned() }</a> }
+        }
+    }
+}
