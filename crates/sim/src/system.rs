@@ -68,6 +68,7 @@ pub trait System: Copy + Eq + Hash + Debug + 'static {
         None
     }
     /// Returns the note that records the overflow of one of the simulator's buffers, which a real machine may not have had.
+    #[doc(hidden)]
     fn overflow(_: Buffer) -> Option<Self::Note> {
         None
     }

@@ -18,6 +18,7 @@
 
 mod stored;
 
+#[doc(hidden)]
 pub use stored::{AmountError, Bare, Stored};
 
 use crate::half_width;

@@ -73,6 +73,7 @@ impl Outcome {
     }
 
     /// Whether the service is up at the end, without a repair.
+    #[doc(hidden)]
     pub fn ends_up(self) -> bool {
         self <= Self::Recovers
     }
@@ -202,6 +203,7 @@ pub fn rows(runs: &[FaultRun]) -> Vec<Row> {
 }
 
 /// Whether the rows allow a verdict on the whole system, which they don't if any of them is inconclusive.
+#[doc(hidden)]
 pub fn has_verdict(rows: &[Row]) -> bool {
     rows.iter().all(|row| row.worst().outcome != Outcome::Inconclusive)
 }

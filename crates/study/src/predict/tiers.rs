@@ -57,6 +57,7 @@ impl TierModel {
     }
 
     /// Returns the rates of a single part whose downtime equals the tier's rejected requests, if there are any.
+    #[doc(hidden)]
     pub fn shortage_rates(&self, machine: Rates) -> Option<Rates> {
         machine.with_unavailability(self.shortage(self.machines.len() as u32, machine.share()))
     }

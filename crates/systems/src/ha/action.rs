@@ -543,6 +543,7 @@ impl Action {
     }
 
     /// Whether the action adds a data node.
+    #[doc(hidden)]
     pub fn adds_node(&self) -> bool {
         matches!(self, Self::AddNode | Self::AddNodeBeside { .. })
     }

@@ -283,6 +283,7 @@ impl MetricsRecorder {
     }
 
     /// Returns the limits of the simulator that the run has reached, earliest first.
+    #[doc(hidden)]
     pub fn reached_limits(&self) -> &[ReachedLimit] {
         &self.reached_limits
     }

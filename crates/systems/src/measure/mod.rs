@@ -119,6 +119,7 @@ pub use nodes::NodeMetrics;
 pub use objective::{Attainment, Attainments};
 pub use phases::Phases;
 pub use probe::Health;
+#[doc(hidden)]
 pub use reached_limits::ReachedLimit;
 pub use records::Failover;
 pub use responses::{Response, Responses};

@@ -3,7 +3,7 @@
 //! Each retry is a call of its own, so a tier's load can exceed the clients' request rate.
 
 use std::collections::VecDeque;
-use std::rc::Rc;
+use std::sync::Arc;
 
 use ha_lab_sim::{Event, Fault, MachineId, Micros, SimTime, Sink};
 use litemap::LiteMap;
@@ -137,7 +137,7 @@ pub struct TierRecorder {
     second: u64,
     current: TierCounts,
     /// The seconds before the current one, the latest first.
-    previous: VecDeque<Rc<TierCounts>>,
+    previous: VecDeque<Arc<TierCounts>>,
     /// The number of the first whole second since the users' load was changed.
     steady_from: u64,
     /// All seconds before the current one.
@@ -184,7 +184,7 @@ impl TierRecorder {
     fn second_before(&self, now: SimTime, age: u64) -> Option<&TierCounts> {
         match age.checked_sub((now.us() / SECOND_US).saturating_sub(self.second))? {
             0 => Some(&self.current),
-            age => self.previous.get(age as usize - 1).map(Rc::as_ref),
+            age => self.previous.get(age as usize - 1).map(Arc::as_ref),
         }
     }
 
@@ -215,7 +215,7 @@ impl TierRecorder {
         if at.us() / SECOND_US != self.second {
             self.earlier.add(&self.current);
             for _ in 0..(at.us() / SECOND_US - self.second).min(limits::STEADY_SECONDS as u64 + 1) {
-                self.previous.push_front(Rc::new(std::mem::take(&mut self.current)));
+                self.previous.push_front(Arc::new(std::mem::take(&mut self.current)));
             }
             self.previous.truncate(limits::STEADY_SECONDS);
             self.second = at.us() / SECOND_US;
