@@ -19,11 +19,11 @@ jobs:
       contents: read
       pages: read
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
       - id: pages
-        uses: actions/configure-pages@v5
+        uses: actions/configure-pages@v6
       - run: rustup update stable
       - name: Build the page
         run: ./dev build --address "$ADDRESS"
@@ -31,7 +31,7 @@ jobs:
           ADDRESS: ${{ steps.pages.outputs.base_url }}
       - name: Add the lessons
         run: if [ -d lessons ]; then cp -r lessons dist/; fi
-      - uses: actions/upload-pages-artifact@v4
+      - uses: actions/upload-pages-artifact@v5
         with:
           path: dist
 
@@ -47,4 +47,4 @@ jobs:
       url: ${{ steps.deploy.outputs.page_url }}
     steps:
       - id: deploy
-        uses: actions/deploy-pages@v4
+        uses: actions/deploy-pages@v5

@@ -12,20 +12,30 @@ defaults:
     shell: bash
 
 jobs:
+  test:
+    permissions:
+      contents: read
+    uses: ./.github/workflows/test.yml
+
+  prove:
+    permissions:
+      contents: read
+    uses: ./.github/workflows/prove.yml
+
   package:
     runs-on: ubuntu-latest
     timeout-minutes: 60
     permissions:
       contents: read
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
       - run: rustup update stable
       - name: Check that the tag is the version in Cargo.toml
         run: grep --fixed-strings --line-regexp "version = \"${GITHUB_REF_NAME#v}\"" Cargo.toml
       - run: ./dev package
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: packages
           path: target/package/ha?lab-*.*
@@ -37,20 +47,22 @@ jobs:
     strategy:
       matrix:
         include:
-          # An older system, so that the binary needs only an older glibc.
-          - { os: ubuntu-22.04, platform: linux-x86_64, program: halab }
+          # Debian 12, so that the binary needs only an older glibc.
+          - { os: ubuntu-latest, container: "rust:1-bookworm", platform: linux-x86_64, program: halab }
           - { os: macos-latest, platform: macos-arm64, program: halab }
           - { os: windows-latest, platform: windows-x86_64, program: halab.exe }
     runs-on: ${{ matrix.os }}
+    container: ${{ matrix.container }}
     timeout-minutes: 60
     env:
       PLATFORM: ${{ matrix.platform }}
       PROGRAM: ${{ matrix.program }}
     steps:
-      - uses: actions/download-artifact@v5
+      - uses: actions/download-artifact@v8
         with:
           name: packages
       - run: rustup update --no-self-update stable
+        if: ${{ !matrix.container }}
       - name: Build halab
         run: |
           version=${GITHUB_REF_NAME#v}
@@ -59,20 +71,25 @@ jobs:
           "bin/$PROGRAM" run crash
           cp "ha-lab-$version"/LICENSE-* bin/
           (cd bin && tar -czf "../halab-$version-$PLATFORM.tar.gz" -- *)
-      - uses: actions/upload-artifact@v4
+      - name: Check that glibc 2.35 is enough, as in Ubuntu 22.04
+        if: runner.os == 'Linux'
+        run: |
+          needed=$(objdump -T bin/halab | grep -o 'GLIBC_[0-9.]*' | sort -V | tail -n 1)
+          printf '%s\n' "$needed" GLIBC_2.35 | sort -V --check
+      - uses: actions/upload-artifact@v7
         with:
           name: ${{ matrix.platform }}
           path: halab-*.tar.gz
           if-no-files-found: error
 
   publish:
-    needs: [package, binary]
+    needs: [test, prove, package, binary]
     runs-on: ubuntu-latest
     timeout-minutes: 15
     permissions:
       contents: write
     steps:
-      - uses: actions/download-artifact@v5
+      - uses: actions/download-artifact@v8
         with:
           merge-multiple: true
       - name: Create the release

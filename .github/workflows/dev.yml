@@ -1,0 +1,42 @@
+# Runs one command of ./dev in a fresh clone, for the workflows Test and Prove.
+name: Dev
+
+on:
+  workflow_call:
+    inputs:
+      command:
+        type: string
+        required: true
+
+permissions: {}
+
+jobs:
+  run:
+    name: ./dev ${{ inputs.command }}
+    runs-on: ubuntu-latest
+    timeout-minutes: 180
+    permissions:
+      contents: read
+    # As root on Debian, ./dev installs the browsers and other packages that it needs.
+    container:
+      # The rust-version in Cargo.toml, so that the lints of a newer Clippy can't fail a run.
+      image: rust:1.95-trixie
+      # Browsers need more shared memory than the default, and leave child processes behind.
+      options: --init --shm-size 2g
+    env:
+      # Firefox refuses to start as root in another user's home directory.
+      HOME: /root
+    steps:
+      - uses: actions/checkout@v7
+        with:
+          persist-credentials: false
+      - name: Let git use the checkout, which belongs to another user
+        run: git config --system --add safe.directory "$GITHUB_WORKSPACE"
+      # ./dev installs actionlint and other tools from conda-forge with it.
+      - uses: mamba-org/setup-micromamba@v3
+        with:
+          init-shell: none
+          generate-run-shell: false
+      - run: ./dev "$COMMAND"
+        env:
+          COMMAND: ${{ inputs.command }}

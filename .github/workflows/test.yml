@@ -1,0 +1,21 @@
+# Runs ./dev test for every push and pull request, and before a release. See docs/hosting.md.
+name: Test
+
+on:
+  push:
+    branches: ["**"]
+  pull_request:
+  workflow_call:
+
+permissions:
+  contents: read
+
+concurrency:
+  group: test-${{ github.ref }}
+  cancel-in-progress: true
+
+jobs:
+  test:
+    uses: ./.github/workflows/dev.yml
+    with:
+      command: test
