@@ -10,7 +10,7 @@ use std::fmt::Write;
 
 use ha_lab_engine::scenario::Scenario;
 use ha_lab_test_support::is_updating;
-use ha_lab_test_support::sampling::{on_all_cores, sample_or, seeds, times};
+use ha_lab_test_support::sampling::{on_all_cores, sample_or, times};
 
 use super::schedules::{
     AIMED, Cell, Decider, EVERYTHING, Fence, Record, Route, Writes, observe, report, with_random_faults,
@@ -184,19 +184,6 @@ fn search(cell: Cell, number: u64, questions: &[Question], found: &mut BTreeMap<
             return;
         }
     }
-}
-
-/// A tool that does nothing unless `CELL` is set: writes the scenario of a cell and a seed to a file.
-///
-/// `CELL=Majority/Async/Epochs/Direct HALAB_SEED=8050 cargo test --profile checked --test protocols write_scenario -- --nocapture`
-#[test]
-fn write_scenario() {
-    let Ok(name) = std::env::var("CELL") else { return };
-    let cell = Cell::all().into_iter().find(|cell| key(*cell) == name).expect("CELL names a cell");
-    let seed = seeds(0).next().expect("HALAB_SEED is set");
-    let path = std::path::Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("schedule-{seed}.json"));
-    std::fs::write(&path, with_random_faults(cell, seed, EVERYTHING).to_json()).expect("writable");
-    println!("halab run {} --seed {seed}", path.display());
 }
 
 const HEAD: &str = "\
