@@ -419,19 +419,35 @@ impl Copy<'_> {
 
 #[cfg(test)]
 mod tests {
+    use std::io::Write as _;
+    use std::process::{Command, Stdio};
+
     use walrus::ir::{BinaryOp, UnaryOp};
     use walrus::{InstrSeqBuilder, ModuleConfig};
 
     use super::*;
 
-    /// A function that adds numbers in a loop with four exits: fall through, branch out, continue, and return.
+    /// Arguments of the example, and its results. They take every exit of its loop.
+    const CALLS: [([i32; 2], i32); 6] =
+        [([0, 5], 4), ([3, 5], 4), ([3, 8], 7), ([1, 100], 99), ([3, 500], 499), ([3, 2000], 2001)];
+
+    /// Reads modules and arguments as JSON, and prints each module's results.
+    const RUN: &str = "
+        const [modules, calls] = JSON.parse(require('node:fs').readFileSync(0, 'utf8'));
+        const run = bytes => {
+            const { sum } = new WebAssembly.Instance(new WebAssembly.Module(Uint8Array.from(bytes))).exports;
+            return calls.map(call => sum(...call));
+        };
+        console.log(JSON.stringify(modules.map(run)));";
+
+    /// A function that counts down in a loop with four exits: fall through, branch out, continue, and return.
     fn example() -> (Module, FunctionId) {
         let mut module = Module::with_config(ModuleConfig::new());
         let mut builder = FunctionBuilder::new(&mut module.types, &[ValType::I32, ValType::I32], &[ValType::I32]);
         let [left, sum] = [(); 2].map(|()| module.locals.add(ValType::I32));
-        // Enough instructions to make a call shorter.
-        let add = |to: &mut InstrSeqBuilder, local: LocalId| {
-            for number in [1, -2, 4, -3] {
+        // Subtracts 1, with enough instructions to make a call shorter.
+        let decrement = |to: &mut InstrSeqBuilder, local: LocalId| {
+            for number in [1, -2, 4, -4] {
                 to.local_get(local).i32_const(number).binop(BinaryOp::I32Add).local_set(local);
             }
         };
@@ -440,33 +456,50 @@ mod tests {
             done.loop_(None, |again| {
                 let again_id = again.id();
                 again.local_get(left).unop(UnaryOp::I32Eqz).br_if(done_id);
-                add(again, left);
+                decrement(again, left);
                 again.block(None, |small| {
                     let small_id = small.id();
                     small.local_get(sum).i32_const(100).binop(BinaryOp::I32LtU).br_if(small_id);
                     small.local_get(sum).i32_const(1000).binop(BinaryOp::I32GtU).br_if(done_id);
-                    add(small, sum);
+                    decrement(small, sum);
                     small.local_get(sum).return_();
                 });
                 again.local_get(sum).i32_const(7).binop(BinaryOp::I32And).br_if(again_id);
-                add(again, sum);
+                decrement(again, sum);
             });
-            add(done, left);
+            decrement(done, left);
         });
-        add(&mut builder.func_body(), sum);
+        decrement(&mut builder.func_body(), sum);
         builder.func_body().local_get(sum).local_get(left).binop(BinaryOp::I32Add);
         let id = builder.finish(vec![left, sum], &mut module.funcs);
         module.exports.add("sum", id);
         (module, id)
     }
 
+    /// Runs the modules in Node.js, and returns the results of each for the arguments in `CALLS`.
+    fn results(modules: &[&Vec<u8>]) -> Vec<Vec<i32>> {
+        let mut node = Command::new("node")
+            .args(["--eval", RUN])
+            .stdin(Stdio::piped())
+            .stdout(Stdio::piped())
+            .spawn()
+            .expect("Node.js is installed");
+        let input = serde_json::to_vec(&(modules, CALLS.map(|(arguments, _)| arguments))).unwrap();
+        node.stdin.take().unwrap().write_all(&input).unwrap();
+        let output = node.wait_with_output().unwrap();
+        assert!(output.status.success(), "a module failed to run");
+        serde_json::from_slice(&output.stdout).unwrap()
+    }
+
     #[test]
-    fn for_any_coverage_the_module_stays_valid() {
+    fn for_any_coverage_the_module_stays_valid_and_returns_the_same_results() {
         let count = {
             let (module, id) = example();
             points(module.funcs.get(id).kind.unwrap_local()).len()
         };
         let mut most = 0;
+        // Each distinct module, with a coverage that produces it.
+        let mut outlined = BTreeMap::new();
         for pattern in 0_u32..1 << count {
             let (mut module, id) = example();
             let reached: Vec<bool> = (0..count).map(|point| point == 0 || pattern & 1 << point != 0).collect();
@@ -474,7 +507,16 @@ mod tests {
             most = most.max(module.funcs.iter_local().count());
             let bytes = module.emit_wasm();
             wasmparser::validate(&bytes).unwrap_or_else(|error| panic!("{reached:?}: {error}"));
+            outlined.insert(bytes, reached);
         }
         assert!(most > 2, "several tails can be outlined out of one function");
+
+        let before = results(&[&example().0.emit_wasm()]).remove(0);
+        assert_eq!(before, CALLS.map(|(_, result)| result));
+        let after = results(&outlined.keys().collect::<Vec<_>>());
+        assert_eq!(after.len(), outlined.len());
+        for (after, reached) in after.iter().zip(outlined.values()) {
+            assert_eq!(*after, before, "{reached:?}");
+        }
     }
 }
