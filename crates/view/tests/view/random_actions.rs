@@ -1,4 +1,6 @@
-//! Tests that no sequence of actions from the page's menu makes the engine panic, and that the summary reports lost writes.
+//! Tests that no sequence of actions from the page's menu makes the engine or the caption panic, and that the caption
+//! reports lost writes.
+//!
 //! Unlike other randomized tests, it doesn't restrict itself to plausible faults. `./dev prove` runs many more seeds.
 
 use std::panic::{AssertUnwindSafe, catch_unwind};
@@ -9,9 +11,10 @@ use ha_lab_engine::scenario::{Action, Target, parse, presets};
 use ha_lab_sim::{Domain, Micros, Rng};
 use ha_lab_systems::ha::action::Menu;
 use ha_lab_test_support::sampling::{on_all_cores, sample_or, seeds};
-use ha_lab_text::Lang;
+use ha_lab_text::caption::Situation;
+use ha_lab_text::{Lang, Names, count};
 use ha_lab_view::compare::alternatives;
-use ha_lab_view::summarize;
+use ha_lab_view::narration::Narration;
 
 /// Maximum number of "What if" alternatives applied to the scenario.
 const MAX_CHANGES: u64 = 2;
@@ -59,6 +62,7 @@ fn run_seed(seed: u64, steps: &mut Vec<String>) {
     for _ in 0..=rng.below(MAX_ACTIONS) {
         let pause_us = *one_of(&mut rng, &PAUSES_US).expect("the list of pauses is not empty");
         player.seek(player.now().after(rng.below(pause_us)));
+        check_caption(&player);
         let [on, other, node, server] = [(); 4].map(|()| *one_of(&mut rng, &targets).expect("there are machines"));
         let menu = Action::listed(Menu { on, other, node, server, heir: Some(other), zones: 2, shards: 3 });
         let (_, amounts) = one_of(&mut rng, &menu).expect("there is a menu");
@@ -71,10 +75,29 @@ fn run_seed(seed: u64, steps: &mut Vec<String>) {
         }
     }
     player.seek(player.now().after(AFTERWARDS_US));
-    let lost = player.metrics_recorder().metrics(player.now()).writes.lost;
-    assert!(
-        lost == 0 || summarize(&player).is_some() || !player.run().shape().stores_data,
-        "{lost} writes were lost, but there is no summary"
-    );
+    check_caption(&player);
     drop(beliefs(player.world()));
+}
+
+/// Checks the caption against the number of lost writes that the page shows beside the availability.
+fn check_caption(player: &Player) {
+    let caption = Narration::of(player).caption;
+    let names = Names::in_scenario(player.scenario(), player.world().config());
+    let [english, chinese] = [Lang::En, Lang::Zh].map(|lang| caption.text(lang, &names));
+    let lost = player.metrics_recorder().metrics(player.now()).writes.lost;
+    let context = format!("at {} µs, with {lost} lost writes: {english:?} {chinese:?}", player.now().us());
+    assert!(!english.is_empty() && !chinese.is_empty(), "no caption {context}");
+    assert_eq!(caption.lost, lost, "{context}");
+    if lost == 0 {
+        return;
+    }
+    assert!(!english.contains("No acknowledged write was lost"), "{context}");
+    // While something is wrong, the caption describes that instead.
+    if matches!(caption.situation, Situation::Recovered(..) | Situation::Healthy(..) | Situation::Running) {
+        let ending = match lost {
+            1 => " acknowledged write was lost.".to_owned(),
+            _ => format!("{} acknowledged writes were lost.", count(lost)),
+        };
+        assert!(english.ends_with(&ending) && chinese.ends_with("丢失。"), "{context}");
+    }
 }
