@@ -1,9 +1,12 @@
-//! Released names of items that have been renamed. New code uses the current names.
+//! Released code that the lab no longer uses, and the released names of what has been renamed. New code uses neither.
 //!
 //! Enums are re-exported, because a type alias would break `use Enum::Variant`.
 
+mod summary;
+
 #[doc(hidden)]
-pub use crate::summary::summary as tale;
+pub use self::summary::summary as tale;
+pub use self::summary::{AffectedClients, Data, RunSummary, Service, summary};
 #[doc(hidden)]
 pub use crate::{
     AffectedClients as Whom, MemberActivity as Membership, NodeActivity as Doing, SystemRoles as Cast,

@@ -1,6 +1,11 @@
-//! Released names of modules and items that have been renamed. New code uses the current names.
+//! Released code that the lab no longer uses, and the released names of what has been renamed. New code uses neither.
 //!
 //! A module that has kept its name has its own `compat` block.
+
+pub mod caption;
+mod summary;
+
+pub use self::summary::summarize;
 
 #[doc(hidden)]
 #[deprecated = "use `StageLayout`"]

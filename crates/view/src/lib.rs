@@ -16,7 +16,6 @@
 pub mod actions;
 pub mod blocks;
 pub mod calculator;
-pub mod caption;
 mod card;
 mod card_text;
 pub mod chart;
@@ -76,7 +75,6 @@ mod stage_layout;
 mod state_diagram;
 mod state_machine;
 mod status;
-mod summary;
 mod targets;
 pub mod tier_facts;
 mod timeline;
@@ -103,6 +101,5 @@ pub use stage_layout::{Area, AreaKind, Density, Hub, Link, Placement, RouterKind
 pub use state_diagram::{Arrow, ArrowLabel, Diagram, State, diagram, raft_diagram, zab_diagram};
 pub use state_machine::StateMachine;
 pub use status::{default_outage, fallback_share, main_outages, served_share, shows_nines};
-pub use summary::summarize;
 pub use timeline::{Scale, Segment, Tick, spread};
 pub use timeline_chart::{ChartKind, MarkLabel, TimelineChart, place_labels};

@@ -1,10 +1,10 @@
-//! The summary of a run, in one or two sentences.
+//! The summary of a run, in one or two sentences. The page shows a [`Caption`](crate::caption::Caption) instead.
 
 use ha_lab_sim::{Fault, MachineId, Micros};
 use ha_lab_systems::ha::Ha;
 
-use super::fault::fault_clause;
-use super::{Lang, Names, count, duration};
+use crate::fault::fault_clause;
+use crate::{Lang, Names, count, duration};
 
 /// The facts that a run's summary reports.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -1,9 +1,10 @@
-//! Places the scenario's description and the explanation in the free corners of the stage.
+//! Places the scenario's description and the explanation in the free corners of the stage. The page has its caption above the
+//! stage instead.
 
 use ha_lab_systems::ha::Part;
 
-use super::geometry::Rect;
-use super::stage_layout::StageLayout;
+use crate::geometry::Rect;
+use crate::stage_layout::StageLayout;
 
 /// The line height of a caption.
 pub const LINE: f64 = 18.0;

@@ -1,4 +1,4 @@
-//! The short summary of the run so far, shown above the stage.
+//! A short summary of the run so far. The page shows a [`Narration`](crate::narration::Narration) instead.
 //!
 //! It is derived only from the metrics and the trace, so it is correct for any settings. A scenario's description says
 //! only what its author expected.
@@ -11,7 +11,7 @@ use ha_lab_systems::measure::{Cause, Health, Incident, Remedy};
 use ha_lab_systems::sort;
 use ha_lab_text::{AffectedClients, Data, RunSummary, Service};
 
-use super::focused_outage;
+use crate::focused_outage;
 
 /// Summarizes the run up to the playhead. Returns `None` while nothing has gone wrong.
 pub fn summarize(player: &Player) -> Option<RunSummary> {
