@@ -144,6 +144,7 @@ pub fn degrading(lang: Lang, subjects: &[String]) -> String {
 }
 
 /// Says that there is no verdict, because the service is down without a fault.
+#[doc(hidden)]
 pub fn no_verdict(lang: Lang, failing_ppm: u32) -> String {
     let share = ppm(lang, failing_ppm.next_multiple_of(1_000));
     say!(

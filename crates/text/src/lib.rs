@@ -101,6 +101,7 @@ pub mod lesson;
 pub mod lesson_gap;
 pub mod lesson_link;
 mod lesson_texts;
+#[doc(hidden)]
 pub mod limit;
 mod mark;
 mod message;
