@@ -27,6 +27,6 @@ pub use ha_lab_ui as ui;
 #[doc(hidden)]
 pub use ha_lab_view as view;
 
-// The generated check is compiled natively, so it cannot see the two functions that `ui` released.
+// The generated check is compiled natively, so it cannot see the functions that `ui` released.
 #[cfg(target_arch = "wasm32")]
-const _: [fn(); 2] = [ui::run, ui::work];
+const _: [fn(); 3] = [ui::run, ui::run_embed, ui::work];

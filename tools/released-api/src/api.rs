@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
-use rustdoc_types::{Crate, Id, Item, ItemEnum};
+use rustdoc_types::{Attribute, Crate, Id, Item, ItemEnum, Use};
 
 /// The names from the standard prelude that signatures use.
 pub const PRELUDE: [&str; 26] = [
@@ -38,6 +38,12 @@ pub fn last_segment(path: &str) -> &str {
     path.rsplit_once("::").map_or(path, |(_, name)| name)
 }
 
+/// Whether an item exists only for our own crates. A hidden item that is deprecated is a released name.
+pub fn is_internal(item: &Item) -> bool {
+    let is_hidden = |attribute: &Attribute| matches!(attribute, Attribute::Other(text) if text.contains("doc(hidden)"));
+    item.deprecation.is_none() && item.attrs.iter().any(is_hidden)
+}
+
 /// An item in one of the release's crates.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Key {
@@ -60,6 +66,8 @@ pub struct Api<'a> {
     pub modules: BTreeMap<Key, Module>,
     /// The shortest path to each public item, through `ha_lab` if there is one. The prefix `ha_lab::` is left out.
     pub paths: BTreeMap<Key, String>,
+    /// Every path to each public item, in the same form.
+    pub all_paths: BTreeMap<Key, Vec<String>>,
     /// The types and traits whose names are unique. The check imports them, which keeps it short.
     pub imports: BTreeSet<Key>,
     /// Items by their kind and the path of their definition, which is how other crates refer to them.
@@ -76,8 +84,14 @@ impl<'a> Api<'a> {
                 }
             }
         }
-        let mut api =
-            Self { crates, modules: BTreeMap::new(), paths: BTreeMap::new(), imports: BTreeSet::new(), definitions };
+        let mut api = Self {
+            crates,
+            modules: BTreeMap::new(),
+            paths: BTreeMap::new(),
+            all_paths: BTreeMap::new(),
+            imports: BTreeSet::new(),
+            definitions,
+        };
         for (krate, docs) in crates.iter().enumerate() {
             api.visit_crate(Key { krate, id: docs.root });
         }
@@ -89,6 +103,12 @@ impl<'a> Api<'a> {
     pub fn name(&self, key: Key) -> Option<&str> {
         let path = self.paths.get(&key)?;
         Some(if self.imports.contains(&key) { last_segment(path) } else { path })
+    }
+
+    /// The shortest path for each other name under which an item is re-exported.
+    pub fn aliases(&self, key: Key) -> impl Iterator<Item = &String> {
+        let mut names = BTreeSet::from([last_segment(&self.paths[&key])]);
+        self.all_paths[&key].iter().filter(move |&path| names.insert(last_segment(path)))
     }
 
     pub fn item(&self, key: Key) -> &'a Item {
@@ -134,7 +154,9 @@ impl<'a> Api<'a> {
             for (name, key) in &exports {
                 let Some(key) = *key else { continue };
                 let path = format!("{path}::{name}");
-                self.paths.entry(key).or_insert_with(|| path.trim_start_matches("ha_lab::").to_owned());
+                let short = path.trim_start_matches("ha_lab::");
+                self.paths.entry(key).or_insert_with(|| short.to_owned());
+                self.all_paths.entry(key).or_default().push(short.to_owned());
                 if matches!(self.item(key).inner, ItemEnum::Module(_)) {
                     queue.push_back((key, path));
                 }
@@ -145,7 +167,7 @@ impl<'a> Api<'a> {
         }
     }
 
-    /// The names that a module or enum exports, with globs expanded.
+    /// The names that a module or enum exports, with globs expanded, and without internal items.
     fn exports(&self, parent: Key) -> Vec<(String, Option<Key>)> {
         let children = match &self.item(parent).inner {
             ItemEnum::Module(module) => &module.items,
@@ -161,14 +183,24 @@ impl<'a> Api<'a> {
                     let target = import.id.and_then(|id| self.resolve(parent.krate, id));
                     if import.is_glob {
                         exports.extend(self.exports(target.expect("a glob re-exports one of our own modules")));
-                    } else if import.name != "_" {
+                    } else if import.name != "_" && !self.is_internal_reexport(item, import, target) {
                         exports.push((import.name.clone(), target));
                     }
                 }
                 ItemEnum::Module(module) if module.is_stripped => {}
+                _ if is_internal(item) => {}
                 _ => exports.extend(item.name.clone().map(|name| (name, Some(key)))),
             }
         }
         exports
+    }
+
+    /// Whether a `pub use` exists only for our own crates. Hidden re-exports of modules, and those that rename, are
+    /// released paths.
+    fn is_internal_reexport(&self, item: &Item, import: &Use, target: Option<Key>) -> bool {
+        let target = target.map(|key| self.item(key));
+        let is_module = target.is_some_and(|target| matches!(target.inner, ItemEnum::Module(_)));
+        let renames = import.name != last_segment(&import.source);
+        target.is_some_and(is_internal) || is_internal(item) && !is_module && !renames
     }
 }

@@ -9,7 +9,7 @@ use rustdoc_types::{
     Attribute, Enum, Function, Generics, Id, Impl, Item, ItemEnum, Struct, StructKind, Trait, Type, VariantKind,
 };
 
-use crate::api::{Api, Key, last_segment};
+use crate::api::{Api, Key, is_internal, last_segment};
 use crate::syntax::{Printer, binder, is_lifetime, join, list, params};
 
 /// Traits that are useless or unstable as bounds, and auto traits other than `Send` and `Sync`.
@@ -40,6 +40,9 @@ pub fn generate(api: &Api, exceptions: BTreeSet<&str>) -> Vec<String> {
         let printer =
             Printer { api, krate: key.krate, self_type: "", self_trait: "", elided: None, unnameable: &unnameable };
         out.item(printer, path, api.item(key));
+        for alias in api.aliases(key) {
+            out.alias(path, alias, api.item(key));
+        }
         out.flush_statements();
     }
     out.lines
@@ -98,6 +101,21 @@ impl Checks<'_> {
             ItemEnum::Trait(definition) => self.trait_items(printer, path, definition),
             _ => {}
         }
+    }
+
+    /// Checks that two names of an item still have the same type, because the other checks use only one of them.
+    fn alias(&mut self, path: &str, alias: &str, item: &Item) {
+        let statement = match &item.inner {
+            ItemEnum::Struct(Struct { generics, .. }) | ItemEnum::Enum(Enum { generics, .. })
+                if generics.params.is_empty() =>
+            {
+                format!("let _ = |x: {alias}| -> {path} {{ x }};")
+            }
+            ItemEnum::Function(function) if !function.generics.params.iter().all(is_lifetime) => return,
+            ItemEnum::Function(_) | ItemEnum::Constant { .. } => format!("let _ = [{alias}, {path}];"),
+            _ => return,
+        };
+        self.statements.push(statement);
     }
 
     fn fields(&mut self, printer: Printer, path: &str, definition: &Struct, non_exhaustive: bool) {
@@ -331,10 +349,10 @@ fn applied(path: &str, generics: &Generics) -> String {
     path.to_owned() + &list("<", params(generics).map(|param| param.name.clone()), ">")
 }
 
-/// The names and definitions of fields, variants or associated items.
+/// The names and definitions of fields, variants or associated items, other than internal ones.
 fn members<'a>(printer: Printer<'a>, ids: &[Id]) -> impl Iterator<Item = (&'a str, &'a ItemEnum)> {
     let items = ids.iter().filter_map(move |id| printer.api.crates[printer.krate].index.get(id));
-    items.filter_map(|item| Some((item.name.as_deref()?, &item.inner)))
+    items.filter(|item| !is_internal(item)).filter_map(|item| Some((item.name.as_deref()?, &item.inner)))
 }
 
 fn field_type(printer: Printer, field: &ItemEnum) -> String {

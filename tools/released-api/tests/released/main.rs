@@ -1,6 +1,7 @@
 //! Checks that the public API of every release still exists, with the same types. The check passes if this crate compiles.
 //!
-//! Each module is generated from one release. If a line in it fails to compile, restore the item that it names.
+//! Each module is generated from one release, and relies on the modules declared before it. If a line fails to compile,
+//! restore the item that it names.
 #![allow(
     unused,
     deprecated,
@@ -55,3 +56,5 @@ fn any<T>() -> T {
 mod b5d24c8;
 #[rustfmt::skip]
 mod bf3ef34;
+#[rustfmt::skip]
+mod bbe6df20;
