@@ -177,6 +177,8 @@ fn native_tests() -> Result<()> {
 }
 
 fn tool_tests() -> Result<()> {
+    // The outliner's test runs its modules in Node.
+    system::require_node()?;
     cmd("cargo test --locked --profile quick -p xtask -p ha-lab-browser -p").arg(page::BUILDER).run()
 }
 
