@@ -4,7 +4,7 @@
 //! to guess.
 
 use std::collections::BTreeMap;
-use std::ops::Range;
+use std::ops::{Range, RangeInclusive};
 
 use ha_lab_engine::scenario::{Run, Scenario};
 use ha_lab_sim::{Event, Fault, MachineId, Micros, SimTime, Sink, Status};
@@ -74,6 +74,14 @@ pub struct Downtime {
     pub slack_us: f64,
     /// How much it can fall and rise if the degraded ones among the seconds with a high load count as one slice each.
     pub pooling_us: (f64, f64),
+}
+
+impl Downtime {
+    /// Returns the results that the definition allows, with a millisecond for rounding.
+    pub fn range(self) -> RangeInclusive<f64> {
+        let slack_us = self.slack_us + 1_000.0;
+        self.us + self.pooling_us.0 - slack_us..=self.us + self.pooling_us.1 + slack_us
+    }
 }
 
 /// The requests and faults of a run.

@@ -70,9 +70,7 @@ fn check(_: &Description, scenario: &Scenario, findings: &mut Findings) {
         // A period's availability ends with its last request.
         let until_us = availability.all;
         let (naive, downtime_us) = (log.downtime(until_us), (availability.all - availability.good) as f64);
-        let slack_us = naive.slack_us + 1_000.0;
-        let range_us = naive.pooling_us.0 - slack_us..=naive.pooling_us.1 + slack_us;
-        findings.require(AVAILABILITY, range_us.contains(&(downtime_us - naive.us)), || {
+        findings.require(AVAILABILITY, naive.range().contains(&downtime_us), || {
             format!("at {until_us} µs the downtime is {downtime_us:.0} µs, but {naive:.0?} by the trace")
         });
     }

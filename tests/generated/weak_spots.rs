@@ -52,7 +52,7 @@ fn check_row(row: &FaultRun, replay: &Scenario, findings: &mut Findings) {
     }
     // The last requests have no outcome yet.
     let (least, most) = (log.downtime(end_us - log.timeout_us), log.downtime(end_us));
-    let range = least.us - least.slack_us - 1_000.0..=most.us + most.slack_us + 1_000.0;
+    let range = *least.range().start()..=*most.range().end();
     findings.require(DOWNTIME, range.contains(&(row.downtime_us as f64)), || format!("{row:?}, but {range:.0?}"));
 
     let has_failed = |request: &&Request| {

@@ -227,7 +227,7 @@ impl Tracker {
     fn decide(&mut self, on_incident: &mut dyn FnMut(ServiceIncident)) {
         match (self.level, self.edge) {
             (Level::Up, Some(edge)) if self.is_relapse(&edge) => {
-                self.begin_incident(Level::Degraded, &edge, on_incident)
+                self.begin_incident(Level::Degraded, &edge, on_incident);
             }
             (Level::Up, Some(edge)) if self.is_silent_for(SUDDEN_US) => {
                 let is_timed = self.is_sparse || !self.is_aftermath(&edge);
