@@ -5,7 +5,7 @@ use serde_json::Value;
 
 use crate::description::Description;
 use crate::generator::generate_healthy;
-use crate::naive::Log;
+use crate::naive::{Log, SECOND};
 use crate::search::{Findings, search};
 
 const SERVED: &str = "without a fault and below capacity, every request is served";
@@ -20,10 +20,19 @@ fn generated_systems_without_faults_serve_everything() {
     search(78, generate_healthy, check, &[SERVED]);
 }
 
+/// The master of this seed has `min-replicas-to-write`, and counts its replicas before those in another zone have connected.
+#[test]
+fn a_generated_master_does_not_miss_its_replicas_at_the_start() {
+    search(1, |_| generate_healthy(946), check, &[SERVED]);
+}
+
 fn check(_: &Description, scenario: &Scenario, findings: &mut Findings) {
     if has_room(scenario) {
         let log = Log::of(scenario);
-        let bad: Vec<_> = log.sent_in(0..scenario.until_us).iter().filter(|request| log.is_bad(request)).collect();
+        // A follower of an ensemble refuses reads until it has first heard from the leader.
+        let from_us = if scenario.clients.reads_anywhere { SECOND } else { 0 };
+        let bad: Vec<_> =
+            log.sent_in(from_us..scenario.until_us).iter().filter(|request| log.is_bad(request)).collect();
         findings
             .require(SERVED, bad.is_empty(), || format!("{} failed, from {:?} to {:?}", bad.len(), bad[0], bad.last()));
     }

@@ -312,9 +312,8 @@ impl DataNode {
     /// Checks whether enough standbys are connected (`min-replicas-to-write`) and in sync (`min.insync.replicas`) to accept
     /// writes. Runs on each heartbeat; Redis does it once a second.
     pub(super) fn count_standbys(&mut self, now: LocalTime, out: &mut Outbox<Ha>) {
-        let has_sentinels = self.has_sentinels();
         let State::Master(master) = &mut self.state else { return };
-        if master.epoch == 1 && master.round == 1 && !has_sentinels {
+        if master.epoch == 1 && master.round == 1 {
             return; // warm start: the standbys are still connecting
         }
         // A standby in a full resync doesn't count yet.
