@@ -27,6 +27,12 @@ fn generated_captions_agree_with_their_incidents() {
     search(52, generate, check, &[IMPACT, DURATION, SUCCESSOR, INCIDENT, COVERED]);
 }
 
+/// In this seed, a stale cache ends the incident long before the failover.
+#[test]
+fn a_generated_caption_leaves_out_a_failover_after_its_incident() {
+    search(1, |_| generate(664), check, &[IMPACT]);
+}
+
 fn check(_: &Description, scenario: &Scenario, findings: &mut Findings) {
     let mut player = Player::new(scenario.clone());
     for at_us in (0..scenario.until_us).step_by(STEP_US) {

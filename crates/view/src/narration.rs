@@ -314,8 +314,9 @@ fn new_master(player: &Player, at: SimTime) -> Option<MachineId> {
 fn recovery(player: &Player, incident: ServiceIncident) -> Option<Situation> {
     let ended = incident.ended.filter(|ended| !harmed_since(player, *ended))?;
     let failover = player.metrics_recorder().failovers().last().filter(|failover| failover.at >= incident.started);
-    // A later switchover has nothing to do with the incident's duration.
-    let is_over = failover.is_some_and(|failover| failover.planned && failover.at > ended);
+    // A later switchover has nothing to do with the incident's duration, and neither has a failover that no request waited for.
+    let waited_until = ended.after(player.world().config().clients.timeout_us);
+    let is_over = failover.is_some_and(|failover| failover.at > if failover.planned { ended } else { waited_until });
     (!is_over).then(|| Situation::Recovered(failing_us(&incident), failover.map(|failover| failover.to)))
 }
 
