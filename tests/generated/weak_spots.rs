@@ -50,9 +50,10 @@ fn check_row(row: &FaultRun, replay: &Scenario, findings: &mut Findings) {
     if usual.bad > 0 {
         return;
     }
-    // The last requests have no outcome yet.
-    let (least, most) = (log.downtime(end_us - log.timeout_us), log.downtime(end_us));
-    let range = *least.range().start()..=*most.range().end();
+    // The last requests have no outcome yet, so the row has a guess for them.
+    let settled = log.downtime(end_us - log.timeout_us).range();
+    let is_clean = log.count(end_us.saturating_sub(log.timeout_us + 5 * SECOND)..end_us).bad == 0;
+    let range = *settled.start()..=*settled.end() + if is_clean { 0.0 } else { log.timeout_us as f64 };
     findings.require(DOWNTIME, range.contains(&(row.downtime_us as f64)), || format!("{row:?}, but {range:.0?}"));
 
     let has_failed = |request: &&Request| {
