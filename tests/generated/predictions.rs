@@ -90,3 +90,10 @@ fn a_generated_outage_that_nginx_prolongs_breaks_a_premise() {
     assert!(crash(&not_ejecting, 4, 40 * SECOND).is_some_and(|us| us < 8 * SECOND));
     assert!(is_broken(&ejecting) && !is_broken(&not_ejecting));
 }
+
+/// The seeds have a timeout below the latency, a rate limit behind a virtual IP, a fencing delay, and a retry storm.
+#[test]
+fn generated_systems_with_rare_features_are_as_predicted() {
+    const SEEDS: [u64; 4] = [469, 509, 44, 456];
+    search(SEEDS.len() as u64, |index| generate_healthy(SEEDS[index as usize % SEEDS.len()]), check, &[FAILOVER]);
+}

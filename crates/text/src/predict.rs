@@ -396,9 +396,15 @@ pub fn assumption(lang: Lang, assumption: Assumption) -> Label {
         ),
         Assumption::NoLingeringRejection => label!(
             "Requests succeed as soon as the new master serves",
-            "A circuit breaker, the read-only mode or a passive health check can keep rejecting them after the failover.",
+            "A circuit breaker, the read-only mode, a passive health check or a retry storm can keep them failing after the failover.",
             "新主节点就绪后请求立即恢复",
-            "故障转移完成后，熔断器、只读模式或被动健康检查可能仍在拒绝请求。"
+            "故障转移完成后，熔断器、只读模式、被动健康检查或重试风暴可能仍使请求失败。"
+        ),
+        Assumption::AnswersInTime => label!(
+            "Requests are answered within their timeout",
+            "A write on a new connection takes longer than its timeout, so requests may fail although every machine is up.",
+            "请求能在超时前得到响应",
+            "在新连接上完成一次写入所需的时间超过了超时时间，因此即使所有机器都正常，请求也可能失败。"
         ),
         Assumption::SamePatience => label!(
             "All standbys have the same timeout",

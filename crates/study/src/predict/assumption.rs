@@ -50,9 +50,11 @@ pub enum Assumption {
     /// All standbys have the same timeout. With phi accrual each learns its own, and one that requests votes before the
     /// others suspect the master is refused.
     SamePatience,
-    /// Requests succeed as soon as the new master serves: no breaker, read-only mode or passive health check keeps rejecting
-    /// them. A prediction lists it only where it is violated.
+    /// Requests succeed as soon as the new master serves: no breaker, read-only mode, passive health check or retry storm
+    /// keeps them failing. A prediction lists it only where it is violated.
     NoLingeringRejection,
+    /// A healthy system answers within its callers' timeouts. A prediction lists it only where it is violated.
+    AnswersInTime,
 }
 
 /// What violates an assumption.
@@ -98,14 +100,17 @@ impl Assumption {
 const MAX_TTL_FRACTION: f64 = 0.5;
 /// The minimum MTTF at which failures count as rare, in multiples of the failover time.
 const MIN_MTTF_IN_FAILOVERS: f64 = 20.0;
+/// The minimum length of a service's failover, in timeouts of the calls to its database.
+const MIN_TIMEOUTS_PER_FAILOVER: f64 = 3.0;
 /// The minimum number of probe intervals in an outage.
 const MIN_PROBES_PER_OUTAGE: f64 = 5.0;
 
 /// Checks every assumption against the scenario's configuration.
 pub(super) fn check_all(scenario: &Scenario, prediction: &Prediction) -> Vec<CheckedAssumption> {
     let breaks = |assumption| is_violated(scenario, prediction, assumption).then_some(Violation::Configured);
-    let lingering = Some(Assumption::NoLingeringRejection).filter(|assumption| breaks(*assumption).is_some());
-    let assumptions = Assumption::ALL.into_iter().chain(lingering);
+    let unless_held = |assumption| Some(assumption).filter(|assumption| breaks(*assumption).is_some());
+    let first = unless_held(Assumption::AnswersInTime).into_iter();
+    let assumptions = first.chain(Assumption::ALL).chain(unless_held(Assumption::NoLingeringRejection));
     assumptions.map(|assumption| CheckedAssumption { assumption, broken: breaks(assumption) }).collect()
 }
 
@@ -163,13 +168,16 @@ fn is_violated(scenario: &Scenario, prediction: &Prediction, assumption: Assumpt
         },
         Assumption::ClientsMove => {
             let (timeout_us, leaderless_us) = (Latencies::of(scenario).timeout_us, until_promoted_us(prediction));
-            // Standbys redirect clients to the old master until one of them is promoted. In an ensemble, clients avoid
-            // a silent member for twice their timeout, counted from the first timeout. If there is no leader for longer
-            // than that, most have returned to it.
-            let timeouts = if scenario.shape().decider == Decider::Members { 4.0 } else { 2.0 };
+            // Standbys redirect clients to the old master until one of them is promoted, so clients are back there after
+            // two timeouts. An ensemble's election takes a random time, and is often over before its mean.
+            let timeouts = if scenario.shape().decider == Decider::Members { 2.5 } else { 2.0 };
             let clients_return = leaderless_us > timeouts * timeout_us;
+            // The workers of an app server wait for the dead node until their calls time out. That can add a timeout to the
+            // outage, and a retry can take it away.
+            let workers_wait = scenario.service.is_some() && failover_us < MIN_TIMEOUTS_PER_FAILOVER * timeout_us;
             prediction.failover_us().is_some()
                 && match &scenario.router {
+                    _ if workers_wait => true,
                     Router::Discovery => timeout_us > leaderless_us || clients_return,
                     Router::Proxy(proxy) => !has_epochs(scenario) && until_marked_down_us(proxy) > leaderless_us,
                     _ => false,
@@ -182,7 +190,11 @@ fn is_violated(scenario: &Scenario, prediction: &Prediction, assumption: Assumpt
         }
         Assumption::NoFalseAlarm => scheduled()
             .any(|action| matches!(action, Action::Switchover { .. } | Action::Promote { .. } | Action::Drain { .. })),
-        Assumption::NoLingeringRejection => prediction.failover_us().is_some() && keeps_rejecting(scenario),
+        Assumption::NoLingeringRejection => {
+            prediction.failover_us().is_some()
+                && (keeps_rejecting(scenario) || Load::of(scenario).sustains_retry_storm())
+        }
+        Assumption::AnswersInTime => Load::of(scenario).is_too_slow(),
         Assumption::NoLoss => scenario.network.loss_ppm > 0,
         Assumption::SamePatience => match scenario.system.theory() {
             Theory::Failover(MasterStandby { decision: Decision::Majority, detection, standbys, .. }) => {

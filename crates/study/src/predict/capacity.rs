@@ -10,14 +10,16 @@
 //! Probes use no capacity, and retries are left out.
 
 use ha_lab_engine::scenario::{Durability, Router, Scenario, Theory};
+use ha_lab_sim::MachineId;
 use ha_lab_systems::ha::Config;
 use ha_lab_systems::ha::ingress::Ingress;
 use ha_lab_systems::ha::pool::WorkerConfig;
 use ha_lab_systems::ha::protection::RateLimit;
 use ha_lab_systems::ha::service::{CacheConfig, ServiceConfig};
+use ha_lab_systems::ha::shape::Decider;
 
-use super::Series;
 use super::failover::Latencies;
+use super::{Series, midpoint_us};
 
 /// The load on a tier, as a share of its capacity.
 #[derive(Clone, Copy, Debug, PartialEq, serde::Serialize)]
@@ -74,12 +76,14 @@ impl<'a> Load<'a> {
         let hit_ratio = self.hit_ratio_with(caches);
         if let Some(service) = &self.scenario.service {
             let mut apps = machines.apps.len();
+            let has_one_active = self.scenario.ingress.as_ref().and_then(Ingress::vrrp).is_some();
             if let Some(options) = &service.load_balancers {
-                let has_one_active = self.scenario.ingress.as_ref().and_then(Ingress::vrrp).is_some();
                 let active = if has_one_active { 1 } else { machines.load_balancers.len() };
                 let share = limited(self.per_us(), options.rate_limit) / up(Series::LoadBalancers, active);
                 tiers.push((Series::LoadBalancers, share));
                 apps = apps.saturating_sub(options.backups.into());
+            } else if has_one_active {
+                apps = 1;
             }
             tiers.push((Series::Apps, self.busy_apps_with(service, hit_ratio) / up(Series::Apps, apps)));
             if let Some(options) = service.dependency.filter(|_| !service.app.fallbacks.skip_dependency) {
@@ -147,25 +151,69 @@ impl<'a> Load<'a> {
 
     /// Returns the mean number of requests that hold a worker of an app server.
     fn busy_workers(&self, service: &ServiceConfig, hit_ratio: f64) -> f64 {
-        let round_trip_us = 2.0 * self.times.client_us;
+        let lookup_us = service.cache.map_or(0.0, |cache| 2.0 * self.times.client_us + cache.service_us as f64);
+        self.per_us() * self.app_us(service) + self.reads_per_us * lookup_us + self.database_calls(hit_ratio)
+    }
+
+    /// Returns the mean time that a request spends in an app server and its dependency.
+    fn app_us(&self, service: &ServiceConfig) -> f64 {
+        let machines = &self.config.layout.service;
+        let trip_us = self.times.client_us + self.distance_us(&machines.apps, machines.dependency.as_slice());
         let dependency_us = service.dependency.map_or(0.0, |options| {
-            f64::from(options.share_permille) / 1e3 * (round_trip_us + options.worker.service_us as f64)
+            f64::from(options.share_permille) / 1e3 * (2.0 * trip_us + options.worker.service_us as f64)
         });
-        let lookup_us = service.cache.map_or(0.0, |cache| round_trip_us + cache.service_us as f64);
-        self.per_us() * (service.app.worker.service_us as f64 + dependency_us)
-            + self.reads_per_us * lookup_us
-            + self.database_calls(hit_ratio)
+        service.app.worker.service_us as f64 + dependency_us
+    }
+
+    /// Returns the mean latency that zones add between two groups of machines.
+    fn distance_us(&self, from: &[MachineId], to: &[MachineId]) -> f64 {
+        let between = |from: MachineId, to: MachineId| {
+            let (geography, placement) = (self.scenario.network.geography.as_ref()?, self.config.placement.as_ref()?);
+            Some(geography.latency_us(placement.zone(from)?, placement.zone(to)?))
+        };
+        let sum_us: u64 = from.iter().flat_map(|from| to.iter().filter_map(|to| between(*from, *to))).sum();
+        sum_us as f64 / (from.len() * to.len()).max(1) as f64
     }
 
     /// Returns the mean number of calls to the data system that are in flight.
     fn database_calls(&self, hit_ratio: f64) -> f64 {
-        let (times, nodes) = (&self.times, &self.config.nodes);
+        let read_us = self.path_us() + self.config.nodes.read_us as f64;
+        self.reads_per_us * (1.0 - hit_ratio) * read_us + self.writes_per_us * self.write_us()
+    }
+
+    /// Returns the round trip from the data system's callers to a node.
+    fn path_us(&self) -> f64 {
         let has_router = self.scenario.shape().has_balancers || matches!(self.scenario.router, Router::Proxy(_));
-        let path_us = 2.0 * times.client_us * if has_router { 2.0 } else { 1.0 };
+        2.0 * self.times.client_us * if has_router { 2.0 } else { 1.0 }
+    }
+
+    /// Returns the mean time of a write to the data system.
+    fn write_us(&self) -> f64 {
+        let (times, nodes) = (&self.times, &self.config.nodes);
         let sync_us = if nodes.replication.durability == Durability::Synced { times.sync_us as f64 } else { 0.0 };
-        let replication_us = if self.config.write_quorum().standbys_awaited() > 0 { 2.0 * times.node_us } else { 0.0 };
-        self.reads_per_us * (1.0 - hit_ratio) * (path_us + nodes.read_us as f64)
-            + self.writes_per_us * (path_us + nodes.write_us as f64 + sync_us + replication_us)
+        let waits = self.config.write_quorum().standbys_awaited() > 0
+            || self.scenario.shape().decider == Decider::Members && self.config.layout.data.len() > 1;
+        self.path_us() + nodes.write_us as f64 + sync_us + if waits { 2.0 * times.node_us } else { 0.0 }
+    }
+
+    /// Whether a write on a new connection takes longer than its caller waits, even without queueing.
+    pub(super) fn is_too_slow(&self) -> bool {
+        let first_write_us = 2.0 * self.times.client_us + self.write_us();
+        let to_clients = self.scenario.network.to_clients;
+        let request_us = self.scenario.service.as_ref().map_or(0.0, |service| {
+            4.0 * midpoint_us(to_clients.lo_us, to_clients.hi_us) + self.app_us(service) + first_write_us
+        });
+        first_write_us > self.times.timeout_us || request_us > self.scenario.clients.timeout_us as f64
+    }
+
+    /// Whether the clients' retries alone can keep the app servers overloaded, once an outage has filled their queues.
+    pub(super) fn sustains_retry_storm(&self) -> bool {
+        let clients = &self.scenario.clients;
+        let attempts = if clients.retry_budget.is_some() { 1.0 } else { f64::from(clients.attempts) };
+        self.scenario.service.as_ref().is_some_and(|service| {
+            let is_overloaded = |tier: &Utilization| tier.part == Series::Apps && tier.share * attempts >= 1.0;
+            attempts > 1.0 && self.utilization(None).iter().any(is_overloaded) && !self.apps_shed_excess(service)
+        })
     }
 
     /// Whether overloaded app servers reject the excess and serve the rest in time.

@@ -274,8 +274,10 @@ fn fence(pair: &MasterStandby, times: &Latencies, elapsed_us: f64) -> Vec<Part> 
         // 1 + q + q² + …: each attempt is made only if all earlier ones failed.
         let attempts = (0..tries).fold((0.0, 1.0), |(sum, chance), _| (sum + chance, chance * (1.0 - success))).0;
         let manual_us = all_fail * (stonith.operator_us as f64 + 4.0 * times.node_us);
-        let term = Term::PowerOff { delay_us: stonith.delay_us, success_ppm: stonith.success_ppm };
-        return vec![trips(2, times.node_us), Part { term, us: attempts * attempt_us + manual_us }];
+        // The first master's successor is the second node, which waits for one stagger before it fences.
+        let term = Term::PowerOff { delay_us: stonith.stagger_us + stonith.delay_us, success_ppm: stonith.success_ppm };
+        let us = stonith.stagger_us as f64 + attempts * attempt_us + manual_us;
+        return vec![trips(2, times.node_us), Part { term, us }];
     }
     if let Some(lease) = &pair.fencing.lease {
         let length = lease.length_us as f64 * (1.0 + f64::from(lease.drift_ppm) / 1e6);
