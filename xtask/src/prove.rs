@@ -101,7 +101,7 @@ pub fn parts() -> impl Iterator<Item = &'static Step> {
 
 /// Runs the parts in `args`. If they aren't names of parts, they go to `cargo test`, and the first is a filter.
 pub fn run(args: &[&str]) -> Result<()> {
-    if args == ["--list"] {
+    if args.contains(&"--list") {
         println!("{}\n\nWith --long:\n{}", steps::list(PARTS), steps::list(LONG_PARTS));
         return Ok(());
     }
