@@ -23,17 +23,19 @@ const BUILDER_INPUTS: [&str; 5] = ["Cargo.lock", "index.html", "assets", "tools/
 pub struct Variant {
     /// The Cargo profile of the modules.
     profile: &'static str,
-    /// Whether the program is split into two parts, which needs Chromium.
-    split: bool,
+    /// The binaries of `crates/page` that it needs.
+    programs: &'static [&'static str],
+    /// The page builder's option. Without one, it splits the program into two parts, which needs Chromium.
+    option: Option<&'static str>,
 }
 
 impl Variant {
     /// The page that users get.
-    pub const RELEASE: Self = Self { profile: "page", split: true };
+    pub const RELEASE: Self = Self { profile: "page", programs: &["app", "embed", "worker"], option: None };
     /// The optimized page in one piece, for machines without Chromium.
-    pub const UNSPLIT: Self = Self { profile: "page", split: false };
-    /// The page that is fastest to build: barely optimized, and in one piece.
-    pub const QUICK: Self = Self { profile: "quick", split: false };
+    pub const UNSPLIT: Self = Self { option: Some("--whole"), ..Self::RELEASE };
+    /// The page that is fastest to build: barely optimized, in one piece, and without a program for embedded labs.
+    pub const QUICK: Self = Self { profile: "quick", programs: &["app", "worker"], option: Some("--quick") };
 
     /// Compiles the modules.
     pub fn compile(self) -> Result<()> {
@@ -42,8 +44,9 @@ impl Variant {
 
     /// Returns the command that compiles the modules.
     pub fn compile_command(self) -> Command {
-        let mut build = cmd("cargo build --locked --target wasm32-unknown-unknown -p ha-lab-page --bins");
-        build.args(["--profile", self.profile]).env("HALAB_SPLIT", if self.split { "1" } else { "" });
+        let mut build = cmd("cargo build --locked --target wasm32-unknown-unknown -p ha-lab-page");
+        build.args(self.programs.iter().flat_map(|program| ["--bin", program]));
+        build.args(["--profile", self.profile]).env("HALAB_SPLIT", if self.option.is_none() { "1" } else { "" });
         build
     }
 
@@ -64,7 +67,7 @@ impl Variant {
         }
         let partial = cache.join(format!("partial-{}", process::id()));
         let mut command = builder_with(builder_profile);
-        command.args((!self.split).then_some("--whole")).arg("index.html").arg(modules).arg(&partial);
+        command.args(self.option).arg("index.html").arg(modules).arg(&partial);
         run_builder(&mut command)?;
         fs::rename(partial, &site)?;
         Ok(site)
@@ -86,9 +89,9 @@ impl Variant {
 
     fn cache_key(self, modules: &Path) -> Result<String> {
         let mut hasher = DefaultHasher::new();
-        self.split.hash(&mut hasher);
-        let modules = ["app.wasm", "embed.wasm", "worker.wasm"].map(|name| modules.join(name));
-        for input in modules.into_iter().chain(BUILDER_INPUTS.map(PathBuf::from)) {
+        self.option.hash(&mut hasher);
+        let modules = self.programs.iter().map(|program| modules.join(format!("{program}.wasm")));
+        for input in modules.chain(BUILDER_INPUTS.map(PathBuf::from)) {
             if input.is_dir() {
                 files::read_tree(input)?.hash(&mut hasher);
             } else {

@@ -19,8 +19,11 @@ const PRELOADS: &str = concat!(
     r#"<link rel="preload" href="./NAME_bg.wasm" crossorigin="anonymous" as="fetch" type="application/wasm">"#,
 );
 
-pub fn build(index: &Path, programs: &Path, dist: &Path) -> Result<()> {
-    let text = fs::read_to_string(index)?;
+/// Writes the page of `index` and its files to `dist`, except for the program `omitted`.
+pub fn build(index: &Path, programs: &Path, dist: &Path, omitted: Option<&str>) -> Result<()> {
+    let source = fs::read_to_string(index)?;
+    let unwanted = links(&source).filter(|link| omitted.is_some() && Link(link).get("data-bin") == omitted);
+    let text = unwanted.fold(source.clone(), |text, link| text.replacen(link, "", 1));
     let folder = index.parent().context("the file has no parent directory")?;
     // wasm-bindgen takes seconds for each module, so the elements are processed in parallel.
     let pieces: Vec<String> = thread::scope(|scope| {

@@ -1,6 +1,6 @@
 //! The page builder: assembles the site from the modules that Cargo has compiled.
 //!
-//! Usage: `ha-lab-page-maker [--whole] INDEX PROGRAMS DIST`. `INDEX` is an HTML file with Trunk's `data-trunk`
+//! Usage: `ha-lab-page-maker [--whole|--quick] INDEX PROGRAMS DIST`. `INDEX` is an HTML file with Trunk's `data-trunk`
 //! elements, `PROGRAMS` is the directory of the modules that it names, and `DIST` is the output directory.
 //!
 //! 1. [`html`] processes those elements with the same result as Trunk, so you don't have to install Trunk.
@@ -10,7 +10,7 @@
 //! 5. [`texts`] does the same for the texts that are fetched on demand, and renames `.md` to `.txt`.
 //! 6. [`offline`] lists the files that the service worker caches.
 //!
-//! `--whole` skips steps 2, 3 and 6.
+//! `--whole` skips steps 2, 3 and 6. `--quick` also leaves out the embedded lab's program, so embeds run the main one.
 //!
 //! `ha-lab-page-maker --single DIST FILE` combines a built site into one file ([`single`]).
 
@@ -41,17 +41,19 @@ fn main() -> Result<()> {
     {
         return single::write(Path::new(dist), Path::new(file));
     }
-    let is_whole = args.first().is_some_and(|first| first == "--whole");
+    let is_quick = args.first().is_some_and(|first| first == "--quick");
+    let is_whole = is_quick || args.first().is_some_and(|first| first == "--whole");
     args.drain(..usize::from(is_whole));
     let [index, programs, dist] = args.as_slice() else {
-        bail!("usage: ha-lab-page-maker [--whole] INDEX PROGRAMS DIST")
+        bail!("usage: ha-lab-page-maker [--whole|--quick] INDEX PROGRAMS DIST")
     };
     let (programs, dist) = (Path::new(programs), Path::new(dist));
     if dist.exists() {
         fs::remove_dir_all(dist)?;
     }
     fs::create_dir_all(dist)?;
-    html::build(Path::new(index), programs, dist).with_context(|| format!("in {index}"))?;
+    html::build(Path::new(index), programs, dist, is_quick.then_some(secondary::EMBED))
+        .with_context(|| format!("in {index}"))?;
     let texts = texts::read(Path::new(index))?;
     if !is_whole {
         let linked = programs.join("app.wasm");

@@ -8,7 +8,8 @@ use anyhow::Result;
 use crate::html::checksum;
 use crate::order;
 
-const PROGRAMS: [&str; 2] = ["worker", "embed"];
+pub const EMBED: &str = "embed";
+const PROGRAMS: [&str; 2] = ["worker", EMBED];
 const MODULE: &str = "_bg.wasm";
 /// The ends of a program's file names. Only the Web Worker has a loader.
 const SUFFIXES: [&str; 3] = [".js", MODULE, "_loader.js"];
