@@ -23,6 +23,8 @@ pub mod cluster;
 mod cluster_form;
 pub mod compare;
 mod compat;
+#[doc(hidden)]
+pub mod database_stage;
 pub mod diagnosis;
 pub mod edit;
 pub mod embed;

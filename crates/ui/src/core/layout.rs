@@ -3,6 +3,7 @@
 use ha_lab_engine::player::Player;
 use ha_lab_text::Names;
 use ha_lab_view as view;
+use ha_lab_view::database_stage::Picture;
 use ha_lab_view::partition::Cuts;
 use ha_lab_view::{RouterKind, StageLayout, StageOptions, Zoom};
 
@@ -120,12 +121,14 @@ impl Lab {
         }
     }
 
-    /// Returns the source of the text on the cards. The audience window has less text, in larger type.
-    pub fn card_formatter(&self) -> view::CardFormatter<'_> {
+    /// Returns what a database's stage shows. The audience window has less text, in larger type.
+    pub fn picture(&self) -> Picture<'_> {
         let density = match self.plan.density {
             view::Density::Full if self.is_audience() => view::Density::Compact,
             density => density,
         };
-        view::CardFormatter { world: self.player.world(), names: &self.names, lang: self.lang, density }
+        let formatter =
+            view::CardFormatter { world: self.player.world(), names: &self.names, lang: self.lang, density };
+        Picture::of(&self.player, &self.plan, formatter, self.details)
     }
 }

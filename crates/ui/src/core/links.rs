@@ -2,8 +2,9 @@
 
 use ha_lab_engine::player::Player;
 use ha_lab_engine::scenario::{Action, Target};
-use ha_lab_sim::{MachineId, SimTime};
+use ha_lab_sim::SimTime;
 use ha_lab_view::Link;
+use ha_lab_view::database_stage::{LinkState, is_cut_at_far_end};
 
 use super::Lab;
 
@@ -22,39 +23,20 @@ pub(super) fn are_one_click(one: &(SimTime, Action), other: &(SimTime, Action)) 
 }
 
 impl Lab {
-    /// Whether no pair of machines that uses the link can communicate, in either direction.
-    pub fn is_cut(&self, link: &Link) -> bool {
-        let network = self.player.world().network();
-        !link.pairs.iter().any(|(a, b)| network.passes(*a, *b) || network.passes(*b, *a))
-    }
-
-    /// Returns whether a link is cut, and whether it is impaired in another way.
-    pub fn link_state(&self, link: &Link) -> (bool, bool) {
-        let network = self.player.world().network();
-        let is_healthy = |(a, b): &(MachineId, MachineId)| {
-            let works = |a, b| network.passes(a, b) && !network.link(a, b).is_impaired();
-            works(*a, *b) && works(*b, *a)
-        };
-        let is_cut = self.is_cut(link);
-        (is_cut, !is_cut && !link.pairs.iter().all(|pair| is_healthy(pair) || self.is_cut_at_far_end(link, *pair)))
-    }
-
-    /// Whether a pair on a link to the shared network is cut at the other machine's link.
-    fn is_cut_at_far_end(&self, link: &Link, (a, b): (MachineId, MachineId)) -> bool {
-        let other = if link.ends.0 == a { b } else { a };
-        let far = self.plan.links.iter().find(|link| link.net && link.ends.0 == other);
-        link.net && far.is_some_and(|far| self.is_cut(far))
+    /// Returns whether a link of the plan works.
+    pub fn link_state(&self, link: &Link) -> LinkState {
+        LinkState::of(self.player.world(), &self.plan, link)
     }
 
     /// Cuts the link with this index in the plan, or repairs it.
     pub fn toggle_link(&mut self, index: usize) {
         let Some(link) = self.plan.links.get(index).cloned() else { return };
-        let (is_cut, is_impaired) = self.link_state(&link);
-        let repairs = is_cut || is_impaired;
+        let repairs = self.link_state(&link) != LinkState::Up;
         let layout = self.player.world().config().layout.clone();
         for &(from, to) in &link.pairs {
             // A machine that is cut off at its own link stays cut off.
-            if repairs && self.is_cut_at_far_end(&link, (from, to)) && link.pairs.len() > 1 {
+            if repairs && is_cut_at_far_end(self.player.world(), &self.plan, &link, (from, to)) && link.pairs.len() > 1
+            {
                 continue;
             }
             let (from, to) = (Target::of(&layout, from), Target::of(&layout, to));

@@ -2,6 +2,7 @@
 
 use ha_lab_engine::scenario::{Action, Target};
 use ha_lab_sim::SimTime;
+use ha_lab_view::database_stage::LinkState;
 
 use super::{Advance, Dialog, Effect, Excursion, Lab, MainView, Tab, builtin_index, builtin_scenarios};
 
@@ -40,12 +41,12 @@ fn one_undo_reverts_all_cuts_of_one_click() {
     let index = lab.plan.links.iter().position(|link| link.pairs.len() > 1).expect("a link that several pairs use");
     lab.toggle_link(index);
     assert!(lab.player.actions().len() > 1);
-    assert!(lab.is_cut(&lab.plan.links[index]));
+    assert_eq!(lab.link_state(&lab.plan.links[index]), LinkState::Cut);
 
     lab.undo();
     assert!(lab.player.actions().is_empty());
     lab.redo();
-    assert!(lab.is_cut(&lab.plan.links[index]));
+    assert_eq!(lab.link_state(&lab.plan.links[index]), LinkState::Cut);
 }
 
 #[test]

@@ -1,9 +1,30 @@
 //! Message marks in a figure.
 
-use super::svg::{Paint, Svg};
+use super::svg::{Paint, Svg, TextStyle};
+use crate::database_stage::Traffic;
 use crate::{Mark, Point, tenths};
 
 impl Svg<'_> {
+    /// Draws a message, a stream or the cross for a lost message.
+    pub(super) fn traffic(&mut self, traffic: Traffic) {
+        match traffic {
+            Traffic::Moving(at, mark, label) => {
+                self.mark(at, mark);
+                if let Some(label) = label {
+                    let style = TextStyle::bold(13.0, mark.tint.property()).centred();
+                    self.text(Point::new(at.x, at.y - 11.0), 120.0, style, label);
+                }
+            }
+            Traffic::Held(at, mark) => self.faded(0.55, |svg| svg.mark(at, mark)),
+            Traffic::Stream(path, tint, width) => {
+                let points: Vec<String> =
+                    path.points().map(|at| format!("{} {}", tenths(at.x), tenths(at.y))).collect();
+                self.faded(0.4, |svg| svg.path(&format!("M{}", points.join("L")), Paint::line(tint.property(), width)));
+            }
+            Traffic::Lost(at, opacity) => self.faded(opacity, |svg| svg.cross(at, 4.5)),
+        }
+    }
+
     /// Draws a message.
     pub(super) fn mark(&mut self, at: Point, Mark { shape, tint, size }: Mark) {
         let colour = tint.property();

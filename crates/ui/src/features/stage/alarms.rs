@@ -1,13 +1,13 @@
 //! The warnings on the stage, and the first visit's hint.
 
 use ha_lab_systems::ha::Part;
+use ha_lab_systems::ha::pool::inspect::{Pressure, load};
 use ha_lab_systems::ha::shape::Decider;
 use ha_lab_text::cluster::MajorityDecides;
-use ha_lab_text::{Terminology, text};
+use ha_lab_text::{Terminology, pool, text};
 use ha_lab_view::{Quorum, whole};
 use yew::{Callback, Html, html};
 
-use super::pool;
 use crate::core::{Effect, Lab, Why};
 use crate::widgets::button::why_button;
 use crate::widgets::icons::Icon;
@@ -16,7 +16,7 @@ use crate::widgets::terms::terms;
 /// Renders the warning of a split brain, two masters, a lost majority or an overloaded pool.
 pub fn alarm(lab: &Lab, effects: &Callback<Effect>) -> Html {
     if !lab.player().world().config().shape().has_roles() {
-        return pool::alarm(lab);
+        return overload(lab);
     }
     let recorder = lab.player().metrics_recorder();
     let (class, text) = if recorder.split_brains().last().is_some_and(|split| split.until.is_none()) {
@@ -59,6 +59,25 @@ fn no_majority(lab: &Lab) -> Html {
     let free_width = lab.plan().width - clients.map(|place| place.rect.right()).fold(0.0, f64::max) - 32.0;
     let style = (!lab.env().narrow).then(|| format!("max-width:{}px", whole(free_width.clamp(130.0, 300.0))));
     html! { <p class="alarm pressure" {style} role="status" data-testid="no-majority">{ Icon::Alert.html() }{ text }</p> }
+}
+
+/// Renders the warning that the pool is overloaded, or close to it.
+fn overload(lab: &Lab) -> Html {
+    let Some(now) = load(lab.player().world()) else { return html! {} };
+    let class = match now.pressure() {
+        Pressure::Calm => return html! {},
+        Pressure::Tight => "alarm pressure",
+        Pressure::Over => "alarm pressure split",
+    };
+    // The warning can stay for a long time, so it goes in the free space beside the last balancer if it fits.
+    let last = lab.player().world().config().layout.balancers.last();
+    let style = last
+        .map(|id| lab.plan().rect(*id))
+        .filter(|rect| !lab.env().narrow && rect.right() + 200.0 < lab.plan().width)
+        .map(|rect| format!("left:{}px;top:{}px;right:auto", whole(rect.right() + 14.0), whole(rect.y - 14.0)));
+    html! {
+        <p {class} {style} role="status" data-testid="pressure">{ Icon::Alert.html() }{ pool::pressure(lab.lang(), now) }</p>
+    }
 }
 
 /// Renders the first visit's hint, at the master's kill button.

@@ -1,12 +1,14 @@
-//! The frame that the cards of all data nodes share, and the parts of a card.
+//! A data node's card, and the parts that all cards share.
 
 use ha_lab_engine::scenario::{Action, Target};
 use ha_lab_sim::MachineId;
-use ha_lab_text::{text, unbroken};
-use ha_lab_view::simple_card::{Ballots, name_width};
+use ha_lab_text::{node_name, text, unbroken};
+use ha_lab_view::database_stage::{Card, Control, Gauge};
+use ha_lab_view::simple_card::name_width;
 use ha_lab_view::{Badge, CardText, Density, Flag, Health, tenths};
 use yew::{Callback, Html, html};
 
+use super::gauge::{self, ring};
 use crate::core::{Dialog, Effect, Lab, Menu};
 use crate::widgets::button::{Button, on};
 use crate::widgets::icons::Icon;
@@ -15,69 +17,64 @@ use crate::widgets::styles::{class_list, position_style};
 /// The width that a card's first row needs besides the name: its padding, the timer ring and the badge.
 const BESIDE_NAME: f64 = 122.0;
 
-/// A data node's card.
-pub struct Card {
-    pub machine: MachineId,
-    pub health: Health,
-    /// A further class.
-    pub class: &'static str,
-    pub density: Density,
-    /// The values of `data-role` and `data-standing`, which the browser tests read.
-    pub role: &'static str,
-    pub standing: Option<&'static str>,
-    pub text: CardText,
-    /// Whether a detailed card has a timer ring beside its name.
-    pub has_ring: bool,
-    /// Goes after the name on a detailed card.
-    pub tags: Html,
-    /// The bar below the name, such as the log or a timer.
-    pub bar: Html,
-    /// The button beside Kill.
-    pub button: Html,
-    /// Whether a detailed card has space for the button that opens the faults.
-    pub has_faults_button: bool,
+/// Renders a card: detailed under Details, and otherwise simple.
+pub fn view(lab: &Lab, card: Card, effects: &Callback<Effect>) -> Html {
+    let Card { machine, rect, name, health, role, standing, .. } = card;
+    let CardText { badge: role_badge, line, ends: [left, right], flags: card_flags } = card.text;
+    let (width, density) = (name_width(&name), lab.plan().density);
+    let (has_shards, has_ring) = (matches!(card.gauge, Gauge::Shards(_)), !matches!(card.gauge, Gauge::Load(_)));
+    let classes = class_list(&[
+        ("box node card", true),
+        (role_badge.tone.word(), true),
+        ("worker", has_shards),
+        ("uneasy", card.is_overdue),
+        ("plain", !lab.details()),
+        ("selected", lab.details() && lab.selected() == machine),
+        ("compact", density == Density::Compact || density == Density::Full && has_shards),
+        ("chipped", density == Density::Chip),
+        ("long", width > 2.0 && width * 15.0 + BESIDE_NAME > rect.w),
+    ]);
+    html! {
+        <article class={classes} style={format!("{};--name:{}", position_style(rect), tenths(width))} key={format!("m{machine:?}")}
+            data-testid={format!("node-{}", machine.number())} data-role={role} data-state={health.word()} data-standing={standing}
+            aria-label={format!("{name}: {}", role_badge.word)} onclick={on(effects, click(lab, machine))}>
+            <div class="top">
+                { name_button(lab, machine, "name", effects, html! { <>
+                    if lab.details() && has_ring { { ring(lab, machine) } }
+                    <span>{ name.clone() }</span>
+                </> }) }
+                if let Some(number) = card.sequence.filter(|_| lab.details()) { { sequence(lab, machine, number) } }
+                { badge(role_badge, 12) }
+            </div>
+            <p class="line">{ unbroken(&line) }</p>
+            { gauge::view(lab, machine, &card.gauge) }
+            if lab.details() { <div class="ends"><span>{ left }</span><span>{ right }</span></div> }
+            <div class="acts">
+                { kill_button(lab, machine, health, effects) }
+                if let Some(control) = card.control.filter(|control| lab.env().loaded || *control != Control::Freeze) {
+                    { control_button(lab, machine, health, control, effects) }
+                }
+                if lab.details() && lab.env().loaded && card.has_faults_button { { faults_button(lab, machine, "menu", effects) } }
+            </div>
+            { flags(card_flags) }
+        </article>
+    }
 }
 
-impl Card {
-    /// Renders the card: detailed under Details, and otherwise simple.
-    pub fn html(self, lab: &Lab, effects: &Callback<Effect>) -> Html {
-        let Self { machine, health, density, role, standing, .. } = self;
-        let CardText { badge: role_badge, line, ends: [left, right], flags: card_flags } = self.text;
-        let (name, rect) = (lab.names().heading(lab.lang(), machine), lab.plan().rect(machine));
-        let width = name_width(&name);
-        let classes = class_list(&[
-            ("box node card", true),
-            (role_badge.tone.word(), true),
-            (self.class, true),
-            ("plain", !lab.details()),
-            ("selected", lab.details() && lab.selected() == machine),
-            ("compact", density == Density::Compact),
-            ("chipped", density == Density::Chip),
-            ("long", width > 2.0 && width * 15.0 + BESIDE_NAME > rect.w),
-        ]);
-        html! {
-            <article class={classes} style={format!("{};--name:{}", position_style(rect), tenths(width))} key={format!("m{machine:?}")}
-                data-testid={format!("node-{}", machine.number())} data-role={role} data-state={health.word()} data-standing={standing}
-                aria-label={format!("{name}: {}", role_badge.word)} onclick={on(effects, click(lab, machine))}>
-                <div class="top">
-                    { name_button(lab, machine, "name", effects, html! { <>
-                        if lab.details() && self.has_ring { { ring(lab, machine) } }
-                        <span>{ name.clone() }</span>
-                    </> }) }
-                    if lab.details() { { self.tags } }
-                    { badge(role_badge, 12) }
-                </div>
-                <p class="line">{ unbroken(&line) }</p>
-                { self.bar }
-                if lab.details() { <div class="ends"><span>{ left }</span><span>{ right }</span></div> }
-                <div class="acts">
-                    { kill_button(lab, machine, health, effects) }
-                    { self.button }
-                    if lab.details() && lab.env().loaded && self.has_faults_button { { faults_button(lab, machine, "menu", effects) } }
-                </div>
-                { flags(card_flags) }
-            </article>
-        }
+/// Renders the sequence number of a worker's ephemeral node, and a mark if the worker is the coordinator.
+#[inline(never)]
+fn sequence(lab: &Lab, machine: MachineId, (number, coordinates): (u32, bool)) -> Html {
+    let w = lab.lang().cluster_texts();
+    let title = format!("{}: {}", w.sequence_node, node_name(number));
+    html! {
+        <>
+            <span class="seq" {title} data-testid={format!("sequence-{}", machine.number())}>{ format!("#{number}") }</span>
+            if coordinates {
+                <span class="seq lead" title={w.coordinates}>
+                    { Icon::ArrowUp.sized(11) }<span class="sr">{ w.coordinates }</span>
+                </span>
+            }
+        </>
     }
 }
 
@@ -109,7 +106,7 @@ pub fn name_button(
 }
 
 /// Renders a button that applies an action to a machine.
-pub fn action_button(
+fn action_button(
     lab: &Lab,
     machine: MachineId,
     (id, class, text): (&str, &'static str, &'static str),
@@ -143,44 +140,41 @@ pub fn kill_button(lab: &Lab, machine: MachineId, health: Health, effects: &Call
     }
 }
 
+/// Renders the button beside Kill.
+#[inline(never)]
+fn control_button(lab: &Lab, machine: MachineId, health: Health, control: Control, effects: &Callback<Effect>) -> Html {
+    let (t, w) = (lab.lang().texts(), lab.lang().cluster_texts());
+    match control {
+        Control::Freeze => freeze_button(lab, machine, health, effects),
+        Control::Join => action_button(lab, machine, ("join", "go", w.join), |on| Action::Join { on }, effects),
+        Control::AcceptLoss(shard) => {
+            action_button(lab, machine, ("accept", "kill", w.accept_loss), |_| Action::AcceptLoss { shard }, effects)
+        }
+        Control::Drain => action_button(lab, machine, ("drain", "", t.drain), |on| Action::Drain { on }, effects),
+        Control::Undrain => action_button(lab, machine, ("ready", "go", t.undrain), |on| Action::Ready { on }, effects),
+    }
+}
+
+/// Renders the button that freezes or thaws a running machine.
+#[inline(never)]
+pub fn freeze_button(lab: &Lab, machine: MachineId, health: Health, effects: &Callback<Effect>) -> Html {
+    match health {
+        Health::Down | Health::Starting => html! {},
+        Health::Frozen => {
+            action_button(lab, machine, ("thaw", "go", text!(lab.lang(), thaw)), |on| Action::Thaw { on }, effects)
+        }
+        Health::Up => {
+            action_button(lab, machine, ("freeze", "", text!(lab.lang(), freeze)), |on| Action::Freeze { on }, effects)
+        }
+    }
+}
+
 /// Renders the button that opens a machine's faults.
 #[inline(never)]
 pub fn faults_button(lab: &Lab, machine: MachineId, class: &'static str, effects: &Callback<Effect>) -> Html {
     let title = format!("{}: {}", text!(lab.lang(), more_about), lab.names().heading(lab.lang(), machine));
     Button { class, icon: Some(Icon::More), title: &title, ..Button::default() }
         .html(effects, Effect::Open(Dialog::Faults(machine)))
-}
-
-/// Renders a machine's timer as a ring. The animation fills it.
-pub fn ring(lab: &Lab, machine: MachineId) -> Html {
-    html! {
-        <svg class="ring" width="19" height="19" viewBox="-9.5 -9.5 19 19" aria-hidden="true">
-            <circle r="7" /><circle class="run" r="7" id={lab.id(&format!("ring-{}", machine.number()))} />
-        </svg>
-    }
-}
-
-/// Renders a machine's timer as a bar. It is as long as the ring's circumference, so the animation fills both alike.
-pub fn timer_bar(lab: &Lab, machine: MachineId) -> Html {
-    html! {
-        <svg class="timer" viewBox="0 0 44 1" preserveAspectRatio="none" aria-hidden="true">
-            <path d="M0 .5H44" id={lab.id(&format!("ring-{}", machine.number()))} />
-        </svg>
-    }
-}
-
-/// Renders one box for each voter. Received votes are filled, and a line marks the majority.
-#[inline(never)]
-pub fn ballots(Ballots { votes, needed, voters, .. }: Ballots) -> Html {
-    let ballot = |number: u32| {
-        let class = class_list(&[("cast", number <= votes), ("majority", number == needed)]);
-        html! { <i {class}>if number <= votes { { Icon::Check.sized(11) } }</i> }
-    };
-    html! {
-        <div class={class_list(&[("ballots", true), ("won", votes >= needed)])} data-testid="ballots" aria-hidden="true">
-            { for (1..=voters).map(ballot) }
-        </div>
-    }
 }
 
 /// Renders a card's badge: an icon and a label.

@@ -6,10 +6,10 @@ use ha_lab_systems::ha::pool::inspect::options;
 use ha_lab_systems::ha::shape::Masters;
 use ha_lab_text::{cluster as i18n, option_name};
 use ha_lab_view::cluster::survives;
+use ha_lab_view::database_stage::router_name;
 use ha_lab_view::{Quorum, form};
 use yew::{Callback, Html, html};
 
-use super::picture::router_name;
 use crate::core::{Dialog, Effect, Lab};
 use crate::widgets::button::on;
 use crate::widgets::icons::Icon;

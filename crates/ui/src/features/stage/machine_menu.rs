@@ -5,8 +5,7 @@ use ha_lab_systems::ha::Part;
 use ha_lab_view::Health;
 use yew::{Callback, Html, html};
 
-use super::card::kill_button;
-use super::node_card::freeze_button;
+use super::card::{freeze_button, kill_button};
 use crate::core::{Dialog, Effect, Lab};
 use crate::widgets::button::Button;
 

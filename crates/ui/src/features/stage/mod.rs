@@ -7,15 +7,15 @@ mod animation;
 mod caption;
 mod card;
 mod chips;
-mod cluster;
 mod failures;
+mod gauge;
 mod legend;
 mod machine_menu;
-mod node_card;
 mod painter;
 mod picture;
-mod pool;
 mod service;
+mod small_card;
+mod wires;
 
 use std::convert::Infallible;
 

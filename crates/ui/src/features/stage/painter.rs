@@ -90,10 +90,10 @@ impl Painter {
         }
     }
 
-    /// Draws the cross for a lost message. It fades as `age` goes from 0 to 1.
-    pub fn cross(&self, at: Point, age: f64) {
+    /// Draws the cross for a lost message.
+    pub fn cross(&self, at: Point, opacity: f64) {
         let c = &self.context;
-        c.set_global_alpha((1.0 - age).clamp(0.0, 1.0));
+        c.set_global_alpha(opacity);
         c.set_stroke_style_str(self.colour(Tint::Down));
         c.set_line_width(2.2);
         c.begin_path();
@@ -106,12 +106,12 @@ impl Painter {
         c.set_global_alpha(1.0);
     }
 
-    /// Draws traffic that is too dense for single messages as a line, which is wider at a higher rate.
-    pub fn stream(&self, path: &Path, tint: Tint, messages_per_s: f64) {
+    /// Draws traffic that is too dense for single messages as a line.
+    pub fn stream(&self, path: &Path, tint: Tint, width: f64) {
         let c = &self.context;
         c.set_stroke_style_str(self.colour(tint));
         c.set_global_alpha(0.4);
-        c.set_line_width(ha_lab_view::messages::stream_width(messages_per_s));
+        c.set_line_width(width);
         c.begin_path();
         for (index, point) in path.points().enumerate() {
             if index == 0 {

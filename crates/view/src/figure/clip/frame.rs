@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use ha_lab_engine::player::Player;
+use ha_lab_engine::player::{Pace, Player};
 use ha_lab_text::{Lang, Names, unbroken};
 
 use super::footer::{self, Timeline};
@@ -151,7 +151,7 @@ impl Canvas {
 
         let (stage, scale) = lay_out(player, &names, w, self.extent.height);
         svg.open_scaled_group(Point::new(0.0, self.caption_height + STEPS_HEIGHT), scale);
-        Scene { player, stage: &stage, names: &names, options }.simple(&mut svg, speed_permille);
+        Scene { player, stage: &stage, names: &names, options }.draw(&mut svg, &Pace::new(speed_permille), false);
         svg.close_group();
         let shapes: Vec<Shape> = self.extent.shapes.iter().copied().collect();
         legend(&shapes, Point::new(MARGIN, footer.y - 8.0), w, &mut svg);

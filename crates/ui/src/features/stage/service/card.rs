@@ -6,7 +6,8 @@ use ha_lab_view::service_stage::{Card, Gauge};
 use ha_lab_view::{Health, whole};
 use yew::{Callback, Html, html};
 
-use super::super::card::{ballots, click, name_button};
+use super::super::card::{click, name_button};
+use super::super::gauge::ballots;
 use super::{has_controls, label};
 use crate::core::{Effect, Lab};
 use crate::widgets::button::{Button, on};

@@ -12,7 +12,7 @@ use yew::{Callback, Html, html};
 
 use self::slider::LoadSlider;
 use super::alarms::alarm;
-use super::picture::handle;
+use super::wires::handle;
 use crate::core::{Controls, Effect, Lab, Menu, Mode, Slot, Slots};
 use crate::widgets::button::on;
 use crate::widgets::styles::{Styles, class_list, position_style};

@@ -1,0 +1,93 @@
+//! The graphics on a card: a timer, votes, a log, a worker's load or its shards.
+
+use ha_lab_sim::MachineId;
+use ha_lab_text::cluster as i18n;
+use ha_lab_view::Cell;
+use ha_lab_view::cluster::ShardView;
+use ha_lab_view::database_stage::Gauge;
+use ha_lab_view::pool::Slot;
+use ha_lab_view::simple_card::Ballots;
+use yew::{Html, html};
+
+use crate::core::Lab;
+use crate::widgets::icons::Icon;
+use crate::widgets::labels::shard_role;
+use crate::widgets::styles::class_list;
+
+pub fn view(lab: &Lab, machine: MachineId, gauge: &Gauge) -> Html {
+    match gauge {
+        Gauge::None => html! { <div class="bar"></div> },
+        Gauge::Timer(_) => timer_bar(lab, machine),
+        Gauge::Votes(votes) => ballots(*votes),
+        Gauge::Log(cells) => bar(&cells.map(|cell| match cell {
+            Cell::Committed => "",
+            Cell::Pending => "pending",
+            Cell::Diverged => "diverged",
+            Cell::Missing => "missing",
+            Cell::Empty => "empty",
+        })),
+        Gauge::Load(slots) => bar(&slots.map(|slot| match slot {
+            Slot::Busy => "",
+            Slot::Taken => "queued",
+            Slot::Idle => "missing",
+            Slot::Free => "empty",
+        })),
+        Gauge::Shards(shards) => shard_list(lab, shards),
+    }
+}
+
+/// Renders a row of cells with these classes.
+#[inline(never)]
+fn bar(classes: &[&'static str]) -> Html {
+    html! { <div class="bar" aria-hidden="true">{ for classes.iter().map(|class| html! { <i class={*class}></i> }) }</div> }
+}
+
+/// Renders a machine's timer as a ring. The animation fills it.
+pub fn ring(lab: &Lab, machine: MachineId) -> Html {
+    html! {
+        <svg class="ring" width="19" height="19" viewBox="-9.5 -9.5 19 19" aria-hidden="true">
+            <circle r="7" /><circle class="run" r="7" id={lab.id(&format!("ring-{}", machine.number()))} />
+        </svg>
+    }
+}
+
+/// Renders a machine's timer as a bar. It is as long as the ring's circumference, so the animation fills both alike.
+fn timer_bar(lab: &Lab, machine: MachineId) -> Html {
+    html! {
+        <svg class="timer" viewBox="0 0 44 1" preserveAspectRatio="none" aria-hidden="true">
+            <path d="M0 .5H44" id={lab.id(&format!("ring-{}", machine.number()))} />
+        </svg>
+    }
+}
+
+/// Renders one box for each voter. Received votes are filled, and a line marks the majority.
+#[inline(never)]
+pub fn ballots(Ballots { votes, needed, voters, .. }: Ballots) -> Html {
+    let ballot = |number: u32| {
+        let class = class_list(&[("cast", number <= votes), ("majority", number == needed)]);
+        html! { <i {class}>if number <= votes { { Icon::Check.sized(11) } }</i> }
+    };
+    html! {
+        <div class={class_list(&[("ballots", true), ("won", votes >= needed)])} data-testid="ballots" aria-hidden="true">
+            { for (1..=voters).map(ballot) }
+        </div>
+    }
+}
+
+#[inline(never)]
+fn shard_list(lab: &Lab, shards: &[ShardView]) -> Html {
+    let w = lab.lang().cluster_texts();
+    html! {
+        <ul class="shards">
+            { for shards.iter().map(|shard| {
+                let (class, wording) = shard_role(w, shard.hold);
+                let title = format!("{}: {wording}", i18n::shard(lab.lang(), shard.shard));
+                html! {
+                    <li key={shard.shard} class={class} title={title.clone()} data-shard={(shard.shard + 1).to_string()}>
+                        <span aria-hidden="true">{ shard.shard + 1 }</span><span class="sr">{ title }</span>
+                    </li>
+                }
+            }) }
+        </ul>
+    }
+}

@@ -1,0 +1,76 @@
+//! The links between machines, and the buttons that cut and repair them.
+
+use ha_lab_view::database_stage::{LinkState, Picture, Wire};
+use ha_lab_view::{Network, whole};
+use yew::{Callback, Html, html};
+
+use crate::core::{Effect, Lab};
+use crate::widgets::button::on;
+use crate::widgets::icons::Icon;
+use crate::widgets::styles::{Styles, class_list};
+
+const CLUSTER_STYLES: &str = include_str!("../../../../../assets/styles/cluster.css");
+
+pub fn view(lab: &Lab, picture: &Picture, effects: &Callback<Effect>) -> Html {
+    let (w, h) = (lab.plan().width, lab.plan().height);
+    let lines = lab.plan().links.iter().enumerate().map(|(index, link)| {
+        let Wire { state, is_used, is_dead } = picture.wire(link);
+        let class = class_list(&[("wire", true), ("used", is_used), ("dead", is_dead), (state.word(), state != LinkState::Up)]);
+        html! {
+            <g key={link.name.clone()}>
+                <path class={class} d={link.path.d.clone()} />
+                if lab.env().loaded { <path class="hit" d={link.path.d.clone()} onclick={on(effects, Effect::ToggleLink(index))} /> }
+            </g>
+        }
+    });
+    html! {
+        <>
+            <svg viewBox={format!("0 0 {} {}", whole(w), whole(h))} aria-hidden="true">
+                if let Some(shared) = &lab.plan().network { { network(shared) } }
+                { for lines }
+            </svg>
+            if lab.env().loaded { { handles(lab, effects) } }
+        </>
+    }
+}
+
+/// Renders the network between the workers and the manager.
+#[inline(never)]
+fn network(network: &Network) -> Html {
+    // The style sheet is mounted here, so that it applies exactly while a cluster is drawn.
+    let lines = network.lines.iter().map(|line| html! { <path class="wire" d={line.d.clone()} /> });
+    html! { <><Styles css={CLUSTER_STYLES} /><g class="net">{ for lines }</g></> }
+}
+
+/// Renders a button on each link that cuts or repairs it.
+#[inline(never)]
+fn handles(lab: &Lab, effects: &Callback<Effect>) -> Html {
+    // The simple view has handles only on broken links.
+    let links =
+        lab.plan().links.iter().enumerate().filter(|(_, link)| lab.details() || lab.link_state(link) != LinkState::Up);
+    html! { <>{ for links.map(|(index, _)| handle(lab, index, effects)) }</> }
+}
+
+/// Renders the button of the link with this index in the plan.
+pub fn handle(lab: &Lab, index: usize, effects: &Callback<Effect>) -> Html {
+    let (t, link) = (lab.lang().texts(), &lab.plan().links[index]);
+    let state = lab.link_state(link);
+    let name = |id| lab.names().name(lab.lang(), id);
+    let other = if link.net { lab.lang().cluster_texts().net_label } else { t.clients };
+    let other = link.ends.1.map_or_else(|| other.to_owned(), name);
+    let (verb, note, icon) = match state {
+        LinkState::Up => (t.cut_link, "", Icon::Scissors),
+        LinkState::Impaired => (t.mend_link, t.link_impaired, Icon::Chain),
+        LinkState::Cut => (t.mend_link, t.link_cut, Icon::Chain),
+    };
+    let title = format!("{verb}: {} – {other} {note}", name(link.ends.0)).trim_end().to_owned();
+    let style = format!("left:{}px;top:{}px", whole(link.handle.x), whole(link.handle.y));
+    html! {
+        <button type="button" key={link.name.clone()} id={lab.id(&format!("link-{index}"))}
+            class={class_list(&[("handle", true), (state.word(), state != LinkState::Up)])} style={style}
+            data-testid={format!("link-{}", link.name)} title={title.clone()} aria-label={title}
+            data-state={state.word()} onclick={on(effects, Effect::ToggleLink(index))}>
+            { icon.html() }
+        </button>
+    }
+}

@@ -1,0 +1,95 @@
+//! The links: which are broken, and which carry requests.
+
+use ha_lab_sim::{MachineId, World};
+use ha_lab_systems::ha::{Ha, Part};
+
+use super::Picture;
+use crate::{Link, StageLayout};
+
+/// Whether a link works.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum LinkState {
+    /// It works for all of its machines.
+    Up,
+    /// It loses or delays messages, or works for only some of its machines.
+    Impaired,
+    /// Nothing passes, in either direction.
+    Cut,
+}
+
+impl LinkState {
+    /// Returns the state of one of the stage's links.
+    pub fn of(world: &World<Ha>, stage: &StageLayout, link: &Link) -> Self {
+        let network = world.network();
+        let works = |a, b| network.passes(a, b) && !network.link(a, b).is_impaired();
+        let is_intact = |&(a, b): &(MachineId, MachineId)| {
+            works(a, b) && works(b, a) || is_cut_at_far_end(world, stage, link, (a, b))
+        };
+        if is_cut(world, link) {
+            Self::Cut
+        } else if link.pairs.iter().all(is_intact) {
+            Self::Up
+        } else {
+            Self::Impaired
+        }
+    }
+
+    /// Returns the name used in style sheets and tests.
+    pub fn word(self) -> &'static str {
+        match self {
+            Self::Up => "up",
+            Self::Impaired => "impaired",
+            Self::Cut => "cut",
+        }
+    }
+}
+
+pub(super) fn is_cut(world: &World<Ha>, link: &Link) -> bool {
+    let network = world.network();
+    !link.pairs.iter().any(|(a, b)| network.passes(*a, *b) || network.passes(*b, *a))
+}
+
+/// Whether a pair on a link to the shared network is cut at the other machine's link.
+pub fn is_cut_at_far_end(world: &World<Ha>, stage: &StageLayout, link: &Link, (a, b): (MachineId, MachineId)) -> bool {
+    let other = if link.ends.0 == a { b } else { a };
+    let far = stage.links.iter().find(|link| link.net && link.ends.0 == other);
+    link.net && far.is_some_and(|far| is_cut(world, far))
+}
+
+/// A link as it is drawn.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Wire {
+    /// Whether it works.
+    pub state: LinkState,
+    /// Whether requests are routed over it, and it isn't cut.
+    pub is_used: bool,
+    /// Whether a machine at one of its ends has no process.
+    pub is_dead: bool,
+}
+
+impl Picture<'_> {
+    /// Returns how one of the stage's links is drawn.
+    pub fn wire(&self, link: &Link) -> Wire {
+        let state = LinkState::of(self.world, self.stage, link);
+        let is_dead = |id: MachineId| !self.world.machine(id).status().has_process();
+        Wire {
+            state,
+            is_used: state != LinkState::Cut && self.is_routed_over(link),
+            is_dead: is_dead(link.ends.0) || link.ends.1.is_some_and(is_dead),
+        }
+    }
+
+    fn is_routed_over(&self, link: &Link) -> bool {
+        match link.ends {
+            (from, Some(to)) => {
+                let next_hop = self.world.machine(from).process().and_then(|node| node.client()?.next_hop());
+                next_hop == Some(to) || self.routes.contains(&(from, Some(to)))
+            }
+            _ if link.net => false,
+            (end, None) => {
+                matches!(self.world.config().layout.part(end), Part::Client(_))
+                    || self.routes.iter().any(|(_, to)| *to == Some(end))
+            }
+        }
+    }
+}
