@@ -124,6 +124,18 @@ fn all_frames_have_one_size_and_show_the_simple_view() {
 }
 
 #[test]
+fn an_overdue_standby_and_a_won_election_are_highlighted() {
+    let mut clip = plan(builtin("crash"), options(Some(9), Some(14))).unwrap();
+    let frames: Vec<String> = (0..clip.frames().len()).map(|index| clip.svg(index)).collect();
+    let palette = options(None, None).palette;
+    let first = |fill, edge| {
+        let paint = format!("fill=\"{}\" stroke=\"{}\"", palette.get(fill), palette.get(edge));
+        frames.iter().position(|svg| svg.contains(&paint)).unwrap()
+    };
+    assert!((1..first("--up", "--up")).contains(&first("--warn-soft", "--warn-line")));
+}
+
+#[test]
 fn the_encoder_keeps_the_colors_and_stores_only_changes() {
     let palette = options(None, None).palette;
     let [white, accent, ink] = [[0xff, 0xff, 0xff, 0xff], [0x34, 0x51, 0xd1, 0xff], [0x16, 0x20, 0x2c, 0xff]];
