@@ -19,6 +19,8 @@ mod core;
 mod features;
 mod widgets;
 
+#[cfg(test)]
+use app::headless;
 pub use browser::worker::run as work;
 
 /// Starts the application in the element `#app`.

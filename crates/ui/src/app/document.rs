@@ -23,7 +23,7 @@ impl Document {
         let is_ready = is_ready(lab);
         if is_ready {
             // This runs as soon as the DOM is built. Yew calls `rendered` later, after the browser has painted.
-            yew::platform::spawn_local(async { mark_ready() });
+            browser::spawn_local(async { mark_ready() });
         }
         Self { lang: lab.lang(), dark: lab.env().dark, title: "", is_ready, focused: None }
     }
@@ -45,10 +45,10 @@ impl Document {
     /// Remembers the focus before a dialog opens.
     pub fn opening_dialog(&mut self, lab: &Lab) {
         if lab.dialog().is_none() {
-            self.focused = browser::document().active_element();
+            self.focused = browser::focused();
         }
         // On a slow machine `rendered` comes late, and an Escape before that would be lost.
-        yew::platform::spawn_local(async { dialog::show_modal() });
+        browser::spawn_local(async { dialog::show_modal() });
     }
 
     pub fn rendered(&mut self, lab: &Lab) {

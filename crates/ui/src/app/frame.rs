@@ -2,19 +2,17 @@
 //!
 //! The loop stops when nothing moves and nothing is left to do. Any message to the app starts it again.
 
-use gloo_render::{AnimationFrame, request_animation_frame};
-use gloo_timers::callback::Timeout;
-use yew::Context;
+use yew::Callback;
 
-use super::{App, Msg};
-use crate::browser;
+use super::App;
+use crate::browser::{self, AnimationFrame, Timeout, request_animation_frame};
 use crate::core::{Advance, Event, Lab, Page};
 
 /// The shortest time between two renders that the frame loop causes.
 const TICK_MS: f64 = 100.0;
 
-#[derive(Default)]
 pub struct FrameLoop {
+    on_frame: Callback<f64>,
     request: Option<AnimationFrame>,
     /// Starts the stopped loop when the notice expires.
     timeout: Option<Timeout>,
@@ -24,11 +22,15 @@ pub struct FrameLoop {
 }
 
 impl FrameLoop {
+    pub fn new(on_frame: Callback<f64>) -> Self {
+        Self { on_frame, request: None, timeout: None, last_frame_ms: None, last_render_ms: 0.0 }
+    }
+
     /// Requests a frame, unless one is requested already.
-    pub fn request<const FULL: bool>(&mut self, ctx: &Context<App<FULL>>) {
+    pub fn request(&mut self) {
         if self.request.is_none() {
-            let link = ctx.link().clone();
-            self.request = Some(request_animation_frame(move |at_ms| link.send_message(Msg::Frame(at_ms))));
+            let on_frame = self.on_frame.clone();
+            self.request = Some(request_animation_frame(move |at_ms| on_frame.emit(at_ms)));
         }
     }
 
@@ -41,7 +43,7 @@ impl FrameLoop {
 
 impl<const FULL: bool> App<FULL> {
     /// Runs one frame, and returns whether the page needs to be rendered.
-    pub(super) fn frame(&mut self, ctx: &Context<Self>, at_ms: f64) -> bool {
+    pub(super) fn frame(&mut self, at_ms: f64) -> bool {
         self.frames.request = None;
         let elapsed_ms = (at_ms - self.frames.last_frame_ms.replace(at_ms).unwrap_or(at_ms)).max(0.0);
         let is_moving = self.lab.page() == Page::Lab && self.simulate(at_ms, elapsed_ms);
@@ -58,7 +60,7 @@ impl<const FULL: bool> App<FULL> {
             self.save();
         }
         if is_moving || self.has_work() {
-            self.frames.request(ctx);
+            self.frames.request();
         } else {
             self.frames.stop(self.lab.notice_expiry_ms());
         }

@@ -35,7 +35,13 @@ impl<const FULL: bool> App<FULL> {
             return None;
         }
         let key = Key { name, shift: event.shift_key(), on_control: !matches!(tag, "BODY" | "MAIN" | "HTML") };
-        match self.features.shortcut(&key, lab) {
+        self.key_message(&key, tag)
+    }
+
+    /// Returns the message for a shortcut that was pressed on an element with this tag.
+    pub(super) fn key_message(&self, key: &Key, tag: &str) -> Option<Msg> {
+        let lab = &self.lab;
+        match self.features.shortcut(key, lab) {
             Shortcut::Send(envelope) => return Some(Msg::Feature(envelope)),
             Shortcut::Blocked => return None,
             Shortcut::Unhandled => {}
@@ -48,7 +54,7 @@ impl<const FULL: bool> App<FULL> {
                 browser::focus("link-0");
                 None
             }
-            _ => effect(&key, lab).map(Msg::Effect),
+            _ => effect(key, lab).map(Msg::Effect),
         }
     }
 }

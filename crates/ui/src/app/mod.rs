@@ -4,9 +4,13 @@ mod address;
 mod document;
 mod effects;
 mod frame;
+#[cfg(test)]
+pub mod headless;
 mod keys;
 mod measure;
 mod page;
+#[cfg(test)]
+mod page_tests;
 mod session;
 mod startup;
 
@@ -54,17 +58,49 @@ impl<const FULL: bool> Component for App<FULL> {
 
     fn create(ctx: &Context<Self>) -> Self {
         listen(ctx);
+        let link = ctx.link();
+        Self::new(link.callback(Msg::Effect), link.callback(Msg::Feature), link.callback(Msg::Frame))
+    }
+
+    fn update(&mut self, _: &Context<Self>, msg: Msg) -> bool {
+        self.handle(msg)
+    }
+
+    fn view(&self, _: &Context<Self>) -> Html {
+        self.page()
+    }
+
+    fn rendered(&mut self, ctx: &Context<Self>, is_first: bool) {
+        if FULL {
+            self.document.rendered(&self.lab);
+        }
+        self.document.report_ready(&self.lab);
+        self.publish(&Event::Rendered);
+        if is_first || self.lab.dirty() {
+            self.frames.request();
+        }
+        // Any view can change the space around the stage, so it is measured after every render.
+        let measured = Some(measure::Measurement::take(&self.lab));
+        if measured != self.measured {
+            self.measured = measured;
+            ctx.link().send_message(Msg::Resized);
+        }
+    }
+}
+
+impl<const FULL: bool> App<FULL> {
+    /// Starts the app. Whatever the callbacks receive must be passed to [`Self::handle`].
+    fn new(effects: Callback<Effect>, envelopes: Callback<Envelope>, on_frame: Callback<f64>) -> Self {
         let is_standalone = FULL && !browser::root().has_attribute("data-embed");
         let (lab, restored) = if is_standalone { startup::lab() } else { (startup::embedded_lab(), None) };
-        let effects = ctx.link().callback(Msg::Effect);
-        let mut features = Registry::new(ctx.link().callback(Msg::Feature), effects.clone());
+        let mut features = Registry::new(envelopes, effects.clone());
         features::register_first_load(&mut features, &lab);
         let mut app = Self {
             document: document::Document::new(&lab),
             lab,
             features,
             effects,
-            frames: frame::FrameLoop::default(),
+            frames: frame::FrameLoop::new(on_frame),
             address: address::AddressBar::new(restored),
             session: session::SavedSession::default(),
             measured: None,
@@ -77,17 +113,18 @@ impl<const FULL: bool> Component for App<FULL> {
         app
     }
 
-    fn update(&mut self, ctx: &Context<Self>, msg: Msg) -> bool {
+    /// Handles a message, and returns whether the page needs to be rendered.
+    fn handle(&mut self, msg: Msg) -> bool {
         let mut renders = true;
         match msg {
             Msg::Frame(at_ms) => {
-                return self.frame(ctx, at_ms);
+                return self.frame(at_ms);
             }
             Msg::Wake => {
-                self.frames.request(ctx);
+                self.frames.request();
                 return false;
             }
-            Msg::Key(event) => return self.shortcut(&event).is_some_and(|msg| self.update(ctx, msg)),
+            Msg::Key(event) => return self.shortcut(&event).is_some_and(|msg| self.handle(msg)),
             Msg::Leaving => {
                 self.save();
                 self.publish(&Event::Leaving);
@@ -107,11 +144,11 @@ impl<const FULL: bool> Component for App<FULL> {
         }
         self.settle();
         self.lab.request_render();
-        self.frames.request(ctx);
+        self.frames.request();
         renders
     }
 
-    fn view(&self, _: &Context<Self>) -> Html {
+    fn page(&self) -> Html {
         let slots = self.features.slots(&self.lab);
         // An embedded lab has nothing to show before it has read its address.
         let has_layout = FULL && (self.lab.env().loaded || !self.lab.is_embedded());
@@ -121,25 +158,6 @@ impl<const FULL: bool> Component for App<FULL> {
             .unwrap_or_default()
     }
 
-    fn rendered(&mut self, ctx: &Context<Self>, is_first: bool) {
-        if FULL {
-            self.document.rendered(&self.lab);
-        }
-        self.document.report_ready(&self.lab);
-        self.publish(&Event::Rendered);
-        if is_first || self.lab.dirty() {
-            self.frames.request(ctx);
-        }
-        // Any view can change the space around the stage, so it is measured after every render.
-        let measured = Some(measure::Measurement::take(&self.lab));
-        if measured != self.measured {
-            self.measured = measured;
-            ctx.link().send_message(Msg::Resized);
-        }
-    }
-}
-
-impl<const FULL: bool> App<FULL> {
     #[inline(never)]
     fn finish_loading(&mut self) {
         if !self.lab.env().loaded {

@@ -20,6 +20,11 @@ pub fn by_id(id: &str) -> Option<Element> {
     document().get_element_by_id(id)
 }
 
+/// Returns the element that has the focus.
+pub fn focused() -> Option<Element> {
+    document().active_element()
+}
+
 /// Moves the focus to the element with this id.
 pub fn focus(id: &str) {
     if let Some(element) = by_id(id).and_then(|element| element.dyn_into::<HtmlElement>().ok()) {
@@ -43,7 +48,7 @@ pub fn refocus_stage(selector: &str) {
     let has_focus = |element: &Element| {
         element.matches(selector).unwrap_or_default() && element.closest("dialog").is_ok_and(|dialog| dialog.is_none())
     };
-    if document().active_element().is_some_and(|element| has_focus(&element)) {
+    if focused().is_some_and(|element| has_focus(&element)) {
         focus_in_place(by_id("stage"));
     }
 }
@@ -114,9 +119,9 @@ pub fn listen(name: &str, listener: impl FnMut(web_sys::Event) + 'static) {
     closure.forget();
 }
 
-/// Returns the browser's monotonic clock, in milliseconds. In unit tests, time stands still.
+/// Returns the browser's monotonic clock, in milliseconds.
 pub fn now_ms() -> f64 {
-    if cfg!(test) { 0.0 } else { window().performance().map_or(0.0, |performance| performance.now()) }
+    window().performance().map_or(0.0, |performance| performance.now())
 }
 
 /// Returns the time since 1970, in milliseconds. In unit tests, time stands still.

@@ -114,7 +114,7 @@ fn copy_selection(text: &str) -> Result<JsValue, JsValue> {
     let document = document();
     let (focused, field) = (document.active_element(), document.create_element("textarea")?);
     // Nothing outside a modal dialog can be selected.
-    let parent = document.query_selector("dialog[open]")?.unwrap_or_else(super::root);
+    let parent = document.query_selector("dialog[open]")?.unwrap_or_else(super::dom::root);
     field.set_attribute("class", "sr")?;
     field.set_text_content(Some(text));
     parent.append_child(&field)?;

@@ -6,20 +6,19 @@
 //! 4. Dropping the pool terminates the workers, which cancels the task.
 //!
 //! The single-file page has the workers' script inline. If the browser refuses workers to such a page, the jobs run on the main thread,
-//! in time slices.
+//! in time slices. They also do in unit tests.
 //!
 //! Each [`PoolMessage`] carries the id of its pool, so late messages from a dropped pool are ignored.
 
 use std::cell::Cell;
 
-use gloo_timers::callback::Timeout;
 use ha_lab_study::{IncrementalJob, Job, JobResult, RejectedResult, Scheduler, Task, WorkerMessage};
 use wasm_bindgen::closure::Closure;
 use wasm_bindgen::{JsCast as _, JsValue};
 use web_sys::{Event, MessageEvent, Worker, WorkerOptions, WorkerType};
 use yew::Callback;
 
-use crate::browser;
+use crate::browser::{self, Timeout};
 
 /// The maximum size of a pool, which leaves cores for other programs on a large machine.
 const MAX_WORKERS: u64 = 8;
@@ -118,6 +117,12 @@ impl Pool {
     /// If the browser has no workers, or the page doesn't name their script.
     pub fn start(task: Task, callback: &Callback<PoolMessage>) -> Result<Self, PoolError> {
         let scheduler = Scheduler::new(task);
+        if cfg!(test) {
+            let mut pool =
+                Self { id: 0, scheduler, slots: Vec::new(), callback: callback.clone(), can_fall_back: true };
+            pool.fall_back();
+            return Ok(pool);
+        }
         let cores = browser::window().navigator().hardware_concurrency().max(1.0) as u64;
         let count = cores.min(MAX_WORKERS).min(scheduler.jobs()).max(1) as usize;
         let script = WorkerScript::find().ok_or(PoolError::NotStarted)?;

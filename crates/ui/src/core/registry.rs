@@ -53,6 +53,13 @@ impl Registry {
         self.features[envelope.feature].update(envelope.msg, lab)
     }
 
+    /// Addresses a message to the last registered feature that takes its type.
+    #[cfg(test)]
+    pub fn envelope_for(&self, msg: impl Any) -> Envelope {
+        let feature = self.features.iter().rposition(|feature| feature.takes(&msg)).expect("a feature's message");
+        Envelope { feature, msg: Box::new(msg), is_frequent: false }
+    }
+
     /// Publishes an event, and returns the effects of all features.
     pub fn publish(&mut self, event: &Event, lab: &mut Lab) -> Vec<Effect> {
         let mut effects = Vec::new();
@@ -120,6 +127,8 @@ impl<'a> Slots<'a> {
 
 /// The object-safe form of [`Feature`].
 trait AnyFeature {
+    #[cfg(test)]
+    fn takes(&self, msg: &dyn Any) -> bool;
     fn update(&mut self, msg: Box<dyn Any>, lab: &mut Lab) -> Vec<Effect>;
     fn on_event(&mut self, event: &Event, lab: &mut Lab) -> Vec<Effect>;
     fn view(&self, slot: Slot, slots: Slots) -> Option<Html>;
@@ -136,6 +145,11 @@ struct Registered<F: Feature> {
 }
 
 impl<F: Feature> AnyFeature for Registered<F> {
+    #[cfg(test)]
+    fn takes(&self, msg: &dyn Any) -> bool {
+        msg.is::<F::Msg>()
+    }
+
     fn update(&mut self, msg: Box<dyn Any>, lab: &mut Lab) -> Vec<Effect> {
         let msg = msg.downcast().expect("an envelope is addressed to the feature whose message it holds");
         self.feature.update(*msg, lab, &self.link)

@@ -46,9 +46,12 @@ impl Button<'_> {
 /// Returns a click handler that sends `msg` to `callback`, and keeps the click from reaching the elements around.
 pub fn on<M: Clone + 'static>(callback: &Callback<M>, msg: M) -> Callback<MouseEvent> {
     let callback = callback.clone();
+    let send = move || callback.emit(msg.clone());
+    #[cfg(test)]
+    let send = crate::browser::fake::clickable(send);
     Callback::from(move |event: MouseEvent| {
         event.stop_propagation();
-        callback.emit(msg.clone());
+        send();
     })
 }
 

@@ -1,6 +1,5 @@
 //! The fields of a settings page. List items are cards, of which one is expanded at a time.
 
-use gloo_timers::callback::Timeout;
 use ha_lab_engine::scenario::{Expected, Problem};
 use ha_lab_text::{Lang, about, expected, should_be};
 use ha_lab_view::form::{Choice, Control, Field, Item, Unit, change_list, chosen, field_of, toggled};
@@ -9,7 +8,7 @@ use wasm_bindgen::JsCast as _;
 use web_sys::{HtmlElement, HtmlInputElement, HtmlTextAreaElement};
 use yew::{Callback, Event, Html, InputEvent, MouseEvent, Properties, TargetCast as _, component, html, use_state};
 
-use crate::browser;
+use crate::browser::{self, Timeout};
 use crate::core::Lab;
 use crate::widgets::form::{input_value, selected_index};
 use crate::widgets::icons::Icon;

@@ -3,6 +3,8 @@
 mod drag;
 mod marks;
 mod menus;
+#[cfg(test)]
+mod page_tests;
 mod panel;
 #[cfg(test)]
 mod tests;

@@ -1,6 +1,5 @@
 //! The adviser tab: the requirements on the left, and on the right the designs that meet them in simulation.
 
-use gloo_timers::callback::Timeout;
 use ha_lab_study::choose::{
     Design, FaultImpact, InjectedFault, Job, LossTolerance, Product, Recommendation, Requirements, Sizing, Trial,
     Verdict, sizings,
@@ -12,7 +11,7 @@ use ha_lab_view::calculator::{Calculator, Field};
 use yew::{Event, Html, html};
 
 use super::{Msg, fields};
-use crate::browser;
+use crate::browser::{self, Timeout};
 use crate::core::{Effect, Lab, Link};
 use crate::widgets::button::on;
 use crate::widgets::form::selected_index;

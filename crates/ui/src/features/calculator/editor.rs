@@ -77,8 +77,7 @@ pub fn update(calculator: &mut Calculator, msg: EditorMsg, lang: Lang) {
         }
         EditorMsg::Edit(edit) => {
             // If the removed block had the focus, the block that is selected next gets it.
-            focus_diagram = edit == Edit::Remove
-                && browser::document().active_element().is_some_and(|element| element.tag_name() == "g");
+            focus_diagram = edit == Edit::Remove && browser::focused().is_some_and(|element| element.tag_name() == "g");
             editor.act(&edit);
         }
         EditorMsg::Undo => editor.undo(),

@@ -13,6 +13,8 @@ mod lab_system;
 mod math;
 mod overrides;
 mod page;
+#[cfg(test)]
+mod page_tests;
 mod ranking;
 #[cfg(test)]
 mod tests;

@@ -3,6 +3,8 @@
 //! The core keeps the second run in step with the first: see [`Twin`].
 
 mod chooser;
+#[cfg(test)]
+mod page_tests;
 mod panel;
 mod seeds;
 mod stages;

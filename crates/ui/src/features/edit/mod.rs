@@ -1,6 +1,8 @@
 //! Editing the system on the stage: the button that adds a node, the items of a machine's menu, and the quick settings.
 
 mod menu;
+#[cfg(test)]
+mod page_tests;
 
 use std::cell::OnceCell;
 

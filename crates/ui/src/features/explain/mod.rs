@@ -2,6 +2,9 @@
 //!
 //! During playback, the sentences change at most twice a second. Looking ahead is spread over several frames.
 
+#[cfg(test)]
+mod page_tests;
+
 use ha_lab_engine::explain::{Explanation, Outlook};
 use ha_lab_engine::player::Player;
 use ha_lab_text::explain::explanation;

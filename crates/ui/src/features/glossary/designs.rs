@@ -8,7 +8,7 @@ use ha_lab_view::guide::{Demo, DemoResult, Demos, observe};
 use yew::{Callback, Html, html};
 
 use super::{Fetched, Glossary, Msg};
-use crate::browser::texts;
+use crate::browser::{Timeout, texts};
 use crate::core::{Effect, Lab, Link};
 use crate::widgets::button::scenario_button;
 use crate::widgets::text::localized;
@@ -53,7 +53,7 @@ impl Designs {
 
 fn schedule_next(link: &Link<Msg>) {
     let link = link.clone();
-    gloo_timers::callback::Timeout::new(PAUSE_MS, move || link.emit(Msg::SimulateNext)).forget();
+    Timeout::new(PAUSE_MS, move || link.emit(Msg::SimulateNext)).forget();
 }
 
 /// Renders the dialog's body.

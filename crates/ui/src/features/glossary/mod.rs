@@ -3,6 +3,8 @@
 mod card;
 mod designs;
 mod list;
+#[cfg(test)]
+mod page_tests;
 
 use std::rc::Rc;
 
@@ -86,7 +88,7 @@ impl Feature for Glossary {
                 // A term inside the card replaces the card's content, and the card stays in its place.
                 self.open.get_or_insert_with(|| card::OpenCard::new(term, element, by_key)).term = term;
                 lab.open_popover();
-                gloo_timers::callback::Timeout::new(0, || browser::focus_in_place(browser::by_id("word"))).forget();
+                browser::Timeout::new(0, || browser::focus_in_place(browser::by_id("word"))).forget();
             }
             Msg::Search(query) => self.query = query,
             Msg::DesignsFetched(text) => self.designs.receive(text, link),

@@ -4,6 +4,8 @@
 
 mod files;
 mod input;
+#[cfg(test)]
+mod page_tests;
 mod report;
 mod review;
 mod view;

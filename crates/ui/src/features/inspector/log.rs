@@ -42,9 +42,9 @@ const MAX_SCANNED: usize = 20_000;
 /// An event in the log.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Row {
-    order: u64,
+    pub order: u64,
     at: SimTime,
-    text: String,
+    pub text: String,
     kind: EventKind,
     is_highlighted: bool,
     /// Whether the event is in the highlighted chain of causes.

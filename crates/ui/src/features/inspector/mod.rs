@@ -5,6 +5,8 @@ mod log;
 mod machine;
 mod majority;
 mod messages;
+#[cfg(test)]
+mod page_tests;
 mod pool;
 mod reasons;
 mod service;

@@ -12,6 +12,8 @@
 
 mod editor;
 mod homework;
+#[cfg(test)]
+mod page_tests;
 mod player;
 mod presenter;
 #[cfg(test)]

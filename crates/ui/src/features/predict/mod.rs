@@ -1,6 +1,8 @@
 //! What the theory predicts for the lab's scenario.
 
 mod comparison;
+#[cfg(test)]
+mod page_tests;
 mod projection;
 
 use std::cell::OnceCell;

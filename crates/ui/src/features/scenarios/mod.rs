@@ -4,6 +4,8 @@ mod catalog;
 mod files;
 mod next_step;
 mod own_systems;
+#[cfg(test)]
+mod page_tests;
 mod transfer;
 
 use std::cell::OnceCell;

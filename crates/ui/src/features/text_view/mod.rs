@@ -4,7 +4,6 @@
 mod tests;
 mod view;
 
-use gloo_timers::callback::Timeout;
 use ha_lab_view::edit::Edit;
 use ha_lab_view::file_name;
 use ha_lab_view::scenario_text::ScenarioText;
@@ -12,7 +11,7 @@ use wasm_bindgen::JsCast as _;
 use web_sys::HtmlTextAreaElement;
 use yew::Html;
 
-use crate::browser::{self, Storage};
+use crate::browser::{self, Storage, Timeout};
 use crate::core::{Effect, Event, Feature, Lab, Link, Menu, Slot, Slots};
 
 /// The pause in typing after which the text is read.

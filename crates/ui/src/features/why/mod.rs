@@ -1,6 +1,8 @@
 //! "Why?": the explanation of an outage, and the causes of the highlighted event, in the log, on the stage and on the timeline.
 
 mod outage;
+#[cfg(test)]
+mod page_tests;
 
 use std::convert::Infallible;
 

@@ -5,6 +5,8 @@
 //! 3. They simulate years at component level with those failover times.
 //! 4. The longest outage can be replayed in the lab. A button, or undo, returns to the previous run.
 
+#[cfg(test)]
+mod page_tests;
 mod study;
 mod view;
 

@@ -1,6 +1,5 @@
 //! The printable handout: a card for each step, with its picture and its link. The lecturer's edition includes the answers.
 
-use gloo_timers::callback::Timeout;
 use ha_lab_engine::lesson::{self, Challenge, ForecastOutcome, Lesson, Question, Step};
 use ha_lab_text::lesson::claimed;
 use ha_lab_text::{Lang, clock, step_of};
@@ -9,7 +8,7 @@ use ha_lab_view::lesson::{Codes, HandoutLinks, Pictures, Playback, number};
 use yew::{AttrValue, Html, html};
 
 use super::Msg;
-use crate::browser;
+use crate::browser::{self, Timeout};
 use crate::core::{Lab, Link};
 use crate::features::lessons::player::card::title;
 use crate::features::lessons::player::prose::{inline, paragraphs};

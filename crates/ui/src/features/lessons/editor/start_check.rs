@@ -1,6 +1,5 @@
 //! Grades the starting point of the challenge that is being edited, to tell the teacher if there is nothing to solve.
 
-use gloo_timers::callback::Timeout;
 use ha_lab_engine::lesson::Step;
 use ha_lab_study::judge::{GradedRun, InvalidSolution, RUNS, Submission};
 use ha_lab_study::{MergedResults, Task};
@@ -11,6 +10,7 @@ use ha_lab_view::lesson::Draft;
 use yew::{Html, html};
 
 use super::{DraftMsg, Msg};
+use crate::browser::Timeout;
 use crate::browser::pool::{Pool, PoolError, PoolMessage, PoolStatus};
 use crate::core::{Lab, Link};
 use crate::widgets::progress;

@@ -9,6 +9,8 @@ use ha_lab_engine::lesson::{HandIn, TaskName};
 use ha_lab_text::homework as i18n;
 use ha_lab_view::lesson::{CHALLENGES, Move, Scorm, challenge_key, either};
 
+#[cfg(test)]
+pub use self::challenge::ChallengeMsg;
 pub use self::challenge::{follow_step, on_event};
 pub use self::challenge_view::for_card;
 pub use self::session::linked_hand_in;

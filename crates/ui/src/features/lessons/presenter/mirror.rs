@@ -42,7 +42,7 @@ pub fn capture(lab: &Lab) -> Option<Mirror> {
     let mut tokens = Vec::new();
     copy(&root, &mut tokens);
     if let (MirrorKind::Page, Some(MirrorToken::Open(_, attributes))) = (kind, tokens.first_mut()) {
-        attributes.extend(scroll_position(&browser::root()));
+        attributes.extend(scroll_position(&browser::document().document_element()?));
     }
     Some(Mirror::new(kind, tokens))
 }

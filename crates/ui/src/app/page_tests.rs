@@ -1,0 +1,133 @@
+//! Tests of the whole app: failovers, reloads, links and the language.
+
+use ha_lab_engine::snapshot::Snapshot;
+use serde_json::json;
+
+use super::headless::Headless;
+use crate::browser::{self, Storage};
+use crate::core::Effect;
+use crate::widgets::event_kind::EventKind;
+
+const STANDBY: [(&str, &str); 2] = [("data-role", "standby"), ("data-state", "up")];
+
+#[test]
+fn a_killed_master_is_restarted_and_comes_back_as_a_standby() {
+    let mut page = Headless::open("?lang=en");
+    let (old, new) = (page.fail_over(), page.masters());
+    page.click(&format!("restart-{old}"));
+    page.wait_until("the old master is a standby", |page| page.machines(&STANDBY).contains(&old));
+    assert_eq!(page.masters(), new, "there is no failback");
+}
+
+#[test]
+fn killing_a_standby_costs_no_availability() {
+    let mut page = Headless::open("?lang=en");
+    page.click("kill-2");
+    let killed_ms = page.clock_ms();
+    page.wait_until("five more seconds are over", |page| page.clock_ms() > killed_ms + 5_000);
+    assert_eq!((page.masters(), page.down()), (vec![0], vec![2]));
+    assert!(page.text("availability").starts_with("100"), "{}", page.text("availability"));
+}
+
+#[test]
+fn a_live_region_announces_events() {
+    let mut page = Headless::open("?lang=en");
+    page.click("kill-0");
+    page.wait_until("the live region names the crash", |page| {
+        let regions = page.body().all(|it| it.has_class("sr") && it.attribute("aria-live").is_some());
+        regions.iter().any(|region| region.text().contains("A crashes"))
+    });
+}
+
+#[test]
+fn switching_the_language_does_not_disturb_the_lab() {
+    let mut page = Headless::open("?lang=en");
+    page.click("kill-0");
+    let before_ms = page.clock_ms();
+    page.click("lang");
+    assert!(page.clock_ms() > before_ms);
+    assert_eq!(page.down(), [0]);
+}
+
+#[test]
+fn a_reload_resumes_the_run() {
+    let mut page = Headless::open("?lang=en");
+    let (killed, before_ms) = (page.fail_over(), page.clock_ms());
+    page.visit("?lang=en");
+    assert!(page.is_playing() && page.clock_ms() > before_ms);
+    assert_eq!(page.down(), [killed]);
+
+    page.click("play");
+    let paused_ms = page.clock_ms();
+    page.visit("?lang=en");
+    assert_eq!((page.clock_ms(), page.is_playing()), (paused_ms, false));
+    page.click("undo");
+    assert!(page.down().is_empty(), "the kill from before the reload is undone");
+}
+
+#[test]
+fn a_session_saved_by_an_older_release_opens() {
+    // Older releases kept one session for all tabs.
+    Storage::Local.set("session", include_str!("../../../../tests/data/session.json").trim());
+    let page = Headless::open("?lang=en");
+    assert!(page.clock_ms() >= 31_234);
+    assert!(page.body().text().contains("seed 271828"));
+}
+
+#[test]
+fn a_link_restores_the_same_state_in_another_browser() {
+    let state =
+        |page: &Headless| (page.clock_ms(), page.lab().player().seed(), page.log(), page.masters(), page.down());
+    let mut page = Headless::open("?lang=en");
+    page.fail_over();
+    page.click("play");
+    page.click("moment-open");
+    let link = page.get("moment").value().to_owned();
+    assert!(link.len() < 2_000, "{link}");
+    let before = state(&page);
+    // Each thread has its own storage.
+    let other_browser = std::thread::spawn(move || {
+        let other = Headless::open(&format!("?lang=en{}", &link[link.find('#').unwrap()..]));
+        assert!(!other.is_playing(), "a link opens paused");
+        assert_eq!(other.lab().notice(), None, "the trace matches the link's hash");
+        state(&other)
+    });
+    assert_eq!(other_browser.join().unwrap(), before);
+}
+
+#[test]
+fn a_link_and_a_reload_show_what_was_shown() {
+    let mut page = Headless::open("?lang=en");
+    let again = json!([[45_000_000, { "machine_crash": { "on": "master" } }]]);
+    let snapshot = Snapshot::from_value(&json!({ "moment": 1, "of": "crash", "at": 60_000_000, "did": again }));
+    page.apply(Effect::OpenSnapshot(Box::new(snapshot.unwrap()), None));
+    let promotion = page.lab().player().story().iter().rfind(|it| EventKind::of(&it.event).class() == "rise");
+    page.apply(Effect::Highlight(Some(promotion.unwrap().order)));
+    page.click("why");
+    let because = page.text("because");
+    page.click("to-end");
+    let pager = |page: &Headless| page.body().all(|it| it.has_class("pager")).remove(0);
+    let previous = pager(&page).first("button");
+    page.click_on(previous);
+    page.click("show-diagram");
+    page.click("tab-messages");
+    page.wait_ms(1_000);
+
+    let in_address = || Snapshot::from_link(&browser::hash()).unwrap().shown;
+    let (link, shown) = (format!("?lang=en{}", browser::hash()), in_address());
+    assert_eq!((shown.view.as_deref(), shown.tab.as_deref()), (Some("spacetime"), Some("messages")));
+    let assert_restored = |page: &mut Headless| {
+        page.visit(&link);
+        page.wait_ms(1_000);
+        assert!(page.has("spacetime") && page.has("messages"));
+        assert_eq!(page.body().all(|it| it.has_class("link") && it.has_class("chosen")).len(), 1);
+        assert_eq!((pager(page).text().trim(), in_address()), ("1/2", shown.clone()));
+    };
+    assert_restored(&mut page);
+    page.visit("?lang=en&scenario=single-node");
+    page.wait_ms(1_000);
+    assert_eq!(in_address().view.as_deref(), Some("stage"));
+    assert_restored(&mut page);
+    page.click("tab-log");
+    assert_eq!(page.text("because"), because);
+}

@@ -1,0 +1,39 @@
+//! Tests of the explanation of the current state, on the whole page.
+
+use crate::browser::Storage;
+use crate::headless::Headless;
+
+fn open(query: &str) -> Headless {
+    Storage::Local.set(super::STORAGE_KEY, "1");
+    Headless::open(query)
+}
+
+#[test]
+fn the_current_state_is_explained_in_both_languages() {
+    for (lang, stale_view, why_not) in [
+        ("en", "A is down, but B and C still believe A is the master.", "A is down."),
+        ("zh", "A 已宕机，但 B、C 还把它当作主节点。", "A 已宕机。"),
+    ] {
+        let mut page = open(&format!("?scenario=crash&at=11s&lang={lang}"));
+        page.assert_says("explain", stale_view);
+        page.click("tab-node");
+        page.assert_says("why-not", why_not);
+        page.click("explain-fold");
+        assert_eq!(page.get("explain-fold").attribute("aria-expanded"), Some("false"));
+    }
+}
+
+#[test]
+fn the_explanation_ends_with_what_happens_next() {
+    for (query, ends) in [
+        ("worker-crash&at=13s", ["succeed again", "写入恢复"]),
+        ("majority-loss&at=25s", ["will not recover", "无法自行恢复"]),
+        ("dns-long-ttl&at=19s", ["succeed again", "写入恢复"]),
+    ] {
+        let mut page = open(&format!("?scenario={query}&lang=en"));
+        for end in ends {
+            page.assert_says("explain", end);
+            page.click("lang");
+        }
+    }
+}

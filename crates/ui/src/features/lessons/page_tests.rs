@@ -1,0 +1,252 @@
+//! Tests of lessons on the whole page: taking the course, challenges, writing a lesson and its handout.
+
+use ha_lab_text::Lang;
+use ha_lab_view::lesson::{Edit, Field, PenInput, chapters};
+use serde_json::json;
+
+use super::homework::ChallengeMsg;
+use super::player::QuestionMsg;
+use super::*;
+use crate::browser::{Storage, fake};
+use crate::headless::Headless;
+use crate::widgets::fields;
+
+/// Returns the current step's number, and the number of steps.
+fn position(page: &Headless) -> [usize; 2] {
+    let label = page.get("lesson-step");
+    ["data-step", "data-steps"].map(|name| label.attribute(name).unwrap().parse().unwrap())
+}
+
+fn send_to_challenge(page: &mut Headless, msg: ChallengeMsg) {
+    page.send(Msg::Homework(homework::Msg::Challenge(msg)));
+}
+
+fn set(page: &mut Headless, pointer: &str, value: u64) {
+    send_to_challenge(page, ChallengeMsg::Field(fields::Msg::Set(pointer.into(), json!(value))));
+}
+
+/// Answers the step's question or submits its challenge, and waits for the feedback.
+fn answer(page: &mut Headless, context: &str) {
+    if page.has("judge") {
+        page.click("judge");
+        // An unchanged challenge must miss its goal, or have too many machines.
+        page.wait_until(&format!("{context} fails unchanged"), |page| page.has("worst") || page.has("unfit"));
+    }
+    if !page.has("question") {
+        return;
+    }
+    if page.has("curve-field") {
+        page.send(Msg::Player(player::Msg::Question(QuestionMsg::Draw(PenInput::For("3".into())))));
+        page.click("lesson-next");
+    } else {
+        page.click("choice-A");
+    }
+    let is_answered = |page: &Headless| page.get("question").has_class("answered");
+    if !is_answered(page) && page.has("came") {
+        page.click("lesson-next");
+    }
+    page.wait_until(&format!("{context} is answered"), is_answered);
+    assert!(page.text("question").chars().count() > 25, "{context}: the answer is explained");
+}
+
+/// Works through a chapter, and answers every question.
+fn take(lang: &str, name: &str) {
+    let mut page = Headless::open(&format!("?lang={lang}&lesson={name}"));
+    let [_, steps] = position(&page);
+    for step in 1..=steps {
+        let context = format!("{name}, {lang}, step {step}");
+        assert_eq!(position(&page)[0], step, "{context}");
+        assert!(page.text("lesson-text").chars().count() > 20, "{context}: the step has a text");
+        answer(&mut page, &context);
+        // The first click may only start playing towards the next step.
+        for _ in 0..2 {
+            if step < steps && position(&page)[0] == step {
+                page.click("lesson-next");
+            }
+        }
+    }
+}
+
+#[test]
+fn chapters_and_famous_outages_are_taken_to_their_end() {
+    for (lang, name) in
+        [("en", "4-numbers"), ("zh", "7-choosing"), ("en", "outage-stripe"), ("zh", "outage-cloudflare")]
+    {
+        take(lang, name);
+    }
+}
+
+#[test]
+#[ignore = "slow; ./dev prove runs it"]
+fn the_whole_course_is_taken_in_both_languages() {
+    for chapter in chapters() {
+        take("en", chapter.name);
+        take("zh", chapter.name);
+    }
+}
+
+#[test]
+fn a_chapter_asks_before_it_shows_and_saves_the_progress() {
+    let mut page = Headless::open("?lang=en");
+    page.click("course-open");
+    let listed = page.body().all(|it| it.attribute("data-testid").is_some_and(|id| id.starts_with("chapter-"))).len();
+    assert!(listed >= 13 && listed == chapters().len());
+    page.click("chapter-1-availability");
+    assert_eq!(page.text("lesson-step"), "Step 1 of 10");
+    page.assert_says("lesson-text", "One server, A, handles every request.");
+    page.click("lesson-next");
+    page.click("lesson-next");
+    page.assert_says("lesson-text", "That was an outage");
+    page.click("lesson-next");
+    page.click("choice-B");
+    page.assert_says("why-B", "60 / (60 + 12) = 0.83");
+
+    page.visit("?lang=zh");
+    page.assert_says("lesson-text", "平均运行一分钟");
+    page.click("course-open");
+    page.assert_says("chapter-1-availability", "已学 2 / 10 步");
+}
+
+#[test]
+fn progress_from_an_earlier_release_is_on_the_map() {
+    Storage::Local.set("course", r#"{"3-clusters":4}"#);
+    Storage::Local.set("solved", r#"["One door"]"#);
+    let mut page = Headless::open_simple("?lang=en");
+    page.click("course-open");
+    page.assert_says("chapter-8-challenges", "1 of 22 solved");
+    assert!(page.get("map-challenge-4").has_class("done"));
+    page.click("chapter-3-clusters");
+    page.assert_says("lesson-step", "Step 4 of");
+}
+
+#[test]
+fn a_lesson_is_played_with_the_keys_of_a_clicker() {
+    const ADDRESS: &str = "?lang=en&details=1&lesson=who-may-write";
+    let state = |page: &Headless| (page.text("lesson-step"), page.clock_ms(), page.is_playing());
+    let mut page = Headless::open(ADDRESS);
+    assert_eq!(state(&page), ("Step 1 of 5".into(), 9_000, false));
+    page.press("PageDown");
+    page.click("choice-B");
+    page.assert_says("why-B", "Not quite");
+    page.press("1");
+    page.assert_says("why-A", "Correct");
+
+    page.press("PageDown");
+    assert!(page.is_playing());
+    page.press("PageDown");
+    assert_eq!(state(&page), ("Step 3 of 5".into(), 20_000, false));
+    page.visit(ADDRESS);
+    assert_eq!(page.text("lesson-step"), "Step 3 of 5");
+    page.press("PageUp");
+    assert_eq!(state(&page), ("Step 2 of 5".into(), 9_000, false));
+}
+
+#[test]
+fn the_first_failover_leads_on_to_split_brain_lost_writes_and_majorities() {
+    let mut page = Headless::open("?lang=en&details=1");
+    assert!(!page.has("way-on"), "first there is only the hint at the kill button");
+    page.fail_over();
+    page.wait_for("first-lesson", "");
+    page.click("first-lesson");
+    assert!(!page.has("way-on"));
+    // The step, its number of masters, and its text.
+    for (step, masters, texts) in [
+        (1, 1, ["A is the master", "A 是主节点"]),
+        (5, 2, ["Split brain", "这叫脑裂"]),
+        (10, 1, ["writes are lost", "写入丢了"]),
+        (12, 0, ["gets only its own", "只有自己的一票"]),
+    ] {
+        for _ in 0..2 * step {
+            if position(&page)[0] < step {
+                page.press("PageDown");
+            }
+        }
+        assert_eq!((position(&page)[0], page.masters().len()), (step, masters));
+        for text in texts {
+            page.assert_says("lesson-text", text);
+            page.click("lang");
+        }
+    }
+}
+
+/// A single proxy is a single point of failure, and a second one solves the challenge.
+#[test]
+fn a_challenge_is_checked_inspected_fixed_and_solved() {
+    let mut page = Headless::open("?lang=en&details=1&lesson=8-challenges&step=4");
+    page.click("judge");
+    page.wait_for("judged", "Not yet: 100 of 100 runs missed the goal.");
+    page.click("worst");
+    assert_eq!(page.get("status").attribute("data-status"), Some("down"));
+    page.click("show-hint");
+    assert_eq!(["hint-1", "hint-2", "solution"].map(|id| page.has(id)), [true, false, false]);
+    page.press("s");
+    assert!(!page.has("dialog"), "only the challenge's own settings can be changed");
+    set(&mut page, "/router/proxy/proxies", 2);
+
+    page.visit("?lang=en&lesson=8-challenges&step=3");
+    page.click("lesson-next");
+    assert!(page.has("hint-1"));
+    page.click("judge");
+    page.wait_for("judged", "Solved: all 100 runs met the goal.");
+    assert!(page.has("solution"));
+    page.visit("?lang=zh&lesson=8-challenges&step=4");
+    page.assert_says("challenge", "已通过");
+}
+
+#[test]
+fn solving_a_variant_does_not_solve_the_original() {
+    let mut page = Headless::open_simple("?lang=en&lesson=8-challenges&challenge=5");
+    send_to_challenge(&mut page, ChallengeMsg::Number("4".into()));
+    assert_eq!(page.text("variant"), "Variant 1");
+    set(&mut page, "/system/master_standby/detection/heartbeat_us", 500_000);
+    set(&mut page, "/system/master_standby/detection/limit/missed/heartbeats", 18);
+    page.click("judge");
+    page.wait_for("judged", "Solved");
+    assert!(page.has("solution"));
+    send_to_challenge(&mut page, ChallengeMsg::Number(String::new()));
+    assert!(!page.has("solution"));
+}
+
+#[test]
+fn snapshots_are_saved_as_a_lesson_file_and_played_from_it() {
+    let type_in = |page: &mut Headless, field, text: &str| {
+        page.send(Msg::Editor(editor::Msg::Draft(DraftMsg::Edit(Edit::Type(field, Lang::En, text.into())))));
+    };
+    let mut page = Headless::open("?lang=en");
+    page.press("a");
+    type_in(&mut page, Field::Text(0), "All is well.");
+    page.click("close");
+    page.click("play");
+    let killed = page.fail_over();
+    page.press("a");
+    type_in(&mut page, Field::Text(1), "<b>A standby</b> has taken over.");
+    type_in(&mut page, Field::Title, "A quiet night");
+    page.click("maker-save");
+    let (name, json) = fake::last_download();
+    assert_eq!(name, "a-quiet-night.json");
+
+    page.visit("?lang=en");
+    for id in ["course-open", "map-teach", "lesson-make"] {
+        page.click(id);
+    }
+    let steps = page.get("dialog").all(|it| it.has_class("m-steps")).remove(0);
+    assert_eq!(steps.children().len(), 2, "the draft has survived");
+    page.click("close");
+    page.paste(&json);
+    assert_eq!(page.text("lesson-text"), "All is well.");
+    page.click("lesson-next");
+    page.click("lesson-next");
+    assert_eq!(page.text("lesson-text"), "<b>A standby</b> has taken over.", "markup is escaped");
+    assert!(matches!(page.masters()[..], [new] if new != killed), "the kill has been replayed");
+}
+
+#[test]
+fn the_lecturers_handout_has_the_answers_of_the_runs() {
+    let mut page = Headless::open("?lang=en&lesson=3-clusters");
+    page.click("teach");
+    page.click("lesson-print");
+    let marked = |page: &Headless| page.get("hand-out").all(|it| it.tag() == "li" && it.has_class("yes"));
+    assert!(marked(&page).is_empty());
+    page.click("hand-out-lecturer");
+    assert!(marked(&page)[0].text().contains('B'));
+}
