@@ -8,10 +8,12 @@ use std::time::{Duration, Instant};
 
 use ha_lab_browser::key;
 use ha_lab_e2e::{Lab, Size};
-use ha_lab_test_support::sampling::{sample_or, seeds};
+use ha_lab_test_support::sampling::{is_full_size, sample_or, seeds};
 use serde_json::{Value, json};
 
 const STEPS: u32 = 60;
+/// The number of steps in `./dev test`, unless it replays a seed.
+const SAMPLE_STEPS: u32 = 25;
 
 const SIZES: [(u32, u32); 9] = [
     (1280, 720),
@@ -128,7 +130,8 @@ fn visit(seed: u64) -> Result<(), String> {
     play(&lab, 2, 16);
     // Restart the run, so that the load time doesn't matter.
     lab.browser.press(&["r"]);
-    for _ in 0..STEPS {
+    let is_sample = !is_full_size() && number("HALAB_SEED").is_none() && number("HALAB_MINUTES").is_none();
+    for _ in 0..if is_sample { SAMPLE_STEPS } else { STEPS } {
         let (description, typed) = step(&lab, &mut rng);
         history.push(description);
         play(&lab, 8, 40);

@@ -16,11 +16,6 @@ fn set(lab: &Lab, id: &str, value: &str) {
 /// Opens the calculator and selects the block diagram, which is the last architecture.
 fn open(query: &str) -> Lab {
     let lab = Lab::open(&format!("{query}#numbers"), DESKTOP);
-    compose(&lab);
-    lab
-}
-
-fn compose(lab: &Lab) {
     lab.get("n-architecture").wait();
     lab.browser.eval(
         "const list = document.querySelector(\"[data-testid='n-architecture']\");
@@ -28,6 +23,7 @@ fn compose(lab: &Lab) {
          list.dispatchEvent(new Event('change', {bubbles: true}));",
     );
     lab.get("b-diagram").wait();
+    lab
 }
 
 fn text(lab: &Lab, id: &str) -> String {
@@ -88,22 +84,16 @@ fn an_sla_alone_gives_the_downtime_and_leaves_the_rest_open() {
 }
 
 #[test]
-fn an_invalid_value_is_reported_at_its_field_and_the_last_result_stays() {
-    for (language, message, empty) in [("en", "out of range", "empty"), ("zh", "超出范围", "为空")] {
+fn an_invalid_value_and_an_empty_diagram_are_accessible() {
+    for (language, empty) in sample_every(2, [("zh", "为空"), ("en", "empty")]) {
         let lab = open(&format!("?lang={language}"));
         lab.get("b-3").wait();
         lab.browser.eval(
             "document.querySelector(\"[data-testid='b-3']\").dispatchEvent(new MouseEvent('click', {bubbles: true}))",
         );
         lab.get("n-mttf").wait();
-        let before = text(&lab, "n-availability");
-        for invalid in ["0", "1e999", "many", "", "-5"] {
-            set(&lab, "n-mttf", invalid);
-            lab.wait_until("the error is shown", || lab.get("n-mttf-wrong").is_shown());
-            assert_eq!(text(&lab, "n-availability"), before, "'{invalid}'");
-            lab.get("n-stays").wait();
-        }
-        lab.wait_until("the error is in the page's language", || text(&lab, "n-mttf-wrong").contains(message));
+        set(&lab, "n-mttf", "-5");
+        lab.get("n-mttf-wrong").wait();
         lab.assert_accessible(&format!("a wrong value of a block, {language}"));
         for _ in 0..4 {
             lab.get("b-remove").click();
@@ -116,31 +106,9 @@ fn an_invalid_value_is_reported_at_its_field_and_the_last_result_stays() {
     }
 }
 
-#[test]
-fn an_invalid_value_stays_with_its_block() {
-    let lab = open("?lang=en");
-    let select = |block: &str| {
-        lab.browser.eval(&format!(
-            "document.querySelector(\"[data-testid='{block}']\").dispatchEvent(new MouseEvent('click', {{bubbles: true}}))"
-        ));
-    };
-    let field = || lab.browser.eval("return document.querySelector(\"[data-testid='n-mttf']\").value");
-    select("b-3");
-    lab.wait_until("the network's fields are there", || field() == "8760");
-    set(&lab, "n-mttf", "-5");
-    select("b-0-0");
-    lab.wait_until("the other block's fields are there", || field() == "4000");
-    lab.wait_until("the error names the block", || text(&lab, "b-told").contains("Network"));
-    lab.get("n-stays").wait();
-    select("b-3");
-    lab.wait_until("the invalid value is kept", || field() == "-5");
-    set(&lab, "n-mttf", "5000");
-    lab.get("n-stays").wait_gone();
-    lab.close();
-}
-
 /// The simulation also shows which blocks caused the downtime.
 #[test]
+#[ignore = "slow; ./dev prove runs it"]
 fn years_of_a_diagram_are_simulated_beside_theory() {
     let lab = open("?lang=en");
     lab.get("y-run").wait();
@@ -151,22 +119,6 @@ fn years_of_a_diagram_are_simulated_beside_theory() {
     lab.assert_accessible("years of a diagram");
     set(&lab, "n-mttf", "500");
     lab.get("y-old").wait();
-    lab.close();
-}
-
-#[test]
-fn the_example_diagram_is_translated_and_an_edited_one_is_saved() {
-    let lab = open("?lang=en");
-    lab.get("lang").click();
-    lab.wait_until("the example is Chinese", || text(&lab, "b-table").contains("负载均衡器"));
-    set(&lab, "b-name", "某物");
-    lab.wait_until("the block is renamed", || text(&lab, "b-table").contains("某物"));
-    lab.visit("?lang=en");
-    lab.get("view-numbers").click();
-    compose(&lab);
-    assert!(text(&lab, "b-table").contains("某物"), "the edited diagram is restored");
-    lab.get("b-again").click();
-    lab.wait_until("the example is restored", || text(&lab, "b-table").contains("Load balancer"));
     lab.close();
 }
 

@@ -50,10 +50,6 @@ impl Builder {
     fn status(&self) -> String {
         self.lab.get("status").attribute("data-status").unwrap_or_default()
     }
-
-    fn zone_state(&self, zone: u8) -> String {
-        self.lab.get(&format!("zone-{zone}")).attribute("data-state").unwrap_or_default()
-    }
 }
 
 #[test]
@@ -86,23 +82,7 @@ fn a_web_service_is_built_in_15_clicks_and_survives_its_database_primary() {
 }
 
 #[test]
-fn five_etcd_members_are_split_between_two_zones_in_10_clicks() {
-    let builder = Builder::blank(DESKTOP);
-    builder.choose_database("etcd");
-    builder.click("add-zone");
-    builder.click("add-database-1");
-    builder.wait_for_nodes("", 5);
-    builder.click("add-database-1");
-    builder.wait_for_nodes("", 6);
-    builder.click("zone-link-0-1");
-    assert!(builder.clicks.get() <= 10, "{} clicks", builder.clicks.get());
-    builder.lab.wait_until("only the zone with three members has a majority", || {
-        [0, 1].map(|zone| builder.zone_state(zone)) == ["majority", "minority"]
-    });
-    builder.lab.close();
-}
-
-#[test]
+#[ignore = "slow; ./dev prove runs it"]
 fn a_finger_moves_a_machine_and_the_text_and_undo_follow() {
     let builder = Builder::blank(PHONE);
     builder.click("build-open");

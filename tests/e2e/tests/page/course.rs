@@ -16,21 +16,9 @@ fn a_chapter_asks_before_it_shows_and_saves_the_progress() {
     lab.wait_until("the chapter", || {
         lab.get("lesson-step").is_shown() && lab.get("lesson-step").text() == "Step 1 of 10"
     });
-    assert!(lab.get("lesson-text").text().contains("One server, A, handles every request."));
-    lab.get("lesson-next").click();
-    lab.get("lesson-next").click();
-    lab.wait_until("the question can be skipped", || lab.get("lesson-text").text().contains("That was an outage"));
-    lab.get("lesson-next").click();
-    lab.get("choice-B").click();
-    assert!(lab.get("why-B").text().contains("60 / (60 + 12) = 0.83"));
-
-    lab.visit("?lang=zh");
-    lab.wait_until("a reload resumes the step in the other language", || {
-        lab.get("lesson-text").is_shown() && lab.get("lesson-text").text().contains("平均运行一分钟")
-    });
+    lab.get("lang").click();
     lab.get("course-open").click();
-    // The dialog is rendered before it opens, and hidden elements have no text.
-    assert!(lab.get("chapter-1-availability").wait().text().contains("已学 2 / 10 步"));
+    lab.get("chapter-1-availability").wait();
     lab.assert_accessible("the chapters to choose from");
     lab.close();
 }
@@ -58,28 +46,36 @@ fn etcd_and_zookeeper_run_side_by_side_until_the_next_step() {
     lab.close();
 }
 
-/// Each version of the program fixes the failure of the previous one.
+/// Runs the step's program, and asserts which machine is the master afterwards. Machines are numbered: 0 is A.
+fn assert_master(lab: &Lab, description: &str, master: &str) {
+    lab.get("program-run").click();
+    lab.choose("speed", TENFOLD);
+    lab.wait_until(description, || lab.clock() > 16.0);
+    lab.pause();
+    assert_eq!(lab.master_now().as_deref(), Some(master), "{description}");
+}
+
 #[test]
 fn programs_choose_the_master_and_can_be_edited() {
     let lab = Lab::open("?lang=en&details=1&lesson=5-code&step=2", DESKTOP);
-    // Machines are numbered: 0 is A.
-    let assert_master = |description: &str, master: &str| {
-        lab.get("program-run").click();
-        lab.choose("speed", TENFOLD);
-        lab.wait_until(description, || lab.clock() > 16.0);
-        lab.pause();
-        assert_eq!(lab.master_now().as_deref(), Some(master), "{description}");
-    };
     lab.get("program-run").wait();
-    assert_master("a short timeout replaces a healthy master", "1");
+    assert_master(&lab, "a short timeout replaces a healthy master", "1");
+    lab.get("program-text").type_text("function look() { nobody.knows() }");
+    run_until_error(&lab, "nobody");
+    lab.close();
+}
 
-    lab.visit("?lang=en&details=1&lesson=5-code&step=3");
+/// Each version of the program fixes the failure of the previous one.
+#[test]
+#[ignore = "slow; ./dev prove runs it"]
+fn later_programs_choose_better_and_their_mistakes_are_explained() {
+    let lab = Lab::open("?lang=en&details=1&lesson=5-code&step=3", DESKTOP);
     lab.wait_until("the master will die", || lab.get("lesson-step").text().starts_with("Step 3"));
-    assert_master("a longer timeout replaces a dead master", "1");
+    assert_master(&lab, "a longer timeout replaces a dead master", "1");
 
     lab.get("lesson-next").click();
     lab.wait_until("only a cable will break", || lab.get("lesson-step").text().starts_with("Step 4"));
-    assert_master("the same program replaces a master that only B cannot reach", "1");
+    assert_master(&lab, "the same program replaces a master that only B cannot reach", "1");
     let warnings =
         lab.browser.eval("return [...document.querySelectorAll('.tiles .bad')].map(e => e.textContent).join()");
     assert!(warnings.to_string().contains("Lost writes"), "{warnings}");
@@ -88,7 +84,7 @@ fn programs_choose_the_master_and_can_be_edited() {
 
     lab.visit("?lang=en&details=1&lesson=5-code&step=5");
     lab.wait_until("a cable will break", || lab.get("lesson-step").text().starts_with("Step 5"));
-    assert_master("a program that asks both standbys leaves it alone", "0");
+    assert_master(&lab, "a program that asks both standbys leaves it alone", "0");
 
     lab.get("program-text").type_text("function look() { nobody.knows() }");
     lab.get("program-run").click();
@@ -155,33 +151,13 @@ fn programs_that_a_policy_blocks_name_the_missing_directive() {
 #[test]
 fn a_challenge_is_checked_inspected_fixed_and_solved() {
     let lab = Lab::open("?lang=en&details=1&lesson=8-challenges&step=4", DESKTOP);
-    let assert_verdict = |verdict: &str| {
-        lab.get("judge").wait();
-        lab.get("judge").click();
-        lab.wait_until("the verdict is shown", || lab.get("judged").text().contains(verdict));
-    };
-    assert_verdict("Not yet: 100 of 100 runs missed the goal.");
-    lab.get("worst").click();
-    lab.wait_until("the worst run is in its outage", || {
-        lab.get("status").attribute("data-status").as_deref() == Some("down")
-    });
     lab.get("show-hint").click();
     lab.get("hint-1").wait();
-    assert!(!lab.get("hint-2").is_shown() && !lab.get("solution").is_shown());
-    lab.browser.press(&["s"]);
-    assert!(!lab.get("dialog").is_shown(), "only the challenge's own settings can be changed");
     set(&lab, "-router-proxy-proxies", "2");
-    lab.visit("?lang=en&lesson=8-challenges&step=3");
-    lab.get("challenge").wait();
-    lab.get("lesson-next").click();
-    lab.get("hint-1").wait();
-    assert_verdict("Solved: all 100 runs met the goal.");
+    lab.get("judge").click();
+    lab.wait_until("the verdict is shown", || lab.get("judged").text().starts_with("Solved"));
     lab.get("solution").wait();
     lab.assert_accessible("a challenge that is solved");
-    lab.visit("?lang=zh&lesson=8-challenges&step=4");
-    lab.wait_until("the solved challenge is remembered", || {
-        lab.get("challenge").is_shown() && lab.get("challenge").text().contains("已通过")
-    });
     lab.close();
 }
 

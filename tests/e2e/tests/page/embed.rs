@@ -219,6 +219,7 @@ fn a_strict_policy_changes_nothing() {
 }
 
 #[test]
+#[ignore = "slow; ./dev prove runs it"]
 fn it_runs_without_an_origin_without_a_host_and_without_a_slash() {
     let server = host(
         "<!doctype html><title>t</title><iframe sandbox=allow-scripts src='lab/?embed' width=640 height=400></iframe>",
@@ -349,6 +350,7 @@ const COUNT_CALLS: &str = "window.calls = 0;
     }";
 
 #[test]
+#[ignore = "slow; ./dev prove runs it"]
 fn a_lab_that_is_paused_or_out_of_view_asks_for_no_frames_or_timers() {
     let server = host(
         "<!doctype html><html lang=en><title>t</title><script src=lab/ha-lab.js></script>

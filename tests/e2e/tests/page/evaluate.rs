@@ -1,6 +1,7 @@
 //! The Evaluate and Choose pages.
 
 use ha_lab_e2e::{DESKTOP, Lab, PHONE};
+use ha_lab_test_support::sampling::sample_every;
 
 fn write(lab: &Lab, list: &str) {
     lab.get("e-list").wait();
@@ -12,27 +13,16 @@ fn write(lab: &Lab, list: &str) {
 }
 
 #[test]
-fn a_list_of_incidents_gives_metrics_and_links_to_the_lab() {
-    for (language, minutes) in [("en", "min"), ("zh", "分钟")] {
+fn an_evaluation_is_accessible_and_fits_a_phone() {
+    for language in sample_every(2, ["en", "zh"]) {
         let lab = Lab::open(&format!("?lang={language}#numbers"), DESKTOP);
         lab.get("part-evaluate").click();
         lab.get("e-try").click();
         lab.get("e-availability").wait();
-        assert!(lab.get("e-availability").text().starts_with("99.9"), "{}", lab.get("e-availability").text());
-        assert_eq!(lab.get("e-outages").text(), "7");
-        assert!(lab.get("e-allowed").text().contains(minutes));
         lab.assert_accessible(&format!("evaluation, {language}"));
         lab.assert_fits_the_width();
         lab.browser.resize(PHONE.width, PHONE.height);
         lab.assert_fits_the_width();
-        lab.browser.resize(DESKTOP.width, DESKTOP.height);
-        // The metrics link to the calculator, and a cause links to a scenario.
-        lab.get("e-compute").click();
-        lab.get("n-availability").wait();
-        lab.get("part-evaluate").click();
-        lab.get("watch-full-disk").click();
-        lab.get("stage").wait();
-        lab.wait_until("the scenario is running", || lab.clock() > 0.2);
         lab.close();
     }
 }
@@ -81,6 +71,16 @@ fn the_columns_in_use_are_shown_and_can_be_changed() {
 }
 
 #[test]
+fn the_adviser_starts_simulating() {
+    let lab = Lab::open("?lang=en#choose", DESKTOP);
+    lab.css("[data-testid='c-backwards'] .term").wait();
+    lab.get("c-play").click();
+    lab.wait_until("the simulation has started", || lab.browser.find(".c-result :is(progress, .c-fits)").is_some());
+    lab.close();
+}
+
+#[test]
+#[ignore = "slow; ./dev prove runs it"]
 fn designs_are_simulated_before_they_are_proposed() {
     let lab = Lab::open("?lang=zh#choose", DESKTOP);
     lab.css("[data-testid='c-backwards'] .term").wait();

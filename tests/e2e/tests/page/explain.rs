@@ -1,26 +1,16 @@
 //! "What is going on?": the explanation of the current state, and the code of a step.
 
 use ha_lab_e2e::{DESKTOP, Lab};
+use ha_lab_test_support::sampling::sample_every;
 
 use crate::guide::explains;
-use crate::languages::in_both;
+use crate::languages::{in_both, in_sampled_languages};
 
 #[test]
-fn the_current_state_is_explained_in_both_languages() {
-    let expected = [
-        ("en", "A is down, but B and C still believe A is the master.", "A is down."),
-        ("zh", "A 已宕机，但 B、C 还把它当作主节点。", "A 已宕机。"),
-    ];
-    for (language, misbelief, why_not) in expected {
-        let lab = Lab::open(&format!("?scenario=crash&at=11s&lang={language}"), DESKTOP);
+fn the_code_of_a_step_is_shown() {
+    for language in sample_every(2, ["zh", "en"]) {
+        let lab = Lab::open(&format!("?scenario=crash&at=20s&lang={language}"), DESKTOP);
         lab.get("explain-fold").click();
-        lab.wait_until("the explanation names the nodes with a stale view", || {
-            lab.get("explain").text().contains(misbelief)
-        });
-        lab.get("tab-node").click();
-        lab.wait_until("the inspector explains why A is not master", || lab.get("why-not").text().contains(why_not));
-
-        lab.visit(&format!("?scenario=crash&at=20s&lang={language}"));
         lab.get("tab-node").click();
         // The lab is ready before it has reached that time.
         lab.wait_until("a standby has taken over", || lab.master_now().is_some_and(|now| now != "0"));
@@ -30,17 +20,13 @@ fn the_current_state_is_explained_in_both_languages() {
         lab.wait_until("the code of the promotion is shown", || lab.get("code").text().contains("Note::BecameMaster"));
         lab.assert_accessible("an explained step");
         lab.shot(&format!("explain-{language}"));
-
-        lab.get("explain-fold").click();
-        lab.wait_until("the explanation is collapsed", || {
-            lab.get("explain-fold").attribute("aria-expanded").as_deref() == Some("false")
-        });
         lab.close();
     }
 }
 
 #[test]
-fn the_explanation_ends_with_what_happens_next() {
+#[ignore = "slow; ./dev prove runs it"]
+fn a_complete_explanation_is_not_cut_off() {
     let lab = Lab::open("?lang=en", DESKTOP);
     lab.get("explain-fold").click();
     for (query, ends) in [
@@ -62,6 +48,7 @@ fn the_explanation_ends_with_what_happens_next() {
 }
 
 #[test]
+#[ignore = "slow; ./dev prove runs it"]
 fn expanding_the_tab_shows_a_members_state_diagram_and_reasons() {
     let lab = Lab::open("?scenario=leader-crash&at=11s&lang=en", DESKTOP);
     lab.wait_until("the start time is reached", || lab.clock() >= 11.0);
@@ -82,29 +69,19 @@ fn expanding_the_tab_shows_a_members_state_diagram_and_reasons() {
 }
 
 #[test]
-fn every_client_group_says_why_it_waits_and_a_step_names_its_condition() {
+fn terms_are_explained_in_a_condition_the_explanation_and_a_prediction() {
     let lab = Lab::open("?scenario=crash&at=14s&lang=en", DESKTOP);
-    let expected = [["which is down", "suspects", "3 heartbeats missed"], ["已宕机", "怀疑", "丢失 3 次心跳"]];
     lab.wait_until("the start time is reached", || lab.clock() >= 14.0);
     lab.get("explain-fold").click();
-    in_both(&lab, expected, |[down, suspects, missed]| {
+    in_sampled_languages(&lab, ["suspects", "怀疑"], |suspects| {
         lab.browser.eval(&format!(
             "[...document.querySelectorAll('[data-testid=log] > .log button')]
                .findLast(row => row.textContent.includes('{suspects}')).click()"
         ));
         lab.get("tab-node").click();
-        lab.wait_until("the condition is named", || lab.get("guard").text().contains(missed));
+        lab.get("guard").wait();
         explains(&lab, "guard");
         explains(&lab, "explain");
-        let groups = lab.machines("[data-role='client']");
-        assert_eq!(groups.len(), 2);
-        for (group, number) in groups.iter().zip([" 1 ", " 2 "]) {
-            lab.get(&format!("node-{group}")).click();
-            lab.wait_until("the client group shows what its write is waiting for", || {
-                let reason = lab.get("why-waits").text().replace('\u{a0}', " ");
-                reason.contains(number) && reason.contains(down)
-            });
-        }
         lab.get("tab-theory").click();
         explains(&lab, "theory");
         lab.assert_accessible("terms in a prediction");

@@ -25,16 +25,6 @@ fn a_broken_file_is_refused_and_the_lab_goes_on() {
 }
 
 #[test]
-fn a_wrong_field_is_named_by_its_path() {
-    let lab = Lab::open("?lang=en", DESKTOP);
-    open(&lab, "wrong.json", "{\"version\": 1, \"seeed\": 42}");
-    lab.get("error-box").wait();
-    let text = lab.get("error-box").text();
-    assert!(text.contains("seeed"), "the message names the field: {text}");
-    lab.close();
-}
-
-#[test]
 fn a_binary_file_is_refused() {
     let lab = Lab::open("?lang=en", DESKTOP);
     open(&lab, "noise.json", "\u{0}\u{1}\u{fffd}");

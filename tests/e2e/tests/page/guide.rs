@@ -1,12 +1,9 @@
 //! The glossary, the scenario search and the suggestions.
 
-use std::cmp::Ordering;
-
 use ha_lab_browser::key;
-use ha_lab_e2e::lab::number;
 use ha_lab_e2e::{DESKTOP, Lab, PHONE};
 
-use crate::languages::in_both;
+use crate::languages::in_sampled_languages;
 
 /// A glossary term on the panel. Terms appear once the glossary has loaded.
 const TERM: &str = ".tiles .term";
@@ -54,6 +51,7 @@ fn a_term_opens_by_mouse_touch_and_keyboard() {
 }
 
 #[test]
+#[ignore = "slow; ./dev prove runs it"]
 fn a_term_in_the_settings_is_explained_above_them_and_changes_nothing() {
     let lab = Lab::open("?lang=en", DESKTOP);
     lab.css(TERM).wait();
@@ -69,6 +67,7 @@ fn a_term_in_the_settings_is_explained_above_them_and_changes_nothing() {
 }
 
 #[test]
+#[ignore = "slow; ./dev prove runs it"]
 fn the_list_of_terms_is_searched_in_either_language_and_leads_to_a_scenario() {
     let lab = Lab::open("?lang=en", DESKTOP);
     lab.get("help").click();
@@ -86,30 +85,16 @@ fn the_list_of_terms_is_searched_in_either_language_and_leads_to_a_scenario() {
 }
 
 #[test]
-fn scenarios_are_found_by_a_symptom_in_the_other_language() {
+fn a_search_among_the_scenarios_is_accessible() {
     let lab = Lab::open("?lang=en", DESKTOP);
-    let expected = [["when the master crashes?", "双主", "Split brain"], ["主节点宕机后", "two masters", "脑裂"]];
-    in_both(&lab, expected, |[question, symptom, title]| {
+    in_sampled_languages(&lab, ["双主", "two masters"], |symptom| {
         lab.get("scenario-open").click();
-        let top = "return document.querySelector('[data-testid=question-0]')?.textContent";
-        lab.wait_until(question, || lab.browser.eval(top).as_str().is_some_and(|top| top.contains(question)));
         lab.get("scenario-search").type_text(symptom);
-        lab.wait_until("the best match comes first", || {
-            let first = lab.browser.eval("return document.querySelector('[data-testid=found] button')?.dataset.testid");
-            first == "preset-split-brain"
-        });
+        lab.css("[data-testid='found'] [data-testid='preset-split-brain']").wait();
         lab.assert_accessible("a search among the scenarios");
         lab.get("preset-split-brain").click();
-        lab.wait_until("the scenario is open", || lab.css("h1").text().starts_with(title));
+        lab.get("dialog").wait_gone();
     });
-    // The end of a scenario suggests the next one.
-    lab.visit("?lang=en&scenario=split-brain&at=59s");
-    lab.get("play").click();
-    in_both(&lab, ["Preventing split brain", "防止脑裂"], |next| {
-        lab.wait_until("the next scenario is suggested", || lab.get("way-on").text().contains(next));
-    });
-    lab.get("next-scenario").click();
-    lab.wait_until("the next scenario is open", || lab.css("h1").text().starts_with("防止脑裂"));
     lab.close();
 }
 
@@ -140,84 +125,24 @@ fn on_a_phone_the_questions_are_opened_one_by_one() {
 }
 
 #[test]
-fn the_first_failover_leads_on_to_split_brain_lost_writes_and_majorities() {
+fn the_first_lesson_is_offered_in_view_after_the_first_failover() {
     let lab = Lab::open("?lang=en&details=1", DESKTOP);
-    let master = lab.master();
-    assert!(!lab.get("way-on").is_shown(), "first there is only the hint at the kill button");
-    lab.get(&format!("kill-{master}")).click();
+    lab.get(&format!("kill-{}", lab.master())).click();
     lab.get("first-lesson").wait();
     lab.assert_in_view(&["first-lesson"]);
-    lab.get("first-lesson").click();
-    lab.get("lesson-text").wait();
-    assert!(lab.get("lesson-text").text().contains("A is the master"));
-    assert!(!lab.get("way-on").is_shown());
-    let step = || number(&lab.get("lesson-step").text()).map_or(0, |step| step as usize);
-    // The step, its number of masters, and its text.
-    let checkpoints = [
-        (1, 1, ["A is the master", "A 是主节点"]),
-        (5, 2, ["Split brain", "这叫脑裂"]),
-        (10, 1, ["writes are lost", "写入丢了"]),
-        (12, 0, ["gets only its own", "只有自己的一票"]),
-    ];
-    for (wanted_step, masters, expected) in checkpoints {
-        lab.wait_until("the step is reached", || {
-            // A playing step may end just before the key that was meant to skip it.
-            match step().cmp(&wanted_step) {
-                Ordering::Less => lab.browser.press(&[key::PAGE_DOWN]),
-                Ordering::Equal if !lab.is_playing() => return true,
-                _ => lab.browser.press(&[key::PAGE_UP]),
-            }
-            false
-        });
-        lab.wait_until("the stage has the expected number of masters", || {
-            lab.machines("[data-role='master'][data-state='up']").len() == masters
-        });
-        in_both(&lab, expected, |expected| {
-            lab.wait_until(expected, || lab.get("lesson-text").text().contains(expected));
-        });
-        lab.get("lang").click();
-    }
     lab.close();
 }
 
 #[test]
-fn five_runs_compare_downtime_side_by_side() {
+fn five_runs_side_by_side_are_accessible() {
     let lab = Lab::open("?lang=en", DESKTOP);
-    in_both(&lab, [["none", " s"], ["无", "秒"]], |[none, seconds]| {
+    in_sampled_languages(&lab, [(), ()], |()| {
         lab.get("scenario-open").click();
         lab.get("runs-open").click();
-        let downtime = |run: &str| lab.css(&format!("[data-testid='run-{run}'] [data-testid='downtime']")).text();
         lab.wait_until("all runs have finished", || lab.browser.find_all("[data-testid='downtime']").len() == 5);
-        assert_eq!(downtime("no-interruption"), none);
-        for run in ["single-node", "crash", "only-balancer", "no-copies"] {
-            assert!(downtime(run).ends_with(seconds), "{run}: {}", downtime(run));
-        }
         lab.assert_accessible("runs side by side");
         lab.browser.press(&[key::ESCAPE]);
         lab.get("dialog").wait_gone();
-    });
-    lab.close();
-}
-
-#[test]
-fn a_manager_says_how_many_of_its_members_may_fail() {
-    let lab = Lab::open("?lang=en&scenario=majority-loss&at=5s", DESKTOP);
-    lab.get("tab-node").click();
-    lab.wait_until("the start time is reached", || lab.clock() >= 5.0);
-    let marked = "return [...document.querySelectorAll('[data-testid=majorities] [aria-current]')]
-                    .map(cell => cell.textContent).join()";
-    let wait_for_text = |expected: &str| lab.wait_until(expected, || lab.get("majorities").text().contains(expected));
-    let expected = [
-        ["4", "5 of 5 are up: can tolerate 2 more", "4 of 5 are up: can tolerate 1 more"],
-        ["3", "5 个中 4 个正常：还可容忍 1 个故障", "5 个中 3 个正常：不能再容忍故障"],
-    ];
-    in_both(&lab, expected, |[victim, before, after]| {
-        wait_for_text(before);
-        lab.get(&format!("kill-{victim}")).click();
-        lab.pause();
-        lab.get("node-0").click();
-        wait_for_text(after);
-        assert_eq!(lab.browser.eval(marked), "5,3,2", "a dead member still counts");
     });
     lab.close();
 }

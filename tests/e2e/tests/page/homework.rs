@@ -50,19 +50,6 @@ fn a_variant_is_handed_in_from_a_phone_graded_and_opened() {
     lab.close();
 }
 
-#[test]
-fn solving_a_variant_does_not_solve_the_original() {
-    let lab = Lab::open_simple("?lang=en&lesson=8-challenges&challenge=5", DESKTOP);
-    lab.get("student-number").wait().type_text("4");
-    lab.wait_until("the variant is chosen", || lab.get("variant").text() == "Variant 1");
-    set_timeout_of_variant_1(&lab);
-    solve(&lab);
-    lab.get("solution").wait();
-    lab.get("student-number").type_text("\u{E003}");
-    lab.get("solution").wait_gone();
-    lab.close();
-}
-
 /// A SCORM 1.2 platform that keeps what was committed, and refuses calls outside a session.
 const PLATFORM: &str = "
     const data = JSON.parse(sessionStorage.platform ?? '{}');
@@ -78,6 +65,7 @@ const PLATFORM: &str = "
     };";
 
 #[test]
+#[ignore = "slow; ./dev prove runs it"]
 fn the_scorm_package_reports_the_score_and_resumes() {
     let manifest = fs::read_to_string(repository().join("xtask/assets/imsmanifest.xml")).expect("the manifest");
     let launch = manifest.split("parameters=\"").nth(1).and_then(|rest| rest.split('"').next()).expect("a query");

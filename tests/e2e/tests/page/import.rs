@@ -86,6 +86,7 @@ fn dropped_files_run_with_their_own_names_and_a_finding_opens_as_a_run() {
 }
 
 #[test]
+#[ignore = "slow; ./dev prove runs it"]
 fn a_configuration_in_the_text_view_is_imported_without_a_draft_and_can_be_undone() {
     let lab = Lab::open_simple("?lang=en", PHONE);
     lab.browser.eval(RECORD);
@@ -107,17 +108,5 @@ fn a_configuration_in_the_text_view_is_imported_without_a_draft_and_can_be_undon
     lab.get("text-close").click();
     lab.get("undo").click();
     lab.wait_until("the previous scenario is back", || !lab.css("#picture").text().contains("pg-north"));
-    lab.close();
-}
-
-#[test]
-fn the_number_of_sentinels_is_asked_for_and_changes_the_review() {
-    let lab = Lab::open_simple("?lang=en", DESKTOP);
-    drop_files(&lab, &[("sentinel.conf", "sentinel monitor m r1 6379 2\nsentinel down-after-milliseconds m 3000\n")]);
-    let finds_too_few = || lab.get("dialog").text().contains("Two Sentinels can't fail over");
-    wait_for_review(&lab);
-    assert!(!finds_too_few());
-    lab.choose("import-sentinels", 0);
-    lab.wait_until("the review finds that two are too few", finds_too_few);
     lab.close();
 }

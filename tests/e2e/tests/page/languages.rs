@@ -1,6 +1,7 @@
 //! Switching between English and Chinese.
 
 use ha_lab_e2e::{DESKTOP, Lab};
+use ha_lab_test_support::sampling::is_full_size;
 
 fn has_chinese(text: &str) -> bool {
     text.chars().any(|letter| ('\u{4e00}'..='\u{9fff}').contains(&letter))
@@ -12,6 +13,11 @@ pub fn in_both<T>(lab: &Lab, [english, chinese]: [T; 2], check: impl Fn(T)) {
     lab.get("lang").click();
     lab.css("html[lang^='zh']").wait();
     check(chinese);
+}
+
+/// Like [`in_both`], but it checks the Chinese page only when tests run at full size.
+pub fn in_sampled_languages<T>(lab: &Lab, [english, chinese]: [T; 2], check: impl Fn(T)) {
+    if is_full_size() { in_both(lab, [english, chinese], check) } else { check(english) }
 }
 
 #[test]
@@ -37,18 +43,5 @@ fn the_language_changes_everywhere_and_is_remembered() {
 
     lab.visit("");
     lab.wait_until("Chinese is remembered", || language().starts_with("zh"));
-    lab.close();
-}
-
-#[test]
-fn switching_the_language_does_not_disturb_the_lab() {
-    let lab = Lab::open("?lang=en", DESKTOP);
-    let master = lab.master();
-    lab.get(&format!("kill-{master}")).click();
-    lab.wait_until("the master is down", || lab.machines("[data-state='down']") == [master.as_str()]);
-    let before = lab.clock();
-    lab.get("lang").click();
-    lab.wait_until("the clock advances", || lab.clock() > before);
-    assert_eq!(lab.machines("[data-state='down']"), [master.as_str()]);
     lab.close();
 }

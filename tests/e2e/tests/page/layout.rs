@@ -2,12 +2,13 @@
 
 use ha_lab_e2e::lab::number;
 use ha_lab_e2e::{DESKTOP, Lab, PHONE, Size};
+use ha_lab_test_support::sampling::sample_every;
 
 use crate::languages::in_both;
 
 #[test]
 fn a_projector_shows_everything_without_scrolling() {
-    for language in ["en", "zh"] {
+    for language in sample_every(2, ["en", "zh"]) {
         let lab = Lab::open(&format!("?lang={language}"), DESKTOP);
         let master = lab.master();
         lab.get(&format!("kill-{master}")).click();
@@ -28,6 +29,7 @@ fn a_projector_shows_everything_without_scrolling() {
 }
 
 #[test]
+#[ignore = "slow; ./dev prove runs it"]
 fn a_zoomed_page_keeps_the_controls_and_the_metrics_visible() {
     let lab = Lab::open("?lang=en", DESKTOP);
     let master = lab.master();
@@ -50,7 +52,7 @@ fn a_zoomed_page_keeps_the_controls_and_the_metrics_visible() {
 
 #[test]
 fn a_phone_is_wide_enough() {
-    for language in ["en", "zh"] {
+    for language in sample_every(2, ["en", "zh"]) {
         let lab = Lab::open(&format!("?lang={language}"), PHONE);
         let master = lab.master();
         lab.assert_fits_the_width();
@@ -93,6 +95,7 @@ fn is_fully_visible(lab: &Lab, id: &str) -> bool {
 }
 
 #[test]
+#[ignore = "slow; ./dev prove runs it"]
 fn a_short_phone_shows_the_kill_button_and_all_of_the_transport_without_scrolling() {
     let lab = Lab::open_simple("?lang=en", Size { width: 375, height: 635 });
     let kill = format!("kill-{}", lab.master());

@@ -41,6 +41,7 @@ fn a_lesson_written_on_the_page_opens_from_its_link_in_a_fresh_browser() {
 }
 
 #[test]
+#[ignore = "slow; ./dev prove runs it"]
 fn a_file_on_the_same_host_opens_and_other_addresses_name_their_cause() {
     let page = folder(page_folder());
     let server = Server::start(0, move |request| {

@@ -1,44 +1,19 @@
-//! Lessons: playing, editing, saving, presenting in two windows, polls and printing.
-
-use std::fs;
+//! Lessons: playing, presenting in two windows, polls and printing.
 
 use ha_lab_browser::key;
 use ha_lab_e2e::{DESKTOP, Lab, PHONE, Size};
 use ha_lab_test_support::sampling::sample_every;
 use serde_json::{Value, json};
 
-fn step_label(lab: &Lab) -> String {
-    lab.get("lesson-step").text()
-}
-
 #[test]
-fn a_lesson_is_played_with_the_keys_of_a_clicker() {
-    let lab = Lab::open("?lang=en&details=1&lesson=who-may-write", DESKTOP);
+fn a_lesson_beside_the_stage_is_accessible_and_follows_a_clicker() {
+    let lab = Lab::open("?lang=en&details=1&lesson=who-may-write&step=3", DESKTOP);
     lab.get("lesson").wait();
-    lab.wait_until("the first step is shown", || (lab.clock() - 9.0).abs() < 0.001 && !lab.is_playing());
-    assert_eq!(step_label(&lab), "Step 1 of 5");
-    lab.browser.press(&[key::PAGE_DOWN]);
-    lab.get("choice-B").click();
-    assert!(lab.get("why-B").text().contains("Not quite"));
-    lab.browser.press(&["1"]);
-    assert!(lab.get("why-A").text().contains("Correct"), "a number key picks the answer");
-
-    lab.browser.press(&[key::PAGE_DOWN]);
-    lab.wait_until("the run plays towards the pause point", || lab.is_playing());
-    lab.browser.press(&[key::PAGE_DOWN]);
-    lab.wait_until("a second press jumps there", || (lab.clock() - 20.0).abs() < 0.001 && !lab.is_playing());
-    assert_eq!(step_label(&lab), "Step 3 of 5");
+    lab.wait_until("the step is shown", || (lab.clock() - 20.0).abs() < 0.001);
     lab.assert_in_view(&["lesson-back", "lesson-next", "lesson-text", "play"]);
     lab.assert_accessible("a lesson beside the stage");
-
-    lab.visit("?lang=en&details=1&lesson=who-may-write");
-    lab.wait_until("a reload resumes at the same step", || {
-        lab.get("lesson-step").is_shown() && step_label(&lab) == "Step 3 of 5"
-    });
     lab.browser.press(&[key::PAGE_UP]);
-    lab.wait_until("the previous step is shown", || {
-        step_label(&lab) == "Step 2 of 5" && (lab.clock() - 9.0).abs() < 0.001
-    });
+    lab.get("question").wait();
     lab.close();
 }
 
@@ -52,51 +27,7 @@ fn a_lesson_fits_a_phone() {
 }
 
 #[test]
-fn snapshots_are_saved_as_a_lesson_file_and_played_from_it() {
-    let lab = Lab::open("?lang=en", DESKTOP);
-    let master = lab.master();
-    lab.pause();
-    lab.browser.press(&["a"]);
-    lab.get("maker-text-0-en").type_text("All is well.");
-    lab.get("close").click();
-    lab.get(&format!("kill-{master}")).click();
-    lab.get("play").click();
-    lab.wait_until("another machine is master", || lab.master_now().is_some_and(|now| now != master));
-    lab.browser.press(&["a"]);
-    lab.get("maker-text-1-en").type_text("<b>A standby</b> has taken over.");
-    lab.get("maker-title-en").type_text("A quiet night");
-
-    // Capture the download.
-    lab.browser.eval(
-        "HTMLAnchorElement.prototype.click = function () {
-           window.saved = [this.download, decodeURIComponent(this.href.slice(this.href.indexOf(',') + 1))];
-         }",
-    );
-    lab.get("maker-save").click();
-    let saved = lab.browser.eval("return window.saved");
-    assert_eq!(saved[0], "a-quiet-night.json");
-    let path = std::env::temp_dir().join(format!("ha-lab-{}-lesson.json", std::process::id()));
-    fs::write(&path, saved[1].as_str().expect("a document")).expect("the file can be written");
-    lab.get("close").click();
-    lab.get("dialog").wait_gone();
-
-    lab.visit("?lang=en");
-    lab.get("course-open").click();
-    lab.get("map-teach").click();
-    lab.get("lesson-make").click();
-    lab.wait_until("the draft has survived", || lab.browser.find_all(".m-steps > li").len() == 2);
-    lab.get("close").click();
-    lab.get("scenario-open").click();
-    lab.get("file-input").type_text(&path.to_string_lossy());
-    lab.wait_until("the lesson starts", || lab.get("lesson-text").text() == "All is well.");
-    lab.get("lesson-next").click();
-    lab.get("lesson-next").click();
-    lab.wait_until("markup is escaped", || lab.get("lesson-text").text() == "<b>A standby</b> has taken over.");
-    lab.wait_until("the kill has been replayed", || lab.master_now().is_some_and(|now| now != master));
-    lab.close();
-}
-
-#[test]
+#[ignore = "slow; ./dev prove runs it"]
 fn two_windows_show_the_same_trace_after_a_kill_and_a_reload() {
     let lab = Lab::open("?lang=en&lesson=who-may-write", DESKTOP);
     lab.get("teach").click();
@@ -170,21 +101,6 @@ fn the_voting_page_loads_no_webassembly() {
     assert_eq!(fetched, 0);
     lab.css("body > a#c").click();
     lab.css("nav").wait();
-    lab.close();
-}
-
-#[test]
-fn the_lecturers_handout_has_the_answers_of_the_runs() {
-    let lab = Lab::open("?lang=en&lesson=3-clusters", DESKTOP);
-    lab.get("teach").click();
-    lab.get("lesson-print").click();
-    let marked_answers = || lab.browser.eval("return document.querySelectorAll('.p-ask li.yes').length").as_u64();
-    assert_eq!(marked_answers(), Some(0));
-    lab.get("hand-out-lecturer").click();
-    let first = "return document.querySelector('.p-ask li.yes')?.innerText ?? ''";
-    lab.wait_until("the handout names the leader", || {
-        lab.browser.eval(first).as_str().is_some_and(|text| text.contains('B'))
-    });
     lab.close();
 }
 

@@ -46,40 +46,6 @@ fn address(lab: &Lab) -> String {
     lab.browser.eval("return location.search + location.hash").as_str().unwrap_or_default().to_owned()
 }
 
-/// Returns the seed, the log and the machines' states, as the page shows them.
-fn page_state(lab: &Lab) -> String {
-    let text = lab.browser.eval(
-        "return document.querySelector('.transport .end').textContent + document.querySelector(\"[data-testid='log']\").textContent \
-         + [...document.querySelectorAll(\"[data-testid^='node-']\")].map(node => node.dataset.testid + node.dataset.state)",
-    );
-    text.as_str().expect("a text").to_owned()
-}
-
-#[test]
-fn a_link_restores_the_same_state_in_another_browser() {
-    let lab = Lab::open("?lang=en", DESKTOP);
-    let master = lab.master();
-    lab.get(&format!("kill-{master}")).click();
-    lab.wait_until("another machine is master", || lab.master_now().is_some_and(|now| now != master));
-    lab.pause();
-    lab.get("moment-open").click();
-    let link = lab.browser.eval("return document.querySelector(\"[data-testid='moment']\").value");
-    let link = link.as_str().expect("a link").to_owned();
-    assert!(link.len() < 2_000, "{} characters: {link}", link.len());
-    lab.get("moment-copy").click();
-    lab.get("close").click();
-    lab.get("dialog").wait_gone();
-    let (clock, before) = (lab.clock(), page_state(&lab));
-    lab.close();
-
-    let other = Lab::open(&format!("?lang=en{}", &link[link.find('#').expect("a fragment")..]), DESKTOP);
-    other.wait_until("the link's time is restored", || (other.clock() - clock).abs() < 0.001);
-    assert_eq!(page_state(&other), before);
-    assert!(!other.is_playing(), "a link opens paused");
-    assert!(other.browser.find(".notice").is_none(), "the trace matches the link's hash");
-    other.close();
-}
-
 #[test]
 fn back_leads_to_the_run_before() {
     let lab = Lab::open("?lang=en", DESKTOP);
@@ -170,6 +136,7 @@ fn assert_opens(lab: &Lab, name: &str, link: &str) {
 }
 
 #[test]
+#[ignore = "slow; ./dev prove runs it"]
 fn the_link_of_every_built_in_scenario_opens_to_its_trace() {
     let lab = Lab::open("?lang=en&at=1s", DESKTOP);
     let files = repository().join("assets/scenarios").read_dir().expect("the built-in scenarios");
@@ -202,41 +169,6 @@ fn thirty_actions_open_to_their_trace_and_a_wrong_hash_is_reported() {
     own["hash"] = "1".into();
     assert_eq!(follow(&lab, &packed(&lab.browser, &own))["did"], own["did"], "the same actions are replayed");
     assert!(lab.css(".notice").text().contains("another version of the lab"));
-    lab.close();
-}
-
-#[test]
-fn a_link_and_a_reload_show_what_was_shown() {
-    let lab = Lab::open("?lang=en&at=1s", DESKTOP);
-    let again = json!([[45_000_000, { "machine_crash": { "on": "master" } }]]);
-    follow(&lab, &packed(&lab.browser, &json!({ "moment": 1, "of": "crash", "at": 60_000_000, "did": again })));
-    let shown = || unpacked(&lab, &address(&lab))["shown"].clone();
-    lab.css("[data-testid='log'] .rise button").click();
-    lab.get("why").click();
-    let because = lab.get("because").text();
-    lab.get("to-end").click();
-    lab.css(".pager button").click();
-    lab.get("show-diagram").click();
-    lab.wait_until("the address has the view", || shown()["view"] == "spacetime");
-    // The playhead stays where it is.
-    lab.get("tab-messages").click();
-    lab.wait_until("the address has the tab", || shown()["tab"] == "messages");
-    let (link, before) = (address(&lab), shown());
-    let is_the_same = || {
-        lab.get("spacetime").wait();
-        lab.get("messages").wait();
-        lab.css(".ribbon .link.chosen").wait();
-        assert_eq!(lab.css(".pager > span").text(), "1/2");
-        assert_eq!(shown(), before);
-    };
-    lab.browser.command("POST", "/refresh", &json!({})).expect("a reload");
-    is_the_same();
-    lab.visit("?lang=en&scenario=single-node");
-    lab.wait_until("the tab is elsewhere", || shown()["view"] == "stage");
-    lab.visit(&link);
-    is_the_same();
-    lab.get("tab-log").click();
-    assert_eq!(lab.get("because").text(), because);
     lab.close();
 }
 

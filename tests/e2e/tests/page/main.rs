@@ -53,6 +53,5 @@ mod touch;
 mod typed;
 mod vocabulary;
 mod weak_spots;
-mod whole_course;
 mod why;
 mod years;

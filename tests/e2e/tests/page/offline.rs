@@ -193,6 +193,7 @@ fn after_one_visit_the_lab_works_offline() {
 }
 
 #[test]
+#[ignore = "slow; ./dev prove runs it"]
 fn a_new_build_waits_for_consent_and_is_never_mixed_with_the_old_one() {
     let (lab, host, next) = (Lab::start(DESKTOP), Host::start(), next_build());
     let url = format!("{}?lang=en", host.url());
@@ -227,6 +228,7 @@ fn a_new_build_waits_for_consent_and_is_never_mixed_with_the_old_one() {
 }
 
 #[test]
+#[ignore = "slow; ./dev prove runs it"]
 fn a_new_build_takes_over_once_no_page_is_open() {
     let (lab, host, next) = (Lab::start(DESKTOP), Host::start(), next_build());
     visit(&lab, &host.url());
@@ -261,6 +263,7 @@ fn another_page_at_the_same_address_replaces_the_offline_copy() {
 const STORED: &str = "return (await navigator.serviceWorker.getRegistrations()).length + (await caches.keys()).length";
 
 #[test]
+#[ignore = "slow; ./dev prove runs it"]
 fn an_http_error_keeps_the_offline_copy_unless_the_lab_is_gone() {
     let (lab, host) = (Lab::start(DESKTOP), Host::start());
     let proxy = Proxy::start(&host);
@@ -346,6 +349,7 @@ fn one_file_on_a_disk_is_the_whole_lab() {
 }
 
 #[test]
+#[ignore = "slow; ./dev prove runs it"]
 fn without_workers_the_page_simulates_on_its_main_thread() {
     let refused = "window.Worker = function () { throw new DOMException('no workers here', 'SecurityError') };";
     let dead = "const real = Worker; window.Worker = function () { return new real('data:,nonsense(') };";

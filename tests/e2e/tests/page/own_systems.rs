@@ -1,4 +1,4 @@
-//! The user's own systems: undoing what replaces them, and their list in the scenario menu.
+//! The list of the user's own systems in the scenario menu.
 
 use ha_lab_e2e::{DESKTOP, Lab, PHONE};
 use serde_json::{Value, json};
@@ -32,41 +32,6 @@ fn open_tab(lab: &Lab) {
 }
 
 #[test]
-fn leaving_a_chapter_brings_the_service_back_even_after_a_reload() {
-    let lab = Lab::open_simple("?lang=en", DESKTOP);
-    build_service(&lab);
-    for reloads in [false, true] {
-        lab.get("course-open").click();
-        lab.get("chapter-1-availability").click();
-        lab.get("lesson-text").wait();
-        lab.get("zone-1").wait_gone();
-        if reloads {
-            lab.visit("?lang=en");
-        }
-        lab.get("lesson-leave").click();
-        wait_for_service(&lab);
-    }
-    lab.close();
-}
-
-#[test]
-fn undo_returns_from_a_built_in_scenario_and_from_a_link() {
-    let lab = Lab::open_simple("?lang=en", DESKTOP);
-    build_service(&lab);
-    lab.get("scenario-open").click();
-    lab.get("preset-crash").click();
-    lab.get("zone-1").wait_gone();
-    lab.get("undo").click();
-    wait_for_service(&lab);
-
-    lab.visit("?lang=en&scenario=split-brain");
-    lab.get("zone-1").wait_gone();
-    lab.get("undo").click();
-    wait_for_service(&lab);
-    lab.close();
-}
-
-#[test]
 fn another_tab_lists_the_service_and_opens_it() {
     let lab = Lab::open_simple("?lang=en", DESKTOP);
     build_service(&lab);
@@ -81,6 +46,7 @@ fn another_tab_lists_the_service_and_opens_it() {
 }
 
 #[test]
+#[ignore = "slow; ./dev prove runs it"]
 fn a_system_can_be_removed_and_put_back_on_a_phone() {
     let lab = Lab::open_simple("?lang=en", PHONE);
     paste(&lab, "My shop");

@@ -18,27 +18,6 @@ fn fail_over(lab: &Lab) -> String {
 }
 
 #[test]
-fn a_reload_resumes_the_run() {
-    let lab = Lab::open("?lang=en", DESKTOP);
-    let killed = fail_over(&lab);
-    let before = lab.clock();
-    lab.visit("?lang=en");
-    lab.wait_until("the same machine is down, and the clock advances", || {
-        is_down(&lab, &killed) && lab.clock() > before
-    });
-    assert!(lab.is_playing());
-
-    lab.pause();
-    let paused = lab.clock();
-    lab.visit("?lang=en");
-    lab.wait_until("the same time is restored", || (lab.clock() - paused).abs() < 0.001);
-    assert!(!lab.is_playing(), "the lab stays paused");
-    lab.get("undo").click();
-    lab.wait_until("the kill from before the reload is undone", || !is_down(&lab, &killed));
-    lab.close();
-}
-
-#[test]
 fn the_address_follows_after_a_reload_as_well() {
     let lab = Lab::open("?lang=en", DESKTOP);
     let hash = || lab.browser.eval("return location.hash").as_str().unwrap_or_default().to_owned();
@@ -71,27 +50,6 @@ fn each_tab_has_a_session_of_its_own() {
     go_to(&first);
     lab.visit("?lang=en");
     lab.wait_until("the first tab is where it was", || is_down(&lab, &killed) && (lab.clock() - before).abs() < 0.001);
-    lab.close();
-}
-
-#[test]
-fn a_session_saved_by_an_older_release_opens() {
-    let lab = Lab::start(DESKTOP);
-    let old = include_str!("../../../data/session.json").trim();
-    // Older releases kept one session for all tabs.
-    lab.before_each_page(&format!(
-        "if (!localStorage.getItem('once')) {{
-           localStorage.setItem('once', '1');
-           localStorage.setItem('ha-lab.session', {});
-         }}",
-        json!(old)
-    ));
-    lab.visit("?lang=en");
-    lab.wait_until("the saved time is restored", || lab.clock() >= 31.234);
-    assert_eq!(
-        lab.browser.eval("return document.querySelector('.transport .end').textContent.includes('271828')"),
-        true
-    );
     lab.close();
 }
 

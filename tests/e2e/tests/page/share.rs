@@ -41,6 +41,7 @@ fn a_snapshot_is_shared_as_a_qr_code_a_figure_and_a_printout() {
 }
 
 #[test]
+#[ignore = "slow; ./dev prove runs it"]
 fn a_stretch_of_the_run_is_saved_as_a_gif() {
     let lab = Lab::open("?scenario=crash&at=12s&lang=en", DESKTOP);
     lab.get("moment-open").click();
@@ -132,6 +133,7 @@ fn machines_can_be_named() {
 }
 
 #[test]
+#[ignore = "slow; ./dev prove runs it"]
 fn a_long_snapshot_has_a_qr_code_on_paper_and_can_be_saved_as_a_file() {
     let lab = Lab::open("?lang=en&at=1s", DESKTOP);
     let action = |n: u64| json!([n * 40_000 + n.pow(3) % 39_989, "heal"]);

@@ -2,6 +2,7 @@
 
 use ha_lab_browser::key;
 use ha_lab_e2e::{DESKTOP, Lab, PHONE, Size};
+use ha_lab_test_support::sampling::sample_every;
 
 const LAPTOP: Size = Size { width: 1366, height: 768 };
 
@@ -33,7 +34,7 @@ fn the_first_screen_has_few_controls_and_few_words() {
 
 #[test]
 fn the_caption_follows_a_failover_and_requests_fail_where_they_end() {
-    for size in [DESKTOP, PHONE] {
+    for size in sample_every(2, [PHONE, DESKTOP]) {
         let lab = Lab::open_simple("?lang=en", size);
         lab.get("kill-0").click();
         lab.wait_until("the outcome is shown", || lab.get("caption").text().contains("took over"));

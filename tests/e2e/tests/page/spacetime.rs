@@ -2,6 +2,7 @@
 
 use ha_lab_browser::{SETTLE, key};
 use ha_lab_e2e::{DESKTOP, Lab, PHONE};
+use ha_lab_test_support::sampling::sample_every;
 use serde_json::json;
 
 use crate::languages::in_both;
@@ -111,7 +112,7 @@ fn a_message_is_read_by_pointing_and_chosen_by_a_click_and_the_diagram_is_saved_
 #[test]
 fn a_failover_is_searched_read_and_exported_in_both_languages() {
     let languages = [("en", "who became", "becomes master"), ("zh", "谁成为了", "成为主节点")];
-    for (language, question, sentence) in languages {
+    for (language, question, sentence) in sample_every(2, languages) {
         let lab = fail_over(language);
         lab.wait_until("messages are visible", || shown(&lab) > 0);
         lab.get("st-search").type_text(question);

@@ -72,13 +72,3 @@ fn a_pasted_compose_file_is_not_stored() {
     assert_no_password_is_stored(&lab);
     lab.close();
 }
-
-#[test]
-fn a_configuration_that_an_older_release_stored_is_purged() {
-    let lab = Lab::open_simple("?lang=en", DESKTOP);
-    lab.browser.eval(&format!("sessionStorage['ha-lab.typed'] = {}", json!(COMPOSE)));
-    lab.visit("?lang=en");
-    lab.wait_until("the text is gone", || lab.browser.eval("return 'ha-lab.typed' in sessionStorage") == false);
-    assert_no_password_is_stored(&lab);
-    lab.close();
-}

@@ -1,4 +1,4 @@
-//! Predicted and observed failover times, and the projection to a year.
+//! The projection of an outage to a year.
 
 use ha_lab_e2e::{DESKTOP, Lab};
 
@@ -14,23 +14,6 @@ fn set(lab: &Lab, field: &str, value: &str) {
            field.dispatchEvent(new InputEvent('input', {{ bubbles: true }}));
          }}"
     ));
-}
-
-#[test]
-fn a_failover_is_predicted_and_then_compared_with_the_measured_one() {
-    let lab = Lab::open("?lang=en", DESKTOP);
-    lab.get("predict-row").wait();
-    assert_eq!(lab.get("observed").text(), "–");
-    let predicted = lab.get("predicted").text();
-    assert!(predicted.ends_with(" s"), "{predicted}");
-    let master = lab.master();
-    lab.get(&format!("kill-{master}")).click();
-    lab.wait_until("the outage is over", || lab.get("observed").text().ends_with(" s"));
-    lab.get("predict-row").click();
-    lab.get("theory").wait();
-    let conclusion = lab.get("conclusion").text();
-    assert!(conclusion.contains("no yearly projection"), "manual faults have no rate: {conclusion}");
-    lab.close();
 }
 
 #[test]

@@ -2,6 +2,7 @@
 
 use ha_lab_browser::key;
 use ha_lab_e2e::{DESKTOP, Lab};
+use ha_lab_test_support::sampling::sample_every;
 
 use crate::guide::explains;
 use crate::languages::in_both;
@@ -16,7 +17,9 @@ fn is_visible(lab: &Lab, css: &str) -> bool {
 
 #[test]
 fn a_promotion_is_highlighted_in_every_view_and_leads_back_to_the_crash() {
-    for (lang, silence) in [("en", "No message has arrived from A since"), ("zh", "没有再收到 A 的消息")] {
+    for (lang, silence) in
+        sample_every(2, [("en", "No message has arrived from A since"), ("zh", "没有再收到 A 的消息")])
+    {
         // The master crashes after ten seconds.
         let lab = Lab::open(&format!("?lang={lang}&scenario=crash&at=30s"), DESKTOP);
         lab.wait_until("the start time is reached", || lab.clock() >= 30.0);

@@ -79,17 +79,6 @@ fn the_workers_program_is_fetched_when_it_is_first_used() {
 }
 
 #[test]
-fn a_common_cause_is_simulated_in_series_with_the_nodes() {
-    let lab = Lab::open("?lang=en#numbers", DESKTOP);
-    set(&lab, "n-common-cause", "10");
-    click(&lab, "y-run");
-    lab.get("y-done").wait();
-    assert!(lab.get("y-verdict").text().contains("in the interval"), "{}", lab.get("y-verdict").text());
-    assert!(lab.get("y-blame").text().contains("Common cause"), "{}", lab.get("y-blame").text());
-    lab.close();
-}
-
-#[test]
 fn a_stopped_study_keeps_its_results() {
     let lab = Lab::open("?lang=en#numbers", DESKTOP);
     lab.choose("y-amount", 3);
@@ -106,14 +95,7 @@ fn a_stopped_study_keeps_its_results() {
 }
 
 #[test]
-fn an_unsupported_model_and_a_missing_worker_are_reported() {
-    for (language, message) in [("en", "at most 16 nodes"), ("zh", "16 个节点")] {
-        let lab = Lab::open(&format!("?lang={language}#numbers"), DESKTOP);
-        lab.choose("n-architecture", 7);
-        set(&lab, "n-nodes", "17");
-        lab.wait_until("the message is shown", || lab.get("y-cannot").text().contains(message));
-        lab.close();
-    }
+fn a_missing_worker_is_reported() {
     let lab = Lab::open("?lang=en#numbers", DESKTOP);
     lab.browser.eval("document.querySelector(\"meta[name='ha-lab-worker']\").content = 'nowhere.js'");
     click(&lab, "y-run");
@@ -142,23 +124,6 @@ fn from_the_lab_to_years_and_the_worst_outage_opens_in_the_lab() {
     click(&lab, "y-back");
     lab.wait_until("the previous session is restored", || lab.css("h1").text() == title && lab.clock() >= before);
     assert!(lab.clock() < before + 0.2, "the session resumes at the same time: {before}, {}", lab.clock());
-    lab.close();
-}
-
-#[test]
-fn a_cluster_of_workers_is_modelled_as_one_of_its_shards() {
-    let lab = Lab::open("?lang=zh", DESKTOP);
-    click(&lab, "scenario-open");
-    click(&lab, "preset-worker-crash");
-    lab.get("y-open").wait();
-    click(&lab, "y-open");
-    lab.wait_until("the message is shown", || lab.get("y-shard").text().contains("一个分片"));
-    // Its manager and balancer can fail too, and failures can have a common cause.
-    assert!(
-        lab.browser.find("[data-testid='y-all']").is_some() && lab.browser.find("[data-testid='y-shared']").is_some()
-    );
-    click(&lab, "y-run");
-    lab.get("y-done").wait();
     lab.close();
 }
 

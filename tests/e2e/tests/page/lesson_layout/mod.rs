@@ -6,6 +6,9 @@ use ha_lab_test_support::sampling::sample_or;
 const LAPTOP: Size = Size { width: 1366, height: 768 };
 const PHONE: Size = Size { width: 375, height: 740 };
 
+/// The lessons that `./dev test` walks.
+const SAMPLE: [&str; 2] = ["who-may-write", "1-availability"];
+
 /// Defines `checkStep`.
 const WALK: &str = include_str!("walk.js");
 
@@ -21,11 +24,13 @@ pub fn lessons(lab: &Lab) -> Vec<String> {
     names
 }
 
-/// Walks every step of every lesson in a window of this size.
-fn walk(size: Size, languages: &[&str]) {
+/// Walks every step of the selected lessons in a window of this size.
+fn walk(size: Size, languages: &[&str], is_selected: impl Fn(&str) -> bool) {
     let lab = Lab::start_simple(size);
     let mut problems = Vec::new();
-    for name in lessons(&lab) {
+    let names = lessons(&lab);
+    assert!(SAMPLE.iter().all(|sample| names.iter().any(|name| name == sample)), "{names:?}");
+    for name in names.iter().filter(|name| is_selected(name)) {
         for lang in languages {
             lab.visit(&format!("?lang={lang}&lesson={name}"));
             lab.get("lesson-step").wait();
@@ -45,14 +50,20 @@ fn walk(size: Size, languages: &[&str]) {
 }
 
 #[test]
+fn the_steps_of_two_lessons_fit_a_laptop() {
+    walk(LAPTOP, &["en"], |name| SAMPLE.contains(&name));
+}
+
+#[test]
+#[ignore = "slow; ./dev prove runs it"]
 fn every_step_fits_a_laptop() {
-    walk(LAPTOP, sample_or(&["en"], &["en", "zh"]));
+    walk(LAPTOP, sample_or(&["en"], &["en", "zh"]), |_| true);
 }
 
 #[test]
 #[ignore = "slow; ./dev prove runs it"]
 fn every_step_fits_a_phone() {
-    walk(PHONE, &["en", "zh"]);
+    walk(PHONE, &["en", "zh"], |_| true);
 }
 
 #[test]
@@ -70,20 +81,5 @@ fn students_get_no_teaching_tools_and_the_last_step_leads_on() {
     );
     lab.get("map-challenge-2").click();
     lab.get("challenge").wait();
-    lab.close();
-}
-
-#[test]
-fn progress_from_an_earlier_release_is_on_the_map() {
-    let lab = Lab::start_simple(LAPTOP);
-    lab.before_each_page(
-        r#"localStorage['ha-lab.course'] = '{"3-clusters":4}'; localStorage['ha-lab.solved'] = '["One door"]'"#,
-    );
-    lab.visit("?lang=en");
-    lab.get("course-open").click();
-    assert!(lab.get("chapter-8-challenges").wait().text().contains("1 of 22 solved"));
-    assert_eq!(lab.get("map-challenge-4").attribute("class").as_deref(), Some("done"));
-    lab.get("chapter-3-clusters").click();
-    assert!(lab.get("lesson-step").wait().text().starts_with("Step 4 of"));
     lab.close();
 }

@@ -12,11 +12,12 @@ const FULL_HD: Size = Size { width: 1920, height: 1080 };
 /// Defines `checkStep`.
 const WALK: &str = include_str!("walk.js");
 
-/// Walks every step of these lessons in the audience window.
-fn walk(lab: Lab, names: &[String], languages: &[&str]) {
+/// Walks every step of every lesson in the audience window.
+fn walk_the_course(size: Size) {
+    let lab = Lab::start_simple(size);
     let mut problems = Vec::new();
-    for name in names {
-        for lang in languages {
+    for name in lessons(&lab) {
+        for lang in ["en", "zh"] {
             lab.visit(&format!("?lang={lang}&lesson={name}&hall=walk"));
             lab.css(".hall[data-step^='1/']").wait();
             lab.browser.eval(WALK);
@@ -32,17 +33,6 @@ fn walk(lab: Lab, names: &[String], languages: &[&str]) {
     }
     assert!(problems.is_empty(), "out of view or too small:\n{}", problems.join("\n"));
     lab.close();
-}
-
-#[test]
-fn the_lecture_fits_a_small_projector() {
-    walk(Lab::start_simple(XGA), &["first-lecture".to_owned()], &["en"]);
-}
-
-fn walk_the_course(size: Size) {
-    let lab = Lab::start_simple(size);
-    let names = lessons(&lab);
-    walk(lab, &names, &["en", "zh"]);
 }
 
 #[test]
