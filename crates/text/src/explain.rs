@@ -10,7 +10,9 @@ mod reason;
 
 use std::ops::RangeInclusive;
 
-use ha_lab_engine::explain::{ActualState, Belief, ConditionKind, Explanation, ServiceStatus, StopReason, Trouble};
+use ha_lab_engine::explain::{
+    ActualState, Belief, Condition, ConditionKind, Explanation, ServiceStatus, Situation, StopReason, Trouble,
+};
 use ha_lab_sim::{MachineId, SimTime};
 use ha_lab_systems::measure::Level;
 pub use reason::{guard, obstacle, waiting};
@@ -185,10 +187,12 @@ impl Explainer<'_> {
             let matching = state.conditions.iter().filter(move |condition| kinds.contains(&condition.kind()));
             matching.map(|condition| super::condition::describe(self.lang, condition, self.names))
         };
-        causes.extend(conditions(ConditionKind::Blocked..=ConditionKind::Blocked));
-        // If several nodes are wrong about the same machine, mention only the first.
+        // If several sentences are about the same machine, keep only the first.
         let mut known = Vec::new();
-        for belief in &state.beliefs {
+        causes.extend(self.blocker(&state.situation, &mut known));
+        causes.extend(conditions(ConditionKind::Blocked..=ConditionKind::Blocked));
+        let main_belief = if let Situation::Mistaken(belief) = &state.situation { Some(belief) } else { None };
+        for belief in main_belief.into_iter().chain(&state.beliefs) {
             let is_covered = state.split.is_some() && matches!(belief, Belief::Rule { .. });
             if is_covered || known.contains(&belief.about()) {
                 continue;
@@ -222,9 +226,32 @@ impl Explainer<'_> {
         // A zone's failure needs a sentence about its effect more than one about the next event.
         let upcoming = &upcoming[usize::from(zone.is_some() && !causes.is_empty() && upcoming.len() > 1)..];
         let remaining = MAX_SENTENCES - all.len() - upcoming.len().min(2);
-        all.extend(causes.into_iter().take(remaining));
+        let is_new = |(index, cause): &(usize, &String)| !causes[..*index].contains(cause);
+        all.extend(causes.iter().enumerate().filter(is_new).take(remaining).map(|(_, cause)| cause.clone()));
         all.extend(upcoming.iter().take(2).cloned());
         all
+    }
+
+    /// Describes what blocks the service in the caption's words, and adds the machines that it names to `known`. The stages of a
+    /// failover are left to the forecast.
+    fn blocker(&self, situation: &Situation, known: &mut Vec<MachineId>) -> Option<String> {
+        let describe = |condition| super::condition::describe(self.lang, condition, self.names);
+        match situation {
+            Situation::NoMajority { .. } | Situation::NoSideHasMajority => {
+                Some(super::caption::transition(self.lang, situation, self.names))
+            }
+            Situation::RetryStormAfterFailover => Some(describe(&Condition::RetryStorm)),
+            Situation::Tiers(condition)
+                if (ConditionKind::Blocked..=ConditionKind::Protection).contains(&condition.kind()) =>
+            {
+                Some(describe(condition))
+            }
+            Situation::Trouble(trouble @ (Trouble::Down(machines) | Trouble::Frozen(machines))) => {
+                known.extend(machines);
+                self.further_problem(trouble, &[])
+            }
+            _ => None,
+        }
     }
 
     /// Reports lost writes, which matter even while clients are being served.

@@ -1,12 +1,13 @@
 //! The answers to "Why?": the explanation of an outage, and the causal chain of an event.
 
+#[doc(inline)]
+pub use ha_lab_engine::explain::Wait;
 use ha_lab_engine::why::{Cause, CauseKind};
 use ha_lab_sim::{Event, Fault, Micros, SimTime};
 use ha_lab_systems::ha::Ha;
 use ha_lab_systems::ha::note::Note;
 use ha_lab_systems::measure;
 
-pub use self::wait::Wait;
 use super::explain::master_word;
 use super::fault::fault_clause;
 use super::texts::texts;
@@ -123,7 +124,7 @@ pub fn longest(
     is_ongoing: bool,
     shard: Option<u8>,
 ) -> String {
-    let (name, reason) = wait.describe(lang);
+    let (name, reason) = wait::describe(wait, lang);
     let (part, total) = (duration(lang, us), duration(lang, total_us));
     let outage = shard.map(|shard| cluster::shard(lang, shard).to_lowercase()).map_or_else(
         || words!(lang, "The outage", "这次中断").to_owned(),
@@ -212,7 +213,7 @@ pub fn settings(lang: Lang, settings: &[(&str, &str)]) -> String {
 
 /// Says how much of an outage a phase took.
 pub fn share(lang: Lang, wait: Wait, us: Micros, total_us: Micros) -> String {
-    let (name, part, total) = (wait.describe(lang).0, duration(lang, us), duration(lang, total_us));
+    let (name, part, total) = (wait::describe(wait, lang).0, duration(lang, us), duration(lang, total_us));
     say!(lang, "{part} of the {total} outage went to {name}.", "中断共 {total}，其中 {part}用于{name}。")
 }
 

@@ -39,7 +39,6 @@ pub mod formula;
 mod geometry;
 pub mod guide;
 pub mod import;
-mod incident;
 mod lease;
 pub mod lesson;
 pub mod log_folding;

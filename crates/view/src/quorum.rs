@@ -1,21 +1,9 @@
-//! Counts the voters that can reach each other, and those that a Raft leader is in contact with.
+//! Counts the voters that a Raft leader is in contact with.
 
 pub use ha_lab_engine::explain::{Quorum, configuration};
-use ha_lab_engine::explain::{can_communicate, can_vote, voters};
 use ha_lab_engine::player::Player;
-use ha_lab_sim::{Event, MachineId, World};
-use ha_lab_systems::ha::Ha;
+use ha_lab_sim::{Event, MachineId};
 use ha_lab_systems::ha::cluster::raft;
-
-/// Whether the system votes, and no voter can reach a majority.
-pub(crate) fn lacks_majority(world: &World<Ha>) -> bool {
-    voters(world).is_some_and(|voters| {
-        let reached = |one: MachineId| {
-            voters.iter().filter(|id| can_vote(world, **id) && can_communicate(world, one, **id)).count()
-        };
-        voters.iter().all(|one| reached(*one) <= voters.len() / 2)
-    })
-}
 
 /// Returns how many voters a leader has heard from within the last election timeout, including itself. Its own quorum
 /// check uses the same rule (§6.2). Heartbeat rounds can't be used instead, because every linearizable read starts a

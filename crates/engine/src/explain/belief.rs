@@ -12,7 +12,7 @@ use ha_lab_systems::ha::{Ha, Node, NodeKind};
 use ha_lab_systems::sort;
 
 use super::manager::{manager, registry, session_time_left};
-use super::quorum::{can_communicate, is_running, voters};
+use super::quorum::{can_communicate, is_running, running, voters};
 
 /// The actual state of a machine that another believes to be healthy.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -34,6 +34,18 @@ pub enum StopReason {
     Frozen,
     /// The machine is starting.
     Starting,
+}
+
+impl StopReason {
+    /// Returns why a machine is not running, or `None` if it is.
+    pub(super) fn of(world: &World<Ha>, id: MachineId) -> Option<Self> {
+        match world.machine(id).status() {
+            Status::Up => None,
+            Status::Down | Status::Crashed => Some(Self::Down),
+            Status::Frozen => Some(Self::Frozen),
+            Status::Starting | Status::Booting => Some(Self::Starting),
+        }
+    }
 }
 
 /// A false belief held by one or more machines.
@@ -141,22 +153,19 @@ pub fn beliefs(world: &World<Ha>) -> Vec<Belief> {
 
 /// Returns the actual state of `subject` if it differs from what `observer` assumes. `expects_master` means that
 /// `observer` takes it for the master.
-fn actual_state(
+pub(super) fn actual_state(
     world: &World<Ha>,
     observer: MachineId,
     subject: MachineId,
     expects_master: bool,
 ) -> Option<ActualState> {
-    let machine = world.machine(subject);
-    match machine.status() {
-        Status::Down | Status::Crashed => Some(ActualState::Gone(StopReason::Down)),
-        Status::Frozen => Some(ActualState::Gone(StopReason::Frozen)),
-        Status::Starting | Status::Booting => Some(ActualState::Gone(StopReason::Starting)),
-        Status::Up if !can_communicate(world, observer, subject) => Some(ActualState::CutOff),
-        Status::Up if expects_master && !machine.process().is_some_and(believes_it_is_master) => {
+    match StopReason::of(world, subject) {
+        Some(reason) => Some(ActualState::Gone(reason)),
+        None if !can_communicate(world, observer, subject) => Some(ActualState::CutOff),
+        None if expects_master && !world.machine(subject).process().is_some_and(believes_it_is_master) => {
             Some(ActualState::NotMaster)
         }
-        Status::Up => None,
+        None => None,
     }
 }
 
@@ -398,17 +407,20 @@ fn gets_requests(world: &World<Ha>, balancer: MachineId) -> bool {
 
 /// Finds nodes with a gray failure.
 fn gray_failures(world: &World<Ha>) -> Vec<Belief> {
-    let gray = |id: &MachineId| {
-        let machine = world.machine(*id);
-        let process = machine.process().filter(|process| machine.status() == Status::Up && process.is_gray())?;
-        let hangs = match &process.kind {
-            NodeKind::Member(member) => member.trouble() == GrayFailure::Hangs,
-            _ if let Some(worker) = process.worker() => worker.trouble() == GrayFailure::Hangs,
-            _ => process.data_nodes().any(|node| node.trouble() == GrayFailure::Hangs),
-        };
-        Some(Belief::Healthy { who: *id, hangs })
+    let gray = |id: MachineId| {
+        let process = running(world, id).filter(|process| process.is_gray())?;
+        Some(Belief::Healthy { who: id, hangs: hangs(process) })
     };
-    world.machines().filter_map(|(id, _)| gray(&id)).collect()
+    world.machines().filter_map(|(id, _)| gray(id)).collect()
+}
+
+/// Whether a process has a gray failure that makes requests hang.
+pub(super) fn hangs(process: &Node) -> bool {
+    match &process.kind {
+        NodeKind::Member(member) => member.trouble() == GrayFailure::Hangs,
+        _ if let Some(worker) = process.worker() => worker.trouble() == GrayFailure::Hangs,
+        _ => process.data_nodes().any(|node| node.trouble() == GrayFailure::Hangs),
+    }
 }
 
 /// Maps a data node's timer to the timer of the process that hosts it.

@@ -5,8 +5,12 @@ use std::rc::Rc;
 use ha_lab_sim::{Machine, MachineId, Micros, World};
 use ha_lab_systems::ha::cluster::registry::{Registry, Timer as RegistryTimer};
 use ha_lab_systems::ha::cluster::{Member, Protocol};
+use ha_lab_systems::ha::master_standby::DataNode;
 use ha_lab_systems::ha::message::Timer;
+use ha_lab_systems::ha::shards::Database;
 use ha_lab_systems::ha::{Ha, Node};
+
+use super::quorum::{can_communicate, running};
 
 /// Returns the manager's leader in the newest term, whether running or frozen.
 pub fn manager(world: &World<Ha>) -> Option<MachineId> {
@@ -55,4 +59,22 @@ pub fn session_time_left(world: &World<Ha>, worker: u8) -> Option<Micros> {
             Some(left(RegistryTimer::Tick)? + u64::from(extra_ticks) * zab.tick_us)
         }
     }
+}
+
+/// Whether the system has a single master, which may keep serving after its lease has expired.
+pub(super) fn has_failsafe_mode(world: &World<Ha>) -> bool {
+    world.config().cluster().is_some_and(|cluster| cluster.workers.claim.failsafe) && world.config().shards() == 1
+}
+
+/// Returns the master that is in failsafe mode, and the standbys that it can't reach.
+pub(super) fn in_failsafe_mode(world: &World<Ha>) -> Option<(MachineId, Vec<MachineId>)> {
+    let serves_without_lease = |id: &MachineId| {
+        running(world, *id).and_then(Node::holder).is_some_and(|worker| {
+            let is_master = worker.node(0).and_then(DataNode::as_master).is_some_and(|it| it.switching_to.is_none());
+            is_master && worker.database() == Database::Running && worker.registrar().claim().is_none()
+        })
+    };
+    let data = || world.config().layout.data.iter().copied();
+    let master = data().find(|id| has_failsafe_mode(world) && serves_without_lease(id))?;
+    Some((master, data().filter(|id| !can_communicate(world, master, *id)).collect()))
 }

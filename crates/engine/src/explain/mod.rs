@@ -5,6 +5,8 @@
 //!
 //! - **Beliefs are read from each process**, and facts from the world. Only false beliefs are reported.
 //! - **Forecasts are simulated** ([`Outlook`]), so they come true unless a fault or action intervenes.
+//! - **One function decides what blocks the service** (`blocker.rs`). The situation at the playhead and the waits of an outage are
+//!   derived from it.
 //! - **Explaining has no side effects**: the playhead doesn't move.
 //!
 //! ```
@@ -26,11 +28,16 @@
 //! assert!(Explanation::of(&player).leader.is_some());
 //! ```
 
+mod assessment;
 mod belief;
+mod blocker;
 mod code;
+mod history;
+mod incident;
 pub mod limits;
 mod manager;
 mod obstacle;
+mod outage;
 mod outlook;
 mod pending_write;
 mod quorum;
@@ -39,6 +46,8 @@ mod tests;
 mod tiers;
 mod trouble;
 
+#[doc(hidden)]
+pub use assessment::{Assessment, Situation};
 pub use belief::{ActualState, Belief, StopReason, beliefs};
 pub use code::{Code, code_at};
 use ha_lab_sim::{Event, MachineId, Micros, SimTime, Status, World};
@@ -49,8 +58,14 @@ use ha_lab_systems::ha::inspect::{best_standby, current_master};
 use ha_lab_systems::ha::note::Note;
 use ha_lab_systems::ha::shape::Masters;
 use ha_lab_systems::measure::{self, Degradation, Health, Level, MetricsRecorder, SplitBrain};
+#[doc(hidden)]
+pub use history::key_events;
+#[doc(hidden)]
+pub use incident::{failing_us, main_incident};
 pub use manager::{manager, member, registry, session_time_left};
 pub use obstacle::{Obstacle, Votes, why_not_master};
+#[doc(hidden)]
+pub use outage::{Outage, Wait};
 pub use outlook::Outlook;
 pub use pending_write::{LagReason, PendingWrite, WriteBlocker, oldest_write, oldest_write_of};
 pub use quorum::{Quorum, can_communicate, can_vote, configuration, voters};
@@ -135,6 +150,9 @@ pub struct Explanation {
     pub lost: u64,
     /// What will happen next.
     pub forecast: Forecast,
+    /// What blocks the service, or else what the system is doing. The caption says the same.
+    #[doc(hidden)]
+    pub situation: Situation,
 }
 
 impl Explanation {
@@ -165,6 +183,7 @@ impl Explanation {
             write: oldest_write(world).filter(|_| !matches!(status, ServiceStatus::Served | ServiceStatus::Unknown)),
             lost: player.metrics_recorder().lost(),
             forecast: forecast(world, now, outlook),
+            situation: Assessment::of(player).situation,
             leader,
             fare: status,
             status: player.metrics_recorder().status(now),

@@ -139,18 +139,11 @@ pub fn why_not_master(world: &World<Ha>, id: MachineId) -> Option<Obstacle> {
     if !may_lead {
         return None;
     }
-    let machine = world.machine(id);
-    let stopped = match machine.status() {
-        Status::Up => None,
-        Status::Frozen => Some(StopReason::Frozen),
-        Status::Starting | Status::Booting => Some(StopReason::Starting),
-        Status::Down | Status::Crashed => Some(StopReason::Down),
-    };
-    let process = machine.process();
+    let process = world.machine(id).process();
     if process.is_some_and(|process| process.masters().is_some() || process.leads().is_some()) {
         return None;
     }
-    if let Some(stopped) = stopped {
+    if let Some(stopped) = StopReason::of(world, id) {
         return Some(Obstacle::Still(stopped));
     }
     let process = process?;

@@ -1,13 +1,13 @@
 //! Finds where the oldest pending write is blocked.
 
-use ha_lab_sim::{MachineId, Micros, Status, World};
+use ha_lab_sim::{MachineId, Micros, World};
 use ha_lab_systems::ha::config::Durability;
-use ha_lab_systems::ha::master_standby::{DataNode, GrayFailure, Master};
+use ha_lab_systems::ha::master_standby::{DataNode, Master};
 use ha_lab_systems::ha::message::{OpKind, RequestId, Timer};
 use ha_lab_systems::ha::service::Tier;
 use ha_lab_systems::ha::{Ha, Node, NodeKind};
 
-use super::belief::{ActualState, StopReason};
+use super::belief::{ActualState, StopReason, actual_state, hangs};
 use super::manager::manager;
 use super::quorum::{can_communicate, voters};
 
@@ -137,21 +137,11 @@ fn blocker(world: &World<Ha>, clients: MachineId, target: MachineId, id: Request
         _ => None,
     };
     for (from, to) in [(clients, target)].into_iter().chain(next.map(|next| (target, next))) {
-        let state = match world.machine(to).status() {
-            Status::Down | Status::Crashed => ActualState::Gone(StopReason::Down),
-            Status::Frozen => ActualState::Gone(StopReason::Frozen),
-            Status::Starting | Status::Booting => ActualState::Gone(StopReason::Starting),
-            Status::Up if !can_communicate(world, from, to) => ActualState::CutOff,
-            Status::Up => continue,
-        };
-        return WriteBlocker::Unanswerable { to, reality: state };
+        if let Some(reality) = actual_state(world, from, to, false) {
+            return WriteBlocker::Unanswerable { to, reality };
+        }
     }
     let to = next.unwrap_or(target);
-    let hangs = |process: &Node| match &process.kind {
-        NodeKind::Member(member) => member.trouble() == GrayFailure::Hangs,
-        _ if let Some(worker) = process.worker() => worker.trouble() == GrayFailure::Hangs,
-        _ => process.data_nodes().any(|node| node.trouble() == GrayFailure::Hangs),
-    };
     if world.machine(to).process().is_some_and(hangs) {
         WriteBlocker::Hangs { node: to }
     } else if !layout.service.apps.is_empty() && layout.tier(layout.part(to)) <= Tier::Dependency {
@@ -179,12 +169,10 @@ fn log_blocker(world: &World<Ha>, id: RequestId) -> Option<WriteBlocker> {
 }
 
 fn lag_reason(world: &World<Ha>, master: MachineId, other: MachineId) -> LagReason {
-    match world.machine(other).status() {
-        Status::Down | Status::Crashed => LagReason::Gone(StopReason::Down),
-        Status::Frozen => LagReason::Gone(StopReason::Frozen),
-        Status::Starting | Status::Booting => LagReason::Gone(StopReason::Starting),
-        Status::Up if !can_communicate(world, master, other) => LagReason::CutOff,
-        Status::Up => LagReason::Behind,
+    match StopReason::of(world, other) {
+        Some(reason) => LagReason::Gone(reason),
+        None if can_communicate(world, master, other) => LagReason::Behind,
+        None => LagReason::CutOff,
     }
 }
 

@@ -1,10 +1,10 @@
 //! Determines the voters, and whether enough of them are up to form a quorum.
 
 use ha_lab_sim::{MachineId, Status, World};
-use ha_lab_systems::ha::Ha;
 use ha_lab_systems::ha::cluster::Member;
 use ha_lab_systems::ha::cluster::member::CoreRef;
 use ha_lab_systems::ha::shape::Decider;
+use ha_lab_systems::ha::{Ha, Node};
 
 use super::manager::{manager, member};
 
@@ -50,6 +50,21 @@ pub fn voters(world: &World<Ha>) -> Option<Vec<MachineId>> {
 pub fn can_vote(world: &World<Ha>, id: MachineId) -> bool {
     let machine = world.machine(id);
     machine.status() == Status::Up && !member(machine).is_some_and(Member::is_outside)
+}
+
+/// Whether the system votes, and no voter can reach a majority.
+pub(super) fn lacks_majority(world: &World<Ha>) -> bool {
+    voters(world).is_some_and(|voters| !voters.iter().any(|one| reaches_majority(world, *one, &voters)))
+}
+
+/// Whether a machine can reach more than half of the voters, and those are able to vote.
+pub(super) fn reaches_majority(world: &World<Ha>, one: MachineId, voters: &[MachineId]) -> bool {
+    voters.iter().filter(|id| can_vote(world, **id) && can_communicate(world, one, **id)).count() > voters.len() / 2
+}
+
+/// Returns a machine's process, unless it is down or frozen.
+pub(super) fn running(world: &World<Ha>, id: MachineId) -> Option<&Node> {
+    world.machine(id).process().filter(|_| is_running(world, id))
 }
 
 pub(super) fn is_running(world: &World<Ha>, id: MachineId) -> bool {

@@ -2,6 +2,7 @@
 
 use std::mem::discriminant;
 
+use ha_lab_engine::explain::key_events;
 use ha_lab_engine::player::{Player, RecordedEvent};
 use ha_lab_engine::why::{self, Cause, CauseKind};
 use ha_lab_sim::Event;
@@ -10,7 +11,6 @@ use ha_lab_systems::ha::service;
 use ha_lab_systems::sort;
 
 use super::Diagnosis;
-use super::outage::key_events;
 use crate::spacetime::EventKind;
 
 /// The maximum number of events that are listed besides the causes of the failover.

@@ -19,13 +19,11 @@
 mod advice;
 pub(crate) mod allowed;
 mod chain;
-mod outage;
 mod settings;
 #[cfg(test)]
 mod tests;
-mod tiers;
-mod waits;
 
+use ha_lab_engine::explain::Outage;
 use ha_lab_engine::lesson::Step;
 use ha_lab_engine::player::Player;
 use ha_lab_sim::{Fault, Micros};
@@ -35,7 +33,6 @@ use ha_lab_text::{Lang, Names, duration, limit};
 
 #[doc(hidden)]
 pub use self::advice::{Advice, AdviceSearch, Offer, RunResult};
-pub(crate) use self::outage::{Outage, faults, key_events};
 pub use self::settings::Setting;
 pub(crate) use self::settings::timeouts;
 use self::settings::{Form, MAX_SETTINGS};
@@ -59,7 +56,7 @@ impl Diagnosis {
     pub fn of(player: &Player, index: Option<usize>) -> Option<Self> {
         let outage = Outage::at_playhead(player, index)?;
         let limit = player.metrics_recorder().reached_limits().first().copied();
-        Some(Self { waits: waits::of(player, &outage), hit: outage.hit(player), outage, split_brain: None, limit })
+        Some(Self { waits: outage.waits(player), hit: outage.hit(player), outage, split_brain: None, limit })
     }
 
     /// Explains the current or last split brain. Returns `None` if there has been none.

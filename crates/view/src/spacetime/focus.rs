@@ -1,5 +1,6 @@
 //! Shows the last outage with only the messages that decided it, and replays messages that are no longer in memory.
 
+use ha_lab_engine::explain::Outage;
 use ha_lab_engine::player::Player;
 use ha_lab_sim::{Event, MachineId, Micros, SimTime};
 use ha_lab_systems::ha::message::Kind;
@@ -8,7 +9,6 @@ use ha_lab_systems::sort;
 
 use super::message_log::{Category, Delivery, MAX_REPLAYED, Message};
 use super::{Spacetime, Spacing};
-use crate::diagnosis::Outage;
 
 /// How many failed messages of each category are shown between two machines. The later ones only repeat them.
 const FAILURES_SHOWN: usize = 2;

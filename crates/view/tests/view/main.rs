@@ -2,6 +2,7 @@
 #![cfg(not(target_arch = "wasm32"))]
 
 mod advice;
+mod blockers;
 mod captions;
 mod incidents;
 mod random_actions;

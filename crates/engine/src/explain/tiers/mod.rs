@@ -15,6 +15,8 @@ use ha_lab_systems::measure::TierRecorder;
 use ha_lab_systems::sort;
 pub(super) use load::has_queues;
 
+use super::quorum::running;
+
 /// Something that is happening in a service.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Condition {
@@ -143,11 +145,6 @@ pub fn conditions(world: &World<Ha>, traffic: &TierRecorder) -> Vec<Condition> {
     found.extend(missing_machines(world));
     sort::by_key(&mut found, Condition::kind);
     found
-}
-
-/// Returns a machine's process, unless it is down or frozen.
-fn running(world: &World<Ha>, id: MachineId) -> Option<&Node> {
-    Some(world.machine(id)).filter(|machine| machine.status() == Status::Up)?.process()
 }
 
 /// Finds the machines that are starting, or that requests go around.

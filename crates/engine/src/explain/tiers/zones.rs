@@ -5,7 +5,7 @@ use ha_lab_systems::ha::Ha;
 use ha_lab_systems::sort;
 
 use super::Condition;
-use crate::explain::quorum::{can_communicate, can_vote, cut_off, is_running, voters};
+use crate::explain::quorum::{can_vote, cut_off, is_running, reaches_majority, voters};
 
 pub(super) fn conditions(world: &World<Ha>) -> Vec<Condition> {
     let config = world.config();
@@ -52,9 +52,6 @@ fn are_apart(world: &World<Ha>, here: &[MachineId], there: &[MachineId]) -> bool
 /// Whether there are running voters among these machines, and none of them reaches a majority.
 fn is_minority(world: &World<Ha>, machines: &[MachineId]) -> bool {
     let Some(voters) = voters(world) else { return false };
-    let able = || voters.iter().filter(|id| can_vote(world, **id));
-    let most_reached = (able().filter(|id| machines.contains(id)))
-        .map(|one| able().filter(|other| can_communicate(world, *one, **other)).count())
-        .max();
-    most_reached.is_some_and(|reached| reached <= voters.len() / 2)
+    let mut able = machines.iter().filter(|id| voters.contains(id) && can_vote(world, **id)).peekable();
+    able.peek().is_some() && !able.any(|one| reaches_majority(world, *one, &voters))
 }

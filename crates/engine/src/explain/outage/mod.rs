@@ -1,17 +1,23 @@
 //! Chooses the outage to explain, and collects its facts.
 
+mod replay;
+mod wait;
+mod waits;
+
 use std::cmp::Reverse;
 use std::rc::Rc;
 
-use ha_lab_engine::explain::can_communicate;
-use ha_lab_engine::player::{Player, RecordedEvent};
-use ha_lab_sim::{Event, Fault, MachineId, Micros, Origin, SimTime, Status, World};
+use ha_lab_sim::{Event, Fault, MachineId, Micros, SimTime, Status, World};
 use ha_lab_systems::ha::action::USUAL;
 use ha_lab_systems::ha::note::Note;
 use ha_lab_systems::ha::{Ha, Impact};
 use ha_lab_systems::measure::{Cause, Incident, MetricsRecorder, Phases, ServiceIncident, SplitBrain};
+pub use wait::Wait;
 
-use crate::incident::{failing_us, main_incident};
+use super::can_communicate;
+use super::history::{faults, key_events};
+use super::incident::{failing_us, main_incident};
+use crate::player::{Player, RecordedEvent};
 
 /// How long before a planned outage its command may have been given.
 const COMMAND_US: Micros = 5_000_000;
@@ -22,26 +28,29 @@ const PENDING_US: Micros = 100_000;
 
 /// The facts of an outage.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Outage {
+pub struct Outage {
     /// The affected shard, if the system has several.
-    pub(super) shard: Option<u8>,
-    pub(super) cause: Cause,
+    pub shard: Option<u8>,
+    /// The kind of event that started the outage.
+    pub cause: Cause,
     /// The fault or command that started the outage, and its time.
-    pub(crate) fault: Option<(SimTime, Fault<Ha>)>,
-    pub(crate) started: SimTime,
+    pub fault: Option<(SimTime, Fault<Ha>)>,
+    /// The start.
+    pub started: SimTime,
     /// The end, or the present if the outage is ongoing.
-    pub(crate) until: SimTime,
-    pub(crate) is_ongoing: bool,
-    pub(super) phases: Phases,
+    pub until: SimTime,
+    /// Whether the outage hasn't ended yet.
+    pub is_ongoing: bool,
+    phases: Phases,
     /// The node that became master.
-    pub(super) promoted: Option<MachineId>,
+    pub promoted: Option<MachineId>,
     /// How long requests failed in the incident that the outage is part of. The caption gives the same number.
-    pub(super) incident_us: Option<Micros>,
+    pub incident_us: Option<Micros>,
 }
 
 impl Outage {
     /// Returns the outage with this index, or else the main one of the current or last incident.
-    pub(super) fn at_playhead(player: &Player, index: Option<usize>) -> Option<Self> {
+    pub fn at_playhead(player: &Player, index: Option<usize>) -> Option<Self> {
         let (recorder, now) = (player.metrics_recorder(), player.now());
         let latest = recorder.latest_incident(now);
         let is_new = |outage: &Incident, ended: SimTime| {
@@ -67,7 +76,7 @@ impl Outage {
     }
 
     /// Returns the times of a split brain, and the fault or command that made the old master lose touch with the others.
-    pub(super) fn of_split_brain(player: &Player, split: &SplitBrain) -> Self {
+    pub fn of_split_brain(player: &Player, split: &SplitBrain) -> Self {
         let is_promotion = |record: &&RecordedEvent| match record.event {
             Event::Note { machine, note: Note::BecameMaster { .. }, .. } => machine == split.nodes[1],
             _ => false,
@@ -89,7 +98,7 @@ impl Outage {
     }
 
     /// Returns the main outage of the last incident that began before the playhead, as far as it has been simulated.
-    pub(crate) fn last_explored(player: &Player) -> Option<Self> {
+    pub fn last_explored(player: &Player) -> Option<Self> {
         let (recorder, explored) = (player.explored_metrics_recorder(), player.explored());
         let last =
             recorder.service_incidents(explored).into_iter().rfind(|incident| incident.started <= player.now())?;
@@ -180,18 +189,19 @@ impl Outage {
     }
 
     /// Returns the machines that faults hit at the time of the outage's own, as a bit set.
-    pub(super) fn hit(&self, player: &Player) -> u32 {
+    pub fn hit(&self, player: &Player) -> u32 {
         let together = self.fault.into_iter().flat_map(|(at, _)| faults(player, at, at));
         together.filter_map(|(_, fault)| fault.machine()).fold(0, |set, machine| set | 1 << machine.index())
     }
 
-    pub(super) fn length_us(&self) -> Micros {
+    /// Returns the length so far.
+    pub fn length_us(&self) -> Micros {
         self.until.since(self.started)
     }
 
-    /// Returns the key events during the outage.
-    pub(super) fn events<'a>(&self, player: &'a Player) -> &'a [RecordedEvent] {
-        key_events(player, self.started, self.until)
+    /// Returns what the service waited for, longest first. There is at least one wait, and their durations add up to the outage.
+    pub fn waits(&self, player: &Player) -> Vec<(Wait, Micros)> {
+        waits::of(player, self)
     }
 }
 
@@ -228,30 +238,12 @@ fn is_silent(world: &World<Ha>, master: MachineId) -> bool {
 }
 
 /// Returns the master of a shard at a time up to the playhead.
-pub(super) fn master_at(player: &Player, shard: u8, at: SimTime) -> Option<MachineId> {
+fn master_at(player: &Player, shard: u8, at: SimTime) -> Option<MachineId> {
     let config = player.world().config();
     key_events(player, SimTime::ZERO, at).iter().rev().find_map(|record| match record.event {
         Event::Note { machine, lane, note: Note::BecameMaster { .. } } if config.layout.data.contains(&machine) => {
             (config.shards() == 1 || lane == shard).then_some(machine)
         }
-        _ => None,
-    })
-}
-
-/// Returns the key events in a time range, up to the playhead.
-pub(crate) fn key_events(player: &Player, from: SimTime, until: SimTime) -> &[RecordedEvent] {
-    let events = &player.story()[player.story().partition_point(|record| record.at < from)..];
-    &events[..events.partition_point(|record| record.at <= until)]
-}
-
-/// Returns the faults, repairs and commands in a time range, except those of the fencing device.
-pub(crate) fn faults(
-    player: &Player,
-    from: SimTime,
-    until: SimTime,
-) -> impl DoubleEndedIterator<Item = (SimTime, Fault<Ha>)> {
-    key_events(player, from, until).iter().filter_map(|record| match record.event {
-        Event::Fault { fault, origin } if origin != Origin::Process => Some((record.at, fault)),
         _ => None,
     })
 }

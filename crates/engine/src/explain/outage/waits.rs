@@ -4,25 +4,18 @@
 //! majority, and each has other settings. So each phase is classified by its events, and a period in which no failover could
 //! succeed overrides the phases.
 
-use ha_lab_engine::explain::registry;
-use ha_lab_engine::player::Player;
-use ha_lab_sim::{Event, Fault, MachineId, Micros, Origin, Scope, SimTime, Status, World};
+use ha_lab_sim::{Event, Fault, MachineId, Micros, Origin, Scope, SimTime};
 use ha_lab_systems::ha::message::Command;
 use ha_lab_systems::ha::note::Note;
 use ha_lab_systems::ha::service::Tier;
 use ha_lab_systems::ha::shape::{Decider, Masters};
-use ha_lab_systems::ha::{Ha, Impact, Part};
+use ha_lab_systems::ha::{Ha, Impact};
 use ha_lab_systems::measure::Cause;
 use ha_lab_systems::sort;
-use ha_lab_text::why::Wait;
 
-use super::outage::{Outage, faults, key_events, master_at};
-use crate::quorum::lacks_majority;
-
-/// The maximum number of times at which the machines and the network are inspected.
-const MAX_SAMPLES: usize = 64;
-/// The longest period that is replayed instead of skipped with a checkpoint.
-const MAX_REPLAY_US: Micros = 30_000_000;
+use super::{Outage, Wait, master_at, replay};
+use crate::explain::history::{faults, key_events};
+use crate::player::Player;
 
 /// An election or a first write that takes longer than this time plus so many one-way messages is waiting for something else.
 const STUCK_US: Micros = 2_000_000;
@@ -36,8 +29,7 @@ pub(super) fn of(player: &Player, outage: &Outage) -> Vec<(Wait, Micros)> {
     if is_fence_loop(player, outage) {
         return vec![(Wait::FenceLoop, outage.length_us())];
     }
-    let is_service = player.world().config().is_service();
-    let blocked = if is_service { super::tiers::periods(player, outage) } else { blocked_periods(player, outage) };
+    let blocked = replay::blocked_periods(player, outage);
     let mut waits: Vec<(Wait, Micros)> = Vec::new();
     let mut add = |wait: Wait, us: Micros| match waits.iter_mut().find(|(known, _)| *known == wait) {
         Some((_, total)) => *total += us,
@@ -196,44 +188,4 @@ fn is_fence_loop(player: &Player, outage: &Outage) -> bool {
         _ => None,
     });
     matches!(outage.fault, Some((_, Fault::Cut(..) | Fault::Partition(_)))) && sort::distinct(fenced).len() > 1
-}
-
-/// Returns the periods in which no failover could restore the service.
-fn blocked_periods(player: &Player, outage: &Outage) -> Vec<Period> {
-    let changes = outage
-        .events(player)
-        .iter()
-        .filter(|record| matches!(record.event, Event::Fault { .. } | Event::Machine { .. }));
-    let mut times: Vec<SimTime> = std::iter::once(outage.started).chain(changes.map(|record| record.at)).collect();
-    times.dedup();
-    times.push(outage.until);
-    let mut replay = player.replay(outage.started);
-    let period = |pair: &[SimTime]| {
-        if pair[0].since(replay.world().now()) > MAX_REPLAY_US {
-            replay = player.replay(pair[0]);
-        }
-        replay.run_until(pair[0], &mut ());
-        Some((pair[0], pair[1], obstacle(replay.world(), outage)?))
-    };
-    times.windows(2).take(MAX_SAMPLES).filter_map(period).collect()
-}
-
-/// Returns what keeps the service down in this state, however fast it fails over.
-pub(super) fn obstacle(world: &World<Ha>, outage: &Outage) -> Option<Wait> {
-    let layout = &world.config().layout;
-    let are_down = |machines: &[MachineId]| {
-        !machines.is_empty() && machines.iter().all(|id| world.machine(*id).status() != Status::Up)
-    };
-    let holders = outage.shard.and_then(|shard| Some(registry(world)?.shard(shard)?.holders)).unwrap_or(u8::MAX);
-    let has_copy = |id: &MachineId| matches!(layout.part(*id), Part::Data(index) if holders >> index & 1 == 1);
-    let copies: Vec<MachineId> = layout.data.iter().copied().filter(has_copy).collect();
-    if are_down(layout.fronts()) {
-        Some(Wait::NoRouter)
-    } else if are_down(layout.storage.as_slice()) {
-        Some(Wait::NoStorage)
-    } else if are_down(&copies) {
-        Some(Wait::NoNode)
-    } else {
-        lacks_majority(world).then_some(Wait::NoMajority)
-    }
 }

@@ -1,17 +1,17 @@
 //! Chooses the incident that the caption and "Why?" describe, and tells what belongs to it.
 
-use ha_lab_engine::explain::Condition;
-use ha_lab_engine::player::Player;
 use ha_lab_sim::{Event, MachineId, Micros, Scope, SimTime};
 use ha_lab_systems::ha::ingress::VrrpState;
 use ha_lab_systems::ha::note::Note;
 use ha_lab_systems::ha::{Impact, service};
 use ha_lab_systems::measure::ServiceIncident;
 
-use crate::diagnosis::{faults, key_events};
+use super::Condition;
+use super::history::{faults, key_events};
+use crate::player::Player;
 
 /// Returns the time for which requests failed in an incident, without the short recoveries in it.
-pub(crate) fn failing_us(incident: &ServiceIncident) -> Micros {
+pub fn failing_us(incident: &ServiceIncident) -> Micros {
     incident.down_us + incident.degraded_us
 }
 
@@ -22,7 +22,7 @@ fn last_cause(player: &Player, until: SimTime) -> Option<SimTime> {
 
 /// Returns the current or last incident. If that was only a late blip, for example when a partition healed, returns the longest
 /// incident of the same fault instead.
-pub(crate) fn main_incident(player: &Player) -> Option<ServiceIncident> {
+pub fn main_incident(player: &Player) -> Option<ServiceIncident> {
     let (recorder, now) = (player.metrics_recorder(), player.now());
     let latest = recorder.latest_incident(now)?;
     let Some(cause) = latest.ended.filter(|_| latest.number > 1).and_then(|ended| last_cause(player, ended)) else {
@@ -34,7 +34,7 @@ pub(crate) fn main_incident(player: &Player) -> Option<ServiceIncident> {
 }
 
 /// Returns the part of a lasting condition that came about in an incident. The rest is left over from earlier ones.
-pub(crate) fn part_of(player: &Player, incident: &ServiceIncident, condition: &Condition) -> Option<Condition> {
+pub(super) fn part_of(player: &Player, incident: &ServiceIncident, condition: &Condition) -> Option<Condition> {
     let (since, now) = (last_cause(player, incident.started).unwrap_or(incident.started), player.now());
     let (config, events) = (player.world().config(), key_events(player, since, now));
     let scopes = || faults(player, since, now).map(|(_, fault)| fault.scope());
