@@ -6,38 +6,16 @@ use ha_lab_systems::ha::Ha;
 use ha_lab_systems::ha::action::{ANY, TargetsMut};
 use ha_lab_systems::ha::message::Command;
 
-use super::{Lang, Names, about, action_label, length, ppm, problem, times};
+use super::{Lang, Names, about, action_label, length, ppm, problem, tiers, times};
 
 /// Returns the name of an action's target: "A", "the master".
 pub fn target(lang: Lang, target: Target) -> String {
-    let numbered = |index: u8| u32::from(index) + 1;
     match target {
         Target::Master => lang.texts().target_master.into(),
         Target::Standby => lang.texts().target_standby.into(),
         Target::OldMaster => lang.texts().target_old_master.into(),
-        Target::Node(index) => Names::data(index).into(),
-        Target::Witness => "W".into(),
-        Target::Proxy(index) => format!("P{}", numbered(index)),
-        Target::Dns => words!(lang, "the name server", "域名服务器").into(),
-        Target::Fencer => words!(lang, "the fencing device", "隔离设备").into(),
-        Target::Operator => words!(lang, "the operator", "值班人员").into(),
-        Target::Balancer(index) => format!("L{}", numbered(index)),
-        Target::Member(index) => format!("M{}", numbered(index)),
-        Target::LoadBalancer(index) => format!("lb-{}", numbered(index)),
-        Target::App(index) => format!("app-{}", numbered(index)),
-        Target::Cache(index) => format!("cache-{}", numbered(index)),
-        Target::Dependency => words!(lang, "the dependency", "非核心依赖").into(),
-        Target::Ingress => words!(lang, "the ingress", "流量入口").into(),
         Target::Leader => words!(lang, "the manager's leader", "集群管理器的领导者").into(),
-        Target::Storage => words!(lang, "the shared storage", "共享存储").into(),
-        Target::Sentinel(index) => {
-            let number = numbered(index);
-            say!(lang, "Sentinel {number}", "哨兵 {number}")
-        }
-        Target::Site(index) => {
-            let number = numbered(index);
-            say!(lang, "Clients {number}", "客户端 {number}")
-        }
+        _ => tiers::machine(lang, target.part().expect("every target but a role names a machine")),
     }
 }
 

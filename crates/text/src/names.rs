@@ -9,12 +9,12 @@ use ha_lab_systems::ha::cluster::Protocol;
 use ha_lab_systems::ha::limits::SEATS;
 use ha_lab_systems::ha::service::Placement;
 use ha_lab_systems::ha::shape::Decider;
-use ha_lab_systems::ha::{Config, Layout, Part};
+use ha_lab_systems::ha::{Config, DefaultName, Layout, MACHINE_KINDS, Part};
 use ha_lab_systems::sort;
 
 use super::action::target;
 use super::vocabulary::{LITERAL, Vocabulary};
-use super::{Lang, Terminology};
+use super::{Lang, Terminology, tiers};
 
 /// The names of a system's machines, and the properties of the system that affect wording.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -294,7 +294,7 @@ impl Names {
         } else if index == 0 && self.parts.iter().filter(|part| matches!(part, Part::Client(_))).count() == 1 {
             words!(lang, "Clients", "客户端").into()
         } else {
-            target(lang, Target::Site(index))
+            tiers::machine(lang, Part::Client(index))
         }
     }
 
@@ -328,7 +328,11 @@ impl Names {
     /// Whether a text starts with a name that keeps its spelling: a custom one, or one such as "app-1".
     fn starts_with_name(&self, text: &str) -> bool {
         let custom = self.own.iter().map(|own| own.name.as_str()).chain(self.zones.iter().map(String::as_str));
-        custom.chain(["lb-", "app-", "cache-"]).any(|name| !name.is_empty() && text.starts_with(name))
+        let hosts = MACHINE_KINDS.iter().filter_map(|kind| match kind.name {
+            DefaultName::Host(prefix) => Some(prefix),
+            _ => None,
+        });
+        custom.chain(hosts).any(|name| !name.is_empty() && text.starts_with(name))
     }
 
     /// Returns a machine's name for use within a sentence: "B", "Clients 1", "the operator".
@@ -346,7 +350,8 @@ impl Names {
     /// Returns a machine's name for use as a heading: "B", "Clients 1", "Operator".
     pub fn heading(&self, lang: Lang, machine: MachineId) -> String {
         let name = self.name(lang, machine);
-        let is_host_name = matches!(self.part(machine), Some(Part::LoadBalancer(_) | Part::App(_) | Part::Cache(_)));
+        let is_host_name =
+            self.part(machine).is_some_and(|part| matches!(part.descriptor().name, DefaultName::Host(_)));
         if self.own(machine).is_some() || is_host_name {
             return name;
         }
@@ -371,27 +376,7 @@ impl Names {
     }
 
     fn part_name(&self, lang: Lang, part: Part) -> String {
-        match part {
-            Part::Data(index) => Names::data(index).into(),
-            Part::Witness => "W".into(),
-            Part::Proxy(index) => format!("P{}", index + 1),
-            Part::Dns => words!(lang, "the name server", "域名服务器").into(),
-            Part::Fencer => words!(lang, "the fencing device", "隔离设备").into(),
-            Part::Operator => words!(lang, "the operator", "值班人员").into(),
-            Part::Balancer(index) => format!("L{}", index + 1),
-            Part::Member(index) => format!("M{}", index + 1),
-            Part::Storage => words!(lang, "the shared storage", "共享存储").into(),
-            Part::Sentinel(index) => {
-                let number = index + 1;
-                say!(lang, "Sentinel {number}", "哨兵 {number}")
-            }
-            Part::Client(index) => self.clients(lang, index),
-            Part::LoadBalancer(index) => target(lang, Target::LoadBalancer(index)),
-            Part::App(index) => target(lang, Target::App(index)),
-            Part::Cache(index) => target(lang, Target::Cache(index)),
-            Part::Dependency => target(lang, Target::Dependency),
-            Part::Ingress => target(lang, Target::Ingress),
-        }
+        if let Part::Client(index) = part { self.clients(lang, index) } else { tiers::machine(lang, part) }
     }
 }
 

@@ -1,22 +1,59 @@
-//! Log messages and terms for a service's tiers and their overload protection.
+//! The names of all tiers and kinds of machines, and the log messages and terms for a service's overload protection.
 
+use ha_lab_systems::ha::Part;
 use ha_lab_systems::ha::ingress::{VrrpState, VrrpTimer};
+use ha_lab_systems::ha::inspect::short_name;
 use ha_lab_systems::ha::protection::BreakerState;
 use ha_lab_systems::ha::service::{CallResult, Failure, FallbackKind, Hop, Note, Tier};
 
 use super::{Lang, Names, length};
 
+/// Returns a tier's name as an English heading, within an English sentence, and in Chinese.
+fn names(tier: Tier) -> [&'static str; 3] {
+    match tier {
+        Tier::Clients => ["Clients", "the clients", "客户端"],
+        Tier::Ingress => ["Ingress", "the ingress", "流量入口"],
+        Tier::LoadBalancers => ["Load balancers", "the load balancer", "负载均衡器"],
+        Tier::Apps => ["App servers", "the app servers", "应用服务器"],
+        Tier::Dependency => ["Dependency", "the dependency", "非核心依赖"],
+        Tier::Cache => ["Cache", "the cache", "缓存"],
+        Tier::Router => ["Database router", "the database", "数据库路由"],
+        Tier::Database => ["Database", "the database", "数据库"],
+    }
+}
+
 /// Returns a tier's name, as a heading.
 pub fn tier(lang: Lang, tier: Tier) -> &'static str {
-    match tier {
-        Tier::Clients => words!(lang, "Clients", "客户端"),
-        Tier::Ingress => words!(lang, "Ingress", "流量入口"),
-        Tier::LoadBalancers => words!(lang, "Load balancers", "负载均衡器"),
-        Tier::Apps => words!(lang, "App servers", "应用服务器"),
-        Tier::Dependency => words!(lang, "Dependency", "非核心依赖"),
-        Tier::Cache => words!(lang, "Cache", "缓存"),
-        Tier::Router => words!(lang, "Database router", "数据库路由"),
-        Tier::Database => words!(lang, "Database", "数据库"),
+    let [heading, _, zh] = names(tier);
+    if lang == Lang::En { heading } else { zh }
+}
+
+/// Returns a tier's name within a sentence: "the app servers".
+pub(super) fn in_sentence(lang: Lang, tier: Tier) -> &'static str {
+    let [_, phrase, zh] = names(tier);
+    if lang == Lang::En { phrase } else { zh }
+}
+
+/// Returns a machine's default name within a sentence: "B", "app-1", "the operator".
+pub(super) fn machine(lang: Lang, part: Part) -> String {
+    let number = u32::from(part.index()) + 1;
+    match part {
+        Part::Data(_)
+        | Part::Witness
+        | Part::Proxy(_)
+        | Part::Balancer(_)
+        | Part::Member(_)
+        | Part::LoadBalancer(_)
+        | Part::App(_)
+        | Part::Cache(_) => short_name(part),
+        Part::Client(_) => say!(lang, "Clients {number}", "客户端 {number}"),
+        Part::Sentinel(_) => say!(lang, "Sentinel {number}", "哨兵 {number}"),
+        Part::Dns => words!(lang, "the name server", "域名服务器").into(),
+        Part::Fencer => words!(lang, "the fencing device", "隔离设备").into(),
+        Part::Operator => words!(lang, "the operator", "值班人员").into(),
+        Part::Storage => words!(lang, "the shared storage", "共享存储").into(),
+        Part::Dependency => in_sentence(lang, Tier::Dependency).into(),
+        Part::Ingress => in_sentence(lang, Tier::Ingress).into(),
     }
 }
 
@@ -25,9 +62,9 @@ pub fn callee(lang: Lang, hop: Hop) -> &'static str {
     match hop {
         Hop::Service => words!(lang, "the service", "服务"),
         Hop::Backends => words!(lang, "its backends", "后端"),
-        Hop::Database => words!(lang, "the database", "数据库"),
-        Hop::Cache => words!(lang, "the cache", "缓存"),
-        Hop::Dependency => words!(lang, "the dependency", "非核心依赖"),
+        Hop::Database => in_sentence(lang, Tier::Database),
+        Hop::Cache => in_sentence(lang, Tier::Cache),
+        Hop::Dependency => in_sentence(lang, Tier::Dependency),
     }
 }
 

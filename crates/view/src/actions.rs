@@ -5,7 +5,7 @@ use ha_lab_sim::{MachineId, Status, World};
 use ha_lab_systems::ha::action::{ANY, Menu, TargetsMut, USUAL};
 use ha_lab_systems::ha::cluster::EnsembleConfig;
 use ha_lab_systems::ha::ingress::Ingress;
-use ha_lab_systems::ha::{Config, Ha, Layout, Node, Part};
+use ha_lab_systems::ha::{Config, Ha, Layout, Node};
 use ha_lab_text::{Label, Lang, Names, Terminology, about, action_label, choice_among};
 
 /// The buttons for one kind of action.
@@ -58,11 +58,6 @@ pub(super) fn with_keepalived(config: &Config) -> &[MachineId] {
     if config.ingress.as_ref().and_then(Ingress::vrrp).is_some() { config.layout.entry_points() } else { &[] }
 }
 
-/// Whether a machine serves requests in a service's tiers, so that it can have a gray failure.
-pub(super) fn is_tier_server(part: Part) -> bool {
-    matches!(part, Part::App(_) | Part::Cache(_) | Part::Dependency)
-}
-
 /// How much the shortcut in a machine's menu slows it down, in thousandths.
 const SLOW_PERMILLE: u32 = 50_000;
 
@@ -77,7 +72,7 @@ pub fn shortcuts(world: &World<Ha>, machine: MachineId, lang: Lang) -> Vec<(Stri
     if let Some(keepalived) = process.keepalived() {
         actions.push(if keepalived.is_program_up() { Action::ServiceCrash { on } } else { Action::Restart { on } });
     }
-    if is_tier_server(layout.part(machine)) {
+    if layout.part(machine).is_tier_server() {
         actions.push(Action::Slow { on, permille: if state.slow_permille() == USUAL { SLOW_PERMILLE } else { USUAL } });
         actions.push(if process.is_gray() { Action::Recover { on } } else { Action::Gray { on, hang: false } });
     }
@@ -116,16 +111,14 @@ pub fn on_machine(config: &Config, machine: MachineId, lang: Lang) -> Vec<Action
     let on = Target::of(&config.layout, machine);
     let menu = Menu { heir: Some(on), shards: config.shards(), ..Menu::of(on) };
     let part = config.layout.part(machine);
-    let has_no_disk = is_tier_server(part) || matches!(part, Part::LoadBalancer(_) | Part::Ingress);
+    let kind = part.descriptor();
     buttons(menu, &config.layout, (lang, &Names::PLAIN), |action, targets| match (action, targets) {
         (Action::ServiceCrash { .. }, _) => with_keepalived(config).contains(&machine),
         (Action::Drain { .. } | Action::Ready { .. }, _) => drainable(&config.layout).contains(&machine),
-        (Action::Gray { .. } | Action::Recover { .. }, _) if is_tier_server(part) => true,
-        (Action::WipeDisk { .. } | Action::DiskFull { .. } | Action::SlowDisk { .. }, _) if has_no_disk => false,
+        (Action::Gray { .. } | Action::Recover { .. }, _) if part.is_tier_server() => true,
+        (Action::WipeDisk { .. } | Action::DiskFull { .. } | Action::SlowDisk { .. }, _) if !kind.has_disk => false,
         (Action::RestoreBackup { .. }, _) if config.nodes.backup.is_none() => false,
-        (Action::FireTimer { .. }, _) => {
-            matches!(on, Target::Node(_) | Target::Member(_) | Target::Witness | Target::Sentinel(_) | Target::Operator)
-        }
+        (Action::FireTimer { .. }, _) => kind.has_timeout,
         (Action::DatabaseCrash { .. }, _) if config.agent().is_none() => false,
         // An ensemble elects its leader, so the operator can't promote a member.
         (Action::Promote { .. }, _) if config.shape().has_ensemble() => false,

@@ -72,18 +72,6 @@ const SERVICE_SETTINGS: [&str; 13] = [
 
 /// Maximum number of alternatives.
 const MAX_ALTERNATIVES: usize = 14;
-/// The form pages that affect the system's behavior.
-const PAGES: [Page; 9] = [
-    Page::System,
-    Page::Replication,
-    Page::Failover,
-    Page::Balancer,
-    Page::Router,
-    Page::Clients,
-    Page::Apps,
-    Page::Cache,
-    Page::Dependency,
-];
 
 /// Maximum number of alternatives for the settings behind an outage.
 const MAX_BEHIND_OUTAGE: usize = 3;
@@ -167,7 +155,7 @@ fn alternatives_by(
     let ranked =
         || SERVICE_SETTINGS.iter().filter(|ending| is_service && is_useful(ending, scenario)).chain(&RANKED_SETTINGS);
     let mut found: Vec<(usize, Alternative)> = Vec::new();
-    for field in PAGES.into_iter().flat_map(|page| form::fields(&document, page, lang)) {
+    for field in Page::BEHAVIOR.iter().copied().flat_map(|page| form::fields(&document, page, lang)) {
         let Some(rank) = ranked().position(|ending| field.pointer.ends_with(ending)) else { continue };
         for (value, explain) in other_values(&field, document.pointer(&field.pointer).unwrap_or(&Value::Null), lang) {
             let mut changed = document.clone();

@@ -90,6 +90,19 @@ impl Page {
         Self::Document,
     ];
 
+    /// The tabs that affect the system's behavior, in the order in which "What if" searches them.
+    pub(super) const BEHAVIOR: &[Self] = &[
+        Self::System,
+        Self::Replication,
+        Self::Failover,
+        Self::Balancer,
+        Self::Router,
+        Self::Clients,
+        Self::Apps,
+        Self::Cache,
+        Self::Dependency,
+    ];
+
     /// The tabs of a system without tiers, in order.
     #[deprecated = "use `TABS`, which includes the tabs of a service"]
     pub const ALL: [Self; 12] = [

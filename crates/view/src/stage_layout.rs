@@ -1,12 +1,12 @@
 //! The layout of the stage. From top to bottom: clients, the router, the data nodes, a cluster's manager, and helpers.
 //!
-//! The sides of a partition and the zones divide these tiers into columns. Boxes never overlap or leave the stage. Link
+//! The sides of a partition and the zones divide these bands into columns. Boxes never overlap or leave the stage. Link
 //! handles are kept far enough apart for touch wherever there is space.
 
+mod bands;
 mod columns;
 mod links;
 mod options;
-mod tiers;
 
 use ha_lab_sim::MachineId;
 use ha_lab_systems::ha::config::Router;
@@ -138,7 +138,7 @@ pub struct StageLayout {
     pub places: Vec<Placement>,
     /// The box of the virtual IP, DNS name or service discovery. `None` with proxies or balancers. It is the first of `hubs`.
     pub hub: Option<Rect>,
-    /// The shared network of workers and manager, if there is a manager tier.
+    /// The shared network of workers and manager, if there is a manager band.
     pub network: Option<Network>,
     /// All links. A partition has none across its gap.
     pub links: Vec<Link>,
@@ -175,7 +175,7 @@ impl StageLayout {
         options: &StageOptions,
         may_shrink: bool,
     ) -> Self {
-        let (mut stage, wiring) = tiers::place(layout, router, size, options, may_shrink);
+        let (mut stage, wiring) = bands::place(layout, router, size, options, may_shrink);
         stage.join(layout, &wiring);
         stage
     }

@@ -8,7 +8,7 @@ use ha_lab_systems::ha::{Layout, Shape};
 use ha_lab_text::{Lang, SystemRoles, machine_choice, missing_choice, role_label, short_choice, with_own_name};
 use serde_json::Value;
 
-use super::actions::{drainable, is_tier_server, with_keepalived};
+use super::actions::{drainable, with_keepalived};
 use super::form::Choice;
 
 /// The maximum size of a target's JSON, in bytes.
@@ -72,7 +72,7 @@ impl Targets {
         let (mut targets, mut servers) = match action {
             "gray" | "recover" => (
                 self.data(),
-                layout.parts().into_iter().filter(|(_, part)| is_tier_server(*part)).map(|(id, _)| id).collect(),
+                layout.parts().into_iter().filter(|(_, part)| part.is_tier_server()).map(|(id, _)| id).collect(),
             ),
             "drain" | "ready" => {
                 (if layout.balancers.is_empty() { Vec::new() } else { self.data() }, drainable(layout))

@@ -148,8 +148,5 @@ pub fn tier_rows(player: &Player, lang: Lang) -> Vec<TierRow> {
             has_errors: calls.failed > 0,
         })
     };
-    [Tier::Ingress, Tier::LoadBalancers, Tier::Apps, Tier::Dependency, Tier::Cache, Tier::Database]
-        .into_iter()
-        .filter_map(row)
-        .collect()
+    Tier::ALL.iter().copied().filter(|tier| !matches!(tier, Tier::Clients | Tier::Router)).filter_map(row).collect()
 }

@@ -9,7 +9,7 @@ use ha_lab_systems::ha::action::{ANY, Row};
 use ha_lab_systems::ha::inspect::short_name;
 use ha_lab_systems::ha::message::Command;
 use ha_lab_systems::ha::note::Note;
-use ha_lab_systems::ha::{Ha, Impact, Layout, Part, about};
+use ha_lab_systems::ha::{DefaultName, Ha, Impact, Layout, about};
 use ha_lab_text::{
     Lang, Names, action_label, breaker_mark, fault_mark, promotion_mark, traffic_mark, vip_mark, zone_mark,
 };
@@ -166,7 +166,7 @@ impl<'a> MarkWriter<'a> {
     fn name(self, machine: MachineId) -> String {
         if self.names.own(machine).is_some() {
             self.names.name(self.lang, machine)
-        } else if matches!(self.layout.part(machine), Part::Dependency | Part::Ingress) {
+        } else if matches!(self.layout.part(machine).descriptor().name, DefaultName::Noun(_)) {
             self.names.heading(self.lang, machine)
         } else {
             short_name(self.layout.part(machine))

@@ -56,6 +56,7 @@ pub use forecast::{Forecast, ForecastKind, ForecastOutcome};
 use ha_lab_sim::SimTime;
 use ha_lab_systems::ha::Part;
 use ha_lab_systems::ha::inspect::short_name;
+use ha_lab_systems::sort;
 pub use hand_in::{HandIn, TaskName};
 pub use link::{LINK_PREFIX, LinkError, is_link};
 pub use panel::Panel;
@@ -196,31 +197,21 @@ impl Step {
 fn machines(snapshot: &Snapshot) -> Vec<(Target, String)> {
     let scenario = &snapshot.session.scenario;
     let layout = scenario.config(snapshot.session.seed).layout.clone();
-    let service = &layout.service;
-    let groups =
-        [&layout.data, &layout.members, &layout.sentinels, &layout.balancers, &layout.proxies, &layout.clients]
-            .into_iter()
-            .chain([&service.load_balancers, &service.apps, &service.caches]);
-    let singles = [
-        layout.witness,
-        layout.dns,
-        layout.fencer,
-        layout.operator,
-        layout.storage,
-        service.dependency,
-        service.ingress,
-    ];
-    let named = |(target, part)| {
+    let mut initial: Vec<Part> = layout.parts().into_iter().map(|(_, part)| part).collect();
+    sort::by_key(&mut initial, |part| match part {
+        Part::Data(_) => 0,
+        Part::Member(_) | Part::Sentinel(_) => 1,
+        Part::Balancer(_) => 2,
+        _ if part.descriptor().name.has_index() => 3,
+        _ => 4,
+    });
+    let named = |part: Part| {
+        let target = part.target();
         let custom = scenario.machines.names.iter().find(|custom| custom.on == target);
         (target, custom.map_or_else(|| short_name(part), |custom| custom.name.clone()))
     };
-    let initial = groups.flatten().copied().chain(singles.into_iter().flatten());
     let added = layout.data.len() as u8..nodes_at(snapshot, snapshot.session.now) as u8;
-    initial
-        .map(|machine| (Target::of(&layout, machine), layout.part(machine)))
-        .chain(added.map(|index| (Target::Node(index), Part::Data(index))))
-        .map(named)
-        .collect()
+    initial.into_iter().chain(added.map(Part::Data)).map(named).collect()
 }
 
 /// Returns the number of data nodes that a snapshot's run has at a time, including those added by then.

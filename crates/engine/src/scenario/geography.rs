@@ -8,7 +8,6 @@ use ha_lab_systems::ha::service::Placement;
 use serde::{Deserialize, Serialize};
 
 use super::options::Network;
-use super::wiring::machine_of;
 
 /// Makes the zones places with latencies between them. Client groups in such a zone keep running when it fails.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -100,7 +99,7 @@ impl Network {
         let geography = self.geography.as_ref()?;
         let mut zones = vec![None; layout.machines()];
         for (zone, targets) in (0..=u8::MAX).zip(&self.zones) {
-            for machine in targets.iter().filter_map(|target| machine_of(layout, *target)) {
+            for machine in targets.iter().filter_map(|target| layout.machine(*target)) {
                 zones[machine.index()] = Some(zone);
             }
         }

@@ -2,7 +2,7 @@
 
 use ha_lab_systems::ha::inspect::short_name;
 use ha_lab_systems::ha::shape::Decider;
-use ha_lab_systems::ha::{Layout, limits};
+use ha_lab_systems::ha::{Layout, Part, limits};
 use ha_lab_typed::Path;
 
 use super::action::{ANY, Action, Target, TargetsMut};
@@ -116,48 +116,27 @@ impl Checker<'_> {
 
     /// Whether the target can resolve to a machine. Records a violation if not.
     fn exists(&mut self, target: Target, at: &str) -> bool {
-        let layout = &self.layout;
-        let (index, count) = match target {
-            Target::Node(index) => (index, limits::SEATS.min(layout.data.len() + self.added)),
-            Target::Proxy(index) => (index, layout.proxies.len()),
-            Target::Site(index) => (index, layout.clients.len()),
-            Target::Witness => (0, usize::from(layout.witness.is_some())),
-            Target::Dns => (0, usize::from(layout.dns.is_some())),
-            Target::Fencer => (0, usize::from(layout.fencer.is_some())),
-            Target::Operator => (0, usize::from(layout.operator.is_some())),
-            Target::Storage => (0, usize::from(layout.storage.is_some())),
-            Target::Balancer(index) => (index, layout.balancers.len()),
-            Target::Member(index) => (index, layout.members.len()),
-            Target::Sentinel(index) => (index, layout.sentinels.len()),
-            Target::LoadBalancer(index) => (index, layout.service.load_balancers.len()),
-            Target::App(index) => (index, layout.service.apps.len()),
-            Target::Cache(index) => (index, layout.service.caches.len()),
-            Target::Dependency => (0, usize::from(layout.service.dependency.is_some())),
-            Target::Ingress => (0, usize::from(layout.service.ingress.is_some())),
-            Target::Master | Target::Standby | Target::OldMaster if !self.scenario.shape().has_roles() => {
-                self.refuse(Rule::NoRolesInAPool, name(target), &[at, "system"]);
-                return false;
-            }
-            Target::Leader => {
-                let has_ensemble = self.scenario.shape().has_ensemble();
-                if !has_ensemble {
-                    self.refuse(Rule::NeedsManager, name(target), &[at, "system"]);
-                }
-                return has_ensemble;
-            }
-            Target::Master => return true,
-            Target::Standby | Target::OldMaster => {
-                let has_standby = layout.data.len() > 1;
-                if !has_standby {
-                    self.refuse(Rule::NeedsStandby, name(target), &[at, "system"]);
-                }
-                return has_standby;
-            }
-        };
-        if usize::from(index) < count {
+        let Some(part) = target.part() else { return self.has_role(target, at) };
+        let present = (part.descriptor().machines)(&self.layout).len();
+        let count = if matches!(target, Target::Node(_)) { limits::SEATS.min(present + self.added) } else { present };
+        if usize::from(part.index()) < count {
             return true;
         }
         self.refuse(Rule::Exists { count }, name(target), &[at, "system", "router", "clients.sites"]);
+        false
+    }
+
+    /// Whether the system has a role, such as a standby. Records a violation if not.
+    fn has_role(&mut self, role: Target, at: &str) -> bool {
+        let shape = self.scenario.shape();
+        let violated = match role {
+            Target::Leader => (!shape.has_ensemble()).then_some(Rule::NeedsManager),
+            _ if !shape.has_roles() => Some(Rule::NoRolesInAPool),
+            Target::Master => None,
+            _ => (self.layout.data.len() < 2).then_some(Rule::NeedsStandby),
+        };
+        let Some(rule) = violated else { return true };
+        self.refuse(rule, name(role), &[at, "system"]);
         false
     }
 
@@ -202,7 +181,7 @@ impl Checker<'_> {
         let field = |field: &str| format!("{at}.{name}.{field}");
         let violated = match action {
             Action::Gray { on, .. } | Action::BadCanary { on } | Action::CrashLoop { on } | Action::Recover { on }
-                if matches!(on, Target::App(_) | Target::Cache(_) | Target::Dependency) =>
+                if on.part().is_some_and(Part::is_tier_server) =>
             {
                 self.exists(*on, &field("on"));
                 return;
@@ -257,7 +236,7 @@ impl Checker<'_> {
     /// Whether a target is an app server behind load balancers, or an entry point behind DNS or a global balancer.
     fn is_balanced_tier(&self, on: Target) -> bool {
         let service = &self.layout.service;
-        wiring::machine_of(&self.layout, on).is_some_and(|machine| {
+        self.layout.machine(on).is_some_and(|machine| {
             !service.load_balancers.is_empty() && service.apps.contains(&machine)
                 || service.ingress.is_some() && self.layout.entry_points().contains(&machine)
         })

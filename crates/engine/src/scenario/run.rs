@@ -21,9 +21,9 @@ use super::action::{ANY, Action, Kind, Target, TargetsMut};
 use super::action_error::ActionError;
 use super::document::Scenario;
 use super::plan::{Plan, Planned};
+use super::ranges;
 use super::schedule::Schedule;
 use super::write::to_value;
-use super::{ranges, wiring};
 
 /// The maximum number of skipped actions that are recorded.
 const SKIPPED: usize = 64;
@@ -70,7 +70,7 @@ impl Run {
         debug_assert!(scenario.validate().is_ok(), "{:?}", scenario.validate());
         let world = World::new(seed, scenario.world(seed));
         let layout = &world.config().layout;
-        let find = |zone: &Vec<Target>| zone.iter().filter_map(|target| wiring::machine_of(layout, *target)).collect();
+        let find = |zone: &Vec<Target>| zone.iter().filter_map(|target| layout.machine(*target)).collect();
         let zones = scenario.network.zones.iter().map(find).collect();
         let roles = Roles::of(world.config());
         let supervision = scenario.machines.supervisor.map(Supervision::new);
@@ -171,7 +171,7 @@ impl Run {
             Target::Leader => self.roles.leader.filter(|_| self.shape().has_ensemble()),
             Target::Standby if !self.shape().has_roles() => None,
             Target::Standby => best_standby(&self.world),
-            _ => return wiring::machine_of(self.layout(), target).ok_or(ActionError::NoSuchMachine(target)),
+            _ => return self.layout().machine(target).ok_or(ActionError::NoSuchMachine(target)),
         };
         found.ok_or(ActionError::NobodyIs(target))
     }

@@ -3,7 +3,7 @@
 use ha_lab_sim::limits::MACHINES;
 use ha_lab_systems::ha::limits::ATTEMPTS;
 use ha_lab_systems::ha::pool::{BalancerConfig, Strategy};
-use ha_lab_systems::ha::service::ServiceLayout;
+use ha_lab_systems::ha::service::{ServiceLayout, Tier};
 
 use super::document::Scenario;
 use super::options::is_readable;
@@ -14,15 +14,14 @@ use super::write::to_value;
 impl Scenario {
     /// Returns the number of machines that the options ask for, even if a world can't hold them.
     pub(super) fn wanted_machines(&self) -> usize {
-        let added: usize = ServiceLayout::counts(self.service.as_ref(), self.ingress.as_ref()).iter().sum();
-        self.system_layout().machines() + added
+        self.system_layout().machines() + ServiceLayout::wanted(self.service.as_ref(), self.ingress.as_ref())
     }
 
     /// Returns the most attempts that the clients, the load balancers and the app servers make for one call.
     pub(super) fn attempts_by_tier(&self) -> [u8; 3] {
         let Some(service) = &self.service else { return [self.clients.attempts, 1, 1] };
-        let calls = [service.cache.map(|cache| cache.call), service.dependency.map(|dependency| dependency.call)];
-        let by_app = calls.iter().flatten().fold(service.app.database.attempts, |most, call| most.max(call.attempts));
+        let calls = Tier::ALL.iter().filter_map(|tier| service.call_policy(*tier));
+        let by_app = calls.fold(0, |most, call| most.max(call.attempts));
         let by_balancer = service.load_balancers.as_ref().map_or(1, |balancers| balancers.call_policy().attempts);
         [self.clients.attempts, by_balancer, by_app]
     }

@@ -84,7 +84,7 @@ impl Scenario {
     }
 
     fn machine(&self, layout: &Layout, id: MachineId) -> MachineSpec {
-        let is = |target: &Target| machine_of(layout, *target) == Some(id);
+        let is = |target: &Target| layout.machine(*target) == Some(id);
         let clock = self.machines.clocks.iter().find(|clock| is(&clock.on));
         MachineSpec {
             boot_us: self.machines.boot_us,
@@ -105,29 +105,6 @@ impl Scenario {
             latency_hi_us: latency.hi_us + added_us,
             loss_ppm: self.network.loss_ppm,
         }
-    }
-}
-
-/// Returns the machine that `target` names, or `None` if it is a role or doesn't exist.
-pub(super) fn machine_of(layout: &Layout, target: Target) -> Option<MachineId> {
-    match target {
-        Target::Node(index) => layout.data.get(usize::from(index)).copied(),
-        Target::Proxy(index) => layout.proxies.get(usize::from(index)).copied(),
-        Target::Site(index) => layout.clients.get(usize::from(index)).copied(),
-        Target::Witness => layout.witness,
-        Target::Dns => layout.dns,
-        Target::Fencer => layout.fencer,
-        Target::Operator => layout.operator,
-        Target::Storage => layout.storage,
-        Target::Balancer(index) => layout.balancers.get(usize::from(index)).copied(),
-        Target::Member(index) => layout.members.get(usize::from(index)).copied(),
-        Target::Sentinel(index) => layout.sentinels.get(usize::from(index)).copied(),
-        Target::LoadBalancer(index) => layout.service.load_balancers.get(usize::from(index)).copied(),
-        Target::App(index) => layout.service.apps.get(usize::from(index)).copied(),
-        Target::Cache(index) => layout.service.caches.get(usize::from(index)).copied(),
-        Target::Dependency => layout.service.dependency,
-        Target::Ingress => layout.service.ingress,
-        Target::Master | Target::Standby | Target::OldMaster | Target::Leader => None,
     }
 }
 

@@ -15,7 +15,7 @@ use ha_lab_systems::ha::Config;
 use ha_lab_systems::ha::ingress::Ingress;
 use ha_lab_systems::ha::pool::WorkerConfig;
 use ha_lab_systems::ha::protection::RateLimit;
-use ha_lab_systems::ha::service::{CacheConfig, ServiceConfig};
+use ha_lab_systems::ha::service::{CacheConfig, ServiceConfig, Tier};
 use ha_lab_systems::ha::shape::Decider;
 
 use super::failover::Latencies;
@@ -86,17 +86,27 @@ impl<'a> Load<'a> {
                 apps = 1;
             }
             tiers.push((Series::Apps, self.busy_apps_with(service, hit_ratio) / up(Series::Apps, apps)));
-            if let Some(options) = service.dependency.filter(|_| !service.app.fallbacks.skip_dependency) {
-                let calls_per_us = self.per_us() * f64::from(options.share_permille) / 1e3;
-                tiers.push((Series::Dependency, busy(calls_per_us, &options.worker)));
-            }
-            if let Some(cache) = service.cache.filter(|_| caches > 0) {
-                let lookups = self.reads_per_us * cache.service_us as f64;
-                tiers.push((Series::Cache, lookups.max(limited(self.reads_per_us, cache.rate_limit)) / caches as f64));
-            }
+            tiers.extend(Tier::sides().filter_map(|tier| self.side_tier(tier, service, caches)));
         }
         tiers.push((Series::Nodes, self.database(hit_ratio, up(Series::Nodes, self.config.layout.data.len()))));
         tiers.into_iter().filter(|(_, share)| *share > 0.0).map(|(part, share)| Utilization { part, share }).collect()
+    }
+
+    /// Returns the utilization of a tier that the app servers call besides the data system, while `caches` cache nodes are up.
+    fn side_tier(&self, tier: Tier, service: &ServiceConfig, caches: usize) -> Option<(Series, f64)> {
+        match tier {
+            Tier::Dependency => {
+                let options = service.dependency.filter(|_| !service.app.fallbacks.skip_dependency)?;
+                let calls_per_us = self.per_us() * f64::from(options.share_permille) / 1e3;
+                Some((Series::Dependency, busy(calls_per_us, &options.worker)))
+            }
+            Tier::Cache => {
+                let cache = service.cache.filter(|_| caches > 0)?;
+                let lookups = self.reads_per_us * cache.service_us as f64;
+                Some((Series::Cache, lookups.max(limited(self.reads_per_us, cache.rate_limit)) / caches as f64))
+            }
+            Tier::Clients | Tier::Ingress | Tier::LoadBalancers | Tier::Apps | Tier::Router | Tier::Database => None,
+        }
     }
 
     /// Whether a tier is overloaded with all machines up, or after a single failure whose overload the model leaves out.

@@ -51,7 +51,7 @@ use ha_lab_theory::{Chain, Share, SteadyState, YEAR_HOURS};
 pub use observed::{Observed, Verdict, Z_95};
 pub use rates::Rates;
 pub use step::{Part, Phase, Step, Term};
-pub use tiers::{TierModel, routers, tiers};
+pub use tiers::{Series, TierModel, routers, tiers};
 pub(crate) use tiers::{detection_us, entry_takeover_us};
 pub(crate) use zones::replicas;
 pub use zones::{ZONE_MTTF_FACTOR, ZoneModel, zones};
@@ -114,30 +114,6 @@ pub struct InSeries {
     pub share: Share,
     /// Its outages per hour. With shards, those of one shard.
     pub outages_per_hour: f64,
-}
-
-/// The kind of a component in series.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize)]
-#[serde(rename_all = "snake_case")]
-pub enum Series {
-    /// The nodes that serve.
-    Nodes,
-    /// The proxies or balancers.
-    Router,
-    /// The storage that all nodes share.
-    Storage,
-    /// The manager ensemble.
-    Manager,
-    /// The load balancers of a service.
-    LoadBalancers,
-    /// The app servers.
-    Apps,
-    /// The dependency that the app servers call.
-    Dependency,
-    /// The zones, each of which takes its machines down together.
-    Zones,
-    /// The cache, if the database can't take the load without it.
-    Cache,
 }
 
 /// The analytical prediction for a scenario.

@@ -13,10 +13,35 @@
 use ha_lab_engine::scenario::{Check, Class, Scenario};
 use ha_lab_sim::MachineId;
 use ha_lab_systems::ha::ingress::Ingress;
+use ha_lab_systems::ha::service::{ServiceConfig, ServiceLayout, Tier};
 use ha_lab_theory::Share;
 
 use super::capacity::Load;
-use super::{HOUR_US, InSeries, Rates, Series, binomial, in_series, midpoint_us};
+use super::{HOUR_US, InSeries, Rates, binomial, in_series, midpoint_us};
+
+/// The kind of a component in series.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Series {
+    /// The nodes that serve.
+    Nodes,
+    /// The proxies or balancers.
+    Router,
+    /// The storage that all nodes share.
+    Storage,
+    /// The manager ensemble.
+    Manager,
+    /// The load balancers of a service.
+    LoadBalancers,
+    /// The app servers.
+    Apps,
+    /// The dependency that the app servers call.
+    Dependency,
+    /// The zones, each of which takes its machines down together.
+    Zones,
+    /// The cache, if the database can't take the load without it.
+    Cache,
+}
 
 /// A tier that the service needs.
 #[derive(Clone, Debug, PartialEq)]
@@ -140,15 +165,24 @@ pub fn tiers(scenario: &Scenario) -> Vec<TierModel> {
             vec![balancers.called_by_clients(scenario), if avoids_failed { apps } else { apps.unchecked() }]
         }
     };
-    let needed =
-        service.dependency.filter(|options| options.share_permille > 0 && !service.app.fallbacks.skip_dependency);
-    tiers.extend(needed.map(|options| TierModel {
-        share: f64::from(options.share_permille) / 1e3,
-        ..TierModel::new(Series::Dependency, machines.dependency.as_slice(), 1)
-    }));
-    let caches = load.caches_needed();
-    tiers.extend((caches > 0).then(|| TierModel::new(Series::Cache, &machines.caches, caches)));
+    tiers.extend(Tier::sides().filter_map(|tier| side_tier(tier, service, &machines, &load)));
     tiers
+}
+
+/// Returns the model of a tier that the app servers call besides the data system, if the service needs it.
+fn side_tier(tier: Tier, service: &ServiceConfig, machines: &ServiceLayout, load: &Load<'_>) -> Option<TierModel> {
+    match tier {
+        Tier::Dependency => {
+            let share = f64::from(service.dependency?.share_permille) / 1e3;
+            let model = TierModel { share, ..TierModel::new(Series::Dependency, machines.dependency.as_slice(), 1) };
+            (share > 0.0 && !service.app.fallbacks.skip_dependency).then_some(model)
+        }
+        Tier::Cache => {
+            let needed = load.caches_needed();
+            (needed > 0).then(|| TierModel::new(Series::Cache, &machines.caches, needed))
+        }
+        Tier::Clients | Tier::Ingress | Tier::LoadBalancers | Tier::Apps | Tier::Router | Tier::Database => None,
+    }
 }
 
 /// Returns the proxies or balancers of the data system, if it has any.

@@ -36,14 +36,7 @@ pub fn dependencies(scenario: &Scenario, assumptions: &ReliabilityAssumptions) -
         });
     }
     let of_tier = |tier: TierModel| {
-        let kind = match tier.part {
-            Series::LoadBalancers => DependencyKind::LoadBalancers,
-            Series::Apps => DependencyKind::Apps,
-            Series::Cache => DependencyKind::Cache,
-            Series::Dependency => DependencyKind::Service,
-            _ => DependencyKind::Router,
-        };
-        let mut dependency = group(kind, &tier.machines, tier.needed);
+        let mut dependency = group(kind_of(tier.part), &tier.machines, tier.needed);
         dependency.takeover = Distribution::Constant { us: tier.takeover_us as Micros };
         if tier.share < 1.0 {
             dependency.up =
@@ -102,6 +95,20 @@ fn group(
         common_cause: common_cause(assumptions, nodes),
         goes_on: None,
         zones: zones.collect(),
+    }
+}
+
+/// Returns the kind of dependency that a component in series is in simulated years.
+fn kind_of(part: Series) -> DependencyKind {
+    match part {
+        Series::Router => DependencyKind::Router,
+        Series::Storage => DependencyKind::Storage,
+        Series::Manager => DependencyKind::Manager,
+        Series::LoadBalancers => DependencyKind::LoadBalancers,
+        Series::Apps => DependencyKind::Apps,
+        Series::Cache => DependencyKind::Cache,
+        Series::Dependency => DependencyKind::Service,
+        Series::Nodes | Series::Zones => unreachable!("the nodes and zones are parts of the system model itself"),
     }
 }
 

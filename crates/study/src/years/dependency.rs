@@ -6,6 +6,7 @@
 
 use serde::{Deserialize, Serialize};
 
+use super::Cause;
 use super::distribution::Distribution;
 use super::model::{NODES, SHORTEST_US};
 
@@ -56,6 +57,17 @@ pub enum DependencyKind {
     Service,
     /// The cache, if the database can't take the load without it.
     Cache,
+}
+
+impl DependencyKind {
+    /// Returns the cause under which its outages are counted.
+    pub(super) fn cause(self) -> Cause {
+        match self {
+            Self::Storage => Cause::Storage,
+            Self::Manager => Cause::Manager,
+            Self::Router | Self::LoadBalancers | Self::Apps | Self::Service | Self::Cache => Cause::Router,
+        }
+    }
 }
 
 impl Dependency {

@@ -17,6 +17,8 @@ pub use route::{Dns, Proxy};
 use super::ingress::Ingress;
 use super::limits;
 use super::manager::{Agent, ClusterConfig, EnsembleConfig};
+use super::part::MACHINE_KINDS;
+pub use super::part::Part;
 pub use super::sentinel::{MinReplicas, Sentinels};
 use super::service::{Placement, ServiceConfig, ServiceLayout};
 pub use super::system::SystemKind;
@@ -159,43 +161,6 @@ pub struct Layout {
     pub service: ServiceLayout,
 }
 
-/// The role of one machine.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub enum Part {
-    /// A master or standby, with its index among the data nodes.
-    Data(u8),
-    /// A voter without data.
-    Witness,
-    /// A proxy, with its index among the proxies.
-    Proxy(u8),
-    /// The DNS server.
-    Dns,
-    /// The fencing device.
-    Fencer,
-    /// The on-call operator.
-    Operator,
-    /// A client group, with its index among the groups.
-    Client(u8),
-    /// The storage shared by all data nodes: a SAN or NAS volume.
-    Storage,
-    /// A load balancer of a pool or cluster, with its index among the balancers.
-    Balancer(u8),
-    /// A member of a cluster's manager ensemble, with its index among the members.
-    Member(u8),
-    /// A Sentinel, which monitors the master and its replicas and runs failovers, with its index among the Sentinels.
-    Sentinel(u8),
-    /// A load balancer in front of app servers, with its index in its tier.
-    LoadBalancer(u8),
-    /// An app server, with its index in its tier.
-    App(u8),
-    /// A cache node, with its index in its tier.
-    Cache(u8),
-    /// The non-critical service that app servers call.
-    Dependency,
-    /// The DNS service or global balancer in front of all tiers.
-    Ingress,
-}
-
 impl Layout {
     /// Lays out the machines in a fixed order: data nodes, witness, proxies, DNS server, fencing device, operator,
     /// client groups.
@@ -282,27 +247,15 @@ impl Layout {
     /// Returns every machine with its role, ordered by ID.
     pub fn parts(&self) -> Vec<(MachineId, Part)> {
         let mut parts = Vec::new();
-        let indexed = |ids: &[MachineId], part: fn(u8) -> Part| -> Vec<(MachineId, Part)> {
-            ids.iter().enumerate().map(|(index, id)| (*id, part(index as u8))).collect()
-        };
-        parts.extend(indexed(&self.data, Part::Data));
-        let added = parts.split_off(self.initial_nodes());
-        parts.extend(self.witness.map(|id| (id, Part::Witness)));
-        parts.extend(indexed(&self.proxies, Part::Proxy));
-        parts.extend(self.dns.map(|id| (id, Part::Dns)));
-        parts.extend(self.fencer.map(|id| (id, Part::Fencer)));
-        parts.extend(self.operator.map(|id| (id, Part::Operator)));
-        parts.extend(indexed(&self.clients, Part::Client));
-        parts.extend(self.storage.map(|id| (id, Part::Storage)));
-        parts.extend(indexed(&self.balancers, Part::Balancer));
-        parts.extend(indexed(&self.members, Part::Member));
-        parts.extend(indexed(&self.sentinels, Part::Sentinel));
-        parts.extend(indexed(&self.service.load_balancers, Part::LoadBalancer));
-        parts.extend(indexed(&self.service.apps, Part::App));
-        parts.extend(indexed(&self.service.caches, Part::Cache));
-        parts.extend(self.service.dependency.map(|id| (id, Part::Dependency)));
-        parts.extend(self.service.ingress.map(|id| (id, Part::Ingress)));
-        parts.extend(added);
+        for kind in MACHINE_KINDS {
+            let machines = (kind.machines)(self).iter().enumerate();
+            parts.extend(machines.map(|(index, id)| (*id, (kind.part)(index as u8))));
+        }
+        // The data nodes come first, but those that were added later have the last IDs.
+        for _ in &self.added_after_epoch {
+            let added = parts.remove(self.initial_nodes());
+            parts.push(added);
+        }
         parts
     }
 

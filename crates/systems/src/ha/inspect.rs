@@ -179,8 +179,7 @@ impl Node {
             Hop::Backends => self.balancer().map(Balancer::guard),
             _ => self.app()?.guard(hop),
         };
-        let hops = [Hop::Service, Hop::Backends, Hop::Database, Hop::Cache, Hop::Dependency];
-        hops.into_iter().filter_map(move |hop| Some((hop, guard(hop)?)))
+        Hop::ALL.iter().copied().filter_map(move |hop| Some((hop, guard(hop)?)))
     }
 
     /// Whether the process has a gray failure: it looks healthy, but requests fail or hang.
@@ -336,22 +335,5 @@ pub fn best_standby(world: &World<Ha>) -> Option<MachineId> {
 /// Returns a machine's display name: nodes are A to H, the witness W, proxies P1 and P2, balancers L1 and L2, the
 /// shared storage V.
 pub fn short_name(part: Part) -> String {
-    match part {
-        Part::Data(index) => char::from(b'A' + index).to_string(),
-        Part::Witness => "W".to_owned(),
-        Part::Proxy(index) => format!("P{}", index + 1),
-        Part::Dns => "DNS".to_owned(),
-        Part::Fencer => "F".to_owned(),
-        Part::Operator => "O".to_owned(),
-        Part::Client(site) => format!("S{}", site + 1),
-        Part::Storage => "V".to_owned(),
-        Part::Balancer(index) => format!("L{}", index + 1),
-        Part::Member(index) => format!("M{}", index + 1),
-        Part::Sentinel(index) => format!("Sentinel {}", index + 1),
-        Part::LoadBalancer(index) => format!("lb-{}", index + 1),
-        Part::App(index) => format!("app-{}", index + 1),
-        Part::Cache(index) => format!("cache-{}", index + 1),
-        Part::Dependency => "dependency".to_owned(),
-        Part::Ingress => "ingress".to_owned(),
-    }
+    part.descriptor().name.with_index(part.index())
 }

@@ -30,6 +30,7 @@ pub mod message;
 mod node_timer;
 pub mod note;
 pub mod options;
+mod part;
 pub mod pool;
 pub mod protection;
 pub mod roles;
@@ -55,6 +56,8 @@ pub use early_timer::timer_to_fire;
 pub use gray::GrayFailure;
 pub use impact::{Impact, about, is_momentary, remedy};
 pub use log::Log;
+#[doc(hidden)]
+pub use part::{DefaultName, Function, MACHINE_KINDS, MachineDescriptor};
 pub use shape::Shape;
 pub use system::{Ha, Node, NodeKind};
 pub use voter::{VoteRequest, Voter};

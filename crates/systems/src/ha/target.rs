@@ -55,28 +55,35 @@ pub enum Target {
 impl Target {
     /// Returns the fixed target for a machine.
     pub fn of(layout: &Layout, machine: MachineId) -> Self {
-        match layout.part(machine) {
-            Part::Data(index) => Self::Node(index),
-            Part::Witness => Self::Witness,
-            Part::Proxy(index) => Self::Proxy(index),
-            Part::Dns => Self::Dns,
-            Part::Fencer => Self::Fencer,
-            Part::Operator => Self::Operator,
-            Part::Client(index) => Self::Site(index),
-            Part::Storage => Self::Storage,
-            Part::Balancer(index) => Self::Balancer(index),
-            Part::Member(index) => Self::Member(index),
-            Part::Sentinel(index) => Self::Sentinel(index),
-            Part::LoadBalancer(index) => Self::LoadBalancer(index),
-            Part::App(index) => Self::App(index),
-            Part::Cache(index) => Self::Cache(index),
-            Part::Dependency => Self::Dependency,
-            Part::Ingress => Self::Ingress,
-        }
+        layout.part(machine).target()
+    }
+
+    /// Returns the machine that a fixed target names, or `None` for a role.
+    #[doc(hidden)]
+    pub fn part(self) -> Option<Part> {
+        Some(match self {
+            Self::Master | Self::Standby | Self::OldMaster | Self::Leader => return None,
+            Self::Node(index) => Part::Data(index),
+            Self::Witness => Part::Witness,
+            Self::Proxy(index) => Part::Proxy(index),
+            Self::Dns => Part::Dns,
+            Self::Fencer => Part::Fencer,
+            Self::Operator => Part::Operator,
+            Self::Site(index) => Part::Client(index),
+            Self::Storage => Part::Storage,
+            Self::Balancer(index) => Part::Balancer(index),
+            Self::Member(index) => Part::Member(index),
+            Self::Sentinel(index) => Part::Sentinel(index),
+            Self::LoadBalancer(index) => Part::LoadBalancer(index),
+            Self::App(index) => Part::App(index),
+            Self::Cache(index) => Part::Cache(index),
+            Self::Dependency => Part::Dependency,
+            Self::Ingress => Part::Ingress,
+        })
     }
 
     /// Whether the target is a fixed machine rather than a role.
     pub fn is_place(self) -> bool {
-        !matches!(self, Self::Master | Self::Standby | Self::OldMaster | Self::Leader)
+        self.part().is_some()
     }
 }

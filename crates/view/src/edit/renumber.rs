@@ -2,38 +2,20 @@
 
 use ha_lab_engine::player::Session;
 use ha_lab_engine::scenario::{Action, Scenario, Target};
+use ha_lab_systems::ha::Part;
 use ha_lab_systems::ha::action::ANY;
 
 /// Returns a target's new value, or `None` if its machine is gone.
 pub(super) type Renumbering<'a> = &'a dyn Fn(Target) -> Option<Target>;
 
-/// Returns the index of a target among the machines of its kind, if there can be several.
-pub(super) fn index_mut(target: &mut Target) -> Option<&mut u8> {
-    match target {
-        Target::Node(index)
-        | Target::Proxy(index)
-        | Target::Site(index)
-        | Target::Balancer(index)
-        | Target::Member(index)
-        | Target::Sentinel(index)
-        | Target::LoadBalancer(index)
-        | Target::App(index)
-        | Target::Cache(index) => Some(index),
-        _ => None,
-    }
-}
-
 /// Returns the index of a target among the machines of its kind.
-pub(super) fn index_of(mut target: Target) -> u8 {
-    index_mut(&mut target).map_or(0, |index| *index)
+pub(super) fn index_of(target: Target) -> u8 {
+    target.part().map_or(0, Part::index)
 }
 
 /// Returns the machine of the same kind that has this index.
-pub(super) fn with_index(mut target: Target, index: u8) -> Target {
-    if let Some(own) = index_mut(&mut target) {
-        *own = index;
-    }
-    target
+pub(super) fn with_index(target: Target, index: u8) -> Target {
+    target.part().map_or(target, |part| (part.descriptor().target)(index))
 }
 
 pub(super) fn is_same_kind(first: Target, second: Target) -> bool {

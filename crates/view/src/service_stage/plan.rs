@@ -66,7 +66,7 @@ fn columns(config: &Config, names: &Names) -> Vec<ColumnPlan> {
         let is_aside = match tier {
             Tier::Ingress => matches!(config.ingress, Some(Ingress::Dns(_))),
             Tier::Router => matches!(config.router, Router::Dns(_)),
-            _ => matches!(tier, Tier::Cache | Tier::Dependency),
+            _ => tier.is_side(),
         };
         ColumnPlan { tier, is_failover, is_aside, machines, name_width }
     };
@@ -102,16 +102,16 @@ fn pairs(config: &Config) -> Vec<(MachineId, MachineId)> {
     let warms_up =
         config.service.as_ref().and_then(|service| service.cache).is_some_and(|cache| cache.warm_up_items > 0);
     let database_entry = if layout.fronts().is_empty() { &layout.data } else { layout.fronts() };
-    let asides: [(&[MachineId], &[MachineId]); 6] = [
-        (&layout.clients, if is_forwarded { &[] } else { service.ingress.as_slice() }),
-        (&service.apps, service.dependency.as_slice()),
-        (&service.apps, &service.caches),
+    let sides: Vec<_> = Tier::sides().map(|tier| layout.machines_of(tier)).collect();
+    let sides = sides.iter().map(|machines| (service.apps.as_slice(), machines.as_slice()));
+    let lookups = (layout.clients.as_slice(), if is_forwarded { &[] } else { service.ingress.as_slice() });
+    let others: [(&[MachineId], &[MachineId]); 3] = [
         (&service.caches, if warms_up { database_entry } else { &[] }),
         (database_callers, layout.dns.as_slice()),
         (&layout.data, &helpers),
     ];
     let mut pairs = Vec::new();
-    for (callers, servers) in chain.windows(2).map(|hop| (hop[0], hop[1])).chain(asides) {
+    for (callers, servers) in chain.windows(2).map(|hop| (hop[0], hop[1])).chain([lookups]).chain(sides).chain(others) {
         pairs.extend(callers.iter().flat_map(|from| servers.iter().map(|to| (*from, *to))));
     }
     let has_vrrp = matches!(config.ingress, Some(Ingress::Keepalived(_)));

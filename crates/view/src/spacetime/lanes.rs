@@ -2,7 +2,7 @@
 //! helpers.
 
 use ha_lab_sim::MachineId;
-use ha_lab_systems::ha::{Layout, Part};
+use ha_lab_systems::ha::Layout;
 use ha_lab_systems::sort;
 
 /// The width of the column of time labels.
@@ -29,28 +29,11 @@ pub struct Lanes {
     centers: Vec<f64>,
 }
 
-fn rank(part: Part) -> u8 {
-    match part {
-        Part::Client(_) => 0,
-        Part::Ingress => 1,
-        Part::LoadBalancer(_) => 2,
-        Part::App(_) => 3,
-        Part::Dependency | Part::Cache(_) => 4,
-        Part::Dns => 5,
-        Part::Proxy(_) | Part::Balancer(_) => 6,
-        Part::Data(_) => 7,
-        Part::Storage => 8,
-        Part::Witness => 9,
-        Part::Sentinel(_) | Part::Member(_) => 10,
-        Part::Fencer | Part::Operator => 11,
-    }
-}
-
 impl Lanes {
     /// Lays out all machines in the width `available_width`, or wider if they don't fit.
     pub fn new(layout: &Layout, available_width: f64) -> Self {
         let mut parts = layout.parts();
-        sort::by_key(&mut parts, |(_, part)| rank(*part));
+        sort::by_key(&mut parts, |(_, part)| part.descriptor().rank);
         let machines: Vec<MachineId> = parts.into_iter().map(|(machine, _)| machine).collect();
         let gutter = if available_width < 560.0 { NARROW_GUTTER } else { GUTTER };
         let pitch = ((available_width - gutter) / machines.len().max(1) as f64).clamp(MIN_PITCH, MAX_PITCH);

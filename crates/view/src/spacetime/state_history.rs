@@ -173,9 +173,8 @@ impl Lane {
             // Raft starts as a follower, and Zab reports when it starts looking for a leader.
             _ if self.is_member => LaneState::Serves,
             Part::Data(_) if has_roles && shards == 1 && !warm => LaneState::Seeks,
-            Part::Data(_) | Part::LoadBalancer(_) | Part::App(_) | Part::Cache(_) | Part::Dependency => {
-                LaneState::Serves
-            }
+            Part::Data(_) | Part::LoadBalancer(_) => LaneState::Serves,
+            part if part.is_tier_server() => LaneState::Serves,
             _ => LaneState::Helps,
         }
     }

@@ -8,14 +8,14 @@ use std::ops::RangeInclusive;
 use ha_lab_sim::MachineId;
 
 use super::AreaKind;
-use super::tiers::{Sizes, Tier};
+use super::bands::{Band, Sizes};
 
 /// A box on the stage.
 #[derive(Clone, Copy)]
 pub(super) struct Item {
     /// The machine, or `None` for a hub.
     pub machine: Option<MachineId>,
-    pub tier: Tier,
+    pub band: Band,
     pub side: Option<usize>,
     pub zone: Option<usize>,
 }
@@ -65,8 +65,8 @@ impl Column {
             }
             return;
         };
-        let grouped = tier_range(self.items.iter().filter(|item| group(item).is_some() || item.zone.is_some()));
-        self.own.retain(|item| !grouped.contains(&item.tier));
+        let grouped = band_range(self.items.iter().filter(|item| group(item).is_some() || item.zone.is_some()));
+        self.own.retain(|item| !grouped.contains(&item.band));
         self.spacing = match (into_sides, sizes.narrow) {
             (true, true) => 32.0,
             (true, false) => 72.0,
@@ -77,7 +77,7 @@ impl Column {
         let mut groups: Vec<_> = (0..=last).map(Some).collect();
         groups.insert(if into_sides { 1 } else { groups.len() }, None);
         for index in groups {
-            let is_inside = |item: &&Item| group(item) == index && grouped.contains(&item.tier);
+            let is_inside = |item: &&Item| group(item) == index && grouped.contains(&item.band);
             let items: Vec<Item> = self.items.iter().filter(is_inside).copied().collect();
             if items.is_empty() {
                 continue;
@@ -95,11 +95,11 @@ impl Column {
         }
     }
 
-    /// Returns the width for at most `rows` rows in each tier: the least one, or one that `is_comfortable`.
+    /// Returns the width for at most `rows` rows in each band: the least one, or one that `is_comfortable`.
     fn span(&self, rows: usize, is_comfortable: bool, sizes: &Sizes) -> f64 {
         let mut widest = self.children_span(rows, is_comfortable, sizes);
-        for tier in Tier::ALL {
-            let (size, per_row) = (sizes.of(tier), self.count(tier).div_ceil(rows) as f64);
+        for band in Band::ALL {
+            let (size, per_row) = (sizes.of(band), self.count(band).div_ceil(rows) as f64);
             let width =
                 if is_comfortable { per_row * size.pitch } else { per_row * (size.least + size.gap) - size.gap };
             widest = widest.max(width);
@@ -130,9 +130,9 @@ impl Column {
         self.width - 2.0 * self.padding
     }
 
-    /// Returns how many of its own items are in a tier.
-    pub fn count(&self, tier: Tier) -> usize {
-        self.own.iter().filter(|item| item.tier == tier).count()
+    /// Returns how many of its own items are in a band.
+    pub fn count(&self, band: Band) -> usize {
+        self.own.iter().filter(|item| item.band == band).count()
     }
 
     /// Returns this column and all columns in it, each before its children.
@@ -145,9 +145,9 @@ impl Column {
     }
 }
 
-/// Returns the tiers from the highest to the lowest that has one of the items.
-pub(super) fn tier_range<'a>(items: impl Iterator<Item = &'a Item>) -> RangeInclusive<Tier> {
+/// Returns the bands from the highest to the lowest that has one of the items.
+pub(super) fn band_range<'a>(items: impl Iterator<Item = &'a Item>) -> RangeInclusive<Band> {
     let (first, last) =
-        items.fold((Tier::Helpers, Tier::Clients), |(first, last), item| (first.min(item.tier), last.max(item.tier)));
+        items.fold((Band::Helpers, Band::Clients), |(first, last), item| (first.min(item.band), last.max(item.band)));
     first..=last
 }

@@ -92,7 +92,7 @@ impl StageLayout {
         }
     }
 
-    /// Returns a path between every two machines of a tier that are on the same side.
+    /// Returns a path between every two machines of a band that are on the same side.
     pub(crate) fn peer_paths(&self, peers: &[MachineId], wiring: &Wiring) -> Vec<(MachineId, MachineId, Path)> {
         let anchor = |machine| wiring.anchors.iter().find(|(other, _)| *other == machine).map(|(_, at)| *at);
         let mut paths = Vec::new();

@@ -5,7 +5,6 @@
 use serde_json::{Value, json};
 
 use super::fields::{Fields, POOL_BALANCER, get};
-use super::service::ProductTier;
 use super::values::Values;
 use super::{Product, balancers};
 
@@ -19,7 +18,7 @@ const RAFT_TIMING: &str = "system.cluster.manager.etcd.timing";
 
 /// Returns the fields that a product's combined settings determine, or `None` if they don't apply to the scenario.
 pub(super) fn write(values: &Values<'_>) -> Option<Fields> {
-    let tier = values.product.tier.map_or(POOL_BALANCER, ProductTier::path);
+    let tier = values.product.tier.unwrap_or(POOL_BALANCER);
     let (prefix, fields) = match values.product.name.as_str() {
         "etcd" => (RAFT_TIMING, write_etcd(values)?),
         "patroni" => (NODES, write_patroni(values)?),
@@ -42,7 +41,7 @@ pub(super) fn write(values: &Values<'_>) -> Option<Fields> {
 /// Reads a combined setting from a complete document.
 pub(super) fn read(product: &Product, name: &str, document: &Value) -> Option<Value> {
     let part = |prefix| get(document, prefix);
-    let tier = || part(product.tier.map_or(POOL_BALANCER, ProductTier::path)).filter(|options| options.is_object());
+    let tier = || part(product.tier.unwrap_or(POOL_BALANCER)).filter(|options| options.is_object());
     match product.name.as_str() {
         "etcd" => read_etcd(name, part(RAFT_TIMING)?),
         "patroni" => read_patroni(name, part(NODES)?),

@@ -134,9 +134,9 @@ pub struct Product {
     /// What the model leaves out in a service, if that differs.
     #[serde(default)]
     service_leaves_out: Option<Text>,
-    /// The tier of a service that this table describes; `None`: the scenario's system.
+    /// The path of the tier that this table describes; `None`: the scenario's system.
     #[serde(skip)]
-    tier: Option<service::ProductTier>,
+    tier: Option<&'static str>,
 }
 
 /// A typical deployment.

@@ -13,40 +13,28 @@ use super::{Product, products};
 /// The options of load balancers that belong to the service rather than to a product, and survive a change of product.
 const KEPT: [&str; 5] = ["balancers", "prefer_local", "deadline_us", "circuit_breaker", "bulkhead"];
 
-/// A tier that a product can be.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum ProductTier {
-    LoadBalancers,
-    Ingress,
+/// The paths of the tiers that a product can be.
+const LOAD_BALANCERS: &str = "service.load_balancers";
+const INGRESS: &str = "ingress.keepalived";
+
+/// Returns the path of the tier that a product can be.
+fn tier_of(product: &Product) -> Option<&'static str> {
+    match product.name.as_str() {
+        "nginx" | "haproxy" => Some(LOAD_BALANCERS),
+        "keepalived" => Some(INGRESS),
+        _ => None,
+    }
 }
 
-impl ProductTier {
-    fn of(product: &Product) -> Option<Self> {
-        match product.name.as_str() {
-            "nginx" | "haproxy" => Some(Self::LoadBalancers),
-            "keepalived" => Some(Self::Ingress),
-            _ => None,
-        }
-    }
-
-    pub fn path(self) -> &'static str {
-        match self {
-            Self::LoadBalancers => "service.load_balancers",
-            Self::Ingress => "ingress.keepalived",
-        }
-    }
-
-    /// Returns a table's path as it applies to this tier, or `None` if it leads to another part of the scenario.
-    fn relocate(self, path: &str) -> Option<String> {
-        let rest = path.strip_prefix(POOL_BALANCER).or_else(|| path.strip_prefix(self.path()))?;
-        Some(format!("{}{rest}", self.path()))
-    }
+/// Returns a table's path as it applies to a tier, or `None` if it leads to another part of the scenario.
+fn relocate(path: &str, tier: &str) -> Option<String> {
+    let rest = path.strip_prefix(POOL_BALANCER).or_else(|| path.strip_prefix(tier))?;
+    Some(format!("{tier}{rest}"))
 }
 
 fn tables() -> &'static [Product] {
-    static ALL: LazyLock<Vec<Product>> = LazyLock::new(|| {
-        products().iter().filter_map(|product| Some(product.for_tier(ProductTier::of(product)?))).collect()
-    });
+    static ALL: LazyLock<Vec<Product>> =
+        LazyLock::new(|| products().iter().filter_map(|product| Some(product.for_tier(tier_of(product)?))).collect());
     &ALL
 }
 
@@ -66,25 +54,25 @@ impl Product {
 
     /// Whether the product can be a service's load balancers.
     pub fn is_load_balancer(&self) -> bool {
-        ProductTier::of(self) == Some(ProductTier::LoadBalancers)
+        tier_of(self) == Some(LOAD_BALANCERS)
     }
 
     fn is_ingress(&self) -> bool {
-        ProductTier::of(self) == Some(ProductTier::Ingress)
+        tier_of(self) == Some(INGRESS)
     }
 
     /// Returns the options of the tier that the product can be, if the document has that tier.
     pub(in crate::scenario) fn tier_in<'a>(&self, document: &'a Value) -> Option<&'a Value> {
-        Path::of(ProductTier::of(self)?.path()).get(document).filter(|options| options.is_object())
+        Path::of(tier_of(self)?).get(document).filter(|options| options.is_object())
     }
 
     /// Returns the document with this product, at its defaults, as the service's load balancers or ingress. The tier is added if
     /// it is missing, and keeps its number of machines otherwise. Other products leave the document as it is.
     #[must_use]
     pub fn install(&self, document: &Value) -> Value {
-        let (Some(tier), Some(table)) = (ProductTier::of(self), self.in_service()) else { return document.clone() };
+        let (Some(tier), Some(table)) = (tier_of(self), self.in_service()) else { return document.clone() };
         let mut options = json!({});
-        if tier == ProductTier::LoadBalancers {
+        if tier == LOAD_BALANCERS {
             options = Path::of(POOL_BALANCER).get(&self.model).cloned().unwrap_or(options);
             options["product"] = self.name.as_str().into();
             let before = self.tier_in(document).and_then(Value::as_object).into_iter().flatten();
@@ -93,11 +81,11 @@ impl Product {
             }
         }
         // Options are merged into an object, but replace `null`.
-        let changed = set(&set(document, tier.path(), Value::Null), tier.path(), options);
+        let changed = set(&set(document, tier, Value::Null), tier, options);
         fields::write(&changed, Values::defaults(table).fields())
     }
 
-    fn for_tier(&self, tier: ProductTier) -> Self {
+    fn for_tier(&self, tier: &'static str) -> Self {
         let mut table = Self { tier: Some(tier), ..self.clone() };
         for setting in std::mem::take(&mut table.service_settings) {
             table.not_modelled.retain(|name| *name != setting.name && !setting.aliases.contains(name));
@@ -107,7 +95,7 @@ impl Product {
             }
         }
         for setting in &mut table.settings {
-            setting.fields = setting.fields.iter().filter_map(|path| tier.relocate(path)).collect();
+            setting.fields = setting.fields.iter().filter_map(|path| relocate(path, tier)).collect();
         }
         table.leaves_out = table.service_leaves_out.take().unwrap_or(table.leaves_out);
         table

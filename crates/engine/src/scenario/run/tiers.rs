@@ -3,7 +3,7 @@
 use ha_lab_sim::{Fault, MachineId};
 use ha_lab_systems::ha::ingress::Keepalived;
 use ha_lab_systems::ha::message::Command;
-use ha_lab_systems::ha::{Ha, Node, Part};
+use ha_lab_systems::ha::{Ha, Node};
 
 use super::{Action, ActionError, Run, Target};
 
@@ -54,11 +54,10 @@ impl Run {
         Ok(self.zone(zone)?.iter().copied().filter(|id| !is_near(id)).collect())
     }
 
-    /// Resolves a target that serves requests itself: a data node, an app server, a cache node or the dependency.
+    /// Resolves a target that serves requests itself: a data node, an app server or a machine of a side tier.
     pub(super) fn server(&self, target: Target) -> Result<MachineId, ActionError> {
         let machine = self.resolve(target)?;
-        let is_server = matches!(self.layout().part(machine), Part::App(_) | Part::Cache(_) | Part::Dependency);
-        if is_server { Ok(machine) } else { self.node(target) }
+        if self.layout().part(machine).is_tier_server() { Ok(machine) } else { self.node(target) }
     }
 
     /// Returns the data node whose zone and links an added node gets: a running one, in the zone with the fewest data nodes.

@@ -13,8 +13,8 @@ use super::super::options::Router;
 use super::super::problem::{Actual, Rule};
 use super::super::rules::Checker;
 use super::{
-    Clients, Cluster, Jvm, LeaseConfig, Manager, ProcessConfig, Redundancy, Surroundings, System, Theory, Workers,
-    master_standby,
+    Clients, Cluster, Jvm, LeaseConfig, Manager, NodeOption, ProcessConfig, Redundancy, Surroundings, System, Target,
+    Theory, Workers, master_standby,
 };
 
 /// The maximum clock drift assumed between nodes that grant a lease in failsafe mode.
@@ -91,6 +91,28 @@ impl System for Cluster {
                 Redundancy { nodes, needed: quorum.min_nodes().min(nodes) }
             }
         }
+    }
+
+    fn node_option(&self) -> Option<NodeOption> {
+        let (path, count) = match &self.data {
+            DataPath::Workers(workers) => ("system.cluster.data.workers.count", workers.count),
+            DataPath::ThroughTheLog => ("system.cluster.members", self.members),
+        };
+        Some(NodeOption { path, count, others: 0 })
+    }
+
+    fn count_mut(&mut self, kind: Target) -> Option<(&mut u8, usize)> {
+        match (kind, &mut self.data) {
+            (Target::Node(_), DataPath::Workers(workers)) => Some((&mut workers.count, limits::POOL)),
+            (Target::Balancer(_), DataPath::Workers(workers)) => Some((&mut workers.balancers, limits::BALANCERS)),
+            (Target::Node(_) | Target::Member(_), _) => Some((&mut self.members, limits::ENSEMBLE)),
+            _ => None,
+        }
+    }
+
+    /// A manager places the shards of its workers, so any of them may be first.
+    fn starts_with_first_master(&self) -> bool {
+        !self.cold_start && !self.shape().is_managed()
     }
 
     fn theory(&self) -> Theory<'_> {

@@ -9,7 +9,10 @@ use ha_lab_systems::ha::{self, Layout, WriteQuorum, limits};
 
 use super::super::problem::{Actual, Rule};
 use super::super::rules::Checker;
-use super::{Clients, Jvm, LeaseConfig, Manager, ProcessConfig, Redundancy, Surroundings, System, Theory, cluster};
+use super::{
+    Clients, Jvm, LeaseConfig, Manager, NodeOption, ProcessConfig, Redundancy, Surroundings, System, Target, Theory,
+    cluster,
+};
 
 impl System for MasterStandby {
     fn shape(&self) -> Shape {
@@ -102,6 +105,23 @@ impl System for MasterStandby {
         } else {
             Redundancy { nodes, needed }
         }
+    }
+
+    fn node_option(&self) -> Option<NodeOption> {
+        Some(NodeOption { path: "system.master_standby.standbys", count: self.standbys, others: 1 })
+    }
+
+    fn count_mut(&mut self, kind: Target) -> Option<(&mut u8, usize)> {
+        match (kind, &mut self.decision) {
+            (Target::Node(_), _) => Some((&mut self.standbys, limits::DATA_NODES)),
+            (Target::Member(_), Decision::Manager(lease)) => Some((&mut lease.members.0, limits::ENSEMBLE)),
+            (Target::Sentinel(_), Decision::Sentinels(sentinels)) => Some((&mut sentinels.count, limits::ENSEMBLE)),
+            _ => None,
+        }
+    }
+
+    fn starts_with_first_master(&self) -> bool {
+        !self.cold_start
     }
 
     fn theory(&self) -> Theory<'_> {

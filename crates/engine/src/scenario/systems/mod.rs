@@ -17,6 +17,7 @@ use ha_lab_systems::ha::{Layout, Shape, limits};
 use serde::{Deserialize, Serialize};
 pub use single_node::SingleNode;
 
+use super::action::Target;
 use super::document::Scenario;
 use super::rules::Checker;
 
@@ -39,6 +40,17 @@ pub(crate) trait System {
 
     /// Returns the analytical model for the system.
     fn theory(&self) -> Theory<'_>;
+
+    /// Returns the option that sets the number of nodes, unless that number is fixed.
+    fn node_option(&self) -> Option<NodeOption>;
+
+    /// Returns the option that counts the machines of a kind, and the most machines of that kind, spares included.
+    fn count_mut(&mut self, kind: Target) -> Option<(&mut u8, usize)>;
+
+    /// Whether the first of several data nodes starts as the master.
+    fn starts_with_first_master(&self) -> bool {
+        false
+    }
 
     /// Whether backups are taken.
     fn has_backups(&self) -> bool {
@@ -74,6 +86,13 @@ macro_rules! systems {
             /// Returns every architecture with its default options.
             pub fn all() -> Vec<Self> {
                 vec![$(Self::$name(<$options>::default())),+]
+            }
+
+            /// Returns the architecture's name in scenario files.
+            pub(crate) fn name(&self) -> &'static str {
+                match self {
+                    $(Self::$name(_) => $written,)+
+                }
             }
 
             /// Returns the options as a [`System`].
@@ -139,6 +158,12 @@ impl Setup {
         self.options().theory()
     }
 
+    /// Returns the option that counts the machines of a kind, and the most machines of that kind, spares included.
+    #[doc(hidden)]
+    pub fn count_mut(&mut self, kind: Target) -> Option<(&mut u8, usize)> {
+        self.options_mut().count_mut(kind)
+    }
+
     /// Makes the system start in steady state, with a master already chosen.
     pub fn start_warm(&mut self) {
         self.options_mut().start_warm();
@@ -193,6 +218,17 @@ pub(crate) struct ProcessConfig {
     pub(super) cold_start: bool,
     /// Whether any node with the data serves reads, regardless of the client settings.
     pub(super) reads_anywhere: bool,
+}
+
+/// The option that sets a system's number of nodes.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct NodeOption {
+    /// Its path in the JSON format.
+    pub(super) path: &'static str,
+    /// Its value.
+    pub(super) count: u8,
+    /// The number of nodes that it doesn't count.
+    pub(super) others: u8,
 }
 
 /// How many nodes there are, and how many must be up.

@@ -7,7 +7,9 @@ use ha_lab_systems::ha::{self, Layout, limits};
 use super::super::options::Router;
 use super::super::problem::{Actual, Rule};
 use super::super::rules::Checker;
-use super::{Clients, Jvm, Pool, ProcessConfig, Redundancy, SingleNode, Surroundings, System, Theory};
+use super::{
+    Clients, Jvm, NodeOption, Pool, ProcessConfig, Redundancy, SingleNode, Surroundings, System, Target, Theory,
+};
 
 impl System for Pool {
     fn shape(&self) -> Shape {
@@ -47,6 +49,18 @@ impl System for Pool {
         let service_rate = f64::from(self.worker.servers) / self.worker.service_us.max(1) as f64;
         let needed = libm::ceil(arrival_rate / service_rate).clamp(1.0, f64::from(self.nodes.max(1))) as u8;
         Redundancy { nodes: self.nodes, needed }
+    }
+
+    fn node_option(&self) -> Option<NodeOption> {
+        Some(NodeOption { path: "system.pool.nodes", count: self.nodes, others: 0 })
+    }
+
+    fn count_mut(&mut self, kind: Target) -> Option<(&mut u8, usize)> {
+        match kind {
+            Target::Node(_) => Some((&mut self.nodes, limits::POOL)),
+            Target::Balancer(_) => Some((&mut self.balancer.balancers, limits::LOAD_BALANCERS)),
+            _ => None,
+        }
     }
 
     fn theory(&self) -> Theory<'_> {

@@ -10,7 +10,7 @@ use ha_lab_systems::ha::{self, Layout};
 use serde::{Deserialize, Serialize};
 
 use super::super::rules::Checker;
-use super::{Clients, Jvm, ProcessConfig, Redundancy, Surroundings, System, Theory};
+use super::{Clients, Jvm, NodeOption, ProcessConfig, Redundancy, Surroundings, System, Target, Theory};
 
 /// Options of a single node.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -86,6 +86,14 @@ impl System for SingleNode {
 
     fn redundancy(&self, _: &Clients) -> Redundancy {
         Redundancy { nodes: 1, needed: 1 }
+    }
+
+    fn node_option(&self) -> Option<NodeOption> {
+        None
+    }
+
+    fn count_mut(&mut self, _: Target) -> Option<(&mut u8, usize)> {
+        None
     }
 
     fn theory(&self) -> Theory<'_> {

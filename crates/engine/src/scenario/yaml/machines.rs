@@ -14,6 +14,7 @@ use ha_lab_systems::ha::{Layout, Part};
 use super::event::Programs;
 use super::mistake::{MistakeKind, Noun, Unsupported, Wanted};
 use super::rate::Workload;
+use super::section::Section;
 use super::warning::WarningKind;
 use super::zone_names::ZoneNames;
 use crate::scenario::products::product;
@@ -79,11 +80,12 @@ impl Directory {
             (Target::Operator, &["operator"]),
             (Target::Storage, &["storage", "shared storage"]),
             (Target::Dns, &["DNS", "name server"]),
-            (Target::Dependency, &["dependency", "依赖", "非核心依赖"]),
-            (Target::Ingress, ingress_words(scenario, &layout)),
         ];
-        for (target, names) in singles.into_iter().filter(|(target, _)| wiring::machine_of(&layout, *target).is_some())
-        {
+        let sides = Section::side_tiers().filter(|section| section.count.is_none());
+        let singles = (singles.into_iter())
+            .chain(sides.map(|section| ((section.machine)(0), section.singulars)))
+            .chain([(Target::Ingress, ingress_words(scenario, &layout))]);
+        for (target, names) in singles.filter(|(target, _)| layout.machine(*target).is_some()) {
             words.extend(names.iter().map(|name| ((*name).to_owned(), target)));
         }
         Self {
@@ -285,12 +287,7 @@ fn short_s(index: u8) -> String {
 }
 
 fn has_known_master(scenario: &Scenario) -> bool {
-    let starts_as_master = match &scenario.system {
-        Setup::MasterStandby(options) => !options.cold_start,
-        // A manager places the shards of its workers.
-        Setup::Cluster(cluster) => !cluster.cold_start && !scenario.shape().is_managed(),
-        _ => false,
-    };
+    let starts_as_master = scenario.system.options().starts_with_first_master();
     let faults = &scenario.faults;
     starts_as_master && scenario.machines.down.is_empty() && faults.random.is_empty() && faults.recurring.is_empty()
 }
@@ -397,13 +394,13 @@ fn groups(scenario: &Scenario, layout: &Layout) -> Vec<Group> {
             tier(Tier::LoadBalancers),
         ),
         group(&[&["apps", "app servers"], &apps[..]].concat(), &apps, tier(Tier::Apps)),
-        group(&["cache", "caches", "缓存"], &["cache", "缓存"], all(Class::Caches)),
-        group(
-            &["clients", "客户端"],
-            &["clients", "client", "site", "客户端"],
-            (0..layout.clients.len() as u8).map(Target::Site).collect(),
-        ),
     ];
+    for section in Section::side_tiers().filter(|section| section.count.is_some()) {
+        let machines = (0..=u8::MAX).map(section.machine).take_while(|target| layout.machine(*target).is_some());
+        groups.push(group(section.plurals, section.singulars, machines.collect()));
+    }
+    let clients = (0..layout.clients.len() as u8).map(Target::Site).collect();
+    groups.push(group(&["clients", "客户端"], &["clients", "client", "site", "客户端"], clients));
     if is_kafka(scenario) {
         let own = [
             group(&["brokers"], &["broker"], all(Class::Data)),

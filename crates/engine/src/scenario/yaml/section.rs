@@ -1,6 +1,8 @@
 //! The top-level keys of a service's tiers, ingress and supervisor, and the JSON fields that their own keys stand for.
 
+use ha_lab_systems::ha::Function;
 use ha_lab_typed::Path;
+use serde_json::{Value, json};
 
 use super::schema::names_in;
 use super::units::short_key;
@@ -22,6 +24,10 @@ pub(super) struct Section {
     pub(super) parts: &'static [&'static str],
     /// Returns a machine by its index.
     pub(super) machine: fn(u8) -> Target,
+    /// For a side tier: the words for one of its machines in an event, the preferred word first.
+    pub(super) singulars: &'static [&'static str],
+    /// For a side tier with several machines: the words for all of them.
+    pub(super) plurals: &'static [&'static str],
 }
 
 impl Section {
@@ -33,6 +39,8 @@ impl Section {
             count,
             parts,
             machine,
+            singulars: &[],
+            plurals: &[],
         };
         match (key, is_pool) {
             ("app", true) => section("system.pool", Some("nodes"), &["worker"], Target::Node),
@@ -41,10 +49,38 @@ impl Section {
             ("load_balancers", false) => {
                 section("service.load_balancers", Some("balancers"), &[], Target::LoadBalancer)
             }
-            ("cache", _) => section("service.cache", Some("nodes"), &["call"], Target::Cache),
-            ("dependency", _) => section("service.dependency", None, &["worker", "call"], |_| Target::Dependency),
+            ("cache", _) => Self {
+                singulars: &["cache", "缓存"],
+                plurals: &["cache", "caches", "缓存"],
+                ..section("service.cache", Some("nodes"), &["call"], Target::Cache)
+            },
+            ("dependency", _) => Self {
+                singulars: &["dependency", "依赖", "非核心依赖"],
+                ..section("service.dependency", None, &["worker", "call"], |_| Target::Dependency)
+            },
             ("supervisor", _) => section("machines.supervisor", None, &[], Target::Node),
             _ => section(&format!("ingress.{key}"), None, &[], |_| Target::Ingress),
+        }
+    }
+
+    /// Returns the sections of the tiers that the app servers call besides the database.
+    pub(super) fn side_tiers() -> impl Iterator<Item = Self> {
+        SERVICE_TIERS.into_iter().map(|key| Self::of(key, false)).filter(Self::is_side_tier)
+    }
+
+    pub(super) fn is_side_tier(&self) -> bool {
+        (self.machine)(0).part().is_some_and(|part| part.descriptor().function == Function::SideServer)
+    }
+
+    /// Returns the options that a tier starts with. Those of the JSON format suit a network that is slowed down so you can watch.
+    pub(super) fn initial_options(&self, is_pool: bool) -> Value {
+        let worker = |servers: u8| json!({ "service_us": 20_000, "servers": servers, "queue": 50 });
+        match self.key {
+            "app" if is_pool => json!({ "worker": worker(8) }),
+            "app" => json!({ "worker": worker(8), "database": { "timeout_us": 1_000_000 } }),
+            "cache" => json!({ "call": { "timeout_us": 100_000 } }),
+            "dependency" => json!({ "worker": worker(32), "call": { "timeout_us": 1_000_000 } }),
+            _ => json!({}),
         }
     }
 
@@ -52,7 +88,7 @@ impl Section {
     pub(super) fn own_keys(&self) -> &'static [&'static str] {
         match self.key {
             "load_balancers" => &["product", "nodes", "keepalived"],
-            "app" | "cache" => &["nodes"],
+            _ if self.count.is_some() => &["nodes"],
             "keepalived" => &[],
             "supervisor" => &["product"],
             _ => &["name"],
@@ -94,4 +130,18 @@ pub(super) fn places_of(key: &str) -> Vec<String> {
         SERVICE_TIERS.into_iter().chain(INGRESSES).filter(|name| Section::of(name, false).field(key).is_some());
     let zones = field_named(key, &["region", "regions"]).map(|_| "zones");
     sections.chain(zones).map(str::to_owned).chain(inner.map(|part| format!("app.{part}"))).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use ha_lab_systems::ha::service::Tier;
+
+    use super::Section;
+
+    #[test]
+    fn every_side_tier_has_a_section() {
+        for id in Tier::sides().map(|tier| tier.descriptor().id) {
+            assert!(Section::side_tiers().any(|section| section.key == id && !section.singulars.is_empty()), "{id}");
+        }
+    }
 }

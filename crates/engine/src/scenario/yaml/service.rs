@@ -3,7 +3,7 @@
 use ha_lab_typed::Path;
 use ha_lab_typed::json::shorten;
 use ha_lab_typed::yaml::{Content, Entry, Node};
-use serde_json::{Value, json};
+use serde_json::Value;
 
 use super::balancer_product::{load_balancer_named, load_balancers};
 use super::compile::{Compiler, Keys, top_level_name};
@@ -17,18 +17,6 @@ use crate::scenario::{Latency, Scenario, Supervisor, to_value};
 
 /// The latency between the machines of a service.
 pub(super) const LAN: Latency = Latency { lo_us: 200, hi_us: 500 };
-
-/// Returns the options that a tier starts with. Those of the JSON format suit a network that is slowed down so you can watch.
-fn initial_options(section: &Section, is_pool: bool) -> Value {
-    let worker = |servers: u8| json!({ "service_us": 20_000, "servers": servers, "queue": 50 });
-    match section.key {
-        "app" if is_pool => json!({ "worker": worker(8) }),
-        "app" => json!({ "worker": worker(8), "database": { "timeout_us": 1_000_000 } }),
-        "cache" => json!({ "call": { "timeout_us": 100_000 } }),
-        "dependency" => json!({ "worker": worker(32), "call": { "timeout_us": 1_000_000 } }),
-        _ => json!({}),
-    }
-}
 
 impl Compiler {
     /// Applies the defaults of a service if the keys describe one, and makes tiers without a database a pool.
@@ -86,7 +74,7 @@ impl Compiler {
     /// Adds a section's object to the document, unless it is there.
     fn add(&mut self, section: &Section, is_pool: bool) {
         if section.path.get(&self.document).is_none_or(Value::is_null) {
-            self.set(&section.path, initial_options(section, is_pool));
+            self.set(&section.path, section.initial_options(is_pool));
         }
     }
 
@@ -101,7 +89,7 @@ impl Compiler {
             }
             return Some(());
         }
-        if is_pool && matches!(name, "cache" | "dependency") {
+        if is_pool && section.is_side_tier() {
             return self.check(*line, Err(MistakeKind::needs_database(key)));
         }
         self.add(&section, is_pool);

@@ -14,7 +14,8 @@ use super::units::{Unit, field_of};
 use super::values::{field_named, keys_of};
 use super::warning::WarningKind;
 use crate::scenario::products::{Product, Setting, product, products};
-use crate::scenario::{DataPath, Setup, Target, range_of};
+use crate::scenario::systems::NodeOption;
+use crate::scenario::{Target, range_of};
 
 const OWN_KEYS: [&str; 3] = ["product", "type", "nodes"];
 const DATABASES: [&str; 3] = ["master_standby", "single_node", "cluster"];
@@ -27,31 +28,8 @@ pub(super) fn has_key(key: &str) -> bool {
         || products().iter().any(|product| product.setting(key).is_some())
 }
 
-/// Returns a system's name in the JSON format.
-pub(super) fn kind_of(system: &Setup) -> &'static str {
-    match system {
-        Setup::SingleNode(_) => "single_node",
-        Setup::MasterStandby(_) => "master_standby",
-        Setup::Cluster(_) => "cluster",
-        Setup::Pool(_) => "pool",
-    }
-}
-
 pub(super) fn options_path(kind: &str) -> Path {
     Path::of("system").key(kind)
-}
-
-/// Returns the field that `nodes` sets, its value, and the number of nodes that it doesn't count.
-pub(super) fn node_field(system: &Setup) -> Option<(&'static str, u8, u8)> {
-    Some(match system {
-        Setup::SingleNode(_) => return None,
-        Setup::MasterStandby(options) => ("system.master_standby.standbys", options.standbys, 1),
-        Setup::Cluster(cluster) => match &cluster.data {
-            DataPath::Workers(workers) => ("system.cluster.data.workers.count", workers.count, 0),
-            DataPath::ThroughTheLog => ("system.cluster.members", cluster.members, 0),
-        },
-        Setup::Pool(pool) => ("system.pool.nodes", pool.nodes, 0),
-    })
 }
 
 /// Splits a list of names that YAML took for one name, because its commas are full-width or its brackets are missing.
@@ -184,7 +162,7 @@ impl Compiler {
 
     fn choose_kind(&mut self, tier: &str, kind: Option<&Entry>, nodes: Option<&Nodes>) -> Option<()> {
         let kinds: &'static [&str] = if tier == "pool" { &["pool"] } else { &DATABASES };
-        let kind = match (kind, kind_of(&self.scenario().system), nodes.map(|nodes| nodes.count)) {
+        let kind = match (kind, self.scenario().system.name(), nodes.map(|nodes| nodes.count)) {
             (Some(Entry { line, value, .. }), ..) => {
                 let unknown = || MistakeKind::unknown(Noun::Choice, summary(value), kinds);
                 self.check(*line, field_named(summary(value), kinds).ok_or_else(unknown))?
@@ -200,7 +178,7 @@ impl Compiler {
 
     /// Applies the product's settings, and then the lab's own options, which it returns.
     fn settings(&mut self, product: Option<&Product>, entries: Vec<&Entry>, line: usize) -> Value {
-        let path = options_path(kind_of(&self.scenario().system));
+        let path = options_path(self.scenario().system.name());
         let fields = names_in(&path);
         let has_data = self.scenario().shape().stores_data;
         let is_call_policy =
@@ -275,7 +253,7 @@ impl Compiler {
     }
 
     fn set_nodes(&mut self, nodes: &Nodes, options: &Value) -> Option<()> {
-        let Some((field, _, others)) = node_field(&self.scenario().system) else {
+        let Some(NodeOption { path: field, others, .. }) = self.scenario().system.options().node_option() else {
             self.check(nodes.line, nodes.check(1, 1))?;
             self.rename(nodes.key, &nodes.names);
             return Some(());

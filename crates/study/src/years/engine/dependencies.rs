@@ -1,7 +1,7 @@
 //! Simulates the service's dependencies, and how the service behaves without them.
 
 use super::{Cause, Chunk, Micros, NEVER, ServiceTimer};
-use crate::years::dependency::{Dependency, DependencyKind};
+use crate::years::dependency::Dependency;
 use crate::years::distribution::ChunkRng;
 use crate::years::model::SystemModel;
 
@@ -133,16 +133,7 @@ impl<'a> DependencyState<'a> {
     /// Returns the cause of an outage that is due to this dependency.
     fn cause(&self) -> Cause {
         let working = self.machines.iter().filter(|(up, _)| *up).count();
-        match self.config.what {
-            _ if !self.has_enough() && working >= self.config.needed.into() => Cause::Zone,
-            DependencyKind::Storage => Cause::Storage,
-            DependencyKind::Manager => Cause::Manager,
-            DependencyKind::Router
-            | DependencyKind::LoadBalancers
-            | DependencyKind::Apps
-            | DependencyKind::Service
-            | DependencyKind::Cache => Cause::Router,
-        }
+        if !self.has_enough() && working >= self.config.needed.into() { Cause::Zone } else { self.config.what.cause() }
     }
 
     /// Makes the first running machine the leader.

@@ -12,8 +12,9 @@ use ha_lab_sim::{Domain, Input, LocalTime, MachineId, Outbox};
 use litemap::LiteMap;
 
 use super::config::ServiceConfig;
-use super::note::{Failure, FallbackKind, Hop, Note, Reporter};
+use super::note::{Failure, FallbackKind, Note, Reporter};
 use super::popularity::Popularity;
+use super::tier::Hop;
 use crate::ha::caller::{Call, Caller, Ended, Pending};
 use crate::ha::config::Config;
 use crate::ha::durable::Durable;
@@ -128,8 +129,9 @@ impl App {
             match ended.hop {
                 Hop::Dependency => self.dependency_returned(now, ended, out),
                 Hop::Cache => self.cache_returned(now, ended, out),
-                _ if ended.call.op.kind == OpKind::Read => self.read_returned(now, ended, out),
-                _ => self.write_returned(now, ended, out),
+                Hop::Database if ended.call.op.kind == OpKind::Read => self.read_returned(now, ended, out),
+                Hop::Database => self.write_returned(now, ended, out),
+                Hop::Service | Hop::Backends => unreachable!("an app server makes no calls on this hop"),
             }
         }
     }

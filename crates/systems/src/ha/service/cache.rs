@@ -8,8 +8,9 @@ use ha_lab_sim::{Domain, Input, LocalTime, MachineId, Outbox, Rng};
 
 use super::app::options;
 use super::config::{CacheConfig, CacheStart};
-use super::note::{Hop, Note};
+use super::note::Note;
 use super::popularity::Popularity;
+use super::tier::Hop;
 use crate::ha::caller::{Call, Caller};
 use crate::ha::config::Config;
 use crate::ha::durable::Durable;

@@ -3,6 +3,7 @@
 use ha_lab_sim::Micros;
 use serde::{Deserialize, Serialize};
 
+use super::tier::Tier;
 use crate::ha::limits;
 use crate::ha::options::{DAY, Field, HOUR, HasOptions, MS, SECOND, Unit, flag, ms, number, part, seconds, up_to};
 use crate::ha::pool::{BalancerConfig, Service, WorkerConfig};
@@ -31,6 +32,42 @@ impl HasOptions for ServiceConfig {
         part::<CacheConfig>("cache"),
         part::<DependencyConfig>("dependency"),
     ];
+}
+
+impl ServiceConfig {
+    /// Returns the number of a tier's machines, up to its limit. It is 0 for a tier that these options don't describe.
+    pub(super) fn machines(&self, tier: Tier) -> usize {
+        let (count, most) = match tier {
+            Tier::LoadBalancers => (self.load_balancers.as_ref().map(|tier| tier.balancers), limits::LOAD_BALANCERS),
+            Tier::Apps => (Some(self.app.nodes), limits::APPS),
+            Tier::Dependency => (self.dependency.map(|_| 1), 1),
+            Tier::Cache => (self.cache.map(|cache| cache.nodes), limits::CACHES),
+            Tier::Clients | Tier::Ingress | Tier::Router | Tier::Database => return 0,
+        };
+        usize::from(count.unwrap_or(0)).min(most)
+    }
+
+    /// Returns the option that counts a tier's machines, and its limit.
+    #[doc(hidden)]
+    pub fn count_mut(&mut self, tier: Tier) -> Option<(&mut u8, usize)> {
+        match tier {
+            Tier::LoadBalancers => Some((&mut self.load_balancers.as_mut()?.balancers, limits::LOAD_BALANCERS)),
+            Tier::Apps => Some((&mut self.app.nodes, limits::APPS)),
+            Tier::Cache => Some((&mut self.cache.as_mut()?.nodes, limits::CACHES)),
+            Tier::Clients | Tier::Ingress | Tier::Dependency | Tier::Router | Tier::Database => None,
+        }
+    }
+
+    /// Returns how the app servers call a tier, if they do.
+    #[doc(hidden)]
+    pub fn call_policy(&self, tier: Tier) -> Option<CallPolicy> {
+        match tier {
+            Tier::Dependency => Some(self.dependency?.call),
+            Tier::Cache => Some(self.cache?.call),
+            Tier::Database => Some(self.app.database_policy()),
+            Tier::Clients | Tier::Ingress | Tier::LoadBalancers | Tier::Apps | Tier::Router => None,
+        }
+    }
 }
 
 /// The app servers. A request keeps its worker until all of its calls have returned.

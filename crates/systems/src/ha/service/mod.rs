@@ -25,7 +25,9 @@ pub use app::App;
 pub use cache::Cache;
 pub use config::{AppConfig, CacheConfig, CacheStart, DependencyConfig, Fallbacks, Hashing, ServiceConfig};
 pub(in crate::ha) use note::Reporter;
-pub use note::{CallResult, Failure, FallbackKind, Hop, Note};
+pub use note::{CallResult, Failure, FallbackKind, Note};
 pub use placement::Placement;
 pub(crate) use popularity::Popularity;
-pub use tier::{ServiceLayout, Tier};
+#[doc(hidden)]
+pub use tier::TierDescriptor;
+pub use tier::{Hop, ServiceLayout, Tier};

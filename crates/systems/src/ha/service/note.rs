@@ -3,27 +3,12 @@
 use ha_lab_sim::{MachineId, Micros, Outbox, StableHash};
 use serde::Serialize;
 
+use super::tier::Hop;
 use crate::ha::config::Config;
 use crate::ha::entry::RequestId;
 use crate::ha::ingress::VrrpState;
 use crate::ha::protection::BreakerState;
 use crate::ha::system::Ha;
-
-/// Who calls whom.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[serde(rename_all = "snake_case")]
-pub enum Hop {
-    /// A client group calls the service.
-    Service,
-    /// A load balancer calls its backends.
-    Backends,
-    /// An app server calls the data system.
-    Database,
-    /// An app server calls the cache.
-    Cache,
-    /// An app server calls the dependency.
-    Dependency,
-}
 
 /// Why a call failed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]

@@ -1,4 +1,4 @@
-//! The machines of a service's tiers, and which tier any machine belongs to.
+//! A service's tiers: the descriptor and the machines of each, and which tier any machine belongs to.
 
 use ha_lab_sim::MachineId;
 use serde::Serialize;
@@ -6,7 +6,6 @@ use serde::Serialize;
 use super::config::ServiceConfig;
 use crate::ha::config::{Config, Layout, Part, SystemKind};
 use crate::ha::ingress::Ingress;
-use crate::ha::limits;
 use crate::ha::pool::BalancerConfig;
 
 /// A tier, in the order in which requests pass.
@@ -31,6 +30,80 @@ pub enum Tier {
     Database,
 }
 
+/// Who calls whom.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Hop {
+    /// A client group calls the service.
+    Service,
+    /// A load balancer calls its backends.
+    Backends,
+    /// An app server calls the data system.
+    Database,
+    /// An app server calls the cache.
+    Cache,
+    /// An app server calls the dependency.
+    Dependency,
+}
+
+/// The general properties of a tier.
+#[derive(Clone, Copy, Debug)]
+pub struct TierDescriptor {
+    /// Its name in JSON output and in the page's markup.
+    pub id: &'static str,
+    /// The hop on which the app servers call it, if it is a side tier: one that they call besides the data system.
+    pub side_hop: Option<Hop>,
+}
+
+impl Tier {
+    /// All tiers, in order.
+    #[doc(hidden)]
+    pub const ALL: &[Self] = &[
+        Self::Clients,
+        Self::Ingress,
+        Self::LoadBalancers,
+        Self::Apps,
+        Self::Dependency,
+        Self::Cache,
+        Self::Router,
+        Self::Database,
+    ];
+
+    /// Returns the tier's general properties.
+    #[doc(hidden)]
+    pub fn descriptor(self) -> TierDescriptor {
+        let (id, side_hop) = match self {
+            Self::Clients => ("clients", None),
+            Self::Ingress => ("ingress", None),
+            Self::LoadBalancers => ("load_balancers", None),
+            Self::Apps => ("apps", None),
+            Self::Dependency => ("dependency", Some(Hop::Dependency)),
+            Self::Cache => ("cache", Some(Hop::Cache)),
+            Self::Router => ("router", None),
+            Self::Database => ("database", None),
+        };
+        TierDescriptor { id, side_hop }
+    }
+
+    /// Whether the app servers call the tier besides the data system.
+    #[doc(hidden)]
+    pub fn is_side(self) -> bool {
+        self.descriptor().side_hop.is_some()
+    }
+
+    /// Returns the side tiers, in order.
+    #[doc(hidden)]
+    pub fn sides() -> impl Iterator<Item = Self> {
+        Self::ALL.iter().copied().filter(|tier| tier.is_side())
+    }
+}
+
+impl Hop {
+    /// All hops.
+    #[doc(hidden)]
+    pub const ALL: &[Self] = &[Self::Service, Self::Backends, Self::Database, Self::Cache, Self::Dependency];
+}
+
 /// The machines in front of the data system.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 #[non_exhaustive]
@@ -48,16 +121,35 @@ pub struct ServiceLayout {
 }
 
 impl ServiceLayout {
+    /// Lays out the machines that the options ask for, in the order of their IDs. `take` returns up to the given number of new IDs.
+    fn new(
+        service: Option<&ServiceConfig>,
+        ingress: Option<&Ingress>,
+        take: &mut dyn FnMut(usize) -> Vec<MachineId>,
+    ) -> Self {
+        let count = |tier| service.map_or(0, |service| service.machines(tier));
+        Self {
+            load_balancers: take(count(Tier::LoadBalancers)),
+            apps: take(count(Tier::Apps)),
+            caches: take(count(Tier::Cache)),
+            dependency: take(count(Tier::Dependency)).pop(),
+            ingress: take(ingress.is_some_and(Ingress::has_machine).into()).pop(),
+        }
+    }
+
+    /// Returns how many machines the options ask for, even if a world can't hold them.
+    #[doc(hidden)]
+    pub fn wanted(service: Option<&ServiceConfig>, ingress: Option<&Ingress>) -> usize {
+        let in_tiers = service.map_or(0, |service| Tier::ALL.iter().map(|tier| service.machines(*tier)).sum());
+        in_tiers + usize::from(ingress.is_some_and(Ingress::has_machine))
+    }
+
     /// Returns how many load balancers, app servers, cache nodes, dependencies and ingress machines the options ask for.
     pub fn counts(service: Option<&ServiceConfig>, ingress: Option<&Ingress>) -> [usize; 5] {
-        let count = |of: fn(&ServiceConfig) -> Option<u8>| usize::from(service.and_then(of).unwrap_or(0));
-        [
-            count(|service| Some(service.load_balancers.as_ref()?.balancers)).min(limits::LOAD_BALANCERS),
-            count(|service| Some(service.app.nodes)).min(limits::APPS),
-            count(|service| Some(service.cache?.nodes)).min(limits::CACHES),
-            count(|service| service.dependency.map(|_| 1)),
-            usize::from(ingress.is_some_and(Ingress::has_machine)),
-        ]
+        let count = |tier| service.map_or(0, |service| service.machines(tier));
+        let [load_balancers, apps, caches, dependency] =
+            [Tier::LoadBalancers, Tier::Apps, Tier::Cache, Tier::Dependency].map(count);
+        [load_balancers, apps, caches, dependency, Self::wanted(None, ingress)]
     }
 }
 
@@ -66,32 +158,16 @@ impl Layout {
     #[must_use]
     pub fn with_service(mut self, service: Option<&ServiceConfig>, ingress: Option<&Ingress>) -> Self {
         let mut free = (self.machines()..ha_lab_sim::limits::MACHINES).map(MachineId::from_index);
-        let [load_balancers, apps, caches, mut dependency, mut ingress] =
-            ServiceLayout::counts(service, ingress).map(|count| free.by_ref().take(count).collect::<Vec<_>>());
-        self.service =
-            ServiceLayout { load_balancers, apps, caches, dependency: dependency.pop(), ingress: ingress.pop() };
+        self.service = ServiceLayout::new(service, ingress, &mut |count| free.by_ref().take(count).collect());
         self
     }
 
     /// Returns a machine's tier.
     pub fn tier(&self, part: Part) -> Tier {
         match part {
-            Part::Client(_) => Tier::Clients,
-            Part::Ingress => Tier::Ingress,
             Part::Balancer(_) if self.is_pool() => Tier::LoadBalancers,
-            Part::LoadBalancer(_) => Tier::LoadBalancers,
             Part::Data(_) if self.is_pool() => Tier::Apps,
-            Part::App(_) => Tier::Apps,
-            Part::Dependency => Tier::Dependency,
-            Part::Cache(_) => Tier::Cache,
-            Part::Proxy(_) | Part::Balancer(_) | Part::Dns => Tier::Router,
-            Part::Data(_)
-            | Part::Witness
-            | Part::Fencer
-            | Part::Operator
-            | Part::Storage
-            | Part::Member(_)
-            | Part::Sentinel(_) => Tier::Database,
+            _ => part.descriptor().tier,
         }
     }
 
@@ -124,6 +200,19 @@ impl Config {
         match &self.system {
             SystemKind::Pool(pool) => Some(&pool.balancer),
             _ => self.service.as_ref()?.load_balancers.as_ref(),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::Tier;
+
+    #[test]
+    fn the_tiers_are_listed_in_order_under_their_json_names() {
+        assert!(Tier::ALL.is_sorted());
+        for tier in Tier::ALL {
+            assert_eq!(serde_json::to_value(tier).expect("a tier is a string"), tier.descriptor().id);
         }
     }
 }

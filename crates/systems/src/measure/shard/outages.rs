@@ -15,7 +15,7 @@ use super::super::service::{Onset, ServiceTransition};
 use super::{OpenOutage, ShardRecorder};
 use crate::ha::config::ReplicationMode;
 use crate::ha::message::Command;
-use crate::ha::{Ha, Part};
+use crate::ha::{Function, Ha, Part};
 
 impl ShardRecorder {
     pub(super) fn data_index(&self, machine: MachineId) -> Option<usize> {
@@ -126,22 +126,18 @@ impl ShardRecorder {
     /// and losing a witness, fencing device or operator has no immediate effect.
     fn can_cause_outage(&self, fault: &Fault<Ha>) -> bool {
         let Some(machine) = fault.machine() else { return true };
-        match self.parts[machine.index()] {
-            Part::Data(_) => {
+        match self.parts[machine.index()].descriptor().function {
+            Function::Data => {
                 let is_master = self.promotions.newest().is_none_or(|(master, _)| master == machine);
                 is_master || self.mode != ReplicationMode::Async
             }
-            Part::Witness | Part::Fencer | Part::Operator | Part::Member(_) | Part::Sentinel(_) => false,
-            Part::Proxy(_)
-            | Part::Dns
-            | Part::Client(_)
-            | Part::Storage
-            | Part::Balancer(_)
-            | Part::LoadBalancer(_)
-            | Part::App(_)
-            | Part::Cache(_)
-            | Part::Dependency
-            | Part::Ingress => true,
+            Function::Decider | Function::Helper => false,
+            Function::Client
+            | Function::Locator
+            | Function::Forwarder
+            | Function::App
+            | Function::SideServer
+            | Function::Storage => true,
         }
     }
 
@@ -226,7 +222,7 @@ impl ShardRecorder {
         let hit = causes.filter_map(|cause| cause.fault.machine()).filter(|machine| is_faulty(*machine));
         self.is_service
             && hit.map(|machine| self.parts[machine.index()]).any(|part| {
-                matches!(part, Part::LoadBalancer(_) | Part::App(_) | Part::Proxy(_) | Part::Balancer(_))
+                matches!(part.descriptor().function, Function::Forwarder | Function::App)
                     && (0..self.parts.len()).any(|other| can_replace(other, part))
             })
     }

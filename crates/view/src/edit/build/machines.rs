@@ -1,11 +1,11 @@
 //! Adding a machine to a tier, and removing one.
 
 use ha_lab_engine::scenario::products::{Product, product};
-use ha_lab_engine::scenario::{Balancer, DataPath, Decision, MasterStandby, Router, Scenario, Setup, Target};
+use ha_lab_engine::scenario::{Balancer, Decision, MasterStandby, Router, Scenario, Setup, Target};
 use ha_lab_systems::ha::ingress::Ingress;
 use ha_lab_systems::ha::inspect::short_name;
 use ha_lab_systems::ha::service::Tier;
-use ha_lab_systems::ha::{Layout, limits};
+use ha_lab_systems::ha::{Layout, Part, limits};
 use ha_lab_text::build as text;
 
 use super::super::names::set_name;
@@ -33,34 +33,14 @@ pub(super) fn database_product(scenario: &Scenario) -> Option<&'static Product> 
 
 /// Returns the option that counts the machines of a kind, and the most machines of that kind, spares included.
 fn counter(scenario: &mut Scenario, kind: Target) -> Option<(&mut u8, usize)> {
+    let part = kind.part()?;
+    let tier = scenario.layout().tier(part);
     let Scenario { system, router, service, clients, .. } = scenario;
-    Some(match (kind, system) {
-        (Target::Site(_), _) => (&mut clients.sites, limits::SITES),
-        (Target::LoadBalancer(_), _) => {
-            (&mut service.as_mut()?.load_balancers.as_mut()?.balancers, limits::LOAD_BALANCERS)
-        }
-        (Target::App(_), _) => (&mut service.as_mut()?.app.nodes, limits::APPS),
-        (Target::Cache(_), _) => (&mut service.as_mut()?.cache.as_mut()?.nodes, limits::CACHES),
-        (Target::Proxy(_), _) => {
-            let Router::Proxy(proxy) = router else { return None };
-            (&mut proxy.proxies, limits::PROXIES)
-        }
-        (Target::Node(_), Setup::Pool(pool)) => (&mut pool.nodes, limits::POOL),
-        (Target::Balancer(_), Setup::Pool(pool)) => (&mut pool.balancer.balancers, limits::LOAD_BALANCERS),
-        (Target::Node(_), Setup::MasterStandby(options)) => (&mut options.standbys, limits::DATA_NODES),
-        (_, Setup::MasterStandby(MasterStandby { decision, .. })) => match (kind, decision) {
-            (Target::Member(_), Decision::Manager(lease)) => (&mut lease.members.0, limits::ENSEMBLE),
-            (Target::Sentinel(_), Decision::Sentinels(sentinels)) => (&mut sentinels.count, limits::ENSEMBLE),
-            _ => return None,
-        },
-        (_, Setup::Cluster(cluster)) => match (kind, &mut cluster.data) {
-            (Target::Node(_), DataPath::Workers(workers)) => (&mut workers.count, limits::POOL),
-            (Target::Balancer(_), DataPath::Workers(workers)) => (&mut workers.balancers, limits::BALANCERS),
-            (Target::Node(_) | Target::Member(_), _) => (&mut cluster.members, limits::ENSEMBLE),
-            _ => return None,
-        },
-        _ => return None,
-    })
+    match (part, router) {
+        (Part::Client(_), _) => Some((&mut clients.sites, limits::SITES)),
+        (Part::Proxy(_), Router::Proxy(proxy)) => Some((&mut proxy.proxies, limits::PROXIES)),
+        _ => system.count_mut(kind).or_else(|| service.as_mut()?.count_mut(tier)),
+    }
 }
 
 fn remove_entry<T>(list: &mut Vec<T>, index: u8) {

@@ -8,6 +8,7 @@ mod offers;
 mod templates;
 #[cfg(test)]
 mod tests;
+mod tier_options;
 mod tiers;
 mod titles;
 mod zones;

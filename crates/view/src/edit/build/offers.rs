@@ -8,6 +8,7 @@ use serde_json::Value;
 use super::super::quick;
 use super::super::renumber::with_index;
 use super::machines::{balancers, count};
+use super::tier_options::{addable, main_settings, options};
 use super::tiers::balancer_products;
 use super::{Database, Entry, Step};
 use crate::form::{self, Field, Page};
@@ -51,16 +52,9 @@ pub fn tiers_to_add(scenario: &Scenario, lang: Lang) -> Vec<Offer> {
             ..Offer::new(&format!("{}-{id}", product.name), name, "", Step::AddBalancers(product, entry))
         }));
     }
-    let others = [
-        ("apps", Tier::Apps, t.apps_explain),
-        ("cache", Tier::Cache, t.cache_explain),
-        ("dependency", Tier::Dependency, t.dependency_explain),
-        ("database", Tier::Database, t.database_explain),
-    ];
-    let missing = others.into_iter().filter(|(_, tier, _)| lacks(*tier));
-    offers.extend(
-        missing.map(|(id, tier, explain)| Offer::new(id, tiers::tier(lang, tier), explain, Step::AddTier(tier))),
-    );
+    for (tier, explain) in addable(lang).into_iter().filter(|(tier, _)| lacks(*tier)) {
+        offers.push(Offer::new(tier.descriptor().id, tiers::tier(lang, tier), explain, Step::AddTier(tier)));
+    }
     offers
 }
 
@@ -157,25 +151,11 @@ pub struct TierPanel {
     shown: &'static [&'static str],
 }
 
-const SUPERVISOR: &str = "/machines/supervisor";
-
 impl TierPanel {
     /// Returns the panel of one of a scenario's tiers.
     pub fn of(scenario: &Scenario, tier: Tier, lang: Lang) -> Self {
-        let (t, is_pool) = (lang.build(), !scenario.shape().stores_data);
-        let (page, base) = match tier {
-            Tier::Clients => (Page::Clients, "/clients"),
-            Tier::Ingress if scenario.service.is_none() && !is_pool => (Page::Router, "/ingress"),
-            Tier::Ingress => (Page::Balancer, "/ingress"),
-            Tier::LoadBalancers if is_pool => (Page::Balancer, "/system/pool/balancer"),
-            Tier::LoadBalancers => (Page::Balancer, "/service/load_balancers"),
-            Tier::Apps if is_pool => (Page::Balancer, "/system/pool"),
-            Tier::Apps => (Page::Apps, "/service/app"),
-            Tier::Dependency => (Page::Dependency, "/service/dependency"),
-            Tier::Cache => (Page::Cache, "/service/cache"),
-            Tier::Router => (Page::Router, "/router"),
-            Tier::Database => (Page::System, "/system"),
-        };
+        let t = lang.build();
+        let (page, base) = options(scenario, tier);
         let counter = |kind: Target| {
             let name = match kind {
                 Target::Site(_) => t.client_groups,
@@ -210,62 +190,6 @@ impl TierPanel {
             .iter()
             .map(|name| if name.starts_with('/') { (*name).to_owned() } else { format!("{}/{name}", self.base) });
         pointers.flat_map(|pointer| all.iter().filter(move |field| field.pointer == pointer).cloned()).collect()
-    }
-}
-
-fn main_settings(tier: Tier) -> &'static [&'static str] {
-    match tier {
-        Tier::Clients => {
-            &["read_permille", "timeout_us", "attempts", "backoff_us", "full_jitter", "retry_budget", "circuit_breaker"]
-        }
-        Tier::Ingress => {
-            &["dns/steering", "dns/ttl_us", "dns/check", "global_balancer/steering", "global_balancer/check"]
-        }
-        Tier::LoadBalancers => &[
-            "/ingress/keepalived/preempt",
-            "strategy",
-            "check",
-            "timeout_us",
-            "retries",
-            "retries/most",
-            "circuit_breaker",
-            "rate_limit",
-            "rate_limit/per_second",
-        ],
-        Tier::Apps => &[
-            "worker/service_us",
-            "worker/servers",
-            "worker/queue",
-            "worker/rate_limit",
-            "worker/rate_limit/per_second",
-            "worker/shed_after_us",
-            "database/timeout_us",
-            "database/attempts",
-            "database/circuit_breaker",
-            "database/bulkhead",
-            "database/bulkhead/calls",
-            "fallbacks/read_only_us",
-            SUPERVISOR,
-        ],
-        Tier::Dependency => &[
-            "share_permille",
-            "worker/service_us",
-            "call/timeout_us",
-            "call/circuit_breaker",
-            "call/bulkhead",
-            "call/bulkhead/calls",
-            "/service/app/fallbacks/skip_dependency",
-        ],
-        Tier::Cache => &[
-            "ttl_us",
-            "ttl_jitter_permille",
-            "hashing",
-            "coalesce",
-            "warm_up_items",
-            "/service/app/fallbacks/stale_cache",
-        ],
-        Tier::Router => &["proxy/check_us", "proxy/fall", "dns/ttl_us"],
-        Tier::Database => &[SUPERVISOR],
     }
 }
 

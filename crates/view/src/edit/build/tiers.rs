@@ -9,7 +9,7 @@ use ha_lab_engine::scenario::{
 use ha_lab_sim::Micros;
 use ha_lab_systems::ha::ingress::{Ingress, Vrrp};
 use ha_lab_systems::ha::limits;
-use ha_lab_systems::ha::service::{CacheConfig, DependencyConfig, ServiceConfig, Tier};
+use ha_lab_systems::ha::service::ServiceConfig;
 use ha_lab_text::{Label, Lang, build as text};
 use serde_json::json;
 
@@ -123,7 +123,7 @@ pub(super) fn use_real_timings(scenario: &mut Scenario) {
 }
 
 /// Returns a timeout of at least `least_us` that allows for several round trips between the most distant machines.
-fn timeout_us(scenario: &Scenario, least_us: Micros) -> Micros {
+pub(super) fn timeout_us(scenario: &Scenario, least_us: Micros) -> Micros {
     let network = &scenario.network;
     let distance_us = network.geography.as_ref().map_or(0, |geography| geography.between_regions_us);
     least_us.max(6 * (network.between_nodes.hi_us + distance_us)).next_multiple_of(100_000)
@@ -131,7 +131,7 @@ fn timeout_us(scenario: &Scenario, least_us: Micros) -> Micros {
 
 impl Builder {
     /// Returns the service, after adding app servers or a database if either is missing.
-    fn service(&mut self) -> &mut ServiceConfig {
+    pub(super) fn service(&mut self) -> &mut ServiceConfig {
         self.add_database();
         let scenario = self.scenario();
         if scenario.service.is_none() {
@@ -145,23 +145,6 @@ impl Builder {
             scenario.service = Some(service);
         }
         scenario.service.get_or_insert_default()
-    }
-
-    pub(super) fn add_tier(&mut self, tier: Tier) -> Outcome {
-        self.service();
-        let scenario = self.scenario();
-        let (cache_us, dependency_us) = (timeout_us(scenario, 100_000), timeout_us(scenario, 500_000));
-        let service = self.service();
-        match tier {
-            Tier::Cache => service.cache.get_or_insert_with(CacheConfig::default).call.timeout_us = cache_us,
-            Tier::Dependency => {
-                let DependencyConfig { worker, call, .. } = service.dependency.get_or_insert_default();
-                (worker.service_us, worker.servers, worker.queue, call.timeout_us) = (20_000, 16, 16, dependency_us);
-            }
-            Tier::Database => return self.set_database(Database::Replicated),
-            _ => {}
-        }
-        Ok(())
     }
 
     pub(super) fn add_balancers(&mut self, product: &Product, entry: Entry) -> Outcome {
@@ -209,28 +192,6 @@ impl Builder {
             [only] => self.add_machine(Target::of(&layout, *only), None),
             _ => Ok(()),
         }
-    }
-
-    pub(super) fn remove_tier(&mut self, tier: Tier) -> Outcome {
-        let (t, scenario) = (self.lang.build(), &mut self.session.scenario);
-        let is_pool = !scenario.shape().stores_data;
-        match (tier, &mut scenario.service) {
-            (Tier::Clients, _) => return Err(t.last_clients.to_owned()),
-            (Tier::LoadBalancers, _) if is_pool => return Err(t.needs_balancer.to_owned()),
-            (Tier::Apps | Tier::Database, None) => return Err(t.last_tier.to_owned()),
-            (Tier::Router, _) if scenario.system.shape().has_balancers => return Err(t.set_by_database.to_owned()),
-            (Tier::Database, _) => return self.set_database(Database::None),
-            (Tier::Router, _) => scenario.router = Router::Discovery,
-            (Tier::Ingress, _) => scenario.ingress = None,
-            (Tier::Apps, service) => (*service, scenario.ingress) = (None, None),
-            (Tier::LoadBalancers, Some(service)) => (service.load_balancers, scenario.ingress) = (None, None),
-            (Tier::Cache, Some(service)) => (service.cache, service.app.fallbacks.stale_cache) = (None, false),
-            (Tier::Dependency, Some(service)) => {
-                (service.dependency, service.app.fallbacks.skip_dependency) = (None, false);
-            }
-            (_, None) => {}
-        }
-        Ok(())
     }
 
     pub(super) fn set_database(&mut self, database: Database) -> Outcome {

@@ -4,11 +4,10 @@ use ha_lab_sim::MachineId;
 use ha_lab_systems::ha::ingress::{Keepalived, VrrpState};
 use ha_lab_systems::ha::pool::{Backend, Worker};
 use ha_lab_systems::ha::protection::BreakerState;
-use ha_lab_systems::ha::service::{Cache, Hop};
+use ha_lab_systems::ha::service::Cache;
 use ha_lab_systems::ha::{Node, NodeKind, Part};
 use ha_lab_text::{cuts_power, holds, partition, sentinel_believes, service_stage as say, status, was_called};
 
-use super::wires::breaker;
 use super::{Label, Source};
 use crate::cluster::{self, WorkerStatus, member_view};
 use crate::figure::TextStyle;
@@ -69,26 +68,6 @@ fn state(line: impl Into<String>, tone: Tone) -> State {
     State { line: line.into(), detail: String::new(), tone, role: "", gauge: Gauge::None, tag: None }
 }
 
-fn role_of(part: Part) -> &'static str {
-    match part {
-        Part::Client(_) => "client",
-        Part::Ingress => "ingress",
-        Part::LoadBalancer(_) | Part::Balancer(_) => "balancer",
-        Part::App(_) => "app",
-        Part::Cache(_) => "cache",
-        Part::Dependency => "dependency",
-        Part::Proxy(_) => "proxy",
-        Part::Dns => "dns",
-        Part::Data(_) => "worker",
-        Part::Member(_) => "member",
-        Part::Sentinel(_) => "sentinel",
-        Part::Witness => "witness",
-        Part::Fencer => "fencer",
-        Part::Operator => "operator",
-        Part::Storage => "storage",
-    }
-}
-
 impl Source<'_> {
     /// Returns all cards. If the network `is_split`, each is tagged with its side.
     pub(super) fn cards(&self, is_split: bool, speed_permille: u32) -> Vec<Card> {
@@ -99,8 +78,8 @@ impl Source<'_> {
             let mut state = match (part, node) {
                 (Part::Data(index), _) if !data.is_empty() => data[usize::from(index)].clone(),
                 (Part::Member(_), _) => self.member(machine),
-                (_, Some(node)) => State { role: role_of(part), ..self.running(machine, node) },
-                (_, None) => State { role: role_of(part), ..state("", Tone::Down) },
+                (_, Some(node)) => State { role: part.descriptor().role, ..self.running(machine, node) },
+                (_, None) => State { role: part.descriptor().role, ..state("", Tone::Down) },
             };
             if let Some(badge) = self.formatter().not_running_badge(machine, health) {
                 (state.line, state.tone, state.gauge) = (badge.word.to_owned(), badge.tone, Gauge::None);
@@ -191,7 +170,7 @@ impl Source<'_> {
     fn running(&self, machine: MachineId, node: &Node) -> State {
         let (t, worker) = (self.lang.service_stage(), node.worker());
         let has_breaker =
-            |wanted| [Hop::Database, Hop::Cache, Hop::Dependency].iter().any(|hop| breaker(node, *hop) == Some(wanted));
+            |wanted| node.guards().any(|(_, guard)| guard.breaker().is_some_and(|breaker| breaker.state() == wanted));
         let backends = self.as_backend(machine);
         let trouble = [
             (has_breaker(BreakerState::Open), t.breaker_open),

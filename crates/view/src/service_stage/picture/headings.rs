@@ -6,6 +6,7 @@ use ha_lab_systems::ha::ingress::Ingress;
 use ha_lab_systems::ha::pool::{BalancerConfig, WorkerConfig};
 use ha_lab_systems::ha::protection::CallPolicy;
 use ha_lab_systems::ha::service::Tier;
+use ha_lab_systems::ha::shape::Decider;
 use ha_lab_text::{length, service_stage as say, tiers};
 
 use super::{Label, Source};
@@ -43,7 +44,7 @@ impl Source<'_> {
         let (rect, lang) = (column.heading, self.lang);
         let (id, title) = match column.tier {
             _ if column.is_failover => ("failover", lang.service_stage().failover),
-            tier => (tier_id(tier), tiers::tier(lang, tier)),
+            tier => (tier.descriptor().id, tiers::tier(lang, tier)),
         };
         let (bold, small) = (TextStyle::bold(13.0, ""), TextStyle::plain(11.5, ""));
         let beside_title = if self.service.is_upright { 1.15 * width(title, bold) + 20.0 } else { 0.0 };
@@ -90,12 +91,6 @@ impl Source<'_> {
             (Tier::Apps, _) => {
                 service.map(|service| self.server_settings(&service.app.worker, Some(&service.app.database)))
             }
-            (Tier::Dependency, _) => service.and_then(|service| service.dependency).map(|dependency| {
-                let call = dependency.call;
-                let bulkhead = if call.bulkhead.is_some() { t.bulkhead } else { t.no_bulkhead };
-                let timeout = say::timeout(lang, call.timeout_us);
-                those(&[(true, bulkhead), (call.circuit_breaker.is_some(), t.breaker), (true, &timeout)])
-            }),
             (Tier::Cache, _) => service.and_then(|service| service.cache).map(|cache| {
                 those(&[
                     (true, &ttl(cache.ttl_us)),
@@ -109,6 +104,12 @@ impl Source<'_> {
                 _ => vec![lang.texts().balancer.to_owned()],
             }),
             (Tier::Database, _) => Some(self.database_settings()),
+            // Any other tier is a side tier, which shows how the app servers protect their calls to it.
+            _ => service.and_then(|service| service.call_policy(tier)).map(|call| {
+                let bulkhead = if call.bulkhead.is_some() { t.bulkhead } else { t.no_bulkhead };
+                let timeout = say::timeout(lang, call.timeout_us);
+                those(&[(true, bulkhead), (call.circuit_breaker.is_some(), t.breaker), (true, &timeout)])
+            }),
         };
         [keepalived, own.unwrap_or_default()].concat()
     }
@@ -161,7 +162,7 @@ impl Source<'_> {
         let (config, o) = (self.world.config(), self.lang.options());
         let product = self.player.scenario().product.as_deref().and_then(ha_lab_engine::scenario::products::product);
         let kind = match config.nodes.replication.mode {
-            _ if matches!(config.system, SystemKind::Ensemble(_)) => self.ensemble_name().filter(|_| product.is_none()),
+            _ if config.shape().decider == Decider::Members => self.ensemble_name().filter(|_| product.is_none()),
             _ if config.layout.data.len() == 1 => Some(o.single.name),
             _ if config.layout.storage.is_some() => Some(o.shared_storage.name),
             ReplicationMode::Async | ReplicationMode::SharedStorage => Some(o.asynchronous.name),
@@ -181,18 +182,5 @@ impl Source<'_> {
             (layout.operator.is_some(), self.lang.service_stage().manual),
             (layout.storage.is_some(), t.storage),
         ])
-    }
-}
-
-fn tier_id(tier: Tier) -> &'static str {
-    match tier {
-        Tier::Clients => "clients",
-        Tier::Ingress => "ingress",
-        Tier::LoadBalancers => "load_balancers",
-        Tier::Apps => "apps",
-        Tier::Dependency => "dependency",
-        Tier::Cache => "cache",
-        Tier::Router => "router",
-        Tier::Database => "database",
     }
 }

@@ -4,7 +4,7 @@ use ha_lab_sim::MachineId;
 use ha_lab_systems::ha::client::Client;
 use ha_lab_systems::ha::ingress::Ingress;
 use ha_lab_systems::ha::protection::{Breaker, BreakerState, Guard};
-use ha_lab_systems::ha::service::{Hop, Tier};
+use ha_lab_systems::ha::service::Hop;
 use ha_lab_systems::ha::{Node, Part};
 
 use super::{Source, ZoneLink};
@@ -153,11 +153,7 @@ impl Source<'_> {
             (sent, answered, failed) =
                 (sent + calls.sent, answered + calls.served + calls.misses, failed + calls.failed);
         }
-        let hop = match tier_of(to) {
-            Some(Tier::Cache) => Hop::Cache,
-            Some(Tier::Dependency) => Hop::Dependency,
-            _ => Hop::Database,
-        };
+        let hop = tier_of(to).and_then(|tier| tier.descriptor().side_hop).unwrap_or(Hop::Database);
         let is_route = |&(from, to): &(MachineId, MachineId)| {
             let next = self
                 .process(from)
@@ -190,7 +186,7 @@ impl Source<'_> {
 }
 
 /// Returns the state of a caller's circuit breaker. Only an app server has one for each hop.
-pub(super) fn breaker(node: &Node, hop: Hop) -> Option<BreakerState> {
+fn breaker(node: &Node, hop: Hop) -> Option<BreakerState> {
     let guard = match (node.app(), node.client()) {
         (Some(app), _) => app.guard(hop),
         (_, Some(client)) => Some(client.guard()),

@@ -17,7 +17,7 @@ use super::compile::Compiler;
 use super::machines::Directory;
 use super::schedule::implied_until_us;
 use super::schema::{Type, is_optional, names_in, type_of};
-use super::tier::{kind_of, node_field, options_path};
+use super::tier::options_path;
 use super::units::{Unit, field_of, short_key};
 use super::values::main_field;
 use crate::scenario::products::{Product, product};
@@ -42,7 +42,7 @@ pub fn to_yaml(scenario: &Scenario) -> String {
     if service::is_pool_of_tiers(scenario) || system(scenario, product, &mut names, &mut settings) {
         sections = Sections::of(scenario, &mut names);
     }
-    let tier = if matches!(scenario.system, Setup::Pool(_)) { "pool" } else { "database" };
+    let tier = if scenario.shape().stores_data { "database" } else { "pool" };
     let head = |sections: &Sections, settings: &Entries| {
         let system = (!settings.is_empty()).then(|| (tier.to_owned(), Item::Block(settings.clone())));
         sections.entries().into_iter().chain(system).collect::<Entries>()
@@ -61,7 +61,7 @@ pub fn to_yaml(scenario: &Scenario) -> String {
     }
     sections.take_options(&mut rest, &writer);
     let load = service::take_load(scenario, &mut rest);
-    let kind = kind_of(&base.system);
+    let kind = base.system.name();
     if let Some(Value::Object(options)) = options_path(kind).get(&rest).filter(|_| !settings.is_empty()) {
         let entries = writer.fields(options, &options_path(kind));
         let is_taken = |key: &str| {
@@ -102,12 +102,12 @@ fn translated(key: &str, text: &Text) -> Option<(String, Item)> {
 /// another system, which a scenario can have with a product's words. They then have no nodes, and `names` is emptied.
 fn system(scenario: &Scenario, product: Option<&Product>, names: &mut &[NameOf], entries: &mut Entries) -> bool {
     let document = to_value(scenario);
-    let count = node_field(&scenario.system).map_or(1, |(_, count, others)| count + others);
+    let count = scenario.system.options().node_option().map_or(1, |option| option.count + option.others);
     let mut add = |key: &str, item| entries.push((key.to_owned(), item));
     match (product, &scenario.system) {
         (Some(product), _) => add("product", Item::Word(product.name.clone())),
         (None, Setup::Cluster(cluster)) => {
-            add("type", Item::Word(kind_of(&scenario.system).to_owned()));
+            add("type", Item::Word(scenario.system.name().to_owned()));
             if cluster.data == DataPath::ThroughTheLog {
                 add("data", Item::Word("through_the_log".to_owned()));
             }

@@ -9,15 +9,14 @@ use super::super::service::LAN;
 use super::text::Item;
 use super::{Entries, Writer, take_nodes};
 use crate::scenario::products::Product;
-use crate::scenario::{NameOf, Scenario, Setup, to_value};
+use crate::scenario::{NameOf, Scenario, to_value};
 
-/// The sections in the order in which requests pass them.
-const ORDER: [&str; 8] =
-    ["dns", "global_balancer", "keepalived", "load_balancers", "app", "cache", "dependency", "supervisor"];
+/// The sections up to the app servers, in the order in which requests pass them.
+const FRONT: [&str; 5] = ["dns", "global_balancer", "keepalived", "load_balancers", "app"];
 
 /// Whether a pool is written as `load_balancers` and `app`.
 pub(super) fn is_pool_of_tiers(scenario: &Scenario) -> bool {
-    matches!(scenario.system, Setup::Pool(_))
+    !scenario.shape().stores_data
         && scenario.product.is_none()
         && (scenario.is_service() || scenario.network.between_nodes == LAN)
 }
@@ -87,7 +86,8 @@ impl Sections {
         let find = |key: &str| self.0.iter().find(|block| block.section.key == key).map(|block| block.entries.clone());
         let item = |entries: Entries| if entries.is_empty() { Item::Word("on".to_owned()) } else { Item::Map(entries) };
         let has_balancers = find("load_balancers").is_some();
-        let sections = ORDER.into_iter().filter(|key| *key != "keepalived" || !has_balancers).filter_map(|key| {
+        let order = FRONT.into_iter().chain(Section::side_tiers().map(|section| section.key)).chain(["supervisor"]);
+        let sections = order.filter(|key| *key != "keepalived" || !has_balancers).filter_map(|key| {
             let mut entries = find(key)?;
             let keepalived = find("keepalived").filter(|_| key == "load_balancers");
             entries.extend(keepalived.map(|keepalived| ("keepalived".to_owned(), item(keepalived))));

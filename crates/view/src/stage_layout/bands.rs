@@ -1,9 +1,9 @@
-//! Sizes the boxes, stacks the tiers, and places every box in its tier and column.
+//! Sizes the boxes, stacks the bands, and places every box in its band and column.
 
 use ha_lab_sim::MachineId;
-use ha_lab_systems::ha::{Layout, Part};
+use ha_lab_systems::ha::{Function, Layout, Part};
 
-use super::columns::{Column, Item, tier_range};
+use super::columns::{Column, Item, band_range};
 use super::links::{Wiring, arc_depth};
 use super::{Area, AreaKind, Density, Hub, Placement, RouterKind, StageLayout, StageOptions};
 use crate::geometry::{Point, Rect};
@@ -21,7 +21,7 @@ const AREA_BOTTOM: f64 = 8.0;
 
 /// A horizontal band of the stage. They are ordered from top to bottom.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Tier {
+pub(super) enum Band {
     Clients,
     Routers,
     Data,
@@ -29,28 +29,24 @@ pub(super) enum Tier {
     Helpers,
 }
 
-impl Tier {
+impl Band {
     pub const ALL: [Self; 5] = [Self::Clients, Self::Routers, Self::Data, Self::Deciders, Self::Helpers];
 
     fn of(part: Part) -> Self {
-        match part {
-            Part::Client(_) => Self::Clients,
-            Part::Proxy(_) | Part::Balancer(_) | Part::Dns | Part::Ingress | Part::LoadBalancer(_) | Part::App(_) => {
-                Self::Routers
-            }
-            Part::Data(_) => Self::Data,
-            Part::Member(_) | Part::Sentinel(_) => Self::Deciders,
-            Part::Witness | Part::Fencer | Part::Storage | Part::Operator | Part::Cache(_) | Part::Dependency => {
-                Self::Helpers
-            }
+        match part.descriptor().function {
+            Function::Client => Self::Clients,
+            Function::Locator | Function::Forwarder | Function::App => Self::Routers,
+            Function::Data => Self::Data,
+            Function::Decider => Self::Deciders,
+            Function::Helper | Function::Storage | Function::SideServer => Self::Helpers,
         }
     }
 }
 
-/// The widths of the boxes of one tier.
+/// The widths of the boxes of one band.
 #[derive(Clone, Copy)]
 pub(super) struct Size {
-    /// The width below which the tier takes another row.
+    /// The width below which the band takes another row.
     pub least: f64,
     most: f64,
     /// The least distance between two boxes.
@@ -67,7 +63,7 @@ pub(super) struct Sizes {
     pub margin: f64,
     /// The distance between the edges of an [`Area`] and its boxes.
     pub padding: f64,
-    tiers: [Size; 5],
+    bands: [Size; 5],
 }
 
 impl Sizes {
@@ -76,8 +72,8 @@ impl Sizes {
         // The shared network runs along the right edge.
         let for_network = if layout.deciders().is_empty() { 0.0 } else { 8.0 };
         // `around_name` is the width of what a box shows beside its name.
-        let size = |tier: Tier, (least, most): (f64, f64), pitch: f64, around_name: f64| {
-            let machines = items.iter().filter(|item| item.tier == tier).filter_map(|item| item.machine);
+        let size = |band: Band, (least, most): (f64, f64), pitch: f64, around_name: f64| {
+            let machines = items.iter().filter(|item| item.band == band).filter_map(|item| item.machine);
             let name = 14.0 * machines.filter_map(|id| options.name_widths.get(id.index())).fold(0.0, |a, b| b.max(a));
             let most = most.max(name + around_name);
             Size { least: least.max((name + 16.0).min(112.0)), most, gap: 8.0, pitch: pitch.max(most + 32.0), name }
@@ -88,23 +84,23 @@ impl Sizes {
             narrow,
             margin: for_network + if narrow { 10.0 } else { 18.0 },
             padding: for_network + if narrow { 6.0 } else { 12.0 },
-            tiers: [
-                size(Tier::Clients, (60.0, 96.0), 180.0, 20.0),
-                size(Tier::Routers, (104.0, router), if layout.dns.is_some() { 270.0 } else { 300.0 }, 130.0),
-                size(Tier::Data, (96.0, 214.0), if options.simple { 320.0 } else { 298.0 }, 124.0),
-                size(Tier::Deciders, (100.0, 196.0), 298.0, 150.0),
-                size(Tier::Helpers, (104.0, 200.0), 226.0, 130.0),
+            bands: [
+                size(Band::Clients, (60.0, 96.0), 180.0, 20.0),
+                size(Band::Routers, (104.0, router), if layout.dns.is_some() { 270.0 } else { 300.0 }, 130.0),
+                size(Band::Data, (96.0, 214.0), if options.simple { 320.0 } else { 298.0 }, 124.0),
+                size(Band::Deciders, (100.0, 196.0), 298.0, 150.0),
+                size(Band::Helpers, (104.0, 200.0), 226.0, 130.0),
             ],
         }
     }
 
-    pub fn of(&self, tier: Tier) -> Size {
-        self.tiers[tier as usize]
+    pub fn of(&self, band: Band) -> Size {
+        self.bands[band as usize]
     }
 
-    /// Returns the number of rows that a tier takes in a column, and the boxes in each but the last.
-    fn wrap(&self, column: &Column, tier: Tier) -> (usize, usize) {
-        let (size, count) = (self.of(tier), column.count(tier));
+    /// Returns the number of rows that a band takes in a column, and the boxes in each but the last.
+    fn wrap(&self, column: &Column, band: Band) -> (usize, usize) {
+        let (size, count) = (self.of(band), column.count(band));
         let fitting = ((column.inner_width() + size.gap + 0.01) / (size.least + size.gap)) as usize;
         let rows = count.div_ceil(fitting.max(1));
         (rows, count.div_ceil(rows.max(1)).max(1))
@@ -119,12 +115,12 @@ fn at_level([tight, usual, wide]: Gap, level: f64) -> f64 {
     if level < 1.0 { tight + (usual - tight) * level } else { usual + (wide - usual) * (level - 1.0) }
 }
 
-/// The vertical positions of the tiers.
+/// The vertical positions of the bands.
 #[derive(Default)]
 struct Stack {
-    /// The top and bottom of each tier. The bottom includes the arcs below the last row.
+    /// The top and bottom of each band. The bottom includes the arcs below the last row.
     bands: [(f64, f64); 5],
-    /// The distance between the tops of two rows of each tier.
+    /// The distance between the tops of two rows of each band.
     row_pitch: [f64; 5],
     /// The distance between a box and its line of the shared network.
     tap: f64,
@@ -191,21 +187,21 @@ pub(super) fn place(
     (stage, wiring)
 }
 
-/// Returns all boxes, tier by tier. Their order doesn't depend on the groups, so that the page can animate them.
+/// Returns all boxes, band by band. Their order doesn't depend on the groups, so that the page can animate them.
 fn items(layout: &Layout, router: RouterKind, options: &StageOptions) -> Vec<Item> {
     let group = |groups: &[Vec<MachineId>], machine| groups.iter().position(|group| group.contains(&machine));
     let has_hub = !matches!(router, RouterKind::Proxy | RouterKind::Balancer) || layout.fronts().is_empty();
     let (parts, mut items) = (layout.parts(), Vec::<Item>::new());
-    for tier in Tier::ALL {
-        for client in layout.clients.iter().filter(|_| has_hub && tier == Tier::Routers) {
+    for band in Band::ALL {
+        for client in layout.clients.iter().filter(|_| has_hub && band == Band::Routers) {
             let side = group(&options.sides, *client);
             if !items.iter().any(|item| item.machine.is_none() && item.side == side) {
-                items.push(Item { machine: None, tier, side, zone: None });
+                items.push(Item { machine: None, band, side, zone: None });
             }
         }
-        for &(machine, _) in parts.iter().filter(|(_, part)| Tier::of(*part) == tier) {
+        for &(machine, _) in parts.iter().filter(|(_, part)| Band::of(*part) == band) {
             let (side, zone) = (group(&options.sides, machine), group(&options.zones, machine));
-            items.push(Item { machine: Some(machine), tier, side, zone });
+            items.push(Item { machine: Some(machine), band, side, zone });
         }
     }
     items
@@ -223,11 +219,11 @@ impl Grid<'_> {
 
     /// Chooses the density and size of the data nodes' cards, which are the same in all columns.
     fn choose_cards(&mut self, may_be_full: bool) {
-        let (size, simple) = (self.sizes.of(Tier::Data), self.options.simple);
+        let (size, simple) = (self.sizes.of(Band::Data), self.options.simple);
         let available = |gap: f64, keeps_reserve: bool| {
-            let each = self.columns.iter().filter(|column| column.count(Tier::Data) > 0).map(|column| {
+            let each = self.columns.iter().filter(|column| column.count(Band::Data) > 0).map(|column| {
                 let width = column.inner_width() - if keeps_reserve { self.reserved(column) } else { 0.0 };
-                (width + gap) / self.sizes.wrap(column, Tier::Data).1 as f64 - gap
+                (width + gap) / self.sizes.wrap(column, Band::Data).1 as f64 - gap
             });
             each.fold(f64::INFINITY, f64::min)
         };
@@ -251,29 +247,29 @@ impl Grid<'_> {
         }
     }
 
-    fn box_height(&self, tier: Tier) -> f64 {
-        if tier == Tier::Data { self.card.1 } else { BOX_HEIGHT }
+    fn box_height(&self, band: Band) -> f64 {
+        if band == Band::Data { self.card.1 } else { BOX_HEIGHT }
     }
 
     /// Whether a column's data nodes hang in a half ring, whose inside is left to the messages between them.
     fn is_ring(&self, column: &Column) -> bool {
-        let (rows, per_row) = self.sizes.wrap(column, Tier::Data);
+        let (rows, per_row) = self.sizes.wrap(column, Band::Data);
         let StageOptions { simple, ensemble, zones, .. } = self.options;
         *simple && *ensemble && zones.is_empty() && rows == 1 && per_row >= 3
     }
 
-    /// Returns the height of the arcs that join the boxes in the last row of a tier.
-    fn arcs(&self, column: &Column, tier: Tier, level: f64) -> f64 {
+    /// Returns the height of the arcs that join the boxes in the last row of a band.
+    fn arcs(&self, column: &Column, band: Band, level: f64) -> f64 {
         let simple = self.options.simple;
-        let has_arcs = match tier {
-            Tier::Data => !self.has_network() && !self.layout.is_pool() && !self.is_ring(column),
-            Tier::Deciders => simple,
+        let has_arcs = match band {
+            Band::Data => !self.has_network() && !self.layout.is_pool() && !self.is_ring(column),
+            Band::Deciders => simple,
             _ => false,
         };
         // Arcs cross the borders of zones, but not those of a side.
         let side = column.own.first().and_then(|item| item.side);
-        let peers = self.columns[0].items.iter().filter(|item| item.tier == tier && item.side == side).count();
-        let span = peers.div_ceil(self.sizes.wrap(column, tier).0.max(1)).saturating_sub(1);
+        let peers = self.columns[0].items.iter().filter(|item| item.band == band && item.side == side).count();
+        let span = peers.div_ceil(self.sizes.wrap(column, band).0.max(1)).saturating_sub(1);
         let least_span = if simple && self.sizes.narrow { 1 } else { 2 };
         if has_arcs && span >= least_span {
             arc_depth(span, simple) + at_level(if simple { [2.0, 6.0, 12.0] } else { [8.0, 20.0, 20.0] }, level)
@@ -282,29 +278,29 @@ impl Grid<'_> {
         }
     }
 
-    /// Returns the tiers that an area covers. All sides are equally high.
-    fn tiers_of(&self, column: &Column) -> (Tier, Tier) {
+    /// Returns the bands that an area covers. All sides are equally high.
+    fn bands_of(&self, column: &Column) -> (Band, Band) {
         match column.kind {
-            Some(AreaKind::Side(_)) => tier_range(self.columns[0].items.iter().filter(|item| item.side.is_some())),
-            _ => tier_range(column.items.iter()),
+            Some(AreaKind::Side(_)) => band_range(self.columns[0].items.iter().filter(|item| item.side.is_some())),
+            _ => band_range(column.items.iter()),
         }
         .into_inner()
     }
 
-    /// Returns how many layers of areas, sides and zones, start and end with a tier.
-    fn borders(&self, tier: Tier) -> (f64, f64) {
+    /// Returns how many layers of areas, sides and zones, start and end with a band.
+    fn borders(&self, band: Band) -> (f64, f64) {
         let mut found = [[false; 2]; 2];
         for column in self.columns.iter().filter(|column| column.kind.is_some()) {
-            let (first, last) = self.tiers_of(column);
+            let (first, last) = self.bands_of(column);
             let layer = usize::from(matches!(column.kind, Some(AreaKind::Zone(_))));
-            found[0][layer] |= first == tier;
-            found[1][layer] |= last == tier;
+            found[0][layer] |= first == band;
+            found[1][layer] |= last == band;
         }
         let [starts, ends] = found.map(|[side, zone]| f64::from(u8::from(side) + u8::from(zone)));
         (starts, ends)
     }
 
-    /// Stacks the tiers below `top`, with their gaps at a level from 0 to 2.
+    /// Stacks the bands below `top`, with their gaps at a level from 0 to 2.
     fn stack(&self, level: f64, top: f64) -> Stack {
         let simple = self.options.simple;
         let gap = |if_simple: Gap, if_detailed: Gap| at_level(if simple { if_simple } else { if_detailed }, level);
@@ -313,42 +309,42 @@ impl Grid<'_> {
         let ring_depth = at_level([72.0, 90.0, 210.0], level);
         let mut stack = Stack { tap, ring_depth, ..Stack::default() };
         let (mut y, mut has_arcs) = (top, false);
-        for tier in Tier::ALL {
-            let row_gap = match tier {
-                Tier::Data | Tier::Deciders if self.has_network() => tap + gap([16.0, 24.0, 24.0], [14.0; 3]),
-                Tier::Data => gap([30.0, 40.0, 56.0], [34.0; 3]),
+        for band in Band::ALL {
+            let row_gap = match band {
+                Band::Data | Band::Deciders if self.has_network() => tap + gap([16.0, 24.0, 24.0], [14.0; 3]),
+                Band::Data => gap([30.0, 40.0, 56.0], [34.0; 3]),
                 _ => 12.0,
             };
-            let row_pitch = self.box_height(tier) + row_gap;
+            let row_pitch = self.box_height(band) + row_gap;
             let (mut height, mut with_arcs) = (0.0_f64, 0.0_f64);
-            for column in self.columns.iter().filter(|column| column.count(tier) > 0) {
-                let ring = if tier == Tier::Data && self.is_ring(column) { ring_depth } else { 0.0 };
-                let rows = self.sizes.wrap(column, tier).0 as f64 * row_pitch - row_gap + ring;
-                (height, with_arcs) = (height.max(rows), with_arcs.max(rows + self.arcs(column, tier, level)));
+            for column in self.columns.iter().filter(|column| column.count(band) > 0) {
+                let ring = if band == Band::Data && self.is_ring(column) { ring_depth } else { 0.0 };
+                let rows = self.sizes.wrap(column, band).0 as f64 * row_pitch - row_gap + ring;
+                (height, with_arcs) = (height.max(rows), with_arcs.max(rows + self.arcs(column, band, level)));
             }
             if height == 0.0 {
                 continue;
             }
-            let above = match tier {
-                Tier::Clients => gap([4.0, 6.0, 6.0], [4.0, 10.0, 10.0]),
-                Tier::Routers if has_ring => at_level([14.0, 20.0, 30.0], level),
-                Tier::Routers => gap([14.0, 26.0, 64.0], [26.0, 52.0, 96.0]),
-                Tier::Data if has_ring => at_level([20.0, 26.0, 36.0], level),
-                Tier::Data => gap([24.0, 40.0, 110.0], [32.0, 62.0, 150.0]),
-                Tier::Deciders => 2.0 * tap,
-                Tier::Helpers if has_arcs => 10.0,
-                Tier::Helpers if self.layout.witness.or(self.layout.storage).is_none() => 12.0,
-                Tier::Helpers => gap([22.0, 32.0, 46.0], [30.0, 46.0, 46.0]),
+            let above = match band {
+                Band::Clients => gap([4.0, 6.0, 6.0], [4.0, 10.0, 10.0]),
+                Band::Routers if has_ring => at_level([14.0, 20.0, 30.0], level),
+                Band::Routers => gap([14.0, 26.0, 64.0], [26.0, 52.0, 96.0]),
+                Band::Data if has_ring => at_level([20.0, 26.0, 36.0], level),
+                Band::Data => gap([24.0, 40.0, 110.0], [32.0, 62.0, 150.0]),
+                Band::Deciders => 2.0 * tap,
+                Band::Helpers if has_arcs => 10.0,
+                Band::Helpers if self.layout.witness.or(self.layout.storage).is_none() => 12.0,
+                Band::Helpers => gap([22.0, 32.0, 46.0], [30.0, 46.0, 46.0]),
             };
-            let (starts, ends) = self.borders(tier);
-            // A label may use the gap above its tier, except for the top margin.
+            let (starts, ends) = self.borders(band);
+            // A label may use the gap above its band, except for the top margin.
             y += above.max(starts * LABEL_HEIGHT + above.min(10.0));
-            stack.bands[tier as usize] = (y, y + with_arcs);
-            stack.row_pitch[tier as usize] = row_pitch;
+            stack.bands[band as usize] = (y, y + with_arcs);
+            stack.row_pitch[band as usize] = row_pitch;
             has_arcs = with_arcs > height;
             // The network lies exactly between the workers and the deciders.
             y += with_arcs
-                + if tier == Tier::Data && self.has_network() && ends < 2.0 { 0.0 } else { ends * AREA_BOTTOM };
+                + if band == Band::Data && self.has_network() && ends < 2.0 { 0.0 } else { ends * AREA_BOTTOM };
         }
         stack.height = y + gap([4.0, 6.0, 6.0], [4.0, 6.0, 6.0]);
         stack
@@ -357,7 +353,7 @@ impl Grid<'_> {
     fn areas(&self, stack: &Stack) -> Vec<Area> {
         let area = |column: &&Column| {
             let kind = column.kind?;
-            let (first, last) = self.tiers_of(column);
+            let (first, last) = self.bands_of(column);
             // A side also encloses the borders of its zones.
             let (starts, ends) = match kind {
                 AreaKind::Side(_) => (self.borders(first).0, self.borders(last).1),
@@ -373,16 +369,16 @@ impl Grid<'_> {
 
     /// Adds a box to the stage.
     fn place(&self, item: Item, stack: &Stack, stage: &mut StageLayout, wiring: &mut Wiring) {
-        let (tier, size) = (item.tier, self.sizes.of(item.tier));
+        let (band, size) = (item.band, self.sizes.of(item.band));
         let found = self.columns.iter().find_map(|column| {
-            let mut peers = column.own.iter().filter(|other| other.tier == tier);
+            let mut peers = column.own.iter().filter(|other| other.band == band);
             Some((column, peers.position(|other| (other.machine, other.side) == (item.machine, item.side))?))
         });
         let Some((column, index)) = found else { return };
-        let (per_row, inner) = (self.sizes.wrap(column, tier).1, column.inner_width());
+        let (per_row, inner) = (self.sizes.wrap(column, band).1, column.inner_width());
         let (row, position) = (index / per_row, (index % per_row) as f64);
-        let count = per_row.min(column.count(tier) - row * per_row) as f64;
-        let (w, reserved) = if tier == Tier::Data {
+        let count = per_row.min(column.count(band) - row * per_row) as f64;
+        let (w, reserved) = if band == Band::Data {
             (self.card.0, self.reserved(column))
         } else {
             (size.most.min((inner + size.gap) / per_row as f64 - size.gap), 0.0)
@@ -393,19 +389,19 @@ impl Grid<'_> {
         let pitch = size.pitch.min(pitch_in(inner - reserved).max(least_pitch)).min(pitch_in(inner));
         let middle = (count - 1.0) / 2.0;
         let mut x = column.x + column.width / 2.0 + (position - middle) * pitch;
-        if tier == Tier::Routers && self.layout.dns.is_some() {
+        if band == Band::Routers && self.layout.dns.is_some() {
             // Center the hub instead of the whole row, as far as the DNS server beside it allows.
             x += (middle * pitch).min((inner - w) / 2.0 - middle * pitch);
         }
-        let y = stack.bands[tier as usize].0 + row as f64 * stack.row_pitch[tier as usize];
-        let mut rect = Rect::centred(x, y, w, self.box_height(tier));
+        let y = stack.bands[band as usize].0 + row as f64 * stack.row_pitch[band as usize];
+        let mut rect = Rect::centred(x, y, w, self.box_height(band));
         let Some(machine) = item.machine else {
-            let clients = self.columns[0].items.iter().filter(|at| at.tier == Tier::Clients && at.side == item.side);
+            let clients = self.columns[0].items.iter().filter(|at| at.band == Band::Clients && at.side == item.side);
             let rect = Rect { y: y + (BOX_HEIGHT - HUB_HEIGHT) / 2.0, h: HUB_HEIGHT, ..rect };
             stage.hubs.push(Hub { rect, clients: clients.filter_map(|client| client.machine).collect() });
             return;
         };
-        if tier == Tier::Data && self.is_ring(column) {
+        if band == Band::Data && self.is_ring(column) {
             wiring.anchors.push((machine, bend(&mut rect, position - middle, middle, stack.ring_depth)));
         }
         stage.places.push(Placement { machine, part: self.layout.part(machine), rect });
