@@ -48,12 +48,12 @@ const PARTS: &[Step] = &[
     Step {
         name: "firefox",
         description: "what differs most between browsers, in Firefox",
-        run: || with_page(|| e2e::tests(Browser::Firefox, &e2e::FIREFOX_TESTS)?.run()),
+        run: || with_page(|| with_ignored(Browser::Firefox, &e2e::FIREFOX_TESTS)?.run()),
     },
     Step {
         name: "webkit",
         description: "the main end-to-end tests in WebKit",
-        run: || with_page(|| e2e::tests(Browser::WebKit, &e2e::WEBKIT_TESTS)?.run()),
+        run: || with_page(|| with_ignored(Browser::WebKit, &e2e::WEBKIT_TESTS)?.run()),
     },
     Step { name: "fuzz", description: "fuzzing the import of configurations", run: || fuzz::run(120) },
 ];
@@ -185,9 +185,14 @@ fn soak_tests() -> Result<()> {
     })
 }
 
-/// Returns the command for end-to-end tests, including ignored ones, with the page in real time.
+/// Returns the command for end-to-end tests, including ignored ones.
+fn with_ignored(browser: Browser, args: &[&str]) -> Result<Command> {
+    e2e::tests(browser, &[args, &["--include-ignored"]].concat())
+}
+
+/// Returns the same command as [`with_ignored`], with the page in real time.
 fn in_real_time(browser: Browser, times: u32, args: &[&str]) -> Result<Command> {
-    let mut tests = with_seeds(e2e::tests(browser, &[args, &["--include-ignored"]].concat())?, times);
+    let mut tests = with_seeds(with_ignored(browser, args)?, times);
     tests.env("HALAB_FRAME_MS", "0");
     Ok(tests)
 }
