@@ -136,3 +136,17 @@ impl Builder {
         Ok(())
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn every_side_tier_can_be_added_and_has_a_tab() {
+        for tier in Tier::sides() {
+            let (page, _) = options(&Scenario::default(), tier);
+            assert!(addable(Lang::En).iter().any(|(other, _)| *other == tier), "{tier:?}");
+            assert!(Page::TABS.contains(&page) && Page::BEHAVIOR.contains(&page), "{tier:?}");
+        }
+    }
+}
