@@ -125,7 +125,7 @@ impl ServiceLayout {
     fn new(
         service: Option<&ServiceConfig>,
         ingress: Option<&Ingress>,
-        take: &mut dyn FnMut(usize) -> Vec<MachineId>,
+        mut take: impl FnMut(usize) -> Vec<MachineId>,
     ) -> Self {
         let count = |tier| service.map_or(0, |service| service.machines(tier));
         Self {
@@ -158,7 +158,7 @@ impl Layout {
     #[must_use]
     pub fn with_service(mut self, service: Option<&ServiceConfig>, ingress: Option<&Ingress>) -> Self {
         let mut free = (self.machines()..ha_lab_sim::limits::MACHINES).map(MachineId::from_index);
-        self.service = ServiceLayout::new(service, ingress, &mut |count| free.by_ref().take(count).collect());
+        self.service = ServiceLayout::new(service, ingress, |count| free.by_ref().take(count).collect());
         self
     }
 
