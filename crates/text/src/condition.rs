@@ -47,7 +47,7 @@ pub(super) fn describe(lang: Lang, condition: &Condition, names: &Names) -> Stri
             say!(lang, "A bulkhead limits the calls to {callee}.", "舱壁隔离限制了对{callee}的并发调用。")
         }
         Condition::RateLimited(tier) => {
-            let place = place(lang, tier);
+            let place = tiers::in_sentence(lang, tier);
             say!(lang, "The rate limit at {place} rejects the excess requests.", "{place}正在限流，拒绝超额的请求。")
         }
         _ => fixed(lang, condition).map_or_else(|| about_machines(lang, condition, names), str::to_owned),
@@ -64,21 +64,7 @@ pub(super) fn retry_storm_after_failover(lang: Lang) -> &'static str {
 }
 
 fn callee(lang: Lang, hop: Hop) -> &'static str {
-    if hop == Hop::Backends { place(lang, Tier::Apps) } else { tiers::callee(lang, hop) }
-}
-
-/// Names a tier within a sentence.
-fn place(lang: Lang, tier: Tier) -> &'static str {
-    match (lang, tier) {
-        (Lang::Zh, _) => tiers::tier(lang, tier),
-        (_, Tier::Clients) => "the clients",
-        (_, Tier::Ingress) => "the ingress",
-        (_, Tier::LoadBalancers) => "the load balancer",
-        (_, Tier::Apps) => "the app servers",
-        (_, Tier::Dependency) => "the dependency",
-        (_, Tier::Cache) => "the cache",
-        (_, Tier::Router | Tier::Database) => "the database",
-    }
+    if hop == Hop::Backends { tiers::in_sentence(lang, Tier::Apps) } else { tiers::callee(lang, hop) }
 }
 
 fn zones_cut(lang: Lang, [first, second]: [String; 2], minority: [bool; 2]) -> String {

@@ -181,7 +181,7 @@ impl Traffic<'_> {
         let layout = &self.world.config().layout;
         if self.fails(&self.apps, Failure::BulkheadFull) {
             let is_limited = |hop: &Hop| (1..self.worker_count()).contains(&self.limit(*hop));
-            let other = [Hop::Dependency, Hop::Cache].into_iter().find(is_limited);
+            let other = Tier::sides().filter_map(|tier| tier.descriptor().side_hop).find(is_limited);
             return Some(other.filter(|_| !self.waits_for_database()).unwrap_or(Hop::Database));
         }
         self.fails(&layout.machines_of(Tier::LoadBalancers), Failure::BulkheadFull).then_some(Hop::Backends)
@@ -189,8 +189,8 @@ impl Traffic<'_> {
 
     fn protection(&self) -> Vec<Condition> {
         let layout = &self.world.config().layout;
-        let tiers = [Tier::Clients, Tier::LoadBalancers, Tier::Apps, Tier::Dependency, Tier::Cache];
-        let limited = tiers.into_iter().find(|tier| self.fails(&layout.machines_of(*tier), Failure::RateLimited));
+        let mut tiers = [Tier::Clients, Tier::LoadBalancers, Tier::Apps].into_iter().chain(Tier::sides());
+        let limited = tiers.find(|tier| self.fails(&layout.machines_of(*tier), Failure::RateLimited));
         let fallback =
             self.counts.fallbacks().find(|(kind, count)| *kind != FallbackKind::ReadOnly && self.is_common(*count));
         let sheds = self.fails(&self.apps, Failure::Shed) || self.fails(&self.apps, Failure::DeadlinePassed);
