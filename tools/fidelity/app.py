@@ -2,10 +2,13 @@
 
 import socketserver
 import sys
+from pathlib import Path
 
 from wire import sql
 
 DATABASE_TIMEOUT_S = 1.0
+# While this file exists, every request fails.
+GRAY = Path("/run/gray")
 
 
 class Handler(socketserver.StreamRequestHandler):
@@ -13,13 +16,14 @@ class Handler(socketserver.StreamRequestHandler):
         while self.rfile.readline().strip():
             pass
         is_done = len(sys.argv) == 1 or sql(sys.argv[1], int(sys.argv[2]), timeout_s=DATABASE_TIMEOUT_S)
-        self.wfile.write(
-            b"HTTP/1.0 %s\r\nContent-Length: 0\r\n\r\n" % (b"200 OK" if is_done else b"503 Service Unavailable")
-        )
+        status = "200 OK" if is_done and not GRAY.exists() else "503 Service Unavailable"
+        host = self.connection.getsockname()[0]
+        self.wfile.write(f"HTTP/1.0 {status}\r\nServed-By: {host}\r\nContent-Length: 0\r\n\r\n".encode())
 
 
 class Server(socketserver.ThreadingTCPServer):
     request_queue_size = 1024
+    allow_reuse_address = True
 
 
 if __name__ == "__main__":

@@ -1,7 +1,7 @@
 """Times failovers of the real programs, and prints them next to the predictions for the same configuration files.
 
 The programs run from tests/measured/configs, in namespaces that have no connection to this machine's network.
-docs/fidelity.md describes the method.
+docs/fidelity.md describes the method. For generated experiments, see ./dev fidelity record --help.
 """
 
 import argparse
@@ -47,11 +47,10 @@ def parse_arguments() -> argparse.Namespace:
     return args
 
 
-def check_machine(experiments: list[Experiment]) -> None:
+def check_machine(packages: list[str]) -> None:
     if not shutil.which("dpkg-query"):
         sys.exit("fidelity: the programs come from Debian 12's packages, and this is not Debian.")
-    packages = {*COMMON_PACKAGES, *(package for experiment in experiments for package in experiment.packages)}
-    if missing := sorted(package for package in packages if not results.version(package)):
+    if missing := sorted(package for package in {*COMMON_PACKAGES, *packages} if not results.version(package)):
         sys.exit(f"fidelity: packages are missing. Install them with:\n  sudo apt-get install {' '.join(missing)}")
     if os.geteuid() != 0:
         sys.exit("fidelity: only root can create the network namespaces.")
@@ -103,7 +102,7 @@ def main() -> None:
     args = parse_arguments()
     experiments = [EXPERIMENTS[name] for name in args.products or EXPERIMENTS]
     if not args.recorded:
-        check_machine(experiments)
+        check_machine([package for experiment in experiments for package in experiment.packages])
     if args.check:
         return
     print(f"Medians, in ms.\n\n{results.HEADER}", flush=True)

@@ -17,7 +17,12 @@ CLONE_NEWNET = 0x4000_0000
 
 # A machine's processes are stopped first, so that none reacts to the others: keepalived's child would resign.
 KILL = (signal.SIGSTOP, signal.SIGKILL)
-SIGNALS = {"service": (signal.SIGKILL,), "freeze": (signal.SIGSTOP,), "stop": (signal.SIGTERM,)}
+SIGNALS = {
+    "service": (signal.SIGKILL,),
+    "freeze": (signal.SIGSTOP,),
+    "thaw": (signal.SIGCONT,),
+    "stop": (signal.SIGTERM,),
+}
 
 # A machine's first process. It reaps orphans, and exits when its input closes, however this program ends.
 # The kernel then kills the machine's other processes and frees its namespaces.
@@ -31,6 +36,10 @@ exec env --ignore-signal=CHLD cat
 def address(host: int) -> str:
     """Returns the address of a host number, as in the configuration files."""
     return f"192.0.2.{host}"
+
+
+def mac(host: int) -> str:
+    return f"02:00:00:00:01:{host:02x}"
 
 
 def ip(*commands: str, prefix: tuple[str, ...] = ()) -> None:
@@ -52,17 +61,20 @@ class Machine:
         self.files = Path(f"/proc/{self.init}/root")
         self.enter = ("nsenter", f"--target={self.init}", "--net", "--ipc", "--pid", "--mount")
         ip(
-            f"link add {self.port} type veth peer name eth0 netns {self.init}",
+            f"link add {self.port} type veth peer name eth0 address {mac(host)} netns {self.init}",
             f"link set {self.port} master bridge0 up",
         )
         ip(f"address add {self.address}/24 dev eth0", "link set eth0 up", "link set lo up", prefix=self.enter)
 
     def install(self, config: str) -> str:
         """Copies one of the project's configuration files to the machine unchanged, and returns its path there."""
-        path = f"run/{Path(config).name}"
-        (self.files / path).write_bytes((CONFIGS / config).read_bytes())
-        (self.files / path).chmod(0o644)
-        return f"/{path}"
+        return self.write(Path(config).name, (CONFIGS / config).read_text())
+
+    def write(self, name: str, text: str) -> str:
+        """Writes a file on the machine, and returns its path there."""
+        (self.files / "run" / name).write_text(text)
+        (self.files / "run" / name).chmod(0o644)
+        return f"/run/{name}"
 
     def start(self, *command: str, user: str = "root") -> None:
         account = pwd.getpwnam(user)
@@ -98,11 +110,16 @@ class Machine:
         for number, pid in itertools.product(SIGNALS.get(fault, KILL), victims):
             with contextlib.suppress(ProcessLookupError):
                 os.kill(pid, number)
+        if fault != "freeze":
+            self.wake_parents()
 
-    def close(self) -> None:
+    def wake_parents(self) -> None:
         for program in self.programs:
             # nsenter stops itself when its child is frozen, and has to reap it.
             program.send_signal(signal.SIGCONT)
+
+    def close(self) -> None:
+        self.wake_parents()
         self.holder.communicate()
         for program in self.programs:
             program.wait()
@@ -122,6 +139,15 @@ class Network:
     def add(self, host: int) -> Machine:
         self.machines.append(Machine(host, self.log))
         return self.machines[-1]
+
+    def add_all(self, hosts: list[int]) -> list[Machine]:
+        """Adds machines with fixed ARP entries for each other, so that a dead one stays silent, as behind a router."""
+        entries = [f"neighbour add {address(host)} lladdr {mac(host)} dev" for host in hosts]
+        machines = [self.add(host) for host in hosts]
+        ip(*(f"{entry} bridge0" for entry in entries))
+        for machine in machines:
+            ip(*(f"{entry} eth0" for entry in entries), prefix=machine.enter)
+        return machines
 
     def close(self) -> None:
         for machine in self.machines:

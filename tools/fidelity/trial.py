@@ -82,13 +82,14 @@ def measure_s(experiment: Experiment, fault: str, network: Network) -> float:
     return affected_s(attempts) if experiment.is_pool else longest_gap_s(attempts)
 
 
-def raise_priority() -> None:
+def raise_priority(nice: int = NICE) -> None:
     """Keeps other work on the machine from delaying the programs or the client."""
-    os.setpriority(os.PRIO_PROCESS, 0, NICE)
+    os.setpriority(os.PRIO_PROCESS, 0, nice)
     # Where Linux schedules by session, the session needs the priority too.
     with contextlib.suppress(OSError):
         os.setsid()
-        Path("/proc/self/autogroup").write_text(str(NICE))
+    with contextlib.suppress(OSError):
+        Path("/proc/self/autogroup").write_text(str(nice))
 
 
 def main() -> None:

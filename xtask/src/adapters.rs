@@ -68,7 +68,9 @@ fn compile_javascript(package: &Path) -> Result<()> {
 
 /// Runs ruff and mypy, on the wheel and on `tools/fidelity`, each with the settings in its `pyproject.toml`.
 pub fn check_python() -> Result<()> {
-    let packages = [&PYTHON_GENERATORS[..], &["ruff", "mypy", "types-docutils", "types-Markdown"]].concat();
+    let packages =
+        [&PYTHON_GENERATORS[..], &["ruff", "mypy", "types-docutils", "types-Markdown", "pymongo", "types-PyMySQL"]]
+            .concat();
     for (folder, mypy) in [("adapters/python", "mypy ha_lab"), (fidelity::FOLDER, "mypy .")] {
         for check in ["ruff check --no-cache", "ruff format --check --no-cache", mypy] {
             python(check, &packages)?.current_dir(folder).env("MYPY_CACHE_DIR", paths::target().join("mypy")).run()?;

@@ -8,8 +8,18 @@ use crate::{paths, system};
 /// The folder of the Python program.
 pub const FOLDER: &str = "tools/fidelity";
 
-/// Checks the arguments and the machine before it builds `halab`, and then measures.
 pub fn run(args: &[&str]) -> Result<()> {
+    match args {
+        ["record", args @ ..] => {
+            system::require_python()?;
+            cmd(&format!("python3 -B {FOLDER}/experiments.py")).args(args).run()
+        }
+        _ => time_failovers(args),
+    }
+}
+
+/// Checks the arguments and the machine before it builds `halab`, and then measures.
+fn time_failovers(args: &[&str]) -> Result<()> {
     system::require_python()?;
     let measure = || {
         let mut command = cmd(&format!("python3 -B {FOLDER}/main.py"));

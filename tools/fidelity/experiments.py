@@ -1,0 +1,12 @@
+"""Checks that this machine has the programs, and starts `generated.record` with the Python that has their clients."""
+
+import os
+import sys
+from pathlib import Path
+
+from generated.installed import PYTHON, check_machine
+
+if __name__ == "__main__":
+    check_machine()
+    os.chdir(Path(__file__).parent)
+    os.execv(PYTHON, [str(PYTHON), "-Bm", "generated.record", *sys.argv[1:]])

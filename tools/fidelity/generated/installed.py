@@ -1,0 +1,27 @@
+"""Where the programs are installed."""
+
+import sys
+from pathlib import Path
+
+import main
+
+# Not in a home directory, because PostgreSQL's user has to read it.
+PREFIX = Path("/opt/ha-lab-fidelity")
+PYTHON = PREFIX / "python/bin/python"
+PATRONI = PREFIX / "python/bin/patroni"
+MYSQLD = PREFIX / "mysql-server/bin/mysqld"
+MONGOD = PREFIX / "mongodb/bin/mongod"
+
+DEBIAN = "etcd-server haproxy keepalived nginx postgresql-15 procps python3-venv redis-sentinel redis-server zookeeper"
+COMMANDS = {
+    PYTHON: f"/usr/bin/python3 -m venv {PREFIX}/python",
+    PATRONI: f"{PYTHON} -m pip install 'patroni[etcd3]==4.1.5' psycopg2-binary pymongo pymysql",
+    MYSQLD: f"micromamba create -y -p {PREFIX}/mysql-server -c conda-forge mysql-server=9.6",
+    MONGOD: f"micromamba create -y -p {PREFIX}/mongodb -c conda-forge mongodb=8",
+}
+
+
+def check_machine() -> None:
+    main.check_machine(DEBIAN.split())
+    if missing := [command for program, command in COMMANDS.items() if not program.exists()]:
+        sys.exit("\n  ".join(["fidelity: programs are missing. Install them with:", *missing]))

@@ -1,0 +1,16 @@
+"""The real programs, by the names of their product tables."""
+
+from ..system import System
+from . import etcd, haproxy, keepalived, mongodb, mysql, nginx, patroni, redis_sentinel, zookeeper
+
+PROGRAMS: dict[str, type[System]] = {
+    "patroni": patroni.Patroni,
+    "etcd": etcd.Etcd,
+    "zookeeper": zookeeper.ZooKeeper,
+    "redis-sentinel": redis_sentinel.RedisSentinel,
+    "mysql-group-replication": mysql.GroupReplication,
+    "keepalived": keepalived.Keepalived,
+    "haproxy": haproxy.HaProxy,
+    "nginx": nginx.Nginx,
+    "mongodb": mongodb.MongoDb,
+}
