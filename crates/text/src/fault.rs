@@ -300,11 +300,14 @@ fn clock_rate(lang: Lang, actor: &str, ppb: i64) -> String {
 
 /// Lists the sides of a partition: "A, P1 | B, C".
 fn sides(lang: Lang, groups: u64, names: &Names) -> String {
-    let group = |machine: MachineId| groups >> (2 * machine.index()) & 3;
-    let sides: Vec<String> = (0..4)
-        .map(|side| names.list(lang, names.machines().filter(|machine| group(*machine) == side)))
-        .filter(|side| !side.is_empty())
-        .collect();
+    let members = |side| names.machines().filter(move |machine| groups >> (2 * machine.index()) & 3 == side);
+    let mut sides: Vec<String> = (0..4).map(|side| names.list(lang, members(side))).collect();
+    // A node that didn't exist at the time of the partition also appears to be on the first side.
+    if groups != 0 && members(0).any(|machine| names.was_added(machine)) {
+        sides[0] = words!(lang, "all other machines", "其余机器").into();
+        sides.rotate_left(1);
+    }
+    sides.retain(|side| !side.is_empty());
     sides.join(words!(lang, " | ", " ｜ "))
 }
 

@@ -220,6 +220,12 @@ impl Names {
         }
     }
 
+    /// Whether a machine is a data node that was added during the run. Those come after the clients.
+    pub(super) fn was_added(&self, machine: MachineId) -> bool {
+        matches!(self.part(machine), Some(Part::Data(_)))
+            && self.parts.iter().take(machine.index()).any(|part| matches!(part, Part::Client(_)))
+    }
+
     /// Returns a machine's function in the system.
     pub fn part(&self, machine: MachineId) -> Option<Part> {
         let Some(later) = machine.index().checked_sub(self.parts.len()) else {

@@ -87,7 +87,8 @@ pub fn availability(lang: Lang, availability: Option<Share>) -> String {
 pub fn window(lang: Lang, measured_us: Micros) -> String {
     let seconds = measured_us / SECOND;
     let time = if seconds < 120 { say!(lang, "{seconds} s", "{seconds} 秒") } else { duration(lang, measured_us) };
-    say!(lang, "available over these {time}", "这 {time}内的可用性")
+    let these = if seconds == 1 { "" } else { "these " };
+    say!(lang, "available over {these}{time}", "这 {time}内的可用性")
 }
 
 /// Returns the sentence that a screen reader announces when the service enters this status.

@@ -112,6 +112,31 @@ impl TimelineMark {
     }
 }
 
+/// The latest partition and the latest added node.
+#[derive(Default)]
+struct Sides {
+    groups: u64,
+    added: Option<(SimTime, MachineId)>,
+}
+
+impl Sides {
+    /// Reads the next event. Returns whether it only puts a new node on one side of an existing partition.
+    fn places_added_node(&mut self, record: &RecordedEvent) -> bool {
+        let Event::Fault { fault, .. } = record.event else { return false };
+        match fault {
+            Fault::Command(_, Command::AddNode(node)) => self.added = Some((record.at, node)),
+            Fault::Heal => self.groups = 0,
+            Fault::Partition(groups) => {
+                let before = std::mem::replace(&mut self.groups, groups);
+                let moves_only = |node: MachineId| groups & !(3 << (2 * node.index())) == before;
+                return before != 0 && self.added.is_some_and(|(at, node)| at == record.at && moves_only(node));
+            }
+            _ => {}
+        }
+        false
+    }
+}
+
 /// Turns the events and scheduled actions of a run into marks.
 #[derive(Clone, Copy)]
 pub struct MarkWriter<'a> {
@@ -135,7 +160,8 @@ impl<'a> MarkWriter<'a> {
         scheduled: impl Iterator<Item = &'r ScheduleEntry>,
     ) -> Vec<TimelineMark> {
         let (mut marked, mut tiers) = (Vec::new(), service::Marker::default());
-        for record in events {
+        let mut sides = Sides::default();
+        for record in events.filter(|record| !sides.places_added_node(record)) {
             marked.extend(self.what(record, setup_ends));
             tiers.read(record, &mut marked);
         }

@@ -322,3 +322,14 @@ fn seeking_undo_and_links_reproduce_a_service_exactly() {
     again.seek(now);
     assert!(state(&again) == first, "from a link");
 }
+
+#[test]
+fn a_node_that_is_added_during_a_partition_is_not_blamed_for_it() {
+    let yaml = "events: [1s: partition A | B C P1 clients, 9s: add_node_beside C]";
+    let mut player = played(ha_lab_engine::scenario::read(yaml).unwrap(), 12_000);
+    assert!(why(&player).contains("| all other machines") && !why(&player).contains("A, D"), "{}", why(&player));
+    let partitions = |player: &Player| marks(player).iter().filter(|mark| *mark == "Partition").count();
+    assert_eq!(partitions(&player), 1);
+    player.act(Action::Partition { groups: vec![vec![Target::Node(0)], vec![Target::Node(3)]] }).unwrap();
+    assert_eq!(partitions(&player), 2);
+}
