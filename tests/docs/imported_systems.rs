@@ -13,14 +13,7 @@ use serde_json::Value;
 /// The goal for the error of a predicted median.
 const GOAL: f64 = 0.1;
 /// The systems and faults that miss the goal. The manual gives the cause of each.
-const MISSES: [(&str, &str); 6] = [
-    ("etcd", "machine"),
-    ("zookeeper", "process"),
-    ("zookeeper", "stop"),
-    ("redis-sentinel", "stop"),
-    ("patroni", "machine"),
-    ("patroni", "stop"),
-];
+const MISSES: [(&str, &str); 3] = [("etcd", "machine"), ("zookeeper", "process"), ("zookeeper", "stop")];
 
 /// The measurements of one system.
 #[derive(Deserialize)]

@@ -2,7 +2,7 @@
 
 use std::fmt::{self, Write as _};
 
-use ha_lab_engine::scenario::products::{Product, Setting, products};
+use ha_lab_engine::scenario::products::{Evidence, Product, Setting, products};
 use ha_lab_text::{Lang, products as text};
 
 const FILE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/docs/products.md");
@@ -17,9 +17,17 @@ prints a table, in Chinese with `--lang zh`.
 - A bare number is in the setting's unit. Times can also have their own unit, as in `500ms` or `2min`.
 - A setting that would have no effect is rejected, with the reason. So are values that violate one of the product's rules.
 - nginx and HAProxy can be the load balancers of a pool or of a [service](services.md), and keepalived its ingress.
-- *Whole failover* means that the lab simulates the product's failover procedure. *Timings only* means that a similar procedure runs \
-with the product's timeouts. [Fidelity](fidelity.md) compares the results with measurements.
+- *Compared* means that [experiments on the real program](experiments.md) cover a setting, and that the lab agrees. *From source* \
+means that it is written from the program's source or manual. *Timings only* means that a generic protocol runs with the product's timeouts.
 ";
+
+fn evidence(evidence: Evidence) -> &'static str {
+    match evidence {
+        Evidence::Compared => "compared",
+        Evidence::FromSource => "from source",
+        Evidence::TimingsOnly => "generic model, its timings only",
+    }
+}
 
 fn code(name: &str) -> String {
     format!("`{name}`")
@@ -29,8 +37,11 @@ fn list(names: &[String]) -> String {
     names.iter().map(|name| code(name)).collect::<Vec<_>>().join(", ")
 }
 
-fn write_settings(page: &mut String, settings: &[Setting]) -> fmt::Result {
-    writeln!(page, "| setting | unit | default | in the simulation | source |\n| --- | --- | --- | --- | --- |")?;
+fn write_settings(page: &mut String, table: &Product, settings: &[Setting]) -> fmt::Result {
+    writeln!(
+        page,
+        "| setting | unit | default | in the simulation | evidence | source |\n| --- | --- | --- | --- | --- | --- |"
+    )?;
     for setting in settings {
         let aliases =
             if setting.aliases.is_empty() { String::new() } else { format!(" (or {})", list(&setting.aliases)) };
@@ -38,7 +49,11 @@ fn write_settings(page: &mut String, settings: &[Setting]) -> fmt::Result {
         let (name, help, default) = (&setting.name, &setting.help.en, setting.default_text());
         let (unit, source) =
             (text::unit(Lang::En, &setting.unit), text::source(Lang::En, &setting.source.en, setting.status));
-        writeln!(page, "| `{name}`{aliases} | {unit} | `{default}` | {help}{needs} | {source} |")?;
+        writeln!(
+            page,
+            "| `{name}`{aliases} | {unit} | `{default}` | {help}{needs} | {} | {source} |",
+            evidence(table.evidence_for(setting))
+        )?;
     }
     Ok(())
 }
@@ -48,16 +63,26 @@ fn write_tier(page: &mut String, product: &Product) -> fmt::Result {
     let Some(tier) = product.in_service().filter(|_| !product.service_settings.is_empty()) else { return Ok(()) };
     writeln!(
         page,
-        "\n### {} as an ingress\n\nIn front of load balancers, it also has these settings.\n",
-        product.name
+        "\n### {} as an ingress\n\nIn front of load balancers, it also has these settings. {} These settings take \
+         a list with one value for each machine, such as `[false, true]`: {}.\n",
+        product.name,
+        ha_lab_text::evidence::summary(Lang::En, tier),
+        list(
+            &tier
+                .settings
+                .iter()
+                .filter(|setting| setting.per_node)
+                .map(|setting| setting.name.clone())
+                .collect::<Vec<_>>()
+        )
     )?;
-    write_settings(page, &product.service_settings)?;
+    write_settings(page, tier, &product.service_settings)?;
     writeln!(page, "\n- **Not modelled:** {}", tier.leaves_out.en)
 }
 
 fn write_product(page: &mut String, product: &Product) -> fmt::Result {
     writeln!(page, "\n## {}\n\n{}\n", product.title, text::deployment(Lang::En, product))?;
-    write_settings(page, &product.settings)?;
+    write_settings(page, product, &product.settings)?;
     if !product.facts.is_empty() {
         writeln!(page, "\n| for reference | value | source |\n| --- | --- | --- |")?;
     }
@@ -78,10 +103,10 @@ fn write_product(page: &mut String, product: &Product) -> fmt::Result {
 
 fn write_page(page: &mut String) -> fmt::Result {
     writeln!(page, "# Products\n\n<!-- Generated from assets/products; do not edit. {COMMAND} -->\n\n{INTRODUCTION}")?;
-    writeln!(page, "| product | name | also accepted | model |\n| --- | --- | --- | --- |")?;
+    writeln!(page, "| product | name | also accepted | evidence |\n| --- | --- | --- | --- |")?;
     for product in products() {
         let anchor = product.title.to_lowercase().replace(['(', ')', '/'], "").replace(' ', "-");
-        let model = if product.complete { "whole failover" } else { "timings only" };
+        let model = evidence(product.evidence());
         writeln!(
             page,
             "| [{}](#{anchor}) | `{}` | {} | {model} |",

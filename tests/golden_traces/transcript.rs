@@ -240,6 +240,7 @@ impl Transcript {
             Note::Failsafe { epoch } => format!("has lost its claim and goes on in epoch {epoch} (failsafe)"),
             Note::MasterStopped { master } => format!("learns that {} has shut down", n(master)),
             Note::FailoverDeferred { why, left_us } => format!("defers the failover for {left_us} µs: {why:?}"),
+            Note::Held(_) | Note::Produced { .. } => format!("{note:?}"),
             Note::Agent(inner) => format!("(agent) {inner:?}"),
             Note::Outside => "has lost its disk and takes no part".to_owned(),
             Note::Raft(inner) => format!("(raft) {}", self.with_names(&format!("{inner:?}"))),

@@ -74,7 +74,12 @@ impl Part {
     /// Records a setting. The text may contain a variable, and a bare number is in the table's unit. Within a file the last
     /// value counts; between files the first does, and a difference is noted.
     pub fn set(&mut self, name: &'static str, text: &str, place: Place) {
-        let given = Given { name, value: template::evaluate(text), place, is_changed: false };
+        self.add(Given { name, value: template::evaluate(text), place, is_changed: false });
+    }
+
+    /// Like [`Self::set`], for a value that has been evaluated.
+    pub fn add(&mut self, given: Given) {
+        let name = given.name;
         match self.given.iter_mut().find(|earlier| earlier.name == name) {
             None => self.given.push(given),
             Some(earlier) if earlier.place.file == given.place.file || earlier.value.text().is_none() => {
@@ -88,13 +93,30 @@ impl Part {
         }
     }
 
+    /// Records a setting from the parts of single nodes, as a list if they differ. A node that lacks it has `default`.
+    pub fn set_per_node(&mut self, name: &'static str, nodes: &[Self], default: &str) {
+        let Some(first) = nodes.iter().find_map(|node| node.get(name)) else { return };
+        let texts: Vec<&str> =
+            nodes.iter().map(|node| node.get(name).and_then(|given| given.value.text()).unwrap_or(default)).collect();
+        // A template's variable may have the same value as the other nodes.
+        let is_unknown = nodes.iter().filter_map(|node| node.get(name)).any(|given| given.value.text().is_none());
+        let number = |text: &str| text.parse::<f64>().ok();
+        if is_unknown
+            || texts.iter().all(|text| *text == texts[0] || number(text).is_some() && number(text) == number(texts[0]))
+        {
+            self.given.push(first.clone());
+        } else {
+            self.set(name, &format!("[{}]", texts.join(", ")), first.place.clone());
+        }
+    }
+
     /// Returns a recorded setting.
     pub fn get(&self, name: &str) -> Option<&Given> {
         self.given.iter().find(|given| given.name == name)
     }
 
     /// Records a setting that affects failover but isn't modelled. Only its first line is kept.
-    pub fn leave_out(&mut self, setting: &'static str, place: Place) {
+    pub fn leave_out(&mut self, setting: &str, place: Place) {
         if self.unmodelled.iter().all(|known| known.setting != setting) {
             self.unmodelled.push(Unmodelled { product: self.product, setting: setting.to_owned(), place });
         }

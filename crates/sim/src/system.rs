@@ -67,6 +67,11 @@ pub trait System: Copy + Eq + Hash + Debug + 'static {
     fn refusal(_: &Self::Message) -> Option<Self::Message> {
         None
     }
+    /// Returns the operating system's reply to a datagram from this machine for a process that exists, and may be frozen.
+    #[doc(hidden)]
+    fn acceptance(_: &Self::Config, _: MachineId, _: &Self::Message, _is_frozen: bool) -> Option<Self::Message> {
+        None
+    }
     /// Returns the note that records the overflow of one of the simulator's buffers, which a real machine may not have had.
     #[doc(hidden)]
     fn overflow(_: Buffer) -> Option<Self::Note> {

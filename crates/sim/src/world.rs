@@ -585,7 +585,11 @@ impl<S: System> World<S> {
             }
             Loss::Overflow
         } else {
+            let acceptance = S::acceptance(&self.config, from, &body, receiver.status == Status::Frozen);
             self.emit_inline(sink, Event::Arrived { id, from, to, brief: body.brief() });
+            if let Some(acceptance) = acceptance {
+                self.send_datagram(to, from, acceptance, sink);
+            }
             let input = Input::Message { from, wire: Wire::Datagram, body };
             return self.deliver(to, input, sink);
         };

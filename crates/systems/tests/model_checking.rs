@@ -95,6 +95,7 @@ impl Bounds {
             service: None,
             ingress: None,
             placement: None,
+            program: None,
             vote_round_trip_us: 0,
         }
     }

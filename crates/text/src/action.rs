@@ -208,7 +208,11 @@ pub fn unable_among(lang: Lang, error: &ActionError, names: &Names) -> String {
             let target = name_of(*target);
             say!(lang, "{target} has no timer running.", "{target} 没有正在计时的定时器。")
         }
-        ActionError::NoMessage => words!(lang, "No such message is in flight.", "没有这样的消息正在传输。").into(),
+        ActionError::NoCandidate => words!(lang,
+"Patroni finds no good candidate. It needs a member without nofailover. A switchover also needs a synchronous one in \
+             synchronous mode, and a named one in maintenance mode.",
+"Patroni 找不到合适的候选者。候选者不能带 nofailover 标签；计划切换在同步模式下还要求是同步备节点，在维护模式下必须指定节点。").into(),
+ActionError::NoMessage => words!(lang, "No such message is in flight.", "没有这样的消息正在传输。").into(),
         ActionError::SameMachine => words!(lang, "Both ends are the same machine.", "两端是同一台机器。").into(),
         ActionError::OutOfRange(problem) => {
             let (path, expected) = (&problem.path, problem::expected(lang, &problem.expected));

@@ -198,6 +198,12 @@ pub(super) fn transition(lang: Lang, situation: &Situation, names: &Names) -> St
             "The network is partitioned, and no side has a majority to elect a {word}.",
             "网络发生分区，哪一边都凑不够多数派，选不出{word}。"
         ),
+        Situation::Held(node, hold) => crate::program::hold(lang, &name(node), *hold, names),
+        Situation::LeaderRace => say!(
+            lang,
+            "There is no {word}. A node needs the leader lock and a running database to take over.",
+            "没有{word}。节点要拿到领导者锁且数据库正常运行，才能接管。"
+        ),
         Situation::Vacant(Decider::Operator) => {
             say!(
                 lang,

@@ -139,6 +139,7 @@ pub fn announcement(lang: Lang, candidate: &Event<Ha>, names: &Names) -> Option<
                 | Note::MasterStopped { .. }
                 | Note::FailoverDeferred { .. }
                 | Note::Agent(_)
+                | Note::Held(_)
                 | Note::Decided { .. }
                 | Note::CanvassFailed { .. }
                 | Note::OperatorCalled { .. }

@@ -132,7 +132,7 @@ labels! {
     decision: "Election", "Who decides which standby becomes master."; "选主方式", "由谁决定哪个备节点升为主节点。";
     alone: "Standby promotes itself", "A standby can't tell a dead master from a broken link, so you can end up with two masters."; "备节点自行决定", "备节点分不清主节点宕机和链路断开，因此可能出现双主。";
     majority: "Majority vote", "More than half of all voters, including failed ones, must agree. Any two majorities overlap."; "多数派投票", "需要全部投票成员（含故障成员）过半同意；任意两个多数派必有交集。";
-    by_manager: "Lease from a manager", "The master holds a lease from a cluster manager. When the lease expires, the manager picks a new master."; "管理器租约", "主节点持有集群管理器的租约；租约过期后，由管理器指定新的主节点。";
+    by_manager: "Lease from a manager", "The master holds a lease from a cluster manager. When the lease expires, a standby can take it over."; "管理器租约", "主节点持有集群管理器的租约；租约过期后，备节点才能接管。";
     by_sentinels: "Sentinels", "Redis Sentinel: separate processes monitor the nodes, agree that the master is down, and promote a replica."; "哨兵", "Redis Sentinel：独立的哨兵进程监视各节点，一致认定主节点下线后提升一个副本。";
     by_operator: "Manual failover", "An operator investigates and promotes a standby."; "人工故障转移", "由值班人员排查后手动切换。";
     canvass: "Log position query timeout", "How long a standby waits for the other standbys' log positions before it promotes itself."; "日志位置查询超时", "备节点自行升主之前，等待其他备节点返回日志位置的时间。";
@@ -299,6 +299,8 @@ labels! {
     data_path: "Data location", "Where the clients' data is stored."; "数据位置", "客户端的数据存在哪里。";
     through_log: "In the manager's log", "The manager stores the data itself, and every write goes through its log."; "在管理器的日志中", "数据由管理器自己保存，每次写入都经过它的日志。";
     on_workers: "On workers", "Workers store the data in shards. The manager only assigns each shard an owner."; "在工作节点上", "数据分片存放在工作节点上，管理器只负责分配分片。";
+    arbiters: "Arbiters", "The last N members vote, but hold no data and never lead."; "仲裁节点数", "最后 N 个成员只参与投票，不存数据，也不会当选。";
+    acknowledge_early: "Acknowledge before the commit", "The leader doesn't wait for a majority, so a failover can lose writes (MongoDB: w: 1)."; "提交前确认", "领导者不等待多数派，故障转移时可能丢失写入（MongoDB 的 w: 1）。";
     spare_members: "Spare members", "The number of extra servers that you can add to an etcd-like cluster."; "备用成员数", "可以加入 etcd 类集群的备用服务器数量。";
     workers of "workers_count": "Workers", "The initial number of workers. Workers and spares together are limited to 8."; "工作节点数", "初始的工作节点数量，连同备用节点最多 8 个。";
     spares: "Spare workers", "The number of extra workers that you can add to the cluster."; "备用工作节点数", "可以随时加入集群的备用工作节点数量。";
@@ -307,6 +309,7 @@ labels! {
     balancers of "workers_balancers": "Load balancers", "One or two. They watch the registry and route each request to the owner of its shard."; "负载均衡器", "1 个或 2 个；它们监听注册表，把请求路由到分片的归属节点。";
     min_in_sync: "Minimum in-sync replicas", "With synchronous replication, a shard rejects writes while fewer replicas are in sync, counting the owner (Kafka: min.insync.replicas). 0: no minimum."; "最少同步副本数", "同步复制时，已同步的副本（含归属节点）少于该值就拒绝写入（Kafka 的 min.insync.replicas）；0 表示不限制。";
     unclean_election: "Unclean election", "If no in-sync replica is alive, another one takes over at once, and acknowledged writes are lost."; "Unclean 选举", "没有存活的同步副本时，立即由其他副本接管，已确认的写入会丢失。";
+    fire_and_forget: "Don't wait for writes", "A write counts as done as soon as it is sent (Kafka: acks=0)."; "写入不等待确认", "写入一发出就算成功（Kafka 的 acks=0）。";
     abrupt_stop: "Stop without handover", "A worker that is stopped keeps its shards until its lease expires (Kafka without controlled shutdown)."; "停止时不移交", "停止工作节点时不移交分片，要等租约过期（相当于 Kafka 关闭 controlled shutdown）。";
     tokens: "Fencing tokens", "Replicas and load balancers reject messages that carry an older token."; "隔离令牌", "其他副本和负载均衡器会拒绝带旧令牌的消息。";
     ttl of "claim_ttl": "Lease TTL", "A worker's lease expires after this long without a keep-alive. etcd and ZooKeeper enforce a minimum."; "租约有效期（TTL）", "超过该时间没有保活消息，工作节点的租约即过期；etcd 和 ZooKeeper 有下限。";
@@ -319,6 +322,8 @@ labels! {
     agent: "Agent", "An agent such as Patroni holds the lease and runs the database as a separate process."; "守护进程", "由 Patroni 之类的守护进程持有租约，数据库是单独的进程。";
     primary_start_timeout: "Start timeout", "How long a master's database may take to restart before the agent fails over. 0: it fails over at once."; "启动超时", "主节点的数据库超过这个时长仍未重启完成，就发起故障转移。0 表示立即转移。";
     agent_restart: "Database restart", "How long the database takes to restart after a crash."; "数据库重启耗时", "数据库崩溃后重启所需的时间。";
+    synchronous_node_count: "Synchronous standbys", "With synchronous replication, how many standbys a write waits for. Otherwise it is one."; "同步复制的备节点数", "同步复制时，每次写入等待多少个备节点。不设置则为 1。";
+    pause: "Maintenance mode", "The agents don't fail over, restart a database or demote the master."; "维护模式", "守护进程不做故障转移，不重启数据库，也不让主节点降级。";
     maximum_lag_on_failover: "Lag limit", "A standby that is more than this many writes behind is not promoted. 0: no limit."; "复制延迟上限", "落后的写入次数超过这个值的备节点不会升为主节点。0 表示不限。";
     failsafe: "Failsafe mode", "A master that can't reach the manager keeps serving as long as it can reach all of its replicas."; "故障保护模式", "主节点与管理器失联后，只要还能连通所有副本，就继续提供服务。";
     election: "Coordinator", "Whether the workers elect a coordinator, using znodes in a ZooKeeper-like manager."; "协调者", "工作节点是否在类似 ZooKeeper 的管理器的 znode 上选出一个协调者。";

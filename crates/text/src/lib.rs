@@ -86,6 +86,8 @@ pub mod embed;
 mod ensemble;
 pub mod evaluate;
 mod event;
+#[doc(hidden)]
+pub mod evidence;
 pub mod explain;
 mod fault;
 pub mod faults;
@@ -118,6 +120,8 @@ pub mod pool;
 pub mod predict;
 mod problem;
 pub mod products;
+#[doc(hidden)]
+pub mod program;
 pub mod public_address;
 mod registry;
 #[cfg(not(target_arch = "wasm32"))]

@@ -43,6 +43,7 @@ pub fn kind(lang: Lang, kind: Kind) -> &'static str {
         Kind::Cooldown => words!(lang, "failover cooldown", "故障转移冷却期"),
         Kind::Advert => words!(lang, "VRRP advertisement", "VRRP 通告"),
         Kind::CacheUpdate => words!(lang, "cache update", "更新缓存"),
+        Kind::Accepted => words!(lang, "connection accepted", "连接已建立"),
         Kind::Miss => words!(lang, "cache miss", "缓存未命中"),
         Kind::Mount => words!(lang, "mount request", "挂载请求"),
         Kind::Mounted => words!(lang, "storage contents", "存储内容"),
@@ -217,6 +218,7 @@ pub fn timer_among(lang: Lang, timer: Timer, names: &Names) -> String {
         }
         Timer::Passed => words!(lang, "timeout of the oldest forwarded write", "最早转发的写请求超时").into(),
         Timer::Shutdown => words!(lang, "shutdown timeout", "停止超时").into(),
+        Timer::Agent => words!(lang, "end of the agent's wait", "守护进程等待结束").into(),
         Timer::DatabaseStart => words!(lang, "end of database startup", "数据库启动完成").into(),
         Timer::Vrrp(timer) => tiers::vrrp_timer(lang, timer).into(),
         Timer::ReadOnly => words!(lang, "end of read-only mode", "只读模式结束").into(),

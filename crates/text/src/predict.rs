@@ -198,6 +198,11 @@ pub fn part(lang: Lang, part: &Part) -> String {
             let (ttl, pause) = (time(ttl_us), time(keep_alive_us));
             say!(lang, "lease expiry: {ttl}, minus half of {pause}", "租约 {ttl}到期，减去续约间隔 {pause}的一半")
         }
+        Term::StatusTimeout => say!(
+            lang,
+            "the standbys ask the old master for its status, and time out",
+            "备节点查询旧主节点的状态，直到超时"
+        ),
         Term::Polls { poll_us } => {
             let pause = time(poll_us);
             say!(

@@ -43,6 +43,7 @@ pub fn unit(lang: Lang, unit: &Unit) -> String {
         Unit::Ticks => words!(lang, "ticks", "节拍").into(),
         Unit::Bytes => words!(lang, "bytes", "字节").into(),
         Unit::PerNode => words!(lang, "per node", "每个节点").into(),
+        Unit::Nodes => words!(lang, "nodes", "节点").into(),
         Unit::Flag => "true, false".into(),
         Unit::OneOf(choices) | Unit::SomeOf(choices) => choices.join(", "),
         _ => String::new(),
@@ -176,6 +177,12 @@ fn expected(lang: Lang, unit: &Unit) -> String {
         Unit::Bytes => words!(lang, "bytes, or a size such as 16MB", "字节数，或 16MB 这样的大小").into(),
         Unit::Fraction => words!(lang, "a fraction such as 0.15", "小数，例如 0.15").into(),
         Unit::Flag => words!(lang, "true or false", " true 或 false").into(),
+        Unit::Nodes => words!(
+            lang,
+            "nodes such as B C, or a number for the last ones",
+            "节点（例如 B C），或表示最后几个节点的数字"
+        )
+        .into(),
         Unit::Signed => words!(lang, "a whole number such as -20", "整数，例如 -20").into(),
         Unit::SomeOf(choices) => {
             let choices = choices.join(words!(lang, ", ", "、"));

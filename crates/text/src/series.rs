@@ -107,7 +107,7 @@ pub fn notes(lang: Lang, scenario: &Scenario) -> Vec<String> {
     let tiers = tiers(scenario);
     notes.extend(overload_warning(lang, scenario));
     match scenario.system.theory() {
-        Theory::Failover(pair) if pair.never_promoted > 0 => notes.push(say!(
+        Theory::Failover(pair) if pair.excluded_standbys() > 0 => notes.push(say!(
             lang,
             "A standby that is never promoted counts only toward the quorums that it is part of.",
             "不参与故障转移的备节点只计入它所在的法定人数，不能接替主节点。"

@@ -29,6 +29,8 @@ labels! {
     max_connections_calls: "Concurrent requests", "The maximum number of requests in flight to one server."; "最大并发请求数", "同时发往一台服务器的请求数上限。";
     max_connections_wait: "Queue timeout", "How long a request waits while all servers are at the limit. 0: it fails at once."; "排队超时", "所有服务器都达到上限时，请求最多等待多久；0 表示立即失败。";
     except_error_responses: "Don't retry error responses", "A server's error response goes to the client. This is nginx's default."; "错误响应不重试", "服务器返回的错误直接交给客户端。这是 nginx 的默认行为。";
+    except_refusals: "Don't retry refusals", "A request whose connection is refused isn't sent again."; "连接被拒不重试", "连接被拒绝的请求不再重发。";
+    except_resets: "Don't retry resets", "A request whose connection is reset isn't sent again."; "连接重置不重试", "连接被重置的请求不再重发。";
     except_timeouts: "Don't retry timeouts", "A request that times out isn't sent to another server."; "超时不重试", "超时的请求不再发给其他服务器。";
     prefer_local: "Prefer the local zone", "Uses only the nearest available servers: those in the same zone, or else in the same region."; "就近访问", "只使用最近的可用服务器：优先同可用区，其次同地域。";
 
@@ -100,6 +102,9 @@ labels! {
     garp_refresh: "Repeat gratuitous ARP", "The machine that holds the VIP announces it at this interval (garp_master_refresh)."; "定期发送免费 ARP", "持有虚拟 IP 的机器按这个间隔重复宣告（garp_master_refresh）。";
     priorities: "Priorities", "The machine with the highest priority gets the VIP. By default, they are 100, 95, 90 and so on."; "优先级", "优先级最高的机器获得虚拟 IP；默认依次为 100、95、90 等。";
     preempt: "Preemption", "A machine with a higher priority takes the VIP back when it returns. Off is nopreempt."; "抢占", "优先级更高的机器恢复后会抢回虚拟 IP；关闭即 nopreempt。";
+    tracks_script: "Run the tracked script", "Whether this machine checks its service."; "运行检测脚本", "这台机器是否检测自己的服务。";
+    password: "Password number", "Stands for auth_pass. Machines with different numbers drop each other's advertisements."; "密码编号", "代替 auth_pass。编号不同的机器会丢弃对方的通告。";
+    version_3: "VRRP version 3", "The skew time scales with the advertisement interval."; "VRRP 版本 3", "偏移时间随通告间隔缩放。";
     higher_prio_send_advert: "Advertise before yielding", "Makes the winner announce the VIP again, which updates stale ARP entries (vrrp_higher_prio_send_advert)."; "让出前再通告一次", "促使获胜方重新宣告虚拟 IP，刷新过期的 ARP 表项（vrrp_higher_prio_send_advert）。";
     arp_timeout: "ARP timeout", "How long, on average, the network trusts an ARP entry before it checks it (Linux: base_reachable_time)."; "ARP 超时", "ARP 表项平均经过多久才会重新确认（Linux 的 base_reachable_time）。";
     track_script: "Tracked script", "Checks the program beside keepalived. Without it, the VIP stays when only that program dies."; "检测脚本", "检查与 keepalived 同机的程序；没有它时，仅该程序崩溃不会触发虚拟 IP 漂移。";

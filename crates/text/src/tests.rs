@@ -111,6 +111,7 @@ fn single_notes() -> Vec<Note> {
         Note::Agent(AgentNote::Crashed),
         Note::Agent(AgentNote::Restarting { takes_us: 3_000_000 }),
         Note::Agent(AgentNote::Started),
+        Note::Held(ha_lab_systems::ha::program::Hold::OutsideGroup),
         Note::Agent(AgentNote::ReleasesLock),
         Note::Agent(AgentNote::Lagging { behind: 200, limit: 128 }),
         Note::Trusted { master: m(0) },
@@ -339,10 +340,11 @@ fn every_message_and_wire_event_is_a_sentence_in_both_languages() {
     }
 }
 
-const KINDS: [Kind; 32] = [
+const KINDS: [Kind; 33] = [
     Kind::Advert,
     Kind::CacheUpdate,
     Kind::Miss,
+    Kind::Accepted,
     Kind::ReadRequest,
     Kind::WriteRequest,
     Kind::Done,
@@ -374,7 +376,7 @@ const KINDS: [Kind; 32] = [
     Kind::Promote,
 ];
 
-const TIMERS: [Timer; 35] = [
+const TIMERS: [Timer; 36] = [
     Timer::ReadOnly,
     Timer::Vrrp(VrrpTimer::Advert),
     Timer::Vrrp(VrrpTimer::MasterDown),
@@ -409,6 +411,7 @@ const TIMERS: [Timer; 35] = [
     Timer::Passed,
     Timer::Shutdown,
     Timer::DatabaseStart,
+    Timer::Agent,
     Timer::Session(3),
 ];
 
@@ -629,6 +632,7 @@ fn actions_and_action_errors_are_well_formed() {
         ActionError::NoSuchZone(3),
         ActionError::NoTimer(Target::Node(0)),
         ActionError::NoMessage,
+        ActionError::NoCandidate,
         ActionError::NoSuchShard(3),
         ActionError::ShardHasOwner(0),
         ActionError::TooManyNodes(5),

@@ -24,6 +24,9 @@ pub(super) fn fields(form: &mut Form, lang: Lang) {
         c.data_path,
         vec![plain("through_the_log", c.through_log), tagged("workers", c.on_workers, to_value(&Workers::default()))],
     );
+    if form.value(WORKERS).is_null() && form.value(&format!("{BASE}/manager/etcd")).is_object() {
+        form.options(BASE, Which::Only(&["arbiters", "acknowledge_early"]));
+    }
     form.inner_options(WORKERS, Which::Only(&["count", "spares", "shards", "copies", "balancers"]));
     form.choice(
         &format!("{BASE}/reads"),

@@ -383,6 +383,8 @@ const OTHER_OPTIONS: Which = Which::AllBut(&[
     "never_promoted",
     "members",
     "spare_members",
+    "arbiters",
+    "acknowledge_early",
     "idempotence",
     "cold_start",
     "recovery_us",

@@ -244,8 +244,7 @@ pub(super) fn doing(world: &World<Ha>, machine: &Machine<Ha>, data: &DataNode, l
             },
         },
         State::Candidate(candidate) => {
-            let layout = &world.config().layout;
-            let needed = if world.config().votes() { layout.majority() } else { 1 };
+            let needed = if world.config().votes() { data.majority() } else { 1 };
             NodeActivity::Asks { epoch: candidate.epoch, votes: candidate.votes.count_ones(), needed }
         }
         State::Fencing(fencing) => NodeActivity::Fences { epoch: fencing.epoch, left_us },

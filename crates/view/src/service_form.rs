@@ -58,8 +58,13 @@ pub(super) fn ingress(form: &mut Form, lang: Lang) {
     let at = |field: &str| format!("{base}/{field}");
     let steering = vec![plain("nearest", s.nearest), plain("failover", s.first_region)];
     form.add(&at("steering"), s.steering, Control::Choice(steering), true);
-    // A global balancer doesn't use the TTL.
-    form.inner_options(&base, if variant(current) == "global_balancer" { Which::AllBut(&["ttl_us"]) } else { ALL });
+    // A global balancer doesn't use the TTL, and the machines' own settings replace the shared ones.
+    let unused: &[&str] = match variant(current) {
+        "global_balancer" => &["ttl_us"],
+        _ if current.pointer("/keepalived/instances/0").is_some() => &["advert_us", "preempt", "preempt_delay_us"],
+        _ => &[],
+    };
+    form.inner_options(&base, Which::AllBut(unused));
     let priorities = (0..machines).map(|position| Vrrp::default().priority(position).into());
     pool_form::numbers(form, &at("priorities"), s.priorities, priorities.collect());
     optional(form, &base, "track_script", to_value(&TrackScript::default()), lang);

@@ -4,12 +4,13 @@ use ha_lab_engine::explain::Quorum;
 use ha_lab_engine::player::Player;
 use ha_lab_sim::{Event, MachineId, World};
 use ha_lab_systems::ha::Ha;
+use ha_lab_systems::ha::config::ReplicationMode;
 use ha_lab_systems::ha::inspect::{Role, current_master};
 use ha_lab_systems::ha::message::Refusal;
 use ha_lab_systems::ha::note::Note;
 use ha_lab_systems::ha::pool::inspect::BackendStatus;
 use ha_lab_systems::ha::shape::Decider;
-use ha_lab_text::{Lang, MemberActivity, Names, NodeActivity, gist};
+use ha_lab_text::{Lang, MemberActivity, Names, NodeActivity, gist, program};
 
 use super::lease::Lease;
 use super::node_state::{Health, NodeView, countdown};
@@ -77,6 +78,7 @@ impl SimpleCard {
             (None, Some((candidate, is_granted, term))) => gist::voted(lang, candidate, is_granted, term, names),
             _ if is_replaced => gist::replaced(lang).to_owned(),
             _ if node.log.strays > 0 && node.role == Some(Role::Rejoining) => gist::diverged(lang).to_owned(),
+            _ if let Some(line) = special_role(player.world(), node, lang) => line.to_owned(),
             _ => match Lease::of(player.world(), node) {
                 Some(Lease::Left(left)) => gist::lease(lang, left),
                 Some(Lease::Failsafe) => gist::failsafe(lang).to_owned(),
@@ -85,6 +87,21 @@ impl SimpleCard {
         };
         Self { line, has_timer, is_overdue, ballots }
     }
+}
+
+/// Returns what sets a follower apart from the others: it is a MongoDB arbiter, or is or isn't in Patroni's `/sync` key.
+fn special_role(world: &World<Ha>, node: &NodeView, lang: Lang) -> Option<&'static str> {
+    let (config, process) =
+        (world.config(), world.machine(node.machine).process().filter(|_| node.health == Health::Up)?);
+    if process.member().is_some_and(|member| member.is_arbiter(node.machine)) {
+        return Some(program::arbiter(lang));
+    }
+    let has_sync_key = config.agent().is_some() && config.nodes.replication.mode != ReplicationMode::Async;
+    let worker = process.holder().filter(|_| has_sync_key && matches!(node.doing, NodeActivity::Follows { .. }))?;
+    Some(program::standby(
+        lang,
+        worker.registrar().map().shard(0)?.in_sync.has(config.layout.data_index(node.machine)?),
+    ))
 }
 
 /// Returns the filled share of the timer on a machine's card. A timeout fills up, and the lease of a manager's worker drains.
@@ -184,6 +201,22 @@ mod tests {
             all.extend(nodes(&player).iter().map(|node| SimpleCard::of(&player, node, Lang::En, &names)));
         }
         all
+    }
+
+    #[test]
+    fn arbiters_and_synchronous_standbys_are_labelled() {
+        for (keys, lines) in [
+            ("product: patroni, nodes: 3, synchronous_mode: on", ["synchronous", "asynchronous"]),
+            ("product: mongodb, arbiters: 1", ["follows A", "arbiter: votes only"]),
+        ] {
+            let mut player = Player::new(ha_lab_engine::scenario::read(&format!("database: {{{keys}}}")).unwrap());
+            player.seek(SimTime::from_us(5_000_000));
+            let names = Names::of(player.world().config());
+            for (node, line) in nodes(&player)[1..3].iter().zip(lines) {
+                let card = SimpleCard::of(&player, node, Lang::En, &names);
+                assert!(card.line.starts_with(line), "{card:?}");
+            }
+        }
     }
 
     #[test]

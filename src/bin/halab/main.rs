@@ -14,8 +14,10 @@ mod configuration;
 mod document;
 mod embed_options;
 mod error;
+mod evidence;
 mod input;
 mod language;
+
 mod limits;
 mod objective;
 mod output;

@@ -5,6 +5,7 @@ use std::io::{self, Write};
 use ha_lab_engine::scenario::Text;
 use ha_lab_engine::scenario::products::Product;
 use ha_lab_engine::scenario::timings::Status;
+use ha_lab_text::evidence;
 use ha_lab_text::{Lang, about, products as text};
 use serde_json::{Value as Json, json};
 
@@ -15,6 +16,7 @@ pub fn print(product: &Product, out: &mut impl Write) -> io::Result<()> {
     let line = |label, content: &str| about(lang, label, content);
     let source = |source: &Text, status| line(t.source, &text::source(lang, &localized(source), status));
     writeln!(out, "{} ({})\n{}", product.title, product.name, text::deployment(lang, product))?;
+    writeln!(out, "{}", evidence::summary(lang, product))?;
     let own = product.settings.iter().map(|setting| (setting, ""));
     let as_ingress = product.service_settings.iter().map(|setting| (setting, pick(", as an ingress", "，用作入口时")));
     for (setting, scope) in own.chain(as_ingress) {
@@ -25,6 +27,8 @@ pub fn print(product: &Product, out: &mut impl Write) -> io::Result<()> {
             writeln!(out, "  {}", line(t.aliases, &setting.aliases.join(", ")))?;
         }
         writeln!(out, "  {}", source(&setting.source, setting.status))?;
+        let table = product.in_service().filter(|_| !scope.is_empty()).unwrap_or(product);
+        writeln!(out, "  {}", line(pick("Evidence", "依据"), evidence::label(lang, table.evidence_for(setting))))?;
     }
     for fact in &product.facts {
         let (what, value) = (localized(&fact.what), localized(&fact.value));
@@ -42,6 +46,7 @@ pub fn json(product: &Product) -> Json {
         json!({
             "name": setting.name,
             "aliases": setting.aliases,
+            "evidence": product.evidence_for(setting),
             "unit": text::unit(Lang::En, &setting.unit),
             "default": setting.default_text(),
             "needs": setting.needs,

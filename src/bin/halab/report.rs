@@ -164,6 +164,7 @@ impl Report<'_> {
             })
         });
         report["limits_reached"] = limits.collect();
+        crate::evidence::add_to(&mut report, self.scenario);
         if self.run.shape().is_managed() {
             report["shards"] = json!(self.recorder.shards());
             report["any_down_us"] = json!(metrics.any_down_us);

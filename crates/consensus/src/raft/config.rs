@@ -79,6 +79,8 @@ pub struct Config {
     /// For measuring elections: leaders send heartbeats but no entries, so nothing commits and logs stay different. This matches
     /// the experiments of §9.3, where only some servers could be elected.
     pub withhold_entries: bool,
+    /// Bit *i*: machine *i* votes, but has no log and never leads, like an arbiter in MongoDB.
+    pub arbiters: u32,
 }
 
 impl Timing {
@@ -150,6 +152,11 @@ impl Timing {
 }
 
 impl Config {
+    #[doc(hidden)]
+    pub fn is_arbiter(&self, machine: ha_lab_sim::MachineId) -> bool {
+        self.arbiters >> machine.index() & 1 == 1
+    }
+
     /// The dissertation's times (§3.4) with every protection in use.
     pub const fn paper() -> Self {
         let timing = Timing::Continuous { election_lo_us: 150_000, election_hi_us: 300_000, heartbeat_us: 50_000 };
@@ -166,6 +173,7 @@ impl Config {
             inflight: 256,
             read_index_without_quorum: false,
             withhold_entries: false,
+            arbiters: 0,
         }
     }
 

@@ -84,7 +84,9 @@ impl<C: Command> Raft<C> {
     pub(super) fn may_campaign(&self) -> bool {
         let (index, members) = self.log.members();
         let was_voter = || self.log.members_before().is_some_and(|before| before.is_voter(self.me));
-        self.log.last() >= self.floor && (members.is_voter(self.me) || (index > self.commit && was_voter()))
+        !self.config.is_arbiter(self.me)
+            && self.log.last() >= self.floor
+            && (members.is_voter(self.me) || (index > self.commit && was_voter()))
     }
 
     /// §9.6: starts a pre-vote, without incrementing the term.

@@ -54,7 +54,7 @@ impl<C: Command> Raft<C> {
     /// Sends one append, or a snapshot if the entries are compacted. Sends an empty append only if `empty` is set. Returns
     /// whether anything was sent.
     pub(super) fn send_append(&mut self, to: MachineId, empty: bool, out: &mut Outbox<C>) -> bool {
-        if self.config.withhold_entries {
+        if self.config.withhold_entries || self.config.is_arbiter(to) {
             return false;
         }
         let Role::Leader(leader) = &mut self.role else { return false };
@@ -166,7 +166,9 @@ impl<C: Command> Raft<C> {
             *matched = match_index(voter);
         }
         matched[..members.voters().count()].sort_unstable_by_key(|index| std::cmp::Reverse(*index));
-        let index = matched[members.quorum() as usize - 1];
+        // Where arbiters leave fewer logs than a majority, all of them have to have the entry.
+        let logs = members.voters().filter(|voter| !self.config.is_arbiter(*voter)).count();
+        let index = matched[logs.clamp(1, members.quorum() as usize) - 1];
         if index <= self.commit || self.log.pos(index).is_none_or(|pos| pos.term != self.term) {
             return;
         }

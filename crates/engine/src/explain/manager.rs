@@ -63,7 +63,9 @@ pub fn session_time_left(world: &World<Ha>, worker: u8) -> Option<Micros> {
 
 /// Whether the system has a single master, which may keep serving after its lease has expired.
 pub(super) fn has_failsafe_mode(world: &World<Ha>) -> bool {
-    world.config().cluster().is_some_and(|cluster| cluster.workers.claim.failsafe) && world.config().shards() == 1
+    world.config().cluster().is_some_and(|cluster| cluster.workers.claim.failsafe)
+        && world.config().shards() == 1
+        && world.config().agent().is_none_or(|agent| !agent.pause)
 }
 
 /// Returns the master that is in failsafe mode, and the standbys that it can't reach.
@@ -76,5 +78,7 @@ pub(super) fn in_failsafe_mode(world: &World<Ha>) -> Option<(MachineId, Vec<Mach
     };
     let data = || world.config().layout.data.iter().copied();
     let master = data().find(|id| has_failsafe_mode(world) && serves_without_lease(id))?;
-    Some((master, data().filter(|id| !can_communicate(world, master, *id)).collect()))
+    let members = running(world, master)?.holder()?.failsafe_members().unwrap_or(u8::MAX);
+    let asked = data().enumerate().filter(|(index, _)| members >> index & 1 == 1).map(|(_, id)| id);
+    Some((master, asked.filter(|id| !can_communicate(world, master, *id)).collect()))
 }

@@ -8,6 +8,7 @@ use ha_lab_systems::ha::inspect::Role;
 use ha_lab_systems::ha::master_standby::{DataNode, State};
 use ha_lab_systems::ha::message::{NodeTimer, Refusal, Timer};
 use ha_lab_systems::ha::note::Deferral;
+use ha_lab_systems::ha::program::Hold;
 use ha_lab_systems::ha::shape::{Decider, Masters};
 use ha_lab_systems::ha::shards::{Database, Worker};
 use ha_lab_systems::ha::{Ha, Node, NodeKind, VoteRequest};
@@ -109,6 +110,9 @@ pub enum Obstacle {
         /// The maximum time remaining.
         left_us: Micros,
     },
+    /// The real program's own rules exclude the node.
+    #[doc(hidden)]
+    Held(Hold),
 }
 
 /// The expected result of a vote.
@@ -177,6 +181,9 @@ fn node_obstacle(world: &World<Ha>, id: MachineId, process: &Node, node: &DataNo
     if let Some(behind) = process.holder().and_then(Worker::excess_lag) {
         return Some(Obstacle::Lagging { behind });
     }
+    if let Some(hold) = hold(process) {
+        return Some(Obstacle::Held(hold));
+    }
     if let Some((why, left_us)) = node.deferral(world.machine(id).local(world.now())) {
         return Some(Obstacle::Deferred { why, left_us });
     }
@@ -228,6 +235,20 @@ fn node_obstacle(world: &World<Ha>, id: MachineId, process: &Node, node: &DataNo
     }
 }
 
+/// Returns why the real program's own rules exclude a data node.
+pub(super) fn hold(process: &Node) -> Option<Hold> {
+    process.holder().and_then(Worker::ineligible).map(Hold::Patroni).or_else(|| sole_data_node(process)?.hold())
+}
+
+/// Returns the first running candidate and what excludes it, if the real program's rules exclude all of them.
+pub(super) fn all_held(world: &World<Ha>) -> Option<(MachineId, Hold)> {
+    let config = world.config();
+    let candidates = config.layout.data.iter().enumerate().filter(|(index, _)| config.is_candidate(*index));
+    let holds =
+        candidates.filter_map(|(_, id)| Some(hold(super::quorum::running(world, *id)?).map(|hold| (*id, hold))));
+    holds.collect::<Option<Vec<_>>>()?.into_iter().next()
+}
+
 /// Returns how the voters would answer the candidate now.
 fn votes_for(world: &World<Ha>, id: MachineId, node: &DataNode) -> Votes {
     let layout = &world.config().layout;
@@ -236,10 +257,10 @@ fn votes_for(world: &World<Ha>, id: MachineId, node: &DataNode) -> Votes {
     let newest = known.max().unwrap_or(0).max(node.voter().epoch);
     let epoch = layout.epoch_after(newest, layout.data_index(id).unwrap_or(0));
     let request = VoteRequest { epoch, last: node.log_end(), handover: 0, pre: true };
-    let mut votes = Votes { needed: layout.majority(), agree: vec![id], ..Votes::default() };
-    for voter in layout.voters().filter(|voter| *voter != id) {
+    let mut votes = Votes { needed: node.majority(), agree: vec![id], ..Votes::default() };
+    for voter in layout.voters().filter(|voter| *voter != id && node.is_voter(*voter)) {
         let answer = match world.machine(voter).process().map(|process| &process.kind) {
-            _ if !can_communicate(world, id, voter) => None,
+            _ if !can_communicate(world, id, voter) || !super::quorum::can_vote(world, voter) => None,
             Some(NodeKind::Data(other)) => Some(other.would_say(id, request)),
             Some(NodeKind::Witness(witness)) => Some(witness.would_say(id, request)),
             _ => None,
@@ -267,6 +288,9 @@ fn member_obstacle(world: &World<Ha>, id: MachineId, member: &Member) -> Obstacl
     let members = voters(world).unwrap_or_default();
     if member.is_outside() {
         return Obstacle::Amnesia;
+    }
+    if member.is_arbiter(id) {
+        return Obstacle::Held(Hold::Arbiter);
     }
     if !members.contains(&id) {
         return Obstacle::Voteless;

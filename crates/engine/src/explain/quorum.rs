@@ -3,6 +3,7 @@
 use ha_lab_sim::{MachineId, Status, World};
 use ha_lab_systems::ha::cluster::Member;
 use ha_lab_systems::ha::cluster::member::CoreRef;
+use ha_lab_systems::ha::program::{Hold, Program};
 use ha_lab_systems::ha::shape::Decider;
 use ha_lab_systems::ha::{Ha, Node};
 
@@ -41,7 +42,13 @@ pub fn voters(world: &World<Ha>) -> Option<Vec<MachineId>> {
     match (configuration(world), config.shape().decider) {
         (Some(members), _) => Some(members),
         (None, Decider::Manager | Decider::Members) => Some(config.members().to_vec()),
-        (None, Decider::Majority) => Some(config.layout.voters().collect()),
+        (None, Decider::Majority) => {
+            // The membership of a replication group changes.
+            let nodes = config.layout.data.iter().filter_map(|id| world.machine(*id).process()?.data_nodes().next());
+            let newest =
+                nodes.max_by_key(|node| node.as_master().map_or(node.voter().in_sync, |master| master.in_sync));
+            Some(config.layout.voters().filter(|id| newest.is_none_or(|node| node.is_voter(*id))).collect())
+        }
         (None, _) => None,
     }
 }
@@ -49,12 +56,15 @@ pub fn voters(world: &World<Ha>) -> Option<Vec<MachineId>> {
 /// Whether the machine can vote: it is running and hasn't lost its persistent state.
 pub fn can_vote(world: &World<Ha>, id: MachineId) -> bool {
     let machine = world.machine(id);
-    machine.status() == Status::Up && !member(machine).is_some_and(Member::is_outside)
+    machine.status() == Status::Up
+        && !member(machine).is_some_and(Member::is_outside)
+        && machine.process().and_then(super::obstacle::hold) != Some(Hold::OutsideGroup)
 }
 
-/// Whether the system votes, and no voter can reach a majority.
+/// Whether the system votes, and no voter can reach a majority. MHA needs every replica instead.
 pub(super) fn lacks_majority(world: &World<Ha>) -> bool {
-    voters(world).is_some_and(|voters| !voters.iter().any(|one| reaches_majority(world, *one, &voters)))
+    !world.config().runs(Program::Mha)
+        && voters(world).is_some_and(|voters| !voters.iter().any(|one| reaches_majority(world, *one, &voters)))
 }
 
 /// Whether a machine can reach more than half of the voters, and those are able to vote.

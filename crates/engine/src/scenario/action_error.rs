@@ -84,4 +84,7 @@ pub enum ActionError {
     /// The message to drop is not in flight.
     #[error("no such message is in flight")]
     NoMessage,
+    /// Patroni rejects a switchover or a manual failover.
+    #[error("Patroni finds no candidate that may be promoted")]
+    NoCandidate,
 }

@@ -69,7 +69,7 @@ mod tests {
     fn an_invalid_document_keeps_its_values() {
         let mut document = json!({"system": {"master_standby": {"copy_us": "soon"}}, "machines": {}, "clients": {}});
         add_omitted_options(&mut document);
-        let nodes = json!({"copy_us": "soon", "never_promoted": 0, "min_replicas": null, "monitor": null});
+        let nodes = json!({"copy_us": "soon", "never_promoted": 0, "min_replicas": null, "monitor": null, "replica_priorities": []});
         assert_eq!(document["system"], json!({"master_standby": nodes}));
         assert_eq!(document["machines"], json!({"names": [], "supervisor": null}));
         assert_eq!((document.get("service"), document.get("network")), (Some(&Value::Null), None));

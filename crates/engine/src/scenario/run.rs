@@ -377,7 +377,9 @@ impl Run {
         Ok(match *action {
             Action::Promote { on } => {
                 match self.shape().decider {
-                    Decider::Manager => return Err(ActionError::ManagerDecides),
+                    Decider::Manager if self.world.config().agent().is_none() => {
+                        return Err(ActionError::ManagerDecides);
+                    }
                     Decider::Members => return Err(ActionError::MembersElect),
                     _ => {}
                 }
@@ -385,6 +387,7 @@ impl Run {
                 if self.world.machine(machine).process().and_then(Node::masters).is_some() {
                     return Err(ActionError::IsMaster(on));
                 }
+                self.check_candidate(machine, Some(machine), true)?;
                 vec![send(machine, Command::Promote)]
             }
             // Sentinels choose the new master themselves.
@@ -400,6 +403,7 @@ impl Run {
                 if let Some(target) = target.filter(|_| to == Some(master)) {
                     return Err(ActionError::IsMaster(target));
                 }
+                self.check_candidate(master, to, false)?;
                 vec![send(master, Command::Switchover(to))]
             }
             // In a cluster the worker asks the manager, and the balancers follow.
@@ -445,6 +449,22 @@ impl Run {
             }
             _ => unreachable!("not an operator command"),
         })
+    }
+
+    /// Checks that the Patroni on `asked`, if there is one, accepts a request for another primary.
+    fn check_candidate(
+        &self,
+        asked: MachineId,
+        candidate: Option<MachineId>,
+        is_forced: bool,
+    ) -> Result<(), ActionError> {
+        let candidate = candidate.and_then(|machine| Some(self.layout().data_index(machine)? as u8));
+        let worker = self.world.machine(asked).process().and_then(Node::holder);
+        if worker.is_some_and(|worker| worker.rejects(candidate, is_forced)) {
+            Err(ActionError::NoCandidate)
+        } else {
+            Ok(())
+        }
     }
 
     /// Returns the worker that owns a shard, according to the manager's leader.

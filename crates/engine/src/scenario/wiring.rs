@@ -3,8 +3,11 @@
 use std::rc::Rc;
 
 use ha_lab_sim::{LinkSpec, MachineId, MachineSpec, Micros, WorldSpec};
+use ha_lab_systems::ha::master_standby::expel_detection;
 use ha_lab_systems::ha::pool::BalancerProduct;
+use ha_lab_systems::ha::program::Program;
 use ha_lab_systems::ha::service::Placement;
+use ha_lab_systems::ha::shape::Decider;
 use ha_lab_systems::ha::{Config, Ha, Layout, Part, config, limits};
 
 use super::action::Target;
@@ -39,15 +42,24 @@ impl Scenario {
     /// Returns the configuration shared by all processes.
     pub fn config(&self, seed: u64) -> Config {
         let layout = self.layout();
-        let ProcessConfig { mut system, nodes, cold_start, reads_anywhere } =
+        let ProcessConfig { mut system, mut nodes, cold_start, reads_anywhere } =
             self.system.options().process_config(&layout, self.machines.jvm);
         // A pool's product is its load balancer.
-        if let (config::SystemKind::Pool(pool), Some("nginx")) = (&mut system, self.product.as_deref()) {
-            pool.balancer.product.get_or_insert(BalancerProduct::Nginx);
+        if let config::SystemKind::Pool(pool) = &mut system {
+            pool.balancer.product = pool.balancer.product.or(match self.product.as_deref() {
+                Some("nginx") => Some(BalancerProduct::Nginx),
+                Some("haproxy") => Some(BalancerProduct::Haproxy),
+                _ => None,
+            });
+        }
+        let program = self.program(&nodes);
+        if program == Some(Program::GroupReplication) {
+            nodes.detection = expel_detection(nodes.detection);
         }
         let placement = self.network.placement(&layout);
         Config {
             seed,
+            program,
             system,
             nodes,
             router: if layout.balancers.is_empty() { router(&self.router) } else { config::Router::Balancer },
@@ -62,6 +74,19 @@ impl Scenario {
             },
             cold_start,
         }
+    }
+
+    /// Returns the product's program, unless the options have turned it into another kind of system.
+    fn program(&self, nodes: &config::NodeConfig) -> Option<Program> {
+        let is_sync = nodes.replication.mode == config::ReplicationMode::Sync;
+        Some(match (self.product.as_deref()?, self.shape().decider) {
+            ("kafka", Decider::Manager) => Program::Kafka,
+            ("mha", Decider::Majority) if !is_sync => Program::Mha,
+            ("mysql-group-replication", Decider::Majority) if is_sync => Program::GroupReplication,
+            ("redis-sentinel", Decider::Sentinels) => Program::Redis,
+            ("zookeeper", Decider::Members) => Program::ZooKeeper,
+            _ => return None,
+        })
     }
 
     /// Returns [`Config::vote_round_trip_us`]. A disk write may have to wait for the one before it.

@@ -37,6 +37,7 @@ impl Writer {
                 machines.names[at..].rotate_left(1);
             }
         }
+        follow_nosync(&mut part, &machines.names);
         let nodes = self.nodes(&machines.names, count.count, "node");
 
         let mut table = Table::of_system(product, count.count);
@@ -158,6 +159,17 @@ fn proxy_table(product: &'static Product) -> Table {
     let given = PROXY_SETTINGS.iter().zip(&defaults).filter_map(|((name, ..), text)| Some((*name, text.as_deref()?)));
     let applied = product.apply(&json!({ "version": 1 }), &given.collect::<Vec<_>>());
     Table { product, document: applied.expect("the default scenario has a proxy").document, implied: Vec::new() }
+}
+
+/// Makes the letters of `nosync` refer to the same nodes in their final order.
+fn follow_nosync(part: &mut Part, order: &[Option<String>]) {
+    let given = part.given.iter_mut().find(|given| given.name == "nosync").map(|given| &mut given.value);
+    let Some(crate::template::Value::Literal(letters)) = given else { return };
+    let moved = |letter: char| {
+        let (_, name) = ('A'..='Z').zip(&part.nodes.names).find(|(own, name)| *own == letter && name.is_some())?;
+        ('A'..='Z').zip(order).find(|(_, other)| *other == name).map(|(letter, _)| letter)
+    };
+    *letters = letters.chars().map(|letter| moved(letter).unwrap_or(letter)).collect();
 }
 
 fn number(part: &Part, setting: &str) -> Option<usize> {

@@ -66,6 +66,12 @@ impl Writer {
         // This table has one priority: that of the backup that takes over.
         let mut part = self.with_priorities(keepalived, count.count, 1..2);
         part.given.retain(|given| given.name != "track_script");
+        // It also has one value of each other setting: that of the first master.
+        for given in &mut part.given {
+            if let Some(first) = given.value.text().and_then(|text| text.strip_prefix('[')?.split(',').next()) {
+                given.value = Value::Literal(first.to_owned());
+            }
+        }
         let accepted = self.lists.apply(&part, &Table::of_system(product, count.count), |_| true);
         let nodes = self.nodes(&part.nodes.names, count.count, "node");
         self.keys.insert("database".into(), block(product, nodes, accepted.written));

@@ -1,5 +1,6 @@
 //! Decides what each product is in the system.
 
+use crate::BalancerNote;
 use crate::part::{Part, table};
 use crate::report::Note;
 use crate::{ImportError, Problem};
@@ -47,13 +48,16 @@ impl Roles {
         }
         if let (Some(keepalived), None, None) = (&roles.keepalived, &roles.balancer, &roles.proxy) {
             let has_script = keepalived.get("track_script").is_some_and(|given| given.value.text() != Some("false"));
+            // Only the model of keepalived in front of load balancers has settings for each node.
+            let peers_reject =
+                keepalived.notes.iter().any(|note| matches!(note, Note::Balancer(BalancerNote::PeersReject(..))));
             let checked = keepalived.serves.map(|product| product.name.as_str());
             match &roles.database {
                 Some(_) if has_patroni && checked != Some("nginx") => {}
                 Some(database) if checked.is_none() => {
                     return Err(Problem::Unrelated(keepalived.product, database.product).into());
                 }
-                None if !has_script => {}
+                None if !has_script && !peers_reject => {}
                 _ => roles.balancer = Some(assume(checked.unwrap_or("nginx"))),
             }
         }

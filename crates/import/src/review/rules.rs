@@ -176,7 +176,8 @@ impl Rules<'_> {
         let mut priorities = vrrp.priorities.clone();
         priorities.sort_unstable();
         let [.., second, first] = priorities[..] else { return };
-        if !vrrp.preempt {
+        // The master has the first position. It is a backup that has to preempt it.
+        if (1..priorities.len()).all(|backup| !vrrp.instance(backup).preempt) {
             self.set(Topic::WeightWithoutPreemption, keepalived, &[("weight", "0", "weight 0")], faults);
         } else if script.weight != 0 && u64::from(script.weight.unsigned_abs()) <= u64::from(first - second) {
             let weight = format!("-{}", (first - second).saturating_add(WEIGHT_MARGIN).min(253));

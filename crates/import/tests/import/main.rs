@@ -1,5 +1,6 @@
 //! Tests of whole imports: files in, scenario and report out.
 #![cfg(not(target_arch = "wasm32"))]
 
+mod balancers;
 mod random;
 mod systems;

@@ -7,6 +7,8 @@
 
 use ha_lab_engine::scenario::{Class, Cluster, LeaseConfig, Manager, ManagerLease, MasterStandby, Scenario, Workers};
 use ha_lab_systems::ha::cluster::registry;
+use ha_lab_systems::ha::config::{Config, ReplicationMode};
+use ha_lab_systems::ha::patroni::STATUS_TIMEOUT_US;
 use ha_lab_theory::models::Succession;
 
 use super::election::{Election, election, quorum};
@@ -98,7 +100,10 @@ impl Managed<'_> {
             let rest = (1.0 + 2.2 + 2.2 * 2.2) / 3.0 / (1.0 + 2.2) * poll_us as f64;
             decided.push(Part { term: Term::Polls { poll_us }, us: 2.0 * rest });
         }
-        if self.lease.failsafe {
+        let config = scenario.config(scenario.seed);
+        if config.agent().is_some() {
+            decided.extend([Part { term: Term::StatusTimeout, us: STATUS_TIMEOUT_US as f64 }, trips(9, node)]);
+        } else if self.lease.failsafe {
             // The other replicas vouch for the old master until the failsafe leases that they granted expire. Half of
             // the time that is after the manager's lease, and they report it with their next keep-alive.
             let interval_us = keep_alive_us as f64;
@@ -121,10 +126,11 @@ impl Managed<'_> {
         let again = steps([registers, decide, promote, redirect, resume]);
         let unseen_us = times.unseen_us(probe_latency_us(scenario, &times, 2.0 * node));
         let measured = |us: f64| SystemPrediction::observed_seconds(us, unseen_us);
-        let config = scenario.config(scenario.seed);
         // The master drops a silent standby from the in-sync set itself, usually long before its lease expires.
         let (limit_us, _) = detection_timeout(scenario, &config.nodes.detection, &times);
         let stall = stall(config.write_quorum(), ttl_us.min(limit_us as u64) as f64, &times);
+        // Patroni replaces it only in the loop after its member key has expired.
+        let stall = if config.agent().is_some() { patroni_stall(&config, ttl_us) } else { stall };
         let succession = Succession {
             write: write_nodes(&config),
             in_sync: agrees_in_sync(scenario),
@@ -135,6 +141,22 @@ impl Managed<'_> {
             ..rates.nodes(self.nodes)
         };
         (succession, failover, again, unseen_us)
+    }
+}
+
+/// Returns below how many nodes the loss of a standby stalls Patroni's writes, and the mean stall in seconds.
+fn patroni_stall(config: &Config, ttl_us: u64) -> Option<(u32, f64)> {
+    let standbys = config.nodes.standbys;
+    let stall_seconds = (ttl_us + config.cluster()?.workers.claim.keep_alive_us / 2) as f64 / 1e6;
+    match config.nodes.replication.mode {
+        ReplicationMode::SemiSync { standbys: count } => Some((1 + u32::from(count.min(standbys)), stall_seconds)),
+        ReplicationMode::Sync => {
+            // Only some of the standbys are synchronous.
+            let share =
+                f64::from(config.agent()?.synchronous_node_count.unwrap_or(1).min(standbys)) / f64::from(standbys);
+            Some((1 + u32::from(standbys), share * stall_seconds))
+        }
+        _ => None,
     }
 }
 

@@ -42,7 +42,7 @@ pub(super) fn ensemble(scenario: &Scenario, cluster: &Cluster, rates: Rates) -> 
     let election_with = |waiting: u32| {
         election(&cluster.manager, (members, waiting), &times, traffic, scenario.network.connection_timeout_us)
     };
-    let all_up = election_with(members.saturating_sub(1));
+    let all_up = election_with(u32::from(cluster.data_members()).saturating_sub(1));
     let elapsed_us = all_up.total_us();
     let steps_after = |elapsed_us: f64| client_steps(scenario, cluster, &times, elapsed_us);
     let [redirect, resume] = steps_after(elapsed_us - last_return_to_leader_us(all_up.detect.us(), &times));
@@ -55,6 +55,10 @@ pub(super) fn ensemble(scenario: &Scenario, cluster: &Cluster, rates: Rates) -> 
     let again = steps([all_up.restart_detect, all_up.restart_decide, all_up.promote, redirect, resume]);
     let unseen_us = times.unseen_us(probe_latency_us(scenario, &times, 2.0 * times.node_us));
     let succession = quorum(members, rates, sum_us(&failover) + extra_us - unseen_us, sum_us(&again) - unseen_us);
+    // Arbiters don't help a write that waits for a majority.
+    let nodes = if cluster.acknowledge_early { members } else { cluster.data_members().max(1).into() };
+    let needed = succession.write.min(nodes);
+    let succession = Succession { nodes, choose: needed, write: needed, ..succession };
     let (share, outages_per_hour) = solve_steady_state(&succession.chain());
     SystemPrediction {
         model: Model::Quorum(succession),

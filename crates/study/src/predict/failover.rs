@@ -9,6 +9,7 @@ use ha_lab_engine::scenario::{
     SilenceLimit, SingleNode,
 };
 use ha_lab_sim::{LocalTime, Micros};
+use ha_lab_systems::ha::program::Program;
 use ha_lab_systems::ha::shape::Decider;
 use ha_lab_systems::ha::{Config, Detector, ReplicationTimeout, WriteQuorum};
 use ha_lab_theory::Share;
@@ -300,12 +301,12 @@ fn promote(pair: &MasterStandby, times: &Latencies) -> Vec<Part> {
 }
 
 fn write_quorum(pair: &MasterStandby) -> WriteQuorum {
-    WriteQuorum::new(pair.replication, pair.standbys)
+    WriteQuorum::of(pair)
 }
 
 /// Whether only the standbys that may be promoted can confirm a write.
 fn waits_for_candidates(pair: &MasterStandby) -> bool {
-    matches!(pair.replication.mode, ReplicationMode::SemiSync { .. })
+    matches!(pair.replication.mode, ReplicationMode::SemiSync { .. }) && pair.agent().is_none()
 }
 
 /// Returns the number of nodes, including the master, that must be up for writes.
@@ -418,7 +419,8 @@ pub(super) fn master_standby(
     let rejoin_us = catch_up_us + times.client_us + proxied;
     let write = write_nodes(&scenario.config(scenario.seed));
     // Removing a standby from the in-sync set needs a majority.
-    let needs_majority = write_quorum(pair).uses_in_sync_set() && pair.decision == Decision::Majority;
+    let needs_majority =
+        is_group(scenario) || write_quorum(pair).uses_in_sync_set() && pair.decision == Decision::Majority;
     let write = if needs_majority { write.max(choose) } else { write };
     let succession = Succession {
         choose: choose.max(1),
@@ -432,7 +434,7 @@ pub(super) fn master_standby(
         stall: stall(write_quorum(pair), limit_us, &times),
         ..rates.nodes(nodes)
     };
-    let votes = scenario.shape().decider == Decider::Majority && has_witness(nodes);
+    let votes = scenario.shape().decider == Decider::Majority && has_witness(nodes) && !is_group(scenario);
     let witness = Rates::of_others(scenario, Class::Witness, others).filter(|_| votes);
     let (succession, share, outages_per_hour) = solve_with_helpers(pair, &succession, witness);
     let model = Model::Failover(succession);
@@ -442,10 +444,24 @@ pub(super) fn master_standby(
 /// Returns the number of data nodes that must be up to choose a master, assuming that the witness is up.
 fn election_quorum(scenario: &Scenario, nodes: u32) -> u32 {
     match scenario.shape().decider {
-        Decider::Majority if has_witness(nodes) => nodes.div_ceil(2),
+        Decider::Majority if has_witness(nodes) && !is_group(scenario) => nodes.div_ceil(2),
         Decider::Majority => nodes / 2 + 1,
         _ => 1,
     }
+}
+
+fn is_group(scenario: &Scenario) -> bool {
+    scenario.config(scenario.seed).runs(Program::GroupReplication)
+}
+
+/// Returns the generic options that behave like the scenario's. Group Replication waits for a majority.
+pub(super) fn equivalent(scenario: &Scenario, pair: &MasterStandby) -> MasterStandby {
+    let mut pair = pair.clone();
+    if is_group(scenario) {
+        pair.detection = scenario.config(scenario.seed).nodes.detection;
+        pair.replication.mode = ReplicationMode::SemiSync { standbys: pair.standbys.div_ceil(2) };
+    }
+    pair
 }
 
 /// Whether there is a witness, which is the case for an even number of data nodes.
@@ -462,7 +478,7 @@ pub(super) fn solve_with_helpers(
     all: &Succession,
     witness: Option<Rates>,
 ) -> (Succession, Share, f64) {
-    let helpers = u32::from(pair.never_promoted.min(pair.standbys));
+    let helpers = u32::from(pair.excluded_standbys());
     let nodes = all.nodes - helpers;
     let min_candidates = if waits_for_candidates(pair) { write_quorum(pair).min_nodes().into() } else { 1 };
     let with = |up: u32, missing_votes: u32| Succession {

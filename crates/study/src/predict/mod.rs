@@ -210,7 +210,7 @@ impl Prediction {
             Theory::Single(single) => failover::single(scenario, single, rates),
             Theory::Failover(pair) => match &pair.decision {
                 Decision::Manager(lease) => cluster::leased_master(scenario, pair, lease, rates, others),
-                _ => failover::master_standby(scenario, pair, rates, others),
+                _ => failover::master_standby(scenario, &failover::equivalent(scenario, pair), rates, others),
             },
             Theory::Quorum(cluster) => election::ensemble(scenario, cluster, rates),
             Theory::Shards(cluster, workers) => cluster::shards(scenario, cluster, workers, rates, others),

@@ -22,6 +22,8 @@ pub enum Phase {
 /// A term in the sum for a failover's duration. Times are the configured ones.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub enum Term {
+    /// Patroni's replicas wait for the silent primary's status before they take the lock.
+    StatusTimeout,
     /// The heartbeat timeout, less half an interval, because the last heartbeat was sent before the failure.
     Silence {
         /// The number of missed heartbeats until the master is suspected, in thousandths.

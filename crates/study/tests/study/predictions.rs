@@ -256,7 +256,8 @@ fn a_synchronous_master_with_a_lease_stalls_as_predicted_when_a_standby_crashes(
     let Model::Failover(chain) = Prediction::of(&scenario, Rates::NEVER).model else {
         panic!("expected a failover model")
     };
-    let (_, predicted_s) = chain.stall.expect("writes wait for the standby");
+    // The prediction is the mean over two standbys, of which only the one that crashes here is synchronous.
+    let predicted_s = 2.0 * chain.stall.expect("writes wait for the standby").1;
     let mut run = Run::new(&scenario, 1);
     let mut recorder = MetricsRecorder::new(run.world().config());
     run.start(&mut recorder);

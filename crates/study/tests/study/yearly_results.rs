@@ -29,8 +29,10 @@ fn calculator(architecture: Architecture) -> f64 {
 #[test]
 fn the_adviser_agrees_with_the_calculator_on_the_same_architecture() {
     assert_near(adviser("patroni"), calculator(Architecture::Failover), 0.01);
-    assert_near(adviser("patroni-sync"), calculator(Architecture::Quorum), 0.05);
-    for (design, documented) in [("patroni", 56.0), ("keepalived", 52.0), ("pacemaker", 29.0), ("patroni-sync", 159.0)]
+    // The calculator has no stall of 35 s after each failure of the synchronous standby.
+    let stall_minutes = YEAR_MINUTES / 60.0 / 1_000.0 * 35.0 / 60.0;
+    assert_near(adviser("patroni-sync"), calculator(Architecture::Quorum) + stall_minutes, 0.05);
+    for (design, documented) in [("patroni", 56.0), ("keepalived", 52.0), ("pacemaker", 29.0), ("patroni-sync", 166.0)]
     {
         assert_near(adviser(design), documented, 0.03);
     }

@@ -3,6 +3,8 @@
 use ha_lab_sim::{MessageBrief, StableHash};
 use serde::Serialize;
 
+use super::patroni::Call;
+
 use super::manager::briefs;
 use super::message::{Answer, Message, OpKind, Refusal};
 use super::sentinel;
@@ -113,6 +115,7 @@ pub enum Kind {
     Advert,
     CacheUpdate,
     Miss,
+    Accepted,
 }
 
 impl StableHash for Brief {
@@ -144,6 +147,11 @@ impl MessageBrief<Brief> for Message {
                 summary(Kind::CheckReply, *epoch, *round, u32::from(*healthy))
             }
             Self::Announce { asked } => summary(Kind::Announce, 0, 0, u32::from(*asked)),
+            Self::Patroni(Call::Request { round, .. }) => summary(Kind::Check, 0, *round, 0),
+            Self::Patroni(Call::Response { round, status }) => {
+                summary(Kind::CheckReply, 0, *round, status.is_some().into())
+            }
+            Self::Accepted { round } => summary(Kind::Accepted, 0, *round, 0),
             Self::WhoHas => summary(Kind::WhoHas, 0, 0, 0),
             Self::DnsUpdate { epoch } => summary(Kind::DnsUpdate, *epoch, 0, 0),
             Self::DnsQuery => summary(Kind::DnsQuery, 0, 0, 0),

@@ -19,6 +19,7 @@ use super::limits;
 use super::manager::{Agent, ClusterConfig, EnsembleConfig};
 use super::part::MACHINE_KINDS;
 pub use super::part::Part;
+use super::program::Program;
 pub use super::sentinel::{MinReplicas, Sentinels};
 use super::service::{Placement, ServiceConfig, ServiceLayout};
 pub use super::system::SystemKind;
@@ -48,6 +49,9 @@ pub struct Config {
     pub placement: Option<Placement>,
     /// The longest time that a vote takes without a fault: the round trip between two voters, and the voter's disk write.
     pub vote_round_trip_us: ha_lab_sim::Micros,
+    /// The real program whose own rules apply.
+    #[doc(hidden)]
+    pub program: Option<Program>,
 }
 
 impl Config {
@@ -81,7 +85,18 @@ impl Config {
         let initial = self.layout.initial_nodes();
         let is_added_voter =
             (initial..self.layout.data.len()).contains(&index) && self.layout.learners >> index & 1 == 0;
-        index + usize::from(self.nodes.never_promoted) < initial || is_added_voter
+        (index + usize::from(self.nodes.never_promoted) < initial || is_added_voter) && !self.nodes.excludes(index)
+    }
+
+    /// Whether the replicas' leases keep a master serving without the manager. Patroni has its own failsafe mode.
+    pub(in crate::ha) fn has_failsafe_leases(&self) -> bool {
+        self.agent().is_none() && self.cluster().is_some_and(|cluster| cluster.workers.claim.failsafe)
+    }
+
+    /// Whether the data nodes run this program.
+    #[doc(hidden)]
+    pub fn runs(&self, program: Program) -> bool {
+        self.program == Some(program)
     }
 
     /// Returns how many standbys a master needs in order to accept writes, if it needs any.
@@ -95,10 +110,7 @@ impl Config {
 
     /// Returns the options of the agent beside each database, if there is one.
     pub fn agent(&self) -> Option<Agent> {
-        match &self.nodes.decision {
-            Decision::Manager(lease) => lease.agent,
-            _ => None,
-        }
+        self.nodes.agent()
     }
 
     /// Returns the rules of the external monitor, if they apply.

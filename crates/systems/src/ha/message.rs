@@ -294,6 +294,12 @@ pub enum Message {
         /// The version to store; `None` deletes the entry.
         version: Option<Pos>,
     },
+    /// A call between two Patroni agents.
+    #[doc(hidden)]
+    Patroni(super::patroni::Call),
+    /// The operating system has accepted the connection of a health check.
+    #[doc(hidden)]
+    Accepted { round: u32 },
 }
 
 /// A timer of a process.
@@ -374,6 +380,9 @@ pub enum Timer {
     Vrrp(VrrpTimer),
     /// An app server leaves read-only mode.
     ReadOnly,
+    /// A wait of Patroni's agent ends.
+    #[doc(hidden)]
+    Agent,
 }
 
 /// An operator command, or a fault injected inside a process.
@@ -482,6 +491,7 @@ impl StableHash for Timer {
             Self::Sentinel => (46, 0),
             Self::Shutdown => (60, 0),
             Self::DatabaseStart => (61, 0),
+            Self::Agent => (62, 0),
             Self::Vrrp(timer) => (70, timer as u64),
             Self::ReadOnly => (71, 0),
         };

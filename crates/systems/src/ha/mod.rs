@@ -17,6 +17,7 @@ pub mod entry;
 pub mod fencing;
 mod gray;
 mod growth;
+mod haproxy;
 mod impact;
 pub mod ingress;
 pub mod inspect;
@@ -27,11 +28,16 @@ mod log;
 pub mod manager;
 pub mod master_standby;
 pub mod message;
+mod node_set;
 mod node_timer;
 pub mod note;
 pub mod options;
 mod part;
+#[doc(hidden)]
+pub mod patroni;
 pub mod pool;
+#[doc(hidden)]
+pub mod program;
 pub mod protection;
 pub mod roles;
 mod route;
@@ -56,6 +62,7 @@ pub use early_timer::timer_to_fire;
 pub use gray::GrayFailure;
 pub use impact::{Impact, about, is_momentary, remedy};
 pub use log::Log;
+pub use node_set::NodeSet;
 #[doc(hidden)]
 pub use part::{DefaultName, Function, MACHINE_KINDS, MachineDescriptor};
 pub use shape::Shape;

@@ -528,6 +528,12 @@ pub enum Note {
     },
     /// What an agent reports.
     Agent(AgentNote),
+    /// A program's own rules keep this node from becoming master.
+    #[doc(hidden)]
+    Held(super::program::Hold),
+    /// The fate of a write that was sent to Kafka with `acks=0`. It has no version if it never reached the log.
+    #[doc(hidden)]
+    Produced { key: u8, id: RequestId, version: Option<Pos> },
     /// A pool worker, balancer or proxy refuses new requests, and will exit once those in progress are finished.
     ShuttingDown,
     /// An event in a service's tiers.
@@ -543,6 +549,7 @@ impl Note {
             Self::Issued { .. }
             | Self::Finished { .. }
             | Self::Acknowledged { .. }
+            | Self::Produced { .. }
             | Self::Tries { .. }
             | Self::LimitReached(_) => false,
             Self::Raft(note) => note.is_story(),
@@ -662,6 +669,10 @@ impl StableHash for Note {
             Self::LimitReached(limit) => (103, limit as u64, 0),
             Self::Agent(AgentNote::Crashed) => (102, 0, 0),
             Self::Agent(AgentNote::Restarting { takes_us }) => (102, 1, takes_us),
+            Self::Held(hold) => (120, hold.words().0, hold.words().1),
+            Self::Produced { key, version, .. } => {
+                (121, key.into(), version.map_or(0, |pos| pair(pos.epoch, pos.index.into())))
+            }
             Self::Agent(AgentNote::Started) => (102, 2, 0),
             Self::Agent(AgentNote::ReleasesLock) => (102, 3, 0),
             Self::Agent(AgentNote::Lagging { behind, limit }) => (102, 4, pair(behind, limit.into())),

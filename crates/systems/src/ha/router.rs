@@ -104,6 +104,7 @@ impl Proxy {
                 Message::CheckReply { round, master, epoch, well: healthy } => {
                     self.checked(now, from, round, master, epoch, healthy, out);
                 }
+                Message::Accepted { round } => self.check_connected(from, round, out),
                 Message::Request { id, attempt, op, .. } => self.request(from, id, attempt, op, out),
                 Message::Response { id, attempt, answer, epoch } => {
                     self.response(from, id, attempt, answer, epoch, out);
@@ -140,12 +141,22 @@ impl Proxy {
     // ---- health checks -------------------------------------------------------------------------------
 
     fn check(&mut self, index: usize, out: &mut Outbox<Ha>) {
-        let Router::Proxy(Options { check_timeout_us, deep, .. }) = self.config.router else { return };
+        let Router::Proxy(Options { check_us, check_timeout_us, deep, .. }) = self.config.router else { return };
         let backend = &mut self.backends[index];
         backend.round += 1;
         backend.answered = false;
         out.datagram(self.config.layout.data[index], Message::Check { round: backend.round, deep });
-        out.set_timer(Timer::CheckTimeout(index as u8), check_timeout_us, check_timeout_us);
+        let timeout_us = if super::haproxy::runs_on(&self.config, self.machine) { check_us } else { check_timeout_us };
+        out.set_timer(Timer::CheckTimeout(index as u8), timeout_us, timeout_us);
+    }
+
+    /// Starts HAProxy's `timeout check`, now that the check is connected.
+    fn check_connected(&self, from: MachineId, round: u32, out: &mut Outbox<Ha>) {
+        let Router::Proxy(Options { check_timeout_us, .. }) = self.config.router else { return };
+        let is_awaited = |index: &usize| self.backends[*index].round == round && !self.backends[*index].answered;
+        if let Some(index) = self.config.layout.data_index(from).filter(is_awaited) {
+            out.set_timer(Timer::CheckTimeout(index as u8), check_timeout_us, check_timeout_us);
+        }
     }
 
     #[expect(clippy::too_many_arguments, reason = "the fields of the message")]

@@ -18,6 +18,7 @@ use super::manager::{self, ClusterConfig, EnsembleConfig, Member, MemberDisk};
 use super::master_standby::{self, DataNode};
 use super::message::{Brief, Command, Entry, InSync, Message, OpKind, Timer};
 use super::note::Note;
+use super::patroni::Call;
 use super::pool::{self, Balancer, PoolConfig, Worker};
 use super::router::{Dns, Proxy};
 use super::sentinel::Sentinel;
@@ -236,8 +237,15 @@ impl System for Ha {
     fn refusal(message: &Message) -> Option<Message> {
         match *message {
             Message::Check { round, .. } => Some(Message::CheckReply { round, master: false, epoch: 0, well: false }),
+            Message::Patroni(Call::Request { round, .. }) => {
+                Some(Message::Patroni(Call::Response { round, status: None }))
+            }
             _ => None,
         }
+    }
+
+    fn acceptance(config: &Rc<Config>, from: MachineId, message: &Message, is_frozen: bool) -> Option<Message> {
+        super::haproxy::acceptance(config, from, message, is_frozen)
     }
 
     fn overflow(buffer: Buffer) -> Option<Note> {

@@ -151,7 +151,11 @@ impl Config {
     /// Whether heartbeats must be answered: to renew a lease, or so that a master notices that it is alone and can
     /// fence its peers or reject writes.
     pub fn answers_heartbeats(&self) -> bool {
-        self.nodes.fencing.lease.is_some() || self.duels() || self.min_replicas().is_some()
+        self.nodes.fencing.lease.is_some()
+            || self.duels()
+            || self.min_replicas().is_some()
+            || self.runs(crate::ha::program::Program::GroupReplication)
+            || self.has_unawaited_isr()
     }
 
     /// Whether nodes decide alone and have STONITH, so that each fences the other when it goes silent.

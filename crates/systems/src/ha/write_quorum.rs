@@ -9,6 +9,8 @@
 //! | `semi_sync` | any *k* standbys that can be promoted | blocks | stops waiting after the timeout |
 //! | `sync` | the whole in-sync set | shrinks the set to two nodes, then blocks | shrinks the set to the master |
 //!
+//! Patroni and Group Replication have their own rules, in the modules of those names.
+//!
 //! Sets of nodes are bit sets: bit *i* is data node *i*.
 
 use ha_lab_sim::Micros;
@@ -24,6 +26,8 @@ pub struct WriteQuorum {
     standbys: u8,
     /// The smallest in-sync set with which writes are acknowledged; 0: no minimum.
     min_in_sync: u8,
+    /// Whether a strict master settles for one standby when the others are gone, as under Patroni.
+    lowers_count: bool,
 }
 
 /// How long a write waits for an unresponsive standby before the master continues without it.
@@ -55,7 +59,7 @@ pub(super) struct QuorumState {
 }
 
 /// The confirmations that a master currently needs for each write.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 #[non_exhaustive]
 pub struct Confirmations {
     /// The standbys whose confirmations count.
@@ -69,7 +73,13 @@ pub struct Confirmations {
 impl WriteQuorum {
     /// Returns the quorum of a master with `standbys` standbys.
     pub fn new(replication: Replication, standbys: u8) -> Self {
-        Self { mode: replication.mode, fallback: replication.fallback, standbys, min_in_sync: 0 }
+        Self { mode: replication.mode, fallback: replication.fallback, standbys, min_in_sync: 0, lowers_count: false }
+    }
+
+    /// Returns the quorum of a master with these options.
+    #[doc(hidden)]
+    pub fn of(nodes: &super::config::NodeConfig) -> Self {
+        Self { lowers_count: nodes.agent().is_some(), ..Self::new(nodes.replication, nodes.standbys) }
     }
 
     /// Returns the quorum with a minimum size of the in-sync set, if writes wait for such a set.
@@ -97,6 +107,7 @@ impl WriteQuorum {
         let of_mode = match (self.mode, self.fallback) {
             (_, Fallback::Degrade { .. }) => 1,
             (ReplicationMode::Sync, Fallback::Strict) => 1 + self.standbys.min(1),
+            (_, Fallback::Strict) if self.lowers_count => 1 + self.standbys_awaited().min(1),
             (_, Fallback::Strict) => 1 + self.standbys_awaited(),
         };
         of_mode.max(self.min_in_sync)
@@ -179,12 +190,12 @@ impl Config {
     /// Returns the write quorum of the data nodes.
     pub fn write_quorum(&self) -> WriteQuorum {
         let min_in_sync = self.cluster().map_or(0, |cluster| cluster.workers.min_in_sync);
-        WriteQuorum::new(self.nodes.replication, self.nodes.standbys).with_min_in_sync(min_in_sync)
+        WriteQuorum::of(&self.nodes).with_min_in_sync(min_in_sync)
     }
 
     /// Whether an agreed in-sync set is maintained.
     pub fn agrees_in_sync(&self) -> bool {
-        self.write_quorum().uses_in_sync_set()
+        self.write_quorum().uses_in_sync_set() || self.has_unawaited_isr()
     }
 
     /// Whether only members of the in-sync set are promoted. A standby that decides alone asks no one who could enforce that,

@@ -109,7 +109,8 @@ impl InvariantChecker {
     pub fn new(config: &Config) -> Self {
         let is_ensemble = config.shape().decider == Decider::Members;
         let in_sync = config.nodes.replication.mode == ReplicationMode::Sync && config.nodes.fencing.epochs;
-        let keeps_writes = is_ensemble || in_sync && config.checks_claims();
+        let keeps_writes =
+            is_ensemble && config.nodes.replication.mode != ReplicationMode::Async || in_sync && config.checks_claims();
         Self {
             parts: config.layout.parts().into_iter().map(|(_, part)| part).collect(),
             is_ensemble,

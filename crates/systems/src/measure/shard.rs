@@ -78,7 +78,7 @@ pub(super) struct ShardRecorder {
     popularity: Option<Popularity>,
     pub(super) open: Option<OpenOutage>,
     pub(super) closed: OutageTotals,
-    /// The write counts, except for lost writes, which `history` counts.
+    /// The write counts, except for the writes that were lost from a log, which `history` counts.
     writes: Writes,
     pub(super) reads: Reads,
     /// The response times of writes and of reads.
@@ -151,7 +151,7 @@ impl ShardRecorder {
     /// Returns the write counts.
     pub(super) fn writes(&self) -> Writes {
         let (lost, conflicting) = self.history.lost();
-        Writes { lost, conflicting, ..self.writes }
+        Writes { lost: lost + self.writes.lost, conflicting, ..self.writes }
     }
 
     /// Returns the most writes lost in a single change of log.

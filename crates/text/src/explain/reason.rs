@@ -28,6 +28,7 @@ pub fn obstacle(lang: Lang, machine: MachineId, why: &Obstacle, names: &Names) -
             "{subject} 的磁盘已损坏，投票记录丢失，必须先重新同步数据。"
         ),
         Obstacle::DatabaseDown => say!(lang, "The database on {subject} is down.", "{subject} 的数据库没有运行。"),
+        Obstacle::Held(hold) => crate::program::hold(lang, &subject, *hold, names),
         Obstacle::Lagging { behind } => agent::lagging(lang, &subject, *behind),
         Obstacle::Deferred { why, left_us } => agent::deferred(lang, &subject, *why, *left_us),
         Obstacle::Barred => say!(

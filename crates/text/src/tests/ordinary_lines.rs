@@ -85,7 +85,8 @@ fn an_ordinary_key_is_the_same_as_the_labs_own() {
         (kafka("brokers: 4"), kafka("nodes: 4")),
         (kafka("controllers: 5"), kafka("members: 5")),
         (kafka("acks: -1"), kafka("acks: all")),
-        (kafka("acks: 1, unclean.leader.election.enable: true"), kafka("acks: 1")),
+        (kafka("acks: 1, unclean.leader.election.enable: false"), kafka("acks: 1")),
+        (kafka("brokers: 2"), kafka("nodes: 2")),
         (keepalived("track_script: {interval: 2, weight: 2}"), keepalived("interval: 2, weight: 2")),
         (
             keepalived("vrrp_script: {interval: 2, weight: -20, fall: 2}"),
@@ -155,25 +156,14 @@ fn a_line_that_the_lab_cannot_run_says_why() {
             with_event(ZOOKEEPER, "slow_disk leader 2.67s"),
             "takes 1ms here, and “slow_disk” can stretch it to at most 1s",
         ),
-        (database("patroni", "tags: {nofailover: true}"), "write “nofailover: 1” for the last node"),
-        (database("patroni", "nosync: 1"), "only nofailover is modelled"),
-        (database("patroni", "nodes: [n1, n2, n3], nofailover: [n2]"), "if they are the last ones in “nodes”"),
-        (
-            database("patroni", "nodes: 5, synchronous_mode: on, synchronous_node_count: 2"),
-            "every replica synchronous; fewer of them aren't modelled",
-        ),
-        (database("kafka", "brokers: 2"), "needs a value from 3 to 8"),
-        (database("kafka", "nodes: 1"), "needs a value from 3 to 8"),
+        (database("patroni", "tags: {nofailover: true}"), "as in “nofailover: [B]”"),
+        (database("kafka", "nodes: 9"), "needs a value from 1 to 8"),
         (database("kafka", "nodes: 3, brokers: 4"), "can't be used together"),
-        (database("kafka", "acks: 0"), "acks = 0 isn't modelled"),
         (database("kafka", "acks: 1, min.insync.replicas: 2"), "only with acks = all"),
-        (database("mongodb", "arbiters: 1"), "has no setting “arbiters” in the lab"),
-        (database("mongodb", "writeConcern: 1"), "doesn't model it"),
         (database("keepalived", "track_script: false"), "doesn't model it"),
         (database("keepalived", "state: BACKUP"), "doesn't model it"),
         (database("redis", "appendonly: yes"), "doesn't model it"),
         (database("mha", "candidate_master: 1"), "doesn't model it"),
-        ("load_balancers: {product: haproxy, retry-on: conn-failure empty-response}".into(), "conn-failure"),
         ("load_balancers: {product: nginx, proxy_next_upstream: error http_404}".into(), "one or more of: "),
         ("database: {product: mysql}".into(), "mysql-group-replication, keepalived"),
         ("clients: {jitter: false}".into(), "doesn't model a backoff without jitter"),
@@ -219,7 +209,7 @@ fn no_suggestion_does_more_harm_or_hits_more_machines() {
 fn a_line_with_two_meanings_is_read_as_in_the_manual_with_a_warning() {
     let boxes = |first: &str, second: &str| format!("{REDIS}\nzones:\n  one: [A, {first}]\n  two: {second}");
     let by_hand = "database: 3\nzones:\n  - [A, P1]\n  - [B]\n  - [C]";
-    let kafka = "database:\n  product: kafka\n  acks: 1";
+
     for (typed, meant, expected) in [
         (
             boxes("S1", "sentinel2"),
@@ -260,7 +250,6 @@ fn a_line_with_two_meanings_is_read_as_in_the_manual_with_a_warning() {
             "Line 3: “leader” is read as A,",
         ),
         ("database: 3\nzones: 3".into(), by_hand.into(), "Line 2: The clients are in no zone"),
-        (format!("{kafka}\n  unclean.leader.election.enable: false"), kafka.into(), "Line 4: With “acks: 1”"),
     ] {
         let (scenario, warnings) = read_with_warnings(&typed).unwrap();
         assert_eq!(read_with_warnings(&meant), Ok((scenario.clone(), Vec::new())), "{typed}");

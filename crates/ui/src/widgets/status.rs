@@ -1,6 +1,8 @@
 //! The badge that says whether the service is up, degraded or down.
 
+use ha_lab_engine::scenario::products::tables_of;
 use ha_lab_systems::measure::Level;
+use ha_lab_text::{about, evidence};
 use ha_lab_text::{limit, status};
 use yew::{Html, html};
 
@@ -40,4 +42,16 @@ pub fn badges(lab: &Lab) -> Html {
             </span>
         }
     </> }
+}
+
+/// Returns a few words on what the result rests on: the weakest evidence among the scenario's products.
+pub fn evidence_note(lab: &Lab) -> Option<Html> {
+    let tables = tables_of(lab.player().scenario());
+    let weakest = tables.iter().rev().min_by_key(|product| product.evidence())?;
+    let help: Vec<String> = tables.iter().map(|product| evidence::summary(lab.lang(), product)).collect();
+    Some(html! {
+        <p class="evidence" data-testid={lab.id("evidence")} data-verbatim="" title={help.join("\n")}>
+            { about(lab.lang(), &weakest.title, evidence::label(lab.lang(), weakest.evidence())) }
+        </p>
+    })
 }

@@ -26,7 +26,8 @@ mod tests;
 use ha_lab_engine::explain::Outage;
 use ha_lab_engine::lesson::Step;
 use ha_lab_engine::player::Player;
-use ha_lab_sim::{Fault, Micros};
+use ha_lab_sim::{Fault, MachineId, Micros};
+use ha_lab_systems::ha::program::Hold;
 use ha_lab_systems::measure::{Cause, ReachedLimit, SplitBrain};
 use ha_lab_text::why::{self, Wait};
 use ha_lab_text::{Lang, Names, duration, limit};
@@ -49,6 +50,8 @@ pub struct Diagnosis {
     split_brain: Option<SplitBrain>,
     /// The first limit of the simulator that the run has reached.
     limit: Option<ReachedLimit>,
+    /// A node that the real program's rules keep from ending the outage.
+    hold: Option<(MachineId, Hold)>,
 }
 
 impl Diagnosis {
@@ -56,7 +59,14 @@ impl Diagnosis {
     pub fn of(player: &Player, index: Option<usize>) -> Option<Self> {
         let outage = Outage::at_playhead(player, index)?;
         let limit = player.metrics_recorder().reached_limits().first().copied();
-        Some(Self { waits: outage.waits(player), hit: outage.hit(player), outage, split_brain: None, limit })
+        Some(Self {
+            waits: outage.waits(player),
+            hit: outage.hit(player),
+            hold: outage.hold(player),
+            outage,
+            split_brain: None,
+            limit,
+        })
     }
 
     /// Explains the current or last split brain. Returns `None` if there has been none.
@@ -66,7 +76,7 @@ impl Diagnosis {
         let split = recorder.split_brain_now().or(recorder.split_brains().last().copied())?;
         let outage = Outage::of_split_brain(player, &split);
         let limit = recorder.reached_limits().first().copied();
-        Some(Self { waits: Vec::new(), hit: outage.hit(player), outage, split_brain: Some(split), limit })
+        Some(Self { waits: Vec::new(), hit: outage.hit(player), outage, split_brain: Some(split), limit, hold: None })
     }
 
     /// Returns a warning if the run has reached a limit of the simulator, which may be the real cause.
@@ -153,6 +163,10 @@ impl Diagnosis {
         // The outage may be one of several in its incident, or concern only the probes of one shard.
         if let Some(us) = self.outage.incident_us.filter(|us| duration(lang, *us) != duration(lang, length_us)) {
             longest += &why::in_incident(lang, us, is_ongoing);
+        }
+        if let Some((node, hold)) = self.hold {
+            longest += if lang == Lang::En { " " } else { "" };
+            longest += &ha_lab_text::program::hold(lang, &names.name(lang, node), hold, names);
         }
         [cause, longest, why::settings(lang, &named)]
     }

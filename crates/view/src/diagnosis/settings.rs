@@ -98,6 +98,7 @@ const RANGES: [(&str, &str); 3] =
 
 fn rules(wait: Wait, outage: &Outage, Form { document, raised_ttl_us, .. }: &Form) -> Vec<Rule> {
     let options = &document["system"][variant(&document["system"])];
+    let agent = &options["decision"]["manager"]["agent"];
     let has_sentinels = variant(&options["decision"]) == "sentinels";
     let fault = outage.fault.map(|(_, fault)| fault);
     let was_alive = outage.cause == Cause::FalseAlarm || matches!(fault, Some(Fault::Delay(..) | Fault::Loss(..)));
@@ -159,6 +160,17 @@ fn rules(wait: Wait, outage: &Outage, Form { document, raised_ttl_us, .. }: &For
         Wait::Restore => &[("/backup", SwitchOn), ("/backup/restore_us", Halve)],
         Wait::NoMajority => &[("/members", NextOdd), ("/master_standby/standbys", AtLeast(4))],
         Wait::NoNode if variant(&document["system"]) == "single_node" => &[("/system", Choose("master_standby"))],
+        Wait::NoSuccessor if document["product"] == "mha" => &[],
+        Wait::NoSuccessor if agent["pause"] == true => &[("/agent/pause", SwitchOff)],
+        Wait::NoSuccessor
+            if agent.is_object() && options["replication"]["mode"] != "async" && options["standbys"] != 1 =>
+        {
+            &[
+                ("/agent/synchronous_node_count", SwitchOn),
+                ("/semi_sync/standbys", Add(1)),
+                ("/replication/mode", Choose("async")),
+            ]
+        }
         Wait::NoNode | Wait::NoSuccessor => MORE_NODES,
         Wait::NoRouter => &[("/proxy/proxies", Add(1)), ("/balancers", Add(1))],
         Wait::NoStorage => &[("/replication/mode", Choose("semi_sync"))],

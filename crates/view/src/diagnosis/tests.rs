@@ -161,3 +161,16 @@ fn the_chain_leads_from_the_fault_to_the_end_without_probes() {
         );
     }
 }
+
+#[test]
+fn a_products_own_rule_is_named_when_it_prevents_the_failover() {
+    for (keys, reason, setting) in [
+        ("product: patroni, synchronous_mode: on", "C can't take over: it isn't a synchronous", "Synchronous standbys"),
+        ("product: patroni, pause: true", "the cluster is in maintenance mode", "Maintenance mode"),
+        ("product: mha", "MHA aborted the failover, because B didn't answer", ""),
+    ] {
+        let yaml = format!("database: {{nodes: 3, {keys}}}\nevents: [10s: kill A B]");
+        let answer = answer(&played(ha_lab_engine::scenario::read(&yaml).unwrap(), 55), Lang::En);
+        assert!(["an eligible node", reason, setting].iter().all(|part| answer.contains(part)), "{answer}");
+    }
+}

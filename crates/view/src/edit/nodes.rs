@@ -2,7 +2,8 @@
 
 use ha_lab_engine::player::{Player, Session};
 use ha_lab_engine::scenario::{
-    Action, DataPath, Fallback, MasterStandby, Replication, ReplicationMode, Scenario, Setup, SingleNode, Target,
+    Action, DataPath, Decision, Fallback, MasterStandby, Replication, ReplicationMode, Scenario, Setup, SingleNode,
+    Target,
 };
 use ha_lab_sim::MachineId;
 use ha_lab_systems::ha::shape::{Decider, Masters};
@@ -186,12 +187,19 @@ pub(super) fn shrink(system: &mut Setup, index: u8) {
         Setup::MasterStandby(options) => {
             options.never_promoted -= u8::from(index + options.never_promoted > options.standbys);
             options.standbys -= 1;
+            remove_from(&mut options.replica_priorities);
+            if let Decision::Manager(lease) = &mut options.decision
+                && let Some(agent) = &mut lease.agent
+            {
+                (agent.nofailover, agent.nosync) = (agent.nofailover.without(index), agent.nosync.without(index));
+            }
             options.never_promoted = options.never_promoted.min(options.standbys);
             limit_confirmations(&mut options.replication, options.standbys - options.never_promoted);
         }
         Setup::Cluster(cluster) => match &mut cluster.data {
             DataPath::ThroughTheLog if index >= cluster.members || cluster.members == 1 => cluster.spare_members -= 1,
             DataPath::ThroughTheLog => {
+                cluster.arbiters -= u8::from(index >= cluster.data_members());
                 cluster.members -= 1;
                 remove_from(&mut cluster.logs);
             }

@@ -254,6 +254,7 @@ pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
             tr!("{name}: {what}, seeds {first_seed} and following", "{name}：{what}，种子从 {first_seed} 起")
         )?;
         limits.print(out)?;
+        crate::evidence::print(&scenario, out)?;
         let open = killed.iter().filter(|run| run.outage_us.is_none()).count();
         if open > 0 {
             row(out, pick("never back", "未恢复"), &tr!("{open}, not counted below", "{open} 次，未计入下面的统计"))?;

@@ -102,6 +102,7 @@ pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
             no_outages.into_iter().chain(by_remedy).chain([(pick("elections", "选举"), elections)]).collect();
         print(&name, &study, &scenario.objective, &runs, &summaries, out)?;
         preset_report.print(out)?;
+        crate::evidence::print(&scenario, out)?;
     }
     Ok(code)
 }
@@ -177,6 +178,7 @@ fn print(
     };
     writeln!(out, "{heading}")?;
     limits(runs).print(out)?;
+
     let sum = |count: fn(&RunResult) -> u64| runs.iter().map(count).sum::<u64>();
     let writes = Writes {
         acked: sum(|run| run.writes.acked),

@@ -70,6 +70,7 @@ impl Report<'_> {
         for reached in self.recorder.reached_limits() {
             row(out, pick("warning", "警告"), &i18n::limit::reached(lang(), reached, self.names))?;
         }
+        crate::evidence::print(self.scenario, out)?;
         status::print(self.recorder, self.scenario, &metrics, self.until, out)?;
         let writes = metrics.writes;
         print_writes(&writes, out)?;

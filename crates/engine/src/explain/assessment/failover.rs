@@ -13,6 +13,7 @@ use super::Situation;
 use crate::explain::blocker::{lacks_master, with_role};
 use crate::explain::history::{before, events_after, harmed_since, is_harm};
 use crate::explain::manager::{has_failsafe_mode, in_failsafe_mode};
+use crate::explain::obstacle::all_held;
 use crate::explain::quorum::{lacks_majority, running};
 use crate::explain::{ActualState, Belief, Quorum, can_communicate};
 use crate::player::{Player, RecordedEvent};
@@ -48,7 +49,10 @@ pub(super) fn progress(player: &Player, beliefs: &[Belief], incident: Option<Ser
     };
     let is_vacant = !has_master && data.iter().any(|id| running(world, *id).is_some());
     let undetected = beliefs.iter().find(is_undetected).cloned().map(Situation::Mistaken);
-    undetected.or(is_vacant.then_some(Situation::Vacant(shape.decider)))
+    let vacant =
+        if world.config().agent().is_some() { Situation::LeaderRace } else { Situation::Vacant(shape.decider) };
+    let held = all_held(world).filter(|_| is_vacant).map(|(node, hold)| Situation::Held(node, hold));
+    held.or(undetected).or(is_vacant.then_some(vacant))
 }
 
 /// Whether the change of master in progress was ordered: nothing has failed, and no master was suspected, since the one before it.

@@ -30,6 +30,12 @@ pub enum Situation {
     },
     /// There is no master, and no candidate yet. This is who has to choose one.
     Vacant(Decider),
+    /// No node is primary, and Patroni's agents have to take the leader lock.
+    #[doc(hidden)]
+    LeaderRace,
+    /// There is no master, and the real program's rules exclude this node and the others.
+    #[doc(hidden)]
+    Held(MachineId, ha_lab_systems::ha::program::Hold),
     /// These nodes are requesting votes.
     Campaign(Vec<MachineId>),
     /// This node was chosen, and waits until the old master can't write.

@@ -10,6 +10,8 @@ use std::rc::Rc;
 use ha_lab_sim::{Event, Fault, MachineId, Micros, SimTime, Status, World};
 use ha_lab_systems::ha::action::USUAL;
 use ha_lab_systems::ha::note::Note;
+use ha_lab_systems::ha::patroni::Ineligible;
+use ha_lab_systems::ha::program::Hold;
 use ha_lab_systems::ha::{Ha, Impact};
 use ha_lab_systems::measure::{Cause, Incident, MetricsRecorder, Phases, ServiceIncident, SplitBrain};
 pub use wait::Wait;
@@ -202,6 +204,13 @@ impl Outage {
     /// Returns what the service waited for, longest first. There is at least one wait, and their durations add up to the outage.
     pub fn waits(&self, player: &Player) -> Vec<(Wait, Micros)> {
         waits::of(player, self)
+    }
+
+    /// Returns a node and what excludes it, if the outage goes on because the real program's rules exclude every candidate.
+    #[doc(hidden)]
+    pub fn hold(&self, player: &Player) -> Option<(MachineId, Hold)> {
+        let is_brief = |hold| matches!(hold, Hold::Patroni(Ineligible::PrimaryAlive | Ineligible::Behind));
+        super::obstacle::all_held(player.world()).filter(|(_, hold)| self.is_ongoing && !is_brief(*hold))
     }
 }
 

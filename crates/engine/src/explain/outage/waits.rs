@@ -99,6 +99,8 @@ fn classify(player: &Player, outage: &Outage, (from, until, phase): Period) -> W
     match phase {
         _ if shape.masters == Masters::Nobody => in_pool(player, outage, from, until),
         _ if let Some(wait) = in_tiers(player, outage) => wait,
+        // A faster detection wouldn't have helped.
+        Wait::Detection | Wait::Election if outage.hold(player).is_some() => Wait::NoSuccessor,
         Wait::Election if outage.cause == Cause::Planned => Wait::Handover,
         Wait::Election | Wait::Repair if faults(player, from, until).any(|(_, fault)| is_manual(fault)) => Wait::Manual,
         Wait::Election if shape.decider == Decider::Operator => Wait::Operator,
@@ -110,6 +112,7 @@ fn classify(player: &Player, outage: &Outage, (from, until, phase): Period) -> W
         }
         Wait::FirstWrite if is_partition && is_stuck => Wait::Network,
         Wait::Election | Wait::FirstWrite if is_stuck && ends_with_repair() => Wait::Repair,
+        Wait::Election if is_stuck && notes().any(|note| matches!(note, Note::Held(_))) => Wait::NoSuccessor,
         Wait::Election if is_stuck && shape.decider == Decider::Majority => Wait::NoSuccessor,
         Wait::FirstWrite if notes().any(|note| matches!(note, Note::Degraded { on: true, .. })) => Wait::Replica,
         Wait::Detection if shape.decider == Decider::Manager => Wait::LeaseExpiry,

@@ -6,6 +6,7 @@ use ha_lab_systems::ha::options::HOUR;
 use serde_json::{Value, json};
 
 use super::combined::{Relative, number, unless_zero};
+use super::setting::collapsed;
 use super::values::Values;
 
 /// The longest wait in a queue, which stands in for no timeout.
@@ -31,11 +32,41 @@ fn strategy(values: &Values<'_>, strategy: &str) -> Relative {
     vec![("strategy", strategy.into()), ("weights", weights)]
 }
 
+/// The conditions of `retry-on`, each with the option that leaves it out.
+const RETRY_ON: [(&str, &str); 4] = [
+    ("conn-failure", "except_refusals"),
+    ("empty-response", "except_resets"),
+    ("response-timeout", "except_timeouts"),
+    ("500 502 503 504", "except_error_responses"),
+];
+const RETRY_ON_ALL: &str = "all-retryable-errors";
+
+fn haproxy_retries(values: &Values<'_>) -> Option<Value> {
+    let conditions = values.get("retry-on")?.as_str()?;
+    let is_default = conditions == "conn-failure";
+    let most = values.number("retries")?;
+    let mut retries =
+        json!({ "most": most, "budget": null, "writes": !is_default, "only_failed_connections": is_default });
+    for (words, option) in RETRY_ON.into_iter().filter(|_| !is_default) {
+        retries[option] = (!words.split(' ').chain([RETRY_ON_ALL]).any(|word| conditions.contains(word))).into();
+    }
+    Some(retries)
+}
+
+fn read_retry_on(retries: &Value) -> String {
+    let listed: Vec<&str> =
+        RETRY_ON.iter().filter(|(_, option)| retries[*option] != true).map(|(words, _)| *words).collect();
+    if retries["only_failed_connections"] == true {
+        "conn-failure".into()
+    } else if listed.len() == RETRY_ON.len() {
+        RETRY_ON_ALL.into()
+    } else {
+        listed.join(" ")
+    }
+}
+
 pub(super) fn write_haproxy(values: &Values<'_>) -> Option<Relative> {
-    let retries = match values.number("retries")? {
-        0 => Value::Null,
-        most => json!({ "most": most, "budget": null, "writes": *values.get("retry-on")? != "conn-failure" }),
-    };
+    let retries = unless_off(values.number("retries")?, haproxy_retries(values)?);
     let calls = values.number("maxconn")?;
     let wait_us = values.number("timeout queue").filter(|wait_us| *wait_us > 0).unwrap_or(MAX_WAIT_US);
     let mut fields = vec![
@@ -54,6 +85,7 @@ pub(super) fn write_haproxy(values: &Values<'_>) -> Option<Relative> {
 
 pub(super) fn read_haproxy(name: &str, balancer: &Value) -> Option<Value> {
     Some(match (name, balancer["strategy"].as_str()?) {
+        ("retry-on", _) => read_retry_on(&balancer["retries"]).into(),
         ("retries", _) => number_or_zero(balancer, "/retries/most"),
         ("timeout connect", _) => number_or_zero(balancer, "/connect_timeout_us"),
         ("maxconn", _) => number_or_zero(balancer, "/max_connections/calls"),
@@ -88,6 +120,8 @@ pub(super) fn write_nginx(values: &Values<'_>) -> Option<Relative> {
         "writes": conditions.contains("non_idempotent"),
         "except_error_responses": !conditions.contains("http_5"),
         "except_timeouts": !conditions.contains("timeout"),
+        "except_refusals": !conditions.contains("error"),
+        "except_resets": !conditions.contains("error"),
         "only_failed_connections": false,
         "same_worker_after_us": null,
     });
@@ -111,7 +145,7 @@ pub(super) fn read_nginx(name: &str, balancer: &Value) -> Option<Value> {
         "proxy_next_upstream" if retries.is_null() => "off".into(),
         "proxy_next_upstream" => {
             let conditions = [
-                ("error", true),
+                ("error", retries["except_refusals"] != true),
                 ("timeout", retries["except_timeouts"] != true),
                 (ERROR_RESPONSES, retries["except_error_responses"] != true),
                 ("non_idempotent", retries["writes"] == true),
@@ -141,21 +175,51 @@ fn default_priorities() -> Value {
     json!([0, 1].map(|position| Vrrp::default().priority(position)))
 }
 
+/// The settings that may differ between the machines, with their fields in `instances`.
+pub(super) const PER_INSTANCE: [(&str, &str); 5] = [
+    ("advert_int", "advert_us"),
+    ("nopreempt", "preempt"),
+    ("preempt_delay", "preempt_delay_us"),
+    ("track_script", "tracks_script"),
+    ("auth_group", "password"),
+];
+
+/// Converts between a setting and its field.
+fn flipped(name: &str, value: Value) -> Value {
+    if name == "nopreempt" { (value == false).into() } else { value }
+}
+
 pub(super) fn write_vrrp(values: &Values<'_>) -> Option<Relative> {
     let priorities = values.get("priority")?;
+    let lists = PER_INSTANCE.iter().filter_map(|(name, _)| values.get(name)?.as_array());
+    let count = lists.map(Vec::len).max().unwrap_or(0);
+    let instance = |node| {
+        PER_INSTANCE
+            .iter()
+            .map(|(name, field)| Some((*field, flipped(name, values.of_node(name, node)?))))
+            .collect::<Option<Value>>()
+    };
+    let first = instance(0)?;
     Some(vec![
         ("priorities", if *priorities == default_priorities() { json!([]) } else { priorities.clone() }),
-        ("advert_us", values.number("advert_int")?.into()),
+        ("advert_us", first["advert_us"].clone()),
         ("down_adverts", values.number("down_timer_adverts")?.into()),
-        ("preempt", (!values.flag("nopreempt")?).into()),
-        ("preempt_delay_us", values.number("preempt_delay")?.into()),
-        ("track_script", if values.flag("track_script")? { json!({}) } else { Value::Null }),
+        ("preempt", first["preempt"].clone()),
+        ("preempt_delay_us", first["preempt_delay_us"].clone()),
+        ("instances", (0..count).map(instance).collect::<Option<Value>>()?),
+        ("track_script", if *values.get("track_script")? == false { Value::Null } else { json!({}) }),
         ("garp_refresh_us", unless_zero(values.number("garp_master_refresh")?)),
     ])
 }
 
 pub(super) fn read_vrrp(name: &str, vrrp: &Value) -> Option<Value> {
+    if let Some(instances) = vrrp["instances"].as_array().filter(|instances| !instances.is_empty())
+        && let Some((_, field)) = PER_INSTANCE.iter().find(|(known, _)| *known == name)
+    {
+        return Some(collapsed(instances.iter().map(|instance| flipped(name, instance[*field].clone())).collect()));
+    }
     Some(match name {
+        "auth_group" => 0.into(),
         "priority" if vrrp["priorities"] == json!([]) => default_priorities(),
         "priority" => vrrp["priorities"].clone(),
         "advert_int" => vrrp["advert_us"].clone(),

@@ -5,10 +5,11 @@
 use serde_json::{Value, json};
 
 use super::fields::{Fields, POOL_BALANCER, get};
+use super::setting::collapsed;
 use super::values::Values;
-use super::{Product, balancers};
+use super::{Product, Setting, balancers, patroni};
 
-const SECOND: u64 = 1_000_000;
+pub(super) const SECOND: u64 = 1_000_000;
 const PPM: u64 = 1_000_000;
 
 /// The common prefixes of the paths below.
@@ -21,7 +22,7 @@ pub(super) fn write(values: &Values<'_>) -> Option<Fields> {
     let tier = values.product.tier.unwrap_or(POOL_BALANCER);
     let (prefix, fields) = match values.product.name.as_str() {
         "etcd" => (RAFT_TIMING, write_etcd(values)?),
-        "patroni" => (NODES, write_patroni(values)?),
+        "patroni" => (NODES, patroni::write(values)?),
         "redis-sentinel" => (NODES, write_redis(values)?),
         "keepalived" if values.product.tier.is_some() => (tier, balancers::write_vrrp(values)?),
         "keepalived" => (NODES, write_keepalived(values)?),
@@ -44,7 +45,7 @@ pub(super) fn read(product: &Product, name: &str, document: &Value) -> Option<Va
     let tier = || part(product.tier.unwrap_or(POOL_BALANCER)).filter(|options| options.is_object());
     match product.name.as_str() {
         "etcd" => read_etcd(name, part(RAFT_TIMING)?),
-        "patroni" => read_patroni(name, part(NODES)?),
+        "patroni" => patroni::read(name, part(NODES)?),
         "redis-sentinel" => read_redis(name, part(NODES)?),
         "keepalived" if product.tier.is_some() => balancers::read_vrrp(name, tier()?),
         "keepalived" => read_keepalived(name, part(NODES)?),
@@ -59,15 +60,23 @@ pub(super) fn read(product: &Product, name: &str, document: &Value) -> Option<Va
     }
 }
 
+/// Returns a default that depends on the number of nodes.
+pub(super) fn default_of(values: &Values<'_>, setting: &Setting) -> Option<Value> {
+    let nodes = values.nodes? as u64;
+    match setting.name.as_str() {
+        "replication.factor" => Some(setting.default_value()?.as_u64()?.min(nodes).into()),
+        "writeConcern" => values
+            .number("arbiters")
+            .filter(|arbiters| *arbiters > 0 && nodes <= arbiters + nodes / 2 + 1)
+            .map(|_| "1".into()),
+        _ => None,
+    }
+}
+
 /// Changes values as the real product does when it loads its configuration.
 pub(super) fn adjust(values: &mut Values<'_>, is_given: &dyn Fn(&str) -> bool) {
     if values.product.name == "patroni" {
-        adjust_patroni_timeouts(values, is_given);
-        adjust_patroni_node_count(values);
-    }
-    // With `acks = 1` there is no ISR here, so a request for unclean elections is already met.
-    if values.product.name == "kafka" && values.get("acks").is_some_and(|acks| acks == "1") {
-        values.set("unclean.leader.election.enable", Some(false.into()));
+        patroni::adjust_timeouts(values, is_given);
     }
 }
 
@@ -98,85 +107,39 @@ fn read_etcd(name: &str, timing: &Value) -> Option<Value> {
     (name == "election-timeout").then(|| timeout.into())
 }
 
-fn write_patroni(values: &Values<'_>) -> Option<Relative> {
-    let mode = match values.get("synchronous_mode")?.as_str()? {
-        "on" => json!("sync"),
-        "quorum" => json!({ "semi_sync": { "standbys": values.number("synchronous_node_count")? } }),
-        _ => json!("async"),
-    };
-    // Patroni stops waiting for a replica in the first loop that finds it gone.
-    let fallback = if mode == "async" || values.flag("synchronous_mode_strict")? {
-        json!("strict")
-    } else {
-        json!({ "degrade": { "after_us": values.number("loop_wait")? } })
-    };
-    Some(vec![("replication.mode", mode), ("replication.fallback", fallback)])
-}
-
-fn read_patroni(name: &str, nodes: &Value) -> Option<Value> {
-    let replication = &nodes["replication"];
-    let quorum = number(replication, "/mode/semi_sync/standbys");
-    match name {
-        "synchronous_mode" if quorum.is_some() => Some("quorum".into()),
-        "synchronous_mode" if replication["mode"] == "sync" => Some("on".into()),
-        "synchronous_mode" if replication["mode"] == "async" => Some("off".into()),
-        "synchronous_mode_strict" => Some((replication["fallback"] == "strict").into()),
-        "synchronous_node_count" => quorum.map(Value::from),
-        _ => None,
-    }
-}
-
-/// If the timeouts don't fit into `ttl`, Patroni lowers `loop_wait`, down to one second, and then `retry_timeout`
-/// (patroni/config.py). A value that the user gave is not changed, so that the rule is reported instead.
-fn adjust_patroni_timeouts(values: &mut Values<'_>, is_given: &dyn Fn(&str) -> bool) {
-    let [Some(ttl), Some(loop_wait), Some(retry)] =
-        ["ttl", "loop_wait", "retry_timeout"].map(|name| values.number(name))
-    else {
-        return;
-    };
-    let room = ttl.saturating_sub(retry.saturating_mul(2));
-    if room >= loop_wait || is_given("loop_wait") || !(is_given("ttl") || is_given("retry_timeout")) {
-        return;
-    }
-    if room >= SECOND {
-        values.set("loop_wait", Some(room.into()));
-    } else if !is_given("retry_timeout") {
-        values.set("loop_wait", Some(SECOND.into()));
-        values.set("retry_timeout", Some(((ttl - SECOND) / 2 / SECOND * SECOND).into()));
-    }
-}
-
-/// With `synchronous_mode: on` all replicas are synchronous here, so a count that asks for all of them is already met.
-fn adjust_patroni_node_count(values: &mut Values<'_>) {
-    let is_on = values.get("synchronous_mode").is_some_and(|mode| mode == "on");
-    let count = values.number("synchronous_node_count").zip(values.nodes);
-    if is_on && count.is_some_and(|(count, nodes)| count + 1 >= nodes as u64) {
-        let default = values.product.setting("synchronous_node_count").and_then(|setting| values.default_of(setting));
-        values.set("synchronous_node_count", default);
-    }
-}
+/// The `replica-priority` of a node that the scenario doesn't list.
+const REPLICA_PRIORITY: u64 = 100;
 
 fn write_redis(values: &Values<'_>) -> Option<Relative> {
     let min_replicas = match values.number("min-replicas-to-write")? {
         0 => Value::Null,
         count => json!({ "to_write": count }),
     };
-    Some(vec![("decision.sentinels.min_replicas", min_replicas)])
+    let priorities: Option<Vec<Value>> =
+        (0..values.nodes.unwrap_or(0)).map(|node| values.of_node("replica-priority", node)).collect();
+    let priorities =
+        priorities.filter(|all| all.iter().any(|priority| *priority != REPLICA_PRIORITY)).unwrap_or_default();
+    Some(vec![("decision.sentinels.min_replicas", min_replicas), ("replica_priorities", priorities.into())])
 }
 
 fn read_redis(name: &str, nodes: &Value) -> Option<Value> {
     let min_replicas = nodes.pointer("/decision/sentinels/min_replicas")?;
+    if name == "replica-priority" {
+        let priority =
+            |node: u64| nodes["replica_priorities"][node as usize].as_u64().unwrap_or(REPLICA_PRIORITY).into();
+        return Some(collapsed((0..=number(nodes, "/standbys")?).map(priority).collect()));
+    }
     (name == "min-replicas-to-write").then(|| number(min_replicas, "/to_write").unwrap_or(0).into())
 }
 
-/// Returns VRRP version 2's skew time.
-fn skew_us(priority: u64) -> u64 {
-    (256 - priority) * SECOND / 256
+/// Returns the skew time. An interval below one second needs VRRP version 3, which scales it.
+fn skew_us(priority: u64, advert_us: u64) -> u64 {
+    (256 - priority) * advert_us.min(SECOND) / 256
 }
 
 /// A returning master preempts after `preempt_delay` and one master down interval.
 fn write_keepalived(values: &Values<'_>) -> Option<Relative> {
-    let skew = skew_us(values.number("priority")?);
+    let skew = skew_us(values.number("priority")?, values.number("advert_int")?);
     let master_down = values.number("down_timer_adverts")?.saturating_mul(values.number("advert_int")?);
     let failback = master_down.saturating_add(skew).saturating_add(values.number("preempt_delay")?);
     Some(vec![
@@ -190,7 +153,10 @@ fn read_keepalived(name: &str, nodes: &Value) -> Option<Value> {
     let skew = number(nodes, "/decision/alone/canvass_us")?;
     let failback = number(nodes, "/failback_after_us");
     match name {
-        "priority" => (1..=254).find(|priority| skew_us(*priority) <= skew).map(Value::from),
+        "priority" => {
+            let advert_us = number(nodes, "/detection/heartbeat_us")?;
+            (1..=254).find(|priority| skew_us(*priority, advert_us) <= skew).map(Value::from)
+        }
         "nopreempt" => Some(failback.is_none().into()),
         "preempt_delay" => {
             let master_down = missed_heartbeats(nodes)?.saturating_mul(number(nodes, "/detection/heartbeat_us")?);
@@ -212,12 +178,17 @@ fn write_kubernetes(values: &Values<'_>) -> Option<Relative> {
 fn write_kafka(values: &Values<'_>) -> Option<Relative> {
     let mode = if *values.get("acks")? == "all" { "sync" } else { "async" };
     let minimum = Some(values.number("min.insync.replicas")?).filter(|minimum| *minimum > 1 && mode == "sync");
-    Some(vec![("replication.mode", mode.into()), ("min_in_sync", minimum.unwrap_or(0).into())])
+    Some(vec![
+        ("replication.mode", mode.into()),
+        ("min_in_sync", minimum.unwrap_or(0).into()),
+        ("fire_and_forget", (*values.get("acks")? == "0").into()),
+    ])
 }
 
 fn read_kafka(name: &str, workers: &Value) -> Option<Value> {
     match (name, workers["replication"]["mode"].as_str()?) {
         ("acks", "sync") => Some("all".into()),
+        ("acks", "async") if workers["fire_and_forget"] == true => Some("0".into()),
         ("acks", "async") => Some("1".into()),
         ("min.insync.replicas", _) => Some(number(workers, "/min_in_sync")?.max(1).into()),
         _ => None,

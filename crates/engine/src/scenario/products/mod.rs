@@ -36,7 +36,9 @@
 mod apply;
 mod balancers;
 mod combined;
+mod evidence;
 mod fields;
+mod patroni;
 mod preset;
 mod service;
 mod setting;
@@ -49,6 +51,8 @@ use std::ops::RangeInclusive;
 use std::sync::LazyLock;
 
 pub use apply::{Applied, Reading, SettingError, SettingProblem};
+#[doc(hidden)]
+pub use evidence::{Evidence, tables_of};
 use serde::Deserialize;
 use serde_json::Value;
 pub use service::service_products;
@@ -96,6 +100,12 @@ pub struct Product {
     pub aliases: Vec<String>,
     /// Whether the lab models the product's whole failover, rather than only some timings.
     pub complete: bool,
+    /// Whether a scenario with this product follows its own rules, although its preset has only its timings.
+    #[serde(default)]
+    own_rules: bool,
+    /// The settings that recorded experiments cover. A test derives the list from them.
+    #[serde(default)]
+    compared: Vec<String>,
     /// The product's words for the lab's terms.
     pub words: Words,
     /// The settings that the lab models.

@@ -1,8 +1,10 @@
 //! What a product's defaults amount to: its timing preset, and the scenario of a typical deployment.
 
+use ha_lab_systems::ha::manager::DataPath;
 use ha_lab_typed::Path;
 use serde_json::{Value, json};
 
+use super::super::Setup;
 use super::super::document::{Text, VERSION};
 use super::super::parse::parse_lenient;
 use super::super::timings::{Sourced, Timing, merge, set};
@@ -61,7 +63,13 @@ impl Product {
         let field = fields::node_field(&document).filter(|_| self.node_range().contains(&nodes))?;
         let mut fields = Values::defaults(self).fields();
         fields.push((field.path.to_owned(), (nodes - field.others).into()));
-        Some(to_value(&parse_lenient(&fields::write(&document, fields))))
+        let mut scenario = parse_lenient(&fields::write(&document, fields));
+        if let Setup::Cluster(cluster) = &mut scenario.system
+            && let DataPath::Workers(workers) = &mut cluster.data
+        {
+            workers.copies = workers.copies.min(workers.count);
+        }
+        Some(to_value(&scenario))
     }
 
     /// Whether a document has this product's kind of system. HAProxy's preset, for example, also applies to the proxy of a

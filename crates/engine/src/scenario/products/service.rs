@@ -95,6 +95,8 @@ impl Product {
             }
         }
         for setting in &mut table.settings {
+            setting.per_node =
+                tier == INGRESS && super::balancers::PER_INSTANCE.iter().any(|(name, _)| *name == setting.name);
             setting.fields = setting.fields.iter().filter_map(|path| relocate(path, tier)).collect();
         }
         table.leaves_out = table.service_leaves_out.take().unwrap_or(table.leaves_out);

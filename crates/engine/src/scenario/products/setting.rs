@@ -4,6 +4,7 @@
 
 use std::collections::BTreeMap;
 
+use ha_lab_systems::ha::limits::DATA_NODES;
 use ha_lab_typed::{AmountError, Bare, NumberError, Stored};
 use serde::Deserialize;
 use serde_json::Value;
@@ -48,6 +49,10 @@ pub struct Setting {
     /// Other spellings of choices, such as `-1` for `all`.
     #[serde(default)]
     synonyms: BTreeMap<String, String>,
+    /// Whether the nodes may have different values, which are written as a list in brackets.
+    #[doc(hidden)]
+    #[serde(default)]
+    pub per_node: bool,
     /// What the setting does in the simulation.
     pub help: Text,
     /// The source of the default.
@@ -91,6 +96,8 @@ pub enum Unit {
     SomeOf(Vec<String>),
     /// A whole number that may be negative.
     Signed,
+    /// Some of the nodes: their letters, or a number for the last ones.
+    Nodes,
 }
 
 impl Unit {
@@ -150,6 +157,15 @@ impl Setting {
     }
 
     fn parse(&self, text: &str) -> Result<Value, SettingProblem> {
+        let Some(list) =
+            text.trim().strip_prefix('[').and_then(|rest| rest.strip_suffix(']')).filter(|_| self.per_node)
+        else {
+            return self.parse_one(text);
+        };
+        Ok(collapsed(list.split([',', '，']).map(|item| self.parse_one(item)).collect::<Result<_, _>>()?))
+    }
+
+    fn parse_one(&self, text: &str) -> Result<Value, SettingProblem> {
         let invalid = || SettingProblem::Invalid(self.unit.clone());
         let text = self.synonyms.get(text.trim()).map_or(text, String::as_str);
         match &self.unit {
@@ -166,6 +182,12 @@ impl Setting {
                 let chosen: Vec<&str> = chosen.map(String::as_str).collect();
                 (!chosen.is_empty() && items(text).all(is_known)).then(|| chosen.join(" ").into()).ok_or_else(invalid)
             }
+            Unit::Nodes => self.number(text).map(Value::from).or_else(|_| {
+                let nodes: Vec<usize> = (0..DATA_NODES)
+                    .filter(|node| items(text).any(|item| item.eq_ignore_ascii_case(&letter(*node as u64))))
+                    .collect();
+                (!nodes.is_empty() && nodes.len() == items(text).count()).then(|| nodes.into()).ok_or_else(invalid)
+            }),
             Unit::Signed => {
                 let digits = text.trim().strip_prefix(['-', '−', '－']);
                 let number = i64::try_from(self.number(digits.unwrap_or(text))?).map_err(|_| invalid())?;
@@ -208,6 +230,12 @@ impl Setting {
             (_, Some(us), Some(_)) => time_text(us),
             (_, Some(ppm), _) if self.unit == Unit::Fraction => time_text(ppm).trim_end_matches('s').to_owned(),
             (Value::String(choice), ..) => choice.clone(),
+            (Value::Array(items), ..) if self.per_node => {
+                format!("[{}]", items.iter().map(|item| self.format(item)).collect::<Vec<_>>().join(", "))
+            }
+            (Value::Array(nodes), ..) if self.unit == Unit::Nodes => {
+                nodes.iter().filter_map(Value::as_u64).map(letter).collect::<Vec<_>>().join(" ")
+            }
             (Value::Array(items), ..) if items.is_empty() => "1".to_owned(),
             (Value::Array(items), ..) => items.iter().map(Value::to_string).collect::<Vec<_>>().join(" "),
             _ => value.to_string(),
@@ -243,6 +271,18 @@ impl Setting {
             None => Some(field.clone()).filter(|field| !field.is_null()),
         }
     }
+}
+
+/// Returns the value that all nodes have, or else the list.
+pub(super) fn collapsed(values: Vec<Value>) -> Value {
+    match values.first() {
+        Some(first) if values.iter().all(|value| value == first) => first.clone(),
+        _ => values.into(),
+    }
+}
+
+fn letter(node: u64) -> String {
+    char::from(b'A' + node as u8).into()
 }
 
 fn items(text: &str) -> impl Iterator<Item = &str> {

@@ -90,6 +90,14 @@ fn other_values(reading: &Reading<'_>) -> Vec<String> {
         Unit::Flag => vec!["true".to_owned(), "false".to_owned()],
         Unit::OneOf(choices) => choices.clone(),
         Unit::PerNode => vec!["3 1 2".to_owned()],
+        Unit::Nodes => vec!["B".to_owned()],
+        // Suspicions are processed every 15 s, so a small change has no effect.
+        _ if setting.name == "group_replication_member_expel_timeout" => vec!["30s".to_owned()],
+        // Only a difference between the nodes matters.
+        _ if setting.name == "auth_group" => vec!["[0, 1, 1]".to_owned()],
+        _ if setting.name == "retry-on" => {
+            vec!["conn-failure empty-response".to_owned(), "all-retryable-errors".to_owned()]
+        }
         Unit::SomeOf(_) => {
             ["off", "error", "error timeout http_500 http_502 http_503 http_504 non_idempotent"].map(Into::into).into()
         }

@@ -69,6 +69,16 @@ impl<'a> Values<'a> {
         self.get(name)?.as_u64()
     }
 
+    /// Returns one node's value. A list that is too short leaves the default.
+    pub fn of_node(&self, name: &str, node: usize) -> Option<Value> {
+        match self.get(name)? {
+            Value::Array(each) => {
+                each.get(node).cloned().or_else(|| self.default_of(&self.product.settings[self.index(name)]))
+            }
+            shared => Some(shared.clone()),
+        }
+    }
+
     pub fn flag(&self, name: &str) -> Option<bool> {
         self.get(name)?.as_bool()
     }
@@ -86,7 +96,7 @@ impl<'a> Values<'a> {
     pub fn default_of(&self, setting: &Setting) -> Option<Value> {
         match setting.default_formula() {
             Some(formula) => Some((self.evaluate(formula)?.round() as u64).into()),
-            None => setting.default_value(),
+            None => combined::default_of(self, setting).or_else(|| setting.default_value()),
         }
     }
 
@@ -94,8 +104,10 @@ impl<'a> Values<'a> {
     pub fn is_active(&self, setting: &Setting) -> Option<bool> {
         let Some(condition) = &setting.needs else { return Some(true) };
         let (name, wanted) = condition.split_once(['=', '≠']).expect("a condition compares a setting with a value");
-        let is_equal = self.text(&self.product.settings[self.index(name.trim())])? == wanted.trim();
-        Some(is_equal == condition.contains('='))
+        let other = &self.product.settings[self.index(name.trim())];
+        let value = self.get(&other.name)?;
+        let each = value.as_array().map_or(std::slice::from_ref(value), Vec::as_slice);
+        Some(each.iter().any(|value| (other.format(value) == wanted.trim()) == condition.contains('=')))
     }
 
     /// Whether a rule such as `a + 2 × b ≤ c` is violated. It is not if one of its settings has no effect.
@@ -111,7 +123,15 @@ impl<'a> Values<'a> {
             "nodes" => self.nodes.map(|nodes| nodes as f64),
             word => word.parse().ok().or_else(|| {
                 let is_active = self.is_active(&self.product.settings[self.index(word)])?;
-                self.number(word).filter(|_| is_active).map(|number| number as f64)
+                // A set of nodes counts as its last one, so that `< nodes` holds for both forms.
+                let value = self.get(word)?;
+                value
+                    .as_array()
+                    .and_then(|nodes| nodes.last())
+                    .unwrap_or(value)
+                    .as_u64()
+                    .filter(|_| is_active)
+                    .map(|number| number as f64)
             }),
         };
         formula.split('+').map(|term| term.split('×').map(factor).product::<Option<f64>>()).sum()

@@ -84,7 +84,11 @@ impl System for Cluster {
     /// With workers, redundancy is counted over the replicas of one shard.
     fn redundancy(&self, _: &Clients) -> Redundancy {
         match &self.data {
-            DataPath::ThroughTheLog => Redundancy { nodes: self.members, needed: self.members / 2 + 1 },
+            DataPath::ThroughTheLog => {
+                // An arbiter helps only writes that don't wait for a majority.
+                let nodes = if self.acknowledge_early { self.members } else { self.data_members() };
+                Redundancy { nodes, needed: nodes.min(self.members / 2 + 1) }
+            }
             DataPath::Workers(workers) => {
                 let nodes = workers.copies.clamp(1, workers.count.max(1));
                 let quorum = WriteQuorum::new(workers.replication, nodes - 1).with_min_in_sync(workers.min_in_sync);
@@ -206,7 +210,11 @@ fn member(cluster: &Cluster, members: usize) -> NodeConfig {
     NodeConfig {
         standbys: members as u8 - 1,
         replication: Replication {
-            mode: ReplicationMode::SemiSync { standbys: (members / 2) as u8 },
+            mode: if cluster.acknowledge_early && cluster.is_replica_set() {
+                ReplicationMode::Async
+            } else {
+                ReplicationMode::SemiSync { standbys: (members / 2) as u8 }
+            },
             ..Replication::default()
         },
         standby: Standby { serves_reads: true, ..Standby::default() },

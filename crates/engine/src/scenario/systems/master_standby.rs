@@ -57,6 +57,7 @@ impl System for MasterStandby {
             rules.refuse(Rule::EnoughStandbys { standbys }, found, &[&at("never_promoted"), &at("standbys")]);
         } else if let ReplicationMode::SemiSync { standbys: required } = self.replication.mode
             && required > standbys - self.never_promoted
+            && self.agent().is_none()
         {
             let rule = match self.never_promoted {
                 0 => Rule::EnoughStandbys { standbys },
@@ -94,12 +95,16 @@ impl System for MasterStandby {
         let of_sentinels =
             if let Decision::Sentinels(sentinels) = &self.decision { sentinels.min_replicas } else { None };
         let min_replicas = of_sentinels.or(self.min_replicas).map_or(1, |min| min.to_write + 1);
-        let copies = WriteQuorum::new(self.replication, self.standbys).min_nodes();
+        let copies = WriteQuorum::of(self).min_nodes();
         let needed = votes(self, nodes).max(copies).max(min_replicas).min(nodes);
         // Only a node that may be promoted can be master, or confirm a semi-synchronous write. The rule with fewer spares decides.
-        let candidates = nodes - self.never_promoted.min(self.standbys);
-        let confirming =
-            if matches!(self.replication.mode, ReplicationMode::SemiSync { .. }) { copies.min(candidates) } else { 1 };
+        let candidates = nodes - self.excluded_standbys();
+        let confirming = if matches!(self.replication.mode, ReplicationMode::SemiSync { .. }) && self.agent().is_none()
+        {
+            copies.min(candidates)
+        } else {
+            1
+        };
         if candidates - confirming < nodes - needed {
             Redundancy { nodes: candidates, needed: confirming }
         } else {
@@ -220,7 +225,9 @@ pub(super) fn nodes(options: MasterStandby) -> NodeConfig {
         nodes.replication.mode = ReplicationMode::Async;
     }
     match &nodes.decision {
-        Decision::Manager(lease) => nodes.fencing.lease = cluster::failsafe(&lease.claim),
+        Decision::Manager(lease) => {
+            nodes.fencing.lease = cluster::failsafe(&lease.claim).filter(|_| lease.agent.is_none());
+        }
         // Redis servers don't check epochs.
         Decision::Sentinels(_) => nodes.fencing = Fencing { stonith: None, lease: None, epochs: false },
         _ => {}

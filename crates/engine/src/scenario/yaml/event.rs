@@ -305,6 +305,9 @@ impl Line<'_> {
         let mut names = Vec::new();
         while self.words.len() > usize::from(has_amount) && !self.words[0].is(ARROW) && !self.words[0].is("|") {
             let unquoted = self.words.iter().take_while(|word| !word.is_quoted).count();
+            // `D B` are two nodes, and not the group `db`.
+            let is_letter = |word: &Word| word.text.len() == 1 && self.directory.find(&word.text).is_some();
+            let unquoted = if self.words.iter().take(2).all(is_letter) { 1 } else { unquoted };
             let longest = unquoted.clamp(1, MAX_WORDS).min(self.words.len() - usize::from(has_amount));
             let found =
                 (1..=longest).rev().find_map(|count| Some((count, self.directory.find(&join(&self.words[..count]))?)));

@@ -11,7 +11,7 @@ use super::machines::{Directory, normalized};
 use super::mistake::summary;
 use super::tier::Nodes;
 use crate::scenario::Target;
-use crate::scenario::products::Product;
+use crate::scenario::products::{Product, Unit};
 
 /// Returns a tier's entries, with Kafka's words for the numbers of its machines replaced by the lab's.
 pub(super) fn with_lab_keys(entries: &[Entry], product: Option<&Product>) -> Vec<Entry> {
@@ -31,11 +31,17 @@ impl Compiler {
     pub(super) fn count_names(&mut self, entries: &mut [Entry], product: &Product, nodes: Option<&Nodes>) {
         for entry in entries {
             let key = product.setting(&entry.key).map_or(&*entry.key, |setting| &setting.name);
+            if product.setting(key).is_some_and(|setting| setting.unit == Unit::Nodes) {
+                if let Some(text) = node_set(entry, nodes, product.typical_nodes()) {
+                    entry.value.content = Content::Plain(text);
+                }
+                continue;
+            }
             let count = match key {
                 "sentinels" => self.name_machines(entry, Target::Sentinel),
                 "etcd_members" => self.name_machines(entry, Target::Member),
                 "members" if product.name == "kafka" => self.name_machines(entry, Target::Member),
-                "nofailover" => last_nodes(entry, nodes, product.typical_nodes()),
+
                 _ => None,
             };
             if let Some(count) = count {
@@ -72,8 +78,8 @@ impl Compiler {
     }
 }
 
-/// Returns the number of names in an entry, if they are those of the last nodes.
-fn last_nodes(entry: &Entry, nodes: Option<&Nodes>, typical: usize) -> Option<usize> {
+/// Returns the nodes that an entry names, as a table reads them: the number of the last ones, or else their letters.
+fn node_set(entry: &Entry, nodes: Option<&Nodes>, typical: usize) -> Option<String> {
     let listed = match Nodes::read(&entry.key, &entry.value, Target::Node) {
         Ok(listed) if listed.names.is_empty() => return None,
         Ok(listed) => listed.names.iter().map(|(_, name, _)| *name).collect(),
@@ -85,5 +91,8 @@ fn last_nodes(entry: &Entry, nodes: Option<&Nodes>, typical: usize) -> Option<us
         let name = custom.unwrap_or_else(|| short_name(Part::Data(index as u8)));
         listed.iter().any(|listed| listed.eq_ignore_ascii_case(&name))
     };
-    (count.checked_sub(listed.len())?..count).all(is_listed).then_some(listed.len())
+    let found: Vec<usize> = (0..count).filter(|index| is_listed(*index)).collect();
+    let first = found.first().filter(|_| found.len() == listed.len())?;
+    let letters = || found.iter().map(|index| short_name(Part::Data(*index as u8))).collect::<Vec<_>>().join(" ");
+    Some(if first + found.len() == count { found.len().to_string() } else { letters() })
 }

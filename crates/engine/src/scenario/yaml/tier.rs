@@ -217,6 +217,9 @@ impl Compiler {
             // The table counts requests per second, which nginx writes as `10r/s`.
             let is_rate = product.setting(key).is_some_and(|setting| setting.name == "limit_req");
             match (&value.content, Rate::read(key, summary(value)).ok().and_then(Rate::whole)) {
+                (Content::List(items), _) if product.setting(key).is_some_and(|setting| setting.per_node) => {
+                    format!("[{}]", items.iter().map(summary).collect::<Vec<_>>().join(", "))
+                }
                 (Content::List(items), _) => items.iter().map(summary).collect::<Vec<_>>().join(" "),
                 (_, Some(per_second)) if is_rate => per_second.to_string(),
                 _ => summary(value).to_owned(),

@@ -13,6 +13,8 @@ const ANY_FAILURE: Retries = Retries {
     only_failed_connections: false,
     except_error_responses: false,
     except_timeouts: false,
+    except_refusals: false,
+    except_resets: false,
     same_worker_after_us: None,
     backoff_us: 0,
     full_jitter: false,

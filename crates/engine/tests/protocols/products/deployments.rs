@@ -75,6 +75,6 @@ fn synchronous_mode_loses_no_write_and_strict_mode_blocks_without_replicas() {
             let setup = deployment("patroni", &[("synchronous_mode", mode), ("synchronous_mode_strict", strict)]);
             setup.at(20.0, "machine_crash", node(1)).at(20.0, "machine_crash", node(2)).run(90, 1).downtime()
         };
-        assert!(downtime("false") < 25.0 && downtime("true") > 65.0, "{mode}");
+        assert!(downtime("false") < 41.0 && downtime("true") > 65.0, "{mode}");
     }
 }

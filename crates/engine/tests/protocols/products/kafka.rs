@@ -54,3 +54,32 @@ fn a_controlled_shutdown_does_not_wait_for_the_session_timeout() {
         }
     }
 }
+
+#[test]
+fn the_isr_limits_elections_with_acks_1_too() {
+    let run = |unclean: bool| {
+        super::database(
+            &format!("kafka, acks: 1, unclean.leader.election.enable: {unclean}"),
+            "10s: kill B C, 40s: kill A, 50s: restart B",
+        )
+        .run(90, 1)
+    };
+    assert!(run(false).is_down() && run(false).metrics().writes.lost == 0);
+    assert!(!run(true).is_down() && run(true).metrics().writes.lost > 0);
+    assert!(!super::database("kafka, acks: 1", "10s: kill B C, 30s: restart B, 50s: kill A").run(90, 1).is_down());
+}
+
+#[test]
+fn acks_0_loses_the_writes_to_a_dead_leader_without_an_error() {
+    let writes = |events| super::database("kafka, acks: 0", events).run(60, 1).metrics().writes;
+    let crash = writes("15s: kill master");
+    assert!(crash.lost > 3 && crash.failed + crash.unknown == 0, "{crash:?}");
+    assert_eq!(writes("15s: kill C").lost, 0);
+}
+
+#[test]
+fn one_or_two_brokers_work() {
+    assert_eq!(super::database("kafka, nodes: 2", "15s: stop A").run(60, 1).promoted_nodes(), [1]);
+    let alone = super::database("kafka, nodes: 1", "15s: kill A for 10s").run(60, 1);
+    assert!(alone.downtime() > 10.0 && !alone.is_down());
+}

@@ -4,9 +4,12 @@
 //! are compared in `tests/docs/real_systems.rs`.
 
 mod deployments;
+mod group_replication;
 mod kafka;
+mod mongodb;
 mod monitors;
 mod patroni;
+mod patroni_modes;
 mod shutdown;
 
 use ha_lab_engine::scenario::timings::{set, timings};
@@ -31,6 +34,14 @@ fn preset(name: &str) -> Setup {
 
 fn system(system: &Value) -> Setup {
     Setup { document: json!({ "version": 1, "system": system }), faults: Vec::new() }
+}
+
+/// Returns a database with these settings, and with events in the YAML form.
+fn database(settings: &str, events: &str) -> Setup {
+    let scenario =
+        ha_lab_engine::scenario::read(&format!("database: {{product: {settings}}}\nevents: [{events}]\nuntil: 300s"));
+    let document = ha_lab_engine::scenario::to_value(&scenario.unwrap());
+    Setup { faults: document["faults"]["scheduled"].as_array().unwrap().clone(), document }
 }
 
 fn node(index: u8) -> Value {
@@ -105,6 +116,10 @@ impl Outcome {
     /// The length of each outage, in seconds.
     fn outages(&self) -> Vec<f64> {
         self.recorder.incidents().iter().map(|incident| incident.outage_us(self.end) as f64 / 1e6).collect()
+    }
+
+    fn is_down(&self) -> bool {
+        self.recorder.incidents().last().is_some_and(|incident| incident.ended.is_none())
     }
 
     fn downtime(&self) -> f64 {

@@ -53,3 +53,19 @@ fn orchestrator_leaves_a_master_alone_that_pauses_for_less_than_the_replica_time
     let run = preset("orchestrator").at(10.0, "freeze", node(0)).at(40.0, "thaw", node(0)).run(120, 1);
     assert_eq!(run.promotions(), []);
 }
+
+#[test]
+fn mha_aborts_a_failover_if_a_replica_is_dead() {
+    let promoted = |events| super::database("mha, nodes: 4", events).run(120, 1).promoted_nodes();
+    assert_eq!(promoted("30s: process_crash A"), [1]);
+    assert_eq!(promoted("10s: stop D, 30s: process_crash A"), [0; 0]);
+    assert_eq!(promoted("10s: stop D, 30s: process_crash A, 80s: promote C"), [2]);
+}
+
+#[test]
+fn sentinels_promote_by_replica_priority() {
+    for (priorities, expected) in [("[100, 100, 10]", &[2][..]), ("[100, 200, 0]", &[1]), ("0", &[])] {
+        let setup = super::database(&format!("redis, replica-priority: {priorities}"), "10s: kill A");
+        assert!(setup.runs(70).all(|run| run.promoted_nodes() == expected), "{priorities}");
+    }
+}

@@ -13,9 +13,10 @@ fn is_fencing(note: &Note) -> bool {
 fn patroni_releases_its_lock() {
     for run in preset("patroni").at(25.0, "stop", "master").runs(90) {
         let [(promoted, _)] = run.promotions()[..] else { panic!("{:?}", run.promotions()) };
-        assert!(promoted < 25.6, "{promoted}");
+        // PostgreSQL has to shut down first.
+        assert!((26.0..27.6).contains(&promoted), "{promoted}");
         // HAProxy needs two checks, 3 s apart.
-        assert!(run.downtime() < 7.0, "{}", run.downtime());
+        assert!(run.downtime() < 9.0, "{}", run.downtime());
         assert_eq!(run.metrics().writes.lost, 0);
     }
 }
@@ -23,7 +24,7 @@ fn patroni_releases_its_lock() {
 #[test]
 fn a_stop_in_failsafe_mode_does_not_wait_for_the_standbys_grants() {
     let run = preset("patroni").with("decision.manager.claim.failsafe", true).at(25.0, "stop", "master").run(60, 1);
-    assert!(run.promotions()[0].0 < 25.6, "{:?}", run.promotions());
+    assert!(run.promotions()[0].0 < 27.6, "{:?}", run.promotions());
 }
 
 #[test]

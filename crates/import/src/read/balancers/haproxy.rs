@@ -6,6 +6,7 @@ use super::BalancerNote;
 use super::record::{self, FOREVER, MAX_SERVERS, Server, Values, known, note};
 use super::syntax::{self, Dialect, Statement};
 use crate::part::{Part, table};
+use crate::report::Note;
 use crate::source::Source;
 use crate::{ImportError, Options, Problem, template};
 
@@ -27,8 +28,16 @@ const OTHER_SECTIONS: [&str; 12] = [
 const KEYWORDS: [&str; 9] =
     ["server", "server-template", "default-server", "bind", "balance", "timeout", "mode", "option", "default_backend"];
 const TIMEOUTS: [&str; 4] = ["timeout server", "timeout connect", "timeout check", "timeout queue"];
-const OTHER_SETTINGS: [&str; 7] =
-    ["balance", "retries", "retry-on", "option httpchk", "option redispatch", "option allbackups", "option tcp-check"];
+const OTHER_SETTINGS: [&str; 8] = [
+    "mode",
+    "balance",
+    "retries",
+    "retry-on",
+    "option httpchk",
+    "option redispatch",
+    "option allbackups",
+    "option tcp-check",
+];
 const UNMODELLED: [&str; 8] = [
     "cookie",
     "stick",
@@ -39,6 +48,9 @@ const UNMODELLED: [&str; 8] = [
     "option redis-check",
     "timeout tunnel",
 ];
+/// The conditions of `retry-on` that need HTTP mode, and that can occur in the lab.
+const HTTP_RETRY_ON: [&str; 7] =
+    ["all-retryable-errors", "empty-response", "response-timeout", "500", "502", "503", "504"];
 const CHECK_OPTIONS: [&str; 4] = ["inter", "fall", "rise", "on-marked-down"];
 const SERVER_OPTIONS: [&str; 4] = ["maxconn", "slowstart", "weight", "port"];
 const SERVER_FLAGS: [&str; 4] = ["check", "backup", "disabled", "agent-check"];
@@ -339,14 +351,34 @@ impl<'a> Section<'a> {
         }
         let Some((_, statement)) = self.settings.values.get("retry-on") else { return };
         match statement.rest(1) {
-            [only] if only == "none" => {
-                part.given.retain(|given| given.name != "retries");
-                part.set("retries", "0", statement.place());
+            [only] if template::has_variable(only) => part.set("retry-on", only, statement.place()),
+            conditions => {
+                // Only a failed connection can be retried in TCP mode, which is the default.
+                let is_http = self.settings.values.get("mode").is_some_and(|(mode, _)| record::filled(mode) != "tcp");
+                let effective: Vec<&str> = conditions
+                    .iter()
+                    .filter_map(|condition| match condition.as_str() {
+                        "all-retryable-errors" if !is_http => Some("conn-failure"),
+                        word @ "conn-failure" => Some(word),
+                        word => known(&HTTP_RETRY_ON, word).filter(|_| is_http),
+                    })
+                    .collect();
+                if effective != conditions && conditions != ["none"] {
+                    let effective = if effective.is_empty() { "none".into() } else { effective.join(" ") };
+                    part.notes.push(Note::Adjusted {
+                        setting: "retry-on".into(),
+                        written: conditions.join(" "),
+                        effective,
+                        place: statement.place(),
+                    });
+                }
+                if effective.is_empty() {
+                    part.given.retain(|given| given.name != "retries");
+                    part.set("retries", "0", statement.place());
+                } else {
+                    part.set("retry-on", &effective.join(" "), statement.place());
+                }
             }
-            [only] if only == "conn-failure" || only == "all-retryable-errors" || template::has_variable(only) => {
-                part.set("retry-on", only, statement.place());
-            }
-            _ => record::nearest(part, "retry-on", "all-retryable-errors", statement.place()),
         }
     }
 }

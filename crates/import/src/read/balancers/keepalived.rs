@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::BalancerNote;
 use super::record::{self, known, note};
 use super::syntax::{self, Dialect, Statement};
-use crate::part::{Part, table};
+use crate::part::{Given, Part, table};
 use crate::report::{CountSource, Note};
 use crate::source::Source;
 use crate::{ImportError, Options, Problem, template};
@@ -87,14 +87,7 @@ pub(super) fn read(sources: &[&Source], options: &Options) -> Result<Vec<Part>, 
     }
     nodes.sort_by_key(|node| (Reverse(node.priority()), node.master_state().is_none()));
     record_nodes(&mut part, &nodes);
-    record_preemption(&mut part, &nodes);
-    // The hosts of one file share its lines, and the one with the highest priority counts.
-    let mut files = BTreeSet::new();
-    for node in nodes.iter().filter(|node| files.insert(&node.instance.source.name)) {
-        node.record_timers(&mut part);
-        node.record_script(&mut part);
-        node.record_unmodelled(&mut part);
-    }
+    record_settings(&mut part, &nodes);
     Ok(vec![part])
 }
 
@@ -196,25 +189,55 @@ fn record_nodes(part: &mut Part, nodes: &[Node<'_>]) {
     }
 }
 
-/// Records whether the node with the highest priority takes the virtual IP back.
-fn record_preemption(part: &mut Part, nodes: &[Node<'_>]) {
-    let Some(first) = nodes.first() else { return };
-    for (at, node) in nodes.iter().enumerate() {
-        let Some(nopreempt) = node.instance.child("nopreempt") else { continue };
-        if let Some(state) = node.master_state() {
-            note(part, BalancerNote::NopreemptIgnored { nopreempt: nopreempt.place(), state: state.place() });
-        } else if first.instance.child("nopreempt").is_none() {
-            note(part, BalancerNote::NopreemptOnBackup(nopreempt.place()));
-        }
-        if at == 0 {
-            part.set("nopreempt", if node.master_state().is_some() { "false" } else { "true" }, nopreempt.place());
-        }
+/// The settings that each node has for itself, with keepalived's defaults.
+const PER_NODE: [(&str, &str); 4] =
+    [("advert_int", "1"), ("nopreempt", "false"), ("preempt_delay", "0"), ("track_script", "false")];
+
+/// Records the nodes' settings. Where the lab has one value for all, that of the node with the highest priority counts.
+fn record_settings(part: &mut Part, nodes: &[Node<'_>]) {
+    let each: Vec<Part> = nodes.iter().map(Node::settings).collect();
+    for (name, default) in PER_NODE {
+        part.set_per_node(name, &each, default);
     }
-    let Some(delay) = first.instance.child("preempt_delay") else { return };
-    if first.master_state().is_some() || first.is_strict() {
-        record_adjusted(part, "preempt_delay", delay, "0");
-    } else {
-        record::set(part, "preempt_delay", delay.word(1), delay.place());
+    for own in &each {
+        for given in own.given.iter().filter(|given| PER_NODE.iter().all(|(name, _)| *name != given.name)) {
+            // The hosts of one file share its lines.
+            if part.get(given.name).is_none_or(|earlier| earlier.place.file != given.place.file) {
+                part.add(given.clone());
+            }
+        }
+        own.notes.iter().for_each(|note| part.note(note.clone()));
+        for line in &own.unmodelled {
+            part.leave_out(&line.setting, line.place.clone());
+        }
+        part.serves = part.serves.or(own.serves);
+    }
+    let lines = || nodes.iter().map(|node| node.instance.child("nopreempt").filter(|_| node.master_state().is_none()));
+    if let Some(line) = lines().flatten().next().filter(|_| nodes[0].instance.child("nopreempt").is_none()) {
+        note(part, BalancerNote::NopreemptOnBackup(line.place()));
+    }
+    if nodes.iter().all(Node::is_version_2) {
+        record_rejections(part, nodes);
+    }
+}
+
+/// Records what makes version 2 nodes drop each other's advertisements. Passwords are replaced by numbers.
+fn record_rejections(part: &mut Part, nodes: &[Node<'_>]) {
+    let is_list = |given: &&Given| given.value.text().is_some_and(|text| text.starts_with('['));
+    if let Some(place) = part.get("advert_int").filter(is_list).map(|given| given.place.clone()) {
+        note(part, BalancerNote::PeersReject("advert_int", place));
+    }
+    let lines: Vec<_> = nodes.iter().map(Node::password).collect();
+    if lines.iter().flatten().any(|line| template::has_variable(line.word(1))) {
+        return;
+    }
+    // Only the first eight characters are sent.
+    let sent: Vec<Option<String>> =
+        lines.iter().map(|line| line.map(|line| line.word(1).chars().take(8).collect())).collect();
+    let groups: Vec<usize> = sent.iter().filter_map(|own| sent.iter().position(|other| other == own)).collect();
+    if let Some(line) = lines.iter().flatten().last().filter(|_| groups.iter().any(|group| *group > 0)) {
+        part.set("auth_group", &format!("{groups:?}"), line.place());
+        note(part, BalancerNote::PeersReject("auth_pass", line.place()));
     }
 }
 
@@ -282,7 +305,40 @@ impl<'a> Node<'a> {
         (count > 0 && !is_generated).then_some((count, list))
     }
 
+    /// Returns the line with `auth_pass`. Strict mode turns authentication off.
+    fn password(&self) -> Option<&'a Statement<'a>> {
+        self.instance.child("authentication")?.child("auth_pass").filter(|_| !self.is_strict())
+    }
+
+    fn settings(&self) -> Part {
+        let mut part = Part::new("keepalived");
+        self.record_preemption(&mut part);
+        self.record_timers(&mut part);
+        self.record_script(&mut part);
+        self.record_unmodelled(&mut part);
+        part
+    }
+
+    fn record_preemption(&self, part: &mut Part) {
+        if let Some(nopreempt) = self.instance.child("nopreempt") {
+            if let Some(state) = self.master_state() {
+                note(part, BalancerNote::NopreemptIgnored { nopreempt: nopreempt.place(), state: state.place() });
+            }
+            part.set("nopreempt", &self.master_state().is_none().to_string(), nopreempt.place());
+        }
+        let Some(delay) = self.instance.child("preempt_delay") else { return };
+        if self.master_state().is_some() || self.is_strict() {
+            record_adjusted(part, "preempt_delay", delay, "0");
+        } else {
+            record::set(part, "preempt_delay", delay.word(1), delay.place());
+        }
+    }
+
     fn record_timers(&self, part: &mut Part) {
+        if !self.is_version_2() {
+            let line = self.instance.child("version").or_else(|| self.host.global("vrrp_version"));
+            part.set("version", "3", line.unwrap_or(self.instance).place());
+        }
         for name in ["advert_int", "down_timer_adverts", "garp_master_refresh"] {
             let Some(line) = self.instance.child(name).or_else(|| self.host.global(&format!("vrrp_{name}"))) else {
                 continue;

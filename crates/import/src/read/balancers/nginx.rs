@@ -271,7 +271,10 @@ fn record_limit(part: &mut Part, limit: &Statement<'_>, zones: &[&Statement<'_>]
     }
     let name = option(limit, "zone=");
     let zone = zones.iter().find(|zone| option(zone, "zone=").and_then(|zone| zone.split(':').next()) == name);
-    let zone = zone.filter(|zone| !zone.word(1).contains('$') || matches!(zone.word(1), "$server_name" | "$host"));
+    let zone = zone.filter(|zone| {
+        !zone.word(1).contains('$')
+            || matches!(zone.word(1), "$server_name" | "$host" | "$server_port" | "$server_addr")
+    });
     let Some((zone, rate)) = zone.and_then(|zone| Some((zone, option(zone, "rate=")?))) else {
         part.leave_out("limit_req", limit.place());
         return;

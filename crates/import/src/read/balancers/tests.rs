@@ -38,7 +38,7 @@ fn keepalived_nodes_are_ordered_by_priority() {
     assert_eq!(part.nodes.names, [Some("a".into()), Some("b".into())]);
     assert_eq!(
         [value(&part, "priority"), value(&part, "weight"), value(&part, "nopreempt")],
-        [("110 90", 12), ("-30", 13), ("false", 10)]
+        [("110 90", 12), ("-30", 13), ("[false, true]", 10)]
     );
     assert_eq!(part.serves.unwrap().name, "haproxy");
     assert!(has_note(&part, |note| matches!(note, BalancerNote::NopreemptIgnored { state, .. } if state.line == 9)));

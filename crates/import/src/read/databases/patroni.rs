@@ -7,13 +7,13 @@ use super::document::Document;
 use super::syntax::{self, Blocks, indent, key};
 use super::{DatabaseNote, note};
 use crate::part::Part;
-use crate::report::{CountSource, Note};
+use crate::report::{CountSource, Note, Place};
 use crate::source::Source;
 use crate::template::{self, Value};
 use crate::{ImportError, Options};
 
 /// The dynamic settings that are modelled.
-const SETTINGS: [&str; 9] = [
+const SETTINGS: [&str; 10] = [
     "ttl",
     "loop_wait",
     "retry_timeout",
@@ -23,16 +23,16 @@ const SETTINGS: [&str; 9] = [
     "synchronous_mode",
     "synchronous_mode_strict",
     "synchronous_node_count",
+    "pause",
 ];
 /// The dynamic settings that affect failover, unless they are off.
-const UNMODELLED: [&str; 7] = [
+const UNMODELLED: [&str; 6] = [
     "primary_stop_timeout",
     "master_stop_timeout",
     "primary_race_backoff",
     "maximum_lag_on_syncnode",
     "check_timeline",
     "standby_cluster",
-    "pause",
 ];
 /// The sections that choose a DCS other than etcd, with its name.
 const OTHER_DCS: [(&str, &str); 5] = [
@@ -105,11 +105,7 @@ impl File<'_> {
                 part.leave_out(name, self.source.place(entry.line));
             }
         }
-        // The lab models the count only in quorum mode.
-        let is_mode_on = section.get("synchronous_mode").and_then(Node::flag) == Some(true);
-        if let Some(count) = section.get("synchronous_node_count").filter(|_| is_mode_on) {
-            part.leave_out("synchronous_node_count", self.source.place(count.line));
-        }
+
         self.read_postgresql(section, part);
     }
 
@@ -156,8 +152,7 @@ impl File<'_> {
             }
         }
         self.read_postgresql(&self.document.root, part);
-        for path in [["watchdog", "mode"], ["tags", "nosync"], ["tags", "failover_priority"], ["tags", "replicatefrom"]]
-        {
+        for path in [["watchdog", "mode"], ["tags", "failover_priority"], ["tags", "replicatefrom"]] {
             if let Some(node) = self.get(&path).filter(|node| is_on(node)) {
                 part.leave_out(if path[0] == "tags" { path[1] } else { path[0] }, self.source.place(node.line));
             }
@@ -190,6 +185,12 @@ impl File<'_> {
         {
             note(part, DatabaseNote::OneEndpoint(place));
         }
+    }
+
+    fn nosync(&self) -> Option<Place> {
+        let tag = self.get(&["tags", "nosync"])?;
+        let value = template::evaluate(&self.document.text(tag)?).text()?.to_lowercase();
+        matches!(value.as_str(), "true" | "yes" | "on" | "1").then(|| self.source.place(tag.line))
     }
 
     /// Returns the tag that keeps the node from being promoted. `nofailover` overrides `failover_priority`.
@@ -235,9 +236,15 @@ fn read_nodes(files: &[File], part: &mut Part) {
     if let Some((text, place)) = tagged.first().map(|place| (tagged.len().to_string(), place.clone())).or(variable) {
         part.set("nofailover", &text, place);
     }
+    let nosync: Vec<_> =
+        ('A'..='Z').zip(&nodes).filter_map(|(letter, (_, file))| Some((letter.to_string(), file.nosync()?))).collect();
+    if let Some((_, place)) = nosync.first() {
+        let letters: Vec<&str> = nosync.iter().map(|(letter, _)| letter.as_str()).collect();
+        part.set("nosync", &if nodes.len() > 1 { letters.join(" ") } else { "1".into() }, place.clone());
+    }
     part.nodes.counted = (nodes.len() > 1).then_some(CountSource::Files);
     // A lone file's name would go to the first node, whereas its tag applies to the last.
-    if nodes.len() > 1 || tagged.is_empty() {
+    if nodes.len() > 1 || tagged.is_empty() && nosync.is_empty() {
         part.nodes.names = nodes.into_iter().map(|(name, _)| name).collect();
     }
 }

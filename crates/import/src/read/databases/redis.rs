@@ -31,8 +31,7 @@ const KEYWORDS: [&str; 15] = [
 const NODE_SETTINGS: [&str; 3] = ["min-replicas-to-write", "min-replicas-max-lag", "repl-timeout"];
 const SENTINEL_SETTINGS: [&str; 3] = ["down-after-milliseconds", "failover-timeout", "parallel-syncs"];
 /// The directives that affect failover, each with the value at which the lab behaves the same.
-const UNMODELLED: [(&str, &str); 8] = [
-    ("replica-priority", "100"),
+const UNMODELLED: [(&str, &str); 7] = [
     ("repl-ping-replica-period", "10"),
     ("repl-backlog-size", "1mb"),
     ("repl-diskless-sync-delay", "5"),
@@ -112,8 +111,21 @@ pub(super) fn read(sources: &[&Source], options: &Options) -> Part {
     for (source, lines) in nodes.iter().chain(&sentinels) {
         read_node(source, lines, &mut part);
     }
+    read_priorities(&nodes, nodes.len() == replicas, &mut part);
     syntax::note_conditions(&mut part, sources);
     part
+}
+
+/// Reads each node's `replica-priority`. The master's file comes first, unless it is missing.
+fn read_priorities(nodes: &[(&Source, Vec<Directive>)], lacks_master: bool, part: &mut Part) {
+    const NAME: &str = "replica-priority";
+    let mut each = vec![Part::new("redis-sentinel"); nodes.len() + usize::from(lacks_master)];
+    for (own, (source, lines)) in each.iter_mut().skip(lacks_master.into()).zip(nodes) {
+        if let Some(line) = lines.iter().rfind(|line| line.name == NAME) {
+            own.set(NAME, &line.arguments[0], source.place(line.line));
+        }
+    }
+    part.set_per_node(NAME, &each, "100");
 }
 
 fn read_sentinel(source: &Source, lines: &[&Directive], part: &mut Part) {
@@ -197,9 +209,9 @@ mod tests {
     #[test]
     fn node_files_are_read_without_a_sentinel() {
         let mut part = part(&["slaveof h 1\nslave-priority 0\n", "min-slaves-to-write 1\nmin-slaves-max-lag 0\n"]);
-        assert_eq!((part.nodes.names.len(), part.unmodelled[0].setting.as_str()), (2, "replica-priority"));
+        assert_eq!(part.nodes.names.len(), 2);
         assert_eq!(remarks(&part), [DatabaseNote::NoSentinel]);
         adjust(&mut part);
-        assert_eq!(settings(&part), "min-replicas-to-write=0@1");
+        assert_eq!(settings(&part), "min-replicas-to-write=0@1 replica-priority=[100, 0]@2");
     }
 }

@@ -7,7 +7,8 @@ use serde::{Deserialize, Serialize};
 use crate::ha::limits;
 use crate::ha::manager::ManagerLease;
 use crate::ha::options::{
-    DAY, Field, HOUR, HasOptions, MS, SECOND, Unit, count, fields, flag, is_off, ms, number, part, seconds, up_to,
+    DAY, Field, HOUR, HasOptions, MS, SECOND, Unit, count, fields, flag, is_off, length, ms, number, part, seconds,
+    up_to,
 };
 use crate::ha::sentinel::{MinReplicas, Sentinels};
 
@@ -22,6 +23,9 @@ pub struct MasterStandby {
     /// `nofailover`, Orchestrator: `must_not`).
     #[serde(skip_serializing_if = "is_off")]
     pub never_promoted: u8,
+    /// Under Sentinels, each node's `replica-priority`: the lowest is promoted first, and 0 never. Unlisted nodes have 100.
+    #[serde(skip_serializing_if = "is_off")]
+    pub replica_priorities: Vec<u32>,
     /// When a write is acknowledged.
     pub replication: Replication,
     /// How many standbys the master needs in order to accept writes; `null`: none. Sentinels may have the same option.
@@ -65,6 +69,7 @@ impl Default for MasterStandby {
         Self {
             standbys: 2,
             never_promoted: 0,
+            replica_priorities: Vec::new(),
             replication: Replication::default(),
             min_replicas: None,
             standby: Standby::default(),
@@ -84,10 +89,44 @@ impl Default for MasterStandby {
     }
 }
 
+impl MasterStandby {
+    pub(in crate::ha) fn replica_priority(&self, index: usize) -> u32 {
+        self.replica_priorities.get(index).copied().unwrap_or(100)
+    }
+
+    /// Whether a node's own setting keeps it from being promoted.
+    pub(in crate::ha) fn excludes(&self, index: usize) -> bool {
+        match &self.decision {
+            Decision::Manager(lease) => lease.agent.is_some_and(|agent| agent.nofailover.has(index)),
+            Decision::Sentinels(_) => self.replica_priority(index) == 0,
+            _ => false,
+        }
+    }
+
+    /// Returns the number of standbys that are never promoted automatically, for any reason.
+    #[doc(hidden)]
+    pub fn excluded_standbys(&self) -> u8 {
+        let is_paused = self.agent().is_some_and(|agent| agent.pause);
+        let is_never_synchronous = |index| {
+            self.replication.mode == ReplicationMode::Sync && self.agent().is_some_and(|agent| agent.nosync.has(index))
+        };
+        let others = 1..=usize::from(self.standbys.saturating_sub(self.never_promoted));
+        self.standbys
+            - others.filter(|index| !is_paused && !self.excludes(*index) && !is_never_synchronous(*index)).count() as u8
+    }
+
+    #[doc(hidden)]
+    pub fn agent(&self) -> Option<crate::ha::manager::Agent> {
+        if let Decision::Manager(lease) = &self.decision { lease.agent } else { None }
+    }
+}
+
 impl HasOptions for MasterStandby {
     const OPTIONS: &'static [Field] = &[
         up_to("standbys", 1, limits::DATA_NODES - 1),
         up_to("never_promoted", 0, limits::DATA_NODES - 1),
+        length("replica_priorities", limits::DATA_NODES),
+        count("replica_priorities[]", 0, 1_000_000),
         part::<Replication>("replication"),
         part::<MinReplicas>("min_replicas"),
         part::<Standby>("standby"),

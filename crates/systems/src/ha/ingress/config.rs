@@ -4,8 +4,11 @@ use ha_lab_sim::Micros;
 use serde::{Deserialize, Serialize};
 
 use crate::ha::limits;
-use crate::ha::options::{DAY, Field, HOUR, HasOptions, MS, SECOND, count, flag, length, ms, part, seconds};
+use crate::ha::options::{DAY, Field, HOUR, HasOptions, MS, SECOND, count, flag, is_off, length, ms, part, seconds};
 use crate::ha::pool::{BalancerConfig, Check};
+
+const ADVERT: Field = ms("advert_us", 10 * MS, 255 * SECOND);
+const PREEMPT_DELAY: Field = seconds("preempt_delay_us", 0, 1_000 * SECOND);
 
 /// How clients reach the load balancers, or else the app servers or proxies.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -70,6 +73,41 @@ pub struct Vrrp {
     /// How long the clients' network trusts a confirmed ARP entry (Linux: `base_reachable_time`). Each period is drawn from
     /// half to one and a half times this.
     pub arp_timeout_us: Micros,
+    /// Whether it speaks VRRP version 3, which an interval below one second implies.
+    #[serde(skip_serializing_if = "is_off")]
+    pub version_3: bool,
+    /// The settings of each machine, if they differ. Unlisted machines have those above, and password 0.
+    #[serde(skip_serializing_if = "is_off")]
+    pub instances: Vec<VrrpInstance>,
+}
+
+/// The settings of one machine's VRRP instance. They replace those of the same names.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[serde(default, deny_unknown_fields)]
+#[non_exhaustive]
+pub struct VrrpInstance {
+    /// The interval between advertisements. Version 2 drops those with another interval.
+    pub advert_us: Micros,
+    /// Whether the machine takes the virtual IP from a master of lower priority.
+    pub preempt: bool,
+    /// How long it waits before it does so.
+    pub preempt_delay_us: Micros,
+    /// Whether the machine runs the tracked script.
+    pub tracks_script: bool,
+    /// A number that stands for `auth_pass`. Version 2 drops advertisements with another one.
+    pub password: u8,
+}
+
+impl Default for VrrpInstance {
+    fn default() -> Self {
+        Vrrp::default().instance(0)
+    }
+}
+
+impl HasOptions for VrrpInstance {
+    const OPTIONS: &'static [Field] =
+        &[ADVERT, flag("preempt"), PREEMPT_DELAY, flag("tracks_script"), count("password", 0, 255)];
 }
 
 impl Default for Vrrp {
@@ -84,26 +122,56 @@ impl Default for Vrrp {
             higher_prio_send_advert: false,
             garp_refresh_us: None,
             arp_timeout_us: 30_000_000,
+            version_3: false,
+            instances: Vec::new(),
         }
     }
 }
 
 impl HasOptions for Vrrp {
     const OPTIONS: &'static [Field] = &[
-        ms("advert_us", 10 * MS, 255 * SECOND),
+        ADVERT,
         count("down_adverts", 1, 100),
         length("priorities", limits::APPS),
         count("priorities[]", 1, 254),
         flag("preempt"),
-        seconds("preempt_delay_us", 0, 1_000 * SECOND),
+        PREEMPT_DELAY,
         part::<TrackScript>("track_script"),
         flag("higher_prio_send_advert"),
         seconds("garp_refresh_us", SECOND, DAY).or_none(5_000_000),
         seconds("arp_timeout_us", MS, HOUR),
+        flag("version_3"),
+        length("instances", limits::APPS),
+        part::<VrrpInstance>("instances[]"),
     ];
 }
 
 impl Vrrp {
+    /// Returns the settings of the machine at this position.
+    #[doc(hidden)]
+    pub fn instance(&self, position: usize) -> VrrpInstance {
+        let Self { advert_us, preempt, preempt_delay_us, .. } = *self;
+        let shared = VrrpInstance { advert_us, preempt, preempt_delay_us, tracks_script: true, password: 0 };
+        self.instances.get(position).copied().unwrap_or(shared)
+    }
+
+    /// Whether two machines accept each other's advertisements (`vrrp_check_packet`).
+    #[doc(hidden)]
+    pub fn are_compatible(&self, first: usize, second: usize) -> bool {
+        let [first, second] = [first, second].map(|position| self.instance(position));
+        self.is_version_3() || (first.advert_us, first.password) == (second.advert_us, second.password)
+    }
+
+    /// Returns the skew time of a backup with this priority, whose master advertises at this interval.
+    #[doc(hidden)]
+    pub fn skew_us(&self, priority: u8, advert_us: Micros) -> Micros {
+        (256 - u64::from(priority)) * if self.is_version_3() { advert_us } else { SECOND.unsigned_abs() } / 256
+    }
+
+    fn is_version_3(&self) -> bool {
+        self.version_3 || self.advert_us < SECOND.unsigned_abs()
+    }
+
     /// Returns the configured priority of the machine at this position.
     pub fn priority(&self, position: usize) -> u8 {
         self.priorities.get(position).copied().unwrap_or(100 - 5 * position as u8)

@@ -11,7 +11,7 @@ use std::rc::Rc;
 use ha_lab_sim::{Input, LocalTime, MachineId, Micros, Outbox};
 use serde::Serialize;
 
-use super::config::Vrrp;
+use super::{TrackScript, Vrrp, VrrpInstance};
 use crate::ha::config::Config;
 use crate::ha::message::{Answer, Command, Message, Timer};
 use crate::ha::note::Note;
@@ -21,8 +21,6 @@ use crate::ha::system::Ha;
 
 /// The delay of the second gratuitous ARP (`vrrp_garp_master_delay`).
 const ANNOUNCE_AGAIN_US: Micros = 5_000_000;
-/// The longest skew time. It is fixed in VRRP version 2. Shorter advertisement intervals need version 3, which scales it.
-const MAX_SKEW_US: Micros = 1_000_000;
 
 /// The state of a VRRP instance.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
@@ -65,16 +63,20 @@ pub struct Keepalived {
     contrary_results: u8,
     /// The end of a backup's `preempt_delay`, while it hears a master of lower priority.
     preempt_at: Option<LocalTime>,
+    /// The position of the master whose interval a backup has learned, or else its own.
+    master: usize,
 }
 
 impl Keepalived {
     /// Creates keepalived, if it runs on this machine.
     pub(in crate::ha) fn on(config: &Rc<Config>, machine: MachineId) -> Option<Self> {
         config.ingress.as_ref()?.vrrp()?;
+        let position = config.layout.entry_points().iter().position(|id| *id == machine)?;
         Some(Self {
             config: Rc::clone(config),
             machine,
-            position: config.layout.entry_points().iter().position(|id| *id == machine)?,
+            position,
+            master: position,
             state: VrrpState::Backup,
             is_program_up: true,
             is_script_good: true,
@@ -95,9 +97,17 @@ impl Keepalived {
 
     /// Returns the priority, with the weight of the tracked script.
     pub fn priority(&self) -> u8 {
-        let weight = self.options().track_script.map_or(0, |script| script.weight);
+        let weight = self.script().map_or(0, |script| script.weight);
         let added = if (weight > 0) == self.is_script_good { weight } else { 0 };
         (i16::from(self.options().priority(self.position)) + added).clamp(1, 254) as u8
+    }
+
+    fn own(&self) -> VrrpInstance {
+        self.options().instance(self.position)
+    }
+
+    fn script(&self) -> Option<TrackScript> {
+        self.options().track_script.filter(|_| self.own().tracks_script)
     }
 
     fn options(&self) -> &Vrrp {
@@ -141,13 +151,13 @@ impl Keepalived {
     }
 
     fn start(&mut self, first: bool, out: &mut Outbox<Ha>) {
-        if let Some(script) = self.options().track_script {
+        if let Some(script) = self.script() {
             out.set_timer(Timer::Vrrp(VrrpTimer::Script), 1, script.interval_us);
         }
         if first && self.options().first_master(self.config.layout.entry_points().len()) == self.position {
             self.enter(VrrpState::Master, out);
             // The run starts at any point between two advertisements.
-            out.set_timer(Timer::Vrrp(VrrpTimer::Advert), 1, self.options().advert_us);
+            out.set_timer(Timer::Vrrp(VrrpTimer::Advert), 1, self.own().advert_us);
             if let Some(refresh_us) = self.options().garp_refresh_us {
                 out.set_timer(Timer::Vrrp(VrrpTimer::Announce), 1, refresh_us);
             }
@@ -175,11 +185,16 @@ impl Keepalived {
     }
 
     fn advertised(&mut self, now: LocalTime, from: MachineId, priority: u8, out: &mut Outbox<Ha>) {
+        let sender = self.config.layout.entry_points().iter().position(|id| *id == from);
+        let Some(sender) = sender.filter(|sender| self.options().are_compatible(*sender, self.position)) else {
+            return;
+        };
         match self.state {
             VrrpState::Backup if priority == 0 => self.wait_for_master(0, out),
             VrrpState::Backup => {
                 // A backup preempts by ignoring the master's advertisements.
                 if !self.preempts(now, priority) {
+                    self.master = sender;
                     self.wait_for_master(self.options().down_adverts, out);
                 }
             }
@@ -190,6 +205,7 @@ impl Keepalived {
                 if self.options().higher_prio_send_advert {
                     self.advertise(out);
                 }
+                self.master = sender;
                 self.become_backup(out);
             }
             VrrpState::Master => self.claim(out),
@@ -198,14 +214,14 @@ impl Keepalived {
 
     /// Whether a backup preempts a master of this priority now. The first such advertisement starts `preempt_delay`.
     fn preempts(&mut self, now: LocalTime, priority: u8) -> bool {
-        let Vrrp { preempt, preempt_delay_us, .. } = *self.options();
+        let VrrpInstance { preempt, preempt_delay_us, .. } = self.own();
         let is_lower = preempt && priority < self.priority();
         self.preempt_at = is_lower.then(|| self.preempt_at.unwrap_or(now.after(preempt_delay_us)));
         self.preempt_at.is_some_and(|at| at <= now)
     }
 
     fn run_script(&mut self, out: &mut Outbox<Ha>) {
-        let Some(script) = self.options().track_script else { return };
+        let Some(script) = self.script() else { return };
         out.set_timer(Timer::Vrrp(VrrpTimer::Script), script.interval_us, script.interval_us);
         let (is_good, contrary_results) = (&mut self.is_script_good, &mut self.contrary_results);
         if !crosses_threshold(is_good, contrary_results, self.is_program_up, script.fall, script.rise) {
@@ -249,8 +265,8 @@ impl Keepalived {
 
     /// Sets the timeout for the master. The skew lets the backup with the highest priority go first.
     fn wait_for_master(&self, adverts: u8, out: &mut Outbox<Ha>) {
-        let advert_us = self.options().advert_us;
-        let skew_us = (256 - u64::from(self.priority())) * advert_us.min(MAX_SKEW_US) / 256;
+        let advert_us = self.options().instance(self.master).advert_us;
+        let skew_us = self.options().skew_us(self.priority(), advert_us);
         let timeout_us = u64::from(adverts) * advert_us + skew_us;
         out.set_timer(Timer::Vrrp(VrrpTimer::MasterDown), timeout_us, timeout_us);
     }
@@ -264,7 +280,7 @@ impl Keepalived {
 
     fn advertise(&self, out: &mut Outbox<Ha>) {
         self.send_advert(self.priority(), out);
-        let advert_us = self.options().advert_us;
+        let advert_us = self.own().advert_us;
         out.set_timer(Timer::Vrrp(VrrpTimer::Advert), advert_us, advert_us);
     }
 

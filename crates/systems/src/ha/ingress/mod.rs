@@ -6,5 +6,5 @@
 mod config;
 mod keepalived;
 
-pub use config::{Ingress, Steering, TrackScript, TrafficManager, Vrrp};
+pub use config::{Ingress, Steering, TrackScript, TrafficManager, Vrrp, VrrpInstance};
 pub use keepalived::{Keepalived, VrrpState, VrrpTimer};

@@ -13,7 +13,7 @@ pub use workers::{Agent, Election, LeaseConfig, ManagerLease, Members, Spread, W
 use super::{raft, zab};
 use crate::ha::limits;
 use crate::ha::message::Pos;
-use crate::ha::options::{Field, HasOptions, SECOND, flag, length, ms, part, up_to};
+use crate::ha::options::{Field, HasOptions, SECOND, flag, is_off, length, ms, part, up_to};
 
 /// Options of a cluster: a manager ensemble, and what it manages.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -26,6 +26,12 @@ pub struct Cluster {
     pub members: u8,
     /// The number of spare servers that can be added to the ensemble.
     pub spare_members: u8,
+    /// With Raft and the data in the log: the last N members vote, but hold no data (MongoDB: `arbiterOnly`).
+    #[serde(skip_serializing_if = "is_off")]
+    pub arbiters: u8,
+    /// With Raft and the data in the log: whether the leader acknowledges a write before it is committed (MongoDB: `w: 1`).
+    #[serde(skip_serializing_if = "is_off")]
+    pub acknowledge_early: bool,
     /// Where client data is stored.
     pub data: DataPath,
     /// The consistency of reads.
@@ -48,6 +54,8 @@ impl Default for Cluster {
             manager: Manager::default(),
             members: 3,
             spare_members: 0,
+            arbiters: 0,
+            acknowledge_early: false,
             data: DataPath::Workers(Workers::default()),
             reads: Reads::Linearizable,
             idempotence: true,
@@ -59,10 +67,26 @@ impl Default for Cluster {
     }
 }
 
+impl Cluster {
+    /// Whether `arbiters` and `acknowledge_early` apply.
+    #[doc(hidden)]
+    pub fn is_replica_set(&self) -> bool {
+        matches!((&self.manager, &self.data), (Manager::Etcd(_), DataPath::ThroughTheLog))
+    }
+
+    /// Returns the number of members that aren't arbiters.
+    #[doc(hidden)]
+    pub fn data_members(&self) -> u8 {
+        if self.is_replica_set() { self.members.saturating_sub(self.arbiters).max(1) } else { self.members }
+    }
+}
+
 impl HasOptions for Cluster {
     const OPTIONS: &'static [Field] = &[
         up_to("members", 1, limits::ENSEMBLE),
         up_to("spare_members", 0, limits::ENSEMBLE - 1),
+        up_to("arbiters", 0, limits::ENSEMBLE - 1),
+        flag("acknowledge_early"),
         part::<Manager>("manager"),
         part::<DataPath>("data"),
         flag("idempotence"),
@@ -133,7 +157,11 @@ impl EnsembleConfig {
     /// Derives the configuration of these members from a cluster's options.
     pub fn of(cluster: &Cluster, jvm: Jvm, members: &[MachineId]) -> Self {
         let (protocol, wire, session_us) = match &cluster.manager {
-            Manager::Etcd(etcd) => (Protocol::Raft(etcd.core()), etcd.wire, 0),
+            Manager::Etcd(etcd) => {
+                let arbiters = members.iter().take(cluster.members.into()).skip(cluster.data_members().into());
+                let arbiters = arbiters.fold(0, |set, arbiter| set | 1 << arbiter.index());
+                (Protocol::Raft(raft::Config { arbiters, ..etcd.core() }), etcd.wire, 0)
+            }
             Manager::Zookeeper(zookeeper) => {
                 let founders = &members[..members.len().min(cluster.members.into())];
                 (Protocol::Zab(zookeeper.core(jvm, founders)), Wire::Connection, jvm.session_us)

@@ -23,6 +23,7 @@
 
 mod checks;
 mod forwarding;
+mod mongodb;
 mod peers;
 mod raft;
 mod registry;
@@ -31,6 +32,7 @@ mod stall;
 mod ticks;
 mod view;
 mod zab;
+mod zookeeper;
 
 use std::collections::VecDeque;
 use std::rc::Rc;
@@ -88,6 +90,7 @@ pub struct Member {
     outside: bool,
     /// Whether the member is shutting down, and transferring leadership first.
     stopping: bool,
+
     /// The disk with which the member restarts, once it has been written.
     admission: Option<(Ticket, Rc<MemberDisk>)>,
     /// ZooKeeper: the clients with an open or pending session on this member.
@@ -169,6 +172,7 @@ impl Member {
             no_space: durable.no_space,
             outside,
             stopping: false,
+
             admission: None,
             sessions: LiteMap::new(),
             registry_server: RegistryServer::default(),
@@ -193,6 +197,7 @@ impl Member {
 
     pub(in crate::ha) fn step(&mut self, now: LocalTime, input: Input<Ha>, first: bool, out: &mut Outbox<Ha>) {
         match input {
+            _ if self.is_jvm_exiting(&input, out) => {}
             Input::Start => self.start(now, first, out),
             // This is the most frequent input, so avoid moving it around.
             Input::Message { from, body: Message::Raft(body), .. } if !self.outside => {
@@ -381,8 +386,8 @@ impl Member {
     fn hand_over(&mut self, now: LocalTime, to: Option<MachineId>, out: &mut Outbox<Ha>) {
         let Some(to) = to.or_else(|| self.successor()) else { return };
         match self.core {
-            Core::Raft(_) => self.step_raft(now, super::raft::Input::Transfer(to), None, out),
-            Core::Zab(_) => out.note(Note::SwitchoverFailed { to }),
+            Core::Raft(_) if !self.is_arbiter(to) => self.step_raft(now, super::raft::Input::Transfer(to), None, out),
+            _ => out.note(Note::SwitchoverFailed { to }),
         }
     }
 
@@ -434,6 +439,9 @@ impl Member {
     }
 
     fn read(&mut self, now: LocalTime, request: ClientRequest, out: &mut Outbox<Ha>) {
+        if self.reads_uncommitted(request, out) {
+            return;
+        }
         if self.options().reads == Reads::Local {
             return if self.may_read() {
                 self.answer(request, Answer::Done(self.state.version(request.key)), out);

@@ -76,7 +76,10 @@ impl DataNode {
 
     fn election_failed(&mut self, out: &mut Outbox<Ha>) {
         let State::Candidate(candidate) = std::mem::replace(&mut self.state, State::Standby) else { return };
-        let needed = if self.config.votes() { self.config.layout.majority() as u8 } else { 1 };
+        if self.aborts_failover(&candidate, out) {
+            return;
+        }
+        let needed = if self.config.votes() { self.majority() as u8 } else { 1 };
         let votes = candidate.votes.count_ones() as u8;
         out.note(Note::CanvassFailed { epoch: candidate.epoch, votes, needed });
         let heartbeat_us = self.config.nodes.detection.heartbeat_us;
@@ -116,6 +119,9 @@ impl DataNode {
         };
         out.set_timer(Timer::Canvass, lo, hi);
         self.end_election_if_complete(out);
+        if self.is_group_member() {
+            self.count_votes(now, out);
+        }
     }
 
     /// Returns how long a round of an election waits for votes: one heartbeat interval, unless a vote takes longer. Once a fault
@@ -235,8 +241,9 @@ impl DataNode {
 
     fn count_votes(&mut self, now: LocalTime, out: &mut Outbox<Ha>) {
         let State::Candidate(candidate) = &self.state else { return };
-        let needed = self.config.layout.majority();
-        if !self.config.votes() || (candidate.votes.count_ones() as usize) < needed {
+        let needed = self.majority();
+        if !self.config.votes() || self.count_voters(candidate.votes) < needed || self.dead_replica(candidate).is_some()
+        {
             return;
         }
         if self.config.agrees_in_sync() && !self.voter.in_sync.has(self.index) {

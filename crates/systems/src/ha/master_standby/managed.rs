@@ -49,7 +49,7 @@ impl DataNode {
 
     /// Whether leases from the other replicas keep the master serving while the manager is unreachable.
     fn is_failsafe(&self) -> bool {
-        self.config.cluster().is_some_and(|cluster| cluster.workers.claim.failsafe)
+        self.config.has_failsafe_leases()
     }
 
     pub(super) fn other_holders(&self) -> Vec<MachineId> {
@@ -97,7 +97,9 @@ impl DataNode {
             self.handed_over = None;
         }
         self.cancel_handover(shard);
-        if self.as_master().is_some_and(|master| has_newer_in_sync(master, shard.in_sync)) {
+        if self.standby_names.is_none()
+            && self.as_master().is_some_and(|master| has_newer_in_sync(master, shard.in_sync))
+        {
             self.apply_in_sync(now, shard.in_sync, out);
         }
         self.on_replicas_wiped(now, emptied & !shard.in_sync.members, out);
@@ -201,7 +203,7 @@ impl DataNode {
 
     /// Applies changes while this node remains the owner: a new set of replicas, or a successor to hand over to.
     fn update_as_owner(&mut self, now: LocalTime, shard: &Shard, out: &mut Outbox<Ha>) {
-        let Some(master) = self.as_master() else { return };
+        let Some(master) = self.as_master().filter(|_| self.standby_names.is_none()) else { return };
         let members = master.in_sync.members & shard.holders | 1 << self.index;
         let (switching_to, proposed) = (master.switching_to, master.proposed.is_some());
         if self.config.agrees_in_sync() && members != master.in_sync.members && !proposed {
@@ -244,7 +246,7 @@ impl DataNode {
     }
 
     /// Failsafe mode with a retry timeout: a master without a lease steps down as soon as a standby doesn't answer, instead
-    /// of when that standby's grant expires (Patroni: `check_failsafe_topology`, once in every loop).
+    /// of when that standby's grant expires.
     pub(in crate::ha) fn check_standbys(&mut self, now: LocalTime, out: &mut Outbox<Ha>) {
         let applies = self.is_failsafe() && self.config.retry_timeout_us().is_some() && self.lease_until.is_none();
         let Some(master) = self.as_master().filter(|_| applies) else { return };
@@ -252,21 +254,6 @@ impl DataNode {
             (0..master.peers.len()).filter(|index| self.holders >> index & 1 == 1 && *index != self.index);
         if standbys.any(|index| now.since(master.peers[index].heard_at) > self.silence_limit_us()) {
             self.step_down(now, StepDown::StandbyUnreachable, out);
-        }
-    }
-
-    /// The database process dies while its agent keeps running. The operating system finishes its disk writes.
-    pub(in crate::ha) fn crash(&mut self, now: LocalTime, out: &mut Outbox<Ha>) {
-        self.step_down(now, StepDown::DatabaseCrashed, out);
-        self.state = State::Standby;
-        self.abort_resync();
-        (self.voter.master, self.voter.suspects, self.linked) = (None, true, false);
-        for timer in [Timer::Silence, Timer::Fence, Timer::LeaseWait, Timer::Recovery, Timer::Heartbeat, Timer::Restore]
-        {
-            out.cancel_timer(timer);
-        }
-        for holder in self.other_holders() {
-            out.close(holder);
         }
     }
 

@@ -129,7 +129,7 @@ impl Peer {
     }
 
     /// Whether the standby is connected and lags by at most `limit_us`.
-    pub(super) fn keeps_up(&self, limit_us: Micros) -> bool {
+    pub(in crate::ha) fn keeps_up(&self, limit_us: Micros) -> bool {
         self.linked && self.behind_us.is_some_and(|behind_us| behind_us <= limit_us)
     }
 }
@@ -158,6 +158,7 @@ impl DataNode {
         self.matched = base.index;
         self.waits_for_all = false;
         self.votes_are_late = false;
+        self.hold = None;
         let lease = self.config.nodes.fencing.lease;
         self.state = State::Master(Box::new(Master {
             epoch,
@@ -184,6 +185,7 @@ impl DataNode {
             out.cancel_timer(timer);
         }
         out.note(Note::BecameMaster { epoch, base, logs_read });
+        self.note_standby_names(out);
         if lease.is_some() && first_epoch {
             let length = lease.map_or(0, |lease| lease.length_us);
             out.set_timer(Timer::Lease, length, length);
@@ -241,6 +243,8 @@ impl DataNode {
             self.schedule_standby_fencing(now, out);
         }
         self.count_standbys(now, out);
+        self.check_group(now, out);
+        self.check_isr(now, out);
         self.resend_in_sync(out);
         self.retry_store(out);
         self.count_grant(now, self.me, round, out); // enough by itself if there is no other voter
@@ -339,7 +343,7 @@ impl DataNode {
 
     /// Proposes the in-sync set for a new master's epoch: the inherited members and this node.
     fn propose_initial_in_sync(&mut self, now: LocalTime, out: &mut Outbox<Ha>) {
-        if !self.config.agrees_in_sync() {
+        if !self.config.agrees_in_sync() || self.standby_names.is_some() {
             return;
         }
         let State::Master(master) = &mut self.state else { return };
@@ -394,6 +398,7 @@ impl DataNode {
         set: InSync,
         out: &mut Outbox<Ha>,
     ) {
+        let is_group = self.is_group_member();
         let majority = self.config.layout.majority() as u32;
         let decision = &self.config.nodes.decision;
         let operator = self.config.layout.operator;
@@ -404,6 +409,9 @@ impl DataNode {
         }
         *recorded_by |= 1 << from.index();
         let enough = match decision {
+            Decision::Majority if is_group => {
+                super::group_replication::is_agreed(&self.config, master.in_sync, *recorded_by, master.shot)
+            }
             Decision::Majority => recorded_by.count_ones() >= majority,
             Decision::Operator { .. } => operator.is_some_and(|operator| *recorded_by >> operator.index() & 1 == 1),
             Decision::Alone { .. } | Decision::Sentinels(_) => true,
@@ -422,7 +430,7 @@ impl DataNode {
             out.note(Note::InSyncSet { set });
             let is_alone = set.members.is_power_of_two();
             let degrades = matches!(self.config.nodes.replication.fallback, Fallback::Degrade { .. });
-            if is_alone && degrades && !master.degraded {
+            if is_alone && degrades && self.config.write_quorum().uses_in_sync_set() && !master.degraded {
                 master.degraded = true;
                 out.note(Note::Degraded { on: true, needed: 1 });
             } else if !is_alone && master.degraded {
@@ -472,6 +480,7 @@ impl DataNode {
     /// Sets the replication timeout, after which the master stops waiting for unresponsive standbys.
     pub(super) fn arm_degrade(&mut self, is_restart: bool, out: &mut Outbox<Ha>) {
         let timeout_us = match self.config.write_quorum().timeout() {
+            _ if self.standby_names.is_some() || self.is_group_member() => return,
             None => return,
             Some(ReplicationTimeout::After(after_us)) => after_us,
             Some(ReplicationTimeout::Detector) => self.silence_limit_us(),

@@ -19,6 +19,7 @@
 //! - `managed`: a cluster manager chooses the master, which replaces elections.
 //! - `sentinels`: Redis Sentinels choose the master, and the node obeys them.
 //! - `monitor`: the rules by which an external monitor holds a failover back.
+//! - `postgresql`, `group_replication`, `mha`, `kafka`, `redis`: the rules of those programs.
 //! - `shutdown`: an orderly stop, and how the other nodes react to it.
 //!
 //! Invariants: each epoch belongs to one node (derived from its number), a vote is on disk before it is sent, and a
@@ -26,10 +27,15 @@
 
 mod address;
 mod candidate;
+mod group_replication;
+mod kafka;
 mod managed;
 mod master;
+mod mha;
 mod monitor;
+mod postgresql;
 mod promotion;
+mod redis;
 mod replication;
 mod resync;
 mod sentinels;
@@ -41,6 +47,8 @@ mod standby;
 use std::rc::Rc;
 
 pub use candidate::Candidate;
+#[doc(hidden)]
+pub use group_replication::expel_detection;
 use ha_lab_sim::{CloseReason, Input, LocalTime, MachineId, Micros, Outbox, Ticket};
 pub(in crate::ha) use managed::ManagerUpdate;
 pub use master::{Master, Peer};
@@ -55,7 +63,8 @@ use super::gray::Gray;
 pub use super::gray::GrayFailure;
 use super::log::Log;
 use super::message::{Command, Message, Pos, Snapshot, Timer};
-use super::note::{Note, Stale};
+use super::note::{Note, Stale, StepDown};
+use super::program::Hold;
 use super::shape::{Decider, Masters, Shape};
 use super::system::Ha;
 use super::voter::{AfterSync, PendingWrites, Voter};
@@ -137,6 +146,10 @@ pub struct DataNode {
     cooldown_until: LocalTime,
     /// Whether no other node has owned the shard since this one did.
     was_last_owner: bool,
+    /// Why the program's own rules keep this node from starting an election.
+    hold: Option<Hold>,
+    /// Under Patroni: the confirmations that a write needs. The node then changes no in-sync set itself.
+    standby_names: Option<super::write_quorum::Confirmations>,
 }
 
 impl DataNode {
@@ -175,6 +188,8 @@ impl DataNode {
             absent: 0,
             link_reset: false,
             cooldown_until: durable.cooldown_until,
+            standby_names: None,
+            hold: None,
             was_last_owner: durable.voted_for == Some(me),
             log,
         }
@@ -193,8 +208,8 @@ impl DataNode {
             Input::Command(command) => self.command(now, command, out),
         }
         // Under a manager the worker exits, after it has given up its lease.
-        if self.stopping && !self.is_managed() && (stop_timed_out || self.is_flushed()) {
-            self.announce_stop(now, out);
+        if self.stopping && !self.is_managed() && (stop_timed_out || self.is_flushed() && !self.awaits_offsets()) {
+            self.announce_stop(now, StepDown::Stopped, out);
             out.exit();
         }
     }
@@ -235,6 +250,7 @@ impl DataNode {
             self.config.duels() && self.config.nodes.fencing.stonith.is_some_and(|stonith| stonith.wait_for_all);
         if !first {
             self.voter.forget_grant(&self.config, now);
+            self.leave_group(out);
         }
         if self.is_alone() && self.voter.remembers {
             return self.decided(now, self.next_epoch(), 1, 1, Decided::default(), out);
@@ -244,7 +260,7 @@ impl DataNode {
     }
 
     fn message(&mut self, now: LocalTime, from: MachineId, body: Message, out: &mut Outbox<Ha>) {
-        if self.ignores_message(from, &body) {
+        if self.ignores_message(from, &body) || self.is_outside_group(&body) {
             return;
         }
         match body {
@@ -302,6 +318,8 @@ impl DataNode {
             | Message::Page { .. }
             | Message::Advert { .. }
             | Message::CacheUpdate { .. }
+            | Message::Patroni(_)
+            | Message::Accepted { .. }
             | Message::Raft(_)
             | Message::Zab(_)
             | Message::Shard(..)
@@ -345,6 +363,7 @@ impl DataNode {
             | Timer::Sentinel
             | Timer::Shutdown
             | Timer::DatabaseStart
+            | Timer::Agent
             | Timer::Vrrp(_)
             | Timer::ReadOnly
             | Timer::Session(_)
@@ -355,12 +374,19 @@ impl DataNode {
     fn command(&mut self, now: LocalTime, command: Command, out: &mut Outbox<Ha>) {
         match command {
             Command::Promote if self.is_managed() => {}
-            Command::Promote => self.promote_manually(now, Decided::default(), out),
+            Command::Promote => {
+                self.bootstrap_group();
+                self.promote_manually(now, Decided::default(), out);
+            }
             Command::Switchover(to) => self.switchover(now, to, out),
             Command::Restore => self.restore(now, out),
             // The master may hold a lease that only the previous voters have granted.
             Command::BecomeVoter => self.voter.forget_grant(&self.config, now),
             Command::Stop if self.stopping => {}
+            Command::Stop if self.awaits_offsets() => {
+                self.begin_stop();
+                self.await_offsets(now, out);
+            }
             Command::Stop => {
                 self.begin_stop();
                 let limit = self.silence_limit_us();
@@ -501,7 +527,13 @@ impl DataNode {
             return self.other_holders();
         }
         let layout = &self.config.layout;
-        layout.data.iter().copied().chain(layout.witness).filter(|voter| *voter != self.me).collect()
+        layout
+            .data
+            .iter()
+            .copied()
+            .chain(layout.witness.filter(|_| !self.is_group_member()))
+            .filter(|voter| *voter != self.me)
+            .collect()
     }
 
     /// Replaces the entries that follow `after`: in memory at once, and on disk asynchronously.
@@ -547,6 +579,12 @@ impl DataNode {
 
     pub(in crate::ha) fn log_mut(&mut self) -> &mut Log {
         &mut self.log
+    }
+
+    /// Returns why the program's own rules keep this node from starting an election.
+    #[doc(hidden)]
+    pub fn hold(&self) -> Option<Hold> {
+        self.hold
     }
 
     /// Returns the log.

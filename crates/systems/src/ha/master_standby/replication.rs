@@ -10,6 +10,7 @@ use super::super::system::Ha;
 use super::{DataNode, Master, Peer, State};
 use crate::ha::config::{Config, Decision, Durability, Fallback, MinReplicas, ReplicationMode};
 use crate::ha::limits::BATCH;
+use crate::ha::program::Program;
 use crate::ha::write_quorum::{Confirmations, QuorumState};
 
 /// A read that waits until the value it would return is committed.
@@ -248,6 +249,8 @@ impl DataNode {
         let State::Master(master) = &mut self.state else { return };
         let has_caught_up = master.peers[index].keeps_up(u64::MAX);
         match (replication.mode, replication.fallback) {
+            _ if self.standby_names.is_some() => {}
+            _ if self.config.runs(Program::GroupReplication) => self.update_group(now, out),
             (ReplicationMode::SemiSync { standbys: needed }, Fallback::Degrade { after_us }) if master.degraded => {
                 // Count the standbys that would have confirmed a write within the replication timeout.
                 let state = QuorumState { is_degraded: false, ..master.quorum_state(&self.config, self.index) };
@@ -278,7 +281,13 @@ impl DataNode {
 
     /// Returns the confirmations that a write needs, given this node's state as master.
     pub fn confirmations(&self, master: &Master) -> Confirmations {
-        self.config.write_quorum().confirmations(master.quorum_state(&self.config, self.index))
+        let nodes = ((1_u16 << master.peers.len()) - 1) as u8;
+        let of_program = self
+            .standby_names
+            .map(|names| Confirmations { from: names.from & nodes, ..names })
+            .or_else(|| self.group_majority(master));
+        of_program
+            .unwrap_or_else(|| self.config.write_quorum().confirmations(master.quorum_state(&self.config, self.index)))
     }
 
     /// Advances the commit index as far as the write quorum allows, and answers the waiting clients.
@@ -305,7 +314,7 @@ impl DataNode {
     }
 
     /// Returns the last index that may have been acknowledged. A new master doesn't know which inherited entries were.
-    pub(super) fn acknowledged(&self) -> u32 {
+    pub(in crate::ha) fn acknowledged(&self) -> u32 {
         self.committed.max(self.as_master().map_or(0, |master| master.base))
     }
 

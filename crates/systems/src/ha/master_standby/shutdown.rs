@@ -12,6 +12,7 @@ use super::{DataNode, State};
 use crate::ha::config::{Fallback, ReplicationMode};
 use crate::ha::message::Message;
 use crate::ha::note::{Note, StepDown};
+use crate::ha::program::Program;
 use crate::ha::system::Ha;
 
 impl DataNode {
@@ -28,11 +29,12 @@ impl DataNode {
     }
 
     /// Steps down if this node is master, and tells the nodes that would otherwise wait for it.
-    pub(in crate::ha) fn announce_stop(&mut self, now: LocalTime, out: &mut Outbox<Ha>) {
+    pub(in crate::ha) fn announce_stop(&mut self, now: LocalTime, why: StepDown, out: &mut Outbox<Ha>) {
+        let is_unheard = self.lacks_group_majority(now);
         let mastership = self.as_master().map(|master| (master.epoch, master.peers.clone()));
-        self.step_down(now, StepDown::Stopped, out);
+        self.step_down(now, why, out);
         // Sentinels and external monitors have no such message. They only see their checks fail.
-        if self.has_sentinels() || self.config.monitor().is_some() {
+        if self.has_sentinels() || self.config.monitor().is_some() || is_unheard {
             return;
         }
         if let Some((epoch, peers)) = mastership {
@@ -63,6 +65,7 @@ impl DataNode {
             State::Standby if self.voter.master_stops(&self.config, from, epoch, out) => {
                 self.absent |= 1 << index;
                 self.abort_resync();
+                self.master_leaves_group(index);
                 self.start_failover(now, out);
             }
             _ => {}
@@ -85,7 +88,8 @@ impl DataNode {
         let has_quorum = self.confirmations(master).is_met_by(|standby| absent >> standby & 1 == 0);
         let State::Master(master) = &mut self.state else { return };
         match replication.mode {
-            _ if absent == 0 => {}
+            _ if absent == 0 || self.standby_names.is_some() => {}
+            _ if self.config.runs(Program::GroupReplication) => self.update_group(now, out),
             ReplicationMode::SemiSync { standbys: needed } if may_be_alone && !master.degraded && !has_quorum => {
                 master.degraded = true;
                 out.note(Note::Degraded { on: true, needed });

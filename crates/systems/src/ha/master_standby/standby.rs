@@ -127,6 +127,7 @@ impl DataNode {
         self.state = State::Standby;
         self.waits_for_all = false; // a serving master has already heard from all nodes
         self.votes_are_late = false;
+        self.hold = None;
         self.unmount();
         for timer in [Timer::Fence, Timer::LeaseWait, Timer::Recovery, Timer::Heartbeat] {
             out.cancel_timer(timer);
@@ -158,6 +159,7 @@ impl DataNode {
         }
         if !self.defers(now, Deferral::StillConnected, Timer::Silence, out) {
             self.voter.suspect(now, out);
+            self.expel_master();
             self.start_failover(now, out);
         }
     }
@@ -170,7 +172,7 @@ impl DataNode {
         match self.config.nodes.decision {
             Decision::Operator { .. } => self.page_operator(out),
             Decision::Manager(_) | Decision::Sentinels(_) => {}
-            _ if !self.config.is_candidate(self.index) => {}
+            _ if !self.config.is_candidate(self.index) || self.hold.is_some() => {}
             _ if self.defers(now, Deferral::Cooldown, Timer::Canvass, out) => {}
             Decision::Alone { .. } | Decision::Majority => {
                 if self.waits_for_all {
@@ -179,7 +181,10 @@ impl DataNode {
                 // The most preferred remaining node goes first. Redis Cluster also delays by rank.
                 let heartbeat_us = self.config.nodes.detection.heartbeat_us;
                 let data = &self.config.layout.data;
-                let rank = data[..self.index].iter().filter(|node| Some(**node) != self.voter.master).count() as u64;
+                let rank = data[..self.index]
+                    .iter()
+                    .filter(|node| Some(**node) != self.voter.master && self.is_voter(**node))
+                    .count() as u64;
                 let jitter = if self.voter.master_has_stopped() { 0 } else { heartbeat_us / 8 };
                 out.set_timer(Timer::Canvass, rank * heartbeat_us / 2, rank * heartbeat_us / 2 + jitter);
             }

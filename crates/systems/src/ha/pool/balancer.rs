@@ -5,7 +5,7 @@
 //! [`health`](super::health), draining, and the requests in flight. A worker gets new requests only if it is healthy,
 //! not ejected and not draining. A worker that has just returned gets less than its share for a while (slow start).
 //!
-//! Invariants: a request is in flight at one worker at a time and, unless retries stay on the same worker, is tried at
+//! Invariants: a request is in flight at one worker at a time and, unless retries stay on the same worker or it is HAProxy, is tried at
 //! most once on each. Every request is answered, if only by a timeout, unless its client has left. Retries stay within the
 //! budget, and ejections within their limit.
 
@@ -252,6 +252,11 @@ impl Balancer {
             Message::Check { round, .. } => {
                 let well = self.backends.iter().any(|backend| self.sends_to(backend));
                 out.datagram(from, Message::CheckReply { round, master: false, epoch: 0, well });
+            }
+            Message::Accepted { round } => {
+                if let Some(index) = self.index_of(from) {
+                    self.check_connected(now, index, round, out);
+                }
             }
             Message::CheckReply { round, well: healthy, .. } => {
                 let Some(index) = self.index_of(from) else { return };

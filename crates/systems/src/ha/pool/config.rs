@@ -10,6 +10,7 @@ use crate::ha::options::{
     Field, HOUR, HasOptions, MS, SECOND, Unit, count, fields, flag, is_off, length, ms, number, part, seconds, up_to,
 };
 use crate::ha::protection::{Bulkhead, CallPolicy, CircuitBreaker, RateLimit};
+use crate::ha::service::Failure;
 
 /// Options of a pool: stateless workers behind a balancer.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -48,7 +49,7 @@ impl PoolConfig {
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(rename = "Balancer"))]
 #[serde(default, deny_unknown_fields)]
 pub struct BalancerConfig {
-    /// The software, for labels and for its settings' names. nginx also drops a request whose client has left; `null`: none in particular.
+    /// The software, whose names and rules for checks and retries apply; `null`: none in particular.
     #[serde(skip_serializing_if = "is_off")]
     pub product: Option<BalancerProduct>,
     /// The number of balancers. Clients switch to the other when one doesn't respond.
@@ -319,6 +320,12 @@ pub struct Retries {
     /// Don't retry after a timeout (nginx: `proxy_next_upstream` without `timeout`).
     #[serde(skip_serializing_if = "is_off")]
     pub except_timeouts: bool,
+    /// Don't retry a refused connection (nginx: `proxy_next_upstream` without `error`; HAProxy: `retry-on` without `conn-failure`).
+    #[serde(skip_serializing_if = "is_off")]
+    pub except_refusals: bool,
+    /// Don't retry after a reset (nginx: `proxy_next_upstream` without `error`; HAProxy: `retry-on` without `empty-response`).
+    #[serde(skip_serializing_if = "is_off")]
+    pub except_resets: bool,
     /// Retry on the same worker after this delay (HAProxy without `option redispatch`); `null`: on another worker, at once.
     #[serde(skip_serializing_if = "is_off")]
     pub same_worker_after_us: Option<Micros>,
@@ -339,9 +346,24 @@ impl Default for Retries {
             only_failed_connections: false,
             except_error_responses: false,
             except_timeouts: false,
+            except_refusals: false,
+            except_resets: false,
             same_worker_after_us: None,
             backoff_us: 0,
             full_jitter: false,
+        }
+    }
+}
+
+impl Retries {
+    /// Whether this kind of failure is never retried.
+    pub(in crate::ha) fn excepts(self, why: Failure) -> bool {
+        match why {
+            Failure::ErrorResponse => self.except_error_responses,
+            Failure::TimedOut => self.except_timeouts,
+            Failure::Refused => self.except_refusals,
+            Failure::ConnectionLost => self.except_resets,
+            _ => false,
         }
     }
 }
@@ -353,6 +375,8 @@ impl HasOptions for Retries {
         flag("only_failed_connections"),
         flag("except_error_responses"),
         flag("except_timeouts"),
+        flag("except_refusals"),
+        flag("except_resets"),
         ms("same_worker_after_us", 0, HOUR).or_none(1_000_000),
         ms("backoff_us", 0, HOUR),
         flag("full_jitter"),

@@ -44,6 +44,10 @@ impl Checks {
         self.round
     }
 
+    pub(super) fn awaits(self, round: u32) -> bool {
+        self.round == round && self.outstanding
+    }
+
     /// Records a reply. Returns false if it is late or a duplicate.
     pub(super) fn answered(&mut self, round: u32) -> bool {
         self.round == round && std::mem::take(&mut self.outstanding)

@@ -2,11 +2,12 @@
 
 use std::cmp::Reverse;
 
-use ha_lab_sim::{LocalTime, MachineId, Micros, Outbox, Rng};
+use ha_lab_sim::{Domain, LocalTime, MachineId, Micros, Outbox, Rng};
 
 use super::instance::{INFO_US, Instance, PING_US, ReconfigState};
 use super::message::{Abort, Message, Note, Report};
 use super::{HELLO_US, HaNote, Sentinel};
+use crate::ha::program::Program;
 use crate::ha::system::Ha;
 
 /// `sentinel_ask_period`.
@@ -228,7 +229,19 @@ impl Sentinel {
                 && u64::from(node.report.down_s.max(0).unsigned_abs()) * 1_000_000 <= max_disconnected_us
         };
         let eligible = self.nodes.iter().enumerate().filter(|(_, node)| is_eligible(node));
-        eligible.max_by_key(|(index, node)| (node.report.offset, Reverse(*index))).map(|(index, _)| index)
+        // Redis breaks a tie by the random run ID.
+        let tie = |index: usize| {
+            if self.config.runs(Program::Redis) {
+                Rng::keyed(self.config.seed, Domain::Attempt, u64::MAX, index as u64).word()
+            } else {
+                index as u64
+            }
+        };
+        eligible
+            .min_by_key(|(index, node)| {
+                (self.config.nodes.replica_priority(*index), Reverse(node.report.offset), tie(*index))
+            })
+            .map(|(index, _)| index)
     }
 
     /// Handles a node's `INFO` reply (`sentinelRefreshInstanceInfo`).

@@ -21,7 +21,7 @@ use crate::ha::config::Config;
 use crate::ha::limits::{FORWARDED, Limit};
 use crate::ha::link::confirm_refusal;
 use crate::ha::manager::registry::{Registrar, Registry};
-use crate::ha::message::{Answer, Message, Op, OpKind, RequestId, Timer};
+use crate::ha::message::{Answer, Message, Op, OpKind, Pos, RequestId, Timer};
 use crate::ha::note::{Note, Stale};
 use crate::ha::pool::Outlier;
 use crate::ha::system::Ha;
@@ -53,6 +53,22 @@ struct Forwarded {
     shard: u8,
     /// Whether this is a load-balanced read that has not yet been counted as a failure of its replica.
     spread: bool,
+    /// The key of a write whose client doesn't wait for the response.
+    unawaited_key: Option<u8>,
+}
+
+impl Forwarded {
+    /// Passes the answer on to the client, or only records it if the client doesn't wait.
+    fn answer(self, (id, attempt): (RequestId, u8), answer: Answer, epoch: u32, out: &mut Outbox<Ha>) {
+        match self.unawaited_key {
+            None => out.stream(self.client, Message::Response { id, attempt, answer, epoch }),
+            Some(_) if id.canary => {}
+            Some(key) => {
+                let version = if let Answer::Done(version) = answer { Some(version) } else { None };
+                out.within(&ShardLane(self.shard), |out| out.note(Note::Produced { key, id, version }));
+            }
+        }
+    }
 }
 
 /// Tags the balancer's trace notes with a shard.
@@ -211,8 +227,15 @@ impl Gateway {
         let Some(worker) = target else {
             return out.stream(from, Message::Response { id, attempt, answer: Answer::Failed, epoch: token });
         };
+        let is_unawaited =
+            op.kind == OpKind::Write && self.config.cluster().is_some_and(|cluster| cluster.workers.fire_and_forget);
+        let unawaited_key = is_unawaited.then_some(op.key);
+        if is_unawaited {
+            out.stream(from, Message::Response { id, attempt, answer: Answer::Done(Pos::default()), epoch: token });
+        }
         self.remove_forwarded((id, attempt));
-        self.forwarded.insert((id, attempt), Forwarded { client: from, worker, shard, spread: anywhere });
+        self.forwarded
+            .insert((id, attempt), Forwarded { client: from, worker, shard, spread: anywhere, unawaited_key });
         self.deadlines.push_back((self.now.after(self.timeout_us()), (id, attempt)));
         self.readers.sent(self.index(worker), id.canary);
         if self.forwarded.len() > FORWARDED {
@@ -279,7 +302,7 @@ impl Gateway {
     ) {
         let Some(forwarded) = self.remove_forwarded((id, attempt)) else { return };
         self.record_result((id, forwarded), matches!(answer, Answer::Done(_)), out);
-        let Forwarded { client, shard, .. } = forwarded;
+        let shard = forwarded.shard;
         let (_, newest) = self.routes[usize::from(shard)];
         let superseded = self.config.nodes.fencing.epochs && epoch < newest;
         let answer = match answer {
@@ -294,7 +317,7 @@ impl Gateway {
             Answer::NotMaster(_) => Answer::Failed,
             answer => answer,
         };
-        out.stream(client, Message::Response { id, attempt, answer, epoch });
+        forwarded.answer((id, attempt), answer, epoch, out);
     }
 
     /// Abandons the matching requests, and replies to their clients with `answer`.
@@ -314,9 +337,9 @@ impl Gateway {
     ) {
         self.remove_forwarded((id, attempt));
         self.record_result((id, forwarded), false, out);
-        let Forwarded { client, shard, .. } = forwarded;
+        let shard = forwarded.shard;
         let (_, epoch) = self.routes[usize::from(shard)];
-        out.stream(client, Message::Response { id, attempt, answer, epoch });
+        forwarded.answer((id, attempt), answer, epoch, out);
     }
 }
 

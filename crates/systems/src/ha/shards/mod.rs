@@ -2,13 +2,13 @@
 //!
 //! The [`manager`](super::manager) decides which worker owns each shard. This module only follows its decisions.
 
-mod agent;
 mod gateway;
 mod read_balancing;
 mod worker;
 
-pub use agent::Database;
+pub use super::patroni::Database;
 pub use gateway::Gateway;
+pub(in crate::ha) use worker::ShardLane;
 pub use worker::{Worker, provision};
 
 use super::shape::{Decider, Masters, Shape};

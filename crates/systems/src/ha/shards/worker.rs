@@ -18,7 +18,6 @@ use std::rc::Rc;
 use ha_lab_sim::{Input, Lane, LocalTime, MachineId, Micros, Outbox, Ticket};
 use shutdown::Shutdown;
 
-use super::agent::Agent;
 use crate::ha::config::Config;
 use crate::ha::durable::{Durable, Write};
 use crate::ha::manager::ClusterConfig;
@@ -29,6 +28,7 @@ use crate::ha::manager::tree::Contender;
 use crate::ha::master_standby::{DataNode, ManagerUpdate};
 use crate::ha::message::{Answer, Command, Message, NodeTimer, Pos, Timer};
 use crate::ha::note::StepDown;
+use crate::ha::patroni::Agent;
 use crate::ha::system::Ha;
 
 /// A worker of a sharded cluster.
@@ -51,7 +51,7 @@ pub struct Worker {
     /// With polling: the shards waiting to be discovered, and (in `polls`) the times of recent polls.
     offers: Vec<Offer>,
     polls: VecDeque<LocalTime>,
-    agent: Option<Agent>,
+    agent: Option<Box<Agent>>,
     /// The phase of an orderly stop, once it has begun.
     shutdown: Option<Shutdown>,
 }
@@ -80,9 +80,9 @@ pub fn provision(config: &Config, cluster: &ClusterConfig, machine: MachineId) -
 }
 
 /// Tags the effects of a data node with its shard.
-struct ShardLane<'a> {
-    shard: u8,
-    config: &'a Config,
+pub(in crate::ha) struct ShardLane<'a> {
+    pub shard: u8,
+    pub config: &'a Config,
 }
 
 impl Lane<Ha> for ShardLane<'_> {
@@ -124,7 +124,7 @@ impl Worker {
         let contender = election.map(|recipe| Box::new(Contender::new(recipe, index)));
         let offers = vec![Offer::default(); shards];
         let (sent_updates, polls) = (vec![None; shards], VecDeque::new());
-        let agent = config.agent().map(|options| Agent::new(options, index));
+        let agent = config.agent().map(|options| Box::new(Agent::new(options, index)));
         Self {
             config,
             me,
@@ -194,7 +194,7 @@ impl Worker {
         }
         let stop_timed_out = matches!(input, Input::Timer(Timer::Shutdown));
         match input {
-            _ if self.agent_handles(now, &input, out) => {}
+            _ if self.with_agent(now, out, |agent| agent.handles(&input, first)) == Some(true) => {}
             Input::Start => self.start(now, first, out),
             Input::Message { from, wire, body } => match body {
                 // Don't follow a master until the manager knows that the disk is lost, or the owner might count this
@@ -227,13 +227,14 @@ impl Worker {
             Input::Command(command) => self.command(now, command, out),
             Input::Timer(_) | Input::Opened { .. } => {}
         }
+        let changes = self.with_agent(now, out, |agent| agent.on_update(changes, is_keep_alive)).unwrap_or(changes);
         self.apply_registrar_update(now, changes, out);
         if is_keep_alive {
             for shard in 0..self.config.shards() {
                 self.with_node(shard, out, |node, out| node.check_standbys(now, out));
             }
         }
-        self.supervise(now, is_keep_alive, out);
+
         self.send_updates(changes.renewed, out);
         self.continue_stop(now, stop_timed_out, out);
     }
@@ -254,7 +255,11 @@ impl Worker {
 
     /// Returns the shards (a bit set) of which this worker is master through failsafe leases.
     fn failsafe_shards(&self, now: LocalTime) -> u8 {
-        let is_master = |shard: &u8| self.node(*shard).is_some_and(|node| node.continues_in_failsafe(now));
+        let is_master = |shard: &u8| {
+            self.node(*shard).is_some_and(|node| {
+                node.continues_in_failsafe(now) || self.agent.is_some() && node.as_master().is_some()
+            })
+        };
         (0..self.config.shards()).filter(is_master).fold(0, |bits, shard| bits | 1 << shard)
     }
 
@@ -353,8 +358,8 @@ impl Worker {
     /// Returns the shard's record as this worker sees it. With polling, a new ownership is hidden until a poll finds
     /// it.
     fn visible_record(&mut self, now: LocalTime, number: u8, shard: Shard, handed_over: bool) -> Shard {
-        if shard.owner == Some(self.index) && !self.may_take_over() {
-            return Shard { owner: None, ..shard };
+        if let (Some(agent), Some(node)) = (&self.agent, self.node(number)) {
+            return agent.visible_record(shard, node, now);
         }
         let master_epoch = self.node(number).and_then(DataNode::epoch_as_master);
         if self.poll_us().is_none() || shard.owner != Some(self.index) || master_epoch == Some(shard.token) {
@@ -387,7 +392,7 @@ impl Worker {
             let was_released =
                 offer.handed_over || self.node(number).is_some_and(|node| node.voter().master_has_stopped());
             let has_expired = was_released || renewal_seen.is_some_and(|seen| now >= seen.after(ttl_us));
-            if has_expired && self.may_take_over() && offer.token == shard.token && shard.owner == Some(self.index) {
+            if has_expired && offer.token == shard.token && shard.owner == Some(self.index) {
                 self.with_node(number, out, |node, out| {
                     node.apply_shard_record(now, shard, (offer.handed_over, 0), out);
                 });

@@ -29,6 +29,11 @@ impl ShardRecorder {
                     self.write_finished(id, kind, key, outcome, version, records);
                 }
             }
+            Note::Produced { key, id, version } => {
+                self.writes.lost += u64::from(version.is_none());
+                self.lost_now +=
+                    u64::from(version.is_none_or(|version| self.history.written(id, self.item(id, key), version)));
+            }
             Note::Acknowledged { id, .. } if id.canary => {
                 self.acts_as_master(at, machine);
                 let by = self.data_index(machine).map_or(machine, |node| self.nodes.serves_for(node));

@@ -59,6 +59,7 @@ pub fn config(sites: usize) -> Config {
         service: None,
         ingress: None,
         placement: None,
+        program: None,
         vote_round_trip_us: 0,
     }
 }

@@ -1,6 +1,7 @@
 //! The top of the first page: the choice of a product, and its settings under its own names.
 
-use ha_lab_engine::scenario::products::{Unit, products};
+use ha_lab_engine::scenario::products::{Product, Unit, products};
+use ha_lab_text::evidence;
 use ha_lab_text::products as text;
 use ha_lab_view::form::{Draft, ProductField};
 use yew::{Event, Html, InputEvent, html};
@@ -26,7 +27,8 @@ pub fn view(lab: &Lab, draft: &Draft, link: &Link<Msg>) -> Html {
                 </div>
             </div>
             if let Some(product) = product {
-                <div>{ for draft.product_fields(lab.lang()).iter().map(|field| row(lab, field, link)) }</div>
+                <p class="fine">{ evidence::summary(lab.lang(), product) }</p>
+                <div>{ for draft.product_fields(lab.lang()).iter().map(|field| row(lab, product, field, link)) }</div>
                 <p class="fine"><b>{ lab.lang().texts().timing_leaves_out }</b>{ " " }{ localized(lab.lang(), &product.leaves_out) }</p>
                 <h3>{ t.lab_settings }</h3>
             }
@@ -38,7 +40,7 @@ fn options<'a>(names: impl Iterator<Item = &'a str>, selected: usize) -> Html {
     names.enumerate().map(|(index, name)| html! { <option selected={index == selected}>{ name }</option> }).collect()
 }
 
-fn row(lab: &Lab, field: &ProductField, link: &Link<Msg>) -> Html {
+fn row(lab: &Lab, product: &Product, field: &ProductField, link: &Link<Msg>) -> Html {
     let setting = field.setting;
     let id = format!("product-{}", setting.name.replace(' ', "-"));
     html! {
@@ -47,6 +49,7 @@ fn row(lab: &Lab, field: &ProductField, link: &Link<Msg>) -> Html {
             <p class="explain" id={format!("{id}-help")}>
                 { localized(lab.lang(), &setting.help) }
                 <em title={localized(lab.lang(), &setting.source).to_owned()}>{ text::default(lab.lang(), setting) }</em>
+                <em>{ format!("({})", evidence::label(lab.lang(), product.evidence_for(setting))) }</em>
             </p>
             <div class="input">{ control(lab, field, &id, link) }</div>
             <div class="message" id={format!("{id}-message")} aria-live="polite">

@@ -9,7 +9,7 @@ use yew::{Callback, Html, html};
 
 use crate::core::{Effect, Feature, Lab, Link, Slot, Slots, Why};
 use crate::widgets::button::why_button;
-use crate::widgets::status::badges;
+use crate::widgets::status::{badges, evidence_note};
 use crate::widgets::styles::class_list;
 
 /// How long after a recovery the probes of the outage may still be arriving.
@@ -23,7 +23,9 @@ impl Feature for Status {
 
     fn view(&self, slot: Slot, lab: &Lab, link: &Link<Infallible>, _: Slots) -> Option<Html> {
         (slot == Slot::Status).then(|| match lab.twin() {
-            None => html! { <div class="run-status">{ summary(lab, why(lab, &link.effects)) }</div> },
+            None => {
+                html! { <div class="run-status">{ summary(lab, why(lab, &link.effects)) }{ evidence_note(lab) }</div> }
+            }
             Some(twin) => html! {
                 <ol class="run-statuses">
                     <li class="run-status">{ summary(lab, None) }</li>

@@ -6,10 +6,12 @@ use serde::{Deserialize, Serialize};
 
 use super::Manager;
 use crate::ha::config::{Durability, Fallback, Replication, ReplicationMode};
-use crate::ha::limits;
 use crate::ha::manager::tree::Recipe;
-use crate::ha::options::{DAY, Field, HOUR, HasOptions, MS, SECOND, count, flag, is_off, ms, part, seconds, up_to};
+use crate::ha::options::{
+    DAY, Field, HOUR, HasOptions, MS, SECOND, count, flag, is_off, length, ms, part, seconds, up_to,
+};
 use crate::ha::pool::{Ejection, Strategy};
+use crate::ha::{NodeSet, limits};
 
 /// The workers of a cluster, which hold the data in shards. The manager assigns each shard's owner.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -55,6 +57,9 @@ pub struct Workers {
     /// Whether a worker that is stopped exits without handing over its shards (Kafka: `controlled.shutdown.enable=false`).
     #[serde(skip_serializing_if = "is_off")]
     pub abrupt_stop: bool,
+    /// Whether a write counts as done as soon as it is sent to the owner (Kafka: `acks=0`).
+    #[serde(skip_serializing_if = "is_off")]
+    pub fire_and_forget: bool,
 }
 
 impl Default for Workers {
@@ -81,6 +86,7 @@ impl Default for Workers {
             min_in_sync: 0,
             unclean_election: false,
             abrupt_stop: false,
+            fire_and_forget: false,
         }
     }
 }
@@ -126,6 +132,7 @@ impl HasOptions for Workers {
         up_to("min_in_sync", 0, limits::DATA_NODES),
         flag("unclean_election"),
         flag("abrupt_stop"),
+        flag("fire_and_forget"),
     ];
 }
 
@@ -190,11 +197,31 @@ pub struct Agent {
     pub restart_us: Micros,
     /// A standby that is more than this many writes behind the master's last recorded position is not promoted. 0: no limit.
     pub maximum_lag_on_failover: u32,
+    /// With `sync` replication, how many standbys are synchronous; `null`: one.
+    #[serde(skip_serializing_if = "is_off")]
+    pub synchronous_node_count: Option<u8>,
+    /// The nodes that are never promoted, besides those of `never_promoted`.
+    #[serde(skip_serializing_if = "is_off")]
+    pub nofailover: NodeSet,
+    /// The nodes that never become synchronous standbys.
+    #[serde(skip_serializing_if = "is_off")]
+    pub nosync: NodeSet,
+    /// Maintenance mode: the agents don't start, demote or promote a database, unless the operator orders it.
+    #[serde(skip_serializing_if = "is_off")]
+    pub pause: bool,
 }
 
 impl Default for Agent {
     fn default() -> Self {
-        Self { primary_start_timeout_us: 300_000_000, restart_us: 3_000_000, maximum_lag_on_failover: 0 }
+        Self {
+            primary_start_timeout_us: 300_000_000,
+            restart_us: 3_000_000,
+            maximum_lag_on_failover: 0,
+            synchronous_node_count: None,
+            nofailover: NodeSet::default(),
+            nosync: NodeSet::default(),
+            pause: false,
+        }
     }
 }
 
@@ -203,6 +230,12 @@ impl HasOptions for Agent {
         seconds("primary_start_timeout_us", 0, DAY),
         seconds("restart_us", 0, DAY),
         count("maximum_lag_on_failover", 0, 1_000_000_000),
+        up_to("synchronous_node_count", 1, limits::DATA_NODES - 1).or_none(2),
+        length("nofailover", limits::DATA_NODES),
+        up_to("nofailover[]", 0, limits::DATA_NODES - 1),
+        length("nosync", limits::DATA_NODES),
+        up_to("nosync[]", 0, limits::DATA_NODES - 1),
+        flag("pause"),
     ];
 }
 

@@ -103,8 +103,9 @@ impl RaftCore {
         let progress = &self.raft.as_leader()?.progress;
         let heartbeat_us = self.raft.config().timing.heartbeat_us();
         let members = self.raft.configuration().1;
-        let others =
-            members.voters().filter(|voter| *voter != me && self.peers.is_connected(now, *voter, heartbeat_us));
+        let others = members.voters().filter(|voter| {
+            *voter != me && !self.raft.config().is_arbiter(*voter) && self.peers.is_connected(now, *voter, heartbeat_us)
+        });
         others.max_by_key(|voter| (progress.get(*voter).map(|progress| progress.matched), std::cmp::Reverse(*voter)))
     }
 
@@ -207,6 +208,11 @@ impl Member {
         if self.state.applied >= core.saved_state.applied + FOLD_EVERY && !core.raft.is_stuck() {
             self.compact_log(now, out);
         }
+        if let Some(Leadership { epoch, base, serves: false, .. }) = self.leadership
+            && self.acknowledges_early()
+        {
+            self.start_serving(now, epoch, base, out);
+        }
         self.forward_queued(now, out);
         self.exit_when_replaced(out);
     }
@@ -253,6 +259,11 @@ impl Member {
                     core.saved_state = Rc::clone(&snapshot.state);
                 }
                 self.registry_changed(out);
+            }
+            Effect::Proposed(pos) if self.acknowledges_early() => {
+                if let Some(request) = request {
+                    self.acknowledge(request, to_pos(pos), to_pos(pos), out);
+                }
             }
             Effect::Proposed(pos) => {
                 if let Some(request) = request {

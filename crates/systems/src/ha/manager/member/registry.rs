@@ -10,8 +10,7 @@
 //! 3. An expired lease is **revoked through the log**. Without a majority nothing is revoked or reassigned, and every
 //!    shard keeps its owner. With each command the leader records **the most up-to-date replicas** of each shard, as of
 //!    their last keep-alives. Without in-sync sets, this decides which takes over. Positions are thus compared
-//!    centrally, as in MySQL's orchestrator, rather than in a race as in Patroni, whose nodes write their positions to
-//!    the store in every loop and compare them there.
+//!    centrally, as in MySQL's orchestrator. Patroni's agents compare them themselves.
 //! 4. **Watches**: etcd streams every revision. ZooKeeper's watches fire once, and the client must ask again and sees
 //!    only the newest revision. A ZooKeeper-like member rejects clients that have seen a newer revision than its own.
 //! 5. **A full database** (etcd's `NOSPACE`) accepts no commands. Lease renewals still work, because they write
@@ -245,7 +244,7 @@ impl Member {
     }
 
     /// Failsafe mode: returns the shards (a bit set) whose other live replicas all report hearing this worker as
-    /// master. Patroni's replicas don't race for the lock either while they hear the leader.
+    /// master.
     fn failsafe_shards(&self, worker: u8) -> u8 {
         let is_alive =
             |other: &u8| self.registry_server.leases.get(other).is_some_and(|lease_timer| !lease_timer.expired);
@@ -285,7 +284,7 @@ impl Member {
     /// is then revoked only once one of them is heard, or together with theirs. Otherwise a dead worker would become
     /// the owner, and the old owner's disk would no longer count, although nothing was acknowledged since.
     fn waits_for_successors(&self, now: LocalTime, worker: u8) -> bool {
-        let Some(cluster) = self.config.cluster() else { return false };
+        let Some(cluster) = self.config.cluster().filter(|_| self.config.agent().is_none()) else { return false };
         let tick_us = if let Protocol::Zab(zab) = cluster.manager.protocol { zab.tick_us } else { 0 };
         let limit_us = 2 * cluster.workers.claim.keep_alive_us + tick_us;
         let live_lease = |other: u8| self.registry_server.leases.get(&other).filter(|lease_timer| !lease_timer.expired);
@@ -300,7 +299,7 @@ impl Member {
     }
 
     fn is_failsafe(&self) -> bool {
-        self.config.cluster().is_some_and(|cluster| cluster.workers.claim.failsafe)
+        self.config.has_failsafe_leases()
     }
 
     /// Proposes the operator's acceptance of data loss on a shard without an owner.

@@ -116,6 +116,7 @@ impl Registry {
             }
             RegistryCommand::AcceptLoss { shard } => self.accept_loss(shard, up_to_date),
             RegistryCommand::Tree { .. } => None,
+            RegistryCommand::Patroni { token, write } => self.write_key(token, write),
             RegistryCommand::Fitness { worker, fit } => {
                 self.workers.get(usize::from(worker))?;
                 self.unfit = if fit { self.unfit & !bit(worker) } else { self.unfit | bit(worker) };
@@ -149,7 +150,9 @@ impl Registry {
             }
         }
         self.workers.get(usize::from(worker))?;
-        let kept = if self.keeps_owner { !lost } else { 0 };
+        self.unfit &= !bit(worker);
+        // A restarted Patroni finds its name in the leader key.
+        let kept = if self.patroni.is_some() { !lost } else { 0 };
         self.release(worker, still_master | kept);
         for (number, shard) in (0..).zip(&mut self.shards) {
             if shard.owner == Some(worker) && still_master & bit(number) == 0 {
@@ -182,7 +185,7 @@ impl Registry {
     /// Removes a worker that is considered dead from the in-sync sets, unless it is the last member, so that writes
     /// don't wait for it. The owner adds it again once it has caught up.
     fn remove_from_in_sync(&mut self, worker: u8) {
-        if self.sync {
+        if self.sync && self.patroni.is_none() {
             for index in 0..self.shards.len() {
                 let Shard { owner, in_sync, .. } = self.shards[index];
                 let others = in_sync.members & !bit(worker);
@@ -198,13 +201,10 @@ impl Registry {
     /// extra entries when they follow it.
     fn accept_loss(&mut self, shard: u8, up_to_date: MostUpToDate) -> Option<()> {
         let successor = self.heir(shard, up_to_date)?;
-        let was_lagging = std::mem::take(&mut self.position) > 0 && !self.is_fit(successor);
-        let shard = self.shards.get_mut(usize::from(shard))?;
-        if was_lagging && shard.in_sync.has(successor.into()) {
-            // Only the lag limit kept it from being promoted. The other standbys stay candidates for later failovers.
-            self.unfit &= !bit(successor);
-            return Some(());
+        if self.patroni.is_some() {
+            return self.acquire(successor, self.revision);
         }
+        let shard = self.shards.get_mut(usize::from(shard))?;
         let set = InSync { version: shard.in_sync.version + 1, members: bit(successor), ..shard.in_sync };
         *shard = Shard { holders: shard.holders | bit(successor), in_sync: set, eligible: 0, ..*shard };
         Some(())

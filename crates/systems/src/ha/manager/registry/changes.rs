@@ -33,7 +33,7 @@ pub fn changes(before: &Registry, after: &Registry, command: RegistryCommand) ->
             {
                 notes.push(Note::HandedOver { shard, from, to, token: new.token });
             }
-            (_, Some(worker)) if old.token != new.token => {
+            (_, Some(worker)) if old.token != new.token || old.owner.is_none() => {
                 notes.push(Note::Assigned { shard, worker, token: new.token });
             }
             (Some(_), None) => notes.push(Note::Vacant { shard, token: new.token }),
@@ -44,6 +44,15 @@ pub fn changes(before: &Registry, after: &Registry, command: RegistryCommand) ->
             && old.owner.is_none()
         {
             notes.push(Note::LossAccepted { shard, worker });
+        }
+        if let Some(worker) = new.owner.filter(|_| old.owner.is_none())
+            && before.failover_key().is_some_and(|key| key.is_forced && key.candidate == Some(worker))
+            && !old.in_sync.has(worker.into())
+        {
+            notes.push(Note::LossAccepted { shard, worker });
+        }
+        if matches!(command, RegistryCommand::Patroni { .. }) && old.in_sync.members != new.in_sync.members {
+            notes.push(Note::Recorded { shard, set: new.in_sync });
         }
         if new.is_lost() && !old.is_lost() {
             notes.push(Note::Lost { shard });

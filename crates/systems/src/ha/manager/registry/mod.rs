@@ -41,6 +41,8 @@ mod apply;
 mod changes;
 mod message;
 mod note;
+#[doc(hidden)]
+pub mod patroni;
 mod placement;
 mod registrar;
 #[cfg(test)]
@@ -108,9 +110,8 @@ pub struct Registry {
     emptied: Vec<Revision>,
     /// ZooKeeper: the number of the next sequential node. Every registration takes one, and none is reused.
     next_sequence: Option<u32>,
-    /// An owner that registers again before its lease has expired stays the owner, under a new token. A restarted Patroni
-    /// finds its name in the leader key.
-    keeps_owner: bool,
+    /// Patroni's keys. With them, the agents choose the owner, and the registry doesn't.
+    patroni: Option<patroni::Keys>,
     /// Bit *i*: the agent of worker *i* has reported that its database must not be master.
     unfit: u8,
     /// The log index that the master's agent recorded last. Agents run one shard.
@@ -245,13 +246,16 @@ pub enum RegistryCommand {
         /// Whether the database may be master.
         fit: bool,
     },
-    /// The master's agent records how far the log is acknowledged, so that standbys can compute their lag.
+    /// The master's agent records the end of its log, so that standbys can compute their lag.
     Position {
         /// The master's token. A previous master's token is rejected.
         token: Revision,
         /// The log index.
         index: u32,
     },
+    /// A Patroni agent writes a key.
+    #[doc(hidden)]
+    Patroni { token: Revision, write: patroni::KeyWrite },
 }
 
 impl Registry {
@@ -281,11 +285,11 @@ impl Registry {
         );
         let never_promoted = (0..config.layout.initial_nodes()).filter(|index| !config.is_candidate(*index));
         let never_promoted = never_promoted.fold(0, |bits, index| bits | bit(index as u8));
-        let keeps_owner = config.agent().is_some_and(|agent| agent.primary_start_timeout_us > 0);
+
         let (max_workers, copies_to_all) = (config.max_nodes() as u8, config.layout.balancers.is_empty());
         let registry = Self { elects_unclean: cluster.workers.unclean_election, ..registry };
-        let registry =
-            Self { durable, strict, no_failover: never_promoted, keeps_owner, max_workers, copies_to_all, ..registry };
+        let registry = Self { durable, strict, no_failover: never_promoted, max_workers, copies_to_all, ..registry }
+            .with_patroni_keys(config);
         if matches!(cluster.manager.protocol, Protocol::Zab(_)) { registry.with_sequences() } else { registry }
     }
 
@@ -322,7 +326,7 @@ impl Registry {
             granted,
             emptied,
             next_sequence,
-            keeps_owner: false,
+            patroni: None,
             unfit: 0,
             position: 0,
             max_workers: workers,

@@ -65,11 +65,6 @@ impl Registry {
         self.is_registered(worker) && self.no_failover & bit(worker) == 0 && self.is_fit(worker)
     }
 
-    /// Whether another worker could take this shard over from its owner.
-    pub(in crate::ha) fn can_fail_over(&self, shard: &Shard) -> bool {
-        self.indexes().any(|worker| shard.owner != Some(worker) && self.may_own(shard, worker))
-    }
-
     /// Whether an owner may hand over to a worker. Without in-sync sets, only the owner knows which replicas are caught
     /// up.
     pub(super) fn may_follow(&self, shard: &Shard, worker: u8) -> bool {
@@ -95,7 +90,7 @@ impl Registry {
     fn assign(&mut self, all_up_to_date: MostUpToDate) {
         for (index, up_to_date) in (0..self.shards.len()).zip(all_up_to_date) {
             let shard = self.shards[index];
-            if shard.owner.is_some() {
+            if shard.owner.is_some() || self.patroni.is_some() {
                 continue;
             }
             let best = self

@@ -395,6 +395,14 @@ impl Registrar {
         }
     }
 
+    /// Sends the next keep-alive now, and the one after it an interval and `extra_us` later.
+    pub(in crate::ha) fn renew_now(&mut self, extra_us: u64, out: &mut Outbox<Ha>) {
+        let interval_us = self.keep_alive_us();
+        let pause_us = interval_us + extra_us.min(ttl_us(&self.config).saturating_sub(interval_us) / 4);
+        out.set_timer(message::Timer::Registry(Timer::KeepAlive), pause_us, pause_us);
+        self.keep_alive(out);
+    }
+
     /// Switches to the next member because this one cannot serve, unless all have failed.
     fn abandon_member(&mut self, out: &mut Outbox<Ha>) {
         self.session.failed = self.session.failed.saturating_add(1);

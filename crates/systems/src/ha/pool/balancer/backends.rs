@@ -4,8 +4,10 @@ use ha_lab_sim::{LocalTime, MachineId, Outbox};
 
 use super::super::health::most_ejected;
 use super::{Balancer, LOAD_SAMPLE_US};
+use crate::ha::haproxy;
 use crate::ha::message::{Message, Timer};
 use crate::ha::note::Note;
+use crate::ha::pool::BalancerProduct;
 use crate::ha::system::Ha;
 
 impl Balancer {
@@ -13,7 +15,28 @@ impl Balancer {
         let Some(check) = self.options.check else { return };
         let round = self.backends[index].checks.begin();
         out.datagram(self.nodes[index], Message::Check { round, deep: check.deep });
-        out.set_timer(Timer::CheckTimeout(index as u8), check.timeout_us, check.timeout_us);
+        let timeout_us = if self.is_haproxy() {
+            haproxy::check_connect_us(check.interval_us, check.timeout_us, self.options.connect_timeout_us)
+        } else {
+            check.timeout_us
+        };
+        out.set_timer(Timer::CheckTimeout(index as u8), timeout_us, timeout_us);
+    }
+
+    /// Handles the acceptance of a check's connection, which is all that a shallow check needs.
+    pub(super) fn check_connected(&mut self, now: LocalTime, index: usize, round: u32, out: &mut Outbox<Ha>) {
+        let checks = &mut self.backends[index].checks;
+        let Some(check) = self.options.check.filter(|_| checks.awaits(round)) else { return };
+        if check.deep {
+            out.set_timer(Timer::CheckTimeout(index as u8), check.timeout_us, check.timeout_us);
+        } else if checks.answered(round) {
+            out.cancel_timer(Timer::CheckTimeout(index as u8));
+            self.checked(now, index, true, out);
+        }
+    }
+
+    pub(super) fn is_haproxy(&self) -> bool {
+        self.options.product == Some(BalancerProduct::Haproxy)
     }
 
     /// Counts the result of a health check, and schedules the next one.

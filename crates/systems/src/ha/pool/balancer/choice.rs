@@ -6,6 +6,7 @@ use super::super::config::{BalancerConfig, Strategy};
 use super::super::strategy::{Candidate, attempt_rng};
 use super::{Backend, Balancer, Forwarded, traffic_manager};
 use crate::ha::caller::Call;
+use crate::ha::haproxy;
 use crate::ha::ingress::Steering;
 use crate::ha::limits::KEYS;
 
@@ -17,6 +18,9 @@ impl Balancer {
         // Probes cycle through all keys, whereas a user request has its own.
         let key = if id.canary { u64::from(id.ordinal) % (KEYS as u64 - 1) } else { op.key.into() };
         let mut rng = attempt_rng(self.config.seed, id, attempt, forwarded.tries.into());
+        if self.is_haproxy() && self.options.strategy == Strategy::TwoChoices {
+            return haproxy::pick_at_random(&candidates, &mut rng);
+        }
         self.pickers[usize::from(id.canary)].pick(&candidates, key, &mut rng)
     }
 
@@ -45,6 +49,11 @@ impl Balancer {
         let rank = |candidate: &Candidate| self.rank(client, candidate.index.into());
         let best = candidates.iter().map(rank).min();
         candidates.retain(|candidate| Some(rank(candidate)) == best);
+        // HAProxy uses only its first backup server, and only while all others are down.
+        if self.is_haproxy() && best.is_some_and(|(is_backup, _)| is_backup) {
+            let first = self.backends.iter().position(|backend| self.sends_to(backend));
+            candidates.retain(|candidate| Some(candidate.index.into()) == first);
+        }
         candidates
     }
 

@@ -8,6 +8,7 @@ use super::super::config::{BalancerProduct, Retries};
 use super::super::strategy::attempt_rng;
 use super::Balancer;
 use crate::ha::caller::Call;
+use crate::ha::haproxy;
 use crate::ha::limits::{FORWARDED, Limit};
 use crate::ha::link::{Link, confirm_refusal};
 use crate::ha::message::{Answer, Message, OpKind, RequestId, Timer};
@@ -156,6 +157,7 @@ impl Balancer {
         forwarded.tried |= 1 << to;
         let timeout_us = self.guard.timeout_us(now, deadline);
         let connect_us = self.options.connect_timeout_us.filter(|connect_us| *connect_us < timeout_us);
+        let connect_us = connect_us.or(self.has_longer_connect_timeout(now, &forwarded).then_some(timeout_us));
         forwarded.is_connecting = connect_us.is_some();
         self.slots[slot] = forwarded;
         self.backends[index].active[usize::from(id.canary)] += 1;
@@ -167,6 +169,13 @@ impl Balancer {
         let deadline_us = deadline.map(|_| timeout_us);
         out.stream(self.nodes[index], Message::Request { id, attempt, op, epoch: 0, deadline_us });
         self.set_attempt_timer(now, slot, timer_us, out);
+    }
+
+    /// Whether connecting may take longer than the response timeout, which a real product starts once it is connected.
+    fn has_longer_connect_timeout(&self, now: LocalTime, forwarded: &Forwarded) -> bool {
+        self.options.product.is_some()
+            && forwarded.call.deadline.is_none()
+            && self.options.connect_timeout_us > Some(self.guard.timeout_us(now, None))
     }
 
     fn set_attempt_timer(&mut self, now: LocalTime, slot: usize, timeout_us: Micros, out: &mut Outbox<Ha>) {
@@ -212,6 +221,13 @@ impl Balancer {
         }
         let index = usize::from(forwarded.at);
         if let Some(answer) = forwarded.unreachable.filter(|_| !forwarded.outlasts_client) {
+            let ends =
+                forwarded.sent.zip(self.options.connect_timeout_us).map(|(sent, connect_us)| sent.after(connect_us));
+            if let Some(ends) =
+                ends.filter(|ends| *ends > now && self.options.product.is_some() && forwarded.call.deadline.is_none())
+            {
+                return self.set_attempt_timer(now, slot, ends.since(now), out);
+            }
             return self.attempt_ended(now, slot, answer, CallResult::Failed(Failure::TimedOut), out);
         }
         if let Some(sent) = forwarded.sent.filter(|_| forwarded.is_connecting && !forwarded.outlasts_client) {
@@ -221,9 +237,11 @@ impl Balancer {
             let left_us = self.guard.timeout_us(sent, forwarded.call.deadline).saturating_sub(now.since(sent));
             return self.set_attempt_timer(now, slot, left_us, out);
         }
+        // A connection that has just proved not to be stalled stays open: the handshake of a new one would look like a stall.
+        let is_reachable = !forwarded.outlasts_client && self.has_longer_connect_timeout(now, &forwarded);
         // If nothing has arrived on the connection since the request was sent, the worker may be dead.
         let link = &mut self.backends[index].link;
-        if link.is_silent_since(forwarded.link) {
+        if link.is_silent_since(forwarded.link) && !is_reachable {
             link.closed();
             out.close(self.nodes[index]);
         }
@@ -305,19 +323,26 @@ impl Balancer {
         }
         self.check_drained(index, out);
         match if may_retry { self.retry_target(now, &forwarded, out) } else { None } {
-            Some(to) => self.retry(now, slot, to, out),
+            Some(to) => self.retry(now, slot, to, result, out),
             None => self.answer(now, slot, answer, out),
         }
     }
 
-    fn retry(&mut self, now: LocalTime, slot: usize, to: u8, out: &mut Outbox<Ha>) {
+    fn retry(&mut self, now: LocalTime, slot: usize, to: u8, result: CallResult, out: &mut Outbox<Ha>) {
+        let is_haproxy = self.is_haproxy();
         let (Some(retries), Some(forwarded)) = (self.options.retries, self.slots.get_mut(slot)) else { return };
         let backoff_us = || {
             let Call { id, attempt, .. } = forwarded.call;
             let mut rng = attempt_rng(self.config.seed, id, attempt, 1 << 7 | u32::from(forwarded.tries));
             (retries.backoff_us > 0).then(|| self.guard.backoff_us(forwarded.tries, &mut rng))
         };
-        let Some(delay_us) = retries.same_worker_after_us.or_else(backoff_us) else {
+        let pause_us = match result {
+            CallResult::Failed(why) if is_haproxy => {
+                haproxy::turnaround_us(why, to == forwarded.at, self.options.connect_timeout_us)
+            }
+            _ => retries.same_worker_after_us,
+        };
+        let Some(delay_us) = pause_us.or_else(backoff_us) else {
             return self.send(now, slot, Some(to), out);
         };
         if has_passed(forwarded.call.deadline, now.after(delay_us)) {
@@ -340,12 +365,19 @@ impl Balancer {
         self.send(now, slot, to, out);
     }
 
+    /// Picks a server as HAProxy's `option redispatch` does: any but the last one, unless that is the only one.
+    fn redispatch(&mut self, now: LocalTime, forwarded: &Forwarded) -> Option<u8> {
+        [1 << forwarded.at, 0].into_iter().find_map(|tried| self.pick(now, &Forwarded { tried, ..*forwarded }))
+    }
+
     /// Whether the options allow a retry after this failure.
     fn may_retry(&self, now: LocalTime, forwarded: &Forwarded, answer: Answer, result: CallResult) -> bool {
         self.options.retries.is_some_and(|retries| {
             let is_excepted = match result {
-                CallResult::Failed(Failure::ErrorResponse) => retries.except_error_responses,
-                CallResult::Failed(Failure::TimedOut) => retries.except_timeouts,
+                CallResult::Failed(why) if self.is_haproxy() => {
+                    haproxy::is_excepted(retries, why, answer != Answer::Refused)
+                }
+                CallResult::Failed(why) => retries.excepts(why),
                 _ => false,
             };
             !is_excepted
@@ -359,7 +391,13 @@ impl Balancer {
     /// Returns the worker on which to retry a failed request, if there is one and the budget allows it.
     fn retry_target(&mut self, now: LocalTime, forwarded: &Forwarded, out: &mut Outbox<Ha>) -> Option<u8> {
         let Retries { same_worker_after_us, .. } = self.options.retries?;
-        let to = if same_worker_after_us.is_some() { forwarded.at } else { self.pick(now, forwarded)? };
+        let to = if same_worker_after_us.is_some() {
+            forwarded.at
+        } else if self.is_haproxy() {
+            self.redispatch(now, forwarded)?
+        } else {
+            self.pick(now, forwarded)?
+        };
         let is_probe = forwarded.call.id.canary;
         self.guard.grants_retry(is_probe, out).then(|| {
             self.retries += u32::from(!is_probe);

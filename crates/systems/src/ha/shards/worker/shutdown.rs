@@ -1,4 +1,4 @@
-//! An orderly stop (SIGTERM) of a worker: Patroni's shutdown, Kafka's controlled shutdown.
+//! An orderly stop (SIGTERM) of a worker, as in Kafka's controlled shutdown.
 //!
 //! The worker stops taking writes and waits until its standbys have its logs. It then revokes its own lease, so the manager
 //! reassigns its shards at once. Each of the two waits is limited to the failure detection timeout. If the manager can't be
@@ -9,6 +9,7 @@ use ha_lab_sim::{Input, LocalTime, MachineId, Outbox};
 use super::Worker;
 use crate::ha::manager::registry::{RegistryCommand, Revision};
 use crate::ha::message::{Answer, Message, Timer};
+use crate::ha::note::StepDown;
 use crate::ha::system::Ha;
 
 /// The phase of an orderly stop.
@@ -38,7 +39,7 @@ impl Worker {
             return;
         }
         for shard in 0..self.config.shards() {
-            self.with_node(shard, out, |node, out| node.announce_stop(now, out));
+            self.with_node(shard, out, |node, out| node.announce_stop(now, StepDown::Stopped, out));
         }
         let Some((lease, _)) = self.registrar.claim() else { return out.exit() };
         self.registrar.leave(out);

@@ -1,13 +1,10 @@
-//! A worker whose database runs under an agent: which inputs the agent takes, and when the database may take over.
+//! A worker whose database runs under [Patroni's agent](crate::ha::patroni).
 
-use std::rc::Rc;
+use ha_lab_sim::{LocalTime, Outbox};
 
-use ha_lab_sim::{Input, LocalTime, Outbox};
-
-use super::super::agent::Database;
 use super::Worker;
-use crate::ha::manager::registry::RegistrarUpdate;
-use crate::ha::message::{Answer, Command, Message, Timer};
+use crate::ha::manager::registry::patroni::FailoverKey;
+use crate::ha::patroni::{Database, Ineligible, Patroni, candidates};
 use crate::ha::system::Ha;
 
 impl Worker {
@@ -18,59 +15,37 @@ impl Worker {
 
     /// Returns how many writes the database is behind, if that keeps it from being promoted.
     pub fn excess_lag(&self) -> Option<u32> {
-        self.agent.as_ref()?.excess_lag(self.node(0)?, self.registrar.map())
+        let node = self.node(0).filter(|node| node.epoch_as_master().is_none())?;
+        self.agent.as_ref()?.excess_lag(node.log_end().index, self.registrar.map())
     }
 
-    /// Whether the data node may be told that it owns its shard.
-    pub(super) fn may_take_over(&self) -> bool {
-        self.database() == Database::Running && self.excess_lag().is_none()
+    /// Returns why the agent didn't take the leader lock, while that is free.
+    #[doc(hidden)]
+    pub fn ineligible(&self) -> Option<Ineligible> {
+        self.agent.as_ref()?.ineligible
     }
 
-    /// Returns true if the input is for the agent, or for a database that is down.
-    pub(super) fn agent_handles(&mut self, now: LocalTime, input: &Input<Ha>, out: &mut Outbox<Ha>) -> bool {
-        let Some(agent) = &mut self.agent else { return false };
-        let is_down = agent.database != Database::Running;
-        match *input {
-            Input::Command(Command::DatabaseCrash) => {
-                agent.database_crashed(out);
-                self.with_node(0, out, |node, out| node.crash(now, out));
-            }
-            Input::Timer(Timer::DatabaseStart) => {
-                agent.database_started(out);
-                self.apply_registrar_update(now, RegistrarUpdate { map: true, ..RegistrarUpdate::default() }, out);
-            }
-            // Patroni's `/primary` reports who holds the lock, whatever the state of the database (`api.py`: `do_GET`).
-            Input::Message { from, body: Message::Check { round, .. }, .. } => {
-                let Some(epoch) = self.lock_without_master().or(is_down.then_some(0)) else { return false };
-                out.datagram(from, Message::CheckReply { round, master: epoch > 0, epoch, well: epoch > 0 });
-            }
-            Input::Message { from, body: Message::Request { id, attempt, .. }, .. } if is_down => {
-                out.stream(from, Message::Response { id, attempt, answer: Answer::NotMaster(None), epoch: 0 });
-            }
-            Input::Message { body: Message::Shard(..) | Message::WhoHas, .. } if is_down => {}
-            _ => return false,
-        }
-        true
+    /// Returns the members that the agent has to reach in failsafe mode, as a bit set.
+    #[doc(hidden)]
+    pub fn failsafe_members(&self) -> Option<u8> {
+        self.agent.as_ref().map(|_| self.registrar.map().failsafe_key())
     }
 
-    /// Returns the token of the lock, if the agent holds it and the database is not master yet.
-    fn lock_without_master(&self) -> Option<u32> {
-        let (lease, _) = self.registrar.claim()?;
-        let map = self.registrar.map();
-        let shard = map.shard(0).filter(|shard| shard.owner == Some(self.index) && lease <= map.revision())?;
-        self.node(0)?.as_master().is_none().then_some(shard.token)
+    /// Whether the agent rejects the operator's request for another primary.
+    #[doc(hidden)]
+    pub fn rejects(&self, candidate: Option<u8>, is_forced: bool) -> bool {
+        let request = FailoverKey { candidate, is_forced };
+        self.agent.is_some() && candidates(&self.config, self.registrar.map(), Some(request)) == 0
     }
 
-    /// Lets the agent report to the manager, and run its loop if `is_loop`.
-    pub(super) fn supervise(&mut self, now: LocalTime, is_loop: bool, out: &mut Outbox<Ha>) {
-        let (Some(agent), Some(Some(node))) = (&mut self.agent, self.nodes.first()) else { return };
-        let map = Rc::clone(self.registrar.map());
-        let position = if is_loop { agent.run_loop(now, node, &map, out) } else { None };
-        // After a restart the watch replays old revisions, which say nothing about the present.
-        if self.registrar.claim().is_some_and(|(lease, _)| lease <= map.revision()) {
-            for order in position.into_iter().chain(agent.report(node, &map, is_loop, out)) {
-                self.registrar.ask(order, out);
-            }
-        }
+    /// Runs a step of the agent, if there is one.
+    pub(super) fn with_agent<T>(
+        &mut self,
+        now: LocalTime,
+        out: &mut Outbox<Ha>,
+        step: impl FnOnce(&mut Patroni<'_>) -> T,
+    ) -> Option<T> {
+        let (agent, node) = (self.agent.as_deref_mut()?, self.nodes.first_mut()?.as_deref_mut()?);
+        Some(step(&mut Patroni { agent, node, registrar: &mut self.registrar, config: &self.config, now, out }))
     }
 }

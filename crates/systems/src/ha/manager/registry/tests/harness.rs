@@ -236,6 +236,7 @@ pub fn config(flavor: Flavor, workers: usize, spares: u8, members: usize) -> Con
         service: None,
         ingress: None,
         placement: None,
+        program: None,
         vote_round_trip_us: 0,
     }
 }

@@ -1,0 +1,71 @@
+//! The [combined](super::combined) settings of Patroni.
+
+use serde_json::{Value, json};
+
+use super::combined::{Relative, SECOND, number};
+use super::values::Values;
+
+pub(super) fn write(values: &Values<'_>) -> Option<Relative> {
+    let mode = match values.get("synchronous_mode")?.as_str()? {
+        "on" => json!("sync"),
+        "quorum" => json!({ "semi_sync": { "standbys": values.number("synchronous_node_count")? } }),
+        _ => json!("async"),
+    };
+    // The agent decides when to stop waiting, so the time has no effect.
+    let fallback = if mode == "async" || values.flag("synchronous_mode_strict")? {
+        json!("strict")
+    } else {
+        json!({ "degrade": { "after_us": values.number("loop_wait")? } })
+    };
+    let count = values.number("synchronous_node_count").filter(|count| *count > 1 && mode == "sync");
+    let (nofailover, nosync, nodes) =
+        (values.get("nofailover")?, values.get("nosync")?, values.nodes.unwrap_or(0) as u64);
+    Some(vec![
+        ("replication.mode", mode),
+        ("replication.fallback", fallback),
+        ("never_promoted", nofailover.as_u64().unwrap_or(0).into()),
+        ("decision.manager.agent.nofailover", nofailover.as_array().cloned().unwrap_or_default().into()),
+        (
+            "decision.manager.agent.nosync",
+            nosync.as_u64().map_or_else(|| nosync.clone(), |last| (nodes.saturating_sub(last)..nodes).collect()),
+        ),
+        ("decision.manager.agent.synchronous_node_count", count.into()),
+    ])
+}
+
+pub(super) fn read(name: &str, nodes: &Value) -> Option<Value> {
+    let replication = &nodes["replication"];
+    let quorum = number(replication, "/mode/semi_sync/standbys");
+    let agent = &nodes["decision"]["manager"]["agent"];
+    let tagged = |tag: &str| agent[tag].as_array().filter(|nodes| !nodes.is_empty()).map(|_| agent[tag].clone());
+    match name {
+        "synchronous_mode" if quorum.is_some() => Some("quorum".into()),
+        "synchronous_mode" if replication["mode"] == "sync" => Some("on".into()),
+        "synchronous_mode" if replication["mode"] == "async" => Some("off".into()),
+        "synchronous_mode_strict" => Some((replication["fallback"] == "strict").into()),
+        "synchronous_node_count" => Some(quorum.or(agent["synchronous_node_count"].as_u64()).unwrap_or(1).into()),
+        "nofailover" => tagged(name).or_else(|| number(nodes, "/never_promoted").map(Value::from)),
+        "nosync" => Some(tagged(name).unwrap_or(0.into())),
+        _ => None,
+    }
+}
+
+/// If the timeouts don't fit into `ttl`, Patroni lowers `loop_wait`, down to one second, and then `retry_timeout`
+/// (patroni/config.py). A value that the user gave is not changed, so that the rule is reported instead.
+pub(super) fn adjust_timeouts(values: &mut Values<'_>, is_given: &dyn Fn(&str) -> bool) {
+    let [Some(ttl), Some(loop_wait), Some(retry)] =
+        ["ttl", "loop_wait", "retry_timeout"].map(|name| values.number(name))
+    else {
+        return;
+    };
+    let room = ttl.saturating_sub(retry.saturating_mul(2));
+    if room >= loop_wait || is_given("loop_wait") || !(is_given("ttl") || is_given("retry_timeout")) {
+        return;
+    }
+    if room >= SECOND {
+        values.set("loop_wait", Some(room.into()));
+    } else if !is_given("retry_timeout") {
+        values.set("loop_wait", Some(SECOND.into()));
+        values.set("retry_timeout", Some(((ttl - SECOND) / 2 / SECOND * SECOND).into()));
+    }
+}

@@ -1,0 +1,38 @@
+//! MySQL Group Replication's majorities and membership.
+
+use super::{Outcome, database};
+
+fn group(expel_timeout: u32, events: &str) -> Outcome {
+    database(&format!("mysql-group-replication, member_expel_timeout: {expel_timeout}"), events).run(150, 1)
+}
+
+#[test]
+fn a_majority_commits() {
+    assert_eq!(group(30, "10s: kill C").outages(), [0.0; 0]);
+    assert!(group(5, "10s: kill B C").is_down());
+}
+
+/// MySQL 9.6 took these times.
+#[test]
+fn a_failover_waits_for_one_expulsion() {
+    for (expel_timeout, measured) in [(5, 22.9), (30, 38.5)] {
+        let run = group(expel_timeout, "10s: kill A");
+        assert!((run.downtime() / measured - 1.0).abs() < 0.1, "{:?}", run.outages());
+        assert_eq!((run.promoted_nodes(), run.metrics().writes.lost), (vec![1], 0));
+    }
+}
+
+#[test]
+fn the_group_shrinks_when_members_leave_and_grows_when_they_return() {
+    assert_eq!(group(5, "10s: stop B, 40s: stop C").outages(), [0.0; 0]);
+    assert!(group(5, "10s: stop B, 40s: kill C").is_down());
+    assert!(
+        !group(5, "10s: stop B, 20s: kill C, 30s: kill A, 50s: restart A B C, 60s: promote A, 80s: kill A").is_down()
+    );
+}
+
+#[test]
+fn restarts_do_not_restore_a_lost_majority() {
+    assert!(group(5, "10s: kill A B, 20s: restart A B").is_down());
+    assert!(!group(5, "10s: kill B, 12s: restart B, 60s: kill A").is_down());
+}

@@ -1,0 +1,43 @@
+//! The real programs whose own rules replace those of the generic protocols.
+//!
+//! Each has a module that is named after it. The other programs are chosen by their options.
+
+use ha_lab_sim::MachineId;
+use serde::Serialize;
+
+use super::patroni::Ineligible;
+
+/// The program that the data nodes run.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub enum Program {
+    GroupReplication,
+    Kafka,
+    Mha,
+    Redis,
+    ZooKeeper,
+}
+
+/// Why a program's own rules keep a node from becoming master.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Hold {
+    Patroni(Ineligible),
+    /// MHA has aborted the failover, because this replica doesn't answer.
+    DeadReplica(MachineId),
+    /// A Group Replication member has restarted, and no group has admitted it yet.
+    OutsideGroup,
+    /// A MongoDB arbiter has no data.
+    Arbiter,
+}
+
+impl Hold {
+    /// Returns the words for the trace's hash.
+    pub(super) fn words(self) -> (u64, u64) {
+        match self {
+            Self::Patroni(why) => (0, why as u64),
+            Self::DeadReplica(replica) => (1, replica.number().into()),
+            Self::OutsideGroup => (2, 0),
+            Self::Arbiter => (3, 0),
+        }
+    }
+}
