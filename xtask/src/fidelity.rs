@@ -2,6 +2,7 @@
 
 use anyhow::Result;
 
+use crate::checks::cargo_test;
 use crate::cmd::{Run as _, cmd};
 use crate::{paths, system};
 
@@ -14,6 +15,10 @@ pub fn run(args: &[&str]) -> Result<()> {
             system::require_python()?;
             cmd(&format!("python3 -B {FOLDER}/experiments.py")).args(args).run()
         }
+        ["compare", names @ ..] => cargo_test("--test import experiments::only -- --nocapture")
+            .env("HALAB_TIMES", "1")
+            .env("HALAB_EXPERIMENTS", names.join(" "))
+            .run(),
         _ => time_failovers(args),
     }
 }

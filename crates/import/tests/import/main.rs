@@ -2,5 +2,6 @@
 #![cfg(not(target_arch = "wasm32"))]
 
 mod balancers;
+mod experiments;
 mod random;
 mod systems;

@@ -1,0 +1,101 @@
+//! The experiments in `tests/measured/experiments`, and their scenarios.
+
+use std::collections::BTreeMap;
+use std::fs;
+use std::path::{Path, PathBuf};
+
+use ha_lab_engine::scenario::{Scenario, Setup, Target, read};
+use ha_lab_import::{File, Options, import};
+use serde::Deserialize;
+use serde_json::{Map, Value};
+
+/// Configuration files and events, with the outcomes on the real program.
+#[derive(Deserialize)]
+pub struct Experiment {
+    /// The product, the seed and a number, such as `patroni/1-07`.
+    #[serde(skip)]
+    pub name: String,
+    pub product: String,
+    /// What the generator has drawn. The lab doesn't get this.
+    pub settings: Map<String, Value>,
+    /// Times in milliseconds, and lines of the YAML form.
+    pub events: Vec<(u64, String)>,
+    pub until_ms: u64,
+    pub client: Client,
+    /// The settings of a product that has no importer.
+    table: Option<Map<String, Value>>,
+    files: BTreeMap<String, String>,
+    pub runs: Vec<Observed>,
+}
+
+#[derive(Deserialize)]
+pub struct Client {
+    pub every_ms: u64,
+    pub timeout_ms: u64,
+    /// The outcome is read from the requests of this last stretch.
+    pub last_ms: u64,
+    pub is_poisson: bool,
+    reads: bool,
+}
+
+/// What the client saw in one run.
+#[derive(Deserialize)]
+pub struct Observed {
+    pub primaries: Vec<usize>,
+    pub resumes: bool,
+    pub lost: usize,
+    pub gap_ms: u64,
+    pub failed: u64,
+    pub sent: u64,
+}
+
+pub fn root() -> PathBuf {
+    Path::new(env!("CARGO_MANIFEST_DIR")).join("../..")
+}
+
+/// Returns all experiments, sorted by name.
+pub fn experiments() -> Vec<Experiment> {
+    let list = |folder: PathBuf| fs::read_dir(folder).expect("a folder").map(|entry| entry.expect("an entry").path());
+    let read = |path: PathBuf| {
+        let experiment: Experiment = serde_json::from_slice(&fs::read(&path).expect("a file")).expect("an experiment");
+        Experiment {
+            name: format!("{}/{}", experiment.product, path.file_stem().expect("a name").display()),
+            ..experiment
+        }
+    };
+    let mut all: Vec<_> = list(root().join("tests/measured/experiments")).flat_map(list).map(read).collect();
+    all.sort_by(|first, second| first.name.cmp(&second.name));
+    all
+}
+
+impl Experiment {
+    /// Returns the system of the files, with the harness's client and machines.
+    pub fn scenario(&self) -> Result<Scenario, String> {
+        let mut scenario = if let Some(table) = &self.table {
+            let settings: Vec<_> = table.iter().map(|(name, value)| format!("{name}: {value}")).collect();
+            let text = format!("database: {{product: {}, {}}}", self.product, settings.join(", "));
+            read(&text).map_err(|error| format!("{error:?}"))?
+        } else {
+            let files: Vec<_> = self.files.iter().map(|(name, text)| File::new(name, text)).collect();
+            import(&files, &Options::default()).map_err(|error| format!("{error:?}"))?.scenario
+        };
+        let Client { every_ms, timeout_ms, is_poisson, reads, .. } = self.client;
+        let clients = &mut scenario.clients;
+        (clients.sites, clients.attempts, clients.timeout_us) = (1, 1, 1_000 * timeout_ms);
+        clients.read_permille = if reads { 1_000 } else { 0 };
+        clients.mean_gap_us = is_poisson.then_some(1_000 * every_ms);
+        clients.canary_us = (!is_poisson).then_some(1_000 * every_ms);
+        // A namespace doesn't boot, and the app servers do no work.
+        scenario.machines.boot_us = 0;
+        if let Setup::Pool(pool) = &mut scenario.system {
+            pool.worker.service_us = 1_000;
+        }
+        Ok(scenario)
+    }
+}
+
+/// Returns the harness's position for a node of the scenario. The import moves Patroni's `nofailover` nodes to the end.
+pub fn real_position(scenario: &Scenario, node: usize) -> usize {
+    let named = scenario.machines.names.iter().find(|named| named.on == Target::Node(node as u8));
+    named.and_then(|named| "ABCDE".find(named.name.strip_prefix("pg-")?)).unwrap_or(node)
+}
