@@ -207,7 +207,7 @@ mod tests {
     fn arbiters_and_synchronous_standbys_are_labelled() {
         for (keys, lines) in [
             ("product: patroni, nodes: 3, synchronous_mode: on", ["synchronous", "asynchronous"]),
-            ("product: mongodb, arbiters: 1", ["follows A", "arbiter: votes only"]),
+            ("product: mongodb, arbiters: 1", ["term 1", "arbiter: votes only"]),
         ] {
             let mut player = Player::new(ha_lab_engine::scenario::read(&format!("database: {{{keys}}}")).unwrap());
             player.seek(SimTime::from_us(5_000_000));
