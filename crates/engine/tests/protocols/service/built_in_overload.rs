@@ -72,7 +72,8 @@ impl Pair {
         });
         let is_as_planned = |lab: &Lab| {
             let failovers = lab.recorder.failovers();
-            served_percent(lab, &(0..10)) >= 99
+            // A request counts when it is sent, so the fault at 10 s also fails some of the second before.
+            served_percent(lab, &(0..9)) >= 99
                 && failovers.len() == self.failovers
                 && failovers.iter().all(|failover| failover.at.us() < (self.window.start - 5) * 1_000_000)
         };
