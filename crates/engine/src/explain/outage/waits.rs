@@ -17,7 +17,7 @@ use super::{Outage, Wait, master_at, replay};
 use crate::explain::history::{faults, key_events};
 use crate::player::Player;
 
-/// An election or a first write that takes longer than this time plus so many one-way messages is waiting for something else.
+/// An election or a first write that takes longer than this time plus this many one-way messages is waiting for something else.
 const STUCK_US: Micros = 2_000_000;
 const STUCK_MESSAGES: u64 = 12;
 

@@ -84,7 +84,7 @@ impl DataNode {
         bits(nodes.map(|(node, _)| node)) | 1 << self.index
     }
 
-    /// Whether this is a primary that suspects so many members that the rest are no majority.
+    /// Whether this is a primary, and the members that it does not suspect are not a majority.
     pub(super) fn lacks_group_majority(&self, now: LocalTime) -> bool {
         self.as_master().filter(|_| self.is_group_member()).is_some_and(|master| {
             let members = master.in_sync.members;
