@@ -242,6 +242,7 @@ pub fn setting_name(lang: Lang, ending: &str) -> Option<&'static str> {
         "/to_clients/lo_us" => words!(lang, "Latency to clients", "客户端延迟"),
         "/clients/timeout_us" => words!(lang, "Client timeout", "客户端超时"),
         "/claim/ttl_us" => words!(lang, "Lease TTL", "租约时长（TTL）"),
+        "/agent/synchronous_node_count" => words!(lang, "Second synchronous standby", "第二个同步备节点"),
         "/dns/ttl_us" | "/ingress/dns/ttl_us" => words!(lang, "DNS TTL", "DNS 缓存时间（TTL）"),
         "/proxy/check_us"
         | "/check/interval_us"

@@ -157,6 +157,7 @@ fn a_line_that_the_lab_cannot_run_says_why() {
             "takes 1ms here, and “slow_disk” can stretch it to at most 1s",
         ),
         (database("patroni", "tags: {nofailover: true}"), "as in “nofailover: [B]”"),
+        (database("patroni", "nosync: 1"), "synchronous_mode"),
         (database("kafka", "nodes: 9"), "needs a value from 1 to 8"),
         (database("kafka", "nodes: 3, brokers: 4"), "can't be used together"),
         (database("kafka", "acks: 1, min.insync.replicas: 2"), "only with acks = all"),

@@ -165,7 +165,11 @@ fn the_chain_leads_from_the_fault_to_the_end_without_probes() {
 #[test]
 fn a_products_own_rule_is_named_when_it_prevents_the_failover() {
     for (keys, reason, setting) in [
-        ("product: patroni, synchronous_mode: on", "C can't take over: it isn't a synchronous", "Synchronous standbys"),
+        (
+            "product: patroni, synchronous_mode: on",
+            "C can't take over: it isn't a synchronous",
+            "Second synchronous standby",
+        ),
         ("product: patroni, pause: true", "the cluster is in maintenance mode", "Maintenance mode"),
         ("product: mha", "MHA aborted the failover, because B didn't answer", ""),
     ] {
