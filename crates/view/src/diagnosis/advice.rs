@@ -140,6 +140,8 @@ struct Measured {
     result: RunResult,
     harm_us: Micros,
     harm_in_trouble_us: Micros,
+    /// The share of requests that were served, among those with an outcome.
+    served: f64,
 }
 
 impl AdviceSearch {
@@ -258,10 +260,11 @@ impl AdviceSearch {
         let harm_us = self.harm_us(result);
         let harm_in_trouble_us =
             trial.harm_after_us.unwrap_or(harm_us).saturating_sub(trial.harm_before_us.unwrap_or(0));
-        let measured = Measured { result, harm_us, harm_in_trouble_us };
+        let measured = Measured { result, harm_us, harm_in_trouble_us, served: served_share(&trial.player) };
         if let (Some(baseline), Some(setting)) = (self.baseline, trial.setting) {
             self.advice.simulated += 1;
-            if measured.is_better_than(&baseline) {
+            // An outage's edges lie between two requests, so they can move although no request fares better.
+            if measured.is_better_than(&baseline) && (self.is_split_brain || measured.served > baseline.served) {
                 self.advice.offers.push(Offer { setting, before: baseline.result, after: result });
             }
         } else {
@@ -301,6 +304,13 @@ impl Measured {
             && self.result.lost_writes <= baseline.result.lost_writes
             && self.result.split_brain_us <= baseline.result.split_brain_us
     }
+}
+
+fn served_share(player: &Player) -> f64 {
+    let traffic = player.metrics_recorder().traffic(player.now());
+    let served: u64 = traffic.iter().map(|bucket| bucket.served).sum();
+    let failed: u64 = traffic.iter().map(|bucket| bucket.failed).sum();
+    served as f64 / (served + failed).max(1) as f64
 }
 
 fn result(player: &Player) -> RunResult {
