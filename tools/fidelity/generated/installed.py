@@ -21,7 +21,7 @@ COMMANDS = {
 }
 
 
-def check_machine() -> None:
+def check_machine(programs: tuple[Path, ...] = tuple(COMMANDS)) -> None:
     main.check_machine(DEBIAN.split())
-    if missing := [command for program, command in COMMANDS.items() if not program.exists()]:
+    if missing := [COMMANDS[program] for program in programs if not program.exists()]:
         sys.exit("\n  ".join(["fidelity: programs are missing. Install them with:", *missing]))

@@ -25,9 +25,9 @@ SET_ROOT = struct.pack("!iii1si1si", 1, 5, 1, b"/", 1, b"v", -1)
 SUCCESS = rb"^.{41}.{4}\x00{3}\x01.{8}\x00{4}"
 
 
-def write(server: Machine) -> object:
+def write(server: Machine, port: int = PORT) -> object:
     return request(
-        server.address, PORT, b"".join(struct.pack("!i", len(each)) + each for each in (CONNECT, SET_ROOT)), SUCCESS
+        server.address, port, b"".join(struct.pack("!i", len(each)) + each for each in (CONNECT, SET_ROOT)), SUCCESS
     )
 
 

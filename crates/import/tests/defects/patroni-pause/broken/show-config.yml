@@ -1,0 +1,4 @@
+loop_wait: 2
+pause: true
+retry_timeout: 8
+ttl: 20

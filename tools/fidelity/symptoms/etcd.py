@@ -1,0 +1,37 @@
+"""Three etcd members."""
+
+import re
+import shlex
+
+from network import Network
+from products.etcd import PORT
+from wire import http
+
+from .case import Case, Files, Program, add_nodes, exits_with_error
+
+PROGRAM = Program("etcd", ("etcd", "--version"))
+
+
+def is_healthy(network: Network) -> bool:
+    return all(http(member.address, PORT, "GET /health") for member in network.machines)
+
+
+def refuses_file(network: Network, files: Files) -> bool:
+    for member in add_nodes(network, files, "etcd.yml"):
+        member.start("etcd", "--config-file", "/run/etcd.yml")
+    return exits_with_error(network, lambda: is_healthy(network))
+
+
+def refuses_unit(network: Network, files: Files) -> bool:
+    # The machines have no systemd, so this runs the unit's command with the environment file's variables.
+    (command,) = re.findall(r"^ExecStart=(.*)", files["etcd.service"], re.MULTILINE)
+    for member in add_nodes(network, files, "etcd.env"):
+        member.start("env", *shlex.split(member.read("cat", "/run/etcd.env")), *shlex.split(command))
+    return exits_with_error(network, lambda: is_healthy(network))
+
+
+SYMPTOM = "etcd refuses to start"
+CASES = {
+    "etcd-flag-and-variable": Case(PROGRAM, SYMPTOM, refuses_unit),
+    "etcd-timeouts": Case(PROGRAM, SYMPTOM, refuses_file),
+}
