@@ -129,6 +129,17 @@ pub fn single_points(lang: Lang, subjects: &[String], is_complete: bool) -> Stri
     super::names::finish(lang, text)
 }
 
+/// Says that the system survives every single failure only if the assumed machines exist.
+#[doc(hidden)]
+pub fn conditional_verdict(lang: Lang, assumed: &[String]) -> String {
+    let list = assumed.join(words!(lang, ", ", "、"));
+    say!(
+        lang,
+        "The system survives each failure below, but these machines are only assumed: {list}.",
+        "系统能承受下列每种故障，但以下机器只是假定存在：{list}。"
+    )
+}
+
 /// Lists the machines, zones and links without which the service stays degraded.
 pub fn degrading(lang: Lang, subjects: &[String]) -> String {
     let list = subjects.join(words!(lang, ", ", "、"));

@@ -77,6 +77,7 @@ labels! {
     names: "Names", "Custom names for machines. The others keep their default names."; "名称", "机器的自定义名称；其余机器使用默认名称。";
     named: "Machine", "The machine to rename."; "机器", "要命名的机器。";
     own_name: "Name", "A unique name, such as db-1."; "名称", "唯一的名称，例如 db-1。";
+    assumed: "Assumed machines", "Machines that the imported files don't mention."; "假定的机器", "导入的文件中没有提到的机器。";
     down: "Down at the start", "Machines that stay off until they are started."; "启动时停机", "一开始处于停机状态、需要有人启动的机器。";
 
     // The scenario's title and description.

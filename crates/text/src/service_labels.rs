@@ -104,6 +104,7 @@ labels! {
     preempt: "Preemption", "A machine with a higher priority takes the VIP back when it returns. Off is nopreempt."; "抢占", "优先级更高的机器恢复后会抢回虚拟 IP；关闭即 nopreempt。";
     tracks_script: "Run the tracked script", "Whether this machine checks its service."; "运行检测脚本", "这台机器是否检测自己的服务。";
     password: "Password number", "Stands for auth_pass. Machines with different numbers drop each other's advertisements."; "密码编号", "代替 auth_pass。编号不同的机器会丢弃对方的通告。";
+    on_servers: "On the servers", "A pool's servers hold the virtual IP, without load balancers."; "运行在服务器上", "由服务器直接持有虚拟 IP，不使用负载均衡器。";
     version_3: "VRRP version 3", "The skew time scales with the advertisement interval."; "VRRP 版本 3", "偏移时间随通告间隔缩放。";
     higher_prio_send_advert: "Advertise before yielding", "Makes the winner announce the VIP again, which updates stale ARP entries (vrrp_higher_prio_send_advert)."; "让出前再通告一次", "促使获胜方重新宣告虚拟 IP，刷新过期的 ARP 表项（vrrp_higher_prio_send_advert）。";
     arp_timeout: "ARP timeout", "How long, on average, the network trusts an ARP entry before it checks it (Linux: base_reachable_time)."; "ARP 超时", "ARP 表项平均经过多久才会重新确认（Linux 的 base_reachable_time）。";

@@ -182,6 +182,7 @@ texts! {
     storage: "Shared storage", "共享存储";
     on_storage: "data on shared storage", "数据在共享存储上";
     gray: "Gray failure", "灰色故障";
+    assumed: "assumed", "假定";
     poisoned: "Corrupt data", "数据已损坏";
     dual_master: "Two masters", "双主";
     two_leaders: "Two leaders", "两个领导者";

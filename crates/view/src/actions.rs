@@ -27,7 +27,7 @@ impl ActionButton {
 
 /// Whether an action applies to a system with this layout, regardless of its target.
 pub(super) fn is_offered(action: &Action, layout: &Layout) -> bool {
-    let (has_balancers, has_members) = (!layout.balancers.is_empty(), !layout.members.is_empty());
+    let (has_balancers, has_members) = (layout.is_pool() || !layout.balancers.is_empty(), !layout.members.is_empty());
     match action {
         Action::PoisonWrite | Action::FireTimer { .. } => !layout.is_pool(),
         Action::Switchover { .. } => layout.data.len() > 1 && !has_balancers,
@@ -36,7 +36,7 @@ pub(super) fn is_offered(action: &Action, layout: &Layout) -> bool {
         Action::MoveTraffic { .. } => layout.service.ingress.is_some(),
         Action::Join { .. } | Action::Leave { .. } => has_balancers && has_members,
         Action::CancelScheduled { .. } | Action::RestoreScheduled { .. } | Action::AddNodeBeside { .. } => false,
-        Action::AddNode => layout.data.len() > 1 || has_balancers,
+        Action::AddNode => !layout.is_direct_pool && (layout.data.len() > 1 || has_balancers),
         Action::AcceptLoss { .. } => has_members,
         _ => true,
     }
@@ -188,7 +188,8 @@ fn partitions(layout: &Layout, names: &Names, lang: Lang) -> Vec<(String, Action
         let leader = ha_lab_text::target(lang, Target::Leader);
         sides.push((format!("{leader} | {rest}"), vec![Target::Leader]));
     }
-    if !layout.balancers.is_empty() {
+    let has_master = layout.balancers.is_empty() && !layout.is_pool();
+    if !has_master {
         sides.extend(
             layout
                 .clients
@@ -200,7 +201,7 @@ fn partitions(layout: &Layout, names: &Names, lang: Lang) -> Vec<(String, Action
         let name = format!("{master} + {} | {rest}", names.name(lang, caller));
         sides.push((name, group));
     }
-    if layout.balancers.is_empty() {
+    if has_master {
         sides.push((format!("{master} | {rest}"), vec![Target::Master]));
     }
     for node in &layout.data {

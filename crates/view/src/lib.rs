@@ -14,6 +14,8 @@
 //! ```
 
 pub mod actions;
+#[doc(hidden)]
+pub mod assumed;
 pub mod blocks;
 pub mod calculator;
 mod card;

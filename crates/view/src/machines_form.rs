@@ -51,6 +51,11 @@ pub(super) fn fields(form: &mut Form, lang: Lang) {
     let down = "/machines/down";
     let choices = targets.members(&targets.machines(), form.value(down));
     form.add(down, lang.schedule_options().down, Control::Set(choices, None), false);
+    let assumed = "/machines/assumed";
+    if form.value(assumed).as_array().is_some_and(|machines| !machines.is_empty()) {
+        let choices = targets.members(&targets.machines(), form.value(assumed));
+        form.add(assumed, lang.schedule_options().assumed, Control::Set(choices, None), false);
+    }
 }
 
 /// Adds the list of custom machine names.

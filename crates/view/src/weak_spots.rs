@@ -108,7 +108,10 @@ pub fn summary(lang: Lang, rows: &[Row], scenario: &Scenario, names: &Names) -> 
     if !has_verdict {
         lines.push(i18n::no_verdict(lang, baseline_ppm));
     }
-    if has_verdict || !single_points.is_empty() {
+    let assumed: Vec<String> = scenario.machines.assumed.iter().map(|on| names.target(lang, *on)).collect();
+    if has_verdict && single_points.is_empty() && !assumed.is_empty() {
+        lines.push(i18n::conditional_verdict(lang, &assumed));
+    } else if has_verdict || !single_points.is_empty() {
         lines.push(i18n::single_points(lang, &single_points, rows.len() >= faults.len()));
     }
     lines.extend(Some(subjects(false)).filter(|list| !list.is_empty()).map(|list| i18n::degrading(lang, &list)));

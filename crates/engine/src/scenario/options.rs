@@ -83,6 +83,9 @@ pub struct Machines {
     /// What restarts a crashed process; `null`: nothing.
     #[serde(skip_serializing_if = "is_off")]
     pub supervisor: Option<Supervisor>,
+    /// Machines that an import assumed, because no file mentions them. They are marked, and verdicts name them.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub assumed: Vec<Target>,
 }
 
 /// A custom name for one machine.
@@ -189,6 +192,7 @@ impl Default for Machines {
             jvm: Jvm::default(),
             names: Vec::new(),
             supervisor: None,
+            assumed: Vec::new(),
         }
     }
 }
@@ -202,6 +206,7 @@ impl HasOptions for Machines {
         length("clocks", 32),
         part::<ClockOf>("clocks[]"),
         length("down", 32),
+        length("assumed", 32),
         length("names", 32),
         part::<NameOf>("names[]"),
         part::<Supervisor>("supervisor"),

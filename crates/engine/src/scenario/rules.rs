@@ -81,6 +81,10 @@ impl Checker<'_> {
             }
         }
         seen.clear();
+        for (index, target) in self.scenario.machines.assumed.iter().enumerate() {
+            self.specific_machine(*target, &format!("machines.assumed[{index}]"), &mut seen);
+        }
+        seen.clear();
         for (index, clock) in self.scenario.machines.clocks.iter().enumerate() {
             self.specific_machine(clock.on, &format!("machines.clocks[{index}].on"), &mut seen);
         }

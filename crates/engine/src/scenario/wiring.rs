@@ -36,7 +36,14 @@ impl Scenario {
             Router::Vip | Router::Discovery => (0, false),
         };
         let sites = usize::from(self.clients.sites).min(limits::SITES);
-        self.system.options().layout(Surroundings { proxies, dns, sites })
+        let layout = self.system.options().layout(Surroundings { proxies, dns, sites });
+        let is_on_servers =
+            self.ingress.as_ref().and_then(|ingress| ingress.vrrp()).is_some_and(|vrrp| vrrp.on_servers);
+        if is_on_servers && layout.is_pool() {
+            Layout { balancers: Vec::new(), is_direct_pool: true, ..layout }
+        } else {
+            layout
+        }
     }
 
     /// Returns the configuration shared by all processes.
@@ -62,7 +69,7 @@ impl Scenario {
             program,
             system,
             nodes,
-            router: if layout.balancers.is_empty() { router(&self.router) } else { config::Router::Balancer },
+            router: if self.shape().has_balancers { config::Router::Balancer } else { router(&self.router) },
             service: self.service.clone(),
             ingress: self.ingress.clone(),
             vote_round_trip_us: self.vote_round_trip_us(&layout, placement.as_ref()),

@@ -226,7 +226,9 @@ pub fn single_failures(scenario: &Scenario) -> Vec<Action> {
     let mut faults = Vec::new();
     for (machine, part) in layout.parts() {
         let on = Target::of(&layout, machine);
-        if Class::All.has(part) && part != Part::Ingress {
+        // Such a proxy only stands in for the way in which clients find the master.
+        let is_stand_in = layout.proxies == [machine] && scenario.machines.assumed.contains(&on);
+        if Class::All.has(part) && part != Part::Ingress && !is_stand_in {
             faults.extend([Action::MachineCrash { on }, Action::Freeze { on }]);
         }
         if has_keepalived && layout.entry_points().contains(&machine) {

@@ -171,6 +171,9 @@ pub struct Layout {
     pub learners: u8,
     /// The machines in front of the data system.
     pub service: ServiceLayout,
+    /// Whether the data nodes are a pool whose servers hold the virtual IP themselves, without load balancers.
+    #[doc(hidden)]
+    pub is_direct_pool: bool,
 }
 
 impl Layout {
@@ -207,6 +210,7 @@ impl Layout {
             added_after_epoch: Vec::new(),
             learners: 0,
             service: ServiceLayout::default(),
+            is_direct_pool: false,
         }
     }
 
@@ -236,7 +240,7 @@ impl Layout {
 
     /// Whether the nodes form a stateless pool, without roles or stored data.
     pub fn is_pool(&self) -> bool {
-        !self.balancers.is_empty() && self.members.is_empty()
+        self.is_direct_pool || !self.balancers.is_empty() && self.members.is_empty()
     }
 
     /// Appends a storage that all data nodes share.

@@ -72,6 +72,7 @@ fn retain_in_lists(scenario: &mut Scenario, keep: &dyn Fn(&mut Target) -> bool) 
         zone.retain_mut(keep);
     }
     scenario.machines.down.retain_mut(keep);
+    scenario.machines.assumed.retain_mut(keep);
     scenario.machines.clocks.retain_mut(|clock| keep(&mut clock.on));
 }
 

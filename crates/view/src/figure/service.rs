@@ -42,6 +42,7 @@ impl Scene<'_> {
         picture.zone_links.iter().for_each(|each| zone_link(each, svg));
         load(&picture.load, svg);
         picture.cards.iter().for_each(|each| card(each, svg));
+        self.assumed(svg);
         picture.cards.iter().for_each(|each| pills(each, svg));
         messages.iter().map(|message| message.mark.shape).collect()
     }

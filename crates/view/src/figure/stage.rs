@@ -45,6 +45,17 @@ pub(super) struct Scene<'a> {
 }
 
 impl Scene<'_> {
+    /// Marks the machines that an import assumed.
+    pub(super) fn assumed(&self, svg: &mut Svg) {
+        let (text, style) = (self.options.lang.texts().assumed, TextStyle::plain(11.0, "--muted"));
+        for rect in crate::assumed::outlines(self.player, self.stage) {
+            svg.rect(rect, 12.0, Paint::line("--muted", 1.5).dashed("2 3"));
+            let label = Rect { x: rect.x + 8.0, y: rect.y - 7.0, w: svg.width(text, style) + 8.0, h: 13.0 };
+            svg.rect(label, 4.0, Paint::fill("--surface"));
+            svg.name(Point::new(label.x + 4.0, label.y + 10.0), label.w, style, text);
+        }
+    }
+
     /// Draws a run that plays at this pace, as Details or the simple view shows it. Returns the shapes of its messages.
     pub(super) fn draw(&self, svg: &mut Svg, pace: &Pace, details: bool) -> Vec<Shape> {
         let Self { player, stage, names, options } = *self;
@@ -70,6 +81,7 @@ impl Scene<'_> {
         for card in picture.cards(if details { Logs::ExceptInElections } else { Logs::Hidden }) {
             if details { cards::detailed(&card, stage.density, names, svg) } else { cards::simple(&card, svg) }
         }
+        self.assumed(svg);
         let mut shapes = Vec::new();
         picture.traffic(pace, false, &mut Paths::default(), |traffic| {
             if let Traffic::Moving(_, mark, _) | Traffic::Held(_, mark) = traffic {

@@ -79,6 +79,9 @@ pub struct Vrrp {
     /// The settings of each machine, if they differ. Unlisted machines have those above, and password 0.
     #[serde(skip_serializing_if = "is_off")]
     pub instances: Vec<VrrpInstance>,
+    /// Whether keepalived runs on the servers of a pool, which then has no load balancers. Other systems ignore this.
+    #[serde(skip_serializing_if = "is_off")]
+    pub on_servers: bool,
 }
 
 /// The settings of one machine's VRRP instance. They replace those of the same names.
@@ -124,6 +127,7 @@ impl Default for Vrrp {
             arp_timeout_us: 30_000_000,
             version_3: false,
             instances: Vec::new(),
+            on_servers: false,
         }
     }
 }
@@ -143,6 +147,7 @@ impl HasOptions for Vrrp {
         flag("version_3"),
         length("instances", limits::APPS),
         part::<VrrpInstance>("instances[]"),
+        flag("on_servers"),
     ];
 }
 

@@ -179,7 +179,8 @@ impl Layout {
     /// Returns the machines that take the clients' requests: the load balancers, else the app servers, else the proxies.
     pub fn entry_points(&self) -> &[MachineId] {
         let ServiceLayout { load_balancers, apps, .. } = &self.service;
-        [load_balancers, apps].into_iter().find(|tier| !tier.is_empty()).map_or(self.fronts(), Vec::as_slice)
+        let last = if self.is_direct_pool { &self.data } else { self.fronts() };
+        [load_balancers, apps].into_iter().find(|tier| !tier.is_empty()).map_or(last, Vec::as_slice)
     }
 
     /// Returns the machines that call the data system: the app servers and cache nodes, or else the client groups.

@@ -4,6 +4,7 @@
 
 mod alarms;
 mod animation;
+mod assumed;
 mod caption;
 mod card;
 mod chips;

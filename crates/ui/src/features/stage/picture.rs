@@ -39,6 +39,7 @@ pub fn view(lab: &Lab, effects: &Callback<Effect>, slots: Slots) -> Html {
                 .map(|each| small_card::view(lab, each, effects)) }
             { for lab.plan().hubs.iter().map(|hub| small_card::hub(&picture, hub)) }
             <>{ for picture.cards(logs).into_iter().map(|each| card::view(lab, each, effects)) }</>
+            { super::assumed::view(lab) }
             { slots.all(Slot::PictureMarks) }
             if !lab.env().narrow { { alarm(lab, effects) } }
             { hint(lab) }

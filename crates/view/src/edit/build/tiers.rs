@@ -220,7 +220,8 @@ impl Builder {
         let scenario = self.scenario();
         let Setup::Pool(Pool { nodes, balancer, worker }) = scenario.system.clone() else { return };
         let mut service = ServiceConfig::default();
-        (service.load_balancers, service.app.nodes, service.app.worker) = (Some(balancer), nodes, worker);
+        let balancer = Some(balancer).filter(|_| !scenario.layout().is_direct_pool);
+        (service.load_balancers, service.app.nodes, service.app.worker) = (balancer, nodes, worker);
         service.app.database.timeout_us = timeout_us(scenario, 1_000_000);
         (scenario.system, scenario.service) = (Setup::SingleNode(SingleNode::default()), Some(service));
         (scenario.router, scenario.product) = (Router::Discovery, None);

@@ -40,6 +40,9 @@ impl Sections {
             SERVICE_TIERS.into_iter().chain(INGRESSES).chain(["supervisor"]).map(|key| Section::of(key, is_pool))
         {
             let Some(object) = section.path.get(&document).filter(|object| !object.is_null()) else { continue };
+            if section.key == "load_balancers" && scenario.layout().is_direct_pool {
+                continue;
+            }
             let product = section.product(&document);
             let mut entries = Entries::new();
             let name = match section.key {

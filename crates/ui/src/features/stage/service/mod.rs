@@ -54,6 +54,7 @@ fn picture(lab: &Lab, style: String, effects: &Callback<Effect>, slots: Slots) -
             <LoadSlider load={picture.load.clone()} name={lab.lang().service_stage().load} enabled={has_controls(lab)}
                 effects={effects.clone()} />
             <>{ for picture.cards.iter().map(|each| card::view(lab, each, effects)) }</>
+            { super::assumed::view(lab) }
             { zones::controls(lab, &picture, effects) }
             <>{ for handles }</>
             if let Some(rect) = picture.heal.filter(|_| has_controls(lab)) {
