@@ -17,7 +17,8 @@ const PATRONI: &str = "scope: shop\nname: pg1\nrestapi: {listen: '10.1.2.3:8008'
 fn the_scenario_goes_to_standard_output_and_runs() {
     let patroni = file("import-patroni.yml", PATRONI);
     let yaml = prints(&["import", &patroni, "--nodes", "2"]);
-    assert_eq!(yaml, "title: Patroni\ndatabase:\n  product: patroni\n  nodes: [pg1, pg2]\n  ttl: 40s\n");
+    let system = "title: Patroni\ndatabase:\n  product: patroni\n  nodes: [pg1, pg2]\n  ttl: 40s\n";
+    assert_eq!(yaml, format!("{system}names: {{P1: haproxy}}\nmachines:\n  assumed: [haproxy, M2, M3]\n"));
     let imported = file("import-scenario.yaml", &prints(&["import", &patroni]));
     let run = |path: &str| prints(&["run", path, "--until", "5s"]).replace(path, "");
     assert_eq!(run(&patroni), run(&imported));
@@ -41,7 +42,9 @@ fn a_file_in_gbk_with_crlf_is_read() {
     let path = Path::new(env!("CARGO_TARGET_TMPDIR")).join("import-gbk.conf");
     let text = "# 负载均衡\r\nupstream app\r\n{\r\n  server a:80 fail_timeout=3; # 第一台\r\n  server b:80 fail_timeout=3;\r\n}\r\n";
     std::fs::write(&path, encoding_rs::GBK.encode(text).0).unwrap();
-    assert!(prints(&["import", path.to_str().unwrap()]).ends_with("product: nginx\n  nodes: 2\n  fail_timeout: 3s\n"));
+    assert!(
+        prints(&["import", path.to_str().unwrap()]).contains("product: nginx\n  nodes: [a, b]\n  fail_timeout: 3s\n")
+    );
 }
 
 #[test]
@@ -79,6 +82,22 @@ fn a_finding_names_the_machine_whose_process_crashes() {
     assert!(prints(&["import", &haproxy, "--review"]).contains("The process on web1 crashes"));
     let chinese = prints(&["import", &haproxy, "--review", "--lang", "zh"]);
     assert!(chinese.contains("web1 上的进程崩溃") && !chinese.contains("终止进程"), "{chinese}");
+}
+
+#[test]
+fn a_folder_is_reviewed_with_what_is_broken_first() {
+    let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("import-folder");
+    std::fs::create_dir_all(folder.join("conf")).unwrap();
+    let servers = "server.1=192.0.2.7:1:2\nserver.2=192.0.2.7:3:4\nserver.3=192.0.2.7:5:6\n";
+    std::fs::write(folder.join("conf/zoo.cfg"), format!("tickTime=500\nsyncLimit=10\n{servers}")).unwrap();
+    std::fs::write(folder.join("logo.png"), b"\x89PNG\r\n\x1a\n\0\0").unwrap();
+    let report = prints(&["import", folder.to_str().unwrap(), "--review"]);
+    let at = |text: &str| report.find(text).unwrap_or_else(|| panic!("{text}: {report}"));
+    assert!(
+        at("3 of the 3 servers share one address") < at("-syncLimit=10\n+syncLimit=2")
+            && at("skipped") < at("logo.png")
+    );
+    assert!(!report.contains("No single point") && !report.contains("192.0.2.7"), "{report}");
 }
 
 /// Returns all that a command prints.

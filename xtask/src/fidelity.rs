@@ -15,6 +15,10 @@ pub fn run(args: &[&str]) -> Result<()> {
             system::require_python()?;
             cmd(&format!("python3 -B {FOLDER}/experiments.py")).args(args).run()
         }
+        ["defects", args @ ..] => {
+            system::require_python()?;
+            cmd(&format!("python3 -B {FOLDER}/defects.py")).args(args).run()
+        }
         ["compare", names @ ..] => cargo_test("--test import experiments::only -- --nocapture")
             .env("HALAB_TIMES", "1")
             .env("HALAB_EXPERIMENTS", names.join(" "))

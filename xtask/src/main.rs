@@ -53,7 +53,7 @@ const USAGE: &str = "\
 ./dev prove [PART...]    the other checks: packages, sites, browsers, large samples ('./dev prove --list' lists them)
 ./dev prove --long       soak tests and the largest searches, which take hours
 ./dev prove FILTER       the native tests whose names contain FILTER, with 40 times as many seeds
-./dev fidelity record|compare [NAME...]
+./dev fidelity record|compare|defects [NAME...]
                          run generated experiments on the real programs, or the recorded ones in the lab
 ./dev fidelity [--runs N] [--record] [PRODUCT...]
                          time failovers of the real programs, and compare them with the predictions (Debian, as root)

@@ -53,6 +53,17 @@ pub enum Problem {
     NoSentinels,
     /// The settings give a scenario that the lab can't run, such as one with too many machines.
     Scenario(ReadError),
+    /// A folder is past [`MAX_FOLDER_FILES`](crate::limits::MAX_FOLDER_FILES) or its limit of bytes.
+    FolderTooLarge,
+    /// There are more than [`MAX_CONFIGURATIONS`](crate::limits::MAX_CONFIGURATIONS) containers or configurations.
+    TooManyConfigurations,
+    /// No machine has the name that the user put on a host. The second field lists the names.
+    NoSuchMachine(String, Vec<String>),
+    /// The user gave a number of DCS members, but the system isn't Patroni.
+    NoDcs,
+    /// This file is of a kind that can't be imported.
+    #[doc(hidden)]
+    Foreign(String, crate::Foreign),
 }
 
 impl Problem {

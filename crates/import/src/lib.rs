@@ -1,7 +1,8 @@
 //! Turns the configuration files of real systems into a scenario. `docs/importing.md` is the manual.
 //!
-//! 1. `read` recognizes each file by its content, and turns the files of one product into a `Part`.
-//! 2. `assemble` applies the parts to the product tables, and joins them into one system.
+//! 1. `inventory` finds the configurations in the files, with `transcript` for pasted text and `containers` for manifests.
+//! 2. `read` turns the configurations of one product into a `Part`, and records their defects.
+//! 3. `assemble` applies the parts to the product tables, and joins them into one system.
 //!
 //! Invariants: the only text that gets from a file into the scenario is a machine name that has no address in it. Every
 //! setting of a product is listed as used or as assumed. Nothing but the given files is read.
@@ -16,10 +17,19 @@
 //! ```
 
 mod assemble;
+mod containers;
+mod defect;
+mod document;
 mod error;
+#[doc(hidden)]
+pub mod folder;
+mod foreign;
+mod inventory;
 pub mod limits;
 mod names;
 mod part;
+mod patch;
+mod paths;
 #[doc(hidden)]
 pub mod properties;
 mod read;
@@ -27,21 +37,31 @@ mod report;
 pub mod review;
 mod source;
 mod template;
+mod transcript;
 
+use std::sync::Arc;
+
+#[doc(hidden)]
+pub use defect::{Defect, DefectKind};
 pub use error::{ImportError, Problem};
+#[doc(hidden)]
+pub use foreign::Foreign;
 use ha_lab_engine::scenario::Scenario;
 use ha_lab_engine::scenario::products::Product;
 pub use read::{BalancerNote, DatabaseNote};
+#[doc(hidden)]
+pub use report::ScopeNote;
 pub use report::{Assumed, Choice, CountSource, NodeCount, Note, Place, Reason, Unmodelled, Used};
 
-use self::part::Part;
+use self::inventory::{Inventory, Remarks};
+use self::part::{Part, Script, table};
 use self::source::Source;
 
 /// A configuration file.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct File {
-    /// Its name in the report. It plays no part in recognizing the product.
+    /// Its name in the report, and the path by which other files refer to it. The product is recognized without it.
     pub name: String,
     /// Its content.
     pub text: String,
@@ -64,6 +84,14 @@ pub struct Options {
     pub sentinels: Option<usize>,
     /// The names of the upstreams, backends, VRRP instances or monitored masters to import, where a file has several.
     pub pick: Vec<String>,
+    /// The number of members of Patroni's DCS. It overrides the files.
+    pub dcs_members: Option<usize>,
+    /// Whether keepalived's check script stops keepalived when the check fails. It overrides the script.
+    pub script_stops_keepalived: Option<bool>,
+    /// The names of the machines on each host that has several.
+    pub same_host: Vec<Vec<String>>,
+    /// Whether keepalived has a program beside it even if it tracks none, so that the review can crash that program.
+    has_program: bool,
 }
 
 /// A scenario, and where each of its settings came from.
@@ -88,8 +116,29 @@ pub struct Import {
     pub unmodelled: Vec<Unmodelled>,
     /// Everything else that the user should know.
     pub notes: Vec<Note>,
+    /// The number of members of the DCS, if the system is Patroni.
+    pub dcs_members: Option<NodeCount>,
+    /// What is broken without any fault, worst first.
+    #[doc(hidden)]
+    pub defects: Vec<Defect>,
     parts: Vec<Part>,
+    inputs: Inputs,
     options: Options,
+}
+
+/// The files of an import, and what was found out about them apart from their products' settings.
+#[derive(Clone, PartialEq)]
+struct Inputs {
+    files: Arc<[File]>,
+    products: Vec<(String, Option<&'static Product>)>,
+    remarks: Remarks,
+}
+
+/// Leaves out the files' text, which has passwords.
+impl std::fmt::Debug for Inputs {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.debug_struct("Inputs").finish_non_exhaustive()
+    }
 }
 
 impl Import {
@@ -101,7 +150,7 @@ impl Import {
         for (name, value) in settings {
             part.replace(name, value);
         }
-        let changed = assemble::assemble(parts, self.files.clone(), &self.options).ok()?;
+        let changed = assemble::assemble(parts, &self.inputs, &self.options).ok()?;
         let is_rejected = |assumed: &Assumed| {
             matches!(assumed.reason, Reason::Rejected { .. })
                 && settings.iter().any(|(name, _)| *name == assumed.setting)
@@ -112,13 +161,37 @@ impl Import {
     /// Returns the import with another number of nodes, or `None` if the system can't have that many.
     pub fn with_nodes(&self, nodes: usize) -> Option<Self> {
         let options = Options { nodes: Some(nodes), ..self.options.clone() };
-        assemble::assemble(self.parts.clone(), self.files.clone(), &options).ok()
+        assemble::assemble(self.parts.clone(), &self.inputs, &options).ok()
+    }
+
+    /// Whether the result depends on a check script that wasn't given, or on the user's answer about it.
+    #[doc(hidden)]
+    pub fn asks_about_script(&self) -> bool {
+        let has_weight = |part: &Part| part.get("weight").is_some_and(|weight| weight.value.text() != Some("0"));
+        self.parts.iter().any(|part| {
+            part.script == Some(Script::Unseen) && has_weight(part)
+                || part.script.is_some() && self.options.script_stops_keepalived.is_some()
+        })
+    }
+
+    /// Applies edits to the files. Returns the import of the result, and the diff.
+    fn patched(&self, edits: &[patch::LineEdit]) -> Option<(Self, String)> {
+        let files = patch::apply(&self.inputs.files, edits)?;
+        Some((read_files(&files, &self.options).ok()?, patch::diff(&self.inputs.files, &files)))
     }
 }
 
 /// Returns the product whose configuration a text is, or `None` for anything else, such as a scenario.
 pub fn recognize(text: &str) -> Option<&'static Product> {
-    read::recognize(&Source::new("", text))
+    let sources = Inventory::of(&[File::new("", text)], &[]).ok()?.sources;
+    sources.iter().find(|source| source.is_for("patroni")).or(sources.first())?.product
+}
+
+/// Whether a text is for [`import`], which either reads it or says what to bring instead.
+#[doc(hidden)]
+pub fn is_configuration(text: &str) -> bool {
+    let source = Source::new("", text);
+    !read::is_lab_file(&source) && foreign::recognize(&source).is_some() || recognize(text).is_some()
 }
 
 /// Reads the files as one system. A file that isn't recognized is skipped, as long as another one is.
@@ -133,9 +206,37 @@ pub fn import(files: &[File], options: &Options) -> Result<Import, ImportError> 
     if let Some(file) = files.iter().find(|file| file.text.len() > limits::MAX_FILE_BYTES) {
         return Err(Problem::TooLarge(file.name.clone()).into());
     }
-    let sources: Vec<Source> = files.iter().map(|file| Source::new(&file.name, &file.text)).collect();
-    let recognized: Vec<_> = sources.iter().map(|source| (source, read::recognize(source))).collect();
-    let parts = read::parts(&recognized, options)?;
-    let files = recognized.iter().map(|(source, product)| (source.name.clone(), *product)).collect();
-    assemble::assemble(parts, files, options)
+    let mut imported = read_files(files, options)?;
+    for index in 0..imported.defects.len() {
+        let Defect { kind, product, fix, .. } = &imported.defects[index];
+        let is_fixed = |(after, _): &(Import, String)| {
+            !after.defects.iter().any(|left| left.kind == *kind && left.product == *product)
+        };
+        imported.defects[index].diff = imported.patched(fix).filter(is_fixed).map(|(_, diff)| diff);
+    }
+    Ok(imported)
+}
+
+fn read_files(files: &[File], options: &Options) -> Result<Import, ImportError> {
+    let inventory = Inventory::of(files, &options.pick)?;
+    if inventory.sources.is_empty() {
+        let foreign = inventory
+            .foreign
+            .into_iter()
+            .min_by_key(|(_, kind)| matches!(kind, Foreign::Containers | Foreign::Dockerfile));
+        let unknown = || Problem::NotRecognized(files.iter().map(|file| file.name.clone()).collect());
+        return Err(foreign.map_or_else(unknown, |(file, kind)| Problem::Foreign(file, kind)).into());
+    }
+    let mut remarks = inventory.deployment.remarks.clone();
+    let foreign =
+        inventory.foreign.iter().filter(|(_, kind)| !matches!(kind, Foreign::Containers | Foreign::Dockerfile));
+    remarks.notes.extend(foreign.map(|(file, kind)| Note::Scope(ScopeNote::Foreign(file.clone(), *kind))));
+    let parts = read::parts(&inventory, options, &mut remarks)?;
+    let product = |name: &String| {
+        inventory
+            .product_of(name)
+            .or_else(|| parts.iter().any(|part| part.scripts.contains(name)).then(|| table("keepalived")))
+    };
+    let products = files.iter().map(|file| (file.name.clone(), product(&file.name))).collect();
+    assemble::assemble(parts, &Inputs { files: files.into(), products, remarks }, options)
 }

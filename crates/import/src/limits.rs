@@ -6,3 +6,9 @@ pub const MAX_FILES: usize = 32;
 pub const MAX_FILE_BYTES: usize = 1 << 20;
 /// The maximum depth of nested blocks.
 pub const MAX_DEPTH: usize = 32;
+/// The maximum number of files in a folder. Only those that matter count towards [`MAX_FILES`].
+pub const MAX_FOLDER_FILES: usize = 1_000;
+/// The maximum size of a folder, without the files that are too large to be read.
+pub const MAX_FOLDER_BYTES: usize = 16 << 20;
+/// The maximum number of containers, and of configurations in all files together.
+pub const MAX_CONFIGURATIONS: usize = 128;

@@ -16,7 +16,7 @@ pub(crate) struct Namer {
 }
 
 impl Namer {
-    /// Returns `count` names, or `None` if the files give none that can be used. The gaps are filled by numbering on from
+    /// Returns `count` names, or `None` if the lab's own must be used. The gaps are filled by numbering on from
     /// a name such as `pg0`, or else from `stem`.
     pub fn names(&mut self, written: &[Option<String>], count: usize, stem: &str) -> Option<Vec<String>> {
         let mut names: Vec<Option<String>> = Vec::new();
@@ -25,13 +25,22 @@ impl Namer {
             self.replaced += usize::from(name.is_some() && kept.is_none());
             names.push(kept);
         }
-        let first = names.iter().flatten().next()?.clone();
+        if self.is_off {
+            return None;
+        }
+        let first = names.iter().flatten().next().cloned().unwrap_or_default();
         let prefix = first.trim_end_matches(|ch: char| ch.is_ascii_digit());
         let is_numbered = prefix.len() < first.len() && !prefix.is_empty() && first.chars().count() < MAX_CHARS;
         let (stem, width) = if is_numbered { (prefix, (first.len() - prefix.len()).min(2)) } else { (stem, 1) };
         names.resize(count, None);
-        let mut unused = (1..).map(|number| format!("{stem}{number:0width$}"));
-        names.into_iter().map(|name| name.or_else(|| unused.find(|name| self.take(name)))).collect()
+        let fill = |(index, name): (usize, Option<String>)| {
+            name.or_else(|| {
+                (if is_numbered { 1 } else { index + 1 }..usize::MAX)
+                    .map(|number| format!("{stem}{number:0width$}"))
+                    .find(|name| self.take(name))
+            })
+        };
+        names.into_iter().enumerate().map(fill).collect()
     }
 
     fn take(&mut self, name: &str) -> bool {
@@ -41,6 +50,18 @@ impl Namer {
         }
         is_free
     }
+}
+
+/// Returns the host in an address such as `http://db1:2380` or `[fd00::1]:80`.
+pub(crate) fn host(address: &str) -> &str {
+    let address = address.split_once("://").map_or(address, |(_, rest)| rest);
+    let end = if address.starts_with('[') { ']' } else { ':' };
+    &address[..crate::template::len_until(address, |rest| rest.starts_with(end))]
+}
+
+/// Returns a host as a machine's name, if it is a plain name.
+pub(crate) fn of_host(host: &str) -> Option<String> {
+    (is_usable(host) && !matches!(host, "localhost" | "unix")).then(|| host.to_owned())
 }
 
 /// Whether a name can go into a scenario. Dots and colons are refused, which rules out host names and most addresses.
@@ -86,7 +107,7 @@ mod tests {
     fn gaps_are_filled_with_unique_names() {
         assert_eq!(names(&["postgresql0"], 3), (Some("postgresql0 postgresql1 postgresql2".into()), 0));
         assert_eq!(names(&["db02"], 3), (Some("db02 db01 db03".into()), 0));
-        assert_eq!(names(&["main", "MAIN", "10.0.0.3"], 3), (Some("main node1 node2".into()), 2));
-        assert_eq!(names(&["10.0.0.1"], 2), (None, 1));
+        assert_eq!(names(&["main", "MAIN", "10.0.0.3"], 3), (Some("main node2 node3".into()), 2));
+        assert_eq!(names(&["10.0.0.1"], 2), (Some("node1 node2".into()), 1));
     }
 }

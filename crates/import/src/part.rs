@@ -2,8 +2,11 @@
 
 use ha_lab_engine::scenario::products::{self, Product};
 
+use crate::patch::LineEdit;
 use crate::report::{Choice, CountSource, Note, Place, Unmodelled};
+use crate::source::Source;
 use crate::template::{self, Value};
+use crate::{Defect, DefectKind};
 
 /// One product's share of a system.
 #[derive(Clone, Debug, PartialEq)]
@@ -11,7 +14,7 @@ pub(crate) struct Part {
     pub product: &'static Product,
     /// The machines that run the product. For Redis these are the data nodes, the master first.
     pub nodes: Machines,
-    /// A load balancer's backends, with backup servers last, or the Sentinels of Redis.
+    /// A load balancer's backends, with backup servers last, the Sentinels of Redis, or keepalived's virtual IPs.
     pub others: Machines,
     /// The product that this one serves, if its files show it: the database behind a load balancer's backends, or the load
     /// balancer that keepalived's script checks.
@@ -24,6 +27,39 @@ pub(crate) struct Part {
     pub origin: Option<Origin>,
     /// The module that passes on nginx's requests, such as `proxy`, `fastcgi` or `stream`.
     pub module: Option<&'static str>,
+    pub defects: Vec<Defect>,
+    /// Every line that states a setting, on any node.
+    pub stated: Vec<(&'static str, Place)>,
+    pub anchors: Vec<Anchor>,
+    /// Whether a file with settings of the nodes is known to be missing, so that a default may not be in effect.
+    pub is_partial: bool,
+    /// Whether an operator overwrites changes to the running system.
+    pub has_operator: bool,
+    /// The ports by which a load balancer's backends are recognized as this database.
+    pub ports: Vec<String>,
+    /// What keepalived's check does when it fails, if the configuration has one.
+    pub script: Option<Script>,
+    /// The names of the files that were read as check scripts.
+    pub scripts: Vec<String>,
+}
+
+/// What a check script of keepalived does besides failing.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Script {
+    /// The script isn't among the files.
+    Unseen,
+    OnlyChecks,
+    /// It tries to start the program again.
+    Restarts,
+    StopsKeepalived,
+}
+
+/// A statement of one node, beside which a missing setting can be added.
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) struct Anchor {
+    /// The word that starts the statement, or the name of the variable that the line sets.
+    pub keyword: String,
+    pub place: Place,
 }
 
 /// The forms of etcd's settings, in order of precedence.
@@ -41,6 +77,27 @@ pub(crate) struct Machines {
     pub names: Vec<Option<String>>,
     /// What shows that the list is complete; `None` if there may be more machines.
     pub counted: Option<CountSource>,
+    /// The machines' addresses, where the files list them. They never leave the import.
+    pub hosts: Vec<String>,
+}
+
+impl Machines {
+    pub fn new(names: Vec<Option<String>>, counted: Option<CountSource>) -> Self {
+        Self { names, counted, hosts: Vec::new() }
+    }
+
+    /// Returns the containers that have these configurations, if there are any.
+    pub fn of_containers<'a>(sources: impl IntoIterator<Item = &'a Source>) -> Option<Self> {
+        let mut members: Vec<_> = sources.into_iter().filter_map(|source| source.member.as_ref()).collect();
+        members.dedup_by_key(|member| &member.name);
+        let counted =
+            members.first()?.counted.clone().filter(|_| members.iter().all(|member| member.counted.is_some()));
+        Some(Self {
+            names: members.iter().map(|member| Some(member.name.clone())).collect(),
+            counted: counted.map(CountSource::Listed),
+            hosts: members.iter().map(|member| member.service.clone()).collect(),
+        })
+    }
 }
 
 /// A setting in a file.
@@ -52,6 +109,8 @@ pub(crate) struct Given {
     pub place: Place,
     /// Whether the value is one that the review tries, rather than the file's.
     pub is_changed: bool,
+    /// Whether the value is the lab's nearest to what the line says.
+    pub is_simplified: bool,
 }
 
 impl Part {
@@ -68,13 +127,65 @@ impl Part {
             choice: None,
             origin: None,
             module: None,
+            defects: Vec::new(),
+            stated: Vec::new(),
+            anchors: Vec::new(),
+            is_partial: false,
+            has_operator: false,
+            ports: Vec::new(),
+            script: None,
+            scripts: Vec::new(),
         }
     }
 
     /// Records a setting. The text may contain a variable, and a bare number is in the table's unit. Within a file the last
     /// value counts; between files the first does, and a difference is noted.
     pub fn set(&mut self, name: &'static str, text: &str, place: Place) {
-        self.add(Given { name, value: template::evaluate(text), place, is_changed: false });
+        self.stated.push((name, place.clone()));
+        self.add(Given { name, value: template::evaluate(text), place, is_changed: false, is_simplified: false });
+    }
+
+    /// Records the value that the lab uses in place of what a line says.
+    pub fn simplify(&mut self, name: &'static str, text: &str, place: Place) {
+        self.stated.push((name, place.clone()));
+        self.add(Given { name, value: template::evaluate(text), place, is_changed: false, is_simplified: true });
+    }
+
+    pub fn anchor(&mut self, keyword: &str, place: Place) {
+        self.anchors.push(Anchor { keyword: keyword.to_owned(), place });
+    }
+
+    /// Records a defect, with the edits that fix it. The same defect on another node adds only its edits.
+    pub fn defect(&mut self, kind: DefectKind, place: Place, fix: impl IntoIterator<Item = LineEdit>) {
+        const MAX_EDITS: usize = 256;
+        match self.defects.iter_mut().find(|known| known.kind == kind) {
+            Some(known) => known.fix.extend(fix.into_iter().take(MAX_EDITS.saturating_sub(known.fix.len()))),
+            None => {
+                self.defects.push(Defect { fix: fix.into_iter().collect(), ..Defect::new(kind, self.product, place) })
+            }
+        }
+    }
+
+    /// Records a defect if fewer than `needed` of the machines with these addresses survive the loss of one host.
+    pub fn check_hosts(&mut self, hosts: &[String], needed: usize, place: Place) {
+        let mut known: Vec<&str> =
+            hosts.iter().map(|host| if host == "localhost" { "127.0.0.1" } else { host }).collect();
+        known.retain(|host| {
+            !host.is_empty()
+                && !template::has_variable(host)
+                && !host.to_lowercase().contains("xx")
+                && !host.contains("x.x")
+                && !host.contains('*')
+        });
+        known.sort_unstable();
+        let most = known.chunk_by(|first, second| first == second).map(<[_]>::len).max().unwrap_or(0);
+        if most > 1 && hosts.len() - most < needed {
+            self.defect(DefectKind::SharedHost(most, hosts.len()), place, None);
+        }
+    }
+
+    pub fn number(&self, name: &str) -> Option<usize> {
+        self.get(name)?.value.text()?.parse().ok()
     }
 
     /// Like [`Self::set`], for a value that has been evaluated.
@@ -82,12 +193,12 @@ impl Part {
         let name = given.name;
         match self.given.iter_mut().find(|earlier| earlier.name == name) {
             None => self.given.push(given),
-            Some(earlier) if earlier.place.file == given.place.file || earlier.value.text().is_none() => {
+            Some(earlier) if earlier.place.source == given.place.source || earlier.value.text().is_none() => {
                 *earlier = given;
             }
             Some(earlier) if given.value.text().is_some_and(|text| earlier.value.text() != Some(text)) => {
                 let (kept, ignored) = (earlier.place.clone(), given.place);
-                self.notes.push(Note::Conflict { setting: name.to_owned(), kept, ignored });
+                self.note(Note::Conflict { setting: name.to_owned(), kept, ignored });
             }
             Some(_) => {}
         }
@@ -117,7 +228,7 @@ impl Part {
 
     /// Records a setting that affects failover but isn't modelled. Only its first line is kept.
     pub fn leave_out(&mut self, setting: &str, place: Place) {
-        if self.unmodelled.iter().all(|known| known.setting != setting) {
+        if place.line > 0 && self.unmodelled.iter().all(|known| known.setting != setting) {
             self.unmodelled.push(Unmodelled { product: self.product, setting: setting.to_owned(), place });
         }
     }
@@ -141,9 +252,15 @@ impl Part {
     pub fn replace(&mut self, name: &str, text: &str) {
         let tables = [Some(self.product), self.product.in_service()];
         let Some(setting) = tables.into_iter().flatten().find_map(|table| table.setting(name)) else { return };
-        let place = self.get(&setting.name).map_or(Place { file: String::new(), line: 0 }, |given| given.place.clone());
+        let place = self.get(&setting.name).map_or(Place::new("", 0), |given| given.place.clone());
         self.given.retain(|given| given.name != setting.name);
-        self.given.push(Given { name: &setting.name, value: Value::Literal(text.to_owned()), place, is_changed: true });
+        self.given.push(Given {
+            name: &setting.name,
+            value: Value::Literal(text.to_owned()),
+            place,
+            is_changed: true,
+            is_simplified: false,
+        });
     }
 }
 

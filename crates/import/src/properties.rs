@@ -22,6 +22,8 @@ pub fn check(files: &[File]) -> Option<Import> {
         let file = files.iter().find(|file| file.name == place.file).expect("a place is in a given file");
         assert!((1..=file.text.split(['\n', '\r']).count()).contains(&place.line), "{place} exists");
     }
+    let mut diffs = imported.defects.iter().filter_map(|defect| defect.diff.as_deref());
+    assert!(diffs.all(|diff| diff.starts_with("--- ")), "a diff names its file");
     assert!(imported.nodes.range.contains(&imported.nodes.count));
     Some(imported)
 }

@@ -8,18 +8,34 @@ use ha_lab_engine::scenario::products::{Product, SettingError};
 use crate::read::{BalancerNote, DatabaseNote};
 
 /// A line of a file. It is displayed as `patroni.yml:12`.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, Eq)]
 #[non_exhaustive]
 pub struct Place {
     /// The file's name.
     pub file: String,
     /// The line, from 1.
     pub line: usize,
+    /// The configuration that has the line. One file may have several, and several containers may share a file.
+    pub(crate) source: usize,
+    /// The word before the value, if the line sets a container's variable.
+    pub(crate) variable: Option<Box<str>>,
+}
+
+impl Place {
+    pub(crate) fn new(file: &str, line: usize) -> Self {
+        Self { file: file.to_owned(), line, source: 0, variable: None }
+    }
+}
+
+impl PartialEq for Place {
+    fn eq(&self, other: &Self) -> bool {
+        self.file == other.file && self.line == other.line
+    }
 }
 
 impl fmt::Display for Place {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}:{}", self.file, self.line)
+        if self.line == 0 { f.write_str(&self.file) } else { write!(f, "{}:{}", self.file, self.line) }
     }
 }
 
@@ -67,6 +83,8 @@ pub enum Reason {
         /// Where it is stated.
         place: Place,
     },
+    /// The lab can't simulate what this line says, and uses a value of its own.
+    Simplified(Place),
 }
 
 impl Reason {
@@ -74,7 +92,10 @@ impl Reason {
     pub fn place(&self) -> Option<&Place> {
         match self {
             Self::NotSet => None,
-            Self::Variable(_, place) | Self::VariableDefault(_, place) | Self::Rejected { place, .. } => Some(place),
+            Self::Variable(_, place)
+            | Self::VariableDefault(_, place)
+            | Self::Rejected { place, .. }
+            | Self::Simplified(place) => Some(place),
         }
     }
 }
@@ -133,7 +154,7 @@ pub struct Choice {
 /// A remark on an import.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Note {
-    /// A setting is in effect with another value than the file's, because the product adjusts it or the lab rounds it.
+    /// A setting is in effect with another value than the file's, because the product adjusts it.
     Adjusted {
         /// The setting's name.
         setting: String,
@@ -173,4 +194,34 @@ pub enum Note {
     Database(DatabaseNote),
     /// A remark on the files of a load balancer or keepalived.
     Balancer(BalancerNote),
+    /// A remark on which files, containers and sections were read.
+    #[doc(hidden)]
+    Scope(ScopeNote),
+}
+
+/// A remark on which files, containers and sections were read.
+#[derive(Clone, Debug, PartialEq)]
+pub enum ScopeNote {
+    /// This file is of a kind that can't be imported.
+    Foreign(String, crate::Foreign),
+    /// These services run no product that the lab reads.
+    OtherServices(Vec<String>),
+    /// The configuration of these services is not among the files.
+    NoConfiguration(Vec<String>),
+    /// No imported container uses these files.
+    Unused(Vec<String>),
+    /// This file is assumed to be the configuration of the containers that have none.
+    Adopted(String),
+    /// These variables look like failover settings, but the lab doesn't know what the image does with them.
+    UnknownVariables(Vec<String>),
+    /// The lab can't make this product, with its configuration, a part of the system.
+    ProductLeftOut(&'static Product),
+    /// The configuration of this product has no backends, VRRP instance or Sentinel, and was left out.
+    NoFailover(&'static Product),
+    /// These backends of a load balancer neither take writes nor lead to app servers.
+    BackendsLeftOut(Vec<String>),
+    /// The location here has other timeouts than the imported one, which is second.
+    OtherLocation(Place, Place),
+    /// The script that is named here stops keepalived.
+    ScriptStops(Place),
 }

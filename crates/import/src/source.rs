@@ -1,18 +1,51 @@
-//! The text of a file, as the readers get it.
+//! The text of one configuration, as the readers get it. It may be a whole file, a part of one, or made from a container.
 
+use ha_lab_engine::scenario::products::Product;
+
+use crate::containers::Member;
 use crate::report::Place;
 
-/// A file with `\n` as its only line break, and without a byte order mark or the odd spaces of text from web pages.
+/// A text with `\n` as its only line break, and without a byte order mark or the odd spaces of text from web pages.
+#[derive(Clone, Default)]
 pub(crate) struct Source {
     pub name: String,
     pub text: String,
+    /// A number that tells the sources of one import apart.
+    pub id: usize,
+    /// The product, once it has been recognized.
+    pub product: Option<&'static Product>,
+    /// The container that runs with this configuration.
+    pub member: Option<Member>,
+    /// Where each line is in the user's files. It is empty for a whole file.
+    origins: Vec<Place>,
 }
 
 impl Source {
     pub fn new(name: &str, text: &str) -> Self {
         let text = text.replace("\r\n", "\n").replace('\r', "\n");
         let text = text.replace(['\u{feff}', '\u{200b}'], "").replace(['\u{a0}', '\u{3000}'], " ");
-        Self { name: name.to_owned(), text }
+        Self { name: name.to_owned(), text, ..Self::default() }
+    }
+
+    /// Creates a source to which lines are added.
+    pub fn empty(name: &str) -> Self {
+        Self::new(name, "")
+    }
+
+    pub fn push(&mut self, line: &str, origin: Place) {
+        self.text.extend([&line.replace('\n', " "), "\n"]);
+        self.origins.push(origin);
+    }
+
+    pub fn append(&mut self, other: &Self) {
+        for (line, text) in other.lines() {
+            self.push(text, other.place(line));
+        }
+    }
+
+    /// Returns the source with each line changed.
+    pub fn map(&self, mut change: impl FnMut(&str) -> String) -> Self {
+        Self { text: self.text.lines().map(|line| change(line).replace('\n', " ") + "\n").collect(), ..self.clone() }
     }
 
     /// Returns each line with its number, from 1.
@@ -20,7 +53,19 @@ impl Source {
         (1..).zip(self.text.lines())
     }
 
+    /// Returns where a line is in the user's files. Line 0 stands for a default.
     pub fn place(&self, line: usize) -> Place {
-        Place { file: self.name.clone(), line }
+        let origin = self.origins.get(line.min(self.origins.len()).wrapping_sub(1)).cloned();
+        Place { source: self.id, ..origin.unwrap_or_else(|| Place::new(&self.name, line)) }
+    }
+
+    /// Returns the line that is at a place, if this source has it.
+    pub fn line_at(&self, place: &Place) -> Option<usize> {
+        let position = self.origins.iter().position(|origin| origin.line == place.line && origin.file == place.file);
+        (place.source == self.id).then(|| position.map_or(place.line, |index| index + 1))
+    }
+
+    pub fn is_for(&self, product: &str) -> bool {
+        self.product.is_some_and(|own| own.name == product)
     }
 }

@@ -3,7 +3,16 @@
 //! These forms are recognized: `{{ x }}` (Jinja, Go, Helm), `<%= x %>` (ERB, EJS), `${x}`, `$(x)`, `$x`, `%x%`, `%(x)s`, `@x@`,
 //! `__x__` and `<x>`.
 
+use std::collections::BTreeMap;
 use std::ops::Range;
+
+use crate::source::Source;
+
+/// Values by the names of their variables.
+pub(crate) type Variables = BTreeMap<String, String>;
+
+/// The maximum length of a value with its variables filled in.
+const MAX_VALUE_BYTES: usize = 4096;
 
 /// The delimiters of expressions that may contain anything, such as spaces and braces.
 const EXPRESSIONS: [(&str, &str); 5] = [("{{", "}}"), ("<%", "%>"), ("${", "}"), ("$(", ")"), ("%(", ")s")];
@@ -60,6 +69,64 @@ pub(crate) fn is_control_line(line: &str) -> bool {
 pub(crate) fn is_loop_start(line: &str) -> bool {
     let mut words = line.split(|ch: char| !ch.is_alphanumeric() && ch != '_');
     is_control_line(line) && words.any(|word| matches!(word, "for" | "range" | "each" | "each_with_index" | "forEach"))
+}
+
+/// Replaces `$X`, `${X}`, `${X:-default}` and `$(X)` with the first value that the scopes have for `X`.
+pub(crate) fn fill(text: &str, scopes: &[&Variables]) -> String {
+    let mut pieces = text.split('$');
+    let mut filled = pieces.next().unwrap_or_default().to_owned();
+    for piece in pieces {
+        let inner = piece.strip_prefix(['{', '(']);
+        let start = inner.unwrap_or(piece);
+        let (name, rest) =
+            start.split_at(start.find(|ch: char| !ch.is_ascii_alphanumeric() && ch != '_').unwrap_or(start.len()));
+        let is_plain = rest.starts_with(['}', ')', '-']) || rest.starts_with(":-");
+        let rest = if inner.is_some() {
+            rest.split_once(['}', ')']).filter(|_| is_plain).map(|(_, rest)| rest)
+        } else {
+            Some(rest)
+        };
+        match scopes.iter().find_map(|scope| scope.get(name)).filter(|value| !value.is_empty()).zip(rest) {
+            Some((value, rest)) => filled.extend([value, rest]),
+            None => filled.extend(["$", piece]),
+        }
+        if filled.len() > MAX_VALUE_BYTES {
+            return text.to_owned();
+        }
+    }
+    filled
+}
+
+/// Returns the length of the text before the first position outside an expression at which `is_end` holds for the rest.
+pub(crate) fn len_until(text: &str, is_end: impl Fn(&str) -> bool) -> usize {
+    let mut len = 0;
+    while let Some(ch) = text[len..].chars().next().filter(|_| !is_end(&text[len..])) {
+        len += expression_len(&text[len..]).unwrap_or(ch.len_utf8());
+    }
+    len
+}
+
+/// Blanks the lines in `else` branches, because every condition counts as true.
+pub(crate) fn first_branches(source: &Source) -> Source {
+    // The depth of the open blocks, and that of the outermost one whose `else` has begun.
+    let (mut depth, mut skipped) = (0_usize, None);
+    source.map(|line| {
+        let is_control = is_control_line(line);
+        let is_other = is_control && !line.contains("{%") && !line.contains("{#");
+        let was_skipped = skipped.is_some();
+        for statement in line.split("{%").skip(1).chain(is_other.then_some(line)) {
+            match first_name(statement).unwrap_or_default() {
+                "else" | "elif" | "elsif" => skipped = skipped.or(Some(depth)),
+                "end" | "endif" | "endfor" | "endwith" => {
+                    skipped.take_if(|skipped| *skipped == depth);
+                    depth = depth.saturating_sub(1);
+                }
+                "if" | "unless" | "for" | "range" | "with" | "define" => depth += 1,
+                _ => depth += usize::from(is_other && is_loop_start(line)),
+            }
+        }
+        if was_skipped && !is_control && !line.contains("{%") { String::new() } else { line.to_owned() }
+    })
 }
 
 /// Whether a text contains a variable.

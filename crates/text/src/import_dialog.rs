@@ -11,10 +11,12 @@ texts! {
     title: "Your configuration", "你的配置";
     private: "Your files never leave this browser. Passwords and addresses are not saved or put into links.",
         "文件不会离开浏览器，密码和地址不会被保存，也不会写入链接。";
-    drop_here: "Drop your configuration files here", "把配置文件拖到这里";
+    drop_here: "Drop your configuration files or their folder here", "把配置文件或所在文件夹拖到这里";
     add_yours: "Add your configuration files", "添加你的配置文件";
-    products: "Patroni, Redis Sentinel, ZooKeeper, etcd, keepalived, HAProxy or nginx. Several files make one system.",
-        "支持 Patroni、Redis Sentinel、ZooKeeper、etcd、keepalived、HAProxy 和 nginx，多个文件会组合成一个系统。";
+    products: "Patroni, Redis Sentinel, ZooKeeper, etcd, keepalived, HAProxy or nginx, also in Docker Compose and Kubernetes. \
+        Several files make one system.",
+        "支持 Patroni、Redis Sentinel、ZooKeeper、etcd、keepalived、HAProxy 和 nginx，也支持 Docker Compose 和 Kubernetes。\
+        多个文件会组合成一个系统。";
     choose: "Open files", "打开文件";
     add: "Add files", "添加文件";
     paste: "Paste text", "粘贴文本";
@@ -24,7 +26,7 @@ texts! {
     example: "Try an example", "试用示例";
     is_example: "This is an example. Your own files will replace it.", "这是示例，添加你自己的文件后会替换它。";
     files: "Files", "文件";
-    skipped: "not recognized", "未识别";
+    skipped: "skipped", "已跳过";
     failed: "These files can't be imported", "无法导入这些文件";
     kept: "The lab's system is unchanged. Remove the file and add a corrected one, or add the file that is missing.",
         "实验室中的系统没有改变。请移除该文件并添加改正后的版本，或补上缺少的文件。";
@@ -32,6 +34,15 @@ texts! {
     ask_nodes: "Your files don't say how many nodes there are. How many do you have?", "文件中没有写明节点数量。你有几个节点？";
     ask_redis_nodes: "How many Redis servers do you have, counting the master?", "你有几个 Redis 节点（含主节点）？";
     ask_sentinels: "How many Sentinels do you have?", "你有几个哨兵？";
+    ask_members: "How many members does Patroni's DCS, such as etcd, have?", "Patroni 的 DCS（如 etcd）有几个成员？";
+    ask_script: "Does your check script stop keepalived? You can also add the script.", "你的检测脚本会停止 keepalived 吗？也可以直接添加该脚本。";
+    not_sure: "Not sure", "不确定";
+    yes: "Yes", "会";
+    no: "No", "不会";
+    ask_hosts: "Do any machines share a host?", "有机器共用一台主机吗？";
+    own_host: "Its own host", "独立主机";
+    shared_host: "Shared host", "共用主机";
+    folder: "Open a folder", "打开文件夹";
     nodes: "Number of nodes", "节点数量";
     searching: "Simulating failures…", "正在模拟各种故障……";
     incomplete: "The review is not finished.", "评审尚未完成。";

@@ -1,7 +1,7 @@
 //! Texts for the review of an imported configuration.
 
 use ha_lab_engine::scenario::Action;
-use ha_lab_import::review::{Edit, Finding, LAG_S, Topic, WRITES_PER_SECOND};
+use ha_lab_import::review::{Assumption, Edit, Finding, LAG_S, Topic, WRITES_PER_SECOND};
 use ha_lab_study::faults::FaultRun;
 
 use super::texts::texts;
@@ -14,6 +14,13 @@ texts! {
     title: "Review", "配置评审";
     system: "System", "系统";
     findings: "Findings", "发现的问题";
+    defects: "Broken without any fault", "无需故障就存在的问题";
+    patroni_command: "Editing a file doesn't change a running cluster. Use this command:", "只改文件不会影响运行中的集群，请执行以下命令：";
+    redis_command: "To apply it until the next restart, run this on every Redis server:", "如需立即生效（重启后失效），请在每个 Redis 节点上执行：";
+    all_nodes: "Make this change on every machine that runs the program:", "请在每台运行该程序的机器上做如下修改：";
+    see_above: "The system survives each failure in this table, but it has the problems above.", "系统能承受下表中的每种故障，但仍存在上面列出的问题。";
+    as_assumed: "The findings above say what this assumes.", "其中的假定见上文。";
+    own_hosts: "This assumes that no two machines share a host.", "这里假定每台机器各用一台主机。";
     none: "None of the changes that the review tried made a clear difference.", "评审尝试的各项修改都没有带来明显改善。";
     no_verdict: "The review can't tell whether a change helps, because the service is down without any fault.", "即使没有任何故障，服务也不可用，因此评审无法判断修改是否有效。";
     before: "As imported", "导入的配置（含默认值）";
@@ -40,8 +47,33 @@ fn product(finding: &Finding) -> &'static str {
     title.split(" (").next().unwrap_or(title)
 }
 
-/// Says what is wrong.
+/// Says what is wrong, with any assumptions that this depends on.
 pub fn title(lang: Lang, finding: &Finding) -> String {
+    let (problem, product) = (problem(lang, finding), product(finding));
+    let condition = |assumption: &Assumption| match assumption {
+        Assumption::Sentinels(count) => say!(lang, "you have {count} Sentinels", "共有 {count} 个哨兵"),
+        Assumption::BackupPriority(priority) => {
+            say!(lang, "the backup's priority is {priority}", "备节点的优先级为 {priority}")
+        }
+        Assumption::BackupsAlike => say!(lang, "the backup has the same settings", "备节点的设置相同"),
+        Assumption::ScriptKeepsRunning => say!(lang, "the script doesn't stop keepalived", "脚本不会停止 keepalived"),
+        Assumption::RestartFails => say!(lang, "the script fails to restart the program", "脚本未能重启进程"),
+        Assumption::Setting(name, value) => say!(lang, "{name} is {value}", "参数 {name} 为 {value}"),
+        Assumption::OnlyBalancer => say!(lang, "no other machine runs {product}", "没有其他机器运行 {product}"),
+        Assumption::OneAddress => say!(lang, "the server's name stands for one machine", "该服务器名只对应一台机器"),
+        Assumption::ContainerSurvives => say!(lang, "its container keeps running", "容器仍继续运行"),
+        Assumption::HasProgram => say!(lang, "a program serves the VIP", "有进程通过 VIP 提供服务"),
+    };
+    let conditions =
+        finding.experiment.assumptions.iter().map(condition).collect::<Vec<_>>().join(words!(lang, " and ", "，且"));
+    if conditions.is_empty() {
+        problem
+    } else {
+        say!(lang, "{problem}, assuming that {conditions}", "{problem}（假定{conditions}）")
+    }
+}
+
+fn problem(lang: Lang, finding: &Finding) -> String {
     let ([before, after], product) = (&finding.runs, product(finding));
     let lost = count(before.lost_writes);
     match finding.experiment.topic {
@@ -66,8 +98,8 @@ pub fn title(lang: Lang, finding: &Finding) -> String {
         ),
         Topic::NoFailsafe => say!(
             lang,
-            "Without failsafe_mode, an etcd outage stops all writes",
-            "未开启 failsafe_mode，etcd 故障时无法写入"
+            "Without failsafe_mode, an outage of the DCS stops all writes",
+            "未开启 failsafe_mode，DCS 故障时无法写入"
         ),
         Topic::EnsembleSize(1) => {
             say!(lang, "The only {product} member is a single point of failure", "{product} 只有一个成员，是单点故障")
@@ -108,8 +140,8 @@ pub fn title(lang: Lang, finding: &Finding) -> String {
         ),
         Topic::NoTrackedScript => say!(
             lang,
-            "Without a tracked script, the VIP stays on a dead load balancer",
-            "没有检测脚本，负载均衡进程崩溃后 VIP 不会漂移"
+            "Without a tracked script, the VIP stays when the program dies",
+            "没有检测脚本，进程崩溃后 VIP 不会漂移"
         ),
         Topic::NopreemptIgnored => {
             say!(lang, "nopreempt has no effect with state MASTER", "state 为 MASTER 时 nopreempt 不生效")
@@ -155,8 +187,8 @@ pub fn experiment(lang: Lang, finding: &Finding, names: &Names) -> String {
         ),
         Topic::NoFailsafe => say!(
             lang,
-            "All etcd members crash, while PostgreSQL is healthy.",
-            "etcd 成员全部宕机，PostgreSQL 本身正常。"
+            "All members of the DCS, which holds the leader lock, crash while PostgreSQL is healthy.",
+            "保存主库锁的 DCS 成员全部宕机，PostgreSQL 本身正常。"
         ),
         Topic::EnsembleSize(_) if crashes > 1 => say!(lang, "{crashes} members crash.", "{crashes} 个成员宕机。"),
         Topic::FewSentinels(_) | Topic::HighQuorum(_) => say!(
@@ -169,14 +201,14 @@ pub fn experiment(lang: Lang, finding: &Finding, names: &Names) -> String {
         }
         Topic::SmallWeight(gap) => say!(
             lang,
-            "The load balancer's process on {subject} crashes, and keepalived keeps running. \
+            "The program on {subject} crashes, and keepalived keeps running. \
              Its priority is {gap} above the best backup's, so the weight has to be more than that.",
-            "{subject} 上的负载均衡进程崩溃，keepalived 仍在运行。它的优先级比最高的备节点高 {gap}，weight 的绝对值必须大于这个差值。"
+            "{subject} 上的服务进程崩溃，keepalived 仍在运行。它的优先级比最高的备节点高 {gap}，weight 的绝对值必须大于这个差值。"
         ),
         Topic::WeightWithoutPreemption | Topic::NoTrackedScript => say!(
             lang,
-            "The load balancer's process on {subject} crashes, and keepalived keeps running.",
-            "{subject} 上的负载均衡进程崩溃，keepalived 仍在运行。"
+            "The program on {subject} crashes, and keepalived keeps running.",
+            "{subject} 上的服务进程崩溃，keepalived 仍在运行。"
         ),
         Topic::NoRedispatch => say!(
             lang,
@@ -239,6 +271,11 @@ pub fn edit(lang: Lang, finding: &Finding, edit: &Edit) -> (String, Option<Strin
         ),
         Edit::Add { file, section, line } => {
             let text = match section {
+                None if finding.experiment.topic == Topic::NoTrackedScript => say!(
+                    lang,
+                    "In {file}, and on every node, before vrrp_instance, add",
+                    "在 {file} 及其他每个节点的 vrrp_instance 之前添加"
+                ),
                 None => say!(lang, "In {file}, add", "在 {file} 中添加"),
                 Some("server") => say!(lang, "On each server line of {file}, add", "在 {file} 的每个 server 行添加"),
                 Some(section) => say!(lang, "In {file}, under {section}, add", "在 {file} 的 {section} 中添加"),
@@ -284,13 +321,20 @@ pub fn price(lang: Lang, finding: &Finding) -> Option<String> {
         ),
         (Topic::Timeout(_), "keepalived") => words!(
             lang,
-            "a short pause can move the VIP needlessly. An interval below 1 s needs version 3 on every node.",
-            "短暂的卡顿也可能导致 VIP 误漂移。间隔小于 1 秒时，所有节点都要设置 version 3。"
+            "a short pause can move the VIP needlessly. An interval below 1 s needs version 3 on every node, \
+             which turns authentication off.",
+            "短暂的卡顿也可能导致 VIP 误漂移。间隔小于 1 秒时，所有节点都要设置 version 3，这会关闭认证。"
         ),
         (Topic::Timeout(_), _) => words!(
             lang,
             "a shorter pause or network glitch is enough to cause a false failover.",
             "更短的卡顿或网络抖动就可能引发误切换。"
+        ),
+        (Topic::NoTrackedScript, _) => words!(
+            lang,
+            "the script belongs before vrrp_instance on every node, and must name your program's process exactly. \
+             If it fails on all nodes, none holds the VIP.",
+            "脚本要写在每个节点的 vrrp_instance 之前，进程名必须准确。如果所有节点的检查都失败，就没有节点持有 VIP。"
         ),
         (Topic::AsyncReplication, _) => words!(
             lang,
@@ -304,8 +348,8 @@ pub fn price(lang: Lang, finding: &Finding) -> Option<String> {
         ),
         (Topic::NoFailsafe, _) => words!(
             lang,
-            "while etcd is down, there is no failover, and every replica has to answer the primary.",
-            "etcd 故障期间无法故障转移，而且所有从库都必须能应答主库。"
+            "while the DCS is down, there is no failover, and every replica has to answer the primary.",
+            "DCS 故障期间无法故障转移，而且所有从库都必须能应答主库。"
         ),
         _ => return None,
     };

@@ -1,6 +1,6 @@
 //! The report of an import as lists and sentences, for the page, the terminal and Markdown.
 
-use ha_lab_import::{Import, Reason};
+use ha_lab_import::{BalancerNote, DatabaseNote, Import, Note, Reason};
 use ha_lab_text::{Lang, import as i18n};
 
 /// A titled table.
@@ -34,18 +34,52 @@ pub fn lists(lang: Lang, import: &Import) -> [List; 3] {
     ]
 }
 
-/// Returns what the user must not overlook: skipped files, values that are missing or unusable, and the notes.
+/// Returns what the user must not overlook: what is broken, values that are missing or unusable, the notes, and skipped files.
 pub fn notes(lang: Lang, import: &Import) -> Vec<String> {
+    let defect = |defect| {
+        let (title, text) = (i18n::defects::title(lang, defect), i18n::defects::explanation(lang, defect));
+        ha_lab_text::review::labelled(lang, &title, &text)
+    };
+    import.defects.iter().map(defect).chain(other_notes(lang, import)).collect()
+}
+
+/// Returns the [`notes`] without what is broken, for a review, which shows that first.
+#[doc(hidden)]
+pub fn other_notes(lang: Lang, import: &Import) -> Vec<String> {
     let skipped = import.files.iter().filter(|(_, product)| product.is_none());
-    let replaced = import.assumed.iter().filter(|row| row.reason != Reason::NotSet);
-    let skipped = skipped.map(|(file, _)| i18n::skipped(lang, file));
+    let skipped: Vec<&str> = skipped.map(|(file, _)| file.as_str()).collect();
+    let skipped = (!skipped.is_empty()).then(|| i18n::all_skipped(lang, &skipped));
+    let replaced = import.assumed.iter().filter(|row| !matches!(row.reason, Reason::NotSet | Reason::Simplified(_)));
     let replaced = replaced.map(|row| i18n::replaced(lang, &row.setting, &row.value, &row.reason));
-    skipped.chain(replaced).chain(import.notes.iter().map(|note| i18n::note(lang, note))).collect()
+    let is_defect = |note: &&Note| match note {
+        Note::Balancer(BalancerNote::PeersReject(_, place) | BalancerNote::ScriptNotDefined(place))
+        | Note::Database(
+            DatabaseNote::Misplaced(_, place)
+            | DatabaseNote::WrongCase(_, place)
+            | DatabaseNote::TrailingComment(place),
+        ) => import.defects.iter().any(|defect| defect.place == *place),
+        _ => false,
+    };
+    let mut notes = Vec::new();
+    // Containers that share a file repeat its notes.
+    for note in replaced
+        .chain(import.notes.iter().filter(|note| !is_defect(note)).map(|note| i18n::note(lang, note)))
+        .chain(skipped)
+    {
+        if !notes.contains(&note) {
+            notes.push(note);
+        }
+    }
+    notes
 }
 
 /// Returns the sentences on what the user can choose: the numbers of machines, and which sections were imported.
 pub fn choices(lang: Lang, import: &Import) -> Vec<String> {
     let sections = import.choices.iter().map(|choice| i18n::choice(lang, choice));
     let sentinels = import.sentinels.as_ref().map(|sentinels| i18n::sentinel_count(lang, sentinels));
-    std::iter::once(i18n::node_count(lang, &import.nodes)).chain(sentinels).chain(sections).collect()
+    std::iter::once(i18n::node_count(lang, &import.nodes))
+        .chain(sentinels)
+        .chain(import.dcs_members.as_ref().map(|members| i18n::member_count(lang, members)))
+        .chain(sections)
+        .collect()
 }

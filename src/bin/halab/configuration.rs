@@ -1,7 +1,7 @@
 //! Imports a configuration file that is given in place of a scenario.
 
 use ha_lab_engine::scenario::to_yaml;
-use ha_lab_import::{File, Import, Options, import, recognize};
+use ha_lab_import::{File, Import, ImportError, Options, import, is_configuration};
 use ha_lab_text::import as i18n;
 use ha_lab_view::import::{choices, notes};
 
@@ -10,17 +10,23 @@ use crate::language::{lang, tr};
 
 /// Imports files, with an error in the user's language.
 pub fn read(files: &[File], options: &Options) -> Result<Import, Error> {
-    import(files, options).map_err(|error| Error::Import(i18n::error(lang(), &error)))
+    import(files, options).map_err(|error| refusal(&error))
+}
+
+pub fn refusal(error: &ImportError) -> Error {
+    Error::Import(i18n::error(lang(), error))
 }
 
 /// Returns the scenario in YAML if the text is a configuration file, and otherwise the text itself.
 pub fn as_scenario(text: String, name: &str) -> Result<String, Error> {
-    let Some(product) = recognize(&text) else { return Ok(text) };
+    if !is_configuration(&text) {
+        return Ok(text);
+    }
     let imported = read(&[File::new(name, text)], &Options::default())?;
     let message = tr!(
         "{name} was read as {} configuration. 'halab import' lists what was used and assumed.",
         "{name} 已按 {} 的配置读取。halab import 会列出采用和假定的参数。",
-        product.title
+        imported.scenario.title.en
     );
     for line in [message].into_iter().chain(choices(lang(), &imported)).chain(notes(lang(), &imported)) {
         eprintln!("halab: {line}");

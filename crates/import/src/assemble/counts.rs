@@ -20,6 +20,7 @@ pub(super) fn count(
     let (mut count, source) = match (by_user, &machines.counted) {
         (Some(count), _) => (count, CountSource::User),
         (None, Some(source)) if listed >= *range.start() => (listed, source.clone()),
+        (None, Some(_)) if listed > 0 => (*range.start(), CountSource::Assumed),
         (None, _) => (product.typical_nodes().max(listed), CountSource::Assumed),
     };
     if count > *range.end() && by_user.is_none() {

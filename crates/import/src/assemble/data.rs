@@ -1,5 +1,6 @@
 //! Writes the database, with its proxy, its DCS or its Sentinels.
 
+use ha_lab_engine::scenario::Target;
 use ha_lab_engine::scenario::products::{Product, Setting};
 use serde_json::{Value as Json, json};
 
@@ -7,10 +8,11 @@ use super::counts::{count, range_of};
 use super::roles::Roles;
 use super::settings::{Settings, Table};
 use super::{Writer, block};
+use crate::limits::MAX_CONFIGURATIONS;
 use crate::names::is_usable;
 use crate::part::{Machines, Part, table};
 use crate::report::{CountSource, NodeCount, Note};
-use crate::{DatabaseNote, ImportError, Options, Problem};
+use crate::{DatabaseNote, Defect, DefectKind, ImportError, Options, Problem};
 
 /// The settings of HAProxy that a database's proxy has: each with its name in Patroni's table, and its option of `router.proxy`.
 const PROXY_SETTINGS: [(&str, &str, &str); 5] = [
@@ -22,6 +24,7 @@ const PROXY_SETTINGS: [(&str, &str, &str); 5] = [
 ];
 /// The settings of HAProxy that don't matter while only the master passes the health check.
 const IRRELEVANT_TO_A_PROXY: [&str; 4] = ["option httpchk", "balance", "weight", "maxconn"];
+const PROXIES: &str = "router.proxy.proxies";
 const SENTINELS: &str = "system.master_standby.decision.sentinels.count";
 const DCS_MEMBERS: &str = "system.master_standby.decision.manager.members";
 
@@ -30,36 +33,71 @@ impl Writer {
         let (product, mut part) = (part.product, part.clone());
         let mut machines = merge(&part.nodes, roles.proxy.as_ref().map(|proxy| &proxy.others));
         let count = count(product, product.node_range(), &machines, options.nodes, &mut self.lists.notes)?;
+        self.assume(&count, &machines, Target::Node);
+        if let (CountSource::Assumed, Some(CountSource::Listed(place)), 1) =
+            (&count.source, &machines.counted, machines.names.len())
+        {
+            self.defects.push(Defect::new(DefectKind::OneNode, product, place.clone()));
+        }
         // The table's `nofailover` refers to the last nodes.
         machines.names.resize(count.count, None);
-        for name in part.nodes.names.iter().rev().take(number(&part, "nofailover").unwrap_or(0)).rev() {
+        for name in part.nodes.names.iter().rev().take(part.number("nofailover").unwrap_or(0)).rev() {
             if let Some(at) = machines.names.iter().position(|other| other == name) {
                 machines.names[at..].rotate_left(1);
             }
         }
         follow_nosync(&mut part, &machines.names);
-        let nodes = self.nodes(&machines.names, count.count, "node");
+        let nodes = self.nodes(&machines.names, count.count, stem(product));
 
         let mut table = Table::of_system(product, count.count);
         if let Some(proxy) = &roles.proxy {
             table.implied = self.proxy(proxy, product);
         }
         if let Some(keepalived) = roles.keepalived.as_ref().filter(|_| roles.balancer.is_none()) {
-            let proxies = self.ingress(keepalived, *range_of("router.proxy.proxies").end())?;
+            let proxies = self.ingress(keepalived, *range_of(PROXIES).end(), None, Target::Proxy)?.count;
             self.key("router")["proxy"]["proxies"] = proxies.into();
-            self.name_others(&keepalived.nodes, proxies, "P", "haproxy");
+            self.name_others(&keepalived.nodes, proxies, Target::Proxy, "haproxy");
+        } else if let Some(proxy) = &roles.proxy {
+            let proxies = proxy.nodes.names.len().clamp(1, *range_of(PROXIES).end());
+            if proxies > 1 {
+                self.key("router")["proxy"]["proxies"] = proxies.into();
+            }
+            self.name_others(&proxy.nodes, proxies, Target::Proxy, "haproxy");
+        } else if product.name == "patroni" {
+            self.names.push((Target::Proxy(0), "haproxy".into()));
+            self.assumed.push(Target::Proxy(0));
         }
         let mut ensemble = None;
-        if let Some(dcs) = &roles.dcs {
-            ensemble = self.dcs(dcs, &mut part)?;
+        if product.name == "patroni" {
+            ensemble = self.dcs(roles.dcs.as_ref(), &mut part, options.dcs_members)?;
         }
         if product.setting("sentinels").is_some() {
             let sentinels = self.sentinels(&part, options.sentinels)?;
             table.implied.push(("sentinels".into(), sentinels.count.to_string()));
+            self.assumed.extend(
+                (part.others.names.is_empty() && sentinels.source == CountSource::Assumed)
+                    .then_some(Target::Sentinel(0))
+                    .filter(|_| sentinels.count > 1),
+            );
+            self.assume(&sentinels, &part.others, Target::Sentinel);
+            if part.others.names.iter().any(Option::is_some) {
+                // A Sentinel in the pod of a Redis server has the same name.
+                let distinct = |name: &Option<String>| name.clone().filter(|_| !part.nodes.names.contains(name));
+                self.name_others(
+                    &Machines::new(part.others.names.iter().map(distinct).collect(), None),
+                    sentinels.count,
+                    Target::Sentinel,
+                    "sentinel",
+                );
+            }
             self.sentinels = Some(sentinels);
         }
         // The number of Sentinels is reported beside the number of nodes.
-        let is_listed = |name: &str| name != "sentinels" && (roles.proxy.is_none() || !name.starts_with("haproxy_"));
+        let is_listed = |name: &str| {
+            name != "sentinels"
+                && (name != "etcd_members" || options.dcs_members.is_none())
+                && (roles.proxy.is_none() || !name.starts_with("haproxy_"))
+        };
         let mut block = block(product, nodes, self.lists.apply(&part, &table, is_listed).written);
         if let Some(ensemble) = ensemble {
             block["decision"]["manager"]["ensemble"] = ensemble;
@@ -78,6 +116,9 @@ impl Writer {
             }
         }
         part.given.retain(|given| is_modelled(given.name));
+        part.notes.retain(
+            |note| !matches!(note, Note::Balancer(crate::BalancerNote::Nearest(name, ..)) if !is_modelled(name)),
+        );
         let table = proxy_table(part.product);
         let mut settings = Vec::new();
         for (name, value) in self.lists.apply(&part, &table, is_modelled).effective {
@@ -99,17 +140,42 @@ impl Writer {
     }
 
     /// Gives Patroni the DCS's members, and returns the options of the ensemble if it is etcd.
-    fn dcs(&mut self, dcs: &Part, patroni: &mut Part) -> Result<Option<Json>, ImportError> {
-        let members = count(dcs.product, range_of(DCS_MEMBERS), &dcs.nodes, None, &mut self.lists.notes)?;
+    fn dcs(
+        &mut self,
+        dcs: Option<&Part>,
+        patroni: &mut Part,
+        by_user: Option<usize>,
+    ) -> Result<Option<Json>, ImportError> {
+        let is_one_endpoint = |note: &Note| matches!(note, Note::Database(DatabaseNote::OneEndpoint(_)));
+        let (given, number) = (patroni.get("etcd_members"), patroni.number("etcd_members"));
+        let by_user = number.filter(|_| given.is_some_and(|given| given.is_changed)).or(by_user);
+        let endpoints = Machines::new(
+            vec![None; number.unwrap_or_default().min(MAX_CONFIGURATIONS)],
+            given.map(|given| CountSource::Listed(given.place.clone())),
+        );
         // Patroni's list of hosts may be incomplete, so etcd's own list counts.
-        if let CountSource::Listed(place) = &members.source {
-            if patroni.get("etcd_members").is_none_or(|given| !given.is_changed) {
+        let machines = dcs.map(|dcs| &dcs.nodes).filter(|own| own.counted.is_some()).unwrap_or(&endpoints);
+        let product = dcs.map_or(table("etcd"), |dcs| dcs.product);
+        let members = count(product, range_of(DCS_MEMBERS), machines, by_user, &mut self.lists.notes)?;
+        match &members.source {
+            CountSource::Assumed => {}
+            CountSource::Listed(place) => {
                 patroni.given.retain(|given| given.name != "etcd_members");
                 patroni.set("etcd_members", &members.count.to_string(), place.clone());
             }
-            patroni.notes.retain(|note| !matches!(note, Note::Database(DatabaseNote::OneEndpoint(_))));
-            self.name_others(&dcs.nodes, number(patroni, "etcd_members").unwrap_or(0).min(members.count), "M", "etcd");
+            CountSource::Files => {
+                patroni.given.retain(|given| given.name != "etcd_members");
+                patroni.set("etcd_members", &members.count.to_string(), crate::Place::new(&product.title, 0));
+            }
+            CountSource::User => patroni.replace("etcd_members", &members.count.to_string()),
         }
+        patroni.notes.retain(|note| members.source == CountSource::Assumed || !is_one_endpoint(note));
+        self.assume(&members, machines, Target::Member);
+        if machines.names.iter().any(Option::is_some) {
+            self.name_others(machines, members.count, Target::Member, stem(product));
+        }
+        self.dcs_members = Some(members.clone());
+        let Some(dcs) = dcs else { return Ok(None) };
         if dcs.product != table("etcd") {
             let mut other = dcs.clone();
             dcs.given.iter().for_each(|given| other.leave_out(given.name, given.place.clone()));
@@ -124,7 +190,7 @@ impl Writer {
     fn sentinels(&mut self, redis: &Part, by_user: Option<usize>) -> Result<NodeCount, ImportError> {
         let (product, listed, most) = (redis.product, redis.others.names.len(), *range_of(SENTINELS).end());
         let default = |name| product.setting(name).and_then(|setting| setting.default_text().parse::<usize>().ok());
-        let quorum = number(redis, "quorum").or(default("quorum")).unwrap_or(1).clamp(1, most);
+        let quorum = redis.number("quorum").or(default("quorum")).unwrap_or(1).clamp(1, most);
         let is_listed = redis.others.counted.is_some() && listed > 0;
         let range = if is_listed { quorum.min(listed) } else { quorum }..=most;
         let (count, source) = match (by_user, &redis.others.counted) {
@@ -137,13 +203,6 @@ impl Writer {
             (None, _) => (default("sentinels").unwrap_or(0).max(quorum).max(listed), CountSource::Assumed),
         };
         Ok(NodeCount { product, count: count.min(most), range, source })
-    }
-
-    /// Names the machines whose default names are `prefix` and a number.
-    fn name_others(&mut self, machines: &Machines, count: usize, prefix: &str, stem: &str) {
-        for (number, name) in (1..).zip(self.namer.names(&machines.names, count, stem).unwrap_or_default()) {
-            self.key("names")[format!("{prefix}{number}")] = name.into();
-        }
     }
 
     fn key(&mut self, name: &str) -> &mut Json {
@@ -172,13 +231,20 @@ fn follow_nosync(part: &mut Part, order: &[Option<String>]) {
     *letters = letters.chars().map(|letter| moved(letter).unwrap_or(letter)).collect();
 }
 
-fn number(part: &Part, setting: &str) -> Option<usize> {
-    part.get(setting)?.value.text()?.parse().ok()
+/// Returns the start of the names of a product's nodes, for those that the files don't name.
+fn stem(product: &Product) -> &str {
+    match product.name.as_str() {
+        "patroni" => "pg",
+        "redis-sentinel" => "redis",
+        "zookeeper" => "zk",
+        name => name,
+    }
 }
 
 /// Returns the database's nodes, from its own files and from its proxy's list of servers.
 fn merge(own: &Machines, servers: Option<&Machines>) -> Machines {
-    let Some(servers) = servers.filter(|servers| servers.counted.is_some() && servers.names.len() >= own.names.len())
+    let Some(servers) =
+        servers.filter(|servers| servers.counted.is_some() && servers.names.len() >= own.names.len().max(2))
     else {
         return own.clone();
     };
@@ -188,5 +254,5 @@ fn merge(own: &Machines, servers: Option<&Machines>) -> Machines {
     }
     let mut names = own.names.clone();
     names.resize(servers.names.len(), None);
-    Machines { names, counted: servers.counted.clone() }
+    Machines::new(names, servers.counted.clone())
 }

@@ -1,26 +1,42 @@
 //! Writes what is in front of the data: keepalived, the load balancers and their backends.
 
+use ha_lab_engine::scenario::Target;
 use ha_lab_engine::scenario::products::Product;
 use serde_json::{Value as Json, json};
 
 use super::counts::{count, range_of};
 use super::roles::Roles;
 use super::settings::Table;
-use super::{Writer, block};
-use crate::ImportError;
+use super::{Kind, Writer, block};
 use crate::part::Part;
 use crate::report::{CountSource, NodeCount, Note};
 use crate::template::Value;
+use crate::{Assumed, ImportError, Options, Reason};
 
 /// How much lower the priority of a node without a file is assumed to be.
 const PRIORITY_STEP: u64 = 10;
 
 impl Writer {
     /// Returns the number of backends, or of keepalived's nodes if it is the whole system.
-    pub(super) fn front(&mut self, roles: &Roles, by_user: Option<usize>) -> Result<Option<NodeCount>, ImportError> {
+    pub(super) fn front(&mut self, roles: &Roles, options: &Options) -> Result<Option<NodeCount>, ImportError> {
+        let by_user = options.nodes.filter(|_| roles.database.is_none());
         let Some(balancer) = &roles.balancer else {
             let alone = roles.keepalived.as_ref().filter(|_| roles.database.is_none());
-            return alone.map(|keepalived| self.keepalived_alone(keepalived, by_user)).transpose();
+            // The table of keepalived as a system has no program that could crash, and no settings for each node.
+            let needs_program = |part: &Part| {
+                options.has_program
+                    || part.script.is_some()
+                    || part.defects.iter().any(|defect| matches!(defect.kind, crate::DefectKind::PeersDiffer(_)))
+            };
+            return alone
+                .map(|part| {
+                    if needs_program(part) {
+                        self.keepalived_on_servers(part, by_user)
+                    } else {
+                        self.keepalived_alone(part, by_user)
+                    }
+                })
+                .transpose();
         };
         let product = balancer.product;
         let range = if roles.database.is_some() { range_of("service.app.nodes") } else { product.node_range() };
@@ -28,8 +44,17 @@ impl Writer {
         if roles.database.is_some() && backends.source == CountSource::Assumed {
             self.lists.notes.push(Note::BackendsAssumed(backends.count));
         }
-        let nodes = self.nodes(&balancer.others.names, backends.count, "app");
-        if roles.database.is_none() && roles.keepalived.is_none() {
+        let (backend, front): (Kind, Kind) = if roles.database.is_some() {
+            (Target::App, Target::LoadBalancer)
+        } else {
+            (Target::Node, Target::Balancer)
+        };
+        let nodes = self.nodes(&balancer.others.names, backends.count, "server");
+        self.assume(&backends, &balancer.others, backend);
+        let most = *range_of("service.load_balancers.balancers").end();
+        let copies = balancer.nodes.names.len().clamp(1, most);
+        if roles.database.is_none() && roles.keepalived.is_none() && copies == 1 {
+            self.name_others(&balancer.nodes, 1, front, &product.name);
             let accepted = self.lists.apply(balancer, &Table::of_system(product, backends.count), |_| true);
             self.keys.insert("pool".into(), block(product, nodes, accepted.written));
             return Ok(Some(backends));
@@ -37,10 +62,10 @@ impl Writer {
         self.keys.insert("app".into(), json!({ "nodes": nodes }));
         let machines = match &roles.keepalived {
             Some(keepalived) => {
-                let count = self.ingress(keepalived, *range_of("service.load_balancers.balancers").end())?;
-                self.nodes(&keepalived.nodes.names, count, "lb")
+                let count = self.ingress(keepalived, most, None, front)?.count;
+                self.nodes(&keepalived.nodes.names, count, &product.name)
             }
-            None => 1.into(),
+            None => self.nodes(&balancer.nodes.names, copies, &product.name),
         };
         let accepted = self.lists.apply(balancer, &Table::of_tier(product, backends.count), |_| true);
         self.keys.insert("load_balancers".into(), block(product, machines, accepted.written));
@@ -48,8 +73,15 @@ impl Writer {
     }
 
     /// Writes keepalived as the ingress, and returns the number of machines that run it.
-    pub(super) fn ingress(&mut self, keepalived: &Part, most: usize) -> Result<usize, ImportError> {
-        let nodes = count(keepalived.product, 2..=most, &keepalived.nodes, None, &mut self.lists.notes)?;
+    pub(super) fn ingress(
+        &mut self,
+        keepalived: &Part,
+        most: usize,
+        by_user: Option<usize>,
+        kind: Kind,
+    ) -> Result<NodeCount, ImportError> {
+        let nodes = count(keepalived.product, 2..=most, &keepalived.nodes, by_user, &mut self.lists.notes)?;
+        self.assume(&nodes, &keepalived.nodes, kind);
         if nodes.source == CountSource::Assumed {
             self.lists.notes.push(Note::CountAssumed(keepalived.product, nodes.count));
         }
@@ -57,7 +89,34 @@ impl Writer {
         let accepted = self.lists.apply(&part, &Table::of_tier(part.product, 1), |_| true);
         let settings = accepted.written.into_iter().map(|(name, value)| (name, Json::from(value)));
         self.keys.insert("keepalived".into(), Json::Object(settings.collect()));
-        Ok(nodes.count)
+        self.quote_priorities(keepalived);
+        Ok(nodes)
+    }
+
+    /// Writes machines that each run keepalived beside a program that the files don't describe.
+    fn keepalived_on_servers(&mut self, keepalived: &Part, by_user: Option<usize>) -> Result<NodeCount, ImportError> {
+        let count = self.ingress(keepalived, *keepalived.product.node_range().end(), by_user, Target::Node)?;
+        self.lists.notes.retain(|note| !matches!(note, Note::CountAssumed(..)));
+        self.keys["keepalived"]["on_servers"] = true.into();
+        let nodes = self.nodes(&keepalived.nodes.names, count.count, "node");
+        self.keys.insert("app".into(), json!({ "nodes": nodes }));
+        Ok(count)
+    }
+
+    /// Lists the priorities in the files as used, and the others as assumed.
+    fn quote_priorities(&mut self, keepalived: &Part) {
+        let Some(row) = self.lists.used.iter_mut().find(|row| row.setting == "priority") else { return };
+        keepalived.get("priority").and_then(|given| given.value.text()).unwrap_or_default().clone_into(&mut row.value);
+        for note in &self.lists.notes {
+            if let Note::PriorityAssumed(priority) = note {
+                self.lists.assumed.push(Assumed {
+                    product: row.product,
+                    setting: row.setting.clone(),
+                    value: priority.to_string(),
+                    reason: Reason::NotSet,
+                });
+            }
+        }
     }
 
     fn keepalived_alone(&mut self, keepalived: &Part, by_user: Option<usize>) -> Result<NodeCount, ImportError> {
@@ -73,6 +132,8 @@ impl Writer {
             }
         }
         let accepted = self.lists.apply(&part, &Table::of_system(product, count.count), |_| true);
+        self.quote_priorities(keepalived);
+        self.assume(&count, &part.nodes, Target::Node);
         let nodes = self.nodes(&part.nodes.names, count.count, "node");
         self.keys.insert("database".into(), block(product, nodes, accepted.written));
         Ok(count)

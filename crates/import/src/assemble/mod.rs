@@ -3,19 +3,21 @@
 mod counts;
 mod data;
 mod front;
+mod hosts;
 mod roles;
 mod settings;
 
 use ha_lab_engine::scenario::products::Product;
-use ha_lab_engine::scenario::{self, Scenario};
+use ha_lab_engine::scenario::{self, NameOf, Scenario, Target};
 use serde_json::{Map, Value as Json, json};
 
 use self::roles::Roles;
 use self::settings::{Lists, Settings};
+use crate::Inputs;
 use crate::names::Namer;
-use crate::part::Part;
-use crate::report::{NodeCount, Note};
-use crate::{Import, ImportError, Options, Problem};
+use crate::part::{Machines, Part};
+use crate::report::{CountSource, NodeCount, Note};
+use crate::{Defect, DefectKind, Import, ImportError, Options, Problem};
 
 /// A scenario that is being written.
 #[derive(Default)]
@@ -25,13 +27,17 @@ struct Writer {
     lists: Lists,
     namer: Namer,
     sentinels: Option<NodeCount>,
+    dcs_members: Option<NodeCount>,
+    /// The names of the machines that no `nodes` key lists.
+    names: Vec<(Target, String)>,
+    assumed: Vec<Target>,
+    defects: Vec<Defect>,
 }
 
-pub(crate) fn assemble(
-    parts: Vec<Part>,
-    files: Vec<(String, Option<&'static Product>)>,
-    options: &Options,
-) -> Result<Import, ImportError> {
+/// A kind of machine, as the function that turns an index into one.
+type Kind = fn(u8) -> Target;
+
+pub(crate) fn assemble(parts: Vec<Part>, inputs: &Inputs, options: &Options) -> Result<Import, ImportError> {
     // The import keeps the parts as written, so that `Import::with` adjusts them again.
     let mut adjusted = parts.clone();
     adjusted.iter_mut().for_each(crate::read::adjust);
@@ -42,15 +48,27 @@ pub(crate) fn assemble(
         Ok::<_, ImportError>((writer.scenario()?, nodes, writer))
     };
     // A name may clash with one that the lab gives to another machine.
-    let (scenario, nodes, Writer { lists, namer, sentinels, .. }) = attempt(false).or_else(|_| attempt(true))?;
+    let (scenario, nodes, Writer { lists, namer, sentinels, dcs_members, mut defects, .. }) =
+        attempt(false).or_else(|_| attempt(true))?;
     let Lists { used, assumed, unmodelled, mut notes } = lists;
     notes.extend((namer.replaced > 0).then_some(Note::Renamed(namer.replaced)));
-    let choices = parts.iter().filter_map(|part| part.choice.clone()).filter(|choice| choice.names.len() > 1).collect();
+    let choices = inputs.remarks.choices.iter().cloned().chain(parts.iter().filter_map(|part| part.choice.clone()));
+    let choices = choices.filter(|choice| choice.names.len() > 1).collect();
+    notes.splice(0..0, inputs.remarks.notes.iter().cloned());
+    defects.extend(inputs.remarks.defects.iter().chain(parts.iter().flat_map(|part| &part.defects)).cloned());
+    ha_lab_systems::sort::by_key(&mut defects, |defect| defect.kind);
+    // One shared host is enough to say.
+    defects.dedup_by(|later, earlier| {
+        [later, earlier].iter().all(|each| matches!(each.kind, DefectKind::SharedHost(..) | DefectKind::OneComposeHost))
+    });
     Ok(Import {
-        scenario,
-        files,
+        scenario: hosts::place(scenario, &options.same_host)?,
+        files: inputs.products.clone(),
+        inputs: inputs.clone(),
+        defects,
         nodes,
         sentinels,
+        dcs_members,
         choices,
         used,
         assumed,
@@ -66,10 +84,13 @@ impl Writer {
     fn system(&mut self, parts: &[Part], options: &Options) -> Result<NodeCount, ImportError> {
         let roles = Roles::of(parts, &mut self.lists.notes)?;
         self.keys.insert("title".into(), roles.title().into());
-        let front = self.front(&roles, options.nodes.filter(|_| roles.database.is_none()))?;
+        let front = self.front(&roles, options)?;
         let data = roles.database.as_ref().map(|database| self.database(database, &roles, options)).transpose()?;
         if options.sentinels.is_some() && self.sentinels.is_none() {
             return Err(Problem::NoSentinels.into());
+        }
+        if options.dcs_members.is_some() && self.dcs_members.is_none() {
+            return Err(Problem::NoDcs.into());
         }
         Ok(data.or(front).expect("a system has a database, backends or keepalived nodes"))
     }
@@ -77,7 +98,26 @@ impl Writer {
     fn scenario(&self) -> Result<Scenario, ImportError> {
         // JSON values are valid YAML, and their quotes keep every name a text.
         let lines: Vec<String> = self.keys.iter().map(|(key, value)| format!("{key}: {value}")).collect();
-        scenario::read(&lines.join("\n")).map_err(|error| Problem::Scenario(error).into())
+        let mut scenario = scenario::read(&lines.join("\n")).map_err(Problem::Scenario)?;
+        let names = self.names.iter().filter(|_| !self.namer.is_off);
+        scenario.machines.names.extend(names.map(|(on, name)| NameOf { on: *on, name: name.clone(), added: false }));
+        scenario.machines.assumed.clone_from(&self.assumed);
+        // Reading it again checks the names.
+        Ok(scenario::read(&scenario.to_json()).map_err(Problem::Scenario)?)
+    }
+
+    /// Marks the machines that the files don't mention, if their number is assumed.
+    fn assume(&mut self, count: &NodeCount, mentioned: &Machines, kind: Kind) {
+        if count.source == CountSource::Assumed {
+            let first = mentioned.names.len().max(1).min(count.count - 1);
+            self.assumed.extend((first..count.count).map(|index| kind(index as u8)));
+        }
+    }
+
+    /// Names machines that no `nodes` key lists.
+    fn name_others(&mut self, machines: &Machines, count: usize, kind: Kind, stem: &str) {
+        let names = self.namer.names(&machines.names, count, stem).unwrap_or_default();
+        self.names.extend((0..=u8::MAX).map(kind).zip(names));
     }
 
     /// Returns the value of a `nodes` key: the names, or else the number.

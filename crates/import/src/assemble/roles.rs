@@ -1,6 +1,5 @@
 //! Decides what each product is in the system.
 
-use crate::BalancerNote;
 use crate::part::{Part, table};
 use crate::report::Note;
 use crate::{ImportError, Problem};
@@ -19,10 +18,12 @@ pub(super) struct Roles {
 }
 
 impl Roles {
-    /// Assigns the roles. A product that the others need is added with its defaults.
+    /// Assigns the roles. A database that only its proxy describes is added with its defaults.
     pub fn of(parts: &[Part], notes: &mut Vec<Note>) -> Result<Self, ImportError> {
         let patroni = table("patroni");
-        let has_patroni = parts.iter().any(|part| part.product == patroni || part.serves == Some(patroni));
+        let has_patroni = parts
+            .iter()
+            .any(|part| part.product == patroni || part.product.name == "haproxy" && part.serves == Some(patroni));
         let mut roles = Self::default();
         for part in parts {
             let slot = match part.product.name.as_str() {
@@ -46,21 +47,7 @@ impl Roles {
                 return Err(Problem::Unrelated(database.product, served).into());
             }
         }
-        if let (Some(keepalived), None, None) = (&roles.keepalived, &roles.balancer, &roles.proxy) {
-            let has_script = keepalived.get("track_script").is_some_and(|given| given.value.text() != Some("false"));
-            // Only the model of keepalived in front of load balancers has settings for each node.
-            let peers_reject =
-                keepalived.notes.iter().any(|note| matches!(note, Note::Balancer(BalancerNote::PeersReject(..))));
-            let checked = keepalived.serves.map(|product| product.name.as_str());
-            match &roles.database {
-                Some(_) if has_patroni && checked != Some("nginx") => {}
-                Some(database) if checked.is_none() => {
-                    return Err(Problem::Unrelated(keepalived.product, database.product).into());
-                }
-                None if !has_script && !peers_reject => {}
-                _ => roles.balancer = Some(assume(checked.unwrap_or("nginx"))),
-            }
-        }
+
         notes.extend((has_patroni && roles.proxy.is_none()).then_some(Note::ProxyAssumed));
         Ok(roles)
     }

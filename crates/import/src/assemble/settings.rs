@@ -47,7 +47,7 @@ impl Lists {
         let product = part.product;
         let readings = table.product.read(&applied.document);
         let applies = |name| readings.iter().any(|reading| table.product.setting(name) == Some(reading.setting));
-        for given in part.given.iter().filter(|given| !applies(given.name)) {
+        for given in part.given.iter().filter(|given| !applies(given.name) && given.place.line > 0) {
             self.unmodelled.push(Unmodelled { product, setting: given.name.to_owned(), place: given.place.clone() });
         }
         for reading in readings.iter().filter(|reading| is_listed(&reading.setting.name)) {
@@ -55,7 +55,7 @@ impl Lists {
             let given = part.given.iter().find(|given| table.product.setting(given.name) == Some(reading.setting));
             let error = given.and_then(|given| rejected.iter().find(|error| error.name == given.name));
             let reason = match (given, error) {
-                (Some(Given { place, .. }), Some(error)) => {
+                (Some(Given { place, .. }), Some(error)) if place.line > 0 || place.file.is_empty() => {
                     Reason::Rejected { error: Box::new(error.clone()), place: place.clone() }
                 }
                 _ if !reading.is_active => continue,
@@ -68,14 +68,15 @@ impl Lists {
                 (Some(Given { value: Value::Default { variable, .. }, place, .. }), _) => {
                     Reason::VariableDefault(variable.clone(), place.clone())
                 }
+                (Some(Given { is_simplified: true, place, .. }), _) => Reason::Simplified(place.clone()),
                 (Some(Given { value: Value::Literal(text), place, name, .. }), _) => {
                     let is_clamped = written.iter().any(|(other, value)| other == name && value != text);
-                    if is_clamped || applied.adjusted.iter().any(|(name, _)| *name == setting) {
-                        let (written, effective, place) = (text.clone(), value.clone(), place.clone());
-                        self.notes.push(Note::Adjusted { setting: setting.clone(), written, effective, place });
+                    if !is_clamped && applied.adjusted.iter().all(|(name, _)| *name != setting) {
+                        self.used.push(Used { product, setting, value, place: place.clone() });
+                        continue;
                     }
-                    self.used.push(Used { product, setting, value, place: place.clone() });
-                    continue;
+                    self.notes.push(Note::Balancer(crate::BalancerNote::Nearest(name, value.clone(), place.clone())));
+                    Reason::Simplified(place.clone())
                 }
             };
             self.assumed.push(Assumed { product, setting, value, reason });

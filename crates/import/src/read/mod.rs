@@ -2,13 +2,17 @@
 
 mod balancers;
 mod databases;
+mod rivals;
 
 pub use balancers::BalancerNote;
 pub use databases::DatabaseNote;
-pub(crate) use databases::adjust;
+pub(crate) use databases::{adjust, indent, is_lab_file, key, words};
 use ha_lab_engine::scenario::products::Product;
 
-use crate::part::{Part, table};
+use crate::containers::{Platform, Variable};
+use crate::inventory::{Inventory, Remarks};
+use crate::part::{Machines, Part, table};
+use crate::report::{Note, Place, ScopeNote};
 use crate::source::Source;
 use crate::{ImportError, Options, Problem};
 
@@ -22,7 +26,15 @@ struct Reader {
 }
 
 /// Reads all files of a product, in the order in which the user gave them.
-type ReadFiles = fn(&[&Source], &Options) -> Result<Vec<Part>, ImportError>;
+type ReadFiles = fn(&[&Source], &Context<'_>) -> Result<Vec<Part>, ImportError>;
+
+/// What a reader may know beyond its own files.
+struct Context<'a> {
+    options: &'a Options,
+    inventory: &'a Inventory,
+    /// The parts that have been read. The databases come first.
+    earlier: &'a [Part],
+}
 
 fn readers() -> impl Iterator<Item = &'static Reader> {
     databases::READERS.iter().chain(balancers::READERS)
@@ -33,22 +45,71 @@ pub(crate) fn recognize(source: &Source) -> Option<&'static Product> {
     scores.filter(|(score, _)| *score > 0).max().map(|(_, product)| table(product))
 }
 
-pub(crate) fn parts(files: &[(&Source, Option<&Product>)], options: &Options) -> Result<Vec<Part>, ImportError> {
-    let mut parts = Vec::new();
+/// Reads the configurations, and returns the parts that form one system.
+pub(crate) fn parts(inventory: &Inventory, options: &Options, remarks: &mut Remarks) -> Result<Vec<Part>, ImportError> {
+    let (mut parts, mut empty) = (Vec::new(), None);
     for reader in readers() {
-        let own = files.iter().filter(|(_, product)| product.is_some_and(|product| product.name == reader.product));
-        let own: Vec<&Source> = own.map(|(source, _)| *source).collect();
-        if !own.is_empty() {
-            parts.extend((reader.read)(&own, options)?);
+        let own: Vec<&Source> = inventory.sources.iter().filter(|source| source.is_for(reader.product)).collect();
+        if own.is_empty() {
+            continue;
+        }
+        match (reader.read)(&own, &Context { options, inventory, earlier: &parts }) {
+            Ok(read) => parts.extend(read.into_iter().map(|part| with_containers(part, &own))),
+            Err(error @ ImportError { problem: Problem::NothingToSimulate(product), .. }) => {
+                remarks.notes.push(Note::Scope(ScopeNote::NoFailover(product)));
+                empty = Some(error);
+            }
+            Err(error) => return Err(error),
         }
     }
-    if parts.is_empty() {
-        return Err(Problem::NotRecognized(files.iter().map(|(source, _)| source.name.clone()).collect()).into());
+    if let Some(error) = empty.filter(|_| parts.is_empty()) {
+        return Err(error);
     }
-    let sections = parts.iter().filter_map(|part| part.choice.as_ref()).flat_map(|choice| choice.names.clone());
-    let sections: Vec<String> = sections.collect();
+    let mut sections: Vec<String> =
+        parts.iter().filter_map(|part| part.choice.clone()).flat_map(|choice| choice.names).collect();
+    rivals::keep_one_system(&mut parts, &options.pick, remarks);
+    sections.extend(remarks.choices.iter().flat_map(|choice| choice.names.clone()));
     match options.pick.iter().find(|name| !sections.contains(name)) {
         Some(unknown) => Err(Problem::NoSuchSection(unknown.clone(), sections).into()),
         None => Ok(parts),
     }
+}
+
+/// Adds what a part's containers show: their number, unless the product lists its members, and their variables.
+fn with_containers(mut part: Part, sources: &[&Source]) -> Part {
+    part.is_partial |= part.notes.iter().any(|note| matches!(note, Note::Include(_))) && part.product.name != "nginx";
+    for (source, member) in sources.iter().filter_map(|source| Some((source, source.member.as_ref()?))) {
+        part.is_partial |= member.is_partial;
+        part.ports.extend(
+            member
+                .ports
+                .iter()
+                .filter(|_| !part.product.is_load_balancer() && part.product.name != "keepalived")
+                .cloned(),
+        );
+        part.has_operator |= member.platform == Platform::Operator;
+        let is_own = |variable: &&Variable| {
+            ["ZOO_", "ZOOKEEPER_", "ZK_", "ETCD_", "REDIS_"].iter().any(|prefix| variable.name.starts_with(prefix))
+        };
+        let variable =
+            member.variables.iter().rfind(is_own).filter(|_| member.is_sentinel || !source.is_for("redis-sentinel"));
+        if let Some(variable) = variable.filter(|_| part.anchors.iter().all(|anchor| anchor.place.source != source.id))
+        {
+            part.anchor(&variable.name, Place { source: source.id, ..variable.place.clone() });
+        }
+    }
+    let has_own_count = part.nodes.counted.is_some()
+        || ["patroni", "redis-sentinel", "keepalived"].contains(&part.product.name.as_str());
+    // The backends of an nginx often run nginx too.
+    let is_backend = |source: &&Source| {
+        source.is_for("nginx")
+            && (!source.text.contains("_pass") && !source.text.contains("upstream")
+                || source.member.as_ref().is_some_and(|member| part.others.hosts.contains(&member.service)))
+    };
+    if let Some(containers) =
+        Machines::of_containers(sources.iter().copied().filter(|source| !is_backend(source))).filter(|_| !has_own_count)
+    {
+        part.nodes = containers;
+    }
+    part
 }

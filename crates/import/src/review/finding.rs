@@ -88,6 +88,13 @@ pub struct Experiment {
     pub fault: Action,
     /// The actions that follow it.
     pub follow_ups: Vec<FollowUp>,
+    /// The changes as a unified diff, with secrets masked. If there is one, the second system is the import of the changed files.
+    pub diff: Option<String>,
+    /// The command that makes the changes in the running system, if editing the files doesn't.
+    pub command: Option<String>,
+    /// What the files don't show, and the result depends on.
+    #[doc(hidden)]
+    pub assumptions: Vec<super::Assumption>,
 }
 
 /// An experiment in which the change helped.

@@ -1,9 +1,12 @@
 //! Reviews an imported system: the table of single failures, and the changes to its files that are worth making.
 //!
 //! 1. `rules` proposes changes, each with the fault that should show its effect.
+//!    `changes` makes them in the files, and the changed files are imported again.
 //! 2. A [`Plan`] turns them into one study task, which tries each fault with and without the change, with the same seeds.
 //! 3. A proposal becomes a [`Finding`] only if the change helps with most seeds. Its numbers are those of one such seed.
 
+mod assumptions;
+mod changes;
 mod finding;
 mod rules;
 #[cfg(test)]
@@ -12,6 +15,8 @@ mod tests;
 use std::cmp::Reverse;
 use std::ops::Range;
 
+#[doc(hidden)]
+pub use assumptions::Assumption;
 pub use finding::{Edit, Experiment, Finding, LAG_S, Topic, WRITES_PER_SECOND};
 use ha_lab_engine::scenario::Scenario;
 use ha_lab_study::faults::{self, FaultRun, Row, SEEDS};

@@ -6,14 +6,14 @@ use ha_lab_study::faults::FollowUp;
 use ha_lab_systems::ha::ingress::Ingress;
 use ha_lab_typed::{self as typed, Quantity};
 
+use super::assumptions;
+use super::changes::{self, Change};
 use super::finding::{Edit, Experiment, LAG_S, Topic, WRITES_PER_SECOND};
 use crate::assemble::assemble;
-use crate::part::{Given, Origin, Part, table};
+use crate::part::{Origin, Part, table};
+use crate::patch::{LineEdit, Operation};
 use crate::template::Value;
-use crate::{BalancerNote, CountSource, Import, Note};
-
-/// A setting's name, a value in its table's unit, and the line that sets it in the product's own syntax.
-type Change<'a> = (&'a str, &'a str, &'a str);
+use crate::{BalancerNote, CountSource, DefectKind, Import, Note, Options};
 
 /// A first fault, and the actions that follow it.
 type Faults = (Action, Vec<FollowUp>);
@@ -24,15 +24,17 @@ const AWAY_S: u64 = 30;
 /// How far a failed script should bring the master's priority below the best backup's.
 const WEIGHT_MARGIN: u8 = 10;
 
-/// The proposals for one import.
+/// The proposals for one part of an import.
 struct Rules<'a> {
     import: &'a Import,
+    part: &'a Part,
     experiments: Vec<Experiment>,
 }
 
 pub(super) fn experiments(import: &Import) -> Vec<Experiment> {
-    let mut rules = Rules { import, experiments: Vec::new() };
+    let mut all = Vec::new();
     for part in &import.parts {
+        let mut rules = Rules { import, part, experiments: Vec::new() };
         match part.product.name.as_str() {
             "patroni" => rules.patroni(),
             "redis-sentinel" => rules.redis(part),
@@ -40,8 +42,9 @@ pub(super) fn experiments(import: &Import) -> Vec<Experiment> {
             "keepalived" => rules.keepalived(),
             _ => rules.balancer(part),
         }
+        all.append(&mut rules.experiments);
     }
-    rules.experiments
+    all
 }
 
 impl Rules<'_> {
@@ -56,7 +59,15 @@ impl Rules<'_> {
 
         let mut lagging = self.cut_off_master();
         lagging.1.push(FollowUp::new(LAG_S, Action::MachineCrash { on: Target::Node(0) }));
-        self.set(Topic::AsyncReplication, patroni, &[("synchronous_mode", "on", "synchronous_mode: true")], lagging);
+        // PostgreSQL's own list of synchronous standbys may already prevent the loss.
+        if self.part.unmodelled.iter().all(|row| row.setting != "synchronous_standby_names") {
+            self.set(
+                Topic::AsyncReplication,
+                patroni,
+                &[("synchronous_mode", "on", "synchronous_mode: true")],
+                lagging,
+            );
+        }
 
         let members = self.import.scenario.layout().members.len();
         let outage = crash((0..members as u8).map(Target::Member));
@@ -133,12 +144,21 @@ impl Rules<'_> {
     fn keepalived(&mut self) {
         let (import, keepalived) = (self.import, table("keepalived"));
         let holder = vip_holder(&import.scenario);
-        self.lower(
-            Topic::Timeout("advert_int"),
-            keepalived,
-            &[("advert_int", "0.5", "advert_int 0.5")],
-            crash([holder]),
-        );
+        let faster: &[Change] = if self.number(keepalived, "advert_int") > Some(SECOND_US) {
+            &[("advert_int", "1", "advert_int 1")]
+        }
+        // Version 2 has only whole seconds.
+        else if self.part.get("version").is_none() {
+            &[("advert_int", "0.5", "advert_int 0.5"), ("version", "3", "version 3")]
+        } else {
+            &[("advert_int", "0.5", "advert_int 0.5")]
+        };
+        if self.part.defects.iter().any(|defect| matches!(defect.kind, DefectKind::PeersDiffer(_))) {
+            return;
+        }
+        if self.number(keepalived, "advert_int") > Some(SECOND_US / 2) {
+            self.set(Topic::Timeout("advert_int"), keepalived, faster, crash([holder]));
+        }
 
         for note in &import.notes {
             if let Note::Balancer(BalancerNote::NopreemptIgnored { state, .. }) = note {
@@ -147,15 +167,18 @@ impl Rules<'_> {
                     (Action::MachineCrash { on: holder }, vec![repair(takeover_us, Action::Restart { on: holder })]);
                 let changed = import.with("keepalived", &[("nopreempt", "true")]);
                 let edits = vec![Edit::Set(state.clone(), "state BACKUP".into())];
-                self.propose(Topic::NopreemptIgnored, keepalived, edits, changed, faults);
+                let lines = [(state.clone(), Operation::Replace("MASTER".into(), "BACKUP".into()))];
+                self.patch(Topic::NopreemptIgnored, edits, &lines, changed, faults);
             }
         }
 
         if import.scenario.ingress.is_some() {
             self.tracked_script();
-        } else if let Some(import) = &with_product(import, "nginx") {
-            // keepalived alone has no program that could crash, so nginx stands in for it.
-            let mut rules = Rules { import, experiments: Vec::new() };
+        } else if let Some(import) =
+            &assemble(import.parts.clone(), &import.inputs, &Options { has_program: true, ..import.options.clone() })
+                .ok()
+        {
+            let mut rules = Rules { import, part: self.part, experiments: Vec::new() };
             rules.tracked_script();
             self.experiments.append(&mut rules.experiments);
         }
@@ -165,15 +188,17 @@ impl Rules<'_> {
         let (scenario, keepalived) = (&self.import.scenario, table("keepalived"));
         let Some(vrrp) = scenario.ingress.as_ref().and_then(Ingress::vrrp) else { return };
         let faults = alone(Action::ServiceCrash { on: vip_holder(scenario) });
-        let Some(script) = &vrrp.track_script else {
-            let edits = vec![
-                self.add(keepalived, "vrrp_script", "vrrp_script check { script \"/usr/bin/killall -0 <program>\" }"),
-                self.add(keepalived, "track_script", "track_script { check }"),
-            ];
-            let changed = self.import.with("keepalived", &[("track_script", "true")]);
-            return self.propose(Topic::NoTrackedScript, keepalived, edits, changed, faults);
+        // The lab doesn't simulate these, and each may move the address or make that unnecessary.
+        let others = ["virtual_server", "vrrp_sync_group", "track_file", "track_script", "reverse"];
+        let is_other = |row: &crate::Unmodelled| {
+            others.contains(&row.setting.as_str()) && (row.setting != "virtual_server" || vrrp.track_script.is_none())
         };
-        let mut priorities = vrrp.priorities.clone();
+        if self.part.is_partial || self.part.unmodelled.iter().any(is_other) {
+            return;
+        }
+        let Some(script) = &vrrp.track_script else { return self.add_script(faults) };
+        let mut priorities: Vec<u8> =
+            (0..scenario.layout().entry_points().len()).map(|position| vrrp.priority(position)).collect();
         priorities.sort_unstable();
         let [.., second, first] = priorities[..] else { return };
         // The master has the first position. It is a backup that has to preempt it.
@@ -188,6 +213,26 @@ impl Rules<'_> {
                 faults,
             );
         }
+    }
+
+    fn add_script(&mut self, faults: Faults) {
+        // A script that keepalived ignores is reported as a defect.
+        if self.part.script.is_some() {
+            return;
+        }
+        let program = ["nginx", "haproxy"].into_iter().find(|name| self.has(name)).unwrap_or("YOUR_PROGRAM");
+        let script = format!("vrrp_script is_running {{\n    script \"/usr/bin/pgrep -x {program}\"\n}}");
+        let changes = [("vrrp_script", "", script.as_str()), ("track", "", "track_script {\n    is_running\n}")];
+        let on_one_line = |text: &str| text.split_whitespace().collect::<Vec<_>>().join(" ");
+        let edits = changes.map(|(name, _, text)| self.add(self.part.product, name, &on_one_line(text))).into();
+        let lines = changes.map(|change| changes::edits(self.part, change)).concat();
+        self.patch(
+            Topic::NoTrackedScript,
+            edits,
+            &lines,
+            self.import.with("keepalived", &[("track_script", "true")]),
+            faults,
+        );
     }
 
     fn balancer(&mut self, part: &Part) {
@@ -207,6 +252,9 @@ impl Rules<'_> {
         }
         let inter = ("inter", "500", "inter 500ms");
         let has_no_checks = import.notes.iter().any(|note| matches!(note, Note::Balancer(BalancerNote::NoChecks(_))));
+        if is_proxy && (has_no_checks || part.defects.iter().any(|defect| defect.kind == DefectKind::ReplicasPass)) {
+            return;
+        }
         if is_proxy {
             let faults = crash([Target::Master]);
             return self.lower(Topic::Timeout("inter × rise"), product, &[inter, ("rise", "2", "rise 2")], faults);
@@ -218,7 +266,13 @@ impl Rules<'_> {
         if product.name == "haproxy" && has_no_checks {
             let (edits, changed) =
                 (vec![self.add(product, "check", "check")], import.with("haproxy", &[("inter", "2000")]));
-            self.propose(Topic::NoHealthCheck, product, edits, changed, crash([on]));
+            self.patch(
+                Topic::NoHealthCheck,
+                edits,
+                &changes::edits(part, ("check", "", "check")),
+                changed,
+                crash([on]),
+            );
         } else if product.name == "haproxy" {
             self.lower(Topic::Timeout("inter × fall"), product, &[inter, ("fall", "2", "fall 2")], crash([on]));
             let refused = alone(Action::ProcessCrash { on });
@@ -253,7 +307,30 @@ impl Rules<'_> {
     fn set(&mut self, topic: Topic, product: &'static Product, changes: &[Change], faults: Faults) {
         let settings: Vec<_> = changes.iter().map(|(name, value, _)| (*name, *value)).collect();
         let edits = changes.iter().filter_map(|change| self.edit(product, *change)).collect();
-        self.propose(topic, product, edits, self.import.with(&product.name, &settings), faults);
+        let (import, part) = (self.import, self.part);
+        let lines: Vec<Vec<LineEdit>> = changes.iter().map(|change| changes::edits(part, *change)).collect();
+        let lines = if lines.iter().any(Vec::is_empty) { Vec::new() } else { lines.concat() };
+        if let Some(experiment) = self.patch(topic, edits, &lines, import.with(&product.name, &settings), faults) {
+            experiment.command = changes::command(part, changes, experiment.diff.is_some());
+            experiment.assumptions = assumptions::of(import, part, topic, changes);
+        }
+    }
+
+    /// Proposes the import of the edited files. If they can't be edited, it proposes `changed`, without a diff.
+    fn patch(
+        &mut self,
+        topic: Topic,
+        edits: Vec<Edit>,
+        lines: &[LineEdit],
+        changed: Option<Import>,
+        faults: Faults,
+    ) -> Option<&mut Experiment> {
+        let (patched, diff) = self.import.patched(lines).unzip();
+        let count = self.experiments.len();
+        self.propose(topic, self.part.product, edits, patched.or(changed), faults);
+        let experiment = self.experiments.get_mut(count)?;
+        experiment.diff = diff;
+        Some(experiment)
     }
 
     /// Proposes another number of nodes.
@@ -285,7 +362,17 @@ impl Rules<'_> {
                 clients.timeout_us = clients.timeout_us.max(10 * SECOND_US);
             }
         }
-        self.experiments.push(Experiment { topic, product, edits, systems, fault: faults.0, follow_ups: faults.1 });
+        self.experiments.push(Experiment {
+            topic,
+            product,
+            edits,
+            systems,
+            fault: faults.0,
+            follow_ups: faults.1,
+            diff: None,
+            command: None,
+            assumptions: assumptions::of(self.import, self.part, topic, &[]),
+        });
     }
 
     /// Returns the edit that makes a change, or `None` if the setting already has the value.
@@ -294,7 +381,9 @@ impl Rules<'_> {
         if number.is_some() && number == read_number(product, name, value) {
             return None;
         }
-        let Some(given) = self.given(product, name) else { return Some(self.add(product, name, line)) };
+        let Some(given) = self.part.get(name).filter(|given| given.place.line > 0) else {
+            return Some(self.add(product, name, line));
+        };
         Some(match &given.value {
             Value::Literal(_) => Edit::Set(given.place.clone(), line.into()),
             Value::Missing(variable) | Value::Default { variable, .. } => {
@@ -308,14 +397,27 @@ impl Rules<'_> {
         let mut files = self.import.files.iter().filter(|(_, of)| of.is_some_and(|of| of.name == product.name));
         let file = match (product.name.as_str(), name) {
             ("redis-sentinel", "quorum" | "down-after-milliseconds") => {
-                self.given(product, "quorum").map_or("sentinel.conf".into(), |given| given.place.file.clone())
+                self.part.get("quorum").map_or("sentinel.conf".into(), |given| given.place.file.clone())
             }
             ("redis-sentinel", _) => "redis.conf".into(),
-            _ => files.next().map_or(&product.title, |(file, _)| file).clone(),
+            _ => self
+                .part
+                .anchors
+                .first()
+                .map(|anchor| &anchor.place.file)
+                .or_else(|| files.next().map(|(file, _)| file))
+                .unwrap_or(&product.title)
+                .clone(),
         };
         let section = match (product.name.as_str(), name) {
-            ("patroni", _) => Some("bootstrap.dcs"),
-            ("haproxy", "option redispatch") => Some("defaults"),
+            ("patroni", _) if self.part.has_operator => Some("spec.patroni"),
+            ("patroni", _) => self
+                .part
+                .notes
+                .iter()
+                .any(|note| matches!(note, Note::Database(crate::DatabaseNote::BootstrapOnly(_))))
+                .then_some("bootstrap.dcs"),
+            ("haproxy", "option redispatch") => Some("backend"),
             ("haproxy", _) => Some("server"),
             ("nginx", "max_fails") => Some("upstream"),
             ("nginx", _) if self.import.parts.iter().any(|part| part.module == Some("stream")) => Some("stream"),
@@ -343,11 +445,6 @@ impl Rules<'_> {
         self.import.parts.iter().any(|part| part.product.name == product)
     }
 
-    /// Returns a setting as the files state it.
-    fn given(&self, product: &Product, name: &str) -> Option<&Given> {
-        self.import.parts.iter().find(|part| part.product.name == product.name)?.get(name)
-    }
-
     /// Returns the number in effect for a setting. A time is in microseconds.
     fn number(&self, product: &Product, name: &str) -> Option<u64> {
         let used = self.import.used.iter().map(|row| (row.product, &row.setting, &row.value));
@@ -366,7 +463,7 @@ fn read_number(product: &Product, name: &str, text: &str) -> Option<u64> {
 /// Returns the import with one more product, at its defaults.
 fn with_product(import: &Import, product: &str) -> Option<Import> {
     let parts = import.parts.iter().cloned().chain([Part::new(product)]).collect();
-    assemble(parts, import.files.clone(), &import.options).ok()
+    assemble(parts, &import.inputs, &import.options).ok()
 }
 
 /// Returns the machine that holds the virtual IP in the healthy system.

@@ -178,3 +178,82 @@ fn workers_give_the_same_review_worst_first_and_no_findings_before_the_end() {
     assert_eq!(review, plan.run(2, &Progress::default()));
     assert_eq!((review.findings[0].experiment.topic, review.rows.len()), (Topic::LoneBalancer, 6));
 }
+
+fn experiments(text: &str) -> Vec<Experiment> {
+    rules::experiments(&import(&[File::new("file", text)], &Options::default()).expect("the file is valid"))
+}
+
+/// Applies a diff with Git.
+fn git_apply(text: &str, diff: &str) -> String {
+    let folder = std::env::temp_dir().join(format!("halab-diff-{}", std::process::id()));
+    std::fs::create_dir_all(&folder).unwrap();
+    std::fs::write(folder.join("file"), text).unwrap();
+    std::fs::write(folder.join("diff"), diff).unwrap();
+    let output = std::process::Command::new("git")
+        .args(["apply", "-p0", "--unidiff-zero", "diff"])
+        .current_dir(&folder)
+        .output()
+        .expect("Git is installed");
+    assert!(output.status.success(), "{diff}{output:?}");
+    let changed = std::fs::read_to_string(folder.join("file")).unwrap();
+    std::fs::remove_dir_all(folder).unwrap();
+    changed
+}
+
+#[test]
+fn a_diff_applies_and_gives_the_system_that_was_simulated() {
+    let members = "a=http://a:1,b=http://b:1,c=http://c:1";
+    let texts = [
+        PATRONI,
+        SENTINEL,
+        ZOOKEEPER,
+        KEEPALIVED,
+        HAPROXY,
+        NGINX,
+        &KEEPALIVED.replace("track_script {\nup\n}\n", ""),
+        &HAPROXY.replace(" inter 5s fall 3", " # web"),
+        &NGINX.replace('\n', "\r\n"),
+        "ttl: 30\nloop_wait: 10",
+        &format!("ExecStart=/bin/etcd \\\n  --initial-cluster {members}\n"),
+        &format!("command: [\"etcd\", \"--initial-cluster={members}\"]\n"),
+        &format!("export ETCD_INITIAL_CLUSTER={members}\n"),
+        include_str!("../../tests/files/compose-patroni.yml"),
+        include_str!("../../tests/files/compose-sentinel.yml"),
+        include_str!("../../tests/files/kubernetes-zookeeper.yaml"),
+    ];
+    for text in texts {
+        let mut all = experiments(text);
+        all.retain(|each| !matches!(each.topic, Topic::LoneBalancer | Topic::EnsembleSize(_) | Topic::IsolatedMaster));
+        assert!(!all.is_empty(), "{text}");
+        for Experiment { topic, diff, systems: [_, simulated], .. } in all {
+            let diff = diff.unwrap_or_else(|| panic!("{topic:?} has no diff for:\n{text}"));
+            assert!(!diff.contains("hunter2"), "{diff}");
+            let changed = git_apply(text, &diff);
+            let scenario = import(&[File::new("file", &changed)], &Options::default()).expect(&changed).scenario;
+            assert_eq!(Scenario { clients: simulated.clients.clone(), ..scenario }, simulated, "{diff}");
+            assert!(experiments(&changed).iter().all(|again| again.topic != topic), "{topic:?} remains after:\n{diff}");
+        }
+    }
+}
+
+#[test]
+fn a_finding_lists_what_it_assumes() {
+    let of =
+        |text: &str, topic| experiments(text).into_iter().find(|each| each.topic == topic).map(|each| each.assumptions);
+    let unseen = KEEPALIVED.replace("killall -0 nginx", "/etc/check.sh");
+    assert_eq!(
+        of(&unseen, Topic::SmallWeight(10)),
+        Some(vec![Assumption::BackupPriority(90), Assumption::ScriptKeepsRunning])
+    );
+    assert_eq!(
+        of(SENTINEL, Topic::IsolatedMaster),
+        Some(vec![Assumption::Setting("min-replicas-to-write".into(), "0".into())])
+    );
+    assert_eq!(of(PATRONI, Topic::NoFailsafe), Some(vec![]));
+    for tracked in [
+        KEEPALIVED.replace("vrrp_script", "vrrp_track_process").replace("track_script", "track_process"),
+        "vrrp_instance a {\npriority 9\n}\nvirtual_server a 80 {\n}\n".into(),
+    ] {
+        assert_eq!(of(&tracked, Topic::NoTrackedScript), None);
+    }
+}

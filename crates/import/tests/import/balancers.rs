@@ -59,14 +59,14 @@ fn backup_takes_over(note: &Note) -> bool {
 
 #[test]
 fn nopreempt_counts_on_the_node_that_would_preempt() {
-    assert_eq!(times(&keepalived("nopreempt", ""), "kill nginx on lb-1", backup_takes_over).len(), 1);
-    assert_eq!(times(&keepalived("", "nopreempt"), "kill nginx on lb-1", backup_takes_over).len(), 0);
+    assert_eq!(times(&keepalived("nopreempt", ""), "service_crash node1", backup_takes_over).len(), 1);
+    assert_eq!(times(&keepalived("", "nopreempt"), "service_crash node1", backup_takes_over).len(), 0);
 }
 
 #[test]
 fn version_2_peers_with_other_intervals_or_passwords_both_hold_the_address() {
     let is_split =
-        |master: &str, backup: &str| times(&keepalived(master, backup), "kill lb-1", backup_takes_over)[0] < 0.0;
+        |master: &str, backup: &str| times(&keepalived(master, backup), "kill node1", backup_takes_over)[0] < 0.0;
     let password = |text: &str| format!("authentication {{\n auth_type PASS\n auth_pass {text}\n }}");
     assert!(is_split("advert_int 1", "advert_int 2") && is_split(&password("hunter2"), &password("other")));
     assert!(!is_split("version 3", "version 3\n advert_int 2") && !is_split("advert_int 1.0", "advert_int 1"));
@@ -131,5 +131,5 @@ fn a_short_read_timeout_does_not_shorten_the_connect_timeout() {
 #[test]
 fn peers_without_a_script_reject_each_other_too() {
     let files = keepalived("advert_int 1", "advert_int 2").map(|file| file.replace("track_script {\n up\n }", ""));
-    assert!(times(&files, "kill app-1", backup_takes_over)[0] < 0.0, "the backup is master before any fault");
+    assert!(times(&files, "kill node1", backup_takes_over)[0] < 0.0, "the backup is master before any fault");
 }

@@ -2,6 +2,11 @@
 #![cfg(not(target_arch = "wasm32"))]
 
 mod balancers;
+mod containers;
+mod defects;
 mod experiments;
+mod pasted;
 mod random;
+mod support;
 mod systems;
+mod topology;

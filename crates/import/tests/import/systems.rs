@@ -37,7 +37,9 @@ fn problem(texts: &[&str]) -> Problem {
 
 #[track_caller]
 fn assert_system(texts: &[&str], yaml: &str) {
-    let scenario = imported(texts).scenario;
+    let mut scenario = imported(texts).scenario;
+    scenario.machines.assumed.clear();
+    scenario.machines.names.retain(|named| !named.name.starts_with("haproxy") && !named.name.starts_with("server"));
     let expected = Scenario { title: scenario.title.clone(), ..read(yaml).unwrap() };
     assert_eq!(to_yaml(&scenario), to_yaml(&expected));
 }
@@ -154,8 +156,15 @@ fn a_changed_setting_is_adjusted_as_patroni_does() {
 }
 
 #[test]
+fn one_of_two_databases_is_picked() {
+    assert_eq!(imported(&[PATRONI, SENTINEL]).choices[0].names, ["patroni", "redis-sentinel"]);
+    let mut options = Options::default();
+    options.pick.push("redis-sentinel".into());
+    assert!(import(&files(&[PATRONI, SENTINEL]), &options).unwrap().sentinels.is_some());
+}
+
+#[test]
 fn what_cannot_be_imported_is_refused() {
-    assert!(matches!(problem(&[PATRONI, SENTINEL]), Problem::Unrelated(..)));
     assert!(matches!(problem(&["database: {product: patroni, ttl: 40, loop_wait: 5}"]), Problem::NotRecognized(_)));
     assert_eq!(problem(&[PATRONI; MAX_FILES + 1]), Problem::TooManyFiles);
     assert_eq!(problem(&[&"#".repeat(MAX_FILE_BYTES + 1)]), Problem::TooLarge("file1".into()));

@@ -33,8 +33,8 @@ pub(super) fn note(lang: Lang, note: &BalancerNote) -> String {
         ),
         BalancerNote::OtherRouter(place) => say!(
             lang,
-            "The instance at {place} has another virtual_router_id, so its machine was left out.",
-            "{place} 的实例使用了不同的 virtual_router_id，因此没有导入这台机器。"
+            "The instance at {place} is for another virtual IP, so its machine was left out.",
+            "{place} 的实例对应另一个虚拟 IP，因此没有导入这台机器。"
         ),
         BalancerNote::Condition(place) => say!(
             lang,

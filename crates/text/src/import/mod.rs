@@ -2,8 +2,13 @@
 
 mod balancers;
 mod databases;
+#[doc(hidden)]
+pub mod defects;
+mod scope;
 
-use ha_lab_import::limits::{MAX_DEPTH, MAX_FILE_BYTES, MAX_FILES};
+use ha_lab_import::limits::{
+    MAX_CONFIGURATIONS, MAX_DEPTH, MAX_FILE_BYTES, MAX_FILES, MAX_FOLDER_BYTES, MAX_FOLDER_FILES,
+};
 use ha_lab_import::{Choice, CountSource, ImportError, NodeCount, Note, Problem, Reason};
 
 use super::texts::texts;
@@ -44,6 +49,7 @@ pub fn error(lang: Lang, error: &ImportError) -> String {
     }
 }
 
+#[expect(clippy::too_many_lines, reason = "one arm for each problem")]
 fn problem(lang: Lang, problem: &Problem) -> String {
     let list = |names: &[String]| names.join(words!(lang, ", ", "、"));
     match problem {
@@ -110,6 +116,34 @@ fn problem(lang: Lang, problem: &Problem) -> String {
                 "本实验室无法把 {first} 和 {second} 组成一个系统，请分别导入。"
             )
         }
+        Problem::FolderTooLarge => {
+            let size = MAX_FOLDER_BYTES >> 20;
+            say!(
+                lang,
+                "A folder can have at most {MAX_FOLDER_FILES} files and {size} MiB. Choose the subfolder of one system.",
+                "文件夹最多可有 {MAX_FOLDER_FILES} 个文件、{size} MiB。请选择某一个系统所在的子文件夹。"
+            )
+        }
+        Problem::TooManyConfigurations => say!(
+            lang,
+            "The files have more than {MAX_CONFIGURATIONS} containers or configurations.",
+            "文件中的容器或配置超过了 {MAX_CONFIGURATIONS} 个。"
+        ),
+        Problem::NoSuchMachine(name, known) => {
+            let known = list(known);
+            say!(
+                lang,
+                "There is no machine “{name}”. The machines are: {known}.",
+                "没有名为“{name}”的机器，现有的机器是：{known}。"
+            )
+        }
+        Problem::NoDcs => say!(
+            lang,
+            "This system has no DCS, because no file is for Patroni.",
+            "没有 Patroni 的配置文件，所以这个系统没有 DCS。"
+        ),
+        Problem::Foreign(file, kind) => scope::foreign(lang, file, *kind),
+
         Problem::Count(product, count, range) => {
             let (title, min, max) = (&product.title, range.start(), range.end());
             say!(
@@ -150,6 +184,9 @@ pub fn reason(lang: Lang, reason: &Reason) -> String {
         Reason::VariableDefault(name, place) => {
             say!(lang, "{place}: the file's default for the variable {name}", "{place}：文件给变量 {name} 指定的默认值")
         }
+        Reason::Simplified(place) => {
+            say!(lang, "{place}: the lab's simplification of this line", "{place}：本实验室对这一行的简化")
+        }
         Reason::Rejected { error, place } => {
             let error = products::setting_error(lang, error);
             say!(lang, "{place}: {error}", "{place}：{error}")
@@ -172,6 +209,20 @@ pub fn node_count(lang: Lang, nodes: &NodeCount) -> String {
 pub fn sentinel_count(lang: Lang, sentinels: &NodeCount) -> String {
     let count = sentinels.count;
     with_source(lang, &say!(lang, "Sentinels: {count}", "哨兵数量：{count}"), &sentinels.source)
+}
+
+/// Says how many members Patroni's DCS has, and where the number came from.
+#[doc(hidden)]
+pub fn member_count(lang: Lang, members: &NodeCount) -> String {
+    let count = members.count;
+    with_source(lang, &say!(lang, "DCS members: {count}", "DCS 成员数量：{count}"), &members.source)
+}
+
+/// Lists the files that were skipped.
+#[doc(hidden)]
+pub fn all_skipped(lang: Lang, files: &[&str]) -> String {
+    let files = files.join(words!(lang, ", ", "、"));
+    say!(lang, "These files were skipped: {files}.", "已跳过以下文件：{files}。")
 }
 
 fn with_source(lang: Lang, subject: &str, source: &CountSource) -> String {
@@ -242,8 +293,9 @@ pub fn note(lang: Lang, note: &Note) -> String {
         }
         Note::ProxyAssumed => say!(
             lang,
-            "No file says how clients find the primary, so the HAProxy of Patroni's sample configuration is assumed.",
-            "文件中没有说明客户端如何找到主库，因此假定使用 Patroni 示例配置中的 HAProxy。"
+            "No file says how clients find the primary, so the HAProxy of Patroni's sample configuration is assumed. \
+             The review never fails it.",
+            "文件中没有说明客户端如何找到主库，因此假定使用 Patroni 示例配置中的 HAProxy。评审不会让它发生故障。"
         ),
         Note::CountAssumed(product, count) => {
             let title = &product.title;
@@ -271,6 +323,7 @@ pub fn note(lang: Lang, note: &Note) -> String {
                 "{title} 的配置中有 {listed} 台机器，本实验室最多模拟 {count} 台。"
             )
         }
+        Note::Scope(note) => scope::note(lang, note),
         Note::Database(note) => databases::note(lang, note),
         Note::Balancer(note) => balancers::note(lang, note),
     }

@@ -4,6 +4,7 @@ use ha_lab_engine::scenario::{Scenario, to_yaml};
 use ha_lab_import::Import;
 use ha_lab_import::review::{Finding, Review};
 use ha_lab_study::faults::{Row, SEEDS};
+use ha_lab_text::import::defects;
 use ha_lab_text::{Lang, review as i18n};
 
 use super::{card, names, no_findings, replays};
@@ -23,15 +24,27 @@ pub fn markdown(lang: Lang, imported: &Import, review: &Review, page: Option<&st
     let (t, scenario) = (lang.review(), &imported.scenario);
     let mut report = Report { lang, page, blocks: Vec::new(), links: Vec::new() };
     report.heading(1, &i18n::labelled(lang, t.title, &scenario.title.en));
-    let notes = [import::choices(lang, imported), import::notes(lang, imported)].concat();
-    report.list(notes.iter().map(|note| escape(note)));
+    report.list(import::choices(lang, imported).iter().map(|choice| escape(choice)));
+    if !imported.defects.is_empty() {
+        report.heading(2, t.defects);
+    }
+    for defect in &imported.defects {
+        report.heading(3, &defects::title(lang, defect));
+        report.paragraph(&defects::explanation(lang, defect));
+        report.blocks.extend(defect.diff.as_deref().map(fenced));
+    }
 
     report.heading(2, t.findings);
     report.paragraph(if review.findings.is_empty() { no_findings(lang, review) } else { t.method });
     for (number, finding) in (1..).zip(&review.findings) {
         report.finding(number, finding);
     }
-    report.weak_spots(scenario, &review.rows);
+    let notes = import::other_notes(lang, imported);
+    if !notes.is_empty() {
+        report.heading(2, lang.import().notes);
+        report.list(notes.iter().map(|note| escape(note)));
+    }
+    report.weak_spots(imported, review);
 
     for list in import::lists(lang, imported) {
         report.heading(2, list.title);
@@ -66,12 +79,17 @@ impl Report<'_> {
             None => escape(instruction),
         });
         self.list([before].into_iter().chain(edits).chain([after]).chain(card.price.as_deref().map(escape)));
+        for (sentence, listing) in &card.listings {
+            self.paragraph(sentence);
+            self.blocks.push(fenced(listing));
+        }
     }
 
-    fn weak_spots(&mut self, scenario: &Scenario, rows: &[Row]) {
+    fn weak_spots(&mut self, imported: &Import, review: &Review) {
+        let (scenario, rows) = (&imported.scenario, &review.rows);
         let (lang, names) = (self.lang, names(scenario));
         self.heading(2, lang.faults().title);
-        for line in weak_spots::summary(lang, rows, scenario, &names) {
+        for line in super::summary(lang, imported, review, &names) {
             self.paragraph(&names.reword(lang, &line));
         }
         let cells = |row: &Row| {
@@ -119,6 +137,13 @@ impl Report<'_> {
         };
         self.blocks.push(rows.iter().map(line).collect::<Vec<_>>().join("\n"));
     }
+}
+
+/// Returns a diff or a command as a code block, whose fence is longer than any run of backticks in it.
+fn fenced(listing: &str) -> String {
+    let fence = "`".repeat(listing.split(|ch| ch != '`').map(str::len).max().unwrap_or(0).max(2) + 1);
+    let language = if listing.starts_with("--- ") { "diff" } else { "sh" };
+    format!("{fence}{language}\n{}\n{fence}", listing.lines().collect::<Vec<_>>().join("\n"))
 }
 
 /// Returns a text's columns in a terminal. It only pads tables, which doesn't justify Unicode's width tables in the page.

@@ -3,13 +3,14 @@
 mod markdown;
 
 use ha_lab_engine::scenario::{Scenario, Text};
+use ha_lab_import::Import;
 use ha_lab_import::review::{Finding, Review};
 use ha_lab_sim::SimTime;
-use ha_lab_study::faults::has_verdict;
+use ha_lab_study::faults::{Row, has_verdict};
 use ha_lab_text::{Lang, Names, review as i18n};
 pub use markdown::markdown;
 
-use crate::weak_spots::LEAD_US;
+use crate::weak_spots::{self, LEAD_US};
 
 /// A finding as plain text.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -25,6 +26,9 @@ pub struct Card {
     pub runs: [Outcome; 2],
     /// The drawback of the change.
     pub price: Option<String>,
+    /// The change as a diff and as a command, where it has them, each after a sentence that may be empty.
+    #[doc(hidden)]
+    pub listings: Vec<(&'static str, String)>,
 }
 
 /// The result of one of a finding's runs.
@@ -57,7 +61,64 @@ pub fn card(lang: Lang, finding: &Finding) -> Card {
         edits: finding.experiment.edits.iter().map(|edit| i18n::edit(lang, finding, edit)).collect(),
         runs: [outcome(t.before, 0), outcome(t.after, 1)],
         price: i18n::price(lang, finding),
+        listings: listings(lang, finding),
     }
+}
+
+fn listings(lang: Lang, finding: &Finding) -> Vec<(&'static str, String)> {
+    let (t, experiment) = (lang.review(), &finding.experiment);
+    let is_patroni = experiment.product.name == "patroni";
+    let diff = experiment.diff.clone().map(|diff| (if is_patroni { "" } else { t.all_nodes }, diff));
+    let command = experiment
+        .command
+        .clone()
+        .map(|command| (if is_patroni { t.patroni_command } else { t.redis_command }, command));
+    diff.into_iter().chain(command).collect()
+}
+
+/// Whether the review has found an outage that the table of single failures doesn't show.
+fn is_broken(imported: &Import, review: &Review) -> bool {
+    imported.defects.iter().any(|defect| defect.kind.rules_out_verdict())
+        || review
+            .findings
+            .iter()
+            .any(|finding| finding.experiment.follow_ups.is_empty() && finding.runs[0].outcome.is_lasting())
+}
+
+/// Whether an outage in the table of single failures is that of a finding with assumptions.
+fn rests_on_assumption(review: &Review) -> bool {
+    let is_in_table = |finding: &Finding| {
+        review.rows.iter().map(Row::worst).any(|run| run.outcome.is_lasting() && run.fault == finding.experiment.fault)
+    };
+    review.findings.iter().any(|finding| !finding.experiment.assumptions.is_empty() && is_in_table(finding))
+}
+
+/// Returns the JSON name of what the verdict rests on: `simulated`, `conditional` or `none`.
+#[doc(hidden)]
+pub fn verdict_name(imported: &Import, review: &Review) -> &'static str {
+    let is_conditional = rests_on_assumption(review)
+        || !imported.scenario.machines.assumed.is_empty()
+        || imported.defects.iter().any(|defect| !defect.kind.is_simulated());
+    if has_verdict(&review.rows) && is_conditional { "conditional" } else { weak_spots::verdict_name(&review.rows) }
+}
+
+/// Returns the summary of the table of failures. It clears no system that has other problems.
+#[doc(hidden)]
+pub fn summary(lang: Lang, imported: &Import, review: &Review, names: &Names) -> Vec<String> {
+    let mut lines = weak_spots::summary(lang, &review.rows, &imported.scenario, names);
+    let is_all_clear = |line: &&mut String| {
+        [true, false].iter().any(|is_complete| **line == ha_lab_text::faults::single_points(lang, &[], *is_complete))
+    };
+    if let Some(line) = lines.iter_mut().find(is_all_clear) {
+        if is_broken(imported, review) {
+            lang.review().see_above.clone_into(line);
+        } else if imported.scenario.network.zones.is_empty() {
+            *line = i18n::story(lang, line, lang.review().own_hosts);
+        }
+    } else if let Some(line) = lines.first_mut().filter(|_| rests_on_assumption(review)) {
+        *line = i18n::story(lang, line, lang.review().as_assumed);
+    }
+    lines
 }
 
 /// Returns the scenarios that replay a finding's runs, in the order of [`Card::runs`], and the times at which to open them.

@@ -1,30 +1,31 @@
 //! `halab import`: turns configuration files into a scenario.
 
+mod files;
 mod review;
 
 use std::io::{self, IsTerminal, Write};
 use std::process::ExitCode;
 
 use ha_lab_engine::scenario::{to_value, to_yaml};
-use ha_lab_import::limits::{MAX_FILE_BYTES, MAX_FILES};
-use ha_lab_import::{CountSource, File, Import, Options, Place};
+use ha_lab_import::limits::MAX_FILES;
+use ha_lab_import::{CountSource, Import, NodeCount, Options, Place};
 use ha_lab_text::{Lang, import as i18n};
 use ha_lab_view::import::{choices, lists, notes};
 use serde_json::{Value, json};
 
+use crate::configuration;
 use crate::error::Error;
 use crate::language::{lang, pick, tr};
 use crate::output::{left, widest, write_json};
-use crate::{configuration, input};
 
 /// Turn the configuration files of a real system into a scenario
 ///
-/// Reads the files of Patroni, Redis Sentinel, ZooKeeper, etcd, keepalived, HAProxy and nginx, and prints one scenario in YAML. The
-/// settings that were used, assumed and not modelled are listed on standard error. Passwords and addresses are left out, and includes
-/// are not followed. See docs/importing.md.
+/// Reads the files of Patroni, Redis Sentinel, ZooKeeper, etcd, keepalived, HAProxy and nginx, also in Docker Compose and
+/// Kubernetes, and prints one scenario in YAML. The settings that were used, assumed and not modelled are listed on standard
+/// error. Passwords and addresses are left out, and includes are not followed. See docs/importing.md.
 #[derive(clap::Args)]
 pub struct Args {
-    /// The configuration files of one system, or - for standard input
+    /// The configuration files of one system, their folder, or - for standard input
     #[arg(value_name = "FILE", required = true, num_args = 1..=MAX_FILES)]
     files: Vec<String>,
     /// Number of data nodes, or of backends if there is no database [default: the number in the files]
@@ -33,7 +34,16 @@ pub struct Args {
     /// Number of Redis Sentinels [default: the number in the files]
     #[arg(long, value_name = "N")]
     sentinels: Option<usize>,
-    /// The upstream, backend, VRRP instance or monitored master to import, where a file has several
+    /// Number of members of Patroni's DCS, such as etcd [default: the number in the files]
+    #[arg(long, value_name = "N")]
+    dcs_members: Option<usize>,
+    /// Machines that share one host, such as pg1,etcd1. Repeat it for each such host
+    #[arg(long, value_name = "NAMES")]
+    same_host: Vec<String>,
+    /// Whether keepalived's check script stops keepalived [default: read from the script, if it is among the files]
+    #[arg(long, value_name = "ANSWER", value_parser = ["yes", "no"])]
+    script_stops_keepalived: Option<String>,
+    /// The product, Compose file, upstream, backend, VRRP instance or monitored master to import, where there are several
     #[arg(long, value_name = "NAME")]
     pick: Vec<String>,
     /// Print the scenario and the lists as JSON
@@ -53,6 +63,7 @@ pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
             write_json(out, &json)?;
         } else {
             args.report.print(&imported, &review, out)?;
+            print_questions(&imported, &mut crate::terminal::stderr())?;
         }
         return Ok(code);
     }
@@ -66,16 +77,25 @@ pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
 }
 
 fn read(args: &Args) -> Result<Import, Error> {
-    let read = |path: &String| input::read(path, MAX_FILE_BYTES).map(|(text, name)| File::new(name, text));
-    let files = args.files.iter().map(read).collect::<Result<Vec<_>, _>>()?;
+    let (files, skipped) = files::read(&args.files)?;
     let mut options = Options::default();
     (options.nodes, options.sentinels, options.pick) = (args.nodes, args.sentinels, args.pick.clone());
-    let imported = configuration::read(&files, &options)?;
+    options.dcs_members = args.dcs_members;
+    options.script_stops_keepalived = args.script_stops_keepalived.as_ref().map(|answer| answer == "yes");
+    let names =
+        |list: &String| list.split([',', '，', ' ']).filter(|name| !name.is_empty()).map(str::to_owned).collect();
+    options.same_host = args.same_host.iter().map(names).collect();
+    let mut imported = configuration::read(&files, &options)?;
     let can_ask = io::stdin().is_terminal() && io::stderr().is_terminal() && !args.files.iter().any(|path| path == "-");
-    if can_ask && imported.nodes.source == CountSource::Assumed { ask_for_nodes(imported) } else { Ok(imported) }
+    if can_ask && imported.nodes.source == CountSource::Assumed {
+        options.nodes = ask_for_nodes(&imported)?;
+        imported = configuration::read(&files, &options)?;
+    }
+    imported.files.extend(skipped.into_iter().map(|name| (name, None)));
+    Ok(imported)
 }
 
-fn ask_for_nodes(imported: Import) -> Result<Import, Error> {
+fn ask_for_nodes(imported: &Import) -> Result<Option<usize>, Error> {
     let (count, min, max) = (imported.nodes.count, *imported.nodes.range.start(), *imported.nodes.range.end());
     loop {
         eprint!(
@@ -88,10 +108,10 @@ fn ask_for_nodes(imported: Import) -> Result<Import, Error> {
         let mut answer = String::new();
         io::stdin().read_line(&mut answer)?;
         if answer.trim().is_empty() {
-            return Ok(imported);
+            return Ok(None);
         }
         if let Some(changed) = answer.trim().parse().ok().and_then(|nodes| imported.with_nodes(nodes)) {
-            return Ok(changed);
+            return Ok(Some(changed.nodes.count));
         }
     }
 }
@@ -113,20 +133,43 @@ fn print_report(imported: &Import, out: &mut impl Write) -> io::Result<()> {
     for line in choices(lang(), imported).into_iter().chain(notes(lang(), imported)) {
         writeln!(out, "{line}")?;
     }
-    if imported.nodes.source == CountSource::Assumed {
-        writeln!(out, "{}", pick("Set the number of nodes with --nodes N.", "可用 --nodes N 指定节点数量。"))?;
-    }
-    if imported.sentinels.as_ref().is_some_and(|sentinels| sentinels.source == CountSource::Assumed) {
-        writeln!(
-            out,
-            "{}",
-            pick("Set the number of Sentinels with --sentinels N.", "可用 --sentinels N 指定哨兵数量。")
-        )?;
-    }
-    if !imported.choices.is_empty() {
-        writeln!(out, "{}", pick("Import another section with --pick NAME.", "可用 --pick NAME 导入其他配置段。"))?;
-    }
+    print_questions(imported, out)?;
     writeln!(out)
+}
+
+/// Names the flags that answer what the files leave open.
+fn print_questions(imported: &Import, out: &mut impl Write) -> io::Result<()> {
+    let is_open = |count: &NodeCount| count.source == CountSource::Assumed;
+    let questions = [
+        (is_open(&imported.nodes), pick("Set the number of nodes with --nodes N.", "可用 --nodes N 指定节点数量。")),
+        (
+            imported.sentinels.as_ref().is_some_and(is_open),
+            pick("Set the number of Sentinels with --sentinels N.", "可用 --sentinels N 指定哨兵数量。"),
+        ),
+        (
+            imported.dcs_members.as_ref().is_some_and(is_open),
+            pick("Set the number of DCS members with --dcs-members N.", "可用 --dcs-members N 指定 DCS 成员数量。"),
+        ),
+        (
+            imported.asks_about_script(),
+            pick(
+                "Add the check script to the files, or use --script-stops-keepalived yes|no.",
+                "请一并导入检测脚本，或使用 --script-stops-keepalived yes|no。",
+            ),
+        ),
+        (
+            imported.scenario.network.zones.is_empty(),
+            pick(
+                "If machines share a host, name them with --same-host NAME,NAME.",
+                "如果有机器共用主机，可用 --same-host NAME,NAME 指明。",
+            ),
+        ),
+        (
+            !imported.choices.is_empty(),
+            pick("Import another section with --pick NAME.", "可用 --pick NAME 导入其他配置段。"),
+        ),
+    ];
+    questions.iter().filter(|(is_open, _)| *is_open).try_for_each(|(_, question)| writeln!(out, "{question}"))
 }
 
 fn to_json(imported: &Import) -> Value {
@@ -146,11 +189,23 @@ fn to_json(imported: &Import) -> Value {
         row
     });
     let unmodelled = imported.unmodelled.iter().map(|each| row(&each.product.name, &each.setting, Some(&each.place)));
+    let broken = imported.defects.iter().map(|defect| {
+        json!({
+            "title": i18n::defects::title(Lang::En, defect),
+            "description": i18n::defects::explanation(Lang::En, defect),
+            "product": defect.product.name,
+            "file": defect.place.file,
+            "line": defect.place.line,
+            "diff": defect.diff,
+        })
+    });
     json!({
         "scenario": to_value(&imported.scenario),
         "nodes": imported.nodes.count,
         "nodes_assumed": imported.nodes.source == CountSource::Assumed,
         "sentinels": imported.sentinels.as_ref().map(|sentinels| sentinels.count),
+        "dcs_members": imported.dcs_members.as_ref().map(|members| members.count),
+        "broken": broken.collect::<Vec<_>>(),
         "used": used.collect::<Vec<_>>(),
         "assumed": assumed.collect::<Vec<_>>(),
         "not_modelled": unmodelled.collect::<Vec<_>>(),

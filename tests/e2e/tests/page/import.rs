@@ -1,6 +1,6 @@
 //! Importing configuration files, and their review.
 
-use ha_lab_e2e::{DESKTOP, Lab, PHONE};
+use ha_lab_e2e::{DESKTOP, Lab, PHONE, Size};
 use serde_json::json;
 
 const PATRONI: &str = include_str!("../../../../examples/import/patroni.yml");
@@ -82,6 +82,19 @@ fn dropped_files_run_with_their_own_names_and_a_finding_opens_as_a_run() {
     lab.get("finding").wait();
     assert!(lab.browser.eval("return sent.length").as_u64() > Some(0), "the runs were sent to workers");
     assert_nothing_is_stored_or_sent(&lab);
+    lab.close();
+}
+
+#[test]
+fn the_first_finding_of_eight_files_is_in_view() {
+    let lab = Lab::open_simple("?lang=en", Size { width: 1366, height: 768 });
+    let names: Vec<String> = (1..8).map(|number| format!("production-patroni-node-{number}.yml")).collect();
+    let files: Vec<_> = names.iter().map(|name| (name.as_str(), PATRONI)).chain([("haproxy.cfg", HAPROXY)]).collect();
+    drop_files(&lab, &files);
+    wait_for_review(&lab);
+    let is_in_view = "const box = query => document.querySelector(query).getBoundingClientRect();
+        return box('dialog .im-finding').top > 0 && box('dialog .im-runs').bottom < box('.dialog-foot').top";
+    assert_eq!(lab.browser.eval(is_in_view), true);
     lab.close();
 }
 

@@ -3,12 +3,15 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::BalancerNote;
+use super::backend::{self, ANY_NODE_PATHS, Role, checked_role};
 use super::record::{self, FOREVER, MAX_SERVERS, Server, Values, known, note};
 use super::syntax::{self, Dialect, Statement};
 use crate::part::{Part, table};
-use crate::report::Note;
+use crate::patch::Operation;
+use crate::read::Context;
+use crate::report::{Note, ScopeNote};
 use crate::source::Source;
-use crate::{ImportError, Options, Problem, template};
+use crate::{DefectKind, ImportError, Problem, template};
 
 const PROXIES: [&str; 4] = ["defaults", "frontend", "backend", "listen"];
 const OTHER_SECTIONS: [&str; 12] = [
@@ -52,15 +55,13 @@ const UNMODELLED: [&str; 8] = [
 const HTTP_RETRY_ON: [&str; 7] =
     ["all-retryable-errors", "empty-response", "response-timeout", "500", "502", "503", "504"];
 const CHECK_OPTIONS: [&str; 4] = ["inter", "fall", "rise", "on-marked-down"];
-const SERVER_OPTIONS: [&str; 4] = ["maxconn", "slowstart", "weight", "port"];
+const SERVER_OPTIONS: [&str; 5] = ["maxconn", "slowstart", "weight", "port", "resolvers"];
 const SERVER_FLAGS: [&str; 4] = ["check", "backup", "disabled", "agent-check"];
 const UNMODELLED_OPTIONS: [&str; 8] =
     ["fastinter", "downinter", "observe", "on-error", "on-marked-up", "maxqueue", "track", "agent-check"];
-const PRIMARY_PATHS: [&str; 4] = ["/primary", "/master", "/leader", "/read-write"];
-const REPLICA_PATHS: [&str; 8] =
-    ["/replica", "/read-only", "/sync", "/async", "/synchronous", "/asynchronous", "/standby-leader", "/slave"];
+
 /// The databases that a backend can serve. The first is preferred.
-const DATABASES: [&str; 3] = ["patroni", "redis-sentinel", "etcd"];
+const DATABASES: [&str; 4] = ["patroni", "redis-sentinel", "etcd", "zookeeper"];
 
 pub(super) fn score(source: &Source) -> usize {
     let sections = syntax::keywords(source, &PROXIES);
@@ -79,23 +80,18 @@ struct Settings<'a> {
     default_server: Values<'a>,
     /// The role that `http-check` or `tcp-check` rules ask for.
     checked: Option<Role>,
-}
-
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum Role {
-    Web,
-    /// The nodes of this database that take writes.
-    Writer(&'static str),
-    Replica,
+    /// The line of a check whose path every Patroni node passes, and that path.
+    any_node_check: Option<(&'a Statement<'a>, &'static str)>,
 }
 
 struct Section<'a> {
     head: &'a Statement<'a>,
     settings: Settings<'a>,
     servers: Vec<Server<'a>>,
+    role: Role,
 }
 
-pub(super) fn read(sources: &[&Source], options: &Options) -> Result<Vec<Part>, ImportError> {
+pub(super) fn read(sources: &[&Source], context: &Context<'_>) -> Result<Vec<Part>, ImportError> {
     let (mut notes, mut statements) = (Vec::new(), Vec::new());
     for source in sources {
         statements.extend(syntax::parse(source, Dialect::Haproxy, &mut notes)?);
@@ -104,26 +100,41 @@ pub(super) fn read(sources: &[&Source], options: &Options) -> Result<Vec<Part>, 
     let defaults: BTreeSet<&str> = defaults.map(|statement| statement.word(1)).collect();
     // Two load balancers often have copies of one file.
     let mut seen = BTreeSet::new();
-    let sections = sections(&statements);
-    let backends = sections.iter().filter(|section| section.is_backend() && seen.insert(section.head.word(1)));
-    let (databases, mut web): (Vec<_>, Vec<_>) =
-        backends.partition(|backend| matches!(backend.role(), Role::Writer(_)));
-    web.retain(|backend| databases.is_empty() || backend.role() == Role::Web);
+    let mut sections = sections(&statements);
+    sections.retain(|section| section.is_backend() && seen.insert(section.head.word(1)));
+    for section in &mut sections {
+        section.role = section.role(context.earlier);
+    }
+    let has_writer = |database| sections.iter().any(|section| section.role == Role::Writer(database));
+    let (databases, rest): (Vec<_>, Vec<_>) = sections.iter().partition(|backend| match backend.role {
+        Role::AnyNode(database) => !has_writer(database),
+        role => matches!(role, Role::Writer(_)),
+    });
+    let has_database =
+        !databases.is_empty() || context.earlier.iter().any(|part| DATABASES.contains(&part.product.name.as_str()));
+    let (web, others): (Vec<_>, Vec<_>) =
+        rest.into_iter().partition(|backend| !has_database || backend.role == Role::Web);
+    if !others.is_empty() {
+        notes.push(Note::Scope(ScopeNote::BackendsLeftOut(
+            others.iter().map(|backend| backend.head.word(1).to_owned()).collect(),
+        )));
+    }
 
     let mut parts = Vec::new();
     for group in [web, databases] {
         let rank = |backend: &Section<'_>| {
-            let role = backend.role();
-            let database = DATABASES.iter().position(|name| role == Role::Writer(name));
+            let database =
+                DATABASES.iter().position(|name| [Role::Writer(name), Role::AnyNode(name)].contains(&backend.role));
             let is_default = defaults.contains(backend.head.word(1)) || backend.head.name() == "listen";
-            (database, !is_default, backend.servers.len() == 1 && !backend.servers[0].statement.is_repeated)
+            let first = &backend.servers[0];
+            (database, backend.servers.len() == 1 && !first.statement.is_repeated && !first.has("slots"), !is_default)
         };
         let Some(default) = (0..group.len()).min_by_key(|at| rank(group[*at])) else { continue };
         let mut part = Part::new("haproxy");
         let names = group.iter().map(|backend| backend.head.word(1).to_owned()).collect();
-        let chosen = part.choose(names, &options.pick, default);
+        let chosen = part.choose(names, &context.options.pick, default);
         part.notes.append(&mut notes);
-        group[chosen].record(&mut part)?;
+        group[chosen].record(&mut part, context)?;
         parts.push(part);
     }
     if parts.is_empty() { Err(Problem::NothingToSimulate(table("haproxy")).into()) } else { Ok(parts) }
@@ -145,7 +156,7 @@ fn sections<'a>(statements: &'a [Statement<'a>]) -> Vec<Section<'a>> {
             None if is_defaults => Settings::default(),
             None => latest.clone(),
         };
-        let mut section = Section { head, settings, servers: Vec::new() };
+        let mut section = Section { head, settings, servers: Vec::new(), role: Role::Web };
         for statement in body {
             section.add(statement);
         }
@@ -176,15 +187,6 @@ fn server_options<'a>(values: &mut Values<'a>, statement: &'a Statement<'a>, sta
     }
 }
 
-/// Returns the role that a health check's line asks for.
-fn checked_role(statement: &Statement<'_>) -> Option<Role> {
-    statement.words.iter().find_map(|word| match word.split(['?', ' ']).next().unwrap_or_default() {
-        path if PRIMARY_PATHS.contains(&path) => Some(Role::Writer("patroni")),
-        path if REPLICA_PATHS.contains(&path) || word.contains("role:slave") => Some(Role::Replica),
-        _ => word.contains("role:master").then_some(Role::Writer("redis-sentinel")),
-    })
-}
-
 impl<'a> Section<'a> {
     fn add(&mut self, statement: &'a Statement<'a>) {
         let is_negated = statement.name() == "no";
@@ -198,6 +200,13 @@ impl<'a> Section<'a> {
             word @ ("timeout" | "option") => (format!("{word} {}", statement.word(start + 1)), 2),
             word => (word.to_owned(), 1),
         };
+        if matches!(name.as_str(), "option httpchk" | "http-check") {
+            let path = statement.words.iter().find_map(|word| known(&ANY_NODE_PATHS, word));
+            // A rule on the response's body may look for the role.
+            let is_kept = name == "http-check" && !statement.words.iter().any(|word| word.ends_with("string"));
+            self.settings.any_node_check =
+                path.map(|path| (statement, path)).or(self.settings.any_node_check.filter(|_| is_kept));
+        }
         match name.as_str() {
             "option httpchk" => self.settings.checked = checked_role(statement),
             "http-check" | "tcp-check" => self.settings.checked = checked_role(statement).or(self.settings.checked),
@@ -226,9 +235,16 @@ impl<'a> Section<'a> {
     }
 
     /// Returns the servers, with one for each slot of a `server-template`, and whether their number is known.
-    fn expanded(&self) -> (Vec<Server<'a>>, bool) {
+    fn expanded(&self, context: &Context<'_>) -> (Vec<Server<'a>>, bool) {
         let (mut servers, mut is_known) = (Vec::new(), true);
         for server in self.servers.iter().take(MAX_SERVERS) {
+            // DNS fills only as many slots as there are servers.
+            if server.has("slots") && server.has("resolvers") {
+                let copies = record::copies(Server { name: None, ..server.clone() }, context);
+                is_known &= copies.len() > 1;
+                servers.extend(copies);
+                continue;
+            }
             let slots = server.value("slots").map(record::filled);
             let range = slots.as_deref().and_then(|slots| {
                 let (first, last) = slots.split_once('-').unwrap_or(("1", slots));
@@ -250,30 +266,31 @@ impl<'a> Section<'a> {
         !self.servers.is_empty() && !self.settings.values.contains_key("disabled")
     }
 
-    fn role(&self) -> Role {
-        let Some(first) = self.servers.first() else { return Role::Web };
-        let port = first.value("address").and_then(|address| address.rsplit(':').next());
-        let is_http = self.settings.values.contains_key("option httpchk");
-        match self.settings.checked {
-            Some(role) => role,
-            None if is_http
-                && first.value("port") == Some("8008")
-                && matches!(port, Some("5432" | "5433" | "6432")) =>
-            {
-                Role::Writer("patroni")
-            }
-            None if port == Some("2379") => Role::Writer("etcd"),
-            None => Role::Web,
-        }
+    fn role(&self, earlier: &[Part]) -> Role {
+        let (Settings { values, checked, any_node_check, .. }, first) = (&self.settings, &self.servers[0]);
+        // Patroni answers the default path, `/`, only on the primary.
+        let is_selective = values.contains_key("option httpchk") && any_node_check.is_none()
+            || values.contains_key("option external-check")
+            || first.has("agent-check")
+            || first.has("track");
+        checked.unwrap_or_else(|| backend::unchecked_role(self.head.word(1), first, is_selective, earlier))
     }
 
-    fn record(&self, part: &mut Part) -> Result<(), ImportError> {
+    fn record(&self, part: &mut Part, context: &Context<'_>) -> Result<(), ImportError> {
         let values = &self.settings.values;
-        let (servers, is_count_known) = self.expanded();
+        let (servers, is_count_known) = self.expanded(context);
         let servers = record::active(part, servers, "disabled");
         let first = servers.first().ok_or_else(|| Problem::NothingToSimulate(part.product).at(self.head.place()))?;
-        if let Role::Writer(database) = self.role() {
+        if let Role::Writer(database) | Role::AnyNode(database) = self.role {
             part.serves = Some(table(database));
+        }
+        if matches!(self.role, Role::AnyNode(_)) && servers.len() > 1 {
+            let check = self.settings.any_node_check;
+            let fix = check.map(|(line, path)| (line.place(), Operation::Replace(path.into(), "/primary".into())));
+            part.defect(DefectKind::ReplicasPass, check.map_or(self.head, |(line, _)| line).place(), fix);
+        }
+        for server in &servers {
+            part.anchor(server.statement.name(), server.statement.place());
         }
         let has_weights = self.record_balance(part);
         let is_checked = |server: &Server<'_>| server.has("check") || server.has("track");
@@ -285,7 +302,7 @@ impl<'a> Section<'a> {
             }
             self.record_check(part);
         } else {
-            part.set("inter", "1h", first.statement.place());
+            part.simplify("inter", "1h", first.statement.place());
             note(part, BalancerNote::NoChecks(first.statement.place()));
         }
         record::servers(part, &servers, &shared, has_weights);
@@ -363,7 +380,7 @@ impl<'a> Section<'a> {
                         word => known(&HTTP_RETRY_ON, word).filter(|_| is_http),
                     })
                     .collect();
-                if effective != conditions && conditions != ["none"] {
+                if !is_http && effective != conditions && conditions != ["none"] {
                     let effective = if effective.is_empty() { "none".into() } else { effective.join(" ") };
                     part.notes.push(Note::Adjusted {
                         setting: "retry-on".into(),
@@ -374,7 +391,9 @@ impl<'a> Section<'a> {
                 }
                 if effective.is_empty() {
                     part.given.retain(|given| given.name != "retries");
-                    part.set("retries", "0", statement.place());
+                    part.simplify("retries", "0", statement.place());
+                } else if is_http && effective != conditions {
+                    record::nearest(part, "retry-on", &effective.join(" "), statement.place());
                 } else {
                     part.set("retry-on", &effective.join(" "), statement.place());
                 }

@@ -1,24 +1,27 @@
 //! Reads `keepalived.conf`. Each file is one node, or one for each host that its `@host` conditions name.
 
+mod tracking;
+
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::BalancerNote;
 use super::record::{self, known, note};
 use super::syntax::{self, Dialect, Statement};
-use crate::part::{Given, Part, table};
+use crate::part::{Given, Part};
+use crate::patch::Operation;
+use crate::read::Context;
 use crate::report::{CountSource, Note};
 use crate::source::Source;
-use crate::{ImportError, Options, Problem, template};
+use crate::{DefectKind, ImportError, Problem, paths, template};
 
 const SECTIONS: [&str; 5] = ["vrrp_instance", "vrrp_script", "global_defs", "virtual_server", "vrrp_sync_group"];
 const KEYWORDS: [&str; 6] =
     ["virtual_router_id", "virtual_ipaddress", "advert_int", "track_script", "router_id", "real_server"];
-const UNMODELLED: [&str; 14] = [
+const UNMODELLED: [&str; 13] = [
     "virtual_server",
     "vrrp_sync_group",
     "track_interface",
-    "track_process",
     "track_file",
     "track_bfd",
     "use_vmac",
@@ -32,6 +35,8 @@ const UNMODELLED: [&str; 14] = [
 ];
 /// The most hosts that are read from one file, so that reading takes linear time.
 const MAX_HOSTS: usize = 16;
+/// The most instances to choose from, which is the number of values of `virtual_router_id`.
+const MAX_INSTANCES: usize = 255;
 /// The length of the longest `$NAME=` definition that is substituted.
 const MAX_DEFINITION_BYTES: usize = 200;
 const DEFAULT_PRIORITY: u32 = 100;
@@ -55,18 +60,18 @@ struct Node<'a> {
     instance: &'a Statement<'a>,
 }
 
-pub(super) fn read(sources: &[&Source], options: &Options) -> Result<Vec<Part>, ImportError> {
+pub(super) fn read(sources: &[&Source], context: &Context<'_>) -> Result<Vec<Part>, ImportError> {
     let mut part = Part::new("keepalived");
     let mut hosts = Vec::new();
     for source in sources {
         hosts.extend(hosts_of(&syntax::parse(source, Dialect::Keepalived, &mut part.notes)?));
     }
-    let mut seen = BTreeSet::new();
-    let routers: Vec<_> = hosts
-        .iter()
-        .flat_map(|host| host.all("vrrp_instance"))
-        .filter(|instance| seen.insert(router(instance)))
-        .collect();
+    let mut routers: Vec<&Statement<'_>> = Vec::new();
+    for instance in hosts.iter().flat_map(|host| host.all("vrrp_instance").take(MAX_INSTANCES)) {
+        if routers.len() < MAX_INSTANCES && !routers.iter().any(|known| are_peers(known, instance)) {
+            routers.push(instance);
+        }
+    }
     if routers.is_empty() {
         return Err(Problem::NothingToSimulate(part.product).into());
     }
@@ -75,10 +80,10 @@ pub(super) fn read(sources: &[&Source], options: &Options) -> Result<Vec<Part>, 
         name if seen.insert(name) => name.to_owned(),
         name => format!("{name}-{number}"),
     });
-    let chosen = router(routers[part.choose(names.collect(), &options.pick, 0)]);
+    let chosen = routers[part.choose(names.collect(), &context.options.pick, 0)];
     let mut nodes = Vec::new();
     for host in &hosts {
-        match (host.all("vrrp_instance").find(|instance| router(instance) == chosen), host.all("vrrp_instance").next())
+        match (host.all("vrrp_instance").find(|instance| are_peers(instance, chosen)), host.all("vrrp_instance").next())
         {
             (Some(instance), _) => nodes.push(Node { host, instance }),
             (None, Some(other)) => note(&mut part, BalancerNote::OtherRouter(other.place())),
@@ -87,11 +92,23 @@ pub(super) fn read(sources: &[&Source], options: &Options) -> Result<Vec<Part>, 
     }
     nodes.sort_by_key(|node| (Reverse(node.priority()), node.master_state().is_none()));
     record_nodes(&mut part, &nodes);
-    record_settings(&mut part, &nodes);
+    let addresses = chosen.child("virtual_ipaddress").into_iter().flat_map(|list| &list.block);
+    part.others.hosts = addresses.filter_map(|line| Some(line.name().split('/').next()?.to_owned())).collect();
+    record_settings(&mut part, &nodes, context);
     Ok(vec![part])
 }
 
-/// Returns what the instances of one virtual router have in common.
+/// Whether two instances are meant to share a virtual IP. Unless both state theirs, the router IDs tell.
+fn are_peers(first: &Statement<'_>, second: &Statement<'_>) -> bool {
+    fn address<'a>(instance: &'a Statement<'_>) -> Option<&'a str> {
+        let all = instance.child("virtual_ipaddress")?.block.iter().filter_map(|line| line.name().split('/').next());
+        all.min().filter(|address| address.parse::<std::net::IpAddr>().is_ok())
+    }
+    address(first)
+        .zip(address(second))
+        .map_or_else(|| router(first) == router(second), |(first, second)| first == second)
+}
+
 fn router<'a>(instance: &'a Statement<'_>) -> &'a str {
     instance.child("virtual_router_id").unwrap_or(instance).word(1)
 }
@@ -167,6 +184,10 @@ fn record_nodes(part: &mut Part, nodes: &[Node<'_>]) {
     // Many files keep the sample's router_id, which then names no machine.
     let is_name = |name: &&str| *name != "LVS_DEVEL" && names.iter().filter(|other| **other == Some(name)).count() == 1;
     part.nodes.names = names.iter().map(|name| name.filter(is_name).map(str::to_owned)).collect();
+    let files: Vec<&str> = nodes.iter().map(|node| node.instance.source.name.as_str()).collect();
+    for ((name, node), of_file) in part.nodes.names.iter_mut().zip(nodes).zip(paths::distinguishing(&files)) {
+        *name = node.instance.source.member.as_ref().map(|member| member.name.clone()).or(name.take()).or(of_file);
+    }
     let peers = nodes.iter().filter_map(Node::peers).max_by_key(|(count, _)| *count);
     part.nodes.counted = match peers {
         Some((count, list)) if count + 1 >= nodes.len() => {
@@ -194,17 +215,19 @@ const PER_NODE: [(&str, &str); 4] =
     [("advert_int", "1"), ("nopreempt", "false"), ("preempt_delay", "0"), ("track_script", "false")];
 
 /// Records the nodes' settings. Where the lab has one value for all, that of the node with the highest priority counts.
-fn record_settings(part: &mut Part, nodes: &[Node<'_>]) {
-    let each: Vec<Part> = nodes.iter().map(Node::settings).collect();
+fn record_settings(part: &mut Part, nodes: &[Node<'_>], context: &Context<'_>) {
+    let each: Vec<Part> = nodes.iter().map(|node| node.settings(context)).collect();
     for (name, default) in PER_NODE {
         part.set_per_node(name, &each, default);
     }
+    record_shared(part, &each);
     for own in &each {
-        for given in own.given.iter().filter(|given| PER_NODE.iter().all(|(name, _)| *name != given.name)) {
-            // The hosts of one file share its lines.
-            if part.get(given.name).is_none_or(|earlier| earlier.place.file != given.place.file) {
-                part.add(given.clone());
-            }
+        part.stated.extend(own.stated.iter().cloned());
+        part.anchors.extend(own.anchors.iter().cloned());
+        part.script = part.script.or(own.script);
+        part.scripts.extend(own.scripts.iter().cloned());
+        for defect in &own.defects {
+            part.defect(defect.kind, defect.place.clone(), defect.fix.clone());
         }
         own.notes.iter().for_each(|note| part.note(note.clone()));
         for line in &own.unmodelled {
@@ -219,16 +242,49 @@ fn record_settings(part: &mut Part, nodes: &[Node<'_>]) {
     if nodes.iter().all(Node::is_version_2) {
         record_rejections(part, nodes);
     }
+    let first = &nodes[0];
+    if let Some(other) = nodes.iter().find(|node| node.is_version_2() != first.is_version_2()) {
+        part.defect(DefectKind::PeersDiffer("version"), other.instance.place(), None);
+    }
+    let id = |node: &Node<'_>| router(node.instance).parse::<u8>().ok();
+    for other in nodes.iter().filter(|node| id(node).zip(id(first)).is_some_and(|(own, first)| own != first)) {
+        let place = other.instance.child("virtual_router_id").unwrap_or(other.instance).place();
+        let fix = Operation::Value { key: "virtual_router_id".into(), skip: 0, value: router(first.instance).into() };
+        part.defect(DefectKind::PeersDiffer("virtual_router_id"), place.clone(), [(place, fix)]);
+    }
+}
+
+/// Records the settings that the lab has once for all nodes. A default on one node and a value on another disagree too.
+fn record_shared(part: &mut Part, each: &[Part]) {
+    let tracker =
+        each.iter().find(|own| own.get("track_script").is_some_and(|given| given.value.text() == Some("true")));
+    for given in
+        each.iter().flat_map(|own| &own.given).filter(|given| PER_NODE.iter().all(|(name, _)| *name != given.name))
+    {
+        let first = tracker.filter(|_| tracking::SETTINGS.contains(&given.name)).unwrap_or(&each[0]);
+        match first.get(given.name) {
+            Some(kept) if kept.value == given.value => part.add(kept.clone()),
+            kept => {
+                let kept = kept.map_or(&first.anchors[0].place, |kept| &kept.place).clone();
+                part.note(Note::Conflict { setting: given.name.to_owned(), kept, ignored: given.place.clone() });
+            }
+        }
+    }
 }
 
 /// Records what makes version 2 nodes drop each other's advertisements. Passwords are replaced by numbers.
 fn record_rejections(part: &mut Part, nodes: &[Node<'_>]) {
     let is_list = |given: &&Given| given.value.text().is_some_and(|text| text.starts_with('['));
     if let Some(place) = part.get("advert_int").filter(is_list).map(|given| given.place.clone()) {
+        let value = nodes[0].instance.child("advert_int").map_or("1", |line| line.word(1));
+        let lines = nodes.iter().filter_map(|node| node.instance.child("advert_int"));
+        let fix = lines
+            .map(|line| (line.place(), Operation::Value { key: "advert_int".into(), skip: 0, value: value.into() }));
+        part.defect(DefectKind::PeersDiffer("advert_int"), place.clone(), fix);
         note(part, BalancerNote::PeersReject("advert_int", place));
     }
     let lines: Vec<_> = nodes.iter().map(Node::password).collect();
-    if lines.iter().flatten().any(|line| template::has_variable(line.word(1))) {
+    if lines.iter().flatten().any(|line| template::has_variable(line.word(1)) || line.word(1).contains("**")) {
         return;
     }
     // Only the first eight characters are sent.
@@ -236,7 +292,8 @@ fn record_rejections(part: &mut Part, nodes: &[Node<'_>]) {
         lines.iter().map(|line| line.map(|line| line.word(1).chars().take(8).collect())).collect();
     let groups: Vec<usize> = sent.iter().filter_map(|own| sent.iter().position(|other| other == own)).collect();
     if let Some(line) = lines.iter().flatten().last().filter(|_| groups.iter().any(|group| *group > 0)) {
-        part.set("auth_group", &format!("{groups:?}"), line.place());
+        part.defect(DefectKind::PeersDiffer("auth_pass"), line.place(), None);
+        part.simplify("auth_group", &format!("{groups:?}"), line.place());
         note(part, BalancerNote::PeersReject("auth_pass", line.place()));
     }
 }
@@ -310,13 +367,29 @@ impl<'a> Node<'a> {
         self.instance.child("authentication")?.child("auth_pass").filter(|_| !self.is_strict())
     }
 
-    fn settings(&self) -> Part {
+    fn settings(&self, context: &Context<'_>) -> Part {
         let mut part = Part::new("keepalived");
+        part.anchor("vrrp_instance", self.instance.place());
+        if let Some(line) = self.instance.child("virtual_router_id").or(self.instance.block.first()) {
+            part.anchor(line.name(), line.place());
+        }
+        part.stated.extend(self.instance.child("version").map(|line| ("version", line.place())));
+        self.check_strict_mode(&mut part);
         self.record_preemption(&mut part);
         self.record_timers(&mut part);
-        self.record_script(&mut part);
+        self.record_tracking(&mut part, context);
         self.record_unmodelled(&mut part);
         part
+    }
+
+    /// Records that strict mode turns `accept` off, so that a firewall rule drops the packets for the virtual IP.
+    fn check_strict_mode(&self, part: &mut Part) {
+        let Some(line) = self.instance.child("strict_mode").or_else(|| self.host.global("vrrp_strict")) else { return };
+        let accepts =
+            self.priority() == OWNER_PRIORITY || !self.is_version_2() && self.instance.child("accept").is_some();
+        if self.is_strict() && !accepts {
+            part.defect(DefectKind::Strict, line.place(), [(line.place(), Operation::Delete(line.name().into()))]);
+        }
     }
 
     fn record_preemption(&self, part: &mut Part) {
@@ -359,52 +432,6 @@ impl<'a> Node<'a> {
                 part.set(name, value(line), line.place());
             }
         }
-    }
-
-    fn record_script(&self, part: &mut Part) {
-        let lists = self.instance.block.iter().filter(|list| list.name() == "track_script");
-        let entries: Vec<_> = lists.flat_map(|list| &list.block).collect();
-        let scripts: BTreeMap<_, _> = self.host.all("vrrp_script").map(|script| (script.word(1), script)).collect();
-        let tracked = entries.iter().find_map(|entry| Some((*entry, *scripts.get(entry.name())?)));
-        let Some((entry, script)) = tracked else {
-            if let Some(entry) = entries.first() {
-                // keepalived ignores an undefined script, but an included file may define it.
-                let is_elsewhere = self.host.all("include").next().is_some() || template::has_variable(entry.name());
-                part.set("track_script", &is_elsewhere.to_string(), entry.place());
-                note(part, BalancerNote::ScriptNotDefined(entry.place()));
-            } else {
-                part.set("track_script", "false", self.instance.place());
-                if let Some(script) = scripts.values().next() {
-                    note(part, BalancerNote::ScriptNotTracked(script.place()));
-                }
-            }
-            return;
-        };
-        part.set("track_script", "true", entry.place());
-        if let Some(other) = entries.iter().find(|other| other.name() != entry.name()) {
-            part.leave_out("track_script", other.place());
-        }
-        for name in ["interval", "fall", "rise"] {
-            if let Some(line) = script.child(name) {
-                record::set(part, name, line.word(1), line.place());
-            }
-        }
-        let weight =
-            if entry.word(1) == "weight" { Some((entry, 2)) } else { script.child("weight").map(|line| (line, 1)) };
-        if let Some((line, at)) = weight {
-            part.set("weight", line.word(at), line.place());
-            if line.word(at + 1) == "reverse" {
-                part.leave_out("reverse", line.place());
-            }
-        }
-        if let Some(timeout) = script.child("timeout") {
-            part.leave_out("timeout", timeout.place());
-        }
-        let command = script.child("script").map(|line| line.rest(1).join(" ")).unwrap_or_default();
-        let serves = [command.as_str(), script.word(1)]
-            .into_iter()
-            .find_map(|text| ["nginx", "haproxy"].into_iter().find(|product| text.to_lowercase().contains(product)));
-        part.serves = part.serves.or(serves.map(table));
     }
 
     fn record_unmodelled(&self, part: &mut Part) {

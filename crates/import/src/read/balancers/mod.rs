@@ -1,5 +1,7 @@
 //! The readers of keepalived, HAProxy and nginx.
 
+mod backend;
+mod check_script;
 mod haproxy;
 mod keepalived;
 mod nginx;

@@ -5,9 +5,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::record::{self, MAX_SERVERS, Server, Values, known};
 use super::syntax::{self, Dialect, Statement};
 use crate::part::{Part, table};
-use crate::report::Note;
+use crate::read::Context;
+use crate::report::{Note, ScopeNote};
 use crate::source::Source;
-use crate::{ImportError, Options, Problem, template};
+use crate::{ImportError, Problem, names, template};
 
 const KEYWORDS: [&str; 12] = [
     "upstream",
@@ -70,11 +71,38 @@ impl<'a> Scope<'a> {
     fn with(&self, block: &'a [Statement<'a>]) -> Self {
         let mut scope = self.clone();
         for statement in block {
-            let plain = || known(&UNMODELLED, statement.name()).or_else(|| known(&["limit_req"], statement.name()));
+            let plain = || {
+                known(&UNMODELLED, statement.name())
+                    .or_else(|| known(&["limit_req", "limit_req_dry_run"], statement.name()))
+            };
             let key = module_directive(statement.name()).or_else(|| Some(("", plain()?)));
             scope.directives.extend(key.map(|key| (key, statement)));
         }
         scope
+    }
+}
+
+/// How likely a location is to get the main traffic, most likely first.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Rank {
+    Root,
+    Other,
+    Auxiliary,
+}
+
+impl Rank {
+    fn of(block: &Statement<'_>) -> Self {
+        let path = block.rest(1).join(" ");
+        if block.name() != "location" || path == "/" {
+            Self::Root
+        } else if ["=", "health", "ping", "status", "ready", "metrics", "/ws", "socket", "static"]
+            .iter()
+            .any(|word| path.contains(word))
+        {
+            Self::Auxiliary
+        } else {
+            Self::Other
+        }
     }
 }
 
@@ -84,7 +112,7 @@ struct Pass<'a> {
     module: &'static str,
     /// The upstream's name, or an address.
     target: &'a str,
-    is_root: bool,
+    rank: Rank,
     scope: Scope<'a>,
 }
 
@@ -97,7 +125,7 @@ struct Configuration<'a> {
 }
 
 impl<'a> Configuration<'a> {
-    fn collect(&mut self, block: &'a [Statement<'a>], outer: &Scope<'a>, is_root: bool) {
+    fn collect(&mut self, block: &'a [Statement<'a>], outer: &Scope<'a>, rank: Rank) {
         let scope = outer.with(block);
         for statement in block {
             match (statement.name(), module_directive(statement.name())) {
@@ -108,22 +136,24 @@ impl<'a> Configuration<'a> {
                 ("limit_req_zone", _) => self.zones.push(statement),
                 ("include", _) if HARMLESS_INCLUDES.iter().any(|name| statement.word(1).contains(name)) => {}
                 ("include", _) => self.includes.push(statement),
-                ("stream", _) => self.collect(&statement.block, &Scope { is_stream: true, ..Scope::default() }, true),
+                ("stream", _) => {
+                    self.collect(&statement.block, &Scope { is_stream: true, ..Scope::default() }, Rank::Root)
+                }
                 (_, Some((module, "pass"))) => {
                     let url = statement.word(1);
                     let target =
                         url.split_once("://").map_or(url, |(_, rest)| rest).split('/').next().unwrap_or_default();
                     let target = target.split('$').next().filter(|name| !name.is_empty()).unwrap_or(target);
-                    self.passes.push(Pass { statement, module, target, is_root, scope: scope.clone() });
+                    self.passes.push(Pass { statement, module, target, rank, scope: scope.clone() });
                 }
                 _ if statement.block.is_empty() => {}
-                (name, _) => self.collect(&statement.block, &scope, name != "location" || statement.word(1) == "/"),
+                _ => self.collect(&statement.block, &scope, rank.max(Rank::of(statement))),
             }
         }
     }
 }
 
-pub(super) fn read(sources: &[&Source], options: &Options) -> Result<Vec<Part>, ImportError> {
+pub(super) fn read(sources: &[&Source], context: &Context<'_>) -> Result<Vec<Part>, ImportError> {
     let mut part = Part::new("nginx");
     let files = sources.iter().map(|source| syntax::parse(source, Dialect::Nginx, &mut part.notes));
     let files = files.collect::<Result<Vec<_>, _>>()?;
@@ -131,33 +161,37 @@ pub(super) fn read(sources: &[&Source], options: &Options) -> Result<Vec<Part>, 
     let http = http.map(|http| Scope::default().with(&http.block)).unwrap_or_default();
     let mut all = Configuration::default();
     for file in &files {
-        all.collect(file, &http, true);
+        all.collect(file, &http, Rank::Root);
     }
     for include in &all.includes {
         part.note(Note::Include(include.place()));
     }
 
-    // An upstream has the settings of `location /`, or else of the first place that uses it.
+    // An upstream has the settings of `location /`, or else of the first place that isn't for health checks and the like.
     let mut passes = BTreeMap::new();
-    for pass in all.passes.iter().filter(|pass| pass.is_root).chain(&all.passes) {
+    all.passes.sort_by_key(|pass| pass.rank);
+    for pass in &all.passes {
         passes.entry(pass.target).or_insert(pass);
     }
     let mut seen = BTreeSet::new();
     all.upstreams.retain(|upstream| seen.insert(upstream.word(1)));
-    let rank = |upstream: &Statement<'_>| passes.get(upstream.word(1)).map_or(2, |pass| u8::from(!pass.is_root));
+    let rank = |upstream: &Statement<'_>| passes.get(upstream.word(1)).map_or(u8::MAX, |pass| pass.rank as u8);
     let nothing = || ImportError::from(Problem::NothingToSimulate(table("nginx")));
     let pass = if let Some(default) = (0..all.upstreams.len()).min_by_key(|at| rank(all.upstreams[*at])) {
         let names = all.upstreams.iter().map(|upstream| upstream.word(1).to_owned()).collect();
-        let upstream = all.upstreams[part.choose(names, &options.pick, default)];
-        record_upstream(&mut part, upstream)?;
+        let upstream = all.upstreams[part.choose(names, &context.options.pick, default)];
+        record_upstream(&mut part, upstream, context)?;
         passes.get(upstream.word(1)).copied()
     } else {
-        let pass = all.passes.iter().min_by_key(|pass| !pass.is_root).ok_or_else(nothing)?;
+        let pass = all.passes.first().ok_or_else(nothing)?;
         // A bare name may be an upstream in a file that wasn't given.
-        if pass.target.contains(['.', ':']) || pass.target == "localhost" {
+        if pass.target.contains(['.', ':'])
+            || pass.target == "localhost"
+            || context.inventory.deployment.services.iter().any(|(name, _)| name == pass.target)
+        {
             record::servers(
                 &mut part,
-                &[Server { name: None, statement: pass.statement, values: Values::new() }],
+                &record::copies(server(pass.target, pass.statement, Values::new()), context),
                 &[],
                 false,
             );
@@ -167,13 +201,35 @@ pub(super) fn read(sources: &[&Source], options: &Options) -> Result<Vec<Part>, 
     let (scope, module) = pass.map_or((&http, "proxy"), |pass| (&pass.scope, pass.module));
     part.module = Some(if scope.is_stream { "stream" } else { module });
     record_scope(&mut part, scope, module);
-    if let Some(limit) = scope.directives.get(&("", "limit_req")) {
+    if let Some(pass) = pass {
+        part.anchor(pass.statement.name(), pass.statement.place());
+        let timeouts = |pass: &Pass<'_>| {
+            SETTINGS.map(|(name, _)| pass.scope.directives.get(&(module, name)).map(|line| line.word(1).to_owned()))
+        };
+        if let Some(other) =
+            all.passes.iter().find(|other| other.target == pass.target && timeouts(other) != timeouts(pass))
+        {
+            part.note(Note::Scope(ScopeNote::OtherLocation(other.statement.place(), pass.statement.place())));
+        }
+    }
+    // The usual includes add whole sites, and not settings to this one.
+    part.is_partial = pass.is_none()
+        || all.includes.iter().any(|line| !line.word(1).contains('*'))
+        || !files.iter().flatten().any(|statement| matches!(statement.name(), "http" | "stream"))
+            && sources[0].member.is_none();
+    let is_dry_run = scope.directives.get(&("", "limit_req_dry_run")).is_some_and(|line| line.word(1) == "on");
+    if let Some(limit) = scope.directives.get(&("", "limit_req")).filter(|_| !is_dry_run) {
         record_limit(&mut part, limit, &all.zones);
     }
     Ok(vec![part])
 }
 
-fn record_upstream<'a>(part: &mut Part, upstream: &'a Statement<'a>) -> Result<(), ImportError> {
+fn server<'a>(address: &'a str, statement: &'a Statement<'a>, mut values: Values<'a>) -> Server<'a> {
+    values.insert("address", (address, statement));
+    Server { name: names::of_host(names::host(address)), statement, values }
+}
+
+fn record_upstream<'a>(part: &mut Part, upstream: &'a Statement<'a>, context: &Context<'_>) -> Result<(), ImportError> {
     let lines = upstream.block.iter().filter(|statement| statement.name() == "server").take(MAX_SERVERS);
     let servers = lines.map(|statement| {
         let options = statement.rest(2).iter().filter_map(|word| {
@@ -183,9 +239,10 @@ fn record_upstream<'a>(part: &mut Part, upstream: &'a Statement<'a>) -> Result<(
                 .find_map(|names| known(names, name))?;
             Some((name, (value, statement)))
         });
-        Server { name: None, statement, values: options.collect() }
+        server(statement.word(1), statement, options.collect())
     });
-    let servers = record::active(part, servers.collect(), "down");
+    let servers = record::active(part, servers.flat_map(|server| record::copies(server, context)).collect(), "down");
+    part.serves = servers.first().and_then(|first| super::backend::database(first, context.earlier)).map(table);
     let is_open = upstream
         .block
         .iter()

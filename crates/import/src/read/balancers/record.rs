@@ -7,7 +7,9 @@ use serde_json::json;
 
 use super::BalancerNote;
 use super::syntax::Statement;
+use crate::names;
 use crate::part::Part;
+use crate::read::Context;
 use crate::report::{CountSource, Note, Place};
 use crate::template::{self, Value};
 
@@ -32,6 +34,14 @@ impl Server<'_> {
         self.values.get(name).map(|(text, _)| *text)
     }
 
+    pub fn host(&self) -> &str {
+        names::host(self.value("address").unwrap_or_default())
+    }
+
+    pub fn port(&self) -> Option<&str> {
+        Some(self.value("address")?.rsplit_once(':')?.1)
+    }
+
     pub fn has(&self, name: &str) -> bool {
         self.values.contains_key(name)
     }
@@ -43,7 +53,7 @@ pub(super) fn note(part: &mut Part, note: BalancerNote) {
 
 /// Records the nearest value that the lab has, and says so.
 pub(super) fn nearest(part: &mut Part, name: &'static str, text: &str, place: Place) {
-    part.set(name, text, place.clone());
+    part.simplify(name, text, place.clone());
     note(part, BalancerNote::Nearest(name, text.to_owned(), place));
 }
 
@@ -99,6 +109,20 @@ pub(super) fn filled(text: &str) -> String {
     }
 }
 
+/// Returns a server for each copy of a Compose service, whose name resolves to all of them.
+pub(super) fn copies<'a>(server: Server<'a>, context: &Context<'_>) -> Vec<Server<'a>> {
+    match context
+        .inventory
+        .deployment
+        .services
+        .iter()
+        .find(|(name, copies)| name == server.host().trim_start_matches("tasks.") && copies.len() > 1)
+    {
+        Some((_, copies)) => copies.iter().map(|name| Server { name: Some(name.clone()), ..server.clone() }).collect(),
+        None => vec![server],
+    }
+}
+
 /// Removes the servers that get no traffic, and puts the backup servers last.
 pub(super) fn active<'a>(part: &mut Part, servers: Vec<Server<'a>>, off: &str) -> Vec<Server<'a>> {
     let (unused, mut servers): (Vec<_>, Vec<_>) =
@@ -119,7 +143,13 @@ pub(super) fn servers(part: &mut Part, servers: &[Server<'_>], shared: &[&'stati
     part.others.names = listed.map(|server| server.name.clone()).collect();
     let is_complete = part.others.names.len() == servers.len() && servers.len() < MAX_SERVERS;
     part.others.counted = is_complete.then(|| CountSource::Listed(first.statement.place()));
+    part.others.hosts = servers.iter().map(|server| server.host().to_owned()).collect();
+    // Servers with one address and one port stand for what a name resolves to.
+    if is_complete && servers.iter().any(|server| server.value("address") != first.value("address")) {
+        part.check_hosts(&part.others.hosts.clone(), 1, first.statement.place());
+    }
     for name in shared {
+        part.stated.extend(servers.iter().filter_map(|server| Some((*name, server.values.get(name)?.1.place()))));
         if let Some((text, statement)) = first.values.get(name) {
             set(part, name, text, statement.place());
         }

@@ -1,16 +1,21 @@
 //! Tests of the readers of keepalived, HAProxy and nginx.
 
 use super::{BalancerNote, READERS};
+use crate::inventory::Inventory;
 use crate::part::Part;
+use crate::read::Context;
 use crate::report::Note;
-use crate::source::Source;
-use crate::{ImportError, Options, Problem, recognize};
+use crate::{File, ImportError, Options, Problem, recognize};
 
 fn try_read(texts: &[&str]) -> Result<Vec<Part>, ImportError> {
-    let sources: Vec<Source> = texts.iter().enumerate().map(|(at, text)| Source::new(&at.to_string(), text)).collect();
+    let files: Vec<_> = texts.iter().enumerate().map(|(at, text)| File::new(at.to_string(), *text)).collect();
+    let inventory = Inventory::of(&files, &[])?;
     let product = recognize(texts[0]).expect("the file is recognized");
     let reader = READERS.iter().find(|reader| reader.product == product.name).unwrap();
-    (reader.read)(&sources.iter().collect::<Vec<_>>(), &Options::default())
+    (reader.read)(
+        &inventory.sources.iter().collect::<Vec<_>>(),
+        &Context { options: &Options::default(), inventory: &inventory, earlier: &[] },
+    )
 }
 
 fn read(texts: &[&str]) -> Part {

@@ -4,14 +4,14 @@
 //! looks for them among a file's words, and doesn't parse what surrounds them.
 
 use std::cmp::Reverse;
-use std::collections::BTreeMap;
 
 use super::syntax::{self, Blocks};
 use super::{DatabaseNote, note};
 use crate::part::{Machines, Origin, Part};
 use crate::report::{CountSource, Note, Place};
 use crate::source::Source;
-use crate::template;
+use crate::template::{self, Variables, fill};
+use crate::{DefectKind, names};
 
 const TIMES: [&str; 2] = ["heartbeat-interval", "election-timeout"];
 /// The settings that are true when their flag has no value.
@@ -28,9 +28,8 @@ const KEYWORDS: [&str; 7] = [
     "listen-client-urls",
     "advertise-client-urls",
 ];
-/// The maximum number of a file's variables, and the maximum length of a value with its variables filled in.
+/// The maximum number of a file's variables.
 const MAX_VARIABLES: usize = 500;
-const MAX_VALUE_BYTES: usize = 4096;
 
 struct Entry {
     origin: Origin,
@@ -39,8 +38,6 @@ struct Entry {
     value: String,
     line: usize,
 }
-
-type Variables = BTreeMap<String, String>;
 
 /// Returns the words of a file with their lines, without the punctuation of lists and continuation lines.
 fn words(source: &Source) -> Vec<(usize, String)> {
@@ -113,32 +110,6 @@ fn scan(source: &Source) -> (Vec<Entry>, Variables) {
     (entries, variables)
 }
 
-/// Replaces `$X`, `${X}`, `${X:-default}` and `$(X)` with the first value that the scopes have for `X`.
-fn fill(text: &str, scopes: &[&Variables]) -> String {
-    let mut pieces = text.split('$');
-    let mut filled = pieces.next().unwrap_or_default().to_owned();
-    for piece in pieces {
-        let inner = piece.strip_prefix(['{', '(']);
-        let start = inner.unwrap_or(piece);
-        let (name, rest) =
-            start.split_at(start.find(|ch: char| !ch.is_ascii_alphanumeric() && ch != '_').unwrap_or(start.len()));
-        let is_plain = rest.starts_with(['}', ')', '-']) || rest.starts_with(":-");
-        let rest = if inner.is_some() {
-            rest.split_once(['}', ')']).filter(|_| is_plain).map(|(_, rest)| rest)
-        } else {
-            Some(rest)
-        };
-        match scopes.iter().find_map(|scope| scope.get(name)).filter(|value| !value.is_empty()).zip(rest) {
-            Some((value, rest)) => filled.extend([value, rest]),
-            None => filled.extend(["$", piece]),
-        }
-        if filled.len() > MAX_VALUE_BYTES {
-            return text.to_owned();
-        }
-    }
-    filled
-}
-
 pub(super) fn score(source: &Source) -> usize {
     let (entries, _) = scan(source);
     let names = || entries.iter().map(|entry| &entry.name);
@@ -168,9 +139,20 @@ pub(super) fn read(sources: &[&Source]) -> Part {
     if let Some((file, entry)) = config_file.copied() {
         note(&mut part, DatabaseNote::ConfigFile(sources[file].place(entry.line)));
         entries.retain(|(_, entry)| entry.origin == Origin::Yaml);
+        part.is_partial = entries.is_empty();
     }
+    check_shadowing(sources, &entries, &mut part);
     let telling = entries.iter().filter(|(_, entry)| TIMES.iter().chain(&KEYWORDS).any(|name| *name == entry.name));
     part.origin = telling.min_by_key(|(_, entry)| entry.name != "election-timeout").map(|(_, entry)| entry.origin);
+    for (file, source) in sources.iter().enumerate() {
+        let is_anchor = |entry: &Entry| {
+            Some(entry.origin) == part.origin && TIMES.iter().chain(&KEYWORDS).any(|name| *name == entry.name)
+        };
+        let Some((_, entry)) = entries.iter().find(|(of, entry)| *of == file && is_anchor(entry)) else { continue };
+        let variable =
+            crate::containers::variable_for(&entry.name, "ETCD_").filter(|_| entry.origin == Origin::Environment);
+        part.anchor(variable.as_ref().unwrap_or(&entry.name), source.place(entry.line));
+    }
     let values = |name: &'static str| {
         entries.iter().filter(move |(_, entry)| entry.name == name).map(|(file, entry)| {
             let scopes: Vec<_> = files[*file..].iter().chain(&files[..*file]).map(|(_, variables)| variables).collect();
@@ -180,6 +162,7 @@ pub(super) fn read(sources: &[&Source]) -> Part {
     for name in TIMES.into_iter().chain(SWITCHES) {
         let Some((value, kept)) = values(name).next() else { continue };
         part.set(name, &value, kept.clone());
+        part.stated.extend(values(name).map(|(_, place)| (name, place)));
         if let Some((_, ignored)) = values(name).find(|(other, _)| *other != value && !template::has_variable(other)) {
             part.notes.push(Note::Conflict { setting: name.to_owned(), kept, ignored });
         }
@@ -189,18 +172,23 @@ pub(super) fn read(sources: &[&Source]) -> Part {
             part.leave_out(name, place);
         }
     }
-    if let Some((list, place)) = values("initial-cluster").next() {
-        let is_generated = sources.iter().filter(|source| source.name == place.file).any(|source| {
-            let has_loop = source
-                .lines()
-                .any(|(line, text)| line == place.line && (text.contains("{%") || text.contains("range ")));
-            has_loop || Blocks::of(source).contains(place.line + 1)
-        });
-        match members(&list, place.clone()).filter(|_| !is_generated) {
-            Some(members) => part.nodes = members,
-            None => note(&mut part, DatabaseNote::Generated(place)),
+    // Members that joined later have longer lists.
+    if let Some((list, place)) = values("initial-cluster").min_by_key(|(list, _)| Reverse(list.matches('=').count())) {
+        read_members(sources, &list, place, &mut part);
+    } else if let Some((_, place)) = values("listen-client-urls").chain(values("advertise-client-urls")).next() {
+        let has_peers = ["discovery", "discovery-srv", "initial-advertise-peer-urls"]
+            .into_iter()
+            .flat_map(values)
+            .any(|(url, _)| !["", "localhost", "127.0.0.1"].contains(&names::host(&url)));
+        let is_whole = |source: &&Source| {
+            source.member.is_none() && (sources.len() > 1 || !source.text.contains("EnvironmentFile"))
+        };
+        if !has_peers && sources.iter().all(is_whole) {
+            part.nodes =
+                Machines::new(vec![values("name").next().map(|(name, _)| name)], Some(CountSource::Listed(place)));
         }
     }
+    check_timeouts(&mut part);
     if part.get("pre-vote").is_none() {
         note(&mut part, DatabaseNote::PreVoteDefault);
     }
@@ -208,18 +196,88 @@ pub(super) fn read(sources: &[&Source]) -> Part {
     part
 }
 
+fn read_members(sources: &[&Source], list: &str, place: Place, part: &mut Part) {
+    let is_generated =
+        sources.iter().filter_map(|source| Some((source, source.line_at(&place)?))).any(|(source, at)| {
+            let has_loop =
+                source.lines().any(|(line, text)| line == at && (text.contains("{%") || text.contains("range ")));
+            has_loop || Blocks::of(source).contains(at + 1)
+        });
+    // A script that builds the list in a loop shows only one member.
+    let is_whole = |members: &Machines| {
+        members.names.len() > 1 || !template::has_variable(list) || sources.iter().all(|source| source.member.is_none())
+    };
+    match members(list, place.clone()).filter(|members| !is_generated && is_whole(members)) {
+        Some(members) => {
+            part.check_hosts(&members.hosts, members.hosts.len() / 2 + 1, place);
+            part.nodes = members;
+        }
+        None if sources.iter().any(|source| source.member.is_some()) => {}
+        None => note(part, DatabaseNote::Generated(place)),
+    }
+}
+
+fn check_timeouts(part: &mut Part) {
+    let [heartbeat, election] = [(TIMES[0], 100), (TIMES[1], 1_000)]
+        .map(|(name, default)| if part.get(name).is_some() { part.number(name) } else { Some(default) });
+    if let (Some(heartbeat), Some(election), Some(given)) =
+        (heartbeat, election, part.get(TIMES[1]).or_else(|| part.get(TIMES[0])))
+        && election / 5 < heartbeat
+    {
+        part.defect(DefectKind::ShortElectionTimeout, given.place.clone(), None);
+    }
+}
+
+/// Records a flag whose variable is in etcd's environment too. A script's own variables are not.
+fn check_shadowing(sources: &[&Source], entries: &[(usize, &Entry)], part: &mut Part) {
+    let is_before_3_4 = |image: &str| {
+        image.rsplit_once(':').is_some_and(|(_, tag)| {
+            ["2.", "3.0", "3.1.", "3.2", "3.3"].iter().any(|old| tag.trim_start_matches('v').starts_with(old))
+        })
+    };
+    if sources.iter().filter_map(|source| source.member.as_ref()).any(|member| is_before_3_4(&member.image)) {
+        return;
+    }
+    let is_environment = |of_flag: usize, of_variable: usize| {
+        let (unit, other) = (&sources[of_flag].text, &sources[of_variable].text);
+        if of_flag == of_variable {
+            unit.contains("Environment=ETCD_") || unit.contains("Environment=\"ETCD_")
+        } else {
+            unit.lines().any(|line| line.starts_with("EnvironmentFile="))
+                && !other.contains("ExecStart")
+                && !other.starts_with("#!")
+        }
+    };
+    for name in TIMES.iter().chain(&KEYWORDS).chain(&["name", "data-dir"]) {
+        let with = |origin| {
+            let mut found: Vec<_> =
+                entries.iter().filter(|(_, entry)| entry.name == *name && entry.origin == origin).collect();
+            found.dedup_by_key(|(file, _)| *file);
+            found
+        };
+        let variables = with(Origin::Environment);
+        if let Some((file, flag)) = with(Origin::Flag)
+            .into_iter()
+            .find(|(file, _)| variables.iter().any(|(other, _)| is_environment(*file, *other)))
+        {
+            part.defect(DefectKind::FlagAndVariable, sources[*file].place(flag.line), None);
+        }
+    }
+}
+
 /// Reads a list of `name=url`, in which a member with several URLs is repeated.
 fn members(list: &str, place: Place) -> Option<Machines> {
     let list = template::evaluate(list).text().unwrap_or(list).to_owned();
     let mut seen = std::collections::BTreeSet::new();
-    let mut names = Vec::new();
+    let (mut names, mut hosts) = (Vec::new(), Vec::new());
     for member in list.split(',').filter(|member| !member.is_empty()) {
-        let (name, _) = member.split_once('=')?;
+        let (name, url) = member.split_once('=')?;
         if seen.insert(name) {
             names.push(Some(name.to_owned()));
+            hosts.push(names::host(url).to_owned());
         }
     }
-    (!names.is_empty()).then_some(Machines { names, counted: Some(CountSource::Listed(place)) })
+    (!names.is_empty()).then_some(Machines { names, hosts, counted: Some(CountSource::Listed(place)) })
 }
 
 #[cfg(test)]

@@ -1,6 +1,5 @@
 //! The readers of Patroni, Redis Sentinel, ZooKeeper and etcd.
 
-mod document;
 mod etcd;
 mod patroni;
 mod redis;
@@ -8,6 +7,8 @@ mod syntax;
 #[cfg(test)]
 mod testing;
 mod zookeeper;
+
+pub(crate) use syntax::{indent, is_lab_file, key, words};
 
 use super::Reader;
 use crate::part::Part;
@@ -18,7 +19,7 @@ pub(super) const READERS: &[Reader] = &[
     Reader {
         product: "redis-sentinel",
         score: redis::score,
-        read: |files, options| Ok(vec![redis::read(files, options)]),
+        read: |files, context| Ok(vec![redis::read(files, context.options)]),
     },
     Reader { product: "zookeeper", score: zookeeper::score, read: |files, _| Ok(vec![zookeeper::read(files)]) },
     Reader { product: "etcd", score: etcd::score, read: |files, _| Ok(vec![etcd::read(files)]) },

@@ -3,14 +3,16 @@
 use ha_lab_typed::yaml::{Content, Node};
 use ha_lab_typed::{self as typed, Quantity};
 
-use super::document::Document;
 use super::syntax::{self, Blocks, indent, key};
 use super::{DatabaseNote, note};
-use crate::part::Part;
+use crate::document::Document;
+use crate::part::{Machines, Part};
+use crate::patch::Operation;
+use crate::read::Context;
 use crate::report::{CountSource, Note, Place};
 use crate::source::Source;
 use crate::template::{self, Value};
-use crate::{ImportError, Options};
+use crate::{DefectKind, ImportError};
 
 /// The dynamic settings that are modelled.
 const SETTINGS: [&str; 10] = [
@@ -25,6 +27,7 @@ const SETTINGS: [&str; 10] = [
     "synchronous_node_count",
     "pause",
 ];
+const TIMINGS: [&str; 3] = ["ttl", "loop_wait", "retry_timeout"];
 /// The dynamic settings that affect failover, unless they are off.
 const UNMODELLED: [&str; 6] = [
     "primary_stop_timeout",
@@ -43,6 +46,20 @@ const OTHER_DCS: [(&str, &str); 5] = [
     ("raft", "Raft"),
 ];
 
+/// The variables of Patroni and Spilo that list etcd's endpoints.
+const ETCD_VARIABLES: [&str; 10] = [
+    "PATRONI_ETCD3_HOSTS",
+    "PATRONI_ETCD_HOSTS",
+    "PATRONI_ETCD3_HOST",
+    "PATRONI_ETCD_HOST",
+    "PATRONI_ETCD3_URL",
+    "PATRONI_ETCD_URL",
+    "ETCD3_HOSTS",
+    "ETCD_HOSTS",
+    "ETCD3_HOST",
+    "ETCD_HOST",
+];
+
 pub(super) fn score(source: &Source) -> usize {
     let keys = || source.text.lines().filter_map(key);
     let sections = syntax::distinct(&["scope", "restapi", "bootstrap", "dcs", "postgresql"], keys());
@@ -54,7 +71,7 @@ pub(super) fn score(source: &Source) -> usize {
     if is_patroni && !syntax::is_lab_file(source) { sections + own + settings } else { 0 }
 }
 
-pub(super) fn read(sources: &[&Source], _: &Options) -> Result<Vec<Part>, ImportError> {
+pub(super) fn read(sources: &[&Source], _: &Context<'_>) -> Result<Vec<Part>, ImportError> {
     let mut files = Vec::new();
     for source in sources {
         files.push(File { source, document: Document::parse(source, &["restapi", "bootstrap", "dcs", "loop_wait"])? });
@@ -74,6 +91,14 @@ pub(super) fn read(sources: &[&Source], _: &Options) -> Result<Vec<Part>, Import
         }
     }
     read_nodes(&files, &mut part);
+    if let Some(pause) = part.get("pause").filter(|pause| pause.value.text().is_some_and(is_true)) {
+        part.defect(DefectKind::Paused, pause.place.clone(), None);
+    }
+    part.is_partial = !is_running
+        && files.iter().all(|file| {
+            file.get(&["bootstrap"]).or_else(|| file.get(&["dcs"])).is_none() && file.source.member.is_none()
+        });
+    part.is_partial |= files.iter().any(|file| !file.document.generated.is_empty());
     syntax::note_conditions(&mut part, sources);
     Ok(vec![part])
 }
@@ -90,15 +115,42 @@ impl File<'_> {
 
     /// Whether this is a node's file, and not the dynamic configuration.
     fn is_local(&self) -> bool {
-        ["bootstrap", "dcs", "restapi", "scope", "name", "etcd", "etcd3"].iter().any(|key| self.get(&[key]).is_some())
+        self.source.member.is_some()
+            || ["bootstrap", "dcs", "restapi", "scope", "name", "etcd", "etcd3"]
+                .iter()
+                .any(|key| self.get(&[key]).is_some())
+    }
+
+    /// Returns the first of these variables that the node's container has. Variables override the file.
+    fn variable(&self, names: &[&str]) -> Option<(&str, Place)> {
+        let variables = &self.source.member.as_ref()?.variables;
+        let variable = names.iter().find_map(|name| variables.iter().rfind(|variable| variable.name == *name))?;
+        Some((&variable.value, Place { source: self.source.id, ..variable.place.clone() }))
     }
 
     fn read_dynamic(&self, section: &Node, part: &mut Part) {
+        for name in TIMINGS {
+            if let Some(node) = section.get(name).filter(|node| node.text().is_some_and(has_unit)) {
+                let (place, text) = (self.source.place(node.line), node.text().unwrap_or_default());
+                let seconds = text.strip_suffix('s').filter(|number| number.parse::<u32>().is_ok());
+                let fix = seconds
+                    .map(|value| (place.clone(), Operation::Value { key: name.into(), skip: 0, value: value.into() }));
+                return part.defect(DefectKind::TimingUnit(name), place, fix);
+            }
+        }
+        if let Some(first) = section.entries().and_then(<[_]>::first) {
+            part.anchor(&first.key, self.source.place(first.line));
+        }
         for name in SETTINGS {
             let old_name = || section.get("master_start_timeout").filter(|_| name == "primary_start_timeout");
             let Some(node) = section.get(name).or_else(old_name) else { continue };
             let Some(text) = self.document.text(node) else { continue };
-            part.set(name, &text, self.source.place(node.line));
+            if has_unit(&text) {
+                part.stated.push((name, self.source.place(node.line)));
+                part.defect(DefectKind::Unit(name), self.source.place(node.line), None);
+            } else {
+                part.set(name, &text, self.source.place(node.line));
+            }
         }
         for entry in section.entries().unwrap_or_default() {
             if let Some(name) = UNMODELLED.iter().find(|name| **name == entry.key && is_on(&entry.value)) {
@@ -130,7 +182,9 @@ impl File<'_> {
             self.read_dynamic(dcs, part);
         }
         let is_noted = part.notes.iter().any(|note| matches!(note, Note::Database(DatabaseNote::BootstrapOnly(_))));
-        if let Some(dcs) = dcs.filter(|_| !is_noted) {
+        let has_operator =
+            self.source.member.as_ref().is_some_and(|member| member.platform == crate::containers::Platform::Operator);
+        if let Some(dcs) = dcs.filter(|_| !is_noted && !has_operator) {
             note(part, DatabaseNote::BootstrapOnly(self.source.place(dcs.line)));
         }
         let wrong_places: [&[&str]; 9] = [
@@ -148,6 +202,12 @@ impl File<'_> {
             for name in SETTINGS.into_iter().chain(["master_start_timeout"]) {
                 if let Some(node) = section.get(name) {
                     note(part, DatabaseNote::Misplaced(name, self.source.place(node.line)));
+                    let right = dcs.and_then(|dcs| dcs.get(name)).and_then(Node::text).map(str::to_owned);
+                    let effective = right
+                        .or_else(|| Some(part.product.setting(name)?.default_text().trim_end_matches('s').to_owned()));
+                    if effective.as_deref() != node.text() {
+                        part.defect(DefectKind::Misplaced(name), self.source.place(node.line), None);
+                    }
                 }
             }
         }
@@ -158,13 +218,33 @@ impl File<'_> {
             }
         }
         self.read_dcs(part);
+        for (section, variable) in [("restapi", "PATRONI_RESTAPI_LISTEN"), ("postgresql", "PATRONI_POSTGRESQL_LISTEN")]
+        {
+            let address = self
+                .variable(&[variable])
+                .map(|(address, _)| address.to_owned())
+                .or_else(|| self.document.text(self.get(&[section, "listen"])?));
+            part.ports.extend(address.and_then(|address| Some(address.rsplit_once(':')?.1.to_owned())));
+        }
     }
 
     fn read_dcs(&self, part: &mut Part) {
+        if let Some((hosts, place)) = self.variable(&ETCD_VARIABLES) {
+            return match hosts.split(',').filter(|host| !host.trim().is_empty()).count() {
+                0 | 1 => note_one_endpoint(part, place),
+                count => part.set("etcd_members", &count.to_string(), place),
+            };
+        }
         let Some(etcd) = self.get(&["etcd3"]).or_else(|| self.get(&["etcd"])) else {
-            let other = OTHER_DCS.iter().find_map(|(key, title)| Some((title, self.get(&[key])?)));
-            if let Some((title, node)) = other {
-                note(part, DatabaseNote::OtherDcs(title, self.source.place(node.line)));
+            let variables = self.source.member.iter().flat_map(|member| &member.variables);
+            let other = OTHER_DCS.iter().find_map(|(key, title)| {
+                let variable = variables.clone().find(|variable| variable.name.contains(&key.to_uppercase()));
+                let in_file = self.get(&[key]).map(|node| self.source.place(node.line));
+                Some((title, in_file.or_else(|| Some(variable?.place.clone()))?))
+            });
+            let is_noted = part.notes.iter().any(|note| matches!(note, Note::Database(DatabaseNote::OtherDcs(..))));
+            if let Some((title, place)) = other.filter(|_| !is_noted) {
+                note(part, DatabaseNote::OtherDcs(title, place));
             }
             return;
         };
@@ -180,29 +260,41 @@ impl File<'_> {
             part.set("etcd_members", &count.to_string(), place);
         } else if template::evaluate(&text).text().is_none() {
             part.set("etcd_members", &text, place);
-        } else if count == 1
-            && !part.notes.iter().any(|note| matches!(note, Note::Database(DatabaseNote::OneEndpoint(_))))
-        {
-            note(part, DatabaseNote::OneEndpoint(place));
+        } else if count == 1 {
+            note_one_endpoint(part, place);
         }
     }
 
     fn nosync(&self) -> Option<Place> {
         let tag = self.get(&["tags", "nosync"])?;
         let value = template::evaluate(&self.document.text(tag)?).text()?.to_lowercase();
-        matches!(value.as_str(), "true" | "yes" | "on" | "1").then(|| self.source.place(tag.line))
+        is_true(&value).then(|| self.source.place(tag.line))
     }
 
     /// Returns the tag that keeps the node from being promoted. `nofailover` overrides `failover_priority`.
     fn nofailover(&self) -> Option<&Node> {
         let value = |node: &Node| Some(template::evaluate(&self.document.text(node)?).text()?.to_lowercase());
         match self.get(&["tags", "nofailover"]) {
-            Some(tag) => matches!(value(tag)?.as_str(), "true" | "yes" | "on" | "1").then_some(tag),
+            Some(tag) => is_true(&value(tag)?).then_some(tag),
             None => self.get(&["tags", "failover_priority"]).filter(|tag| {
                 value(tag).and_then(|text| text.parse::<i64>().ok()).is_some_and(|priority| priority <= 0)
             }),
         }
     }
+}
+
+fn note_one_endpoint(part: &mut Part, place: Place) {
+    if !part.notes.iter().any(|note| matches!(note, Note::Database(DatabaseNote::OneEndpoint(_)))) {
+        note(part, DatabaseNote::OneEndpoint(place));
+    }
+}
+
+fn has_unit(text: &str) -> bool {
+    text.starts_with(|ch: char| ch.is_ascii_digit()) && text.ends_with(char::is_alphabetic)
+}
+
+fn is_true(text: &str) -> bool {
+    matches!(text.to_lowercase().as_str(), "true" | "yes" | "on" | "1")
 }
 
 fn is_on(node: &Node) -> bool {
@@ -215,7 +307,8 @@ fn is_on(node: &Node) -> bool {
 fn read_nodes(files: &[File], part: &mut Part) {
     let mut nodes: Vec<(Option<String>, &File)> = Vec::new();
     for file in files.iter().filter(|file| file.is_local()) {
-        let name = file.get(&["name"]).and_then(|name| file.document.text(name));
+        let container = file.source.member.as_ref().map(|member| member.name.clone());
+        let name = container.or_else(|| file.document.text(file.get(&["name"])?));
         let is_same = |(known, other): &(Option<String>, &File)| {
             *known == name
                 && (name.as_deref().is_some_and(|name| !template::has_variable(name))
@@ -242,6 +335,21 @@ fn read_nodes(files: &[File], part: &mut Part) {
         let letters: Vec<&str> = nosync.iter().map(|(letter, _)| letter.as_str()).collect();
         part.set("nosync", &if nodes.len() > 1 { letters.join(" ") } else { "1".into() }, place.clone());
     }
+    if nodes.len() > 1 && tagged.len() == nodes.len() {
+        part.defect(DefectKind::NoCandidate("nofailover"), tagged[0].clone(), None);
+    }
+    if let Some(containers) = Machines::of_containers(nodes.iter().map(|(_, file)| file.source)) {
+        part.nodes = containers;
+        return;
+    }
+    let addresses = nodes.iter().map(|(_, file)| {
+        let node = file.get(&["postgresql", "connect_address"])?;
+        Some((file.document.text(node)?, file.source.place(node.line)))
+    });
+    if let Some(addresses) = addresses.collect::<Option<Vec<_>>>().filter(|all| all.len() > 1 && all[0].0 != all[1].0) {
+        let hosts: Vec<String> = addresses.iter().map(|(address, _)| crate::names::host(address).to_owned()).collect();
+        part.check_hosts(&hosts, 1, addresses[0].1.clone());
+    }
     part.nodes.counted = (nodes.len() > 1).then_some(CountSource::Files);
     // A lone file's name would go to the first node, whereas its tag applies to the last.
     if nodes.len() > 1 || tagged.is_empty() && nosync.is_empty() {
@@ -251,8 +359,7 @@ fn read_nodes(files: &[File], part: &mut Part) {
 
 /// Applies the minimums, and then the rule `loop_wait + 2 × retry_timeout ≤ ttl`, as `patroni/config.py` does.
 pub(super) fn adjust(part: &mut Part) {
-    const NAMES: [&str; 3] = ["ttl", "loop_wait", "retry_timeout"];
-    let written = NAMES.map(|name| {
+    let written = TIMINGS.map(|name| {
         let given = part.get(name).and_then(|given| seconds(given.value.text()?));
         given.or_else(|| seconds(&part.product.setting(name)?.default_text())).unwrap_or_default()
     });
@@ -260,8 +367,8 @@ pub(super) fn adjust(part: &mut Part) {
     let retry_timeout = written[2].clamp(3, (ttl - 1) / 2);
     let loop_wait = if retry_timeout < written[2] { 1 } else { written[1].clamp(1, ttl - 2 * retry_timeout) };
     // A setting that no file states is attributed to the line that forced the change.
-    let Some(cause) = NAMES.iter().find_map(|name| part.get(name)).map(|given| given.place.clone()) else { return };
-    for ((name, written), effective) in NAMES.into_iter().zip(written).zip([ttl, loop_wait, retry_timeout]) {
+    let Some(cause) = TIMINGS.iter().find_map(|name| part.get(name)).map(|given| given.place.clone()) else { return };
+    for ((name, written), effective) in TIMINGS.into_iter().zip(written).zip([ttl, loop_wait, retry_timeout]) {
         if written == effective {
             continue;
         }

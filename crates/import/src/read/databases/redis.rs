@@ -4,11 +4,12 @@ use std::collections::BTreeSet;
 
 use super::syntax::{self, Blocks};
 use super::{DatabaseNote, note};
-use crate::Options;
 use crate::part::{Machines, Part};
+use crate::patch::Operation;
 use crate::report::{CountSource, Note};
 use crate::source::Source;
-use crate::template::Value;
+use crate::template::{self, Value};
+use crate::{DefectKind, Options};
 
 /// The directives that identify a file, with `replica` for `slave`.
 const KEYWORDS: [&str; 15] = [
@@ -74,8 +75,15 @@ pub(super) fn score(source: &Source) -> usize {
 pub(super) fn read(sources: &[&Source], options: &Options) -> Part {
     let mut part = Part::new("redis-sentinel");
     let files = sources.iter().map(|source| (*source, directives(source).collect::<Vec<_>>()));
-    let (sentinels, mut nodes): (Vec<_>, Vec<_>) =
-        files.partition(|(_, lines)| lines.iter().any(|line| line.master.is_some()));
+    let (sentinels, mut nodes): (Vec<_>, Vec<_>) = files.partition(|(source, lines)| {
+        source
+            .member
+            .as_ref()
+            .map_or_else(|| lines.iter().any(|line| line.master.is_some()), |member| member.is_sentinel)
+    });
+    for (source, lines) in sentinels.iter().chain(&nodes) {
+        check_file(source, lines, &mut part);
+    }
     let mut masters: Vec<String> = Vec::new();
     for directive in sentinels.iter().flat_map(|(_, lines)| lines) {
         let is_named = directive.name == "monitor" || SENTINEL_SETTINGS.contains(&directive.name.as_str());
@@ -93,11 +101,12 @@ pub(super) fn read(sources: &[&Source], options: &Options) -> Part {
         monitoring += usize::from(own.iter().any(|line| line.name == "monitor"));
         read_sentinel(source, &own, &mut part);
     }
-    if monitoring == 0 {
+    if let Some(containers) = Machines::of_containers(sentinels.iter().map(|(source, _)| *source)) {
+        part.others = containers;
+    } else if monitoring == 0 {
         note(&mut part, DatabaseNote::NoSentinel);
     } else if monitoring > part.others.names.len() {
-        part.others =
-            Machines { names: vec![None; monitoring], counted: (monitoring > 1).then_some(CountSource::Files) };
+        part.others = Machines::new(vec![None; monitoring], (monitoring > 1).then_some(CountSource::Files));
     }
     // The master's file goes first, so that its values count.
     let is_replica = |lines: &[Directive]| {
@@ -105,13 +114,28 @@ pub(super) fn read(sources: &[&Source], options: &Options) -> Part {
     };
     nodes.sort_by_key(|(_, lines)| is_replica(lines));
     let replicas = nodes.iter().filter(|(_, lines)| is_replica(lines)).count();
-    if part.nodes.counted.is_none() && nodes.len() > 1 && replicas > 0 {
-        part.nodes = Machines { names: vec![None; replicas + 1], counted: Some(CountSource::Files) };
+    if let Some(containers) = Machines::of_containers(nodes.iter().map(|(source, _)| *source)) {
+        part.nodes = containers;
+    } else if part.nodes.counted.is_none() && nodes.len() > 1 && replicas > 0 {
+        let mut names =
+            crate::paths::distinguishing(&nodes.iter().map(|(source, _)| source.name.as_str()).collect::<Vec<_>>());
+        if names.len() != replicas + 1 {
+            names = vec![None; replicas + 1];
+        }
+        part.nodes = Machines::new(names, Some(CountSource::Files));
+    }
+    part.is_partial = nodes.is_empty();
+    for (source, lines) in &nodes {
+        let Some((line, text)) = lines.first().and_then(|first| source.lines().nth(first.line - 1)) else { continue };
+        part.anchor(text.split_whitespace().next().unwrap_or_default(), source.place(line));
+    }
+    if options.sentinels.is_none() {
+        check_quorum(&mut part);
     }
     for (source, lines) in nodes.iter().chain(&sentinels) {
         read_node(source, lines, &mut part);
     }
-    read_priorities(&nodes, nodes.len() == replicas, &mut part);
+    read_priorities(&nodes, nodes.len() == replicas && nodes.len() != part.nodes.names.len(), &mut part);
     syntax::note_conditions(&mut part, sources);
     part
 }
@@ -126,6 +150,55 @@ fn read_priorities(nodes: &[(&Source, Vec<Directive>)], lacks_master: bool, part
         }
     }
     part.set_per_node(NAME, &each, "100");
+    let replicas = each.get(1..).unwrap_or_default();
+    if each.len() == part.nodes.names.len()
+        && replicas.iter().all(|replica| replica.number(NAME) == Some(0))
+        && let Some(given) = replicas.first().and_then(|replica| replica.get(NAME))
+    {
+        let fix = Operation::Value { key: NAME.into(), skip: 0, value: "100".into() };
+        part.defect(DefectKind::NoCandidate(NAME), given.place.clone(), [(given.place.clone(), fix)]);
+    }
+}
+
+/// Records what makes Redis refuse a file.
+fn check_file(source: &Source, lines: &[Directive], part: &mut Part) {
+    let texts: Vec<&str> = source.text.lines().collect();
+    let monitored: BTreeSet<&str> =
+        lines.iter().filter(|line| line.name == "monitor").filter_map(|line| line.master.as_deref()).collect();
+    let is_literal = !monitored.is_empty() && !monitored.iter().any(|name| template::has_variable(name));
+    for Directive { line, master, name, .. } in lines {
+        let is_setting = SENTINEL_SETTINGS.contains(&name.as_str());
+        let is_known = is_setting || ["monitor", "port"].iter().chain(&KEYWORDS).any(|known| known == name);
+        let has_comment = texts[line - 1].split_whitespace().skip(2).any(|word| word.starts_with('#'))
+            && !texts[line - 1].contains(['"', '\'']);
+        if is_known && has_comment {
+            part.defect(
+                DefectKind::TrailingComment,
+                source.place(*line),
+                [(source.place(*line), Operation::MoveComment)],
+            );
+        }
+        if is_setting
+            && is_literal
+            && master.as_deref().is_some_and(|master| !monitored.contains(master) && !template::has_variable(master))
+        {
+            part.defect(DefectKind::UnknownMaster, source.place(*line), None);
+        }
+    }
+}
+
+/// Compares the quorum with the number of Sentinels. Too few files only show that there must be more.
+fn check_quorum(part: &mut Part) {
+    let sentinels = part.others.names.len();
+    let Some(quorum) = part.get("quorum").filter(|_| part.number("quorum") > Some(sentinels)) else { return };
+    match part.others.counted {
+        Some(CountSource::Listed(_)) => {
+            let place = quorum.place.clone();
+            part.defect(DefectKind::UnreachableQuorum, place.clone(), None);
+            part.simplify("quorum", &sentinels.to_string(), place);
+        }
+        _ => part.others.counted = None,
+    }
 }
 
 fn read_sentinel(source: &Source, lines: &[&Directive], part: &mut Part) {
@@ -133,6 +206,9 @@ fn read_sentinel(source: &Source, lines: &[&Directive], part: &mut Part) {
         if let Some(name) = SENTINEL_SETTINGS.iter().find(|name| **name == directive.name) {
             part.set(name, &directive.arguments[0], source.place(directive.line));
         } else if let ("monitor", [_, .., quorum]) = (directive.name.as_str(), directive.arguments.as_slice()) {
+            if source.place(directive.line).variable.is_none() && source.place(directive.line).line > 0 {
+                part.anchor("sentinel monitor", source.place(directive.line));
+            }
             // With two arguments, the last is the port, unless a variable stands for both host and port.
             if directive.arguments.len() > 2 || crate::template::has_variable(&directive.arguments[0]) {
                 part.set("quorum", quorum, source.place(directive.line));
@@ -148,8 +224,17 @@ fn read_sentinel(source: &Source, lines: &[&Directive], part: &mut Part) {
             known().map(|directive| (directive.arguments.first(), directive.arguments.get(1))).collect();
         if let Some(first) = known().next().filter(|_| addresses.len() >= machines.names.len()) {
             let counted = Some(CountSource::Listed(source.place(first.line)));
-            *machines = Machines { names: vec![None; addresses.len() + 1], counted };
+            *machines = Machines::new(vec![None; addresses.len() + 1], counted);
         }
+    }
+    let servers = || lines.iter().filter(|line| matches!(line.name.as_str(), "monitor" | "known-replica"));
+    let addresses: BTreeSet<_> = servers().map(|line| (&line.arguments[0], line.arguments.get(1))).collect();
+    if let Some(first) = servers().next() {
+        part.check_hosts(
+            &addresses.iter().map(|(host, _)| (*host).clone()).collect::<Vec<_>>(),
+            1,
+            source.place(first.line),
+        );
     }
 }
 

@@ -6,7 +6,7 @@ use crate::source::Source;
 use crate::template;
 
 /// Splits a line at spaces, up to a `#` comment. Quotes are dropped, and a template expression stays in one word.
-pub(super) fn words(line: &str) -> Vec<String> {
+pub(crate) fn words(line: &str) -> Vec<String> {
     let (mut words, mut word, mut rest) = (Vec::new(), String::new(), line);
     while let Some(ch) = rest.chars().next() {
         let expression = template::expression_len(rest);
@@ -23,21 +23,25 @@ pub(super) fn words(line: &str) -> Vec<String> {
     words
 }
 
-pub(super) fn indent(line: &str) -> usize {
+pub(crate) fn indent(line: &str) -> usize {
     line.len() - line.trim_start().len()
 }
 
 /// Returns the key that a line of YAML starts with.
-pub(super) fn key(line: &str) -> Option<&str> {
+pub(crate) fn key(line: &str) -> Option<&str> {
     let (key, rest) = line.trim_start().split_once(':')?;
     (rest.is_empty() || rest.starts_with([' ', '\t'])).then_some(key.trim_end())
 }
 
 /// Whether a file is a scenario or a lesson. These use the products' names for their settings too.
-pub(super) fn is_lab_file(source: &Source) -> bool {
+pub(crate) fn is_lab_file(source: &Source) -> bool {
     const KEYS: [&str; 9] = ["database", "product", "preset", "system", "events", "scenario", "steps", "title", "pool"];
     let is_json = source.text.trim_start().strip_prefix('{').is_some_and(|rest| rest.trim_start().starts_with('"'));
-    is_json || source.text.lines().any(|line| indent(line) == 0 && key(line).is_some_and(|key| KEYS.contains(&key)))
+    // A tutorial's front matter has a title too.
+    let is_markdown = source.text.lines().any(|line| line.starts_with("```"));
+    is_json
+        || !is_markdown
+            && source.text.lines().any(|line| indent(line) == 0 && key(line).is_some_and(|key| KEYS.contains(&key)))
 }
 
 /// Returns how many of the keywords occur.
@@ -79,7 +83,7 @@ pub(super) fn note_conditions(part: &mut Part, files: &[&Source]) {
     for source in files {
         let blocks = Blocks::of(source);
         for given in part.given.clone() {
-            if given.place.file == source.name && blocks.contains(given.place.line) && given.value.text().is_some() {
+            if source.line_at(&given.place).is_some_and(|line| blocks.contains(line)) && given.value.text().is_some() {
                 note(part, DatabaseNote::Conditional(given.name, given.place));
             }
         }

@@ -1,17 +1,17 @@
 //! Helpers for the tests of the databases' readers.
 
 use super::DatabaseNote;
+use crate::inventory::{Inventory, Remarks};
 use crate::part::Part;
 use crate::report::Note;
-use crate::source::Source;
-use crate::{Options, read};
+use crate::{File, Options, read};
 
 /// Recognizes and reads the files of one product.
 pub(super) fn part(texts: &[&str]) -> Part {
-    let sources: Vec<_> = texts.iter().enumerate().map(|(at, text)| Source::new(&at.to_string(), text)).collect();
-    let files: Vec<_> =
-        sources.iter().map(|source| (source, Some(read::recognize(source).expect(&source.text)))).collect();
-    let mut parts = read::parts(&files, &Options::default()).unwrap();
+    let files: Vec<_> = texts.iter().enumerate().map(|(at, text)| File::new(at.to_string(), *text)).collect();
+    let inventory = Inventory::of(&files, &[]).unwrap();
+    assert_eq!(inventory.sources.len(), files.len(), "every file is recognized");
+    let mut parts = read::parts(&inventory, &Options::default(), &mut Remarks::default()).unwrap();
     assert_eq!(parts.len(), 1);
     parts.remove(0)
 }

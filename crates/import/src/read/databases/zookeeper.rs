@@ -5,9 +5,10 @@ use std::collections::BTreeMap;
 use super::syntax::{self, Blocks};
 use super::{DatabaseNote, note};
 use crate::part::{Machines, Part};
+use crate::patch::Operation;
 use crate::report::{CountSource, Note, Place};
 use crate::source::Source;
-use crate::template;
+use crate::{DefectKind, names, template};
 
 const SETTINGS: [&str; 5] =
     ["tickTime", "initLimit", "syncLimit", "fastleader.minNotificationInterval", "leaderConnectDelayDuringRetryMs"];
@@ -80,14 +81,27 @@ pub(super) fn read(sources: &[&Source]) -> Part {
                 _ => has_servers |= key.starts_with("server."),
             }
         }
+        let is_written = |line: usize| source.place(line).line > 0 && source.place(line).variable.is_none();
+        let is_static = |key: &str| SETTINGS.contains(&key) || ["dataDir", "clientPort"].contains(&key);
+        if let Some((line, key, _)) = properties.iter().find(|(line, key, _)| is_static(key) && is_written(*line)) {
+            part.anchor(key, source.place(*line));
+        }
         if part.nodes.counted.is_none() {
             read_servers(source, &properties, &mut part);
         }
     }
     match dynamic_file {
-        _ if has_servers => {}
+        _ if has_servers || sources.iter().any(|source| source.member.is_some()) => {}
         Some(place) => part.notes.push(Note::Include(place)),
-        None => note(&mut part, DatabaseNote::Standalone),
+        None => {
+            note(&mut part, DatabaseNote::Standalone);
+            if static_file.is_some() && sources.len() == 1 && !template::has_variable(&sources[0].text) {
+                part.nodes = Machines::new(vec![None], Some(CountSource::Files));
+            }
+        }
+    }
+    if static_file.is_some() && part.nodes.names.len() > 1 {
+        check_limits(&mut part);
     }
     if let Some(source) = static_file.filter(|_| part.get("tickTime").is_none()) {
         part.set("tickTime", BUILT_IN_TICK, source.place(0));
@@ -96,13 +110,28 @@ pub(super) fn read(sources: &[&Source]) -> Part {
     part
 }
 
+fn check_limits(part: &mut Part) {
+    for (name, value) in [("initLimit", 10), ("syncLimit", 5)] {
+        for anchor in if part.get(name).is_none() { part.anchors.clone() } else { Vec::new() } {
+            let fix = Operation::After(anchor.keyword, format!("{name}={value}"));
+            part.defect(DefectKind::NoLimits, anchor.place.clone(), [(anchor.place, fix)]);
+        }
+    }
+}
+
 fn read_property(key: &str, value: &str, place: Place, part: &mut Part) {
     let numbered = key.split_once('.').filter(|(_, id)| id.parse::<u64>().is_ok()).map_or(key, |(name, _)| name);
     if let Some(name) = SETTINGS.iter().find(|name| name.eq_ignore_ascii_case(key)) {
         if *name != key {
+            part.defect(
+                DefectKind::WrongCase(name),
+                place.clone(),
+                [(place.clone(), Operation::Replace(key.into(), (*name).into()))],
+            );
             return note(part, DatabaseNote::WrongCase(name, place));
         }
         if value.contains('#') {
+            part.defect(DefectKind::TrailingComment, place.clone(), [(place.clone(), Operation::MoveComment)]);
             note(part, DatabaseNote::TrailingComment(place.clone()));
         }
         part.set(name, value.split('#').next().unwrap_or(value), place);
@@ -120,14 +149,25 @@ fn read_servers(source: &Source, properties: &[(usize, String, String)], part: &
         return note(part, DatabaseNote::Generated(source.place(*line)));
     }
     let is_observer = |value: &str| value.to_lowercase().split([':', ';', ' ']).skip(1).any(|word| word == "observer");
-    let servers: BTreeMap<_, _> =
-        lines().filter_map(|(_, key, value)| Some((server_id(key)?, is_observer(value)))).collect();
-    let names: Vec<_> =
-        servers.iter().filter(|(_, observes)| !**observes).map(|(id, _)| Some(format!("server-{id}"))).collect();
+    let servers: BTreeMap<_, _> = lines().filter_map(|(_, key, value)| Some((server_id(key)?, value))).collect();
+    let voters = || servers.iter().filter(|(_, value)| !is_observer(value)).map(|(id, value)| (id, names::host(value)));
+    let hosts: Vec<String> = voters().map(|(_, host)| host.to_owned()).collect();
+    part.check_hosts(&hosts, hosts.len() / 2 + 1, source.place(*first));
+    // A server often lists itself as 0.0.0.0.
+    let own = |host: &str| Some(source.member.as_ref().filter(|_| host == "0.0.0.0")?.name.clone());
+    let in_cluster = |host: &str| names::of_host(host.split('.').next().filter(|_| source.member.is_some())?);
+    let names: Vec<_> = voters()
+        .map(|(id, host)| {
+            names::of_host(host)
+                .or_else(|| own(host))
+                .or_else(|| in_cluster(host))
+                .or_else(|| Some(format!("server-{id}")))
+        })
+        .collect();
     if names.len() < servers.len() {
         note(part, DatabaseNote::Observers(servers.len() - names.len()));
     }
-    part.nodes = Machines { names, counted: Some(CountSource::Listed(source.place(*first))) };
+    part.nodes = Machines { names, hosts, counted: Some(CountSource::Listed(source.place(*first))) };
 }
 
 #[cfg(test)]
@@ -140,10 +180,7 @@ mod tests {
         let servers = "server.2=b:1:2;3\nserver.1=a:1:2:participant\nserver.3=c:1:2:observer;3\n";
         let part =
             part(&["! tickTime=1\ntickTime : 5\\\n  00\nsyncLimit 2\ninitlimit=3\ndynamicConfigFile=x\n", servers]);
-        assert_eq!(
-            (settings(&part), names(&part)),
-            ("tickTime=500@2 syncLimit=2@4".into(), "server-1 server-2".into())
-        );
+        assert_eq!((settings(&part), names(&part)), ("tickTime=500@2 syncLimit=2@4".into(), "a b".into()));
         assert!(matches!(remarks(&part)[..], [DatabaseNote::WrongCase("initLimit", _), DatabaseNote::Observers(1)]));
     }
 

@@ -1,7 +1,7 @@
 //! The files of an import. They are kept only in memory.
 
-use ha_lab_import::limits::{MAX_FILE_BYTES, MAX_FILES};
-use ha_lab_import::{File, ImportError, Problem, recognize};
+use ha_lab_import::limits::{MAX_FILE_BYTES, MAX_FILES, MAX_FOLDER_BYTES, MAX_FOLDER_FILES};
+use ha_lab_import::{File, ImportError, Problem, folder, recognize};
 use ha_lab_text::{Lang, import, import_dialog, no_text};
 use ha_lab_typed::NoText;
 use yew::Callback;
@@ -39,11 +39,16 @@ pub struct Files {
     pub products: Vec<Option<&'static str>>,
     /// The files of the last addition that were left out.
     pub refused: Vec<Refusal>,
+    /// The names of the unrelated files in folders.
+    pub skipped: Vec<String>,
 }
 
 impl Files {
     /// Reads the files that are within the limits, and passes them all to the callback at once.
     pub fn read(&mut self, files: &[web_sys::File], done: Callback<Vec<Read>>) {
+        if files.iter().any(|file| path(file).contains('/')) {
+            return self.read_folder(files, done);
+        }
         if self.list.len() + files.len() > MAX_FILES {
             self.refuse(Problem::TooManyFiles);
             return done.emit(Vec::new());
@@ -54,6 +59,43 @@ impl Files {
             self.refuse(Problem::TooLarge(file.name()));
         }
         read_each(small.into_iter(), Vec::new(), done);
+    }
+
+    fn read_folder(&mut self, files: &[web_sys::File], done: Callback<Vec<Read>>) {
+        let files = files.iter().filter(|file| !path(file).split('/').any(folder::is_ignored)).cloned();
+        let (large, mut small): (Vec<_>, Vec<_>) = files.partition(|file| file.size() > MAX_FILE_BYTES as f64);
+        if large.len() + small.len() > MAX_FOLDER_FILES
+            || small.iter().map(|file| file.size()).sum::<f64>() > MAX_FOLDER_BYTES as f64
+        {
+            self.refuse(Problem::FolderTooLarge);
+            return done.emit(Vec::new());
+        }
+        self.skipped.extend(large.iter().map(path));
+        ha_lab_systems::sort::by_key(&mut small, path);
+        read_each(small.into_iter(), Vec::new(), done);
+    }
+
+    /// Adds files. Of a folder, only those that matter are added.
+    pub fn add_all(&mut self, files: Vec<Read>) {
+        let mut in_folder = Vec::new();
+        for (name, text) in files {
+            match text {
+                _ if !name.contains('/') => self.add((name, text)),
+                Ok(text) => in_folder.push(File::new(name, text)),
+                Err(_) => self.skipped.push(name),
+            }
+        }
+        let (selected, unrelated) = folder::select(in_folder);
+        if self.list.len() + selected.len() > MAX_FILES {
+            return self.refuse(Problem::TooManyFiles);
+        }
+        if selected.is_empty() && !unrelated.is_empty() {
+            return self.refuse(Problem::NotRecognized(unrelated));
+        }
+        self.skipped.extend(unrelated);
+        for file in selected {
+            self.add((file.name, Ok(file.text)));
+        }
     }
 
     /// Adds a file. Each machine may have one with the same name and even the same text, so those are numbered.
@@ -89,10 +131,16 @@ impl Files {
     }
 }
 
+/// Returns a file's name, with its folders if it was chosen with them.
+fn path(file: &web_sys::File) -> String {
+    let path = js_sys::Reflect::get(file, &"webkitRelativePath".into()).ok().and_then(|path| path.as_string());
+    path.filter(|path| !path.is_empty()).unwrap_or_else(|| file.name())
+}
+
 /// Reads one file after another, which keeps their order.
 fn read_each(mut files: std::vec::IntoIter<web_sys::File>, mut texts: Vec<Read>, done: Callback<Vec<Read>>) {
     let Some(file) = files.next() else { return done.emit(texts) };
-    let name = file.name();
+    let name = path(&file);
     browser::read_text(&file, MAX_FILE_BYTES + 1, move |text| {
         texts.push((name, text));
         read_each(files, texts, done);

@@ -6,12 +6,13 @@ mod files;
 mod input;
 #[cfg(test)]
 mod page_tests;
+mod questions;
 mod report;
 mod review;
 mod view;
 
 use ha_lab_engine::scenario::Scenario;
-use ha_lab_import::{CountSource, ImportError, NodeCount, Options, import};
+use ha_lab_import::{CountSource, ImportError, NodeCount, Options, Problem, import};
 use ha_lab_view::{file_name, weak_spots};
 use yew::Html;
 
@@ -63,6 +64,10 @@ pub enum Msg {
     AddPasted,
     Nodes(usize),
     Sentinels(usize),
+    DcsMembers(usize),
+    ScriptStops(Option<bool>),
+    /// Puts the machine with this name on the shared host with this index, or on its own.
+    Host(String, Option<usize>),
     /// Imports this section for the choice with this index.
     Pick(usize, String),
     /// Closes the dialog, with the imported system running.
@@ -107,17 +112,34 @@ impl Feature for Importer {
             }
             Msg::Nodes(count) => {
                 self.options.nodes = Some(count);
-                return self.import(lab, link);
+                return self.answered(lab, link);
             }
             Msg::Sentinels(count) => {
                 self.options.sentinels = Some(count);
+                return self.answered(lab, link);
+            }
+            Msg::DcsMembers(count) => {
+                self.options.dcs_members = Some(count);
+                return self.answered(lab, link);
+            }
+            Msg::ScriptStops(answer) => {
+                self.options.script_stops_keepalived = answer;
+                return self.import(lab, link);
+            }
+            Msg::Host(name, host) => {
+                questions::move_to_host(&mut self.options.same_host, name, host);
                 return self.import(lab, link);
             }
             Msg::Pick(index, name) => {
                 if let Some(Ok(Reviewed { import, .. })) = &self.outcome {
                     self.options.pick.retain(|picked| !import.choices[index].names.contains(picked));
                 }
-                self.options.pick.push(name);
+                self.options.pick.push(name.clone());
+                // The other answers may be about a product that is no longer imported.
+                if import(&self.files.list, &self.options).is_err() {
+                    self.options = Options::default();
+                    self.options.pick.push(name);
+                }
                 return self.import(lab, link);
             }
             Msg::Back => {
@@ -223,9 +245,7 @@ impl Importer {
     }
 
     fn add(&mut self, files: Vec<Read>, lab: &Lab, link: &Link<Msg>) -> Vec<Effect> {
-        for file in files {
-            self.files.add(file);
-        }
+        self.files.add_all(files);
         std::iter::once(Effect::Open(Dialog::Import)).chain(self.files_changed(lab, link)).collect()
     }
 
@@ -235,6 +255,8 @@ impl Importer {
         if self.options != Options::default() {
             if let Ok(plain) = import(files, &Options::default()) {
                 let is_open = |machines: &NodeCount| machines.source == CountSource::Assumed;
+                self.options.dcs_members.take_if(|_| !plain.dcs_members.as_ref().is_some_and(is_open));
+                self.options.script_stops_keepalived.take_if(|_| !plain.asks_about_script());
                 self.options.nodes.take_if(|_| !is_open(&plain.nodes));
                 self.options.sentinels.take_if(|_| !plain.sentinels.as_ref().is_some_and(is_open));
             }
@@ -247,9 +269,24 @@ impl Importer {
         self.import(lab, link)
     }
 
+    /// Imports the files with a new number of machines, and takes those that are gone off their hosts.
+    fn answered(&mut self, lab: &Lab, link: &Link<Msg>) -> Vec<Effect> {
+        while let Err(ImportError { problem: Problem::NoSuchMachine(name, _), .. }) =
+            import(&self.files.list, &self.options)
+        {
+            questions::move_to_host(&mut self.options.same_host, name, None);
+        }
+        self.import(lab, link)
+    }
+
     /// Imports the files, starts their review, and has the lab run their system.
     fn import(&mut self, lab: &Lab, link: &Link<Msg>) -> Vec<Effect> {
-        let imported = (!self.files.list.is_empty()).then(|| import(&self.files.list, &self.options));
+        let mut imported = (!self.files.list.is_empty()).then(|| import(&self.files.list, &self.options));
+        if let Some(Ok(imported)) = &mut imported {
+            self.files.products =
+                imported.files.iter().map(|(_, product)| product.map(|product| product.title.as_str())).collect();
+            imported.files.extend(self.files.skipped.iter().map(|name| (name.clone(), None)));
+        }
         self.outcome = imported.map(|imported| Ok(Reviewed::start(imported?, &link.reform(Msg::Worker))));
         self.shown = Shown::Other;
         let load = self.reviewed().map(|reviewed| load_effect(&reviewed.import.scenario, lab));

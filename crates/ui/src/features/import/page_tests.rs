@@ -10,7 +10,31 @@ fn the_number_of_sentinels_is_asked_for_and_changes_the_review() {
     page.paste("sentinel monitor m r1 6379 2\nsentinel down-after-milliseconds m 3000\n");
     page.wait_until("the review is done", |page| page.get("import-state").attribute("data-state") == Some("done"));
     assert!(!page.text("dialog").contains(TOO_FEW));
-    assert_eq!(page.get("import-sentinels").first("option").text(), "2");
+    assert_eq!(page.get("import-sentinels").first("option").text(), "?");
     page.send(Msg::Sentinels(2));
     page.wait_for("dialog", TOO_FEW);
+}
+
+#[test]
+fn machines_are_drawn_as_assumed_until_their_number_is_given() {
+    let mut page = Headless::open_simple("?lang=en");
+    page.paste("tickTime=200\nsyncLimit=2\nclientPort=2181\n");
+    page.wait_for("dialog", "these machines are only assumed: zk2, zk3");
+    assert_eq!(page.text("assumed"), "assumed");
+    page.send(Msg::Nodes(3));
+    page.wait_for("dialog", "No single point of failure.");
+    assert!(!page.has("assumed"));
+    for name in ["zk1", "zk3"] {
+        page.send(Msg::Host(name.into(), Some(0)));
+    }
+    page.wait_for("dialog", "1 single point of failure: shared-host-1");
+    page.send(Msg::Nodes(2));
+    assert!(!page.has("import-error"), "a machine that is gone leaves its host");
+}
+
+#[test]
+fn pasted_helm_values_get_advice() {
+    let mut page = Headless::open_simple("?lang=en");
+    page.paste("replicaCount: 3\nsentinel:\n  quorum: 2\n");
+    page.wait_for("import-error", "helm template");
 }

@@ -1,9 +1,11 @@
 //! The sections of the review, for the dialog and for printing.
 
+use ha_lab_import::Defect;
+use ha_lab_text::import::defects;
 use ha_lab_text::import_dialog::labelled;
 use ha_lab_text::unbroken;
-use ha_lab_view::import::{List, choices, lists, notes};
-use ha_lab_view::review::{Card, card};
+use ha_lab_view::import::{List, choices, lists, other_notes};
+use ha_lab_view::review::{Card, card, summary};
 use yew::{Callback, Html, html};
 
 use super::review::{Reviewed, Run};
@@ -15,15 +17,22 @@ use crate::widgets::text::localized;
 use crate::widgets::weak_spots::OPENED;
 
 /// Renders the review in the dialog. The method and the lists of settings are folded.
-pub fn interactive(reviewed: &Reviewed, lab: &Lab, open: &Callback<Run>) -> Html {
+pub fn interactive(
+    reviewed: &Reviewed,
+    [first_questions, other_questions]: [Html; 2],
+    lab: &Lab,
+    open: &Callback<Run>,
+) -> Html {
     let folded = |title: String, content: Html| html! { <details><summary>{ title }</summary>{ content }</details> };
     let list = |list: &List| {
         folded(ha_lab_text::import_dialog::counted(lab.lang(), list.title, list.rows.len()), table(list, lab))
     };
     html! {
         <>
+            { first_questions }
             { results(reviewed, lab, Some(open)) }
             <h3>{ lab.lang().import_dialog().settings }</h3>
+            { other_questions }
             <div data-testid="import-lists">{ for lists(lab.lang(), &reviewed.import).iter().map(list) }</div>
             { folded(lab.lang().faults().method.to_owned(), method(reviewed, lab)) }
         </>
@@ -50,9 +59,9 @@ pub fn printed(reviewed: &Reviewed, lab: &Lab) -> Html {
     }
 }
 
-/// Renders the notes, the findings and the table of failures. Without `open`, the findings have no buttons.
+/// Renders the defects, the findings, the notes and the table of failures. Without `open`, the findings have no buttons.
 fn results(reviewed: &Reviewed, lab: &Lab, open: Option<&Callback<Run>>) -> Html {
-    let (t, notes) = (lab.lang().import_dialog(), notes(lab.lang(), &reviewed.import));
+    let (t, notes) = (lab.lang().import_dialog(), other_notes(lab.lang(), &reviewed.import));
     let (findings, table) = (&reviewed.review.findings, reviewed.table(open));
     let finding = |(index, each)| {
         let is_opened =
@@ -61,10 +70,9 @@ fn results(reviewed: &Reviewed, lab: &Lab, open: Option<&Callback<Run>>) -> Html
     };
     html! {
         <>
-            if !notes.is_empty() {
-                <ul class="im-notes" aria-label={lab.lang().import().notes} data-testid="import-notes">
-                    { for notes.into_iter().map(|note| html! { <li>{ note }</li> }) }
-                </ul>
+            if !reviewed.import.defects.is_empty() {
+                <h3>{ lab.lang().review().defects }</h3>
+                { for reviewed.import.defects.iter().map(|each| defect(each, lab)) }
             }
             <h3>{ lab.lang().review().findings }</h3>
             <div>
@@ -75,11 +83,39 @@ fn results(reviewed: &Reviewed, lab: &Lab, open: Option<&Callback<Run>>) -> Html
                     <p>{ ha_lab_view::review::no_findings(lab.lang(), &reviewed.review) }</p>
                 }
             </div>
+            if !notes.is_empty() {
+                <h3>{ lab.lang().import().notes }</h3>
+                <ul class="im-notes" data-testid="import-notes">{ for notes.into_iter().map(|note| html! { <li>{ note }</li> }) }</ul>
+            }
             <h3>{ t.failures }</h3>
-            { table.summary(lab) }
+            { table.sentences(lab, &summary(lab.lang(), &reviewed.import, &reviewed.review, table.names)) }
             { table.rows(lab) }
         </>
     }
+}
+
+fn defect(defect: &Defect, lab: &Lab) -> Html {
+    html! {
+        <article class="im-finding im-defect" data-testid="defect">
+            <h4>{ defects::title(lab.lang(), defect) }</h4>
+            <p>{ defects::explanation(lab.lang(), defect) }</p>
+            { for defect.diff.as_deref().map(listing) }
+        </article>
+    }
+}
+
+/// Renders a diff or a command.
+fn listing(text: &str) -> Html {
+    let line = |line: &str| {
+        let class = match line.as_bytes() {
+            [b'-', b'-', b'-', b' ', ..] | [b'+', b'+', b'+', b' ', ..] | [b'@', ..] => "im-head",
+            [b'+', ..] => "im-added",
+            [b'-', ..] => "im-removed",
+            _ => "",
+        };
+        html! { <span {class}>{ format!("{line}\n") }</span> }
+    };
+    html! { <pre class="im-listing" tabindex="0" data-testid="listing">{ for text.lines().map(line) }</pre> }
 }
 
 fn finding(card: Card, index: usize, is_opened: bool, lab: &Lab, open: Option<&Callback<Run>>) -> Html {
@@ -105,9 +141,10 @@ fn finding(card: Card, index: usize, is_opened: bool, lab: &Lab, open: Option<&C
     html! {
         <article class={class_list(&[("im-finding", true), ("opened", is_opened)])} {id} tabindex="-1" data-testid="finding">
             <h4>{ card.title }</h4>
-            { for card.edits.into_iter().map(edit) }
+            if !card.listings.iter().any(|(_, text)| text.starts_with("--- ")) { { for card.edits.into_iter().map(edit) } }
             <p class="fine">{ card.experiment }</p>
             { runs }
+            { for card.listings.iter().map(|(sentence, text)| html! { <><p class="fine">{ *sentence }</p>{ listing(text) }</> }) }
             if let Some(price) = card.price { <p class="fine">{ price }</p> }
         </article>
     }

@@ -5,7 +5,7 @@ use ha_lab_text::import;
 use yew::{Html, html};
 
 use super::review::Reviewed;
-use super::{Importer, Msg, input, report};
+use super::{Importer, Msg, input, questions, report};
 use crate::core::{Effect, Lab, Link, Slots};
 use crate::widgets::button::Button;
 use crate::widgets::styles::Styles;
@@ -34,9 +34,9 @@ pub fn dialog(state: &Importer, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Ht
             }
             if let Some(Err(error)) = &state.outcome { { failure(error, lab, link) } }
             if let Some(reviewed) = reviewed {
-                { input::questions(&reviewed.import, lab, link) }
                 if let Some(error) = &reviewed.search.error { { progress::error(lab, error) } }
-                { report::interactive(reviewed, lab, &link.reform(Msg::Open)) }
+                { report::interactive(reviewed, questions::all(&reviewed.import, &state.options, lab.lang(), link),
+                    lab, &link.reform(Msg::Open)) }
             }
         </div>
     };
@@ -61,7 +61,7 @@ fn failure(error: &ImportError, lab: &Lab, link: &Link<Msg>) -> Html {
                 <p>{ t.kept }</p>
             </div>
             if let Problem::Count(_, _, range) = &error.problem {
-                { input::number(input::NODES, t.nodes.to_owned(), true, range, None, &link.reform(Msg::Nodes)) }
+                { questions::number(questions::NODES, t.nodes.to_owned(), true, range, None, &link.reform(Msg::Nodes)) }
             }
         </>
     }

@@ -2,6 +2,7 @@
 
 mod catalog;
 mod files;
+mod folder;
 mod next_step;
 mod own_systems;
 #[cfg(test)]
@@ -11,7 +12,7 @@ mod transfer;
 use std::cell::OnceCell;
 use std::rc::Rc;
 
-use ha_lab_import::recognize;
+use ha_lab_import::is_configuration;
 use ha_lab_typed::NoText;
 use ha_lab_view::guide::{Index, search};
 use yew::Html;
@@ -76,11 +77,11 @@ impl Feature for Scenarios {
                 }
                 _ => return import(Event::ConfigurationOpened(files.into())),
             },
-            Msg::Read(file, Ok(text)) if recognize(&text).is_some() => {
+            Msg::Read(file, Ok(text)) if is_configuration(&text) => {
                 return import(Event::ConfigurationOpened([file].into()));
             }
             Msg::Read(_, text) => return self.open(text, lab),
-            Msg::Pasted(text) if is_importing || recognize(&text).is_some() => {
+            Msg::Pasted(text) if is_importing || is_configuration(&text) => {
                 return import(Event::ConfigurationPasted(text.into()));
             }
             // Every scenario and every link has one of these characters. Other text was pasted by accident.

@@ -22,7 +22,11 @@ pub fn listen(link: &Link<Msg>) {
         let files = files.as_ref().map(browser::files_of).unwrap_or_default();
         if !files.is_empty() && !event.default_prevented() && !is_in(&event, "input") {
             event.prevent_default();
-            dropped.emit(Msg::Files(files));
+            let Some(entries) = super::folder::entries(&property(&event, "dataTransfer")) else {
+                return dropped.emit(Msg::Files(files));
+            };
+            let dropped = dropped.clone();
+            browser::spawn_local(async move { dropped.emit(Msg::Files(super::folder::files(entries).await)) });
         }
     });
     let pasted = link.clone();
@@ -36,7 +40,7 @@ pub fn listen(link: &Link<Msg>) {
     });
 }
 
-fn property(object: &JsValue, name: &str) -> JsValue {
+pub(super) fn property(object: &JsValue, name: &str) -> JsValue {
     Reflect::get(object, &name.into()).unwrap_or_default()
 }
 

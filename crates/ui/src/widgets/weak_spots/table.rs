@@ -25,7 +25,11 @@ pub struct Table<'a> {
 impl Table<'_> {
     /// Renders the sentences that name the weak spots.
     pub fn summary(&self, lab: &Lab) -> Html {
-        let lines = summary(lab.lang(), &self.search.rows, &self.search.scenario, self.names);
+        self.sentences(lab, &summary(lab.lang(), &self.search.rows, &self.search.scenario, self.names))
+    }
+
+    /// Renders other sentences in place of the summary.
+    pub fn sentences(&self, lab: &Lab, lines: &[String]) -> Html {
         html! {
             <div class="ws-summary" role="status" data-testid="weak-spots-summary" data-verbatim="">
                 { for lines.iter().map(|line| html! { <p>{ self.reword(lab, line) }</p> }) }

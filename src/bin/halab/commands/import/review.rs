@@ -63,7 +63,7 @@ impl Args {
             json!({ "description": replay.title.en, "worst": row.worst(), "link": weak_spots::link(replay, self.page()) })
         };
         json!({
-            "verdict": weak_spots::verdict_name(&review.rows),
+            "verdict": ha_lab_view::review::verdict_name(imported, review),
             "findings": review.findings.iter().map(|finding| self.finding(finding)).collect::<Vec<_>>(),
             "failures": review.rows.iter().map(failure).collect::<Vec<_>>(),
         })
@@ -86,6 +86,9 @@ impl Args {
             "product": finding.experiment.product.name,
             "experiment": card.experiment,
             "edits": finding.experiment.edits.iter().zip(&card.edits).map(edit).collect::<Vec<_>>(),
+            "diff": finding.experiment.diff,
+            "command": finding.experiment.command,
+            "conditional": !finding.experiment.assumptions.is_empty(),
             "before": run(0),
             "after": run(1),
             "trade_off": card.price,

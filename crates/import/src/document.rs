@@ -2,10 +2,11 @@
 //!
 //! Lines are blanked but never removed, so that every value keeps its line number.
 
+use ha_lab_typed::secrets::{self, is_secret_name};
 use ha_lab_typed::yaml::{self, ErrorKind, Node};
 
-use super::syntax::{indent, key};
 use crate::limits::MAX_FILE_BYTES;
+use crate::read::{indent, key};
 use crate::source::Source;
 use crate::{ImportError, Problem, template};
 
@@ -15,7 +16,7 @@ const MASK: char = '\u{e000}';
 const MAX_DUPLICATES: usize = 24;
 
 /// A parsed file.
-pub(super) struct Document {
+pub(crate) struct Document {
     pub root: Node,
     /// The lines that are nothing but an expression, which stands for any number of settings.
     pub generated: Vec<usize>,
@@ -66,6 +67,13 @@ impl Document {
 fn mask(line: &str, expressions: &mut Vec<String>) -> String {
     if template::is_control_line(line) {
         return String::new();
+    }
+    // A masked or unquoted password would be read as an alias or a tag.
+    if let Some((name, value)) = line.split_once(": ").or_else(|| line.split_once("- "))
+        && (value.trim_start().starts_with("**")
+            || is_secret_name(name.trim()) && value.trim_start().starts_with(['*', '!', '%', '@', '`']))
+    {
+        return format!("{}{}", &line[..line.len() - value.len()], secrets::MASK);
     }
     // Whatever inline statements enclose is unknown, so it becomes one variable.
     let line = match (line.find("{%"), line.rfind("%}")) {

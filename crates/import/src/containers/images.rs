@@ -1,0 +1,297 @@
+//! Decides which program a container runs, and writes its configuration as the common images do when they start.
+
+use ha_lab_engine::scenario::products::Product;
+
+use super::{Container, redis};
+use crate::part::table;
+use crate::paths;
+use crate::report::Place;
+use crate::source::Source;
+
+/// The variables that hold a whole `patroni.yml`.
+pub(super) const PATRONI_CONFIGURATIONS: [&str; 2] = ["PATRONI_CONFIGURATION", "SPILO_CONFIGURATION"];
+
+/// The variables of the official ZooKeeper image and Bitnami's, of Confluent's, and of Bitnami's Sentinel, by setting.
+const VARIABLES: [(&str, &[&str]); 6] = [
+    ("tickTime", &["ZOO_TICK_TIME", "ZOOKEEPER_TICK_TIME", "ZK_TICK_TIME"]),
+    ("initLimit", &["ZOO_INIT_LIMIT", "ZOOKEEPER_INIT_LIMIT", "ZK_INIT_LIMIT"]),
+    ("syncLimit", &["ZOO_SYNC_LIMIT", "ZOOKEEPER_SYNC_LIMIT", "ZK_SYNC_LIMIT"]),
+    ("quorum", &["REDIS_SENTINEL_QUORUM"]),
+    ("down-after-milliseconds", &["REDIS_SENTINEL_DOWN_AFTER_MILLISECONDS"]),
+    ("failover-timeout", &["REDIS_SENTINEL_FAILOVER_TIMEOUT"]),
+];
+
+/// The words in the names of commands, images and services. An earlier one takes precedence.
+const NAMES: [(&str, Program); 14] = [
+    ("keepalived", Program::Keepalived),
+    ("haproxy", Program::Haproxy),
+    ("nginx", Program::Nginx),
+    ("openresty", Program::Nginx),
+    ("patroni", Program::Patroni),
+    ("spilo", Program::Patroni),
+    ("etcd", Program::Etcd),
+    ("zookeeper", Program::Zookeeper),
+    ("zkserver", Program::Zookeeper),
+    ("k8szk", Program::Zookeeper),
+    ("redis", Program::Redis),
+    ("valkey", Program::Redis),
+    ("keydb", Program::Redis),
+    ("sentinel", Program::Redis),
+];
+/// The words in the names of tools that are named after a product.
+const TOOLS: [&str; 16] = [
+    "exporter",
+    "commander",
+    "insight",
+    "ui",
+    "cli",
+    "admin",
+    "browser",
+    "operator",
+    "dashboard",
+    "client",
+    "init",
+    "setup",
+    "stat",
+    "benchmark",
+    "etcdctl",
+    "manager",
+];
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Program {
+    Patroni,
+    Etcd,
+    Zookeeper,
+    Redis,
+    Sentinel,
+    Haproxy,
+    Nginx,
+    Keepalived,
+}
+
+fn has_word(text: &str, wanted: &str) -> bool {
+    let words = text.split(|ch: char| !ch.is_ascii_alphanumeric());
+    words
+        .map(|word| word.trim_end_matches(|ch: char| ch.is_ascii_digit()))
+        .any(|word| word.eq_ignore_ascii_case(wanted))
+}
+
+fn named(text: &str) -> Option<Program> {
+    NAMES.iter().find(|(word, _)| has_word(text, word)).map(|(_, program)| *program)
+}
+
+impl Program {
+    /// Returns the programs of a container. It has two if keepalived runs beside a load balancer.
+    pub fn of(container: &Container) -> Vec<Self> {
+        let is_wrapper =
+            |word: &&str| word.starts_with('-') || ["sh", "bash", "exec", "tini", "dumb-init"].contains(word);
+        let mut words =
+            container.command.text.split_whitespace().map(|word| paths::base_name(word.trim_matches(['"', '\''])));
+        let command = words
+            .find(|word| !is_wrapper(word))
+            .filter(|_| !container.command.text.starts_with('-'))
+            .unwrap_or_default();
+        let images: Vec<&str> = container.image.split(' ').map(paths::base_name).collect();
+        let images = images.join(" ");
+        let program = if command.contains('.') { "" } else { command };
+        // An application's image is often named after the database that it uses.
+        let is_application =
+            ["app", "api"].iter().any(|word| has_word(&images, word)) || ["node", "npm", "dotnet"].contains(&program);
+        if is_application
+            || TOOLS.iter().any(|tool| [program, &images, &container.name].iter().any(|text| has_word(text, tool)))
+        {
+            return Vec::new();
+        }
+        let files: Vec<Self> = container
+            .files
+            .iter()
+            .flat_map(|(_, file)| super::configurations(file))
+            .filter_map(|file| Self::of_file(&file))
+            .collect();
+        let has_variables = ["PATRONI_NAME", "PATRONI_SCOPE", "PATRONI_CONFIGURATION", "SPILO_CONFIGURATION"]
+            .iter()
+            .any(|name| container.variable(name).is_some());
+        // An image that has the whole project copied into it is the application's.
+        let by_files = files
+            .first()
+            .copied()
+            .filter(|first| files.iter().all(|other| other == first) && first.product().name != "redis-sentinel");
+        let by_name = named(&container.name).filter(|program| {
+            files.contains(program)
+                || images.is_empty()
+                    && !["app", "api", "demo", "test"].iter().any(|word| has_word(&container.name, word))
+                || *program == Self::Patroni
+        });
+        let mut programs = match named(command)
+            .or_else(|| named(&images))
+            .or(has_variables.then_some(Self::Patroni))
+            .or(by_name)
+            .or(by_files)
+        {
+            Some(Self::Redis) if redis::is_sentinel(container) => vec![Self::Sentinel],
+            Some(program) => vec![program],
+            None => Vec::new(),
+        };
+        let front = [Self::Keepalived, Self::Haproxy, Self::Nginx];
+        if files.contains(&Self::Keepalived) && programs.iter().all(|program| front.contains(program)) {
+            programs = front.into_iter().filter(|program| files.contains(program)).collect();
+        }
+        programs
+    }
+
+    pub fn of_file(file: &Source) -> Option<Self> {
+        match named(&file.product?.name)? {
+            Self::Redis if redis::monitors(file) => Some(Self::Sentinel),
+            program => Some(program),
+        }
+    }
+
+    pub fn product(self) -> &'static Product {
+        table(match self {
+            Self::Patroni => "patroni",
+            Self::Etcd => "etcd",
+            Self::Zookeeper => "zookeeper",
+            Self::Redis | Self::Sentinel => "redis-sentinel",
+            Self::Haproxy => "haproxy",
+            Self::Nginx => "nginx",
+            Self::Keepalived => "keepalived",
+        })
+    }
+
+    pub fn files(self, container: &Container) -> Vec<Source> {
+        let in_variable = container.files.iter().find(|(path, _)| PATRONI_CONFIGURATIONS.contains(&path.as_str()));
+        match in_variable.filter(|_| self == Self::Patroni) {
+            Some((_, file)) => vec![file.clone()],
+            None => container.configurations(|file| Self::of_file(file) == Some(self)),
+        }
+    }
+
+    /// Whether the container needs a configuration file that it doesn't have.
+    pub fn lacks_file(self, container: &Container) -> bool {
+        let command = &container.command.text;
+        let needs_file = match self {
+            Self::Patroni => !container.image.contains("spilo"),
+            Self::Etcd => command.contains("config-file"),
+            Self::Zookeeper => container.missing.iter().any(|path| path.contains("zoo.cfg") || path.ends_with("conf")),
+            Self::Redis => {
+                container.missing.iter().any(|path| path.contains("conf"))
+                    || command.contains(".conf") && container.files.is_empty() && !command.contains('>')
+            }
+            Self::Sentinel => !redis::monitors(&redis::configuration(self, container)),
+            Self::Haproxy | Self::Nginx | Self::Keepalived => true,
+        };
+        needs_file && self.files(container).is_empty()
+    }
+
+    /// Returns the container's configuration, in the program's own format.
+    pub fn configurations(self, container: &Container) -> Vec<Source> {
+        let mut files = self.files(container);
+        let first = files.first().cloned();
+        match self {
+            Self::Patroni => return vec![first.unwrap_or_else(|| Source::empty(&container.manifest))],
+            Self::Zookeeper => return vec![zookeeper(container, &files)],
+            Self::Redis | Self::Sentinel => return vec![redis::configuration(self, container)],
+            Self::Etcd => files.insert(0, etcd(container)),
+            Self::Keepalived => files.truncate(1),
+            Self::Haproxy | Self::Nginx => {}
+        }
+        files
+    }
+}
+
+fn etcd(container: &Container) -> Source {
+    let mut source = Source::empty(&container.manifest);
+    for variable in container.variables.iter().filter(|variable| variable.name.starts_with("ETCD_")) {
+        source.push(&format!("Environment={}={}", variable.name, variable.value), variable.place.clone());
+    }
+    source.append(&container.command);
+    source
+}
+
+fn zookeeper(container: &Container, files: &[Source]) -> Source {
+    let mut source = Source::empty(&container.manifest);
+    for file in files {
+        source.append(file);
+    }
+    let is_official = container.image.split(' ').any(|image| {
+        image.trim_start_matches("docker.io/").trim_start_matches("library/").split(':').next() == Some("zookeeper")
+    });
+    let defaults = match () {
+        () if is_official => ["2000", "5", "2"],
+        () if container.image.contains("cp-zookeeper") => ["3000", "10", "5"],
+        () => ["2000", "10", "5"],
+    };
+    for ((name, variables), default) in VARIABLES.iter().zip(defaults).filter(|_| files.is_empty()) {
+        // The start script of Kubernetes's tutorial takes flags such as `--tick_time`.
+        let flag = variables[0].replace("ZOO_", "--").to_lowercase();
+        let given = container.command.lines().find_map(|(line, text)| {
+            let value = text.split_once(&flag)?.1.split(['=', ' ']).nth(1)?;
+            Some((value, Place { variable: Some(flag.as_str().into()), ..container.command.place(line) }))
+        });
+        let (value, place) = given.unwrap_or_else(|| setting(container, name, default));
+        source.push(&format!("{name}={value}"), place);
+    }
+    if let Some(servers) = ["ZOO_SERVERS", "ZOOKEEPER_SERVERS"]
+        .iter()
+        .find_map(|name| container.variable(name))
+        .filter(|_| !source.text.contains("server."))
+    {
+        let addresses = servers.value.split([' ', '\n', ',', ';']).filter(|address| address.matches(':').count() >= 2);
+        for (id, address) in (1..).zip(addresses) {
+            let key: String = if address.contains('=') { String::new() } else { format!("server.{id}=") };
+            source.push(&(key + address), servers.place.clone());
+        }
+    }
+    source
+}
+
+/// Returns the value that a variable gives to a setting, or else the image's default.
+pub(super) fn setting<'a>(container: &'a Container, name: &str, default: &'a str) -> (&'a str, Place) {
+    let mut variables = VARIABLES.iter().filter(|(setting, _)| *setting == name).flat_map(|(_, variables)| *variables);
+    let given = variables.find_map(|variable| container.variable(variable));
+    given.map_or_else(
+        || (default, Place::new(&container.manifest, 0)),
+        |variable| (variable.value.as_str(), variable.place.clone()),
+    )
+}
+
+/// Returns the variable for a setting, in the image that also has the variable `beside`.
+pub(crate) fn variable_for(setting: &str, beside: &str) -> Option<String> {
+    let prefix = beside.split_inclusive('_').next()?;
+    if prefix == "ETCD_" {
+        return Some(format!("ETCD_{}", setting.to_uppercase().replace('-', "_")));
+    }
+    let (_, variables) = VARIABLES.iter().find(|(name, _)| *name == setting)?;
+    variables.iter().find(|variable| variable.starts_with(prefix)).map(|variable| (*variable).to_owned())
+}
+
+/// Returns the variables that are named like a failover setting, but are not part of the container's configurations.
+pub(super) fn unknown_variables(container: &Container, configurations: &[Source]) -> Vec<String> {
+    const WORDS: [&str; 16] = [
+        "STANDBY_HOST",
+        "STANDBY_CLUSTER",
+        "TTL",
+        "LOOP_WAIT",
+        "RETRY_TIMEOUT",
+        "SYNCHRONOUS",
+        "FAILOVER",
+        "FAILSAFE",
+        "QUORUM",
+        "DOWN_AFTER",
+        "TICK_TIME",
+        "SYNC_LIMIT",
+        "INIT_LIMIT",
+        "PRIORITY",
+        "MIN_REPLICAS",
+        "CFG_EXTRA",
+    ];
+    let places: Vec<Place> =
+        configurations.iter().flat_map(|source| source.lines().map(|(line, _)| source.place(line))).collect();
+    let is_unknown = |variable: &&super::Variable| {
+        WORDS.iter().any(|word| variable.name.contains(word))
+            && !variable.is_filled_in
+            && !places.contains(&variable.place)
+    };
+    container.variables.iter().filter(is_unknown).map(|variable| variable.name.clone()).collect()
+}

@@ -1,0 +1,92 @@
+//! What is broken in a configuration without any fault. `./dev fidelity defects` confirms each rule with the real program.
+
+use ha_lab_engine::scenario::products::Product;
+
+use crate::patch::LineEdit;
+use crate::report::Place;
+
+/// Something that the real program would refuse, ignore or turn into an outage.
+#[derive(Clone, Debug, PartialEq)]
+#[non_exhaustive]
+pub struct Defect {
+    /// What is broken.
+    pub kind: DefectKind,
+    /// The product.
+    pub product: &'static Product,
+    /// The first line that has it.
+    pub place: Place,
+    /// A change to the files, as a unified diff with secrets masked. The changed files import without the defect.
+    pub diff: Option<String>,
+    pub(crate) fix: Vec<LineEdit>,
+}
+
+/// The kind of a [`Defect`]. The enum is exhaustive, so that a new variant doesn't compile until it has its text.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum DefectKind {
+    /// The program refuses a comment after a value.
+    TrailingComment,
+    /// A Sentinel directive names a master that isn't monitored.
+    UnknownMaster,
+    /// A ZooKeeper ensemble lacks `initLimit` or `syncLimit`.
+    NoLimits,
+    /// etcd gets one setting both as a flag and as a variable.
+    FlagAndVariable,
+    /// etcd's election timeout is less than five heartbeats.
+    ShortElectionTimeout,
+    /// keepalived's nodes differ in this setting.
+    PeersDiffer(&'static str),
+    /// Strict mode makes keepalived drop the packets for the virtual IP.
+    Strict,
+    /// HAProxy's health check doesn't tell the master from the replicas.
+    ReplicasPass,
+    /// Patroni is paused.
+    Paused,
+    /// This setting keeps every replica from being promoted.
+    NoCandidate(&'static str),
+    /// The quorum is higher than the number of Sentinels.
+    UnreachableQuorum,
+    /// A tracked script is defined after the instance.
+    ScriptAfterInstance,
+    /// A tracked script is not defined.
+    ScriptUndefined,
+    /// The database has one node.
+    OneNode,
+    /// This many of that many machines have one address, and the rest can't serve without them.
+    SharedHost(usize, usize),
+    /// All containers are in one Compose file.
+    OneComposeHost,
+    /// Patroni discards its whole dynamic configuration, because this timing has a unit.
+    TimingUnit(&'static str),
+    /// Patroni ignores this setting, because its value has a unit.
+    Unit(&'static str),
+    /// Patroni ignores this setting outside `bootstrap.dcs`.
+    Misplaced(&'static str),
+    /// ZooKeeper ignores this setting, because its name is in the wrong case.
+    WrongCase(&'static str),
+}
+
+impl DefectKind {
+    /// Whether the scenario has the defect too. Otherwise it runs as if the defect were fixed.
+    pub fn is_simulated(self) -> bool {
+        !self.rules_out_verdict()
+            || matches!(
+                self,
+                Self::PeersDiffer("advert_int" | "auth_pass")
+                    | Self::Paused
+                    | Self::NoCandidate("replica-priority")
+                    | Self::ScriptAfterInstance
+                    | Self::ScriptUndefined
+            )
+    }
+
+    /// Whether a system with the defect can't be called free of single points of failure.
+    pub fn rules_out_verdict(self) -> bool {
+        !matches!(self, Self::TimingUnit(_) | Self::Unit(_) | Self::Misplaced(_) | Self::WrongCase(_))
+    }
+}
+
+impl Defect {
+    pub(crate) fn new(kind: DefectKind, product: &'static Product, place: Place) -> Self {
+        Self { kind, product, place, diff: None, fix: Vec::new() }
+    }
+}

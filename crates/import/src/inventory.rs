@@ -1,0 +1,91 @@
+//! Sorts the user's files into configurations, the files that those refer to, and the rest.
+
+use ha_lab_engine::scenario::products::Product;
+
+use crate::containers::{self, Deployment};
+use crate::foreign::{self, Foreign};
+use crate::limits::MAX_CONFIGURATIONS;
+use crate::report::{Choice, Note};
+use crate::source::Source;
+use crate::{Defect, File, ImportError, Problem, paths, read, template, transcript};
+
+/// What the files contain.
+#[derive(Clone, Default)]
+pub(crate) struct Inventory {
+    /// Every text, whether or not it is a configuration.
+    pub texts: Vec<Source>,
+    /// The configurations, each with its product.
+    pub sources: Vec<Source>,
+    pub deployment: Deployment,
+    /// The names of the files of a kind that can't be imported.
+    pub foreign: Vec<(String, Foreign)>,
+}
+
+/// What an import reports about its files, and not about one product.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub(crate) struct Remarks {
+    pub notes: Vec<Note>,
+    pub choices: Vec<Choice>,
+    pub defects: Vec<Defect>,
+}
+
+impl Inventory {
+    pub fn of(files: &[File], pick: &[String]) -> Result<Self, ImportError> {
+        let all: Vec<Source> = files.iter().map(|file| Source::new(&file.name, &file.text)).collect();
+        // A README or a playbook repeats parts of the files beside it, and a backup is an older copy.
+        let is_secondary = |file: &&Source| {
+            ["md", "MD", "rst", "adoc", "html", "log", "bak", "orig", "default", "rpmsave"]
+                .contains(&paths::extension(&file.name))
+
+// Redis for Windows has a second file for running as a service.
+|| file.name.ends_with("service.conf") && read::recognize(file).is_some_and(|product| product.name == "redis-sentinel") || foreign::recognize(file) == Some(Foreign::Ansible)
+        };
+        let primary = Self::read(all.iter().filter(|file| !is_secondary(file)), pick)?;
+        if primary.sources.is_empty() && all.iter().any(|file| is_secondary(&file)) {
+            Self::read(all.iter(), pick)
+        } else {
+            Ok(primary)
+        }
+    }
+
+    /// Returns the product for which a file was read.
+    pub fn product_of(&self, file: &str) -> Option<&'static Product> {
+        let mounted = || self.deployment.files.iter().find(|(name, _)| name == file).map(|(_, product)| *product);
+        self.sources.iter().find(|source| source.name == file).and_then(|source| source.product).or_else(mounted)
+    }
+
+    fn read<'a>(files: impl Iterator<Item = &'a Source>, pick: &[String]) -> Result<Self, ImportError> {
+        let pieces = files.filter(|file| !read::is_lab_file(file)).flat_map(transcript::pieces);
+        let texts: Vec<Source> = pieces.map(|piece| template::first_branches(&piece)).collect();
+        let (mut sources, deployment) = containers::read(&texts, pick)?;
+        let mut foreign = Vec::new();
+        for text in texts.iter().filter(|text| !deployment.accounts_for(text)) {
+            let found = configurations(text);
+            let kind = foreign::recognize(text).filter(|kind| found.is_empty() || *kind == Foreign::Helm);
+            foreign.extend(kind.map(|kind| (text.name.clone(), kind)));
+            sources.extend(found);
+        }
+        if sources.len() > MAX_CONFIGURATIONS {
+            return Err(Problem::TooManyConfigurations.into());
+        }
+        for (id, source) in sources.iter_mut().enumerate() {
+            source.id = id;
+        }
+        Ok(Self { texts, sources, deployment, foreign })
+    }
+}
+
+/// Returns the text with its product, or the configurations that it writes if it is a script.
+pub(crate) fn configurations(text: &Source) -> Vec<Source> {
+    let recognized = |mut source: Source| {
+        source.product = Some(read::recognize(&source)?);
+        Some(source)
+    };
+    let written: Vec<Source> = transcript::here_documents(text).into_iter().filter_map(recognized).collect();
+    // etcd's reader needs the script's variables too.
+    if written.iter().all(|source| source.is_for("etcd")) {
+        recognized(text.clone()).into_iter().collect()
+    } else {
+        written
+    }
+}

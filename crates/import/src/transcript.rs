@@ -1,0 +1,74 @@
+//! Finds the configurations in text from a terminal, a tutorial or a script.
+
+use crate::source::Source;
+
+/// Returns the texts between prompts, or inside Markdown fences, without line numbers. Any other file is one text.
+pub(crate) fn pieces(file: &Source) -> Vec<Source> {
+    let is_fence = |line: &str| line.trim_start().starts_with("```") || line.starts_with("~~~");
+    let fences = file.text.lines().filter(|line| is_fence(line)).count();
+    if fences == 0 && file.text.lines().all(|line| command(line).is_none()) {
+        return vec![without_numbers(file)];
+    }
+    let (mut pieces, mut current, mut is_prose) = (Vec::new(), Source::empty(&file.name), fences > 1);
+    for (line, text) in file.lines() {
+        let command = command(text);
+        if is_fence(text) || command.is_some() || text == "EOF" {
+            is_prose ^= is_fence(text) && fences > 1;
+            pieces.push(std::mem::replace(&mut current, Source::empty(&file.name)));
+            // etcd's flags are part of the command itself.
+            if let Some(command) = command.filter(|command| command.contains("etcd -") || command.ends_with('\\')) {
+                current.push(command, file.place(line));
+            }
+        } else if !is_prose {
+            current.push(text, file.place(line));
+        }
+    }
+    pieces.iter().chain([&current]).filter(|piece| !piece.text.trim().is_empty()).map(without_numbers).collect()
+}
+
+/// Returns what follows a prompt such as `$`, `[root@db1 ~]#` or `me@db1:/etc$`.
+fn command(line: &str) -> Option<&str> {
+    let (prompt, command) = line.split_once(['$', '#', '%', '❯', '➜'])?;
+    let has_user = prompt.contains('@') && prompt.starts_with(|ch: char| ch.is_alphanumeric() || "[(".contains(ch));
+    let is_named = has_user && !prompt.contains(['=', '"']) && !prompt.contains(": ");
+    let has_folder = prompt.ends_with(']') || prompt.contains('~') || prompt.contains(":/") && !prompt.contains("://");
+    let is_bare = (prompt.is_empty() && !line.starts_with('#') || prompt.trim_start_matches('-').starts_with("bash-"))
+        && (command.is_empty() || command.starts_with(' '));
+    (is_named && has_folder || is_bare).then(|| command.trim())
+}
+
+/// Removes the numbers of `cat -n`, `grep -n` and editors, if every line has one and they increase.
+fn without_numbers(source: &Source) -> Source {
+    fn split(line: &str) -> Option<(u32, &str)> {
+        let line = line.trim_start();
+        let (digits, rest) = line.split_at(line.find(|ch: char| !ch.is_ascii_digit()).unwrap_or(line.len()));
+        let text = [" │", " |", "\t", ":", ".", " "].iter().find_map(|separator| rest.strip_prefix(separator));
+        Some((digits.parse().ok()?, text.or(rest.is_empty().then_some(""))?))
+    }
+    let lines: Option<Vec<_>> = source.text.lines().filter(|line| !line.trim().is_empty()).map(split).collect();
+    let Some(lines) = lines.filter(|lines| lines.is_sorted_by(|first, second| first.0 < second.0)) else {
+        return source.clone();
+    };
+    let texts = lines.iter().map(|(_, text)| *text).filter(|text| !text.trim().is_empty());
+    let margin = texts.map(|text| text.len() - text.trim_start_matches(' ').len()).min().unwrap_or(0);
+    source.map(|line| split(line).and_then(|(_, text)| text.get(margin..)).unwrap_or_default().to_owned())
+}
+
+/// Returns the bodies of a script's here-documents.
+pub(crate) fn here_documents(script: &Source) -> Vec<Source> {
+    let (mut documents, mut lines) = (Vec::new(), script.lines());
+    while let Some((_, text)) = lines.next() {
+        let Some((_, rest)) = text.split_once("<<").filter(|_| text.contains("cat") || text.contains("tee")) else {
+            continue;
+        };
+        let Some(end) = rest.split([' ', '-', '\'', '"', '>', '\\', '|']).find(|word| !word.is_empty()) else {
+            continue;
+        };
+        let mut document = Source::empty(&script.name);
+        for (line, text) in lines.by_ref().take_while(|(_, text)| text.trim().trim_end_matches(['\'', '"']) != end) {
+            document.push(text, script.place(line));
+        }
+        documents.push(document);
+    }
+    documents
+}

@@ -1,0 +1,69 @@
+//! The import reports a defect exactly where `./dev fidelity defects` has observed its symptom on the real program.
+
+use std::collections::BTreeMap;
+use std::fs;
+use std::path::Path;
+
+use ha_lab_import::{DefectKind, File, Import, Options, import};
+use serde_json::Value;
+
+use crate::support::defects;
+
+/// Each case with its defect, and whether the review has a diff that fixes it.
+const CASES: [(&str, DefectKind, bool); 24] = [
+    ("etcd-flag-and-variable", DefectKind::FlagAndVariable, false),
+    ("etcd-timeouts", DefectKind::ShortElectionTimeout, false),
+    ("haproxy-patroni-health", DefectKind::ReplicasPass, true),
+    ("haproxy-patroni-tcp", DefectKind::ReplicasPass, false),
+    ("haproxy-redis-ping", DefectKind::ReplicasPass, false),
+    ("keepalived-interval", DefectKind::PeersDiffer("advert_int"), true),
+    ("keepalived-password", DefectKind::PeersDiffer("auth_pass"), false),
+    ("keepalived-router-id", DefectKind::PeersDiffer("virtual_router_id"), true),
+    ("keepalived-script-after", DefectKind::ScriptAfterInstance, true),
+    ("keepalived-script-undefined", DefectKind::ScriptUndefined, false),
+    ("keepalived-strict", DefectKind::Strict, true),
+    ("keepalived-version", DefectKind::PeersDiffer("version"), false),
+    ("patroni-misplaced", DefectKind::Misplaced("ttl"), false),
+    ("patroni-nofailover", DefectKind::NoCandidate("nofailover"), false),
+    ("patroni-pause", DefectKind::Paused, false),
+    ("patroni-units", DefectKind::Unit("maximum_lag_on_failover"), false),
+    ("redis-priority", DefectKind::NoCandidate("replica-priority"), true),
+    ("sentinel-comment", DefectKind::TrailingComment, true),
+    ("sentinel-quorum", DefectKind::UnreachableQuorum, false),
+    ("sentinel-unknown-master", DefectKind::UnknownMaster, false),
+    ("zookeeper-case", DefectKind::WrongCase("tickTime"), true),
+    ("zookeeper-comment", DefectKind::TrailingComment, true),
+    ("zookeeper-limits", DefectKind::NoLimits, true),
+    ("zookeeper-one-host", DefectKind::SharedHost(2, 3), false),
+];
+
+fn import_folder(folder: &Path) -> Import {
+    let mut paths: Vec<_> = fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().path()).collect();
+    paths.sort();
+    let files: Vec<_> = paths
+        .iter()
+        .map(|path| File::new(path.file_name().unwrap().to_str().unwrap(), fs::read_to_string(path).unwrap()))
+        .collect();
+    import(&files, &Options::default()).unwrap_or_else(|error| panic!("{}: {error:?}", folder.display()))
+}
+
+#[test]
+fn defects_are_those_that_the_real_programs_show() {
+    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/defects");
+    let observed: BTreeMap<String, Value> =
+        serde_json::from_slice(&fs::read(root.join("observed.json")).unwrap()).unwrap();
+    assert!(observed.keys().eq(CASES.iter().map(|(name, ..)| name)));
+    let mut wrong = Vec::new();
+    for (name, kind, has_diff) in CASES {
+        for variant in ["broken", "fixed"] {
+            let imported = import_folder(&root.join(name).join(variant));
+            let expected = (observed[name][variant] == true).then_some(kind);
+            if defects(&imported) != expected.as_slice()
+                || imported.defects.iter().any(|defect| defect.diff.is_some() != has_diff)
+            {
+                wrong.push((name, variant, defects(&imported)));
+            }
+        }
+    }
+    assert_eq!(wrong, []);
+}

@@ -1,0 +1,31 @@
+//! Helpers for importing named texts.
+
+use ha_lab_import::{DefectKind, File, Import, Options, import};
+
+pub fn files(texts: &[(&str, &str)]) -> Vec<File> {
+    texts.iter().map(|(name, text)| File::new(*name, *text)).collect()
+}
+
+#[track_caller]
+pub fn imported(texts: &[(&str, &str)]) -> Import {
+    import(&files(texts), &Options::default()).unwrap()
+}
+
+/// Returns a setting that was used, as `value file:line`.
+#[track_caller]
+pub fn used(import: &Import, setting: &str) -> String {
+    let row = import.used.iter().find(|row| row.setting == setting).unwrap_or_else(|| panic!("{setting} isn't used"));
+    format!("{} {}", row.value, row.place)
+}
+
+pub fn assumed<'a>(import: &'a Import, setting: &str) -> Option<&'a str> {
+    import.assumed.iter().find(|row| row.setting == setting).map(|row| row.value.as_str())
+}
+
+pub fn machines(import: &Import) -> String {
+    import.machine_names().join(" ")
+}
+
+pub fn defects(import: &Import) -> Vec<DefectKind> {
+    import.defects.iter().map(|defect| defect.kind).collect()
+}

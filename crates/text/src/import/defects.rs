@@ -1,0 +1,168 @@
+//! The texts on what is broken without any fault.
+
+use ha_lab_import::{Defect, DefectKind};
+
+use crate::Lang;
+
+/// Says what is broken.
+pub fn title(lang: Lang, defect: &Defect) -> String {
+    let product = &defect.product.title;
+    match defect.kind {
+        DefectKind::TrailingComment
+        | DefectKind::UnknownMaster
+        | DefectKind::NoLimits
+        | DefectKind::ShortElectionTimeout => say!(lang, "{product} refuses to start", "{product} 无法启动"),
+        DefectKind::FlagAndVariable => {
+            say!(lang, "etcd 3.4 and later refuse to start", "etcd 3.4 及以后的版本无法启动")
+        }
+        DefectKind::PeersDiffer(_) => {
+            say!(lang, "Two nodes hold the VIP at once (split brain)", "两个节点同时持有 VIP（脑裂）")
+        }
+        DefectKind::Strict => {
+            say!(lang, "With vrrp_strict, connections to the VIP time out", "开启 vrrp_strict 后，访问 VIP 会超时")
+        }
+        DefectKind::ReplicasPass => say!(
+            lang,
+            "Writes can reach replicas, because every node passes the health check",
+            "所有节点都能通过健康检查，写请求可能发到从节点"
+        ),
+        DefectKind::Paused | DefectKind::NoCandidate(_) | DefectKind::UnreachableQuorum => {
+            say!(lang, "There is no automatic failover", "不会自动故障转移")
+        }
+        DefectKind::ScriptAfterInstance | DefectKind::ScriptUndefined => say!(
+            lang,
+            "keepalived ignores the script, so the VIP stays when the program dies",
+            "keepalived 忽略了检测脚本，进程崩溃后 VIP 不会漂移"
+        ),
+        DefectKind::SharedHost(..) | DefectKind::OneComposeHost => {
+            say!(lang, "One host is a single point of failure", "所在主机是单点故障")
+        }
+        DefectKind::OneNode => {
+            say!(lang, "The only {product} node is a single point of failure", "{product} 只有一个节点，是单点故障")
+        }
+        DefectKind::TimingUnit(_) => {
+            say!(lang, "Patroni discards all your dynamic settings", "Patroni 会丢弃全部动态配置")
+        }
+        DefectKind::Unit(setting) | DefectKind::Misplaced(setting) | DefectKind::WrongCase(setting) => {
+            say!(lang, "{product} ignores your {setting}", "{product} 会忽略你设置的 {setting}")
+        }
+    }
+}
+
+/// Gives the cause and the remedy.
+pub fn explanation(lang: Lang, defect: &Defect) -> String {
+    let (place, cause) = (&defect.place, cause(lang, defect));
+    let caveat = match defect.kind {
+        kind if kind.is_simulated() => "",
+        DefectKind::SharedHost(..) | DefectKind::OneComposeHost => {
+            words!(lang, " The runs below fail one machine at a time.", "下面的模拟每次只让一台机器故障。")
+        }
+        _ => words!(lang, " The runs below assume that you have fixed this.", "下面的模拟假定此问题已修复。"),
+    };
+    say!(lang, "{place}: {cause}{caveat}", "{place}：{cause}{caveat}")
+}
+
+fn cause(lang: Lang, defect: &Defect) -> String {
+    match defect.kind {
+        DefectKind::TrailingComment => say!(
+            lang,
+            "a comment follows the value. Move it to a line of its own.",
+            "取值后面带有注释。请把注释单独写成一行。"
+        ),
+        DefectKind::UnknownMaster => say!(
+            lang,
+            "no sentinel monitor line has this master's name. Use the same name on every line.",
+            "没有哪一行 sentinel monitor 使用这个主节点名。请在各行使用同一个名字。"
+        ),
+        DefectKind::NoLimits => say!(
+            lang,
+            "an ensemble needs both initLimit and syncLimit.",
+            "集群模式必须同时设置 initLimit 和 syncLimit。"
+        ),
+        DefectKind::FlagAndVariable => say!(
+            lang,
+            "a flag is also set by its ETCD_ variable. Remove every flag that has a variable.",
+            "同一个参数既有命令行选项，又有 ETCD_ 环境变量。请删除所有与变量重复的选项。"
+        ),
+        DefectKind::ShortElectionTimeout => say!(
+            lang,
+            "election-timeout must be at least five times heartbeat-interval.",
+            "election-timeout 至少要是 heartbeat-interval 的 5 倍。"
+        ),
+        DefectKind::PeersDiffer(setting) => say!(
+            lang,
+            "the nodes differ in {setting}, so they drop each other's advertisements. Use one value on all.",
+            "各节点的 {setting} 不一致，会互相丢弃通告。请在所有节点上使用相同的值。"
+        ),
+        DefectKind::Strict => say!(
+            lang,
+            "strict mode turns accept off, so a firewall rule drops packets that are addressed to the VIP. \
+             Remove the line on every node, unless the VIP is only a gateway.",
+            "严格模式会关闭 accept，防火墙规则会丢弃发往 VIP 的数据包。除非 VIP 只用作网关，否则请在每个节点上删除这一行。"
+        ),
+        DefectKind::ReplicasPass => say!(
+            lang,
+            "the check doesn't ask for the node's role. For Patroni, use option httpchk GET /primary on its API port. \
+             For Redis, expect role:master from INFO replication.",
+            "健康检查没有判断节点角色。Patroni 应在 API 端口上使用 option httpchk GET /primary；Redis 应检查 INFO replication 是否返回 role:master。"
+        ),
+        DefectKind::Paused => say!(
+            lang,
+            "pause is true, so the cluster is in maintenance mode. End it with patronictl resume.",
+            "pause 为 true，集群处于维护模式。请用 patronictl resume 恢复。"
+        ),
+        DefectKind::NoCandidate(setting) => say!(
+            lang,
+            "{setting} keeps every replica from being promoted. Change it on at least one.",
+            "{setting} 使所有从节点都不能被提升。请至少在一个从节点上修改它。"
+        ),
+        DefectKind::UnreachableQuorum => say!(
+            lang,
+            "the quorum is higher than the number of Sentinels. Add Sentinels. If you start more with --scale, give their number.",
+            "quorum 大于哨兵的数量。请增加哨兵；如果用 --scale 启动了更多哨兵，请指定数量。"
+        ),
+        DefectKind::ScriptAfterInstance => say!(
+            lang,
+            "vrrp_script is defined after the instance that tracks it. Move it before vrrp_instance, on every node.",
+            "vrrp_script 定义在引用它的实例之后。请在每个节点上把它移到 vrrp_instance 之前。"
+        ),
+        DefectKind::ScriptUndefined => say!(
+            lang,
+            "no vrrp_script has this name. Define it before vrrp_instance, on every node.",
+            "没有这个名字的 vrrp_script。请在每个节点的 vrrp_instance 之前定义它。"
+        ),
+        DefectKind::SharedHost(sharing, all) => say!(
+            lang,
+            "{sharing} of the {all} servers share one address, so they fail together. Give each its own host.",
+            "{all} 台服务器中有 {sharing} 台使用同一个地址，会一起故障。请分别部署到不同的主机上。"
+        ),
+        DefectKind::OneComposeHost => say!(
+            lang,
+            "Docker Compose runs all these containers on one host. For production, spread them over several.",
+            "Docker Compose 把这些容器都运行在同一台主机上。生产环境请分散到多台主机。"
+        ),
+        DefectKind::OneNode => say!(
+            lang,
+            "there is no replica to promote. Add one, or give the number of nodes if you run more.",
+            "没有可提升的从节点。请增加一个；如果实际不止一个节点，请指定数量。"
+        ),
+        DefectKind::TimingUnit(setting) => say!(
+            lang,
+            "{setting} has a unit, so the defaults apply. Write a plain number of seconds.",
+            "{setting} 带有单位，因此生效的都是默认值。请只写秒数。"
+        ),
+        DefectKind::Unit(_) => say!(
+            lang,
+            "the value has a unit, so the default applies. Write a plain number of seconds or bytes.",
+            "取值带有单位，因此生效的是默认值。请只写秒数或字节数。"
+        ),
+        DefectKind::Misplaced(_) => say!(
+            lang,
+            "it has no effect here. Put it directly under bootstrap.dcs, or use patronictl edit-config.",
+            "写在这里不生效。请直接写在 bootstrap.dcs 下，或用 patronictl edit-config 设置。"
+        ),
+        DefectKind::WrongCase(setting) => {
+            say!(lang, "names are case-sensitive. Write {setting}.", "参数名区分大小写，应写作 {setting}。")
+        }
+    }
+}

@@ -1,0 +1,129 @@
+//! The texts on which files, containers and sections were read, and on what to bring in place of the others.
+
+use ha_lab_import::{Foreign, ScopeNote};
+
+use crate::Lang;
+
+pub(super) fn foreign(lang: Lang, file: &str, kind: Foreign) -> String {
+    match kind {
+        Foreign::Helm => say!(
+            lang,
+            "{file} is for a Helm chart, which decides what it means. Import the output of: helm template CHART -f VALUES",
+            "{file} 属于 Helm chart，含义由 chart 决定。请导入这条命令的输出：helm template CHART -f VALUES"
+        ),
+        Foreign::Kustomize => say!(
+            lang,
+            "{file} is a kustomization, which the lab doesn't apply. Import the output of: kubectl kustomize",
+            "{file} 是 kustomization，本实验室不会应用它。请导入这条命令的输出：kubectl kustomize"
+        ),
+        Foreign::Ansible => say!(
+            lang,
+            "{file} is an Ansible playbook. Import its templates, or the files that it has written to your servers.",
+            "{file} 是 Ansible playbook。请导入它的模板，或它在服务器上生成的文件。"
+        ),
+        Foreign::Dockerfile => say!(
+            lang,
+            "{file} is a Dockerfile. Import its folder, with the Compose file and the files that it copies.",
+            "{file} 是 Dockerfile。请导入整个文件夹，包括 Compose 文件和它复制的文件。"
+        ),
+        Foreign::Containers => say!(
+            lang,
+            "{file} describes containers, but has no configuration of Patroni, Redis Sentinel, ZooKeeper, etcd, \
+             keepalived, HAProxy or nginx. Add the files that the containers mount, or import the whole folder.",
+            "{file} 描述的是容器，但没有 Patroni、Redis Sentinel、ZooKeeper、etcd、keepalived、HAProxy 或 nginx 的配置。\
+             请补上容器挂载的文件，或导入整个文件夹。"
+        ),
+        Foreign::Operator(operator) => say!(
+            lang,
+            "{file} is a resource of {operator}. Import what it generates: kubectl get sts,deploy,cm -o yaml",
+            "{file} 是 {operator} 的资源。请导入它生成的内容：kubectl get sts,deploy,cm -o yaml"
+        ),
+        Foreign::Product(product, Some(name)) => say!(
+            lang,
+            "{file} configures {product}, whose files can't be imported. Write a scenario with “product: {name}” instead.",
+            "{file} 是 {product} 的配置，无法导入。请改为编写带有“product: {name}”的场景。"
+        ),
+        Foreign::Product(product, None) => say!(
+            lang,
+            "{file} configures {product}, which the lab doesn't simulate. You can import a load balancer in front of it.",
+            "{file} 是 {product} 的配置，本实验室不模拟它。可以导入它前面的负载均衡器。"
+        ),
+    }
+}
+
+pub(super) fn note(lang: Lang, note: &ScopeNote) -> String {
+    let with = |text: &str, names: &[String]| {
+        let names = names.join(words!(lang, ", ", "、"));
+        say!(lang, "{text}: {names}.", "{text}：{names}。")
+    };
+    match note {
+        ScopeNote::Foreign(file, kind) => foreign(lang, file, *kind),
+        ScopeNote::OtherServices(names) => with(
+            words!(
+                lang,
+                "These containers are simulated only where a load balancer lists them",
+                "以下容器只有被负载均衡器列为后端时才会模拟"
+            ),
+            names,
+        ),
+        ScopeNote::NoConfiguration(names) => with(
+            words!(
+                lang,
+                "The configuration of these containers is not among the files. Add it for",
+                "文件中没有以下容器的配置，请补上"
+            ),
+            names,
+        ),
+        ScopeNote::Unused(names) => with(
+            words!(lang, "No container uses these files, so they were skipped", "没有容器使用以下文件，已跳过"),
+            names,
+        ),
+        ScopeNote::Adopted(file) => say!(
+            lang,
+            "Nothing mounts {file}. It is assumed to be in the image of the containers that need it.",
+            "{file} 没有被挂载，这里假定它已包含在需要它的容器镜像中。"
+        ),
+        ScopeNote::UnknownVariables(names) => with(
+            words!(
+                lang,
+                "These variables were not read, because their effect depends on the image",
+                "以下变量的作用取决于镜像，没有读取"
+            ),
+            names,
+        ),
+        ScopeNote::ProductLeftOut(product) => {
+            let title = &product.title;
+            say!(
+                lang,
+                "{title} was left out, because the lab can't join this configuration to the rest. Review it separately.",
+                "本实验室无法把这份 {title} 配置与其余部分组成一个系统，已略去。请单独评审。"
+            )
+        }
+        ScopeNote::NoFailover(product) => {
+            let title = product.title.split(' ').next().unwrap_or_default();
+            say!(
+                lang,
+                "{title} was left out, because its files configure no failover that the lab simulates.",
+                "{title} 的文件没有配置本实验室能模拟的故障转移，已略去。"
+            )
+        }
+        ScopeNote::BackendsLeftOut(names) => with(
+            words!(
+                lang,
+                "These backends lead neither to the master nor to app servers, and were left out",
+                "以下后端既不通向主节点，也不通向应用服务器，已略去"
+            ),
+            names,
+        ),
+        ScopeNote::OtherLocation(other, kept) => say!(
+            lang,
+            "The location at {other} has other timeouts. The lab uses those of the main location, at {kept}.",
+            "{other} 的 location 使用不同的超时。模拟时采用主要 location（{kept}）的设置。"
+        ),
+        ScopeNote::ScriptStops(place) => say!(
+            lang,
+            "{place}: the script stops keepalived when the check fails. The lab simplifies this to weight 0 and fall 1.",
+            "{place}：检查失败时脚本会停止 keepalived。本实验室把它简化为 weight 0、fall 1。"
+        ),
+    }
+}

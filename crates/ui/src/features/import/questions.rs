@@ -1,0 +1,151 @@
+//! The questions on what the files leave open.
+
+use std::ops::RangeInclusive;
+
+use ha_lab_import::{Choice, CountSource, Import, NodeCount, Options};
+use ha_lab_text::{Lang, import, import_dialog};
+use yew::{Callback, Event, Html, html};
+
+use super::Msg;
+use crate::core::Link;
+use crate::widgets::form::selected_index;
+use crate::widgets::styles::class_list;
+
+pub const NODES: &str = "import-nodes";
+/// The most questions above the findings.
+const MAX_ABOVE: usize = 2;
+const MAX_SHARED_HOSTS: usize = 8;
+
+/// Renders the questions that go above the findings, and those that go below. A question stays in its place once it is answered.
+pub fn all(imported: &Import, options: &Options, lang: Lang, link: &Link<Msg>) -> [Html; 2] {
+    let t = lang.import_dialog();
+    let section = |(index, choice): (usize, &Choice)| {
+        let names = choice.names.clone();
+        let pick = link.reform(move |chosen: usize| Msg::Pick(index, names[chosen].clone()));
+        let label = import_dialog::ask_section(lang, &choice.product.title);
+        (true, question("import-pick", label, true, &choice.names, choice.chosen, &pick))
+    };
+    let count = |test_id,
+                 machines: &NodeCount,
+                 question: &str,
+                 statement: fn(Lang, &NodeCount) -> String,
+                 msg: fn(usize) -> Msg| {
+        let is_open = machines.source == CountSource::Assumed;
+        let label = if is_open { question.to_owned() } else { statement(lang, machines) };
+        let chosen = Some(machines.count).filter(|_| !is_open);
+        (
+            is_open || machines.source == CountSource::User,
+            number(test_id, label, is_open, &machines.range, chosen, &link.reform(msg)),
+        )
+    };
+    let ask_nodes = if imported.sentinels.is_some() { t.ask_redis_nodes } else { t.ask_nodes };
+    let counts = [
+        imported.asks_about_script().then(|| (true, script(options.script_stops_keepalived, lang, link))),
+        Some(count(NODES, &imported.nodes, ask_nodes, import::node_count, Msg::Nodes)),
+        imported
+            .sentinels
+            .as_ref()
+            .map(|all| count("import-sentinels", all, t.ask_sentinels, import::sentinel_count, Msg::Sentinels)),
+        imported
+            .dcs_members
+            .as_ref()
+            .map(|all| count("import-members", all, t.ask_members, import::member_count, Msg::DcsMembers)),
+    ];
+    let (mut above, mut below) = (Vec::new(), Vec::new());
+    for (is_urgent, html) in imported.choices.iter().enumerate().map(section).chain(counts.into_iter().flatten()) {
+        if is_urgent && above.len() < MAX_ABOVE {
+            above.push(html);
+        } else {
+            below.push(html);
+        }
+    }
+    above.push(hosts(imported, &options.same_host, lang, link));
+    [above, below].map(Html::from_iter)
+}
+
+fn script(answer: Option<bool>, lang: Lang, link: &Link<Msg>) -> Html {
+    const ANSWERS: [Option<bool>; 3] = [None, Some(true), Some(false)];
+    let t = lang.import_dialog();
+    let chosen = ANSWERS.iter().position(|known| *known == answer).unwrap_or(0);
+    let choose = link.reform(|index: usize| Msg::ScriptStops(ANSWERS[index]));
+    question(
+        "import-script",
+        t.ask_script.into(),
+        answer.is_none(),
+        &[t.not_sure, t.yes, t.no].map(str::to_owned),
+        chosen,
+        &choose,
+    )
+}
+
+fn hosts(imported: &Import, hosts: &[Vec<String>], lang: Lang, link: &Link<Msg>) -> Html {
+    let t = lang.import_dialog();
+    let shared = (1..=MAX_SHARED_HOSTS.min(hosts.len() + 1)).map(|number| format!("{} {number}", t.shared_host));
+    let choices: Vec<String> = std::iter::once(t.own_host.to_owned()).chain(shared).collect();
+    let machine = |name: String| {
+        let chosen = hosts.iter().position(|host| host.contains(&name)).map_or(0, |index| index + 1);
+        let label = name.clone();
+        question(
+            "import-host",
+            label,
+            false,
+            &choices,
+            chosen,
+            &link.reform(move |index: usize| Msg::Host(name.clone(), index.checked_sub(1))),
+        )
+    };
+    html! {
+        <details data-testid="import-hosts">
+            <summary>{ t.ask_hosts }</summary>
+            <div class="im-hosts">{ for imported.machine_names().into_iter().map(machine) }</div>
+        </details>
+    }
+}
+
+/// Puts a machine on the shared host with this index, which may be a new one, or on a host of its own.
+pub fn move_to_host(hosts: &mut Vec<Vec<String>>, name: String, index: Option<usize>) {
+    for host in &mut *hosts {
+        host.retain(|other| *other != name);
+    }
+    hosts.push(Vec::new());
+    if let Some(host) = index.and_then(|index| hosts.get_mut(index)) {
+        host.push(name);
+    }
+    hosts.retain(|host| !host.is_empty());
+}
+
+/// Renders the choice of a number of machines. Without a `count`, none is chosen.
+pub fn number(
+    test_id: &'static str,
+    label: String,
+    is_open: bool,
+    range: &RangeInclusive<usize>,
+    count: Option<usize>,
+    choose: &Callback<usize>,
+) -> Html {
+    let (first, blanks) = (*range.start(), usize::from(count.is_none()));
+    let options: Vec<_> =
+        std::iter::repeat_n("?".to_owned(), blanks).chain(range.clone().map(|count| count.to_string())).collect();
+    let choose = choose.reform(move |index: usize| first + index.saturating_sub(blanks));
+    question(test_id, label, is_open, &options, count.map_or(0, |count| count.saturating_sub(first)), &choose)
+}
+
+/// Renders a list to choose from. It stands out if the files leave the question open.
+fn question(
+    test_id: &'static str,
+    label: String,
+    is_open: bool,
+    options: &[String],
+    chosen: usize,
+    choose: &Callback<usize>,
+) -> Html {
+    let onchange = choose.reform(|event: Event| selected_index(&event));
+    html! {
+        <label class={class_list(&[("im-question", true), ("open", is_open)])}>
+            <span>{ label }</span>
+            <select data-testid={test_id} data-index={chosen.to_string()} {onchange}>
+                { for options.iter().map(|option| html! { <option>{ option.clone() }</option> }) }
+            </select>
+        </label>
+    }
+}
