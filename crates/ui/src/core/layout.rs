@@ -50,7 +50,8 @@ pub(super) fn plan_for(
     };
     let options = StageOptions::of(player, names, !details);
     let fit = |size| view::fit_stage(&config.layout, RouterKind::from(&config.router), size, &options, zoom);
-    let is_phone = env.available.0 < PHONE_WIDTH && !is_half;
+    // An audience can't scroll.
+    let is_phone = env.available.0 < PHONE_WIDTH && !is_half && env.mode != Mode::Audience;
     match fit(env.available) {
         (plan, scale) if plan.service.is_some() && scale < LEAST_SERVICE_SCALE && is_phone => {
             fit((env.available.0, 0.0))
