@@ -21,7 +21,7 @@ use ha_lab_systems::ha::shape::{Decider, Masters};
 use ha_lab_systems::measure::MetricsRecorder;
 
 use super::failover::{Measurement, SHARD, crash_scenario, without_faults};
-use super::predict::{Rates, agrees_in_sync, replicas};
+use super::predict::{Rates, agrees_in_sync, entry_takeover_us, replicas};
 use super::years::{Distribution, EventKind, FailoverConfig, History, Serving, SystemModel};
 pub use crate::compat::projection::*;
 
@@ -112,7 +112,10 @@ pub fn system_model_of(
     // With a manager, a repaired node serves only when the manager assigns it.
     let managed = assumptions.all_fail && manager(scenario).is_some();
     let durations: Vec<Micros> = measured.iter().filter_map(|run| run.outage_us).map(|us| us.max(1)).collect();
-    let serving = if measured.is_empty() {
+    let serving = if scenario.layout().is_direct_pool {
+        // Only the holder of the virtual IP serves.
+        Serving::Leader(FailoverConfig::lasting(Distribution::Constant { us: entry_takeover_us(scenario) as Micros }))
+    } else if measured.is_empty() {
         Serving::Everybody
     } else {
         let covered = durations.len() == measured.len();

@@ -144,6 +144,7 @@ fn is_violated(scenario: &Scenario, prediction: &Prediction, assumption: Assumpt
         // A client group sends its read and write probes together, so round-robin over two workers gives one of them
         // all the writes.
         Assumption::SingleRequests => match scenario.system.theory() {
+            Theory::KOfN(_) if scenario.layout().is_direct_pool => false,
             Theory::KOfN(pool) => pool.nodes == 2 || pool.balancer.strategy != Strategy::RoundRobin,
             _ => scenario.service.as_ref().is_some_and(|service| {
                 service.app.nodes == 2 || tiers(scenario).iter().any(|tier| tier.is_unchecked || tier.share < 1.0)

@@ -121,7 +121,8 @@ impl<'a> Load<'a> {
     fn database(&self, hit_ratio: f64, nodes: f64) -> f64 {
         let reads_per_us = self.reads_per_us * (1.0 - hit_ratio);
         if let Theory::KOfN(pool) = self.scenario.system.theory() {
-            return busy(reads_per_us + self.writes_per_us, &pool.worker) / nodes;
+            return busy(reads_per_us + self.writes_per_us, &pool.worker)
+                / if self.config.layout.is_direct_pool { 1.0 } else { nodes };
         }
         let shards = f64::from(self.config.shards().max(1));
         let owned = libm::ceil(shards / nodes) / shards;

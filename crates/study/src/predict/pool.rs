@@ -1,5 +1,6 @@
 //! Predictions for a pool, which needs enough workers and its balancer. There is no failover: a dead worker fails
-//! single requests until it is detected, and that is not an outage.
+//! single requests until it is detected, and that is not an outage. If the workers hold a virtual IP themselves, each
+//! move of it is one.
 //!
 //! The model counts a shortage of workers as an outage. [`Prediction::served_share`] counts only the load that they can't carry.
 
@@ -10,7 +11,7 @@ use ha_lab_theory::{Chain, Share};
 
 use super::failover::Latencies;
 use super::step::{Part, Phase, Step, Term, steps, sum_us, trips};
-use super::tiers::exactly;
+use super::tiers::{entry_takeover_us, exactly};
 use super::{HOUR_US, InSeries, Model, Prediction, Rates, Series, SystemPrediction, in_series, solve_steady_state};
 
 /// With a shorter queue, random arrivals leave an overloaded worker idle too often for it to serve at its capacity.
@@ -22,10 +23,11 @@ const DEVIATIONS: f64 = 3.0;
 pub(super) fn pool(scenario: &Scenario, pool: &Pool, rates: Rates) -> SystemPrediction {
     let times = Latencies::of(scenario);
     let nodes = u32::from(pool.nodes.max(1));
-    let needed = needed(scenario, pool).clamp(1, nodes);
+    let is_direct = scenario.layout().is_direct_pool;
+    let needed = if is_direct { 1 } else { needed(scenario, pool).clamp(1, nodes) };
     // After an outage, a worker that returns has to pass its health checks.
     let mut waits = Vec::new();
-    if let Some(check) = &pool.balancer.check {
+    if let Some(check) = pool.balancer.check.filter(|_| !is_direct) {
         let every_us = check.interval_us + (2.0 * times.node_us) as Micros;
         let (checks, check_us) = (u32::from(check.rise.max(1)), every_us);
         waits.push(Part { term: Term::Rise { checks, check_us }, us: (f64::from(checks) - 0.5) * check_us as f64 });
@@ -44,7 +46,13 @@ pub(super) fn pool(scenario: &Scenario, pool: &Pool, rates: Rates) -> SystemPred
     let rejoining = chain.down("rises");
     for failed in 0..nodes {
         let (current, next) = (down[failed as usize], down[failed as usize + 1]);
-        chain.arc(current, next, f64::from(nodes - failed) * failure_rate);
+        let moves_address = is_direct && nodes - failed > 1;
+        if moves_address {
+            let moving = chain.state(format!("{failed} and the holder").into(), false);
+            chain.arc(current, moving, failure_rate);
+            chain.arc(moving, next, HOUR_US / entry_takeover_us(scenario));
+        }
+        chain.arc(current, next, f64::from(nodes - failed - u32::from(moves_address)) * failure_rate);
         let repairs = f64::from(failed + 1) * repair_rate;
         let just_enough = nodes - failed == needed;
         chain.arc(next, if just_enough { rejoining } else { current }, repairs);

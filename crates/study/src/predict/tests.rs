@@ -171,3 +171,13 @@ fn members_that_stay_down_do_not_count() {
     assert!((three.availability.down / 0.003 - 1.0).abs() < 0.01, "all three are needed: {:?}", three.availability);
     assert_eq!(with_down(&[2, 3, 4]).availability, Share { up: 0.0, down: 1.0 });
 }
+
+#[test]
+fn each_move_of_a_virtual_ip_between_servers_is_an_outage() {
+    let scenario = ha_lab_engine::scenario::read("keepalived: {on_servers: true}\napp: 2").unwrap();
+    let ha_lab_engine::scenario::Theory::KOfN(servers) = scenario.system.theory() else { panic!("a pool") };
+    let predicted = super::pool::pool(&scenario, servers, Rates { mttf_us: 1e12, mttr_us: 1e8 });
+    // A backup waits three advertisements and its skew time, from one that is half an interval old.
+    let outage_s = predicted.share.down * 1e6;
+    assert!((3.0..3.3).contains(&outage_s), "{outage_s}");
+}

@@ -22,7 +22,8 @@ const RETRY_US: Micros = 5_000_000;
 impl Run {
     /// Returns the trace's record of adding a data node now.
     pub(super) fn node_addition(&self) -> Result<Fault<Ha>, ActionError> {
-        let max = self.world.config().max_nodes();
+        // keepalived's peers are fixed at the start.
+        let max = if self.layout().is_direct_pool { self.layout().data.len() } else { self.world.config().max_nodes() };
         if self.layout().data.len() >= max {
             return Err(ActionError::TooManyNodes(max));
         }
