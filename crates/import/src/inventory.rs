@@ -32,16 +32,9 @@ pub(crate) struct Remarks {
 impl Inventory {
     pub fn of(files: &[File], pick: &[String]) -> Result<Self, ImportError> {
         let all: Vec<Source> = files.iter().map(|file| Source::new(&file.name, &file.text)).collect();
-        // A README or a playbook repeats parts of the files beside it, and a backup is an older copy.
-        let is_secondary = |file: &&Source| {
-            ["md", "MD", "rst", "adoc", "html", "log", "bak", "orig", "default", "rpmsave"]
-                .contains(&paths::extension(&file.name))
 
-// Redis for Windows has a second file for running as a service.
-|| file.name.ends_with("service.conf") && read::recognize(file).is_some_and(|product| product.name == "redis-sentinel") || foreign::recognize(file) == Some(Foreign::Ansible)
-        };
         let primary = Self::read(all.iter().filter(|file| !is_secondary(file)), pick)?;
-        if primary.sources.is_empty() && all.iter().any(|file| is_secondary(&file)) {
+        if primary.sources.is_empty() && all.iter().any(is_secondary) {
             Self::read(all.iter(), pick)
         } else {
             Ok(primary)
@@ -73,6 +66,17 @@ impl Inventory {
         }
         Ok(Self { texts, sources, deployment, foreign })
     }
+}
+
+/// Whether a file usually repeats those beside it, as a README, a playbook or a backup does.
+fn is_secondary(file: &Source) -> bool {
+    const EXTENSIONS: [&str; 9] = ["md", "rst", "adoc", "html", "log", "bak", "orig", "default", "rpmsave"];
+    // Redis for Windows has a second file for running as a service.
+    let is_variant = file.name.ends_with("service.conf")
+        && read::recognize(file).is_some_and(|product| product.name == "redis-sentinel");
+    is_variant
+        || EXTENSIONS.contains(&paths::extension(&file.name).to_lowercase().as_str())
+        || foreign::recognize(file) == Some(Foreign::Ansible)
 }
 
 /// Returns the text with its product, or the configurations that it writes if it is a script.

@@ -161,7 +161,7 @@ impl Part {
         match self.defects.iter_mut().find(|known| known.kind == kind) {
             Some(known) => known.fix.extend(fix.into_iter().take(MAX_EDITS.saturating_sub(known.fix.len()))),
             None => {
-                self.defects.push(Defect { fix: fix.into_iter().collect(), ..Defect::new(kind, self.product, place) })
+                self.defects.push(Defect { fix: fix.into_iter().collect(), ..Defect::new(kind, self.product, place) });
             }
         }
     }

@@ -140,7 +140,7 @@ impl Line {
                 match prefix[..start - quote.len()].trim() {
                     "-" => self.before.push(format!("{prefix}{new}{quote}")),
                     lead if quote.is_empty() || lead.ends_with(['=', ':']) => {
-                        text.insert_str(start, &format!("{new} "))
+                        text.insert_str(start, &format!("{new} "));
                     }
                     _ => text.insert_str(start, &format!("{new}{quote}, {quote}")),
                 }

@@ -93,7 +93,7 @@ impl Manifest {
         for (line, text) in keys.iter().flat_map(|key| items(container, key)).flat_map(|item| self.lines(item, true)) {
             match lines.last_mut() {
                 Some((_, flag)) if flag.starts_with("--") && !text.starts_with('-') && !text.trim().contains(' ') => {
-                    flag.extend([" ", &text])
+                    flag.extend([" ", &text]);
                 }
                 _ => lines.push((line, text)),
             }

@@ -35,7 +35,7 @@ pub(super) fn of(import: &Import, part: &Part, topic: Topic, changes: &[Change])
     let is_assumed = |count: &&NodeCount| count.source == CountSource::Assumed;
     match topic {
         _ if part.notes.contains(&Note::Database(crate::DatabaseNote::NoSentinel)) => {
-            all.extend(import.sentinels.iter().map(|count| Assumption::Sentinels(count.count)))
+            all.extend(import.sentinels.iter().map(|count| Assumption::Sentinels(count.count)));
         }
         Topic::FewSentinels(_) | Topic::HighQuorum(_) => {
             // Nothing shows that every Sentinel's file was given.
@@ -66,13 +66,13 @@ pub(super) fn of(import: &Import, part: &Part, topic: Topic, changes: &[Change])
         Topic::NoTrackedScript
             if import.parts.iter().any(|part| part.product.is_load_balancer() && !part.nodes.names.is_empty()) =>
         {
-            all.push(Assumption::ContainerSurvives)
+            all.push(Assumption::ContainerSurvives);
         }
         Topic::LoneBalancer if part.nodes.counted.is_none() => all.push(Assumption::OnlyBalancer),
         Topic::LoneServer
             if part.others.hosts.iter().any(|host| host.contains(char::is_alphabetic) && host != "localhost") =>
         {
-            all.push(Assumption::OneAddress)
+            all.push(Assumption::OneAddress);
         }
         _ => {}
     }

@@ -230,7 +230,7 @@ fn a_diff_applies_and_gives_the_system_that_was_simulated() {
             assert!(!diff.contains("hunter2"), "{diff}");
             let changed = git_apply(text, &diff);
             let scenario = import(&[File::new("file", &changed)], &Options::default()).expect(&changed).scenario;
-            assert_eq!(Scenario { clients: simulated.clients.clone(), ..scenario }, simulated, "{diff}");
+            assert_eq!(Scenario { clients: simulated.clients, ..scenario }, simulated, "{diff}");
             assert!(experiments(&changed).iter().all(|again| again.topic != topic), "{topic:?} remains after:\n{diff}");
         }
     }

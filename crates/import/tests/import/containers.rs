@@ -65,7 +65,8 @@ fn a_stateful_set_has_its_replicas_and_its_config_map() {
 
 #[test]
 fn a_cluster_of_zalandos_operator_is_patroni() {
-    let text = "apiVersion: acid.zalan.do/v1\nkind: postgresql\nmetadata: {name: db}\nspec:\n  numberOfInstances: 2\n  patroni:\n    ttl: 60\n";
+    let text = "apiVersion: acid.zalan.do/v1\nkind: postgresql\nmetadata: {name: db}\n\
+        spec:\n  numberOfInstances: 2\n  patroni:\n    ttl: 60\n";
     let import = imported(&[("f", text)]);
     assert_eq!((used(&import, "ttl").as_str(), import.nodes.count), ("60s f:7", 2));
 }

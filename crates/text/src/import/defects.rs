@@ -62,6 +62,7 @@ pub fn explanation(lang: Lang, defect: &Defect) -> String {
     say!(lang, "{place}: {cause}{caveat}", "{place}：{cause}{caveat}")
 }
 
+#[expect(clippy::too_many_lines, reason = "one arm for each defect")]
 fn cause(lang: Lang, defect: &Defect) -> String {
     match defect.kind {
         DefectKind::TrailingComment => say!(

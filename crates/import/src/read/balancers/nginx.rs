@@ -137,7 +137,7 @@ impl<'a> Configuration<'a> {
                 ("include", _) if HARMLESS_INCLUDES.iter().any(|name| statement.word(1).contains(name)) => {}
                 ("include", _) => self.includes.push(statement),
                 ("stream", _) => {
-                    self.collect(&statement.block, &Scope { is_stream: true, ..Scope::default() }, Rank::Root)
+                    self.collect(&statement.block, &Scope { is_stream: true, ..Scope::default() }, Rank::Root);
                 }
                 (_, Some((module, "pass"))) => {
                     let url = statement.word(1);

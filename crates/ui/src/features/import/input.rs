@@ -2,7 +2,7 @@
 
 use ha_lab_text::import_dialog;
 use web_sys::HtmlTextAreaElement;
-use yew::{Callback, Event, Html, InputEvent, TargetCast as _, html};
+use yew::{Event, Html, InputEvent, TargetCast as _, html};
 
 use super::{Importer, Msg};
 use crate::browser;
@@ -82,7 +82,7 @@ fn ways_to_add(state: &Importer, label: &'static str, lab: &Lab, link: &Link<Msg
             </label>
             if !lab.env().narrow {
                 <label class="file">
-                    <input type="file" webkitdirectory="" data-testid="import-folder" aria-label={folder} {onchange} />
+                    <input type="file" webkitdirectory=true data-testid="import-folder" aria-label={folder} {onchange} />
                     <span>{ folder }</span>
                 </label>
             }
