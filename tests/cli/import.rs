@@ -18,7 +18,7 @@ fn the_scenario_goes_to_standard_output_and_runs() {
     let patroni = file("import-patroni.yml", PATRONI);
     let yaml = prints(&["import", &patroni, "--nodes", "2"]);
     let system = "title: Patroni\ndatabase:\n  product: patroni\n  nodes: [pg1, pg2]\n  ttl: 40s\n";
-    assert_eq!(yaml, format!("{system}names: {{P1: haproxy}}\nmachines:\n  assumed: [haproxy, M2, M3]\n"));
+    assert_eq!(yaml, format!("{system}names: {{P1: haproxy}}\nmachines:\n  assumed: [haproxy, M1, M2, M3]\n"));
     let imported = file("import-scenario.yaml", &prints(&["import", &patroni]));
     let run = |path: &str| prints(&["run", path, "--until", "5s"]).replace(path, "");
     assert_eq!(run(&patroni), run(&imported));

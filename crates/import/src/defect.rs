@@ -39,6 +39,8 @@ pub enum DefectKind {
     Strict,
     /// HAProxy's health check doesn't tell the master from the replicas.
     ReplicasPass,
+    /// Redis has fewer replicas than `min-replicas-to-write`.
+    TooFewReplicas,
     /// Patroni is paused.
     Paused,
     /// This setting keeps every replica from being promoted.

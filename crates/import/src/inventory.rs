@@ -75,6 +75,7 @@ fn is_secondary(file: &Source) -> bool {
     let is_variant = file.name.ends_with("service.conf")
         && read::recognize(file).is_some_and(|product| product.name == "redis-sentinel");
     is_variant
+        || paths::base_name(&file.name).to_lowercase().starts_with("readme")
         || EXTENSIONS.contains(&paths::extension(&file.name).to_lowercase().as_str())
         || foreign::recognize(file) == Some(Foreign::Ansible)
 }

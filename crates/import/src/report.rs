@@ -222,6 +222,8 @@ pub enum ScopeNote {
     BackendsLeftOut(Vec<String>),
     /// The location here has other timeouts than the imported one, which is second.
     OtherLocation(Place, Place),
+    /// This setting is inside a script's condition or function, and was left out.
+    InScriptBlock(Place),
     /// The script that is named here stops keepalived.
     ScriptStops(Place),
 }

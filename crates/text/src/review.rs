@@ -14,12 +14,13 @@ texts! {
     title: "Review", "配置评审";
     system: "System", "系统";
     findings: "Findings", "发现的问题";
-    defects: "Broken without any fault", "无需故障就存在的问题";
+    defects: "Broken without any fault", "配置本身的问题";
     patroni_command: "Editing a file doesn't change a running cluster. Use this command:", "只改文件不会影响运行中的集群，请执行以下命令：";
     redis_command: "To apply it until the next restart, run this on every Redis server:", "如需立即生效（重启后失效），请在每个 Redis 节点上执行：";
     all_nodes: "Make this change on every machine that runs the program:", "请在每台运行该程序的机器上做如下修改：";
     see_above: "The system survives each failure in this table, but it has the problems above.", "系统能承受下表中的每种故障，但仍存在上面列出的问题。";
     as_assumed: "The findings above say what this assumes.", "其中的假定见上文。";
+    machines: "Machines", "机器";
     own_hosts: "This assumes that no two machines share a host.", "这里假定每台机器各用一台主机。";
     none: "None of the changes that the review tried made a clear difference.", "评审尝试的各项修改都没有带来明显改善。";
     no_verdict: "The review can't tell whether a change helps, because the service is down without any fault.", "即使没有任何故障，服务也不可用，因此评审无法判断修改是否有效。";
@@ -51,6 +52,7 @@ fn product(finding: &Finding) -> &'static str {
 pub fn title(lang: Lang, finding: &Finding) -> String {
     let (problem, product) = (problem(lang, finding), product(finding));
     let condition = |assumption: &Assumption| match assumption {
+        Assumption::Nodes(count) => say!(lang, "you have {count} nodes", "共有 {count} 个节点"),
         Assumption::Sentinels(count) => say!(lang, "you have {count} Sentinels", "共有 {count} 个哨兵"),
         Assumption::BackupPriority(priority) => {
             say!(lang, "the backup's priority is {priority}", "备节点的优先级为 {priority}")
@@ -142,6 +144,11 @@ fn problem(lang: Lang, finding: &Finding) -> String {
             lang,
             "Without a tracked script, the VIP stays when the program dies",
             "没有检测脚本，进程崩溃后 VIP 不会漂移"
+        ),
+        Topic::NeedsAllReplicas => say!(
+            lang,
+            "min-replicas-to-write needs every replica, so losing one stops all writes",
+            "min-replicas-to-write 要求所有从节点在线，失去一个就无法写入"
         ),
         Topic::NopreemptIgnored => {
             say!(lang, "nopreempt has no effect with state MASTER", "state 为 MASTER 时 nopreempt 不生效")
@@ -332,9 +339,9 @@ pub fn price(lang: Lang, finding: &Finding) -> Option<String> {
         ),
         (Topic::NoTrackedScript, _) => words!(
             lang,
-            "the script belongs before vrrp_instance on every node, and must name your program's process exactly. \
+            "the script belongs before vrrp_instance on every node, with your process's exact name after pgrep -x. \
              If it fails on all nodes, none holds the VIP.",
-            "脚本要写在每个节点的 vrrp_instance 之前，进程名必须准确。如果所有节点的检查都失败，就没有节点持有 VIP。"
+            "脚本要写在每个节点的 vrrp_instance 之前，pgrep -x 后面要写准确的进程名。如果所有节点的检查都失败，就没有节点持有 VIP。"
         ),
         (Topic::AsyncReplication, _) => words!(
             lang,

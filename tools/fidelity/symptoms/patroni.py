@@ -95,5 +95,6 @@ CASES = {
     "patroni-pause": NO_FAILOVER,
     "patroni-nofailover": NO_FAILOVER,
     "patroni-units": Case(PROGRAM, "no failover to a replica whose lag is within the limit", no_failover_with_lag),
+    "patroni-timing-unit": Case(PROGRAM, "the leader lock doesn't have the configured ttl", ttl_is_ignored),
     "patroni-misplaced": Case(PROGRAM, "the leader lock doesn't have the configured ttl", ttl_is_ignored),
 }

@@ -52,11 +52,17 @@ def no_failover(network: Network, files: Files) -> bool:
     return not is_promoted
 
 
+def refuses_writes(network: Network, files: Files) -> bool:
+    master, _ = start(network, files)
+    return not happens_within(INFO_PERIOD_S, lambda: request(master.address, PORT, WRITE, rb"^\+OK"))
+
+
 REFUSES = Case(PROGRAM, "Sentinel refuses to start", refuses_to_start)
 NO_FAILOVER = Case(PROGRAM, "no failover when the master dies", no_failover)
 CASES = {
     "sentinel-comment": REFUSES,
     "sentinel-unknown-master": REFUSES,
+    "redis-min-replicas": Case(PROGRAM, "the master refuses writes", refuses_writes),
     "redis-priority": NO_FAILOVER,
     "sentinel-quorum": NO_FAILOVER,
 }

@@ -58,7 +58,7 @@ impl Writer {
             self.key("router")["proxy"]["proxies"] = proxies.into();
             self.name_others(&keepalived.nodes, proxies, Target::Proxy, "haproxy");
         } else if let Some(proxy) = &roles.proxy {
-            let proxies = proxy.nodes.names.len().clamp(1, *range_of(PROXIES).end());
+            let proxies = self.copies(proxy, *range_of(PROXIES).end());
             if proxies > 1 {
                 self.key("router")["proxy"]["proxies"] = proxies.into();
             }
@@ -170,6 +170,8 @@ impl Writer {
             CountSource::User => patroni.replace("etcd_members", &members.count.to_string()),
         }
         patroni.notes.retain(|note| members.source == CountSource::Assumed || !is_one_endpoint(note));
+        let has_etcd = dcs.is_some() || patroni.notes.iter().any(is_one_endpoint);
+        self.assumed.extend((members.source == CountSource::Assumed && !has_etcd).then_some(Target::Member(0)));
         self.assume(&members, machines, Target::Member);
         if machines.names.iter().any(Option::is_some) {
             self.name_others(machines, members.count, Target::Member, stem(product));

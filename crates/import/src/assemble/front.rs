@@ -52,7 +52,7 @@ impl Writer {
         let nodes = self.nodes(&balancer.others.names, backends.count, "server");
         self.assume(&backends, &balancer.others, backend);
         let most = *range_of("service.load_balancers.balancers").end();
-        let copies = balancer.nodes.names.len().clamp(1, most);
+        let copies = self.copies(balancer, most);
         if roles.database.is_none() && roles.keepalived.is_none() && copies == 1 {
             self.name_others(&balancer.nodes, 1, front, &product.name);
             let accepted = self.lists.apply(balancer, &Table::of_system(product, backends.count), |_| true);

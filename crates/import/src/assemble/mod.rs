@@ -106,6 +106,13 @@ impl Writer {
         Ok(scenario::read(&scenario.to_json()).map_err(Problem::Scenario)?)
     }
 
+    /// Returns how many machines run a load balancer without keepalived: its containers, or else one.
+    fn copies(&mut self, balancer: &Part, most: usize) -> usize {
+        let listed = balancer.nodes.names.len();
+        self.lists.notes.extend((listed > most).then_some(Note::CountReduced(balancer.product, listed, most)));
+        listed.clamp(1, most)
+    }
+
     /// Marks the machines that the files don't mention, if their number is assumed.
     fn assume(&mut self, count: &NodeCount, mentioned: &Machines, kind: Kind) {
         if count.source == CountSource::Assumed {

@@ -55,6 +55,12 @@ impl Lists {
             let given = part.given.iter().find(|given| table.product.setting(given.name) == Some(reading.setting));
             let error = given.and_then(|given| rejected.iter().find(|error| error.name == given.name));
             let reason = match (given, error) {
+                (Some(Given { place, .. }), Some(SettingError { problem: SettingProblem::Needs(_), .. }))
+                    if place.line > 0 && setting == "timeout queue" =>
+                {
+                    self.unmodelled.push(Unmodelled { product, setting, place: place.clone() });
+                    continue;
+                }
                 (Some(Given { place, .. }), Some(error)) if place.line > 0 || place.file.is_empty() => {
                     Reason::Rejected { error: Box::new(error.clone()), place: place.clone() }
                 }

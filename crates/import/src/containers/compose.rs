@@ -23,9 +23,17 @@ pub(super) fn read(file: &Source, files: &[Source], containers: &mut Containers)
         dotenv.iter().flat_map(|file| variables(file)).map(|each| (each.name, each.value)).collect();
     let root = project.manifest.root();
     let services = root.get("services").unwrap_or(root);
-    let is_swarm = ["placement:", "driver: overlay", "endpoint_mode:", "update_config:", ".Task.", "mode: global"]
-        .iter()
-        .any(|word| file.text.contains(word));
+    let is_swarm = [
+        "placement:",
+        "driver: overlay",
+        "endpoint_mode:",
+        "update_config:",
+        ".Task.",
+        "mode: global",
+        "restart_policy:",
+    ]
+    .iter()
+    .any(|word| file.text.contains(word));
     for Entry { line, key, value, .. } in services.entries().unwrap_or_default() {
         let mut container = Container {
             name: key.clone(),
@@ -61,7 +69,10 @@ struct Project<'a> {
 
 impl<'a> Project<'a> {
     fn resolve(&self, path: &str) -> Vec<&'a Source> {
-        paths::resolve(self.files, &format!("{}{path}", self.folder))
+        let mut files = paths::resolve(self.files, &format!("{}{path}", self.folder));
+        // A folder outside the project, such as the host's root, isn't the one that was given.
+        files.retain(|file| !path.starts_with(['/', '~']) || paths::base_name(&file.name) == paths::base_name(path));
+        files
     }
 
     fn read_service(&self, service: &Node, container: &mut Container) {

@@ -98,7 +98,9 @@ impl Program {
         // An application's image is often named after the database that it uses.
         let is_application =
             ["app", "api"].iter().any(|word| has_word(&images, word)) || ["node", "npm", "dotnet"].contains(&program);
+        let is_proxy = ["grpc-proxy", "gateway start"].iter().any(|mode| container.command.text.contains(mode));
         if is_application
+            || is_proxy
             || TOOLS.iter().any(|tool| [program, &images, &container.name].iter().any(|text| has_word(text, tool)))
         {
             return Vec::new();

@@ -116,9 +116,15 @@ pub(crate) fn read(files: &[Source], pick: &[String]) -> Result<(Vec<Source>, De
         compose::read(file, files, &mut containers)?;
     }
     kubernetes::read(files, &mut containers)?;
-    let mut all = Vec::new();
+    let mut all: Vec<(Option<Program>, Container)> = Vec::new();
     for container in containers.list {
-        let programs = Program::of(&container);
+        let mut programs = Program::of(&container);
+        // A sidecar often uses the image of the pod's main container.
+        programs.retain(|program| {
+            !all.iter().any(|(own, other)| {
+                *own == Some(*program) && other.name == container.name && other.manifest == container.manifest
+            })
+        });
         all.extend(programs.iter().map(|program| (Some(*program), container.clone())));
         all.extend(programs.is_empty().then_some((None, container)));
     }
@@ -143,6 +149,7 @@ pub(crate) fn read(files: &[Source], pick: &[String]) -> Result<(Vec<Source>, De
             None => others.push(container.name),
         }
     }
+    others.retain(|name| known.iter().all(|(_, container)| container.name != *name));
     deployment.note(ScopeNote::OtherServices, others);
     adopt_loose_files(&mut known, files, &mut deployment);
     let sources = sources(&known, &mut deployment);
@@ -171,6 +178,8 @@ impl Containers {
         // An image's entrypoint commonly fills the variables into its files, with envsubst or sed.
         let values: Variables =
             container.variables.iter().map(|each| (each.name.clone(), each.value.clone())).collect();
+        let constants: Variables =
+            container.scripts().flat_map(|script| script.text.lines().filter_map(constant)).collect();
         for text in container.files.iter_mut().map(|(_, file)| file).chain([&mut container.command]) {
             let used: BTreeSet<&str> = text
                 .text
@@ -182,8 +191,11 @@ impl Containers {
                 variable.is_filled_in |= used.contains(variable.name.as_str());
             }
             *text = text.map(|line| {
-                let filled =
-                    if self.bytes > MAX_FOLDER_BYTES { String::new() } else { template::fill(line, &[&values]) };
+                let filled = if self.bytes > MAX_FOLDER_BYTES {
+                    String::new()
+                } else {
+                    template::fill(line, &[&values, &constants])
+                };
                 self.bytes += copies.max(1) * filled.len();
                 filled
             });
@@ -196,7 +208,21 @@ impl Containers {
     }
 }
 
+/// Returns the variable to which a script's line gives a number, as `QUORUM=2` and `: ${QUORUM:=2}` do outside any block.
+fn constant(line: &str) -> Option<(String, String)> {
+    let (name, value) = line.trim_start_matches(": ${").split_once('=')?;
+    let value: u64 = value.trim_matches(['"', '}']).parse().ok()?;
+    Some((name.trim_end_matches(':').to_owned(), value.to_string()))
+}
+
 impl Container {
+    fn scripts(&self) -> impl Iterator<Item = &Source> {
+        self.files
+            .iter()
+            .filter(|(path, file)| paths::extension(path) == "sh" || file.text.starts_with("#!"))
+            .map(|(_, file)| file)
+    }
+
     fn variable(&self, name: &str) -> Option<&Variable> {
         self.variables.iter().rfind(|variable| variable.name == name)
     }
@@ -273,7 +299,10 @@ fn choose_manifest(
     let lacks_failover = |name: &str| known.iter().all(|each| each.1 != name || each.0 == Program::Redis);
     let default = (0..names.len())
         .min_by_key(|at| (lacks_failover(&names[*at]), names[*at] == "kubernetes", names[*at].len()))?;
-    let chosen = names.iter().position(|name| pick.contains(name)).unwrap_or(default);
+    let chosen = names
+        .iter()
+        .position(|name| pick.iter().any(|picked| picked == name || picked == paths::base_name(name)))
+        .unwrap_or(default);
     all.retain(|(_, container)| group(container) == names[chosen] || !names.contains(&group(container)));
     Some(Choice { product, names, chosen })
 }
@@ -318,6 +347,8 @@ fn sources(known: &[(Program, Container)], deployment: &mut Deployment) -> Vec<S
     for (index, (program, container)) in known.iter().enumerate() {
         let (texts, is_partial) = (program.configurations(container), program.lacks_file(container));
         partial.extend(is_partial.then(|| container.name.clone()));
+        let skipped = redis::first_conditional(container).filter(|_| *program == Program::Redis);
+        deployment.remarks.notes.extend(skipped.map(|place| Note::Scope(ScopeNote::InScriptBlock(place))));
         unknown.extend(images::unknown_variables(container, &texts));
         // Each host's Compose file may use the same name for its service.
         let namesakes = |among: &[(Program, Container)]| {

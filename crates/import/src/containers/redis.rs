@@ -50,16 +50,14 @@ pub(super) fn is_sentinel(container: &Container) -> bool {
 
 pub(super) fn configuration(program: Program, container: &Container) -> Source {
     let mut source = Source::empty(&container.manifest);
-    let is_script = |path: &str, file: &Source| paths::extension(path) == "sh" || file.text.starts_with("#!");
-    let scripts: Vec<&Source> =
-        container.files.iter().filter(|(path, file)| is_script(path, file)).map(|(_, file)| file).collect();
+    let scripts: Vec<&Source> = container.scripts().collect();
     let file = program.files(container).into_iter().find(|file| scripts.iter().all(|script| script.text != file.text));
     if let Some(file) = &file {
         source.append(file);
     }
     let directives = if program == Program::Sentinel { &SENTINEL_DIRECTIVES[..] } else { &NODE_DIRECTIVES };
-    for script in scripts.into_iter().chain([&container.command]) {
-        for (line, text) in script.lines() {
+    for (script, is_command) in scripts.into_iter().map(|script| (script, false)).chain([(&container.command, true)]) {
+        for (line, text) in script.lines().filter(|(_, text)| is_command || !is_conditional(text)) {
             for directive in directives_in(text, directives) {
                 source.push(directive, script.place(line));
             }
@@ -71,6 +69,19 @@ pub(super) fn configuration(program: Program, container: &Container) -> Source {
         bitnami_sentinel(container, &mut source);
     }
     source
+}
+
+/// Whether a script's line limits writes or promotions from inside a block, which may never run.
+fn is_conditional(line: &str) -> bool {
+    line.starts_with([' ', '\t'])
+        && directives_in(line, &NODE_DIRECTIVES)
+            .iter()
+            .any(|directive| directive.starts_with("min-") || directive.contains("-priority"))
+}
+
+/// Returns the first line of the container's scripts that is left out because it may never run.
+pub(super) fn first_conditional(container: &Container) -> Option<crate::Place> {
+    container.scripts().find_map(|script| Some(script.place(script.lines().find(|(_, text)| is_conditional(text))?.0)))
 }
 
 /// Returns the directives in a line of a script, whether they are flags, or text that is written to a file.

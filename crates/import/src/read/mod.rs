@@ -69,7 +69,9 @@ pub(crate) fn parts(inventory: &Inventory, options: &Options, remarks: &mut Rema
         parts.iter().filter_map(|part| part.choice.clone()).flat_map(|choice| choice.names).collect();
     rivals::keep_one_system(&mut parts, &options.pick, remarks);
     sections.extend(remarks.choices.iter().flat_map(|choice| choice.names.clone()));
-    match options.pick.iter().find(|name| !sections.contains(name)) {
+    let is_manifest =
+        |name: &str| remarks.choices.iter().any(|choice| crate::paths::base_name(&choice.names[choice.chosen]) == name);
+    match options.pick.iter().find(|name| !sections.contains(name) && !is_manifest(name)) {
         Some(unknown) => Err(Problem::NoSuchSection(unknown.clone(), sections).into()),
         None => Ok(parts),
     }

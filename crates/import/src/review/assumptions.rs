@@ -8,6 +8,8 @@ use crate::{CountSource, Import, NodeCount, Note, Reason};
 /// Something that the files don't show. The enum is exhaustive, so that a new variant doesn't compile until it has its text.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Assumption {
+    /// There are this many nodes.
+    Nodes(usize),
     /// There are this many Sentinels.
     Sentinels(usize),
     /// The backup, which has no file, has this priority.
@@ -68,6 +70,7 @@ pub(super) fn of(import: &Import, part: &Part, topic: Topic, changes: &[Change])
         {
             all.push(Assumption::ContainerSurvives);
         }
+        Topic::NeedsAllReplicas if is_assumed(&&import.nodes) => all.push(Assumption::Nodes(import.nodes.count)),
         Topic::LoneBalancer if part.nodes.counted.is_none() => all.push(Assumption::OnlyBalancer),
         Topic::LoneServer
             if part.others.hosts.iter().any(|host| host.contains(char::is_alphabetic) && host != "localhost") =>

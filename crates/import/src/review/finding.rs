@@ -48,6 +48,8 @@ pub enum Topic {
     NoHealthCheck,
     /// HAProxy retries on the server that has failed.
     NoRedispatch,
+    /// `min-replicas-to-write` needs every replica.
+    NeedsAllReplicas,
 }
 
 /// A change to the files.

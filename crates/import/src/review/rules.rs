@@ -1,19 +1,20 @@
 //! The changes that the review tries. A rule only proposes: the runs decide whether it becomes a finding.
 
+mod proposals;
+
 use ha_lab_engine::scenario::products::Product;
 use ha_lab_engine::scenario::{Action, Scenario, Target};
 use ha_lab_study::faults::FollowUp;
 use ha_lab_systems::ha::ingress::Ingress;
 use ha_lab_typed::{self as typed, Quantity};
 
-use super::assumptions;
 use super::changes::{self, Change};
-use super::finding::{Edit, Experiment, LAG_S, Topic, WRITES_PER_SECOND};
+use super::finding::{Edit, Experiment, LAG_S, Topic};
 use crate::assemble::assemble;
 use crate::part::{Origin, Part, table};
-use crate::patch::{LineEdit, Operation};
-use crate::template::Value;
-use crate::{BalancerNote, CountSource, DefectKind, Import, Note, Options};
+use crate::patch::Operation;
+
+use crate::{BalancerNote, DefectKind, Import, Note, Options};
 
 /// A first fault, and the actions that follow it.
 type Faults = (Action, Vec<FollowUp>);
@@ -37,6 +38,12 @@ pub(super) fn experiments(import: &Import) -> Vec<Experiment> {
         let mut rules = Rules { import, part, experiments: Vec::new() };
         match part.product.name.as_str() {
             "patroni" => rules.patroni(),
+            // Redis Cluster has no Sentinels.
+            "redis-sentinel"
+                if part
+                    .notes
+                    .iter()
+                    .any(|note| matches!(note, Note::Database(crate::DatabaseNote::RedisCluster(_)))) => {}
             "redis-sentinel" => rules.redis(part),
             "etcd" | "zookeeper" => rules.ensemble(part),
             "keepalived" => rules.keepalived(),
@@ -107,7 +114,18 @@ impl Rules<'_> {
         let line = format!("sentinel {down_after} {master} 5000");
         self.lower(Topic::Timeout(down_after), redis, &[(down_after, "5000", &line)], crash([Target::Master]));
 
-        if self.number(redis, "min-replicas-to-write") == Some(0) {
+        let (needed, replicas) = (self.number(redis, "min-replicas-to-write"), self.import.nodes.count as u64 - 1);
+        if needed == Some(replicas) {
+            let fewer = (replicas - 1).to_string();
+            self.set(
+                Topic::NeedsAllReplicas,
+                redis,
+                &[("min-replicas-to-write", &fewer, &format!("min-replicas-to-write {fewer}"))],
+                crash([Target::Node(1)]),
+            );
+        }
+        // With one replica, the limit would stop writes whenever either node is down.
+        if needed == Some(0) && replicas > 1 {
             let mut isolated = self.cut_off_master();
             isolated.1.push(repair(self.number(redis, down_after).unwrap_or(0), Action::Heal));
             let limit = [
@@ -295,139 +313,6 @@ impl Rules<'_> {
         if !is_stream {
             self.lower(Topic::Timeout(read.0), product, &[read], alone(Action::Freeze { on }));
         }
-    }
-
-    /// Proposes those changes that lower a setting.
-    fn lower(&mut self, topic: Topic, product: &'static Product, changes: &[Change], faults: Faults) {
-        let lowers = |(name, value, _): &Change| self.number(product, name) > read_number(product, name, value);
-        let changes: Vec<Change> = changes.iter().copied().filter(lowers).collect();
-        self.set(topic, product, &changes, faults);
-    }
-
-    fn set(&mut self, topic: Topic, product: &'static Product, changes: &[Change], faults: Faults) {
-        let settings: Vec<_> = changes.iter().map(|(name, value, _)| (*name, *value)).collect();
-        let edits = changes.iter().filter_map(|change| self.edit(product, *change)).collect();
-        let (import, part) = (self.import, self.part);
-        let lines: Vec<Vec<LineEdit>> = changes.iter().map(|change| changes::edits(part, *change)).collect();
-        let lines = if lines.iter().any(Vec::is_empty) { Vec::new() } else { lines.concat() };
-        if let Some(experiment) = self.patch(topic, edits, &lines, import.with(&product.name, &settings), faults) {
-            experiment.command = changes::command(part, changes, experiment.diff.is_some());
-            experiment.assumptions = assumptions::of(import, part, topic, changes);
-        }
-    }
-
-    /// Proposes the import of the edited files. If they can't be edited, it proposes `changed`, without a diff.
-    fn patch(
-        &mut self,
-        topic: Topic,
-        edits: Vec<Edit>,
-        lines: &[LineEdit],
-        changed: Option<Import>,
-        faults: Faults,
-    ) -> Option<&mut Experiment> {
-        let (patched, diff) = self.import.patched(lines).unzip();
-        let count = self.experiments.len();
-        self.propose(topic, self.part.product, edits, patched.or(changed), faults);
-        let experiment = self.experiments.get_mut(count)?;
-        experiment.diff = diff;
-        Some(experiment)
-    }
-
-    /// Proposes another number of nodes.
-    fn grow(&mut self, topic: Topic, count: usize, faults: Faults) {
-        let nodes = &self.import.nodes;
-        let place = if let CountSource::Listed(place) = &nodes.source { Some(place.clone()) } else { None };
-        self.propose(topic, nodes.product, vec![Edit::Machines(count, place)], self.import.with_nodes(count), faults);
-    }
-
-    fn propose(
-        &mut self,
-        topic: Topic,
-        product: &'static Product,
-        edits: Vec<Edit>,
-        changed: Option<Import>,
-        faults: Faults,
-    ) {
-        let Some(changed) = changed.filter(|changed| changed.scenario != self.import.scenario) else { return };
-        let mut systems = [self.import.scenario.clone(), changed.scenario];
-        if topic.counts_lost_writes() {
-            for clients in systems.iter_mut().map(|system| &mut system.clients) {
-                clients.read_permille = 500;
-                clients.mean_gap_us = Some(u64::from(clients.sites) * SECOND_US / (2 * WRITES_PER_SECOND));
-            }
-        }
-        if topic == Topic::Timeout("proxy_read_timeout") {
-            // nginx drops a request whose client has given up, so its own timeout matters only if clients wait longer.
-            for clients in systems.iter_mut().map(|system| &mut system.clients) {
-                clients.timeout_us = clients.timeout_us.max(10 * SECOND_US);
-            }
-        }
-        self.experiments.push(Experiment {
-            topic,
-            product,
-            edits,
-            systems,
-            fault: faults.0,
-            follow_ups: faults.1,
-            diff: None,
-            command: None,
-            assumptions: assumptions::of(self.import, self.part, topic, &[]),
-        });
-    }
-
-    /// Returns the edit that makes a change, or `None` if the setting already has the value.
-    fn edit(&self, product: &Product, (name, value, line): Change) -> Option<Edit> {
-        let number = self.number(product, name);
-        if number.is_some() && number == read_number(product, name, value) {
-            return None;
-        }
-        let Some(given) = self.part.get(name).filter(|given| given.place.line > 0) else {
-            return Some(self.add(product, name, line));
-        };
-        Some(match &given.value {
-            Value::Literal(_) => Edit::Set(given.place.clone(), line.into()),
-            Value::Missing(variable) | Value::Default { variable, .. } => {
-                Edit::Variable(variable.clone(), given.place.clone(), line.into())
-            }
-        })
-    }
-
-    /// Returns the edit that adds a setting, with the file and the section that it belongs in.
-    fn add(&self, product: &Product, name: &str, line: &str) -> Edit {
-        let mut files = self.import.files.iter().filter(|(_, of)| of.is_some_and(|of| of.name == product.name));
-        let file = match (product.name.as_str(), name) {
-            ("redis-sentinel", "quorum" | "down-after-milliseconds") => {
-                self.part.get("quorum").map_or("sentinel.conf".into(), |given| given.place.file.clone())
-            }
-            ("redis-sentinel", _) => "redis.conf".into(),
-            _ => self
-                .part
-                .anchors
-                .first()
-                .map(|anchor| &anchor.place.file)
-                .or_else(|| files.next().map(|(file, _)| file))
-                .unwrap_or(&product.title)
-                .clone(),
-        };
-        let section = match (product.name.as_str(), name) {
-            ("patroni", _) if self.part.has_operator => Some("spec.patroni"),
-            ("patroni", _) => self
-                .part
-                .notes
-                .iter()
-                .any(|note| matches!(note, Note::Database(crate::DatabaseNote::BootstrapOnly(_))))
-                .then_some("bootstrap.dcs"),
-            ("haproxy", "option redispatch") => Some("backend"),
-            ("haproxy", _) => Some("server"),
-            ("nginx", "max_fails") => Some("upstream"),
-            ("nginx", _) if self.import.parts.iter().any(|part| part.module == Some("stream")) => Some("stream"),
-            ("nginx", _) => Some("location"),
-            ("keepalived", "vrrp_script") => None,
-            ("keepalived", "weight") => Some("vrrp_script"),
-            ("keepalived", _) => Some("vrrp_instance"),
-            _ => None,
-        };
-        Edit::Add { file, section, line: line.into() }
     }
 
     /// Returns the cuts of the first node's links to the other nodes and the Sentinels. Clients still reach it.

@@ -257,3 +257,9 @@ fn a_finding_lists_what_it_assumes() {
         assert_eq!(of(&tracked, Topic::NoTrackedScript), None);
     }
 }
+
+#[test]
+fn min_replicas_to_write_leaves_room_for_one_failure() {
+    assert!(find(&[SENTINEL, "min-replicas-to-write 2\n"], Topic::NeedsAllReplicas).is_some());
+    assert!(find(&[SENTINEL, "appendonly yes\n", "replicaof r1 6379\n"], Topic::IsolatedMaster).is_none());
+}

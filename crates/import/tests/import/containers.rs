@@ -99,3 +99,22 @@ fn one_sentinel_is_not_made_three() {
     assert_eq!((machines(&import).as_str(), defects(&import)[0]), ("main copy watch", DefectKind::UnreachableQuorum));
     assert_eq!(import.scenario.layout().sentinels.len(), 1);
 }
+
+#[test]
+fn a_sidecar_and_a_monitor_of_the_host_are_no_members() {
+    let pod = format!("{}        - image: bitnami/zookeeper\n", include_str!("../files/kubernetes-zookeeper.yaml"));
+    assert_eq!(imported(&[("f", &pod)]).nodes.count, 5);
+    let compose = "services:\n  lb:\n    image: nginx\n    volumes: [./a.conf:/a.conf]\n  probe:\n    image: x\n    volumes: [/:/host]\n";
+    assert_eq!(machines(&imported(&[("c", compose), ("a.conf", "upstream u { server web; }")])), "web lb");
+}
+
+#[test]
+fn a_setting_in_a_function_of_a_script_is_left_out() {
+    let compose =
+        include_str!("../files/compose-sentinel.yml").replace("  copy:\n", "  copy:\n    volumes: [./a.sh:/a.sh]\n");
+    let import = imported(&[("c", &compose), ("a.sh", "unused() {\n  echo 'replica-priority 0' >> f\n}\n")]);
+    assert_eq!(defects(&import), [DefectKind::OneComposeHost]);
+    assert!(
+        import.notes.iter().any(|note| matches!(note, Note::Scope(ScopeNote::InScriptBlock(place)) if place.line == 2))
+    );
+}

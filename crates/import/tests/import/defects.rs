@@ -10,7 +10,7 @@ use serde_json::Value;
 use crate::support::defects;
 
 /// Each case with its defect, and whether the review has a diff that fixes it.
-const CASES: [(&str, DefectKind, bool); 24] = [
+const CASES: [(&str, DefectKind, bool); 26] = [
     ("etcd-flag-and-variable", DefectKind::FlagAndVariable, false),
     ("etcd-timeouts", DefectKind::ShortElectionTimeout, false),
     ("haproxy-patroni-health", DefectKind::ReplicasPass, true),
@@ -26,7 +26,9 @@ const CASES: [(&str, DefectKind, bool); 24] = [
     ("patroni-misplaced", DefectKind::Misplaced("ttl"), false),
     ("patroni-nofailover", DefectKind::NoCandidate("nofailover"), false),
     ("patroni-pause", DefectKind::Paused, false),
+    ("patroni-timing-unit", DefectKind::TimingUnit("loop_wait"), true),
     ("patroni-units", DefectKind::Unit("maximum_lag_on_failover"), false),
+    ("redis-min-replicas", DefectKind::TooFewReplicas, false),
     ("redis-priority", DefectKind::NoCandidate("replica-priority"), true),
     ("sentinel-comment", DefectKind::TrailingComment, true),
     ("sentinel-quorum", DefectKind::UnreachableQuorum, false),

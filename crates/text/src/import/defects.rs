@@ -26,6 +26,11 @@ pub fn title(lang: Lang, defect: &Defect) -> String {
             "Writes can reach replicas, because every node passes the health check",
             "所有节点都能通过健康检查，写请求可能发到从节点"
         ),
+        DefectKind::TooFewReplicas => say!(
+            lang,
+            "Redis refuses every write, unless you have more replicas",
+            "除非还有其他从节点，否则 Redis 会拒绝所有写入"
+        ),
         DefectKind::Paused | DefectKind::NoCandidate(_) | DefectKind::UnreachableQuorum => {
             say!(lang, "There is no automatic failover", "不会自动故障转移")
         }
@@ -34,7 +39,12 @@ pub fn title(lang: Lang, defect: &Defect) -> String {
             "keepalived ignores the script, so the VIP stays when the program dies",
             "keepalived 忽略了检测脚本，进程崩溃后 VIP 不会漂移"
         ),
-        DefectKind::SharedHost(..) | DefectKind::OneComposeHost => {
+        DefectKind::OneComposeHost => say!(
+            lang,
+            "One host is a single point of failure, unless you deploy this with Swarm",
+            "所在主机是单点故障（除非用 Swarm 部署）"
+        ),
+        DefectKind::SharedHost(..) => {
             say!(lang, "One host is a single point of failure", "所在主机是单点故障")
         }
         DefectKind::OneNode => {
@@ -106,6 +116,11 @@ fn cause(lang: Lang, defect: &Defect) -> String {
             "the check doesn't ask for the node's role. For Patroni, use option httpchk GET /primary on its API port. \
              For Redis, expect role:master from INFO replication.",
             "健康检查没有判断节点角色。Patroni 应在 API 端口上使用 option httpchk GET /primary；Redis 应检查 INFO replication 是否返回 role:master。"
+        ),
+        DefectKind::TooFewReplicas => say!(
+            lang,
+            "min-replicas-to-write exceeds the number of replicas. Keep it below that number, so that one node can fail.",
+            "min-replicas-to-write 大于从节点的数量。请让它小于从节点数量，这样才能容忍一个节点故障。"
         ),
         DefectKind::Paused => say!(
             lang,

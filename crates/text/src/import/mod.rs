@@ -228,7 +228,7 @@ pub fn all_skipped(lang: Lang, files: &[&str]) -> String {
 fn with_source(lang: Lang, subject: &str, source: &CountSource) -> String {
     match source {
         CountSource::Listed(place) => say!(lang, "{subject}, as listed at {place}.", "{subject}，见 {place}。"),
-        CountSource::Files => say!(lang, "{subject}, one for each file.", "{subject}，每个文件对应一个。"),
+        CountSource::Files => say!(lang, "{subject}, one for each configuration.", "{subject}，每份配置对应一个。"),
         CountSource::User => say!(lang, "{subject}, as you chose.", "{subject}，由你指定。"),
         CountSource::Assumed => {
             say!(lang, "{subject}. The files don't say, so this is assumed.", "{subject}。文件中没有写明，这是假定值。")
@@ -294,7 +294,7 @@ pub fn note(lang: Lang, note: &Note) -> String {
         Note::ProxyAssumed => say!(
             lang,
             "No file says how clients find the primary, so the HAProxy of Patroni's sample configuration is assumed. \
-             The review never fails it.",
+             Its own failure isn't simulated.",
             "文件中没有说明客户端如何找到主库，因此假定使用 Patroni 示例配置中的 HAProxy。评审不会让它发生故障。"
         ),
         Note::CountAssumed(product, count) => {

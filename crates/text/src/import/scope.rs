@@ -58,14 +58,9 @@ pub(super) fn note(lang: Lang, note: &ScopeNote) -> String {
     };
     match note {
         ScopeNote::Foreign(file, kind) => foreign(lang, file, *kind),
-        ScopeNote::OtherServices(names) => with(
-            words!(
-                lang,
-                "These containers are simulated only where a load balancer lists them",
-                "以下容器只有被负载均衡器列为后端时才会模拟"
-            ),
-            names,
-        ),
+        ScopeNote::OtherServices(names) => {
+            with(words!(lang, "The settings of these containers were not read", "没有读取以下容器的设置"), names)
+        }
         ScopeNote::NoConfiguration(names) => with(
             words!(
                 lang,
@@ -119,6 +114,11 @@ pub(super) fn note(lang: Lang, note: &ScopeNote) -> String {
             lang,
             "The location at {other} has other timeouts. The lab uses those of the main location, at {kept}.",
             "{other} 的 location 使用不同的超时。模拟时采用主要 location（{kept}）的设置。"
+        ),
+        ScopeNote::InScriptBlock(place) => say!(
+            lang,
+            "{place}: this setting is in a part of a script that may never run, so it was left out.",
+            "{place}：这项设置位于脚本中不一定执行的部分，已略去。"
         ),
         ScopeNote::ScriptStops(place) => say!(
             lang,

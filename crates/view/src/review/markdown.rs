@@ -24,7 +24,8 @@ pub fn markdown(lang: Lang, imported: &Import, review: &Review, page: Option<&st
     let (t, scenario) = (lang.review(), &imported.scenario);
     let mut report = Report { lang, page, blocks: Vec::new(), links: Vec::new() };
     report.heading(1, &i18n::labelled(lang, t.title, &scenario.title.en));
-    report.list(import::choices(lang, imported).iter().map(|choice| escape(choice)));
+    let machines = i18n::labelled(lang, t.machines, &imported.machine_names().join(", "));
+    report.list(import::choices(lang, imported).iter().chain([&machines]).map(|choice| escape(choice)));
     if !imported.defects.is_empty() {
         report.heading(2, t.defects);
     }

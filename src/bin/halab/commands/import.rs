@@ -166,7 +166,7 @@ fn print_questions(imported: &Import, out: &mut impl Write) -> io::Result<()> {
         ),
         (
             !imported.choices.is_empty(),
-            pick("Import another section with --pick NAME.", "可用 --pick NAME 导入其他配置段。"),
+            pick("Import one of the others with --pick NAME.", "可用 --pick NAME 导入其他选项。"),
         ),
     ];
     questions.iter().filter(|(is_open, _)| *is_open).try_for_each(|(_, question)| writeln!(out, "{question}"))

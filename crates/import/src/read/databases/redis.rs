@@ -135,6 +135,7 @@ pub(super) fn read(sources: &[&Source], options: &Options) -> Part {
     for (source, lines) in nodes.iter().chain(&sentinels) {
         read_node(source, lines, &mut part);
     }
+    check_min_replicas(&nodes, options.nodes, &mut part);
     read_priorities(&nodes, nodes.len() == replicas && nodes.len() != part.nodes.names.len(), &mut part);
     syntax::note_conditions(&mut part, sources);
     part
@@ -157,6 +158,21 @@ fn read_priorities(nodes: &[(&Source, Vec<Directive>)], lacks_master: bool, part
     {
         let fix = Operation::Value { key: NAME.into(), skip: 0, value: "100".into() };
         part.defect(DefectKind::NoCandidate(NAME), given.place.clone(), [(given.place.clone(), fix)]);
+    }
+}
+
+/// Compares `min-replicas-to-write` with the number of replicas, and notes a node that doesn't set it.
+fn check_min_replicas(nodes: &[(&Source, Vec<Directive>)], by_user: Option<usize>, part: &mut Part) {
+    const NAME: &str = "min-replicas-to-write";
+    let needed = part.number(NAME).filter(|needed| *needed > 0 && part.number("min-replicas-max-lag") != Some(0));
+    let Some((needed, place)) = needed.zip(part.get(NAME).map(|given| given.place.clone())) else { return };
+    if let Some((source, _)) = nodes.iter().find(|(_, lines)| lines.iter().all(|line| line.name != NAME)) {
+        part.note(Note::Conflict { setting: NAME.into(), kept: place.clone(), ignored: source.place(0) });
+    }
+    let count = by_user.or(part.nodes.counted.as_ref().map(|_| part.nodes.names.len()));
+    if let Some(count) = count.filter(|count| needed >= *count) {
+        part.defect(DefectKind::TooFewReplicas, place.clone(), None);
+        part.simplify(NAME, &count.saturating_sub(2).to_string(), place);
     }
 }
 
