@@ -71,7 +71,7 @@ mod tests {
         add_omitted_options(&mut document);
         let nodes = json!({"copy_us": "soon", "never_promoted": 0, "min_replicas": null, "monitor": null, "replica_priorities": []});
         assert_eq!(document["system"], json!({"master_standby": nodes}));
-        assert_eq!(document["machines"], json!({"names": [], "supervisor": null}));
+        assert_eq!(document["machines"], json!({"names": [], "assumed": [], "supervisor": null}));
         assert_eq!((document.get("service"), document.get("network")), (Some(&Value::Null), None));
     }
 }
