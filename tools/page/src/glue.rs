@@ -28,13 +28,14 @@ function fetchNow() {
     if (request.status !== 200) throw new Error(`${moreUrl}: ${request.status}`);
     return Uint8Array.from(request.responseText, (letter) => letter.charCodeAt(0));
 }
+const modulesOf = (file) => [file.slice(0, CODE_START), file.slice(CODE_START)];
 let isLoaded = false;
 function needWhole() {
     try {
-        const module = new WebAssembly.Module(early || fetchNow());
+        const modules = modulesOf(early || fetchNow()).map((bytes) => new WebAssembly.Module(bytes));
         isLoaded = true;
         early = null;
-        new WebAssembly.Instance(module, { ...__wbg_get_imports(), first: wasm });
+        for (const module of modules) new WebAssembly.Instance(module, { ...__wbg_get_imports(), first: wasm });
         setTimeout(becomeWhole); // The program is still running.
     } catch (error) {
         dispatchEvent(new CustomEvent('ha-lab-missing', { detail: error }));
@@ -47,14 +48,19 @@ new MutationObserver(async (_, watch) => {
     if (isLoaded) return;
     const response = await fetch(moreUrl).catch(() => ({}));
     if (!response.ok || isLoaded) return; // needWhole() tries again.
-    await WebAssembly.instantiate(await response.arrayBuffer(), { ...__wbg_get_imports(), first: wasm });
+    for (const bytes of modulesOf(await response.arrayBuffer())) {
+        if (isLoaded) return;
+        await WebAssembly.instantiate(bytes, { ...__wbg_get_imports(), first: wasm });
+    }
     becomeWhole();
 }).observe(document.documentElement, { attributeFilter: ['data-ready'] });
 ";
 
-pub fn with_more(script: &str, name: &str) -> Result<String> {
+/// Adds the loader of the file `name`, whose second module starts at the offset `code_start`.
+pub fn with_more(script: &str, name: &str, code_start: usize) -> Result<String> {
     ensure!(script.matches(IMPORTS).count() == 1, "the script is not what wasm-bindgen writes: no {IMPORTS}");
-    Ok(script.replace(IMPORTS, &format!("{IMPORTS}\n        more: {{ needWhole }},")) + &MORE.replace("NAME", name))
+    let loader = MORE.replace("NAME", name).replace("CODE_START", &code_start.to_string());
+    Ok(script.replace(IMPORTS, &format!("{IMPORTS}\n        more: {{ needWhole }},")) + &loader)
 }
 
 /// Moves the element that names the program to the top of the page, where the first script finds it and starts the download.

@@ -7,7 +7,7 @@
 //! 2. [`cold`](crate::cold) outlines the code that never ran into separate functions.
 //! 3. [`split`] keeps the functions that ran in `app…_bg.wasm`, with the data that they refer to
 //!    ([`data`](crate::data)). The full program goes into `app…_more.wasm`, which takes over the first part's memory
-//!    and tables.
+//!    and tables. That file holds two modules: the remaining data, and then the code.
 //! 4. [`glue`] fetches the full program once the page is ready, or immediately if the first part calls a missing
 //!    function.
 //!
@@ -19,7 +19,7 @@ use std::path::{Path, PathBuf};
 use anyhow::{Context as _, Result};
 
 use crate::html::{checksum, program};
-use crate::split::{self, Program};
+use crate::split::{self, Program, Split};
 use crate::{coverage, glue, visit};
 
 /// The program's files, whose names share a stem.
@@ -47,11 +47,13 @@ pub fn split_page(folder: &Path, linked: &Path) -> Result<()> {
     if let Some(file) = ha_lab_browser::variable("HALAB_SPLIT_LIST") {
         fs::write(file, split::largest(program)?)?;
     }
-    let (first, more) = split::in_two(program, &fs::read(linked)?)?;
+    let Split { first, data, code } = split::in_two(program, &fs::read(linked)?)?;
+    let code_start = data.len();
+    let more = [data, code].concat();
     let page = page.renamed(&[&first, &more, script.as_bytes()])?;
     fs::write(page.file("_bg.wasm"), first)?;
     fs::write(page.file("_more.wasm"), more)?;
-    Ok(fs::write(page.file(".js"), glue::with_more(&script, &format!("{}_more.wasm", page.stem))?)?)
+    Ok(fs::write(page.file(".js"), glue::with_more(&script, &format!("{}_more.wasm", page.stem), code_start)?)?)
 }
 
 impl Page {

@@ -23,6 +23,9 @@ use crate::order::by_name;
 /// The module name under which the full program imports from the first part.
 const FIRST: &str = "first";
 
+/// The largest module that Chromium compiles synchronously, as a stub requires.
+const MAX_MODULE_BYTES: usize = 8 << 20;
+
 /// Functions whose names contain one of these take the same paths in every first visit.
 const OURS: [&str; 2] = ["ha_lab", "yew"];
 
@@ -33,15 +36,46 @@ pub struct Program<'a> {
     pub reached: &'a [bool],
 }
 
-/// Returns the first part and the full program. `linked` is the linker's output.
-pub fn in_two(program: Program, linked: &[u8]) -> Result<(Vec<u8>, Vec<u8>)> {
+/// The modules of a split program.
+pub struct Split {
+    pub first: Vec<u8>,
+    /// The data that the first part lacks. It is a module of its own because of [`MAX_MODULE_BYTES`].
+    pub data: Vec<u8>,
+    /// The code of the full program.
+    pub code: Vec<u8>,
+}
+
+/// Splits the program. `linked` is the linker's output.
+pub fn in_two(program: Program, linked: &[u8]) -> Result<Split> {
     let mut first = Parts::of(program)?;
     let slots = first.make_first_part();
     let deferred = Linked::read(linked)?.unreachable_from(&first.constants());
     let pieces = first.take_data(&deferred)?;
     let mut whole = Parts::of(program)?;
-    whole.make_full_program(&slots, pieces)?;
-    Ok((by_name(&first.module.emit_wasm())?, by_name(&whole.module.emit_wasm())?))
+    whole.make_full_program(&slots)?;
+    let code = by_name(&whole.module.emit_wasm())?;
+    ensure!(
+        code.len() <= MAX_MODULE_BYTES,
+        "the full program has {} bytes of code, and Chromium can load only {MAX_MODULE_BYTES} on demand",
+        code.len()
+    );
+    Ok(Split { first: by_name(&first.module.emit_wasm())?, data: data_module(pieces), code })
+}
+
+/// Returns a module that writes `pieces` to their addresses in the first part's memory.
+fn data_module(pieces: Vec<(u32, Vec<u8>)>) -> Vec<u8> {
+    let mut module = Module::default();
+    let (memory, _) = module.add_import_memory(FIRST, "m", false, false, 0, None, None);
+    put_data(&mut module, memory, pieces);
+    module.emit_wasm()
+}
+
+fn put_data(module: &mut Module, memory: MemoryId, pieces: impl IntoIterator<Item = (u32, Vec<u8>)>) {
+    for (address, bytes) in pieces.into_iter().filter(|(_, bytes)| !bytes.is_empty()) {
+        let offset = ConstExpr::Value(Value::I32(address.cast_signed()));
+        let id = module.data.add(DataKind::Active { memory, offset }, bytes);
+        module.memories.get_mut(memory).data_segments.insert(id);
+    }
 }
 
 /// Lists the first part's functions with their sizes in instructions, largest first.
@@ -207,11 +241,11 @@ impl Parts {
             let end = start + bytes.len() as u32;
             let part = |range: Range<u32>| bytes[(range.start - start) as usize..(range.end - start) as usize].to_vec();
             for range in data.iter().filter(|range| start <= range.start && range.end <= end) {
-                self.put_data([(from, part(from..range.start))]);
+                put_data(&mut self.module, self.memory, [(from, part(from..range.start))]);
                 taken.push((range.start, part(range.clone())));
                 from = range.end;
             }
-            self.put_data([(from, part(from..end))]);
+            put_data(&mut self.module, self.memory, [(from, part(from..end))]);
         }
         Ok(taken)
     }
@@ -234,20 +268,10 @@ impl Parts {
         Ok(taken)
     }
 
-    fn put_data(&mut self, pieces: impl IntoIterator<Item = (u32, Vec<u8>)>) {
-        let memory = self.memory;
-        for (address, bytes) in pieces.into_iter().filter(|(_, bytes)| !bytes.is_empty()) {
-            let offset = ConstExpr::Value(Value::I32(address.cast_signed()));
-            let id = self.module.data.add(DataKind::Active { memory, offset }, bytes);
-            self.module.memories.get_mut(memory).data_segments.insert(id);
-        }
-    }
-
-    /// Turns the module into the full program, which uses the first part's memory, fills its table, and adds the
-    /// missing data. `slots` are the indices of the functions for the new slots.
-    fn make_full_program(&mut self, slots: &[usize], data: Vec<(u32, Vec<u8>)>) -> Result<()> {
+    /// Turns the module into the full program, which uses the first part's memory and fills its table. `slots` are the
+    /// indices of the functions for the new slots.
+    fn make_full_program(&mut self, slots: &[usize]) -> Result<()> {
         self.take_segments()?;
-        self.put_data(data);
         let module = &mut self.module;
         let exports: Vec<ExportId> = module.exports.iter().map(walrus::Export::id).collect();
         for id in exports {
