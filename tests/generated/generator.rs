@@ -13,8 +13,8 @@ use ha_lab_systems::ha::inspect::short_name;
 
 use crate::description::{Description, EVENT};
 use crate::options::{
-    APP_CALLS, APPS, CACHE, Choice, DATABASES, DEPENDENCY, ENVIRONMENT, EVENTS, INGRESSES, LAN, LOAD_BALANCERS,
-    RANDOM_FAULTS, ROUTERS,
+    APP_CALLS, APPS, CACHE, CHANGES, Choice, DATABASES, DEPENDENCY, ENVIRONMENT, EVENTS, INGRESSES, LAN,
+    LOAD_BALANCERS, RANDOM_FAULTS, ROUTERS,
 };
 
 const ZONES: [&str; 3] = ["east", "north", "west"];
@@ -172,6 +172,11 @@ impl Generator {
             }
         }
         self.draw("", RANDOM_FAULTS);
+        while self.chance(30) {
+            let words: Vec<_> = self.pick(CHANGES).split(' ').map(|word| self.fill(word, &machines)).collect();
+            let at_ms = self.rng.between(2_000, self.until_s * 700);
+            self.add(&[(EVENT.to_owned(), format!("{at_ms}ms: {}", words.join(" ").trim_end()))]);
+        }
     }
 
     /// Returns a word of an event's template, with a name or a duration in place of a placeholder.
@@ -218,10 +223,10 @@ fn every_product_option_and_event_can_be_generated() {
         }
     }
     let systems = [
-        "load_balancers: {product: nginx, keepalived: true}\ndatabase: {backup: on}\n",
+        "load_balancers: {product: nginx, keepalived: true}\ndatabase: {backup: on}\ncache: on\ndependency: on\n",
         "dns: true\napp: 2\ndatabase: patroni\nzones: [east, west]\n",
     ];
-    for template in EVENTS {
+    for template in EVENTS.iter().chain(CHANGES) {
         let fill = |server| {
             let names = [("SERVER", server), ("SERVER", "B"), ("NODE", "A"), ("MACHINE", "C"), ("MACHINE", "B")];
             let others = [("ZONE", "east"), ("ZONE", "west"), ("FOR", "for 1s")];

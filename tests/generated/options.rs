@@ -297,3 +297,23 @@ pub const EVENTS: &[&str] = &[
     "isolate ZONE FOR",
     "move traffic to ZONE",
 ];
+
+/// Changes that an operator makes while the system runs.
+pub const CHANGES: &[&str] = &[
+    "set clients.attempts=1",
+    "set clients.attempts=4",
+    "set clients.timeout=400ms",
+    "set clients.timeout=4s",
+    "set clients.circuit_breaker=off",
+    "set load_balancers.check=off",
+    "set load_balancers.check.deep=on",
+    "set load_balancers.rate_limit=20/s",
+    "set app.workers=1",
+    "set app.database.circuit_breaker=on",
+    "set app.fallbacks.skip_dependency=on",
+    "set dependency.bulkhead=2",
+    "set cache.coalesce=off",
+    "set app.nodes=1",
+    "set app.nodes=5",
+    "drain ZONE FOR",
+];

@@ -26,6 +26,9 @@ pub fn action(lang: Lang, action: &Action) -> String {
 
 /// Like [`action`], but uses the system's machine names.
 pub fn action_among(lang: Lang, action: &Action, names: &Names) -> String {
+    if matches!(action, Action::Set { .. } | Action::Scale { .. }) {
+        return about(lang, action_label(lang, action).name, &super::choice(lang, action));
+    }
     let mut copy = action.clone();
     let row = copy.row(ANY, ANY);
     let details =
@@ -122,6 +125,13 @@ pub fn unable_among(lang: Lang, error: &ActionError, names: &Names) -> String {
                 "一次运行最多保留 {max} 个手动操作：请撤销一些，或重新开始。"
             )
         }
+        ActionError::TooManyApps(max) => say!(lang, "This system can't have more than {max} app servers.", "该系统最多只能有 {max} 台应用服务器。"),
+        ActionError::NotBalanced => words!(
+            lang,
+            "These machines can't be drained, because no running load balancer is in front of them.",
+            "这些机器前面没有正在运行的负载均衡器，无法摘除流量。"
+        )
+        .into(),
         ActionError::TooManyNodes(max) => {
             say!(
                 lang,

@@ -58,6 +58,12 @@ texts! {
     drag: "Drag machines into it, or press + there.", "可以把机器拖进去，或点击其中的 +。";
     lan: "The network now has the latencies of a LAN.", "网络延迟已改为局域网水平。";
 
+    spread: "Spread the machines over all zones", "把机器均匀分布到各可用区";
+    was_spread: "Each tier is now spread over the zones.", "各层的机器已均匀分布到各可用区。";
+    needs_second_zone: "Add a second zone first.", "请先添加第二个可用区。";
+    live: "Change the running system", "在运行中修改";
+    live_explain: "Changes apply from now on, and the run continues.", "修改从此刻起生效，运行不中断。";
+    replay_explain: "Changes apply from the start, and the run is replayed.", "修改从头生效，运行会重放。";
     last_zone: "You can't remove the only zone.", "不能删除唯一的可用区。";
     last_clients: "A service needs at least one client group.", "至少需要一组客户端。";
     last_tier: "A service needs app servers or a database.", "应用服务器和数据库至少要保留一个。";

@@ -9,7 +9,7 @@ use ha_lab_systems::ha::message::Command;
 use super::action::{amount, target_names};
 use super::by_hand::{dropped_message, timer_name};
 use super::labels::labels;
-use super::{Label, Lang, Names, length, ppm, times};
+use super::{Label, Lang, Names, length, ppm, setting, times};
 
 labels! {
     /// The labels of all actions, manual or scheduled.
@@ -22,6 +22,10 @@ labels! {
     cut_zones: "Cut the zone link", "Blocks all traffic between two zones. Both keep running."; "断开可用区间链路", "两个可用区之间无法通信，但各自仍在运行。";
     mend_zones: "Reconnect the zones", "Traffic flows between the two zones again."; "恢复可用区间链路", "两个可用区恢复通信。";
     move_traffic: "Move the traffic", "DNS or the global balancer sends all clients to one zone, or to all zones again."; "切换流量", "让 DNS 或全局负载均衡把所有客户端切到一个可用区，或恢复到全部可用区。";
+    drain_zone: "Drain a zone", "The zone gets no new requests, and the other zones share its load."; "摘除可用区流量", "该可用区不再接收新请求，负载由其他可用区分担。";
+    ready_zone: "Put a zone back", "The drained zone gets requests again."; "恢复可用区流量", "被摘除的可用区重新接收请求。";
+    scale: "Scale the app servers", "Starts more app servers, or drains the last ones."; "应用服务器扩缩容", "启动更多应用服务器，或排空最后几台。";
+    set: "Change a setting", "Changes a timeout, retries or overload protection while the system runs."; "修改配置", "在系统运行时修改超时、重试或过载保护。";
     machine_crash: "Crash the machine", "The whole machine stops suddenly. Other nodes are not notified."; "整机崩溃", "整台机器突然停止，没有任何通知。";
     power_loss: "Cut the power", "The machine stops, and writes that were not synced are lost."; "断电", "机器停止，未落盘的写入丢失。";
     restart: "Restart", "Boots the machine, or restarts its process, which recovers from disk. A frozen machine is rebooted."; "重启", "机器开机，或重新启动进程，从磁盘上的数据恢复；冻结的机器会强制重启。";
@@ -82,6 +86,10 @@ pub fn action_label(lang: Lang, action: &Action) -> &'static Label {
         Action::CutZones { .. } => &labels.cut_zones,
         Action::MendZones { .. } => &labels.mend_zones,
         Action::MoveTraffic { .. } => &labels.move_traffic,
+        Action::DrainZone { .. } => &labels.drain_zone,
+        Action::ReadyZone { .. } => &labels.ready_zone,
+        Action::Scale { .. } => &labels.scale,
+        Action::Set { .. } => &labels.set,
         Action::MachineCrash { .. } => &labels.machine_crash,
         Action::PowerLoss { .. } => &labels.power_loss,
         Action::Restart { .. } => &labels.restart,
@@ -148,6 +156,8 @@ pub fn choice_among(lang: Lang, action: &Action, names: &Names) -> String {
         }
         (Action::Gray { hang: false, .. }, ..) => words!(lang, "requests fail", "请求失败").into(),
         (Action::Gray { hang: true, .. }, ..) => words!(lang, "requests hang", "请求挂起").into(),
+        (Action::Scale { apps }, ..) => apps.to_string(),
+        (Action::Set { option, to }, ..) => setting::change(lang, *option, *to),
         (Action::MoveTraffic { zone: None }, ..) => words!(lang, "all zones", "全部可用区").into(),
         _ if row.undo.as_ref() == Some(action) => words!(lang, "back to normal", "恢复正常").into(),
         (_, _, TargetsMut::Way(_, _, true)) => lang.texts().both_ways.into(),
@@ -394,7 +404,11 @@ fn command(lang: Lang, actor: &str, order: Command, names: &Names) -> String {
             "the operator forces a new cluster with {actor} as its only member",
             "值班人员强制建立新集群，{actor} 是唯一的成员"
         ),
-        Command::AddNode(_) => say!(lang, "{actor} is added to the system", "添加节点 {actor}"),
+        Command::Set(option, to) => {
+            let change = setting::change(lang, option, to);
+            say!(lang, "{actor} is reconfigured: {change}", "{actor} 的配置已修改：{change}")
+        }
+        Command::AddNode(_) | Command::AddApp(_) => say!(lang, "{actor} is added to the system", "添加节点 {actor}"),
         Command::BecomeVoter => {
             say!(lang, "{actor} has caught up and becomes a voter", "{actor} 已追上数据，开始参与投票")
         }
@@ -510,7 +524,8 @@ fn command_briefly(lang: Lang, command: Command, names: &Names) -> String {
         Command::NoSpace(true) => words!(lang, "over quota", "超出配额").into(),
         Command::NoSpace(false) => words!(lang, "space freed", "已释放空间").into(),
         Command::ForceNewCluster => words!(lang, "forced new cluster", "强制新集群").into(),
-        Command::AddNode(_) => words!(lang, "added", "已添加").into(),
+        Command::Set(option, to) => setting::mark(lang, option, to),
+        Command::AddNode(_) | Command::AddApp(_) => words!(lang, "added", "已添加").into(),
         Command::BecomeVoter => words!(lang, "becomes a voter", "参与投票").into(),
         Command::CrashLoop => words!(lang, "crash loop", "反复崩溃").into(),
         Command::BackOff(_) => words!(lang, "restart delayed", "推迟重启").into(),

@@ -132,6 +132,8 @@ mod sentinel;
 pub mod series;
 mod service_labels;
 pub mod service_stage;
+#[doc(hidden)]
+pub mod setting;
 mod share;
 pub mod spacetime;
 pub mod status;

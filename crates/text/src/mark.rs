@@ -83,6 +83,8 @@ pub fn fault_mark(lang: Lang, origin: Origin, fault: &Fault<Ha>, name: &str) -> 
         Fault::Command(_, Command::AddNode(_) | Command::AddMember(_) | Command::Join) => {
             words!(lang, "Node added", "添加节点").into()
         }
+        Fault::Command(_, Command::AddApp(_)) => say!(lang, "{name} added", "添加 {name}"),
+        Fault::Command(_, Command::Set(option, to)) => super::setting::mark(lang, option, to),
         Fault::Command(_, Command::BecomeVoter) => words!(lang, "Voter added", "加入投票").into(),
         Fault::Command(_, Command::RemoveMember(_)) => say!(lang, "{name} removed", "{name} 被移除"),
         Fault::Command(_, Command::FireTimer(_)) => say!(lang, "{name}: timer fired", "{name} 定时器触发"),

@@ -152,6 +152,11 @@ fn unsupported(lang: Lang, reason: &Unsupported) -> String {
             "No standby is synchronous in this scenario. Write “standby”, or turn on synchronous replication.",
             "该场景中没有同步备节点。请写“standby”，或开启同步复制。"
         ),
+        Unsupported::FixedOption(key) => say!(
+            lang,
+            "{key} can't change during a run. Timeouts, retries, health checks, overload protection and app.nodes can.",
+            "{key} 不能在运行中修改。可以修改的有超时、重试、健康检查、过载保护和 app.nodes。"
+        ),
         Unsupported::NoJitter => say!(
             lang,
             "The lab doesn't model a backoff without jitter. With “full_jitter: false”, it adds up to half the backoff.",

@@ -220,6 +220,12 @@ impl Names {
         }
     }
 
+    /// Appends the next app server to the [machines](Self::machines).
+    #[doc(hidden)]
+    pub fn add_app(&mut self) {
+        self.parts.push(Part::App(self.parts.iter().filter(|part| matches!(part, Part::App(_))).count() as u8));
+    }
+
     /// Whether a machine is a data node that was added during the run. Those come after the clients.
     pub(super) fn was_added(&self, machine: MachineId) -> bool {
         matches!(self.part(machine), Some(Part::Data(_)))

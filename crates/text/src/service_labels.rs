@@ -87,6 +87,8 @@ labels! {
     rate_limit: "Rate limit", "A token bucket rejects the requests that exceed a rate."; "限流", "用令牌桶拒绝超出速率的请求。";
     per_second: "Requests per second", "The rate that each machine allows."; "每秒请求数", "每台机器允许的请求速率。";
     rate_limit_burst: "Burst", "The number of requests that may briefly exceed the rate."; "突发量", "允许短时间超出速率的请求数。";
+    has_crash_after: "Crashes from overload", "The process runs out of memory if its queue overflows for too long."; "过载崩溃", "队列持续溢出时，进程因内存耗尽而崩溃。";
+    crash_after: "Time until the crash", "How long the queue can overflow before the process crashes."; "崩溃前的过载时长", "队列溢出多久之后进程崩溃。";
     has_shed_after: "Load shedding", "Rejects a request that has waited too long in the queue, instead of serving it late."; "过载丢弃", "直接拒绝排队过久的请求，不再处理。";
     shed_after: "Maximum queue time", "A request that has waited longer than this is rejected."; "最长排队时间", "排队超过该时间的请求会被拒绝。";
 

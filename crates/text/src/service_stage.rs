@@ -42,6 +42,7 @@ texts! {
     idle: "idle", "空闲";
     probes_only: "probes only", "仅探测";
 
+    zone_drained: "drained", "已摘除流量";
     zone_down: "down", "故障";
     fail: "Fail", "模拟故障";
     restore: "Restore", "恢复";

@@ -129,6 +129,11 @@ pub(super) fn note(lang: Lang, actor: &str, note: Note, names: &Names) -> String
             say!(lang, "{actor} got an answer from a fallback: {kind}.", "{actor} 收到降级响应：{kind}。")
         }
         Note::Breaker { hop, state, failed, calls } => breaker(lang, actor, callee(lang, hop), state, failed, calls),
+        Note::OutOfMemory => say!(
+            lang,
+            "{actor} has been overloaded for too long, runs out of memory and crashes.",
+            "{actor} 持续过载，内存耗尽而崩溃。"
+        ),
         Note::ReadOnly { on: true } => say!(
             lang,
             "{actor} enters read-only mode after a failed write, and rejects writes immediately.",

@@ -5,6 +5,7 @@ use ha_lab_sim::{MachineId, Status, World};
 use ha_lab_systems::ha::action::{ANY, Menu, TargetsMut, USUAL};
 use ha_lab_systems::ha::cluster::EnsembleConfig;
 use ha_lab_systems::ha::ingress::Ingress;
+use ha_lab_systems::ha::service::Tier;
 use ha_lab_systems::ha::{Config, Ha, Layout, Node};
 use ha_lab_text::{Label, Lang, Names, Terminology, about, action_label, choice_among};
 
@@ -34,6 +35,10 @@ pub(super) fn is_offered(action: &Action, layout: &Layout) -> bool {
         Action::Promote { .. } => layout.data.len() > 1 && !has_balancers && !has_members,
         Action::Drain { .. } | Action::Ready { .. } => !drainable(layout).is_empty(),
         Action::MoveTraffic { .. } => layout.service.ingress.is_some(),
+        Action::DrainZone { .. } | Action::ReadyZone { .. } => {
+            layout.service.ingress.is_some() || !layout.machines_of(Tier::LoadBalancers).is_empty()
+        }
+        Action::Scale { .. } => !layout.machines_of(Tier::Apps).is_empty(),
         Action::Join { .. } | Action::Leave { .. } => has_balancers && has_members,
         Action::CancelScheduled { .. } | Action::RestoreScheduled { .. } | Action::AddNodeBeside { .. } => false,
         Action::AddNode => !layout.is_direct_pool && (layout.data.len() > 1 || has_balancers),
@@ -144,8 +149,11 @@ pub fn on_system(layout: &Layout, zones: usize, names: &Names, lang: Lang) -> Ve
     let is_like_etcd =
         [Some(names.dialect), names.manager.map(|(dialect, _)| dialect)].contains(&Some(Terminology::Raft));
     let mut buttons = buttons(menu, layout, (lang, names), |action, targets| {
-        if matches!(action, Action::MoveTraffic { .. }) {
-            return zones > 0;
+        match action {
+            Action::MoveTraffic { .. } => return zones > 0,
+            // A tier's panel has these.
+            Action::Set { .. } | Action::Scale { .. } => return false,
+            _ => {}
         }
         is_like_etcd && matches!(targets, TargetsMut::Manager)
             || matches!(

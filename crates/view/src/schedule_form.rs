@@ -3,8 +3,9 @@
 //! Each scheduled entry has a time (fixed, or random within a range), an action and a target. Changing the action keeps
 //! the target if the new action accepts it.
 
-use ha_lab_engine::scenario::{Action, RandomFaults, Target, to_value};
+use ha_lab_engine::scenario::{Action, RandomFaults, Setting, Target, to_value};
 use ha_lab_systems::ha::action::{ANY, Group, Menu, TargetsMut};
+use ha_lab_systems::ha::options::FieldType;
 use ha_lab_text::{Label, Lang, about, action_label, length, within, zone_choice};
 use serde_json::{Value, json};
 
@@ -127,6 +128,7 @@ fn action(form: &mut Form, at: &str, targets: &Targets, is_allowed: impl Fn(&Act
         Some(TargetsMut::ZoneLink(..)) => {
             summary.extend([0, 1].map(|end| zone(form, &format!("{base}/between/{end}"), targets, lang)));
         }
+        Some(TargetsMut::Network) if tag == "set" => summary.push(setting(form, &base, targets, lang)),
         Some(TargetsMut::Shard(_)) => summary.push(shard(form, &format!("{base}/shard"), lang)),
         Some(
             TargetsMut::Nodes
@@ -159,12 +161,39 @@ fn amounts(form: &mut Form, base: &str, tag: &str, lang: Lang) {
         &[
             ("permille", permille, Unit::Times),
             ("ppm", s.lost, Unit::Ppm),
+            ("apps", lang.service_options().app_nodes, Unit::Count),
             ("latency_us", s.longer_by, Unit::Ms),
             ("jitter_us", s.jitter, Unit::Ms),
             ("by_us", s.jumps_by, Unit::Seconds),
             ("ppb", s.gains, Unit::Drift),
         ],
     );
+}
+
+/// Adds the choice of a setting and its new value, and returns the setting's name.
+fn setting(form: &mut Form, at: &str, targets: &Targets, lang: Lang) -> String {
+    use ha_lab_text::setting::{label, name, subject};
+    let current = form.value(at);
+    let chosen = current["option"].as_str().and_then(Setting::at);
+    let choice = |(option, value)| {
+        let to = Setting::field(option).when_on.map_or_else(|| to_value(&value), Value::from);
+        let contents =
+            if chosen == Some(option) { current.clone() } else { json!({ "option": option.path(), "to": to }) };
+        Choice { group: subject(lang, option), name: name(lang, option).into(), explain: "", contents }
+    };
+    form.add(
+        at,
+        lang.actions().set,
+        Control::Choice(targets.scenario.settings().into_iter().map(choice).collect()),
+        true,
+    );
+    let Some(option) = chosen else { return String::new() };
+    let control = match option.field().holds {
+        FieldType::Number { unit, .. } if !current["to"].is_boolean() => Control::Number(unit.into()),
+        _ => Control::Flag,
+    };
+    form.add(&format!("{at}/to"), label(lang, option), control, true);
+    name(lang, option)
 }
 
 /// Adds the target of a switchover.
@@ -275,8 +304,8 @@ fn kinds(current: &Value, targets: &Targets, lang: Lang) -> Vec<(Action, Choice)
     let is_offered = |action: &Action| match action {
         Action::ZoneDown { .. } | Action::ZoneUp { .. } => !targets.scenario.network.zones.is_empty(),
         Action::CutZones { .. } | Action::MendZones { .. } => targets.scenario.network.zones.len() > 1,
-        Action::MoveTraffic { .. } => {
-            targets.layout.service.ingress.is_some() && !targets.scenario.network.zones.is_empty()
+        Action::MoveTraffic { .. } | Action::DrainZone { .. } | Action::ReadyZone { .. } => {
+            is_offered(action, &targets.layout) && !targets.scenario.network.zones.is_empty()
         }
         Action::ServiceCrash { .. } => !targets.subjects_of("service_crash").is_empty(),
         Action::AddMember { .. }

@@ -124,7 +124,7 @@ impl Sides {
     fn places_added_node(&mut self, record: &RecordedEvent) -> bool {
         let Event::Fault { fault, .. } = record.event else { return false };
         match fault {
-            Fault::Command(_, Command::AddNode(node)) => self.added = Some((record.at, node)),
+            Fault::Command(_, Command::AddNode(node) | Command::AddApp(node)) => self.added = Some((record.at, node)),
             Fault::Heal => self.groups = 0,
             Fault::Partition(groups) => {
                 let before = std::mem::replace(&mut self.groups, groups);
@@ -226,6 +226,9 @@ impl<'a> MarkWriter<'a> {
         let Row { fault, whom, .. } = action.row(ANY, ANY);
         let names = whom.targets().into_iter().map(|target| self.names.target(self.lang, *target)).collect();
         let what = match fault {
+            None if let ha_lab_engine::scenario::Action::Set { option, to } = entry.action => {
+                What::Fault(Origin::Schedule, Fault::Command(ANY, Command::Set(option, to)))
+            }
             Some(fault) => What::Fault(Origin::Schedule, fault),
             None => What::Command(action_label(self.lang, &entry.action).name),
         };

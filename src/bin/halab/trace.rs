@@ -40,8 +40,10 @@ impl Sink<Ha> for Writer {
         if self.error.is_some() {
             return;
         }
-        if matches!(event, Event::Fault { fault: Fault::Command(_, Command::AddNode(_)), .. }) {
-            self.names.add_node();
+        match event {
+            Event::Fault { fault: Fault::Command(_, Command::AddNode(_)), .. } => self.names.add_node(),
+            Event::Fault { fault: Fault::Command(_, Command::AddApp(_)), .. } => self.names.add_app(),
+            _ => {}
         }
         let line =
             format!("{{\"t_us\":{},\"seq\":{order},{}\n", at.us(), &event_json(event, &self.names).to_string()[1..]);

@@ -184,6 +184,12 @@ impl Player {
         self.run.now()
     }
 
+    /// Returns the machines at the furthest time on this branch, including those that are added after the playhead.
+    #[doc(hidden)]
+    pub fn furthest_layout(&self) -> &ha_lab_systems::ha::Layout {
+        self.furthest.as_ref().map_or(&self.run, |furthest| &furthest.run).layout()
+    }
+
     /// Returns the furthest time reached on this branch.
     pub fn explored(&self) -> SimTime {
         self.furthest.as_ref().map_or(self.now(), |furthest| furthest.at().max(self.now()))

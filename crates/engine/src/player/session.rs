@@ -2,6 +2,7 @@
 
 use ha_lab_sim::SimTime;
 use ha_lab_systems::ha::limits::SEATS;
+use ha_lab_systems::ha::service::Tier;
 use serde_json::{Value, json};
 
 use super::Player;
@@ -55,7 +56,10 @@ fn read(document: &Value, list: &'static str) -> Result<Vec<(SimTime, Action)>, 
     let lists = [&document["scenario"]["faults"]["scheduled"], &document["actions"], &document["undone"]];
     let all = lists.into_iter().filter_map(Value::as_array).flatten();
     let adds_node = |item: &&Value| item["do"] == "add_node" || item["do"].get("add_node_beside").is_some();
-    let additions = vec![json!({ "at_us": 0, "do": "add_node" }); all.filter(adds_node).take(SEATS).count()];
+    let mut additions =
+        vec![json!({ "at_us": 0, "do": "add_node" }); all.clone().filter(adds_node).take(SEATS).count()];
+    let most_apps = all.filter_map(|item| item["do"]["scale"]["apps"].as_u64()).max();
+    additions.extend(most_apps.map(|apps| json!({ "at_us": 0, "do": { "scale": { "apps": apps } } })));
     let chunk_len = max_scheduled() - additions.len();
     for (number, chunk) in items.chunks(chunk_len).enumerate() {
         scenario["faults"] = json!({ "scheduled": ([chunk, &additions].concat()) });
@@ -155,6 +159,8 @@ impl Player {
         let user_actions = self.actions.iter().chain(&self.undone).map(|(_, action)| action);
         let all = user_actions.chain(scheduled.iter().map(|scheduled| &scheduled.action));
         let can_grow = scenario.config(seed).max_nodes() > 1;
+        let has_apps = !scenario.layout().machines_of(Tier::Apps).is_empty();
+        let most_apps = all.clone().filter_map(Action::scales_to).max().filter(|_| has_apps);
         let added = all.filter(|action| can_grow && action.adds_node()).take(SEATS).count();
         let mut dropped = Vec::new();
         let mut keep_valid = |actions: &[(SimTime, Action)]| -> Vec<(SimTime, Action)> {
@@ -163,6 +169,7 @@ impl Player {
                 // An action applies if it would be valid in the scenario's schedule.
                 scenario.faults.scheduled = vec![Scheduled::at(0, action.clone())];
                 scenario.faults.scheduled.resize(1 + added, Scheduled::at(0, Action::AddNode));
+                scenario.faults.scheduled.extend(most_apps.map(|apps| Scheduled::at(0, Action::Scale { apps })));
                 match scenario.validate() {
                     Ok(()) => kept.push((*at, action.clone())),
                     Err(_) => dropped.push(action.clone()),

@@ -87,4 +87,10 @@ pub enum ActionError {
     /// Patroni rejects a switchover or a manual failover.
     #[error("Patroni finds no candidate that may be promoted")]
     NoCandidate,
+    /// The system can't have this many app servers.
+    #[error("this system can't have more than {0} app servers")]
+    TooManyApps(usize),
+    /// No running load balancer is in front of the machines that are to be drained.
+    #[error("no running load balancer sends requests to these machines")]
+    NotBalanced,
 }

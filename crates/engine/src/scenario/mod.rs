@@ -26,6 +26,7 @@ mod run;
 mod schedule;
 #[cfg(test)]
 mod schema;
+mod settings;
 mod spelling;
 mod supervisor;
 mod systems;
@@ -46,7 +47,7 @@ pub use document::{
 };
 pub use geography::{Geography, Zone, ZoneLink};
 use ha_lab_systems::ha::action;
-pub use ha_lab_systems::ha::action::{Action, Target};
+pub use ha_lab_systems::ha::action::{Action, Setting, SettingValue, Target};
 pub use ha_lab_systems::ha::cluster::{
     Cluster, Continuous, DataPath, Election, Etcd, Hashicorp, Jvm, LeaseConfig, Manager, ManagerLease, Members,
     Reads as ReadLevel, Ticks, Timing, Wire, Workers, Zookeeper,

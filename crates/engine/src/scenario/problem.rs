@@ -317,6 +317,10 @@ pub enum Rule {
         /// The number of copies.
         copies: u8,
     },
+    /// An action sets an option of a tier that the system has.
+    OptionOfOwnTier,
+    /// The action needs app servers.
+    NeedsApps,
 }
 
 impl fmt::Display for Rule {
@@ -434,6 +438,8 @@ impl fmt::Display for Rule {
                 write!(f, "null, or a system that stores data: a pool already has load balancers and app servers")
             }
             Self::IngressNeedsEntryPoints => write!(f, "null, or a system with load balancers, app servers or proxies"),
+            Self::OptionOfOwnTier => write!(f, "an option of a tier that this system has"),
+            Self::NeedsApps => write!(f, "a system with app servers"),
             Self::NeedsTrafficManager => write!(f, "a system with dns or global_balancer as its ingress"),
             Self::OnePriorityEach { count } => {
                 write!(f, "at most {count} priorities, one for each machine with keepalived")

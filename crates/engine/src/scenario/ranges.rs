@@ -8,11 +8,13 @@ use std::slice::Iter;
 use std::sync::LazyLock;
 
 use ha_lab_systems::ha::options::{Field, FieldType, HOUR, HasOptions};
-use ha_lab_typed::{Path, Problem};
+use ha_lab_typed::{Path, Problem, json};
 use serde_json::Value;
 
+use super::action::Setting;
 use super::document::Scenario;
 use super::problem::{Actual, Expected, Mismatch};
+use super::settings;
 
 /// The inclusive range of a numeric field.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -108,6 +110,7 @@ pub(super) fn check(document: &Value) -> Vec<Problem<Mismatch>> {
     for range in RANGES {
         Path::visit(document, range.path, &mut |path, value| out_of_range(path, value, *range, &mut problems));
     }
+    Path::visit(document, &format!("{ACTION}set"), &mut |path, set| problems.extend(unsuitable_value(path, set)));
     for length in LENGTHS {
         Path::visit(document, length.path, &mut |path, value| {
             let expected = match value {
@@ -128,6 +131,13 @@ pub(super) fn check_action(action: &Value) -> Vec<Problem<Mismatch>> {
         Path::visit(action, pattern, &mut |path, value| out_of_range(path, value, *range, &mut problems));
     }
     problems
+}
+
+/// Checks the value of a `set` action, whose range depends on its option.
+fn unsuitable_value(path: &Path, set: &Value) -> Option<Problem<Mismatch>> {
+    let (setting, to) = (Setting::at(set["option"].as_str()?)?, set.get("to")?);
+    let expected = settings::to_json(setting, json::deserialize(to).ok()?).err()?;
+    Some(Mismatch::at(path.key("to"), Actual::json(to), expected))
 }
 
 fn out_of_range(path: &Path, value: &Value, range: Range, problems: &mut Vec<Problem<Mismatch>>) {

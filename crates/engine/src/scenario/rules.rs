@@ -1,6 +1,7 @@
 //! Cross-field validation rules for scenarios.
 
 use ha_lab_systems::ha::inspect::short_name;
+use ha_lab_systems::ha::service::Tier;
 use ha_lab_systems::ha::shape::Decider;
 use ha_lab_systems::ha::{Layout, Part, limits};
 use ha_lab_typed::Path;
@@ -9,8 +10,8 @@ use super::action::{ANY, Action, Target, TargetsMut};
 use super::document::{Class, Scenario, Scheduled};
 use super::options::{Latency, is_readable};
 use super::problem::{Actual, Rule};
-use super::wiring;
 use super::write::to_value;
+use super::{settings, wiring};
 
 /// A rule violation.
 pub(super) struct Violation {
@@ -24,7 +25,7 @@ pub(super) struct Violation {
 
 /// Returns all rule violations.
 pub(super) fn check(scenario: &Scenario) -> Vec<Violation> {
-    let mut checker = Checker { scenario, layout: scenario.layout(), added: 0, violations: Vec::new() };
+    let mut checker = Checker { scenario, layout: scenario.layout(), added: 0, scaled: 0, violations: Vec::new() };
     scenario.system.options().check(&mut checker);
     checker.tiers();
     checker.geography();
@@ -42,6 +43,8 @@ pub(crate) struct Checker<'a> {
     pub(super) layout: Layout,
     /// The number of data nodes, beyond those of the layout, that the field being checked may refer to.
     added: usize,
+    /// The most app servers that an action scales to, while the faults are checked.
+    scaled: usize,
     violations: Vec<Violation>,
 }
 
@@ -121,7 +124,8 @@ impl Checker<'_> {
     /// Whether the target can resolve to a machine. Records a violation if not.
     fn exists(&mut self, target: Target, at: &str) -> bool {
         let Some(part) = target.part() else { return self.has_role(target, at) };
-        let present = (part.descriptor().machines)(&self.layout).len();
+        let scaled = if self.layout.tier(part) == Tier::Apps { self.scaled } else { 0 };
+        let present = (part.descriptor().machines)(&self.layout).len().max(scaled);
         let count = if matches!(target, Target::Node(_)) { limits::SEATS.min(present + self.added) } else { present };
         if usize::from(part.index()) < count {
             return true;
@@ -145,6 +149,14 @@ impl Checker<'_> {
     }
 
     fn faults(&mut self) {
+        self.scaled = self
+            .scenario
+            .faults
+            .scheduled
+            .iter()
+            .filter_map(|scheduled| scheduled.action.scales_to())
+            .max()
+            .map_or(0, usize::from);
         self.added = self.scenario.faults.scheduled.iter().filter(|scheduled| scheduled.action.adds_node()).count();
         for (index, scheduled) in self.scenario.faults.scheduled.iter().enumerate() {
             let at = format!("faults.scheduled[{index}]");
@@ -191,6 +203,19 @@ impl Checker<'_> {
                 return;
             }
             Action::Drain { on } | Action::Ready { on } if self.is_balanced_tier(*on) => return,
+            Action::Set { option, .. } if !settings::applies_to(*option, &to_value(self.scenario)) => {
+                return self.refuse(
+                    Rule::OptionOfOwnTier,
+                    Actual::literal(option.path()),
+                    &[&field("option"), "system"],
+                );
+            }
+            Action::Scale { .. } if self.layout.machines_of(Tier::Apps).is_empty() => Some(Rule::NeedsApps),
+            Action::DrainZone { .. } | Action::ReadyZone { .. }
+                if self.layout.machines_of(Tier::LoadBalancers).is_empty() && self.layout.service.ingress.is_none() =>
+            {
+                Some(Rule::NeedsTrafficManager)
+            }
             Action::MoveTraffic { .. } if self.layout.service.ingress.is_none() => Some(Rule::NeedsTrafficManager),
             Action::PoisonWrite | Action::RestoreBackup { .. } | Action::Promote { .. } | Action::Switchover { .. }
                 if !shape.stores_data =>
@@ -240,6 +265,8 @@ impl Checker<'_> {
     /// Whether a target is an app server behind load balancers, or an entry point behind DNS or a global balancer.
     fn is_balanced_tier(&self, on: Target) -> bool {
         let service = &self.layout.service;
+        // An added app server is behind the same balancers as the first.
+        let on = if matches!(on, Target::App(index) if usize::from(index) < self.scaled) { Target::App(0) } else { on };
         self.layout.machine(on).is_some_and(|machine| {
             !service.load_balancers.is_empty() && service.apps.contains(&machine)
                 || service.ingress.is_some() && self.layout.entry_points().contains(&machine)

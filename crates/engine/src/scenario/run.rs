@@ -3,6 +3,7 @@
 mod applied;
 mod growth;
 mod memory;
+mod settings;
 mod supervision;
 mod tiers;
 
@@ -224,8 +225,13 @@ impl Run {
 
     /// Resolves the action's targets and applies it.
     fn execute(&mut self, origin: Origin, action: &Action, sink: &mut impl Sink<Ha>) -> Result<(), ActionError> {
-        for fault in self.faults_that_change(origin, action)? {
+        let faults = self.faults_that_change(origin, action)?;
+        if let Action::Set { option, to } = *action {
+            self.world.reconfigure(self.config_with(option, to)?);
+        }
+        for fault in faults {
             match fault {
+                Fault::Command(_, Command::AddApp(app)) => self.add_app(origin, app, sink),
                 Fault::Command(_, Command::AddNode(node)) => {
                     let beside = if let Action::AddNodeBeside { on } = *action { Some(self.node(on)?) } else { None };
                     self.add_node(origin, node, beside, sink);

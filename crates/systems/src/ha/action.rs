@@ -15,6 +15,7 @@ use serde::{Deserialize, Serialize};
 use super::limits;
 use super::message::{Command, Timer};
 use super::options::{DAY, Field, SECOND, Unit, fields, length, ms, number, seconds, up_to};
+pub use super::setting::{Setting, SettingValue};
 use super::system::Ha;
 pub use super::target::Target;
 
@@ -307,6 +308,28 @@ pub enum Action {
         /// The other data node.
         on: Target,
     },
+    /// Changes an option of the running system.
+    Set {
+        /// The option's path.
+        option: Setting,
+        /// Its new value. `true` and `false` switch a feature on and off.
+        to: SettingValue,
+    },
+    /// Changes the number of app servers, or of a pool's workers. Missing ones are started, and surplus ones are drained.
+    Scale {
+        /// The number of servers that get requests.
+        apps: u8,
+    },
+    /// The ingress and the load balancers send no new requests to the machines of a zone.
+    DrainZone {
+        /// The zone's index in `network.zones`.
+        zone: u8,
+    },
+    /// The machines of a drained zone get requests again.
+    ReadyZone {
+        /// The zone's index in `network.zones`.
+        zone: u8,
+    },
 }
 
 /// The maximum number of zones.
@@ -328,6 +351,9 @@ pub const AMOUNTS: &[Field] = &[
     fields("cut_zones", &[up_to("between[]", 0, ZONES - 1)]),
     fields("mend_zones", &[up_to("between[]", 0, ZONES - 1)]),
     fields("move_traffic", &[up_to("zone", 0, ZONES - 1)]),
+    fields("drain_zone", &[up_to("zone", 0, ZONES - 1)]),
+    fields("ready_zone", &[up_to("zone", 0, ZONES - 1)]),
+    fields("scale", &[up_to("apps", 1, limits::APPS)]),
     fields("accept_loss", &[up_to("shard", 0, limits::SHARDS as usize - 1)]),
     fields("clock_jump", &[seconds("by_us", -365 * DAY, 365 * DAY)]),
     fields("clock_rate", &[number("ppb", -500_000_000, 500_000_000, Unit::Drift)]),
@@ -496,7 +522,9 @@ impl Action {
             }
             Self::MendZones { between } => repair(Fault::MendBetween(0, 0), ZoneLink(between.0, between.1)),
             Self::MoveTraffic { zone: Some(zone) } => operator_command(Self::MoveTraffic { zone: None }, Zone(*zone)),
-            Self::MoveTraffic { zone: None } => operator_command(None, Network),
+            Self::MoveTraffic { zone: None } | Self::Set { .. } | Self::Scale { .. } => operator_command(None, Network),
+            Self::DrainZone { zone } => operator_command(Self::ReadyZone { zone: *zone }, Zone(*zone)),
+            Self::ReadyZone { zone } => operator_command(None, Zone(*zone)),
             Self::ClockJump { on, by_us } => {
                 let back = by_us.checked_neg().map(|by_us| Self::ClockJump { on: *on, by_us });
                 one_shot(Fault::ClockJump(m, *by_us), back, Machine(on))
@@ -546,6 +574,12 @@ impl Action {
     #[doc(hidden)]
     pub fn adds_node(&self) -> bool {
         matches!(self, Self::AddNode | Self::AddNodeBeside { .. })
+    }
+
+    /// Returns the number of app servers that the action scales to.
+    #[doc(hidden)]
+    pub fn scales_to(&self) -> Option<u8> {
+        if let Self::Scale { apps } = *self { Some(apps) } else { None }
     }
 
     /// Returns the action that undoes this one on the same machines. `None` for irreversible actions, commands and
@@ -659,6 +693,10 @@ impl Action {
             (Group::Orders, vec![Self::Drain { on: node }]),
             (Group::Orders, vec![Self::Ready { on: node }]),
             (Group::Orders, (0..zones).map(Some).chain([None]).map(|zone| Self::MoveTraffic { zone }).collect()),
+            (Group::Orders, (0..zones).map(|zone| Self::DrainZone { zone }).collect()),
+            (Group::Orders, (0..zones).map(|zone| Self::ReadyZone { zone }).collect()),
+            (Group::Orders, [4, 1, 2, 3, 6, 8].map(|apps| Self::Scale { apps }).into()),
+            (Group::Orders, vec![Self::Set { option: Setting::ATTEMPTS, to: SettingValue::Number(1) }]),
             (Group::Orders, vec![Self::Join { on: node }]),
             (Group::Orders, vec![Self::Leave { on: node }]),
             (Group::Orders, (0..shards).map(|shard| Self::AcceptLoss { shard }).collect()),

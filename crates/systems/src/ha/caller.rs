@@ -62,12 +62,21 @@ pub struct Pending {
     pub target: Option<MachineId>,
     /// Whether an earlier attempt may have taken effect.
     pub unknown: bool,
+    /// See [`Guard::attempt_numbers`].
+    attempt_numbers: u8,
     call: Call,
     deadline: Option<LocalTime>,
     /// When the current attempt passed the guard. `None` during its backoff, and while it waits at the bulkhead.
     started: Option<LocalTime>,
     /// The connection's state when the request was sent.
     link: Link,
+}
+
+impl Pending {
+    /// Returns the attempt number that is sent, which is unique among all attempts of the request on this hop.
+    fn sent_attempt(&self) -> u8 {
+        self.call.attempt.wrapping_mul(self.attempt_numbers).wrapping_add(self.attempt)
+    }
 }
 
 /// The calls of one process on one hop.
@@ -126,8 +135,10 @@ impl Caller {
     }
 
     pub fn reconfigure(&mut self, config: &Rc<Config>) {
-        if let Route::Data(route) = &mut self.route {
-            route.reconfigure(Rc::clone(config));
+        match &mut self.route {
+            Route::Data(route) => route.reconfigure(Rc::clone(config)),
+            Route::Front(route) => route.reconfigure(Rc::clone(config)),
+            Route::Arp(_) | Route::Cache(_) | Route::Fixed(_) => {}
         }
     }
 
@@ -141,9 +152,12 @@ impl Caller {
         timer_number.checked_sub(self.timer_number(0)).map(usize::from).filter(|slot| *slot < self.slots.end())
     }
 
-    /// Returns the attempt number that is sent, which is unique among all attempts of the request on this hop.
-    fn sent_attempt(&self, pending: &Pending) -> u8 {
-        pending.call.attempt.wrapping_mul(self.guard.policy().attempts).wrapping_add(pending.attempt)
+    /// Applies a policy to new attempts. The next step sends the calls that it admits.
+    pub fn set_policy(&mut self, now: LocalTime, policy: CallPolicy, out: &mut Outbox<Ha>) {
+        self.guard.set_policy(now, policy, self.hop, out);
+        if let Route::Data(route) = &mut self.route {
+            route.set_timeout(policy.timeout_us);
+        }
     }
 
     /// Starts a call.
@@ -158,7 +172,18 @@ impl Caller {
             return self.deliver(call, Answer::Failed, out);
         }
         let (deadline, link) = (self.guard.deadline(now, call.deadline), Link::default());
-        let pending = Pending { id, op, attempt: 0, target: None, unknown: false, call, deadline, started: None, link };
+        let pending = Pending {
+            id,
+            op,
+            attempt: 0,
+            target: None,
+            unknown: false,
+            attempt_numbers: self.guard.attempt_numbers(),
+            call,
+            deadline,
+            started: None,
+            link,
+        };
         self.slots.insert(slot, id, pending);
         self.attempt(now, slot, out);
         self.send_admitted(now, out);
@@ -231,7 +256,7 @@ impl Caller {
         let timeout_us = self.guard.timeout_us(now, pending.deadline);
         out.set_timer(Timer::Request(self.timer_number(slot)), timeout_us, timeout_us);
         let Some(target) = target else { return self.route.look_up(out) };
-        let (attempt, epoch) = (self.sent_attempt(&pending), self.route.epoch());
+        let (attempt, epoch) = (pending.sent_attempt(), self.route.epoch());
         let deadline_us = pending.deadline.map(|_| timeout_us);
         if deadline_us.is_some() {
             self.silent_since.entry(target).or_insert(now);
@@ -240,7 +265,7 @@ impl Caller {
     }
 
     fn answered(&mut self, now: LocalTime, id: RequestId, attempt: u8, answer: Answer, out: &mut Outbox<Ha>) {
-        let Some(slot) = self.slots.find(id, |pending| self.sent_attempt(pending) == attempt) else { return };
+        let Some(slot) = self.slots.find(id, |pending| pending.sent_attempt() == attempt) else { return };
         let Some(Pending { op, target: Some(target), .. }) = self.slots.get(slot).copied() else { return };
         match answer {
             Answer::Done(_) | Answer::Fallback(..) | Answer::Miss(_) => {
@@ -320,7 +345,8 @@ impl Caller {
         pending.unknown |= unknown && pending.op.kind != OpKind::Read;
         let Pending { id, call, .. } = *pending;
         // A client group doesn't retry probes. Further in, they are treated like any request.
-        let is_last = id.canary && self.hop == Hop::Service || pending.attempt + 1 >= self.guard.policy().attempts;
+        let is_last = id.canary && self.hop == Hop::Service
+            || pending.attempt + 1 >= self.guard.policy().attempts.min(pending.attempt_numbers);
         if is_last {
             return self.finish(slot, Answer::Failed, out);
         }

@@ -98,6 +98,9 @@ impl Client {
     }
 
     pub(super) fn step(&mut self, now: LocalTime, input: &Input<Ha>, first: bool, out: &mut Outbox<Ha>) {
+        if matches!(input, Input::Command(Command::Set(..))) {
+            self.caller.set_policy(now, self.config.clients.call_policy(), out);
+        }
         self.caller.step(now, input, first, out);
         match *input {
             Input::Start => self.start(now, first, out),

@@ -164,8 +164,7 @@ pub struct Layout {
     pub members: Vec<MachineId>,
     /// The Sentinels, if they choose the master.
     pub sentinels: Vec<MachineId>,
-    /// For each data node that was added while the system ran: the newest epoch at that time. These nodes are the last of `data`,
-    /// and the last machines.
+    /// For each data node that was added while the system ran: the newest epoch at that time. These nodes are the last of `data`.
     pub added_after_epoch: Vec<u32>,
     /// Bit *i*: data node *i* was added and is still catching up, so it doesn't vote.
     pub learners: u8,
@@ -267,10 +266,11 @@ impl Layout {
             let machines = (kind.machines)(self).iter().enumerate();
             parts.extend(machines.map(|(index, id)| (*id, (kind.part)(index as u8))));
         }
-        // The data nodes come first, but those that were added later have the last IDs.
-        for _ in &self.added_after_epoch {
-            let added = parts.remove(self.initial_nodes());
-            parts.push(added);
+        // Machines that were added during the run have the last IDs.
+        if !parts.is_sorted_by_key(|(id, _)| *id) {
+            for (id, part) in parts.clone() {
+                parts[id.index()] = (id, part);
+            }
         }
         parts
     }

@@ -98,7 +98,7 @@ impl Durable {
 }
 
 impl Node {
-    /// Switches to a configuration with more data nodes or voters.
+    /// Switches to a configuration with more machines or voters, or with other settings.
     pub(super) fn reconfigure(&mut self, config: &Rc<Config>, now: LocalTime) {
         let config = Rc::clone(config);
         match &mut self.kind {
@@ -116,8 +116,11 @@ impl Node {
             NodeKind::Sentinel(sentinel) => sentinel.reconfigure(config, now),
             NodeKind::App(app) => app.reconfigure(config),
             NodeKind::Cache(cache) => cache.reconfigure(config),
-            // These don't use the list of nodes.
-            NodeKind::Dns(_) | NodeKind::Worker(_) => {}
+            NodeKind::Worker(worker) => worker.set_options(match &config.system {
+                SystemKind::Pool(pool) => pool.worker,
+                _ => config.service.as_ref().and_then(|service| service.dependency).unwrap_or_default().worker,
+            }),
+            NodeKind::Dns(_) => {}
         }
     }
 }

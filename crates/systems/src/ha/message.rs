@@ -13,6 +13,7 @@ pub use super::manager::EnsembleStatus;
 use super::manager::{Cmd, Ensemble, raft, registry, zab};
 pub use super::node_timer::NodeTimer;
 use super::sentinel;
+use super::setting::{Setting, SettingValue};
 pub use super::voter::Refusal;
 
 /// A message.
@@ -448,6 +449,10 @@ pub enum Command {
     BackOff(u32),
     /// The supervisor stops restarting the process.
     GiveUp,
+    /// Applies a setting, which the configuration already has.
+    Set(Setting, SettingValue),
+    /// An app server has been added.
+    AddApp(MachineId),
 }
 
 impl StableHash for Timer {
@@ -529,6 +534,14 @@ impl StableHash for Command {
             Self::CrashLoop => (70, 0),
             Self::BackOff(delay_ms) => (71, delay_ms.into()),
             Self::GiveUp => (72, 0),
+            Self::AddApp(app) => (73, app.number().into()),
+            Self::Set(setting, value) => {
+                setting.words(sink);
+                match value {
+                    SettingValue::Switch(is_on) => (74, is_on.into()),
+                    SettingValue::Number(number) => (75, number.into()),
+                }
+            }
             Self::BeAdded(EnsembleStatus { epoch, committed, members }) => {
                 sink(27 << 32 | u64::from(epoch));
                 sink(members.into());

@@ -44,6 +44,7 @@ mod route;
 pub mod router;
 pub mod sentinel;
 pub mod service;
+mod setting;
 pub mod shape;
 pub mod shards;
 mod shutdown;

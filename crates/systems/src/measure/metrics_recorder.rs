@@ -112,12 +112,12 @@ impl MetricsRecorder {
     // ---- input ---------------------------------------------------------------------------------------
 
     #[cold]
-    fn add_node(&mut self, node: MachineId) {
-        let index = self.parts.iter().filter(|part| matches!(part, Part::Data(_))).count();
-        self.parts = self.parts.iter().copied().chain([Part::Data(index as u8)]).collect();
+    fn add_machine(&mut self, machine: MachineId, kind: fn(u8) -> Part) {
+        let index = self.parts.iter().filter(|part| **part == kind(part.index())).count();
+        self.parts = self.parts.iter().copied().chain([kind(index as u8)]).collect();
         self.nodes.push(NodeTally::default());
         for recorder in &mut self.shards {
-            recorder.add_node(node, &self.parts);
+            recorder.add_machine(machine, &self.parts);
         }
     }
 
@@ -464,8 +464,10 @@ impl Sink<Ha> for MetricsRecorder {
                 }
             }
             Event::Fault { origin, fault } => {
-                if let Fault::Command(_, Command::AddNode(node)) = *fault {
-                    self.add_node(node);
+                match *fault {
+                    Fault::Command(_, Command::AddNode(node)) => self.add_machine(node, Part::Data),
+                    Fault::Command(_, Command::AddApp(app)) => self.add_machine(app, Part::App),
+                    _ => {}
                 }
                 for recorder in &mut self.shards {
                     recorder.fault(at, *origin, fault, &mut self.records);

@@ -125,10 +125,12 @@ impl ShardRecorder {
         }
     }
     /// Starts tracking a data node that was added, which is the last of `parts`.
-    pub(super) fn add_node(&mut self, node: ha_lab_sim::MachineId, parts: &Rc<[Part]>) {
+    pub(super) fn add_machine(&mut self, machine: ha_lab_sim::MachineId, parts: &Rc<[Part]>) {
         self.parts = Rc::clone(parts);
         self.statuses.push(None);
-        self.nodes.add(node);
+        if matches!(parts[machine.index()], Part::Data(_)) {
+            self.nodes.add(machine);
+        }
     }
 
     /// Returns the number of outages, including one in progress.

@@ -128,7 +128,7 @@ impl Lab {
     /// Updates what depends on the machines, if the playhead has passed the addition of a node or a voter.
     pub fn follow_machines(&mut self) {
         let layout = self.player.run().layout();
-        if self.known_nodes != (layout.data.len(), layout.learners) {
+        if self.known_nodes != (layout.machines(), layout.learners) {
             self.machines_changed();
         }
     }
@@ -137,7 +137,7 @@ impl Lab {
     fn machines_changed(&mut self) {
         let layout = self.player.run().layout();
         let machines = layout.machines();
-        let has_shrunk = layout.data.len() < self.known_nodes.0;
+        let has_shrunk = machines < self.known_nodes.0;
         if self.selected.index() >= machines {
             self.selected = layout.data[0];
         }
@@ -150,7 +150,7 @@ impl Lab {
 
     fn update_names(&mut self) {
         let config = self.player.world().config();
-        self.known_nodes = (config.layout.data.len(), config.layout.learners);
+        self.known_nodes = (config.layout.machines(), config.layout.learners);
         self.names = Names::in_scenario(self.player.scenario(), config);
         self.update_plan();
     }

@@ -130,7 +130,7 @@ impl Lab {
             edits: Edits::default(),
             suspended_edits: Edits::default(),
             before_lesson: None,
-            known_nodes: (config.layout.data.len(), config.layout.learners),
+            known_nodes: (config.layout.machines(), config.layout.learners),
             is_twin: false,
             selected: config.layout.data[0],
             highlight: Highlight::default(),
@@ -239,7 +239,7 @@ impl Lab {
         self.highlight.clear();
         let config = self.player.world().config();
         self.names = Names::in_scenario(self.player.scenario(), config);
-        self.known_nodes = (config.layout.data.len(), config.layout.learners);
+        self.known_nodes = (config.layout.machines(), config.layout.learners);
         self.selected = config.layout.data[0];
         self.events.push(Event::RunReplaced);
         self.set_twin(None);

@@ -41,7 +41,7 @@ impl Run {
         mut sink: &mut dyn Sink<Ha>,
     ) {
         let mut config = Config::with_added_node(&self.world);
-        let neighbour = beside.unwrap_or_else(|| self.neighbour_of_added_node());
+        let neighbour = beside.unwrap_or_else(|| self.neighbour_among(&self.layout().data));
         config.placement.iter_mut().for_each(|placement| placement.add_beside(neighbour));
         let config = Rc::new(config);
         let (first, disk) = (config.layout.data[0], Durable::of_added_node(&self.world, &config, node));
@@ -64,7 +64,7 @@ impl Run {
     }
 
     /// Returns the faults that cut an added node off from the machines that the node beside it is cut off from.
-    fn join_side(&self, node: MachineId, beside: MachineId) -> Vec<Fault<Ha>> {
+    pub(super) fn join_side(&self, node: MachineId, beside: MachineId) -> Vec<Fault<Ha>> {
         let network = self.world.network();
         let is_cut = |other: &MachineId| network.link(beside, *other).cut && network.link(*other, beside).cut;
         let cut_off = (0..node.index()).map(MachineId::from_index).filter(is_cut);

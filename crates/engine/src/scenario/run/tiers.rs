@@ -39,6 +39,10 @@ impl Run {
             Action::CutZones { between } => self.between_zones(between, Fault::CutBetween)?,
             Action::MendZones { between } => self.between_zones(between, Fault::MendBetween)?,
             Action::MoveTraffic { zone } => self.move_traffic(zone)?,
+            Action::DrainZone { zone } => self.drain_commands(self.zone(zone)?, true)?,
+            Action::ReadyZone { zone } => self.drain_commands(self.zone(zone)?, false)?,
+            Action::Set { option, to } => self.setting_commands(option, to)?,
+            Action::Scale { apps } => self.scaling_commands(apps.into())?,
             _ => return Ok(None),
         }))
     }
@@ -60,15 +64,14 @@ impl Run {
         if self.layout().part(machine).is_tier_server() { Ok(machine) } else { self.node(target) }
     }
 
-    /// Returns the data node whose zone and links an added node gets: a running one, in the zone with the fewest data nodes.
-    pub(super) fn neighbour_of_added_node(&self) -> MachineId {
-        let data = &self.layout().data;
-        let Some(placement) = &self.world.config().placement else { return data[0] };
-        let rank = |node: &MachineId| {
-            let in_zone = data.iter().filter(|other| placement.zone(**other) == placement.zone(*node));
-            (!self.world.machine(*node).status().has_process(), in_zone.count())
+    /// Returns the peer whose zone and links an added machine gets: a running one, in the zone with the fewest peers.
+    pub(super) fn neighbour_among(&self, peers: &[MachineId]) -> MachineId {
+        let Some(placement) = &self.world.config().placement else { return peers[0] };
+        let rank = |peer: &MachineId| {
+            let in_zone = peers.iter().filter(|other| placement.zone(**other) == placement.zone(*peer));
+            (!self.world.machine(*peer).status().has_process(), in_zone.count())
         };
-        data.iter().copied().min_by_key(rank).unwrap_or(data[0])
+        peers.iter().copied().min_by_key(rank).unwrap_or(peers[0])
     }
 
     /// Puts an added node into its zone. Returns the faults that extend the zone's cut links to it.
@@ -103,6 +106,27 @@ impl Run {
             .filter(|(node, backend)| chosen.contains(node) == backend.draining)
             .map(|(node, backend)| if backend.draining { Command::Ready(*node) } else { Command::Drain(*node) });
         Ok(commands.map(|command| Fault::Command(ingress, command)).collect())
+    }
+
+    /// Returns the commands that drain or ready these servers, at every running balancer where that is a change.
+    pub(super) fn drain_commands(&self, servers: &[MachineId], drains: bool) -> Result<Vec<Fault<Ha>>, ActionError> {
+        let balancers = self.world.machines().filter_map(|(id, machine)| Some((id, machine.process()?.balancer()?)));
+        let mut backends = balancers
+            .flat_map(|(id, balancer)| {
+                balancer
+                    .nodes()
+                    .iter()
+                    .zip(balancer.backends())
+                    .map(move |(server, backend)| (id, *server, backend.draining))
+            })
+            .filter(|(_, server, _)| servers.contains(server))
+            .peekable();
+        backends.peek().ok_or(ActionError::NotBalanced)?;
+        let command = if drains { Command::Drain } else { Command::Ready };
+        Ok(backends
+            .filter(|(.., is_draining)| *is_draining != drains)
+            .map(|(id, server, _)| Fault::Command(id, command(server)))
+            .collect())
     }
 
     /// Sends a command to each of these load balancers that runs.

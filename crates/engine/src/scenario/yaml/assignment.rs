@@ -7,7 +7,7 @@ use ha_lab_typed::{AmountError, Bare, Path, Step, Stored};
 use serde_json::Value;
 
 use super::compile::{Compiler, is_service_path, top_level_name};
-use super::mistake::ReadError;
+use super::mistake::{MistakeKind, ReadError};
 use super::schema::{Type, accepts, names_in, type_of};
 use super::units::{Unit, field_of};
 use super::values::field_named;
@@ -90,6 +90,13 @@ fn set_field(document: &Value, path: &Path, keys: &str, text: &str) -> Result<(V
     let value = compiler.value(field_of(&Path::of(keys)), &node_of(text.trim())?, path);
     let warnings = compiler.without_mistakes()?.warnings;
     Ok((set(document, &path.to_string(), value.unwrap_or_default()), warnings))
+}
+
+/// Returns the JSON for the field at `path`, or the first mistake.
+pub(super) fn read_value(path: &Path, keys: &str, text: &str) -> Result<Value, MistakeKind> {
+    let (document, _) =
+        set_field(&serde_json::json!({}), path, keys, text).map_err(|mut error| error.mistakes.swap_remove(0).kind)?;
+    Ok(path.get(&document).cloned().unwrap_or_default())
 }
 
 /// Parses a list, a mapping or a quoted text. Anything else is one plain value, even if it has a colon or a `#`.

@@ -5,6 +5,7 @@
 mod phrases;
 mod program;
 mod service;
+pub(super) mod setting;
 
 use ha_lab_systems::ha::action::ANY;
 use ha_lab_typed::Path;
@@ -98,6 +99,9 @@ fn fields_of(verb: Verb) -> Names {
 pub(super) fn parse(text: &str, directory: &Directory) -> Result<Event, MistakeKind> {
     let mut words = if text.len() <= MAX_BYTES { split(text) } else { Vec::new() };
     let verb = take_verb(&mut words).ok_or_else(|| unknown_verb(words.first().map_or(text, |word| &word.text)))?;
+    if verb.1 == "set" {
+        return Ok(Event { actions: setting::parse(text, directory.is_pool)?, end: None, without_roles: None });
+    }
     let mut line = Line { text, verb, fields: fields_of(verb), words, roles: Vec::new(), directory };
     let duration = line.take_option("for", Unit::Microseconds)?;
     line.take_signal();
@@ -389,6 +393,7 @@ impl Line<'_> {
                 "groups" if self.verb.0 == ISOLATE => a.clone(),
                 "groups" => format!("{a} | {b}"),
                 "permille" => "5x".to_owned(),
+                "apps" => "app to 4".to_owned(),
                 "ppm" | "ppb" => "10%".to_owned(),
                 "by_us" | "latency_us" => "2s".to_owned(),
                 _ if INDEXES.contains(field) => "1".to_owned(),

@@ -45,6 +45,8 @@ pub(super) struct Directory {
     pub(super) programs: Programs,
     /// Whether the first data node is the master until the first scheduled event.
     pub(super) has_known_master: bool,
+    /// Whether the app servers are the workers of a pool.
+    pub(super) is_pool: bool,
     is_kafka: bool,
     /// The second meanings of the names and events that were read since [`Self::take_warnings`].
     warnings: RefCell<Vec<WarningKind>>,
@@ -72,6 +74,9 @@ impl Directory {
         let initial = defaults.len();
         let later = layout.data.len() as u8..SEATS as u8;
         defaults.extend(later.map(|index| (short_name(Part::Data(index)), Target::Node(index))));
+        let later_apps = (layout.service.apps.len() as u8..ha_lab_systems::ha::limits::APPS as u8)
+            .filter(|_| scenario.service.is_some());
+        defaults.extend(later_apps.map(|index| (short_name(Part::App(index)), Target::App(index))));
         let custom = scenario.machines.names.iter().map(|named| (named.name.clone(), named.on)).collect();
         let mut words = roles(scenario);
         let singles = [
@@ -99,6 +104,7 @@ impl Directory {
             sync_us: scenario.machines.sync_us,
             programs: Programs::of(scenario, &layout),
             has_known_master: has_known_master(scenario),
+            is_pool: layout.is_pool(),
             is_kafka: is_kafka(scenario),
             warnings: RefCell::default(),
         }

@@ -147,6 +147,8 @@ pub enum Unsupported {
     SyncStandby,
     /// A backoff always has some jitter.
     NoJitter,
+    /// An event sets this key, which can't change during a run.
+    FixedOption(String),
     /// `unplug` doesn't have exactly one name, so it could also mean a link. Holds what follows the verb.
     Unplug(String),
     /// `reconnect` has one machine, but only all links can be restored together.

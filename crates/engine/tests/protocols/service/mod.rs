@@ -3,6 +3,7 @@
 mod built_in_overload;
 mod cache;
 mod fallbacks;
+mod live;
 mod protection;
 mod queueing;
 mod random;

@@ -107,10 +107,7 @@ impl Backend {
 impl Balancer {
     #[inline(never)]
     pub(in crate::ha) fn new(config: Rc<Config>, machine: MachineId) -> Self {
-        let options = match traffic_manager(&config, machine) {
-            Some(manager) => manager.balancer(config.clients.timeout_us),
-            None => config.load_balancers().expect("a pool or service has load balancers").clone(),
-        };
+        let options = options_of(&config, machine);
         let nodes = workers_of(&config, machine).to_vec();
         let picker = Picker::new(options.strategy, nodes.len());
         Self {
@@ -198,6 +195,15 @@ impl Balancer {
         self.config = config;
     }
 
+    fn apply_options(&mut self, now: LocalTime, out: &mut Outbox<Ha>) {
+        let old = std::mem::replace(&mut self.options, Rc::new(options_of(&self.config, self.machine)));
+        self.guard.set_policy(now, self.options.call_policy(), Hop::Backends, out);
+        if old.check != self.options.check {
+            self.restart_checks(out);
+        }
+        self.update_panic_mode(out);
+    }
+
     pub(in crate::ha) fn step(&mut self, now: LocalTime, input: &Input<Ha>, out: &mut Outbox<Ha>) {
         match *input {
             Input::Start => {
@@ -223,7 +229,8 @@ impl Balancer {
                 }
             }
             Input::Closed { peer, reason } => self.closed(now, peer, reason, out),
-            Input::Command(Command::AddNode(node)) => {
+            Input::Command(Command::Set(..)) => self.apply_options(now, out),
+            Input::Command(Command::AddNode(node) | Command::AddApp(node)) => {
                 if let Some(index) = self.index_of(node) {
                     self.check(index, out);
                     self.update_panic_mode(out);
@@ -267,6 +274,13 @@ impl Balancer {
             }
             _ => {}
         }
+    }
+}
+
+fn options_of(config: &Config, machine: MachineId) -> BalancerConfig {
+    match traffic_manager(config, machine) {
+        Some(manager) => manager.balancer(config.clients.timeout_us),
+        None => config.load_balancers().expect("a pool or service has load balancers").clone(),
     }
 }
 

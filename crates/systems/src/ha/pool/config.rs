@@ -405,6 +405,9 @@ pub struct WorkerConfig {
     /// Load shedding: a request that has waited longer than this in the queue is rejected; `null`: it is served however late.
     #[serde(skip_serializing_if = "is_off")]
     pub shed_after_us: Option<Micros>,
+    /// The process runs out of memory when its queue has overflowed for this long; `null`: overload doesn't crash it.
+    #[serde(skip_serializing_if = "is_off")]
+    pub crash_after_us: Option<Micros>,
 }
 
 impl Default for WorkerConfig {
@@ -417,6 +420,7 @@ impl Default for WorkerConfig {
             warm_up: None,
             rate_limit: None,
             shed_after_us: None,
+            crash_after_us: None,
         }
     }
 }
@@ -429,6 +433,7 @@ impl HasOptions for WorkerConfig {
         part::<WarmUp>("warm_up"),
         part::<RateLimit>("rate_limit"),
         ms("shed_after_us", 0, HOUR).or_none(200_000),
+        seconds("crash_after_us", 0, HOUR).or_none(3_000_000),
     ];
 }
 

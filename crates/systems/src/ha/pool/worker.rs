@@ -4,7 +4,7 @@
 //! failure is better than a late response. Without load shedding or a deadline, a request that has waited too long is
 //! still served, because the worker can't know that its client has given up. That is the work that an overloaded pool wastes.
 //!
-//! Invariants: no more user requests are served concurrently than there are servers, nothing waits while a server is
+//! Invariants: a user request starts only on a free server, nothing waits while a server is
 //! free, and the queue is first in, first out. Probes and deep checks use the same queue and take the same time, but
 //! occupy no queue slot and no server (see [`pool`](super)).
 
@@ -16,10 +16,10 @@ use crate::ha::config::Config;
 use crate::ha::durable::Durable;
 use crate::ha::gray::{Gray, GrayFailure};
 use crate::ha::limits::{Limit, WORK_SLOTS};
-use crate::ha::message::{Answer, Message, Pos, Timer};
+use crate::ha::message::{Answer, Command, Message, Pos, Timer};
 use crate::ha::note::Note;
 use crate::ha::protection::{Admission, has_passed};
-use crate::ha::service::{Failure, Hop, Reporter};
+use crate::ha::service::{self, Failure, Hop, Reporter};
 use crate::ha::system::Ha;
 
 /// A worker.
@@ -37,8 +37,8 @@ pub struct Worker {
     running: Vec<Option<Job>>,
     /// When the worker started. `None` once it has warmed up.
     started: Option<LocalTime>,
-    /// Whether a request has been rejected, and the queue has not been half empty since.
-    overflows: bool,
+    /// When the queue overflowed. `None` once it has been half empty again.
+    overflowed: Option<LocalTime>,
 }
 
 /// A request or deep check that is queued or being served.
@@ -94,8 +94,13 @@ impl Worker {
             admission: Admission::new(options.servers.into(), options.queue, options.rate_limit),
             running: Vec::new(),
             started: None,
-            overflows: false,
+            overflowed: None,
         }
+    }
+
+    pub(in crate::ha) fn set_options(&mut self, options: WorkerConfig) {
+        self.options = options;
+        self.admission.set_limits(options.servers.into(), options.queue, options.rate_limit);
     }
 
     /// Returns the worker's options.
@@ -120,7 +125,7 @@ impl Worker {
 
     /// Whether the queue has overflowed, and has not been half empty since.
     pub fn overflows(&self) -> bool {
-        self.overflows
+        self.overflowed.is_some()
     }
 
     /// Returns the worker's current gray failure, if any.
@@ -168,6 +173,7 @@ impl Worker {
                 if deep { self.arrive(now, job, out) } else { job.answer(Answer::Done(Pos::default()), out) }
             }
             Input::Timer(Timer::Work(slot)) => return Some(slot),
+            Input::Command(Command::Set(..)) => self.serve(now, out),
             Input::Command(command) => self.gray.command(command, out, |write, out| _ = out.persist(write)),
             _ => {}
         }
@@ -187,10 +193,17 @@ impl Worker {
         }
         self.shed(now, out);
         let Err(why) = self.admission.arrive(now, job, job.is_probe(), out) else { return self.serve(now, out) };
-        if why == Failure::QueueFull && !std::mem::replace(&mut self.overflows, true) {
+        if why == Failure::QueueFull && !self.overflows() {
+            self.overflowed = Some(now);
             out.note(Note::QueueFull { waiting: self.queued() });
         }
         self.reject(job, why, out);
+        if let (Failure::QueueFull, Some(since), Some(limit_us)) = (why, self.overflowed, self.options.crash_after_us)
+            && now.since(since) >= limit_us
+        {
+            out.note(Note::Service(service::Note::OutOfMemory));
+            out.exit();
+        }
     }
 
     fn reject(&self, job: Job, why: Failure, out: &mut Outbox<Ha>) {
@@ -270,8 +283,8 @@ impl Worker {
             GrayFailure::Hangs => {}
         }
         self.serve(now, out);
-        if self.overflows && self.queued() * 2 <= self.options.queue {
-            self.overflows = false;
+        if self.overflows() && self.queued() * 2 <= self.options.queue {
+            self.overflowed = None;
             out.note(Note::QueueEased { waiting: self.queued() });
         }
     }

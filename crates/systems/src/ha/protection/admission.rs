@@ -1,6 +1,6 @@
 //! Admission control: a rate limit, a limit on concurrent jobs, and a bounded queue in front of them.
 //!
-//! Invariants: no more user jobs run than the capacity allows, and the queue is first in, first out.
+//! Invariants: a user job starts only below the capacity, and the queue is first in, first out.
 
 use std::collections::VecDeque;
 
@@ -30,6 +30,14 @@ impl<J> Admission<J> {
     pub fn new(capacity: u16, queue: u16, rate_limit: Option<RateLimit>) -> Self {
         let limiter = rate_limit.map(TokenBucket::new);
         Self { capacity, queue, limiter, waiting: VecDeque::new(), queued: 0, busy: 0 }
+    }
+
+    /// Changes the limits. Jobs that exceed the new ones stay, and a bucket with another rate starts full.
+    pub fn set_limits(&mut self, capacity: u16, queue: u16, rate_limit: Option<RateLimit>) {
+        (self.capacity, self.queue) = (capacity, queue);
+        if self.limiter.as_ref().map(TokenBucket::limit) != rate_limit {
+            self.limiter = rate_limit.map(TokenBucket::new);
+        }
     }
 
     pub fn busy(&self) -> u16 {

@@ -118,6 +118,13 @@ impl Breaker {
         }
     }
 
+    /// Closes the breaker, unless it is closed.
+    pub(super) fn close(&mut self, now: LocalTime, out: &mut Outbox<Ha>) {
+        if self.state != BreakerState::Closed {
+            self.enter(BreakerState::Closed, now, out);
+        }
+    }
+
     fn enter(&mut self, state: BreakerState, now: LocalTime, out: &mut Outbox<Ha>) {
         let (failed, calls) = self.window();
         out.note(Note::Service(service::Note::Breaker { hop: self.hop, state, failed, calls }));

@@ -16,6 +16,8 @@ use crate::ha::system::Ha;
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Guard {
     policy: CallPolicy,
+    /// The most attempts that any policy has allowed, so that attempt numbers stay unique when it changes.
+    most_attempts: u8,
     tokens: Option<RetryTokens>,
     breaker: Option<Breaker>,
     /// The calls, by their caller's slot numbers.
@@ -24,14 +26,37 @@ pub struct Guard {
 
 impl Guard {
     pub(in crate::ha) fn new(policy: CallPolicy, hop: Hop) -> Self {
-        let capacity = policy.bulkhead.map_or(u16::MAX, |bulkhead| bulkhead.calls);
-        let queue = if policy.bulkhead.is_some_and(|bulkhead| bulkhead.wait_us > 0) { u16::MAX } else { 0 };
+        let (capacity, queue) = bulkhead_limits(&policy);
         Self {
             policy,
+            most_attempts: policy.attempts,
             tokens: policy.retry_budget.map(RetryTokens::new),
             breaker: policy.circuit_breaker.map(|options| Breaker::new(options, hop)),
             admission: Admission::new(capacity, queue, policy.rate_limit),
         }
+    }
+
+    /// Switches to another policy. A retry budget with other options starts full, and such a breaker closed.
+    pub(in crate::ha) fn set_policy(&mut self, now: LocalTime, policy: CallPolicy, hop: Hop, out: &mut Outbox<Ha>) {
+        let old = std::mem::replace(&mut self.policy, policy);
+        self.most_attempts = self.most_attempts.max(policy.attempts);
+        if old.retry_budget != policy.retry_budget {
+            if self.tokens.is_some_and(RetryTokens::is_spent) {
+                out.note(Note::RetriesStopped { on: false });
+            }
+            self.tokens = policy.retry_budget.map(RetryTokens::new);
+        }
+        if old.circuit_breaker != policy.circuit_breaker {
+            self.breaker.iter_mut().for_each(|breaker| breaker.close(now, out));
+            self.breaker = policy.circuit_breaker.map(|options| Breaker::new(options, hop));
+        }
+        let (capacity, queue) = bulkhead_limits(&policy);
+        self.admission.set_limits(capacity, queue, policy.rate_limit);
+    }
+
+    /// Returns how many attempt numbers a call that begins now has.
+    pub(in crate::ha) fn attempt_numbers(&self) -> u8 {
+        self.most_attempts
     }
 
     /// Returns the policy.
@@ -144,6 +169,11 @@ impl Guard {
             breaker.record(now, succeeded, out);
         }
     }
+}
+
+/// Returns how many calls may run, and how many may wait.
+fn bulkhead_limits(policy: &CallPolicy) -> (u16, u16) {
+    policy.bulkhead.map_or((u16::MAX, 0), |bulkhead| (bulkhead.calls, if bulkhead.wait_us > 0 { u16::MAX } else { 0 }))
 }
 
 /// Whether there is a deadline, and it is over.

@@ -23,6 +23,10 @@ impl TokenBucket {
         Self { limit, missing: 0, updated: LocalTime::default() }
     }
 
+    pub(super) fn limit(&self) -> RateLimit {
+        self.limit
+    }
+
     fn missing_at(&self, now: LocalTime) -> u64 {
         self.missing.saturating_sub(now.since(self.updated).saturating_mul(self.limit.per_second.into()))
     }

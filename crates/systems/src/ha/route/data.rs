@@ -81,6 +81,10 @@ impl DataRoute {
         }
     }
 
+    pub fn set_timeout(&mut self, timeout_us: Micros) {
+        self.timeout_us = timeout_us;
+    }
+
     pub fn reconfigure(&mut self, config: Rc<Config>) {
         self.config = config;
     }

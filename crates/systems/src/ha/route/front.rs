@@ -36,6 +36,10 @@ impl FrontRoute {
         Self { current: config.ingress.is_none().then(nearest), turns: [site.into(); 2], config }
     }
 
+    pub fn reconfigure(&mut self, config: Rc<Config>) {
+        self.config = config;
+    }
+
     pub fn next_hop(&self) -> Option<MachineId> {
         self.current
     }

@@ -18,7 +18,7 @@ use super::tier::Hop;
 use crate::ha::caller::{Call, Caller, Ended, Pending};
 use crate::ha::config::Config;
 use crate::ha::durable::Durable;
-use crate::ha::message::{Answer, Message, OpKind, Pos, Timer};
+use crate::ha::message::{Answer, Command, Message, OpKind, Pos, Timer};
 use crate::ha::pool::Worker;
 use crate::ha::protection::Guard;
 use crate::ha::route::{CacheRoute, DataRoute, Route};
@@ -45,6 +45,8 @@ pub struct App {
 struct Task {
     /// The version of the expired cache entry.
     expired: Option<Pos>,
+    /// The item that the request reads for others too.
+    fetches: Option<u16>,
     fallback: Option<FallbackKind>,
 }
 
@@ -110,13 +112,29 @@ impl App {
     }
 
     pub(in crate::ha) fn reconfigure(&mut self, config: Rc<Config>) {
+        self.worker.set_options(options(&config).app.worker);
         self.database.reconfigure(&config);
         self.config = config;
     }
 
-    pub(in crate::ha) fn step(&mut self, now: LocalTime, input: &Input<Ha>, first: bool, out: &mut Outbox<Ha>) {
-        if matches!(input, Input::Timer(Timer::ReadOnly)) {
+    fn apply_policies(&mut self, now: LocalTime, out: &mut Outbox<Ha>) {
+        let ServiceConfig { app, cache, dependency, .. } = *options(&self.config);
+        let policies =
+            [Some(app.database_policy()), cache.map(|cache| cache.call), dependency.map(|dependency| dependency.call)];
+        for (caller, policy) in self.callers().zip(policies.into_iter().flatten()) {
+            caller.set_policy(now, policy, out);
+        }
+        if self.is_read_only && app.fallbacks.read_only_us.is_none() {
+            out.cancel_timer(Timer::ReadOnly);
             self.set_read_only(false, out);
+        }
+    }
+
+    pub(in crate::ha) fn step(&mut self, now: LocalTime, input: &Input<Ha>, first: bool, out: &mut Outbox<Ha>) {
+        match input {
+            Input::Timer(Timer::ReadOnly) => self.set_read_only(false, out),
+            Input::Command(Command::Set(..)) => self.apply_policies(now, out),
+            _ => {}
         }
         for caller in self.callers() {
             caller.step(now, input, first, out);
@@ -193,6 +211,7 @@ impl App {
             }
             if !call.id.canary {
                 self.fetching.insert(item, Vec::new());
+                self.task(call.owner).fetches = Some(item);
             }
         }
         self.database.call(now, call, out);
@@ -208,7 +227,7 @@ impl App {
         if let Answer::Done(version) = answer {
             self.update_cache(now, call, Some(version), out);
         }
-        let item = self.coalesced_item(call).filter(|_| !call.id.canary);
+        let item = self.task(call.owner).fetches.take();
         let waiting = item.and_then(|item| self.fetching.remove(&item)).unwrap_or_default();
         let serves_stale = options(&self.config).app.fallbacks.stale_cache;
         for slot in std::iter::once(call.owner).chain(waiting) {

@@ -76,6 +76,8 @@ impl Cache {
 
     pub(in crate::ha) fn reconfigure(&mut self, config: Rc<Config>) {
         self.database.reconfigure(&config);
+        self.options = options(&config).cache.unwrap_or(self.options);
+        self.worker.set_options(self.options.worker());
         self.config = config;
     }
 

@@ -134,6 +134,8 @@ pub enum Note {
         /// Whether it runs.
         up: bool,
     },
+    /// A server crashes, because its queue has overflowed for too long.
+    OutOfMemory,
 }
 
 impl Note {
@@ -166,6 +168,7 @@ impl StableHash for Note {
             Self::CacheWarm { items } => (8, items.into(), 0),
             Self::Vrrp { state, priority } => (9, state as u64, priority.into()),
             Self::Program { up } => (10, up.into(), 0),
+            Self::OutOfMemory => (11, 0, 0),
         };
         sink(tag << 32 | first);
         sink(second);

@@ -1,6 +1,6 @@
 //! The builder's menus: where to start, which tier to add, a zone's name, and the items of a machine.
 
-use ha_lab_engine::scenario::Target;
+use ha_lab_engine::scenario::{Action, Target};
 use ha_lab_sim::MachineId;
 use ha_lab_view::edit::build::{Offer, Step, Template, moves, tiers_to_add};
 use yew::{Html, InputEvent, SubmitEvent, html};
@@ -98,6 +98,16 @@ pub fn machine(lab: &Lab, machine: MachineId, link: &Link<Msg>) -> Html {
     }
 }
 
+/// Renders the button that drains a zone or puts it back, whichever is possible.
+fn drain(lab: &Lab, zone: u8, link: &Link<Msg>) -> Option<Html> {
+    let action = [Action::DrainZone { zone }, Action::ReadyZone { zone }]
+        .into_iter()
+        .find(|action| lab.player().can(action).is_ok())?;
+    let label = ha_lab_text::action_label(lab.lang(), &action);
+    let button = Button { test_id: "drain-zone".into(), text: label.name, title: label.explain, ..Button::default() };
+    Some(button.html(&link.effects, Effect::Act(action)))
+}
+
 /// The name and the region of a zone, as they are typed.
 #[derive(Clone, Default)]
 pub struct ZoneForm {
@@ -149,6 +159,8 @@ pub fn zone(lab: &Lab, zone: u8, typed: Option<&ZoneForm>, link: &Link<Msg>) -> 
                 <button type="submit" class="primary" data-testid="zone-save">{ t.save }</button>
             </form>
             <hr />
+            { drain(lab, zone, link) }
+            { Button { test_id: "spread-zones".into(), text: t.spread, ..Button::default() }.html(link, Msg::Take(Step::SpreadOverZones)) }
             { remove.html(link, Msg::Take(Step::RemoveZone(zone))) }
         </>
     }

@@ -11,7 +11,7 @@ mod tests;
 
 use std::cell::OnceCell;
 
-use ha_lab_engine::scenario::Scenario;
+use ha_lab_engine::scenario::{Action, Scenario};
 use ha_lab_view::edit::Edit;
 use ha_lab_view::edit::build::{Step, Template};
 use yew::{Html, html};
@@ -37,6 +37,8 @@ pub struct Builder {
     /// Why the last step in the open menu was refused.
     refusal: Option<String>,
     drag: Drag,
+    /// Whether the tiers' panels act on the running system instead of editing the scenario.
+    is_live: bool,
 }
 
 #[derive(Clone)]
@@ -45,6 +47,9 @@ pub enum Msg {
     Take(Step),
     /// Takes a step, and keeps the tier's panel open.
     Adjust(Step),
+    /// Acts on the running system, and keeps the tier's panel open.
+    Act(Vec<Action>),
+    SetLive(bool),
     Start(Template),
     /// Starts from the built-in scenario with this index.
     StartBuiltin(usize),
@@ -65,9 +70,14 @@ impl Feature for Builder {
     }
 
     fn update(&mut self, msg: Msg, lab: &mut Lab, _: &Link<Msg>) -> Vec<Effect> {
-        match msg {
+        let committed = self.panel.get().filter(|_| matches!(msg, Msg::Commit)).and_then(|panel| panel.commit(lab));
+        match committed.unwrap_or(msg) {
             Msg::Take(step) => return self.take(&step, lab, false),
             Msg::Adjust(step) => return self.take(&step, lab, true),
+            Msg::Act(actions) => {
+                return actions.into_iter().map(Effect::Act).chain(lab.menu().map(Effect::ToggleMenu)).collect();
+            }
+            Msg::SetLive(is_live) => (self.is_live, self.panel) = (is_live, OnceCell::new()),
             Msg::Start(template) => return start_from(template.scenario(), lab),
             Msg::StartBuiltin(index) => return start_from(builtin_scenarios()[index].clone(), lab),
             Msg::Field(fields::Msg::Set(pointer, value)) => {
@@ -75,12 +85,8 @@ impl Feature for Builder {
                     panel.set(&pointer, value, lab.lang());
                 }
             }
-            Msg::Field(fields::Msg::OpenItem(_)) | Msg::Resized => {}
-            Msg::Commit => {
-                if let Some(step) = self.panel.get().and_then(|panel| panel.step(lab)) {
-                    return self.take(&step, lab, true);
-                }
-            }
+            Msg::Field(fields::Msg::OpenItem(_)) | Msg::Commit | Msg::Resized => {}
+
             Msg::TypeZone(form) => (self.zone_form, self.refusal) = (Some(form), None),
             Msg::Pointer(pointer) => {
                 if let Some(step) = self.drag.update(pointer, lab) {
@@ -124,7 +130,7 @@ impl Feature for Builder {
                 self.with_refusal(&menus::zone(lab, zone, self.zone_form.as_ref(), link))
             }
             Slot::MenuItems(Menu::Tier(tier)) => {
-                self.panel.get_or_init(|| Panel::of(lab, tier)).view(lab, self.refusal.as_deref(), link)
+                self.panel.get_or_init(|| Panel::of(lab, tier, self.is_live)).view(lab, self.refusal.as_deref(), link)
             }
             _ => return None,
         })

@@ -38,3 +38,24 @@ fn five_etcd_members_are_split_between_two_zones_in_10_clicks() {
         zones.each_ref().map(|zone| zone.attribute("data-state")) == [Some("majority"), Some("minority")]
     });
 }
+
+#[test]
+fn a_panel_changes_the_running_system_and_undo_takes_that_back() {
+    let mut page = Headless::open_simple("?lang=en&scenario=web-service");
+    page.wait_ms(2_000);
+    let (scenario, machines, now) = (page.lab().player().scenario().clone(), page.machines(&[]).len(), page.clock_ms());
+    for id in ["tier-open-apps", "tier-live", "more-0"] {
+        page.click(id);
+    }
+    page.wait_ms(500);
+    page.send(Msg::Field(crate::widgets::fields::Msg::Set("/service/app/worker/queue".into(), 7.into())));
+    page.send(Msg::Commit);
+    let queue = |page: &Headless| page.lab().player().world().config().service.as_ref().unwrap().app.worker.queue;
+    assert_eq!((queue(&page), page.machines(&[]).len()), (7, machines + 1));
+    assert!(page.clock_ms() > now && *page.lab().player().scenario() == scenario && page.has("tier-panel"));
+    for _ in 0..2 {
+        page.apply(crate::core::Effect::Undo);
+        page.wait_ms(100);
+    }
+    assert_eq!((queue(&page), page.machines(&[]).len()), (scenario.service.unwrap().app.worker.queue, machines));
+}

@@ -52,7 +52,7 @@ pub fn heading(kind: ChartKind, lab: &Lab, link: &Link<Msg>) -> Html {
 }
 
 fn has_fallbacks(lab: &Lab) -> bool {
-    lab.player().scenario().service.as_ref().is_some_and(|service| service.app.fallbacks != Fallbacks::default())
+    lab.player().world().config().service.as_ref().is_some_and(|service| service.app.fallbacks != Fallbacks::default())
 }
 
 /// Returns the chart of everything that has been simulated.

@@ -32,7 +32,7 @@ fn marks(lab: &Lab, scale: Scale) -> Vec<TimelineMark> {
     let is_ahead = |entry: &&ScheduleEntry| {
         lab.is_small_frame() && !entry.is_cancelled && entry.at > player.explored() && entry.at.us() <= scale.end_us
     };
-    let writer = MarkWriter::new(lab.lang(), lab.names(), &player.world().config().layout);
+    let writer = MarkWriter::new(lab.lang(), lab.names(), player.furthest_layout());
     writer.marks(
         player.story().iter().chain(player.story_ahead()),
         setup_ends,

@@ -52,6 +52,13 @@ fn remove_entry<T>(list: &mut Vec<T>, index: u8) {
 impl Builder {
     /// Makes the nodes that were added while the system ran part of the scenario.
     pub(super) fn keep_added_nodes(&mut self, layout: &Layout) {
+        // The user's scaling would undo a step that changes the number of app servers, so its machines stay instead.
+        let scaled = self.session.actions.iter().filter_map(|(_, action)| action.scales_to()).max();
+        self.session.actions.retain(|(_, action)| action.scales_to().is_none());
+        let app = if layout.is_pool() { Target::Node(0) } else { Target::App(0) };
+        if let (Some(scaled), Some((apps, _))) = (scaled, counter(self.scenario(), app)) {
+            *apps = scaled.max(*apps);
+        }
         for _ in layout.initial_nodes()..layout.data.len() {
             if drop_addition(&mut self.session, 0)
                 && let Some((nodes, _)) = counter(self.scenario(), Target::Node(0))

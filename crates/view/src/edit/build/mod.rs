@@ -59,6 +59,8 @@ pub enum Step {
     NameZone(u8, String, String),
     /// Runs a scenario that has the same machines and other settings.
     Configure(Box<Scenario>),
+    /// Distributes each tier's machines evenly over the zones.
+    SpreadOverZones,
 }
 
 impl Step {
@@ -163,6 +165,7 @@ impl Builder {
             Step::RemoveMachine(target) => self.remove_machine(*target)?,
             Step::Move(target, zone) => self.move_machine(*target, *zone),
             Step::AddZone => self.add_zone()?,
+            Step::SpreadOverZones => self.spread_over_zones()?,
             Step::RemoveZone(zone) => self.remove_zone(*zone)?,
             Step::NameZone(zone, name, region) => self.name_zone(*zone, name, region)?,
             Step::Configure(scenario) => self.session.scenario = (**scenario).clone(),

@@ -1,6 +1,6 @@
 //! The steps that the stage offers: the tiers and machines that can be added, the moves between zones, and each tier's panel.
 
-use ha_lab_engine::scenario::{Dns, Proxy, Router, Scenario, Target, to_value};
+use ha_lab_engine::scenario::{Dns, Proxy, Router, Scenario, Setting, Target, to_value};
 use ha_lab_systems::ha::service::Tier;
 use ha_lab_text::{Lang, Names, build as text, tiers};
 use serde_json::Value;
@@ -173,6 +173,14 @@ impl TierPanel {
         };
         let counters = kinds(scenario, tier).into_iter().map(counter).collect();
         Self { pickers: pickers(scenario, tier, lang), counters, page, base, shown: main_settings(tier) }
+    }
+
+    /// Returns those of the [`fields`](Self::fields) that can change while the system runs.
+    #[doc(hidden)]
+    pub fn live_fields(&self, document: &Value, lang: Lang) -> Vec<Field> {
+        let mut fields = self.fields(document, lang);
+        fields.retain(|field| Setting::at(&field.pointer[1..].replace('/', ".")).is_some());
+        fields
     }
 
     /// Returns the panel's fields of the settings form, for a draft of the scenario.

@@ -2,7 +2,7 @@
 
 use ha_lab_engine::player::Session;
 use ha_lab_engine::scenario::products::product;
-use ha_lab_engine::scenario::{Geography, Router, Scenario, Setup, SingleNode, Target, Text};
+use ha_lab_engine::scenario::{Geography, Router, Scenario, Setup, Target, Text};
 use ha_lab_systems::ha::service::Tier;
 use ha_lab_text::{Label, Lang};
 
@@ -74,7 +74,7 @@ fn one_machine() -> Scenario {
     let mut scenario = Scenario {
         title: Text { en: en.blank_title.to_owned(), zh: zh.blank_title.to_owned() },
         story: Text { en: en.blank_story.to_owned(), zh: zh.blank_story.to_owned() },
-        system: Setup::SingleNode(SingleNode::default()),
+        system: Setup::SingleNode(tiers::whole_service()),
         router: Router::Discovery,
         ..Scenario::default()
     };

@@ -243,3 +243,30 @@ fn every_setting_of_a_panel_is_a_field_of_the_form() {
     let expected = [(0, 1, 7), (1, 0, 3), (2, 1, 7), (0, 1, 11), (0, 0, 6), (0, 1, 6), (1, 1, 2), (4, 1, 1)];
     assert_eq!(counts.collect::<Vec<_>>(), expected);
 }
+
+#[test]
+fn each_tier_moves_the_bottleneck_within_the_range_of_the_load_slider() {
+    let more = || Step::AddMachine(Target::App(0), None);
+    let steps = [Step::AddTier(Tier::Apps), more(), more(), Step::AddTier(Tier::Cache)];
+    let holds = |taken: usize, per_second: u32| {
+        let mut player = built(Template::OneMachine.scenario(), &steps[..taken]);
+        player.act(Action::Load { permille: per_second * 20 }).unwrap();
+        wait(&mut player, 20);
+        let reads = player.metrics_recorder().metrics(player.now()).reads;
+        reads.failed * 200 < u64::from(per_second) * 20
+    };
+    for (taken, served, too_much) in [(0, 100, 150), (1, 150, 300), (3, 200, 300), (4, 300, 500)] {
+        assert_eq!((holds(taken, served), holds(taken, too_much)), (true, false), "after {taken} steps");
+    }
+}
+
+#[test]
+fn a_service_that_is_spread_over_three_zones_survives_the_loss_of_each() {
+    let spread = built(Template::WebService.scenario(), &[Step::AddZone, Step::AddZone, Step::SpreadOverZones]);
+    for zone in 0..3 {
+        let mut player = spread.clone();
+        wait(&mut player, 2);
+        player.act(Action::ZoneDown { zone }).unwrap();
+        assert!((0..10).any(|_| wait(&mut player, 4) == Health::Up), "zone {zone}");
+    }
+}

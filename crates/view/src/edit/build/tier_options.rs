@@ -52,6 +52,7 @@ pub(super) fn main_settings(tier: Tier) -> &'static [&'static str] {
             "/ingress/keepalived/preempt",
             "strategy",
             "check",
+            "check/deep",
             "timeout_us",
             "retries",
             "retries/most",

@@ -4,7 +4,7 @@
 
 use ha_lab_engine::scenario::products::{Product, product, products};
 use ha_lab_engine::scenario::{
-    Balancer, Class, Latency, Pool, Router, Scenario, Setup, SingleNode, Target, parse_lenient, to_value,
+    Balancer, Class, Latency, MasterStandby, Pool, Router, Scenario, Setup, SingleNode, Target, parse_lenient, to_value,
 };
 use ha_lab_sim::Micros;
 use ha_lab_systems::ha::ingress::{Ingress, Vrrp};
@@ -19,6 +19,29 @@ use super::{Builder, Outcome};
 
 /// The mean time between two requests of all clients together: 50 requests per second.
 const REQUEST_GAP_US: Micros = 20_000;
+
+/// Returns a machine that runs both the app and the database. It serves about 120 requests per second.
+pub(super) fn whole_service() -> SingleNode {
+    SingleNode { read_us: 8_000, write_us: 10_000, ..SingleNode::default() }
+}
+
+/// Returns a database server. It serves about 240 requests per second: more than two app servers, and less than three.
+fn database_server() -> SingleNode {
+    SingleNode { read_us: 4_000, write_us: 5_000, ..SingleNode::default() }
+}
+
+/// Takes the app's share of the work off data nodes that ran the [`whole_service`].
+fn move_app_out(system: &mut Setup) {
+    let (Setup::SingleNode(SingleNode { read_us, write_us, .. })
+    | Setup::MasterStandby(MasterStandby { read_us, write_us, .. })) = system
+    else {
+        return;
+    };
+    let [whole, database] = [whole_service(), database_server()].map(|node| (node.read_us, node.write_us));
+    if (*read_us, *write_us) == whole {
+        (*read_us, *write_us) = database;
+    }
+}
 
 /// A data system that you can choose.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -135,11 +158,12 @@ impl Builder {
         self.add_database();
         let scenario = self.scenario();
         if scenario.service.is_none() {
+            move_app_out(&mut scenario.system);
             use_real_timings(scenario);
             let mut service = ServiceConfig::default();
             let app = &mut service.app;
             // The queue is short, so that a backlog from a database failover is gone at once.
-            (app.nodes, app.worker.service_us, app.worker.servers, app.worker.queue) = (2, 40_000, 16, 16);
+            (app.nodes, app.worker.service_us, app.worker.servers, app.worker.queue) = (2, 80_000, 8, 16);
             app.database.timeout_us = timeout_us(scenario, 1_000_000);
             scenario.clients.timeout_us = scenario.clients.timeout_us.max(app.database.timeout_us * 5 / 2);
             scenario.service = Some(service);
@@ -198,8 +222,8 @@ impl Builder {
         let generic = |system| Scenario { system, router: Router::Discovery, ..Scenario::default() };
         let new = match database {
             Database::None => return self.remove_database(),
-            Database::Single => generic(Setup::SingleNode(SingleNode::default())),
-            Database::Replicated => generic(Setup::MasterStandby(pair(&SingleNode::default()))),
+            Database::Single => generic(Setup::SingleNode(database_server())),
+            Database::Replicated => generic(Setup::MasterStandby(pair(&database_server()))),
             Database::Product(product) => deployment(product),
         };
         self.add_database();

@@ -38,6 +38,7 @@ pub(super) fn describe(step: &Step, player: &Player, builder: &Builder) -> (Stri
             let zone = after.zone(lang, new.network.zones.len() as u8 - 1);
             (text::addition(lang, &zone), Some(text::added(lang, &zone)))
         }
+        Step::SpreadOverZones => (lang.build().spread.to_owned(), Some(lang.build().was_spread.to_owned())),
         Step::RemoveZone(zone) => {
             let zone = before.zone(lang, *zone);
             (edit::removal(lang, &zone), Some(edit::removed(lang, &zone)))

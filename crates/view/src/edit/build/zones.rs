@@ -67,6 +67,26 @@ impl Builder {
         Ok(())
     }
 
+    /// Distributes the machines of each kind evenly. A witness goes where the database has the fewest machines.
+    pub(super) fn spread_over_zones(&mut self) -> Outcome {
+        let (layout, count) = (self.scenario().layout(), self.scenario().network.zones.len());
+        if count < 2 {
+            return Err(self.lang.build().needs_second_zone.to_owned());
+        }
+        let tier = |target: Target| target.part().map(|part| layout.tier(part));
+        let mut zones: Vec<Vec<Target>> = vec![Vec::new(); count];
+        for target in machines(self.scenario()).into_iter().filter(|target| belongs_in_zone(*target)) {
+            let load = |zone: &[Target]| {
+                let of_kind = zone.iter().filter(|other| is_same_kind(**other, target)).count();
+                (of_kind, zone.iter().filter(|other| tier(**other) == tier(target)).count())
+            };
+            let emptiest = (0..count).min_by_key(|zone| load(&zones[*zone])).unwrap_or_default();
+            zones[emptiest].push(target);
+            self.move_machine(target, Some(emptiest as u8));
+        }
+        Ok(())
+    }
+
     pub(super) fn remove_zone(&mut self, removed: u8) -> Outcome {
         let (zones, position) = (&mut self.session.scenario.network.zones, usize::from(removed));
         if zones.len() < 2 || position >= zones.len() {
@@ -86,9 +106,11 @@ impl Builder {
             geography.links.retain_mut(|link| keep_link(&mut link.between));
         }
         retain_actions(&mut self.session, &|action| match action {
-            Action::ZoneDown { zone } | Action::ZoneUp { zone } | Action::MoveTraffic { zone: Some(zone) } => {
-                keep(zone)
-            }
+            Action::ZoneDown { zone }
+            | Action::ZoneUp { zone }
+            | Action::DrainZone { zone }
+            | Action::ReadyZone { zone }
+            | Action::MoveTraffic { zone: Some(zone) } => keep(zone),
             Action::CutZones { between } | Action::MendZones { between } => keep_link(between),
             _ => true,
         });

@@ -71,6 +71,7 @@ impl Source<'_> {
             _ if is_down => lang.service_stage().zone_down,
             Some(votes) => votes.fitting(0.0),
             None if has_all_traffic == Some(true) => say::has_all_traffic(lang),
+            None if self.is_drained(&servers) => lang.service_stage().zone_drained,
             None => "",
         };
         let region = self.player.scenario().network.geography.as_ref().map_or("", |geography| geography.region(zone));
@@ -99,6 +100,14 @@ impl Source<'_> {
         let own: Vec<&MachineId> = machines.iter().filter(|id| database.contains(id)).collect();
         let index = self.sides.iter().position(|side| !own.is_empty() && own.iter().all(|id| side.contains(id)))?;
         Some(Heading::of_side(self.world, index, &self.sides[index], self.lang))
+    }
+
+    /// Whether balancers are in front of some of these machines, and have drained all of those.
+    fn is_drained(&self, machines: &[MachineId]) -> bool {
+        let balancers = self.world.machines().filter_map(|(_, machine)| machine.process()?.balancer());
+        let backends = balancers.flat_map(|balancer| balancer.nodes().iter().zip(balancer.backends()));
+        let mut own = backends.filter(|(node, _)| machines.contains(node)).peekable();
+        own.peek().is_some() && own.all(|(_, backend)| backend.draining)
     }
 
     /// Returns whether the ingress has drained all backends but these, or `None` if it has none or only these.

@@ -14,10 +14,15 @@ impl Line<'_> {
     pub(super) fn service_actions(&mut self) -> Result<Option<Vec<Value>>, MistakeKind> {
         let (action, scope) = match self.verb.1 {
             "load" => return self.load(),
+            "scale" => return self.scale().map(Some),
             "move_traffic" => return self.move_traffic().map(Some),
-            action @ ("zone_down" | "zone_up" | "cut_zones" | "mend_zones") => (action, Scope::ZoneOrRegion),
+            action @ ("zone_down" | "zone_up" | "cut_zones" | "mend_zones" | "drain_zone" | "ready_zone") => {
+                (action, Scope::ZoneOrRegion)
+            }
             "machine_crash" | "power_loss" => ("zone_down", Scope::Name),
             "restart" | "recover" => ("zone_up", Scope::Name),
+            "drain" => ("drain_zone", Scope::Name),
+            "ready" => ("ready_zone", Scope::Name),
             "cut" => ("cut_zones", Scope::Name),
             "mend" => ("mend_zones", Scope::Name),
             _ if self.verb.0 == ISOLATE => ("cut_zones", Scope::Name),
@@ -30,7 +35,7 @@ impl Line<'_> {
             zones[1].retain(|zone| !isolated.contains(zone));
         }
         let (options, example): (Vec<Value>, _) = match &zones[..] {
-            _ if action.starts_with("zone") => {
+            _ if !action.ends_with("zones") => {
                 (zones.concat().iter().map(|zone| json!({ "zone": zone })).collect(), self.directory.zones.name(0))
             }
             [first, second] => {
@@ -89,6 +94,14 @@ impl Line<'_> {
             },
         };
         Ok(vec![json!({ "move_traffic": { "zone": zone } })])
+    }
+
+    fn scale(&mut self) -> Result<Vec<Value>, MistakeKind> {
+        self.words.retain(|word| !["the", "app", "apps", "servers", "to"].iter().any(|filler| word.is(filler)));
+        let count = join(&self.words);
+        // `+2` would be read as 2.
+        let apps = count.parse::<u32>().ok().filter(|_| !count.starts_with('+')).ok_or_else(|| self.usage())?;
+        Ok(vec![json!({ "scale": { "apps": apps } })])
     }
 
     /// Converts a rate to a multiple of the clients' usual rate.

@@ -80,14 +80,18 @@ pub(super) fn line(actions: &[Action], end: Option<(u64, Vec<Action>)>, director
     words.extend(end.iter().map(|(us, _)| format!("for {}", Unit::Microseconds.write(us.cast_signed()))));
     words.retain(|word| !word.is_empty());
     let event = Event { actions: actions.to_vec(), end, without_roles: None };
-    Some(words.join(" ")).filter(|line| event::parse(line, directory).is_ok_and(|read| read == event))
+    let line = event::setting::write(&actions[0], directory.is_pool).unwrap_or_else(|| words.join(" "));
+    Some(line).filter(|line| event::parse(line, directory).is_ok_and(|read| read == event))
 }
 
 /// Returns the words for the zones of an action.
 fn zones(action: &Action, directory: &Directory) -> Vec<String> {
     let name = |zone: u8| as_word(directory.zones.name(zone));
     match *action {
-        Action::ZoneDown { zone } | Action::ZoneUp { zone } => vec![name(zone)],
+        Action::ZoneDown { zone }
+        | Action::ZoneUp { zone }
+        | Action::DrainZone { zone }
+        | Action::ReadyZone { zone } => vec![name(zone)],
         Action::CutZones { between } | Action::MendZones { between } => vec![name(between.0), name(between.1)],
         Action::MoveTraffic { zone: Some(zone) } => vec!["to".to_owned(), name(zone)],
         Action::MoveTraffic { zone: None } => vec!["back".to_owned()],

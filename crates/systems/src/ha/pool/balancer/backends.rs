@@ -2,7 +2,7 @@
 
 use ha_lab_sim::{LocalTime, MachineId, Outbox};
 
-use super::super::health::most_ejected;
+use super::super::health::{Checks, most_ejected};
 use super::{Balancer, LOAD_SAMPLE_US};
 use crate::ha::haproxy;
 use crate::ha::message::{Message, Timer};
@@ -21,6 +21,18 @@ impl Balancer {
             check.timeout_us
         };
         out.set_timer(Timer::CheckTimeout(index as u8), timeout_us, timeout_us);
+    }
+
+    /// Checks every worker with the current options. Without checks, every worker counts as up.
+    pub(super) fn restart_checks(&mut self, out: &mut Outbox<Ha>) {
+        for index in 0..self.backends.len() {
+            out.cancel_timer(Timer::Check(index as u8));
+            self.check(index, out);
+            if self.options.check.is_none() && !self.backends[index].checks.is_up() {
+                self.backends[index].checks = Checks::default();
+                out.note(Note::Health { node: self.nodes[index], up: true });
+            }
+        }
     }
 
     /// Handles the acceptance of a check's connection, which is all that a shallow check needs.

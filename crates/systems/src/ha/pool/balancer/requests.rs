@@ -28,6 +28,8 @@ pub(super) struct Forwarded {
     sent: Option<LocalTime>,
     /// Attempts so far.
     pub tries: u8,
+    /// The attempt numbers that the guard has reserved for the request.
+    attempt_numbers: u8,
     /// Bit *i*: the request has been tried at worker *i*.
     pub tried: u16,
     /// Whether an attempt may have taken effect.
@@ -68,6 +70,7 @@ impl Balancer {
             at: 0,
             sent: None,
             tries: 0,
+            attempt_numbers: self.guard.attempt_numbers(),
             tried: 0,
             unknown: false,
             is_connecting: false,
@@ -130,9 +133,9 @@ impl Balancer {
     }
 
     /// Returns the number under which a request's latest attempt was sent. A data system must be able to tell all attempts apart.
-    fn sent_attempt(&self, Forwarded { call, tries, .. }: &Forwarded) -> u8 {
+    fn sent_attempt(&self, Forwarded { call, tries, attempt_numbers, .. }: &Forwarded) -> u8 {
         match self.config.service {
-            Some(_) => call.attempt.wrapping_mul(self.guard.policy().attempts).wrapping_add(tries - 1),
+            Some(_) => call.attempt.wrapping_mul(*attempt_numbers).wrapping_add(tries - 1),
             None => call.attempt,
         }
     }
@@ -381,7 +384,7 @@ impl Balancer {
                 _ => false,
             };
             !is_excepted
-                && forwarded.tries <= retries.most
+                && forwarded.tries <= retries.most.min(forwarded.attempt_numbers - 1)
                 && (retries.writes || !forwarded.unknown)
                 && (!retries.only_failed_connections || answer == Answer::Refused)
                 && !has_passed(forwarded.call.deadline, now)
