@@ -32,6 +32,11 @@ texts! {
         "实验室中的系统没有改变。请移除该文件并添加改正后的版本，或补上缺少的文件。";
     refused: "Not added", "未能添加";
     ask_nodes: "Your files don't say how many nodes there are. How many do you have?", "文件中没有写明节点数量。你有几个节点？";
+    ask_more_nodes: "Your files list one node, and the runs below add a replica. If you have more, how many?",
+        "文件中只有一个节点，下面的模拟假定增加了一个从库。如果实际不止一个，共有几个？";
+    unknown_program: "The files don't describe the program behind the virtual IP, so the lab treats it as stateless. \
+        If it is a database, its replication and lost writes aren't simulated.",
+        "文件没有描述虚拟 IP 后面的程序，实验室按无状态服务处理。如果它是数据库，其复制和写入丢失都未模拟。";
     ask_redis_nodes: "How many Redis servers do you have, counting the master?", "你有几个 Redis 节点（含主节点）？";
     ask_sentinels: "How many Sentinels do you have?", "你有几个哨兵？";
     ask_members: "How many members does Patroni's DCS, such as etcd, have?", "Patroni 的 DCS（如 etcd）有几个成员？";

@@ -14,15 +14,16 @@ texts! {
     title: "Review", "配置评审";
     system: "System", "系统";
     findings: "Findings", "发现的问题";
-    defects: "Broken without any fault", "配置本身的问题";
+    defects: "Problems in the configuration itself", "配置本身的问题";
     patroni_command: "Editing a file doesn't change a running cluster. Use this command:", "只改文件不会影响运行中的集群，请执行以下命令：";
     redis_command: "To apply it until the next restart, run this on every Redis server:", "如需立即生效（重启后失效），请在每个 Redis 节点上执行：";
-    all_nodes: "Make this change on every machine that runs the program:", "请在每台运行该程序的机器上做如下修改：";
+    all_nodes: "Make this change on every machine that has this file:", "请在每台有此文件的机器上做如下修改：";
     see_above: "The system survives each failure in this table, but it has the problems above.", "系统能承受下表中的每种故障，但仍存在上面列出的问题。";
     as_assumed: "The findings above say what this assumes.", "其中的假定见上文。";
     machines: "Machines", "机器";
     own_hosts: "This assumes that no two machines share a host.", "这里假定每台机器各用一台主机。";
     none: "None of the changes that the review tried made a clear difference.", "评审尝试的各项修改都没有带来明显改善。";
+    no_more: "The simulations found nothing to change besides the problems above.", "除上述问题外，模拟没有发现其他需要修改之处。";
     no_verdict: "The review can't tell whether a change helps, because the service is down without any fault.", "即使没有任何故障，服务也不可用，因此评审无法判断修改是否有效。";
     before: "As imported", "导入的配置（含默认值）";
     after: "With the change", "修改之后";

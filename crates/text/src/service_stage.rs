@@ -43,6 +43,7 @@ texts! {
     probes_only: "probes only", "仅探测";
 
     zone_drained: "drained", "已摘除流量";
+    servers: "Servers", "服务器";
     zone_down: "down", "故障";
     fail: "Fail", "模拟故障";
     restore: "Restore", "恢复";

@@ -51,6 +51,7 @@ pub fn other_notes(lang: Lang, import: &Import) -> Vec<String> {
     let skipped = (!skipped.is_empty()).then(|| i18n::all_skipped(lang, &skipped));
     let replaced = import.assumed.iter().filter(|row| !matches!(row.reason, Reason::NotSet | Reason::Simplified(_)));
     let replaced = replaced.map(|row| i18n::replaced(lang, &row.setting, &row.value, &row.reason));
+    let program = import.scenario.layout().is_direct_pool.then(|| lang.import_dialog().unknown_program.to_owned());
     let is_defect = |note: &&Note| match note {
         Note::Balancer(BalancerNote::PeersReject(_, place) | BalancerNote::ScriptNotDefined(place))
         | Note::Database(
@@ -64,6 +65,7 @@ pub fn other_notes(lang: Lang, import: &Import) -> Vec<String> {
     // Containers that share a file repeat its notes.
     for note in replaced
         .chain(import.notes.iter().filter(|note| !is_defect(note)).map(|note| i18n::note(lang, note)))
+        .chain(program)
         .chain(skipped)
     {
         if !notes.contains(&note) {

@@ -295,7 +295,7 @@ pub fn note(lang: Lang, note: &Note) -> String {
             lang,
             "No file says how clients find the primary, so the HAProxy of Patroni's sample configuration is assumed. \
              Its own failure isn't simulated.",
-            "文件中没有说明客户端如何找到主库，因此假定使用 Patroni 示例配置中的 HAProxy。评审不会让它发生故障。"
+            "文件中没有说明客户端如何找到主库，因此假定使用 Patroni 示例配置中的 HAProxy。未模拟它自身的故障。"
         ),
         Note::CountAssumed(product, count) => {
             let title = &product.title;
@@ -312,8 +312,8 @@ pub fn note(lang: Lang, note: &Note) -> String {
         ),
         Note::PriorityAssumed(priority) => say!(
             lang,
-            "A keepalived node has no file, so its priority is assumed to be {priority}.",
-            "有一个 keepalived 节点没有配置文件，假定其优先级为 {priority}。"
+            "A keepalived node has no file, so its priority is assumed to be {priority}. Add its file to be sure.",
+            "有一个 keepalived 节点没有配置文件，假定其优先级为 {priority}。添加该节点的文件即可确认。"
         ),
         Note::CountReduced(product, listed, count) => {
             let title = &product.title;

@@ -43,7 +43,7 @@ pub struct Lab {
     pub(super) suspended_edits: Edits,
     /// The user's run, while a lesson has replaced it.
     pub(super) before_lesson: Option<Box<SetAside>>,
-    /// The number of data nodes, and the learners among them, for which the names and the plan were made.
+    /// The number of machines, and the learners among them, for which the names and the plan were made.
     pub(super) known_nodes: (usize, u8),
     /// Whether this is the lab of a [`Twin`].
     pub(super) is_twin: bool,

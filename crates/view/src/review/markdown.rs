@@ -36,7 +36,7 @@ pub fn markdown(lang: Lang, imported: &Import, review: &Review, page: Option<&st
     }
 
     report.heading(2, t.findings);
-    report.paragraph(if review.findings.is_empty() { no_findings(lang, review) } else { t.method });
+    report.paragraph(if review.findings.is_empty() { no_findings(lang, imported, review) } else { t.method });
     for (number, finding) in (1..).zip(&review.findings) {
         report.finding(number, finding);
     }

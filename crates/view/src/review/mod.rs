@@ -47,8 +47,15 @@ fn names(scenario: &Scenario) -> Names {
 
 /// Says why a finished review has no findings.
 #[doc(hidden)]
-pub fn no_findings(lang: Lang, review: &Review) -> &'static str {
-    if has_verdict(&review.rows) { lang.review().none } else { lang.review().no_verdict }
+pub fn no_findings(lang: Lang, imported: &Import, review: &Review) -> &'static str {
+    let t = lang.review();
+    if !has_verdict(&review.rows) {
+        t.no_verdict
+    } else if imported.defects.is_empty() {
+        t.none
+    } else {
+        t.no_more
+    }
 }
 
 /// Returns the texts of a finding.

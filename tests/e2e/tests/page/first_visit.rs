@@ -61,7 +61,14 @@ fn a_long_description_can_be_read_whole_on_every_screen() {
         lab.get("scenario-search").type_text("no stale reads");
         let story = words(lab.css("[data-testid='preset-no-stale-reads'] span").text());
         lab.get("preset-no-stale-reads").click();
-        lab.get("story").click();
+        // The button moves with the caption during the first election, so a click can miss it.
+        lab.wait_until("the dialog opens", || {
+            let is_open = lab.browser.find("dialog").is_some();
+            if !is_open {
+                lab.get("story").click();
+            }
+            is_open
+        });
         lab.wait_until("the whole description is shown", || {
             words(lab.get("dialog").text()).ends_with(&story[story.len() - 20..])
         });

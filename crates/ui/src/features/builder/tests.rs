@@ -72,7 +72,7 @@ fn a_panel_applies_only_valid_values_and_stays_open() {
     let (mut builder, mut lab) = started(Template::WebService);
     lab.toggle_menu(Menu::Tier(Tier::Apps));
     let mut threads = |value| {
-        builder.panel.get_or_init(|| Panel::of(&lab, Tier::Apps));
+        builder.panel.get_or_init(|| Panel::of(&lab, Tier::Apps, false));
         send(&mut builder, &mut lab, Msg::Field(fields::Msg::Set("/service/app/worker/servers".into(), value)));
         send(&mut builder, &mut lab, Msg::Commit);
         (lab.player().scenario().service.as_ref().unwrap().app.worker.servers, lab.menu().is_some())

@@ -38,7 +38,14 @@ pub fn all(imported: &Import, options: &Options, lang: Lang, link: &Link<Msg>) -
             number(test_id, label, is_open, &machines.range, chosen, &link.reform(msg)),
         )
     };
-    let ask_nodes = if imported.sentinels.is_some() { t.ask_redis_nodes } else { t.ask_nodes };
+    let has_one_node = imported.defects.iter().any(|defect| defect.kind == ha_lab_import::DefectKind::OneNode);
+    let ask_nodes = if has_one_node {
+        t.ask_more_nodes
+    } else if imported.sentinels.is_some() {
+        t.ask_redis_nodes
+    } else {
+        t.ask_nodes
+    };
     let counts = [
         imported.asks_about_script().then(|| (true, script(options.script_stops_keepalived, lang, link))),
         Some(count(NODES, &imported.nodes, ask_nodes, import::node_count, Msg::Nodes)),

@@ -63,6 +63,7 @@ pub fn printed(reviewed: &Reviewed, lab: &Lab) -> Html {
 fn results(reviewed: &Reviewed, lab: &Lab, open: Option<&Callback<Run>>) -> Html {
     let (t, notes) = (lab.lang().import_dialog(), other_notes(lab.lang(), &reviewed.import));
     let (findings, table) = (&reviewed.review.findings, reviewed.table(open));
+    let verdict = reviewed.is_done().then(|| summary(lab.lang(), &reviewed.import, &reviewed.review, table.names));
     let finding = |(index, each)| {
         let is_opened =
             open.is_some() && matches!(reviewed.opened(), Some(Run::Finding { index: opened, .. }) if *opened == index);
@@ -80,7 +81,7 @@ fn results(reviewed: &Reviewed, lab: &Lab, open: Option<&Callback<Run>>) -> Html
                 if reviewed.search.is_running() {
                     <p class="fine">{ t.searching }</p>
                 } else if findings.is_empty() && reviewed.is_done() {
-                    <p>{ ha_lab_view::review::no_findings(lab.lang(), &reviewed.review) }</p>
+                    <p>{ ha_lab_view::review::no_findings(lab.lang(), &reviewed.import, &reviewed.review) }</p>
                 }
             </div>
             if !notes.is_empty() {
@@ -88,7 +89,7 @@ fn results(reviewed: &Reviewed, lab: &Lab, open: Option<&Callback<Run>>) -> Html
                 <ul class="im-notes" data-testid="import-notes">{ for notes.into_iter().map(|note| html! { <li>{ note }</li> }) }</ul>
             }
             <h3>{ t.failures }</h3>
-            { table.sentences(lab, &summary(lab.lang(), &reviewed.import, &reviewed.review, table.names)) }
+            { table.sentences(lab, &verdict.unwrap_or_default()) }
             { table.rows(lab) }
         </>
     }

@@ -58,7 +58,7 @@ fn failure(error: &ImportError, lab: &Lab, link: &Link<Msg>) -> Html {
             <div class="error" role="alert" data-testid="import-error">
                 <h3>{ t.failed }</h3>
                 <p>{ import::error(lab.lang(), error) }</p>
-                <p>{ t.kept }</p>
+                if !matches!(error.problem, Problem::Foreign(..)) { <p>{ t.kept }</p> }
             </div>
             if let Problem::Count(_, _, range) = &error.problem {
                 { questions::number(questions::NODES, t.nodes.to_owned(), true, range, None, &link.reform(Msg::Nodes)) }

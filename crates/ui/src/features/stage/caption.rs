@@ -17,9 +17,9 @@ pub fn view(lab: &Lab, effects: &Callback<Effect>) -> Html {
     let is_blank = description.is_empty() && lab.player().world().config().layout.data.len() == 1;
     let introduction = if is_blank {
         text!(lab.lang(), hint_add)
-    } else if lab.player().scenario().is_service() {
+    } else if lab.player().scenario().network.geography.is_some() {
         text!(lab.lang(), tagline_service)
-    } else if lab.player().world().config().layout.is_pool() {
+    } else if lab.player().world().config().layout.is_pool() || lab.player().scenario().is_service() {
         text!(lab.lang(), tagline_pool)
     } else {
         text!(lab.lang(), tagline)

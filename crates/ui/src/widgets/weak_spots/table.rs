@@ -23,9 +23,11 @@ pub struct Table<'a> {
 }
 
 impl Table<'_> {
-    /// Renders the sentences that name the weak spots.
+    /// Renders the sentences that name the weak spots, once all runs have ended.
     pub fn summary(&self, lab: &Lab) -> Html {
-        self.sentences(lab, &summary(lab.lang(), &self.search.rows, &self.search.scenario, self.names))
+        let is_complete = !self.search.is_running() && self.search.error.is_none();
+        let lines = is_complete.then(|| summary(lab.lang(), &self.search.rows, &self.search.scenario, self.names));
+        self.sentences(lab, &lines.unwrap_or_default())
     }
 
     /// Renders other sentences in place of the summary.

@@ -44,6 +44,9 @@ impl Source<'_> {
         let (rect, lang) = (column.heading, self.lang);
         let (id, title) = match column.tier {
             _ if column.is_failover => ("failover", lang.service_stage().failover),
+            tier @ Tier::Apps if self.world.config().layout.is_direct_pool => {
+                (tier.descriptor().id, lang.service_stage().servers)
+            }
             tier => (tier.descriptor().id, tiers::tier(lang, tier)),
         };
         let (bold, small) = (TextStyle::bold(13.0, ""), TextStyle::plain(11.5, ""));
@@ -87,6 +90,7 @@ impl Source<'_> {
                 Some(those(&[(true, kind), (is_dns, &ttl(manager.ttl_us)), (manager.check.is_none(), t.manual)]))
             }),
             (Tier::LoadBalancers, _) => return self.balancer_settings(config.load_balancers(), keepalived),
+            (Tier::Apps, _) if config.layout.is_direct_pool => None,
             (Tier::Apps, SystemKind::Pool(pool)) => Some(self.server_settings(&pool.worker, None)),
             (Tier::Apps, _) => {
                 service.map(|service| self.server_settings(&service.app.worker, Some(&service.app.database)))
