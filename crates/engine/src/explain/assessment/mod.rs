@@ -140,6 +140,8 @@ fn has_failed_over(player: &Player, incident: Option<ServiceIncident>) -> bool {
 /// Returns the outcome of the last incident, until the next fault or switchover.
 fn recovery(player: &Player, incident: ServiceIncident) -> Option<Situation> {
     let ended = incident.ended.filter(|ended| !harmed_since(player, *ended))?;
+    // An incident also ends when the requests stop, which doesn't show that the service is up.
+    player.metrics_recorder().status(player.now())?;
     let failover = player.metrics_recorder().failovers().last().filter(|failover| failover.at >= incident.started);
     // A later switchover has nothing to do with the incident's duration, and neither has a failover that no request waited for.
     let waited_until = ended.after(player.world().config().clients.timeout_us);
