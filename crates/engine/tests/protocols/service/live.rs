@@ -11,7 +11,7 @@ use serde_json::json;
 use super::*;
 
 const ALL_TIERS: &str = "load_balancers: 2\napp: 2\ndatabase: 2\ndependency: on\ncache: {ttl: 500ms, items: 5}\n";
-const POOL: &str = "load_balancers: 1\napp: 2\n";
+const POOL: &str = "global_balancer: on\nload_balancers: 1\napp: 2\n";
 
 fn scenario(text: &str) -> Scenario {
     read(text).unwrap_or_else(|error| panic!("{text}{error:?}"))

@@ -48,6 +48,7 @@ fn a_panel_changes_the_running_system_and_undo_takes_that_back() {
         page.click(id);
     }
     page.wait_ms(500);
+    assert!(page.has("tier-panel"));
     page.send(Msg::Field(crate::widgets::fields::Msg::Set("/service/app/worker/queue".into(), 7.into())));
     page.send(Msg::Commit);
     let queue = |page: &Headless| page.lab().player().world().config().service.as_ref().unwrap().app.worker.queue;

@@ -77,7 +77,7 @@ fn a_panel_applies_only_valid_values_and_stays_open() {
         send(&mut builder, &mut lab, Msg::Commit);
         (lab.player().scenario().service.as_ref().unwrap().app.worker.servers, lab.menu().is_some())
     };
-    assert_eq!([json!(0), json!("many"), json!(4)].map(&mut threads), [(16, true), (16, true), (4, true)]);
+    assert_eq!([json!(0), json!("many"), json!(4)].map(&mut threads), [(8, true), (8, true), (4, true)]);
 }
 
 #[test]
