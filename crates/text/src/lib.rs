@@ -106,6 +106,8 @@ mod lesson_texts;
 #[doc(hidden)]
 pub mod limit;
 mod mark;
+#[doc(hidden)]
+pub mod mechanism;
 mod message;
 mod mistake;
 mod names;

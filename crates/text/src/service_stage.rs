@@ -139,9 +139,9 @@ pub fn retries(lang: Lang, retries: u8) -> String {
     }
 }
 
-/// Formats the number of a server's worker threads: "8 threads".
+/// Formats the number of a server's worker threads: "8 worker threads".
 pub fn workers(lang: Lang, workers: u8) -> String {
-    let noun = if workers == 1 { "thread" } else { "threads" };
+    let noun = if workers == 1 { "worker thread" } else { "worker threads" };
     say!(lang, "{workers} {noun}", "{workers} 个工作线程")
 }
 

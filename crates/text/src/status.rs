@@ -177,6 +177,7 @@ texts! {
     pending: "pending", "等待响应";
     pending_help: "Requests without an outcome yet. They turn into served or failed when they end or time out.",
         "还没有结果的请求。结束或超时后会变为成功或失败。";
+    retries: "retries", "重试";
     fallback: "fallback", "降级";
     fallback_help: "Requests that a fallback answered, such as an expired cache entry. They count as served.",
         "由降级逻辑（如过期缓存）响应的请求，算作成功。";

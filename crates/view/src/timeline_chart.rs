@@ -40,10 +40,16 @@ struct Column {
     pending: f64,
     /// The part of the value that fallbacks answered.
     fallbacks: f64,
+    /// The clients' retries, which are stacked on all of the users' requests.
+    retries: f64,
 }
 
 impl Column {
     fn height(&self) -> f64 {
+        self.sent() + self.retries
+    }
+
+    fn sent(&self) -> f64 {
         self.value + self.failed + self.pending
     }
 }
@@ -72,7 +78,9 @@ impl TimelineChart {
                 ChartKind::Availability => [bucket.availability.map_or(1.0, Share::fraction), 0.0, 0.0],
             };
             let fallbacks = if kind == ChartKind::Requests { value * fallback_share(traffic, index) } else { 0.0 };
-            Column { from: bucket.from, until: bucket.until, value, failed, pending, fallbacks }
+            let retries =
+                if kind == ChartKind::Requests && !has_only_probes { retry_rate(traffic, index) } else { 0.0 };
+            Column { from: bucket.from, until: bucket.until, value, failed, pending, fallbacks, retries }
         };
         let columns: Vec<Column> = traffic.iter().enumerate().map(column).collect();
         let heights = columns.iter().map(Column::height);
@@ -114,7 +122,16 @@ impl TimelineChart {
     #[doc(hidden)]
     pub fn pending_area(&self, scale: Scale) -> Option<String> {
         let has_pending = self.columns.iter().any(|column| column.pending > 0.0);
-        has_pending.then(|| self.polygon(scale, |column| column.value + column.failed, Column::height))
+        has_pending.then(|| self.polygon(scale, |column| column.value + column.failed, Column::sent))
+    }
+
+    /// Returns the area of the load that retries add to the users' requests. `None` if there were none.
+    #[doc(hidden)]
+    pub fn retry_area(&self, scale: Scale) -> Option<String> {
+        self.columns
+            .iter()
+            .any(|column| column.retries > 0.0)
+            .then(|| self.polygon(scale, Column::sent, Column::height))
     }
 
     /// Returns the upper part of [`area`](Self::area) that fallbacks answered. `None` if they answered nothing.
@@ -184,9 +201,16 @@ pub(crate) fn outcome_shares(traffic: &[TrafficBucket]) -> Vec<[f64; 3]> {
 }
 
 /// Returns the share of the answers within half a second of a bucket that came from fallbacks.
-fn fallback_share(traffic: &[TrafficBucket], index: usize) -> f64 {
+pub(crate) fn fallback_share(traffic: &[TrafficBucket], index: usize) -> f64 {
     let sum = |count: fn(&TrafficBucket) -> u64| second_around(traffic, index).0.iter().map(count).sum::<u64>();
     sum(|bucket| bucket.fallbacks) as f64 / sum(|bucket| bucket.served).max(1) as f64
+}
+
+/// Returns the retries per second within half a second of a bucket.
+fn retry_rate(traffic: &[TrafficBucket], index: usize) -> f64 {
+    let (second, _) = second_around(traffic, index);
+    let retries: u64 = second.iter().map(|bucket| bucket.retries).sum();
+    (retries * SECOND) as f64 / second[second.len() - 1].until.since(second[0].from).max(1) as f64
 }
 
 /// Returns a bucket's mean latency. A bucket without any results takes the latency of a neighbour.

@@ -1,6 +1,9 @@
 //! Fitting the drawn system into the space that the page leaves for it.
 
+use std::rc::Rc;
+
 use ha_lab_engine::player::Player;
+use ha_lab_systems::ha::Config;
 use ha_lab_text::Names;
 use ha_lab_view as view;
 use ha_lab_view::database_stage::Picture;
@@ -25,6 +28,8 @@ impl Mode {
 pub(super) struct PlanInputs {
     cuts: Cuts,
     machines: usize,
+    /// A service's configuration, whose settings decide what its cards show.
+    service: Option<Rc<Config>>,
     details: bool,
 }
 
@@ -103,7 +108,8 @@ impl Lab {
 
     fn plan_inputs(&self) -> PlanInputs {
         let world = self.player.world();
-        PlanInputs { cuts: Cuts::of(world), machines: world.config().layout.machines(), details: self.details }
+        let service = world.config().is_service().then(|| Rc::clone(world.config()));
+        PlanInputs { cuts: Cuts::of(world), service, machines: world.config().layout.machines(), details: self.details }
     }
 
     /// Lays the runs out again if their network at the playhead has changed, such as by a partition.

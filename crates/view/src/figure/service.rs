@@ -115,7 +115,19 @@ fn card(card: &Card, svg: &mut Svg) {
     let is_alarming = matches!(card.tone, Tone::Down | Tone::Warn | Tone::Suspects);
     let frame = Paint::fill(if is_alarming { soft } else { fill }).framed(edge, 1.3);
     svg.rect(card.rect, 8.0, if card.tone == Tone::Down { frame.dashed("7 4") } else { frame });
-    let middle = y + h / 2.0;
+    let middle = y + if card.meters.is_empty() { h / 2.0 } else { 20.0 };
+    svg.open_group(x, y);
+    for meter in &card.meters {
+        label(
+            &meter.label,
+            Point::new(meter.rect.x, meter.rect.y + 11.5),
+            meter.rect.w,
+            TextStyle::plain(0.0, meter.ink),
+            svg,
+        );
+        meter.areas.iter().for_each(|area| svg.path(&area.d, Paint::fill(area.colour)));
+    }
+    svg.close_group();
     svg.name(Point::new(x + 8.0, middle - 4.0), w - 14.0, TextStyle::bold(13.0, "--ink"), &card.name.text);
     label(&card.line, Point::new(x + 8.0, middle + 10.5), w - 14.0, TextStyle::plain(0.0, ink), svg);
     let bar = Rect { x: x + 8.0, y: y + h - 5.5, w: w - 16.0, h: 3.0 };

@@ -6,6 +6,7 @@ use ha_lab_sim::MachineId;
 use ha_lab_systems::ha::Layout;
 use ha_lab_systems::ha::service::Tier;
 
+use super::mechanism::{ROW, WIDE_CARD, per_row};
 use super::placer;
 use super::plan::{ColumnPlan, Plan};
 use crate::{Density, Placement, Rect, StageLayout};
@@ -60,16 +61,18 @@ const UPRIGHT: Measures = Measures {
 /// any height.
 #[inline(never)]
 pub(crate) fn fit(layout: &Layout, plan: &Plan, (width, height): (f64, f64), zoom: (f64, f64)) -> (StageLayout, f64) {
-    let fitting = |grid: &Grid| {
-        let (least_width, least_height) = grid.least_size();
+    let scale_for = |(least_width, least_height): (f64, f64)| {
         let by_height = if height > 0.0 { height / least_height } else { f64::INFINITY };
         (width / least_width).min(by_height).min(zoom.1)
     };
+    let fitting = |grid: &Grid| scale_for(grid.least_size());
     // Turning the stage has to gain more than a little. Among equals, the grid with the most rows has the clearest links.
     let score = |grid: &Grid| fitting(grid) * if grid.measures.is_upright { 0.8 } else { 1.0 };
     let grids = [&UPRIGHT, &WIDE].map(|measures| (1..=MAX_ROWS).map(move |rows| Grid::new(plan, measures, rows)));
     let grid = grids.into_iter().flatten().max_by(|a, b| score(a).total_cmp(&score(b))).expect("there are grids");
-    let scale = fitting(&grid).max(zoom.0).min(width.max(1.0) / grid.least_size().0);
+    // Room goes to the mechanisms before it goes to larger text.
+    let for_mechanisms = scale_for(grid.size_with_mechanisms()).max(1.0);
+    let scale = fitting(&grid).min(for_mechanisms).max(zoom.0).min(width.max(1.0) / grid.least_size().0);
     (grid.stage(layout, width.max(1.0) / scale, height / scale), scale)
 }
 
@@ -228,15 +231,56 @@ impl<'a> Grid<'a> {
         if self.measures.is_upright { (across, along) } else { (along, across) }
     }
 
+    /// Returns how much longer along the flow a column's cards need to be for their mechanisms.
+    fn wanted_growth(&self, column: usize) -> f64 {
+        match self.plan.columns[column].mechanisms.len() {
+            count if self.measures.is_upright => count as f64 * ROW,
+            0 | 1 => 0.0,
+            _ => WIDE_CARD - self.least_card(column),
+        }
+    }
+
+    /// Returns how much wider across the flow a band needs to be for its cards' mechanisms. `card` gives a column's card length.
+    fn wanted_band_growth(&self, band: usize, card: &dyn Fn(usize) -> f64) -> f64 {
+        let of_column = |column: usize| {
+            let cards = self.machines(column, band).len().min(self.rows[band]);
+            let rows = self.plan.columns[column].mechanisms.len().div_ceil(per_row(card(column)));
+            (cards * rows) as f64 * ROW
+        };
+        (self.outside..self.plan.columns.len()).filter(|_| !self.measures.is_upright).map(of_column).fold(0.0, f64::max)
+    }
+
+    /// Returns the size at which the cards show all their mechanisms.
+    fn size_with_mechanisms(&self) -> (f64, f64) {
+        let along: f64 =
+            (0..self.plan.columns.len()).map(|column| self.depth(column) as f64 * self.wanted_growth(column)).sum();
+        let across: f64 = (0..self.rows.len()).map(|band| self.wanted_band_growth(band, &|_| WIDE_CARD)).sum();
+        let (width, height) = self.least_size();
+        if self.measures.is_upright { (width, height + along) } else { (width + along, height + across) }
+    }
+
+    /// Returns the length of each column's cards, after they have taken what they need for their mechanisms from `spare`.
+    fn card_lengths(&self, spare: &mut f64) -> Vec<f64> {
+        let length = |column: usize| {
+            let (wanted, depth) = (self.wanted_growth(column), self.depth(column) as f64);
+            let step = if self.measures.is_upright { ROW } else { wanted.max(1.0) };
+            let growth = wanted.min(((*spare + 0.01) / depth / step).floor().max(0.0) * step);
+            *spare -= growth * depth;
+            self.least_card(column) + growth
+        };
+        (0..self.plan.columns.len()).map(length).collect()
+    }
+
     /// Shares the space among cards and gaps.
     fn tracks(&self, along: f64, across: f64) -> Tracks {
         let (m, count) = (self.measures, self.plan.columns.len());
         let mut spare = along - self.least_along();
+        let cards = self.card_lengths(&mut spare);
         let depths = (0..count).map(|column| self.depth(column)).sum();
         let mut column_gap = m.column_gap.0 + take(&mut spare, count, 12.0);
         let growth = take(&mut spare, depths, if m.is_upright { 4.0 } else { 30.0 });
         column_gap += take(&mut spare, count, m.column_gap.1 - m.column_gap.0);
-        let cards: Vec<f64> = (0..count).map(|column| self.least_card(column) + growth).collect();
+        let cards: Vec<f64> = cards.into_iter().map(|card| card + growth).collect();
         let (mut at, mut columns, mut zones_start) = (m.margin + spare / 2.0, Vec::new(), 0.0);
         for (column, card) in cards.iter().enumerate() {
             if column == self.outside {
@@ -255,7 +299,10 @@ impl<'a> Grid<'a> {
         let card_across = m.card.0 + take(&mut (across - self.least_across()), rows, m.card.1 - m.card.0);
         let mut spare = across - before - after - self.bands_length(card_across);
         let for_clients = (self.clients_length(card_across) - self.bands_length(card_across)).max(0.0);
-        let growth = take(&mut spare, self.rows.len(), for_clients + if m.is_upright { across } else { 110.0 });
+        let for_mechanisms =
+            (0..self.rows.len()).map(|band| self.wanted_band_growth(band, &|column| cards[column])).fold(0.0, f64::max);
+        let growth =
+            take(&mut spare, self.rows.len(), for_clients + for_mechanisms + if m.is_upright { across } else { 110.0 });
         let (mut at, mut bands) = (before + spare / 2.0, Vec::new());
         for band in 0..self.rows.len() {
             bands.push(Span { start: at, length: self.least_band(band, card_across) + growth });
@@ -267,7 +314,7 @@ impl<'a> Grid<'a> {
     /// Lays out a stage of this width and at least this height.
     fn stage(&self, layout: &Layout, width: f64, height: f64) -> StageLayout {
         let (is_upright, least_height) = (self.measures.is_upright, self.least_size().1);
-        let roomy = if is_upright { least_height } else { least_height + 48.0 * self.rows.len() as f64 };
+        let roomy = self.size_with_mechanisms().1 + if is_upright { 0.0 } else { 48.0 * self.rows.len() as f64 };
         let height = if height > 0.0 { height.max(least_height) } else { roomy };
         let tracks = if is_upright { self.tracks(height, width) } else { self.tracks(width, height) };
         let service = placer::place(self, &tracks, width);

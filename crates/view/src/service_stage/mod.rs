@@ -6,6 +6,7 @@
 
 mod flow;
 mod grid;
+mod mechanism;
 mod picture;
 mod placer;
 mod plan;
@@ -16,6 +17,8 @@ use ha_lab_systems::ha::service::Tier;
 
 pub use self::flow::{Moving, moving};
 pub(crate) use self::grid::fit;
+#[doc(hidden)]
+pub use self::picture::{Area, Meter};
 pub use self::picture::{Card, Gauge, Heading, Label, Load, Picture, Wire, WireState, Zone, ZoneLink};
 pub(crate) use self::plan::Plan;
 use self::wires::Router;
@@ -60,6 +63,7 @@ pub struct Column {
     pub heading: Rect,
     /// Its machines.
     pub machines: Vec<MachineId>,
+    mechanisms: Vec<mechanism::Mechanism>,
 }
 
 /// A zone on the stage.

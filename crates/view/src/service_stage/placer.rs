@@ -4,6 +4,7 @@ use ha_lab_sim::MachineId;
 use ha_lab_systems::ha::service::Tier;
 
 use super::grid::{ADD_WIDTH, BUTTON, Grid, Span, Tracks, WIDE, run, take};
+use super::mechanism::{HEADER, ROW, per_row};
 use super::plan::ColumnPlan;
 use super::wires::{Router, Seat};
 use super::{Cell, Column, ServiceStage, ZoneBox, ZoneLinkBox};
@@ -41,9 +42,19 @@ impl Placer<'_> {
     }
 
     /// Returns the bounds of a card that is `depth` cards from the start of `along`.
-    fn card(&self, column: usize, along: f64, depth: usize, y: f64) -> Rect {
+    fn card(&self, column: usize, along: f64, depth: usize, (y, h): (f64, f64)) -> Rect {
         let w = self.tracks.cards[column];
-        Rect { x: along + depth as f64 * (w + self.grid.depth_gap(column)), y, w, h: self.tracks.card_across }
+        Rect { x: along + depth as f64 * (w + self.grid.depth_gap(column)), y, w, h }
+    }
+
+    /// Returns the size across the flow of `count` cards that share `room`. On a wide stage, they grow by rows of mechanisms.
+    fn card_across(&self, column: usize, count: usize, room: f64) -> f64 {
+        let m = self.grid.measures;
+        let wanted = self.grid.plan.columns[column].mechanisms.len().div_ceil(per_row(self.tracks.cards[column]));
+        let mut sizes = (1..=wanted).rev().map(|rows| HEADER + rows as f64 * ROW);
+        sizes
+            .find(|size| !m.is_upright && run(count, *size, m.row_gap.0) <= room + 0.01)
+            .unwrap_or(self.tracks.card_across)
     }
 
     /// Adds a cell. Its "+" button is at `add_y`, or else in the gap after the column.
@@ -59,9 +70,11 @@ impl Placer<'_> {
 
     fn place_cell(&mut self, column: usize, band: usize) {
         let (grid, m, across) = (self.grid, self.grid.measures, self.tracks.bands[band]);
-        let (plan, machines, card) = (&grid.plan.columns[column], grid.machines(column, band), self.tracks.card_across);
+        let (plan, machines) = (&grid.plan.columns[column], grid.machines(column, band));
         let depth = machines.len().div_ceil(grid.rows[band]);
         let rows = machines.len().div_ceil(depth.max(1));
+        let lane = if plan.is_aside { BUTTON } else { 0.0 };
+        let card = self.card_across(column, rows, across.length - 2.0 * m.padding - lane);
         let mut spare = across.length - 2.0 * m.padding - run(rows, card, m.row_gap.0);
         let has_room_to_add = rows == 0 || !m.is_upright && spare >= BUTTON + 2.0;
         let for_add = if has_room_to_add { BUTTON + 2.0 } else { 0.0 };
@@ -75,7 +88,7 @@ impl Placer<'_> {
         let is_bundled = plan.tier != Tier::Database && (depth > 1 || is_crowded && rows > 1);
         let bundle = Rect { x: start - 3.0, y: top - 3.0, w: length + 6.0, h: run(rows, card, gap) + 6.0 };
         for (index, machine) in machines.iter().enumerate() {
-            let card = self.card(column, start, index / rows, top + (index % rows) as f64 * (card + gap));
+            let card = self.card(column, start, index / rows, (top + (index % rows) as f64 * (card + gap), card));
             self.seats.push(Seat { machine: *machine, column, card, port: if is_bundled { bundle } else { card } });
         }
         let below = top + run(rows, card, gap) + 5.0;
@@ -90,8 +103,9 @@ impl Placer<'_> {
 
     /// Places a column that is outside the zones. Each client group is as level with its zone as the others allow.
     fn place_outside(&mut self, column: usize) {
-        let (grid, all, card) = (self.grid, self.all_bands(), self.tracks.card_across);
+        let (grid, all) = (self.grid, self.all_bands());
         let (plan, (count, rows)) = (&grid.plan.columns[column], grid.outside_boxes(column));
+        let card = self.card_across(column, rows, all.length - BUTTON - 8.0);
         let (pitch, is_upright) = (card + grid.measures.row_gap.0, grid.measures.is_upright);
         let wanted = |machine: &MachineId| {
             let band = grid.plan.band_of(*machine);
@@ -109,7 +123,7 @@ impl Placer<'_> {
             free = all.start;
             for (index, (wanted, machine)) in line.iter().enumerate() {
                 let y = wanted.max(free).min(end - run(line.len() - index, card, pitch - card));
-                let card = self.card(column, self.tracks.columns[column].start, depth, y);
+                let card = self.card(column, self.tracks.columns[column].start, depth, (y, card));
                 match machine {
                     Some(machine) => self.seats.push(Seat { machine: *machine, column, card, port: card }),
                     None => self.slider = card,
@@ -199,6 +213,7 @@ impl Placer<'_> {
             tier: plan.tier,
             is_failover: plan.is_failover,
             heading: turn(self.heading(index)),
+            mechanisms: plan.mechanisms.clone(),
             machines: plan.machines.clone(),
         };
         let mut bundles: Vec<Rect> =

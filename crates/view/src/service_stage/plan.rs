@@ -10,6 +10,7 @@ use ha_lab_systems::ha::{Config, Part};
 use ha_lab_systems::sort;
 use ha_lab_text::{Lang, Names};
 
+use super::mechanism::Mechanism;
 use crate::figure::{TextStyle, width};
 
 /// The inputs of a service's layout.
@@ -31,6 +32,7 @@ pub(super) struct ColumnPlan {
     pub machines: Vec<MachineId>,
     /// The width of the longest name in any language, in units of the font size.
     pub name_width: f64,
+    pub mechanisms: Vec<Mechanism>,
 }
 
 #[derive(Clone, Debug, PartialEq)]
@@ -68,7 +70,8 @@ fn columns(config: &Config, names: &Names) -> Vec<ColumnPlan> {
             Tier::Router => matches!(config.router, Router::Dns(_)),
             _ => tier.is_side(),
         };
-        ColumnPlan { tier, is_failover, is_aside, machines, name_width }
+        let mechanisms = if is_failover { Vec::new() } else { Mechanism::of(config, tier) };
+        ColumnPlan { tier, is_failover, is_aside, machines, name_width, mechanisms }
     };
     sort::distinct(parts.iter().map(|(_, part)| key(*part))).into_iter().map(column).collect()
 }
@@ -78,10 +81,15 @@ fn zones(player: &Player) -> Vec<ZonePlan> {
     let region_name = |zone| network.geography.as_ref().map(|geography| geography.region(zone));
     let zone = |(zone, targets): (u8, &Vec<Target>)| {
         let machines = layout.parts().into_iter().map(|(machine, _)| machine);
+        // Only the placement has the machines that were added during the run.
+        let is_inside = |machine: &MachineId| match &player.world().config().placement {
+            Some(placement) => placement.zone(*machine) == Some(zone),
+            None => targets.contains(&Target::of(layout, *machine)),
+        };
         ZonePlan {
             zone,
             region: (0..zone).find(|other| region_name(*other) == region_name(zone)).unwrap_or(zone),
-            machines: machines.filter(|machine| targets.contains(&Target::of(layout, *machine))).collect(),
+            machines: machines.filter(is_inside).collect(),
         }
     };
     let mut zones: Vec<ZonePlan> = (0..=u8::MAX).zip(&network.zones).map(zone).collect();

@@ -118,6 +118,18 @@ impl Worker {
         self.admission.queued()
     }
 
+    /// Returns the rate limit's tokens, and how many its bucket can hold.
+    #[doc(hidden)]
+    pub fn bucket(&self, now: LocalTime) -> Option<(u32, u32)> {
+        self.admission.bucket(now)
+    }
+
+    /// Returns the number of user requests that have been queued for longer than this.
+    #[doc(hidden)]
+    pub fn queued_for(&self, now: LocalTime, wait_us: Micros) -> usize {
+        self.admission.jobs().take_while(|job| now.since(job.arrived) > wait_us).count()
+    }
+
     /// Whether nothing is queued or being served.
     pub(in crate::ha) fn is_idle(&self) -> bool {
         self.admission.is_empty() && self.running.iter().all(Option::is_none)

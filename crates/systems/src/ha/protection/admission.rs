@@ -48,6 +48,16 @@ impl<J> Admission<J> {
         self.queued
     }
 
+    /// Returns the rate limit's tokens, and how many its bucket can hold.
+    pub fn bucket(&self, now: LocalTime) -> Option<(u32, u32)> {
+        self.limiter.map(|limiter| limiter.level(now))
+    }
+
+    /// Returns the user jobs in the queue, the oldest first.
+    pub fn jobs(&self) -> impl Iterator<Item = &J> {
+        self.waiting.iter().filter(|(_, is_probe)| !is_probe).map(|(job, _)| job)
+    }
+
     pub fn is_empty(&self) -> bool {
         self.waiting.is_empty()
     }

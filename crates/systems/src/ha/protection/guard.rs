@@ -74,6 +74,12 @@ impl Guard {
         self.breaker.as_ref()
     }
 
+    /// Returns the rate limit's tokens, and how many its bucket can hold.
+    #[doc(hidden)]
+    pub fn bucket(&self, now: LocalTime) -> Option<(u32, u32)> {
+        self.admission.bucket(now)
+    }
+
     /// Returns the number of user calls in flight.
     pub fn in_flight(&self) -> u16 {
         self.admission.busy()

@@ -31,6 +31,12 @@ impl TokenBucket {
         self.missing.saturating_sub(now.since(self.updated).saturating_mul(self.limit.per_second.into()))
     }
 
+    /// Returns the whole tokens in the bucket, and how many it can hold.
+    pub(super) fn level(&self, now: LocalTime) -> (u32, u32) {
+        let size = u32::from(self.limit.burst) + 1;
+        (size.saturating_sub(self.missing_at(now).div_ceil(TOKEN) as u32), size)
+    }
+
     /// Whether the bucket holds a whole token.
     pub(super) fn has_token(&self, now: LocalTime) -> bool {
         self.missing_at(now) <= u64::from(self.limit.burst) * TOKEN

@@ -93,6 +93,19 @@ impl App {
         self.dependency.iter().chain([&self.database]).flat_map(|caller| caller.slots().map(|(_, pending)| pending))
     }
 
+    /// Returns the number of workers that wait for a call on a hop, including those that share another one's read.
+    #[doc(hidden)]
+    pub fn workers_waiting_on(&self, hop: Hop) -> usize {
+        let calling = self.caller(hop).into_iter().flat_map(Caller::slots).map(|(_, pending)| pending.id);
+        let sharing = self
+            .fetching
+            .values()
+            .flatten()
+            .filter(|_| hop == Hop::Database)
+            .filter_map(|slot| Some(self.worker.call(*slot)?.id));
+        calling.chain(sharing).filter(|id| !id.canary).count()
+    }
+
     /// Whether the app server is in read-only mode.
     pub fn is_read_only(&self) -> bool {
         self.is_read_only

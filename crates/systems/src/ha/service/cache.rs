@@ -69,6 +69,12 @@ impl Cache {
         self.entries.iter().flatten().filter(|entry| entry.expires > now).count()
     }
 
+    /// Returns the time until each stored entry expires, the most popular item first.
+    #[doc(hidden)]
+    pub fn times_to_live(&self, now: LocalTime) -> impl Iterator<Item = ha_lab_sim::Micros> {
+        self.entries.iter().flatten().map(move |entry| entry.expires.since(now))
+    }
+
     /// Whether the node is loading items, and refuses lookups.
     pub fn is_warming_up(&self) -> bool {
         !self.to_load.is_empty()

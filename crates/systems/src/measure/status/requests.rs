@@ -10,7 +10,7 @@ use ha_lab_sim::{Event, Fault, MachineId, Micros, Origin, SimTime, Status};
 use super::slice::{Request, SLICE_US, Slice};
 use super::stream::{Guess, Stream, Trouble};
 use crate::ha::limits::{KEYS, SHARDS, SITES};
-use crate::ha::message::{Command, OpKind, RequestId};
+use crate::ha::message::{Command, Kind, OpKind, RequestId};
 use crate::ha::note::{Note, Outcome};
 use crate::ha::{Config, Ha, Impact, service};
 
@@ -48,6 +48,8 @@ pub(super) struct Requests {
     has_traffic: bool,
     /// The users' requests that succeeded after the client timeout.
     late: u64,
+    /// In a service: the clients' retries that the next request or probe adds to its slice.
+    retries: Option<u32>,
     /// When a request that counts last failed.
     failed_at: Option<SimTime>,
     /// The latest fault or operator command.
@@ -74,6 +76,7 @@ impl Requests {
             slice_end: SimTime::from_us(SLICE_US),
             has_traffic: false,
             late: 0,
+            retries: config.is_service().then_some(0),
             failed_at: None,
             injected_at: None,
             can_hang: false,
@@ -93,6 +96,14 @@ impl Requests {
                 self.is_fallback = false;
             }
             Event::Note { note: Note::Service(service::Note::FellBack { .. }), .. } => self.is_fallback = true,
+            // A request's `count` is its attempt number.
+            Event::Sent { from, ref brief, .. }
+                if let Some(retries) = &mut self.retries
+                    && brief.count > 0 =>
+            {
+                let is_request = matches!(brief.kind, Kind::ReadRequest | Kind::WriteRequest);
+                *retries += u32::from(is_request && self.groups.iter().any(|group| group.machine == from));
+            }
             Event::Machine { machine, status, .. } => self.machine_changed(at, machine, status),
             Event::Fault { origin, ref fault } if origin != Origin::Process => self.injected(at, fault),
             _ => {}
@@ -121,7 +132,9 @@ impl Requests {
             self.groups[usize::from(id.site)].first_request.get_or_insert(ordinal);
         }
         self.has_traffic = true;
+        let retries = self.retries.as_mut().map_or(0, std::mem::take);
         let slice = self.current_slice(now);
+        slice.retries += retries;
         slice.is_sparse = is_sparse;
         slice.sent += u32::from(counts);
         slice.requests += u32::from(!id.canary);

@@ -27,6 +27,9 @@ pub struct TrafficBucket {
     pub pending: u64,
     /// How many the users sent, without any probes.
     pub requests: u64,
+    /// How many retries a service's clients sent in the period, also of earlier requests.
+    #[doc(hidden)]
+    pub retries: u64,
     /// Whether the users' request rate was changed in the period.
     #[doc(hidden)]
     pub changes_load: bool,
@@ -40,6 +43,7 @@ pub struct TrafficBucket {
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 struct Counts {
+    retries: u64,
     requests: u64,
     changes_load: bool,
     sent: u64,
@@ -55,6 +59,7 @@ impl Counts {
     fn then(self, later: Self) -> Self {
         Self {
             requests: self.requests + later.requests,
+            retries: self.retries + later.retries,
             changes_load: self.changes_load || later.changes_load,
             sent: self.sent + later.sent,
             served: self.served + later.served,
@@ -80,6 +85,7 @@ impl Series {
     pub(super) fn add(&mut self, slice: &Slice, totals: Totals) {
         let counts = Counts {
             requests: slice.requests.into(),
+            retries: slice.retries.into(),
             changes_load: slice.changes_load,
             sent: slice.sent.into(),
             served: slice.served.into(),
@@ -119,6 +125,7 @@ impl Series {
             failed: counts.failed,
             pending: counts.sent - counts.served - counts.failed,
             requests: counts.requests,
+            retries: counts.retries,
             changes_load: counts.changes_load,
             fallbacks: counts.fallbacks,
             latency_us: counts.latency_us.checked_div(counts.served),

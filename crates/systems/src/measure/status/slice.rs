@@ -30,6 +30,8 @@ pub(super) struct Slice {
     pub(super) start: SimTime,
     /// The users' requests.
     pub(super) requests: u32,
+    /// The retries that a service's clients have sent.
+    pub(super) retries: u32,
     /// The users' requests, and the probes that count.
     pub(super) sent: u32,
     pub(super) served: u32,

@@ -46,9 +46,15 @@ pub fn heading(kind: ChartKind, lab: &Lab, link: &Link<Msg>) -> Html {
                 }
                 <span class="chart-key"><i class="unserved"></i>{ s.failed }</span>
                 <span class="chart-key" title={s.pending_help}><i class="pending"></i>{ s.pending }</span>
+                if can_retry(lab) { <span class="chart-key"><i class="retries"></i>{ s.retries }</span> }
             }
         </div>
     }
+}
+
+fn can_retry(lab: &Lab) -> bool {
+    let config = lab.player().world().config();
+    config.is_service() && config.clients.attempts.max(lab.player().scenario().clients.attempts) > 1
 }
 
 fn has_fallbacks(lab: &Lab) -> bool {
@@ -89,6 +95,9 @@ pub fn view(lab: &Lab, kind: ChartKind, chart: &TimelineChart, Axis { scale, now
             if let Some(area) = chart.failed_area(scale) { <i class="unserved" style={format!("clip-path:{area}")}></i> }
             if let Some(area) = chart.pending_area(scale) {
                 <i class="pending" data-testid="chart-pending" style={format!("clip-path:{area}")}></i>
+            }
+            if let Some(area) = chart.retry_area(scale) {
+                <i class="retries" data-testid="chart-retries" style={format!("clip-path:{area}")}></i>
             }
             { for incidents }
             { for splits }

@@ -9,7 +9,7 @@ use ha_lab_text::{Lang, Names, clip as say, clock, count, length, status};
 
 use super::frame::MARGIN;
 use crate::figure::svg::{Paint, Svg, TextStyle, width};
-use crate::timeline_chart::outcome_shares;
+use crate::timeline_chart::{fallback_share, outcome_shares};
 use crate::timeline_marks::{MarkKind, MarkWriter};
 use crate::{Icon, Point, Rect, place_labels, tenths};
 
@@ -62,13 +62,15 @@ impl Timeline {
         track.x + track.w * at.since(self.from) as f64 / self.length_us() as f64
     }
 
-    /// Draws the shares of served, failed and pending requests, one on top of the other.
+    /// Draws the shares of served, fallback, failed and pending requests, one on top of the other.
     fn chart(&self, svg: &mut Svg, track: Rect, traffic: &[TrafficBucket]) {
         svg.rect(track, 0.0, Paint::fill("--sunken"));
-        let mut paths = [const { String::new() }; 3];
-        for (bucket, shares) in
-            traffic.iter().zip(outcome_shares(traffic)).filter(|(bucket, _)| bucket.until > self.from)
+        let mut paths = [const { String::new() }; 4];
+        let buckets = traffic.iter().enumerate().zip(outcome_shares(traffic));
+        for ((index, bucket), [served, failed, pending]) in buckets.filter(|((_, bucket), _)| bucket.until > self.from)
         {
+            let fallbacks = served * fallback_share(traffic, index);
+            let shares = [served - fallbacks, fallbacks, failed, pending];
             let [left, right] = [bucket.from, bucket.until].map(|at| tenths(self.x(track, at.min(self.to))));
             let mut bottom = track.bottom();
             for (path, share) in paths.iter_mut().zip(shares).filter(|(_, share)| *share > 0.0) {
@@ -77,9 +79,10 @@ impl Timeline {
                 bottom = top;
             }
         }
-        let [served, failed, pending] = &paths;
+        let [served, fallbacks, failed, pending] = &paths;
         // They differ in lightness as well as in hue, for color-blind readers.
         svg.faded(0.45, |svg| svg.path(served, Paint::fill("--up")));
+        svg.faded(0.6, |svg| svg.path(fallbacks, Paint::fill("--warn-line")));
         svg.path(failed, Paint::fill("--down-line"));
         svg.faded(0.3, |svg| svg.path(pending, Paint::fill("--muted")));
     }

@@ -1,16 +1,21 @@
 //! The card of each machine: its name, one line about its state, and a gauge.
 
 use ha_lab_sim::MachineId;
+use ha_lab_systems::ha::action::USUAL;
 use ha_lab_systems::ha::ingress::{Keepalived, VrrpState};
 use ha_lab_systems::ha::pool::{Backend, Worker};
 use ha_lab_systems::ha::protection::BreakerState;
-use ha_lab_systems::ha::service::Cache;
+use ha_lab_systems::ha::service::{Cache, Hop};
 use ha_lab_systems::ha::{Node, NodeKind, Part};
-use ha_lab_text::{cuts_power, holds, partition, sentinel_believes, service_stage as say, status, was_called};
+use ha_lab_text::{
+    cuts_power, holds, mechanism, partition, sentinel_believes, service_stage as say, status, was_called,
+};
 
-use super::{Label, Source};
+use super::meters::BACKLOG;
+use super::{Label, Meter, Source};
 use crate::cluster::{self, WorkerStatus, member_view};
 use crate::figure::TextStyle;
+use crate::service_stage::mechanism::Mechanism;
 use crate::simple_card::{self, Ballots, SimpleCard};
 use crate::{CardFormatter, Density, Health, Rect, Tone, nodes};
 
@@ -40,6 +45,9 @@ pub struct Card {
     pub tag: Option<String>,
     /// Why calls to it have just failed.
     pub failure: Option<String>,
+    /// The mechanisms below its name and state.
+    #[doc(hidden)]
+    pub meters: Vec<Meter>,
 }
 
 /// The bar along the bottom of a card.
@@ -72,7 +80,7 @@ impl Source<'_> {
     /// Returns all cards. If the network `is_split`, each is tagged with its side.
     pub(super) fn cards(&self, is_split: bool, speed_permille: u32) -> Vec<Card> {
         let (data, failures, lang) = (self.data_states(), self.failures(speed_permille), self.lang);
-        let card = |&machine: &MachineId| {
+        let card = |(machine, mechanisms): (MachineId, &[Mechanism])| {
             let (part, rect, node) = (self.part(machine), self.stage.rect(machine), self.process(machine));
             let mut health = Health::of(self.world.machine(machine).status());
             let mut state = match (part, node) {
@@ -87,8 +95,16 @@ impl Source<'_> {
                 (state.line, state.tone, health) =
                     (lang.service_stage().service_down.to_owned(), Tone::Down, Health::Down);
             }
-            let has_vip =
-                node.and_then(Node::keepalived).is_some_and(|keepalived| keepalived.state() == VrrpState::Master);
+            let (has_vip, meters) = (self.holds_vip(machine), self.meters(machine, mechanisms, rect));
+            let slowdown = Some(self.world.machine(machine).slow_permille())
+                .filter(|permille| *permille > USUAL && node.is_some());
+            let is_behind = slowdown.is_some() || self.world.machine(machine).waiting() >= BACKLOG;
+            if is_behind && matches!(state.tone, Tone::Standby | Tone::Master) {
+                state.tone = Tone::Warn;
+            }
+            if !meters.is_empty() && node.and_then(Node::worker).is_some() {
+                state.gauge = Gauge::None;
+            }
             let side = self.sides.iter().position(|side| side.contains(&machine)).filter(|_| is_split);
             let zone = self
                 .service
@@ -97,6 +113,7 @@ impl Source<'_> {
                 .find(|zone| matches!(part, Part::Client(_)) && zone.machines.contains(&machine));
             let tag = (side.map(|side| partition::side(lang, side + 1)))
                 .or_else(|| node.filter(|node| node.is_gray()).map(|_| lang.texts().gray.to_owned()))
+                .or_else(|| slowdown.map(|permille| mechanism::slower(lang, permille)))
                 .or_else(|| (has_vip && state.line != lang.service_stage().holds_vip).then(|| "VIP".to_owned()))
                 .or_else(|| state.tag.map(str::to_owned))
                 .or_else(|| zone.map(|zone| self.zone_name(zone.zone)));
@@ -110,6 +127,7 @@ impl Source<'_> {
                 health,
                 role: state.role,
                 gauge: state.gauge,
+                meters,
                 tag,
                 failure: failures
                     .iter()
@@ -117,7 +135,28 @@ impl Source<'_> {
                     .map(|(_, why)| why.clone()),
             }
         };
-        self.service.columns.iter().flat_map(|column| &column.machines).map(card).collect()
+        self.service
+            .columns
+            .iter()
+            .flat_map(|column| column.machines.iter().map(|machine| (*machine, &column.mechanisms[..])))
+            .map(card)
+            .collect()
+    }
+
+    pub(super) fn holds_vip(&self, machine: MachineId) -> bool {
+        self.process(machine)
+            .and_then(Node::keepalived)
+            .is_some_and(|keepalived| keepalived.state() == VrrpState::Master)
+    }
+
+    /// Says what most of an app server's workers wait for, if requests queue behind them and the card is wide enough.
+    fn blocked_line(&self, machine: MachineId, node: &Node) -> Option<String> {
+        let app = node.app()?;
+        let workers = app.worker().options().servers;
+        let hop = Hop::ALL.iter().find(|hop| 2 * app.workers_waiting_on(**hop) > workers.into())?;
+        let line = mechanism::waits_for(self.lang, *hop);
+        let fits = crate::figure::width(&line, TextStyle::plain(11.0, "")) <= self.stage.rect(machine).w - 14.0;
+        (fits && app.worker().queued() > workers.into()).then_some(line)
     }
 
     fn formatter(&self) -> CardFormatter<'_> {
@@ -172,9 +211,11 @@ impl Source<'_> {
         let has_breaker =
             |wanted| node.guards().any(|(_, guard)| guard.breaker().is_some_and(|breaker| breaker.state() == wanted));
         let backends = self.as_backend(machine);
+        let blocked = self.blocked_line(machine, node);
         let trouble = [
             (has_breaker(BreakerState::Open), t.breaker_open),
             (has_breaker(BreakerState::HalfOpen), t.breaker_half_open),
+            (blocked.is_some(), blocked.as_deref().unwrap_or_default()),
             (worker.is_some_and(Worker::overflows), t.queue_full),
             (node.app().is_some_and(ha_lab_systems::ha::service::App::is_read_only), t.read_only),
             (node.cache().is_some_and(Cache::is_warming_up), t.warming_up),
@@ -207,13 +248,7 @@ impl Source<'_> {
 
     fn vrrp(&self, machine: MachineId, keepalived: &Keepalived) -> State {
         let t = self.lang.service_stage();
-        let is_rival = |other: &MachineId| {
-            *other != machine
-                && self
-                    .process(*other)
-                    .and_then(Node::keepalived)
-                    .is_some_and(|rival| rival.state() == VrrpState::Master)
-        };
+        let is_rival = |other: &MachineId| *other != machine && self.holds_vip(*other);
         match keepalived.state() {
             VrrpState::Master if self.world.config().layout.entry_points().iter().any(is_rival) => {
                 state(t.holds_vip, Tone::Warn)

@@ -110,9 +110,12 @@ impl Source<'_> {
             (Tier::Database, _) => Some(self.database_settings()),
             // Any other tier is a side tier, which shows how the app servers protect their calls to it.
             _ => service.and_then(|service| service.call_policy(tier)).map(|call| {
-                let bulkhead = if call.bulkhead.is_some() { t.bulkhead } else { t.no_bulkhead };
                 let timeout = say::timeout(lang, call.timeout_us);
-                those(&[(true, bulkhead), (call.circuit_breaker.is_some(), t.breaker), (true, &timeout)])
+                those(&[
+                    (call.bulkhead.is_some(), t.bulkhead),
+                    (call.circuit_breaker.is_some(), t.breaker),
+                    (true, &timeout),
+                ])
             }),
         };
         [keepalived, own.unwrap_or_default()].concat()
@@ -145,12 +148,11 @@ impl Source<'_> {
 
     fn server_settings(&self, worker: &WorkerConfig, database: Option<&CallPolicy>) -> Vec<String> {
         let t = self.lang.service_stage();
-        let has_breaker = database.map(|policy| policy.circuit_breaker.is_some());
+
         those(&[
             (worker.rate_limit.is_some(), t.rate_limit),
-            (has_breaker == Some(true), t.breaker),
+            (database.is_some_and(|policy| policy.circuit_breaker.is_some()), t.breaker),
             (worker.shed_after_us.is_some(), t.shedding),
-            (has_breaker == Some(false), t.no_breaker),
             (true, &say::workers(self.lang, worker.servers)),
         ])
     }

@@ -4,6 +4,8 @@ mod cards;
 mod failures;
 mod headings;
 mod load;
+mod marks;
+mod meters;
 #[cfg(test)]
 mod tests;
 mod wires;
@@ -18,6 +20,8 @@ use ha_lab_text::{Lang, Names};
 pub use self::cards::{Card, Gauge};
 pub use self::headings::Heading;
 pub use self::load::Load;
+pub use self::marks::Area;
+pub use self::meters::Meter;
 pub(super) use self::wires::barrier;
 pub use self::wires::{Wire, WireState};
 pub use self::zones::{Zone, ZoneLink};

@@ -148,6 +148,7 @@ fn no_text_is_clipped_during_a_failure() {
             for card in &picture.cards {
                 check(&card.name, card.rect.w - 30.0);
                 check(&card.line, card.rect.w - 14.0);
+                card.meters.iter().for_each(|meter| check(&meter.label, meter.rect.w));
             }
             for heading in &picture.headings {
                 for label in [&heading.title, &heading.subtitle, &heading.metrics] {
@@ -177,4 +178,54 @@ fn a_figure_has_the_texts_of_the_picture() {
     for label in cards.chain(headings.iter().map(|heading| &heading.title)).chain(zones.iter().map(|zone| &zone.note)) {
         assert!(svg.contains(&format!(">{}<", label.text)), "{label:?}");
     }
+}
+
+fn built_in_at(name: &str, ms: u64) -> Player {
+    let mut player = Player::new(parse(preset(name).unwrap().json).unwrap());
+    wait(&mut player, ms);
+    player
+}
+
+#[test]
+fn the_mechanism_behind_an_incident_is_drawn_as_an_alarm_only_during_it() {
+    for (scenario, ms, machine, words) in [
+        ("slow-dependency", 20_000, "app-1", "workers"),
+        ("slow-dependency", 20_000, "Dependency", "per call"),
+        ("slow-dependency-bulkhead", 20_000, "app-1", "bulkhead"),
+        ("traffic-spike", 20_000, "app-1", "queued"),
+        ("traffic-spike-limited", 15_000, "lb-1", "tokens"),
+        ("retry-storm-breaker", 11_200, "app-1", "breaker open"),
+        ("cache-stampede", 9_900, "cache-1", "expired"),
+        ("cache-stampede", 12_000, "A", "queued"),
+        ("vip-failover", 11_000, "Clients", "stale ARP"),
+    ] {
+        let is_alarming = |player: &Player| {
+            card(player, machine).meters.iter().any(|meter| meter.label.text.contains(words) && meter.ink == "--down")
+        };
+        assert!(!is_alarming(&built_in_at(scenario, 5_000)), "{scenario}: {words}");
+        let mut player = built_in_at(scenario, ms);
+        assert!(
+            (0..10).any(|_| {
+                wait(&mut player, 100);
+                is_alarming(&player)
+            }),
+            "{scenario}: {words}"
+        );
+    }
+}
+
+#[test]
+fn the_chart_counts_the_attempts_that_clients_send_beyond_their_requests() {
+    let player = built_in_at("retry-storm", 30_000);
+    let retries: u64 = player.metrics_recorder().traffic(player.now()).iter().map(|bucket| bucket.retries).sum();
+    let total = player.metrics_recorder().tiers().unwrap().total();
+    let expected = total.calls_from(&player.run().layout().clients).sent - total.requests();
+    assert!(expected > 1_000 && retries.abs_diff(expected) < 20, "{retries} of {expected}");
+}
+
+#[test]
+fn an_added_app_server_is_drawn_in_its_zone() {
+    let mut player = start(&service(2, 2, 1), 2);
+    act(&mut player, Action::Scale { apps: 3 }, 100);
+    assert!(picture(&player).zones.iter().any(|zone| zone.rect.overlaps(card(&player, "app-3").rect)));
 }

@@ -2,7 +2,7 @@
 
 use ha_lab_engine::scenario::{Action, Target};
 use ha_lab_systems::ha::Part;
-use ha_lab_view::service_stage::{Card, Gauge};
+use ha_lab_view::service_stage::{Card, Gauge, Meter};
 use ha_lab_view::{Health, whole};
 use yew::{Callback, Html, html};
 
@@ -19,6 +19,7 @@ pub fn view(lab: &Lab, card: &Card, effects: &Callback<Effect>) -> Html {
     let class = class_list(&[
         ("box node s-card", true),
         (card.tone.word(), true),
+        ("has-meters", !card.meters.is_empty()),
         ("selected", lab.details() && lab.selected() == machine),
     ]);
     let gauge = match card.gauge {
@@ -37,11 +38,26 @@ pub fn view(lab: &Lab, card: &Card, effects: &Callback<Effect>) -> Html {
             { label("s-line", &card.line) }
             if has_controls(lab) { { kill_button(lab, card, effects) } }
             { gauge }
+            if !card.meters.is_empty() { { meters(&card.meters) } }
             if let Some(tag) = &card.tag { <span class="s-tag">{ tag.clone() }</span> }
             if let Some(failure) = &card.failure {
                 <span class="s-failed" data-testid={format!("failed-{number}")}>{ failure.clone() }</span>
             }
         </article>
+    }
+}
+
+fn meters(meters: &[Meter]) -> Html {
+    let text = |meter: &Meter| {
+        let style = format!("{};color:var({})", position_style(meter.rect), meter.ink);
+        html! { <p {style}>{ label("s-reading", &meter.label) }</p> }
+    };
+    let areas = meters.iter().flat_map(|meter| &meter.areas);
+    html! {
+        <div class="s-meters">
+            <svg aria-hidden="true">{ for areas.map(|area| html! { <path d={area.d.clone()} fill={format!("var({})", area.colour)} /> }) }</svg>
+            { for meters.iter().map(text) }
+        </div>
     }
 }
 
