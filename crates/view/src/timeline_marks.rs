@@ -206,6 +206,9 @@ impl<'a> MarkWriter<'a> {
             {
                 (What::Command(traffic_mark(self.lang)), None)
             }
+            Event::Fault { origin, fault: fault @ Fault::Command(_, Command::Set(..)) } => {
+                (What::Fault(origin, fault), None)
+            }
             Event::Fault { origin, fault } => (What::Fault(origin, fault), about(&fault)),
             Event::Note { machine, note: Note::BecameMaster { .. }, .. } if record.at > setup_ends => {
                 (What::Promotion, Some(machine))

@@ -67,7 +67,7 @@ impl Mechanism {
                 let sides = Tier::sides().filter_map(|side| side.descriptor().side_hop.zip(service.call_policy(side)));
                 all.extend(sides.flat_map(|(hop, policy)| of_caller(hop, policy)));
                 // A pool with a connection for every worker never limits anything.
-                let is_pool_small = app.connections < app.worker.servers.into();
+                let is_pool_small = app.connections < u16::from(app.worker.servers);
                 all.extend(of_caller(Hop::Database, if is_pool_small { app.database_policy() } else { app.database }));
             }
             (Tier::Dependency, ..) => all.push(Self::Latency),

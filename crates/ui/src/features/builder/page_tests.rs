@@ -42,6 +42,9 @@ fn five_etcd_members_are_split_between_two_zones_in_10_clicks() {
 #[test]
 fn a_panel_changes_the_running_system_and_undo_takes_that_back() {
     let mut page = Headless::open_simple("?lang=en&scenario=web-service");
+    if !page.is_playing() {
+        page.apply(crate::core::Effect::TogglePlay);
+    }
     page.wait_ms(2_000);
     let (scenario, machines, now) = (page.lab().player().scenario().clone(), page.machines(&[]).len(), page.clock_ms());
     for id in ["tier-open-apps", "tier-live", "more-0"] {
@@ -53,7 +56,9 @@ fn a_panel_changes_the_running_system_and_undo_takes_that_back() {
     page.send(Msg::Commit);
     let queue = |page: &Headless| page.lab().player().world().config().service.as_ref().unwrap().app.worker.queue;
     assert_eq!((queue(&page), page.machines(&[]).len()), (7, machines + 1));
-    assert!(page.clock_ms() > now && *page.lab().player().scenario() == scenario && page.has("tier-panel"));
+    assert!(page.clock_ms() > now);
+    assert_eq!(*page.lab().player().scenario(), scenario);
+    assert!(page.has("tier-panel"));
     for _ in 0..2 {
         page.apply(crate::core::Effect::Undo);
         page.wait_ms(100);

@@ -153,10 +153,10 @@ impl Source<'_> {
     fn blocked_line(&self, machine: MachineId, node: &Node) -> Option<String> {
         let app = node.app()?;
         let workers = app.worker().options().servers;
-        let hop = Hop::ALL.iter().find(|hop| 2 * app.workers_waiting_on(**hop) > workers.into())?;
+        let hop = Hop::ALL.iter().find(|hop| 2 * app.workers_waiting_on(**hop) > usize::from(workers))?;
         let line = mechanism::waits_for(self.lang, *hop);
         let fits = crate::figure::width(&line, TextStyle::plain(11.0, "")) <= self.stage.rect(machine).w - 14.0;
-        (fits && app.worker().queued() > workers.into()).then_some(line)
+        (fits && app.worker().queued() > u16::from(workers)).then_some(line)
     }
 
     fn formatter(&self) -> CardFormatter<'_> {

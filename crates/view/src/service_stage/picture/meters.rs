@@ -177,7 +177,7 @@ impl Source<'_> {
         let mut groups = vec![waiting(Hop::Dependency), waiting(Hop::Database)];
         groups.push((usize::from(busy).saturating_sub(groups[0].0 + groups[1].0), "--up"));
         let text = say::workers(self.lang, busy, all, self.names);
-        Some(Reading { text, marks: Marks::Slots(groups, all.into()), is_alarming: worker.queued() > all.into() })
+        Some(Reading { text, marks: Marks::Slots(groups, all.into()), is_alarming: worker.queued() > u16::from(all) })
     }
 
     fn bulkhead(&self, hop: Hop, guard: &Guard) -> Option<Reading> {

@@ -53,9 +53,10 @@ fn meters(meters: &[Meter]) -> Html {
         html! { <p {style}>{ label("s-reading", &meter.label) }</p> }
     };
     let areas = meters.iter().flat_map(|meter| &meter.areas);
+    let areas = areas.map(|area| html! { <path d={area.d.clone()} fill={format!("var({})", area.colour)} /> });
     html! {
         <div class="s-meters">
-            <svg aria-hidden="true">{ for areas.map(|area| html! { <path d={area.d.clone()} fill={format!("var({})", area.colour)} /> }) }</svg>
+            <svg aria-hidden="true">{ for areas }</svg>
             { for meters.iter().map(text) }
         </div>
     }
