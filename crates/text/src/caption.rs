@@ -46,11 +46,11 @@ pub enum Impact {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 #[non_exhaustive]
 pub enum Step {
-    /// The master fails.
+    /// The master fails. It takes no time, so the lab doesn't list it.
     Failure,
     /// The failure is detected.
     Detect,
-    /// The master gives up its role as planned. This replaces the first two steps.
+    /// The master gives up its role as planned. This replaces the detection.
     Handover,
     /// A new master is chosen.
     Elect,
@@ -60,6 +60,8 @@ pub enum Step {
     Promote,
     /// Requests are sent to the new master.
     Redirect,
+    /// The first request succeeds again.
+    Resume,
 }
 
 impl Step {
@@ -81,6 +83,7 @@ impl Step {
             Self::Fence => phase!(fence),
             Self::Promote => phase!(promote),
             Self::Redirect => phase!(redirect),
+            Self::Resume => phase!(resume),
         }
     }
 }

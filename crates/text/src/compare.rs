@@ -130,7 +130,7 @@ pub fn when_off(lang: Lang, name: &str) -> Option<&'static str> {
             words!(lang, "Failed requests don't take a node out of rotation.", "请求失败不会导致节点被摘除。")
         }
         "circuit_breaker" => words!(lang, "Calls continue, however many of them fail.", "无论失败多少次，都继续调用。"),
-        "bulkhead" => words!(lang, "Slow calls can tie up every worker thread.", "慢调用可能占满所有工作线程。"),
+        "bulkhead" => words!(lang, "Slow calls can tie up every worker.", "慢调用可能占满所有工作线程。"),
         "rate_limit" => words!(lang, "Every request is let in, even under overload.", "即使过载，也放行所有请求。"),
         "shed_after_us" => {
             words!(lang, "A request is served however long it has waited.", "请求无论排队多久都会被处理。")

@@ -82,11 +82,11 @@ fn zones_cut(lang: Lang, [first, second]: [String; 2], minority: [bool; 2]) -> S
 fn fixed(lang: Lang, condition: &Condition) -> Option<&'static str> {
     Some(match condition {
         Condition::TierDown(Tier::Ingress) => words!(lang,
-            "The global balancer isn't running, and every request passes through it.", "全局负载均衡已停止工作，而所有请求都要经过它。"),
+            "The global load balancer isn't running, and every request passes through it.", "全局负载均衡已停止工作，而所有请求都要经过它。"),
         Condition::TierDown(Tier::LoadBalancers) => words!(lang, "No load balancer is running.", "没有一台负载均衡器在运行。"),
         Condition::TierDown(_) => words!(lang, "No app server is running.", "没有一台应用服务器在运行。"),
         Condition::SlowDependency => words!(lang,
-            "Slow calls to the dependency tie up the app servers' worker threads.", "非核心依赖响应缓慢，占满了应用服务器的工作线程。"),
+            "Slow calls to the dependency tie up the app servers' workers.", "非核心依赖响应缓慢，占满了应用服务器的工作线程。"),
         Condition::Stampede => words!(lang,
             "Cache misses overload the database: a cache stampede.", "大量请求未命中缓存，压垮了数据库。"),
         Condition::RetryStorm => words!(lang, "Retries keep the app servers overloaded.", "重试让应用服务器持续过载。"),

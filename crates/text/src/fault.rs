@@ -21,7 +21,7 @@ labels! {
     service_crash: "Kill only the service", "nginx or HAProxy dies, and keepalived keeps running. Only a tracked script can notice."; "只终止服务进程", "nginx 或 HAProxy 退出，keepalived 仍在运行；只有检测脚本能发现。";
     cut_zones: "Cut the zone link", "Blocks all traffic between two zones. Both keep running."; "断开可用区间链路", "两个可用区之间无法通信，但各自仍在运行。";
     mend_zones: "Reconnect the zones", "Traffic flows between the two zones again."; "恢复可用区间链路", "两个可用区恢复通信。";
-    move_traffic: "Move the traffic", "DNS or the global balancer sends all clients to one zone, or to all zones again."; "切换流量", "让 DNS 或全局负载均衡把所有客户端切到一个可用区，或恢复到全部可用区。";
+    move_traffic: "Move the traffic", "DNS or the global load balancer sends all clients to one zone, or to all zones again."; "切换流量", "让 DNS 或全局负载均衡把所有客户端切到一个可用区，或恢复到全部可用区。";
     drain_zone: "Drain a zone", "The zone gets no new requests, and the other zones share its load."; "摘除可用区流量", "该可用区不再接收新请求，负载由其他可用区分担。";
     ready_zone: "Put a zone back", "The drained zone gets requests again."; "恢复可用区流量", "被摘除的可用区重新接收请求。";
     scale: "Scale the app servers", "Starts more app servers, or drains the last ones."; "应用服务器扩缩容", "启动更多应用服务器，或排空最后几台。";

@@ -30,7 +30,7 @@ texts! {
     degrades_short: "Weak", "薄弱";
     definition: "A single point of failure (SPOF) is a machine, zone or link whose failure alone stops all requests, or all writes, until it is repaired.", "单点故障是指：某台机器、某个可用区或某条链路单独故障，就会让全部请求或全部写入失败，直到修复为止。";
     weighted: "Downtime counts degraded time by the share of the requests that failed. Failed requests are those of users, after all retries.", "部分失败的时段按请求的失败比例折算为停机时间。失败请求只统计重试之后仍然失败的用户请求。";
-    managed_ingress: "DNS and the global balancer are treated as managed services with their own redundancy, so they are not failed.", "DNS 和全局负载均衡器视为自带冗余的托管服务，不对其注入故障。";
+    managed_ingress: "DNS and the global load balancer are treated as managed services with their own redundancy, so they are not failed.", "DNS 和全局负载均衡器视为自带冗余的托管服务，不对其注入故障。";
     operator: "The operator is part of this system, so a manual failover counts as a recovery.", "值班人员是该系统的一部分，因此人工故障转移也算作恢复。";
 }
 

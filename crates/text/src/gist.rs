@@ -94,6 +94,27 @@ pub fn replaced(lang: Lang) -> &'static str {
     words!(lang, "replaced, but doesn't know it yet", "已被取代，但还不知情")
 }
 
+/// Like [`replaced`], but a leader keeps its term.
+#[doc(hidden)]
+#[inline(never)]
+pub fn replaced_in(lang: Lang, activity: NodeActivity, names: &Names) -> String {
+    let NodeActivity::Member(MemberActivity::Leads { term: own, .. }) = activity else { return replaced(lang).into() };
+    let term = term(lang, own, names);
+    say!(lang, "{term} · replaced, but doesn't know it", "{term} · 已被取代，但还不知情")
+}
+
+/// Returns the text of a master that is cut off from all clients.
+#[doc(hidden)]
+pub fn unreachable(lang: Lang) -> &'static str {
+    words!(lang, "no client can reach it", "客户端都连不上它")
+}
+
+/// Returns the text of a master that is cut off from the standbys that have to confirm its writes.
+#[doc(hidden)]
+pub fn cannot_confirm(lang: Lang) -> &'static str {
+    words!(lang, "cut off: can't confirm writes", "与备节点失联，无法确认写入")
+}
+
 /// Returns the label that travels with a message of an election.
 pub fn vote_label(lang: Lang, kind: Kind) -> Option<&'static str> {
     match kind {

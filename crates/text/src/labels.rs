@@ -283,9 +283,9 @@ labels! {
     client_budget: "Client retry budget", "Limits the retries of each client group. Without it, failures increase the load."; "客户端重试预算", "限制每组客户端的重试次数；不限制时，故障会放大请求量。";
     upstream_timeout of "balancer_timeout" "workers_timeout": "Upstream timeout", "The load balancer counts a request as failed if the node doesn't respond within this time."; "上游超时", "超过该时间节点没有响应，即视为请求失败。";
     slow_start: "Slow start", "A recovered node starts with 10% of its normal traffic and ramps up over this time. 0: disabled."; "慢启动", "恢复的节点先分到正常流量的 10%，在该时间内逐步增加到 100%；0 表示禁用。";
-    service: "Service time", "The mean time that one thread takes to process a request."; "服务时间", "一个工作线程处理一个请求的平均时间。";
+    service: "Service time", "The mean time that it takes to process a request."; "服务时间", "一个工作线程处理一个请求的平均时间。";
     scatter: "Service time distribution", "Whether all requests take the same time."; "服务时间分布", "所有请求的处理时间是否相同。";
-    servers: "Threads", "The number of requests that a node can process concurrently."; "工作线程数", "一个节点同时处理多少个请求。";
+    servers: "Workers per server", "The number of requests that a node can process concurrently."; "工作线程数", "一个节点同时处理多少个请求。";
     queue: "Queue length", "The maximum number of queued requests per node. Further requests are rejected immediately."; "队列长度", "节点上最多可排队的请求数；超出的立即拒绝。";
     warm_up: "Warm-up", "A node is slow right after it starts, because its caches are cold."; "预热", "刚启动的节点起初很慢：缓存是空的。";
     warm_up_lasts: "Duration", "The time until the node reaches its normal speed."; "持续时间", "直到节点达到正常速度的时间。";

@@ -99,6 +99,8 @@ pub mod import;
 pub mod import_dialog;
 mod invariant;
 mod labels;
+#[doc(hidden)]
+pub mod legend;
 pub mod lesson;
 pub mod lesson_gap;
 pub mod lesson_link;
@@ -125,6 +127,8 @@ pub mod products;
 #[doc(hidden)]
 pub mod program;
 pub mod public_address;
+#[doc(hidden)]
+pub mod rates;
 mod registry;
 #[cfg(not(target_arch = "wasm32"))]
 pub mod released_log;
@@ -169,7 +173,7 @@ pub use labels::{ClusterOptions, Label, MetricLabels, Options, PoolOptions, opti
 pub use lesson_texts::{
     LessonTexts, error_at_line, no_lesson, read_of, solved_of, start_misses, step_of, steps, unknown_node, up_next,
 };
-pub use mark::{breaker_mark, fault_mark, promotion_mark, traffic_mark, vip_mark, zone_mark};
+pub use mark::{breaker_mark, fault_mark, promotion_mark, recovery_mark, traffic_mark, vip_mark, zone_mark};
 pub use message::{kind, message, message_between, timer, timer_among};
 pub use mistake::{mistake, mistake_with_line, read_error};
 pub use names::Names;

@@ -11,6 +11,12 @@ pub fn promotion_mark(lang: Lang, name: &str) -> String {
     say!(lang, "{name} promoted", "{name} 升主")
 }
 
+/// Returns the label of the only server's recovery: "A is back".
+#[doc(hidden)]
+pub fn recovery_mark(lang: Lang, name: &str) -> String {
+    say!(lang, "{name} is back", "{name} 恢复服务")
+}
+
 /// Returns the label of a machine's taking over the virtual IP: "VIP → lb-2".
 pub fn vip_mark(lang: Lang, name: &str) -> String {
     say!(lang, "VIP → {name}", "VIP 漂移到 {name}")

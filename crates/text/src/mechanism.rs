@@ -9,9 +9,7 @@ use super::{Lang, Names, tiers, times};
 
 /// Labels a server's workers: "3/8 workers".
 pub fn workers(lang: Lang, busy: u8, all: u8, names: &Names) -> String {
-    // A product's word for the data system's workers would replace this one.
-    let noun = if names.reword(Lang::En, "workers") == "workers" { "workers" } else { "threads" };
-    say!(lang, "{busy}/{all} {noun}", "工作线程 {busy}/{all}")
+    names.literal(lang, say!(lang, "{busy}/{all} workers", "工作线程 {busy}/{all}"))
 }
 
 /// Labels a queue: "12/50 queued".
@@ -38,6 +36,16 @@ pub fn breaker(lang: Lang, state: BreakerState) -> &'static str {
     }
 }
 
+/// Says what a breaker that isn't closed does with calls. An open one rejects them for `left_us` more.
+pub fn breaker_effect(lang: Lang, state: BreakerState, left_us: Micros) -> String {
+    let seconds = left_us.div_ceil(1_000_000);
+    match state {
+        BreakerState::Open if seconds > 0 => say!(lang, "fails fast for {seconds} s", "快速失败，还剩 {seconds} 秒"),
+        BreakerState::Open => words!(lang, "fails fast", "快速失败").into(),
+        _ => words!(lang, "sends trial calls", "放行试探请求").into(),
+    }
+}
+
 /// Labels a bulkhead: "bulkhead 2/2".
 pub fn bulkhead(lang: Lang, used: u16, most: u16) -> String {
     say!(lang, "bulkhead {used}/{most}", "舱壁 {used}/{most}")
@@ -58,10 +66,17 @@ pub fn arp_entry(lang: Lang, to: &str, is_stale: bool) -> String {
     if is_stale { say!(lang, "stale ARP → {to}", "旧 ARP → {to}") } else { format!("ARP → {to}") }
 }
 
-/// Labels the clients' cached DNS answer, with the time until they ask again.
-pub fn dns_entry(lang: Lang, to: &str, left_us: Micros) -> String {
+/// Labels the clients' cached DNS answer, with the time until they ask again. The longest form comes first.
+pub fn dns_entry(lang: Lang, to: &str, left_us: Micros, is_stale: bool) -> [String; 3] {
     let seconds = left_us.div_ceil(1_000_000);
-    say!(lang, "DNS → {to}, {seconds} s", "DNS → {to}，{seconds} 秒")
+    let long = if is_stale {
+        say!(lang, "stale DNS → {to}", "旧 DNS → {to}")
+    } else {
+        say!(lang, "cached DNS → {to}", "DNS 缓存 → {to}")
+    };
+    let short =
+        if is_stale { long.clone() } else { say!(lang, "DNS → {to}, {seconds} s", "DNS → {to}，{seconds} 秒") };
+    [say!(lang, "{long}, {seconds} s", "{long}，{seconds} 秒"), short, format!("DNS → {to}")]
 }
 
 /// Labels a cache node's contents: the expired entries if they are the majority, or else the valid ones.
@@ -78,6 +93,12 @@ pub fn cache_entries(lang: Lang, valid: usize, expired: usize) -> String {
 pub fn call_time(lang: Lang, us: Micros) -> String {
     let time = latency(lang, us);
     say!(lang, "{time} per call", "每次 {time}")
+}
+
+/// Labels the time that a call takes when nothing is wrong: "usually 30 ms".
+pub fn usual_time(lang: Lang, us: Micros) -> String {
+    let time = latency(lang, us);
+    say!(lang, "usually {time}", "平时 {time}")
 }
 
 /// Labels a data node's load and queue: "90/s, 40 queued".

@@ -6,6 +6,7 @@ use std::sync::Arc;
 use ha_lab_engine::scenario::{Scenario, Setup, Target, Term};
 use ha_lab_sim::MachineId;
 use ha_lab_systems::ha::cluster::Protocol;
+use ha_lab_systems::ha::ingress::Ingress;
 use ha_lab_systems::ha::limits::SEATS;
 use ha_lab_systems::ha::service::Placement;
 use ha_lab_systems::ha::shape::Decider;
@@ -34,6 +35,8 @@ pub struct Names {
     pub(super) has_lock: bool,
     /// Whether client groups are called by their [identifiers](Self::identifier).
     uses_identifiers: bool,
+    /// What the ingress is called.
+    ingress: IngressName,
     /// The number of voters in a promotion.
     pub voters: usize,
     /// Whether all data nodes share one storage.
@@ -53,6 +56,14 @@ pub struct Names {
     pub shards: u8,
     /// The manager's terms and number of members, if it is a separate tier that clients don't talk to.
     pub manager: Option<(Terminology, usize)>,
+}
+
+/// The name of a service's ingress. JSON output uses the generic one.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum IngressName {
+    Generic,
+    Dns,
+    GlobalBalancer,
 }
 
 /// A machine's custom name.
@@ -85,6 +96,7 @@ impl Names {
         vocabulary: None,
         has_lock: false,
         uses_identifiers: false,
+        ingress: IngressName::Generic,
         voters: 0,
         shared_storage: false,
         alone_is_recorded: false,
@@ -113,7 +125,12 @@ impl Names {
             && vocabulary.as_ref().is_some_and(|vocabulary| vocabulary.replaces(Term::Lease));
         let zones = scenario.network.geography.iter().flat_map(|geography| &geography.zones);
         let zones = zones.map(|zone| zone.name.clone()).collect();
-        Self { own, zones, placement: config.placement.clone(), vocabulary, has_lock, ..names }
+        let ingress = if matches!(config.ingress, Some(Ingress::Dns(_))) {
+            IngressName::Dns
+        } else {
+            IngressName::GlobalBalancer
+        };
+        Self { own, zones, placement: config.placement.clone(), vocabulary, has_lock, ingress, ..names }
     }
 
     /// Returns etcd1, etcd2 and so on for the manager of a product that uses etcd, unless the author has other names or words for it.
@@ -142,6 +159,14 @@ impl Names {
         self.vocabulary.as_ref().map_or(Cow::Borrowed(text), |vocabulary| vocabulary.apply(lang, text))
     }
 
+    /// Keeps the last word of a text from being reworded, such as an app server's "workers".
+    #[doc(hidden)]
+    pub fn literal(&self, lang: Lang, mut text: String) -> String {
+        let is_term = self.reword_early(lang, &text) != text;
+        text.extend(is_term.then_some(LITERAL));
+        text
+    }
+
     /// Returns the default names of a layout's machines.
     pub fn new(layout: &Layout) -> Self {
         Self {
@@ -153,6 +178,7 @@ impl Names {
             vocabulary: None,
             has_lock: false,
             uses_identifiers: false,
+            ingress: IngressName::Generic,
             voters: layout.voters().count(),
             shared_storage: layout.storage.is_some(),
             alone_is_recorded: false,
@@ -256,6 +282,7 @@ impl Names {
         match (own, wanted) {
             (Some(own), _) => own.in_text(),
             (None, Target::Site(index)) => self.clients(lang, index),
+            (None, Target::Ingress) => self.part_name(lang, Part::Ingress),
             (None, _) => target(lang, wanted),
         }
     }
@@ -312,13 +339,19 @@ impl Names {
 
     /// Returns these names with every machine called by its [identifier](Self::identifier), and with the lab's terms.
     pub(super) fn identifiers(&self) -> Self {
-        Self { uses_identifiers: true, vocabulary: None, has_lock: false, ..self.clone() }
+        Self {
+            uses_identifiers: true,
+            vocabulary: None,
+            has_lock: false,
+            ingress: IngressName::Generic,
+            ..self.clone()
+        }
     }
 
     /// Returns a machine's name in JSON output. It is the English name, except that a client group is "site 1".
     pub fn identifier(&self, machine: MachineId) -> String {
         match self.part(machine) {
-            Some(Part::Client(_)) => self.identifiers().name(Lang::En, machine),
+            Some(Part::Client(_) | Part::Ingress) => self.identifiers().name(Lang::En, machine),
             _ => self.name(Lang::En, machine).replace(LITERAL, ""),
         }
     }
@@ -367,6 +400,10 @@ impl Names {
         if self.own(machine).is_some() || is_host_name {
             return name;
         }
+        if self.ingress == IngressName::GlobalBalancer && self.part(machine) == Some(Part::Ingress) {
+            // Its column's heading has the full name.
+            return words!(lang, "Global LB", "全局负载均衡").into();
+        }
         finish(lang, name.strip_prefix("the ").unwrap_or(&name).to_owned())
     }
 
@@ -388,7 +425,14 @@ impl Names {
     }
 
     fn part_name(&self, lang: Lang, part: Part) -> String {
-        if let Part::Client(index) = part { self.clients(lang, index) } else { tiers::machine(lang, part) }
+        match (part, self.ingress) {
+            (Part::Client(index), _) => self.clients(lang, index),
+            (Part::Ingress, IngressName::Dns) => "DNS".into(),
+            (Part::Ingress, IngressName::GlobalBalancer) => {
+                words!(lang, "the global load balancer", "全局负载均衡").into()
+            }
+            _ => tiers::machine(lang, part),
+        }
     }
 }
 

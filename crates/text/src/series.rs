@@ -176,7 +176,7 @@ pub fn notes(lang: Lang, scenario: &Scenario) -> Vec<String> {
     if scenario.ingress.as_ref().and_then(Ingress::traffic_manager).is_some() {
         notes.push(say!(
             lang,
-            "DNS and the global balancer are assumed never to fail.",
+            "DNS and the global load balancer are assumed never to fail.",
             "假定 DNS 和全局负载均衡器不会故障。"
         ));
     }

@@ -37,10 +37,10 @@ labels! {
     // App servers.
     app_nodes: "Number of app servers", "App servers are stateless, so any of them can serve any request."; "应用服务器数", "应用服务器是无状态的，任何一台都能处理任何请求。";
     connections: "Connection pool size", "The database connections of each app server. Further requests wait for a free one."; "连接池大小", "每台应用服务器的数据库连接数；用完后，请求要等待空闲连接。";
-    database_timeout: "Database timeout", "How long an app server waits for the database on each attempt. The request keeps its thread meanwhile."; "数据库超时", "应用服务器每次尝试等待数据库的最长时间；等待期间请求一直占用线程。";
+    database_timeout: "Database timeout", "How long an app server waits for the database on each attempt. The request keeps its worker meanwhile."; "数据库超时", "应用服务器每次尝试等待数据库的最长时间；等待期间请求一直占用线程。";
     database_attempts: "Database attempts", "The maximum number of attempts per database call, including the first."; "数据库尝试次数", "每次数据库调用最多尝试几次，包括第一次。";
-    database_circuit_breaker: "Database circuit breaker", "While too many database calls fail, further ones fail at once and free their threads."; "数据库熔断", "数据库调用失败过多时，后续调用立即失败，不再占用线程。";
-    database_bulkhead: "Database bulkhead", "Limits concurrent database calls, so that a slow database can't tie up every thread."; "数据库舱壁隔离", "限制并发的数据库调用数，避免数据库变慢时占满所有线程。";
+    database_circuit_breaker: "Database circuit breaker", "While too many database calls fail, further ones fail at once and free their workers."; "数据库熔断", "数据库调用失败过多时，后续调用立即失败，不再占用线程。";
+    database_bulkhead: "Database bulkhead", "Limits concurrent database calls, so that a slow database can't tie up every worker."; "数据库舱壁隔离", "限制并发的数据库调用数，避免数据库变慢时占满所有线程。";
     database_rate_limit: "Database rate limit", "Limits the database calls per second of each app server."; "数据库调用限流", "限制每台应用服务器每秒的数据库调用数。";
     stale_cache: "Serve stale cache entries", "A fallback: if the database fails a read, the app server answers with an expired cache entry."; "降级：返回过期缓存", "数据库读取失败时，应用服务器用已过期的缓存项响应。";
     has_read_only: "Read-only mode", "A fallback: after a write has failed, the app server rejects writes for a while and keeps serving reads."; "降级：只读模式", "写入失败后，应用服务器暂时拒绝写请求，继续处理读请求。";
@@ -97,7 +97,7 @@ labels! {
     no_ingress: "List of addresses", "Clients know every address, and try another if one fails."; "地址列表", "客户端知道所有地址，一个失败就换另一个。";
     keepalived: "keepalived (VIP)", "One machine holds a virtual IP, and VRRP moves it if that machine fails."; "keepalived（VIP）", "一台机器持有虚拟 IP，它故障后由 VRRP 把虚拟 IP 转给另一台。";
     by_dns: "DNS", "DNS answers with a healthy machine. Clients keep the answer until its TTL expires."; "DNS", "DNS 返回一台健康机器的地址；客户端会缓存结果，直到 TTL 过期。";
-    global_balancer: "Global balancer", "A global balancer forwards every request to a healthy machine."; "全局负载均衡", "全局负载均衡器把每个请求转发给一台健康的机器。";
+    global_balancer: "Global load balancer", "A global load balancer forwards every request to a healthy machine."; "全局负载均衡", "全局负载均衡器把每个请求转发给一台健康的机器。";
     advert: "Advertisement interval", "The time between the VRRP advertisements of the machine that holds the VIP (advert_int)."; "通告间隔", "持有虚拟 IP 的机器发送 VRRP 通告的间隔（advert_int）。";
     down_adverts: "Missed advertisements", "A backup takes the VIP after missing this many advertisements (down_timer_adverts)."; "丢失通告次数", "备机连续丢失这么多次通告后接管虚拟 IP（down_timer_adverts）。";
     preempt_delay: "Preemption delay", "How much longer a machine with a higher priority waits before it takes the VIP (preempt_delay)."; "抢占延迟", "优先级更高的机器抢占虚拟 IP 之前额外等待的时间（preempt_delay）。";

@@ -22,8 +22,15 @@ texts! {
     rate_limit: "rate limit", "限流";
     shedding: "load shedding", "过载丢弃";
     coalescing: "coalescing", "请求合并";
-    global_balancer: "global balancer", "全局负载均衡";
+    global_balancer: "global load balancer", "全局负载均衡";
     manual: "manual failover", "手动切换";
+
+    finds_master: "finds the master", "把请求转给主节点";
+    finds_shard: "finds the shard", "按分片转发请求";
+    picks_master: "picks the master", "负责选主";
+    assigns_shards: "assigns shards", "负责分配分片";
+    manager: "Manager", "管理器";
+    router: "Router", "路由";
 
     holds_vip: "holds the VIP", "持有 VIP";
     backup: "backup", "备用";
@@ -37,7 +44,10 @@ texts! {
     drained: "drained", "已摘流";
     warming_up: "warming up", "预热中";
     unreachable: "unreachable", "网络不通";
-    served: "no errors", "无错误";
+    served: "all succeed", "全部成功";
+    some_fail: "some fail", "部分失败";
+    all_fail: "all fail", "全部失败";
+    overloaded: "overloaded", "过载";
     no_response: "no response", "无响应";
     idle: "idle", "空闲";
     probes_only: "probes only", "仅探测";
@@ -102,6 +112,19 @@ pub fn errors(lang: Lang, failed: u64, all: u64) -> String {
     say!(lang, "{share} errors", "错误 {share}")
 }
 
+/// Says whether some or all calls fail, or `None` if at most 1 % do. Only the status gives a percentage.
+#[doc(hidden)]
+pub fn failing(lang: Lang, failed: u64, all: u64) -> Option<&'static str> {
+    let t = lang.service_stage();
+    (failed * 100 > all).then_some(if failed >= all { t.all_fail } else { t.some_fail })
+}
+
+/// Formats the share of requests that succeed: "47 % succeed".
+#[doc(hidden)]
+pub fn succeed(lang: Lang, percent: u64) -> String {
+    say!(lang, "{percent} % succeed", "{percent}% 成功")
+}
+
 /// Formats a mean response time with at most two significant digits: "0.8 ms", "23 ms", "1.2 s".
 pub fn latency(lang: Lang, us: Micros) -> String {
     let step = 10_u64.pow(us.max(1).ilog10().saturating_sub(1)).max(100);
@@ -139,9 +162,9 @@ pub fn retries(lang: Lang, retries: u8) -> String {
     }
 }
 
-/// Formats the number of a server's worker threads: "8 worker threads".
+/// Formats the number of a server's workers: "8 workers".
 pub fn workers(lang: Lang, workers: u8) -> String {
-    let noun = if workers == 1 { "worker thread" } else { "worker threads" };
+    let noun = if workers == 1 { "worker" } else { "workers" };
     say!(lang, "{workers} {noun}", "{workers} 个工作线程")
 }
 
@@ -155,8 +178,8 @@ pub fn timeout(lang: Lang, us: Micros) -> String {
 pub fn metrics_tip(lang: Lang) -> &'static str {
     words!(
         lang,
-        "Calls per second including retries, the share that failed, and the mean response time, averaged over up to 20 s while they are steady",
-        "每秒调用次数（含重试）、失败比例和平均响应时间；流量平稳时取最近至多 20 秒的平均值"
+        "Calls per second including retries, whether they fail, and the mean response time, averaged over up to 20 s while they are steady",
+        "每秒调用次数（含重试）、是否有失败，以及平均响应时间；流量平稳时取最近至多 20 秒的平均值"
     )
 }
 

@@ -135,6 +135,7 @@ texts! {
     router: "Router", "路由";
     master: "Master", "主节点";
     standby: "Standby", "备节点";
+    running_word: "Running", "运行中";
     down_word: "Down", "已宕机";
     frozen_word: "Frozen", "已冻结";
     degraded_word: "No standbys", "缺少备节点";
@@ -169,7 +170,7 @@ texts! {
     cold: "cold", "未预热";
     utilisation: "Utilisation", "利用率";
     one_node_less: "With one node down", "少一个节点时";
-    busy_servers: "Busy threads", "忙碌的工作线程";
+    busy_servers: "Busy workers", "忙碌的工作线程";
     waiting_requests: "Queued requests", "排队的请求";
     requests_a_second: "Requests per second", "每秒请求数";
     retries_made: "Retries", "已重试次数";
@@ -206,7 +207,7 @@ texts! {
     both_ways: "Both ways", "双向";
     from: "From", "从";
     to: "To", "到";
-    legend: "Messages", "消息图例";
+    legend: "Legend", "图例";
     legend_request: "Request", "请求";
     legend_answer: "Response", "响应";
     legend_replication: "Replication", "复制";

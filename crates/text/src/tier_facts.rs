@@ -24,7 +24,7 @@ texts! {
     program: "Service", "服务进程";
     sends_to: "Sends to", "请求发往";
     writes_to: "Writes to", "写入发往";
-    workers: "Busy worker threads", "工作线程";
+    workers: "Busy workers", "工作线程";
     queue: "Queue", "队列";
     read_only: "Read-only", "只读模式";
     entries: "Entries", "缓存条目";

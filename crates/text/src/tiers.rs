@@ -1,10 +1,10 @@
 //! The names of all tiers and kinds of machines, and the log messages and terms for a service's overload protection.
 
-use ha_lab_systems::ha::Part;
-use ha_lab_systems::ha::ingress::{VrrpState, VrrpTimer};
+use ha_lab_systems::ha::ingress::{Ingress, VrrpState, VrrpTimer};
 use ha_lab_systems::ha::inspect::short_name;
 use ha_lab_systems::ha::protection::BreakerState;
 use ha_lab_systems::ha::service::{CallResult, Failure, FallbackKind, Hop, Note, Tier};
+use ha_lab_systems::ha::{Config, Part};
 
 use super::{Lang, Names, length};
 
@@ -26,6 +26,16 @@ fn names(tier: Tier) -> [&'static str; 3] {
 pub fn tier(lang: Lang, tier: Tier) -> &'static str {
     let [heading, _, zh] = names(tier);
     if lang == Lang::En { heading } else { zh }
+}
+
+/// Like [`tier`], but calls the ingress of a service what it is: DNS or a global load balancer.
+#[doc(hidden)]
+pub fn heading(lang: Lang, which: Tier, config: &Config) -> &'static str {
+    match (which, &config.ingress) {
+        (Tier::Ingress, Some(Ingress::Dns(_))) => "DNS",
+        (Tier::Ingress, Some(Ingress::GlobalBalancer(_))) => words!(lang, "Global load balancer", "全局负载均衡"),
+        _ => tier(lang, which),
+    }
 }
 
 /// Returns a tier's name within a sentence: "the app servers".

@@ -19,6 +19,17 @@ use super::Lang;
 /// `master`. Names and words can't contain it, and it is removed before a text is shown.
 pub(super) const LITERAL: char = '\u{2060}';
 
+/// The phrases that mean the workers of an app server, and not the nodes of a cluster or a pool.
+const APP_WORKERS: [&str; 7] = [
+    "Busy worker",
+    "Workers per server",
+    "app servers' workers",
+    "its worker",
+    "keeps a worker",
+    "tie up every worker",
+    "their workers",
+];
+
 /// The replacements of one scenario.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) struct Vocabulary {
@@ -118,10 +129,9 @@ impl Rules {
         }
         let names = scenario.machines.names.iter().map(|named| &named.name);
         let prose = [&scenario.title, &scenario.story].into_iter().flat_map(|text| [&text.en, &text.zh]);
-        // An app server's worker threads are not the data system's workers.
-        let thread = "worker thread".to_owned();
+        let app_workers = APP_WORKERS.map(str::to_owned);
         let replaced = rules.replacements.iter().map(|replacement| &replacement.to);
-        let phrases = replaced.chain(names).chain(prose).chain([&thread]);
+        let phrases = replaced.chain(names).chain(prose).chain(&app_workers);
         rules.kept =
             phrases.filter(|phrase| !rules.is_term(phrase) && rules.apply(phrase) != **phrase).cloned().collect();
         rules

@@ -233,6 +233,20 @@ pub fn raised(lang: Lang, asked: &str, granted_us: Micros) -> String {
     say!(lang, "{asked}, which the manager raises to {granted}", "{asked}，被管理器上调为 {granted}")
 }
 
+/// Formats a failure timeout with the settings behind it: "3 s (3 heartbeats, 1 s apart)".
+#[doc(hidden)]
+pub fn failure_timeout(lang: Lang, heartbeats: u64, interval_us: ha_lab_sim::Micros) -> String {
+    let [timeout, interval] = [heartbeats.saturating_mul(interval_us), interval_us].map(|us| super::length(lang, us));
+    if heartbeats == 1 {
+        return timeout;
+    }
+    say!(
+        lang,
+        "{timeout} ({heartbeats} heartbeats, {interval} apart)",
+        "{timeout}（{heartbeats} 次心跳，间隔 {interval}）"
+    )
+}
+
 /// Returns the name of a setting whose label is clear only within the settings form. `ending` is the end of its JSON pointer.
 pub fn setting_name(lang: Lang, ending: &str) -> Option<&'static str> {
     Some(match ending {

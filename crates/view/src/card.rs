@@ -57,7 +57,7 @@ pub fn cells(window: &[u32], log: LogView) -> [Cell; CELLS] {
         };
     }
     // Diverged entries are drawn at the end of the bar.
-    let diverged_count = (log.strays as usize).min(CELLS / 3);
+    let diverged_count = (log.strays as usize).min(CELLS);
     cells[CELLS - diverged_count..].fill(Cell::Diverged);
     cells
 }

@@ -8,6 +8,7 @@ use ha_lab_systems::ha::Ha;
 use ha_lab_systems::ha::config::Router;
 use ha_lab_systems::ha::inspect::Role;
 use ha_lab_systems::ha::pool::inspect::BackendStatus;
+use ha_lab_systems::ha::shape::Decider;
 use ha_lab_text::{
     Lang, MemberActivity, Names, NodeActivity, Terminology, cluster as say, doing, doing_briefly, pool, role,
     role_briefly, status, text,
@@ -156,6 +157,11 @@ fn badge(sign: Icon, word: &'static str, tone: Tone) -> Badge {
     Badge { sign, word, tone }
 }
 
+/// Whether the system is one server that never gets a standby, and so has no roles.
+pub(crate) fn is_only_server(world: &World<Ha>) -> bool {
+    world.config().shape().decider == Decider::Nobody && world.config().layout.data.len() == 1
+}
+
 fn warning(applies: bool, word: &'static str) -> Option<Flag> {
     applies.then_some(Flag { word, is_bad: true })
 }
@@ -210,6 +216,9 @@ impl CardFormatter<'_> {
             }
             _ if node.poisoned => badge(Icon::Alert, text!(lang, poisoned), Tone::Warn),
             Some(role) if self.names.dialect != Terminology::Pair => self.member_role(role, node.doing),
+            Some(Role::Master) if is_only_server(self.world) => {
+                badge(Icon::Check, text!(lang, running_word), Tone::Standby)
+            }
             Some(Role::Master) => badge(Icon::Crown, text!(lang, master), Tone::Master),
             Some(Role::SteppingDown) => badge(Icon::Crown, text!(lang, role_stepping_down), Tone::Busy),
             Some(Role::Suspecting) => badge(Icon::Alert, text!(lang, role_suspecting), Tone::Suspects),

@@ -42,6 +42,8 @@ mod geometry;
 pub mod guide;
 pub mod import;
 mod lease;
+#[doc(hidden)]
+pub mod legend;
 pub mod lesson;
 pub mod log_folding;
 mod machines_form;
@@ -64,6 +66,8 @@ mod pool_form;
 pub mod public_address;
 pub mod qr;
 mod quorum;
+#[doc(hidden)]
+pub mod rates;
 pub mod review;
 mod scaling;
 pub mod scenario_text;

@@ -80,21 +80,23 @@ fn step(failover: &Situation) -> Option<Step> {
         Situation::Mistaken(_) => Step::Detect,
         Situation::Fencing(_) => Step::Fence,
         Situation::Promoting(_) => Step::Promote,
-        Situation::Redirecting(_) | Situation::Resuming(_) => Step::Redirect,
+        Situation::Redirecting(_) => Step::Redirect,
+        Situation::Resuming(_) => Step::Resume,
         _ => Step::Elect,
     })
 }
 
+/// Returns the phases of the outage breakdown that a failover of this system has.
 fn steps(config: &Config, current: Option<Step>, is_planned: bool) -> Vec<Step> {
     let fencing = &config.nodes.fencing;
-    let mut steps = vec![Step::Failure, Step::Detect, Step::Elect, Step::Promote, Step::Redirect];
+    let mut steps = vec![Step::Detect, Step::Elect, Step::Promote, Step::Redirect, Step::Resume];
     if is_planned {
-        steps.splice(..2, [Step::Handover]);
+        steps[0] = Step::Handover;
     } else if config.ensemble().is_none() && (fencing.stonith.is_some() || fencing.lease.is_some()) {
-        steps.insert(3, Step::Fence);
+        steps.insert(2, Step::Fence);
     }
     if current == Some(Step::Fence) && !steps.contains(&Step::Fence) {
-        steps.insert(steps.len() - 2, Step::Fence);
+        steps.insert(2, Step::Fence);
     }
     steps
 }

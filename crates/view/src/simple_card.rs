@@ -14,6 +14,7 @@ use ha_lab_text::{Lang, MemberActivity, Names, NodeActivity, gist, program};
 
 use super::lease::Lease;
 use super::node_state::{Health, NodeView, countdown};
+use super::partition::Cuts;
 use super::pool::WorkerView;
 use super::{CardText, ring};
 
@@ -73,10 +74,12 @@ impl SimpleCard {
             && node.health == Health::Up
             && current_master(player.world()) != Some(node.machine)
             && player.metrics_recorder().split_brain_now().is_none();
+        let is_cut = node.role == Some(Role::Master) && Cuts::of(player.world()) != Cuts::default();
         let line = match (ballots, vote_of(player, node.machine)) {
             (Some(Ballots { votes, voters, .. }), _) if has_won => gist::elected(lang, votes, voters),
             (None, Some((candidate, is_granted, term))) => gist::voted(lang, candidate, is_granted, term, names),
-            _ if is_replaced => gist::replaced(lang).to_owned(),
+            _ if is_replaced => gist::replaced_in(lang, node.doing, names),
+            _ if let Some(line) = is_cut.then(|| isolation(player.world(), node, lang)).flatten() => line.to_owned(),
             _ if node.log.strays > 0 && node.role == Some(Role::Rejoining) => gist::diverged(lang).to_owned(),
             _ if let Some(line) = special_role(player.world(), node, lang) => line.to_owned(),
             _ => match Lease::of(player.world(), node) {
@@ -86,6 +89,33 @@ impl SimpleCard {
             },
         };
         Self { line, has_timer, is_overdue, ballots }
+    }
+}
+
+/// Says why a master without a lease gets or confirms no writes, if cut links are the reason.
+#[inline(never)]
+fn isolation(world: &World<Ha>, node: &NodeView, lang: Lang) -> Option<&'static str> {
+    let (config, layout) = (world.config(), &world.config().layout);
+    let NodeActivity::Master { lease_us: None, .. } = node.doing else { return None };
+    let connects = |a: MachineId, b: MachineId| world.network().passes(a, b) && world.network().passes(b, a);
+    let reaches = |caller: &MachineId| match layout.fronts() {
+        [] => connects(*caller, node.machine),
+        fronts => fronts.iter().any(|front| connects(*caller, *front) && connects(*front, node.machine)),
+    };
+    let callers = if layout.service.apps.is_empty() { &layout.clients } else { &layout.service.apps };
+    let waits_for_standbys =
+        matches!(config.nodes.replication.mode, ReplicationMode::SemiSync { .. } | ReplicationMode::Sync);
+    let mut standbys = layout.data.iter().filter(|other| **other != node.machine);
+    if !callers.iter().any(reaches) {
+        Some(gist::unreachable(lang))
+    } else if waits_for_standbys
+        && layout.data.len() > 1
+        && !node.degraded
+        && !standbys.any(|other| connects(node.machine, *other))
+    {
+        Some(gist::cannot_confirm(lang))
+    } else {
+        None
     }
 }
 
@@ -216,6 +246,22 @@ mod tests {
                 let card = SimpleCard::of(&player, node, Lang::En, &names);
                 assert!(card.line.starts_with(line), "{card:?}");
             }
+        }
+    }
+
+    #[test]
+    fn a_master_that_is_cut_off_does_not_claim_to_accept_writes() {
+        for (replication, partition, line) in [
+            ("async", "A | B C proxy clients", "no client can reach it"),
+            ("semi_sync", "A proxy clients | B C", "cut off: can't confirm writes"),
+            ("async", "A proxy clients | B C", "accepts writes"),
+        ] {
+            let yaml =
+                format!("database: {{nodes: 3, replication: {replication}}}\nevents: [5s: partition {partition}]");
+            let mut player = Player::new(ha_lab_engine::scenario::read(&yaml).unwrap());
+            player.seek(SimTime::from_us(6_000_000));
+            let names = Names::of(player.world().config());
+            assert_eq!(SimpleCard::of(&player, &nodes(&player)[0], Lang::En, &names).line, line);
         }
     }
 

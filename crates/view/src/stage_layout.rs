@@ -96,6 +96,12 @@ pub struct Hub {
 }
 
 impl Hub {
+    /// Whether it is a plain dot, without a label.
+    #[doc(hidden)]
+    pub fn is_junction(&self) -> bool {
+        self.rect.w <= bands::JUNCTION
+    }
+
     /// Returns the nodes to which its clients send requests, given the [`current_routes`](crate::current_routes).
     pub fn targets(&self, routes: &[(MachineId, Option<MachineId>)]) -> Vec<MachineId> {
         sort::distinct(routes.iter().filter(|(from, _)| self.clients.contains(from)).filter_map(|(_, to)| *to))

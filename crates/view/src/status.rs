@@ -20,11 +20,13 @@ pub fn served_share(recorder: &MetricsRecorder, now: SimTime) -> Option<Share> {
     Share::of(served, served + traffic.iter().map(|bucket| bucket.failed).sum::<u64>())
 }
 
-/// Returns the share of the last second's answers that came from a fallback, if there were any.
+/// Returns the share of the latest answers that came from a fallback, if the last second had any.
 pub fn fallback_share(player: &Player) -> Option<Share> {
-    let second = player.metrics_recorder().tiers()?.last_second(player.now());
-    let fallbacks = second.fallbacks().map(|(_, count)| count).sum();
-    Share::of(fallbacks, second.calls_from(&player.run().layout().clients).served).filter(|_| fallbacks > 0)
+    let (fallbacks, answers) =
+        crate::rates::share(player, &|counts| counts.fallbacks().map(|(_, count)| count).sum(), &|counts| {
+            counts.calls_from(&player.run().layout().clients).served
+        })?;
+    Share::of(fallbacks.min(answers), answers)
 }
 
 /// Returns the indexes of the outages that deserve a breakdown. It leaves out the flapping after an outage: those with

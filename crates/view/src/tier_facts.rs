@@ -48,9 +48,11 @@ impl MachineFacts {
     }
 }
 
-/// Returns the calls per second that `select` picks at the playhead, and their sum over the period of that rate.
+/// Returns the calls per second that `select` picks at the playhead, and their sum over the latest steady seconds.
 pub(crate) fn steady_calls(player: &Player, select: &dyn Fn(&TierCounts) -> Calls) -> (u64, Calls) {
-    player.metrics_recorder().tiers().map(|tiers| tiers.steady_calls(player.now(), select)).unwrap_or_default()
+    let tiers = player.metrics_recorder().tiers();
+    let calls = tiers.map(|tiers| tiers.steady_calls(player.now(), select).1).unwrap_or_default();
+    (crate::rates::calls(player, &|counts| select(counts).sent), calls)
 }
 
 fn own_facts(player: &Player, machine: MachineId, process: &Node, names: &Names, lang: Lang) -> Vec<Fact> {
@@ -135,8 +137,8 @@ pub fn tier_rows(player: &Player, lang: Lang) -> Vec<TierRow> {
             Tier::Database if !layout.fronts().is_empty() => layout.fronts().to_vec(),
             _ => layout.machines_of(tier),
         };
-        let ((rate, calls), name) =
-            (steady_calls(player, &|counts| counts.calls_to(&machines)), tiers::tier(lang, tier));
+        let (rate, calls) = steady_calls(player, &|counts| counts.calls_to(&machines));
+        let name = tiers::heading(lang, tier, config);
         let latency = calls.mean_response_us().map_or_else(|| "–".to_owned(), |us| duration(lang, us));
         (!machines.is_empty()).then(|| TierRow {
             name: if tier == Tier::Cache {

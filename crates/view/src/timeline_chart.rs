@@ -158,6 +158,24 @@ impl TimelineChart {
         polygon + ")"
     }
 
+    /// Returns the height of a value, as a share of the chart's.
+    #[doc(hidden)]
+    pub fn level(&self, value: f64) -> f64 {
+        ((value - self.range.0) / (self.range.1 - self.range.0)).clamp(0.0, 1.0)
+    }
+
+    /// Returns the value at the top, unless the chart shows only probes.
+    pub(crate) fn top_rate(&self) -> Option<f64> {
+        (!self.has_only_probes).then_some(self.range.1)
+    }
+
+    /// Returns each period's served, fallback, failed and pending requests per second, and its retries.
+    pub(crate) fn layers(&self) -> impl Iterator<Item = [f64; 5]> {
+        self.columns.iter().map(|column| {
+            [column.value - column.fallbacks, column.fallbacks, column.failed, column.pending, column.retries]
+        })
+    }
+
     /// Returns the labels of the top and, unless it is 0, of the bottom. There are none without data.
     pub fn axis_labels(&self, lang: Lang) -> [Option<String>; 2] {
         let label = |value: f64| match self.kind {

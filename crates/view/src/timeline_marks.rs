@@ -11,7 +11,8 @@ use ha_lab_systems::ha::message::Command;
 use ha_lab_systems::ha::note::Note;
 use ha_lab_systems::ha::{DefaultName, Ha, Impact, Layout, about};
 use ha_lab_text::{
-    Lang, Names, action_label, breaker_mark, fault_mark, promotion_mark, traffic_mark, vip_mark, zone_mark,
+    Lang, Names, action_label, breaker_mark, fault_mark, promotion_mark, recovery_mark, traffic_mark, vip_mark,
+    zone_mark,
 };
 
 use crate::schedule_marks::list_names;
@@ -42,6 +43,8 @@ pub enum MarkKind {
 enum What {
     Fault(Origin, Fault<Ha>),
     Promotion,
+    /// The only data node serves again.
+    Recovery,
     /// A scheduled command, by its name.
     Command(&'static str),
     /// A machine took over the virtual IP.
@@ -82,7 +85,7 @@ impl TimelineMark {
         let kind = match what {
             What::Promotion | What::Vip => MarkKind::Promotion,
             What::Breaker(true) => MarkKind::Breaker,
-            What::Breaker(false) => MarkKind::Repair,
+            What::Breaker(false) | What::Recovery => MarkKind::Repair,
             What::Command(_) => MarkKind::Order,
             What::Fault(_, fault) => match (Impact::of(&fault), fault) {
                 (Impact::Repair, _) => MarkKind::Repair,
@@ -104,6 +107,7 @@ impl TimelineMark {
         let words = match &self.what {
             What::Fault(origin, fault) => fault_mark(lang, *origin, fault, &names),
             What::Promotion => promotion_mark(lang, &names),
+            What::Recovery => recovery_mark(lang, &names),
             What::Command(name) => (*name).to_owned(),
             What::Vip => vip_mark(lang, &names),
             What::Breaker(is_open) => breaker_mark(lang, *is_open).to_owned(),
@@ -161,6 +165,8 @@ impl<'a> MarkWriter<'a> {
     ) -> Vec<TimelineMark> {
         let (mut marked, mut tiers) = (Vec::new(), service::Marker::default());
         let mut sides = Sides::default();
+        // A manager elects its leader and a first master while the system starts.
+        let setup_ends = if self.names.manager.is_some() { setup_ends.max(crate::embed::START) } else { setup_ends };
         for record in events.filter(|record| !sides.places_added_node(record)) {
             marked.extend(self.what(record, setup_ends));
             tiers.read(record, &mut marked);
@@ -211,7 +217,7 @@ impl<'a> MarkWriter<'a> {
             }
             Event::Fault { origin, fault } => (What::Fault(origin, fault), about(&fault)),
             Event::Note { machine, note: Note::BecameMaster { .. }, .. } if record.at > setup_ends => {
-                (What::Promotion, Some(machine))
+                (if self.layout.data == [machine] { What::Recovery } else { What::Promotion }, Some(machine))
             }
             _ => return None,
         };

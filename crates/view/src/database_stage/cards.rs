@@ -2,6 +2,7 @@
 
 use ha_lab_sim::MachineId;
 use ha_lab_systems::ha::pool::inspect::BackendStatus;
+use ha_lab_text::{MemberActivity, NodeActivity};
 
 use super::{Logs, Picture};
 use crate::cluster::{self, ShardView, WorkerStatus};
@@ -24,6 +25,8 @@ pub struct Card {
     pub text: CardText,
     /// The graphic below its name.
     pub gauge: Gauge,
+    /// The filled share of a candidate's election timeout, which is drawn below its votes.
+    pub election_timer: Option<f64>,
     /// Whether it has missed a heartbeat.
     pub is_overdue: bool,
     /// Its role, for tests.
@@ -91,6 +94,7 @@ impl Picture<'_> {
             health,
             text,
             gauge,
+            election_timer: None,
             is_overdue: false,
             role,
             standing: None,
@@ -112,7 +116,9 @@ impl Picture<'_> {
             (_, None) => Gauge::None,
         };
         let can_freeze = self.stage.density != Density::Chip && (self.details || node.health == Health::Frozen);
+        let is_candidate = matches!(node.doing, NodeActivity::Member(MemberActivity::Stands { .. }));
         Card {
+            election_timer: (is_candidate && !self.details).then(|| timer_fill(self.world, node.machine)),
             is_overdue: simple.is_overdue,
             control: can_freeze.then_some(Control::Freeze),
             ..self.card(node.machine, node.health, node.role_word(), text, gauge)

@@ -18,6 +18,8 @@ const CROSS_MS: f64 = 1_400.0;
 const MAX_HELD: usize = 6;
 /// The height of a failure's label, with its margin.
 const LABEL_HEIGHT: f64 = 26.0;
+/// The width and height of the longest label of a vote.
+const VOTE_LABEL: (f64, f64) = (44.0, 15.0);
 
 /// Something that is drawn over the wires.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -54,6 +56,15 @@ pub struct FailureLabel {
     pub text: String,
 }
 
+/// Adds a message to those with a label, unless its label would overlap one of theirs.
+#[inline(never)]
+fn claim_room(labelled: &mut Vec<Point>, at: Point) -> bool {
+    let is_free =
+        labelled.iter().all(|other| (other.x - at.x).abs() >= VOTE_LABEL.0 || (other.y - at.y).abs() >= VOTE_LABEL.1);
+    labelled.extend(is_free.then_some(at));
+    is_free
+}
+
 impl Picture<'_> {
     /// Calls `paint` for the messages of a run that plays at this pace, and then for those that were lost. Probes are left out.
     pub fn traffic(&self, pace: &Pace, reduced_motion: bool, paths: &mut Paths, mut paint: impl FnMut(Traffic)) {
@@ -62,6 +73,7 @@ impl Picture<'_> {
         for flight in self.player.flights().filter(|flight| !self.is_probe(flight)) {
             groups.entry((flight.from, flight.to)).or_default().push(flight);
         }
+        let mut labelled = Vec::new();
         for (&(from, to), flights) in &groups {
             let route = paths.get(self.stage, from, to);
             let moving: Vec<&Flight> = flights.iter().copied().filter(|flight| !flight.held).collect();
@@ -71,7 +83,8 @@ impl Picture<'_> {
             } else {
                 for flight in moving {
                     let (at, kind) = (position(route, flight, now, reduced_motion), flight.brief.kind);
-                    paint(Traffic::Moving(at, mark(kind), gist::vote_label(self.lang, kind)));
+                    let label = gist::vote_label(self.lang, kind).filter(|_| claim_room(&mut labelled, at));
+                    paint(Traffic::Moving(at, mark(kind), label));
                 }
             }
             let held = flights.iter().filter(|flight| flight.held && (self.details || shows_held(self.world, to)));

@@ -337,7 +337,9 @@ impl<'a> Form<'a> {
         if !allowed::is_allowed(self.scenario, &scenario, self.challenge) {
             return None;
         }
+        let is_failure_timeout = missed_heartbeats(field, &self.document).is_some();
         let name = why::setting_name(self.lang, ending).unwrap_or(field.label.name);
+        let name = if is_failure_timeout { self.lang.edit().failure_timeout } else { name };
         let [value, new_value] =
             [&self.document, &changed].map(|document| self.value(field, upper.as_deref(), document));
         let alternative =
@@ -351,12 +353,22 @@ impl<'a> Form<'a> {
 
     fn value(&self, field: &Field, upper: Option<&str>, document: &Value) -> String {
         let time = |pointer: &str| length(self.lang, document.pointer(pointer).and_then(Value::as_u64).unwrap_or(0));
+        if let Some(heartbeats) = missed_heartbeats(field, document) {
+            let interval_us = document.pointer(&field.pointer).and_then(Value::as_u64).unwrap_or(0);
+            return why::failure_timeout(self.lang, heartbeats, interval_us);
+        }
         match (&field.control, upper.map(time)) {
             (_, Some(upper)) => why::range(self.lang, &time(&field.pointer), &upper),
             (Control::Number(Unit::Ms | Unit::Seconds), None) => time(&field.pointer),
             _ => value_text(field, document, self.lang),
         }
     }
+}
+
+/// Returns the number of missed heartbeats that make up the failure timeout, if `field` is their interval.
+fn missed_heartbeats(field: &Field, document: &Value) -> Option<u64> {
+    let system = field.pointer.strip_suffix("/detection/heartbeat_us")?;
+    document.pointer(&format!("{system}/detection/limit/missed/heartbeats"))?.as_u64()
 }
 
 impl Change {

@@ -8,13 +8,20 @@ use crate::simple_card::Ballots;
 use crate::{CELLS, Cell, Icon, Point, Rect};
 
 pub(super) fn draw(card: &Card, at: Rect, svg: &mut Svg) {
+    let timer = |share: f64, track: Rect, svg: &mut Svg| {
+        svg.rect(track, 2.5, Paint::fill("--line"));
+        svg.rect(
+            Rect { w: track.w * share, ..track },
+            2.5,
+            Paint::fill(if card.is_overdue { "--warn-line" } else { "--up" }),
+        );
+    };
+    if let Some(share) = card.election_timer {
+        timer(share, Rect { y: at.bottom() + 2.0, h: 3.0, ..at }, svg);
+    }
     match &card.gauge {
         Gauge::None => {}
-        Gauge::Timer(share) => {
-            let (track, colour) = (timer_track(at), if card.is_overdue { "--warn-line" } else { "--edge" });
-            svg.rect(track, 2.5, Paint::fill("--line"));
-            svg.rect(Rect { w: track.w * share, ..track }, 2.5, Paint::fill(colour));
-        }
+        Gauge::Timer(share) => timer(*share, timer_track(at), svg),
         Gauge::Votes(votes) => ballots(*votes, at, svg),
         Gauge::Log(cells) => bar(&cells.map(cell), at, svg),
         Gauge::Load(slots) => bar(&slots.map(slot), at, svg),

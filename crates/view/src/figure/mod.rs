@@ -20,6 +20,7 @@ mod block_diagram;
 mod cards;
 pub mod clip;
 mod gauges;
+mod legend;
 mod marks;
 mod metrics;
 mod outage;
@@ -30,6 +31,7 @@ mod spacetime;
 mod stage;
 mod state_machine;
 mod svg;
+mod timeline;
 
 pub(crate) use block_diagram::block_diagram;
 use ha_lab_engine::player::Player;

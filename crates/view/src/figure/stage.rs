@@ -1,29 +1,46 @@
 //! The stage in a figure or a clip. It has the page's picture, without the buttons.
 
 use ha_lab_engine::player::{Pace, Player};
+use ha_lab_sim::SimTime;
 use ha_lab_text::Names;
 
 use super::svg::{Paint, Svg, TextStyle};
-use super::{FigureOptions, caption, cards, small_cards, title_and_time};
+use super::timeline::Timeline;
+use super::{FigureOptions, caption, cards, legend, small_cards, title_and_time};
 use crate::database_stage::{FailureLabel, LinkState, Logs, Paths, Picture, Traffic, Wire};
-use crate::{CardFormatter, Link, Mark, Point, Rect, RouterKind, Shape, StageLayout, StageOptions, Tint};
+use crate::{CardFormatter, Link, Point, Rect, RouterKind, Shape, StageLayout, StageOptions};
 
 /// The heights of the title and the legend.
 const HEADER_HEIGHT: f64 = 40.0;
 const FOOTER_HEIGHT: f64 = 30.0;
 const MARGIN: f64 = 18.0;
+/// The height from which a service's figure has room for its timeline.
+const TIMELINE_FROM_HEIGHT: f64 = 560.0;
 
-/// Draws the stage.
+/// Draws the stage. A service also gets its timeline, if the figure is high enough.
 pub fn stage(player: &Player, options: &FigureOptions) -> String {
     let config = player.world().config();
     let names = Names::in_scenario(player.scenario(), config);
-    let stage = StageLayout::with_options(
-        &config.layout,
-        RouterKind::from(&config.router),
-        (options.width, options.height - HEADER_HEIGHT - FOOTER_HEIGHT),
-        &StageOptions::of(player, &names, false),
-    );
-    let height = stage.height + HEADER_HEIGHT + FOOTER_HEIGHT;
+    let has_timeline = config.is_service() && options.height >= TIMELINE_FROM_HEIGHT && player.now() > SimTime::ZERO;
+    let timeline = has_timeline.then(|| Timeline::new(player, (SimTime::ZERO, player.now()), options.lang));
+    let below = timeline.as_ref().map_or(0.0, Timeline::height);
+    let lay_out = |keys_height: f64| {
+        let size = (options.width, options.height - HEADER_HEIGHT - keys_height - FOOTER_HEIGHT - below);
+        StageLayout::with_options(
+            &config.layout,
+            RouterKind::from(&config.router),
+            size,
+            &StageOptions::of(player, &names, false),
+        )
+    };
+    // A database's detailed cards have their own labels.
+    let keys_of = |stage: &StageLayout| {
+        if config.is_service() { crate::legend::of_cards(player, stage, &names, options.lang) } else { Vec::new() }
+    };
+    let keys_height = legend::height(&keys_of(&lay_out(0.0)), options.width - 2.0 * MARGIN);
+    let stage = lay_out(keys_height);
+    let keys: Vec<_> = keys_of(&stage).into_iter().filter(|key| key.is_used).collect();
+    let height = HEADER_HEIGHT + stage.height + keys_height + FOOTER_HEIGHT + below;
     let mut svg = Svg::new(Some(player), options, stage.width, height, &title_and_time(player, options));
     caption(&mut svg, player, stage.width, 1.0);
     svg.open_group(0.0, HEADER_HEIGHT);
@@ -32,7 +49,12 @@ pub fn stage(player: &Player, options: &FigureOptions) -> String {
     paused.playing = false;
     let shapes = scene.draw(&mut svg, &paused, true);
     svg.close_group();
-    legend(&shapes, Point::new(MARGIN, height - 11.0), stage.width, &mut svg);
+    let baseline = Point::new(MARGIN, height - below - 11.0);
+    legend::keys(&keys, baseline, options.width - 2.0 * MARGIN, &mut svg);
+    legend::messages(&shapes, baseline, stage.width, &mut svg);
+    if let Some(timeline) = timeline {
+        timeline.draw(&mut svg, Point::new(MARGIN, height - below), stage.width - 2.0 * MARGIN, player);
+    }
     svg.finish()
 }
 
@@ -76,7 +98,11 @@ impl Scene<'_> {
             small_cards::draw(&card, svg);
         }
         for hub in &stage.hubs {
-            small_cards::hub(hub.rect, &picture.hub(hub), svg);
+            if hub.is_junction() {
+                svg.circle(hub.rect.centre(), hub.rect.w / 2.0, Paint::fill("--accent-line"));
+            } else {
+                small_cards::hub(hub.rect, &picture.hub(hub), svg);
+            }
         }
         for card in picture.cards(if details { Logs::ExceptInElections } else { Logs::Hidden }) {
             if details { cards::detailed(&card, stage.density, names, svg) } else { cards::simple(&card, svg) }
@@ -118,26 +144,4 @@ fn failure(FailureLabel { at, text, .. }: &FailureLabel, stage_width: f64, svg: 
     let pill = Rect { x: (at.x - w / 2.0).min(stage_width - w).max(0.0), y: at.y - 24.0, w, h: 21.0 };
     svg.rect(pill, pill.h / 2.0, Paint::fill("--down-soft").framed("--down-line", 1.0));
     svg.text(Point::new(pill.centre().x, pill.y + 15.0), w, style.centred(), text);
-}
-
-/// Draws the legend for the shapes in `shapes`, as far as it fits to the left of `right`.
-pub(super) fn legend(shapes: &[Shape], at: Point, right: f64, svg: &mut Svg) {
-    let t = svg.options.lang.texts();
-    let all = [
-        (Shape::Dot, Tint::Request, t.legend_request),
-        (Shape::Ring, Tint::Request, t.legend_answer),
-        (Shape::Square, Tint::Replication, t.legend_replication),
-        (Shape::Diamond, Tint::Vote, t.legend_vote),
-        (Shape::Speck, Tint::Heartbeat, t.legend_heartbeat),
-    ];
-    let mut x = at.x;
-    for (shape, tint, name) in all.into_iter().filter(|(shape, ..)| shapes.contains(shape)) {
-        let style = TextStyle::plain(12.5, "--muted");
-        if x + 16.0 + svg.width(name, style) > right {
-            break;
-        }
-        svg.mark(Point::new(x + 6.0, at.y - 4.5), Mark { shape, tint, size: 5.0 });
-        svg.text(Point::new(x + 16.0, at.y), 160.0, style, name);
-        x += 34.0 + svg.width(name, style);
-    }
 }

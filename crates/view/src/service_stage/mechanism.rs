@@ -1,11 +1,15 @@
 //! Which mechanisms the cards of a tier show, and the room that they take.
 
+use ha_lab_sim::MachineId;
 use ha_lab_systems::ha::Config;
 use ha_lab_systems::ha::config::SystemKind;
 use ha_lab_systems::ha::ingress::Ingress;
 use ha_lab_systems::ha::pool::WorkerConfig;
 use ha_lab_systems::ha::protection::CallPolicy;
 use ha_lab_systems::ha::service::{Hop, Tier};
+
+use super::ServiceStage;
+use crate::{Rect, StageLayout};
 
 /// The height of a card's name and state, below which its mechanisms begin.
 pub(super) const HEADER: f64 = 40.0;
@@ -17,6 +21,30 @@ pub(super) const WIDE_CARD: f64 = 216.0;
 /// Returns the number of mechanisms in a row of a card of this width.
 pub(super) fn per_row(width: f64) -> usize {
     if width + 0.5 >= WIDE_CARD { 2 } else { 1 }
+}
+
+/// Returns the number of mechanisms that fit on a card.
+pub(super) fn room(card: Rect) -> usize {
+    per_row(card.w) * ((card.h - HEADER + 0.5) / ROW) as usize
+}
+
+impl ServiceStage {
+    /// Returns the machines whose cards show their workers, or `None` if no tier has any.
+    pub(crate) fn with_workers(&self, stage: &StageLayout) -> Option<Vec<MachineId>> {
+        self.showing(Mechanism::Workers, stage)
+    }
+
+    /// Returns the machines whose cards show their queue, or `None` if no tier has one.
+    pub(crate) fn with_queue(&self, stage: &StageLayout) -> Option<Vec<MachineId>> {
+        self.showing(Mechanism::Queue, stage)
+    }
+
+    fn showing(&self, wanted: Mechanism, stage: &StageLayout) -> Option<Vec<MachineId>> {
+        self.columns.iter().find_map(|column| {
+            let index = column.mechanisms.iter().position(|mechanism| *mechanism == wanted)?;
+            Some(column.machines.iter().copied().filter(|machine| index < room(stage.rect(*machine))).collect())
+        })
+    }
 }
 
 /// A part of a machine that is drawn on its card.

@@ -12,6 +12,8 @@ const NARROW_WIDTH: f64 = 600.0;
 /// The height of every box but a data node's card and a hub.
 const BOX_HEIGHT: f64 = 46.0;
 const HUB_HEIGHT: f64 = 38.0;
+/// The size of a hub without a label.
+pub(super) const JUNCTION: f64 = 8.0;
 /// The width that is kept free beside the data nodes, for the button that adds one.
 const ADD_BUTTON_WIDTH: f64 = 44.0;
 /// The height of the label at the top of an [`Area`].
@@ -398,6 +400,7 @@ impl Grid<'_> {
         let Some(machine) = item.machine else {
             let clients = self.columns[0].items.iter().filter(|at| at.band == Band::Clients && at.side == item.side);
             let rect = Rect { y: y + (BOX_HEIGHT - HUB_HEIGHT) / 2.0, h: HUB_HEIGHT, ..rect };
+            let rect = if self.options.has_junction { Rect::centred(x, rect.y, JUNCTION, JUNCTION) } else { rect };
             stage.hubs.push(Hub { rect, clients: clients.filter_map(|client| client.machine).collect() });
             return;
         };

@@ -3,6 +3,7 @@
 use ha_lab_engine::player::Player;
 use ha_lab_engine::scenario::Target;
 use ha_lab_sim::MachineId;
+use ha_lab_systems::ha::config::Router;
 use ha_lab_systems::ha::shape::Decider;
 use ha_lab_text::Names;
 
@@ -20,6 +21,8 @@ pub struct StageOptions {
     pub(crate) without_buttons: bool,
     /// Whether the data nodes are the members of an ensemble.
     pub(super) ensemble: bool,
+    /// Whether the clients' routes meet in a plain dot, because how they find their server is beside the point.
+    pub(super) has_junction: bool,
     /// The width of each machine's custom name, in units of the font size.
     pub(super) name_widths: Vec<f64>,
     /// The machines of each zone.
@@ -38,10 +41,14 @@ impl StageOptions {
         let machines_of = |zone: &Vec<Target>| {
             names.machines().filter(|machine| zone.contains(&Target::of(&config.layout, *machine))).collect()
         };
+        let ensemble = config.shape().decider == Decider::Members;
         Self {
             simple,
             without_buttons: false,
-            ensemble: config.shape().decider == Decider::Members,
+            ensemble,
+            has_junction: simple
+                && matches!(config.router, Router::Discovery)
+                && (ensemble || config.layout.data.len() == 1),
             name_widths: names.machines().map(name_width).collect(),
             zones: player.scenario().network.zones.iter().map(machines_of).collect(),
             sides: Cuts::of(player.world()).sides(config),

@@ -130,7 +130,7 @@ fn a_planned_switchover_has_no_failure_to_detect() {
     for at_us in [10_500_000, 11_600_000, 20_000_000] {
         player.seek(SimTime::from_us(at_us));
         let steps = Narration::of(&player).progress.expect("a change of master").steps;
-        assert_eq!(steps, [Step::Handover, Step::Elect, Step::Promote, Step::Redirect]);
+        assert_eq!(steps, [Step::Handover, Step::Elect, Step::Promote, Step::Redirect, Step::Resume]);
     }
 }
 

@@ -48,6 +48,7 @@ pub fn view(lab: &Lab, card: Card, effects: &Callback<Effect>) -> Html {
             </div>
             <p class="line">{ unbroken(&line) }</p>
             { gauge::view(lab, machine, &card.gauge) }
+            if card.election_timer.is_some() { { gauge::timer_bar(lab, machine) } }
             if lab.details() { <div class="ends"><span>{ left }</span><span>{ right }</span></div> }
             <div class="acts">
                 { kill_button(lab, machine, health, effects) }

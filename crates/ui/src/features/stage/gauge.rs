@@ -52,7 +52,7 @@ pub fn ring(lab: &Lab, machine: MachineId) -> Html {
 }
 
 /// Renders a machine's timer as a bar. It is as long as the ring's circumference, so the animation fills both alike.
-fn timer_bar(lab: &Lab, machine: MachineId) -> Html {
+pub fn timer_bar(lab: &Lab, machine: MachineId) -> Html {
     html! {
         <svg class="timer" viewBox="0 0 44 1" preserveAspectRatio="none" aria-hidden="true">
             <path d="M0 .5H44" id={lab.id(&format!("ring-{}", machine.number()))} />

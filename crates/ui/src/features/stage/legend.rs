@@ -1,11 +1,12 @@
 //! The legend below the stage.
 
+use ha_lab_view::legend::{self, Key};
 use yew::{Html, html};
 
 use crate::core::Lab;
 use crate::widgets::terms::terms;
 
-/// Renders the meaning of the main message symbols. Details adds the others, and says whether the timings are slowed down.
+/// Renders the meaning of the cards' colors and of the main message symbols. Details adds the other symbols, and says whether the timings are slowed down.
 pub fn view(lab: &Lab) -> Html {
     let t = lab.lang().texts();
     let item = |shape: Html, name: &'static str| {
@@ -15,8 +16,16 @@ pub fn view(lab: &Lab) -> Html {
     let scenario = lab.player().scenario();
     let times = if scenario.view.eye_times { t.eye_times_short } else { t.real_times };
     let config = lab.player().world().config();
-    let several = config.layout.data.len() > 1 && config.shape().has_roles();
-    let managed = config.shape().is_managed();
+    let is_service = lab.plan().service.is_some();
+    let keys = match (lab.shows_logs(), lab.details()) {
+        (true, false) if !is_service => legend::of_logs(lab.player(), lab.lang()),
+        (_, true) if !is_service => Vec::new(),
+        _ => legend::of_cards(lab.player(), lab.plan(), lab.names(), lab.lang()),
+    };
+    // A lesson has little room, and its text explains the messages that matter.
+    let is_brief = lab.env().is_lesson && !lab.details() && keys.len() > 1;
+    let several = config.layout.data.len() > 1 && config.shape().has_roles() && !is_brief;
+    let managed = config.shape().is_managed() && !is_brief;
     let w = lab.lang().cluster_texts();
     html! {
         <>
@@ -33,10 +42,22 @@ pub fn view(lab: &Lab) -> Html {
                 { item(html! { <circle r="3.4" fill="none" stroke="var(--vote)" stroke-width="1.6" /> }, w.legend_keep_alive) }
                 { item(html! { <rect x="-5" y="-5" width="10" height="10" fill="var(--accent)" /> }, w.legend_registry) }
             }
+            { for keys.into_iter().map(key) }
             if lab.details() {
                 { item(html! { <path d="M-4-4l8 8M4-4l-8 8" stroke="var(--down-line)" stroke-width="2.2" /> }, t.legend_lost) }
                 <li class="eye">{ times }</li>
             }
         </>
+    }
+}
+
+fn key(Key { d, fill, stroke, text, is_used, .. }: Key) -> Html {
+    html! {
+        <li class="key" style={(!is_used).then_some("visibility:hidden")} data-testid={is_used.then_some("legend-key")}>
+            <svg width="14" height="14" viewBox="-7 -7 14 14" aria-hidden="true">
+                <path {d} fill={format!("var({fill})")} stroke={(!stroke.is_empty()).then(|| format!("var({stroke})"))} />
+            </svg>
+            { text }
+        </li>
     }
 }

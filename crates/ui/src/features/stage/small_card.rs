@@ -99,6 +99,11 @@ fn member(lab: &Lab, card: &SmallCard, member: &Member, effects: &Callback<Effec
 /// Renders the point where the clients' routes meet, such as a virtual IP.
 #[inline(never)]
 pub fn hub(picture: &Picture, hub: &Hub) -> Html {
+    if hub.is_junction() {
+        let style =
+            format!("{};position:absolute;border-radius:50%;background:var(--accent-line)", position_style(hub.rect));
+        return html! { <div {style} key={format!("hub{:?}", hub.clients[0])}></div> };
+    }
     let (name, targets) = picture.hub(hub);
     html! {
         <div class="box small hub" style={position_style(hub.rect)} key={format!("hub{:?}", hub.clients[0])}>

@@ -5,16 +5,20 @@ use ha_lab_systems::ha::service::Fallbacks;
 use ha_lab_systems::measure::{Level, ServiceIncident};
 use ha_lab_systems::sort;
 use ha_lab_text::status;
-use ha_lab_view::{ChartKind, TimelineChart};
+use ha_lab_view::rates::{self, RateLabel};
+use ha_lab_view::{ChartKind, TimelineChart, whole};
 use yew::{Event, Html, html};
 
 use super::track::{Axis, percent};
 use super::{Msg, transport};
 use crate::core::{Lab, Link};
 use crate::widgets::form::selected_index;
+use crate::widgets::styles::class_list;
 
 /// The most incidents, and the most split brains, that are drawn.
 const MAX_SPANS: usize = 200;
+/// The width that the longest label of a rate needs.
+const RATE_LABEL_WIDTH: f64 = 175.0;
 
 /// Renders the menu and the key of the chart, and in the simple view also the clock.
 pub fn heading(kind: ChartKind, lab: &Lab, link: &Link<Msg>) -> Html {
@@ -66,7 +70,8 @@ pub fn of(lab: &Lab, kind: ChartKind) -> TimelineChart {
     TimelineChart::new(kind, &lab.player().explored_metrics_recorder().traffic(lab.player().explored()))
 }
 
-pub fn view(lab: &Lab, kind: ChartKind, chart: &TimelineChart, Axis { scale, now, .. }: Axis) -> Html {
+pub fn view(lab: &Lab, kind: ChartKind, chart: &TimelineChart, axis: Axis) -> Html {
+    let Axis { scale, now, .. } = axis;
     let (recorder, explored) = (lab.player().explored_metrics_recorder(), lab.player().explored());
     let span = |from: SimTime, until: Option<SimTime>| {
         let (from, until) = (scale.share(from), scale.share(until.unwrap_or(explored)));
@@ -84,9 +89,12 @@ pub fn view(lab: &Lab, kind: ChartKind, chart: &TimelineChart, Axis { scale, now
         let class = if split.from > now { "split ahead" } else { "split" };
         html! { <i {class} style={span(split.from, split.until)} title={split_brain}>{ label }</i> }
     });
-    let [top, bottom] = chart.axis_labels(lab.lang());
+    // A comparison and a small frame have no room for them.
+    let has_rates = kind == ChartKind::Requests && !lab.is_half() && !lab.is_small_frame();
+    let labels = if has_rates { rates::labels(lab.player(), lab.lang()) } else { Vec::new() };
+    let [top, bottom] = if labels.is_empty() { chart.axis_labels(lab.lang()) } else { [None, None] };
     html! {
-        <div class="track">
+        <div class={class_list(&[("track", true), ("tall", has_rates && lab.plan().service.is_some())])}>
             <i class={if kind == ChartKind::Requests { "served" } else { "measure" }}
                 style={format!("clip-path:{}", chart.area(scale))}></i>
             if let Some(area) = chart.fallback_area(scale) {
@@ -102,10 +110,29 @@ pub fn view(lab: &Lab, kind: ChartKind, chart: &TimelineChart, Axis { scale, now
             { for incidents }
             { for splits }
             if now < explored { <i class="after" style={span(now, None)}></i> }
+            if !labels.is_empty() { { rate_labels(labels, chart, axis) } }
             if let Some(top) = top { <span class="axis"><span>{ top }</span></span> }
             if let Some(bottom) = bottom { <span class="axis low"><span>{ bottom }</span></span> }
         </div>
     }
+}
+
+/// Renders the rates beside the playhead. Each is as level with its value as the others allow.
+fn rate_labels(labels: Vec<RateLabel>, chart: &TimelineChart, Axis { scale, now, width }: Axis) -> Html {
+    let share = scale.share(now);
+    let is_before = (1.0 - share) * width < RATE_LABEL_WIDTH && share > 0.5;
+    let style = if is_before { format!("right:{}", percent(1.0 - share)) } else { format!("left:{}", percent(share)) };
+    let gap = |height: f64| html! { <i style={format!("flex-grow:{}", whole(100.0 * height.max(0.0)))}></i> };
+    let (mut above, mut rows) = (1.0, Vec::new());
+    for label in labels {
+        let level = chart.level(label.rate);
+        rows.extend([
+            gap(above - level),
+            html! { <b style={format!("color:var({})", label.series.ink())}>{ label.text }</b> },
+        ]);
+        above = level;
+    }
+    html! { <span class={class_list(&[("rates", true), ("before", is_before)])} {style} data-testid="chart-rates">{ for rows }{ gap(above) }</span> }
 }
 
 /// Describes an incident, and lists the shards that had an outage in it.

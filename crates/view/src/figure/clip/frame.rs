@@ -5,11 +5,13 @@ use std::collections::BTreeSet;
 use ha_lab_engine::player::{Pace, Player};
 use ha_lab_text::{Lang, Names, unbroken};
 
-use super::footer::{self, Timeline};
+use super::footer;
 use super::{ClipOptions, WIDTHS};
-use crate::figure::stage::{Scene, legend};
+use crate::figure::stage::Scene;
 use crate::figure::svg::{Paint, Svg, TextStyle, name_width, width, wrap};
-use crate::figure::{FigureOptions, heading};
+use crate::figure::timeline::Timeline;
+use crate::figure::{FigureOptions, heading, legend};
+use crate::legend::Key;
 use crate::narration::{Narration, Progress};
 use crate::partition::Cuts;
 use crate::{Icon, Point, Rect, RouterKind, Shape, StageLayout, StageOptions, Zoom, fit_stage, is_probe_message, mark};
@@ -65,6 +67,9 @@ pub(super) struct Extent {
     /// The cuts and the number of machines at the last measurement. The layout changes only with these.
     measured_for: (Cuts, usize),
     shapes: BTreeSet<Shape>,
+    /// The last layout, and the keys that any frame uses.
+    stage: Option<StageLayout>,
+    keys: Vec<Key>,
 }
 
 impl Extent {
@@ -75,16 +80,24 @@ impl Extent {
             height: 0.0,
             measured_for: Default::default(),
             shapes: BTreeSet::new(),
+            stage: None,
+            keys: Vec::new(),
         }
     }
 
     /// Makes space for the stage at the playhead.
-    pub(super) fn include(&mut self, player: &Player, names: &Names) {
+    pub(super) fn include(&mut self, player: &Player, names: &Names, lang: Lang) {
         let world = player.world();
         let current = (Cuts::of(world), world.config().layout.machines());
         if current != self.measured_for {
             let (stage, scale) = lay_out(player, names, self.format.width, 0.0);
             (self.height, self.measured_for) = (self.height.max(stage.height * scale + WIRE_HEIGHT), current);
+            self.stage = Some(stage);
+        }
+        for key in self.stage.iter().flat_map(|stage| crate::legend::of_cards(player, stage, names, lang)) {
+            if key.is_used && !self.keys.contains(&key) {
+                self.keys.push(key);
+            }
         }
         let flights = player.flights().filter(|flight| !is_probe_message(world, flight.from, flight.to, &flight.brief));
         let shapes = flights.map(|flight| mark(flight.brief.kind).shape);
@@ -114,7 +127,9 @@ impl Canvas {
         let (format, lang) = (extent.format, options.lang);
         let lines = captions.map(|caption| caption_lines(caption, format, lang).len()).max().unwrap_or(1);
         let caption_height = 16.0 + lines as f64 * line_height(format);
-        let height = caption_height + STEPS_HEIGHT + extent.height + LEGEND_HEIGHT + footer::HEIGHT;
+        let legend_height = LEGEND_HEIGHT + legend::height(&extent.keys, format.width - 2.0 * MARGIN);
+        let height =
+            caption_height + STEPS_HEIGHT + extent.height + legend_height + footer::STATUS_HEIGHT + timeline.height();
         let width = f64::from(options.width.unwrap_or(format.default_pixels).clamp(*WIDTHS.start(), *WIDTHS.end()));
         let options =
             FigureOptions { lang, palette: options.palette, width, height: (height * width / format.width).ceil() };
@@ -129,7 +144,8 @@ impl Canvas {
         let narration = Narration::of(player);
         let (title, caption) = (heading(player, options), caption_of(&narration, options.lang, &names));
         let mut svg = Svg::new(Some(player), options, w, h, &title);
-        let footer = Rect { x: 0.0, y: h - footer::HEIGHT, w, h: footer::HEIGHT };
+        let footer_height = footer::STATUS_HEIGHT + self.timeline.height();
+        let footer = Rect { x: 0.0, y: h - footer_height, w, h: footer_height };
         svg.rect(Rect { x: 0.0, y: 0.0, w, h: footer.y }, 0.0, Paint::fill("--bg"));
 
         let lines = caption_lines(&caption, format, options.lang);
@@ -154,7 +170,9 @@ impl Canvas {
         Scene { player, stage: &stage, names: &names, options }.draw(&mut svg, &Pace::new(speed_permille), false);
         svg.close_group();
         let shapes: Vec<Shape> = self.extent.shapes.iter().copied().collect();
-        legend(&shapes, Point::new(MARGIN, footer.y - 8.0), w, &mut svg);
+        let baseline = Point::new(MARGIN, footer.y - 8.0);
+        legend::keys(&self.extent.keys, baseline, w - 2.0 * MARGIN, &mut svg);
+        legend::messages(&shapes, baseline, w, &mut svg);
         footer::draw(&mut svg, footer, player, &self.timeline, speed_permille);
         svg.finish()
     }

@@ -5,10 +5,10 @@ use ha_lab_engine::scenario::Scheduled;
 use ha_lab_sim::{Micros, SimTime};
 use ha_lab_text::Names;
 
-use super::footer::Timeline;
 use super::frame::{Canvas, Extent, caption_of};
 use super::pacing::{self, Span, Speed};
 use super::{Clip, ClipError, ClipOptions, LATEST_US, LONGEST_US, MAX_CAPTIONS, MAX_FRAMES};
+use crate::figure::timeline::Timeline;
 use crate::narration::Narration;
 
 // These times are real time at the scenario's speed.
@@ -126,7 +126,7 @@ impl ClipPlanner {
             span.times.push(now);
         }
         self.samples.push(now);
-        self.extent.include(player, &names);
+        self.extent.include(player, &names, self.options.lang);
         Ok(())
     }
 

@@ -5,13 +5,14 @@ use ha_lab_systems::ha::action::USUAL;
 use ha_lab_systems::ha::ingress::{Keepalived, VrrpState};
 use ha_lab_systems::ha::pool::{Backend, Worker};
 use ha_lab_systems::ha::protection::BreakerState;
-use ha_lab_systems::ha::service::{Cache, Hop};
+use ha_lab_systems::ha::service::{Cache, Failure, Hop};
 use ha_lab_systems::ha::{Node, NodeKind, Part};
+use ha_lab_systems::measure::Level;
 use ha_lab_text::{
-    cuts_power, holds, mechanism, partition, sentinel_believes, service_stage as say, status, was_called,
+    cuts_power, holds, mechanism, partition, rates, sentinel_believes, service_stage as say, status, was_called,
 };
 
-use super::meters::BACKLOG;
+use super::meters::{BACKLOG, first_fitting};
 use super::{Label, Meter, Source};
 use crate::cluster::{self, WorkerStatus, member_view};
 use crate::figure::TextStyle;
@@ -82,11 +83,12 @@ impl Source<'_> {
         let (data, failures, lang) = (self.data_states(), self.failures(speed_permille), self.lang);
         let card = |(machine, mechanisms): (MachineId, &[Mechanism])| {
             let (part, rect, node) = (self.part(machine), self.stage.rect(machine), self.process(machine));
-            let mut health = Health::of(self.world.machine(machine).status());
+            let (mut health, meters) =
+                (Health::of(self.world.machine(machine).status()), self.meters(machine, mechanisms, rect));
             let mut state = match (part, node) {
-                (Part::Data(index), _) if !data.is_empty() => data[usize::from(index)].clone(),
+                (Part::Data(index), _) if !data.is_empty() => self.data_node(machine, data[usize::from(index)].clone()),
                 (Part::Member(_), _) => self.member(machine),
-                (_, Some(node)) => State { role: part.descriptor().role, ..self.running(machine, node) },
+                (_, Some(node)) => State { role: part.descriptor().role, ..self.running(machine, node, &meters) },
                 (_, None) => State { role: part.descriptor().role, ..state("", Tone::Down) },
             };
             if let Some(badge) = self.formatter().not_running_badge(machine, health) {
@@ -95,7 +97,7 @@ impl Source<'_> {
                 (state.line, state.tone, health) =
                     (lang.service_stage().service_down.to_owned(), Tone::Down, Health::Down);
             }
-            let (has_vip, meters) = (self.holds_vip(machine), self.meters(machine, mechanisms, rect));
+            let has_vip = self.holds_vip(machine);
             let slowdown = Some(self.world.machine(machine).slow_permille())
                 .filter(|permille| *permille > USUAL && node.is_some());
             let is_behind = slowdown.is_some() || self.world.machine(machine).waiting() >= BACKLOG;
@@ -116,11 +118,12 @@ impl Source<'_> {
                 .or_else(|| slowdown.map(|permille| mechanism::slower(lang, permille)))
                 .or_else(|| (has_vip && state.line != lang.service_stage().holds_vip).then(|| "VIP".to_owned()))
                 .or_else(|| state.tag.map(str::to_owned))
+                .or_else(|| self.retries_tag(machine))
                 .or_else(|| zone.map(|zone| self.zone_name(zone.zone)));
             Card {
                 machine,
                 rect,
-                name: self.label(&self.names.heading(lang, machine), rect.w - 34.0, TextStyle::bold(13.0, "")),
+                name: self.label(&self.name(machine), rect.w - 34.0, TextStyle::bold(13.0, "")),
                 line: self.label(&state.line, rect.w - 14.0, TextStyle::plain(11.5, "")),
                 detail: state.detail,
                 tone: state.tone,
@@ -141,6 +144,59 @@ impl Source<'_> {
             .flat_map(|column| column.machines.iter().map(|machine| (*machine, &column.mechanisms[..])))
             .map(card)
             .collect()
+    }
+
+    /// Returns a machine's name. A letter and a number, such as M1, get their meaning in front if there is room.
+    fn name(&self, machine: MachineId) -> String {
+        let (name, t) = (self.names.heading(self.lang, machine), self.lang.service_stage());
+        let kind = match self.part(machine) {
+            _ if self.names.own(machine).is_some() => return name,
+            Part::Member(_) => t.manager,
+            Part::Balancer(_) if self.world.config().shape().has_roles() => t.router,
+            Part::Proxy(_) => self.lang.texts().proxy,
+            _ => return name,
+        };
+        first_fitting(&[format!("{kind} {name}"), name], 0.85 * (self.stage.rect(machine).w - 34.0))
+    }
+
+    /// Returns what the retries add to the load, for the card of the only client group.
+    fn retries_tag(&self, machine: MachineId) -> Option<String> {
+        let rate = (self.world.config().layout.clients == [machine]).then(|| crate::rates::retries(self.player))??;
+        Some(rates::retries(self.lang, rate))
+    }
+
+    /// Says that a data node is overloaded, if it is. Its role stays if there is room.
+    fn data_node(&self, machine: MachineId, mut state: State) -> State {
+        if self.world.machine(machine).waiting() >= BACKLOG && matches!(state.tone, Tone::Master | Tone::Standby) {
+            let (overloaded, has_peers) =
+                (self.lang.service_stage().overloaded, self.world.config().layout.data.len() > 1);
+            let long = if has_peers { format!("{}, {overloaded}", state.line) } else { overloaded.to_owned() };
+            state.line = first_fitting(&[long, overloaded.to_owned()], self.stage.rect(machine).w - 14.0);
+        }
+        state
+    }
+
+    /// Says what a breaker that isn't closed does, or else its state if the card has no meter for that.
+    fn breaker_line(&self, machine: MachineId, node: &Node, meters: &[Meter]) -> Option<String> {
+        let mut breakers = node.guards().filter_map(|(_, guard)| guard.breaker());
+        let breaker = breakers.find(|breaker| breaker.state() != BreakerState::Closed)?;
+        let label = mechanism::breaker(self.lang, breaker.state());
+        if !meters.iter().any(|meter| meter.label.text == label) {
+            return Some(label.to_owned());
+        }
+        let left_us = breaker.open_for_us(self.world.machine(machine).local(self.world.now()));
+        let effects = [left_us, 0].map(|us| mechanism::breaker_effect(self.lang, breaker.state(), us));
+        Some(first_fitting(&effects, self.stage.rect(machine).w - 14.0))
+    }
+
+    /// Says how many requests a machine's rate limit or load shedding turns away.
+    fn rejection_line(&self, machine: MachineId) -> Option<String> {
+        let is_protection = |why: &Failure| matches!(why, Failure::RateLimited | Failure::Shed);
+        let (_, why, _) = self.counts.failures().find(|(at, why, _)| *at == machine && is_protection(why))?;
+        let rate = crate::rates::of_requests(self.player, &|counts| {
+            counts.failures().find(|(at, other, _)| (*at, *other) == (machine, why)).map_or(0, |(.., count)| count)
+        })?;
+        Some(rates::rejects(self.lang, why, rate))
     }
 
     pub(super) fn holds_vip(&self, machine: MachineId) -> bool {
@@ -206,21 +262,24 @@ impl Source<'_> {
     }
 
     /// Returns the state of a machine that has a process, and is neither a data node nor a member. Trouble comes first.
-    fn running(&self, machine: MachineId, node: &Node) -> State {
+    fn running(&self, machine: MachineId, node: &Node, meters: &[Meter]) -> State {
         let (t, worker) = (self.lang.service_stage(), node.worker());
-        let has_breaker =
-            |wanted| node.guards().any(|(_, guard)| guard.breaker().is_some_and(|breaker| breaker.state() == wanted));
         let backends = self.as_backend(machine);
-        let blocked = self.blocked_line(machine, node);
+        let mechanism = (self.breaker_line(machine, node, meters))
+            .or_else(|| self.blocked_line(machine, node))
+            .or_else(|| self.rejection_line(machine));
+        let slow = self
+            .call_time(machine)
+            .filter(|time| time.is_slow())
+            .map(|time| mechanism::call_time(self.lang, time.current_us));
         let trouble = [
-            (has_breaker(BreakerState::Open), t.breaker_open),
-            (has_breaker(BreakerState::HalfOpen), t.breaker_half_open),
-            (blocked.is_some(), blocked.as_deref().unwrap_or_default()),
+            (mechanism.is_some(), mechanism.as_deref().unwrap_or_default()),
             (worker.is_some_and(Worker::overflows), t.queue_full),
             (node.app().is_some_and(ha_lab_systems::ha::service::App::is_read_only), t.read_only),
             (node.cache().is_some_and(Cache::is_warming_up), t.warming_up),
             (!backends.is_empty() && backends.iter().all(|backend| backend.draining), t.drained),
             (!backends.is_empty() && !backends.iter().any(|backend| backend.is_in()), t.out_of_rotation),
+            (slow.is_some(), slow.as_deref().unwrap_or_default()),
         ];
         let usual =
             node.keepalived().map_or_else(|| self.usual(machine, node), |keepalived| self.vrrp(machine, keepalived));
@@ -271,7 +330,8 @@ impl Source<'_> {
                 return state(say::backends(lang, used, all), if used < all { Tone::Warn } else { Tone::Standby });
             }
             NodeKind::Cache(_) if calls.served + calls.misses > 0 => {
-                say::hits(lang, calls.served, calls.served + calls.misses)
+                let tone = if calls.misses > calls.served { Tone::Warn } else { Tone::Standby };
+                return state(say::hits(lang, calls.served, calls.served + calls.misses), tone);
             }
             NodeKind::App(_) | NodeKind::Worker(_) | NodeKind::Cache(_) => match node.worker() {
                 // A short queue comes and goes too quickly to read.
@@ -279,7 +339,7 @@ impl Source<'_> {
                     return state(say::queued(lang, worker.queued()), Tone::Warn);
                 }
                 _ if calls.sent == 0 => idle.to_owned(),
-                _ => say::rate(lang, self.steady_calls(&|counts| counts.calls_to(&[machine])).0.max(1)),
+                _ => say::rate(lang, self.rate_to(machine).max(1)),
             },
             NodeKind::Proxy(proxy) => match proxy.target() {
                 Some(to) => towards(to),
@@ -307,23 +367,25 @@ impl Source<'_> {
         state(line, Tone::Standby)
     }
 
+    /// Returns how a client group's requests end. The only group has the numbers of the status.
     fn client(&self, machine: MachineId) -> State {
-        let (lang, calls) = (self.lang, self.counts.calls_from(&[machine]));
+        let (lang, t, calls) = (self.lang, self.lang.service_stage(), self.counts.calls_from(&[machine]));
         let rejected: u64 = self.counts.failures().filter(|(at, ..)| *at == machine).map(|(.., count)| count).sum();
         let (failed, ended) = (calls.failed + rejected, calls.served + calls.failed + rejected);
+        let status = self.player.metrics_recorder().status(self.player.now());
+        let failing = match status.filter(|_| self.world.config().layout.clients.len() == 1) {
+            Some(status) if status.level == Level::Up => None,
+            Some(status) if status.level == Level::Down => Some(t.all_fail.to_owned()),
+            Some(status) => Some(say::succeed(lang, status::whole_percent(status.share))),
+            None => say::failing(lang, failed, ended).map(str::to_owned),
+        };
         // Fallbacks are counted for all clients together.
-        let fallbacks = self.counts.fallbacks().map(|(_, count)| count).sum();
-        if failed * 100 > ended {
-            state(say::errors(lang, failed, ended), Tone::Warn)
-        } else if fallbacks > 0 {
-            let served = self.counts.calls_from(&self.world.config().layout.clients).served;
-            state(say::fallbacks(lang, fallbacks, served), Tone::Busy)
-        } else if ended > 0 {
-            state(lang.service_stage().served, Tone::Standby)
-        } else if calls.sent > 0 {
-            state(lang.service_stage().no_response, Tone::Warn)
-        } else {
-            state(lang.service_stage().idle, Tone::Standby)
+        match (failing, crate::fallback_share(self.player)) {
+            (Some(line), _) => state(line, Tone::Warn),
+            (None, Some(share)) => state(status::fallbacks(lang, share), Tone::Busy),
+            _ if ended > 0 => state(t.served, Tone::Standby),
+            _ if calls.sent > 0 => state(t.no_response, Tone::Warn),
+            _ => state(t.idle, Tone::Standby),
         }
     }
 }

@@ -7,7 +7,7 @@ use ha_lab_systems::ha::pool::{BalancerConfig, WorkerConfig};
 use ha_lab_systems::ha::protection::CallPolicy;
 use ha_lab_systems::ha::service::Tier;
 use ha_lab_systems::ha::shape::Decider;
-use ha_lab_text::{length, service_stage as say, tiers};
+use ha_lab_text::{length, rates, service_stage as say, tiers};
 
 use super::{Label, Source};
 use crate::Rect;
@@ -28,7 +28,7 @@ pub struct Heading {
     pub title: Label,
     /// The main settings that fit.
     pub subtitle: Label,
-    /// The calls per second, the share that failed, and their mean response time.
+    /// The calls per second, whether they fail, and their mean response time.
     pub metrics: Label,
     /// Whether more than 1 % of the calls failed.
     pub is_failing: bool,
@@ -43,11 +43,14 @@ impl Source<'_> {
     pub(super) fn heading(&self, column: &Column) -> Heading {
         let (rect, lang) = (column.heading, self.lang);
         let (id, title) = match column.tier {
+            _ if column.is_failover && self.world.config().shape().is_managed() => {
+                ("failover", lang.service_stage().manager)
+            }
             _ if column.is_failover => ("failover", lang.service_stage().failover),
             tier @ Tier::Apps if self.world.config().layout.is_direct_pool => {
                 (tier.descriptor().id, lang.service_stage().servers)
             }
-            tier => (tier.descriptor().id, tiers::tier(lang, tier)),
+            tier => (tier.descriptor().id, tiers::heading(lang, tier, self.world.config())),
         };
         let (bold, small) = (TextStyle::bold(13.0, ""), TextStyle::plain(11.5, ""));
         let beside_title = if self.service.is_upright { 1.15 * width(title, bold) + 20.0 } else { 0.0 };
@@ -58,9 +61,10 @@ impl Source<'_> {
         let ended = calls.served + calls.misses + calls.failed;
         let mut metrics = Vec::new();
         if calls.sent + ended > 0 {
-            let retries = column.tier == Tier::Clients && calls.failed > 0 && self.world.config().clients.attempts > 1;
-            metrics.push(if retries { say::calls_with_retries(lang, rate) } else { say::calls(lang, rate) });
-            metrics.extend((calls.failed > 0).then(|| say::errors(lang, calls.failed, ended)));
+            let with_retries =
+                (column.tier == Tier::Clients).then(|| crate::rates::with_retries(self.player)).flatten();
+            metrics.push(with_retries.map_or_else(|| say::calls(lang, rate), |rate| rates::with_retries(lang, rate)));
+            metrics.extend(say::failing(lang, calls.failed, ended).map(str::to_owned));
             metrics.extend(calls.mean_response_us().map(|us| say::latency(lang, us)));
         }
         let settings = if column.is_failover { self.failover_settings() } else { self.settings(column.tier) };
@@ -86,8 +90,7 @@ impl Source<'_> {
             (Tier::Clients, _) => Some(self.retry_settings(&config.clients.call_policy())),
             (Tier::Ingress, _) => config.ingress.as_ref().and_then(|ingress| {
                 let (manager, is_dns) = (ingress.traffic_manager()?, matches!(ingress, Ingress::Dns(_)));
-                let kind = if is_dns { "DNS" } else { t.global_balancer };
-                Some(those(&[(true, kind), (is_dns, &ttl(manager.ttl_us)), (manager.check.is_none(), t.manual)]))
+                Some(those(&[(is_dns, &ttl(manager.ttl_us)), (manager.check.is_none(), t.manual)]))
             }),
             (Tier::LoadBalancers, _) => return self.balancer_settings(config.load_balancers(), keepalived),
             (Tier::Apps, _) if config.layout.is_direct_pool => None,
@@ -104,8 +107,8 @@ impl Source<'_> {
             }),
             (Tier::Router, _) => Some(match config.router {
                 Router::Dns(dns) => vec!["DNS".to_owned(), ttl(dns.ttl_us)],
-                Router::Proxy(_) => vec![lang.options().proxy.name.to_owned()],
-                _ => vec![lang.texts().balancer.to_owned()],
+                _ if config.shards() > 1 => vec![t.finds_shard.to_owned()],
+                _ => vec![t.finds_master.to_owned()],
             }),
             (Tier::Database, _) => Some(self.database_settings()),
             // Any other tier is a side tier, which shows how the app servers protect their calls to it.
@@ -123,16 +126,12 @@ impl Source<'_> {
 
     fn retry_settings(&self, policy: &CallPolicy) -> Vec<String> {
         let (t, retries) = (self.lang.service_stage(), policy.attempts.saturating_sub(1));
-        let backoff = match (policy.backoff_us, policy.full_jitter) {
-            (0, _) => t.no_backoff,
-            (_, true) => t.jitter,
-            (_, false) => t.backoff,
-        };
+        let backoff = if policy.full_jitter { t.jitter } else { t.backoff };
         those(&[
-            (true, &say::retries(self.lang, retries)),
+            (retries > 0, &say::retries(self.lang, retries)),
             (policy.circuit_breaker.is_some(), t.breaker),
             (retries > 0 && policy.retry_budget.is_some(), t.retry_budget),
-            (retries > 0, backoff),
+            (retries > 0 && policy.backoff_us > 0, backoff),
             (policy.rate_limit.is_some(), t.rate_limit),
         ])
     }
@@ -141,9 +140,10 @@ impl Source<'_> {
         let (Some(balancer), t) = (balancer, self.lang.service_stage()) else { return keepalived };
         let protection =
             those(&[(balancer.rate_limit.is_some(), t.rate_limit), (balancer.circuit_breaker.is_some(), t.breaker)]);
-        let retries = say::retries(self.lang, balancer.retries.map_or(0, |retries| retries.most));
+        let most = balancer.retries.map_or(0, |retries| retries.most);
+        let retries = those(&[(most > 0, &say::retries(self.lang, most))]);
         let product = balancer.product.iter().map(|product| product.title().to_owned()).collect();
-        [product, protection, keepalived, vec![retries]].concat()
+        [product, protection, keepalived, retries].concat()
     }
 
     fn server_settings(&self, worker: &WorkerConfig, database: Option<&CallPolicy>) -> Vec<String> {
@@ -153,7 +153,7 @@ impl Source<'_> {
             (worker.rate_limit.is_some(), t.rate_limit),
             (database.is_some_and(|policy| policy.circuit_breaker.is_some()), t.breaker),
             (worker.shed_after_us.is_some(), t.shedding),
-            (true, &say::workers(self.lang, worker.servers)),
+            (true, &self.names.literal(self.lang, say::workers(self.lang, worker.servers))),
         ])
     }
 
@@ -180,12 +180,17 @@ impl Source<'_> {
 
     fn failover_settings(&self) -> Vec<String> {
         let (layout, t) = (&self.world.config().layout, self.lang.texts());
+        let stage = self.lang.service_stage();
         those(&[
+            (
+                !layout.members.is_empty(),
+                if self.world.config().shards() > 1 { stage.assigns_shards } else { stage.picks_master },
+            ),
             (!layout.members.is_empty(), self.ensemble_name().unwrap_or_default()),
             (!layout.sentinels.is_empty(), "Sentinel"),
             (layout.witness.is_some(), t.witness),
             (layout.fencer.is_some(), "STONITH"),
-            (layout.operator.is_some(), self.lang.service_stage().manual),
+            (layout.operator.is_some(), stage.manual),
             (layout.storage.is_some(), t.storage),
         ])
     }

@@ -1,18 +1,20 @@
 //! The mechanisms on a card, such as its workers, queue and circuit breaker, read from the machine's state.
 
 use ha_lab_sim::{MachineId, Micros};
-use ha_lab_systems::ha::Node;
+use ha_lab_systems::ha::action::USUAL;
 use ha_lab_systems::ha::ingress::Keepalived;
 use ha_lab_systems::ha::message::Timer;
 use ha_lab_systems::ha::protection::{BreakerState, Guard};
 use ha_lab_systems::ha::service::Hop;
+use ha_lab_systems::ha::{Node, Part};
 use ha_lab_text::{mechanism as say, service_stage};
 
 use super::marks::{Area, Marks};
 use super::{Label, Source};
 use crate::Rect;
-use crate::figure::TextStyle;
-use crate::service_stage::mechanism::{HEADER, Mechanism, ROW, per_row};
+use crate::figure::{TextStyle, width};
+use crate::legend::{ABANDONED, BUSY, hop_colour};
+use crate::service_stage::mechanism::{HEADER, Mechanism, ROW, per_row, room};
 
 const PADDING: f64 = 8.0;
 /// The number of cache entries that are drawn.
@@ -42,20 +44,31 @@ struct Reading {
     is_alarming: bool,
 }
 
-/// Returns the color of whatever waits for a call on this hop.
-fn hop_colour(hop: Hop) -> &'static str {
-    match hop {
-        Hop::Dependency => "--vote",
-        Hop::Database => "--accent",
-        _ => "--up",
+/// How long a server takes for a call.
+#[derive(Clone, Copy)]
+pub(super) struct CallTime {
+    pub current_us: Micros,
+    usual_us: Micros,
+    is_slowed_down: bool,
+}
+
+impl CallTime {
+    pub(super) fn is_slow(self) -> bool {
+        // The margin is for the network, and for the random times of a few calls.
+        self.is_slowed_down || self.current_us > 4 * self.usual_us + 100_000
     }
+}
+
+/// Returns the first of these texts that fits into a line of a card, or else the last.
+pub(super) fn first_fitting(texts: &[String], max_width: f64) -> String {
+    let fits = |text: &&String| width(text, TextStyle::plain(11.0, "")) <= max_width;
+    texts.iter().find(fits).or(texts.last()).cloned().unwrap_or_default()
 }
 
 impl Source<'_> {
     /// Returns as many of a machine's mechanisms as its card has room for.
     pub(super) fn meters(&self, machine: MachineId, mechanisms: &[Mechanism], card: Rect) -> Vec<Meter> {
         let columns = per_row(card.w);
-        let room = columns * ((card.h - HEADER + 0.5) / ROW) as usize;
         let w = (card.w - PADDING) / columns as f64 - PADDING;
         let meter = |(index, reading): (usize, Reading)| {
             let rect = Rect {
@@ -73,14 +86,14 @@ impl Source<'_> {
         };
         mechanisms
             .iter()
-            .filter_map(|mechanism| self.read(machine, *mechanism))
-            .take(room)
+            .filter_map(|mechanism| self.read(machine, *mechanism, w))
+            .take(room(card))
             .enumerate()
             .map(meter)
             .collect()
     }
 
-    fn read(&self, machine: MachineId, mechanism: Mechanism) -> Option<Reading> {
+    fn read(&self, machine: MachineId, mechanism: Mechanism, max_width: f64) -> Option<Reading> {
         let (lang, node, state) = (self.lang, self.process(machine)?, self.world.machine(machine));
         let (config, now) = (self.world.config(), state.local(self.world.now()));
         let guard = |hop| node.guards().find(|(own, _)| *own == hop).map(|(_, guard)| guard);
@@ -90,8 +103,8 @@ impl Source<'_> {
             Mechanism::ArpEntry => return self.arp_entry(node),
             Mechanism::Queue => {
                 let worker = node.worker()?;
-                let abandoned = worker.queued_for(now, self.callers_timeout_us());
-                let groups = vec![(abandoned, "--edge"), (usize::from(worker.queued()) - abandoned, "--req")];
+                let abandoned = crate::legend::abandoned(self.world, machine);
+                let groups = vec![(abandoned, ABANDONED), (usize::from(worker.queued()) - abandoned, "--req")];
                 (say::queue(lang, worker.queued(), worker.options().queue), Marks::Dots(groups), worker.overflows())
             }
             Mechanism::Bucket(hop) => {
@@ -129,10 +142,11 @@ impl Source<'_> {
             Mechanism::DnsEntry => {
                 let (to, ttl_us) = (node.client()?.next_hop()?, config.ingress.as_ref()?.traffic_manager()?.ttl_us);
                 let left_us = state.timers().iter().find(|armed| armed.timer == Timer::Ttl)?.deadline.since(now);
+                let is_stale = self.process(to).is_none() || self.is_cut(machine, to);
                 (
-                    say::dns_entry(lang, &self.names.name(lang, to), left_us),
-                    Marks::bar(left_us, ttl_us, "--edge"),
-                    self.process(to).is_none(),
+                    first_fitting(&say::dns_entry(lang, &self.names.name(lang, to), left_us, is_stale), max_width),
+                    Marks::bar(left_us, ttl_us, if is_stale { "--down-line" } else { "--edge" }),
+                    is_stale,
                 )
             }
             Mechanism::CacheEntries => {
@@ -145,17 +159,14 @@ impl Source<'_> {
                 (say::cache_entries(lang, entries, expired), Marks::Levels(levels, "--up"), expired > entries)
             }
             Mechanism::Latency => {
-                let (calls, timeout_us) =
-                    (self.counts.calls_to(&[machine]), config.service.as_ref()?.dependency?.call.timeout_us);
-                let mean_us = (calls.response_us + calls.failed_us).checked_div(calls.served + calls.failed)?;
-                (
-                    say::call_time(lang, mean_us),
-                    Marks::bar(mean_us, timeout_us, hop_colour(Hop::Dependency)),
-                    2 * mean_us > timeout_us,
-                )
+                let (time, timeout_us) =
+                    (self.call_time(machine)?, config.service.as_ref()?.dependency?.call.timeout_us);
+                // The card's line has the time of a slow call.
+                let text = if time.is_slow() { say::usual_time } else { say::call_time }(lang, time.usual_us);
+                (text, Marks::bar(time.current_us, timeout_us, hop_colour(Hop::Dependency)), time.is_slow())
             }
             Mechanism::Backlog => {
-                let (rate, waiting) = (self.steady_calls(&|counts| counts.calls_to(&[machine])).0, state.waiting());
+                let (rate, waiting) = (self.rate_to(machine), state.waiting());
                 let text =
                     if waiting < BACKLOG { service_stage::rate(lang, rate) } else { say::backlog(lang, rate, waiting) };
                 (text, Marks::Dots(vec![(waiting, hop_colour(Hop::Database))]), waiting >= BACKLOG)
@@ -164,10 +175,19 @@ impl Source<'_> {
         Some(Reading { text, marks, is_alarming })
     }
 
-    /// Returns the time after which nobody waits for an app server's answer.
-    fn callers_timeout_us(&self) -> Micros {
-        let config = self.world.config();
-        config.load_balancers().map_or(Micros::MAX, |options| options.timeout_us).min(config.clients.timeout_us)
+    pub(super) fn rate_to(&self, machine: MachineId) -> u64 {
+        crate::rates::calls(self.player, &|counts| counts.calls_to(&[machine]).sent)
+    }
+
+    /// Returns a server's service time with its slowdown, which callers don't see if they time out or their breaker is open. For
+    /// the dependency, it is the time that they have waited if that is longer.
+    pub(super) fn call_time(&self, machine: MachineId) -> Option<CallTime> {
+        let usual_us = self.process(machine)?.worker()?.options().service_us;
+        let (permille, calls) = (self.world.machine(machine).slow_permille(), self.counts.calls_to(&[machine]));
+        let waited_us = (calls.response_us + calls.failed_us).checked_div(calls.served + calls.failed);
+        let waited_us = waited_us.filter(|_| self.part(machine) == Part::Dependency).unwrap_or(0);
+        let current_us = (usual_us.saturating_mul(permille.into()) / u64::from(USUAL)).max(waited_us);
+        Some(CallTime { current_us, usual_us, is_slowed_down: permille > USUAL })
     }
 
     fn workers(&self, node: &Node) -> Option<Reading> {
@@ -175,7 +195,7 @@ impl Source<'_> {
         let (busy, all) = (worker.busy(), worker.options().servers);
         let waiting = |hop| (node.app().map_or(0, |app| app.workers_waiting_on(hop)), hop_colour(hop));
         let mut groups = vec![waiting(Hop::Dependency), waiting(Hop::Database)];
-        groups.push((usize::from(busy).saturating_sub(groups[0].0 + groups[1].0), "--up"));
+        groups.push((usize::from(busy).saturating_sub(groups[0].0 + groups[1].0), BUSY));
         let text = say::workers(self.lang, busy, all, self.names);
         Some(Reading { text, marks: Marks::Slots(groups, all.into()), is_alarming: worker.queued() > u16::from(all) })
     }

@@ -63,7 +63,7 @@ fn a_failure_is_labelled_where_it_starts_and_opens_the_breakers() {
             .wires
             .iter()
             .any(|wire| wire.state == WireState::BreakerOpen && wire.d.matches('M').count() == 2);
-        is_open |= has_gap && card(&player, "app-1").line.text == "breaker open";
+        is_open |= has_gap && card(&player, "app-1").line.text.starts_with("fails fast");
         assert_ne!(card(&player, "lb-1").failure.as_deref(), Some("error response"), "lb-1 only passes errors on");
     }
     assert!(is_labelled && is_open, "{is_labelled}, {is_open}");
@@ -190,7 +190,7 @@ fn built_in_at(name: &str, ms: u64) -> Player {
 fn the_mechanism_behind_an_incident_is_drawn_as_an_alarm_only_during_it() {
     for (scenario, ms, machine, words) in [
         ("slow-dependency", 20_000, "app-1", "workers"),
-        ("slow-dependency", 20_000, "Dependency", "per call"),
+        ("slow-dependency", 20_000, "Dependency", "usually 30 ms"),
         ("slow-dependency-bulkhead", 20_000, "app-1", "bulkhead"),
         ("traffic-spike", 20_000, "app-1", "queued"),
         ("traffic-spike-limited", 15_000, "lb-1", "tokens"),

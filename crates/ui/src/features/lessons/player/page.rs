@@ -145,6 +145,7 @@ pub fn main_view(lab: &Lab, panels: &[Panel], effects: &Callback<Effect>, slots:
         <main class="stage" id="stage" tabindex="-1" key="picture" data-testid="stage" aria-label={text!(lab.lang(), stage)}>
             if lab.env().narrow { { slots.top(Slot::Alarm) } }
             { slots.top(Slot::Picture) }
+            <ul class="legend l-legend" aria-label={text!(lab.lang(), legend)}>{ slots.top(Slot::Legend) }</ul>
             { notice(lab, effects) }
         </main>
     }

@@ -1,0 +1,43 @@
+//! The legend of the colors and bars on the stage's cards.
+
+use super::Lang;
+use super::texts::texts;
+
+texts! {
+    /// The fixed entries of the legend.
+    #[non_exhaustive]
+    LegendTexts;
+
+    busy: "Busy worker", "工作线程：处理中";
+    abandoned: "Queued, client gave up", "仍在排队，客户端已放弃";
+    write: "Write", "一条写入";
+    uncommitted: "Not committed", "未提交";
+    missing: "Missing here", "本机缺少";
+    lost: "Lost write", "丢失的写入";
+    diverged: "Will be discarded", "将被丢弃";
+    lease: "Lease remaining", "租约剩余时间";
+}
+
+/// Returns the fixed entries of the legend.
+pub fn texts(lang: Lang) -> &'static LegendTexts {
+    match lang {
+        Lang::En => &LegendTexts::EN,
+        Lang::Zh => &LegendTexts::ZH,
+    }
+}
+
+/// Explains the color of a worker that waits: "Waits for the database".
+pub fn waits_for(lang: Lang, callee: &str) -> String {
+    let gap = if callee.starts_with(|letter: char| letter.is_ascii()) { " " } else { "" };
+    say!(lang, "Waits for {callee}", "等待{gap}{callee}")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn every_fixed_text_is_translated() {
+        assert!(LegendTexts::ALL.iter().all(|(_, [en, zh])| en.is_ascii() && !zh.is_ascii()));
+    }
+}

@@ -1,0 +1,177 @@
+//! The timeline in a clip or a service's figure: a chart that fills up to the playhead, with marks and ticks.
+
+use std::fmt::Write as _;
+
+use ha_lab_engine::player::Player;
+use ha_lab_sim::{Micros, SimTime};
+use ha_lab_systems::measure::TrafficBucket;
+use ha_lab_text::{Lang, Names, length};
+
+use super::svg::{Paint, Svg, TextStyle, width};
+use crate::timeline_chart::{fallback_share, outcome_shares};
+use crate::timeline_marks::{MarkKind, MarkWriter};
+use crate::{ChartKind, Point, Rect, TimelineChart, place_labels, rates, tenths};
+
+/// The space above the chart for the marks, and below it for the ticks.
+const ABOVE: f64 = 20.0;
+const BELOW: f64 = 24.0;
+/// How far a tick's label may reach beyond the chart.
+const OVERHANG: f64 = 12.0;
+/// The height of a rate's label.
+const LINE: f64 = 15.0;
+/// The intervals between ticks, in milliseconds.
+const TICKS_MS: [u64; 23] = [
+    1, 2, 5, 10, 20, 50, 100, 200, 500, 1_000, 2_000, 5_000, 10_000, 20_000, 30_000, 60_000, 120_000, 300_000, 600_000,
+    1_200_000, 3_600_000, 7_200_000, 10_800_000,
+];
+
+/// The marks and the chart of a stretch of a run.
+#[derive(Clone, Debug)]
+pub(super) struct Timeline {
+    from: SimTime,
+    to: SimTime,
+    /// Each mark's time, color, and full and short label.
+    marks: Vec<(SimTime, &'static str, [String; 2])>,
+    /// The requests per second at the top of a service's chart. Other charts show shares.
+    top_rate: Option<f64>,
+}
+
+impl Timeline {
+    /// Creates the timeline of a stretch, whose end the player must have reached.
+    pub(super) fn new(player: &Player, (from, to): (SimTime, SimTime), lang: Lang) -> Self {
+        let config = player.world().config();
+        let names = Names::in_scenario(player.scenario(), config);
+        let events = player.story().iter().filter(|record| (from..=to).contains(&record.at));
+        let marks = MarkWriter::new(lang, &names, &config.layout).marks(events, SimTime::ZERO, std::iter::empty());
+        let marks = marks.iter().map(|mark| {
+            let colour = match mark.kind {
+                MarkKind::Promotion => "--accent",
+                MarkKind::Repair | MarkKind::Order => "--muted",
+                MarkKind::Freeze | MarkKind::Breaker | MarkKind::Cut | MarkKind::Fault => "--down",
+            };
+            (mark.at, colour, mark.labels(lang))
+        });
+        let chart = || TimelineChart::new(ChartKind::Requests, &player.metrics_recorder().traffic(player.now()));
+        Self { from, to, marks: marks.collect(), top_rate: config.is_service().then(|| chart().top_rate()).flatten() }
+    }
+
+    /// Returns the height with the marks and the ticks.
+    pub(super) fn height(&self) -> f64 {
+        ABOVE + BELOW + if self.top_rate.is_some() { 56.0 } else { 22.0 }
+    }
+
+    /// Draws the timeline up to the playhead. `at` is its top left corner.
+    pub(super) fn draw(&self, svg: &mut Svg, at: Point, w: f64, player: &Player) {
+        let (now, track) = (player.now(), Rect { x: at.x, y: at.y + ABOVE, w, h: self.height() - ABOVE - BELOW });
+        self.chart(svg, track, &player.metrics_recorder().traffic(now));
+        self.ticks(svg, track);
+        self.marks(svg, track, now);
+        let x = self.x(track, now);
+        svg.rect(Rect { x: x - 1.0, y: track.y - 2.0, w: 2.0, h: track.h + 2.0 }, 0.0, Paint::fill("--accent"));
+        svg.circle(Point::new(x, track.bottom()), 5.5, Paint::fill("--accent").framed("--surface", 1.5));
+        self.rates(svg, track, player);
+    }
+
+    /// Draws the rates beside the playhead. Each is as level with its value as the others allow.
+    fn rates(&self, svg: &mut Svg, track: Rect, player: &Player) {
+        let Some(top_rate) = self.top_rate else { return };
+        let (labels, x) = (rates::labels(player, svg.options.lang), self.x(track, player.now()));
+        let style = |label: &rates::RateLabel| TextStyle::bold(12.0, label.series.ink());
+        let widths: Vec<f64> = labels.iter().map(|label| svg.widest(&label.text, style(label)) + 6.0).collect();
+        let (is_before, mut free) = (widths.iter().any(|w| x + 8.0 + w > track.right()), track.y);
+        for (index, (label, w)) in labels.iter().zip(widths).enumerate() {
+            let level = track.bottom() - track.h * label.rate / top_rate - LINE / 2.0;
+            let y = level.min(track.bottom() - (labels.len() - index) as f64 * LINE).max(free);
+            let rect = Rect { x: if is_before { x - 8.0 - w } else { x + 8.0 }, y, w, h: LINE - 1.0 };
+            svg.rect(rect, 3.0, Paint::fill("--sunken"));
+            svg.text(Point::new(rect.centre().x, y + 11.3), w, style(label).centred(), &label.text);
+            free = y + LINE;
+        }
+    }
+
+    /// Returns each bucket's served, fallback, failed and pending requests and its retries, as shares of the chart's height.
+    fn layers(&self, traffic: &[TrafficBucket]) -> Vec<[f64; 5]> {
+        if let Some(top_rate) = self.top_rate {
+            return TimelineChart::new(ChartKind::Requests, traffic)
+                .layers()
+                .map(|rates| rates.map(|rate| rate / top_rate))
+                .collect();
+        }
+        let layers = |(index, [served, failed, pending]): (usize, [f64; 3])| {
+            let fallbacks = served * fallback_share(traffic, index);
+            [served - fallbacks, fallbacks, failed, pending, 0.0]
+        };
+        outcome_shares(traffic).into_iter().enumerate().map(layers).collect()
+    }
+
+    pub(super) fn stretch(&self) -> (SimTime, SimTime) {
+        (self.from, self.to)
+    }
+
+    fn length_us(&self) -> Micros {
+        self.to.since(self.from).max(1)
+    }
+
+    fn x(&self, track: Rect, at: SimTime) -> f64 {
+        track.x + track.w * at.since(self.from) as f64 / self.length_us() as f64
+    }
+
+    /// Draws the layers, one on top of the other.
+    fn chart(&self, svg: &mut Svg, track: Rect, traffic: &[TrafficBucket]) {
+        svg.rect(track, 0.0, Paint::fill("--sunken"));
+        let mut paths = [const { String::new() }; 5];
+        for (bucket, shares) in traffic.iter().zip(self.layers(traffic)).filter(|(bucket, _)| bucket.until > self.from)
+        {
+            let [left, right] = [bucket.from, bucket.until].map(|at| tenths(self.x(track, at.min(self.to))));
+            let mut bottom = track.bottom();
+            for (path, share) in paths.iter_mut().zip(shares).filter(|(_, share)| *share > 0.0) {
+                let top = (bottom - track.h * share).max(track.y);
+                let _ = write!(path, "M{left} {}H{right}V{}H{left}z", tenths(top), tenths(bottom));
+                bottom = top;
+            }
+        }
+        let [served, fallbacks, failed, pending, retries] = &paths;
+        // They differ in lightness as well as in hue, for color-blind readers.
+        svg.faded(0.45, |svg| svg.path(served, Paint::fill("--up")));
+        svg.faded(0.6, |svg| svg.path(fallbacks, Paint::fill("--warn-line")));
+        svg.path(failed, Paint::fill("--down-line"));
+        svg.faded(0.3, |svg| svg.path(pending, Paint::fill("--muted")));
+        svg.faded(0.45, |svg| svg.path(retries, Paint::fill("--p6")));
+    }
+
+    fn ticks(&self, svg: &mut Svg, track: Rect) {
+        let most = (track.w / 70.0) as u64;
+        let Some(step_us) = TICKS_MS.iter().map(|ms| ms * 1_000).find(|us| self.length_us() / us < most) else {
+            return;
+        };
+        for us in (self.from.us().div_ceil(step_us)..=self.to.us() / step_us).map(|number| number * step_us) {
+            let (label, style) = (length(svg.options.lang, us), TextStyle::plain(12.0, "--muted").centred());
+            let (x, half) = (self.x(track, SimTime::from_us(us)), width(&label, style) / 2.0);
+            svg.rect(Rect { x: x - 0.5, y: track.bottom(), w: 1.0, h: 4.0 }, 0.0, Paint::fill("--edge"));
+            svg.text(
+                Point::new(x.clamp(half + 2.0, track.right() + OVERHANG - half), track.bottom() + 17.0),
+                track.w,
+                style,
+                &label,
+            );
+        }
+    }
+
+    /// Draws the marks up to `now`. Their labels leave space for those that come later.
+    fn marks(&self, svg: &mut Svg, track: Rect, now: SimTime) {
+        let style = |colour| TextStyle::bold(12.5, colour);
+        let sizes = self.marks.iter().map(|(at, colour, labels)| {
+            (self.x(track, *at) - track.x, labels.each_ref().map(|label| svg.widest(label, style(colour)) + 8.0))
+        });
+        let places = place_labels(&sizes.collect::<Vec<_>>(), track.w);
+        for ((at, colour, labels), place) in self.marks.iter().zip(places).filter(|((at, ..), _)| *at <= now) {
+            let (x, rise) = (self.x(track, *at), if place.is_some() { 16.0 } else { 3.0 });
+            svg.rect(Rect { x: x - 0.7, y: track.y - rise, w: 1.4, h: track.h + rise }, 0.0, Paint::fill(colour));
+            if let Some(place) = place {
+                let (x, style) =
+                    if place.is_before { (x - 4.0, style(colour).to_the_left()) } else { (x + 4.0, style(colour)) };
+                svg.text(Point::new(x, track.y - 5.0), track.w, style, &labels[usize::from(place.is_short)]);
+            }
+        }
+    }
+}

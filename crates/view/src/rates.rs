@@ -1,0 +1,176 @@
+//! The request rates on a service's stage and chart.
+//!
+//! Requests arrive at random, so one second of a load of 150/s can have 174. The users' rate is therefore the load that their
+//! clients are set to, and other rates are measured shares of it. They agree with the slider, the status and each other.
+
+use ha_lab_engine::player::Player;
+use ha_lab_systems::measure::{Calls, Level, Share, TierCounts};
+use ha_lab_text::{Lang, rates as say};
+
+/// Picks a number from the counts of one second.
+pub(crate) type Count<'a> = &'a dyn Fn(&TierCounts) -> u64;
+
+/// Returns the requests per second that the running clients are set to send, or `None` if they send only probes.
+fn load(player: &Player) -> Option<f64> {
+    let (world, gap_us) = (player.world(), player.world().config().clients.mean_gap_us?);
+    let clients = world.config().layout.clients.iter().filter_map(|id| world.machine(*id).process()?.client());
+    Some(clients.map(|client| f64::from(client.load_permille())).sum::<f64>() * 1_000.0 / gap_us.max(1) as f64)
+}
+
+/// Returns the rate of the first number, and the sums of both, over the latest seconds in which the first was steady.
+fn steady(player: &Player, select: &dyn Fn(&TierCounts) -> (u64, u64)) -> (u64, u64, u64) {
+    let as_calls = |counts: &TierCounts| {
+        let mut calls = Calls::default();
+        (calls.sent, calls.served) = select(counts);
+        calls
+    };
+    let tiers = player.metrics_recorder().tiers();
+    let (rate, sums) = tiers.map(|tiers| tiers.steady_calls(player.now(), &as_calls)).unwrap_or_default();
+    (rate, sums.sent, sums.served)
+}
+
+/// Returns the rate of some calls. If there is one for each of the users' requests, that is the load.
+pub(crate) fn calls(player: &Player, sent: Count) -> u64 {
+    let (rate, calls, requests) = steady(player, &|counts| (sent(counts), counts.requests()));
+    // Just after a change of the load, the measured rate is still the old one.
+    let is_load = |load: &f64| 25 * calls.abs_diff(requests) <= requests && (rate as f64 - load).powi(2) <= 16.0 * load;
+    load(player).filter(|load| calls > 0 && is_load(load)).map_or(rate, |load| load.round() as u64)
+}
+
+/// Returns the sums of `part` and `whole` over the latest seconds with a steady `part`, if the last one had any.
+pub(crate) fn share(player: &Player, part: Count, whole: Count) -> Option<(u64, u64)> {
+    if part(&player.metrics_recorder().tiers()?.last_second(player.now())) == 0 {
+        return None;
+    }
+    // The seconds before it began would dilute a small share.
+    let (_, part, whole) = steady(player, &|counts| match part(counts) {
+        0 => (0, 0),
+        part => (part, whole(counts)),
+    });
+    (whole > 0).then_some((part, whole))
+}
+
+/// Returns the rate of something that happens to requests, such as a rejection, if it has just happened.
+pub(crate) fn of_requests(player: &Player, part: Count) -> Option<f64> {
+    let (part, requests) = share(player, part, &TierCounts::requests)?;
+    Some(load(player)? * part as f64 / requests as f64)
+}
+
+/// Returns the clients' retries per second, if they add at least 5 % to the load.
+pub(crate) fn retries(player: &Player) -> Option<f64> {
+    let config = player.world().config();
+    let retries =
+        |counts: &TierCounts| counts.calls_from(&config.layout.clients).sent.saturating_sub(counts.requests());
+    of_requests(player, &retries).filter(|rate| config.clients.attempts > 1 && Some(20.0 * rate) >= load(player))
+}
+
+/// Returns the rate of the clients' requests with their retries, if they retry.
+pub(crate) fn with_retries(player: &Player) -> Option<f64> {
+    Some(load(player)? + retries(player)?)
+}
+
+/// What a label on the chart describes.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Series {
+    /// The users' requests with their retries.
+    Retries,
+    /// The users' requests.
+    Sent,
+    /// The requests that succeed in time.
+    Served,
+}
+
+impl Series {
+    /// Returns the color of its label, as a CSS custom property.
+    pub fn ink(self) -> &'static str {
+        match self {
+            Self::Retries => "--p6",
+            Self::Sent => "--ink",
+            Self::Served => "--up",
+        }
+    }
+}
+
+/// A label on the chart.
+#[derive(Clone, Debug, PartialEq)]
+#[non_exhaustive]
+pub struct RateLabel {
+    /// What it describes.
+    pub series: Series,
+    /// The requests per second.
+    pub rate: f64,
+    /// The rate in words.
+    pub text: String,
+}
+
+/// Returns the labels of a service's chart at the playhead, from top to bottom. Other systems have none.
+pub fn labels(player: &Player, lang: Lang) -> Vec<RateLabel> {
+    let sent = load(player).filter(|load| *load > 0.0 && player.world().config().is_service());
+    let (Some(sent), Some(status)) = (sent, player.metrics_recorder().status(player.now())) else { return Vec::new() };
+    let served = match status.level {
+        Level::Up => sent,
+        Level::Degraded => sent * status.share.fraction(),
+        Level::Down => 0.0,
+    };
+    let fallbacks = crate::fallback_share(player).map(Share::fraction).map(|share| share * served);
+    let label = |series, rate, text| RateLabel { series, rate, text };
+    let retries = with_retries(player).map(|rate| label(Series::Retries, rate, say::with_retries(lang, rate)));
+    let sent = label(Series::Sent, sent, say::sent(lang, sent));
+    let served = label(Series::Served, served, say::served(lang, served, fallbacks.filter(|rate| *rate > 0.0)));
+    retries.into_iter().chain([sent, served]).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use ha_lab_engine::scenario::{parse, preset};
+    use ha_lab_sim::SimTime;
+
+    use super::*;
+
+    fn at(name: &str, seconds: u64) -> Player {
+        let mut player = Player::new(parse(preset(name).unwrap().json).unwrap());
+        player.seek(SimTime::from_us(seconds * 1_000_000));
+        player
+    }
+
+    #[test]
+    fn a_tier_that_gets_every_request_has_the_rate_of_the_slider() {
+        for (name, seconds, load) in [("traffic-spike", 12..24, 150), ("slow-dependency", 2..30, 50)] {
+            let mut player = at(name, 0);
+            for second in seconds {
+                player.seek(SimTime::from_us(second * 1_000_000));
+                let balancers = &player.run().layout().service.load_balancers;
+                assert_eq!(calls(&player, &|counts| counts.calls_to(balancers).sent), load, "{name} at {second} s");
+            }
+        }
+    }
+
+    #[test]
+    fn a_rate_limit_divides_the_load() {
+        let player = at("traffic-spike-limited", 20);
+        let passed = calls(&player, &|counts| counts.calls_to(&player.run().layout().service.apps).sent);
+        let rejected = of_requests(&player, &|counts| {
+            counts
+                .failures()
+                .filter(|(_, why, _)| *why == ha_lab_systems::ha::service::Failure::RateLimited)
+                .map(|each| each.2)
+                .sum()
+        });
+        assert!((69..=72).contains(&passed) && (75.0..85.0).contains(&rejected.unwrap()), "{passed}, {rejected:?}");
+    }
+
+    #[test]
+    fn the_labels_show_a_retry_storm_and_fallbacks() {
+        let texts = |player: &Player| labels(player, Lang::En).into_iter().map(|label| label.text).collect::<Vec<_>>();
+        assert_eq!(texts(&at("retry-storm", 9)), ["50/s sent by users", "50/s served"]);
+        let storm = at("retry-storm", 35);
+        assert_eq!(texts(&storm)[1..], ["50/s sent by users", "0/s served"]);
+        assert!((145.0..155.0).contains(&labels(&storm, Lang::En)[0].rate), "{:?}", texts(&storm));
+        // Three in ten requests call the dependency.
+        let bulkhead = at("slow-dependency-bulkhead", 22);
+        assert!((0.25..0.35).contains(&crate::fallback_share(&bulkhead).unwrap().fraction()));
+        assert!(texts(&bulkhead)[1].ends_with("/s fallback"), "{:?}", texts(&bulkhead));
+        assert!(texts(&at("crash", 5)).is_empty());
+    }
+}
