@@ -153,6 +153,18 @@ pub fn backends(lang: Lang, used: usize, all: usize) -> String {
     say!(lang, "{used}/{all} backends", "后端 {used}/{all}")
 }
 
+/// Names the card that sums up several machines: "3 servers".
+#[doc(hidden)]
+pub fn servers(lang: Lang, servers: usize) -> String {
+    say!(lang, "{servers} servers", "{servers} 台服务器")
+}
+
+/// Says how many of the machines behind such a card have a problem: "1/3 degraded".
+#[doc(hidden)]
+pub fn degraded(lang: Lang, degraded: usize, all: usize) -> String {
+    say!(lang, "{degraded}/{all} degraded", "{degraded}/{all} 异常")
+}
+
 /// Formats a number of retries: "3 retries".
 pub fn retries(lang: Lang, retries: u8) -> String {
     match retries {

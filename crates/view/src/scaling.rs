@@ -26,6 +26,9 @@ impl Zoom {
     pub const WHOLE: Self = Self { least: 0.2, ..Self::FIT };
     /// Also larger, for a projector, until the smallest text is as large as a normal heading.
     pub const FILL: Self = Self { most: 2.4, ..Self::FIT };
+    /// Larger if there is room, but never smaller, for a service. Its cells collapse or it scrolls instead.
+    #[doc(hidden)]
+    pub const ENLARGE: Self = Self { least: 1.0, most: 1.5 };
 }
 
 /// Returns the layout and the largest scale, at most 1, at which it fits the frame. At the minimum scale it may

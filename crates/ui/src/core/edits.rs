@@ -43,7 +43,7 @@ struct Record {
 impl Lab {
     /// Whether the system can be edited on the stage. A lesson's text describes its own system.
     pub fn is_editable(&self) -> bool {
-        !self.is_stage_only() && !self.is_half() && !self.env.is_lesson
+        self.env.is_editable(self.is_half())
     }
 
     /// Applies an edit.

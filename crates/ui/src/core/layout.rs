@@ -3,18 +3,16 @@
 use std::rc::Rc;
 
 use ha_lab_engine::player::Player;
+use ha_lab_sim::MachineId;
 use ha_lab_systems::ha::Config;
 use ha_lab_text::Names;
 use ha_lab_view as view;
 use ha_lab_view::database_stage::Picture;
 use ha_lab_view::partition::Cuts;
+use ha_lab_view::service_stage::{Condition, conditions};
 use ha_lab_view::{RouterKind, StageLayout, StageOptions, Zoom};
 
 use super::{Controls, Environment, Event, Lab, Mode};
-
-/// The scale below which a service is not legible. On a phone, it then takes the height that it needs, and scrolls.
-const LEAST_SERVICE_SCALE: f64 = 0.55;
-const PHONE_WIDTH: f64 = 600.0;
 
 impl Mode {
     /// Whether the stage fills the window, without the header, panel and timeline.
@@ -28,9 +26,16 @@ impl Mode {
 pub(super) struct PlanInputs {
     cuts: Cuts,
     machines: usize,
-    /// A service's configuration, whose settings decide what its cards show.
-    service: Option<Rc<Config>>,
+    service: Option<ServiceInputs>,
     details: bool,
+}
+
+/// What decides which cards a service has, and what they show.
+#[derive(PartialEq)]
+struct ServiceInputs {
+    config: Rc<Config>,
+    conditions: Vec<Condition>,
+    open: Vec<MachineId>,
 }
 
 /// Returns the plan of a run and its scale on the screen. `is_half` is true for each stage of a comparison.
@@ -42,6 +47,9 @@ pub(super) fn plan_for(
     is_half: bool,
 ) -> (StageLayout, f64) {
     let config = player.world().config();
+    if config.is_service() {
+        return service_plan(player, names, env, is_half, &[]);
+    }
     let zoom = if env.mode == Mode::Audience {
         Zoom::FILL
     } else if env.is_lesson && !details || env.mode.is_stage_only() {
@@ -54,14 +62,33 @@ pub(super) fn plan_for(
         Zoom::SLIGHT
     };
     let options = StageOptions::of(player, names, !details);
-    let fit = |size| view::fit_stage(&config.layout, RouterKind::from(&config.router), size, &options, zoom);
-    // An audience can't scroll.
-    let is_phone = env.available.0 < PHONE_WIDTH && !is_half && env.mode != Mode::Audience;
-    match fit(env.available) {
-        (plan, scale) if plan.service.is_some() && scale < LEAST_SERVICE_SCALE && is_phone => {
-            fit((env.available.0, 0.0))
-        }
-        fitted => fitted,
+    view::fit_stage(&config.layout, RouterKind::from(&config.router), env.available, &options, zoom)
+}
+
+/// Returns the plan of a service in which the machines in `open` have their own cards. It scrolls rather than shrink its text.
+#[inline(never)]
+fn service_plan(
+    player: &Player,
+    names: &Names,
+    env: &Environment,
+    is_half: bool,
+    open: &[MachineId],
+) -> (StageLayout, f64) {
+    let zoom = match env.mode {
+        // An audience can't scroll.
+        Mode::Audience => Zoom::FILL,
+        _ if env.narrow => Zoom::NONE,
+        _ => Zoom::ENLARGE,
+    };
+    let (config, options) = (player.world().config(), StageOptions::of(player, names, true).with_open(open));
+    let options = if env.is_editable(is_half) { options } else { options.read_only() };
+    view::fit_stage(&config.layout, RouterKind::from(&config.router), env.available, &options, zoom)
+}
+
+impl Environment {
+    /// Whether the system can be edited on a stage in this window.
+    pub(super) fn is_editable(&self, is_half: bool) -> bool {
+        !self.mode.is_stage_only() && !is_half && !self.is_lesson
     }
 }
 
@@ -100,19 +127,33 @@ impl Lab {
 
     /// Lays the system out again, for the current [`Environment`].
     pub(super) fn update_plan(&mut self) {
-        (self.plan, self.scale) = plan_for(&self.player, &self.names, &self.env, self.details, self.is_half());
         self.planned_for = self.plan_inputs();
+        (self.plan, self.scale) = match &self.planned_for.service {
+            Some(service) => service_plan(&self.player, &self.names, &self.env, self.is_half(), &service.open),
+            None => plan_for(&self.player, &self.names, &self.env, self.details, self.is_half()),
+        };
         self.events.push(Event::LayoutChanged);
         self.dirty = true;
     }
 
     fn plan_inputs(&self) -> PlanInputs {
         let world = self.player.world();
-        let service = world.config().is_service().then(|| Rc::clone(world.config()));
+        let service = world.config().is_service().then(|| self.service_inputs());
         PlanInputs { cuts: Cuts::of(world), service, machines: world.config().layout.machines(), details: self.details }
     }
 
-    /// Lays the runs out again if their network at the playhead has changed, such as by a partition.
+    #[inline(never)]
+    fn service_inputs(&self) -> ServiceInputs {
+        let world = self.player.world();
+        ServiceInputs { config: Rc::clone(world.config()), conditions: conditions(world), open: self.open_machines() }
+    }
+
+    /// Returns the machines of a service that need their own cards, even if their tier is collapsed.
+    fn open_machines(&self) -> Vec<MachineId> {
+        vec![self.selected]
+    }
+
+    /// Lays the runs out again if they need it at the playhead, such as after a partition.
     pub fn refresh_plans(&mut self) {
         let mut is_stale = self.planned_for != self.plan_inputs();
         if let Some(twin) = &mut self.twin {

@@ -16,6 +16,9 @@ use super::{Dialog, Effect, Environment, Event, Lab, MainView, Mode};
 /// How much of the first run's past a new twin simulates at once. The rest is simulated when the playhead gets there.
 const CATCH_UP_US: u64 = 600_000_000;
 
+/// How long after a fault a comparison opens. A failover with a product's default timeouts is over by then.
+const AFTERMATH_US: u64 = 45_000_000;
+
 /// The second run of a comparison.
 pub struct Twin {
     /// The run, with the layout of its stage.
@@ -76,6 +79,15 @@ fn merged(shared: &[(SimTime, Action)], own: &[(SimTime, Action)]) -> Vec<(SimTi
     all
 }
 
+/// Returns a time that shows the result of the latest fault or action, or else of the next scheduled one.
+fn result_time(player: &Player) -> Option<SimTime> {
+    let last_fault = player.story().iter().rev().find(|record| matches!(record.event, ha_lab_sim::Event::Fault { .. }));
+    let last_action = player.actions()[..player.actions_done()].last().map(|(at, _)| *at);
+    let next = player.run().schedule().upcoming().iter().find(|entry| !entry.is_cancelled).map(|entry| entry.at);
+    let cause = last_fault.map(|record| record.at).max(last_action).or(next.filter(|at| at.us() < CATCH_UP_US))?;
+    Some(cause.after(AFTERMATH_US).min(ha_lab_view::embed::end(player)).max(player.now()))
+}
+
 impl Lab {
     /// Whether this run's stage is one of two.
     pub fn is_half(&self) -> bool {
@@ -103,15 +115,19 @@ impl Lab {
         }
     }
 
-    /// Starts a comparison with a scenario, and plays both runs from the start.
+    /// Starts a comparison with a scenario. It pauses on the result of a fault, and without one plays both runs from the start.
     pub fn compare_with(&mut self, mut scenario: Scenario) {
         scenario.forget_story_of(self.player.scenario());
         // The space-time diagram can show only one run.
         self.set_main_view(MainView::Stage);
         self.set_twin(Some(ComparedRun { scenario, only: Vec::new() }));
-        self.seek(SimTime::ZERO);
+        let result = result_time(&self.player);
+        match result {
+            Some(at) => self.seek_in_background(at, None),
+            None => self.seek(SimTime::ZERO),
+        }
         self.dismiss();
-        self.pace.playing = true;
+        self.pace.playing = result.is_none();
     }
 
     /// Ends the comparison, and continues with the first (0) or the second run.

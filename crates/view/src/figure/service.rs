@@ -2,8 +2,8 @@
 
 use super::cards::colours;
 use super::stage::Scene;
-use super::svg::{Paint, Svg, TextStyle};
-use crate::service_stage::{Card, Gauge, Heading, Label, Load, Picture, ServiceStage, Zone, ZoneLink, moving};
+use super::svg::{Paint, Svg, TextStyle, wrap};
+use crate::service_stage::{Card, Gauge, Heading, Label, Load, Picture, ServiceStage, Summary, Zone, ZoneLink, moving};
 use crate::{Path, Point, Rect, Shape, Tone};
 
 impl Scene<'_> {
@@ -38,10 +38,10 @@ impl Scene<'_> {
             if message.is_lost { svg.cross(message.at, 4.0) } else { svg.mark(message.at, message.mark) }
         }
         picture.headings.iter().for_each(|each| heading(each, service.is_upright, svg));
-        picture.zones.iter().for_each(|each| zone_label(each, svg));
+        picture.zones.iter().for_each(|each| zone_label(each, service.is_upright, svg));
         picture.zone_links.iter().for_each(|each| zone_link(each, svg));
         load(&picture.load, svg);
-        picture.cards.iter().for_each(|each| card(each, svg));
+        picture.cards.iter().for_each(|each| card(each, picture.summary(each), svg));
         self.assumed(svg);
         picture.cards.iter().for_each(|each| pills(each, svg));
         messages.iter().map(|message| message.mark.shape).collect()
@@ -62,11 +62,22 @@ fn zone_colours(zone: &Zone) -> [&'static str; 3] {
     }
 }
 
-fn zone_label(zone: &Zone, svg: &mut Svg) {
-    let [.., ink] = zone_colours(zone);
-    let (x, y, max_width) = (zone.label.right() - 8.0, zone.label.y, zone.label.w - 12.0);
-    label(&zone.name, Point::new(x, y + 19.0), max_width, TextStyle::bold(0.0, "--ink").to_the_left(), svg);
-    label(&zone.note, Point::new(x, y + 34.0), max_width, TextStyle::plain(0.0, ink).to_the_left(), svg);
+fn zone_label(zone: &Zone, is_upright: bool, svg: &mut Svg) {
+    let ([fill, edge, ink], Rect { x, y, w, h }) = (zone_colours(zone), zone.label);
+    let (name, note) = (TextStyle::bold(0.0, "--ink"), TextStyle::plain(0.0, ink));
+    if zone.is_row() {
+        let beside = zone.name.width(true) + 10.0;
+        svg.rect(Rect { w: beside + zone.note.width(false) + 8.0, ..zone.label }, 8.0, Paint::fill(fill));
+        label(&zone.name, Point::new(x + 6.0, y + 17.0), w, name, svg);
+        label(&zone.note, Point::new(x + 6.0 + beside, y + 17.0), w, note, svg);
+    } else if is_upright {
+        svg.rect(zone.label, 12.0, Paint::fill(fill).framed(edge, 1.2));
+        label(&zone.name, Point::new(x + w / 2.0, y + h / 2.0 - 3.0), w, name.centred(), svg);
+        label(&zone.note, Point::new(x + w / 2.0, y + h / 2.0 + 13.0), w, note.centred(), svg);
+    } else {
+        label(&zone.name, Point::new(x + w - 8.0, y + 19.0), w, name.to_the_left(), svg);
+        label(&zone.note, Point::new(x + w - 8.0, y + 34.0), w, note.to_the_left(), svg);
+    }
 }
 
 fn zone_link(link: &ZoneLink, svg: &mut Svg) {
@@ -87,19 +98,17 @@ fn heading(heading: &Heading, is_upright: bool, svg: &mut Svg) {
     let Rect { x, y, w, .. } = heading.rect;
     let metrics = TextStyle::plain(0.0, if heading.is_failing { "--down" } else { "--muted" });
     let (title, subtitle) = (TextStyle::bold(0.0, "--ink"), TextStyle::plain(0.0, "--accent"));
-    if is_upright {
-        let width = |label: &Label, style| svg.widest(&label.text, TextStyle { size: label.size, ..style });
-        let beside = width(&heading.title, title) + 8.0;
-        let widest = (beside + width(&heading.subtitle, subtitle)).max(width(&heading.metrics, metrics));
-        svg.rect(Rect { w: (widest + 10.0).min(w), ..heading.rect }, 6.0, Paint::fill("--bg"));
-        label(&heading.title, Point::new(x + 5.0, y + 14.0), w, title, svg);
-        label(&heading.subtitle, Point::new(x + 5.0 + beside, y + 14.0), w - beside, subtitle, svg);
-        label(&heading.metrics, Point::new(x + 5.0, y + 28.0), w, metrics, svg);
+    if heading.is_row() {
+        svg.rect(heading.rect, 6.0, Paint::fill("--sunken"));
+        label(&heading.title, Point::new(x + 6.0, y + 16.5), w, title, svg);
+        label(&heading.subtitle, Point::new(x + 14.0 + heading.title.width(true), y + 16.5), w, subtitle, svg);
+        label(&heading.metrics, Point::new(x + w - 6.0, y + 16.5), w, metrics.to_the_left(), svg);
     } else {
         for (line, style, baseline) in
             [(&heading.title, title, 13.0), (&heading.subtitle, subtitle, 28.0), (&heading.metrics, metrics, 43.0)]
         {
-            label(line, Point::new(x + w / 2.0, y + baseline), w, style.centred(), svg);
+            let (x, style) = if is_upright { (x, style) } else { (x + w / 2.0, style.centred()) };
+            label(line, Point::new(x, y + baseline), w, style, svg);
         }
     }
 }
@@ -109,14 +118,20 @@ fn load(load: &Load, svg: &mut Svg) {
     svg.text(Point::new(rect.centre().x, rect.y + 18.0), rect.w, style, &load.steps[load.position].1);
 }
 
-fn card(card: &Card, svg: &mut Svg) {
+fn card(card: &Card, summary: Option<&Summary>, svg: &mut Svg) {
     let Rect { x, y, w, h } = card.rect;
     let [edge, fill, soft, ink] = colours(card.tone);
     let is_alarming = matches!(card.tone, Tone::Down | Tone::Warn | Tone::Suspects);
     let frame = Paint::fill(if is_alarming { soft } else { fill }).framed(edge, 1.3);
+    if summary.is_some() {
+        svg.rect(Rect { x: x + 3.0, y: y + 3.0, w, h }, 8.0, frame);
+    }
     svg.rect(card.rect, 8.0, if card.tone == Tone::Down { frame.dashed("7 4") } else { frame });
-    let middle = y + if card.meters.is_empty() { h / 2.0 } else { 20.0 };
     svg.open_group(x, y);
+    for (bar, share, colour) in summary.iter().flat_map(|summary| &summary.bars) {
+        svg.rect(*bar, 2.0, Paint::fill("--wire"));
+        svg.rect(Rect { w: bar.w * share, ..*bar }, 2.0, Paint::fill(colour));
+    }
     for meter in &card.meters {
         label(
             &meter.label,
@@ -128,8 +143,16 @@ fn card(card: &Card, svg: &mut Svg) {
         meter.areas.iter().for_each(|area| svg.path(&area.d, Paint::fill(area.colour)));
     }
     svg.close_group();
-    svg.name(Point::new(x + 8.0, middle - 4.0), w - 14.0, TextStyle::bold(13.0, "--ink"), &card.name.text);
-    label(&card.line, Point::new(x + 8.0, middle + 10.5), w - 14.0, TextStyle::plain(0.0, ink), svg);
+    svg.name(Point::new(x + 8.0, y + 18.0), w - 14.0, TextStyle::bold(13.0, "--ink"), &card.name.text);
+    let style = TextStyle::plain(card.line.size, ink);
+    let lines = if card.wraps() {
+        wrap(&card.line.text, w - 20.0, 2, style, svg.options.lang)
+    } else {
+        vec![card.line.text.clone()]
+    };
+    for (line, baseline) in lines.iter().zip([35.0, 48.0]) {
+        svg.text(Point::new(x + 8.0, y + baseline), w - 13.5, style, line);
+    }
     let bar = Rect { x: x + 8.0, y: y + h - 5.5, w: w - 16.0, h: 3.0 };
     match card.gauge {
         Gauge::None => {}
@@ -153,14 +176,11 @@ fn card(card: &Card, svg: &mut Svg) {
 
 /// Draws the labels on a card's edges: why calls fail, and its tag.
 fn pills(card: &Card, svg: &mut Svg) {
-    let failure = (&card.failure, card.rect.y - 10.0, ["--down-soft", "--down-line", "--down"]);
-    let tag = (&card.tag, card.rect.bottom() - 7.0, ["--surface", "--edge", "--muted"]);
-    for (text, y, [fill, edge, ink]) in [failure, tag] {
-        let Some(text) = text else { continue };
-        let style = TextStyle::bold(10.0, ink).centred();
-        let w = svg.width(text, style) + 10.0;
-        let pill = Rect { x: (card.rect.right() - 4.0 - w).max(0.0), y, w, h: 14.0 };
+    let failure = (&card.failure, card.failure_rect(), ["--down-soft", "--down-line", "--down"]);
+    let tag = (&card.tag, card.tag_rect(), ["--surface", "--edge", "--muted"]);
+    for (text, pill, [fill, edge, ink]) in [failure, tag] {
+        let (Some(text), Some(pill)) = (text, pill) else { continue };
         svg.rect(pill, 7.0, Paint::fill(fill).framed(edge, 1.0));
-        svg.text(Point::new(pill.centre().x, y + 10.5), w, style, text);
+        svg.text(Point::new(pill.centre().x, pill.y + 11.0), pill.w, TextStyle::plain(11.0, ink).centred(), text);
     }
 }

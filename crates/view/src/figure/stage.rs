@@ -30,7 +30,7 @@ pub fn stage(player: &Player, options: &FigureOptions) -> String {
             &config.layout,
             RouterKind::from(&config.router),
             size,
-            &StageOptions::of(player, &names, false),
+            &StageOptions::of(player, &names, false).read_only(),
         )
     };
     // A database's detailed cards have their own labels.

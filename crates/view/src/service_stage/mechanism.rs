@@ -12,11 +12,13 @@ use super::ServiceStage;
 use crate::{Rect, StageLayout};
 
 /// The height of a card's name and state, below which its mechanisms begin.
-pub(super) const HEADER: f64 = 40.0;
+pub(super) const HEADER: f64 = 43.0;
 /// The height of a mechanism: a line of text, and its marks.
 pub(super) const ROW: f64 = 31.0;
+/// The height to which the mechanisms of a server grow if there is room.
+pub(super) const TALL_ROW: f64 = 42.0;
 /// The width from which a card has two mechanisms in a row.
-pub(super) const WIDE_CARD: f64 = 216.0;
+pub(super) const WIDE_CARD: f64 = 236.0;
 
 /// Returns the number of mechanisms in a row of a card of this width.
 pub(super) fn per_row(width: f64) -> usize {

@@ -1,11 +1,14 @@
 //! The stage of a service: tiers as columns, and zones as boxes across them. On a phone, tiers are rows and zones are columns.
 //!
 //! A service's [`StageLayout`](crate::StageLayout) has its machines and links like any other, and a [`ServiceStage`] with the
-//! remaining boxes. Boxes never overlap or leave the stage. A [`Picture`] says what they show at the playhead, and [`moving`]
+//! remaining boxes. Boxes never overlap or leave the stage, but the machines of a collapsed cell share one card.
+//! A [`Picture`] says what they show at the playhead, and [`moving`]
 //! where the messages are.
 
+mod fit;
 mod flow;
 mod grid;
+mod measures;
 mod mechanism;
 mod picture;
 mod placer;
@@ -15,12 +18,14 @@ mod wires;
 use ha_lab_sim::MachineId;
 use ha_lab_systems::ha::service::Tier;
 
+pub(crate) use self::fit::fit;
 pub use self::flow::{Moving, moving};
-pub(crate) use self::grid::fit;
 #[doc(hidden)]
-pub use self::picture::{Area, Meter};
+pub use self::picture::{Area, Meter, Summary};
 pub use self::picture::{Card, Gauge, Heading, Label, Load, Picture, Wire, WireState, Zone, ZoneLink};
 pub(crate) use self::plan::Plan;
+#[doc(hidden)]
+pub use self::plan::{Condition, conditions};
 use self::wires::Router;
 use crate::{Path, Rect};
 

@@ -3,15 +3,16 @@
 use ha_lab_sim::MachineId;
 use ha_lab_systems::ha::service::Tier;
 
-use super::grid::{ADD_WIDTH, BUTTON, Grid, Span, Tracks, WIDE, run, take};
+use super::grid::{Grid, Span, Tracks, run, take};
+use super::measures::{ADD_WIDTH, BUTTON, LABEL_HEIGHT};
 use super::mechanism::{HEADER, ROW, per_row};
 use super::plan::ColumnPlan;
 use super::wires::{Router, Seat};
 use super::{Cell, Column, ServiceStage, ZoneBox, ZoneLinkBox};
 use crate::Rect;
 
-/// The number of machines above which the machines of a cell share their links.
-const MAX_UNBUNDLED: usize = 16;
+/// The space for the button of the link between two adjacent zones.
+const LINK_WIDTH: f64 = 116.0;
 
 /// Returns the boxes of a stage of this width.
 pub(super) fn place(grid: &Grid, tracks: &Tracks, width: f64) -> ServiceStage {
@@ -50,11 +51,19 @@ impl Placer<'_> {
     /// Returns the size across the flow of `count` cards that share `room`. On a wide stage, they grow by rows of mechanisms.
     fn card_across(&self, column: usize, count: usize, room: f64) -> f64 {
         let m = self.grid.measures;
+        let each = (room + m.row_gap.0) / count.max(1) as f64 - m.row_gap.0;
         let wanted = self.grid.plan.columns[column].mechanisms.len().div_ceil(per_row(self.tracks.cards[column]));
-        let mut sizes = (1..=wanted).rev().map(|rows| HEADER + rows as f64 * ROW);
-        sizes
-            .find(|size| !m.is_upright && run(count, *size, m.row_gap.0) <= room + 0.01)
-            .unwrap_or(self.tracks.card_across)
+        match wanted.min(((each - HEADER + 0.01) / ROW) as usize) {
+            rows if rows == 0 || m.is_upright => self.tracks.card_across.min(each).max(m.card.0),
+            rows if rows < wanted => HEADER + rows as f64 * ROW,
+            rows => each.min(HEADER + rows as f64 * self.grid.tall_row(column)),
+        }
+    }
+
+    fn seat(&mut self, machine: MachineId, column: usize, card: Rect, port: Rect) {
+        let (m, span) = (self.grid.measures, self.tracks.columns[column]);
+        let label = if m.is_upright && column == self.grid.outside { self.grid.label() } else { 0.0 };
+        self.seats.push(Seat { machine, column, card, port, entry: span.start - m.heading - label, exit: span.end() });
     }
 
     /// Adds a cell. Its "+" button is at `add_y`, or else in the gap after the column.
@@ -69,27 +78,34 @@ impl Placer<'_> {
     }
 
     fn place_cell(&mut self, column: usize, band: usize) {
-        let (grid, m, across) = (self.grid, self.grid.measures, self.tracks.bands[band]);
+        let (grid, m, Span { start, length }) = (self.grid, self.grid.measures, self.tracks.bands[band]);
+        let across = Span { start: start + grid.label_row(band), length: length - grid.label_row(band) };
         let (plan, machines) = (&grid.plan.columns[column], grid.machines(column, band));
-        let depth = machines.len().div_ceil(grid.rows[band]);
-        let rows = machines.len().div_ceil(depth.max(1));
-        let lane = if plan.is_aside { BUTTON } else { 0.0 };
-        let card = self.card_across(column, rows, across.length - 2.0 * m.padding - lane);
+        let is_collapsed = grid.is_collapsed(column, band);
+        let count = if is_collapsed { 1 } else { machines.len() };
+        let depth = count.div_ceil(grid.rows[band]);
+        let rows = count.div_ceil(depth.max(1));
+        let room = across.length - 2.0 * m.padding - if plan.is_aside { BUTTON } else { 0.0 };
+        let card =
+            self.card_across(column, rows, if is_collapsed && !m.is_upright { room.min(m.card.1) } else { room });
         let mut spare = across.length - 2.0 * m.padding - run(rows, card, m.row_gap.0);
         let has_room_to_add = rows == 0 || !m.is_upright && spare >= BUTTON + 2.0;
-        let for_add = if has_room_to_add { BUTTON + 2.0 } else { 0.0 };
+        let for_add = if has_room_to_add && grid.plan.is_editable { BUTTON + 2.0 } else { 0.0 };
         let gap = m.row_gap.0 + take(&mut (spare - for_add), rows, m.row_gap.1 - m.row_gap.0);
         spare -= (gap - m.row_gap.0) * rows.saturating_sub(1) as f64;
         // The links to later columns pass below a column that is aside.
         let top = across.start + m.padding + if plan.is_aside { 0.0 } else { (spare / 2.0).min(spare - for_add) };
         let length = run(depth, self.tracks.cards[column], grid.depth_gap(column));
         let start = self.tracks.columns[column].start + (self.tracks.columns[column].length - length) / 2.0;
-        let is_crowded = grid.plan.columns.iter().map(|other| other.machines.len()).sum::<usize>() > MAX_UNBUNDLED;
-        let is_bundled = plan.tier != Tier::Database && (depth > 1 || is_crowded && rows > 1);
+        let is_bundled = plan.tier != Tier::Database && (depth > 1 || grid.plan.is_large() && rows > 1);
         let bundle = Rect { x: start - 3.0, y: top - 3.0, w: length + 6.0, h: run(rows, card, gap) + 6.0 };
         for (index, machine) in machines.iter().enumerate() {
-            let card = self.card(column, start, index / rows, (top + (index % rows) as f64 * (card + gap), card));
-            self.seats.push(Seat { machine: *machine, column, card, port: if is_bundled { bundle } else { card } });
+            let index = if is_collapsed { 0 } else { index };
+            let mut card = self.card(column, start, index / rows, (top + (index % rows) as f64 * (card + gap), card));
+            if is_collapsed && m.is_upright {
+                card.w = card.w.min(grid.least_card(column) + 4.0);
+            }
+            self.seat(*machine, column, card, if is_bundled { bundle } else { card });
         }
         let below = top + run(rows, card, gap) + 5.0;
         let add_y = if rows == 0 { across.start + (across.length - BUTTON) / 2.0 } else { below };
@@ -105,19 +121,21 @@ impl Placer<'_> {
     fn place_outside(&mut self, column: usize) {
         let (grid, all) = (self.grid, self.all_bands());
         let (plan, (count, rows)) = (&grid.plan.columns[column], grid.outside_boxes(column));
-        let card = self.card_across(column, rows, all.length - BUTTON - 8.0);
+        let for_add = if grid.measures.is_upright { 0.0 } else { BUTTON + 8.0 };
+        let card = self.card_across(column, rows, all.length - for_add);
         let (pitch, is_upright) = (card + grid.measures.row_gap.0, grid.measures.is_upright);
         let wanted = |machine: &MachineId| {
             let band = grid.plan.band_of(*machine);
             let across = band.map_or(all, |band| self.tracks.bands[band]);
+            let label_row = band.map_or(0.0, |band| grid.label_row(band));
             let with_it = plan.machines.iter().filter(|other| grid.plan.band_of(**other) == band).count();
-            let middle = across.start + (across.length - run(with_it, card, pitch - card)) / 2.0;
+            let middle = across.start + (across.length + label_row - run(with_it, card, pitch - card)) / 2.0;
             if plan.is_aside { all.start } else { middle }
         };
         let mut boxes: Vec<(f64, Option<MachineId>)> = plan.machines.iter().map(|id| (wanted(id), Some(*id))).collect();
         ha_lab_systems::sort::by(&mut boxes, |a, b| a.0.total_cmp(&b.0));
         boxes.resize(count, (all.start, None));
-        let end = all.end() - if is_upright { 0.0 } else { BUTTON + 8.0 };
+        let end = all.end() - for_add;
         let mut free = all.start;
         for (depth, line) in boxes.chunks(rows).enumerate() {
             free = all.start;
@@ -125,35 +143,38 @@ impl Placer<'_> {
                 let y = wanted.max(free).min(end - run(line.len() - index, card, pitch - card));
                 let card = self.card(column, self.tracks.columns[column].start, depth, (y, card));
                 match machine {
-                    Some(machine) => self.seats.push(Seat { machine: *machine, column, card, port: card }),
-                    None => self.slider = card,
+                    Some(machine) => self.seat(*machine, column, card, card),
+                    None if is_upright => self.slider = card,
+                    None => self.slider = Rect { h: grid.measures.card.0, ..card },
                 }
                 free = y + pitch;
             }
         }
-        self.add_cell(column, None, all, (!is_upright).then_some(free));
+        let add_y = if column == 0 { self.slider.bottom() + 4.0 } else { free - 4.0 };
+        self.add_cell(column, None, all, (!is_upright).then_some(add_y));
     }
 
     fn heading(&self, column: usize) -> Rect {
         let (m, span, all) = (self.grid.measures, self.tracks.columns[column], self.all_bands());
+        if m.heading > 0.0 {
+            return Span { start: span.start - m.heading, length: BUTTON }.by(all);
+        }
         if m.is_upright {
-            return Span { start: span.start - m.heading, length: m.heading - 6.0 }.by(all);
+            return Rect { x: span.start, y: all.start - m.gutter + 6.0, w: span.length, h: m.gutter - 10.0 };
         }
         let spread =
             (self.tracks.column_gap / 2.0 - 2.0).min(self.tracks.columns[0].start - 2.0 + 40.0 * column as f64);
-        Rect {
-            x: span.start - spread,
-            y: all.start - m.heading + 1.0,
-            w: span.length + 2.0 * spread,
-            h: m.heading - 4.0,
-        }
+        Rect { x: span.start - spread, y: all.start - m.gutter + 1.0, w: span.length + 2.0 * spread, h: m.gutter - 4.0 }
     }
 
     fn zone(&self, band: usize) -> ZoneBox {
         let (m, plan, rect) =
             (self.grid.measures, &self.grid.plan.zones[band], self.tracks.zones.by(self.tracks.bands[band]));
-        let x = if m.is_upright { rect.x } else { rect.right() - m.label };
-        let label = Rect { x, w: m.label, ..rect };
+        let label = match m.label {
+            _ if m.is_upright => Rect { w: LABEL_HEIGHT, ..rect },
+            0.0 => Rect { x: rect.x + 4.0, y: rect.y + 2.0, w: rect.w - 8.0, h: BUTTON },
+            w => Rect { x: rect.right() - w, w, ..rect },
+        };
         let [rect, label] = [rect, label].map(|rect| rect.transposed_if(m.is_upright));
         ZoneBox { zone: plan.zone, rect, label, machines: plan.machines.clone() }
     }
@@ -164,10 +185,12 @@ impl Placer<'_> {
         let pairs = (1..zones.len()).flat_map(|later| (0..later).rev().map(move |earlier| (earlier, later)));
         let link = |(index, (earlier, later)): (usize, (usize, usize))| {
             let gap = along.by(Span { start: self.tracks.bands[later - 1].end(), length: m.band_gap });
-            let pitch = ((gap.w - m.label) / (later - 1).max(1) as f64).min(170.0);
+            // The buttons keep away from the database's column, where most links cross the gap.
+            let pitch = ((gap.w - LINK_WIDTH) / (later - 1).max(1) as f64).min(190.0);
             let (x, w) = match later - 1 - earlier {
-                0 => (gap.right() - m.label, m.label),
-                skipped => (gap.right() - m.label - skipped as f64 * pitch, pitch - 6.0),
+                0 if m.label > 0.0 => (gap.right() - m.label, m.label),
+                0 => (gap.x, LINK_WIDTH - 6.0),
+                skipped => (gap.x + LINK_WIDTH - m.label + (skipped - 1) as f64 * pitch, pitch - 6.0),
             };
             let button = if m.is_upright { footer(index) } else { Rect { x, y: gap.y + 2.0, w, h: BUTTON } };
             let (one, other) = (zones[earlier].zone, zones[later].zone);
@@ -183,10 +206,10 @@ impl Placer<'_> {
         for zones in self.grid.plan.zones.chunk_by(|a, b| a.region == b.region) {
             let (start, end) = (tracks.bands[first].start, tracks.bands[first + zones.len() - 1].end());
             let rect = Rect {
-                x: tracks.zones.start - 3.0,
-                y: start - 3.0,
-                w: tracks.zones.length + 6.0,
-                h: end - start + 6.0,
+                x: tracks.zones.start - 2.0,
+                y: start - 2.0,
+                w: tracks.zones.length + 4.0,
+                h: end - start + 4.0,
             };
             regions.push(rect.transposed_if(self.grid.measures.is_upright));
             first += zones.len();
@@ -198,17 +221,21 @@ impl Placer<'_> {
         let (grid, is_upright) = (self.grid, self.grid.measures.is_upright);
         let turn = |rect: Rect| rect.transposed_if(is_upright);
         let end = self.tracks.zones.end();
+        let top = if is_upright { end } else { self.all_bands().end() } + 6.0;
         let footer = |index: usize| {
-            let w = (width / 2.0 - 8.0).min(220.0);
+            let w = (width / 2.0 - 8.0).min(if is_upright { 220.0 } else { 120.0 });
             let x = width / 2.0 + if index.is_multiple_of(2) { -w - 3.0 } else { 3.0 };
-            Rect { x, y: end + 8.0 + (index / 2) as f64 * (BUTTON + 6.0), w, h: BUTTON }
+            Rect { x, y: top + (index / 2) as f64 * (BUTTON + 6.0), w, h: BUTTON }
         };
         let corner = |row: usize| {
-            let y = self.all_bands().start - WIDE.heading + row as f64 * BUTTON;
+            let y = self.all_bands().start - grid.measures.gutter + row as f64 * BUTTON;
             Rect { x: end - ADD_WIDTH, y, w: ADD_WIDTH, h: BUTTON }
         };
-        let [add_tier, add_zone] =
-            [0, 1].map(|index| if is_upright { footer(2 * (grid.footer_rows() - 1) + index) } else { corner(index) });
+        let [add_tier, add_zone] = [0, 1].map(|index| match grid.plan.is_editable {
+            true if grid.adds_in_corner() => corner(index),
+            true => footer(2 * grid.link_rows() + index),
+            false => Rect::default(),
+        });
         let column = |(index, plan): (usize, &ColumnPlan)| Column {
             tier: plan.tier,
             is_failover: plan.is_failover,
@@ -230,7 +257,7 @@ impl Placer<'_> {
             slider: turn(self.slider),
             add_tier,
             add_zone,
-            router: Router::new(self.seats, &self.cells, self.tracks.column_gap, is_upright),
+            router: Router::new(self.seats, &self.cells, self.tracks.column_gap, grid),
         }
     }
 }

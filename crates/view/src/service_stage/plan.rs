@@ -2,16 +2,22 @@
 
 use ha_lab_engine::player::Player;
 use ha_lab_engine::scenario::Target;
-use ha_lab_sim::MachineId;
+use ha_lab_sim::{MachineId, World};
+use ha_lab_systems::ha::action::USUAL;
 use ha_lab_systems::ha::config::Router;
 use ha_lab_systems::ha::ingress::Ingress;
 use ha_lab_systems::ha::service::Tier;
-use ha_lab_systems::ha::{Config, Part};
+use ha_lab_systems::ha::{Config, Ha, Node, Part};
 use ha_lab_systems::sort;
 use ha_lab_text::{Lang, Names};
 
 use super::mechanism::Mechanism;
-use crate::figure::{TextStyle, width};
+use super::picture::widest;
+use crate::Health;
+use crate::figure::TextStyle;
+
+/// The number of machines above which a system is large.
+const MAX_MEDIUM: usize = 16;
 
 /// The inputs of a service's layout.
 #[derive(Clone, Debug, PartialEq)]
@@ -21,6 +27,36 @@ pub(crate) struct Plan {
     pub(super) zones: Vec<ZonePlan>,
     /// The pairs of machines that are joined by a link, with the caller first.
     pub(super) pairs: Vec<(MachineId, MachineId)>,
+    /// The machines that need a card of their own, even if their tier is collapsed.
+    pub(crate) open: Vec<MachineId>,
+    /// Whether the stage needs room for the buttons that add machines, tiers and zones.
+    pub(crate) is_editable: bool,
+    conditions: Vec<Condition>,
+}
+
+/// What faults have done to a machine. It changes seldom, unlike the machine's load, so the layout can depend on it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Condition {
+    health: Health,
+    is_impaired: bool,
+    /// The first machine on its side of a partition.
+    side: MachineId,
+}
+
+/// Returns the condition of each machine.
+#[inline(never)]
+pub fn conditions(world: &World<Ha>) -> Vec<Condition> {
+    let group = |machine| world.network().group(machine);
+    let all = || world.machines().map(|(id, _)| id);
+    let condition = |id: MachineId| {
+        let machine = world.machine(id);
+        Condition {
+            health: Health::of(machine.status()),
+            is_impaired: machine.slow_permille() > USUAL || machine.process().is_some_and(Node::is_gray),
+            side: all().find(|other| group(*other) == group(id)).unwrap_or(id),
+        }
+    };
+    all().map(condition).collect()
 }
 
 #[derive(Clone, Debug, PartialEq)]
@@ -29,6 +65,8 @@ pub(super) struct ColumnPlan {
     pub is_failover: bool,
     /// Whether requests to later columns go past this one, as with a cache or DNS.
     pub is_aside: bool,
+    /// Whether its machines are interchangeable, so that one card can sum them up.
+    pub is_uniform: bool,
     pub machines: Vec<MachineId>,
     /// The width of the longest name in any language, in units of the font size.
     pub name_width: f64,
@@ -48,7 +86,29 @@ impl Plan {
     #[inline(never)]
     pub(crate) fn of(player: &Player, names: &Names) -> Self {
         let config = player.world().config();
-        Self { columns: columns(config, names), zones: zones(player), pairs: pairs(config) }
+        Self {
+            columns: columns(config, names),
+            zones: zones(player),
+            pairs: pairs(config),
+            open: Vec::new(),
+            is_editable: true,
+            conditions: conditions(player.world()),
+        }
+    }
+
+    pub(super) fn machines(&self) -> usize {
+        self.columns.iter().map(|column| column.machines.len()).sum()
+    }
+
+    /// Whether the system has so many machines that its cells collapse, or at least share their links.
+    pub(super) fn is_large(&self) -> bool {
+        self.machines() > MAX_MEDIUM
+    }
+
+    /// Whether one of these machines has to be open, or a fault has set it apart from the others.
+    pub(super) fn is_notable(&self, machines: &[MachineId]) -> bool {
+        let condition = |machine: &MachineId| self.conditions.get(machine.index());
+        machines.iter().any(|machine| self.open.contains(machine) || condition(machine) != condition(&machines[0]))
     }
 
     /// Returns the position in `zones` of a machine's zone.
@@ -64,14 +124,16 @@ fn columns(config: &Config, names: &Names) -> Vec<ColumnPlan> {
         let machines = parts.iter().filter(|(_, part)| key(*part) == (tier, is_failover));
         let machines: Vec<MachineId> = machines.map(|(machine, _)| *machine).collect();
         let names = machines.iter().flat_map(|machine| Lang::ALL.map(|lang| names.heading(lang, *machine)));
-        let name_width = names.map(|name| width(&name, TextStyle::bold(1.0, ""))).fold(0.0, f64::max);
+        let name_width = names.map(|name| widest(&name, TextStyle::bold(1.0, ""))).fold(0.0, f64::max);
         let is_aside = match tier {
             Tier::Ingress => matches!(config.ingress, Some(Ingress::Dns(_))),
             Tier::Router => matches!(config.router, Router::Dns(_)),
             _ => tier.is_side(),
         };
         let mechanisms = if is_failover { Vec::new() } else { Mechanism::of(config, tier) };
-        ColumnPlan { tier, is_failover, is_aside, machines, name_width, mechanisms }
+        let is_uniform =
+            !matches!(tier, Tier::Clients | Tier::Database) && !mechanisms.contains(&Mechanism::VrrpPriority);
+        ColumnPlan { tier, is_failover, is_aside, is_uniform, machines, name_width, mechanisms }
     };
     sort::distinct(parts.iter().map(|(_, part)| key(*part))).into_iter().map(column).collect()
 }

@@ -1,7 +1,7 @@
 //! Lays out services of many shapes, up to the limits.
 
 use ha_lab_engine::player::Player;
-use ha_lab_engine::scenario::{Target, parse};
+use ha_lab_engine::scenario::{Action, Target, parse, preset};
 use ha_lab_text::Names;
 use serde_json::{Value, json};
 
@@ -12,6 +12,9 @@ use crate::{RouterKind, StageLayout, StageOptions, Zoom, fit_stage};
 pub(super) const LAPTOP: (f64, f64) = (1366.0, 430.0);
 const LAPTOP_WITH_DETAILS: (f64, f64) = (982.0, 430.0);
 pub(super) const PHONE: (f64, f64) = (375.0, 0.0);
+/// Beside a lesson's text, and one of the two stages of What if.
+pub(super) const LESSON: (f64, f64) = (916.0, 540.0);
+pub(super) const HALF: (f64, f64) = (490.0, 450.0);
 
 /// Starts a scenario on a LAN, with each tier's machines dealt out to the zones. Zones 0 and 1 are in one region.
 pub(super) fn start(document: &Value, zones: usize) -> Player {
@@ -37,9 +40,15 @@ pub(super) fn start(document: &Value, zones: usize) -> Player {
 }
 
 pub(super) fn lay_out(player: &Player, size: (f64, f64)) -> (StageLayout, f64) {
+    lay_out_with(player, size, &[])
+}
+
+/// Lays out a service as the page does, with these machines open.
+fn lay_out_with(player: &Player, size: (f64, f64), open: &[MachineId]) -> (StageLayout, f64) {
     let config = player.world().config();
-    let options = StageOptions::of(player, &Names::in_scenario(player.scenario(), config), true);
-    fit_stage(&config.layout, RouterKind::from(&config.router), size, &options, Zoom::SLIGHT)
+    let options = StageOptions::of(player, &Names::in_scenario(player.scenario(), config), true).with_open(open);
+    let options = if [LESSON, HALF].contains(&size) { options.read_only() } else { options };
+    fit_stage(&config.layout, RouterKind::from(&config.router), size, &options, Zoom::ENLARGE)
 }
 
 /// Returns a service with these numbers of load balancers, app servers and cache nodes, and three data nodes.
@@ -86,7 +95,7 @@ pub(super) fn services() -> Vec<(String, Player)> {
     built_in_services().into_iter().chain(shapes).collect()
 }
 
-fn built_in_services() -> Vec<(String, Player)> {
+pub(super) fn built_in_services() -> Vec<(String, Player)> {
     let scenarios = ha_lab_engine::scenario::presets().iter().map(|preset| (preset.name, parse(preset.json).unwrap()));
     scenarios
         .filter(|(_, scenario)| scenario.is_service())
@@ -111,12 +120,24 @@ const SYSTEMS: [&str; 9] = [
 fn boxes(stage: &StageLayout) -> Vec<Rect> {
     let service = stage.service.as_ref().unwrap();
     let mut boxes = vec![service.slider, service.add_tier, service.add_zone];
-    boxes.extend(stage.places.iter().map(|place| place.rect));
+    boxes.extend(cards(stage));
     boxes.extend(service.columns.iter().map(|column| column.heading));
     boxes.extend(service.zones.iter().map(|zone| zone.label));
     boxes.extend(service.zone_links.iter().map(|link| link.button));
     boxes.extend(service.cells.iter().map(|cell| cell.add));
+    boxes.retain(|rect| rect.w > 0.0);
     boxes
+}
+
+/// Returns the bounds of each card. The machines of a collapsed cell have one.
+fn cards(stage: &StageLayout) -> Vec<Rect> {
+    let mut cards: Vec<Rect> = Vec::new();
+    for place in &stage.places {
+        if !cards.contains(&place.rect) {
+            cards.push(place.rect);
+        }
+    }
+    cards
 }
 
 fn contains(outer: Rect, inner: Rect) -> bool {
@@ -129,8 +150,11 @@ fn contains(outer: Rect, inner: Rect) -> bool {
 #[test]
 fn boxes_never_overlap_and_machines_are_in_their_zones() {
     for (document, player) in services() {
-        for size in [LAPTOP, LAPTOP_WITH_DETAILS, PHONE, (320.0, 0.0), (800.0, 0.0), (480.0, 300.0), (1920.0, 900.0)] {
-            let (stage, scale) = lay_out(&player, size);
+        let sizes = [LAPTOP, LAPTOP_WITH_DETAILS, PHONE, (320.0, 0.0), (800.0, 0.0), (480.0, 300.0), (1920.0, 900.0)];
+        let all: Vec<MachineId> = player.world().machines().map(|(machine, _)| machine).collect();
+        for (size, open) in sizes.into_iter().flat_map(|size| [(size, &[][..]), (size, &all)]) {
+            let (stage, scale) = lay_out_with(&player, size, open);
+            assert!(open.is_empty() || cards(&stage).len() == all.len());
             let case = format!("{document} at {size:?}");
             assert!(stage.width * scale <= size.0 + 0.5, "{case}");
             let boxes = boxes(&stage);
@@ -163,24 +187,40 @@ fn boxes_never_overlap_and_machines_are_in_their_zones() {
 }
 
 #[test]
-fn twenty_four_machines_in_three_zones_fit_a_laptop_at_full_size() {
-    let player = start(&service(3, 12, 6), 3);
-    let (stage, scale) = lay_out(&player, LAPTOP);
-    assert_eq!(stage.places.len(), 24 + 1);
-    assert!(scale >= 1.0 && stage.height <= LAPTOP.1 && !stage.service.unwrap().is_upright);
+fn every_built_in_service_fits_a_laptop_at_full_size() {
+    for (name, player) in built_in_services() {
+        for size in [LAPTOP, LAPTOP_WITH_DETAILS, LESSON] {
+            let (stage, scale) = lay_out(&player, size);
+            assert!(scale >= 1.0 && stage.height * scale <= size.1 + 0.5, "{name} at {size:?}: {}", stage.height);
+            assert!(!stage.service.unwrap().is_upright, "{name} at {size:?}");
+        }
+    }
 }
 
 #[test]
-fn every_built_in_service_fits_a_laptop() {
-    for (name, player) in built_in_services() {
-        for (size, least_scale) in [(LAPTOP, 0.95), (LAPTOP_WITH_DETAILS, 0.7)] {
-            let (stage, scale) = lay_out(&player, size);
-            assert!(
-                scale >= least_scale && stage.height * scale <= size.1 + 0.5,
-                "{name} at {size:?}: {scale}, {}",
-                stage.height
-            );
-        }
+fn a_small_service_is_enlarged() {
+    let player = Player::new(parse(preset("retry-storm").unwrap().json).unwrap());
+    for size in [LAPTOP, LESSON] {
+        let scale = lay_out(&player, size).1;
+        assert!(scale > 1.2, "{scale} at {size:?}");
+    }
+}
+
+#[test]
+fn a_cell_opens_for_the_selection_and_for_a_fault_of_some_of_its_machines() {
+    for size in [LAPTOP, LESSON, HALF, PHONE] {
+        let mut player = Player::new(parse(preset("three-zones").unwrap().json).unwrap());
+        let app = player.world().config().layout.service.apps[4];
+        let (before, scale) = lay_out(&player, size);
+        // Two client groups, the ingress, and in each zone the load balancers, the app servers and a data node.
+        assert_eq!(cards(&before).len(), 3 + 3 * 3, "{size:?}");
+        let (selected, same_scale) = lay_out_with(&player, size, &[app]);
+        assert_eq!(cards(&selected).len(), 12 + 2);
+        assert!(same_scale <= scale && selected.service.unwrap().is_upright == before.service.unwrap().is_upright);
+        player.act(Action::ZoneDown { zone: 0 }).unwrap();
+        assert_eq!(cards(&lay_out(&player, size).0).len(), 12);
+        player.act(Action::MachineCrash { on: Target::App(4) }).unwrap();
+        assert_eq!(cards(&lay_out(&player, size).0).len(), 12 + 2);
     }
 }
 

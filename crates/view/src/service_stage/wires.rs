@@ -3,6 +3,7 @@
 use ha_lab_sim::MachineId;
 
 use super::Cell;
+use super::grid::Grid;
 use crate::{Link, Path, Point, Rect};
 
 /// The distance that a path keeps from the boxes that it passes.
@@ -16,6 +17,10 @@ pub(super) struct Seat {
     pub card: Rect,
     /// The box at which its links to other columns end: its card, or its bundle.
     pub port: Rect,
+    /// Where the gap before its column ends. From there, links run straight, below any heading.
+    pub entry: f64,
+    /// Where the gap after its column begins.
+    pub exit: f64,
 }
 
 /// Finds the paths between machines.
@@ -27,13 +32,21 @@ pub(super) struct Router {
     buttons: Vec<Rect>,
     column_gap: f64,
     is_upright: bool,
+    /// The column of the machines that take part in the database's failover.
+    failover: Option<usize>,
+    /// Whether the links among peers, and those to the failover column, share one trunk in each gap.
+    has_trunks: bool,
 }
 
 impl Router {
-    pub fn new(mut seats: Vec<Seat>, cells: &[Cell], column_gap: f64, is_upright: bool) -> Self {
+    pub fn new(mut seats: Vec<Seat>, cells: &[Cell], column_gap: f64, grid: &Grid) -> Self {
         ha_lab_systems::sort::by_key(&mut seats, |seat| seat.machine);
-        let buttons = cells.iter().filter(|cell| cell.add.overlaps(cell.rect)).map(|cell| cell.add).collect();
-        Self { seats, buttons, column_gap, is_upright }
+        let (plan, is_upright) = (grid.plan, grid.measures.is_upright);
+        let is_in_the_way = |cell: &&Cell| plan.is_editable && cell.add.overlaps(cell.rect);
+        let buttons = cells.iter().filter(is_in_the_way).map(|cell| cell.add).collect();
+        let failover = plan.columns.iter().position(|column| column.is_failover);
+        let has_trunks = plan.zones.len() > 1 || failover.is_some_and(|column| plan.columns[column].machines.len() > 1);
+        Self { seats, buttons, column_gap, is_upright, failover, has_trunks }
     }
 
     /// Returns the bounds of a machine's card on the stage.
@@ -67,8 +80,12 @@ impl Router {
     /// Returns the share of a path that lies in the middle of its last bend. Before that, several paths may share a lane.
     pub fn middle(&self, path: &Path) -> f64 {
         let along = |share: f64| if self.is_upright { path.at(share).0.y } else { path.at(share).0.x };
-        let last_gap = along(1.0) - self.column_gap / 2.0;
-        (30..60).map(|step| f64::from(step) / 60.0).find(|share| along(*share) >= last_gap).unwrap_or(0.5)
+        let entries = self.seats.iter().map(|seat| seat.entry).filter(|entry| *entry <= along(1.0) + 4.0);
+        let last_gap = entries.fold(0.0, f64::max) - self.column_gap / 2.0;
+        if along(0.0) > last_gap {
+            return 0.5;
+        }
+        (1..60).map(|step| f64::from(step) / 60.0).find(|share| along(*share) >= last_gap).unwrap_or(0.5)
     }
 
     /// Whether a message travels along its path in reverse.
@@ -84,18 +101,18 @@ impl Router {
         };
         let is_reversed = self.is_reversed(from, to);
         let (a, b) = if is_reversed { (b, a) } else { (a, b) };
-        (
-            if a.column == b.column { self.between_peers(a.card, b.card) } else { self.between_columns(a, b) },
-            is_reversed,
-        )
+        (if a.column == b.column { self.between_peers(a, b) } else { self.between_columns(a, b) }, is_reversed)
     }
 
-    fn between_peers(&self, a: Rect, b: Rect) -> Path {
+    fn between_peers(&self, &Seat { card: a, exit, .. }: &Seat, &Seat { card: b, .. }: &Seat) -> Path {
         if a.right() < b.x {
             return self.bend(a.right_middle(), b.left_middle());
         }
         if b.right() < a.x {
             return self.bend(a.left_middle(), b.right_middle());
+        }
+        if self.has_trunks {
+            return self.along_trunk(a.right_middle(), exit, b.right_middle());
         }
         // The ends are off the middle, where the links to other columns are.
         let shift = (b.y - a.y).signum() * a.h / 4.0;
@@ -107,22 +124,48 @@ impl Router {
     /// Returns a path that passes below the boxes of the columns in between.
     fn between_columns(&self, a: &Seat, b: &Seat) -> Path {
         let (from, to) = (a.port.right_middle(), b.port.left_middle());
-        let between =
-            || self.seats.iter().filter(|seat| a.column < seat.column && seat.column < b.column).map(|seat| seat.port);
+        if self.has_trunks && self.failover == Some(b.column) && a.column + 1 == b.column {
+            return self.along_trunk(from, a.exit, to);
+        }
+        let between = || self.seats.iter().filter(|seat| a.column < seat.column && seat.column < b.column);
+        let (exit, entry) = (Point::new(a.exit.max(from.x), from.y), Point::new(b.entry.min(to.x), to.y));
+        let with_ends = |middle: Path| self.straight(&[from, exit]).then(&middle).then(&self.straight(&[entry, to]));
         let (Some(left), Some(right)) =
-            (between().map(|port| port.x).reduce(f64::min), between().map(Rect::right).reduce(f64::max))
+            (between().map(|seat| seat.entry).reduce(f64::min), between().map(|seat| seat.exit).reduce(f64::max))
         else {
-            return self.bend(from, to);
+            return with_ends(self.bend(exit, entry));
         };
         let mut y = from.y;
         let obstacle = |y: f64| {
             let lane = Rect { x: left, y: y - CLEARANCE + 0.5, w: right - left, h: 2.0 * CLEARANCE - 1.0 };
-            between().chain(self.buttons.iter().copied()).find(|other| other.overlaps(lane))
+            between().map(|seat| seat.port).chain(self.buttons.iter().copied()).find(|other| other.overlaps(lane))
         };
         while let Some(other) = obstacle(y) {
             y = other.bottom() + CLEARANCE;
         }
-        self.bend(from, Point::new(left, y)).then(&self.bend(Point::new(right, y), to))
+        with_ends(self.bend(exit, Point::new(left, y)).then(&self.bend(Point::new(right, y), entry)))
+    }
+
+    /// Returns a path that crosses the flow on the trunk in the gap that begins at `exit`.
+    fn along_trunk(&self, from: Point, exit: f64, to: Point) -> Path {
+        let (x, corner) = (exit + (self.column_gap / 2.0).min(20.0), ((to.y - from.y) / 2.0).clamp(-4.0, 4.0));
+        let beside = |end: Point| Point::new(x + (end.x - x).signum() * corner.abs(), end.y);
+        self.straight(&[
+            from,
+            beside(from),
+            Point::new(x, from.y + corner),
+            Point::new(x, to.y - corner),
+            beside(to),
+            to,
+        ])
+    }
+
+    fn straight(&self, corners: &[Point]) -> Path {
+        Path::through(&corners.iter().map(|corner| self.turn(*corner)).collect::<Vec<_>>())
+    }
+
+    fn turn(&self, point: Point) -> Point {
+        if self.is_upright { Point::new(point.y, point.x) } else { point }
     }
 
     /// Returns an S-curve that leaves and arrives along the flow.
@@ -132,7 +175,7 @@ impl Router {
     }
 
     fn cubic(&self, points: [Point; 4]) -> Path {
-        let [from, a, b, to] = points.map(|point| if self.is_upright { Point::new(point.y, point.x) } else { point });
+        let [from, a, b, to] = points.map(|point| self.turn(point));
         Path::cubic(from, a, b, to)
     }
 }

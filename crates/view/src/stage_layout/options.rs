@@ -56,6 +56,26 @@ impl StageOptions {
         }
     }
 
+    /// Gives these machines of a service a card of their own, even if their tier is collapsed.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_open(mut self, machines: &[MachineId]) -> Self {
+        if let Some(plan) = &mut self.service {
+            plan.open = machines.to_vec();
+        }
+        self
+    }
+
+    /// Leaves no room for the buttons that add to a service.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn read_only(mut self) -> Self {
+        if let Some(plan) = &mut self.service {
+            plan.is_editable = false;
+        }
+        self
+    }
+
     pub(crate) fn without_partition(self) -> Self {
         Self { sides: Vec::new(), ..self }
     }

@@ -45,8 +45,7 @@ fn synchronous_replication_saves_what_asynchronous_loses() {
         let lab = Lab::open(&format!("?lang={lang}&scenario=async-loss&at=28s"), DESKTOP);
         compare(&lab, name);
         lab.get("parting").wait();
-        // Both runs start at the first one's time.
-        lab.get("to-end").click();
+        lab.wait_until("the comparison opens on its result", || lab.clock() > 40.0);
         explains(&lab, "w-figures");
         explains(&lab, "tale-1");
         lab.assert_accessible("two runs side by side");

@@ -22,6 +22,7 @@ mod hosts;
 mod import;
 mod languages;
 mod layout;
+mod legibility;
 mod lesson_layout;
 mod lesson_links;
 mod lessons;

@@ -1,4 +1,4 @@
-//! The stage of a service: its zones' buttons and its load slider.
+//! The stage of a service: its zones' buttons, its collapsed cards and its load slider.
 
 use ha_lab_browser::key;
 use ha_lab_e2e::{DESKTOP, Lab, PHONE};
@@ -20,6 +20,20 @@ fn one_click_cuts_two_zones_and_another_fails_one() {
     wait_for("zone-1", "down");
     lab.get("zone-down-1").click();
     wait_for("zone-1", "up");
+    lab.close();
+}
+
+#[test]
+fn the_keyboard_opens_a_collapsed_card_and_kills_one_of_its_machines() {
+    let lab = Lab::open_simple("?lang=en&scenario=three-zones&at=2s", PHONE);
+    lab.pause();
+    let cards = lab.machines("").len();
+    lab.browser.eval("document.querySelector('.s-card.collapsed button').focus()");
+    lab.browser.press(&[key::ENTER]);
+    lab.wait_until("the card is open", || lab.machines("").len() > cards);
+    lab.browser.press(&[key::TAB]);
+    lab.browser.press(&[key::ENTER]);
+    lab.wait_until("one machine is down", || lab.machines("[data-state='down']").len() == 1);
     lab.close();
 }
 

@@ -18,12 +18,19 @@ fn synchronous_replication_saves_what_asynchronous_loses() {
         compare(&mut page, name);
         page.wait_for("first-difference", "00:11.");
         assert!(page.has("parting"));
-        page.click("to-end");
+        page.wait_until("the result is shown", |page| page.text("tale-1") != page.text("tale-2"));
         let row = page.get("w-figures").all(|it| it.tag() == "tr" && it.text().starts_with(label)).remove(0);
         let cells = row.all(|it| it.tag() == "td");
         assert!(cells[0].text().parse::<u32>().unwrap() > 0 && cells[2].text().contains('−'), "{}", row.text());
-        assert_ne!(page.text("tale-1"), page.text("tale-2"));
     }
+}
+
+#[test]
+fn a_comparison_that_starts_before_the_fault_opens_on_its_result() {
+    let mut page = Headless::open("?lang=en&scenario=async-loss&at=2s");
+    compare(&mut page, "Replication: Synchronous");
+    page.wait_for("first-difference", "00:11.");
+    page.assert_says("w-figures", "better");
 }
 
 #[test]

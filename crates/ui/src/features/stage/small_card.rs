@@ -77,7 +77,7 @@ fn member(lab: &Lab, card: &SmallCard, member: &Member, effects: &Callback<Effec
     let target = Target::of(&lab.player().world().config().layout, machine);
     let (id, class, icon, verb, action) = match card.health {
         Health::Down => ("restart", "go", Icon::Refresh, t.restart_node, Action::Restart { on: target }),
-        _ => ("kill", "kill", Icon::Cross, t.kill, Action::MachineCrash { on: target }),
+        _ => ("kill", "kill", Icon::Power, t.kill, Action::MachineCrash { on: target }),
     };
     let (test_id, title) = (format!("{id}-{number}"), format!("{verb}: {name}"));
     let kill = Button { test_id, class, icon: Some(icon), title: &title, ..Button::default() };

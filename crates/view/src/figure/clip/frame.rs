@@ -14,6 +14,7 @@ use crate::figure::{FigureOptions, heading, legend};
 use crate::legend::Key;
 use crate::narration::{Narration, Progress};
 use crate::partition::Cuts;
+use crate::service_stage::{Condition, conditions};
 use crate::{Icon, Point, Rect, RouterKind, Shape, StageLayout, StageOptions, Zoom, fit_stage, is_probe_message, mark};
 
 /// The measures of the wide or the narrow layout. A frame is laid out at `width`, and then scaled to its size in pixels.
@@ -36,8 +37,6 @@ const STEPS_HEIGHT: f64 = 34.0;
 const LEGEND_HEIGHT: f64 = 22.0;
 /// What the stage gets beyond its usual height, so that messages can be followed along its wires.
 const WIRE_HEIGHT: f64 = 32.0;
-/// The height of a service in the wide layout, without [`WIRE_HEIGHT`].
-const SERVICE_HEIGHT: f64 = 330.0;
 
 /// Returns the caption's text.
 pub(super) fn caption_of(narration: &Narration, lang: Lang, names: &Names) -> String {
@@ -49,9 +48,8 @@ fn lay_out(player: &Player, names: &Names, width: f64, height: f64) -> (StageLay
     let (config, mut options) = (player.world().config(), StageOptions::of(player, names, true));
     options.without_buttons = true;
     if options.service.is_some() {
-        let limit = if width < WIDE.width { 0.0 } else { SERVICE_HEIGHT };
-        let size = (width, if height > 0.0 { height } else { limit });
-        return fit_stage(&config.layout, RouterKind::from(&config.router), size, &options, Zoom::WHOLE);
+        let (size, zoom) = ((width, height), Zoom::WHOLE);
+        return fit_stage(&config.layout, RouterKind::from(&config.router), size, &options.read_only(), zoom);
     }
     let at_height =
         |height| StageLayout::with_options(&config.layout, RouterKind::from(&config.router), (width, height), &options);
@@ -64,8 +62,8 @@ fn lay_out(player: &Player, names: &Names, width: f64, height: f64) -> (StageLay
 pub(super) struct Extent {
     format: Format,
     height: f64,
-    /// The cuts and the number of machines at the last measurement. The layout changes only with these.
-    measured_for: (Cuts, usize),
+    /// The cuts and the machines' conditions at the last measurement. The layout changes only with these.
+    measured_for: (Cuts, Vec<Condition>),
     shapes: BTreeSet<Shape>,
     /// The last layout, and the keys that any frame uses.
     stage: Option<StageLayout>,
@@ -88,7 +86,7 @@ impl Extent {
     /// Makes space for the stage at the playhead.
     pub(super) fn include(&mut self, player: &Player, names: &Names, lang: Lang) {
         let world = player.world();
-        let current = (Cuts::of(world), world.config().layout.machines());
+        let current = (Cuts::of(world), conditions(world));
         if current != self.measured_for {
             let (stage, scale) = lay_out(player, names, self.format.width, 0.0);
             (self.height, self.measured_for) = (self.height.max(stage.height * scale + WIRE_HEIGHT), current);

@@ -211,7 +211,7 @@ impl Source<'_> {
         let workers = app.worker().options().servers;
         let hop = Hop::ALL.iter().find(|hop| 2 * app.workers_waiting_on(**hop) > usize::from(workers))?;
         let line = mechanism::waits_for(self.lang, *hop);
-        let fits = crate::figure::width(&line, TextStyle::plain(11.0, "")) <= self.stage.rect(machine).w - 14.0;
+        let fits = super::fits(&line, self.stage.rect(machine).w - 14.0, TextStyle::plain(0.0, ""));
         (fits && app.worker().queued() > u16::from(workers)).then_some(line)
     }
 

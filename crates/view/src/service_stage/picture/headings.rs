@@ -11,8 +11,9 @@ use ha_lab_text::{length, rates, service_stage as say, tiers};
 
 use super::{Label, Source};
 use crate::Rect;
-use crate::figure::{TextStyle, width};
+use crate::figure::TextStyle;
 use crate::service_stage::Column;
+use crate::service_stage::measures::BUTTON;
 
 /// The heading of a column.
 #[derive(Clone, Debug)]
@@ -34,6 +35,14 @@ pub struct Heading {
     pub is_failing: bool,
 }
 
+impl Heading {
+    /// Whether its texts are side by side, instead of one below the other.
+    #[doc(hidden)]
+    pub fn is_row(&self) -> bool {
+        self.rect.h <= BUTTON
+    }
+}
+
 /// Returns the texts whose condition holds.
 fn those(texts: &[(bool, &str)]) -> Vec<String> {
     texts.iter().filter(|(applies, _)| *applies).map(|(_, text)| (*text).to_owned()).collect()
@@ -53,7 +62,6 @@ impl Source<'_> {
             tier => (tier.descriptor().id, tiers::heading(lang, tier, self.world.config())),
         };
         let (bold, small) = (TextStyle::bold(13.0, ""), TextStyle::plain(11.5, ""));
-        let beside_title = if self.service.is_upright { 1.15 * width(title, bold) + 20.0 } else { 0.0 };
         let (rate, calls) = self.steady_calls(&|counts| match column.tier {
             Tier::Clients => counts.calls_from(&column.machines),
             _ => counts.calls_to(&column.machines),
@@ -68,15 +76,11 @@ impl Source<'_> {
             metrics.extend(calls.mean_response_us().map(|us| say::latency(lang, us)));
         }
         let settings = if column.is_failover { self.failover_settings() } else { self.settings(column.tier) };
-        Heading {
-            id,
-            tier: column.tier,
-            rect,
-            title: self.label(title, rect.w, bold),
-            subtitle: self.list(&settings, rect.w - beside_title, small),
-            metrics: self.list(&metrics, rect.w, small),
-            is_failing: calls.failed * 100 > ended,
-        }
+        let title = self.label(title, rect.w, bold);
+        let beside = |used: f64| if rect.h <= BUTTON { rect.w - 28.0 - used } else { rect.w };
+        let metrics = self.list(&metrics, beside(title.width(true)), small);
+        let subtitle = self.list(&settings, beside(title.width(true) + metrics.width(false)), small);
+        Heading { id, tier: column.tier, rect, title, subtitle, metrics, is_failing: calls.failed * 100 > ended }
     }
 
     /// Returns a tier's main settings, the most important first.

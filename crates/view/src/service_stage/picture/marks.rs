@@ -9,7 +9,6 @@ use crate::{Rect, tenths};
 const EMPTY: &str = "--wire";
 /// The narrowest slot. More slots than fit are drawn as a bar.
 const MIN_PITCH: f64 = 4.0;
-const DOT_PITCH: f64 = 8.0;
 
 /// A number of things, and their color.
 pub(super) type Group = (usize, &'static str);
@@ -46,7 +45,7 @@ fn boxes(rects: impl IntoIterator<Item = Rect>, colour: &'static str) -> Area {
 
 /// Returns the path data of a horizontal line with round ends. With a length of 0 it is a dot.
 fn capsule(x: f64, y: f64, length: f64, r: f64) -> String {
-    let [x, top, bottom, end] = [x, y - r, y + r, x + length].map(tenths);
+    let [x, top, bottom, end, r] = [x, y - r, y + r, x + length, r].map(tenths);
     format!("M{x} {top}H{end}A{r} {r} 0 0 1 {end} {bottom}H{x}A{r} {r} 0 0 1 {x} {top}z")
 }
 
@@ -108,10 +107,11 @@ fn slots(groups: &[Group], all: usize, area: Rect) -> Vec<Area> {
 }
 
 fn dots(groups: &[Group], area: Rect) -> Vec<Area> {
-    let (radius, length, y) = (area.h / 2.0, area.w - area.h, area.centre().y);
-    let fitting = (length / DOT_PITCH) as usize + 1;
+    let (radius, y) = (area.h.min(16.0) / 2.0, area.centre().y);
+    let (length, pitch) = (area.w - 2.0 * radius, 1.45 * radius);
+    let fitting = (length / pitch) as usize + 1;
     let all = fitting.max(groups.iter().map(|(count, _)| count).sum());
-    let dot = |index: usize| capsule(area.x + radius + index as f64 * DOT_PITCH, y, 0.0, 3.3);
+    let dot = |index: usize| capsule(area.x + radius + index as f64 * pitch, y, 0.0, 0.6 * radius);
     let group = |(from, to, colour)| Area { d: (from * fitting / all..to * fitting / all).map(dot).collect(), colour };
     [Area { d: capsule(area.x + radius, y, length, radius), colour: "--line" }]
         .into_iter()

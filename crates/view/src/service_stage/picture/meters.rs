@@ -12,9 +12,9 @@ use ha_lab_text::{mechanism as say, service_stage};
 use super::marks::{Area, Marks};
 use super::{Label, Source};
 use crate::Rect;
-use crate::figure::{TextStyle, width};
+use crate::figure::TextStyle;
 use crate::legend::{ABANDONED, BUSY, hop_colour};
-use crate::service_stage::mechanism::{HEADER, Mechanism, ROW, per_row, room};
+use crate::service_stage::mechanism::{HEADER, Mechanism, TALL_ROW, per_row, room};
 
 const PADDING: f64 = 8.0;
 /// The number of cache entries that are drawn.
@@ -61,7 +61,7 @@ impl CallTime {
 
 /// Returns the first of these texts that fits into a line of a card, or else the last.
 pub(super) fn first_fitting(texts: &[String], max_width: f64) -> String {
-    let fits = |text: &&String| width(text, TextStyle::plain(11.0, "")) <= max_width;
+    let fits = |text: &&String| super::fits(text, max_width, TextStyle::plain(0.0, ""));
     texts.iter().find(fits).or(texts.last()).cloned().unwrap_or_default()
 }
 
@@ -69,19 +69,20 @@ impl Source<'_> {
     /// Returns as many of a machine's mechanisms as its card has room for.
     pub(super) fn meters(&self, machine: MachineId, mechanisms: &[Mechanism], card: Rect) -> Vec<Meter> {
         let columns = per_row(card.w);
+        let row = ((card.h - HEADER) / mechanisms.len().min(room(card)).div_ceil(columns).max(1) as f64).min(TALL_ROW);
         let w = (card.w - PADDING) / columns as f64 - PADDING;
         let meter = |(index, reading): (usize, Reading)| {
             let rect = Rect {
                 x: PADDING + (index % columns) as f64 * (w + PADDING),
-                y: HEADER - 3.0 + (index / columns) as f64 * ROW,
+                y: HEADER - 3.0 + (index / columns) as f64 * row,
                 w,
-                h: ROW,
+                h: row,
             };
             Meter {
                 rect,
                 label: self.label(&reading.text, w, TextStyle::plain(11.5, "")),
                 ink: if reading.is_alarming { "--down" } else { "--muted" },
-                areas: reading.marks.draw(Rect { y: rect.y + 16.0, h: 11.0, ..rect }),
+                areas: reading.marks.draw(Rect { y: rect.y + 16.0, h: row - 20.0, ..rect }),
             }
         };
         mechanisms

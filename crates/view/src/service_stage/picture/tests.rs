@@ -7,7 +7,7 @@ use serde_json::json;
 use super::*;
 use crate::figure::{self, FigureOptions, Palette};
 use crate::service_stage::moving;
-use crate::service_stage::tests::{LAPTOP, PHONE, lay_out, service, services, start};
+use crate::service_stage::tests::{HALF, LAPTOP, LESSON, PHONE, built_in_services, lay_out, service, services, start};
 use crate::{Shape, Tone};
 
 fn picture_at(player: &Player, size: (f64, f64), lang: Lang) -> Picture {
@@ -74,7 +74,7 @@ fn the_buttons_of_zones_undo_themselves() {
     let etcd = json!({"system": {"cluster": {"members": 5, "data": "through_the_log"}}, "router": "discovery"});
     let mut player = start(&etcd, 2);
     let notes = |player: &Player| picture(player).zones.into_iter().map(|zone| zone.note.text).collect::<Vec<_>>();
-    for expected in [["3/5: majority · east", "2/5: no majority"], ["east", "east"]] {
+    for expected in [["3/5: majority", "2/5: no majority"], ["east", "east"]] {
         let action = picture(&player).zone_links[0].toggle.clone().unwrap().0;
         act(&mut player, action, 500);
         assert_eq!(notes(&player), expected);
@@ -132,38 +132,91 @@ fn moving_marks_are_a_steady_sample_of_the_trace() {
     }
 }
 
+/// Returns the texts that are too small on the screen, too long for their place, or on top of another.
+fn illegible(player: &Player, size: (f64, f64), lang: Lang) -> Vec<String> {
+    let ((stage, scale), picture) = (lay_out(player, size), picture_at(player, size, lang));
+    let mut found = Vec::new();
+    let mut check = |label: &Label, is_bold: bool, max_width: f64| {
+        if label.width(is_bold) > max_width + 0.01 || label.size * scale < MIN_FONT_SIZE {
+            found.push(label.text.clone());
+        }
+    };
+    for card in &picture.cards {
+        check(&card.name, true, card.rect.w - 28.0);
+        check(&card.line, false, (card.rect.w - 12.0) * if card.wraps() { 1.7 } else { 1.0 });
+        card.meters.iter().for_each(|meter| check(&meter.label, false, meter.rect.w));
+    }
+    for heading in &picture.headings {
+        check(&heading.title, true, heading.rect.w);
+        check(&heading.subtitle, false, heading.rect.w);
+        check(&heading.metrics, false, heading.rect.w);
+    }
+    for zone in &picture.zones {
+        check(&zone.name, true, zone.label.w - 12.0);
+        check(&zone.note, false, zone.label.w - 12.0);
+    }
+    picture.zone_links.iter().for_each(|link| check(&link.label, false, link.place.button.w - 30.0));
+    let mut taken: Vec<Rect> = picture.headings.iter().map(|heading| heading.rect).collect();
+    taken.extend(picture.zones.iter().map(|zone| zone.label));
+    for card in &picture.cards {
+        for (text, pill) in
+            [card.failure.clone().zip(card.failure_rect()), card.tag.clone().zip(card.tag_rect())].into_iter().flatten()
+        {
+            if pill.x < 0.0 || pill.right() > stage.width || taken.iter().any(|other| other.overlaps(pill)) {
+                found.push(text);
+            }
+            taken.push(pill);
+        }
+    }
+    found
+}
+
 #[test]
-fn no_text_is_clipped_during_a_failure() {
-    let mut clipped = std::collections::BTreeSet::new();
+fn every_built_in_service_is_legible_through_its_faults() {
+    let mut found = std::collections::BTreeSet::new();
+    for (name, mut player) in built_in_services() {
+        for ms in [1_000, 9_600, 1_900, 3_000] {
+            wait(&mut player, ms);
+            for (size, lang) in
+                [LAPTOP, LESSON, HALF, PHONE].into_iter().flat_map(|size| Lang::ALL.map(|lang| (size, lang)))
+            {
+                found.extend(illegible(&player, size, lang).iter().map(|text| format!("{name} at {size:?}: {text}")));
+            }
+        }
+    }
+    assert!(found.is_empty(), "{found:#?}");
+}
+
+#[test]
+fn services_of_any_shape_are_legible_during_a_failure() {
+    let mut found = std::collections::BTreeSet::new();
     for (_, mut player) in services() {
         wait(&mut player, 300);
         act(&mut player, Action::MachineCrash { on: Target::Node(0) }, 900);
-        for (size, lang) in [LAPTOP, PHONE].into_iter().flat_map(|size| Lang::ALL.map(|lang| (size, lang))) {
-            let picture = picture_at(&player, size, lang);
-            let mut check = |label: &Label, max_width: f64| {
-                if width(&label.text, TextStyle::plain(label.size, "")) > max_width {
-                    clipped.insert(format!("{} at {size:?}", label.text));
-                }
-            };
-            for card in &picture.cards {
-                check(&card.name, card.rect.w - 30.0);
-                check(&card.line, card.rect.w - 14.0);
-                card.meters.iter().for_each(|meter| check(&meter.label, meter.rect.w));
-            }
-            for heading in &picture.headings {
-                for label in [&heading.title, &heading.subtitle, &heading.metrics] {
-                    check(label, heading.rect.w);
-                }
-            }
-            for zone in &picture.zones {
-                check(&zone.name, zone.label.w - 12.0);
-                check(&zone.note, zone.label.w - 12.0);
-            }
-            picture.zone_links.iter().for_each(|link| check(&link.label, link.place.button.w - 30.0));
-            assert!(picture.cards.iter().any(|card| card.tone == Tone::Down));
+        // More zones than three are wider than a phone, and scaled down.
+        let sizes = if player.scenario().network.zones.len() > 3 { &[LAPTOP][..] } else { &[LAPTOP, PHONE] };
+        for (size, lang) in sizes.iter().flat_map(|size| Lang::ALL.map(|lang| (*size, lang))) {
+            found.extend(illegible(&player, size, lang).iter().map(|text| format!("{text} at {size:?}")));
         }
+        assert!(picture(&player).cards.iter().any(|card| card.tone == Tone::Down));
     }
-    assert!(clipped.is_empty(), "{clipped:#?}");
+    assert!(found.is_empty(), "{found:#?}");
+}
+
+#[test]
+fn a_collapsed_card_sums_up_its_machines() {
+    let summary = |player: &Player| {
+        let picture = picture(player);
+        let card = picture.cards.iter().find(|card| card.detail.starts_with("app-1")).unwrap();
+        assert_eq!(picture.summary(card).unwrap().bars.len(), 3);
+        card.line.text.clone()
+    };
+    let mut player = built_in_at("three-zones", 9_000);
+    let apps = player.world().config().layout.service.apps[..3].to_vec();
+    let rate = crate::tier_facts::steady_calls(&player, &|counts| counts.calls_to(&apps)).0;
+    assert!(rate > 10 && summary(&player) == format!("{rate} req/s"));
+    wait(&mut player, 2_000);
+    assert_eq!(summary(&player), "Down");
 }
 
 #[test]

@@ -11,7 +11,7 @@ use super::{Source, ZoneLink};
 use crate::service_stage::ServiceStage;
 use crate::{Link, Path, Point, Rect, current_routes};
 
-/// The most idle links that are drawn. If there are more, none is.
+/// The most idle links that are drawn. If there are more, none is. Those between zones never are.
 const MAX_IDLE: usize = 14;
 /// The most links between peers that are all drawn. If there are more, only those of a master or leader are.
 const MAX_PEERS: usize = 28;
@@ -88,7 +88,7 @@ pub(in crate::service_stage) fn barrier(service: &ServiceStage, path: &Path) -> 
 fn with_gap(path: &Path, share: f64) -> String {
     let half = (GAP / 2.0 / path.length().max(1.0)).min(0.2);
     let part = |from: f64, to: f64| {
-        let points: Vec<Point> = (0..=16).map(|step| path.at(from + (to - from) * f64::from(step) / 16.0).0).collect();
+        let points: Vec<Point> = (0..=40).map(|step| path.at(from + (to - from) * f64::from(step) / 40.0).0).collect();
         Path::through(&points).d
     };
     part(0.0, share - half) + &part(share + half, 1.0)
@@ -98,16 +98,24 @@ impl Source<'_> {
     pub(super) fn wires(&self, zone_links: &[ZoneLink]) -> Vec<Wire> {
         let (routes, links) = (current_routes(self.world), &self.stage.links);
         let traffic: Vec<(WireState, u64)> = links.iter().map(|link| self.traffic(link, &routes)).collect();
-        let count = |wanted| traffic.iter().filter(|(state, _)| *state == wanted).count();
+        let zone = |machine| self.service.zones.iter().position(|zone| zone.machines.contains(&machine));
+        let is_local = |link: &Link| zone(link.pairs[0].0).zip(zone(link.pairs[0].1)).is_none_or(|(a, b)| a == b);
+        let count = |wanted| {
+            let is_counted = |link: &Link| wanted != WireState::Idle || is_local(link);
+            links.iter().zip(&traffic).filter(|(link, (state, _))| *state == wanted && is_counted(link)).count()
+        };
         let (are_few_idle, are_few_peers) = (count(WireState::Idle) <= MAX_IDLE, count(WireState::Peers) <= MAX_PEERS);
         let is_partitioned = !self.sides.is_empty() || zone_links.iter().any(|link| link.is_cut);
         let leads = |id: MachineId| self.process(id).is_some_and(|node| node.leads().or(node.masters()).is_some());
+        let is_leaders = |link: &Link| link.pairs.iter().any(|(a, b)| leads(*a) || leads(*b));
         let wire = |(index, (link, (usual, sent))): (usize, (&Link, &(WireState, u64)))| {
             let damage = self.damage(link);
             let handle = damage.filter(|_| !is_partitioned).map(|_| link.handle);
             let is_drawn = match usual {
-                WireState::Idle => are_few_idle,
-                WireState::Peers => are_few_peers || link.pairs.iter().any(|(a, b)| leads(*a) || leads(*b)),
+                WireState::Idle => are_few_idle && is_local(link),
+                // The line between two zones shows that these are cut.
+                WireState::Peers if damage.is_some() && is_partitioned && !is_local(link) => is_leaders(link),
+                WireState::Peers => are_few_peers || is_leaders(link),
                 _ => true,
             };
             let state = damage.unwrap_or(*usual);
@@ -125,7 +133,9 @@ impl Source<'_> {
         };
         let mut wires: Vec<Wire> = links.iter().zip(&traffic).enumerate().filter_map(wire).collect();
         // Where links share a lane, the one that carries requests is on top.
-        ha_lab_systems::sort::by_key(&mut wires, |wire| traffic[wire.link].0 as u8);
+        ha_lab_systems::sort::by_key(&mut wires, |wire| {
+            2 * traffic[wire.link].0 as u8 + u8::from(wire.state != WireState::Cut)
+        });
         wires
     }
 

@@ -6,9 +6,10 @@ use ha_lab_systems::ha::Node;
 use ha_lab_systems::ha::service::Tier;
 use ha_lab_text::{length, service_stage as say, zone_choice};
 
-use super::{Label, Source};
+use super::{Label, Source, fits};
 use crate::figure::TextStyle;
 use crate::partition::Heading;
+use crate::service_stage::measures::BUTTON;
 use crate::service_stage::{ZoneBox, ZoneLinkBox};
 use crate::{Health, Rect};
 
@@ -34,6 +35,14 @@ pub struct Zone {
     pub toggle: Option<(Action, String)>,
     /// The action that moves all traffic to it, or back to all zones, with a description. `None` if nothing can move traffic there.
     pub traffic: Option<(Action, String)>,
+}
+
+impl Zone {
+    /// Whether its name, note and buttons are side by side, instead of one below the other.
+    #[doc(hidden)]
+    pub fn is_row(&self) -> bool {
+        self.label.h <= BUTTON
+    }
 }
 
 /// The link between two zones.
@@ -77,7 +86,7 @@ impl Source<'_> {
         let region = self.player.scenario().network.geography.as_ref().map_or("", |geography| geography.region(zone));
         let notes: Vec<String> =
             [state, region].into_iter().filter(|note| !note.is_empty()).map(str::to_owned).collect();
-        let (name, max_width) = (self.names.zone(lang, zone), place.label.w - 12.0);
+        let (name, max_width) = (self.names.zone(lang, zone), (place.label.w - 12.0).min(220.0));
         let toggle = if is_down { Action::ZoneUp { zone } } else { Action::ZoneDown { zone } };
         let traffic =
             |has_all: bool| (Action::MoveTraffic { zone: (!has_all).then_some(zone) }, say::move_traffic(lang, &name));
@@ -145,9 +154,12 @@ impl Source<'_> {
             self.label(&state, max_width, style)
         } else {
             let with_names = format!("{} – {} · {state}", self.zone_name(a), self.zone_name(b));
-            let label = self.label(&with_names, max_width, style);
-            let with_numbers = || self.list(&[format!("{} – {}", a + 1, b + 1), state.clone()], max_width, style);
-            if label.size > super::MIN_FONT_SIZE { label } else { with_numbers() }
+            let with_numbers = [format!("{} – {}", a + 1, b + 1), state];
+            self.list(
+                if fits(&with_names, max_width, style) { std::slice::from_ref(&with_names) } else { &with_numbers },
+                max_width,
+                style,
+            )
         };
         let names = [a, b].map(|zone| self.names.zone(lang, zone));
         let toggle = (!pairs.is_empty()).then(|| (action, say::toggle_link(lang, [&names[0], &names[1]], is_cut)));

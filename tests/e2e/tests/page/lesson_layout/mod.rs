@@ -3,8 +3,8 @@
 use ha_lab_e2e::{Lab, Size};
 use ha_lab_test_support::sampling::sample_or;
 
-const LAPTOP: Size = Size { width: 1366, height: 768 };
-const PHONE: Size = Size { width: 375, height: 740 };
+pub const LAPTOP: Size = Size { width: 1366, height: 768 };
+pub const PHONE: Size = Size { width: 375, height: 740 };
 
 /// The lessons that `./dev test` walks.
 const SAMPLE: [&str; 2] = ["who-may-write", "1-availability"];
@@ -34,6 +34,7 @@ fn walk(size: Size, languages: &[&str], is_selected: impl Fn(&str) -> bool) {
         for lang in languages {
             lab.visit(&format!("?lang={lang}&lesson={name}"));
             lab.get("lesson-step").wait();
+            lab.browser.eval(crate::legibility::CHECK);
             lab.browser.eval(WALK);
             for step in 1.. {
                 let result = lab.browser.eval_async(&format!("return await checkStep({step})"));
@@ -45,7 +46,7 @@ fn walk(size: Size, languages: &[&str], is_selected: impl Fn(&str) -> bool) {
             }
         }
     }
-    assert!(problems.is_empty(), "out of view or covered:\n{}", problems.join("\n"));
+    assert!(problems.is_empty(), "out of view, covered or illegible:\n{}", problems.join("\n"));
     lab.close();
 }
 

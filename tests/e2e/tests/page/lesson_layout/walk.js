@@ -21,9 +21,9 @@ function isVisible(element) {
 }
 
 // A pick button may cover a machine, so machines only have to be inside the stage.
-// On a phone, a service that would be too small to read scrolls in a frame on the stage.
+// A service never shrinks its text. If it is too high, as on a phone, it scrolls in a frame on the stage.
 function isOnStage(machine) {
-  const scroller = innerWidth < 600 ? machine.closest(".s-frame.scrolls") : null;
+  const scroller = machine.closest(".s-frame.scrolls");
   if (scroller) return isInside(machine, machine.closest(".picture")) && isInside(scroller, machine.closest("main"));
   return isInside(machine, machine.closest("main"));
 }
@@ -62,7 +62,7 @@ function hidden() {
   const place = JSON.stringify(get("lesson-next").getBoundingClientRect());
   window.mainButtonPlace ??= place;
   if (place !== window.mainButtonPlace) found.push("the main button's place");
-  return found;
+  return [...found, ...illegible()];
 }
 
 // The picture follows a change of its space a few frames later, so only what stays hidden is a problem.

@@ -7,7 +7,7 @@ mod zones;
 use ha_lab_engine::scenario::Action;
 use ha_lab_text::service_stage::metrics_tip;
 use ha_lab_view::service_stage::{Heading, Label, Picture, Wire};
-use ha_lab_view::{Rect, tenths, whole};
+use ha_lab_view::{Rect, fixed, tenths, whole};
 use yew::{Callback, Html, html};
 
 use self::slider::LoadSlider;
@@ -19,15 +19,21 @@ use crate::widgets::styles::{Styles, class_list, position_style};
 
 const STYLES: &str = include_str!("../../../../../../assets/styles/service-stage.css");
 
-/// Renders the picture, which has this inline style.
+/// Renders the picture. In a single column, it has this inline style, and scrolls with the page.
 #[inline(never)]
 pub fn view(lab: &Lab, style: String, effects: &Callback<Effect>, slots: Slots) -> Html {
-    if lab.is_half() || !(lab.is_stage_only() || lab.env().is_lesson) {
+    if lab.env().narrow && !lab.env().is_lesson {
         return picture(lab, style, effects, slots);
     }
-    // These pages don't scroll, so a picture that is too high scrolls by itself.
-    let scrolls = lab.plan().height * lab.scale() > lab.env().available.1 + 1.0;
-    let style = format!("{style};margin-bottom:{}px", whole(lab.plan().height * (lab.scale() - 1.0).min(0.0)));
+    let (plan, scale) = (lab.plan(), lab.scale());
+    // The margins make the picture take the room that it has when it is scaled.
+    let [width, height, right, bottom] =
+        [plan.width, plan.height, plan.width * (scale - 1.0), (plan.height * (scale - 1.0)).floor()].map(whole);
+    let style = format!(
+        "flex:none;width:{width}px;height:{height}px;margin:0 {right}px {bottom}px 0;--k:{};transform:scale(var(--k))",
+        fixed(scale, 3)
+    );
+    let scrolls = plan.height * scale > lab.env().available.1 + 1.0;
     html! { <div class={class_list(&[("s-frame", true), ("scrolls", scrolls)])}>{ picture(lab, style, effects, slots) }</div> }
 }
 
@@ -53,7 +59,7 @@ fn picture(lab: &Lab, style: String, effects: &Callback<Effect>, slots: Slots) -
             <>{ for picture.headings.iter().map(|each| heading(lab, each, effects)) }</>
             <LoadSlider load={picture.load.clone()} name={lab.lang().service_stage().load} enabled={has_controls(lab)}
                 effects={effects.clone()} />
-            <>{ for picture.cards.iter().map(|each| card::view(lab, each, effects)) }</>
+            <>{ for picture.cards.iter().map(|each| card::view(lab, each, picture.summary(each), effects)) }</>
             { super::assumed::view(lab) }
             { zones::controls(lab, &picture, effects) }
             <>{ for handles }</>
@@ -105,7 +111,8 @@ fn opener(lab: &Lab, (menu, test_id): (Menu, String), content: Html, effects: &C
 fn heading(lab: &Lab, heading: &Heading, effects: &Callback<Effect>) -> Html {
     let name = html! { <>{ label("s-title", &heading.title) }{ label("s-subtitle", &heading.subtitle) }</> };
     html! {
-        <div class={class_list(&[("s-tier", true), ("failing", heading.is_failing)])} style={position_style(heading.rect)}
+        <div class={class_list(&[("s-tier", true), ("in-row", heading.is_row()), ("failing", heading.is_failing)])}
+            style={position_style(heading.rect)}
             key={heading.id} data-testid={format!("tier-{}", heading.id)}>
             { opener(lab, (Menu::Tier(heading.tier), format!("tier-open-{}", heading.id)), name, effects) }
             <p title={metrics_tip(lab.lang())}>{ label("s-metrics", &heading.metrics) }</p>

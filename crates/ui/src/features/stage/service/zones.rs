@@ -52,8 +52,8 @@ fn zone(lab: &Lab, zone: &Zone, effects: &Callback<Effect>) -> Html {
     let machines =
         lab.plan().service.iter().flat_map(|service| &service.zones).filter(|place| place.zone == zone.index);
     html! {
-        <div class="s-zone-label" style={position_style(zone.label)} data-state={state(zone)}
-            data-testid={format!("zone-label-{}", zone.index)}>
+        <div class={class_list(&[("s-zone-label", true), ("in-row", zone.is_row())])} style={position_style(zone.label)}
+            data-state={state(zone)} data-testid={format!("zone-label-{}", zone.index)}>
             { opener(lab, (Menu::Zone(zone.index), format!("zone-open-{}", zone.index)), name, effects) }
             { label("s-note", &zone.note) }
             <span class="sr">{ lab.names().list(lab.lang(), machines.flat_map(|place| place.machines.iter().copied())) }</span>

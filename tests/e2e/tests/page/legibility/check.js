@@ -1,0 +1,74 @@
+// Finds text that is too small anywhere on the page, and text on the stage that is clipped or overlaps other text.
+
+const MIN_FONT_SIZE = 11;
+// A service's stage may not shorten any text. A database's may shorten a sentence, but not a name.
+const NEVER_CLIPPED = ".service *, .name, .name *, .who b, .site *";
+
+// Returns the factor by which transforms scale an element.
+function scaleOf(element) {
+  if (element instanceof SVGElement) return Math.hypot(element.getScreenCTM().a, element.getScreenCTM().b);
+  let scale = 1;
+  for (let each = element; each; each = each.parentElement) {
+    const { a, b } = new DOMMatrix(getComputedStyle(each).transform);
+    scale *= Math.hypot(a, b);
+  }
+  return scale;
+}
+
+// Returns each visible text, with its font size on the screen and the boxes of its lines.
+function texts() {
+  const found = [];
+  const walker = document.createTreeWalker(document.body, NodeFilter.SHOW_TEXT);
+  while (walker.nextNode()) {
+    const { parentElement: element, data } = walker.currentNode;
+    if (!data.trim() || element.closest(".sr") || !element.checkVisibility({ visibilityProperty: true, opacityProperty: true })) continue;
+    const range = new Range();
+    range.selectNode(walker.currentNode);
+    const lines = [...range.getClientRects()].filter((line) => line.width > 0);
+    const size = parseFloat(getComputedStyle(element).fontSize) * scaleOf(element);
+    if (lines.length > 0 && size > 0) found.push({ text: data.trim(), element, size, lines });
+  }
+  return found;
+}
+
+// Returns the box of a line's letters, as far as the elements on the stage that clip it let it show.
+function shownPart(line, { element, size }) {
+  const middle = (line.top + line.bottom) / 2;
+  const box = { left: line.left, right: line.right, top: middle - 0.4 * size, bottom: middle + 0.4 * size };
+  for (let each = element; !each.matches(".picture"); each = each.parentElement) {
+    if (getComputedStyle(each).overflow === "visible") continue;
+    const frame = each.getBoundingClientRect();
+    for (const side of ["left", "top"]) box[side] = Math.max(box[side], frame[side]);
+    for (const side of ["right", "bottom"]) box[side] = Math.min(box[side], frame[side]);
+  }
+  return box;
+}
+
+const overlap = (a, b) =>
+  Math.min(a.right, b.right) - Math.max(a.left, b.left) > 1 && Math.min(a.bottom, b.bottom) - Math.max(a.top, b.top) > 1;
+
+// A database's stage shrinks so that all its machines stay in view, as beside a lesson's text on a phone. Its fonts count at their
+// size before that. A service's stage has no such allowance.
+function minFontSize(element) {
+  const stage = element.closest(".picture:not(.service)");
+  return MIN_FONT_SIZE * Math.min(stage ? scaleOf(stage) : 1, 1) - 0.05;
+}
+
+window.illegible = () => {
+  const all = texts();
+  const problems = all
+    .filter(({ element, size }) => size < minFontSize(element))
+    .map(({ text, size }) => `"${text}" has ${size.toFixed(1)} px`);
+  const onStage = all.filter(({ element }) => element.closest("main .picture"));
+  for (const label of onStage) label.shown = label.lines.map((line) => shownPart(line, label));
+  onStage.forEach(({ text, element, lines, shown }, index) => {
+    const stage = element.closest(".picture").getBoundingClientRect();
+    const isCut = (line, at) => shown[at].right - shown[at].left < line.width - 0.5 || shown[at].bottom <= shown[at].top;
+    const isOutside = ({ left, right }) => left < stage.left - 1 || right > stage.right + 1;
+    if (element.matches(NEVER_CLIPPED) && (lines.some(isCut) || shown.some(isOutside))) problems.push(`"${text}" is clipped`);
+    for (const other of onStage.slice(0, index)) {
+      if (shown.some((a) => other.shown.some((b) => overlap(a, b)))) problems.push(`"${text}" overlaps "${other.text}"`);
+    }
+  });
+  return [...new Set(problems)];
+};
