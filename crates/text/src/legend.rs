@@ -15,6 +15,7 @@ texts! {
     missing: "Missing here", "本机缺少";
     lost: "Lost write", "丢失的写入";
     diverged: "Will be discarded", "将被丢弃";
+    election_timeout: "Election timeout", "选举超时";
     lease: "Lease remaining", "租约剩余时间";
 }
 

@@ -30,7 +30,6 @@ texts! {
     picks_master: "picks the master", "负责选主";
     assigns_shards: "assigns shards", "负责分配分片";
     manager: "Manager", "管理器";
-    router: "Router", "路由";
 
     holds_vip: "holds the VIP", "持有 VIP";
     backup: "backup", "备用";

@@ -17,6 +17,7 @@ pub(crate) const ABANDONED: &str = "--edge";
 
 // The symbols, as path data around the origin.
 const SQUARE: &str = "M-5 -5h10v10h-10z";
+const SLOTS: &str = "M-7 -4h6v8h-6zM1 -4h6v8h-6z";
 const DOT: &str = "M-4.5 0a4.5 4.5 0 1 0 9 0a4.5 4.5 0 1 0 -9 0z";
 const BAR: &str = "M-7 -2.5h14v5h-14z";
 const HATCHED: &str = "M-5 -5h10v10h-10zM-5 1l6 -6M-1 5l6 -6";
@@ -71,8 +72,8 @@ fn of_service(world: &World<Ha>, stage: &StageLayout, service: &ServiceStage, na
     let (layout, t, mut keys) = (&world.config().layout, say::texts(lang), Vec::new());
     if let Some(servers) = service.with_workers(stage) {
         let is_used = !servers.is_empty();
-        let waits = |hop, callee: &str| key(SQUARE, hop_colour(hop), say::waits_for(lang, callee), is_used);
-        keys.push(key(SQUARE, BUSY, t.busy, is_used));
+        let waits = |hop, callee: &str| key(SLOTS, hop_colour(hop), say::waits_for(lang, callee), is_used);
+        keys.push(key(SLOTS, BUSY, t.busy, is_used));
         keys.extend(
             (!layout.service.apps.is_empty()).then(|| waits(Hop::Database, tiers::callee(lang, Hop::Database))),
         );
@@ -90,7 +91,7 @@ fn timer(world: &World<Ha>, lang: Lang) -> Option<&'static str> {
     match config.shape().decider {
         _ if config.layout.data.len() < 2 || config.shards() > 1 || !config.shape().has_roles() => None,
         Decider::Standby | Decider::Majority | Decider::Operator => Some(lang.edit().failure_timeout),
-        Decider::Members => Some(lang.edit().election_timeout),
+        Decider::Members => Some(say::texts(lang).election_timeout),
         Decider::Manager => Some(say::texts(lang).lease),
         _ => None,
     }

@@ -7,6 +7,9 @@ use ha_lab_engine::player::Player;
 use ha_lab_systems::measure::{Calls, Level, Share, TierCounts};
 use ha_lab_text::{Lang, rates as say};
 
+/// The rate from which a second without any calls is unlikely to be chance.
+const NEVER_ZERO: u64 = 5;
+
 /// Picks a number from the counts of one second.
 pub(crate) type Count<'a> = &'a dyn Fn(&TierCounts) -> u64;
 
@@ -19,22 +22,33 @@ fn load(player: &Player) -> Option<f64> {
 
 /// Returns the rate of the first number, and the sums of both, over the latest seconds in which the first was steady.
 fn steady(player: &Player, select: &dyn Fn(&TierCounts) -> (u64, u64)) -> (u64, u64, u64) {
+    let Some(tiers) = player.metrics_recorder().tiers() else { return (0, 0, 0) };
+    let latest = std::cell::OnceCell::new();
     let as_calls = |counts: &TierCounts| {
         let mut calls = Calls::default();
         (calls.sent, calls.served) = select(counts);
+        // A jump in failures ends the period. So does a second before the calls began, which would dilute a low rate.
+        calls.failed = if *latest.get_or_init(|| calls.sent) >= NEVER_ZERO && calls.sent == 0 { 1_000 } else { 0 };
         calls
     };
-    let tiers = player.metrics_recorder().tiers();
-    let (rate, sums) = tiers.map(|tiers| tiers.steady_calls(player.now(), &as_calls)).unwrap_or_default();
+    let (rate, sums) = tiers.steady_calls(player.now(), &as_calls);
     (rate, sums.sent, sums.served)
 }
 
-/// Returns the rate of some calls. If there is one for each of the users' requests, that is the load.
+/// Returns the rate of some calls. If there is one for each of the clients' attempts, that is the load with its retries.
 pub(crate) fn calls(player: &Player, sent: Count) -> u64 {
-    let (rate, calls, requests) = steady(player, &|counts| (sent(counts), counts.requests()));
+    let config = player.world().config();
+    let attempts = |counts: &TierCounts| match config.clients.attempts {
+        1 => counts.requests(),
+        _ => counts.calls_from(&config.layout.clients).sent.max(counts.requests()),
+    };
+    let (rate, calls, attempts) = steady(player, &|counts| (sent(counts), attempts(counts)));
+    let gets_all = calls > 0 && 25 * calls.abs_diff(attempts) <= attempts;
+    let expected = gets_all.then(|| with_retries(player).or_else(|| load(player))).flatten();
     // Just after a change of the load, the measured rate is still the old one.
-    let is_load = |load: &f64| 25 * calls.abs_diff(requests) <= requests && (rate as f64 - load).powi(2) <= 16.0 * load;
-    load(player).filter(|load| calls > 0 && is_load(load)).map_or(rate, |load| load.round() as u64)
+    expected
+        .filter(|expected| (rate as f64 - expected).powi(2) <= 16.0 * expected)
+        .map_or(rate, |expected| expected.round() as u64)
 }
 
 /// Returns the sums of `part` and `whole` over the latest seconds with a steady `part`, if the last one had any.
@@ -167,6 +181,9 @@ mod tests {
         let storm = at("retry-storm", 35);
         assert_eq!(texts(&storm)[1..], ["50/s sent by users", "0/s served"]);
         assert!((145.0..155.0).contains(&labels(&storm, Lang::En)[0].rate), "{:?}", texts(&storm));
+        let balancers = &storm.run().layout().service.load_balancers;
+        let at_balancer = calls(&storm, &|counts| counts.calls_to(balancers).sent);
+        assert_eq!(texts(&storm)[0], format!("{at_balancer}/s with retries"));
         // Three in ten requests call the dependency.
         let bulkhead = at("slow-dependency-bulkhead", 22);
         assert!((0.25..0.35).contains(&crate::fallback_share(&bulkhead).unwrap().fraction()));

@@ -3,6 +3,7 @@
 use ha_lab_engine::player::{Flight, Pace};
 use ha_lab_sim::{Loss, MachineId};
 use ha_lab_systems::ha::Part;
+use ha_lab_systems::ha::inspect::current_master;
 use ha_lab_text::gist;
 use litemap::LiteMap;
 
@@ -123,6 +124,10 @@ impl Picture<'_> {
             let at = Point::new(rect.centre().x, if is_client { rect.bottom() + LABEL_HEIGHT } else { rect.y });
             FailureLabel { machine, at, text: gist::failure(self.lang, failure, self.names) }
         };
-        failed_requests(self.player, window_us(self.player, speed_permille)).into_iter().map(label).collect()
+        let mut failures = failed_requests(self.player, window_us(self.player, speed_permille));
+        // The label would contradict the card of a node that has become master since.
+        failures
+            .retain(|(machine, why)| *why != gist::Failure::NotMaster || current_master(self.world) != Some(*machine));
+        failures.into_iter().map(label).collect()
     }
 }

@@ -19,6 +19,8 @@ const BELOW: f64 = 24.0;
 const OVERHANG: f64 = 12.0;
 /// The height of a rate's label.
 const LINE: f64 = 15.0;
+/// The room for the rates after the chart's end.
+const RATES_WIDTH: f64 = 185.0;
 /// The intervals between ticks, in milliseconds.
 const TICKS_MS: [u64; 23] = [
     1, 2, 5, 10, 20, 50, 100, 200, 500, 1_000, 2_000, 5_000, 10_000, 20_000, 30_000, 60_000, 120_000, 300_000, 600_000,
@@ -62,23 +64,25 @@ impl Timeline {
 
     /// Draws the timeline up to the playhead. `at` is its top left corner.
     pub(super) fn draw(&self, svg: &mut Svg, at: Point, w: f64, player: &Player) {
-        let (now, track) = (player.now(), Rect { x: at.x, y: at.y + ABOVE, w, h: self.height() - ABOVE - BELOW });
+        let for_rates = if self.top_rate.is_some() { (0.36 * w).min(RATES_WIDTH) } else { 0.0 };
+        let (now, track) =
+            (player.now(), Rect { x: at.x, y: at.y + ABOVE, w: w - for_rates, h: self.height() - ABOVE - BELOW });
         self.chart(svg, track, &player.metrics_recorder().traffic(now));
         self.ticks(svg, track);
         self.marks(svg, track, now);
         let x = self.x(track, now);
         svg.rect(Rect { x: x - 1.0, y: track.y - 2.0, w: 2.0, h: track.h + 2.0 }, 0.0, Paint::fill("--accent"));
         svg.circle(Point::new(x, track.bottom()), 5.5, Paint::fill("--accent").framed("--surface", 1.5));
-        self.rates(svg, track, player);
+        self.rates(svg, track, at.x + w + OVERHANG, player);
     }
 
     /// Draws the rates beside the playhead. Each is as level with its value as the others allow.
-    fn rates(&self, svg: &mut Svg, track: Rect, player: &Player) {
+    fn rates(&self, svg: &mut Svg, track: Rect, right: f64, player: &Player) {
         let Some(top_rate) = self.top_rate else { return };
         let (labels, x) = (rates::labels(player, svg.options.lang), self.x(track, player.now()));
         let style = |label: &rates::RateLabel| TextStyle::bold(12.0, label.series.ink());
         let widths: Vec<f64> = labels.iter().map(|label| svg.widest(&label.text, style(label)) + 6.0).collect();
-        let (is_before, mut free) = (widths.iter().any(|w| x + 8.0 + w > track.right()), track.y);
+        let (is_before, mut free) = (widths.iter().any(|w| x + 8.0 + w > right), track.y);
         for (index, (label, w)) in labels.iter().zip(widths).enumerate() {
             let level = track.bottom() - track.h * label.rate / top_rate - LINE / 2.0;
             let y = level.min(track.bottom() - (labels.len() - index) as f64 * LINE).max(free);

@@ -29,7 +29,9 @@ pub fn view(lab: &Lab) -> Html {
     let w = lab.lang().cluster_texts();
     html! {
         <>
-            { item(html! { <circle r="5" fill="var(--req)" /> }, t.legend_request) }
+            if lab.details() || config.clients.mean_gap_us.is_some() {
+                { item(html! { <circle r="5" fill="var(--req)" /> }, t.legend_request) }
+            }
             if lab.details() {
                 { item(html! { <circle r="4.2" fill="none" stroke="var(--req)" stroke-width="2" /> }, t.legend_answer) }
             }

@@ -5,6 +5,7 @@ use ha_lab_systems::ha::service::Fallbacks;
 use ha_lab_systems::measure::{Level, ServiceIncident};
 use ha_lab_systems::sort;
 use ha_lab_text::status;
+use ha_lab_view::figure::{self, TextStyle};
 use ha_lab_view::rates::{self, RateLabel};
 use ha_lab_view::{ChartKind, TimelineChart, whole};
 use yew::{Event, Html, html};
@@ -17,8 +18,8 @@ use crate::widgets::styles::class_list;
 
 /// The most incidents, and the most split brains, that are drawn.
 const MAX_SPANS: usize = 200;
-/// The width that the longest label of a rate needs.
-const RATE_LABEL_WIDTH: f64 = 175.0;
+/// The width that the label of a rate usually needs.
+const RATE_LABEL_WIDTH: f64 = 150.0;
 
 /// Renders the menu and the key of the chart, and in the simple view also the clock.
 pub fn heading(kind: ChartKind, lab: &Lab, link: &Link<Msg>) -> Html {
@@ -89,12 +90,11 @@ pub fn view(lab: &Lab, kind: ChartKind, chart: &TimelineChart, axis: Axis) -> Ht
         let class = if split.from > now { "split ahead" } else { "split" };
         html! { <i {class} style={span(split.from, split.until)} title={split_brain}>{ label }</i> }
     });
-    // A comparison and a small frame have no room for them.
-    let has_rates = kind == ChartKind::Requests && !lab.is_half() && !lab.is_small_frame();
+    let has_rates = kind == ChartKind::Requests && has_rates(lab);
     let labels = if has_rates { rates::labels(lab.player(), lab.lang()) } else { Vec::new() };
     let [top, bottom] = if labels.is_empty() { chart.axis_labels(lab.lang()) } else { [None, None] };
     html! {
-        <div class={class_list(&[("track", true), ("tall", has_rates && lab.plan().service.is_some())])}>
+        <div class={class_list(&[("track", true), ("tall", has_rates)])}>
             <i class={if kind == ChartKind::Requests { "served" } else { "measure" }}
                 style={format!("clip-path:{}", chart.area(scale))}></i>
             if let Some(area) = chart.fallback_area(scale) {
@@ -117,10 +117,22 @@ pub fn view(lab: &Lab, kind: ChartKind, chart: &TimelineChart, axis: Axis) -> Ht
     }
 }
 
+/// Whether the chart labels its rates. A comparison and a small frame have no room for that.
+fn has_rates(lab: &Lab) -> bool {
+    lab.plan().service.is_some() && !lab.is_half() && !lab.is_small_frame()
+}
+
+/// Returns how far a timeline of this width has to reach, so that the rates fit after `end` and don't cover the chart.
+pub fn with_room_for_rates(lab: &Lab, end: SimTime, width: f64) -> SimTime {
+    let reserved = if has_rates(lab) { (RATE_LABEL_WIDTH / width).min(0.45) } else { 0.0 };
+    SimTime::from_us((end.us() as f64 / (1.0 - reserved)) as u64)
+}
+
 /// Renders the rates beside the playhead. Each is as level with its value as the others allow.
 fn rate_labels(labels: Vec<RateLabel>, chart: &TimelineChart, Axis { scale, now, width }: Axis) -> Html {
     let share = scale.share(now);
-    let is_before = (1.0 - share) * width < RATE_LABEL_WIDTH && share > 0.5;
+    let widest = labels.iter().map(|label| figure::width(&label.text, TextStyle::bold(12.5, ""))).fold(0.0, f64::max);
+    let is_before = (1.0 - share) * width < widest + 12.0 && share > 0.5;
     let style = if is_before { format!("right:{}", percent(1.0 - share)) } else { format!("left:{}", percent(share)) };
     let gap = |height: f64| html! { <i style={format!("flex-grow:{}", whole(100.0 * height.max(0.0)))}></i> };
     let (mut above, mut rows) = (1.0, Vec::new());

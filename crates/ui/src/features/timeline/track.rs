@@ -35,8 +35,10 @@ pub fn view(state: &Timeline, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Html
     let furthest = explored.max(lab.destination());
     let horizon =
         lab.horizon().filter(|horizon| furthest <= *horizon).map(|horizon| Scale { end_us: horizon.us().max(1) });
-    let scale = state.held_scale.or(horizon).unwrap_or_else(|| Scale::new(furthest));
-    let axis = Axis { scale, width: state.width.map_or(lab.plan().width, f64::from), now: lab.player().now() };
+    let width = state.width.map_or(lab.plan().width, f64::from);
+    let scale =
+        state.held_scale.or(horizon).unwrap_or_else(|| Scale::new(chart::with_room_for_rates(lab, furthest, width)));
+    let axis = Axis { scale, width, now: lab.player().now() };
     let mut first = chart::of(lab, state.chart);
     let second = twin.map(|twin| {
         let mut second = chart::of(twin, state.chart);

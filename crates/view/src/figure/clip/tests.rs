@@ -124,6 +124,16 @@ fn all_frames_have_one_size_and_show_the_simple_view() {
 }
 
 #[test]
+fn a_service_has_its_legend_and_the_rates_of_its_chart() {
+    let mut clip = plan(builtin("retry-storm"), options(Some(14), Some(16))).unwrap();
+    let last = clip.svg(clip.frames().len() - 1);
+    let retries = format!("fill=\"{}\"/>", options(None, None).palette.get("--p6"));
+    for text in ["/s with retries<", ">50/s sent by users<", ">0/s served<", ">Waits for the database<", &retries] {
+        assert!(last.contains(text), "no {text}");
+    }
+}
+
+#[test]
 fn an_overdue_standby_and_a_won_election_are_highlighted() {
     let mut clip = plan(builtin("crash"), options(Some(9), Some(14))).unwrap();
     let frames: Vec<String> = (0..clip.frames().len()).map(|index| clip.svg(index)).collect();

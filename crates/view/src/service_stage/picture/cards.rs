@@ -123,19 +123,21 @@ impl Source<'_> {
             Card {
                 machine,
                 rect,
-                name: self.label(&self.name(machine), rect.w - 34.0, TextStyle::bold(13.0, "")),
+                name: self.label(&self.names.heading(lang, machine), rect.w - 34.0, TextStyle::bold(13.0, "")),
                 line: self.label(&state.line, rect.w - 14.0, TextStyle::plain(11.5, "")),
                 detail: state.detail,
                 tone: state.tone,
                 health,
                 role: state.role,
                 gauge: state.gauge,
-                meters,
-                tag,
                 failure: failures
                     .iter()
-                    .find(|(at, why)| *at == machine && *why != state.line)
+                    .find(|(at, why)| {
+                        *at == machine && *why != state.line && meters.iter().all(|meter| meter.label.text != *why)
+                    })
                     .map(|(_, why)| why.clone()),
+                meters,
+                tag,
             }
         };
         self.service
@@ -144,19 +146,6 @@ impl Source<'_> {
             .flat_map(|column| column.machines.iter().map(|machine| (*machine, &column.mechanisms[..])))
             .map(card)
             .collect()
-    }
-
-    /// Returns a machine's name. A letter and a number, such as M1, get their meaning in front if there is room.
-    fn name(&self, machine: MachineId) -> String {
-        let (name, t) = (self.names.heading(self.lang, machine), self.lang.service_stage());
-        let kind = match self.part(machine) {
-            _ if self.names.own(machine).is_some() => return name,
-            Part::Member(_) => t.manager,
-            Part::Balancer(_) if self.world.config().shape().has_roles() => t.router,
-            Part::Proxy(_) => self.lang.texts().proxy,
-            _ => return name,
-        };
-        first_fitting(&[format!("{kind} {name}"), name], 0.85 * (self.stage.rect(machine).w - 34.0))
     }
 
     /// Returns what the retries add to the load, for the card of the only client group.

@@ -18,8 +18,8 @@ pub(super) enum Marks {
     None,
     /// Groups of taken slots, and the number of all slots.
     Slots(Vec<Group>, usize),
-    /// Groups of requests or tokens. If they don't all fit, they keep their proportions.
-    Dots(Vec<Group>),
+    /// Groups of requests, and the most that the queue holds. If that many don't fit, each dot stands for several.
+    Dots(Vec<Group>, usize),
     /// Upright bars, each with its filled share.
     Levels(Vec<f64>, &'static str),
     Switch(BreakerState),
@@ -68,7 +68,7 @@ impl Marks {
         match self {
             Self::None => Vec::new(),
             Self::Slots(groups, all) => slots(groups, *all, area),
-            Self::Dots(groups) => dots(groups, area),
+            Self::Dots(groups, most) => dots(groups, *most, area),
             Self::Levels(shares, colour) => {
                 let pitch = area.w / shares.len().max(1) as f64;
                 let bar = |(index, share): (usize, f64)| Rect {
@@ -106,13 +106,14 @@ fn slots(groups: &[Group], all: usize, area: Rect) -> Vec<Area> {
     [(0, all, EMPTY)].into_iter().chain(ranges(groups)).map(group).collect()
 }
 
-fn dots(groups: &[Group], area: Rect) -> Vec<Area> {
+fn dots(groups: &[Group], most: usize, area: Rect) -> Vec<Area> {
     let (radius, y) = (area.h.min(16.0) / 2.0, area.centre().y);
     let (length, pitch) = (area.w - 2.0 * radius, 1.45 * radius);
     let fitting = (length / pitch) as usize + 1;
-    let all = fitting.max(groups.iter().map(|(count, _)| count).sum());
+    let all = fitting.max(most).max(groups.iter().map(|(count, _)| count).sum());
     let dot = |index: usize| capsule(area.x + radius + index as f64 * pitch, y, 0.0, 0.6 * radius);
-    let group = |(from, to, colour)| Area { d: (from * fitting / all..to * fitting / all).map(dot).collect(), colour };
+    let scaled = |count: usize| (count * fitting).div_ceil(all);
+    let group = |(from, to, colour)| Area { d: (scaled(from)..scaled(to)).map(dot).collect(), colour };
     [Area { d: capsule(area.x + radius, y, length, radius), colour: "--line" }]
         .into_iter()
         .chain(ranges(groups).map(group))

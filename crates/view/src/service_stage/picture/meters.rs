@@ -106,7 +106,11 @@ impl Source<'_> {
                 let worker = node.worker()?;
                 let abandoned = crate::legend::abandoned(self.world, machine);
                 let groups = vec![(abandoned, ABANDONED), (usize::from(worker.queued()) - abandoned, "--req")];
-                (say::queue(lang, worker.queued(), worker.options().queue), Marks::Dots(groups), worker.overflows())
+                (
+                    say::queue(lang, worker.queued(), worker.options().queue),
+                    Marks::Dots(groups, worker.options().queue.into()),
+                    worker.overflows(),
+                )
             }
             Mechanism::Bucket(hop) => {
                 let (tokens, size) = match hop {
@@ -166,14 +170,23 @@ impl Source<'_> {
                 let text = if time.is_slow() { say::usual_time } else { say::call_time }(lang, time.usual_us);
                 (text, Marks::bar(time.current_us, timeout_us, hop_colour(Hop::Dependency)), time.is_slow())
             }
-            Mechanism::Backlog => {
-                let (rate, waiting) = (self.rate_to(machine), state.waiting());
-                let text =
-                    if waiting < BACKLOG { service_stage::rate(lang, rate) } else { say::backlog(lang, rate, waiting) };
-                (text, Marks::Dots(vec![(waiting, hop_colour(Hop::Database))]), waiting >= BACKLOG)
-            }
+            Mechanism::Backlog => return self.backlog(machine, max_width),
         };
         Some(Reading { text, marks, is_alarming })
+    }
+
+    /// Returns a data node's load and queue, unless it has neither.
+    fn backlog(&self, machine: MachineId, max_width: f64) -> Option<Reading> {
+        let (lang, rate, waiting) = (self.lang, self.rate_to(machine), self.world.machine(machine).waiting());
+        let is_alarming = waiting >= BACKLOG;
+        let text = if is_alarming {
+            let queued = service_stage::queued(lang, waiting.try_into().unwrap_or(u16::MAX));
+            first_fitting(&[say::backlog(lang, rate, waiting), queued], max_width)
+        } else {
+            service_stage::rate(lang, rate)
+        };
+        let marks = Marks::Dots(vec![(waiting, hop_colour(Hop::Database))], 0);
+        (rate > 0 || is_alarming).then_some(Reading { text, marks, is_alarming })
     }
 
     pub(super) fn rate_to(&self, machine: MachineId) -> u64 {

@@ -268,6 +268,18 @@ fn the_mechanism_behind_an_incident_is_drawn_as_an_alarm_only_during_it() {
 }
 
 #[test]
+fn a_card_says_what_is_wrong() {
+    for (scenario, ms, machine, words) in [
+        ("slow-dependency", 20_000, "Dependency", "3 s per call"),
+        ("traffic-spike-limited", 15_000, "lb-1", "rejects"),
+        ("cache-stampede", 12_000, "A", "overloaded"),
+    ] {
+        let line = card(&built_in_at(scenario, ms), machine).line.text;
+        assert!(line.starts_with(words), "{scenario}: {line}");
+    }
+}
+
+#[test]
 fn the_chart_counts_the_attempts_that_clients_send_beyond_their_requests() {
     let player = built_in_at("retry-storm", 30_000);
     let retries: u64 = player.metrics_recorder().traffic(player.now()).iter().map(|bucket| bucket.retries).sum();
