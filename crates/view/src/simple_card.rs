@@ -256,8 +256,9 @@ mod tests {
             ("semi_sync", "A proxy clients | B C", "cut off: can't confirm writes"),
             ("async", "A proxy clients | B C", "accepts writes"),
         ] {
-            let yaml =
-                format!("database: {{nodes: 3, replication: {replication}}}\nevents: [5s: partition {partition}]");
+            let yaml = format!(
+                "database: {{nodes: 3, replication: {{mode: {replication}}}}}\nevents: [5s: partition {partition}]"
+            );
             let mut player = Player::new(ha_lab_engine::scenario::read(&yaml).unwrap());
             player.seek(SimTime::from_us(6_000_000));
             let names = Names::of(player.world().config());

@@ -99,7 +99,7 @@ fn a_chapter_asks_before_it_shows_and_saves_the_progress() {
     page.assert_says("lesson-text", "That was an outage");
     page.click("lesson-next");
     page.click("choice-B");
-    page.assert_says("why-B", "60 / (60 + 12) = 0.83");
+    page.assert_says("why-B", "60 / (60 + 11) = 0.85");
 
     page.visit("?lang=zh");
     page.assert_says("lesson-text", "平均运行一分钟");

@@ -6,7 +6,8 @@ use yew::{Html, html};
 use crate::core::Lab;
 use crate::widgets::terms::terms;
 
-/// Renders the meaning of the cards' colors and of the main message symbols. Details adds the other symbols, and says whether the timings are slowed down.
+/// Renders the meaning of the cards' colors and of the main message symbols. Details adds the other symbols,
+/// and says whether the timings are slowed down.
 pub fn view(lab: &Lab) -> Html {
     let t = lab.lang().texts();
     let item = |shape: Html, name: &'static str| {

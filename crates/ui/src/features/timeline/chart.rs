@@ -144,7 +144,8 @@ fn rate_labels(labels: Vec<RateLabel>, chart: &TimelineChart, Axis { scale, now,
         ]);
         above = level;
     }
-    html! { <span class={class_list(&[("rates", true), ("before", is_before)])} {style} data-testid="chart-rates">{ for rows }{ gap(above) }</span> }
+    let class = class_list(&[("rates", true), ("before", is_before)]);
+    html! { <span {class} {style} data-testid="chart-rates">{ for rows }{ gap(above) }</span> }
 }
 
 /// Describes an incident, and lists the shards that had an outage in it.

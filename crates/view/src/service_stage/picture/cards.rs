@@ -130,14 +130,12 @@ impl Source<'_> {
                 health,
                 role: state.role,
                 gauge: state.gauge,
-                failure: failures
-                    .iter()
-                    .find(|(at, why)| {
-                        *at == machine && *why != state.line && meters.iter().all(|meter| meter.label.text != *why)
-                    })
-                    .map(|(_, why)| why.clone()),
                 meters,
                 tag,
+                failure: failures
+                    .iter()
+                    .find(|(at, why)| *at == machine && *why != state.line)
+                    .map(|(_, why)| why.clone()),
             }
         };
         self.service

@@ -46,6 +46,8 @@ impl Source<'_> {
         let reason = |machine: MachineId| {
             let precise = precise.iter().find(|(at, _)| *at == machine).map(|(_, why)| *why);
             let why = match (rejected[machine.index()], failed[machine.index()], precise) {
+                // The card has the breaker's state, which may be half-open by now.
+                (Some(Failure::BreakerOpen), ..) => return None,
                 (Some(why), ..) => return Some(tiers::failure(self.lang, why).to_owned()),
                 (_, Some((from, Failure::TimedOut)), _) if self.is_cut(from, machine) => {
                     return Some(self.lang.service_stage().unreachable.to_owned());
