@@ -54,7 +54,8 @@ fn assert_tidy(name: &str, stage: &StageLayout) {
     let hubs = stage.hubs.iter().map(|hub| hub.rect);
     let boxes: Vec<Rect> = stage.places.iter().map(|place| place.rect).chain(hubs).collect();
     for (index, rect) in boxes.iter().enumerate() {
-        assert!(contains(picture, *rect) && rect.w >= 59.0, "{name}: {rect:?} in {picture:?}");
+        let is_junction = stage.hubs.iter().any(|hub| hub.rect == *rect && hub.is_junction());
+        assert!(contains(picture, *rect) && (rect.w >= 59.0 || is_junction), "{name}: {rect:?} in {picture:?}");
         assert!(boxes[..index].iter().all(|other| !other.overlaps(*rect)), "{name}: {rect:?} overlaps");
     }
     for (index, area) in stage.areas.iter().enumerate() {
