@@ -37,6 +37,8 @@ const STEPS_HEIGHT: f64 = 34.0;
 const LEGEND_HEIGHT: f64 = 22.0;
 /// What the stage gets beyond its usual height, so that messages can be followed along its wires.
 const WIRE_HEIGHT: f64 = 32.0;
+/// The most height that a service takes for its mechanisms in the wide layout, without [`WIRE_HEIGHT`].
+const SERVICE_HEIGHT: f64 = 360.0;
 
 /// Returns the caption's text.
 pub(super) fn caption_of(narration: &Narration, lang: Lang, names: &Names) -> String {
@@ -89,7 +91,10 @@ impl Extent {
         let current = (Cuts::of(world), conditions(world));
         if current != self.measured_for {
             let (stage, scale) = lay_out(player, names, self.format.width, 0.0);
-            (self.height, self.measured_for) = (self.height.max(stage.height * scale + WIRE_HEIGHT), current);
+            let is_limited = stage.service.as_ref().is_some_and(|service| !service.is_upright);
+            let height =
+                if is_limited { stage.height.min(stage.least_height.max(SERVICE_HEIGHT)) } else { stage.height };
+            (self.height, self.measured_for) = (self.height.max(height * scale + WIRE_HEIGHT), current);
             self.stage = Some(stage);
         }
         for key in self.stage.iter().flat_map(|stage| crate::legend::of_cards(player, stage, names, lang)) {

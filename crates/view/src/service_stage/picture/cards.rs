@@ -218,6 +218,9 @@ impl Source<'_> {
                 let lists_shards = matches!(worker.standing, WorkerStatus::Owner | WorkerStatus::Holder)
                     && text.badge.tone != Tone::Warn;
                 let line = if lists_shards { &text.line } else { text.badge.word };
+                // On a narrow card, the shards' numbers matter more than the verb.
+                let lines = [line, line.trim_start_matches("owns ")].map(str::to_owned);
+                let line = first_fitting(&lines, self.stage.rect(worker.machine).w - 14.0);
                 State { role: "holder", detail: text.line.clone(), ..state(line, text.badge.tone) }
             };
             return cluster::workers(self.world).iter().map(worker).collect();

@@ -9,7 +9,7 @@ use ha_lab_systems::ha::service::Tier;
 use ha_lab_systems::ha::shape::Decider;
 use ha_lab_text::{length, rates, service_stage as say, tiers};
 
-use super::{Label, Source};
+use super::{Label, Source, fits};
 use crate::Rect;
 use crate::figure::TextStyle;
 use crate::service_stage::Column;
@@ -76,7 +76,8 @@ impl Source<'_> {
             metrics.extend(calls.mean_response_us().map(|us| say::latency(lang, us)));
         }
         let settings = if column.is_failover { self.failover_settings() } else { self.settings(column.tier) };
-        let title = self.label(title, rect.w, bold);
+        let is_too_long = !column.is_failover && !fits(title, rect.w, bold);
+        let title = self.label(if is_too_long { tiers::tier(lang, column.tier) } else { title }, rect.w, bold);
         let beside = |used: f64| if rect.h <= BUTTON { rect.w - 28.0 - used } else { rect.w };
         let metrics = self.list(&metrics, beside(title.width(true)), small);
         let subtitle = self.list(&settings, beside(title.width(true) + metrics.width(false)), small);

@@ -121,6 +121,12 @@ impl Card {
         self.name.width(true) + widest(word, TextStyle::bold(MIN_FONT_SIZE, "")) + 23.0 <= self.rect.w
     }
 
+    /// Whether the name needs the whole first line, so that the button goes below it.
+    #[doc(hidden)]
+    pub fn has_long_name(&self) -> bool {
+        self.name.width(true) > self.rect.w - 28.0
+    }
+
     /// Whether the state is too long for one line, and has room for two.
     #[doc(hidden)]
     pub fn wraps(&self) -> bool {

@@ -142,7 +142,7 @@ fn illegible(player: &Player, size: (f64, f64), lang: Lang) -> Vec<String> {
         }
     };
     for card in &picture.cards {
-        check(&card.name, true, card.rect.w - 28.0);
+        check(&card.name, true, card.rect.w - if card.has_long_name() { 12.0 } else { 28.0 });
         check(&card.line, false, (card.rect.w - 12.0) * if card.wraps() { 1.7 } else { 1.0 });
         card.meters.iter().for_each(|meter| check(&meter.label, false, meter.rect.w));
     }

@@ -22,6 +22,7 @@ pub fn view(lab: &Lab, card: &Card, summary: Option<&Summary>, effects: &Callbac
         (card.tone.word(), true),
         ("collapsed", summary.is_some()),
         ("wraps", card.wraps()),
+        ("long-name", card.has_long_name()),
         ("selected", lab.details() && lab.selected() == machine),
     ]);
     let gauge = match card.gauge {
