@@ -157,6 +157,7 @@ mod tests {
             replay,
             |lab| {
                 lab.compare_with(other());
+                lab.seek(SimTime::ZERO);
                 lab.keep_run(1);
             },
             |lab| {

@@ -136,7 +136,7 @@ impl Lab {
             Some(twin) => {
                 // Carrying over drops the shared actions that the twin had to skip.
                 let player = twin.lab.player.carry_over(twin.lab.player.scenario().clone()).player;
-                let (pace, now) = (self.pace.clone(), self.player.now());
+                let (pace, now) = (self.pace.clone(), self.destination());
                 self.change_settings(|lab| lab.replace_run(player));
                 self.pace = pace;
                 self.seek_in_background(now, None);
