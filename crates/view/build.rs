@@ -6,6 +6,10 @@ use std::{env, fs};
 /// The sort keys of the chapters without a number. A name is part of an address, so chapters can't be renumbered.
 const POSITIONS: [(&str, &str); 4] = [("raft-election", "2a"), ("service", "5a"), ("overload", "5b"), ("zones", "5c")];
 
+/// The pace behind a chapter's time: of reading its English text, and of watching a step and answering its question.
+const WORDS_PER_MINUTE: usize = 200;
+const SECONDS_PER_STEP: usize = 20;
+
 fn main() {
     println!("cargo::rerun-if-changed=build.rs");
     let course = Path::new("../../assets/course");
@@ -33,7 +37,12 @@ fn chapter(course: &Path, name: &str) -> String {
         .filter(|step| sections[0][*step].contains("\"challenge\""))
         .map(|step| (step, sections.each_ref().map(|sections| heading(sections, step).unwrap_or_default())))
         .collect();
+    let core: Vec<usize> = (0..steps).filter(|step| !sections[0][*step].contains("\"importance\"")).collect();
+    let prose = core.iter().flat_map(|step| sections[0][*step].split("```").step_by(2));
+    let words = prose.flat_map(str::split_whitespace).count();
+    let minutes = (60 * words / WORDS_PER_MINUTE + SECONDS_PER_STEP * core.len()).div_ceil(60);
     format!(
-        "Chapter {{ name: {name:?}, en: {en:?}, zh: {zh:?}, title: {title:?}, steps: {steps}, challenges: &{challenges:?} }},\n"
+        "Chapter {{ name: {name:?}, en: {en:?}, zh: {zh:?}, title: {title:?}, steps: {steps}, challenges: &{challenges:?}, \
+         core_steps: &{core:?}, minutes: {minutes} }},\n"
     )
 }

@@ -1,6 +1,6 @@
 //! `halab check` with lesson files.
 
-use ha_lab_engine::lesson::Lesson;
+use ha_lab_engine::lesson::{Edition, Lesson};
 use ha_lab_test_support::cli::{halab, prints, refuses};
 use serde_json::Value;
 
@@ -101,6 +101,44 @@ fn a_lesson_of_version_1_opens_whole_and_is_written_in_version_1() {
     assert_eq!((&after["lesson"], &after["title"]), (&1.into(), &before["title"]));
     assert_eq!(Lesson::parse(&after.to_string()), Ok(lesson));
     assert!(!prints(&["check", &file("lesson-1.json", released)]).contains("FAILS"));
+}
+
+const VERSION_4: &str = include_str!("../data/lesson-4.json");
+
+#[test]
+fn a_lesson_of_version_4_opens_whole_and_keeps_its_turn_without_answers() {
+    let lesson = Lesson::parse(VERSION_4).unwrap();
+    assert_eq!(Lesson::parse(&lesson.to_json()).as_ref(), Ok(&lesson));
+    let for_students = Lesson::from_link(&lesson.edition(Edition::WithoutAnswers).to_link()).unwrap();
+    let options = &for_students.steps[0].turn.as_ref().unwrap().options;
+    assert!(options.len() == 3 && options.iter().all(|option| !option.choice.right));
+    for (from, to, path) in [
+        (r#""lesson": 4"#, r#""lesson": 3"#, "steps[0].subject"),
+        (r#""dependency"]"#, r#""cache-1"]"#, "steps[0].subject[1]"),
+        (r#""until": "28s", "#, "", "steps[0].turn.goal.until"),
+        (r#""until": "28s""#, r#""until": "20s""#, "steps[0].turn.goal.until"),
+        ("set dependency.bulkhead=16", "set cache.coalesce=on", "steps[0].turn.choices[0].do"),
+        ("unlisted", "hidden", "steps[2].importance"),
+    ] {
+        let problems = Lesson::parse(&VERSION_4.replace(from, to)).unwrap_err();
+        assert!(problems.0[0].path.starts_with(path), "{to}: {problems}");
+    }
+}
+
+#[test]
+fn a_subject_and_the_choices_of_a_turn_must_match_the_run() {
+    assert!(!prints(&["check", &file("lesson-4.json", VERSION_4)]).contains("FAILS"));
+    for (from, to, expected) in [
+        (r#""at": "18s""#, r#""at": "9s""#, "app-1 shows “8/8”; found: app-1"),
+        (r#""subject""#, r#""show": ["diagram"], "subject""#, "The subject can't be highlighted"),
+        ("bulkhead=4", "bulkhead=12", "“Four” misses the goal, but is marked otherwise"),
+        ("bulkhead=16", "bulkhead=2", "“Sixteen” meets the goal, but is marked otherwise"),
+        (r#""28s","#, r#""28s", "failovers": 1,"#, "No choice meets the goal."),
+    ] {
+        let output = halab(&["check", &file("changed-4.json", &VERSION_4.replace(from, to))]);
+        let text = String::from_utf8(output.stdout).unwrap();
+        assert!(output.status.code() == Some(1) && text.contains(&format!("FAILS  {expected}")), "{expected}\n{text}");
+    }
 }
 
 #[test]

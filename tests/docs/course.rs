@@ -5,7 +5,7 @@ mod programs;
 use std::fs;
 use std::path::Path;
 
-use ha_lab_engine::lesson::Lesson;
+use ha_lab_engine::lesson::{Importance, Lesson};
 use ha_lab_study::judge::Submission;
 use ha_lab_study::{MergedResults, Scheduler, Task, WorkerMessage};
 use ha_lab_test_support::cli::halab;
@@ -44,6 +44,8 @@ fn claims_numbers_links_and_translations_of_every_chapter_hold() {
         computed += output.matches("; computed: ").count();
         let lesson = chapter(entry.name);
         assert_eq!(lesson.steps.len(), entry.steps, "{}", entry.name);
+        let core = (0..entry.steps).filter(|step| lesson.steps[*step].importance == Importance::Core);
+        assert_eq!(core.collect::<Vec<_>>(), entry.core_steps, "{}", entry.name);
         assert!(!lesson.title.zh.is_empty(), "{} has both languages", entry.name);
         for question in lesson.steps.iter().filter_map(|step| step.question.as_ref()) {
             let reasons = question.choices.iter().map(|choice| &choice.why);
@@ -150,6 +152,17 @@ fn a_chapter_that_is_saved_keeps_its_comparison() {
     let lesson = chapter("3-clusters");
     assert!(lesson.steps.iter().any(|step| step.beside.is_some()));
     assert!(Lesson::parse(&lesson.to_json()) == Ok(lesson));
+}
+
+#[test]
+fn the_chapters_on_services_point_at_their_subjects_and_keep_their_turns_when_saved() {
+    for name in ["service", "overload", "zones"] {
+        let lesson = chapter(name);
+        let without_subject = lesson.steps.iter().filter(|step| step.subject.is_empty()).count();
+        assert!(without_subject <= 3, "{name}: {without_subject} steps have no subject");
+        assert!(lesson.steps.iter().filter(|step| step.turn.is_some()).count() >= 3, "{name}");
+        assert!(Lesson::parse(&lesson.to_json()) == Ok(lesson), "{name}");
+    }
 }
 
 #[test]

@@ -40,6 +40,31 @@ fn released_steps_keep_their_numbers() {
     }
 }
 
+/// A word from the heading of each step of the chapters whose moments follow their evidence.
+const TOPICS: [(&str, &str); 3] = [
+    (
+        "service",
+        "machine nginx Passive balancer keepalived Takeover crashes weight blocked address returns stale setting whole tier",
+    ),
+    (
+        "overload",
+        "spike useless limiting shedding dependency cascading bulkhead fallbacks failover metastable breaker closes key stampede \
+         coalescing avalanche jitter remedies",
+    ),
+    ("zones", "One RTO Two enough Three majority distance cities another Active-active Half compared zone"),
+];
+
+#[test]
+fn the_steps_on_services_keep_their_topics() {
+    for (name, topics) in TOPICS {
+        let steps = lesson(name).steps;
+        for (index, topic) in topics.split(' ').enumerate() {
+            let heading = steps[index].text.en.lines().next().unwrap();
+            assert!(heading.contains(topic), "{name}, step {}: {heading}", index + 1);
+        }
+    }
+}
+
 #[test]
 fn the_election_chapter_comes_right_before_clusters() {
     let names: Vec<_> = chapters().iter().map(|chapter| chapter.name).collect();

@@ -30,10 +30,18 @@ texts! {
 
     answer_withheld: "Your teacher has the answer. Note your choice for the class.", "答案由老师公布，请记下你的选择。";
 
+    skip_turn: "Skip", "跳过";
+    your_turn: "Your turn", "轮到你了";
+    goal_met: "Goal met.", "目标达成。";
+    goal_missed: "Not yet.", "还没达成。";
+    optional: "Optional", "选学";
+
     // The course.
     to_course: "Course", "课程";
     course_explain: "Read, predict, and watch what happens. Your progress is saved in this browser.", "先阅读，再预测，然后看实际结果。学习进度保存在当前浏览器中。";
     course: "Chapters", "章节";
+    more_chapters: "More chapters", "进阶章节";
+    core_done: "You have reached the end of the core path.", "核心路线到此结束。";
     famous: "Famous outages", "著名故障案例";
     challenges: "Challenges", "挑战";
     course_map: "Course map", "课程地图";
@@ -257,4 +265,30 @@ pub fn unknown_node(lang: Lang, name: &str, nodes: &[String]) -> String {
 /// Prefixes a program's error with its line number.
 pub fn error_at_line(lang: Lang, line: u32, error: &str) -> String {
     say!(lang, "Line {line}: {error}", "第 {line} 行：{error}")
+}
+
+/// Returns the heading of the course's core path, with its time.
+#[doc(hidden)]
+pub fn core_path(lang: Lang, minutes: usize) -> String {
+    say!(lang, "Core path, about {minutes} minutes", "核心路线，约 {minutes} 分钟")
+}
+
+/// Returns a chapter's time: "8 min".
+#[doc(hidden)]
+pub fn chapter_time(lang: Lang, minutes: usize) -> String {
+    say!(lang, "{minutes} min", "{minutes} 分钟")
+}
+
+/// Offers the optional steps that begin with this heading.
+#[doc(hidden)]
+pub fn optional_steps(lang: Lang, heading: &str, count: usize) -> String {
+    let count = steps(lang, count);
+    say!(lang, "Optional: {heading} ({count})", "选学：{heading}（{count}）")
+}
+
+/// Says how much simulated time is left until a turn's goal is checked.
+#[doc(hidden)]
+pub fn running_for(lang: Lang, left_us: u64) -> String {
+    let seconds = left_us.div_ceil(1_000_000);
+    say!(lang, "Watch the system. The goal is checked in {seconds} s.", "请观察系统，{seconds} 秒后检查目标。")
 }

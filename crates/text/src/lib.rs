@@ -173,6 +173,8 @@ pub use labels::{ClusterOptions, Label, MetricLabels, Options, PoolOptions, opti
 pub use lesson_texts::{
     LessonTexts, error_at_line, no_lesson, read_of, solved_of, start_misses, step_of, steps, unknown_node, up_next,
 };
+#[doc(hidden)]
+pub use lesson_texts::{chapter_time, core_path, optional_steps, running_for};
 pub use mark::{breaker_mark, fault_mark, promotion_mark, recovery_mark, traffic_mark, vip_mark, zone_mark};
 pub use message::{kind, message, message_between, timer, timer_among};
 pub use mistake::{mistake, mistake_with_line, read_error};

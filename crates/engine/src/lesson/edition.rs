@@ -27,7 +27,8 @@ impl Lesson {
         if edition == Edition::WithoutAnswers {
             lesson.steps.iter_mut().for_each(remove_answers);
             // Without choices the flag isn't needed, and earlier releases can open the lesson.
-            lesson.without_answers = lesson.steps.iter().flat_map(|step| &step.question).any(Question::is_open);
+            lesson.without_answers = lesson.steps.iter().flat_map(|step| &step.question).any(Question::is_open)
+                || lesson.steps.iter().any(|step| step.turn.is_some());
         }
         lesson
     }
@@ -56,6 +57,9 @@ fn remove_answers(step: &mut Step) {
         if let Some(forecast) = &mut question.forecast {
             forecast.why = Text::default();
         }
+    }
+    for option in step.turn.iter_mut().flat_map(|turn| &mut turn.options) {
+        (option.choice.right, option.choice.why) = (false, Text::default());
     }
     if let Some(challenge) = &mut step.challenge {
         challenge.solution = Text::default();

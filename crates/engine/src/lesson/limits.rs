@@ -32,3 +32,6 @@ pub const VARIANTS: usize = 4;
 pub const VARIANT_CHANGES: usize = 16;
 /// The maximum length of a student's name or number, and of a replacement in a variant.
 pub const NAME: usize = 60;
+/// The maximum number of machines in a step's subject.
+#[doc(hidden)]
+pub const SUBJECTS: usize = 12;

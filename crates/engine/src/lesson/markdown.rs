@@ -133,10 +133,11 @@ fn step(path: &str, en: &Section, zh: &Section) -> Result<Value, Problems> {
                 "why": bilingual(&why(en), &why(zh)),
             })
         });
-        step.insert(
-            "question".into(),
-            json!({ "ask": bilingual(&en.prompt, &zh.prompt), "choices": choices.collect::<Vec<Value>>() }),
-        );
+        let (ask, choices) = (bilingual(&en.prompt, &zh.prompt), choices.collect::<Vec<Value>>());
+        match step.get_mut("turn").and_then(Value::as_object_mut) {
+            Some(turn) => add_turn_texts(path, turn, ask, choices)?,
+            None => drop(step.insert("question".into(), json!({ "ask": ask, "choices": choices }))),
+        }
     }
     if en.why.is_some() || zh.why.is_some() {
         if en.why.is_some() != zh.why.is_some() && !en.text.is_empty() && !zh.text.is_empty() {
@@ -160,6 +161,23 @@ fn step(path: &str, en: &Section, zh: &Section) -> Result<Value, Problems> {
     step.insert("text".into(), text);
     step.insert("notes".into(), bilingual(&en.notes.join("\n"), &zh.notes.join("\n")));
     Ok(Value::Object(step))
+}
+
+/// Adds the task and the texts of its choices to a turn, whose `choices` say what each one changes.
+fn add_turn_texts(path: &str, turn: &mut Map<String, Value>, ask: Value, texts: Vec<Value>) -> Result<(), Problems> {
+    turn.insert("ask".into(), ask);
+    let Some(changes) = turn.get_mut("choices").and_then(Value::as_array_mut) else { return Ok(()) };
+    if changes.len() != texts.len() {
+        let (actual, count) = (Actual::Literal(changes.len().to_string()), texts.len());
+        let expected = Expected::Advice(Advice::Choices { least: count, most: count });
+        return Err(Mismatch::at(Path::of(&format!("{path}.turn.choices")), actual, expected).into());
+    }
+    for (change, text) in changes.iter_mut().zip(texts) {
+        if let (Value::Object(change), Value::Object(text)) = (change, text) {
+            change.extend(text);
+        }
+    }
+    Ok(())
 }
 
 /// Makes the `ha-lab` block the scenario of the step's snapshot.

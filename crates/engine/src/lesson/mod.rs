@@ -42,6 +42,7 @@ mod markdown;
 mod panel;
 mod read;
 mod student;
+mod turn;
 mod variant;
 mod warning;
 mod write;
@@ -61,6 +62,8 @@ pub use hand_in::{HandIn, TaskName};
 pub use link::{LINK_PREFIX, LinkError, is_link};
 pub use panel::Panel;
 pub use student::Student;
+#[doc(hidden)]
+pub use turn::{Turn, TurnOption};
 pub use variant::Variant;
 #[doc(hidden)]
 pub use warning::ScenarioWarnings;
@@ -70,7 +73,7 @@ use crate::scenario::{Problems, Scenario, Target, Text};
 use crate::snapshot::Snapshot;
 
 /// The highest format version that can be read. A lesson is written in the lowest version that can hold it.
-pub const VERSION: u64 = 3;
+pub const VERSION: u64 = 4;
 
 /// A lesson.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -108,6 +111,53 @@ pub struct Step {
     pub select: Option<Target>,
     /// The model that [`Panel::Calculator`] shows.
     pub calculator: Option<CalculatorModel>,
+    /// The machines that the stage highlights.
+    #[doc(hidden)]
+    pub subject: Vec<Subject>,
+    /// Whether "Next" leads to this step.
+    #[doc(hidden)]
+    pub importance: Importance,
+    /// The change that the reader tries.
+    #[doc(hidden)]
+    pub turn: Option<Turn>,
+}
+
+/// A machine that a step is about.
+#[doc(hidden)]
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Subject {
+    /// The machine.
+    pub machine: Target,
+    /// English words that its card must show at the step's moment. They may be empty.
+    pub shows: String,
+}
+
+/// A step's place in its lesson. "Next" and "Back" skip the steps that are less important than the current one.
+#[doc(hidden)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+#[non_exhaustive]
+pub enum Importance {
+    /// Every reader gets it.
+    #[default]
+    Core,
+    /// The step before it offers it.
+    Optional,
+    /// Only a link or saved progress leads to it.
+    Unlisted,
+}
+
+impl Importance {
+    const ALL: [Self; 3] = [Self::Core, Self::Optional, Self::Unlisted];
+
+    /// Returns the name used in lesson files.
+    fn name(self) -> &'static str {
+        match self {
+            Self::Core => "core",
+            Self::Optional => "optional",
+            Self::Unlisted => "unlisted",
+        }
+    }
 }
 
 /// A question with its answers.
@@ -171,6 +221,9 @@ impl Step {
             show: None,
             select: None,
             calculator: None,
+            subject: Vec::new(),
+            importance: Importance::Core,
+            turn: None,
         }
     }
 

@@ -1,5 +1,7 @@
 //! Parses a lesson and reports all errors in one pass.
 
+mod guidance;
+
 use ha_lab_sim::SimTime;
 use ha_lab_systems::ha::shape::Masters;
 use ha_lab_typed::json::quote;
@@ -32,11 +34,15 @@ pub(super) fn document(document: &Value) -> Result<Lesson, Problems> {
     if let Some(expected) = expected {
         return Err(Mismatch::at(Path::of("lesson"), Actual::field(document.get("lesson")), expected).into());
     }
-    let mut reader = Reader { is_version_1: document["lesson"] == 1, without_answers: false, problems: Vec::new() };
+    let mut reader = Reader {
+        version: document["lesson"].as_u64().unwrap_or(VERSION),
+        without_answers: false,
+        problems: Vec::new(),
+    };
     let root = Node { path: Path::default(), value: document };
     reader.object(&root, &["lesson", "title", "notes", "steps", "answers"]);
     if let Some(answers) = root.field("answers") {
-        if matches!(document["lesson"].as_u64(), Some(1 | 2)) {
+        if reader.version < 3 {
             reader.advise(&answers, Advice::LessonVersion { version: 3 });
         }
         match answers.value.as_bool() {
@@ -84,7 +90,7 @@ enum Previous {
 }
 
 struct Reader {
-    is_version_1: bool,
+    version: u64,
     without_answers: bool,
     problems: Vec<Problem<Mismatch>>,
 }
@@ -178,11 +184,11 @@ impl Reader {
         self.text(node, field, max)
     }
 
-    /// Returns a field of version 2, and reports it in a lesson of version 1.
-    fn version_2_field<'a>(&mut self, node: &Node<'a>, name: &str) -> Option<Node<'a>> {
+    /// Returns a field that needs this version, and reports it in a lesson of an earlier one.
+    fn field_since<'a>(&mut self, version: u64, node: &Node<'a>, name: &str) -> Option<Node<'a>> {
         let field = node.field(name)?;
-        if self.is_version_1 {
-            self.advise(&field, Advice::LessonVersion { version: 2 });
+        if self.version < version {
+            self.advise(&field, Advice::LessonVersion { version });
         }
         Some(field)
     }
@@ -201,8 +207,21 @@ impl Reader {
 
     /// Returns the step if it could be read, and its snapshot for the next step.
     fn step(&mut self, node: &Node, previous: &Previous) -> (Option<Step>, Option<Snapshot>) {
-        let known =
-            ["moment", "text", "notes", "question", "claim", "challenge", "beside", "show", "select", "calculator"];
+        let known = [
+            "moment",
+            "text",
+            "notes",
+            "question",
+            "claim",
+            "challenge",
+            "beside",
+            "show",
+            "select",
+            "calculator",
+            "subject",
+            "importance",
+            "turn",
+        ];
         if !self.object(node, &known) {
             return (None, None);
         }
@@ -213,11 +232,14 @@ impl Reader {
         let assertion = node.field("claim").and_then(|assertion| self.assertion(&assertion, snapshot.as_ref()));
         let challenge = node.field("challenge").and_then(|challenge| self.challenge(&challenge, snapshot.as_ref()));
         let compared = node.field("beside").and_then(|compared| self.scenario(&compared)).map(Box::new);
-        let show = self.version_2_field(node, "show").map(|_| self.panels(node));
-        let select = self.version_2_field(node, "select").and_then(|name| self.machine(&name, snapshot.as_ref()?));
-        let calculator = self.version_2_field(node, "calculator").and_then(|model| {
+        let show = self.field_since(2, node, "show").map(|_| self.panels(node));
+        let select = self.field_since(2, node, "select").and_then(|name| self.machine(&name, snapshot.as_ref()?));
+        let calculator = self.field_since(2, node, "calculator").and_then(|model| {
             CalculatorModel::read(model.value).map_err(|expected| self.reject(&model, expected)).ok()
         });
+        let subject = self.field_since(4, node, "subject").and_then(|_| Some(self.subject(node, snapshot.as_ref()?)));
+        let importance = self.field_since(4, node, "importance").map(|field| self.importance(&field));
+        let turn = self.field_since(4, node, "turn").and_then(|turn| self.turn(&turn, snapshot.as_ref()?));
         let step = snapshot.clone().map(|snapshot| Step {
             moment: snapshot,
             beside: compared,
@@ -229,6 +251,9 @@ impl Reader {
             show,
             select,
             calculator,
+            subject: subject.unwrap_or_default(),
+            importance: importance.unwrap_or_default(),
+            turn,
         });
         (step, snapshot)
     }
@@ -340,11 +365,17 @@ impl Reader {
         if is_forecast {
             return Some(Question { ask, choices: Vec::new(), forecast: Some(self.forecast(node, snapshot)?) });
         }
+        let choices = self.choices(node, &["text", "right", "why"]).into_iter().map(|(_, choice)| choice).collect();
+        Some(Question { ask, choices, forecast: None })
+    }
+
+    /// Reads the `choices` of a question or a turn, which may have these fields.
+    fn choices<'a>(&mut self, node: &Node<'a>, known: &[&str]) -> Vec<(Node<'a>, Choice)> {
         let (min, max) = limits::CHOICES;
         let items = self.items(node, "choices", max);
-        let mut choices = Vec::new();
-        for field in &items {
-            if !self.object(field, &["text", "right", "why"]) {
+        let (count, mut choices) = (items.len(), Vec::new());
+        for field in items {
+            if !self.object(&field, known) {
                 continue;
             }
             let right = field.field("right");
@@ -352,21 +383,22 @@ impl Reader {
             if let (None, Some(right)) = (is_right, &right) {
                 self.reject(right, Expected::Bool);
             }
-            choices.push(Choice {
-                text: self.required_text(field, "text", limits::QUESTION),
+            let choice = Choice {
+                text: self.required_text(&field, "text", limits::QUESTION),
                 // Treat an invalid flag as correct, to avoid a second error about having no correct choice.
                 right: is_right.unwrap_or(true),
-                why: self.text(field, "why", limits::QUESTION),
-            });
+                why: self.text(&field, "why", limits::QUESTION),
+            };
+            choices.push((field, choice));
         }
         if let Some(list) = node.field("choices").filter(|list| list.value.is_array()) {
-            if items.len() < min {
+            if count < min {
                 self.advise(&list, Advice::Choices { least: min, most: max });
-            } else if !self.without_answers && choices.iter().all(|choice| !choice.right) {
+            } else if !self.without_answers && choices.iter().all(|(_, choice)| !choice.right) {
                 self.advise(&list, Advice::OneRight);
             }
         }
-        Some(Question { ask, choices, forecast: None })
+        choices
     }
 
     /// Reads a prediction. If `until` is omitted, it is filled in after all steps are read.
@@ -433,10 +465,10 @@ impl Reader {
                 None => self.reject(&field, Expected::Text),
             }
         }
-        let hints = self.version_2_field(node, "hints").map(|_| self.items(node, "hints", limits::HINTS));
+        let hints = self.field_since(2, node, "hints").map(|_| self.items(node, "hints", limits::HINTS));
         let hints = hints.iter().flatten().map(|hint| self.translations(hint, limits::QUESTION)).collect();
-        let solution = self.version_2_field(node, "solution").map(|text| self.translations(&text, limits::TEXT));
-        let variants = self.version_2_field(node, "variants").map(|_| self.items(node, "variants", limits::VARIANTS));
+        let solution = self.field_since(2, node, "solution").map(|text| self.translations(&text, limits::TEXT));
+        let variants = self.field_since(2, node, "variants").map(|_| self.items(node, "variants", limits::VARIANTS));
         let variants = variants.iter().flatten().map(|variant| self.variant(variant, snapshot)).collect();
         Some(Challenge { goal: goal?, machines, free, hints, solution: solution.unwrap_or_default(), variants })
     }

@@ -3,11 +3,11 @@
 use ha_lab_systems::ha::Part;
 use ha_lab_systems::ha::inspect::short_name;
 use serde::Serialize;
-use serde_json::{Map, Value};
+use serde_json::{Map, Value, json};
 
 use super::assertion::{Assertion, Condition, Master, Metric, MetricUnit};
-use super::{Challenge, Lesson, Question, Step, Variant, limits};
-use crate::scenario::{Text, parse, presets, time_text, to_text, to_value};
+use super::{Challenge, Importance, Lesson, Question, Step, Subject, Turn, TurnOption, Variant, limits};
+use crate::scenario::{Target, Text, parse, presets, time_text, to_text, to_value};
 use crate::snapshot::{Snapshot, ViewState};
 
 /// A lesson with its fields in reading order.
@@ -35,6 +35,10 @@ struct StepEntry<'a> {
     select: Option<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
     calculator: Option<&'a Value>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    subject: Vec<Value>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    importance: Option<&'static str>,
     #[serde(skip_serializing_if = "is_empty")]
     text: &'a Text,
     #[serde(skip_serializing_if = "is_empty")]
@@ -45,6 +49,8 @@ struct StepEntry<'a> {
     claim: Value,
     #[serde(skip_serializing_if = "Value::is_null")]
     challenge: Value,
+    #[serde(skip_serializing_if = "Value::is_null")]
+    turn: Value,
 }
 
 #[derive(Serialize)]
@@ -78,6 +84,7 @@ pub(super) fn lesson(lesson: &Lesson) -> String {
     let steps = lesson.steps.iter().zip(previous).map(|(step, previous)| entry(step, previous)).collect();
     let version = if lesson.steps.iter().any(needs_version_2) { 2 } else { 1 };
     let (version, answers) = if lesson.without_answers { (3, Some(false)) } else { (version, None) };
+    let version = if lesson.steps.iter().any(needs_version_4) { 4 } else { version };
     let mut text = to_text(&Document { lesson: version, answers, title: &lesson.title, notes: &lesson.notes, steps });
     text.push('\n');
     text
@@ -92,14 +99,24 @@ fn needs_version_2(step: &Step) -> bool {
         || step.challenge.as_ref().is_some_and(|challenge| has_help(challenge) || !challenge.variants.is_empty())
 }
 
+fn needs_version_4(step: &Step) -> bool {
+    !step.subject.is_empty() || step.importance != Importance::Core || step.turn.is_some()
+}
+
 fn entry<'a>(step: &'a Step, previous: Option<&Snapshot>) -> StepEntry<'a> {
+    let name =
+        |wanted: Target| step.machines().into_iter().find_map(|(target, name)| (target == wanted).then_some(name));
+    let subject = |Subject { machine, shows }: &Subject| {
+        name(*machine).map(|name| if shows.is_empty() { name.into() } else { json!({ name: shows }) })
+    };
     StepEntry {
         moment: snapshot(&step.moment, previous),
         beside: step.beside.as_deref().map_or(Value::Null, to_value),
         show: step.show.as_ref().map(|panels| panels.iter().map(|panel| panel.name()).collect()),
-        select: step.select.and_then(|selected| {
-            step.machines().into_iter().find_map(|(target, name)| (target == selected).then_some(name))
-        }),
+        select: step.select.and_then(name),
+        subject: step.subject.iter().filter_map(subject).collect(),
+        importance: (step.importance != Importance::Core).then(|| step.importance.name()),
+        turn: step.turn.as_ref().map_or(Value::Null, |own| turn(own, &step.moment)),
         calculator: step.calculator.as_ref().map(|model| &model.0),
         text: &step.text,
         notes: &step.notes,
@@ -107,6 +124,18 @@ fn entry<'a>(step: &'a Step, previous: Option<&Snapshot>) -> StepEntry<'a> {
         claim: step.claim.as_ref().map_or(Value::Null, assertion),
         challenge: step.challenge.as_ref().map_or(Value::Null, |task| challenge(task, &step.text)),
     }
+}
+
+fn turn(turn: &Turn, step: &Snapshot) -> Value {
+    let choice = |TurnOption { choice, moment }: &TurnOption| {
+        let mut entry = to_value(&ChoiceEntry { text: &choice.text, right: choice.right, why: &choice.why });
+        if moment != step {
+            entry["moment"] = snapshot(moment, Some(step));
+        }
+        entry
+    };
+    let choices: Vec<Value> = turn.options.iter().map(choice).collect();
+    json!({ "ask": turn.ask, "goal": assertion(&turn.goal), "choices": choices })
 }
 
 fn challenge(challenge: &Challenge, text: &Text) -> Value {

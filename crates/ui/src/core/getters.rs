@@ -54,6 +54,11 @@ impl Lab {
         self.selected
     }
 
+    /// Returns the machines that a lesson's step is about.
+    pub fn subject(&self) -> &[MachineId] {
+        &self.subject
+    }
+
     pub fn highlight(&self) -> &Highlight {
         &self.highlight
     }

@@ -49,6 +49,7 @@ pub struct Lab {
     pub(super) is_twin: bool,
 
     pub(super) selected: MachineId,
+    pub(super) subject: Vec<MachineId>,
     pub(super) highlight: Highlight,
     pub(super) outage: Option<usize>,
     pub(super) explains_split_brain: bool,
@@ -133,6 +134,7 @@ impl Lab {
             known_nodes: (config.layout.machines(), config.layout.learners),
             is_twin: false,
             selected: config.layout.data[0],
+            subject: Vec::new(),
             highlight: Highlight::default(),
             outage: None,
             explains_split_brain: false,

@@ -57,6 +57,11 @@ impl Lab {
         self.selected = machine;
     }
 
+    /// Sets the machines that a lesson's step is about.
+    pub fn point_at(&mut self, subject: Vec<MachineId>) {
+        self.subject = subject;
+    }
+
     /// Opens Details, with this machine in the inspector.
     pub fn inspect(&mut self, machine: MachineId) {
         self.show_tab(Tab::Node);

@@ -16,6 +16,24 @@ pub struct Chapter {
     pub steps: usize,
     /// The index of each step that is a challenge, with its heading in English and in Chinese.
     pub challenges: &'static [(usize, [&'static str; 2])],
+    /// The indexes of the steps that are neither optional nor unlisted.
+    #[doc(hidden)]
+    pub core_steps: &'static [usize],
+    /// An estimate of the time that those steps take.
+    #[doc(hidden)]
+    pub minutes: usize,
+}
+
+/// The chapters that every reader should take, after "The first ten minutes".
+const CORE_PATH: [&str; 6] =
+    ["1-availability", "2-master-and-standbys", "raft-election", "service", "overload", "zones"];
+
+impl Chapter {
+    /// Whether it is on the core path.
+    #[doc(hidden)]
+    pub fn is_core(&self) -> bool {
+        CORE_PATH.contains(&self.name)
+    }
 }
 
 /// Returns all chapters, in order.

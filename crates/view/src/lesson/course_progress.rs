@@ -1,6 +1,6 @@
 //! The reader's progress in the course and in other lessons, as the browser stores it.
 //!
-//! A step is done once the reader has seen it and, if it has a question, answered it.
+//! A step is done once the reader has seen it and, if it has a question or a turn, answered it or met its goal.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -54,7 +54,7 @@ impl CourseProgress {
         }
         let lesson = self.lessons.entry(playback.key.clone()).or_default();
         lesson.last = playback.progress.step;
-        if !playback.is_asking() {
+        if !playback.is_asking() && !playback.has_open_turn() {
             lesson.done.insert(lesson.last);
         }
     }
@@ -76,8 +76,14 @@ impl CourseProgress {
 
     /// Returns the step at which a lesson continues: where the reader left it, or after its end, the first that isn't done.
     pub fn resume_at(&self, name: &str, steps: usize) -> usize {
-        let last = self.lessons.get(name).map(|lesson| lesson.last).filter(|last| last.saturating_add(1) < steps);
-        last.or_else(|| (0..steps).find(|step| !self.is_done(name, *step))).unwrap_or(0)
+        self.resume_among(name, &(0..steps).collect::<Vec<_>>())
+    }
+
+    /// Like [`Self::resume_at`], for a lesson whose core steps have these indexes.
+    #[doc(hidden)]
+    pub fn resume_among(&self, name: &str, core: &[usize]) -> usize {
+        let last = self.lessons.get(name).map(|lesson| lesson.last).filter(|last| Some(last) < core.last());
+        last.or_else(|| core.iter().copied().find(|step| !self.is_done(name, *step))).unwrap_or(0)
     }
 }
 

@@ -129,6 +129,10 @@ fn texts(lesson: &mut Lesson) -> Vec<&mut Text> {
             texts.extend(choices.iter_mut().flat_map(|choice| [&mut choice.text, &mut choice.why]));
             texts.extend(forecast.as_mut().map(|forecast| &mut forecast.why));
         }
+        if let Some(turn) = &mut step.turn {
+            texts.push(&mut turn.ask);
+            texts.extend(turn.options.iter_mut().flat_map(|option| [&mut option.choice.text, &mut option.choice.why]));
+        }
         if let Some(challenge) = &mut step.challenge {
             texts.extend(challenge.hints.iter_mut().chain([&mut challenge.solution]));
         }

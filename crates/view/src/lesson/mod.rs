@@ -15,6 +15,8 @@ pub mod program;
 mod projection;
 mod scorm;
 mod source;
+#[doc(hidden)]
+pub mod subject;
 mod sync;
 mod url;
 
@@ -31,6 +33,8 @@ pub use handout_links::{Codes, HandoutLinks};
 pub use markdown::{Line, Span, lines};
 pub use missing::MissingPart;
 pub use pictures::Pictures;
+#[doc(hidden)]
+pub use playback::TurnAttempt;
 pub use playback::{Move, Playback, Progress};
 pub use projection::{Mirror, MirrorKind, MirrorToken, Projection};
 pub use scorm::{Scorm, ScormApi};

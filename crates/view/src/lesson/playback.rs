@@ -5,7 +5,7 @@
 
 use std::collections::BTreeMap;
 
-use ha_lab_engine::lesson::{Lesson, Step};
+use ha_lab_engine::lesson::{Importance, Lesson, Step, Turn, TurnOption, Verdict};
 use ha_lab_sim::SimTime;
 use serde::{Deserialize, Serialize};
 
@@ -33,6 +33,32 @@ pub struct Progress {
     pub on_the_way: bool,
     /// The answers, by step.
     pub answers: BTreeMap<usize, Answers>,
+    /// The last attempt at the current step's turn.
+    #[doc(hidden)]
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub attempt: Option<TurnAttempt>,
+}
+
+/// An option of a turn that the reader has picked.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct TurnAttempt {
+    /// The option's index.
+    pub option: usize,
+    /// The result for each condition of the goal, once the run has got that far.
+    pub verdicts: Option<Vec<Verdict>>,
+}
+
+impl TurnAttempt {
+    /// Starts an attempt.
+    pub fn of(option: usize) -> Self {
+        Self { option, verdicts: None }
+    }
+
+    /// Whether it has met the goal.
+    pub fn is_met(&self) -> bool {
+        self.verdicts.as_ref().is_some_and(|verdicts| verdicts.iter().all(|verdict| verdict.holds))
+    }
 }
 
 /// A transition to a step.
@@ -57,7 +83,6 @@ impl Playback {
     #[must_use]
     pub fn at(mut self, mut progress: Progress) -> Self {
         let last = self.lesson.steps.len() - 1;
-        progress.on_the_way &= progress.step < last;
         progress.step = progress.step.min(last);
         progress.answers.retain(|step, answers| {
             let step = self.lesson.steps.get(*step).filter(|step| step.question.is_some());
@@ -65,7 +90,10 @@ impl Playback {
             let fits_grid = |drawn| grid.is_some_and(|grid| super::Drawing::fits(drawn, &grid));
             step.is_some_and(|step| answers.fit(step.answers())) && answers.drawn.as_ref().is_none_or(fits_grid)
         });
+        let options = self.lesson.steps[progress.step].turn.as_ref().map_or(0, |turn| turn.options.len());
+        progress.attempt.take_if(|attempt| attempt.option >= options);
         self.progress = progress;
+        self.progress.on_the_way &= self.ahead().is_some_and(|next| next.is_ahead_of(self.step()));
         self
     }
 
@@ -76,16 +104,39 @@ impl Playback {
 
     /// Returns the next step.
     pub fn ahead(&self) -> Option<&Step> {
-        self.lesson.steps.get(self.progress.step + 1)
+        Some(&self.lesson.steps[self.next_index()?])
+    }
+
+    /// Returns the index of the next step.
+    #[doc(hidden)]
+    pub fn next_index(&self) -> Option<usize> {
+        (self.progress.step + 1..self.lesson.steps.len()).find(|index| self.is_on_path(*index))
+    }
+
+    fn is_on_path(&self, index: usize) -> bool {
+        self.lesson.steps[index].importance <= self.step().importance
+    }
+
+    /// Returns the indexes of the optional steps that "Next" would skip.
+    #[doc(hidden)]
+    pub fn skipped(&self) -> Vec<usize> {
+        let between = self.progress.step + 1..self.next_index().unwrap_or(self.lesson.steps.len());
+        between.filter(|index| self.lesson.steps[*index].importance == Importance::Optional).collect()
+    }
+
+    /// Returns the indexes of the steps that every reader gets.
+    #[doc(hidden)]
+    pub fn core_steps(&self) -> Vec<usize> {
+        (0..self.lesson.steps.len()).filter(|index| self.lesson.steps[*index].importance == Importance::Core).collect()
     }
 
     /// Returns the transition for "Next". If the run is already playing toward the next step, it jumps there.
     pub fn next(&self) -> Option<Move> {
-        let (current, next) = (self.step(), self.progress.step + 1);
+        let (current, next) = (self.step(), self.next_index()?);
         let next_step = self.ahead()?;
         // After a prediction, the run has advanced beyond the step's snapshot.
         let answered = current.forecast().filter(|_| self.has_outcome()).map(|forecast| forecast.until);
-        Some(if self.progress.on_the_way {
+        Some(if self.progress.on_the_way || self.progress.attempt.is_some() {
             Move::Show(next)
         } else if next_step.moment == current.moment && answered.is_none() {
             Move::Stay(next)
@@ -99,10 +150,10 @@ impl Playback {
     /// Returns the transition for "Back". If the run is playing, it returns to the start of the current step.
     pub fn back(&self) -> Option<Move> {
         let step = self.progress.step;
-        if self.progress.on_the_way || self.awaited().is_some() {
+        if self.progress.on_the_way || self.awaited().is_some() || self.progress.attempt.is_some() {
             return Some(Move::Show(step));
         }
-        let before = step.checked_sub(1)?;
+        let before = (0..step).rfind(|index| self.is_on_path(*index))?;
         let is_same = self.lesson.steps[before].moment == self.step().moment && !self.has_outcome();
         Some(if is_same { Move::Stay(before) } else { Move::Show(before) })
     }
@@ -121,13 +172,18 @@ impl Playback {
             answers.take_back();
         }
         self.progress.on_the_way = matches!(to, Move::Play(_)) && step > 0;
-        self.progress.step = if self.progress.on_the_way { step - 1 } else { step };
+        self.progress.attempt = None;
+        if !self.progress.on_the_way {
+            self.progress.step = step;
+        } else if self.next_index() != Some(step) {
+            self.progress.step = step - 1;
+        }
     }
 
     /// Advances to the next step, once the run has played up to it.
     pub fn arrive(&mut self) {
         if std::mem::take(&mut self.progress.on_the_way) {
-            self.progress.step += 1;
+            self.progress.step = self.next_index().unwrap_or(self.progress.step);
         }
     }
 
@@ -146,6 +202,20 @@ impl Playback {
     pub fn is_asking(&self) -> bool {
         let is_answered = |answers: &Answers| answers.chosen.is_some() || answers.revealed || answers.stands;
         self.step().question.is_some() && !self.answered().is_some_and(is_answered)
+    }
+
+    /// Whether the current step has a turn whose goal hasn't been met.
+    #[doc(hidden)]
+    pub fn has_open_turn(&self) -> bool {
+        self.step().turn.is_some() && !self.progress.attempt.as_ref().is_some_and(TurnAttempt::is_met)
+    }
+
+    /// Returns the option that the reader has picked, and its turn, until it has its result.
+    #[doc(hidden)]
+    pub fn running_option(&self) -> Option<(&Turn, &TurnOption)> {
+        let attempt = self.progress.attempt.as_ref().filter(|attempt| attempt.verdicts.is_none())?;
+        let turn = self.step().turn.as_ref()?;
+        Some((turn, turn.options.get(attempt.option)?))
     }
 
     /// Whether the current step has a drawing that is ready to be submitted.
@@ -224,6 +294,27 @@ mod tests {
         assert_eq!(playback.clone().at(stored).progress, playback.progress, "a reload keeps the answer");
         playback.make(Move::Show(0));
         assert_eq!(playback.answers().unwrap(), &Answers::new(3), "going back asks the question again");
+    }
+
+    #[test]
+    fn next_and_back_skip_less_important_steps() {
+        let lesson = Lesson::parse(
+            r#"{ "lesson": 4, "steps": [
+                { "moment": { "scenario": "crash", "at": "5s" } },
+                { "moment": { "at": "6s" }, "importance": "unlisted" },
+                { "moment": { "at": "7s" }, "importance": "optional" },
+                { "moment": { "at": "8s" }, "importance": "optional" },
+                { "moment": { "at": "9s" } } ] }"#,
+        );
+        let mut playback = Playback::new(lesson.unwrap(), None).expect("the lesson has steps");
+        assert_eq!((playback.next(), playback.skipped()), (Some(Move::Play(4)), vec![2, 3]));
+        playback.make(Move::Play(4));
+        assert_eq!(playback.progress.step, 0, "the skipped steps' texts aren't shown on the way");
+        playback.arrive();
+        assert_eq!((playback.progress.step, playback.back()), (4, Some(Move::Show(0))));
+        playback.make(Move::Show(2));
+        assert_eq!((playback.back(), playback.next()), (Some(Move::Show(0)), Some(Move::Play(3))));
+        assert_eq!((playback.skipped(), playback.core_steps()), (vec![], vec![0, 4]));
     }
 
     #[test]

@@ -3,6 +3,8 @@
 mod challenge;
 mod lint;
 mod panels;
+mod subject;
+mod turn;
 
 use std::io::{self, Write};
 use std::process::ExitCode;
@@ -25,7 +27,7 @@ const AFTER_HELP: &str = "\
 Exit status:
   0  everything is valid
   1  a claim does not hold, a question has no answer, a link gives a different run than when it was made,
-     a step's panels don't match its run or its text,
+     a step's panels, subject or turn don't match its run or its text,
      or a Markdown lesson has a dead link, a missing translation or a wrong number
   2  a document is not valid";
 
@@ -128,12 +130,13 @@ impl<'a> Check<'a> {
             for step in &steps {
                 let Some(result) = step.play(|| progress.is_stopped()) else { break };
                 let from_blocks = lint::check_blocks(results.len() + 1, step, &document.markdown, progress);
-                let from_panels = panels::check(results.len() + 1, step, progress);
+                let checks = [panels::check, subject::check, turn::check];
+                let from_fields = checks.map(|check| check(results.len() + 1, step, progress));
                 let from_challenge = challenge::check(results.len() + 1, step, progress);
                 if progress.is_stopped() {
                     break;
                 }
-                findings.extend(from_blocks.into_iter().chain(from_panels).chain(from_challenge));
+                findings.extend(from_blocks.into_iter().chain(from_fields.into_iter().flatten()).chain(from_challenge));
                 results.push(result);
                 progress.reach(results.len() as u64);
             }
@@ -146,7 +149,7 @@ impl<'a> Check<'a> {
     fn fails(&self, finding: &Finding) -> bool {
         !finding.holds
             && finding.kind != challenge::KIND
-            && (finding.kind == panels::KIND || !self.document.markdown.is_empty())
+            && ([panels::KIND, subject::KIND, turn::KIND].contains(&finding.kind) || !self.document.markdown.is_empty())
     }
 
     /// Returns the status, and reports an interruption on standard error.

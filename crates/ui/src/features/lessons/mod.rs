@@ -26,7 +26,7 @@ use yew::{Html, html};
 
 use self::editor::{DraftMsg, Editor};
 use self::homework::{Homework, hand_in};
-use self::player::{LessonPlayer, card, course_map, page, prediction, program};
+use self::player::{LessonPlayer, card, course_map, page, prediction, program, subject};
 use self::presenter::{Presenter, audience, column};
 use crate::browser;
 use crate::core::{Dialog, Effect, Event, Feature, Key, Lab, Link, Mode, Page, Shortcut, Slot, Slots};
@@ -128,7 +128,8 @@ impl Feature for Lessons {
                 Some(html! { <>{ column }if !is_playing { { slots.all(Slot::PanelSections) } }</> })
             }
             Slot::PictureMarks if !lab.is_half() => {
-                Some(prediction::stage_overlay(player, lab, &link.map(Msg::Player)))
+                let subject = player.playback().map(|playback| subject::overlay(playback, lab));
+                Some(html! { <>{ subject }{ prediction::stage_overlay(player, lab, &link.map(Msg::Player)) }</> })
             }
             // The lesson has its own next step.
             Slot::NextStep => is_playing.then(Html::default),

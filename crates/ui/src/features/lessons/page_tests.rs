@@ -25,6 +25,13 @@ fn set(page: &mut Headless, pointer: &str, value: u64) {
     send_to_challenge(page, ChallengeMsg::Field(fields::Msg::Set(pointer.into(), json!(value))));
 }
 
+/// Picks an option of the step's turn, and skips to its result.
+fn attempt(page: &mut Headless, option: &str) {
+    page.click(option);
+    page.click("lesson-next");
+    page.wait_until("the attempt has its result", |page| page.get("turn").has_class("judged"));
+}
+
 /// Answers the step's question or submits its challenge, and waits for the feedback.
 fn answer(page: &mut Headless, context: &str) {
     if page.has("judge") {
@@ -32,6 +39,12 @@ fn answer(page: &mut Headless, context: &str) {
         // An unchanged challenge must miss its goal, or have too many machines.
         page.wait_until(&format!("{context} fails unchanged"), |page| page.has("worst") || page.has("unfit"));
     }
+    for option in ["option-A", "option-B", "option-C"] {
+        if page.has("turn") && !page.get("turn").has_class("met") {
+            attempt(page, option);
+        }
+    }
+    assert!(!page.has("turn") || page.get("turn").has_class("met"), "{context}: an option meets the goal");
     if !page.has("question") {
         return;
     }
@@ -53,14 +66,19 @@ fn answer(page: &mut Headless, context: &str) {
 fn take(lang: &str, name: &str) {
     let mut page = Headless::open(&format!("?lang={lang}&lesson={name}"));
     let [_, steps] = position(&page);
+    let mut is_skipped = false;
     for step in 1..=steps {
         let context = format!("{name}, {lang}, step {step}");
+        if is_skipped {
+            page.visit(&format!("?lang={lang}&lesson={name}&step={step}"));
+        }
         assert_eq!(position(&page)[0], step, "{context}");
         assert!(page.text("lesson-text").chars().count() > 20, "{context}: the step has a text");
         answer(&mut page, &context);
+        is_skipped = page.get("lesson-step").attribute("data-next") != Some(&(step + 1).to_string());
         // The first click may only start playing towards the next step.
         for _ in 0..2 {
-            if step < steps && position(&page)[0] == step {
+            if !is_skipped && position(&page)[0] == step {
                 page.click("lesson-next");
             }
         }
@@ -92,19 +110,53 @@ fn a_chapter_asks_before_it_shows_and_saves_the_progress() {
     let listed = page.body().all(|it| it.attribute("data-testid").is_some_and(|id| id.starts_with("chapter-"))).len();
     assert!(listed >= 13 && listed == chapters().len());
     page.click("chapter-1-availability");
-    assert_eq!(page.text("lesson-step"), "Step 1 of 10");
+    assert_eq!(page.text("lesson-step"), "Step 1 of 6");
     page.assert_says("lesson-text", "One server, A, handles every request.");
     page.click("lesson-next");
     page.click("lesson-next");
     page.assert_says("lesson-text", "That was an outage");
-    page.click("lesson-next");
+    page.click("lesson-optional");
+    assert_eq!(page.text("lesson-step"), "Optional");
     page.click("choice-B");
     page.assert_says("why-B", "60 / (60 + 11) = 0.85");
 
     page.visit("?lang=zh");
     page.assert_says("lesson-text", "平均运行一分钟");
     page.click("course-open");
-    page.assert_says("chapter-1-availability", "已学 2 / 10 步");
+    page.assert_says("chapter-1-availability", "已学 1 / 6 步");
+}
+
+#[test]
+fn a_turn_changes_the_running_system_and_counts_once_its_goal_is_met() {
+    let is_done = || player::course_map::load_progress().is_done("overload", 6);
+    let mut page = Headless::open_simple("?lang=en&lesson=overload&step=7");
+    assert!(page.has("subject") && page.has("dimmed"));
+    page.click("option-A");
+    assert!(page.is_playing() && !page.has("dimmed"));
+    page.wait_for("turn-result", "Not yet.");
+    assert_eq!((page.clock_ms(), page.is_playing(), is_done()), (28_000, false, false));
+
+    attempt(&mut page, "option-C");
+    page.assert_says("turn-result", "Goal met.");
+    assert_eq!((page.lab().player().actions().len(), is_done()), (1, true), "the first attempt's change is gone");
+    page.visit("?lang=en&lesson=overload&step=7");
+    page.assert_says("turn-result", "Goal met.");
+
+    page.click("lesson-next");
+    page.assert_says("lesson-text", "A short failover");
+    assert_eq!((position(&page)[0], page.text("lesson-step")), (9, "Step 8 of 15".into()));
+}
+
+#[test]
+fn the_core_path_takes_about_an_hour_and_leaves_out_the_other_chapters() {
+    let mut page = Headless::open_simple("?lang=en&lesson=raft-election&step=8");
+    page.assert_says("lesson-optional", "Two candidates at once");
+    page.click("lesson-next");
+    page.assert_says("lesson-text", "One machine");
+    page.click("course-open");
+    assert!(!page.text("core-path").contains("Clusters"));
+    let minutes: usize = chapters().iter().filter(|chapter| chapter.is_core()).map(|chapter| chapter.minutes).sum();
+    assert!((40..=55).contains(&minutes), "{minutes} minutes after the first ten");
 }
 
 #[test]

@@ -27,7 +27,7 @@ const VIEWS: [&str; 3] = ["#numbers", "#evaluate", "#choose"];
 pub struct Finding {
     /// The step's number, from 1. `None` for the lesson's title and introduction.
     pub step: Option<usize>,
-    /// `link`, `translation`, `panel`, or the kind of a block.
+    /// `link`, `translation`, `panel`, `subject`, `turn`, or the kind of a block.
     pub kind: &'static str,
     pub message: String,
     pub holds: bool,
@@ -88,12 +88,14 @@ pub fn texts(step: &Step) -> Vec<(&'static str, &Text)> {
     if let Some(question) = &step.question {
         texts.push((pick("The question", "问题"), &question.ask));
         texts.extend(question.forecast.iter().map(|forecast| (pick("The explanation", "解释"), &forecast.why)));
-        for choice in &question.choices {
-            texts.extend([
-                (pick("An answer", "一个选项"), &choice.text),
-                (pick("The reason for an answer", "一个选项的解析"), &choice.why),
-            ]);
-        }
+    }
+    texts.extend(step.turn.iter().map(|turn| (pick("The task", "任务"), &turn.ask)));
+    let options = step.turn.iter().flat_map(|turn| &turn.options).map(|option| &option.choice);
+    for choice in step.question.iter().flat_map(|question| &question.choices).chain(options) {
+        texts.extend([
+            (pick("An answer", "一个选项"), &choice.text),
+            (pick("The reason for an answer", "一个选项的解析"), &choice.why),
+        ]);
     }
     if let Some(challenge) = &step.challenge {
         texts.extend(challenge.hints.iter().map(|hint| (pick("A hint", "一条提示"), hint)));

@@ -32,11 +32,13 @@ fn walk(size: Size, languages: &[&str], is_selected: impl Fn(&str) -> bool) {
     assert!(SAMPLE.iter().all(|sample| names.iter().any(|name| name == sample)), "{names:?}");
     for name in names.iter().filter(|name| is_selected(name)) {
         for lang in languages {
-            lab.visit(&format!("?lang={lang}&lesson={name}"));
-            lab.get("lesson-step").wait();
-            lab.browser.eval(crate::legibility::CHECK);
-            lab.browser.eval(WALK);
             for step in 1.. {
+                if step == 1 || lab.browser.eval(&format!("return canReach({step})")) != true {
+                    lab.visit(&format!("?lang={lang}&lesson={name}&step={step}"));
+                    lab.get("lesson-step").wait();
+                    lab.browser.eval(crate::legibility::CHECK);
+                    lab.browser.eval(WALK);
+                }
                 let result = lab.browser.eval_async(&format!("return await checkStep({step})"));
                 let hidden = result[1].as_str().expect("the step was checked");
                 problems.extend((!hidden.is_empty()).then(|| format!("{name}, {lang}, step {step}: {hidden}")));
@@ -65,6 +67,17 @@ fn every_step_fits_a_laptop() {
 #[ignore = "slow; ./dev prove runs it"]
 fn every_step_fits_a_phone() {
     walk(PHONE, &["en", "zh"], |_| true);
+}
+
+#[test]
+fn a_phone_scrolls_to_the_subject_and_shows_the_whole_turn() {
+    let lab = Lab::open_simple("?lang=zh&lesson=zones&step=4", PHONE);
+    lab.get("subject").wait();
+    lab.browser.eval(crate::legibility::CHECK);
+    lab.browser.eval(WALK);
+    assert_eq!(lab.browser.eval_async("return await checkStep(4)")[1], "");
+    lab.assert_accessible("a turn whose goal is met");
+    lab.close();
 }
 
 #[test]

@@ -50,13 +50,14 @@ function hidden() {
     // The outage of a prediction or a challenge is still to come.
     if (name !== "outage" || panel(name) || !(isAsking || get("challenge"))) parts.set(`panel ${name}`, panel(name));
   }
-  const optional = ["challenge", "judge", "judged", "curve-field", "came"].map(get);
+  const optional = ["challenge", "judge", "judged", "curve-field", "came", "turn"].map(get);
   // On a phone, a step with a question has its program in the text, which scrolls.
   if (innerWidth > 600 || !get("question")) optional.push(get("program-run"));
   for (const part of [...optional, ...all("choice-"), ...document.querySelectorAll(".l-why, .l-ask > p")]) {
     if (part && (part.textContent || part === get("curve-field"))) parts.set(part.dataset.testid ?? "the question", part);
   }
   const found = [...parts].filter(([, part]) => !part || !isVisible(part)).map(([name]) => name);
+  if (get("subject") && !isInside(get("subject"), get("subject").closest(".scrolls, main"))) found.push("the subject");
   if (!all("node-").every(isOnStage)) found.push("a machine");
   if (document.documentElement.scrollHeight > innerHeight + 1) found.push("the end of the page");
   const place = JSON.stringify(get("lesson-next").getBoundingClientRect());
@@ -94,6 +95,17 @@ async function predict() {
   await until(() => document.querySelector(".l-came") && get("lesson-page").dataset.ready === "true");
 }
 
+// Picks an option of a turn, and skips to its result.
+async function attempt(option) {
+  get(option).click();
+  await until(() => get(option).ariaPressed === "true");
+  if (!document.querySelector(".l-goal b")) press("PageDown");
+  await until(() => document.querySelector(".l-goal b") && get("lesson-page").dataset.ready === "true");
+}
+
+// Whether a step is the current one, or "Next" leads to it.
+window.canReach = (step) => [position()[0], Number(get("lesson-step").dataset.next)].includes(step);
+
 // Checks a step before and after each answer. Returns the number of steps, and the problems.
 window.checkStep = async (step) => {
   await goTo(step);
@@ -102,6 +114,11 @@ window.checkStep = async (step) => {
   if (get("came")) {
     await predict();
     await checkAfter("the prediction");
+  } else if (get("turn")) {
+    for (const { dataset } of all("option-")) {
+      await attempt(dataset.testid);
+      await checkAfter(dataset.testid);
+    }
   } else {
     for (const { dataset } of all("choice-")) {
       get(dataset.testid).click();

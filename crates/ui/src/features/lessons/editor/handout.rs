@@ -154,6 +154,7 @@ fn card(handout: &Handout, lab: &Lab, lesson: &Lesson, index: usize, base: &str)
                         multiple_choice(lab, question, edition)
                     } }
                 }
+                if let Some(turn) = &step.turn { { multiple_choice(lab, &turn.as_question(), edition) } }
                 if let Some(task) = &step.challenge { { challenge(lab, task, edition) } }
                 if edition == Edition::Lecturer {
                     <div class="p-notes">{ paragraphs(lab, &step.notes) }</div>

@@ -4,12 +4,12 @@
 
 use ha_lab_engine::lesson::{Question, Step};
 use ha_lab_text::homework::challenge_of;
-use ha_lab_text::step_of;
-use ha_lab_view::lesson::{Move, Playback, either};
+use ha_lab_text::{optional_steps, step_of};
+use ha_lab_view::lesson::{Line, Move, Playback, either, lines};
 use yew::{Html, html};
 
 use super::prose::{paragraphs, with_terms};
-use super::{LessonPlayer, Msg, course_map, program, question};
+use super::{LessonPlayer, Msg, course_map, program, question, turn};
 use crate::core::{Dialog, Effect, Lab, Link};
 use crate::widgets::button::Button;
 use crate::widgets::icons::Icon;
@@ -57,6 +57,7 @@ pub fn view(state: &LessonPlayer, lab: &Lab, playback: &Playback, extras: Extras
                     <div data-testid="lesson-text">{ with_terms(lab, &step.text, program::original(playback).as_deref()) }</div>
                     { scrolled_program }
                     { challenge.map(|open| open.workspace.clone()).unwrap_or_default() }
+                    if !playback.is_asking() { { optional_offer(lab, playback, link) } }
                     if state.is_teaching && !notes.is_empty() {
                         <details class="l-aside" data-testid="notes">
                             <summary>{ lab.lang().lesson().notes }</summary>{ paragraphs(lab, &step.notes) }
@@ -68,13 +69,27 @@ pub fn view(state: &LessonPlayer, lab: &Lab, playback: &Playback, extras: Extras
                 { program }
                 { challenge.map(|open| open.task.clone()).unwrap_or_default() }
                 if let Some(question) = &step.question { { question::view(lab, playback, question, mode, link) } }
+                if let Some(own) = &step.turn { { turn::view(lab, playback, own, link) } }
             </div>
-            if playback.ahead().is_none() && !playback.is_asking() && challenge.is_none_or(|open| open.is_solved) {
+            if playback.ahead().is_none() && !playback.is_asking() && !playback.has_open_turn() && challenge.is_none_or(|open| open.is_solved) {
                 { course_map::ending(state, lab, playback, link) }
             }
             { navigation(state, lab, playback, challenge, link) }
         </section>
     }
+}
+
+/// Renders the button that leads to the optional steps after this one.
+fn optional_offer(lab: &Lab, playback: &Playback, link: &Link<Msg>) -> Option<Html> {
+    let skipped = playback.skipped();
+    let first = *skipped.first()?;
+    let heading = match lines(either(lab.lang(), &playback.lesson.steps[first].text)).first() {
+        Some(Line::Heading(heading)) => (*heading).to_owned(),
+        _ => step_of(lab.lang(), first + 1, playback.lesson.steps.len()),
+    };
+    let text = optional_steps(lab.lang(), &heading, skipped.len());
+    let button = Button { test_id: "lesson-optional".into(), class: "l-optional", text: &text, ..Button::default() };
+    Some(button.html(link, Msg::Show(first)))
 }
 
 /// Renders "Back", the position in the lesson, and the main button.
@@ -88,9 +103,13 @@ pub fn navigation(
     let (current, steps) = (playback.progress.step, playback.lesson.steps.len());
     // A challenge has the number that `halab judge` gives it, and no other.
     let challenges = |steps: &[Step]| steps.iter().filter(|step| step.challenge.is_some()).count();
+    let core = playback.core_steps();
     let position = match (&playback.step().challenge, &playback.lesson.steps) {
         (Some(_), all) => challenge_of(lab.lang(), challenges(&all[..=current]), challenges(all)),
-        (None, _) => step_of(lab.lang(), current + 1, steps),
+        (None, _) => match core.binary_search(&current) {
+            Ok(before) => step_of(lab.lang(), before + 1, core.len()),
+            Err(_) => lab.lang().lesson().optional.to_owned(),
+        },
     };
     let segment = |step: usize| {
         let is_done = state.course.is_done(&playback.key, step);
@@ -101,8 +120,9 @@ pub fn navigation(
             { Button { test_id: "lesson-back".into(), class: "icon", icon: Some(Icon::Left), title: lab.lang().lesson().back,
                 disabled: playback.back().is_none(), ..Button::default() }.html(link, Msg::Back) }
             <div class="l-place">
-                <span data-testid="lesson-step" data-step={(current + 1).to_string()} data-steps={steps.to_string()}>{ position }</span>
-                <span class="l-steps" aria-hidden="true">{ for (0..steps).map(segment) }</span>
+                <span data-testid="lesson-step" data-step={(current + 1).to_string()} data-steps={steps.to_string()}
+                    data-next={playback.next_index().map(|next| (next + 1).to_string())}>{ position }</span>
+                <span class="l-steps" aria-hidden="true">{ for core.iter().copied().map(segment) }</span>
             </div>
             { main_button(state, lab, playback, challenge, link) }
         </div>
@@ -128,17 +148,20 @@ fn main_button(
     // A question without an answer has nothing to reveal.
     let is_open = playback.step().question.as_ref().is_some_and(Question::is_open);
     match playback.next() {
-        _ if playback.awaited().is_some() || playback.progress.on_the_way => next(w.skip, true),
+        _ if playback.awaited().is_some() || playback.running_option().is_some() || playback.progress.on_the_way => {
+            next(w.skip, true)
+        }
         _ if playback.has_drawing() => next(lab.lang().forecast().done, true),
         _ if playback.is_asking() && state.has_audience(lab) && !is_open => next(w.reveal, true),
         Some(_) if challenge.is_some() && playback.ahead().is_some_and(|step| step.challenge.is_some()) => {
             next(lab.lang().challenge().next, challenge.is_some_and(|open| open.is_solved))
         }
         None => match course_map::next_chapter(playback) {
-            Some(chapter) => button(w.next_chapter, true).html(link, Msg::OpenChapter(chapter, 0)),
+            Some(chapter) => button(w.next_chapter, !playback.has_open_turn()).html(link, Msg::OpenChapter(chapter, 0)),
             None => button(w.course_map, true).html(&link.effects, Effect::Open(Dialog::Course)),
         },
         Some(_) if playback.is_asking() => next(w.skip_question, false),
+        Some(_) if playback.has_open_turn() => next(w.skip_turn, false),
         Some(Move::Play(_)) => next(w.play_on, true),
         Some(_) => next(w.next, true),
     }

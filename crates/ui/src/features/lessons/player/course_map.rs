@@ -1,6 +1,6 @@
 //! The course map, with the reader's progress, and what the last step of a lesson leads to.
 
-use ha_lab_text::{Lang, read_of, solved_of, up_next};
+use ha_lab_text::{Lang, chapter_time, core_path, read_of, solved_of, up_next};
 use ha_lab_view::lesson::{CHALLENGES, Chapter, CourseProgress, Playback, challenge_key, chapters, either};
 use yew::{Html, html};
 
@@ -19,6 +19,7 @@ const PROGRESS_KEY: &str = "course-progress";
 const VERSION_1_KEY: &str = "course";
 /// The built-in lesson that comes before the first chapter.
 const INTRODUCTION: &str = "first-ten-minutes";
+const INTRODUCTION_MINUTES: usize = 10;
 /// The prefix of the names of famous outages.
 const OUTAGE_PREFIX: &str = "outage-";
 
@@ -39,11 +40,15 @@ fn translated(lang: Lang, texts: [&'static str; 2]) -> &'static str {
     texts[usize::from(lang == Lang::Zh)]
 }
 
-/// Returns the chapter that follows the lesson that is playing.
+/// Returns the chapter that follows the lesson that is playing. On the core path, that is the next one on the path.
 pub fn next_chapter(playback: &Playback) -> Option<&'static Chapter> {
     match playback.name.as_deref()? {
         INTRODUCTION => chapters().first(),
-        name => chapters().iter().skip_while(|chapter| chapter.name != name).nth(1),
+        name => {
+            let (current, later) =
+                chapters()[chapters().iter().position(|chapter| chapter.name == name)?..].split_first()?;
+            later.iter().find(|chapter| current.is_core() && chapter.is_core()).or(later.first())
+        }
     }
 }
 
@@ -69,6 +74,8 @@ pub fn ending(state: &LessonPlayer, lab: &Lab, playback: &Playback, link: &Link<
     let (w, next) = (lab.lang().lesson(), next_chapter(playback));
     let challenge =
         challenges(state).find(|challenge| !challenge.is_solved).filter(|_| playback.step().challenge.is_none());
+    let is_core_end =
+        chapters().iter().rfind(|chapter| chapter.is_core()).map(|chapter| chapter.name) == playback.name.as_deref();
     let button = |test_id: &str, text| Button { test_id: test_id.to_owned(), text, ..Button::default() };
     html! {
         <div class="l-ending" data-testid="lesson-ending">
@@ -76,6 +83,7 @@ pub fn ending(state: &LessonPlayer, lab: &Lab, playback: &Playback, link: &Link<
                 { Button { class: "primary", ..button("ending-import", lab.lang().import_dialog().open) }
                     .html(&link.effects, Effect::Open(Dialog::Import)) }
             }
+            if is_core_end { <p><b>{ w.core_done }</b></p> }
             <p>{ next.map_or_else(|| w.the_end.to_owned(), |next| up_next(lab.lang(), translated(lab.lang(), next.title))) }</p>
             if let Some(Challenge { chapter, step, .. }) = challenge {
                 { button("ending-challenge", w.try_challenge).html(link, Msg::OpenChapter(chapter, step)) }
@@ -89,7 +97,9 @@ pub fn ending(state: &LessonPlayer, lab: &Lab, playback: &Playback, link: &Link<
 struct Entry<'a> {
     name: &'static str,
     title: &'a str,
-    steps: usize,
+    /// The indexes of its core steps.
+    steps: Vec<usize>,
+    minutes: Option<usize>,
     chapter: Option<&'static Chapter>,
 }
 
@@ -106,19 +116,24 @@ fn body(state: &LessonPlayer, lab: &Lab, link: &Link<Msg>) -> Html {
     let built_in = builtin::summaries().iter().map(|(name, title, steps)| Entry {
         name,
         title: either(lab.lang(), title),
-        steps: *steps,
+        steps: (0..*steps).collect(),
+        minutes: (*name == INTRODUCTION).then_some(INTRODUCTION_MINUTES),
         chapter: None,
     });
     let (introduction, lectures): (Vec<_>, Vec<_>) = built_in.partition(|entry| entry.name == INTRODUCTION);
     let entries = chapters().iter().map(|chapter| Entry {
         name: chapter.name,
         title: translated(lab.lang(), chapter.title),
-        steps: chapter.steps,
+        steps: chapter.core_steps.to_vec(),
+        minutes: chapter.challenges.is_empty().then_some(chapter.minutes),
         chapter: Some(chapter),
     });
     let (outages, course): (Vec<_>, Vec<_>) = entries.partition(|entry| entry.name.starts_with(OUTAGE_PREFIX));
-    let course: Vec<_> = introduction.into_iter().chain(course).collect();
-    let suggested = course.iter().find(|entry| !progress(state, entry).1).map(|entry| entry.name);
+    let (core, more): (Vec<_>, Vec<_>) =
+        introduction.into_iter().chain(course).partition(|entry| entry.chapter.is_none_or(Chapter::is_core));
+    // The sum is an estimate, so it is rounded to five minutes.
+    let minutes = (core.iter().filter_map(|entry| entry.minutes).sum::<usize>() + 2) / 5 * 5;
+    let suggested = core.iter().chain(&more).find(|entry| !progress(state, entry).1).map(|entry| entry.name);
     let list = |entries: &[Entry]| -> Html {
         entries.iter().map(|entry| row(state, lab, entry, suggested == Some(entry.name), link)).collect()
     };
@@ -135,13 +150,17 @@ fn body(state: &LessonPlayer, lab: &Lab, link: &Link<Msg>) -> Html {
         <div class="body c-map">
             <Styles css={MAP_STYLE} />
             <section>
-                <h3>{ w.course }</h3><ol class="c-list c-path" data-testid="course">{ list(&course) }</ol>
-                <h3>{ w.lessons }</h3><ul class="c-list">{ list(&lectures) }</ul>
+                <div data-testid="course">
+                    <h3 class="c-core">{ core_path(lab.lang(), minutes) }</h3>
+                    <ol class="c-list c-path" data-testid="core-path">{ list(&core) }</ol>
+                    <h3>{ w.more_chapters }</h3><ul class="c-list">{ list(&more) }</ul>
+                </div>
             </section>
             <section>
                 <h3>{ w.challenges }</h3>
                 <ul class="c-challenges" data-testid="challenges">{ for challenges(state).zip(1..).map(challenge) }</ul>
                 <h3>{ w.famous }</h3><ul class="c-list" data-testid="famous">{ list(&outages) }</ul>
+                <h3>{ w.lessons }</h3><ul class="c-list">{ list(&lectures) }</ul>
             </section>
         </div>
     }
@@ -152,7 +171,7 @@ fn progress(state: &LessonPlayer, entry: &Entry) -> (Vec<bool>, bool) {
     let own = challenges(state).filter(|challenge| challenge.chapter.name == entry.name);
     let mut done: Vec<bool> = own.map(|challenge| challenge.is_solved).collect();
     if done.is_empty() {
-        done = (0..entry.steps).map(|step| state.course.is_done(entry.name, step)).collect();
+        done = entry.steps.iter().map(|step| state.course.is_done(entry.name, *step)).collect();
     }
     let is_complete = !done.contains(&false);
     (done, is_complete)
@@ -164,7 +183,7 @@ fn row(state: &LessonPlayer, lab: &Lab, entry: &Entry, is_suggested: bool, link:
     let count = done.iter().filter(|is_done| **is_done).count();
     let has_challenges = entry.chapter.is_some_and(|chapter| !chapter.challenges.is_empty());
     let label = if has_challenges { solved_of } else { read_of }(lab.lang(), count, done.len());
-    let step = state.course.resume_at(entry.name, entry.steps);
+    let step = state.course.resume_among(entry.name, &entry.steps);
     let (kind, open) = match entry.chapter {
         Some(chapter) => ("chapter", Msg::OpenChapter(chapter, step)),
         None => ("lesson", Msg::OpenBuiltin(entry.name, step)),
@@ -177,6 +196,7 @@ fn row(state: &LessonPlayer, lab: &Lab, entry: &Entry, is_suggested: bool, link:
                 <i class="c-mark">if is_complete { { Icon::Check.sized(12) } }</i>
                 <b>{ entry.title.to_owned() }</b>
                 if is_suggested { <em>{ if count == 0 { w.start_here } else { w.continue_here } }</em> }
+                <span class="c-time">{ entry.minutes.map(|minutes| chapter_time(lab.lang(), minutes)) }</span>
                 <span class="c-progress">
                     { label }
                     <span aria-hidden="true">{ for done.iter().map(|is_done| html! { <i class={is_done.then_some("done")}></i> }) }</span>

@@ -18,6 +18,8 @@ pub mod prose;
 pub mod question;
 pub mod solved;
 pub mod stored_progress;
+pub mod subject;
+pub mod turn;
 mod update;
 
 use std::collections::BTreeSet;
@@ -44,6 +46,8 @@ pub struct LessonPlayer {
     pause_at: Option<SimTime>,
     /// The step whose declarations have been applied to the lab, and whether Details was open then.
     applied_step: Option<(usize, bool)>,
+    /// Whether the stage has yet to scroll to the step's subject.
+    seeks_subject: bool,
     /// Whether Details was open before the lesson, while one is playing.
     details_before: Option<bool>,
     /// Whether the address asks for Details, which a lesson then leaves open.
@@ -82,6 +86,10 @@ pub enum Msg {
     Loaded(address::Loaded),
     Next,
     Back,
+    /// Goes to the step with this index.
+    Show(usize),
+    /// Tries the option of the step's turn with this index.
+    Attempt(usize),
     /// The clicker's key for a blank screen was pressed in a field. It has an effect only in a presentation.
     Blank,
     /// Shows or hides the teachers' controls.
@@ -192,6 +200,9 @@ impl LessonPlayer {
             "PageUp" => Some(Msg::Back),
             "ArrowRight" | "ArrowDown" if has_arrows => Some(Msg::Next),
             "ArrowLeft" | "ArrowUp" if has_arrows => Some(Msg::Back),
+            name if self.playback.as_ref()?.step().turn.is_some() => {
+                name.parse::<usize>().ok()?.checked_sub(1).filter(|_| lab.env().is_lesson).map(Msg::Attempt)
+            }
             name => self.choice_for_key(name, lab).map(|choice| Msg::Question(QuestionMsg::Choose(choice))),
         }
     }
@@ -219,7 +230,8 @@ impl LessonPlayer {
     /// Returns the lesson's title while the run is the lesson's. The scenario's own title would give the answer away.
     pub fn title(&self, lab: &Lab) -> Option<&str> {
         let playback = self.playback.as_ref()?;
-        let is_lesson_run = playback.step().moment.session.scenario == *lab.player().scenario();
+        let is_lesson_run =
+            playback.progress.attempt.is_some() || playback.step().moment.session.scenario == *lab.player().scenario();
         Some(either(lab.lang(), &playback.lesson.title)).filter(|title| is_lesson_run && !title.is_empty())
     }
 }

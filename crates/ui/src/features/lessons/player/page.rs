@@ -44,6 +44,9 @@ impl LessonPlayer {
         if let Some(machine) = step.select.and_then(|target| lab.player().run().resolve(target).ok()) {
             lab.select_on_stage(machine);
         }
+        let subject = step.subject.iter().filter_map(|subject| lab.player().run().resolve(subject.machine).ok());
+        lab.point_at(subject.collect());
+        self.seeks_subject = !lab.subject().is_empty();
         let has_diagram = step.panels().contains(&Panel::Diagram);
         lab.set_main_view(if has_diagram { MainView::Spacetime } else { MainView::Stage });
         self.effects.extend(step.calculator.clone().map(|model| Effect::Publish(Event::ModelShown(model))));

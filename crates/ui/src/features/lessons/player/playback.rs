@@ -5,7 +5,9 @@ use ha_lab_engine::snapshot::{ComparedRun, Snapshot};
 use ha_lab_sim::SimTime;
 use ha_lab_view::lesson::{Move, Operation, Playback, Progress, is_file_address};
 
-use super::{Change, LessonPlayer, Msg, address, builtin, chapter, course_map, position, prediction, stored_progress};
+use super::{
+    Change, LessonPlayer, Msg, address, builtin, chapter, course_map, position, prediction, stored_progress, turn,
+};
 use crate::browser::Storage;
 use crate::core::{Effect, Lab, Link, Page};
 
@@ -69,6 +71,7 @@ impl LessonPlayer {
     fn set_playback(&mut self, lab: &mut Lab, playback: Option<Playback>) {
         self.pause_at = playback.as_ref().and_then(pause_time);
         lab.set_lesson_playing(playback.is_some());
+        lab.point_at(Vec::new());
         (self.playback, self.applied_step) = (playback, None);
         self.update_details(lab);
     }
@@ -244,6 +247,7 @@ impl LessonPlayer {
         lab.pause();
         lab.request_render();
         if !prediction::record_outcome(self, lab)
+            && !turn::record_result(self, lab)
             && let Some(playback) = self.playback.as_mut()
         {
             playback.arrive();
@@ -258,9 +262,9 @@ impl LessonPlayer {
     }
 }
 
-/// Returns the time at which playback pauses: when a pending prediction gets its outcome, or else at the next step.
+/// Returns the time at which playback pauses: when a pending prediction or attempt gets its outcome, or else at the next step.
 fn pause_time(playback: &Playback) -> Option<SimTime> {
-    playback.awaited().or_else(|| next_step_time(playback))
+    playback.awaited().or_else(|| Some(playback.running_option()?.0.until())).or_else(|| next_step_time(playback))
 }
 
 fn next_step_time(playback: &Playback) -> Option<SimTime> {

@@ -3,7 +3,10 @@
 use ha_lab_engine::lesson::Lesson;
 use ha_lab_view::lesson::{Answers, Move, Playback};
 
-use super::{LessonPlayer, Msg, QuestionMsg, TEACHING_KEY, builtin, chapter, playback, prediction, program, question};
+use super::{
+    LessonPlayer, Msg, QuestionMsg, TEACHING_KEY, builtin, chapter, playback, prediction, program, question, subject,
+    turn,
+};
 use crate::core::{Dialog, Effect, Event, Lab, Link};
 
 impl LessonPlayer {
@@ -15,6 +18,8 @@ impl LessonPlayer {
             Msg::Loaded(loaded) => self.on_loaded(lab, loaded),
             Msg::Next => self.next_step(lab),
             Msg::Back => self.previous_step(lab),
+            Msg::Show(step) => self.go_to_and_sync(lab, Move::Show(step)),
+            Msg::Attempt(option) => turn::attempt(self, lab, option),
             Msg::Blank => {}
             Msg::ToggleTeaching => {
                 self.is_teaching ^= true;
@@ -49,6 +54,8 @@ impl LessonPlayer {
             Event::DialogChanged if lab.dialog() != Some(Dialog::LessonError) => self.failure = None,
             // Another run has another selection.
             Event::RunReplaced => self.applied_step = None,
+            Event::LayoutChanged => self.seeks_subject = !lab.subject().is_empty() && !lab.pace().playing,
+            Event::Rendered if self.seeks_subject => self.seeks_subject = !subject::scroll_into_view(),
             _ => {}
         }
     }
@@ -83,6 +90,7 @@ impl LessonPlayer {
     fn next_step(&mut self, lab: &mut Lab) {
         if !self.click(lab, true)
             && !prediction::handle_next(self, lab)
+            && !turn::skip_ahead(self, lab)
             && let Some(to) = self.playback.as_ref().and_then(Playback::next)
         {
             self.go_to_and_sync(lab, to);

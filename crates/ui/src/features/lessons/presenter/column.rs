@@ -82,6 +82,7 @@ fn step_and_notes(lab: &Lab, playback: &Playback, link: &Link<player::Msg>) -> H
                 if let Some(question) = &step.question {
                     { question::view(lab, playback, question, question::Mode::Polling, link) }
                 }
+                if let Some(turn) = &step.turn { { player::turn::view(lab, playback, turn, link) } }
                 <div class="l-seen" data-testid="lesson-text">{ with_terms(lab, &step.text, None) }</div>
                 if playback.is_asking() && step.answers() > 0 { { public_address::view(lab, &link.effects) } }
             </div>
