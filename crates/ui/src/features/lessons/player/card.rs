@@ -57,7 +57,7 @@ pub fn view(state: &LessonPlayer, lab: &Lab, playback: &Playback, extras: Extras
                     <div data-testid="lesson-text">{ with_terms(lab, &step.text, program::original(playback).as_deref()) }</div>
                     { scrolled_program }
                     { challenge.map(|open| open.workspace.clone()).unwrap_or_default() }
-                    if !playback.is_asking() { { optional_offer(lab, playback, link) } }
+                    if !playback.is_asking() && !playback.has_open_turn() { { optional_offer(lab, playback, link) } }
                     if state.is_teaching && !notes.is_empty() {
                         <details class="l-aside" data-testid="notes">
                             <summary>{ lab.lang().lesson().notes }</summary>{ paragraphs(lab, &step.notes) }
