@@ -150,7 +150,7 @@ impl Lab {
 
     /// Returns the machines of a service that need their own cards, even if their tier is collapsed.
     fn open_machines(&self) -> Vec<MachineId> {
-        vec![self.selected]
+        self.subject.iter().copied().chain([self.selected]).collect()
     }
 
     /// Lays the runs out again if they need it at the playhead, such as after a partition.

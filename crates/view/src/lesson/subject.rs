@@ -7,16 +7,17 @@ use ha_lab_text::{Lang, Names};
 use crate::database_stage::{self, Logs};
 use crate::{CardFormatter, RouterKind, StageOptions, Zoom, fit_stage, service_stage};
 
-/// The space for the stage on a lesson's page: in a window of 1366×768, and on a phone, where it scrolls.
-pub const STAGE_SIZES: [(f64, f64); 2] = [(900.0, 500.0), (375.0, 0.0)];
+/// The space for the stage on a lesson's page: in a window of 1366×768, and on a phone.
+pub const STAGE_SIZES: [(f64, f64); 2] = [(900.0, 500.0), (375.0, 280.0)];
 
 /// Returns the English texts on the cards of a step's subject, for a stage of this size. A machine without a card has none.
 pub fn card_texts(player: &Player, subject: &[MachineId], size: (f64, f64)) -> Vec<Vec<String>> {
     let (world, lang) = (player.world(), Lang::En);
     let config = world.config();
     let names = Names::in_scenario(player.scenario(), config);
-    let options = StageOptions::of(player, &names, true);
-    let (stage, _) = fit_stage(&config.layout, RouterKind::from(&config.router), size, &options, Zoom::WHOLE);
+    let options = StageOptions::of(player, &names, true).with_open(subject).read_only();
+    let zoom = if config.is_service() { Zoom::ENLARGE } else { Zoom::WHOLE };
+    let (stage, _) = fit_stage(&config.layout, RouterKind::from(&config.router), size, &options, zoom);
     let mut texts: Vec<(MachineId, String)> = Vec::new();
     if let Some(picture) = service_stage::Picture::of(player, &stage, (&names, lang), 1_000) {
         for card in picture.cards {
