@@ -19,6 +19,7 @@
 mod advice;
 pub(crate) mod allowed;
 mod chain;
+mod in_force;
 mod settings;
 #[cfg(test)]
 mod tests;
@@ -34,6 +35,7 @@ use ha_lab_text::{Lang, Names, duration, limit};
 
 #[doc(hidden)]
 pub use self::advice::{Advice, AdviceSearch, Offer, RunResult};
+use self::in_force::InForce;
 pub use self::settings::Setting;
 pub(crate) use self::settings::timeouts;
 use self::settings::{Form, MAX_SETTINGS};
@@ -52,6 +54,8 @@ pub struct Diagnosis {
     limit: Option<ReachedLimit>,
     /// A node that the real program's rules keep from ending the outage.
     hold: Option<(MachineId, Hold)>,
+    /// The settings during the outage, if they are not those of the scenario.
+    in_force: Option<InForce>,
 }
 
 impl Diagnosis {
@@ -63,6 +67,7 @@ impl Diagnosis {
             waits: outage.waits(player),
             hit: outage.hit(player),
             hold: outage.hold(player),
+            in_force: InForce::during(&outage, player),
             outage,
             split_brain: None,
             limit,
@@ -76,7 +81,8 @@ impl Diagnosis {
         let split = recorder.split_brain_now().or(recorder.split_brains().last().copied())?;
         let outage = Outage::of_split_brain(player, &split);
         let limit = recorder.reached_limits().first().copied();
-        Some(Self { waits: Vec::new(), hit: outage.hit(player), outage, split_brain: Some(split), limit, hold: None })
+        let (hit, in_force) = (outage.hit(player), InForce::during(&outage, player));
+        Some(Self { waits: Vec::new(), hit, outage, split_brain: Some(split), limit, hold: None, in_force })
     }
 
     /// Returns a warning if the run has reached a limit of the simulator, which may be the real cause.
@@ -93,8 +99,23 @@ impl Diagnosis {
     /// Like [`Self::settings`], but in a `challenge` only those whose change it allows.
     #[doc(hidden)]
     pub fn settings_in(&self, player: &Player, challenge: Option<&Step>, lang: Lang) -> Vec<Setting> {
-        let form = Form::of(player.scenario(), challenge, lang);
-        form.settings(&self.rules(&form)[0]).take(MAX_SETTINGS).collect()
+        let form = self.form(player, challenge, lang);
+        form.settings(&self.rules(&form)[0])
+            .filter_map(|setting| self.in_run(setting, player))
+            .take(MAX_SETTINGS)
+            .collect()
+    }
+
+    fn form<'a>(&'a self, player: &'a Player, challenge: Option<&'a Step>, lang: Lang) -> Form<'a> {
+        Form::of(self.in_force.as_ref().map_or(player.scenario(), |in_force| &in_force.scenario), challenge, lang)
+    }
+
+    /// Returns a setting of the form with an alternative that can take the place of the run's scenario.
+    fn in_run(&self, setting: Setting, player: &Player) -> Option<Setting> {
+        match &self.in_force {
+            Some(in_force) => in_force.rebase(setting, player.scenario()),
+            None => Some(setting),
+        }
     }
 
     /// Returns the rules of each wait, or else those of a split brain.
@@ -113,9 +134,11 @@ impl Diagnosis {
         lang: Lang,
         most: usize,
     ) -> (Vec<Setting>, Option<Setting>) {
-        let form = Form::of(player.scenario(), challenge, lang);
+        let form = self.form(player, challenge, lang);
         let (rules, mut found) = (self.rules(&form), Vec::<Setting>::new());
-        for setting in rules.iter().flat_map(|rules| form.settings(rules)) {
+        for setting in
+            rules.iter().flat_map(|rules| form.settings(rules)).filter_map(|setting| self.in_run(setting, player))
+        {
             if found.iter().all(|known| known.alternative.scenario != setting.alternative.scenario) {
                 found.push(setting);
             }
@@ -123,7 +146,7 @@ impl Diagnosis {
                 break;
             }
         }
-        (found, form.first_two_together(&rules[0]))
+        (found, form.first_two_together(&rules[0]).and_then(|setting| self.in_run(setting, player)))
     }
 
     /// Returns the settings behind all waits, those of the longest first. Each comes with its wait's part of the outage, as a text.
@@ -133,11 +156,15 @@ impl Diagnosis {
         challenge: Option<&Step>,
         lang: Lang,
     ) -> Vec<(Setting, String)> {
-        let form = Form::of(player.scenario(), challenge, lang);
+        let form = self.form(player, challenge, lang);
         let each = |(wait, us): &(Wait, Micros)| {
             let share = why::share(lang, *wait, *us, self.outage.length_us());
             let rules = form.rules(*wait, &self.outage);
-            form.settings(&rules).take(MAX_SETTINGS).map(|setting| (setting, share.clone())).collect::<Vec<_>>()
+            form.settings(&rules)
+                .filter_map(|setting| self.in_run(setting, player))
+                .take(MAX_SETTINGS)
+                .map(|setting| (setting, share.clone()))
+                .collect::<Vec<_>>()
         };
         self.waits.iter().flat_map(each).collect()
     }

@@ -178,3 +178,34 @@ fn a_products_own_rule_is_named_when_it_prevents_the_failover() {
         assert!(["an eligible node", reason, setting].iter().all(|part| answer.contains(part)), "{answer}");
     }
 }
+
+fn overloaded(events: &str, seconds: u64) -> Player {
+    let yaml = format!(
+        "load: 200/s\napp: {{nodes: 4, workers: 4, service_time: 50ms}}\ndatabase: 1\nload_balancers: 1\nevents:\n{events}"
+    );
+    played(ha_lab_engine::scenario::read(&yaml).unwrap(), seconds)
+}
+
+#[test]
+fn the_named_value_is_the_one_in_force_and_its_alternative_comes_after_the_change() {
+    let player = overloaded("  - 3s: set app.nodes=1\n", 12);
+    let setting = Diagnosis::of(&player, None).unwrap().settings(&player, Lang::En).remove(0);
+    assert_eq!((setting.pointer.as_str(), setting.value.as_str()), ("/service/app/nodes", "1"));
+    assert_eq!(played(setting.alternative.scenario, 4).run().apps_in_use(), 2);
+}
+
+#[test]
+fn a_protection_that_was_switched_off_is_suggested_and_one_that_was_switched_on_is_not() {
+    let suggestion = |events: &str| {
+        let player = overloaded(&format!("  - 1s: set app.shed_after=100ms\n{events}  - 3s: load 3x\n"), 12);
+        let settings = Diagnosis::of(&player, None).unwrap().ranked_settings(&player, None, Lang::En);
+        let (candidates, _) = Diagnosis::of(&player, None).unwrap().candidates(&player, None, Lang::En, 8);
+        assert!(settings.iter().all(|(setting, _)| {
+            setting.alternative.scenario.service.as_ref().unwrap().app.worker.shed_after_us.is_none()
+        }));
+        candidates.into_iter().find(|setting| setting.pointer.ends_with("/shed_after_us"))
+    };
+    assert_eq!(suggestion(""), None);
+    let changed = played(suggestion("  - 2s: set app.shed_after=off\n").unwrap().alternative.scenario, 3);
+    assert!(changed.world().config().service.as_ref().unwrap().app.worker.shed_after_us.is_some());
+}

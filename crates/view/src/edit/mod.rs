@@ -19,6 +19,7 @@ use ha_lab_text::{Lang, carried_over, edit, expected, location, should_be};
 pub use names::rename;
 pub use nodes::{Addition, add_action, add_label, add_node, membership_change, remove_node};
 pub use quick::{QuickSetting, quick_settings};
+pub(crate) use renumber::forget_missing_machines;
 
 /// How long before a fault its replay starts.
 const LEAD_US: Micros = 1_000_000;

@@ -87,6 +87,12 @@ pub(super) fn forget_missing(scenario: &mut Scenario) {
     scenario.faults.random.retain(|random| parts.iter().any(|(_, part)| random.on.has(*part)));
 }
 
+/// Removes the names, zone entries and faults of the machines that the system doesn't have.
+pub(crate) fn forget_missing_machines(scenario: &mut Scenario) {
+    forget_missing(scenario);
+    drop_invalid_faults(scenario);
+}
+
 /// Removes the faults that need a role or a machine that the system doesn't have.
 pub(super) fn drop_invalid_faults(scenario: &mut Scenario) {
     while let Err(problems) = scenario.validate() {
