@@ -1,5 +1,6 @@
 //! A reader's attempt at a challenge: the settings that may be changed, and the scenario that results.
 
+use ha_lab_engine::explain::Outage;
 use ha_lab_engine::lesson::Step;
 use ha_lab_engine::player::{Player, Session};
 use ha_lab_engine::scenario::{Scenario, parse, read_back};
@@ -12,6 +13,8 @@ use crate::form::{self, Draft, Field, Page};
 
 /// How far into an outage the worst run opens. By then, the clients have noticed it.
 const INTO_OUTAGE_US: Micros = 3_000_000;
+/// How long before its fault a graded run starts to play.
+const BEFORE_FAULT_US: Micros = 2_000_000;
 
 /// The reader's changes to a challenge's system.
 #[derive(Clone, Debug, PartialEq)]
@@ -114,6 +117,23 @@ pub fn failure_time(scenario: &Scenario, end: SimTime) -> SimTime {
     let longest = recorder.incidents().iter().max_by_key(|outage| outage.outage_us(end));
     let failure = split_brain.or(longest.map(|outage| (outage.started, outage.ended)));
     failure.map_or(end, |(from, until)| from.after((until.unwrap_or(end).since(from) / 2).min(INTO_OUTAGE_US)))
+}
+
+/// Returns the time from which a graded run is played: shortly before the fault behind its split brain or its longest outage, or else
+/// before its first fault.
+#[doc(hidden)]
+pub fn replay_start(scenario: &Scenario, end: SimTime) -> SimTime {
+    let mut player = Player::new(scenario.clone());
+    let first = player.run().schedule().upcoming().first().map(|entry| entry.at);
+    player.seek(end);
+    let recorder = player.metrics_recorder();
+    let longest = recorder.incidents().iter().enumerate().max_by_key(|(_, outage)| outage.outage_us(end));
+    let outage = match recorder.split_brains().first() {
+        Some(split) => Some(Outage::of_split_brain(&player, split)),
+        None => Outage::at_playhead(&player, longest.map(|(index, _)| index)),
+    };
+    let fault = outage.and_then(|outage| outage.fault).map(|(at, _)| at).or(first);
+    SimTime::from_us(fault.map_or(0, |at| at.us().saturating_sub(BEFORE_FAULT_US)))
 }
 
 #[cfg(test)]

@@ -21,6 +21,8 @@ mod sync;
 mod url;
 
 pub use answers::{Advice, Answers, MOST_HANDS};
+#[doc(hidden)]
+pub use attempt::replay_start;
 pub use attempt::{Attempt, failure_time};
 pub use course::{CHALLENGES, Chapter, challenge_key, chapters, is_own_heading};
 pub use course_progress::CourseProgress;

@@ -221,12 +221,23 @@ fn the_first_failover_leads_on_to_split_brain_lost_writes_and_majorities() {
     }
 }
 
+/// Returns the time in milliseconds at which the next fault of the playing run is due, and the run's faults.
+fn plays_from_before_a_fault(page: &mut Headless) -> (u64, Vec<ha_lab_engine::scenario::Scheduled>) {
+    page.wait_until("the run is open", |page| !page.lab().is_seeking());
+    let player = page.lab().player();
+    let next = player.run().schedule().upcoming()[0].at;
+    assert!(page.is_playing() && next.since(player.now()) <= 2_000_000);
+    (next.us() / 1_000, player.scenario().faults.scheduled.clone())
+}
+
 /// A single proxy is a single point of failure, and a second one solves the challenge.
 #[test]
 fn a_challenge_is_checked_inspected_fixed_and_solved() {
     let mut page = Headless::open("?lang=en&details=1&lesson=8-challenges&step=4");
     page.click("judge");
     page.wait_for("judged", "Not yet: 100 of 100 runs missed the goal.");
+    let (fault_ms, faults) = plays_from_before_a_fault(&mut page);
+    page.wait_until("the worst run fails", |page| page.get("status").attribute("data-status") == Some("down"));
     page.click("worst");
     assert_eq!(page.get("status").attribute("data-status"), Some("down"));
     page.click("show-hint");
@@ -234,6 +245,10 @@ fn a_challenge_is_checked_inspected_fixed_and_solved() {
     page.press("s");
     assert!(!page.has("dialog"), "only the challenge's own settings can be changed");
     set(&mut page, "/router/proxy/proxies", 2);
+    page.click("judge");
+    page.wait_for("judged", "Solved");
+    assert_eq!(plays_from_before_a_fault(&mut page), (fault_ms, faults));
+    page.wait_until("the run pauses at its end", |page| !page.is_playing());
 
     page.visit("?lang=en&lesson=8-challenges&step=3");
     page.click("lesson-next");

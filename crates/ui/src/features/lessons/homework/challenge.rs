@@ -4,10 +4,13 @@
 
 use ha_lab_engine::lesson::{Step, Student, TaskName};
 use ha_lab_engine::scenario::Scenario;
+use ha_lab_sim::SimTime;
 use ha_lab_study::judge::{GradedRun, InvalidSolution, RUNS, Submission};
 use ha_lab_study::{MergedResults, Task};
 use ha_lab_systems::ha::limits::Limit;
-use ha_lab_view::lesson::{Attempt, Playback, challenge_key, failure_time, is_file_address, is_own_heading};
+use ha_lab_view::lesson::{
+    Attempt, Playback, challenge_key, failure_time, is_file_address, is_own_heading, replay_start,
+};
 
 use super::hand_in::NAME_FIELD;
 use super::session::StudentSession;
@@ -60,8 +63,12 @@ pub struct OpenChallenge {
     pub open_item: Option<String>,
     /// The results of the current settings, once they have been submitted.
     pub grading: Option<Result<Grading, InvalidSolution>>,
-    /// The scenario of the worst run, once it has been opened. Only the times of its faults differ from the attempt's.
-    worst_run: Option<Scenario>,
+    /// The scenario of the graded run that has been opened. Only its seed and the times of its faults differ from the attempt's.
+    graded_run: Option<Scenario>,
+    /// The index of the last failed test's worst run, and the time from which it was played.
+    last_failure: Option<(u64, SimTime)>,
+    /// The end of the graded run, while it plays.
+    plays_until: Option<SimTime>,
     /// The id of the element that gets the focus once it is rendered.
     wanted_focus: Option<&'static str>,
 }
@@ -101,7 +108,9 @@ impl OpenChallenge {
             shows_settings: false,
             open_item: None,
             grading: None,
-            worst_run: None,
+            graded_run: None,
+            last_failure: None,
+            plays_until: None,
             wanted_focus: None,
         })
     }
@@ -122,16 +131,16 @@ impl OpenChallenge {
     }
 
     fn settings_changed(&mut self, lab: &mut Lab) {
-        (self.grading, self.worst_run) = (None, None);
+        (self.grading, self.graded_run, self.plays_until) = (None, None, None);
         if !self.is_on_stage(lab) {
             self.show(lab);
         }
     }
 
-    /// Whether the stage shows the attempt, or its worst run.
+    /// Whether the stage shows the attempt, or one of its graded runs.
     pub fn is_on_stage(&self, lab: &Lab) -> bool {
         let shown = lab.player().scenario();
-        shown == self.attempt.scenario() || Some(shown) == self.worst_run.as_ref()
+        shown == self.attempt.scenario() || Some(shown) == self.graded_run.as_ref()
     }
 
     /// Whether the current settings have met the goal in all runs.
@@ -141,6 +150,22 @@ impl OpenChallenge {
 
     fn show(&self, lab: &mut Lab) {
         lab.open_session(self.attempt.session(&self.step));
+    }
+
+    /// Plays the worst run of a failed test. After a success, it plays the faults that the last failed test showed.
+    fn play_result(&mut self, lab: &mut Lab) {
+        let Some(Ok(Grading { submission, worst, .. })) = &self.grading else { return };
+        let seen = self.last_failure.filter(|_| worst.is_none());
+        let index = worst.as_ref().map(|worst| worst.world).or(seen.map(|(index, _)| index)).unwrap_or(0);
+        let mut session = submission.moment(index).session;
+        let end = session.now;
+        session.now = seen.map_or_else(|| replay_start(&session.scenario, end), |(_, start)| start);
+        if worst.is_some() {
+            self.last_failure = Some((index, session.now));
+        }
+        (self.graded_run, self.plays_until, self.shows_settings) = (Some(session.scenario.clone()), Some(end), false);
+        lab.open_session(session);
+        lab.set_playing(!lab.env().reduced_motion);
     }
 }
 
@@ -181,6 +206,13 @@ pub fn on_event(state: &mut Homework, event: &Event, lab: &mut Lab, effects: &mu
     let Some(open) = &mut state.challenge else { return };
     match event {
         Event::Rendered => open.wanted_focus.take().into_iter().for_each(browser::focus),
+        Event::Frame { .. } if open.plays_until.is_some_and(|end| lab.player().now() >= end) => {
+            open.plays_until = None;
+            if open.is_on_stage(lab) {
+                lab.pause();
+                lab.request_render();
+            }
+        }
         Event::DialogChanged if matches!(lab.dialog(), Some(Dialog::Settings(_))) => {
             (open.shows_settings, open.wanted_focus) = (true, Some("challenge-settings"));
             effects.extend([Effect::CloseDialog, Effect::Notify(lab.lang().challenge().only_these.to_owned())]);
@@ -250,7 +282,7 @@ pub fn update(
 }
 
 /// Handles a worker's message.
-pub fn on_worker_message(state: &mut Homework, player: &mut LessonPlayer, message: PoolMessage) {
+pub fn on_worker_message(state: &mut Homework, player: &mut LessonPlayer, lab: &mut Lab, message: PoolMessage) {
     let (Some(open), Some(playback)) = (&mut state.challenge, player.playback()) else { return };
     let Some(Ok(grading)) = &mut open.grading else { return };
     let Ok(Some(pool)) = &mut grading.pool else { return };
@@ -269,6 +301,10 @@ pub fn on_worker_message(state: &mut Homework, player: &mut LessonPlayer, messag
         PoolStatus::Finished => grading.pool = Ok(None),
         PoolStatus::Failed(error) => grading.pool = Err(error),
     }
+    // The reader may have turned to something else while the test ran.
+    if matches!(grading.pool, Ok(None)) && open.is_on_stage(lab) && lab.dialog().is_none() {
+        open.play_result(lab);
+    }
     if !open.has_passed() || open.author.is_some() {
         return;
     }
@@ -286,7 +322,7 @@ fn show_worst(open: &mut OpenChallenge, lab: &mut Lab) {
     let Some(Ok(Grading { submission, worst: Some(worst), .. })) = &open.grading else { return };
     let mut session = submission.moment(worst.world).session;
     session.now = failure_time(&session.scenario, session.now);
-    (open.worst_run, open.shows_settings) = (Some(session.scenario.clone()), false);
+    (open.graded_run, open.shows_settings) = (Some(session.scenario.clone()), false);
     lab.open_session(session);
 }
 

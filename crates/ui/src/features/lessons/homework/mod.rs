@@ -50,7 +50,7 @@ impl Homework {
     ) {
         match msg {
             Msg::Challenge(msg) => challenge::update(self, msg, player, lab, link, effects),
-            Msg::Worker(message) => challenge::on_worker_message(self, player, message),
+            Msg::Worker(message) => challenge::on_worker_message(self, player, lab, message),
         }
     }
 
