@@ -32,7 +32,13 @@
       dispatchEvent(new Event('ha-lab-wake'));
     };
     tell('here', false);
-    new IntersectionObserver((all) => tell('here', all.pop().isIntersecting), { threshold: 0.25 }).observe(root);
+    // It starts when most of it is visible or fills much of the window, or on a click, and goes on until little is left.
+    root.style.minHeight = '100%';
+    new IntersectionObserver((all) => {
+      const { height } = all.pop().intersectionRect;
+      tell('here', height > Math.min(innerHeight * (seen.here ? 0.21 : 0.69), (outerHeight || 800) * 0.4));
+    }, { threshold: [0, 0.2, 0.3, 0.4, 0.5, 0.6, 0.7] }).observe(root);
+    addEventListener('click', () => tell('here', true));
     addEventListener('message', ({ source, data }) => {
       if (source === parent && /^slide:(start|stop)$/.test(data)) tell('slide', data === 'slide:start');
     });

@@ -10,13 +10,18 @@ use ha_lab_text::Lang;
 
 use crate::figure::{self, FigureOptions};
 
+/// The width of an outage breakdown, which spans the page.
+const BREAKDOWN_WIDTH: f64 = 960.0;
+
 /// The pictures of a lesson's steps, as far as they have been drawn.
 pub struct Pictures {
     options: FigureOptions,
     /// The SVG documents of each step. A comparison has two.
     drawn: Vec<Vec<String>>,
-    /// The runs that are left to draw: the step, the run, and whether to draw its space-time diagram.
-    pending: VecDeque<(usize, Session, bool)>,
+    /// The outage breakdown of each step that shows one.
+    breakdowns: Vec<Option<String>>,
+    /// The runs that are left to draw: the step, the run, and the step's panels.
+    pending: VecDeque<(usize, Session, Vec<Panel>)>,
     /// The player of the first pending run, and its target time.
     running: Option<(Player, SimTime)>,
 }
@@ -30,22 +35,26 @@ impl Pictures {
             if let Some(model) = step.calculator.as_ref().filter(|_| panels.contains(&Panel::Calculator)) {
                 drawn[index].push(figure::block_diagram(model.block(options.lang == Lang::Zh), &options));
             } else {
-                pending.extend(runs(step).into_iter().map(|run| (index, run, panels.contains(&Panel::Diagram))));
+                pending.extend(runs(step).into_iter().map(|run| (index, run, panels.clone())));
             }
         }
-        Self { options, drawn, pending, running: None }
+        Self { options, breakdowns: vec![None; drawn.len()], drawn, pending, running: None }
     }
 
     /// Draws more pictures, until all are done or `should_stop` returns true.
     pub fn advance(&mut self, should_stop: impl Fn() -> bool) {
-        while let Some((step, session, is_diagram)) = self.pending.front() {
+        while let Some((step, session, panels)) = self.pending.front() {
             let (player, to) = self.running.get_or_insert_with(|| session.clone().resume());
             let reached = player.play(*to, &should_stop);
             // A violation that no fault explains stops the run for good.
             if reached >= *to || player.violation().is_some_and(|violation| violation.because.is_none()) {
                 player.seek(reached);
-                let draw = if *is_diagram { figure::spacetime } else { figure::stage };
+                let draw = if panels.contains(&Panel::Diagram) { figure::spacetime } else { figure::stage };
                 self.drawn[*step].push(draw(player, &self.options));
+                if panels.contains(&Panel::Outage) && !player.metrics_recorder().incidents().is_empty() {
+                    let options = FigureOptions { width: BREAKDOWN_WIDTH, ..self.options.clone() };
+                    self.breakdowns[*step].get_or_insert_with(|| figure::outage(player, &options));
+                }
                 self.running = None;
                 self.pending.pop_front();
             }
@@ -63,6 +72,12 @@ impl Pictures {
     /// Returns a step's pictures so far.
     pub fn of(&self, step: usize) -> &[String] {
         self.drawn.get(step).map_or(&[], Vec::as_slice)
+    }
+
+    /// Returns the outage breakdown of a step that shows one, once it has been drawn.
+    #[doc(hidden)]
+    pub fn breakdown(&self, step: usize) -> Option<&str> {
+        self.breakdowns.get(step)?.as_deref()
     }
 }
 
@@ -86,7 +101,7 @@ mod tests {
     #[test]
     fn each_step_is_drawn_at_its_time_without_the_scenarios_title() {
         let lesson = Lesson::parse(
-            r#"{"lesson": 2, "steps": [{"moment": {"scenario": "crash", "at": "5s"}}, {"moment": {"at": "12s"}},
+            r#"{"lesson": 2, "steps": [{"moment": {"scenario": "crash", "at": "5s"}}, {"moment": {"at": "12s"}, "show": ["outage"]},
                 {"beside": "split-brain"}, {"calculator": {"needed": 1, "parallel": [
                     {"name": "Disk", "mttf_hours": 99, "mttr_hours": 1}, {"name": "Tape", "mttf_hours": 9, "mttr_hours": 1}]}}]}"#,
         )
@@ -97,6 +112,9 @@ mod tests {
         assert!(!pictures.is_done());
         pictures.advance(|| false);
         assert_eq!([0, 1, 2, 3].map(|step| pictures.of(step).len()), [1, 1, 2, 1]);
+        assert!(
+            pictures.breakdown(0).is_none() && pictures.breakdown(1).unwrap().contains(Lang::En.texts().this_outage)
+        );
         let title = &lesson.steps[0].moment.session.scenario.title.en;
         assert!(pictures.of(0)[0].contains("00:05.000") && !pictures.of(0)[0].contains(title));
         assert!(pictures.of(1)[0].contains("00:12.000") && pictures.of(2)[1].contains("00:12.000"));

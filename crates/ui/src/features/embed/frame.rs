@@ -30,7 +30,7 @@ pub fn view(embed: &Embed, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Html {
                 // It scrolls if the frame is too short.
                 <header class="embed-about" tabindex={(!description.is_empty()).then_some("0")}>
                     { title }{ full_lab_link(lab, link) }
-                    if !description.is_empty() { <p data-testid="description" data-verbatim="">{ unbroken(description) }</p> }
+                    if !description.is_empty() { <p data-testid="description" data-verbatim="" tabindex="0">{ unbroken(description) }</p> }
                 </header>
             } else {
                 <header class="sr">{ title }</header>

@@ -167,6 +167,9 @@ fn card(handout: &Handout, lab: &Lab, lesson: &Lesson, index: usize, base: &str)
             <div>
                 { for handout.images[index].iter().map(|src| html! { <img src={src.clone()} alt={description.clone()} /> }) }
             </div>
+            if let Some(svg) = handout.pictures.breakdown(index).filter(|_| handout.timer.is_none()) {
+                <img class="p-breakdown" src={browser::data_url("image/svg+xml", svg)} alt={lab.lang().texts().last_outage} />
+            }
         </li>
     }
 }
