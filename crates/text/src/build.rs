@@ -27,6 +27,15 @@ texts! {
     cache_explain: "Takes reads off the database.", "替数据库分担读请求。";
     dependency_explain: "A non-critical service that the app servers call.", "应用服务器调用的非核心服务。";
     database_explain: "A master and a standby. You can choose a product afterwards.", "一主一备，之后可以更换产品。";
+    database_haproxy: "HAProxy in front of the database", "数据库前的 HAProxy";
+    database_haproxy_explain: "Checks the nodes, and sends requests to the master.", "检查各节点，把请求转发给主节点。";
+    read_replicas: "Read replicas", "只读副本";
+    read_replicas_explain: "The standbys take reads off the master. Their data may be stale.", "备节点替主节点分担读请求，但可能读到旧数据。";
+    reads: "Reads", "读请求";
+    from_master: "Master only", "只读主节点";
+    from_replicas: "Master and read replicas", "主节点和只读副本";
+    master_serves: "All reads now go to the master.", "读请求现在全部发往主节点。";
+    replicas_serve: "Reads are now spread over the master and its standbys.", "读请求现在由主节点和备节点分担。";
     alone: "One, alone", "单台";
     keepalived_pair: "A keepalived pair", "keepalived 双机";
     behind_dns: "Two behind DNS", "两台加 DNS";

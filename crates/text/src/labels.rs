@@ -189,6 +189,7 @@ labels! {
     fall: "Unhealthy threshold", "The number of failed checks in a row after which a node is marked down, or no longer treated as the master."; "不健康阈值", "连续失败达到该次数，就摘除节点，或不再把它当作主节点。";
     rise: "Healthy threshold", "The number of successful checks in a row after which a node is marked up, or treated as the master."; "健康阈值", "连续成功达到该次数，才重新启用节点，或把它当作主节点。";
     deep: "Deep checks", "A deep check exercises the same path as a request. A shallow check only tests that the process responds."; "深度检查", "深度检查像真实请求一样执行；浅层检查只确认进程还在。";
+    proxy_haproxy: "HAProxy", "The proxies check the nodes as HAProxy does: the check's timeout starts once it has connected."; "HAProxy", "代理按 HAProxy 的规则做健康检查：连接建立之后，检查超时才开始计时。";
     shutdown_sessions: "Close connections when down", "Aborts in-flight requests when a node is marked down, instead of waiting for their responses (HAProxy: on-marked-down shutdown-sessions)."; "摘除时立即断开", "节点被摘除时，正在处理的请求立即作废；否则继续等待响应（HAProxy 的 on-marked-down shutdown-sessions）。";
     node_grace of "has_node_grace": "Grace for unreachable nodes", "If nodes report their own health, an unreachable node stays in rotation for a grace period (Kubernetes: node-monitor-grace-period)."; "失联宽限", "由节点自己上报健康状况时，失联的节点要过一段时间才被摘除（Kubernetes 的 node-monitor-grace-period）。";
     node_grace_time of "node_grace": "Grace period", "How long an unreachable node stays in rotation."; "宽限时间", "节点失联多久之后被摘除。";

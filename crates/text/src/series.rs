@@ -148,9 +148,9 @@ pub fn notes(lang: Lang, scenario: &Scenario) -> Vec<String> {
             "缓存不计入：缓存故障时，读请求直接访问数据库。数据库故障期间由缓存响应的读请求不算作可用。"
         ));
     }
-    if let Some((service, dependency)) = service.and_then(|service| Some((service, service.dependency?))) {
+    if let Some(dependency) = scenario.dependency() {
         let share = ppm(lang, dependency.share_permille * 1_000);
-        notes.push(if service.app.fallbacks.skip_dependency {
+        notes.push(if scenario.skips_dependency() {
             say!(
                 lang,
                 "The dependency is left out, because requests skip it when it fails.",

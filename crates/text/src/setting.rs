@@ -8,7 +8,7 @@ use super::{Label, Lang, about, length, option, ppm, tiers};
 
 /// Returns the name of the tier that a setting concerns. For a call to the cache, that is the cache.
 pub fn subject(lang: Lang, setting: Setting) -> &'static str {
-    let side = Tier::sides().find(|tier| setting.object().split('.').nth(1) == Some(tier.descriptor().id));
+    let side = Tier::sides().find(|tier| setting.object().split('.').any(|key| key == tier.descriptor().id));
     tiers::tier(lang, side.unwrap_or(setting.tier()))
 }
 

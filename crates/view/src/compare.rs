@@ -176,7 +176,7 @@ fn alternatives_by(
 fn is_useful(ending: &str, scenario: &Scenario) -> bool {
     let service = scenario.service.as_ref();
     match ending {
-        "/skip_dependency" => service.is_some_and(|service| service.dependency.is_some()),
+        "/skip_dependency" => scenario.dependency().is_some(),
         "/stale_cache" => service.is_some_and(|service| service.cache.is_some()),
         _ => true,
     }

@@ -379,6 +379,7 @@ pub(super) fn setup(document: &Value) -> String {
 /// A system's options, except those that are placed explicitly.
 const OTHER_OPTIONS: Which = Which::AllBut(&[
     "nodes",
+    "skip_dependency",
     "standbys",
     "never_promoted",
     "members",

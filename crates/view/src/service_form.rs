@@ -95,9 +95,13 @@ pub(super) fn cache(form: &mut Form, lang: Lang) {
 
 /// Adds the fields of the page of the dependency.
 pub(super) fn dependency(form: &mut Form, lang: Lang) {
-    let at = "/service/dependency";
+    let is_pool = form.value("/system/pool").is_object();
+    let at = if is_pool { "/system/pool/dependency" } else { "/service/dependency" };
     form.present(at, lang.service_options().dependency, to_value(&DependencyConfig::default()));
     form.options(at, ALL);
-    pool_form::worker(form, "/service/dependency/worker", lang);
-    call_policy(form, "/service/dependency/call", lang);
+    pool_form::worker(form, &format!("{at}/worker"), lang);
+    call_policy(form, &format!("{at}/call"), lang);
+    if form.value(at).is_object() || form.value("/system/pool/skip_dependency") == true {
+        form.options("/system/pool", Which::Only(&["skip_dependency"]));
+    }
 }

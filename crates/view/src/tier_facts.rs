@@ -67,7 +67,8 @@ fn own_facts(player: &Player, machine: MachineId, process: &Node, names: &Names,
         facts.push((t.program, status(lang, program).to_owned()));
     }
     // A pool's machines have facts of their own.
-    if !world.config().layout.is_pool() && (process.worker().is_some() || process.balancer().is_some()) {
+    let is_in_pool = world.config().layout.is_pool() && world.config().layout.service.dependency != Some(machine);
+    if !is_in_pool && (process.worker().is_some() || process.balancer().is_some()) {
         facts.push((t.calls_per_second, count(rate)));
         if let Some(worker) = process.worker() {
             facts.push((t.workers, format!("{} / {}", worker.busy(), worker.options().servers)));

@@ -11,6 +11,7 @@ mod action_error;
 mod advice;
 mod changes;
 mod compat;
+mod database_access;
 mod document;
 mod geography;
 mod omitted;

@@ -5,6 +5,7 @@ use ha_lab_systems::ha::limits::ATTEMPTS;
 use ha_lab_systems::ha::pool::{BalancerConfig, Strategy};
 use ha_lab_systems::ha::service::{ServiceLayout, Tier};
 
+use super::Setup;
 use super::document::Scenario;
 use super::options::is_readable;
 use super::problem::{Actual, Rule};
@@ -19,7 +20,14 @@ impl Scenario {
 
     /// Returns the most attempts that the clients, the load balancers and the app servers make for one call.
     pub(super) fn attempts_by_tier(&self) -> [u8; 3] {
-        let Some(service) = &self.service else { return [self.clients.attempts, 1, 1] };
+        let Some(service) = &self.service else {
+            return match (&self.system, self.dependency()) {
+                (Setup::Pool(pool), Some(dependency)) => {
+                    [self.clients.attempts, pool.balancer.call_policy().attempts, dependency.call.attempts]
+                }
+                _ => [self.clients.attempts, 1, 1],
+            };
+        };
         let calls = Tier::ALL.iter().filter_map(|tier| service.call_policy(*tier));
         let by_app = calls.fold(0, |most, call| most.max(call.attempts));
         let by_balancer = service.load_balancers.as_ref().map_or(1, |balancers| balancers.call_policy().attempts);
@@ -44,16 +52,22 @@ impl Checker<'_> {
                 self.refuse(Rule::OnePriorityEach { count }, found, &["ingress.keepalived.priorities"]);
             }
         }
-        let Some(service) = &scenario.service else { return };
+        let Some(service) = &scenario.service else {
+            return self.attempts(["system.pool.balancer.retries.most", "system.pool.dependency.call.attempts"]);
+        };
         if !scenario.shape().stores_data {
             self.refuse(Rule::ServiceNeedsData, Actual::literal("service"), &["service", "system"]);
         }
         if let Some(balancers) = &service.load_balancers {
             self.balancer(balancers, "service.load_balancers", service.app.nodes, "service.app.nodes");
         }
-        let attempts = scenario.attempts_by_tier().map(usize::from).iter().product::<usize>();
+        self.attempts(["service.load_balancers.retries.most", "service.app.database.attempts"]);
+    }
+
+    fn attempts(&mut self, [by_balancer, by_app]: [&str; 2]) {
+        let attempts = self.scenario.attempts_by_tier().map(usize::from).iter().product::<usize>();
         if attempts > ATTEMPTS {
-            let fields = ["clients.attempts", "service.load_balancers.retries.most", "service.app.database.attempts"];
+            let fields = ["clients.attempts", by_balancer, by_app];
             self.refuse(Rule::MostAttempts { most: ATTEMPTS }, Actual::literal(attempts), &fields);
         }
     }

@@ -6,10 +6,11 @@ use ha_lab_sim::{LinkSpec, MachineId, MachineSpec, Micros, WorldSpec};
 use ha_lab_systems::ha::master_standby::expel_detection;
 use ha_lab_systems::ha::pool::BalancerProduct;
 use ha_lab_systems::ha::program::Program;
-use ha_lab_systems::ha::service::Placement;
+use ha_lab_systems::ha::service::{DependencyConfig, Placement};
 use ha_lab_systems::ha::shape::Decider;
 use ha_lab_systems::ha::{Config, Ha, Layout, Part, config, limits};
 
+use super::Setup;
 use super::action::Target;
 use super::document::{Class, Scenario};
 use super::options::Router;
@@ -18,12 +19,37 @@ use super::systems::{ProcessConfig, Surroundings};
 impl Scenario {
     /// Returns the machine layout.
     pub fn layout(&self) -> Layout {
-        self.system_layout().with_service(self.service.as_ref(), self.ingress.as_ref())
+        match self.pool_dependency() {
+            Some(dependency) => self.system_layout().with_dependency(dependency, self.ingress.as_ref()),
+            None => self.system_layout().with_service(self.service.as_ref(), self.ingress.as_ref()),
+        }
+    }
+
+    fn pool_dependency(&self) -> Option<&DependencyConfig> {
+        if let Setup::Pool(pool) = &self.system { pool.dependency.as_ref() } else { None }
+    }
+
+    /// Returns the options of the dependency of a service or a pool.
+    #[doc(hidden)]
+    pub fn dependency(&self) -> Option<&DependencyConfig> {
+        self.pool_dependency().or_else(|| self.service.as_ref()?.dependency.as_ref())
+    }
+
+    /// Whether a request continues without the dependency if the call to it fails.
+    #[doc(hidden)]
+    pub fn skips_dependency(&self) -> bool {
+        match &self.system {
+            Setup::Pool(pool) => pool.skip_dependency,
+            _ => self.service.as_ref().is_some_and(|service| service.app.fallbacks.skip_dependency),
+        }
     }
 
     /// Whether the scenario has tiers, an ingress or zones with latencies. See [`Config::is_service`].
     pub fn is_service(&self) -> bool {
-        self.service.is_some() || self.ingress.is_some() || self.network.geography.is_some()
+        self.service.is_some()
+            || self.ingress.is_some()
+            || self.network.geography.is_some()
+            || self.pool_dependency().is_some()
     }
 
     /// Returns the layout of the system and its clients, without the tiers between them.

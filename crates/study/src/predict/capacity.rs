@@ -86,22 +86,22 @@ impl<'a> Load<'a> {
                 apps = 1;
             }
             tiers.push((Series::Apps, self.busy_apps_with(service, hit_ratio) / up(Series::Apps, apps)));
-            tiers.extend(Tier::sides().filter_map(|tier| self.side_tier(tier, service, caches)));
         }
+        tiers.extend(Tier::sides().filter_map(|tier| self.side_tier(tier, caches)));
         tiers.push((Series::Nodes, self.database(hit_ratio, up(Series::Nodes, self.config.layout.data.len()))));
         tiers.into_iter().filter(|(_, share)| *share > 0.0).map(|(part, share)| Utilization { part, share }).collect()
     }
 
     /// Returns the utilization of a tier that the app servers call besides the data system, while `caches` cache nodes are up.
-    fn side_tier(&self, tier: Tier, service: &ServiceConfig, caches: usize) -> Option<(Series, f64)> {
+    fn side_tier(&self, tier: Tier, caches: usize) -> Option<(Series, f64)> {
         match tier {
             Tier::Dependency => {
-                let options = service.dependency.filter(|_| !service.app.fallbacks.skip_dependency)?;
+                let options = self.scenario.dependency().filter(|_| !self.scenario.skips_dependency())?;
                 let calls_per_us = self.per_us() * f64::from(options.share_permille) / 1e3;
                 Some((Series::Dependency, busy(calls_per_us, &options.worker)))
             }
             Tier::Cache => {
-                let cache = service.cache.filter(|_| caches > 0)?;
+                let cache = self.scenario.service.as_ref()?.cache.filter(|_| caches > 0)?;
                 let lookups = self.reads_per_us * cache.service_us as f64;
                 Some((Series::Cache, lookups.max(limited(self.reads_per_us, cache.rate_limit)) / caches as f64))
             }
@@ -121,7 +121,7 @@ impl<'a> Load<'a> {
     fn database(&self, hit_ratio: f64, nodes: f64) -> f64 {
         let reads_per_us = self.reads_per_us * (1.0 - hit_ratio);
         if let Theory::KOfN(pool) = self.scenario.system.theory() {
-            return busy(reads_per_us + self.writes_per_us, &pool.worker)
+            return busy(reads_per_us + self.writes_per_us, &pool.worker_with_dependency())
                 / if self.config.layout.is_direct_pool { 1.0 } else { nodes };
         }
         let shards = f64::from(self.config.shards().max(1));

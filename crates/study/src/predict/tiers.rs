@@ -13,7 +13,7 @@
 use ha_lab_engine::scenario::{Check, Class, Scenario};
 use ha_lab_sim::MachineId;
 use ha_lab_systems::ha::ingress::Ingress;
-use ha_lab_systems::ha::service::{ServiceConfig, ServiceLayout, Tier};
+use ha_lab_systems::ha::service::{ServiceLayout, Tier};
 use ha_lab_theory::Share;
 
 use super::capacity::Load;
@@ -145,8 +145,8 @@ pub(super) fn fewer_than(needed: u32, all: u32, machine: Share) -> f64 {
 
 /// Returns the tiers in front of the data system that a service needs, in the order in which requests pass them.
 pub fn tiers(scenario: &Scenario) -> Vec<TierModel> {
-    let Some(service) = &scenario.service else { return Vec::new() };
     let machines = scenario.layout().service;
+    let Some(service) = &scenario.service else { return dependency(scenario, &machines).into_iter().collect() };
     let load = Load::of(scenario);
     let busy = load.busy_apps(service);
     let apps = if busy > 1.0 && busy < machines.apps.len() as f64 && load.apps_shed_excess(service) {
@@ -165,24 +165,26 @@ pub fn tiers(scenario: &Scenario) -> Vec<TierModel> {
             vec![balancers.called_by_clients(scenario), if avoids_failed { apps } else { apps.unchecked() }]
         }
     };
-    tiers.extend(Tier::sides().filter_map(|tier| side_tier(tier, service, &machines, &load)));
+    tiers.extend(Tier::sides().filter_map(|tier| side_tier(tier, scenario, &machines, &load)));
     tiers
 }
 
 /// Returns the model of a tier that the app servers call besides the data system, if the service needs it.
-fn side_tier(tier: Tier, service: &ServiceConfig, machines: &ServiceLayout, load: &Load<'_>) -> Option<TierModel> {
+fn side_tier(tier: Tier, scenario: &Scenario, machines: &ServiceLayout, load: &Load<'_>) -> Option<TierModel> {
     match tier {
-        Tier::Dependency => {
-            let share = f64::from(service.dependency?.share_permille) / 1e3;
-            let model = TierModel { share, ..TierModel::new(Series::Dependency, machines.dependency.as_slice(), 1) };
-            (share > 0.0 && !service.app.fallbacks.skip_dependency).then_some(model)
-        }
+        Tier::Dependency => dependency(scenario, machines),
         Tier::Cache => {
             let needed = load.caches_needed();
             (needed > 0).then(|| TierModel::new(Series::Cache, &machines.caches, needed))
         }
         Tier::Clients | Tier::Ingress | Tier::LoadBalancers | Tier::Apps | Tier::Router | Tier::Database => None,
     }
+}
+
+fn dependency(scenario: &Scenario, machines: &ServiceLayout) -> Option<TierModel> {
+    let share = f64::from(scenario.dependency()?.share_permille) / 1e3;
+    let model = TierModel { share, ..TierModel::new(Series::Dependency, machines.dependency.as_slice(), 1) };
+    (share > 0.0 && !scenario.skips_dependency()).then_some(model)
 }
 
 /// Returns the proxies or balancers of the data system, if it has any.

@@ -116,9 +116,10 @@ impl Node {
             NodeKind::Sentinel(sentinel) => sentinel.reconfigure(config, now),
             NodeKind::App(app) => app.reconfigure(config),
             NodeKind::Cache(cache) => cache.reconfigure(config),
-            NodeKind::Worker(worker) => worker.set_options(match &config.system {
-                SystemKind::Pool(pool) => pool.worker,
-                _ => config.service.as_ref().and_then(|service| service.dependency).unwrap_or_default().worker,
+            NodeKind::Worker(worker) => worker.set_options(match (config.dependency(), &config.system) {
+                (Some(dependency), _) => dependency.worker,
+                (None, SystemKind::Pool(pool)) => pool.worker,
+                (None, _) => return,
             }),
             NodeKind::Dns(_) => {}
         }

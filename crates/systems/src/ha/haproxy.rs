@@ -6,7 +6,7 @@
 use ha_lab_sim::{MachineId, Micros, Rng};
 
 use super::Part;
-use super::config::Config;
+use super::config::{Config, Router};
 use super::message::Message;
 use super::pool::{BalancerProduct, Candidate, Picker, Retries, Strategy};
 use super::service::Failure;
@@ -14,10 +14,18 @@ use super::service::Failure;
 /// The longest pause before a failed connection is retried on the same server.
 const TURNAROUND_US: Micros = 1_000_000;
 
+impl Config {
+    /// Whether the database's proxies run HAProxy.
+    #[doc(hidden)]
+    pub fn has_haproxy_router(&self) -> bool {
+        matches!(self.router, Router::Proxy(proxy) if proxy.haproxy || self.agent().is_some())
+    }
+}
+
 /// Whether a machine runs HAProxy.
 pub(super) fn runs_on(config: &Config, machine: MachineId) -> bool {
     match config.layout.part(machine) {
-        Part::Proxy(_) => config.agent().is_some(),
+        Part::Proxy(_) => config.has_haproxy_router(),
         Part::Balancer(_) | Part::LoadBalancer(_) => {
             config.load_balancers().is_some_and(|options| options.product == Some(BalancerProduct::Haproxy))
         }

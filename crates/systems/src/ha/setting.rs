@@ -9,7 +9,7 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 use super::config::ClientConfig;
 use super::options::{Field, FieldType, HasOptions};
-use super::pool::{BalancerConfig, WorkerConfig};
+use super::pool::{BalancerConfig, PoolConfig, WorkerConfig};
 use super::protection::CallPolicy;
 use super::service::{AppConfig, CacheConfig, Fallbacks, Tier};
 
@@ -56,6 +56,9 @@ const OBJECTS: &[(&str, Tier, &[Field], Names)] = &[
     ("service.cache.call", Tier::Apps, CallPolicy::OPTIONS, CALL),
     ("service.cache", Tier::Apps, CacheConfig::OPTIONS, &["coalesce"]),
     ("service.cache", Tier::Cache, CacheConfig::OPTIONS, &["ttl_jitter_permille", "rate_limit"]),
+    ("system.pool", Tier::Apps, PoolConfig::OPTIONS, &["skip_dependency"]),
+    ("system.pool.dependency.call", Tier::Apps, CallPolicy::OPTIONS, CALL),
+    ("system.pool.dependency.worker", Tier::Dependency, WorkerConfig::OPTIONS, WORKER),
 ];
 
 struct Entry {

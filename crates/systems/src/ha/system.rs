@@ -31,6 +31,7 @@ use super::witness::Witness;
 
 /// The kind of system: what runs on the machines of [`Part::Data`].
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[expect(clippy::large_enum_variant, reason = "a run has one, and the variants are released")]
 pub enum SystemKind {
     /// A master and its standbys, or a master alone.
     MasterStandby,
@@ -104,7 +105,7 @@ pub enum NodeKind {
     Gateway(Box<Gateway>),
     /// Monitors a master and its replicas, and runs failovers.
     Sentinel(Box<Sentinel>),
-    /// An app server.
+    /// An app server, or a worker of a pool that has a dependency.
     App(Box<App>),
     /// A cache node.
     Cache(Box<Cache>),
@@ -132,6 +133,9 @@ impl System for Ha {
                 SystemKind::Cluster(_) => {
                     NodeKind::Holder(Box::new(shards::Worker::new(shared, machine, index, durable)))
                 }
+                SystemKind::Pool(ref pool) if pool.dependency.is_some() => {
+                    NodeKind::App(Box::new(App::new(shared, machine, index, durable)))
+                }
                 SystemKind::Pool(ref pool) => {
                     NodeKind::Worker(Box::new(Worker::new(config, pool.worker, Hop::Backends, durable)))
                 }
@@ -154,7 +158,7 @@ impl System for Ha {
             Part::App(index) => NodeKind::App(Box::new(App::new(shared, machine, index, durable))),
             Part::Cache(index) => NodeKind::Cache(Box::new(Cache::new(shared, machine, index, durable))),
             Part::Dependency => {
-                let options = config.service.as_ref().and_then(|service| service.dependency).unwrap_or_default();
+                let options = config.dependency().copied().unwrap_or_default();
                 NodeKind::Worker(Box::new(Worker::new(config, options.worker, Hop::Dependency, durable)))
             }
         };

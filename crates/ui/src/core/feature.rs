@@ -165,6 +165,8 @@ pub enum Slot {
     Picture,
     /// The background of the drawn system, behind its links.
     PictureGround,
+    /// The buttons of a service's picture that come first in the tab order.
+    PictureTools,
     /// List: marks on top of the drawn system.
     PictureMarks,
     /// The sentence that narrates the run, and the phases of a failover.

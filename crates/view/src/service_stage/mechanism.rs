@@ -90,7 +90,10 @@ impl Mechanism {
             (Tier::LoadBalancers, ..) => all.extend(
                 config.load_balancers().into_iter().flat_map(|options| of_caller(Hop::Backends, options.call_policy())),
             ),
-            (Tier::Apps, SystemKind::Pool(pool), _) if !layout.is_direct_pool => all.extend(of_server(pool.worker)),
+            (Tier::Apps, SystemKind::Pool(pool), _) if !layout.is_direct_pool || pool.dependency.is_some() => {
+                all.extend(of_server(pool.worker));
+                all.extend(pool.dependency.into_iter().flat_map(|options| of_caller(Hop::Dependency, options.call)));
+            }
             (Tier::Apps, _, Some(service)) => {
                 let app = service.app;
                 all.extend(of_server(app.worker));

@@ -172,8 +172,9 @@ fn pairs(config: &Config) -> Vec<(MachineId, MachineId)> {
     let warms_up =
         config.service.as_ref().and_then(|service| service.cache).is_some_and(|cache| cache.warm_up_items > 0);
     let database_entry = if layout.fronts().is_empty() { &layout.data } else { layout.fronts() };
+    let apps = layout.machines_of(Tier::Apps);
     let sides: Vec<_> = Tier::sides().map(|tier| layout.machines_of(tier)).collect();
-    let sides = sides.iter().map(|machines| (service.apps.as_slice(), machines.as_slice()));
+    let sides = sides.iter().map(|machines| (apps.as_slice(), machines.as_slice()));
     let lookups = (layout.clients.as_slice(), if is_forwarded { &[] } else { service.ingress.as_slice() });
     let others: [(&[MachineId], &[MachineId]); 3] = [
         (&service.caches, if warms_up { database_entry } else { &[] }),

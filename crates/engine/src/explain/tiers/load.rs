@@ -160,9 +160,7 @@ impl Traffic<'_> {
     }
 
     fn dependency_fails(&self) -> bool {
-        let is_skipped =
-            self.world.config().service.as_ref().is_some_and(|service| service.app.fallbacks.skip_dependency);
-        !is_skipped && self.is_common(self.dependency_calls().failed)
+        !self.world.config().skips_dependency() && self.is_common(self.dependency_calls().failed)
     }
 
     /// Returns the hop of a circuit breaker that rejects calls. One that gets no calls stays open after its wait.

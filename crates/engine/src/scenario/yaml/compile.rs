@@ -12,7 +12,7 @@ use super::section::{INGRESSES, SERVICE_TIERS, places_of};
 use super::validation::Source;
 use super::values::{field_named, is_off, keys_of};
 use super::warning::{Warning, WarningKind};
-use super::{config_file, tier};
+use super::{config_file, router, tier};
 use crate::scenario::timings::merge;
 use crate::scenario::{NameOf, Scenario, Target, Text, VERSION, parse, parse_lenient, preset, presets, to_value};
 
@@ -148,6 +148,7 @@ impl Compiler {
             "database" | "pool" => self.tier(name, entry),
             _ if SERVICE_TIERS.contains(&name) || INGRESSES.contains(&name) => self.section(name, entry),
             "supervisor" => self.section(name, entry),
+            "router" if let Some(entries) = router::haproxy_entries(&entry.value) => self.haproxy(entry, entries),
             "names" => self.names(entry),
             "zones" => self.zones(entry),
             "latency" => self.latency(entry),

@@ -18,7 +18,7 @@ use super::section::Section;
 use super::warning::WarningKind;
 use super::zone_names::ZoneNames;
 use crate::scenario::products::product;
-use crate::scenario::{Class, Manager, ReplicationMode, Scenario, Setup, Target, Term, Words, wiring};
+use crate::scenario::{Class, Manager, ReplicationMode, Router, Scenario, Setup, Target, Term, Words, wiring};
 
 /// The words for a standby that confirms writes.
 const SYNC_STANDBYS: [&str; 5] =
@@ -404,6 +404,9 @@ fn groups(scenario: &Scenario, layout: &Layout) -> Vec<Group> {
     for section in Section::side_tiers().filter(|section| section.count.is_some()) {
         let machines = (0..=u8::MAX).map(section.machine).take_while(|target| layout.machine(*target).is_some());
         groups.push(group(section.plurals, section.singulars, machines.collect()));
+    }
+    if matches!(scenario.router, Router::Proxy(proxy) if proxy.haproxy) {
+        groups.push(group(&["haproxy"], &["haproxy"], all(Class::Proxies)));
     }
     let clients = (0..layout.clients.len() as u8).map(Target::Site).collect();
     groups.push(group(&["clients", "客户端"], &["clients", "client", "site", "客户端"], clients));

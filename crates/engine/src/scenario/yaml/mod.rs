@@ -12,6 +12,7 @@ mod machine_lists;
 mod machines;
 mod mistake;
 mod rate;
+mod router;
 mod schedule;
 mod schema;
 mod section;

@@ -56,7 +56,12 @@ impl Section {
             },
             ("dependency", _) => Self {
                 singulars: &["dependency", "依赖", "非核心依赖"],
-                ..section("service.dependency", None, &["worker", "call"], |_| Target::Dependency)
+                ..section(
+                    if is_pool { "system.pool.dependency" } else { "service.dependency" },
+                    None,
+                    &["worker", "call"],
+                    |_| Target::Dependency,
+                )
             },
             ("supervisor", _) => section("machines.supervisor", None, &[], Target::Node),
             _ => section(&format!("ingress.{key}"), None, &[], |_| Target::Ingress),
@@ -104,8 +109,8 @@ impl Section {
     /// Returns the section's options with their keys, in the order of the format.
     pub(super) fn options(&self) -> Vec<(&'static str, Path)> {
         let mut options = Vec::new();
-        // A pool's balancer has a section of its own.
-        let others = [self.count.unwrap_or_default(), "product", "balancer"];
+        // A pool's balancer and dependency have sections of their own.
+        let others = [self.count.unwrap_or_default(), "product", "balancer", "dependency"];
         for field in names_in(&self.path).iter().filter(|field| !others.contains(field)) {
             let (object, fields) = if self.parts.contains(field) {
                 (self.path.key(field), names_in(&self.path.key(field)))

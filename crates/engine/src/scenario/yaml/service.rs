@@ -89,7 +89,7 @@ impl Compiler {
             }
             return Some(());
         }
-        if is_pool && section.is_side_tier() {
+        if is_pool && section.path.to_string().starts_with("service") {
             return self.check(*line, Err(MistakeKind::needs_database(key)));
         }
         self.add(&section, is_pool);
@@ -129,7 +129,8 @@ impl Compiler {
             self.rename(key, &[((section.machine)(0), text, name.line)]);
         }
         let options = entries.iter().filter(|entry| own(entry).is_none());
-        self.options(&section, options.flat_map(|entry| script_settings(name, entry)).collect());
+        let options = options.flat_map(|entry| script_settings(name, entry));
+        self.options(&section, options.flat_map(|entry| pool_fallbacks(is_pool && name == "app", entry)).collect());
         Some(())
     }
 
@@ -194,6 +195,12 @@ fn script_settings<'a>(section: &str, entry: &'a Entry) -> &'a [Entry] {
     entry.value.entries().filter(|_| section == "keepalived" && is_block).unwrap_or(std::slice::from_ref(entry))
 }
 
+/// Returns the entries in a pool's `fallbacks`, which has no object of its own in JSON. Returns any other entry as it is.
+fn pool_fallbacks(is_pool_app: bool, entry: &Entry) -> &[Entry] {
+    let is_block = is_pool_app && field_named(&entry.key, &["fallbacks"]).is_some();
+    entry.value.entries().filter(|_| is_block).unwrap_or(std::slice::from_ref(entry))
+}
+
 /// The supervisors whose defaults can be chosen by name.
 const SUPERVISORS: [(&str, Supervisor); 2] = [("systemd", Supervisor::SYSTEMD), ("kubernetes", Supervisor::KUBERNETES)];
 
@@ -207,7 +214,11 @@ fn supervisor_named(name: &str) -> Result<Supervisor, MistakeKind> {
 fn unknown_key(section: &Section, product: Option<&Product>, key: &str) -> MistakeKind {
     let places = places_of(key);
     let owner = load_balancers().find(|other| other.setting(key).is_some());
-    if places.iter().any(|place| place == section.key) || section.key == "app" && key == "database" {
+    if places
+        .iter()
+        .any(|place| place == section.key || section.path == Path::of("system.pool") && place == "app.fallbacks")
+        || section.key == "app" && key == "database"
+    {
         // Only a pool lacks some of its section's keys.
         MistakeKind::needs_database(key)
     } else if section.count.is_some() && ["count", "replicas", "instances"].contains(&key) {

@@ -9,6 +9,7 @@ use super::compile::{Compiler, top_level_name};
 use super::machine_lists::with_lab_keys;
 use super::mistake::{MistakeKind, Noun, Wanted, summary};
 use super::rate::Rate;
+use super::router::READ_REPLICAS;
 use super::schema::names_in;
 use super::units::{Unit, field_of};
 use super::values::{field_named, keys_of};
@@ -17,7 +18,7 @@ use crate::scenario::products::{Product, Setting, product, products};
 use crate::scenario::systems::NodeOption;
 use crate::scenario::{Target, range_of};
 
-const OWN_KEYS: [&str; 3] = ["product", "type", "nodes"];
+const OWN_KEYS: [&str; 4] = ["product", "type", "nodes", READ_REPLICAS];
 const DATABASES: [&str; 3] = ["master_standby", "single_node", "cluster"];
 
 /// Whether a key is valid in some tier.
@@ -111,10 +112,18 @@ impl Compiler {
         {
             return self.check(second.line, Err(MistakeKind::Conflict("nodes".into(), "brokers".into())));
         }
-        let nodes = match find("nodes").map(|entry| ("nodes", &entry.value)).or(short_nodes) {
+        let mut nodes = match find("nodes").map(|entry| ("nodes", &entry.value)).or(short_nodes) {
             Some((key, nodes)) => Some(self.check(nodes.line, Nodes::read(key, nodes, Target::Node))?),
             None => None,
         };
+        if let Some(Entry { line, key, value, .. }) = find(READ_REPLICAS).filter(|entry| Nodes::is_meant(&entry.value))
+        {
+            if nodes.is_some() {
+                return self.check(*line, Err(MistakeKind::Conflict("nodes".into(), key.clone())));
+            }
+            let replicas = self.check(*line, Nodes::read(key, value, |index| Target::Node(index.saturating_add(1))))?;
+            nodes = Some(Nodes { key: "nodes", count: replicas.count.saturating_add(1), ..replicas });
+        }
         match (product, find("type")) {
             (Some(_), Some(kind)) => {
                 self.check(kind.line, Err(MistakeKind::Conflict("product".into(), kind.key.clone())))?;
@@ -135,7 +144,7 @@ impl Compiler {
         if let Some(nodes) = nodes {
             self.set_nodes(&nodes, &options)?;
         }
-        Some(())
+        find(READ_REPLICAS).map_or(Some(()), |entry| self.read_replicas(entry))
     }
 
     /// Starts from a product's typical deployment, or applies its defaults to the built-in scenario.

@@ -228,6 +228,7 @@ pub fn fault_free(cell: Cell, seed: u64) -> Scenario {
                 deep: draw.one_in(2),
                 shutdown_sessions: seed.is_multiple_of(2),
                 node_grace_us: None,
+                haproxy: false,
             }),
             Route::Direct => match draw.below(3) {
                 0 => Router::Vip,

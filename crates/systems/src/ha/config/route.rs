@@ -4,7 +4,7 @@ use ha_lab_sim::Micros;
 use serde::{Deserialize, Serialize};
 
 use crate::ha::limits;
-use crate::ha::options::{DAY, Field, HOUR, HasOptions, MS, count, flag, ms, seconds, up_to};
+use crate::ha::options::{DAY, Field, HOUR, HasOptions, MS, count, flag, is_off, ms, seconds, up_to};
 
 /// Options of the proxies.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -29,6 +29,9 @@ pub struct Proxy {
     /// A node that doesn't respond at all is marked down after this long, however many checks have failed (Kubernetes:
     /// `node-monitor-grace-period`); `null`: it is treated like a node that reports itself unhealthy.
     pub node_grace_us: Option<Micros>,
+    /// Whether the proxies are HAProxy, whose name and rules for health checks apply. Patroni's always are.
+    #[serde(skip_serializing_if = "is_off")]
+    pub haproxy: bool,
 }
 
 impl Default for Proxy {
@@ -42,6 +45,7 @@ impl Default for Proxy {
             deep: false,
             shutdown_sessions: false,
             node_grace_us: None,
+            haproxy: false,
         }
     }
 }
@@ -56,6 +60,7 @@ impl HasOptions for Proxy {
         flag("deep"),
         flag("shutdown_sessions"),
         seconds("node_grace_us", MS, HOUR).or_none(50_000_000),
+        flag("haproxy"),
     ];
 }
 

@@ -10,7 +10,7 @@ use crate::ha::options::{
     Field, HOUR, HasOptions, MS, SECOND, Unit, count, fields, flag, is_off, length, ms, number, part, seconds, up_to,
 };
 use crate::ha::protection::{Bulkhead, CallPolicy, CircuitBreaker, RateLimit};
-use crate::ha::service::Failure;
+use crate::ha::service::{DependencyConfig, Failure};
 
 /// Options of a pool: stateless workers behind a balancer.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -23,20 +23,40 @@ pub struct PoolConfig {
     pub balancer: BalancerConfig,
     /// The capacity of each worker.
     pub worker: WorkerConfig,
+    /// A non-critical service that the workers call; `null`: none.
+    #[serde(skip_serializing_if = "is_off")]
+    pub dependency: Option<DependencyConfig>,
+    /// Whether a request continues without the dependency if the call to it fails.
+    #[serde(skip_serializing_if = "is_off")]
+    pub skip_dependency: bool,
 }
 
 impl Default for PoolConfig {
     fn default() -> Self {
-        Self { nodes: 3, balancer: BalancerConfig::default(), worker: WorkerConfig::default() }
+        let (balancer, worker) = (BalancerConfig::default(), WorkerConfig::default());
+        Self { nodes: 3, balancer, worker, dependency: None, skip_dependency: false }
     }
 }
 
 impl HasOptions for PoolConfig {
-    const OPTIONS: &'static [Field] =
-        &[up_to("nodes", 1, limits::POOL), part::<BalancerConfig>("balancer"), part::<WorkerConfig>("worker")];
+    const OPTIONS: &'static [Field] = &[
+        up_to("nodes", 1, limits::POOL),
+        part::<BalancerConfig>("balancer"),
+        part::<WorkerConfig>("worker"),
+        part::<DependencyConfig>("dependency"),
+        flag("skip_dependency"),
+    ];
 }
 
 impl PoolConfig {
+    /// Returns the workers' options with a service time that includes the dependency's, as a mean over all requests.
+    #[doc(hidden)]
+    pub fn worker_with_dependency(&self) -> WorkerConfig {
+        let call_us =
+            |dependency: DependencyConfig| dependency.worker.service_us * u64::from(dependency.share_permille) / 1_000;
+        WorkerConfig { service_us: self.worker.service_us + self.dependency.map_or(0, call_us), ..self.worker }
+    }
+
     /// Returns how many requests `workers` workers can serve in `in_us`, in thousandths.
     pub fn capacity_milli(&self, workers: usize, in_us: Micros) -> u64 {
         let servers = workers as u64 * u64::from(self.worker.servers);

@@ -1,7 +1,7 @@
 //! An app server: a [`Worker`] whose requests go on to call the dependency, the cache and the data system.
 //!
 //! A request first spends its service time, then calls the dependency if it needs it, and then reads or writes. It keeps its
-//! worker throughout, so any slow call reduces the capacity for all requests.
+//! worker throughout, so any slow call reduces the capacity for all requests. In a pool, it ends after the dependency.
 //!
 //! Invariants: every request that has a worker waits for exactly one call, its own or the one it is coalesced with. Probes read
 //! the cache but never change it.
@@ -16,10 +16,10 @@ use super::note::{Failure, FallbackKind, Note, Reporter};
 use super::popularity::Popularity;
 use super::tier::Hop;
 use crate::ha::caller::{Call, Caller, Ended, Pending};
-use crate::ha::config::Config;
+use crate::ha::config::{Config, SystemKind};
 use crate::ha::durable::Durable;
 use crate::ha::message::{Answer, Command, Message, OpKind, Pos, Timer};
-use crate::ha::pool::Worker;
+use crate::ha::pool::{Worker, WorkerConfig};
 use crate::ha::protection::Guard;
 use crate::ha::route::{CacheRoute, DataRoute, Route};
 use crate::ha::system::Ha;
@@ -29,7 +29,7 @@ use crate::ha::system::Ha;
 pub struct App {
     config: Rc<Config>,
     worker: Worker,
-    database: Caller,
+    database: Option<Caller>,
     cache: Option<Caller>,
     dependency: Option<Caller>,
     popularity: Option<Popularity>,
@@ -53,17 +53,19 @@ struct Task {
 impl App {
     #[inline(never)]
     pub(in crate::ha) fn new(config: Rc<Config>, machine: MachineId, index: u8, durable: &Durable) -> Self {
-        let ServiceConfig { app, cache, dependency, .. } = *options(&config);
+        let service = config.service.as_ref();
         let caller = |hop, policy, route| Caller::new(&config, hop, policy, route);
         let popularity = Popularity::of(&config);
-        let database = DataRoute::new(Rc::clone(&config), machine, index, app.database.timeout_us);
         Self {
-            worker: Worker::new(&config, app.worker, Hop::Backends, durable),
-            database: caller(Hop::Database, app.database_policy(), Route::Data(database)),
-            cache: cache.zip(popularity.clone()).map(|(cache, popularity)| {
+            worker: Worker::new(&config, worker_options(&config), Hop::Backends, durable),
+            database: service.map(|ServiceConfig { app, .. }| {
+                let route = DataRoute::new(Rc::clone(&config), machine, index, app.database.timeout_us);
+                caller(Hop::Database, app.database_policy(), Route::Data(route))
+            }),
+            cache: service.and_then(|service| service.cache).zip(popularity.clone()).map(|(cache, popularity)| {
                 caller(Hop::Cache, cache.call, Route::Cache(CacheRoute::new(&config, cache, popularity)))
             }),
-            dependency: (dependency.zip(config.layout.service.dependency))
+            dependency: (config.dependency().zip(config.layout.service.dependency))
                 .map(|(dependency, server)| caller(Hop::Dependency, dependency.call, Route::Fixed(server))),
             popularity,
             tasks: Vec::new(),
@@ -85,12 +87,12 @@ impl App {
 
     /// Returns the machine to which writes are sent.
     pub fn next_hop(&self) -> Option<MachineId> {
-        self.database.route().next_hop()
+        self.database.as_ref()?.route().next_hop()
     }
 
     /// Returns the calls to the data system and the dependency that haven't ended.
     pub fn pending(&self) -> impl Iterator<Item = &Pending> {
-        self.dependency.iter().chain([&self.database]).flat_map(|caller| caller.slots().map(|(_, pending)| pending))
+        self.dependency.iter().chain(&self.database).flat_map(|caller| caller.slots().map(|(_, pending)| pending))
     }
 
     /// Returns the number of workers that wait for a call on a hop, including those that share another one's read.
@@ -113,7 +115,7 @@ impl App {
 
     fn caller(&self, hop: Hop) -> Option<&Caller> {
         match hop {
-            Hop::Database => Some(&self.database),
+            Hop::Database => self.database.as_ref(),
             Hop::Cache => self.cache.as_ref(),
             Hop::Dependency => self.dependency.as_ref(),
             Hop::Service | Hop::Backends => None,
@@ -121,23 +123,28 @@ impl App {
     }
 
     fn callers(&mut self) -> impl Iterator<Item = &mut Caller> {
-        [Some(&mut self.database), self.cache.as_mut(), self.dependency.as_mut()].into_iter().flatten()
+        [self.database.as_mut(), self.cache.as_mut(), self.dependency.as_mut()].into_iter().flatten()
     }
 
     pub(in crate::ha) fn reconfigure(&mut self, config: Rc<Config>) {
-        self.worker.set_options(options(&config).app.worker);
-        self.database.reconfigure(&config);
+        self.worker.set_options(worker_options(&config));
+        if let Some(database) = &mut self.database {
+            database.reconfigure(&config);
+        }
         self.config = config;
     }
 
     fn apply_policies(&mut self, now: LocalTime, out: &mut Outbox<Ha>) {
-        let ServiceConfig { app, cache, dependency, .. } = *options(&self.config);
-        let policies =
-            [Some(app.database_policy()), cache.map(|cache| cache.call), dependency.map(|dependency| dependency.call)];
+        let service = self.config.service.as_ref();
+        let policies = [
+            service.map(|service| service.app.database_policy()),
+            service.and_then(|service| service.cache).map(|cache| cache.call),
+            self.config.dependency().map(|dependency| dependency.call),
+        ];
         for (caller, policy) in self.callers().zip(policies.into_iter().flatten()) {
             caller.set_policy(now, policy, out);
         }
-        if self.is_read_only && app.fallbacks.read_only_us.is_none() {
+        if self.is_read_only && options(&self.config).app.fallbacks.read_only_us.is_none() {
             out.cancel_timer(Timer::ReadOnly);
             self.set_read_only(false, out);
         }
@@ -177,7 +184,7 @@ impl App {
             self.tasks.resize(usize::from(slot) + 1, Task::default());
         }
         *self.task(slot) = Task::default();
-        let share_permille = options(&self.config).dependency.map_or(0, |dependency| dependency.share_permille);
+        let share_permille = self.config.dependency().map_or(0, |dependency| dependency.share_permille);
         match &mut self.dependency {
             Some(dependency) if call.id.rng(self.config.seed, Domain::Item, 1).chance_ppm(share_permille * 1_000) => {
                 dependency.call(now, call, out);
@@ -192,7 +199,7 @@ impl App {
 
     fn dependency_returned(&mut self, now: LocalTime, Ended { call, answer, .. }: Ended, out: &mut Outbox<Ha>) {
         if !answer.is_success() {
-            if !options(&self.config).app.fallbacks.skip_dependency {
+            if !self.config.skips_dependency() {
                 return self.worker.finish(now, call.owner, Answer::Failed, out);
             }
             self.task(call.owner).fallback = Some(FallbackKind::SkippedDependency);
@@ -209,7 +216,17 @@ impl App {
         if self.is_read_only {
             self.task(call.owner).fallback = Some(FallbackKind::ReadOnly);
         }
-        self.cache.as_mut().filter(|_| is_read).unwrap_or(&mut self.database).call(now, call, out);
+        match self.cache.as_mut().filter(|_| is_read) {
+            Some(cache) => cache.call(now, call, out),
+            None => self.call_database(now, call, out),
+        }
+    }
+
+    fn call_database(&mut self, now: LocalTime, call: Call, out: &mut Outbox<Ha>) {
+        match &mut self.database {
+            Some(database) => database.call(now, call, out),
+            None => self.succeed(now, call.owner, Pos::default(), out),
+        }
     }
 
     fn cache_returned(&mut self, now: LocalTime, Ended { call, answer, .. }: Ended, out: &mut Outbox<Ha>) {
@@ -227,7 +244,7 @@ impl App {
                 self.task(call.owner).fetches = Some(item);
             }
         }
-        self.database.call(now, call, out);
+        self.call_database(now, call, out);
     }
 
     /// Returns a request's item, if misses are coalesced.
@@ -289,6 +306,10 @@ impl App {
         self.is_read_only = on;
         out.note(crate::ha::note::Note::Service(Note::ReadOnly { on }));
     }
+}
+
+fn worker_options(config: &Config) -> WorkerConfig {
+    if let SystemKind::Pool(pool) = &config.system { pool.worker } else { options(config).app.worker }
 }
 
 pub(super) fn options(config: &Config) -> &ServiceConfig {

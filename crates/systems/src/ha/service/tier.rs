@@ -3,7 +3,7 @@
 use ha_lab_sim::MachineId;
 use serde::Serialize;
 
-use super::config::ServiceConfig;
+use super::config::{DependencyConfig, ServiceConfig};
 use crate::ha::config::{Config, Layout, Part, SystemKind};
 use crate::ha::ingress::Ingress;
 use crate::ha::pool::BalancerConfig;
@@ -162,6 +162,16 @@ impl Layout {
         self
     }
 
+    /// Appends a pool's dependency, and the machine of its ingress.
+    #[doc(hidden)]
+    #[must_use]
+    #[inline(never)]
+    pub fn with_dependency(self, dependency: &DependencyConfig, ingress: Option<&Ingress>) -> Self {
+        let mut service = ServiceConfig { dependency: Some(*dependency), ..ServiceConfig::default() };
+        service.app.nodes = 0;
+        self.with_service(Some(&service), ingress)
+    }
+
     /// Returns a machine's tier.
     pub fn tier(&self, part: Part) -> Tier {
         match part {
@@ -193,7 +203,28 @@ impl Layout {
 impl Config {
     /// Whether the system has tiers, an ingress or zones with latencies. It then reports the traffic of each tier.
     pub fn is_service(&self) -> bool {
-        self.service.is_some() || self.ingress.is_some() || self.placement.is_some()
+        self.service.is_some()
+            || self.ingress.is_some()
+            || self.placement.is_some()
+            || self.layout.service.dependency.is_some()
+    }
+
+    /// Returns the options of the dependency of a service or a pool.
+    #[doc(hidden)]
+    pub fn dependency(&self) -> Option<&DependencyConfig> {
+        match &self.system {
+            SystemKind::Pool(pool) => pool.dependency.as_ref(),
+            _ => self.service.as_ref()?.dependency.as_ref(),
+        }
+    }
+
+    /// Whether a request continues without the dependency if the call to it fails.
+    #[doc(hidden)]
+    pub fn skips_dependency(&self) -> bool {
+        match &self.system {
+            SystemKind::Pool(pool) => pool.skip_dependency,
+            _ => self.service.as_ref().is_some_and(|service| service.app.fallbacks.skip_dependency),
+        }
     }
 
     /// Returns the options of the load balancers of a service or a pool.

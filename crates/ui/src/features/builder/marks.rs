@@ -50,8 +50,8 @@ impl Additions {
     }
 }
 
+/// Renders the buttons that add a machine.
 pub fn view(lab: &Lab, stage: &ServiceStage, additions: &Additions, link: &Link<Msg>) -> Html {
-    let t = lab.lang().build();
     let add_machine = |cell: &Cell| {
         let addition = additions.machines.iter().find(|addition| addition.column == (cell.tier, cell.is_failover))?;
         let what =
@@ -63,6 +63,12 @@ pub fn view(lab: &Lab, stage: &ServiceStage, additions: &Additions, link: &Link<
         let button = Plus { test_id, rect: cell.add, label, text: "", refusal: addition.refusal.as_deref() };
         Some(button.html(Step::AddMachine(addition.kind, cell.zone), link))
     };
+    html! { <div class="build-marks">{ for stage.cells.iter().filter_map(add_machine) }</div> }
+}
+
+/// Renders "+ Tier" and "+ Zone".
+pub fn tools(lab: &Lab, stage: &ServiceStage, additions: &Additions, link: &Link<Msg>) -> Html {
+    let t = lab.lang().build();
     let add_zone = Plus {
         test_id: "add-zone".to_owned(),
         rect: stage.add_zone,
@@ -78,7 +84,6 @@ pub fn view(lab: &Lab, stage: &ServiceStage, additions: &Additions, link: &Link<
                     onclick={on(&link.effects, Effect::ToggleMenu(Menu::AddTier))}>{ Icon::Plus.sized(12) }{ t.tier }</button>
             }
             <>{ add_zone.html(Step::AddZone, link) }</>
-            <>{ for stage.cells.iter().filter_map(add_machine) }</>
         </div>
     }
 }

@@ -116,6 +116,7 @@ impl Feature for Builder {
         let stage = lab.plan().service.as_deref();
         Some(match slot {
             Slot::StageTools => html! { <><Styles css={STYLES} />{ menus::opener(lab, link) }</> },
+            Slot::PictureTools => marks::tools(lab, stage?, self.additions.get_or_init(|| Additions::of(lab)), link),
             Slot::PictureMarks => {
                 let (stage, additions) = (stage?, self.additions.get_or_init(|| Additions::of(lab)));
                 html! { <>{ marks::view(lab, stage, additions, link) }{ self.drag.view(lab, stage) }</> }

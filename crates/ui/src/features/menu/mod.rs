@@ -2,6 +2,9 @@
 
 use std::convert::Infallible;
 
+use ha_lab_systems::ha::service::Tier;
+use ha_lab_view::edit::build::{changed_cards, panel_area};
+use ha_lab_view::{Rect, whole};
 use wasm_bindgen::JsCast as _;
 use web_sys::HtmlElement;
 use yew::{Callback, Html, KeyboardEvent, html};
@@ -27,7 +30,7 @@ impl Feature for Menus {
 
     fn on_event(&mut self, event: &Event, lab: &mut Lab, _: &Link<Infallible>) -> Vec<Effect> {
         if matches!(event, Event::Rendered) {
-            lab.menu().map(place);
+            lab.menu().map(|menu| place(menu, lab));
             match (std::mem::replace(&mut self.shown, lab.menu()), lab.menu()) {
                 (before, Some(menu)) if before != Some(menu) => browser::focus_in_place(browser::by_id(ID)),
                 (Some(closed), None) if has_lost_focus() => browser::focus_in_place(browser::by_id(&closed.opener())),
@@ -87,15 +90,38 @@ fn has_lost_focus() -> bool {
     browser::document().active_element().is_none_or(|element| element.tag_name() == "BODY")
 }
 
-/// Moves a menu below its button, or above it if there is no space.
-fn place(menu: Menu) -> Option<()> {
+/// Returns the bounds in the window of the cards that a tier's panel changes.
+fn cards_in_window(lab: &Lab, tier: Tier) -> Option<Rect> {
+    let cards = changed_cards(lab.plan(), &lab.player().world().config().layout, tier)?;
+    let (picture, scale) = (browser::by_id(&lab.id("picture"))?.get_bounding_client_rect(), lab.scale());
+    Some(Rect {
+        x: picture.left() + cards.x * scale,
+        y: picture.top() + cards.y * scale,
+        w: cards.w * scale,
+        h: cards.h * scale,
+    })
+}
+
+/// Moves a menu below its button, or above it if there is no space. A tier's panel goes beside the tier.
+fn place(menu: Menu, lab: &Lab) -> Option<()> {
     let button = browser::by_id(&menu.opener())?.get_bounding_client_rect();
     let popup: HtmlElement = browser::by_id(ID)?.dyn_into().ok()?;
-    let (width, height) = (f64::from(popup.offset_width()), f64::from(popup.offset_height()));
     let window = browser::viewport();
+    // The content's height, which doesn't depend on the limit that was set the last time.
+    let content = popup.scroll_height() + popup.offset_height() - popup.client_height();
+    let (width, height) = (f64::from(popup.offset_width()), f64::from(content).min(window.1 - 2.0 * GAP));
     let left = button.left().min(window.0 - width - GAP).max(GAP);
     let below = button.bottom() + GAP;
     let top = if below + height + GAP <= window.1 { below } else { (button.top() - GAP - height).max(GAP) };
-    popup.style().set_css_text(&format!("left:{}px;top:{}px", ha_lab_view::whole(left), ha_lab_view::whole(top)));
+    let cards = if let Menu::Tier(tier) = menu { cards_in_window(lab, tier) } else { None };
+    let at_button = Rect { x: left, y: button.top(), w: width, h: height };
+    let style = match cards.and_then(|cards| panel_area(at_button, cards, window)) {
+        Some(area) if area.h < height => {
+            format!("left:{}px;top:{}px;max-height:{}px", whole(area.x), whole(area.y), whole(area.h))
+        }
+        Some(area) => format!("left:{}px;top:{}px", whole(area.x), whole(area.y)),
+        None => format!("left:{}px;top:{}px", whole(left), whole(top)),
+    };
+    popup.style().set_css_text(&style);
     Some(())
 }

@@ -172,6 +172,7 @@ impl Builder {
             balancers.weights.truncate(apps);
             balancers.backups = balancers.backups.min((apps as u8).saturating_sub(1));
         }
+        scenario.clients.reads_anywhere &= !matches!(scenario.system, Setup::SingleNode(_));
         scenario.ingress.take_if(|_| entry_points == 0 && scenario.service.is_none());
         if let Some(Ingress::Keepalived(vrrp)) = &mut scenario.ingress {
             vrrp.priorities.truncate(entry_points);

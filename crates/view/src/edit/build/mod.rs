@@ -5,6 +5,7 @@
 
 mod machines;
 mod offers;
+mod panel_area;
 mod templates;
 #[cfg(test)]
 mod tests;
@@ -20,6 +21,8 @@ use ha_lab_sim::SimTime;
 use ha_lab_systems::ha::service::Tier;
 use ha_lab_text::{Lang, build as text};
 pub use offers::{Counter, Offer, Picker, TierPanel, machine_to_add, moves, tiers_to_add};
+#[doc(hidden)]
+pub use panel_area::{changed_cards, panel_area};
 pub use templates::Template;
 pub use tiers::{Database, Entry};
 
@@ -61,6 +64,8 @@ pub enum Step {
     Configure(Box<Scenario>),
     /// Distributes each tier's machines evenly over the zones.
     SpreadOverZones,
+    /// Spreads reads over the master and its standbys, or sends them to the master again.
+    ReadReplicas(bool),
 }
 
 impl Step {
@@ -164,6 +169,7 @@ impl Builder {
             Step::AddMachine(kind, zone) => self.add_machine(*kind, *zone)?,
             Step::RemoveMachine(target) => self.remove_machine(*target)?,
             Step::Move(target, zone) => self.move_machine(*target, *zone),
+            Step::ReadReplicas(is_on) => self.set_read_replicas(*is_on)?,
             Step::AddZone => self.add_zone()?,
             Step::SpreadOverZones => self.spread_over_zones()?,
             Step::RemoveZone(zone) => self.remove_zone(*zone)?,

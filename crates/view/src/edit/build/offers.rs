@@ -9,7 +9,7 @@ use super::super::quick;
 use super::super::renumber::with_index;
 use super::machines::{balancers, count};
 use super::tier_options::{addable, main_settings, options};
-use super::tiers::balancer_products;
+use super::tiers::{balancer_products, can_have_read_replicas};
 use super::{Database, Entry, Step};
 use crate::form::{self, Field, Page};
 
@@ -35,7 +35,7 @@ impl Offer {
     }
 }
 
-/// Returns the tiers that a scenario lacks.
+/// Returns the tiers that a scenario lacks, and its read replicas.
 pub fn tiers_to_add(scenario: &Scenario, lang: Lang) -> Vec<Offer> {
     let (t, layout) = (lang.build(), scenario.layout());
     let lacks = |tier| layout.machines_of(tier).is_empty();
@@ -54,6 +54,17 @@ pub fn tiers_to_add(scenario: &Scenario, lang: Lang) -> Vec<Offer> {
     }
     for (tier, explain) in addable(lang).into_iter().filter(|(tier, _)| lacks(*tier)) {
         offers.push(Offer::new(tier.descriptor().id, tiers::tier(lang, tier), explain, Step::AddTier(tier)));
+    }
+    if lacks(Tier::Router) && !scenario.shape().has_balancers {
+        offers.push(Offer::new(
+            "database-haproxy",
+            t.database_haproxy,
+            t.database_haproxy_explain,
+            Step::Router(Router::haproxy(1)),
+        ));
+    }
+    if can_have_read_replicas(scenario) && !scenario.has_read_replicas() {
+        offers.push(Offer::new("read-replicas", t.read_replicas, t.read_replicas_explain, Step::ReadReplicas(true)));
     }
     offers
 }
@@ -227,12 +238,25 @@ fn pickers(scenario: &Scenario, tier: Tier, lang: Lang) -> Vec<Picker> {
         let routers = [
             (o.discovery, Router::Discovery),
             (o.proxy, Router::Proxy(Proxy::default())),
+            (o.proxy_haproxy, Router::haproxy(1)),
             (o.vip, Router::Vip),
             (o.dns, Router::Dns(Dns::default())),
         ];
-        let is_current = |router: &Router| std::mem::discriminant(router) == std::mem::discriminant(&scenario.router);
-        let all = routers.map(|(label, router)| (label.name, Step::Router(router.clone()), is_current(&router)));
-        pickers.push(Picker::new("router", o.router.name, all.into_iter(), lang));
+        let kind = |router: &Router| {
+            let config = Scenario { router: router.clone(), ..scenario.clone() }.config(0);
+            (std::mem::discriminant(router), config.has_haproxy_router())
+        };
+        // Patroni's proxy is always HAProxy.
+        let is_own = |router: &Router| !matches!(router, Router::Proxy(proxy) if proxy.haproxy != kind(router).1);
+        let all = routers.into_iter().filter(|(_, router)| is_own(router));
+        let all = all
+            .map(|(label, router)| (label.name, Step::Router(router.clone()), kind(&router) == kind(&scenario.router)));
+        pickers.push(Picker::new("router", o.router.name, all, lang));
+    }
+    if tier == Tier::Database && can_have_read_replicas(scenario) {
+        let all = [(t.from_master, false), (t.from_replicas, true)];
+        let all = all.map(|(name, is_on)| (name, Step::ReadReplicas(is_on), is_on == scenario.has_read_replicas()));
+        pickers.push(Picker::new("reads", t.reads, all.into_iter(), lang));
     }
     if tier == Tier::Database {
         let settings = quick::on_pages(scenario, &[Page::System, Page::Replication, Page::Failover], lang);

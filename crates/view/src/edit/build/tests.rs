@@ -240,21 +240,66 @@ fn every_setting_of_a_panel_is_a_field_of_the_form() {
         let panel = TierPanel::of(player.scenario(), tier, Lang::En);
         (panel.pickers.len(), panel.counters.len(), panel.fields(draft.document(), Lang::En).len())
     });
-    let expected = [(0, 1, 7), (1, 0, 3), (2, 1, 7), (0, 1, 11), (0, 0, 6), (0, 1, 6), (1, 1, 2), (4, 1, 1)];
+    let expected = [(0, 1, 7), (1, 0, 3), (2, 1, 7), (0, 1, 12), (0, 0, 6), (0, 1, 6), (1, 1, 2), (5, 1, 1)];
     assert_eq!(counts.collect::<Vec<_>>(), expected);
+}
+
+/// Whether a system that was built from a template serves this many requests per second.
+fn holds(mut player: Player, per_second: u32) -> bool {
+    player.act(Action::Load { permille: per_second * 20 }).unwrap();
+    wait(&mut player, 20);
+    let reads = player.metrics_recorder().metrics(player.now()).reads;
+    reads.failed * 200 < u64::from(per_second) * 20
+}
+
+#[test]
+fn the_load_slider_breaks_every_template() {
+    for template in Template::ALL {
+        let player = Player::new(template.scenario());
+        assert_eq!((holds(player.clone(), 50), holds(player, 500)), (true, false), "{template:?}");
+    }
+}
+
+#[test]
+fn read_replicas_move_the_bottleneck_with_and_without_haproxy() {
+    let mut steps = vec![Step::AddTier(Tier::Apps), Step::Database(Database::Replicated)];
+    steps.extend(std::iter::repeat_n(Step::AddMachine(Target::App(0), None), 3));
+    for router in [Router::Discovery, Router::haproxy(1)] {
+        steps.push(Step::Router(router));
+        let mut player = built(Template::OneMachine.scenario(), &steps);
+        assert!(!holds(player.clone(), 300), "a standby alone takes no reads");
+        try_step(&mut player, &Step::ReadReplicas(true)).unwrap();
+        assert!(holds(player.clone(), 300));
+        player.act(Action::MachineCrash { on: Target::Node(1) }).unwrap();
+        wait(&mut player, 15);
+        let failed = player.metrics().reads.failed;
+        wait(&mut player, 5);
+        assert_eq!(player.metrics().reads.failed, failed, "a dead replica gets no reads");
+    }
+}
+
+#[test]
+fn a_dependency_needs_no_database_and_outlives_one() {
+    let steps = [Step::Database(Database::None), Step::AddTier(Tier::Dependency)];
+    let mut player = built(Template::OneMachine.scenario(), &steps);
+    let pool = player.scenario().clone();
+    assert_eq!(tiers(&pool), [Tier::Clients, Tier::LoadBalancers, Tier::Apps, Tier::Dependency]);
+    let panel = TierPanel::of(&pool, Tier::Dependency, Lang::En);
+    let live = panel.live_fields(Draft::of(&pool).document(), Lang::En);
+    assert!(live.iter().any(|field| field.pointer.ends_with("/skip_dependency")));
+    for step in [Step::AddTier(Tier::Database), Step::Database(Database::None)] {
+        try_step(&mut player, &step).unwrap();
+        assert_eq!(player.scenario().dependency(), pool.dependency());
+    }
+    try_step(&mut player, &Step::RemoveTier(Tier::Dependency)).unwrap();
+    assert_eq!(player.scenario().dependency(), None);
 }
 
 #[test]
 fn each_tier_moves_the_bottleneck_within_the_range_of_the_load_slider() {
     let more = || Step::AddMachine(Target::App(0), None);
     let steps = [Step::AddTier(Tier::Apps), more(), more(), Step::AddTier(Tier::Cache)];
-    let holds = |taken: usize, per_second: u32| {
-        let mut player = built(Template::OneMachine.scenario(), &steps[..taken]);
-        player.act(Action::Load { permille: per_second * 20 }).unwrap();
-        wait(&mut player, 20);
-        let reads = player.metrics_recorder().metrics(player.now()).reads;
-        reads.failed * 200 < u64::from(per_second) * 20
-    };
+    let holds = |taken: usize, per_second| holds(built(Template::OneMachine.scenario(), &steps[..taken]), per_second);
     for (taken, served, too_much) in [(0, 100, 150), (1, 150, 300), (3, 200, 300), (4, 300, 500)] {
         assert_eq!((holds(taken, served), holds(taken, too_much)), (true, false), "after {taken} steps");
     }

@@ -1,10 +1,10 @@
 //! What the builder does for each tier: the options that it starts with, those that its panel shows, and how it is removed.
 
-use ha_lab_engine::scenario::{Router, Scenario};
+use ha_lab_engine::scenario::{Router, Scenario, Setup};
 use ha_lab_systems::ha::service::{CacheConfig, DependencyConfig, Tier};
 use ha_lab_text::Lang;
 
-use super::tiers::timeout_us;
+use super::tiers::{timeout_us, use_real_timings};
 use super::{Builder, Database, Outcome};
 use crate::form::Page;
 
@@ -32,6 +32,7 @@ pub(super) fn options(scenario: &Scenario, tier: Tier) -> (Page, &'static str) {
         Tier::LoadBalancers => (Page::Balancer, "/service/load_balancers"),
         Tier::Apps if is_pool => (Page::Balancer, "/system/pool"),
         Tier::Apps => (Page::Apps, "/service/app"),
+        Tier::Dependency if is_pool => (Page::Dependency, "/system/pool/dependency"),
         Tier::Dependency => (Page::Dependency, "/service/dependency"),
         Tier::Cache => (Page::Cache, "/service/cache"),
         Tier::Router => (Page::Router, "/router"),
@@ -67,6 +68,7 @@ pub(super) fn main_settings(tier: Tier) -> &'static [&'static str] {
             "worker/rate_limit",
             "worker/rate_limit/per_second",
             "worker/shed_after_us",
+            "worker/crash_after_us",
             "database/timeout_us",
             "database/attempts",
             "database/circuit_breaker",
@@ -83,6 +85,7 @@ pub(super) fn main_settings(tier: Tier) -> &'static [&'static str] {
             "call/bulkhead",
             "call/bulkhead/calls",
             "/service/app/fallbacks/skip_dependency",
+            "/system/pool/skip_dependency",
         ],
         Tier::Cache => &[
             "ttl_us",
@@ -99,14 +102,21 @@ pub(super) fn main_settings(tier: Tier) -> &'static [&'static str] {
 
 impl Builder {
     pub(super) fn add_tier(&mut self, tier: Tier) -> Outcome {
-        self.service();
+        if tier == Tier::Dependency && !self.scenario().shape().stores_data {
+            use_real_timings(self.scenario());
+        } else {
+            self.service();
+        }
         let scenario = self.scenario();
         let (cache_us, dependency_us) = (timeout_us(scenario, 100_000), timeout_us(scenario, 500_000));
-        let service = self.service();
         match tier {
-            Tier::Cache => service.cache.get_or_insert_with(CacheConfig::default).call.timeout_us = cache_us,
+            Tier::Cache => self.service().cache.get_or_insert_with(CacheConfig::default).call.timeout_us = cache_us,
             Tier::Dependency => {
-                let DependencyConfig { worker, call, .. } = service.dependency.get_or_insert_default();
+                let dependency = match &mut scenario.system {
+                    Setup::Pool(pool) => &mut pool.dependency,
+                    _ => &mut scenario.service.get_or_insert_default().dependency,
+                };
+                let DependencyConfig { worker, call, .. } = dependency.get_or_insert_default();
                 (worker.service_us, worker.servers, worker.queue, call.timeout_us) = (20_000, 16, 16, dependency_us);
             }
             Tier::Database => return self.set_database(Database::Replicated),
@@ -131,6 +141,9 @@ impl Builder {
             (Tier::Cache, Some(service)) => (service.cache, service.app.fallbacks.stale_cache) = (None, false),
             (Tier::Dependency, Some(service)) => {
                 (service.dependency, service.app.fallbacks.skip_dependency) = (None, false);
+            }
+            (Tier::Dependency, None) if let Setup::Pool(pool) = &mut scenario.system => {
+                (pool.dependency, pool.skip_dependency) = (None, false);
             }
             (_, None) => {}
         }

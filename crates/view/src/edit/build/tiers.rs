@@ -4,7 +4,8 @@
 
 use ha_lab_engine::scenario::products::{Product, product, products};
 use ha_lab_engine::scenario::{
-    Balancer, Class, Latency, MasterStandby, Pool, Router, Scenario, Setup, SingleNode, Target, parse_lenient, to_value,
+    Balancer, Class, Cluster, Latency, MasterStandby, Pool, Router, Scenario, Setup, SingleNode, Target, parse_lenient,
+    to_value,
 };
 use ha_lab_sim::Micros;
 use ha_lab_systems::ha::ingress::{Ingress, Vrrp};
@@ -28,6 +29,16 @@ pub(super) fn whole_service() -> SingleNode {
 /// Returns a database server. It serves about 240 requests per second: more than two app servers, and less than three.
 fn database_server() -> SingleNode {
     SingleNode { read_us: 4_000, write_us: 5_000, ..SingleNode::default() }
+}
+
+/// Gives a product's nodes the capacity of a [`database_server`], so that the load slider can overload every database.
+fn on_database_servers(mut scenario: Scenario) -> Scenario {
+    if let Setup::MasterStandby(MasterStandby { read_us, write_us, .. })
+    | Setup::Cluster(Cluster { read_us, write_us, .. }) = &mut scenario.system
+    {
+        (*read_us, *write_us) = (database_server().read_us, database_server().write_us);
+    }
+    scenario
 }
 
 /// Takes the app's share of the work off data nodes that ran the [`whole_service`].
@@ -131,6 +142,15 @@ pub(super) fn balancer_products() -> Vec<&'static Product> {
     ["nginx", "haproxy"].into_iter().filter_map(product).collect()
 }
 
+/// Whether the database has standbys with their own copy of the data, or can get one.
+pub(super) fn can_have_read_replicas(scenario: &Scenario) -> bool {
+    match scenario.system {
+        Setup::SingleNode(_) => true,
+        Setup::MasterStandby(_) => scenario.layout().storage.is_none(),
+        _ => false,
+    }
+}
+
 fn deployment(product: &Product) -> Scenario {
     parse_lenient(&product.deployment(product.typical_nodes()).unwrap_or_default())
 }
@@ -224,28 +244,53 @@ impl Builder {
             Database::None => return self.remove_database(),
             Database::Single => generic(Setup::SingleNode(database_server())),
             Database::Replicated => generic(Setup::MasterStandby(pair(&database_server()))),
-            Database::Product(product) => deployment(product),
+            Database::Product(product) => on_database_servers(deployment(product)),
         };
         self.add_database();
         let scenario = self.scenario();
         if new.product.is_some() && scenario.view.eye_times {
             use_real_timings(scenario);
         }
-        (scenario.system, scenario.router, scenario.product) = (new.system, new.router, new.product);
+        let had_replicas = scenario.has_read_replicas();
+        let is_haproxy = matches!(scenario.router, Router::Proxy(proxy) if proxy.haproxy);
+        if !is_haproxy || new.shape().has_balancers || new.config(0).has_haproxy_router() {
+            scenario.router = new.router;
+        }
+        (scenario.system, scenario.product) = (new.system, new.product);
         (scenario.machines.sync_us, scenario.machines.jvm) = (new.machines.sync_us, new.machines.jvm);
         scenario.until_us = scenario.until_us.max(new.until_us);
         scenario.clients.reads_anywhere = false;
         scenario.machines.down.retain(|target| !matches!(target, Target::Node(_)));
+        if had_replicas && database != Database::Single && can_have_read_replicas(scenario) {
+            self.set_read_replicas(true)?;
+        }
+        Ok(())
+    }
+
+    /// Switches the read replicas on or off, and gives a single server its first one.
+    pub(super) fn set_read_replicas(&mut self, is_on: bool) -> Outcome {
+        if is_on && matches!(self.scenario().system, Setup::SingleNode(_)) {
+            self.add_machine(Target::Node(0), None)?;
+        }
+        let scenario = self.scenario();
+        scenario.set_read_replicas(is_on);
+        // Only callers in zones check the replicas themselves. Others would keep sending reads to a dead one.
+        if is_on && scenario.network.geography.is_none() && !matches!(scenario.router, Router::Proxy(_)) {
+            scenario.router = Router::haproxy(2);
+        }
         Ok(())
     }
 
     /// Turns a pool into a service with a single database server.
     fn add_database(&mut self) {
         let scenario = self.scenario();
-        let Setup::Pool(Pool { nodes, balancer, worker }) = scenario.system.clone() else { return };
+        let Setup::Pool(Pool { nodes, balancer, worker, dependency, skip_dependency }) = scenario.system.clone() else {
+            return;
+        };
         let mut service = ServiceConfig::default();
         let balancer = Some(balancer).filter(|_| !scenario.layout().is_direct_pool);
         (service.load_balancers, service.app.nodes, service.app.worker) = (balancer, nodes, worker);
+        (service.dependency, service.app.fallbacks.skip_dependency) = (dependency, skip_dependency);
         service.app.database.timeout_us = timeout_us(scenario, 1_000_000);
         (scenario.system, scenario.service) = (Setup::SingleNode(SingleNode::default()), Some(service));
         (scenario.router, scenario.product) = (Router::Discovery, None);
@@ -257,7 +302,7 @@ impl Builder {
         });
     }
 
-    /// Turns a service into a pool, which has no cache or dependency.
+    /// Turns a service into a pool, which has no cache.
     fn remove_database(&mut self) -> Outcome {
         if !self.scenario().shape().stores_data {
             return Ok(());
@@ -265,12 +310,18 @@ impl Builder {
         if self.service().load_balancers.is_none() {
             self.add_balancers(balancer_products()[0], Entry::of(&self.session.scenario))?;
         }
-        let ServiceConfig { load_balancers, app, .. } = std::mem::take(self.service());
+        let ServiceConfig { load_balancers, app, dependency, .. } = std::mem::take(self.service());
         if usize::from(app.nodes) > limits::POOL {
             return Err(text::most_without_database(self.lang, limits::POOL));
         }
         let scenario = self.scenario();
-        let pool = Pool { nodes: app.nodes, balancer: load_balancers.unwrap_or_default(), worker: app.worker };
+        let pool = Pool {
+            nodes: app.nodes,
+            balancer: load_balancers.unwrap_or_default(),
+            worker: app.worker,
+            dependency,
+            skip_dependency: app.fallbacks.skip_dependency,
+        };
         scenario.product = to_value(&pool.balancer)["product"].as_str().map(str::to_owned);
         (scenario.system, scenario.service, scenario.router) = (Setup::Pool(pool), None, Router::default());
         scenario.clients.reads_anywhere = false;
@@ -279,7 +330,7 @@ impl Builder {
         self.renumber(&|target| match target {
             Target::App(index) => Some(Target::Node(index)),
             Target::LoadBalancer(index) => Some(Target::Balancer(index)),
-            Target::Site(_) | Target::Ingress => Some(target),
+            Target::Site(_) | Target::Ingress | Target::Dependency => Some(target),
             _ => None,
         });
         Ok(())

@@ -39,6 +39,12 @@ pub(super) fn describe(step: &Step, player: &Player, builder: &Builder) -> (Stri
             (text::addition(lang, &zone), Some(text::added(lang, &zone)))
         }
         Step::SpreadOverZones => (lang.build().spread.to_owned(), Some(lang.build().was_spread.to_owned())),
+        Step::ReadReplicas(is_on) => {
+            let t = lang.build();
+            let (reads, done) =
+                if *is_on { (t.from_replicas, t.replicas_serve) } else { (t.from_master, t.master_serves) };
+            (about(lang, t.reads, reads), Some(done.to_owned()))
+        }
         Step::RemoveZone(zone) => {
             let zone = before.zone(lang, *zone);
             (edit::removal(lang, &zone), Some(edit::removed(lang, &zone)))

@@ -113,6 +113,7 @@ impl Source<'_> {
             }),
             (Tier::Router, _) => Some(match config.router {
                 Router::Dns(dns) => vec!["DNS".to_owned(), ttl(dns.ttl_us)],
+                _ if config.has_haproxy_router() => vec!["HAProxy".to_owned(), t.finds_master.to_owned()],
                 _ if config.shards() > 1 => vec![t.finds_shard.to_owned()],
                 _ => vec![t.finds_master.to_owned()],
             }),

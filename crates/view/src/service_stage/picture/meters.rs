@@ -164,8 +164,7 @@ impl Source<'_> {
                 (say::cache_entries(lang, entries, expired), Marks::Levels(levels, "--up"), expired > entries)
             }
             Mechanism::Latency => {
-                let (time, timeout_us) =
-                    (self.call_time(machine)?, config.service.as_ref()?.dependency?.call.timeout_us);
+                let (time, timeout_us) = (self.call_time(machine)?, config.dependency()?.call.timeout_us);
                 // The card's line has the time of a slow call.
                 let text = if time.is_slow() { say::usual_time } else { say::call_time }(lang, time.usual_us);
                 (text, Marks::bar(time.current_us, timeout_us, hop_colour(Hop::Dependency)), time.is_slow())

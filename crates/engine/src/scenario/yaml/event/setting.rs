@@ -64,7 +64,8 @@ fn add_actions(
 
 /// Returns the JSON field that a path of keys names.
 fn path_of(keys: &str, is_pool: bool) -> Option<Path> {
-    let mut keys = keys.split('.');
+    // A pool's only fallback is one of its own fields.
+    let mut keys = keys.split('.').filter(|key| !is_pool || *key != "fallbacks");
     let first = top_level_name(keys.next()?)?;
     let start = if SERVICE_TIERS.contains(&first) {
         let section = Section::of(first, is_pool);
@@ -90,7 +91,7 @@ fn keys_of(setting: Setting, is_pool: bool) -> String {
     let path = Path::of(setting.path());
     let (parent, field) = setting.path().rsplit_once('.').unwrap_or_default();
     let mut sections =
-        ["load_balancers", "app", "cache", "dependency"].into_iter().map(|key| Section::of(key, is_pool));
+        ["load_balancers", "dependency", "app", "cache"].into_iter().map(|key| Section::of(key, is_pool));
     let in_section = sections.find_map(|section| {
         let inner = parent.strip_prefix(&section.path.to_string())?;
         let without_part = section.parts.iter().find_map(|part| inner.strip_prefix('.')?.strip_prefix(part));

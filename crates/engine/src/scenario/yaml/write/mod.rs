@@ -15,6 +15,7 @@ use self::service::Sections;
 use self::text::Item;
 use super::compile::Compiler;
 use super::machines::Directory;
+use super::router::{HAPROXY, READ_REPLICAS};
 use super::schedule::implied_until_us;
 use super::schema::{Type, is_optional, names_in, type_of};
 use super::tier::options_path;
@@ -22,7 +23,9 @@ use super::units::{Unit, field_of, short_key};
 use super::values::main_field;
 use crate::scenario::products::{Product, product};
 use crate::scenario::timings::merge;
-use crate::scenario::{DataPath, MAX_BYTES, NameOf, Scenario, Setup, Target, Text, add_omitted_options, to_value};
+use crate::scenario::{
+    DataPath, MAX_BYTES, NameOf, Router, Scenario, Setup, Target, Text, add_omitted_options, to_value,
+};
 
 type Entries = Vec<(String, Item)>;
 
@@ -43,11 +46,13 @@ pub fn to_yaml(scenario: &Scenario) -> String {
         sections = Sections::of(scenario, &mut names);
     }
     let tier = if scenario.shape().stores_data { "database" } else { "pool" };
-    let head = |sections: &Sections, settings: &Entries| {
+    let is_haproxy = matches!(scenario.router, Router::Proxy(proxy) if proxy.haproxy);
+    let mut router = is_haproxy.then(|| ("router".to_owned(), Item::Word(HAPROXY.to_owned())));
+    let head = |sections: &Sections, settings: &Entries, router: Option<(String, Item)>| {
         let system = (!settings.is_empty()).then(|| (tier.to_owned(), Item::Block(settings.clone())));
-        sections.entries().into_iter().chain(system).collect::<Entries>()
+        sections.entries().into_iter().chain(router).chain(system).collect::<Entries>()
     };
-    let mut compiled = compile(&head(&sections, &settings));
+    let mut compiled = compile(&head(&sections, &settings, router.clone()));
     let names = other_names(scenario, names, &mut compiled);
     let zones = zones::write(scenario, &writer, &mut compiled);
     let base = compiled.scenario();
@@ -60,6 +65,12 @@ pub fn to_yaml(scenario: &Scenario) -> String {
         rest["until_us"] = scenario.until_us.into();
     }
     sections.take_options(&mut rest, &writer);
+    if let Some(((_, item), options)) = router.as_mut().zip(rest["router"]["proxy"].as_object()) {
+        let mut options = writer.fields(options, &Path::of("router.proxy"));
+        options.iter_mut().filter(|(key, _)| key == "proxies").for_each(|(key, _)| "nodes".clone_into(key));
+        *item = Item::Block(vec![(HAPROXY.to_owned(), Item::Map(options))]);
+        Path::of("router").remove(&mut rest);
+    }
     let load = service::take_load(scenario, &mut rest);
     let kind = base.system.name();
     if let Some(Value::Object(options)) = options_path(kind).get(&rest).filter(|_| !settings.is_empty()) {
@@ -75,7 +86,7 @@ pub fn to_yaml(scenario: &Scenario) -> String {
     }
 
     let mut entries: Entries = translated("title", &scenario.title).into_iter().collect();
-    entries.extend(head(&sections, &settings).into_iter().chain(names).chain(zones).chain(load));
+    entries.extend(head(&sections, &settings, router).into_iter().chain(names).chain(zones).chain(load));
     let rest = rest.as_object().map(|rest| writer.fields(rest, &Path::default())).unwrap_or_default();
     entries.extend(rest.into_iter().map(|(key, item)| (key, item.into_block())));
     if !scenario.faults.scheduled.is_empty() {
@@ -119,6 +130,9 @@ fn system(scenario: &Scenario, product: Option<&Product>, names: &mut &[NameOf],
         return false;
     }
     add("nodes", take_nodes(names, count, Target::Node));
+    if scenario.has_read_replicas() && scenario.service.is_some() {
+        add(READ_REPLICAS, Item::Word("true".to_owned()));
+    }
     for (name, value) in product.iter().flat_map(|product| product.changed_settings(&document)) {
         add(name, Item::Word(value));
     }

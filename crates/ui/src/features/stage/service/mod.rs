@@ -47,6 +47,7 @@ fn picture(lab: &Lab, style: String, effects: &Callback<Effect>, slots: Slots) -
     html! {
         <div class={class_list(&[("picture service", true), ("upright", service.is_upright)])} id={lab.id("picture")} {style}>
             <Styles css={STYLES} />
+            { slots.top(Slot::PictureTools).unwrap_or_default() }
             { boxes("s-region", &service.regions) }
             { zones::boxes(&picture) }
             { slots.top(Slot::PictureGround).unwrap_or_default() }
