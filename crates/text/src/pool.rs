@@ -137,7 +137,7 @@ pub fn standing_briefly(lang: Lang, status: BackendStatus) -> String {
     }
 }
 
-/// Formats a pool's utilization, now and with one worker fewer: "68 % busy, one less: 90 %".
+/// Formats a pool's utilization, now and with one worker fewer: "68% busy, 90% if one fails".
 pub fn load(lang: Lang, load: Load) -> String {
     // Round up to a whole percent, because the load is measured over only a few seconds.
     let percent = |permille: u32| ppm(lang, permille.div_ceil(10) * 10_000);
@@ -145,7 +145,7 @@ pub fn load(lang: Lang, load: Load) -> String {
     match load.one_less_permille {
         Some(one_less) => {
             let one_less = percent(one_less);
-            say!(lang, "{now} busy, N−1: {one_less}", "利用率 {now}，N−1 时 {one_less}")
+            say!(lang, "{now} busy, {one_less} if one fails", "利用率 {now}，少一台 {one_less}")
         }
         None if load.workers == 0 => words!(lang, "no available nodes", "没有可用的节点").into(),
         None => say!(lang, "{now} busy, no other node", "利用率 {now}，没有其他节点"),

@@ -1,5 +1,8 @@
 //! Links from technical terms to the glossary. A term has a dotted underline, and opens a card.
 
+use std::rc::Rc;
+
+use ha_lab_view::guide::{Glossary, TermContext, TermMatch};
 use wasm_bindgen::JsCast as _;
 use web_sys::Element;
 use yew::{Callback, Html, KeyboardEvent, MouseEvent, TargetCast as _, html};
@@ -16,10 +19,19 @@ pub fn terms_style() -> Html {
 
 /// Renders a text with its glossary terms linked.
 pub fn terms(lab: &Lab, text: &str) -> Html {
+    linked(lab, text, false)
+}
+
+/// Like [`terms`], but leaves out the terms that are also everyday words.
+pub fn lesson_terms(lab: &Lab, text: &str) -> Html {
+    linked(lab, text, true)
+}
+
+fn linked(lab: &Lab, text: &str, is_lesson: bool) -> Html {
     let Some(TermLinks { glossary, explain, .. }) = lab.terms().filter(|_| !lab.is_audience()) else {
         return html! { { text.to_owned() } };
     };
-    let marks = glossary.marks(lab.lang(), text);
+    let marks = marks(lab, glossary, text, is_lesson);
     if marks.is_empty() {
         return html! { { text.to_owned() } };
     }
@@ -32,6 +44,12 @@ pub fn terms(lab: &Lab, text: &str) -> Html {
     }
     parts.push(html! { { text[from..].to_owned() } });
     html! { <>{ for parts }</> }
+}
+
+#[inline(never)]
+fn marks(lab: &Lab, glossary: &Glossary, text: &str, is_lesson: bool) -> Rc<[TermMatch]> {
+    let context = if is_lesson { TermContext::of_lesson } else { TermContext::of };
+    glossary.marks_in(lab.lang(), text, context(lab.player().scenario()))
 }
 
 /// Renders one term. It isn't a `<button>`, because it can be inside a field's label and must not activate that field.

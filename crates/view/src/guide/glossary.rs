@@ -5,7 +5,8 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 use std::rc::Rc;
 
-use ha_lab_engine::scenario::Text;
+use ha_lab_engine::scenario::{Scenario, Text};
+use ha_lab_systems::ha::shape::Masters;
 use ha_lab_systems::sort;
 use ha_lab_text::Lang;
 use serde::Deserialize;
@@ -19,7 +20,7 @@ pub const SYSTEMS: [&str; 5] = ["etcd", "ZooKeeper", "Redis", "PostgreSQL", "Kub
 const MAX_CACHED: usize = 2_000;
 
 /// The terms found in each text. The key's flag is set for Chinese.
-type MatchCache = BTreeMap<(bool, String), Rc<[TermMatch]>>;
+type MatchCache = BTreeMap<(bool, TermContext, String), Rc<[TermMatch]>>;
 
 /// The glossary.
 #[derive(Debug, Deserialize)]
@@ -57,6 +58,44 @@ pub struct Term {
     /// The term's name in real systems.
     #[serde(default)]
     pub called: BTreeMap<String, String>,
+    /// The spellings that are also everyday words. They are linked in the page's labels, but not in a lesson's text.
+    #[serde(default)]
+    pub everyday: Vec<String>,
+    /// The phrases in which a spelling means something else.
+    #[serde(default)]
+    pub except: Vec<String>,
+    /// The spellings that mean this term, and no other, in a scenario with keepalived as its ingress.
+    #[serde(default)]
+    pub with_vrrp: Vec<String>,
+    /// The spellings that mean this term, and no other, in a service that has app servers and no sharded database.
+    #[serde(default)]
+    pub with_app_servers: Vec<String>,
+}
+
+/// What the meaning of a word depends on: the scenario on the stage, and the kind of text.
+#[doc(hidden)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub struct TermContext {
+    has_vrrp: bool,
+    has_app_servers: bool,
+    is_lesson: bool,
+}
+
+impl TermContext {
+    /// Returns the context of the page's own texts.
+    pub fn of(scenario: &Scenario) -> Self {
+        Self {
+            has_vrrp: scenario.ingress.as_ref().is_some_and(|ingress| ingress.vrrp().is_some()),
+            has_app_servers: (scenario.service.is_some() || scenario.dependency().is_some())
+                && scenario.shape().masters != Masters::EachShard,
+            is_lesson: false,
+        }
+    }
+
+    /// Returns the context of a lesson's text.
+    pub fn of_lesson(scenario: &Scenario) -> Self {
+        Self { is_lesson: true, ..Self::of(scenario) }
+    }
 }
 
 /// Other spellings of a term.
@@ -96,11 +135,17 @@ impl Glossary {
     /// Returns the first occurrence of each term in a text, in order. If several start at one position, the longest
     /// wins.
     pub fn marks(&self, lang: Lang, text: &str) -> Rc<[TermMatch]> {
-        let key = (lang == Lang::Zh, text.to_owned());
+        self.marks_in(lang, text, TermContext::default())
+    }
+
+    /// Like [`Self::marks`], with the meanings that the words have in a context.
+    #[doc(hidden)]
+    pub fn marks_in(&self, lang: Lang, text: &str, context: TermContext) -> Rc<[TermMatch]> {
+        let key = (lang == Lang::Zh, context, text.to_owned());
         if let Some(cached) = self.marked.borrow().get(&key) {
             return Rc::clone(cached);
         }
-        let marks: Rc<[TermMatch]> = self.scan(lang, text).into();
+        let marks: Rc<[TermMatch]> = self.scan(lang, text, context).into();
         let mut marked = self.marked.borrow_mut();
         if marked.len() >= MAX_CACHED {
             marked.clear();
@@ -109,23 +154,33 @@ impl Glossary {
         marks
     }
 
-    fn scan(&self, lang: Lang, text: &str) -> Vec<TermMatch> {
+    fn scan(&self, lang: Lang, text: &str, context: TermContext) -> Vec<TermMatch> {
         // ASCII lowercasing keeps the byte offsets.
         let lowercase = text.to_ascii_lowercase();
-        let mut found: Vec<TermMatch> = Vec::new();
+        // Each match comes with whether it is the word's general meaning, which yields to that of the context.
+        let mut found: Vec<(TermMatch, bool)> = Vec::new();
         for (term, entry) in self.terms.iter().enumerate() {
-            for form in entry.forms(lang) {
-                let form = form.to_ascii_lowercase();
-                let ranges = lowercase.match_indices(&*form).map(|(start, _)| start..start + form.len());
-                found.extend(ranges.filter(|at| is_whole_word(&lowercase, at)).map(|at| TermMatch { at, term }));
+            let exceptions: Vec<_> = entry.except.iter().flat_map(|phrase| occurrences(&lowercase, phrase)).collect();
+            let is_excepted = |at: &Range<usize>| exceptions.iter().any(|phrase| phrase.contains(&at.start));
+            let is_everyday = |form: &str| entry.everyday.iter().any(|word| word.eq_ignore_ascii_case(form));
+            let general = entry.forms(lang).filter(|form| !context.is_lesson || !is_everyday(form));
+            let special = entry.forms_in(context).map(|form| (form, false));
+            for (form, is_general) in general.map(|form| (form, true)).chain(special) {
+                let ranges = occurrences(&lowercase, form).into_iter().filter(|at| !is_excepted(at));
+                found.extend(ranges.map(|at| (TermMatch { at, term }, is_general)));
             }
         }
-        sort::by_key(&mut found, |mark| (mark.at.start, usize::MAX - mark.at.end, mark.term));
-        let mut marks: Vec<TermMatch> = Vec::new();
-        for mark in found {
-            let is_free = marks.last().is_none_or(|last| last.at.end <= mark.at.start);
-            if is_free && marks.iter().all(|other| other.term != mark.term) {
-                marks.push(mark);
+        sort::by_key(&mut found, |(mark, is_general)| {
+            (mark.at.start, usize::MAX - mark.at.end, *is_general, mark.term)
+        });
+        let (mut marks, mut end) = (Vec::<TermMatch>::new(), 0);
+        for (mark, _) in found {
+            // A repeated term gets no link, and neither does a shorter term inside it.
+            if mark.at.start >= end {
+                end = mark.at.end;
+                if marks.iter().all(|other| other.term != mark.term) {
+                    marks.push(mark);
+                }
             }
         }
         marks
@@ -164,6 +219,21 @@ impl Term {
         };
         std::iter::once(name).chain(also).map(String::as_str)
     }
+
+    /// Returns the further spellings that the term has in a context.
+    fn forms_in(&self, context: TermContext) -> impl Iterator<Item = &str> {
+        let lists = [(context.has_vrrp, &self.with_vrrp), (context.has_app_servers, &self.with_app_servers)];
+        lists.into_iter().filter(|(applies, _)| *applies).flat_map(|(_, forms)| forms).map(String::as_str)
+    }
+}
+
+/// Returns where a form occurs as a whole word in a lowercase text.
+fn occurrences(text: &str, form: &str) -> Vec<Range<usize>> {
+    let form = form.to_ascii_lowercase();
+    text.match_indices(&*form)
+        .map(|(start, _)| start..start + form.len())
+        .filter(|at| is_whole_word(text, at))
+        .collect()
 }
 
 /// Whether a match lies on word boundaries, so that "log" doesn't match in "logic".

@@ -7,6 +7,8 @@ mod index;
 
 pub use catalog::{CatalogEntry, Question, catalog_entry, minutes, next, questions, search};
 pub use demos::{Demo, DemoResult, Demos, observe};
+#[doc(hidden)]
+pub use glossary::TermContext;
 pub use glossary::{Glossary, PictureCell, SYSTEMS, Term, TermMatch, signs};
 pub use index::Index;
 

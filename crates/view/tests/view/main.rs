@@ -4,9 +4,11 @@
 mod advice;
 mod blockers;
 mod captions;
+mod glossary;
 mod incidents;
 mod random_actions;
 mod service_availability;
+mod service_parts;
 mod services;
 mod state_diagrams;
 mod vocabulary;

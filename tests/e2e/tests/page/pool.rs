@@ -14,7 +14,7 @@ fn a_pool_warns_before_it_breaks_and_a_node_can_be_drained() {
     let lab = Lab::open("?lang=en", DESKTOP);
     open(&lab, "overload-cascade");
     lab.wait_until("the overload warning is shown", || lab.get("pressure").is_shown());
-    assert!(lab.get("node-6").text().contains("N−1"), "{}", lab.get("node-6").text());
+    assert!(lab.get("node-6").text().contains("if one fails"), "{}", lab.get("node-6").text());
     lab.get("drain-1").click();
     lab.wait_until("the node is draining", || {
         lab.get("node-1").attribute("data-standing").as_deref() == Some("draining")

@@ -6,7 +6,7 @@ use ha_lab_view::lesson::{Line, Span, either, lines};
 use yew::{Html, html};
 
 use crate::core::Lab;
-use crate::widgets::terms::terms;
+use crate::widgets::terms::lesson_terms;
 use crate::widgets::text::localized;
 
 /// Renders a text as one line without links, so that it can be the label of a choice.
@@ -34,7 +34,7 @@ pub fn with_terms(lab: &Lab, text: &Text, program: Option<&str>) -> Html {
     let lines = lines(either(lab.lang(), text)).into_iter();
     let lines = lines
         .filter(|line| !matches!(line, Line::Code(code) if program.is_some_and(|program| code.starts_with(program))));
-    html! { <>{ for lines.map(|line| render_line(line, fallback(lab, text), &|text| terms(lab, &text))) }</> }
+    html! { <>{ for lines.map(|line| render_line(line, fallback(lab, text), &|text| lesson_terms(lab, &text))) }</> }
 }
 
 /// Returns the tag of a text's language if it is not the page's, so that screen readers pronounce it correctly.
