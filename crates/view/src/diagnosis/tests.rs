@@ -188,7 +188,7 @@ fn overloaded(events: &str, seconds: u64) -> Player {
 
 #[test]
 fn the_named_value_is_the_one_in_force_and_its_alternative_comes_after_the_change() {
-    let player = overloaded("  - 3s: set app.nodes=1\n", 12);
+    let player = overloaded("  - 1s: set clients.attempts=1\n  - 3s: set app.nodes=1\n", 12);
     let setting = Diagnosis::of(&player, None).unwrap().settings(&player, Lang::En).remove(0);
     assert_eq!((setting.pointer.as_str(), setting.value.as_str()), ("/service/app/nodes", "1"));
     assert_eq!(played(setting.alternative.scenario, 4).run().apps_in_use(), 2);

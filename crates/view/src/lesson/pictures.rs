@@ -101,9 +101,10 @@ mod tests {
     #[test]
     fn each_step_is_drawn_at_its_time_without_the_scenarios_title() {
         let lesson = Lesson::parse(
-            r#"{"lesson": 2, "steps": [{"moment": {"scenario": "crash", "at": "5s"}}, {"moment": {"at": "12s"}, "show": ["outage"]},
+            r#"{"lesson": 2, "steps": [{"moment": {"scenario": "crash", "at": "5s"}}, {"moment": {"at": "12s"}},
                 {"beside": "split-brain"}, {"calculator": {"needed": 1, "parallel": [
-                    {"name": "Disk", "mttf_hours": 99, "mttr_hours": 1}, {"name": "Tape", "mttf_hours": 9, "mttr_hours": 1}]}}]}"#,
+                    {"name": "Disk", "mttf_hours": 99, "mttr_hours": 1}, {"name": "Tape", "mttf_hours": 9, "mttr_hours": 1}]}},
+                {"moment": {"scenario": "crash", "at": "20s"}, "show": ["outage"]}]}"#,
         )
         .unwrap();
         let options = FigureOptions { lang: Lang::En, palette: Palette::default(), width: 640.0, height: 420.0 };
@@ -113,7 +114,7 @@ mod tests {
         pictures.advance(|| false);
         assert_eq!([0, 1, 2, 3].map(|step| pictures.of(step).len()), [1, 1, 2, 1]);
         assert!(
-            pictures.breakdown(0).is_none() && pictures.breakdown(1).unwrap().contains(Lang::En.texts().this_outage)
+            pictures.breakdown(0).is_none() && pictures.breakdown(4).unwrap().contains(Lang::En.texts().last_outage)
         );
         let title = &lesson.steps[0].moment.session.scenario.title.en;
         assert!(pictures.of(0)[0].contains("00:05.000") && !pictures.of(0)[0].contains(title));

@@ -49,7 +49,7 @@ fn a_word_is_linked_only_where_it_has_the_terms_meaning() {
     for (scenario, lang, text, expected) in [
         ("vip-split-brain", Lang::En, "The backup no longer hears the VRRP master.", &["vrrp-backup", "vrrp"][..]),
         ("poison-write", Lang::En, "The backup is restored.", &["backup"]),
-        ("slow-dependency", Lang::En, "Slow requests hold every worker.", &["worker-thread"]),
+        ("slow-dependency", Lang::En, "Slow requests hold every worker.", &["worker-pool"]),
         ("worker-crash", Lang::En, "Worker A is about to crash.", &["worker"]),
         ("crash", Lang::En, "Decide in advance. A copies it to B, as the event log shows.", &[]),
         ("crash", Lang::En, "It watches the queues drain. Write the term on the board.", &[]),
