@@ -6,11 +6,12 @@ use ha_lab_engine::scenario::timings::timings;
 use ha_lab_test_support::cli::{prints, refuses};
 use serde_json::Value;
 
-const COMMANDS: [&str; 23] = [
+const COMMANDS: [&str; 24] = [
     "run",
     "study",
     "compare",
     "judge",
+    "drill",
     "failover",
     "faults",
     "theory",

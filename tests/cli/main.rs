@@ -5,6 +5,7 @@ mod advise;
 mod arguments;
 mod clips;
 mod commands;
+mod drills;
 mod evaluate;
 mod events;
 mod faults;

@@ -21,9 +21,9 @@ fn text_files_are_clean() {
     let mut violations = Vec::new();
     for file in files(".", &["rs", "toml", "css", "html", "json", "md", "txt", "js", "svg", "yml", ""]) {
         let (name, content) = (relative(&file), read(&file));
-        // Markdown has one line for each paragraph, and `crates/text` one for each text with its translation.
+        // Markdown has one line for each paragraph, and the files of texts one for each text with its translation.
         let has_length_limit = file.extension().is_some_and(|kind| kind == "rs" || kind == "toml")
-            && !name.starts_with("crates/text/src/");
+            && !["crates/text/src/", "crates/drill/src/text/"].iter().any(|folder| name.starts_with(folder));
         let mut report = |line: usize, message: &str| violations.push(format!("{name}:{line}: {message}"));
         for (number, line) in (1..).zip(content.lines()) {
             if line.contains('\t') {

@@ -9,6 +9,7 @@ mod clip;
 mod compare;
 mod completions;
 mod diff;
+mod drill;
 mod evaluate;
 mod failover;
 mod faults;
@@ -67,6 +68,7 @@ pub enum Command {
     Study(study::Args),
     Compare(compare::Args),
     Judge(judge::Args),
+    Drill(drill::Args),
     Failover(failover::Args),
     Faults(faults::Args),
     Theory(theory::Args),
@@ -104,6 +106,7 @@ impl Command {
             Self::Study(args) => study::execute(args, out),
             Self::Compare(args) => compare::execute(args, out),
             Self::Judge(args) => judge::execute(args, out),
+            Self::Drill(args) => drill::execute(args, out),
             Self::Failover(args) => failover::execute(args, out),
             Self::Faults(args) => faults::execute(args, out),
             Self::Theory(args) => theory::execute(args, out),

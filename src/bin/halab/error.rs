@@ -44,6 +44,9 @@ pub enum Error {
     /// Configuration files can't be imported.
     #[error("{0}")]
     Import(String),
+    /// A drill can't be generated.
+    #[error("{0}")]
+    Drill(String),
     /// A figure or a clip can't be drawn.
     #[error("{0}")]
     Picture(String),

@@ -54,7 +54,7 @@ impl Document {
     pub fn rendered(&mut self, lab: &Lab) {
         let title = match lab.page() {
             Page::Lab => text!(lab.lang(), page_title),
-            Page::Calculator(tab) => calculator_title(lab.lang(), tab),
+            page => other_title(lab.lang(), page),
         };
         if std::mem::replace(&mut self.title, title) != title {
             browser::document().set_title(title);
@@ -78,11 +78,13 @@ impl Document {
 }
 
 #[inline(never)]
-fn calculator_title(lang: Lang, tab: CalculatorTab) -> &'static str {
-    match tab {
-        CalculatorTab::Compute => lang.numbers().page_title,
-        CalculatorTab::Evaluate => lang.evaluate().page_title,
-        CalculatorTab::Choose => lang.choose().page_title,
+fn other_title(lang: Lang, page: Page) -> &'static str {
+    match page {
+        Page::Lab => text!(lang, page_title),
+        Page::Calculator(CalculatorTab::Compute) => lang.numbers().page_title,
+        Page::Calculator(CalculatorTab::Evaluate) => lang.evaluate().page_title,
+        Page::Calculator(CalculatorTab::Choose) => lang.choose().page_title,
+        Page::Drill => ha_lab_drill::text::page(lang).page_title,
     }
 }
 

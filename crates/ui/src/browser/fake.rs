@@ -107,6 +107,10 @@ pub fn intercept(_name: &str, _listener: impl FnMut(Event) + 'static) {}
 
 pub fn wake() {}
 
+pub fn random() -> f64 {
+    0.5
+}
+
 pub fn matches(_query: &str) -> bool {
     false
 }

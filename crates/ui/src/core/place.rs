@@ -35,6 +35,8 @@ pub enum Page {
     Lab,
     /// The calculator. The simulation is suspended while it is shown.
     Calculator(CalculatorTab),
+    /// On-call drills, which have their own run.
+    Drill,
 }
 
 /// A tab of the calculator.
@@ -63,11 +65,15 @@ impl Page {
             Self::Calculator(CalculatorTab::Compute) => "#numbers",
             Self::Calculator(CalculatorTab::Evaluate) => "#evaluate",
             Self::Calculator(CalculatorTab::Choose) => "#choose",
+            Self::Drill => "#drill",
         }
     }
 
     /// Returns the page for a URL fragment. Unknown fragments, such as links to a snapshot, lead to the lab.
     pub fn from_hash(hash: &str) -> Self {
+        if hash.split('=').next() == Some(Self::Drill.hash()) {
+            return Self::Drill;
+        }
         CalculatorTab::ALL.into_iter().map(Self::Calculator).find(|page| page.hash() == hash).unwrap_or(Self::Lab)
     }
 }

@@ -4,6 +4,7 @@ mod announcer;
 mod builder;
 mod calculator;
 mod compare;
+mod drill;
 mod drop_message;
 mod edit;
 mod embed;
@@ -87,4 +88,5 @@ pub fn register_rest(features: &mut Registry, lab: &Lab) {
     features.add::<embed::Embed>(lab);
     features.add::<calculator::LessonCalculator>(lab);
     features.add::<calculator::CalculatorPage>(lab);
+    features.add::<drill::OnCall>(lab);
 }

@@ -19,7 +19,7 @@ pub fn brand(lang: Lang) -> Html {
     }
 }
 
-/// Renders the links to the lab, the calculator and the course.
+/// Renders the links to the lab, the course, the drills and the calculator.
 pub fn nav(lab: &Lab, effects: &Callback<Effect>) -> Html {
     let w = lab.lang().numbers();
     let link = |to: &'static str, name: &'static str, test_id: &'static str, is_current: bool| {
@@ -31,7 +31,8 @@ pub fn nav(lab: &Lab, effects: &Callback<Effect>) -> Html {
             <button type="button" class="quiet" data-testid="course-open" onclick={on(effects, Effect::Open(Dialog::Course))}>
                 { lab.lang().lesson().to_course }
             </button>
-            { link(Page::CALCULATOR.hash(), w.numbers, "view-numbers", lab.page() != Page::Lab) }
+            { link(Page::Drill.hash(), ha_lab_drill::text::page(lab.lang()).on_call, "view-drill", lab.page() == Page::Drill) }
+            { link(Page::CALCULATOR.hash(), w.numbers, "view-numbers", matches!(lab.page(), Page::Calculator(_))) }
         </nav>
     }
 }

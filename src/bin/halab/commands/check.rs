@@ -1,6 +1,7 @@
 //! `halab check`: validates scenarios, links and lessons, and verifies a lesson's claims.
 
 mod challenge;
+mod drill;
 mod lint;
 mod panels;
 mod subject;
@@ -27,7 +28,7 @@ const AFTER_HELP: &str = "\
 Exit status:
   0  everything is valid
   1  a claim does not hold, a question has no answer, a link gives a different run than when it was made,
-     a step's panels, subject or turn don't match its run or its text,
+     a step's panels, subject or turn don't match its run or its text, a kind of drill gives an unfair drill,
      or a Markdown lesson has a dead link, a missing translation or a wrong number
   2  a document is not valid";
 
@@ -35,7 +36,8 @@ Exit status:
 ///
 /// For an invalid document, names every invalid field with its value and the expected value. For a lesson, runs its claims and
 /// questions (see docs/lesson-format.md), and prints what was claimed and what happened. Also reports a lesson's dead links and
-/// missing translations, and recalculates the numbers in a Markdown lesson.
+/// missing translations, and recalculates the numbers in a Markdown lesson. For a kind of drill (see docs/drills.md), plays
+/// several drills of each level.
 #[derive(clap::Args)]
 #[command(after_help = AFTER_HELP)]
 pub struct Args {
@@ -62,6 +64,12 @@ pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
     let mut worst = Status::Passed;
     let mut reports = Vec::new();
     for file in &args.files {
+        if let Some(kind) = drill::source(file) {
+            let (status, report) = drill::check(file, &kind, args.json, out)?;
+            reports.push(report);
+            worst = worst.max(status);
+            continue;
+        }
         let (status, report) = match open(file, &args.overrides) {
             Ok(document) => {
                 let check = Check::run(&document);

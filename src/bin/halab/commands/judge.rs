@@ -1,6 +1,7 @@
 //! `halab judge`: tests solutions to a challenge with many seeds, and grades a class.
 
 mod class_list;
+mod drills;
 mod files;
 mod grade;
 mod links;
@@ -42,12 +43,13 @@ const AFTER_HELP: &str = "\
 Examples:
   halab judge 5 hand-ins.zip -o grades.csv
   halab judge 1 hand-ins/ --lesson lesson.json --csv --lang zh
+  halab judge drill hand-ins.zip --assignment 4821 --level 2 -o grades.csv
 
 Only the settings that the challenge leaves open are taken from a solution. The clients, faults and network are always the \
 challenge's, in the variant that the student number selects. --timings and --set change each solution before that.
 
 The score is the percentage of the runs that meet the goal. It is 0 for an unchanged system, and for work on another task. If a \
-student has several solutions, the best counts. See docs/homework.md.
+student has several solutions, the best counts. See docs/homework.md, and docs/drills.md for the score of a drill.
 
 Exit status: 0 if every solution meets the goal (with --csv, if every student has solved the challenge), and 1 otherwise.";
 
@@ -58,15 +60,24 @@ Exit status: 0 if every solution meets the goal (with --csv, if every student ha
 #[derive(clap::Args)]
 #[command(after_help = AFTER_HELP)]
 pub struct Args {
-    /// The challenge's number in the list
+    /// The challenge's number in the list, or 'drill' for on-call drills
     #[arg(value_parser = parse_challenge, requires = "solutions")]
-    challenge: Option<usize>,
+    challenge: Option<Task>,
     /// A hand-in, a scenario, a link, a file with links in it, or a folder or zip archive of those
     #[arg(value_name = "SOLUTION")]
     solutions: Vec<String>,
     /// Use the challenges of this lesson, a file or a link, instead of the course's
     #[arg(long, value_name = "FILE")]
     lesson: Option<String>,
+    /// For drills: accept only each student's own drill of the assignment with this number
+    #[arg(long, value_name = "NUMBER", requires = "level")]
+    assignment: Option<u32>,
+    /// For drills: the assignment's level
+    #[arg(long, value_parser = clap::value_parser!(u8).range(1..=3), requires = "assignment")]
+    level: Option<u8>,
+    /// For drills: the file of your own kind of cause, if you have set one
+    #[arg(long, value_name = "FILE")]
+    kind: Option<String>,
     /// Number of runs for each solution, from 1 to 1000000
     #[arg(long, value_name = "N", value_parser = values::runs, default_value_t = RUNS)]
     runs: u64,
@@ -89,8 +100,18 @@ impl Args {
     }
 }
 
-fn parse_challenge(text: &str) -> Result<usize, &'static str> {
-    text.parse().map_err(|_| "expected the number of a challenge; 'halab judge' lists them")
+/// What the solutions were made for.
+#[derive(Clone, Copy)]
+enum Task {
+    Challenge(usize),
+    Drill,
+}
+
+fn parse_challenge(text: &str) -> Result<Task, &'static str> {
+    if text.eq_ignore_ascii_case("drill") {
+        return Ok(Task::Drill);
+    }
+    text.parse().map(Task::Challenge).map_err(|_| "expected the number of a challenge; 'halab judge' lists them")
 }
 
 /// Returns the lesson at a location, or else the course's challenges.
@@ -106,8 +127,19 @@ fn lesson(location: Option<&str>) -> Result<Lesson, Error> {
 }
 
 pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
+    match args.challenge {
+        Some(Task::Drill) => drills::execute(args, out),
+        _ if args.assignment.is_some() || args.kind.is_some() => Err(Error::Usage(tr!(
+            "--assignment, --level and --kind are for 'halab judge drill'.",
+            "--assignment、--level 和 --kind 只能用于 halab judge drill。"
+        ))),
+        Some(Task::Challenge(number)) => judge_challenge(number, args, out),
+        None => report::list(&lesson(args.lesson.as_deref())?, args.json, out),
+    }
+}
+
+fn judge_challenge(number: usize, args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
     let lesson = lesson(args.lesson.as_deref())?;
-    let Some(number) = args.challenge else { return report::list(&lesson, args.json, out) };
     let course = args.lesson.is_none().then_some(COURSE_NAME);
     let Some((step, task)) = lesson.challenges(course).find(|(_, task)| task.challenge == number) else {
         let count = lesson.challenges(None).count();

@@ -150,7 +150,8 @@ impl Feature for CalculatorPage {
 impl CalculatorPage {
     fn change_page(&mut self, lab: &Lab) {
         // A page that is loaded with the calculator's address shows the default architecture, as links to it expect.
-        let is_from_lab = !std::mem::replace(&mut self.is_open, lab.page() != Page::Lab) && self.addresses_read > 1;
+        let is_shown = matches!(lab.page(), Page::Calculator(_));
+        let is_from_lab = !std::mem::replace(&mut self.is_open, is_shown) && self.addresses_read > 1;
         if !self.is_open {
             return;
         }
@@ -188,7 +189,7 @@ impl State {
         match page {
             Page::Calculator(CalculatorTab::Evaluate) => self.evaluation.settle(self.calculator.budget),
             Page::Calculator(CalculatorTab::Choose) => self.adviser.update_sizings(&self.calculator),
-            Page::Calculator(CalculatorTab::Compute) | Page::Lab => {}
+            Page::Calculator(CalculatorTab::Compute) | Page::Lab | Page::Drill => {}
         }
     }
 }

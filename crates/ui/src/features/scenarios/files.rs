@@ -31,6 +31,10 @@ pub enum FileError {
 
 /// Returns the effects that open a file. Its kind is detected from its content.
 pub fn open(text: &str, lang: Lang) -> Result<Vec<Effect>, FileError> {
+    if let Some(address) = ha_lab_drill::Address::of_file(text) {
+        browser::set_hash(&address.fragment());
+        return Ok(vec![Effect::CloseDialog]);
+    }
     // A comment in YAML may contain a link.
     if scenario::is_yaml(text) {
         return open_yaml(text, lang);

@@ -14,7 +14,7 @@ use super::{Args, class_list, names};
 use crate::document::{Loaded, Source, is_link};
 use crate::error::Error;
 use crate::input;
-use crate::language::pick;
+use crate::language::{localized, pick};
 use crate::overrides::Overrides;
 use crate::preset_report::PresetReport;
 
@@ -35,6 +35,8 @@ pub struct Work {
     pub scenario: Scenario,
     /// The hand-in, unless the solution is a plain scenario or snapshot.
     pub hand_in: Option<Box<HandIn>>,
+    /// The hand-in of a drill. The scenario is then the default one.
+    pub drill: Option<Box<ha_lab_drill::HandIn>>,
     pub preset_report: PresetReport,
 }
 
@@ -55,8 +57,13 @@ impl Failure {
 impl Solution {
     /// Returns the student that the solution itself names.
     pub fn author(&self) -> Option<&Student> {
-        let hand_in = self.work.as_ref().ok()?.hand_in.as_ref()?;
-        Some(&hand_in.student).filter(|student| **student != Student::default())
+        let work = self.work.as_ref().ok()?;
+        let of_drill = work.drill.as_ref().map(|hand_in| &hand_in.student);
+        work.hand_in
+            .as_ref()
+            .map(|hand_in| &hand_in.student)
+            .or(of_drill)
+            .filter(|student| **student != Student::default())
     }
 }
 
@@ -172,6 +179,15 @@ fn unopened(name: &str, why: &SnapshotError) -> Failure {
 
 fn load(name: &str, text: String, overrides: &Overrides) -> Result<Work, Failure> {
     let (json, is_json) = (serde_json::from_str(&text).unwrap_or_default(), text.trim_start().starts_with('{'));
+    if let Some(hand_in) = ha_lab_drill::HandIn::from_value(&json) {
+        let drill = Some(Box::new(hand_in.map_err(|error| Failure::new(name, &localized(&error.message)))?));
+        return Ok(Work {
+            scenario: Scenario::default(),
+            hand_in: None,
+            drill,
+            preset_report: PresetReport::default(),
+        });
+    }
     let invalid = |error: Error| {
         let reason = if is_json {
             pick("The file is incomplete, or is not a valid solution.", "文件不完整，或不是有效的方案。")
@@ -183,5 +199,5 @@ fn load(name: &str, text: String, overrides: &Overrides) -> Result<Work, Failure
     let source = Source::Text { text, name: name.to_owned() };
     let Loaded { scenario, preset_report, .. } = source.load(overrides).map_err(invalid)?;
     let hand_in = HandIn::from_value(&json).map_err(|why| unopened(name, &why))?;
-    Ok(Work { scenario, hand_in: hand_in.map(Box::new), preset_report })
+    Ok(Work { scenario, hand_in: hand_in.map(Box::new), drill: None, preset_report })
 }

@@ -1,0 +1,65 @@
+//! On-call drills: generated outages with a hidden cause. `docs/drills.md` describes them.
+//!
+//! A [`Ticket`] determines a drill. The player works on a [`Shift`], which shows only its [`Monitoring`], and ends it with a
+//! [`Debrief`], which shows everything.
+//!
+//! Invariants: a ticket and the player's orders determine every run and the score. Neither `Shift` nor `Monitoring` returns a fault,
+//! the scenario or the world, so a view that has only those can't name the cause.
+//!
+//! Only the page and the command line use this crate. It is not part of the library API.
+#![doc(hidden)]
+
+/// Formats the English or Chinese template, which can name the variables in scope.
+macro_rules! say {
+    ($lang:expr, $en:literal, $zh:literal) => {
+        match $lang {
+            ha_lab_text::Lang::En => format!($en),
+            ha_lab_text::Lang::Zh => format!($zh),
+        }
+    };
+}
+
+/// Picks the English or Chinese literal.
+macro_rules! words {
+    ($lang:expr, $en:literal, $zh:literal) => {
+        match $lang {
+            ha_lab_text::Lang::En => $en,
+            ha_lab_text::Lang::Zh => $zh,
+        }
+    };
+}
+
+/// Returns an [`Error`] on a line, with its message in both languages.
+macro_rules! error {
+    ($line:expr, $en:literal, $zh:literal) => {
+        $crate::Error { line: $line, message: ha_lab_engine::scenario::Text { en: format!($en), zh: format!($zh) } }
+    };
+}
+
+mod clue;
+mod debrief;
+mod exporter;
+mod file;
+mod generator;
+mod hand_in;
+mod kind;
+mod link;
+mod monitoring;
+mod order;
+mod shift;
+mod simulation;
+pub mod text;
+mod verify;
+
+pub use clue::Clue;
+pub use debrief::{Debrief, LOST_WRITE_WEIGHT, Outcome, REACTION_S, Score};
+pub use file::Error;
+pub use generator::{Choice, Drill, GENERATOR, LEVELS, Ticket};
+pub use hand_in::{Attempt, Diagnosis, HandIn};
+pub use kind::{Kind, MAX_KIND_BYTES};
+pub use link::Address;
+pub use monitoring::{Alert, Change, Check, Group, LogLine, Machine, Message, Metric, Monitoring, Series};
+pub use order::{Order, Verb};
+pub use shift::{LENGTH_S, Shift};
+pub use simulation::{Entry, Progress};
+pub use verify::verify;

@@ -1,0 +1,94 @@
+//! Over many drill numbers, a drill needs a response, can be solved from what it shows, and can't be solved by a recipe.
+
+use std::collections::BTreeSet;
+use std::sync::Mutex;
+
+use ha_lab_drill::{Drill, Kind, LEVELS, Score, Shift, Ticket, text, verify};
+use ha_lab_test_support::sampling::{on_all_cores, sample_every, sample_or, times};
+use ha_lab_text::Lang;
+
+use crate::{one_of_each_kind, tickets, with_orders};
+
+#[test]
+fn the_reference_restores_the_service_and_the_clues_fit_no_other_cause() {
+    let count = times(sample_or(1, 8));
+    let kinds = Kind::built_in();
+    let all = kinds.iter().flat_map(|kind| kind.levels.iter().flat_map(|level| tickets(&kind.name, *level, count)));
+    let failures = Mutex::new(Vec::new());
+    on_all_cores(all.collect::<Vec<_>>(), |ticket| {
+        let (debrief, problems) = verify(&ticket).unwrap();
+        assert_eq!((debrief.score().total(), debrief.response_points(&debrief.reference)), (0, Score::FULL.response));
+        let name = format!("halab drill {} --level {} ({})", ticket.number, ticket.level, debrief.drill.cause.id);
+        failures
+            .lock()
+            .unwrap()
+            .extend(problems.iter().map(|it| format!("{name}, line {}: {}", it.line, it.message.en)));
+    });
+    let failures = failures.into_inner().unwrap();
+    assert!(failures.is_empty(), "{}", failures.join("\n"));
+}
+
+#[test]
+fn no_recipe_gets_half_of_the_points_for_the_response() {
+    let each =
+        |verb: &str, machines: &str| machines.split(' ').map(|name| format!("{verb} {name}")).collect::<Vec<_>>();
+    let (apps, nodes) = ("app-1 app-2 app-3 app-4", "db-1 db-2 db-3");
+    let restarts = each("restart", &format!("lb-1 lb-2 {apps} cache-1 recommender {nodes}"));
+    let settings =
+        ["shed_load", "stop_retries", "limit_dependency", "coalesce", "add_servers"].map(str::to_owned).to_vec();
+    let everything = [settings.clone(), each("roll_back", apps), each("free_disk", nodes), restarts.clone()].concat();
+    let recipes =
+        [restarts, each("switchover", nodes), everything, each("roll_back", apps), settings, each("promote", nodes)];
+    let drills = one_of_each_kind();
+    on_all_cores(sample_every(2, recipes).collect::<Vec<_>>(), |recipe| {
+        let orders: Vec<&str> = recipe.iter().map(String::as_str).collect();
+        let points: Vec<u32> =
+            drills.iter().map(|ticket| with_orders(ticket, &orders).finish(None).score().response).collect();
+        println!("{recipe:?}: {points:?}");
+        assert!(2 * points.iter().sum::<u32>() < Score::FULL.response * points.len() as u32, "{recipe:?}: {points:?}");
+    });
+}
+
+#[test]
+fn numbers_give_every_kind_in_several_places_and_at_several_times() {
+    let mut kinds = BTreeSet::new();
+    for level in LEVELS {
+        let drills: Vec<Drill> = (1..=80).map(|number| Drill::generate(&Ticket::new(number, level)).unwrap()).collect();
+        kinds.extend(drills.iter().map(|drill| drill.cause.id.clone()));
+        assert!(drills.iter().map(|drill| &drill.places[0]).collect::<BTreeSet<_>>().len() >= 6);
+        assert!(drills.iter().map(|drill| drill.fault_s).collect::<BTreeSet<_>>().len() >= 10);
+        for drill in &drills {
+            assert!(drill.changes.len() >= usize::from(level) - 1, "{:?} lacks distractions", drill.ticket);
+            assert!(level < 3 || drill.defect.is_some());
+        }
+        let position = |drill: &Drill| drill.preventions.iter().position(|(choice, _)| choice.id == drill.prevention);
+        assert_eq!(drills.iter().map(position).collect::<BTreeSet<_>>().len(), 4, "the right answer is shuffled");
+    }
+    assert!(kinds.len() >= 12 && kinds.len() == Kind::built_in().len());
+}
+
+#[test]
+fn no_log_or_status_announces_the_fault() {
+    for ticket in one_of_each_kind() {
+        let mut shift = Shift::start(&ticket).unwrap();
+        shift.advance(10);
+        let monitoring = shift.monitoring();
+        for machine in &monitoring.machines {
+            let log = machine.log.iter().map(|line| text::log_line(Lang::En, monitoring, machine, line));
+            for line in log.chain([text::status(Lang::En, machine)]).map(|line| line.to_lowercase()) {
+                let spoilers = [
+                    "gray",
+                    "release",
+                    "partition",
+                    "is cut",
+                    "split brain",
+                    "power",
+                    "slower",
+                    "disk is full",
+                    "storm",
+                ];
+                assert!(!spoilers.iter().any(|word| line.contains(word)), "{ticket:?}: {line}");
+            }
+        }
+    }
+}

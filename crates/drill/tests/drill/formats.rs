@@ -1,0 +1,112 @@
+//! Drill numbers, links, hand-ins and the files of kinds.
+
+use ha_lab_drill::{Address, Diagnosis, Drill, GENERATOR, HandIn, Kind, LEVELS, Ticket, verify};
+use ha_lab_engine::lesson::Student;
+use ha_lab_test_support::is_updating;
+
+use crate::with_orders;
+
+const STORED: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../tests/data/drill-hand-in-1.json");
+
+fn hand_in() -> HandIn {
+    let ticket = Ticket::guided();
+    let place = Drill::generate(&ticket).unwrap().places.remove(0);
+    let mut shift = with_orders(&ticket, &["restart lb-2", &format!("drain {place}")]);
+    shift.advance(15);
+    shift.take_hint();
+    shift.diagnose(Diagnosis { cause: "gray-failure".into(), place });
+    HandIn::new(Student::new("Ada Lovelace", "2021007"), &shift.finish(Some("deep-checks")))
+}
+
+#[test]
+fn a_number_gives_the_same_drill_as_long_as_the_generator_has_this_version() {
+    let mut hash = 0_u64;
+    for (level, number) in LEVELS.into_iter().flat_map(|level| (1..=40).map(move |number| (level, number))) {
+        let drill = Drill::generate(&Ticket::new(number, level)).unwrap();
+        let scenarios = drill.preventions.iter().map(|(_, scenario)| scenario).chain([&drill.scenario]);
+        let scenarios: String = scenarios.map(ha_lab_engine::scenario::Scenario::to_json).collect();
+        let facts = format!("{} {:?} {:?} {scenarios}", drill.cause.id, drill.places, drill.response);
+        hash = facts.bytes().fold(hash, |hash, byte| hash.wrapping_mul(31).wrapping_add(byte.into()));
+    }
+    assert_eq!((GENERATOR, hash), (1, 12_524_822_257_282_762_589), "raise GENERATOR if the drills have changed, and update the hash");
+}
+
+#[test]
+fn a_stored_hand_in_replays_to_its_score() {
+    if is_updating() {
+        std::fs::write(STORED, hand_in().to_json() + "\n").unwrap();
+    }
+    let document = serde_json::from_str(&std::fs::read_to_string(STORED).unwrap()).unwrap();
+    assert_eq!(HandIn::from_value(&document).unwrap().unwrap().replay().unwrap().score().total(), 95);
+}
+
+#[test]
+fn a_hand_in_that_replays_differently_is_not_scored() {
+    let original = hand_in();
+    let edits: [fn(&mut HandIn); 5] = [
+        |it| drop(it.attempt.orders.remove(0)),
+        |it| it.attempt.orders[1].0 = u32::MAX,
+        |it| it.attempt.prevention = Some("longer-queues".into()),
+        |it| it.attempt.ticket.generator += 1,
+        |it| it.attempt.ticket.level = 0,
+    ];
+    for edit in edits {
+        let mut edited = original.clone();
+        edit(&mut edited);
+        assert!(edited.replay().is_err(), "{edited:?}");
+    }
+}
+
+#[test]
+fn addresses_read_back_and_name_no_cause() {
+    let own = Ticket { kind: Some(Kind::built_in().remove(0).source), ..Ticket::new(5, 2) };
+    let addresses = [Address::Home, Address::Guided, Address::Drill(own.clone()), Address::Assignment(own)];
+    for address in addresses.into_iter().chain([Address::HandIn(Box::new(hand_in()))]) {
+        assert!(!address.fragment().contains("gray"));
+        assert_eq!(Address::read(&address.fragment()), Ok(address));
+    }
+    for damaged in ["#drill=x", "#drill=1&level=300", "#drill=class", "#drill=hand-in&data=1.AAAA", "#drill=1&own=x"] {
+        assert!(Address::read(damaged).is_err(), "{damaged}");
+    }
+}
+
+#[test]
+fn students_keep_their_drill_and_get_different_ones() {
+    let number = |assignment, student: &str| Ticket::new(assignment, 2).for_student(&Student::new("", student)).number;
+    assert_eq!([number(77, "2021007"), number(77, "２０２１ 007")], [978_311; 2]);
+    assert!(number(77, "2021007") != number(77, "2021008") && number(77, "2021007") != number(78, "2021007"));
+}
+
+#[test]
+fn a_mistake_in_a_kind_has_its_line() {
+    let source = Kind::built_in().remove(0).source;
+    for (right, wrong, words) in [
+        ("gray $app", "gary $app", "gary"),
+        ("0s: gray", "soon: gray", "whole seconds"),
+        ("drain $app]", "reboot $app]", "no action “reboot”"),
+        ("[deep-checks", "[prayer", "no design change"),
+        ("errors > 80", "errors >= 80", "Expected a clue"),
+        ("[shop, two-zones]", "[mall]", "no system"),
+        ("levels: [1, 2]", "levels: [4]", "1, 2 or 3"),
+        ("chapter:", "chaptre:", "no key"),
+    ] {
+        let line = 1 + source.lines().position(|line| line.contains(right)).unwrap();
+        let error =
+            Drill::generate(&Ticket { kind: Some(source.replace(right, wrong)), ..Ticket::new(1, 1) }).unwrap_err();
+        assert!(error.line == line && error.message.en.contains(words), "{wrong}: {error:?}");
+    }
+}
+
+#[test]
+fn an_unfair_kind_is_reported() {
+    let source = Kind::built_in().remove(0).source;
+    for (right, wrong, words) in [
+        ("[drain $app]", "[drain $bystander]", "doesn't restore"),
+        ("errors > 80", "errors < 80", "doesn't hold"),
+        ("deep-checks, faster-checks", "faster-checks, deep-checks", "first prevention"),
+        ("kind: gray-failure", "kind: my-own", "“gray-failure” fit"),
+    ] {
+        let (_, problems) = verify(&Ticket { kind: Some(source.replace(right, wrong)), ..Ticket::new(1, 1) }).unwrap();
+        assert!(problems.iter().any(|problem| problem.message.en.contains(words)), "{wrong}: {problems:?}");
+    }
+}

@@ -1,0 +1,193 @@
+//! The debrief: the score, what happened, the evidence, the runs and their replays, the postmortem and the hand-in.
+
+use ha_lab_drill::{Address, Debrief, HandIn, LENGTH_S, Metric, Outcome, REACTION_S, Score, text};
+use ha_lab_engine::lesson::Student;
+use ha_lab_engine::scenario::{Scenario, Scheduled};
+use ha_lab_engine::snapshot::ComparedRun;
+use ha_lab_sim::SimTime;
+use ha_lab_text::Lang;
+use yew::{Html, html};
+
+use super::lobby::{field, link_field};
+use super::{Fields, Msg, button, chart, heading, lines, paragraph, row, section};
+use crate::browser;
+use crate::core::{Effect, Lab, Link, request};
+
+/// How long before the fault the charts and the replay begin.
+const CHART_LEAD_S: u32 = 20;
+const REPLAY_LEAD_S: u32 = 3;
+
+/// The run that a replay shows beside the player's.
+#[derive(Clone, Copy)]
+pub enum Beside {
+    None,
+    NoResponse,
+    Reference,
+}
+
+/// Returns the effect that opens the player's run in the lab.
+pub fn replay(debrief: &Debrief, beside: Beside) -> Effect {
+    let scenario = |outcome: &Outcome, name: fn(&text::PageTexts) -> &'static str| {
+        let mut scenario: Scenario = outcome.scenario.clone();
+        (scenario.title.en, scenario.title.zh) = (name(text::page(Lang::En)).into(), name(text::page(Lang::Zh)).into());
+        scenario.story.clone_from(&debrief.drill.story);
+        // The user's actions would apply to both sides of a comparison.
+        let scheduled = |(at, action): &(SimTime, _)| Scheduled {
+            at_us: Some(at.us()),
+            between_us: None,
+            action: Clone::clone(action),
+        };
+        scenario.faults.scheduled.extend(outcome.actions.iter().map(scheduled));
+        scenario
+    };
+    let other = match beside {
+        Beside::None => None,
+        Beside::NoResponse => Some(scenario(&debrief.nothing, |w| w.nothing)),
+        Beside::Reference => Some(scenario(&debrief.reference, |w| w.reference)),
+    };
+    let mut snapshot = request::start_of(debrief.player.scenario.seed, scenario(&debrief.player, |w| w.you));
+    snapshot.session.now = SimTime::from_secs((debrief.drill.fault_s - REPLAY_LEAD_S).into());
+    Effect::OpenSnapshot(Box::new(snapshot), other.map(|scenario| Box::new(ComparedRun { scenario, only: Vec::new() })))
+}
+
+pub fn view(debrief: &Debrief, author: Option<&Student>, fields: &Fields, lab: &Lab, link: &Link<Msg>) -> Html {
+    let (lang, w) = (lab.lang(), text::page(lab.lang()));
+    let title = author.map_or_else(
+        || w.debrief.to_owned(),
+        |author| text::labelled(lang, w.hand_in_of, &ha_lab_text::homework::student(lang, author)),
+    );
+    let markdown = text::postmortem(lang, debrief);
+    let save = Effect::Download(
+        format!("postmortem-{}.md", debrief.drill.ticket.number),
+        browser::data_url("text/markdown", &markdown),
+    );
+    let postmortem = vec![
+        html! { <details><summary>{ w.read_draft }</summary><pre>{ markdown }</pre></details> },
+        row("d-buttons", vec![button("drill-postmortem-save", "", w.save_postmortem).html(&link.effects, save)]),
+    ];
+    let next = button("drill-next", "primary", w.next).html(link, Msg::OpenAny(debrief.drill.ticket.level));
+    let mut content = vec![
+        row("d-top", vec![heading(&title), next]),
+        score(debrief, lang),
+        story(debrief, lang),
+        evidence(debrief, lang),
+        runs(debrief, lang, link),
+        prevention(debrief, lang),
+        section("drill-postmortem", w.postmortem, postmortem),
+    ];
+    content.extend(author.is_none().then(|| hand_in(debrief, fields, lab, link)));
+    html! { <main class="d-page">{ row("d-debrief", content) }</main> }
+}
+
+fn score(debrief: &Debrief, lang: Lang) -> Html {
+    let (score, full, w) = (debrief.score(), Score::FULL, text::page(lang));
+    let part = |name: &str, points: u32, most: u32| (format!("{points} / {most}"), name.to_owned());
+    let mut parts = vec![
+        part(w.response, score.response, full.response),
+        part(w.cause, score.cause, full.cause),
+        part(w.place, score.place, full.place),
+        part(w.prevention, score.prevention, full.prevention),
+    ];
+    parts.extend((score.hints > 0).then(|| (format!("−{}", score.hints), w.hints.to_owned())));
+    let total =
+        html! { <p class="d-total"><b data-testid="drill-score">{ score.total().to_string() }</b>{ " / 100" }</p> };
+    section("drill-points", w.score, vec![total, lines(parts, "")])
+}
+
+fn story(Debrief { drill, attempt, player, .. }: &Debrief, lang: Lang) -> Html {
+    let w = text::page(lang);
+    let answer = |cause: &str, place: &str| format!("{cause} ({})", text::place(lang, &player.monitoring, place));
+    let mut content = vec![
+        paragraph("d-cause", &answer(text::localized(lang, &drill.cause.text), &drill.places[0])),
+        paragraph("", text::localized(lang, &drill.story)),
+    ];
+    content.extend(
+        drill.defect.iter().map(|it| paragraph("", &text::labelled(lang, w.defect, text::localized(lang, it)))),
+    );
+    if let Some(diagnosis) =
+        attempt.diagnosis.as_ref().filter(|it| it.cause != drill.cause.id || !drill.places.contains(&it.place))
+    {
+        let cause = drill.causes.iter().find(|cause| cause.id == diagnosis.cause);
+        let given = answer(cause.map_or("", |cause| text::localized(lang, &cause.text)), &diagnosis.place);
+        content.push(paragraph("d-warning", &text::labelled(lang, w.your_answer, &given)));
+    }
+    let href = drill.chapter.as_ref().map(|chapter| format!("?lesson={chapter}&lang={}", lang.tag()));
+    content.extend(href.map(|href| html! { <p><a {href} data-testid="drill-chapter">{ w.chapter }</a></p> }));
+    section("drill-story", w.what_happened, content)
+}
+
+fn evidence(Debrief { drill, alert_s, nothing, .. }: &Debrief, lang: Lang) -> Html {
+    let (w, monitoring) = (text::page(lang), &nothing.monitoring);
+    let charts = drill.clues.iter().filter_map(|clue| {
+        let machine = monitoring.machine(&clue.machine)?;
+        let title = format!("{} · {}", text::name(lang, monitoring, machine), text::metric(lang, clue.metric));
+        let seconds = (drill.fault_s - CHART_LEAD_S).min(*alert_s)..=alert_s + REACTION_S;
+        Some(chart::view(lang, &title, &machine.series, clue.metric, seconds, *alert_s))
+    });
+    let content = vec![
+        paragraph("", text::localized(lang, &drill.evidence)),
+        row("d-charts", charts.collect()),
+        paragraph("fine", w.evidence_explain),
+    ];
+    section("drill-evidence", w.evidence, content)
+}
+
+/// Renders a run's errors, harm and orders, above a button.
+fn run(debrief: &Debrief, name: &str, outcome: &Outcome, lang: Lang, button: Html) -> Html {
+    let (alert_s, monitoring) = (debrief.alert_s, &outcome.monitoring);
+    let seconds = (debrief.drill.fault_s - CHART_LEAD_S).min(alert_s)..=alert_s + LENGTH_S;
+    let orders =
+        outcome.journal.iter().map(|entry| (text::clock(entry.given_s, alert_s), text::order(lang, &entry.order)));
+    let content = vec![
+        paragraph("d-cause", name),
+        chart::view(lang, text::page(lang).final_errors, &monitoring.service, Metric::Errors, seconds, alert_s),
+        paragraph("", &text::harm(lang, outcome)),
+        lines(orders.collect(), ""),
+        button,
+    ];
+    row("d-run", content)
+}
+
+fn runs(debrief: &Debrief, lang: Lang, link: &Link<Msg>) -> Html {
+    let w = text::page(lang);
+    let runs = [
+        (w.you, &debrief.player, "drill-replay", w.replay, Beside::None),
+        (w.nothing, &debrief.nothing, "drill-replay-nothing", w.replay_beside, Beside::NoResponse),
+        (w.reference, &debrief.reference, "drill-replay-reference", w.replay_beside, Beside::Reference),
+    ];
+    let runs = runs.map(|(name, outcome, test_id, label, beside)| {
+        run(debrief, name, outcome, lang, button(test_id, "", label).html(link, Msg::Replay(beside)))
+    });
+    section("drill-runs", w.runs, vec![row("d-runs", runs.into()), paragraph("fine", &text::scoring(lang))])
+}
+
+fn prevention(debrief: &Debrief, lang: Lang) -> Html {
+    let (w, best) = (text::page(lang), debrief.best_prevention());
+    let mut content = Vec::new();
+    if let Some((choice, outcome)) = &debrief.prevented {
+        let name = text::labelled(lang, w.your_change, text::localized(lang, &choice.text));
+        content.push(run(debrief, &name, outcome, lang, Html::default()));
+    }
+    content.push(if debrief.score().prevention > 0 {
+        paragraph("", w.prevented)
+    } else {
+        paragraph("d-warning", &text::labelled(lang, w.what_works, text::localized(lang, &best.text)))
+    });
+    section("drill-prevented", w.prevention, content)
+}
+
+fn hand_in(debrief: &Debrief, fields: &Fields, lab: &Lab, link: &Link<Msg>) -> Html {
+    let (w, student) = (lab.lang().homework(), Student::new(&fields.name, &fields.student_number));
+    let name = field("drill-name", w.name, &fields.name, Msg::Name, link);
+    let number = field("drill-student", w.number, &fields.student_number, Msg::StudentNumber, link);
+    let mut content = vec![paragraph("", w.hand_in_explain), row("d-buttons", vec![name, number])];
+    if student.name.is_empty() {
+        content.push(paragraph("fine", w.name_missing));
+    } else {
+        let hand_in = HandIn::new(student, debrief);
+        let save = Effect::Download(hand_in.file_name(), browser::data_url("application/json", &hand_in.to_json()));
+        content.push(row("d-buttons", vec![button("drill-hand-in-save", "primary", w.save).html(&link.effects, save)]));
+        content.push(link_field("drill-hand-in", w.link, &Address::HandIn(Box::new(hand_in)), lab, link));
+    }
+    section("drill-hand-in", w.hand_in, content)
+}

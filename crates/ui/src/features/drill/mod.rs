@@ -1,0 +1,282 @@
+//! The On call page: choosing a drill, playing it, and its debrief.
+//!
+//! A drill has its own run and clock, so the lab's run stays as it is until a replay opens. The tab's storage keeps the attempt, so a
+//! reload continues it instead of rewinding it.
+
+mod chart;
+mod debrief;
+mod lobby;
+mod monitor;
+#[cfg(test)]
+mod page_tests;
+mod play;
+
+use ha_lab_drill::{Address, Attempt, Debrief, Error, Shift, Ticket, text};
+use ha_lab_engine::lesson::Student;
+use yew::{Html, html};
+
+use self::play::{Play, PlayMsg};
+use crate::browser::{self, Storage};
+use crate::core::{Effect, Event, Feature, Key, Lab, Link, Page, Shortcut, Slot, Slots};
+use crate::widgets::button::Button;
+use crate::widgets::styles::{Styles, class_list};
+use crate::widgets::{dialog, header};
+
+const STYLE: &str = include_str!("../../../../../assets/styles/drill.css");
+/// The keys in the tab's storage.
+const ADDRESS: &str = "drill-address";
+const ATTEMPT: &str = "drill-attempt";
+const STUDENT_NUMBER: &str = "drill-student";
+/// The id of the heading that gets the focus when the screen or the step changes.
+const HEADING: &str = "drill-heading";
+
+#[derive(Default)]
+pub struct OnCall {
+    screen: Screen,
+    /// The fragment that leads to the screen. It is empty in the lobby.
+    address: String,
+    fields: Fields,
+    is_projected: bool,
+    has_read_query: bool,
+    moves_focus: bool,
+}
+
+#[derive(Default)]
+enum Screen {
+    #[default]
+    Lobby,
+    /// Asks for the student number that selects the drill.
+    Assignment(Ticket),
+    Playing(Box<Play>),
+    /// With the student whose hand-in it is, unless it is the player's own.
+    Debrief(Box<Debrief>, Option<Student>),
+    Failed(Error),
+}
+
+/// What the user has typed or chosen.
+#[derive(Default)]
+struct Fields {
+    name: String,
+    student_number: String,
+    drill_number: String,
+    /// The index of the level, for a drill by its number and for a class.
+    level: usize,
+    /// The number of the assignment that the lobby offers to teachers.
+    assignment: u32,
+}
+
+#[derive(Clone)]
+pub enum Msg {
+    Open(Address),
+    /// Starts a drill with a random number, at this level.
+    OpenAny(u8),
+    Leave,
+    ToggleProjector,
+    Name(String),
+    StudentNumber(String),
+    DrillNumber(String),
+    Level(usize),
+    Play(PlayMsg),
+    /// Ends the drill with the chosen prevention.
+    Finish,
+    Replay(debrief::Beside),
+}
+
+impl Feature for OnCall {
+    type Msg = Msg;
+
+    const IS_VERBATIM: bool = true;
+
+    fn update(&mut self, msg: Msg, lab: &mut Lab, link: &Link<Msg>) -> Vec<Effect> {
+        match (msg, &mut self.screen) {
+            (Msg::Open(address), _) => browser::set_hash(&address.fragment()),
+            (Msg::OpenAny(level), _) => browser::set_hash(&Address::Drill(Ticket::new(any_number(), level)).fragment()),
+            (Msg::Leave, _) => {
+                self.show(Screen::Lobby, "");
+                Storage::Tab.remove(ATTEMPT);
+                browser::set_hash(Page::Drill.hash());
+            }
+            (Msg::ToggleProjector, _) => self.is_projected = !self.is_projected,
+            (Msg::Name(name), _) => self.fields.name = name,
+            (Msg::StudentNumber(number), _) => {
+                Storage::Tab.set(STUDENT_NUMBER, &number);
+                self.fields.student_number = number;
+            }
+            (Msg::DrillNumber(number), _) => self.fields.drill_number = number,
+            (Msg::Level(level), _) => self.fields.level = level,
+            (Msg::Play(msg), Screen::Playing(play)) => {
+                let step = play.step();
+                play.update(if lab.page() == Page::Drill { msg } else { PlayMsg::Pause }, self.is_projected, link);
+                self.moves_focus |= play.step() != step;
+                store(&play.shift.attempt());
+            }
+            (Msg::Finish, Screen::Playing(_)) => self.finish(),
+            (Msg::Replay(beside), Screen::Debrief(debrief, _)) => return vec![debrief::replay(debrief, beside)],
+            (Msg::Play(_) | Msg::Finish | Msg::Replay(_), _) => {}
+        }
+        Vec::new()
+    }
+
+    fn on_event(&mut self, event: &Event, lab: &mut Lab, _: &Link<Msg>) -> Vec<Effect> {
+        match event {
+            Event::AddressRead => self.read_address(),
+            Event::Rendered if lab.page() == Page::Drill && std::mem::take(&mut self.moves_focus) => {
+                browser::focus(HEADING)
+            }
+            _ => {}
+        }
+        Vec::new()
+    }
+
+    fn view(&self, slot: Slot, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Option<Html> {
+        (slot == Slot::Page && lab.page() == Page::Drill).then(|| self.page(lab, link, slots))
+    }
+
+    fn shortcut(&self, key: &Key, lab: &Lab) -> Shortcut<Msg> {
+        let toggles = key.name == "p" || key.name == " " && !key.on_control;
+        if toggles && lab.page() == Page::Drill && matches!(self.screen, Screen::Playing(_)) {
+            Shortcut::Send(Msg::Play(PlayMsg::ToggleClock))
+        } else {
+            Shortcut::Unhandled
+        }
+    }
+}
+
+impl OnCall {
+    fn read_address(&mut self) {
+        // The query stays in the address when the user moves on, so it counts only on arrival.
+        let is_arrival = !std::mem::replace(&mut self.has_read_query, true) && browser::hash().is_empty();
+        if is_arrival && browser::query("drill").is_some() {
+            browser::write_address(&query_as_fragment(), false);
+        }
+        let mut fragment = browser::hash();
+        if Page::from_hash(&fragment) != Page::Drill {
+            return;
+        }
+        if self.fields.assignment == 0 {
+            self.fields.assignment = any_number();
+            self.fields.student_number = Storage::Tab.get(STUDENT_NUMBER).unwrap_or_default();
+        }
+        if fragment == Page::Drill.hash() {
+            fragment = Storage::Tab.get(ADDRESS).unwrap_or_else(|| self.address.clone());
+            if !fragment.is_empty() {
+                browser::write_address(&fragment, false);
+            }
+        }
+        if fragment != self.address {
+            self.show(open(&fragment).unwrap_or_else(Screen::Failed), &fragment);
+        }
+    }
+
+    fn show(&mut self, screen: Screen, address: &str) {
+        self.moves_focus = !matches!(screen, Screen::Playing(_));
+        self.screen = screen;
+        address.clone_into(&mut self.address);
+        Storage::Tab.set(ADDRESS, address);
+    }
+
+    fn finish(&mut self) {
+        let Screen::Playing(play) = std::mem::take(&mut self.screen) else { return };
+        let debrief = play.shift.finish(play.prevention.as_deref());
+        store(&debrief.attempt);
+        (self.screen, self.moves_focus) = (Screen::Debrief(Box::new(debrief), None), true);
+    }
+
+    fn page(&self, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Html {
+        let (lang, w) = (lab.lang(), text::page(lab.lang()));
+        let (title, content) = match &self.screen {
+            Screen::Lobby => (w.on_call.to_owned(), lobby::view(&self.fields, lab, link)),
+            Screen::Assignment(ticket) => (w.on_call.to_owned(), lobby::assignment(ticket, &self.fields, lang, link)),
+            Screen::Failed(error) => (w.on_call.to_owned(), lobby::failure(error, lang)),
+            Screen::Playing(play) if play.is_guided => (w.guided_title.to_owned(), play.view(lang, link)),
+            Screen::Playing(play) => (text::title(lang, &play.ticket), play.view(lang, link)),
+            Screen::Debrief(debrief, author) => (
+                text::title(lang, &debrief.drill.ticket),
+                debrief::view(debrief, author.as_ref(), &self.fields, lab, link),
+            ),
+        };
+        let projector = Button {
+            title: w.projector_explain,
+            pressed: Some(self.is_projected),
+            ..button("drill-projector", "quiet", w.projector)
+        };
+        html! {
+            <div class={class_list(&[("app on-call", true), ("projected", self.is_projected)])}>
+                <Styles css={STYLE} />
+                <header class="head">
+                    { header::brand(lang) }
+                    { header::nav(lab, &link.effects) }
+                    <h1 data-testid="drill-title">{ title }</h1>
+                    if !matches!(self.screen, Screen::Lobby) {
+                        { button("drill-leave", "quiet d-leave", w.leave).html(link, Msg::Leave) }
+                        { projector.html(link, Msg::ToggleProjector) }
+                    }
+                    { header::preferences(lab, &link.effects) }
+                </header>
+                { content }
+                { dialog::overlays(lab, slots) }
+            </div>
+        }
+    }
+}
+
+/// Returns the screen for a fragment. A drill that this tab has begun continues.
+fn open(fragment: &str) -> Result<Screen, Error> {
+    let (ticket, is_guided) = match Address::read(fragment)? {
+        Address::Home => return Ok(Screen::Lobby),
+        Address::Assignment(ticket) => return Ok(Screen::Assignment(ticket)),
+        Address::HandIn(hand_in) => return Ok(Screen::Debrief(Box::new(hand_in.replay()?), Some(hand_in.student))),
+        Address::Guided => (Ticket::guided(), true),
+        Address::Drill(ticket) => (ticket, false),
+    };
+    let stored = Storage::Tab.get(ATTEMPT).and_then(|json| Attempt::from_json(&json)).filter(|it| it.ticket == ticket);
+    let shift = stored.as_ref().map_or_else(|| Shift::start(&ticket), Shift::resume)?;
+    Ok(match stored.and_then(|attempt| attempt.prevention) {
+        Some(prevention) => Screen::Debrief(Box::new(shift.finish(Some(&prevention))), None),
+        None => Screen::Playing(Box::new(Play::new(shift, ticket, is_guided))),
+    })
+}
+
+/// Returns the query's fields about a drill as a fragment, so `?lang=en&drill=guided` gives `#drill=guided`.
+fn query_as_fragment() -> String {
+    let field = |name: &str| Some(format!("{name}={}", browser::query(name)?));
+    format!("#{}", ["drill", "assignment", "level", "v"].into_iter().filter_map(field).collect::<Vec<_>>().join("&"))
+}
+
+fn store(attempt: &Attempt) {
+    Storage::Tab.set(ATTEMPT, &attempt.to_json());
+}
+
+fn any_number() -> u32 {
+    1_000 + (browser::random() * 9_000.0) as u32
+}
+
+fn button<'a>(test_id: &str, class: &'static str, text: &'a str) -> Button<'a> {
+    Button { test_id: test_id.to_owned(), class, text, ..Button::default() }
+}
+
+fn paragraph(class: &'static str, text: &str) -> Html {
+    html! { <p {class}>{ text }</p> }
+}
+
+/// Renders the heading that takes the focus.
+fn heading(text: &str) -> Html {
+    html! { <h2 id={HEADING} class="d-heading" tabindex="-1">{ text }</h2> }
+}
+
+fn section(test_id: &'static str, title: &str, content: Vec<Html>) -> Html {
+    html! { <section class="d-section" data-testid={test_id}><h3>{ title }</h3>{ content }</section> }
+}
+
+fn row(class: &'static str, content: Vec<Html>) -> Html {
+    html! { <div {class}>{ content }</div> }
+}
+
+/// Renders lines that each start with a time or a label, or else the text for an empty list.
+fn lines(lines: Vec<(String, String)>, if_empty: &str) -> Html {
+    if lines.is_empty() {
+        return paragraph("fine", if_empty);
+    }
+    let line = |(start, text): (String, String)| html! { <li><span>{ start }</span>{ " " }<span>{ text }</span></li> };
+    html! { <ul class="d-lines">{ lines.into_iter().map(line).collect::<Vec<_>>() }</ul> }
+}

@@ -1,0 +1,83 @@
+//! Drills on the whole page.
+
+use ha_lab_drill::{Address, Drill, HandIn, Ticket};
+use ha_lab_engine::lesson::Student;
+
+use super::Msg;
+use crate::app::headless::Headless;
+use crate::browser::{self, fake};
+use crate::core::Page;
+
+#[test]
+fn the_guided_drill_leads_to_a_debrief_a_hand_in_and_a_replay() {
+    let drill = Drill::generate(&Ticket::guided()).unwrap();
+    let place = &drill.places[0];
+    let mut page = Headless::open_simple("?lang=en&drill=guided");
+    page.assert_says("drill-alert", "of requests are failing");
+    page.assert_says("drill-notes", "Select the app servers");
+    page.click(&format!("drill-machine-{place}"));
+    page.assert_says("drill-notes", "Drain it");
+    page.click(&format!("drill-order-drain-{place}"));
+    page.wait_for("drill-alert", "Resolved");
+    for id in
+        ["diagnose", "cause-gray-failure", &format!("place-{place}"), "confirm", "prevention-deep-checks", "finish"]
+    {
+        page.click(&format!("drill-{id}"));
+    }
+    assert_eq!(page.text("drill-score"), "100");
+
+    page.click("drill-postmortem-save");
+    let (_, postmortem) = fake::last_download();
+    assert!(postmortem.contains(&format!("`0:00` Drain {place}")) && postmortem.contains("## Impact"), "{postmortem}");
+    page.send(Msg::Name("Ada".into()));
+    page.click("drill-hand-in-save");
+    let hand_in = HandIn::from_value(&serde_json::from_str(&fake::last_download().1).unwrap()).unwrap().unwrap();
+    assert_eq!(hand_in.replay().unwrap().score().total(), 100);
+
+    page.click("drill-replay-nothing");
+    assert!(page.lab().page() == Page::Lab && page.lab().twin().is_some());
+    page.visit("?lang=zh#drill");
+    assert_eq!(page.text("drill-score"), "100");
+}
+
+#[test]
+fn nothing_names_the_cause_before_the_diagnosis() {
+    for (number, level) in [(1, 1), (2, 2), (3, 3)] {
+        let drill = Drill::generate(&Ticket::new(number, level)).unwrap();
+        let mut page = Headless::open_simple(&format!("?lang=en#drill={number}&level={level}"));
+        page.click(&format!("drill-machine-{}", drill.clues[0].machine));
+        let shown = format!("{} {}", page.body().text(), browser::hash());
+        for secret in [&drill.cause.id, &drill.cause.text.en, &drill.story.en, &drill.evidence.en, &drill.hints[0].en] {
+            assert!(!shown.contains(secret), "{secret}");
+        }
+        page.click("drill-hint");
+        page.assert_says("drill-notes", &drill.hints[0].en);
+    }
+}
+
+#[test]
+fn a_reload_does_not_rewind_and_a_paused_drill_stands_still() {
+    let mut page = Headless::open_simple("?lang=en#drill=7&level=2&v=1");
+    page.click("drill-skip");
+    page.click("drill-order-shed_load");
+    page.press("p");
+    page.wait_ms(5_000);
+    page.visit("?lang=en#drill=7&level=2&v=1");
+    page.assert_says("drill-clock", "0:10");
+    page.assert_says("drill-journal", "Shed load: done in 8 s");
+}
+
+#[test]
+fn a_student_number_selects_the_drill_of_an_assignment() {
+    let assignment = Ticket::new(77, 2);
+    let mut page = Headless::open_simple(&format!("?lang=en{}", Address::Assignment(assignment.clone()).fragment()));
+    page.send(Msg::StudentNumber("２０２１ 007".into()));
+    page.click("drill-student-start");
+    page.assert_says("drill-title", &format!("Drill {} ", assignment.for_student(&Student::new("", "2021007")).number));
+
+    page.visit("?lang=en#drill=7&level=2&v=99");
+    page.assert_says("drill-lobby", "version 99 of the generator");
+    page.click("drill-leave");
+    page.click("drill-level-3");
+    page.assert_says("drill-title", "Hard");
+}

@@ -1,0 +1,73 @@
+//! On-call drills: playing them, handing them in, and grading them.
+
+use std::env;
+use std::process::Command;
+
+use ha_lab_e2e::{DESKTOP, Lab, PHONE};
+use serde_json::Value;
+
+fn halab(arguments: &[&str]) -> String {
+    let halab = env::var("HALAB").expect("HALAB is the path of halab: run ./dev e2e");
+    String::from_utf8(Command::new(halab).args(arguments).output().expect("halab runs").stdout).expect("text")
+}
+
+/// Plays a student's drill of an assignment, and returns the page's score and the link to the hand-in.
+fn play(lab: &Lab, student: &str, is_well: bool) -> (u32, String) {
+    lab.visit("?lang=en#drill=class&assignment=77&level=1&v=1");
+    lab.get("drill-student").wait().type_text(student);
+    lab.get("drill-student-start").click();
+    lab.get("drill-alert").wait();
+    lab.assert_accessible("a drill");
+    lab.assert_fits_the_width();
+    let title = lab.get("drill-title").text();
+    let answer: Value =
+        serde_json::from_str(&halab(&["drill", title.split(' ').nth(1).expect("a number"), "--json"])).expect("JSON");
+    let text = |value: &Value| value.as_str().expect("a text").to_owned();
+    if is_well {
+        for order in answer["response"].as_array().expect("a list").iter().map(text) {
+            if let Some((_, machine)) = order.split_once(' ') {
+                lab.get(&format!("drill-machine-{machine}")).click();
+            }
+            lab.get(&format!("drill-order-{}", order.replace(' ', "-"))).click();
+        }
+        lab.get("drill-skip").click();
+        lab.wait_until("the alert is resolved", || lab.get("drill-alert").text().contains("Resolved"));
+    } else {
+        lab.get("drill-machine-lb-1").click();
+        lab.get("drill-order-restart-lb-1").click();
+        lab.get("drill-hint").click();
+    }
+    lab.get("drill-diagnose").click();
+    let choose = |name: &str, right: &Value| {
+        let right = format!("[data-testid='drill-{name}-{}']", text(right));
+        let wrong = format!("button[data-testid^='drill-{name}-']:not({right})");
+        lab.css(if is_well { &right } else { &wrong }).wait().click();
+    };
+    choose("place", &answer["places"][0]);
+    choose("cause", &answer["kind"]);
+    lab.get("drill-confirm").click();
+    choose("prevention", &answer["prevention"]);
+    lab.get("drill-finish").click();
+    let score = lab.get("drill-score").wait().text().parse().expect("a number");
+    lab.get("drill-name").type_text("Ada");
+    lab.get("drill-hand-in-link").wait();
+    lab.assert_accessible("a debrief");
+    lab.assert_fits_the_width();
+    (score, text(&lab.browser.eval("return document.querySelector('[data-testid=drill-hand-in-link]').value")))
+}
+
+#[test]
+fn the_judge_gives_the_pages_scores_for_a_good_and_a_bad_response() {
+    let [(good, good_link), (bad, bad_link)] =
+        [("1001", true, DESKTOP), ("1002", false, PHONE)].map(|(student, is_well, size)| {
+            let lab = Lab::start_simple(size);
+            let result = play(&lab, student, is_well);
+            lab.close();
+            result
+        });
+    assert!(good >= 90 && bad <= 20, "{good} and {bad} points");
+    let table = halab(&["judge", "drill", &good_link, &bad_link, "--assignment", "77", "--level", "1", "--csv"]);
+    let rows: Vec<Vec<&str>> = table.lines().skip(1).map(|line| line.split(',').collect()).collect();
+    let grades: Vec<String> = rows.iter().map(|row| [row[0], row[4], row[5]].join(" ")).collect();
+    assert_eq!(grades, [format!("1001 graded {good}"), format!("1002 graded {bad}")], "{table}");
+}
