@@ -28,7 +28,11 @@ fn a_number_gives_the_same_drill_as_long_as_the_generator_has_this_version() {
         let facts = format!("{} {:?} {:?} {scenarios}", drill.cause.id, drill.places, drill.response);
         hash = facts.bytes().fold(hash, |hash, byte| hash.wrapping_mul(31).wrapping_add(byte.into()));
     }
-    assert_eq!((GENERATOR, hash), (1, 12_524_822_257_282_762_589), "raise GENERATOR if the drills have changed, and update the hash");
+    assert_eq!(
+        (GENERATOR, hash),
+        (1, 12_524_822_257_282_762_589),
+        "raise GENERATOR if the drills have changed, and update the hash"
+    );
 }
 
 #[test]

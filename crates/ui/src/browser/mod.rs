@@ -20,8 +20,8 @@ pub use dom::*;
 #[cfg(test)]
 pub use fake::{
     AnimationFrame, Timeout, by_id, date_text, download, focus, focused, hash, intercept, listen, matches, now_ms,
-    page_url, random, request_animation_frame, root, search, set_hash, spawn_local, style_property, texts, viewport, wake,
-    with_light_theme, write_address,
+    page_url, random, request_animation_frame, root, search, set_hash, spawn_local, style_property, texts, viewport,
+    wake, with_light_theme, write_address,
 };
 pub use files::*;
 pub use location::*;

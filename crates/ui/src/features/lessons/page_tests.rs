@@ -157,6 +157,11 @@ fn the_core_path_takes_about_an_hour_and_leaves_out_the_other_chapters() {
     assert!(!page.text("core-path").contains("Clusters"));
     let minutes: usize = chapters().iter().filter(|chapter| chapter.is_core()).map(|chapter| chapter.minutes).sum();
     assert!((40..=55).contains(&minutes), "{minutes} minutes after the first ten");
+
+    page.visit("?lang=en&lesson=zones&step=13");
+    page.assert_says("lesson-next", "Go on call");
+    page.click("lesson-next");
+    page.wait_until("the guided drill is open", |page| page.has("drill-title"));
 }
 
 #[test]

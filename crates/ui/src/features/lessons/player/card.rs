@@ -156,6 +156,9 @@ fn main_button(
         Some(_) if challenge.is_some() && playback.ahead().is_some_and(|step| step.challenge.is_some()) => {
             next(lab.lang().challenge().next, challenge.is_some_and(|open| open.is_solved))
         }
+        None if course_map::ends_core_path(playback) => {
+            button(w.go_on_call, !playback.has_open_turn()).html(link, Msg::OpenDrill)
+        }
         None => match course_map::next_chapter(playback) {
             Some(chapter) => button(w.next_chapter, !playback.has_open_turn()).html(link, Msg::OpenChapter(chapter, 0)),
             None => button(w.course_map, true).html(&link.effects, Effect::Open(Dialog::Course)),

@@ -20,6 +20,7 @@ const VERSION_1_KEY: &str = "course";
 /// The built-in lesson that comes before the first chapter.
 const INTRODUCTION: &str = "first-ten-minutes";
 const INTRODUCTION_MINUTES: usize = 10;
+const DRILL_MINUTES: usize = 5;
 /// The prefix of the names of famous outages.
 const OUTAGE_PREFIX: &str = "outage-";
 
@@ -52,6 +53,11 @@ pub fn next_chapter(playback: &Playback) -> Option<&'static Chapter> {
     }
 }
 
+/// Whether the lesson that is playing is the last chapter of the core path, which leads to the guided drill.
+pub fn ends_core_path(playback: &Playback) -> bool {
+    chapters().iter().rfind(|chapter| chapter.is_core()).map(|chapter| chapter.name) == playback.name.as_deref()
+}
+
 /// A challenge of the course.
 struct Challenge {
     chapter: &'static Chapter,
@@ -72,10 +78,11 @@ fn challenges(state: &LessonPlayer) -> impl Iterator<Item = Challenge> {
 /// Renders where the reader can go from the last step, besides the main button.
 pub fn ending(state: &LessonPlayer, lab: &Lab, playback: &Playback, link: &Link<Msg>) -> Html {
     let (w, next) = (lab.lang().lesson(), next_chapter(playback));
+    if ends_core_path(playback) {
+        return html! { <div class="l-ending" data-testid="lesson-ending"><p>{ w.core_done }</p></div> };
+    }
     let challenge =
         challenges(state).find(|challenge| !challenge.is_solved).filter(|_| playback.step().challenge.is_none());
-    let is_core_end =
-        chapters().iter().rfind(|chapter| chapter.is_core()).map(|chapter| chapter.name) == playback.name.as_deref();
     let button = |test_id: &str, text| Button { test_id: test_id.to_owned(), text, ..Button::default() };
     html! {
         <div class="l-ending" data-testid="lesson-ending">
@@ -83,7 +90,6 @@ pub fn ending(state: &LessonPlayer, lab: &Lab, playback: &Playback, link: &Link<
                 { Button { class: "primary", ..button("ending-import", lab.lang().import_dialog().open) }
                     .html(&link.effects, Effect::Open(Dialog::Import)) }
             }
-            if is_core_end { <p><b>{ w.core_done }</b></p> }
             <p>{ next.map_or_else(|| w.the_end.to_owned(), |next| up_next(lab.lang(), translated(lab.lang(), next.title))) }</p>
             if let Some(Challenge { chapter, step, .. }) = challenge {
                 { button("ending-challenge", w.try_challenge).html(link, Msg::OpenChapter(chapter, step)) }
@@ -132,7 +138,7 @@ fn body(state: &LessonPlayer, lab: &Lab, link: &Link<Msg>) -> Html {
     let (core, more): (Vec<_>, Vec<_>) =
         introduction.into_iter().chain(course).partition(|entry| entry.chapter.is_none_or(Chapter::is_core));
     // The sum is an estimate, so it is rounded to five minutes.
-    let minutes = (core.iter().filter_map(|entry| entry.minutes).sum::<usize>() + 2) / 5 * 5;
+    let minutes = (core.iter().filter_map(|entry| entry.minutes).sum::<usize>() + DRILL_MINUTES + 2) / 5 * 5;
     let suggested = core.iter().chain(&more).find(|entry| !progress(state, entry).1).map(|entry| entry.name);
     let list = |entries: &[Entry]| -> Html {
         entries.iter().map(|entry| row(state, lab, entry, suggested == Some(entry.name), link)).collect()
@@ -152,7 +158,7 @@ fn body(state: &LessonPlayer, lab: &Lab, link: &Link<Msg>) -> Html {
             <section>
                 <div data-testid="course">
                     <h3 class="c-core">{ core_path(lab.lang(), minutes) }</h3>
-                    <ol class="c-list c-path" data-testid="core-path">{ list(&core) }</ol>
+                    <ol class="c-list c-path" data-testid="core-path">{ list(&core) }{ drill_row(lab, link) }</ol>
                     <h3>{ w.more_chapters }</h3><ul class="c-list">{ list(&more) }</ul>
                 </div>
             </section>
@@ -201,6 +207,20 @@ fn row(state: &LessonPlayer, lab: &Lab, entry: &Entry, is_suggested: bool, link:
                     { label }
                     <span aria-hidden="true">{ for done.iter().map(|is_done| html! { <i class={is_done.then_some("done")}></i> }) }</span>
                 </span>
+            </button>
+        </li>
+    }
+}
+
+/// Renders the guided drill, which ends the core path.
+fn drill_row(lab: &Lab, link: &Link<Msg>) -> Html {
+    html! {
+        <li key="drill">
+            <button type="button" class="c-drill" data-testid="map-drill" onclick={on(link, Msg::OpenDrill)}>
+                <i class="c-mark"></i>
+                <b>{ ha_lab_drill::text::page(lab.lang()).guided_title }</b>
+                <span class="c-time">{ chapter_time(lab.lang(), DRILL_MINUTES) }</span>
+                <span class="c-progress"></span>
             </button>
         </li>
     }

@@ -81,6 +81,8 @@ pub enum Msg {
     OpenBuiltin(&'static str, usize),
     /// Fetches a chapter, and opens it at this step.
     OpenChapter(&'static Chapter, usize),
+    /// Closes the lesson, and starts the guided drill.
+    OpenDrill,
     ChapterFetched(chapter::Fetched),
     /// A lesson from a link or from a file on the host.
     Loaded(address::Loaded),

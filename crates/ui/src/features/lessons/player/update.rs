@@ -7,6 +7,7 @@ use super::{
     LessonPlayer, Msg, QuestionMsg, TEACHING_KEY, builtin, chapter, playback, prediction, program, question, subject,
     turn,
 };
+use crate::browser;
 use crate::core::{Dialog, Effect, Event, Lab, Link};
 
 impl LessonPlayer {
@@ -14,6 +15,11 @@ impl LessonPlayer {
         match msg {
             Msg::OpenBuiltin(name, step) => self.open_builtin(lab, name, step),
             Msg::OpenChapter(chapter, step) => chapter::fetch(chapter, chapter::Start::Step(step), link),
+            Msg::OpenDrill => {
+                self.effects.push(Effect::CloseDialog);
+                self.leave(lab);
+                browser::set_hash(&ha_lab_drill::Address::Guided.fragment());
+            }
             Msg::ChapterFetched(fetched) => chapter::on_fetched(self, lab, fetched),
             Msg::Loaded(loaded) => self.on_loaded(lab, loaded),
             Msg::Next => self.next_step(lab),
