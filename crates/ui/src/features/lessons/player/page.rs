@@ -2,7 +2,7 @@
 //!
 //! The page doesn't scroll. When space runs out, the step's text scrolls and the picture shrinks.
 
-use ha_lab_engine::lesson::{Panel, Step};
+use ha_lab_engine::lesson::{ForecastKind, Panel, Step};
 use ha_lab_text::lesson::panel_name;
 use ha_lab_text::text;
 use ha_lab_view::lesson::Playback;
@@ -45,7 +45,13 @@ impl LessonPlayer {
             lab.select_on_stage(machine);
         }
         let subject = step.subject.iter().filter_map(|subject| lab.player().run().resolve(subject.machine).ok());
-        lab.point_at(subject.collect());
+        let (mut subject, config) = (subject.collect::<Vec<_>>(), lab.player().world().config());
+        // The reader picks one of the data nodes, so none may be hidden in a collapsed card.
+        let picks_machine = step.forecast().is_some_and(|forecast| forecast.of != ForecastKind::Availability);
+        if subject.is_empty() && picks_machine && config.is_service() {
+            subject.extend(config.layout.data.iter());
+        }
+        lab.point_at(subject);
         self.seeks_subject = !lab.subject().is_empty();
         let has_diagram = step.panels().contains(&Panel::Diagram);
         lab.set_main_view(if has_diagram { MainView::Spacetime } else { MainView::Stage });
