@@ -41,7 +41,7 @@ fn check_scenarios(size: Size) {
     let mut found = Vec::new();
     for (name, at_ms) in scenarios {
         for lang in ["en", "zh"] {
-            lab.visit(&format!("?lang={lang}&scenario={name}&at={at_ms}ms"));
+            lab.visit(&format!("?lang={lang}&scenario={name}&at={}.{:03}s", at_ms / 1_000, at_ms % 1_000));
             let now_ms = || lab.get("ribbon").attribute("aria-valuenow").and_then(|ms| ms.parse::<u64>().ok());
             lab.wait_until("the fault has happened", || now_ms() >= Some(at_ms));
             lab.pause();
