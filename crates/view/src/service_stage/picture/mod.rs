@@ -165,9 +165,11 @@ impl Source<'_> {
         self.world.machine(machine).process()
     }
 
-    /// Returns the calls per second that `select` picks, and their sum over the period of that rate.
+    /// Returns the calls per second that `select` picks, and their sum over the last two seconds.
     fn steady_calls(&self, select: &dyn Fn(&TierCounts) -> Calls) -> (u64, Calls) {
-        crate::tier_facts::steady_calls(self.player, select)
+        // A longer period would keep the response time and the failures from before a change, if calls are few.
+        let recent = self.player.metrics_recorder().tiers().map(|tiers| select(&tiers.recent(self.player.now())));
+        (crate::rates::calls(self.player, &|counts| select(counts).sent), recent.unwrap_or_default())
     }
 
     /// Whether nothing passes between two machines, in either direction.
