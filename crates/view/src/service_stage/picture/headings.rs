@@ -29,7 +29,7 @@ pub struct Heading {
     pub title: Label,
     /// The main settings that fit.
     pub subtitle: Label,
-    /// The calls per second, and their mean response time or that they fail.
+    /// The calls per second, whether they fail, and their mean response time.
     pub metrics: Label,
     /// Whether more than 1 % of the calls failed.
     pub is_failing: bool,
@@ -67,14 +67,13 @@ impl Source<'_> {
             _ => counts.calls_to(&column.machines),
         });
         let ended = calls.served + calls.misses + calls.failed;
-        let (is_failing, mut metrics) = (calls.failed * 100 > ended, Vec::new());
+        let mut metrics = Vec::new();
         if calls.sent + ended > 0 {
             let with_retries =
                 (column.tier == Tier::Clients).then(|| crate::rates::with_retries(self.player)).flatten();
             metrics.push(with_retries.map_or_else(|| say::calls(lang, rate), |rate| rates::with_retries(lang, rate)));
             metrics.extend(say::failing(lang, calls.failed, ended).map(str::to_owned));
-            // The mean covers only the calls that succeed, so it would make a tier that times out look fast.
-            metrics.extend(calls.mean_response_us().filter(|_| !is_failing).map(|us| say::latency(lang, us)));
+            metrics.extend(calls.mean_response_us().map(|us| say::latency(lang, us)));
         }
         let settings = if column.is_failover { self.failover_settings() } else { self.settings(column.tier) };
         let is_too_long = !column.is_failover && !fits(title, rect.w, bold);
@@ -82,7 +81,7 @@ impl Source<'_> {
         let beside = |used: f64| if rect.h <= BUTTON { rect.w - 28.0 - used } else { rect.w };
         let metrics = self.list(&metrics, beside(title.width(true)), small);
         let subtitle = self.list(&settings, beside(title.width(true) + metrics.width(false)), small);
-        Heading { id, tier: column.tier, rect, title, subtitle, metrics, is_failing }
+        Heading { id, tier: column.tier, rect, title, subtitle, metrics, is_failing: calls.failed * 100 > ended }
     }
 
     /// Returns a tier's main settings, the most important first.
