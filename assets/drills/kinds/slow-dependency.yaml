@@ -21,8 +21,8 @@ hints:
   - en: The shop works without recommendations. Limit the calls to the recommender.
     zh: 没有推荐功能，商城也能用。限制对推荐服务的并发调用。
 story:
-  en: The recommender became very slow. Each call to it held a worker for up to 2 s, so requests that needed no recommendation timed out too.
-  zh: 推荐服务变得极慢。每次调用最多占用一个工作线程 2 秒，连不需要推荐的请求也跟着超时。
+  en: The recommender became very slow. Each call to it held a worker for up to 1.5 s, so requests that needed no recommendation timed out too.
+  zh: 推荐服务变得极慢。每次调用最多占用一个工作线程 1.5 秒，连不需要推荐的请求也跟着超时。
 evidence:
   en: The recommender's latency rose first, and the app servers' workers were all busy at the usual traffic.
   zh: 推荐服务的延迟最先升高；流量和平时一样，应用服务器的工作线程却全被占满。

@@ -16,7 +16,7 @@ scenario: |
     queue: 100
     fallbacks: {skip_dependency: true}
   cache: {ttl: 60s}
-  dependency: {name: recommender, share: 30%, service_time: 30ms, workers: 100, timeout: 2s}
+  dependency: {name: recommender, share: 30%, service_time: 30ms, workers: 100, timeout: 1.5s}
   database:
     nodes: [$primary, $standby, $third]
     replication: {mode: async}

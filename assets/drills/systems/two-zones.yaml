@@ -16,7 +16,7 @@ scenario: |
     service_time: 90ms
     queue: 100
     fallbacks: {skip_dependency: true}
-  dependency: {name: recommender, share: 40%, service_time: 30ms, workers: 100, timeout: 2s}
+  dependency: {name: recommender, share: 40%, service_time: 30ms, workers: 100, timeout: 1.5s}
   database:
     nodes: [$primary, $standby]
     replication: {mode: async}

@@ -28,7 +28,8 @@ fn scenarios() -> Vec<(String, u64)> {
 
 /// Returns the problems that remain after the layout has settled.
 fn problems(lab: &Lab) -> String {
-    let code = "for (let frames = 0; frames < 20 && (frames < 2 || illegible().length > 0); frames++) await new Promise(requestAnimationFrame);
+    let code = "for (let frames = 0; frames < 20 && (frames < 2 || illegible().length > 0); frames++)
+          await new Promise(requestAnimationFrame);
         return illegible().join(', ')";
     lab.browser.eval_async(code).as_str().expect("the page was checked").to_owned()
 }

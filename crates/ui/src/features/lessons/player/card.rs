@@ -48,6 +48,7 @@ pub fn view(state: &LessonPlayer, lab: &Lab, playback: &Playback, extras: Extras
     let program = Some(program::view(lab, playback, state.program.as_ref(), link));
     let (scrolled_program, program) = if step.question.is_some() { (program, None) } else { (None, program) };
     let notes = either(lab.lang(), &step.notes);
+    let is_done = !playback.is_asking() && !playback.has_open_turn();
     html! {
         <section class="lesson l-card" data-testid="lesson" aria-label={title(lab, playback).to_owned()}>
             if let Some(tools) = tools { { tools } }
@@ -57,7 +58,7 @@ pub fn view(state: &LessonPlayer, lab: &Lab, playback: &Playback, extras: Extras
                     <div data-testid="lesson-text">{ with_terms(lab, &step.text, program::original(playback).as_deref()) }</div>
                     { scrolled_program }
                     { challenge.map(|open| open.workspace.clone()).unwrap_or_default() }
-                    if !playback.is_asking() && !playback.has_open_turn() { { optional_offer(lab, playback, link) } }
+                    if is_done { { optional_offer(lab, playback, link) } }
                     if state.is_teaching && !notes.is_empty() {
                         <details class="l-aside" data-testid="notes">
                             <summary>{ lab.lang().lesson().notes }</summary>{ paragraphs(lab, &step.notes) }
@@ -71,7 +72,7 @@ pub fn view(state: &LessonPlayer, lab: &Lab, playback: &Playback, extras: Extras
                 if let Some(question) = &step.question { { question::view(lab, playback, question, mode, link) } }
                 if let Some(own) = &step.turn { { turn::view(lab, playback, own, link) } }
             </div>
-            if playback.ahead().is_none() && !playback.is_asking() && !playback.has_open_turn() && challenge.is_none_or(|open| open.is_solved) {
+            if playback.ahead().is_none() && is_done && challenge.is_none_or(|open| open.is_solved) {
                 { course_map::ending(state, lab, playback, link) }
             }
             { navigation(state, lab, playback, challenge, link) }

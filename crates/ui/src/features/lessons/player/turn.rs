@@ -83,7 +83,8 @@ pub fn view(lab: &Lab, playback: &Playback, turn: &Turn, link: &Link<Msg>) -> Ht
     };
     let why = attempt.and_then(|attempt| turn.options.get(attempt.option)).map(|option| &option.choice.why);
     html! {
-        <div class={class_list(&[("l-turn", true), ("judged", verdicts.is_some()), ("met", is_met)])} role="group" aria-label={w.your_turn} data-testid="turn">
+        <div class={class_list(&[("l-turn", true), ("judged", verdicts.is_some()), ("met", is_met)])}
+            role="group" aria-label={w.your_turn} data-testid="turn">
             <div class="l-order"><b>{ w.your_turn }{ colon(lang) }</b>{ paragraphs(lab, &turn.ask) }</div>
             <div class="l-options">{ for turn.options.iter().enumerate().map(button) }</div>
             <ul class="l-goal" aria-label={lang.challenge().goal} data-goal={format!("{}{}", lang.challenge().goal, colon(lang))}>
