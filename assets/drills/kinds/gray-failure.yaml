@@ -1,8 +1,8 @@
 drill: 1
 kind: gray-failure
 title:
-  en: "Gray failure: a server fails requests but passes its health checks"
-  zh: 灰色故障：服务器处理不了请求，健康检查却能通过
+  en: "Gray failure: an unchanged server fails requests but passes its health checks"
+  zh: 灰色故障：没有变更过的服务器处理不了请求，健康检查却能通过
 levels: [1, 2]
 systems: [shop, two-zones]
 events:

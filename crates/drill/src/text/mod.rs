@@ -86,7 +86,7 @@ pub fn metric(lang: Lang, metric: Metric) -> &'static str {
         Metric::Queries => words!(lang, "Database queries", "数据库查询量"),
         Metric::Busy => words!(lang, "Busy workers", "线程占用率"),
         Metric::Queue => words!(lang, "Queue", "队列长度"),
-        Metric::FailedCalls => words!(lang, "Its calls that fail", "对外调用失败率"),
+        Metric::FailedCalls => words!(lang, "Outgoing calls that fail", "对外调用失败率"),
         Metric::HitRatio => words!(lang, "Hit ratio", "命中率"),
         Metric::Unsynced => words!(lang, "Waiting for disk", "等待落盘的写入"),
         Metric::Lag => words!(lang, "Lag, in writes", "复制落后条数"),
@@ -276,8 +276,8 @@ pub fn scoring(lang: Lang) -> String {
     let (weight, reaction_s) = (crate::LOST_WRITE_WEIGHT, crate::debrief::REACTION_S);
     say!(
         lang,
-        "You get no points for the harm of doing nothing, and all for that of the reference response, which begins {reaction_s} s \
-         after the alert. A lost write counts as {weight} failed requests.",
+        "Doing nothing earns no points for the response. You get all of them if no more requests fail than with the reference \
+         response, which begins {reaction_s} s after the alert. A lost write counts as {weight} failed requests.",
         "损失与不处置相同得零分，与参考处置相同得满分。参考处置在告警后 {reaction_s} 秒开始。丢失一次写入按 {weight} 个失败请求计算。"
     )
 }

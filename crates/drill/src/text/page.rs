@@ -23,15 +23,15 @@ texts! {
 
     // Choosing a drill.
     headline: "An alert fires. Can you find the cause?", "告警响了，你能找到原因吗？";
-    intro: "You see only what monitoring sees. Stop the errors, name the cause, and prevent it. Every drill is another outage.",
-        "你只能看到监控数据。先止损，再定位原因，最后防止复发。每次演练都是不同的故障。";
+    intro: "You see only what monitoring sees. Stop the errors, name the cause, and prevent it. The drill's number decides the outage.",
+        "你只能看到监控数据。先止损，再定位原因，最后防止复发。演练编号决定了故障的内容。";
     guided: "Start the guided drill", "开始引导演练";
     guided_title: "Guided drill", "引导演练";
     by_number: "Play a drill by its number", "按编号开始演练";
     number: "Drill number", "演练编号";
     level: "Level", "难度";
     start: "Start", "开始";
-    for_teachers: "For teachers and classes", "教师与课堂";
+    for_teachers: "Drills by number, and for classes", "按编号演练与课堂使用";
     class_link: "Link for your class", "发给全班的链接";
     class_explain: "Each student number gets its own drill from this link. Grade the hand-ins with:",
         "通过这个链接，每个学号会得到各自的演练。用下面的命令批改作业：";
@@ -52,7 +52,7 @@ texts! {
     log: "Log, newest first", "日志（最新的在前）";
     no_log: "Nothing logged.", "没有日志。";
     changes: "Recent changes", "最近变更";
-    no_changes: "No recent changes.", "最近没有变更。";
+    no_changes: "None here. Other machines have their own lists.", "这里没有变更，其他机器各有自己的记录。";
     service_actions: "Actions on the whole service", "对整个服务的操作";
     your_actions: "Your actions", "你的操作";
     no_actions: "None yet. Each machine has its own actions, above its metrics.", "还没有操作。针对某台机器的操作按钮在它的指标上方。";
@@ -95,7 +95,7 @@ texts! {
     defect: "Latent defect", "潜在缺陷";
     your_answer: "Your answer", "你的回答";
     evidence: "Evidence", "证据";
-    evidence_explain: "The charts show the time until the reference response.", "图表显示的是参考处置开始之前的数据。";
+    evidence_explain: "These charts show the outage before any response.", "图表显示的是处置开始之前的情况。";
     runs: "The same outage, three times", "同一次故障的三种结果";
     you: "With your response", "你的处置";
     nothing: "Without a response", "不处置";
@@ -104,8 +104,8 @@ texts! {
     replay_beside: "Replay beside yours", "与你的处置对比回放";
     your_change: "Your change", "你选的改动";
     what_works: "What prevents it", "有效的改动";
-    prevented: "With this change, the fault does less than half the harm.", "有了这项改动，同样的故障造成的损失不到原来的一半。";
-    final_errors: "Error rate, ending at", "错误率（数值为结束时）";
+    prevented: "This change prevents most of the harm.", "这项改动避免了大部分损失。";
+    final_errors: "Error rate, and its last value", "错误率（数值为结束时）";
     read_draft: "Read the draft", "查看草稿";
     chapter: "Read the chapter", "阅读相关章节";
     postmortem: "Postmortem", "故障复盘报告";

@@ -170,7 +170,7 @@ fn a_line_that_the_lab_cannot_run_says_why() {
         ("clients: {jitter: false}".into(), "doesn't model a backoff without jitter"),
         ("clients: {retries: 20}".into(), "“retries” needs a value from 0 to 19"),
         ("clients: {circuit_breaker: {failureRateThreshold: 0.5}}".into(), "0.5 needs a unit"),
-        ("app: 2\ndependency: ads".into(), "Add a line such as “database: {nodes: 2}”"),
+        ("app: 2\ncache: true".into(), "Add a line such as “database: {nodes: 2}”"),
     ] {
         let message = message(&text);
         assert!(message.contains(expected), "{text}\n{message}");

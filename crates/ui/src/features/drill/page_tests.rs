@@ -4,9 +4,9 @@ use ha_lab_drill::{Address, Drill, HandIn, Ticket};
 use ha_lab_engine::lesson::Student;
 
 use super::Msg;
-use crate::app::headless::Headless;
 use crate::browser::{self, fake};
 use crate::core::Page;
+use crate::headless::Headless;
 
 #[test]
 fn the_guided_drill_leads_to_a_debrief_a_hand_in_and_a_replay() {

@@ -162,6 +162,8 @@ fn the_core_path_takes_about_an_hour_and_leaves_out_the_other_chapters() {
     page.assert_says("lesson-next", "Go on call");
     page.click("lesson-next");
     page.wait_until("the guided drill is open", |page| page.has("drill-title"));
+    page.visit("?lang=en&lesson=service#drill=101&level=2&v=1");
+    page.assert_says("drill-title", "101");
 }
 
 #[test]

@@ -72,7 +72,9 @@ impl Source<'_> {
             let with_retries =
                 (column.tier == Tier::Clients).then(|| crate::rates::with_retries(self.player)).flatten();
             metrics.push(with_retries.map_or_else(|| say::calls(lang, rate), |rate| rates::with_retries(lang, rate)));
-            metrics.extend(say::failing(lang, calls.failed, ended).map(str::to_owned));
+            // The clients' cards say how many requests succeed.
+            let failing = say::failing(lang, calls.failed, ended).filter(|_| column.tier != Tier::Clients);
+            metrics.extend(failing.map(str::to_owned));
             metrics.extend(calls.mean_response_us().map(|us| say::latency(lang, us)));
         }
         let settings = if column.is_failover { self.failover_settings() } else { self.settings(column.tier) };

@@ -55,6 +55,8 @@ impl LessonPlayer {
     pub fn read_address(&mut self, is_first: bool, lab: &mut Lab, link: &Link<Msg>) -> Request {
         self.keeps_details = browser::query("details").as_deref() == Some("1");
         let (hash, name) = (browser::hash(), browser::query("lesson"));
+        // The query stays in the address when a reader goes on to a drill.
+        let name = name.filter(|_| Page::from_hash(&hash) != Page::Drill);
         let is_link = hash.starts_with(LINK_PREFIX);
         self.linked = None;
         // After a reload, the stored lesson is newer than the query. An embedded lab has no saved run to continue with.
