@@ -13,6 +13,9 @@ use crate::widgets::status::badges;
 use crate::widgets::styles::{Styles, class_list};
 use crate::widgets::text::localized;
 
+/// The width up to which `embed.css` lets the description scroll, so that the keyboard has to reach it.
+const PHONE_WIDTH: f64 = 440.0;
+
 const STYLES: &str = include_str!("../../../../../assets/styles/embed.css");
 /// The height of a frame with the full lab.
 const FULL_LAB_HEIGHT: f64 = 680.0;
@@ -30,7 +33,10 @@ pub fn view(embed: &Embed, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Html {
                 // It scrolls if the frame is too short.
                 <header class="embed-about" tabindex={(!description.is_empty()).then_some("0")}>
                     { title }{ full_lab_link(lab, link) }
-                    if !description.is_empty() { <p data-testid="description" data-verbatim="" tabindex="0">{ unbroken(description) }</p> }
+                    if !description.is_empty() {
+                        <p data-testid="description" data-verbatim=""
+                            tabindex={(lab.env().available.0 <= PHONE_WIDTH).then_some("0")}>{ unbroken(description) }</p>
+                    }
                 </header>
             } else {
                 <header class="sr">{ title }</header>
