@@ -28,7 +28,7 @@ texts! {
     // The simple view.
     tagline_service: "Kill a machine or fail a zone, and watch what the clients see.", "让一台机器宕机，或让一个可用区故障，看看客户端受到什么影响。";
     tagline_pool: "Kill a server, and watch what the clients see.", "让一台服务器宕机，看看客户端受到什么影响。";
-    tagline: "High availability keeps this simulated database up when machines fail.", "高可用：即使机器故障，这个模拟的数据库也能继续服务。";
+    tagline: "High availability: this simulated database survives crashes.", "高可用：即使机器故障，这个模拟的数据库也能继续服务。";
     hint_add: "Kill A, and nothing can take over. Add a standby with +, and try again.", "A 一旦宕机就没有节点接管。点 + 添加备节点，再试一次。";
     details: "Details", "详情";
     details_explain: "Details: metrics, the log and all controls", "详情：指标、日志和全部控件";

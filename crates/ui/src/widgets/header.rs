@@ -23,6 +23,8 @@ pub fn brand(lang: Lang) -> Html {
 pub fn nav(lab: &Lab, effects: &Callback<Effect>) -> Html {
     let w = lab.lang().numbers();
     let link = |to: &'static str, name: &'static str, test_id: &'static str, is_current: bool| {
+        // The lab has a single page, so its link would lead nowhere there.
+        let to = (!is_current || lab.page() != Page::Lab).then_some(to);
         html! { <a href={to} data-testid={test_id} aria-current={is_current.then_some("page")}>{ name }</a> }
     };
     html! {

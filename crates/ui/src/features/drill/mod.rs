@@ -121,7 +121,7 @@ impl Feature for OnCall {
         match event {
             Event::AddressRead => self.read_address(),
             Event::Rendered if lab.page() == Page::Drill && std::mem::take(&mut self.moves_focus) => {
-                browser::focus(HEADING)
+                browser::focus(HEADING);
             }
             _ => {}
         }

@@ -35,7 +35,7 @@ pub fn view(embed: &Embed, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Html {
                     { title }{ full_lab_link(lab, link) }
                     if !description.is_empty() {
                         <p data-testid="description" data-verbatim=""
-                            tabindex={(lab.env().available.0 <= PHONE_WIDTH).then_some("0")}>{ unbroken(description) }</p>
+                            tabindex={(1.0..=PHONE_WIDTH).contains(&lab.env().available.0).then_some("0")}>{ unbroken(description) }</p>
                     }
                 </header>
             } else {
