@@ -187,6 +187,14 @@ fn boxes_never_overlap_and_machines_are_in_their_zones() {
 }
 
 #[test]
+fn twenty_four_machines_in_three_zones_fit_a_laptop_at_full_size() {
+    let player = start(&service(3, 12, 6), 3);
+    let (stage, scale) = lay_out(&player, LAPTOP);
+    assert_eq!(stage.places.len(), 24 + 1);
+    assert!(scale >= 1.0 && stage.height <= LAPTOP.1 && !stage.service.unwrap().is_upright);
+}
+
+#[test]
 fn every_built_in_service_fits_a_laptop_at_full_size() {
     for (name, player) in built_in_services() {
         for size in [LAPTOP, LAPTOP_WITH_DETAILS, LESSON] {
