@@ -93,7 +93,7 @@ fn no_module_has_a_path_attribute() {
 #[test]
 fn every_dependency_is_justified() {
     let manifest = read(&root().join("Cargo.toml"));
-    let reasons = read(&root().join("ARCHITECTURE.md"));
+    let reasons = read(&root().join("docs/build.md"));
     let mut violations = Vec::new();
     let mut in_dependencies = false;
     for (number, line) in (1..).zip(manifest.lines()) {
@@ -103,7 +103,7 @@ fn every_dependency_is_justified() {
             && !name.starts_with("ha-lab")
             && !reasons.contains(&format!("`{name}`"))
         {
-            violations.push(format!("Cargo.toml:{number}: say in ARCHITECTURE.md why `{name}` is needed"));
+            violations.push(format!("Cargo.toml:{number}: say in docs/build.md why `{name}` is needed"));
         }
     }
     assert_none(&violations);
