@@ -3,9 +3,12 @@
 
 mod built_in_lessons;
 mod course;
+mod generated_page;
 mod imported_systems;
+mod options;
 mod products;
 mod real_systems;
 mod released_steps;
+mod scenarios;
 mod teaching;
 mod zones;

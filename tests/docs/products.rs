@@ -5,8 +5,7 @@ use std::fmt::{self, Write as _};
 use ha_lab_engine::scenario::products::{Evidence, Product, Setting, products};
 use ha_lab_text::{Lang, products as text};
 
-const FILE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/docs/products.md");
-const COMMAND: &str = "HALAB_UPDATE=1 cargo test --test docs products::";
+use crate::generated_page::assert_current;
 
 const INTRODUCTION: &str = "\
 Each table lists the settings that the lab models, under the product's own names. You can use them in a \
@@ -102,7 +101,7 @@ fn write_product(page: &mut String, product: &Product) -> fmt::Result {
 }
 
 fn write_page(page: &mut String) -> fmt::Result {
-    writeln!(page, "# Products\n\n<!-- Generated from assets/products; do not edit. {COMMAND} -->\n\n{INTRODUCTION}")?;
+    writeln!(page, "{INTRODUCTION}")?;
     writeln!(page, "| product | name | also accepted | evidence |\n| --- | --- | --- | --- |")?;
     for product in products() {
         let anchor = product.title.to_lowercase().replace(['(', ')', '/'], "").replace(' ', "-");
@@ -122,8 +121,5 @@ fn write_page(page: &mut String) -> fmt::Result {
 fn the_page_of_products_is_current() {
     let mut page = String::new();
     write_page(&mut page).unwrap();
-    if ha_lab_test_support::is_updating() {
-        std::fs::write(FILE, &page).unwrap();
-    }
-    assert!(std::fs::read_to_string(FILE).unwrap_or_default() == page, "{COMMAND} brings docs/products.md up to date");
+    assert_current("products", "Products", "assets/products", &page);
 }

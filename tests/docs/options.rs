@@ -1,0 +1,192 @@
+//! Generates `docs/options.md` from the scenario's JSON Schema, which is generated from the types.
+
+use std::collections::BTreeSet;
+use std::fmt::{self, Write as _};
+
+use serde_json::Value;
+
+use crate::generated_page::assert_current;
+
+const INTRODUCTION: &str = "\
+These are all fields of a [scenario](scenario-format.md), under their JSON names. YAML and `--set` also take them \
+[without the suffix](scenario-format.md#other-fields): `\"timeout_us\": 1500000` is `timeout: 1.5s`. Times are shown \
+here with units, but JSON needs microseconds.
+
+The defaults are slowed down so you can watch. [Products](products.md) and \
+[a service's YAML keys](scenario-format.md#a-service) have their own.
+";
+
+/// The units of time, longest first, in microseconds.
+const UNITS: [(&str, i64); 6] =
+    [("d", 86_400_000_000), ("h", 3_600_000_000), ("m", 60_000_000), ("s", 1_000_000), ("ms", 1_000), ("us", 1)];
+
+/// The types that many fields share. Each has a top-level section at the end.
+const SHARED: [&str; 2] = ["Action", "Target"];
+
+fn entries(object: &Value) -> impl Iterator<Item = (&String, &Value)> {
+    object.as_object().into_iter().flatten()
+}
+
+fn items(array: &Value) -> impl Iterator<Item = &Value> {
+    array.as_array().into_iter().flatten()
+}
+
+fn description(schema: &Value) -> String {
+    schema["description"].as_str().unwrap_or_default().split_whitespace().collect::<Vec<_>>().join(" ")
+}
+
+fn has_type(schema: &Value, name: &str) -> bool {
+    schema["type"] == name
+        || items(&schema["type"]).any(|other| other == name)
+        || items(&schema["anyOf"]).any(|other| has_type(other, name))
+}
+
+/// Returns the name of the type that a field holds, also if it is optional or a list.
+fn type_name(field: &Value) -> Option<&str> {
+    let direct = field["$ref"].as_str().and_then(|to| to.strip_prefix("#/$defs/"));
+    direct.or_else(|| ["/anyOf/0", "/items"].iter().find_map(|inner| type_name(field.pointer(inner)?)))
+}
+
+/// Formats a value of the field `name`.
+fn literal(name: &str, value: &Value) -> String {
+    match (value, value.as_i64()) {
+        (_, Some(us)) if us != 0 && name.ends_with("_us") => {
+            let (unit, length) = UNITS.iter().find(|(_, length)| us % length == 0).unwrap();
+            format!("{}{unit}", us / length)
+        }
+        (Value::String(text), _) if !text.is_empty() => text.clone(),
+        _ => value.to_string(),
+    }
+}
+
+struct Page<'a> {
+    types: &'a Value,
+    /// The types that have a section, or will get one at the end.
+    listed: BTreeSet<&'a str>,
+    text: String,
+}
+
+impl<'a> Page<'a> {
+    fn resolve(&self, field: &'a Value) -> &'a Value {
+        type_name(field).map_or(field, |name| &self.types[name])
+    }
+
+    /// Returns the field's type, if that has fields or choices to list.
+    fn section_of(&self, field: &'a Value) -> Option<&'a str> {
+        type_name(field).filter(|name| ["properties", "oneOf"].iter().any(|key| self.types[name].get(key).is_some()))
+    }
+
+    /// Describes the values that a field takes.
+    fn values(&self, name: &str, field: &'a Value) -> String {
+        if let Some(item) = field.pointer("/prefixItems/0") {
+            return format!("2 × {}", self.values(name, item));
+        }
+        if let Some(item) = field.get("items") {
+            return format!("up to {} × {}", field["maxItems"], self.values(name, item));
+        }
+        if let Some(section) = self.section_of(field) {
+            return format!("[{section}](#{})", section.to_lowercase());
+        }
+        if type_name(field).is_some() {
+            return self.values(name, self.resolve(field));
+        }
+        match (field.get("maximum"), field.get("maxLength")) {
+            (Some(most), _) => format!("{}…{}", literal(name, &field["minimum"]), literal(name, most)),
+            (_, Some(most)) => format!("up to {most} characters"),
+            _ if has_type(field, "boolean") && has_type(field, "integer") => "number or boolean".into(),
+            _ if has_type(field, "boolean") => "boolean".into(),
+            _ if has_type(field, "object") => "mapping".into(),
+            _ => "text".into(),
+        }
+    }
+
+    /// Formats a default. Of an object, it keeps only what differs from the defaults of the object's own fields.
+    fn brief(&self, name: &str, field: &'a Value, value: &Value) -> String {
+        let Value::Object(object) = value else { return literal(name, value) };
+        let schema = self.resolve(field);
+        let differences = object.iter().filter_map(|(name, value)| {
+            let mut forms = std::iter::once(schema).chain(items(&schema["oneOf"]));
+            let field = forms.find_map(|form| form["properties"].get(name)).unwrap();
+            (field.get("default") != Some(value)).then(|| format!("{name}: {}", self.brief(name, field, value)))
+        });
+        format!("{{{}}}", differences.collect::<Vec<_>>().join(", "))
+    }
+
+    /// Returns a field's default, or `None` if the field is required.
+    fn default(&self, owner: &Value, name: &str, field: &'a Value) -> Option<String> {
+        if items(&owner["required"]).any(|required| required == name) {
+            return None;
+        }
+        if let Some(value) = field.get("default") {
+            return Some(format!("`{}`", self.brief(name, field, value)));
+        }
+        // The schema has no default for a field that is left out of the JSON while it is empty.
+        let empty = [("null", "null"), ("array", "[]"), ("boolean", "false"), ("integer", "0"), ("object", "{}")];
+        let fits = |kind| has_type(field, kind) || has_type(self.resolve(field), kind);
+        Some(format!("`{}`", empty.iter().find(|(kind, _)| fits(kind)).expect("a default").1))
+    }
+
+    fn write_fields(&mut self, schema: &'a Value) -> fmt::Result {
+        writeln!(self.text, "| field | default | values | meaning |\n| --- | --- | --- | --- |")?;
+        for (name, field) in entries(&schema["properties"]) {
+            let default = self.default(schema, name, field).unwrap_or_else(|| "required".into());
+            let values = self.values(name, field);
+            writeln!(self.text, "| `{name}` | {default} | {values} | {} |", description(field))?;
+        }
+        Ok(())
+    }
+
+    fn write_choice(&mut self, choice: &'a Value) -> fmt::Result {
+        let meaning = description(choice);
+        let Some((name, content)) = entries(&choice["properties"]).next() else {
+            return writeln!(self.text, "- `{}`: {meaning}", choice["const"].as_str().unwrap());
+        };
+        let (targets, others): (Vec<_>, Vec<_>) =
+            entries(&content["properties"]).partition(|(_, field)| field["$ref"] == "#/$defs/Target");
+        let mut takes: Vec<_> = targets.iter().map(|(name, _)| format!("[`{name}`](#target)")).collect();
+        takes.extend(self.section_of(content).map(|_| self.values(name, content)));
+        let takes = if takes.is_empty() { String::new() } else { format!(" ({})", takes.join(", ")) };
+        writeln!(self.text, "- `{name}`{takes}: {meaning}")?;
+        for (name, field) in others {
+            let default = self.default(content, name, field).map(|it| format!(", default {it}")).unwrap_or_default();
+            let values = self.values(name, field);
+            writeln!(self.text, "  - `{name}` ({values}{default}): {}", description(field))?;
+        }
+        Ok(())
+    }
+
+    /// Writes the section of a type that occurs at `path`, and those of the types in it.
+    fn write_type(&mut self, name: &str, path: &str) -> fmt::Result {
+        let schema = &self.types[name];
+        let level = if path.contains('.') { "###" } else { "##" };
+        let place = if path.is_empty() { String::new() } else { format!(" Example path: `{path}`.") };
+        writeln!(self.text, "\n{level} {name}\n\n{}{place}\n", description(schema))?;
+        if schema.get("properties").is_some() {
+            self.write_fields(schema)?;
+        }
+        items(&schema["oneOf"]).try_for_each(|choice| self.write_choice(choice))?;
+        self.write_inner_types(schema, &format!("{path}."))
+    }
+
+    fn write_inner_types(&mut self, schema: &'a Value, prefix: &str) -> fmt::Result {
+        let forms = std::iter::once(schema).chain(items(&schema["oneOf"]));
+        for (name, field) in forms.flat_map(|form| entries(&form["properties"])) {
+            if let Some(section) = self.section_of(field).filter(|section| self.listed.insert(section)) {
+                self.write_type(section, &format!("{prefix}{name}"))?;
+            }
+        }
+        Ok(())
+    }
+}
+
+#[test]
+fn the_page_of_options_is_current() -> fmt::Result {
+    let schema: Value = serde_json::from_str(include_str!("../../docs/scenario.schema.json")).unwrap();
+    let text = format!("{INTRODUCTION}\n## Top-level fields\n\n");
+    let mut page = Page { types: &schema["$defs"], listed: SHARED.into(), text };
+    page.write_fields(&schema)?;
+    page.write_inner_types(&schema, "")?;
+    SHARED.iter().try_for_each(|name| page.write_type(name, ""))?;
+    assert_current("options", "Options", "scenario.schema.json", &page.text);
+    Ok(())
+}
