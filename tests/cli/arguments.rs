@@ -57,9 +57,9 @@ fn the_help_lists_every_command_and_the_exit_statuses() {
 
 #[test]
 fn the_manual_lists_every_command() {
-    let manual = include_str!("../../docs/using.md");
+    let manual = include_str!("../../docs/commands.md");
     for command in COMMANDS {
-        assert!(manual.contains(&format!("| `halab {command}`")), "{command} is missing");
+        assert!(manual.contains(&format!("## halab {command}\n")), "{command} is missing");
     }
 }
 

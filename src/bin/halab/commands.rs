@@ -18,6 +18,8 @@ mod import;
 mod judge;
 mod link;
 mod list;
+#[cfg(test)]
+mod manual;
 mod mdbook;
 mod merge;
 mod predict;
