@@ -10,6 +10,7 @@ mod evaluate;
 mod events;
 mod faults;
 mod figures;
+mod guide;
 mod homework;
 mod import;
 mod languages;

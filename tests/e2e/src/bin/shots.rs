@@ -24,13 +24,6 @@ fn main() {
         println!("{}", before.with_file_name(name("*.png")).display());
         lab.close();
     }
-    // The pictures of the READMEs, in `docs/pictures`.
-    for language in ["en", "zh"] {
-        let lab = Lab::open_simple(&format!("?lang={language}&theme=light&scenario=crash&at=12.6s"), DESKTOP);
-        lab.get("ballots").wait();
-        println!("{}", lab.shot(&format!("lab-{language}")).display());
-        lab.close();
-    }
 }
 
 fn variants() -> impl Iterator<Item = (&'static str, &'static str, ha_lab_e2e::Size)> {

@@ -1,0 +1,126 @@
+//! Runs the code blocks of `docs/guide` as a reader would, and checks the labels that it names.
+//!
+//! Each page gets a folder with the example files that it links to.
+//!
+//! | block | check |
+//! | --- | --- |
+//! | `yaml`, `ha-lab`, and YAML inside `md` or `html` | it runs without a warning. A first line `# NAME` saves it |
+//! | `sh` | every command succeeds, unless a comment says `exit 1` |
+//! | `text`, `diff` | the commands before it have printed each line |
+
+use std::path::{Path, PathBuf};
+use std::process::Command;
+use std::{env, fs};
+
+use ha_lab_test_support::sampling::on_all_cores;
+use pulldown_cmark::{CodeBlockKind, Event, Parser, Tag};
+
+const GUIDE: &str = "docs/guide";
+
+fn files_below(path: &Path) -> Vec<PathBuf> {
+    if path.is_file() {
+        return vec![path.to_owned()];
+    }
+    path.read_dir().unwrap().flat_map(|entry| files_below(&entry.unwrap().path())).collect()
+}
+
+fn read(file: &Path) -> String {
+    fs::read_to_string(file).unwrap_or_else(|error| panic!("{}: {error}", file.display()))
+}
+
+/// Returns the language and the text of each fenced block.
+fn blocks(markdown: &str) -> Vec<(String, String)> {
+    let (mut blocks, mut events) = (Vec::new(), Parser::new(markdown));
+    while let Some(event) = events.next() {
+        let Event::Start(Tag::CodeBlock(CodeBlockKind::Fenced(info))) = event else { continue };
+        let mut code = String::new();
+        while let Some(Event::Text(text)) = events.next() {
+            code.push_str(&text);
+        }
+        blocks.push((info.split(' ').next().unwrap().to_owned(), code));
+    }
+    blocks
+}
+
+/// Runs a shell script, and returns its standard output and standard error.
+fn shell(folder: &Path, script: &str) -> [String; 2] {
+    let bin = Path::new(env!("CARGO_BIN_EXE_halab")).parent().unwrap();
+    let path = format!("{}:{}", bin.display(), env::var("PATH").unwrap());
+    let mut bash = Command::new("bash");
+    let output = bash.args(["-eo", "pipefail", "-c", script]).current_dir(folder).env("PATH", path).output().unwrap();
+    let printed = [output.stdout, output.stderr].map(|bytes| String::from_utf8(bytes).unwrap());
+    let expected = i32::from(script.contains("# exit 1"));
+    assert_eq!(output.status.code(), Some(expected), "in {}:\n{script}\n{}", folder.display(), printed.concat());
+    printed
+}
+
+fn run_scenario(folder: &Path, yaml: &str) {
+    let name = yaml.lines().next().and_then(|line| line.strip_prefix("# ")).unwrap_or("block.yaml");
+    fs::write(folder.join(name), yaml).unwrap();
+    let [_, warnings] = shell(folder, &format!("halab run {name}"));
+    assert_eq!(warnings, "", "{yaml}");
+}
+
+fn run_blocks(folder: &Path, markdown: &str) {
+    let words = |text: &str| text.split_whitespace().collect::<Vec<_>>().join(" ");
+    let mut printed = String::new();
+    for (language, code) in blocks(markdown) {
+        match language.as_str() {
+            "yaml" | "ha-lab" => run_scenario(folder, &code),
+            "md" => run_blocks(folder, &code),
+            "html" => {
+                let (_, script) = code.split_once("<script type=\"text/yaml\">").expect("a scenario");
+                run_scenario(folder, script.split("</script>").next().unwrap());
+            }
+            "sh" => printed = shell(folder, &code).concat(),
+            "text" | "diff" => {
+                let missing = code.lines().find(|line| !words(&printed).contains(&words(line)));
+                assert_eq!(missing, None, "in {}, the output is:\n{printed}", folder.display());
+            }
+            other => panic!("nothing checks a block of '{other}':\n{code}"),
+        }
+    }
+}
+
+#[test]
+fn every_block_of_the_guide_runs() {
+    on_all_cores(files_below(GUIDE.as_ref()), |page| {
+        let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join(&page);
+        let _ = fs::remove_dir_all(&folder);
+        fs::create_dir_all(&folder).unwrap();
+        let markdown = read(&page);
+        for event in Parser::new(&markdown) {
+            if let Event::Start(Tag::Link { dest_url, .. }) = event
+                && let Some(file) = dest_url.strip_prefix("../../").map(Path::new)
+            {
+                fs::copy(file, folder.join(file.file_name().unwrap())).unwrap();
+            }
+        }
+        run_blocks(&folder, &markdown);
+    });
+}
+
+#[test]
+fn both_languages_of_the_guide_have_the_same_sections_and_blocks() {
+    let outline = |page: &Path| -> Vec<Vec<String>> {
+        let languages = |section: &str| blocks(section).into_iter().map(|(language, _)| language).collect();
+        read(page).split("\n## ").map(languages).collect()
+    };
+    for page in files_below(GUIDE.as_ref()).iter().filter(|page| !page.to_string_lossy().contains(".zh-CN")) {
+        assert_eq!(outline(page), outline(&page.with_extension("zh-CN.md")), "{}", page.display());
+    }
+}
+
+/// The guide uses bold type only for labels, so this notices when one is renamed.
+#[test]
+fn every_label_in_the_guide_is_a_text_of_the_page() {
+    let sources = ["crates/text/src", "crates/drill/src/text"].iter().flat_map(|folder| files_below(folder.as_ref()));
+    let texts: String = sources.map(|file| read(&file)).collect();
+    let mut unknown = Vec::new();
+    for page in files_below(GUIDE.as_ref()) {
+        let markdown = read(&page);
+        let labels = markdown.split("**").skip(1).step_by(2).map(|label| label.trim_start_matches("+ "));
+        unknown.extend(labels.filter(|label| !texts.contains(&format!("\"{label}\""))).map(str::to_owned));
+    }
+    assert!(unknown.is_empty(), "the page has no such labels: {unknown:?}");
+}

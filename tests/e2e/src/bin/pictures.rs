@@ -1,0 +1,51 @@
+//! `./dev pictures`: follows the guide's steps, and saves its screenshots in `docs/pictures`.
+
+use std::fs;
+
+use ha_lab_e2e::lab::repository;
+use ha_lab_e2e::{Lab, Size};
+
+const WINDOW: Size = Size { width: 1200, height: 720 };
+
+/// A picture's name, the page's query, and the steps that lead to it.
+type Picture = (&'static str, &'static str, fn(&Lab));
+
+const PICTURES: [Picture; 7] = [
+    ("lab", "scenario=crash&at=12.6s", |lab| follow(lab, &[], "ballots")),
+    ("compare", "scenario=crash&at=22s", |lab| follow(lab, &["why-status", "why-what-if"], "to-difference")),
+    ("service", "at=3s", |lab| {
+        follow(lab, &["build-open", "template-0", "add-tier", "offer-nginx-keepalived"], "tier-open-apps");
+        follow(lab, &["add-database-0", "add-database-0"], "weak-spots");
+        lab.wait_until("the chart has some traffic", || lab.clock() > 10.0);
+        lab.pause();
+    }),
+    ("import", "at=3s", |lab| follow(lab, &["menu-open", "import-open", "import-example"], "finding-watch")),
+    ("drill", "drill=guided", |lab| follow(lab, &[], "drill-diagnose")),
+    ("lecture", "lesson=first-lecture&step=2", |lab| follow(lab, &["teach"], "lesson-next")),
+    ("editor", "scenario=crash&at=12s", |lab| {
+        lab.get("why-status").wait();
+        lab.browser.press(&["a"]);
+        lab.get("maker-send").wait();
+    }),
+];
+
+fn follow(lab: &Lab, clicks: &[&str], result: &str) {
+    for id in clicks {
+        lab.get(id).click();
+    }
+    lab.get(result).wait();
+}
+
+fn main() {
+    for (name, query, steps) in PICTURES {
+        for language in ["en", "zh"] {
+            let lab = Lab::open_simple(&format!("?lang={language}&theme=light&{query}"), WINDOW);
+            steps(&lab);
+            lab.browser.settle();
+            let file = repository().join(format!("docs/pictures/{name}-{language}.png"));
+            fs::write(&file, lab.browser.screenshot()).expect("the picture can be written");
+            println!("{}", file.display());
+            lab.close();
+        }
+    }
+}
