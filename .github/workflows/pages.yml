@@ -1,4 +1,4 @@
-# Publishes the lab on GitHub Pages. See docs/hosting.md.
+# Publishes the lab and its manual on GitHub Pages. See docs/hosting.md.
 name: Pages
 
 on:
@@ -14,7 +14,7 @@ concurrency:
 jobs:
   build:
     runs-on: ubuntu-latest
-    timeout-minutes: 45
+    timeout-minutes: 60
     permissions:
       contents: read
       pages: read
@@ -25,15 +25,15 @@ jobs:
       - id: pages
         uses: actions/configure-pages@v6
       - run: rustup update stable
-      - name: Build the page
-        run: ./dev build --address "$ADDRESS"
+      - name: Build the page and the manual
+        run: ./dev docs --address "$ADDRESS"
         env:
           ADDRESS: ${{ steps.pages.outputs.base_url }}
       - name: Add the lessons
-        run: if [ -d lessons ]; then cp -r lessons dist/; fi
+        run: if [ -d lessons ]; then cp -r lessons target/site/; fi
       - uses: actions/upload-pages-artifact@v5
         with:
-          path: dist
+          path: target/site
 
   deploy:
     needs: build

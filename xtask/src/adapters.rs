@@ -53,6 +53,7 @@ fn add_shared_files(package: &Path, manifest: &str, page: &str, options: &str) -
 pub fn check_javascript_types() -> Result<()> {
     program(tools::npm_project(&TYPESCRIPT)?.join("node_modules/.bin/tsc"))
         .args(["--allowJs", "--checkJs", "--noEmit", "--strict", "--target", "es2023", "assets/embed/ha-lab.js"])
+        .args(["docs/theme/manual.js", "docs/theme/lab/ha-lab.js"])
         .run()?;
     compile_javascript(&paths::output("types"))
 }

@@ -10,7 +10,7 @@ use crate::cmd::{Run as _, cmd, program};
 use crate::e2e::{self, Browser};
 use crate::page::{self, Variant};
 use crate::steps::{self, OnFailure, Step};
-use crate::{UsageError, adapters, files, paths, prove, size, system, tools};
+use crate::{UsageError, adapters, docs, files, paths, prove, size, system, tools};
 
 const STEPS: &[Step] = &[
     Step { name: "fmt", description: "formatting", run: format_check },
@@ -31,6 +31,7 @@ const STEPS: &[Step] = &[
         description: "golden traces (part of native)",
         run: || cargo_test("--test golden_traces").run(),
     },
+    Step { name: "manual", description: "the manual and its links", run: docs::check },
     Step { name: "tools", description: "tests of the build tools", run: tool_tests },
     Step { name: "e2e", description: "end-to-end tests in Chromium", run: || e2e::tests(Browser::Default, &[])?.run() },
 ];
@@ -47,6 +48,7 @@ const TEST: &[&str] = &[
     "licences",
     "compile",
     "size",
+    "manual",
     "native",
     "tools",
     "e2e",
@@ -139,7 +141,7 @@ fn clippy_wasm() -> Result<()> {
 
 /// Applies the rules in `.oxlintrc.json`.
 fn oxlint() -> Result<()> {
-    program(tools::npm_program("oxlint")?).args(["--deny-warnings", "assets", "adapters"]).run()
+    program(tools::npm_program("oxlint")?).args(["--deny-warnings", "assets", "adapters", "docs/theme"]).run()
 }
 
 fn actionlint() -> Result<()> {

@@ -1,6 +1,6 @@
 //! `e2e` and `shots`: run the programs of `tests/e2e` against the page in `dist/`.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use anyhow::{Result, ensure};
@@ -67,12 +67,17 @@ pub fn tests(browser: Browser, args: &[&str]) -> Result<Command> {
         tests.envs(system::fastest_chromium().map(|path| ("CHROME", path)));
     }
     tests.env("HALAB_AXE", tools::npm_package("axe-core")?.join("axe.min.js"));
-    // Naming a test enables the features of the dev-dependencies, so Cargo reuses what it compiled for the native tests.
-    cmd("cargo build --locked --profile checked --bin halab --test tidy").run()?;
-    let halab = paths::program(&paths::target().join("checked"), "halab");
+    let halab = halab()?;
     tests.env("HALAB_HOSTS", hosts::build(args, &halab)?).env("HALAB", halab);
     tests.env("HALAB_SINGLE", page::single_file()?);
     // See tools/browser/src/pace.rs.
     tests.env("HALAB_FRAME_MS", var("HALAB_FRAME_MS").unwrap_or_else(|| "70".into()));
     Ok(tests)
+}
+
+/// Builds `halab` as the native tests do, and returns its path.
+pub fn halab() -> Result<PathBuf> {
+    // Naming a test enables the features of the dev-dependencies, so Cargo reuses what it compiled for the native tests.
+    cmd("cargo build --locked --profile checked --bin halab --test tidy").run()?;
+    Ok(paths::program(&paths::target().join("checked"), "halab"))
 }

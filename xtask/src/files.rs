@@ -50,6 +50,18 @@ pub fn read_tree(directory: impl AsRef<Path>) -> Result<Tree> {
     Ok(tree)
 }
 
+/// Writes files below a directory. Creates the directories that they need.
+pub fn write_tree(directory: &Path, tree: &Tree) -> Result<()> {
+    for (name, bytes) in tree {
+        let path = directory.join(name);
+        path.parent()
+            .map_or(Ok(()), fs::create_dir_all)
+            .with_context(|| format!("cannot create {}", path.display()))?;
+        write(path, bytes)?;
+    }
+    Ok(())
+}
+
 /// Copies a file, or a directory recursively, to the path `to`. Creates the parent directories.
 pub fn copy(from: impl AsRef<Path>, to: impl AsRef<Path>) -> Result<()> {
     let (from, to) = (from.as_ref(), to.as_ref());

@@ -14,11 +14,18 @@ use crate::adapters::{self, PYTHON_GENERATORS};
 use crate::cmd::{Run as _, cmd, program};
 use crate::files::{self, TempDir};
 use crate::paths::{self, DIST};
-use crate::{system, tools};
+use crate::{docs, system, tools};
 
 /// The tests of the sites that have a copy of the lab's folder instead of an adapter. They are marked `#[ignore]`.
 const COPIED_FOLDER_TESTS: [&str; 3] =
     ["hosts::in_a_book_of_mdbook", "hosts::in_a_manual_of_sphinx", "hosts::in_a_talk_with_reveal_js"];
+
+/// The tests of our own site.
+const MANUAL_TESTS: [&str; 3] = [
+    "manual::the_lab_and_the_manual_link_to_each_other",
+    "manual::the_search_finds_english_and_chinese",
+    "manual::the_guide_runs_its_labs_on_a_phone",
+];
 
 /// Where `tests/hosts/blocks/pages/mistake.md` has its mistake.
 const MISTAKE: &str = "mistake.md:17: ";
@@ -70,6 +77,9 @@ pub fn build(args: &[&str], halab: &Path) -> Result<PathBuf> {
     files::recreate(&out)?;
     if runs_ignored(args) && COPIED_FOLDER_TESTS.iter().any(|test| may_run(test, args)) {
         build_with_copied_folders(&out)?;
+    }
+    if MANUAL_TESTS.iter().any(|test| may_run(test, args)) {
+        docs::assemble(Path::new(DIST), halab, &out.join("published/ha-lab"))?;
     }
     let sites: Vec<_> = SITES.iter().filter(|site| site.is_needed(args)).collect();
     if !sites.is_empty() {
@@ -186,7 +196,7 @@ impl Site {
 }
 
 /// Returns a `PATH` that has this `halab`, or none.
-fn search_path(halab: Option<&Path>) -> Result<OsString> {
+pub fn search_path(halab: Option<&Path>) -> Result<OsString> {
     let others = paths::search_path().into_iter().filter(|directory| !paths::program(directory, "halab").exists());
     Ok(env::join_paths(halab.and_then(Path::parent).map(Path::to_owned).into_iter().chain(others))?)
 }
@@ -197,7 +207,9 @@ mod tests {
 
     #[test]
     fn the_tests_of_the_sites_exist() -> Result<()> {
-        for test in SITES.iter().map(Site::test).chain(COPIED_FOLDER_TESTS.map(str::to_owned)) {
+        for test in
+            SITES.iter().map(Site::test).chain(COPIED_FOLDER_TESTS.into_iter().chain(MANUAL_TESTS).map(str::to_owned))
+        {
             let (module, name) = test.split_once("::").expect("a module");
             let source = files::read_text(paths::root().join(format!("tests/e2e/tests/page/{module}.rs")))?;
             assert!(source.contains(&format!("fn {name}(")), "{test}");

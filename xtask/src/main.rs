@@ -10,6 +10,7 @@ mod adapters;
 mod bench;
 mod checks;
 mod cmd;
+mod docs;
 mod e2e;
 mod fidelity;
 mod files;
@@ -44,6 +45,9 @@ const USAGE: &str = "\
 ./dev test [STEP...]     the checks for every change, as in CI, or only the named steps ('./dev test --list' lists them)
 ./dev build [--address URL]
                          build the page into dist/; link previews need the address that it will have
+./dev docs [--address URL]
+                         build the site to publish, which is the page and the manual, into target/site/
+./dev pictures           redraw the pictures of the manual and the READMEs
 ./dev single-file        build the page as one HTML file that runs from disk, into target/single/
 ./dev package            build a release: an archive, the branch 'release', an npm package, a wheel and a SCORM package
 ./dev lint               formatting, clippy, type checks for Windows and macOS, JavaScript, Python, licences, code style
@@ -92,9 +96,11 @@ fn run(args: &[&str]) -> Result<()> {
         ["build", args @ ..] => {
             let address = preview::address(args)?;
             page::build()?;
-            address.as_deref().map_or(Ok(()), preview::set_address)?;
+            address.map_or(Ok(()), |address| preview::set_address(paths::DIST.as_ref(), &address))?;
             size::report()
         }
+        ["docs", args @ ..] => docs::run(args),
+        ["pictures", ..] => docs::pictures(),
         ["single-file", ..] => {
             page::build()?;
             let file = page::single_file()?;

@@ -2,7 +2,7 @@
 //!
 //! A release is the sources with the built page inside, as an archive and as the git branch `release`, and the page
 //! alone, as one file, as a SCORM package, and with the adapters as an npm package and a wheel. The archive, the branch, the npm
-//! package and the wheel are test-installed.
+//! package and the wheel are test-installed. The site, which is the page with the manual, is a zip archive.
 
 use std::io::{BufRead as _, BufReader};
 use std::path::Path;
@@ -13,7 +13,7 @@ use anyhow::{Context as _, Result, ensure};
 use crate::cmd::{Run as _, cmd, program};
 use crate::files::{self, TempDir, Tree};
 use crate::paths::{self, DIST};
-use crate::{adapters, hosts, page, scorm, system};
+use crate::{adapters, docs, e2e, hosts, page, scorm, system};
 
 const VERSION: &str = env!("CARGO_PKG_VERSION");
 const NAME: &str = concat!("ha-lab-", env!("CARGO_PKG_VERSION"));
@@ -40,8 +40,17 @@ pub fn build_and_test() -> Result<()> {
     let single_file = page::single_file()?;
     files::copy(&single_file, out.join(format!("{NAME}.html")))?;
     scorm::package(&single_file, &out.join(format!("{NAME}-scorm.zip")))?;
+    package_site(&out)?;
     adapters::npm_package(&out)?;
     test_installations(&out, &adapters::wheel(&out)?)
+}
+
+fn package_site(out: &Path) -> Result<()> {
+    system::require_python()?;
+    let temp = TempDir::new("site")?;
+    let site = temp.0.join(format!("{NAME}-site"));
+    docs::assemble(Path::new(DIST), &e2e::halab()?, &site)?;
+    cmd("python3 -m zipfile -c").arg(out.join(format!("{NAME}-site.zip"))).arg(site).run()
 }
 
 fn package_sources(out: &Path) -> Result<()> {

@@ -4,7 +4,6 @@ use std::path::Path;
 
 use anyhow::{Result, bail, ensure};
 
-use crate::paths::DIST;
 use crate::{UsageError, files};
 
 /// The start of the tag in `index.html` that names the picture.
@@ -27,9 +26,9 @@ pub fn address(args: &[&str]) -> Result<Option<String>> {
     }
 }
 
-/// Writes the address into the page in `dist/`.
-pub fn set_address(address: &str) -> Result<()> {
-    let index = Path::new(DIST).join("index.html");
+/// Writes the address into the page in `folder`.
+pub fn set_address(folder: &Path, address: &str) -> Result<()> {
+    let index = folder.join("index.html");
     files::write(&index, with_address(&files::read_text(&index)?, address)?)
 }
 

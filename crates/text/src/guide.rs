@@ -9,6 +9,8 @@ texts! {
     /// The fixed texts of the guide.
     GuideTexts;
 
+    manual: "Manual", "使用手册";
+
     // The glossary.
     words: "Glossary", "术语表";
     words_explain: "What the terms on this page mean, and what real systems call them.", "页面上各术语的含义，以及它们在真实系统中的叫法。";

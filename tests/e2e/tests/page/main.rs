@@ -30,6 +30,7 @@ mod lessons;
 mod links;
 mod loading;
 mod machines;
+mod manual;
 mod offline;
 mod own_systems;
 mod partition;

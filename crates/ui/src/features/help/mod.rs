@@ -6,8 +6,8 @@ use yew::{Callback, Html, html};
 
 use crate::core::{Dialog, Effect, Feature, Lab, Link, Slot, Slots};
 use crate::widgets::button::Button;
-use crate::widgets::dialog;
 use crate::widgets::icons::Icon;
+use crate::widgets::{dialog, manual};
 
 #[derive(Default)]
 pub struct Help;
@@ -66,7 +66,7 @@ fn help(lab: &Lab, effects: &Callback<Effect>) -> Html {
             <p>{ t.help_time }</p>
             <p class="fine">{ t.mtbf_note }</p>
             <p>{ Button { test_id: "words-open".into(), icon: Some(Icon::Book), text: w.words, title: w.words_explain, ..Button::default() }
-                .html(effects, Effect::Open(Dialog::Glossary)) }</p>
+                .html(effects, Effect::Open(Dialog::Glossary)) }{ " " }{ manual::link(lab.lang()) }</p>
             <h3 class="section">{ t.keys }</h3>
             <dl class="help">
                 { for KEYS.iter().map(|(keys, description)| html! {

@@ -12,6 +12,7 @@ use yew::{Callback, Html, KeyboardEvent, html};
 use crate::browser;
 use crate::core::{Dialog, Effect, Event, Feature, Lab, Link, Menu, Slot, Slots};
 use crate::widgets::button::{Button, on};
+use crate::widgets::manual;
 use crate::widgets::styles::Styles;
 
 const STYLES: &str = include_str!("../../../../../assets/styles/menu.css");
@@ -80,6 +81,7 @@ fn main_items(lab: &Lab, effects: &Callback<Effect>, slots: Slots) -> Html {
             <hr />
             { item("words-open", lab.lang().guide().words, Effect::Open(Dialog::Glossary)) }
             { item("theme", if lab.env().dark { t.to_light } else { t.to_dark }, Effect::ToggleTheme) }
+            { manual::link(lab.lang()) }
             { item("help", t.help, Effect::Open(Dialog::Help)) }
         </>
     }
