@@ -209,3 +209,12 @@ fn a_protection_that_was_switched_off_is_suggested_and_one_that_was_switched_on_
     let changed = played(suggestion("  - 2s: set app.shed_after=off\n").unwrap().alternative.scenario, 3);
     assert!(changed.world().config().service.as_ref().unwrap().app.worker.shed_after_us.is_some());
 }
+
+#[test]
+fn too_few_servers_after_scaling_down_are_an_overload_and_not_a_retry_storm() {
+    let yaml = "scenario: traffic-spike\nclients: {attempts: 3}\nload: 60/s\nevents: [5s: set app.nodes=1]";
+    let player = played(ha_lab_engine::scenario::read(yaml).unwrap(), 20);
+    let diagnosis = Diagnosis::of(&player, None).expect("an outage");
+    assert_eq!(diagnosis.waits[0].0, Wait::Overload);
+    assert_eq!(diagnosis.settings(&player, Lang::En)[0].pointer, "/service/app/nodes");
+}

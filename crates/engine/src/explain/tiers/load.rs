@@ -22,23 +22,34 @@ const COMMON_ONE_IN: u64 = 50;
 struct Traffic<'a> {
     world: &'a World<Ha>,
     counts: &'a TierCounts,
-    /// The running app servers.
+    /// The app servers that are in use.
     apps: Vec<MachineId>,
 }
 
 pub(super) fn conditions(world: &World<Ha>, counts: &TierCounts) -> Vec<Condition> {
-    let mut apps = world.config().layout.machines_of(Tier::Apps);
-    apps.retain(|id| running(world, *id).is_some());
-    let traffic = Traffic { world, counts, apps };
+    let traffic = Traffic { world, counts, apps: apps_in_use(world) };
     let mut found: Vec<_> = traffic.overload().into_iter().collect();
     found.extend(traffic.dependency_fails().then_some(Condition::DependencyFails));
     found.extend(traffic.protection());
     found
 }
 
-/// Whether more requests wait at the running app servers than those have workers.
+/// Returns the running app servers, without those that their load balancers have drained.
+fn apps_in_use(world: &World<Ha>) -> Vec<MachineId> {
+    let is_drained = |app: MachineId| {
+        let balancers = world.machines().filter_map(|(id, _)| running(world, id)?.balancer());
+        let backends = balancers.flat_map(|balancer| balancer.nodes().iter().zip(balancer.backends()));
+        let mut own = backends.filter(|(node, _)| **node == app).peekable();
+        own.peek().is_some() && own.all(|(_, backend)| backend.draining)
+    };
+    let mut apps = world.config().layout.machines_of(Tier::Apps);
+    apps.retain(|id| running(world, *id).is_some() && !is_drained(*id));
+    apps
+}
+
+/// Whether more requests wait at the app servers in use than those have workers.
 pub(in crate::explain) fn has_queues(world: &World<Ha>) -> bool {
-    let apps = world.config().layout.machines_of(Tier::Apps);
+    let apps = apps_in_use(world);
     let workers = || apps.iter().filter_map(|id| running(world, *id)?.worker());
     workers().map(|worker| i32::from(worker.queued()) - i32::from(worker.options().servers)).sum::<i32>() > 0
 }
