@@ -43,6 +43,11 @@ struct Form<'a> {
     link: &'a Callback<Msg>,
 }
 
+/// Returns a field's key in a list. The switch of an optional number has the same pointer and label as the number.
+pub fn key(field: &Field) -> String {
+    format!("{}{}{}", field.pointer, field.label.name, matches!(field.control, Control::Number { .. }))
+}
+
 /// Renders all fields of a page.
 pub fn view(
     lab: &Lab,
@@ -200,7 +205,7 @@ impl Form<'_> {
             html! { <label class="label" for={id.clone()}>{ terms(self.lab, field.label.name) }</label> }
         };
         html! {
-            <div class={class_list(&class)} key={format!("{}{}", field.pointer, field.label.name)}>
+            <div class={class_list(&class)} key={key(field)}>
                 { name }
                 <p class="explain">
                     { field.label.explain }

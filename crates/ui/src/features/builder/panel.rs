@@ -102,7 +102,7 @@ impl Panel {
                 .cloned()
                 .collect();
             html! {
-                <div key={format!("{}{}", field.pointer, field.label.name)} title={field.label.explain}>
+                <div key={fields::key(field)} title={field.label.explain}>
                     { fields::view(lab, std::slice::from_ref(field), (self.draft.document(), &own), None, &on_field) }
                 </div>
             }
