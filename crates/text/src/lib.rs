@@ -102,6 +102,8 @@ mod labels;
 #[doc(hidden)]
 pub mod legend;
 pub mod lesson;
+#[doc(hidden)]
+pub mod lesson_editor;
 pub mod lesson_gap;
 pub mod lesson_link;
 mod lesson_texts;
@@ -175,7 +177,10 @@ pub use lesson_texts::{
 };
 #[doc(hidden)]
 pub use lesson_texts::{chapter_time, core_path, optional_steps, running_for};
-pub use mark::{breaker_mark, fault_mark, promotion_mark, recovery_mark, traffic_mark, vip_mark, zone_mark};
+pub use mark::{
+    breaker_mark, expiry_mark, fault_mark, promotion_mark, recovery_mark, short_fault_mark, traffic_mark, vip_mark,
+    zone_mark,
+};
 pub use message::{kind, message, message_between, timer, timer_among};
 pub use mistake::{mistake, mistake_with_line, read_error};
 pub use names::Names;

@@ -27,6 +27,12 @@ pub fn breaker_mark(lang: Lang, is_open: bool) -> &'static str {
     if is_open { words!(lang, "Breaker open", "熔断") } else { words!(lang, "Breaker closed", "熔断恢复") }
 }
 
+/// Returns the label of the expiry of a cache's preloaded entries, and its short form.
+#[doc(hidden)]
+pub fn expiry_mark(lang: Lang) -> [&'static str; 2] {
+    [words!(lang, "Cache expired", "缓存过期"), words!(lang, "expired", "过期")]
+}
+
 /// Returns the label of the ingress's moving traffic.
 pub fn traffic_mark(lang: Lang) -> &'static str {
     words!(lang, "Traffic moved", "切换流量")
@@ -96,5 +102,18 @@ pub fn fault_mark(lang: Lang, origin: Origin, fault: &Fault<Ha>, name: &str) -> 
         Fault::Command(_, Command::FireTimer(_)) => say!(lang, "{name}: timer fired", "{name} 定时器触发"),
         _ if impact == Impact::Harm => say!(lang, "{name} faulty", "{name} 异常"),
         _ => words!(lang, "Operator command", "运维操作").into(),
+    }
+}
+
+/// Returns one word for a fault, repair or command that concerns no particular machine.
+#[doc(hidden)]
+pub fn short_fault_mark(lang: Lang, fault: &Fault<Ha>) -> &'static str {
+    match (fault, Impact::of(fault)) {
+        (Fault::Command(_, Command::Load(_)), _) => words!(lang, "load", "负载"),
+        (Fault::Command(_, Command::Set(..)), _) => words!(lang, "setting", "设置"),
+        (_, Impact::Repair) => words!(lang, "repair", "恢复"),
+        (Fault::Cut(..) | Fault::CutBetween(..) | Fault::Partition(_), _) => words!(lang, "cut", "断开"),
+        (_, Impact::Harm) => words!(lang, "fault", "故障"),
+        _ => words!(lang, "command", "操作"),
     }
 }

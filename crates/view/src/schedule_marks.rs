@@ -29,6 +29,12 @@ impl<'a> ScheduleMark<'a> {
     }
 }
 
+/// Returns the least width of a mark, as a fraction of the timeline's width.
+#[doc(hidden)]
+pub fn min_mark_width(is_narrow: bool) -> f64 {
+    if is_narrow { 0.12 } else { 0.045 }
+}
+
 /// Returns the marks for the upcoming entries. Each is at least `min_width` wide, as a fraction of the timeline's width.
 pub fn schedule_marks(upcoming: &[ScheduleEntry], scale: Scale, min_width: f64) -> Vec<ScheduleMark<'_>> {
     let share_of = |entry: &ScheduleEntry| scale.share(entry.at).min(1.0 - min_width);

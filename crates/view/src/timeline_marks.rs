@@ -2,17 +2,19 @@
 
 mod service;
 
-use ha_lab_engine::player::RecordedEvent;
+use ha_lab_engine::player::{Player, RecordedEvent};
 use ha_lab_engine::scenario::ScheduleEntry;
 use ha_lab_sim::{Event, Fault, MachineId, Origin, SimTime};
 use ha_lab_systems::ha::action::{ANY, Row};
 use ha_lab_systems::ha::inspect::short_name;
 use ha_lab_systems::ha::message::Command;
 use ha_lab_systems::ha::note::Note;
+use ha_lab_systems::ha::protection::BreakerState;
+use ha_lab_systems::ha::service::CacheStart;
 use ha_lab_systems::ha::{DefaultName, Ha, Impact, Layout, about};
 use ha_lab_text::{
-    Lang, Names, action_label, breaker_mark, fault_mark, promotion_mark, recovery_mark, traffic_mark, vip_mark,
-    zone_mark,
+    Lang, Names, action_label, breaker_mark, expiry_mark, fault_mark, promotion_mark, recovery_mark, short_fault_mark,
+    tiers, traffic_mark, vip_mark, zone_mark,
 };
 
 use crate::schedule_marks::list_names;
@@ -51,6 +53,8 @@ enum What {
     Vip,
     /// The first circuit breaker opened (`true`), or the last one closed.
     Breaker(bool),
+    /// The entries with which the cache started expired together.
+    Expiry,
 }
 
 /// An event that gets a mark.
@@ -67,7 +71,7 @@ struct Marked {
 pub struct TimelineMark {
     /// The event's time.
     pub at: SimTime,
-    /// The event's index in the trace, or `None` if it is scheduled and hasn't been simulated yet.
+    /// The event's index in the trace, or `None` for a cache's expiry, or an action that hasn't been simulated yet.
     pub order: Option<u64>,
     /// What it stands for.
     pub kind: MarkKind,
@@ -87,6 +91,7 @@ impl TimelineMark {
             What::Breaker(true) => MarkKind::Breaker,
             What::Breaker(false) | What::Recovery => MarkKind::Repair,
             What::Command(_) => MarkKind::Order,
+            What::Expiry => MarkKind::Fault,
             What::Fault(_, fault) => match (Impact::of(&fault), fault) {
                 (Impact::Repair, _) => MarkKind::Repair,
                 (Impact::Order, _) => MarkKind::Order,
@@ -98,7 +103,7 @@ impl TimelineMark {
         Self { at, order, kind, what, names, machines: 0, zone: None }
     }
 
-    /// Returns the label in words, and its short form, which only names the machines.
+    /// Returns the label in words, and its short form: the machines' names, or without any, the kind of event.
     pub fn labels(&self, lang: Lang) -> [String; 2] {
         if let Some(labels) = &self.zone {
             return labels.clone();
@@ -109,10 +114,33 @@ impl TimelineMark {
             What::Promotion => promotion_mark(lang, &names),
             What::Recovery => recovery_mark(lang, &names),
             What::Command(name) => (*name).to_owned(),
+            What::Expiry => return expiry_mark(lang).map(str::to_owned),
             What::Vip => vip_mark(lang, &names),
             What::Breaker(is_open) => breaker_mark(lang, *is_open).to_owned(),
         };
-        [words, names]
+        let short = match &self.what {
+            _ if !names.is_empty() => names,
+            What::Fault(_, fault) => short_fault_mark(lang, fault).to_owned(),
+            What::Breaker(true) => tiers::breaker_state(lang, BreakerState::Open).to_owned(),
+            What::Breaker(false) => tiers::breaker_state(lang, BreakerState::Closed).to_owned(),
+            _ => words.clone(),
+        };
+        [words, short]
+    }
+}
+
+/// Adds the mark at which a preloaded cache expires all at once, if the run has got there with its cache nodes untouched.
+///
+/// An entry expires without an event, so the time comes from the TTL.
+#[doc(hidden)]
+pub fn add_cache_expiry(marks: &mut Vec<TimelineMark>, player: &Player) {
+    let Some(cache) = player.scenario().service.as_ref().and_then(|service| service.cache) else { return };
+    let at = SimTime::from_us(cache.ttl_us);
+    let index = marks.partition_point(|mark| mark.at <= at);
+    let is_touched = |node: &MachineId| marks[..index].iter().any(|mark| mark.machines & (1 << node.index()) != 0);
+    let expires_together = cache.start == CacheStart::Preloaded && cache.ttl_jitter_permille == 0;
+    if expires_together && at <= player.explored() && !player.run().layout().service.caches.iter().any(is_touched) {
+        marks.insert(index, TimelineMark::new(at, None, What::Expiry, Vec::new()));
     }
 }
 
@@ -242,5 +270,29 @@ impl<'a> MarkWriter<'a> {
             None => What::Command(action_label(self.lang, &entry.action).name),
         };
         TimelineMark::new(entry.at, None, what, names)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn labels(yaml: &str, seconds: u64) -> Vec<[String; 2]> {
+        let mut player = Player::new(ha_lab_engine::scenario::read(yaml).unwrap());
+        player.seek(SimTime::from_us(seconds * 1_000_000));
+        let names = Names::of(player.world().config());
+        let writer = MarkWriter::new(Lang::En, &names, player.run().layout());
+        let mut marks = writer.marks(player.story().iter(), SimTime::ZERO, std::iter::empty());
+        add_cache_expiry(&mut marks, &player);
+        marks.iter().map(|mark| mark.labels(Lang::En)).collect()
+    }
+
+    #[test]
+    fn an_expiry_is_marked_once_it_has_happened_and_every_mark_has_a_short_label() {
+        let (load, expiry) = (["Load changed", "load"], ["Cache expired", "expired"]);
+        assert_eq!(labels("scenario: cache-stampede", 9), [load]);
+        assert_eq!(labels("scenario: cache-stampede", 11), [load, expiry]);
+        let killed = labels("scenario: cache-stampede\nevents: [5s: kill cache-1]", 11);
+        assert_eq!(killed, [["cache-1 crashed", "cache-1"]]);
     }
 }

@@ -6,7 +6,7 @@ use std::rc::Rc;
 use ha_lab_engine::scenario::ScheduleEntry;
 use ha_lab_text::action_among;
 use ha_lab_text::by_hand::{and_more, scheduled_at};
-use ha_lab_view::schedule_marks::{ScheduleMark, schedule_marks};
+use ha_lab_view::schedule_marks::{ScheduleMark, min_mark_width, schedule_marks};
 use ha_lab_view::{Impact, fixed};
 use wasm_bindgen::JsCast as _;
 use web_sys::{Element, KeyboardEvent, PointerEvent};
@@ -88,11 +88,7 @@ impl Feature for Schedule {
 
     fn view(&self, slot: Slot, lab: &Lab, link: &Link<Msg>, _: Slots) -> Option<Html> {
         let (Slot::TimelineMarks(scale), false) = (slot, lab.hides_schedule()) else { return None };
-        let marks = schedule_marks(
-            lab.player().run().schedule().upcoming(),
-            scale,
-            if lab.env().narrow { 0.12 } else { 0.045 },
-        );
+        let marks = schedule_marks(lab.player().run().schedule().upcoming(), scale, min_mark_width(lab.env().narrow));
         (!marks.is_empty()).then(|| {
             html! { <><Styles css={STYLES} /><>{ for marks.iter().map(|mark| self.mark(lab, mark, link)) }</></> }
         })
@@ -144,6 +140,7 @@ impl Schedule {
             ("scheduled", true),
             ("fault", impact == Impact::Harm),
             ("cancelled", main.is_cancelled),
+            ("unexplored", mark.entries[0].at > lab.player().explored()),
             ("beyond", mark.is_beyond),
             ("open", is_open),
         ]);

@@ -2,7 +2,8 @@
 
 use ha_lab_engine::scenario::ScheduleEntry;
 use ha_lab_sim::SimTime;
-use ha_lab_view::timeline_marks::{MarkKind, MarkWriter, TimelineMark};
+use ha_lab_view::schedule_marks::min_mark_width;
+use ha_lab_view::timeline_marks::{MarkKind, MarkWriter, TimelineMark, add_cache_expiry};
 use ha_lab_view::{Scale, embed, place_labels};
 use yew::{Html, html};
 
@@ -33,11 +34,13 @@ fn marks(lab: &Lab, scale: Scale) -> Vec<TimelineMark> {
         lab.is_small_frame() && !entry.is_cancelled && entry.at > player.explored() && entry.at.us() <= scale.end_us
     };
     let writer = MarkWriter::new(lab.lang(), lab.names(), player.furthest_layout());
-    writer.marks(
+    let mut marks = writer.marks(
         player.story().iter().chain(player.story_ahead()),
         setup_ends,
         player.run().schedule().upcoming().iter().filter(is_ahead),
-    )
+    );
+    add_cache_expiry(&mut marks, player);
+    marks
 }
 
 /// Returns a mark's class and icon.
@@ -58,6 +61,13 @@ fn label_width(text: &str) -> f64 {
     22.0 + text.chars().map(|letter| if letter.is_ascii() { 7.4 } else { 12.5 }).sum::<f64>()
 }
 
+/// Returns the share of the timeline's width that the buttons of scheduled actions leave for the labels.
+fn share_for_labels(lab: &Lab, scale: Scale) -> f64 {
+    let next = lab.player().run().schedule().upcoming().iter().find(|entry| entry.at > lab.player().explored());
+    next.filter(|_| !lab.hides_schedule() && !lab.is_small_frame())
+        .map_or(1.0, |entry| scale.share(entry.at).min(1.0 - min_mark_width(lab.env().narrow)))
+}
+
 /// Renders the marks of one run, and returns their click targets.
 pub fn view(lab: &Lab, Axis { scale, width, .. }: Axis) -> (Html, Vec<ClickTarget>) {
     let marks = marks(lab, scale);
@@ -65,7 +75,7 @@ pub fn view(lab: &Lab, Axis { scale, width, .. }: Axis) -> (Html, Vec<ClickTarge
     let x = |mark: &TimelineMark| scale.share(mark.at) * width;
     let sizes =
         marks.iter().zip(&texts).map(|(mark, [words, names])| (x(mark), [label_width(words), label_width(names)]));
-    let places = place_labels(&sizes.collect::<Vec<_>>(), width);
+    let places = place_labels(&sizes.collect::<Vec<_>>(), share_for_labels(lab, scale) * width);
     let targets = marks.iter().zip(&places).filter_map(|(mark, place)| {
         let (left, right) = place.map_or((x(mark), x(mark)), |place| place.span);
         Some(ClickTarget {
@@ -77,11 +87,12 @@ pub fn view(lab: &Lab, Axis { scale, width, .. }: Axis) -> (Html, Vec<ClickTarge
     let targets = targets.collect();
     let marks = marks.iter().zip(texts).zip(places).map(|((mark, [words, names]), place)| {
         let is_before = place.is_some_and(|place| place.is_before);
-        let ((class, icon), is_ahead) = (look(mark.kind), mark.order.is_none());
+        let ((class, icon), is_ahead) = (look(mark.kind), mark.at > lab.player().explored());
         let class = class_list(&[("mark", true), (class, true), ("bare", place.is_none()), ("before", is_before), ("ahead", is_ahead)]);
         html! {
-            <span {class} style={format!("left:{}", percent(scale.share(mark.at)))}>
+            <span {class} title={words.clone()} style={format!("left:{}", percent(scale.share(mark.at)))}>
                 if let Some(place) = place { <span>{ icon.sized(11) }{ if place.is_short { names } else { words } }</span> }
+                else { { icon.sized(11) } }
             </span>
         }
     });
