@@ -37,7 +37,7 @@ texts! {
     service_down: "service down", "服务进程退出";
     breaker_open: "breaker open", "已熔断";
     breaker_half_open: "breaker half-open", "熔断器半开";
-    queue_full: "queue full", "队列已满";
+    queue_full: "queue overflow", "队列溢出";
     read_only: "read-only", "只读模式";
     out_of_rotation: "out of rotation", "已摘除";
     drained: "drained", "已摘流";

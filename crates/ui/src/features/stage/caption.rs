@@ -15,7 +15,7 @@ pub fn view(lab: &Lab, effects: &Callback<Effect>) -> Html {
     let description = localized(lab.lang(), &lab.player().scenario().story);
     let is_introduction = lab.is_default_scenario() || description.is_empty();
     let is_blank = description.is_empty() && lab.player().world().config().layout.data.len() == 1;
-    let introduction = if is_blank {
+    let introduction = if is_blank && !lab.player().scenario().is_service() {
         text!(lab.lang(), hint_add)
     } else if lab.player().scenario().network.geography.is_some() {
         text!(lab.lang(), tagline_service)

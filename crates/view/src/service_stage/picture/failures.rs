@@ -48,6 +48,11 @@ impl Source<'_> {
             let why = match (rejected[machine.index()], failed[machine.index()], precise) {
                 // The card has the breaker's state, which may be half-open by now.
                 (Some(Failure::BreakerOpen), ..) => return None,
+                // "Full" would contradict the queue's length, which drops whenever a worker takes a request.
+                (Some(Failure::QueueFull), ..)
+                | (None, None | Some((_, Failure::ErrorResponse)), Some(gist::Failure::QueueFull)) => {
+                    return Some(self.lang.service_stage().queue_full.to_owned());
+                }
                 (Some(why), ..) => return Some(tiers::failure(self.lang, why).to_owned()),
                 (_, Some((from, Failure::TimedOut)), _) if self.is_cut(from, machine) => {
                     return Some(self.lang.service_stage().unreachable.to_owned());

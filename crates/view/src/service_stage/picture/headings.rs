@@ -68,7 +68,7 @@ impl Source<'_> {
         });
         let ended = calls.served + calls.misses + calls.failed;
         let mut metrics = Vec::new();
-        if calls.sent + ended > 0 {
+        if calls.sent + ended > 0 && !self.player.scenario().view.plain {
             let with_retries =
                 (column.tier == Tier::Clients).then(|| crate::rates::with_retries(self.player)).flatten();
             metrics.push(with_retries.map_or_else(|| say::calls(lang, rate), |rate| rates::with_retries(lang, rate)));
@@ -79,7 +79,11 @@ impl Source<'_> {
         }
         let settings = if column.is_failover { self.failover_settings() } else { self.settings(column.tier) };
         let is_too_long = !column.is_failover && !fits(title, rect.w, bold);
-        let title = self.label(if is_too_long { tiers::tier(lang, column.tier) } else { title }, rect.w, bold);
+        let short = match (column.tier, column.machines.first()) {
+            (Tier::Ingress, Some(ingress)) => self.names.heading(lang, *ingress),
+            (tier, _) => tiers::tier(lang, tier).to_owned(),
+        };
+        let title = self.label(if is_too_long { &short } else { title }, rect.w, bold);
         let beside = |used: f64| if rect.h <= BUTTON { rect.w - 28.0 - used } else { rect.w };
         let metrics = self.list(&metrics, beside(title.width(true)), small);
         let subtitle = self.list(&settings, beside(title.width(true) + metrics.width(false)), small);

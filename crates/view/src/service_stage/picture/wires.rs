@@ -112,7 +112,7 @@ impl Source<'_> {
             let damage = self.damage(link);
             let handle = damage.filter(|_| !is_partitioned).map(|_| link.handle);
             let is_drawn = match usual {
-                WireState::Idle => are_few_idle && is_local(link),
+                WireState::Idle => are_few_idle && is_local(link) && !self.ends_at_stopped_node(link),
                 // The line between two zones shows that these are cut.
                 WireState::Peers if damage.is_some() && is_partitioned && !is_local(link) => is_leaders(link),
                 WireState::Peers => are_few_peers || is_leaders(link),
@@ -124,7 +124,9 @@ impl Source<'_> {
                 WireState::Cut | WireState::BreakerOpen => with_gap(&link.path, self.service.router.middle(&link.path)),
                 _ => link.path.d.clone(),
             };
-            let width = if matches!(usual, WireState::Idle | WireState::Peers) {
+            // Callers that search for the master try every standby. At full width, those links would hide each other.
+            let is_search = *usual == WireState::Failing && self.ends_at_standby(link);
+            let width = if is_search || matches!(usual, WireState::Idle | WireState::Peers) {
                 1.3
             } else {
                 1.8 + (*sent as f64).sqrt() / 2.6
@@ -137,6 +139,15 @@ impl Source<'_> {
             2 * traffic[wire.link].0 as u8 + u8::from(wire.state != WireState::Cut)
         });
         wires
+    }
+
+    fn ends_at_stopped_node(&self, link: &Link) -> bool {
+        link.pairs.iter().all(|(_, to)| matches!(self.part(*to), Part::Data(_)) && self.process(*to).is_none())
+    }
+
+    fn ends_at_standby(&self, link: &Link) -> bool {
+        let is_standby = |node: &Node| node.data_nodes().next().is_some() && node.masters().is_none();
+        link.pairs.iter().all(|(_, to)| self.process(*to).is_some_and(is_standby))
     }
 
     fn damage(&self, link: &Link) -> Option<WireState> {
