@@ -61,7 +61,8 @@ pub fn fit_stage(
         let may_shrink = height > 0.0 && scale < 1.0 + STEP / 2.0;
         let stage = StageLayout::build(layout, router, (width / scale, height / scale), options, may_shrink);
         if height <= 0.0 && options.simple && stage.height > PHONE_HEIGHT {
-            return fit_stage(layout, router, (width, PHONE_HEIGHT), options, Zoom::SLIGHT);
+            let zoom = Zoom { least: zoom.least.max(Zoom::SLIGHT.least), ..Zoom::SLIGHT };
+            return fit_stage(layout, router, (width, PHONE_HEIGHT), options, zoom);
         }
         let is_too_wide = stage.width * scale > width + 0.5;
         let is_too_high = height > 0.0 && stage.height * scale > height + 0.5;

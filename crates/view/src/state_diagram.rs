@@ -108,7 +108,7 @@ pub struct ArrowLabel {
 
 impl ArrowLabel {
     /// The font size.
-    pub const SIZE: f64 = 10.0;
+    pub const SIZE: f64 = 11.0;
 }
 
 /// The layout of a state diagram.

@@ -19,6 +19,10 @@ impl Mode {
     pub fn is_stage_only(self) -> bool {
         matches!(self, Self::Audience | Self::Embedded(Controls::Few | Controls::None))
     }
+
+    fn is_plain(self, player: &Player) -> bool {
+        player.scenario().view.plain && self.is_stage_only() && self != Self::Audience
+    }
 }
 
 /// What a plan depends on, as far as it can change at any time during a run.
@@ -52,16 +56,16 @@ pub(super) fn plan_for(
     }
     let zoom = if env.mode == Mode::Audience {
         Zoom::FILL
-    } else if env.is_lesson && !details || env.mode.is_stage_only() {
+    } else if env.mode.is_stage_only() {
         Zoom::WHOLE
-    } else if is_half || env.narrow {
+    } else if is_half && !env.is_lesson && !env.narrow {
         Zoom::FIT
-    } else if details {
+    } else if details || env.is_lesson || env.narrow {
         Zoom::NONE
     } else {
         Zoom::SLIGHT
     };
-    let options = StageOptions::of(player, names, !details);
+    let options = StageOptions::of(player, names, !details).with_buttons(!env.mode.is_plain(player));
     view::fit_stage(&config.layout, RouterKind::from(&config.router), env.available, &options, zoom)
 }
 
@@ -101,6 +105,16 @@ impl Lab {
     /// Whether this is an embedded lab with few controls or none.
     pub fn is_small_frame(&self) -> bool {
         self.is_embedded() && self.is_stage_only()
+    }
+
+    /// Whether this is a small frame with the plain look.
+    pub fn is_plain(&self) -> bool {
+        self.env.mode.is_plain(&self.player)
+    }
+
+    /// Whether the user of this window may inject faults.
+    pub fn has_controls(&self) -> bool {
+        !matches!(self.env.mode, Mode::Audience | Mode::Embedded(Controls::None)) && !self.is_plain()
     }
 
     /// Returns the `tabindex` of a button that selects a machine. Without the inspector, the Tab key skips it.
@@ -150,7 +164,12 @@ impl Lab {
 
     /// Returns the machines of a service that need their own cards, even if their tier is collapsed.
     fn open_machines(&self) -> Vec<MachineId> {
-        self.subject.iter().copied().chain([self.selected]).collect()
+        self.subject
+            .iter()
+            .copied()
+            .chain([self.selected])
+            .chain(view::captions::ever_highlighted(&self.player))
+            .collect()
     }
 
     /// Lays the runs out again if they need it at the playhead, such as after a partition.

@@ -10,8 +10,9 @@ use litemap::LiteMap;
 use super::Picture;
 use super::wires::is_cut;
 use crate::failed_requests::{failed_requests, window_us};
+use crate::figure::{TextStyle, width};
 use crate::messages::{LANE_OFFSET, held_position, position, shows_held, stream_rate, stream_width};
-use crate::{Mark, Path, Point, StageLayout, Tint, is_probe_message, mark, progress};
+use crate::{Mark, Path, Point, Rect, StageLayout, Tint, is_probe_message, mark, progress};
 
 /// How long the cross for a lost message is visible, in real time.
 const CROSS_MS: f64 = 1_400.0;
@@ -19,8 +20,10 @@ const CROSS_MS: f64 = 1_400.0;
 const MAX_HELD: usize = 6;
 /// The height of a failure's label, with its margin.
 const LABEL_HEIGHT: f64 = 26.0;
-/// The width and height of the longest label of a vote.
-const VOTE_LABEL: (f64, f64) = (44.0, 15.0);
+/// The width of a failure's label without its text.
+const LABEL_PADDING: f64 = 21.0;
+/// The width and height of the longest label of a vote, with its message.
+const VOTE_LABEL: (f64, f64) = (44.0, 26.0);
 
 /// Something that is drawn over the wires.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -119,15 +122,40 @@ impl Picture<'_> {
     pub fn failures(&self, speed_permille: u32) -> Vec<FailureLabel> {
         let label = |(machine, failure)| {
             let rect = self.stage.rect(machine);
-            // Clients are at the top edge of the stage, so their label goes below them.
+            // There is no room above the clients, or between a machine and the heading of its side or zone.
             let is_client = matches!(self.world.config().layout.part(machine), Part::Client(_));
-            let at = Point::new(rect.centre().x, if is_client { rect.bottom() + LABEL_HEIGHT } else { rect.y });
+            let mut areas = self.stage.areas.iter().filter(|area| area.machines.contains(&machine));
+            let is_below = is_client || areas.any(|area| rect.y - area.rect.y < 1.5 * LABEL_HEIGHT);
+            let y = if is_below { (rect.bottom() + LABEL_HEIGHT).min(self.stage.height) } else { rect.y };
+            let at = Point::new(rect.centre().x, y);
             FailureLabel { machine, at, text: gist::failure(self.lang, failure, self.names) }
         };
         let mut failures = failed_requests(self.player, window_us(self.player, speed_permille));
         // The label would contradict the card of a node that has become master since.
         failures
             .retain(|(machine, why)| *why != gist::Failure::NotMaster || current_master(self.world) != Some(*machine));
-        failures.into_iter().map(label).collect()
+        ha_lab_systems::sort::by_key(&mut failures, |(machine, _)| *machine);
+        without_overlaps(failures.into_iter().map(label), self.stage.width)
     }
+}
+
+/// Keeps labels on the stage and apart. Neighbours with the same text share a label, and another text moves up.
+fn without_overlaps(labels: impl Iterator<Item = FailureLabel>, stage_width: f64) -> Vec<FailureLabel> {
+    let bounds = |FailureLabel { at, text, .. }: &FailureLabel| {
+        Rect::centred(at.x, at.y, width(text, TextStyle::bold(12.5, "")) + LABEL_PADDING, LABEL_HEIGHT - 4.0)
+    };
+    let mut placed: Vec<FailureLabel> = Vec::new();
+    for mut label in labels {
+        let half = bounds(&label).w / 2.0;
+        label.at.x = label.at.x.min(stage_width - half).max(half);
+        match placed.iter_mut().find(|other| bounds(other).overlaps(bounds(&label))) {
+            Some(other) if other.text == label.text => other.at.x = f64::midpoint(other.at.x, label.at.x),
+            Some(other) => {
+                label.at.y = other.at.y - bounds(other).h;
+                placed.push(label);
+            }
+            None => placed.push(label),
+        }
+    }
+    placed
 }

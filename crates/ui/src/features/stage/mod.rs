@@ -9,6 +9,7 @@ mod caption;
 mod card;
 mod chips;
 mod failures;
+mod frame;
 mod gauge;
 mod legend;
 mod machine_menu;
@@ -73,9 +74,14 @@ impl Feature for Stage {
 }
 
 fn view(lab: &Lab, effects: &Callback<Effect>, slots: Slots) -> Html {
+    let has_caption = match lab.env().mode {
+        Mode::Audience => false,
+        Mode::Embedded(Controls::None) => lab.player().scenario().captions.iter().any(|cue| cue.say.is_some()),
+        _ => true,
+    };
     html! {
         <main class="stage" id="stage" tabindex="-1" data-testid="stage" aria-label={text!(lab.lang(), stage)}>
-            if !lab.is_stage_only() || lab.env().mode == Mode::Embedded(Controls::Few) { { slots.top(Slot::Caption) } }
+            if has_caption { { slots.top(Slot::Caption) } }
             if lab.details() {
                 <div class="above"><div class="chips">{ slots.top(Slot::Chips) }</div>{ slots.top(Slot::ViewSwitch) }</div>
             }

@@ -5,14 +5,19 @@ use ha_lab_view::{fixed, whole};
 use yew::{Callback, Html, html};
 
 use super::alarms::{alarm, hint};
-use super::{card, service, small_card, wires};
+use super::{card, frame, service, small_card, wires};
 use crate::core::{Effect, Lab, Slot, Slots};
 
 /// Renders the system, and the canvas for its messages.
 pub fn view(lab: &Lab, effects: &Callback<Effect>, slots: Slots) -> Html {
+    let picture = if lab.plan().service.is_some() { service::view } else { database };
+    // Outside a lesson, a picture in a single column scrolls with the page.
+    if lab.env().is_lesson || lab.plan().service.is_some() && !lab.env().narrow {
+        return frame::view(lab, &|style| picture(lab, style, effects, slots));
+    }
     // The minimum height makes a short window scroll, so that the picture doesn't overlap what is below it.
     let height = if lab.env().narrow { lab.plan().height } else { lab.plan().least_height };
-    let size = if lab.is_stage_only() || lab.env().is_lesson || lab.is_half() && !lab.env().narrow {
+    let size = if lab.is_stage_only() || lab.is_half() && !lab.env().narrow {
         let [width, height] = [lab.plan().width, lab.plan().height].map(whole);
         let scale = fixed(lab.scale(), 3);
         format!("flex:none;width:{width}px;height:{height}px;--k:{scale};transform:scale({scale})")
@@ -21,9 +26,10 @@ pub fn view(lab: &Lab, effects: &Callback<Effect>, slots: Slots) -> Html {
     } else {
         format!("{}height:{}px", if lab.env().narrow { "" } else { "min-" }, whole(height.ceil()))
     };
-    if lab.plan().service.is_some() {
-        return service::view(lab, size, effects, slots);
-    }
+    picture(lab, size, effects, slots)
+}
+
+fn database(lab: &Lab, style: String, effects: &Callback<Effect>, slots: Slots) -> Html {
     let picture = lab.picture();
     let logs = match (lab.env().loaded, lab.shows_logs(), lab.details()) {
         (true, true, _) => Logs::Always,
@@ -31,7 +37,7 @@ pub fn view(lab: &Lab, effects: &Callback<Effect>, slots: Slots) -> Html {
         _ => Logs::Hidden,
     };
     html! {
-        <div class="picture" id={lab.id("picture")} style={size}>
+        <div class="picture" id={lab.id("picture")} {style}>
             { slots.top(Slot::PictureGround).unwrap_or_default() }
             { wires::view(lab, &picture, effects) }
             <canvas id={lab.id("canvas")} aria-hidden="true"></canvas>

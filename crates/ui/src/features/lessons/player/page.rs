@@ -1,6 +1,6 @@
 //! A lesson's page: the stage, the panels that the step declares, and the lesson's card.
 //!
-//! The page doesn't scroll. When space runs out, the step's text scrolls and the picture shrinks.
+//! The page doesn't scroll. When space runs out, the step's text and the picture do.
 
 use ha_lab_engine::lesson::{ForecastKind, Panel, Step};
 use ha_lab_text::lesson::panel_name;
@@ -52,7 +52,7 @@ impl LessonPlayer {
             subject.extend(config.layout.data.iter());
         }
         lab.point_at(subject);
-        self.seeks_subject = !lab.subject().is_empty();
+        self.seeks_subject = true;
         let has_diagram = step.panels().contains(&Panel::Diagram);
         lab.set_main_view(if has_diagram { MainView::Spacetime } else { MainView::Stage });
         self.effects.extend(step.calculator.clone().map(|model| Effect::Publish(Event::ModelShown(model))));
@@ -106,11 +106,11 @@ pub fn view(
             { terms_style() }
             <a class="skip" href="#stage">{ text!(lab.lang(), skip_to_stage) }</a>
             { head(state, lab, playback, link) }
-            <div class="l-scene">
+            if is_text_only(lab, playback) { { notice(lab, &link.effects) } } else { <div class="l-scene">
                 { main_view(lab, &panels, &link.effects, slots) }
                 <div class="l-panels">{ for below_stage }</div>
                 if has_footer { <div class="l-footer" data-testid="panel-timeline">{ slots.top(Slot::Footer) }</div> }
-            </div>
+            </div> }
             { card::view(state, lab, playback, extras, link) }
             if lab.details() { { slots.top(Slot::Panel) } }
             { dialog::overlays(lab, slots) }
@@ -136,6 +136,14 @@ fn head(state: &LessonPlayer, lab: &Lab, playback: &Playback, link: &Link<Msg>) 
                 .html(link, Msg::Close) }
         </header>
     }
+}
+
+/// Whether the step's text takes the place of the stage. The stage returns while the run plays to the next step.
+pub fn is_text_only(lab: &Lab, playback: &Playback) -> bool {
+    playback.step().is_text_only
+        && !playback.progress.on_the_way
+        && !lab.details()
+        && lab.main_view() == MainView::Stage
 }
 
 /// Renders the stage, or what takes its place.

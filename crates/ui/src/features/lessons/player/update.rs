@@ -60,8 +60,14 @@ impl LessonPlayer {
             Event::DialogChanged if lab.dialog() != Some(Dialog::LessonError) => self.failure = None,
             // Another run has another selection.
             Event::RunReplaced => self.applied_step = None,
-            Event::LayoutChanged => self.seeks_subject = !lab.subject().is_empty() && !lab.pace().playing,
-            Event::Rendered if self.seeks_subject => self.seeks_subject = !subject::scroll_into_view(),
+            // A running service changes its layout often, and the reader may have scrolled to another tier.
+            Event::LayoutChanged if lab.env().is_lesson => {
+                self.seeks_subject |= !lab.pace().playing || lab.plan().service.is_none();
+            }
+            Event::Rendered if self.seeks_subject => {
+                self.seeks_subject = false;
+                subject::scroll_into_view(lab);
+            }
             _ => {}
         }
     }

@@ -7,37 +7,21 @@ mod zones;
 use ha_lab_engine::scenario::Action;
 use ha_lab_text::service_stage::metrics_tip;
 use ha_lab_view::service_stage::{Heading, Label, Picture, Wire};
-use ha_lab_view::{Rect, fixed, tenths, whole};
+use ha_lab_view::{Rect, tenths, whole};
 use yew::{Callback, Html, html};
 
 use self::slider::LoadSlider;
 use super::alarms::alarm;
 use super::wires::handle;
-use crate::core::{Controls, Effect, Lab, Menu, Mode, Slot, Slots};
+use crate::core::{Effect, Lab, Menu, Slot, Slots};
 use crate::widgets::button::on;
 use crate::widgets::styles::{Styles, class_list, position_style};
 
 const STYLES: &str = include_str!("../../../../../../assets/styles/service-stage.css");
 
-/// Renders the picture. In a single column, it has this inline style, and scrolls with the page.
+/// Renders the picture with this inline style.
 #[inline(never)]
 pub fn view(lab: &Lab, style: String, effects: &Callback<Effect>, slots: Slots) -> Html {
-    if lab.env().narrow && !lab.env().is_lesson {
-        return picture(lab, style, effects, slots);
-    }
-    let (plan, scale) = (lab.plan(), lab.scale());
-    // The margins make the picture take the room that it has when it is scaled.
-    let [width, height, right, bottom] =
-        [plan.width, plan.height, plan.width * (scale - 1.0), (plan.height * (scale - 1.0)).floor()].map(whole);
-    let style = format!(
-        "flex:none;width:{width}px;height:{height}px;margin:0 {right}px {bottom}px 0;--k:{};transform:scale(var(--k))",
-        fixed(scale, 3)
-    );
-    let scrolls = plan.height * scale > lab.env().available.1 + 1.0;
-    html! { <div class={class_list(&[("s-frame", true), ("scrolls", scrolls)])}>{ picture(lab, style, effects, slots) }</div> }
-}
-
-fn picture(lab: &Lab, style: String, effects: &Callback<Effect>, slots: Slots) -> Html {
     let picture = Picture::of(lab.player(), lab.plan(), (lab.names(), lab.lang()), lab.pace().speed_permille);
     let (Some(picture), Some(service)) = (picture, &lab.plan().service) else { return html! {} };
     let boxes = |class: &'static str, rects: &[Rect]| -> Html {
@@ -77,7 +61,7 @@ fn picture(lab: &Lab, style: String, effects: &Callback<Effect>, slots: Slots) -
 
 /// Whether the user of this window may inject faults.
 fn has_controls(lab: &Lab) -> bool {
-    !matches!(lab.env().mode, Mode::Audience | Mode::Embedded(Controls::None))
+    lab.has_controls()
 }
 
 /// Renders a text at the size at which it fits.
