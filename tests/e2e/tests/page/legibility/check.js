@@ -1,8 +1,11 @@
-// Finds text that is too small anywhere on the page, and text on the stage that is clipped or overlaps other text.
+// Finds text that is too small anywhere on the page, and clipped or overlapping text on the stage and timeline.
 
 const MIN_FONT_SIZE = 11;
+const MAX_WAIT_FRAMES = 1000;
+const SETTLE_FRAMES = 30;
+const PICTURES = "main .picture, .ribbon";
 // A service's stage may not shorten any text. A database's may shorten a sentence, but not a name.
-const NEVER_CLIPPED = ".service *, .name, .name *, .who b, .site *";
+const NEVER_CLIPPED = ".service *, .name, .name *, .who b, .site *, .rates *";
 
 // Returns the factor by which transforms scale an element.
 function scaleOf(element) {
@@ -35,7 +38,7 @@ function texts() {
 function shownPart(line, { element, size }) {
   const middle = (line.top + line.bottom) / 2;
   const box = { left: line.left, right: line.right, top: middle - 0.4 * size, bottom: middle + 0.4 * size };
-  for (let each = element; !each.matches(".picture"); each = each.parentElement) {
+  for (let each = element; !each.matches(PICTURES); each = each.parentElement) {
     if (getComputedStyle(each).overflow === "visible") continue;
     const frame = each.getBoundingClientRect();
     for (const side of ["left", "top"]) box[side] = Math.max(box[side], frame[side]);
@@ -47,28 +50,61 @@ function shownPart(line, { element, size }) {
 const overlap = (a, b) =>
   Math.min(a.right, b.right) - Math.max(a.left, b.left) > 1 && Math.min(a.bottom, b.bottom) - Math.max(a.top, b.top) > 1;
 
-// A database's stage shrinks so that all its machines stay in view, as beside a lesson's text on a phone. Its fonts count at their
-// size before that. A service's stage has no such allowance.
-function minFontSize(element) {
-  const stage = element.closest(".picture:not(.service)");
-  return MIN_FONT_SIZE * Math.min(stage ? scaleOf(stage) : 1, 1) - 0.05;
-}
-
 window.illegible = () => {
   const all = texts();
   const problems = all
-    .filter(({ element, size }) => size < minFontSize(element))
+    .filter(({ size }) => size < MIN_FONT_SIZE - 0.05)
     .map(({ text, size }) => `"${text}" has ${size.toFixed(1)} px`);
-  const onStage = all.filter(({ element }) => element.closest("main .picture"));
+  const onStage = all.filter(({ element }) => element.closest(PICTURES));
   for (const label of onStage) label.shown = label.lines.map((line) => shownPart(line, label));
   onStage.forEach(({ text, element, lines, shown }, index) => {
-    const stage = element.closest(".picture").getBoundingClientRect();
+    const picture = element.closest(PICTURES);
+    const stage = picture.getBoundingClientRect();
     const isCut = (line, at) => shown[at].right - shown[at].left < line.width - 0.5 || shown[at].bottom <= shown[at].top;
     const isOutside = ({ left, right }) => left < stage.left - 1 || right > stage.right + 1;
     if (element.matches(NEVER_CLIPPED) && (lines.some(isCut) || shown.some(isOutside))) problems.push(`"${text}" is clipped`);
-    for (const other of onStage.slice(0, index)) {
+    for (const other of onStage.slice(0, index).filter((each) => picture.contains(each.element))) {
       if (shown.some((a) => other.shown.some((b) => overlap(a, b)))) problems.push(`"${text}" overlaps "${other.text}"`);
     }
   });
   return [...new Set(problems)];
+};
+
+window.until = async (condition) => {
+  for (let frames = 0; frames < MAX_WAIT_FRAMES; frames++) {
+    await new Promise(requestAnimationFrame);
+    if (condition()) return;
+  }
+  throw new Error(`timed out waiting for ${condition}`);
+};
+
+// Returns the problems that `find` still reports once the layout has settled, which can take a few frames.
+window.lasting = async (find) => {
+  for (let frames = 0; ; frames++) {
+    // Machines glide to their places when the layout changes.
+    for (const animation of document.getAnimations()) {
+      if (animation.effect.getComputedTiming().endTime < Infinity) animation.finish();
+    }
+    const problems = find();
+    if (problems.length === 0 || frames === SETTLE_FRAMES) return problems;
+    await new Promise(requestAnimationFrame);
+  }
+};
+
+// Returns the lasting problems in the page's language and in the other one, in which it leaves the page.
+window.inBothLanguages = async (find) => {
+  const root = document.documentElement;
+  const check = async () => (await lasting(find)).map((problem) => `${problem} (${root.lang})`);
+  const [lang, problems] = [root.lang, await check()];
+  document.querySelector('[data-testid="lang"]').click();
+  await until(() => root.lang !== lang);
+  return [...problems, ...(await check())];
+};
+
+// Opens a built-in scenario, paused at a time, without loading the page again. Returns its problems.
+window.checkScenario = async (name, ms) => {
+  history.replaceState(null, "", `?scenario=${name}&at=${ms / 1000}s`);
+  dispatchEvent(new Event("hashchange"));
+  await until(() => Number(document.querySelector('[data-testid="ribbon"]').ariaValueNow) === ms);
+  return (await inBothLanguages(illegible)).join(", ");
 };

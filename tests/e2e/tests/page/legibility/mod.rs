@@ -4,51 +4,50 @@ use std::fs;
 
 use ha_lab_e2e::lab::repository;
 use ha_lab_e2e::{Lab, Size};
-use ha_lab_test_support::sampling::is_full_size;
 use serde_json::Value;
 
 use crate::lesson_layout::{LAPTOP, PHONE};
 
-/// Defines `illegible`.
+/// Defines `illegible` and `checkScenario`, and the helpers that they share with `lesson_layout`.
 pub const CHECK: &str = include_str!("check.js");
 
 /// The scenarios that `./dev test` checks.
 const SAMPLE: [&str; 4] = ["active-active", "crash", "slow-dependency-bulkhead", "three-zones"];
 
-/// Returns the name of each built-in scenario, and a time in milliseconds at which its first fault shows.
+/// The times after a scenario's first fault at which it is checked: during a typical failover, and after it.
+const AFTER_FAULT_MS: [u64; 2] = [2_500, 8_000];
+
+/// Returns the name of each built-in scenario, and the time of its first fault in milliseconds.
 fn scenarios() -> Vec<(String, u64)> {
     let files = fs::read_dir(repository().join("assets/scenarios")).unwrap().map(|entry| entry.unwrap().path());
     let scenario = |path: std::path::PathBuf| {
         let document: Value = serde_json::from_str(&fs::read_to_string(&path).unwrap()).unwrap();
         let fault_us = document["faults"]["scheduled"][0]["at_us"].as_u64().unwrap_or(0);
-        (path.file_stem().unwrap().to_string_lossy().into_owned(), fault_us.min(60_000_000) / 1_000 + 2_500)
+        (path.file_stem().unwrap().to_string_lossy().into_owned(), fault_us.min(60_000_000) / 1_000)
     };
     files.filter(|path| path.extension().is_some_and(|extension| extension == "json")).map(scenario).collect()
 }
 
 /// Returns the problems that remain after the layout has settled.
 fn problems(lab: &Lab) -> String {
-    let code = "for (let frames = 0; frames < 20 && (frames < 2 || illegible().length > 0); frames++)
-          await new Promise(requestAnimationFrame);
-        return illegible().join(', ')";
+    let code = "return (await lasting(illegible)).join(', ')";
     lab.browser.eval_async(code).as_str().expect("the page was checked").to_owned()
 }
 
-fn check_scenarios(size: Size) {
-    let lab = Lab::start_simple(size);
+/// Checks the selected scenarios in both languages, and reports the problems of all of them.
+fn check_scenarios(size: Size, is_selected: impl Fn(&str) -> bool) {
+    let lab = Lab::open_simple("?lang=en&scenario=crash&at=1s", size);
+    lab.pause();
+    lab.browser.eval(CHECK);
     let mut scenarios = scenarios();
-    scenarios.retain(|(name, _)| is_full_size() || SAMPLE.contains(&name.as_str()));
+    scenarios.retain(|(name, _)| is_selected(name));
     assert!(scenarios.len() >= SAMPLE.len(), "{scenarios:?}");
     let mut found = Vec::new();
-    for (name, at_ms) in scenarios {
-        for lang in ["en", "zh"] {
-            lab.visit(&format!("?lang={lang}&scenario={name}&at={}.{:03}s", at_ms / 1_000, at_ms % 1_000));
-            let now_ms = || lab.get("ribbon").attribute("aria-valuenow").and_then(|ms| ms.parse::<u64>().ok());
-            lab.wait_until("the fault has happened", || now_ms() >= Some(at_ms));
-            lab.pause();
-            lab.browser.eval(CHECK);
-            let problems = problems(&lab);
-            found.extend((!problems.is_empty()).then(|| format!("{name}, {lang}: {problems}")));
+    for (name, fault_ms) in scenarios {
+        for at_ms in AFTER_FAULT_MS.map(|ms| fault_ms + ms) {
+            let result = lab.browser.eval_async(&format!("return await checkScenario('{name}', {at_ms})"));
+            let problems = result.as_str().expect("the page was checked");
+            found.extend((!problems.is_empty()).then(|| format!("{name} at {at_ms} ms: {problems}")));
         }
     }
     assert!(found.is_empty(), "{}", found.join("\n"));
@@ -57,12 +56,24 @@ fn check_scenarios(size: Size) {
 
 #[test]
 fn scenarios_are_legible_on_a_laptop() {
-    check_scenarios(LAPTOP);
+    check_scenarios(LAPTOP, |name| SAMPLE.contains(&name));
 }
 
 #[test]
 fn scenarios_are_legible_on_a_phone() {
-    check_scenarios(PHONE);
+    check_scenarios(PHONE, |name| SAMPLE.contains(&name));
+}
+
+#[test]
+#[ignore = "slow; ./dev prove runs it"]
+fn every_scenario_is_legible_on_a_laptop() {
+    check_scenarios(LAPTOP, |_| true);
+}
+
+#[test]
+#[ignore = "slow; ./dev prove runs it"]
+fn every_scenario_is_legible_on_a_phone() {
+    check_scenarios(PHONE, |_| true);
 }
 
 #[test]

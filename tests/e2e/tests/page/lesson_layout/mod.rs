@@ -1,7 +1,6 @@
 //! A lesson's page: every step shows all that it needs, and students see neither spoilers nor teachers' controls.
 
 use ha_lab_e2e::{Lab, Size};
-use ha_lab_test_support::sampling::sample_or;
 
 pub const LAPTOP: Size = Size { width: 1366, height: 768 };
 pub const PHONE: Size = Size { width: 375, height: 740 };
@@ -26,28 +25,29 @@ pub fn lessons(lab: &Lab) -> Vec<String> {
     names
 }
 
-/// Walks every step of the selected lessons in a window of this size.
-fn walk(size: Size, languages: &[&str], is_selected: impl Fn(&str) -> bool) {
+/// Loads the page at a step. Returns the lesson's number of steps.
+fn open_step(lab: &Lab, name: &str, step: usize) -> usize {
+    lab.visit(&format!("?lang=en&lesson={name}&step={step}"));
+    let steps = lab.get("lesson-step").wait().attribute("data-steps");
+    lab.browser.eval(crate::legibility::CHECK);
+    lab.browser.eval(WALK);
+    steps.and_then(|steps| steps.parse().ok()).expect("a number of steps")
+}
+
+/// Walks every step of the selected lessons in a window of this size, and reports the problems of all of them.
+fn walk(size: Size, is_selected: impl Fn(&str) -> bool) {
     let lab = Lab::start_simple(size);
     let mut problems = Vec::new();
     let names = lessons(&lab);
     assert!(SAMPLE.iter().all(|sample| names.iter().any(|name| name == sample)), "{names:?}");
     for name in names.iter().filter(|name| is_selected(name)) {
-        for lang in languages {
-            for step in 1.. {
-                if step == 1 || lab.browser.eval(&format!("return canReach({step})")) != true {
-                    lab.visit(&format!("?lang={lang}&lesson={name}&step={step}"));
-                    lab.get("lesson-step").wait();
-                    lab.browser.eval(crate::legibility::CHECK);
-                    lab.browser.eval(WALK);
-                }
-                let result = lab.browser.eval_async(&format!("return await checkStep({step})"));
-                let hidden = result[1].as_str().expect("the step was checked");
-                problems.extend((!hidden.is_empty()).then(|| format!("{name}, {lang}, step {step}: {hidden}")));
-                if result[0] == step {
-                    break;
-                }
+        for step in 1..=open_step(&lab, name, 1) {
+            if lab.browser.eval_async(&format!("return await approach({step})")) != true {
+                open_step(&lab, name, step);
             }
+            let result = lab.browser.eval_async(&format!("return await checkStep({step})"));
+            let hidden = result.as_str().expect("the step was checked");
+            problems.extend((!hidden.is_empty()).then(|| format!("{name}, step {step}: {hidden}")));
         }
     }
     assert!(problems.is_empty(), "out of view, covered or illegible:\n{}", problems.join("\n"));
@@ -56,19 +56,24 @@ fn walk(size: Size, languages: &[&str], is_selected: impl Fn(&str) -> bool) {
 
 #[test]
 fn the_steps_of_two_lessons_fit_a_laptop() {
-    walk(LAPTOP, &["en"], |name| SAMPLE.contains(&name));
+    walk(LAPTOP, |name| SAMPLE.contains(&name));
+}
+
+#[test]
+fn the_steps_of_a_lesson_on_databases_fit_a_phone() {
+    walk(PHONE, |name| name == SAMPLE[0]);
 }
 
 #[test]
 #[ignore = "slow; ./dev prove runs it"]
 fn every_step_fits_a_laptop() {
-    walk(LAPTOP, sample_or(&["en"], &["en", "zh"]), |_| true);
+    walk(LAPTOP, |_| true);
 }
 
 #[test]
 #[ignore = "slow; ./dev prove runs it"]
 fn every_step_fits_a_phone() {
-    walk(PHONE, &["en", "zh"], |_| true);
+    walk(PHONE, |_| true);
 }
 
 #[test]
@@ -77,7 +82,7 @@ fn a_phone_scrolls_to_the_subject_and_shows_the_whole_turn() {
     lab.get("subject").wait();
     lab.browser.eval(crate::legibility::CHECK);
     lab.browser.eval(WALK);
-    assert_eq!(lab.browser.eval_async("return await checkStep(4)")[1], "");
+    assert_eq!(lab.browser.eval_async("return await checkStep(4)"), "");
     lab.assert_accessible("a turn whose goal is met");
     lab.close();
 }

@@ -1,15 +1,11 @@
 // Walks the steps of the open lesson, and reports what a step needs but the window doesn't show.
+// It needs legibility/check.js.
 
 const get = (id) => document.querySelector(`[data-testid="${id}"]`);
 const all = (prefix) => [...document.querySelectorAll(`[data-testid^="${prefix}"]`)];
-const frame = () => new Promise(requestAnimationFrame);
 const press = (key) => document.body.dispatchEvent(new KeyboardEvent("keydown", { key, bubbles: true }));
 const position = () => [get("lesson-step").dataset.step, get("lesson-step").dataset.steps].map(Number);
-
-async function until(condition) {
-  do await frame();
-  while (!condition());
-}
+const mainButtonPlaces = {};
 
 // Whether all of an element is in the window, with nothing above it. A point that is scrolled away hits another element.
 function isVisible(element) {
@@ -21,7 +17,7 @@ function isVisible(element) {
 }
 
 // A pick button may cover a machine, so machines only have to be inside the stage.
-// A service never shrinks its text. If it is too high, as on a phone, it scrolls in a frame on the stage.
+// A picture never shrinks its text. If it is too high, as on a phone, it scrolls in a frame on the stage.
 function isOnStage(machine) {
   const scroller = machine.closest(".s-frame.scrolls");
   if (scroller) return isInside(machine, machine.closest(".picture")) && isInside(scroller, machine.closest("main"));
@@ -42,8 +38,6 @@ function panel(name) {
 
 // Returns the names of the parts that are missing or not fully visible.
 function hidden() {
-  // Machines glide to their places when the layout changes.
-  for (const animation of document.getAnimations()) if (animation instanceof CSSTransition) animation.finish();
   const parts = new Map([["lesson-next", get("lesson-next")], ["the text", document.querySelector(".l-text")]]);
   const isAsking = document.querySelector(".l-ask.open") !== null;
   for (const name of get("lesson-page").dataset.show.split(" ").filter(Boolean)) {
@@ -59,25 +53,25 @@ function hidden() {
   const found = [...parts].filter(([, part]) => !part || !isVisible(part)).map(([name]) => name);
   if (get("subject") && !isInside(get("subject"), get("subject").closest(".scrolls, main"))) found.push("the subject");
   if (!all("node-").every(isOnStage)) found.push("a machine");
+  for (const scroller of document.querySelectorAll(".scrolls:not(:has(.service, .l-subject))")) {
+    const cards = [...scroller.querySelectorAll(".card, .node:not([data-state='up'])")];
+    if (!cards.some((card) => isInside(card, scroller))) found.push("every data node");
+  }
   if (document.documentElement.scrollHeight > innerHeight + 1) found.push("the end of the page");
   const place = JSON.stringify(get("lesson-next").getBoundingClientRect());
-  window.mainButtonPlace ??= place;
-  if (place !== window.mainButtonPlace) found.push("the main button's place");
+  if (place !== (mainButtonPlaces[document.documentElement.lang] ??= place)) found.push("the main button's place");
   return [...found, ...illegible()];
-}
-
-// The picture follows a change of its space a few frames later, so only what stays hidden is a problem.
-async function stillHidden() {
-  for (let frames = 0; frames < 10 && hidden().length > 0; frames++) await frame();
-  return hidden();
 }
 
 async function goTo(step) {
   // The first press may only start playing towards the step.
-  while (position()[0] !== step) {
-    press(position()[0] < step ? "PageDown" : "PageUp");
-    await frame();
+  const state = () => `${position()} ${get("lesson-next").textContent}`;
+  while (position()[0] < step) {
+    const before = state();
+    press("PageDown");
+    await until(() => state() !== before);
   }
+  if (position()[0] !== step) throw new Error("the step was skipped");
   await until(() => get("lesson-page").dataset.ready === "true");
 }
 
@@ -103,14 +97,25 @@ async function attempt(option) {
   await until(() => document.querySelector(".l-goal b") && get("lesson-page").dataset.ready === "true");
 }
 
-// Whether a step is the current one, or "Next" leads to it.
-window.canReach = (step) => [position()[0], Number(get("lesson-step").dataset.next)].includes(step);
+// Enters the optional steps if "Next" would skip this step. Returns whether it is now the current or the next one.
+window.approach = async (step) => {
+  const [current] = position();
+  const isNear = () => [position()[0], Number(get("lesson-step").dataset.next)].includes(step);
+  if (!isNear() && get("lesson-optional")) {
+    get("lesson-optional").click();
+    await until(() => position()[0] !== current);
+  }
+  return isNear();
+};
 
-// Checks a step before and after each answer. Returns the number of steps, and the problems.
+// Checks a step before and after each answer, in both languages. Returns the problems.
 window.checkStep = async (step) => {
   await goTo(step);
-  const problems = await stillHidden();
-  const checkAfter = async (answer) => problems.push(...(await stillHidden()).map((name) => `${name} after ${answer}`));
+  const problems = await inBothLanguages(hidden);
+  const checkAfter = async (answer) => {
+    const added = (await inBothLanguages(hidden)).filter((problem) => !problems.includes(problem));
+    problems.push(...added.map((problem) => `${problem} after ${answer}`));
+  };
   if (get("came")) {
     await predict();
     await checkAfter("the prediction");
@@ -126,5 +131,5 @@ window.checkStep = async (step) => {
       await checkAfter(dataset.testid);
     }
   }
-  return [position()[1], problems.join(", ")];
+  return problems.join(", ");
 };
