@@ -1,5 +1,7 @@
 //! `halab judge` on what a class really hands in.
 
+mod roster;
+
 use std::fs;
 use std::io::{Cursor, Write as _};
 use std::path::{Path, PathBuf};

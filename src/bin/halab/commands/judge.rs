@@ -2,27 +2,35 @@
 
 mod class_list;
 mod drills;
+mod enrollment;
 mod files;
 mod grade;
+mod gradebook;
 mod links;
+mod mark;
 mod name_encoding;
 mod names;
 mod report;
+mod roster;
 mod solution;
 mod spreadsheet;
 mod students;
 mod table;
+mod tasks;
 
 use std::io::Write;
 use std::path::PathBuf;
 use std::process::ExitCode;
 
-use ha_lab_engine::lesson::{Lesson, Student};
+use ha_lab_engine::lesson::{Lesson, Student, TaskName};
 use ha_lab_study::judge::RUNS;
 use serde_json::json;
 
+use self::enrollment::Enrollment;
 use self::grade::{Grade, Grader, lesson_advice};
+use self::roster::Entry;
 use self::table::{Graded, Table};
+use self::tasks::{Task, Tasks};
 use crate::document::{Content, open};
 use crate::error::Error;
 use crate::language::{pick, tr};
@@ -44,6 +52,7 @@ Examples:
   halab judge 5 hand-ins.zip -o grades.csv
   halab judge 1 hand-ins/ --lesson lesson.json --csv --lang zh
   halab judge drill hand-ins.zip --assignment 4821 --level 2 -o grades.csv
+  halab judge 3,5,9-11,drill:4821:2 hand-ins/ --roster class.xlsx -o grades.csv
 
 Only the settings that the challenge leaves open are taken from a solution. The clients, faults and network are always the \
 challenge's, in the variant that the student number selects. --timings and --set change each solution before that.
@@ -51,7 +60,8 @@ challenge's, in the variant that the student number selects. --timings and --set
 The score is the percentage of the runs that meet the goal. It is 0 for an unchanged system, and for work on another task. If a \
 student has several solutions, the best counts. See docs/homework.md, and docs/drills.md for the score of a drill.
 
-Exit status: 0 if every solution meets the goal (with --csv, if every student has solved the challenge), and 1 otherwise.";
+Exit status: 0 if every solution meets the goal (with --csv, if every student has solved the challenge) \
+and nobody on the roster is missing, and 1 otherwise.";
 
 /// Test solutions to a challenge with many seeds, grade a class, or list the challenges
 ///
@@ -60,15 +70,18 @@ Exit status: 0 if every solution meets the goal (with --csv, if every student ha
 #[derive(clap::Args)]
 #[command(after_help = AFTER_HELP)]
 pub struct Args {
-    /// The challenge's number in the list, or 'drill' for on-call drills
-    #[arg(value_parser = parse_challenge, requires = "solutions")]
-    challenge: Option<Task>,
+    /// The challenge's number in the list, or 'drill' for on-call drills. Several: 3,5,9-11,drill:ASSIGNMENT:LEVEL
+    #[arg(value_parser = tasks::parse, requires = "solutions")]
+    challenge: Option<Tasks>,
     /// A hand-in, a scenario, a link, a file with links in it, or a folder or zip archive of those
     #[arg(value_name = "SOLUTION")]
     solutions: Vec<String>,
     /// Use the challenges of this lesson, a file or a link, instead of the course's
     #[arg(long, value_name = "FILE")]
     lesson: Option<String>,
+    /// The list of the class, in CSV or xlsx. Reports who hasn't handed in, and gives every student a row
+    #[arg(long, value_name = "FILE", requires = "challenge")]
+    roster: Option<String>,
     /// For drills: accept only each student's own drill of the assignment with this number
     #[arg(long, value_name = "NUMBER", requires = "level")]
     assignment: Option<u32>,
@@ -98,20 +111,15 @@ impl Args {
     fn is_table(&self) -> bool {
         self.csv || self.output.is_some()
     }
-}
 
-/// What the solutions were made for.
-#[derive(Clone, Copy)]
-enum Task {
-    Challenge(usize),
-    Drill,
-}
-
-fn parse_challenge(text: &str) -> Result<Task, &'static str> {
-    if text.eq_ignore_ascii_case("drill") {
-        return Ok(Task::Drill);
+    /// Prints a line for the teacher, on standard error if the output is for a program.
+    fn print_note(&self, note: &str, out: &mut impl Write) -> std::io::Result<()> {
+        if self.json || self.csv && self.output.is_none() {
+            eprintln!("{note}");
+            return Ok(());
+        }
+        writeln!(out, "{note}")
     }
-    text.parse().map(Task::Challenge).map_err(|_| "expected the number of a challenge; 'halab judge' lists them")
 }
 
 /// Returns the lesson at a location, or else the course's challenges.
@@ -127,34 +135,55 @@ fn lesson(location: Option<&str>) -> Result<Lesson, Error> {
 }
 
 pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
-    match args.challenge {
-        Some(Task::Drill) => drills::execute(args, out),
-        _ if args.assignment.is_some() || args.kind.is_some() => Err(Error::Usage(tr!(
+    let tasks = args.challenge.as_ref().map_or(&[][..], |tasks| &tasks.0);
+    let has_drill = tasks.iter().any(|task| matches!(task, Task::Drill(_)));
+    if args.assignment.is_some() && !tasks.contains(&Task::Drill(None)) || args.kind.is_some() && !has_drill {
+        return Err(Error::Usage(tr!(
             "--assignment, --level and --kind are for 'halab judge drill'.",
             "--assignment、--level 和 --kind 只能用于 halab judge drill。"
-        ))),
-        Some(Task::Challenge(number)) => judge_challenge(number, args, out),
-        None => report::list(&lesson(args.lesson.as_deref())?, args.json, out),
+        )));
+    }
+    let output = args.output.as_ref().and_then(|path| path.canonicalize().ok());
+    if output.is_some() && output == args.roster.as_ref().and_then(|path| std::fs::canonicalize(path).ok()) {
+        return Err(Error::Usage(tr!("-o would overwrite the roster.", "-o 会覆盖名单，请换一个文件名。")));
+    }
+    let roster = args.roster.as_deref().map(roster::read).transpose()?;
+    match *tasks {
+        [] => report::list(&lesson(args.lesson.as_deref())?, args.json, out),
+        [Task::Challenge(number)] => judge_challenge(number, roster.as_deref(), args, out),
+        [Task::Drill(listed)] => drills::execute(&drills::Assignment::new(listed, args)?, roster.as_deref(), args, out),
+        _ => gradebook::execute(tasks, roster.as_deref(), args, out),
     }
 }
 
-fn judge_challenge(number: usize, args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
-    let lesson = lesson(args.lesson.as_deref())?;
+/// Returns the index of a challenge's step, and the name by which hand-ins refer to it.
+fn find_challenge(lesson: &Lesson, number: usize, args: &Args) -> Result<(usize, TaskName), Error> {
     let course = args.lesson.is_none().then_some(COURSE_NAME);
-    let Some((step, task)) = lesson.challenges(course).find(|(_, task)| task.challenge == number) else {
+    lesson.challenges(course).find(|(_, task)| task.challenge == number).ok_or_else(|| {
         let count = lesson.challenges(None).count();
         let advice = course.map(|_| format!("{}{}", pick(" ", ""), lesson_advice())).unwrap_or_default();
-        return Err(Error::Usage(tr!(
+        Error::Usage(tr!(
             "There is no challenge {number}; they are numbered from 1 to {count}.{advice}",
             "没有第 {number} 题，题号是 1 到 {count}。{advice}"
-        )));
-    };
+        ))
+    })
+}
+
+fn judge_challenge(
+    number: usize,
+    roster: Option<&[Entry]>,
+    args: &Args,
+    out: &mut impl Write,
+) -> Result<ExitCode, Error> {
+    let lesson = lesson(args.lesson.as_deref())?;
+    let (step, task) = find_challenge(&lesson, number, args)?;
     let collection = solution::read_all(args)?;
     let (solutions, ignored) = (&collection.solutions, collection.ignored);
     if solutions.is_empty() {
         eprintln!("halab: {}", tr!("found no solutions", "没有找到任何方案"));
     }
     let rows = students::group(solutions);
+    let class = roster.map(|_| Enrollment::new(roster, &[&rows], solutions));
     let (mut grader, mut graded) = (Grader::new(&lesson.steps[step], &task, args.runs), Vec::new());
     for (index, solution) in solutions.iter().enumerate() {
         let row = rows.iter().find(|row| row.solutions.contains(&index));
@@ -170,17 +199,15 @@ fn judge_challenge(number: usize, args: &Args, out: &mut impl Write) -> Result<E
     let lists: Vec<_> = collection.class_lists.iter().map(|(name, _)| name).collect();
     if args.json {
         let reports: Vec<_> = graded.iter().map(report::json).collect();
-        write_json(
-            out,
-            &json!({ "challenge": number, "solutions": reports, "class_lists": lists, "ignored": ignored }),
-        )?;
+        let report = json!({ "challenge": number, "solutions": reports, "class_lists": lists, "ignored": ignored });
+        write_json(out, &with_roster(report, class.as_ref()))?;
     } else if !args.is_table() {
         for name in lists {
             writeln!(out, "{}", tr!("{name}: {}", "{name}：{}", report::class_list_reason()))?;
         }
     }
     let grades: Vec<_> = graded.iter().flat_map(|graded| &graded.grade).collect();
-    if course.is_some() && !grades.is_empty() && grades.iter().all(|grade| grade.other_task.is_some()) {
+    if args.lesson.is_none() && !grades.is_empty() && grades.iter().all(|grade| grade.other_task.is_some()) {
         let advice = lesson_advice();
         eprintln!(
             "halab: {}",
@@ -197,7 +224,10 @@ fn judge_challenge(number: usize, args: &Args, out: &mut impl Write) -> Result<E
         }));
     }
     if args.is_table() {
-        return write_table(&Table::new(&rows, &graded, &collection), args, out);
+        let rows = class.as_ref().map(|class| class.rows(&rows)).unwrap_or(rows);
+        let table = Table::new(&rows, &graded, &collection);
+        write_table(&table.rows(), &table.summary(), args, out)?;
+        return finish(table.is_all_solved(), class.as_ref(), args, out);
     }
     if ignored > 0 && !args.json {
         eprintln!(
@@ -207,16 +237,27 @@ fn judge_challenge(number: usize, args: &Args, out: &mut impl Write) -> Result<E
     }
     let is_only_lists = graded.is_empty() && !collection.class_lists.is_empty();
     let is_solved = |graded: &Graded| graded.grade.as_ref().is_ok_and(Grade::meets_goal);
-    Ok(ExitCode::from(u8::from(is_only_lists || !graded.iter().all(is_solved))))
+    finish(!is_only_lists && graded.iter().all(is_solved), class.as_ref(), args, out)
 }
 
-fn write_table(table: &Table, args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
-    if let Some(path) = &args.output {
-        let written = std::fs::File::create(path).and_then(|mut file| spreadsheet::write(&mut file, &table.rows()));
-        written.map_err(|error| Error::File(path.display().to_string(), error))?;
-        writeln!(out, "{}: {}", path.display(), table.summary())?;
-    } else {
-        spreadsheet::write(out, &table.rows())?;
+fn with_roster(mut report: serde_json::Value, class: Option<&Enrollment>) -> serde_json::Value {
+    if let Some(class) = class {
+        report["roster"] = class.to_json();
     }
-    Ok(ExitCode::from(u8::from(!table.is_all_solved())))
+    report
+}
+
+/// Says who hasn't handed in the only task, and returns the exit status.
+fn finish(is_passed: bool, class: Option<&Enrollment>, args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
+    if let Some(class) = class {
+        args.print_note(&class.summary(), out)?;
+    }
+    Ok(ExitCode::from(u8::from(!is_passed || class.is_some_and(|class| !class.missing(0).is_empty()))))
+}
+
+fn write_table(rows: &[impl AsRef<[String]>], summary: &str, args: &Args, out: &mut impl Write) -> Result<(), Error> {
+    let Some(path) = &args.output else { return Ok(spreadsheet::write(out, rows)?) };
+    let written = std::fs::File::create(path).and_then(|mut file| spreadsheet::write(&mut file, rows));
+    written.map_err(|error| Error::File(path.display().to_string(), error))?;
+    Ok(writeln!(out, "{}: {summary}", path.display())?)
 }

@@ -7,8 +7,11 @@ use ha_lab_drill::{Score, Ticket, text};
 use ha_lab_engine::lesson::Student;
 use serde_json::json;
 
+use super::enrollment::{Enrollment, not_handed_in};
+use super::mark::Mark;
+use super::roster::Entry;
 use super::solution::{self, Solution};
-use super::{Args, spreadsheet, students};
+use super::{Args, finish, students, with_roster, write_table};
 use crate::commands::drill::ticket;
 use crate::error::Error;
 use crate::language::{items, lang, localized, pick, tr};
@@ -49,27 +52,64 @@ struct Grade<'a> {
     result: Result<Replayed, (Verdict, String)>,
 }
 
-impl<'a> Grade<'a> {
-    /// Grades a solution. `set` has the kind that the teacher has set, and the assignment if `is_assigned`.
-    fn new(solution: &'a Solution, student: &Student, set: &Ticket, is_assigned: bool) -> Self {
-        let hand_in = solution.work.as_ref().ok().and_then(|work| work.drill.as_deref());
-        let other_task = |reason: String| Err((Verdict::OtherTask, reason));
-        let assigned = set.for_student(student);
+/// The drill that the teacher has set.
+pub struct Assignment {
+    ticket: Ticket,
+    /// Whether each student has their own drill. Otherwise, any drill of the ticket's kind counts.
+    is_personal: bool,
+}
+
+impl Assignment {
+    /// Takes the number and the level from the list of tasks, or else from the options.
+    pub fn new(listed: Option<(u32, u8)>, args: &Args) -> Result<Self, Error> {
+        let assigned = listed.or(args.assignment.zip(args.level));
+        let (number, level) = assigned.unwrap_or((0, 1));
+        Ok(Self { ticket: ticket(number, level, args.kind.as_deref())?, is_personal: assigned.is_some() })
+    }
+
+    /// Returns why a drill isn't the one that a student had to play.
+    fn mismatch(&self, played: &Ticket, student: &Student) -> Option<String> {
         // Editors and the page may differ in line ends and in the last newline.
         let lines = |ticket: &Ticket| ticket.kind.as_ref().map(|kind| kind.trim().replace('\r', ""));
-        let result = match (&solution.work, hand_in.map(|hand_in| (hand_in, &hand_in.attempt.ticket))) {
-            (Err(failure), _) => Err((Verdict::Unreadable, failure.reason.clone())),
-            (_, None) => other_task(tr!("This is not the hand-in of a drill.", "这不是演练的作业。")),
-            (_, Some((_, ticket))) if lines(ticket) != lines(set) => other_task(tr!(
+        if lines(played) != lines(&self.ticket) {
+            return Some(tr!(
                 "The drill is from another kind's file; see --kind.",
                 "这次演练来自另一个类型文件，参见 --kind。"
-            )),
-            (_, Some((_, ticket)))
-                if is_assigned && (ticket.number, ticket.level) != (assigned.number, assigned.level) =>
-            {
-                let title = text::title(lang(), &assigned);
-                other_task(tr!("This student number was assigned: {title}.", "该学号对应的是：{title}。"))
-            }
+            ));
+        }
+        let assigned = self.ticket.for_student(student);
+        (self.is_personal && (played.number, played.level) != (assigned.number, assigned.level)).then(|| {
+            let title = text::title(lang(), &assigned);
+            tr!("This student number was assigned: {title}.", "该学号对应的是：{title}。")
+        })
+    }
+
+    /// Whether a solution was made for this assignment.
+    pub fn accepts(&self, solution: &Solution) -> bool {
+        let hand_in = solution.work.as_ref().ok().and_then(|work| work.drill.as_deref());
+        hand_in.is_some_and(|hand_in| self.mismatch(&hand_in.attempt.ticket, &hand_in.student).is_none())
+    }
+
+    pub fn mark(&self, solution: &Solution, student: &Student) -> Mark {
+        let grade = Grade::new(solution, student, self);
+        let (en, zh) = grade.verdict().names();
+        Mark {
+            is_passed: grade.result.is_ok(),
+            score: grade.total().map(u64::from),
+            verdict: pick(en, zh),
+            warnings: grade.result.err().map(|(_, reason)| reason).into_iter().collect(),
+        }
+    }
+}
+
+impl<'a> Grade<'a> {
+    fn new(solution: &'a Solution, student: &Student, assignment: &Assignment) -> Self {
+        let hand_in = solution.work.as_ref().ok().and_then(|work| work.drill.as_deref());
+        let other_task = |reason: String| Err((Verdict::OtherTask, reason));
+        let result = match (&solution.work, hand_in.map(|it| (it, assignment.mismatch(&it.attempt.ticket, student)))) {
+            (Err(failure), _) => Err((Verdict::Unreadable, failure.reason.clone())),
+            (_, None) => other_task(tr!("This is not the hand-in of a drill.", "这不是演练的作业。")),
+            (_, Some((_, Some(reason)))) => other_task(reason),
             (_, Some((hand_in, _))) => match hand_in.replay() {
                 Ok(debrief) => Ok(Replayed {
                     score: debrief.score(),
@@ -97,32 +137,36 @@ impl<'a> Grade<'a> {
 }
 
 /// A student, with their grades from the best to the worst.
-type Row<'a> = (Student, Vec<Grade<'a>>);
+type Row<'a> = (&'a students::Row, Vec<Grade<'a>>);
 
-pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
-    let set = ticket(args.assignment.unwrap_or(0), args.level.unwrap_or(1), args.kind.as_deref())?;
-    let collection = solution::read_all(args)?;
-    let grade_row = |row: students::Row| {
-        let student = row.who.student;
-        let grade =
-            |index: &usize| Grade::new(&collection.solutions[*index], &student, &set, args.assignment.is_some());
-        let mut grades: Vec<Grade> = row.solutions.iter().map(grade).collect();
-        grades.sort_by_key(|grade| (grade.verdict(), std::cmp::Reverse(grade.total())));
-        (student, grades)
+pub fn execute(
+    assignment: &Assignment,
+    roster: Option<&[Entry]>,
+    args: &Args,
+    out: &mut impl Write,
+) -> Result<ExitCode, Error> {
+    let solutions = solution::read_all(args)?.solutions;
+    let authors = students::group(&solutions);
+    let class = roster.map(|_| Enrollment::new(roster, &[&authors], &solutions));
+    let listed = class.as_ref().map(|class| class.rows(&authors));
+    let grade = |index: &usize| {
+        let author = authors.iter().find(|row| row.solutions.contains(index))?;
+        Some(Grade::new(&solutions[*index], &author.who.student, assignment))
     };
-    let rows: Vec<Row> = students::group(&collection.solutions).into_iter().map(grade_row).collect();
-    if rows.is_empty() {
+    let mut rows: Vec<Row> = Vec::new();
+    for row in listed.as_ref().unwrap_or(&authors) {
+        let mut grades: Vec<Grade> = row.solutions.iter().filter_map(grade).collect();
+        grades.sort_by_key(|grade| (grade.verdict(), std::cmp::Reverse(grade.total())));
+        rows.push((row, grades));
+    }
+    if solutions.is_empty() {
         eprintln!("halab: {}", tr!("found no solutions", "没有找到任何方案"));
     }
-    if let Some(path) = &args.output {
-        let written = std::fs::File::create(path).and_then(|mut file| spreadsheet::write(&mut file, &table(&rows)));
-        written.map_err(|error| Error::File(path.display().to_string(), error))?;
-        writeln!(out, "{}", tr!("{}: {} students", "{}：共 {} 人", path.display(), rows.len()))?;
-    } else if args.csv {
-        spreadsheet::write(out, &table(&rows))?;
+    if args.is_table() {
+        write_table(&table(&rows), &tr!("{} students", "共 {} 人", rows.len()), args, out)?;
     } else if args.json {
-        let all = rows.iter().flat_map(|(student, grades)| grades.iter().map(move |grade| to_json(student, grade)));
-        write_json(out, &json!({ "solutions": all.collect::<Vec<_>>() }))?;
+        let all = rows.iter().flat_map(|(row, grades)| grades.iter().map(move |grade| to_json(row.student(), grade)));
+        write_json(out, &with_roster(json!({ "solutions": all.collect::<Vec<_>>() }), class.as_ref()))?;
     } else {
         for grade in rows.iter().flat_map(|(_, grades)| grades) {
             let (en, zh) = grade.verdict().names();
@@ -132,7 +176,8 @@ pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
             writeln!(out, "{}", text::labelled(lang(), &grade.solution.name, &result))?;
         }
     }
-    Ok(ExitCode::from(u8::from(rows.iter().any(|(_, grades)| grades[0].verdict() != Verdict::Graded))))
+    let is_graded = rows.iter().filter_map(|(_, grades)| grades.first()).all(|best| best.verdict() == Verdict::Graded);
+    finish(is_graded, class.as_ref(), args, out)
 }
 
 fn to_json(student: &Student, grade: &Grade) -> serde_json::Value {
@@ -157,9 +202,14 @@ fn table(rows: &[Row]) -> Vec<[String; 16]> {
          Kind,Failed requests,Lost writes,Reason,Files",
         "学号,姓名,演练编号,难度,结果,得分,处置,原因,位置,预防,提示扣分,类型,失败请求,丢失写入,说明,文件",
     );
-    let cells = |(student, grades): &Row| {
-        let (best, (en, zh)) = (&grades[0], grades[0].verdict().names());
-        let mut cells = vec![student.number.clone(), student.name.clone()];
+    let cells = |(row, grades): &Row| {
+        let mut cells = vec![row.student().number.clone(), row.student().name.clone()];
+        let Some(best) = grades.first() else {
+            cells.resize(16, String::new());
+            not_handed_in().clone_into(&mut cells[4]);
+            return cells;
+        };
+        let (en, zh) = best.verdict().names();
         cells.extend(best.ticket.map(|it| [it.number.to_string(), it.level.to_string()]).unwrap_or_default());
         cells.push(pick(en, zh).to_owned());
         if let Ok(Replayed { score, kind, failed_requests, lost_writes }) = &best.result {
@@ -168,7 +218,8 @@ fn table(rows: &[Row]) -> Vec<[String; 16]> {
             cells.extend([kind.clone(), failed_requests.to_string(), lost_writes.to_string()]);
         }
         cells.resize(14, String::new());
-        cells.extend([best.reason().to_owned(), items(grades.iter().map(|grade| grade.solution.name.clone()))]);
+        let reason = [best.reason(), &row.remarks.join(" ")].join(" ");
+        cells.extend([reason, items(grades.iter().map(|grade| grade.solution.name.clone()))]);
         cells
     };
     let all = std::iter::once(header.split(',').map(str::to_owned).collect()).chain(rows.iter().map(cells));

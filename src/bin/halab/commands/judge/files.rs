@@ -72,7 +72,7 @@ impl Unreadable {
 /// Walks through folders and archives. A file in an archive has the path `ARCHIVE/NAME`.
 pub struct Collector<'a> {
     on_file: &'a mut dyn FnMut(&str, Result<String, Unreadable>),
-    /// The canonical paths of the folders that were read, and of the command's own output.
+    /// The canonical paths of the folders that were read, of the roster, and of the command's own output.
     seen: BTreeSet<PathBuf>,
     files: usize,
     bytes: u64,
@@ -81,8 +81,8 @@ pub struct Collector<'a> {
 }
 
 impl<'a> Collector<'a> {
-    pub fn new(output: Option<&Path>, on_file: &'a mut dyn FnMut(&str, Result<String, Unreadable>)) -> Self {
-        let seen = output.and_then(|path| path.canonicalize().ok()).into_iter().collect();
+    pub fn new(skipped: [Option<&Path>; 2], on_file: &'a mut dyn FnMut(&str, Result<String, Unreadable>)) -> Self {
+        let seen = skipped.into_iter().filter_map(|path| path?.canonicalize().ok()).collect();
         Self { on_file, seen, files: 0, bytes: 0, ignored: 0 }
     }
 

@@ -110,6 +110,11 @@ impl<'a> Grader<'a> {
         })
     }
 
+    /// Whether the work was made for this challenge. That needs no simulation.
+    pub fn accepts(&self, work: &Work) -> bool {
+        work.drill.is_none() && self.other_task(work, self.step).is_none()
+    }
+
     /// Returns the variant that applies, and a warning if it may be unexpected.
     fn variant(&self, work: &Work, student: &Student) -> (Option<usize>, Option<String>) {
         let selected = self.step.variant_of(student);

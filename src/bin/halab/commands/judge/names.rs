@@ -94,8 +94,7 @@ fn words(text: &str) -> Vec<String> {
     let mut words = Vec::new();
     for word in text.split(|ch: char| !ch.is_alphanumeric()) {
         let chars: Vec<char> = word.chars().collect();
-        let is_chinese = |ch: &char| ('\u{3400}'..='\u{9fff}').contains(ch);
-        for script in chars.chunk_by(|one, next| is_chinese(one) == is_chinese(next)) {
+        for script in chars.chunk_by(|one, next| is_chinese(*one) == is_chinese(*next)) {
             // Student numbers have up to two letters, as in B2021007.
             let is_split = script.iter().filter(|ch| ch.is_alphabetic()).count() > 2;
             let runs = script.chunk_by(|one, next| !is_split || one.is_numeric() == next.is_numeric());
@@ -103,6 +102,10 @@ fn words(text: &str) -> Vec<String> {
         }
     }
     words
+}
+
+pub fn is_chinese(ch: char) -> bool {
+    ('\u{3400}'..='\u{9fff}').contains(&ch)
 }
 
 pub fn is_number(word: &str) -> bool {

@@ -81,7 +81,7 @@ pub struct Collection {
 pub fn read_all(args: &Args) -> Result<Collection, Error> {
     let mut all = Collection::default();
     let mut on_file = |name: &str, text| all.add(name, &text, &args.overrides);
-    let mut collector = Collector::new(args.output.as_deref(), &mut on_file);
+    let mut collector = Collector::new([args.output.as_deref(), args.roster.as_deref().map(Path::new)], &mut on_file);
     for argument in &args.solutions {
         if argument == "-" || Path::new(argument).exists() {
             collector.collect(argument)?;

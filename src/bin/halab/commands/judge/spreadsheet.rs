@@ -8,11 +8,11 @@ const MAX_EXACT_DIGITS: usize = 11;
 const MAX_CELL_CHARS: usize = 30_000;
 
 /// Writes UTF-8 with the byte order mark that Excel needs to recognize it, and CRLF.
-pub fn write<const N: usize>(out: &mut impl Write, rows: &[[String; N]]) -> io::Result<()> {
+pub fn write(out: &mut impl Write, rows: &[impl AsRef<[String]>]) -> io::Result<()> {
     out.write_all("\u{feff}".as_bytes())?;
     let mut writer = csv::WriterBuilder::new().terminator(csv::Terminator::CRLF).from_writer(out);
     for row in rows {
-        writer.write_record(row.iter().map(|text| cell(text)))?;
+        writer.write_record(row.as_ref().iter().map(|text| cell(text)))?;
     }
     writer.flush()
 }

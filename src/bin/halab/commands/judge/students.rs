@@ -16,11 +16,22 @@ const MAX_NAMES_IN_OWN_FOLDER: usize = 3;
 /// A student, and the indexes of their solutions.
 pub struct Row {
     pub who: Identity,
+    /// It is empty for a student on the roster who hasn't handed in.
     pub solutions: Vec<usize>,
+    /// The student as the roster spells them, and the remarks on that match.
+    pub listed: Option<Student>,
+    pub remarks: Vec<String>,
+}
+
+impl Row {
+    /// Returns the name and number to show.
+    pub fn student(&self) -> &Student {
+        self.listed.as_ref().unwrap_or(&self.who.student)
+    }
 }
 
 /// What is known about the author of a solution.
-#[derive(Clone)]
+#[derive(Clone, Default)]
 pub struct Identity {
     pub student: Student,
     /// Whether the student typed the name into a hand-in.
@@ -34,9 +45,13 @@ pub struct Identity {
 
 /// Returns the students, sorted by number and name.
 pub fn group(solutions: &[Solution]) -> Vec<Row> {
-    let class = Class::new(solutions);
-    let mut identities: Vec<(Identity, usize)> =
-        (0..solutions.len()).map(|index| (class.identity(index), index)).collect();
+    group_among(solutions, &(0..solutions.len()).collect::<Vec<_>>())
+}
+
+/// Like [`group`], for the solutions to one of several tasks. Moodle numbers the participants anew for each.
+pub fn group_among(solutions: &[Solution], indexes: &[usize]) -> Vec<Row> {
+    let class = Class::new(solutions, indexes);
+    let mut identities: Vec<(Identity, usize)> = indexes.iter().map(|&index| (class.identity(index), index)).collect();
     // The most certain come first, and the others join them.
     identities
         .sort_by_key(|(who, index)| (!who.is_typed, solutions[*index].work.is_err(), who.student.number.is_empty()));
@@ -49,7 +64,7 @@ pub fn group(solutions: &[Solution]) -> Vec<Row> {
         let row = find(&rows, &who).or_else(|| folders.map(in_folder).find_map(|who| find(&rows, &who)));
         match row {
             Some(row) => rows[row].solutions.push(index),
-            None => rows.push(Row { who, solutions: vec![index] }),
+            None => rows.push(Row { who, solutions: vec![index], listed: None, remarks: Vec::new() }),
         }
     }
     rows.sort_by_cached_key(|Row { who: Identity { student, .. }, .. }| {
@@ -99,6 +114,8 @@ fn find(rows: &[Row], who: &Identity) -> Option<usize> {
 /// The solutions, with what their paths say.
 struct Class<'a> {
     solutions: &'a [Solution],
+    /// The solutions that are being grouped.
+    indexes: &'a [usize],
     /// The number of parts at the start that all paths share, and that therefore name no student.
     shared: usize,
     /// For each solution, the path of the folder, archive or file that is named after its student.
@@ -113,7 +130,7 @@ struct Contents {
 }
 
 impl<'a> Class<'a> {
-    fn new(solutions: &'a [Solution]) -> Self {
+    fn new(solutions: &'a [Solution], indexes: &'a [usize]) -> Self {
         let first = solutions.first().map_or(&[][..], |solution| &solution.place);
         let is_shared =
             |at: &usize| solutions.iter().all(|other| other.place.len() > at + 1 && other.place[*at] == first[*at]);
@@ -139,7 +156,7 @@ impl<'a> Class<'a> {
         };
         let own_folder =
             |solution: &'a Solution| (1..=solution.place.len()).map(|length| &solution.place[..length]).find(is_own);
-        Self { solutions, shared, own_folders: solutions.iter().map(own_folder).collect() }
+        Self { solutions, indexes, shared, own_folders: solutions.iter().map(own_folder).collect() }
     }
 
     fn identity(&self, index: usize) -> Identity {
@@ -173,7 +190,7 @@ impl<'a> Class<'a> {
             |index: usize| self.own_folders[index]?.last().map(|part| (names::read(part), names::participant(part)));
         let is_elsewhere =
             |other: usize| self.solutions[other].author() == Some(author) && owner_of(other) != owner_of(index);
-        !is_owner && !owner.name.is_empty() && (0..self.solutions.len()).any(is_elsewhere)
+        !is_owner && !owner.name.is_empty() && self.indexes.iter().copied().any(is_elsewhere)
     }
 
     /// Returns the innermost name in a path, or else the path itself.

@@ -9,7 +9,9 @@ use ha_lab_text::homework::student;
 use ha_lab_text::lesson::missed;
 use ha_lab_view::compare;
 
+use super::enrollment::not_handed_in;
 use super::grade::Grade;
+use super::mark::Mark;
 use super::report::class_list_reason;
 use super::solution::{Collection, Failure, Solution};
 use super::students::{Row, is_same_name};
@@ -47,6 +49,17 @@ impl Verdict {
 }
 
 impl Graded<'_> {
+    pub fn mark(&self) -> Mark {
+        let warnings =
+            self.grade.iter().flat_map(|grade| grade.other_variant.iter().cloned().chain(grade.limit_warnings()));
+        Mark {
+            is_passed: self.verdict() == Verdict::Solved,
+            score: Some(self.score()),
+            verdict: self.verdict().name(),
+            warnings: warnings.collect(),
+        }
+    }
+
     fn verdict(&self) -> Verdict {
         match &self.grade {
             Err(_) => Verdict::Unreadable,
@@ -101,6 +114,8 @@ struct Entry<'a> {
 
 /// The grades of a class.
 pub struct Table<'a> {
+    rows: &'a [Row],
+    /// The rows that have solutions.
     entries: Vec<Entry<'a>>,
     collection: &'a Collection,
 }
@@ -113,7 +128,7 @@ impl<'a> Table<'a> {
             all.sort_by_key(|graded| (graded.verdict(), Reverse(graded.score())));
             Entry { row, all }
         };
-        Self { entries: rows.iter().map(entry).collect(), collection }
+        Self { rows, entries: rows.iter().filter(|row| !row.solutions.is_empty()).map(entry).collect(), collection }
     }
 
     pub fn is_all_solved(&self) -> bool {
@@ -137,7 +152,10 @@ impl<'a> Table<'a> {
             ],
             ["学号", "姓名", "题组", "结果", "得分", "修改的设置", "原因", "与谁相同", "备注", "文件"],
         );
-        let students = self.entries.iter().map(|entry| self.student(entry));
+        let students = self.rows.iter().map(|row| {
+            let entry = self.entries.iter().find(|entry| std::ptr::eq(entry.row, row));
+            entry.map_or_else(|| missing_student(row.student()), |entry| self.student(entry))
+        });
         let lists = self.collection.class_lists.iter().map(|(name, numbers)| self.class_list(name, numbers));
         std::iter::once(header.map(str::to_owned)).chain(students).chain(lists).chain([self.totals()]).collect()
     }
@@ -145,7 +163,7 @@ impl<'a> Table<'a> {
     fn class_list(&self, name: &str, numbers: &BTreeSet<String>) -> [String; 10] {
         let has_row = |number: &&String| {
             let number = Student::new("", number).number;
-            self.entries.iter().any(|entry| entry.row.who.student.number == number)
+            self.rows.iter().any(|row| row.student().number == number)
         };
         let missing = items(numbers.iter().filter(|number| !has_row(number)).cloned());
         let mut row: [String; 10] = Default::default();
@@ -159,7 +177,7 @@ impl<'a> Table<'a> {
     }
 
     fn student(&self, entry: &Entry) -> [String; 10] {
-        let (Student { name, number, .. }, best) = (&entry.row.who.student, entry.all[0]);
+        let (Student { name, number, .. }, best) = (entry.row.student(), entry.all[0]);
         let grade = best.for_this_task();
         [
             number.clone(),
@@ -187,7 +205,7 @@ impl<'a> Table<'a> {
         let Some(answer) = entry.all[0].answer() else { return String::new() };
         let same: Vec<&Entry> = self.others(entry).filter(|other| other.all[0].answer() == Some(answer)).collect();
         let more = same.len().saturating_sub(MAX_LISTED);
-        let listed = same.iter().take(MAX_LISTED).map(|other| student(lang(), &other.row.who.student));
+        let listed = same.iter().take(MAX_LISTED).map(|other| student(lang(), other.row.student()));
         items(listed.chain((more > 0).then(|| tr!("and {more} more", "另有 {more} 人"))))
     }
 
@@ -198,10 +216,11 @@ impl<'a> Table<'a> {
         };
         let other_author = entry.all.iter().filter_map(|graded| graded.solution.author()).find(is_other);
         let other_author = other_author.filter(|author| **author != who.student).map(|author| student(lang(), author));
-        let has_namesake = self.others(entry).any(|other| is_same_name(&other.row.who.student, &who.student));
+        let has_namesake = self.others(entry).any(|other| is_same_name(other.row.student(), entry.row.student()));
         let from_path =
             pick("The name is from the file's path, or the text beside the link.", "姓名取自文件路径或链接旁的文字。");
         sentences([
+            Some(entry.row.remarks.join(pick(" ", ""))).filter(|remarks| !remarks.is_empty()),
             other_author.map(|author| tr!("A hand-in names {author}.", "作业中填写的是{author}。")),
             entry.all[0].for_this_task().and_then(|grade| grade.other_variant.clone()),
             entry.all[0].for_this_task().and_then(|grade| grade.limit_warnings().next()),
@@ -212,7 +231,7 @@ impl<'a> Table<'a> {
     }
 
     fn totals(&self) -> [String; 10] {
-        let (students, ignored) = (self.entries.len(), self.collection.ignored);
+        let (students, ignored) = (self.rows.len(), self.collection.ignored);
         let read = self.collection.solutions.len() + self.collection.class_lists.len();
         // An unreadable row may be a stray file rather than a student.
         let graded = || self.entries.iter().map(|entry| entry.all[0]).filter(|best| best.grade.is_ok());
@@ -225,7 +244,8 @@ impl<'a> Table<'a> {
         let mut row: [String; 10] = Default::default();
         pick("Total", "合计").clone_into(&mut row[0]);
         row[1] = tr!("Students: {students}", "共 {students} 人");
-        row[3] = items(verdicts);
+        let (missing, name) = (students - self.entries.len(), not_handed_in());
+        row[3] = items(verdicts.chain((missing > 0).then(|| tr!("{missing} {name}", "{name} {missing} 人"))));
         row[4] = tr!("mean {mean:.1}", "平均 {mean:.1}");
         row[9] = tr!("{read} read, {ignored} ignored", "读取 {read} 份，忽略 {ignored} 个系统文件");
         row
@@ -236,6 +256,12 @@ impl<'a> Table<'a> {
         let [_, students, _, verdicts, mean, ..] = self.totals();
         items([students, verdicts, mean].into_iter())
     }
+}
+
+fn missing_student(student: &Student) -> [String; 10] {
+    let mut row: [String; 10] = Default::default();
+    (row[0], row[1], row[3]) = (student.number.clone(), student.name.clone(), not_handed_in().to_owned());
+    row
 }
 
 /// Lists the changed settings by their names in the form, or by their paths if the form has no single value for them.
