@@ -221,3 +221,33 @@ fn a_challenge_that_starts_solved_gets_a_note() {
     };
     assert_eq!([check("2s"), check("15s")], [true, false]);
 }
+
+#[test]
+fn a_markdown_lesson_keeps_its_lists_tables_and_text_only_steps() {
+    let text = "# Terms\n\nBring:\n- a phone\n\n## Plan\n```lab\n{\"stage\": false}\n```\nIt ends at\n12. Then:\n\
+        1. Detect\n   the crash\n    - by timeout\n2. [Drill](?drill=guided)\n\na | b\n--- | ---\n1 | 2 | 3\n";
+    let path = file("text-only.en.md", text);
+    assert!(prints(&["check", &path]).contains("a table whose rows differ"));
+    let lesson = Lesson::from_link(&prints(&["link", &path, "--with-notes"])).unwrap();
+    assert!(lesson.steps[0].is_text_only);
+    assert_eq!(lesson.notes.en, "Bring:\n- a phone");
+    assert_eq!(
+        lesson.steps[0].text.en,
+        "## Plan\nIt ends at 12. Then:\n1. Detect the crash\n  - by timeout\n2. [Drill](?drill=guided)\n\
+         a | b\n--- | ---\n1 | 2 | 3"
+    );
+    assert_eq!(halab(&["check", &file("dead-drill.en.md", &text.replace("guided", "x"))]).status.code(), Some(1));
+}
+
+#[test]
+fn a_text_only_step_refuses_what_needs_a_run() {
+    for (version, steps, path) in [
+        (3, r#"{"stage": false}"#, "steps[0].stage"),
+        (4, r#"{"stage": false, "claim": {"outages": 0}}"#, "steps[0].claim"),
+        (4, r#"{"stage": false, "question": {"ask": {}, "forecast": "master"}}"#, "steps[0].question.forecast"),
+        (4, r#"{"stage": false}, {}"#, "steps[1].moment"),
+    ] {
+        let lesson = file("bad-text-step.json", &format!(r#"{{"lesson": {version}, "steps": [{steps}]}}"#));
+        assert!(refuses(&["check", &lesson]).contains(path), "{steps}");
+    }
+}

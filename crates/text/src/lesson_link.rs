@@ -115,13 +115,3 @@ pub fn web_page(lang: Lang) -> &'static str {
         "服务器返回的是网页，而不是课程文件。文件可能不存在，或者需要先登录。"
     )
 }
-
-/// Warns the author that nobody has solved the challenge in the step with this number.
-#[doc(hidden)]
-pub fn unsolved(lang: Lang, step: usize) -> String {
-    say!(
-        lang,
-        "You haven't solved the challenge in step {step}, so its goal may be impossible. Solve it in Preview before you send the lesson.",
-        "你还没有通过第 {step} 步的挑战，它的目标可能无法达成。发给学生之前，请先在预览中做一遍。"
-    )
-}

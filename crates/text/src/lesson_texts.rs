@@ -120,7 +120,7 @@ texts! {
     missing: "Fix these before you save or send the lesson:", "保存或发送前请先补全：";
     en: "English", "英文";
     zh: "Chinese", "中文";
-    language: "Language of the lesson", "课程语言";
+    language: "Show texts in", "显示的语言";
     both_languages: "English and Chinese", "中英双语";
     step_time: "Time in the run", "运行时刻";
     replace_draft: "This replaces the lesson that you are writing. Save it as a file first if you still need it.", "此操作会覆盖你正在编写的课程。如果还需要它，请先保存为文件。";
@@ -246,8 +246,8 @@ pub fn up_next(lang: Lang, title: &str) -> String {
 pub fn start_misses(lang: Lang, failed: u64, runs: u64) -> String {
     say!(
         lang,
-        "The starting point misses the goal in {failed} of {runs} runs. Use Preview to check that it can be solved.",
-        "初始设置在 {runs} 次运行中有 {failed} 次未达标。请点击“预览”，确认这个挑战有解。"
+        "The starting point misses the goal in {failed} of {runs} runs.",
+        "初始设置在 {runs} 次运行中有 {failed} 次未达标。"
     )
 }
 

@@ -13,6 +13,7 @@ use ha_lab_typed::{Path, Problem};
 use serde_json::{Map, Value, json};
 
 use super::VERSION;
+use super::markup::{is_table_rule, list_item};
 use crate::scenario::{Actual, Advice, Expected, Mismatch, Problems, parse_object};
 
 /// The prefixes that mark a choice, and whether each marks a correct one.
@@ -42,6 +43,8 @@ struct Section {
     lab: Option<String>,
     /// The contents of the `ha-lab` block: the step's scenario, in YAML.
     scenario: Option<String>,
+    /// Whether the last line of the text is in a table.
+    is_in_table: bool,
 }
 
 struct Answer {
@@ -267,7 +270,8 @@ impl MarkdownLesson {
                 continue;
             } else if !trimmed.is_empty() {
                 let Some(section) = lesson.steps.last_mut() else {
-                    append_line(&mut lesson.notes, trimmed.trim_start_matches('>').trim());
+                    add_to_introduction(&mut lesson.notes, trimmed.trim_start_matches('>').trim(), starts_paragraph);
+                    starts_paragraph = false;
                     continue;
                 };
                 section.line(line, trimmed, is_indented, starts_paragraph);
@@ -296,16 +300,48 @@ impl Section {
         {
             why.push(trimmed.to_owned());
         } else {
-            // Each table row stays on its own line.
-            match self
-                .text
-                .last_mut()
-                .filter(|paragraph| !starts_paragraph && !trimmed.starts_with('|') && !paragraph.starts_with('|'))
-            {
-                Some(paragraph) => append_line(paragraph, trimmed),
-                None => self.text.push(trimmed.to_owned()),
-            }
+            self.add_text(trimmed, is_indented, starts_paragraph);
         }
+    }
+
+    /// Adds a line to the text, in which each paragraph, list item and table row is one line.
+    fn add_text(&mut self, line: &str, is_indented: bool, starts_paragraph: bool) {
+        let last = self.text.last().map_or("", String::as_str);
+        let (is_item, is_in_list) = (starts_item(line, last, starts_paragraph), list_item(last).is_some());
+        let was_in_table = self.is_in_table;
+        self.is_in_table =
+            line.starts_with('|') || is_table_rule(line) || was_in_table && !starts_paragraph && line.contains('|');
+        if was_in_table && starts_paragraph && line.contains('|') {
+            self.text.push(String::new());
+        }
+        match self.text.last_mut() {
+            Some(last) if !(starts_paragraph || is_item || was_in_table || self.is_in_table) => append_line(last, line),
+            _ if is_item && is_in_list && is_indented => self.text.push(format!("  {line}")),
+            _ => self.text.push(line.to_owned()),
+        }
+    }
+}
+
+/// Whether a line begins a list item. A wrapped sentence may end with a number, so only 1 interrupts a paragraph.
+fn starts_item(line: &str, previous: &str, starts_paragraph: bool) -> bool {
+    list_item(line).is_some_and(|(marker, _)| {
+        let number = marker.trim_end_matches(|ch: char| !ch.is_ascii_digit());
+        starts_paragraph || list_item(previous).is_some() || matches!(number, "" | "1")
+    })
+}
+
+/// Adds a line to the lesson's notes, which are one paragraph apart from their lists and tables.
+fn add_to_introduction(notes: &mut String, line: &str, starts_paragraph: bool) {
+    let is_new_line = |last: &str| {
+        starts_item(line, last, starts_paragraph)
+            || starts_paragraph && list_item(last).is_some()
+            || line.starts_with('|')
+            || last.starts_with('|')
+    };
+    if notes.lines().last().is_some_and(is_new_line) {
+        notes.extend(["\n", line]);
+    } else {
+        append_line(notes, line);
     }
 }
 

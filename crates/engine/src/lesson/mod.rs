@@ -39,6 +39,8 @@ mod hand_in;
 pub mod limits;
 mod link;
 mod markdown;
+#[doc(hidden)]
+pub mod markup;
 mod panel;
 mod read;
 mod student;
@@ -70,7 +72,7 @@ pub use warning::ScenarioWarnings;
 
 pub use crate::compat::lesson::*;
 use crate::scenario::{Problems, Scenario, Target, Text};
-use crate::snapshot::Snapshot;
+use crate::snapshot::{Snapshot, ViewState};
 
 /// The highest format version that can be read. A lesson is written in the lowest version that can hold it.
 pub const VERSION: u64 = 4;
@@ -120,6 +122,9 @@ pub struct Step {
     /// The change that the reader tries.
     #[doc(hidden)]
     pub turn: Option<Turn>,
+    /// Whether the text takes the place of the stage. The step then has its neighbour's snapshot.
+    #[doc(hidden)]
+    pub is_text_only: bool,
 }
 
 /// A machine that a step is about.
@@ -205,6 +210,21 @@ impl Lesson {
     pub fn to_json(&self) -> String {
         write::lesson(self)
     }
+
+    /// Gives each text-only step the snapshot of the step before it, so that it doesn't interrupt a run. Those at the
+    /// start get the lesson's first snapshot.
+    #[doc(hidden)]
+    pub fn align_text_steps(&mut self) {
+        let mut source = self.steps.iter().position(|step| !step.is_text_only);
+        for index in 0..self.steps.len() {
+            if self.steps[index].is_text_only {
+                self.steps[index].moment =
+                    source.map_or_else(|| Step::text_only().moment, |source| self.steps[source].moment.clone());
+            } else {
+                source = Some(index);
+            }
+        }
+    }
 }
 
 impl Step {
@@ -224,7 +244,15 @@ impl Step {
             subject: Vec::new(),
             importance: Importance::Core,
             turn: None,
+            is_text_only: false,
         }
+    }
+
+    /// Creates an empty text-only step.
+    #[doc(hidden)]
+    pub fn text_only() -> Self {
+        let session = read::start(Scenario::default());
+        Self { is_text_only: true, ..Self::of(Snapshot { session, hash: None, shown: ViewState::default() }) }
     }
 
     /// Returns the machines that the step can select, with their names.

@@ -82,6 +82,9 @@ impl Panel {
 impl Step {
     /// Returns the panels to show: the declared ones, or a default that follows from the step's other fields.
     pub fn panels(&self) -> Vec<Panel> {
+        if self.is_text_only {
+            return Vec::new();
+        }
         if let Some(declared) = &self.show {
             return declared.clone();
         }

@@ -1,6 +1,7 @@
 //! Parses a lesson and reports all errors in one pass.
 
 mod guidance;
+mod text_step;
 
 use ha_lab_sim::SimTime;
 use ha_lab_systems::ha::shape::Masters;
@@ -55,6 +56,10 @@ pub(super) fn document(document: &Value) -> Result<Lesson, Problems> {
     let mut steps = Vec::new();
     let mut previous = Previous::Nothing;
     for field in reader.items(&root, "steps", limits::STEPS) {
+        if reader.is_text_only(&field) {
+            steps.push(reader.text_step(&field));
+            continue;
+        }
         let (step, snapshot) = reader.step(&field, &previous);
         steps.extend(step);
         previous = snapshot.map_or(Previous::Invalid, |snapshot| Previous::Snapshot(Box::new(snapshot)));
@@ -63,7 +68,9 @@ pub(super) fn document(document: &Value) -> Result<Lesson, Problems> {
         reader.default_forecast_times(&mut steps);
     }
     Problems::check(reader.problems)?;
-    Ok(Lesson { title, notes, steps, without_answers: reader.without_answers })
+    let mut lesson = Lesson { title, notes, steps, without_answers: reader.without_answers };
+    lesson.align_text_steps();
+    Ok(lesson)
 }
 
 /// A value and its path.
@@ -221,6 +228,7 @@ impl Reader {
             "subject",
             "importance",
             "turn",
+            "stage",
         ];
         if !self.object(node, &known) {
             return (None, None);
@@ -254,6 +262,7 @@ impl Reader {
             subject: subject.unwrap_or_default(),
             importance: importance.unwrap_or_default(),
             turn,
+            is_text_only: false,
         });
         (step, snapshot)
     }
@@ -432,8 +441,8 @@ impl Reader {
     /// Defaults each prediction's `until` to the time of the next step.
     fn default_forecast_times(&mut self, steps: &mut [Step]) {
         for index in 0..steps.len() {
-            let next =
-                steps.get(index + 1).filter(|next| next.is_ahead_of(&steps[index])).map(|next| next.moment.session.now);
+            let next = steps[index + 1..].iter().find(|next| !next.is_text_only);
+            let next = next.filter(|next| next.is_ahead_of(&steps[index])).map(|next| next.moment.session.now);
             let now = steps[index].moment.session.now;
             let forecast = steps[index].question.as_mut().and_then(|question| question.forecast.as_mut());
             let Some(forecast) = forecast.filter(|forecast| forecast.until == now) else { continue };
@@ -626,6 +635,6 @@ impl Reader {
 }
 
 /// Returns a session at time zero.
-fn start(scenario: Scenario) -> Session {
+pub(super) fn start(scenario: Scenario) -> Session {
     Session { seed: scenario.seed, scenario, actions: Vec::new(), undone: Vec::new(), now: SimTime::ZERO }
 }

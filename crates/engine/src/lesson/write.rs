@@ -25,6 +25,8 @@ struct Document<'a> {
 
 #[derive(Serialize)]
 struct StepEntry<'a> {
+    #[serde(skip_serializing_if = "Option::is_none")]
+    stage: Option<bool>,
     #[serde(skip_serializing_if = "Value::is_null")]
     moment: Value,
     #[serde(skip_serializing_if = "Value::is_null")]
@@ -80,8 +82,9 @@ fn is_empty(text: &&Text) -> bool {
 }
 
 pub(super) fn lesson(lesson: &Lesson) -> String {
-    let previous = std::iter::once(None).chain(lesson.steps.iter().map(|step| Some(&step.moment)));
-    let steps = lesson.steps.iter().zip(previous).map(|(step, previous)| entry(step, previous)).collect();
+    let previous =
+        |index: usize| lesson.steps[..index].iter().rfind(|step| !step.is_text_only).map(|step| &step.moment);
+    let steps = lesson.steps.iter().enumerate().map(|(index, step)| entry(step, previous(index))).collect();
     let version = if lesson.steps.iter().any(needs_version_2) { 2 } else { 1 };
     let (version, answers) = if lesson.without_answers { (3, Some(false)) } else { (version, None) };
     let version = if lesson.steps.iter().any(needs_version_4) { 4 } else { version };
@@ -100,7 +103,7 @@ fn needs_version_2(step: &Step) -> bool {
 }
 
 fn needs_version_4(step: &Step) -> bool {
-    !step.subject.is_empty() || step.importance != Importance::Core || step.turn.is_some()
+    step.is_text_only || !step.subject.is_empty() || step.importance != Importance::Core || step.turn.is_some()
 }
 
 fn entry<'a>(step: &'a Step, previous: Option<&Snapshot>) -> StepEntry<'a> {
@@ -110,7 +113,8 @@ fn entry<'a>(step: &'a Step, previous: Option<&Snapshot>) -> StepEntry<'a> {
         name(*machine).map(|name| if shows.is_empty() { name.into() } else { json!({ name: shows }) })
     };
     StepEntry {
-        moment: snapshot(&step.moment, previous),
+        stage: step.is_text_only.then_some(false),
+        moment: if step.is_text_only { Value::Null } else { snapshot(&step.moment, previous) },
         beside: step.beside.as_deref().map_or(Value::Null, to_value),
         show: step.show.as_ref().map(|panels| panels.iter().map(|panel| panel.name()).collect()),
         select: step.select.and_then(name),

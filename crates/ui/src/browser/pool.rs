@@ -27,6 +27,9 @@ const MAX_WORKERS: u64 = 8;
 const SLICE_MS: f64 = 12.0;
 const PAUSE_MS: u32 = 4;
 
+/// The index of a job whose task has been replaced.
+const ABANDONED: u64 = u64::MAX;
+
 /// A message from a worker. Pass it to [`Pool::handle`].
 #[derive(Clone, Debug)]
 pub struct PoolMessage {
@@ -68,6 +71,7 @@ pub enum PoolStatus {
 struct Slot {
     executor: Executor,
     job: Option<u64>,
+    is_ready: bool,
 }
 
 enum Executor {
@@ -142,12 +146,24 @@ impl Pool {
     fn fall_back(&mut self) {
         self.can_fall_back = false;
         self.id = next_id();
-        self.slots = vec![Slot { executor: Executor::MainThread(None, Some(self.pause())), job: None }];
+        self.slots =
+            vec![Slot { executor: Executor::MainThread(None, Some(self.pause())), job: None, is_ready: false }];
     }
 
     fn pause(&self) -> Timeout {
         let (callback, pool) = (self.callback.clone(), self.id);
         Timeout::new(PAUSE_MS, move || callback.emit(PoolMessage { pool, slot: 0, payload: Payload::Resumed }))
+    }
+
+    /// Replaces the task, and keeps the workers, which take longer to start than a short job. Returns false if one is
+    /// idle, because it may never ask for another job.
+    pub fn replace_task(&mut self, task: &Task) -> bool {
+        let is_busy = self.slots.iter().all(|slot| slot.job.is_some() || !slot.is_ready);
+        if is_busy {
+            self.scheduler = Scheduler::new(task.clone());
+            self.slots.iter_mut().flat_map(|slot| &mut slot.job).for_each(|job| *job = ABANDONED);
+        }
+        is_busy
     }
 
     /// Returns the scheduler, which has the progress and the merged results.
@@ -173,7 +189,8 @@ impl Pool {
         };
         self.can_fall_back = false;
         let Some(slot) = self.slots.get_mut(message.slot) else { return PoolStatus::Unchanged };
-        let result = result.and_then(|result| slot.job.take().map(|job| (job, result)));
+        slot.is_ready = true;
+        let result = result.and_then(|result| slot.job.take().filter(|job| *job != ABANDONED).map(|job| (job, result)));
         let mut status = PoolStatus::Unchanged;
         if let Some((job, result)) = result {
             status = PoolStatus::Progressed;
@@ -252,6 +269,7 @@ impl Slot {
         Ok(Self {
             executor: Executor::Worker(WorkerHandle { worker, _on_message: on_message, _on_error: on_error }),
             job: None,
+            is_ready: false,
         })
     }
 }

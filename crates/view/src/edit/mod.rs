@@ -18,6 +18,7 @@ use ha_lab_systems::ha::Impact;
 use ha_lab_text::{Lang, carried_over, edit, expected, location, should_be};
 pub use names::rename;
 pub use nodes::{Addition, add_action, add_label, add_node, membership_change, remove_node};
+pub(crate) use quick::quick_names;
 pub use quick::{QuickSetting, quick_settings};
 pub(crate) use renumber::forget_missing_machines;
 

@@ -76,6 +76,11 @@ fn candidates(scenario: &Scenario, lang: Lang) -> Vec<Candidate> {
     all
 }
 
+/// Returns the labels that quick settings have in place of the form's, each with the end of its JSON pointer.
+pub(crate) fn quick_names(scenario: &Scenario, lang: Lang) -> Vec<(&'static str, &'static str)> {
+    candidates(scenario, lang).into_iter().filter_map(|candidate| Some((candidate.pointer, candidate.name?))).collect()
+}
+
 /// Returns the quick settings of a scenario.
 pub fn quick_settings(scenario: &Scenario, lang: Lang) -> Vec<QuickSetting> {
     on_pages(scenario, &[Page::System, Page::Replication, Page::Failover, Page::Balancer, Page::Machines], lang)

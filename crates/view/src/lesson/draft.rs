@@ -171,10 +171,17 @@ impl Field {
 
 impl Draft {
     /// Starts editing an existing lesson. If all its texts are in one language, the other is hidden.
-    pub fn of(mut lesson: Lesson) -> Self {
-        let mut has = |lang: &Lang| texts(&mut lesson).into_iter().any(|text| !in_language(text, *lang).is_empty());
-        let used: Vec<Lang> = Lang::ALL.into_iter().filter(&mut has).collect();
-        Self { lesson, language: (used.len() == 1).then(|| used[0]), ..Self::default() }
+    pub fn of(lesson: Lesson) -> Self {
+        let mut draft = Self { lesson, ..Self::default() };
+        let used = draft.used_languages();
+        Self { language: (used.len() == 1).then(|| used[0]), ..draft }
+    }
+
+    /// Returns the languages in which the draft has a text.
+    #[doc(hidden)]
+    pub fn used_languages(&mut self) -> Vec<Lang> {
+        let has = |lang: &Lang| texts(&mut self.lesson).into_iter().any(|text| !in_language(text, *lang).is_empty());
+        Lang::ALL.into_iter().filter(has).collect()
     }
 
     /// Returns the lesson as it is played, saved and sent: without the texts of a hidden language.
@@ -192,14 +199,20 @@ impl Draft {
     ///
     /// The snapshot's display settings are dropped, so that a lesson never changes the reader's language.
     pub fn add(&mut self, snapshot: Snapshot) -> bool {
+        let mut session = snapshot.session;
+        session.undone.clear();
+        self.insert(Step::of(Snapshot { session, hash: None, shown: ViewState::default() }))
+    }
+
+    /// Like [`Self::add`], for any step.
+    #[doc(hidden)]
+    pub fn insert(&mut self, step: Step) -> bool {
         if self.lesson.steps.len() >= limits::STEPS {
             return false;
         }
         let index = self.open.map_or(self.lesson.steps.len(), |open| (open + 1).min(self.lesson.steps.len()));
-        let mut session = snapshot.session;
-        session.undone.clear();
-        let snapshot = Snapshot { session, hash: None, shown: ViewState::default() };
-        self.lesson.steps.insert(index, Step::of(snapshot));
+        self.lesson.steps.insert(index, step);
+        self.lesson.align_text_steps();
         (self.open, self.typed_model) = (Some(index), None);
         true
     }
@@ -339,6 +352,7 @@ impl Draft {
             Edit::Language(language) => self.language = language,
             Edit::Drop(_) | Edit::Challenge(..) => {}
         }
+        self.lesson.align_text_steps();
     }
 
     fn set_time(&mut self, step_index: usize, typed: &str) {
@@ -386,7 +400,8 @@ impl Draft {
 
     /// Returns the default end of a prediction: the time of the next step, or 30 seconds after this one.
     fn default_prediction_end(&self, step_index: usize) -> SimTime {
-        let (current, next) = (self.lesson.steps.get(step_index), self.lesson.steps.get(step_index + 1));
+        let current = self.lesson.steps.get(step_index);
+        let next = self.lesson.steps.iter().skip(step_index + 1).find(|next| !next.is_text_only);
         let next = next.filter(|next| current.is_some_and(|current| next.is_ahead_of(current)));
         let later = || current.map_or(SimTime::ZERO, |current| current.moment.session.now).after(DEFAULT_PREDICTION_US);
         next.map_or_else(later, |next| next.moment.session.now)

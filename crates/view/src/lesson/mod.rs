@@ -14,6 +14,10 @@ mod playback;
 pub mod program;
 mod projection;
 mod scorm;
+#[doc(hidden)]
+pub mod setting_names;
+#[doc(hidden)]
+pub mod solution_search;
 mod source;
 #[doc(hidden)]
 pub mod subject;
@@ -32,7 +36,7 @@ use ha_lab_engine::scenario::Text;
 use ha_lab_text::Lang;
 #[doc(hidden)]
 pub use handout_links::{Codes, HandoutLinks};
-pub use markdown::{Line, Span, lines};
+pub use markdown::{Line, ListItem, Span, lines};
 pub use missing::MissingPart;
 pub use pictures::Pictures;
 #[doc(hidden)]

@@ -30,7 +30,7 @@ impl Pictures {
     /// Starts drawing what each step shows: its stage, its space-time diagram or its block diagram.
     pub fn new(lesson: &Lesson, options: FigureOptions) -> Self {
         let (mut drawn, mut pending) = (vec![Vec::new(); lesson.steps.len()], VecDeque::new());
-        for (index, step) in lesson.steps.iter().enumerate() {
+        for (index, step) in lesson.steps.iter().enumerate().filter(|(_, step)| !step.is_text_only) {
             let panels = step.panels();
             if let Some(model) = step.calculator.as_ref().filter(|_| panels.contains(&Panel::Calculator)) {
                 drawn[index].push(figure::block_diagram(model.block(options.lang == Lang::Zh), &options));

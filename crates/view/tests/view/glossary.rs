@@ -27,6 +27,7 @@ fn links(glossary: &Glossary, step: &Step, lang: Lang) -> Vec<(String, String)> 
         [&step.text, &step.notes].into_iter().chain(challenge).flat_map(|text| lines(either(lang, text))).flat_map(
             |line| match line {
                 Line::Words(spans) => spans,
+                Line::List(items) => items.into_iter().flat_map(|item| item.spans).collect(),
                 Line::Table(rows) => rows.concat().concat(),
                 Line::Heading(_) | Line::Code(_) => Vec::new(),
             },

@@ -156,7 +156,7 @@ impl<'a> Check<'a> {
     /// Whether a finding fails the check. Most do only in Markdown, because a JSON lesson may omit a language in any text.
     fn fails(&self, finding: &Finding) -> bool {
         !finding.holds
-            && finding.kind != challenge::KIND
+            && ![challenge::KIND, lint::TABLE].contains(&finding.kind)
             && ([panels::KIND, subject::KIND, turn::KIND].contains(&finding.kind) || !self.document.markdown.is_empty())
     }
 

@@ -41,6 +41,21 @@ fn a_lesson_written_on_the_page_opens_from_its_link_in_a_fresh_browser() {
 }
 
 #[test]
+fn workers_find_a_solution_to_a_new_challenge() {
+    let teacher = Lab::open_simple("?lang=en&scenario=crash&at=5s", DESKTOP);
+    teacher.browser.press(&["a"]);
+    teacher.get("maker-challenge-0").click();
+    teacher.css("[data-testid=maker-add-setting] [value$='missed.heartbeats']").click();
+    assert!(teacher.get("challenge-solvable").text().contains("Missed heartbeats: 3 → "));
+    teacher.get("lesson-add-text").click();
+    teacher.get("maker-text-1-en").type_text("- Detect\n- Elect");
+    teacher.get("maker-try").click();
+    assert_eq!(teacher.css(".text-only li + li").text(), "Elect");
+    teacher.assert_accessible("a text-only step");
+    teacher.close();
+}
+
+#[test]
 #[ignore = "slow; ./dev prove runs it"]
 fn a_file_on_the_same_host_opens_and_other_addresses_name_their_cause() {
     let page = folder(page_folder());

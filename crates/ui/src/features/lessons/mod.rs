@@ -112,7 +112,8 @@ impl Feature for Lessons {
             _ if player.suppresses(slot, lab) => Some(Html::default()),
             Slot::Title => player.title(lab).map(|title| html! { <h1 title="">{ title }</h1> }),
             Slot::AboveMain if is_above_stage(lab) => self.presenter_column(lab, link),
-            Slot::Main if is_presenter => column::calculator(player, lab, &link.effects, slots),
+            Slot::Main if is_presenter => column::text_step(&self.presenter, player, lab, &link.map(Msg::Presenter))
+                .or_else(|| column::calculator(player, lab, &link.effects, slots)),
             Slot::StageTools if is_presenter => {
                 Some(column::panel_switches(&self.presenter, player, lab, &link.map(Msg::Presenter)))
             }

@@ -281,29 +281,6 @@ fn a_scenario_that_was_opened_during_a_lesson_stays_and_undo_returns_to_the_user
 }
 
 #[test]
-fn sending_warns_of_a_challenge_until_its_author_has_solved_that_very_task() {
-    use ha_lab_view::lesson::{ChallengeEdit, Edit, Field};
-    let steps = r#"{"moment": {"scenario": "crash"}},
-        {"challenge": {"goal": {"until": "30s", "longest_outage": {"at_most": "3s"}}, "free": ["system"]}}"#;
-    let mut lab = Lab::with_builtin("crash");
-    let mut lessons = opened(steps, &mut lab);
-    let mut unsolved = |lessons: &mut Lessons, edit| {
-        let mut draft = Draft::of(lessons.player.playback().unwrap().lesson.clone());
-        draft.edit(edit);
-        lessons.editor.draft = draft;
-        lessons.update(Msg::Editor(editor::Msg::Draft(DraftMsg::Send)), &mut lab, &Link::noop());
-        assert_eq!(lessons.editor.unsolved, lessons.editor.sending.as_ref().unwrap().unsolved);
-        lessons.editor.unsolved.clone()
-    };
-    let reword = || Edit::Type(Field::Text(1), ha_lab_text::Lang::En, "Make it faster.".into());
-    assert_eq!(unsolved(&mut lessons, reword()), [1]);
-    let key = player::solved::task_key(&lessons.player.playback().unwrap().lesson.steps[1]);
-    lessons.player.mark_solved(key);
-    assert!(unsolved(&mut lessons, reword()).is_empty());
-    assert_eq!(unsolved(&mut lessons, Edit::Challenge(1, ChallengeEdit::Limit(0, "1s".into()))), [1]);
-}
-
-#[test]
 fn a_configuration_that_is_pasted_into_a_step_is_stored_without_its_passwords() {
     use ha_lab_view::lesson::{Edit, Field};
     let mut lab = Lab::with_builtin("crash");

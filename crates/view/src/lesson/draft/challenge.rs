@@ -7,7 +7,7 @@ use ha_lab_study::judge::machines;
 use ha_lab_text::Lang;
 
 use super::first_goal;
-use crate::form::{self, Page};
+use crate::lesson::setting_names::{NamedField, named_fields};
 use crate::number_input::NumberInput;
 
 /// How long a new challenge's runs continue after the step, at least.
@@ -193,7 +193,7 @@ pub struct Setting {
     pub path: String,
     /// The name of its tab in the settings.
     pub tab: &'static str,
-    /// Its label, with its path if another setting has the same label.
+    /// Its label on the page, after its tab if another setting has the same label.
     pub name: String,
     /// Whether students may change it already, by itself or as a part of another setting.
     pub is_free: bool,
@@ -201,28 +201,27 @@ pub struct Setting {
 
 /// Returns the settings of a step's system, in the order of the settings form.
 pub fn settings(step: &Step, lang: Lang) -> Vec<Setting> {
-    let document = form::Draft::of(&step.moment.session.scenario).document().clone();
-    let fields = Page::TABS
-        .iter()
-        .copied()
-        .flat_map(|page| form::fields(&document, page, lang).into_iter().map(move |field| (page, field)));
     let mut settings: Vec<Setting> = Vec::new();
-    for (page, field) in fields {
+    for NamedField { page, field, name } in named_fields(&step.moment.session.scenario, lang) {
         let parts: Vec<&str> = field.pointer.split('/').skip(1).collect();
         let is_in_list = parts.iter().any(|part| part.parse::<usize>().is_ok());
         let path = parts.join(".");
-        let is_editable =
-            parts.first().is_some_and(|root| EDITABLE.contains(root)) && document.pointer(&field.pointer).is_some();
+        let is_editable = parts.first().is_some_and(|root| EDITABLE.contains(root));
         if is_editable && !is_in_list && settings.iter().all(|known| known.path != path) {
             let is_free = step.challenge.iter().flat_map(|challenge| &challenge.free).any(|free| contains(free, &path));
-            settings.push(Setting { path, tab: page.name(lang.texts()), name: field.label.name.to_owned(), is_free });
-        }
-    }
-    let names: Vec<String> = settings.iter().map(|setting| setting.name.clone()).collect();
-    for setting in &mut settings {
-        if names.iter().filter(|name| **name == setting.name).count() > 1 {
-            setting.name = format!("{} ({})", setting.name, setting.path);
+            settings.push(Setting { path, tab: page.name(lang.texts()), name, is_free });
         }
     }
     settings
+}
+
+impl Setting {
+    /// Returns the name of an entry of [`Challenge::free`]. A group has no label, so its settings are listed.
+    #[doc(hidden)]
+    pub fn name_of(path: &str, all: &[Self]) -> String {
+        let inside = || all.iter().filter(|setting| contains(path, &setting.path));
+        let is_outermost = |setting: &&Self| inside().filter(|outer| contains(&outer.path, &setting.path)).count() == 1;
+        let names: Vec<&str> = inside().filter(is_outermost).map(|setting| setting.name.as_str()).collect();
+        if names.is_empty() { path.to_owned() } else { names.join(" · ") }
+    }
 }

@@ -251,3 +251,36 @@ fn a_files_warning_is_shown_while_the_draft_has_its_scenario() {
     draft.edit(Edit::Drop(1));
     assert_eq!(draft.warnings(Lang::En, &of_file), [""; 0]);
 }
+
+#[test]
+fn a_text_only_step_follows_its_neighbour_and_survives_a_link() {
+    let mut draft = draft();
+    draft.insert(Step::text_only());
+    for (at, neighbour) in [(2, 1), (1, 0), (0, 1)] {
+        let steps = &draft.lesson.steps;
+        assert!(steps[at].is_text_only && steps[at].moment == steps[neighbour].moment, "{at}");
+        assert_eq!(Lesson::from_link(&draft.lesson.to_link()).as_ref(), Ok(&draft.lesson));
+        assert_eq!(Draft::from_text(&draft.to_text()).unwrap().lesson, draft.lesson);
+        draft.edit(Edit::Move(at, false));
+    }
+}
+
+#[test]
+fn settings_have_distinct_names_in_the_words_of_the_page() {
+    let of = |scenario: &str, lang| {
+        let json = serde_json::json!({ "lesson": 1, "steps": [{ "moment": { "scenario": scenario } }] });
+        settings(&Lesson::parse(&json.to_string()).unwrap().steps[0], lang)
+    };
+    let mut ambiguous = std::collections::BTreeSet::new();
+    for (preset, lang) in ha_lab_engine::scenario::presets().iter().flat_map(|it| Lang::ALL.map(|lang| (it, lang))) {
+        let all = of(preset.name, lang);
+        let is_shared = |setting: &&Setting| all.iter().filter(|other| other.name == setting.name).count() > 1;
+        ambiguous.extend(all.iter().filter(is_shared).map(|setting| format!("{}: {}", setting.name, setting.path)));
+    }
+    assert!(ambiguous.is_empty(), "{ambiguous:#?}");
+    let name =
+        |scenario, path: &str| Setting::name_of(&format!("system.master_standby.{path}"), &of(scenario, Lang::En));
+    assert!(name("crash", "detection.limit.missed.heartbeats").starts_with(Lang::En.edit().failure_timeout));
+    assert!(name("crash", "detection").contains("Heartbeat"));
+    assert_eq!(name("database: patroni\n", "standbys"), "Replicas");
+}

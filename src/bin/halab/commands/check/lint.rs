@@ -13,7 +13,7 @@ use ha_lab_systems::ha::Ha;
 use ha_lab_text::{self as i18n, Lang, Names};
 use ha_lab_theory as theory;
 use ha_lab_typed::{Quantity, read};
-use ha_lab_view::lesson::{chapters, is_file_address};
+use ha_lab_view::lesson::{Line, chapters, is_file_address, lines};
 use serde::Deserialize;
 use serde_json::{Value as Json, json};
 
@@ -22,6 +22,9 @@ use crate::problems::Localized;
 
 /// Parts of the page that a link can name.
 const VIEWS: [&str; 3] = ["#numbers", "#evaluate", "#choose"];
+
+/// The kind of the findings about tables. They are notes, and never fail the check.
+pub const TABLE: &str = "table";
 
 /// The result of one check.
 pub struct Finding {
@@ -54,6 +57,13 @@ pub fn check_texts(lesson: &Lesson) -> Vec<Finding> {
         for target in en.union(&zh).filter(|target| !is_valid_link(target)) {
             report("link", tr!("The link {target} leads nowhere.", "链接 {target} 无效。"));
         }
+        if [&text.en, &text.zh].into_iter().any(|text| has_uneven_table(text)) {
+            let message = tr!(
+                "{name} has a table whose rows differ in their number of cells.",
+                "{name}中有表格各行的列数不一致。"
+            );
+            report(TABLE, message);
+        }
         let language_name = |english: bool| if english { pick("English", "英文") } else { pick("Chinese", "中文") };
         if has_both && is_blank(&text.en) != is_blank(&text.zh) {
             report(
@@ -74,6 +84,12 @@ pub fn check_texts(lesson: &Lesson) -> Vec<Finding> {
         }
     }
     findings
+}
+
+fn has_uneven_table(text: &str) -> bool {
+    lines(text)
+        .iter()
+        .any(|line| matches!(line, Line::Table(rows) if rows.iter().any(|row| row.len() != rows[0].len())))
 }
 
 /// Whether the text is empty, or only a heading.
@@ -123,6 +139,9 @@ fn is_valid_link(target: &str) -> bool {
     }
     if target.starts_with(['?', '#']) && target.contains("#m=") {
         return Snapshot::from_link(target).is_ok();
+    }
+    if matches!(target.split('=').next(), Some("?drill" | "#drill")) {
+        return ha_lab_drill::Address::read(target).is_ok();
     }
     let Some(query) = target.strip_prefix('?') else { return false };
     let (query, view) = query.split_at(query.find('#').unwrap_or(query.len()));

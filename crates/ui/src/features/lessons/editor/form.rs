@@ -6,7 +6,7 @@ mod declarations;
 use ha_lab_engine::lesson::{ForecastKind, Question, Step, limits};
 use ha_lab_engine::scenario::time_text;
 use ha_lab_sim::SimTime;
-use ha_lab_text::{Lang, clock};
+use ha_lab_text::{Lang, clock, lesson_editor as i18n};
 use ha_lab_view::lesson::{ChallengeEdit, Draft, Edit, Field, either};
 use ha_lab_view::number_input::NumberInput;
 use wasm_bindgen::JsCast as _;
@@ -14,7 +14,7 @@ use web_sys::HtmlTextAreaElement;
 use yew::{Html, InputEvent, html};
 
 use super::state::ALERT_ID;
-use super::{DraftMsg, Editor, Msg, unsolved};
+use super::{DraftMsg, Editor, Msg};
 use crate::core::{Lab, Link};
 use crate::features::lessons::player::STYLE;
 use crate::features::lessons::player::question::badge;
@@ -38,14 +38,13 @@ pub fn view(editor: &Editor, lab: &Lab, link: &Link<Msg>) -> (Html, Html) {
             <Styles css={EDITOR_STYLE} />
             { if editor.replacement.is_some() { confirmation(lab, link) } else { problems(editor, lab) } }
             { for draft.warnings(lab.lang(), &editor.warnings).into_iter().map(|text| html! { <p class="m-check">{ text }</p> }) }
-            { language_selector(lab, draft, link) }
-            { field(lab, draft, Field::Title, w.title, 1, link) }
+            { language_selector(lab, editor, link) }
+            { field(lab, editor, Field::Title, w.title, 1, link) }
             <ol class="m-steps" data-testid="maker-steps">
                 { for steps.iter().enumerate().map(|(index, step)| step_item(lab, editor, index, step, link)) }
             </ol>
-            { unsolved::view(&editor.unsolved, "m-check m-solved", lab) }
             if steps.is_empty() { <p class="m-empty">{ w.nothing_yet }</p> }
-            { field(lab, draft, Field::About, w.about, 2, link) }
+            { field(lab, editor, Field::About, w.about, 2, link) }
         </div>
     };
     let button = |test_id: &str, text, class, disabled, msg| {
@@ -55,6 +54,7 @@ pub fn view(editor: &Editor, lab: &Lab, link: &Link<Msg>) -> (Html, Html) {
     let footer = html! {
         <div class="dialog-foot">
             { button("lesson-add", w.add, "", false, DraftMsg::AddStep) }
+            { button("lesson-add-text", i18n::add_text(lab.lang()), "", false, DraftMsg::AddText) }
             if draft.has_dropped() { { button("maker-put-back", w.put_back, "quiet", false, DraftMsg::Edit(Edit::PutBack)) } }
             <span class="grow"></span>
             { button("maker-fresh", w.fresh, "quiet", is_empty, DraftMsg::Clear) }
@@ -82,20 +82,29 @@ fn confirmation(lab: &Lab, link: &Link<Msg>) -> Html {
     }
 }
 
-fn language_selector(lab: &Lab, draft: &Draft, link: &Link<Msg>) -> Html {
+fn language_selector(lab: &Lab, editor: &Editor, link: &Link<Msg>) -> Html {
     let w = lab.lang().lesson();
     let options = [(None, w.both_languages), (Some(Lang::En), w.en), (Some(Lang::Zh), w.zh)];
-    let selected = options.iter().position(|(language, _)| *language == draft.language).unwrap_or_default();
+    let shown = editor.shown_languages(lab);
+    let only = (shown.len() == 1).then(|| shown[0]);
+    let hidden = only.map(Lang::other).filter(|hidden| editor.used_languages.contains(hidden));
+    let is_included = editor.draft.language.is_none();
+    let on_include = link.reform(move |_| edit(Edit::Language(only.filter(|_| is_included))));
+    let selected = options.iter().position(|(language, _)| *language == only).unwrap_or_default();
     let onchange = link.reform(move |event: yew::Event| {
-        edit(Edit::Language(options.get(selected_index(&event)).and_then(|(language, _)| *language)))
+        Msg::Draft(DraftMsg::ShowLanguage(options.get(selected_index(&event)).and_then(|(language, _)| *language)))
     });
     html! {
-        <p class="m-row">
+        <p class="m-row m-add">
             <label>{ w.language }
                 <select data-testid="maker-language" data-index={selected.to_string()} {onchange}>
                     { for options.iter().enumerate().map(|(i, (_, name))| html! { <option selected={i == selected}>{ *name }</option> }) }
                 </select>
             </label>
+            if let Some(hidden) = hidden {
+                <label><input type="checkbox" checked={is_included} data-testid="maker-include" onchange={on_include} />
+                    { i18n::include_language(lab.lang(), if hidden == Lang::En { w.en } else { w.zh }) }</label>
+            }
         </p>
     }
 }
@@ -118,26 +127,27 @@ fn problems(editor: &Editor, lab: &Lab) -> Html {
     }
 }
 
-/// Renders the inputs for a text in the lesson's languages, with the page's language first.
-fn field(lab: &Lab, draft: &Draft, field: Field, label: &'static str, rows: u32, link: &Link<Msg>) -> Html {
+/// Renders the inputs for a text in the languages that are shown.
+fn field(lab: &Lab, editor: &Editor, field: Field, label: &'static str, rows: u32, link: &Link<Msg>) -> Html {
     let w = lab.lang().lesson();
+    let (draft, languages) = (&editor.draft, editor.shown_languages(lab));
     let Some(text) = draft.text(field) else { return html! {} };
     let input = |lang: Lang| {
         let (name, value) = match lang {
             Lang::En => (w.en, &text.en),
             Lang::Zh => (w.zh, &text.zh),
         };
+        // Readers get the other language's text while this one is empty.
+        let fallback = if languages.len() > 1 { name } else { either(lang.other(), text) };
         let oninput = link.reform(move |event| edit(Edit::Type(field, lang, text_of(&event))));
         html! {
             <textarea rows={rows.to_string()} lang={lang.tag()} aria-label={format!("{label} ({name})")}
-                placeholder={draft.language.is_none().then_some(name)}
+                placeholder={draft.language.is_none().then(|| fallback.to_owned())}
                 maxlength={field.longest().to_string()} value={value.clone()} data-testid={test_id(field, lang)} {oninput} />
         }
     };
-    let languages =
-        [lab.lang(), lab.lang().other()].into_iter().filter(|lang| draft.language.is_none_or(|only| only == *lang));
     html! {
-        <div class="m-field"><span>{ label }</span><div>{ for languages.map(input) }</div></div>
+        <div class="m-field"><span>{ label }</span><div>{ for languages.iter().copied().map(input) }</div></div>
     }
 }
 
@@ -165,16 +175,21 @@ fn test_id(field: Field, lang: Lang) -> String {
 /// Renders a step in the list, with its fields if it is expanded.
 fn step_item(lab: &Lab, editor: &Editor, index: usize, step: &Step, link: &Link<Msg>) -> Html {
     let (w, draft) = (lab.lang().lesson(), &editor.draft);
-    let (is_open, lang) = (draft.open == Some(index), draft.language.unwrap_or(lab.lang()));
+    let (is_open, lang) = (draft.open == Some(index), editor.shown_languages(lab)[0]);
     let excerpt = [&step.text, &step.notes].map(|text| either(lang, text)).into_iter().find(|text| !text.is_empty());
     let question_text = step.question.as_ref().map(|question| either(lang, &question.ask));
     let title = localized(lab.lang(), &step.moment.session.scenario.title);
     let excerpt = excerpt
         .or(question_text)
         .filter(|excerpt| !excerpt.is_empty())
-        .unwrap_or(title)
+        .unwrap_or(if step.is_text_only { "" } else { title })
         .trim_start_matches("## ")
+        .lines()
+        .next()
+        .unwrap_or_default()
         .to_owned();
+    let time =
+        if step.is_text_only { i18n::text_only(lab.lang()).to_owned() } else { clock(step.moment.session.now.us()) };
     let plays_on = index.checked_sub(1).is_some_and(|before| step.is_ahead_of(&draft.lesson.steps[before]));
     let tool = |test_id: &str, icon, title, disabled, change| {
         Button {
@@ -192,14 +207,14 @@ fn step_item(lab: &Lab, editor: &Editor, index: usize, step: &Step, link: &Link<
             <div class="m-row">
                 <button type="button" class="quiet m-what" aria-expanded={is_open.to_string()} data-testid={format!("maker-step-{index}")}
                     onclick={on(link, edit(Edit::Open(index)))}>
-                    <b>{ index + 1 }</b><time>{ clock(step.moment.session.now.us()) }</time><span>{ excerpt }</span>
+                    <b>{ index + 1 }</b><small>{ time }</small><span>{ excerpt }</span>
                     if plays_on { <em>{ w.pause_point }</em> }
                 </button>
                 { tool("maker-up", Icon::Up, w.up, index == 0, Edit::Move(index, false)) }
                 { tool("maker-down", Icon::Down, w.down, index + 1 == draft.lesson.steps.len(), Edit::Move(index, true)) }
                 { tool("maker-drop", Icon::Cross, w.drop, false, Edit::Drop(index)) }
             </div>
-            if is_open {
+            if is_open && !step.is_text_only {
                 <p class="m-row">
                     <label>{ w.step_time }
                         <NumberField id={format!("maker-at-{index}")} label={w.step_time} lang={lab.lang()} input={NumberInput::LESSON_TIME}
@@ -207,33 +222,41 @@ fn step_item(lab: &Lab, editor: &Editor, index: usize, step: &Step, link: &Link<
                             on_input={link.reform(move |text| edit(Edit::At(index, text)))} />
                     </label>
                 </p>
-                { field(lab, draft, Field::Text(index), if step.challenge.is_some() { w.task } else { w.text }, 2, link) }
-                { field(lab, draft, Field::Notes(index), w.notes, 2, link) }
-                { declarations::view(lab, draft, index, step, link) }
-                if let Some(question) = &step.question { { question_fields(lab, draft, index, question, link) } }
+            }
+            if is_open {
+                { field(lab, editor, Field::Text(index),
+                    if step.challenge.is_some() { w.task } else { w.text }, 2, link) }
+                <p class="fine">{ i18n::markup_help(lab.lang()) }</p>
+                { field(lab, editor, Field::Notes(index), w.notes, 2, link) }
+                if !step.is_text_only { { declarations::view(lab, draft, index, step, link) } }
+                if let Some(question) = &step.question { { question_fields(lab, editor, index, question, link) } }
                 { challenge::view(lab, editor, index, step, link) }
                 <p class="m-row m-add">
                     { Button { test_id: format!("maker-asks-{index}"), class: "small-text",
                         text: if step.question.is_some() { w.no_question } else { w.ask }, ..Button::default() }
                         .html(link, edit(Edit::Asks(index))) }
-                    { Button { test_id: format!("maker-challenge-{index}"), class: "small-text",
-                        text: if step.challenge.is_some() { w.drop_challenge } else { w.add_challenge }, ..Button::default() }
-                        .html(link, edit(Edit::Challenge(index, ChallengeEdit::Toggle))) }
+                    if !step.is_text_only {
+                        { Button { test_id: format!("maker-challenge-{index}"), class: "small-text",
+                            text: if step.challenge.is_some() { w.drop_challenge } else { w.add_challenge },
+                            ..Button::default() }.html(link, edit(Edit::Challenge(index, ChallengeEdit::Toggle))) }
+                    }
                 </p>
+            } else {
+                { editor.solvability.view(Some(index), lab) }
             }
         </li>
     }
 }
 
 /// Renders the fields of a step's question.
-fn question_fields(lab: &Lab, draft: &Draft, index: usize, question: &Question, link: &Link<Msg>) -> Html {
-    let w = lab.lang().lesson();
+fn question_fields(lab: &Lab, editor: &Editor, index: usize, question: &Question, link: &Link<Msg>) -> Html {
+    let (w, draft) = (lab.lang().lesson(), &editor.draft);
     if question.forecast.is_some() {
         return html! {
             <div class="m-asks">
                 { kind_selector(lab, draft, index, question, link) }
-                { field(lab, draft, Field::Ask(index), w.question, 1, link) }
-                { field(lab, draft, Field::Why(index, 0), w.why, 1, link) }
+                { field(lab, editor, Field::Ask(index), w.question, 1, link) }
+                { field(lab, editor, Field::Why(index, 0), w.why, 1, link) }
             </div>
         };
     }
@@ -250,15 +273,15 @@ fn question_fields(lab: &Lab, draft: &Draft, index: usize, question: &Question, 
                         disabled: question.choices.len() <= limits::CHOICES.0,
                         ..Button::default() }.html(link, edit(Edit::DropChoice(index, choice_index))) }
                 </div>
-                { field(lab, draft, Field::Choice(index, choice_index), w.choice, 1, link) }
-                { field(lab, draft, Field::Why(index, choice_index), w.why, 1, link) }
+                { field(lab, editor, Field::Choice(index, choice_index), w.choice, 1, link) }
+                { field(lab, editor, Field::Why(index, choice_index), w.why, 1, link) }
             </li>
         }
     });
     html! {
         <div class="m-asks">
-            { kind_selector(lab, draft, index, question, link) }
-            { field(lab, draft, Field::Ask(index), w.question, 1, link) }
+            if !draft.lesson.steps[index].is_text_only { { kind_selector(lab, draft, index, question, link) } }
+            { field(lab, editor, Field::Ask(index), w.question, 1, link) }
             <ol>{ for choices }</ol>
             { Button { test_id: format!("maker-more-{index}"), class: "small-text", text: w.more_choices,
                 disabled: question.choices.len() >= limits::CHOICES.1,

@@ -143,7 +143,7 @@ fn card(handout: &Handout, lab: &Lab, lesson: &Lesson, index: usize, base: &str)
     let codes = handout.links.codes(base);
     let label = if codes == Codes::Runs { w.open_run } else { w.link };
     html! {
-        <li key={index}>
+        <li key={index} class={class_list(&[("p-text", step.is_text_only)])}>
             <div>
                 <h2>{ heading }</h2>
                 { paragraphs(lab, &step.text) }
@@ -162,7 +162,9 @@ fn card(handout: &Handout, lab: &Lab, lesson: &Lesson, index: usize, base: &str)
                     <p class="p-lines"><span>{ w.your_notes }</span><span></span><span></span></p>
                 }
                 // Encoding the QR codes again after every slice would take longer than drawing.
-                if handout.timer.is_none() { { printed_link(lab, &handout.links.step(base, index), label, codes != Codes::Lesson) } }
+                if handout.timer.is_none() && !(step.is_text_only && codes == Codes::Runs) {
+                    { printed_link(lab, &handout.links.step(base, index), label, codes != Codes::Lesson) }
+                }
             </div>
             <div>
                 { for handout.images[index].iter().map(|src| html! { <img src={src.clone()} alt={description.clone()} /> }) }

@@ -2,10 +2,12 @@
 
 mod form;
 mod handout;
+#[cfg(test)]
+mod page_tests;
 mod send;
+mod solvability;
 mod start_check;
 mod state;
-mod unsolved;
 
 use ha_lab_engine::lesson;
 use yew::Html;
@@ -55,8 +57,7 @@ impl Editor {
 
             Msg::Send => {
                 if let Some(playback) = player.playback() {
-                    self.sending =
-                        Some(Sending::new(playback.lesson.clone(), playback.name.clone(), false, player.solved()));
+                    self.sending = Some(Sending::new(playback.lesson.clone(), playback.name.clone(), false));
                     effects.push(Effect::Open(Dialog::SendLesson));
                 }
             }
@@ -100,6 +101,6 @@ impl Editor {
 
     /// Renders the dialog for sending a lesson.
     pub fn send_dialog(&self, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Option<Html> {
-        Some(send::view(self.sending.as_ref()?, lab, link, slots))
+        Some(send::view(self.sending.as_ref()?, &self.solvability, lab, link, slots))
     }
 }

@@ -1,7 +1,5 @@
 //! The dialog for sending a lesson: the choice of an edition, its link with a QR code, and its file.
 
-use std::collections::BTreeSet;
-
 use ha_lab_engine::lesson::{Edition, Lesson};
 use ha_lab_text::lesson_link;
 use ha_lab_view::file_name;
@@ -9,9 +7,11 @@ use ha_lab_view::lesson::{MAX_CHAT_LINK, lesson_address};
 use web_sys::HtmlInputElement;
 use yew::{Html, TargetCast as _, html};
 
-use super::{Msg, unsolved};
+use super::Msg;
+use super::solvability::Solvability;
 use crate::browser;
 use crate::core::{Dialog, Effect, Lab, Link, Slots};
+use crate::features::lessons::player::STYLE;
 use crate::widgets::button::Button;
 use crate::widgets::styles::Styles;
 use crate::widgets::{dialog, public_address, qr_code};
@@ -27,16 +27,18 @@ pub struct Sending {
     edition: Edition,
     /// The edition's query or fragment, which is too expensive to compute on every render.
     address: String,
-    /// The steps whose challenges haven't been solved in this browser, unless the lesson is public.
-    pub unsolved: Vec<usize>,
 }
 
 impl Sending {
-    pub fn new(lesson: Lesson, name: Option<String>, is_draft: bool, solved: &BTreeSet<String>) -> Self {
+    pub fn new(lesson: Lesson, name: Option<String>, is_draft: bool) -> Self {
         // A lesson that has a name is public anyway, and its link is short.
         let edition = if name.is_some() { Edition::Teacher } else { Edition::Students };
-        let unsolved = if name.is_some() { Vec::new() } else { unsolved::steps(&lesson, solved) };
-        Self { address: lesson_address(&lesson, name.as_deref(), edition), lesson, name, is_draft, edition, unsolved }
+        Self { address: lesson_address(&lesson, name.as_deref(), edition), lesson, name, is_draft, edition }
+    }
+
+    /// Returns the lesson, unless it is public already.
+    pub fn unpublished(&self) -> Option<&Lesson> {
+        self.name.is_none().then_some(&self.lesson)
     }
 
     pub fn choose(&mut self, edition: Edition) {
@@ -50,7 +52,7 @@ impl Sending {
     }
 }
 
-pub fn view(sending: &Sending, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Html {
+pub fn view(sending: &Sending, solvability: &Solvability, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Html {
     let w = lab.lang().lesson();
     let url = format!("{}{}", browser::public_url(), sending.address);
     let is_long = url.len() > MAX_CHAT_LINK;
@@ -66,6 +68,7 @@ pub fn view(sending: &Sending, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Htm
     let primary = |is_primary| if is_primary { "primary" } else { "" };
     let body = html! {
         <div class="body l-send">
+            <Styles css={STYLE} />
             <Styles css={SEND_STYLE} />
             <div>
                 <div class="l-editions" role="radiogroup" aria-label={w.send_title}>
@@ -81,8 +84,8 @@ pub fn view(sending: &Sending, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Htm
                     { Button { test_id: "send-file".into(), class: primary(is_long), text: w.save, ..Button::default() }
                         .html(link, Msg::SaveEdition) }
                 </div>
+                if sending.unpublished().is_some() { { solvability.view(None, lab) } }
                 <div role="status">
-                    { unsolved::view(&sending.unsolved, "l-long", lab) }
                     if is_long { <p class="l-long" data-testid="lesson-link-long">{ lesson_link::too_long(lab.lang(), url.len()) }</p> }
                     // The page's own notice is behind the dialog.
                     if let Some(notice) = lab.notice() { <p class="fine">{ notice.to_owned() }</p> }

@@ -81,6 +81,10 @@ impl StartCheck {
         }
     }
 
+    pub fn meets_goal(&self) -> bool {
+        matches!(&self.state, State::Finished(failed) if failed.is_empty())
+    }
+
     pub fn view(&self, lab: &Lab) -> Html {
         let (lang, w) = (lab.lang(), lab.lang().lesson());
         let content = match (&self.state, &self.submission) {

@@ -1,15 +1,16 @@
 //! The editor's state, and the messages that change its draft. The stored draft is never replaced without the user's consent.
 
-use ha_lab_engine::lesson::ScenarioWarnings;
+use ha_lab_engine::lesson::{ScenarioWarnings, Step};
 use ha_lab_engine::scenario::Problem;
 use ha_lab_text::Lang;
 use ha_lab_view::lesson::{Draft, Edit, MissingPart};
 use ha_lab_view::pasted;
 
+use super::Msg;
 use super::handout::Handout;
 use super::send::Sending;
+use super::solvability::Solvability;
 use super::start_check::StartCheck;
-use super::{Msg, unsolved};
 use crate::browser::pool::PoolMessage;
 use crate::browser::{self, Storage};
 use crate::core::{Dialog, Effect, Lab, Link};
@@ -31,8 +32,11 @@ pub struct Editor {
     pub missing: Vec<MissingPart>,
     pub problems: Vec<Problem>,
     pub start_check: StartCheck,
-    /// The steps whose challenges the author hasn't solved.
-    pub unsolved: Vec<usize>,
+    pub solvability: Solvability,
+    /// The languages in which the draft has texts.
+    pub used_languages: Vec<Lang>,
+    /// The languages whose fields are shown, or none until the author has chosen one or typed in it.
+    chosen_languages: Vec<Lang>,
     /// Whether the alert gets the focus once it is rendered.
     pub focuses_alert: bool,
     /// The warnings about the lesson file that was opened last.
@@ -52,6 +56,10 @@ pub struct Editor {
 pub enum DraftMsg {
     /// Adds the current snapshot to the draft, as a step.
     AddStep,
+    /// Adds a text-only step.
+    AddText,
+    /// Shows the fields of one language, or of both.
+    ShowLanguage(Option<Lang>),
     Edit(Edit),
     /// Plays the draft.
     Preview,
@@ -67,7 +75,9 @@ pub enum DraftMsg {
     Replace(bool),
     /// The user has stopped typing, so the challenge's starting point can be tested.
     CheckStart,
-    /// A message from a worker that is testing it.
+    /// The search for solutions can start too.
+    Search,
+    /// A message from a worker that does either.
     Worker(PoolMessage),
 }
 
@@ -134,7 +144,7 @@ impl Editor {
         link: &Link<Msg>,
         effects: &mut Vec<Effect>,
     ) {
-        if !matches!(msg, DraftMsg::CheckStart | DraftMsg::Worker(_)) {
+        if !matches!(msg, DraftMsg::CheckStart | DraftMsg::Search | DraftMsg::Worker(_)) {
             self.refresh();
         }
         // Serializing a long lesson is too slow for every key press.
@@ -142,10 +152,21 @@ impl Editor {
         let changes_tasks = !matches!(msg, DraftMsg::Edit(Edit::Type(..)));
         match msg {
             DraftMsg::CheckStart => return self.start_check.run(link),
-            DraftMsg::Worker(message) => return self.start_check.on_worker_message(message),
-            DraftMsg::AddStep => {
+            DraftMsg::Search => return self.solvability.run(link),
+            DraftMsg::Worker(message) => {
+                self.solvability.on_worker_message(message.clone(), link);
+                return self.start_check.on_worker_message(message);
+            }
+            DraftMsg::ShowLanguage(only) => {
+                self.chosen_languages = only.map_or_else(|| vec![lab.lang(), lab.lang().other()], |only| vec![only]);
+                self.is_dirty |= self.draft.language.take().is_some();
+            }
+            DraftMsg::AddStep | DraftMsg::AddText => {
                 lab.pause();
-                if !self.draft.add(lab.snapshot()) {
+                let is_text = matches!(msg, DraftMsg::AddText);
+                let is_added =
+                    if is_text { self.draft.insert(Step::text_only()) } else { self.draft.add(lab.snapshot()) };
+                if !is_added {
                     return effects.push(Effect::Notify(lab.lang().lesson().full.into()));
                 }
                 self.is_dirty = true;
@@ -158,6 +179,7 @@ impl Editor {
                 {
                     *text = masked;
                 }
+                self.chosen_languages = self.shown_languages(lab);
                 self.draft.edit(edit);
                 (self.missing, self.problems, self.is_dirty) = (Vec::new(), Vec::new(), true);
             }
@@ -175,7 +197,7 @@ impl Editor {
                 effects.push(Effect::Download(self.draft.file_name(), url));
             }
             DraftMsg::Send if self.validate() => {
-                self.sending = Some(Sending::new(self.draft.finished(), None, true, player.solved()));
+                self.sending = Some(Sending::new(self.draft.finished(), None, true));
                 effects.push(Effect::Open(Dialog::SendLesson));
             }
             DraftMsg::Save | DraftMsg::Send => {}
@@ -198,8 +220,9 @@ impl Editor {
             }
         }
         self.start_check.schedule(&self.draft, link);
+        self.used_languages = self.draft.used_languages();
         if changes_tasks {
-            self.unsolved = unsolved::steps(&self.draft.lesson, player.solved());
+            self.search_solutions(player, lab, link);
         }
         if !can_wait {
             effects.extend(self.flush());
@@ -211,10 +234,29 @@ impl Editor {
         if lab.dialog() == Some(Dialog::LessonEditor) {
             self.refresh();
             self.start_check.schedule(&self.draft, link);
-            self.unsolved = unsolved::steps(&self.draft.lesson, player.solved());
+            self.used_languages = self.draft.used_languages();
         } else {
             (self.replacement, self.start_check) = (None, StartCheck::default());
             effects.extend(self.flush());
+        }
+        self.search_solutions(player, lab, link);
+    }
+
+    /// Searches the challenges of the lesson in the open dialog.
+    fn search_solutions(&mut self, player: &LessonPlayer, lab: &Lab, link: &Link<Msg>) {
+        match (lab.dialog(), self.sending.as_ref().and_then(Sending::unpublished)) {
+            (Some(Dialog::LessonEditor), _) => self.solvability.follow(&self.draft.lesson, player.solved(), link),
+            (Some(Dialog::SendLesson), Some(lesson)) => self.solvability.follow(lesson, player.solved(), link),
+            _ => self.solvability.pause(),
+        }
+    }
+
+    /// Returns the languages whose fields are shown. By default that is the draft's only one, or else the page's.
+    pub fn shown_languages(&self, lab: &Lab) -> Vec<Lang> {
+        match (self.draft.language, &self.chosen_languages[..], &self.used_languages[..]) {
+            (Some(only), ..) | (None, [], &[only]) => vec![only],
+            (None, [], _) => vec![lab.lang()],
+            (None, chosen, _) => chosen.to_vec(),
         }
     }
 }

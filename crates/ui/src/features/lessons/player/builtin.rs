@@ -2,7 +2,7 @@
 
 use std::sync::OnceLock;
 
-use ha_lab_engine::lesson::{BuiltInLesson, Lesson, built_in_lessons};
+use ha_lab_engine::lesson::{BuiltInLesson, Importance, Lesson, built_in_lessons};
 use ha_lab_engine::scenario::Text;
 
 /// Returns the built-in lesson with this name.
@@ -11,12 +11,13 @@ pub fn find(name: &str) -> Option<Lesson> {
     Lesson::parse(builtin.json).ok()
 }
 
-/// Returns each lesson's name, title and number of steps. The lessons are parsed only once.
-pub fn summaries() -> &'static [(&'static str, Text, usize)] {
-    static SUMMARIES: OnceLock<Vec<(&str, Text, usize)>> = OnceLock::new();
+/// Returns each lesson's name, title and core steps. The lessons are parsed only once.
+pub fn summaries() -> &'static [(&'static str, Text, Vec<usize>)] {
+    static SUMMARIES: OnceLock<Vec<(&str, Text, Vec<usize>)>> = OnceLock::new();
     let summary = |builtin: &BuiltInLesson| {
         let lesson = Lesson::parse(builtin.json).unwrap_or_default();
-        (builtin.name, lesson.title, lesson.steps.len())
+        let core = (0..lesson.steps.len()).filter(|step| lesson.steps[*step].importance == Importance::Core).collect();
+        (builtin.name, lesson.title, core)
     };
     SUMMARIES.get_or_init(|| built_in_lessons().iter().map(summary).collect())
 }

@@ -49,8 +49,10 @@ pub fn view(state: &LessonPlayer, lab: &Lab, playback: &Playback, extras: Extras
     let (scrolled_program, program) = if step.question.is_some() { (program, None) } else { (None, program) };
     let notes = either(lab.lang(), &step.notes);
     let is_done = !playback.is_asking() && !playback.has_open_turn();
+    let is_main = super::page::is_text_only(lab, playback);
     html! {
-        <section class="lesson l-card" data-testid="lesson" aria-label={title(lab, playback).to_owned()}>
+        <section class={class_list(&[("lesson l-card", true), ("text-only", is_main)])} role={is_main.then_some("main")}
+            id={is_main.then_some("stage")} data-testid="lesson" aria-label={title(lab, playback).to_owned()}>
             if let Some(tools) = tools { { tools } }
             // The live region must outlast the steps, and the key resets the scroll position for each.
             <div class="l-reading" aria-live="polite">
@@ -81,7 +83,7 @@ pub fn view(state: &LessonPlayer, lab: &Lab, playback: &Playback, extras: Extras
 }
 
 /// Renders the button that leads to the optional steps after this one.
-fn optional_offer(lab: &Lab, playback: &Playback, link: &Link<Msg>) -> Option<Html> {
+pub fn optional_offer(lab: &Lab, playback: &Playback, link: &Link<Msg>) -> Option<Html> {
     let skipped = playback.skipped();
     let first = *skipped.first()?;
     let heading = match lines(either(lab.lang(), &playback.lesson.steps[first].text)).first() {
@@ -148,6 +150,9 @@ fn main_button(
     let next = |text, is_primary| button(text, is_primary).html(link, Msg::Next);
     // A question without an answer has nothing to reveal.
     let is_open = playback.step().question.as_ref().is_some_and(Question::is_open);
+    let leads_to_drill = super::has_reader(lab)
+        && !lab.is_embedded()
+        && either(lab.lang(), &playback.step().text).contains("](?drill=guided)");
     match playback.next() {
         _ if playback.awaited().is_some() || playback.running_option().is_some() || playback.progress.on_the_way => {
             next(w.skip, true)
@@ -157,7 +162,7 @@ fn main_button(
         Some(_) if challenge.is_some() && playback.ahead().is_some_and(|step| step.challenge.is_some()) => {
             next(lab.lang().challenge().next, challenge.is_some_and(|open| open.is_solved))
         }
-        None if course_map::ends_core_path(playback) => {
+        None if course_map::ends_core_path(playback) || leads_to_drill => {
             button(w.go_on_call, !playback.has_open_turn()).html(link, Msg::OpenDrill)
         }
         None => match course_map::next_chapter(playback) {

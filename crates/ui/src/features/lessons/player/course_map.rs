@@ -122,7 +122,7 @@ fn body(state: &LessonPlayer, lab: &Lab, link: &Link<Msg>) -> Html {
     let built_in = builtin::summaries().iter().map(|(name, title, steps)| Entry {
         name,
         title: either(lab.lang(), title),
-        steps: (0..*steps).collect(),
+        steps: steps.clone(),
         minutes: (*name == INTRODUCTION).then_some(INTRODUCTION_MINUTES),
         chapter: None,
     });

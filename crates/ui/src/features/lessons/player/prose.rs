@@ -1,8 +1,8 @@
-//! Renders a lesson's text: paragraphs, headings, code and tables.
+//! Renders a lesson's text: paragraphs, headings, code, lists and tables.
 
 use ha_lab_engine::scenario::Text;
 use ha_lab_text::unbroken;
-use ha_lab_view::lesson::{Line, Span, either, lines};
+use ha_lab_view::lesson::{Line, ListItem, Span, either, lines};
 use yew::{Html, html};
 
 use crate::core::Lab;
@@ -13,6 +13,9 @@ use crate::widgets::text::localized;
 pub fn inline(lab: &Lab, text: &Text) -> Html {
     let spans = lines(either(lab.lang(), text)).into_iter().filter_map(|line| match line {
         Line::Words(spans) => Some(spans),
+        Line::List(items) => {
+            Some(items.into_iter().flat_map(|item| [Span::Plain(item.marker)].into_iter().chain(item.spans)).collect())
+        }
         Line::Heading(_) | Line::Code(_) | Line::Table(_) => None,
     });
     let spans = spans.flatten().map(|span| match span {
@@ -48,8 +51,9 @@ fn render_line(line: Line, lang: Option<&'static str>, render_text: &impl Fn(Str
         Line::Heading(title) => html! { <h3 aria-level="2" {lang}>{ title.to_owned() }</h3> },
         Line::Code(code) => html! { <pre tabindex="0"><code>{ code }</code></pre> },
         Line::Words(spans) => html! { <p {lang}>{ render_spans(&spans) }</p> },
+        Line::List(items) => render_list(&items, lang, &render_spans),
         Line::Table(rows) => html! {
-            <table class="table l-table" data-testid="lesson-table">
+            <table class="table l-table" {lang} data-testid="lesson-table">
                 <thead><tr>{ for rows[0].iter().map(|cell| html! { <th scope="col">{ render_spans(cell) }</th> }) }</tr></thead>
                 <tbody>{ for rows[1..].iter().map(|row| html! {
                     <tr>{ for row.iter().map(|cell| html! { <td>{ render_spans(cell) }</td> }) }</tr>
@@ -57,6 +61,27 @@ fn render_line(line: Line, lang: Option<&'static str>, render_text: &impl Fn(Str
             </table>
         },
     }
+}
+
+/// Renders the items on the level of the first, each with those nested in it.
+fn render_list(items: &[ListItem], lang: Option<&'static str>, render_spans: &dyn Fn(&[Span]) -> Html) -> Html {
+    let entries: Vec<&[ListItem]> = items.chunk_by(|_, next| next.is_nested && !items[0].is_nested).collect();
+    let render = |list: &[&[ListItem]]| {
+        let first = list[0][0].number();
+        // Markdown lets you number every item 1.
+        let is_counted = list.iter().all(|entry| entry[0].number() == Some(1));
+        let rows = list.iter().map(|entry| {
+            let value = entry[0].number().filter(|_| !is_counted).map(|number| number.to_string());
+            html! { <li {value}>{ render_spans(&entry[0].spans) }{ render_list(&entry[1..], None, render_spans) }</li> }
+        });
+        let rows: Html = rows.collect();
+        if first.is_some() {
+            html! { <ol class="l-list" {lang}>{ rows }</ol> }
+        } else {
+            html! { <ul class="l-list" {lang}>{ rows }</ul> }
+        }
+    };
+    entries.chunk_by(|one, next| one[0].number().is_some() == next[0].number().is_some()).map(render).collect()
 }
 
 fn render_span(span: Span, render_text: &impl Fn(String) -> Html) -> Html {

@@ -13,7 +13,7 @@ use yew::{Html, html};
 use super::{Msg, Presenter, mirror, sync};
 use crate::browser;
 use crate::core::{Lab, Link, Slot, Slots, Tab};
-use crate::features::lessons::player::page::{PAGE_STYLE, framed, main_view};
+use crate::features::lessons::player::page::{PAGE_STYLE, framed, is_text_only, main_view};
 use crate::features::lessons::player::prose::with_terms;
 use crate::features::lessons::player::{self, LessonPlayer, STYLE, goal, program, question};
 use crate::widgets::button::Button;
@@ -50,8 +50,10 @@ pub fn view(
     } else {
         address_texts(lab.lang()).not_for_phones
     };
+    let is_text_only = panels.is_empty() && playback.is_some_and(|playback| is_text_only(lab, playback));
     html! {
-        <div class="guest hall" key="hall" data-testid="hall" style={format!("--zoom:{}", fixed(zoom, 3))}
+        <div class={if is_text_only { "guest hall text-only" } else { "guest hall" }} key="hall" data-testid="hall"
+            style={format!("--zoom:{}", fixed(zoom, 3))}
             data-step={playback.map(|playback| format!("{}/{}", playback.progress.step + 1, playback.lesson.steps.len()))}
             data-show={panels.iter().map(|panel| panel.name()).collect::<Vec<_>>().join(" ")}
             data-ready={(player.is_step_applied() && !lab.is_seeking()).to_string()}>
@@ -60,7 +62,8 @@ pub fn view(
             { terms_style() }
             <Styles css={AUDIENCE_STYLE} />
             <h1 class="sr">{ localized(lab.lang(), &lab.player().scenario().title).to_owned() }</h1>
-            <header class="h-text" id="hall-text" aria-live={playback.map(|_| "polite")}>{ caption(lab, playback) }</header>
+            <div class="h-text" id="hall-text" role={if is_text_only { "main" } else { "banner" }}
+                aria-live={playback.map(|_| "polite")}>{ caption(lab, playback) }</div>
             <footer class="h-foot">
                 if panels.contains(&Panel::Status) { <div class="h-status" data-testid="panel-status">{ slots.top(Slot::Status) }</div> }
                 if is_voting {
@@ -78,7 +81,7 @@ pub fn view(
             <div class="h-scene">
                 if let Some(model) = model.filter(|_| panels.contains(&Panel::Calculator)) {
                     <main class="stage" data-testid="panel-calculator">{ mirror::view(model) }</main>
-                } else {
+                } else if !is_text_only {
                     { main_view(lab, &panels, &link.effects, slots) }
                 }
                 { below_stage(lab, playback, &panels, slots) }
@@ -152,14 +155,17 @@ pub fn fit() {
             continue;
         };
         let space = element.parent_element().map(|parent| (parent.client_width(), parent.client_height()));
-        let inputs = format!("{space:?} {}", element.text_content().unwrap_or_default());
+        let layout = element.parent_element().map(|parent| parent.class_name()).unwrap_or_default();
+        let inputs = format!("{space:?} {layout} {}", element.text_content().unwrap_or_default());
         if element.get_attribute(FITTED).as_ref() == Some(&inputs) {
             continue;
         }
         let _ = element.set_attribute(FITTED, &inputs);
         for percent in (30..=100).rev().step_by(3) {
             element.style().set_css_text(&format!("font-size:{percent}%"));
-            if element.scroll_height() <= element.client_height() + 1 {
+            if element.scroll_height() <= element.client_height() + 1
+                && element.scroll_width() <= element.client_width() + 1
+            {
                 break;
             }
         }

@@ -7,7 +7,7 @@ use yew::{Callback, Html, html};
 
 use super::{Msg, Presenter, sync};
 use crate::core::{Effect, Lab, Link, MainView, Slots};
-use crate::features::lessons::player::page::{PAGE_STYLE, main_view};
+use crate::features::lessons::player::page::{PAGE_STYLE, is_text_only, main_view};
 use crate::features::lessons::player::prose::{paragraphs, with_terms};
 use crate::features::lessons::player::{self, LessonPlayer, STYLE, card, question};
 use crate::widgets::button::Button;
@@ -38,6 +38,19 @@ pub fn view(
             }
         </section>
     }
+}
+
+/// Renders a text-only step in place of the stage, with the switches that bring the stage back for the audience.
+pub fn text_step(state: &Presenter, player: &LessonPlayer, lab: &Lab, link: &Link<Msg>) -> Option<Html> {
+    let playback = player.playback().filter(|playback| is_text_only(lab, playback))?;
+    state.projected_panels(player).is_empty().then(|| {
+        html! {
+            <main class="stage s-text" id="stage" tabindex="-1" key="text">
+                <div class="l-text" tabindex="0">{ paragraphs(lab, &playback.step().text) }</div>
+                { panel_switches(state, player, lab, link) }
+            </main>
+        }
+    })
 }
 
 /// Renders the step's calculator in place of the stage, if it has one.
@@ -84,6 +97,7 @@ fn step_and_notes(lab: &Lab, playback: &Playback, link: &Link<player::Msg>) -> H
                 }
                 if let Some(turn) = &step.turn { { player::turn::view(lab, playback, turn, link) } }
                 <div class="l-seen" data-testid="lesson-text">{ with_terms(lab, &step.text, None) }</div>
+                { card::optional_offer(lab, playback, link) }
                 if playback.is_asking() && step.answers() > 0 { { public_address::view(lab, &link.effects) } }
             </div>
             <div class="s-notes" tabindex="0">

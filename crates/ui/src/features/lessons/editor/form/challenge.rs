@@ -3,9 +3,7 @@
 use ha_lab_engine::lesson::{Challenge, Condition, Step, limits};
 use ha_lab_engine::scenario::time_text;
 use ha_lab_text::lesson::{claimed, figure};
-use ha_lab_view::lesson::{
-    ChallengeEdit, Declaration, Draft, Edit, Field, GoalLimit, Setting, settings, unused_metrics,
-};
+use ha_lab_view::lesson::{ChallengeEdit, Declaration, Edit, Field, GoalLimit, Setting, settings, unused_metrics};
 use ha_lab_view::number_input::NumberInput;
 use yew::{Callback, Html, html};
 
@@ -45,7 +43,8 @@ pub fn view(lab: &Lab, editor: &Editor, index: usize, step: &Step, link: &Link<M
             </fieldset>
             { editor.start_check.view(lab) }
             { free_settings(lab, step, challenge, &change) }
-            { help_fields(lab, &editor.draft, index, challenge, link) }
+            if !editor.start_check.meets_goal() { { editor.solvability.view(Some(index), lab) } }
+            { help_fields(lab, editor, index, challenge, link) }
         </div>
     }
 }
@@ -113,11 +112,10 @@ fn goal_selector(lab: &Lab, challenge: &Challenge, change: &Callback<ChallengeEd
 fn free_settings(lab: &Lab, step: &Step, challenge: &Challenge, change: &Callback<ChallengeEdit>) -> Html {
     let (w, all) = (lab.lang().lesson(), settings(step, lab.lang()));
     let chosen = challenge.free.iter().map(|path| {
-        // A file can name a group of settings, which has no label.
-        let name = all.iter().find(|setting| setting.path == *path).map_or(path.as_str(), |setting| &setting.name);
+        let name = Setting::name_of(path, &all);
         html! {
-            <span class="m-chip" title={path.clone()}>
-                { name.to_owned() }{ remove_button(lab, name, change, ChallengeEdit::ToggleSetting(path.clone())) }
+            <span class="m-chip">
+                { name.clone() }{ remove_button(lab, &name, change, ChallengeEdit::ToggleSetting(path.clone())) }
             </span>
         }
     });
@@ -137,7 +135,7 @@ fn free_settings(lab: &Lab, step: &Step, challenge: &Challenge, change: &Callbac
     }
 }
 
-fn help_fields(lab: &Lab, draft: &Draft, index: usize, challenge: &Challenge, link: &Link<Msg>) -> Html {
+fn help_fields(lab: &Lab, editor: &Editor, index: usize, challenge: &Challenge, link: &Link<Msg>) -> Html {
     let w = lab.lang().lesson();
     let button = |text, disabled, declaration| {
         Button { class: "small-text", text, disabled, ..Button::default() }
@@ -147,12 +145,12 @@ fn help_fields(lab: &Lab, draft: &Draft, index: usize, challenge: &Challenge, li
         <>
             <ol>{ for (0..challenge.hints.len()).map(|hint| html! {
                 <li>
-                    { field(lab, draft, Field::Hint(index, hint), w.hint, 1, link) }
+                    { field(lab, editor, Field::Hint(index, hint), w.hint, 1, link) }
                     { button(w.drop_hint, false, Declaration::DropHint(hint)) }
                 </li>
             }) }</ol>
             { button(w.add_hint, challenge.hints.len() >= limits::HINTS, Declaration::AddHint) }
-            { field(lab, draft, Field::Solution(index), w.solution, 2, link) }
+            { field(lab, editor, Field::Solution(index), w.solution, 2, link) }
         </>
     }
 }

@@ -1,0 +1,103 @@
+//! Tests of text-only steps, the editor's languages, and what it says about challenges.
+
+use ha_lab_engine::lesson::Lesson;
+use ha_lab_text::Lang;
+use ha_lab_view::lesson::{ChallengeEdit, Edit, Field};
+use serde_json::{Value, json};
+
+use super::{DraftMsg, Edition, Msg};
+use crate::browser::Storage;
+use crate::features::lessons;
+use crate::features::lessons::player::solved::task_key;
+use crate::headless::Headless;
+
+fn lesson(steps: &Value) -> Lesson {
+    Lesson::parse(&json!({ "lesson": 4, "steps": steps }).to_string()).unwrap()
+}
+
+fn open(lesson: &Lesson) -> Headless {
+    let mut page = Headless::open_simple(&format!("?lang=en{}", lesson.to_link()));
+    page.wait_until("the lesson opens", |page| page.has("lesson"));
+    page
+}
+
+fn send(page: &mut Headless, msg: DraftMsg) {
+    page.send(lessons::Msg::Editor(Msg::Draft(msg)));
+}
+
+#[test]
+fn a_text_only_step_from_a_link_is_inert_and_does_not_interrupt_the_run() {
+    let text = "- <img src=x>\n  3. [x](javascript:f)\n| <script> | b |";
+    let mut page = open(&lesson(&json!([
+        { "moment": { "scenario": "crash", "at": "9s" } },
+        { "stage": false, "text": { "en": text } },
+        { "moment": { "at": "11s" } },
+    ])));
+    page.click("lesson-next");
+    let shown = page.get("lesson-text");
+    assert!(page.masters().is_empty() && page.get("lesson").has_class("text-only"));
+    assert_eq!(shown.first("ul").first("ol").first("li").attribute("value"), Some("3"));
+    assert!(shown.all(|element| matches!(element.tag(), "img" | "a" | "script")).is_empty());
+    assert!(shown.text().contains("<img src=x>") && shown.first("th").text() == "<script>");
+    page.click("lesson-next");
+    assert!(page.masters() == [0] && page.is_playing());
+
+    page.send(lessons::Msg::Editor(Msg::ShowHandout(Some(Edition::Students))));
+    page.wait_for("hand-out-print", Lang::En.lesson().print);
+    assert_eq!(page.get("hand-out").all(|element| element.tag() == "img").len(), 2);
+    page.assert_says("hand-out", "<img src=x>");
+}
+
+#[test]
+fn the_editor_shows_one_language_and_sends_both() {
+    let mut page = open(&lesson(&json!([{ "stage": false, "text": { "en": "Old", "zh": "中文" } }])));
+    let fields = |page: &Headless| ["maker-text-0-en", "maker-text-0-zh"].map(|id| page.has(id));
+    let sent = |page: &mut Headless| {
+        page.click("maker-send");
+        let text = Lesson::from_link(page.get("lesson-link").value()).unwrap().steps.remove(0).text;
+        page.click("send-back");
+        [text.en, text.zh]
+    };
+    send(&mut page, DraftMsg::EditCurrent);
+    assert_eq!(fields(&page), [true, false]);
+    send(&mut page, DraftMsg::Edit(Edit::Type(Field::Text(0), Lang::En, "New".into())));
+    assert_eq!(sent(&mut page), ["New", "中文"]);
+    send(&mut page, DraftMsg::Edit(Edit::Language(Some(Lang::En))));
+    assert_eq!(sent(&mut page), ["New", ""]);
+    send(&mut page, DraftMsg::ShowLanguage(Some(Lang::Zh)));
+    assert_eq!(fields(&page), [false, true]);
+    assert_eq!(sent(&mut page), ["New", "中文"]);
+}
+
+fn challenge(longest_outage: &str) -> Lesson {
+    let goal = json!({ "until": "25s", "lost_writes": 0, "longest_outage": { "at_most": longest_outage } });
+    let challenge = json!({ "goal": goal, "free": ["system.master_standby.replication.mode"] });
+    lesson(&json!([{ "moment": { "scenario": "async-loss" }, "challenge": challenge }]))
+}
+
+#[test]
+fn the_editor_and_the_send_dialog_say_whether_a_challenge_can_be_solved() {
+    let mut page = open(&challenge("20s"));
+    send(&mut page, DraftMsg::EditCurrent);
+    page.wait_for("challenge-solvable", "Asynchronous → ");
+    send(&mut page, DraftMsg::Edit(Edit::Challenge(0, ChallengeEdit::Limit(0, "1s".into()))));
+    assert!(page.has("challenge-searching"));
+    page.click("maker-send");
+    page.wait_for("challenge-unsolved", "Found no solution");
+}
+
+#[test]
+fn the_authors_solution_counts_only_for_that_very_task() {
+    let lesson = challenge("1s");
+    let mut page = open(&lesson);
+    Storage::Local.set("solved", &json!([task_key(&lesson.steps[0])]).to_string());
+    page.visit(&format!("?lang=en&step=1{}", lesson.to_link()));
+    page.wait_until("the lesson opens", |page| page.has("lesson"));
+    send(&mut page, DraftMsg::EditCurrent);
+    send(&mut page, DraftMsg::Edit(Edit::Type(Field::Text(0), Lang::En, "Make it faster.".into())));
+    page.click("maker-send");
+    page.assert_says("challenge-solvable", "you have solved it");
+    page.click("send-back");
+    send(&mut page, DraftMsg::Edit(Edit::Challenge(0, ChallengeEdit::Limit(0, "0.5s".into()))));
+    page.wait_for("challenge-unsolved", "Step 1");
+}
