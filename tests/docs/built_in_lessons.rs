@@ -69,3 +69,23 @@ fn built_in_lessons_have_both_languages() {
         }
     }
 }
+
+#[test]
+fn the_lecture_takes_45_minutes_introduces_four_terms_and_ends_with_a_drill() {
+    let mut steps = Lesson::parse(include_str!("../../assets/lessons/first-lecture.json")).unwrap().steps;
+    steps.retain(|step| step.importance == ha_lab_engine::lesson::Importance::Core);
+    let mut minute = 0;
+    for step in &steps {
+        let rest = step.notes.en.strip_prefix(&format!("Minutes {minute}–")).expect(&step.notes.en);
+        let end: u32 = rest.split('.').next().unwrap().parse().unwrap();
+        assert!(step.notes.zh.starts_with(&format!("第 {minute}–{end} 分钟")), "{}", step.notes.zh);
+        assert!(end > minute + u32::from(step.question.is_some()), "a vote takes two minutes: {}", step.notes.en);
+        minute = end;
+    }
+    assert_eq!(minute, 45);
+    for term in ["**MTTF**", "**MTTR**", "**RTO**", "**RPO**"] {
+        let mut texts = steps.iter().filter(|step| !step.is_text_only).map(|step| &step.text);
+        assert!(texts.any(|text| text.en.contains(term) && text.zh.contains(term)), "{term}");
+    }
+    assert!(steps.last().unwrap().text.en.contains("](?drill=guided)"));
+}

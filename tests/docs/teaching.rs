@@ -27,7 +27,7 @@ fn steps() -> Vec<(String, Step)> {
 #[test]
 fn every_step_is_short_and_declares_at_most_two_panels() {
     for (location, step) in steps() {
-        assert!(step.show.is_some_and(|panels| panels.len() <= 2), "{location}");
+        assert!(step.is_text_only || step.show.is_some_and(|panels| panels.len() <= 2), "{location}");
         let prose = step.text.en.lines().filter(|line| !line.starts_with(['#', '|', ' ']));
         let words = prose.flat_map(str::split_whitespace).count();
         assert!(words <= MOST_WORDS, "{location} has {words} words");
