@@ -1,4 +1,4 @@
-//! Removes the checks that the files of earlier releases already make.
+//! Reads the files of earlier releases, and removes the checks that they already make.
 //!
 //! Both sides are split into facts: one exported name, field, variant or statement each. An item can have another name in
 //! each file, so a fact names it by its path in the latest release, which has passed the earlier checks.
@@ -28,6 +28,41 @@ pub fn without_repeats(api: &Api, earlier: &[String], lines: &[String]) -> Vec<S
     imports.chain(checks.iter().cloned()).collect()
 }
 
+/// The fields and variants of each type, by its path. A variant's field is written as `Variant.field`.
+pub type Members = BTreeMap<String, BTreeSet<String>>;
+
+/// Returns the fields and variants that these generated files check, under the paths of `api`.
+pub fn members<'a>(api: &Api, files: impl Iterator<Item = &'a str>) -> Members {
+    let paths = current_paths(api);
+    let mut members = Members::new();
+    for file in files {
+        let mut names = Names { paths: &paths, imports: BTreeMap::new() };
+        for line in file.replace("\n    ", " ").lines() {
+            if let Some((module, imported)) = import(line) {
+                names.import(module, &imported);
+            } else if let Some((owner, listed)) = listed_members(line) {
+                members.entry(names.resolve(owner)).or_default().extend(listed);
+            }
+        }
+    }
+    members
+}
+
+/// Parses a function that calls `fields!` or `variants!`, and returns the type and its members.
+fn listed_members(line: &str) -> Option<(&str, Vec<String>)> {
+    let (head, body) = line.split_once(" { ")?;
+    let owner = head.split_once("(x: ")?.1.split(['<', ')']).next()?;
+    let call = split(body, ';').into_iter().find(|it| it.starts_with("fields!") || it.starts_with("variants!"))?;
+    let name = |code: &str| code.chars().take_while(|letter| is_in_name(*letter)).collect::<String>();
+    let mut listed = Vec::new();
+    for member in split(call.strip_suffix(')')?.split_once(" =>")?.1, ',') {
+        let fields = member.strip_suffix('}').and_then(|it| it.split_once('{')).map_or("", |(_, fields)| fields);
+        listed.extend(split(fields, ',').into_iter().map(|field| format!("{}.{}", name(member), name(field))));
+        listed.push(name(member));
+    }
+    Some((owner, listed))
+}
+
 /// Maps each path of an item other than a module to its shortest path. A deprecated type alias counts as its target.
 fn current_paths<'a>(api: &'a Api) -> BTreeMap<&'a str, &'a str> {
     let mut paths = BTreeMap::new();
@@ -40,7 +75,8 @@ fn current_paths<'a>(api: &'a Api) -> BTreeMap<&'a str, &'a str> {
     paths
 }
 
-fn renamed_to(api: &Api, key: Key) -> Option<Key> {
+/// Returns the type that a deprecated alias stands for.
+pub fn renamed_to(api: &Api, key: Key) -> Option<Key> {
     let item = api.item(key);
     let ItemEnum::TypeAlias(alias) = &item.inner else { return None };
     let Type::ResolvedPath(target) = &alias.type_ else { return None };
@@ -58,8 +94,7 @@ fn retain<'a>(
     for line in lines {
         let line = line.split_whitespace().collect::<Vec<_>>().join(" ");
         if let Some((module, imported)) = import(&line) {
-            let prefix = if module == "ha_lab" { String::new() } else { format!("{module}::") };
-            names.imports.extend(imported.into_iter().map(|name| (name.to_owned(), format!("{prefix}{name}"))));
+            names.import(module, &imported);
         } else if line.starts_with("exports!") {
             kept.extend(retain_exports(&line, keep));
         } else if !line.starts_with("//") {
@@ -130,6 +165,11 @@ struct Names<'a> {
 }
 
 impl Names<'_> {
+    fn import(&mut self, module: &str, names: &[&str]) {
+        let prefix = if module == "ha_lab" { String::new() } else { format!("{module}::") };
+        self.imports.extend(names.iter().map(|&name| (name.to_owned(), format!("{prefix}{name}"))));
+    }
+
     /// Replaces each path of a public item with its shortest path.
     fn resolve(&self, code: &str) -> String {
         let mut resolved = String::new();
