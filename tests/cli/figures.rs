@@ -109,3 +109,19 @@ fn invalid_options_are_rejected() {
         assert!(error.contains(expected), "halab {arguments:?}: {error}");
     }
 }
+
+#[test]
+fn the_example_stories_say_what_their_figures_show() {
+    for (name, at, texts) in [
+        ("sentinel", "9s", ["The first box fails", ">Down<"]),
+        ("sentinel", "17s", ["promoted a replica", "follows R2"]),
+        ("circuit-breaker", "7s", ["Open: calls fail", "breaker open"]),
+        ("circuit-breaker", "16s", ["has closed again", "breaker closed"]),
+    ] {
+        let file = format!("{}/examples/captions/{name}.yaml", env!("CARGO_MANIFEST_DIR"));
+        let svg = prints(&["figure", &file, "--at", at]);
+        assert!(texts.iter().all(|text| svg.contains(text)) && !svg.contains(">00:"), "{name} at {at}: {svg}");
+        let detailed = prints(&["figure", &file, "--at", at, "--set", "view.plain=false"]);
+        assert!(detailed.contains(texts[0]) && detailed.contains(">00:"), "{name} at {at}: {detailed}");
+    }
+}

@@ -82,6 +82,7 @@ pub fn crash_scenario(scenario: &Scenario, seed: u64) -> Option<Scenario> {
 pub(super) fn without_faults(scenario: &Scenario) -> Scenario {
     let mut steady = scenario.clone();
     steady.faults = Faults::default();
+    steady.captions.clear();
     steady.system.start_warm();
     if let Some(cache) = steady.service.as_mut().and_then(|service| service.cache.as_mut()) {
         cache.start = CacheStart::Steady;

@@ -87,6 +87,7 @@ labels! {
     story_zh: "Description in Chinese", "The description that is shown in Chinese."; "中文说明", "用几句话说明看点。";
     until: "Run duration", "How long the scenario runs on the command line."; "运行时长", "在命令行中运行该场景的时长。";
     speed: "Initial speed", "A multiple of real time. Below 1 is slow motion."; "初始速度", "是真实时间的多少倍；小于 1 为慢动作。";
+    plain: "Plain look", "Embedded labs, figures and clips show only the caption and the system."; "简洁外观", "嵌入的实验、插图和动图只显示字幕和系统图。";
     eye_times: "Slowed down for viewing", "Shows a note that the timings are much slower than in real systems."; "已放慢以便观察", "页面会说明这里的时间远慢于真实系统。";
 }
 

@@ -1,7 +1,7 @@
 //! An embedded lab: its options, its height, and how a scenario that plays by itself starts, ends and is paced.
 
 use ha_lab_engine::player::{Player, RecordedEvent};
-use ha_lab_engine::scenario::{Scenario, closest};
+use ha_lab_engine::scenario::{Cue, Scenario, closest};
 use ha_lab_sim::{Event, Micros, SimTime};
 use ha_lab_systems::ha::note::Note;
 use ha_lab_text::{Lang, Names, embed as say};
@@ -67,7 +67,8 @@ fn simulated_us(scenario: &Scenario, real_us: Micros) -> Micros {
 /// Returns where a scenario that plays by itself starts: at [`START`], or before its first event if that is earlier.
 pub fn start(scenario: &Scenario, actions: impl Iterator<Item = SimTime>) -> SimTime {
     let scheduled = scenario.faults.scheduled.iter().map(|scheduled| scheduled.span_us().0);
-    SimTime::from_us(scheduled.chain(actions.map(SimTime::us)).map(|us| us / 2).fold(START.us(), u64::min))
+    let cues = scenario.captions.iter().flat_map(|cue| [cue.at_us, cue.end_us().unwrap_or(0)]).filter(|us| *us > 0);
+    SimTime::from_us(scheduled.chain(cues).chain(actions.map(SimTime::us)).map(|us| us / 2).fold(START.us(), u64::min))
 }
 
 /// Returns where a run ends: after the scenario's duration, or later if the result of an event or an action needs it.
@@ -77,7 +78,8 @@ pub fn end(player: &Player) -> SimTime {
     let scheduled = scenario.faults.scheduled.iter().map(|scheduled| (scheduled.span_us().1, 0));
     let actions = player.actions().iter().map(|(at, _)| (at.us(), aftermath_us / 2));
     let extend = |end_us, (at_us, needed_us)| if at_us + needed_us < end_us { end_us } else { at_us + aftermath_us };
-    SimTime::from_us(scheduled.chain(actions).fold(scenario.until_us, extend))
+    let end_us = scheduled.chain(actions).fold(scenario.until_us, extend);
+    SimTime::from_us(scenario.captions.iter().map(Cue::needed_until_us).fold(end_us, u64::max))
 }
 
 /// Returns the speed of a run that plays by itself: the scenario's own just after something has happened, and faster otherwise.
@@ -112,6 +114,7 @@ pub fn stage_height(player: &Player, names: &Names, width: f64) -> f64 {
             fit_stage(&config.layout, RouterKind::from(&config.router), (width, 0.0), &options.read_only(), Zoom::NONE);
         return stage.height * scale;
     }
+    let options = options.with_buttons(!player.scenario().view.plain);
     let heights = SCALES.map(|scale| {
         let (stage, own) =
             fit_stage(&config.layout, RouterKind::from(&config.router), (width / scale, 0.0), &options, Zoom::FIT);

@@ -18,6 +18,8 @@ pub mod actions;
 pub mod assumed;
 pub mod blocks;
 pub mod calculator;
+#[doc(hidden)]
+pub mod captions;
 mod card;
 mod card_text;
 pub mod chart;
@@ -78,6 +80,8 @@ mod service_form;
 pub mod service_stage;
 pub mod simple_card;
 pub mod spacetime;
+#[doc(hidden)]
+pub mod spotlight;
 mod stage_layout;
 mod state_diagram;
 mod state_machine;

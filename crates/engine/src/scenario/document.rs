@@ -12,12 +12,13 @@ use ha_lab_systems::ha::action::AMOUNTS;
 use ha_lab_systems::ha::config::ClientConfig as Clients;
 use ha_lab_systems::ha::ingress::Ingress;
 use ha_lab_systems::ha::options::{
-    DAY, Field, HasOptions, MS, Unit, count, fields, flag, length, number, part, seconds,
+    DAY, Field, HasOptions, MS, Unit, count, fields, flag, is_off, length, number, part, seconds,
 };
 use ha_lab_systems::ha::service::ServiceConfig;
 use serde::{Deserialize, Serialize};
 
 use super::action::Action;
+use super::cue::{Cue, MAX_CUES};
 use super::options::{Machines, Network, Router};
 use super::parse::parse;
 use super::presets::presets;
@@ -73,6 +74,9 @@ pub struct Scenario {
     /// Words to use in place of the lab's terms, such as "primary" for `master`. They override those of the product.
     #[serde(skip_serializing_if = "Words::is_empty")]
     pub words: Words,
+    /// The author's captions and highlights. They don't change the run.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub captions: Vec<Cue>,
 }
 
 /// A text in both languages.
@@ -294,6 +298,9 @@ pub struct View {
     pub speed_permille: u32,
     /// Whether the timings are slowed down so you can watch, compared with real systems. The page shows a notice if so.
     pub eye_times: bool,
+    /// Whether embedded labs, figures and clips show only the caption and the system, without statistics and controls.
+    #[serde(skip_serializing_if = "is_off")]
+    pub plain: bool,
 }
 
 impl Scenario {
@@ -301,18 +308,22 @@ impl Scenario {
     /// system.
     ///
     /// A built-in description predicts what will happen, so any change to the settings it depends on clears it. A
-    /// user's own description is kept as long as the architecture and layout stay the same.
+    /// user's own description and captions are kept as long as the architecture and layout stay the same.
     pub fn forget_story_of(&mut self, before: &Self) {
         let is_unedited = (&self.title, &self.story) == (&before.title, &before.story);
         let is_other_system = || {
             discriminant(&self.system) != discriminant(&before.system)
                 || self.config(self.seed).layout != before.config(before.seed).layout
         };
+        let has_old_captions = !self.captions.is_empty() && self.captions == before.captions && is_other_system();
         if is_unedited
             && (is_other_system()
                 || self.behavior_settings() != before.behavior_settings() && before.has_built_in_story())
         {
             (self.title, self.story) = (Text::default(), Text::default());
+        }
+        if has_old_captions {
+            self.captions.clear();
         }
     }
 
@@ -358,6 +369,7 @@ impl Default for Scenario {
             view: View::default(),
             product: None,
             words: Words::default(),
+            captions: Vec::new(),
         }
     }
 }
@@ -366,6 +378,8 @@ impl HasOptions for Scenario {
     const OPTIONS: &'static [Field] = &[
         count("version", 1, 1),
         part::<Text>("title"),
+        length("captions", MAX_CUES),
+        part::<Cue>("captions[]"),
         fields("story", &[length("en", 4_000), length("zh", 4_000)]),
         count("seed", 0, MAX_SAFE_INTEGER),
         seconds("until_us", MS, LONGEST),
@@ -414,12 +428,13 @@ impl HasOptions for Objective {
 
 impl Default for View {
     fn default() -> Self {
-        Self { speed_permille: 1000, eye_times: true }
+        Self { speed_permille: 1000, eye_times: true, plain: false }
     }
 }
 
 impl HasOptions for View {
-    const OPTIONS: &'static [Field] = &[number("speed_permille", 1, 1_000_000, Unit::Times), flag("eye_times")];
+    const OPTIONS: &'static [Field] =
+        &[number("speed_permille", 1, 1_000_000, Unit::Times), flag("eye_times"), flag("plain")];
 }
 
 impl Scheduled {

@@ -33,6 +33,7 @@ pub(super) fn check(scenario: &Scenario) -> Vec<Violation> {
     checker.machine_lists();
     checker.names();
     checker.faults();
+    checker.highlights();
     checker.violations
 }
 
@@ -174,6 +175,15 @@ impl Checker<'_> {
             self.action(&recurring.action, &at);
             if recurring.action.undo().is_none() {
                 self.refuse(Rule::NeedsUndo, Actual::json(&to_value(&recurring.action)), &[&at]);
+            }
+        }
+    }
+
+    /// Checks the highlighted machines, which may be ones that the faults add.
+    fn highlights(&mut self) {
+        for (index, cue) in self.scenario.captions.iter().enumerate() {
+            for (position, target) in cue.highlight.iter().enumerate() {
+                self.exists(*target, &format!("captions[{index}].highlight[{position}]"));
             }
         }
     }

@@ -3,6 +3,7 @@
 mod announcer;
 mod builder;
 mod calculator;
+mod captions;
 mod compare;
 mod drill;
 mod drop_message;
@@ -44,6 +45,7 @@ pub fn register_first_load(features: &mut Registry, lab: &Lab) {
 /// Registers the other features of a [small frame](Lab::is_small_frame). The embed binary contains only these.
 pub fn register_small_frame(features: &mut Registry, lab: &Lab) {
     features.add::<stage::FailedRequests>(lab);
+    features.add::<captions::Captions>(lab);
     features.add::<announcer::Announcer>(lab);
     features.add::<timeline::Timeline>(lab);
     features.add::<partition::Partition>(lab);
@@ -57,6 +59,7 @@ pub fn register_small_frame(features: &mut Registry, lab: &Lab) {
 pub fn register_rest(features: &mut Registry, lab: &Lab) {
     features.add::<stage::StageDetails>(lab);
     features.add::<stage::FailedRequests>(lab);
+    features.add::<captions::Captions>(lab);
     features.add::<announcer::Announcer>(lab);
     features.add::<status::Status>(lab);
     features.add::<metrics::Metrics>(lab);

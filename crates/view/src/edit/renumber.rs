@@ -48,6 +48,9 @@ pub(super) fn retain_actions(session: &mut Session, keep: &dyn Fn(&mut Action) -
 pub(super) fn renumber(session: &mut Session, new: Renumbering) {
     let keep = |target: &mut Target| new(*target).map(|new| *target = new).is_some();
     retain_in_lists(&mut session.scenario, &keep);
+    for cue in &mut session.scenario.captions {
+        cue.highlight.retain_mut(keep);
+    }
     session.scenario.machines.names.retain_mut(|entry| keep(&mut entry.on));
     retain_actions(session, &|action| {
         if let Action::Partition { groups } = action {
@@ -93,7 +96,7 @@ pub(crate) fn forget_missing_machines(scenario: &mut Scenario) {
     drop_invalid_faults(scenario);
 }
 
-/// Removes the faults that need a role or a machine that the system doesn't have.
+/// Removes the faults and highlights that need a role or a machine that the system doesn't have.
 pub(super) fn drop_invalid_faults(scenario: &mut Scenario) {
     while let Err(problems) = scenario.validate() {
         let position = |list: &str| {
@@ -103,6 +106,7 @@ pub(super) fn drop_invalid_faults(scenario: &mut Scenario) {
         match (position("faults.scheduled["), position("faults.recurring[")) {
             (Some(position), _) => drop(scenario.faults.scheduled.remove(position)),
             (_, Some(position)) => drop(scenario.faults.recurring.remove(position)),
+            _ if let Some(position) = position("captions[") => drop(scenario.captions.remove(position)),
             _ => return,
         }
     }

@@ -40,7 +40,9 @@ impl Scene<'_> {
         picture.headings.iter().for_each(|each| heading(each, service.is_upright, svg));
         picture.zones.iter().for_each(|each| zone_label(each, service.is_upright, svg));
         picture.zone_links.iter().for_each(|each| zone_link(each, svg));
-        load(&picture.load, svg);
+        if !self.player.scenario().view.plain {
+            load(&picture.load, svg);
+        }
         picture.cards.iter().for_each(|each| card(each, picture.summary(each), svg));
         self.assumed(svg);
         picture.cards.iter().for_each(|each| pills(each, svg));

@@ -4,11 +4,12 @@ use ha_lab_engine::player::{Pace, Player};
 use ha_lab_sim::SimTime;
 use ha_lab_text::Names;
 
+use super::headline::Headline;
 use super::svg::{Paint, Svg, TextStyle};
 use super::timeline::Timeline;
 use super::{FigureOptions, caption, cards, legend, small_cards, title_and_time};
 use crate::database_stage::{FailureLabel, LinkState, Logs, Paths, Picture, Traffic, Wire};
-use crate::{CardFormatter, Link, Point, Rect, RouterKind, Shape, StageLayout, StageOptions};
+use crate::{CardFormatter, Link, Point, Rect, RouterKind, Shape, StageLayout, StageOptions, captions, spotlight};
 
 /// The heights of the title and the legend.
 const HEADER_HEIGHT: f64 = 40.0;
@@ -19,13 +20,18 @@ const TIMELINE_FROM_HEIGHT: f64 = 560.0;
 
 /// Draws the stage. A service also gets its timeline, if the figure is high enough.
 pub fn stage(player: &Player, options: &FigureOptions) -> String {
+    if player.scenario().view.plain {
+        return super::plain(player, options).0;
+    }
+    let headline = |width| captions::caption(player, options.lang).map(|text| Headline::new(text, width));
+    let top = |width| HEADER_HEIGHT + headline(width).map_or(0.0, |headline| headline.height());
     let config = player.world().config();
     let names = Names::in_scenario(player.scenario(), config);
     let has_timeline = config.is_service() && options.height >= TIMELINE_FROM_HEIGHT && player.now() > SimTime::ZERO;
     let timeline = has_timeline.then(|| Timeline::new(player, (SimTime::ZERO, player.now()), options.lang));
     let below = timeline.as_ref().map_or(0.0, Timeline::height);
     let lay_out = |keys_height: f64| {
-        let size = (options.width, options.height - HEADER_HEIGHT - keys_height - FOOTER_HEIGHT - below);
+        let size = (options.width, options.height - top(options.width) - keys_height - FOOTER_HEIGHT - below);
         StageLayout::with_options(
             &config.layout,
             RouterKind::from(&config.router),
@@ -40,14 +46,19 @@ pub fn stage(player: &Player, options: &FigureOptions) -> String {
     let keys_height = legend::height(&keys_of(&lay_out(0.0)), options.width - 2.0 * MARGIN);
     let stage = lay_out(keys_height);
     let keys: Vec<_> = keys_of(&stage).into_iter().filter(|key| key.is_used).collect();
-    let height = HEADER_HEIGHT + stage.height + keys_height + FOOTER_HEIGHT + below;
+    let top = top(stage.width);
+    let height = top + stage.height + keys_height + FOOTER_HEIGHT + below;
     let mut svg = Svg::new(Some(player), options, stage.width, height, &title_and_time(player, options));
     caption(&mut svg, player, stage.width, 1.0);
-    svg.open_group(0.0, HEADER_HEIGHT);
+    if let Some(headline) = headline(stage.width) {
+        headline.draw(&mut svg, HEADER_HEIGHT, top);
+    }
+    svg.open_group(0.0, top);
     let scene = Scene { player, stage: &stage, names: &names, options };
     let mut paused = Pace::new(player.scenario().view.speed_permille);
     paused.playing = false;
     let shapes = scene.draw(&mut svg, &paused, true);
+    scene.spotlight(&mut svg, "--surface");
     svg.close_group();
     let baseline = Point::new(MARGIN, height - below - 11.0);
     legend::keys(&keys, baseline, options.width - 2.0 * MARGIN, &mut svg);
@@ -67,6 +78,17 @@ pub(super) struct Scene<'a> {
 }
 
 impl Scene<'_> {
+    /// Outlines the machines that the author highlights, and fades the rest into the background.
+    pub(super) fn spotlight(&self, svg: &mut Svg, background: &'static str) {
+        let outlines = spotlight::outlines(self.stage, &captions::highlighted(self.player));
+        if !outlines.is_empty() {
+            svg.faded(0.4, |svg| svg.path(&spotlight::veil(self.stage, &outlines), Paint::fill(background)));
+        }
+        for outline in outlines {
+            svg.rect(outline, 13.0, Paint::line("--accent", 2.0));
+        }
+    }
+
     /// Marks the machines that an import assumed.
     pub(super) fn assumed(&self, svg: &mut Svg) {
         let (text, style) = (self.options.lang.texts().assumed, TextStyle::plain(11.0, "--muted"));

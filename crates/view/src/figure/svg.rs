@@ -231,7 +231,8 @@ impl<'a> Svg<'a> {
         name_width(&self.names.reword(self.options.lang, text), style)
     }
 
-    fn verbatim(&mut self, at: Point, style: TextStyle, text: &str) {
+    /// Draws one line as it is, without the scenario's words.
+    pub(super) fn verbatim(&mut self, at: Point, style: TextStyle, text: &str) {
         if text.is_empty() {
             return;
         }

@@ -90,7 +90,7 @@ impl Plan {
             columns: columns(config, names),
             zones: zones(player),
             pairs: pairs(config),
-            open: Vec::new(),
+            open: crate::captions::ever_highlighted(player),
             is_editable: true,
             conditions: conditions(player.world()),
         }

@@ -61,8 +61,16 @@ impl StageOptions {
     #[must_use]
     pub fn with_open(mut self, machines: &[MachineId]) -> Self {
         if let Some(plan) = &mut self.service {
-            plan.open = machines.to_vec();
+            plan.open.extend(machines);
         }
+        self
+    }
+
+    /// Sets whether a database's cards have their row of buttons.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_buttons(mut self, has_buttons: bool) -> Self {
+        self.without_buttons = !has_buttons;
         self
     }
 

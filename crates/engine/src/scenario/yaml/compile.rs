@@ -135,6 +135,9 @@ impl Compiler {
         }
         if let Some(entry) = keys.get("events") {
             let keeps_schedule = keys.get("faults").is_some_and(|faults| faults.value.get("scheduled").is_some());
+            if keys.get("captions").is_none() {
+                Path::of("captions").remove(&mut self.document);
+            }
             self.events(entry, keeps_schedule, keys.get("until_us").is_some());
         }
         Some(())
@@ -353,7 +356,7 @@ fn unknown_key(key: &str) -> MistakeKind {
     }
     let fields = keys_of(names_in(&Path::default()));
     let all = [&OWN_KEYS[..], &SERVICE_TIERS, &INGRESSES, &SERVICE_KEYS, &fields, &["description"]].concat();
-    let unlisted = ["description", "version", "product", "service", "ingress"];
+    let unlisted = ["description", "version", "product", "service", "ingress", "captions"];
     let listed: Vec<&str> = all.iter().copied().filter(|key| !unlisted.contains(key)).collect();
     MistakeKind::unknown_among(Noun::Key, key, &all, &listed)
 }

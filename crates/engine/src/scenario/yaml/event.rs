@@ -2,6 +2,7 @@
 //!
 //! The verb is an action's name, and the action's fields determine what follows it. A group of machines gives one action each.
 
+pub(super) mod cue;
 mod phrases;
 mod program;
 mod service;
@@ -199,7 +200,7 @@ fn unknown_verb(found: &str) -> MistakeKind {
         let is_swap = distance == 2 && verb.chars().all(|ch| typed.matches(ch).count() == verb.matches(ch).count());
         typed.chars().next() == verb.chars().next() && (distance <= (verb.len() / 4).max(1) || is_swap)
     };
-    let near: Vec<&str> = verbs().map(|verb| verb.0).filter(is_slip).collect();
+    let near: Vec<&str> = verbs().map(|verb| verb.0).chain(cue::VERBS).filter(is_slip).collect();
     MistakeKind::unknown_among(Noun::Action, found, &near, &COMMON)
 }
 

@@ -11,16 +11,18 @@ use super::mistake::{MistakeKind, Wanted};
 use super::schema::names_in;
 use super::units::Unit;
 use super::values::field_named;
+use crate::scenario::cue::MAX_CUES;
 use crate::scenario::ranges::LONGEST;
-use crate::scenario::{Scheduled, to_value};
+use crate::scenario::{Cue, Scheduled, to_value};
 
 /// How long a run goes on after an event that is in its last quarter or later. It covers a failover with a 30 s lease.
 const AFTERMATH_US: u64 = 45_000_000;
 
 /// Returns the length of a run that has these events and no `until`.
-pub(super) fn implied_until_us(default_us: u64, events: &[Scheduled]) -> u64 {
+pub(super) fn implied_until_us(default_us: u64, events: &[Scheduled], cues: &[Cue]) -> u64 {
     let late = events.iter().map(|event| event.span_us().1).filter(|at_us| *at_us > default_us / 4 * 3);
-    late.map(|at_us| at_us.saturating_add(AFTERMATH_US)).fold(default_us, u64::max).min(LONGEST.unsigned_abs())
+    let ends = late.map(|at_us| at_us.saturating_add(AFTERMATH_US)).chain(cues.iter().map(Cue::needed_until_us));
+    ends.fold(default_us, u64::max).min(LONGEST.unsigned_abs())
 }
 
 #[derive(Clone, Copy)]
@@ -51,6 +53,7 @@ impl Time {
 /// The events that were compiled so far.
 struct Schedule {
     entries: Vec<Value>,
+    cues: Vec<Value>,
     /// The events that read a role as the machine that has it at the start.
     first_holders: Vec<FirstHolder>,
 }
@@ -64,10 +67,11 @@ struct FirstHolder {
 }
 
 impl Compiler {
-    /// Compiles the events. They replace the document's schedule, unless `keeps_schedule`.
+    /// Compiles the events. They replace the document's schedule, unless `keeps_schedule` or all of them are cues.
     pub(super) fn events(&mut self, Entry { key, value, .. }: &Entry, keeps_schedule: bool, has_until: bool) {
         let earlier = self.document["faults"]["scheduled"].as_array().filter(|_| keeps_schedule);
-        let mut schedule = Schedule { entries: earlier.cloned().unwrap_or_default(), first_holders: Vec::new() };
+        let cues = self.document["captions"].as_array().cloned().unwrap_or_default();
+        let mut schedule = Schedule { entries: earlier.cloned().unwrap_or_default(), cues, first_holders: Vec::new() };
         let items = match &value.content {
             Content::List(items) => &items[..],
             Content::Empty => &[],
@@ -90,14 +94,20 @@ impl Compiler {
                 (None, _) => self.report(item.line, || MistakeKind::node(key, item, Wanted::Event)),
             }
         }
-        self.record(&Path::of("faults.scheduled"), value.line, key, &schedule.entries.len().to_string());
-        self.set(&Path::of("faults.scheduled"), schedule.entries.into());
+        let has_only_cues = schedule.entries.is_empty() && !schedule.cues.is_empty();
+        let cues = (!schedule.cues.is_empty()).then_some(("captions", schedule.cues));
+        for (field, list) in cues.into_iter().chain((!has_only_cues).then_some(("faults.scheduled", schedule.entries)))
+        {
+            self.record(&Path::of(field), value.line, key, &list.len().to_string());
+            self.set(&Path::of(field), list.into());
+        }
         for first_holder in schedule.first_holders {
             self.check_first_holder(first_holder);
         }
         if !has_until {
             let scenario = self.scenario();
-            self.document["until_us"] = implied_until_us(scenario.until_us, &scenario.faults.scheduled).into();
+            let events = if has_only_cues { &[] } else { &scenario.faults.scheduled[..] };
+            self.document["until_us"] = implied_until_us(scenario.until_us, events, &scenario.captions).into();
         }
     }
 
@@ -117,8 +127,11 @@ impl Compiler {
             if let Content::List(actions) = &value.content { &actions[..] } else { std::slice::from_ref(value) };
         for action in actions {
             // Validation reports a schedule that is too long.
-            if schedule.entries.len() > SCHEDULED || self.is_full() {
+            if schedule.entries.len() > SCHEDULED || schedule.cues.len() > MAX_CUES || self.is_full() {
                 return;
+            }
+            if self.cue((line, key), time, action, &mut schedule.cues) {
+                continue;
             }
             let entries = self.entries(key, time, action, schedule);
             self.warn_of_names(action.line);
@@ -131,6 +144,34 @@ impl Compiler {
                 schedule.entries.push(entry);
             }
         }
+    }
+
+    /// Compiles a caption or a highlight, as a line or a mapping. Returns false if the event is neither.
+    fn cue(&mut self, (line, key): (usize, &str), time: Time, event: &Node, cues: &mut Vec<Value>) -> bool {
+        let path = Path::of("captions").index(cues.len());
+        let text = event.text().unwrap_or_default();
+        let cue = if let Some(cue) = event::cue::parse(text, &self.directory) {
+            self.warn_of_names(event.line);
+            self.record(&path, event.line, text.split_whitespace().next().unwrap_or(text), text);
+            self.check(event.line, cue).map(|cue| to_value(&cue))
+        } else if event::cue::VERBS.iter().any(|verb| event.get(verb).is_some()) {
+            self.value(key, event, &path)
+        } else {
+            return false;
+        };
+        if let Some(mut cue) = cue {
+            let (Time::At(at_us) | Time::Between(at_us, _)) = time;
+            cue["at_us"] = at_us.into();
+            self.record(&path.key("at_us"), line, "events", key);
+            if let Time::Between(_, end_us) = time {
+                if cue.get("for_us").is_some() {
+                    self.report(line, || MistakeKind::DurationWithoutTime);
+                }
+                cue["for_us"] = end_us.saturating_sub(at_us).into();
+            }
+            cues.push(cue);
+        }
+        true
     }
 
     /// Returns the schedule's entries for one action.

@@ -1,5 +1,6 @@
 //! Tests of reading and writing the YAML form. The messages for mistakes are tested in `ha-lab-text`.
 
+mod captions;
 mod service;
 
 use ha_lab_sim::{Domain, Rng};

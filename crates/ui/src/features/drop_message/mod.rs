@@ -14,7 +14,7 @@ use web_sys::{Element, PointerEvent};
 use yew::{Html, html};
 
 use crate::browser;
-use crate::core::{Controls, Effect, Event, Feature, Lab, Link, Mode, Slot, Slots};
+use crate::core::{Effect, Event, Feature, Lab, Link, Slot, Slots};
 use crate::widgets::styles::{Styles, class_list};
 
 const STYLES: &str = include_str!("../../../../../assets/styles/drop-message.css");
@@ -61,7 +61,7 @@ impl Feature for DropMessage {
     type Msg = Msg;
 
     fn start(&mut self, lab: &Lab, link: &Link<Msg>) {
-        if matches!(lab.env().mode, Mode::Audience | Mode::Embedded(Controls::None)) {
+        if !lab.has_controls() {
             return;
         }
         for name in ["pointermove", "pointerdown", "pointerup", "pointercancel", "click"] {

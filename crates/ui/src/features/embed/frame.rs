@@ -21,13 +21,13 @@ const STYLES: &str = include_str!("../../../../../assets/styles/embed.css");
 const FULL_LAB_HEIGHT: f64 = 680.0;
 
 pub fn view(embed: &Embed, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Html {
-    let has_controls = lab.env().mode == Mode::Embedded(Controls::Few);
+    let (has_controls, has_bar) = (lab.has_controls(), lab.env().mode == Mode::Embedded(Controls::Few));
     let scenario = lab.player().scenario();
     let title = Some(localized(lab.lang(), &scenario.title)).filter(|title| !title.is_empty());
     let title = html! { <h1 data-verbatim="">{ title.unwrap_or(text!(lab.lang(), own_system)) }</h1> };
     let description = localized(lab.lang(), &scenario.story);
     html! {
-        <div class={class_list(&[("guest embed", true), ("bare", !has_controls)])}>
+        <div class={class_list(&[("guest embed", true), ("bare", !has_controls), ("plain-look", lab.is_plain())])}>
             <Styles css={STYLES} />
             if has_controls {
                 // It scrolls if the frame is too short.
@@ -42,7 +42,9 @@ pub fn view(embed: &Embed, lab: &Lab, link: &Link<Msg>, slots: Slots) -> Html {
                 <header class="sr">{ title }</header>
             }
             { slots.top(Slot::Main) }
-            if has_controls { <footer class="time">{ slots.top(Slot::Footer) }{ bar(embed, lab, link) }</footer> }
+            if has_bar {
+                <footer class="time">if has_controls { { slots.top(Slot::Footer) } }{ bar(embed, lab, link) }</footer>
+            }
             <div class="sr" role="status" aria-live="polite">{ slots.top(Slot::Announcement) }</div>
         </div>
     }
@@ -101,13 +103,16 @@ fn bar(embed: &Embed, lab: &Lab, link: &Link<Msg>) -> Html {
     } else {
         Button { class: "icon", title: text!(lang, restart_same), ..restart }
     };
+    let buttons = html! { <>{ play.html(&link.effects, Effect::TogglePlay) }{ restart.html(link, Msg::Restart) }</> };
+    if lab.is_plain() {
+        return html! { <div class="embed-bar">{ buttons }{ full_lab_link(lab, link) }</div> };
+    }
     let time = clock(now.us());
     let availability = lab.player().metrics_recorder().run_availability(now);
     let lost = lab.player().metrics().writes.lost;
     html! {
         <div class="embed-bar">
-            { play.html(&link.effects, Effect::TogglePlay) }
-            { restart.html(link, Msg::Restart) }
+            { buttons }
             // Tenths of a second are as much as you can read during playback.
             <span class="clock" data-testid="clock">{ time[..time.len() - 2].to_owned() }</span>
             if playing && lab.pace().speed_permille != 1_000 {

@@ -8,8 +8,8 @@ mod host;
 mod source;
 
 use ha_lab_sim::SimTime;
-use ha_lab_view::embed;
 use ha_lab_view::number_input::NumberInput;
+use ha_lab_view::{captions, embed};
 use serde_json::json;
 use wasm_bindgen::JsCast as _;
 use web_sys::{MessageEvent, console};
@@ -112,6 +112,12 @@ impl Feature for Embed {
     }
 
     fn play_limit(&self, lab: &Lab) -> Option<SimTime> {
+        // A frame at a high speed could skip a brief caption.
+        let cue = captions::next_cue(lab.player()).filter(|_| lab.is_small_frame());
+        self.seek_limit(lab).into_iter().chain(cue).min()
+    }
+
+    fn seek_limit(&self, lab: &Lab) -> Option<SimTime> {
         self.end(lab).filter(|end| lab.player().now() < *end)
     }
 }
@@ -180,8 +186,10 @@ impl Embed {
         if lab.is_small_frame() {
             let horizon = end.unwrap_or_else(|| embed::end(lab.player()));
             lab.end_timeline_at(horizon);
-            if self.source.as_ref().is_some_and(|source| source.plays_until.is_some()) {
-                lab.set_speed(embed::speed_permille(lab.player(), horizon));
+            if let Some(source) = self.source.as_ref().filter(|source| source.plays_until.is_some()) {
+                let stretch = (source.snapshot.session.now, horizon);
+                let limit = captions::speed_limit_permille(lab.player(), lab.lang(), stretch);
+                lab.set_speed(embed::speed_permille(lab.player(), horizon).min(limit.unwrap_or(u32::MAX)));
             }
         }
         if lab.is_seeking() {

@@ -13,7 +13,7 @@ use yew::{Html, html};
 
 use self::drag::Drag;
 use crate::browser;
-use crate::core::{Controls, Dialog, Effect, Event, Feature, Key, Lab, Link, Mode, Shortcut, Slot, Slots};
+use crate::core::{Dialog, Effect, Event, Feature, Key, Lab, Link, Shortcut, Slot, Slots};
 use crate::widgets::button::Button;
 use crate::widgets::icons::Icon;
 use crate::widgets::styles::{Styles, class_list};
@@ -77,7 +77,7 @@ fn split(run: &Lab, sides: &[Vec<MachineId>; 2], other: Option<&Lab>) -> Effect 
 
 /// Whether the user of this window may inject faults.
 fn has_controls(lab: &Lab) -> bool {
-    !matches!(lab.env().mode, Mode::Audience | Mode::Embedded(Controls::None))
+    lab.has_controls()
 }
 
 impl Feature for Partition {

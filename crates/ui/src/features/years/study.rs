@@ -146,6 +146,7 @@ impl Study {
         let (down, outage, roles) =
             (replayed.down(), replayed.place_among_outages(), SystemRoles::of(&self.scenario.system));
         let mut scenario = replayed.scenario;
+        scenario.captions.clear();
         let text = |translate: &dyn Fn(Lang) -> String| Text { en: translate(Lang::En), zh: translate(Lang::Zh) };
         scenario.title = text(&|lang| i18n::worst_title(lang, years));
         scenario.story =

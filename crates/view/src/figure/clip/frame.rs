@@ -3,61 +3,40 @@
 use std::collections::BTreeSet;
 
 use ha_lab_engine::player::{Pace, Player};
-use ha_lab_text::{Lang, Names, unbroken};
+use ha_lab_text::{Lang, Names};
 
 use super::footer;
 use super::{ClipOptions, WIDTHS};
+use crate::figure::headline::{self, Headline};
+use crate::figure::plain::{WIRE_HEIGHT, lay_out};
 use crate::figure::stage::Scene;
-use crate::figure::svg::{Paint, Svg, TextStyle, name_width, width, wrap};
+use crate::figure::svg::{Paint, Svg, TextStyle};
 use crate::figure::timeline::Timeline;
 use crate::figure::{FigureOptions, heading, legend};
 use crate::legend::Key;
 use crate::narration::{Narration, Progress};
 use crate::partition::Cuts;
 use crate::service_stage::{Condition, conditions};
-use crate::{Icon, Point, Rect, RouterKind, Shape, StageLayout, StageOptions, Zoom, fit_stage, is_probe_message, mark};
+use crate::{Icon, Point, Rect, Shape, StageLayout, is_probe_message, mark};
 
 /// The measures of the wide or the narrow layout. A frame is laid out at `width`, and then scaled to its size in pixels.
 #[derive(Clone, Copy, Debug)]
 struct Format {
     width: f64,
     default_pixels: u16,
-    caption_size: f64,
 }
 
-const WIDE: Format = Format { width: 800.0, default_pixels: 960, caption_size: 20.0 };
-const NARROW: Format = Format { width: 400.0, default_pixels: 720, caption_size: 16.0 };
+const WIDE: Format = Format { width: 800.0, default_pixels: 960 };
+const NARROW: Format = Format { width: 400.0, default_pixels: 720 };
 /// Below this many pixels, the text of the wide layout is too small to read.
 const MIN_WIDE_PIXELS: u16 = 640;
 
 pub(super) const MARGIN: f64 = 14.0;
-const MAX_CAPTION_LINES: usize = 6;
 /// The heights of the row of steps, with the space below it, and of the legend.
 const STEPS_HEIGHT: f64 = 34.0;
 const LEGEND_HEIGHT: f64 = 22.0;
-/// What the stage gets beyond its usual height, so that messages can be followed along its wires.
-const WIRE_HEIGHT: f64 = 32.0;
 /// The most height that a service takes for its mechanisms in the wide layout, without [`WIRE_HEIGHT`].
 const SERVICE_HEIGHT: f64 = 360.0;
-
-/// Returns the caption's text.
-pub(super) fn caption_of(narration: &Narration, lang: Lang, names: &Names) -> String {
-    unbroken(&narration.caption.text(lang, names))
-}
-
-/// Lays out the system with simple cards, and returns the scale at which it fits `width`.
-fn lay_out(player: &Player, names: &Names, width: f64, height: f64) -> (StageLayout, f64) {
-    let (config, mut options) = (player.world().config(), StageOptions::of(player, names, true));
-    options.without_buttons = true;
-    if options.service.is_some() {
-        let (size, zoom) = ((width, height), Zoom::WHOLE);
-        return fit_stage(&config.layout, RouterKind::from(&config.router), size, &options.read_only(), zoom);
-    }
-    let at_height =
-        |height| StageLayout::with_options(&config.layout, RouterKind::from(&config.router), (width, height), &options);
-    let scale = width / at_height(0.0).width;
-    (at_height(height / scale), scale)
-}
 
 /// What the stage needs over a whole clip, so that all frames can have one size and one legend.
 #[derive(Clone, Debug)]
@@ -126,13 +105,13 @@ impl Canvas {
         extent: Extent,
         captions: impl Iterator<Item = &'a str>,
         timeline: Timeline,
+        is_plain: bool,
     ) -> Self {
         let (format, lang) = (extent.format, options.lang);
-        let lines = captions.map(|caption| caption_lines(caption, format, lang).len()).max().unwrap_or(1);
-        let caption_height = 16.0 + lines as f64 * line_height(format);
+        let caption_height = captions.map(|caption| Headline::new(caption, format.width).height()).fold(0.0, f64::max);
         let legend_height = LEGEND_HEIGHT + legend::height(&extent.keys, format.width - 2.0 * MARGIN);
-        let height =
-            caption_height + STEPS_HEIGHT + extent.height + legend_height + footer::STATUS_HEIGHT + timeline.height();
+        let details_height = STEPS_HEIGHT + legend_height + footer::STATUS_HEIGHT + timeline.height();
+        let height = caption_height + extent.height + if is_plain { 0.0 } else { details_height };
         let width = f64::from(options.width.unwrap_or(format.default_pixels).clamp(*WIDTHS.start(), *WIDTHS.end()));
         let options =
             FigureOptions { lang, palette: options.palette, width, height: (height * width / format.width).ceil() };
@@ -144,21 +123,25 @@ impl Canvas {
         let (options, format) = (&self.options, self.extent.format);
         let (w, h) = (format.width, options.height * format.width / options.width);
         let names = Names::in_scenario(player.scenario(), player.world().config());
-        let narration = Narration::of(player);
-        let (title, caption) = (heading(player, options), caption_of(&narration, options.lang, &names));
+        let (title, is_plain) = (heading(player, options), player.scenario().view.plain);
         let mut svg = Svg::new(Some(player), options, w, h, &title);
-        let footer_height = footer::STATUS_HEIGHT + self.timeline.height();
+        let footer_height = if is_plain { 0.0 } else { footer::STATUS_HEIGHT + self.timeline.height() };
         let footer = Rect { x: 0.0, y: h - footer_height, w, h: footer_height };
         svg.rect(Rect { x: 0.0, y: 0.0, w, h: footer.y }, 0.0, Paint::fill("--bg"));
 
-        let lines = caption_lines(&caption, format, options.lang);
-        let top = (self.caption_height - lines.len() as f64 * line_height(format)) / 2.0 + 2.0;
-        for (number, line) in lines.iter().enumerate() {
-            let baseline = top + format.caption_size + number as f64 * line_height(format);
-            svg.text(Point::new(w / 2.0, baseline), w, caption_style(format), line);
+        Headline::new(&headline::text(player, options.lang, &names), w).draw(&mut svg, 0.0, self.caption_height);
+        let (stage, scale) = lay_out(player, &names, w, self.extent.height);
+        svg.open_scaled_group(Point::new(0.0, self.caption_height + if is_plain { 0.0 } else { STEPS_HEIGHT }), scale);
+        let scene = Scene { player, stage: &stage, names: &names, options };
+        scene.draw(&mut svg, &Pace::new(speed_permille), false);
+        scene.spotlight(&mut svg, "--bg");
+        svg.close_group();
+        if is_plain {
+            return svg.finish();
         }
+
         let below = Point::new(w / 2.0, self.caption_height);
-        match &narration.progress {
+        match &Narration::of(player).progress {
             Some(progress) => steps(&mut svg, progress, below, w - MARGIN),
             None => svg.text(
                 Point::new(below.x, below.y + 16.0),
@@ -168,10 +151,6 @@ impl Canvas {
             ),
         }
 
-        let (stage, scale) = lay_out(player, &names, w, self.extent.height);
-        svg.open_scaled_group(Point::new(0.0, self.caption_height + STEPS_HEIGHT), scale);
-        Scene { player, stage: &stage, names: &names, options }.draw(&mut svg, &Pace::new(speed_permille), false);
-        svg.close_group();
         let shapes: Vec<Shape> = self.extent.shapes.iter().copied().collect();
         let baseline = Point::new(MARGIN, footer.y - 8.0);
         legend::keys(&self.extent.keys, baseline, w - 2.0 * MARGIN, &mut svg);
@@ -179,32 +158,6 @@ impl Canvas {
         footer::draw(&mut svg, footer, player, &self.timeline, speed_permille);
         svg.finish()
     }
-}
-
-fn caption_style(format: Format) -> TextStyle {
-    TextStyle::bold(format.caption_size, "--ink").centred()
-}
-
-fn line_height(format: Format) -> f64 {
-    1.3 * format.caption_size
-}
-
-/// Wraps a caption into as few lines as possible. They break between sentences if they can, and are of about equal length otherwise.
-fn caption_lines(caption: &str, format: Format, lang: Lang) -> Vec<String> {
-    let style = caption_style(format);
-    // Leave space for the widest bold fonts.
-    let max_width = (format.width - 2.0 * MARGIN) * width(caption, style) / name_width(caption, style).max(1.0);
-    let balanced = |text: &str| {
-        let within = |percent: u32| wrap(text, max_width * f64::from(percent) / 100.0, MAX_CAPTION_LINES, style, lang);
-        let widest = within(100);
-        let mut narrower = (55..100).step_by(5).map(within);
-        narrower.find(|lines| lines.len() == widest.len() && lines.len() < MAX_CAPTION_LINES).unwrap_or(widest)
-    };
-    let whole = balanced(caption);
-    let sentences: Vec<&str> = caption.split_inclusive(". ").flat_map(|part| part.split_inclusive('。')).collect();
-    let at_sentence =
-        |end: usize| [&sentences[..end], &sentences[end..]].map(|part| balanced(part.concat().trim_end())).concat();
-    (1..sentences.len()).map(at_sentence).find(|lines| lines.len() == whole.len()).unwrap_or(whole)
 }
 
 /// Draws the steps of a failover as a row of pills, centered below `top`. They shrink to fit `max_width`.

@@ -4,11 +4,6 @@ use ha_lab_sim::{Micros, SimTime};
 
 use super::{Frame, MAX_FRAMES};
 
-/// The reading time of a Latin letter and of a Han character: 20 and 9 a second, as is usual for subtitles.
-const LETTER_US: Micros = 50_000;
-const HAN_US: Micros = 110_000;
-/// The shortest time for which a caption is shown.
-const MIN_CAPTION_US: Micros = 1_500_000;
 /// At the recommended speed, a caption that would stay longer than the first time is fast-forwarded to take the second.
 const LONG_WAIT_US: (Micros, Micros) = (7_000_000, 5_000_000);
 /// The shortest time between two frames.
@@ -36,8 +31,7 @@ pub(super) enum Speed {
 /// Returns the time that it takes to read the sentences that a caption adds to the previous one.
 pub(super) fn reading_us(caption: &str, previous: &str) -> Micros {
     let added = caption.split_inclusive(['.', '。']).filter(|sentence| !previous.contains(sentence.trim()));
-    let us = added.flat_map(str::chars).map(|letter| if letter < '\u{2e80}' { LETTER_US } else { HAN_US }).sum();
-    MIN_CAPTION_US.max(us)
+    crate::captions::reading_us(added.flat_map(str::chars))
 }
 
 /// Returns at most [`MAX_FRAMES`] frames. `step_us` is the time between two of the spans' times.

@@ -1,15 +1,15 @@
 //! Plays a clip's stretch once, to find its captions, the status over time and the space that its frames need.
 
 use ha_lab_engine::player::Player;
-use ha_lab_engine::scenario::Scheduled;
+use ha_lab_engine::scenario::{Cue, Scheduled};
 use ha_lab_sim::{Micros, SimTime};
 use ha_lab_text::Names;
 
-use super::frame::{Canvas, Extent, caption_of};
+use super::frame::{Canvas, Extent};
 use super::pacing::{self, Span, Speed};
 use super::{Clip, ClipError, ClipOptions, LATEST_US, LONGEST_US, MAX_CAPTIONS, MAX_FRAMES};
+use crate::figure::headline;
 use crate::figure::timeline::Timeline;
-use crate::narration::Narration;
 
 // These times are real time at the scenario's speed.
 /// How long the default stretch starts before the first fault.
@@ -25,7 +25,7 @@ const STEP_US: Micros = 10_000;
 
 /// The most samples. A long stretch has longer steps.
 const MAX_SAMPLES: u64 = 6_000;
-/// The most captions in the default stretch.
+/// The most captions in the default stretch, besides the author's.
 const DEFAULT_CAPTIONS: usize = 20;
 
 /// Plans a [`Clip`], in as many steps as the caller wants.
@@ -36,6 +36,7 @@ pub struct ClipPlanner {
     from: SimTime,
     /// The requested end, or else the latest that the default may be.
     to: SimTime,
+    /// The time of the last fault or cue.
     last_fault: SimTime,
     step_us: Micros,
     /// The time of each sample, and the share of requests that succeed then.
@@ -62,6 +63,11 @@ impl ClipPlanner {
             },
             SimTime::us,
         );
+        // The default stretch includes all of the author's captions.
+        let first_cue = scenario.captions.iter().map(|cue| cue.at_us).min().filter(|_| options.from.is_none());
+        let from =
+            first_cue.map_or(from, |us| from.min(us.max(crate::embed::start(&scenario, std::iter::empty()).us())));
+        let last_fault = scenario.captions.iter().map(Cue::needed_until_us).fold(last_fault, u64::max);
         if to.unwrap_or(from + 1) > LATEST_US {
             return Err(ClipError::TooLate);
         }
@@ -111,10 +117,11 @@ impl ClipPlanner {
     fn sample(&mut self) -> Result<(), ClipError> {
         let (player, now) = (&self.player, self.player.now());
         let names = Names::in_scenario(player.scenario(), player.world().config());
-        let caption = caption_of(&Narration::of(player), self.options.lang, &names);
+        let caption = headline::text(player, self.options.lang, &names);
+        let default_captions = MAX_CAPTIONS.min(DEFAULT_CAPTIONS + player.scenario().captions.len());
         if self.spans.last().is_none_or(|span| span.caption != caption) {
             match self.samples.last() {
-                Some(last) if self.options.to.is_none() && self.spans.len() == DEFAULT_CAPTIONS => {
+                Some(last) if self.options.to.is_none() && self.spans.len() == default_captions => {
                     self.to = *last;
                     return Ok(());
                 }
@@ -143,8 +150,8 @@ impl ClipPlanner {
         let frames = pacing::frames(&self.spans, self.step_us, speed);
         let timeline =
             Timeline::new(&self.player, (self.samples[0], self.samples[self.samples.len() - 1]), self.options.lang);
-        let canvas =
-            Canvas::new(self.options, self.extent, self.spans.iter().map(|span| span.caption.as_str()), timeline);
+        let captions = self.spans.iter().map(|span| span.caption.as_str());
+        let canvas = Canvas::new(self.options, self.extent, captions, timeline, self.player.scenario().view.plain);
         Clip { player: self.player, frames, canvas }
     }
 }

@@ -1,10 +1,10 @@
 //! Tests of a clip's stretch, pacing, frames and encoding.
 
-use ha_lab_engine::scenario::{Action, Target, parse, preset};
+use ha_lab_engine::scenario::{Action, Target, parse, preset, read};
 use ha_lab_text::Names;
 
 use super::*;
-use crate::narration::Narration;
+use crate::figure::headline;
 
 const STYLES: &str = include_str!("../../../../../assets/styles/main.css");
 
@@ -35,7 +35,7 @@ fn captions(clip: &mut Clip) -> Vec<(String, Micros)> {
     for frame in clip.frames.clone() {
         clip.player.seek(frame.at);
         let names = Names::in_scenario(clip.player.scenario(), clip.player.world().config());
-        let caption = frame::caption_of(&Narration::of(&clip.player), clip.canvas.options.lang, &names);
+        let caption = headline::text(&clip.player, clip.canvas.options.lang, &names);
         let us = u64::from(frame.delay_cs) * 10_000;
         match captions.last_mut() {
             Some((last, sum)) if *last == caption => *sum += us,
@@ -188,4 +188,19 @@ fn a_clip_of_a_service_shows_its_tiers_and_zones() {
         assert!([">App servers<", ">Database<", " req/s<"].iter().all(|text| svg.contains(text)), "{svg}");
         assert_eq!(clip.size().1 > clip.size().0, for_phones);
     }
+}
+
+#[test]
+fn a_clip_has_all_of_the_authors_captions_as_they_were_written() {
+    let story = "words: {master: primary}\nevents: [0s: say \"The master <b>\", 4s: say \"Calm\", 10s: kill A, \
+                 10s: highlight A, 70s: say \"The end\"]";
+    let [mut full, mut plain] = ["", "\nview: {plain: true}"]
+        .map(|look| plan(Player::new(read(&format!("{story}{look}")).unwrap()), options(None, None)).unwrap());
+    let texts: Vec<_> = captions(&mut plain).into_iter().map(|(text, _)| text).collect();
+    assert_eq!(texts, ["The master <b>", "Calm", "The end"]);
+    assert!(plain.svg(0).contains(">The master &lt;b&gt;<") && plain.size().1 < full.size().1);
+    assert_eq!([full.svg(0), plain.svg(0)].map(|svg| svg.contains(">00:02")), [true, false]);
+    let highlighted = plain.frames().iter().position(|frame| frame.at > seconds(10)).unwrap();
+    let veil = r#"<g opacity="0.40"><path d="M0 0h"#;
+    assert_eq!([0, highlighted].map(|index| plain.svg(index).contains(veil)), [false, true]);
 }

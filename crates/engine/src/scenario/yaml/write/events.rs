@@ -3,22 +3,30 @@
 use std::mem::discriminant;
 
 use ha_lab_systems::ha::action::ANY;
+use ha_lab_typed::Path;
 use serde_json::Value;
 
 use super::super::event::{self, AMOUNTS, Event, INDEXES, OPTIONS, VERBS, action_path};
 use super::super::machines::Directory;
 use super::super::units::{Unit, without_unit};
-use super::Writer;
 use super::text::Item;
-use crate::scenario::{Action, Scheduled, Target, to_value};
+use super::{Writer, translated};
+use crate::scenario::{Action, Cue, Scenario, Scheduled, Target, to_value};
 
 /// The most actions that one line is tried for.
 const MAX_ACTIONS: usize = 16;
 
-pub(super) fn write(mut schedule: &[Scheduled], writer: &Writer) -> Vec<Item> {
+pub(super) fn write(scenario: &Scenario, writer: &Writer) -> Vec<Item> {
     let mut items = Vec::new();
+    let (mut schedule, mut cues) = (&scenario.faults.scheduled[..], scenario.captions.iter().peekable());
+    let cue_item = |cue: &Cue| {
+        let item = cue_line(cue, &writer.directory).map_or_else(|| cue_mapping(cue, writer), Item::Text);
+        Item::Block(vec![(time(cue.at_us), item)])
+    };
     while let Some(first) = schedule.first() {
-        let time = |us: u64| Unit::Microseconds.write(us.cast_signed());
+        while let Some(cue) = cues.next_if(|cue| cue.at_us < first.span_us().0) {
+            items.push(cue_item(cue));
+        }
         let key = first
             .between_us
             .map_or_else(|| time(first.span_us().0), |(from, to)| format!("{}-{}", time(from), time(to)));
@@ -29,7 +37,35 @@ pub(super) fn write(mut schedule: &[Scheduled], writer: &Writer) -> Vec<Item> {
         items.push(Item::Block(vec![(key, item)]));
         schedule = &schedule[count..];
     }
+    items.extend(cues.map(cue_item));
     items
+}
+
+fn time(us: u64) -> String {
+    Unit::Microseconds.write(us.cast_signed())
+}
+
+/// Returns the line for a cue, if there is one that is read back as the same, and that YAML needs no escapes for.
+fn cue_line(cue: &Cue, directory: &Directory) -> Option<String> {
+    let mut line = match &cue.say {
+        Some(text) if text.en == text.zh => format!("say \"{}\"", text.en),
+        Some(text) => format!("say \"{}\" \"{}\"", text.en, text.zh),
+        None => format!("highlight {}", machine_list(&cue.highlight, directory)),
+    };
+    line.extend(cue.for_us.map(|us| format!(" for {}", time(us))));
+    let read = Cue { at_us: cue.at_us, ..event::cue::parse(&line, directory)?.ok()? };
+    (read == *cue && !line.contains(": ") && !line.contains(" #")).then_some(line)
+}
+
+fn cue_mapping(cue: &Cue, writer: &Writer) -> Item {
+    let empty = || ("say".to_owned(), Item::Text(String::new()));
+    let mut entries: Vec<_> = cue.say.iter().map(|text| translated("say", text).unwrap_or_else(empty)).collect();
+    if entries.is_empty() || !cue.highlight.is_empty() {
+        let machines = writer.value(&to_value(&cue.highlight), &Path::of("captions[0].highlight"));
+        entries.push(("highlight".to_owned(), machines));
+    }
+    entries.extend(cue.for_us.map(|us| ("for".to_owned(), Item::Word(time(us)))));
+    Item::Block(entries)
 }
 
 /// Returns the line that covers the most entries at the start of the schedule, and their number.
@@ -77,7 +113,7 @@ pub(super) fn line(actions: &[Action], end: Option<(u64, Vec<Action>)>, director
     words.extend(AMOUNTS.into_iter().filter_map(number));
     let options = OPTIONS.into_iter().filter(|field| options[field] != 0);
     words.extend(options.filter_map(|field| Some(format!("{} {}", without_unit(field), number(field)?))));
-    words.extend(end.iter().map(|(us, _)| format!("for {}", Unit::Microseconds.write(us.cast_signed()))));
+    words.extend(end.iter().map(|(us, _)| format!("for {}", time(*us))));
     words.retain(|word| !word.is_empty());
     let event = Event { actions: actions.to_vec(), end, without_roles: None };
     let line = event::setting::write(&actions[0], directory.is_pool).unwrap_or_else(|| words.join(" "));
@@ -106,16 +142,18 @@ fn as_word(name: String) -> String {
     if is_word { name } else { format!("\"{name}\"") }
 }
 
-fn operands(actions: &[Action], directory: &Directory) -> String {
+fn machine_list(machines: &[Target], directory: &Directory) -> String {
     let name = |target: &Target| {
         let name = directory.name(*target);
         if target.is_place() { as_word(name) } else { name }
     };
-    let list = |machines: &[Target]| {
-        let names = || machines.iter().map(name).collect::<Vec<_>>().join(" ");
-        // "nodes" says less than their names do.
-        directory.group_name(machines).filter(|group| *group != "nodes").map_or_else(names, str::to_owned)
-    };
+    let names = || machines.iter().map(name).collect::<Vec<_>>().join(" ");
+    // "nodes" says less than their names do.
+    directory.group_name(machines).filter(|group| *group != "nodes").map_or_else(names, str::to_owned)
+}
+
+fn operands(actions: &[Action], directory: &Directory) -> String {
+    let list = |machines: &[Target]| machine_list(machines, directory);
     // The machines in the first place of each action, and those in the second.
     let mut places = [Vec::new(), Vec::new()];
     for mut action in actions.iter().cloned() {

@@ -60,8 +60,9 @@ pub fn to_yaml(scenario: &Scenario) -> String {
     let mut wanted =
         Scenario { title: Text::default(), story: Text::default(), until_us: base.until_us, ..scenario.clone() };
     wanted.faults.scheduled.clear();
+    wanted.captions.clear();
     let mut rest = difference(&compiled.document, &wanted);
-    if scenario.until_us != implied_until_us(base.until_us, &scenario.faults.scheduled) {
+    if scenario.until_us != implied_until_us(base.until_us, &scenario.faults.scheduled, &scenario.captions) {
         rest["until_us"] = scenario.until_us.into();
     }
     sections.take_options(&mut rest, &writer);
@@ -89,8 +90,8 @@ pub fn to_yaml(scenario: &Scenario) -> String {
     entries.extend(head(&sections, &settings, router).into_iter().chain(names).chain(zones).chain(load));
     let rest = rest.as_object().map(|rest| writer.fields(rest, &Path::default())).unwrap_or_default();
     entries.extend(rest.into_iter().map(|(key, item)| (key, item.into_block())));
-    if !scenario.faults.scheduled.is_empty() {
-        entries.push(("events".to_owned(), Item::Lines(events::write(&scenario.faults.scheduled, &writer))));
+    if !scenario.faults.scheduled.is_empty() || !scenario.captions.is_empty() {
+        entries.push(("events".to_owned(), Item::Lines(events::write(scenario, &writer))));
     }
     // The story is long, and would push everything else out of sight.
     entries.extend(translated("story", &scenario.story));

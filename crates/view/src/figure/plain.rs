@@ -1,0 +1,48 @@
+//! A figure with only the caption and the stage: the plain look, and the poster of an embedded lab.
+
+use ha_lab_engine::player::{Pace, Player};
+use ha_lab_text::Names;
+
+use super::FigureOptions;
+use super::headline::{self, Headline};
+use super::stage::Scene;
+use super::svg::{Paint, Svg};
+use crate::{Point, Rect, RouterKind, StageLayout, StageOptions, Zoom, fit_stage};
+
+/// What the stage gets beyond its usual height, so that messages can be followed along its wires.
+pub(super) const WIRE_HEIGHT: f64 = 32.0;
+
+/// Draws the playhead, as high as its content. Returns the SVG and its caption.
+pub fn plain(player: &Player, options: &FigureOptions) -> (String, String) {
+    let (names, w) = (Names::in_scenario(player.scenario(), player.world().config()), options.width);
+    let caption = headline::text(player, options.lang, &names);
+    let headline = Headline::new(&caption, w);
+    let (least, scale) = lay_out(player, &names, w, 0.0);
+    let (top, stage_height) = (headline.height(), least.height * scale + WIRE_HEIGHT);
+    let (stage, scale) = lay_out(player, &names, w, stage_height);
+
+    let mut svg = Svg::new(Some(player), options, w, top + stage_height, &super::title_and_time(player, options));
+    svg.rect(Rect { x: 0.0, y: 0.0, w, h: top + stage_height }, 0.0, Paint::fill("--bg"));
+    headline.draw(&mut svg, 0.0, top);
+    svg.open_scaled_group(Point::new(0.0, top), scale);
+    let mut paused = Pace::new(player.scenario().view.speed_permille);
+    paused.playing = false;
+    let scene = Scene { player, stage: &stage, names: &names, options };
+    scene.draw(&mut svg, &paused, false);
+    scene.spotlight(&mut svg, "--bg");
+    svg.close_group();
+    (svg.finish(), caption)
+}
+
+/// Lays out the system with simple cards, and returns the scale at which it fits `width`.
+pub(super) fn lay_out(player: &Player, names: &Names, width: f64, height: f64) -> (StageLayout, f64) {
+    let (config, options) = (player.world().config(), StageOptions::of(player, names, true).with_buttons(false));
+    if options.service.is_some() {
+        let (size, zoom) = ((width, height), Zoom::WHOLE);
+        return fit_stage(&config.layout, RouterKind::from(&config.router), size, &options.read_only(), zoom);
+    }
+    let at_height =
+        |height| StageLayout::with_options(&config.layout, RouterKind::from(&config.router), (width, height), &options);
+    let scale = width / at_height(0.0).width;
+    (at_height(height / scale), scale)
+}
