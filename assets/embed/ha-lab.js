@@ -25,14 +25,24 @@ if (!customElements.get('ha-lab')) {
     slot { color: color-mix(in srgb, currentColor, currentColor) }
     a { word-break: break-all } pre { overflow: auto }
     .own > :is(a, pre), .runs :is(img, pre), pre:empty, a:not([href]) { display: none }
-    @media screen { .runs > :is(slot, a) { display: none } }
+    .poster > :is(a, pre), .own:not(.runs) > [name=poster] { display: none }
+    @media screen {
+      .runs > :is(slot, a) { display: none }
+      .poster.waits { display: grid; grid-template-columns: 100% } .poster.waits > iframe { grid-area: 1 / 1; opacity: 0 }
+      .poster.waits > [name=poster] { display: block; grid-area: 1 / 1 }
+      .dark > [name=poster] { filter: invert(.95) hue-rotate(180deg) }
+    }
     @media print {
-      div { overflow: clip; break-inside: avoid } .own iframe { display: none } .runs a { font-size: small }
+      div { overflow: clip; break-inside: avoid } :is(.own, .poster) iframe, .own > [name=poster] { display: none }
+      .runs a { font-size: small }
       iframe { width: var(--width, 100%); scale: var(--scale); transform-origin: 0 0; margin-bottom: var(--saved) }
     }`);
 
   /** @type {<Tag extends keyof HTMLElementTagNameMap>(tag: Tag, more?: Fields) => HTMLElementTagNameMap[Tag]} */
   const make = (tag, more) => Object.assign(document.createElement(tag), more);
+
+  /** @type {(isDone: () => boolean) => Promise<void>} */
+  const until = async (isDone) => isDone() ? undefined : new Promise((done) => setTimeout(done, 10)).then(() => until(isDone));
 
   /** Fetches a file. Returns its text as `yaml`, or the reason for the failure as `unread`. @param {string} src */
   const fetchFile = async (src) => {
@@ -87,6 +97,8 @@ if (!customElements.get('ha-lab')) {
     #sent = Promise.resolve();
     /** The inline text that the frame was opened with. @type {string | undefined} */
     #yaml;
+    /** Loads a lab that is waiting behind its poster. @type {((_?: unknown) => void) | undefined} */
+    #wake;
     #look = '';
     #shown = true;
 
@@ -94,7 +106,7 @@ if (!customElements.get('ha-lab')) {
       super();
       const root = this.attachShadow({ mode: 'open' });
       root.adoptedStyleSheets = [styles];
-      root.appendChild(this.#box).append(this.#slot, this.#source, this.#link);
+      root.appendChild(this.#box).append(this.#slot, make('slot', { name: 'poster' }), this.#source, this.#link);
       this.#box.classList.toggle('runs', runs);
     }
 
@@ -152,6 +164,8 @@ if (!customElements.get('ha-lab')) {
       this.#ask('load', fields.src == null ? fields : fetchFile(fields.src).then((file) => ({ ...fields, ...file })));
     }
 
+    #hasPoster() { return this.querySelector('[slot=poster]') !== null }
+
     #inlineYaml() {
       const text = this.querySelector('script[type$="yaml"]')?.textContent;
       return this.getAttribute('yaml') ?? (text == null ? undefined : dedent(text));
@@ -172,15 +186,29 @@ if (!customElements.get('ha-lab')) {
       this.#size(before?.offsetHeight ?? (fields.controls === 'none' ? 360 : 560));
       before?.remove();
       this.#slot.before(frame);
+      this.#box.classList.add('waits');
+      const woken = new Promise((wake) => { this.#wake = wake });
+      // The parser may not have reached the poster yet.
+      const isUnparsed = () => document.readyState === 'loading' && !this.firstElementChild && !this.nextSibling;
+      if (isUnparsed()) await until(() => !isUnparsed());
+      if (this.#hasPoster()) {
+        // Browsers load a lazy frame when it is still several screens away.
+        const nearby = new IntersectionObserver((all) => all.pop()?.isIntersecting && this.#wake?.(), { rootMargin: '100% 0px' });
+        nearby.observe(frame);
+        this.#size(360);
+        if (!this.#queue?.length) await woken;
+        nearby.disconnect();
+        frame.loading = 'eager';
+      }
 
       if (fields.yaml != null) fields.src = null;
       else if (fields.src != null) Object.assign(fields, await fetchFile(fields.src));
       if (new Blob([fields.yaml ?? '']).size > MAX_BYTES) Object.assign(fields, { yaml: null, src: 'YAML', unread: 'size' });
       // The lab warns of attributes that neither it nor HTML knows.
       const isOther = (/** @type {string} */ name) =>
-        !(name in fields || name in this || /^(data-|aria-|on|(theme|height|class|tabindex|markdown)$)/.test(name));
+        !(name in fields || name in this || /^(data-|aria-|on|(theme|height|poster|class|tabindex|markdown)$)/.test(name));
       const url = address(fields), unknown = this.getAttributeNames().filter(isOther).join();
-      url.search += '&embed&' + new URLSearchParams({ origin, ...looks, ...(unknown && { unknown }) });
+      url.search += '&embed&' + new URLSearchParams({ origin, ...this.#looks(), ...(unknown && { unknown }) });
       frame.src = url.href;
 
       // Printing doesn't wait for a frame to load, so a lab that is further down loads when the page is idle.
@@ -204,6 +232,7 @@ if (!customElements.get('ha-lab')) {
     #ask(command, fields) {
       this.#sent = this.#sent.then(async () => {
         const message = { ...await fields, 'ha-lab': 1, do: command };
+        this.#wake?.();
         if (this.#queue) this.#queue.push(message);
         else this.#post(message);
       }).catch(console.error);
@@ -220,6 +249,7 @@ if (!customElements.get('ha-lab')) {
       if (event === 'ready' || event === 'failed') {
         for (const message of this.#queue ?? []) this.#post(message);
         this.#queue = null;
+        this.#box.classList.remove('waits');
         this.#watch();
       }
       this.dispatchEvent(new CustomEvent(event, { detail }));
@@ -254,8 +284,10 @@ if (!customElements.get('ha-lab')) {
         node instanceof Element ? !node.matches('script, [slot]') : node instanceof Text && node.data.trim() !== '';
       this.#box.classList.toggle('own', [...this.childNodes].some(isOwn));
       if (this.#frame && this.#inlineYaml() !== this.#yaml) this.#open();
-      if (this.#queue) return;
       const looks = this.#looks(), look = looks.theme + looks.lang;
+      this.#box.classList.toggle('poster', this.#hasPoster());
+      this.#box.classList.toggle('dark', looks.theme === 'dark');
+      if (this.#queue) return;
       if (look !== this.#look) this.#ask('look', looks);
       this.#look = look;
       const shown = this.checkVisibility?.({ opacityProperty: true, visibilityProperty: true }) ?? true;

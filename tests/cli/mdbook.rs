@@ -78,3 +78,35 @@ fn the_copy_of_the_page_is_updated_only_where_it_differs() {
     assert!(!preprocess(&root, "").status.success(), "the author's own files are not deleted");
     assert!(root.join("text/ha-lab-app/chapter.md").exists());
 }
+
+#[test]
+fn a_block_gets_a_poster_of_its_start_in_the_language_of_the_page() {
+    let root = book("book-posters");
+    let html = |prose: &str, options: &str| {
+        let yaml = "events:\n  - 0s: say \"A <b>\" \"正常\"\n  - 9s: say \"Later\"\n";
+        let output = preprocess(&root, &format!("{prose}\n\n```ha-lab {options}\n{yaml}```\n"));
+        let converted: Value = serde_json::from_slice(&output.stdout).unwrap();
+        converted["items"][1]["Chapter"]["content"].as_str().unwrap().to_owned()
+    };
+    for (prose, options, expected) in [
+        ("Failover", "", "<img alt=\"A &#60;b&#62;\""),
+        ("Redis 故障转移", "", "<img alt=\"正常\""),
+        ("Failover", "lang=zh", "<img alt=\"正常\""),
+        ("", "start=9s", "%3ELater%3C"),
+        ("", "start=1s poster=9s", "%3ELater%3C"),
+        ("", "poster=none", "<pre slot=\"source\">"),
+    ] {
+        assert!(html(prose, options).contains(expected), "{prose}, {options}");
+    }
+}
+
+/// The other adapters get their posters from this command.
+#[test]
+fn show_prints_the_poster_of_a_block() {
+    let show = |option| ["show", "crash", "--origin", "a.md:8", "--poster", "--option", option];
+    let poster = |option| serde_json::from_slice::<Value>(&halab(&show(option)).stdout).unwrap();
+    let image = poster("poster=20s")[1].to_string();
+    assert!(image.starts_with(r#"["img",[["alt","#) && image.contains("00:20"), "{image}");
+    assert_eq!(poster("poster=none"), json!([]));
+    assert!(refuses(&show("poster=2h")).starts_with("a.md:7: poster: "));
+}

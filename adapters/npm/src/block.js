@@ -18,48 +18,59 @@ const OPTION = /(\S[^\s=]*)(?:=(?:"([^"]*)"|'([^']*)'|(\S*)))?/g;
  * @property {number} line The line of the opening fence, counted from 1.
  */
 
+/** @typedef {[tag: string, attributes: string[][]][]} Poster The children of a `<picture>`, if there is one. */
+
 /**
- * Returns the attributes of a block's element. Throws if the block has a mistake.
+ * Returns the attributes of a block's element, and its poster. Throws if the block has a mistake.
  * @param {Block} block
- * @returns {Record<string, string>}
+ * @returns {{ attributes: Record<string, string>, poster: Poster }}
  */
-export function attributes({ options, yaml, file, line }) {
+export function read({ options, yaml, file, line }) {
   const pairs = [...options.matchAll(OPTION)].map(([, name, double, single, bare]) => [name, double ?? single ?? bare ?? '']);
   const unknown = pairs.find(([name]) => !OPTIONS.includes(name));
   if (unknown) throw new Error(`${file}:${line}: unknown option "${unknown[0]}". The options are: ${OPTIONS.join(', ')}.`);
-  check(yaml, pairs, file, line + 1);
-  return { ...Object.fromEntries(pairs), yaml };
+  return { attributes: { ...Object.fromEntries(pairs), yaml }, poster: check(yaml, pairs, file, line + 1) };
 }
 
 /**
  * Returns a block as one line of HTML. Throws if the block has a mistake.
  *
- * The element has no slot named `source`, so the YAML is visible only where the script doesn't run.
+ * The element has no slot named `source`, so the YAML of a block without a poster is visible only where the script doesn't run.
  * @param {Block} block
  */
 export function html(block) {
-  const list = Object.entries(attributes(block)).map(([name, value]) => ` ${name}="${escape(value)}"`);
-  return `<div class="ha-lab"><ha-lab${list.join('')}><pre slot="source">${escape(block.yaml)}</pre></ha-lab></div>`;
+  const { attributes, poster } = read(block);
+  const content = poster.length > 0
+    ? `<picture slot="poster">${poster.map(startTag).join('')}</picture>`
+    : `<pre slot="source">${escape(block.yaml)}</pre>`;
+  return `<div class="ha-lab">${startTag(['ha-lab', Object.entries(attributes)])}${content}</ha-lab></div>`;
+}
+
+/** @param {Poster[number]} element */
+function startTag([tag, attributes]) {
+  return `<${tag}${attributes.map(([name, value]) => ` ${name}="${escape(value)}"`).join('')}>`;
 }
 
 /**
  * Checks a scenario and its options with `halab`, if it is installed. Otherwise the element shows any mistake to the reader.
- * Warnings go to standard error, and don't fail the build.
+ * Returns the poster. Warnings go to standard error, and don't fail the build.
  * @param {string} yaml
  * @param {string[][]} options
  * @param {string} file
  * @param {number} line
+ * @returns {Poster}
  */
 function check(yaml, options, file, line) {
   const origin = `${file}:${line}`;
   const flags = options.map(([name, value]) => `--option=${name}=${value}`);
-  const { error, status, stderr } = spawnSync('halab', ['show', '-', '--origin', origin, ...flags], {
-    input: yaml,
-    encoding: 'utf8',
-    stdio: ['pipe', 'ignore', 'pipe'],
-  });
+  const show = (/** @type {string[]} */ ...more) =>
+    spawnSync('halab', ['show', '-', '--origin', origin, ...flags, ...more], { input: yaml, encoding: 'utf8', maxBuffer: 2 ** 24 });
+  const drawn = show('--poster');
+  // An older halab has no posters.
+  const { error, status, stderr } = drawn.status === 0 ? drawn : show();
   if (status === 0 && stderr) process.stderr.write(stderr);
-  if (status === 0 || (error && 'code' in error && error.code === 'ENOENT')) return;
+  if (drawn.status === 0) return JSON.parse(drawn.stdout);
+  if (status === 0 || (error && 'code' in error && error.code === 'ENOENT')) return [];
   const message = stderr?.trim() || error?.message || 'it was interrupted';
   throw new Error(message.includes(file) ? message : `${origin}: halab could not check this block: ${message}`);
 }

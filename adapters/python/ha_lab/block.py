@@ -1,10 +1,12 @@
 """An `ha-lab` block: its options, the check of its scenario, and its HTML."""
 
+import json
 import re
 import shutil
 import subprocess
 import sys
-from dataclasses import dataclass
+from collections.abc import Iterable
+from dataclasses import dataclass, field
 from pathlib import Path
 
 LANGUAGE = "ha-lab"
@@ -32,6 +34,8 @@ class Block:
     # The lines of the opening fence or directive, and of the first line of YAML. Both count from 1.
     line: int
     yaml_line: int
+    # The children of the poster's `<picture>`, as HTML. `mistake` sets it, because one run of `halab` does both.
+    poster: str = field(default="", init=False)
 
     def mistake(self) -> str | None:
         """Returns the block's mistake, with file and line. Without `halab`, only the options' names are checked.
@@ -47,21 +51,35 @@ class Block:
         origin = f"{self.file}:{self.yaml_line}"
         flags = [f"--option={name}={value}" for name, value in self.options.items()]
         command = [halab, "show", "-", "--origin", origin, *flags]
-        result = subprocess.run(command, input=self.yaml, capture_output=True, encoding="utf-8", check=False)
+        result = self.run([*command, "--poster"])
+        if result.returncode == 0:
+            self.poster = "".join(start_tag(tag, attributes) for tag, attributes in json.loads(result.stdout))
+        else:
+            # An older halab has no posters.
+            result = self.run(command)
         if result.returncode == 0:
             sys.stderr.write(result.stderr)
             return None
         message = result.stderr.strip()
         return message if self.file in message else f"{origin}: halab could not check this block: {message}"
 
+    def run(self, command: list[str]) -> subprocess.CompletedProcess[str]:
+        return subprocess.run(command, input=self.yaml, capture_output=True, encoding="utf-8", check=False)
+
     def html(self) -> str:
         """Returns the block as one line of HTML.
 
         The element has no slot named `source`, so the YAML is visible only where the script doesn't run.
         """
-        attributes = {**self.options, "yaml": self.yaml}
-        text = "".join(f' {name}="{escape(value)}"' for name, value in attributes.items())
-        return f'<div class="ha-lab"><ha-lab{text}><pre slot="source">{escape(self.yaml)}</pre></ha-lab></div>'
+        lab = start_tag("ha-lab", {**self.options, "yaml": self.yaml}.items())
+        source = f'<pre slot="source">{escape(self.yaml)}</pre>'
+        content = f'<picture slot="poster">{self.poster}</picture>' if self.poster else source
+        return f'<div class="ha-lab">{lab}{content}</ha-lab></div>'
+
+
+def start_tag(tag: str, attributes: Iterable[tuple[str, str]]) -> str:
+    text = "".join(f' {name}="{escape(value)}"' for name, value in attributes)
+    return f"<{tag}{text}>"
 
 
 def escape(text: str) -> str:

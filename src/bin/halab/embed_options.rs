@@ -3,7 +3,8 @@
 use ha_lab_view::embed::warnings;
 use ha_lab_view::number_input::NumberInput;
 
-use crate::language::lang;
+use crate::language::{lang, tr};
+use crate::poster;
 
 /// The attributes of `<ha-lab>` that a block can set, one on each line.
 const OPTIONS: &str = include_str!("../../../adapters/options.txt");
@@ -16,7 +17,11 @@ pub fn mistake(name: &str, value: &str) -> Option<String> {
     }
     let check_number = |input: NumberInput| Some(format!("{name}: {}", input.complaint(lang(), value)?));
     match name {
-        "start" | "end" => check_number(NumberInput::TIME),
+        "poster" if poster::is_off(value) => None,
+        "poster" if NumberInput::TIME.read(value) > Some(poster::LATEST_US) => {
+            Some(tr!("poster: choose a time in the first hour.", "poster：请选择第一个小时之内的时间。"))
+        }
+        "start" | "end" | "poster" => check_number(NumberInput::TIME),
         "seed" => check_number(NumberInput::SEED),
         // These are attributes of any HTML element.
         "id" | "title" => None,

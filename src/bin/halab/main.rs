@@ -23,6 +23,7 @@ mod objective;
 mod output;
 mod overrides;
 mod picture;
+mod poster;
 mod prediction;
 mod preset_report;
 mod problems;

@@ -1,15 +1,17 @@
 //! `halab show`: prints a scenario as YAML or JSON.
 
-use std::io::Write;
+use std::fs::File;
+use std::io::{Read, Write};
+use std::path::Path;
 use std::process::ExitCode;
 
 use ha_lab_engine::scenario::{self, Scenario};
 
 use super::SCENARIO_HELP;
 use crate::document::Source;
-use crate::embed_options;
 use crate::error::{BAD_INPUT, Error, by_line};
 use crate::overrides::Overrides;
+use crate::{embed_options, poster};
 
 /// Print a scenario as YAML
 ///
@@ -28,6 +30,9 @@ pub struct Args {
     /// Also check an option of the code block, such as start=10s. A mistake is reported for the line before the origin
     #[arg(long = "option", value_name = "NAME=VALUE", requires = "origin")]
     options: Vec<String>,
+    /// Print the code block's poster instead, for a site generator: the children of a picture element, as JSON
+    #[arg(long, requires = "origin", conflicts_with = "json")]
+    poster: bool,
     #[command(flatten)]
     overrides: Overrides,
 }
@@ -38,9 +43,16 @@ fn parse_origin(text: &str) -> Result<(String, u32), &'static str> {
 }
 
 pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
+    let options = args.options.iter().map(|option| option.split_once('=').unwrap_or((option, "")));
+    let options: Vec<_> = options.map(|(name, value)| (name.to_owned(), value.to_owned())).collect();
+    let mistake = options.iter().find_map(|(name, value)| embed_options::mistake(name, value));
     let message = match (load(args), &args.origin) {
-        (Ok(_), Some((file, line))) if let Some(mistake) = mistake_in(&args.options) => {
+        (Ok(_), Some((file, line))) if let Some(mistake) = &mistake => {
             format!("{file}:{}: {mistake}", (line - 1).max(1))
+        }
+        (Ok(scenario), Some((file, _))) if args.poster => {
+            writeln!(out, "{}", serde_json::json!(poster::elements(scenario, &options, &start_of(file))))?;
+            return Ok(ExitCode::SUCCESS);
         }
         (Ok(scenario), _) => {
             write!(out, "{}", if args.json { scenario.to_json() } else { scenario::to_yaml(&scenario) })?;
@@ -55,9 +67,14 @@ pub fn execute(args: &Args, out: &mut impl Write) -> Result<ExitCode, Error> {
     Ok(ExitCode::from(BAD_INPUT))
 }
 
-fn mistake_in(options: &[String]) -> Option<String> {
-    let mut pairs = options.iter().map(|option| option.split_once('=').unwrap_or((option, "")));
-    pairs.find_map(|(name, value)| embed_options::mistake(name, value))
+/// Returns the start of a page's text. It is empty if the page is no file, which is so for generated pages.
+fn start_of(page: &str) -> String {
+    const MAX_BYTES: u64 = 1 << 16;
+    let mut bytes = Vec::new();
+    if Path::new(page).is_file() {
+        let _ = File::open(page).and_then(|file| file.take(MAX_BYTES).read_to_end(&mut bytes));
+    }
+    String::from_utf8_lossy(&bytes).into_owned()
 }
 
 fn load(args: &Args) -> Result<Scenario, Error> {

@@ -342,6 +342,44 @@ fn a_mistake_is_shown_in_place_of_the_lab_until_a_file_is_loaded() {
     assert_eq!(browser.eval("return events.failed.length"), 4);
 }
 
+#[test]
+fn a_plain_lab_shows_the_authors_captions_and_highlights_without_statistics_or_kill_buttons() {
+    let story = "view: {plain: true}\nevents: [0s: say \"The <b>master\", 9s: say \"Later\", 9s: highlight A B]";
+    for system in ["database: patroni", "app: 2\ndatabase: 2"] {
+        let server = element_with("autoplay=false", &format!("<script type=text/yaml>{system}\n{story}</script>"));
+        let browser = open_browser(&server, DESKTOP);
+        wait_for_text(&browser, "[data-testid=authored-caption]", "The <b>master");
+        let visible = "return ['play', 'highlight', 'availability', 'ribbon', 'kill']
+            .filter(id => inside(`[data-testid^=${id}]`)?.checkVisibility())";
+        assert_eq!(browser.eval(visible), json!(["play"]));
+        browser.eval("a.seek(10)");
+        wait_for_text(&browser, "[data-testid=authored-caption]", "Later");
+        assert_eq!(browser.eval(visible), json!(["play", "highlight"]));
+        browser.eval("a.kill()");
+        until(&browser, "the lab's own caption is back", "inside('[data-testid=caption]') !== null");
+        assert_eq!(browser.eval(visible), json!(["play"]));
+    }
+}
+
+#[test]
+fn a_poster_stands_in_until_the_reader_comes_near_and_on_paper() {
+    let server = element_with("style='margin-top:2000px'", "<img id=poster slot=poster src=lab/ha-lab.svg alt=Lab>");
+    for wake in ["a.scrollIntoView()", "a.pause()"] {
+        let browser = open_browser(&server, DESKTOP);
+        let frame = "a.shadowRoot.querySelector('iframe')";
+        until(&browser, "the poster is shown", "poster.checkVisibility()");
+        browser.eval_async("await new Promise(done => requestAnimationFrame(() => requestAnimationFrame(done)))");
+        assert_eq!(browser.eval(&format!("return {frame}.src")), "");
+        browser.eval(wake);
+        until(&browser, "the lab loads", &format!("{frame}.src !== ''"));
+        browser.eval("a.scrollIntoView()");
+        until(&browser, "the lab has replaced it", "events.ready.length === 1 && !poster.checkVisibility()");
+        browser.emulate_print(true);
+        until(&browser, "the poster is printed", &format!("poster.checkVisibility() && !{frame}.checkVisibility()"));
+        browser.emulate_print(false);
+    }
+}
+
 /// Counts the animation frames and timers that a page has asked for, and each interval as a million.
 const COUNT_CALLS: &str = "window.calls = 0;
     for (const [name, weight] of [['requestAnimationFrame', 1], ['setTimeout', 1], ['setInterval', 1e6]]) {

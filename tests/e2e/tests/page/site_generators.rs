@@ -43,11 +43,11 @@ impl Site {
         }
         let found = self.browser.eval(&format!(
             "const page = {LAB}.shadowRoot.querySelector('iframe').contentDocument.documentElement;
-             return [{}.match(/master|standby/g), {LAB}.querySelector('[slot=source]').offsetHeight,
+             return [{}.match(/master|standby/g), {LAB}.querySelector('[slot]').offsetHeight,
                {LAB}.getBoundingClientRect().right <= innerWidth, page.scrollWidth <= page.clientWidth]",
             text_of(LAB)
         ));
-        assert_eq!(found, json!([null, 0, true, true]), "Patroni's words, no source, and nothing too wide");
+        assert_eq!(found, json!([null, 0, true, true]), "Patroni's words, no fallback, and nothing too wide");
     }
 
     fn assert_keeps_the_text_and_the_structure(&self) {
@@ -57,7 +57,8 @@ impl Site {
              return {{
                yaml: [...document.querySelectorAll('ha-lab')].map((lab) => lab.getAttribute('yaml')),
                options: attributes(['start', 'controls', 'autoplay', 'title', 'loop']),
-               fallback: {LAB}.textContent.includes({LAB}.getAttribute('yaml').split('\\n')[0]),
+               fallback: {LAB}.querySelector('[slot=poster] img')?.src.startsWith('data:image/svg')
+                 ?? {LAB}.textContent.includes({LAB}.getAttribute('yaml').split('\\n')[0]),
                list: document.querySelector('#in-list').closest('ol').children.length,
                quote: document.querySelector('#in-quote').closest('blockquote').textContent.includes('The quote goes on.'),
                example: [...document.querySelectorAll('pre')].some((pre) => pre.textContent.includes('```ha-lab')),
@@ -127,6 +128,7 @@ fn blocks_in_mdbook() {
     let site = Site::open("mdbook");
     site.assert_shows_failsafe_mode();
     site.assert_keeps_the_text_and_the_structure();
+    until(&site.browser, "the poster is a picture", &format!("{LAB}.querySelector('img').naturalWidth > 0"));
     site.browser.goto(&format!("{}manual/print.html", site.server.url()));
     until(&site.browser, "the page of all chapters loads the script", &format!("Boolean({LAB}.shadowRoot)"));
 }

@@ -7,8 +7,8 @@ use ha_lab_engine::scenario;
 use ha_lab_text::{mistake, warning};
 use pulldown_cmark::{CodeBlockKind, Event, Options, Parser, Tag};
 
-use crate::embed_options;
 use crate::language::lang;
+use crate::{embed_options, poster};
 
 const LANGUAGE: &str = "ha-lab";
 
@@ -85,20 +85,32 @@ impl Block<'_> {
 
     /// Returns the block as one line of HTML, and a blank line, which ends HTML in Markdown.
     ///
-    /// The element has no slot named `source`, so the YAML is visible only where the script doesn't run.
+    /// The element has no slot named `source`, so the YAML of a block without a poster is visible only
+    /// where the script doesn't run.
     pub fn replacement(&self) -> String {
-        let mut attributes = String::new();
-        for (name, value) in &self.options {
-            let _ = write!(attributes, " {name}=\"{}\"", escape(value));
-        }
-        let yaml = escape(&self.yaml);
+        let poster =
+            scenario::read(&self.yaml).map(|scenario| poster::elements(scenario, &self.options, self.markdown));
+        let tags: Vec<_> =
+            poster.iter().flatten().map(|(tag, pairs)| format!("<{tag}{}>", attributes(pairs))).collect();
+        let (attributes, yaml) = (attributes(&self.options), escape(&self.yaml));
+        let content = if tags.is_empty() {
+            format!("<pre slot=\"source\">{yaml}</pre>")
+        } else {
+            format!("<picture slot=\"poster\">{}</picture>", tags.concat())
+        };
         // The blank line has to stay inside a quote.
         let prefix = self.markdown[..self.range.start].rsplit('\n').next().unwrap_or_default();
         let blank: String = prefix.chars().map(|c| if c == '>' || c == '\t' { c } else { ' ' }).collect();
-        format!(
-            "<div class=\"ha-lab\"><ha-lab{attributes} yaml=\"{yaml}\"><pre slot=\"source\">{yaml}</pre></ha-lab></div>\n{blank}"
-        )
+        format!("<div class=\"ha-lab\"><ha-lab{attributes} yaml=\"{yaml}\">{content}</ha-lab></div>\n{blank}")
     }
+}
+
+fn attributes(pairs: &[(impl AsRef<str>, String)]) -> String {
+    let mut html = String::new();
+    for (name, value) in pairs {
+        let _ = write!(html, " {}=\"{}\"", name.as_ref(), escape(value));
+    }
+    html
 }
 
 /// Escapes text for HTML. Braces are included, because other preprocessors look for `{{ }}`.
