@@ -71,3 +71,35 @@ dns-failover:
   en: Let DNS check the zones' health, with a TTL of 5 s
   zh: 让 DNS 检查各可用区的健康状况，TTL 设为 5 秒
   set: [dns.ttl=5s, dns.check=on]
+longer-cache-ttl:
+  en: Keep items in the cache for an hour instead of ten minutes
+  zh: 把缓存的过期时间从十分钟延长到一小时
+  set: [cache.ttl=1h]
+more-connections:
+  en: Give each app server 60 workers and database connections
+  zh: 把每台应用服务器的线程数和数据库连接数都增加到 60
+  set: [app.workers=60, app.connections=60]
+longer-dependency-timeout:
+  en: Give the calls to the recommender twice as long before they time out
+  zh: 把推荐服务调用的超时时间加倍
+  set: [dependency.timeout=3s]
+dependency-retries:
+  en: Retry the calls to the recommender that time out
+  zh: 推荐服务的调用超时后自动重试
+  set: [dependency.attempts=2]
+shorter-client-timeout:
+  en: Let clients time out and retry after 1.5 s instead of 2 s
+  zh: 把客户端超时重试的时间从 2 秒缩短到 1.5 秒
+  set: [clients.timeout=1.5s]
+semi-sync:
+  en: Acknowledge a write only when a standby has it too
+  zh: 备节点也收到写入后才确认（半同步复制）
+  set: [database.replication.mode=semi_sync]
+slower-failover:
+  en: Send database heartbeats half as often, to fail over later
+  zh: 数据库心跳频率减半，推迟故障转移
+  set: [database.detection.heartbeat=2s]
+faster-script:
+  en: Run keepalived's check script every 500 ms
+  zh: 每 500 毫秒运行一次 keepalived 的检测脚本
+  set: [ingress.keepalived.track_script.interval=500ms]

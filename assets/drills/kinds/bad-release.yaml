@@ -14,16 +14,16 @@ events:
   - 2s: bad_canary $app
   - 3s: ready $app
 place: $app
-response: [roll_back $app]
+response: [drain $app, roll_back $app, undrain $app]
 prevention: [outlier-ejection, faster-checks, supervisor, longer-queues]
-clues: [$app errors > 80, $app busy < 50, $app changed > 0]
+clues: [$app errors > 80, $bystander errors < 10, $app busy < 50, $app changed > 0]
 hints:
   - en: Only some requests fail. Compare the app servers with each other.
     zh: 只有一部分请求失败。把几台应用服务器互相比较一下。
   - en: Most outages follow a change. What changed just before the errors began?
     zh: 多数故障都由变更引起。错误出现之前，刚做过什么变更？
-  - en: Roll back $app. A restart would start the same version again.
-    zh: 回滚 $app。重启只会再次启动同一个版本。
+  - en: Drain $app, and roll it back. A restart would start the same version again.
+    zh: 先摘除 $app，再回滚。重启只会再次启动同一个版本。
 story:
   en: Version 2.4.2 was deployed to $app, and failed every request. It passed the health checks, and a restart couldn't help.
   zh: "$app 上发布的 2.4.2 版让所有请求都失败。它能通过健康检查，重启也无济于事。"

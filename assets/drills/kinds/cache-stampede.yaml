@@ -8,8 +8,6 @@ systems: [shop]
 set:
   - clients.read=100%
   - cache.items=3
-  - cache.ttl=10m
-  - cache.start=preloaded
   - database.read=80ms
   - app.workers=30
   - app.connections=30
@@ -19,7 +17,7 @@ events:
   - 3s: restart cache-1
 place: [cache-1, $primary]
 response: [coalesce]
-prevention: [coalescing, longer-queues, more-retries, dependency-breaker]
+prevention: [coalescing, longer-cache-ttl, more-connections, one-more-server]
 clues: [cache-1 hit_ratio < 50, $primary queue > 10]
 hints:
   - en: The database gets more queries than before, although the traffic is normal.

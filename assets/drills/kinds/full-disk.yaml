@@ -9,7 +9,7 @@ events:
   - 0s: disk_full $primary
 place: $primary
 response: [free_disk $primary]
-prevention: [disk-cleanup, faster-failover, supervisor, deep-checks]
+prevention: [disk-cleanup, faster-failover, supervisor, semi-sync]
 clues: [$primary disk_errors > 0, $primary errors > 10]
 hints:
   - en: All app servers fail about the same share of requests. What do they have in common?

@@ -9,8 +9,8 @@ events:
   - 0s: gray $app
 place: $app
 response: [drain $app]
-prevention: [deep-checks, faster-checks, longer-queues, faster-failover]
-clues: [$app errors > 80, $app busy < 50, $app changed < 1]
+prevention: [deep-checks, faster-checks, supervisor, longer-queues]
+clues: [$app errors > 80, $bystander errors < 10, $app busy < 50, $app changed < 1]
 hints:
   - en: Only some requests fail. Compare the app servers with each other.
     zh: 只有一部分请求失败。把几台应用服务器互相比较一下。

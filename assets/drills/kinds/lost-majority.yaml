@@ -10,7 +10,7 @@ events:
   - 0s: kill $primary
 place: [$standby, $primary]
 response: [restart $standby]
-prevention: [supervisor, faster-failover, deep-checks, longer-queues]
+prevention: [supervisor, faster-failover, semi-sync, more-retries]
 clues: [$primary reporting < 1, $standby running < 1, $third master < 1]
 hints:
   - en: Which database node is the master now?

@@ -11,7 +11,7 @@ events:
   - 6s: load 1x
 place: clients
 response: [stop_retries]
-prevention: [retry-budget, longer-queues, more-retries, faster-failover]
+prevention: [retry-budget, longer-queues, more-retries, shorter-client-timeout]
 clues: [clients1 retries > 60, clients1 requests < 60]
 hints:
   - en: The servers get more requests than usual. Who sends them?

@@ -11,7 +11,7 @@ events:
   - 0s: slow recommender $factor
 place: recommender
 response: [limit_dependency]
-prevention: [dependency-breaker, longer-queues, more-retries, faster-failover]
+prevention: [dependency-breaker, longer-dependency-timeout, dependency-retries, longer-queues]
 clues: [recommender latency > 1000, $app busy > 80]
 hints:
   - en: All app servers are busy, but the traffic is normal. What are they waiting for?

@@ -11,7 +11,7 @@ events:
   - 0s: slow_disk $primary $sync
 place: $primary
 response: [fence $primary]
-prevention: [write-probe, faster-failover, disk-cleanup, longer-queues]
+prevention: [write-probe, faster-failover, disk-cleanup, semi-sync]
 clues: [$primary unsynced > 3, $primary disk_errors < 1]
 hints:
   - en: "Read an app server's log: which calls time out?"

@@ -12,7 +12,7 @@ events:
   - 0s: kill process on lb-1
 place: lb-1
 response: [restart lb-1]
-prevention: [lower-priority, faster-checks, more-retries, deep-checks]
+prevention: [lower-priority, faster-script, more-retries, deep-checks]
 clues: [lb-1 holds_address > 0, lb-1 running < 1]
 hints:
   - en: No request reaches the app servers. Where do they end?

@@ -7,11 +7,13 @@ levels: [1, 2]
 systems: [shop]
 vary:
   factor: [4x, 4.2x]
+# The app servers are the bottleneck, not the database.
+set: [database.read=12ms]
 events:
   - 0s: load $factor
 place: [clients, app-1, app-2, app-3]
 response: [shed_load, add_servers]
-prevention: [autoscaling, longer-queues, dependency-breaker, faster-checks]
+prevention: [autoscaling, longer-queues, longer-cache-ttl, more-retries]
 clues: [clients1 requests > 100, $app busy > 80]
 hints:
   - en: Compare the number of requests with that before the alert.

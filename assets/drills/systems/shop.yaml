@@ -1,4 +1,4 @@
-# A web shop in one data centre. Its app servers can handle about 105 requests per second.
+# A web shop in one data centre. Its database can carry the load only while the cache is warm.
 vary:
   primary standby third: [db-1 db-2 db-3, db-2 db-3 db-1, db-3 db-1 db-2]
   app bystander: [app-1 app-2, app-1 app-3, app-2 app-1, app-2 app-3, app-3 app-1, app-3 app-2]
@@ -15,8 +15,9 @@ scenario: |
     service_time: 90ms
     queue: 100
     fallbacks: {skip_dependency: true}
-  cache: {ttl: 60s}
+  cache: {items: 100, ttl: 10m, start: preloaded}
   dependency: {name: recommender, share: 30%, service_time: 30ms, workers: 100, timeout: 1.5s}
   database:
     nodes: [$primary, $standby, $third]
+    read: 60ms
     replication: {mode: async}

@@ -6,7 +6,7 @@ use crate::file::Error;
 use crate::monitoring::{Group, Machine, Metric, Monitoring};
 
 /// The period over which a clue's metric is averaged.
-const WINDOW_S: u32 = 10;
+const WINDOW_S: u32 = 5;
 
 /// A condition such as `app-2 errors > 50`.
 #[derive(Clone, Debug)]

@@ -4,12 +4,12 @@ use ha_lab_engine::scenario::{Action, Scenario};
 use ha_lab_sim::SimTime;
 
 use crate::simulation::{Entry, Simulation};
-use crate::{Attempt, Choice, Drill, LENGTH_S, Monitoring};
+use crate::{Attempt, Choice, Drill, LENGTH_S, Monitoring, Order};
 
 /// A lost write counts as this many failed requests, because its client was told that it had succeeded.
 pub const LOST_WRITE_WEIGHT: u64 = 20;
-/// How long after the alert the reference response begins.
-pub const REACTION_S: u32 = 20;
+/// How long after the alert the reference response begins. It is short, because players can pause to think.
+pub const REACTION_S: u32 = 5;
 
 /// A finished run.
 #[derive(Clone, Debug)]
@@ -25,6 +25,18 @@ pub struct Outcome {
 }
 
 impl Outcome {
+    /// Runs a drill with orders that are all given `after_s` seconds after the alert. Impossible ones are left out.
+    pub fn of_response(drill: &Drill, alert_s: u32, after_s: u32, orders: &[Order]) -> Self {
+        let mut simulation = Simulation::new(&drill.scenario, &drill.changes);
+        simulation.run_until(alert_s + after_s);
+        for order in orders {
+            if order.is_possible(simulation.monitoring()) {
+                simulation.give(order.clone());
+            }
+        }
+        simulation.finish(alert_s + LENGTH_S)
+    }
+
     pub fn harm(&self) -> u64 {
         self.failed_requests + LOST_WRITE_WEIGHT * self.lost_writes
     }
@@ -72,20 +84,19 @@ impl Debrief {
         let end_s = alert_s + LENGTH_S;
         let start = |scenario| Simulation::new(scenario, &drill.changes);
         let nothing = if player.journal.is_empty() { player.clone() } else { start(&drill.scenario).finish(end_s) };
-        let mut reference = start(&drill.scenario);
-        reference.run_until(alert_s + REACTION_S);
-        drill.response.iter().for_each(|order| reference.give(order.clone()));
-        let reference = reference.finish(end_s);
+        let reference = Outcome::of_response(&drill, alert_s, REACTION_S, &drill.response);
         let chosen = drill.preventions.iter().find(|(choice, _)| Some(&choice.id) == attempt.prevention.as_ref());
         let prevented = chosen.map(|(choice, scenario)| (choice.clone(), start(scenario).finish(end_s)));
         Self { drill, alert_s, attempt, player, nothing, reference, prevented }
     }
 
     /// Returns the points for a run's response: none for the harm of doing nothing, and all for that of the reference.
+    ///
+    /// The avoided share is cubed. Otherwise, trying one action after another would cost only a few points.
     pub fn response_points(&self, outcome: &Outcome) -> u32 {
         let avoidable = self.nothing.harm().saturating_sub(self.reference.harm()).max(1);
         let avoided = self.nothing.harm().saturating_sub(outcome.harm()).min(avoidable);
-        (u64::from(Score::FULL.response) * avoided / avoidable) as u32
+        (u128::from(Score::FULL.response) * u128::from(avoided).pow(3) / u128::from(avoidable).pow(3)) as u32
     }
 
     pub fn score(&self) -> Score {

@@ -241,6 +241,7 @@ fn group_of(part: Part) -> Group {
         Part::Cache(_) => Group::Cache,
         Part::Dependency => Group::Dependency,
         Part::Data(_) => Group::Database,
+        Part::Witness => Group::Witness,
         _ => Group::Other,
     }
 }

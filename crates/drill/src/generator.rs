@@ -102,7 +102,7 @@ impl Drill {
         if kinds.is_empty() {
             return Err(error!(0, "There is no drill of level {level}.", "没有难度为 {level} 的演练。"));
         }
-        let kind = *pick(rng, &kinds);
+        let kind = kinds[kind_index(ticket, kinds.len())];
         let (mut scenario, variables) = draw_system(kind, rng)?;
         let root = file::parse(&variables.fill(&kind.source))?;
         scenario.seed = rng.below(1 << 32);
@@ -140,6 +140,21 @@ impl Drill {
             chapter: root.get("chapter").map(scalar).transpose()?.map(str::to_owned),
         })
     }
+}
+
+/// Returns which of `count` kinds a drill has.
+///
+/// The numbers from 1 on go through all kinds in rounds. Each half of a round is shuffled on its own, so a kind can't
+/// end one round and start the next: at least `count / 2` other kinds come before it repeats.
+fn kind_index(ticket: &Ticket, count: usize) -> usize {
+    let position = ticket.number.wrapping_sub(1) as usize;
+    let rng = &mut Rng::keyed((position / count) as u64, Domain::Schedule, ticket.level.into(), GENERATOR.into());
+    let halves = [0, 1].map(|first| {
+        let mut half: Vec<usize> = (first..count).step_by(2).collect();
+        shuffle(&mut half, rng);
+        half
+    });
+    halves.concat()[position % count]
 }
 
 fn read_all<T>(root: &Node, key: &str, read: &dyn Fn(&Node) -> Result<T, Error>) -> Result<Vec<T>, Error> {

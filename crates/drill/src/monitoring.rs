@@ -125,7 +125,8 @@ pub enum Group {
     Cache,
     Dependency,
     Database,
-    /// A machine that serves no requests, such as a witness.
+    Witness,
+    /// Any other machine, such as a fencing device.
     Other,
 }
 
@@ -140,7 +141,7 @@ impl Group {
             Self::Cache => &[Requests, HitRatio, Latency],
             Self::Dependency => &[Requests, Errors, Latency, Busy],
             Self::Database => &[Requests, Errors, Latency, Queue, Unsynced, Lag],
-            Self::Ingress | Self::Other => &[],
+            Self::Ingress | Self::Witness | Self::Other => &[],
         }
     }
 }

@@ -80,7 +80,7 @@ impl Verb {
             Group::App => &[Self::Drain, Self::Undrain, Self::Restart, Self::RollBack],
             Group::Database => &[Self::Restart, Self::Switchover, Self::Promote, Self::Fence, Self::FreeDisk],
             Group::Balancer => &[Self::Restart, Self::Fence],
-            Group::Cache | Group::Dependency | Group::Other => &[Self::Restart],
+            Group::Cache | Group::Dependency | Group::Witness | Group::Other => &[Self::Restart],
             Group::Clients | Group::Ingress => &[],
         }
     }

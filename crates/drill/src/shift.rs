@@ -7,7 +7,7 @@ use ha_lab_engine::scenario::Text;
 
 use crate::file::Error;
 use crate::monitoring::{Check, Machine, Metric, Monitoring};
-use crate::simulation::{Entry, Simulation};
+use crate::simulation::{Entry, Progress, Simulation};
 use crate::{Attempt, Choice, Debrief, Diagnosis, Drill, Order, Ticket, Verb};
 
 /// How long a drill lasts after the alert.
@@ -121,10 +121,11 @@ impl Shift {
         Verb::of(machine.group).iter().filter(is_offered).map(|verb| Order::new(*verb, &machine.name)).collect()
     }
 
-    /// Returns the orders to the whole service. A setting that the player has turned on can be turned off.
+    /// Returns the orders to the whole service. Once a setting has taken effect, it can be turned off.
     pub fn service_orders(&self) -> Vec<Order> {
+        let complete = self.journal().iter().filter(|entry| entry.progress != Progress::Pending);
         let last_of =
-            |verbs: [Verb; 2]| self.journal().iter().map(|entry| entry.order.verb).rfind(|verb| verbs.contains(verb));
+            |verbs: [Verb; 2]| complete.clone().map(|entry| entry.order.verb).rfind(|verb| verbs.contains(verb));
         let settings = Verb::SETTINGS.map(|(on, off)| if last_of([on, off]) == Some(on) { off } else { on });
         let is_moved = last_of([Verb::MoveTraffic, Verb::MoveTrafficBack]) == Some(Verb::MoveTraffic);
         let verbs = [Verb::AddServers].into_iter().chain(settings).chain(is_moved.then_some(Verb::MoveTrafficBack));

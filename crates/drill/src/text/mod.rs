@@ -1,5 +1,6 @@
 //! The texts of drills, in English and Chinese. They follow the rules of `ha-lab-text`.
 
+pub mod glossary;
 mod page;
 mod postmortem;
 
@@ -118,7 +119,8 @@ pub fn trend(lang: Lang, first: &str) -> String {
 }
 
 pub fn name(lang: Lang, monitoring: &Monitoring, machine: &Machine) -> String {
-    monitoring.names.heading(lang, machine.id)
+    let name = monitoring.names.heading(lang, machine.id);
+    if machine.group == Group::Witness { say!(lang, "Witness {name}", "见证节点 {name}") } else { name }
 }
 
 /// Names a place of a diagnosis.
@@ -197,9 +199,10 @@ fn verb(lang: Lang, verb: Verb) -> (&'static str, &'static str) {
             ("Promote", "Makes it master without a vote. Writes that it lacks are lost."),
             ("强制提升", "不经投票直接升为主节点，它缺少的写入会丢失。"),
         ),
-        Verb::Fence => {
-            (("Fence", "Cuts its power. Restart turns it on again."), ("隔离", "切断它的电源。重启可以重新开机。"))
-        }
+        Verb::Fence => (
+            ("Fence (power off)", "Cuts its power, so that another machine can safely take over. Restart turns it on."),
+            ("断电隔离", "切断它的电源，让其他机器可以安全接管。重启可以重新开机。"),
+        ),
         Verb::FreeDisk => (("Free disk space on", "Deletes old logs."), ("清理磁盘", "删除旧日志。")),
         Verb::MoveTraffic => {
             (("Move traffic to", "DNS answers only with this zone."), ("把流量切到", "DNS 只返回这个可用区的地址。"))
@@ -208,9 +211,10 @@ fn verb(lang: Lang, verb: Verb) -> (&'static str, &'static str) {
             ("Move traffic back", "DNS answers with all zones again."),
             ("把流量切回", "DNS 重新返回所有可用区的地址。"),
         ),
-        Verb::AddServers => {
-            (("Add 3 app servers", "Starts more servers."), ("增加 3 台应用服务器", "启动更多服务器。"))
-        }
+        Verb::AddServers => (
+            ("Add 3 app servers", "Adds capacity for more requests."),
+            ("增加 3 台应用服务器", "扩容，以便处理更多请求。"),
+        ),
         Verb::ShedLoad => (
             ("Shed load", "App servers reject requests that have waited for 200 ms."),
             ("开启过载丢弃", "应用服务器拒绝排队超过 200 毫秒的请求。"),
@@ -276,9 +280,11 @@ pub fn scoring(lang: Lang) -> String {
     let (weight, reaction_s) = (crate::LOST_WRITE_WEIGHT, crate::debrief::REACTION_S);
     say!(
         lang,
-        "Doing nothing earns no points for the response. You get all of them if no more requests fail than with the reference \
-         response, which begins {reaction_s} s after the alert. A lost write counts as {weight} failed requests.",
-        "损失与不处置相同得零分，与参考处置相同得满分。参考处置在告警后 {reaction_s} 秒开始。丢失一次写入按 {weight} 个失败请求计算。"
+        "The reference response begins {reaction_s} s after the alert. Avoiding as much harm as it does earns all \
+         points for the response, and avoiding half as much earns an eighth of them. A lost write counts as {weight} \
+         failed requests.",
+        "参考处置在告警后 {reaction_s} 秒开始。你避免的损失与它相同，处置得满分；只有它的一半，得八分之一。\
+         丢失一次写入按 {weight} 个失败请求计算。"
     )
 }
 

@@ -44,7 +44,9 @@ texts! {
     stop_errors: "Stop the errors", "止损";
     name_cause: "Name the cause", "定位原因";
     prevent: "Prevent it", "防止复发";
-    stop_explain: "Actions take time, run one after another, and can make things worse.", "操作需要时间，会依次执行，也可能让情况更糟。";
+    stop_explain: "Look around first: pausing costs no points. Actions take time, and can make things worse.",
+        "先观察再动手，暂停不扣分。操作需要时间，也可能让情况更糟。";
+    explain: "What do these mean?", "这些是什么意思？";
     resolved: "The alert is resolved. Now name the cause.", "告警已恢复，接下来定位原因。";
     time_is_up: "The time is up.", "时间到了。";
     dashboard: "Dashboard of the service", "服务监控面板";
@@ -54,6 +56,7 @@ texts! {
     changes: "Recent changes", "最近变更";
     no_changes: "None here. Other machines have their own lists.", "这里没有变更，其他机器各有自己的记录。";
     service_actions: "Actions on the whole service", "对整个服务的操作";
+    actions: "Actions", "更多操作";
     your_actions: "Your actions", "你的操作";
     no_actions: "None yet. Each machine has its own actions, above its metrics.", "还没有操作。针对某台机器的操作按钮在它的指标上方。";
     hint: "Hint (−5 points)", "提示（扣 5 分）";

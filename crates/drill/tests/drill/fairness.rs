@@ -3,26 +3,30 @@
 use std::collections::BTreeSet;
 use std::sync::Mutex;
 
-use ha_lab_drill::{Drill, Kind, LEVELS, Score, Shift, Ticket, text, verify};
+use ha_lab_drill::{Debrief, Drill, Kind, LEVELS, Order, Outcome, Score, Shift, Ticket, text, verify};
 use ha_lab_test_support::sampling::{on_all_cores, sample_every, sample_or, times};
 use ha_lab_text::Lang;
 
-use crate::{one_of_each_kind, tickets, with_orders};
+use crate::{one_of_each_kind, rounds};
 
 #[test]
 fn the_reference_restores_the_service_and_the_clues_fit_no_other_cause() {
-    let count = times(sample_or(1, 8));
-    let kinds = Kind::built_in();
-    let all = kinds.iter().flat_map(|kind| kind.levels.iter().flat_map(|level| tickets(&kind.name, *level, count)));
+    let all = LEVELS.into_iter().flat_map(|level| rounds(level, times(sample_or(1, 6))));
     let failures = Mutex::new(Vec::new());
     on_all_cores(all.collect::<Vec<_>>(), |ticket| {
-        let (debrief, problems) = verify(&ticket).unwrap();
-        assert_eq!((debrief.score().total(), debrief.response_points(&debrief.reference)), (0, Score::FULL.response));
-        let name = format!("halab drill {} --level {} ({})", ticket.number, ticket.level, debrief.drill.cause.id);
-        failures
-            .lock()
-            .unwrap()
-            .extend(problems.iter().map(|it| format!("{name}, line {}: {}", it.line, it.message.en)));
+        let problems = verify(&ticket).map_or_else(
+            |error| vec![error],
+            |(debrief, problems)| {
+                let points = (debrief.score().total(), debrief.response_points(&debrief.reference));
+                assert!(points == (0, Score::FULL.response) || !problems.is_empty(), "{ticket:?}: {points:?}");
+                problems
+            },
+        );
+        for problem in problems {
+            let (kind, Ticket { number, level, .. }) = (Drill::generate(&ticket).unwrap().cause.id, &ticket);
+            let name = format!("halab drill {number} --level {level} ({kind})");
+            failures.lock().unwrap().push(format!("{name}, line {}: {}", problem.line, problem.message.en));
+        }
     });
     let failures = failures.into_inner().unwrap();
     assert!(failures.is_empty(), "{}", failures.join("\n"));
@@ -39,13 +43,18 @@ fn no_recipe_gets_half_of_the_points_for_the_response() {
     let everything = [settings.clone(), each("roll_back", apps), each("free_disk", nodes), restarts.clone()].concat();
     let recipes =
         [restarts, each("switchover", nodes), everything, each("roll_back", apps), settings, each("promote", nodes)];
-    let drills = one_of_each_kind();
-    on_all_cores(sample_every(2, recipes).collect::<Vec<_>>(), |recipe| {
-        let orders: Vec<&str> = recipe.iter().map(String::as_str).collect();
-        let points: Vec<u32> =
-            drills.iter().map(|ticket| with_orders(ticket, &orders).finish(None).score().response).collect();
-        println!("{recipe:?}: {points:?}");
-        assert!(2 * points.iter().sum::<u32>() < Score::FULL.response * points.len() as u32, "{recipe:?}: {points:?}");
+    let read = |recipe: Vec<String>| recipe.iter().map(|order| Order::read(order, 0).unwrap()).collect();
+    let recipes: Vec<Vec<Order>> = sample_every(2, recipes).map(read).collect();
+    on_all_cores(LEVELS, |level| {
+        let play = |ticket| Shift::start(&ticket).unwrap().finish(None);
+        let drills: Vec<Debrief> = rounds(level, times(sample_or(1, 2))).map(play).collect();
+        for recipe in &recipes {
+            let score = |it: &Debrief| it.response_points(&Outcome::of_response(&it.drill, it.alert_s, 0, recipe));
+            let points: Vec<u32> = drills.iter().map(score).collect();
+            let mean = points.iter().sum::<u32>() / points.len() as u32;
+            println!("level {level}, {} orders from “{}”: {mean}, the mean of {points:?}", recipe.len(), recipe[0]);
+            assert!(2 * mean < Score::FULL.response, "level {level}, {recipe:?}: {points:?}");
+        }
     });
 }
 
@@ -65,6 +74,18 @@ fn numbers_give_every_kind_in_several_places_and_at_several_times() {
         assert_eq!(drills.iter().map(position).collect::<BTreeSet<_>>().len(), 4, "the right answer is shuffled");
     }
     assert!(kinds.len() >= 12 && kinds.len() == Kind::built_in().len());
+}
+
+#[test]
+fn neighbouring_numbers_have_different_causes() {
+    for (level, neighbours) in [(1, 3), (2, 7), (3, 4)] {
+        let cause = |number| Drill::generate(&Ticket::new(number, level)).unwrap().cause.id;
+        let causes: Vec<String> = (90..130).map(cause).collect();
+        for window in causes.windows(neighbours) {
+            assert_eq!(window.iter().collect::<BTreeSet<_>>().len(), neighbours, "{window:?}");
+        }
+        assert!((1..=12).all(|period| !causes.starts_with(&causes[period..])), "the number gives the cause away");
+    }
 }
 
 #[test]

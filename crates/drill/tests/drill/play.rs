@@ -3,7 +3,7 @@
 use ha_lab_drill::{Diagnosis, Drill, Metric, Order, Progress, Shift, Ticket, Verb, text};
 use ha_lab_text::Lang;
 
-use crate::{tickets, with_orders};
+use crate::{one_of_each_kind, tickets, with_orders};
 
 fn first(kind: &str, level: u8) -> (Ticket, Drill) {
     let ticket = tickets(kind, level, 1).remove(0);
@@ -76,4 +76,47 @@ fn the_score_adds_the_diagnosis_and_the_prevention_and_subtracts_hints() {
     assert!(!shift.give(Order::new(Verb::ShedLoad, "")));
     let score = shift.finish(Some(&drill.prevention)).score();
     assert_eq!([score.response, score.cause, score.place, score.prevention, score.total()], [60, 15, 0, 15, 85]);
+}
+
+#[test]
+fn fencing_either_master_ends_a_split_brain_and_loses_only_its_writes() {
+    let (ticket, _) = first("split-brain", 3);
+    for orders in [["move_traffic east", "fence db-2"], ["move_traffic west", "fence db-1"]] {
+        let debrief = with_orders(&ticket, &orders).finish(None);
+        let (lost, points) = (debrief.player.lost_writes, debrief.score().response);
+        assert!(lost > 0 && 4 * lost < debrief.nothing.lost_writes && points >= 50, "{orders:?}: {lost}, {points}");
+        assert_eq!(debrief.player.monitoring.alert(), None);
+    }
+}
+
+#[test]
+fn restarting_the_cache_of_a_restored_service_starts_a_stampede() {
+    let mut stampedes = 0;
+    for ticket in one_of_each_kind() {
+        let (drill, mut shift) = (Drill::generate(&ticket).unwrap(), with_orders(&ticket, &[]));
+        // Coalescing is the protection against a stampede.
+        if shift.monitoring().machine("cache-1").is_none() || drill.response[0].verb == Verb::Coalesce {
+            continue;
+        }
+        assert!(drill.response.iter().all(|order| shift.give(order.clone())));
+        shift.advance(60);
+        let seen = |shift: &Shift| (shift.monitoring().alert(), shift.monitoring().service.latest(Metric::Queries));
+        let (alert_before, queries_before) = seen(&shift);
+        shift.give(Order::new(Verb::Restart, "cache-1"));
+        shift.advance(12);
+        let (alert, queries) = seen(&shift);
+        assert!(alert_before.is_none() && alert.is_some(), "{}: {alert_before:?}, {alert:?}", drill.cause.id);
+        assert!(queries > queries_before, "{}: {queries_before:?}, {queries:?}", drill.cause.id);
+        stampedes += 1;
+    }
+    assert!(stampedes >= 4);
+}
+
+#[test]
+fn trying_other_actions_first_costs_points() {
+    let (ticket, drill) = first("gray-failure", 1);
+    let drain = format!("drain {}", drill.places[0]);
+    let orders = ["shed_load", "stop_retries", "limit_dependency", &drain];
+    let points = [3, 2, 0].map(|skipped| with_orders(&ticket, &orders[skipped..]).finish(None).score().response);
+    assert!(matches!(points, [60, 51..60, 35..=45]), "{points:?}");
 }
