@@ -28,12 +28,18 @@ fn play(lab: &Lab, student: &str, is_well: bool) -> (u32, String) {
             if let Some((_, machine)) = order.split_once(' ') {
                 lab.get(&format!("drill-machine-{machine}")).click();
             }
-            lab.get(&format!("drill-order-{}", order.replace(' ', "-"))).click();
+            // An order that takes another back is offered only when that one is done.
+            lab.get(&format!("drill-order-{}", order.replace(' ', "-"))).wait().click();
         }
         lab.get("drill-skip").click();
         lab.wait_until("the alert is resolved", || lab.get("drill-alert").text().contains("Resolved"));
     } else {
         lab.get("drill-machine-lb-1").click();
+        lab.wait_until("the machine's metrics are above the buttons at the bottom", || {
+            let script = "const box = css => document.querySelector(css).getBoundingClientRect();
+                return box('.d-metrics').top > 0 && box('.d-metrics').bottom <= box('.d-foot').top";
+            lab.browser.eval(script) == true
+        });
         lab.get("drill-order-restart-lb-1").click();
         lab.get("drill-hint").click();
     }

@@ -30,9 +30,12 @@ pub fn view(
     }
     let (first, last) = (values.iter().flatten().next().copied(), series.at(metric, end_s));
     let is_bad = matches!(metric, Metric::Errors | Metric::FailedCalls) && last.is_some_and(|percent| percent >= 5);
+    // An idle machine has no error rate or latency, and "no data" would suggest that it is down.
+    let is_idle = last.is_none() && series.at(Metric::Reporting, end_s) == Some(1);
+    let value = if is_idle { "–".to_owned() } else { text::value(lang, metric, last) };
     html! {
         <div class={class_list(&[("d-chart", true), ("bad", is_bad)])}>
-            <p><span>{ title }</span>{ " " }<b>{ text::value(lang, metric, last) }</b></p>
+            <p><span>{ title }</span>{ " " }<b>{ value }</b></p>
             <svg viewBox={format!("0 -4 {} 108", end_s - start_s)} preserveAspectRatio="none" role="img"
                 aria-label={text::trend(lang, &text::value(lang, metric, first))}>
                 <path class="d-mark" d={alert_s.checked_sub(start_s).map(|x| format!("M{x} 0V100"))} />

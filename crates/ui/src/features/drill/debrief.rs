@@ -1,6 +1,6 @@
 //! The debrief: the score, what happened, the evidence, the runs and their replays, the postmortem and the hand-in.
 
-use ha_lab_drill::{Address, Debrief, HandIn, LENGTH_S, Metric, Outcome, REACTION_S, Score, text};
+use ha_lab_drill::{Address, Debrief, HandIn, LENGTH_S, Metric, Outcome, REACTION_S, Score, Ticket, text};
 use ha_lab_engine::lesson::Student;
 use ha_lab_engine::scenario::{Scenario, Scheduled};
 use ha_lab_engine::snapshot::ComparedRun;
@@ -65,7 +65,9 @@ pub fn view(debrief: &Debrief, author: Option<&Student>, fields: &Fields, lab: &
         html! { <details><summary>{ w.read_draft }</summary><pre>{ markdown }</pre></details> },
         row("d-buttons", vec![button("drill-postmortem-save", "", w.save_postmortem).html(&link.effects, save)]),
     ];
-    let next = button("drill-next", "primary", w.next).html(link, Msg::OpenAny(debrief.drill.ticket.level));
+    // The next number has another cause, which a random one may not.
+    let next = Ticket::new(debrief.drill.ticket.number.wrapping_add(1), debrief.drill.ticket.level);
+    let next = button("drill-next", "primary", w.next).html(link, Msg::Open(Address::Drill(next)));
     let mut content = vec![
         row("d-top", vec![heading(&title), next]),
         score(debrief, lang),

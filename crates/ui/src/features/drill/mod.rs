@@ -11,8 +11,12 @@ mod monitor;
 mod page_tests;
 mod play;
 
-use ha_lab_drill::{Address, Attempt, Debrief, Error, Shift, Ticket, text};
+use ha_lab_drill::{Address, Attempt, Debrief, Error, Metric, Order, Shift, Ticket, text};
 use ha_lab_engine::lesson::Student;
+use ha_lab_text::Lang;
+use web_sys::Element;
+use web_sys::js_sys::{Function, JSON, Reflect};
+use web_sys::wasm_bindgen::JsValue;
 use yew::{Html, html};
 
 use self::play::{Play, PlayMsg};
@@ -29,6 +33,9 @@ const ATTEMPT: &str = "drill-attempt";
 const STUDENT_NUMBER: &str = "drill-student";
 /// The id of the heading that gets the focus when the screen or the step changes.
 const HEADING: &str = "drill-heading";
+/// The ids of the selected machine's metrics and of the hints, which a small screen scrolls to when they change.
+const METRICS: &str = "drill-metrics";
+const HINTS: &str = "drill-hints";
 
 #[derive(Default)]
 pub struct OnCall {
@@ -39,6 +46,8 @@ pub struct OnCall {
     is_projected: bool,
     has_read_query: bool,
     moves_focus: bool,
+    /// The id of the element to scroll to after the next render.
+    scrolls_to: Option<&'static str>,
 }
 
 #[derive(Default)]
@@ -72,6 +81,8 @@ pub enum Msg {
     OpenAny(u8),
     Leave,
     ToggleProjector,
+    /// Goes to the side panel, which a phone has below the monitoring.
+    ShowPanel,
     Name(String),
     StudentNumber(String),
     DrillNumber(String),
@@ -97,6 +108,7 @@ impl Feature for OnCall {
                 browser::set_hash(Page::Drill.hash());
             }
             (Msg::ToggleProjector, _) => self.is_projected = !self.is_projected,
+            (Msg::ShowPanel, _) => self.moves_focus = true,
             (Msg::Name(name), _) => self.fields.name = name,
             (Msg::StudentNumber(number), _) => {
                 Storage::Tab.set(STUDENT_NUMBER, &number);
@@ -106,6 +118,11 @@ impl Feature for OnCall {
             (Msg::Level(level), _) => self.fields.level = level,
             (Msg::Play(msg), Screen::Playing(play)) => {
                 let step = play.step();
+                match msg {
+                    PlayMsg::Select(_) => self.scrolls_to = Some(METRICS),
+                    PlayMsg::Hint => self.scrolls_to = Some(HINTS),
+                    _ => {}
+                }
                 play.update(if lab.page() == Page::Drill { msg } else { PlayMsg::Pause }, self.is_projected, link);
                 self.moves_focus |= play.step() != step;
                 store(&play.shift.attempt());
@@ -122,6 +139,11 @@ impl Feature for OnCall {
             Event::AddressRead => self.read_address(),
             Event::Rendered if lab.page() == Page::Drill && std::mem::take(&mut self.moves_focus) => {
                 browser::focus(HEADING);
+            }
+            Event::Rendered => {
+                if let Some(element) = self.scrolls_to.take().and_then(browser::by_id) {
+                    let _ = scroll_into_view(&element);
+                }
             }
             _ => {}
         }
@@ -243,6 +265,12 @@ fn query_as_fragment() -> String {
     format!("#{}", ["drill", "assignment", "level", "v"].into_iter().filter_map(field).collect::<Vec<_>>().join("&"))
 }
 
+/// Scrolls only as far as needed to show an element.
+fn scroll_into_view(element: &Element) -> Result<JsValue, JsValue> {
+    let method = Function::from(Reflect::get(element, &"scrollIntoView".into())?);
+    method.call1(element, &JSON::parse(r#"{"block": "nearest"}"#)?)
+}
+
 fn store(attempt: &Attempt) {
     Storage::Tab.set(ATTEMPT, &attempt.to_json());
 }
@@ -270,6 +298,19 @@ fn section(test_id: &'static str, title: &str, content: Vec<Html>) -> Html {
 
 fn row(class: &'static str, content: Vec<Html>) -> Html {
     html! { <div {class}>{ content }</div> }
+}
+
+/// Renders what these metrics and orders mean, collapsed. Touch screens and keyboards don't show tooltips.
+fn explanations(metrics: &[Metric], orders: &[Order], lang: Lang) -> Html {
+    let entry = |term: &str, meaning: &str| html! { <div><dt>{ term }</dt>{ " " }<dd>{ meaning }</dd></div> };
+    let orders = orders.iter().map(|order| entry(&text::order(lang, order), text::order_description(lang, order)));
+    let metric = |metric: &Metric| Some(entry(text::metric(lang, *metric), text::glossary::metric(lang, *metric)?));
+    let entries: Vec<Html> = orders.chain(metrics.iter().filter_map(metric)).collect();
+    html! {
+        if !entries.is_empty() {
+            <details class="d-terms"><summary>{ text::page(lang).explain }</summary><dl>{ entries }</dl></details>
+        }
+    }
 }
 
 /// Renders lines that each start with a time or a label, or else the text for an empty list.

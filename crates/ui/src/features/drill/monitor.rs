@@ -2,12 +2,12 @@
 //!
 //! These views get only the [`Monitoring`], so they can't show a fault.
 
-use ha_lab_drill::{Check, Group, Machine, Metric, Monitoring, Series, text};
+use ha_lab_drill::{Check, Group, Machine, Metric, Monitoring, Order, Series, text};
 use ha_lab_text::Lang;
 use yew::{Html, html};
 
 use super::play::PlayMsg;
-use super::{Msg, chart, lines, paragraph, row, section};
+use super::{METRICS, Msg, chart, explanations, lines, paragraph, row, section};
 use crate::core::Link;
 use crate::widgets::button::on;
 use crate::widgets::styles::class_list;
@@ -18,7 +18,7 @@ const COLUMNS: [&[Group]; 5] = [
     &[Group::Balancer],
     &[Group::App],
     &[Group::Cache, Group::Dependency],
-    &[Group::Database, Group::Other],
+    &[Group::Database, Group::Witness, Group::Other],
 ];
 /// The charts start after the system has warmed up, and go back at most this far.
 const FIRST_S: u32 = 6;
@@ -84,21 +84,32 @@ impl Monitor<'_> {
         }
     }
 
-    /// Renders a machine's metrics, log and recent changes, below its name and these buttons.
-    pub fn details(&self, machine: &Machine, buttons: Html) -> Html {
+    /// Renders a machine's metrics, log and recent changes, below its name and the buttons for these orders.
+    pub fn details(&self, machine: &Machine, orders: &[Order], buttons: Html) -> Html {
         let (lang, w) = (self.lang, text::page(self.lang));
         let log = machine.log.iter().rev().filter(|line| line.at_s >= FIRST_S);
         let log = log
             .map(|line| (text::clock(line.at_s, self.alert_s), text::log_line(lang, self.monitoring, machine, line)));
+        let log: Vec<(String, String)> = log.collect();
+        let shown = log.iter().fold(text::status(lang, machine), |shown, (_, line)| shown + line);
+        let terms = text::glossary::terms_in(lang, &shown).map(|definition| paragraph("fine", definition));
+        let log = terms.chain([lines(log, w.no_log)]).collect();
         let changes = self.monitoring.changes.iter().rev().filter(|change| change.machine == machine.name);
         let changes =
             changes.map(|it| (text::clock(it.at_s, self.alert_s), text::localized(lang, &it.text).to_owned()));
         html! {
             <section class="d-details" data-testid="drill-details">
-                <header><h2>{ text::name(lang, self.monitoring, machine) }</h2>{ buttons }</header>
-                { self.charts(&machine.series, machine.group.metrics()) }
+                <div id={METRICS} class="d-metrics">
+                    <header>
+                        <h2>{ text::name(lang, self.monitoring, machine) }</h2>
+                        { paragraph("fine", text::glossary::group(lang, machine.group)) }
+                        { buttons }
+                    </header>
+                    { self.charts(&machine.series, machine.group.metrics()) }
+                </div>
+                { explanations(machine.group.metrics(), orders, lang) }
                 <div class="d-records">
-                    { section("drill-log", w.log, vec![lines(log.collect(), w.no_log)]) }
+                    { section("drill-log", w.log, log) }
                     { section("drill-changes", w.changes, vec![lines(changes.collect(), w.no_changes)]) }
                 </div>
             </section>

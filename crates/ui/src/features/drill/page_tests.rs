@@ -14,9 +14,9 @@ fn the_guided_drill_leads_to_a_debrief_a_hand_in_and_a_replay() {
     let place = &drill.places[0];
     let mut page = Headless::open_simple("?lang=en&drill=guided");
     page.assert_says("drill-alert", "of requests are failing");
-    page.assert_says("drill-notes", "Select the app servers");
+    page.assert_says("drill-guidance", "Select the app servers");
     page.click(&format!("drill-machine-{place}"));
-    page.assert_says("drill-notes", "Drain it");
+    page.assert_says("drill-guidance", "Drain it");
     page.click(&format!("drill-order-drain-{place}"));
     page.wait_for("drill-alert", "Resolved");
     for id in
@@ -80,4 +80,30 @@ fn a_student_number_selects_the_drill_of_an_assignment() {
     page.click("drill-leave");
     page.click("drill-level-3");
     page.assert_says("drill-title", "Hard");
+}
+
+#[test]
+fn the_witness_fencing_and_epochs_are_explained() {
+    let drills = (1..=12).map(|number| Drill::generate(&Ticket::new(number, 2)).unwrap());
+    let drills: Vec<Drill> = drills.collect();
+    let of_kind = |kind: &str| drills.iter().find(|drill| drill.cause.id == kind).unwrap();
+    let address = |kind| format!("?lang=en{}", Address::Drill(of_kind(kind).ticket.clone()).fragment());
+    let mut page = Headless::open_simple(&address("zone-loss"));
+    assert!(page.body().text().contains("Witness W"));
+
+    page.visit(&address("lost-majority"));
+    page.click(&format!("drill-machine-{}", of_kind("lost-majority").clues[2].machine));
+    page.assert_says("drill-details", "Cuts its power");
+    page.assert_says("drill-log", "An epoch is");
+}
+
+#[test]
+fn on_a_projector_the_clock_stops_after_an_action() {
+    let mut page = Headless::open_simple("?lang=en#drill=guided");
+    page.click("drill-projector");
+    page.click("drill-order-shed_load");
+    page.click("drill-skip");
+    assert!(!page.text("drill-clock").contains("paused"));
+    page.click("drill-skip");
+    page.assert_says("drill-clock", "paused");
 }

@@ -5,13 +5,14 @@ use ha_lab_text::Lang;
 use yew::{Html, html};
 
 use super::monitor::Monitor;
-use super::{Msg, button, heading, lines, paragraph, row, section};
-use crate::browser::Timeout;
+use super::{HINTS, Msg, button, explanations, heading, lines, paragraph, row, section};
+use crate::browser::{self, Timeout};
 use crate::core::Link;
 use crate::widgets::button::Button;
 
 /// How far the button for waiting advances the clock.
 const SKIP_S: u32 = 10;
+const MAIN: &str = "drill-play";
 
 pub struct Play {
     pub shift: Shift,
@@ -78,12 +79,11 @@ impl Play {
     /// Handles a message. On a projector, the clock stops when the effect of the last order has become visible.
     pub fn update(&mut self, msg: PlayMsg, is_projected: bool, link: &Link<Msg>) {
         let mut runs = self.clock.is_some();
+        let before_s = self.shift.monitoring().now_s();
         match msg {
             PlayMsg::Tick if runs => {
                 self.clock = None;
                 self.shift.advance(1);
-                let now_s = self.shift.monitoring().now_s();
-                runs = !(is_projected && self.shift.journal().last().is_some_and(|last| last.done_s + SKIP_S == now_s));
             }
             PlayMsg::Tick => {}
             PlayMsg::ToggleClock => runs = !runs,
@@ -102,7 +102,9 @@ impl Play {
             }
             PlayMsg::Prevention(id) => self.prevention = Some(id),
         }
-        if !runs || self.step() != Step::Respond {
+        let passed = before_s + 1..=self.shift.monitoring().now_s();
+        let shows_effect = self.shift.journal().last().is_some_and(|last| passed.contains(&(last.done_s + SKIP_S)));
+        if !runs || is_projected && shows_effect || self.step() != Step::Respond {
             self.clock = None;
         } else if self.clock.is_none() {
             let link = link.clone();
@@ -115,7 +117,7 @@ impl Play {
         let monitor = Monitor { lang, monitoring, alert_s: self.shift.alert_s() };
         let details = monitoring.machine(&self.selected).map(|machine| {
             let orders = if step == Step::Respond { Shift::orders_for(machine) } else { Vec::new() };
-            monitor.details(machine, self.orders(orders, lang, link))
+            monitor.details(machine, &orders, self.orders(&orders, lang, link))
         });
         let steps = [(Step::Respond, w.stop_errors), (Step::Diagnose, w.name_cause), (Step::Prevent, w.prevent)];
         let item = |(each, name): (Step, &'static str)| html! { <li aria-current={(each == step).then_some("step")}>{ name }</li> };
@@ -126,12 +128,18 @@ impl Play {
         };
         content.insert(0, heading(steps[step as usize].1));
         let hints = self.shift.hints().iter().map(|hint| paragraph("d-note", text::localized(lang, hint)));
+        // After a click, Space should pause, and not press the same button again.
+        let onmouseup = |_| browser::focus_in_place(browser::by_id(MAIN));
         html! {
-            <main class="d-play">
+            <main id={MAIN} class="d-play" tabindex="-1" {onmouseup}>
                 <div class="d-monitor">
-                    { monitor.alert() }
-                    <div class="d-notes" role="status" data-testid="drill-notes">
-                        { self.is_guided.then(|| paragraph("d-note", self.guidance(lang))) }
+                    <div class="d-status">
+                        { monitor.alert() }
+                        if self.is_guided {
+                            <p class="d-note" role="status" data-testid="drill-guidance">{ self.guidance(lang) }</p>
+                        }
+                    </div>
+                    <div id={HINTS} class="d-notes" role="status" data-testid="drill-notes">
                         { hints.collect::<Vec<_>>() }
                     </div>
                     { monitor.dashboard() }
@@ -162,7 +170,7 @@ impl Play {
         }
     }
 
-    fn orders(&self, orders: Vec<Order>, lang: Lang, link: &Link<Msg>) -> Html {
+    fn orders(&self, orders: &[Order], lang: Lang, link: &Link<Msg>) -> Html {
         let order_button = |order: Order| {
             let label = format!("{} · {}", text::order(lang, &order), text::seconds(lang, order.verb.takes_s()));
             let disabled = self.shift.journal().iter().any(|it| it.order == order && it.progress == Progress::Pending);
@@ -170,7 +178,7 @@ impl Play {
             Button { title: text::order_description(lang, &order), disabled, ..button(&test_id, "", &label) }
                 .html(link, Msg::Play(PlayMsg::Give(order)))
         };
-        row("d-buttons", orders.into_iter().map(order_button).collect())
+        row("d-buttons", orders.iter().cloned().map(order_button).collect())
     }
 
     fn hint_button(&self, lang: Lang, link: &Link<Msg>) -> Html {
@@ -188,9 +196,14 @@ impl Play {
                 text::labelled(lang, &text::order(lang, &entry.order), &progress),
             )
         });
+        let orders = shift.service_orders();
         let content = vec![
             paragraph("", w.stop_explain),
-            section("drill-service", w.service_actions, vec![self.orders(shift.service_orders(), lang, link)]),
+            section(
+                "drill-service",
+                w.service_actions,
+                vec![self.orders(&orders, lang, link), explanations(&[], &orders, lang)],
+            ),
             section("drill-journal", w.your_actions, vec![lines(journal.collect(), w.no_actions)]),
         ];
         let send = |test_id, class, label, msg| button(test_id, class, label).html(link, Msg::Play(msg));
@@ -200,6 +213,7 @@ impl Play {
             send("drill-pause", "", if is_running { w.pause } else { w.resume }, PlayMsg::ToggleClock),
             send("drill-skip", "", w.skip, PlayMsg::Skip),
             self.hint_button(lang, link),
+            button("drill-to-actions", "d-to-actions", w.actions).html(link, Msg::ShowPanel),
             send(
                 "drill-diagnose",
                 if is_resolved { "primary d-next" } else { "d-next" },
