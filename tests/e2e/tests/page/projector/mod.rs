@@ -18,11 +18,19 @@ fn walk_the_course(size: Size) {
     let mut problems = Vec::new();
     for name in lessons(&lab) {
         for lang in ["en", "zh"] {
-            lab.visit(&format!("?lang={lang}&lesson={name}&hall=walk"));
-            lab.css(".hall[data-step^='1/']").wait();
-            lab.browser.eval(WALK);
+            let open = |step: u64| {
+                lab.visit(&format!("?lang={lang}&lesson={name}&step={step}&hall=walk"));
+                lab.css(&format!(".hall[data-step^='{step}/']")).wait();
+                lab.browser.eval(WALK);
+            };
+            open(1);
             for step in 1.. {
-                let result = lab.browser.eval_async(&format!("return await checkStep({step})"));
+                let check = || lab.browser.eval_async(&format!("return await checkStep({step})"));
+                let mut result = check();
+                if result.is_null() {
+                    open(step);
+                    result = check();
+                }
                 let found = result[1].as_str().expect("the step was checked");
                 problems.extend((!found.is_empty()).then(|| format!("{name}, {lang}, step {step}: {found}")));
                 if result[0] == step {

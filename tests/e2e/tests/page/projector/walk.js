@@ -61,13 +61,15 @@ async function settledProblems() {
 }
 
 // Checks a step before and after its answer. Returns the number of steps, and the problems.
+// Returns null if the clicker skips the step, because it is optional or unlisted.
 window.checkStep = async (step) => {
   // The first click may only start playing towards the step.
-  while (position()[0] < step) {
+  for (let clicks = 0; clicks < 5 && position()[0] < step; clicks++) {
     click();
-    await frame();
+    await until(() => true);
   }
   await until(() => true);
+  if (position()[0] !== step) return null;
   const found = await settledProblems();
   if (get("question")) {
     click();
