@@ -129,7 +129,7 @@ impl TimelineMark {
     }
 }
 
-/// Adds the mark at which a preloaded cache expires all at once, if the run has got there with its cache nodes untouched.
+/// Adds the mark at which a preloaded cache expires all at once, if the run got there without a fault of the cache.
 ///
 /// An entry expires without an event, so the time comes from the TTL.
 #[doc(hidden)]
