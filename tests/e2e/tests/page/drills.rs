@@ -47,7 +47,11 @@ fn play(lab: &Lab, student: &str, is_well: bool) -> (u32, String) {
     let choose = |name: &str, right: &Value| {
         let right = format!("[data-testid='drill-{name}-{}']", text(right));
         let wrong = format!("button[data-testid^='drill-{name}-']:not({right})");
-        lab.css(if is_well { &right } else { &wrong }).wait().click();
+        let answer = if is_well { &right } else { &wrong };
+        lab.css(answer).wait();
+        // WebDriver doesn't scroll to a button that is behind a phone's fixed footer.
+        lab.browser.eval(&format!("document.querySelector({answer:?}).scrollIntoView({{block: 'center'}})"));
+        lab.css(answer).click();
     };
     choose("place", &answer["places"][0]);
     choose("cause", &answer["kind"]);
