@@ -109,6 +109,12 @@ pub fn unreachable(lang: Lang) -> &'static str {
     words!(lang, "no client can reach it", "客户端都连不上它")
 }
 
+/// Returns the line of a master with a gray failure.
+#[doc(hidden)]
+pub fn gray_master(lang: Lang) -> &'static str {
+    words!(lang, "runs, but requests fail", "仍在运行，但请求失败")
+}
+
 /// Returns the text of a master that is cut off from the standbys that have to confirm its writes.
 #[doc(hidden)]
 pub fn cannot_confirm(lang: Lang) -> &'static str {

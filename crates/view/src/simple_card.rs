@@ -3,13 +3,13 @@
 use ha_lab_engine::explain::Quorum;
 use ha_lab_engine::player::Player;
 use ha_lab_sim::{Event, MachineId, World};
-use ha_lab_systems::ha::Ha;
 use ha_lab_systems::ha::config::ReplicationMode;
 use ha_lab_systems::ha::inspect::{Role, current_master};
 use ha_lab_systems::ha::message::Refusal;
 use ha_lab_systems::ha::note::Note;
 use ha_lab_systems::ha::pool::inspect::BackendStatus;
 use ha_lab_systems::ha::shape::Decider;
+use ha_lab_systems::ha::{Ha, Node};
 use ha_lab_text::{Lang, MemberActivity, Names, NodeActivity, gist, program};
 
 use super::lease::Lease;
@@ -75,11 +75,14 @@ impl SimpleCard {
             && current_master(player.world()) != Some(node.machine)
             && player.metrics_recorder().split_brain_now().is_none();
         let is_cut = node.role == Some(Role::Master) && Cuts::of(player.world()) != Cuts::default();
+        let is_gray_master = matches!(node.doing, NodeActivity::Master { .. })
+            && player.world().machine(node.machine).process().is_some_and(Node::is_gray);
         let line = match (ballots, vote_of(player, node.machine)) {
             (Some(Ballots { votes, voters, .. }), _) if has_won => gist::elected(lang, votes, voters),
             (None, Some((candidate, is_granted, term))) => gist::voted(lang, candidate, is_granted, term, names),
             _ if is_replaced => gist::replaced_in(lang, node.doing, names),
             _ if let Some(line) = is_cut.then(|| isolation(player.world(), node, lang)).flatten() => line.to_owned(),
+            _ if is_gray_master => gist::gray_master(lang).to_owned(),
             _ if node.log.strays > 0 && node.role == Some(Role::Rejoining) => gist::diverged(lang).to_owned(),
             _ if let Some(line) = special_role(player.world(), node, lang) => line.to_owned(),
             _ => match Lease::of(player.world(), node) {
@@ -264,6 +267,12 @@ mod tests {
             let names = Names::of(player.world().config());
             assert_eq!(SimpleCard::of(&player, &nodes(&player)[0], Lang::En, &names).line, line);
         }
+    }
+
+    #[test]
+    fn a_master_with_a_gray_failure_does_not_claim_to_accept_writes() {
+        let cards = cards("gray-failure");
+        assert_eq!([&cards[0].line, &cards[cards.len() - 3].line], ["accepts writes", "runs, but requests fail"]);
     }
 
     #[test]
