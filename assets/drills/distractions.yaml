@@ -1,6 +1,6 @@
 # Harmless things that happen shortly before the fault: one at level 2, and two at level 3.
 - changes:
-    - 0s: {machine: $bystander, en: Deployed version 2.4.1, zh: 发布 2.4.1 版}
+    - 0s: {machine: $bystander, en: Deployed a new version, zh: 发布新版本}
   events:
     - -3s: drain $bystander
     - -2s: stop $bystander

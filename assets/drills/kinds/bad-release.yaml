@@ -6,7 +6,7 @@ title:
 levels: [1, 2]
 systems: [shop, two-zones]
 changes:
-  - 0s: {machine: $app, en: Deployed version 2.4.2, zh: 发布 2.4.2 版}
+  - 0s: {machine: $app, en: Deployed a new version, zh: 发布新版本}
 events:
   - -3s: drain $app
   - -2s: stop $app
@@ -25,8 +25,8 @@ hints:
   - en: Drain $app, and roll it back. A restart would start the same version again.
     zh: 先摘除 $app，再回滚。重启只会再次启动同一个版本。
 story:
-  en: Version 2.4.2 was deployed to $app, and failed every request. It passed the health checks, and a restart couldn't help.
-  zh: "$app 上发布的 2.4.2 版让所有请求都失败。它能通过健康检查，重启也无济于事。"
+  en: A new version was deployed to $app, and failed every request. It passed the health checks, and a restart couldn't help.
+  zh: "$app 上发布的新版本让所有请求都失败。它能通过健康检查，重启也无济于事。"
 evidence:
   en: Only $app returned errors, and they began seconds after its deployment.
   zh: 只有 $app 返回错误，而且错误在它发布后几秒就出现了。
