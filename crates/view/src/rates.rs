@@ -46,9 +46,12 @@ pub(crate) fn calls(player: &Player, sent: Count) -> u64 {
     let gets_all = calls > 0 && 25 * calls.abs_diff(attempts) <= attempts;
     let expected = gets_all.then(|| with_retries(player).or_else(|| load(player))).flatten();
     // Just after a change of the load, the measured rate is still the old one.
-    expected
-        .filter(|expected| (rate as f64 - expected).powi(2) <= 16.0 * expected)
-        .map_or(rate, |expected| expected.round() as u64)
+    expected.filter(|expected| is_near(rate, *expected)).map_or(rate, |expected| expected.round() as u64)
+}
+
+/// Whether a measured rate is within four standard deviations of one second of random arrivals.
+fn is_near(rate: u64, expected: f64) -> bool {
+    (rate as f64 - expected).powi(2) <= 16.0 * expected
 }
 
 /// Returns the sums of `part` and `whole` over the latest seconds with a steady `part`, if the last one had any.
@@ -128,11 +131,13 @@ pub fn labels(player: &Player, lang: Lang) -> Vec<RateLabel> {
         Level::Down => 0.0,
     };
     let fallbacks = crate::fallback_share(player).map(Share::fraction).map(|share| share * served);
+    // Just after a change of the load, the status still describes the old one.
+    let is_measured = is_near(steady(player, &|counts| (counts.requests(), 0)).0, sent) || status.level != Level::Up;
     let label = |series, rate, text| RateLabel { series, rate, text };
     let retries = with_retries(player).map(|rate| label(Series::Retries, rate, say::with_retries(lang, rate)));
     let sent = label(Series::Sent, sent, say::sent(lang, sent));
     let served = label(Series::Served, served, say::served(lang, served, fallbacks.filter(|rate| *rate > 0.0)));
-    retries.into_iter().chain([sent, served]).collect()
+    retries.into_iter().chain([sent]).chain(is_measured.then_some(served)).collect()
 }
 
 #[cfg(test)]
@@ -158,6 +163,14 @@ mod tests {
                 assert_eq!(calls(&player, &|counts| counts.calls_to(balancers).sent), load, "{name} at {second} s");
             }
         }
+    }
+
+    #[test]
+    fn a_new_load_is_not_called_served_before_it_has_arrived() {
+        let mut player = at("traffic-spike", 0);
+        player.seek(SimTime::from_us(10_010_000));
+        let texts: Vec<_> = labels(&player, Lang::En).into_iter().map(|label| label.text).collect();
+        assert_eq!(texts, ["150/s sent by users"]);
     }
 
     #[test]
