@@ -45,12 +45,6 @@ pub fn warning(lang: Lang, kind: &WarningKind) -> String {
             "客户端不在任何可用区中，就像互联网上的用户一样，到各可用区的距离相同。要把客户端放进某个可用区，\
              请列出各可用区的机器，例如“east: [A, clients1]”。"
         ),
-        WarningKind::AlwaysUnclean => say!(
-            lang,
-            "With “acks: 1”, the lab has no ISR and always allows an unclean election, although this line forbids it. With \
-             “acks: all”, the line takes effect.",
-            "“acks: 1”时本实验室不维护 ISR，总是允许 unclean 选举，这一行不会生效。“acks: all”时它才生效。"
-        ),
         WarningKind::FirstHolder { role, machine } => say!(
             lang,
             "“{role}” is read as {machine}, which has that role at the start, so that the fault ends on the same machine. It hits \

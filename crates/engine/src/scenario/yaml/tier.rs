@@ -13,8 +13,7 @@ use super::router::READ_REPLICAS;
 use super::schema::names_in;
 use super::units::{Unit, field_of};
 use super::values::{field_named, keys_of};
-use super::warning::WarningKind;
-use crate::scenario::products::{Product, Setting, product, products};
+use crate::scenario::products::{Product, product, products};
 use crate::scenario::systems::NodeOption;
 use crate::scenario::{Target, range_of};
 
@@ -249,13 +248,6 @@ impl Compiler {
             }
         }
         for (index, entry) in settings.iter().enumerate() {
-            let is_unclean = |setting: &Setting| setting.name == "unclean.leader.election.enable";
-            if product.setting(&entry.key).is_some_and(is_unclean)
-                && entry.value.flag() == Some(false)
-                && product.read(&self.document).iter().any(|reading| is_unclean(reading.setting) && !reading.is_active)
-            {
-                self.warn(entry.line, WarningKind::AlwaysUnclean);
-            }
             if let Some(first) =
                 settings[..index].iter().find(|first| product.setting(&first.key) == product.setting(&entry.key))
             {

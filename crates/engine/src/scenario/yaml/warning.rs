@@ -21,8 +21,6 @@ pub enum WarningKind {
     PartitionLeader,
     /// The client groups are in no zone, because not every zone would get as many as the others.
     ClientsOutsideZones,
-    /// `unclean.leader.election.enable: false` has no effect with `acks: 1`.
-    AlwaysUnclean,
     /// A role with `for` is the machine that has it at the start.
     FirstHolder {
         /// The role, as it was typed.
