@@ -441,7 +441,7 @@ fn with_plural_clients(text: String) -> String {
     const SUBJECT: &str = "Clients ";
     const REGULAR: [&str; 9] =
         ["sends", "receives", "issues", "stops", "resumes", "loses", "freezes", "believes", "rejects"];
-    let Some(start) = text.find(SUBJECT).filter(|start| !text[..*start].ends_with("write from ")) else { return text };
+    let Some(start) = text.find(SUBJECT).filter(|start| !text[..*start].ends_with(" from ")) else { return text };
     let rest = &text[start + SUBJECT.len()..];
     let rest = rest.strip_prefix("now ").or_else(|| rest.strip_prefix("still ")).unwrap_or(rest);
     let (at, verb) = (text.len() - rest.len(), rest.split(' ').next().unwrap_or_default());

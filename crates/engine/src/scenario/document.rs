@@ -68,7 +68,7 @@ pub struct Scenario {
     pub objective: Objective,
     /// Playback settings.
     pub view: View,
-    /// The product that the scenario models, such as `patroni`. Texts use its vocabulary. Only `nginx` changes the run.
+    /// The product that the scenario models, such as `patroni`. Its vocabulary and its own rules apply.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub product: Option<String>,
     /// Words to use in place of the lab's terms, such as "primary" for `master`. They override those of the product.

@@ -58,8 +58,12 @@ fn schema() -> Value {
             subschema[keyword] = json!(length.max);
         }
     }
-    let pointers =
-        [("node", limits::SEATS), ("proxy", limits::PROXIES), ("site", limits::SITES), ("balancer", limits::BALANCERS)];
+    let pointers = [
+        ("node", limits::SEATS),
+        ("proxy", limits::PROXIES),
+        ("site", limits::SITES),
+        ("balancer", limits::LOAD_BALANCERS),
+    ];
     for (subschema, count) in pointers {
         let pointer = one_step(&schema, "/$defs/Target", subschema).pop().unwrap();
         let subschema = schema.pointer_mut(&pointer).unwrap();

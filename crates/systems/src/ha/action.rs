@@ -161,7 +161,7 @@ pub enum Action {
         /// The target data node.
         on: Target,
     },
-    /// A release that fails every request is deployed to all data nodes.
+    /// A release that fails every request is deployed to all app servers, or without them to all data nodes.
     BadRelease,
     /// The bad release is rolled back everywhere.
     RollBack,
@@ -213,12 +213,12 @@ pub enum Action {
         /// The shard's index, from 0.
         shard: u8,
     },
-    /// A server is added to the ensemble of an etcd-like manager: a spare one, or one that was removed.
+    /// A server is added to the ensemble of a manager: a spare one, or one that was removed.
     AddMember {
         /// The server to add.
         on: Target,
     },
-    /// A server is removed from the ensemble of an etcd-like manager.
+    /// A server is removed from the ensemble of a manager.
     RemoveMember {
         /// The server to remove.
         on: Target,

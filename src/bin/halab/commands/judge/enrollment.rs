@@ -103,7 +103,7 @@ impl Enrollment {
             match authors.iter_mut().find(|author| author.student == student) {
                 Some(author) => author.solutions.push(index),
                 None => {
-                    authors.push(Author { student, account: folder.map(|it| names::read(it)), solutions: vec![index] })
+                    authors.push(Author { student, account: folder.map(|it| names::read(it)), solutions: vec![index] });
                 }
             }
         }
