@@ -26,6 +26,17 @@ fn send(page: &mut Headless, msg: DraftMsg) {
 }
 
 #[test]
+fn a_preview_leads_back_to_the_editor() {
+    let mut page = open(&lesson(&json!([{ "moment": { "scenario": "crash", "at": "9s" } }])));
+    assert!(!page.has("preview-back"));
+    send(&mut page, DraftMsg::EditCurrent);
+    page.click("maker-try");
+    assert!(!page.has("maker-try"));
+    page.click("preview-back");
+    assert!(page.has("maker-try"));
+}
+
+#[test]
 fn a_text_only_step_from_a_link_is_inert_and_does_not_interrupt_the_run() {
     let text = "- <img src=x>\n  3. [x](javascript:f)\n| <script> | b |";
     let mut page = open(&lesson(&json!([

@@ -189,7 +189,7 @@ impl Editor {
                 if !has_challenge || self.validate() {
                     let (lesson, step) = (self.draft.finished(), self.draft.open.unwrap_or_default());
                     effects.push(Effect::CloseDialog);
-                    player.open(lab, lesson, None, step);
+                    player.preview(lab, lesson, step);
                 }
             }
             DraftMsg::Save if self.validate() => {

@@ -55,6 +55,8 @@ pub struct LessonPlayer {
     course: CourseProgress,
     /// Whether the teachers' controls are shown.
     is_teaching: bool,
+    /// Whether the lesson is the editor's draft.
+    is_preview: bool,
     /// Whether questions are answered by a show of hands, even without a presenter window.
     is_polling: bool,
     program: Option<program::Program>,

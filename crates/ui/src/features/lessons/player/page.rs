@@ -121,11 +121,15 @@ pub fn view(
 
 fn head(state: &LessonPlayer, lab: &Lab, playback: &Playback, link: &Link<Msg>) -> Html {
     let w = lab.lang().lesson();
+    let (test_id, text, dialog) = if state.is_preview {
+        ("preview-back", w.back_to_editor, Dialog::LessonEditor)
+    } else {
+        ("course-open", w.to_course, Dialog::Course)
+    };
     html! {
         <header class="head">
             { header::brand(lab.lang()) }
-            { Button { test_id: "course-open".into(), text: w.to_course, ..Button::default() }
-                .html(&link.effects, Effect::Open(Dialog::Course)) }
+            { Button { test_id: test_id.into(), text, ..Button::default() }.html(&link.effects, Effect::Open(dialog)) }
             <h1>{ card::title(lab, playback).to_owned() }</h1>
             if !lab.is_embedded() && !state.is_package {
                 { Button { test_id: "teach".into(), class: "text quiet l-teach", text: w.for_teachers, pressed: Some(state.is_teaching),

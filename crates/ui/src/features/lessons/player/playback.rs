@@ -100,6 +100,7 @@ impl LessonPlayer {
         let Some(playback) = Playback::new(lesson, name) else { return self.notify(lab.lang().lesson().empty) };
         // The previous lesson's program must not run in this one.
         self.program = None;
+        self.is_preview = false;
         self.changes.push(Change::Opened);
         if self.playback.is_none() {
             lab.begin_lesson();
@@ -108,6 +109,12 @@ impl LessonPlayer {
         self.go_to(lab, Move::Show(step.min(steps - 1)));
         self.store_lesson();
         self.changes.push(Change::Replaced);
+    }
+
+    /// Opens the editor's draft, with a button that leads back to the editor.
+    pub fn preview(&mut self, lab: &mut Lab, draft: Lesson, step: usize) {
+        self.open(lab, draft, None, step);
+        self.is_preview = true;
     }
 
     /// Returns the step of the challenge that a lesson is to open at, once.
