@@ -80,6 +80,15 @@ fn the_copy_of_the_page_is_updated_only_where_it_differs() {
 }
 
 #[test]
+fn a_published_site_is_copied_without_its_manual() {
+    let root = book("book-site");
+    fs::create_dir(root.join("page/manual")).unwrap();
+    fs::write(root.join("page/index.html"), "<html data-manual>").unwrap();
+    assert!(preprocess(&root, "").status.success());
+    assert_eq!(fs::read_to_string(root.join("text/ha-lab-app/index.html")).unwrap(), "<html>");
+}
+
+#[test]
 fn a_block_gets_a_poster_of_its_start_in_the_language_of_the_page() {
     let root = book("book-posters");
     let html = |prose: &str, options: &str| {

@@ -23,14 +23,15 @@ type Files = BTreeMap<OsString, Vec<u8>>;
 pub fn update(folder: &Path, page: Option<&Path>) -> Result<(), Error> {
     let name = |path: &Path| path.display().to_string();
     let wanted = match page {
-        Some(page) => read(page).map_err(|error| Error::File(name(page), error))?,
+        Some(page) => without_manual(page).map_err(|error| Error::File(name(page), error))?,
         None => embedded().map_err(|error| Error::File("the embedded page".to_owned(), error))?,
     };
     if !wanted.contains_key(&OsString::from(SCRIPT)) {
         return Err(Error::Book(match page {
             Some(page) => format!("{} is not a built page: it has no {SCRIPT}.", name(page)),
             None => "this halab has no embedded page, because it was compiled from a checkout. \
-                Run './dev build' there, and add '--page CHECKOUT/dist' to the command in book.toml."
+                Run './dev build' there, and add '--page CHECKOUT/dist' to the command in book.toml. \
+                The folder of a published lab works too."
                 .to_owned(),
         }));
     }
@@ -45,8 +46,19 @@ fn embedded() -> io::Result<Files> {
     Ok(files)
 }
 
+/// Reads the files of a folder, without its subfolders.
 fn read(folder: &Path) -> io::Result<Files> {
-    folder.read_dir()?.map(|entry| entry.and_then(|entry| Ok((entry.file_name(), fs::read(entry.path())?)))).collect()
+    let files = folder.read_dir()?.filter(|entry| !entry.as_ref().is_ok_and(|entry| entry.path().is_dir()));
+    files.map(|entry| entry.and_then(|entry| Ok((entry.file_name(), fs::read(entry.path())?)))).collect()
+}
+
+/// Reads a built page. A published site's manual isn't copied, so the page must not link to it.
+fn without_manual(page: &Path) -> io::Result<Files> {
+    let mut files = read(page)?;
+    if let Some(index) = files.get_mut(&OsString::from("index.html")) {
+        *index = String::from_utf8_lossy(index).replacen("<html data-manual", "<html", 1).into_bytes();
+    }
+    Ok(files)
 }
 
 /// Writes only what differs, because `mdbook serve` builds again whenever a source file changes.
