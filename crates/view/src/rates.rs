@@ -78,7 +78,10 @@ pub(crate) fn retries(player: &Player) -> Option<f64> {
     let config = player.world().config();
     let retries =
         |counts: &TierCounts| counts.calls_from(&config.layout.clients).sent.saturating_sub(counts.requests());
-    of_requests(player, &retries).filter(|rate| config.clients.attempts > 1 && Some(20.0 * rate) >= load(player))
+    let load = load(player)?;
+    // Retries belong to earlier requests, so a second with few new ones would overstate their share.
+    let rate = of_requests(player, &retries)?.min(load * (f64::from(config.clients.attempts) - 1.0));
+    (config.clients.attempts > 1 && 20.0 * rate >= load).then_some(rate)
 }
 
 /// Returns the rate of the clients' requests with their retries, if they retry.
@@ -171,6 +174,12 @@ mod tests {
         player.seek(SimTime::from_us(10_010_000));
         let texts: Vec<_> = labels(&player, Lang::En).into_iter().map(|label| label.text).collect();
         assert_eq!(texts, ["150/s sent by users"]);
+    }
+
+    #[test]
+    fn one_retry_at_most_doubles_the_load() {
+        let rate = with_retries(&at("two-zones", 18)).unwrap();
+        assert!((70.0..=80.0).contains(&rate), "{rate}");
     }
 
     #[test]
