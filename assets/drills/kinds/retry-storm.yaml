@@ -27,6 +27,6 @@ defect:
   en: Clients tried each request four times, without a retry budget.
   zh: 客户端每个请求最多尝试四次，而且没有重试预算。
 evidence:
-  en: The clients' new requests were back to normal, but they sent about three retries for each.
-  zh: 客户端的新请求早已恢复正常，但每个请求都带来约三次重试。
+  en: The clients' new requests were back to normal, but their retries kept the load high.
+  zh: 客户端的新请求早已恢复正常，但重试让负载居高不下。
 chapter: overload

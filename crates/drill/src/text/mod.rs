@@ -280,8 +280,8 @@ pub fn scoring(lang: Lang) -> String {
     let (weight, reaction_s) = (crate::LOST_WRITE_WEIGHT, crate::debrief::REACTION_S);
     say!(
         lang,
-        "The reference response begins {reaction_s} s after the alert. Avoiding as much harm as it does earns all \
-         points for the response, and avoiding half as much earns an eighth of them. A lost write counts as {weight} \
+        "The reference response begins {reaction_s} s after the alert. Match it to get all points for the \
+         response. Points fall steeply: half of its benefit gets an eighth. A lost write counts as {weight} \
          failed requests.",
         "参考处置在告警后 {reaction_s} 秒开始。你避免的损失与它相同，处置得满分；只有它的一半，得八分之一。\
          丢失一次写入按 {weight} 个失败请求计算。"

@@ -49,6 +49,7 @@ texts! {
     explain: "What do these mean?", "这些是什么意思？";
     resolved: "The alert is resolved. Now name the cause.", "告警已恢复，接下来定位原因。";
     time_is_up: "The time is up.", "时间到了。";
+    all_requests: "Requests + retries", "请求与重试";
     dashboard: "Dashboard of the service", "服务监控面板";
     select_machine: "What monitoring reports. Select a machine to look inside.", "以下是监控上报的状态。选择一台机器查看详情。";
     log: "Log, newest first", "日志（最新的在前）";

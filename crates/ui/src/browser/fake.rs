@@ -77,6 +77,8 @@ pub fn root() -> Root {
 
 #[allow(clippy::unused_self, clippy::unnecessary_wraps, reason = "the signatures are those of `Element`")]
 impl Root {
+    pub fn set_scroll_top(&self, _: i32) {}
+
     pub fn get_attribute(&self, name: &str) -> Option<String> {
         WINDOW.with_borrow(|window| window.attributes.get(name).cloned())
     }

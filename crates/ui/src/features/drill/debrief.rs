@@ -99,8 +99,10 @@ fn score(debrief: &Debrief, lang: Lang) -> Html {
 fn story(Debrief { drill, attempt, player, .. }: &Debrief, lang: Lang) -> Html {
     let w = text::page(lang);
     let answer = |cause: &str, place: &str| format!("{cause} ({})", text::place(lang, &player.monitoring, place));
+    // Several places can be right.
+    let named = attempt.diagnosis.as_ref().map(|it| &it.place).filter(|place| drill.places.contains(place));
     let mut content = vec![
-        paragraph("d-cause", &answer(text::localized(lang, &drill.cause.text), &drill.places[0])),
+        paragraph("d-cause", &answer(text::localized(lang, &drill.cause.text), named.unwrap_or(&drill.places[0]))),
         paragraph("", text::localized(lang, &drill.story)),
     ];
     content.extend(

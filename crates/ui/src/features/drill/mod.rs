@@ -128,7 +128,11 @@ impl Feature for OnCall {
                 store(&play.shift.attempt());
             }
             (Msg::Finish, Screen::Playing(_)) => self.finish(),
-            (Msg::Replay(beside), Screen::Debrief(debrief, _)) => return vec![debrief::replay(debrief, beside)],
+            (Msg::Replay(beside), Screen::Debrief(debrief, _)) => {
+                // On a phone, the lab would open as far down as the debrief was scrolled.
+                browser::root().set_scroll_top(0);
+                return vec![debrief::replay(debrief, beside)];
+            }
             (Msg::Play(_) | Msg::Finish | Msg::Replay(_), _) => {}
         }
         Vec::new()

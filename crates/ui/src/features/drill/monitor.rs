@@ -55,7 +55,9 @@ impl Monitor<'_> {
         let now_s = self.monitoring.now_s();
         let seconds = now_s.saturating_sub(HISTORY_S).max(FIRST_S)..=now_s;
         let chart = |metric: &Metric| {
-            chart::view(self.lang, text::metric(self.lang, *metric), series, *metric, seconds.clone(), self.alert_s)
+            let has_retries = *metric == Metric::Requests && metrics == Metric::DASHBOARD;
+            let title = if has_retries { text::page(self.lang).all_requests } else { text::metric(self.lang, *metric) };
+            chart::view(self.lang, title, series, *metric, seconds.clone(), self.alert_s)
         };
         row("d-charts", metrics.iter().map(chart).collect())
     }
