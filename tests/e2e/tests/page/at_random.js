@@ -95,8 +95,8 @@
           found.push(`“${text.data.trim().slice(0, 40)}” is cut off by ${name(box)}`);
           break;
         }
-        // The rest can be reached by scrolling.
-        if (/auto|scroll/.test(style.overflow)) break;
+        // The rest can be reached by scrolling, and ancestors don't clip a fixed box.
+        if (/auto|scroll/.test(style.overflow) || style.position === 'fixed') break;
       }
     }
     // Find overlapping axis labels. Line height varies by font, so assume that digits
