@@ -85,8 +85,8 @@ mod tests {
     fn visit(part: &str, fields: &[options::Field], found: &mut impl FnMut(&str, &options::Field)) {
         for field in fields {
             match field.holds {
-                // The schedule form has its own labels for actions.
-                FieldType::Part(_) if ["scheduled[]", "recurring[]"].contains(&field.name) => {}
+                // The schedule form has its own labels for actions, and no form edits captions.
+                FieldType::Part(_) if ["scheduled[]", "recurring[]", "captions[]"].contains(&field.name) => {}
                 FieldType::Part(inner) => visit(field.name.trim_end_matches("[]"), inner, found),
                 FieldType::Number { .. } | FieldType::Flag => found(part, field),
                 FieldType::Length(_) => {}
