@@ -144,7 +144,7 @@ pub fn conditional_verdict(lang: Lang, assumed: &[String]) -> String {
 pub fn degrading(lang: Lang, subjects: &[String]) -> String {
     let list = subjects.join(words!(lang, ", ", "、"));
     let text = match subjects {
-        [_] => say!(lang, "Some requests keep failing without {list}.", "{list} 故障后，部分请求会持续失败。"),
+        [_] => say!(lang, "Some requests keep failing after a fault of {list}.", "{list} 故障后，部分请求会持续失败。"),
         _ => say!(
             lang,
             "Some requests keep failing if any one of these is lost: {list}.",

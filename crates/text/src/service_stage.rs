@@ -54,7 +54,7 @@ texts! {
     zone_drained: "drained", "已摘除流量";
     servers: "Servers", "服务器";
     zone_down: "down", "故障";
-    fail: "Fail", "模拟故障";
+    fail: "Kill", "模拟故障";
     restore: "Restore", "恢复";
     link: "link", "链路";
     cut: "cut", "已断开";

@@ -19,7 +19,10 @@ pub fn view(lab: &Lab, effects: &Callback<Effect>) -> Html {
         text!(lab.lang(), hint_add)
     } else if lab.player().scenario().network.geography.is_some() {
         text!(lab.lang(), tagline_service)
-    } else if lab.player().world().config().layout.is_pool() || lab.player().scenario().is_service() {
+    } else if lab.player().world().config().layout.is_pool()
+        || lab.player().scenario().is_service()
+        || lab.player().scenario().product.is_some()
+    {
         text!(lab.lang(), tagline_pool)
     } else {
         text!(lab.lang(), tagline)
