@@ -95,7 +95,9 @@ fn is_ready(lab: &Lab) -> bool {
         return if lab.env().loaded { !lab.is_seeking() } else { browser::root().has_attribute("data-part") };
     }
     let world = lab.player().world();
-    world.events() > 0 && (lab.master().is_some() || !world.config().shape().has_roles())
+    // A link or a lesson step can open paused in the middle of an election.
+    let is_paused = || lab.env().loaded && !lab.pace().playing && !lab.is_seeking();
+    world.events() > 0 && (lab.master().is_some() || is_paused() || !world.config().shape().has_roles())
 }
 
 /// Tells `assets/start.js`, which then fetches the second part of the program, and tests.
