@@ -1,7 +1,8 @@
 //! `./dev bench page`: measures the page's load time, compared with an empty page, and its frame times.
 //!
-//! Usage: `bench EMPTY_FOLDER PAGE_FOLDER [QUERY]`. Frames are timed for the default scenario and the largest stage, or
-//! for the scenario that `QUERY` selects. `bench views` times only the space-time diagram and the studies of 100 runs.
+//! Usage: `bench EMPTY_FOLDER PAGE_FOLDER [QUERY]`. Frames are timed for the default scenario and the largest stage.
+//! With `QUERY`, only the frames of that scenario are timed.
+//! `bench views` times only the space-time diagram and the studies of 100 runs.
 
 use std::path::Path;
 use std::time::{Duration, Instant};
@@ -50,11 +51,14 @@ fn main() {
         [empty, page, queries @ ..] if queries.len() < 2 => (empty, page, queries),
         _ => panic!("usage: bench EMPTY_FOLDER PAGE_FOLDER [QUERY]"),
     };
-    ready(Path::new(empty), Path::new(page));
     if let [query] = queries {
-        frames(query, |_| {});
-        return;
+        // An address can open paused or playing.
+        return frames(query, |lab| {
+            lab.pause();
+            lab.get("play").click();
+        });
     }
+    ready(Path::new(empty), Path::new(page));
     frames("", |_| {});
     frames("", |lab| {
         lab.get("scenario-open").click();
@@ -136,7 +140,7 @@ fn frames(query: &str, prepare: impl Fn(&Lab)) {
     thread::sleep(FRAMES_FOR.saturating_sub(KILL_AFTER));
     let times = lab.browser.eval("return window.frameTimes");
     let mut times: Vec<f64> = times.as_array().into_iter().flatten().filter_map(Value::as_f64).collect();
-    assert!(!times.is_empty(), "the page draws no frames");
+    assert!(times.len() >= 100, "the run isn't playing: {} frames", times.len());
     println!("{:>10} frames", times.len());
     for (name, share, goal) in [("median", 0.5, "the goal is 4"), ("p99", 0.99, "the goal is 8"), ("longest", 1.0, "")]
     {
