@@ -11,6 +11,8 @@
 //! tools for teachers.
 
 mod editor;
+#[cfg(test)]
+mod editor_tests;
 mod homework;
 #[cfg(test)]
 mod page_tests;

@@ -2,8 +2,6 @@
 
 mod form;
 mod handout;
-#[cfg(test)]
-mod page_tests;
 mod send;
 mod solvability;
 mod start_check;

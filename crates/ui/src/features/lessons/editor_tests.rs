@@ -5,7 +5,7 @@ use ha_lab_text::Lang;
 use ha_lab_view::lesson::{ChallengeEdit, Edit, Field};
 use serde_json::{Value, json};
 
-use super::{DraftMsg, Edition, Msg};
+use super::editor::{DraftMsg, Edition, Msg};
 use crate::browser::Storage;
 use crate::features::lessons;
 use crate::features::lessons::player::solved::task_key;
