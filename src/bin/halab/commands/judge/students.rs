@@ -48,7 +48,7 @@ pub fn group(solutions: &[Solution]) -> Vec<Row> {
     group_among(solutions, &(0..solutions.len()).collect::<Vec<_>>())
 }
 
-/// Like [`group`], for the solutions to one of several tasks. Moodle numbers the participants anew for each.
+/// Like [`group`], for the solutions to one of several tasks. Moodle renumbers the participants for each.
 pub fn group_among(solutions: &[Solution], indexes: &[usize]) -> Vec<Row> {
     let class = Class::new(solutions, indexes);
     let mut identities: Vec<(Identity, usize)> = indexes.iter().map(|&index| (class.identity(index), index)).collect();
