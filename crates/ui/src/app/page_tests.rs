@@ -30,13 +30,16 @@ fn killing_a_standby_costs_no_availability() {
 }
 
 #[test]
-fn a_live_region_announces_events() {
-    let mut page = Headless::open("?lang=en");
-    page.click("kill-0");
-    page.wait_until("the live region names the crash", |page| {
+fn a_live_region_announces_events_until_they_are_undone() {
+    let names_the_crash = |page: &Headless| {
         let regions = page.body().all(|it| it.has_class("sr") && it.attribute("aria-live").is_some());
         regions.iter().any(|region| region.text().contains("A crashes"))
-    });
+    };
+    let mut page = Headless::open("?lang=en");
+    page.click("kill-0");
+    page.wait_until("the live region names the crash", names_the_crash);
+    page.click("undo");
+    assert!(!names_the_crash(&page));
 }
 
 #[test]

@@ -40,11 +40,8 @@ impl Feature for Announcer {
 
     fn on_event(&mut self, event: &Event, lab: &mut Lab, _: &Link<Infallible>) -> Vec<Effect> {
         match event {
-            Event::RunReplaced => self.next_event = 0,
-            Event::Seeked => {
-                self.next_event = lab.player().world().events();
-                self.queue.clear();
-            }
+            Event::RunReplaced => self.restart_at(0),
+            Event::Seeked => self.restart_at(lab.player().world().events()),
             Event::Paint => self.collect(lab),
             Event::Tick { at_ms, .. } => {
                 self.collect(lab);
@@ -70,6 +67,13 @@ impl Feature for Announcer {
 }
 
 impl Announcer {
+    /// Drops the sentences about another time or run, and goes on from the event with this index.
+    fn restart_at(&mut self, event: u64) {
+        self.next_event = event;
+        self.queue.clear();
+        self.text.clear();
+    }
+
     /// Queues the sentences for new events, for a service's most important new condition, and for a change in the status.
     fn collect(&mut self, lab: &Lab) {
         let new =
