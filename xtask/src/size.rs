@@ -15,7 +15,7 @@ use crate::{files, page, system, tools};
 const BUDGET: usize = 204_800;
 
 /// The goal for everything that an embedded lab fetches, in compressed bytes. Missing it doesn't fail the build.
-const EMBED_GOAL: usize = 600_000;
+const EMBED_GOAL: usize = 1_230_000;
 
 /// The WebAssembly features that rustc uses. With all features on, wasm-opt would emit code that browsers reject.
 const WASM_FEATURES: [&str; 6] =
