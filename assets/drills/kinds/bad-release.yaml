@@ -23,7 +23,7 @@ hints:
   - en: Most outages follow a change. What changed just before the errors began?
     zh: 多数故障都由变更引起。错误出现之前，刚做过什么变更？
   - en: Drain $app, and roll it back. A restart would start the same version again.
-    zh: 先摘除 $app，再回滚。重启只会再次启动同一个版本。
+    zh: 先排空 $app，再回滚。重启只会再次启动同一个版本。
 story:
   en: A new version was deployed to $app, and failed every request. It passed the health checks, and a restart couldn't help.
   zh: "$app 上发布的新版本让所有请求都失败。它能通过健康检查，重启也无济于事。"

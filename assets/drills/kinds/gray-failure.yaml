@@ -17,7 +17,7 @@ hints:
   - en: A health check can pass while requests fail. Look at each server's errors and recent changes.
     zh: 健康检查通过，不代表请求能成功。看看每台服务器的错误率和最近变更。
   - en: Drain or restart $app.
-    zh: 摘除或重启 $app。
+    zh: 排空或重启 $app。
 story:
   en: The process on $app got into a state in which it failed every request. It still answered health checks, so it kept getting its share of the traffic.
   zh: "$app 上的进程进入异常状态，所有请求都失败。它仍能响应健康检查，所以一直分到流量。"

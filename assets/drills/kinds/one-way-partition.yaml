@@ -17,7 +17,7 @@ hints:
   - en: One app server's calls time out. Do the others have trouble with the same machine?
     zh: 有一台应用服务器的调用超时了。其他服务器调用同一台机器时有问题吗？
   - en: Drain $app. A restart doesn't repair the network.
-    zh: 摘除 $app。重启修不好网络。
+    zh: 排空 $app。重启修不好网络。
 story:
   en: Packets from $primary to $app were lost. Both machines were healthy and passed their checks, but $app got no answer to its queries.
   zh: "$primary 发往 $app 的数据包全部丢失。两台机器都正常，也都通过了检查，但 $app 的查询收不到响应。"

@@ -129,7 +129,7 @@ pub fn unable_among(lang: Lang, error: &ActionError, names: &Names) -> String {
         ActionError::NotBalanced => words!(
             lang,
             "These machines can't be drained, because no running load balancer is in front of them.",
-            "这些机器前面没有正在运行的负载均衡器，无法摘除流量。"
+            "这些机器前面没有正在运行的负载均衡器，无法排空。"
         )
         .into(),
         ActionError::TooManyNodes(max) => {

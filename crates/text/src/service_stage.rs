@@ -51,7 +51,7 @@ texts! {
     idle: "idle", "空闲";
     probes_only: "probes only", "仅探测";
 
-    zone_drained: "drained", "已摘除流量";
+    zone_drained: "drained", "已排空";
     servers: "Servers", "服务器";
     zone_down: "down", "故障";
     fail: "Kill", "模拟故障";

@@ -139,7 +139,7 @@ pub fn status(lang: Lang, machine: &Machine) -> String {
         _ if !is(Metric::Reporting) => say!(lang, "no data", "无数据"),
         _ if !is(Metric::Running) => say!(lang, "process not running", "进程未运行"),
         (Group::Clients, ..) => errors(lang, machine),
-        (_, Some(Check::Drained), _) => say!(lang, "drained", "已摘除"),
+        (_, Some(Check::Drained), _) => say!(lang, "drained", "已排空"),
         (_, Some(Check::Fails), _) => say!(lang, "check fails", "健康检查失败"),
         (_, _, Some((up, all))) => say!(lang, "{up} of {all} backends", "后端 {up}/{all}"),
         (_, Some(Check::Passes), _) => say!(lang, "check passes", "健康检查通过"),
@@ -183,7 +183,7 @@ fn verb(lang: Lang, verb: Verb) -> (&'static str, &'static str) {
             ("重启", "杀掉进程再启动，内存中的数据会丢失。"),
         ),
         Verb::Drain => {
-            (("Drain", "The load balancers send it no new requests."), ("摘除", "负载均衡器不再给它分配新请求。"))
+            (("Drain", "The load balancers send it no new requests."), ("排空", "负载均衡器不再给它分配新请求。"))
         }
         Verb::Undrain => {
             (("Put back", "The load balancers send it requests again."), ("恢复", "负载均衡器重新给它分配请求。"))

@@ -81,7 +81,7 @@ texts! {
     guide_look: "The dashboard shows that some requests fail, but not where. Select the app servers one by one, and compare their errors.",
         "监控面板显示有一部分请求失败，但看不出在哪里。逐个选择应用服务器，比较它们的错误率。";
     guide_act: "This server fails its requests, although its health check passes. You don't need to know why yet. Drain it, so that it gets no more traffic.",
-        "这台服务器的健康检查能通过，请求却都失败了。现在不必弄清原因，先摘除它，让它不再接收流量。";
+        "这台服务器的健康检查能通过，请求却都失败了。现在不必弄清原因，先排空它，让它不再接收流量。";
     guide_wait: "An action takes a few seconds. Watch the errors on the dashboard.", "操作需要几秒钟才生效。留意监控面板上的错误率。";
     guide_cause: "Use the evidence. Did one server fail, or all? Was it busy? Was anything deployed just before?",
         "根据证据判断：出错的是一台服务器还是全部？它忙吗？出错前有没有发布？";
