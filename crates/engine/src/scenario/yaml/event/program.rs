@@ -1,6 +1,7 @@
 //! Events that name a program or a signal: `kill postgres on A`, `stop keepalived on lb-1`, `kill -9 master`.
 //!
 //! Invariant: a program that the machine doesn't run on its own is refused, rather than read as the whole machine.
+//! Stored files use `nginx` and `haproxy` for any machine's program, so those two are always accepted.
 
 use ha_lab_systems::ha::Layout;
 use ha_lab_systems::ha::ingress::Ingress;
@@ -116,15 +117,18 @@ impl Line<'_> {
             }
             is_under_agent = programs.has_agent && machines.iter().any(|machine| programs.is_data(*machine));
         }
-        self.verb.1 = match self.verb.1 {
+        let action = self.verb.1;
+        self.verb.1 = match action {
             "machine_crash" | "process_crash" if is_any => "service_crash",
             "machine_crash" | "process_crash" if program == "patroni" => return Err(Unsupported::AgentCrash.into()),
             "machine_crash" | "process_crash" if is_under_agent => "database_crash",
             "machine_crash" | "process_crash" => "process_crash",
             // A graceful stop would end keepalived too.
-            "stop" if is_any && programs.has_keepalived() => "service_crash",
+            "stop" if is_any && self.peek_names()?.concat().iter().any(|it| programs.keepalived.contains(it)) => {
+                "service_crash"
+            }
             "stop" if is_under_agent && program != "patroni" => return Err(Unsupported::StopUnderAgent.into()),
-            action @ ("stop" | "restart") => action,
+            "stop" | "restart" => action,
             _ => return Err(self.usage()),
         };
         Ok(())

@@ -158,3 +158,13 @@ fn odd_zone_names_are_read_back() {
         assert_round_trip(&scenario);
     }
 }
+
+#[test]
+fn stopping_a_process_is_orderly_unless_its_own_machine_runs_keepalived() {
+    let action = |machine: &str| {
+        let text = format!("database: 3\nload_balancers: {{keepalived: on}}\nevents: [10s: stop process on {machine}]");
+        field(&text, "/faults/scheduled/0/do")
+    };
+    assert_eq!(action("app-1"), json!({"stop": {"on": {"app": 0}}}));
+    assert_eq!(action("lb-1"), json!({"service_crash": {"on": {"load_balancer": 0}}}));
+}
