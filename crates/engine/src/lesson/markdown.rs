@@ -347,7 +347,8 @@ fn add_to_introduction(notes: &mut String, line: &str, starts_paragraph: bool) {
 
 /// Appends a line to a paragraph, without adding a space next to Chinese characters.
 fn append_line(paragraph: &mut String, line: &str) {
-    let is_chinese = |ch: char| !ch.is_ascii();
+    // The CJK blocks start here. English text also has quotation marks, signs and accents beyond ASCII.
+    let is_chinese = |ch: char| ch >= '\u{2e80}';
     let omit_space = paragraph.chars().last().is_none_or(is_chinese) || line.chars().next().is_none_or(is_chinese);
     if !omit_space {
         paragraph.push(' ');
@@ -477,5 +478,18 @@ promote("B")
         assert_eq!(problems.0[0].path, "steps[0].moment.scenario");
         let problems = Lesson::from_prose(&EN.replace("\"at\": \"20s\" }", "\"at\": \"20s\""), ZH).unwrap_err();
         assert_eq!(problems.0[0].path, "steps[1]");
+    }
+
+    #[test]
+    fn a_line_break_is_a_space_except_in_chinese() {
+        for (wrapped, joined) in
+            [("It says\n“up”\n5 ×\n3", "It says “up” 5 × 3"), ("显示\n“正常”，\n然后", "显示“正常”，然后")]
+        {
+            let mut paragraph = String::new();
+            for line in wrapped.lines() {
+                super::append_line(&mut paragraph, line);
+            }
+            assert_eq!(paragraph, joined);
+        }
     }
 }
