@@ -59,8 +59,8 @@ const MIN_REALISTIC_MTTF_US: Micros = 3_600_000_000;
 impl ReliabilityAssumptions {
     /// Returns the default assumptions, used by both the page and the command line. All dependencies can fail.
     pub fn usual(scenario: &Scenario) -> Self {
-        let random = scenario.faults.random.iter().find(|random| matches!(random.on, Class::Data | Class::All));
-        let given = random.map(|random| (random.mttf_us, random.mttr_us));
+        let random = scenario.faults.random.iter().filter(|random| matches!(random.on, Class::Data | Class::All));
+        let given = random.map(|random| (random.mttf_us, random.mttr_us)).reduce(either_fault);
         let (mttf_us, mttr_us) =
             given.filter(|(mttf_us, _)| *mttf_us >= MIN_REALISTIC_MTTF_US).unwrap_or(DEFAULT_MTTF_MTTR_US);
         Self { mttf_us, mttr_us, needed: shape(scenario).needed, all_fail: true, common_cause_ppm: 0 }
@@ -70,6 +70,13 @@ impl ReliabilityAssumptions {
     pub fn rates(&self) -> Rates {
         Rates { mttf_us: self.mttf_us as f64, mttr_us: self.mttr_us as f64 }
     }
+}
+
+/// Returns the MTTF and MTTR of a machine with two kinds of faults. Their rates add up, and weight the repair times.
+fn either_fault((mttf_a, mttr_a): (Micros, Micros), (mttf_b, mttr_b): (Micros, Micros)) -> (Micros, Micros) {
+    let [up_a, down_a, up_b, down_b] = [mttf_a, mttr_a, mttf_b, mttr_b].map(u128::from);
+    let sum = (up_a + up_b).max(1);
+    ((up_a * up_b / sum) as Micros, ((down_a * up_b).saturating_add(down_b * up_a) / sum) as Micros)
 }
 
 /// Returns the mean time to an independent failure of one machine in a group of `nodes`.
@@ -349,7 +356,9 @@ fn leader_at(scenario: &Scenario, at_us: Micros) -> Option<usize> {
 
 #[cfg(test)]
 mod tests {
-    use ha_lab_engine::scenario::{Decision, Fallback, MasterStandby, ReplicationMode, Setup, parse, preset, presets};
+    use ha_lab_engine::scenario::{
+        Decision, Fallback, MasterStandby, RandomFaults, ReplicationMode, Setup, parse, preset, presets,
+    };
 
     use super::super::failover::measure;
     use super::super::years::{DependencyKind, Event, Outage, Study};
@@ -540,5 +549,20 @@ mod tests {
                 assert!(outages.iter().any(|us| *us > 3_000_000), "{name}, seed {seed}: {outages:?}\n{history:#?}");
             }
         }
+    }
+
+    #[test]
+    fn all_random_faults_of_the_nodes_count() {
+        let faults = |mttf: u64, mttr: u64| RandomFaults {
+            on: Class::Data,
+            mttf_us: mttf * HOUR_US,
+            mttr_us: mttr * HOUR_US,
+            ..RandomFaults::default()
+        };
+        let mut scenario = Scenario::default();
+        scenario.faults.random = vec![faults(300, 1), faults(100, 9)];
+        // In 300 hours there are four failures, whose repairs take 28 hours.
+        let assumed = ReliabilityAssumptions::usual(&scenario);
+        assert_eq!((assumed.mttf_us, assumed.mttr_us), (75 * HOUR_US, 7 * HOUR_US));
     }
 }
