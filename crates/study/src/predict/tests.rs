@@ -181,3 +181,15 @@ fn each_move_of_a_virtual_ip_between_servers_is_an_outage() {
     let outage_s = predicted.share.down * 1e6;
     assert!((3.0..3.3).contains(&outage_s), "{outage_s}");
 }
+
+#[test]
+fn keepaliveds_takeover_follows_its_master_down_timer() {
+    let takeover_s = |settings: &str| {
+        let text = format!("database: 3\nload_balancers: {{keepalived: {{{settings}}}}}");
+        entry_takeover_us(&ha_lab_engine::scenario::read(&text).unwrap()) / 1e6
+    };
+    let usual = takeover_s("advert_int: 1s");
+    // In VRRP version 2, the skew doesn't grow with the interval.
+    assert!((takeover_s("advert_int: 11s") - usual - 25.0).abs() < 1e-9);
+    assert!((takeover_s("down_timer_adverts: 5") - usual - 2.0).abs() < 1e-9);
+}

@@ -207,12 +207,12 @@ pub(crate) fn entry_takeover_us(scenario: &Scenario) -> f64 {
     let to_clients = scenario.network.to_clients;
     let noticed_us = match &scenario.ingress {
         None => scenario.clients.timeout_us as f64,
-        // VRRP waits for three advertisements and a skew (RFC 5798), from the last one, which is half an interval old.
+        // The master down timer (RFC 5798) runs from the last advertisement, which is half an interval old.
         Some(Ingress::Keepalived(vrrp)) => {
             let count = scenario.layout().entry_points().len();
             let priorities = ha_lab_systems::sort::distinct((0..count).map(|position| vrrp.priority(position)));
             let backup = priorities[priorities.len().saturating_sub(2)..].first().copied().unwrap_or(0);
-            (2.5 + (256.0 - f64::from(backup)) / 256.0) * vrrp.advert_us as f64
+            (f64::from(vrrp.down_adverts) - 0.5) * vrrp.advert_us as f64 + vrrp.skew_us(backup, vrrp.advert_us) as f64
         }
         Some(Ingress::Dns(dns)) => dns.check.map_or(0.0, detection_us) + dns.ttl_us as f64 / 2.0,
         Some(Ingress::GlobalBalancer(balancer)) => balancer.check.map_or(0.0, detection_us),
