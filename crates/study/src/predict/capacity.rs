@@ -249,7 +249,7 @@ impl<'a> Load<'a> {
 }
 
 /// Returns the number of machines with these workers that a load keeps busy.
-fn busy(per_us: f64, worker: &WorkerConfig) -> f64 {
+pub(super) fn busy(per_us: f64, worker: &WorkerConfig) -> f64 {
     (per_us * worker.service_us as f64 / f64::from(worker.servers.max(1))).max(limited(per_us, worker.rate_limit))
 }
 

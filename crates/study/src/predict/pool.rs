@@ -74,9 +74,7 @@ fn needed(scenario: &Scenario, pool: &Pool) -> u32 {
 fn busy(scenario: &Scenario, pool: &Pool) -> f64 {
     let Some(gap_us) = scenario.clients.mean_gap_us.filter(|gap| *gap > 0) else { return 0.0 };
     let demand_per_us = f64::from(scenario.clients.sites.max(1)) / gap_us as f64;
-    let capacity_per_us =
-        f64::from(pool.worker.servers.max(1)) / pool.worker_with_dependency().service_us.max(1) as f64;
-    demand_per_us / capacity_per_us
+    super::capacity::busy(demand_per_us, &pool.worker_with_dependency())
 }
 
 impl Prediction {

@@ -193,3 +193,11 @@ fn keepaliveds_takeover_follows_its_master_down_timer() {
     assert!((takeover_s("advert_int: 11s") - usual - 25.0).abs() < 1e-9);
     assert!((takeover_s("down_timer_adverts: 5") - usual - 2.0).abs() < 1e-9);
 }
+
+#[test]
+fn a_pool_needs_more_workers_under_a_rate_limit() {
+    let text = "app: {nodes: 4, rate_limit: {per_second: 4}}\nload: 10/s";
+    let scenario = ha_lab_engine::scenario::read(text).unwrap();
+    assert!(matches!(Prediction::of(&scenario, Rates::NEVER).model, Model::KOfN { nodes: 4, needed: 3 }));
+    assert_eq!(crate::projection::shape(&scenario).needed, 3);
+}
