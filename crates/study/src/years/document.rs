@@ -177,7 +177,7 @@ pub(super) fn check(model: &SystemModel) -> Result<(), Problems> {
             problems.push(problem("serving.leader.covered_ppm", &failover.covered_ppm, range));
         }
     }
-    for (index, zone) in model.zones.iter().enumerate().filter(|(_, zone)| !zone.is_valid(nodes)) {
+    for (index, zone) in model.invalid_zones() {
         let expected = format!("one or more of the nodes from 0 to {}, each once", nodes - 1);
         problems.push(problem(&format!("zones[{index}].nodes"), &zone.nodes, Expected::Other(expected)));
     }

@@ -272,6 +272,14 @@ pub enum ModelError {
 }
 
 impl SystemModel {
+    /// Returns the zones whose nodes are invalid, with their indexes. A zone that has a dependency needs no nodes.
+    pub(super) fn invalid_zones(&self) -> impl Iterator<Item = (u8, &Zone)> {
+        (0..=u8::MAX).zip(&self.zones).filter(|(index, zone)| {
+            let is_used = self.supports.iter().any(|dependency| dependency.zones.contains(&Some(*index)));
+            !(zone.is_valid(self.nodes) || zone.nodes.is_empty() && is_used)
+        })
+    }
+
     /// Checks that the model can be simulated.
     pub fn check(&self) -> Result<(), ModelError> {
         if !(1..=NODES).contains(&self.nodes) {
@@ -296,10 +304,7 @@ impl SystemModel {
         if self.other_causes.len() > limits::OTHER_CAUSES {
             return Err(ModelError::OtherCauses);
         }
-        let is_used = |index: u8| self.supports.iter().any(|dependency| dependency.zones.contains(&Some(index)));
-        let is_valid =
-            |(index, zone): (u8, &Zone)| zone.is_valid(self.nodes) || zone.nodes.is_empty() && is_used(index);
-        if self.zones.len() > limits::ZONES || !(0..).zip(&self.zones).all(is_valid) {
+        if self.zones.len() > limits::ZONES || self.invalid_zones().next().is_some() {
             return Err(ModelError::Zones);
         }
         let has_leader = matches!(self.serving, Serving::Leader(_));

@@ -272,3 +272,17 @@ fn invalid_dependencies_are_refused() {
     let message = read_system_model(&invalid).unwrap_err().to_string();
     assert!(message.contains("supports"), "{message}");
 }
+
+#[test]
+fn a_zone_without_nodes_is_read_if_a_dependency_is_in_it() {
+    let read = |zone: &str| {
+        let times = r#""up": {"exponential": {"mean_us": 3.6e12}}, "repair": {"constant": {"us": 3.6e9}}"#;
+        read_system_model(&format!(
+            r#"{{"nodes": 1, "needed": 1, "crews": 1, "serving": "everybody", {times},
+                "zones": [{{"nodes": [], {times}}}],
+                "supports": [{{"what": "cache", "nodes": 1, "needed": 1, "zones": [{zone}], {times}}}]}}"#
+        ))
+    };
+    assert_eq!(read("0").unwrap().zones.len(), 1);
+    assert!(read("null").unwrap_err().to_string().contains("zones[0].nodes"));
+}
