@@ -154,8 +154,8 @@ pub fn unable_among(lang: Lang, error: &ActionError, names: &Names) -> String {
         ActionError::SoAlready => words!(lang, "This action would have no effect.", "此操作不会产生任何效果。").into(),
         ActionError::MembersElect => words!(
             lang,
-            "The members elect their leader. To change it, crash the leader or start a switchover.",
-            "领导者由成员选举产生。要更换领导者，请让它宕机或执行计划切换。"
+            "The members elect their leader. To change it, crash the leader or, in Raft, start a switchover.",
+            "领导者由成员选举产生。要更换领导者，请让它宕机；Raft 也可以执行计划切换。"
         )
         .into(),
         ActionError::ManagerDecides => words!(

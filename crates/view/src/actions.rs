@@ -125,6 +125,8 @@ pub fn on_machine(config: &Config, machine: MachineId, lang: Lang) -> Vec<Action
         (Action::RestoreBackup { .. }, _) if config.nodes.backup.is_none() => false,
         (Action::FireTimer { .. }, _) => kind.has_timeout,
         (Action::DatabaseCrash { .. }, _) if config.agent().is_none() => false,
+        // Sentinels choose the new master themselves.
+        (Action::Switchover { .. }, _) if !config.layout.sentinels.is_empty() => false,
         // An ensemble elects its leader, so the operator can't promote a member.
         (Action::Promote { .. }, _) if config.shape().has_ensemble() => false,
         (Action::ForceNewCluster { .. }, _) if !config.ensemble().is_some_and(EnsembleConfig::is_like_etcd) => false,
