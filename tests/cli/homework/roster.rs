@@ -38,6 +38,7 @@ fn a_roster_is_read_as_teachers_save_it() {
         plain.replace("21007", "=\"0021007\"").into(),
         plain.replace("21007", "2.1E+04").into(),
         "21007 张三\n21008 李四\n21009 王五".into(),
+        format!("{plain}Total students,3\r\nAverage,").into(),
         moodle.into(),
         canvas.into(),
     ]

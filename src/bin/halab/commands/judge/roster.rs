@@ -18,7 +18,23 @@ const MAX_COLUMNS: usize = 256;
 /// The number of rows that are searched for the header.
 const HEADER_ROWS: usize = 30;
 /// What Canvas and the last rows of a sheet have in place of a student.
-const NOT_STUDENTS: [&str; 7] = ["points possible", "student, test", "test student", "total", "合计", "总计", "平均分"];
+const NOT_STUDENTS: [&str; 15] = [
+    "points possible",
+    "student, test",
+    "test student",
+    "total",
+    "totals",
+    "total students",
+    "totalstudents",
+    "average",
+    "count",
+    "合计",
+    "总计",
+    "平均",
+    "平均分",
+    "人数",
+    "总人数",
+];
 const STAFF: [&str; 8] = ["teacher", "non-editing teacher", "instructor", "ta", "observer", "教师", "老师", "助教"];
 
 type Sheet = Vec<Vec<String>>;
