@@ -33,6 +33,8 @@ fn judge_replays_hand_ins_and_flags_an_edited_one() {
     }
     let other = halab(&["judge", "drill", &files[0], "--assignment", "77", "--level", "1"]).stdout;
     assert!(String::from_utf8(other).unwrap().contains("other task"));
+    let challenge = halab(&["judge", "3", &files[0], "--csv"]).stdout;
+    assert!(String::from_utf8(challenge).unwrap().contains("the hand-in of a drill"));
 }
 
 #[test]

@@ -141,6 +141,9 @@ impl<'a> Grader<'a> {
 
     /// Returns a warning unless the work started from this challenge's system and, if it names a task, names this one.
     fn other_task(&self, work: &Work, step: &Step) -> Option<String> {
+        if work.drill.is_some() {
+            return Some(tr!("It is the hand-in of a drill, not of this challenge.", "提交的是值班演练，不是本题。"));
+        }
         let (scenario, own) = (&work.scenario, &step.moment.session.scenario);
         let title = localized(&scenario.title);
         let mut variants = std::iter::once(None).chain((1..=variant_count(self.step)).map(Some));
