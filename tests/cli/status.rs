@@ -94,3 +94,12 @@ fn late_answers_miss_the_availability_objective() {
     assert!(number(&run["run_availability"]) < 0.8 && number(&run["late_requests"]) > 200.0, "{run}");
     assert_eq!(run["objective"]["results"]["availability"], "missed");
 }
+
+#[test]
+fn the_losses_of_the_failovers_add_up_to_the_total() {
+    let report = prints(&["run", "split-brain"]);
+    for part in ["9 acknowledged writes lost", "4 acknowledged writes lost", "9 of these writes", "4 lost"] {
+        assert!(report.contains(part), "{part}: {report}");
+    }
+    assert!(!prints(&["run", "async-loss"]).contains("of these writes"));
+}

@@ -180,6 +180,14 @@ impl Report<'_> {
                 &text,
             )?;
         }
+        let lost_at_failovers: u64 = self.recorder.failovers().iter().map(|failover| failover.lost).sum();
+        if let restored @ 1.. = lost_at_failovers.saturating_sub(self.recorder.lost()) {
+            let text = tr!(
+                "{restored} of these writes, because a later master had them",
+                "其中 {restored} 次写入，因为之后的主节点上还有它们"
+            );
+            row(out, pick("restored", "已找回"), &text)?;
+        }
         for split in self.recorder.split_brains() {
             let (from, until) = (clock(split.from), split.until.map_or(tr!("the end", "运行结束"), clock));
             let ([a, b], shard) = (split.nodes.map(|node| self.name_of(node)), self.shard_suffix(split.shard));
