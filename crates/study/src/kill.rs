@@ -1,6 +1,6 @@
 //! Times a failover the way you would on a real system: kill the master, and wait for a write to succeed.
 //!
-//! Every client group sends a new write every few milliseconds, and nothing else. At a random time the master gets a fault,
+//! Every client group sends a new write and a read every few milliseconds. At a random time the master gets a fault,
 //! `kill -9` by default. The outage is the longest time after that without a successful write. After a crash, that is the
 //! time from the crash to the first success; after an orderly stop, the master may serve a little longer first. Writes that
 //! were sent before the fault don't count, and neither do writes to shards other than [`SHARD`], which the master owned.

@@ -1,5 +1,5 @@
 //! Processes the `data-trunk` elements of `index.html`. The output equals that of `trunk build` except for the hashes
-//! in file names, which `./dev test` checks.
+//! in file names, which `./dev prove trunk` checks.
 
 use std::hash::{DefaultHasher, Hash as _, Hasher as _};
 use std::path::Path;

@@ -76,7 +76,7 @@ fn as_many_requests_fail_for_as_long_as_behind_haproxy_and_nginx() {
         let medians = pairs.map(|(real, simulated)| (median(real), median(simulated)));
         let row = format!("{}, {}, {}: {medians:?}", measured.system, measured.configuration, measured.fault);
         println!("{row}");
-        // The medians of 13 measured runs are themselves uncertain by about 10 %.
+        // The medians of the measured runs are themselves uncertain by about 10 %.
         if medians.iter().any(|(real, simulated)| real.abs_diff(*simulated) * 100 > real * 15) {
             mismatches.push(row);
         }
