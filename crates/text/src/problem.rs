@@ -205,7 +205,7 @@ Rule::NeedsTrafficManager => "ingress 为 dns 或 global_balancer 的系统".int
         }
         Rule::OneTime => "at_us 与 between_us 二者之一".into(),
         Rule::EnoughStandbys { standbys } => {
-            format!("不超过 {standbys}，因为没有更多备节点；或调大 system.master_standby.standbys")
+            format!("不超过 {standbys}，因为没有更多备节点；或调大 system.master_standby.standbys（集群为 copies）")
         }
         Rule::EnoughCandidates { standbys } => {
             format!("不超过 {standbys}：写入只等待可以提升的备节点；或调小 system.master_standby.never_promoted")

@@ -334,9 +334,10 @@ impl fmt::Display for Rule {
                 "a fault that can be taken back, such as slow, cut or gray; what happens once, and orders, stand in \
                  faults.scheduled"
             ),
-            Self::EnoughStandbys { standbys } => {
-                write!(f, "at most {standbys}, for there are no more standbys; or raise system.master_standby.standbys")
-            }
+            Self::EnoughStandbys { standbys } => write!(
+                f,
+                "at most {standbys}, the number of standbys; or raise system.master_standby.standbys, or a cluster's copies"
+            ),
             Self::EnoughCandidates { standbys } => write!(
                 f,
                 "at most {standbys}: a write waits only for standbys that may be promoted; or lower \
