@@ -47,6 +47,15 @@
   };
 
   // mdBook searches when a key is released, but an input method also enters text by a click or a tap.
-  const field = document.querySelector('#mdbook-searchbar');
-  field?.addEventListener('compositionend', () => field.dispatchEvent(new KeyboardEvent('keyup')));
+  const field = /** @type {HTMLInputElement | null} */ (document.querySelector('#mdbook-searchbar'));
+  const search = () => field?.dispatchEvent(new KeyboardEvent('keyup'));
+  field?.addEventListener('compositionend', search);
+
+  // A search from the address may have run before this script loaded, and mdBook skips a query that hasn't changed.
+  if (field?.value) {
+    for (const query of [`${field.value}.`, field.value]) {
+      field.value = query;
+      search();
+    }
+  }
 }
