@@ -40,7 +40,7 @@ texts! {
     queue_full: "queue overflow", "队列溢出";
     read_only: "read-only", "只读模式";
     out_of_rotation: "out of rotation", "已摘除";
-    drained: "drained", "已摘流";
+    drained: "drained", "已排空";
     warming_up: "warming up", "预热中";
     unreachable: "unreachable", "网络不通";
     served: "all succeed", "全部成功";
