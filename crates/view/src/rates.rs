@@ -4,6 +4,8 @@
 //! clients are set to, and other rates are measured shares of it. They agree with the slider, the status and each other.
 
 use ha_lab_engine::player::Player;
+use ha_lab_sim::MachineId;
+use ha_lab_systems::ha::service::Tier;
 use ha_lab_systems::measure::{Calls, Level, Share, TierCounts};
 use ha_lab_text::{Lang, rates as say};
 
@@ -47,6 +49,38 @@ pub(crate) fn calls(player: &Player, sent: Count) -> u64 {
     let expected = gets_all.then(|| with_retries(player).or_else(|| load(player))).flatten();
     // Just after a change of the load, the measured rate is still the old one.
     expected.filter(|expected| is_near(rate, *expected)).map_or(rate, |expected| expected.round() as u64)
+}
+
+/// Returns the rate of the calls to each machine of a tier: its share of the tier's rate in the last two seconds. The rates add up
+/// to the tier's. Separate means wouldn't, because each would notice a shift of the traffic at another time.
+pub(crate) fn by_machine(player: &Player, tier: Tier) -> Vec<(MachineId, u64)> {
+    let Some(tiers) = player.metrics_recorder().tiers() else { return Vec::new() };
+    let machines = player.world().config().layout.machines_of(tier);
+    if machines.is_empty() {
+        return Vec::new();
+    }
+    let (last, recent) = (tiers.last_second(player.now()), tiers.recent(player.now()));
+    let is_quiet = last.calls_to(&machines).sent == 0;
+    // A machine whose calls have just stopped is shown as idle or down, so the others have its share.
+    let weight = |machine: &MachineId| {
+        if is_quiet || last.calls_to(&[*machine]).sent > 0 { recent.calls_to(&[*machine]).sent } else { 0 }
+    };
+    let total_weight = machines.iter().map(weight).sum::<u64>().max(1);
+    let total_rate = calls(player, &|counts| counts.calls_to(&machines).sent);
+    // Rounding the running sum keeps the total exact.
+    let rate_of = |weight: u64| (total_rate * weight + total_weight / 2) / total_weight;
+    let mut sum = 0;
+    let with_rate = |machine: &MachineId| {
+        let before = rate_of(sum);
+        sum += weight(machine);
+        (*machine, rate_of(sum) - before)
+    };
+    machines.iter().map(with_rate).collect()
+}
+
+/// Returns the sum of some machines' rates in the result of [`by_machine`].
+pub(crate) fn sum_of(rates: &[(MachineId, u64)], machines: &[MachineId]) -> u64 {
+    rates.iter().filter(|(machine, _)| machines.contains(machine)).map(|(_, rate)| rate).sum()
 }
 
 /// Whether a measured rate is within four standard deviations of one second of random arrivals.

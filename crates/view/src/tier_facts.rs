@@ -58,7 +58,7 @@ pub(crate) fn steady_calls(player: &Player, select: &dyn Fn(&TierCounts) -> Call
 fn own_facts(player: &Player, machine: MachineId, process: &Node, names: &Names, lang: Lang) -> Vec<Fact> {
     let (t, world) = (words::texts(lang), player.world());
     let yes_or_no = |is_true: bool| if is_true { lang.texts().yes } else { lang.texts().no }.to_owned();
-    let (rate, calls) = steady_calls(player, &|counts| counts.calls_to(&[machine]));
+    let (_, calls) = steady_calls(player, &|counts| counts.calls_to(&[machine]));
     let mut facts = Vec::new();
     if let Some(keepalived) = process.keepalived() {
         let program = if keepalived.is_program_up() { Status::Up } else { Status::Crashed };
@@ -69,7 +69,9 @@ fn own_facts(player: &Player, machine: MachineId, process: &Node, names: &Names,
     // A pool's machines have facts of their own.
     let is_in_pool = world.config().layout.is_pool() && world.config().layout.service.dependency != Some(machine);
     if !is_in_pool && (process.worker().is_some() || process.balancer().is_some()) {
-        facts.push((t.calls_per_second, count(rate)));
+        let layout = &world.config().layout;
+        let rates = crate::rates::by_machine(player, layout.tier(layout.part(machine)));
+        facts.push((t.calls_per_second, count(crate::rates::sum_of(&rates, &[machine]))));
         if let Some(worker) = process.worker() {
             facts.push((t.workers, format!("{} / {}", worker.busy(), worker.options().servers)));
             facts.push((t.queue, format!("{} / {}", worker.queued(), worker.options().queue)));

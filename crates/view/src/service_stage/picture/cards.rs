@@ -329,7 +329,7 @@ impl Source<'_> {
                     return state(say::queued(lang, worker.queued()), Tone::Warn);
                 }
                 _ if calls.sent == 0 => idle.to_owned(),
-                _ => say::rate(lang, self.rate_to(machine).max(1)),
+                _ => say::rate(lang, self.rate_to(&[machine]).max(1)),
             },
             NodeKind::Proxy(proxy) => match proxy.target() {
                 Some(to) => towards(to),

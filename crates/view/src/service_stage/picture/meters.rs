@@ -176,7 +176,7 @@ impl Source<'_> {
 
     /// Returns a data node's load and queue, unless it has neither.
     fn backlog(&self, machine: MachineId, max_width: f64) -> Option<Reading> {
-        let (lang, rate, waiting) = (self.lang, self.rate_to(machine), self.world.machine(machine).waiting());
+        let (lang, rate, waiting) = (self.lang, self.rate_to(&[machine]), self.world.machine(machine).waiting());
         let is_alarming = waiting >= BACKLOG;
         let text = if is_alarming {
             let queued = service_stage::queued(lang, waiting.try_into().unwrap_or(u16::MAX));
@@ -186,10 +186,6 @@ impl Source<'_> {
         };
         let marks = Marks::Dots(vec![(waiting, hop_colour(Hop::Database))], 0);
         (rate > 0 || is_alarming).then_some(Reading { text, marks, is_alarming })
-    }
-
-    pub(super) fn rate_to(&self, machine: MachineId) -> u64 {
-        crate::rates::calls(self.player, &|counts| counts.calls_to(&[machine]).sent)
     }
 
     /// Returns a server's service time with its slowdown, which callers don't see if they time out or their breaker is open. For

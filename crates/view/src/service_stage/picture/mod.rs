@@ -15,6 +15,7 @@ mod zones;
 
 use ha_lab_engine::player::Player;
 use ha_lab_sim::{MachineId, World};
+use ha_lab_systems::ha::service::Tier;
 use ha_lab_systems::ha::{Ha, Node};
 use ha_lab_systems::measure::{Calls, TierCounts};
 use ha_lab_text::{Lang, Names};
@@ -81,7 +82,8 @@ impl Picture {
         let (world, service) = (player.world(), stage.service.as_deref()?);
         let counts = player.metrics_recorder().tiers().map(|tiers| tiers.last_second(player.now())).unwrap_or_default();
         let sides = Cuts::of(world).sides(world.config());
-        let source = Source { player, world, stage, service, names, lang, counts, sides };
+        let rates = Tier::ALL.iter().flat_map(|tier| crate::rates::by_machine(player, *tier)).collect();
+        let source = Source { player, world, stage, service, names, lang, counts, rates, sides };
         let zone_links = source.zone_links();
         let is_split = !source.sides.is_empty() && !zone_links.iter().any(|link| link.is_cut);
         let beside_clients = service.cells[0].add;
@@ -156,6 +158,8 @@ struct Source<'a> {
     lang: Lang,
     /// The traffic of the last whole second.
     counts: TierCounts,
+    /// The calls per second to each machine.
+    rates: Vec<(MachineId, u64)>,
     /// The machines on each side of a partition.
     sides: Vec<Vec<MachineId>>,
 }
@@ -163,6 +167,10 @@ struct Source<'a> {
 impl Source<'_> {
     fn process(&self, machine: MachineId) -> Option<&Node> {
         self.world.machine(machine).process()
+    }
+
+    fn rate_to(&self, machines: &[MachineId]) -> u64 {
+        crate::rates::sum_of(&self.rates, machines)
     }
 
     /// Returns the calls per second that `select` picks, and their sum over the last two seconds.

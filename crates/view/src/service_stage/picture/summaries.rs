@@ -46,7 +46,7 @@ impl Source<'_> {
         let unusual: Vec<&&Card> = members.iter().filter(|card| card.tone != Tone::Standby).collect();
         let are_alike = members.iter().all(|card| card.line.text == first.line.text);
         let is_app = self.world.config().layout.tier(self.part(first.machine)) == Tier::Apps;
-        let rate = crate::rates::calls(self.player, &|counts| counts.calls_to(machines).sent);
+        let rate = self.rate_to(machines);
         let state_of = |card: &Card| ha_lab_text::about(lang, &card.name.text, &card.line.text);
         let line = match unusual[..] {
             [] if rate > 0 && (is_app || !are_alike) => say::rate(lang, rate),

@@ -213,10 +213,26 @@ fn a_collapsed_card_sums_up_its_machines() {
     };
     let mut player = built_in_at("three-zones", 9_000);
     let apps = player.world().config().layout.service.apps[..3].to_vec();
-    let rate = crate::tier_facts::steady_calls(&player, &|counts| counts.calls_to(&apps)).0;
+    let rate = crate::rates::sum_of(&crate::rates::by_machine(&player, Tier::Apps), &apps);
     assert!(rate > 10 && summary(&player) == format!("{rate} req/s"));
     wait(&mut player, 2_000);
     assert_eq!(summary(&player), "Down");
+}
+
+#[test]
+fn the_rates_of_the_cards_add_up_to_their_tier_while_a_zone_is_drained() {
+    let number = |text: &str| text.split(|ch: char| !ch.is_ascii_digit()).next().unwrap().parse::<u64>().ok();
+    let mut player = built_in_at("three-zones", 5_000);
+    player.act(Action::DrainZone { zone: 0 }).unwrap();
+    for second in 1..=4 {
+        wait(&mut player, 1_000);
+        let picture = picture(&player);
+        let tier = picture.headings.iter().find(|heading| heading.tier == Tier::Apps).unwrap();
+        let apps = picture.cards.iter().filter(|card| player.run().layout().service.apps.contains(&card.machine));
+        let rates: Vec<u64> = apps.filter_map(|card| number(&card.line.text)).collect();
+        assert_eq!(Some(rates.iter().sum()), number(&tier.metrics.text), "{rates:?} after {second} s");
+        assert!(matches!(rates[..], [one, other] if one.abs_diff(other) <= 4), "{rates:?} after {second} s");
+    }
 }
 
 #[test]
