@@ -2,11 +2,16 @@
 
 use std::env;
 
+/// The variable that asks for a page that can be split, and its released name.
+const SPLIT: [&str; 2] = ["HALAB_SPLIT", "HA_LAB_SPLIT"];
+
 fn main() {
     println!("cargo::rerun-if-changed=build.rs");
-    println!("cargo::rerun-if-env-changed=HALAB_SPLIT");
+    for name in SPLIT {
+        println!("cargo::rerun-if-env-changed={name}");
+    }
     let is_page = env::var("CARGO_CFG_TARGET_ARCH").is_ok_and(|target| target == "wasm32");
-    if is_page && env::var("HALAB_SPLIT").is_ok_and(|split| !split.is_empty()) {
+    if is_page && SPLIT.iter().find_map(env::var_os).is_some_and(|split| !split.is_empty()) {
         println!("cargo::rustc-link-arg-bin=app=--emit-relocs");
     }
 }
