@@ -32,7 +32,7 @@ pub enum Target {
     Site(u8),
     /// The storage that all data nodes share.
     Storage,
-    /// A pool's load balancer, by index.
+    /// A load balancer of a pool or cluster, by index.
     Balancer(u8),
     /// A member of a cluster's manager, by index.
     Member(u8),

@@ -72,7 +72,7 @@ pub struct BalancerConfig {
     /// The software, whose names and rules for checks and retries apply; `null`: none in particular.
     #[serde(skip_serializing_if = "is_off")]
     pub product: Option<BalancerProduct>,
-    /// The number of balancers. Clients switch to the other when one doesn't respond.
+    /// The number of balancers. Without an ingress, clients switch to the next when one doesn't respond.
     pub balancers: u8,
     /// How a worker is picked.
     pub strategy: Strategy,
