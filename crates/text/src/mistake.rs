@@ -157,6 +157,11 @@ fn unsupported(lang: Lang, reason: &Unsupported) -> String {
             "{key} can't change during a run. Timeouts, retries, health checks, overload protection and app.nodes can.",
             "{key} 不能在运行中修改。可以修改的有超时、重试、健康检查、过载保护和 app.nodes。"
         ),
+        Unsupported::NoNodes(key) => say!(
+            lang,
+            "“{key}” can't be turned off. For servers without a database, write “app: 3” in place of this line.",
+            "“{key}”不能关闭。如果只需要服务器而不需要数据库，请把这一行换成“app: 3”。"
+        ),
         Unsupported::NoJitter => say!(
             lang,
             "The lab doesn't model a backoff without jitter. With “full_jitter: false”, it adds up to half the backoff.",

@@ -63,5 +63,37 @@ pub fn warning(lang: Lang, kind: &WarningKind) -> String {
              the time.",
             "“reboot”没有写时长，已按“for {time}”理解：正常关闭，{time} 后再启动。可以用“for”指定时长。"
         ),
+        WarningKind::MainProgram { program, machine } => say!(
+            lang,
+            "{machine} doesn't run “{program}”, so the event hits the program that it does run. Write “process on {machine}” if \
+             you mean that, or name the load balancer's machine.",
+            "{machine} 上没有运行“{program}”，该事件会作用于它实际运行的程序。如果这正是你的意思，请写“process on {machine}”；\
+             否则请写负载均衡器所在的机器。"
+        ),
+        WarningKind::IsolationReplaces => say!(
+            lang,
+            "This event replaces the earlier partition, so the machines that were cut off are connected again. To keep them \
+             cut off, list all groups, as in “partition C | A | B”. Otherwise add “heal” before it.",
+            "该事件会取代之前的网络分区，之前被隔离的机器将恢复连接。要让它们保持隔离，请列出所有分组，\
+             例如“partition C | A | B”；否则请在它之前加上“heal”。"
+        ),
+        WarningKind::SentinelsChoose(machine) => say!(
+            lang,
+            "The Sentinels choose the new master, so it may not be {machine}. Write “switchover” alone, and use \
+             “replica-priority” to prefer a replica.",
+            "新的主节点由哨兵选择，不一定是 {machine}。请只写“switchover”，并用“replica-priority”指定优先的副本。"
+        ),
+        WarningKind::ZabSwitchover => say!(
+            lang,
+            "ZooKeeper can't transfer leadership, so this switchover will fail. To change the leader, write “stop leader”.",
+            "ZooKeeper 不支持移交领导权，这次计划切换会失败。要更换领导者，请写“stop leader”。"
+        ),
+        WarningKind::GeneralDefault(field) => say!(
+            lang,
+            "“replication” has no “{field}”, so that gets the general default (mode: semi_sync, fallback: strict), not the \
+             workers' (mode: sync, fallback: degrade). Add “{field}” to say which.",
+            "“replication”没有写“{field}”，因此取通用默认值（mode: semi_sync，fallback: strict），\
+             而不是工作节点的默认值（mode: sync，fallback: degrade）。写出“{field}”可以消除歧义。"
+        ),
     }
 }

@@ -1,6 +1,6 @@
 //! Lines as people write them from their product's manual. Each works, or its message names the line that does.
 
-use ha_lab_engine::scenario::{Scenario, read, read_with_warnings, to_yaml};
+use ha_lab_engine::scenario::{Scenario, parse, presets, read, read_with_warnings, to_yaml};
 
 use crate::{Lang, read_error, warning_with_line};
 
@@ -170,6 +170,7 @@ fn a_line_that_the_lab_cannot_run_says_why() {
         ("clients: {jitter: false}".into(), "doesn't model a backoff without jitter"),
         ("clients: {retries: 20}".into(), "“retries” needs a value from 0 to 19"),
         ("clients: {circuit_breaker: {failureRateThreshold: 0.5}}".into(), "0.5 needs a unit"),
+        ("database: false".into(), "write “app: 3” in place of this line"),
         ("app: 2\ncache: true".into(), "Add a line such as “database: {nodes: 2}”"),
     ] {
         let message = message(&text);
@@ -267,6 +268,54 @@ fn a_line_with_two_meanings_is_read_as_in_the_manual_with_a_warning() {
         "database: 2\nzones: [east, west]".into(),
     ] {
         assert_eq!(read_with_warnings(&unambiguous).unwrap().1, [], "{unambiguous}");
+    }
+}
+
+fn warnings(text: &str) -> Vec<String> {
+    read_with_warnings(text).unwrap().1.iter().map(|warning| warning_with_line(Lang::En, warning)).collect()
+}
+
+#[test]
+fn a_line_that_does_something_else_than_it_suggests_has_a_warning() {
+    let then = |first: &str, second: &str| with_event(PATRONI, first) + &format!("  - 20s: {second}");
+    let workers = |keys: &str| format!("database:\n  type: cluster\n  data:\n    workers: {{replication: {{{keys}}}}}");
+    for (text, expected) in [
+        (with_event(PATRONI, "kill haproxy on A"), "Line 3: p1 doesn't run “haproxy”"),
+        (with_event(PATRONI, "stop nginx on etcd1"), "Line 3: M1 doesn't run “nginx”"),
+        (with_event(REDIS, "failover to C"), "Line 3: The Sentinels choose the new master, so it may not be C."),
+        (with_event(ZOOKEEPER, "switchover"), "Line 3: ZooKeeper can't transfer leadership"),
+        (then("isolate A", "isolate B"), "Line 4: This event replaces the earlier partition"),
+        (then("isolate master", "disconnect master"), "Line 4: This event replaces"),
+        (with_event(PATRONI, "isolate A") + "  - 5s: partition A B | C", "Line 3: This event replaces"),
+        (workers("durability: synced"), "Line 4: “replication” has no “mode”"),
+        (workers("mode: sync"), "Line 4: “replication” has no “fallback”"),
+    ] {
+        let found = warnings(&text);
+        assert!(matches!(&found[..], [only] if only.starts_with(expected)), "{text}\n{found:?}");
+    }
+    for text in [
+        with_event(PATRONI, "kill process on A"),
+        with_event(PATRONI, "kill haproxy on proxy1"),
+        with_event(NGINX, "kill nginx on lb-1 app-1"),
+        with_event("database: keepalived", "kill nginx on A"),
+        with_event(REDIS, "switchover"),
+        with_event("database: etcd", "switchover to B"),
+        with_event(ZOOKEEPER, "stop leader"),
+        then("isolate A for 10s", "isolate B"),
+        then("isolate A", "isolate A B"),
+        then("isolate A", "partition C | A | B"),
+        workers("mode: async"),
+        workers("mode: sync, fallback: strict"),
+        to_yaml(&valid(&workers("mode: sync"))),
+    ] {
+        assert_eq!(warnings(&text), [""; 0], "{text}");
+    }
+}
+
+#[test]
+fn built_in_scenarios_are_written_without_warnings() {
+    for preset in presets() {
+        assert_eq!(warnings(&to_yaml(&parse(preset.json).unwrap())), [""; 0], "{}", preset.name);
     }
 }
 

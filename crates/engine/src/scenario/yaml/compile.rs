@@ -278,9 +278,14 @@ impl Compiler {
         self.sources.push(Source { path: path.clone(), line, key: shorten(key), found: shorten(found) });
     }
 
+    /// Returns what last set the field at `path`.
+    pub(super) fn source_at(&self, path: &Path) -> Option<&Source> {
+        self.sources.iter().rfind(|source| source.path == *path)
+    }
+
     /// Returns the key that last set the field at `path`.
     pub(super) fn key_at(&self, path: &Path) -> String {
-        self.sources.iter().rfind(|source| source.path == *path).map(|source| source.key.clone()).unwrap_or_default()
+        self.source_at(path).map(|source| source.key.clone()).unwrap_or_default()
     }
 
     pub(super) fn report(&mut self, line: usize, kind: impl FnOnce() -> MistakeKind) {

@@ -160,6 +160,8 @@ pub enum Unsupported {
         /// The longest.
         most: String,
     },
+    /// `database` or `pool`, whichever this is, is turned off.
+    NoNodes(String),
 }
 
 impl From<Unsupported> for MistakeKind {

@@ -17,6 +17,7 @@ mod schedule;
 mod schema;
 mod section;
 mod service;
+mod surprises;
 #[cfg(test)]
 mod tests;
 mod tier;

@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 
 use super::compile::{Compiler, top_level_name};
 use super::machine_lists::with_lab_keys;
-use super::mistake::{MistakeKind, Noun, Wanted, summary};
+use super::mistake::{MistakeKind, Noun, Unsupported, Wanted, summary};
 use super::rate::Rate;
 use super::router::READ_REPLICAS;
 use super::schema::names_in;
@@ -95,6 +95,9 @@ impl Compiler {
     /// Compiles a tier. Returns `None` if its machines are unknown.
     pub(super) fn tier(&mut self, tier: &str, Entry { line, key, value, .. }: &Entry) -> Option<()> {
         self.record(&Path::default(), *line, key, "{…}");
+        if value.flag() == Some(false) {
+            return self.check(*line, Err(Unsupported::NoNodes(key.clone()).into()));
+        }
         let entries = value.entries().unwrap_or_default();
         // `database: patroni` and `database: 2` are short for a mapping with only a product, or only nodes.
         let short_nodes = Some((key.as_str(), value)).filter(|_| Nodes::is_meant(value));

@@ -46,6 +46,7 @@ impl Compiler {
         self.free_default_names();
         let scenario = parse(&self.document.to_string())
             .map_err(|problems| ReadError::of(problems.0.into_iter().map(|problem| self.mistake(problem)).collect()))?;
+        self.warn_of_surprises(&scenario);
         Ok((scenario, self.warnings))
     }
 

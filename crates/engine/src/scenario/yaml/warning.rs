@@ -32,4 +32,19 @@ pub enum WarningKind {
     Unplug(String),
     /// `reboot` has no `for`, and takes this time.
     RebootTime(String),
+    /// A load balancer's name is the main program of a machine that runs something else.
+    MainProgram {
+        /// The program, as it was typed.
+        program: String,
+        /// The machine.
+        machine: String,
+    },
+    /// `isolate` replaces an earlier partition, and doesn't add to it.
+    IsolationReplaces,
+    /// A switchover names this machine, but the Sentinels choose the new master.
+    SentinelsChoose(String),
+    /// A switchover has no effect, because Zab can't transfer leadership.
+    ZabSwitchover,
+    /// The workers' `replication` lacks this field, which then has the general default and not the workers'.
+    GeneralDefault(&'static str),
 }

@@ -1,7 +1,7 @@
 //! Events that name a program or a signal: `kill postgres on A`, `stop keepalived on lb-1`, `kill -9 master`.
 //!
 //! Invariant: a program that the machine doesn't run on its own is refused, rather than read as the whole machine.
-//! Stored files use `nginx` and `haproxy` for any machine's program, so those two are always accepted.
+//! Stored files use `nginx` and `haproxy` for any machine's program, so those two get at most a warning.
 
 use ha_lab_systems::ha::Layout;
 use ha_lab_systems::ha::ingress::Ingress;
@@ -9,12 +9,15 @@ use ha_lab_systems::ha::shape::Decider;
 
 use super::super::machines::ensemble_words;
 use super::super::mistake::{MistakeKind, Unsupported};
+use super::super::warning::WarningKind;
 use super::Line;
 use crate::scenario::products::product;
 use crate::scenario::{Decision, Scenario, Setup, Target};
 
 /// The words for whatever program a machine runs, besides keepalived.
-const ANY_PROGRAM: [&str; 5] = ["nginx", "haproxy", "process", "service", "进程"];
+const ANY_PROGRAM: [&str; 3] = ["process", "service", "进程"];
+/// The programs that are read like [`ANY_PROGRAM`].
+const BALANCERS: [&str; 2] = ["nginx", "haproxy"];
 /// The words for the program on a data node, and the products that have it. Without a product, all of them work.
 const DATABASES: [(&[&str], &[&str]); 5] = [
     (&["postgres", "postgresql", "pg"], &["patroni"]),
@@ -36,6 +39,8 @@ pub(in super::super) struct Programs {
     has_agent: bool,
     ensemble: Vec<&'static str>,
     members_hold_data: bool,
+    /// Whether the nodes may be web servers: those of a pool, or of keepalived alone.
+    has_web_nodes: bool,
 }
 
 impl Programs {
@@ -49,6 +54,7 @@ impl Programs {
                 if matches!(&options.decision, Decision::Manager(manager) if manager.agent.is_some())),
             ensemble: ensemble_words(scenario),
             members_hold_data: scenario.shape().decider == Decider::Members,
+            has_web_nodes: layout.is_pool() || scenario.product.as_deref() == Some("keepalived"),
         }
     }
 
@@ -60,6 +66,12 @@ impl Programs {
     pub(super) fn is_data(&self, target: Target) -> bool {
         matches!(target, Target::Node(_) | Target::Master | Target::Standby | Target::OldMaster)
             || target == Target::Leader && self.members_hold_data
+    }
+
+    /// Whether a machine's main program is certainly not nginx or HAProxy.
+    fn runs_no_balancer(&self, target: Target) -> bool {
+        self.is_data(target) && !self.has_web_nodes
+            || matches!(target, Target::Member(_) | Target::Leader | Target::Sentinel(_) | Target::Cache(_))
     }
 
     fn runs(&self, program: &str, target: Target) -> bool {
@@ -103,11 +115,19 @@ impl Line<'_> {
             [program, on, ..] if on.is("on") && !program.is_quoted => program.text.to_lowercase(),
             _ => return Ok(()),
         };
-        let is_any = ANY_PROGRAM.contains(&&*program);
+        let is_balancer = BALANCERS.contains(&&*program);
+        let is_any = is_balancer || ANY_PROGRAM.contains(&&*program);
         if !is_any && self.directory.find("on").is_some() {
             return Ok(());
         }
         self.words.drain(..2);
+        if is_balancer
+            && let Some(other) =
+                self.peek_names().unwrap_or_default().concat().iter().find(|it| programs.runs_no_balancer(**it))
+        {
+            self.directory
+                .warn(WarningKind::MainProgram { program: program.clone(), machine: self.directory.name(*other) });
+        }
         let mut is_under_agent = false;
         if !is_any {
             let machines = self.peek_names()?.concat();

@@ -18,6 +18,7 @@ use super::machines::Directory;
 use super::router::{HAPROXY, READ_REPLICAS};
 use super::schedule::implied_until_us;
 use super::schema::{Type, is_optional, names_in, type_of};
+use super::surprises::omitted_replication_field;
 use super::tier::options_path;
 use super::units::{Unit, field_of, short_key};
 use super::values::main_field;
@@ -166,7 +167,9 @@ fn difference(base: &Value, scenario: &Scenario) -> Value {
     let is_enough = |patch: &Value| {
         let mut document = base.clone();
         merge(patch, &mut document, &Path::default());
-        json::deserialize::<Scenario>(&document).is_ok_and(|merged| merged == *scenario)
+        // Reading the text must not give a warning.
+        omitted_replication_field(&document).is_none()
+            && json::deserialize::<Scenario>(&document).is_ok_and(|merged| merged == *scenario)
     };
     prune(&mut patch, &Path::default(), &is_enough);
     patch

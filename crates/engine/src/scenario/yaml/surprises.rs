@@ -1,0 +1,81 @@
+//! Finds the valid lines that do something else than they suggest, and that only the whole scenario reveals.
+
+use ha_lab_systems::ha::shape::Decider;
+use ha_lab_typed::Path;
+use serde_json::Value;
+
+use super::compile::Compiler;
+use super::validation::Source;
+use super::warning::WarningKind;
+use crate::scenario::{Action, Manager, Scenario, Setup, Target};
+
+/// The verbs that name only the machines to cut off, and so suggest that the others stay as they are.
+const ISOLATING_VERBS: [&str; 3] = ["isolate", "unplug", "disconnect"];
+const WORKERS_REPLICATION: &str = "system.cluster.data.workers.replication";
+
+/// Returns the field that the workers' `replication` leaves out, if that changes it from the workers' own default.
+pub(super) fn omitted_replication_field(document: &Value) -> Option<&'static str> {
+    let replication = Path::of(WORKERS_REPLICATION).get(document).filter(|_| document["product"].is_null())?;
+    match replication.get("mode") {
+        None => Some("mode"),
+        Some(mode) if mode != "async" && replication.get("fallback").is_none() => Some("fallback"),
+        Some(_) => None,
+    }
+}
+
+impl Compiler {
+    /// Warns of such lines. `scenario` is the validated document.
+    pub(super) fn warn_of_surprises(&mut self, scenario: &Scenario) {
+        if let Some(field) = omitted_replication_field(&self.document)
+            && let Some(source) = self.source_at(&Path::of(WORKERS_REPLICATION))
+        {
+            self.warn(source.line, WarningKind::GeneralDefault(field));
+        }
+        self.warn_of_switchovers(scenario);
+        self.warn_of_isolations(scenario);
+    }
+
+    fn warn_of_switchovers(&mut self, scenario: &Scenario) {
+        let is_zab =
+            matches!(&scenario.system, Setup::Cluster(cluster) if matches!(cluster.manager, Manager::Zookeeper(_)));
+        for (index, event) in scenario.faults.scheduled.iter().enumerate() {
+            let Action::Switchover { to } = event.action else { continue };
+            let warning = match (scenario.shape().decider, to) {
+                (Decider::Sentinels, Some(to)) => WarningKind::SentinelsChoose(self.directory.name(to)),
+                (Decider::Members, _) if is_zab => WarningKind::ZabSwitchover,
+                _ => continue,
+            };
+            if let Some(source) = self.source_of_event(index) {
+                self.warn(source.line, warning);
+            }
+        }
+    }
+
+    fn warn_of_isolations(&mut self, scenario: &Scenario) {
+        let events = &scenario.faults.scheduled;
+        let mut order: Vec<usize> = (0..events.len()).collect();
+        ha_lab_systems::sort::by_key(&mut order, |index| events[*index].span_us().0);
+        let mut cut_off: Vec<Target> = Vec::new();
+        for index in order {
+            match &events[index].action {
+                Action::Heal => cut_off.clear(),
+                Action::Partition { groups } => {
+                    let now_cut_off = groups[1..].concat();
+                    // A role may have moved to another machine in between.
+                    let reconnects = cut_off.iter().any(|old| !old.is_place() || !now_cut_off.contains(old));
+                    if let Some(source) = self.source_of_event(index).filter(|_| reconnects)
+                        && ISOLATING_VERBS.iter().any(|verb| source.key.eq_ignore_ascii_case(verb))
+                    {
+                        self.warn(source.line, WarningKind::IsolationReplaces);
+                    }
+                    cut_off = now_cut_off;
+                }
+                _ => {}
+            }
+        }
+    }
+
+    fn source_of_event(&self, index: usize) -> Option<&Source> {
+        self.source_at(&Path::of("faults.scheduled").index(index).key("do"))
+    }
+}
