@@ -180,7 +180,7 @@ fn judge_challenge(
     let collection = solution::read_all(args)?;
     let (solutions, ignored) = (&collection.solutions, collection.ignored);
     if solutions.is_empty() {
-        eprintln!("halab: {}", tr!("found no solutions", "没有找到任何方案"));
+        eprintln!("halab: {}", tr!("found no hand-ins", "没有找到提交的作业"));
     }
     let rows = students::group(solutions);
     let class = roster.map(|_| Enrollment::new(roster, &[&rows], solutions));

@@ -91,7 +91,7 @@ impl Tiers {
         let headings = [
             pick("tier", "层"),
             pick("requests/s", "请求/秒"),
-            pick("failed", "失败"),
+            pick("failed attempts", "失败的尝试"),
             pick("mean latency", "平均延迟"),
             pick("errors by reason", "错误原因"),
         ];

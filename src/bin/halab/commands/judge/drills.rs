@@ -160,7 +160,7 @@ pub fn execute(
         rows.push((row, grades));
     }
     if solutions.is_empty() {
-        eprintln!("halab: {}", tr!("found no solutions", "没有找到任何方案"));
+        eprintln!("halab: {}", tr!("found no hand-ins", "没有找到提交的作业"));
     }
     if args.is_table() {
         write_table(&table(&rows), &tr!("{} students", "共 {} 人", rows.len()), args, out)?;

@@ -89,7 +89,7 @@ pub fn execute(tasks: &[Task], roster: Option<&[Entry]>, args: &Args, out: &mut 
             }));
         };
         if column.marks.is_empty() {
-            eprintln!("halab: {}", tr!("{}: found no solutions", "{}：没有找到任何方案", column.name));
+            eprintln!("halab: {}", tr!("{}: found no hand-ins", "{}：没有找到提交的作业", column.name));
         }
         columns.push(column);
     }
