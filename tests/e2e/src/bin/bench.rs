@@ -152,7 +152,7 @@ fn frames(query: &str, prepare: impl Fn(&Lab)) {
 const MESSAGES: u64 = 10_000;
 const DIAGRAM_FOR: Duration = Duration::from_secs(10);
 
-/// Times the diagram's frames with all messages of a five-member ensemble, during playback and while panning.
+/// Times the diagram's frames with all messages of an ensemble, during playback and while panning.
 fn spacetime() {
     let lab = Lab::start(DESKTOP);
     lab.before_each_page(WATCH_FRAMES);
@@ -163,6 +163,9 @@ fn spacetime() {
         let text = lab.get("spacetime").attribute(name).unwrap_or_default();
         text.parse::<u64>().unwrap_or_default()
     };
+    // The diagram opens on the key messages of the last outage.
+    lab.get("st-all").wait().click();
+    lab.get("st-follow").wait().click();
     lab.wait_until("the start time is reached", || number("data-until") >= 59_000_000);
     for family in ["pulse", "probe"] {
         lab.get(&format!("fold-{family}")).click();
