@@ -214,6 +214,8 @@ fn a_collapsed_card_sums_up_its_machines() {
     let mut player = built_in_at("three-zones", 9_000);
     let apps = player.world().config().layout.service.apps[..3].to_vec();
     let rate = crate::rates::sum_of(&crate::rates::by_machine(&player, Tier::Apps), &apps);
+    let mean = crate::tier_facts::steady_calls(&player, &|counts| counts.calls_to(&apps)).0;
+    assert!(rate.abs_diff(mean) <= 2, "{rate} against a mean of {mean}");
     assert!(rate > 10 && summary(&player) == format!("{rate} req/s"));
     wait(&mut player, 2_000);
     assert_eq!(summary(&player), "Down");
