@@ -58,3 +58,5 @@ mod b5d24c8;
 mod bf3ef34;
 #[rustfmt::skip]
 mod bbe6df20;
+#[rustfmt::skip]
+mod release_2ff03af3;
