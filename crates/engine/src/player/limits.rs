@@ -9,8 +9,8 @@ pub const CHECKPOINT_US: Micros = 30_000_000;
 pub const ACTIONS: usize = 4_096;
 /// The maximum number of checkpoints. At the limit, every other one is dropped and the interval doubles.
 pub const CHECKPOINTS: usize = 1024;
-/// The maximum total size of checkpoints, counting logs, machines and pending events. Above it, every other one is
-/// dropped.
+/// The maximum total size of checkpoints, counting logs, machines, pending events and traffic counts. Above it, every
+/// other one is dropped.
 pub const CHECKPOINT_BYTES: usize = 128 << 20;
 /// The approximate size of a machine in a checkpoint, excluding its logs.
 pub const MACHINE_BYTES: usize = 6 << 10;

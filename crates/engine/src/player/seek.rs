@@ -214,6 +214,7 @@ impl Player {
         let bytes = self.run.share_and_count_memory()
             + self.run.layout().machines() * limits::MACHINE_BYTES
             + (self.run.world().pending() + self.run.queued_requests()) * limits::PENDING_BYTES
+            + self.recorder.instant.ledger.traffic_bytes()
             + self.run.cache_entries() * limits::CACHE_ENTRY_BYTES;
         Checkpoint {
             run: self.run.clone(),

@@ -53,18 +53,20 @@ impl<T> Slots<T> {
     }
 
     pub fn remove(&mut self, slot: usize) -> Option<T> {
-        let (id, item) = self.items[slot].take()?;
+        let (id, item) = self.items.get_mut(slot)?.take()?;
         self.taken[slot / 64] &= !(1 << (slot % 64));
         self.keys.remove(self.rank(key(id, slot)));
+        // Otherwise every checkpoint would copy the empty slots of the largest backlog so far.
+        while self.items.pop_if(|last| last.is_none()).is_some() {}
         Some(item)
     }
 
     pub fn get(&self, slot: usize) -> Option<&T> {
-        self.items[slot].as_ref().map(|(_, item)| item)
+        self.items.get(slot)?.as_ref().map(|(_, item)| item)
     }
 
     pub fn get_mut(&mut self, slot: usize) -> Option<&mut T> {
-        self.items[slot].as_mut().map(|(_, item)| item)
+        self.items.get_mut(slot)?.as_mut().map(|(_, item)| item)
     }
 
     /// Returns the taken slots in order, with their requests.
@@ -123,5 +125,9 @@ mod tests {
             }
         }
         assert!(slots.end() > 128);
+        for slot in 0..slots.end() {
+            slots.remove(slot);
+        }
+        assert_eq!((slots.end(), slots.free()), (0, 0), "a backlog leaves no slots behind");
     }
 }

@@ -76,6 +76,12 @@ impl MetricsRecorder {
         }
     }
 
+    /// Returns the approximate size of the traffic counts. They change all the time, so checkpoints can't share them.
+    #[doc(hidden)]
+    pub fn traffic_bytes(&self) -> usize {
+        self.status.series_bytes() + self.tiers.as_ref().map_or(0, |tiers| tiers.bytes())
+    }
+
     /// Restores the lists from an archive.
     pub fn take_back(&mut self, lists: &ArchivedLists) {
         self.records.restore(&lists.records);

@@ -211,6 +211,13 @@ impl TierRecorder {
         }
     }
 
+    /// Returns the approximate size of the recent seconds' counts.
+    pub(super) fn bytes(&self) -> usize {
+        // The capacity of a list doubles as it grows.
+        let links: usize = self.previous.iter().map(|second| second.links.len().next_power_of_two()).sum();
+        links * size_of::<((MachineId, MachineId), Calls)>()
+    }
+
     fn counts_at(&mut self, at: SimTime) -> &mut TierCounts {
         if at.us() / SECOND_US != self.second {
             self.earlier.add(&self.current);

@@ -134,6 +134,11 @@ pub(super) struct StatusRecorder {
 }
 
 impl StatusRecorder {
+    /// Returns the size of the traffic series.
+    pub(super) fn series_bytes(&self) -> usize {
+        self.series.bytes()
+    }
+
     pub(super) fn new(config: &Config) -> Self {
         Self {
             requests: Requests::new(config),

@@ -82,6 +82,10 @@ impl Series {
         Self { bucket_us: 2 * SLICE_US, counts: Rc::default() }
     }
 
+    pub(super) fn bytes(&self) -> usize {
+        self.counts.capacity() * size_of::<Counts>()
+    }
+
     pub(super) fn add(&mut self, slice: &Slice, totals: Totals) {
         let counts = Counts {
             requests: slice.requests.into(),
